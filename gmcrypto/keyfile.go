@@ -25,6 +25,7 @@ const (
 // MarshalKey encodes a private key as PEM with PKCS#8 inside, encrypted when
 // passphrase is not empty (PBES2: PBKDF2-HMAC-SM3, SM4-CBC).
 func MarshalKey(k *PrivateKey, passphrase []byte) ([]byte, error) {
+	// The key is held in a cryptographic module, and cannot be exported.
 	if k.key == nil {
 		return nil, ErrHeld
 	}
@@ -35,7 +36,8 @@ func MarshalKey(k *PrivateKey, passphrase []byte) ([]byte, error) {
 		}
 		return pem.EncodeToMemory(&pem.Block{Type: pemPlainKey, Bytes: der}), nil
 	}
-	opts := pkcs.NewPBESEncrypter(pkcs.SM4CBC, pkcs.NewPBKDF2Opts(pkcs.SM3, 16, passphraseIterations))
+	const saltBytes = 16
+	opts := pkcs.NewPBESEncrypter(pkcs.SM4CBC, pkcs.NewPBKDF2Opts(pkcs.SM3, saltBytes, passphraseIterations))
 	der, err := pkcs8.MarshalPrivateKey(k.key, passphrase, opts)
 	if err != nil {
 		return nil, fmt.Errorf("encode private key: %w", err)

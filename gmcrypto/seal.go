@@ -26,7 +26,7 @@ const (
 	// SealKeysMax is the maximum number of data keys in a Sealer's key ring.
 	SealKeysMax = 255
 
-	sealKeyWait     = time.Second
+	dataKeyWait     = time.Second
 	sealSaltSize    = 16
 	sealCounterSize = 8
 	sealHeaderSize  = 1 + sealSaltSize + sealCounterSize
@@ -37,8 +37,8 @@ const (
 	// SM4-GCM's distinguishing advantage then stays below 2^-64 (σ²/2^129).
 	sealMessagesMax = 1 << 32
 	sealBytesMax    = 1 << 36
-	// sealCacheMax bounds the sub-key cache of Open. There is one sub-key, of about 1 KiB, per process start of each
-	// node that has sealed data.
+	// sealCacheMax bounds the number of sub-keys that Open caches. Each node creates a sub-key whenever its process
+	// starts, and a cached sub-key takes about 1 KiB.
 	sealCacheMax = 256
 )
 
@@ -57,7 +57,7 @@ const (
 // A Sealer is safe for concurrent use. Seal allocates only to grow dst.
 type Sealer struct {
 	indexKey []byte
-	index    *keyedMAC // keyed with indexKey
+	index    *keyedMAC // computes blind indexes (see BlindIndex); keyed with indexKey
 	limit    sealLimit
 	current  atomic.Pointer[sealState]
 
@@ -72,17 +72,17 @@ type sealLimit struct{ messages, bytes uint64 }
 
 // sealKey is a cached sub-key, with the number of the data key that it was derived from.
 type sealKey struct {
-	number byte
+	keyNumber byte
 	cipher.AEAD
 }
 
 // sealState is a sub-key with its usage counters.
 type sealState struct {
-	number   byte
-	salt     [sealSaltSize]byte
-	aead     cipher.AEAD
-	messages atomic.Uint64
-	bytes    atomic.Uint64
+	keyNumber byte
+	salt      [sealSaltSize]byte
+	aead      cipher.AEAD
+	messages  atomic.Uint64
+	bytes     atomic.Uint64
 }
 
 // NewSealer makes a sealer for one or more 16-byte data keys, the oldest first, which it copies.
@@ -109,6 +109,7 @@ func (s *Sealer) Add(key []byte) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// A key's number must fit into the first byte of sealed data.
 	if len(s.keys) == SealKeysMax {
 		return fmt.Errorf("a site can generate at most %d data keys", SealKeysMax)
 	}
@@ -138,21 +139,22 @@ func (s *Sealer) Keys() int {
 }
 
 // awaitKey returns the data key with the given number, or nil. If number is the next one to be added, it waits up to
-// sealKeyWait: another node may already use that key, and its data can arrive before the key does.
+// dataKeyWait. Another node may already use that key, and its data can arrive before the key does.
 func (s *Sealer) awaitKey(number byte) []byte {
-	timeout := time.NewTimer(sealKeyWait)
+	timeout := time.NewTimer(dataKeyWait)
 	defer timeout.Stop()
 	for {
 		s.mu.RLock()
 		keys, added := s.keys, s.added
 		s.mu.RUnlock()
-		switch i := int(number) - 1; {
-		case i < 0 || i > len(keys):
+		switch index := int(number) - 1; {
+		case index < 0 || index > len(keys):
 			return nil
-		case i < len(keys):
-			return keys[i]
+		case index < len(keys):
+			return keys[index]
 		}
 		select {
+		// The key is the next one to be added, and a key has now been added, so look again.
 		case <-added:
 		case <-timeout.C:
 			return nil
@@ -161,7 +163,7 @@ func (s *Sealer) awaitKey(number byte) []byte {
 }
 
 func (s *Sealer) rotateSubKeyLocked() error {
-	st := &sealState{number: byte(len(s.keys))}
+	st := &sealState{keyNumber: byte(len(s.keys))}
 	if _, err := rand.Read(st.salt[:]); err != nil {
 		return fmt.Errorf("generate seal salt: %w", err)
 	}
@@ -170,7 +172,7 @@ func (s *Sealer) rotateSubKeyLocked() error {
 		return err
 	}
 	st.aead = aead
-	s.cacheSubKey(st.salt, sealKey{st.number, aead})
+	s.cacheSubKey(st.salt, sealKey{st.keyNumber, aead})
 	s.current.Store(st)
 	return nil
 }
@@ -203,11 +205,11 @@ func (s *Sealer) cacheSubKey(salt [sealSaltSize]byte, key sealKey) {
 func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	for {
 		st := s.current.Load()
-		n := st.messages.Add(1)
-		b := st.bytes.Add(uint64(size))
+		counter := st.messages.Add(1)
+		bytesSealed := st.bytes.Add(uint64(size))
 		// A sub-key's first message is always allowed, even if it alone exceeds the byte limit.
-		if n <= s.limit.messages && (b <= s.limit.bytes || n == 1) {
-			return st, n
+		if counter <= s.limit.messages && (bytesSealed <= s.limit.bytes || counter == 1) {
+			return st, counter
 		}
 		s.mu.Lock()
 		if s.current.Load() == st {
@@ -221,14 +223,13 @@ func (s *Sealer) reserveCounter(size int) (*sealState, uint64) {
 	}
 }
 
-// Seal appends the sealed form of plaintext to dst and returns it. aad is
-// authenticated, not stored: Open needs the same. dst must not overlap
-// plaintext.
+// Seal appends the sealed form of plaintext to dst and returns the result. aad is authenticated but not stored, so Open
+// must be given the same aad. dst must not overlap plaintext.
 func (s *Sealer) Seal(dst, plaintext, aad []byte) []byte {
-	st, n := s.reserveCounter(len(plaintext))
-	dst = append(dst, st.number)
+	st, counter := s.reserveCounter(len(plaintext))
+	dst = append(dst, st.keyNumber)
 	dst = append(dst, st.salt[:]...)
-	dst = binary.BigEndian.AppendUint64(dst, n)
+	dst = binary.BigEndian.AppendUint64(dst, counter)
 	return st.aead.Seal(dst, dst[len(dst)-gcmNonceSize:], plaintext, aad)
 }
 
@@ -238,11 +239,12 @@ func (s *Sealer) Open(dst, sealed, aad []byte) ([]byte, error) {
 	if len(sealed) < SealOverhead {
 		return nil, ErrDecrypt
 	}
+	// sealed consists of the key number (1 byte), the salt, the counter, and the ciphertext with its tag.
 	salt := [sealSaltSize]byte(sealed[1:])
 	s.mu.RLock()
 	sub, known := s.cache[salt]
 	s.mu.RUnlock()
-	if known && sub.number != sealed[0] {
+	if known && sub.keyNumber != sealed[0] {
 		return nil, ErrDecrypt
 	}
 	if !known {

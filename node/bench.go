@@ -34,45 +34,46 @@ type LedgerBenchmark struct {
 	Progress func(step string)
 }
 
-// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless the name says otherwise.
+// LedgerResults holds the measurements of BenchLedger. Times are in seconds unless a comment says otherwise. A segment
+// is an archive file to which older records are moved from the state database.
 type LedgerResults struct {
-	Records         int     `json:"records"`
-	Templates       int     `json:"templates"` // alerts raised by the sensor; the records are variations of them
+	Records int `json:"records"`
+	// number of alerts that the sensor raised; the records are variations of these
+	Templates       int     `json:"templates"`
 	AppendPerSecond float64 `json:"append_per_second"`
-	StateBytes      int64   `json:"state_db_bytes"` // the file never shrinks, so this is its peak
+	StateBytes      int64   `json:"state_db_bytes"` // peak size of the state database, whose file never shrinks
 	Segments        uint64  `json:"segments"`
 	SegmentRecords  uint64  `json:"segment_records"`
 	SegmentBytes    uint64  `json:"segment_bytes"`
 	BytesPerRecord  float64 `json:"segment_bytes_per_record"`
-	Snapshot        float64 `json:"snapshot"`
+	SnapshotSeconds float64 `json:"snapshot"`
 	SnapshotBytes   int64   `json:"snapshot_bytes"`
-	Restart         float64 `json:"restart_to_serving"`
-	ResidentBytes   int64   `json:"resident_bytes"`      // when idle
-	ResidentPeak    int64   `json:"resident_most_bytes"` // the peak under load
+	RestartSeconds  float64 `json:"restart_to_serving"`
+	ResidentBytes   int64   `json:"resident_bytes"`      // resident memory when idle
+	ResidentPeak    int64   `json:"resident_most_bytes"` // peak resident memory under load
 	// IdleP99 and ArchivingP99 are the 99th percentiles of commit latency in milliseconds, on an idle node and while
 	// records are being archived.
 	IdleP99      float64 `json:"commit_p99_quiet_ms"`
 	ArchivingP99 float64 `json:"commit_p99_sealing_ms"`
-	// NewNodeVotes and NewNodeHasAllSegments are the times until an added node is a voting member, and until it holds
-	// every segment.
-	NewNodeVotes          float64 `json:"new_node_votes"`
-	NewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
+	// These are the times until an added node is a voting member, and until it holds every segment.
+	SecondsUntilNewNodeVotes          float64 `json:"new_node_votes"`
+	SecondsUntilNewNodeHasAllSegments float64 `json:"new_node_has_all_segments"`
 }
 
 // bench is a site under measurement.
 type bench struct {
 	LedgerBenchmark
 	ctx       context.Context
-	templates []journal.Record // still encoded: decoded, they would take more memory than the node that is measured
-	n         *Node
-	out       LedgerResults
+	templates []journal.Record // kept encoded, because decoded they would use more memory than the node under test
+	node      *Node
+	results   LedgerResults
 }
 
 // BenchLedger fills a single-node site with distinct alerts and measures it. It uses a real node, a real disk and the
 // real write path of the ledger.
 func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, error) {
 	be := &bench{LedgerBenchmark: cfg, ctx: ctx}
-	be.out.Records = cfg.Records
+	be.results.Records = cfg.Records
 	for _, step := range []struct {
 		name string
 		do   func() error
@@ -90,30 +91,31 @@ func BenchLedger(ctx context.Context, cfg LedgerBenchmark) (*LedgerResults, erro
 			return nil, errors.Join(fmt.Errorf("%s: %w", step.name, err), be.stop())
 		}
 	}
-	return &be.out, be.stop()
+	return &be.results, be.stop()
 }
 
 // withPeakMemory wraps a step so that it counts towards the peak memory use.
 func (be *bench) withPeakMemory(step func() error) func() error {
 	return func() error {
 		peak, err := resident.Peak(step)
-		be.out.ResidentPeak = max(be.out.ResidentPeak, peak)
+		be.results.ResidentPeak = max(be.results.ResidentPeak, peak)
 		return err
 	}
 }
 
 // initNode sets up and starts a node in its own directory.
 func (be *bench) initNode(dir, name, token string) (*Node, error) {
+	// Find a free UDP port by binding one. It is released below, so that the node can listen on it.
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	cfg := *config.Default()
-	cfg.Site = "440106"
+	cfg.Site = "440106" // any valid site code will do
 	cfg.Node = name
 	cfg.Data = filepath.Join(be.Dir, dir)
 	cfg.Listen = port.LocalAddr().String()
-	cfg.FoldWindow = 0
+	cfg.FoldWindow = 0 // do not aggregate repeated alerts
 	if err := port.Close(); err != nil {
 		return nil, err
 	}
@@ -133,11 +135,11 @@ func startBenchNode(cfg config.Config) (*Node, error) {
 }
 
 func (be *bench) stop() error {
-	if be.n == nil {
+	if be.node == nil {
 		return nil
 	}
-	n := be.n
-	be.n = nil
+	n := be.node
+	be.node = nil
 	return n.Stop()
 }
 
@@ -158,11 +160,11 @@ func (be *bench) pollUntil(f func() (bool, error)) error {
 // makeTemplates replays the capture in a separate site, so that the rules do not count towards the memory of the
 // measured site.
 func (be *bench) makeTemplates() (err error) {
-	be.n, err = be.initNode("sensor", "n1", "")
+	be.node, err = be.initNode("sensor", "n1", "")
 	if err != nil {
 		return err
 	}
-	n := be.n
+	n := be.node
 	if err := be.pollUntil(func() (bool, error) { return n.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
@@ -182,6 +184,7 @@ func (be *bench) makeTemplates() (err error) {
 	if job.State != "done" {
 		return fmt.Errorf("the replay is %s: %s", job.State, job.Error)
 	}
+	// Severe alerts are kept in the journal of ClassAlarm, and all others in that of ClassAlert.
 	for _, class := range []wire.Class{wire.ClassAlert, wire.ClassAlarm} {
 		entries, err := n.Entries(class)
 		if err != nil {
@@ -195,7 +198,7 @@ func (be *bench) makeTemplates() (err error) {
 			be.templates = append(be.templates, records...)
 		}
 	}
-	be.out.Templates = len(be.templates)
+	be.results.Templates = len(be.templates)
 	be.Rules = nil
 	if len(be.templates) == 0 {
 		return errors.New("the rules find nothing in the capture")
@@ -217,11 +220,17 @@ type producer struct {
 
 func (be *bench) newProducer(seed uint64) *producer {
 	p := journal.NewProcess(time.Now())
-	return &producer{be, rand.New(rand.NewPCG(seed, 1)), p, journal.NewIDs(p), map[wire.Class]uint64{}}
+	return &producer{
+		bench:           be,
+		random:          rand.New(rand.NewPCG(seed, 1)),
+		process:         p,
+		ids:             journal.NewIDs(p),
+		lastBatchNumber: map[wire.Class]uint64{},
+	}
 }
 
 // record returns a variation of a template alert, with a different time, hosts, ports and flow. An alert record has two
-// parts: journal.TagEvent describes the event, and journal.TagParties the parties involved.
+// parts. The first (journal.TagEvent) describes the event, and the second (journal.TagParties) the parties involved.
 func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	details, errDetails := alertcodec.DecodeAlert(template.Type, template.Parts[0].Data)
 	parties, errParties := alertcodec.DecodeAlert(template.Type, template.Parts[1].Data)
@@ -231,12 +240,15 @@ func (p *producer) record(template *journal.Record) (journal.Record, error) {
 	now := time.Now().UnixNano()
 	id := p.ids.Next()
 	// The alert gets a new ID, is detected now, occurred within the last second, and has no First or Last time.
-	details.Id, details.Detected, details.Timestamp, details.First, details.Last = id[:], now,
-		now-int64(p.random.IntN(1e9)), 0, 0
-	parties.FlowId, parties.SrcPort = p.random.Uint64(), uint32(1024+p.random.IntN(64000))
-	parties.SrcIp, parties.DestIp = []byte{
-		10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256)),
-	}, []byte{198, 51, 100, byte(p.random.IntN(256))}
+	details.Id = id[:]
+	details.Detected = now
+	details.Timestamp = now - int64(p.random.IntN(int(time.Second)))
+	details.First, details.Last = 0, 0
+	// The flow goes from a random unprivileged port in 10.0.0.0/14 to a random host in 198.51.100.0/24.
+	parties.FlowId = p.random.Uint64()
+	parties.SrcPort = uint32(1024 + p.random.IntN(64000))
+	parties.SrcIp = []byte{10, byte(p.random.IntN(4)), byte(p.random.IntN(256)), byte(p.random.IntN(256))}
+	parties.DestIp = []byte{198, 51, 100, byte(p.random.IntN(256))}
 	r := journal.Record{ID: id, At: details.Timestamp, Level: template.Level, Type: template.Type}
 	for _, part := range []struct {
 		tag   journal.Tag
@@ -261,7 +273,9 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 		}
 		list = append(list, r)
 	}
-	n := p.bench.n
+	n := p.bench.node
+	// Form packs the records into a batch. The batch is then encrypted and numbered, as a node does with its own
+	// alerts.
 	b, err := n.Codec.Form(list)
 	if err != nil {
 		return nil, err
@@ -279,9 +293,9 @@ func (p *producer) batch(class wire.Class, size int) ([]byte, error) {
 }
 
 const (
-	benchBatch   = 256 // records per batch
-	benchGroup   = 4   // batches per proposal
-	benchWorkers = 3
+	benchRecordsPerBatch    = 256 // records per batch
+	benchBatchesPerProposal = 4   // batches per proposal
+	benchWorkers            = 3
 )
 
 // commitRecords commits the given number of records, as fast as the site accepts them.
@@ -291,17 +305,18 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 	for w := range benchWorkers {
 		workers.Go(func() {
 			p := be.newProducer(seed + uint64(w))
+			// Divide the records evenly. The first workers each take one record of the remainder.
 			left := records / benchWorkers
 			if w < records%benchWorkers {
 				left++
 			}
 			for left > 0 {
 				var group [][]byte
-				for range benchGroup {
+				for range benchBatchesPerProposal {
 					if left <= 0 {
 						break
 					}
-					size := min(left, benchBatch)
+					size := min(left, benchRecordsPerBatch)
 					b, err := p.batch(wire.ClassAlert, size)
 					if err != nil {
 						errs <- err
@@ -310,9 +325,10 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 					group = append(group, b)
 					left = left - size
 				}
-				// AppendOwn may take only the first batches, and returns one answer for each that it took.
+				// AppendOwn commits batches of this site's own records. It may accept only the first few, and returns
+				// one answer for each accepted batch.
 				for len(group) > 0 {
-					answers, err := be.n.mesh.AppendOwn(be.ctx, group)
+					answers, err := be.node.mesh.AppendOwn(be.ctx, group)
 					if err != nil {
 						errs <- err
 						return
@@ -328,16 +344,19 @@ func (be *bench) commitRecords(records int, seed uint64) error {
 }
 
 func (be *bench) fillLedger() (err error) {
-	be.n, err = be.initNode("ledger", "n1", "")
+	be.node, err = be.initNode("ledger", "n1", "")
 	if err != nil {
 		return err
 	}
-	if err := be.pollUntil(func() (bool, error) { return be.n.Cluster.IsLeader(), nil }); err != nil {
+	if err := be.pollUntil(func() (bool, error) { return be.node.Cluster.IsLeader(), nil }); err != nil {
 		return err
 	}
 	start := time.Now()
+	// Report progress after each tenth of the records, but not more often than every minProgressStep records.
+	const minProgressStep = 1 << 18
+	progressStep := max(be.Records/10, minProgressStep)
 	for done := 0; done < be.Records; {
-		part := min(be.Records-done, max(be.Records/10, 1<<18))
+		part := min(be.Records-done, progressStep)
 		if err := be.commitRecords(part, uint64(done)); err != nil {
 			return err
 		}
@@ -345,16 +364,16 @@ func (be *bench) fillLedger() (err error) {
 		be.Progress(fmt.Sprintf("  %d records after %v, %d MB resident", done, time.Since(start).Round(time.Second),
 			resident.Bytes()>>20))
 	}
-	be.out.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
+	be.results.AppendPerSecond = float64(be.Records) / time.Since(start).Seconds()
 	return nil
 }
 
-// waitForSegments waits until every closed run (a full range of journal entries) has been archived from the state to a
-// segment file.
+// waitForSegments waits until every closed run has been archived. A run is a range of journal entries, and it is closed
+// once it is full. Archiving moves it from the state database to a segment file.
 func (be *bench) waitForSegments() error {
 	return be.pollUntil(func() (bool, error) {
-		s := be.n.History.Stats()
-		return s.Waiting == 0 && be.n.ClosedRuns() == 0, nil
+		s := be.node.History.Stats()
+		return s.Waiting == 0 && be.node.ClosedRuns() == 0, nil
 	})
 }
 
@@ -363,7 +382,9 @@ func (be *bench) waitForSegments() error {
 func (be *bench) measureCommits() error {
 	// The large seeds here and below differ from those that fillLedger has used.
 	p := be.newProducer(1 << 40)
-	probe := func(more func(i int) bool) (p99 float64, err error) {
+	// measureP99 commits one alert after another for as long as more returns true, and returns the 99th percentile of
+	// their latencies in milliseconds.
+	measureP99 := func(more func(i int) bool) (p99 float64, err error) {
 		var latenciesMs []float64
 		for i := 0; more(i); i++ {
 			b, err := p.batch(wire.ClassAlarm, 1)
@@ -371,7 +392,7 @@ func (be *bench) measureCommits() error {
 				return 0, err
 			}
 			start := time.Now()
-			if _, err := be.n.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
+			if _, err := be.node.mesh.AppendOwn(be.ctx, [][]byte{b}); err != nil {
 				return 0, err
 			}
 			latenciesMs = append(latenciesMs, float64(time.Since(start).Microseconds())/1000)
@@ -385,15 +406,19 @@ func (be *bench) measureCommits() error {
 		return latenciesMs[len(latenciesMs)*99/100], nil
 	}
 	var idle, archiving []float64
-	for round := range 3 { // alternate, so that other load on the machine affects both
-		idleP99, err := probe(func(i int) bool { return i < 400 })
+	// Alternate between the two measurements, so that other load on the machine affects both. The median of each is
+	// reported.
+	const rounds, idleCommits = 3, 400
+	for round := range rounds {
+		idleP99, err := measureP99(func(i int) bool { return i < idleCommits })
 		if err != nil {
 			return err
 		}
 		if err := be.commitRecords(journal.RunRecordsMax, uint64(1<<41+round)); err != nil { // closes one run
 			return err
 		}
-		archivingP99, err := probe(func(i int) bool { return i == 0 || be.n.ClosedRuns() > 0 })
+		// Commit at least one alert, and continue until the run has been archived.
+		archivingP99, err := measureP99(func(i int) bool { return i == 0 || be.node.ClosedRuns() > 0 })
 		if err != nil {
 			return err
 		}
@@ -402,41 +427,41 @@ func (be *bench) measureCommits() error {
 	}
 	slices.Sort(idle)
 	slices.Sort(archiving)
-	be.out.IdleP99 = idle[len(idle)/2]
-	be.out.ArchivingP99 = archiving[len(archiving)/2]
+	be.results.IdleP99 = idle[len(idle)/2]
+	be.results.ArchivingP99 = archiving[len(archiving)/2]
 	return nil
 }
 
 // measureState measures the size of the state and the segments, the size and duration of a snapshot, and the idle
 // memory use.
 func (be *bench) measureState() error {
-	info, err := os.Stat(filepath.Join(be.n.Config.Data, format.StateDir, "state.db"))
+	info, err := os.Stat(filepath.Join(be.node.Config.Data, format.StateDir, "state.db"))
 	if err != nil {
 		return err
 	}
-	be.out.StateBytes = info.Size()
-	runs, err := be.n.mesh.Runs()
+	be.results.StateBytes = info.Size()
+	runs, err := be.node.mesh.Runs()
 	if err != nil {
 		return err
 	}
 	for _, r := range runs {
 		// A run (a range of journal entries) is Sealed once it has been written to a segment file.
 		if r.Sealed {
-			be.out.Segments++
-			be.out.SegmentRecords += r.Records
-			be.out.SegmentBytes += r.Size
+			be.results.Segments++
+			be.results.SegmentRecords += r.Records
+			be.results.SegmentBytes += r.Size
 		}
 	}
-	be.out.BytesPerRecord = float64(be.out.SegmentBytes) / float64(max(be.out.SegmentRecords, 1))
+	be.results.BytesPerRecord = float64(be.results.SegmentBytes) / float64(max(be.results.SegmentRecords, 1))
 	count := &byteCount{}
 	start := time.Now()
-	if _, err := be.n.mesh.State.Copy(count); err != nil {
+	if _, err := be.node.mesh.State.Copy(count); err != nil {
 		return err
 	}
-	be.out.Snapshot = time.Since(start).Seconds()
-	be.out.SnapshotBytes = count.n
+	be.results.SnapshotSeconds = time.Since(start).Seconds()
+	be.results.SnapshotBytes = count.n
 	debug.FreeOSMemory()
-	be.out.ResidentBytes = resident.Bytes()
+	be.results.ResidentBytes = resident.Bytes()
 	return nil
 }
 
@@ -452,7 +477,7 @@ var _ io.Writer = (*byteCount)(nil)
 // measureRestart stops the node, and measures the time until a new one has committed an alert and listed the newest
 // alerts.
 func (be *bench) measureRestart() error {
-	cfg := *be.n.Config
+	cfg := *be.node.Config
 	if err := be.stop(); err != nil {
 		return err
 	}
@@ -461,8 +486,9 @@ func (be *bench) measureRestart() error {
 	if err != nil {
 		return err
 	}
-	be.n = n
-	b, err := be.newProducer(1<<42).batch(wire.ClassAlarm, 1)
+	be.node = n
+	const seed = 1 << 42 // differs from the seeds of the earlier steps
+	b, err := be.newProducer(seed).batch(wire.ClassAlarm, 1)
 	if err != nil {
 		return err
 	}
@@ -475,13 +501,13 @@ func (be *bench) measureRestart() error {
 	if _, err := n.records.Reader.Alerts(be.ctx, api.AlertFilter{Newest: true, Limit: 10}); err != nil {
 		return err
 	}
-	be.out.Restart = time.Since(start).Seconds()
+	be.results.RestartSeconds = time.Since(start).Seconds()
 	return nil
 }
 
 // measureJoin adds a second node, and measures the time until it votes and until it holds all segments.
 func (be *bench) measureJoin() error {
-	invite, err := be.n.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
+	invite, err := be.node.tree.Invite(be.ctx, api.InviteRequest{Purpose: "node", Name: "n2", TTL: time.Hour})
 	if err != nil {
 		return err
 	}
@@ -491,16 +517,17 @@ func (be *bench) measureJoin() error {
 		return err
 	}
 	err = be.pollUntil(func() (bool, error) { return second.mesh.IsMember(), nil })
-	be.out.NewNodeVotes = time.Since(start).Seconds()
+	be.results.SecondsUntilNewNodeVotes = time.Since(start).Seconds()
 	if err == nil {
 		err = be.pollUntil(func() (bool, error) {
 			runs, err := second.mesh.Runs()
-			return err == nil &&
-				!slices.ContainsFunc(runs, func(r *journal.Run) bool {
-					return r.Sealed && !slices.Contains(r.Holders, "n2")
-				}), err
+			if err != nil {
+				return false, err
+			}
+			lacksSegment := func(r *journal.Run) bool { return r.Sealed && !slices.Contains(r.Holders, "n2") }
+			return !slices.ContainsFunc(runs, lacksSegment), nil
 		})
-		be.out.NewNodeHasAllSegments = time.Since(start).Seconds()
+		be.results.SecondsUntilNewNodeHasAllSegments = time.Since(start).Seconds()
 	}
 	return errors.Join(err, second.Stop())
 }
@@ -516,13 +543,13 @@ func NewAlertSource(ctx context.Context, b LedgerBenchmark) (*AlertSource, error
 
 // Fill commits this many alerts to a node's ledger. Each seed gives other alerts.
 func (s *AlertSource) Fill(n *Node, records int, seed uint64) error {
-	s.bench.n = n
+	s.bench.node = n
 	return s.bench.commitRecords(records, seed)
 }
 
 // NewGenerator returns a function that makes the next alert record for a node.
 func (s *AlertSource) NewGenerator(n *Node, seed uint64) func() (journal.Record, error) {
-	s.bench.n = n
+	s.bench.node = n
 	p := s.bench.newProducer(seed)
 	templates := s.bench.templates
 	next := 0

@@ -21,10 +21,10 @@ import (
 )
 
 // Process holds the hooks of a node that runs in its own process. Only such a node reloads its configuration, makes
-// scheduled backups and can be upgraded; for an upgrade, Run returns upgrade.ErrSwitch.
+// scheduled backups and can be upgraded. To switch to a new program version, the node's Run returns upgrade.ErrSwitch.
 type Process struct {
 	Load   func() (*config.Config, error) // reads the configuration again
-	Level  *slog.LevelVar                 // of the logger
+	Level  *slog.LevelVar                 // the logger's level, which a reload updates
 	Hangup <-chan os.Signal
 }
 
@@ -36,16 +36,16 @@ func CheckConfig(cfg *config.Config) error {
 	if missing := cfg.MissingFiles(); len(missing) > 0 {
 		return missing
 	}
-	var errs [6]error
-	_, errs[0] = enrich.OpenZones(cfg)
-	_, errs[1] = cfg.Passphrase()
-	_, errs[2] = masking.ReadMasking(cfg.Masking)
+	_, zonesErr := enrich.OpenZones(cfg)
+	_, passphraseErr := cfg.Passphrase()
+	_, maskingErr := masking.ReadMasking(cfg.Masking)
+	var sigmaErr error
 	if cfg.SigmaValuesFile != "" {
-		_, errs[3] = sigma.ReadValues(cfg.SigmaValuesFile)
+		_, sigmaErr = sigma.ReadValues(cfg.SigmaValuesFile)
 	}
-	_, errs[4] = enrich.Open(cfg, slog.New(slog.DiscardHandler))
-	_, errs[5] = collectormod.OpenPacks(cfg)
-	return errors.Join(errs[:]...)
+	_, enrichErr := enrich.Open(cfg, slog.New(slog.DiscardHandler))
+	_, packsErr := collectormod.OpenPacks(cfg)
+	return errors.Join(zonesErr, passphraseErr, maskingErr, sigmaErr, enrichErr, packsErr)
 }
 
 // reload rereads the configuration and applies the changes that need no restart. An invalid configuration changes
@@ -63,22 +63,30 @@ func (n *Node) reload() (config.Reloaded, error) {
 	}
 	previous := n.Live.Load()
 	var updated *config.Config
-	var r config.Reloaded
+	var result config.Reloaded
 	if err == nil {
-		updated, r = previous.Reload(next, n.Started)
-		r.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
+		// updated is the configuration that will be in force. result lists the changes that are applied now, and those
+		// that need a restart. A setting also counts as changed if a file that it names was modified after the node
+		// started.
+		updated, result = previous.Reload(next, n.Started)
+		// Apply the configuration. A traffic source or log input that cannot be opened does not fail the reload, and is
+		// listed in result.Failed.
+		result.Failed, err = n.settings.Manager.Reload(context.Background(), updated)
 	}
 	if err != nil {
 		n.Log.Error("the configuration was rejected: the node keeps its previous configuration", "error", err)
 		return config.Reloaded{}, api.Problemf(api.CodeRefused, "the node keeps its previous configuration", "%v", err)
 	}
 	n.Live.Store(updated)
-	n.Log.Info("the configuration was read again", "applied", strings.Join(r.Applied, ","),
-		"needs_restart", strings.Join(r.Restart, ","))
-	if g := updated.Governor; g != previous.Governor { // otherwise keep the limit set by `uplink limit`
+	n.Log.Info("the configuration was read again", "applied", strings.Join(result.Applied, ","),
+		"needs_restart", strings.Join(result.Restart, ","))
+	// The governor limits uploads to the parent site to a percentage (Upward) of the link's bandwidth (Link). Reset its
+	// rate only if these settings have changed, so that a limit set with the command `uplink limit` survives other
+	// reloads.
+	if g := updated.Governor; g != previous.Governor {
 		n.sensor.Governor.Bucket().Set(governor.Limits{Link: g.Link, UploadPercent: g.Upward}.Rate())
 	}
-	return r, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
+	return result, n.opt.Process.Level.UnmarshalText([]byte(updated.Log.Level))
 }
 
 func (n *Node) reloadOnHangup(ctx context.Context) error {
@@ -117,13 +125,15 @@ func (n *Node) registerMachineMetrics() {
 	})
 }
 
-// initLimits computes the limits for this machine and registers the metrics of their use.
+// initLimits computes the capacity limits, whose defaults depend on this machine's memory and disk size. It registers
+// metrics that show how much of each limit is used.
 func (n *Node) initLimits() error {
-	// Self returns a function that samples the resources of this process.
-	self, _ := governor.Self()() // unreadable values are 0, which gives the largest defaults
+	// Self returns a function that measures this process's resources, including the memory available to it.
+	sampleResources := governor.Self()
+	resources, _ := sampleResources() // unreadable values are 0, which gives the largest defaults
 	volume, _ := durable.VolumeSize(n.Config.Data)
 	n.Limits = limits.NewSet(n.Config.Limits.Settable, limits.Machine{
-		Memory: int64(self.Memory),
+		Memory: int64(resources.Memory),
 		Volume: int64(volume),
 	})
 	publish := func(f telemetry.Family, value func(limits.Use) float64) {

@@ -30,18 +30,19 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// restoringFile marks a data directory into which a backup is being restored. A repeated restore may discard the
-// directory's content.
+// restoringFile marks a data directory into which a backup is being restored. If a restore finds this file, an earlier
+// restore was interrupted, and its partial state may be deleted.
 const restoringFile = "restoring"
 
-// RecoveryResult describes a site after Restore or RecoverQuorum.
+// RecoveryResult describes a site after Restore or RecoverQuorum. Index is the index of the last Raft entry applied to
+// its state.
 type RecoveryResult struct {
 	Site     identity.Site `json:"site"`
 	Node     string        `json:"node"`
 	DataAsOf time.Time     `json:"through"` // time of the backup, or of the last entry that this node applied
 	Index    uint64        `json:"index"`
-	Revoked  []string      `json:"revoked"`           // nodes of the old site
-	Segments int           `json:"segments"`          // restored
+	Revoked  []string      `json:"revoked"`           // nodes of the old site, whose membership is revoked
+	Segments int           `json:"segments"`          // number of archive segments restored
 	Damaged  []string      `json:"damaged,omitempty"` // segments that are damaged in the backup
 
 	// The remaining fields are set only by Restore. Parent is the parent site, which sends back the data that it has
@@ -64,85 +65,98 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	if err := gmcrypto.SelfTest(); err != nil {
 		return nil, fmt.Errorf("check the cryptography: %w", err)
 	}
-	key, err := enrol.ParseRecovery(opt.Key)
+	recoveryKey, err := enrol.ParseRecovery(opt.Key)
 	if err != nil {
 		return nil, err
 	}
-	source, err := backup.Open(opt.From)
+	backupCopy, err := backup.Open(opt.From)
 	if err != nil {
 		return nil, err
 	}
-	if site := identity.Site(cfg.Site); source.Keys.Site != site {
-		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", source.Keys.Site, cfg.Data, site)
+	if site := identity.Site(cfg.Site); backupCopy.Keys.Site != site {
+		return nil, fmt.Errorf("this is a backup of %s, and %s is configured for %s", backupCopy.Keys.Site, cfg.Data,
+			site)
 	}
-	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", source.Keys.Site, source.Node,
-		beijing.Stamp(source.At)))
-	sealer, err := source.Verify(key)
+	opt.Progress(fmt.Sprintf("checking the backup that %s/%s made at %s", backupCopy.Keys.Site, backupCopy.Node,
+		beijing.Stamp(backupCopy.At)))
+	// Verify checks the backup, and returns the sealer that decrypts the site's records.
+	sealer, err := backupCopy.Verify(recoveryKey)
 	if err != nil {
 		return nil, err
 	}
 	if err := prepareRestoreDir(cfg.Data); err != nil {
 		return nil, err
 	}
-	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), restoreTables(identity.Site(cfg.Site)))
+	state, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), restoreTables(identity.Site(cfg.Site)))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
-	snapshot, err := source.OpenState()
+	// This Close is for the error paths. On success, reinitializeSite closes the state and reports the error.
+	defer func() { _ = state.Close() }()
+	snapshot, err := backupCopy.OpenState()
 	if err != nil {
 		return nil, err
 	}
-	if err := f.Restore(snapshot); err != nil {
+	if err := state.Restore(snapshot); err != nil {
 		return nil, err
 	}
-	out := &RecoveryResult{Site: source.Keys.Site, Node: cfg.Node, DataAsOf: source.At, Result: &nodefiles.Result{}}
-	if err := checkNodeNameUnused(f, out.Site, cfg.Node); err != nil {
+	out := &RecoveryResult{
+		Site:     backupCopy.Keys.Site,
+		Node:     cfg.Node,
+		DataAsOf: backupCopy.At,
+		Result:   &nodefiles.Result{},
+	}
+	if err := checkNodeNameUnused(state, out.Site, cfg.Node); err != nil {
 		return nil, err
 	}
-	opt.Progress(fmt.Sprintf("copying %d segments", source.Segments))
-	n, damaged, err := source.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
+	opt.Progress(fmt.Sprintf("copying %d segments", backupCopy.Segments))
+	segmentCount, damaged, err := backupCopy.CopySegments(ctx, filepath.Join(cfg.Data, format.ArchiveDir), sealer)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range damaged {
 		out.Damaged = append(out.Damaged, d.String())
 	}
-	out.Segments = n
+	out.Segments = segmentCount
 	opt.Progress("copying observations, files and the configuration")
-	merged, err := nodefiles.Restore(source, sealer, &cfg, out.Result)
+	restoredConfig, err := nodefiles.Restore(backupCopy, sealer, &cfg, out.Result)
 	if err != nil {
 		return nil, err
 	}
-	if err := out.noteTreePosition(f, &cfg, source, sealer); err != nil {
+	// Add the site's parent to the result, and the consequences of the restore for the parent, the children and the
+	// site's other nodes.
+	if err := out.noteTreePosition(state, &cfg, backupCopy, sealer); err != nil {
 		return nil, err
 	}
 	opt.Progress("beginning the site anew")
-	commands, err := restoreCommands(source, key, sealer, cfg.Node)
+	commands, err := restoreCommands(backupCopy, recoveryKey, sealer, cfg.Node)
 	if err != nil {
 		return nil, err
 	}
-	if err := reinitializeSite(&cfg, f, opt.Logger, out, "the site was restored from a backup",
+	if err := reinitializeSite(&cfg, state, opt.Logger, out, "the site was restored from a backup",
 		commands...); err != nil {
 		return nil, err
 	}
-	pass, err := merged.Passphrase()
+	passphrase, err := restoredConfig.Passphrase()
 	if err != nil {
 		return nil, err
 	}
+	// Restore the credentials from the newest backup, even if the data comes from an older one. The site may have
+	// changed its key in between, and other sites accept only the latest key.
 	if err := enrol.Restore(enrol.Config{
 		Dir:        cfg.Data,
 		Site:       out.Site,
 		Node:       cfg.Node,
-		Passphrase: pass,
+		Passphrase: passphrase,
 		Logger:     opt.Logger,
 		Progress:   opt.Progress,
-	}, source.NewestKeys(key), key); err != nil {
+	}, backupCopy.NewestKeys(recoveryKey), recoveryKey); err != nil {
 		return nil, err
 	}
-	if err := clockguard.SetLastKnownTime(cfg.Data, source.At); err != nil {
+	if err := clockguard.SetLastKnownTime(cfg.Data, backupCopy.At); err != nil {
 		return nil, err
 	}
+	// Record that the data directory has the current format.
 	if err := format.Mark(cfg.Data); err != nil {
 		return nil, err
 	}
@@ -164,18 +178,18 @@ func RestoreDefaults(from, recoveryKey string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	known := nodefiles.Addresses(source, sealer)
-	known["site"] = source.Keys.Site.String()
-	return known, nil
+	defaults := nodefiles.Addresses(source, sealer)
+	defaults["site"] = source.Keys.Site.String()
+	return defaults, nil
 }
 
-// restoreTables returns the tables of a state that is being restored.
+// restoreTables returns the table definitions for the state machine during a restore.
 func restoreTables(site identity.Site) []fsm.Spec {
 	specs := Specs()
 	for _, s := range specs {
 		for i, t := range s.Tables {
 			if t.Name == schema.TableUsers {
-				// This variant of the users table is used only during a restore.
+				// This variant of the users table applies the command that skips account numbers; see restoreCommands.
 				s.Tables[i].Table = user.RestoreTable{}
 			}
 		}
@@ -183,17 +197,22 @@ func restoreTables(site identity.Site) []fsm.Spec {
 	return module.Tables(site, specs)
 }
 
-// restoreCommands returns the commands that record the restore in the site's state and skip a range of account numbers.
+// restoreCommands returns two ledger commands. The first records the restore, with the site's public keys from this
+// backup and from the newest backup.
+//
+// The second command skips a range of account numbers. Accounts that were created after the backup are lost, but the
+// audit trails of the sites above still refer to their numbers. Reusing such a number would attribute those entries to
+// a different user.
 func restoreCommands(
 	source *backup.Copy, key *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, node string,
 ) ([]ledger.Command, error) {
-	record := restores.Record{At: time.Now(), Through: source.At, From: source.Node, Node: node}
+	record := restores.Record{At: time.Now(), CompleteThrough: source.At, LostNode: source.Node, Node: node}
 	for _, keys := range []*enrol.Recoverable{source.Keys, source.NewestKeys(key)} {
-		public, _, err := keys.Open(key)
+		publicKey, _, err := keys.Open(key)
 		if err != nil {
 			return nil, err
 		}
-		record.Keys = append(record.Keys, public.Bytes())
+		record.Keys = append(record.Keys, publicKey.Bytes())
 	}
 	body, err := restores.EncodeCommand(record, sealer)
 	return []ledger.Command{
@@ -210,6 +229,7 @@ func newCommand(kind uint16, body []byte) ledger.Command {
 // prepareRestoreDir prepares dir for a restored state. It deletes only the leftovers of an interrupted restore, never
 // the data of a node or an operator.
 func prepareRestoreDir(dir string) error {
+	// Refuse a directory of a newer release.
 	if err := format.Check(dir); err != nil {
 		return err
 	}
@@ -239,16 +259,16 @@ func prepareRestoreDir(dir string) error {
 
 // RecoverQuorum makes a stopped node the only node of its site, with the data that it has. It is for a site that has
 // permanently lost most of its nodes. Data that only those nodes had is lost, and none of them may be started again.
-// Unless accept is set, it changes nothing and only reports the node's state.
-func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryResult, error) {
+// Unless confirmed is set, it changes nothing and only reports the node's state.
+func RecoverQuorum(cfg config.Config, log *slog.Logger, confirmed bool) (*RecoveryResult, error) {
 	if err := lockAndMigrate(&cfg, log); err != nil {
 		return nil, err
 	}
-	pass, err := cfg.Passphrase()
+	passphrase, err := cfg.Passphrase()
 	if err != nil {
 		return nil, err
 	}
-	cred, err := enrol.Load(cfg.Data, pass)
+	cred, err := enrol.Load(cfg.Data, passphrase)
 	if err != nil {
 		return nil, err
 	}
@@ -257,45 +277,49 @@ func RecoverQuorum(cfg config.Config, log *slog.Logger, accept bool) (*RecoveryR
 		return nil, err
 	}
 	defer func() { _ = unlock() }() // the lock is released when the process exits anyway
-	f, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), tables(identity.Site(cfg.Site)))
+	state, err := fsm.Open(filepath.Join(cfg.Data, format.StateDir), tables(identity.Site(cfg.Site)))
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // a second Close; only the first one's error matters
+	// This Close is for the error paths. The other paths close the state themselves and report the error.
+	defer func() { _ = state.Close() }()
 	out := &RecoveryResult{Site: cred.Member.Site, Node: cfg.Node}
 	if info, err := os.Stat(filepath.Join(cfg.Data, format.StateDir, "state.db")); err == nil {
 		out.DataAsOf = info.ModTime() // time of the last commit that it has seen
 	}
-	if !accept {
-		out.Index, _ = f.Applied()
+	if !confirmed {
+		out.Index, _ = state.Applied()
 		// The commands are discarded. The call only fills in out.Revoked.
-		_, err := out.recoveryCommands(&cfg, f, "")
-		return out, errors.Join(err, f.Close())
+		_, err := out.recoveryCommands(&cfg, state, "")
+		return out, errors.Join(err, state.Close())
 	}
-	// The file's time is that of the last commit, and other nodes may have been the leader for a while before it.
+	// CompleteThrough is the time up to which the state is known to be complete. DataAsOf is only the time of this
+	// node's last commit, and the node may have been behind the leader by then. So subtract an hour as a safety margin.
 	record := restores.Record{
-		At:      time.Now(),
-		Through: out.DataAsOf.Add(-time.Hour),
-		Keys:    [][]byte{cred.SiteKey().Public().Bytes()},
-		Node:    cfg.Node,
+		At:              time.Now(),
+		CompleteThrough: out.DataAsOf.Add(-time.Hour),
+		Keys:            [][]byte{cred.SiteKey().Public().Bytes()},
+		Node:            cfg.Node,
 	}
 	body, err := restores.EncodeCommand(record, cred.Sealer)
 	if err != nil {
 		return nil, err
 	}
-	return out, reinitializeSite(&cfg, f, log, out, "the site lost its quorum", newCommand(docstore.KindChange, body))
+	return out, reinitializeSite(&cfg, state, log, out, "the site lost its quorum",
+		newCommand(docstore.KindChange, body))
 }
 
-// reinitializeSite starts a new epoch of the site, with this node as the only member of its Raft group.
+// reinitializeSite makes this node the only member of the site's Raft group, and closes the state machine. It also
+// starts a new epoch, a new series of the site's record numbers.
 func reinitializeSite(
 	cfg *config.Config,
-	f *fsm.FSM,
+	state *fsm.FSM,
 	log *slog.Logger,
 	out *RecoveryResult,
 	reason string,
-	more ...ledger.Command,
+	extraCommands ...ledger.Command,
 ) error {
-	commands, err := out.recoveryCommands(cfg, f, reason)
+	commands, err := out.recoveryCommands(cfg, state, reason)
 	if err != nil {
 		return err
 	}
@@ -308,11 +332,11 @@ func reinitializeSite(
 		Node:      cfg.Node,
 		Dir:       filepath.Join(cfg.Data, format.RaftDir),
 		Advertise: advertise,
-		FSM:       f,
+		FSM:       state,
 		Logger:    log,
-	}, append(commands, more...)...); err != nil {
+	}, append(commands, extraCommands...)...); err != nil {
 		return err
 	}
-	out.Index, _ = f.Applied()
-	return f.Close()
+	out.Index, _ = state.Applied()
+	return state.Close()
 }

@@ -29,7 +29,9 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// healthOrder is the order of the checks in a health report. Checks that it does not name come last.
+// healthOrder is the order of the checks in a health report. Checks that it does not name come last. Some names are not
+// obvious: "shelves" checks the stored observations, "parts" reports services that have panicked, and "lanes" reports
+// halted streams.
 var healthOrder = []string{
 	"shelves", "topology", "backup", "ledger", "state machine", "parts", "lanes",
 	"history", "intake", "events", "share", "parent", "capture", "enforcement",
@@ -55,36 +57,40 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 		Health:     telemetry.NewHealth(healthOrder...),
 		Lifecycle:  lifecycle.New(opt.Logger),
 	}
-	n.Live.Store(new(*cfg)) // a copy: the settings change cfg, and a reload compares with the file
+	// Live holds the current configuration, which a reload compares with the file. Store a copy there, because the
+	// settings module later modifies cfg.
+	n.Live.Store(new(*cfg))
 	type step struct {
 		name string
 		do   func() error
 	}
 	steps := []step{
 		{"check the cryptography", gmcrypto.SelfTest}, // a faulty processor or binary must not touch a key
-		// a newer release's directory is not touched, not even its lock
+		// Check the format before locking, so that a directory of a newer release is left entirely untouched.
 		{"read the data's format", n.checkFormat},
 		{"lock the data directory", n.lockDataDirectory}, // a second start must not touch a file
 		{"check the data directory", func() error { return damagemod.Inspect(n.Inventory) }},
-		{"check the clock", n.openClockGuard}, // before a migration changes the dates of the files
+		// Check the clock before migrating, because the check may use the modification times of files, which a
+		// migration changes.
+		{"check the clock", n.openClockGuard},
 		{"open the data directory", n.migrate},
 		{"open the node's credentials", n.loadCredentials},
 		{"fit the limits to the machine", n.initLimits},
 		{"watch the node", n.openMonitor},
 	}
-	var ready []step
+	// Every module is opened before any module's Ready function runs.
+	var readySteps []step
 	for _, s := range n.specs() {
 		if s.Open != nil {
 			steps = append(steps, step{"open the " + s.Name, func() error { return s.Open(n.Host) }})
 		}
 		if s.Ready != nil {
-			ready = append(ready, step{"prepare the " + s.Name, s.Ready})
+			readySteps = append(readySteps, step{"prepare the " + s.Name, s.Ready})
 		}
 	}
 	steps = append(steps, step{"connect the modules", func() error { return module.CheckHooks(n.specs()) }})
-	for _, s := range slices.Concat(steps, ready, []step{
-		{"open the console", n.openConsole}, {"open the local API", n.openAPI},
-	}) {
+	listeners := []step{{"open the console", n.openConsole}, {"open the local API", n.openAPI}}
+	for _, s := range slices.Concat(steps, readySteps, listeners) {
 		if err := s.do(); err != nil {
 			return n, fmt.Errorf("%s: %w", s.name, err)
 		}
@@ -111,6 +117,8 @@ func (n *Node) lockDataDirectory() error {
 }
 
 func (n *Node) openClockGuard() error {
+	// The guard detects jumps of the system clock. If its own file is missing, it takes the last known time from the
+	// newest of DataFiles.
 	n.Clock = clockguard.Open(clockguard.Config{
 		Dir:       n.Config.Data,
 		DataFiles: []string{format.StateDir + "/*", format.RaftDir + "/log/*", "shelves.db"},
@@ -121,10 +129,15 @@ func (n *Node) openClockGuard() error {
 }
 
 // openMonitor registers the node's own metrics, health checks and housekeeping services, and opens the metrics page if
-// one is configured. Services start in ascending Order and stop in reverse; Why gives the reason for a service's Order.
+// one is configured.
+//
+// Services start in ascending Order and stop in reverse. Budget limits the time that a service may take to stop. Why
+// gives the reason for its Order, mostly in terms of shutdown. Certificate renewal stops late, because handshakes need
+// a valid certificate until the end. Reloading stops early, so that the configuration does not change during shutdown.
+// The metrics page also stops early, so that it never shows a partly stopped node.
 func (n *Node) openMonitor() error {
 	n.registerMachineMetrics()
-	n.countPanics()
+	n.registerPanicMetric()
 	n.Health.Add("parts", n.checkServicePanics)
 	n.Health.Add("certificate", n.checkCertificate)
 	n.Health.Add("disk", n.checkDisk)
@@ -136,6 +149,8 @@ func (n *Node) openMonitor() error {
 		Restart: true,
 		Why:     "handshakes use the newest certificate until the end",
 	})
+	// Signal handling and releasing memory affect the whole process. They run only if the node is standalone, that is,
+	// not embedded in another program.
 	if n.Standalone {
 		n.Lifecycle.Add(lifecycle.Service{
 			Name:    "reload",
@@ -180,11 +195,12 @@ func shrinkAfterStart(ctx context.Context) error {
 	return nil
 }
 
-// Handler returns the API with the routes of all modules. The local socket and the console each get their own. It is
-// built at the first request, because its schemas are more than half of an idle node's heap.
+// Handler returns an HTTP handler for the API, with the routes of all modules. The local socket and the console each
+// get their own handler. The API is built only at the first request, because its schemas would take more than half of
+// an idle node's heap.
 func (n *Node) Handler(log *slog.Logger) http.Handler {
 	core := api.Core{
-		Node:            status{n},
+		Node:            nodeStatusAPI{n},
 		Site:            n.SiteName(),
 		Users:           n.Users,
 		Requests:        n.approvalService(),
@@ -201,7 +217,7 @@ func (n *Node) Handler(log *slog.Logger) http.Handler {
 }
 
 func (n *Node) openAPI() error {
-	// A node that was given its own network socket has no local API.
+	// opt.Socket is a simulated network that replaces the UDP socket. Such a node has no local API.
 	if n.opt.Socket != nil {
 		return nil
 	}
@@ -215,6 +231,7 @@ func (n *Node) openAPI() error {
 	})
 	if err == nil {
 		n.Lifecycle.Add(lifecycle.Service{
+			// The API has a high Order, so it stops first and no new requests arrive during shutdown.
 			Name:   "api",
 			Order:  520,
 			Budget: 4 * time.Second,

@@ -17,12 +17,13 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// status implements api.Node.
-type status struct{ *Node }
+// nodeStatusAPI implements api.Node, which serves the node's status and health.
+type nodeStatusAPI struct{ *Node }
 
 // Status returns the node's status.
-func (s status) Status(ctx context.Context) (api.Status, error) {
+func (s nodeStatusAPI) Status(ctx context.Context) (api.Status, error) {
 	cert := s.Cred.Certificate()
+	// The intake queues records and commits them to the ledger, the site's replicated store.
 	intake := s.Intake.Stats()
 	out := api.Status{
 		Version:   s.Version,
@@ -40,7 +41,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 		Inputs:    s.collector.InputsStatus(),
 		Detection: s.detection.Status(),
 		Pipeline: api.PipelineStatus{
-			Queued:     intake.Queued,
+			Queued: intake.Queued,
+			// OldSpool holds the records that an earlier release left on disk.
 			Spooled:    intake.Spooled + s.storage.OldSpool.Waiting(),
 			MemoryOnly: intake.Unspooled,
 			Committed:  intake.Committed,
@@ -64,15 +66,17 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Evidence = s.sensor.EvidenceStatus()
 	out.History = s.storage.HistoryStatus()
 	out.Events = s.events.EventsStatus()
-	out.Share = s.forward.ShareStatus()
+	out.Forwarding = s.forward.ShareStatus()
 	out.BlindSpots = s.doctor.BlindSpots(ctx)
 	out.Pipeline.Alerts, out.Pipeline.Records = s.sensor.Service.Counts()
 	// Aggregated counts the alerts that were merged into another alert's record.
 	out.Pipeline.Aggregated = out.Pipeline.Alerts - min(out.Pipeline.Alerts, out.Pipeline.Records)
-	// A missing quorum is normal for a moment at every start and change of leader.
+	// Without a quorum the node accepts no writes. That is normal for a short time at every start and change of leader,
+	// so out.ReadOnly, which holds the reason for the read-only state, stays empty.
 	if !out.Cluster.Quorum {
 		out.State = "read-only"
 	}
+	// Refusal returns the reason why the storage rejects writes, if it does.
 	if reason := storagemod.DescribeReadOnly(s.storage.Refusal(), intake); reason != "" {
 		out.State = "read-only"
 		out.ReadOnly = reason
@@ -82,7 +86,8 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 	out.Damage = s.damage.Losses()
 	out.KeyProblem = s.tree.Keys.LastError()
 	out.HaltedStreams = s.mesh.Halted()
-	// Report a revocation of this node only if it comes from its own site or the parent.
+	// Revoked describes the last time that a site rejected this node as revoked, and By is that site. Report the
+	// rejection only if it came from this node's own site or from the parent site.
 	if r := s.mesh.Link.Revoked(); r != nil && (r.By == s.Site || r.By.String() == s.Parent().GetSite()) {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
@@ -91,7 +96,7 @@ func (s status) Status(ctx context.Context) (api.Status, error) {
 }
 
 // Health runs all health checks.
-func (s status) Health(ctx context.Context) (api.Health, error) {
+func (s nodeStatusAPI) Health(ctx context.Context) (api.Health, error) {
 	stateNames := map[telemetry.State]string{
 		telemetry.OK:       "ok",
 		telemetry.Degraded: "degraded",
@@ -140,20 +145,23 @@ const (
 // checkDisk checks the free disk space. Its message says how many MiB must be freed for the check to pass.
 func (n *Node) checkDisk(context.Context) (telemetry.State, string) {
 	free, err := durable.FreeSpace(n.Config.Data)
+	const mib = 1 << 20
+	freeMiB := free / mib
 	minFree := cmp.Or(uint64(n.Config.Limits.FreeBytes), diskFailBytes)
 	switch {
 	case err != nil:
 		return telemetry.Degraded, err.Error()
 	case free < minFree:
+		neededMiB := max(minFree, diskWarnBytes) / mib
 		return telemetry.Failing, fmt.Sprintf("%d MiB free: the ledger takes nothing more; %d MiB are missing",
-			free>>20, max(minFree, diskWarnBytes)>>20-free>>20)
+			freeMiB, neededMiB-freeMiB)
 	case free < diskWarnBytes:
-		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", free>>20, diskWarnBytes>>20-free>>20)
+		return telemetry.Degraded, fmt.Sprintf("%d MiB free; %d MiB are missing", freeMiB, diskWarnBytes/mib-freeMiB)
 	}
 	return telemetry.OK, ""
 }
 
-func (n *Node) countPanics() {
+func (n *Node) registerPanicMetric() {
 	n.AddFamily(telemetry.Family{
 		Name:   "fengsui_part_panics_total",
 		Help:   "Panics of a part of the node; it was started again.",

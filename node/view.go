@@ -26,13 +26,17 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recoveryCommands returns commands that revoke the other nodes and begin a new epoch, so that the parent never
-// mistakes a new record for an old one.
+// recoveryCommands returns the ledger commands that revoke the site's other nodes and begin a new epoch. It also lists
+// the revoked nodes in r.Revoked. f is the site's replicated state.
+//
+// An epoch is a generation of the site's record numbering. With a new epoch, the parent never mistakes a new record for
+// an old one with the same number.
 func (r *RecoveryResult) recoveryCommands(
 	cfg *config.Config, f *fsm.FSM, reason string,
 ) (list []ledger.Command, err error) {
 	now := time.Now()
 	add := func(kind uint16, body []byte) {
+		// Version is the version of the body's layout.
 		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
 		_, _ = rand.Read(c.ID[:]) // never fails
 		list = append(list, c)
@@ -51,9 +55,11 @@ func (r *RecoveryResult) recoveryCommands(
 			if err != nil {
 				return err
 			}
+			// KindDecide is the command that approves, rejects or, as here, revokes a member.
 			add(register.KindDecide, body)
 			r.Revoked = append(r.Revoked, m.Node)
 		}
+		// Own returns the state of the site's own journal, of which only the current epoch is needed.
 		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
 		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
 		return err
@@ -61,22 +67,25 @@ func (r *RecoveryResult) recoveryCommands(
 	return list, err
 }
 
-// noteTreePosition adds to the result the consequences of the restored site's position in the tree: its parent,
-// children and other nodes.
+// noteTreePosition reads the restored site's parent, child sites and other nodes from state. It records the parent in
+// r, and adds to r the notes about the data that may be missing since the backup.
 func (r *RecoveryResult) noteTreePosition(
-	f *fsm.FSM, cfg *config.Config, source *backup.Copy, sealer *gmcrypto.Sealer,
+	state *fsm.FSM, cfg *config.Config, restoredBackup *backup.Copy, sealer *gmcrypto.Sealer,
 ) error {
-	addresses := nodefiles.Addresses(source, sealer)
+	addresses := nodefiles.Addresses(restoredBackup, sealer)
 	position := nodefiles.TreePosition{Address: cmp.Or(addresses["advertise"], addresses["listen"])}
-	err := f.View(func(tx *bbolt.Tx) error {
+	err := state.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
 		parent, errParent := register.ParentOf(b)
 		nodes, errNodes := register.Members(b, wire.PurposeNode)
 		sites, errSites := register.Members(b, wire.PurposeSite)
 		for _, m := range append(nodes, sites...) {
-			if m.State == wire.EnrolApproved && m.Purpose == wire.PurposeSite {
+			if m.State != wire.EnrolApproved {
+				continue
+			}
+			if m.Purpose == wire.PurposeSite {
 				position.Children = append(position.Children, m.Site)
-			} else if m.State == wire.EnrolApproved && m.Node != source.Node {
+			} else if m.Node != restoredBackup.Node {
 				position.Others = append(position.Others, m.Node)
 			}
 		}
@@ -101,11 +110,14 @@ func checkNodeNameUnused(f *fsm.FSM, site identity.Site, node string) error {
 	})
 }
 
-// Entries returns all batches of a class that are still in the state, and not yet archived.
+// Entries returns the journal entries (batches of records) of one class, oldest first, from the start of the journal.
+// It stops at the first entry that has been archived.
 func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 	err = n.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		for from := uint64(1); ; {
-			page, err := journal.Read(b, class, from, 1<<20)
+		const pageBytes = 1 << 20
+		from := uint64(1) // the first position in the journal
+		for {
+			page, err := journal.Read(b, class, from, pageBytes)
 			if err != nil {
 				return err
 			}
@@ -123,7 +135,7 @@ func (n *Node) Entries(class wire.Class) (all []*journal.Entry, err error) {
 // ClosedRuns returns the number of runs (ranges of journal entries, each archived as one segment) that are closed and
 // wait to be archived.
 func (n *Node) ClosedRuns() (count int) {
-	runs, _ := n.mesh.Runs() // the next commit will report an unreadable state
+	runs, _ := n.mesh.Runs() // on error the count is 0; the next commit reports the unreadable state
 	for _, r := range runs {
 		// A run is Dropped from the state once it has been archived.
 		if r.Closed && !r.Dropped {
@@ -135,7 +147,7 @@ func (n *Node) ClosedRuns() (count int) {
 
 // existingSite reads the state that a site must take into account when it joins a parent. The data directory must be
 // locked.
-func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
+func existingSite(cfg *config.Config) (site enrol.ExistingSite, err error) {
 	dir := filepath.Join(cfg.Data, format.StateDir)
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) { // it has never run
 		return site, nil
@@ -146,19 +158,23 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 	}
 	err = f.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(schema.TableRegister))
-		nodes, err1 := register.Members(b, wire.PurposeNode)
-		children, err2 := register.Members(b, wire.PurposeSite)
-		keys, err3 := register.KeysOf(b)
-		parent, err4 := register.ParentOf(b)
-		topologyDoc, err5 := register.TopologyOf(b)
-		site.HasTopology = topologyDoc != nil
+		nodes, errNodes := register.Members(b, wire.PurposeNode)
+		children, errChildren := register.Members(b, wire.PurposeSite)
+		keys, errKeys := register.KeysOf(b)
+		parent, errParent := register.ParentOf(b)
+		topologyDoc, errTopology := register.TopologyOf(b)
+		site.HasTopologyDocument = topologyDoc != nil
+		// The site needs a new key if its stored keys have no certificate chain.
 		site.NeedsNewKey = keys != nil && len(keys.Chain) == 0
 		for _, m := range nodes {
 			if m.State == wire.EnrolApproved && m.Node != cfg.Node {
 				site.OtherNodes = append(site.OtherNodes, m.Node)
 			}
-			// A node that was revoked after the site's keys were last generated (Drawn) still knows them.
-			site.NeedsNewKey = site.NeedsNewKey || m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn()
+			// GetDrawn returns the time when the site's keys were last generated. A node that was revoked after that
+			// time still knows the keys.
+			if m.State == wire.EnrolRevoked && m.DecidedAt > keys.GetDrawn() {
+				site.NeedsNewKey = true
+			}
 		}
 		for _, m := range children {
 			if m.State == wire.EnrolApproved {
@@ -167,15 +183,15 @@ func existingSite(cfg *config.Config) (site enrol.Existing, err error) {
 		}
 		// A parent named by the topology document takes precedence over the registered one. Place returns a site's
 		// position in the document, and Station its addresses.
-		if moved := topologyDoc.Place(identity.Site(cfg.Site)).Parent; moved != "" {
-			site.Parent = &enrol.ParentSite{Site: moved, Addrs: topologyDoc.Station(moved).Addrs}
+		if assignedParent := topologyDoc.Place(identity.Site(cfg.Site)).Parent; assignedParent != "" {
+			site.Parent = &enrol.ParentSite{Site: assignedParent, Addrs: topologyDoc.Station(assignedParent).Addrs}
 		} else if parent != nil {
 			site.Parent = &enrol.ParentSite{Site: identity.Site(parent.Site)}
 			for _, n := range parent.Nodes {
 				site.Parent.Addrs = append(site.Parent.Addrs, n.Address)
 			}
 		}
-		return errors.Join(err1, err2, err3, err4, err5)
+		return errors.Join(errNodes, errChildren, errKeys, errParent, errTopology)
 	})
 	return site, errors.Join(err, f.Close())
 }

@@ -9,8 +9,10 @@ import (
 	"time"
 )
 
-// AppendEVE appends the alert as one JSON line without the line end. The output equals that of encoding/json for type
-// eve, but uses no reflection.
+// AppendEVE appends the alert in Suricata's EVE format, as one JSON line without the line end. The output equals that
+// of encoding/json for type eve, but uses no reflection.
+//
+// Each helper takes a prefix, which is the literal JSON text that precedes the value.
 func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	hasPorts := a.Proto == "TCP" || a.Proto == "UDP" || a.Proto == "SCTP"
 	dst = appendTime(dst, `{"timestamp":`, a.Time)
@@ -28,18 +30,20 @@ func (a *Alert) AppendEVE(dst []byte) ([]byte, error) {
 	}
 	dst = a.appendRule(dst)
 	if a.Target != SideUnknown && a.Src.IsValid() && a.Dst.IsValid() {
+		// a.Target is the side that is attacked. In EVE, "source" is the attacker and "target" is the victim.
 		source, target := a.Src, a.Dst
 		if a.Target == SideSource {
 			source, target = target, source
 		}
 		dst = appendEndpoint(dst, `,"source":{"ip":`, `,"port":`, source, hasPorts)
-		dst = append(appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, hasPorts), '}')
+		dst = appendEndpoint(dst, `},"target":{"ip":`, `,"port":`, target, hasPorts)
+		dst = append(dst, '}') // ends the "target" object
 	}
-	dst = append(dst, '}')
+	dst = append(dst, '}') // ends the "alert" object that appendRule began
 	if a.AppProto != "" {
 		dst = appendText(dst, `,"app_proto":`, a.AppProto)
 	}
-	return append(a.appendExtra(dst), '}'), nil
+	return append(a.appendFengsuiObject(dst), '}'), nil
 }
 
 // appendRule appends the "alert" object without its closing brace.
@@ -61,13 +65,16 @@ func (a *Alert) appendRule(dst []byte) []byte {
 	slices.Sort(keys)
 	prefix := `,"metadata":{`
 	for _, key := range keys {
-		dst = appendList(append(appendText(dst, prefix, key), ':'), a.Metadata[key])
+		dst = appendText(dst, prefix, key)
+		dst = append(dst, ':')
+		dst = appendList(dst, a.Metadata[key])
 		prefix = ","
 	}
 	return append(dst, '}')
 }
 
-func (a *Alert) appendExtra(dst []byte) []byte {
+// appendFengsuiObject appends the "fengsui" object, which holds the fields that Suricata's format lacks.
+func (a *Alert) appendFengsuiObject(dst []byte) []byte {
 	dst = hex.AppendEncode(append(dst, `,"fengsui":{"id":"`...), a.ID[:])
 	dst = appendText(dst, `","detector":`, a.Detector)
 	if a.Indicator != "" {
@@ -97,14 +104,18 @@ func appendList(dst []byte, values []string) []byte {
 	return append(dst, ']')
 }
 
-func appendEndpoint(dst []byte, beforeAddr, beforePort string, end netip.AddrPort, withPort bool) []byte {
-	if addr := end.Addr(); addr.Zone() != "" {
-		dst = appendText(dst, beforeAddr, addr.String())
+func appendEndpoint(dst []byte, addrPrefix, portPrefix string, endpoint netip.AddrPort, withPort bool) []byte {
+	// An IPv6 zone is arbitrary text, so it may need escaping.
+	if addr := endpoint.Addr(); addr.Zone() != "" {
+		dst = appendText(dst, addrPrefix, addr.String())
 	} else {
-		dst = append(addr.AppendTo(append(append(dst, beforeAddr...), '"')), '"')
+		dst = append(dst, addrPrefix...)
+		dst = append(dst, '"')
+		dst = addr.AppendTo(dst)
+		dst = append(dst, '"')
 	}
 	if withPort {
-		dst = appendNumber(dst, beforePort, uint64(end.Port()))
+		dst = appendNumber(dst, portPrefix, uint64(endpoint.Port()))
 	}
 	return dst
 }
@@ -114,7 +125,10 @@ func appendNumber(dst []byte, prefix string, n uint64) []byte {
 }
 
 func appendTime(dst []byte, prefix string, t time.Time) []byte {
-	return append(t.AppendFormat(append(append(dst, prefix...), '"'), timestampLayout), '"')
+	dst = append(dst, prefix...)
+	dst = append(dst, '"')
+	dst = t.AppendFormat(dst, timestampLayout)
+	return append(dst, '"')
 }
 
 // appendText appends prefix and then text as a JSON string. It calls encoding/json only if text may need escaping.

@@ -35,29 +35,29 @@ type openWindow struct {
 	end   time.Time
 }
 
-// Fold aggregates repeated alerts. Of the alerts that agree in detector, rule, indicator, entity, zones, addresses,
-// destination port and outcome within a window, the first is emitted at once. The others are emitted as one summary
-// alert with a count when the window closes.
+// Fold aggregates repeated alerts. An alert repeats another if they agree in detector, rule, indicator, entity, zones,
+// addresses, destination port and outcome. The first such alert is emitted at once, and opens a window of time. The
+// repeats within that window are emitted as one summary alert with a count when the window closes.
 type Fold struct {
-	// Passed counts the alerts emitted without aggregation because the table was full.
+	// Passed counts the alerts emitted without aggregation because the limit on open windows was reached.
 	Passed uint64
 
-	maxWindows int
-	window     time.Duration
-	newID      func() [16]byte
-	emit       func(*Alert)
-	windows    map[foldKey]*openWindow
-	order      []foldKey // by end of window
+	maxWindows   int
+	windowLength time.Duration
+	newID        func() [16]byte
+	emit         func(*Alert)
+	windows      map[foldKey]*openWindow
+	keysByEnd    []foldKey // keys of the open windows, earliest end first
 }
 
-// NewFold returns a Fold. id generates the IDs of its summary alerts. A window of 0 disables aggregation.
-func NewFold(window time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
+// NewFold returns a Fold. id generates the IDs of its summary alerts. A windowLength of 0 disables aggregation.
+func NewFold(windowLength time.Duration, id func() [16]byte, emit func(*Alert)) *Fold {
 	return &Fold{
-		maxWindows: defaultMaxWindows,
-		window:     window,
-		newID:      id,
-		emit:       emit,
-		windows:    map[foldKey]*openWindow{},
+		maxWindows:   defaultMaxWindows,
+		windowLength: windowLength,
+		newID:        id,
+		emit:         emit,
+		windows:      map[foldKey]*openWindow{},
 	}
 }
 
@@ -69,12 +69,13 @@ func (f *Fold) Len() int { return len(f.windows) }
 
 // Add processes an alert. The alerts drive the time: windows that ended before a.Time are closed first.
 func (f *Fold) Add(a *Alert) {
+	// An alert without a count stands for a single occurrence.
 	if a.Count == 0 {
 		a.Count = 1
 		a.First = a.Time
 		a.Last = a.Time
 	}
-	if f.window <= 0 {
+	if f.windowLength <= 0 {
 		f.emit(a)
 		return
 	}
@@ -90,25 +91,35 @@ func (f *Fold) Add(a *Alert) {
 		f.emit(a)
 		return
 	}
-	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.window)}
-	f.order = append(f.order, key)
+	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.windowLength)}
+	f.keysByEnd = append(f.keysByEnd, key)
 	f.emit(a)
 }
 
 func keyOf(a *Alert) foldKey {
 	label := func(name string) string { return strings.Join(a.Metadata[name], " ") }
 	return foldKey{
-		a.Detector, a.GID, a.SID, a.Indicator, a.Rule,
-		a.Entity, a.Src.Addr(), a.Dst.Addr(), a.Dst.Port(), label(zone.LabelSource), label(zone.LabelDestination),
-		a.Outcome, a.Refused(),
+		detector:  a.Detector,
+		gid:       a.GID,
+		sid:       a.SID,
+		indicator: a.Indicator,
+		rule:      a.Rule,
+		entity:    a.Entity,
+		src:       a.Src.Addr(),
+		dst:       a.Dst.Addr(),
+		dport:     a.Dst.Port(),
+		srcZone:   label(zone.LabelSource),
+		dstZone:   label(zone.LabelDestination),
+		outcome:   a.Outcome,
+		refused:   a.Refused(),
 	}
 }
 
-// Previous returns the newest alert that a would repeat if it were passed to Add. It returns nil if Add would emit a at
-// once.
-func (f *Fold) Previous(a *Alert) *Alert {
-	f.Advance(a.Time)
-	open := f.windows[keyOf(a)]
+// Previous returns the newest alert that candidate would repeat if it were passed to Add. It returns nil if Add would
+// emit candidate at once.
+func (f *Fold) Previous(candidate *Alert) *Alert {
+	f.Advance(candidate.Time)
+	open := f.windows[keyOf(candidate)]
 	if open == nil {
 		return nil
 	}
@@ -118,19 +129,20 @@ func (f *Fold) Previous(a *Alert) *Alert {
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
 	n := 0
-	for n < len(f.order) && !now.Before(f.windows[f.order[n]].end) {
-		f.close(f.order[n])
+	for n < len(f.keysByEnd) && !now.Before(f.windows[f.keysByEnd[n]].end) {
+		f.close(f.keysByEnd[n])
 		n++
 	}
-	f.order = f.order[n:] // reslice rather than shift, which in a flood would copy the whole table for each alert
+	// reslice rather than shift, which in a flood would copy the whole table for each alert
+	f.keysByEnd = f.keysByEnd[n:]
 }
 
 // Flush closes every window.
 func (f *Fold) Flush() {
-	for _, key := range f.order {
+	for _, key := range f.keysByEnd {
 		f.close(key)
 	}
-	f.order = f.order[:0]
+	f.keysByEnd = f.keysByEnd[:0]
 }
 
 // close removes a window, and emits its summary alert if it had repeats.

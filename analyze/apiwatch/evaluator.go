@@ -20,15 +20,16 @@ const (
 )
 
 const (
-	minListPeople   = 5   // people in a response for it to count as a list
-	minBulkPeople   = 100 // people in one response that count as a leak, regardless of the caller
-	classifyFirst   = 8   // an endpoint's first responses are all classified
-	classifyEvery   = 64  // of later responses, one in this many
-	columnsMax      = 200
-	maxQuickMembers = 32 // members parsed from a response that is not classified
+	minListPeople          = 5   // a response with data about this many people counts as a list
+	minBulkPeople          = 100 // a response about this many people is a leak, regardless of the caller
+	initialSampleSize      = 8   // an endpoint's first responses, up to this many, are all classified
+	sampleInterval         = 64  // of its later responses, one in this many is classified
+	columnsMax             = 200
+	maxUnclassifiedMembers = 32 // limit on the values parsed from a response that is not classified
 )
 
-// Verdict is the result of evaluating one call.
+// Verdict is the result of evaluating one call. Labels holds the data classes of the values in the response, and
+// Anonymous means that the request had no credentials.
 type Verdict struct {
 	Endpoint string // like "GET 10.1.2.3:80/people/{id}"
 	Path     string // the path template in Endpoint
@@ -56,7 +57,7 @@ type Evaluator struct {
 
 type endpointHistory struct {
 	responses int
-	grade     int // highest data grade of its response members
+	grade     int // the highest grade (level of sensitivity) of its response members
 }
 
 // parsedCall is a call with its request parameters and response members. A member is a named value in the response
@@ -82,7 +83,7 @@ func decodeBody(body []byte) []byte {
 
 // Call evaluates one call.
 func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
-	call := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxQuickMembers)}
+	call := parsedCall{Call: c, vocabulary: &scheme.APIs, members: c.response.fields(maxUnclassifiedMembers)}
 	v.Path, call.parameters = c.route()
 	credentials := call.credentials()
 	v.Endpoint = c.endpoint(v.Path)
@@ -90,7 +91,7 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	hits := call.disclosedPersonalData()
 	tally := personal.Count(hits)
 	// A response with personal data counts as served, whatever its status.
-	served := len(hits) > 0 || c.status < 300 && !call.failed()
+	served := len(hits) > 0 || (c.status < 300 && !call.failed())
 	v.IsAPI = served && len(call.members) > 0
 	v.Guarded = v.Anonymous && !served && c.status == 401
 	call.checkPasswords(&v)
@@ -98,16 +99,18 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 		return v
 	}
 	endpointGrade, disclosedGrade := e.classifyResponse(scheme, &call, &v, tally)
-	if name := call.passwordMember(); name != "" {
+	if name := call.exposedPasswordName(); name != "" {
 		v.addVulnerability(PlainPassword, name)
 	}
 	// An anonymous call should have needed a login if it disclosed personal or sensitive data, modified data, or got a
 	// substantial response from a path whose name marks it as not public.
 	modifies := slices.Contains([]string{"PUT", "PATCH", "DELETE"}, c.method) && (v.IsAPI || c.status == 204)
-	// Guarded lists the words that mark a path as not public.
+	// call.vocabulary.Guarded, which is unrelated to v.Guarded, lists the words that mark a path as not public. A
+	// response with more than three members counts as substantial.
 	privatePath := len(call.members) > 3 && call.vocabulary.Guarded.OccurIn(dataclass.NameOf(v.Path)) &&
 		!containsAny(strings.ToLower(v.Path), "login", "captcha")
-	if v.Anonymous && (len(hits) > 0 || disclosedGrade >= dataclass.Sensitive || modifies || privatePath) {
+	disclosesData := len(hits) > 0 || disclosedGrade >= dataclass.Sensitive
+	if v.Anonymous && (disclosesData || modifies || privatePath) {
 		v.addVulnerability(NoLogin, "")
 	}
 	if endpointGrade > dataclass.Public || len(hits) > 0 {
@@ -115,8 +118,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	}
 	// Personal data is a leak if it went to an anonymous or enumerating caller, in a server error, or in bulk.
 	// Otherwise a list of people only lacks masking.
-	if _, enumerated := v.Flaws[Enumerable]; v.Anonymous || enumerated || c.status >= 500 ||
-		tally.People() >= minBulkPeople {
+	_, enumerated := v.Flaws[Enumerable]
+	if v.Anonymous || enumerated || c.status >= 500 || tally.People() >= minBulkPeople {
 		v.Leaked = tally
 	} else if tally.People() >= minListPeople {
 		v.addVulnerability(Unmasked, "")
@@ -124,8 +127,8 @@ func (e *Evaluator) Call(scheme *dataclass.Scheme, c *Call) (v Verdict) {
 	return v
 }
 
-// disclosedPersonalData returns the personal identifiers in the response. It leaves out those that the caller sent, and
-// the phone numbers of a few contacts in a notice.
+// disclosedPersonalData returns the personal identifiers in the response, except those that the caller sent. It returns
+// nil if they are only a few phone numbers in prose, such as the contacts in a public announcement.
 func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 	text := personal.Plain(pc.response.body)
 	hits := slices.DeleteFunc(personal.Find(text), func(h personal.Hit) bool {
@@ -137,17 +140,25 @@ func (pc *parsedCall) disclosedPersonalData() []personal.Hit {
 		return bytes.HasSuffix(before, []byte(`"`)) || bytes.HasSuffix(before, []byte(`":`)) ||
 			bytes.HasSuffix(before, []byte(">"))
 	}
-	if personal.Count(hits).Serious() || len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
+	// Serious reports whether there is an identity card, bank card or passport number, or a list of phone numbers.
+	if personal.Count(hits).Serious() {
+		return hits
+	}
+	// A few phone numbers count only if they are values in a structured response.
+	if len(pc.members) > 0 && slices.ContainsFunc(hits, isMemberValue) {
 		return hits
 	}
 	return nil
 }
 
-// classifyResponse labels the members of a sample of responses. It returns the highest data grade that the endpoint is
-// known to return, and the highest that this response discloses in clear about a named person.
+// classifyResponse adds the data classes of the response's members to v.Labels. For API responses, it examines only a
+// sample. tally counts the personal identifiers in the response.
+//
+// endpointGrade is the highest grade that the endpoint is known to return. disclosedGrade is the highest grade of
+// unmasked personal data in this response. It is 0 unless the response also shows a person's name.
 func (e *Evaluator) classifyResponse(
 	scheme *dataclass.Scheme, call *parsedCall, v *Verdict, tally personal.Tally,
-) (endpointGrade, disclosed int) {
+) (endpointGrade, disclosedGrade int) {
 	if !v.IsAPI {
 		v.Labels = scheme.LabelsOf(tally)
 		return 0, 0
@@ -157,71 +168,76 @@ func (e *Evaluator) classifyResponse(
 	hasPersonName := false
 	history.responses++
 	// Besides the sample, classify any response with personal data while the endpoint has no grade yet.
-	if history.responses <= classifyFirst || history.responses%classifyEvery == 0 ||
-		tally != nil && history.grade == 0 {
+	sampled := history.responses <= initialSampleSize || history.responses%sampleInterval == 0
+	needsGrade := tally != nil && history.grade == 0
+	if sampled || needsGrade {
 		call.members = call.response.fields(fieldsMax)
 		for _, column := range columnsOf(call.members) {
 			label := scheme.Classify(column)
 			class := scheme.Class(label.Class)
 			// Skip members without a class, and matches inside free text unless the response has personal identifiers.
-			if class == nil || label.Basis == dataclass.InText && tally == nil {
+			if class == nil || (label.Basis == dataclass.InText && tally == nil) {
 				continue
 			}
 			v.Labels = append(v.Labels, label)
 			history.grade = max(history.grade, class.Grade)
 			// Form is the format of a class's values. A "*" shows that the name is masked.
-			hasPersonName = hasPersonName || class.Form == "name" && !strings.Contains(column.Values[0], "*")
-			// Count personal data that has no fixed format and is not masked. Identifiers with a format are counted in
-			// tally.
+			if !hasPersonName && class.Form == "name" {
+				hasPersonName = !strings.Contains(column.Values[0], "*")
+			}
+			// Count personal data that has no fixed format, unless its values are Protected (masked, hashed or
+			// encrypted). Identifiers with a format are counted in tally.
 			if class.Form == "" && class.Category == dataclass.Personal && label.Basis != dataclass.Protected {
-				disclosed = max(disclosed, class.Grade)
+				disclosedGrade = max(disclosedGrade, class.Grade)
 			}
 		}
 	}
 	e.endpoints.put(key, history)
 	if !hasPersonName {
-		disclosed = 0
+		disclosedGrade = 0
 	}
-	return history.grade, disclosed
+	return history.grade, disclosedGrade
 }
 
 // columnsOf groups the values of members by name. A name that is empty or is itself personal data becomes the wildcard.
 func columnsOf(members fields) (columns []dataclass.Column) {
 	index := map[string]int{}
 	for _, m := range members {
-		if personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") || personal.Redact(m.name) != m.name ||
-			m.name == "" {
+		nameIsPersonalData := personal.IsName([]byte(m.name)) || strings.Contains(m.name, "@") ||
+			personal.Redact(m.name) != m.name
+		if nameIsPersonalData || m.name == "" {
 			m.name = wildcard // an object keyed by person
 		}
 		if i, ok := index[m.name]; ok {
 			columns[i].Values = append(columns[i].Values, m.value)
 		} else if len(columns) < columnsMax && m.value != "" {
-			index[m.name], columns = len(columns), append(columns, dataclass.Column{
-				Name:   m.name,
-				Values: []string{m.value},
-			})
+			index[m.name] = len(columns)
+			columns = append(columns, dataclass.Column{Name: m.name, Values: []string{m.value}})
 		}
 	}
 	return columns
 }
 
-// trackEnumeration records the numeric parameter values with which a caller has fetched records. Behind a proxy,
-// callers differ only by their credentials.
+// trackEnumeration records the numeric parameter values with which a caller has fetched records, and reports Enumerable
+// in v if they form a sequence. A caller is identified by both address and credentials, because all callers behind a
+// proxy share one address.
 func (e *Evaluator) trackEnumeration(call *parsedCall, v *Verdict, credentials string, hits []personal.Hit) {
 	responseHash := hash(string(call.response.body))
 	tracked := 0
 	if len(hits) > 0 {
+		// A response with personal data is identified by its first and last identifier, whatever else in it varies.
 		responseHash = hash(hits[0].Value, hits[len(hits)-1].Value)
 	}
 	for _, p := range call.parameters {
 		stem, number, ok := splitCounter(p.value)
-		// Skip values without a counter, unnamed parameters, paging parameters, and those beyond the limit.
+		// Skip values that do not end in a number, unnamed parameters, paging parameters, and parameters beyond the
+		// limit. p.words is the parameter's name split into words.
 		if !ok || p.words == "" || call.vocabulary.Paging.OccurIn(p.words) || tracked == maxTrackedParameters {
 			continue
 		}
 		tracked++
 		key := hash(v.Endpoint, call.Client.Addr().String(), credentials, p.name, stem)
-		sequence := e.accesses.get(key).add(access{number, responseHash, call.Time})
+		sequence := e.accesses.get(key).add(access{number: number, responseHash: responseHash, at: call.Time})
 		e.accesses.put(key, sequence)
 		if sequence.isEnumeration() {
 			v.addVulnerability(Enumerable, p.name)

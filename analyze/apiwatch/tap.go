@@ -46,8 +46,11 @@ func ParseTarget(source, address string) (t Target, err error) {
 	}
 	if a, err := netip.ParseAddr(address); err == nil {
 		t.network = netip.PrefixFrom(a, a.BitLen())
-	} else if t.host = strings.ToLower(address); t.host == "" ||
-		strings.Trim(t.host, "abcdefghijklmnopqrstuvwxyz0123456789.-") != "" {
+		return t, nil
+	}
+	t.host = strings.ToLower(address)
+	const hostNameChars = "abcdefghijklmnopqrstuvwxyz0123456789.-"
+	if t.host == "" || strings.Trim(t.host, hostNameChars) != "" {
 		return t, fmt.Errorf(
 			"%.80q is not a server: use a form such as 10.1.2.3:8080, 10.1.2.0/24 or api.example.gov.cn",
 			address)
@@ -55,12 +58,15 @@ func ParseTarget(source, address string) (t Target, err error) {
 	return t, nil
 }
 
-func (t *Target) covers(server netip.AddrPort, host []byte) bool {
-	return (t.port == 0 || t.port == server.Port()) &&
-		(t.network.Contains(server.Addr()) || t.host != "" && t.host == string(host))
+func (t *Target) matches(server netip.AddrPort, host []byte) bool {
+	if t.port != 0 && t.port != server.Port() {
+		return false
+	}
+	return t.network.Contains(server.Addr()) || (t.host != "" && t.host == string(host))
 }
 
-// Call is a request with its response.
+// Call is a request with its response. Source and host come from the Target that matched. host is "" if that target is
+// an address or a network.
 type Call struct {
 	Source         string
 	Time           time.Time
@@ -77,8 +83,11 @@ type message struct {
 	body    []byte
 }
 
-func copyOf(m *http.Message) message {
-	out := message{make(map[string]string, len(m.Headers)), bytes.Clone(m.Body.Data[:min(len(m.Body.Data), bodyMax)])}
+func copyMessage(m *http.Message) message {
+	out := message{
+		headers: make(map[string]string, len(m.Headers)),
+		body:    bytes.Clone(m.Body.Data[:min(len(m.Body.Data), bodyMax)]),
+	}
 	for _, h := range m.Headers {
 		out.headers[strings.ToLower(string(h.Name))] = string(h.Value)
 	}
@@ -102,7 +111,8 @@ const (
 	queueBytesMax = 32 << 20
 )
 
-// Tap is the detector that queues calls.
+// Tap copies the HTTP calls to the target servers into a queue. It implements engine.TrafficDetector in order to see
+// the traffic, but raises no alerts itself.
 type Tap struct {
 	targets     []Target
 	dropped     *atomic.Uint64
@@ -156,13 +166,21 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 	if h2, ok := transaction.(*http2.Transaction); ok {
 		tx = &h2.Transaction
 	}
-	// A request with a gap is skipped, because its credentials may be in the missing part.
-	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) || !tx.RequestSeen || tx.Request.Gap ||
-		tx.Response.Status < 200 {
+	// Wait for a complete HTTP response.
+	if tx == nil || dir != flow.ToClient || !tx.Complete(dir) {
+		return
+	}
+	// Skip a request that was not captured in full, because its credentials may be in the missing part.
+	if !tx.RequestSeen || tx.Request.Gap {
+		return
+	}
+	// An interim (1xx) response does not end a call.
+	if tx.Response.Status < 200 {
 		return
 	}
 	for i := range in.targets {
-		if t := &in.targets[i]; t.covers(f.Server, tx.Request.Host) && !isStaticMedia(tx.Response.Get("content-type")) {
+		if t := &in.targets[i]; t.matches(f.Server, tx.Request.Host) &&
+			!isStaticMedia(tx.Response.Get("content-type")) {
 			in.enqueue(&Call{
 				Source:   t.Source,
 				Time:     f.Last,
@@ -173,8 +191,8 @@ func (in inspector) Transaction(_ *packet.Packet, f *flow.Flow, dir flow.Directi
 				method:   string(tx.Request.Method),
 				uri:      string(tx.Request.RawURI),
 				status:   tx.Response.Status,
-				request:  copyOf(&tx.Request.Message),
-				response: copyOf(&tx.Response.Message),
+				request:  copyMessage(&tx.Request.Message),
+				response: copyMessage(&tx.Response.Message),
 			})
 			return
 		}

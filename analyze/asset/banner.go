@@ -96,36 +96,45 @@ func SystemOf(text string) string {
 }
 
 var (
-	leadingVersion     = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	// leadingVersion matches the version that follows a product's keyword. It captures the dotted number, and a suffix
+	// such as "p1" or "k".
+	leadingVersion = regexp.MustCompile(`^[ /_(v-]*(\d+(?:\.\d+)*)(p\d+|[a-z]\b)?`)
+	// productNamePattern captures the name and the optional version at the start of a banner, as in "Name/1.2".
 	productNamePattern = regexp.MustCompile(`^([A-Za-z][\w .-]{0,40}?)(?:[/_ -]v?(\d+(?:\.\d+)+)|[/(,;]|$)`)
-	serverLine         = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
-	tomcatPage         = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
-	elasticPage        = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
+	// serverLine captures the value of the Server header.
+	serverLine = regexp.MustCompile(`(?im)^server:[ \t]*([^\r\n]+)`)
+	// tomcatPage captures the name and version in the heading of a page that Tomcat has generated.
+	tomcatPage = regexp.MustCompile(`<(?:title|h3)>Apache (Tomcat/[\d.]+)`)
+	// elasticPage captures the version in the JSON that Elasticsearch serves at its root.
+	elasticPage = regexp.MustCompile(`(?s)"number" ?: ?"([\d.]+)".*"lucene_version"`)
 )
 
 // Recognise identifies a server's software from its protocol and banner.
 func Recognise(protocol, banner string) OpenPort {
-	s := OpenPort{Protocol: protocol}
+	port := OpenPort{Protocol: protocol}
 	banner = sanitize(banner)
-	lower := strings.ToLower(banner)
+	searchText := strings.ToLower(banner)
+	// Rewrite some banners so that they contain a keyword of products, followed by the version. A database's banner
+	// may be only a version, and Apache's may lack the slash of its keyword.
 	switch {
 	case banner == "":
-		return s
-	case protocol == "mysql" && strings.Contains(lower, "-mariadb"):
-		lower = "mariadb " + strings.TrimPrefix(lower, "5.5.5-") // a prefix that MariaDB sends for old clients
+		return port
+	case protocol == "mysql" && strings.Contains(searchText, "-mariadb"):
+		// a prefix that MariaDB sends for old clients
+		searchText = "mariadb " + strings.TrimPrefix(searchText, "5.5.5-")
 	case protocol == "mysql" || protocol == "pgsql" || protocol == "mssql":
-		lower = protocol + " " + lower
-	case lower == "apache":
-		lower += "/"
+		searchText = protocol + " " + searchText
+	case searchText == "apache":
+		searchText += "/"
 	}
 	for _, p := range products {
-		_, rest, found := strings.Cut(lower, p.word)
+		_, rest, found := strings.Cut(searchText, p.word)
 		if !found {
 			continue
 		}
 		version, update := "*", "*"
 		if m := leadingVersion.FindStringSubmatch(rest); m != nil {
-			s.Version = m[1] + m[2]
+			port.Version = m[1] + m[2]
 			version = m[1] + m[2]
 			// A suffix such as OpenSSH's "p1" goes into the CPE's update field. A single letter stays in the version.
 			if len(m[2]) > 1 {
@@ -133,18 +142,18 @@ func Recognise(protocol, banner string) OpenPort {
 				update = m[2]
 			}
 		}
-		s.Product = p.name
-		s.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
-		return s
+		port.Product = p.name
+		port.CPE = fmt.Sprintf("cpe:2.3:a:%s:%s:%s:*:*:*:*:*:*", p.cpe, version, update)
+		return port
 	}
-	// If the protocol has a field for the product name, an unknown name is taken as it is. The greetings of other
-	// protocols are free text, with dates in them.
+	// No known product matches. HTTP, SSH and RTSP have a field for the product name, so the name in the banner is
+	// taken as it is. That is not done for other protocols, whose greetings are free text with dates in them.
 	if m := productNamePattern.FindStringSubmatch(banner); m != nil &&
 		(protocol == "http" || protocol == "ssh" || protocol == "rtsp") {
-		s.Product = strings.TrimSpace(m[1])
-		s.Version = m[2]
+		port.Product = strings.TrimSpace(m[1])
+		port.Version = m[2]
 	}
-	return s
+	return port
 }
 
 // ReadAnswer identifies the service and the operating system from the first bytes that a server sent. Unknown fields
@@ -154,11 +163,14 @@ func ReadAnswer(answer []byte) (s OpenPort, system string) {
 	return Recognise(protocol, banner), SystemOf(banner)
 }
 
+// identifyProtocol recognises a protocol from a server's first bytes. banner is the part of them that describes the
+// software.
 func identifyProtocol(text string) (protocol, banner string) {
 	line, _, _ := strings.Cut(text, "\n")
 	begins := func(prefix string) bool { return strings.HasPrefix(text, prefix) }
 	switch upper := strings.ToUpper(text); {
 	case begins("SSH-"):
+		// The line has the form "SSH-protocolversion-software".
 		_, banner, _ = strings.Cut(line[len("SSH-"):], "-")
 		return "ssh", banner
 	case begins("HTTP/") || begins("RTSP/"):
@@ -166,6 +178,7 @@ func identifyProtocol(text string) (protocol, banner string) {
 		if version := submatch(elasticPage, body); version != "" {
 			return "http", "elasticsearch " + version
 		}
+		// The first four letters are the protocol's name.
 		return strings.ToLower(text[:4]), cmp.Or(submatch(tomcatPage, body), submatch(serverLine, head))
 	case begins("220") && (strings.Contains(upper, "FTP") || strings.Contains(upper, "FILEZILLA")) &&
 		!strings.Contains(upper, "SMTP"):
@@ -175,6 +188,7 @@ func identifyProtocol(text string) (protocol, banner string) {
 	case begins("+OK"):
 		return "pop3", line
 	case begins("* OK"):
+		// Skip the list of capabilities, which is in brackets.
 		return "imap", line[strings.LastIndexByte(line, ']')+1:]
 	case begins("$") && strings.Contains(text, "redis_version:"), begins("-NOAUTH"), begins("-DENIED"),
 		begins("-ERR wrong number"):
@@ -199,8 +213,10 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	// Telnet starts with option negotiation: IAC, then WILL, WONT, DO or DONT.
 	case len(b) >= 3 && b[0] == 0xff && b[1] >= 0xfb:
 		return "telnet", ""
-	// The reply is too short for the checks below.
+		// The reply is too short for the checks below.
 	case len(b) < 11:
+		return "", ""
+		// "SMB" follows the four bytes of the NetBIOS header and the first byte of the SMB magic number.
 	case b[5:8] == "SMB":
 		return "smb", ""
 	case b[:2] == "\x03\x00" && b[5] == 0xd0: // X.224: connection confirmed
@@ -212,8 +228,12 @@ func identifyBinaryProtocol(b string) (protocol, banner string) {
 	case b[1:5] == "\x00\x00\x00\xff": // a MySQL error packet: this host may not connect
 		return "mysql", ""
 	case b[:2] == "\x04\x01" && b[8] == 0: // a TDS PRELOGIN reply, whose first option gives the offset of the version
-		if at := 8 + int(b[9])<<8 + int(b[10]); at+4 <= len(b) {
-			return "mssql", fmt.Sprintf("%d.%d.%d", b[at], b[at+1], int(b[at+2])<<8|int(b[at+3]))
+		const tdsHeaderBytes = 8
+		versionOffset := int(b[9])<<8 + int(b[10])
+		if at := tdsHeaderBytes + versionOffset; at+4 <= len(b) {
+			major, minor := b[at], b[at+1]
+			build := int(b[at+2])<<8 | int(b[at+3])
+			return "mssql", fmt.Sprintf("%d.%d.%d", major, minor, build)
 		}
 	}
 	return "", ""

@@ -1,15 +1,18 @@
 package asset
 
 import (
+	"net/netip"
 	"slices"
 	"time"
 )
 
-// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records.
+// Any host inside the network can spoof DHCP and UDP. These limits bound the effect of that on the records of machines.
 const (
-	// UDPOnlyMax is how many of the MachinesMax machines may be known from datagrams alone, by default.
+	// UDPOnlyMax is the default limit on machines that have been seen only in UDP datagrams. They also count towards
+	// MachinesMax, the limit on all machines.
 	UDPOnlyMax = 20_000
-	// udpServicesMax leaves the rest of a machine's services to TCP.
+	// udpServicesMax limits the UDP services that datagrams alone can add to a machine, so that forged ones leave space
+	// for its TCP services.
 	udpServicesMax = ServicesMax / 4
 	// servingGracePeriod is how long after it last served over TCP a machine keeps its addresses despite conflicting
 	// DHCP leases.
@@ -18,33 +21,47 @@ const (
 
 // recentlyServed reports whether the machine has recently accepted a TCP connection from a client or a scan.
 func (m *Machine) recentlyServed(now time.Time) bool {
-	return m != nil && !m.Offline && slices.ContainsFunc(m.Services, func(port OpenPort) bool {
-		return port.Transport == "tcp" && (port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()) &&
-			now.Sub(port.Last) < servingGracePeriod
+	if m == nil || m.Offline {
+		return false
+	}
+	return slices.ContainsFunc(m.Services, func(port OpenPort) bool {
+		// Reached is set by a scan, and Exposed by a client on the Internet.
+		acceptedConnection := port.Reached || len(port.Clients) > 0 || !port.Exposed.IsZero()
+		return port.Transport == "tcp" && acceptedConnection && now.Sub(port.Last) < servingGracePeriod
 	})
 }
 
-// contestedServer returns the server that a DHCP lease would replace, merge into another machine, or move, or nil if
-// there is none. atAddr is the machine with the lease's address, and withMAC the one with its hardware address. Either
-// may be nil.
+// contestedServer returns the server whose record a DHCP lease would replace, merge into another machine, or move to
+// another address. It returns nil if there is none. A server is a machine that has recently served over TCP.
+//
+// s is the sighting (one observation of an address) that reports the lease. s.Mark is the lease's hardware address.
+// atAddr is the machine that has the lease's IP address, and withMAC is the machine that has its hardware address.
+// Either may be nil.
 func contestedServer(s *Sighting, atAddr, withMAC *Machine) *Machine {
 	switch {
 	// Only a lease seen in traffic can be forged, so no other sighting is contested.
 	case !s.UDPOnly || !s.Leased:
-	// The server at the address would be replaced, or merged into another machine.
+	// The server at the address would be merged into withMAC, or be replaced because it has a different hardware
+	// address.
 	case atAddr != withMAC && atAddr.recentlyServed(s.At) && (withMAC != nil || atAddr.contradicts(s.Mark)):
 		return atAddr
 	// The server with this hardware address would get a different address.
-	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.Leased.IsValid() && withMAC.Leased != s.Addr):
+	case withMAC.recentlyServed(s.At) && (withMAC != atAddr || withMAC.leasesOtherThan(s.Addr)):
 		return withMAC
 	// The server at the address would lose the other address that it has leased.
-	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.Leased.IsValid() && atAddr.Leased != s.Addr:
+	case withMAC == nil && atAddr.recentlyServed(s.At) && atAddr.leasesOtherThan(s.Addr):
 		return atAddr
 	}
 	return nil
 }
 
-// canAddService reports whether s fits within the machine's limits on services.
+// leasesOtherThan reports whether the machine has a DHCP lease for an address other than a.
+func (m *Machine) leasesOtherThan(a netip.Addr) bool {
+	return m.Leased.IsValid() && m.Leased != a
+}
+
+// canAddService reports whether port fits within the machine's limits on services. A UDP service that is known from
+// datagrams alone must also fit within udpServicesMax.
 func (u *update) canAddService(port OpenPort) bool {
 	udp := 0
 	for i := range u.Services {
@@ -52,5 +69,9 @@ func (u *update) canAddService(port OpenPort) bool {
 			udp++
 		}
 	}
-	return len(u.Services) < ServicesMax && (!u.sighting.UDPOnly || port.Transport != "udp" || udp < udpServicesMax)
+	mayBeForged := u.sighting.UDPOnly && port.Transport == "udp"
+	if mayBeForged && udp >= udpServicesMax {
+		return false
+	}
+	return len(u.Services) < ServicesMax
 }

@@ -9,25 +9,28 @@ import (
 	"strings"
 )
 
-// MachinesMax is the maximum number of machines that an Index creates from sightings.
+// MachinesMax is the maximum number of machines that an Index creates from sightings, which are observations of
+// addresses in use.
 const MachinesMax = 200_000
 
-// Index holds the machines of one site.
+// Index holds the machines of one site. It finds a machine by any of its addresses, or by a mark. A mark is an
+// identifier that is unique to a machine, such as "mac:…" or "agent:…". A machine's first address, which Machine.Addr
+// returns, is its primary address.
 type Index struct {
-	byPrimary    map[netip.Addr]*Machine // by their first address
-	byAddress    map[netip.Addr]*Machine
-	byIdentifier map[string]*Machine
+	byPrimary map[netip.Addr]*Machine // by primary address
+	byAddress map[netip.Addr]*Machine
+	byMark    map[string]*Machine
 
-	udpOnly    int // machines known from datagrams alone
-	udpOnlyMax int // 0: UDPOnlyMax
+	udpOnly    int // number of machines known only from UDP datagrams, which are easy to forge
+	udpOnlyMax int // limit for udpOnly; 0 means UDPOnlyMax
 }
 
 // NewIndex returns an empty Index.
 func NewIndex() *Index {
 	return &Index{
-		byPrimary:    map[netip.Addr]*Machine{},
-		byAddress:    map[netip.Addr]*Machine{},
-		byIdentifier: map[string]*Machine{},
+		byPrimary: map[netip.Addr]*Machine{},
+		byAddress: map[netip.Addr]*Machine{},
+		byMark:    map[string]*Machine{},
 	}
 }
 
@@ -43,7 +46,7 @@ func (i *Index) All() iter.Seq[*Machine] { return maps.Values(i.byPrimary) }
 // At returns the machine that has an address; nil when none has.
 func (i *Index) At(a netip.Addr) *Machine { return i.byAddress[a.Unmap()] }
 
-// Set adds a machine, replacing the one with the same first address.
+// Set adds a machine, replacing the one with the same primary address.
 func (i *Index) Set(m *Machine) {
 	i.Remove(m.Addr())
 	i.byPrimary[m.Addr()] = m
@@ -54,11 +57,11 @@ func (i *Index) Set(m *Machine) {
 		i.byAddress[a] = m
 	}
 	for _, mark := range m.Marks {
-		i.byIdentifier[mark] = m
+		i.byMark[mark] = m
 	}
 }
 
-// Remove deletes the machine whose first address is primary.
+// Remove deletes the machine that has the given primary address.
 func (i *Index) Remove(primary netip.Addr) {
 	m := i.byPrimary[primary]
 	if m == nil {
@@ -74,8 +77,8 @@ func (i *Index) Remove(primary netip.Addr) {
 		}
 	}
 	for _, mark := range m.Marks {
-		if i.byIdentifier[mark] == m {
-			delete(i.byIdentifier, mark)
+		if i.byMark[mark] == m {
+			delete(i.byMark, mark)
 		}
 	}
 }
@@ -83,70 +86,87 @@ func (i *Index) Remove(primary netip.Addr) {
 // Effect describes the changes that a sighting caused.
 type Effect struct {
 	Before, After *Machine // Before is nil for a new machine; both are nil if nothing changed
-	// Turns are the entries that were added to the machine's history.
-	Turns     []Turn
-	Writes    map[netip.Addr]*Machine // records to store, by address; nil means delete
-	Full      bool                    // the index had reached its limit
-	Contested *Machine                // the server in whose favour a lease was ignored
+	// Turns are the changes, such as a move or a newly opened port, that were added to the machine's history.
+	Turns     []Change
+	Writes    map[netip.Addr]*Machine // machines to store, by primary address; a nil value means delete
+	Full      bool                    // the sighting was ignored, because the index has reached its limit of machines
+	Contested *Machine                // set if the sighting was a DHCP lease that was ignored to protect this server
 }
 
-// See applies a sighting, one source's observation of one address, by the rules in the package comment. The sighting's
-// Mark is an identifier that is unique to a machine, such as "mac:…" or "agent:…".
+// See applies a sighting, one source's observation of one address, to the index. It finds or creates the machine that
+// the sighting describes, updates it, and resolves any conflict with another machine at that address.
 func (i *Index) See(s Sighting) Effect {
-	s.Addr, s.At, s.Mark = s.Addr.Unmap(), s.At.UTC(), sanitize(s.Mark)
+	s.Addr = s.Addr.Unmap()
+	s.At = s.At.UTC()
+	s.Mark = sanitize(s.Mark)
 	atAddr := i.byAddress[s.Addr]
-	withIdentifier := i.byIdentifier[s.Mark]
-	switch {
-	// Ignore unusable addresses, and unanswered probes (Silent) of addresses without a machine.
-	case !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() || s.Silent && atAddr == nil:
+	withMark := i.byMark[s.Mark]
+	if !s.Addr.IsValid() || s.Addr.IsUnspecified() || s.Addr.IsMulticast() {
 		return Effect{}
-	case atAddr == nil && withIdentifier == nil &&
-		(len(i.byPrimary) >= MachinesMax || s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)):
-		return Effect{Full: true}
 	}
-	if server := contestedServer(&s, atAddr, withIdentifier); server != nil {
-		return Effect{Contested: server}
+	// Silent means that a probe got no answer. That is no evidence of a new machine.
+	if s.Silent && atAddr == nil {
+		return Effect{}
 	}
-	// The machine to update is the one with the sighting's mark, or else the one at its address, unless the mark shows
-	// that a different machine has taken that address.
-	e := Effect{Before: withIdentifier, Writes: map[netip.Addr]*Machine{}}
-	replaced := atAddr != nil && atAddr != withIdentifier && atAddr.contradicts(s.Mark)
-	if withIdentifier == nil && !replaced {
-		e.Before = atAddr
-	}
-	u := newUpdate(e.Before, &s)
-	// Another record has the address. If it describes the same machine, it is merged in. Otherwise it loses the
-	// address, and is deleted if it has no other.
-	if atAddr != nil && atAddr != e.Before {
-		e.Writes[atAddr.Addr()] = nil
-		if !replaced {
-			u.mergeFrom(atAddr)
-		} else if u.recordChange(Turn{What: Replaced}); len(atAddr.Addresses) > 1 {
-			rest := *atAddr
-			rest.Addresses = without(atAddr.Addresses, s.Addr)
-			e.Writes[rest.Addr()] = &rest
+	if atAddr == nil && withMark == nil { // a new machine, which must fit within the limits
+		udpOnlyFull := s.UDPOnly && i.udpOnly >= cmp.Or(i.udpOnlyMax, UDPOnlyMax)
+		if len(i.byPrimary) >= MachinesMax || udpOnlyFull {
+			return Effect{Full: true}
 		}
 	}
-	u.apply()
-	if !u.changed {
+	// A DHCP lease may be forged, so it is ignored if it would displace an active server.
+	if server := contestedServer(&s, atAddr, withMark); server != nil {
+		return Effect{Contested: server}
+	}
+	// Choose the machine to update, effect.Before. A machine with the sighting's mark comes first. Otherwise it is the
+	// machine at the address, unless the mark shows that a different machine has replaced it there. If neither applies,
+	// a new machine is created.
+	effect := Effect{Before: withMark, Writes: map[netip.Addr]*Machine{}}
+	replaced := atAddr != nil && atAddr != withMark && atAddr.contradicts(s.Mark)
+	if withMark == nil && !replaced {
+		effect.Before = atAddr
+	}
+	upd := newUpdate(effect.Before, &s)
+	// The index lists another machine at the address. Unless that machine was replaced, it is a duplicate of the
+	// updated machine and is merged in. A replaced machine loses the address, and is deleted if it has no other.
+	if atAddr != nil && atAddr != effect.Before {
+		effect.Writes[atAddr.Addr()] = nil
+		if !replaced {
+			upd.mergeFrom(atAddr)
+		} else {
+			upd.recordChange(Change{What: Replaced})
+			if len(atAddr.Addresses) > 1 {
+				remainder := *atAddr
+				remainder.Addresses = without(atAddr.Addresses, s.Addr)
+				effect.Writes[remainder.Addr()] = &remainder
+			}
+		}
+	}
+	upd.apply()
+	if !upd.changed {
 		return Effect{}
 	}
-	if e.Before != nil {
-		e.Writes[e.Before.Addr()] = nil
+	if effect.Before != nil {
+		effect.Writes[effect.Before.Addr()] = nil // overwritten below, unless the machine's primary address has changed
 	}
-	e.After, e.Turns, e.Writes[u.Addr()] = u.Machine, u.changes, u.Machine
-	for a, m := range e.Writes {
+	effect.After = upd.Machine
+	effect.Turns = upd.changes
+	effect.Writes[upd.Addr()] = upd.Machine
+	for a, m := range effect.Writes {
 		i.Remove(a)
 		if m != nil {
 			i.Set(m)
 		}
 	}
-	return e
+	return effect
 }
 
-// contradicts reports whether the machine, which does not have this mark, has another of the same kind.
+// contradicts reports whether the machine has a mark of the same kind as the given one, such as another MAC address.
+// That shows that the mark belongs to a different machine. The caller must have checked that m does not have this very
+// mark.
 func (m *Machine) contradicts(mark string) bool {
-	return mark != "" && slices.ContainsFunc(m.Marks, func(has string) bool { return kindOf(has) == kindOf(mark) })
+	return mark != "" &&
+		slices.ContainsFunc(m.Marks, func(existing string) bool { return kindOf(existing) == kindOf(mark) })
 }
 
 // kindOf returns the prefix before the colon of a mark or a fingerprint.

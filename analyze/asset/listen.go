@@ -23,11 +23,11 @@ const (
 // Listener turns events into sightings, which are observations of a machine at an address. An event with no new
 // information takes no lock and allocates nothing.
 type Listener struct {
-	inside  func(netip.Addr) bool
-	seed    maphash.Seed
-	recent  func() *[dedupSlots]atomic.Uint64
-	wake    chan struct{}
-	dropped atomic.Uint64
+	inside     func(netip.Addr) bool
+	seed       maphash.Seed
+	dedupTable func() *[dedupSlots]atomic.Uint64
+	wake       chan struct{}
+	dropped    atomic.Uint64
 
 	mu         sync.Mutex
 	maxWaiting int
@@ -35,7 +35,8 @@ type Listener struct {
 	external   map[netip.Addr]time.Time
 }
 
-// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if it is in a zone.
+// NewListener returns a Listener. An address belongs to the site if inside returns true for it, or if a traffic event
+// assigns it to one of the site's network zones.
 func NewListener(inside func(netip.Addr) bool) *Listener {
 	return &Listener{
 		inside:     inside,
@@ -43,7 +44,7 @@ func NewListener(inside func(netip.Addr) bool) *Listener {
 		seed:       maphash.MakeSeed(),
 		wake:       make(chan struct{}, 1),
 		external:   map[netip.Addr]time.Time{},
-		recent:     sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
+		dedupTable: sync.OnceValue(func() *[dedupSlots]atomic.Uint64 { return new([dedupSlots]atomic.Uint64) }),
 	}
 }
 
@@ -69,14 +70,14 @@ func (l *Listener) QueueStats() (waiting int64, shed uint64) {
 
 // Drain returns and clears the queued sightings, and the external addresses that communicated with the site, each with
 // the time when it was first seen.
-func (l *Listener) Drain() (sightings []Sighting, outsiders map[netip.Addr]time.Time) {
+func (l *Listener) Drain() (sightings []Sighting, external map[netip.Addr]time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	sightings = l.sightings
-	outsiders = l.external
+	external = l.external
 	l.sightings = nil
 	l.external = map[netip.Addr]time.Time{}
-	return sightings, outsiders
+	return sightings, external
 }
 
 // eventSummary holds the values collected in one pass over an event's fields.
@@ -86,7 +87,7 @@ type eventSummary struct {
 	clientDigest, serverDigest uint64 // hashes of the identifying fields
 	port                       uint16
 	protocol                   []byte
-	// accepted means that the server sent a SYN, and replied that it sent any packet.
+	// accepted means that the server sent a SYN. replied means that the server sent any packet.
 	tcp, accepted, replied bool
 }
 
@@ -99,10 +100,16 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 		case event.DestinationIP:
 			summary.server = e.Address(f).Unmap()
 		case event.ObserverIngressZone, event.ObserverEgressZone:
-			// a firewall's log uses its own zones, such as "untrust", which do not mean inside the site
-			zonesAreLocal := e.Class == event.ClassTraffic
-			summary.clientInside = summary.clientInside || zonesAreLocal && f.Name() == event.ObserverIngressZone
-			summary.serverInside = summary.serverInside || zonesAreLocal && f.Name() == event.ObserverEgressZone
+			// In a traffic event, a zone shows that the address is inside the site. A firewall's log has its own zones,
+			// such as "untrust", which show nothing of the kind.
+			if e.Class != event.ClassTraffic {
+				continue
+			}
+			if f.Name() == event.ObserverIngressZone {
+				summary.clientInside = true
+			} else {
+				summary.serverInside = true
+			}
 		case event.DestinationPort:
 			summary.port = uint16(f.Number())
 		case event.NetworkTransport:
@@ -121,18 +128,19 @@ func (l *Listener) summarize(e *event.Event) (summary eventSummary) {
 			summary.serverDigest += maphash.Bytes(l.seed, e.Raw(f))
 		}
 	}
-	summary.clientInside = unicast(summary.client) && (summary.clientInside || l.inside(summary.client))
-	summary.serverInside = unicast(summary.server) && (summary.serverInside || l.inside(summary.server))
+	summary.clientInside = isUnicast(summary.client) && (summary.clientInside || l.inside(summary.client))
+	summary.serverInside = isUnicast(summary.server) && (summary.serverInside || l.inside(summary.server))
 	return summary
 }
 
-func unicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
+func isUnicast(a netip.Addr) bool { return a.IsGlobalUnicast() || a.IsLoopback() }
 
 // showsService reports whether the event proves that the server offers a service. A request alone is not enough, or
 // every scanner would fill the index with machines.
 func (s *eventSummary) showsService(e *event.Event) bool {
 	const ephemeral = 32768
 	switch string(s.protocol) {
+	// FTP data connections use temporary ports, and so do RPC and unidentified protocols in the ephemeral range.
 	case "ftp-data", "ftp_data":
 		return false
 	case "", "dcerpc":
@@ -141,14 +149,19 @@ func (s *eventSummary) showsService(e *event.Event) bool {
 		}
 	}
 	if e.Kind != event.KindFlow {
-		return s.tcp && e.Kind == string(s.protocol) // a transaction is read from a session that was accepted
+		return s.tcp && e.Kind == string(s.protocol) // the event is a transaction, so the session was accepted
 	}
 	// A TCP flow must have been accepted. A UDP flow needs a reply, a known protocol and a port below the ephemeral
 	// range.
-	return s.accepted || !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
+	if s.accepted {
+		return true
+	}
+	return !s.tcp && s.replied && s.protocol != nil && s.port < ephemeral
 }
 
-// dedupKey is equal for events that carry the same information.
+// dedupKey is equal for events that carry the same information. addr is the machine that was seen. peer is its client,
+// or an external address. digest is a hash of the identifying fields, and period numbers the dedupPeriod of the event.
+// tcp is false for observations that rest on datagrams.
 type dedupKey struct {
 	addr, peer [16]byte
 	digest     uint64
@@ -162,7 +175,7 @@ type dedupKey struct {
 func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) {
 	key.period = e.Time / int64(dedupPeriod)
 	hash := maphash.Comparable(l.seed, key)
-	slot := &l.recent()[hash%dedupSlots]
+	slot := &l.dedupTable()[hash%dedupSlots]
 	if slot.Load() == hash {
 		return
 	}
@@ -179,15 +192,18 @@ func (l *Listener) recordOnce(e *event.Event, key dedupKey, record func() bool) 
 	}
 }
 
-func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, read func() Sighting) {
+func (l *Listener) addSighting(e *event.Event, a netip.Addr, key dedupKey, build func() Sighting) {
 	key.addr = a.As16()
 	l.recordOnce(e, key, func() bool {
-		// datagrams can be forged, so they may fill only half
-		if len(l.sightings) >= l.maxWaiting || !key.tcp && len(l.sightings) >= l.maxWaiting/2 {
+		// Datagrams can be forged, so sightings that are based on them may fill only half of the queue.
+		if len(l.sightings) >= l.maxWaiting || (!key.tcp && len(l.sightings) >= l.maxWaiting/2) {
 			return false
 		}
-		s := read()
-		s.Addr, s.At, s.Source, s.UDPOnly = a, e.When(), Traffic, !key.tcp
+		s := build()
+		s.Addr = a
+		s.At = e.When()
+		s.Source = Traffic
+		s.UDPOnly = !key.tcp
 		l.sightings = append(l.sightings, s)
 		return true
 	})
@@ -209,9 +225,11 @@ func (l *Listener) addExternal(e *event.Event, a netip.Addr) {
 func (l *Listener) Event(e *event.Event) {
 	summary := l.summarize(e)
 	switch {
-	case !summary.clientInside && unicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
+	// Record an external client that contacts the site, or whose server the event does not name. Likewise, record an
+	// external server that a client of the site contacts.
+	case !summary.clientInside && isUnicast(summary.client) && (summary.serverInside || !summary.server.IsValid()):
 		l.addExternal(e, summary.client)
-	case summary.clientInside && !summary.serverInside && unicast(summary.server):
+	case summary.clientInside && !summary.serverInside && isUnicast(summary.server):
 		l.addExternal(e, summary.server)
 	}
 	if e.Class != event.ClassTraffic {
@@ -228,17 +246,19 @@ func (l *Listener) Event(e *event.Event) {
 		}
 	}
 	// A client counts only if it spoke a known protocol, or got a reply and, over TCP, acknowledged it.
-	if summary.clientInside && (summary.protocol != nil || summary.replied && (!summary.tcp || acknowledged(e))) {
+	if summary.clientInside && (summary.protocol != nil || summary.completedExchange(e)) {
 		l.addSighting(e, summary.client, dedupKey{digest: summary.clientDigest, tcp: summary.tcp}, func() Sighting {
 			return clientSighting(e)
 		})
 	}
 	if summary.serverInside && summary.port != 0 && summary.showsService(e) {
+		// Repeated sightings of the same service are recorded only once.
 		key := dedupKey{
 			port:   uint64(summary.port),
 			digest: summary.serverDigest + maphash.Bytes(l.seed, summary.protocol),
 			tcp:    summary.tcp,
 		}
+		// Each local client gives a sighting of its own, whereas all clients on the Internet share one.
 		if !summary.fromInternet() {
 			key.peer = summary.client.As16()
 		}
@@ -252,13 +272,20 @@ func acknowledged(e *event.Event) bool {
 	return f == nil || bytes.IndexByte(e.Raw(f), 'A') >= 0
 }
 
+// completedExchange reports whether the client got a reply and, over TCP, acknowledged it.
+func (s *eventSummary) completedExchange(e *event.Event) bool {
+	return s.replied && (!s.tcp || acknowledged(e))
+}
+
+// fromInternet reports whether the client has a public address outside the site.
 func (s *eventSummary) fromInternet() bool {
-	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10.
+	// Cloud health checks come from the shared address space of RFC 6598, 100.64.0.0/10, which is not the Internet.
 	shared := s.client.Is4() && s.client.As4()[0] == 100 && s.client.As4()[1]>>6 == 1
 	return !s.clientInside && s.client.IsGlobalUnicast() && !s.client.IsPrivate() && !shared
 }
 
-func labelled(kind, value string) string {
+// withKindPrefix returns "kind:value", or "" if value is empty.
+func withKindPrefix(kind, value string) string {
 	if value == "" {
 		return ""
 	}
@@ -273,11 +300,12 @@ func clientSighting(e *event.Event) Sighting {
 	return Sighting{
 		Zone:  e.Text(event.ObserverIngressZone),
 		Names: []string{hostName(cmp.Or(e.Text(event.SMBNtlmsspHost), e.Text(event.RDPClientClientName)))},
-		// OS is a guess from the client's own description, and Prints holds its fingerprints.
+		// OS is guessed from the client's description of itself. Prints holds the client's fingerprints.
 		OS: SystemOf(sanitize(cmp.Or(e.Text(event.SMBRequestNativeOS), e.Text(event.UserAgentOriginal),
 			e.Text(event.SSHClientComments)))),
 		Prints: []string{
-			cmp.Or(labelled("ja3", e.Text(event.TLSClientJA3)), labelled("hassh", e.Text(event.SSHClientHASSHHash))),
+			cmp.Or(withKindPrefix("ja3", e.Text(event.TLSClientJA3)),
+				withKindPrefix("hassh", e.Text(event.SSHClientHASSHHash))),
 		},
 	}
 }
@@ -287,19 +315,22 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 		e.Text(event.SMBResponseNativeLm))
 	switch {
 	case strings.HasPrefix(e.Text(event.URLOriginal), "/"):
-		// skips proxy requests, whose Server header belongs to another host
+		// Use the Server header only if the URL begins with "/". Otherwise this may be a proxy request, and the header
+		// would describe another host.
 		banner = e.Text(event.HTTPResponseServer)
 	case strings.HasPrefix(e.Text(event.FTPCompletionCode), "220"):
 		banner = e.Text(event.FTPReply)
 	}
 	service := Recognise(sanitize(string(summary.protocol)), banner)
 	// Print is the service's fingerprint.
-	service.Port, service.Transport, service.Print = summary.port,
-		"udp", labelled("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Print = withKindPrefix("hassh", e.Text(event.SSHServerHASSHHash))
+	service.Port = summary.port
+	service.Transport = "udp"
 	if summary.tcp {
 		service.Transport = "tcp"
 	}
 	if summary.fromInternet() {
+		// Exposed is the time at which the service was seen to be reachable from the Internet.
 		service.Exposed = e.When()
 	} else {
 		service.Clients = []netip.Addr{summary.client}
@@ -310,9 +341,10 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 			SystemOf(sanitize(banner+e.Text(event.SSHServerComments)))),
 	}
 	switch serverName := hostName(e.Text(event.TLSClientServerName)); {
-	case serverName == "": // without a server name, the certificate is the default one, which a scan also gets
+	case serverName == "":
+		// without a server name, the server presents its default certificate, the same one that a scan sees
 		service.Print = cmp.Or(service.Print,
-			labelled("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
+			withKindPrefix("cert", strings.ReplaceAll(e.Text(event.TLSServerHashSHA1), ":", "")))
 	case summary.clientInside && e.Text(event.TLSEstablished) == "true": // external clients may ask for any name
 		s.Names = []string{serverName}
 	}
@@ -320,32 +352,36 @@ func serverSighting(e *event.Event, summary *eventSummary) Sighting {
 	return s
 }
 
-// addLease records a DHCP lease. A request carries the machine's name. It counts only once it selects a server's offer
-// or renews its own address, because any other request may be refused.
+// addLease records a DHCP lease from an acknowledgement or a request. Requests are used because they carry the
+// machine's name. A request counts only if it selects a server's offer or renews the client's address, because any
+// other request may be refused.
 func (l *Listener) addLease(e *event.Event) {
-	field := event.DHCPClientIP
+	var addressField event.Name
 	switch kind := e.Text(event.DHCPDHCPType); {
 	case kind == "ack":
-		field = event.DHCPAssignedIP
+		addressField = event.DHCPAssignedIP
 	case kind != "request":
 		return
-	case e.Find(event.DHCPServerID) != nil:
-		field = event.DHCPRequestedIP
+	case e.Find(event.DHCPServerID) != nil: // the request selects a server's offer
+		addressField = event.DHCPRequestedIP
+	default: // of the other requests, only a renewal has a client address
+		addressField = event.DHCPClientIP
 	}
-	a, err := netip.ParseAddr(e.Text(field))
-	mark := labelled("mac", e.Text(event.DHCPClientMAC))
-	if err != nil || mark == "" || !unicast(a) || !l.inside(a) {
+	a, err := netip.ParseAddr(e.Text(addressField))
+	machineID := withKindPrefix("mac", e.Text(event.DHCPClientMAC))
+	if err != nil || machineID == "" || !isUnicast(a) || !l.inside(a) {
 		return
 	}
-	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, mark+e.Text(event.DHCPID)) + uint64(field)},
+	// The key includes the field, so that a request and its acknowledgement are not taken for duplicates.
+	l.addSighting(e, a, dedupKey{digest: maphash.String(l.seed, machineID+e.Text(event.DHCPID)) + uint64(addressField)},
 		func() Sighting {
 			return Sighting{
 				// Mark is an identifier that is unique to the machine.
-				Mark:   mark,
+				Mark:   machineID,
 				Leased: true,
 				Names:  []string{hostName(e.Text(event.DHCPHostname))},
 				OS:     SystemOf(e.Text(event.DHCPVendorClassIdentifier)),
-				Prints: []string{labelled("dhcp", e.Text(event.DHCPParams))},
+				Prints: []string{withKindPrefix("dhcp", e.Text(event.DHCPParams))},
 			}
 		})
 }

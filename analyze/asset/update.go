@@ -11,29 +11,30 @@ import (
 
 // Limits for one machine.
 const (
-	listMax     = 16 // addresses, marks, names, fingerprints, clients of a service
+	listMax     = 16 // entries in each list: addresses, unique identifiers, names, fingerprints, clients of a service
 	ServicesMax = 256
 	historyMax  = 50
 	textMax     = 128
 )
 
 const (
-	// Learning is how long traffic takes to reveal a machine's usual services. A port first seen within that time is
-	// not reported as newly opened.
+	// Learning is how long traffic takes to reveal a machine's usual services. It counts from the machine's first
+	// sighting. A port first seen within that time is not reported as newly opened.
 	Learning = 7 * 24 * time.Hour
-	// lastSeenPrecision is the resolution of "last seen" times. Every finer step would cause a write that is replicated
-	// up to the province.
+	// lastSeenPrecision is the resolution of "last seen" times. A smaller advance does not count as a change, because
+	// each change causes a write that is replicated up to the top (province) site.
 	lastSeenPrecision = time.Hour
 	// staleAfter is how long after its last sighting a service, or its exposure, expires.
 	staleAfter = 45 * 24 * time.Hour
 )
 
-// update makes the next version of a machine from a sighting, which is one source's observation of it. Each change is
-// recorded in the machine's history as a Turn.
+// update makes the next version of a machine from a sighting, which is one source's observation of that machine. The
+// sources are traffic, scans, cloud platforms and agents. Each notable change is recorded as a Change, which is an
+// entry in the machine's history.
 type update struct {
 	*Machine
 	sighting *Sighting
-	changes  []Turn
+	changes  []Change
 	changed  bool
 }
 
@@ -43,7 +44,7 @@ func newUpdate(before *Machine, s *Sighting) *update {
 			Machine:  &Machine{Addresses: []netip.Addr{s.Addr}, First: s.At, Last: s.At, UDPOnly: s.UDPOnly},
 			sighting: s,
 		}
-		u.recordChange(Turn{What: Found, To: s.Source})
+		u.recordChange(Change{What: Found, To: s.Source})
 		return u
 	}
 	u := &update{Machine: new(*before), sighting: s}
@@ -51,11 +52,13 @@ func newUpdate(before *Machine, s *Sighting) *update {
 	return u
 }
 
-func (u *update) recordChange(t Turn) {
-	t.At = u.sighting.At
-	u.changes = append(u.changes, t)
+func (u *update) recordChange(change Change) {
+	change.At = u.sighting.At
+	u.changes = append(u.changes, change)
 	u.changed = true
-	u.History = append(slices.Clip(u.History[max(len(u.History)+1-historyMax, 0):]), t)
+	// Drop the oldest entries. Clip makes append copy the history, which older versions may share.
+	excess := max(len(u.History)+1-historyMax, 0)
+	u.History = append(slices.Clip(u.History[excess:]), change)
 }
 
 // addUnique appends new values to a list, up to listMax, and reports whether it added any. It copies the list first,
@@ -81,13 +84,13 @@ func sanitize(text string) string {
 	}, strings.Clone(text[:min(len(text), textMax)])))
 }
 
-func (u *update) add(list *[]string, texts ...string) {
+func (u *update) addTexts(list *[]string, texts ...string) {
 	for _, text := range texts {
 		u.changed = addUnique(list, sanitize(text)) || u.changed
 	}
 }
 
-func (u *update) set(field *string, text string) {
+func (u *update) setText(field *string, text string) {
 	text = sanitize(text)
 	if text != "" && text != *field {
 		*field = text
@@ -95,9 +98,14 @@ func (u *update) set(field *string, text string) {
 	}
 }
 
+// updateLastSeen advances *last to the time of the sighting. Only an advance of at least lastSeenPrecision counts as a
+// change.
 func (u *update) updateLastSeen(last *time.Time) {
 	if since := u.sighting.At.Sub(*last); since > 0 {
-		*last, u.changed = u.sighting.At, u.changed || since >= lastSeenPrecision
+		*last = u.sighting.At
+		if since >= lastSeenPrecision {
+			u.changed = true
+		}
 	}
 }
 
@@ -126,35 +134,41 @@ func byPort(a, b OpenPort) int {
 	return cmp.Or(cmp.Compare(a.Port, b.Port), cmp.Compare(a.Transport, b.Transport))
 }
 
+// apply merges the sighting into the machine.
 func (u *update) apply() {
 	s := u.sighting
 	// Silent means that the address was probed and nothing answered.
 	if s.Silent {
-		// A machine that was recently seen in traffic is not offline, only unreachable for the scanner.
+		// A machine that was seen in traffic recently, and after its last scan, is not offline but only unreachable for
+		// the scanner. A machine can have several addresses, and only silence at the first one, u.Addr(), marks it
+		// offline.
 		seenInTraffic := u.Last.After(u.Scanned) && s.At.Sub(u.Last) < 2*lastSeenPrecision
 		if !u.Offline && !seenInTraffic && s.Addr == u.Addr() {
 			u.Offline = true
-			u.recordChange(Turn{What: WentOffline})
+			u.recordChange(Change{What: WentOffline})
 		}
 		return
 	}
 	if u.Offline && s.At.After(u.Last) {
 		u.Offline = false
-		u.recordChange(Turn{What: CameOnline})
+		u.recordChange(Change{What: CameOnline})
 	}
+	// UDPOnly marks a machine that is known only from UDP, whose senders can be forged. Any other sighting confirms it.
 	if u.UDPOnly && !s.UDPOnly {
 		u.UDPOnly = false
 		u.changed = true
 	}
 	u.applyAddress()
-	u.add(&u.Marks, s.Mark)
-	u.add(&u.Names, s.Names...)
-	u.add(&u.Prints, s.Prints...)
-	u.add(&u.Sources, s.Source)
-	u.set(&u.Zone, s.Zone)
-	// a guess may only refine the current value
-	if authoritative := s.Source == Agent || s.Source == Cloud; authoritative || strings.HasPrefix(s.OS, u.OS) {
-		u.set(&u.OS, s.OS)
+	u.addTexts(&u.Marks, s.Mark)
+	u.addTexts(&u.Names, s.Names...)
+	u.addTexts(&u.Prints, s.Prints...)
+	u.addTexts(&u.Sources, s.Source)
+	u.setText(&u.Zone, s.Zone)
+	// An agent or a cloud platform knows the operating system. Any other source only guesses, and may only refine the
+	// current value, for example from "Linux" to "Linux, Ubuntu".
+	authoritative := s.Source == Agent || s.Source == Cloud
+	if authoritative || strings.HasPrefix(s.OS, u.OS) {
+		u.setText(&u.OS, s.OS)
 	}
 	for _, service := range s.Services {
 		u.applyService(service)
@@ -162,27 +176,35 @@ func (u *update) apply() {
 	u.prune()
 	u.updateLastSeen(&u.Last)
 	if s.Probed != "" && s.Source == Scan {
-		u.Scanned, u.Probed, u.changed = s.At, u.Probed.with(s.Probed), true
+		// Sighting.Probed is the set of TCP ports that this scan tried, encoded as a string. Machine.Probed accumulates
+		// the sets of all scans.
+		u.Probed = u.Probed.with(s.Probed)
+		u.Scanned = s.At
+		u.changed = true
 	}
 }
 
 // applyAddress gives the machine the address of the sighting.
 func (u *update) applyAddress() {
-	a := u.sighting.Addr
+	addr := u.sighting.Addr
+	// Machine.Leased is the address that the machine has from DHCP. Sighting.Leased reports whether the sighted address
+	// is such a lease.
 	former := u.Leased
-	if u.sighting.Leased && former != a {
-		u.Leased = a
+	if u.sighting.Leased && former != addr {
+		u.Leased = addr
 		u.changed = true
 		if former.IsValid() {
-			rest := without(without(u.Addresses, former), a)
-			u.Addresses = []netip.Addr{a}
+			// The new lease replaces the former one, and becomes the machine's first address.
+			rest := without(without(u.Addresses, former), addr)
+			u.Addresses = []netip.Addr{addr}
 			addUnique(&u.Addresses, rest...)
-			u.recordChange(Turn{What: Moved, From: former.String(), To: a.String()})
+			u.recordChange(Change{What: Moved, From: former.String(), To: addr.String()})
 		}
 	}
-	u.changed = addUnique(&u.Addresses, a) || u.changed
+	u.changed = addUnique(&u.Addresses, addr) || u.changed
 }
 
+// applyService adds an observed port to the machine's services, or updates the port if it is already known.
 func (u *update) applyService(observed OpenPort) {
 	pastLearning := u.sighting.At.Sub(u.First) > Learning && u.sighting.Source == Traffic
 	i, known := slices.BinarySearchFunc(u.Services, observed, byPort)
@@ -196,43 +218,57 @@ func (u *update) applyService(observed OpenPort) {
 			First:     u.sighting.At,
 		})
 	}
-	s := &u.Services[i]
-	if s.Product == "" || !u.sighting.At.Before(s.Last) { // a late sighting may fill a gap, but overwrites nothing
-		u.identify(s, observed)
+	port := &u.Services[i]
+	// A sighting that is older than the port's last one may supply a missing product, but must not overwrite a known
+	// one.
+	if port.Product == "" || !u.sighting.At.Before(port.Last) {
+		u.identify(port, observed)
 	}
-	// A new port is reported as opened if it appears in traffic after the learning period, or if an earlier scan tried
-	// it and found it closed.
-	if wasClosed := s.Transport == "tcp" && u.Probed.Has(s.Port) && !u.sighting.At.Before(u.Scanned) &&
-		u.sighting.Addr == u.Addr(); !known && (pastLearning || wasClosed) {
-		u.recordChange(Turn{What: PortOpened, Port: s.Name(), To: s.Software()})
+	// A new port is reported as opened in two cases. The first is that it appears in traffic after the learning period.
+	// The second is that an earlier scan tried it and found it closed, which requires a sighting at the machine's first
+	// address that is not older than that scan.
+	wasProbed := port.Transport == "tcp" && u.Probed.Has(port.Port)
+	wasClosed := wasProbed && !u.sighting.At.Before(u.Scanned) && u.sighting.Addr == u.Addr()
+	if !known && (pastLearning || wasClosed) {
+		u.recordChange(Change{What: PortOpened, Port: port.Name(), To: port.Software()})
 	}
+	// Exposed is the time at which the port last served a client on the Internet.
 	if !observed.Exposed.IsZero() {
-		if s.Exposed.IsZero() && pastLearning {
-			u.recordChange(Turn{What: BecameExposed, Port: s.Name(), To: s.Software()})
+		if port.Exposed.IsZero() && pastLearning {
+			u.recordChange(Change{What: BecameExposed, Port: port.Name(), To: port.Software()})
 		}
-		u.updateLastSeen(&s.Exposed)
+		u.updateLastSeen(&port.Exposed)
 	}
-	s.Reached = s.Reached || u.sighting.Source == Scan && u.sighting.Addr == u.Addr()
-	u.changed = addUnique(&s.Clients, observed.Clients...) || u.changed
-	u.updateLastSeen(&s.Last)
+	if u.sighting.Source == Scan && u.sighting.Addr == u.Addr() {
+		// Remember that a scan can reach the port, so that prune may close it when a later scan does not.
+		port.Reached = true
+	}
+	u.changed = addUnique(&port.Clients, observed.Clients...) || u.changed
+	u.updateLastSeen(&port.Last)
 }
 
-// identify records the software at a port. More detail about the same software is not a change, and neither is a
-// different name from another source.
+// identify records the software at a port. The history gets an entry only if the software has really changed. That is
+// the case if the same source reports another product, if the same source (other than traffic) reports another
+// protocol, or if any source reports another version of the same product. More detail about the same software is not
+// such a change, and neither is a different product name from another source.
 func (u *update) identify(port *OpenPort, observed OpenPort) {
-	observed.Product, observed.Version, observed.Source = sanitize(observed.Product), sanitize(observed.Version),
-		cmp.Or(observed.Source, u.sighting.Source)
+	observed.Product = sanitize(observed.Product)
+	observed.Version = sanitize(observed.Version)
+	observed.Source = cmp.Or(observed.Source, u.sighting.Source)
 	fromTraffic := observed.Source == Traffic
-	otherProtocol := differ(port.Protocol, observed.Protocol) && !fromTraffic && port.Source == observed.Source
-	otherProduct := differ(port.Product, observed.Product) && port.Source == observed.Source
-	otherVersion := port.Product == observed.Product && differ(port.Version, observed.Version)
-	// Traffic may only fill in a missing product or version. Other sources may also overwrite them. A real change is
-	// accepted whenever it is recorded in the history.
-	accept := port.Product == "" && (observed.Product != "" || !fromTraffic) ||
-		port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic) ||
-		!fromTraffic && differ(port.Product, observed.Product)
-	if otherProtocol || otherProduct || otherVersion {
-		accept = u.recordUnlessRepeat(Turn{
+	protocolChanged := bothSetAndDifferent(port.Protocol, observed.Protocol) && !fromTraffic &&
+		port.Source == observed.Source
+	productChanged := bothSetAndDifferent(port.Product, observed.Product) && port.Source == observed.Source
+	versionChanged := port.Product == observed.Product && bothSetAndDifferent(port.Version, observed.Version)
+	// Traffic may only fill in a missing product or version. Other sources may also overwrite them.
+	fillsProduct := port.Product == "" && (observed.Product != "" || !fromTraffic)
+	setsVersion := port.Product == observed.Product && observed.Version != "" && (port.Version == "" || !fromTraffic)
+	replacesProduct := !fromTraffic && bothSetAndDifferent(port.Product, observed.Product)
+	accept := fillsProduct || setsVersion || replacesProduct
+	// If the software has really changed, recordUnlessRepeat decides instead of the rules above. The new values are
+	// then accepted from any source, unless the change is skipped as a repeat.
+	if protocolChanged || productChanged || versionChanged {
+		accept = u.recordUnlessRepeat(Change{
 			What: ServiceChanged,
 			Port: port.Name(),
 			From: port.Software(),
@@ -241,49 +277,57 @@ func (u *update) identify(port *OpenPort, observed OpenPort) {
 	}
 	if accept {
 		u.changed = u.changed || port.Product != observed.Product || port.Version != observed.Version
-		port.Product, port.Version, port.CPE, port.Source = observed.Product, observed.Version, sanitize(observed.CPE),
-			observed.Source
+		port.Product = observed.Product
+		port.Version = observed.Version
+		port.CPE = sanitize(observed.CPE)
+		port.Source = observed.Source
 	}
 	if port.Protocol == "" || accept {
-		u.set(&port.Protocol, observed.Protocol)
+		u.setText(&port.Protocol, observed.Protocol)
 	}
-	// Store the port's fingerprint, unless it is a change that was skipped as a repeat.
-	if !differ(port.Print, observed.Print) ||
-		u.recordUnlessRepeat(Turn{
-			What: PrintChanged,
-			Port: port.Name(),
-			From: port.Print,
-			To:   sanitize(observed.Print),
-		}) {
-		u.set(&port.Print, observed.Print)
+	// Print is the service's fingerprint, such as that of its certificate. Store it, unless it is a change that was
+	// skipped as a repeat.
+	if bothSetAndDifferent(port.Print, observed.Print) {
+		change := Change{What: FingerprintChanged, Port: port.Name(), From: port.Print, To: sanitize(observed.Print)}
+		if recorded := u.recordUnlessRepeat(change); !recorded {
+			return
+		}
 	}
+	u.setText(&port.Print, observed.Print)
 }
 
-func differ(a, b string) bool { return a != "" && b != "" && a != b }
+func bothSetAndDifferent(a, b string) bool { return a != "" && b != "" && a != b }
 
-// recordUnlessRepeat records a change, and reports whether it did. It skips a return to an earlier value seen in
-// traffic, because servers behind a load balancer alternate all day.
-func (u *update) recordUnlessRepeat(t Turn) bool {
+// recordUnlessRepeat records a change, and reports whether it did. For a sighting in traffic, it skips a change back to
+// a value that the history shows the port had before. Servers behind a load balancer would otherwise cause such changes
+// all day.
+func (u *update) recordUnlessRepeat(change Change) bool {
 	if u.sighting.Source == Traffic &&
-		slices.ContainsFunc(u.History, func(was Turn) bool {
-			return was.What == t.What && was.Port == t.Port && was.From == t.To
+		slices.ContainsFunc(u.History, func(earlier Change) bool {
+			return earlier.What == change.What && earlier.Port == change.Port && earlier.From == change.To
 		}) {
 		return false
 	}
-	u.recordChange(t)
+	u.recordChange(change)
 	return true
 }
 
-// prune drops services that have ended. A firewall may block a scan, so a scan closes only a port that a scan has
-// reached before, or that has been unused for a day.
+// prune drops services that have ended, and clears exposure times that have expired.
+//
+// A port that a scan fails to find may only be blocked by a firewall. Such a port is therefore closed only if an
+// earlier scan has reached it, or if it has been unused for a day. A port that no scan has reached also ends when it
+// has been unused for staleAfter.
 func (u *update) prune() {
 	sighting := u.sighting
 	u.Services = slices.DeleteFunc(u.Services, func(port OpenPort) bool {
 		idle := sighting.At.Sub(port.Last)
-		missed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port) &&
-			!slices.ContainsFunc(sighting.Services, func(open OpenPort) bool { return byPort(open, port) == 0 })
-		if missed && (port.Reached || idle > 24*time.Hour) || !port.Reached && idle > staleAfter {
-			u.recordChange(Turn{What: PortClosed, Port: port.Name(), From: port.Software()})
+		probed := port.Transport == "tcp" && sighting.Addr == u.Addr() && sighting.Probed.Has(port.Port)
+		isThisPort := func(open OpenPort) bool { return byPort(open, port) == 0 }
+		missed := probed && !slices.ContainsFunc(sighting.Services, isThisPort)
+		closedByScan := missed && (port.Reached || idle > 24*time.Hour)
+		expired := !port.Reached && idle > staleAfter
+		if closedByScan || expired {
+			u.recordChange(Change{What: PortClosed, Port: port.Name(), From: port.Software()})
 			return true
 		}
 		return false

@@ -14,23 +14,24 @@ const All = "all"
 // SwitchesMax is how many lines a list of switches may have.
 const SwitchesMax = 2000
 
-// Selector names detections: All, a part, "part/category", or an ID.
+// Selector names detections: All, a part, "part/category", or the ID of one detection. A part is the group of
+// detections that one engine runs, such as "web" or "sigma".
 type Selector string
 
 // Selects reports whether the selector matches d.
 func (s Selector) Selects(d *Detection) bool {
-	part, category, both := strings.Cut(string(s), "/")
-	if both {
-		return part == string(d.Part) && category == d.Category
+	name, category, hasCategory := strings.Cut(string(s), "/")
+	if hasCategory {
+		return name == string(d.Part) && category == d.Category
 	}
-	return s == All || part == string(d.Part) || part == d.ID
+	return s == All || name == string(d.Part) || name == d.ID
 }
 
 // Switch turns detections on or off.
 type Switch struct {
 	On       bool
 	Selector Selector
-	Line     int // where it was read, from 1
+	Line     int // line number in the document, from 1; 0 if the switch was not parsed from one
 }
 
 // String returns the switch as a line of a document.
@@ -48,9 +49,11 @@ type Switches []Switch
 // match nothing, because the document may come from a newer release. Check finds those.
 func ParseSwitches(text string) (Switches, error) {
 	var list Switches
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")) {
-		number++
+		lineNumber++
+		// Accept text that was typed with a Chinese input method or pasted. Full-width characters become ASCII, and
+		// commas and invisible spaces also separate words.
 		line, _, _ = strings.Cut(width.Fold.String(line), "#")
 		words := strings.FieldsFunc(strings.ToLower(line), func(r rune) bool {
 			return strings.ContainsRune(" \t\n,、\u00a0\u200b\ufeff", r)
@@ -59,15 +62,15 @@ func ParseSwitches(text string) (Switches, error) {
 		case len(words) == 0:
 			continue
 		case words[0] != "on" && words[0] != "off":
-			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", number, words[0])
+			return nil, fmt.Errorf("line %d: %.40q is neither on nor off", lineNumber, words[0])
 		case len(words) == 1:
-			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", number,
+			return nil, fmt.Errorf("line %d: %s wants all, a part, PART/CATEGORY or the id of a detection", lineNumber,
 				words[0])
 		case len(list)+len(words)-1 > SwitchesMax:
-			return nil, fmt.Errorf("line %d: more than %d switches", number, SwitchesMax)
+			return nil, fmt.Errorf("line %d: more than %d switches", lineNumber, SwitchesMax)
 		}
 		for _, word := range words[1:] {
-			list = append(list, Switch{On: words[0] == "on", Selector: Selector(word), Line: number})
+			list = append(list, Switch{On: words[0] == "on", Selector: Selector(word), Line: lineNumber})
 		}
 	}
 	return list, nil
@@ -82,7 +85,7 @@ func (sw Switches) String() string {
 	return b.String()
 }
 
-// Check reports the first switch that names none of the detections.
+// Check returns an error for the first switch that selects none of the detections in all.
 func (sw Switches) Check(all []Detection) error {
 	for _, s := range sw {
 		if !slices.ContainsFunc(all, func(d Detection) bool { return s.Selector.Selects(&d) }) {
@@ -106,15 +109,21 @@ func (sw Switches) Lookup(d *Detection) (on, found bool) {
 	return false, false
 }
 
-// With appends a switch, and drops the earlier ones that it wholly overrides.
+// With returns the list with next appended, and without the earlier switches that next wholly overrides. all is the
+// list of known detections.
 func (sw Switches) With(next Switch, all []Detection) Switches {
 	overridden := func(s Switch) bool {
 		if next.Selector == All || next.Selector == s.Selector {
 			return true
 		}
 		selected := slices.DeleteFunc(slices.Clone(all), func(d Detection) bool { return !s.Selector.Selects(&d) })
-		return s.Selector != All && len(selected) > 0 &&
-			!slices.ContainsFunc(selected, func(d Detection) bool { return !next.Selector.Selects(&d) })
+		// Keep a switch that may select detections that are not in all, such as those of a newer release.
+		if s.Selector == All || len(selected) == 0 {
+			return false
+		}
+		// s is overridden if next selects every detection that s selects.
+		missedByNext := func(d Detection) bool { return !next.Selector.Selects(&d) }
+		return !slices.ContainsFunc(selected, missedByNext)
 	}
 	return append(slices.DeleteFunc(slices.Clone(sw), overridden), next)
 }

@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Verb is the kind of operation that an act performs.
+// Verb is the kind of operation that an [Act] performs.
 type Verb string
 
 // Verbs.
@@ -44,37 +44,44 @@ const (
 const KindRecord = "record"
 
 var (
-	requestLine   = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	requestLine = regexp.MustCompile(`^([A-Z]{3,7}) (/\S*)(?: HTTP/\S+)?$`)
+	// refusedStatus matches a status that means failure: an HTTP code 4xx or 5xx, or a word such as "denied" or 失败.
 	refusedStatus = regexp.MustCompile(
 		`^(?i:[45]..|fail(ed|ure)?|false|error|denied|forbidden|rejected|否)$|^[^,，]{0,4}(失败|拒绝|无权|异常|不成功)`)
-	// actionDetails matches the position at which an action starts to name a specific record, as in 查看详情：张三 or "view
-	// case 1234". The colon in s3:getobject does not match.
+	// actionDetails matches the position in the text of an action at which the details of a specific record begin, as
+	// in 查看详情：张三 or "view case 1234". It matches an opening bracket or quote, certain punctuation, and numbers. The
+	// colon in s3:getobject does not match.
 	actionDetails = regexp.MustCompile(`[：，（【“《(\[{"=#]|[:,] |[^\x00-\x7f]([:,\d]|\s\d)|[ :]\d|\d{3}`)
 )
 
-// Act is one operation that a person or program performed in a system.
+// Act is one operation that a person or program performed in a business system.
+//
+// A system's description, which a [System] holds, is the configuration that lists its roles and its resources. A
+// resource is a named set of pages, actions or tables.
 type Act struct {
 	At      time.Time
 	Account string // in lower case; "" if not logged in
 	Role    string
+	// Program is true if the actor's role is that of a program, not of a person.
 	Program bool
 	Session string
 	Address netip.Addr
 
 	Verb     Verb
 	Method   string // GET, SELECT
-	Resource string // name in the description; otherwise the table, the action, or the path without its variable parts
+	Resource string // the resource's name; if none matches, the table, action or path template
 	Target   string // the path or the action, including its variable parts
 	Query    string
 	// Described is true if a resource of the system's description matched.
 	Described bool
 	Sensitive bool
-	Database  bool
-	Whole     bool // the statement affects all rows
-	Refused   bool
-	Counted   bool // Rows is known
-	Rows      int64
-	Bytes     int64
+	// Database is true if the act comes from an SQL statement.
+	Database bool
+	Whole    bool // the statement affects all rows
+	Refused  bool
+	Counted  bool // Rows holds the number of affected rows; otherwise that number is unknown
+	Rows     int64
+	Bytes    int64
 
 	// terms are the permitted hours, networks and limits that apply to the actor.
 	terms        *Terms
@@ -118,6 +125,7 @@ func (s *System) Understands(e *event.Event) bool {
 }
 
 func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood bool) {
+	// readRecord maps the fields of the event, whose names vary between logs, to fixed slots such as slotAccount.
 	record := s.readRecord(e)
 	sql := e.Text(event.DBStatement)
 	method := record.text[slotMethod]
@@ -131,8 +139,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	if sql == "" && target == "" && e.Text(event.EventCategory) == "authentication" {
 		action = cmp.Or(action, string(Login))
 	}
-	// An audit record without an action uses its module as the action. In a program's log, a module is only a location
-	// in the code.
+	// A row of an exported audit log that has no action uses its module as the action. This is not done for other logs,
+	// in which a module is only a location in the program's code.
 	if action == "" && e.Kind == KindRecord {
 		module, action = "", module
 	}
@@ -154,7 +162,8 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 	}
 	if sql != "" {
 		a.database = e.Text(event.DBName)
-		return s.appendStatementActs(list, a, sql, e.Find(event.DBStatementCut) != nil), true
+		truncated := e.Find(event.DBStatementCut) != nil
+		return s.appendStatementActs(list, a, sql, truncated), true
 	}
 	a.Method = strings.ToUpper(clip(method))
 	s.classifyRequest(&a, target, module, action)
@@ -162,35 +171,44 @@ func (s *System) appendActs(list []Act, e *event.Event) (_ []Act, understood boo
 		return list, true
 	}
 	// An anonymous read that is redirected counts as refused, because it was presumably sent to the login page.
-	a.Refused = a.Refused || a.Reads() && a.Account == "" && (status == "302" || status == "303")
+	if a.Reads() && a.Account == "" && (status == "302" || status == "303") {
+		a.Refused = true
+	}
 	return append(list, a), true
 }
 
 // classifyRequest sets the target, verb and resource of an act that is a web request or a named action.
 func (s *System) classifyRequest(a *Act, target, module, action string) {
+	// From here on, target is only the normalized path. label is the action without the details of a specific record.
 	target, query := normalizePath(target)
 	label := actionName(action)
-	a.Target, a.Query, a.Verb = cmp.Or(target, action), query, guessVerb(a.Method, target, label)
+	a.Target = cmp.Or(target, action)
+	a.Query = query
+	a.Verb = guessVerb(a.Method, target, label)
 	if module != "" && label != "" {
 		label = clip(module + " " + label)
 	}
 	a.Resource = cmp.Or(pathTemplate(target), label)
 	s.applyResource(a, func(r *Resource) bool {
-		return matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) ||
-			target != "" &&
-				slices.ContainsFunc(r.pages, func(p pagePattern) bool { return p.matchGlob(a.Method, target, query) })
+		if matchAnyGlob(r.actions, action) || matchAnyGlob(r.actions, label) {
+			return true
+		}
+		matchesRequest := func(p pagePattern) bool { return p.matches(a.Method, target, query) }
+		return target != "" && slices.ContainsFunc(r.pages, matchesRequest)
 	})
 }
 
-// actionName replaces the details of an action with *. They differ each time, and are often a citizen's name or ID
-// number.
+// actionName replaces the details in the text of an action with *. The details differ each time, and are often a
+// citizen's name or ID number.
 func actionName(action string) string {
-	_, first := utf8.DecodeRuneInString(action)
-	at := actionDetails.FindStringIndex(action[first:]) // an action may begin with a bracket or a number
-	if at == nil || strings.Trim(action, "0123456789") == "" {
+	_, firstRuneSize := utf8.DecodeRuneInString(action)
+	// skip the first character, which may be a bracket or a digit
+	match := actionDetails.FindStringIndex(action[firstRuneSize:])
+	// An action that consists only of digits is kept whole.
+	if match == nil || strings.Trim(action, "0123456789") == "" {
 		return action
 	}
-	end := first + at[0]
+	end := firstRuneSize + match[0]
 	// A match may begin with the last letter of the action's name, which is kept.
 	if r, size := utf8.DecodeRuneInString(action[end:]); unicode.IsLetter(r) {
 		end += size
@@ -225,19 +243,21 @@ func (s *System) appendStatementActs(list []Act, base Act, sql string, truncated
 		base.Database = true
 		base.Method = shape.Operation
 		base.Verb = sqlVerbs[shape.Operation]
+		// If the logged statement is truncated, its WHERE clause may have been cut off.
 		base.Whole = shape.Whole && !truncated
 		// Out means that the statement exports rows in bulk, as COPY TO and INTO OUTFILE do.
 		if shape.Out {
 			base.Verb = Export
 		}
-		// These statements count even when they name no table. ALTER is left out, because drivers send ALTER SESSION
-		// routinely.
+		// DROP, GRANT, REVOKE and FETCH (which reads rows from a cursor) produce an act even when they name no table.
+		// They get the placeholder object "database". ALTER is left out, because drivers send ALTER SESSION routinely.
 		if len(shape.Objects) == 0 && slices.Contains([]string{"DROP", "GRANT", "REVOKE", "FETCH"}, shape.Operation) {
 			shape.Objects = []string{"database"}
 			base.Whole = false
 		}
 		for i, object := range shape.Objects {
 			a, name := base, lowerAndClip(object)
+			// Skip operations that are not in sqlVerbs, and the database's own system tables.
 			if a.Verb == "" || strings.HasPrefix(name, "pg_") || strings.HasPrefix(name, "information_schema.") {
 				continue
 			}
@@ -287,8 +307,9 @@ func unescape(text string) string {
 func pathTemplate(target string) string {
 	segments := strings.Split(target, "/")
 	for i, s := range segments {
-		version := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
-		if !version && (len(s) > 32 || strings.Trim(s, "abcdefghijklmnopqrstuvwxyz._-") != "") {
+		isVersion := len(s) == 2 && s[0] == 'v' && unicode.IsDigit(rune(s[1]))
+		isPlainWord := len(s) <= 32 && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz._-") == ""
+		if !isVersion && !isPlainWord {
 			segments[i] = "*"
 		}
 	}
@@ -321,22 +342,26 @@ var staticExtensions = []string{
 // guessVerb infers the verb of a request that no resource describes. Many applications query by POST, so keywords take
 // precedence over that method.
 func guessVerb(method, target, action string) Verb {
-	if method == "HEAD" || method == "OPTIONS" ||
-		method == "GET" && slices.Contains(staticExtensions, path.Ext(target)) {
+	getsStaticFile := method == "GET" && slices.Contains(staticExtensions, path.Ext(target))
+	if method == "HEAD" || method == "OPTIONS" || getsStaticFile {
 		return Nothing
 	}
 	if method == "PUT" || method == "PATCH" || method == "DELETE" {
 		return Change
 	}
+	// An action that views something only reads, unless it also mentions exporting (导出) or downloading (下载).
 	if viewAction.MatchString(action) && !strings.Contains(action, "导出") && !strings.Contains(action, "下载") {
 		return View
 	}
 	text := action + " " + target
 	for _, row := range verbWords {
+		if row.verb == Change && method == "GET" { // a GET is never taken for a change
+			continue
+		}
 		for _, word := range row.words {
-			// The keyword must not follow a letter, and a GET is never taken for a change.
-			if i := strings.Index(text, word); (i == 0 || i > 0 && (text[i-1] < 'a' || text[i-1] > 'z')) &&
-				(row.verb != Change || method != "GET") {
+			i := strings.Index(text, word)
+			followsLetter := i > 0 && 'a' <= text[i-1] && text[i-1] <= 'z'
+			if i >= 0 && !followsLetter {
 				return row.verb
 			}
 		}
@@ -359,9 +384,13 @@ func lastAddress(text string) netip.Addr {
 	return a.Unmap().WithZone("")
 }
 
+// timeOf returns the event's own time or, if that is missing or too far in the future, the time when it was received.
 func timeOf(e *event.Event) time.Time {
-	if receivedAt := time.Unix(0, e.Ingest).UTC(); e.Ingest != 0 &&
-		(e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew) {
+	if e.Ingest == 0 {
+		return e.When()
+	}
+	receivedAt := time.Unix(0, e.Ingest).UTC()
+	if e.Time == 0 || e.When().Sub(receivedAt) > maxFutureSkew {
 		return receivedAt
 	}
 	return e.When()

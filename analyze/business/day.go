@@ -13,7 +13,8 @@ const (
 	daysMax = 40
 )
 
-// Day holds the usage statistics of one system on one day.
+// Day holds the usage statistics of one business system on one day. It counts acts: single operations, such as requests
+// and SQL statements, that a person or program performed in the system. Last is the time of the latest act.
 type Day struct {
 	System string    `json:"system"`
 	Title  string    `json:"title"`
@@ -26,7 +27,9 @@ type Day struct {
 	indexByLink map[Link]int // index into Uses
 }
 
-// Link is a pair of an account and a resource. An empty name groups all that are unnamed or exceeded the size limit.
+// Link is a pair of an account, with its role, and a resource that the account used. Table is true if the resource is
+// in a database. All unnamed accounts share the empty Account, and all unnamed resources the empty Resource. The zero
+// Link also collects the uses beyond usesMax.
 type Link struct {
 	Account  string `json:"account"`
 	Role     string `json:"role"`
@@ -37,6 +40,8 @@ type Link struct {
 // Use holds the usage counters of one Link.
 type Use struct {
 	Link
+	// Described is true if the resource is listed in the system's description, the document that says how the system is
+	// normally used.
 	Described bool  `json:"described,omitempty"`
 	Sensitive bool  `json:"sensitive,omitempty"`
 	Reads     int64 `json:"reads"`
@@ -46,16 +51,21 @@ type Use struct {
 	Alerts  int64 `json:"alerts"`
 }
 
-// Add adds the counters of u to the day. Uses with alerts may exceed the size limit by 10%.
+// Add adds the counters of u to the day. Once the day has usesMax entries, a new Link is counted under the zero Link.
+// That limit is 10% higher for a use with alerts.
 func (d *Day) Add(u Use) {
 	if d.indexByLink == nil {
 		d.indexByLink = map[Link]int{}
-		for i, known := range d.Uses {
-			d.indexByLink[known.Link] = i
+		for i, existing := range d.Uses {
+			d.indexByLink[existing.Link] = i
 		}
 	}
 	i, known := d.indexByLink[u.Link]
-	if !known && len(d.Uses) >= usesMax && (u.Alerts == 0 || len(d.Uses) >= usesMax+usesMax/10) {
+	limit := usesMax
+	if u.Alerts != 0 {
+		limit += usesMax / 10
+	}
+	if !known && len(d.Uses) >= limit {
 		u.Link = Link{}
 		i, known = d.indexByLink[u.Link]
 	}
@@ -64,13 +74,13 @@ func (d *Day) Add(u Use) {
 		d.indexByLink[u.Link] = len(d.Uses)
 		d.Uses = append(d.Uses, Use{Link: u.Link})
 	}
-	to := &d.Uses[i]
-	to.Described = to.Described || u.Described
-	to.Sensitive = to.Sensitive || u.Sensitive
-	to.Reads = to.Reads + u.Reads
-	to.Rows = to.Rows + u.Rows
-	to.Changes = to.Changes + u.Changes
-	to.Alerts = to.Alerts + u.Alerts
+	total := &d.Uses[i]
+	total.Described = total.Described || u.Described
+	total.Sensitive = total.Sensitive || u.Sensitive
+	total.Reads = total.Reads + u.Reads
+	total.Rows = total.Rows + u.Rows
+	total.Changes = total.Changes + u.Changes
+	total.Alerts = total.Alerts + u.Alerts
 }
 
 // Merge adds the counters of another Day of the same system.
@@ -90,7 +100,8 @@ func (d *Day) Merge(other *Day) {
 	}
 }
 
-// ByRole returns the day without accounts and undescribed paths, so that it may leave the site.
+// ByRole returns a copy of the day that may leave the site. The copy is aggregated by role: it has no account names,
+// and names only the resources that are database tables or are listed in the system's description.
 func (d *Day) ByRole() Day {
 	out := *d
 	out.Uses = nil
@@ -105,18 +116,22 @@ func (d *Day) ByRole() Day {
 	return out
 }
 
+// count adds an act, and the number of alerts that it raised, to the day.
 func (d *Day) count(a *Act, alerts int) {
 	d.Hours[Beijing(a.At).Hour()]++
 	if a.At.After(d.Last) {
 		d.Last = a.At
 	}
 	u := Use{
-		Link:      Link{a.Account, a.Role, a.Resource, a.Database},
+		Link:      Link{Account: a.Account, Role: a.Role, Resource: a.Resource, Table: a.Database},
 		Described: a.Described,
 		Sensitive: a.Sensitive,
 		Alerts:    int64(alerts),
 	}
-	if len(a.terms.Networks) > 0 { // on an internal network, an address identifies a workstation
+	// a.terms.Networks lists the networks from which use is permitted. If there is such a restriction, clients are
+	// internal and an address identifies a workstation. An act without an account is then counted under its actor, such
+	// as the client's address.
+	if len(a.terms.Networks) > 0 {
 		u.Account = cmp.Or(u.Account, a.Actor())
 	}
 	switch {
@@ -125,6 +140,7 @@ func (d *Day) count(a *Act, alerts int) {
 		u.Rows = a.RowsOrOne()
 	case !a.Refused && (a.Verb == Change || a.Verb == Alter):
 		u.Changes = 1
+	// The act neither read nor changed data, and raised no alert, so it counts only in Hours.
 	case alerts == 0:
 		return
 	}
@@ -135,13 +151,13 @@ func (d *Day) count(a *Act, alerts int) {
 func (m *Memory) TakeDays() (days []*Day) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, r := range m.systems {
-		r.mu.Lock()
-		for _, d := range r.days {
+	for _, system := range m.systems {
+		system.mu.Lock()
+		for _, d := range system.days {
 			days = append(days, d)
 		}
-		clear(r.days)
-		r.mu.Unlock()
+		clear(system.days)
+		system.mu.Unlock()
 	}
 	return days
 }

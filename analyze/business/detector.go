@@ -15,19 +15,22 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxAlertsPerHour is how many alerts one check may raise for one system in an hour. The quota is per check, so that a
-// noisy check cannot hide the others.
+// maxAlertsPerHour is how many alerts one check may raise for one system in an hour. A system is a business application
+// that is monitored, and a check is one kind of misuse to look for. The quota is per check, so that a noisy check
+// cannot hide the others.
 const maxAlertsPerHour = 20
 
-// sensitiveGrade is the lowest data grade at which a table is sensitive, regardless of its description.
+// sensitiveGrade is the lowest data grade at which a database table counts as sensitive, even if the system's
+// description does not mark it so. Grades run from 1 to 4, and 4 is the most sensitive. The description of a system
+// (System) is its configuration: its servers, logs, resources and permitted use.
 const sensitiveGrade = 3
 
 // Site holds the callbacks through which a detector gets local information. Each may be nil, and must be fast.
 type Site struct {
 	Worked func(day time.Time) bool    // reports whether day is a working day; nil: Monday to Friday
 	Mask   func(account string) string // masks an account for use in an alert
-	// Table returns the data asset that a table belongs to and its grade from 1 to 4, or "" and 0 if the table is
-	// unknown.
+	// Table returns the data asset that a database table belongs to, with the asset's grade from 1 to 4 and its data
+	// classes. It returns "" and 0 if the table is unknown.
 	Table func(database, table string) (asset string, grade int, classes []string)
 }
 
@@ -38,25 +41,28 @@ func (s *Site) isWorkingDay(day time.Time) bool {
 	return day.Weekday() != time.Saturday && day.Weekday() != time.Sunday
 }
 
-// Detector runs the checks on the events of a set of systems.
+// Detector runs the checks on the events of a set of systems. It converts each event to acts: an act is one request,
+// application action or database statement by a person or a program.
 type Detector struct {
-	servers map[netip.Addr][]*watchedSystem
-	logs    []logIndex
+	servers    map[netip.Addr][]*watchedSystem
+	logIndexes []logIndex
 }
 
-// logIndex indexes selectors by their first field, so that an unrelated line costs one lookup per indexed field,
-// regardless of the number of systems.
+// logIndex finds the systems that a log line may belong to. Each system has selectors, which are lists of conditions
+// that identify its log lines. One logIndex holds all selectors whose first condition tests the same field, keyed by
+// the values that this condition accepts. An unrelated line thus costs one lookup per indexed field, regardless of the
+// number of systems.
 type logIndex struct {
 	field    field
 	matchers map[string][]logMatcher
 }
 
 type logMatcher struct {
-	system *watchedSystem
-	rest   Selector
+	system          *watchedSystem
+	otherConditions Selector
 }
 
-// watchedSystem is a system together with its runtime state.
+// watchedSystem is the description of a business system (System) together with its runtime state.
 type watchedSystem struct {
 	*System
 	*systemState
@@ -65,22 +71,25 @@ type watchedSystem struct {
 	maxActors int
 }
 
-// NewDetector returns a detector for systems that continues from their state in m. The state of all other systems is
-// removed from m.
+// NewDetector returns a detector for the given systems. m holds the state that earlier detectors have built up. The new
+// detector continues from the state of its systems, and removes the state of all other systems from m.
 func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	d := &Detector{servers: map[netip.Addr][]*watchedSystem{}}
+	// An actor is an account or address whose activity is tracked. The overall limit on actors is divided into equal
+	// shares, one for each system. There are at least systemShare shares, which caps the share of any one system.
+	shares := max(len(systems), systemShare)
+	actorsPerSystem := max(cmp.Or(m.ActorsMax, actorsMax)/shares, 1)
 	states := map[string]*systemState{}
 	for _, s := range systems {
 		states[s.Name] = cmp.Or(m.systems[s.Name], newSystemState())
 		system := &watchedSystem{
-			s,
-			states[s.Name],
-			&site,
-			m,
-			// This is maxActors: an equal share of the overall limit, but at most 1/systemShare of it.
-			max(cmp.Or(m.ActorsMax, actorsMax)/max(len(systems), systemShare), 1),
+			System:      s,
+			systemState: states[s.Name],
+			site:        &site,
+			memory:      m,
+			maxActors:   actorsPerSystem,
 		}
 		for _, server := range s.Servers {
 			if a := server.Addr(); !slices.Contains(d.servers[a], system) {
@@ -88,7 +97,7 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 			}
 		}
 		for _, selector := range s.Logs {
-			d.addLogMatcher(selector[0], logMatcher{system, selector[1:]})
+			d.addLogMatcher(selector[0], logMatcher{system: system, otherConditions: selector[1:]})
 		}
 	}
 	m.systems = states
@@ -96,23 +105,26 @@ func NewDetector(systems []*System, site Site, m *Memory) *Detector {
 }
 
 func (d *Detector) addLogMatcher(first Condition, matcher logMatcher) {
-	i := slices.IndexFunc(d.logs, func(index logIndex) bool { return index.field[0].text == first.Field })
+	// A field is a list of alternative names. The field of an index has only one name.
+	i := slices.IndexFunc(d.logIndexes, func(index logIndex) bool { return index.field[0].text == first.Field })
 	if i < 0 {
-		i, d.logs = len(d.logs), append(d.logs, logIndex{fieldOf(first.Field), map[string][]logMatcher{}})
+		i = len(d.logIndexes)
+		d.logIndexes = append(d.logIndexes, logIndex{field: fieldOf(first.Field), matchers: map[string][]logMatcher{}})
 	}
 	for _, value := range first.Values {
-		d.logs[i].matchers[value] = append(d.logs[i].matchers[value], matcher)
+		d.logIndexes[i].matchers[value] = append(d.logIndexes[i].matchers[value], matcher)
 	}
 }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return Name }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns an evaluator, which checks events and passes its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &evaluator{Detector: d, emit: emit}
 }
 
+// evaluator checks one event at a time. matched and acts are buffers that it reuses for each event.
 type evaluator struct {
 	*Detector
 	emit    func(*alert.Alert)
@@ -140,8 +152,8 @@ func (ev *evaluator) Event(e *event.Event) {
 	}
 }
 
-// matchByServer finds the systems whose server is the event's destination. If no system on that machine has the port,
-// it runs the OddPort check.
+// matchByServer finds the systems whose server is the event's destination. If the destination machine belongs to some
+// systems but none of them lists the port, it runs their OddPort check, which reports unexpected open ports.
 func (ev *evaluator) matchByServer(e *event.Event) {
 	candidates := ev.servers[addressOf(e, event.DestinationIP)]
 	if len(candidates) == 0 {
@@ -162,12 +174,13 @@ func (ev *evaluator) matchByServer(e *event.Event) {
 	}
 }
 
+// matchByLog adds the systems that have a selector whose conditions all hold for the log event.
 func (ev *evaluator) matchByLog(e *event.Event) {
-	fails := func(c Condition) bool { return !slices.Contains(c.Values, e.TextOf(c.Field)) }
-	for _, index := range ev.logs {
-		for _, c := range index.matchers[index.field.read(e)] {
-			if !slices.Contains(ev.matched, c.system) && !slices.ContainsFunc(c.rest, fails) {
-				ev.matched = append(ev.matched, c.system)
+	fails := func(cond Condition) bool { return !slices.Contains(cond.Values, e.TextOf(cond.Field)) }
+	for _, index := range ev.logIndexes {
+		for _, matcher := range index.matchers[index.field.read(e)] {
+			if !slices.Contains(ev.matched, matcher.system) && !slices.ContainsFunc(matcher.otherConditions, fails) {
+				ev.matched = append(ev.matched, matcher.system)
 			}
 		}
 	}
@@ -175,8 +188,8 @@ func (ev *evaluator) matchByLog(e *event.Event) {
 
 // raise emits an alert that refers to the event without quoting it, because the logs of business systems contain
 // citizens' records and session keys.
-func (ev *evaluator) raise(a *alert.Alert, e *event.Event, from netip.Addr) {
-	a.Src, a.Dst = netip.AddrPortFrom(from, 0), ServerOf(e)
+func (ev *evaluator) raise(a *alert.Alert, e *event.Event, source netip.Addr) {
+	a.Src, a.Dst = netip.AddrPortFrom(source, 0), ServerOf(e)
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}
 	}
@@ -199,10 +212,14 @@ func ServerOf(e *event.Event) netip.AddrPort {
 // PortAnswered reports whether a TCP port was open, or a firewall allowed a connection to it. Attempts on closed ports
 // are left to scan detection.
 func PortAnswered(e *event.Event) bool {
-	return ServerOf(e).Port() != 0 && e.Text(event.NetworkTransport) != "udp" &&
-		(strings.Contains(e.Text(event.FlowTCPFlagsServer), "S") ||
-			e.Find(event.HTTPResponseStatusCode) != nil || e.Text(event.EventOutcome) == "success" ||
-			strings.Contains(e.Text(event.EventType), "allowed"))
+	if ServerOf(e).Port() == 0 || e.Text(event.NetworkTransport) == "udp" {
+		return false
+	}
+	serverSentSYN := strings.Contains(e.Text(event.FlowTCPFlagsServer), "S")
+	if serverSentSYN || e.Find(event.HTTPResponseStatusCode) != nil {
+		return true
+	}
+	return e.Text(event.EventOutcome) == "success" || strings.Contains(e.Text(event.EventType), "allowed")
 }
 
 // checkAct runs all checks on an act, counts it in the day's statistics, and returns the alerts. fromLog is true if the
@@ -214,47 +231,54 @@ func (w *watchedSystem) checkAct(act *Act, fromLog bool) (alerts []*alert.Alert)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if request := !act.Database && act.Method != ""; request && fromLog {
+	isRequest := !act.Database && act.Method != ""
+	if isRequest && fromLog {
 		w.lastLoggedRequest = act.At
-	} else if request && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
-		// The system also logs its requests, with their accounts, so skip the copy seen in traffic.
+	} else if isRequest && act.At.Sub(w.lastLoggedRequest).Abs() < time.Hour {
+		// The system has logged a request within the last hour, so assume that it logs this one too. The log entry
+		// names the account, so skip the copy seen in traffic.
 		return nil
 	}
-	s := checkInput{act, w.actor(act), w.systemState, w.site, fromLog}
+	input := checkInput{Act: act, actor: w.actorFor(act), system: w.systemState, site: w.site, fromLog: fromLog}
 	for _, check := range actChecks {
-		// A finding is dropped during the check's cooldown, or if the description turns the check off.
-		f := check(&s)
-		if f == nil || s.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
+		// A finding is dropped while the check is in its cooldown, the quiet time after an alert about the same actor.
+		// It is also dropped if the check is turned off in act.terms, the rules of permitted use for this actor.
+		f := check(&input)
+		if f == nil || input.actor.inCooldown(f.check, act.At) || slices.Contains(act.terms.Off, f.check) {
 			continue
 		}
-		// Told holds the time of each check's last alert, which starts its cooldown.
-		if s.actor.Told == nil {
-			s.actor.Told = map[Check]time.Time{}
+		// Record the alert, which starts the check's cooldown. Told maps each check to the time of its last alert about
+		// this actor.
+		if input.actor.Told == nil {
+			input.actor.Told = map[Check]time.Time{}
 		}
-		s.actor.Told[f.check] = act.At
+		input.actor.Told[f.check] = act.At
 		if a := w.rateLimitedAlert(f, act.At); a != nil {
 			alerts = append(alerts, w.addActDetails(a, act))
 		}
 	}
-	if !act.Refused && act.At.After(s.actor.Seen) {
-		s.actor.Seen = act.At
+	// Seen is the time of the actor's last act that the system did not refuse. It is used to recognize dormant actors.
+	if !act.Refused && act.At.After(input.actor.Seen) {
+		input.actor.Seen = act.At
 	}
-	w.day(act.At).count(act, len(alerts))
+	w.dayStats(act.At).count(act, len(alerts))
 	return alerts
 }
 
-func (w *watchedSystem) actor(act *Act) *actor {
+// actorFor returns the state of the act's actor, and creates it if necessary. It also updates the actor's peer group,
+// the set of similar actors that it is compared with.
+func (w *watchedSystem) actorFor(act *Act) *actor {
 	name := act.Actor()
 	who := w.actors[name]
 	if who == nil {
 		if len(w.actors) >= w.maxActors {
-			// Crowded counts evictions that are due to size limits.
+			// Evict some actors to make space, and count them.
 			w.memory.Crowded.Add(w.evictActors())
 		}
 		who = &actor{}
 		w.actors[name] = who
 	}
-	who.peerGroup = peerGroup{cmp.Or(act.Role, who.Role), act.Account != ""}
+	who.peerGroup = peerGroup{Role: cmp.Or(act.Role, who.Role), Named: act.Account != ""}
 	return who
 }
 
@@ -271,11 +295,16 @@ func (w *watchedSystem) addActDetails(a *alert.Alert, act *Act) *alert.Alert {
 	}
 	if checks[Check(a.Rule)].concernsData {
 		if act.Sensitive {
-			// Raise the alert by one level. Lower values are more severe.
+			// Raise the alert's severity by one level. a.Grade is that level, on which lower values are more severe. It
+			// is unrelated to the data grade in act.grade.
 			a.Grade = max(a.Grade-1, alert.Critical)
 		}
-		// Stamp cannot fail here, because the rule, level and title are never empty.
-		_ = dataalert.Stamp(a, cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel(""))), act.grade)
+		// Without a known data asset, name the system and the resource instead. resourceLabel returns its argument,
+		// here "", for a path that is not in the description, because such a path may contain a person's name.
+		asset := cmp.Or(act.asset, strings.TrimSpace(w.Title+" "+act.resourceLabel("")))
+		// Stamp marks the alert as concerning that asset. It cannot fail here, because the alert's rule and level
+		// and the system's title are never empty.
+		_ = dataalert.Stamp(a, asset, act.grade)
 	}
 	return a
 }
@@ -299,11 +328,13 @@ func (w *watchedSystem) rateLimitedAlert(f *finding, at time.Time) *alert.Alert 
 			"%s has raised %d alerts within an hour, and further ones are only counted: see whether the description is right",
 			"%s 在 1 小时内已告警 %d 次，其余只计数：核对系统描述是否正确", f.check, maxAlertsPerHour)
 	}
-	w.day(at).Alerts++
+	w.dayStats(at).Alerts++
 	return f.alert(w.System, at)
 }
 
-func (w *watchedSystem) day(at time.Time) *Day {
+// dayStats returns the statistics of the day, in Beijing time, that contains at. If it has to add a day and daysMax are
+// already kept, it evicts the oldest.
+func (w *watchedSystem) dayStats(at time.Time) *Day {
 	date := Beijing(at).Format(time.DateOnly)
 	if w.days[date] == nil {
 		if len(w.days) >= daysMax {
@@ -315,14 +346,16 @@ func (w *watchedSystem) day(at time.Time) *Day {
 	return w.days[date]
 }
 
+// checkOddPort returns an alert about an open port that the system's description does not list. It returns nil if the
+// check is turned off, or is in its cooldown for that port.
 func (w *watchedSystem) checkOddPort(server netip.AddrPort, at time.Time) *alert.Alert {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	lastAlert := w.ports.getOrAdd(server)
-	if slices.Contains(w.Off, OddPort) || at.Sub(*lastAlert).Abs() < checks[OddPort].cooldown {
+	lastAlertAt := w.ports.getOrAdd(server)
+	if slices.Contains(w.Off, OddPort) || at.Sub(*lastAlertAt).Abs() < checks[OddPort].cooldown {
 		return nil
 	}
-	*lastAlert = at
+	*lastAlertAt = at
 	return w.rateLimitedAlert(newFinding(OddPort, "port %d was reached, and is not in the description",
 		"端口 %d 被访问，但不在系统描述中", server.Port()), at)
 }

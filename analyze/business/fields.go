@@ -17,12 +17,13 @@ import (
 )
 
 const (
-	membersMax = 256 // per record
+	membersMax = 256 // members (named values) read from one record
 	depthMax   = 4
 	nameMax    = 100
 )
 
-// slot identifies one attribute of an act that is read from a log record.
+// slot identifies one attribute of an operation that a person or program performed in a business system. The attributes
+// are read from a log record.
 type slot int
 
 const (
@@ -42,8 +43,11 @@ const (
 	slotCount
 )
 
-// vocabulary lists for each slot its key in a description, the event fields that hold it, and the column headings that
-// applications use for it, in order of preference.
+// vocabulary describes how each slot is found in a log record.
+//
+// key is the slot's name in a description, the YAML that an operator writes about a business system. fields lists the
+// standard event fields that hold the value. headings lists the column headings that applications commonly use for it.
+// Both lists are separated by spaces, in order of preference.
 var vocabulary = [slotCount]struct{ key, fields, headings string }{
 	slotAccount: {"account", "user.name fengsui.db.user user.id user_id remote_user operator", `操作人账号 操作账号 操作员账号 登录账号 用户账号 登录名 账号 帐号 账户 帐户 用户名
 		操作人 操作员 操作人员 操作用户 操作者 经办人 经办人员 访问人 查询人 登录用户 用户 工号 操作人姓名 用户名称 用户姓名 用户id 操作人id 用户编号
@@ -123,11 +127,14 @@ func lookupMember(name string) (headingInfo, bool) {
 	switch {
 	case ok || !nested:
 		return m, ok
-	// In operation.code, the outer name gives the meaning. A type counts only for an action.
+	// In a name such as operation.code, the outer name selects the slot. An inner name of "type" is accepted only for
+	// the action slot: operation.type is an action, but user.type is not an account.
 	case inner == "name" || inner == "code" || inner == "type":
 		m, ok = lookupHeading(outer)
 		ok = ok && (inner != "type" || m.slot == slotAction)
-		m.rank += membersMax // less certain than any plain heading
+		// Such a match is less certain than any plain heading. The penalty only has to exceed every plain rank.
+		const nestedRankPenalty = membersMax
+		m.rank += nestedRankPenalty
 	case slices.Contains(actorObjects, outer):
 		m, ok = lookupHeading(inner)
 	}
@@ -158,8 +165,8 @@ func lookupHeading(name string) (headingInfo, bool) {
 type field []fieldName
 
 type fieldName struct {
-	text  string
-	known event.Name // 0 for a sender-specific field
+	text         string
+	standardName event.Name // 0 for a sender-specific field, which is looked up by text
 }
 
 func fieldOf(names ...string) (f field) {
@@ -170,10 +177,11 @@ func fieldOf(names ...string) (f field) {
 	return f
 }
 
+// read returns the first of the alternatives that has a value in e. Logs write "-" for a missing value.
 func (f field) read(e *event.Event) (text string) {
 	for _, name := range f {
-		if name.known != 0 {
-			text = e.Text(name.known)
+		if name.standardName != 0 {
+			text = e.Text(name.standardName)
 		} else if e.Class == event.ClassLog {
 			text = e.TextOf(name.text)
 		}
@@ -210,7 +218,8 @@ func (s *System) SetField(key, name string) error {
 	return nil
 }
 
-// NamedFields returns, by key, the names that the description or SetField gave.
+// NamedFields returns, by key, the named fields: the log fields that the description or SetField has explicitly mapped
+// to slots.
 func (s *System) NamedFields() map[string]string {
 	named := map[string]string{}
 	for i, f := range s.fields {
@@ -238,23 +247,28 @@ func (s *System) AreHeadings(names []string) bool {
 			has[m.slot] = true
 		}
 		for i, f := range s.fields {
-			has[i] = has[i] || len(f) > 0 && f[0].text == name
+			if len(f) > 0 && f[0].text == name {
+				has[i] = true
+			}
 		}
 	}
-	return (has[slotTime] || has[slotDate]) && (has[slotPath] || has[slotAction] || has[slotModule]) &&
-		(has[slotAccount] || has[slotAddress])
+	hasTime := has[slotTime] || has[slotDate]
+	hasOperation := has[slotPath] || has[slotAction] || has[slotModule]
+	hasActor := has[slotAccount] || has[slotAddress]
+	return hasTime && hasOperation && hasActor
 }
 
-// TimeText returns the record's date and time as text, and whether the description names either field.
+// TimeText returns the record's date and time as text. named reports whether either of them was read from a field that
+// the description names.
 func (s *System) TimeText(e *event.Event) (date, clock string, named bool) {
 	r := s.readRecord(e)
-	return r.text[slotDate], r.text[slotTime], r.named[slotDate] || r.named[slotTime]
+	return r.text[slotDate], r.text[slotTime], r.fromNamedField[slotDate] || r.fromNamedField[slotTime]
 }
 
 // GuessedFields returns, by key, the names in a record that were recognised as common column headings.
 func (s *System) GuessedFields(e *event.Event) map[string]string {
 	guessed := map[string]string{}
-	for i, name := range s.readRecord(e).guessed {
+	for i, name := range s.readRecord(e).guessedHeading {
 		guessed[vocabulary[i].key] = name
 	}
 	maps.DeleteFunc(guessed, func(_, name string) bool { return name == "" })
@@ -263,19 +277,23 @@ func (s *System) GuessedFields(e *event.Event) map[string]string {
 
 // slotValues holds one record's value for each slot.
 type slotValues struct {
-	text    [slotCount]string
-	named   [slotCount]bool
-	guessed [slotCount]string // the recognised heading
+	text           [slotCount]string
+	fromNamedField [slotCount]bool
+	guessedHeading [slotCount]string // the name of the member, if the value was found through a common heading
 }
 
 // readRecord fills the slots from an event. It prefers the fields that the description names, then the standard fields,
 // then common headings.
+//
+// It works in three passes. The first reads the named fields from the event. The second scans the record's members for
+// named fields that are still missing, and for each slot's best heading. The third fills the remaining slots from the
+// standard fields or, failing that, from the best heading.
 func (s *System) readRecord(e *event.Event) (r slotValues) {
 	for i, f := range s.fields {
 		r.text[i] = f.read(e)
-		r.named[i] = r.text[i] != ""
+		r.fromNamedField[i] = r.text[i] != ""
 	}
-	var best [slotCount]struct {
+	var bestHeading [slotCount]struct {
 		name, text string
 		rank       int
 	}
@@ -283,34 +301,42 @@ func (s *System) readRecord(e *event.Event) (r slotValues) {
 		if text == "-" {
 			text = ""
 		}
-		for i, f := range s.fields { // a mapping pack may have renamed the field
-			if len(f) > 0 && !r.named[i] && f[0].text == name && text != "" {
-				r.text[i], r.named[i] = text, true
+		for i, f := range s.fields { // the log's parser may have renamed the field, so try its original name
+			if len(f) > 0 && !r.fromNamedField[i] && f[0].text == name && text != "" {
+				r.text[i], r.fromNamedField[i] = text, true
 			}
 		}
-		// The preferred column wins even if it is empty, because the next best may describe the citizen rather than the
-		// clerk.
-		if m, ok := lookupMember(name); ok && (best[m.slot].name == "" || m.rank < best[m.slot].rank) &&
-			!s.isNamedField(name) {
-			best[m.slot].name, best[m.slot].text, best[m.slot].rank = name, text, m.rank
+		// The preferred column wins even if it is empty. The next best column may describe a different person, such as
+		// the citizen whose data was read instead of the clerk who read it.
+		heading, ok := lookupMember(name)
+		if !ok {
+			continue
+		}
+		current := &bestHeading[heading.slot]
+		preferred := current.name == "" || heading.rank < current.rank
+		if preferred && !s.isNamedField(name) {
+			current.name, current.text, current.rank = name, text, heading.rank
 		}
 	}
 	for i, standard := range standardFields() {
-		if r.named[i] {
+		if r.fromNamedField[i] {
 			continue
 		}
 		r.text[i] = standard.read(e)
-		if r.text[i] == "" && best[i].text != "" {
-			r.text[i], r.guessed[i] = best[i].text, best[i].name
+		if r.text[i] == "" && bestHeading[i].text != "" {
+			r.text[i], r.guessedHeading[i] = bestHeading[i].text, bestHeading[i].name
 		}
 	}
 	return r
 }
 
+// isNamedField reports whether the description explicitly maps the field name to some slot.
 func (s *System) isNamedField(name string) bool {
 	return slices.ContainsFunc(s.fields[:], func(f field) bool { return len(f) > 0 && f[0].text == name })
 }
 
+// number parses the slot's value as a count, capped at AmountMax. It ignores thousands separators and the Chinese units
+// 条 (records) and 行 (rows).
 func (v *slotValues) number(s slot) (int64, bool) {
 	if v.text[s] == "" {
 		return 0, false
@@ -338,6 +364,8 @@ func Members(e *event.Event) iter.Seq2[string, string] {
 			}
 		}
 		fields := e.Fields()
+		// A list occupies several fields. e.End returns the index after the whole value, so only a list's first item is
+		// yielded.
 		for i := 0; i < min(len(fields), membersMax); i = e.End(i) {
 			name := e.NameOf(&fields[i])
 			if _, standard := event.Lookup(name); !standard && !yield(name, string(e.AppendValue(nil, &fields[i]))) {

@@ -17,13 +17,15 @@ import (
 const (
 	actorsMax       = 100_000 // across all systems
 	systemShare     = 5       // one system gets at most 1/systemShare of the actors
-	recentMax       = 16      // addresses and resources per actor
+	lruCapacity     = 16      // addresses and resources per actor
 	maxHistoryHours = 40      // hours of view counts per actor: a working week
 	minHistoryHours = 4       // hours needed to estimate an actor's usual rate
 	minPeers        = 3       // including the actor
 )
 
-// Memory holds a node's state about the actors of all systems. The zero value is ready to use.
+// Memory holds a node's state about the actors of all monitored business systems. An actor is an account or an address
+// that uses such a system. A view is an action of an actor that only reads data. A Check is one kind of anomaly that
+// raises an alert. The zero value is ready to use.
 type Memory struct {
 	ActorsMax int // across all systems, for detectors created afterwards; 0 means 100 000
 
@@ -48,13 +50,16 @@ func (m *Memory) Actors() (n int) {
 
 // systemState holds the counters and history of one system.
 type systemState struct {
-	mu                sync.Mutex
-	actors            map[string]*actor
-	peerBaselines     lruCache[peerGroup, peerBaseline]
-	ports             lruCache[netip.AddrPort, time.Time] // undescribed ports, with the time of their last alert
+	mu            sync.Mutex
+	actors        map[string]*actor
+	peerBaselines lruCache[peerGroup, peerBaseline]
+	// ports holds the server ports that were seen but are missing from the system's description, with the time of their
+	// last alert.
+	ports             lruCache[netip.AddrPort, time.Time]
 	quotas            map[Check]*quota
 	lastLoggedRequest time.Time // time of the last request seen in a log
-	days              map[string]*Day
+	// days holds the system's daily statistics.
+	days map[string]*Day
 }
 
 func newSystemState() *systemState {
@@ -70,11 +75,12 @@ type quota struct {
 // peerGroup identifies a set of actors that are compared with each other.
 type peerGroup struct {
 	Role  string `json:"role,omitempty"`
-	Named bool   `json:"named,omitempty"` // accounts, not addresses
+	Named bool   `json:"named,omitempty"` // the actors are accounts, not addresses
 }
 
-// actor is the state of one account or address. Its exported fields survive a restart. Told holds the time of each
-// check's last alert.
+// actor is the state of one account or address. Its exported fields survive a restart. Volume learns how many rows the
+// actor usually reads, and Networks learns where it usually connects from. Told holds the time of each check's last
+// alert about the actor.
 type actor struct {
 	peerGroup
 	Seen     time.Time           `json:"seen"`
@@ -84,17 +90,23 @@ type actor struct {
 	Networks baseline.Habit      `json:"networks,omitzero"`
 	Told     map[Check]time.Time `json:"told,omitempty"`
 
-	views, calls, exported, bytes, changed, refused window
+	// These sum up recent activity: calls over the last minute, and the others over the last hour.
+	views, calls, exportedRows, exportedBytes, changedRows, refusals slidingSum
 
-	resources lruCache[string, window]
+	// resources counts the last minute's requests for each resource. addresses holds the last use of each address.
+	resources lruCache[string, slidingSum]
 	addresses lruCache[netip.Addr, time.Time]
 }
 
 // countView counts one view and returns the number of views in the last hour.
 func (a *actor) countView(at time.Time) int64 {
 	// Begin a new hourly count, unless the view belongs to the latest hour or arrives late from the one before.
-	if hour := at.Unix() / 3600; len(a.Hours) == 0 || hour != a.Hour && hour != a.Hour-1 {
-		a.Hour, a.Hours = hour, append(a.Hours[max(0, len(a.Hours)-maxHistoryHours):], 0)
+	hour := at.Unix() / 3600
+	inLatestHour := hour == a.Hour || hour == a.Hour-1
+	if len(a.Hours) == 0 || !inLatestHour {
+		a.Hour = hour
+		recent := a.Hours[max(0, len(a.Hours)-maxHistoryHours):]
+		a.Hours = append(recent, 0)
 	}
 	a.Hours[len(a.Hours)-1]++
 	return a.views.add(at, time.Hour, 1)
@@ -107,41 +119,42 @@ func (a *actor) inCooldown(c Check, at time.Time) bool {
 
 // peerBaseline is how many views a typical member of a peer group makes in an hour.
 type peerBaseline struct {
-	views   int64 // 0 if there are too few peers
-	people  int
-	usual   int64 // median of past hours, ignoring the current one
-	at      time.Time
-	lookups int
+	views      int64 // 0 if there are too few peers
+	peerCount  int
+	usual      int64 // median of past hours, ignoring the current one
+	computedAt time.Time
+	lookups    int
 }
 
-// peerBaseline returns the baseline of an actor's group: the median of the members' usual hour or of the current hour,
-// whichever is higher. A rush that affects everyone then raises no alert, and one person cannot move the baseline.
-func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
-	cached := s.peerBaselines.getOrAdd(of.peerGroup)
+// baselineFor returns the baseline of an actor's group. It is the higher of two medians across the members: that of
+// their usual hourly views, and that of their views in the last hour. A rush that affects everyone then raises no
+// alert, and one person cannot move the baseline.
+func (s *systemState) baselineFor(subject *actor, computedAt time.Time) *peerBaseline {
+	cached := s.peerBaselines.getOrAdd(subject.peerGroup)
 	cached.lookups++
 	// Recomputing reads every actor, so reuse the result for up to a minute, or for as many lookups as there are
 	// actors.
-	if cached.lookups < len(s.actors) && at.Sub(cached.at).Abs() < time.Minute {
+	if cached.lookups < len(s.actors) && computedAt.Sub(cached.computedAt).Abs() < time.Minute {
 		return cached
 	}
-	var usual, now []int64
-	*cached = peerBaseline{at: at}
+	var usual, lastHour []int64
+	*cached = peerBaseline{computedAt: computedAt}
 	for _, a := range s.actors {
-		if a.peerGroup != of.peerGroup || len(a.Hours) == 0 {
+		if a.peerGroup != subject.peerGroup || len(a.Hours) == 0 {
 			continue
 		}
-		if n := a.views.sum(at, time.Hour); n > 0 {
-			now = append(now, n)
+		if n := a.views.sum(computedAt, time.Hour); n > 0 {
+			lastHour = append(lastHour, n)
 		}
-		if closed := a.Hours[:len(a.Hours)-1]; len(closed) > 0 {
-			usual = append(usual, Median(closed))
+		if pastHours := a.Hours[:len(a.Hours)-1]; len(pastHours) > 0 {
+			usual = append(usual, Median(pastHours))
 		}
 	}
 	cached.usual = Median(usual)
-	for _, views := range [][]int64{usual, now} {
+	for _, views := range [][]int64{usual, lastHour} {
 		if len(views) >= minPeers {
 			cached.views = max(cached.views, Median(views))
-			cached.people = max(cached.people, len(views))
+			cached.peerCount = max(cached.peerCount, len(views))
 		}
 	}
 	return cached
@@ -151,7 +164,7 @@ func (s *systemState) peerBaseline(of *actor, at time.Time) *peerBaseline {
 // cannot raise its threshold by reading a little more each day.
 func (b *peerBaseline) allowance(a *actor) float64 {
 	if len(a.Hours) <= minHistoryHours || b.usual == 0 {
-		// There is too little history, so use the middle of the range.
+		// There is too little history, so use the middle of the range from 1 to 2.
 		return 1.5
 	}
 	return min(max(float64(Median(a.Hours))/float64(b.usual), 1), 2)
@@ -169,7 +182,7 @@ func Median(values []int64) int64 {
 // a flood of new names evicts only other new names.
 func (s *systemState) evictActors() uint64 {
 	names := slices.SortedFunc(maps.Keys(s.actors), func(x, y string) int {
-		// The number of recorded peaks measures the length of an actor's history.
+		// Volume records peaks of the actor's reading over time, so their number measures the length of its history.
 		a, b := s.actors[x], s.actors[y]
 		return cmp.Or(cmp.Compare(len(a.Volume.Peaks), len(b.Volume.Peaks)), a.Seen.Compare(b.Seen))
 	})
@@ -220,42 +233,47 @@ func (m *Memory) Restore(text []byte) error {
 
 const windowSlots = 12
 
-// window is a sliding-window sum with twelve slots. It allocates on the first add.
-type window struct {
-	newest  int64
-	amounts []int64 // the newest first
+// slidingSum is the sum of the amounts in a sliding time window. The window is divided into twelve slots of equal
+// length, which are numbered from the Unix epoch. A slidingSum allocates on the first add.
+type slidingSum struct {
+	newestSlot int64
+	amounts    []int64 // by slot, the newest first
 }
 
 // add adds amount at the given time, and returns the total of the span that ends then.
-func (w *window) add(at time.Time, span time.Duration, amount int64) int64 {
+func (s *slidingSum) add(at time.Time, span time.Duration, amount int64) int64 {
 	slot := at.UnixNano() / int64(span/windowSlots)
-	switch ahead := slot - w.newest; {
-	case w.amounts == nil:
-		w.newest = slot
-		w.amounts = make([]int64, windowSlots)
-	case ahead >= windowSlots || ahead <= -windowSlots: // also reset on a jump back, to recover from a wrong clock
-		w.newest = slot
-		clear(w.amounts)
-	case ahead > 0:
-		w.newest = slot
-		copy(w.amounts[ahead:], w.amounts)
-		clear(w.amounts[:ahead])
+	slotsAhead := slot - s.newestSlot
+	switch {
+	case s.amounts == nil:
+		s.newestSlot = slot
+		s.amounts = make([]int64, windowSlots)
+	case slotsAhead >= windowSlots || slotsAhead <= -windowSlots:
+		// also reset on a jump back, to recover from a wrong clock
+		s.newestSlot = slot
+		clear(s.amounts)
+	case slotsAhead > 0:
+		s.newestSlot = slot
+		copy(s.amounts[slotsAhead:], s.amounts)
+		clear(s.amounts[:slotsAhead])
 	}
-	w.amounts[w.newest-slot] += amount
-	return w.sum(at, span)
+	// The index is 0 unless the amount arrives late and belongs to an older slot.
+	s.amounts[s.newestSlot-slot] += amount
+	return s.sum(at, span)
 }
 
-func (w *window) sum(at time.Time, span time.Duration) (total int64) {
-	ahead := at.UnixNano()/int64(span/windowSlots) - w.newest
-	for i, amount := range w.amounts {
-		if ahead+int64(i) < windowSlots {
+// sum returns the total of the slots that are still within the span that ends at the given time.
+func (s *slidingSum) sum(at time.Time, span time.Duration) (total int64) {
+	slotsAhead := at.UnixNano()/int64(span/windowSlots) - s.newestSlot
+	for i, amount := range s.amounts {
+		if slotsAhead+int64(i) < windowSlots {
 			total += amount
 		}
 	}
 	return total
 }
 
-// lruCache holds the values of the recentMax most recently used keys.
+// lruCache holds the values of the lruCapacity most recently used keys.
 type lruCache[K comparable, V any] []entry[K, V]
 
 type entry[K comparable, V any] struct {
@@ -271,6 +289,6 @@ func (c *lruCache[K, V]) getOrAdd(key K) *V {
 		e = (*c)[i]
 		*c = slices.Delete(*c, i, i+1)
 	}
-	*c = slices.Insert((*c)[:min(len(*c), recentMax-1)], 0, e)
+	*c = slices.Insert((*c)[:min(len(*c), lruCapacity-1)], 0, e)
 	return &(*c)[0].value
 }

@@ -24,14 +24,15 @@ const (
 	FileMax = 1 << 20
 	// ListMax is the maximum length of each list in a description.
 	ListMax = 5000
-	// patternsMax bounds the patterns, roles, logs and servers of a system, because each act is compared with them one
-	// by one.
+	// patternsMax limits the total number of patterns, roles, logs and servers of a system, because each observed user
+	// operation is compared with them one by one.
 	patternsMax = 500
 )
 
 var systemName = regexp.MustCompile(`^[a-z0-9][a-z0-9_-]{0,47}$`)
 
-// Read parses system descriptions, one per YAML document. An error names file, line and column.
+// Read parses descriptions of business systems, one per YAML document. A description says which logs and servers belong
+// to an application, and who may use its resources. An error names file, line and column.
 func Read(file string, text []byte) (list []*System, err error) {
 	if len(text) > FileMax || !utf8.Valid(text) {
 		return nil, fmt.Errorf("%s:1:1: descriptions are UTF-8, at most 1 MiB a file", file)
@@ -61,18 +62,19 @@ func Named(list []*System, name string) *System {
 	return nil
 }
 
-// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err: Need records
-// one at a node unless a condition holds, Members dispatches the known keys of a mapping, and Pairs iterates over
-// arbitrary keys.
+// reader builds one System from a YAML document. The embedded form.Reader keeps the first error in Err. Its method Need
+// records an error at a node unless a condition holds. Members calls the function for each known key of a mapping, and
+// its trailing arguments are the required keys. Pairs iterates over a mapping with arbitrary keys.
 type reader struct {
 	*form.Reader
-	s        *System
-	patterns int
+	s            *System
+	patternCount int
 }
 
 func (r *reader) system(doc form.Node) {
 	s := r.s
-	var roles, resources form.Node // read last: roles inherit terms, and resources refer to roles
+	// These are read last, because roles inherit the system's terms of use, and resources refer to roles.
+	var roles, resources form.Node
 	r.Members(doc, r.withTerms(&s.Terms, form.Keys{
 		"system": func(n form.Node) {
 			s.Name = r.Text(n)
@@ -95,11 +97,11 @@ func (r *reader) system(doc form.Node) {
 	s.Title = cmp.Or(s.Title, s.Name)
 	r.Need(len(s.Logs)+len(s.Servers) > 0, doc,
 		"without logs or servers this would match everything: say which are the system's")
-	r.Need(r.patterns+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
+	r.Need(r.patternCount+len(s.Logs)+len(s.Servers)+len(s.Roles) <= patternsMax, doc,
 		"more than %d patterns, roles, logs and servers: join some with *", patternsMax)
 }
 
-func (r *reader) check(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
+func (r *reader) parseCheckName(n form.Node) Check { return form.OneOf(r.Reader, n, Checks()...) }
 
 // broadFields describe the kind of a log line, and do not identify its system.
 var broadFields = []string{
@@ -107,15 +109,19 @@ var broadFields = []string{
 	"http.request.method", "http.version", "log.level", "fengsui.site", "fengsui.node",
 }
 
+// selector reads the field values that identify the system's log lines. At least one field must not be in broadFields.
 func (r *reader) selector(n form.Node) (s Selector) {
-	narrow := false
+	hasSpecificField := false
 	r.Pairs(n, func(field string, values form.Node) {
 		c := Condition{field, form.List(r.Reader, values, r.Text)}
 		r.Need(!strings.Contains(field+strings.Join(c.Values, ""), "*"), values,
 			"* would match the lines of other systems: write whole values")
-		s, narrow = append(s, c), narrow || !slices.Contains(broadFields, field)
+		s = append(s, c)
+		if !slices.Contains(broadFields, field) {
+			hasSpecificField = true
+		}
 	})
-	r.Need(narrow, n,
+	r.Need(hasSpecificField, n,
 		"this matches the lines of every system: add a field that tells whose they are, such as fengsui.collector or host.name")
 	return s
 }
@@ -127,6 +133,7 @@ func (r *reader) server(n form.Node) netip.AddrPort {
 	return netip.AddrPortFrom(a.Addr().Unmap(), a.Port())
 }
 
+// fields reads the mapping that names the log field for each attribute of a user operation.
 func (r *reader) fields(n form.Node) {
 	keys := form.Keys{}
 	for i, key := range FieldKeys() {
@@ -135,47 +142,57 @@ func (r *reader) fields(n form.Node) {
 	r.Members(n, keys)
 }
 
-// withTerms adds the keys that a system and a role have in common.
+// withTerms adds to keys the YAML keys that fill t, the terms of use of a system or a role. The terms are the permitted
+// hours, days and networks, the volume limits, and the checks that are turned off.
 func (r *reader) withTerms(t *Terms, keys form.Keys) form.Keys {
 	l := &t.Limits
-	limit := func(to *int64, upperBound int) func(form.Node) {
+	readLimit := func(field *int64, upperBound int) func(form.Node) {
 		// A limit must be between 2 and upperBound.
-		return func(n form.Node) { *to = int64(r.Number(n, 2, upperBound)) }
+		return func(n form.Node) { *field = int64(r.Number(n, 2, upperBound)) }
 	}
 	maps.Copy(keys, form.Keys{
 		"hours":    func(n form.Node) { t.Hours = r.hours(n) },
 		"days":     func(n form.Node) { t.WorkingDays = form.OneOf(r.Reader, n, "working", "all") == "working" },
 		"networks": func(n form.Node) { t.Networks = form.List(r.Reader, n, r.network) },
-		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.check)) },
+		"off":      func(n form.Node) { t.Off = slices.Concat(t.Off, form.List(r.Reader, n, r.parseCheckName)) },
 		"limits": func(n form.Node) {
 			r.Members(n, form.Keys{
-				"peers":     limit(&l.Peers, 1000),
-				"views":     limit(&l.Views, AmountMax),
-				"repeats":   limit(&l.Repeats, AmountMax),
-				"calls":     limit(&l.Calls, AmountMax),
-				"addresses": limit(&l.Addresses, recentMax),
-				"exported":  limit(&l.Exported, AmountMax),
-				"megabytes": limit(&l.Megabytes, AmountMax),
-				"changed":   limit(&l.Changed, AmountMax),
-				"read":      limit(&l.Read, AmountMax),
+				// An account raises an alert when its hourly views reach "peers" times the usual number among its
+				// peers, and also reach "views".
+				"peers": readLimit(&l.Peers, 1000),
+				"views": readLimit(&l.Views, AmountMax),
+				// "repeats" counts the uses of one resource in a minute, and "calls" all calls in a minute.
+				"repeats": readLimit(&l.Repeats, AmountMax),
+				"calls":   readLimit(&l.Calls, AmountMax),
+				// "addresses" counts distinct client addresses in ten minutes. Only lruCapacity are remembered.
+				"addresses": readLimit(&l.Addresses, lruCapacity),
+				// "exported" (rows) and "megabytes" count exports in an hour.
+				"exported":  readLimit(&l.Exported, AmountMax),
+				"megabytes": readLimit(&l.Megabytes, AmountMax),
+				// "changed" counts the rows changed by one statement, or by a person in an hour. "read" counts the rows
+				// in one response.
+				"changed": readLimit(&l.Changed, AmountMax),
+				"read":    readLimit(&l.Read, AmountMax),
 			})
 		},
 	})
 	return keys
 }
 
+// hours reads a daily time range, which may span midnight. The zero Hours means always.
 func (r *reader) hours(n form.Node) Hours {
 	text := r.Text(n)
 	if text == "always" {
 		return Hours{}
 	}
-	minutes := func(clock string) int {
+	minuteOfDay := func(clock string) int {
+		// time.Parse rejects 24:00, so write midnight as 00:00.
 		t, err := time.Parse("15:04", strings.Replace(strings.TrimSpace(clock), "24:00", "00:00", 1))
 		r.Need(err == nil, n, "hours are written 07:30-19:00, or always")
 		return t.Hour()*60 + t.Minute()
 	}
 	from, to, _ := strings.Cut(text, "-")
-	return Hours{minutes(from), minutes(to)}
+	return Hours{minuteOfDay(from), minuteOfDay(to)}
 }
 
 func (r *reader) network(n form.Node) netip.Prefix {
@@ -188,55 +205,72 @@ func (r *reader) network(n form.Node) netip.Prefix {
 	return p.Masked()
 }
 
-func (r *reader) role(name string, from form.Node) {
+// role reads one role and adds it to the system. A role is a group of accounts with its own terms of use.
+func (r *reader) role(name string, definition form.Node) {
 	role := &Role{Name: strings.ToLower(name), Terms: r.s.Terms}
-	account := func(n form.Node) string {
+	// addAccount assigns an account, or a pattern of accounts, to the role. It returns the text only because form.List
+	// requires a result.
+	addAccount := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
 		if strings.Contains(text, "*") {
 			role.patterns = append(role.patterns, r.pattern(n))
-		} else if r.Need(cmp.Or(r.s.roleByAccount[text], role) == role, n, "this account has another role already") {
+			return text
+		}
+		earlier := r.s.roleByAccount[text]
+		if r.Need(earlier == nil || earlier == role, n, "this account has another role already") {
 			r.s.roleByAccount[text] = role
 		}
 		return text
 	}
-	r.Members(from, r.withTerms(&role.Terms, form.Keys{
-		"accounts": func(n form.Node) { form.List(r.Reader, n, account) },
-		"program":  func(n form.Node) { role.Program = r.Bool(n) },
+	r.Members(definition, r.withTerms(&role.Terms, form.Keys{
+		"accounts": func(n form.Node) { form.List(r.Reader, n, addAccount) },
+		// "program" says that the role's accounts are used by software, not by people.
+		"program": func(n form.Node) { role.Program = r.Bool(n) },
 	}))
 	r.s.Roles = append(r.s.Roles, role)
 }
 
-func (r *reader) resource(name string, from form.Node) {
+// resource reads one resource, a named set of pages, actions or tables, and adds it to the system.
+func (r *reader) resource(name string, definition form.Node) {
 	res := &Resource{Name: name}
-	role := func(n form.Node) string {
+	readRoleName := func(n form.Node) string {
 		text := strings.ToLower(r.Text(n))
+		// The account is empty, so roleOf looks the role up by its name.
 		r.Need(r.s.roleOf("", text) != nil, n, "%q is not among the roles", text)
 		return text
 	}
-	r.Members(from, form.Keys{
+	r.Members(definition, form.Keys{
 		"path":   func(n form.Node) { res.pages = form.List(r.Reader, n, r.page) },
 		"action": func(n form.Node) { res.actions = form.List(r.Reader, n, r.pattern) },
 		"table":  func(n form.Node) { res.tables = form.List(r.Reader, n, r.pattern) },
+		// "does" is the kind of operation that using the resource performs. Nothing is for requests that are not worth
+		// counting, such as images and polling.
 		"does": func(n form.Node) {
 			res.Does = form.OneOf(r.Reader, n, View, Change, Export, Login, Logout, Nothing)
 		},
 		"sensitive": func(n form.Node) { res.Sensitive = r.Bool(n) },
-		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, role) },
+		"roles":     func(n form.Node) { res.Roles = form.List(r.Reader, n, readRoleName) },
 	})
-	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, from, "a resource has a path, an action or a table")
+	r.Need(len(res.pages)+len(res.actions)+len(res.tables) > 0, definition,
+		"a resource has a path, an action or a table")
+	// A resource that is restricted to certain roles is always sensitive.
 	res.Sensitive = res.Sensitive || len(res.Roles) > 0
 	r.s.Resources = append(r.s.Resources, res)
 }
 
+// pattern reads a glob pattern, and counts it towards patternsMax.
 func (r *reader) pattern(n form.Node) string {
 	text := strings.ToLower(r.Text(n))
+	// Match is called only to check the pattern's syntax.
 	_, err := path.Match(text, "")
 	r.Need(err == nil, n, "%q is no pattern: write \\[ for a bracket", text)
 	r.Need(text == "/" || strings.Trim(text, "*?/") != "", n, "%q matches everything: name what is meant", text)
-	r.patterns++
+	r.patternCount++
 	return text
 }
 
+// page reads a URL pattern of the form [METHOD ]/path[?parameter]. A path that ends in /** also covers all paths below
+// it.
 func (r *reader) page(n form.Node) (p pagePattern) {
 	p.path = r.pattern(n)
 	if method, rest, ok := strings.Cut(p.path, " /"); ok {

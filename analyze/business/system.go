@@ -11,16 +11,18 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// System describes one business system.
+// System describes one business system, an application whose use is audited. It is read from a description, a YAML file
+// that an operator writes. An actor is a person or a program that uses the system.
 type System struct {
 	Name, Title string
-	Logs        []Selector // a line that matches any of them belongs to the system
+	Logs        []Selector // a log line that matches any of these selectors belongs to the system
 	Servers     []netip.AddrPort
 	Terms       // defaults, for actors without a role and for roles that do not override them
 	Roles       []*Role
 	Resources   []*Resource // the first match wins
 
-	fields        [slotCount]field // field names given by the description
+	// for each attribute of an operation (account, path, ...): the log field that the description names
+	fields        [slotCount]field
 	roleByAccount map[string]*Role
 }
 
@@ -44,15 +46,19 @@ type Terms struct {
 }
 
 // Limits are the amounts at which one account raises an alert.
+//
+// Peers and Views belong to the peer comparison. A view is an operation that reads data. The comparison sets a person's
+// views in an hour against the usual number among that person's peers. The threshold is raised by a factor of up to 2
+// for a person who is usually busier than the peers.
 type Limits struct {
-	Peers     int64 // multiple of the peers' hourly views; up to doubled for an actor who is usually busier
-	Views     int64 // minimum views in an hour for the peer comparison
+	Peers     int64 // alert at this multiple of the peers' usual hourly views
+	Views     int64 // fewer views than this in an hour never raise the peer alert
 	Repeats   int64 // uses of one resource in a minute
-	Calls     int64 // in a minute
-	Addresses int64 // in ten minutes
-	Exported  int64 // rows in an hour
-	Megabytes int64 // exported in an hour
-	Changed   int64 // rows in a statement, or by a person in an hour
+	Calls     int64 // calls in a minute
+	Addresses int64 // distinct client addresses in ten minutes
+	Exported  int64 // rows exported in an hour
+	Megabytes int64 // megabytes exported in an hour
+	Changed   int64 // rows changed by one statement, or by a person in an hour
 	Read      int64 // rows in one response
 }
 
@@ -68,7 +74,7 @@ type Role struct {
 // Resource is a named set of pages, actions or tables.
 type Resource struct {
 	Name      string
-	Does      Verb // "": inferred from the request
+	Does      Verb // the kind of operation; "": inferred from the request
 	Sensitive bool
 	Roles     []string // roles that may use it; empty: all
 
@@ -80,7 +86,7 @@ type Resource struct {
 func NewSystem() *System {
 	return &System{
 		Terms: Terms{
-			Hours: Hours{6 * 60, 23 * 60},
+			Hours: Hours{From: 6 * 60, To: 23 * 60},
 			Limits: Limits{
 				Peers:     8,
 				Views:     30,
@@ -143,15 +149,18 @@ func (h Hours) String() string {
 	return fmt.Sprintf("%02d:%02d-%02d:%02d", h.From/60, h.From%60, h.To/60, h.To%60)
 }
 
-// pagePattern matches requests, as in "POST /citizens/*/notes?op=save".
+// pagePattern matches requests, as in "POST /citizens/*/notes?op=save". path is a glob, and parameter is a name=value
+// pair that the query must contain. An empty method or parameter matches any request.
 type pagePattern struct {
 	method, path, parameter string
 	recursive               bool // the path ended in /**
 }
 
-func (p pagePattern) matchGlob(method, target, query string) bool {
-	if p.method != "" && p.method != method ||
-		p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
+func (p pagePattern) matches(method, target, query string) bool {
+	if p.method != "" && p.method != method {
+		return false
+	}
+	if p.parameter != "" && !strings.Contains("&"+query+"&", "&"+p.parameter+"&") {
 		return false
 	}
 	// For /**, cut the target to the depth of the pattern.

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// Gap is the time without findings after which an attack has ended.
-	Gap = 6 * time.Hour
-	// NamesMax bounds the attackers and the victims that an attack names.
+	// IdleTimeout is the time without findings after which an attack has ended.
+	IdleTimeout = 6 * time.Hour
+	// NamesMax is the maximum length of an attack's list of attackers, and of its list of victims.
 	NamesMax = 32
-	// criticalStageCount is the number of stages from which a breach is critical.
+	// criticalStageCount is the number of stages from which an attack that has breached its victim is critical.
 	criticalStageCount = 4
 	dnsPort            = 53
 )
@@ -27,10 +27,11 @@ type Finding struct {
 	Source, Target string // addresses
 	Port           uint16 // the target's port
 	Entity         string // as in alerts: "host:pc1, user:root"
-	Stage          Stage
-	Level          alert.Level
-	First, Last    time.Time
-	Roles          Roles // from its alerts; if zero, derived from the stage and addresses
+	// Stage is the step of an attack that the finding shows, from Reconnaissance to Impact. It is empty if unknown.
+	Stage       Stage
+	Level       alert.Level
+	First, Last time.Time
+	Roles       Roles // from its alerts; if zero, derived from the stage and addresses
 }
 
 // toAlert returns a partial alert with the finding's addresses and stage.
@@ -49,7 +50,7 @@ type Attack struct {
 	Findings           []int   // indexes into the argument of Join, in time order
 	Stages             []Stage // in the order in which they were reached
 	Attackers, Victims []string
-	Breached           bool // a stage after Access was reached
+	Breached           bool // a stage after Access (the attempt to break in) was reached
 	// Level is that of the most severe finding. A breach is at least high, and critical if it has four or more stages.
 	Level alert.Level
 	Last  time.Time
@@ -58,15 +59,21 @@ type Attack struct {
 // party is an address or a host. Private addresses and host names are unique only within one site.
 type party struct{ site, name string }
 
-func (f *Finding) party(name string) party {
-	if a, err := netip.ParseAddr(name); name == "" || err == nil && a.IsGlobalUnicast() && !a.IsPrivate() {
+// partyNamed returns the party with the given address or host name. Unless the name is empty or a public address, it is
+// qualified with the finding's site.
+func (f *Finding) partyNamed(name string) party {
+	a, err := netip.ParseAddr(name)
+	isPublicAddress := err == nil && a.IsGlobalUnicast() && !a.IsPrivate()
+	if name == "" || isPublicAddress {
 		return party{name: name}
 	}
-	return party{f.Site, name}
+	return party{site: f.Site, name: name}
 }
 
+// isPublic reports whether p is a public address. These are the only named parties without a site.
 func (p party) isPublic() bool { return p.name != "" && p.site == "" }
 
+// host returns the lower-case host name in f.Entity, or "" if there is none.
 func (f *Finding) host() string {
 	for part := range strings.SplitSeq(f.Entity, ", ") {
 		if kind, name, _ := strings.Cut(part, ":"); kind == "host" || kind == "Computer" {
@@ -76,16 +83,16 @@ func (f *Finding) host() string {
 	return ""
 }
 
-// progress is the stage that an attack has reached on a machine.
-type progress struct {
+// victimProgress is the stage that an attack has reached on one of its victims.
+type victimProgress struct {
 	attack *Attack
 	stage  Stage
 }
 
 type joiner struct {
 	attacks          []*Attack
-	attackers        map[party]*Attack
-	progressByVictim map[party]progress
+	attackByAttacker map[party]*Attack
+	progressByVictim map[party]victimProgress
 }
 
 // Join returns the attacks among findings, in the order in which they began.
@@ -94,18 +101,18 @@ func Join(findings []Finding) []*Attack {
 		at          int64
 		rank, index int
 	}
-	order := make([]sortKey, len(findings))
+	sortKeys := make([]sortKey, len(findings))
 	for i := range findings {
-		order[i] = sortKey{findings[i].First.UnixNano(), findings[i].Stage.rank(), i}
+		sortKeys[i] = sortKey{at: findings[i].First.UnixNano(), rank: findings[i].Stage.rank(), index: i}
 	}
-	slices.SortFunc(order, func(a, b sortKey) int {
+	slices.SortFunc(sortKeys, func(a, b sortKey) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), a.rank-b.rank); c != 0 {
 			return c
 		}
 		return strings.Compare(findings[a.index].ID, findings[b.index].ID)
 	})
-	j := joiner{attackers: map[party]*Attack{}, progressByVictim: map[party]progress{}}
-	for _, key := range order {
+	j := joiner{attackByAttacker: map[party]*Attack{}, progressByVictim: map[party]victimProgress{}}
+	for _, key := range sortKeys {
 		j.assign(key.index, &findings[key.index])
 	}
 	// Findings count as an attack only if they span at least two stages.
@@ -114,35 +121,41 @@ func Join(findings []Finding) []*Attack {
 
 // ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
 func (a *Attack) ifActiveAt(f *Finding) *Attack {
-	if a == nil || f.First.Sub(a.Last) > Gap {
+	if a == nil || f.First.Sub(a.Last) > IdleTimeout {
 		return nil
 	}
 	return a
 }
 
-// roles returns the victim of a finding, the other end, and whether the activity originates from the victim.
-func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
-	source := f.party(f.Source)
-	target := f.party(cmp.Or(f.Target, f.host()))
+// victimAndOther returns the victim of a finding and the other end, which is the zero party if there is no possible
+// attacker. outward reports whether the activity originates from the victim.
+func (j *joiner) victimAndOther(f *Finding) (victim, other party, outward bool) {
+	source := f.partyNamed(f.Source)
+	target := f.partyNamed(cmp.Or(f.Target, f.host()))
 	r := f.Roles
 	if r == (Roles{}) && f.Stage != "" {
+		// With nil, RolesOf treats private addresses as internal.
 		r = RolesOf(f.toAlert(), nil)
 	}
-	unknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
+	rolesUnknown := r.Attacker == alert.SideUnknown && r.Victim == alert.SideUnknown
+	onlyVictimKnown := r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown
+	isInternalDNSQuery := rolesUnknown && f.Port == dnsPort && !source.isPublic()
 	switch {
 	case source.name == "":
+		// The finding concerns a single host, so there is no other end.
 		return target, party{}, true
-	case r.Victim == alert.SideSource && r.Attacker == alert.SideUnknown,
-		unknown && f.Port == dnsPort && !source.isPublic():
+	case onlyVictimKnown, isInternalDNSQuery:
 		return source, party{}, true // neither a resolver nor the host that logged a DNS query is an attacker
 	case r.Victim == alert.SideSource:
 		outward = true
 	case source.isPublic() != target.isPublic():
-		outward = unknown && target.isPublic()
+		// Exactly one end is public. Without known roles, the private end is assumed to be the victim.
+		outward = rolesUnknown && target.isPublic()
 	default:
-		// both public or both private, as with public addresses used internally: traffic from a victim to its attacker
-		// is a response
-		outward = j.attackers[target].ifActiveAt(f) != nil && slices.Contains(j.attackers[target].Victims, source.name)
+		// Both ends are public or both are private, as when public addresses are used internally. The activity is then
+		// outward only if the target is the attacker in an ongoing attack, and the source is a victim of that attack.
+		outward = j.attackByAttacker[target].ifActiveAt(f) != nil &&
+			slices.Contains(j.attackByAttacker[target].Victims, source.name)
 	}
 	if outward {
 		return source, target, true
@@ -150,44 +163,57 @@ func (j *joiner) roles(f *Finding) (victim, other party, outward bool) {
 	return target, source, false
 }
 
-// assign adds finding number i to the attack that it continues, or starts a new attack. A finding without a stage can
-// only join the attack of a known attacker.
+// assign adds finding number i to the attack that it continues, or starts a new attack. There are three ways to
+// continue an attack: the other end is its attacker, the other end is one of its victims (a pivot), or the activity
+// leaves one of its victims.
+//
+// A finding without a stage can only join in the first way, and is otherwise ignored.
 func (j *joiner) assign(i int, f *Finding) {
-	victim, other, outward := j.roles(f)
-	a := j.attackers[other].ifActiveAt(f)
+	victim, other, outward := j.victimAndOther(f)
+	attack := j.attackByAttacker[other].ifActiveAt(f)
 	// In a pivot, the other end is itself a victim of an ongoing attack, which now spreads from it.
-	pivot := false
-	if reached := j.progressByVictim[other]; !outward && reached.attack.ifActiveAt(f) != nil &&
-		(a == nil || reached.stage.isBreach()) {
-		a = reached.attack
-		pivot = true
+	isPivot := false
+	otherProgress := j.progressByVictim[other]
+	comesFromVictim := !outward && otherProgress.attack.ifActiveAt(f) != nil
+	// If the other end is also a known attacker, it counts as a pivot only after it has been breached.
+	if comesFromVictim && (attack == nil || otherProgress.stage.isBreach()) {
+		attack = otherProgress.attack
+		isPivot = true
 	}
-	if a == nil && outward && f.Stage != "" {
-		a = j.progressByVictim[victim].attack.ifActiveAt(f)
+	// Activity from a victim toward an unknown party continues the attack on that victim.
+	if attack == nil && outward && f.Stage != "" {
+		attack = j.progressByVictim[victim].attack.ifActiveAt(f)
 	}
-	if f.Stage == "" && (a == nil || pivot) { // a victim also has unrelated alerts
+	// without a stage, only a known attacker ties a finding to an attack
+	if f.Stage == "" && (attack == nil || isPivot) {
 		return
 	}
-	if a == nil {
-		a = &Attack{Level: alert.Low}
-		j.attacks = append(j.attacks, a)
+	if attack == nil {
+		attack = &Attack{Level: alert.Low}
+		j.attacks = append(j.attacks, attack)
 	}
-	a.add(i, f)
-	if other.name != "" && !pivot {
-		j.attackers[other], a.Attackers = a, appendUnique(a.Attackers, other.name)
+	attack.add(i, f)
+	if other.name != "" && !isPivot {
+		j.attackByAttacker[other] = attack
+		attack.Attackers = appendUnique(attack.Attackers, other.name)
 	}
+	// rank is a stage's position in the usual order. A machine counts as a victim from the first attempt to break in;
+	// reconnaissance is not enough.
 	if victim.name != "" && f.Stage.rank() >= Access.rank() {
-		a.Victims = appendUnique(a.Victims, victim.name)
-		if reached := j.progressByVictim[victim]; reached.attack.ifActiveAt(f) == nil ||
-			f.Stage.rank() >= reached.stage.rank() {
-			j.progressByVictim[victim] = progress{a, f.Stage}
+		attack.Victims = appendUnique(attack.Victims, victim.name)
+		// While an attack on the victim goes on, the recorded stage never moves backward.
+		reached := j.progressByVictim[victim]
+		if reached.attack.ifActiveAt(f) == nil || f.Stage.rank() >= reached.stage.rank() {
+			j.progressByVictim[victim] = victimProgress{attack: attack, stage: f.Stage}
 		}
 	}
 }
 
 func (a *Attack) add(i int, f *Finding) {
 	// A lower level is more severe, so min keeps the most severe one.
-	a.Findings, a.Level, a.Breached = append(a.Findings, i), min(a.Level, f.Level), a.Breached || f.Stage.isBreach()
+	a.Level = min(a.Level, f.Level)
+	a.Findings = append(a.Findings, i)
+	a.Breached = a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {
 		a.Last = f.Last
 	}

@@ -8,8 +8,11 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// Roles holds the attacking end of an alert, the victim's end, and the outcome. Each may be unknown: a host that looks
-// up a malicious name is a victim, but its resolver is not an attacker.
+// Roles says which end of an alert is the attacker and which is the victim, and gives the outcome. The two ends, or
+// sides, of an alert are its source and its destination.
+//
+// Each field may be unknown. For example, a host that looks up a malicious name is a victim, but its resolver is not an
+// attacker.
 type Roles struct {
 	Attacker, Victim alert.Side
 	Outcome          alert.Outcome
@@ -19,46 +22,52 @@ type Roles struct {
 // network.
 func Private(a netip.Addr) bool { return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() }
 
-// roleContext holds the facts about an alert's two ends from which roles are decided. The embedded ruleTraits provides
-// the kind of activity and the flags inferred from the rule, such as output (it matches data that a victim sends) and
-// inbound (it matches data that a victim receives).
+// roleContext holds the facts from which the roles of an alert's two ends are decided.
+//
+// The embedded ruleTraits describes the alert's rule. activity is the kind of activity that the rule detects, and
+// victimRole indicates whether its victims are clients or servers. matchesOutput means that the rule matches data that a
+// victim sends, and inbound that it matches data that a victim receives. onlyHint means that a match proves no
+// compromise. success and failure mean that the rule names the outcome. refusal means that it matches a response that
+// refuses the request.
 type roleContext struct {
 	*alert.Alert
 	ruleTraits
-	client alert.Side // the end that opened the connection
-	inside alert.Side // the end with an internal address, if exactly one has
-	home   alert.Side // inside, or else the end that the rule treats as the home network
+	clientSide   alert.Side // the end that opened the connection
+	internalSide alert.Side // the end with an internal address, if exactly one has
+	homeSide     alert.Side // internalSide if that is known, or else the end that the rule treats as the home network
 }
 
-// RolesOf decides the roles of an alert. Roles set by the detector take precedence; then it considers the rule's kind
-// of activity, which end opened the connection, and which end is internal. inside reports whether an address is the
-// site's own; nil means [Private].
-func RolesOf(a *alert.Alert, inside func(netip.Addr) bool) Roles {
-	if inside == nil {
-		inside = Private
+// RolesOf decides the roles of an alert. Roles set by the detector take precedence. Otherwise it considers the rule's
+// kind of activity, which end opened the connection, and which end is internal. isOwnAddress reports whether an address
+// is the site's own; nil means [Private].
+func RolesOf(a *alert.Alert, isOwnAddress func(netip.Addr) bool) Roles {
+	if isOwnAddress == nil {
+		isOwnAddress = Private
 	}
-	c := roleContext{Alert: a, ruleTraits: traitsOf(a), client: cmp.Or(a.Client, clientOf(a))}
-	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && inside(end.Addr().Unmap()) }
-	switch src, dst := isInternal(a.Src), isInternal(a.Dst); {
-	case src && !dst:
-		c.inside = alert.SideSource
-	case dst && !src:
-		c.inside = alert.SideDestination
+	c := roleContext{Alert: a, ruleTraits: traitsOf(a), clientSide: cmp.Or(a.Client, clientOf(a))}
+	isInternal := func(end netip.AddrPort) bool { return end.IsValid() && isOwnAddress(end.Addr().Unmap()) }
+	switch srcInternal, dstInternal := isInternal(a.Src), isInternal(a.Dst); {
+	case srcInternal && !dstInternal:
+		c.internalSide = alert.SideSource
+	case dstInternal && !srcInternal:
+		c.internalSide = alert.SideDestination
 	}
-	c.home = cmp.Or(c.inside, a.Home)
-	if c.home == alert.SideUnknown && c.inbound {
-		c.home = alert.SideDestination
+	c.homeSide = cmp.Or(c.internalSide, a.Home)
+	if c.homeSide == alert.SideUnknown && c.inbound {
+		c.homeSide = alert.SideDestination
 	}
 
 	r := Roles{Victim: cmp.Or(a.Target, c.victim())}
-	// The rule matches a server's reaction to an exploit, so the sender is the victim.
-	if c.reaction {
+	// The rule matches a server's reaction to an exploit, so the sender is the victim. This overrides even the alert's
+	// Target, which for such a rule is often the target of the exploit and not of the matched packet.
+	if c.matchesReaction {
 		r.Victim = alert.SideSource
 	}
 	if !c.isOtherEndBystander(r.Victim) {
 		r.Attacker = r.Victim.Other()
 	}
 	r.Outcome = cmp.Or(a.Outcome, alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...), c.outcome(r))
+	// An end without an address gets no role.
 	if !a.End(r.Attacker).IsValid() {
 		r.Attacker = alert.SideUnknown
 	}
@@ -74,98 +83,113 @@ const servicePortLimit, firstEphemeralPort = 1024, 32768
 // adminPorts are those of DCERPC, SMB, RDP and WinRM.
 var adminPorts = []uint16{135, 139, 445, 3389, 5985, 5986}
 
-// clientOf infers the client of an alert that does not name one. The source of an event is its client; that of a packet
-// may be either end.
+// clientOf infers the client of an alert that does not name one. For an alert about an event, such as a log line, the
+// source is the client. An alert about a packet may have the client at either end, so the ports decide.
 func clientOf(a *alert.Alert) alert.Side {
 	isServerPort := func(port, other uint16) bool {
-		return port != 0 &&
-			(port < servicePortLimit && other >= servicePortLimit ||
-				port < firstEphemeralPort && other >= firstEphemeralPort)
+		onlyServicePort := port < servicePortLimit && other >= servicePortLimit
+		onlyOtherEphemeral := port < firstEphemeralPort && other >= firstEphemeralPort
+		return port != 0 && (onlyServicePort || onlyOtherEphemeral)
 	}
-	switch src, dst := a.Src.Port(), a.Dst.Port(); {
-	case a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA, isServerPort(dst, src):
+	isEvent := a.Detector != alert.Signature && a.Detector != alert.Intel && a.Detector != alert.YARA
+	switch srcPort, dstPort := a.Src.Port(), a.Dst.Port(); {
+	case isEvent, isServerPort(dstPort, srcPort):
 		return alert.SideSource
-	case isServerPort(src, dst):
+	case isServerPort(srcPort, dstPort):
 		return alert.SideDestination
 	}
 	return alert.SideUnknown
 }
 
 // victim returns the victim's side, even if the alert has no address for it. The decision depends on the kind of
-// activity that the rule detects (see activity). Each cmp.Or lists its evidence from strongest to weakest.
+// activity that the rule detects. Each cmp.Or lists its evidence from strongest to weakest. victimRole.side returns the
+// side at which the rule expects its victims, given the side of the client.
 func (c *roleContext) victim() alert.Side {
 	const src, dst = alert.SideSource, alert.SideDestination
-	if listed := c.indicatorSide(); listed != alert.SideUnknown {
-		return listed.Other()
+	// If one end matches a threat indicator, the other end is the victim.
+	if maliciousSide := c.indicatorSide(); maliciousSide != alert.SideUnknown {
+		return maliciousSide.Other()
 	}
 	if !c.Src.IsValid() || !c.Dst.IsValid() {
 		return c.victimOfOneEnd()
 	}
 	switch c.activity {
-	case attacking:
-		if c.client == dst { // a response: the server's reaction to an attack, or an attack on its client
-			return cmp.Or(c.home, c.victimRole.side(c.client))
+	case attacking: // scans and exploits
+		// The matched data goes to the client, so it is a response. It is either the server's reaction to an attack, or
+		// an attack on the client.
+		if c.clientSide == dst {
+			return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide))
 		}
 		// The rule matches data that a victim sends, and the data comes from the home network.
-		if c.client == alert.SideUnknown && c.home == src && c.output {
+		if c.clientSide == alert.SideUnknown && c.homeSide == src && c.matchesOutput {
 			return src
 		}
 		return dst
-	case luring:
-		return cmp.Or(c.home, c.client)
-	case controlling:
-		// an outside address queries the site's name server
-		if c.Detector == alert.Intel && c.inside == dst && c.Dst.Port() == dnsPort {
+	case luring: // phishing and exploit kits
+		return cmp.Or(c.homeSide, c.clientSide)
+	case controlling: // a compromised host talks to its controller
+		// An outside address that queries the site's name server does not show a victim.
+		if c.Detector == alert.Intel && c.internalSide == dst && c.Dst.Port() == dnsPort {
 			return alert.SideUnknown
 		}
-		// lateral movement of an intruder's tool
-		if c.home == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
+		// A connection to an administration port is lateral movement by an intruder's tool.
+		if c.homeSide == alert.SideUnknown && slices.Contains(adminPorts, c.Dst.Port()) {
 			return dst
 		}
-		return cmp.Or(c.home, c.victimRole.side(c.client), c.client)
-	case intruding:
-		if c.Detector != alert.Signature && c.inside == alert.SideUnknown {
+		return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide), c.clientSide)
+	case intruding: // an intruder's commands and their output, or exfiltration
+		// Without a signature match or an internal end to go by, the destination is taken as the victim.
+		if c.Detector != alert.Signature && c.internalSide == alert.SideUnknown {
 			return dst
 		}
-		if c.home == alert.SideUnknown && c.output {
+		if c.homeSide == alert.SideUnknown && c.matchesOutput {
 			return src
 		}
-		return cmp.Or(c.home, c.victimRole.side(c.client), c.responder())
-	case delivering:
+		return cmp.Or(c.homeSide, c.victimRole.side(c.clientSide), c.successfulResponder())
+	case delivering: // a malicious file
 		if c.Detector == alert.YARA { // the source of a YARA alert is the file's sender
-			return cmp.Or(c.inside, dst)
+			return cmp.Or(c.internalSide, dst)
 		}
-		return c.inside
-	case unclear:
-		if c.inside == dst && c.client == src {
+		return c.internalSide
+	case unknownActivity: // suspicious, but of no known kind
+		if c.internalSide == dst && c.clientSide == src {
 			return dst
 		}
 	}
 	return alert.SideUnknown
 }
 
-// victimOfOneEnd returns the victim of an alert with only one address. Such a log line names either a client or the
-// host that it is about.
+// victimOfOneEnd returns the victim of an alert that has only one address. Such an alert comes from a log line, and the
+// address is either that of a client or that of the host that the line is about. The victim is the destination, unless
+// one of the cases below returns another result.
 func (c *roleContext) victimOfOneEnd() alert.Side {
 	switch {
-	case c.activity == harmless, c.activity == unclear && (!c.Src.IsValid() || c.inside == alert.SideSource):
+	case c.activity == harmless:
 		return alert.SideUnknown
-	case c.activity == controlling || c.activity == luring:
-		// a client of the host that wrote the log
-		if c.Src.IsValid() && c.inside == alert.SideUnknown && c.Detector == alert.Intel {
+	case c.activity == unknownActivity:
+		// Activity of no known kind has a victim only if it comes from an outside address.
+		if !c.Src.IsValid() || c.internalSide == alert.SideSource {
 			return alert.SideUnknown
 		}
-		// the address is the caller, or the peer of a calling host whose address is unknown
-		if c.Src.IsValid() || c.inside == alert.SideUnknown {
+	case c.activity == controlling || c.activity == luring:
+		// A threat indicator has matched an outside source address. That address is merely a client of the host that
+		// wrote the log, so there is no victim.
+		if c.Src.IsValid() && c.internalSide == alert.SideUnknown && c.Detector == alert.Intel {
+			return alert.SideUnknown
+		}
+		// The victim is the host that opens the connection, which is the source. The exception is an alert whose only
+		// address is an internal destination.
+		if c.Src.IsValid() || c.internalSide == alert.SideUnknown {
 			return alert.SideSource
 		}
 	}
 	return alert.SideDestination
 }
 
-// responder returns the source if it is a server whose response shows a success.
-func (c *roleContext) responder() alert.Side {
-	if c.client == alert.SideDestination && c.success {
+// successfulResponder returns SideSource if the matched data is a server's response that shows a successful attack, and
+// SideUnknown otherwise.
+func (c *roleContext) successfulResponder() alert.Side {
+	if c.clientSide == alert.SideDestination && c.success {
 		return alert.SideSource
 	}
 	return alert.SideUnknown
@@ -188,17 +212,20 @@ func (c *roleContext) indicatorSide() alert.Side {
 // or the receiver of a file that the victim sends.
 func (c *roleContext) isOtherEndBystander(victim alert.Side) bool {
 	other := c.End(victim.Other())
-	switch at := other.Addr().Unmap(); {
+	switch otherAddr := other.Addr().Unmap(); {
+	// An address that matches a threat indicator is malicious, and never a bystander.
 	case c.indicatorSide() != alert.SideUnknown:
 		return false
-	case at.IsMulticast(), at.IsUnspecified(), at == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
+	case otherAddr.IsMulticast(), otherAddr.IsUnspecified(), otherAddr == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
 		return true
 	case c.Detector == alert.YARA && victim == alert.SideSource:
 		return true
 	}
-	// shells use port 53 because firewalls let it out
+	// TCP traffic to port 53 need not be DNS: remote shells use that port because firewalls let it out.
 	notDNS := c.Proto == "TCP" && c.Detector == alert.Signature && c.AppProto != "dns"
-	return other.Port() == dnsPort && !notDNS || c.AppProto == "dns" && c.client == victim
+	otherHasResolverPort := other.Port() == dnsPort && !notDNS
+	victimIsDNSClient := c.AppProto == "dns" && c.clientSide == victim
+	return otherHasResolverPort || victimIsDNSClient
 }
 
 // outcome infers whether the attack was only attempted, failed or succeeded. It returns "" if the alert does not show
@@ -213,27 +240,30 @@ func (c *roleContext) outcome(r Roles) alert.Outcome {
 	case c.failure, c.refusal && fromVictim:
 		return alert.OutcomeFailed
 	case c.Detector != alert.Signature: // an event or an indicator shows a contact, not its outcome
-		if c.activity == attacking || c.activity == controlling && c.client == r.Attacker {
+		controllerConnects := c.activity == controlling && c.clientSide == r.Attacker
+		if c.activity == attacking || controllerConnects {
 			return alert.OutcomeAttempt
 		}
 		return ""
 	// The server refused the request, and the exploit is not a blind one, which may work regardless of the response.
-	case c.activity == attacking && c.Refused() && !c.blind && r.Victim != c.client:
+	case c.activity == attacking && c.Refused() && !c.blindExploit && r.Victim != c.clientSide:
 		return alert.OutcomeFailed
-	case fromVictim && c.vague, r.Attacker == alert.SideUnknown: // a hint or a DNS lookup proves nothing
+	case fromVictim && c.onlyHint, r.Attacker == alert.SideUnknown:
+		// a hint proves nothing, and neither does traffic without an attacker, such as a DNS lookup
 		return ""
-	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.output):
+	case fromVictim && (c.success || c.activity == controlling || c.activity == intruding || c.matchesOutput):
 		return alert.OutcomeSucceeded
 	}
 	return alert.OutcomeAttempt
 }
 
-// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert.
+// AwaitsResponse reports whether the status of a pending HTTP response may change the outcome of an alert. That is so
+// for a signature alert about an attack in a request, if the attack fails when the server refuses the request.
 func AwaitsResponse(a *alert.Alert) bool {
 	if a.Detector != alert.Signature || a.AppProto != "http" || a.Client != alert.SideSource || a.Status != 0 ||
 		a.Outcome != "" || a.Target == alert.SideSource {
 		return false
 	}
 	traits := traitsOf(a)
-	return traits.activity == attacking && !traits.blind
+	return traits.activity == attacking && !traits.blindExploit
 }

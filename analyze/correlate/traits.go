@@ -13,13 +13,13 @@ import (
 type activity uint8
 
 const (
-	unclear     activity = iota // suspicious, but of no known kind
-	harmless                    // policy, information, the platform's own state
-	attacking                   // scans and exploits: the client attacks
-	luring                      // phishing and exploit kits: the client is attacked
-	controlling                 // malware, mining, tunnels: the compromised host talks to its controller
-	intruding                   // commands and their output, exfiltration
-	delivering                  // a malicious file
+	unknownActivity activity = iota // suspicious, but of no known kind
+	harmless                        // policy, information, the platform's own state
+	attacking                       // scans and exploits: the client attacks
+	luring                          // phishing and exploit kits: the client is attacked
+	controlling                     // malware, mining, tunnels: the compromised host talks to its controller
+	intruding                       // commands and their output, exfiltration
+	delivering                      // a malicious file
 )
 
 // victimRole is the role that a rule's victims have in a connection.
@@ -44,17 +44,20 @@ func (r victimRole) side(client alert.Side) alert.Side {
 
 // ruleTraits holds the properties inferred from an alert's rule.
 type ruleTraits struct {
-	activity   activity
-	victimRole victimRole
-	output     bool // matches data that a victim sends
-	inbound    bool // matches data that a victim receives
-	reaction   bool // a server's reaction to an exploit: such rules often name the exploit's target, not the packet's
-	vague      bool // a match is a hint, and proves no compromise
+	activity      activity
+	victimRole    victimRole
+	matchesOutput bool // matches data that a victim sends
+	inbound       bool // matches data that a victim receives
+	// matchesReaction means that the rule matches a server's reaction to an exploit, so the packet's sender is the
+	// victim. This overrides the target that the rule declares, which often describes the direction of the exploit
+	// rather than that of the reaction.
+	matchesReaction bool // set only for responses
+	onlyHint        bool // a match is a hint, and proves no compromise
 	// success and failure mean that the rule's class or message says that the attack succeeded, or failed.
-	success bool
-	failure bool
-	refusal bool // matches a response that refuses the request
-	blind   bool // the exploit may work regardless of the response
+	success      bool
+	failure      bool
+	refusal      bool // matches a response that refuses the request
+	blindExploit bool // the exploit may work regardless of the response
 }
 
 // Names of detectors in other packages.
@@ -70,7 +73,8 @@ var activityByDetector = map[string]activity{
 	alert.Collection: harmless, "asset": harmless, "audit": harmless, "linkage": harmless,
 }
 
-// activityByClass lists the classes that are more specific than their stage, or have no stage.
+// activityByClass lists the rule classes that imply an activity more precisely than their attack stage does, or that
+// have no stage. invertLists splits each string at "|", and maps every name in it to the activity.
 var activityByClass = invertLists(map[activity]string{
 	luring: "Exploit Kit Activity Detected|Known client side exploit attempt|Possible Social Engineering Attempted|Successful Credential Theft Detected|" +
 		"Known malicious file or file based exploit",
@@ -80,8 +84,9 @@ var activityByClass = invertLists(map[activity]string{
 	harmless:    "Not Suspicious Traffic|Potential Corporate Privacy Violation|Device Retrieving External IP Address Detected|Inappropriate Content was Detected",
 })
 
-// activityByFamily lists the categories with which Emerging Threats and Snort messages begin. The classes of those
-// rules are often too broad, such as trojan-activity for an exploit.
+// activityByFamily maps rule families to activities. A family is the category with which an Emerging Threats or Snort
+// message begins. It is needed because the classes of those rules are often too broad, such as trojan-activity for an
+// exploit.
 var activityByFamily = invertLists(map[activity]string{
 	attacking: "SCAN|DOS|EXPLOIT|WEB_SERVER|WEB_SPECIFIC_APPS|SQL|SERVER-WEBAPP|SERVER-APACHE|SERVER-IIS|SERVER-OTHER|INDICATOR-SCAN",
 	luring:    "WEB_CLIENT|ACTIVEX|PHISHING|EXPLOIT_KIT|EXPLOIT-KIT|BROWSER-IE|BROWSER-PLUGINS|BROWSER-OTHER",
@@ -91,7 +96,7 @@ var activityByFamily = invertLists(map[activity]string{
 	harmless:  "POLICY|INFO|CHAT|GAMES|P2P|ICMP_INFO|FILE_SHARING|REMOTE_ACCESS|DYN_DNS",
 })
 
-// messageFamily returns the category of a message such as "ET WEB_SERVER …".
+// messageFamily returns the rule family in a message, such as WEB_SERVER in "ET WEB_SERVER …".
 func messageFamily(msg string) string {
 	first, rest, _ := strings.Cut(msg, " ")
 	if first == "ET" || first == "ETPRO" || first == "GPL" {
@@ -104,11 +109,12 @@ func messageFamily(msg string) string {
 func traitsOf(a *alert.Alert) (traits ruleTraits) {
 	stage := StageOf(a.Class, a.Metadata)
 	traits.activity = activityByDetector[a.Detector]
-	if traits.activity != unclear {
+	if traits.activity != unknownActivity {
 		return traits
 	}
 	traits.activity = activityByClass[a.Class]
-	if traits.activity == unclear || len(a.Metadata[LabelStage]) > 0 {
+	// A stage that the rule declares takes precedence over its class.
+	if traits.activity == unknownActivity || len(a.Metadata[LabelStage]) > 0 {
 		traits.activity = activityAt(stage, a.Metadata[LabelTechnique])
 	}
 	if a.Detector == alert.Signature {
@@ -124,6 +130,7 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	mentions := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
 	}
+	// The packet is a response if its destination is the client.
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
 	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
@@ -134,42 +141,56 @@ func (t *ruleTraits) readMessage(a *alert.Alert) {
 	t.inbound = mentions("inbound")
 	t.failure = a.Class == "Unsuccessful User Privilege Gain"
 	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
-	t.success = strings.HasPrefix(a.Class, "Successful ") && t.activity != luring ||
-		mentions("success") && !mentions("unsuccess")
-	// The rule matches a victim's output if it names a reverse shell that is not inbound, an intruder's successful
-	// command, or a response to an attack that shows success or comes from a web or SQL server.
-	t.output = mentions("reverse shell") && !t.inbound || familyActivity == intruding && t.success ||
-		isResponse && t.activity == attacking &&
-			(t.success || family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL")
-	t.vague = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
+	classNamesSuccess := strings.HasPrefix(a.Class, "Successful ") && t.activity != luring
+	t.success = classNamesSuccess || (mentions("success") && !mentions("unsuccess"))
+	// The rule matches a victim's output in three cases:
+	//   - The message names a reverse shell that is not inbound.
+	//   - The rule detects an intruder's successful command.
+	//   - The packet is a response to an attack, and shows success or comes from a web or SQL server.
+	outboundShell := mentions("reverse shell") && !t.inbound
+	successfulCommand := familyActivity == intruding && t.success
+	serverFamily := family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL"
+	responseToAttack := isResponse && t.activity == attacking && (t.success || serverFamily)
+	t.matchesOutput = outboundShell || successfulCommand || responseToAttack
+	t.onlyHint = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
 		mentions("vulnerable")
-	t.blind = mentions("log4j", "log4shell", "jndi")
-	t.reaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
+	// Log4Shell runs when the request is logged, whatever the server responds.
+	t.blindExploit = mentions("log4j", "log4shell", "jndi")
+	t.matchesReaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
 // adjustActivity replaces the activity derived from the rule's class with the one that its family implies, except where
-// the class is the better guide. The family is the category at the start of the message, such as WEB_SERVER. The empty
-// cases below keep the activity from the class.
+// the class is the better guide. a.Home is the end of the packet that the rule places in the home network.
 func (t *ruleTraits) adjustActivity(a *alert.Alert, family string, isResponse, namesBackdoor bool) {
-	// The activity rests on the rule's class or declared stage, not only on its techniques.
-	hasClassOrStage := activityByClass[a.Class] != unclear || stageBySign[a.Class] != "" ||
+	// hasClassOrStage is set if the activity was derived from the rule's class or declared stage, and not only from its
+	// techniques.
+	hasClassOrStage := activityByClass[a.Class] != unknownActivity || stageByClassOrTechnique[a.Class] != "" ||
 		len(a.Metadata[LabelStage]) > 0
 	familyActivity := activityByFamily[family]
 	switch {
 	case familyActivity == harmless, family == "HUNTING":
-		// these families also have rules for intruders' tools and inbound traffic
-		if incoming := a.Home == alert.SideDestination && !isResponse; !incoming &&
-			(!hasClassOrStage || t.activity == attacking && !isResponse) {
+		// These families also have rules for intruders' tools and for inbound traffic, which are not harmless. So a
+		// request to the home network keeps its activity. Any other packet becomes harmless if the class implies
+		// nothing, or if the class merely calls a request an attack.
+		incoming := a.Home == alert.SideDestination && !isResponse
+		requestClassedAsAttack := t.activity == attacking && !isResponse
+		if !incoming && (!hasClassOrStage || requestClassedAsAttack) {
 			t.activity = harmless
 		}
-	case familyActivity == unclear:
-	case familyActivity == attacking && (t.activity == intruding && hasClassOrStage || t.activity == luring):
+	case familyActivity == unknownActivity:
+	// Keep the activity, because the family implies none.
+	case familyActivity == attacking && t.activity == intruding && hasClassOrStage,
+		familyActivity == attacking && t.activity == luring:
+		// Keep the activity, because the class is more specific than a family of scans and exploits.
+		return
 	case familyActivity == attacking && t.activity == controlling && namesBackdoor:
+		// Keep the activity, because the message names a web shell or a backdoor, which confirms the class.
 	case family == "WEB_SERVER" && t.activity == controlling && a.Home == alert.SideSource && !isResponse:
-		// A web server that connects out is talking to its controller.
+		// Keep the activity, because a web server that connects out is talking to its controller.
 	case (family == "USER_AGENTS" || family == "JA3") && t.activity != controlling:
+		// A client fingerprint from the home network is not enough to tell the activity.
 		if a.Home == alert.SideSource {
-			t.activity = unclear
+			t.activity = unknownActivity
 		}
 	default:
 		t.activity = familyActivity
@@ -182,11 +203,12 @@ const techniqueMining = "T1496"
 func activityAt(stage Stage, techniques []string) activity {
 	switch {
 	case stage == "":
-		return unclear
+		return unknownActivity
 	case stage == Control,
 		stage == Impact &&
 			slices.ContainsFunc(techniques, func(t string) bool { return strings.HasPrefix(t, techniqueMining) }):
 		return controlling
+	// A breach stage implies that the attacker has gained access. Lateral movement still counts as attacking.
 	case stage.isBreach() && stage != Movement:
 		return intruding
 	}

@@ -2,7 +2,6 @@ package dataclass
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 	"strings"
 
@@ -24,7 +23,9 @@ const (
 	ByBoth    = "both"
 )
 
-// Label is the class of a column, or one class found in a text.
+// Label is the data class of a column, or one class found in a text. Name is the column's name or, for a text, the
+// class's ID. Sampled is the number of distinct values that were examined, and Matched the number of those that belong
+// to the class.
 type Label struct {
 	Name    string `json:"name" doc:"of the column; in a file, the class that was found"`
 	Class   string `json:"class,omitempty"`
@@ -35,7 +36,8 @@ type Label struct {
 
 const minValuesWithoutName = 5 // distinct values that determine a class without a matching name
 
-// Classify labels a column with the class that has the strongest basis. The highest grade wins a tie.
+// Classify labels a column with the class for which the evidence is strongest. In a tie, the more sensitive class (the
+// higher Grade) wins.
 func (s *Scheme) Classify(column Column) Label {
 	values := make([]string, 0, len(column.Values))
 	for _, v := range column.Values {
@@ -46,24 +48,31 @@ func (s *Scheme) Classify(column Column) Label {
 	}
 	slices.Sort(values)
 	values = slices.Compact(values)
+	// The column's comment counts as part of its name.
 	name := NameOf(column.Name + " " + column.Comment)
 	// Search the column as one text, with its name as the first line, for personal numbers such as ID and phone
 	// numbers.
-	found := personal.Count(personal.Find(personal.Plain([]byte(strings.ReplaceAll(string(name), " ", "_") +
-		"\n" + strings.Join(values, "\n")))))
+	heading := strings.ReplaceAll(string(name), " ", "_")
+	text := personal.Plain([]byte(heading + "\n" + strings.Join(values, "\n")))
+	found := personal.Count(personal.Find(text))
 	strength := func(basis string) int {
 		return slices.Index([]string{ByName, Protected, InText, ByValues, ByBoth}, basis)
 	}
 	best := Label{Name: column.Name, Sampled: len(values)}
-	grade := 0
+	bestGrade := 0
 	for i := range s.Classes {
 		c := &s.Classes[i]
-		if basis, matched := c.match(name, values,
-			found); basis != "" && cmp.Or(strength(basis)-strength(best.Basis), c.Grade-grade) > 0 {
+		basis, matched := c.match(name, values, found)
+		if basis == "" {
+			continue
+		}
+		stronger := strength(basis) > strength(best.Basis)
+		winsTie := basis == best.Basis && c.Grade > bestGrade
+		if stronger || winsTie {
 			best.Class = c.ID
 			best.Basis = basis
 			best.Matched = matched
-			grade = c.Grade
+			bestGrade = c.Grade
 		}
 	}
 	return best
@@ -72,49 +81,57 @@ func (s *Scheme) Classify(column Column) Label {
 // match returns the evidence that a column is of class c, as a value of Label.Basis, and the number of matching values.
 // The basis is "" if there is none. found counts the personal numbers in the column's text.
 func (c *Class) match(name Name, values []string, found personal.Tally) (basis string, matched int) {
-	named := c.Columns.OccurIn(name)
-	// Form names the built-in format of the class's values, such as a phone number.
+	// Columns lists the words in a column's name that suggest the class.
+	nameMatches := c.Columns.OccurIn(name)
+	// Form names the built-in format of the class's values, such as a phone number. inText is the number of values in
+	// that format that were found anywhere in the column's text.
 	inText := found[personal.Kind(c.Form)]
 	// Telling means that the values alone can identify the class. Unless lists the words in a name that rule the class
 	// out.
-	if !named && !c.Telling && inText == 0 || c.Unless.OccurIn(name) {
+	noEvidence := !nameMatches && !c.Telling && inText == 0
+	if noEvidence || c.Unless.OccurIn(name) {
 		return "", 0
 	}
-	hidden := 0
+	protectedValues := 0
 	for _, v := range values {
-		if c.matchesValue(v, named) {
+		if c.matchesValue(v, nameMatches) {
 			matched++
 		} else if strings.Contains(v, "**") || LooksHashedOrEncrypted(v) {
-			hidden++
+			protectedValues++
 		}
 	}
+	// The name alone decides only if the values cannot be checked. An empty column never counts as personal names,
+	// because columns called "name" are too common.
+	hasNoValueFormat := c.Form == "" && c.compiledPattern == nil
+	noValuesToCheck := len(values) == 0 && c.Form != formPersonalName
+	majorityMatches := matched*2 > len(values)
+	majorityProtected := protectedValues*2 > len(values)
 	switch {
-	case named && matched*2 > len(values):
+	case nameMatches && majorityMatches:
 		return ByBoth, matched
 	// Without a matching name, at least 80% of the values must match.
 	case (c.Telling || inText > 0) && matched >= minValuesWithoutName && matched*5 >= len(values)*4:
 		return ByValues, matched
 	case inText > 0:
 		return InText, inText
-	case named && hidden*2 > len(values):
+	case nameMatches && majorityProtected:
 		return Protected, 0
-	case named && (c.Form == "" && c.pattern == nil || len(values) == 0 && c.Form != formName):
-		// a "name" column is too common to count without values
+	case nameMatches && (hasNoValueFormat || noValuesToCheck):
 		return ByName, 0
 	}
 	return "", 0
 }
 
-func (c *Class) matchesValue(value string, named bool) bool {
+func (c *Class) matchesValue(value string, nameMatches bool) bool {
 	switch c.Form {
 	case "":
-		return c.pattern != nil && c.pattern.MatchString(value)
-	case formName:
+		return c.compiledPattern != nil && c.compiledPattern.MatchString(value)
+	case formPersonalName:
 		return personal.IsName([]byte(value))
 	}
 	// weak means that the format is too common to count without a matching name.
 	kind, weak := personal.Form(value)
-	return string(kind) == c.Form && (named || !weak)
+	return string(kind) == c.Form && (nameMatches || !weak)
 }
 
 // LooksHashedOrEncrypted reports whether a value looks like a hash or a ciphertext: hexadecimal, base64 or crypt(3), of
@@ -122,14 +139,17 @@ func (c *Class) matchesValue(value string, named bool) bool {
 func LooksHashedOrEncrypted(value string) bool {
 	const base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/="
 	switch {
+	// 24 characters are 16 bytes in padded base64.
 	case len(value) < 24:
 		return false
+	// A crypt(3) hash has the form $id$salt$hash.
 	case strings.Count(value, "$") >= 2:
 		return true
 	// 43 characters are 32 bytes in base64. From this length on, the URL alphabet and missing padding are accepted too.
 	case len(value) >= 43:
 		return strings.Trim(value, base64+"-_") == ""
 	}
+	// A shorter value must be padded, and must have more than letters, so that a long word is not mistaken for base64.
 	return len(value)%4 == 0 && strings.Trim(value, base64) == "" && strings.ContainsAny(value, "0123456789+/=")
 }
 
@@ -149,7 +169,8 @@ func (t *Text) Write(p []byte) (int, error) {
 	t.recent = append(t.recent, p...)
 	if len(t.recent) >= 32<<10 {
 		t.searchPhrases()
-		t.recent = slices.Delete(t.recent, 0, len(t.recent)-phraseMax)
+		// Keep a tail as long as the longest phrase, because a phrase may continue in the next write.
+		t.recent = slices.Delete(t.recent, 0, len(t.recent)-maxPhraseBytes)
 	}
 	return t.numbers.Write(p)
 }

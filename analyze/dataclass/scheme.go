@@ -27,15 +27,15 @@ const (
 	HighlySensitive
 )
 
-// Personal is the category of personal data, which is graded higher in bulk.
+// Personal is the category of personal data. A large amount of it is graded one step higher; see Scheme.Bulk.
 const Personal = "personal"
 
 const (
-	documentMax = 256 << 10
-	classesMax  = 500
-	patternMax  = 512
-	phraseMax   = 128
-	formName    = "name"
+	documentMax      = 256 << 10
+	classesMax       = 500
+	patternMax       = 512
+	maxPhraseBytes   = 128
+	formPersonalName = "name"
 )
 
 // Class is one kind of data.
@@ -45,17 +45,20 @@ type Class struct {
 	NameZH   string `json:"name_zh"`
 	Category string `json:"category" enum:"personal,organisation,government,credential"`
 	Grade    int    `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive"`
-	Columns  Words  `json:"columns,omitempty" doc:"words in the name or comment of a column"`
+	// Columns lists words that suggest the class when they occur in the name or comment of a database column.
+	Columns Words `json:"columns,omitempty" doc:"words in the name or comment of a column"`
 	// Unless lists words in a column's name or comment that rule the class out.
 	Unless Words `json:"unless,omitempty" doc:"words there that rule it out"`
 	// Form names a built-in format of the values, and Pattern is a regular expression for them. At most one is set.
 	Form    string `json:"form,omitempty" doc:"of its values: identity, phone, card, passport or name"`
 	Pattern string `json:"pattern,omitempty" doc:"of its values: a regular expression"`
-	// Telling means that the values alone identify the class, whatever the column's name.
-	Telling bool     `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	// Telling means that matching values suffice to identify the class, whatever the column's name. Without it, the
+	// name must normally match too.
+	Telling bool `json:"telling,omitempty" doc:"the values suffice, whatever the column is called"`
+	// Phrases lists texts that put a document into this class if it contains any of them.
 	Phrases []string `json:"phrases,omitempty" doc:"a document that holds one is of this class"`
 
-	pattern *regexp.Regexp
+	compiledPattern *regexp.Regexp
 }
 
 // Vocabulary holds the words by which fields and paths of APIs are recognized.
@@ -111,7 +114,10 @@ func (s *Scheme) With(document []byte) (*Scheme, error) {
 		}
 		if old := out.Class(c.ID); old != nil {
 			*old = c
-		} else if out.Classes = append(out.Classes, c); len(out.Classes) > classesMax {
+			continue
+		}
+		out.Classes = append(out.Classes, c)
+		if len(out.Classes) > classesMax {
 			return nil, fmt.Errorf("there are more than %d classes", classesMax)
 		}
 	}
@@ -139,7 +145,8 @@ func parse(document []byte) (s Scheme, err error) {
 		return s, errors.New("aliases and tags are not read: write the values out")
 	}
 	if err := yaml.NodeToValue(file.Docs[0].Body, &s, yaml.Strict()); err != nil {
-		return s, errors.New(yaml.FormatError(err, false, false))
+		const colored, includeSource = false, false
+		return s, errors.New(yaml.FormatError(err, colored, includeSource))
 	}
 	if s.Bulk < 0 {
 		return s, errors.New("bulk is a number of people")
@@ -157,32 +164,36 @@ func (s *Scheme) Class(id string) *Class {
 	return nil
 }
 
+// compile fills in missing names, validates the class, and prepares its pattern and words for matching.
 func (c *Class) compile() (err error) {
 	c.Name, c.NameZH = cmp.Or(c.Name, c.NameZH, c.ID), cmp.Or(c.NameZH, c.Name, c.ID)
+	idHasInvalidChars := strings.Trim(c.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != ""
 	switch {
-	case c.ID == "" || len(c.ID) > 40 || strings.Trim(c.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != "":
+	case c.ID == "" || len(c.ID) > 40 || idHasInvalidChars:
 		return errors.New("an id is up to 40 small letters, digits and hyphens")
 	case c.Grade < Public || c.Grade > HighlySensitive:
 		return errors.New("its grade must be 1 to 4")
 	case !slices.Contains([]string{Personal, "organisation", "government", "credential"}, c.Category):
 		return errors.New("its category must be personal, organisation, government or credential")
 	case !slices.Contains([]personal.Kind{
-		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formName,
+		"", personal.Identity, personal.Phone, personal.Card, personal.Passport, formPersonalName,
 	}, personal.Kind(c.Form)):
 		return errors.New("its form must be identity, phone, card, passport or name")
-	case len(c.Pattern) > patternMax || c.Pattern != "" && c.Form != "":
+	case len(c.Pattern) > patternMax, c.Pattern != "" && c.Form != "":
 		return fmt.Errorf("it may have a form or a pattern of up to %d bytes", patternMax)
 	case slices.ContainsFunc(c.Phrases, func(p string) bool {
-		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > phraseMax
+		return utf8.RuneCountInString(strings.TrimSpace(p)) < 3 || len(p) > maxPhraseBytes
 	}):
 		return fmt.Errorf("a phrase has at least three characters, or it matches everything, and at most %d bytes",
-			phraseMax)
+			maxPhraseBytes)
 	case c.Pattern != "":
-		c.pattern, err = regexp.Compile(c.Pattern)
+		c.compiledPattern, err = regexp.Compile(c.Pattern)
 		if err != nil {
 			return err
 		}
-		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.pattern.MatchString) {
+		// With Telling, the pattern alone identifies the class. It must therefore not match commonplace values such as
+		// these.
+		if c.Telling && slices.ContainsFunc([]string{"", "1", "2048", "ok", "正常"}, c.compiledPattern.MatchString) {
 			return errors.New(
 				"its pattern matches nearly everything: narrow it, or leave out telling and name the columns")
 		}
@@ -194,12 +205,14 @@ func (c *Class) compile() (err error) {
 // others only as whole words.
 type Words []string
 
-// Name is a name normalized for matching against Words.
+// Name is a name normalized for matching against Words. It is in lower case, without punctuation, and has a space
+// before each word: userIDCard becomes " user id card".
 type Name string
 
 // NameOf normalizes a name.
 func NameOf(name string) Name { return Name(personal.AppendWords(nil, []byte(name))) }
 
+// compile normalizes the words in place, in the same way as names.
 func (w Words) compile() error {
 	for i, word := range w {
 		w[i] = strings.TrimSpace(string(NameOf(word)))
@@ -213,13 +226,16 @@ func (w Words) compile() error {
 // OccurIn reports whether one of the words occurs in name.
 func (w Words) OccurIn(name Name) bool {
 	for _, word := range w {
-		for before, after, found := strings.Cut(string(name),
-			word); found; before, after, found = strings.Cut(after, word) {
-			// A non-ASCII word matches anywhere. Any other must follow a space, and end the name or precede a space or
-			// a digit.
-			if word[0] >= utf8.RuneSelf || strings.HasSuffix(before, " ") && (after == "" || after[0] < 'a') {
+		before, after, found := strings.Cut(string(name), word)
+		for found {
+			// A non-ASCII word matches anywhere. Any other word must follow a space, and must end the name or precede a
+			// space or a digit. In a Name, only spaces and digits sort below 'a'.
+			startsWord := strings.HasSuffix(before, " ")
+			endsWord := after == "" || after[0] < 'a'
+			if word[0] >= utf8.RuneSelf || (startsWord && endsWord) {
 				return true
 			}
+			before, after, found = strings.Cut(after, word)
 		}
 	}
 	return false

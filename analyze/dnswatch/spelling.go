@@ -5,59 +5,66 @@ import (
 	"strings"
 )
 
-// The alphabet has the 26 letters, followed by these symbols.
+// The model's alphabet has the 26 letters, followed by these symbols. A label is the part of a domain name that is
+// modelled.
 const (
-	digit = 26 + iota // any digit
-	other             // mostly a hyphen
-	edge              // before and after a label
+	digit     = 26 + iota // any digit
+	otherChar             // any other character, usually a hyphen
+	labelEdge             // stands for the positions before and after a label
 	symbolCount
 )
 
 const (
-	stepsPerBit = 8 // resolution at which surprisal is stored
-	quadBytes   = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
-	// smoothing is the weight of the shorter context, as a number of observations.
+	stepsPerBit         = 8 // surprisal is stored in units of 1/stepsPerBit bits
+	fourGramBitmapBytes = symbolCount*symbolCount*symbolCount*symbolCount/8 + 1
+	// smoothing is the weight that an n-gram's probability gives to the (n-1)-gram's probability. It is expressed as a
+	// number of observations.
 	smoothing = 12
 )
 
+// symbol returns the position in the alphabet of the character at index i. Indexes outside the label yield labelEdge.
 func symbol(label string, i int) int {
 	switch {
 	case i < 0 || i >= len(label):
-		return edge
+		return labelEdge
 	case label[i] >= 'a' && label[i] <= 'z':
 		return int(label[i] - 'a')
 	case label[i] >= '0' && label[i] <= '9':
 		return digit
 	}
-	return other
+	return otherChar
 }
 
 // gramIndex returns the index of the n-gram that ends at i.
-func gramIndex(label string, i, n int) (number int) {
+func gramIndex(label string, i, n int) (index int) {
 	for k := i - n + 1; k <= i; k++ {
-		number = number*symbolCount + symbol(label, k)
+		index = index*symbolCount + symbol(label, k)
 	}
-	return number
+	return index
 }
 
 // Spelling is a character n-gram model of the names that people choose.
 type Spelling struct {
-	// Surprise holds the surprisal (-log2 of the probability) of a symbol after zero, one and two others, indexed by
-	// n-gram.
+	// Surprise[k] holds the surprisal (-log2 of the probability) of a symbol, given the k symbols before it. It is
+	// indexed by the gramIndex of those k+1 symbols.
 	Surprise [3][]byte `json:"surprise"`
 	Quads    []byte    `json:"quads"` // a bit for each 4-gram that was seen
-	// Suffixes holds the frequency of each suffix: 0 for under one name in a thousand, plus 1 for each tripling.
+	// Suffixes holds how common each domain suffix is, on a logarithmic scale. The value is 0 for up to one name in a
+	// thousand, and grows by 1 each time the share triples.
 	Suffixes map[string]float32 `json:"suffixes"`
 }
 
 // Learn builds a Spelling from benign names. The names may include dictionary words, which have no suffix.
 func Learn(names []Name) Spelling {
-	s := Spelling{Quads: make([]byte, quadBytes), Suffixes: map[string]float32{}}
-	shorter := []float64{1.0 / symbolCount}
-	for order := range s.Surprise {
-		shorter = gramProbabilities(names, order+1, shorter)
-		for _, p := range shorter {
-			s.Surprise[order] = append(s.Surprise[order],
+	s := Spelling{Quads: make([]byte, fourGramBitmapBytes), Suffixes: map[string]float32{}}
+	// The probabilities for each length of n-gram are smoothed with those for the next shorter length. The first are
+	// smoothed with the uniform distribution.
+	probabilities := []float64{1.0 / symbolCount}
+	for contextLen := range s.Surprise {
+		// Each probability is stored as a surprisal in one byte, in units of 1/stepsPerBit bits.
+		probabilities = gramProbabilities(names, contextLen+1, probabilities)
+		for _, p := range probabilities {
+			s.Surprise[contextLen] = append(s.Surprise[contextLen],
 				byte(min(math.Round(-math.Log2(p)*stepsPerBit), math.MaxUint8)))
 		}
 	}
@@ -65,12 +72,15 @@ func Learn(names []Name) Spelling {
 	for _, n := range names {
 		suffixes[n.Suffix]++
 		for i := 2; i <= len(n.Label); i++ {
+			// Mark the 4-gram that ends at i as seen. The first and the last 4-gram each include one labelEdge symbol.
 			g := gramIndex(n.Label, i, 4)
 			s.Quads[g/8] |= 1 << (g % 8)
 		}
 	}
-	for suffix, n := range suffixes {
-		if perMille := 1000 * n / (float64(len(names)) - suffixes[""]); perMille > 1 && suffix != "" {
+	namesWithSuffix := float64(len(names)) - suffixes[""]
+	for suffix, count := range suffixes {
+		perMille := 1000 * count / namesWithSuffix
+		if perMille > 1 && suffix != "" {
 			s.Suffixes[suffix] = float32(math.Ceil(math.Log(perMille) / math.Log(3)))
 		}
 	}
@@ -90,6 +100,7 @@ func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 		}
 	}
 	for g := range grams {
+		// g/symbolCount is the n-gram without its last symbol, and g%len(shorter) is the n-gram without its first.
 		grams[g] = (grams[g] + smoothing*shorter[g%len(shorter)]) / (contexts[g/symbolCount] + smoothing)
 	}
 	return grams
@@ -97,7 +108,7 @@ func gramProbabilities(names []Name, n int, shorter []float64) []float64 {
 
 func (s *Spelling) isComplete() bool {
 	return len(s.Surprise[0]) == symbolCount && len(s.Surprise[1]) == symbolCount*symbolCount &&
-		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == quadBytes
+		len(s.Surprise[2]) == symbolCount*symbolCount*symbolCount && len(s.Quads) == fourGramBitmapBytes
 }
 
 // meanSurprisal returns the mean surprisal of the label's symbols under the n-gram model, in bits.
@@ -112,7 +123,8 @@ func (s *Spelling) meanSurprisal(label string, n int) float32 {
 // Feature names one input of the model.
 type Feature struct{ Name, NameZH string }
 
-// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons.
+// Features lists the features in the order of [Spelling.Measure]. Their names are shown to users as reasons. "closer to
+// dice than to words" measures how much less likely the label is under the model than as random letters.
 var Features = [...]Feature{
 	{"length", "长度"},
 	{"rare letters", "少见字母"},
@@ -140,70 +152,82 @@ func (s *Spelling) Measure(n Name) [len(Features)]float32 {
 	label := n.Label
 	length := float32(len(n.Label))
 	// Count the 4-grams that were never seen in training, and find the longest run of known ones.
-	var unknown, run, longestKnownRun float32
+	var unknownGrams, knownRun, longestKnownRun float32
 	for i := 2; i <= len(label); i++ {
 		if g := gramIndex(label, i, 4); s.Quads[g/8]&(1<<(g%8)) == 0 {
-			unknown, run = unknown+1, 0
+			unknownGrams++
+			knownRun = 0
 		} else {
-			run++
-			longestKnownRun = max(longestKnownRun, run)
+			knownRun++
+			longestKnownRun = max(longestKnownRun, knownRun)
 		}
 	}
-	triples := s.meanSurprisal(label, 3)
+	trigramSurprisal := s.meanSurprisal(label, 3)
 	c := countChars(label)
 	return [...]float32{
 		length,
 		s.meanSurprisal(label, 1),
 		s.meanSurprisal(label, 2),
-		triples,
-		(triples - randomLetterBits) * length,
-		unknown / length,
+		trigramSurprisal,
+		(trigramSurprisal - randomLetterBits) * length,
+		unknownGrams / length,
 		longestKnownRun,
-		c.vowels / length, c.consonantRun, c.vowelAlternations / max(length-1, 1), c.digits / length,
-		c.digitAlternations, c.hex / length, c.hyphens, c.distinct / length,
+		c.vowels / length,
+		c.consonantRun,
+		c.vowelAlternations / max(length-1, 1),
+		c.digits / length,
+		c.digitAlternations,
+		c.hex / length,
+		c.hyphens,
+		c.distinct / length,
 		s.Suffixes[n.Suffix],
 	}
 }
 
-// charStats holds the language-independent character counts of a label.
+// charStats holds the language-independent character counts of a label. consonantRun is the longest run of consonants.
+// vowelAlternations counts the changes between a vowel and a consonant, and digitAlternations those between a letter
+// and a digit.
 type charStats struct{ vowels, consonantRun, vowelAlternations, digits, digitAlternations, hex, hyphens, distinct float32 }
 
 func countChars(label string) (c charStats) {
+	// A character's class is its symbol, except that letters are reduced to these two classes.
 	const vowel, consonant = 0, 1
 	var seen [256]bool
-	previous, run := edge, float32(0)
+	previousClass, consonantRun := labelEdge, float32(0)
 	for i, b := range []byte(label) {
 		class := symbol(label, i)
-		if class == digit || b >= 'a' && b <= 'f' {
+		isHexLetter := b >= 'a' && b <= 'f'
+		if class == digit || isHexLetter {
 			c.hex++
 		}
 		switch {
 		case class == digit:
-			c.digits = c.digits + 1
-			run = 0
-		case class == other:
-			c.hyphens = c.hyphens + 1
-			run = 0
+			c.digits++
+			consonantRun = 0
+		case class == otherChar:
+			c.hyphens++
+			consonantRun = 0
 		case strings.IndexByte("aeiouy", b) >= 0:
 			class = vowel
-			c.vowels = c.vowels + 1
-			run = 0
+			c.vowels++
+			consonantRun = 0
 		default:
-			class, run = consonant, run+1
+			class = consonant
+			consonantRun++
 		}
-		// The classes are ordered vowel < consonant < digit < other < edge. The larger of two different classes thus
-		// shows whether the change is between a vowel and a consonant, or between a letter and a digit.
-		if class != previous && max(class, previous) == consonant {
+		isLetter := class == vowel || class == consonant
+		wasLetter := previousClass == vowel || previousClass == consonant
+		if isLetter && wasLetter && class != previousClass {
 			c.vowelAlternations++
-		} else if class != previous && max(class, previous) == digit {
+		} else if (isLetter && previousClass == digit) || (wasLetter && class == digit) {
 			c.digitAlternations++
 		}
 		if !seen[b] {
 			c.distinct++
 		}
 		seen[b] = true
-		previous = class
-		c.consonantRun = max(c.consonantRun, run)
+		previousClass = class
+		c.consonantRun = max(c.consonantRun, consonantRun)
 	}
 	return c
 }

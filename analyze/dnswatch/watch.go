@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// Span is the longest time window of any tracker in this package.
+// Span is the longest time for which the trackers in this package (Generated, Tunnel, Flux and Forgery) consider an
+// observation.
 const Span = 6 * time.Hour
 
 // recentSet holds the checksums of the most recent strings.
@@ -31,46 +32,47 @@ func (r *recentSet) add(text string) bool {
 
 // Generated detects algorithmically generated domains (DGA) among those that one host fails to resolve.
 type Generated struct {
-	seen  recentSet
-	batch []scored
+	seen        recentSet
+	recentNames []scoredName
 }
 
-type scored struct {
+type scoredName struct {
 	at    time.Time
 	name  Name
 	score float64
 }
 
-// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Batch is the
-// number of domains that are averaged. Add reports whether the last Batch distinct domains look generated, and returns
-// the one with the highest score.
+// Add records a name, unless it is a repeat or cannot be scored, as with a private or Punycode name. Once Batch
+// distinct domains have been recorded within Span, Add averages their scores and reports whether the average indicates
+// generated names. worst is the domain with the highest score.
 func (g *Generated) Add(m *Model, at time.Time, n Name) (worst Name, found bool) {
 	if !n.IsScorable() || !g.seen.add(n.Domain()) {
 		return worst, false
 	}
-	g.batch = slices.DeleteFunc(g.batch, func(s scored) bool { return at.Sub(s.at).Abs() > Span })
-	g.batch = append(g.batch, scored{at, n, m.ScoreName(n)})
-	if len(g.batch) < Batch {
+	g.recentNames = slices.DeleteFunc(g.recentNames, func(s scoredName) bool { return at.Sub(s.at).Abs() > Span })
+	g.recentNames = append(g.recentNames, scoredName{at: at, name: n, score: m.ScoreName(n)})
+	if len(g.recentNames) < Batch {
 		return worst, false
 	}
-	sum, top := 0.0, g.batch[0]
-	for _, s := range g.batch {
+	sum, top := 0.0, g.recentNames[0]
+	for _, s := range g.recentNames {
 		sum += s.score
 		if s.score > top.score {
 			top = s
 		}
 	}
-	g.batch = slices.Delete(g.batch, 0, 1)
+	// Drop the oldest name, so that the window slides by one name per call.
+	g.recentNames = slices.Delete(g.recentNames, 0, 1)
 	return top.name, sum/Batch > m.FailedBatchThreshold()
 }
 
-// A tunnel is reported at this many bytes in this many messages. The count drains over time like a leaky bucket, to
-// allow for the random-looking host names of cloud services.
+// A tunnel is reported once both tunnelBytes and tunnelMessages are reached. The byte count drains over time like a
+// leaky bucket, so that the random-looking host names of cloud services do not add up to a tunnel.
 const (
 	tunnelBytes        = 2048
 	tunnelMessages     = 20
-	tunnelLeakInterval = 4 * time.Second // per byte
-	encodedMin         = 8               // minimum length of an encoded label
+	tunnelLeakInterval = 4 * time.Second // time in which one byte drains from the count
+	minEncodedLabelLen = 8               // minimum length of an encoded label
 )
 
 // Tunnel tracks the data that one host exchanges with one domain. It counts information rather than length: a name that
@@ -101,21 +103,22 @@ func (t *Tunnel) Add(m *Model, at time.Time, n Name, text string) (bytes, messag
 	if carried == 0 {
 		return 0, 0, false
 	}
+	// Drain the count by the time that has passed since the last message.
 	t.bytes -= float64(max(at.Sub(t.last), 0)) / float64(tunnelLeakInterval)
 	if t.bytes <= 0 {
 		t.bytes = 0
 		t.messages = 0
 	}
 	t.last = at
-	t.bytes = t.bytes + float64(carried)
-	t.messages = t.messages + 1
+	t.bytes += float64(carried)
+	t.messages++
 	return int(t.bytes), t.messages, t.bytes >= tunnelBytes && t.messages >= tunnelMessages
 }
 
-// isEncoded reports whether a long label looks like encoded data rather than words: it is hexadecimal, or is less
-// likely under the trigram model than random letters.
+// isEncoded reports whether a long label looks like encoded data rather than words. That is so if the label is
+// hexadecimal, or if the model of three-letter sequences finds it less likely than random letters.
 func (m *Model) isEncoded(label string) bool {
-	return len(label) >= encodedMin &&
+	return len(label) >= minEncodedLabelLen &&
 		(m.meanSurprisal(label, 3) > randomLetterBits || strings.Trim(label, "0123456789abcdef") == "")
 }
 
@@ -129,43 +132,52 @@ func Network(a netip.Addr) netip.Prefix {
 }
 
 const (
-	fluxTTL      = 10 * time.Minute
-	fluxNetworks = 16
-	fluxAnswers  = 3
+	fluxMaxTTL       = 10 * time.Minute
+	fluxMinNetworks  = 16
+	fluxMinResponses = 3
 )
 
 // Flux tracks the addresses of one name to detect fast flux. A CDN also has many addresses, but in few networks,
 // whereas hijacked home computers are each in a different one.
 type Flux struct {
-	since               time.Time
-	addresses, networks recentSet
-	movingResponses     int // responses that added a network
+	since                   time.Time
+	addresses, networks     recentSet
+	responsesWithNewNetwork int // responses that added a network
 }
 
-// Add records a response and reports whether the name shows fast flux.
+// Add records a response and reports whether the name shows fast flux. It also returns the number of distinct networks
+// seen so far.
 func (f *Flux) Add(at time.Time, addresses []netip.Addr, ttl time.Duration) (networks int, found bool) {
-	if ttl > fluxTTL {
+	if ttl > fluxMaxTTL {
 		return 0, false
 	}
+	// Start again after Span, or when the set of addresses is full and would begin to forget entries.
 	if at.Sub(f.since).Abs() > Span || len(f.addresses) == recentMax {
 		*f = Flux{since: at}
 	}
-	moved := false
+	hasNewNetwork := false
 	for _, a := range addresses {
-		if a.IsGlobalUnicast() && !a.IsPrivate() && f.addresses.add(a.String()) && f.networks.add(Network(a).String()) {
-			moved = true
+		if !a.IsGlobalUnicast() || a.IsPrivate() {
+			continue
+		}
+		if isNewAddress := f.addresses.add(a.String()); !isNewAddress {
+			continue
+		}
+		if isNewNetwork := f.networks.add(Network(a).String()); isNewNetwork {
+			hasNewNetwork = true
 		}
 	}
-	if moved {
-		f.movingResponses++
+	if hasNewNetwork {
+		f.responsesWithNewNetwork++
 	}
 	networks = len(f.networks)
 	// Besides the minimum counts, there must be at least four networks for every five addresses.
-	return networks, moved && f.movingResponses >= fluxAnswers && networks >= fluxNetworks &&
+	return networks, hasNewNetwork && f.responsesWithNewNetwork >= fluxMinResponses && networks >= fluxMinNetworks &&
 		networks*5 >= len(f.addresses)*4
 }
 
-// Race is the time after a forged response within which the genuine one arrives. A retransmitted query comes later.
+// Race is the longest expected time between a forged response and the genuine one. A later response is taken as the
+// answer to a retransmitted query.
 const Race = 900 * time.Millisecond
 
 // Forgery tracks the responses to one query. An off-path attacker can forge a response but cannot suppress the genuine
@@ -175,8 +187,9 @@ type Forgery struct {
 	first []netip.Addr
 }
 
-// Add records a response. If it shares no network with the response just before it, Add reports a forgery and returns
-// an address from that earlier response.
+// Add records a response. If no response was stored within the last Race, Add stores this one as the first. Otherwise
+// it compares this response with the stored one. If the two share no network, Add reports a forgery. earlier is an
+// address from the stored response.
 func (f *Forgery) Add(at time.Time, addresses []netip.Addr) (earlier netip.Addr, found bool) {
 	if len(addresses) == 0 {
 		return earlier, false

@@ -25,16 +25,19 @@ const (
 )
 
 var (
-	weekday    = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
-	numerals   = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
-	yearFirst  = regexp.MustCompile(`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
-	compact    = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
-	yearLast   = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
-	dayMonth   = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
-	monthDay   = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
-	serial     = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
-	sixDigits  = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
-	clockShape = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+	weekdayPattern = regexp.MustCompile(`(?i)\(?(?:(?:星期|礼拜|周)[一二三四五六日天]|\b(?:mon|tues?|wed(?:nes)?|` +
+		`thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?\b),?\)?`)
+	chineseNumeralsPattern = regexp.MustCompile(`[〇○零一二三四五六七八九十]+`)
+	yearFirstPattern       = regexp.MustCompile(
+		`^(\d{4}) ?[-/.年] ?(\d{1,2}) ?[-/.月] ?(\d{1,2}) ?[日号.]?(\D.*|\d{1,2}[:时点].*)?$`)
+	compactPattern      = regexp.MustCompile(`^(\d{4})(\d\d)(\d\d)([ T].*|\d{6})?$`)
+	yearLastPattern     = regexp.MustCompile(`^(\d{1,2})[-/.](\d{1,2})[-/.](\d{4})(\D.*)?$`)
+	dayMonthPattern     = regexp.MustCompile(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
+	monthDayPattern     = regexp.MustCompile(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
+	serialPattern       = regexp.MustCompile(`^\d{5}(\.\d+)?$`)
+	compactClockPattern = regexp.MustCompile(`^(\d\d)(\d\d)(\d\d)\b`)
+	clockPattern        = regexp.MustCompile(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|` +
+		`[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
@@ -42,19 +45,24 @@ var (
 // or the serial number 46027, with or without a time. zone applies unless the text has an offset. 01/02/2026 is
 // refused, because its month could be either number.
 func ParseDate(s string, zone *time.Location) (Date, error) {
-	bad := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
+	errNotDate := fmt.Errorf("%.40q is not a date like 2026-01-05", s)
 	if len(s) > dateBytesMax {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
-	folded := numerals.ReplaceAllStringFunc(FoldName(weekday.ReplaceAllString(Fold(s), " ")), toArabicNumerals)
-	if serial.MatchString(folded) {
+	// Normalize the text. Fold converts full-width characters to ASCII. The day of the week is then dropped, FoldName
+	// removes surplus spaces, and Chinese numerals are converted.
+	folded := FoldName(weekdayPattern.ReplaceAllString(Fold(s), " "))
+	folded = chineseNumeralsPattern.ReplaceAllStringFunc(folded, toArabicNumerals)
+	if serialPattern.MatchString(folded) {
 		n, _ := strconv.ParseFloat(folded, 64) // the pattern has checked it
 		if n < serialMin || n >= serialMax {
-			return Date{}, bad
+			return Date{}, errNotDate
 		}
-		days, part := math.Modf(n)
+		days, dayFraction := math.Modf(n)
 		// Day 0 of spreadsheet serial numbers is 1899-12-30, and the fraction is the time of day.
-		return Date{time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(part*86400)), 0, zone), part != 0}, nil
+		const secondsPerDay = 24 * 60 * 60
+		seconds := int(math.Round(dayFraction * secondsPerDay))
+		return Date{Time: time.Date(1899, 12, 30+int(days), 0, 0, seconds, 0, zone), HasClock: dayFraction != 0}, nil
 	}
 	year, month, day, rest, ambiguous := splitDate(folded)
 	if ambiguous {
@@ -62,40 +70,39 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 			"in %.40q the day and the month cannot be told apart: write the year first, like 2026-01-05", s)
 	}
 	midnight := time.Date(year, time.Month(month), day, 0, 0, 0, 0, time.UTC)
+	// time.Date normalizes a date that does not exist, such as February 30, so its month or day then differs.
 	if year < 1900 || int(midnight.Month()) != month || midnight.Day() != day {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
 	rest = strings.TrimLeft(rest, " ,T")
 	if rest == "" {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
-	sinceMidnight, zone, ok := parseClock(sixDigits.ReplaceAllString(rest, "$1:$2:$3"), zone)
+	// A time without separators, such as 093000, is first rewritten as 09:30:00.
+	sinceMidnight, zone, ok := parseClock(compactClockPattern.ReplaceAllString(rest, "$1:$2:$3"), zone)
 	if !ok {
-		return Date{}, bad
+		return Date{}, errNotDate
 	}
-	return Date{
-		time.Date(year, midnight.Month(), day, 0, 0, int(sinceMidnight/time.Second), int(sinceMidnight%time.Second),
-			zone),
-		true,
-	}, nil
+	seconds, nanoseconds := int(sinceMidnight/time.Second), int(sinceMidnight%time.Second)
+	return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, seconds, nanoseconds, zone), HasClock: true}, nil
 }
 
 // splitDate splits s into a date and the remaining text. It returns zeros if s is not a date.
 func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
-	for _, form := range []*regexp.Regexp{yearFirst, compact} {
+	for _, form := range []*regexp.Regexp{yearFirstPattern, compactPattern} {
 		if m := form.FindStringSubmatch(s); m != nil {
 			return atoiOrZero(m[1]), atoiOrZero(m[2]), atoiOrZero(m[3]), m[4], false
 		}
 	}
-	if m := yearLast.FindStringSubmatch(s); m != nil {
+	if m := yearLastPattern.FindStringSubmatch(s); m != nil {
 		// The larger number is the day. The date is ambiguous if the numbers differ and either could be the month.
 		a, b := atoiOrZero(m[1]), atoiOrZero(m[2])
 		return atoiOrZero(m[3]), min(a, b), max(a, b), m[4], a != b && max(a, b) <= 12
 	}
-	if m := monthDay.FindStringSubmatch(s); m != nil {
+	if m := monthDayPattern.FindStringSubmatch(s); m != nil {
 		return atoiOrZero(m[3]), parseMonthName(m[1]), atoiOrZero(m[2]), m[4], false
 	}
-	if m := dayMonth.FindStringSubmatch(s); m != nil {
+	if m := dayMonthPattern.FindStringSubmatch(s); m != nil {
 		year = atoiOrZero(m[3])
 		if year < 100 {
 			year += 2000
@@ -108,16 +115,17 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 // parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end
 // of the day.
 func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, bool) {
-	m := clockShape.FindStringSubmatch(s)
+	m := clockPattern.FindStringSubmatch(s)
 	if m == nil {
 		return 0, nil, false
 	}
-	// The groups of clockShape are: 1 the Chinese part of the day; 2 the hour; 3-5 minute, second and fraction in the
+	// The groups of clockPattern are: 1 the Chinese part of the day; 2 the hour; 3-5 minute, second and fraction in the
 	// colon form; 6-7 minute and second in the Chinese form; 8 am or pm; 9 the zone name; 10-12 the sign, hours and
 	// minutes of the offset. Only one form matches, so concatenating the groups selects the one that is set.
 	hour := atoiOrZero(m[2])
 	minute := atoiOrZero(m[3] + m[6])
 	second := atoiOrZero(m[4] + m[7])
+	// Convert to the 24-hour clock. 凌晨 is before dawn, 上午 the morning, 中午 midday, 下午 the afternoon and 晚上 the evening.
 	switch dayPart := m[1] + strings.ToLower(m[8]); {
 	case hour == 12 && (dayPart == "am" || dayPart == "上午" || dayPart == "凌晨"):
 		hour = 0
@@ -128,13 +136,20 @@ func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, b
 	}
 	fraction, _ := strconv.ParseFloat("0"+m[5], 64) // the pattern has checked it
 	sinceMidnight := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(math.Round(fraction*1e9))
-	if strings.EqualFold(m[9], "CST") && m[10] == "" {
+	zoneName, offsetSign := m[9], m[10]
+	offsetHours, offsetMinutes := atoiOrZero(m[11]), atoiOrZero(m[12])
+	if strings.EqualFold(zoneName, "CST") && offsetSign == "" {
 		zone = chinatime.Zone()
-	} else if m[9]+m[10] != "" {
-		// Appending "1" to the sign gives +1 or -1.
-		zone = time.FixedZone("", atoiOrZero(m[10]+"1")*(atoiOrZero(m[11])*3600+atoiOrZero(m[12])*60))
+	} else if zoneName != "" || offsetSign != "" {
+		offsetSeconds := offsetHours*3600 + offsetMinutes*60
+		if offsetSign == "-" {
+			offsetSeconds = -offsetSeconds
+		}
+		zone = time.FixedZone("", offsetSeconds)
 	}
-	return sinceMidnight, zone, minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && atoiOrZero(m[11]) <= 14
+	const maxOffsetHours = 14
+	valid := minute < 60 && second < 60 && sinceMidnight <= 24*time.Hour && offsetHours <= maxOffsetHours
+	return sinceMidnight, zone, valid
 }
 
 // atoiOrZero parses digits, and returns 0 for an empty string.

@@ -23,44 +23,48 @@ var errTooDeep = fmt.Errorf("%w: nested deeper than %d levels", ErrTooLarge, dep
 
 // attach adds a new child to parent. The parsers call checkValueLimit after each step.
 func (f *File) attach(parent *Node, name, text string, s shape) *Node {
-	f.values++
+	f.valueCount++
 	n := &Node{Name: name, text: text, shape: s}
 	parent.children = append(parent.children, n)
 	return n
 }
 
 func (f *File) checkValueLimit() error {
-	if f.values > f.limits.Values {
+	if f.valueCount > f.limits.Values {
 		return fmt.Errorf("%w: more than %d values; export it in parts", ErrTooLarge, f.limits.Values)
 	}
 	return nil
 }
 
-// checkWidth rejects a text in which mark occurs too often between two occurrences of end.
-func (f *File) checkWidth(end, mark string) error {
-	for part := range bytes.SplitSeq(f.Text, []byte(end)) {
-		if len(part) > widthMax && bytes.Count(part, []byte(mark)) > widthMax {
+// checkWidth splits the text at separator, and returns an error if any part contains counted more than widthMax times.
+// For example, it can limit the commas in each line.
+func (f *File) checkWidth(separator, counted string) error {
+	for part := range bytes.SplitSeq(f.Text, []byte(separator)) {
+		if len(part) > widthMax && bytes.Count(part, []byte(counted)) > widthMax {
 			return fmt.Errorf("%w: more than %d fields in one place", ErrTooLarge, widthMax)
 		}
 	}
 	return nil
 }
 
-// danglingEnd matches the invalid JSON with which old versions of masscan end their list.
+// danglingEnd matches the invalid JSON with which old versions of the port scanner masscan end their list.
 var danglingEnd = regexp.MustCompile(`,\s*(\{finished: 1\}\s*\]?|\])\s*$`)
 
 // parseJSON reads one value, or several one after the other.
 func (f *File) parseJSON() error {
 	text := f.Text
 	// Repair masscan's output by dropping the dangling end and closing the list.
-	if end := danglingEnd.Find(text[max(0, len(text)-64):]); end != nil {
-		text = slices.Concat([]byte("["), bytes.TrimPrefix(bytes.TrimSpace(text[:len(text)-len(end)]), []byte("[")),
-			[]byte("]"))
+	const searchedTailBytes = 64
+	if end := danglingEnd.Find(text[max(0, len(text)-searchedTailBytes):]); end != nil {
+		items := bytes.TrimSpace(text[:len(text)-len(end)])
+		items = bytes.TrimPrefix(items, []byte("["))
+		text = slices.Concat([]byte("["), items, []byte("]"))
 	}
 	dec := json.NewDecoder(bytes.NewReader(text))
 	dec.UseNumber()
 	f.Root = &Node{shape: shapeList}
-	for end := int64(len(bytes.TrimRight(text, " \t\r\n"))); dec.InputOffset() < end; {
+	contentEnd := int64(len(bytes.TrimRight(text, " \t\r\n")))
+	for dec.InputOffset() < contentEnd {
 		if err := f.jsonValue(dec, f.Root, "", 0); err != nil {
 			if errors.Is(err, io.EOF) {
 				err = io.ErrUnexpectedEOF
@@ -71,6 +75,7 @@ func (f *File) parseJSON() error {
 	return nil
 }
 
+// jsonValue reads one value, including any nested values, and attaches it to parent under the given name.
 func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int) error {
 	if depth > depthMax {
 		return errTooDeep
@@ -89,10 +94,11 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 	case nil:
 		f.attach(parent, name, "", shapeNull)
 	case json.Delim:
-		n := f.attach(parent, name, "", shapeList)
+		container := f.attach(parent, name, "", shapeList)
 		if t == '{' {
-			n.shape = shapeObject
+			container.shape = shapeObject
 		}
+		// The members of an object are named by their keys. The items of a list inherit the name of the list.
 		for dec.More() {
 			if t == '{' {
 				key, err := dec.Token()
@@ -101,10 +107,11 @@ func (f *File) jsonValue(dec *json.Decoder, parent *Node, name string, depth int
 				}
 				name, _ = key.(string)
 			}
-			if err := f.jsonValue(dec, n, name, depth+1); err != nil {
+			if err := f.jsonValue(dec, container, name, depth+1); err != nil {
 				return err
 			}
 		}
+		// Consume the closing bracket or brace.
 		if _, err := dec.Token(); err != nil {
 			return err
 		}
@@ -120,8 +127,9 @@ func (f *File) parseXML() error {
 	if err := errors.Join(f.checkWidth("<", `"`), f.checkWidth("<", "'")); err != nil {
 		return err
 	}
-	// Losses records the data that is dropped from the import.
-	for i, c := range f.Text { // scanners copy banners verbatim
+	// Replace the control characters that XML forbids with spaces, both literal ones and character references. f.Losses
+	// records each one as dropped data.
+	for i, c := range f.Text { // vulnerability scanners copy service banners verbatim into reports
 		if c < ' ' && c != '\t' && c != '\n' && c != '\r' {
 			f.Text[i] = ' '
 			f.Losses.Add("characters", "not allowed in XML", "")
@@ -133,9 +141,10 @@ func (f *File) parseXML() error {
 	})
 	dec := xml.NewDecoder(bytes.NewReader(f.Text))
 	dec.Entity = xml.HTMLEntity
-	// decode has already converted the text
+	// File.decode has already converted the text to UTF-8, so the declared encoding is ignored.
 	dec.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	f.Root = &Node{shape: shapeObject}
+	// The root node has no end tag, so a complete document ends with io.EOF.
 	if err := f.xmlContent(dec, f.Root, 0); !errors.Is(err, io.EOF) {
 		return fmt.Errorf("reading XML: %w", err)
 	}
@@ -150,9 +159,11 @@ func (f *File) xmlContent(dec *xml.Decoder, n *Node, depth int) error {
 	}
 	var text []byte
 	// So far, the only children are the attributes.
-	attributes := len(n.children)
+	attributeCount := len(n.children)
 	flush := func() {
-		if s := string(bytes.TrimSpace(text)); len(n.children) == attributes {
+		s := string(bytes.TrimSpace(text))
+		beforeFirstElement := len(n.children) == attributeCount
+		if beforeFirstElement {
 			n.text = s
 		} else if s != "" {
 			f.attach(n, "#content", s, shapeText)

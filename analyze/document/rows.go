@@ -2,6 +2,7 @@ package document
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"fengsui/analyze/document/table"
@@ -10,50 +11,55 @@ import (
 // Header holds the names of a table's columns.
 type Header []string
 
-// Has reports whether one of names, joined by "|", is a column.
+// Has reports whether the header has a column with one of the given names. names is a list separated by "|".
 func (h Header) Has(names string) bool {
 	return slices.ContainsFunc(h, func(column string) bool { return NameMatches(column, names) })
 }
 
-// Table reads the file with package table and sets Root to the list of its rows. Each sheet is read from the first line
-// that isHeader accepts, which may be a comment. Table reports whether there is such a line, and its last call of
-// isHeader is with the first of them. A row that may be misread is kept without its error values, and counted in
-// Losses.
+// Table reads the file with package table and sets Root to the list of its rows. It reports whether it found a header.
+//
+// Each sheet is read from the first line that isHeader accepts, which may be a comment line. If a header was found,
+// Table calls isHeader once more at the end, with the header that it chose.
+//
+// A row that may have been misread is kept and counted in Losses. Its cells that hold spreadsheet errors are left out.
 func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	source := f.workbook
 	if source == nil {
 		source = table.OpenText(f.Text, f.Encoding)
 	}
 	root := &Node{shape: shapeList}
-	before := f.values
-	var first Header
-	f.values = 0
+	valueCountBefore := f.valueCount
+	var chosenHeader Header
+	// f.valueCount counts the nodes of the tree against a limit. The rows will replace the tree, so the count starts
+	// again.
+	f.valueCount = 0
 	summary, err := source.Scan(table.Scanner{
 		Options: table.Options{Fields: f.Fields, Mapping: f.Mapping, RowsMax: f.RowsMax},
 		IsHeader: func(headings []string) bool {
 			ok := isHeader(headings)
-			// Remember the first accepted header or, in a text file, the widest. The headings of the first row replace
-			// it below.
-			if ok && len(headings) > len(first) && f.workbook == nil || ok && first == nil {
-				first = headings
+			// Remember the first accepted header or, in a text file, the widest. This is only the fallback for a table
+			// without rows: otherwise the headings of the first row are used.
+			widerInTextFile := f.workbook == nil && len(headings) > len(chosenHeader)
+			if ok && (chosenHeader == nil || widerInTextFile) {
+				chosenHeader = headings
 			}
 			return ok
 		},
 	}, func(r table.Row) error {
 		if len(root.children) == 0 {
-			first = r.Headings
+			chosenHeader = r.Headings
 		}
 		return f.addRow(root, r)
 	})
 	f.Summary = &summary
 	if errors.Is(err, table.ErrNoHeader) {
-		f.values = before
+		f.valueCount = valueCountBefore
 		return false, nil
 	} else if err != nil {
-		return first != nil, err
+		return chosenHeader != nil, err
 	}
 	// Callers may record state in isHeader, so the last call must be with the chosen header.
-	isHeader(first)
+	isHeader(chosenHeader)
 	f.Root = root
 	for _, skip := range summary.Skipped {
 		switch skip.Code {
@@ -68,18 +74,23 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 	return true, nil
 }
 
+// addRow adds a row to root, with one child for each cell that is not empty. r.Fault is the reason why the row may have
+// been misread, if any.
 func (f *File) addRow(root *Node, r table.Row) error {
 	if r.Fault != "" {
 		f.recordLoss("rows", r.Fault, r.Place())
 	}
 	row := f.attach(root, r.Sheet, "", shapeObject)
-	row.row = int32(min(r.Number, 1<<31-1))
+	row.row = int32(min(r.Number, math.MaxInt32))
 	for i, cell := range r.Cells {
 		name := "cells without a column"
 		if i < len(r.Headings) {
 			name = r.Headings[i]
 		}
-		if cell != "" && name != table.LeftOut && (r.Fault == "" || !table.IsErrorValue(cell)) {
+		if cell == "" || name == table.LeftOut {
+			continue
+		}
+		if r.Fault == "" || !table.IsErrorValue(cell) {
 			f.attach(row, name, cell, shapeText)
 		}
 	}
@@ -92,8 +103,7 @@ func (f *File) recordLoss(what, reason, example string) {
 	f.unreadParts.Add(what, reason, example)
 }
 
-// UnreadParts returns the losses for which the file is not complete: rows, sheets and characters that could not be
-// read.
+// UnreadParts returns the losses that make Complete return false: rows, sheets and characters that could not be read.
 func (f *File) UnreadParts() []Loss { return f.unreadParts.List() }
 
 // Complete reports whether no row, sheet or character of the file was lost or may be misread. It does not cover values

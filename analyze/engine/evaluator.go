@@ -27,8 +27,8 @@ func (e *Engine) NewEvaluator(emit func(*alert.Alert)) *Evaluator {
 func (ev *Evaluator) Event(e *event.Event) {
 	ev.refresh()
 	ev.event = e
-	for _, one := range ev.evaluators {
-		one.Event(e)
+	for _, evaluator := range ev.evaluators {
+		evaluator.Event(e)
 	}
 }
 
@@ -42,13 +42,15 @@ func (ev *Evaluator) Batch(b *event.Batch) {
 	}
 }
 
+// refresh rebuilds the list of evaluators if the engine has a new ruleset.
 func (ev *Evaluator) refresh() {
 	if rs := ev.engine.current.Load(); rs != ev.rs {
 		ev.rs = rs
 		ev.evaluators = ev.evaluators[:0]
 		for _, d := range rs.Detectors {
-			if t, ok := d.(EventDetector); ok {
-				ev.evaluators = append(ev.evaluators, t.NewJudge(ev.raise))
+			if detector, ok := d.(EventDetector); ok {
+				// NewJudge returns the detector's evaluator for one goroutine.
+				ev.evaluators = append(ev.evaluators, detector.NewJudge(ev.raise))
 			}
 		}
 	}

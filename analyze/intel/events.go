@@ -11,37 +11,40 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is an event field that holds values of one kind of indicator.
+// Place describes an event field that is searched for indicators (known malicious values), and the kind of indicator
+// that it holds.
 type Place struct {
 	Field event.Name
-	Kind  Kind // IP includes networks; URL means a URL's host, with the rest in url.original
-	Port  bool // destination.port is the value's port
+	// IP also matches listed networks; for URL, Field holds the host and the field url.original holds the rest
+	Kind Kind
+	Port bool // the value is looked up together with the event's destination.port
 }
 
 // Places returns the fields that are searched for indicators, in incoming logs and in stored events.
 func Places() []Place {
 	return []Place{
-		{event.SourceIP, IP, false},
-		{event.DestinationIP, IP, true},
-		{event.URLDomain, URL, true},
-		{event.DNSQuestionName, Domain, false},
-		{event.DestinationDomain, Domain, true},
-		{event.TLSClientServerName, Domain, true},
-		{event.TLSClientJA3, JA3, false},
-		{event.TLSClientJA4, JA4, false},
-		{event.SSHClientHASSHHash, HASSH, false},
-		{event.SSHServerHASSHHash, HASSH, false},
-		{event.FileHashMD5, MD5, false},
-		{event.FileHashSHA1, SHA1, false},
-		{event.FileHashSHA256, SHA256, false},
-		{event.FileHashSM3, SM3, false},
-		{event.ProcessHashMD5, MD5, false},
-		{event.ProcessHashSHA1, SHA1, false},
-		{event.ProcessHashSHA256, SHA256, false},
+		{Field: event.SourceIP, Kind: IP},
+		{Field: event.DestinationIP, Kind: IP, Port: true},
+		{Field: event.URLDomain, Kind: URL, Port: true},
+		{Field: event.DNSQuestionName, Kind: Domain},
+		{Field: event.DestinationDomain, Kind: Domain, Port: true},
+		{Field: event.TLSClientServerName, Kind: Domain, Port: true},
+		{Field: event.TLSClientJA3, Kind: JA3},
+		{Field: event.TLSClientJA4, Kind: JA4},
+		{Field: event.SSHClientHASSHHash, Kind: HASSH},
+		{Field: event.SSHServerHASSHHash, Kind: HASSH},
+		{Field: event.FileHashMD5, Kind: MD5},
+		{Field: event.FileHashSHA1, Kind: SHA1},
+		{Field: event.FileHashSHA256, Kind: SHA256},
+		{Field: event.FileHashSM3, Kind: SM3},
+		{Field: event.ProcessHashMD5, Kind: MD5},
+		{Field: event.ProcessHashSHA1, Kind: SHA1},
+		{Field: event.ProcessHashSHA256, Kind: SHA256},
 	}
 }
 
-// At looks up the value of one field of an event.
+// At looks up the value that the event e has in the field p. It passes each indicator that matches to s.Found. The
+// methods Addr, Request, Name and Text do the lookup for an address, a URL, a host name and any other value.
 func (s *Seeker) At(p Place, e *event.Event) {
 	f := e.Find(p.Field)
 	if f == nil {
@@ -59,6 +62,7 @@ func (s *Seeker) At(p Place, e *event.Event) {
 	case p.Kind == URL, p.Kind == Domain:
 		s.Name(e.Raw(f), port)
 	default:
+		// A mail address may be written in angle brackets.
 		s.Text(p.Kind, bytes.Trim(e.Raw(f), "<>"))
 	}
 }
@@ -83,45 +87,51 @@ func endpointOf(e *event.Event, address, port event.Name) netip.AddrPort {
 }
 
 type eventEvaluator struct {
-	seek     Seeker
-	places   []Place
-	patterns func() *Patterns
-	event    eventView
-	hits     hits
-	emit     func(*alert.Alert)
+	seeker      Seeker
+	places      []Place
+	patterns    func() *Patterns
+	view        eventView
+	pendingHits hits
+	emit        func(*alert.Alert)
 }
 
-// NewEventEvaluator returns an evaluator that matches indicators against logs from other systems, and patterns and mail
-// senders against all events. The node's own traffic has already been matched by a Detector.
-func NewEventEvaluator(in Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
+// NewEventEvaluator returns an evaluator that matches events against indicators, and calls emit with an alert for each
+// hit. It checks all events against the STIX patterns and the indicators for mail senders. It looks up the fields of
+// Places in all events except this node's own captured traffic, which a Detector has already matched.
+func NewEventEvaluator(indicators Finder, patterns func() *Patterns, emit func(*alert.Alert)) engine.EventEvaluator {
 	ee := &eventEvaluator{places: Places(), patterns: patterns, emit: emit}
-	ee.seek = Seeker{In: in, Found: ee.hits.add}
+	ee.seeker = Seeker{In: indicators, Found: ee.pendingHits.add}
 	return ee
 }
 
 // Event implements engine.EventEvaluator.
 func (ee *eventEvaluator) Event(e *event.Event) {
-	// Skip the node's own traffic events, which have no Sender. A Detector has already matched them.
+	// Sender names the system that sent a log. A traffic event without it comes from this node's own capture, and a
+	// Detector has already matched it.
 	if e.Class != event.ClassTraffic || e.Find(event.Sender) != nil {
 		for _, p := range ee.places {
-			ee.seek.At(p, e)
+			ee.seeker.At(p, e)
 		}
 	}
-	ee.seek.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
-	ee.patterns().evaluate(e, &ee.event, func(text string) { ee.seek.try(Pattern, []byte(text)) })
-	for _, h := range ee.hits {
-		seen, _, _ := strings.Cut(h.seen, "?") // a query may hold a password, and alerts are sent to the sites above
+	ee.seeker.At(Place{Field: event.EmailFromAddress, Kind: Email}, e)
+	// Each STIX pattern that the event satisfies is looked up by its text, to find the indicator that it belongs to.
+	ee.patterns().evaluate(e, &ee.view, func(text string) { ee.seeker.tryValue(Pattern, []byte(text)) })
+	for _, h := range ee.pendingHits {
+		// cut off a URL's query: it may hold a password, and alerts are sent to the sites above
+		seen, _, _ := strings.Cut(h.observed, "?")
 		a := h.Alert(e.When(), seen)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
-			endpointOf(e, event.DestinationIP, event.DestinationPort)
-		a.Proto, a.AppProto = strings.ToUpper(e.Text(event.NetworkTransport)), e.Text(event.NetworkProtocol)
+		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
+		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Proto = strings.ToUpper(e.Text(event.NetworkTransport))
+		a.AppProto = e.Text(event.NetworkProtocol)
 		if host := e.Text(event.HostName); host != "" && !a.Src.IsValid() {
 			a.Entity = "host:" + host
 		}
+		// Sequence is the event's number on this node, or 0 if it has none yet. It links the alert to the event.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
 		ee.emit(a)
 	}
-	ee.hits = ee.hits[:0]
+	ee.pendingHits = ee.pendingHits[:0]
 }

@@ -24,7 +24,7 @@ import (
 type Detector struct{ finder Finder }
 
 // NewDetector makes a detector for an engine.
-func NewDetector(in Finder) *Detector { return &Detector{finder: in} }
+func NewDetector(finder Finder) *Detector { return &Detector{finder: finder} }
 
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Intel }
@@ -32,7 +32,9 @@ func (d *Detector) Name() string { return alert.Intel }
 // NewInspector implements engine.Detector.
 func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	in := &inspector{emit: emit}
-	in.seeker = Seeker{In: d.finder, Found: in.hits.add, key: make([]byte, 0, 4096)}
+	// A Finder looks up exact keys in a set of indicators. The Seeker derives those keys from an observed value, such
+	// as an address, a name or a URL. It passes every match to in.hits.
+	in.seeker = Seeker{In: d.finder, Found: in.hits.add, scratch: make([]byte, 0, 4096)}
 	return in
 }
 
@@ -42,33 +44,39 @@ type inspector struct {
 	emit   func(*alert.Alert)
 }
 
+// hit is an indicator that matched, together with the observed value that matched it.
 type hit struct {
 	*Indicator
-	seen string
+	observed string
 }
 
 // hits holds the matches of one packet, transaction or event, with each indicator at most once.
 type hits []hit
 
-func (h *hits) add(indicator *Indicator, seen string) {
+func (h *hits) add(indicator *Indicator, observed string) {
 	if !slices.ContainsFunc(*h, func(other hit) bool {
 		return other.Kind == indicator.Kind && other.Value == indicator.Value
 	}) {
-		*h = append(*h, hit{indicator, seen})
+		*h = append(*h, hit{indicator, observed})
 	}
 }
 
 // Packet matches the addresses of a flow on its first packet, and of packets without a flow.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	// Skip non-IP and synthetic packets, and every packet of a flow but the client's first.
-	if p.IPVersion == 0 || p.Pseudo ||
-		f != nil &&
-			(dir != flow.ToServer || f.Count[flow.ToServer].Packets != 1 || f.Count[flow.ToClient].Packets != 0) {
+	if p.IPVersion == 0 || p.Pseudo {
 		return
+	}
+	if f != nil {
+		isFirst := dir == flow.ToServer && f.Count[flow.ToServer].Packets == 1 && f.Count[flow.ToClient].Packets == 0
+		if !isFirst {
+			return
+		}
 	}
 	if f == nil && (p.Fragment || p.Invalid != packet.EventNone) {
 		return // the reassembled packet will come with a flow; an invalid one cannot be trusted
 	}
+	// A port of 0 means that only the address or name is looked up, without a port.
 	in.seeker.Addr(p.Src, 0)
 	in.seeker.Addr(p.Dst, p.DstPort)
 	in.report(p, f, nil)
@@ -80,8 +88,10 @@ func (in *inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(*flow.Flow) {}
 
-// Transaction matches names, URLs and fingerprints when a client's side is complete, which happens once.
+// Transaction matches the names, URLs, fingerprints and files of a transaction. Most are matched when their side of the
+// transaction is complete, which happens only once.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
+	// A pseudo packet marks the end of the flow, after which no more data can arrive.
 	complete := tx.Complete(dir) || p.Pseudo
 	switch t := tx.(type) {
 	case *dns.Transaction:
@@ -103,6 +113,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		}
 	case *ssh.Transaction:
 		if complete {
+			// Offer holds the algorithms that each side has offered, and HASSH is their fingerprint.
 			in.seeker.Text(HASSH, t.Offer[dir].HASSH)
 		}
 	}
@@ -116,7 +127,7 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 
 func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction) {
 	for _, h := range in.hits {
-		a := h.Alert(p.Time, h.seen)
+		a := h.Alert(p.Time, h.observed)
 		a.Proto = protoName(p)
 		a.Src = netip.AddrPortFrom(p.Src, p.SrcPort)
 		a.Dst = netip.AddrPortFrom(p.Dst, p.DstPort)
@@ -136,12 +147,13 @@ func (in *inspector) report(p *packet.Packet, f *flow.Flow, tx proto.Transaction
 	in.hits = in.hits[:0]
 }
 
-// Alert returns the alert for a match on the observed value seen. The caller fills in the endpoints.
-func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
+// Alert returns the alert for a match of the indicator on an observed value. The caller fills in the endpoints.
+func (i *Indicator) Alert(at time.Time, observed string) *alert.Alert {
 	a := &alert.Alert{
-		ID:        alert.NewID(at),
-		Time:      at,
-		Detector:  alert.Intel,
+		ID:       alert.NewID(at),
+		Time:     at,
+		Detector: alert.Intel,
+		// GID is the generator ID in Suricata's alert format. 1 is the default, as for signatures.
 		GID:       1,
 		Msg:       cmp.Or(i.Name, "Indicator "+i.Kind.String()+" "+i.Value),
 		Class:     "Threat Intelligence Match",
@@ -153,7 +165,7 @@ func (i *Indicator) Alert(at time.Time, seen string) *alert.Alert {
 		Last:      at,
 		Metadata:  map[string][]string{},
 	}
-	for name, text := range map[string]string{"seen": seen, "source": i.Source, "confidence": i.Confidence} {
+	for name, text := range map[string]string{"seen": observed, "source": i.Source, "confidence": i.Confidence} {
 		if text != "" {
 			a.Metadata[name] = []string{text}
 		}

@@ -26,7 +26,8 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Reason)
 }
 
-// Parse parses a list. The set holds the valid indicators, and the problems are in line order.
+// Parse parses a list of indicators. Each line holds a type, a value, and optional key=value fields. The set holds the
+// valid indicators, and the problems are in line order. file names the list in the problems.
 func Parse(file, text string) (*Set, []Problem) {
 	s := newSet()
 	problems := eachLine(file, text, func(indicator *Indicator, _ string, _, _ int) {
@@ -44,11 +45,12 @@ func eachLine(
 		var line string
 		line, text, _ = strings.Cut(text, "\n")
 		line = strings.TrimRight(line, "\r")
-		x, column, err := parseLine(line)
-		if x != nil {
+		indicator, column, err := parseLine(line)
+		if indicator != nil {
+			// The value starts at column, and ends at the next space or tab.
 			written, _, _ := strings.Cut(line[column-1:], " ")
 			written, _, _ = strings.Cut(written, "\t")
-			visit(x, written, number, column)
+			visit(indicator, written, number, column)
 		}
 		if err != nil {
 			problems = append(problems, Problem{File: file, Line: number, Column: column, Reason: err.Error()})
@@ -58,7 +60,7 @@ func eachLine(
 }
 
 // splitWords splits a line into words, which may contain quoted parts. # outside quotes starts a comment.
-func splitWords(line string) (list []string, columns []int) {
+func splitWords(line string) (words []string, columns []int) {
 	at := 0
 	for at < len(line) {
 		c := line[at]
@@ -67,58 +69,62 @@ func splitWords(line string) (list []string, columns []int) {
 			continue
 		}
 		if c == '#' {
-			return list, columns
+			return words, columns
 		}
 		start, quoted := at, false
-		for at < len(line) && (quoted || line[at] != ' ' && line[at] != '\t') {
+		for at < len(line) {
+			if !quoted && (line[at] == ' ' || line[at] == '\t') {
+				break
+			}
 			if line[at] == '"' {
 				quoted = !quoted
 			}
 			at++
 		}
-		list = append(list, line[start:at])
+		words = append(words, line[start:at])
 		columns = append(columns, start+1)
 	}
-	return list, columns
+	return words, columns
 }
 
 // parseLine reads one line; the indicator is nil when the line is blank. The column is that of the error, or of the
 // value.
-func parseLine(line string) (x *Indicator, column int, err error) {
+func parseLine(line string) (indicator *Indicator, column int, err error) {
 	if len(line) > lineBytesMax {
 		return nil, 1, fmt.Errorf("line is longer than %d bytes", lineBytesMax)
 	}
-	list, columns := splitWords(line)
-	if len(list) == 0 {
+	words, columns := splitWords(line)
+	if len(words) == 0 {
 		return nil, 0, nil
 	}
-	kind := listKindCount
+	kind := listKindCount // one past the last kind that a list can hold, so it means "not found"
 	for k, name := range kindNames[:listKindCount] {
-		if strings.EqualFold(list[0], name) {
+		if strings.EqualFold(words[0], name) {
 			kind = Kind(k)
 		}
 	}
 	if kind == listKindCount {
-		return nil, columns[0], fmt.Errorf("type %q is not one of %s", list[0],
+		return nil, columns[0], fmt.Errorf("type %q is not one of %s", words[0],
 			strings.Join(kindNames[:listKindCount], ", "))
 	}
-	if len(list) < 2 {
-		return nil, columns[0] + len(list[0]), fmt.Errorf("%s without a value", kind)
+	if len(words) < 2 {
+		return nil, columns[0] + len(words[0]), fmt.Errorf("%s without a value", kind)
 	}
-	x = &Indicator{Kind: kind, Severity: 2}
-	x.Value, err = normalize(kind, list[1])
+	const defaultSeverity = 2
+	indicator = &Indicator{Kind: kind, Severity: defaultSeverity}
+	indicator.Value, err = normalize(kind, words[1])
 	if err != nil {
 		return nil, columns[1], err
 	}
-	if kind == CIDR && !strings.Contains(x.Value, "/") {
-		x.Kind = IP
+	if kind == CIDR && !strings.Contains(indicator.Value, "/") {
+		indicator.Kind = IP
 	}
-	for i := 2; i < len(list); i++ {
-		if err := x.setField(list[i]); err != nil {
+	for i := 2; i < len(words); i++ {
+		if err := indicator.setField(words[i]); err != nil {
 			return nil, columns[i], err
 		}
 	}
-	return x, columns[1], nil
+	return indicator, columns[1], nil
 }
 
 func (i *Indicator) setField(word string) error {
@@ -150,7 +156,7 @@ func (i *Indicator) setField(word string) error {
 	return nil
 }
 
-// normalize validates a value and returns its canonical form. The only kind that the switch does not handle is JA4.
+// normalize validates a value and returns its canonical form. JA4 is handled after the switch.
 func normalize(kind Kind, text string) (string, error) {
 	switch kind {
 	case IP:
@@ -169,6 +175,8 @@ func normalize(kind Kind, text string) (string, error) {
 		}
 		return p.String(), nil
 	case Domain:
+		// Refang restores a name such as bad[.]example. If the result is invalid, use the text as written, so that an
+		// error quotes the original.
 		if name, err := normalizeDomain(threat.Refang(text)); err == nil {
 			return name, nil
 		}
@@ -182,13 +190,15 @@ func normalize(kind Kind, text string) (string, error) {
 	case SHA256, SM3:
 		return normalizeHex(text, 32)
 	}
-	if parts := strings.Split(text, "_"); len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 ||
-		len(parts[2]) != 12 {
+	// A JA4 fingerprint has three parts, of 10, 12 and 12 characters.
+	parts := strings.Split(text, "_")
+	if len(parts) != 3 || len(parts[0]) != 10 || len(parts[1]) != 12 || len(parts[2]) != 12 {
 		return "", fmt.Errorf("%q is not a JA4 fingerprint", text)
 	}
 	return strings.ToLower(text), nil
 }
 
+// normalizeHex validates a digest of size bytes, and returns it in lower case.
 func normalizeHex(text string, size int) (string, error) {
 	text = strings.ToLower(text)
 	if raw, err := hex.DecodeString(text); err != nil || len(raw) != size {
@@ -218,13 +228,14 @@ func normalizeDomain(text string) (string, error) {
 	return name, nil
 }
 
-// normalizeURL keeps the host, path and query. The scheme is dropped, because the traffic determines it.
+// normalizeURL keeps the host without its port, the path and the query. The scheme is dropped, because the traffic
+// determines it.
 func normalizeURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return "", fmt.Errorf("%q is not an http or https URL", text)
 	}
 	path := u.EscapedPath()

@@ -21,8 +21,9 @@ const (
 	maxHitsPerMinute   = 60   // per pattern, so that one that matches everything cannot drown the rest
 )
 
+// property maps the STIX object paths that a pattern may test to the event fields that supply their values.
 type property struct {
-	paths  string // STIX object paths, in lower case and without quotes
+	paths  string // STIX object paths, separated by spaces, in lower case and without quotes
 	fields []event.Name
 }
 
@@ -108,6 +109,7 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The function maps an object path to its index in properties, or to -1 if the path is not supported.
 	return pattern.Compile(e, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
 		return slices.IndexFunc(properties[:], func(p property) bool {
@@ -118,25 +120,29 @@ func CompilePattern(text string) (*pattern.Matcher, error) {
 
 // eventView presents an event to patterns. Each property is read on first use.
 type eventView struct {
-	budget workerBudget // the worker's time budget
+	budget workerBudget // limits the time that this worker spends on patterns
 
 	event  *event.Event
-	read   [len(properties)]bool
+	cached [len(properties)]bool
 	values [len(properties)][]string
 }
 
 // Values implements pattern.Observed.
 func (v *eventView) Values(property int) []string {
-	if v.read[property] {
+	if v.cached[property] {
 		return v.values[property]
 	}
 	e := v.event
 	values := v.values[property][:0]
 	for i := range e.Fields() {
-		// A field of the property yields its value or, for the two type properties, the STIX type of its address.
-		switch f := &e.Fields()[i]; {
-		case !slices.Contains(properties[property].fields, f.Name()):
-		case property != sourceType && property != destinationType:
+		f := &e.Fields()[i]
+		if !slices.Contains(properties[property].fields, f.Name()) {
+			continue
+		}
+		// An ordinary property yields the field's value. The two type properties yield the STIX type of the address.
+		isTypeProperty := property == sourceType || property == destinationType
+		switch {
+		case !isTypeProperty:
 			values = append(values, string(e.AppendValue(nil, f)))
 		case e.Address(f).Is4():
 			values = append(values, "ipv4-addr")
@@ -144,10 +150,12 @@ func (v *eventView) Values(property int) []string {
 			values = append(values, "ipv6-addr")
 		}
 	}
+	// A destination that is known by name also has the type domain-name.
 	if property == destinationType &&
 		cmp.Or(e.Find(event.DestinationDomain), e.Find(event.URLDomain), e.Find(event.TLSClientServerName)) != nil {
 		values = append(values, "domain-name")
 	}
+	// If the event has no full URL, build one from its parts.
 	if property == fullURL && len(values) == 0 && e.Find(event.URLOriginal) != nil {
 		uri := e.Text(event.URLOriginal)
 		if strings.HasPrefix(uri, "/") {
@@ -155,12 +163,15 @@ func (v *eventView) Values(property int) []string {
 		}
 		values = append(values, uri)
 	}
-	v.read[property], v.values[property] = true, values
+	v.cached[property], v.values[property] = true, values
 	return values
 }
 
 // Patterns evaluates STIX patterns. Each event is one observation, and the observations that a pattern combines must
 // come from one host. A nil Patterns is empty.
+//
+// Each pattern has a time budget. While a worker is overloaded, a pattern that has used more than its share of time is
+// skipped. The budgets measure time as durations since began.
 type Patterns struct {
 	all     []*activePattern
 	began   time.Time
@@ -186,8 +197,8 @@ type activePattern struct {
 	hits           int // in that minute
 }
 
-// WithTexts returns a Patterns for the texts, and the number of texts that it dropped. Patterns that p also has keep
-// their partial matches.
+// WithTexts returns a new Patterns for the given pattern texts. dropped counts the texts that do not compile or that
+// exceed PatternsMax. A pattern that is also in p keeps its partial matches.
 func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	p = cmp.Or(p, &Patterns{began: time.Now(), skipped: new(atomic.Uint64)})
 	known := map[string]*activePattern{}
@@ -209,37 +220,42 @@ func (p *Patterns) WithTexts(texts []string) (next *Patterns, dropped int) {
 	return next, len(texts) - len(next.all)
 }
 
-// evaluate runs every pattern that has time budget left on e, and calls fulfilled for each one that e completes.
-func (p *Patterns) evaluate(e *event.Event, view *eventView, fulfilled func(text string)) {
+// evaluate runs every pattern that has time budget left on e, and calls onMatch for each one that e completes.
+func (p *Patterns) evaluate(e *event.Event, view *eventView, onMatch func(text string)) {
 	if p == nil || len(p.all) == 0 {
 		return
 	}
 	view.event = e
-	clear(view.read[:])
+	clear(view.cached[:])
 	now := time.Since(p.began)
 	for _, active := range p.all {
 		if active.budget.isExhausted(now) {
 			p.skipped.Add(1)
 			continue
 		}
-		// fits has a bit for each bracketed part of the pattern that the event matches.
-		if fits := active.matcher.Fits(view); fits != 0 &&
-			active.observe(cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName)), e.When(), fits) {
-			fulfilled(active.text)
+		// Fits returns a bit for each bracketed part of the pattern (an observation expression) that the event matches.
+		if matchedParts := active.matcher.Fits(view); matchedParts != 0 {
+			host := cmp.Or(e.Text(event.SourceIP), e.Text(event.HostName))
+			if active.observe(host, e.When(), matchedParts) {
+				onMatch(active.text)
+			}
 		}
-		before := now
+		// Charge the time that this pattern took to the worker's budget and, under overload, to the pattern's own.
+		startedAt := now
 		now = time.Since(p.began)
-		view.budget.charge(&active.budget, len(p.all), before, now)
+		view.budget.charge(&active.budget, len(p.all), startedAt, now)
 	}
 }
 
 // observe adds an observation to the host's partial match. It reports whether that completes the pattern and the hit is
 // within maxHitsPerMinute.
-func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bool {
+func (p *activePattern) observe(host string, at time.Time, matchedParts pattern.Fits) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.partialMatches[host] == nil {
-		for other := range p.partialMatches { // evict at random, so that an attacker cannot choose which
+		// Evict other hosts until the new one fits. Map iteration is random, so an attacker cannot choose which host
+		// is evicted.
+		for other := range p.partialMatches {
 			if len(p.partialMatches) < maxHostsPerPattern {
 				break
 			}
@@ -248,7 +264,7 @@ func (p *activePattern) observe(host string, at time.Time, fits pattern.Fits) bo
 		p.partialMatches[host] = &pattern.Trail{}
 	}
 	// Step adds the observation to the host's history (a Trail), and reports whether the whole pattern now matches.
-	if !p.matcher.Step(p.partialMatches[host], at, fits) {
+	if !p.matcher.Step(p.partialMatches[host], at, matchedParts) {
 		return false
 	}
 	delete(p.partialMatches, host)

@@ -19,35 +19,40 @@ type Finder interface {
 }
 
 // Seeker looks up an observed value under each form in which it may be listed, from the most specific to the least. It
-// is not safe for concurrent use. A port of 0 means unknown.
+// searches In, and calls Found for each hit, with the indicator and the text that was observed. A port of 0 means
+// unknown.
+//
+// A Seeker is not safe for concurrent use, because it builds each form in the reused buffer key.
 type Seeker struct {
 	In    Finder
 	Found func(indicator *Indicator, seen string)
 
-	key []byte
+	scratch []byte
 }
 
-// try looks up one value and passes a hit to Found, with the concatenation of seen as the observed text. It reports
-// whether the search is over. That is so after any hit except a Weak one, which lets the search go on to wider
-// indicators.
-func (s *Seeker) try(k Kind, value []byte, seen ...[]byte) bool {
-	x := s.In.Find(k, value)
-	if x != nil {
-		s.Found(x, string(bytes.Join(seen, nil)))
+// tryValue looks up value, and passes a hit to Found. The concatenation of observedParts is reported as the observed
+// text; it is often the value itself.
+//
+// tryValue reports whether the search is over, which is the case after a hit. The exception is an indicator marked
+// Weak. The search then continues with wider indicators, such as the domain of a URL.
+func (s *Seeker) tryValue(k Kind, value []byte, observedParts ...[]byte) bool {
+	indicator := s.In.Find(k, value)
+	if indicator != nil {
+		s.Found(indicator, string(bytes.Join(observedParts, nil)))
 	}
-	return x != nil && !x.Weak
+	return indicator != nil && !indicator.Weak
 }
 
-// Addr looks for an address with its port, and alone.
+// Addr looks up an address, first with its port and then without.
 func (s *Seeker) Addr(a netip.Addr, port uint16) {
 	if port != 0 && s.In.Count(IPPort) > 0 {
-		s.key = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.key[:0])
-		if s.try(IPPort, s.key, s.key) {
+		s.scratch = netip.AddrPortFrom(a.Unmap(), port).AppendTo(s.scratch[:0])
+		if s.tryValue(IPPort, s.scratch, s.scratch) {
 			return
 		}
 	}
-	if x := s.In.FindAddr(a); x != nil {
-		s.Found(x, a.String())
+	if indicator := s.In.FindAddr(a); indicator != nil {
+		s.Found(indicator, a.String())
 	}
 }
 
@@ -56,26 +61,29 @@ func (s *Seeker) Name(name []byte, port uint16) {
 	if len(name) > nameBytesMax {
 		return
 	}
-	s.key = appendName(s.key[:0], name)
-	bare := len(s.key)
+	s.scratch = appendNormalized(s.scratch[:0], name)
+	lenWithoutPort := len(s.scratch)
 	if port != 0 && s.In.Count(DomainPort) > 0 {
-		s.key = appendPort(s.key, port)
-		if s.tryDomains(DomainPort, s.key, name) {
+		s.scratch = appendPort(s.scratch, port)
+		if s.tryDomains(DomainPort, s.scratch, name) {
 			return
 		}
 	}
 	if s.In.Count(Domain) > 0 {
-		s.tryDomains(Domain, s.key[:bare], name)
+		s.tryDomains(Domain, s.scratch[:lenWithoutPort], name)
 	}
 }
 
 // tryDomains looks up name and each of its parent domains except the top-level one. It reports whether the search is
 // over.
-func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
+func (s *Seeker) tryDomains(k Kind, name, observed []byte) bool {
 	for {
 		dot := bytes.IndexByte(name, '.')
-		if dot < 0 || s.try(k, name, seen) {
-			return dot >= 0
+		if dot < 0 {
+			return false
+		}
+		if s.tryValue(k, name, observed) {
+			return true
 		}
 		name = name[dot+1:]
 	}
@@ -84,56 +92,68 @@ func (s *Seeker) tryDomains(k Kind, name, seen []byte) bool {
 // Request looks up a URL with its port, then without it, and then the host alone. It stops at the first hit that is not
 // Weak. host has no port, and uri is as it was sent.
 func (s *Seeker) Request(host []byte, port uint16, uri []byte) {
-	// Fall back to the host if URLs cannot be looked up, or if neither form of the URL ends the search.
-	if s.In.Count(URL) == 0 || len(host) == 0 || (port == 0 || !s.tryURL(host, port, uri)) && !s.tryURL(host, 0, uri) {
-		s.Name(host, port)
+	if s.In.Count(URL) != 0 && len(host) > 0 {
+		if port != 0 && s.tryURL(host, port, uri) {
+			return
+		}
+		if s.tryURL(host, 0, uri) {
+			return
+		}
 	}
+	s.Name(host, port)
 }
 
+// tryURL looks up a URL with its query and then without. It reports whether the search is over.
 func (s *Seeker) tryURL(host []byte, port uint16, uri []byte) bool {
-	s.key = appendName(s.key[:0], host)
+	s.scratch = appendNormalized(s.scratch[:0], host)
 	// An IPv6 address needs brackets in a URL.
 	if host[0] != '[' && bytes.IndexByte(host, ':') >= 0 {
-		s.key = append(slices.Insert(s.key, 0, '['), ']')
+		s.scratch = append(slices.Insert(s.scratch, 0, '['), ']')
 	}
 	if port != 0 {
-		s.key = appendPort(s.key, port)
+		s.scratch = appendPort(s.scratch, port)
 	}
 	path := uri
 	if len(path) == 0 || path[0] != '/' {
 		path = pathOf(uri)
 	}
 	if len(path) == 0 {
-		s.key = append(s.key, '/')
+		s.scratch = append(s.scratch, '/')
 	}
-	s.key = append(s.key, path...)
-	query := bytes.IndexByte(s.key, '?') // an indicator without a query matches its path with any query
-	return s.try(URL, s.key, host, path) || query >= 0 && s.try(URL, s.key[:query], host, path)
+	s.scratch = append(s.scratch, path...)
+	if s.tryValue(URL, s.scratch, host, path) {
+		return true
+	}
+	// An indicator without a query matches its path with any query.
+	queryStart := bytes.IndexByte(s.scratch, '?')
+	return queryStart >= 0 && s.tryValue(URL, s.scratch[:queryStart], host, path)
 }
 
-// Text looks for a fingerprint, a digest in hexadecimal digits or a mail address.
+// Text looks up a value that has only one form: a fingerprint, a digest in hexadecimal digits or a mail address.
 func (s *Seeker) Text(k Kind, value []byte) {
 	if len(value) > 0 && s.In.Count(k) > 0 {
-		s.key = appendName(s.key[:0], value)
-		s.try(k, s.key, s.key)
+		s.scratch = appendNormalized(s.scratch[:0], value)
+		s.tryValue(k, s.scratch, s.scratch)
 	}
 }
 
-// File looks for a file. sum gives a digest by name, nil when it is not known.
+// File looks up a file by its digests. sum returns the file's digest for the named hash algorithm, or nil if that
+// digest is not known.
 func (s *Seeker) File(sum func(name string) []byte) {
+	// digests lists the kinds of indicators that are file hashes. The name of each kind is that of its algorithm.
 	for _, k := range digests {
 		if s.In.Count(k) == 0 {
 			continue
 		}
-		s.key = hex.AppendEncode(s.key[:0], sum(k.String()))
-		if s.try(k, s.key, s.key) {
+		s.scratch = hex.AppendEncode(s.scratch[:0], sum(k.String()))
+		if s.tryValue(k, s.scratch, s.scratch) {
 			return
 		}
 	}
 }
 
-// appendName appends name in lower case, without a trailing dot.
-func appendName(to, name []byte) []byte {
+// appendNormalized appends a host name or other text in lower case, without a trailing dot.
+func appendNormalized(to, name []byte) []byte {
 	for _, c := range bytes.TrimSuffix(name, []byte(".")) {
 		if c >= 'A' && c <= 'Z' {
 			c |= 0x20
@@ -147,7 +167,7 @@ func appendPort(to []byte, port uint16) []byte {
 	return strconv.AppendUint(append(to, ':'), uint64(port), 10)
 }
 
-// pathOf strips the scheme and host from an absolute URI, as sent to proxies.
+// pathOf strips the scheme and host from an absolute URI, as sent to proxies. It returns a URI without "://" unchanged.
 func pathOf(uri []byte) []byte {
 	i := 0
 	for ; i+2 < len(uri); i++ {

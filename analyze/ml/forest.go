@@ -40,8 +40,11 @@ func (f *Forest) Check() error {
 			return fmt.Errorf("tree %d has %d nodes; 1 to %d are allowed", t, len(tree), nodesMax)
 		}
 		for i, n := range tree {
-			if next := int(n.Next); next != 0 &&
-				(next <= i || next+1 >= len(tree) || int(n.Feature) >= len(f.Features)) {
+			next := int(n.Next)
+			isSplit := next != 0
+			childrenValid := next > i && next+1 < len(tree)
+			featureValid := int(n.Feature) < len(f.Features)
+			if isSplit && (!childrenValid || !featureValid) {
 				return fmt.Errorf("tree %d, node %d: a split must name a feature and two later nodes", t, i)
 			}
 		}
@@ -68,8 +71,8 @@ func (f *Forest) Score(x []float32) (sum float64) {
 	return sum
 }
 
-// Explain returns each feature's contribution to the score of x. Every split credits its feature with the change that
-// it made.
+// Explain returns each feature's contribution to the score of x. At each split on the path of x, the difference between
+// the child's Value and the split's Value is credited to the split's feature.
 func (f *Forest) Explain(x []float32) []float64 {
 	contributions := make([]float64, len(f.Features))
 	for _, tree := range f.Trees {

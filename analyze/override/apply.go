@@ -10,10 +10,11 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// Outcome summarizes the effect of one change.
+// Outcome summarizes the effect of one change. A change is one override: it selects rules, and disables, enables or
+// modifies them, or sets their level or threshold.
 type Outcome struct {
 	Matched int    // rules that it selects; for a modify, those that it alters
-	Kept    int    // of these, disabled ones that keep running without alerts because others need them
+	Kept    int    // of these, disabled rules that keep running because others need them
 	Failed  int    // of these, left unchanged because the engine would reject them
 	Reason  string // of the first failure
 }
@@ -24,7 +25,7 @@ type Place struct{ Source, Line int }
 // Effect is the result of all changes on one signature.
 type Effect struct {
 	On      bool   // it raises alerts, unless it has noalert itself
-	Silent  bool   // it is disabled, but runs for the bits that it sets
+	Silent  bool   // it is disabled, but still runs to set flowbits for other rules
 	Text    string // with level, threshold and modifications; not commented out
 	Changes []int  // indexes of the changes that determine the result
 }
@@ -40,6 +41,7 @@ type Result struct {
 // Apply applies changes to signatures. Compile Result.Sources with Result.Options.
 func Apply(sources []signature.Source, opt signature.Options, changes []Change) Result {
 	res := Result{Sources: sources, Options: opt, Outcomes: make([]Outcome, len(changes)), Effects: map[Place]Effect{}}
+	// The classtypes that the sources and changes define take precedence over those in opt.
 	if classes := Classes(sources, changes); classes != nil {
 		for name, class := range opt.Classes {
 			if _, defined := classes[name]; !defined {
@@ -53,20 +55,21 @@ func Apply(sources []signature.Source, opt signature.Options, changes []Change) 
 		return res
 	}
 	a := applier{changes: changes, outcomes: res.Outcomes, opt: res.Options, modified: map[*entry]*rule.Rule{}}
-	// trial compilations must have no side effects
+	// The applier compiles rules only to check them, and these trial compilations must have no side effects.
 	a.opt.Names = nil
 	a.opt.Thresholds = ""
 	for i, s := range sources {
 		a.entries = append(a.entries, parseEntries(i, s.Name, s.Text)...)
 	}
 	a.matchChanges()
-	a.modify()
-	a.enable()
+	a.applyModifications()
+	a.enableCommentedRules()
 	a.keepBitSetters()
-	res.Sources = a.write(sources, res.Effects)
+	res.Sources = a.writeSources(sources, res.Effects)
 	return res
 }
 
+// applier applies changes to entries, each of which is one signature in a source.
 type applier struct {
 	changes  []Change
 	outcomes []Outcome
@@ -75,13 +78,16 @@ type applier struct {
 	modified map[*entry]*rule.Rule
 }
 
-// matchChanges finds the changes that select each signature. Selectors see the rule as it is in its source.
+// matchChanges finds the changes that select each signature, and records them in its entry. Of several changes of one
+// type the last wins, except that all modifications apply. Selectors see the rule as it is in its source.
 func (a *applier) matchChanges() {
 	bySID := map[uint32][]int{}
-	patterns := []int{}
+	// Changes that list single ids are looked up by sid. Each such id is stored as a range of one, so first is its sid.
+	// All other changes must be tried on every rule, including Class changes, which select by classtype.
+	changesToTry := []int{}
 	for i, c := range a.changes {
 		if c.selects.matches != nil || c.Action == Class {
-			patterns = append(patterns, i)
+			changesToTry = append(changesToTry, i)
 		}
 		for _, id := range c.selects.ids {
 			bySID[id.first] = append(bySID[id.first], i)
@@ -94,7 +100,7 @@ func (a *applier) matchChanges() {
 				selecting = append(selecting, i)
 			}
 		}
-		for _, i := range patterns {
+		for _, i := range changesToTry {
 			if a.changes[i].selectsByPattern(e) {
 				selecting = append(selecting, i)
 			}
@@ -103,21 +109,22 @@ func (a *applier) matchChanges() {
 		for _, i := range slices.Compact(selecting) {
 			switch a.changes[i].Action {
 			case Disable, Enable:
-				e.on = a.changes[i].Action == Enable
-				// Entries store 1-based change numbers, so that 0 means none.
-				e.switchedBy = i + 1
+				e.enabled = a.changes[i].Action == Enable
+				// switchChange is the change that switched the rule on or off. Entries store 1-based change numbers, so
+				// that 0 means none.
+				e.switchChange = i + 1
 			case Level:
-				e.level = i + 1
+				e.levelChange = i + 1
 			case Threshold:
-				e.threshold = i + 1
+				e.thresholdChange = i + 1
 			case Modify:
-				e.modifies = append(e.modifies, i+1)
-				continue
+				e.modifyChanges = append(e.modifyChanges, i+1)
+				continue // modifyOne counts the match, and only if the pattern occurs in the rule
 			}
 			a.outcomes[i].Matched++
 		}
 		// Free the cached lower-case text.
-		e.lower = ""
+		e.lowerText = ""
 	}
 }
 
@@ -144,8 +151,8 @@ func (a *applier) fail(changeNumber int, e *entry, reason string) {
 	}
 }
 
-// current returns a signature with its modifications.
-func (a *applier) current(e *entry) *rule.Rule {
+// currentRule returns a signature with its modifications.
+func (a *applier) currentRule(e *entry) *rule.Rule {
 	if r := a.modified[e]; r != nil {
 		return r
 	}
@@ -160,9 +167,10 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 	}
 	var text strings.Builder
 	for _, e := range list {
-		text.WriteString(a.current(e).Text + "\n")
+		text.WriteString(a.currentRule(e).Text + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, a.opt)
+	// Each rule is on a line of its own, so the line number identifies the entry.
 	for _, r := range refusals {
 		if r.Line >= 1 && r.Line <= len(list) {
 			reasons[list[r.Line-1]] = strings.TrimPrefix(r.Keyword+": "+r.Reason, ": ")
@@ -174,13 +182,20 @@ func (a *applier) compileErrors(list []*entry) map[*entry]string {
 // ruleBytesMax limits the size of a modified rule, because each modification could multiply its length.
 const ruleBytesMax = 64 << 10
 
-// modify applies the modify changes to the enabled rules. It reverts all modifications of a rule that no longer
-// compiles.
-func (a *applier) modify() {
+// applyModifications applies the modify changes to the enabled rules. It reverts all modifications of a rule that no
+// longer compiles.
+func (a *applier) applyModifications() {
 	var altered []*entry
 	for _, e := range a.entries {
-		// Apply each modification, and keep only those that altered the rule.
-		e.modifies = slices.DeleteFunc(e.modifies, func(n int) bool { return !e.on || !a.modifyOne(e, n) })
+		// Apply each modification in turn, and keep in the list only those that altered the rule. A modification may
+		// disable the rule, and the remaining ones are then dropped.
+		e.modifyChanges = slices.DeleteFunc(e.modifyChanges, func(n int) bool {
+			if !e.enabled {
+				return true
+			}
+			changed := a.modifyOne(e, n)
+			return !changed
+		})
 		if a.modified[e] != nil {
 			altered = append(altered, e)
 		}
@@ -188,35 +203,37 @@ func (a *applier) modify() {
 	reasons := a.compileErrors(altered)
 	for _, e := range altered {
 		if reason, bad := reasons[e]; bad {
-			for _, n := range e.modifies {
+			for _, n := range e.modifyChanges {
 				a.fail(n, e, reason)
 			}
 			delete(a.modified, e)
-			e.modifies = nil
+			e.modifyChanges = nil
 		}
 	}
 }
 
 // modifyOne applies the change with the given 1-based number to a rule, and reports whether it altered the rule.
 func (a *applier) modifyOne(e *entry, changeNumber int) bool {
-	c, before := &a.changes[changeNumber-1], a.current(e).Text
-	found := len(c.pattern.FindAllStringIndex(before, -1))
-	if found == 0 {
+	c := &a.changes[changeNumber-1]
+	before := a.currentRule(e).Text
+	matchCount := len(c.pattern.FindAllStringIndex(before, -1))
+	if matchCount == 0 {
 		return false
 	}
 	a.outcomes[changeNumber-1].Matched++
-	if found*len(c.template) > ruleBytesMax {
+	if matchCount*len(c.template) > ruleBytesMax {
 		a.fail(changeNumber, e, "the rule would be too long")
 		return false
 	}
 	after := strings.TrimSpace(c.pattern.ReplaceAllString(before, c.template))
 	if strings.HasPrefix(after, "#") { // Oinkmaster's way to disable a rule
-		e.on = false
-		e.switchedBy = changeNumber
+		e.enabled = false
+		e.switchChange = changeNumber
 		return false
 	}
 	next := entry{rule: parseRule(after)}
 	switch {
+	// The result must still be a rule, with the same id and at least the same revision.
 	case next.rule == nil || !next.readIDs():
 		a.fail(changeNumber, e, "what comes out is no rule")
 	case next.id() != e.id() || next.rev < e.rev:
@@ -228,23 +245,25 @@ func (a *applier) modifyOne(e *entry, changeNumber int) bool {
 	return false
 }
 
-// enable enables commented-out rules, except those that have an enabled copy or that the engine rejects.
-func (a *applier) enable() {
+// enableCommentedRules checks the commented-out rules that a change has enabled. It disables them again if they have an
+// enabled copy, or if the engine rejects them.
+func (a *applier) enableCommentedRules() {
 	idInUse := a.enabledSourceIDs()
 	var uncommented []*entry
 	for _, e := range a.entries {
-		if e.on && !e.enabledInSource {
-			e.on = !idInUse[e.id()]
-			if e.on {
-				idInUse[e.id()], uncommented = true, append(uncommented, e)
+		if e.enabled && !e.enabledInSource {
+			e.enabled = !idInUse[e.id()]
+			if e.enabled {
+				idInUse[e.id()] = true
+				uncommented = append(uncommented, e)
 			}
 		}
 	}
 	reasons := a.compileErrors(uncommented)
 	for _, e := range uncommented {
 		if reason, bad := reasons[e]; bad {
-			a.fail(e.switchedBy, e, reason)
-			e.on = false
+			a.fail(e.switchChange, e, reason)
+			e.enabled = false
 		}
 	}
 }
@@ -266,8 +285,9 @@ func (a *applier) keepBitSetters() {
 	idInUse := a.enabledSourceIDs()
 	var queue, uncommented []*entry
 	for _, e := range a.entries {
-		if e.on {
-			idInUse[e.id()], queue = true, append(queue, e)
+		if e.enabled {
+			idInUse[e.id()] = true
+			queue = append(queue, e)
 			continue
 		}
 		changed, _ := bitsOf(e.rule)
@@ -277,23 +297,27 @@ func (a *applier) keepBitSetters() {
 	}
 	// The queue grows, because a setter that is kept may itself test bits.
 	for i := 0; i < len(queue); i++ {
-		_, tested := bitsOf(a.current(queue[i]))
+		_, tested := bitsOf(a.currentRule(queue[i]))
 		for _, name := range tested {
 			for _, e := range setters[name] {
-				// Skip a setter that is already kept. Skip a commented-out one too if the testing rule was enabled in
-				// its source, if its ID is in use, or if it was withdrawn.
-				if e.silent ||
-					!e.enabledInSource &&
-						(queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules")) {
-					continue
+				if e.silent {
+					continue // already kept
 				}
-				e.silent, idInUse[e.id()], queue = true, true, append(queue, e)
 				if !e.enabledInSource {
+					// A commented-out setter stays off if the testing rule was enabled in its source, if the
+					// setter's ID is in use, or if its authors withdrew it.
+					if queue[i].enabledInSource || idInUse[e.id()] || strings.HasSuffix(e.file, "deleted.rules") {
+						continue
+					}
 					uncommented = append(uncommented, e)
 				}
+				e.silent = true
+				idInUse[e.id()] = true
+				queue = append(queue, e)
 			}
 		}
 	}
+	// A restored setter stays off if it does not compile.
 	for e := range a.compileErrors(uncommented) {
 		e.silent = false
 	}
@@ -301,19 +325,21 @@ func (a *applier) keepBitSetters() {
 
 // finalText returns the text of the signature as it will be compiled.
 func (a *applier) finalText(e *entry) string {
-	r := a.current(e)
+	r := a.currentRule(e)
 	if e.silent {
-		return rewrite(r, "alert", []string{"alert", "noalert", "tag", "filestore", "bypass"}, "noalert;")
+		// The rule runs only for its bits, so drop the options that have other visible effects.
+		dropped := []string{"alert", "noalert", "tag", "filestore", "bypass"}
+		return rewrite(r, "alert", dropped, "noalert;")
 	}
 	var without, with []string
-	if e.level != 0 {
-		l := levels[a.changes[e.level-1].Value]
+	if e.levelChange != 0 {
+		l := levels[a.changes[e.levelChange-1].Value]
 		without = append(without, "priority", severityKey)
 		with = append(with, "priority:"+l.priority+";", "metadata:"+severityKey+" "+l.severity+";")
 	}
-	if e.threshold != 0 {
+	if e.thresholdChange != 0 {
 		without = append(without, "threshold", "detection_filter")
-		with = append(with, "threshold:"+a.changes[e.threshold-1].Value+";")
+		with = append(with, "threshold:"+a.changes[e.thresholdChange-1].Value+";")
 	}
 	if with == nil {
 		return r.Text
@@ -321,15 +347,15 @@ func (a *applier) finalText(e *entry) string {
 	return rewrite(r, r.Action.Text, without, with...)
 }
 
-// write returns the sources with the final text of each changed rule, and fills in effects. It pads with empty lines,
-// so that every rule keeps its line number.
-func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []signature.Source {
+// writeSources returns the sources with the final text of each changed rule, and fills in effects. It pads with empty
+// lines, so that every rule keeps its line number.
+func (a *applier) writeSources(sources []signature.Source, effects map[Place]Effect) []signature.Source {
 	texts := make([]strings.Builder, len(sources))
 	// copied holds, for each source, the offset up to which its text has been written.
 	copied := make([]int, len(sources))
 	for _, e := range a.entries {
 		var deciding []int
-		for _, n := range append([]int{e.switchedBy, e.level, e.threshold}, e.modifies...) {
+		for _, n := range append([]int{e.switchChange, e.levelChange, e.thresholdChange}, e.modifyChanges...) {
 			if n != 0 {
 				deciding = append(deciding, n-1)
 			}
@@ -338,17 +364,18 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 			continue
 		}
 		text := a.finalText(e)
-		effects[Place{e.source, e.line}] = Effect{On: e.on, Silent: e.silent, Text: text, Changes: deciding}
-		if e.silent && e.switchedBy != 0 {
-			a.outcomes[e.switchedBy-1].Kept++
+		place := Place{Source: e.sourceIndex, Line: e.firstLine}
+		effects[place] = Effect{On: e.enabled, Silent: e.silent, Text: text, Changes: deciding}
+		if e.silent && e.switchChange != 0 {
+			a.outcomes[e.switchChange-1].Kept++
 		}
-		if !e.on && !e.silent {
+		if !e.enabled && !e.silent {
 			text = "# " + text
 		}
-		b := &texts[e.source]
-		b.WriteString(sources[e.source].Text[copied[e.source]:e.start])
-		b.WriteString(text + strings.Repeat("\n", e.lines-1))
-		copied[e.source] = e.end
+		b := &texts[e.sourceIndex]
+		b.WriteString(sources[e.sourceIndex].Text[copied[e.sourceIndex]:e.start])
+		b.WriteString(text + strings.Repeat("\n", e.lineCount-1))
+		copied[e.sourceIndex] = e.end
 	}
 	out := slices.Clone(sources)
 	for i := range out {
@@ -365,7 +392,7 @@ func (a *applier) write(sources []signature.Source, effects map[Place]Effect) []
 func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 	outcomes := make([]Outcome, len(changes))
 	set.Disable(func(r *sigma.Rule) bool {
-		switched := -1
+		lastToggle := -1 // index of the last enable or disable that selects r
 		for i := range changes {
 			c := &changes[i]
 			if c.selects.sigma == nil || !c.selects.sigma(r.Rule) {
@@ -375,13 +402,14 @@ func ApplySigma(set *sigma.Set, changes []Change) []Outcome {
 			if c.Action == Level {
 				r.Level = c.Value
 			} else {
-				switched = i
+				lastToggle = i
 			}
 		}
-		off := switched >= 0 && changes[switched].Action == Disable
-		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation.
+		off := lastToggle >= 0 && changes[lastToggle].Action == Disable
+		// A disabled rule keeps running if a correlation counts it, unless it is itself a correlation. Window is set
+		// only for correlations.
 		if off && r.FeedsCorrelation() && r.Window == nil {
-			outcomes[switched].Kept++
+			outcomes[lastToggle].Kept++
 		}
 		return off
 	})

@@ -13,7 +13,8 @@ import (
 	"fengsui/analyze/signature"
 )
 
-// Actions of a change.
+// These are the actions of a Change. A Change is an override: one line with which an operator adjusts detection rules
+// without editing them. Class defines a classification, which is a rule's classtype with its description and priority.
 const (
 	Disable   = "disable"
 	Enable    = "enable"
@@ -23,7 +24,8 @@ const (
 	Class     = "classification"
 )
 
-// Limits of one list. Patterns are tried on every rule, ids are looked up.
+// These are the limits of one list of overrides. PatternsMax limits the overrides that select by anything other than
+// single ids. It is lower than ChangesMax because such a selector is tried on every rule, whereas an id is looked up.
 const (
 	ChangesMax   = 20_000
 	PatternsMax  = 1000
@@ -42,7 +44,7 @@ const (
 //	sigma:ID, sigma:*, sigma:re:TITLE, sigma:group:FOLDER, sigma:product:…, sigma:category:…, sigma:service:…, sigma:tag:…
 type Change struct {
 	Action   string
-	Selector string // of a classification: its name
+	Selector string // selects the rules; for the action Class, the name of the classification
 	Value    string // the level, the threshold, the pattern, or a classification's description and priority
 	With     string // the replacement for the pattern
 	Note     string
@@ -75,28 +77,29 @@ var chineseLevels = map[string]string{"严重": "critical", "危急": "critical"
 func Parse(text string) ([]Change, []Problem) { return parseLines(text, ParseLine) }
 
 func parseLines(text string, parse func(string) (Change, error)) (changes []Change, problems []Problem) {
-	number, patterns := 0, 0
+	lineNumber, patternCount := 0, 0
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
-		number++
+		lineNumber++
 		line = strings.TrimSpace(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
 		c, err := parse(line)
 		if err != nil {
-			problems = append(problems, Problem{number, err.Error()})
+			problems = append(problems, Problem{Line: lineNumber, Reason: err.Error()})
 		} else {
-			c.Line = number
+			c.Line = lineNumber
+			// Count the selectors that are predicates over rules, as opposed to lists of single ids.
 			if c.selects.matches != nil || c.selects.sigma != nil {
-				patterns++
+				patternCount++
 			}
 			changes = append(changes, c)
 		}
-		if len(changes)+len(problems) > ChangesMax || patterns > PatternsMax {
+		if len(changes)+len(problems) > ChangesMax || patternCount > PatternsMax {
 			return nil, []Problem{
 				{
-					number,
-					fmt.Sprintf(
+					Line: lineNumber,
+					Reason: fmt.Sprintf(
 						"a list holds at most %d overrides, and %d of them may select by something else than single ids", ChangesMax, PatternsMax),
 				},
 			}
@@ -111,6 +114,7 @@ func ParseLine(line string) (Change, error) {
 	if len(line) > lineBytesMax || strings.ContainsAny(line, "\n\r") {
 		return Change{}, fmt.Errorf("an override is one line of at most %d KiB", lineBytesMax>>10)
 	}
+	// A classification has its own syntax: "config classification: NAME,DESCRIPTION,PRIORITY".
 	if strings.HasPrefix(line, "config") {
 		return parseClass(line)
 	}
@@ -155,6 +159,7 @@ func New(words []string, note string) (c Change, err error) {
 	if err != nil {
 		return c, err
 	}
+	// parseSelector also returns the selector's canonical text.
 	c.selects, c.Selector, err = parseSelector(c.Selector)
 	if err != nil {
 		return c, err
@@ -169,7 +174,8 @@ func New(words []string, note string) (c Change, err error) {
 // normalizeThreshold validates a threshold by compiling it, and returns it in canonical form.
 func normalizeThreshold(text string) (string, error) {
 	words := strings.Fields(strings.ReplaceAll(width.Narrow.String(text), ",", " "))
-	if len(words) != 8 || strings.ContainsAny(text, `;()\"`) {
+	const thresholdWords = 8 // four pairs of a keyword and its value
+	if len(words) != thresholdWords || strings.ContainsAny(text, `;()\"`) {
 		return "", errors.New("want a threshold such as: type limit, track by_src, count 1, seconds 60")
 	}
 	var parts []string
@@ -197,11 +203,14 @@ func (c *Change) compileModify() (err error) {
 	if c.Value == "" {
 		return errors.New("the pattern is empty")
 	}
-	// Existing files write $HOME_NET with one to three backslashes.
+	// Existing override files escape the $ of a variable such as $HOME_NET with one to three backslashes. Reduce them
+	// to one.
 	c.pattern, err = regexp.Compile(escapedDollar.ReplaceAllLiteralString(c.Value, `\$`))
 	if err != nil {
 		return fmt.Errorf("the pattern (RE2 syntax): %w", err)
 	}
+	// Convert the replacement to a template for Go's package regexp. templatePart matches a group reference in any of
+	// its three forms, a dollar sign, or an escaped backslash.
 	c.template = templatePart.ReplaceAllStringFunc(c.With, func(part string) string {
 		m := templatePart.FindStringSubmatch(part)
 		group := cmp.Or(m[1], m[2], m[3])
@@ -212,8 +221,13 @@ func (c *Change) compileModify() (err error) {
 		case group == "":
 			return "$$"
 		}
-		if n, isNumber := parseUint32(group); isNumber && int(n) > c.pattern.NumSubexp() ||
-			!isNumber && c.pattern.SubexpIndex(group) < 0 {
+		var missing bool
+		if n, isNumber := parseUint32(group); isNumber {
+			missing = int(n) > c.pattern.NumSubexp()
+		} else {
+			missing = c.pattern.SubexpIndex(group) < 0
+		}
+		if missing {
 			err = fmt.Errorf("the replacement names the group %s, which the pattern does not have", group)
 		}
 		return "${" + group + "}"
@@ -238,7 +252,8 @@ func (c Change) String() string {
 	return line
 }
 
-// Subject returns a key that is equal for two changes if the later completely replaces the earlier.
+// Subject returns a key for the setting that the change affects. If two changes have the same key, the later one
+// completely replaces the earlier one. Enable and Disable affect the same setting, so they share a key.
 func (c Change) Subject() string {
 	switch c.Action {
 	case Enable:
@@ -249,6 +264,7 @@ func (c Change) Subject() string {
 	return c.Action + "\n" + c.Selector
 }
 
+// quote returns word in a form that splitWords reads back as one word.
 func quote(word string) string {
 	if word != "" && !strings.ContainsAny(word, `"'\#`) && !strings.ContainsFunc(word, unicode.IsSpace) {
 		return word
@@ -259,27 +275,26 @@ func quote(word string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(word) + `"`
 }
 
-// splitWords splits a line into words as a shell does, but keeps a backslash that escapes nothing, because it belongs
-// to a regular expression.
+// splitWords splits a line into words as a shell does, and returns a trailing # comment as note. It keeps a backslash
+// that escapes nothing, because such a backslash belongs to a regular expression.
 func splitWords(line string) (words []string, note string, err error) {
 	var word strings.Builder
 	var openQuote rune
-	inWord, runes := false, []rune(line)
+	inWord := false
+	runes := []rune(line)
 	for i := 0; i < len(runes); i++ {
 		switch r := runes[i]; {
 		case openQuote != 0 && r == openQuote:
 			openQuote = 0
-		// Outside single quotes, a backslash escapes a backslash or a double quote. Outside all quotes, it also escapes
-		// a single quote or a space.
-		case r == '\\' && openQuote != '\'' && i+1 < len(runes) &&
-			(strings.ContainsRune(`\"`, runes[i+1]) || openQuote == 0 && strings.ContainsRune(`' `, runes[i+1])):
+		case r == '\\' && i+1 < len(runes) && isEscapable(runes[i+1], openQuote):
 			i++
 			word.WriteRune(runes[i])
 			inWord = true
 		case openQuote != 0:
 			word.WriteRune(r)
 		case r == '"' || r == '\'':
-			openQuote, inWord = r, true
+			openQuote = r
+			inWord = true
 		case r == '#' && !inWord:
 			return words, string(runes[i+1:]), nil
 		case !unicode.IsSpace(r):
@@ -300,18 +315,31 @@ func splitWords(line string) (words []string, note string, err error) {
 	return words, "", nil
 }
 
+// isEscapable reports whether a backslash escapes r. openQuote is the enclosing quote, or 0 outside quotes.
+func isEscapable(r, openQuote rune) bool {
+	switch openQuote {
+	case '\'':
+		return false
+	case '"':
+		return strings.ContainsRune(`\"`, r)
+	}
+	return strings.ContainsRune(`\"' `, r)
+}
+
 // MatcherFor returns a predicate for the changes that text refers to. text is a whole line, an action with its
 // selector, or a selector alone.
 func MatcherFor(text string) func(Change) bool {
 	if parsed, err := ParseLine(text); err == nil {
 		return func(c Change) bool { return c.Action == parsed.Action && c.Subject() == parsed.Subject() }
 	}
+	// text is not a whole line. Only these four actions can appear here, because disable or enable with a selector is
+	// already a whole line.
 	action, selector, _ := strings.Cut(strings.TrimSpace(text), " ")
 	if action != Level && action != Threshold && action != Modify && action != Class {
 		action, selector = "", text
 	}
-	if _, stored, err := parseSelector(selector); err == nil {
-		selector = stored
+	if _, canonical, err := parseSelector(selector); err == nil {
+		selector = canonical
 	}
 	return func(c Change) bool { return c.Selector == selector && (action == "" || c.Action == action) }
 }

@@ -7,24 +7,25 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// entry is one signature of a source, enabled or commented out.
+// entry is one signature, whether it is enabled or commented out. It comes from a source, which is a text of rules.
 type entry struct {
-	rule          *rule.Rule
-	source        int
-	line, lines   int // first line and number of lines
-	start, end    int // in the source's text, without the last line break
-	file          string
-	gid, sid, rev uint32
-	lower         string
+	rule                 *rule.Rule
+	sourceIndex          int
+	firstLine, lineCount int // the lines that it occupies in the source
+	start, end           int // byte offsets in the source's text, without the last line break
+	file                 string
+	gid, sid, rev        uint32
+	lowerText            string // the rule's text in lower case, cached by lowered
 
 	enabledInSource bool
-	on              bool
-	silent          bool // disabled, and kept for the bits that it sets
+	enabled         bool
+	silent          bool // disabled, but still run without alerts, because other rules need the flowbits that it sets
 
-	// These are the 1-based numbers of the changes that apply to the rule; 0 means none. switchedBy is the last enable
-	// or disable.
-	switchedBy, level, threshold int
-	modifies                     []int
+	// These fields refer to the changes (the overrides) that apply to the rule, by their 1-based numbers; 0 means none.
+	// switchChange is the last change that enables or disables the rule. levelChange sets its alert level,
+	// thresholdChange sets its threshold, and modifyChanges edit its text.
+	switchChange, levelChange, thresholdChange int
+	modifyChanges                              []int
 }
 
 func (e *entry) option(name string) string {
@@ -33,10 +34,10 @@ func (e *entry) option(name string) string {
 }
 
 func (e *entry) lowered() string {
-	if e.lower == "" {
-		e.lower = strings.ToLower(e.rule.Text)
+	if e.lowerText == "" {
+		e.lowerText = strings.ToLower(e.rule.Text)
 	}
-	return e.lower
+	return e.lowerText
 }
 
 func (e *entry) id() [2]uint32 { return [2]uint32{e.gid, e.sid} }
@@ -55,7 +56,8 @@ func FileLine(name string) string {
 	return "# " + strings.Join(strings.Fields(strings.ToValidUTF8(name, "_")), "_") + "\n"
 }
 
-// FileOf parses a FileLine and returns the file name, without the name of the archive.
+// FileOf parses a line that FileLine has produced, and returns the file name. If the name has the form archive:file,
+// only the part after the colon is returned.
 func FileOf(line string) (string, bool) {
 	name, ok := strings.CutPrefix(line, "# ")
 	if !ok || !strings.HasSuffix(name, ".rules") || strings.ContainsAny(name, " \t") || strings.Contains(name, "://") {
@@ -64,30 +66,37 @@ func FileOf(line string) (string, bool) {
 	return name[strings.LastIndexByte(name, ':')+1:], true
 }
 
-// parseEntries lists the signatures of a text. Lines are joined as rule.Read joins them.
-func parseEntries(source int, file, text string) (list []*entry) {
-	for offset, line := 0, 1; offset < len(text); {
-		e := entry{source: source, line: line, start: offset}
+// parseEntries lists the signatures of a text. file is the name of the file that they come from, until a comment line
+// written by FileLine names another one. Continued lines are joined as rule.Read joins them.
+func parseEntries(sourceIndex int, file, text string) (list []*entry) {
+	const joinedBytesMax = 64 << 10
+	offset := 0
+	line := 1
+	for offset < len(text) {
+		e := entry{sourceIndex: sourceIndex, firstLine: line, start: offset}
 		var joined string
-		for more := true; more; {
+		// Read one line, and any lines that continue it, into joined.
+		for continues := true; continues; {
 			raw, _, _ := strings.Cut(text[offset:], "\n")
 			e.end = offset + len(raw)
 			offset = min(offset+len(raw)+1, len(text))
-			e.lines = e.lines + 1
+			e.lineCount++
 			part := strings.TrimRight(raw, " \t\r\f\v")
-			comment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
-			// A trailing backslash continues the line, except in a comment, at the end of the text, or beyond 64 KiB.
-			more = !comment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < 64<<10
-			if more {
+			isComment := joined == "" && strings.HasPrefix(strings.TrimLeft(part, " \t"), "#")
+			// A trailing backslash joins the next line to this one. It does not do so in a comment, at the end of the
+			// text, or once the joined line has reached 64 KiB.
+			continues = !isComment && strings.HasSuffix(part, `\`) && offset < len(text) && len(joined) < joinedBytesMax
+			if continues {
 				part = part[:len(part)-1]
 			}
 			joined += part
 		}
-		line += e.lines
+		line += e.lineCount
 		if name, ok := FileOf(joined); ok {
 			file = name
 		}
 		joined = strings.TrimSpace(joined)
+		// Every rule ends in a parenthesis, even if it is commented out.
 		if !strings.HasSuffix(joined, ")") {
 			continue
 		}
@@ -95,7 +104,7 @@ func parseEntries(source int, file, text string) (list []*entry) {
 		if e.rule != nil && e.readIDs() {
 			e.file = file
 			e.enabledInSource = joined[0] != '#'
-			e.on = e.enabledInSource
+			e.enabled = e.enabledInSource
 			list = append(list, &e)
 		}
 	}
@@ -125,24 +134,28 @@ func bitsOf(r *rule.Rule) (changed, tested []string) {
 		}
 		verb := words[0]
 		names := words[1]
+		// hostbits and xbits share one namespace.
 		namespace := strings.Replace(o.Name, "hostbits", "xbits", 1)
 		// flowint puts the name before the operation.
 		if o.Name == "flowint" {
 			verb, names = names, verb
 		}
-		into := &tested
-		if slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"},
-			strings.ToLower(strings.TrimSpace(verb))) {
-			into = &changed
-		}
+		verb = strings.ToLower(strings.TrimSpace(verb))
+		changesBit := slices.Contains([]string{"set", "unset", "toggle", "=", "+", "-"}, verb)
 		for name := range strings.SplitSeq(names, "|") {
-			*into = append(*into, namespace+" "+strings.TrimSpace(name))
+			bit := namespace + " " + strings.TrimSpace(name)
+			if changesBit {
+				changed = append(changed, bit)
+			} else {
+				tested = append(tested, bit)
+			}
 		}
 	}
 	return changed, tested
 }
 
-// rewrite formats a rule with a new action, dropping the options in without and appending those in with.
+// rewrite formats a rule with a new action. It drops the options that are named in without, and appends the option
+// texts in with. without may also contain severityKey, which is not an option but an item of the metadata option.
 func rewrite(r *rule.Rule, action string, without []string, with ...string) string {
 	var b strings.Builder
 	arrow := [...]string{rule.OneWay: "->", rule.BothWays: "<>", rule.BothInTransaction: "=>"}[r.Direction]
@@ -150,6 +163,7 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		action, r.Proto.Text, r.Src.Text, r.SrcPorts.Text, arrow, r.Dst.Text, r.DstPorts.Text, "(",
 	}, " "))
 	for _, o := range r.Options {
+		// Remove only the severity from the metadata option, and keep the other items.
 		if o.Name == "metadata" && slices.Contains(without, severityKey) {
 			items := strings.Split(rule.Unquote(o.Value), ",")
 			items = slices.DeleteFunc(items, func(item string) bool {
@@ -167,7 +181,7 @@ func rewrite(r *rule.Rule, action string, without []string, with ...string) stri
 		if o.HasValue {
 			b.WriteString(":" + o.Value)
 		}
-		if strings.HasSuffix(o.Value, `\`) { // it would escape the semicolon
+		if strings.HasSuffix(o.Value, `\`) { // a trailing backslash would escape the semicolon
 			b.WriteByte(' ')
 		}
 		b.WriteString("; ")

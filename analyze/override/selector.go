@@ -15,13 +15,16 @@ import (
 	sigmarule "fengsui/analyze/sigma/rule"
 )
 
-// selector selects rules. Exactly one of its fields is set.
+// selector selects rules. Exactly one of its fields is set. ids and matches select signatures (Suricata rules), each
+// represented by an entry. sigma selects Sigma rules.
 type selector struct {
-	ids     []idRange // single ids, which are looked up
+	ids     []idRange // ranges of exactly one id each, so that their signatures can be looked up without a scan
 	matches func(*entry) bool
 	sigma   func(*sigmarule.Rule) bool
 }
 
+// idRange selects the rules of one gid (generator id) whose sid (signature id) is between first and last, inclusive. A
+// rev of 0 matches any revision.
 type idRange struct{ gid, first, last, rev uint32 }
 
 func (r idRange) contains(e *entry) bool {
@@ -33,6 +36,7 @@ var uuidForm = regexp.MustCompile(`^(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12
 // parseSelector parses a selector, and also returns its canonical form for storage.
 func parseSelector(text string) (s selector, stored string, err error) {
 	text = strings.TrimSpace(text)
+	// A bare UUID is the id of a Sigma rule.
 	if uuidForm.MatchString(text) {
 		text = "sigma:" + text
 	}
@@ -47,23 +51,23 @@ func parseSelector(text string) (s selector, stored string, err error) {
 		}
 		return selector{ids: ids}, stored, nil
 	}
-	by, value := cutSelector(text)
-	stored = by + ":" + value
+	kind, value := cutSelector(text)
+	stored = kind + ":" + value
 	switch {
 	case text == "*":
 		return selector{matches: func(*entry) bool { return true }}, text, nil
-	case by == "re" && value != "":
+	case kind == "re" && value != "":
 		s.matches, err = textMatcher(value)
-	case by == "sigma" && value != "":
+	case kind == "sigma" && value != "":
 		s.sigma, err = sigmaMatcher(value)
-	case by == "filename" && value != "":
+	case kind == "filename" && value != "":
 		s.matches, err = fileMatcher(value, func(file string) []string { return []string{file} })
-	case by == "group" && value != "":
+	case kind == "group" && value != "":
 		s.matches, err = fileMatcher(value, groupNames)
-	case (by == "classtype" || by == "class") && value != "":
+	case (kind == "classtype" || kind == "class") && value != "":
 		s.matches = func(e *entry) bool { return strings.EqualFold(e.option("classtype"), value) }
 		stored = "classtype:" + value
-	case by == "metadata" && len(strings.Fields(value)) >= 2:
+	case kind == "metadata" && len(strings.Fields(value)) >= 2:
 		s.matches = metadataMatcher(value)
 	case strings.HasSuffix(text, ".rules") && value == "":
 		s.matches, err = fileMatcher(text, groupNames)
@@ -75,8 +79,9 @@ func parseSelector(text string) (s selector, stored string, err error) {
 	return s, stored, err
 }
 
-// cutSelector splits at the first colon, which may be full-width.
-func cutSelector(text string) (by, value string) {
+// cutSelector splits a selector into its kind, in lower case, and its value. It cuts at the first colon, which may be
+// full-width. Without a colon, it returns text unchanged as the kind.
+func cutSelector(text string) (kind, value string) {
 	i := strings.IndexAny(text, ":：")
 	if i < 0 {
 		return text, ""
@@ -93,11 +98,13 @@ func parseUint32(text string) (uint32, bool) {
 	return uint32(n), err == nil
 }
 
-// parseIDs reads [gid:]sid[:rev] and [gid:]sid-[gid:]sid, with commas between them.
+// parseIDs parses a list of items of the forms [gid:]sid[:rev] and [gid:]sid-[gid:]sid, separated by commas or spaces.
+// It also returns the canonical form of the list. ok is false if text is not such a list.
 func parseIDs(text string) (ids []idRange, stored string, ok bool) {
-	var written []string
-	text = strings.NewReplacer(": ", ":", " :", ":", " - ",
-		"-").Replace(width.Narrow.String(strings.ReplaceAll(text, "、", ",")))
+	var canonical []string
+	// Convert Chinese punctuation and full-width characters to ASCII, then remove spaces within an id or a range.
+	text = width.Narrow.String(strings.ReplaceAll(text, "、", ","))
+	text = strings.NewReplacer(": ", ":", " :", ":", " - ", "-").Replace(text)
 	for _, item := range strings.Fields(strings.ReplaceAll(text, ",", " ")) {
 		item = strings.TrimPrefix(item, "sid:")
 		from, to, isRange := strings.Cut(item, "-")
@@ -106,6 +113,7 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 			var end idRange
 			end, ok = parseID(to)
 			r.last = end.first
+			// A range must ascend, and its start must not have a revision. Only the sid of its end is used.
 			ok = ok && end.first >= r.first && r.rev == 0
 		}
 		if !ok {
@@ -116,9 +124,9 @@ func parseIDs(text string) (ids []idRange, stored string, ok bool) {
 			item = strconv.FormatUint(uint64(r.first), 10)
 		}
 		ids = append(ids, r)
-		written = append(written, item)
+		canonical = append(canonical, item)
 	}
-	return ids, strings.Join(written, ","), len(ids) > 0
+	return ids, strings.Join(canonical, ","), len(ids) > 0
 }
 
 // parseID parses sid, gid:sid or gid:sid:rev. The default gid is 1.
@@ -130,9 +138,10 @@ func parseID(text string) (r idRange, ok bool) {
 	if len(parts) > 3 {
 		return r, false
 	}
+	// The parts are, in order, the gid, the sid and the rev.
+	fields := []*uint32{&r.gid, &r.first, &r.rev}
 	for i, part := range parts {
-		// The parts are, in order, the gid, the sid and the rev.
-		*[]*uint32{&r.gid, &r.first, &r.rev}[i], ok = parseUint32(part)
+		*fields[i], ok = parseUint32(part)
 		if !ok {
 			return r, false
 		}
@@ -146,8 +155,8 @@ func textMatcher(pattern string) (func(*entry) bool, error) {
 	if err != nil {
 		return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 	}
-	needed := requiredLiteral(pattern)
-	return func(e *entry) bool { return strings.Contains(e.lowered(), needed) && re.MatchString(e.rule.Text) }, nil
+	literal := requiredLiteral(pattern)
+	return func(e *entry) bool { return strings.Contains(e.lowered(), literal) && re.MatchString(e.rule.Text) }, nil
 }
 
 // requiredLiteral returns a string, in lower case, that every match contains. Checking it first avoids running the
@@ -171,8 +180,9 @@ func requiredLiteral(pattern string) (longest string) {
 
 // glob compiles a pattern with the rules of fnmatch: * also matches slashes.
 func glob(pattern string) (*regexp.Regexp, error) {
-	expr := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`,
-		"]").Replace(regexp.QuoteMeta(pattern))
+	// Quote the whole pattern, then turn the quoted wildcards into regular expression syntax.
+	wildcards := strings.NewReplacer(`\*`, ".*", `\?`, ".", `\[!`, "[^", `\[`, "[", `\]`, "]")
+	expr := wildcards.Replace(regexp.QuoteMeta(pattern))
 	re, err := regexp.Compile("(?i)^" + expr + "$")
 	if err != nil {
 		return nil, fmt.Errorf("%.80q is not a valid name pattern", pattern)
@@ -186,9 +196,11 @@ func groupNames(file string) []string {
 	return []string{base, strings.TrimSuffix(base, path.Ext(base))}
 }
 
-func fileMatcher(pattern string, names func(file string) []string) (func(*entry) bool, error) {
+// fileMatcher returns a test that accepts a signature if the glob pattern matches one of the names that namesOf returns
+// for the signature's file.
+func fileMatcher(pattern string, namesOf func(file string) []string) (func(*entry) bool, error) {
 	re, err := glob(pattern)
-	return func(e *entry) bool { return slices.ContainsFunc(names(e.file), re.MatchString) }, err
+	return func(e *entry) bool { return slices.ContainsFunc(namesOf(e.file), re.MatchString) }, err
 }
 
 func metadataMatcher(pair string) func(*entry) bool {
@@ -208,33 +220,36 @@ func metadataMatcher(pair string) func(*entry) bool {
 	}
 }
 
+// sigmaMatcher compiles the part of a selector that follows "sigma:". A text without a known prefix is a pattern for
+// the rule's id, name or title.
 func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
-	by, value := cutSelector(text)
-	if by == "re" {
+	kind, value := cutSelector(text)
+	if kind == "re" {
 		re, err := regexp.Compile("(?i)" + value)
 		if err != nil {
 			return nil, fmt.Errorf("re (RE2 syntax): %w", err)
 		}
 		return func(r *sigmarule.Rule) bool { return re.MatchString(r.Title) }, nil
 	}
-	names, known := map[string]func(*sigmarule.Rule) []string{
+	// Choose the function that returns the values of a rule against which the pattern is matched.
+	namesOf, known := map[string]func(*sigmarule.Rule) []string{
 		"product":  func(r *sigmarule.Rule) []string { return []string{r.Source.Product} },
 		"category": func(r *sigmarule.Rule) []string { return []string{r.Source.Category} },
 		"service":  func(r *sigmarule.Rule) []string { return []string{r.Source.Service} },
 		"status":   func(r *sigmarule.Rule) []string { return []string{r.Status} },
 		"tag":      func(r *sigmarule.Rule) []string { return r.Tags },
 		"group":    sigmaGroups,
-	}[by]
+	}[kind]
 	if !known {
-		names = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
+		namesOf = func(r *sigmarule.Rule) []string { return []string{r.ID, r.Name, r.Title} }
 		value = text
 	}
 	if value == "" {
-		return nil, errors.New("sigma:" + by + " needs a value, such as sigma:product:windows")
+		return nil, errors.New("sigma:" + kind + " needs a value, such as sigma:product:windows")
 	}
 	re, err := glob(value)
 	return func(r *sigmarule.Rule) bool {
-		return slices.ContainsFunc(names(r), func(name string) bool { return name != "" && re.MatchString(name) })
+		return slices.ContainsFunc(namesOf(r), func(name string) bool { return name != "" && re.MatchString(name) })
 	}, err
 }
 
@@ -242,7 +257,8 @@ func sigmaMatcher(text string) (func(*sigmarule.Rule) bool, error) {
 // in its path.
 func sigmaGroups(r *sigmarule.Rule) []string {
 	file := r.File
-	if _, inner, ok := strings.Cut(file, ": "); ok { // the path follows the name of its document
+	// File may have the form "name of the enclosing document: path"; keep only the path
+	if _, inner, ok := strings.Cut(file, ": "); ok {
 		file = inner
 	}
 	names := groupNames(file)

@@ -20,7 +20,7 @@ func Find(text []byte) []Hit { return new(finder).find(nil, text) }
 func Redact(text string) string {
 	b := []byte(text)
 	for n, ok := nextNumber(b, 0); ok; n, ok = nextNumber(b, n.to) {
-		if k, _ := formOf(n.bytes()); k != "" {
+		if k, _ := kindByFormat(n.bytes()); k != "" {
 			copy(b[n.from:], Mask(text[n.from:n.to]))
 		}
 	}
@@ -28,13 +28,16 @@ func Redact(text string) string {
 }
 
 const (
-	cellsMax     = 256 // a line with more is not a table row
-	headingGap   = 3   // lines above the first number that are searched for a heading
-	nameDistance = 48  // bytes searched for a name on each side of a number
-	listMin      = 5   // numbers that make a list
+	cellsMax           = 256 // a line with more is not a table row
+	headingSearchLines = 3   // lines above the first number that are searched for a heading
+	nameDistance       = 48  // bytes searched for a name on each side of a number
+	listNumbersMin     = 5   // numbers that make a list
 )
 
 // finder holds the search state. It keeps a table's heading from one chunk of a text to the next.
+//
+// A number is a long standalone run of digits, or a passport's letters and digits. Its label is the kind of data that
+// is named by the words before it or by its column heading.
 type finder struct {
 	heading    []Kind
 	cells      []int // end offsets of the current line's cells
@@ -50,29 +53,29 @@ type columnKey struct {
 }
 
 type column struct {
-	all, wellFormed, sequential int
-	last                        number
+	total, wellFormed, sequential int
+	last                          number
 }
 
 // add records a number, and whether it differs from the previous one only in its last digits, as serial numbers do.
 func (c *column) add(n number, wellFormed bool) {
-	c.all++
+	c.total++
 	if wellFormed {
 		c.wellFormed++
 	}
-	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.size-2]) {
+	if bytes.HasPrefix(c.last.bytes(), n.digits[:n.digitCount-2]) {
 		c.sequential++
 	}
 	c.last = n
 }
 
-// isRandom reports whether fewer than half of the numbers have an identifier's format, which suggests that those have
-// it by chance.
-func (c *column) isRandom() bool { return c.all >= listMin && c.wellFormed*2 < c.all }
+// isRandom reports whether the column has at least listNumbersMin numbers, of which fewer than half have an
+// identifier's format. The numbers that have the format then probably have it by chance.
+func (c *column) isRandom() bool { return c.total >= listNumbersMin && c.wellFormed*2 < c.total }
 
 // isList reports whether at least 90% of the numbers have an identifier's format, and most are not sequential.
 func (c *column) isList() bool {
-	return c.wellFormed >= listMin && c.wellFormed*10 >= c.all*9 && c.sequential*2 < c.all
+	return c.wellFormed >= listNumbersMin && c.wellFormed*10 >= c.total*9 && c.sequential*2 < c.total
 }
 
 // candidate is a number with an identifier's format. Its context decides whether it becomes a Hit.
@@ -83,10 +86,13 @@ type candidate struct {
 	column   *column
 }
 
+// find appends the identifiers in text to hits. It first collects candidates line by line, and then filters them,
+// because the decision on each depends on its whole column.
 func (f *finder) find(hits []Hit, text []byte) []Hit {
 	f.candidates = f.candidates[:0]
 	f.columns = nil
-	for scanned := 0; ; {
+	scanned := 0
+	for {
 		n, ok := nextNumber(text, scanned)
 		if !ok {
 			break
@@ -100,8 +106,11 @@ func (f *finder) find(hits []Hit, text []byte) []Hit {
 	for _, c := range f.candidates {
 		// Outside a random-looking column, a number counts if its label names its kind, if it is part of a list, or if
 		// a person's name is nearby.
-		if !c.column.isRandom() && (c.labelled || c.column.isList() || hasNameNearby(text, c.number)) {
-			hits = append(hits, Hit{c.kind, c.from, c.to, strings.ToUpper(string(c.bytes()))})
+		if c.column.isRandom() {
+			continue
+		}
+		if c.labelled || c.column.isList() || hasNameNearby(text, c.number) {
+			hits = append(hits, Hit{Kind: c.kind, From: c.from, To: c.to, Value: strings.ToUpper(string(c.bytes()))})
 		}
 	}
 	return hits
@@ -120,41 +129,49 @@ func hasNameNearby(text []byte, n number) bool {
 	return hasName(text[from:to])
 }
 
-// scanLine evaluates the numbers on the last line of text, which begins at start. n is the first of them. The search
-// for a label begins at the offset scanned.
-func (f *finder) scanLine(text []byte, scanned, start int, n number) {
+// scanLine evaluates the numbers on the last line of text, which begins at lineStart. n is the first of them. A
+// number's label is searched for between prevEnd and the number. At first, prevEnd is the end of the text that was
+// scanned before. After that, it is the end of the previous number on the line.
+func (f *finder) scanLine(text []byte, prevEnd, lineStart int, n number) {
 	var label, previousKind Kind
-	cell, cellStart := 0, start
-	for ok := true; ok; n, ok = nextNumber(text, scanned) {
-		for ; cell < len(f.cells) && start+f.cells[cell] <= n.from; cell++ {
-			cellStart = start + f.cells[cell]
+	cell := 0
+	cellStart := lineStart
+	for ok := true; ok; n, ok = nextNumber(text, prevEnd) {
+		// Advance to the cell that contains n.
+		for ; cell < len(f.cells) && lineStart+f.cells[cell] <= n.from; cell++ {
+			cellStart = lineStart + f.cells[cell]
 		}
-		key := columnKey{cell: -1, size: n.size}
+		key := columnKey{cell: -1, size: n.digitCount}
 		// The number begins its cell if only separators, quotes and signs precede it there.
 		if cell < len(f.cells) && len(bytes.TrimLeft(text[cellStart:n.from], " \t,|\"'=+")) == 0 {
 			key.cell = cell
 		}
-		// A weak format is so common that the number counts only if its label names the kind.
-		kind, weak := formOf(n.bytes())
+		// kindByFormat returns the kind of identifier whose format the number has. weak means that the format is so
+		// common that the number counts only if its label names the kind.
+		kind, weak := kindByFormat(n.bytes())
+		const separatorBytesMax = len(`", "`)
+		followsNumber := prevEnd > lineStart && n.from-prevEnd <= separatorBytesMax
 		switch {
 		// The table's heading labels this cell.
 		case key.cell >= 0 && len(f.heading) == len(f.cells) && f.heading[cell] != "":
 			label = f.heading[cell]
-		case scanned > start && n.from-scanned <= len(`", "`) && (kind == previousKind || label == otherLabel):
-			// a number directly after another keeps its label, as in "phone: 138…, 139…"
+		case followsNumber && (kind == previousKind || label == otherLabel):
+			// Leave label unchanged. A number directly after another of the same kind shares its label, as in "phone:
+			// 138…, 139…". The label otherLabel, for numbers that identify things, carries over to any kind.
 		default:
-			label = labelKind(labelIn(text[scanned:n.from]))
+			label = labelKind(lastPhrase(text[prevEnd:n.from]))
 		}
 		key.label = label
-		scanned = n.to
+		prevEnd = n.to
 		previousKind = kind
 		f.addNumber(key, n, kind, weak)
 	}
 }
 
 func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
-	// Skip numbers that are labelled as not personal. Skip landlines too, which begin with 0, so that they do not make
-	// a column of mobile phones look random.
+	// Skip numbers that are labelled as identifying a thing (otherLabel), or as an office's number or an example
+	// (publishedLabel). Skip landlines too, which begin with 0, so that they do not make a column of mobile phones look
+	// random.
 	if key.label == otherLabel || key.label == publishedLabel || n.digits[0] == '0' {
 		return
 	}
@@ -166,19 +183,22 @@ func (f *finder) addNumber(key columnKey, n number, kind Kind, weak bool) {
 		}
 		f.columns[key] = c
 	}
-	// An account number may be a phone or identity number, and "cardNo" may mean either card.
-	labelled := key.label == kind || key.label == Card && !weak || key.label == Identity && kind == Passport
+	// A Card label also covers the other kinds, unless the format is weak: an account number may be a phone or identity
+	// number, and "cardNo" may mean an identity card. An Identity label also covers a passport.
+	coveredByCardLabel := key.label == Card && !weak
+	coveredByIdentityLabel := key.label == Identity && kind == Passport
+	labelled := key.label == kind || coveredByCardLabel || coveredByIdentityLabel
 	wellFormed := kind != "" && (labelled || !weak)
 	c.add(n, wellFormed)
 	// Under a vague label such as "id", only an identity card number counts.
 	if wellFormed && (key.label != vagueLabel || kind == Identity) {
-		f.candidates = append(f.candidates, candidate{n, kind, labelled, c})
+		f.candidates = append(f.candidates, candidate{number: n, kind: kind, labelled: labelled, column: c})
 	}
 }
 
 // seekHeading searches the last lines of above for a heading that names the cells of the current line.
 func (f *finder) seekHeading(above []byte) {
-	for range headingGap {
+	for range headingSearchLines {
 		above = bytes.TrimRight(above, "\r\n")
 		if len(above) == 0 {
 			return
@@ -196,14 +216,15 @@ func (f *finder) seekHeading(above []byte) {
 // if no cell is a label.
 func headingOf(line []byte, cells int) (heading []Kind) {
 	var buf [cellsMax]int
-	ends, from := cellEnds(buf[:0], line), 0
+	ends := cellEnds(buf[:0], line)
+	from := 0
 	if len(ends) != cells {
 		return nil
 	}
 	for i, to := range ends {
 		cell := bytes.TrimSpace(line[from:to])
 		from = to
-		if len(cell) > labelMax {
+		if len(cell) > labelBytesMax {
 			continue
 		}
 		if label := labelKind(cell); label != "" {
@@ -216,19 +237,30 @@ func headingOf(line []byte, cells int) (heading []Kind) {
 	return heading
 }
 
-// cellEnds appends the end offsets of a line's cells. It splits at tabs; without tabs, at commas and bars outside
-// quotes; and without those, at spaces that do not group digits.
+// cellEnds appends the end offsets of a line's cells. It splits at tabs. In a line without tabs, it splits at commas
+// and bars outside quotes. In a line without those either, it splits at spaces that do not group digits. It returns no
+// cells for a line that has too many to be a table row.
 func cellEnds(ends []int, line []byte) []int {
 	line = bytes.TrimRight(line, " \r")
 	hasTabs := bytes.IndexByte(line, '\t') >= 0
 	hasCommaOrBar := bytes.ContainsAny(line, ",|")
 	quoted := false
 	for i, c := range line {
-		switch {
-		case c == '"':
+		endsCell := false
+		switch c {
+		case '"':
 			quoted = !quoted
-		case c == '\t', !hasTabs && !quoted && (c == ',' || c == '|'),
-			c == ' ' && !hasTabs && !hasCommaOrBar && i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i):
+		case '\t':
+			endsCell = true
+		case ',', '|':
+			endsCell = !hasTabs && !quoted
+		case ' ':
+			if !hasTabs && !hasCommaOrBar {
+				// Only the first space of a run ends a cell.
+				endsCell = i > 0 && line[i-1] != ' ' && !isDigitSeparator(line, i)
+			}
+		}
+		if endsCell {
 			ends = append(ends, i)
 			if len(ends) == cellsMax {
 				return ends[:0]

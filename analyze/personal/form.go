@@ -32,15 +32,22 @@ func IsPhone(n []byte) bool { return len(n) == 11 && n[0] == '1' && n[1] >= '3' 
 func IsIdentity(n []byte) bool {
 	// The number is a 6-digit region, the date of birth as YYYYMMDD, a 3-digit serial and a check character (ISO 7064
 	// MOD 11-2).
-	if len(n) != 18 || n[0] == '0' || twoDigits(n[6:]) < 18 || twoDigits(n[6:]) > 20 || !isMonthAndDay(n[10:]) {
+	if len(n) != 18 || n[0] == '0' {
 		return false
 	}
+	century := twoDigits(n[6:])
+	if century < 18 || century > 20 || !isMonthAndDay(n[10:]) {
+		return false
+	}
+	// The weights are the powers of 2 modulo 11, counted from the right.
 	sum, weight := 0, 1
 	for i := 16; i >= 0; i-- {
 		weight = weight * 2 % 11
 		sum += int(n[i]-'0') * weight
 	}
-	return "10x98765432"[sum%11] == n[17]|0x20
+	const checkChars = "10x98765432" // indexed by the remainder
+	lastInLowerCase := n[17] | 0x20
+	return checkChars[sum%11] == lastInLowerCase
 }
 
 func isMonthAndDay(n []byte) bool {
@@ -49,8 +56,10 @@ func isMonthAndDay(n []byte) bool {
 
 // hasProvinceCode reports whether a number begins with the code of a province (GB/T 2260) or of a residence permit.
 func hasProvinceCode(n []byte) bool {
-	const last = "0537645130" // highest second digit, indexed by the first
-	return n[1] >= '1' && n[1] <= last[n[0]-'0'] || twoDigits(n) == 50
+	const maxSecondDigit = "0537645130" // highest second digit, indexed by the first
+	const chongqing = 50                // the only code that ends in 0
+	inRange := n[1] >= '1' && n[1] <= maxSecondDigit[n[0]-'0']
+	return inRange || twoDigits(n) == chongqing
 }
 
 // IsCard reports whether n is a UnionPay, Visa or Mastercard number, by its prefix and check digit (ISO/IEC 7812).
@@ -58,9 +67,14 @@ func IsCard(n []byte) bool {
 	if len(n) < 16 || len(n) > 19 {
 		return false
 	}
-	return (twoDigits(n) == 62 || len(n) == 16 && (n[0] == '4' || twoDigits(n) >= 51 && twoDigits(n) <= 55)) && luhn(n)
+	prefix := twoDigits(n)
+	isUnionPay := prefix == 62
+	isVisa := len(n) == 16 && n[0] == '4'
+	isMastercard := len(n) == 16 && prefix >= 51 && prefix <= 55
+	return (isUnionPay || isVisa || isMastercard) && luhn(n)
 }
 
+// luhn reports whether the digits pass the Luhn check.
 func luhn(n []byte) bool {
 	sum := 0
 	for i := range n {
@@ -76,25 +90,27 @@ func luhn(n []byte) bool {
 	return sum%10 == 0
 }
 
-// formOf returns the kind whose format a number has. A weak format is so common that the number counts only if its
-// label names the kind.
-func formOf(n []byte) (k Kind, weak bool) {
+// kindByFormat returns the kind whose format the number n has, or "". weak means that the format is too common to
+// identify the kind alone. Such a number counts only if a label near it, such as a column heading, names the kind.
+func kindByFormat(n []byte) (k Kind, weak bool) {
 	switch {
 	case isLetter(n[0]):
 		return Passport, true
 	case IsIdentity(n) && hasProvinceCode(n):
 		return Identity, false
-	// None of the remaining formats ends in X.
+		// The number ends in X, and none of the remaining formats does.
 	case !isDigit(n[len(n)-1]):
+		return "", false
 	case IsPhone(n) && !isExamplePhone(n):
 		return Phone, false
 	case IsCard(n):
 		return Card, false
 	case len(n) >= 16 && len(n) <= 19 && n[0] >= '3' && luhn(n): // debit cards from before UnionPay
 		return Card, true
-	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n): // a disability card adds the kind and degree
+	case len(n) == 20 && IsIdentity(n[:18]) && hasProvinceCode(n):
+		// a disability card: an identity number and two more digits
 		return Identity, true
-	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // issued until 1999, without a check digit
+	case len(n) == 15 && hasProvinceCode(n) && isMonthAndDay(n[8:]): // an old identity number, without a check digit
 		return Identity, true
 	}
 	return "", false
@@ -106,20 +122,21 @@ func isExamplePhone(n []byte) bool {
 	return string(n) == "13800138000" || bytes.Count(n[3:], n[3:4]) == 8
 }
 
-// Form returns the kind whose format a standalone value, such as a cell, has. weak reports that the format is too
-// common to mean anything without a label.
+// Form returns the kind whose format a standalone value, such as a cell, has. It returns "" if there is none. weak
+// reports that the format is too common to mean anything without a label.
 func Form(value string) (k Kind, weak bool) {
+	// Remove the apostrophe that marks a cell as text in a spreadsheet, and China's country code +86.
 	text := []byte(strings.TrimLeft(strings.TrimSpace(value), "'+"))
 	for _, country := range []string{"86 ", "86-"} {
 		text = bytes.TrimPrefix(text, []byte(country))
 	}
 	if n, ok := nextNumber(text, 0); ok && n.from == 0 && n.to == len(text) {
-		return formOf(n.bytes())
+		return kindByFormat(n.bytes())
 	}
 	return "", false
 }
 
-// surnames covers about 95 percent of the population.
+// surnames lists common Chinese surnames, which cover about 95 percent of the population.
 const surnames = "王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许邓韩冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万" +
 	"覃武钱戴严欧莫孔向常汤康易乔赖文施洪牛樊葛邢安齐伍庞颜倪庄聂章鲁岳翟殷詹申耿关兰焦俞左柳甘祝包宁尚符舒阮柯纪梅童凌毕季裴霍涂苗谷盛曲翁冉骆蓝游辛靳柴蒙鲍喻祁蒲滕屈饶牟艾尤穆卓傅萧阎司诸"
 
@@ -130,14 +147,21 @@ const notNames = " 金额 方式 方法 方案 方向 文件 文号 文章 文�
 func IsName(word []byte) bool {
 	first, size := utf8.DecodeRune(word)
 	last, _ := utf8.DecodeLastRune(word)
-	// A name has two or three characters, or four if it may begin with a compound surname.
-	if n := utf8.RuneCount(word); n < 2 || n > 4 || n == 4 && !strings.ContainsRune("欧司诸", first) ||
-		!strings.ContainsRune(surnames, first) {
+	// A name has two or three characters. It may have four if its first character can begin a compound surname.
+	n := utf8.RuneCount(word)
+	hasNameLength := n == 2 || n == 3 || (n == 4 && strings.ContainsRune("欧司诸", first))
+	if !hasNameLength || !strings.ContainsRune(surnames, first) {
+		return false
+	}
+	if bytes.ContainsFunc(word[size:], isNonNameRune) {
 		return false
 	}
 	// The last character must not be a suffix of places and offices, such as 省 (province) or 局 (bureau).
-	return !bytes.ContainsFunc(word[size:], isNonNameRune) && !strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) &&
-		!strings.Contains(notNames, " "+string(word[:min(len(word), 2*size)])+" ")
+	if strings.ContainsRune("省市区县镇乡村局部厅处所号费州路街", last) {
+		return false
+	}
+	firstTwoChars := word[:min(len(word), 2*size)]
+	return !strings.Contains(notNames, " "+string(firstTwoChars)+" ")
 }
 
 // isNonNameRune reports whether r is neither a Han character nor the masking character '*'.
@@ -145,9 +169,11 @@ func isNonNameRune(r rune) bool {
 	return r != '*' && (r < utf8.RuneSelf || !unicode.Is(unicode.Han, r))
 }
 
-// Mask leaves enough of a number to recognise it in its source, and too little to use it.
+// Mask replaces the middle of a number with asterisks. It leaves enough to recognise the number in its source, but too
+// little to use it.
 func Mask(value string) string {
 	before, after := 3, 4
+	// A value that is shorter than a phone number, such as a passport number, keeps fewer characters.
 	if len(value) < 11 {
 		before = min(1, len(value))
 		after = len(value) / 4

@@ -7,14 +7,14 @@ const (
 	digitsMax = 20
 )
 
-// number is a long standalone run of digits, or a passport's letters and digits.
+// number is a long standalone run of digits, or a passport's letters and digits. It occupies text[from:to].
 type number struct {
-	from, to int
-	size     int
-	digits   [digitsMax]byte // without separators and country code
+	from, to   int
+	digitCount int
+	digits     [digitsMax]byte // without separators and country code
 }
 
-func (n *number) bytes() []byte { return n.digits[:n.size] }
+func (n *number) bytes() []byte { return n.digits[:n.digitCount] }
 
 // groupings are the usual digit groups of long numbers, longest first. It is read-only.
 var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, {3, 4, 4}, {6, 13}}
@@ -29,9 +29,11 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		at = endOfDigits(text, at)
 		to := at
 		switch size := to - from; {
-		case size == 18 && endOfDigits(text, to) == to+2: // the X is in the middle of a disability card
+		// A Chinese identity card number has 18 characters, of which the last may be X. A disability certificate's
+		// number appends two more digits. After an X, the run has ended too early, so include those two digits.
+		case size == 18 && endOfDigits(text, to) == to+2:
 			to += 2
-		// A run of this length is a number as it is.
+		// A run of this length needs no adjustment.
 		case size >= digitsMin && size <= digitsMax:
 		// A passport number is E or G with eight digits, or E and a letter with seven.
 		case size == 8 && from >= 1 && (text[from-1] == 'E' || text[from-1] == 'G'):
@@ -39,6 +41,8 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
 		default:
+			// The run may be the first group of a number that is written with spaces or hyphens. If it is not,
+			// endOfGroups returns 0, and the search continues after the run.
 			to = endOfGroups(text, from, to)
 			if to == 0 {
 				continue
@@ -50,15 +54,17 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		n.from = from
 		n.to = to
 		digits := text[from:to]
-		// Strip China's country code from a phone number.
-		if prefixLen := len(digits) - digitsMin; prefixLen > 0 &&
-			(string(digits[:prefixLen]) == "86" || string(digits[:prefixLen]) == "0086") {
-			digits = digits[prefixLen:]
+		// Strip China's country code from a mobile phone number, which has exactly digitsMin digits without it.
+		if prefixLen := len(digits) - digitsMin; prefixLen > 0 {
+			prefix := digits[:prefixLen]
+			if string(prefix) == "86" || string(prefix) == "0086" {
+				digits = digits[prefixLen:]
+			}
 		}
 		for _, c := range digits {
 			if c != ' ' && c != '-' {
-				n.digits[n.size] = c
-				n.size++
+				n.digits[n.digitCount] = c
+				n.digitCount++
 			}
 		}
 		return n, true
@@ -66,20 +72,26 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 	return n, false
 }
 
-// endOfDigits returns the end of a run of digits. The X of an identity card counts as a digit.
+// endOfDigits returns the end of a run of digits. It includes one trailing X, which can be the check character of an
+// identity number.
 func endOfDigits(text []byte, at int) int {
 	for at < len(text) && isDigit(text[at]) {
 		at++
 	}
-	if at < len(text) && text[at]|0x20 == 'x' {
+	if at < len(text) && (text[at] == 'x' || text[at] == 'X') {
 		at++
 	}
 	return at
 }
 
-// endOfGroups returns the end of a grouped number whose first group is text[from:to], or 0.
+// endOfGroups returns the end of a grouped number whose first group is text[from:to]. It returns 0 if the text there
+// matches none of the groupings.
 func endOfGroups(text []byte, from, to int) int {
-	if to == len(text) || text[to] != ' ' && text[to] != '-' {
+	if to == len(text) {
+		return 0
+	}
+	separator := text[to]
+	if separator != ' ' && separator != '-' {
 		return 0
 	}
 next:
@@ -89,8 +101,9 @@ next:
 		}
 		end := to
 		for _, size := range sizes[1:] {
-			if end == len(text) || text[end] != text[to] || !isDigit(text[end-1]) ||
-				endOfDigits(text, end+1) != end+1+size {
+			// Every group follows the same separator, and only the last group may end in X.
+			hasSeparator := end < len(text) && text[end] == separator && isDigit(text[end-1])
+			if !hasSeparator || endOfDigits(text, end+1) != end+1+size {
 				continue next
 			}
 			end += 1 + size
@@ -103,13 +116,22 @@ next:
 // isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.
 func isStandalone(text []byte, from, to int) bool {
 	before, after := text[:from], text[to:]
-	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) ||
-		bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2]) {
+	if from > 0 && (isLetter(text[from-1]) || isDigit(text[from-1])) {
 		return false
 	}
-	if bytes.HasPrefix(after, []byte("元")) {
+	followsDecimalPoint := bytes.HasSuffix(before, []byte(".")) && from > 1 && isDigit(text[from-2])
+	if followsDecimalPoint {
 		return false
 	}
-	return len(after) == 0 ||
-		!isLetter(after[0]) && !isDigit(after[0]) && (after[0] != '.' || len(after) == 1 || !isDigit(after[1]))
+	if bytes.HasPrefix(after, []byte("元")) { // yuan
+		return false
+	}
+	if len(after) == 0 {
+		return true
+	}
+	if isLetter(after[0]) || isDigit(after[0]) {
+		return false
+	}
+	hasFraction := after[0] == '.' && len(after) > 1 && isDigit(after[1])
+	return !hasFraction
 }

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/text/width"
 )
 
-// Plain converts a server's response into text for Find. It decodes GB 18030 and UTF-16, and resolves JSON escapes and
-// full-width digits. Markup is reduced to a line for each row or paragraph, with tabs between cells. It may return body
-// itself.
+// Plain converts a server's response into text in which Find can search for personal data. It decodes GB 18030 and
+// UTF-16, and resolves JSON escapes and full-width digits. Markup is reduced to a line for each row or paragraph, with
+// tabs between cells. It may return body itself.
 func Plain(body []byte) []byte {
 	if enc := Encoding(body); enc != encoding.Nop {
 		if decoded, err := enc.NewDecoder().Bytes(body); err == nil {
@@ -25,24 +25,26 @@ func Plain(body []byte) []byte {
 	if bytes.HasPrefix(bytes.TrimLeft(body, " \t\r\n\ufeff"), []byte("<")) {
 		body = flatten(body)
 	}
-	// A full-width 1 is the sign that digits need folding to ASCII.
+	// Convert full-width characters to ASCII, but only if the text has a full-width 1. That digit serves as a cheap
+	// sign that numbers are written in full width.
 	if bytes.Contains(body, []byte("１")) {
 		body = width.Fold.Bytes(body)
 	}
 	return normalizeCheckX(unescape(body))
 }
 
-// normalizeCheckX fixes identity card numbers whose final X was typed as a similar symbol.
+// normalizeCheckX repairs Chinese identity card numbers, which are 17 digits and a check character, if the check
+// character X was typed as a similar symbol.
 func normalizeCheckX(text []byte) []byte {
-	const digits = 17
-	for _, sign := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
-		if !bytes.Contains(text, sign) {
+	const digitsBeforeX = 17
+	for _, lookalike := range [][]byte{[]byte("×"), []byte("Ⅹ"), []byte("Ｘ")} {
+		if !bytes.Contains(text, lookalike) {
 			continue
 		}
 		out := make([]byte, 0, len(text))
-		for part := range bytes.SplitAfterSeq(text, sign) {
-			if before, ok := bytes.CutSuffix(part,
-				sign); ok && len(before)-len(bytes.TrimRight(before, "0123456789")) == digits {
+		for part := range bytes.SplitAfterSeq(text, lookalike) {
+			before, endsInLookalike := bytes.CutSuffix(part, lookalike)
+			if endsInLookalike && countTrailingDigits(before) == digitsBeforeX {
 				out = append(append(out, before...), 'X')
 			} else {
 				out = append(out, part...)
@@ -51,6 +53,10 @@ func normalizeCheckX(text []byte) []byte {
 		text = out
 	}
 	return text
+}
+
+func countTrailingDigits(text []byte) int {
+	return len(text) - len(bytes.TrimRight(text, "0123456789"))
 }
 
 // Encoding guesses the encoding of a text from all of it or its beginning. It returns encoding.Nop for UTF-8, even with
@@ -62,6 +68,8 @@ func Encoding(text []byte) encoding.Encoding {
 	if utf8.Valid(text) {
 		return encoding.Nop
 	}
+	// Each valid character of three or more bytes, such as a Chinese one, counts for UTF-8. Each invalid byte counts
+	// double against it.
 	utf8Score := 0
 	for utf8.FullRune(text) {
 		r, size := utf8.DecodeRune(text)
@@ -83,16 +91,18 @@ func unescape(text []byte) []byte {
 	var out []byte
 	for {
 		before, after, _ := bytes.Cut(text, []byte(`\`))
+		// There is no further escape. out is still nil if the text had none at all.
 		if len(after) == 0 {
 			if out == nil {
 				return text
 			}
 			return append(out, text...)
 		}
-		// Take as many bytes as the longest supported escape. tail is the part of them that the escape does not use.
+		// Take as many bytes as the longest supported escape has. UnquoteChar decodes one escape, and returns the
+		// remaining bytes as tail.
 		escape := string(text[len(before):min(len(text), len(before)+len(`\u0000`))])
 		r, _, tail, err := strconv.UnquoteChar(escape, '"')
-		if err != nil || isDigit(after[0]) { // a digit is not an octal escape, as in D:\13912345678
+		if err != nil || isDigit(after[0]) { // a backslash before a digit is literal, as in the path D:\13912345678
 			r = '\\'
 			tail = escape[1:]
 		}
@@ -106,19 +116,20 @@ func unescape(text []byte) []byte {
 func flatten(markup []byte) []byte {
 	out := make([]byte, 0, len(markup)/2)
 	inCell := false
+	// cells writes the tabs and newlines of the current table, and keeps its columns aligned when cells are merged.
 	var cells table
-	z := html.NewTokenizer(bytes.NewReader(markup))
-	z.AllowCDATA(true)
-	for token := z.Next(); token != html.ErrorToken; token = z.Next() {
+	tokenizer := html.NewTokenizer(bytes.NewReader(markup))
+	tokenizer.AllowCDATA(true)
+	for token := tokenizer.Next(); token != html.ErrorToken; token = tokenizer.Next() {
 		if token == html.TextToken || token == html.CommentToken {
-			text := z.Text()
+			text := tokenizer.Text()
 			if inCell {
 				text = bytes.Join(bytes.Fields(text), []byte(" "))
 			}
 			out = append(out, text...)
 			continue
 		}
-		name, hasAttr := z.TagName()
+		name, hasAttr := tokenizer.TagName()
 		opens := token != html.EndTagToken
 		switch tag := atom.Lookup(name); tag {
 		case atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font:
@@ -131,25 +142,31 @@ func flatten(markup []byte) []byte {
 			}
 		case atom.Td, atom.Th:
 			if opens {
-				out = cells.cell(out, z, hasAttr)
+				out = cells.cell(out, tokenizer, hasAttr)
 			}
 			inCell = true
 		default:
 			// tag is 0 for an element that HTML does not define, which is taken for XML.
-			if inCell || tag == 0 || tag == atom.A {
+			isXML := tag == 0
+			if inCell || isXML || tag == atom.A {
 				out = append(out, ' ')
 			} else {
 				out = append(out, '\n')
 			}
-			if tag == 0 && opens && !inCell { // XML: the element's name is the label
-				out = append(append(append(out, '<'), name...), '>')
+			if isXML && opens && !inCell { // keep an XML element's name, which labels its value
+				out = append(out, '<')
+				out = append(out, name...)
+				out = append(out, '>')
 			}
 			// Keep all attributes of an XML element, and the name and value of an HTML input.
-			for hasAttr && (tag == 0 || tag == atom.Input) {
+			for hasAttr && (isXML || tag == atom.Input) {
 				var key, value []byte
-				key, value, hasAttr = z.TagAttr()
-				if tag == 0 || string(key) == "name" || string(key) == "value" {
-					out = append(append(append(append(out, key...), '='), value...), ' ')
+				key, value, hasAttr = tokenizer.TagAttr()
+				if isXML || string(key) == "name" || string(key) == "value" {
+					out = append(out, key...)
+					out = append(out, '=')
+					out = append(out, value...)
+					out = append(out, ' ')
 				}
 			}
 		}

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// Machine is an asset from an attacker's point of view.
+// Machine is an asset from an attacker's point of view. Marks holds its properties, such as Important and Compromised.
+// Openings lists its vulnerabilities that can be exploited over the network.
 type Machine struct {
 	Address  netip.Addr // zero for an asset known only by name
 	Marks    Marks
@@ -13,7 +14,8 @@ type Machine struct {
 	Services []Service
 }
 
-// Opening is a vulnerability through which a machine can be compromised over the network.
+// Opening is a vulnerability through which a machine can be compromised over the network. Exposed means that it can be
+// reached from outside the site.
 type Opening struct {
 	ID      string
 	Port    uint16 // 0 means any open port
@@ -29,10 +31,12 @@ type Service struct {
 // These are the ways in which an attacker reaches a machine, and the values of Step.How.
 const (
 	FromOutside = "outside"
+	// IsThere means that the machine is already compromised, so a path can start at it.
 	IsThere     = "fallen"
 	AsClient    = "client"    // the previous machine has been seen to use the vulnerable service
 	AsNeighbour = "neighbour" // both are in one /24 or /64, where traffic is seldom filtered
-	// no vulnerability: the previous machine uses its database or administers it, and so has credentials
+	// WithAccess needs no vulnerability: the previous machine uses this one's database or administers it, and so has
+	// credentials.
 	WithAccess = "access"
 )
 
@@ -59,52 +63,66 @@ func Paths(machines []Machine) (paths [][]Step) {
 	extend := func(path, steps []Step) {
 		for _, s := range steps {
 			if !reached[s.Machine] {
-				reached[s.Machine], queue = true, append(queue, append(slices.Clip(path), s))
+				reached[s.Machine] = true
+				longer := append(slices.Clip(path), s) // Clip makes append copy the path
+				queue = append(queue, longer)
 			}
 		}
 	}
-	for extend(nil, g.entries); len(queue) > 0; queue = queue[1:] {
+	// Search breadth first, starting with the machines at which an attacker can enter.
+	extend(nil, g.entrySteps)
+	for len(queue) > 0 {
 		path := queue[0]
+		queue = queue[1:]
 		m := &machines[path[len(path)-1].Machine]
 		if m.Marks.Has(Important) {
 			paths = append(paths, path)
 		}
 		if len(path) < stepsMax && m.Address.IsValid() {
 			extend(path, g.byClient[m.Address])
-			extend(path, g.bySegment[segment(m.Address)])
-			// Each segment is expanded only once, which keeps the search linear.
-			delete(g.bySegment, segment(m.Address))
+			extend(path, g.bySubnet[subnetOf(m.Address)])
+			// Each subnet is expanded only once, which keeps the search linear.
+			delete(g.bySubnet, subnetOf(m.Address))
 		}
 	}
 	return paths
 }
 
-// graph holds the possible steps, indexed by their starting point.
+// graph holds the possible steps, indexed by their starting point. entrySteps start a path. byClient holds the steps
+// from a client's address to the machines that it uses. bySubnet holds the steps to the vulnerable machines of a
+// subnet.
 type graph struct {
-	entries   []Step
-	byClient  map[netip.Addr][]Step
-	bySegment map[netip.Prefix][]Step
+	entrySteps []Step
+	byClient   map[netip.Addr][]Step
+	bySubnet   map[netip.Prefix][]Step
 }
 
 func newGraph(machines []Machine) graph {
-	g := graph{byClient: map[netip.Addr][]Step{}, bySegment: map[netip.Prefix][]Step{}}
+	g := graph{byClient: map[netip.Addr][]Step{}, bySubnet: map[netip.Prefix][]Step{}}
 	for i, m := range machines {
 		if at := slices.IndexFunc(m.Openings, func(o Opening) bool { return o.Exposed }); at >= 0 {
-			g.entries = append(g.entries, Step{i, FromOutside, m.Openings[at].Port, m.Openings[at].ID})
+			exposed := m.Openings[at]
+			g.entrySteps = append(g.entrySteps, Step{
+				Machine: i,
+				How:     FromOutside,
+				Port:    exposed.Port,
+				Opening: exposed.ID,
+			})
 		} else if m.Marks.Has(Compromised) {
-			g.entries = append(g.entries, Step{Machine: i, How: IsThere})
+			g.entrySteps = append(g.entrySteps, Step{Machine: i, How: IsThere})
 		}
 		if len(m.Openings) > 0 {
-			subnet := segment(m.Address)
-			g.bySegment[subnet] = append(g.bySegment[subnet], Step{
-				i, AsNeighbour, m.Openings[0].Port, m.Openings[0].ID,
+			subnet := subnetOf(m.Address)
+			g.bySubnet[subnet] = append(g.bySubnet[subnet], Step{
+				Machine: i, How: AsNeighbour, Port: m.Openings[0].Port, Opening: m.Openings[0].ID,
 			})
 		}
+		// A client can take over the machine through a service that is vulnerable, or that is on one of the adminPorts.
+		// Other services give no step.
 		for _, s := range m.Services {
 			step := Step{Machine: i, How: WithAccess, Port: s.Port}
-			if at := slices.IndexFunc(m.Openings, func(o Opening) bool {
-				return o.Port == 0 || o.Port == s.Port
-			}); at >= 0 {
+			affectsService := func(o Opening) bool { return o.Port == 0 || o.Port == s.Port }
+			if at := slices.IndexFunc(m.Openings, affectsService); at >= 0 {
 				step.How = AsClient
 				step.Opening = m.Openings[at].ID
 			} else if !slices.Contains(adminPorts, s.Port) {
@@ -118,7 +136,7 @@ func newGraph(machines []Machine) graph {
 	return g
 }
 
-func segment(a netip.Addr) netip.Prefix {
+func subnetOf(a netip.Addr) netip.Prefix {
 	if a.Is4() {
 		return netip.PrefixFrom(a, 24).Masked()
 	}

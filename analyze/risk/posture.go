@@ -8,7 +8,7 @@ import (
 // Marks is a bit set of an asset's properties.
 type Marks uint16
 
-// These are the properties of an asset. Their external names are in markNames.
+// These are the properties of an asset. A unit is the organization that is responsible for an asset.
 const (
 	Important Marks = 1 << iota
 	HoldsData
@@ -27,6 +27,8 @@ const (
 	Overdue // has an overdue ticket
 )
 
+// markNames holds the external name of each mark, in bit order. Some differ from the Go names: "surveyed" is Scanned,
+// "weak" is Vulnerable, "fallen" is Compromised, "unanswered" is AlertUnclaimed, and "untended" is VulnUnticketed.
 var markNames = []string{
 	"important", "data", "unregistered", "unowned", "exposed", "surveyed",
 	"weak", "exploitable", "reachable", "attacked", "fallen", "unanswered",
@@ -54,7 +56,9 @@ func (m Marks) Names() []string {
 	return names
 }
 
-// ThreatGrade grades how often the asset can expect to be attacked, from 2 to 5. A compromised asset has 5.
+// ThreatGrade grades how often the asset can expect to be attacked, from 2 to 5. A compromised asset has 5. Otherwise
+// the grade rises by one for each of three reasons: the asset is exposed or reachable, it is exploitable, or it was
+// attacked.
 func (m Marks) ThreatGrade() int {
 	if m.Has(Compromised) {
 		return 5
@@ -68,35 +72,41 @@ func (m Marks) ThreatGrade() int {
 	return grade
 }
 
-// measure is a proportion of assets that costs points. Its denominator is the assets that have all the marks in among.
-// Its numerator is those of them that also have all the marks in with, and none in without.
+// measure is a proportion of assets that lowers the posture score. The score has five parts, such as "threat" and
+// "data", and each measure belongs to one part.
+//
+// The denominator is the number of assets that have all the marks in population. The numerator counts those of them
+// that also have all the marks in required, and none in excluded.
 type measure struct {
-	part, name           string
-	among, with, without Marks
-	points               int // the most that it can cost, out of its part's 100
+	part, name                     string
+	population, required, excluded Marks
+	points                         int // the most that it can cost, out of its part's 100
 }
 
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
-// The columns are part, name, among, with, without and points.
+// The measures of one part must be adjacent.
 var measures = []measure{
-	{"threat", "attacked", 0, Attacked, 0, 30},
-	{"threat", "targeted", 0, Attacked | Vulnerable, 0, 30},
-	{"threat", "fallen", 0, Compromised, 0, 40},
-	{"asset", "unregistered", 0, Unregistered, 0, 40},
-	{"asset", "unowned", 0, Unowned, 0, 20},
-	{"asset", "important_reachable", Important, Reachable, 0, 40},
-	{"weakness", "unsurveyed", 0, 0, Scanned, 40},
-	{"weakness", "surveyed_weak", Scanned, Vulnerable, 0, 30},
-	{"weakness", "surveyed_exploitable", Scanned, Exploitable, 0, 30},
-	{"data", "data_exposed", HoldsData, Exposed, 0, 30},
-	{"data", "data_weak", HoldsData, Vulnerable, 0, 40},
-	{"data", "data_attacked", HoldsData, Attacked, 0, 30},
-	{"response", "unanswered", Attacked, AlertUnclaimed, 0, 40},
-	{"response", "untended", Vulnerable, VulnUnticketed, 0, 30},
-	{"response", "overdue", Ticketed, Overdue, 0, 30},
+	{part: "threat", name: "attacked", required: Attacked, points: 30},
+	{part: "threat", name: "targeted", required: Attacked | Vulnerable, points: 30},
+	{part: "threat", name: "fallen", required: Compromised, points: 40},
+	{part: "asset", name: "unregistered", required: Unregistered, points: 40},
+	{part: "asset", name: "unowned", required: Unowned, points: 20},
+	{part: "asset", name: "important_reachable", population: Important, required: Reachable, points: 40},
+	{part: "weakness", name: "unsurveyed", excluded: Scanned, points: 40},
+	{part: "weakness", name: "surveyed_weak", population: Scanned, required: Vulnerable, points: 30},
+	{part: "weakness", name: "surveyed_exploitable", population: Scanned, required: Exploitable, points: 30},
+	{part: "data", name: "data_exposed", population: HoldsData, required: Exposed, points: 30},
+	{part: "data", name: "data_weak", population: HoldsData, required: Vulnerable, points: 40},
+	{part: "data", name: "data_attacked", population: HoldsData, required: Attacked, points: 30},
+	{part: "response", name: "unanswered", population: Attacked, required: AlertUnclaimed, points: 40},
+	{part: "response", name: "untended", population: Vulnerable, required: VulnUnticketed, points: 30},
+	{part: "response", name: "overdue", population: Ticketed, required: Overdue, points: 30},
 }
 
-func (m measure) counts(marks Marks) bool { return marks.Has(m.among|m.with) && marks&m.without == 0 }
+// counts reports whether an asset with these marks belongs to the measure's numerator.
+func (m measure) counts(marks Marks) bool {
+	return marks.Has(m.population|m.required) && marks&m.excluded == 0
+}
 
 // Selector returns a predicate for the assets that the named measure counts, or that have the named mark. For "" it
 // accepts all.
@@ -105,13 +115,13 @@ func Selector(name string) (selects func(Marks) bool, known bool) {
 		return measures[i].counts, true
 	}
 	if i := slices.Index(markNames, name); i >= 0 {
-		return measure{with: 1 << i}.counts, true
+		return measure{required: 1 << i}.counts, true
 	}
 	return measure{}.counts, name == ""
 }
 
-// Census counts assets by their marks. A city's census is the sum of its counties'. It is stored, so new marks may only
-// be appended.
+// Census counts assets by their marks. A site's census is the sum of those of the sites below it, as a city's is of its
+// counties'. A census is stored, so the bits of existing marks must not change, and new marks may only be appended.
 type Census map[Marks]int
 
 // Add adds the counts of another census.
@@ -122,7 +132,7 @@ func (c Census) Add(other Census) {
 }
 
 // Count returns the number of assets that have all the given marks.
-func (c Census) Count(all Marks) int { return c.count(measure{with: all}) }
+func (c Census) Count(all Marks) int { return c.count(measure{required: all}) }
 
 func (c Census) count(m measure) (sum int) {
 	for marks, n := range c {
@@ -163,19 +173,21 @@ type Input struct {
 // thousand. The square root of each proportion is used, so that one compromised machine in a hundred is visible, and
 // the worst county still gains from each fix.
 func (c Census) Posture() Posture {
-	p := Posture{Assets: c.Count(0)}
+	p := Posture{Assets: c.Count(0)} // no marks are required, so this counts all assets
 	for i, m := range measures {
 		if i == 0 || m.part != measures[i-1].part {
 			p.Parts = append(p.Parts, Part{Name: m.part})
 		}
-		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.among), Points: m.points}
+		in := Input{Name: m.name, Count: c.count(m), Among: c.Count(m.population), Points: m.points}
 		if in.Among > 0 {
-			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(float64(in.Count)/float64(in.Among))) / 10
+			proportion := float64(in.Count) / float64(in.Among)
+			in.Lost = math.Round(10*float64(m.points)*math.Sqrt(proportion)) / 10 // rounded to one decimal
 		}
 		part := &p.Parts[len(p.Parts)-1]
 		part.Inputs = append(part.Inputs, in)
 	}
-	var sum, scored float64
+	// Score each part that has an applicable input. The overall score is the mean of these.
+	var sum, scoredParts float64
 	for i, part := range p.Parts {
 		var points, lost float64
 		for _, in := range part.Inputs {
@@ -188,11 +200,11 @@ func (c Census) Posture() Posture {
 			score := math.Round(100 * (points - lost) / points)
 			p.Parts[i].Score = new(int(score))
 			sum = sum + score
-			scored = scored + 1
+			scoredParts = scoredParts + 1
 		}
 	}
-	if scored > 0 {
-		p.Score = new(int(math.Round(sum / scored)))
+	if scoredParts > 0 {
+		p.Score = new(int(math.Round(sum / scoredParts)))
 	}
 	return p
 }

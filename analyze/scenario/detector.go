@@ -22,58 +22,65 @@ type Detector struct {
 	site  Site
 	model *dnswatch.Model
 	set   *sigma.Set
-	steps []*activeStep // by the number of their rule in set
+	steps []*activeStep // indexed by the number of each step's rule in set
 }
 
-// activeStep is a step of a scenario together with its runtime state. For each key, such as an address or account, its
-// table holds a gauge, which accumulates matching events until it triggers.
+// activeStep is a step of a scenario together with its runtime state. Events are grouped by a key, such as an address
+// or account. For each key, the step's table holds a gauge, which accumulates matching events until it triggers. The
+// key has then completed the step.
 type activeStep struct {
 	*table
-	scenario *Scenario
-	step     *step
-	previous *table // of the previous step; nil for the first
-	idleTTL  time.Duration
-	maxKeys  int
+	scenario      *Scenario
+	step          *step
+	previousTable *table // the table of the scenario's previous step; nil for the first step
+	idleTTL       time.Duration
+	maxKeys       int
 
+	// These are the Memory's counters of evicted keys, and of logs that were dated long before their key's newest
+	// event.
 	evicted, backdated *atomic.Uint64
 }
 
-// NewDetector returns a detector that runs the scenarios, including those that are off, with the gauges that m has for
-// them. m drops the gauges of all other scenarios.
-func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, m *Memory) *Detector {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+// NewDetector returns a detector that runs all the given scenarios, even disabled ones; use [Enabled] to filter them
+// first. The scenarios continue with the gauges that memory already holds for them. The gauges of all other scenarios
+// are dropped from memory.
+func NewDetector(scenarios []*Scenario, site Site, model *dnswatch.Model, memory *Memory) *Detector {
+	memory.mu.Lock()
+	defer memory.mu.Unlock()
 	d := &Detector{site: site, model: model}
 	tables := map[string]*table{}
 	for _, s := range scenarios {
 		var previousTable *table
 		for i, st := range s.steps {
-			t := cmp.Or(m.tables[s.id(i)], newTable(st.gauge))
+			t := cmp.Or(memory.tables[s.id(i)], newTable(st.gauge))
 			d.steps = append(d.steps, &activeStep{
-				table:     t,
-				scenario:  s,
-				step:      st,
-				previous:  previousTable,
-				idleTTL:   st.idleTTL(),
-				evicted:   &m.evicted,
-				backdated: &m.backdated,
+				table:         t,
+				scenario:      s,
+				step:          st,
+				previousTable: previousTable,
+				idleTTL:       st.idleTTL(),
+				evicted:       &memory.evicted,
+				backdated:     &memory.backdated,
 			})
 			tables[s.id(i)] = t
 			previousTable = t
 		}
 	}
-	slices.Reverse(d.steps) // later steps first, so that one event never completes two
+	slices.Reverse(d.steps) // Later steps come first, so that one event never completes two consecutive steps.
 	var matches []*rule.Expr
 	for _, as := range d.steps {
-		// The steps share the key limit equally, and none gets more than 1/stepShare of it.
-		as.maxKeys, matches = max(cmp.Or(m.KeysMax, keysMax)/max(len(d.steps), stepShare), 1),
-			append(matches, as.step.match)
+		// The steps share the limit on keys equally. The limit is divided into at least stepShare shares, so that one
+		// step never gets a large part of it.
+		totalKeys := cmp.Or(memory.KeysMax, keysMax)
+		shares := max(len(d.steps), stepShare)
+		as.maxKeys = max(totalKeys/shares, 1)
+		matches = append(matches, as.step.match)
 	}
-	m.tables, d.set = tables, sigma.SetOf(matches)
+	memory.tables, d.set = tables, sigma.SetOf(matches)
 	return d
 }
 
-// Enabled returns the scenarios that are not off.
+// Enabled returns the scenarios that are not disabled. Off holds the reason why a scenario is disabled.
 func Enabled(scenarios []*Scenario) []*Scenario {
 	return slices.DeleteFunc(slices.Clone(scenarios), func(s *Scenario) bool { return s.Off != "" })
 }
@@ -103,54 +110,65 @@ func (ev *evaluator) Event(e *event.Event) {
 	ev.current.setEvent(e)
 	ev.matcher.Evaluate(e, func(r *sigma.Rule) {
 		as := ev.steps[r.Number]
-		if completed := as.observe(&ev.current); completed != nil && as.step.last {
+		if completed := as.observe(&ev.current); completed != nil && as.step.isLast {
 			ev.emit(as.alert(&ev.current, completed))
 		}
 	})
 }
 
-// observe adds a matching event to the gauge of its key, and returns the completion if the gauge triggers.
+// observe adds a matching event to the gauge of its key. If the gauge triggers, observe returns the record that the key
+// has completed this step. Otherwise it returns nil.
 func (as *activeStep) observe(view *eventView) *completion {
 	key := as.step.key(view)
 	if key == "" {
 		return nil
 	}
-	previous := &completion{}
-	if as.previous != nil {
-		previous = as.previous.findCompletion(key, view.at, as.scenario.within)
-		if previous == nil {
+	// Any step but the first counts an event only if the key has completed the previous step recently enough.
+	previousCompletion := &completion{}
+	if as.previousTable != nil {
+		previousCompletion = as.previousTable.findCompletion(key, view.at, as.scenario.maxStepInterval)
+		if previousCompletion == nil {
 			return nil
 		}
 	}
 	as.mu.Lock()
 	defer as.mu.Unlock()
-	state := as.find(key, view.at)
+	state := as.findOrCreateKey(key, view.at)
 	// One event may stand for several identical ones.
 	state.count += sigma.Repeats(view.Event)
-	// A log that is dated long before the key's newest event is counted in a separate state.
-	state = as.trackFor(state, view)
+	// A log that is dated long before the key's newest event is counted in a separate state, so that it cannot reset
+	// the key's gauge.
+	state = as.stateForEvent(state, view)
+	// Remember the sequence numbers of the latest events, as evidence for the alert.
 	if view.Sequence != 0 {
-		state.events = append(newest(state.events, as.step.maxEvidence()-1), view.Sequence)
+		state.events = append(keepLast(state.events, as.step.maxEvidence()-1), view.Sequence)
 	}
 	reason := state.gauge.add(as.step, view)
 	// Stop if the gauge did not trigger, or if this key raised an alert within the scenario's quiet period.
-	if reason == nil ||
-		as.step.last && state.completed != nil && state.seen.Sub(state.completed.at).Abs() < as.scenario.quiet {
+	if reason == nil {
 		return nil
 	}
-	state.completed = &completion{
-		view.earliest(),
-		state.seen,
-		append(slices.Clone(previous.reasons), *reason),
-		newest(slices.Concat(previous.events, state.events), alert.EventsMax),
+	alertedBefore := as.step.isLast && state.lastCompletion != nil
+	if alertedBefore && state.lastSeen.Sub(state.lastCompletion.keyLastSeen).Abs() < as.scenario.suppressFor {
+		return nil
 	}
-	return state.completed
+	state.lastCompletion = &completion{
+		triggeredAt: view.earliest(),
+		keyLastSeen: state.lastSeen,
+		reasons:     append(slices.Clone(previousCompletion.reasons), *reason),
+		events:      keepLast(slices.Concat(previousCompletion.events, state.events), alert.EventsMax),
+	}
+	return state.lastCompletion
 }
 
-// newest returns the last n elements of events. It modifies events.
-func newest(events []uint64, n int) []uint64 { return slices.Delete(events, 0, max(0, len(events)-n)) }
+// keepLast returns the last n elements of events. It modifies events.
+func keepLast(events []uint64, n int) []uint64 {
+	return slices.Delete(events, 0, max(0, len(events)-n))
+}
 
-// maxEvidence returns how many of its latest events a step contributes to the alert.
+// maxEvidence returns how many of its latest events a step contributes to the alert. That depends on the kind of gauge:
+// "once" triggers on any event, "habit" on one event with an unusual value, and "bucket" is a leaky bucket that
+// triggers at st.count events.
 func (st *step) maxEvidence() int {
 	if st.gauge == "once" || st.gauge == "habit" {
 		return 1
@@ -161,12 +179,13 @@ func (st *step) maxEvidence() int {
 	return alert.EventsMax / 2
 }
 
-// key returns the key under which an event counts, or "" if it does not count.
+// key returns the key under which an event counts. The key consists of the values of st.keyFields, shortened and in
+// lower case. It is "" if the event does not count, because it has the wrong direction or lacks one of the fields.
 func (st *step) key(view *eventView) (key string) {
 	if st.direction != "" && st.direction != view.direction() {
 		return ""
 	}
-	for _, f := range st.by {
+	for _, f := range st.keyFields {
 		value := f.value(view)
 		if value == "" {
 			return ""
@@ -184,40 +203,43 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 	a.Msg = sc.Title
 	a.Class = Name
 	a.Grade = sc.Level
-	a.Severity = max(int(sc.Level)-1, 1)
-	a.Time, a.First, a.Last, a.Entity, a.Events = view.at, view.at, view.at, as.step.entity(view),
-		slices.Clone(completed.events)
+	a.Severity = max(int(sc.Level)-1, 1) // Suricata's scale: 1 for critical and high, 2 for medium, 3 for low
+	a.Time, a.First, a.Last = view.at, view.at, view.at
+	a.Entity = as.step.entity(view)
+	a.Events = slices.Clone(completed.events)
 	a.Metadata = map[string][]string{}
 	a.Target = sc.Target
 	a.Outcome = sc.Outcome
-	label := func(name, value string) {
+	addLabel := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
 		}
 	}
-	label("title_zh", sc.TitleZH)
-	label(correlate.LabelStage, string(sc.Stage))
+	addLabel("title_zh", sc.TitleZH)
+	addLabel(correlate.LabelStage, string(sc.Stage))
 	for _, technique := range sc.Techniques {
-		label(correlate.LabelTechnique, technique)
+		addLabel(correlate.LabelTechnique, technique)
 	}
 	for _, r := range completed.reasons {
-		label(LabelWhy, r.en)
-		label(LabelWhyZH, r.zh)
+		addLabel(LabelWhy, r.en)
+		addLabel(LabelWhyZH, r.zh)
 	}
 	return a
 }
 
-// entity names the host, and the parts of the key other than the alert's endpoints. Values are written exactly as in
-// the event, because masking looks for them in that form.
+// entity returns the subject of the alert. It consists of the host and those key fields that the alert does not already
+// show, as it does its source and destination. The values are written as in the event, rather than in lower case as in
+// the key, because the masking of personal data searches for them in that form.
 func (st *step) entity(view *eventView) string {
 	var parts []string
 	if host := view.host(); host != "" {
 		parts = append(parts, "host:"+clip(host))
 	}
-	for _, f := range st.by {
-		if !slices.Contains([]string{
+	for _, f := range st.keyFields {
+		omitted := slices.Contains([]string{
 			"source.ip", "source.port", "destination.ip", "destination.port", "target", "host.name", "dns.id",
-		}, f.name) {
+		}, f.name)
+		if !omitted {
 			parts = append(parts, strings.TrimSuffix(f.name, ".name")+":"+clip(f.read(view)))
 		}
 	}

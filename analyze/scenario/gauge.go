@@ -31,8 +31,8 @@ func newReason(en, zh string, args ...any) *reason {
 // baselineTTL is how long the baseline of an inactive key is kept.
 const baselineTTL = 180 * 24 * time.Hour
 
-// gauges lists all kinds of gauge, and how long each keeps its state without events. For a bucket, that follows from
-// its leak rate.
+// gauges lists all kinds of gauge, by the name that scenarios use. keep is how long a gauge keeps its state without
+// events. A bucket has no such value, because idleTTL computes it from the leak rate.
 var gauges = map[string]struct {
 	make   func() gauge
 	keep   time.Duration
@@ -40,7 +40,7 @@ var gauges = map[string]struct {
 }{
 	"once":      {make: func() gauge { return once{} }},
 	"bucket":    {make: func() gauge { return &bucket{} }},
-	"rhythm":    {make: func() gauge { return &rhythm{} }, keep: maxInterval},
+	"rhythm":    {make: func() gauge { return &periodicity{} }, keep: maxInterval},
 	"habit":     {make: func() gauge { return &habit{} }, keep: baselineTTL, learns: true},
 	"volume":    {make: func() gauge { return &volume{} }, keep: baselineTTL, learns: true},
 	"generated": {make: func() gauge { return &generated{} }, keep: dnswatch.Span},
@@ -51,7 +51,9 @@ var gauges = map[string]struct {
 
 // idleTTL returns how long the gauge of a key is kept after its last event.
 func (st *step) idleTTL() time.Duration {
-	return max(gauges[st.gauge].keep, time.Duration(min(float64(st.count)*float64(st.leak), float64(baselineTTL))))
+	// A full bucket drains in count leak intervals. The product is a float64, so that it cannot overflow.
+	drainTime := min(float64(st.count)*float64(st.leakInterval), float64(baselineTTL))
+	return max(gauges[st.gauge].keep, time.Duration(drainTime))
 }
 
 // once triggers on every event.
@@ -59,40 +61,44 @@ type once struct{}
 
 func (once) add(*step, *eventView) *reason { return &reason{} }
 
-// lateMax is how late an event may arrive. An earlier timestamp means that a clock was reset.
-const lateMax = time.Hour
+// maxEventDelay is how late an event may arrive. An earlier timestamp means that a clock was reset.
+const maxEventDelay = time.Hour
 
-// bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval.
+// bucket is a leaky bucket. Each event adds a drop, and one drop drains in each leak interval. The gauge triggers when
+// level, the number of drops in the bucket, reaches the step's count. events counts all drops added since fillingSince,
+// including those that have drained.
 type bucket struct {
-	level, events int
-	since, leaked time.Time
-	values        []uint32 // hashes of distinct values, oldest first
+	level, events          int
+	fillingSince, lastLeak time.Time
+	values                 []uint32 // hashes of distinct values, oldest first
 }
 
-func (b *bucket) add(st *step, s *eventView) *reason {
-	if s.Time == 0 && s.Ingest == 0 { // lines of a file without timestamps are not simultaneous
+func (b *bucket) add(st *step, view *eventView) *reason {
+	// without timestamps, events cannot be shown to be close in time, so they do not add up
+	if view.Time == 0 && view.Ingest == 0 {
 		b.level = 0
 	}
-	switch passed := s.at.Sub(b.leaked); {
+	switch passed := view.at.Sub(b.lastLeak); {
 	// The bucket is empty, or has drained completely.
-	case b.level == 0 || int(passed/st.leak) >= b.level:
-		*b = bucket{since: s.at, leaked: s.at}
+	case b.level == 0 || int(passed/st.leakInterval) >= b.level:
+		*b = bucket{fillingSince: view.at, lastLeak: view.at}
 	case passed > 0:
-		drops := int(passed / st.leak)
+		drops := int(passed / st.leakInterval)
 		b.level = b.level - drops
-		b.leaked = b.leaked.Add(passed.Truncate(st.leak))
+		b.lastLeak = b.lastLeak.Add(passed.Truncate(st.leakInterval))
 		b.values = b.values[min(drops, len(b.values)):]
 	// The clock was set back. Keep the level and restart the timing.
-	case passed < -lateMax:
-		b.since = s.at
-		b.leaked = s.at
+	case passed < -maxEventDelay:
+		b.fillingSince = view.at
+		b.lastLeak = view.at
 	}
-	// An event adds as many drops as the repetitions that it stands for. If the step names a field (of), only a new
-	// value of that field adds a drop.
-	drops := sigma.Repeats(s.Event)
-	if st.of.read != nil {
+	// An event normally adds one drop for each repetition that it stands for, as in "message repeated 5 times". If the
+	// step names a field to measure, measuredField.read is set, and the bucket counts the distinct values of that field
+	// instead.
+	drops := sigma.Repeats(view.Event)
+	if st.measuredField.read != nil {
 		drops = 1
-		value := st.of.value(s)
+		value := st.measuredField.value(view)
 		sum := crc32.ChecksumIEEE([]byte(value))
 		if value == "" || slices.Contains(b.values, sum) {
 			return nil
@@ -105,47 +111,51 @@ func (b *bucket) add(st *step, s *eventView) *reason {
 		return nil
 	}
 	b.level = 0
-	took := max(s.at.Sub(b.since).Round(time.Second), time.Second)
-	if st.of.read != nil {
-		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.of)
+	took := max(view.at.Sub(b.fillingSince).Round(time.Second), time.Second)
+	if st.measuredField.read != nil {
+		return newReason("%[2]d different %[3]s in %[1]s", "%s 内出现 %d 个不同的 %s", took, b.events, st.measuredField)
 	}
 	return newReason("%[2]d times in %[1]s", "%s 内发生 %d 次", took, b.events)
 }
 
 const (
 	minInterval, maxInterval = 3 * time.Second, 2 * time.Hour
-	// jitter is the fraction of their median by which nine intervals in ten may deviate.
+	// jitter is how far an interval may deviate from the median interval, as a fraction of that median. Nine intervals
+	// in ten must stay within it.
 	jitter = 0.3
 )
 
-// rhythm detects periodic events.
-type rhythm struct {
+// periodicity detects periodic events. It triggers when the intervals between the last st.count events are nearly
+// equal.
+type periodicity struct {
 	last      time.Time
 	intervals []time.Duration
 }
 
-func (r *rhythm) add(st *step, s *eventView) *reason {
-	at := s.at
-	if f := s.Find(event.EventStart); f != nil && f.Type() == event.TypeTime { // a flow is dated by its end
+func (p *periodicity) add(st *step, view *eventView) *reason {
+	at := view.at
+	// use a flow's start, because its event time is its end
+	if f := view.Find(event.EventStart); f != nil && f.Type() == event.TypeTime {
 		at = time.UnixMicro(int64(f.Number()))
 	}
-	switch pause := at.Sub(r.last); {
+	switch pause := at.Sub(p.last); {
 	case pause.Abs() > maxInterval:
-		*r = rhythm{last: at}
+		*p = periodicity{last: at}
 	case pause >= minInterval:
-		r.last, r.intervals = at, append(r.intervals, pause)
+		p.last = at
+		p.intervals = append(p.intervals, pause)
 	case pause > 0: // a burst counts as one event
-		r.last = at
+		p.last = at
 	}
-	if len(r.intervals) < st.count-1 {
+	if len(p.intervals) < st.count-1 {
 		return nil
 	}
-	sorted := slices.Sorted(slices.Values(r.intervals))
-	r.intervals = slices.Delete(r.intervals, 0, 1)
+	sorted := slices.Sorted(slices.Values(p.intervals))
+	p.intervals = slices.Delete(p.intervals, 0, 1)
 	median := sorted[len(sorted)/2]
-	if outliers := slices.DeleteFunc(sorted, func(d time.Duration) bool {
-		return (d - median).Abs().Seconds() <= jitter*median.Seconds()
-	}); len(outliers) > st.count/10 {
+	nearMedian := func(d time.Duration) bool { return (d - median).Abs().Seconds() <= jitter*median.Seconds() }
+	outliers := slices.DeleteFunc(sorted, nearMedian)
+	if len(outliers) > st.count/10 {
 		return nil
 	}
 	return newReason("%d times, about every %s", "连续 %d 次，约每 %s 一次", st.count, median.Round(time.Second))
@@ -154,38 +164,45 @@ func (r *rhythm) add(st *step, s *eventView) *reason {
 // habit detects a value that is unusual for the key, compared with a learnt baseline.
 type habit struct{ baseline.Habit }
 
-func (h *habit) add(st *step, s *eventView) *reason {
-	// For the hour of day, the two hours on either side are passed as neighbouring values.
+func (h *habit) add(st *step, view *eventView) *reason {
+	// For the hour of day, pass the two hours on either side as similar values. An hour that is close to a usual one is
+	// not reported.
 	var near []string
-	if st.of.name == "hour" {
+	if st.measuredField.name == "hour" {
 		for _, d := range []time.Duration{-2, -1, 1, 2} {
-			near = append(near, strconv.Itoa(baseline.Hour(s.at.Add(d*time.Hour))))
+			near = append(near, strconv.Itoa(baseline.Hour(view.at.Add(d*time.Hour))))
 		}
 	}
-	value := st.of.value(s)
-	if value == "" || !h.Add(s.at, st.limits.LearnDays, value, near...) {
+	value := st.measuredField.value(view)
+	if value == "" || !h.Add(view.at, st.limits.LearnDays, value, near...) {
 		return nil
 	}
-	if !st.last && derived[st.of.name] == nil { // masking uses the last step's event, which does not have this value
-		return newReason("an unusual %s", "%s 不合习惯", st.of)
+	// Alerts are masked by looking for the sensitive values of one event, that of the scenario's last step. A value
+	// from an earlier step may not occur in that event, and would then stay unmasked. Such a value is therefore left
+	// out of the reason. Derived fields, which are computed rather than read from the event, are always shown.
+	if !st.isLast && derivedFields[st.measuredField.name] == nil {
+		return newReason("an unusual %s", "%s 不合习惯", st.measuredField)
 	}
-	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.of, clip(st.of.read(s)),
+	// h.Days counts the days with activity, including today. The reason gives the number of earlier days.
+	return newReason("%s %s is not among the habits of %d days", "%s 为 %s，不在此前 %d 天的习惯之内", st.measuredField,
+		clip(st.measuredField.read(view)),
 		h.Days-1)
 }
 
 // volume detects an hourly amount that is far above the learnt baseline, or that drifts upward.
 type volume struct{ baseline.Volume }
 
-func (v *volume) add(st *step, s *eventView) *reason {
+func (v *volume) add(st *step, view *eventView) *reason {
 	amount := 1.0
-	if st.of.read != nil {
-		n, err := strconv.ParseUint(st.of.read(s), 10, 64)
+	if st.measuredField.read != nil {
+		n, err := strconv.ParseUint(st.measuredField.read(view), 10, 64)
 		if err != nil {
 			return nil
 		}
 		amount = float64(n)
 	}
-	switch verdict, found := v.Add(s.at, amount, st.limits); verdict {
+	// found is the measured amount, and v.Usual is the baseline.
+	switch verdict, found := v.Add(view.at, amount, st.limits); verdict {
 	case baseline.Surge:
 		return newReason("%.0f in this hour; the busiest hour of a usual day has %.0f", "本小时已达 %.0f，平日最忙的一小时为 %.0f",
 			found, v.Usual)
@@ -200,15 +217,15 @@ func (v *volume) add(st *step, s *eventView) *reason {
 // generated detects domain names that look algorithmically generated.
 type generated struct{ dnswatch.Generated }
 
-func (g *generated) add(_ *step, s *eventView) *reason {
-	worst, found := g.Add(s.model, s.at, s.domainName())
+func (g *generated) add(_ *step, view *eventView) *reason {
+	worst, found := g.Add(view.model, view.at, view.domainName())
 	if !found {
 		return nil
 	}
 	// dnswatch.Batch is the number of domains that it takes to trigger.
 	r := newReason("%d domains look generated, most of all %s", "%d 个域名像是算法生成的，最明显的是 %s", dnswatch.Batch,
 		worst.Domain())
-	for _, f := range s.model.Reasons(worst) {
+	for _, f := range view.model.Reasons(worst) {
 		r.en = r.en + "; " + f.Name
 		r.zh = r.zh + "；" + f.NameZH
 	}
@@ -218,12 +235,13 @@ func (g *generated) add(_ *step, s *eventView) *reason {
 // tunnel detects data carried in DNS messages.
 type tunnel struct{ dnswatch.Tunnel }
 
-func (t *tunnel) add(_ *step, s *eventView) *reason {
+func (t *tunnel) add(_ *step, view *eventView) *reason {
 	text := ""
-	if kind := s.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
-		text = s.Text(event.DNSAnswersData)
+	if kind := view.Text(event.DNSQuestionType); kind == "TXT" || kind == "NULL" {
+		text = view.Text(event.DNSAnswersData)
 	}
-	if bytes, messages, found := t.Add(s.model, s.newest, s.domainName(), text); found {
+	// view.newest is the time of the newest event with the same key.
+	if bytes, messages, found := t.Add(view.model, view.newest, view.domainName(), text); found {
 		return newReason("%d bytes of data in %d messages", "%[2]d 条报文夹带了 %[1]d 字节数据", bytes, messages)
 	}
 	return nil
@@ -232,12 +250,12 @@ func (t *tunnel) add(_ *step, s *eventView) *reason {
 // flux detects fast-flux domains, whose addresses keep changing.
 type flux struct{ dnswatch.Flux }
 
-func (f *flux) add(_ *step, s *eventView) *reason {
+func (f *flux) add(_ *step, view *eventView) *reason {
 	var ttl time.Duration // without a TTL, only the addresses are evaluated
-	if t := s.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
+	if t := view.Find(event.DNSAnswersTTL); t != nil && t.Type() == event.TypeInt {
 		ttl = time.Duration(min(t.Number(), math.MaxInt32)) * time.Second
 	}
-	if networks, found := f.Add(s.at, s.resolved(), ttl); found {
+	if networks, found := f.Add(view.at, view.resolved(), ttl); found {
 		return newReason("its addresses keep changing, over %d unrelated networks", "解析地址不断变化，分布在 %d 个互不相关的网段",
 			networks)
 	}
@@ -247,9 +265,9 @@ func (f *flux) add(_ *step, s *eventView) *reason {
 // forgery detects a DNS query that receives two conflicting answers.
 type forgery struct{ dnswatch.Forgery }
 
-func (f *forgery) add(_ *step, s *eventView) *reason {
-	addresses := s.resolved()
-	if earlier, found := f.Add(s.at, addresses); found {
+func (f *forgery) add(_ *step, view *eventView) *reason {
+	addresses := view.resolved()
+	if earlier, found := f.Add(view.at, addresses); found {
 		return newReason("answered twice: first %s, then %s", "同一查询收到两个应答：先是 %s，后是 %s", earlier, addresses[0])
 	}
 	return nil

@@ -9,27 +9,29 @@ import (
 	"time"
 )
 
-// Limits on the keys of all steps together. Each takes about 300 bytes, and a few thousand at worst.
+// Limits on the keys of all steps together. A scenario describes an attack as a sequence of steps, each of which
+// selects certain events. A key is the value, such as an address or an account, for which a step accumulates events. A
+// key takes about 300 bytes, and a few kilobytes at worst.
 const (
 	keysMax   = 1 << 19
-	stepShare = 16 // one step gets at most 1/stepShare of them
+	stepShare = 16 // one step may hold at most 1/stepShare of all keys
 )
 
-// Memory holds the gauges of a node: the measurements that each scenario step has accumulated for each key. The zero
-// value is ready to use.
+// Memory holds the gauges of a node. A gauge accumulates the events of one step for one key until it triggers; examples
+// are a leaky bucket and a baseline of normal behaviour. The zero value is ready to use.
 type Memory struct {
-	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means 524,288
+	KeysMax int // limit for all steps together, used by detectors made from now on; 0 means keysMax
 
 	evicted, backdated atomic.Uint64
 
 	mu     sync.Mutex
-	tables map[string]*table // by Scenario.id
+	tables map[string]*table // one table for each step, by the ID of the step
 }
 
 // Evicted returns the number of keys that were dropped because a table was full.
 func (m *Memory) Evicted() uint64 { return m.evicted.Load() }
 
-// Keys is how many keys all steps hold.
+// Keys returns the number of keys in all steps.
 func (m *Memory) Keys() (n int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -41,87 +43,97 @@ func (m *Memory) Keys() (n int) {
 	return n
 }
 
-// Backdated counts, once for each step, the log events that were counted separately because they were dated long before
-// the newest of their key.
+// Backdated returns the number of log events that were dated long before the newest event of their key, and therefore
+// went into a separate gauge. An event counts once for each step that selected it.
 func (m *Memory) Backdated() uint64 { return m.backdated.Load() }
 
 // table holds the keys of one step.
 type table struct {
-	gauge string
+	gaugeKind string
 
-	mu    sync.Mutex
-	keys  map[string]*list.Element
-	order list.List // of *keyState, least recently seen first
+	mu   sync.Mutex
+	keys map[string]*list.Element
+	lru  list.List // of *keyState, least recently seen first
 }
 
-func newTable(gauge string) *table { return &table{gauge: gauge, keys: map[string]*list.Element{}} }
+func newTable(gauge string) *table { return &table{gaugeKind: gauge, keys: map[string]*list.Element{}} }
 
 // keyState is the state of one step for one key.
 type keyState struct {
-	key       string
-	gauge     gauge
-	seen      time.Time
-	count     int         // of its events
-	events    []uint64    // sequence numbers of the latest ones
-	completed *completion // from the last time that its gauge triggered
-	older     *keyState   // for logs that are dated long before seen; it is not saved
+	key            string
+	gauge          gauge
+	lastSeen       time.Time
+	count          int         // number of the key's events; halved by evictKeys
+	events         []uint64    // sequence numbers of the key's latest events
+	lastCompletion *completion // set when the gauge last triggered; nil if it never has
+	backdatedState *keyState   // separate state for logs that are dated long before lastSeen; it is not saved
 }
 
 // completion records that a key has completed a step and all steps before it. It is immutable.
 type completion struct {
-	from    time.Time // time of the event that completed it
-	at      time.Time // time of the key's newest event at that moment
-	reasons []reason
-	events  []uint64
+	triggeredAt time.Time // time of the event that completed the step; the next step must not be earlier
+	keyLastSeen time.Time // time of the key's newest event at completion; the next step's time limit counts from it
+	reasons     []reason
+	events      []uint64
 }
 
-// findCompletion returns a completion of the key that an event at the given time may follow, or nil.
+// findCompletion returns the key's completion of this table's step, if an event at time at may continue the scenario
+// from it. That event must not precede the completion, and must follow it by no more than within. Both the key's main
+// state and its backdatedState are searched. The result is nil if there is no such completion.
 func (t *table) findCompletion(key string, at time.Time, within time.Duration) *completion {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e := t.keys[key]; e != nil {
-		for state := e.Value.(*keyState); state != nil; state = state.older {
-			if state.completed.isFollowedAt(at, within) {
-				return state.completed
+		for state := e.Value.(*keyState); state != nil; state = state.backdatedState {
+			if state.lastCompletion.isFollowedAt(at, within) {
+				return state.lastCompletion
 			}
 		}
 	}
 	return nil
 }
 
-// find returns the state of a key, creating it if necessary. It must be called with mu held.
-func (as *activeStep) find(key string, at time.Time) *keyState {
+// findOrCreateKey returns the state of a key, creating it if necessary. activeStep embeds the table of its step, and
+// the caller must hold that table's mu.
+func (as *activeStep) findOrCreateKey(key string, at time.Time) *keyState {
 	if e := as.keys[key]; e != nil {
-		as.order.MoveToBack(e)
+		as.lru.MoveToBack(e)
 		return e.Value.(*keyState)
 	}
 	as.evictKeys(at)
-	state := &keyState{key: key, gauge: gauges[as.table.gauge].make()}
-	as.keys[key] = as.order.PushBack(state)
+	state := &keyState{key: key, gauge: gauges[as.table.gaugeKind].make()}
+	as.keys[key] = as.lru.PushBack(state)
 	return state
 }
 
-// evictKeys removes idle keys, and others when the table is full. A key with several events gets a second chance at the
-// cost of half its count, so a flood of keys seen only once evicts its own kind before a filling bucket or a baseline.
+// evictKeys removes idle keys, and also active ones when the table is full. An active key with several events is
+// spared: it moves to the back of the queue, and its count is halved. A flood of keys that are seen only once therefore
+// evicts those keys first, rather than keys with a partly filled bucket or a learned baseline.
 func (as *activeStep) evictKeys(at time.Time) {
 	// Remove up to two idle keys on each call, and continue for as long as the table is full.
-	for removed := 0; len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys); {
-		oldest := as.order.Front()
+	removed := 0
+	for len(as.keys) > 0 && (removed < 2 || len(as.keys) >= as.maxKeys) {
+		oldest := as.lru.Front()
 		state := oldest.Value.(*keyState)
-		switch idle := at.Sub(state.seen) > as.idleTTL &&
-			(state.completed == nil || at.Sub(state.completed.at) > max(as.scenario.within, as.scenario.quiet)); {
-		// An idle key is removed below, and does not count as evicted.
-		case idle:
-		case len(as.keys) < as.maxKeys:
-			return
-		case state.count > 1:
-			state.count /= 2
-			as.order.MoveToBack(oldest)
-			continue
-		default:
+		idle := at.Sub(state.lastSeen) > as.idleTTL
+		if idle && state.lastCompletion != nil {
+			// A completion is kept while the next step may follow it, or while it suppresses further alerts.
+			idle = at.Sub(state.lastCompletion.keyLastSeen) > max(as.scenario.maxStepInterval, as.scenario.suppressFor)
+		}
+		if !idle {
+			// An active key is removed only from a full table. Unlike an idle key, it then counts as evicted.
+			if len(as.keys) < as.maxKeys {
+				return
+			}
+			if state.count > 1 {
+				// Spare this key, and examine the next oldest.
+				state.count /= 2
+				as.lru.MoveToBack(oldest)
+				continue
+			}
 			as.evicted.Add(1)
 		}
-		delete(as.keys, as.order.Remove(oldest).(*keyState).key)
+		delete(as.keys, as.lru.Remove(oldest).(*keyState).key)
 		removed++
 	}
 }
@@ -136,7 +148,8 @@ type savedBaseline struct {
 	State json.RawMessage `json:"state"`
 }
 
-// Save returns the baselines, or nil if there are none. They contain personal data.
+// Save returns the baselines, or nil if there are none. Baselines are the only gauges that learn over time, and so the
+// only ones that are saved. They contain personal data.
 func (m *Memory) Save() ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -157,13 +170,18 @@ func (m *Memory) Save() ([]byte, error) {
 func (t *table) save(id string) (all []savedBaseline, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for e := t.order.Front(); e != nil && gauges[t.gauge].learns; e = e.Next() {
+	if !gauges[t.gaugeKind].learns {
+		return nil, nil
+	}
+	for e := t.lru.Front(); e != nil; e = e.Next() {
 		ks := e.Value.(*keyState)
 		state, err := json.Marshal(ks.gauge)
 		if err != nil {
 			return nil, fmt.Errorf("write a baseline of %s: %w", id, err)
 		}
-		all = append(all, savedBaseline{id, t.gauge, ks.key, ks.seen, ks.count, state})
+		all = append(all, savedBaseline{
+			Step: id, Gauge: t.gaugeKind, Key: ks.key, Seen: ks.lastSeen, Count: ks.count, State: state,
+		})
 	}
 	return all, nil
 }
@@ -176,22 +194,23 @@ func (m *Memory) Restore(saved []byte) error {
 	}
 	tables := map[string]*table{}
 	for _, entry := range all {
-		if !gauges[entry.Gauge].learns { // saved by a newer version
+		if !gauges[entry.Gauge].learns { // an unknown kind of gauge, saved by a newer version
 			continue
 		}
 		if tables[entry.Step] == nil {
 			tables[entry.Step] = newTable(entry.Gauge)
 		}
-		t, state := tables[entry.Step], &keyState{
-			key:   entry.Key,
-			gauge: gauges[entry.Gauge].make(),
-			seen:  entry.Seen,
-			count: entry.Count,
+		t := tables[entry.Step]
+		state := &keyState{
+			key:      entry.Key,
+			gauge:    gauges[entry.Gauge].make(),
+			lastSeen: entry.Seen,
+			count:    entry.Count,
 		}
 		if err := json.Unmarshal(entry.State, state.gauge); err != nil {
 			return fmt.Errorf("read a baseline of %s: %w", entry.Step, err)
 		}
-		t.keys[entry.Key] = t.order.PushBack(state)
+		t.keys[entry.Key] = t.lru.PushBack(state)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

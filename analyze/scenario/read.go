@@ -21,18 +21,19 @@ import (
 
 const (
 	// Max is how many scenarios a node runs.
-	Max         = 500
-	fileMax     = 1 << 20
-	listMax     = 8
-	textMax     = 256
-	countMax    = 1_000_000
-	distinctMax = 256 // each value is kept in memory
-	spanMax     = 30 * 24 * time.Hour
+	Max          = 500
+	fileBytesMax = 1 << 20
+	listItemsMax = 8
+	textMax      = 256
+	countMax     = 1_000_000
+	distinctMax  = 256 // limits distinct values per key, as each is kept in memory
+	durationMax  = 30 * 24 * time.Hour
 )
 
-// Read parses the scenarios of a file, one per YAML document. It returns a *rule.Error for each that it rejects.
-func Read(file string, text []byte, options rule.Options) (list []*Scenario, refused []error) {
-	if len(text) > fileMax || !utf8.Valid(text) {
+// Read parses the scenarios of a file, one per YAML document. A scenario detects a sequence of steps over time for one
+// key, such as an address or an account. Read returns a *rule.Error for each scenario that it rejects.
+func Read(file string, text []byte, options rule.Options) (list []*Scenario, rejected []error) {
+	if len(text) > fileBytesMax || !utf8.Valid(text) {
 		return nil, []error{
 			&rule.Error{File: file, Line: 1, Column: 1, Reason: "scenarios are UTF-8, at most 1 MiB a file"},
 		}
@@ -46,14 +47,14 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		if doc.Body == nil {
 			continue
 		}
-		r := reader{&form.Reader{ListMax: listMax}, selections}
+		r := reader{&form.Reader{ListMax: listItemsMax}, selections}
 		s := r.scenario(doc.Body)
-		// Need records an error at the node unless its condition holds.
+		// Need records an error at the given YAML node unless its condition holds. Only the first error is kept.
 		r.Need(!slices.ContainsFunc(list, func(other *Scenario) bool { return other.Name == s.Name }), doc.Body,
 			"%q is there twice", s.Name)
 		r.Need(len(list) < Max, doc.Body, "there are more than %d scenarios", Max)
 		if r.Err != nil {
-			refused = append(refused, &rule.Error{
+			rejected = append(rejected, &rule.Error{
 				File:   file,
 				Line:   r.Err.Line,
 				Column: r.Err.Column,
@@ -63,7 +64,7 @@ func Read(file string, text []byte, options rule.Options) (list []*Scenario, ref
 		}
 		list = append(list, s)
 	}
-	return list, refused
+	return list, rejected
 }
 
 // reader parses one scenario and keeps its first error.
@@ -72,16 +73,21 @@ type reader struct {
 	selections *rule.Selections
 }
 
+// scenario reads one scenario. "by" names the event fields that form its key. "within" is the time allowed from one
+// step to the next, and "quiet" is how long a key raises no further alert. "off" gives the reason why the scenario is
+// disabled.
 func (r *reader) scenario(doc ast.Node) *Scenario {
-	s := &Scenario{Level: alert.Medium, within: 10 * time.Minute, quiet: time.Hour}
+	s := &Scenario{Level: alert.Medium, maxStepInterval: 10 * time.Minute, suppressFor: time.Hour}
 	levels := []string{"critical", "high", "medium", "low"}
 	var keyFields []field
-	// Members calls the function for each key of the mapping. The keys listed after the functions are required.
+	// Members calls the matching function for each key of the YAML mapping. The keys listed after the functions are
+	// required.
 	r.Members(doc, form.Keys{
 		"scenario": func(n ast.Node) { s.Name = r.Text(n) },
 		"title":    func(n ast.Node) { s.Title = r.Text(n) },
 		"title_zh": func(n ast.Node) { s.TitleZH = r.Text(n) },
 		"level": func(n ast.Node) {
+			// Alert levels are numbered from 1, in the order of levels.
 			s.Level = alert.Level(1 + slices.Index(levels, form.OneOf(r.Reader, n, levels...)))
 		},
 		"stage":      func(n ast.Node) { s.Stage = form.OneOf(r.Reader, n, correlate.Stages...) },
@@ -90,35 +96,49 @@ func (r *reader) scenario(doc ast.Node) *Scenario {
 			s.Off = r.Text(n)
 			r.Need(n.Type() != ast.BoolType, n, "off says why, in words; to switch on, take it out")
 		},
-		"within": func(n ast.Node) { s.within = r.duration(n) },
-		"quiet":  func(n ast.Node) { s.quiet = r.duration(n) },
+		"within": func(n ast.Node) { s.maxStepInterval = r.duration(n) },
+		"quiet":  func(n ast.Node) { s.suppressFor = r.duration(n) },
 		"by":     func(n ast.Node) { keyFields = form.List(r.Reader, n, r.field) },
 		"steps":  func(n ast.Node) { s.steps = form.List(r.Reader, n, r.step) },
 	}, "scenario", "title", "by", "steps")
 	for i, st := range s.steps {
-		st.last = i == len(s.steps)-1
-		if st.by == nil {
-			st.by = keyFields
+		st.isLast = i == len(s.steps)-1
+		if st.keyFields == nil {
+			st.keyFields = keyFields
 		}
-		r.Need(len(st.by) == len(keyFields), doc, "by of step %d must have as many fields as that of the scenario", i+1)
+		r.Need(len(st.keyFields) == len(keyFields), doc,
+			"by of step %d must have as many fields as that of the scenario", i+1)
 	}
 	return s
 }
 
-// step reads one step. It may name one gauge, the measurement that decides when the step is complete. Without one, a
-// single matching event completes it.
-func (r *reader) step(from ast.Node) *step {
+// step reads one step. "match" selects the step's events, and "by" overrides the scenario's key fields. A step may name
+// one gauge, which is the measurement that decides when the step is complete. Without a gauge, a single matching event
+// completes the step.
+//
+// The gauge "dns" looks for the named kind of DNS abuse.
+//
+// The gauge "rhythm" detects the given number of events at regular intervals.
+//
+// The gauge "habit" detects a value of the field "of" that is new for the key, after a learning period of "learn_days".
+//
+// The gauge "bucket" is a leaky bucket. It triggers when it contains "holds" events, and drains one event in every
+// "leak" interval. With "distinct", it counts the distinct values of that field instead of events.
+//
+// The gauge "volume" triggers when an hour's sum exceeds two thresholds. One is "floor". The other is the busiest hour
+// of a usual day, multiplied by the factor "times".
+func (r *reader) step(mapping ast.Node) *step {
 	s := &step{count: 1, limits: baseline.Limits{LearnDays: 7, Times: 5}}
 	setGauge := func(gauge string) {
-		r.Need(s.gauge == "", from, "a step has one gauge, not %s and %s", s.gauge, gauge)
+		r.Need(s.gauge == "", mapping, "a step has one gauge, not %s and %s", s.gauge, gauge)
 		s.gauge = gauge
 	}
-	readField := func(n ast.Node) { s.of = r.field(n) }
+	readField := func(n ast.Node) { s.measuredField = r.field(n) }
 	readLearnDays := func(n ast.Node) { s.limits.LearnDays = r.Number(n, 1, 90) }
-	r.Members(from, form.Keys{
+	r.Members(mapping, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
-		"by":        func(n ast.Node) { s.by = form.List(r.Reader, n, r.field) },
+		"by":        func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
 		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
 		"rhythm":    func(n ast.Node) { setGauge("rhythm"); s.count = r.Number(n, 6, distinctMax) },
 		"habit": func(n ast.Node) {
@@ -129,10 +149,12 @@ func (r *reader) step(from ast.Node) *step {
 			setGauge("bucket")
 			r.Members(n, form.Keys{
 				"holds":    func(n ast.Node) { s.count = r.Number(n, 1, countMax) },
-				"leak":     func(n ast.Node) { s.leak = r.duration(n) },
+				"leak":     func(n ast.Node) { s.leakInterval = r.duration(n) },
 				"distinct": readField,
 			}, "holds", "leak")
-			r.Need(s.of.read == nil || s.count <= distinctMax, n, "a bucket holds at most %d distinct values",
+			// measuredField is set, and so has a read function, only if "distinct" was given.
+			r.Need(s.measuredField.read == nil || s.count <= distinctMax, n,
+				"a bucket holds at most %d distinct values",
 				distinctMax)
 		},
 		"volume": func(n ast.Node) {
@@ -151,6 +173,7 @@ func (r *reader) step(from ast.Node) *step {
 func (r *reader) match(n ast.Node) *rule.Expr {
 	r.Need(n.Type() != ast.NullType, n, "match is empty")
 	x, err := r.selections.Read(n)
+	// Prefer the error's own position. For any other error, Need below reports the position of n.
 	if problem, ok := errors.AsType[*rule.Error](err); ok && r.Err == nil {
 		r.Err = &yamltext.Error{Line: problem.Line, Column: problem.Column, Reason: problem.Reason}
 	}
@@ -160,7 +183,7 @@ func (r *reader) match(n ast.Node) *rule.Expr {
 
 func (r *reader) duration(n ast.Node) time.Duration {
 	d, err := time.ParseDuration(r.Text(n))
-	r.Need(err == nil && d >= time.Millisecond && d <= spanMax, n, "a time from 1ms to 720h is wanted, such as 30s")
+	r.Need(err == nil && d >= time.Millisecond && d <= durationMax, n, "a time from 1ms to 720h is wanted, such as 30s")
 	return d
 }
 
@@ -173,6 +196,6 @@ func (r *reader) technique(n ast.Node) string {
 func (r *reader) field(n ast.Node) field {
 	f := fieldOf(r.Text(n))
 	r.Need(f.read != nil, n, "%q is no field: see docs/fields.md, or write one of %v", f,
-		slices.Sorted(maps.Keys(derived)))
+		slices.Sorted(maps.Keys(derivedFields)))
 	return f
 }

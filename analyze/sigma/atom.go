@@ -7,7 +7,8 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// shape is the kind of comparison of a text atom. Other atoms compare by their rule.Test.
+// shape is the kind of comparison of a text atom, one that matches a value against a wildcard pattern (rule.Like). All
+// other atoms have shapeOther, and are evaluated according to the kind of their rule.Test.
 type shape uint8
 
 const (
@@ -19,13 +20,13 @@ const (
 	shapeGlob
 )
 
-// atom is one comparison, shared by all rules that make it.
+// atom is one comparison, shared by all rules that make it. Its slot is the number of the event field that it tests.
 type atom struct {
 	slot         slot
 	otherSlot    slot // for a comparison with another field
 	shape        shape
 	text         string   // for all shapes but glob; lower case unless case-sensitive
-	pieces       []string // for glob
+	pieces       []string // for glob: the pieces of the pattern between its "*" wildcards
 	useEventTime bool     // for a time comparison: fall back to the event's time if the field is absent
 	test         *rule.Test
 }
@@ -33,7 +34,7 @@ type atom struct {
 // newAtom returns the atom for t, and a key that is the same for equal comparisons.
 func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 	a := atom{slot: fieldSlot, otherSlot: otherSlot, test: t}
-	// A slot numbers a field that the rules use. Cased means that the comparison is case-sensitive.
+	// Cased means that the comparison is case-sensitive.
 	key := fmt.Sprintf("%d %d %d %t", fieldSlot, otherSlot, t.Kind, t.Cased)
 	switch t.Kind {
 	case rule.Like:
@@ -52,23 +53,25 @@ func newAtom(t *rule.Test, fieldSlot, otherSlot slot) (atom, string) {
 		key += " " + t.Network.String()
 	case rule.Number, rule.TimePart:
 		a.useEventTime = t.Kind == rule.TimePart && eventTimeFields[t.Field]
+		// Order is the comparison operator, and Part is the component of a time that is compared.
 		key += fmt.Sprintf(" %d %d %v", t.Order, t.Part, t.Value)
-	// The field is compared with another field.
+	// rule.Other compares the field with another field. Before and After allow extra text around that field's value,
+	// and ByNumber compares numerically.
 	case rule.Other:
 		key += fmt.Sprintf(" %t %t %t %d", t.Before, t.After, t.ByNumber, t.Order)
 	}
 	return a, key
 }
 
-// foldPiece folds the case of p, keeping the bytes that stand for "?".
+// foldPiece converts p to lower case, keeping the bytes that stand for the "?" wildcard.
 func foldPiece(p string) string {
 	// AnyOne is the byte that stands for the "?" wildcard.
-	one := string([]byte{rule.AnyOne})
-	parts := strings.Split(p, one)
+	anyOne := string([]byte{rule.AnyOne})
+	parts := strings.Split(p, anyOne)
 	for i := range parts {
 		parts[i] = foldText(parts[i])
 	}
-	return strings.Join(parts, one)
+	return strings.Join(parts, anyOne)
 }
 
 // shapeOf classifies a pattern, given as the pieces between its "*" wildcards, and returns its literal text unless it
@@ -96,15 +99,15 @@ func shapeOf(pieces []string) (shape, string) {
 func (a *atom) literal() string {
 	switch {
 	case a.shape == shapeGlob:
-		best := ""
+		longest := ""
 		for _, p := range a.pieces {
-			for _, q := range strings.Split(p, string([]byte{rule.AnyOne})) {
-				if len(q) > len(best) {
-					best = q
+			for _, fragment := range strings.Split(p, string([]byte{rule.AnyOne})) {
+				if len(fragment) > len(longest) {
+					longest = fragment
 				}
 			}
 		}
-		return foldText(best)
+		return foldText(longest)
 	case a.shape != shapeOther:
 		return foldText(a.text)
 	case a.test.Kind == rule.Regex:
@@ -119,34 +122,41 @@ var commonTexts = []string{
 	"program files", ".exe", "http", `c:\`, `\appdata\`, "users",
 }
 
-// frequency estimates how often the atom holds, from 0 to 1. An atom with 1 is useless as a trigger.
+// frequency estimates how often the atom holds, from 0 to 1. The numbers are rough guesses that serve only to rank
+// atoms: the rarest are indexed as the triggers that select a rule for evaluation. An atom with 1 is useless as a
+// trigger.
 func (a *atom) frequency() float64 {
 	literal := a.literal()
 	switch {
 	case a.shape == shapeEqual:
+		// Being equal to a text is rarer than containing it.
 		return commonness(literal) / 2
 	case a.shape != shapeOther || a.test.Kind == rule.Regex:
+		// Such a short literal occurs almost everywhere.
 		if len(literal) < 3 {
 			return 0.95
 		}
 		return commonness(literal)
-	case a.test.Kind == rule.Empty || a.useEventTime: // may hold without a field to look up
+	case a.test.Kind == rule.Empty || a.useEventTime:
+		// The atom may hold for an event that lacks the field, so it cannot be indexed by that field.
 		return 1
 	}
 	return 0.9
 }
 
-// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer, unless it
-// resembles one of commonTexts.
+// commonness estimates the share of events that contain literal. Each byte, up to 12, makes it rarer. A literal that
+// resembles one of commonTexts is estimated at 0.2 or more, however long it is.
 func commonness(literal string) float64 {
-	c := 0.5
+	share := 0.5
 	for range min(len(literal), 12) {
-		c *= 0.6
+		share *= 0.6
 	}
-	for _, w := range commonTexts {
-		if strings.Contains(w, literal) || strings.Contains(literal, w) && len(literal) < len(w)+3 {
-			c = max(c, 0.2)
+	for _, common := range commonTexts {
+		partOfCommon := strings.Contains(common, literal)
+		barelyLonger := len(literal) < len(common)+3 && strings.Contains(literal, common)
+		if partOfCommon || barelyLonger {
+			share = max(share, 0.2)
 		}
 	}
-	return c
+	return share
 }

@@ -11,24 +11,29 @@ import (
 	"fengsui/capture/event"
 )
 
-// matchesAnyValue reports whether an atom (a single comparison) holds for any value of its field. The values form a
-// linked list in ev.links, which starts at ev.heads[a.slot] and ends at index 0.
+// matchesAnyValue reports whether an atom, a single comparison of a rule, holds for any value of its field in the event
+// ev.e.
+//
+// An event may have several values for one field name. a.slot numbers that name. The values form a linked list in
+// ev.fieldNodes, which starts at the index ev.slotHeads[a.slot] and ends at index 0. Each link gives the index of a
+// value in ev.e.Fields().
 func (ev *Evaluator) matchesAnyValue(a *atom) bool {
 	if a.test.Kind == rule.Empty {
-		for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
-			if ev.isNonEmpty(ev.links[l].field) {
+		for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
+			if ev.isNonEmpty(ev.fieldNodes[link].field) {
 				return false
 			}
 		}
 		return true
 	}
-	if a.useEventTime && ev.heads[a.slot] == 0 && ev.e.Time != 0 {
-		// The field is absent, so use the event's own time. Order is the comparison operator, and Near is a number's
-		// value as a float64.
+	if a.useEventTime && ev.slotHeads[a.slot] == 0 && ev.e.Time != 0 {
+		// The field is absent, so use the event's own time instead. Compare a part of that time, such as its hour, with
+		// the rule's number. Order is the comparison operator, and Value.Near is the float64 nearest to the rule's
+		// number.
 		return a.test.Order.Holds(timePart(a.test.Part, ev.e.When()), a.test.Value.Near)
 	}
-	for l := ev.heads[a.slot]; l != 0; l = ev.links[l].next {
-		if ev.compare(a, ev.links[l].field) {
+	for link := ev.slotHeads[a.slot]; link != 0; link = ev.fieldNodes[link].next {
+		if ev.compare(a, ev.fieldNodes[link].field) {
 			return true
 		}
 	}
@@ -40,7 +45,8 @@ func (ev *Evaluator) isNonEmpty(i int32) bool {
 	return f.Type() != event.TypeText || len(ev.e.Raw(f)) > 0
 }
 
-// compare reports whether an atom holds for the value of field i.
+// compare reports whether an atom holds for the value of field i. Text is compared case-sensitively if the test has
+// Cased set, and otherwise in lower case ("folded").
 func (ev *Evaluator) compare(a *atom, i int32) bool {
 	t := a.test
 	switch t.Kind {
@@ -48,7 +54,7 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 		if t.Cased {
 			return a.matchesPattern(ev.text(i))
 		}
-		return a.matchesPattern(ev.folded(i))
+		return a.matchesPattern(ev.lowercaseValue(i))
 	case rule.Exists:
 		return ev.isNonEmpty(i)
 	case rule.Regex:
@@ -64,8 +70,8 @@ func (ev *Evaluator) compare(a *atom, i int32) bool {
 		return ok && t.Order.Holds(timePart(t.Part, at), t.Value.Near)
 	// Compare with each value of another field.
 	case rule.Other:
-		for l := ev.heads[a.otherSlot]; l != 0; l = ev.links[l].next {
-			if ev.compareFields(t, i, ev.links[l].field) {
+		for link := ev.slotHeads[a.otherSlot]; link != 0; link = ev.fieldNodes[link].next {
+			if ev.compareFields(t, i, ev.fieldNodes[link].field) {
 				return true
 			}
 		}
@@ -87,8 +93,8 @@ func (a *atom) matchesPattern(v []byte) bool {
 	return glob(a.pieces, v)
 }
 
-// compareFields compares the values of the event's fields i and other. t.Before and t.After allow extra text in field i
-// before and after the other value.
+// compareFields compares the values of the event's fields i and other. If t.Before is set, field i may have extra text
+// before the value of field other. If t.After is set, it may have extra text after that value.
 func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.ByNumber {
 		x, ok := ev.number(i)
@@ -99,8 +105,9 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 		return false
 	}
 	// If either field is not text, test equality numerically, so that 5 equals 5.0.
-	if fields := ev.e.Fields(); !t.Before && !t.After &&
-		(fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
+	fields := ev.e.Fields()
+	testsEquality := !t.Before && !t.After
+	if testsEquality && (fields[i].Type() != event.TypeText || fields[other].Type() != event.TypeText) {
 		x, ok := ev.number(i)
 		if y, otherOK := ev.number(other); ok && otherOK {
 			return x == y
@@ -110,14 +117,15 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	if t.Cased {
 		x = ev.text(i)
 		if ev.e.Fields()[i].Type() != event.TypeText {
-			x = bytes.Clone(x) // the next call uses the same memory
+			x = bytes.Clone(x) // text formats such values in one buffer, which the next call overwrites
 		}
 		y = ev.text(other)
 	} else {
-		ev.folded(i)
-		// Folding a value may move the shared buffer, so both are folded before x is taken.
-		y = ev.folded(other)
-		x = ev.folded(i)
+		// folded caches lower-case values in a shared buffer, and adding a value may reallocate that buffer. The first
+		// call only fills the cache, so that both values are in the buffer before the slice x is taken.
+		ev.lowercaseValue(i)
+		y = ev.lowercaseValue(other)
+		x = ev.lowercaseValue(i)
 	}
 	switch {
 	case t.Before && t.After:
@@ -130,7 +138,7 @@ func (ev *Evaluator) compareFields(t *rule.Test, i, other int32) bool {
 	return bytes.Equal(x, y)
 }
 
-// number reads field i as a number, also one that came as text, in decimal or with 0x.
+// number reads field i as a number. A text field is parsed as decimal, or as hexadecimal if it begins with 0x.
 func (ev *Evaluator) number(i int32) (rule.Exact, bool) {
 	f := &ev.e.Fields()[i]
 	switch f.Type() {

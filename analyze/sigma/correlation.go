@@ -7,19 +7,23 @@ import (
 	"fengsui/analyze/sigma/rule"
 )
 
-// correlationInput records that hits of a rule count for a correlation, and which of the rule's fields the correlation
-// uses.
+// correlationInput links a source rule to a correlation, which is a rule that combines the hits of other rules within a
+// time window. The source rule lists these links in Rule.feeds.
+//
+// groupByFields are the source rule's fields by which hits are grouped. valueFields are its fields whose values are
+// counted or summed.
 type correlationInput struct {
-	correlation   *Rule
-	ruleIndex     int // which of the correlation's rules this is
-	group, values []string
+	correlation                *Rule
+	ruleIndex                  int // position of the source rule in the correlation's list of rules
+	groupByFields, valueFields []string
 }
 
-// boundInput is a correlationInput with the slots of its fields in one matcher.
+// boundInput is a correlationInput whose field names are resolved to slots. A slot is the number of a field within one
+// matcher.
 type boundInput struct {
 	*correlationInput
-	group, values []slot
-	then          []boundInput // inputs to feed when the correlation fires
+	groupBySlots, valueSlots []slot
+	downstream               []boundInput // inputs to feed when the correlation fires
 }
 
 // chainMax is the maximum nesting depth of correlations.
@@ -30,26 +34,28 @@ const chainMax = 8
 func (s *Set) resolveCorrelations() []*rule.Error {
 	var refused []*rule.Error
 	for {
-		bad := map[*Rule]string{}
+		rejectReasons := map[*Rule]string{}
 		for _, r := range s.rules {
 			if reason := s.linkInputs(r); reason != "" {
-				bad[r] = reason
+				rejectReasons[r] = reason
 			}
 		}
 		for _, r := range s.rules {
-			if bad[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
-				bad[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle", chainMax)
+			if rejectReasons[r] == "" && r.Correlates && r.chainDepth(0) > chainMax {
+				rejectReasons[r] = fmt.Sprintf("more than %d correlations stand one upon the other, or in a circle",
+					chainMax)
 			}
 		}
-		if len(bad) == 0 {
+		if len(rejectReasons) == 0 {
 			return refused
 		}
-		// Other correlations may name a rejected one, so try again without it.
+		// Other correlations may name a rejected one. Remove the rejected correlations, clear all links, and link the
+		// rest again.
 		s.rules = slices.DeleteFunc(s.rules, func(r *Rule) bool {
-			if bad[r] != "" {
-				refused = append(refused, refuse(r.Rule, bad[r]))
+			if rejectReasons[r] != "" {
+				refused = append(refused, newRuleError(r.Rule, rejectReasons[r]))
 			}
-			return bad[r] != ""
+			return rejectReasons[r] != ""
 		})
 		for i, r := range s.rules {
 			r.Number = i
@@ -59,23 +65,31 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 	}
 }
 
-// linkInputs makes the rules that r names count for it. It returns the reason if it cannot.
+// linkInputs adds r to the feeds of each rule that r names, so that the hits of those rules count for r. It returns ""
+// on success, and otherwise the reason for rejecting r.
 func (s *Set) linkInputs(r *Rule) string {
-	// Window holds the correlation settings of a rule. Correlates is set if the rule is a correlation of other rules.
+	// Despite its name, Window holds all correlation settings of a rule, and is nil for an ordinary rule. Correlates is
+	// set if the rule combines other rules.
 	if r.Window == nil {
 		return ""
 	}
 	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
-		r.feeds = append(r.feeds, correlationInput{correlation: r, group: r.Window.GroupBy, values: r.Window.Fields})
+		r.feeds = append(r.feeds, correlationInput{
+			correlation:   r,
+			groupByFields: r.Window.GroupBy,
+			valueFields:   r.Window.Fields,
+		})
 		return ""
 	}
-	for part, name := range r.Window.Rules {
+	for ruleIndex, name := range r.Window.Rules {
 		i := slices.IndexFunc(s.rules, func(input *Rule) bool {
 			return name != "" && (input.ID == name || input.Name == name)
 		})
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
+		// TriggerCount is 0 if no number of hits makes the named rule fire at once. Its result is then known only when
+		// its time window ends, which is too late to feed another correlation.
 		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:
 			return fmt.Sprintf(
 				"correlation: rule %q is known only when its time is over, and cannot be correlated further", name)
@@ -84,7 +98,10 @@ func (s *Set) linkInputs(r *Rule) string {
 		// A rule that feeds a correlation raises no alert of its own, unless the correlation sets generate.
 		source.Silent = source.Silent || !r.Window.Generate
 		source.feeds = append(source.feeds, correlationInput{
-			r, part, source.fieldsFor(r.Window, r.Window.GroupBy), source.fieldsFor(r.Window, r.Window.Fields),
+			correlation:   r,
+			ruleIndex:     ruleIndex,
+			groupByFields: source.fieldsFor(r.Window, r.Window.GroupBy),
+			valueFields:   source.fieldsFor(r.Window, r.Window.Fields),
 		})
 	}
 	return ""
@@ -103,7 +120,9 @@ func (r *Rule) fieldsFor(correlation *rule.Correlation, names []string) []string
 	return out
 }
 
-// chainDepth returns how many levels of correlations are built on a rule.
+// chainDepth returns depth plus the number of levels of correlations that are built on r. depth counts the levels
+// already followed, and is 0 in the outermost call. The recursion stops once it exceeds chainMax, so that it also ends
+// for a cycle.
 func (r *Rule) chainDepth(depth int) int {
 	deepest := depth
 	if depth > chainMax {
@@ -117,25 +136,33 @@ func (r *Rule) chainDepth(depth int) int {
 	return deepest
 }
 
-// bindInputs resolves the fields that correlations need from a rule. A rule that counts its own hits counts for other
-// correlations only when it fires.
+// bindInputs returns the inputs that each hit of r feeds, with their fields resolved to slots. A rule with the legacy
+// "| count()" syntax counts its own hits. Such a rule feeds other correlations only when its own count fires, not on
+// every hit.
 func (b *builder) bindInputs(r *Rule) []boundInput {
 	if r.Window == nil || r.Correlates {
 		return b.bindAll(r.feeds)
 	}
 	own := func(input correlationInput) bool { return input.correlation == r }
 	all := b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), func(input correlationInput) bool { return !own(input) }))
-	all[0].then = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
+	// The rule has exactly one input of its own. All its other inputs are fed when that one fires.
+	all[0].downstream = b.bindAll(slices.DeleteFunc(slices.Clone(r.feeds), own))
 	return all
 }
 
+// bindAll resolves the fields of each input to slots. It recurses into the correlations that are fed in turn when the
+// input's correlation fires.
 func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 	all := make([]boundInput, len(feeds))
 	for i := range feeds {
 		f := &feeds[i]
-		all[i] = boundInput{correlationInput: f, group: b.slotsOf(f.group), values: b.slotsOf(f.values)}
+		all[i] = boundInput{
+			correlationInput: f,
+			groupBySlots:     b.slotsOf(f.groupByFields),
+			valueSlots:       b.slotsOf(f.valueFields),
+		}
 		if f.correlation.Correlates {
-			all[i].then = b.bindAll(f.correlation.feeds)
+			all[i].downstream = b.bindAll(f.correlation.feeds)
 		}
 	}
 	return all
@@ -144,7 +171,7 @@ func (b *builder) bindAll(feeds []correlationInput) []boundInput {
 func (b *builder) slotsOf(fields []string) []slot {
 	all := make([]slot, len(fields))
 	for i, f := range fields {
-		all[i] = b.field(f)
+		all[i] = b.slotFor(f)
 	}
 	return all
 }

@@ -18,13 +18,13 @@ type Finding struct {
 	Group []string         // for correlations: the values of Rule.Window.GroupBy
 }
 
-// Counter holds the correlation state of a set. All Evaluators of a node share one, so it counts the events of all of
-// them.
+// Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time
+// window. All Evaluators of a node share one Counter, so it counts the events of all of them.
 type Counter struct {
-	mu      sync.Mutex
-	windows map[*Rule]*correlate.Window
-	events  uint64
-	seed    maphash.Seed
+	mu          sync.Mutex
+	windows     map[*Rule]*correlate.Window
+	lastEventID uint64
+	seed        maphash.Seed
 }
 
 // NewCounter makes the counter of a set.
@@ -38,17 +38,20 @@ func (s *Set) NewCounter() *Counter {
 	return c
 }
 
-// Find calls found for each rule that e matches on its own, and for each correlation that it completes.
+// Find calls found for each rule that e matches on its own, and for each correlation that e completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 	ev.evaluate(e, func(r int32) {
+		// r is an index into ev.m, which holds the rules for the event's log source. A Silent rule reports no findings
+		// of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
 			found(Finding{Rule: matched, Event: e})
 		}
+		// Count the current event (ev.e) in the correlations that this rule feeds.
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.events++
+			c.lastEventID++
 			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
@@ -63,8 +66,8 @@ func Repeats(e *event.Event) int {
 	return 1
 }
 
-// A group key is its values joined by groupSeparator. If a value contains either of these bytes, groupEscape precedes
-// it.
+// A group key identifies the events that a correlation counts together. It consists of the values of the group-by
+// fields, joined by groupSeparator. Within a value, groupEscape precedes each groupSeparator or groupEscape byte.
 const (
 	groupSeparator = 0x1f
 	groupEscape    = 0x1b
@@ -74,53 +77,62 @@ const (
 func splitGroup(group string) (values []string) {
 	var v []byte
 	for i := 0; i < len(group); i++ {
-		switch group[i] {
-		case groupSeparator:
+		if group[i] == groupSeparator {
 			values = append(values, string(v))
 			v = v[:0]
 			continue
-		case groupEscape:
-			i++
+		}
+		if group[i] == groupEscape {
+			i++ // take the next byte literally
 		}
 		v = append(v, group[i])
 	}
 	return append(values, string(v))
 }
 
-// count adds the current event to the window of each correlation in inputs, with the given multiplicity.
+// count adds the current event (ev.e), as times occurrences, to the window of each correlation in inputs. An input
+// names a correlation that the matched rule feeds, the fields to group by, and the fields whose values are aggregated.
+//
+// Fields are identified by slot, which is the number of a field among those that the rules use. The event's values for
+// slot s form a linked list in ev.fieldNodes. ev.slotHeads[s] is the index of the first link, or 0 if the event lacks
+// the field.
 func (c *Counter) count(ev *Evaluator, inputs []boundInput, times int, found func(Finding)) {
 	for i := range inputs {
 		input := &inputs[i]
-		w := c.windows[input.correlation]
-		h := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.events, Sequence: ev.e.Sequence}
-		var ok bool
-		h.Group, ok = ev.groupKey(input.group)
-		if !ok {
+		window := c.windows[input.correlation]
+		hit := correlate.Hit{Time: ev.e.Time, Rule: input.ruleIndex, Event: c.lastEventID, Sequence: ev.e.Sequence}
+		var hasGroup bool
+		hit.Group, hasGroup = ev.groupKey(input.groupBySlots)
+		if !hasGroup {
 			continue // an event without the field belongs to no group
 		}
+		// Some correlations also need a value from the event. They skip events that lack it.
 		switch input.correlation.Window.Type {
 		case rule.ValueCount:
-			v, present := ev.groupKey(input.values)
-			ok = present
-			h.Value = maphash.String(c.seed, v)
-		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
-			ok = len(input.values) > 0 && ev.heads[input.values[0]] != 0
-			if ok {
-				var n rule.Exact
-				n, ok = ev.number(ev.links[ev.heads[input.values[0]]].field)
-				// Near is the number as a float64.
-				h.Number = n.Near
+			v, present := ev.groupKey(input.valueSlots)
+			if !present {
+				continue
 			}
+			hit.Value = maphash.String(c.seed, v)
+		case rule.ValueSum, rule.ValueAverage, rule.ValuePercentile, rule.ValueMedian:
+			if len(input.valueSlots) == 0 || ev.slotHeads[input.valueSlots[0]] == 0 {
+				continue
+			}
+			firstLink := ev.fieldNodes[ev.slotHeads[input.valueSlots[0]]]
+			n, isNumber := ev.number(firstLink.field)
+			if !isNumber {
+				continue
+			}
+			hit.Number = n.Near // the number as a float64
 		}
-		if !ok {
-			continue
-		}
-		w.AddTimes(h, times, func(m correlate.Match) {
+		window.AddTimes(hit, times, func(m correlate.Match) {
 			f := c.finding(input.correlation, m)
-			// A correlation with a lower bound fires on the current event, so it can feed further correlations.
+			// TriggerCount is positive for a correlation that has only lower bounds. Such a correlation fires on the
+			// current event rather than at the end of its window, so it can feed the further correlations in
+			// input.downstream.
 			if input.correlation.Window.TriggerCount() > 0 {
 				f.Event = ev.e
-				c.count(ev, input.then, 1, found)
+				c.count(ev, input.downstream, 1, found)
 			}
 			if !input.correlation.Silent {
 				found(f)
@@ -137,7 +149,7 @@ func (c *Counter) finding(r *Rule, m correlate.Match) Finding {
 	return f
 }
 
-// End closes the windows that are still waiting for their time to end.
+// End closes all open windows early, and calls found for the correlations that match as a result.
 func (c *Counter) End(set *Set, found func(Finding)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -158,19 +170,22 @@ func (c *Counter) Evicted() (n uint64) {
 	return n
 }
 
-// groupKey joins the values of some fields of the current event. It returns false if one is absent.
+// groupKey joins the values of some fields of the current event, in lower case. It returns false if a field is absent.
+// Several values of one field are joined by commas.
+//
+// Counter.count describes slots, ev.slotHeads and ev.fieldNodes. A link index of 0 ends a list.
 func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 	var b strings.Builder
 	for i, s := range fields {
 		if i > 0 {
 			b.WriteByte(groupSeparator)
 		}
-		l := ev.heads[s]
-		if l == 0 {
+		linkIndex := ev.slotHeads[s]
+		if linkIndex == 0 {
 			return "", false
 		}
-		for ; l != 0; l = ev.links[l].next {
-			value := ev.folded(ev.links[l].field)
+		for ; linkIndex != 0; linkIndex = ev.fieldNodes[linkIndex].next {
+			value := ev.lowercaseValue(ev.fieldNodes[linkIndex].field)
 			b.Grow(len(value))
 			for _, c := range value {
 				if c == groupSeparator || c == groupEscape {
@@ -178,7 +193,7 @@ func (ev *Evaluator) groupKey(fields []slot) (string, bool) {
 				}
 				b.WriteByte(c)
 			}
-			if ev.links[l].next != 0 {
+			if ev.fieldNodes[linkIndex].next != 0 {
 				b.WriteByte(',')
 			}
 		}

@@ -11,8 +11,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Detector evaluates a set against live events. Correlations count across all its evaluators, and keep their state for
-// as long as the detector is in use.
+// Detector evaluates a set of Sigma rules against live events. A correlation rule counts events within a time window.
+// All evaluators of a detector share these counts, which the Counter keeps in one window for each correlation rule.
 type Detector struct {
 	set     *Set
 	counter *Counter
@@ -21,10 +21,12 @@ type Detector struct {
 // NewDetector makes the detector of a set.
 func NewDetector(s *Set) *Detector { return &Detector{set: s, counter: s.NewCounter()} }
 
-// SourceOverflows counts the events from log sources beyond the set's limit. Every rule was evaluated for them.
+// SourceOverflows counts the events whose log source exceeded the set's limit on distinct log sources. These events
+// were not skipped: every rule was evaluated for them.
 func (d *Detector) SourceOverflows() uint64 { return d.set.SourceOverflows() }
 
-// SetMaxGroups sets how many groups each correlation holds.
+// SetMaxGroups sets how many groups each correlation rule tracks. A group is one combination of the rule's group-by
+// values.
 func (d *Detector) SetMaxGroups(groups int) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
@@ -33,7 +35,8 @@ func (d *Detector) SetMaxGroups(groups int) {
 	}
 }
 
-// Groups returns the number of groups in the fullest correlation, and the total number of evicted groups.
+// Groups returns the highest number of groups that any one correlation rule tracks, and the total number of groups that
+// were evicted.
 func (d *Detector) Groups() (largest int, evicted uint64) {
 	d.counter.mu.Lock()
 	defer d.counter.mu.Unlock()
@@ -47,7 +50,7 @@ func (d *Detector) Groups() (largest int, evicted uint64) {
 // Name implements engine.Detector.
 func (d *Detector) Name() string { return alert.Sigma }
 
-// NewJudge implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns a new evaluator of events, which passes its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &liveEvaluator{evaluator: d.set.NewEvaluator(), counter: d.counter, emit: emit}
 }
@@ -68,8 +71,9 @@ func (l *liveEvaluator) Event(e *event.Event) {
 	})
 }
 
-// grades maps Sigma's levels to alert levels and severities.
-var grades = map[string]struct {
+// alertLevels maps a Sigma rule's level to two fields of an alert: its Grade (low to critical) and its numeric
+// Severity, in which 1 is the most severe. A rule without a level counts as medium.
+var alertLevels = map[string]struct {
 	grade    alert.Level
 	severity int
 }{
@@ -81,16 +85,19 @@ var grades = map[string]struct {
 	"informational": {alert.Low, 4},
 }
 
-// lineMax is how much of an event's text an alert carries.
+// lineMax is the maximum number of bytes of an event's text that an alert carries.
 const lineMax = 4096
 
 // AlertFromEvent returns a partial alert filled from an event. e may be nil.
 func AlertFromEvent(e *event.Event) *alert.Alert {
 	a := &alert.Alert{Action: "allowed", Count: 1}
 	if e != nil {
-		a.Time, a.Line, a.Entity = e.When(), eventText(e), entity(e)
-		a.Src, a.Dst = endpointOf(e, event.SourceIP, event.SourcePort),
-			endpointOf(e, event.DestinationIP, event.DestinationPort)
+		a.Time = e.When()
+		a.Line = eventText(e)
+		a.Entity = entity(e)
+		a.Src = endpointOf(e, event.SourceIP, event.SourcePort)
+		a.Dst = endpointOf(e, event.DestinationIP, event.DestinationPort)
+		// An alert refers to its events by their sequence numbers. 0 means that an event has none.
 		if e.Sequence != 0 {
 			a.Events = []uint64{e.Sequence}
 		}
@@ -100,9 +107,13 @@ func AlertFromEvent(e *event.Event) *alert.Alert {
 
 func (f *Finding) alert() *alert.Alert {
 	a := AlertFromEvent(f.Event)
-	g := grades[f.Rule.Level]
-	a.Detector, a.Rule, a.Msg, a.Class, a.Severity, a.Grade = alert.Sigma, f.Rule.Key(), f.Rule.Title,
-		sourceText(f.Rule.Source), g.severity, g.grade
+	g := alertLevels[f.Rule.Level]
+	a.Detector = alert.Sigma
+	a.Rule = f.Rule.Key()
+	a.Msg = f.Rule.Title
+	a.Class = sourceText(f.Rule.Source)
+	a.Severity = g.severity
+	a.Grade = g.grade
 	if t := f.Rule.Techniques(); len(t) > 0 {
 		a.Metadata = map[string][]string{"mitre_technique_id": t}
 	}
@@ -114,8 +125,13 @@ func (f *Finding) alert() *alert.Alert {
 	}
 	a.First = a.Time
 	a.Last = a.Time
+	// Match is set only for a correlation rule.
 	if m := f.Match; m != nil {
-		a.First, a.Last, a.Entity, a.Events = time.Unix(0, m.First).UTC(), time.Unix(0, m.Last).UTC(), f.group(), nil
+		// The alert of a correlation describes the whole group, not only the event that completed it.
+		a.First = time.Unix(0, m.First).UTC()
+		a.Last = time.Unix(0, m.Last).UTC()
+		a.Entity = f.group()
+		a.Events = nil
 		a.Time = a.Last
 		for _, n := range m.Events {
 			if n != 0 {
@@ -135,9 +151,10 @@ func (f *Finding) group() string {
 	return strings.Join(parts, ", ")
 }
 
-// entity returns the subject of an event other than its addresses, such as a host or a user.
+// entity returns the subject of an event other than its addresses, such as "host:pc1" or "user:root". It uses the first
+// of the listed fields that the event has.
 func entity(e *event.Event) string {
-	for _, n := range []struct {
+	for _, candidate := range []struct {
 		name event.Name
 		word string
 	}{
@@ -149,8 +166,8 @@ func entity(e *event.Event) string {
 		{event.DNSQuestionName, "domain:"},
 		{event.FilePath, "file:"},
 	} {
-		if f := e.Find(n.name); f != nil {
-			return n.word + e.Text(n.name)
+		if f := e.Find(candidate.name); f != nil {
+			return candidate.word + e.Text(candidate.name)
 		}
 	}
 	return ""
@@ -180,7 +197,7 @@ func eventText(e *event.Event) string {
 	return text
 }
 
-// sourceText names a source: "windows process_creation".
+// sourceText names a rule's log source, such as "windows process_creation".
 func sourceText(s rule.Source) string {
 	return strings.Join(strings.Fields(s.Product+" "+s.Category+" "+s.Service), " ")
 }

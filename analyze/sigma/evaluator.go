@@ -13,32 +13,36 @@ const maxCachedSources = 4096
 
 // Evaluator finds the rules that events match. It holds scratch memory, so each goroutine needs its own.
 //
-// An atom is one comparison, shared by all rules that make it. A slot numbers a field that the rules use. A rule is
-// evaluated only if it is triggered: one of its indexed atoms holds, or it has none.
+// A matcher holds the rules for one log source, and numbers their parts. An atom is one comparison of a field with a
+// value, shared by all rules that make it. A slot is the number of a field name that the rules use.
+//
+// Some atoms are in an index, which finds the atoms that may hold for a value without trying each of them. A rule is
+// triggered if one of its indexed atoms holds, and always if it has none. Only triggered rules are evaluated in full.
 type Evaluator struct {
 	set      *Set
 	matchers map[sourceKey]*matcher
 	scratch  rule.Scratch
 
-	m           *matcher
-	e           *event.Event
-	generation  uint32   // incremented for each event; cached entries of other generations are stale
-	atomResults []uint32 // by atom: generation<<1 | whether it holds
-	atomTriedOn []uint64 // by atom: generation<<32 | the field it was last tried on
-	triggeredIn []uint32 // by rule: the generation in which it was triggered
-	triggered   []int32
-	heads       []int32 // by slot: the first of its links, 0 for none
-	links       []link
-	values      []span // by field: its range in lowercase
-	lowercase   []byte
-	plain       []byte // buffer for the text of a non-text value
-	costs       []Cost // by Rule.Number; nil: not measured
+	m              *matcher
+	e              *event.Event
+	generation     uint32   // incremented for each event; cached entries of other generations are stale
+	atomResults    []uint32 // by atom: generation<<1 | whether it holds
+	atomTriedOn    []uint64 // by atom: generation<<32 | the field it was last tried on
+	triggeredIn    []uint32 // by rule: the generation in which it was triggered
+	triggered      []int32
+	slotHeads      []int32 // by slot: the index in fieldNodes at which its list of fields starts, 0 for none
+	fieldNodes     []fieldNode
+	lowercaseSpans []span // by field: the range of its value in lowercase
+	lowercase      []byte
+	textBuf        []byte // buffer for the text of a non-text value
+	costs          []Cost // by Rule.Number; nil: not measured
 }
 
-// link is a node in the list of the event's fields that belong to a slot.
-type link struct{ field, next int32 }
+// fieldNode is a node in the linked list of the event's fields that belong to a slot. field is an index into the
+// event's fields, and next is an index into Evaluator.fieldNodes.
+type fieldNode struct{ field, next int32 }
 
-type span struct{ from, to int32 } // to 0: not yet folded
+type span struct{ from, to int32 } // a range of Evaluator.lowercase; to is 0 until the field has been converted
 
 // NewEvaluator returns an Evaluator of the set, for use by one goroutine.
 func (s *Set) NewEvaluator() *Evaluator {
@@ -61,6 +65,7 @@ func (ev *Evaluator) evaluate(e *event.Event, hit func(r int32)) {
 			ev.matchers[key.clone()] = m
 		}
 	}
+	// The number of matchers is limited. Further log sources share a fallback matcher, and their events are counted.
 	if m.isFallback {
 		ev.set.overflows.Add(1)
 	}
@@ -91,13 +96,13 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		clear(ev.atomTriedOn)
 		ev.generation = 1
 	}
-	ev.atomResults, ev.atomTriedOn, ev.triggeredIn = grown(ev.atomResults, len(m.atoms)),
-		grown(ev.atomTriedOn, len(m.atoms)),
-		grown(ev.triggeredIn, len(m.rules))
-	ev.heads = zeroed(ev.heads, len(m.slots))
-	ev.values = zeroed(ev.values, len(e.Fields()))
-	// Link 0 is a placeholder, so that 0 can mark the end of a list.
-	ev.links = append(ev.links[:0], link{})
+	ev.atomResults = grown(ev.atomResults, len(m.atoms))
+	ev.atomTriedOn = grown(ev.atomTriedOn, len(m.atoms))
+	ev.triggeredIn = grown(ev.triggeredIn, len(m.rules))
+	ev.slotHeads = zeroed(ev.slotHeads, len(m.indexBySlot))
+	ev.lowercaseSpans = zeroed(ev.lowercaseSpans, len(e.Fields()))
+	// Node 0 is a placeholder, so that 0 can mark the end of a list.
+	ev.fieldNodes = append(ev.fieldNodes[:0], fieldNode{})
 	ev.lowercase = ev.lowercase[:0]
 	ev.triggered = append(ev.triggered[:0], m.always...)
 	fields := e.Fields()
@@ -106,16 +111,16 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 		var slots []slot
 		// A field of the schema is looked up by its number, and any other field by its name.
 		if f.Name().Known() {
-			slots = m.byName[f.Name()]
+			slots = m.slotsByNameID[f.Name()]
 		} else {
-			slots = m.byText[e.NameOf(f)]
+			slots = m.slotsByNameText[e.NameOf(f)]
 		}
 		for _, s := range slots {
-			ev.link(s, int32(i))
+			ev.addToSlot(s, int32(i))
 		}
 		if m.hasKeywords && isOriginalField(e, f) {
 			// Slot 0 holds the values that keywords are matched against.
-			ev.link(0, int32(i))
+			ev.addToSlot(0, int32(i))
 		}
 	}
 }
@@ -123,11 +128,12 @@ func (ev *Evaluator) begin(m *matcher, e *event.Event) {
 // isOriginalField reports whether a field came with the event. Keywords do not match fields that this program added.
 func isOriginalField(e *event.Event, f *event.Field) bool { return !event.IsReserved(e.NameOf(f)) }
 
-func (ev *Evaluator) link(s slot, field int32) {
-	ev.links = append(ev.links, link{field, ev.heads[s]})
-	ev.heads[s] = int32(len(ev.links) - 1)
+func (ev *Evaluator) addToSlot(s slot, field int32) {
+	ev.fieldNodes = append(ev.fieldNodes, fieldNode{field: field, next: ev.slotHeads[s]})
+	ev.slotHeads[s] = int32(len(ev.fieldNodes) - 1)
 }
 
+// grown returns s extended with zero elements to a length of at least n.
 func grown[T any](s []T, n int) []T {
 	if n > len(s) {
 		return append(s, make([]T, n-len(s))...)
@@ -142,36 +148,38 @@ func zeroed[T any](s []T, n int) []T {
 	return s
 }
 
-// search looks up every value of an indexed field.
+// search looks up the event's values in the index of each slot. The index passes the atoms that may hold to checkAtoms.
 func (ev *Evaluator) search() {
-	for s, index := range ev.m.slots {
+	for s, index := range ev.m.indexBySlot {
 		if index == nil {
 			continue
 		}
-		for l := ev.heads[s]; l != 0; l = ev.links[l].next {
-			i := ev.links[l].field
-			index.lookup(ev, i, ev.folded(i))
+		for node := ev.slotHeads[s]; node != 0; node = ev.fieldNodes[node].next {
+			i := ev.fieldNodes[node].field
+			index.lookup(ev, i, ev.lowercaseValue(i))
 		}
 	}
 }
 
-// checkAtoms tests atoms against field i. Those that hold trigger their rules.
-func (ev *Evaluator) checkAtoms(atoms []int32, i int32) {
-	for _, a := range atoms {
-		stamp := uint64(ev.generation)<<32 | uint64(i)
+// checkAtoms tests atoms against one field of the event. Those that hold trigger their rules.
+func (ev *Evaluator) checkAtoms(atoms []int32, fieldIndex int32) {
+	for _, atomID := range atoms {
+		stamp := uint64(ev.generation)<<32 | uint64(fieldIndex)
 		// Skip an atom that already holds for this event, or was already tried on this field.
-		if ev.atomResults[a] == ev.generation<<1|1 || ev.atomTriedOn[a] == stamp {
-			continue // the same 4-gram often occurs in a value more than once
+		if ev.atomResults[atomID] == ev.generation<<1|1 || ev.atomTriedOn[atomID] == stamp {
+			continue // the index finds an atom by four of its bytes, which may occur repeatedly in a value
 		}
-		ev.atomTriedOn[a] = stamp
+		ev.atomTriedOn[atomID] = stamp
 		if ev.costs != nil {
-			ev.charge(a, i)
+			// Costs are being measured, so add the time of this comparison to the rules that the atom triggers.
+			ev.measureComparison(atomID, fieldIndex)
 		}
-		if !ev.compare(&ev.m.atoms[a], i) {
+		if !ev.compare(&ev.m.atoms[atomID], fieldIndex) {
 			continue
 		}
-		ev.atomResults[a] = ev.generation<<1 | 1
-		for _, r := range ev.m.triggers[a] {
+		// Record that the atom holds for this event.
+		ev.atomResults[atomID] = ev.generation<<1 | 1
+		for _, r := range ev.m.rulesByTrigger[atomID] {
 			if ev.triggeredIn[r] != ev.generation {
 				ev.triggeredIn[r] = ev.generation
 				ev.triggered = append(ev.triggered, r)
@@ -205,11 +213,12 @@ func (ev *Evaluator) eval(c *cond) bool {
 
 // holds reports whether atom a holds for the current event, and caches the result.
 func (ev *Evaluator) holds(a int32) bool {
-	if k := ev.atomResults[a]; k>>1 == ev.generation {
-		return k&1 != 0
+	// The upper bits say for which event the result was cached, and the lowest bit is the result.
+	if stampedResult := ev.atomResults[a]; stampedResult>>1 == ev.generation {
+		return stampedResult&1 != 0
 	}
-	if ev.m.triggers[a] != nil {
-		return false // the index would have found it
+	if ev.m.rulesByTrigger[a] != nil {
+		return false // the atom is indexed, so search would have marked it if it held
 	}
 	k := ev.generation << 1
 	if ev.matchesAnyValue(&ev.m.atoms[a]) {
@@ -219,15 +228,16 @@ func (ev *Evaluator) holds(a int32) bool {
 	return k&1 != 0
 }
 
-// folded returns the value of field i as lower-case text, valid until the next event.
-func (ev *Evaluator) folded(i int32) []byte {
-	v := &ev.values[i]
+// lowercaseValue returns the value of field i as lower-case text, valid until the next event.
+func (ev *Evaluator) lowercaseValue(i int32) []byte {
+	v := &ev.lowercaseSpans[i]
 	if v.to == 0 {
 		from := len(ev.lowercase)
 		f := &ev.e.Fields()[i]
 		if f.Type() == event.TypeText {
 			ev.lowercase = fold(ev.lowercase, ev.e.Raw(f))
 		} else {
+			// Append the value as text, and then convert it in place. fold appends its second argument in lower case.
 			ev.lowercase = ev.e.AppendValue(ev.lowercase, f)
 			ev.lowercase = fold(ev.lowercase[:from], ev.lowercase[from:])
 		}
@@ -243,17 +253,17 @@ func (ev *Evaluator) text(i int32) []byte {
 	if f.Type() == event.TypeText {
 		return ev.e.Raw(f)
 	}
-	ev.plain = ev.e.AppendValue(ev.plain[:0], f)
-	return ev.plain
+	ev.textBuf = ev.e.AppendValue(ev.textBuf[:0], f)
+	return ev.textBuf
 }
 
 // SourcesSeen reports for each rule, by Rule.Number, whether an event from its log source has been seen.
 func (ev *Evaluator) SourcesSeen() []bool {
-	fed := make([]bool, len(ev.set.rules))
+	seen := make([]bool, len(ev.set.rules))
 	for _, m := range ev.matchers {
 		for _, r := range m.rules {
-			fed[r.Number] = true
+			seen[r.Number] = true
 		}
 	}
-	return fed
+	return seen
 }

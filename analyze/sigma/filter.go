@@ -11,12 +11,15 @@ import (
 	"fengsui/capture/event"
 )
 
-// filterMax is the maximum length of a filter. A rule that needs more is queried by its log source alone.
+// filterMax is the maximum length of a filter, in bytes. A rule that needs more is queried by its log source alone.
 const filterMax = 12 << 10
 
-// Filter returns an event store query that every event matching the rule passes. It tests the log source and the texts
-// that trigger the rule. More events pass than match, so an Evaluator must check the results. It returns false if no
-// event of this class belongs to the rule's log source.
+// Filter returns an event store query that every event matching the rule passes. The query tests the log source, and
+// literal texts of which a matching event must contain at least one. More events pass than match, so an Evaluator must
+// check the results. Filter returns false if no event of this class belongs to the rule's log source.
+//
+// In the query language, a space means AND. field:~"x" matches a regular expression, field:="x" matches exactly, and
+// field:* matches any value.
 func (r *Rule) Filter(class event.Class) (string, bool) {
 	if r.Condition == nil {
 		return "", false
@@ -26,16 +29,19 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 		return "", false
 	}
 	o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
+	// Compile the rule to find its triggers. An atom is a single comparison of the rule. The triggers are a set of
+	// atoms of which at least one holds in every matching event.
 	m := build([]*Rule{r}, o)
 	var triggerQueries []string
-	for a := range m.atoms {
-		if m.triggers[a] != nil {
-			triggerQueries = append(triggerQueries, m.atoms[a].filter(o))
+	for atomIndex := range m.atoms {
+		if m.rulesByTrigger[atomIndex] != nil {
+			triggerQueries = append(triggerQueries, m.atoms[atomIndex].storeQuery(o))
 		}
 	}
 	slices.Sort(triggerQueries)
 	triggerQueries = slices.Compact(triggerQueries)
-	// The rule has no text that every matching event must contain, so only the log source can be tested.
+	// m.always lists the rules without triggers. Such a rule has no text that every matching event must contain, so
+	// only the log source can be tested.
 	if len(m.always) > 0 || len(triggerQueries) == 0 {
 		return sourceQuery, true
 	}
@@ -45,9 +51,10 @@ func (r *Rule) Filter(class event.Class) (string, bool) {
 	return sourceQuery, true
 }
 
-// filter returns the store query for an atom: one of its fields contains the longest part of its literal that no JSON
-// encoder escapes, since lists are stored as JSON.
-func (a *atom) filter(o Origin) string {
+// storeQuery returns the store query for an atom. The query requires one of the atom's fields to contain a piece of the
+// atom's literal text. The store keeps lists as JSON, where some characters may be escaped, so the piece is the longest
+// one without such characters.
+func (a *atom) storeQuery(o Origin) string {
 	text := ""
 	for _, piece := range strings.FieldsFunc(a.literal(), func(c rune) bool {
 		return c < ' ' || strings.ContainsRune(`\"/<>&`, c)
@@ -60,7 +67,7 @@ func (a *atom) filter(o Origin) string {
 	if text != "" {
 		value = "~" + strconv.Quote("(?i)"+regexp.QuoteMeta(text))
 	}
-	// A keyword may occur in any field.
+	// A Sigma keyword is a test without a field name. It may match in any field.
 	if a.test.Field == "" {
 		return "*:" + value
 	}
@@ -83,6 +90,8 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 		}
 		return "event.dataset:in(" + strings.Join(kinds, ",") + ")", len(kinds) > 0
 	}
+	// Windows log sources are identified by their event log channels. The categories webserver and antivirus are
+	// exceptions, and are queried by product and category below.
 	if s.Product == "windows" && !slices.Contains([]string{"webserver", "antivirus"}, s.Category) {
 		return windowsFilter(s)
 	}
@@ -90,7 +99,8 @@ func sourceFilter(s rule.Source, class event.Class) (string, bool) {
 	if s.Product != "" {
 		all = append(all, "fengsui.logsource.product:="+strconv.Quote(s.Product))
 	}
-	if s.Category != "" && s.Product != "linux" { // Sysmon for Linux gives the category by event id
+	// on Linux the category may be absent, because Sysmon's event id implies it
+	if s.Category != "" && s.Product != "linux" {
 		all = append(all, "fengsui.logsource.category:="+strconv.Quote(s.Category))
 	}
 	if len(all) == 0 {
@@ -140,5 +150,5 @@ func windowsFilter(s rule.Source) (string, bool) {
 	return filter, true
 }
 
-// categorizedEventIDs are the Windows event ids that determine a category.
+// categorizedEventIDs are the Windows event ids that determine a category: those of PowerShell, and those of Sysmon.
 var categorizedEventIDs = append([]uint64{4103, 4104, 400, 600, 800}, slices.Sorted(maps.Keys(sysmonCategories))...)

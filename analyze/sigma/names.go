@@ -8,9 +8,10 @@ import (
 	"fengsui/capture/normalize"
 )
 
-// fieldMapping maps the field names of some rules to event field names. If it lists several, any of them may match.
+// fieldMapping maps the field names that Sigma rules use for one log source to event field names. A value in names may
+// list several event fields, separated by spaces, and any of them may match.
 type fieldMapping struct {
-	product, category, service string // of the event; "" is any
+	product, category, service string // the log source of the events to which the mapping applies; "" matches any
 	names                      map[string]string
 }
 
@@ -46,6 +47,8 @@ var webFields = map[string]string{
 	"dst_port":        "destination.port",
 }
 
+// fieldMappings holds the mappings for all log sources. Every mapping whose log source matches an event applies to it.
+// The first mapping names no log source, so it applies to all events.
 var fieldMappings = []fieldMapping{
 	{names: map[string]string{
 		"SourceName":   "winlog.provider_name",
@@ -205,18 +208,19 @@ var eventTimeFields = map[string]bool{
 	"ts":                     true,
 }
 
-// fieldNames lists the event fields that a rule's field may refer to, for events of one origin.
+// fieldNames lists the event fields that a rule's field may refer to, for events from the log source o. The product,
+// category and service of o may each list several names, separated by commas.
 func fieldNames(field string, o Origin) []string {
 	var all []string
 	add := func(names ...string) {
-		for _, mapping := range names {
-			if !slices.Contains(all, mapping) {
-				all = append(all, mapping)
+		for _, name := range names {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
 			}
 		}
 	}
-	if mapping, ok := event.LookupAlias(field); ok {
-		add(mapping.String())
+	if target, ok := event.LookupAlias(field); ok {
+		add(target.String())
 	}
 	for _, mapping := range fieldMappings {
 		if (mapping.product == "" || o.hasProduct(mapping.product)) &&
@@ -225,6 +229,8 @@ func fieldNames(field string, o Origin) []string {
 			add(strings.Fields(mapping.names[field])...)
 		}
 	}
+	// When a product's log is normalized, some of its fields are copied into fields of the common event schema. Events
+	// from captured traffic (o.Sensor) are not normalized logs, so they have no such copies.
 	if o.Product != "" && !o.Sensor {
 		for product := range strings.SplitSeq(o.Product, ",") {
 			// Add the schema fields into which normalization copies this field of the product.
@@ -236,6 +242,7 @@ func fieldNames(field string, o Origin) []string {
 			add("zeek." + service + "." + field)
 		}
 	}
+	// Finally, try the name as written, both as a top-level field and within the data of a Windows event.
 	add(field, "winlog.event_data."+field)
 	return all
 }

@@ -20,13 +20,14 @@ type File struct {
 type Rule struct {
 	*rule.Rule
 	Number int  // its index in the set
-	Silent bool // its hits only count for correlations
+	Silent bool // its hits are not reported, and serve only as input to correlations
 	// feeds lists the correlations for which the rule's hits count.
 	feeds []correlationInput
 }
 
-// originsMax bounds the matchers of a set. A site has tens of log sources. Any beyond the limit share one matcher that
-// has every rule.
+// originsMax limits the number of matchers in a set. A matcher holds the rules that apply to one Origin, which is the
+// Sigma log source of an event. A site has tens of log sources. Those beyond the limit share one matcher that has every
+// rule.
 const originsMax = 1024
 
 // FeedsCorrelation reports whether hits of the rule count for a correlation.
@@ -58,7 +59,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		refused = append(refused, errs...)
 		for _, r := range rules {
 			if other := byID[r.ID]; r.ID != "" && other != nil {
-				refused = append(refused, refuse(r, "its id is that of "+other.File))
+				refused = append(refused, newRuleError(r, "its id is that of "+other.File))
 				continue
 			}
 			byID[r.ID] = r
@@ -71,7 +72,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 	}
 	for _, f := range filters {
 		if !s.applyFilter(f) {
-			refused = append(refused, refuse(f, "the filter names no rule of this set and log source"))
+			refused = append(refused, newRuleError(f, "the filter names no rule of this set and log source"))
 		}
 	}
 	refused = append(refused, s.resolveCorrelations()...)
@@ -91,24 +92,26 @@ func SetOf(conditions []*rule.Expr) *Set {
 	return s
 }
 
-func refuse(r *rule.Rule, reason string) *rule.Error {
+func newRuleError(r *rule.Rule, reason string) *rule.Error {
 	return &rule.Error{File: r.File, Line: r.Line, Column: 1, Reason: reason}
 }
 
 // applyFilter adds a filter's condition to the rules that it names, and reports whether there were any.
-func (s *Set) applyFilter(f *rule.Rule) bool {
+func (s *Set) applyFilter(filter *rule.Rule) bool {
 	found := false
 	for _, r := range s.rules {
 		o := Origin{Product: r.Source.Product, Category: r.Source.Category, Service: r.Source.Service}
-		if r.Condition == nil || !o.matchesSource(f.Source) || !isNamedIn(f.Filters, r.Rule) {
+		// A correlation rule has no condition, so a filter cannot apply to it.
+		if r.Condition == nil || !o.matchesSource(filter.Source) || !isNamedIn(filter.Filters, r.Rule) {
 			continue
 		}
 		found = true
-		r.Condition = &rule.Expr{Op: rule.And, Of: []*rule.Expr{r.Condition, f.Condition}}
+		r.Condition = &rule.Expr{Op: rule.And, Of: []*rule.Expr{r.Condition, filter.Condition}}
 	}
 	return found
 }
 
+// isNamedIn reports whether names contains the ID or the name of r. The name "any" matches every rule.
 func isNamedIn(names []string, r *rule.Rule) bool {
 	return slices.ContainsFunc(names, func(n string) bool {
 		return n != "" && (n == r.ID || n == r.Name || n == "any")
@@ -118,7 +121,7 @@ func isNamedIn(names []string, r *rule.Rule) bool {
 // Rules lists the rules, in the order of their files.
 func (s *Set) Rules() []*Rule { return s.rules }
 
-// matcher gives the matcher for an origin, built when it is first asked for.
+// matcher returns the matcher for an origin, and builds it on first use.
 func (s *Set) matcher(o Origin) *matcher {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -129,13 +132,15 @@ func (s *Set) matcher(o Origin) *matcher {
 	}
 	if m == nil {
 		m = build(s.rules, o)
+		// The fallback is the shared matcher for the origins beyond the limit.
 		m.isFallback = len(s.matchers) >= originsMax
 		s.matchers[o] = m
 	}
 	return m
 }
 
-// catchAllOrigin returns an origin to which every rule applies.
+// catchAllOrigin returns an origin to which every rule applies. Each field of an Origin may list several names,
+// separated by commas, so it lists all names that the rules use.
 func (s *Set) catchAllOrigin() Origin {
 	var products, categories, services []string
 	for _, r := range s.rules {

@@ -1,6 +1,7 @@
 package sigma
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,7 +9,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Origin is the Sigma log source of an event. Each part may list several names, separated by commas.
+// Origin is the Sigma log source of an event, whereas rule.Source is the log source that a rule requires. Each part of
+// an Origin may list several names, separated by commas.
 type Origin struct {
 	Product, Category, Service string
 	// Sensor marks traffic seen by a sensor, which has only the fields that names.go lists for it.
@@ -156,23 +158,23 @@ func windowsOrigin(channel string, id uint64) Origin {
 // trafficOrigins are the origins of the sensor's own events, by kind: the logs that Zeek would have written, and the
 // category of the equivalent proxy, web server or resolver logs.
 var trafficOrigins = map[string]Origin{
-	event.KindFlow: {"zeek", "firewall", "conn", true},
-	event.KindHTTP: {"zeek", "proxy,webserver", "http", true},
-	event.KindDNS:  {"zeek", "dns", "dns", true},
-	event.KindTLS:  {"zeek", "", "ssl,x509", true},
-	"smb":          {"zeek", "", "smb_files,smb_mapping", true},
-	"rdp":          {"zeek", "", "rdp", true},
-	"dcerpc":       {"zeek", "", "dce_rpc", true},
-	"krb5":         {"zeek", "", "kerberos", true},
-	"ssh":          {"zeek", "", "ssh", true},
-	"ftp":          {"zeek", "", "ftp", true},
-	"smtp":         {"zeek", "", "smtp", true},
-	"snmp":         {"zeek", "", "snmp", true},
-	event.KindFile: {"zeek", "", "files", true},
-	"mysql":        {"zeek", "database", "mysql", true},
-	"pgsql":        {"zeek", "database", "postgresql", true},
-	"mssql":        {"", "database", "", true},
-	"tns":          {"", "database", "", true},
+	event.KindFlow: {Product: "zeek", Category: "firewall", Service: "conn", Sensor: true},
+	event.KindHTTP: {Product: "zeek", Category: "proxy,webserver", Service: "http", Sensor: true},
+	event.KindDNS:  {Product: "zeek", Category: "dns", Service: "dns", Sensor: true},
+	event.KindTLS:  {Product: "zeek", Service: "ssl,x509", Sensor: true},
+	"smb":          {Product: "zeek", Service: "smb_files,smb_mapping", Sensor: true},
+	"rdp":          {Product: "zeek", Service: "rdp", Sensor: true},
+	"dcerpc":       {Product: "zeek", Service: "dce_rpc", Sensor: true},
+	"krb5":         {Product: "zeek", Service: "kerberos", Sensor: true},
+	"ssh":          {Product: "zeek", Service: "ssh", Sensor: true},
+	"ftp":          {Product: "zeek", Service: "ftp", Sensor: true},
+	"smtp":         {Product: "zeek", Service: "smtp", Sensor: true},
+	"snmp":         {Product: "zeek", Service: "snmp", Sensor: true},
+	event.KindFile: {Product: "zeek", Service: "files", Sensor: true},
+	"mysql":        {Product: "zeek", Category: "database", Service: "mysql", Sensor: true},
+	"pgsql":        {Product: "zeek", Category: "database", Service: "postgresql", Sensor: true},
+	"mssql":        {Category: "database", Sensor: true},
+	"tns":          {Category: "database", Sensor: true},
 }
 
 // zeekLogKinds maps Zeek logs to the equivalent kinds of event.
@@ -184,9 +186,9 @@ var zeekLogKinds = map[string]string{
 	"postgresql": "pgsql",
 }
 
-// extraLinuxLogs are the logs in which a Linux service's lines also appear. The lines of all other services appear in
-// syslog.
-var extraLinuxLogs = map[string]string{
+// linuxLogsByService lists the logs in which a Linux service's lines also appear. The lines of all other services
+// appear in syslog.
+var linuxLogsByService = map[string]string{
 	"sshd": "auth,syslog", "sudo": "auth,syslog", "su": "auth,syslog", "login": "auth,syslog",
 }
 
@@ -204,7 +206,7 @@ var combinedLogServices = map[string]string{
 
 // sourceKey holds the raw fields from which an origin is derived. It is the key for caching matchers.
 type sourceKey struct {
-	product, category, service string // as set by a mapping pack; for Windows the service is the channel
+	product, category, service string // as set by the rules that parsed the log; for Windows the service is the channel
 	id                         uint64
 	kind                       string // for traffic
 	missingFields              uint8  // mask of the fields missing from Windows event 4688
@@ -239,7 +241,8 @@ func sourceKeyOf(e *event.Event) sourceKey {
 	}
 }
 
-// uintValue returns a field as an unsigned integer, parsing it if it is text.
+// uintValue returns a field as an unsigned integer, parsing it if it is text. Text that is not a decimal number, or
+// whose value is far beyond 32 bits, yields 0.
 func uintValue(e *event.Event, f *event.Field) uint64 {
 	if f.Type() != event.TypeText {
 		return f.Number()
@@ -255,6 +258,7 @@ func uintValue(e *event.Event, f *event.Field) uint64 {
 	return n
 }
 
+// origin derives the Origin from the raw fields.
 func (k sourceKey) origin() Origin {
 	switch {
 	case k.kind != "":
@@ -271,18 +275,16 @@ func (k sourceKey) origin() Origin {
 		Category: strings.ToLower(k.category),
 		Service:  strings.ToLower(k.service),
 	}
-	if t, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
-		o.Category = t.Category
+	// An imported Zeek log without a category gets the category of the sensor's equivalent events.
+	if traffic, ok := trafficOrigins[zeekLogKinds[o.Service]]; ok && o.Product == "zeek" && o.Category == "" {
+		o.Category = traffic.Category
 	}
 	// Add the other services whose rules apply. On Linux, every service except auditd also logs to syslog.
-	switch more := extraLinuxLogs[o.Service]; {
+	switch {
 	case o.Service == "":
 		o.Service = combinedLogServices[o.Product]
-	case o.Product != "linux" || o.Service == "auditd" || o.Service == "syslog":
-	case more != "":
-		o.Service += "," + more
-	default:
-		o.Service += ",syslog"
+	case o.Product == "linux" && o.Service != "auditd" && o.Service != "syslog":
+		o.Service += "," + cmp.Or(linuxLogsByService[o.Service], "syslog")
 	}
 	return o
 }
@@ -299,22 +301,28 @@ func (k sourceKey) clone() sourceKey {
 // rulesFor lists the rules that apply to events of an origin.
 func rulesFor(rules []*Rule, o Origin) []*Rule {
 	return slices.DeleteFunc(slices.Clone(rules), func(r *Rule) bool {
-		return !o.matchesSource(r.Source) || o.condition(r) == nil || o.Sensor && !o.hasAllFields(r.Condition)
+		// o.condition returns nil if no event of this origin can match the rule.
+		if !o.matchesSource(r.Source) || o.condition(r) == nil {
+			return true
+		}
+		return o.Sensor && !o.hasAllFields(r.Condition)
 	})
 }
 
-// hasAllFields reports whether events of this origin can have every field of a condition. If a field never exists,
-// "not" would be true for all events.
+// hasAllFields reports whether events of this origin can have every field of a condition. A rule that fails this check
+// must be dropped, because the negated test of a field that never exists would be true for all events.
 func (o Origin) hasAllFields(expr *rule.Expr) bool {
+	// rule.Is is a single comparison. Any other operator combines the subexpressions in expr.Of.
 	if expr.Op != rule.Is {
 		return !slices.ContainsFunc(expr.Of, func(part *rule.Expr) bool { return !o.hasAllFields(part) })
 	}
+	inSchema := func(name string) bool {
+		_, known := event.Lookup(name)
+		return known
+	}
+	// With is the second field of a test that compares two fields.
 	for _, field := range []string{expr.Test.Field, expr.Test.With} {
-		if field != "" &&
-			!slices.ContainsFunc(fieldNames(field, o), func(name string) bool {
-				_, known := event.Lookup(name)
-				return known
-			}) {
+		if field != "" && !slices.ContainsFunc(fieldNames(field, o), inSchema) {
 			return false
 		}
 	}

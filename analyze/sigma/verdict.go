@@ -12,29 +12,37 @@ var allowedEventTypes = []string{"allowed", "start", "end"}
 
 // firewallActionTests returns additional tests that are equivalent to a rule's test of a firewall's action. Vendors and
 // rule authors each use their own words (accept, forward, pass, 放行). Events have the vendor's word in event.action and
-// its normalized meaning in event.type.
+// its normalized meaning in event.type, so the additional tests compare event.type.
 func firewallActionTests(t *rule.Test, o Origin) []*rule.Test {
-	if !o.hasCategory("firewall") || o.Sensor || t.Kind != rule.Like || t.Cased || len(t.Pattern) != 1 {
+	// Sensor marks traffic that a sensor has seen, as opposed to a firewall's own log.
+	if !o.hasCategory("firewall") || o.Sensor {
+		return nil
+	}
+
+	// A Pattern holds the pieces between its "*" wildcards, so a single piece means that it has none.
+	matchesOneWordIgnoringCase := t.Kind == rule.Like && !t.Cased && len(t.Pattern) == 1
+	if !matchesOneWordIgnoringCase {
 		return nil
 	}
 	meaning := ""
 	switch {
 	case t.Field == "action":
+		// Verdict returns "allowed" or "denied", or "" if the word means neither.
 		meaning = normalize.Verdict(t.Pattern[0])
 	case t.Field == "blocked" && t.Pattern[0] == "true":
 		meaning = "denied"
 	case t.Field == "blocked" && t.Pattern[0] == "false":
 		meaning = "allowed"
 	}
-	types := []string{meaning}
+	eventTypes := []string{meaning}
 	switch meaning {
 	case "":
 		return nil
 	case "allowed":
-		types = allowedEventTypes
+		eventTypes = allowedEventTypes
 	}
 	var all []*rule.Test
-	for _, name := range types {
+	for _, name := range eventTypes {
 		all = append(all, &rule.Test{Field: event.EventType.String(), Kind: rule.Like, Pattern: rule.Pattern{name}})
 	}
 	return all

@@ -28,33 +28,37 @@ func errorAt(offset int, format string, args ...any) error {
 	return &valueError{offset: offset, reason: fmt.Sprintf(format, args...)}
 }
 
-// stepList is a buffer of the rule being built, with the keywords that apply to it.
+// stepList holds the steps that the rule being built applies to one buffer. A buffer is a source of bytes, such as
+// http.uri. A step is the compiled form of a keyword that inspects bytes, such as content or pcre. transforms are
+// applied to the buffer before the steps. transformNames lists them as text, so that two lists can be compared.
 type stepList struct {
-	buffer         *buffer // nil: packet or stream bytes
+	buffer         *buffer // nil for the payload: the bytes of the packet or stream
 	transformNames string
 	transforms     []transform.Func
 	steps          []inspect.Step
-	absent         bool
-	orElse         bool
+	absent         bool // the absent keyword: match if the buffer does not exist
+	orElse         bool // absent:or_else: also match if the buffer exists and the steps match
 }
 
-// builder compiles one rule.
+// builder compiles one rule, src, into a signature, out. A rule consists of a header and of options. Each option is a
+// keyword with an optional value.
 type builder struct {
-	c     *compiler
-	src   *rule.Rule
-	out   *sig
-	lists []*stepList // lists[0] is the payload
-	cur   *stepList   // receives new keywords; added to lists at its first keyword
-	// sticky is set while a sticky buffer is in force. Relative keywords then stay in that buffer, regardless of
-	// earlier keywords.
+	c           *compiler
+	src         *rule.Rule
+	out         *sig
+	lists       []*stepList // lists[0] is the payload
+	currentList *stepList   // receives new steps; commitList adds it to lists at its first step
+	// sticky is set while a sticky buffer is in force. A sticky buffer, such as http.uri, applies to all keywords that
+	// follow it. A relative keyword is one that continues from the previous match. Within a sticky buffer it stays in
+	// that buffer, wherever the previous content or pcre was.
 	sticky           bool
-	lastList         *stepList // the list of the last content or pcre
+	lastPatternList  *stepList // the list of the last content or pcre
 	lastContent      *inspect.Content
 	fastPattern      *inspect.Content // the content marked fast_pattern
 	fastPatternRange [2]int           // from fast_pattern:offset,length
 	listOfContent    map[*inspect.Content]*stepList
 	vars             map[string]inspect.Var
-	base64           *inspect.Base64 // the rule's base64_decode, which gets the keywords after base64_data
+	base64           *inspect.Base64 // the rule's base64_decode; the steps after base64_data go to base64Steps
 	base64Steps      []inspect.Step
 	inBase64Data     bool
 
@@ -67,11 +71,12 @@ type builder struct {
 func newBuilder(c *compiler, src *rule.Rule) *builder {
 	payload := &stepList{}
 	return &builder{
-		c:             c,
-		src:           src,
+		c:   c,
+		src: src,
+		// GID 1 and priority 3 are the defaults, which the rule's options may override.
 		out:           &sig{Meta: Meta{GID: 1, Priority: 3, File: src.Pos.File, Line: src.Pos.Line}, dirs: bothDirs},
 		lists:         []*stepList{payload},
-		cur:           payload,
+		currentList:   payload,
 		listOfContent: map[*inspect.Content]*stepList{},
 		vars:          map[string]inspect.Var{},
 	}
@@ -79,6 +84,7 @@ func newBuilder(c *compiler, src *rule.Rule) *builder {
 
 // build compiles the rule, or returns the reason for rejecting it.
 func (b *builder) build() (*sig, *Refusal) {
+	// A rule whose requirements this engine does not meet is compiled into one that never matches.
 	if b.hasUnmetRequirement() {
 		return b.buildPlaceholder()
 	}
@@ -89,6 +95,7 @@ func (b *builder) build() (*sig, *Refusal) {
 		if r := b.option(o); r != nil {
 			return nil, r
 		}
+		// The Explainer sets this hook to learn which option produced which part of the signature.
 		if b.c.opt.watch != nil {
 			b.c.opt.watch(b, o)
 		}
@@ -103,7 +110,8 @@ func (b *builder) build() (*sig, *Refusal) {
 func (b *builder) option(o rule.Option) *Refusal {
 	k, ok := b.c.keywords[o.Name]
 	if !ok {
-		// The option is not in the keyword table. It may be a sticky buffer, a transaction field or a transform.
+		// The option is not in the keyword table. Try it in turn as a sticky buffer, a sticky buffer with a direction,
+		// a field of a transaction, and a transform.
 		if bf := findBuffer(o.Name); bf != nil && !o.HasValue {
 			b.setBuffer(bf)
 			return nil
@@ -112,7 +120,7 @@ func (b *builder) option(o rule.Option) *Refusal {
 			b.setBuffer(bf)
 			return nil
 		}
-		if done, err := b.fieldKeyword(o); done {
+		if handled, err := b.fieldKeyword(o); handled {
 			if err != nil {
 				return b.refuse(o, err)
 			}
@@ -141,20 +149,22 @@ func (b *builder) option(o rule.Option) *Refusal {
 // refuse returns the refusal for an option's error, positioned at the error's offset within the value.
 func (b *builder) refuse(o rule.Option, err error) *Refusal {
 	pos := o.ValuePos
-	var at *valueError
-	var addr *address.Error
-	var syntax *pcre.SyntaxError
+	var valueErr *valueError
+	var addressErr *address.Error
+	var syntaxErr *pcre.SyntaxError
 	switch {
-	case errors.As(err, &at):
-		pos.Column += at.offset
-	case errors.As(err, &addr):
-		pos.Column += addr.Offset
-	case errors.As(err, &syntax):
-		pos.Column += syntax.Offset
+	case errors.As(err, &valueErr):
+		pos.Column += valueErr.offset
+	case errors.As(err, &addressErr):
+		pos.Column += addressErr.Offset
+	case errors.As(err, &syntaxErr):
+		pos.Column += syntaxErr.Offset
 	}
 	return b.refuseAt(pos, o.Name, err.Error())
 }
 
+// refuseAt returns a refusal at pos. If the rule's sid option has not been compiled yet, it reads the SID from the
+// rule's text.
 func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	sid := b.out.SID
 	if sid == 0 {
@@ -167,37 +177,41 @@ func (b *builder) refuseAt(pos rule.Pos, keyword, reason string) *Refusal {
 	return &Refusal{File: pos.File, Line: pos.Line, Column: pos.Column, SID: sid, Keyword: keyword, Reason: reason}
 }
 
-// directionalBuffer restricts a buffer to one direction, as in file.data:to_client, which => rules need. It returns nil
-// if the buffer does not exist in that direction.
-func (c *compiler) directionalBuffer(bf *buffer, side string) *buffer {
-	dirs := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}[side]
-	if bf == nil || dirs == 0 {
+// directionalBuffer returns a copy of bf that is restricted to one direction, as in file.data:to_client. Rules that
+// match both the request and the response of a transaction (=>) need this. It returns nil if the buffer does not exist
+// in that direction.
+func (c *compiler) directionalBuffer(bf *buffer, direction string) *buffer {
+	dirsByName := map[string]field.Dirs{"to_server": field.ToServer, "to_client": field.ToClient}
+	dirs, isDirection := dirsByName[direction]
+	if bf == nil || !isDirection {
 		return nil
 	}
-	name := bf.name + ":" + side
-	if known := c.directionalBuffers[name]; known != nil {
-		return known
+	name := bf.name + ":" + direction
+	if cached := c.directionalBuffers[name]; cached != nil {
+		return cached
 	}
-	one := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
+	restricted := &buffer{name: name, multiValued: bf.multiValued, grows: bf.grows}
+	// A buffer has one definition per application protocol. Copy the definitions that cover the direction, and narrow
+	// each copy to it.
 	bf.apps.each(func(app flow.App) {
 		if f := *bf.byApp[app]; f.Dirs&dirs != 0 {
 			f.Dirs = dirs
-			one.byApp[app] = &f
-			one.apps |= appBit(app)
+			restricted.byApp[app] = &f
+			restricted.apps |= appBit(app)
 		}
 	})
-	if one.apps == 0 {
+	if restricted.apps == 0 {
 		return nil
 	}
-	c.directionalBuffers[name] = one
-	return one
+	c.directionalBuffers[name] = restricted
+	return restricted
 }
 
-// setBuffer makes a sticky buffer current. A sticky buffer, such as http.uri, applies to all keywords that follow it.
+// setBuffer makes bf the current sticky buffer.
 func (b *builder) setBuffer(bf *buffer) {
 	b.sticky = true
 	b.inBase64Data = false
-	b.cur = &stepList{buffer: bf}
+	b.currentList = &stepList{buffer: bf}
 }
 
 // addTransform applies a transform, such as to_lowercase, to the keywords that follow in the current sticky buffer.
@@ -206,57 +220,59 @@ func (b *builder) addTransform(o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if b.cur.buffer == nil {
+	if b.currentList.buffer == nil {
 		return errorAt(0, "transform without a sticky buffer before it")
 	}
-	if slices.Contains(b.lists, b.cur) { // earlier keywords keep the untransformed buffer
-		b.cur = &stepList{buffer: b.cur.buffer}
+	if slices.Contains(b.lists, b.currentList) { // earlier keywords keep the untransformed buffer
+		b.currentList = &stepList{buffer: b.currentList.buffer}
 	}
-	b.cur.transforms = append(b.cur.transforms, f)
-	b.cur.transformNames += "+" + o.Name + ":" + o.Value
+	b.currentList.transforms = append(b.currentList.transforms, f)
+	b.currentList.transformNames += "+" + o.Name + ":" + o.Value
 	return nil
 }
 
-// commitList adds the current list to the rule's lists. A buffer that is used again continues its existing list, unless
-// it has multiple values.
+// commitList adds the current list to the rule's lists, if it is not among them yet, and returns it. If the rule
+// already has a list for the same buffer and transforms, that list becomes the current one instead. A buffer with
+// multiple values is the exception: each use of it gets a list of its own.
 func (b *builder) commitList() *stepList {
-	if slices.Contains(b.lists, b.cur) {
-		return b.cur
+	if slices.Contains(b.lists, b.currentList) {
+		return b.currentList
 	}
-	if !b.cur.buffer.multiValued {
+	if !b.currentList.buffer.multiValued {
 		for _, l := range b.lists {
-			if l.buffer == b.cur.buffer && l.transformNames == b.cur.transformNames {
-				b.cur = l
+			if l.buffer == b.currentList.buffer && l.transformNames == b.currentList.transformNames {
+				b.currentList = l
 				return l
 			}
 		}
 	}
-	b.lists = append(b.lists, b.cur)
-	return b.cur
+	b.lists = append(b.lists, b.currentList)
+	return b.currentList
 }
 
-// addStep adds a keyword to the current buffer. Outside sticky buffers, a relative keyword goes to the buffer of the
-// last content or pcre.
+// addStep adds a step to the list of the current buffer. Outside a sticky buffer, a relative step goes to the list of
+// the last content or pcre instead.
 func (b *builder) addStep(s inspect.Step, relative bool) {
 	if b.inBase64Data {
 		b.base64Steps = append(b.base64Steps, s)
 		return
 	}
 	l := b.commitList()
-	if relative && !b.sticky && b.lastList != nil {
-		l = b.lastList
+	if relative && !b.sticky && b.lastPatternList != nil {
+		l = b.lastPatternList
 	}
 	l.steps = append(l.steps, s)
 }
 
-// previousContent returns the content to which a relative keyword at this point would refer, or nil if it would refer
-// to another kind of keyword.
+// previousContent returns the content to which a relative keyword at this point would refer, or nil if there is none.
+// Outside a sticky buffer, the content must be the last step. Within a sticky buffer, other steps may follow the
+// content, except for a pcre.
 func (b *builder) previousContent() *inspect.Content {
 	steps := b.base64Steps
 	if !b.inBase64Data {
-		l := b.cur
-		if !b.sticky && b.lastList != nil {
-			l = b.lastList
+		l := b.currentList
+		if !b.sticky && b.lastPatternList != nil {
+			l = b.lastPatternList
 		}
 		steps = l.steps
 	}
@@ -308,8 +324,8 @@ func (b *builder) newVariable(name string) (inspect.Var, error) {
 	return v, nil
 }
 
-// number reads a number or a variable's name.
-func (b *builder) number(text string, low, high int64) (inspect.Number, error) {
+// parseNumberOrVariable parses the name of a variable, or a number between low and high.
+func (b *builder) parseNumberOrVariable(text string, low, high int64) (inspect.Number, error) {
 	if v, ok := b.variable(text); ok {
 		return inspect.Number{Var: v}, nil
 	}

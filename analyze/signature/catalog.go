@@ -9,8 +9,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// buffer is a source of bytes for matching: a part of a transaction, which several protocols may have under the same
-// name, or a packet header.
+// buffer is a source of bytes that rules can match. It is either a packet header or a part of a protocol transaction,
+// such as http.uri. Several protocols may share a buffer of one name.
 type buffer struct {
 	name string
 	// header returns the bytes of a packet header. It is set only for packet buffers.
@@ -18,42 +18,48 @@ type buffer struct {
 
 	apps  appSet // protocols that have it
 	byApp [appsMax]*field.Buffer
-	// multiValued means that the buffer can have several values, and grows that it gains bytes over time. Each is true
-	// if it is true in any protocol.
+	// multiValued means that the buffer can have several values. grows means that it gains bytes over time. Each flag
+	// is set if it applies to any of the buffer's protocols.
 	multiValued, grows bool
-	frame              frameKind // for buffers of frames
+	frame              frameKind // set if the buffer holds a frame, a record marked by a parser
 }
 
 func appBit(a flow.App) appSet { return 1 << a }
 
-// each calls visit for each protocol in the set.
-func (s appSet) each(visit func(app flow.App)) {
+// each calls fn for each protocol in the set.
+func (s appSet) each(fn func(app flow.App)) {
 	for app := range flow.App(appsMax) {
 		if s&appBit(app) != 0 {
-			visit(app)
+			fn(app)
 		}
 	}
 }
 
-// eventSet holds the events of one prefix of app-layer-event.
+// eventSet holds the parser anomalies that rules can name for one prefix. A rule names an anomaly as in
+// "app-layer-event:http.range_invalid", where "http" is the prefix.
 type eventSet struct {
 	apps  appSet
 	names map[string]string // from the name in rules to the parser's name
 }
 
-// catalog indexes the tables of package field by keyword. It is read-only after construction.
+// catalog indexes the rule keywords that package field defines for each protocol. A keyword is a buffer, a number, or a
+// test, which is any other condition. The catalog is read-only after construction.
 type catalog struct {
-	buffers  map[string]*buffer
-	numbers  map[string]map[flow.App]*field.Number
-	tests    map[string]map[flow.App]*field.Test
-	frames   map[frameKind]*buffer
-	events   map[string]*eventSet
-	parsed   appSet // protocols whose transactions capture yields
-	files    appSet // protocols that carry files
+	buffers map[string]*buffer
+	numbers map[string]map[flow.App]*field.Number
+	tests   map[string]map[flow.App]*field.Test
+	frames  map[frameKind]*buffer
+	events  map[string]*eventSet
+	parsed  appSet // protocols that have a parser, and so have transactions
+	files   appSet // protocols that carry files
+	// fileDirs holds the directions in which each protocol carries files.
 	fileDirs [appsMax]field.Dirs
-	stages   [appsMax]field.Stages
-	// silent holds, for each protocol, a function that reports whether a side of a transaction was never sent.
-	silent [appsMax]func(v *field.View) bool
+	// stages holds, for each protocol, the stages of parsing a request or response. A rule can name the stage at which
+	// it is evaluated.
+	stages [appsMax]field.Stages
+	// neverSent holds, for each protocol, a function that reports whether one side of a transaction, the request or the
+	// response, was never sent.
+	neverSent [appsMax]func(v *field.View) bool
 }
 
 // fieldCatalog is the catalog of this build. It is read-only.
@@ -100,7 +106,7 @@ func makeCatalog(list []field.Protocol) *catalog {
 			kind := frameKind{p.App, name}
 			c.frames[kind] = frameBuffer(kind)
 		}
-		c.stages[p.App], c.silent[p.App] = p.Stages, p.Silent
+		c.stages[p.App], c.neverSent[p.App] = p.Stages, p.Silent
 		c.addEvents(prefix, p)
 	}
 	return c
@@ -113,13 +119,13 @@ func addKeyword[T any](m map[string]map[flow.App]*T, name string, app flow.App, 
 	m[name][app] = k
 }
 
-// addBuffer merges a protocol's buffer into the buffer of the same name. All spellings share one buffer, so that
-// keywords on either spelling are combined.
+// addBuffer merges a protocol's buffer f into the shared buffer with the given name. A buffer can have several alias
+// names (f.Names). All of them map to one buffer, so that a rule's conditions are combined whichever alias they use.
 func addBuffer(m map[string]*buffer, name string, app flow.App, f *field.Buffer) {
 	b := m[name]
 	if b == nil {
-		for _, other := range f.Names {
-			b = m[other]
+		for _, alias := range f.Names {
+			b = m[alias]
 			if b != nil {
 				break
 			}
@@ -148,19 +154,20 @@ func (c *catalog) addEvents(prefix string, p *field.Protocol) {
 	for _, name := range p.Events {
 		set.names[name] = name
 	}
-	for other, name := range p.EventNames {
+	// EventNames maps aliases to the parser's names.
+	for alias, name := range p.EventNames {
 		if slices.Contains(p.Events, name) {
-			set.names[other] = name
+			set.names[alias] = name
 		}
 	}
 }
 
-// isSilent reports whether a side of a transaction was never sent.
-func (c *catalog) isSilent(app flow.App, v *field.View) bool {
-	return c.silent[app] != nil && c.silent[app](v)
+// wasNeverSent reports whether the side of a transaction that v shows was never sent.
+func (c *catalog) wasNeverSent(app flow.App, v *field.View) bool {
+	return c.neverSent[app] != nil && c.neverSent[app](v)
 }
 
-// findBuffer looks a sticky buffer up by keyword.
+// findBuffer returns the buffer that a rule keyword such as http.uri selects, or nil.
 func findBuffer(name string) *buffer { return fieldCatalog.buffers[name] }
 
 // hasKeyword reports whether a keyword is in the tables.
@@ -168,8 +175,9 @@ func (c *catalog) hasKeyword(name string) bool {
 	return c.buffers[name] != nil || c.numbers[name] != nil || c.tests[name] != nil
 }
 
-// withCarrierFlows returns the flow protocols in which transactions of apps may occur. It adds DNS over HTTP/2 for DNS
-// and for HTTP/2.
+// withCarrierFlows returns the protocols of the flows in which transactions of apps may occur. The result includes apps
+// itself. If apps includes DNS or HTTP/2, the result also includes DNS over HTTP/2, because such a flow carries
+// transactions of both.
 func withCarrierFlows(apps appSet) appSet {
 	if apps&(appBit(flow.AppDNS)|appBit(flow.AppHTTP2)) != 0 {
 		apps |= appBit(flow.AppDoH2)
@@ -177,18 +185,20 @@ func withCarrierFlows(apps appSet) appSet {
 	return apps
 }
 
-// appsForName returns the transaction protocols and the flow protocols that a protocol name in a rule covers.
+// appsForName expands the protocol that a rule names. It returns the protocols of the transactions that the rule
+// inspects, and the protocols of the flows in which those can occur. For example, a rule for DCE/RPC also applies to
+// SMB, which can carry it.
 func appsForName(app flow.App) (transactions, flows appSet) {
-	bit := appBit(app)
+	apps := appBit(app)
 	switch app {
 	case flow.AppHTTP:
-		bit |= appBit(flow.AppHTTP2)
+		apps |= appBit(flow.AppHTTP2)
 	case flow.AppDCERPC:
-		bit |= appBit(flow.AppSMB)
+		apps |= appBit(flow.AppSMB)
 	case flow.AppDoH2:
-		return bit | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), bit
+		return apps | appBit(flow.AppHTTP2) | appBit(flow.AppDNS), apps
 	}
-	return bit, withCarrierFlows(bit)
+	return apps, withCarrierFlows(apps)
 }
 
 // packetBuffers are the buffers for packet headers. It is read-only.
@@ -228,7 +238,8 @@ func transportOf(kind packet.Kind) func(*packet.Packet) []byte {
 	}
 }
 
-// legacyModifiers maps each legacy modifier to the buffer into which it moves the preceding content. It is read-only.
+// legacyModifiers maps the old Snort-style keywords to buffers. Such a keyword follows a content keyword, and makes
+// that content match in the given buffer. The map is read-only.
 var legacyModifiers = map[string]string{
 	"http_uri":         "http.uri",
 	"http_raw_uri":     "http.uri.raw",
@@ -245,7 +256,8 @@ var legacyModifiers = map[string]string{
 	"http_stat_msg":    "http.stat_msg",
 }
 
-// pcreBuffers maps the flags after an expression to the buffers that they select. It is read-only.
+// pcreBuffers maps the flags that follow the regular expression of a pcre keyword to the buffers that they select. It
+// is read-only.
 var pcreBuffers = map[byte]string{
 	'U': "http.uri",
 	'I': "http.uri.raw",

@@ -11,20 +11,21 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// compiler holds the state that the rules of one set share while they are built.
+// compiler holds the state that the rules of one set share while they are built. A sig is one compiled rule.
 type compiler struct {
-	opt                Options
-	addresses          addressCache
-	names              *Names
-	datasets           map[string]*dataset.Set
-	sortKeys           map[*sig]*sortKey
-	prefilter          map[*sig]prefilterPattern
-	keywords           map[string]keyword
-	directionalBuffers map[string]*buffer // cache for directionalBuffer
-	recognised         appSet
+	opt                 Options
+	addresses           addressCache
+	names               *Names
+	datasets            map[string]*dataset.Set
+	sortKeys            map[*sig]*sortKey
+	prefilter           map[*sig]prefilterPattern
+	keywords            map[string]keyword
+	directionalBuffers  map[string]*buffer // cache for directionalBuffer
+	recognisedProtocols appSet
 }
 
-// sortKey holds the values, besides the action, that determine the evaluation order of rules.
+// sortKey holds the values, besides the action, that determine the evaluation order of rules. Each bitUse indicates whether
+// the rule reads or changes that kind of state. position is the rule's number in load order, counted from 1.
 type sortKey struct {
 	flowbits, flowint, variables, xbits, hostbits bitUse
 	position                                      int
@@ -44,14 +45,14 @@ func (c *compiler) sortKeyOf(s *sig) *sortKey {
 // otherwise.
 func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c := &compiler{
-		opt:                opt,
-		names:              opt.Names,
-		datasets:           map[string]*dataset.Set{},
-		sortKeys:           map[*sig]*sortKey{},
-		prefilter:          map[*sig]prefilterPattern{},
-		keywords:           buildKeywords(),
-		directionalBuffers: map[string]*buffer{},
-		recognised:         recognisedApps(),
+		opt:                 opt,
+		names:               opt.Names,
+		datasets:            map[string]*dataset.Set{},
+		sortKeys:            map[*sig]*sortKey{},
+		prefilter:           map[*sig]prefilterPattern{},
+		keywords:            buildKeywords(),
+		directionalBuffers:  map[string]*buffer{},
+		recognisedProtocols: recognisedApps(),
 	}
 	if c.names == nil {
 		c.names = &Names{}
@@ -59,7 +60,7 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 	c.addresses = addressCache{vars: c.opt.lookup, sets: map[string]*address.Set{}, ports: map[string]*address.Ports{}}
 	var refusals []Refusal
 	var sigs []*sig
-	byID := map[[2]uint32]int{}
+	indexByID := map[[2]uint32]int{}
 	for _, src := range sources {
 		rule.Read(src.Name, src.Text, func(r *rule.Rule) {
 			b := newBuilder(c, r)
@@ -70,29 +71,30 @@ func Compile(sources []Source, opt Options) (*Set, []Refusal) {
 			}
 			c.prefilter[s] = b.choosePattern()
 			id := [2]uint32{s.GID, s.SID}
-			if at, ok := byID[id]; ok {
-				if s.Rev <= sigs[at].Rev {
+			if earlier, ok := indexByID[id]; ok {
+				if s.Rev <= sigs[earlier].Rev {
 					refusals = append(refusals,
-						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[at].File+" line "+
-							strconv.Itoa(sigs[at].Line)+" with the same or a higher rev"))
+						*b.refuseAt(r.Pos, "sid", "rule with this sid stands in "+sigs[earlier].File+" line "+
+							strconv.Itoa(sigs[earlier].Line)+" with the same or a higher rev"))
 					return
 				}
-				sigs[at] = s
-				c.sortKeyOf(s).position = at + 1
+				sigs[earlier] = s
+				c.sortKeyOf(s).position = earlier + 1
 				return
 			}
-			byID[id] = len(sigs)
+			indexByID[id] = len(sigs)
 			sigs = append(sigs, s)
 			c.sortKeyOf(s).position = len(sigs)
 		}, func(p *rule.Problem) {
 			refusals = append(refusals, problemRefusal(p))
 		})
 	}
-	loaded := len(sigs)
+	// Count the rules before their mirrors are added, so that a bidirectional rule counts once.
+	ruleCount := len(sigs)
 	sigs = c.addMirrors(sigs)
 	refusals = append(refusals, c.applyThresholds(sigs)...)
 	c.sort(sigs)
-	return c.assemble(sigs, loaded), refusals
+	return c.assemble(sigs, ruleCount), refusals
 }
 
 func problemRefusal(p *rule.Problem) Refusal {
@@ -107,26 +109,31 @@ func problemRefusal(p *rule.Problem) Refusal {
 	}
 }
 
-// addMirrors adds the second half of each <> rule: the same rule with source and destination swapped.
+// addMirrors adds the mirror of each bidirectional (<>) rule: the same rule with source and destination swapped.
 func (c *compiler) addMirrors(sigs []*sig) []*sig {
+	// The loop covers only the original rules, and not the mirrors that it appends.
 	for _, s := range sigs[:len(sigs):len(sigs)] {
-		// If source and destination are equal, the rule is its own mirror.
-		if !s.bothWays || reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
+		if !s.bothWays {
 			continue
 		}
-		m := *s
-		m.src, m.dst, m.srcPort, m.dstPort = s.dst, s.src, s.dstPort, s.srcPort
-		// Duplicate marks the mirror. Home is the end in the home network, so it swaps too.
-		m.Duplicate, m.Home = true, s.Home.Other()
-		sigs = append(sigs, &m)
-		*c.sortKeyOf(&m) = *c.sortKeyOf(s)
-		c.prefilter[&m] = c.prefilter[s]
+		// If source and destination are equal, the rule is its own mirror.
+		if reflect.DeepEqual(s.src, s.dst) && reflect.DeepEqual(s.srcPort, s.dstPort) {
+			continue
+		}
+		mirror := *s
+		mirror.src, mirror.dst, mirror.srcPort, mirror.dstPort = s.dst, s.src, s.dstPort, s.srcPort
+		// Duplicate marks the rule as a mirror. Home indicates whether the source or the destination is in the home network,
+		// so it swaps too.
+		mirror.Duplicate, mirror.Home = true, s.Home.Other()
+		sigs = append(sigs, &mirror)
+		*c.sortKeyOf(&mirror) = *c.sortKeyOf(s)
+		c.prefilter[&mirror] = c.prefilter[s]
 	}
 	return sigs
 }
 
-// sort puts rules in evaluation order: by action, then those that change bits before those that read them, then by
-// priority, then by sid, regardless of their file. This is Suricata's order.
+// sort puts rules in Suricata's evaluation order, regardless of their file, and numbers them. Rules are ordered by
+// action, then by their use of state (see bitUseRank), then by priority, and then by sid.
 func (c *compiler) sort(sigs []*sig) {
 	slices.SortStableFunc(sigs, func(a, b *sig) int {
 		x, y := c.sortKeyOf(a), c.sortKeyOf(b)
@@ -147,8 +154,8 @@ func (c *compiler) sort(sigs []*sig) {
 	}
 }
 
-// bitUseRank ranks rules by their use of bits, highest first: those that only change them, those that do both, those
-// that only read them, and the rest.
+// bitUseRank ranks a rule by its use of one kind of state, such as flowbits. A higher rank is evaluated first, so that
+// state is changed before it is read.
 func bitUseRank(u bitUse) int {
 	switch u {
 	case bitChanges:

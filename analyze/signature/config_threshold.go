@@ -11,7 +11,7 @@ import (
 
 // suppression silences a rule, for some addresses or for all.
 type suppression struct {
-	by  string // "", by_src, by_dst, by_either
+	by  string // the address to look up in set: by_src, by_dst or by_either; "" silences all addresses
 	set *address.Set
 }
 
@@ -27,16 +27,17 @@ func (s *suppression) covers(src, dst netip.Addr) bool {
 	return true
 }
 
-// rateFilter is a rate_filter. It changes a rule's action while the rule matches too often.
+// rateFilter is a parsed rate_filter line. When a rule matches more often than spec allows, action replaces the rule's
+// own action for the duration timeout.
 type rateFilter struct {
 	spec    track.Spec
 	timeout time.Duration
 	action  Action
 }
 
-// configLine is one parsed line of a threshold.config.
+// configLine is one parsed line of a threshold.config. Exactly one of threshold, rate and suppress is set.
 type configLine struct {
-	gid, sid  uint32 // sid 0: all rules of the gid; gid 0: all rules
+	gid, sid  uint32 // select the rules by generator and signature ID; 0 matches any
 	threshold *track.Spec
 	rate      *rateFilter
 	suppress  *suppression
@@ -53,37 +54,42 @@ func (c *compiler) applyThresholds(sigs []*sig) []Refusal {
 		}
 		line, err := c.parseConfigLine(text)
 		if err != nil {
-			word, _, _ := strings.Cut(text, " ")
+			command, _, _ := strings.Cut(text, " ")
 			refusals = append(refusals, Refusal{
 				File:    c.opt.ThresholdName,
 				Line:    i + 1,
 				Column:  1,
-				Keyword: word,
+				Keyword: command,
 				Reason:  err.Error(),
 			})
 			continue
 		}
 		for _, s := range sigs {
-			if line.gid != 0 && s.GID != line.gid || line.sid != 0 && s.SID != line.sid {
+			gidMatches := line.gid == 0 || s.GID == line.gid
+			sidMatches := line.sid == 0 || s.SID == line.sid
+			if !gidMatches || !sidMatches {
 				continue
 			}
 			switch {
 			case line.suppress != nil:
-				s.suppress = append(s.suppress, *line.suppress)
+				s.suppressions = append(s.suppressions, *line.suppress)
 			case line.rate != nil:
-				s.rate = append(s.rate, *line.rate)
-			case line.sid == 0 && (len(s.thresholds) > 0 || s.filter != nil):
-				// A line for all rules does not override a rule's own threshold.
+				s.rateFilters = append(s.rateFilters, *line.rate)
 			default:
-				s.thresholds = []track.Spec{*line.threshold}
+				// A threshold line overrides a rule's own threshold or detection_filter only if it names the sid.
+				namesSID := line.sid != 0
+				hasOwnThreshold := len(s.thresholds) > 0 || s.filter != nil
+				if namesSID || !hasOwnThreshold {
+					s.thresholds = []track.Spec{*line.threshold}
+				}
 			}
 		}
 	}
 	return refusals
 }
 
-// joinedLines splits text into lines. A line that is continued with a backslash is joined at the index of its first
-// line.
+// joinedLines splits text into lines, and joins a line that ends in a backslash with the next one. Each continuation
+// line is replaced by "", so that the indexes still give the line numbers.
 func joinedLines(text string) []string {
 	lines := strings.Split(text, "\n")
 	for i := len(lines) - 2; i >= 0; i-- {
@@ -116,15 +122,17 @@ func splitOutsideBrackets(text string) []string {
 	return append(parts, strings.TrimSpace(text[from:]))
 }
 
+// parseConfigLine parses a command followed by comma-separated options, such as "suppress gen_id 1, sig_id 2, track
+// by_src, ip 10.0.0.1".
 func (c *compiler) parseConfigLine(text string) (configLine, error) {
 	var line configLine
 	command, rest, _ := strings.Cut(text, " ")
-	words := splitOutsideBrackets(rest)
-	var thresholdWords []string
+	options := splitOutsideBrackets(rest)
+	var thresholdOptions []string
 	var suppress suppression
 	var rate rateFilter
-	for _, word := range words {
-		name, value, _ := strings.Cut(word, " ")
+	for _, option := range options {
+		name, value, _ := strings.Cut(option, " ")
 		value = strings.TrimSpace(value)
 		switch {
 		case name == "gen_id" || name == "gid":
@@ -160,14 +168,16 @@ func (c *compiler) parseConfigLine(text string) (configLine, error) {
 			}
 			rate.action = action
 		default:
-			thresholdWords = append(thresholdWords, word)
+			thresholdOptions = append(thresholdOptions, option)
 		}
 	}
-	return c.finishLine(line, command, thresholdWords, suppress, rate)
+	return c.finishLine(line, command, thresholdOptions, suppress, rate)
 }
 
+// finishLine validates the parsed options against the line's command, and stores the result in line. thresholdOptions
+// holds the options that parseConfigLine did not recognize, such as count and seconds.
 func (c *compiler) finishLine(
-	line configLine, command string, thresholdWords []string, suppress suppression, rate rateFilter,
+	line configLine, command string, thresholdOptions []string, suppress suppression, rate rateFilter,
 ) (configLine, error) {
 	switch command {
 	case "suppress":
@@ -180,19 +190,19 @@ func (c *compiler) finishLine(
 		default:
 			return line, errorAt(0, "track %q is not by_src, by_dst or by_either", suppress.by)
 		}
-		if len(thresholdWords) > 0 {
-			return line, errorAt(0, "%q is not known in suppress", thresholdWords[0])
+		if len(thresholdOptions) > 0 {
+			return line, errorAt(0, "%q is not known in suppress", thresholdOptions[0])
 		}
 		line.suppress = &suppress
 	case "threshold", "event_filter":
-		// A threshold needs a type; a rate_filter has none.
-		spec, err := parseThreshold(thresholdWords, true)
+		// The second argument indicates whether a type option is required. A threshold needs one; a rate_filter has none.
+		spec, err := parseThreshold(thresholdOptions, true)
 		if err != nil {
 			return line, err
 		}
 		line.threshold = &spec
 	case "rate_filter":
-		spec, err := parseThreshold(thresholdWords, false)
+		spec, err := parseThreshold(thresholdOptions, false)
 		if err != nil {
 			return line, err
 		}

@@ -12,31 +12,34 @@ import (
 	"fengsui/capture/proto"
 )
 
-// ruleTrace is one step-by-step evaluation of the traced rule.
+// ruleTrace is one step-by-step evaluation of the traced rule. A tracedRule holds the compiled rule (sig) together with
+// the text of its options. Each step records one condition, and whether it held.
 type ruleTrace struct {
-	target         *tracedRule
+	traced         *tracedRule
 	w              *Worker
 	headerMismatch string // why the header did not match; nothing else was tried
-	tx             string
+	txLabel        string
 	txID           uint64
 	steps          []ExplainStep
 	wrongDirection bool // the only mismatch is the packet's direction
 	failedOnState  bool // the failed condition reads state that another rule may set
 }
 
-func (t *ruleTrace) failed() *ExplainStep {
+func (t *ruleTrace) failedStep() *ExplainStep {
 	if n := len(t.steps); n > 0 && !t.steps[n-1].Held {
 		return &t.steps[n-1]
 	}
 	return nil
 }
 
-// complete reports whether nothing failed, or only a state condition, for which the engine's own verdict counts.
-func (t *ruleTrace) complete() bool {
-	return t.headerMismatch == "" && (t.failed() == nil || t.failedOnState)
+// mayHaveMatched reports whether no step failed, or only a condition on stored state such as flowbits. Other rules may
+// change that state, so for such a condition the engine's own verdict decides.
+func (t *ruleTrace) mayHaveMatched() bool {
+	return t.headerMismatch == "" && (t.failedStep() == nil || t.failedOnState)
 }
 
-// heldCount returns the number of steps that held, which ranks attempts.
+// heldCount returns the number of steps whose condition held. It is used to rank traces by how close they came to a
+// match.
 func (t *ruleTrace) heldCount() int {
 	n := 0
 	for _, s := range t.steps {
@@ -47,16 +50,18 @@ func (t *ruleTrace) heldCount() int {
 	return n
 }
 
-// addCondition records the result of a condition, and returns ok.
-func (t *ruleTrace) addCondition(what string, ok bool, detail string) bool {
-	if ok {
+// addCondition records whether a condition held, and returns that result so that the caller can stop at the first
+// failure. detail explains a failure, and is dropped if the condition held.
+func (t *ruleTrace) addCondition(condition string, held bool, detail string) bool {
+	if held {
 		detail = ""
 	}
-	t.steps = append(t.steps, ExplainStep{What: what, Held: ok, Detail: detail})
-	return ok
+	t.steps = append(t.steps, ExplainStep{What: condition, Held: held, Detail: detail})
+	return held
 }
 
-// trace tries the traced rule and its mirror on the packet, with its stream chunks and transactions.
+// trace tries the traced rule on the packet, its stream chunks and its transactions. A bidirectional (<>) rule has two
+// entries in e.tracedRules, the second with source and destination swapped, and both are tried.
 func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []*ruleTrace {
 	w := e.worker
 	w.pkt = p
@@ -72,8 +77,11 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 		w.flowState = nil
 	}()
 	var out []*ruleTrace
-	for _, target := range e.targets {
-		s := target.sig
+	for _, traced := range e.tracedRules {
+		s := traced.sig
+		// A rule's phase says when it is evaluated: once per flow and direction (phaseAddress), on each packet
+		// (phasePacket), or on transactions (phaseTx). A pseudo packet is the one that the engine generates at the end
+		// of a flow.
 		if s.phase != phaseTx {
 			if s.phase == phaseAddress && p.Pseudo {
 				continue
@@ -81,22 +89,25 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 			if s.payload != nil && len(e.chunks) == 0 && len(w.payload()) == 0 {
 				continue // a bare acknowledgement has nothing to inspect
 			}
-			t := &ruleTrace{target: target, w: w}
-			if t.traceHeader() && t.traceConditions() && t.tracePacketHeaders() && s.payload != nil {
+			t := &ruleTrace{traced: traced, w: w}
+			// Each stage records its steps in t, and the first one that fails ends the trace.
+			heldSoFar := t.traceHeader() && t.traceConditions() && t.tracePacketHeaders()
+			if heldSoFar && s.payload != nil {
 				e.tracePayload(t)
 			}
 			out = append(out, t)
 			continue
 		}
-		for i := range e.views {
-			if t := e.traceTx(target, &e.views[i]); t != nil {
+		// e.advancedTxs holds the sides (request or response) of the transactions that advanced on this packet.
+		for i := range e.txViews {
+			if t := e.traceTx(traced, &e.txViews[i]); t != nil {
 				out = append(out, t)
 			}
 		}
 	}
-	// no transaction was seen, so at least report whether the header matches
-	if len(out) == 0 && len(e.targets) > 0 && e.targets[0].sig.phase == phaseTx {
-		t := &ruleTrace{target: e.targets[0], w: w}
+	// No transaction was seen, so at least report a header that does not match.
+	if len(out) == 0 && len(e.tracedRules) > 0 && e.tracedRules[0].sig.phase == phaseTx {
+		t := &ruleTrace{traced: e.tracedRules[0], w: w}
 		if !t.traceHeader() && !t.wrongDirection {
 			out = append(out, t)
 		}
@@ -105,32 +116,37 @@ func (e *Explainer) trace(p *packet.Packet, f *flow.Flow, dir flow.Direction) []
 }
 
 // traceTx tries the rule on one side of a transaction. It returns nil if the rule does not inspect that side.
-func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
-	s, w := target.sig, e.worker
-	app, ok := flow.ParseApp(v.Tx.Protocol())
+func (e *Explainer) traceTx(traced *tracedRule, side *txView) *ruleTrace {
+	s, w := traced.sig, e.worker
+	app, ok := flow.ParseApp(side.Tx.Protocol())
 	if !ok || w.flow == nil {
 		return nil
 	}
 	t := &ruleTrace{
-		target: target,
-		w:      w,
-		tx:     fmt.Sprintf("transaction %d (%s)", v.Tx.ID(), v.Tx.Protocol()),
-		txID:   v.Tx.ID(),
+		traced:  traced,
+		w:       w,
+		txLabel: fmt.Sprintf("transaction %d (%s)", side.Tx.ID(), side.Tx.Protocol()),
+		txID:    side.Tx.ID(),
 	}
-	if frame, ok := v.Tx.(*proto.Frame); ok {
-		if s.plan(appFrames) == nil || s.parts[0].buffer.frame != (frameKind{app, frame.Name}) {
+	// A frame is evaluated like a transaction with a single buffer, under the pseudo-protocol appFrames. Skip the frame
+	// unless the rule inspects frames of this kind.
+	if frame, ok := side.Tx.(*proto.Frame); ok {
+		if s.scheduleFor(appFrames) == nil || s.txBuffers[0].buffer.frame != (frameKind{app: app, name: frame.Name}) {
 			return nil
 		}
 		app = appFrames
-		t.tx = "frame " + frame.Protocol() + "." + frame.Name
+		t.txLabel = "frame " + frame.Protocol() + "." + frame.Name
 	}
-	v.app = app
-	plan := s.plan(app)
-	if plan == nil {
-		t.headerMismatch = "the transaction is " + v.Tx.Protocol() + ", the rule looks at others"
+	side.app = app
+	// The schedule says in which directions, and from which parser progress on, the rule is evaluated for this
+	// protocol.
+	schedule := s.scheduleFor(app)
+	if schedule == nil {
+		t.headerMismatch = "the transaction is " + side.Tx.Protocol() + ", the rule looks at others"
 		return t
 	}
-	if !s.bothSidesOfTx && !plan.dirs.has(v.Dir) {
+	// bothSidesOfTx is set for a rule with the direction "=>", which inspects both the request and the response.
+	if !s.bothSidesOfTx && !schedule.dirs.has(side.Dir) {
 		return nil // the rule is for the other side
 	}
 	// Looked counts the transaction sides that were inspected.
@@ -143,29 +159,34 @@ func (e *Explainer) traceTx(target *tracedRule, v *txView) *ruleTrace {
 	}
 	w.scratch.StartRule()
 	if s.payload != nil {
-		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[v.Dir], s.num) {
+		// The flow's state records the rules whose payload keywords have already matched in this direction.
+		if w.flowState != nil && slices.Contains(w.flowState.payloadMatched[side.Dir], s.num) {
 			t.addCondition("payload", true, "")
 		} else if !e.tracePayload(t) {
 			return t
 		}
 	}
+	// txChecks are the keywords that test the transaction itself. sideOf selects the side that a keyword applies to.
 	for i := range s.txChecks {
-		x := s.txChecks[i].testFor(app)
-		if !t.addCondition(textAt(target.txs, i, s.txChecks[i].name), x.test(w.sideOf(s, v, x.dirs)),
-			"does not hold for this transaction") {
+		protocolTest := s.txChecks[i].testFor(app)
+		keywordText := textAt(traced.txChecks, i, s.txChecks[i].name)
+		held := protocolTest.test(w.sideOf(s, side, protocolTest.dirs))
+		if !t.addCondition(keywordText, held, "does not hold for this transaction") {
 			return t
 		}
 	}
-	for i := range s.parts {
-		part := &s.parts[i]
-		f := part.buffer.byApp[app]
-		if !e.tracePart(t, part, f, w.sideOf(s, v, dirSet(f.Dirs)), plan, v) {
+	// Each part holds the keywords that match one buffer of the transaction, such as http.uri.
+	for i := range s.txBuffers {
+		part := &s.txBuffers[i]
+		buffer := part.buffer.byApp[app]
+		if !e.traceBuffer(t, part, buffer, w.sideOf(s, side, dirSet(buffer.Dirs)), schedule, side) {
 			return t
 		}
 	}
 	return t
 }
 
+// textAt returns list[i], the text of a keyword as written in the rule, or fallback if the list is too short.
 func textAt(list []string, i int, fallback string) string {
 	if i < len(list) {
 		return list[i]
@@ -173,32 +194,33 @@ func textAt(list []string, i int, fallback string) string {
 	return fallback
 }
 
-// traceHeader checks protocol, addresses, ports and direction. A failure is recorded as a header mismatch and does not
-// count as an attempt.
+// traceHeader checks the rule's header: protocol, addresses, ports and direction. A failure is recorded in
+// headerMismatch rather than as a step, because the rule then does not apply to the packet at all.
 func (t *ruleTrace) traceHeader() bool {
-	s, w := t.target.sig, t.w
+	s, w := t.traced.sig, t.w
 	p := w.pkt
 	src := p.Src
 	dst := p.Dst
 	srcPort := p.SrcPort
 	dstPort := p.DstPort
+	// The header of a "=>" rule describes the request, so swap the ends of a response.
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
-	r := t.target.src
+	ruleText := t.traced.parsed
 	switch {
 	case s.protos&kindBits[kindOf(p)] == 0:
-		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), r.Proto.Text)
-	case s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6:
-		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, r.Proto.Text)
+		t.headerMismatch = fmt.Sprintf("the packet is %s, the rule asks for %s", protoText(p), ruleText.Proto.Text)
+	case s.excludesIPVersion(p.IPVersion):
+		t.headerMismatch = fmt.Sprintf("the packet is IPv%d, the rule asks for %s", p.IPVersion, ruleText.Proto.Text)
 	case !s.src.Contains(src):
-		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, r.Src.Text)
+		t.headerMismatch = fmt.Sprintf("source %s is not in %s", src, ruleText.Src.Text)
 	case !s.dst.Contains(dst):
-		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, r.Dst.Text)
+		t.headerMismatch = fmt.Sprintf("destination %s is not in %s", dst, ruleText.Dst.Text)
 	case !s.srcPort.Contains(srcPort):
-		t.headerMismatch = "source port is not in " + r.SrcPorts.Text
+		t.headerMismatch = "source port is not in " + ruleText.SrcPorts.Text
 	case !s.dstPort.Contains(dstPort):
-		t.headerMismatch = "destination port is not in " + r.DstPorts.Text
+		t.headerMismatch = "destination port is not in " + ruleText.DstPorts.Text
 	case !s.bothSidesOfTx && !s.dirs.has(w.dir):
 		t.wrongDirection = true
 		t.headerMismatch = "the packet goes " + [2]string{"to the server", "to the client"}[w.dir] +
@@ -211,7 +233,8 @@ func (t *ruleTrace) traceHeader() bool {
 		What: "header",
 		Held: true,
 		Detail: strings.Join([]string{
-			r.Proto.Text, r.Src.Text, r.SrcPorts.Text, "->", r.Dst.Text, r.DstPorts.Text,
+			ruleText.Proto.Text, ruleText.Src.Text, ruleText.SrcPorts.Text,
+			"->", ruleText.Dst.Text, ruleText.DstPorts.Text,
 		}, " "),
 	})
 	return true
@@ -224,9 +247,9 @@ func protoText(p *packet.Packet) string {
 	return "not IP"
 }
 
-// traceConditions checks the conditions other than byte keywords, in the engine's order.
+// traceConditions checks the conditions that do not match bytes, such as flow and flowbits, in the engine's order.
 func (t *ruleTrace) traceConditions() bool {
-	s := t.target.sig
+	s := t.traced.sig
 	w := t.w
 	p := t.w.pkt
 	if s.apps != 0 {
@@ -239,7 +262,7 @@ func (t *ruleTrace) traceConditions() bool {
 			return false
 		}
 	}
-	if s.realPacket &&
+	if s.needsRealPacket &&
 		!t.addCondition("a packet of its own", !p.Pseudo, "this is the made-up packet at the end of a flow") {
 		return false
 	}
@@ -252,17 +275,21 @@ func (t *ruleTrace) traceConditions() bool {
 		!t.addCondition("flow:not_established", w.flow != nil && !w.isEstablished(), "the flow is established") {
 		return false
 	}
-	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") ||
-		s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+	if s.onlyFrag && !t.addCondition("flow:only_frag", p.Rebuilt, "the packet was not fragmented") {
 		return false
 	}
-	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil &&
+	if s.noFrag && !t.addCondition("flow:no_frag", !p.Rebuilt, "the packet was put together from fragments") {
+		return false
+	}
+	// Some rules are evaluated only on the packet that decides the flow's application protocol.
+	needsDetection := s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil
+	if needsDetection &&
 		!t.addCondition("protocol recognition", w.protocolJustDecided(), "not decided on this packet") {
 		return false
 	}
-	for i, c := range s.checks {
-		text := textAt(t.target.checks, i, "condition")
-		if !t.addCondition(text, c(w), failureDetail(text)) {
+	for i, check := range s.checks {
+		text := textAt(t.traced.checks, i, "condition")
+		if !t.addCondition(text, check(w), failureDetail(text)) {
 			t.failedOnState = isStateKeyword(text)
 			return false
 		}
@@ -296,17 +323,17 @@ func failureDetail(text string) string {
 	return "the " + word + " have other values"
 }
 
-func appListText(s appSet) string {
+func appListText(apps appSet) string {
 	var list []string
-	s.each(func(app flow.App) { list = append(list, app.String()) })
+	apps.each(func(app flow.App) { list = append(list, app.String()) })
 	return strings.Join(list, " or ")
 }
 
 // tracePacketHeaders tries the keywords on packet header buffers.
 func (t *ruleTrace) tracePacketHeaders() bool {
 	t.w.scratch.StartRule()
-	for i := range t.target.sig.headers {
-		h := &t.target.sig.headers[i]
+	for i := range t.traced.sig.headers {
+		h := &t.traced.sig.headers[i]
 		data := h.buffer.header(t.w.pkt)
 		if data == nil {
 			return t.addCondition(h.buffer.name, false, "the packet has no such header")
@@ -320,27 +347,33 @@ func (t *ruleTrace) tracePacketHeaders() bool {
 
 // tracePayload tries the payload keywords on the same data as the engine: stream chunks, and then the packet.
 func (e *Explainer) tracePayload(t *ruleTrace) bool {
-	s, w := t.target.sig, t.w
+	s, w := t.traced.sig, t.w
 	var values [][]byte
 	var labels []string
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for i := range e.chunks {
 			data := e.chunks[i].data
+			// A chunk begins with bytes that were inspected before. Leave them out, so that offsets count from the new
+			// data.
 			if s.usesAbsoluteOffsets {
-				data = data[e.chunks[i].seen:]
+				data = data[e.chunks[i].seenBytes:]
 			}
 			values = append(values, data)
 			labels = append(labels, "stream")
 		}
 	}
-	// Unless the rule asks for packets, a TCP payload is left to the stream if it is part of one, or if the rule
-	// inspects transactions. A rule that matches empty input is also tried on an empty packet that delivered stream
-	// chunks.
-	inspectsPacket := !s.onlyStream &&
-		(s.wantsPacket || !(w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())))
-	if inspectsPacket && len(w.payload()) > 0 ||
-		s.matchesEmpty && len(values) > 0 && !w.pkt.Pseudo && !s.onlyStream && s.phase != phaseTx {
-		values, labels = append(values, w.payload()), append(labels, "payload")
+	// Decide whether the packet's own payload is inspected too. A TCP payload is normally left to stream inspection if
+	// it is part of a stream, or if the rule inspects transactions. A rule can override that by asking for packets.
+	//
+	// A rule that matches empty input is also tried on an empty packet that delivered stream chunks.
+	leftToStream := w.pkt.Kind == packet.KindTCP && (s.phase == phaseTx || w.inStream())
+	inspectsPacket := !s.onlyStream && (s.wantsPacket || !leftToStream)
+	triesPayload := inspectsPacket && len(w.payload()) > 0
+	deliveredChunks := len(values) > 0 && !w.pkt.Pseudo
+	triesEmptyPacket := s.matchesEmpty && deliveredChunks && !s.onlyStream && s.phase != phaseTx
+	if triesPayload || triesEmptyPacket {
+		values = append(values, w.payload())
+		labels = append(labels, "payload")
 	}
 	if len(values) == 0 {
 		return t.addCondition("payload", false, "nothing new of the stream is visible on this packet")
@@ -348,26 +381,28 @@ func (e *Explainer) tracePayload(t *ruleTrace) bool {
 	return t.traceProgram(labels[0], s.payload, values, labels)
 }
 
-// tracePart tries the keywords on one buffer of a transaction. v is the side that holds the buffer, and view is the
-// side being evaluated. They differ only for => rules.
-func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.View, plan *plan, view *txView) bool {
-	label := p.buffer.name
-	if p.transformNames != "" {
-		label += " (" + strings.TrimPrefix(p.transformNames, "+") + ")"
+// traceBuffer tries the keywords on one buffer of a transaction. bufferSide is the side that holds the buffer, and
+// evaluated is the side being evaluated. They differ only for rules with the direction "=>", which inspect both sides.
+func (e *Explainer) traceBuffer(
+	t *ruleTrace, matcher *bufferMatcher, buffer *field.Buffer, bufferSide *field.View, schedule *txSchedule, evaluated *txView,
+) bool {
+	label := matcher.buffer.name
+	if matcher.transformNames != "" {
+		label += " (" + strings.TrimPrefix(matcher.transformNames, "+") + ")"
 	}
 	var values [][]byte
 	for i := 0; ; i++ {
-		data, ok := f.Get(v, i, nil)
+		data, ok := buffer.Get(bufferSide, i, nil)
 		if !ok {
 			break
 		}
-		values = append(values, slices.Clone(t.w.transform(p.transforms, data)))
-		if !f.Multi {
+		values = append(values, slices.Clone(t.w.transform(matcher.transforms, data)))
+		if !buffer.Multi {
 			break
 		}
 	}
 	if len(values) == 0 {
-		if p.absent {
+		if matcher.absent {
 			t.steps = append(t.steps, ExplainStep{
 				What:   "absent",
 				Buffer: label,
@@ -376,43 +411,46 @@ func (e *Explainer) tracePart(t *ruleTrace, p *part, f *field.Buffer, v *field.V
 			})
 			return true
 		}
-		detail := "the transaction has no " + p.buffer.name
-		if need := plan.need[view.Dir]; !view.Tx.Complete(view.Dir) && view.Tx.Progress(view.Dir) < need {
+		detail := "the transaction has no " + matcher.buffer.name
+		if need := schedule.minProgress[evaluated.Dir]; !evaluated.Tx.Complete(evaluated.Dir) &&
+			evaluated.Tx.Progress(evaluated.Dir) < need {
 			detail += " yet: more of this side must come"
 		}
 		t.steps = append(t.steps, ExplainStep{What: "buffer", Buffer: label, Detail: detail})
 		return false
 	}
-	if p.absent && !p.orElse {
+	// The rule requires the buffer to be absent. With orElse, a buffer that is present may match the keywords instead.
+	if matcher.absent && !matcher.orElse {
 		t.steps = append(t.steps, excerpt(ExplainStep{What: "absent", Buffer: label, Detail: "the buffer is there"},
 			values[0], inspect.Span{From: -1}))
 		return false
 	}
-	return t.traceProgram(label, p.program, values, nil)
+	return t.traceProgram(label, matcher.program, values, nil)
 }
 
 // traceProgram tries keywords on each value of a buffer and keeps the trace that got furthest. labels, if not nil,
 // names each value and replaces label.
-func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]byte, labels []string) bool {
+func (t *ruleTrace) traceProgram(label string, program *inspect.Program, values [][]byte, labels []string) bool {
 	// Reached is the number of keywords that held before the first failure.
-	best, at := inspect.Trace{Reached: -1}, 0
+	best, bestIndex := inspect.Trace{Reached: -1}, 0
 	for i, data := range values {
-		got := p.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
+		got := program.Trace(&t.w.scratch, &inspect.Buffer{Data: data})
 		if got.Matched || got.Reached > best.Reached {
-			best, at = got, i
+			best, bestIndex = got, i
 		}
 		if got.Matched {
 			break
 		}
 	}
 	if labels != nil {
-		label = labels[at]
+		label = labels[bestIndex]
 	}
-	data := values[at]
+	data := values[bestIndex]
 	if len(values) > 1 && labels == nil {
-		label += fmt.Sprintf(" [%d of %d]", at+1, len(values))
+		label += fmt.Sprintf(" [%d of %d]", bestIndex+1, len(values))
 	}
-	steps := p.Steps()
+	steps := program.Steps()
+	// Record a step for each keyword that held. Found gives the bytes that it matched.
 	for i := range best.Reached {
 		span := best.Found[i]
 		detail := ""
@@ -423,7 +461,7 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 			}
 		}
 		t.steps = append(t.steps, excerpt(ExplainStep{
-			What:   t.target.stepText(steps[i]),
+			What:   t.traced.stepText(steps[i]),
 			Buffer: label,
 			Held:   true,
 			Detail: detail,
@@ -433,31 +471,37 @@ func (t *ruleTrace) traceProgram(label string, p *inspect.Program, values [][]by
 		return true
 	}
 	t.steps = append(t.steps, excerpt(ExplainStep{
-		What:   t.target.stepText(steps[best.Reached]),
+		// This is the keyword that failed. Failed says why, and Near is the part of the data to show with it.
+		What:   t.traced.stepText(steps[best.Reached]),
 		Buffer: label,
 		Detail: best.Failed,
 	}, data, best.Near))
 	return false
 }
 
-// excerpt adds the bytes around span to a step, or the start of the buffer if there is no span.
-func excerpt(s ExplainStep, data []byte, span inspect.Span) ExplainStep {
-	if s.Held && span.From < 0 {
-		return s
+// excerpt adds the bytes around span to a step. A span whose From is negative means that there is no position: a failed
+// step then shows the start of the buffer, and a step that held shows nothing.
+func excerpt(step ExplainStep, data []byte, span inspect.Span) ExplainStep {
+	if step.Held && span.From < 0 {
+		return step
 	}
-	from := max(span.From, 0)
-	to := max(span.To, 0)
-	from, to = min(from, len(data)), min(max(to, from), len(data))
-	margin := max((excerptBytes-(to-from))/2, 8)
+	const (
+		minMarginBytes  = 8                // shown before the span, however long the span is
+		maxExcerptBytes = 4 * excerptBytes // a longer span is cut off
+	)
+	// Clamp the span to the data, and center it in an excerpt of excerptBytes.
+	from := min(max(span.From, 0), len(data))
+	to := min(max(span.To, from), len(data))
+	margin := max((excerptBytes-(to-from))/2, minMarginBytes)
 	start := max(from-margin, 0)
 	end := min(start+max(excerptBytes, to-start), len(data))
-	if end-start > 4*excerptBytes {
-		end = start + 4*excerptBytes
+	if end-start > maxExcerptBytes {
+		end = start + maxExcerptBytes
 	}
-	s.Data = slices.Clone(data[start:end])
-	s.Offset = start
+	step.Data = slices.Clone(data[start:end])
+	step.Offset = start
 	if span.From >= 0 {
-		s.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
+		step.Mark = [2]int{min(from-start, end-start), min(to-start, end-start)}
 	}
-	return s
+	return step
 }

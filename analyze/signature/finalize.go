@@ -15,7 +15,8 @@ import (
 )
 
 // recordMatch records a match and immediately applies the rule's effects on flows and hosts, so that later rules see
-// them.
+// them. wholeFlow is true if the rule's action applies to the whole flow, as after a match on a stream or a
+// transaction.
 func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	w.stats.Matches++
 	w.matched = append(w.matched, match{sig: s, tx: tx, wholeFlow: wholeFlow})
@@ -24,8 +25,12 @@ func (w *Worker) recordMatch(s *sig, tx proto.Transaction, wholeFlow bool) {
 	}
 }
 
-// emitAlerts turns matches into alerts: in rule order, pass rules first, with thresholds applied, and at most
-// alertsPerPacketMax.
+// emitAlerts turns the packet's matches into alerts, in rule order and with thresholds applied. At most
+// alertsPerPacketMax alerts are raised.
+//
+// A pass rule exempts traffic from detection. Pass rules come first in rule order, and a matching one discards the
+// remaining matches. If it applies to the whole flow, it sets the flow's pass flag, which stops all further inspection
+// of the flow.
 func (w *Worker) emitAlerts() {
 	slices.SortStableFunc(w.matched, func(a, b match) int { return cmp.Compare(a.sig.num, b.sig.num) })
 	alertsBefore := w.stats.Alerts
@@ -42,23 +47,33 @@ func (w *Worker) emitAlerts() {
 			break
 		}
 		switch {
-		case silent || m.sig.NoAlert: // not counted: such matches are easy to provoke, and would hide later alerts
+		case silent || m.sig.NoAlert:
+			// Silent matches do not count toward the limit of alerts. An attacker can easily provoke them, and could
+			// otherwise use them to hide later alerts.
 		case w.stats.Alerts-alertsBefore >= alertsPerPacketMax:
 			w.stats.Overflow++
 		default:
 			w.emitAlert(m, action)
 		}
-		// As in Suricata, a drop ends detection for the flow: for a rule, if it matched on a stream or transaction, and
-		// for a rate filter always.
-		if w.flow != nil && (action == Drop || action == Reject) && (m.wholeFlow || action != m.sig.Action) {
-			w.state().pass = true
+		// As in Suricata, a drop or reject can also end the inspection of the flow. A rule's own action does so only if
+		// it applies to the whole flow. An action that a rate filter has set always does.
+		if w.flow != nil && (action == Drop || action == Reject) {
+			setByRateFilter := action != m.sig.Action
+			if m.wholeFlow || setByRateFilter {
+				w.state().pass = true
+			}
 		}
 	}
 	clear(w.matched)
 	w.matched = w.matched[:0]
 }
 
-// applyLimits applies thresholds, filters and suppressions. A rate filter may change the action.
+// applyLimits applies a rule's suppressions, detection filter, thresholds and rate filters to a match. silent is true
+// if the match must raise no alert.
+//
+// action is normally the rule's action, or the one that a rate filter has substituted. If a suppression or the
+// detection filter rejects the match, action is Alert. Together with silent, that means that the match neither alerts,
+// passes nor drops.
 func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	action = s.Action
 	now := w.pkt.Time
@@ -68,20 +83,23 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	if w.flow != nil {
 		flowID = w.flow.ID
 	}
-	for i := range s.suppress {
-		if s.suppress[i].covers(src, dst) {
+	for i := range s.suppressions {
+		if s.suppressions[i].covers(src, dst) {
 			return Alert, true // the rule's action is suppressed too
 		}
 	}
-	if s.filter != nil || len(s.thresholds) > 0 || len(s.rate) > 0 {
+	if s.filter != nil || len(s.thresholds) > 0 || len(s.rateFilters) > 0 {
 		if w.isAlreadySilenced(s, flowID) {
 			return Alert, true
 		}
+		// The counters are shared by all workers. Wait until the others have evaluated all earlier packets, so that
+		// matches are counted in packet order.
 		w.waitTurn()
 	}
 	if s.filter != nil {
 		// The third argument separates a rule's counters: 0 is its detection_filter, and thresholds count from 1.
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, src, dst, flowID)
+		// The method Pass is unrelated to pass rules. It counts the match, and reports whether the match may alert.
 		if !w.shared.thresholds.Pass(s.filter, key, now) {
 			return Alert, true
 		}
@@ -89,10 +107,12 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	for i := range s.thresholds {
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), s.thresholds[i].By, src, dst, flowID)
 		// Every threshold counts the match, even if an earlier one has already silenced it.
-		silent = !w.shared.thresholds.Pass(&s.thresholds[i], key, now) || silent
+		if !w.shared.thresholds.Pass(&s.thresholds[i], key, now) {
+			silent = true
+		}
 	}
-	for i := range s.rate {
-		r := &s.rate[i]
+	for i := range s.rateFilters {
+		r := &s.rateFilters[i]
 		key := track.MakeKey(s.GID, s.SID, uint8(i+1), r.spec.By, src, dst, flowID)
 		if w.shared.rates.Exceeded(&r.spec, r.timeout, key, now) {
 			action = r.action
@@ -101,28 +121,31 @@ func (w *Worker) applyLimits(s *sig) (action Action, silent bool) {
 	return action, silent
 }
 
-// isAlreadySilenced reports whether a rule is silent regardless of what other workers have yet to count. Most matches
-// of a rule with a limit occur after the limit is reached, and need not wait for the other workers.
+// isAlreadySilenced reports whether a match is certain to be silent, regardless of the matches that other workers have
+// yet to count. It is an optimization: most matches of a rule with a limit occur after the limit is reached, and these
+// need not wait for the other workers. It handles only alert rules with exactly one threshold and no rate filter.
 func (w *Worker) isAlreadySilenced(s *sig, flowID uint64) bool {
-	if s.Action != Alert || len(s.rate) > 0 || len(s.thresholds) != 1 {
+	if s.Action != Alert || len(s.rateFilters) > 0 || len(s.thresholds) != 1 {
 		return false
 	}
 	if s.filter != nil {
 		key := track.MakeKey(s.GID, s.SID, 0, s.filter.By, w.pkt.Src, w.pkt.Dst, flowID)
-		// Settled gives a result only if it cannot depend on matches that other workers have yet to count.
-		if pass, ok := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !ok || !pass {
+		// Settled predicts whether the match may alert, without counting it. The prediction is certain only if it
+		// cannot depend on matches that other workers have yet to count. The detection filter must be certain to let
+		// the match through to the threshold.
+		if mayAlert, certain := w.shared.thresholds.Settled(s.filter, key, w.pkt.Time); !certain || !mayAlert {
 			return false
 		}
 	}
 	key := track.MakeKey(s.GID, s.SID, 1, s.thresholds[0].By, w.pkt.Src, w.pkt.Dst, flowID)
-	pass, ok := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
-	return ok && !pass
+	thresholdAllowsAlert, thresholdCertain := w.shared.thresholds.Settled(&s.thresholds[0], key, w.pkt.Time)
+	return thresholdCertain && !thresholdAllowsAlert
 }
 
 func (w *Worker) emitAlert(m *match, action Action) {
 	s, p := m.sig, w.pkt
 	w.stats.Alerts++
-	w.hits[s.num]++
+	w.alertsByRule[s.num]++
 	a := &alert.Alert{
 		ID: alert.NewID(p.Time), Time: p.Time, Detector: alert.Signature,
 		GID: s.GID, SID: s.SID, Rev: s.Rev, Msg: s.Msg,
@@ -137,7 +160,7 @@ func (w *Worker) emitAlert(m *match, action Action) {
 			a.AppProto = w.flow.App.String()
 		}
 	}
-	if _, frame := m.tx.(*proto.Frame); m.tx != nil && !frame {
+	if _, isFrame := m.tx.(*proto.Frame); m.tx != nil && !isFrame {
 		a.TxID = m.tx.ID()
 		a.HasTx = true
 	}
@@ -181,14 +204,18 @@ func protoName(p *packet.Packet) string {
 
 // fillRoles sets the roles of an alert's endpoints and its outcome, from the rule and the flow.
 func (w *Worker) fillRoles(a *alert.Alert, m *match) {
-	a.Target, a.Home, a.Outcome = alert.ParseSide(m.sig.Target), m.sig.Home,
-		alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
+	a.Target = alert.ParseSide(m.sig.Target)
+	// Target is the attacked end and Home the end in the home network, both according to the rule. Client follows from
+	// the direction of the flow.
+	a.Home = m.sig.Home
+	a.Outcome = alert.ParseOutcome(a.Metadata[alert.LabelOutcome]...)
 	if w.flow != nil {
 		a.Client = alert.SideSource
 		if w.dir == flow.ToClient {
 			a.Client = alert.SideDestination
 		}
 	}
+	// Only a final HTTP status is recorded. Those below 200 are interim responses.
 	if tx, ok := m.tx.(*http.Transaction); ok && tx.Response.Status >= 200 {
 		a.Status = tx.Response.Status
 	}

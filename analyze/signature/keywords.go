@@ -15,8 +15,9 @@ const (
 type keyword struct {
 	value valueRule
 	parse func(b *builder, o rule.Option) error
-	// addressOK means that the keyword is allowed in a rule that is evaluated once per flow.
-	addressOK bool
+	// allowedInAddressOnly means that a rule with this keyword can still be an address-only rule. Such a rule tests
+	// only the endpoints, and so is evaluated once per flow instead of on every packet.
+	allowedInAddressOnly bool
 }
 
 // Keywords lists the options and sticky buffers that rules may use, in no order.

@@ -9,12 +9,13 @@ import (
 	"fengsui/capture/packet"
 )
 
-// evaluate finds the rules that match the packet, in Suricata's order: address rules once per flow, then packet and
-// stream rules, then transaction rules.
+// evaluate finds the rules that match the packet, in Suricata's order. Address rules, which test only addresses, come
+// first and run once per flow and direction. Packet and stream rules follow, and then transaction rules.
 func (w *Worker) evaluate() {
+	// A group holds the rules for one kind of packet and one direction.
 	g := &w.set.groups[kindOf(w.pkt)][w.dir]
-	if len(g.address) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
-		for _, num := range g.address {
+	if len(g.addressRules) > 0 && !w.pkt.Pseudo && (w.flow == nil || w.isFirstInDirection()) {
+		for _, num := range g.addressRules {
 			if s := w.set.sigs[num]; w.conditionsMatch(s) {
 				// The action of an address rule applies to the whole flow.
 				w.recordMatch(s, nil, true)
@@ -22,15 +23,16 @@ func (w *Worker) evaluate() {
 		}
 	}
 	w.gatherCandidates(g)
-	if len(w.found.IDs) > 0 {
-		w.stats.Candidates += uint64(len(w.found.IDs))
-		slices.Sort(w.found.IDs)
-		for _, num := range w.found.IDs {
-			w.tryPacket(w.set.sigs[num])
+	if len(w.packetCandidates.IDs) > 0 {
+		w.stats.Candidates += uint64(len(w.packetCandidates.IDs))
+		slices.Sort(w.packetCandidates.IDs)
+		for _, num := range w.packetCandidates.IDs {
+			w.evaluateAndProfile(w.set.sigs[num])
 		}
 	}
-	for i := range w.views {
-		w.evaluateTx(&w.views[i])
+	// advancedTxs holds the transactions that have advanced on this packet.
+	for i := range w.advancedTxs {
+		w.evaluateTx(&w.advancedTxs[i])
 	}
 }
 
@@ -44,15 +46,19 @@ func (w *Worker) isFirstInDirection() bool {
 	return c[w.dir].Packets <= 1
 }
 
-// gatherCandidates collects the rules worth trying on the packet's own bytes and its stream chunks.
+// gatherCandidates runs the prefilter, a multi-pattern search, on the packet's own bytes and on its stream chunks. The
+// chunks are the reassembled TCP bytes that this packet has delivered. The rules that may match are collected in
+// w.packetCandidates.
 func (w *Worker) gatherCandidates(g *group) {
-	w.found.Reset(len(w.set.sigs))
+	w.packetCandidates.Reset(len(w.set.sigs))
 	w.gatherList(&g.patternless)
 	payload := w.payload()
 	if len(payload) > 0 {
-		w.scan(g.packet, payload)
+		w.scanPayload(g.packet, payload)
+		// g.unstreamed holds the patterns of stream rules. They are searched in the packet only if no stream has its
+		// bytes.
 		if g.unstreamed != nil && !w.inStream() {
-			w.scan(g.unstreamed, payload)
+			w.scanPayload(g.unstreamed, payload)
 		}
 	}
 	for _, c := range w.chunks {
@@ -60,32 +66,41 @@ func (w *Worker) gatherCandidates(g *group) {
 			break
 		}
 		if t := w.tableFor(g.stream); t != nil {
-			t.ScanChunk(w.bytes[c.from:c.to], c.seen, &w.found)
+			// c.seen is the number of leading bytes that were already evaluated with an earlier chunk.
+			t.ScanChunk(w.chunkBytes[c.from:c.to], c.seen, &w.packetCandidates)
 		}
 	}
 	if len(payload) > 0 || len(w.chunks) > 0 {
-		w.gatherList(&g.chunked)
+		// These rules inspect payload or stream bytes, but have no pattern for the prefilter.
+		w.gatherList(&g.patternlessPayload)
 	}
 }
 
-// payload returns the packet bytes that rules may inspect. It returns nil for a pseudo packet, which only flushes a
-// flow, and for a packet that encapsulates another (Carrier). It also returns nil for a direction that is no longer
-// matched in order to shed load (Cut), and for a flow that has become encrypted or bypassed (NoPayload).
+// payload returns the packet bytes that rules may inspect. It returns nil in four cases: the packet is a pseudo packet,
+// which only flushes a flow; the packet encapsulates another (Carrier); matching in its direction was turned off to
+// shed load (Cut); or the flow has become encrypted or is bypassed (NoPayload). NoPayload applies only to the packets
+// after number NoPayloadAt.
 func (w *Worker) payload() []byte {
-	if w.pkt.Pseudo || w.pkt.Carrier ||
-		w.flow != nil && (w.flow.Cut[w.dir] || w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt) {
+	if w.pkt.Pseudo || w.pkt.Carrier {
 		return nil
+	}
+	if w.flow != nil {
+		pastLastInspected := w.flow.NoPayload && w.pkt.Number > w.flow.NoPayloadAt
+		if w.flow.Cut[w.dir] || pastLastInspected {
+			return nil
+		}
 	}
 	return w.pkt.Payload
 }
 
-// scan looks for a slot's patterns in a packet's payload.
-func (w *Worker) scan(s *slot, data []byte) {
+// scanPayload searches a packet's payload for the patterns of s, and adds their rules to w.packetCandidates. A slot is
+// a set of prefilter patterns, and tableFor returns its search table for the current packet.
+func (w *Worker) scanPayload(s *slot, data []byte) {
 	if s == nil {
 		return
 	}
 	if t := w.tableFor(s); t != nil {
-		t.Scan(data, &w.found)
+		t.Scan(data, &w.packetCandidates)
 	}
 }
 
@@ -103,22 +118,31 @@ func (w *Worker) passesQuickCheck(s *sig) bool {
 // conditionsMatch reports whether the header, the flow options and the other conditions of a rule hold for the packet.
 func (w *Worker) conditionsMatch(s *sig) bool {
 	p := w.pkt
-	if s.protos&protoV4 != 0 && p.IPVersion != 4 || s.protos&protoV6 != 0 && p.IPVersion != 6 {
+	if s.excludesIPVersion(p.IPVersion) {
 		return false
 	}
-	// The rule's protocols must include that of the flow or of the current transaction. The direction must match too,
-	// unless the rule sees both sides.
-	if s.apps != 0 && (w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0) ||
-		!s.bothSidesOfTx && !s.dirs.has(w.dir) {
+	// If the rule names application protocols, they must include that of the flow or of the current transaction.
+	if s.apps != 0 {
+		if w.flow == nil || s.apps&(appBit(w.flow.App)|w.currentTxApp) == 0 {
+			return false
+		}
+	}
+	if !s.bothSidesOfTx && !s.dirs.has(w.dir) {
 		return false
 	}
-	if p.Pseudo && (s.realPacket || s.phase == phasePacket && s.payload == nil && !s.addressLike) {
-		return false // a pseudo packet exists only to flush streams and transactions
+	// A pseudo packet exists only to flush streams and transactions, so rules about the packet itself skip it.
+	if p.Pseudo {
+		// addressOnlyButNegated marks a rule that would be an address rule if it had no negated address.
+		inspectsHeadersOnly := s.phase == phasePacket && s.payload == nil && !s.addressOnlyButNegated
+		if s.needsRealPacket || inspectsHeadersOnly {
+			return false
+		}
 	}
 	src := p.Src
 	dst := p.Dst
 	srcPort := p.SrcPort
 	dstPort := p.DstPort
+	// A rule that spans request and response (=>) names the client as its source, so swap the endpoints of a response.
 	if s.bothSidesOfTx && w.dir == flow.ToClient {
 		src, dst, srcPort, dstPort = dst, src, dstPort, srcPort
 	}
@@ -128,16 +152,31 @@ func (w *Worker) conditionsMatch(s *sig) bool {
 	return w.meetsConditions(s)
 }
 
+// excludesIPVersion reports whether the rule is restricted to an IP version other than the given one.
+func (s *sig) excludesIPVersion(version uint8) bool {
+	if s.protos&protoV4 != 0 && version != 4 {
+		return true
+	}
+	return s.protos&protoV6 != 0 && version != 6
+}
+
 // meetsConditions reports whether the rule's flow keywords and packet checks hold.
 func (w *Worker) meetsConditions(s *sig) bool {
 	p := w.pkt
-	if s.established && !w.isEstablished() || s.notEstablished && (w.flow == nil || w.isEstablished()) {
+	if s.established && !w.isEstablished() {
+		return false
+	}
+	if s.notEstablished && (w.flow == nil || w.isEstablished()) {
 		return false
 	}
 	// Rebuilt means that the packet was reassembled from fragments.
-	if s.onlyFrag && !p.Rebuilt || s.noFrag && p.Rebuilt {
+	if s.onlyFrag && !p.Rebuilt {
 		return false
 	}
+	if s.noFrag && p.Rebuilt {
+		return false
+	}
+	// A rule that tests only the result of protocol detection matches only on the packet that decides the protocol.
 	if s.protocolDetectionOnly && s.phase == phasePacket && s.payload == nil && !w.protocolJustDecided() {
 		return false
 	}
@@ -149,29 +188,33 @@ func (w *Worker) meetsConditions(s *sig) bool {
 	return true
 }
 
-// protocolJustDecided reports, once per flow and direction, that protocol detection has succeeded or given up.
+// protocolJustDecided reports whether protocol detection for this direction succeeded or gave up on the current packet.
+// It takes the first packet for which it sees a result as the deciding one, and remembers it in the flow's state.
 func (w *Worker) protocolJustDecided() bool {
 	if w.flow == nil || w.flow.AppDir[w.dir] == flow.AppUnknown {
 		return false
 	}
 	fs := w.state()
 	// The flow's packet count identifies the current packet. One is added so that 0 can mean "not yet".
-	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
-	if fs.decided[w.dir] == 0 {
-		fs.decided[w.dir] = now
+	packetOrdinal := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
+	if fs.protocolDecidedAt[w.dir] == 0 {
+		fs.protocolDecidedAt[w.dir] = packetOrdinal
 	}
-	if fs.decided[w.dir] == now || w.pkt.Kind == packet.KindTCP {
-		return fs.decided[w.dir] == now
+	if fs.protocolDecidedAt[w.dir] == packetOrdinal {
+		return true
 	}
-	// Without a stream, both the deciding packet and the next in its direction count, as in Suricata.
-	if fs.decidedNext[w.dir] == 0 {
-		fs.decidedNext[w.dir] = now
+	if w.pkt.Kind == packet.KindTCP {
+		return false
 	}
-	return fs.decidedNext[w.dir] == now
+	// For protocols other than TCP, the next packet in the same direction counts too, as in Suricata.
+	if fs.packetAfterDecision[w.dir] == 0 {
+		fs.packetAfterDecision[w.dir] = packetOrdinal
+	}
+	return fs.packetAfterDecision[w.dir] == packetOrdinal
 }
 
-// tryPacket evaluates a rule on packet and stream bytes.
-func (w *Worker) tryPacket(s *sig) {
+// evaluateAndProfile evaluates a rule on packet and stream bytes. If profiling is on, it also records the rule's cost.
+func (w *Worker) evaluateAndProfile(s *sig) {
 	if w.costs == nil {
 		w.evaluatePacketRule(s)
 		return
@@ -182,9 +225,14 @@ func (w *Worker) tryPacket(s *sig) {
 }
 
 func (w *Worker) evaluatePacketRule(s *sig) {
-	if s.phase == phaseTx { // try only the payload keywords; a match is remembered until a transaction completes it
-		hostsMatch := s.bothSidesOfTx || s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst)
-		if w.flow != nil && s.payload != nil && w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
+	// For a transaction rule, only the payload keywords are tried here. A match is remembered until a transaction
+	// satisfies the rest of the rule.
+	if s.phase == phaseTx {
+		if w.flow == nil || s.payload == nil {
+			return
+		}
+		hostsMatch := s.bothSidesOfTx || (s.src.Contains(w.pkt.Src) && s.dst.Contains(w.pkt.Dst))
+		if w.passesQuickCheck(s) && hostsMatch && w.payloadMatches(s) {
 			fs := w.state()
 			if !slices.Contains(fs.payloadMatched[w.dir], s.num) {
 				fs.payloadMatched[w.dir] = append(fs.payloadMatched[w.dir], s.num)
@@ -196,14 +244,20 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 		return
 	}
 	w.scratch.StartRule()
+	// Match the keywords that inspect raw packet headers, such as tcp.hdr.
 	for i := range s.headers {
-		data := s.headers[i].buffer.header(w.pkt)
-		if data == nil ||
-			!s.headers[i].program.Match(&w.scratch,
-				w.buffer(inspect.Buffer{Data: w.transform(s.headers[i].transforms, data)})) {
+		headerPart := &s.headers[i]
+		data := headerPart.buffer.header(w.pkt)
+		if data == nil {
+			return
+		}
+		data = w.transform(headerPart.transforms, data)
+		if !headerPart.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return
 		}
 	}
+	// wholeFlow means that the rule's action applies to the flow, not just to this packet. That is so if the rule has
+	// payload keywords and the packet delivered stream bytes, or if the rule tests the application protocol.
 	wholeFlow := false
 	if s.payload != nil {
 		if !w.payloadMatches(s) {
@@ -219,9 +273,9 @@ func (w *Worker) evaluatePacketRule(s *sig) {
 func (w *Worker) payloadMatches(s *sig) bool {
 	if w.pkt.Kind == packet.KindTCP && (s.wantsStream || s.phase == phaseTx) {
 		for _, c := range w.chunks {
-			data := w.bytes[c.from:c.to]
-			// offsets count from the start of the new bytes, as in Suricata; that is a message boundary if a parser
-			// knows one
+			data := w.chunkBytes[c.from:c.to]
+			// A rule's absolute offsets count from the first byte that has not been evaluated before, as in Suricata.
+			// That byte starts a message if the protocol parser knows the message boundaries.
 			if s.usesAbsoluteOffsets {
 				data = data[c.seen:]
 			}
@@ -229,17 +283,26 @@ func (w *Worker) payloadMatches(s *sig) bool {
 				return true
 			}
 		}
-		if s.onlyStream || !s.wantsPacket && s.phase == phaseTx {
+		txRuleOnStream := s.phase == phaseTx && !s.wantsPacket
+		if s.onlyStream || txRuleOnStream {
 			return false
 		}
 	}
 	data := w.payload()
-	// a bare acknowledgement that delivered stream bytes counts as a packet, so it matches a rule with only negations
+	// A bare acknowledgement that delivered stream bytes counts as a packet with an empty payload, so it matches a rule
+	// that has only negated keywords.
 	if len(data) == 0 {
 		return s.matchesEmpty && len(w.chunks) > 0 && !w.pkt.Pseudo
 	}
-	if w.pkt.Kind == packet.KindTCP && (s.apps != 0 && !w.inStream() || !s.wantsPacket && w.inStream()) {
-		return false // bytes outside the stream are not protocol data, and bytes inside it are inspected there
+	if w.pkt.Kind == packet.KindTCP {
+		// Bytes outside the stream do not count as data of an application protocol.
+		if s.apps != 0 && !w.inStream() {
+			return false
+		}
+		// Bytes inside the stream are inspected there, unless the rule asks for packets.
+		if !s.wantsPacket && w.inStream() {
+			return false
+		}
 	}
 	return s.payload.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data}))
 }

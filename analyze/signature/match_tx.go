@@ -15,56 +15,65 @@ import (
 // further scan waits for twice as many.
 const firstBodyScanBytes = 4096
 
-// txView is a transaction seen from one side.
+// txView is one side of a transaction, such as the request or the response. The progress of a side is a number that
+// grows as the parser advances through it.
+//
+// Rules inspect the buffers of a side, such as its URI or its body. A buffer may have several values, such as one for
+// each file. A fixed buffer is final once it is present, while a growing buffer, such as a body, gains bytes over time.
+// A prefilter searches each buffer for the rules' patterns. A rule whose pattern is found becomes a candidate, and only
+// candidates are evaluated in full. Rules are referred to by their number, which is their index in Set.sigs.
+//
+// A rule may also have payload keywords, which match the raw bytes of a packet or stream and not a buffer. Their
+// matches are remembered for each flow in payloadMatched.
 type txView struct {
 	field.View
 	app flow.App
 }
 
-// txState is the detector's state for a transaction.
+// txState is the detector's state for a transaction. set is the rule set to which its rule numbers refer.
 type txState struct {
 	set   *Set
 	sides [2]txSide
-	bits  []uint32 // xbits with track tx
+	bits  []uint32 // the named flags (xbits) that rules have set on this transaction with "track tx"
 }
 
 type txSide struct {
-	nextFixed       int            // the prefilters in txGroup.fixed before this index have been run
-	nextPatternless int            // rules without a pattern before this index are among the candidates
-	candidates      []uint32       // rules to evaluate
-	matched         []uint32       // rules that have matched
-	progress        []scanProgress // for each value of a growing buffer that has begun
-	latest          int            // index of the last entry found in progress
-	done            bool           // evaluated to its end
+	nextFixed       int         // the prefilters in txGroup.fixed before this index have been run
+	nextPatternless int         // rules without a pattern before this index are among the candidates
+	candidates      []uint32    // rules to evaluate
+	matched         []uint32    // rules that have matched
+	scans           []scanState // one entry for each value seen in a growing buffer
+	lastScanIndex   int         // index in scans at which scanStateOf last stopped
+	done            bool        // the side was complete when it was last scanned
 }
 
-// scanProgress records how much of one value of a growing buffer has been scanned.
-type scanProgress struct {
-	buffer     int // index in txGroup.growing
-	value      int
-	seen       int // bytes scanned; -1 before the first scan
-	nextScanAt int // size at which to scan again; -1 once the value has ended
+// scanState records how much of one value of a growing buffer has been scanned.
+type scanState struct {
+	bufferIndex int // index in txGroup.growing
+	valueIndex  int
+	seen        int // bytes scanned; -1 before the first scan
+	nextScanAt  int // size at which to scan again; -1 once the value has ended
 }
 
-// progressOf finds or creates the record of a value. Values are requested in order and a form or mail may have a
-// thousand, so the search resumes from the last one.
-func (s *txSide) progressOf(buffer, value int) *scanProgress {
-	for range s.progress {
-		s.latest++
-		if s.latest >= len(s.progress) {
-			s.latest = 0
+// scanStateOf finds or creates the scanState of one value of a growing buffer. A form or a mail may have a thousand
+// values, which are requested in order. The search therefore resumes after the previous result, and wraps around.
+func (s *txSide) scanStateOf(buffer, value int) *scanState {
+	for range s.scans {
+		s.lastScanIndex++
+		if s.lastScanIndex >= len(s.scans) {
+			s.lastScanIndex = 0
 		}
-		if g := &s.progress[s.latest]; g.buffer == buffer && g.value == value {
-			return g
+		if scan := &s.scans[s.lastScanIndex]; scan.bufferIndex == buffer && scan.valueIndex == value {
+			return scan
 		}
 	}
-	s.progress = append(s.progress, scanProgress{
-		buffer:     buffer,
-		value:      value,
-		seen:       -1,
-		nextScanAt: firstBodyScanBytes,
+	s.scans = append(s.scans, scanState{
+		bufferIndex: buffer,
+		valueIndex:  value,
+		seen:        -1,
+		nextScanAt:  firstBodyScanBytes,
 	})
-	return &s.progress[len(s.progress)-1]
+	return &s.scans[len(s.scans)-1]
 }
 
 func (t *txState) reset(set *Set) {
@@ -72,12 +81,12 @@ func (t *txState) reset(set *Set) {
 	t.bits = t.bits[:0]
 	for i := range t.sides {
 		x := &t.sides[i]
-		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], progress: x.progress[:0]}
+		*x = txSide{candidates: x.candidates[:0], matched: x.matched[:0], scans: x.scans[:0]}
 	}
 }
 
-// txDone marks a transaction that has been evaluated on all its sides, so that a late notification does not evaluate it
-// twice.
+// txDone replaces the txState of a transaction that has been evaluated on all its sides. It keeps a late notification
+// from evaluating the transaction twice.
 type txDone struct{}
 
 // txStateOf returns the state of a transaction, creating it on first use.
@@ -108,6 +117,7 @@ func (w *Worker) evaluateTx(t *txView) {
 	if w.flow == nil {
 		return
 	}
+	// A transaction may belong to another protocol than its flow, as with DNS inside HTTP/2.
 	name := t.Tx.Protocol()
 	t.app = w.flow.App
 	if t.app.String() != name {
@@ -117,6 +127,8 @@ func (w *Worker) evaluateTx(t *txView) {
 			return
 		}
 	}
+	// A frame is a named part of a side's data, such as a record or a line. It arrives here as a transaction. The rules
+	// for frames are grouped under the pseudo-protocol appFrames, so save the real protocol in txApp first.
 	txApp := appBit(t.app)
 	if _, frame := t.Tx.(*proto.Frame); frame {
 		t.app = appFrames
@@ -124,29 +136,33 @@ func (w *Worker) evaluateTx(t *txView) {
 	if _, done := t.Tx.Base().Ext.(txDone); done {
 		return
 	}
-	g := &w.set.txs[t.app][t.Dir]
+	group := &w.set.txs[t.app][t.Dir]
 	// Do not create state if no rule can apply to this side.
-	if len(g.patternless) == 0 && len(g.fixed) == 0 && len(g.growing) == 0 &&
-		(w.flowState == nil || len(w.flowState.payloadMatched[t.Dir]) == 0) && !hasPendingCandidates(t) {
-		return
+	if len(group.patternless) == 0 && len(group.fixed) == 0 && len(group.growing) == 0 {
+		hasPayloadMatches := w.flowState != nil && len(w.flowState.payloadMatched[t.Dir]) > 0
+		if !hasPayloadMatches && !hasPendingCandidates(t) {
+			return
+		}
 	}
 	t.Now = w.pkt.Time
 	state := w.txStateOf(t)
 	side := &state.sides[t.Dir]
+	// A pseudo packet marks the end of the flow, after which no more data arrives.
 	complete := t.Tx.Complete(t.Dir) || w.pkt.Pseudo
 	progress := t.Tx.Progress(t.Dir)
-	bodyDue := w.collectCandidates(g, t, side, progress, complete)
+	growingDue := w.collectCandidates(group, t, side, progress, complete)
+	// A rule whose payload keywords have already matched in this direction is also a candidate.
 	if w.flowState != nil && w.flowState.set == w.set {
-		for _, num := range w.flowState.payloadMatched[t.Dir] {
-			if w.set.sigs[num].plan(t.app) != nil {
-				side.add(num)
+		for _, ruleNum := range w.flowState.payloadMatched[t.Dir] {
+			if w.set.sigs[ruleNum].scheduleFor(t.app) != nil {
+				side.addCandidate(ruleNum)
 			}
 		}
 	}
 	if len(side.candidates) > 0 {
 		w.currentTxApp = txApp
 		w.currentTxState = state
-		w.tryCandidates(t, state, progress, complete, bodyDue)
+		w.tryCandidates(t, state, progress, complete, growingDue)
 		w.currentTxApp = 0
 		w.currentTxState = nil
 	}
@@ -165,8 +181,11 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	if !t.Tx.Complete(flow.ToServer) || !t.Tx.Complete(flow.ToClient) {
 		return
 	}
-	if !base.OneSide && !(state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)) {
-		return
+	if !base.OneSide {
+		bothDone := state.isSideDone(flow.ToServer, t) && state.isSideDone(flow.ToClient, t)
+		if !bothDone {
+			return
+		}
 	}
 	base.Ext = txDone{}
 	if len(w.freeTxStates) < freeTxStatesMax {
@@ -174,97 +193,109 @@ func (w *Worker) releaseTxState(t *txView, state *txState) {
 	}
 }
 
-// isSideDone reports whether a side has been evaluated completely. Its state may be released only then.
+// isSideDone reports whether the side dir needs no further evaluation. The side t.Dir counts as done, because the
+// caller has just evaluated it and has checked that it is complete.
 func (s *txState) isSideDone(dir flow.Direction, t *txView) bool {
 	return dir == t.Dir || s.sides[dir].done
 }
 
-// add adds a rule to the candidates, unless it is already one or has matched.
-func (s *txSide) add(num uint32) {
-	if !slices.Contains(s.candidates, num) && !slices.Contains(s.matched, num) {
-		s.candidates = append(s.candidates, num)
+// addCandidate adds a rule to the candidates, unless it is already one or has matched.
+func (s *txSide) addCandidate(ruleNum uint32) {
+	if !slices.Contains(s.candidates, ruleNum) && !slices.Contains(s.matched, ruleNum) {
+		s.candidates = append(s.candidates, ruleNum)
 	}
 }
 
-// collectCandidates scans the buffers that have become final since the last call, and the growing buffers that have
-// enough new data. It reports whether any growing buffer was due for a scan.
-func (w *Worker) collectCandidates(g *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
-	w.txFound.Reset(len(w.set.sigs))
+// collectCandidates adds candidates to a side. It scans the buffers that have become final since the last call, and the
+// growing buffers that have enough new data. It also adds the rules without a pattern whose required progress has been
+// reached. It reports whether the side is complete or any growing buffer was due for a scan.
+func (w *Worker) collectCandidates(group *txGroup, t *txView, side *txSide, progress int, complete bool) bool {
+	w.txCandidates.Reset(len(w.set.sigs))
 	base := t.Tx.Base()
 	revised := base.Revised[t.Dir]
 	// The parser has changed buffers that were already scanned, so start again.
 	if revised {
-		side.nextFixed, side.nextPatternless, base.Revised[t.Dir] = 0, 0, false
+		side.nextFixed = 0
+		side.nextPatternless = 0
+		base.Revised[t.Dir] = false
 	}
-	for ; side.nextFixed < len(g.fixed) &&
-		(g.fixed[side.nextFixed].field.Need[t.Dir] <= progress || complete); side.nextFixed++ {
-		w.scanTable(&g.fixed[side.nextFixed], t)
+	// Need is the progress that the side must have reached before a buffer is available.
+	for ; side.nextFixed < len(group.fixed); side.nextFixed++ {
+		filter := &group.fixed[side.nextFixed]
+		if filter.field.Need[t.Dir] > progress && !complete {
+			break
+		}
+		w.scanBuffer(filter, t)
 	}
-	bodyDue := complete
-	for i := range g.growing {
-		if g.growing[i].field.Need[t.Dir] <= progress || complete {
-			bodyDue = w.scanGrowing(g, i, t, side, complete) || bodyDue
+	growingDue := complete
+	for i := range group.growing {
+		if group.growing[i].field.Need[t.Dir] <= progress || complete {
+			due := w.scanGrowing(group, i, t, side, complete)
+			growingDue = growingDue || due
 		}
 	}
 	side.done = side.done || complete
-	w.stats.Candidates += uint64(len(w.txFound.IDs))
-	for _, num := range w.txFound.IDs {
-		side.add(num)
+	w.stats.Candidates += uint64(len(w.txCandidates.IDs))
+	for _, ruleNum := range w.txCandidates.IDs {
+		side.addCandidate(ruleNum)
 	}
-	for ; side.nextPatternless < len(g.patternless); side.nextPatternless++ {
-		r := g.patternless[side.nextPatternless]
-		if r.need > progress && !complete {
+	for ; side.nextPatternless < len(group.patternless); side.nextPatternless++ {
+		r := group.patternless[side.nextPatternless]
+		if r.neededProgress > progress && !complete {
 			break
 		}
 		w.stats.Candidates++
 		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may already be a candidate or have matched
-			side.add(r.num)
+			side.addCandidate(r.num)
 		} else {
 			side.candidates = append(side.candidates, r.num)
 		}
 	}
-	return bodyDue
+	return growingDue
 }
 
-// scanTable runs a prefilter over all values of its buffer.
-func (w *Worker) scanTable(table *bufferPrefilter, t *txView) {
+// scanBuffer runs a prefilter over all values of its buffer.
+func (w *Worker) scanBuffer(filter *bufferPrefilter, t *txView) {
 	for i := 0; ; i++ {
-		data, ok := table.field.Get(&t.View, i, w.value[:0])
+		data, ok := filter.field.Get(&t.View, i, w.valueBuf[:0])
 		if !ok {
 			return
 		}
-		w.scanValue(table, data, 0)
-		if !table.field.Multi {
+		w.scanValue(filter, data, 0)
+		if !filter.field.Multi {
 			return
 		}
 	}
 }
 
 // scanValue runs a prefilter over one value; seen is how much of it has been scanned before.
-func (w *Worker) scanValue(table *bufferPrefilter, data []byte, seen int) {
-	if len(table.transforms) > 0 {
-		data = w.transform(table.transforms, data)
+func (w *Worker) scanValue(filter *bufferPrefilter, data []byte, seen int) {
+	if len(filter.transforms) > 0 {
+		data = w.transform(filter.transforms, data)
 		seen = 0
 	}
-	table.patterns.ScanNew(data, min(seen, len(data)), &w.txFound)
+	filter.patterns.ScanNew(data, min(seen, len(data)), &w.txCandidates)
 }
 
 // scanGrowing runs the prefilters over the new bytes of each value of a growing buffer that has grown enough or has
 // ended. It reports whether there was such a value.
-func (w *Worker) scanGrowing(g *txGroup, at int, t *txView, side *txSide, complete bool) (due bool) {
-	b := &g.growing[at]
+func (w *Worker) scanGrowing(group *txGroup, bufferIndex int, t *txView, side *txSide, complete bool) (due bool) {
+	b := &group.growing[bufferIndex]
 	for i := 0; ; i++ {
-		data, ok := b.field.Get(&t.View, i, w.value[:0])
+		data, ok := b.field.Get(&t.View, i, w.valueBuf[:0])
 		if !ok {
 			return due
 		}
-		scanned := side.progressOf(at, i)
-		ended := complete || b.field.Ended != nil && b.field.Ended(&t.View, i)
+		scanned := side.scanStateOf(bufferIndex, i)
+		ended := complete
+		if !ended && b.field.Ended != nil {
+			ended = b.field.Ended(&t.View, i)
+		}
 		if scanned.nextScanAt >= 0 && (ended || len(data) >= scanned.nextScanAt) {
 			due = true
 			if len(data) > scanned.seen {
-				for k := range b.tables {
-					w.scanValue(&b.tables[k], data, max(scanned.seen, 0))
+				for k := range b.prefilters {
+					w.scanValue(&b.prefilters[k], data, max(scanned.seen, 0))
 				}
 			}
 			scanned.seen = len(data)
@@ -291,47 +322,62 @@ func (w *Worker) transform(list []transform.Func, data []byte) []byte {
 }
 
 // tryCandidates evaluates those candidates of a side for which enough data has arrived.
-func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, bodyDue bool) {
+func (w *Worker) tryCandidates(t *txView, state *txState, progress int, complete, growingDue bool) {
 	side := &state.sides[t.Dir]
 	slices.Sort(side.candidates)
 	kept := side.candidates[:0]
-	for _, num := range side.candidates {
-		s := w.set.sigs[num]
-		p := s.plan(t.app)
+	for _, ruleNum := range side.candidates {
+		s := w.set.sigs[ruleNum]
+		schedule := s.scheduleFor(t.app)
 		other := t.Dir.Other()
-		// A rule is ready when the side is complete. Before that, the side must have progressed far enough, and a rule
-		// on a body waits until the body is due for a scan, unless it has a late condition.
-		ready := complete || p.need[t.Dir] <= progress && !s.needsCompleteSide && (!p.grows || bodyDue || p.late)
+		// A rule is ready when the side is complete. Before that, the side must have reached the progress that the rule
+		// needs. A rule on a growing buffer (grows) also waits until that buffer is due for a scan.
+		//
+		// A rule with a late condition (mayMatchLater) does not wait for the buffer. A late condition is one that is
+		// false now but may become true at any later point of the transaction.
+		ready := complete
+		if !complete && schedule.minProgress[t.Dir] <= progress && !s.needsCompleteSide {
+			waitsForBody := schedule.grows && !growingDue && !schedule.mayMatchLater
+			ready = !waitsForBody
+		}
 		if s.bothSidesOfTx && ready {
-			// its pattern was found on this side, but the other may be the one that completes it
-			state.sides[other].add(num)
-			ready = p.need[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
+			// The rule's pattern was found on this side, but the other side may be the one that completes the match.
+			state.sides[other].addCandidate(ruleNum)
+			ready = schedule.minProgress[other] <= t.Tx.Progress(other) || t.Tx.Complete(other)
 		}
 		if !ready {
-			kept = append(kept, num)
+			kept = append(kept, ruleNum)
 			continue
 		}
-		if w.txMatches(s, p, t) {
-			side.matched = append(side.matched, num)
+		if w.txMatches(s, schedule, t) {
+			side.matched = append(side.matched, ruleNum)
 			if s.bothSidesOfTx {
-				x := &state.sides[other]
-				x.matched = append(x.matched, num)
-				x.candidates = slices.DeleteFunc(x.candidates, func(n uint32) bool { return n == num })
+				otherSide := &state.sides[other]
+				otherSide.matched = append(otherSide.matched, ruleNum)
+				otherSide.candidates = slices.DeleteFunc(otherSide.candidates, func(n uint32) bool {
+					return n == ruleNum
+				})
 			}
 			w.clearPayloadMatch(s)
-			for _, mark := range s.txEffects {
-				mark(&t.View)
+			for _, applyEffect := range s.txEffects {
+				applyEffect(&t.View)
 			}
-			w.recordMatch(s, t.Tx, true)
+			w.recordMatch(s, t.Tx, true /* wholeFlow */)
 			continue
 		}
 		// The rule did not match. Keep it if more data could still make it match.
-		if !complete && (p.grows || p.late && (p.until == 0 || progress < p.until) || s.payload != nil) ||
-			s.bothSidesOfTx && !t.Tx.Complete(other) {
-			kept = append(kept, num)
+		awaitsThisSide := !complete && (schedule.grows || schedule.hasOpenLateCondition(progress) || s.payload != nil)
+		if awaitsThisSide || (s.bothSidesOfTx && !t.Tx.Complete(other)) {
+			kept = append(kept, ruleNum)
 		}
 	}
 	side.candidates = kept
+}
+
+// hasOpenLateCondition reports whether a late condition of the rule may still become true on a side that has reached
+// progress. s.lastProgress is the progress at which the condition is last evaluated; 0 means the end of the side.
+func (s *txSchedule) hasOpenLateCondition(progress int) bool {
+	return s.mayMatchLater && (s.lastProgress == 0 || progress < s.lastProgress)
 }
 
 // clearPayloadMatch forgets that the payload part of a rule has matched, because the next transaction needs its own
@@ -344,13 +390,15 @@ func (w *Worker) clearPayloadMatch(s *sig) {
 	}
 }
 
-// txMatches reports whether the whole rule holds for one side of a transaction (for => rules, for both).
-func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
+// txMatches reports whether the whole rule holds for one side of a transaction. A rule with the direction "=>"
+// (bothSidesOfTx) inspects both sides, and must hold for both. If profiling is on (w.costs), txMatches also records the
+// time taken.
+func (w *Worker) txMatches(s *sig, schedule *txSchedule, t *txView) bool {
 	if w.costs == nil {
-		return w.evaluateTxRule(s, p, t)
+		return w.evaluateTxRule(s, schedule, t)
 	}
 	begun, matches := time.Now(), 0
-	ok := w.evaluateTxRule(s, p, t)
+	ok := w.evaluateTxRule(s, schedule, t)
 	if ok {
 		matches = 1
 	}
@@ -358,33 +406,43 @@ func (w *Worker) txMatches(s *sig, p *plan, t *txView) bool {
 	return ok
 }
 
-func (w *Worker) evaluateTxRule(s *sig, p *plan, t *txView) bool {
-	if !s.bothSidesOfTx && !p.dirs.has(t.Dir) || !w.conditionsMatch(s) {
+func (w *Worker) evaluateTxRule(s *sig, schedule *txSchedule, t *txView) bool {
+	if !s.bothSidesOfTx && !schedule.dirs.has(t.Dir) {
+		return false
+	}
+	if !w.conditionsMatch(s) {
 		return false
 	}
 	w.scratch.StartRule()
-	if s.dce {
+	if s.usesDCEByteOrder {
 		// The rule reads numbers in the byte order of the DCE/RPC call. Little means little-endian.
 		w.scratch.Little, _ = field.DCEOrder(&t.View)
 	}
 	// The payload keywords must have matched earlier in this direction, or match now.
-	if s.payload != nil && !(w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)) &&
-		!w.payloadMatches(s) {
-		return false
-	}
-	for i := range s.txChecks {
-		x := s.txChecks[i].testFor(t.app)
-		if !x.test(w.sideOf(s, t, x.dirs)) {
+	if s.payload != nil {
+		matchedEarlier := w.flowState != nil && slices.Contains(w.flowState.payloadMatched[t.Dir], s.num)
+		if !matchedEarlier && !w.payloadMatches(s) {
 			return false
 		}
 	}
-	for i := range s.parts {
-		part := &s.parts[i]
+	// Run the rule's tests on the transaction's fields.
+	for i := range s.txChecks {
+		protocolTest := s.txChecks[i].testFor(t.app)
+		if !protocolTest.test(w.sideOf(s, t, protocolTest.dirs)) {
+			return false
+		}
+	}
+	// Each part of the rule holds the keywords that apply to one buffer.
+	for i := range s.txBuffers {
+		part := &s.txBuffers[i]
 		f := part.buffer.byApp[t.app]
 		v := w.sideOf(s, t, dirSet(f.Dirs))
-		// A buffer does not count as absent if the response might still have come when the capture ended.
-		if !w.partMatches(part, f, v) ||
-			part.absent && w.flow.State != flow.StateClosed && fieldCatalog.isSilent(t.app, v) {
+		if !w.partMatches(part, f, v) {
+			return false
+		}
+		// The keyword "absent" matches if a buffer is missing. It does not match if the buffer's whole side was never
+		// sent and the flow is still open. The response might still have come when the capture ended.
+		if part.absent && w.flow.State != flow.StateClosed && fieldCatalog.wasNeverSent(t.app, v) {
 			return false
 		}
 	}
@@ -397,23 +455,25 @@ func (w *Worker) sideOf(s *sig, t *txView, dirs dirSet) *field.View {
 	if !s.bothSidesOfTx || dirs.has(t.Dir) {
 		return &t.View
 	}
-	w.other = t.View
-	w.other.Dir = t.Dir.Other()
-	return &w.other
+	w.otherSide = t.View
+	w.otherSide.Dir = t.Dir.Other()
+	return &w.otherSide
 }
 
-// partMatches reports whether any value of one buffer matches.
-func (w *Worker) partMatches(p *part, f *field.Buffer, v *field.View) bool {
+// partMatches reports whether any value of one buffer matches. With the keyword "absent", it also matches if the buffer
+// has no value.
+func (w *Worker) partMatches(p *bufferMatcher, f *field.Buffer, v *field.View) bool {
 	present := false
 	for i := 0; ; i++ {
-		data, ok := f.Get(v, i, w.value[:0])
+		data, ok := f.Get(v, i, w.valueBuf[:0])
 		if !ok {
 			break
 		}
 		present = true
 		data = w.transform(p.transforms, data)
-		// With a plain absent, a value that is present never matches.
-		if !(p.absent && !p.orElse) && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
+		// With the keyword absent, a value that is present can match only if the rule adds or_else.
+		valueMayMatch := !p.absent || p.orElse
+		if valueMayMatch && p.program.Match(&w.scratch, w.buffer(inspect.Buffer{Data: data})) {
 			return true
 		}
 		if !f.Multi {

@@ -9,6 +9,9 @@ import (
 	"fengsui/capture/flow"
 )
 
+// byteKeywords returns the Suricata keywords that read numbers or encoded data from the payload. In their parsers, the
+// first argument of errorAt is the offset of the error in the option's value. The last two arguments of
+// b.parseNumberOrVariable are the allowed minimum and maximum.
 func byteKeywords() map[string]keyword {
 	return map[string]keyword{
 		"isdataat":      {value: valueNeeded, parse: optIsDataAt},
@@ -40,17 +43,20 @@ func optIsDataAt(b *builder, o rule.Option) error {
 		case "relative":
 			d.Relative = true
 		case "rawbytes":
+			// This option is accepted, but has no effect.
 		default:
 			return errorAt(0, "%q is not relative or rawbytes", word)
 		}
 	}
 	var err error
-	d.Offset, err = b.number(parts[0], 0, 65535)
+	d.Offset, err = b.parseNumberOrVariable(parts[0], 0, 65535)
 	if err != nil {
 		return err
 	}
+	// "isdataat:!1,relative" says that no data follows the previous content. It is compiled as a flag of that content
+	// instead of a separate step. Plain(1) is the constant 1, as opposed to a variable.
 	if c := b.previousContent(); c != nil && d.Negated && d.Relative && d.Offset == inspect.Plain(1) {
-		c.EndsWith = true // no data may follow the content; this also means "at the end" for a negated content
+		c.EndsWith = true // this applies to a negated content too
 		return nil
 	}
 	b.addStep(d, d.Relative)
@@ -69,7 +75,8 @@ var byteOperators = map[string]inspect.Operator{
 	"^":  inspect.Xor,
 }
 
-// parseSourceOption parses an option that the byte keywords share. It reports whether word was one of them.
+// parseSourceOption parses an option that the byte keywords share, and reports whether word was one of them. src
+// describes where and how the keyword reads its number from the payload. A bitmask option is stored in mask.
 func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, error) {
 	name, value, _ := strings.Cut(word, " ")
 	value = strings.TrimSpace(value)
@@ -82,6 +89,7 @@ func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, er
 		src.Little = true
 	case "string":
 		src.Text = true
+		// The base may follow after a space, as in "string hex".
 		if value != "" {
 			return parseSourceOption(src, mask, value)
 		}
@@ -114,12 +122,14 @@ func parseSourceOption(src *inspect.Source, mask *uint64, word string) (bool, er
 	return true, nil
 }
 
-// useDCE narrows a rule that takes its byte order from DCE/RPC to flows that carry it.
+// useDCE does nothing unless src takes its byte order from DCE/RPC. In that case it marks the rule as using that byte
+// order. If the rule's header names no application protocol (txApps is 0), useDCE also restricts the rule to the
+// protocols that carry DCE/RPC.
 func (b *builder) useDCE(src *inspect.Source) {
 	if !src.DCE {
 		return
 	}
-	b.out.dce = true
+	b.out.usesDCEByteOrder = true
 	carriers, flows := appsForName(flow.AppDCERPC)
 	if b.txApps == 0 {
 		b.txApps = carriers
@@ -127,7 +137,9 @@ func (b *builder) useDCE(src *inspect.Source) {
 	}
 }
 
-// checkWidth validates the number of bytes for the source's number format.
+// checkWidth validates the number of bytes that src reads: at most 8 for a binary number, and 23 for a number written
+// as text. That width, src.Bytes, is either a constant (Plain) or a variable (Var). A variable width is not checked.
+// checkWidth also calls useDCE.
 func (b *builder) checkWidth(src *inspect.Source) error {
 	b.useDCE(src)
 	if src.Bytes.Var != inspect.NoVar {
@@ -136,7 +148,11 @@ func (b *builder) checkWidth(src *inspect.Source) error {
 	if src.Bytes.Plain == 0 && !src.Text {
 		return errorAt(0, "0 bytes make no number")
 	}
-	if n := src.Bytes.Plain; !src.Text && n > 8 || src.Text && n > 23 {
+	maxWidth := int64(8)
+	if src.Text {
+		maxWidth = 23
+	}
+	if n := src.Bytes.Plain; n > maxWidth {
 		return errorAt(0, "%d bytes are too many to read as a number", n)
 	}
 	if !src.Text && src.Base != 0 {
@@ -159,7 +175,7 @@ func optByteTest(b *builder, o rule.Option) error {
 		return errorAt(len(parts[0])+1, "operator %q is not known", parts[1])
 	}
 	var err error
-	t.Source.Bytes, err = b.number(parts[0], 0, 23)
+	t.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 0, 23)
 	if err != nil {
 		return err
 	}
@@ -167,7 +183,7 @@ func optByteTest(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	t.Source.Offset, err = b.number(parts[3], -1<<31, 1<<31)
+	t.Source.Offset, err = b.parseNumberOrVariable(parts[3], -1<<31, 1<<31)
 	if err != nil {
 		return err
 	}
@@ -210,11 +226,11 @@ func optByteJump(b *builder, o rule.Option) error {
 	}
 	j := &inspect.ByteJump{Multiplier: 1, PostOffset: inspect.Plain(0)}
 	var err error
-	j.Source.Bytes, err = b.number(parts[0], 0, 23)
+	j.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 0, 23)
 	if err != nil {
 		return err
 	}
-	j.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	j.Source.Offset, err = b.parseNumberOrVariable(parts[1], -65535, 65535)
 	if err != nil {
 		return err
 	}
@@ -234,7 +250,7 @@ func optByteJump(b *builder, o rule.Option) error {
 				return err
 			}
 		case "post_offset":
-			j.PostOffset, err = b.number(value, -65535, 65535)
+			j.PostOffset, err = b.parseNumberOrVariable(value, -65535, 65535)
 			if err != nil {
 				return err
 			}
@@ -248,7 +264,9 @@ func optByteJump(b *builder, o rule.Option) error {
 			}
 		}
 	}
-	if j.Source.Bytes.Var != inspect.NoVar || j.Source.Bytes.Plain > 0 { // 0 bytes: a jump by post_offset alone
+	// A constant width of 0 is allowed here. The jump then reads no number, and moves by post_offset alone.
+	readsNumber := j.Source.Bytes.Var != inspect.NoVar || j.Source.Bytes.Plain > 0
+	if readsNumber {
 		if err := b.checkWidth(&j.Source); err != nil {
 			return err
 		}
@@ -264,11 +282,11 @@ func optByteExtract(b *builder, o rule.Option) error {
 	}
 	e := &inspect.ByteExtract{Multiplier: 1}
 	var err error
-	e.Source.Bytes, err = b.number(parts[0], 1, 23)
+	e.Source.Bytes, err = b.parseNumberOrVariable(parts[0], 1, 23)
 	if err != nil {
 		return err
 	}
-	e.Source.Offset, err = b.number(parts[1], -65535, 65535)
+	e.Source.Offset, err = b.parseNumberOrVariable(parts[1], -65535, 65535)
 	if err != nil {
 		return err
 	}
@@ -276,6 +294,7 @@ func optByteExtract(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
+	// byte_extract has no bitmask option, so a mask that gets set is rejected below.
 	var mask uint64
 	for _, word := range parts[3:] {
 		name, value, _ := strings.Cut(word, " ")
@@ -287,7 +306,7 @@ func optByteExtract(b *builder, o rule.Option) error {
 			}
 		case "align":
 			e.Align, err = parseUint(strings.TrimSpace(value), 4)
-			if err != nil || e.Align != 2 && e.Align != 4 {
+			if err != nil || (e.Align != 2 && e.Align != 4) {
 				return errorAt(0, "align is 2 or 4")
 			}
 		default:
@@ -328,9 +347,9 @@ func optByteMath(b *builder, o rule.Option) error {
 		var err error
 		switch name {
 		case "bytes":
-			m.Source.Bytes, err = b.number(value, 1, 10)
+			m.Source.Bytes, err = b.parseNumberOrVariable(value, 1, 10)
 		case "offset":
-			m.Source.Offset, err = b.number(value, -65535, 65535)
+			m.Source.Offset, err = b.parseNumberOrVariable(value, -65535, 65535)
 		case "oper":
 			var ok bool
 			m.Op, ok = mathOperators[value]

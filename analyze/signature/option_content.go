@@ -19,6 +19,7 @@ const streamBytesMax = 1<<16 - 1
 // relativeMax bounds distance and within, as Suricata does.
 const relativeMax = 1 << 20
 
+// contentKeywords returns the parsers of the Suricata rule keywords that match bytes or modify such a match.
 func contentKeywords() map[string]keyword {
 	return map[string]keyword{
 		"content":      {value: valueNeeded, parse: optContent},
@@ -39,20 +40,21 @@ func contentKeywords() map[string]keyword {
 	}
 }
 
-// parseContent decodes the text of a content: |hex| pieces and escaped characters.
+// parseContent decodes the text of a content: |hex| pieces and escaped characters. Each error carries the offset in
+// value at which it was found.
 func parseContent(value string) (pattern []byte, negated bool, err error) {
-	at := 0
+	valueOffset := 0
 	if strings.HasPrefix(value, "!") {
 		negated = true
 		trimmed := strings.TrimLeft(value[1:], " \t")
-		at = len(value) - len(trimmed)
+		valueOffset = len(value) - len(trimmed)
 		value = trimmed
 	}
 	if len(value) < 2 || value[0] != '"' || value[len(value)-1] != '"' {
-		return nil, false, errorAt(at, "content is not in double quotes")
+		return nil, false, errorAt(valueOffset, "content is not in double quotes")
 	}
 	value = value[1 : len(value)-1]
-	at++
+	valueOffset++
 	// high is the first digit of an unfinished hexadecimal byte, or -1.
 	hexMode, high := false, -1
 	for i := 0; i < len(value); i++ {
@@ -60,7 +62,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		switch {
 		case c == '|':
 			if hexMode && high >= 0 {
-				return nil, false, errorAt(at+i, "hexadecimal part has an odd number of digits")
+				return nil, false, errorAt(valueOffset+i, "hexadecimal part has an odd number of digits")
 			}
 			hexMode = !hexMode
 		case hexMode:
@@ -69,7 +71,7 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 			}
 			digit, err := strconv.ParseUint(string(c), 16, 8)
 			if err != nil {
-				return nil, false, errorAt(at+i, "%q is not hexadecimal", c)
+				return nil, false, errorAt(valueOffset+i, "%q is not hexadecimal", c)
 			}
 			if high < 0 {
 				high = int(digit)
@@ -80,22 +82,22 @@ func parseContent(value string) (pattern []byte, negated bool, err error) {
 		case c == '\\':
 			i++
 			if i == len(value) || strings.IndexByte(`:;"\`, value[i]) < 0 {
-				return nil, false, errorAt(at+i-1, `only : ; " and \ may follow a backslash`)
+				return nil, false, errorAt(valueOffset+i-1, `only : ; " and \ may follow a backslash`)
 			}
 			pattern = append(pattern, value[i])
 		case c == '"':
-			return nil, false, errorAt(at+i, "double quote without a backslash")
+			return nil, false, errorAt(valueOffset+i, "double quote without a backslash")
 		default:
 			pattern = append(pattern, c)
 		}
 	}
 	switch {
 	case hexMode:
-		return nil, false, errorAt(at, "hexadecimal part has no | at its end")
+		return nil, false, errorAt(valueOffset, "hexadecimal part has no | at its end")
 	case len(pattern) == 0:
-		return nil, false, errorAt(at, "content is empty")
+		return nil, false, errorAt(valueOffset, "content is empty")
 	case len(pattern) > contentBytesMax:
-		return nil, false, errorAt(at, "content is longer than %d bytes", contentBytesMax)
+		return nil, false, errorAt(valueOffset, "content is longer than %d bytes", contentBytesMax)
 	}
 	return pattern, negated, nil
 }
@@ -105,13 +107,16 @@ func optContent(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	none := inspect.Plain(0)
-	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: none, Depth: none, Distance: none, Within: none}
-	b.addStep(c, false)
+	// A position is either a constant (Plain) or a rule variable (Var). All four begin as the constant 0.
+	zero := inspect.Plain(0)
+	c := &inspect.Content{Pattern: pattern, Negated: negated, Offset: zero, Depth: zero, Distance: zero, Within: zero}
+	b.addStep(c, false /* relative */)
 	b.lastContent = c
+	// Remember the content's list, for later keywords that move the content or are relative to it. After
+	// base64_data, steps inspect the decoded data and are in none of the lists.
 	if !b.inBase64Data {
-		b.lastList = b.cur
-		b.listOfContent[c] = b.cur
+		b.lastPatternList = b.currentList
+		b.listOfContent[c] = b.currentList
 	}
 	return nil
 }
@@ -123,10 +128,12 @@ func optURIContent(b *builder, o rule.Option) error {
 	return legacyModifier("http.uri")(b, o)
 }
 
-// legacyModifier moves the last content into a buffer.
+// legacyModifier returns the parser of an older keyword such as http_uri, which moves the preceding content into the
+// buffer named target. A rule has one list of steps for each buffer that it inspects, so the content moves from one
+// list to another.
 func legacyModifier(target string) func(*builder, rule.Option) error {
 	return func(b *builder, _ rule.Option) error {
-		if b.sticky && b.lastContent == nil { // used as a sticky buffer
+		if b.sticky && b.lastContent == nil { // with no content before it, the keyword acts as a sticky buffer
 			b.setBuffer(findBuffer(target))
 			return nil
 		}
@@ -146,7 +153,7 @@ func legacyModifier(target string) func(*builder, rule.Option) error {
 		}
 		to.steps = append(to.steps, b.lastContent)
 		b.listOfContent[b.lastContent] = to
-		b.lastList = to
+		b.lastPatternList = to
 		return nil
 	}
 }
@@ -190,7 +197,7 @@ func optDepth(b *builder, o rule.Option) error {
 	if c.HasDepth || c.StartsWith {
 		return errorAt(0, "content has a depth already")
 	}
-	c.Depth, err = b.number(o.Value, 0, streamBytesMax)
+	c.Depth, err = b.parseNumberOrVariable(o.Value, 0, streamBytesMax)
 	if err != nil {
 		return err
 	}
@@ -199,7 +206,8 @@ func optDepth(b *builder, o rule.Option) error {
 		if c.Depth.Plain < int64(len(c.Pattern)) {
 			return errorAt(0, "depth is smaller than the content's %d bytes", len(c.Pattern))
 		}
-		// A constant depth counts from the offset, so their sum is stored, as in Suricata.
+		// The rule's depth counts from the offset, but c.Depth counts from the start of the buffer, as in Suricata. If
+		// both are constants, the offset is therefore added here.
 		if c.HasOffset && c.Offset.Var == inspect.NoVar {
 			c.Depth.Plain += c.Offset.Plain
 		}
@@ -215,11 +223,12 @@ func optOffset(b *builder, o rule.Option) error {
 	if c.HasOffset || c.StartsWith {
 		return errorAt(0, "content has an offset already")
 	}
-	c.Offset, err = b.number(o.Value, 0, streamBytesMax)
+	c.Offset, err = b.parseNumberOrVariable(o.Value, 0, streamBytesMax)
 	if err != nil {
 		return err
 	}
 	c.HasOffset = true
+	// The depth came first, so add the offset to it now, as optDepth does in the opposite order.
 	if c.HasDepth && c.Depth.Var == inspect.NoVar && c.Offset.Var == inspect.NoVar {
 		c.Depth.Plain += c.Offset.Plain
 	}
@@ -234,7 +243,7 @@ func optDistance(b *builder, o rule.Option) error {
 	if c.HasDistance {
 		return errorAt(0, "content has a distance already")
 	}
-	c.Distance, err = b.number(o.Value, -relativeMax, relativeMax)
+	c.Distance, err = b.parseNumberOrVariable(o.Value, -relativeMax, relativeMax)
 	c.HasDistance = true
 	return err
 }
@@ -247,7 +256,7 @@ func optWithin(b *builder, o rule.Option) error {
 	if c.HasWithin {
 		return errorAt(0, "content has a within already")
 	}
-	c.Within, err = b.number(o.Value, -relativeMax, relativeMax)
+	c.Within, err = b.parseNumberOrVariable(o.Value, -relativeMax, relativeMax)
 	if err != nil {
 		return err
 	}
@@ -282,6 +291,7 @@ func optEndsWith(b *builder, _ rule.Option) error {
 	return nil
 }
 
+// optFastPattern marks the last content, or a part of it, as the pattern by which the prefilter selects the rule.
 func optFastPattern(b *builder, o rule.Option) error {
 	c, err := b.modifiedContent()
 	if err != nil {
@@ -312,7 +322,8 @@ func optFastPattern(b *builder, o rule.Option) error {
 }
 
 func optPktData(b *builder, _ rule.Option) error {
-	b.cur = b.lists[0]
+	// Return to the first list, which inspects the payload.
+	b.currentList = b.lists[0]
 	b.sticky = false
 	b.inBase64Data = false
 	return nil
@@ -323,70 +334,81 @@ func optBsize(b *builder, o rule.Option) error {
 	if err != nil {
 		return err
 	}
-	if b.cur.buffer == nil && !b.inBase64Data {
+	if b.currentList.buffer == nil && !b.inBase64Data {
 		return errorAt(0, "bsize needs a sticky buffer before it")
 	}
-	b.addStep(&inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }}, false)
+	sizeMatches := func(data []byte) bool { return cond.Match(uint64(len(data))) }
+	b.addStep(&inspect.Check{Test: sizeMatches}, false /* relative */)
 	return nil
 }
 
+// optAbsent makes the rule match if the current buffer does not exist. With the value or_else, the rule also matches if
+// the buffer exists and its steps match.
 func optAbsent(b *builder, o rule.Option) error {
-	if b.cur.buffer == nil || b.cur.buffer.header != nil {
+	// absent applies neither to the payload (no buffer) nor to a buffer that is a packet header.
+	if b.currentList.buffer == nil || b.currentList.buffer.header != nil {
 		return errorAt(0, "absent needs a sticky buffer before it")
 	}
 	if o.HasValue && o.Value != "or_else" {
 		return errorAt(0, "absent takes no value but or_else")
 	}
+	// Add the current buffer's list to the rule, even though it may have no steps.
 	l := b.commitList()
 	l.absent = true
 	l.orElse = o.HasValue
 	return nil
 }
 
-// optPcre reads /expression/flags, with an optional leading ! and optional trailing variables for its groups.
+// optPcre reads /expression/flags. A leading ! negates the match. The flags may be followed by a list of variables in
+// which the expression's capture groups are stored.
 func optPcre(b *builder, o rule.Option) error {
-	value, at := o.Value, 0
+	value, valueOffset := o.Value, 0
 	negated := strings.HasPrefix(value, "!")
 	if negated {
 		trimmed := strings.TrimLeft(value[1:], " \t")
-		at = len(value) - len(trimmed)
+		valueOffset = len(value) - len(trimmed)
 		value = trimmed
 	}
 	if strings.HasPrefix(value, `"`) {
 		if len(value) < 2 || value[len(value)-1] != '"' {
-			return errorAt(at, "expression is not in double quotes")
+			return errorAt(valueOffset, "expression is not in double quotes")
 		}
 		value = value[1 : len(value)-1]
-		at++
+		valueOffset++
 	}
 	value, captures := cutCaptures(value)
 	end := strings.LastIndexByte(value, '/')
 	if !strings.HasPrefix(value, "/") || end == 0 {
-		return errorAt(at, "expression is not between slashes")
+		return errorAt(valueOffset, "expression is not between slashes")
 	}
 	flags, _, _ := strings.Cut(value[end+1:], ",")
 	opt, relative, bufferName, err := pcreFlags(strings.TrimSpace(flags))
 	if err != nil {
-		return errorAt(at+end+1, "%v", err)
+		return errorAt(valueOffset+end+1, "%v", err)
 	}
 	expr, err := pcre.Compile(value[1:end], opt)
 	if err != nil {
-		return errorAt(at+1, "%v", err)
+		return errorAt(valueOffset+1, "%v", err)
 	}
 	step := &inspect.Regex{Expr: expr, Relative: relative, Negated: negated}
 	if err := b.addCaptures(step, value[1:end], opt, captures); err != nil {
 		return err
 	}
+	// A flag such as U names the buffer to inspect, so the step goes to that buffer's list.
 	if bufferName != "" && !b.sticky {
 		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, step)
-		b.lastList = l
+		b.lastPatternList = l
 		return nil
 	}
-	// Inside a sticky buffer the buffer flag is ignored, as in Suricata.
-	b.addStep(step, false)
+	// The step goes to the current buffer. Inside a sticky buffer, a flag that names a buffer is ignored, as in
+	// Suricata.
+	//
+	// addStep's argument "relative" only redirects a step to the list of the last content or pcre. A pcre is not
+	// redirected, even if step.Relative is set.
+	b.addStep(step, false /* relative */)
 	if !b.inBase64Data {
-		b.lastList = b.cur
+		b.lastPatternList = b.currentList
 	}
 	return nil
 }
@@ -409,7 +431,7 @@ func pcreFlags(flags string) (opt pcre.Options, relative bool, bufferName string
 			opt.DollarEnd = true
 		case 'G':
 			opt.Ungreedy = true
-		case 'B', 'O', ' ':
+		case 'B', 'O', ' ': // ignored
 		case 'R':
 			relative = true
 		default:

@@ -12,6 +12,8 @@ import (
 	"fengsui/capture/stream"
 )
 
+// eventKeywords returns the rule keywords that match engine events, stream sizes and checksums. In their parsers, the
+// first argument of errorAt is the offset of the error within the option's value.
 func eventKeywords() map[string]keyword {
 	return map[string]keyword{
 		"decode-event":    {value: valueNeeded, parse: optDecodeEvent},
@@ -39,7 +41,8 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 		return optStreamEvent(b, o)
 	}
 	e, ok := packet.ParseEvent(name)
-	if name == "afpacket.trunc_pkt" { // the capture rings never truncate frames
+	// Suricata raises this for truncated frames, but this engine's live capture never truncates one
+	if name == "afpacket.trunc_pkt" {
 		b.neverMatch()
 		return nil
 	}
@@ -50,12 +53,14 @@ func optDecodeEvent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// neverRaisedStreamEvents cannot occur in this engine: a flow's packets always reach the worker that owns it, no state
-// is set up for SYN floods beyond its table, and data before the first wanted byte is never kept. Rules on them load
-// and never match. It is read-only.
+// neverRaisedStreamEvents lists Suricata's stream events that cannot occur in this engine. Rules on them load and never
+// match. The map is read-only.
 var neverRaisedStreamEvents = map[string]bool{
-	"wrong_thread":                       true,
-	"3whs_syn_flood":                     true,
+	// A flow's packets always reach the worker that owns the flow.
+	"wrong_thread": true,
+	// A SYN flood that overflows the table gets no further state.
+	"3whs_syn_flood": true,
+	// Data before the first wanted byte of a stream is never kept.
 	"reassembly_segment_before_base_seq": true,
 }
 
@@ -75,21 +80,26 @@ func optStreamEvent(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optAppEvent reads app-layer-event:protocol.event.
+// optAppEvent parses app-layer-event:protocol.event.
 func optAppEvent(b *builder, o rule.Option) error {
 	protocol, event, ok := strings.Cut(strings.TrimSpace(o.Value), ".")
 	if !ok {
+		// The value has no dot, so the variable protocol holds the whole value. It must name an event of protocol
+		// detection, such as applayer_mismatch_protocol_both_directions. Such an event belongs to the flow instead of a
+		// protocol.
 		appEvent, known := flow.ParseAppEvent(strings.TrimPrefix(protocol, "applayer_"))
 		if !known || !strings.HasPrefix(protocol, "applayer_") {
 			return errorAt(0, "want app-layer-event:protocol.event, or an event of protocol recognition (applayer_…)")
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
+			// The event's bit stays set on the flow. raisedNow is true only for the first packet that sees it, so the
+			// rule matches once.
 			return w.flow != nil && w.flow.AppEvents&appEvent != 0 && w.raisedNow(appEvent)
 		})
 		return nil
 	}
-	if protocol == "ikev2" { // its name up to Suricata 6
+	if protocol == "ikev2" { // the name of the protocol up to Suricata 6
 		protocol = "ike"
 	}
 	events := fieldCatalog.events[protocol]
@@ -99,23 +109,26 @@ func optAppEvent(b *builder, o rule.Option) error {
 	if events == nil {
 		return errorAt(0, "events of %s are not raised: the protocol is not parsed in this build", protocol)
 	}
-	if other := eventAliases[protocol+"."+event]; other != "" {
-		event = other
+	if canonical := eventAliases[protocol+"."+event]; canonical != "" {
+		event = canonical
 	}
 	if isNeverRaised(protocol, event) {
 		b.neverMatch()
 		return nil
 	}
+	// Translate the name that rules use into the name under which the parser records the anomaly.
 	event, ok = events.names[event]
 	if !ok {
 		return errorAt(len(protocol)+1, "event is not raised here")
 	}
-	c := txCheck{name: o.Name, apps: events.apps}
+	check := txCheck{name: o.Name, apps: events.apps}
 	test := func(v *field.View) bool { return slices.Contains(v.Tx.Base().Anomalies, event) }
-	events.apps.each(func(app flow.App) { // may be raised until the transaction ends
-		c.tests = append(c.tests, appTest{app: app, dirs: bothDirs, late: true, test: test})
+	// Add the test for each application protocol that can raise the event. mayMatchLater makes the engine repeat the
+	// test, because the event may be raised until the transaction ends.
+	events.apps.each(func(app flow.App) {
+		check.tests = append(check.tests, appTest{app: app, dirs: bothDirs, mayMatchLater: true, test: test})
 	})
-	b.out.txChecks = append(b.out.txChecks, c)
+	b.out.txChecks = append(b.out.txChecks, check)
 	return nil
 }
 
@@ -190,9 +203,9 @@ func optChecksum(kind packet.Kind, version uint8) func(*builder, rule.Option) er
 	}
 }
 
-// neverRaisedAppEvents are events of Suricata's parsers that cannot occur here, because they report limits that this
-// engine does not have or errors that it tolerates. Rules on them load and never match, so that a set is not rejected
-// for rules that would never alert. It is read-only.
+// neverRaisedAppEvents maps a protocol to the space-separated events of Suricata's parser that cannot occur here. They
+// report limits that this engine does not have, or errors that it tolerates. Rules on them load and never match, so
+// that a rule set is not rejected for rules that would never alert. The map is read-only.
 var neverRaisedAppEvents = map[string]string{
 	"ftp":   "too_many_preliminary_responses",
 	"http":  "invalid_server_port_in_request lzma_memlimit_reached request_line_invalid too_many_warnings unknown_error",
@@ -205,7 +218,7 @@ var neverRaisedAppEvents = map[string]string{
 		"certificate_invalid_validity certificate_invalid_x509name error_message_encountered invalid_tls_header too_many_records_in_packet",
 }
 
-// eventAliases are alternative spellings of events. It is read-only.
+// eventAliases maps an alternative spelling, as protocol.event, to the event's usual name. It is read-only.
 var eventAliases = map[string]string{
 	"http.compression_bomb_limit_reached": "compression_bomb",
 	"ike.weak_crypto_no_auth":             "weak_crypto_noauth",

@@ -32,27 +32,30 @@ func fileKeywords() map[string]keyword {
 	}
 }
 
-// optFileText reads filename:[!]"text", fileext:[!]"text" and filemagic:[!]"text". They match, case-insensitively, a
-// part of the name or type, or the end of the name after a dot.
-func optFileText(name, prefix string, atEnd bool) func(*builder, rule.Option) error {
+// optFileText returns the parser for filename:[!]"text", fileext:[!]"text" or filemagic:[!]"text". Each becomes a
+// case-insensitive content match for prefix+text in the buffer bufferName. With atEnd, the match must be at the end of
+// the buffer; fileext uses that with the prefix ".".
+func optFileText(bufferName, prefix string, atEnd bool) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text, negated := strings.CutPrefix(o.Value, "!")
 		text = rule.Text(text)
 		if text == "" {
 			return errorAt(0, "text is empty")
 		}
-		none := inspect.Plain(0)
+		// Plain makes a constant operand, as opposed to a variable. Zero leaves the position of the match unrestricted.
+		zero := inspect.Plain(0)
 		c := &inspect.Content{
 			Pattern:  toLowerASCII([]byte(prefix + text)),
 			NoCase:   true,
 			Negated:  negated,
 			EndsWith: atEnd,
-			Offset:   none,
-			Depth:    none,
-			Distance: none,
-			Within:   none,
+			Offset:   zero,
+			Depth:    zero,
+			Distance: zero,
+			Within:   zero,
 		}
-		l := b.listOf(findBuffer(name))
+		// Add the match to the buffer's keywords, without making that buffer the current sticky buffer.
+		l := b.listOf(findBuffer(bufferName))
 		l.steps = append(l.steps, c)
 		return nil
 	}
@@ -69,17 +72,19 @@ func (b *builder) addFileCheck(name string, dirs dirSet, test func(f *file.File)
 		}
 		return false
 	}
+	// Add the test for each protocol that carries files in one of dirs. The test may become true only as more data
+	// arrives, so mayMatchLater has it evaluated repeatedly.
 	fieldCatalog.files.each(func(app flow.App) {
 		if in := dirSet(fieldCatalog.fileDirs[app]) & dirs; in != 0 {
 			c.apps |= appBit(app)
-			c.tests = append(c.tests, appTest{app: app, dirs: in, late: true, test: anyFile})
+			c.tests = append(c.tests, appTest{app: app, dirs: in, mayMatchLater: true, test: anyFile})
 		}
 	})
 	b.out.txChecks = append(b.out.txChecks, c)
 }
 
-// optFileSize reads filesize:[to_server,|to_client,]condition. For an incomplete file, only a lower bound can be
-// decided.
+// optFileSize reads filesize:[to_server,|to_client,]condition. An incomplete file may still grow, so it can match only
+// a condition that is a lower bound, such as >100.
 func optFileSize(b *builder, o rule.Option) error {
 	dirs, value := bothDirs, o.Value
 	if side, rest, ok := strings.Cut(value, ","); ok {
@@ -98,9 +103,9 @@ func optFileSize(b *builder, o rule.Option) error {
 	return nil
 }
 
-// optFileDigest reads filemd5:[!]list, a file with one hexadecimal digest a line. A file with missing bytes has no
-// digest.
-func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Option) error {
+// optFileDigest returns the parser for filemd5:[!]list, or for its SHA-1 or SHA-256 counterpart. list names a text file
+// with one hexadecimal digest per line. A transferred file of which bytes are missing has no digest, and never matches.
+func optFileDigest(algorithm string, sum func([]byte) []byte) func(*builder, rule.Option) error {
 	size := len(sum(nil))
 	return func(b *builder, o rule.Option) error {
 		name, negated := strings.CutPrefix(o.Value, "!")
@@ -127,18 +132,24 @@ func optFileDigest(kind string, sum func([]byte) []byte) func(*builder, rule.Opt
 			if f.State != file.Closed {
 				return false
 			}
-			digest := f.Sum(kind)
-			if digest == nil && !f.Cut() { // not computed while streaming, but the whole file is available
+			digest := f.Sum(algorithm)
+			// The digest was not computed while the file was streaming. Cut is false if Data holds all of the file's
+			// bytes.
+			if digest == nil && !f.Cut() {
 				digest = sum(f.Data)
 			}
-			return digest != nil && digests[string(digest)] != negated
+			if digest == nil {
+				return false
+			}
+			isListed := digests[string(digest)]
+			return isListed != negated
 		})
 		return nil
 	}
 }
 
 // optFileStore reads filestore[:direction[,scope]], which marks the files of a matching transaction for storage. The
-// rule matches only if there is a file.
+// rule matches only if there is a file. The scope is validated, but has no effect.
 func optFileStore(b *builder, o rule.Option) error {
 	var dirs dirSet
 	scope := ""
@@ -166,9 +177,10 @@ func optFileStore(b *builder, o rule.Option) error {
 	b.addFileCheck(o.Name, bothDirs, func(*file.File) bool { return true })
 	b.out.txEffects = append(b.out.txEffects, func(v *field.View) {
 		view := *v
-		// Without a direction, only the files of the matching side are stored.
+		noDirectionGiven := dirs == 0
 		for dir := range flow.Direction(2) {
-			if dirs == 0 && dir == v.Dir || dirs.has(dir) {
+			// Without a direction, only the files of the side that matched (v.Dir) are stored.
+			if (noDirectionGiven && dir == v.Dir) || dirs.has(dir) {
 				view.Dir = dir
 				for _, f := range field.FilesOf(&view) {
 					f.Store = true

@@ -12,6 +12,12 @@ import (
 	"fengsui/capture/stream"
 )
 
+// flowKeywords returns the Suricata keywords that test a flow.
+//
+// In their parsers, b.out is the signature being built, and each function in its checks must return true for the
+// signature to match. Setting b.needsPerPacketCheck stops the engine from evaluating the signature only once per flow.
+// The first argument of errorAt is the offset of the error in the option's value. The second argument of number.Parse
+// is the largest number allowed.
 func flowKeywords() map[string]keyword {
 	return map[string]keyword{
 		"flow":        {value: valueNeeded, parse: optFlow},
@@ -33,11 +39,11 @@ func flowKeywords() map[string]keyword {
 		})},
 		"flow.pkts": {
 			value: valueNeeded,
-			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Packets }),
+			parse: optFlowCountByDirection(func(c *flow.Counters) uint64 { return c.Packets }),
 		},
 		"flow.bytes": {
 			value: valueNeeded,
-			parse: optFlowSides(func(c *flow.Counters) uint64 { return c.Bytes }),
+			parse: optFlowCountByDirection(func(c *flow.Counters) uint64 { return c.Bytes }),
 		},
 		"flow.elephant":      {value: valueNeeded, parse: optElephant},
 		"app-layer-protocol": {value: valueNeeded, parse: optAppProto},
@@ -73,12 +79,17 @@ func optFlow(b *builder, o rule.Option) error {
 			return errorAt(strings.Index(o.Value, word), "%q is no state of a flow", strings.TrimSpace(word))
 		}
 	}
+	// A TCP rule cannot require both the reassembled stream and single packets. Other keywords can set wantsStream and
+	// wantsPacket too. The conflict is therefore reported here only if this option took part in it, by containing
+	// only_stream or no_stream.
+	inspectsBoth := s.wantsStream && s.wantsPacket && s.protos == protoTCP
+	streamConflict := inspectsBoth && strings.Contains(o.Value, "_stream")
 	switch {
 	case dirs == bothDirs:
 		return errorAt(0, "a flow cannot go both ways at once")
-	case s.established && s.notEstablished,
-		s.wantsStream && s.wantsPacket && s.protos == protoTCP && strings.Contains(o.Value, "_stream"):
+	case s.established && s.notEstablished, streamConflict:
 		return errorAt(0, "states exclude each other")
+	// A rule with the arrow => matches the request and the response of one transaction, so it cannot name a direction.
 	case dirs != 0 && s.bothSidesOfTx:
 		return errorAt(0, "a => rule sees both directions")
 	}
@@ -104,6 +115,7 @@ func optFlowAge(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optFlowCount returns the parser of a keyword such as flow.pkts_toserver:>3. get reads the counter to test.
 func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		cond, err := number.Parse(o.Value, 1<<62)
@@ -116,10 +128,11 @@ func optFlowCount(get func(*flow.Flow) uint64) func(*builder, rule.Option) error
 	}
 }
 
-// optFlowSides reads keywords such as flow.pkts:toserver,>3.
-func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
+// optFlowCountByDirection returns the parser of a keyword whose value names the direction, such as
+// flow.pkts:toserver,>3. get reads the counter to test.
+func optFlowCountByDirection(get func(*flow.Counters) uint64) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
-		side, text, ok := strings.Cut(o.Value, ",")
+		direction, text, ok := strings.Cut(o.Value, ",")
 		if !ok {
 			return errorAt(0, "want toserver|toclient|both|either,number")
 		}
@@ -127,34 +140,35 @@ func optFlowSides(get func(*flow.Counters) uint64) func(*builder, rule.Option) e
 		if err != nil {
 			return err
 		}
-		side = strings.TrimSpace(side)
-		switch side {
+		direction = strings.TrimSpace(direction)
+		switch direction {
 		case "toserver", "toclient", "both", "either":
 		default:
-			return errorAt(0, "%q is not toserver, toclient, both or either", side)
+			return errorAt(0, "%q is not toserver, toclient, both or either", direction)
 		}
 		b.needsPerPacketCheck = true
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
 			if w.flow == nil {
 				return false
 			}
-			up := cond.Match(get(&w.flow.Count[0]))
-			down := cond.Match(get(&w.flow.Count[1]))
-			switch side {
+			toServerMatches := cond.Match(get(&w.flow.Count[flow.ToServer]))
+			toClientMatches := cond.Match(get(&w.flow.Count[flow.ToClient]))
+			switch direction {
 			case "toserver":
-				return up
+				return toServerMatches
 			case "toclient":
-				return down
+				return toClientMatches
 			case "both":
-				return up && down
+				return toServerMatches && toClientMatches
 			}
-			return up || down
+			return toServerMatches || toClientMatches
 		})
 		return nil
 	}
 }
 
-// optTCPSession reads tcp.session:phase[,phase…]. A session that closes is still established, as for flow:established.
+// optTCPSession parses tcp.session:phase[,phase…]. A closing session also matches the phase "established", as it
+// matches flow:established.
 func optTCPSession(b *builder, o rule.Option) error {
 	var setup, established, closing bool
 	for _, word := range splitCommas(o.Value) {
@@ -176,15 +190,22 @@ func optTCPSession(b *builder, o rule.Option) error {
 		if w.flow == nil || w.flow.TCP == nil || w.pkt.Kind != packet.KindTCP {
 			return false
 		}
-		state, up := w.flow.TCP.State, w.flow.Established()
-		return setup && !up || established && up ||
-			closing && state > stream.StateEstablished && state != stream.StateClosed
+		isEstablished := w.flow.Established()
+		if setup && !isEstablished {
+			return true
+		}
+		if established && isEstablished {
+			return true
+		}
+		state := w.flow.TCP.State
+		isClosing := state > stream.StateEstablished && state != stream.StateClosed
+		return closing && isClosing
 	})
 	return nil
 }
 
-// namedApps returns the flow protocols that a name in app-layer-protocol covers. Unless exact is set, these include the
-// protocols that carry it.
+// namedApps returns the application protocols that a name in app-layer-protocol matches. Unless exact is set, these
+// include the protocols that can carry the named one. For example, "dcerpc" also matches SMB flows.
 func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 	app, ok := parseApp(name)
 	switch {
@@ -194,8 +215,9 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 		return appBit(flow.AppUnknown), nil
 	case !ok:
 		return 0, errorAt(0, "protocol %q is not known", name)
-	case !b.c.recognised.has(app):
+	case !b.c.recognisedProtocols.has(app):
 		return 0, errorAt(0, "protocol %q is not recognised in this build", name)
+	// Unlike "http", the name "http1" does not cover HTTP/2.
 	case exact || name == "http1":
 		return appBit(app), nil
 	}
@@ -206,11 +228,14 @@ func (b *builder) namedApps(name string, exact bool) (appSet, error) {
 // optAppProto reads app-layer-protocol:[!]name[|name…][,mode][,exact].
 func optAppProto(b *builder, o rule.Option) error {
 	words := splitCommas(o.Value)
-	get, exact := appModes["direction"], false
+	protocolsToCheck, exact := appModes["direction"], false
 	for _, word := range words[1:] {
 		if word == "exact" {
 			exact = true
-		} else if get = appModes[word]; get == nil {
+			continue
+		}
+		protocolsToCheck = appModes[word]
+		if protocolsToCheck == nil {
 			return errorAt(len(words[0])+1, "mode %q is not known", word)
 		}
 	}
@@ -232,11 +257,12 @@ func optAppProto(b *builder, o rule.Option) error {
 		if w.flow == nil {
 			return false
 		}
-		one, other := get(w)
-		if negated && one == flow.AppUnknown && other == flow.AppUnknown {
+		first, second := protocolsToCheck(w)
+		if negated && first == flow.AppUnknown && second == flow.AppUnknown {
 			return false // an undetected protocol does not count as a different one
 		}
-		return (want.has(one) || want.has(other)) != negated
+		listed := want.has(first) || want.has(second)
+		return listed != negated
 	})
 	return nil
 }
@@ -244,8 +270,12 @@ func optAppProto(b *builder, o rule.Option) error {
 // has reports whether the set contains a protocol.
 func (s appSet) has(app flow.App) bool { return s&appBit(app) != 0 }
 
-// appModes maps each mode of app-layer-protocol to the flow's protocols that it checks: one, or either of two. It is
-// read-only.
+// appModes maps each mode of app-layer-protocol to a function that returns two protocols of the flow. The rule matches
+// if it lists either of them. A mode that checks a single protocol returns it twice. The map is read-only.
+//
+// In a flow, App is the protocol of the whole flow, and AppDir holds the protocol detected in each direction. AppBefore
+// is the protocol before the latest protocol change. w.dir is the direction of the current packet. The mode "final"
+// falls back to the protocol of that direction while App is unknown.
 var appModes = map[string]func(w *Worker) (one, other flow.App){
 	"final":    func(w *Worker) (flow.App, flow.App) { return w.flow.App, cmp.Or(w.flow.App, w.flow.AppDir[w.dir]) },
 	"original": func(w *Worker) (flow.App, flow.App) { return w.flow.AppBefore, w.flow.AppBefore },

@@ -10,29 +10,45 @@ import (
 	"fengsui/analyze/signature/rule"
 )
 
-// metaKeywords returns the keywords that describe a rule. addressOK marks those that still let a rule be evaluated only
-// once per flow and direction.
+// metaKeywords returns the keywords that describe a rule. Their parse functions store the results in b.out, the rule
+// being compiled. They report an invalid value with errorAt, whose first argument is the offset of the error in the
+// value.
+//
+// A rule that tests only addresses is evaluated once per flow and direction instead of for every packet.
+// allowedInAddressOnly marks the keywords that such a rule may contain.
 func metaKeywords() map[string]keyword {
 	return map[string]keyword{
-		"msg":       {value: valueNeeded, parse: optMsg, addressOK: true},
-		"sid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.SID }), addressOK: true},
-		"gid":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.GID }), addressOK: true},
-		"rev":       {value: valueNeeded, parse: optNumber(func(s *sig) *uint32 { return &s.Rev }), addressOK: true},
-		"classtype": {value: valueNeeded, parse: optClass, addressOK: true},
-		"priority":  {value: valueNeeded, parse: optPriority, addressOK: true},
-		"reference": {value: valueNeeded, parse: optReference, addressOK: true},
-		"metadata":  {value: valueNeeded, parse: optMetadata, addressOK: true},
-		"target":    {value: valueNeeded, parse: optTarget, addressOK: true},
-		"noalert":   {value: valueNone, parse: optNoAlert, addressOK: true},
-		"alert":     {value: valueNone, parse: optAlert, addressOK: true},
-		"requires":  {value: valueNeeded, parse: optRequires, addressOK: true},
+		"msg": {value: valueNeeded, parse: optMsg, allowedInAddressOnly: true},
+		"sid": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.SID }),
+			allowedInAddressOnly: true,
+		},
+		"gid": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.GID }),
+			allowedInAddressOnly: true,
+		},
+		"rev": {
+			value:                valueNeeded,
+			parse:                optNumber(func(s *sig) *uint32 { return &s.Rev }),
+			allowedInAddressOnly: true,
+		},
+		"classtype": {value: valueNeeded, parse: optClass, allowedInAddressOnly: true},
+		"priority":  {value: valueNeeded, parse: optPriority, allowedInAddressOnly: true},
+		"reference": {value: valueNeeded, parse: optReference, allowedInAddressOnly: true},
+		"metadata":  {value: valueNeeded, parse: optMetadata, allowedInAddressOnly: true},
+		"target":    {value: valueNeeded, parse: optTarget, allowedInAddressOnly: true},
+		"noalert":   {value: valueNone, parse: optNoAlert, allowedInAddressOnly: true},
+		"alert":     {value: valueNone, parse: optAlert, allowedInAddressOnly: true},
+		"requires":  {value: valueNeeded, parse: optRequires, allowedInAddressOnly: true},
 		// a performance hint; this engine chooses prefilters itself
-		"prefilter":    {value: valueNone, parse: ignore, addressOK: true},
+		"prefilter":    {value: valueNone, parse: ignore, allowedInAddressOnly: true},
 		"config":       {value: valueNeeded, parse: optConfig},
-		"replace":      {value: valueNeeded, parse: ignore}, // for inline engines, which forward packets
-		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // as above
+		"replace":      {value: valueNeeded, parse: ignore}, // ignored: only for inline engines, which forward packets
+		"nfq_set_mark": {value: valueNeeded, parse: ignore}, // ignored: only for inline engines
 		"bypass":       {value: valueNone, parse: optBypass},
-		"tag":          {value: valueNeeded, parse: optTag, addressOK: true},
+		"tag":          {value: valueNeeded, parse: optTag, allowedInAddressOnly: true},
 	}
 }
 
@@ -44,6 +60,7 @@ func optMsg(b *builder, o rule.Option) error {
 	return nil
 }
 
+// optNumber returns a parse function that stores a 32-bit number in the given field of the rule.
 func optNumber(field func(*sig) *uint32) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		n, err := parseUint(rule.Unquote(o.Value), 1<<32-1)
@@ -55,6 +72,8 @@ func optNumber(field func(*sig) *uint32) func(*builder, rule.Option) error {
 	}
 }
 
+// optClass sets the rule's class. A configured class takes precedence over a built-in one. The class also supplies the
+// priority, unless the rule has a priority option.
 func optClass(b *builder, o rule.Option) error {
 	name := strings.ToLower(o.Value)
 	class, ok := b.c.opt.Classes[name]
@@ -135,15 +154,15 @@ func optAlert(b *builder, _ rule.Option) error {
 	return nil
 }
 
-// optConfig reads config:logging disable,type tx,scope tx, which suppresses the transaction's event. Rules cannot
-// change other settings.
+// optConfig parses the option "config:logging disable,type tx,scope tx", which suppresses the event of the matching
+// transaction. Rules cannot change other settings.
 func optConfig(b *builder, o rule.Option) error {
 	parts := splitCommas(o.Value)
-	if len(parts) != 3 || strings.Join(strings.Fields(parts[0]), " ") != "logging disable" ||
-		strings.Join(strings.Fields(parts[1]), " ") != "type tx" {
+	collapseSpaces := func(s string) string { return strings.Join(strings.Fields(s), " ") }
+	if len(parts) != 3 || collapseSpaces(parts[0]) != "logging disable" || collapseSpaces(parts[1]) != "type tx" {
 		return errorAt(0, "only logging disable, type tx is changed by rules")
 	}
-	switch strings.Join(strings.Fields(parts[2]), " ") {
+	switch collapseSpaces(parts[2]) {
 	case "scope tx":
 		// TakeLog returns true only once, so calling it here keeps the event from being logged.
 		b.out.txEffects = append(b.out.txEffects, func(v *field.View) { v.Tx.Base().TakeLog() })
@@ -181,6 +200,7 @@ func (b *builder) buildPlaceholder() (*sig, *Refusal) {
 		}
 	}
 	s := b.out
+	// Fill in a valid header. Its values are arbitrary, because the rule never matches.
 	s.Action = Alert
 	s.phase = phasePacket
 	s.protos = protoTCP
@@ -198,17 +218,17 @@ func optRequires(b *builder, o rule.Option) error {
 		}
 		switch words[0] {
 		case "feature":
-			switch words[1] {
-			case "ja3", "ja4", "output::file-store":
-			default:
+			supported := words[1] == "ja3" || words[1] == "ja4" || words[1] == "output::file-store"
+			if !supported {
 				return errUnmetRequirement
 			}
 		case "keyword":
-			if b.c.keywords[words[1]].parse == nil && !fieldCatalog.hasKeyword(words[1]) {
+			known := b.c.keywords[words[1]].parse != nil || fieldCatalog.hasKeyword(words[1])
+			if !known {
 				return errUnmetRequirement
 			}
 		case "version":
-			if !versionOK(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
+			if !engineSatisfies(strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(clause), "version"))) {
 				return errUnmetRequirement
 			}
 		default:
@@ -218,39 +238,42 @@ func optRequires(b *builder, o rule.Option) error {
 	return nil
 }
 
-// versionOK evaluates version constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >= 9".
-func versionOK(text string) bool {
+// engineSatisfies reports whether the engine's version meets constraints such as ">= 8", ">= 7.0.3 < 8" and "< 8 | >=
+// 9". "|" separates alternatives, and all comparisons within an alternative must hold.
+func engineSatisfies(text string) bool {
 	for _, alternative := range strings.Split(text, "|") {
-		ok := true
+		allMet := true
 		fields := strings.Fields(strings.NewReplacer(">=", " >= ", "<=", " <= ").Replace(alternative))
+		// A single field is a strict comparison without a space, such as "<8".
 		if len(fields) == 1 {
 			fields = strings.Fields(strings.NewReplacer("<", " < ", ">", " > ").Replace(alternative))
 		}
 		for i := 0; i+1 < len(fields); i += 2 {
-			order := compareVersion(fields[i+1])
+			comparison := compareEngineVersion(fields[i+1])
 			switch fields[i] {
 			case ">=":
-				ok = ok && order >= 0
+				allMet = allMet && comparison >= 0
 			case ">":
-				ok = ok && order > 0
+				allMet = allMet && comparison > 0
 			case "<":
-				ok = ok && order < 0
+				allMet = allMet && comparison < 0
 			case "<=":
-				ok = ok && order <= 0
+				allMet = allMet && comparison <= 0
 			default:
-				ok = false
+				allMet = false
 			}
 		}
-		if ok && len(fields) > 0 {
+		if allMet && len(fields) > 0 {
 			return true
 		}
 	}
 	return false
 }
 
-// compareVersion returns 1, 0 or -1 if the engine's version is above, equal to or below text.
-func compareVersion(text string) int {
-	// The last element is the patch release.
+// compareEngineVersion returns 1, 0 or -1 if the engine's version is above, equal to or below the version in text. It
+// compares only the parts that text has, and returns -1 if it reaches a part that is invalid.
+func compareEngineVersion(text string) int {
+	// ours is the Suricata version that this engine claims to be: major, minor and patch release.
 	ours := []int{engineMajor, engineMinor, 8}
 	for i, word := range strings.Split(text, ".") {
 		n, err := strconv.Atoi(word)

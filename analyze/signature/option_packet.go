@@ -10,6 +10,9 @@ import (
 	"fengsui/capture/packet"
 )
 
+// packetKeywords returns the rule keywords that test a single packet. The arguments of packetNumberKeyword are the
+// field's largest value, a function that reports whether a packet has the field, and one that returns the field.
+// allowedInAddressOnly allows a keyword in address-only rules, which are evaluated only once per flow.
 func packetKeywords() map[string]keyword {
 	return map[string]keyword{
 		"dsize": {value: valueNeeded, parse: optDsize},
@@ -87,7 +90,9 @@ func packetKeywords() map[string]keyword {
 		},
 		"icmpv6.mtu": {
 			value: valueNeeded,
-			parse: packetNumberKeyword(1<<32-1, isTooBig, func(p *packet.Packet) uint64 { return uint64(p.ICMP.Rest) }),
+			parse: packetNumberKeyword(1<<32-1, isPacketTooBig, func(p *packet.Packet) uint64 {
+				return uint64(p.ICMP.Rest)
+			}),
 		},
 		"flags":     {value: valueNeeded, parse: optFlags},
 		"tcp.flags": {value: valueNeeded, parse: optFlags},
@@ -95,14 +100,14 @@ func packetKeywords() map[string]keyword {
 		"fragoffset": {
 			value: valueNeeded,
 			parse: packetNumberKeyword(8191, hasFragOff, func(p *packet.Packet) uint64 {
-				return uint64(p.FragOff / 8)
+				return uint64(p.FragOff / 8) // rules count in units of 8 bytes, as the header does
 			}),
 		},
-		"ip_proto": {value: valueNeeded, parse: optIPProto, addressOK: true},
-		"l3_proto": {value: valueNeeded, parse: optL3Proto, addressOK: true},
+		"ip_proto": {value: valueNeeded, parse: optIPProto, allowedInAddressOnly: true},
+		"l3_proto": {value: valueNeeded, parse: optL3Proto, allowedInAddressOnly: true},
 		"rpc":      {value: valueNeeded, parse: optRPC},
 		"sameip":   {value: valueNone, parse: optSameIP},
-		"geoip":    {value: valueNeeded, parse: optGeoIP, addressOK: true},
+		"geoip":    {value: valueNeeded, parse: optGeoIP, allowedInAddressOnly: true},
 		"ipopts":   {value: valueNeeded, parse: optIPOpts},
 		"vlan.id":  {value: valueNeeded, parse: optVLAN},
 		"vlan.layers": {
@@ -117,18 +122,39 @@ func packetKeywords() map[string]keyword {
 func hasIP(p *packet.Packet) bool { return p.IPVersion != 0 }
 func isV4(p *packet.Packet) bool  { return p.IPVersion == 4 }
 func hasFragOff(p *packet.Packet) bool {
-	return p.IPVersion == 4 || p.IPVersion == 6 && p.ExtHdrs&packet.ExtFragment != 0
+	if p.IPVersion == 6 {
+		return p.ExtHdrs&packet.ExtFragment != 0
+	}
+	return p.IPVersion == 4
 }
+
+// icmpv6PacketTooBig is the type of the ICMPv6 message that carries an MTU.
+const icmpv6PacketTooBig = 2
+
+// The flags of an IPv4 header, as optFragBits encodes them.
+const (
+	fragBitMore = 1 << iota
+	fragBitDont
+	fragBitReserved
+)
+
 func isICMP(p *packet.Packet) bool    { return p.IsICMP() }
 func isTCP(p *packet.Packet) bool     { return p.Kind == packet.KindTCP }
 func hasICMPID(p *packet.Packet) bool { return p.IsICMP() && p.ICMP.HasID }
 func hasMSS(p *packet.Packet) bool    { return p.Kind == packet.KindTCP && p.TCP.Options.HasMSS }
 func hasWScale(p *packet.Packet) bool { return p.Kind == packet.KindTCP && p.TCP.Options.HasWScale }
-func isTooBig(p *packet.Packet) bool  { return p.Kind == packet.KindICMPv6 && p.ICMP.Type == 2 }
+func isPacketTooBig(p *packet.Packet) bool {
+	return p.Kind == packet.KindICMPv6 && p.ICMP.Type == icmpv6PacketTooBig
+}
 
-// addPacketCheck adds a condition on the packet itself. The pseudo packet at a flow's end never meets it.
+// addPacketCheck adds a condition on the packet itself to the rule being compiled, b.out. The rule is then evaluated on
+// each packet rather than once per flow. The pseudo packet, which the engine generates at the end of a flow, never
+// meets the condition.
+//
+// Keywords that test only the addresses or the protocol, which are the same for a whole flow, append to b.out.checks
+// directly instead.
 func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
-	b.out.realPacket = true
+	b.out.needsRealPacket = true
 	b.out.wantsPacket = true
 	b.needsPerPacketCheck = true
 	b.out.checks = append(b.out.checks, func(w *Worker) bool { return test(w.pkt) })
@@ -136,18 +162,18 @@ func (b *builder) addPacketCheck(test func(p *packet.Packet) bool) {
 
 // packetNumberKeyword returns the parser of a keyword that tests a numeric field of the packet.
 func packetNumberKeyword(
-	limit uint64, has func(*packet.Packet) bool, get func(*packet.Packet) uint64,
+	maxValue uint64, hasField func(*packet.Packet) bool, get func(*packet.Packet) uint64,
 ) func(*builder, rule.Option) error {
 	return func(b *builder, o rule.Option) error {
 		text := rule.Unquote(o.Value)
 		if sign, hex, ok := strings.Cut(text, "x"); ok && (sign == "" || sign == "!") { // tos allows the form xNN
 			text = sign + "0x" + hex
 		}
-		cond, err := number.Parse(text, limit)
+		cond, err := number.Parse(text, maxValue)
 		if err != nil {
 			return err
 		}
-		b.addPacketCheck(func(p *packet.Packet) bool { return has(p) && cond.Match(get(p)) })
+		b.addPacketCheck(func(p *packet.Packet) bool { return hasField(p) && cond.Match(get(p)) })
 		return nil
 	}
 }
@@ -161,7 +187,9 @@ func optDsize(b *builder, o rule.Option) error {
 	if maxSize, ok := cond.Max(); ok {
 		b.out.dsizeMax = int(maxSize)
 	}
-	if cond.IsNotEqual() || !cond.Match(0) { // the rule needs bytes, so they must be inspectable
+	// A condition of the form !n, or one that an empty payload fails, also needs a payload that rules may inspect.
+	// w.payload returns none if, for example, the flow is encrypted or bypassed.
+	if cond.IsNotEqual() || !cond.Match(0) {
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return len(w.payload()) > 0 })
 	}
 	return nil
@@ -187,7 +215,7 @@ var flagLetters = map[rune]uint8{
 func optFlags(b *builder, o rule.Option) error {
 	text, ignored, _ := strings.Cut(rule.Unquote(o.Value), ",")
 	mode := byte('=')
-	var want, skip uint8
+	var want, ignoredFlags uint8
 	for i, c := range strings.TrimSpace(text) {
 		if strings.ContainsRune("!*+=", c) {
 			mode = byte(c)
@@ -204,16 +232,19 @@ func optFlags(b *builder, o rule.Option) error {
 		if !ok {
 			return errorAt(len(text)+1+i, "%q is no TCP flag", c)
 		}
-		skip |= bit
+		ignoredFlags |= bit
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		if p.Kind != packet.KindTCP || !passesFlagGroups(p.TCP.Flags, want) {
 			return false
 		}
-		have := p.TCP.Flags &^ skip
+		have := p.TCP.Flags &^ ignoredFlags
 		switch mode {
 		case '!':
-			return have&want != want || want == 0 && have != 0
+			if want == 0 { // "!0" means that some flag is set
+				return have != 0
+			}
+			return have&want != want
 		case '*':
 			return have&want != 0
 		case '+':
@@ -224,9 +255,9 @@ func optFlags(b *builder, o rule.Option) error {
 	return nil
 }
 
-// passesFlagGroups reports whether a rule on the flags want is tried on a packet at all. As in Suricata, a rule that
-// names SYN, FIN or RST, even to exclude it, skips packets with none of the three. The same applies to URG, ECE and
-// CWR.
+// passesFlagGroups reports whether a rule that names the TCP flags in want is tried at all on a packet with the flags
+// in have. As in Suricata, a rule that names SYN, FIN or RST, even to exclude it, skips packets with none of the three.
+// The same applies to URG, ECE and CWR.
 func passesFlagGroups(have, want uint8) bool {
 	for _, group := range [...]uint8{packet.SYN | packet.FIN | packet.RST, packet.URG | packet.ECE | packet.CWR} {
 		if want&group != 0 && have&group == 0 {
@@ -238,13 +269,13 @@ func passesFlagGroups(have, want uint8) bool {
 
 func toUpperRune(c rune) rune {
 	if c >= 'a' && c <= 'z' {
-		return c - 0x20
+		return c - 'a' + 'A'
 	}
 	return c
 }
 
-// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved, and are
-// held as the bits 1, 2 and 4.
+// optFragBits reads fragbits:[!|*|+]MDR. The letters stand for more fragments, don't fragment and reserved. The
+// modifiers are those of optFlags, except that + also requires another bit to be set.
 func optFragBits(b *builder, o rule.Option) error {
 	mode := byte('=')
 	var want uint8
@@ -255,11 +286,11 @@ func optFragBits(b *builder, o rule.Option) error {
 				mode = byte(c)
 			}
 		case 'M':
-			want |= 1
+			want |= fragBitMore
 		case 'D':
-			want |= 2
+			want |= fragBitDont
 		case 'R':
-			want |= 4
+			want |= fragBitReserved
 		case ' ':
 		default:
 			return errorAt(i, "%q is no fragment bit", c)
@@ -271,13 +302,13 @@ func optFragBits(b *builder, o rule.Option) error {
 		}
 		var have uint8
 		if p.MoreFrags {
-			have |= 1
+			have |= fragBitMore
 		}
 		if p.DontFrag {
-			have |= 2
+			have |= fragBitDont
 		}
 		if p.Reserved {
-			have |= 4
+			have |= fragBitReserved
 		}
 		switch mode {
 		case '!':
@@ -299,13 +330,13 @@ func optIPProto(b *builder, o rule.Option) error {
 		op = text[0]
 		text = strings.TrimSpace(text[1:])
 	}
-	n, ok := ipProtocols[strings.ToLower(text)]
+	want, ok := ipProtocols[strings.ToLower(text)]
 	if !ok {
 		value, err := parseUint(text, 255)
 		if err != nil {
 			return err
 		}
-		n = uint8(value)
+		want = uint8(value)
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		have := uint8(w.pkt.Proto)
@@ -313,13 +344,13 @@ func optIPProto(b *builder, o rule.Option) error {
 		case w.pkt.IPVersion == 0:
 			return false
 		case op == '!':
-			return have != n
+			return have != want
 		case op == '<':
-			return have < n
+			return have < want
 		case op == '>':
-			return have > n
+			return have > want
 		}
-		return have == n
+		return have == want
 	})
 	return nil
 }
@@ -364,8 +395,9 @@ func optGeoIP(b *builder, o rule.Option) error {
 		}
 		countries[strings.ToUpper(word)] = true
 	}
-	in := func(addr netip.Addr) bool {
+	countryMatches := func(addr netip.Addr) bool {
 		country := locate(addr)
+		// The country must be in the list or, if the list is negated, not in it. An unknown country never matches.
 		return country != "" && countries[country] != negated
 	}
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
@@ -374,13 +406,13 @@ func optGeoIP(b *builder, o rule.Option) error {
 		}
 		switch side {
 		case "src":
-			return in(w.pkt.Src)
+			return countryMatches(w.pkt.Src)
 		case "dst", "dest":
-			return in(w.pkt.Dst)
+			return countryMatches(w.pkt.Dst)
 		case "both":
-			return in(w.pkt.Src) && in(w.pkt.Dst)
+			return countryMatches(w.pkt.Src) && countryMatches(w.pkt.Dst)
 		}
-		return in(w.pkt.Src) || in(w.pkt.Dst)
+		return countryMatches(w.pkt.Src) || countryMatches(w.pkt.Dst)
 	})
 	return nil
 }
@@ -459,15 +491,23 @@ func optVLAN(b *builder, o rule.Option) error {
 		return errorAt(len(text)+1, "layer %q is not 0 to 2, -1 to -3, any or all", layer)
 	}
 	b.addPacketCheck(func(p *packet.Packet) bool {
-		if layer == "any" || layer == "all" {
+		switch layer {
+		case "any":
 			for _, id := range p.VLAN[:p.VLANs] {
-				// The first match decides "any", and the first mismatch decides "all".
-				if cond.Match(uint64(id)) != (layer == "all") {
-					return layer == "any"
+				if cond.Match(uint64(id)) {
+					return true
 				}
 			}
-			return layer == "all" && p.VLANs > 0
+			return false
+		case "all":
+			for _, id := range p.VLAN[:p.VLANs] {
+				if !cond.Match(uint64(id)) {
+					return false
+				}
+			}
+			return p.VLANs > 0
 		}
+		// A negative index counts back from the last layer.
 		at := index
 		if at < 0 {
 			at += p.VLANs
@@ -518,9 +558,10 @@ func optRPC(b *builder, o rule.Option) error {
 	b.addPacketCheck(func(p *packet.Packet) bool {
 		data := p.Payload
 		if p.Kind == packet.KindTCP && len(data) > 4 {
-			data = data[4:] // the length of the fragment
+			data = data[4:] // skip the record marker, which holds the length of the fragment
 		}
-		// The message type must be 0 (call) and the RPC version 2. Program, version and procedure follow.
+		// The header consists of 4-byte fields: the call's ID, the message type, which must be 0 (call), and the RPC
+		// version, which must be 2. Program, version and procedure follow from offset 12.
 		if len(data) < rpcCallMin || binary.BigEndian.Uint32(data[4:]) != 0 || binary.BigEndian.Uint32(data[8:]) != 2 {
 			return false
 		}

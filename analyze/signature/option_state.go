@@ -10,15 +10,17 @@ import (
 	"fengsui/analyze/signature/track"
 )
 
+// stateKeywords returns the keywords that read or change state beyond a single packet. allowedInAddressOnly means that
+// a keyword is allowed in a rule that is evaluated only once per flow.
 func stateKeywords() map[string]keyword {
 	return map[string]keyword{
-		"flowbits": {value: valueNeeded, parse: optFlowbits, addressOK: true},
-		"xbits":    {value: valueNeeded, parse: optXbits, addressOK: true},
-		"hostbits": {value: valueNeeded, parse: optHostbits, addressOK: true},
+		"flowbits": {value: valueNeeded, parse: optFlowbits, allowedInAddressOnly: true},
+		"xbits":    {value: valueNeeded, parse: optXbits, allowedInAddressOnly: true},
+		"hostbits": {value: valueNeeded, parse: optHostbits, allowedInAddressOnly: true},
 		"flowint":  {value: valueNeeded, parse: optFlowint},
 		"flowvar":  {value: valueNeeded, parse: optVariable},
 		"pktvar":   {value: valueNeeded, parse: optVariable},
-		"iprep":    {value: valueNeeded, parse: optIPRep, addressOK: true},
+		"iprep":    {value: valueNeeded, parse: optIPRep, allowedInAddressOnly: true},
 	}
 }
 
@@ -54,7 +56,8 @@ func isFlowbitsSet(value string) bool {
 	return strings.TrimSpace(command) == "set"
 }
 
-// bitUse records whether a rule reads or changes bits, which affects the evaluation order.
+// bitUse records whether a rule reads or changes bits. It is part of the rule's sort key, which determines the order in
+// which rules are evaluated.
 type bitUse uint8
 
 const (
@@ -71,6 +74,12 @@ func (b *builder) recordBitUse(use *bitUse, c bitCommand) {
 	}
 }
 
+// optFlowbits reads flowbits:command,name[|name…] and flowbits:noalert. Like the other keywords in this file, it adds
+// to the compiled rule b.out either a check, which must hold for the rule to match, or an effect, which runs after a
+// match.
+//
+// b.c is the compiler of the whole rule set. Its names table gives each name of a bit or variable a number, by which
+// the rules refer to it. The first argument of errorAt is the offset of the error in the option's value.
 func optFlowbits(b *builder, o rule.Option) error {
 	word, name, hasName := strings.Cut(o.Value, ",")
 	word = strings.TrimSpace(word)
@@ -87,21 +96,23 @@ func optFlowbits(b *builder, o rule.Option) error {
 		return errorAt(0, "flowbits:%s needs a name", word)
 	}
 	b.recordBitUse(&b.c.sortKeyOf(b.out).flowbits, command)
-	var nums []uint32
+	var nameIDs []uint32
 	for _, n := range strings.Split(name, "|") {
 		n = strings.TrimSpace(n)
-		if n == "" || len(nums) > 0 && command != bitIsSet && command != bitIsNotSet {
+		takesSeveralNames := command == bitIsSet || command == bitIsNotSet
+		tooManyNames := len(nameIDs) > 0 && !takesSeveralNames
+		if n == "" || tooManyNames {
 			return errorAt(len(word)+1, "only isset and isnotset take several names")
 		}
-		nums = append(nums, b.c.names.number("flowbits", n))
+		nameIDs = append(nameIDs, b.c.names.number("flowbits", n))
 	}
 	switch command {
 	case bitIsSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.anyFlowbit(nums) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.anyFlowbit(nameIDs) })
 	case bitIsNotSet:
-		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && !w.allFlowbits(nums) })
+		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && !w.allFlowbits(nameIDs) })
 	default:
-		b.out.effects = append(b.out.effects, func(w *Worker) { w.changeFlowbit(nums[0], command) })
+		b.out.effects = append(b.out.effects, func(w *Worker) { w.changeFlowbit(nameIDs[0], command) })
 	}
 	return nil
 }
@@ -123,12 +134,12 @@ func optXbits(b *builder, o rule.Option) error {
 	if len(parts) < 3 {
 		return errorAt(0, "want xbits:command,name,track ip_src|ip_dst|ip_pair|tx[,expire seconds]")
 	}
-	num := b.c.names.number("xbits", parts[1])
-	by, expire := "", defaultXbitTTL
+	nameID := b.c.names.number("xbits", parts[1])
+	trackBy, expire := "", defaultXbitTTL
 	for _, word := range parts[2:] {
 		name, text, _ := strings.Cut(word, " ")
 		if name == "track" {
-			by = text
+			trackBy = text
 			continue
 		}
 		if name != "expire" {
@@ -141,17 +152,17 @@ func optXbits(b *builder, o rule.Option) error {
 		expire = time.Duration(n) * time.Second
 	}
 	var key func(w *Worker) track.BitKey
-	switch strings.TrimSpace(by) {
+	switch strings.TrimSpace(trackBy) {
 	case "tx":
-		return b.addTxBit(command, num)
+		return b.addTxBit(command, nameID)
 	case "ip_src":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Src} }
 	case "ip_dst":
-		key = func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
+		key = func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Dst} }
 	case "ip_pair":
-		key = func(w *Worker) track.BitKey { return track.PairKey(num, w.pkt.Src, w.pkt.Dst) }
+		key = func(w *Worker) track.BitKey { return track.PairKey(nameID, w.pkt.Src, w.pkt.Dst) }
 	default:
-		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", by)
+		return errorAt(0, "%q is not ip_src, ip_dst, ip_pair or tx", trackBy)
 	}
 	b.addBit(command, key, expire)
 	b.recordBitUse(&b.c.sortKeyOf(b.out).xbits, command)
@@ -159,17 +170,17 @@ func optXbits(b *builder, o rule.Option) error {
 }
 
 // addTxBit adds an operation on a bit of the current transaction.
-func (b *builder) addTxBit(command bitCommand, num uint32) error {
+func (b *builder) addTxBit(command bitCommand, nameID uint32) error {
 	switch command {
 	case bitSet:
 		b.out.effects = append(b.out.effects, func(w *Worker) {
-			if t := w.currentTxState; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, num) {
-				t.bits = append(t.bits, num)
+			if t := w.currentTxState; t != nil && len(t.bits) < flowbitsMax && !slices.Contains(t.bits, nameID) {
+				t.bits = append(t.bits, nameID)
 			}
 		})
 	case bitIsSet:
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, num)
+			return w.currentTxState != nil && slices.Contains(w.currentTxState.bits, nameID)
 		})
 	default:
 		return errorAt(0, "bits of a transaction can be set and asked for by isset")
@@ -207,9 +218,9 @@ func optHostbits(b *builder, o rule.Option) error {
 		}
 		expire = time.Duration(n) * time.Second
 	}
-	num := b.c.names.number("hostbits", parts[1])
-	src := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Src} }
-	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: num, A: w.pkt.Dst} }
+	nameID := b.c.names.number("hostbits", parts[1])
+	src := func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Src} }
+	dst := func(w *Worker) track.BitKey { return track.BitKey{Name: nameID, A: w.pkt.Dst} }
 	switch side {
 	case "src":
 		b.addBit(command, src, expire)
@@ -225,12 +236,14 @@ func optHostbits(b *builder, o rule.Option) error {
 	return nil
 }
 
-// hostBits waits for the worker's turn and returns the shared bits of hosts.
+// hostBits returns the per-host bits, which all workers share. It first waits until the other workers have evaluated
+// all earlier packets, so that the bits change in packet order.
 func (w *Worker) hostBits() *track.Bits {
 	w.waitTurn()
 	return &w.shared.bits
 }
 
+// addBit adds a check or an effect on the shared bit that key selects. A bit that is set lasts for expire.
 func (b *builder) addBit(command bitCommand, key func(w *Worker) track.BitKey, expire time.Duration) {
 	switch command {
 	case bitIsSet:
@@ -259,13 +272,14 @@ func optFlowint(b *builder, o rule.Option) error {
 	if len(parts) < 2 || parts[0] == "" {
 		return errorAt(0, "want flowint:name,operation[,value]")
 	}
-	num := b.c.names.number("flowint", parts[0])
+	nameID := b.c.names.number("flowint", parts[0])
 	op := parts[1]
 	use := &b.c.sortKeyOf(b.out).flowint
 	if op == "isset" || op == "isnotset" || op == "notset" {
 		*use |= bitReads
 		b.out.checks = append(b.out.checks, func(w *Worker) bool {
-			_, ok := w.flowint(num)
+			_, ok := w.flowint(nameID)
+			// The variable must be set for isset, and unset for the other two operations.
 			return w.flow != nil && ok == (op == "isset")
 		})
 		return nil
@@ -273,7 +287,8 @@ func optFlowint(b *builder, o rule.Option) error {
 	if len(parts) != 3 {
 		return errorAt(0, "operation %s needs a value", op)
 	}
-	value := func(*Worker) (uint32, bool) { return 0, false }
+	// value returns the operand, which is a constant or another flowint, and whether that operand is set.
+	var value func(*Worker) (uint32, bool)
 	if n, err := parseUint(parts[2], 1<<32-1); err == nil {
 		value = func(*Worker) (uint32, bool) { return uint32(n), true }
 	} else {
@@ -285,15 +300,16 @@ func optFlowint(b *builder, o rule.Option) error {
 		*use |= bitChanges
 		b.out.effects = append(b.out.effects, func(w *Worker) {
 			v, ok := value(w)
-			have, _ := w.flowint(num)
+			have, _ := w.flowint(nameID)
 			switch {
+			// Nothing changes if the operand is a flowint that is not set, or if the packet has no flow.
 			case !ok || w.flow == nil:
 			case op == "+":
-				w.setFlowint(num, have+v)
+				w.setFlowint(nameID, have+v)
 			case op == "-":
-				w.setFlowint(num, have-v)
+				w.setFlowint(nameID, have-v)
 			default:
-				w.setFlowint(num, v)
+				w.setFlowint(nameID, v)
 			}
 		})
 		return nil
@@ -305,7 +321,7 @@ func optFlowint(b *builder, o rule.Option) error {
 	*use |= bitReads
 	b.out.checks = append(b.out.checks, func(w *Worker) bool {
 		v, _ := value(w) // another flowint that is not set counts as 0
-		have, set := w.flowint(num)
+		have, set := w.flowint(nameID)
 		return set && compare(have, v)
 	})
 	return nil
@@ -334,18 +350,19 @@ func optIPRep(b *builder, o rule.Option) error {
 	if !rep.Known(category) {
 		return errorAt(len(parts[0])+1, "category %q is in no category file", category)
 	}
-	var want uint64
+	var threshold uint64
 	var err error
 	switch op {
 	case "<", ">", "=", "!=", ">=", "<=":
 		if len(parts) != 4 {
 			return errorAt(0, "operator %s needs a score", op)
 		}
-		want, err = parseUint(parts[3], 127)
+		threshold, err = parseUint(parts[3], 127)
 		if err != nil {
 			return err
 		}
 	case "isset", "isnotset":
+	// These operators take no score.
 	default:
 		return errorAt(0, "operator %q is not known", op)
 	}
@@ -357,17 +374,17 @@ func optIPRep(b *builder, o rule.Option) error {
 		}
 		switch n := uint64(score); op {
 		case "<":
-			return n < want
+			return n < threshold
 		case ">":
-			return n > want
+			return n > threshold
 		case "<=":
-			return n <= want
+			return n <= threshold
 		case ">=":
-			return n >= want
+			return n >= threshold
 		case "=":
-			return n == want
+			return n == threshold
 		case "!=":
-			return n != want
+			return n != threshold
 		}
 		return op == "isset"
 	}

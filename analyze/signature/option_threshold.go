@@ -10,8 +10,8 @@ import (
 
 func thresholdKeywords() map[string]keyword {
 	return map[string]keyword{
-		"threshold":        {value: valueNeeded, parse: optThreshold, addressOK: true},
-		"detection_filter": {value: valueNeeded, parse: optDetectionFilter, addressOK: true},
+		"threshold":        {value: valueNeeded, parse: optThreshold, allowedInAddressOnly: true},
+		"detection_filter": {value: valueNeeded, parse: optDetectionFilter, allowedInAddressOnly: true},
 	}
 }
 
@@ -29,21 +29,24 @@ var thresholdKinds = map[string]track.Kind{
 	"limit": track.Limit, "threshold": track.Threshold, "both": track.Both, "backoff": track.Backoff,
 }
 
-// parseThreshold reads the words that threshold, detection_filter and threshold.config share: track, count, and seconds
-// or multiplier. If needType is set, type is required too.
-func parseThreshold(words []string, needType bool) (spec track.Spec, err error) {
+// parseThreshold parses the comma-separated parts that threshold, detection_filter and threshold.config share. Each
+// part is a name and a value. The required parts are track, count, and either seconds or multiplier. If needType is
+// set, type is required too.
+func parseThreshold(parts []string, needType bool) (spec track.Spec, err error) {
 	seen := map[string]bool{}
 	partCount := 3
 	if needType {
 		partCount = 4
 	}
-	for _, word := range words {
-		name, value, _ := strings.Cut(strings.TrimSpace(word), " ")
+	for _, part := range parts {
+		name, value, _ := strings.Cut(strings.TrimSpace(part), " ")
 		value = strings.TrimSpace(value)
-		if len(seen) == partCount { // text after the last part is ignored, as in Suricata
+		// As in Suricata, all text after the value of the last required part is ignored. That applies to further
+		// parts, and to anything that follows the last value after a space.
+		if len(seen) == partCount {
 			break
 		}
-		if len(seen) == partCount-1 {
+		if isLastPart := len(seen) == partCount-1; isLastPart {
 			value, _, _ = strings.Cut(value, " ")
 		}
 		if seen[name] {
@@ -102,7 +105,7 @@ func parseThreshold(words []string, needType bool) (spec track.Spec, err error) 
 }
 
 func optThreshold(b *builder, o rule.Option) error {
-	spec, err := parseThreshold(strings.Split(o.Value, ","), true)
+	spec, err := parseThreshold(strings.Split(o.Value, ","), true /* needType */)
 	if err != nil {
 		return err
 	}
@@ -114,7 +117,7 @@ func optThreshold(b *builder, o rule.Option) error {
 }
 
 func optDetectionFilter(b *builder, o rule.Option) error {
-	spec, err := parseThreshold(strings.Split(o.Value, ","), false)
+	spec, err := parseThreshold(strings.Split(o.Value, ","), false /* needType */)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"fengsui/capture/flow"
 )
 
+// txKeywords returns the keywords on transactions that have a parser of their own.
 func txKeywords() map[string]keyword {
 	return map[string]keyword{
 		"urilen":          {value: valueNeeded, parse: optURILen},
@@ -21,8 +22,9 @@ func txKeywords() map[string]keyword {
 	}
 }
 
-// fieldKeyword compiles a numeric or other condition from the tables of package field. done is false if the option is
-// not one of them.
+// fieldKeyword compiles a keyword that package field defines, and adds it to the rule's checks on transactions. The
+// keyword is either a field.Number, which compares numbers, or a field.Test, which parses its own value. done is false
+// if package field defines no such keyword.
 func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	c := txCheck{name: o.Name}
 	if byApp := fieldCatalog.numbers[o.Name]; byApp != nil {
@@ -38,19 +40,20 @@ func (b *builder) fieldKeyword(o rule.Option) (done bool, err error) {
 	return true, err
 }
 
-// addApps calls makeTest for each protocol of a keyword. It skips a protocol that cannot parse the value, and returns
-// the first error if none can.
-func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appTest, error)) error {
-	var first error
+// addApps adds to c one test for each application protocol that supports a keyword. byApp holds the keyword's
+// definition for each protocol, and makeTest compiles one definition. addApps skips a protocol for which makeTest
+// fails, and returns the first error if it fails for all.
+func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(def *T) (appTest, error)) error {
+	var firstErr error
 	for app := range flow.App(appsMax) {
-		k := byApp[app]
-		if k == nil {
+		def := byApp[app]
+		if def == nil {
 			continue
 		}
-		t, err := makeTest(k)
+		t, err := makeTest(def)
 		if err != nil {
-			if first == nil {
-				first = err
+			if firstErr == nil {
+				firstErr = err
 			}
 			continue
 		}
@@ -59,25 +62,27 @@ func addApps[T any](c *txCheck, byApp map[flow.App]*T, makeTest func(k *T) (appT
 		c.tests = append(c.tests, t)
 	}
 	if c.apps == 0 {
-		return first
+		return firstErr
 	}
 	return nil
 }
 
-func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
+// numberTests compiles a numeric keyword for each protocol. In a keyword's definition, Need is the progress that a side
+// must reach before it is tested, and Late means that values may still appear after that.
+func (b *builder) numberTests(check *txCheck, byApp map[flow.App]*field.Number, o rule.Option) error {
 	if o.Value == "" {
 		return errorAt(0, "needs a value")
 	}
-	return addApps(c, byApp, func(k *field.Number) (appTest, error) {
-		m, err := number.ParseMulti(rule.Unquote(o.Value), k.Max, k.Words, k.Bits)
+	return addApps(check, byApp, func(def *field.Number) (appTest, error) {
+		m, err := number.ParseMulti(rule.Unquote(o.Value), def.Max, def.Words, def.Bits)
 		if err != nil {
 			return appTest{}, err
 		}
-		t := appTest{dirs: dirSet(k.Dirs), need: k.Need, late: k.Late}
-		get := k.Get
-		// This condition needs the complete list of values. Any other holds as soon as one value matches.
+		t := appTest{dirs: dirSet(def.Dirs), minProgress: def.Need, mayMatchLater: def.Late}
+		get := def.Get
+		// This condition needs the complete list of values. Any other condition holds as soon as one value matches.
 		if m.NeedsAllValues() {
-			c.needsCompleteSide = true
+			check.needsCompleteSide = true
 			t.test = func(v *field.View) bool { return m.Match(func(i int) (uint64, bool) { return get(v, i) }) }
 			return t, nil
 		}
@@ -97,51 +102,63 @@ func (b *builder) numberTests(c *txCheck, byApp map[flow.App]*field.Number, o ru
 	})
 }
 
-func (b *builder) otherTests(c *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
-	return addApps(c, byApp, func(t *field.Test) (appTest, error) {
+// otherTests compiles a field.Test keyword for each protocol. If the definition sets Late, the test is repeated as the
+// side is parsed. The repetition ends at the progress Until or, if Until is 0, when the side is complete.
+func (b *builder) otherTests(check *txCheck, byApp map[flow.App]*field.Test, o rule.Option) error {
+	return addApps(check, byApp, func(def *field.Test) (appTest, error) {
 		switch {
-		case t.Value == field.ValueNeeded && o.Value == "":
+		case def.Value == field.ValueNeeded && o.Value == "":
 			return appTest{}, errorAt(0, "needs a value")
-		case t.Value == field.ValueNone && o.HasValue:
+		case def.Value == field.ValueNone && o.HasValue:
 			return appTest{}, errorAt(0, "takes no value")
 		}
-		test, err := t.Parse(o.Value)
+		test, err := def.Parse(o.Value)
 		if err != nil {
 			return appTest{}, err
 		}
-		return appTest{dirs: dirSet(t.Dirs), need: t.Need, late: t.Late, until: t.Until, test: test}, nil
+		return appTest{
+			dirs:          dirSet(def.Dirs),
+			minProgress:   def.Need,
+			mayMatchLater: def.Late,
+			lastProgress:  def.Until,
+			test:          test,
+		}, nil
 	})
 }
 
 // optURILen reads urilen:condition[,norm|raw], which tests the length of http.uri or http.uri.raw. As in Suricata it
 // ends a sticky buffer, so later keywords apply to the payload.
 func optURILen(b *builder, o rule.Option) error {
-	text, which, _ := strings.Cut(o.Value, ",")
+	text, uriForm, _ := strings.Cut(o.Value, ",")
 	cond, err := number.Parse(text, 65535)
 	if err != nil {
 		return err
 	}
 	name := "http.uri"
-	switch strings.TrimSpace(which) {
+	switch strings.TrimSpace(uriForm) {
 	case "", "norm":
 	case "raw":
 		name = "http.uri.raw"
 	default:
-		return errorAt(len(text)+1, "%q is not norm or raw", which)
+		return errorAt(len(text)+1, "%q is not norm or raw", uriForm)
 	}
-	l := b.listOf(findBuffer(name))
-	l.steps = append(l.steps, &inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
+	uriList := b.listOf(findBuffer(name))
+	uriList.steps = append(uriList.steps,
+		&inspect.Check{Test: func(data []byte) bool { return cond.Match(uint64(len(data))) }})
+	// End the sticky buffer, as the keyword pkt_data does.
 	return optPktData(b, o)
 }
 
-// hook parses the hook after the protocol in the header, as in http1:request_headers. The rule then matches once per
-// transaction, while that side is at that stage or has just passed it.
+// hook parses the hook in a rule's header, which follows the protocol, as in http1:request_headers. For an application
+// protocol, the hook names a stage of a transaction. The rule then matches once per transaction, while that side is at
+// the stage or has just passed it. For other protocols, the hook selects packets.
 func (b *builder) hook(name string) error {
+	// txApps is the set of application protocols whose transactions the rule inspects.
 	if b.txApps != 0 {
 		return b.addStage(name, atStage)
 	}
 	switch name {
-	case "all", "pre_flow", "pre_stream": // the last two are early drop points of a firewall; here they see all packets
+	case "all", "pre_flow", "pre_stream": // the pre_ hooks are for firewalls; here they see all packets
 	case "flow_start":
 		b.out.checks = append(b.out.checks, func(w *Worker) bool { return w.flow != nil && w.isFirstInDirection() })
 	default:
@@ -158,16 +175,18 @@ func optAppState(b *builder, o rule.Option) error {
 		return b.addStage(rest, beforeStage)
 	}
 	if rest, ok := strings.CutPrefix(name, ">"); ok {
+		// "After a stage" is compiled as "at the next stage".
 		return b.addStage(rest, func(stages []field.Stage) appTest { return atStage(stages[1:]) })
 	}
 	return b.addStage(name, atStage)
 }
 
-// addStage adds a condition on a stage, which is a named point in the progress of one side of a transaction. compile
-// gets the side's stages from the named one on.
+// addStage adds a condition on the stage with the given name. compile builds the test. The argument of compile lists
+// the named stage, followed by all later stages of the same side.
 func (b *builder) addStage(name string, compile func(stages []field.Stage) appTest) error {
 	protocol, _, _ := strings.Cut(b.src.Proto.Text, ":")
 	app, _ := parseApp(protocol)
+	// DNS over HTTP/2 uses the stages of HTTP/2.
 	if app == flow.AppDoH2 {
 		app = flow.AppHTTP2
 	}
@@ -175,19 +194,22 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 		return fmt.Errorf("%s has no stages: name an application protocol in the header", protocol)
 	}
 	for dir, side := range [2]string{"request", "response"} {
-		first := field.Stage{Name: side + "_started"}
-		last := field.Stage{Name: side + "_complete", Need: math.MaxInt}
-		stages := slices.Concat([]field.Stage{first}, fieldCatalog.stages[app][dir], []field.Stage{last})
-		at := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
-		if at < 0 {
+		// Every side has these two stages, around those that the protocol defines. Need is the progress at which a
+		// stage is reached.
+		started := field.Stage{Name: side + "_started"}
+		complete := field.Stage{Name: side + "_complete", Need: math.MaxInt}
+		stages := slices.Concat([]field.Stage{started}, fieldCatalog.stages[app][dir], []field.Stage{complete})
+		stageIndex := slices.IndexFunc(stages, func(s field.Stage) bool { return s.Name == name })
+		if stageIndex < 0 {
 			continue
 		}
-		t := compile(stages[at:])
+		t := compile(stages[stageIndex:])
 		t.app = app
 		t.dirs = 1 << dir
-		// On a side that was never sent, only a stage that needs no progress can match.
-		if test := t.test; stages[at].Need > 0 {
-			t.test = func(v *field.View) bool { return !fieldCatalog.isSilent(app, v) && test(v) }
+		// A side that has sent nothing is still marked complete when its flow ends. Such a side must not match a stage
+		// that needs progress.
+		if test := t.test; stages[stageIndex].Need > 0 {
+			t.test = func(v *field.View) bool { return !fieldCatalog.wasNeverSent(app, v) && test(v) }
 		}
 		b.out.txChecks = append(b.out.txChecks, txCheck{name: name, apps: appBit(app), tests: []appTest{t}})
 		return nil
@@ -195,21 +217,27 @@ func (b *builder) addStage(name string, compile func(stages []field.Stage) appTe
 	return fmt.Errorf("%q is not a stage of %s", name, protocol)
 }
 
-// atStage returns a test that holds from the first of stages on, and is evaluated until the next one is reached.
+// atStage returns a test that holds once a side has reached stages[0]. It never holds if stages is empty. If stages[1]
+// needs more progress, a failed test is repeated until the side reaches stages[1].
 func atStage(stages []field.Stage) appTest {
 	if len(stages) == 0 {
 		return appTest{test: func(*field.View) bool { return false }}
 	}
 	s := stages[0]
-	t := appTest{need: field.After(s.Need), test: func(v *field.View) bool { return s.Passed == nil || s.Passed(v) }}
+	t := appTest{
+		// After sets the same progress for both sides. Passed, which is optional, rules out a side that skipped the
+		// stage because its flow ended.
+		minProgress: field.After(s.Need),
+		test:        func(v *field.View) bool { return s.Passed == nil || s.Passed(v) },
+	}
 	if len(stages) > 1 && stages[1].Need > s.Need {
-		t.late = true
-		t.until = stages[1].Need
+		t.mayMatchLater = true
+		t.lastProgress = stages[1].Need
 	}
 	return t
 }
 
-// beforeStage returns a test that holds for a side that has not reached the first of stages.
+// beforeStage returns a test that holds for a side that has not reached stages[0].
 func beforeStage(stages []field.Stage) appTest {
 	return appTest{
 		test: func(v *field.View) bool { return !v.Tx.Complete(v.Dir) && v.Tx.Progress(v.Dir) < stages[0].Need },

@@ -8,8 +8,8 @@ import (
 	"fengsui/capture/flow"
 )
 
-// finish compiles the keyword list of each buffer and determines when the rule is evaluated. On error it also returns
-// the offending keyword.
+// finish compiles the keyword list of each buffer and determines when the rule is evaluated. It stores the results in
+// b.out, the compiled rule. On error it also returns the offending keyword.
 func (b *builder) finish() (keyword string, err error) {
 	if b.out.SID == 0 {
 		return "sid", errors.New("rule has no sid")
@@ -19,7 +19,7 @@ func (b *builder) finish() (keyword string, err error) {
 	} else if b.inBase64Data {
 		return "base64_data", errors.New("nothing follows base64_data")
 	}
-	// A sticky buffer without keywords imposes no condition.
+	// Compile the keywords of each buffer. addList skips a buffer that the rule selects but does not test.
 	for _, l := range b.lists {
 		if err := b.addList(l); err != nil {
 			name := "content"
@@ -29,12 +29,15 @@ func (b *builder) finish() (keyword string, err error) {
 			return name, err
 		}
 	}
-	if keyword, err := b.plan(); err != nil {
+	if keyword, err := b.schedule(); err != nil {
 		return keyword, err
 	}
 	return b.classify()
 }
 
+// addList compiles the keywords of one buffer and adds them to the rule. A list without a buffer applies to the
+// payload, a header buffer applies to a packet header, and any other buffer is part of an application-layer
+// transaction. l.absent means that the rule matches if the buffer does not exist.
 func (b *builder) addList(l *stepList) error {
 	if len(l.steps) == 0 && !l.absent {
 		return nil
@@ -43,14 +46,20 @@ func (b *builder) addList(l *stepList) error {
 	switch {
 	case l.buffer == nil:
 		b.out.payload = program
-		b.out.anchored, b.out.usesAbsoluteOffsets = hasDepth(program), program.UsesAbsoluteOffsets()
+		b.out.hasDepthOrOffset = hasDepthOrOffset(program)
+		b.out.usesAbsoluteOffsets = program.UsesAbsoluteOffsets()
 		b.out.matchesEmpty = program.Match(&inspect.Scratch{}, &inspect.Buffer{})
 	case l.buffer.header != nil:
-		b.out.realPacket = true
+		// The pseudo packet at the end of a flow has no headers, so the rule needs a real packet.
+		b.out.needsRealPacket = true
 		b.out.wantsPacket = true
-		b.out.headers = append(b.out.headers, part{buffer: l.buffer, transforms: l.transforms, program: program})
+		b.out.headers = append(b.out.headers, bufferMatcher{
+			buffer:     l.buffer,
+			transforms: l.transforms,
+			program:    program,
+		})
 	default:
-		b.out.parts = append(b.out.parts, part{
+		b.out.txBuffers = append(b.out.txBuffers, bufferMatcher{
 			buffer:         l.buffer,
 			transforms:     l.transforms,
 			transformNames: l.transformNames,
@@ -62,30 +71,32 @@ func (b *builder) addList(l *stepList) error {
 	return nil
 }
 
-// plan determines on which transactions the rule can match, and when: on those of the protocols that have all its
-// keywords, in a direction that all the keywords support.
-func (b *builder) plan() (keyword string, err error) {
-	s := b.out
-	if len(s.parts) == 0 && len(s.txChecks) == 0 {
+// schedule determines on which transactions the rule can match, and when. The rule's transaction keywords are its
+// buffers (parts) and its other tests (txChecks). The rule gets one txSchedule for each protocol that supports all
+// these keywords in a common direction.
+func (b *builder) schedule() (keyword string, err error) {
+	compiled := b.out
+	if len(compiled.txBuffers) == 0 && len(compiled.txChecks) == 0 {
 		return "", nil
 	}
-	if s.inspectsRecords() {
-		return "frame", b.planFrame()
+	// A rule with the frame keyword inspects the parser's raw records, and is scheduled separately.
+	if compiled.inspectsRecords() {
+		return "frame", b.scheduleFrame()
 	}
 	apps := b.txApps
 	if apps == 0 {
-		apps = ^appSet(0)
+		apps = ^appSet(0) // the header names no protocol, so begin with all of them
 	}
-	for i := range s.parts {
-		bf := s.parts[i].buffer
-		if apps&bf.apps == 0 {
-			return bf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
-				bf.name, bf.apps)
+	for i := range compiled.txBuffers {
+		buf := compiled.txBuffers[i].buffer
+		if apps&buf.apps == 0 {
+			return buf.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude",
+				buf.name, buf.apps)
 		}
-		apps &= bf.apps
+		apps &= buf.apps
 	}
-	for i := range s.txChecks {
-		c := &s.txChecks[i]
+	for i := range compiled.txChecks {
+		c := &compiled.txChecks[i]
 		if apps&c.apps == 0 {
 			return c.name, fmt.Errorf("%s belongs to %s, which the rule's protocol or other keywords exclude", c.name,
 				c.apps)
@@ -97,120 +108,133 @@ func (b *builder) plan() (keyword string, err error) {
 	}
 	badKeyword := ""
 	apps.each(func(app flow.App) {
-		p, conflict := b.planFor(app)
+		sched, conflict := b.scheduleFor(app)
 		if conflict != "" {
 			badKeyword = conflict
 			return
 		}
-		s.plans = append(s.plans, p)
+		compiled.schedules = append(compiled.schedules, sched)
 	})
-	if len(s.plans) == 0 {
+	if len(compiled.schedules) == 0 {
 		return badKeyword, fmt.Errorf("%s is not there in the direction that the rule's flow or other buffers ask for",
 			badKeyword)
 	}
-	dirs, flows := dirSet(0), appSet(0)
-	for i := range s.plans {
-		dirs |= s.plans[i].dirs
-		flows |= appBit(s.plans[i].app)
+	dirs, flowApps := dirSet(0), appSet(0)
+	for i := range compiled.schedules {
+		dirs |= compiled.schedules[i].dirs
+		flowApps |= appBit(compiled.schedules[i].app)
 	}
-	if !s.bothSidesOfTx {
-		s.dirs = dirs
+	if !compiled.bothSidesOfTx {
+		compiled.dirs = dirs
 	}
-	flows = withCarrierFlows(flows)
-	if s.apps != 0 {
-		flows &= s.apps
+	// Also accept the flows that can carry these protocols, such as DNS over HTTP/2.
+	flowApps = withCarrierFlows(flowApps)
+	if compiled.apps != 0 {
+		flowApps &= compiled.apps
 	}
-	s.apps = flows
+	compiled.apps = flowApps
 	return "", nil
 }
 
-// planFor makes the plan for one protocol. badKeyword names the keyword that leaves no possible direction.
-func (b *builder) planFor(app flow.App) (p plan, badKeyword string) {
-	s := b.out
-	p = plan{app: app, dirs: s.dirs}
-	// require adds one keyword's directions and needed progress to the plan. It reports whether a direction remains.
-	require := func(name string, dirs dirSet, need [2]int) bool {
-		if !s.bothSidesOfTx {
-			p.dirs &= dirs
+// scheduleFor makes the schedule for one protocol. badKeyword names the keyword that leaves no possible direction.
+func (b *builder) scheduleFor(app flow.App) (sched txSchedule, badKeyword string) {
+	compiled := b.out
+	sched = txSchedule{app: app, dirs: compiled.dirs}
+	// addRequirement restricts the schedule to one keyword's directions, and reports whether a direction remains. need
+	// gives, for each direction, the parsing progress that the transaction must reach before the keyword can be
+	// evaluated. A rule that inspects both sides of a transaction is not restricted.
+	addRequirement := func(name string, dirs dirSet, need [2]int) bool {
+		if !compiled.bothSidesOfTx {
+			sched.dirs &= dirs
 		}
 		for dir := range need {
 			if dirs.has(flow.Direction(dir)) {
-				p.need[dir] = max(p.need[dir], need[dir])
+				sched.minProgress[dir] = max(sched.minProgress[dir], need[dir])
 			}
 		}
-		if p.dirs == 0 {
+		if sched.dirs == 0 {
 			badKeyword = name
 		}
-		return p.dirs != 0
+		return sched.dirs != 0
 	}
-	for i := range s.parts {
-		f := s.parts[i].buffer.byApp[app]
-		if !require(s.parts[i].buffer.name, dirSet(f.Dirs), f.Need) {
-			return p, badKeyword
+	for i := range compiled.txBuffers {
+		access := compiled.txBuffers[i].buffer.byApp[app]
+		if !addRequirement(compiled.txBuffers[i].buffer.name, dirSet(access.Dirs), access.Need) {
+			return sched, badKeyword
 		}
-		p.grows = p.grows || f.Grows
+		sched.grows = sched.grows || access.Grows
 	}
-	for i := range s.txChecks {
-		t := s.txChecks[i].testFor(app)
-		if !require(s.txChecks[i].name, t.dirs, t.need) {
-			return p, badKeyword
+	for i := range compiled.txChecks {
+		test := compiled.txChecks[i].testFor(app)
+		if !addRequirement(compiled.txChecks[i].name, test.dirs, test.minProgress) {
+			return sched, badKeyword
 		}
-		switch {
-		// A late test may become true later, so the plan is retried until the last of these tests stops. An until of 0
-		// means the end of the side.
-		case !t.late:
+		if !test.mayMatchLater {
 			continue
-		case !p.late:
-			p.until = t.until
-		case p.until == 0 || t.until == 0:
-			p.until = 0
-		default:
-			p.until = max(p.until, t.until)
 		}
-		p.late = true
+		// This test may become true after its first evaluation, so it is repeated. lastProgress is the parsing progress
+		// at which the repetition stops. 0 means that it continues until that side of the transaction is complete. The
+		// schedule takes the latest stop among its repeated tests.
+		switch {
+		case !sched.mayMatchLater: // the schedule's first repeated test
+			sched.lastProgress = test.lastProgress
+		case sched.lastProgress == 0 || test.lastProgress == 0:
+			sched.lastProgress = 0
+		default:
+			sched.lastProgress = max(sched.lastProgress, test.lastProgress)
+		}
+		sched.mayMatchLater = true
 	}
-	return p, ""
+	return sched, ""
 }
 
-// classify determines the phase in which the rule is evaluated.
+// classify determines the phase in which the rule is evaluated: on transactions (phaseTx), on every packet
+// (phasePacket), or once per flow and direction (phaseAddress).
 func (b *builder) classify() (keyword string, err error) {
-	s := b.out
-	isTx := len(s.parts) > 0 || len(s.txChecks) > 0
-	if s.bothSidesOfTx && !isTx {
+	compiled := b.out
+	isTx := len(compiled.txBuffers) > 0 || len(compiled.txChecks) > 0
+	if compiled.bothSidesOfTx && !isTx {
 		return "=>", errors.New("a => rule needs a transaction buffer")
 	}
 	if isTx {
-		s.phase = phaseTx
-		for i := range s.parts {
-			p := &s.parts[i]
-			// Absence, and conditions on the end of a growing buffer, can be decided only when the side is complete.
-			s.needsCompleteSide = s.needsCompleteSide || p.absent || p.buffer.grows && needsEnd(p.program)
+		compiled.phase = phaseTx
+		for i := range compiled.txBuffers {
+			part := &compiled.txBuffers[i]
+			// Two kinds of condition can be decided only when the side is complete. One is that a buffer is absent. The
+			// other depends on the end of a buffer that grows as more data arrives.
+			dependsOnEnd := part.buffer.grows && needsEnd(part.program)
+			if part.absent || dependsOnEnd {
+				compiled.needsCompleteSide = true
+			}
 		}
-		for i := range s.txChecks {
-			s.needsCompleteSide = s.needsCompleteSide || s.txChecks[i].needsCompleteSide
+		for i := range compiled.txChecks {
+			compiled.needsCompleteSide = compiled.needsCompleteSide || compiled.txChecks[i].needsCompleteSide
 		}
-		if s.protos&(protoTCP|protoUDP) == 0 {
+		if compiled.protos&(protoTCP|protoUDP) == 0 {
 			return "", errors.New("transaction buffers need tcp, udp or an application protocol")
 		}
 		return "", nil
 	}
-	s.phase = phasePacket
-	// not for transaction rules, which are also evaluated on the pseudo packet that completes a transaction
-	s.realPacket = s.realPacket || b.hasStreamSize
-	s.protocolDetectionOnly = b.hasAppProto && s.payload == nil && len(s.headers) == 0 && b.isProtocolOnly()
-	if s.payload == nil && len(s.headers) == 0 && !b.needsPerPacketCheck && b.isAddressOnly() {
+	compiled.phase = phasePacket
+	// A rule with stream_size skips the pseudo packet at the end of a flow. Transaction rules are exempt, because they
+	// are also evaluated on the pseudo packet that completes a transaction.
+	compiled.needsRealPacket = compiled.needsRealPacket || b.hasStreamSize
+	inspectsBytes := compiled.payload != nil || len(compiled.headers) > 0
+	compiled.protocolDetectionOnly = b.hasAppProto && !inspectsBytes && b.isProtocolOnly()
+	if !inspectsBytes && !b.needsPerPacketCheck && b.isAddressOnly() {
 		// As in Suricata, rules with negated addresses are evaluated on every packet.
-		s.addressLike = s.src.Negated() || s.dst.Negated()
-		if !s.addressLike {
-			s.phase = phaseAddress
+		compiled.addressOnlyButNegated = compiled.src.Negated() || compiled.dst.Negated()
+		if !compiled.addressOnlyButNegated {
+			compiled.phase = phaseAddress
 			return "", nil
 		}
 	}
-	// A TCP rule that asks for neither inspects the stream, and also packets if it uses stream_size, depth or offset.
-	if s.protos&protoTCP != 0 && !s.wantsPacket && !s.wantsStream {
-		s.wantsStream = true
-		if b.hasStreamSize || s.anchored {
-			s.wantsPacket = true
+	// A TCP rule that asks for neither packets nor the stream inspects the stream. It also inspects packets if it uses
+	// stream_size, depth or offset.
+	if compiled.protos&protoTCP != 0 && !compiled.wantsPacket && !compiled.wantsStream {
+		compiled.wantsStream = true
+		if b.hasStreamSize || compiled.hasDepthOrOffset {
+			compiled.wantsPacket = true
 		}
 	}
 	return "", nil
@@ -219,12 +243,12 @@ func (b *builder) classify() (keyword string, err error) {
 // isAddressOnly reports whether the rule tests only the endpoints. Such a rule is evaluated once per flow and
 // direction, as in Suricata.
 func (b *builder) isAddressOnly() bool {
-	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.dirs != bothDirs {
+	compiled := b.out
+	if compiled.apps != 0 || compiled.protos&protoPkt != 0 || compiled.dirs != bothDirs {
 		return false
 	}
 	for _, o := range b.src.Options {
-		if k := b.c.keywords[o.Name]; !k.addressOK {
+		if k := b.c.keywords[o.Name]; !k.allowedInAddressOnly {
 			return false
 		}
 		if o.Name == "flowbits" && !isFlowbitsSet(o.Value) {
@@ -238,20 +262,25 @@ func (b *builder) isAddressOnly() bool {
 // such a rule is evaluated when the protocol is detected. Any test of packets or of the flow's state makes it a rule
 // for every packet.
 func (b *builder) isProtocolOnly() bool {
-	s := b.out
-	if s.apps != 0 || s.protos&protoPkt != 0 || s.established || s.notEstablished || s.onlyStream || s.wantsPacket ||
-		s.noFrag || s.onlyFrag {
+	compiled := b.out
+	if compiled.apps != 0 || compiled.protos&protoPkt != 0 {
+		return false
+	}
+	testsFlowState := compiled.established || compiled.notEstablished
+	selectsPackets := compiled.onlyStream || compiled.wantsPacket || compiled.noFrag || compiled.onlyFrag
+	if testsFlowState || selectsPackets {
 		return false
 	}
 	for _, o := range b.src.Options {
 		switch o.Name {
 		case "app-layer-protocol", "flow":
+			continue // always allowed
 		case "flowbits":
 			if !isFlowbitsSet(o.Value) {
 				return false
 			}
 		default:
-			if !b.c.keywords[o.Name].addressOK {
+			if !b.c.keywords[o.Name].allowedInAddressOnly {
 				return false
 			}
 		}
@@ -259,7 +288,7 @@ func (b *builder) isProtocolOnly() bool {
 	return true
 }
 
-func hasDepth(p *inspect.Program) bool {
+func hasDepthOrOffset(p *inspect.Program) bool {
 	for _, step := range p.Steps() {
 		if c, ok := step.(*inspect.Content); ok && (c.HasDepth || c.HasOffset) {
 			return true

@@ -11,7 +11,7 @@ import (
 // rareState is the detector's state for the few flows that a rarely used keyword has inspected.
 type rareState struct {
 	tags           []activeTag
-	flowvars       variables
+	flowvars       variableValues
 	rates          [2]rateWindow
 	elephant       [2]bool
 	appEventSeenAt [8]uint64 // the flow's packet count, plus one, when each protocol detection event was first seen
@@ -26,14 +26,16 @@ func (w *Worker) rare() *rareState {
 	return fs.rare
 }
 
-// raisedNow reports a protocol detection event once per flow, on the packet on which it is first queried.
+// raisedNow reports whether the current packet is the first one for which the protocol detection event e is queried on
+// this flow. The event stays set on the flow, so this makes a rule match it only once.
 func (w *Worker) raisedNow(e flow.AppEvent) bool {
+	// e is a single bit, whose position is the index.
 	seen := &w.rare().appEventSeenAt[bits.TrailingZeros8(uint8(e))&7]
-	now := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
+	packetCount := w.flow.Count[flow.ToServer].Packets + w.flow.Count[flow.ToClient].Packets + 1
 	if *seen == 0 {
-		*seen = now
+		*seen = packetCount
 	}
-	return *seen == now
+	return *seen == packetCount
 }
 
 // A flow is an elephant if one direction carries this many bytes within this time.
@@ -42,26 +44,27 @@ const (
 	elephantTime  = 10 * time.Second
 )
 
-// rateWindow measures how many bytes a direction carries within elephantTime.
+// rateWindow measures how many bytes a direction carries within elephantTime. It holds the start of the current window
+// and the direction's byte count at that time.
 type rateWindow struct {
-	start time.Time
-	bytes uint64
+	start        time.Time
+	bytesAtStart uint64
 }
 
 // isElephant updates the rate of a direction and reports whether it has ever reached the elephant rate.
 func (w *Worker) isElephant(dir flow.Direction) bool {
 	r := w.rare()
-	have := w.flow.Count[dir].Bytes
-	x := &r.rates[dir]
-	if now := w.pkt.Time; now.Sub(x.start) > elephantTime {
-		x.start = now
-		x.bytes = have
+	totalBytes := w.flow.Count[dir].Bytes
+	window := &r.rates[dir]
+	if now := w.pkt.Time; now.Sub(window.start) > elephantTime {
+		window.start = now
+		window.bytesAtStart = totalBytes
 		if now.Sub(w.flow.First) <= elephantTime { // a young flow is measured from its start
-			x.start = w.flow.First
-			x.bytes = 0
+			window.start = w.flow.First
+			window.bytesAtStart = 0
 		}
 	}
-	r.elephant[dir] = r.elephant[dir] || have-x.bytes >= elephantBytes
+	r.elephant[dir] = r.elephant[dir] || totalBytes-window.bytesAtStart >= elephantBytes
 	return r.elephant[dir]
 }
 

@@ -14,7 +14,7 @@ import (
 // Action is a rule's action. The constants are in the order in which rules are evaluated.
 type Action uint8
 
-// Actions.
+// These are the actions that a rule can have.
 const (
 	Pass Action = iota
 	Drop
@@ -37,22 +37,23 @@ func (a Action) String() string {
 
 // Meta holds the descriptive fields of a rule.
 type Meta struct {
-	Action       Action
-	GID          uint32
-	SID          uint32
-	Rev          uint32
-	Msg          string
-	Class        string // the classtype's name
-	Category     string // the classtype's text
-	Priority     int
-	metadata     string // as written
-	References   []string
-	Target       string     // "src_ip", "dest_ip" or ""
-	Home         alert.Side // the end that the header places in the home network
-	File         string
-	Line         int
-	NoAlert      bool
-	Duplicate    bool // the second half of a <> rule
+	Action     Action
+	GID        uint32
+	SID        uint32
+	Rev        uint32
+	Msg        string
+	Class      string // the classtype's name
+	Category   string // the classtype's text
+	Priority   int
+	metadata   string // as written
+	References []string
+	Target     string     // "src_ip", "dest_ip" or ""
+	Home       alert.Side // the end that the header places in the home network
+	File       string
+	Line       int
+	NoAlert    bool
+	Duplicate  bool // set in the copy of a bidirectional (<>) rule that has source and destination swapped
+	// alertsOnPass is set for a pass rule with the keyword alert, which also raises an alert.
 	alertsOnPass bool
 }
 
@@ -101,17 +102,19 @@ type check func(w *Worker) bool
 // effect is a side effect that runs when a rule has matched.
 type effect func(w *Worker)
 
-// part holds a rule's byte keywords (content, pcre and so on) for one buffer.
-type part struct {
+// bufferMatcher holds a rule's byte keywords (content, pcre and so on) for one buffer.
+type bufferMatcher struct {
 	buffer         *buffer
 	transforms     []transform.Func
-	transformNames string // part of the buffer's identity
+	transformNames string // the same buffer with different transforms counts as a different buffer
 	program        *inspect.Program
 	absent         bool // matches when the buffer is not there
 	orElse         bool // with absent: also matches when the program matches
 }
 
-// txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol.
+// txCheck is a condition on a transaction other than a byte keyword, with a test for each protocol. A transaction has
+// two sides, the request and the response. The progress of a side is a number that grows as it is parsed, until the
+// side is complete.
 type txCheck struct {
 	name              string
 	apps              appSet
@@ -119,14 +122,18 @@ type txCheck struct {
 	needsCompleteSide bool // can only be evaluated when the side is complete
 }
 
-// appTest is the test of a txCheck for one protocol's transactions.
+// appTest is the test of a txCheck for one protocol's transactions. dirs holds the sides that it inspects, where the
+// request is toServer. minProgress, indexed by direction, is the progress that each side must reach before the test can
+// run.
 type appTest struct {
-	app   flow.App
-	dirs  dirSet
-	need  [2]int
-	late  bool // may become true later, so it is evaluated again until the side is complete
-	until int  // with late: stop after an evaluation at this progress; 0 is the end
-	test  func(v *field.View) bool
+	app           flow.App
+	dirs          dirSet
+	minProgress   [2]int
+	mayMatchLater bool // may become true later, so it is evaluated again until the side is complete
+	// lastProgress applies only with mayMatchLater. Once the test has run at this progress, it is not repeated. 0 means
+	// that it is repeated until the side is complete.
+	lastProgress int
+	test         func(v *field.View) bool
 }
 
 // testFor returns the test for a protocol.
@@ -139,17 +146,23 @@ func (c *txCheck) testFor(app flow.App) *appTest {
 	return nil
 }
 
-// plan specifies when a transaction rule is evaluated on the transactions of one protocol.
-type plan struct {
-	app   flow.App
-	dirs  dirSet
-	need  [2]int // progress that each side must reach before the rule can be evaluated
-	grows bool   // one of its buffers may still grow after that
-	late  bool   // a condition may become true later, so it is evaluated again until the side is complete
-	until int    // with late: stop after an evaluation at this progress; 0 is the end
+// txSchedule specifies when a transaction rule is evaluated on the transactions of one protocol.
+type txSchedule struct {
+	app           flow.App
+	dirs          dirSet
+	minProgress   [2]int // progress that each side must reach before the rule can be evaluated
+	grows         bool   // one of its buffers may still grow after that
+	mayMatchLater bool   // a condition may become true later, so it is evaluated again until the side is complete
+	// lastProgress has the same meaning as in appTest.
+	lastProgress int
 }
 
-// sig is one compiled rule.
+// sig is one compiled rule (signature). Its fields hold, in order, the conditions of the rule's header, its conditions
+// on the flow and the packet, its conditions on bytes and transactions, and the actions that follow a match.
+//
+// wantsPacket and wantsStream indicate whether the payload keywords inspect single packets or the reassembled TCP stream.
+// tags come from the tag keyword. thresholds, filter and suppressions limit which matches become alerts, and
+// rateFilters change the rule's action while it matches too often.
 type sig struct {
 	Meta
 	num   uint32 // index in Set.sigs, which is the evaluation order
@@ -160,44 +173,44 @@ type sig struct {
 	src, dst         *address.Set
 	srcPort, dstPort *address.Ports
 	dirs             dirSet
-	bothSidesOfTx    bool // => rules: one transaction, both sides
+	bothSidesOfTx    bool // a "=>" rule, which inspects the request and the response of one transaction
 	bothWays         bool // <> rules: also evaluated with source and destination swapped
 
 	established, notEstablished bool
 	wantsPacket, wantsStream    bool
-	realPacket                  bool // cannot match the pseudo packet at the end of a flow
+	needsRealPacket             bool // cannot match the pseudo packet at the end of a flow
 	noFrag, onlyFrag            bool
 	onlyStream                  bool // never inspects single packets
 	matchesEmpty                bool // its payload keywords match an empty payload
-	addressLike                 bool // would be evaluated once per flow if it had no negated address
+	addressOnlyButNegated       bool // would be in phaseAddress if it had no negated address
 	protocolDetectionOnly       bool // evaluated only on the packet that decides the protocol
 
 	checks              []check
 	payload             *inspect.Program // on packet or stream bytes
-	anchored            bool             // payload has depth or offset
+	hasDepthOrOffset    bool             // payload has depth or offset
 	usesAbsoluteOffsets bool             // some payload keyword counts from the start of the payload
 	dsizeMax            int              // the longest packet payload that dsize allows; 0: no bound
-	headers             []part           // packet header buffers
-	parts               []part           // transaction buffers
+	headers             []bufferMatcher  // packet header buffers
+	txBuffers           []bufferMatcher  // transaction buffers
 	txChecks            []txCheck
-	plans               []plan // phaseTx: one for each protocol whose transactions it inspects
-	needsCompleteSide   bool   // tests for absence or for the end of a buffer
+	schedules           []txSchedule // in phaseTx, one for each protocol whose transactions the rule inspects
+	needsCompleteSide   bool         // tests for absence or for the end of a buffer
 
-	dce        bool // reads numbers in the byte order of a DCE/RPC call
-	effects    []effect
-	txEffects  []func(v *field.View)
-	tags       []tagSpec
-	thresholds []track.Spec
-	filter     *track.Spec // detection_filter
-	rate       []rateFilter
-	suppress   []suppression
+	usesDCEByteOrder bool // reads numbers in the byte order of a DCE/RPC call
+	effects          []effect
+	txEffects        []func(v *field.View)
+	tags             []tagSpec
+	thresholds       []track.Spec
+	filter           *track.Spec // detection_filter
+	rateFilters      []rateFilter
+	suppressions     []suppression
 }
 
-// plan returns the rule's plan for transactions of a protocol, or nil if it does not inspect them.
-func (s *sig) plan(app flow.App) *plan {
-	for i := range s.plans {
-		if s.plans[i].app == app {
-			return &s.plans[i]
+// scheduleFor returns the rule's schedule for transactions of a protocol, or nil if the rule does not inspect them.
+func (s *sig) scheduleFor(app flow.App) *txSchedule {
+	for i := range s.schedules {
+		if s.schedules[i].app == app {
+			return &s.schedules[i]
 		}
 	}
 	return nil

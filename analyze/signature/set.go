@@ -56,62 +56,75 @@ func kindOf(p *packet.Packet) packetKind {
 	return kindOther
 }
 
+// appsMax is the number of application protocols that an appSet, and each table indexed by protocol, can hold.
 const appsMax = 64
 
-// txGroup holds the rules and prefilters for the transactions of one protocol and direction.
+// A slot is a set of prefilter patterns that are searched for in the same data. The payload patterns of each group of
+// rules (see group) are divided into three slots.
+const (
+	packetSlot     = iota // the payload of every packet
+	unstreamedSlot        // the payload of packets that are in no stream
+	streamSlot            // stream chunks
+	slotsPerGroup
+)
+
+// txGroup holds the rules and prefilters for the transactions of one protocol and direction. A transaction's progress
+// is a number that grows as its parser advances. A buffer or a rule can be inspected only once the transaction has
+// reached the progress that it needs.
 type txGroup struct {
-	fixed       []bufferPrefilter // buffers that are final once present, by needed progress
+	fixed       []bufferPrefilter // buffers that are final once present, sorted by the progress that they need
 	growing     []growingBuffer   // bodies
-	patternless []patternlessRule // rules without a pattern, by needed progress
+	patternless []patternlessRule // rules without a pattern, sorted by the progress that they need
 }
 
 // growingBuffer is a buffer that gains bytes over time, with the prefilters over its raw and transformed forms.
 type growingBuffer struct {
-	field  *field.Buffer
-	tables []bufferPrefilter
+	field      *field.Buffer
+	prefilters []bufferPrefilter
 }
 
 // patternlessRule is a rule without a prefilter pattern, with the progress from which it can be evaluated.
 type patternlessRule struct {
-	num  uint32
-	need int
+	num            uint32
+	neededProgress int
 }
 
 func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
 	for i := range g.growing {
 		if g.growing[i].field == prefilter.field {
-			g.growing[i].tables = append(g.growing[i].tables, prefilter)
+			g.growing[i].prefilters = append(g.growing[i].prefilters, prefilter)
 			return
 		}
 	}
-	g.growing = append(g.growing, growingBuffer{field: prefilter.field, tables: []bufferPrefilter{prefilter}})
+	g.growing = append(g.growing, growingBuffer{field: prefilter.field, prefilters: []bufferPrefilter{prefilter}})
 }
 
 // group holds the rules and prefilters for the packets of one kind and direction.
 type group struct {
-	address       []uint32 // evaluated once per flow
-	patternless   ruleList // evaluated on every packet
-	packet        *slot    // payload of single packets
-	unstreamed    *slot    // payload of packets that are in no stream, for rules that prefer streams
-	stream        *slot    // stream chunks
-	chunked       ruleList // rules without a pattern that inspect stream chunks or payload
-	txNeedsChunks bool     // a rule that is prefiltered on its transaction also inspects stream chunks
+	addressRules       []uint32 // numbers of the phaseAddress rules, which are evaluated once per flow and direction
+	patternless        ruleList // evaluated on every packet
+	packet             *slot    // payload of single packets
+	unstreamed         *slot    // payload of packets that are in no stream, for rules that prefer streams
+	stream             *slot    // stream chunks
+	patternlessPayload ruleList // TCP rules without a pattern; evaluated only when there is payload or a stream chunk
+	txNeedsChunks      bool     // a transaction rule also inspects stream chunks, so workers must keep them
 }
 
-// Set is a compiled rule set, immutable and safe for concurrent use.
+// Set is a compiled rule set, immutable and safe for concurrent use. Each compiled rule is a sig (signature), and a
+// rule's number is its index in the evaluation order.
 type Set struct {
-	sigs   []*sig
-	loaded int
-	groups [kindCount][2]group
-	txs    [appsMax][2]txGroup
-	tables tables // of payload patterns, built lazily for each class of traffic
-	frames bool   // some rule inspects raw records
+	sigs         []*sig
+	ruleCount    int
+	groups       [kindCount][2]group
+	txs          [appsMax][2]txGroup
+	tables       tables // prefilter tables of payload patterns, built lazily for each combination of protocol and ports
+	needsRecords bool   // some rule inspects the raw protocol records that parsers keep
 }
 
-// Len is the number of rules; a <> rule counts once.
-func (s *Set) Len() int { return s.loaded }
+// Len returns the number of rules. A bidirectional (<>) rule counts once, although it is compiled into two.
+func (s *Set) Len() int { return s.ruleCount }
 
-// Rules calls visit for each rule, in evaluation order.
+// Rules calls visit for each rule, in evaluation order. It skips the mirrored copy of a bidirectional rule.
 func (s *Set) Rules(visit func(m *Meta)) {
 	for _, r := range s.sigs {
 		if !r.Duplicate {
@@ -123,11 +136,13 @@ func (s *Set) Rules(visit func(m *Meta)) {
 // assembler builds the tables of a set.
 type assembler struct {
 	set      *Set
-	slots    [kindCount][2][3]slot // packet, unstreamed, stream
-	patterns map[tableKey]*prefilter.Builder
-	parts    map[tableKey]part
+	slots    [kindCount][2][slotsPerGroup]slot // by packet kind and direction
+	builders map[tableKey]*prefilter.Builder
+	matchers map[tableKey]bufferMatcher
 }
 
+// tableKey identifies the prefilter table of one transaction buffer: the protocol, the direction, the buffer's name,
+// and the transforms that are applied to the buffer before the search.
 type tableKey struct {
 	app            flow.App
 	dir            flow.Direction
@@ -135,33 +150,35 @@ type tableKey struct {
 	transformNames string
 }
 
-func (c *compiler) assemble(sigs []*sig, loaded int) *Set {
+// assemble builds a Set from compiled rules. It files each rule by its phase, which indicates whether the rule is
+// evaluated once per flow (phaseAddress), on each packet or on transactions. ruleCount is the result for Set.Len.
+func (c *compiler) assemble(sigs []*sig, ruleCount int) *Set {
 	a := &assembler{
-		set:      &Set{sigs: sigs, loaded: loaded},
-		patterns: map[tableKey]*prefilter.Builder{},
-		parts:    map[tableKey]part{},
+		set:      &Set{sigs: sigs, ruleCount: ruleCount},
+		builders: map[tableKey]*prefilter.Builder{},
+		matchers: map[tableKey]bufferMatcher{},
 	}
 	for _, s := range sigs {
-		a.set.frames = a.set.frames || s.inspectsRecords()
+		a.set.needsRecords = a.set.needsRecords || s.inspectsRecords()
 		choice := c.prefilter[s]
 		switch {
 		case s.phase == phaseAddress:
-			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.address = append(g.address, s.num) })
-		// choice.part says where the rule's prefilter pattern is searched: in the payload, or in the transaction buffer
-		// with that index. Any other value means that the rule has no pattern.
+			a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.addressRules = append(g.addressRules, s.num) })
+		// choice.part says where the rule's prefilter pattern is searched. It is onPayload for the payload, or an index
+		// into s.matchers for a transaction buffer. Any other value means that the rule has no pattern.
 		case choice.part == onPayload:
 			a.addPayload(s, choice)
 		case s.phase == phasePacket:
 			a.eachGroup(s, func(g *group, kind packetKind, _ int) {
 				if s.payload != nil && kind == kindTCP {
-					g.chunked.add(s)
+					g.patternlessPayload.add(s)
 				} else {
 					g.patternless.add(s)
 				}
 			})
 		case choice.part >= 0:
 			a.keepChunks(s)
-			a.addTx(s, &s.parts[choice.part], choice)
+			a.addTx(s, &s.txBuffers[choice.part], choice)
 		default:
 			a.keepChunks(s)
 			a.addPatternlessTx(s)
@@ -187,8 +204,8 @@ func (a *assembler) eachGroup(s *sig, visit func(g *group, kind packetKind, dir 
 
 // inspectsRecords reports whether a rule needs the raw records that parsers keep.
 func (s *sig) inspectsRecords() bool {
-	for i := range s.parts {
-		for _, f := range s.parts[i].buffer.byApp {
+	for i := range s.txBuffers {
+		for _, f := range s.txBuffers[i].buffer.byApp {
 			if f != nil && f.Record {
 				return true
 			}
@@ -197,60 +214,70 @@ func (s *sig) inspectsRecords() bool {
 	return false
 }
 
-// keepChunks makes workers keep stream chunks for a transaction rule that inspects them, although its pattern is not
-// searched there.
+// keepChunks makes workers keep stream chunks if the transaction rule s inspects the payload. This must be requested
+// explicitly, because the rule has no prefilter pattern in the stream slot.
 func (a *assembler) keepChunks(s *sig) {
 	if s.payload != nil {
 		a.eachGroup(s, func(g *group, _ packetKind, _ int) { g.txNeedsChunks = true })
 	}
 }
 
-// addPayload registers the payload pattern of a rule in the prefilters of its groups. In a single packet, dsize also
-// limits where the pattern can occur.
+// addPayload registers the payload pattern of a rule in the prefilters of its groups. When a single packet is searched,
+// the rule's dsize keyword also limits the offset at which the pattern can end. A pattern.to of 0 means no limit.
+//
+// Only TCP has streams, so the other kinds use the packet slot alone. A TCP rule can inspect single packets
+// (wantsPacket), the reassembled stream (wantsStream), or both. If it does not ask for single packets, it is still
+// tried on the packets that are in no stream.
 func (a *assembler) addPayload(s *sig, pattern prefilterPattern) {
 	inPacket := pattern
 	if s.phase == phasePacket && s.dsizeMax > 0 && (pattern.to == 0 || s.dsizeMax < pattern.to) {
 		inPacket.to = s.dsizeMax
 	}
 	a.eachGroup(s, func(_ *group, kind packetKind, dir int) {
-		// Slot 0 scans every packet, slot 1 only packets that are in no stream, and slot 2 stream chunks.
 		slots := &a.slots[kind][dir]
 		if kind != kindTCP {
-			slots[0].add(s, inPacket)
+			slots[packetSlot].add(s, inPacket)
 			return
 		}
 		if s.phase == phaseTx {
-			slots[2].add(s, pattern)
+			slots[streamSlot].add(s, pattern)
 			return
 		}
 		if s.wantsPacket {
-			slots[0].add(s, inPacket)
+			slots[packetSlot].add(s, inPacket)
 		} else {
-			slots[1].add(s, pattern)
+			slots[unstreamedSlot].add(s, pattern)
 		}
 		if s.wantsStream {
-			slots[2].add(s, pattern)
+			slots[streamSlot].add(s, pattern)
 		}
 	})
 }
 
-// addTx registers the pattern of a rule in the prefilter of its buffer, for each protocol and the directions the buffer
-// has there.
-func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
-	for i := range s.plans {
-		pl := &s.plans[i]
-		f := p.buffer.byApp[pl.app]
+// addTx registers the pattern of a rule in the prefilter of the buffer that matcher inspects. s.schedules has one entry
+// for each of the rule's protocols. The pattern is registered for each of those protocols, in each direction in which
+// the protocol has the buffer and the rule inspects it.
+func (a *assembler) addTx(s *sig, matcher *bufferMatcher, pattern prefilterPattern) {
+	for i := range s.schedules {
+		schedule := &s.schedules[i]
+		buffer := matcher.buffer.byApp[schedule.app]
 		for dir := range 2 {
 			d := flow.Direction(dir)
-			if !f.Dirs.Has(d) || !s.bothSidesOfTx && !pl.dirs.has(d) {
+			ruleInspectsSide := s.bothSidesOfTx || schedule.dirs.has(d)
+			if !buffer.Dirs.Has(d) || !ruleInspectsSide {
 				continue
 			}
-			key := tableKey{pl.app, d, p.buffer.name, p.transformNames}
-			b := a.patterns[key]
+			key := tableKey{
+				app:            schedule.app,
+				dir:            d,
+				name:           matcher.buffer.name,
+				transformNames: matcher.transformNames,
+			}
+			b := a.builders[key]
 			if b == nil {
 				b = &prefilter.Builder{}
-				a.patterns[key] = b
-				a.parts[key] = *p
+				a.builders[key] = b
+				a.matchers[key] = *matcher
 			}
 			b.AddWithin(pattern.pattern, s.num, pattern.from, pattern.to)
 		}
@@ -258,34 +285,45 @@ func (a *assembler) addTx(s *sig, p *part, pattern prefilterPattern) {
 }
 
 func (a *assembler) addPatternlessTx(s *sig) {
-	for i := range s.plans {
+	for i := range s.schedules {
 		for dir := range 2 {
-			if s.bothSidesOfTx || s.plans[i].dirs.has(flow.Direction(dir)) {
-				g := &a.set.txs[s.plans[i].app][dir]
-				g.patternless = append(g.patternless, patternlessRule{num: s.num, need: s.plans[i].need[dir]})
+			if s.bothSidesOfTx || s.schedules[i].dirs.has(flow.Direction(dir)) {
+				g := &a.set.txs[s.schedules[i].app][dir]
+				g.patternless = append(g.patternless, patternlessRule{
+					num:            s.num,
+					neededProgress: s.schedules[i].minProgress[dir],
+				})
 			}
 		}
 	}
 }
 
+// finish stores the slots that have patterns in their groups, builds the prefilters of the transaction buffers, and
+// sorts each transaction group by the progress that its entries need.
 func (a *assembler) finish() {
-	slots := uint8(0)
+	nextSlotNumber := uint8(0)
 	for kind := range a.slots {
 		for dir := range a.slots[kind] {
 			g := &a.set.groups[kind][dir]
-			for i, to := range []**slot{&g.packet, &g.unstreamed, &g.stream} {
+			// groupFields points to the field of g that receives each slot. The field stays nil if the slot is empty.
+			groupFields := [slotsPerGroup]**slot{
+				packetSlot:     &g.packet,
+				unstreamedSlot: &g.unstreamed,
+				streamSlot:     &g.stream,
+			}
+			for i, groupField := range groupFields {
 				if s := a.slots[kind][dir][i]; len(s.entries) > 0 {
-					s.number = slots
+					s.number = nextSlotNumber
 					s.tcp = packetKind(kind) == kindTCP
 					s.finish()
-					slots++
-					*to = &s
+					nextSlotNumber++
+					*groupField = &s
 				}
 			}
 		}
 	}
-	for key, b := range a.patterns {
-		p := a.parts[key]
+	for key, b := range a.builders {
+		p := a.matchers[key]
 		t := bufferPrefilter{
 			field:      p.buffer.byApp[key.app],
 			transforms: p.transforms,
@@ -305,7 +343,9 @@ func (a *assembler) finish() {
 			slices.SortFunc(g.fixed, func(x, y bufferPrefilter) int {
 				return cmp.Or(cmp.Compare(x.field.Need[dir], y.field.Need[dir]), cmp.Compare(x.name, y.name))
 			})
-			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int { return cmp.Compare(x.need, y.need) })
+			slices.SortStableFunc(g.patternless, func(x, y patternlessRule) int {
+				return cmp.Compare(x.neededProgress, y.neededProgress)
+			})
 		}
 	}
 }

@@ -9,25 +9,30 @@ import (
 	"fengsui/capture/flow"
 )
 
-// slot holds the payload patterns for one kind of packet, direction and source (packet or stream chunk). Rules specify
-// protocols and ports, so only a few patterns apply to each class of packets (protocol, class of either port). Each
-// class has a table of just those, built by the worker that sees its first packet.
+// slot holds the payload patterns for one kind of packet, one direction and one source of data (packets or stream
+// chunks). The patterns are compiled into prefilter tables. One search with such a table finds the rules that are worth
+// evaluating, which are called candidates.
+//
+// Rules specify protocols and ports, so only a few of the patterns apply to any one packet. Ports that no rule of the
+// slot tells apart form a port class. Packets with the same application protocol and the same two port classes form a
+// packet class. Each packet class has a table of just its own patterns, built by the worker that sees its first packet.
 type slot struct {
 	entries   []slotEntry
-	fullTable *prefilter.Table // all patterns, for when there are too many classes
-	apps      appSet           // protocols that its rules distinguish
+	fullTable *prefilter.Table // all patterns, for when there are too many packet classes
+	apps      appSet           // application protocols that the slot's rules name
 	dst, src  portClasses
-	number    uint8 // index among the slots of its set
-	tcp       bool  // distinguishes established flows from others, as nearly all TCP rules do
+	number    uint8 // index among the slots of its rule set
+	tcp       bool  // packets outside established flows get separate tables, because nearly all TCP rules skip them
 }
 
-// slotEntry is a rule's pattern.
+// slotEntry is a pattern with the compiled rule (sig) that it belongs to.
 type slotEntry struct {
 	pattern prefilter.Pattern
 	sig     *sig
 }
 
-// classKey identifies a table by its slot's number, the protocol, and the classes of both ports.
+// classKey identifies a packet class, and so its table. From the high bits down, it holds the slot's number (8 bits),
+// the application protocol (8 bits), and the port classes of the destination and the source (16 bits each).
 type classKey uint64
 
 // notEstablished marks the key of packets outside established flows.
@@ -39,7 +44,7 @@ func (s *slot) key(app flow.App, dst, src uint16) classKey {
 	return classKey(s.number)<<40 | classKey(app)<<32 | classKey(dst)<<16 | classKey(src)
 }
 
-// tablesMax bounds the tables of a set.
+// tablesMax limits the number of class tables of a rule set. Further classes use their slot's fullTable.
 const tablesMax = 1024
 
 // portClasses partitions ports into classes that no rule of a slot distinguishes.
@@ -48,15 +53,15 @@ type portClasses struct {
 	ports   []uint16 // the lowest port of each class
 }
 
-func (c *portClasses) class(port uint16) uint16 {
+func (c *portClasses) classOfPort(port uint16) uint16 {
 	if c.classOf == nil {
 		return 0
 	}
 	return c.classOf[port]
 }
 
-// port returns a representative port of a class.
-func (c *portClasses) port(class uint16) uint16 {
+// representative returns the lowest port of a port class.
+func (c *portClasses) representative(class uint16) uint16 {
 	if c.classOf == nil {
 		return 0
 	}
@@ -66,34 +71,35 @@ func (c *portClasses) port(class uint16) uint16 {
 // classifyPorts computes the equivalence classes of ports under the given sets.
 func classifyPorts(sets []*address.Ports) portClasses {
 	var c portClasses
-	edges := []int{0}
+	// A boundary is a port at which a range of one of the sets begins, or the first port after such a range.
+	boundaries := []int{0}
 	for _, s := range sets {
-		s.Edges(func(port int) { edges = append(edges, port) })
+		s.Edges(func(port int) { boundaries = append(boundaries, port) })
 	}
-	slices.Sort(edges)
-	edges = slices.Compact(edges)
-	if len(edges) == 1 {
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	if len(boundaries) == 1 {
 		return c
 	}
 	c.classOf = make([]uint16, 1<<16)
-	known := map[string]uint16{}
-	// Between two edges, all ports belong to the same sets. Ranges with the same membership form one class.
-	members := make([]byte, len(sets))
-	for i, from := range edges {
+	classByMembership := map[string]uint16{}
+	// Between two boundaries, all ports belong to the same sets. Ranges with the same membership form one class.
+	membership := make([]byte, len(sets))
+	for i, from := range boundaries {
 		to := 1 << 16
-		if i+1 < len(edges) {
-			to = edges[i+1]
+		if i+1 < len(boundaries) {
+			to = boundaries[i+1]
 		}
 		for k, s := range sets {
-			members[k] = '0'
+			membership[k] = '0'
 			if s.Contains(uint16(from)) {
-				members[k] = '1'
+				membership[k] = '1'
 			}
 		}
-		class, ok := known[string(members)]
+		class, ok := classByMembership[string(membership)]
 		if !ok {
 			class = uint16(len(c.ports))
-			known[string(members)] = class
+			classByMembership[string(membership)] = class
 			c.ports = append(c.ports, uint16(from))
 		}
 		for port := from; port < to; port++ {
@@ -104,9 +110,9 @@ func classifyPorts(sets []*address.Ports) portClasses {
 }
 
 // add registers a rule's pattern.
-func (s *slot) add(x *sig, pattern prefilterPattern) {
-	if p, ok := prefilter.Prepare(pattern.pattern, x.num, pattern.from, pattern.to); ok {
-		s.entries = append(s.entries, slotEntry{p, x})
+func (s *slot) add(compiled *sig, pattern prefilterPattern) {
+	if p, ok := prefilter.Prepare(pattern.pattern, compiled.num, pattern.from, pattern.to); ok {
+		s.entries = append(s.entries, slotEntry{pattern: p, sig: compiled})
 	}
 }
 
@@ -114,25 +120,26 @@ func (s *slot) add(x *sig, pattern prefilterPattern) {
 func (s *slot) finish() {
 	var dst, src []*address.Ports
 	for i := range s.entries {
-		x := s.entries[i].sig
-		s.apps |= x.apps
-		if !slices.Contains(dst, x.dstPort) {
-			dst = append(dst, x.dstPort)
+		compiled := s.entries[i].sig
+		s.apps |= compiled.apps
+		if !slices.Contains(dst, compiled.dstPort) {
+			dst = append(dst, compiled.dstPort)
 		}
-		if !slices.Contains(src, x.srcPort) {
-			src = append(src, x.srcPort)
+		if !slices.Contains(src, compiled.srcPort) {
+			src = append(src, compiled.srcPort)
 		}
 	}
 	s.dst, s.src = classifyPorts(dst), classifyPorts(src)
 	s.fullTable = s.build(nil, len(s.entries), func(*sig) bool { return true })
 }
 
-// build makes a table of the n entries that fit, nil when there are none.
-func (s *slot) build(cache *prefilter.Cache, n int, fits func(s *sig) bool) *prefilter.Table {
+// build makes a table of the entries whose rules satisfy include. count is the number of such entries. It returns nil
+// if there are none.
+func (s *slot) build(cache *prefilter.Cache, count int, include func(s *sig) bool) *prefilter.Table {
 	var b prefilter.Builder
-	b.Grow(n)
+	b.Grow(count)
 	for i := range s.entries {
-		if e := &s.entries[i]; fits(e.sig) {
+		if e := &s.entries[i]; include(e.sig) {
 			b.AddPrepared(e.pattern)
 		}
 	}
@@ -142,12 +149,13 @@ func (s *slot) build(cache *prefilter.Cache, n int, fits func(s *sig) bool) *pre
 	return b.BuildShared(cache)
 }
 
-// tables caches the class tables of a set. Workers share it, and each also caches the tables that it has requested.
+// tables caches the tables of the packet classes of a rule set. All workers share it. Each worker also keeps its own
+// map of the tables that it has requested.
 type tables struct {
-	mu      sync.Mutex
-	classes map[classKey]*prefilter.Table
-	members map[membersKey]*prefilter.Table // by member rules, because many classes have the same
-	cache   prefilter.Cache
+	mu        sync.Mutex
+	byClass   map[classKey]*prefilter.Table
+	byMembers map[membersKey]*prefilter.Table // lets classes with the same rules share a table
+	cache     prefilter.Cache
 }
 
 type membersKey struct {
@@ -159,53 +167,62 @@ type membersKey struct {
 func (t *tables) get(s *slot, k classKey) *prefilter.Table {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if found, ok := t.classes[k]; ok {
+	if found, ok := t.byClass[k]; ok {
 		return found
 	}
-	if len(t.classes) >= tablesMax {
+	if len(t.byClass) >= tablesMax {
 		return s.fullTable
 	}
-	if t.classes == nil {
-		t.classes = map[classKey]*prefilter.Table{}
-		t.members = map[membersKey]*prefilter.Table{}
+	if t.byClass == nil {
+		t.byClass = map[classKey]*prefilter.Table{}
+		t.byMembers = map[membersKey]*prefilter.Table{}
 	}
-	return t.make(s, k)
+	return t.buildClassTable(s, k)
 }
 
-// make builds the table of a class. The caller holds mu.
-func (t *tables) make(s *slot, k classKey) *prefilter.Table {
+// buildClassTable builds the table of a class. The caller holds mu.
+func (t *tables) buildClassTable(s *slot, k classKey) *prefilter.Table {
 	// Unpack the key; see slot.key.
 	app := flow.App(k >> 32)
-	dst := s.dst.port(uint16(k >> 16))
-	src := s.src.port(uint16(k))
+	dst := s.dst.representative(uint16(k >> 16))
+	src := s.src.representative(uint16(k))
 	memberBits := make([]byte, (len(s.entries)+7)/8)
-	n := 0
+	memberCount := 0
 	for i := range s.entries {
-		x := s.entries[i].sig
-		// a transaction rule's flow keyword is checked later
-		if k&notEstablished != 0 && x.established && x.phase == phasePacket {
+		entryRule := s.entries[i].sig
+		// Outside established flows, leave out the rules that inspect packets and require an established flow. Rules
+		// that inspect application transactions stay in, because their flow keyword is checked later.
+		if k&notEstablished != 0 && entryRule.established && entryRule.phase == phasePacket {
 			continue
 		}
-		if (x.apps == 0 || app != flow.AppUnknown && x.apps&appBit(app) != 0) && x.dstPort.Contains(dst) &&
-			x.srcPort.Contains(src) {
+		// Leave out the rules that are restricted to other application protocols.
+		if entryRule.apps != 0 && (app == flow.AppUnknown || entryRule.apps&appBit(app) == 0) {
+			continue
+		}
+		if entryRule.dstPort.Contains(dst) && entryRule.srcPort.Contains(src) {
 			memberBits[i/8] |= 1 << (i % 8)
-			n++
+			memberCount++
 		}
 	}
-	mk := membersKey{s, string(memberBits)}
-	found, ok := t.members[mk]
+	mk := membersKey{slot: s, members: string(memberBits)}
+	found, ok := t.byMembers[mk]
 	if !ok {
 		// build calls the function once for each entry, in order.
-		i := -1
-		found = s.build(&t.cache, n, func(*sig) bool { i++; return memberBits[i/8]>>(i%8)&1 != 0 })
-		t.members[mk] = found
+		next := 0
+		found = s.build(&t.cache, memberCount, func(*sig) bool {
+			isMember := memberBits[next/8]&(1<<(next%8)) != 0
+			next++
+			return isMember
+		})
+		t.byMembers[mk] = found
 	}
-	t.classes[k] = found
+	t.byClass[k] = found
 	return found
 }
 
-// recentTable is an entry of a direct-mapped cache. Its key has the packet's own ports where a classKey has their
-// classes, and the bit recentUsed.
+// recentTable is an entry of a worker's direct-mapped cache of tables. Its key is laid out like a classKey, but holds
+// the packet's actual ports instead of their classes. The bit recentUsed is set in every key, so that an empty entry
+// never matches.
 type recentTable struct {
 	key   classKey
 	table *prefilter.Table
@@ -218,7 +235,8 @@ const (
 
 // tableFor returns the table for the current packet, or nil if no rule of the slot can match it.
 func (w *Worker) tableFor(s *slot) *prefilter.Table {
-	// Tables are split by class only if the prefilter implementation asks for it.
+	// Parted is a build constant. It is false with Hyperscan, which gains nothing from smaller tables, so one table
+	// then serves all classes.
 	if !prefilter.Parted {
 		return s.fullTable
 	}
@@ -230,13 +248,14 @@ func (w *Worker) tableFor(s *slot) *prefilter.Table {
 	if s.tcp && !w.isEstablished() {
 		state = notEstablished
 	}
-	k := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
+	recentKey := s.key(app, w.pkt.DstPort, w.pkt.SrcPort) | state | recentUsed
 	// Fibonacci hashing maps the key to a cache entry.
-	r := &w.recent[k*0x9E3779B97F4A7C15>>(64-recentBits)]
-	if r.key != k {
-		*r = recentTable{k, w.classTable(s, s.key(app, s.dst.class(w.pkt.DstPort), s.src.class(w.pkt.SrcPort))|state)}
+	cached := &w.recentTables[recentKey*0x9E3779B97F4A7C15>>(64-recentBits)]
+	if cached.key != recentKey {
+		key := s.key(app, s.dst.classOfPort(w.pkt.DstPort), s.src.classOfPort(w.pkt.SrcPort)) | state
+		*cached = recentTable{key: recentKey, table: w.classTable(s, key)}
 	}
-	return r.table
+	return cached.table
 }
 
 // classTable returns the table of a class, without taking the set's lock if the worker has requested it before.
@@ -253,11 +272,12 @@ func (w *Worker) classTable(s *slot, k classKey) *prefilter.Table {
 	return t
 }
 
-// ruleList holds rules without a pattern. Most name a port, so a bitmap of ports lets most packets skip them.
+// ruleList holds the numbers of rules that have no pattern, and so cannot be prefiltered. Most of these rules name a
+// port, so a bitmap of ports lets most packets skip them.
 type ruleList struct {
 	anyPort  []uint32
 	withPort []uint32
-	src, dst *portBitmap // the ports of a rule in withPort are in dst, or in src if it takes any destination port
+	src, dst *portBitmap // dst has the withPort rules' destination ports; src the source ports of those with none
 }
 
 type portBitmap [1 << 16 / 64]uint64
@@ -289,16 +309,17 @@ func (l *ruleList) add(s *sig) {
 
 // gatherList adds to the candidates the rules whose protocol and ports match the packet.
 func (w *Worker) gatherList(l *ruleList) {
-	w.gatherQuick(l.anyPort)
+	w.addCandidates(l.anyPort)
 	if l.withPort != nil && (l.dst.has(w.pkt.DstPort) || l.src.has(w.pkt.SrcPort)) {
-		w.gatherQuick(l.withPort)
+		w.addCandidates(l.withPort)
 	}
 }
 
-func (w *Worker) gatherQuick(nums []uint32) {
+// addCandidates adds the rules with these numbers to the candidates, if they pass the cheap preliminary checks.
+func (w *Worker) addCandidates(nums []uint32) {
 	for _, num := range nums {
 		if w.passesQuickCheck(w.set.sigs[num]) {
-			w.found.Add(num)
+			w.packetCandidates.Add(num)
 		}
 	}
 }

@@ -15,8 +15,10 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Shared is the state that the workers of one engine have in common: counts and bits that belong to hosts rather than
-// flows. It outlives the sets. The zero value is ready to use.
+// Shared is the state that the workers of one engine have in common. It holds the threshold counts, rate counts, bits
+// and tags that belong to hosts rather than flows. Bits are flags that rules set and test. A tag selects the packets
+// that follow an alert, so that they can be recorded. The state is kept when the Set of compiled rules is replaced. The
+// zero value is ready to use.
 type Shared struct {
 	thresholds track.Thresholds
 	rates      track.Rate
@@ -46,7 +48,7 @@ func (s *Shared) Held() int { return max(s.thresholds.Len(), s.rates.Len(), s.bi
 // Stats counts a worker's work.
 type Stats struct {
 	Packets    uint64 // packets evaluated
-	Candidates uint64 // rules selected by the prefilters and by the lists of rules without a pattern
+	Candidates uint64 // rules that were tried in full, because their fast pattern was found or they have none
 	Matches    uint64 // rules that matched
 	Alerts     uint64 // alerts emitted
 	Overflow   uint64 // alerts beyond alertsPerPacketMax
@@ -64,7 +66,7 @@ type Worker struct {
 	shared        *Shared
 	emit          func(*alert.Alert)
 	stats         Stats
-	hits          []uint64                       // alerts by rule number of the set
+	alertsByRule  []uint64                       // number of alerts, indexed by the rule's number in the set
 	metadataCache map[uint32]map[string][]string // metadata of rules that have alerted
 
 	pkt       *packet.Packet
@@ -72,34 +74,36 @@ type Worker struct {
 	dir       flow.Direction
 	flowState *flowState
 
-	found          prefilter.Hits
-	txFound        prefilter.Hits
-	scratch        inspect.Scratch
-	input          inspect.Buffer // of the program being tried
-	value          []byte         // built by buffer getters
-	transformed    [2][]byte      // results of transforms
-	chunks         []chunk        // of the current packet
-	bytes          []byte         // backing storage for chunks
-	views          []txView       // transactions that advanced on the current packet
-	other          field.View     // the other side of the current transaction
-	currentTxApp   appSet         // the protocol of that transaction, which differs from its flow's after an upgrade
+	packetCandidates prefilter.Hits
+	txCandidates     prefilter.Hits
+	scratch          inspect.Scratch
+	input            inspect.Buffer // input of the compiled rule being tried
+	valueBuf         []byte         // scratch space in which the value of an inspection buffer is built
+	transformed      [2][]byte      // scratch space for the results of transforms
+	chunks           []chunk        // stream bytes that the current packet has delivered
+	chunkBytes       []byte         // backing storage for chunks
+	advancedTxs      []txView       // transactions that advanced on the current packet
+	otherSide        field.View     // the other side of the current transaction
+	// protocol of the current transaction; differs from the flow's after a protocol upgrade
+	currentTxApp   appSet
 	matched        []match
 	currentTxState *txState
 	freeTxStates   []*txState                    // for reuse
-	tables         map[classKey]*prefilter.Table // local cache of the set's class tables
-	recent         [1 << recentBits]recentTable  // the most recently used of them, by ports
+	tables         map[classKey]*prefilter.Table // local cache of the set's prefilter tables
+	recentTables   [1 << recentBits]recentTable  // the most recently used entries of tables, looked up by ports
 	reportedAborts uint64                        // aborted searches that have been added to shared
-	tagged         TaggedPacket
-	costs          []Cost // by rule number of the set; nil unless Profile is on
+	onTaggedPacket TaggedPacket
+	costs          []Cost // indexed by the rule's number in the set; nil unless Profile is on
 	gate           func() // waits for other workers, see Gate
 
-	pktvars   variables
-	pktvarsOf uint64 // the packet they belong to, by Stats.Packets
+	// pktvars holds the texts that regular expressions have captured on one packet.
+	pktvars       variableValues
+	pktvarsPacket uint64 // the packet that set pktvars, identified by the value of Stats.Packets
 }
 
 // chunk is a piece of stream that is kept until the packet is evaluated.
 type chunk struct {
-	from, to int // in Worker.bytes
+	from, to int // offsets in Worker.chunkBytes
 	seen     int // leading bytes that have been evaluated before
 }
 
@@ -110,24 +114,26 @@ type match struct {
 	wholeFlow bool // its action applies to the flow
 }
 
-// flowState is the detector's state for a flow.
+// flowState is the detector's state for a flow. flowbits lists the flow's bits that are set, and ints holds its flowint
+// counters. Both are identified by the numbers that the compiler has assigned to their names.
 type flowState struct {
 	flowbits       []uint32
 	ints           map[uint32]uint32
 	set            *Set        // the set to which the rule numbers in payloadMatched refer
-	payloadMatched [2][]uint32 // transaction rules whose payload part has matched
+	payloadMatched [2][]uint32 // by direction, the numbers of the transaction rules whose payload keywords have matched
 	pass           bool        // a pass rule ended inspection of the flow
-	rare           *rareState  // nil for nearly all flows
+	rare           *rareState  // state of rarely used keywords; nil for nearly all flows
 
-	// the flow's packet count, plus one, when the protocol of a direction was first seen as decided; 0 before
-	decided     [2]uint64
-	decidedNext [2]uint64 // the same for the following packet, if there is no stream
+	// protocolDecidedAt identifies, for each direction, the first packet that was evaluated after protocol detection
+	// had finished. It holds the flow's packet count plus one, so that 0 can mean "not yet".
+	protocolDecidedAt   [2]uint64
+	packetAfterDecision [2]uint64 // identifies the packet after that one in the same way; unused for TCP
 }
 
 // NewWorker returns a worker that calls emit for each alert. emit takes ownership of the alert. shared must be the same
 // for all workers of an engine.
 func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
-	w := &Worker{shared: shared, emit: emit, value: make([]byte, 0, 4096)}
+	w := &Worker{shared: shared, emit: emit, valueBuf: make([]byte, 0, 4096)}
 	w.Swap(set)
 	return w
 }
@@ -135,18 +141,18 @@ func NewWorker(set *Set, shared *Shared, emit func(*alert.Alert)) *Worker {
 // Swap makes the worker use another set from the next packet on. The bits and variables of flows and hosts are kept.
 func (w *Worker) Swap(set *Set) {
 	w.set = set
-	w.hits = make([]uint64, len(set.sigs))
+	w.alertsByRule = make([]uint64, len(set.sigs))
 	w.metadataCache = map[uint32]map[string][]string{}
 	if w.costs != nil {
 		w.costs = make([]Cost, len(set.sigs))
 	}
-	w.found = prefilter.Hits{Tried: w.found.Tried}
-	w.txFound = prefilter.Hits{Tried: w.txFound.Tried}
+	w.packetCandidates = prefilter.Hits{Tried: w.packetCandidates.Tried}
+	w.txCandidates = prefilter.Hits{Tried: w.txCandidates.Tried}
 	w.tables = map[classKey]*prefilter.Table{}
-	clear(w.recent[:])
+	clear(w.recentTables[:])
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 }
 
 // Gate makes the worker call wait before it uses state shared with other workers: threshold counts and host bits. wait
@@ -164,7 +170,7 @@ func (w *Worker) waitTurn() {
 // Stats returns the counters so far.
 func (w *Worker) Stats() Stats {
 	s := w.stats
-	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.found.Tried + w.txFound.Tried
+	s.Steps = s.Candidates + w.scratch.Spent + w.scratch.Regex.Spent + w.packetCandidates.Tried + w.txCandidates.Tried
 	s.GivenUp = w.scratch.Regex.GivenUp
 	s.Exceeds = w.scratch.Exceeds
 	return s
@@ -172,7 +178,7 @@ func (w *Worker) Stats() Stats {
 
 // EachHit calls visit for each rule that has alerted since the last Swap.
 func (w *Worker) EachHit(visit func(m *Meta, alerts uint64)) {
-	for i, n := range w.hits {
+	for i, n := range w.alertsByRule {
 		if n > 0 {
 			visit(&w.set.sigs[i].Meta, n)
 		}
@@ -184,25 +190,28 @@ func (w *Worker) Stream(_ *packet.Packet, f *flow.Flow, dir flow.Direction, c *s
 	if len(c.Data) == 0 || f.TCP != nil && f.TCP.State <= stream.StateSynSent {
 		return // a session that was never established has no stream; its packets were evaluated individually
 	}
-	g := &w.set.groups[kindTCP][dir]
-	if g.chunked.empty() && g.stream == nil && !g.txNeedsChunks {
+	// Keep the bytes only if some TCP rule for this direction inspects stream chunks. That may be a rule without a fast
+	// pattern (chunked), a rule with one (stream), or a transaction rule (txNeedsChunks).
+	ruleGroup := &w.set.groups[kindTCP][dir]
+	if ruleGroup.patternlessPayload.empty() && ruleGroup.stream == nil && !ruleGroup.txNeedsChunks {
 		return
 	}
-	from := len(w.bytes)
-	w.bytes = append(w.bytes, c.Data...)
-	w.chunks = append(w.chunks, chunk{from: from, to: len(w.bytes), seen: len(c.Data) - c.New})
+	from := len(w.chunkBytes)
+	w.chunkBytes = append(w.chunkBytes, c.Data...)
+	// Only the last c.New bytes of the chunk are new.
+	w.chunks = append(w.chunks, chunk{from: from, to: len(w.chunkBytes), seen: len(c.Data) - c.New})
 }
 
 // Transaction records that a side of a transaction has advanced. It is evaluated with the packet that advanced it.
 func (w *Worker) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	w.views = append(w.views, txView{View: field.View{Tx: tx, Dir: dir}})
+	w.advancedTxs = append(w.advancedTxs, txView{View: field.View{Tx: tx, Dir: dir}})
 }
 
 // FlowEnd forgets the flow.
 func (w *Worker) FlowEnd(f *flow.Flow) {
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 	f.Ext = nil
 }
 
@@ -223,22 +232,23 @@ func (w *Worker) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 			w.emitAlerts()
 		}
 	}
+	// Add the newly aborted searches and regular expressions to the shared counter.
 	if n := w.scratch.Exceeds + w.scratch.Regex.GivenUp; n != w.reportedAborts {
 		w.shared.aborted.Add(n - w.reportedAborts)
 		w.reportedAborts = n
 	}
-	if w.tagged != nil {
+	if w.onTaggedPacket != nil {
 		w.reportTagged()
 	}
 	w.chunks = w.chunks[:0]
-	w.views = w.views[:0]
-	w.bytes = w.bytes[:0]
+	w.advancedTxs = w.advancedTxs[:0]
+	w.chunkBytes = w.chunkBytes[:0]
 	w.pkt = nil
 	w.flow = nil
 	w.flowState = nil
 }
 
-// buffer stores a program's input in the worker and returns a pointer to it, which avoids an allocation.
+// buffer stores the input for a compiled rule in the worker and returns a pointer to it, which avoids an allocation.
 func (w *Worker) buffer(b inspect.Buffer) *inspect.Buffer {
 	w.input = b
 	return &w.input
@@ -257,11 +267,11 @@ func (w *Worker) state() *flowState {
 	return w.flowState
 }
 
-func (w *Worker) anyFlowbit(nums []uint32) bool {
+func (w *Worker) anyFlowbit(bitIDs []uint32) bool {
 	if w.flowState == nil {
 		return false
 	}
-	for _, n := range nums {
+	for _, n := range bitIDs {
 		if slices.Contains(w.flowState.flowbits, n) {
 			return true
 		}
@@ -269,50 +279,51 @@ func (w *Worker) anyFlowbit(nums []uint32) bool {
 	return false
 }
 
-func (w *Worker) allFlowbits(nums []uint32) bool {
+func (w *Worker) allFlowbits(bitIDs []uint32) bool {
 	return w.flowState != nil &&
-		!slices.ContainsFunc(nums, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
+		!slices.ContainsFunc(bitIDs, func(n uint32) bool { return !slices.Contains(w.flowState.flowbits, n) })
 }
 
-// flowbitsMax bounds the bits of one flow.
+// flowbitsMax bounds the number of flowbits of one flow, and separately the number of its flowints.
 const flowbitsMax = 1024
 
-func (w *Worker) changeFlowbit(num uint32, command bitCommand) {
+func (w *Worker) changeFlowbit(bitID uint32, command bitCommand) {
 	if w.flow == nil {
 		return
 	}
 	fs := w.state()
 	// Set and toggle add a missing bit. Unset and toggle remove a present one.
-	at := slices.Index(fs.flowbits, num)
+	at := slices.Index(fs.flowbits, bitID)
 	switch {
 	case at < 0 && command != bitUnset:
 		if len(fs.flowbits) < flowbitsMax {
-			fs.flowbits = append(fs.flowbits, num)
+			fs.flowbits = append(fs.flowbits, bitID)
 		}
 	case at >= 0 && command != bitSet:
 		fs.flowbits = slices.Delete(fs.flowbits, at, at+1)
 	}
 }
 
-func (w *Worker) flowint(num uint32) (uint32, bool) {
+func (w *Worker) flowint(intID uint32) (uint32, bool) {
 	if w.flowState == nil {
 		return 0, false
 	}
-	v, ok := w.flowState.ints[num]
+	v, ok := w.flowState.ints[intID]
 	return v, ok
 }
 
-func (w *Worker) setFlowint(num, value uint32) {
+func (w *Worker) setFlowint(intID, value uint32) {
 	fs := w.state()
 	if fs.ints == nil {
 		fs.ints = map[uint32]uint32{}
 	}
 	if len(fs.ints) < flowbitsMax {
-		fs.ints[num] = value
+		fs.ints[intID] = value
 	}
 }
 
-// streamSize is how much a side has sent by its sequence numbers since the handshake; the SYN counts as one.
+// streamSize returns how many bytes one side has sent, according to its sequence numbers. A SYN counts as one byte.
+// Data counts only once the connection is established.
 func (w *Worker) streamSize(dir flow.Direction) uint64 {
 	n := uint64(0)
 	if w.flow.TCP.State >= stream.StateEstablished {

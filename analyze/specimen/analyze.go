@@ -1,12 +1,13 @@
 // Package specimen statically analyzes a file sample, and returns a verdict, the reasons, and the malware family that
 // it resembles.
 //
-// Package dissect splits the file into parts. Knowledge, which is data, assigns weights to the facts and words in a
-// part. Weights add up along the path from the file to each nested part, counting each trait once, and the heaviest
-// path is the file's score. So a thousand members with one oddity each do not make an archive malicious.
+// Package dissect splits the file into parts, and finds their facts (notable properties) and words. Knowledge, which is
+// loaded as data, defines traits: suspicious combinations of facts and words, each with a weight. Weights add up along
+// the path from the file to each nested part, counting each trait once. The heaviest path is the file's score. So a
+// thousand members with one oddity each do not make an archive malicious.
 //
 // It is not a virus scanner. "Clean" means that the whole file was read and nothing known was found. Like dissect, it
-// must run in a process that may be killed.
+// parses hostile input, so it must run in a process that may be killed.
 package specimen
 
 import (
@@ -41,33 +42,38 @@ type Report struct {
 	Family  string `json:"family,omitempty"`
 	// Parts lists the file and its nested parts depth first, with the highest-scoring sibling first.
 	Parts []Part `json:"parts" doc:"the file, then what it holds, each followed by its own; the heaviest first"`
-	Count int    `json:"count" doc:"of parts, with those that are not listed"`
+	// Count is the total number of parts, including those beyond maxListedParts, which Parts omits.
+	Count int `json:"count" doc:"of parts, with those that are not listed"`
 }
 
 // Part is the file itself or an item nested in it.
 type Part struct {
-	Name    string   `json:"name"`
-	Depth   int      `json:"depth"`
-	Type    string   `json:"type"`
-	Size    int      `json:"size"`
-	SHA256  string   `json:"sha256"`
-	TLSH    string   `json:"tlsh,omitempty"`
+	Name   string `json:"name"`
+	Depth  int    `json:"depth"`
+	Type   string `json:"type"`
+	Size   int    `json:"size"`
+	SHA256 string `json:"sha256"`
+	// TLSH is a fuzzy hash, by which similar files are recognized.
+	TLSH string `json:"tlsh,omitempty"`
+	// Unread is the reason why the part was not read completely, if any.
 	Unread  string   `json:"unread,omitempty" doc:"why it was not read to its end: encrypted, damaged, too-large, too-deep, no-reader, limits"`
 	Reasons []Reason `json:"reasons,omitempty"`
 }
 
 // Reason is a trait that a part has.
 type Reason struct {
-	Trait     string   `json:"trait"`
-	Weight    int      `json:"weight"`
-	EN        string   `json:"en"`
-	ZH        string   `json:"zh"`
-	Technique string   `json:"technique,omitempty" doc:"of ATT&CK"`
-	Words     []string `json:"words,omitempty" doc:"those of the trait that were found"`
+	Trait     string `json:"trait"`
+	Weight    int    `json:"weight"`
+	EN        string `json:"en"`
+	ZH        string `json:"zh"`
+	Technique string `json:"technique,omitempty" doc:"of ATT&CK"`
+	// Words lists those of the trait's words that were found in the part.
+	Words []string `json:"words,omitempty" doc:"those of the trait that were found"`
 }
 
 // MainReason returns the reason with the highest weight, or the zero Reason if there is none.
 func (r *Report) MainReason() (heaviest Reason) {
+	// The reasons of each part are sorted by weight, highest first.
 	for _, p := range r.Parts {
 		if len(p.Reasons) > 0 && p.Reasons[0].Weight > heaviest.Weight {
 			heaviest = p.Reasons[0]
@@ -92,11 +98,11 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	dissect.Walk(name, data, func(p *dissect.Part) {
 		count++
 		// Parts arrive in post-order, so the deeper subtrees at the end of pending are the children of p.
-		first := len(pending)
-		for first > 0 && pending[first-1].parts[0].Depth > p.Depth {
-			first--
+		firstChild := len(pending)
+		for firstChild > 0 && pending[firstChild-1].parts[0].Depth > p.Depth {
+			firstChild--
 		}
-		pending = append(pending[:first], k.scorePart(p, pending[first:]))
+		pending = append(pending[:firstChild], k.scorePart(p, pending[firstChild:]))
 	})
 	root := pending[0]
 	r := Report{Verdict: Clean, Score: min(root.score, 100), Family: root.family, Parts: root.parts, Count: count}
@@ -111,12 +117,14 @@ func (k *Knowledge) Analyze(name string, data []byte) Report {
 	return r
 }
 
-// Describe returns a Part with only its name, size and hash.
+// Describe returns a Part with only its name, size and hash. It keeps the last nameMax bytes of the name.
 func Describe(name string, data []byte) Part {
 	sum := sha256.Sum256(data)
-	// control and bidi characters in a name could reorder the line that shows it
+	// Replace control and bidirectional characters, because they could reorder the line that shows the name.
 	shown := strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' {
+		isControl := r < ' ' || (r >= 0x7f && r < 0xa0)
+		isBidi := (r >= '\u202a' && r <= '\u202e') || (r >= '\u2066' && r <= '\u2069')
+		if isControl || isBidi {
 			return '\ufffd'
 		}
 		return r
@@ -126,22 +134,24 @@ func Describe(name string, data []byte) Part {
 
 // scorePart combines a part with the subtrees of its children. Its score is that of the heaviest child, plus the
 // weights of its own traits that are not yet on that path.
-func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
+func (k *Knowledge) scorePart(p *dissect.Part, children []subtree) (tree subtree) {
 	part := Describe(p.Name, p.Data)
 	// Describe is used here only to sanitize the type's text.
-	part.Depth, part.Type = p.Depth, Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
-	// Harmless lists the files that a person has cleared.
+	part.Type = Describe(p.Type[:min(len(p.Type), nameMax)], nil).Name
+	part.Depth = p.Depth
+	// Harmless lists the hashes of the files that a person has cleared. Such a part scores 0, and its children are
+	// ignored.
 	if slices.Contains(k.Harmless, part.SHA256) {
 		return subtree{parts: []Part{part}}
 	}
 	// Sort the children by score and then by the number of parts that could not be read, highest first.
-	slices.SortStableFunc(inner, func(a, tree subtree) int {
-		return cmp.Or(tree.score-a.score, tree.unreadParts-a.unreadParts)
+	slices.SortStableFunc(children, func(a, b subtree) int {
+		return cmp.Or(b.score-a.score, b.unreadParts-a.unreadParts)
 	})
-	if len(inner) > 0 {
-		tree.traits = inner[0].traits
-		tree.score = inner[0].score
-		tree.family = inner[0].family
+	if len(children) > 0 {
+		tree.traits = children[0].traits
+		tree.score = children[0].score
+		tree.family = children[0].family
 	}
 	part.Reasons = k.reasons(p)
 	// Containers get no fuzzy hash, because they resemble each other regardless of their content.
@@ -152,7 +162,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 			part.Reasons = append(part.Reasons, reason)
 		}
 	}
-	slices.SortStableFunc(part.Reasons, func(a, tree Reason) int { return tree.Weight - a.Weight })
+	slices.SortStableFunc(part.Reasons, func(a, b Reason) int { return b.Weight - a.Weight })
 	for _, r := range part.Reasons {
 		if !slices.Contains(tree.traits, r.Trait) {
 			tree.traits = append(tree.traits, r.Trait)
@@ -164,7 +174,7 @@ func (k *Knowledge) scorePart(p *dissect.Part, inner []subtree) (tree subtree) {
 		tree.unreadParts++
 	}
 	tree.parts = []Part{part}
-	for _, child := range inner {
+	for _, child := range children {
 		tree.parts = append(tree.parts, child.parts[:min(len(child.parts), maxListedParts-len(tree.parts))]...)
 		tree.unreadParts += child.unreadParts
 	}

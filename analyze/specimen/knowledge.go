@@ -18,30 +18,30 @@ import (
 var builtinTraits string
 
 const (
-	documentMax = 1 << 20
-	wordsMax    = 2000 // across all traits, because each word costs one pass over a file
+	maxDocumentBytes = 1 << 20
+	maxTraitWords    = 2000 // across all traits, because each word costs one pass over a file
 )
 
 // Knowledge holds the rules by which files are analyzed.
 type Knowledge struct {
 	Traits   []Trait             `yaml:"traits"`
-	Families map[string][]string `yaml:"families"` // TLSH of known members, by name
+	Families map[string][]string `yaml:"families"` // TLSH fuzzy hashes of known samples, by malware family
 	Harmless []string            `yaml:"harmless"` // SHA-256 of files that a person has cleared
 
-	members []familyMember
+	familyHashes []familyMember
 }
 
-// Trait is a suspicious characteristic that a part may have.
+// Trait is a suspicious characteristic that a part may have. A part is a file, or an item nested in one (dissect.Part).
 type Trait struct {
 	ID        string     `yaml:"id"`
-	Weight    int        `yaml:"weight"` // 0 disables the trait with that ID
+	Weight    int        `yaml:"weight"` // 1 to 100; 0, without facts or words, removes the trait with this ID
 	EN        string     `yaml:"en"`
 	ZH        string     `yaml:"zh"`
 	Technique string     `yaml:"technique"`
-	In        []string   `yaml:"in"`     // kinds of parts; none: all
-	Facts     []string   `yaml:"facts"`  // all are required
+	In        []string   `yaml:"in"`     // kinds of parts that it applies to; empty: all
+	Facts     []string   `yaml:"facts"`  // structural properties (dissect.Facts) that the part must all have
 	Words     [][]string `yaml:"words"`  // one word of each list is required
-	Within    int        `yaml:"within"` // characters around the first word; 0: anywhere
+	Within    int        `yaml:"within"` // greatest distance of the other words from the first, in bytes; 0: any
 
 	normalizedWords [][][]byte
 }
@@ -51,7 +51,7 @@ type Trait struct {
 func CompileTraits(documents ...string) (*Knowledge, error) {
 	k := &Knowledge{}
 	for _, text := range append([]string{builtinTraits}, documents...) {
-		if len(text) > documentMax {
+		if len(text) > maxDocumentBytes {
 			return nil, errors.New("a document of traits has at most 1 MiB")
 		}
 		parsed, parseErr := yamltext.Parse([]byte(text))
@@ -64,6 +64,7 @@ func CompileTraits(documents ...string) (*Knowledge, error) {
 				continue
 			}
 			if err := yaml.NodeToValue(doc.Body, &more, yaml.Strict()); err != nil {
+				// Format the error without colours and without an excerpt of the source.
 				return nil, errors.New(yaml.FormatError(err, false, false))
 			}
 			if err := k.add(&more); err != nil {
@@ -74,13 +75,14 @@ func CompileTraits(documents ...string) (*Knowledge, error) {
 	return k, nil
 }
 
-// Size counts traits, members of families and cleared files.
-func (k *Knowledge) Size() int { return len(k.Traits) + len(k.members) + len(k.Harmless) }
+// Size returns the total number of traits, hashes of known malware samples, and cleared files.
+func (k *Knowledge) Size() int { return len(k.Traits) + len(k.familyHashes) + len(k.Harmless) }
 
 func (k *Knowledge) add(more *Knowledge) error {
 	for i, t := range more.Traits {
 		k.Traits = slices.DeleteFunc(k.Traits, func(old Trait) bool { return old.ID == t.ID })
-		if t.Weight == 0 && len(t.Words)+len(t.Facts) == 0 {
+		onlyRemoves := t.Weight == 0 && len(t.Words)+len(t.Facts) == 0
+		if onlyRemoves {
 			continue
 		}
 		if err := t.compile(); err != nil {
@@ -91,8 +93,9 @@ func (k *Knowledge) add(more *Knowledge) error {
 	words := 0
 	for _, t := range k.Traits {
 		words += len(slices.Concat(t.Words...))
-		if words > wordsMax {
-			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA", wordsMax)
+		if words > maxTraitWords {
+			return fmt.Errorf("traits have at most %d words in all: long lists are for indicators or YARA",
+				maxTraitWords)
 		}
 	}
 	for family, hashes := range more.Families {
@@ -102,7 +105,7 @@ func (k *Knowledge) add(more *Knowledge) error {
 				return fmt.Errorf("family %s: %.80q is not a TLSH; `fengsui file analyse` prints a file's TLSH",
 					family, text)
 			}
-			k.members = append(k.members, familyMember{family, h})
+			k.familyHashes = append(k.familyHashes, familyMember{family, h})
 		}
 	}
 	for _, sum := range more.Harmless {
@@ -145,37 +148,40 @@ func isSubset(some, all []string) bool {
 	return !slices.ContainsFunc(some, func(s string) bool { return !slices.Contains(all, s) })
 }
 
-// normalizeScript undoes simple script obfuscation: case, character width, spaces, escapes, /* */ comments of up to 16
-// bytes, and strings that are split and concatenated. It drops a +, & or . between two quotes, if the second quote
-// follows within 8 bytes.
+// normalizeScript undoes simple script obfuscation. It converts ASCII letters to lower case. It removes white space,
+// quotes, escape characters, the zero bytes of UTF-16 text, and /* */ comments of up to 16 bytes. It also joins strings
+// that were split and concatenated with +, & or a dot.
 func normalizeScript(text []byte) []byte {
 	out := make([]byte, 0, len(text))
-	quoted := false // the last non-space byte was a quote
+	afterQuote := false // the last non-space byte was a quote
 	for i := 0; i < len(text); i++ {
 		c := text[i]
 		switch c {
 		case 0, ' ', '\t', '\r', '\n', '`', '^', '\\', '@':
 			continue
 		case '"', '\'':
-			quoted = true
+			afterQuote = true
 			continue
 		case '+', '&', '.':
 			// Drop a concatenation operator between two quotes, as in "po" + "wer". The second quote must follow within
-			// 8 bytes.
-			if next := bytes.TrimLeft(text[i+1:min(len(text), i+9)],
-				" _\r\n"); quoted && len(next) > 0 && (next[0] == '"' || next[0] == '\'') {
-				i = min(len(text), i+9) - len(next) - 1
+			// 8 bytes. Only spaces, line breaks and Visual Basic's line continuation "_" may precede it.
+			end := min(len(text), i+1+8)
+			next := bytes.TrimLeft(text[i+1:end], " _\r\n")
+			quoteFollows := len(next) > 0 && (next[0] == '"' || next[0] == '\'')
+			if afterQuote && quoteFollows {
+				i = end - len(next) - 1 // the next iteration reads the second quote
 				continue
 			}
 		case '/':
 			// Drop a /* */ comment of up to 16 bytes.
-			if rest := text[i:min(len(text), i+16)]; bytes.HasPrefix(rest, []byte("/*")) &&
-				bytes.Contains(rest[2:], []byte("*/")) {
-				i += bytes.Index(rest[2:], []byte("*/")) + 3
-				continue
+			if rest, ok := bytes.CutPrefix(text[i:min(len(text), i+16)], []byte("/*")); ok {
+				if length := bytes.Index(rest, []byte("*/")); length >= 0 {
+					i += len("/*") + length + len("*/") - 1 // the comment's last byte
+					continue
+				}
 			}
 		}
-		quoted = false
+		afterQuote = false
 		if c >= 'A' && c <= 'Z' {
 			c += 'a' - 'A'
 		}
@@ -184,29 +190,34 @@ func normalizeScript(text []byte) []byte {
 	return out
 }
 
+// reasons returns a Reason for each trait that the part has.
 func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 	text := normalizeScript(p.Text)
 	for i := range k.Traits {
 		t := &k.Traits[i]
-		if len(t.In) > 0 && !slices.Contains(t.In, p.Kind) || !isSubset(t.Facts, p.Facts) {
+		appliesToKind := len(t.In) == 0 || slices.Contains(t.In, p.Kind)
+		if !appliesToKind || !isSubset(t.Facts, p.Facts) {
 			continue
 		}
 		if words, ok := t.find(text); ok {
-			list = append(list, Reason{t.ID, t.Weight, t.EN, t.ZH, t.Technique, words})
+			list = append(list, Reason{
+				Trait: t.ID, Weight: t.Weight, EN: t.EN, ZH: t.ZH, Technique: t.Technique, Words: words,
+			})
 		}
 	}
 	return list
 }
 
-// find returns a word of each list, if the text has them close enough together.
+// find returns one word from each of the trait's lists, and reports whether the text has them all within t.Within bytes
+// of the first.
 func (t *Trait) find(text []byte) ([]string, bool) {
 	words, ok := t.findAnywhere(text)
 	if !ok || t.Within == 0 || len(words) == 0 {
 		return words, ok
 	}
 	for _, first := range t.normalizedWords[0] {
-		// Advancing by a quarter of Within limits a text that only repeats this word to about eight passes, rather than
-		// thousands.
+		// Search a window around each occurrence of the first word. Advancing by at least a quarter of Within bounds
+		// the cost: a text that only repeats this word is read about eight times, rather than thousands of times.
 		for from := 0; from < len(text); from += 1 + t.Within/4 {
 			at := bytes.Index(text[from:], first)
 			if at < 0 {
@@ -221,6 +232,7 @@ func (t *Trait) find(text []byte) ([]string, bool) {
 	return nil, false
 }
 
+// findAnywhere is like find, but ignores the distance between the words. text must be normalized.
 func (t *Trait) findAnywhere(text []byte) (words []string, ok bool) {
 	for i, list := range t.normalizedWords {
 		at := slices.IndexFunc(list, func(word []byte) bool { return bytes.Contains(text, word) })

@@ -13,7 +13,7 @@ type Vulnerability struct {
 	Port     uint16   `json:"port,omitempty"`
 	Protocol string   `json:"protocol,omitempty"`
 	ID       string   `json:"id,omitempty"`
-	Subject  string   `json:"-"` // identifies it if it has no ID
+	Subject  string   `json:"-"` // identifies the vulnerability if it has no ID; see subject
 	Title    string   `json:"title"`
 	Severity Severity `json:"severity"` // the highest that any tool reported
 	Status   Status   `json:"status"`
@@ -46,30 +46,33 @@ func Merge(findings []Finding) []Vulnerability {
 		if !f.Status.NeedsFix() {
 			continue
 		}
-		for _, key := range issueKeys(f, cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)) {
+		// Identify the host by its address if one is known, and otherwise by its name.
+		host := cmp.Or(f.Host.Address, addresses[f.Host.Name], f.Host.Name)
+		for _, key := range issueKeys(f, host) {
 			if findingsByIssue[key] == nil {
 				findingsByIssue[key] = map[socket][]int{}
 			}
-			at := socket{f.Port, f.Protocol}
-			findingsByIssue[key][at] = append(findingsByIssue[key][at], i)
+			sock := socket{f.Port, f.Protocol}
+			findingsByIssue[key][sock] = append(findingsByIssue[key][sock], i)
 		}
 	}
 	merged := make([]Vulnerability, 0, len(findingsByIssue))
 	for key, sockets := range findingsByIssue {
-		// If the issue has one port and also findings without a port, add those to that port's vulnerability.
+		// Findings without a port are stored under the zero socket. If the issue has exactly one other socket, add them
+		// to that socket's vulnerability. If neither of two sockets is the zero one, nothing changes.
 		var portless []int
 		if len(sockets) == 2 {
 			portless = sockets[socket{}]
 			delete(sockets, socket{})
 		}
-		for at, members := range sockets {
+		for sock, indexes := range sockets {
 			v := Vulnerability{
 				Host:     key.host,
-				Port:     at.port,
-				Protocol: at.protocol,
+				Port:     sock.port,
+				Protocol: sock.protocol,
 				ID:       key.id,
 				Subject:  key.subject,
-				Findings: slices.Concat(members, portless),
+				Findings: slices.Concat(indexes, portless),
 			}
 			v.summarize(findings)
 			merged = append(merged, v)
@@ -81,6 +84,8 @@ func Merge(findings []Finding) []Vulnerability {
 	return merged
 }
 
+// summarize fills in v from its findings. The title is the first one that is not just the ID. The status is Open if any
+// finding is open.
 func (v *Vulnerability) summarize(findings []Finding) {
 	for _, i := range v.Findings {
 		f := &findings[i]
@@ -113,19 +118,20 @@ func addressesByName(findings []Finding) map[string]string {
 	return addresses
 }
 
+// issueKeys returns one key for each issue that f reports on host.
 func issueKeys(f Finding, host string) []issueKey {
 	isCVE := func(id string) bool { return strings.HasPrefix(id, "CVE-") }
 	hasCVE := slices.ContainsFunc(f.IDs, isCVE)
-	var all []issueKey
+	var keys []issueKey
 	for _, id := range f.IDs {
 		if isCVE(id) || !hasCVE { // a national ID next to a CVE is an alias of it
-			all = append(all, issueKey{host: host, id: id})
+			keys = append(keys, issueKey{host: host, id: id})
 		}
 	}
-	if all == nil {
+	if keys == nil {
 		return []issueKey{{host: host, subject: subject(f)}}
 	}
-	return all
+	return keys
 }
 
 // topics match issues without an ID that many scanners report, each in its own words.

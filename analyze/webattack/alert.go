@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/webattack/syntax"
@@ -27,9 +28,9 @@ func isSecretName(name string) bool {
 	var low [64]byte
 	n := copy(low[:], name)
 	for i, c := range low[:n] {
-		// Convert ASCII upper case to lower case. The byte subtraction wraps around for smaller characters.
-		if c-'A' < 26 {
-			low[i] = c | 0x20
+		// Convert ASCII upper case to lower case.
+		if 'A' <= c && c <= 'Z' {
+			low[i] = c + ('a' - 'A')
 		}
 	}
 	return containsAny(unsafeString(low[:n]), secretWords)
@@ -38,13 +39,15 @@ func isSecretName(name string) bool {
 // excerpt returns the text of an attack from offset start. It omits the text before start, which is the user's own
 // data, and stops at a password that follows.
 func excerpt(value string, start int) string {
-	value = value[start:min(start+4*excerptMax, len(value))]
+	value = value[start:min(start+utf8.UTFMax*excerptMax, len(value))]
+	// Look for a secret's name before '=', ':' or the '>' of an XML tag, and cut off the value that follows.
 	for i := range len(value) {
 		if value[i] != '=' && value[i] != ':' && value[i] != '>' {
 			continue
 		}
 		key := strings.TrimRight(value[:i], `"' `)
 		key = key[strings.LastIndexAny(key, "&;,{<\"' ?\n")+1:]
+		// A key with a slash is a path such as /etc/passwd, or a closing XML tag, and not the name of a secret.
 		if isSecretName(key) && !strings.Contains(key, "/") {
 			value = value[:i+1] + "…"
 			break
@@ -53,27 +56,27 @@ func excerpt(value string, start int) string {
 	return sanitize(value, excerptMax)
 }
 
-// sanitize returns a copy of at most n printable characters of s. It masks digit runs as long as phone and identity
-// card numbers.
-func sanitize(s string, n int) string {
+// sanitize returns a copy of at most maxRunes printable characters of s. It masks runs of 11 or more digits, which may
+// be phone numbers or identity numbers.
+func sanitize(s string, maxRunes int) string {
 	var out []rune
-	digits := 0
+	digitRun := 0
 	for _, r := range s {
-		if len(out) == n {
+		if len(out) == maxRunes {
 			out = append(out, '…')
 			break
 		}
-		digits++
+		digitRun++
 		if r < '0' || r > '9' {
-			digits = 0
+			digitRun = 0
 		}
 		if r == unicode.ReplacementChar || !unicode.IsPrint(r) {
 			r = '·'
 		}
 		out = append(out, r)
-		if digits >= 11 {
+		if digitRun >= 11 {
 			// Keep the first three digits.
-			for i := len(out) - digits + 3; i < len(out); i++ {
+			for i := len(out) - digitRun + 3; i < len(out); i++ {
 				out[i] = '*'
 			}
 		}
@@ -98,7 +101,7 @@ var partNames = [...]text{
 	partFile:   {ZH: "上传文件", EN: "uploaded file"},
 }
 
-var layersInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
+var layerNamesInChinese = map[layer]string{layerOverlong: "超长 UTF-8", layerFullWidth: "全角字符", layerHex: "十六进制"}
 
 // explanation says where in the request the attack was found, which construct (Form) it used, and how it was encoded.
 func (f *finding) explanation(request string) text {
@@ -115,11 +118,12 @@ func (f *finding) explanation(request string) text {
 		ZH: fmt.Sprintf("%s：%s中发现：%s", request, where.ZH, f.Form.ZH),
 		EN: fmt.Sprintf("%s: %s has %s", request, where.EN, f.Form.EN),
 	}
+	// The layers are the encodings that were removed to reveal the attack.
 	if len(f.layers) > 0 {
 		var zh, en []string
 		for _, l := range f.layers {
-			name, has := layersInChinese[l]
-			if !has {
+			name, translated := layerNamesInChinese[l]
+			if !translated {
 				name = string(l)
 			}
 			zh = append(zh, name)
@@ -131,30 +135,34 @@ func (f *finding) explanation(request string) text {
 	return explanation
 }
 
-// newAlert builds the alert for a finding. It returns nil for a doubtful finding, one that harmless requests also
-// produce, unless the response confirms it. The caller adds where the attack was seen.
+// newAlert builds the alert for a finding. v is the outcome of the attack, as inferred from the response, and status is
+// the response's HTTP status, or 0 if no response was seen. The caller adds where the attack was seen.
+//
+// A finding is doubtful if harmless requests also produce it. For such a finding, newAlert returns nil unless the
+// response confirms the attack.
 func (f *finding) newAlert(at time.Time, request string, status int, v verdict) *alert.Alert {
 	if f.Doubtful && v.outcome != alert.OutcomeSucceeded {
 		return nil
 	}
-	d := &detections[f.Class]
-	level, stage := d.level, "access"
+	detection := &detections[f.Class]
+	level, stage := detection.level, "access"
+	// The attack's outcome adjusts the detection's level. An unknown outcome leaves it unchanged.
+	succeeded := v.outcome == alert.OutcomeSucceeded
 	switch {
 	case v.outcome == alert.OutcomeFailed:
 		level = alert.Medium
-	// An unknown outcome keeps the detection's level. The cases below raise it after a success.
-	case v.outcome != alert.OutcomeSucceeded:
-	case d.level == alert.High:
+	case succeeded && detection.level == alert.High:
 		level = alert.Critical
 		stage = "execution"
-	default:
+	case succeeded:
 		level = alert.High
 	}
 	explanation := f.explanation(request)
 	zh := []string{explanation.ZH}
 	en := []string{explanation.EN}
 	if f.excerpt != "" && f.Class != syntax.Smuggling {
-		zh, en = append(zh, "攻击内容："+f.excerpt), append(en, alert.PayloadPrefix+f.excerpt)
+		zh = append(zh, "攻击内容："+f.excerpt)
+		en = append(en, alert.PayloadPrefix+f.excerpt)
 	}
 	switch {
 	case status == 0:
@@ -174,18 +182,19 @@ func (f *finding) newAlert(at time.Time, request string, status int, v verdict) 
 		Last:     at,
 		Count:    1,
 		Detector: Name,
-		Rule:     d.id,
-		Msg:      d.title.EN,
+		Rule:     detection.id,
+		Msg:      detection.title.EN,
 		Class:    "Web Application Attack",
 		Action:   "allowed",
 		Grade:    level,
+		// Severity is Suricata's priority, in which 1 stands for both the critical and the high level.
 		Severity: max(1, int(level)-1),
 		Target:   alert.SideDestination,
 		Outcome:  v.outcome,
 		Status:   status,
 		Metadata: map[string][]string{
-			"title_zh":           {d.title.ZH},
-			"mitre_technique_id": slices.Clone(d.techniques),
+			"title_zh":           {detection.title.ZH},
+			"mitre_technique_id": slices.Clone(detection.techniques),
 			"attack_stage":       {stage},
 			"why":                en,
 			"why_zh":             zh,

@@ -6,8 +6,11 @@ import (
 	"fengsui/analyze/webattack/syntax"
 )
 
-// scanBody scans a body according to both its content and its declared type, because not all applications check the
-// type.
+// scanBody scans a request body for attacks. It goes by both the content and the declared type, because not all
+// applications check the type.
+//
+// Throughout this file, s.part is the part of the request being scanned, and s.name is the name of the parameter that
+// holds the current value. s.name is empty while the text belongs to no parameter, as when a name itself is scanned.
 func (s *scanner) scanBody(body, contentType string) {
 	s.part = partBody
 	s.name = ""
@@ -16,13 +19,15 @@ func (s *scanner) scanBody(body, contentType string) {
 	}
 	isForm := hasPrefixFold(contentType, "application/x-www-form-urlencoded")
 	switch {
+	// These encodings would look binary, but scanValue decodes them and scans the result.
 	case isUTF16(body) || strings.HasPrefix(body, gzipMagic):
 		s.scanValue(body)
-	case isBinary(body, 256):
+	case isBinary(body, binarySniffBytes):
 		s.scanBinary(body)
 		if isForm {
 			s.scanPairs(body)
 		}
+	// These calls scan the body if it is XML or JSON, and report whether it was.
 	case s.scanXMLBody(body) || s.scanDocument(body):
 		// A one-line document that is declared as a form may be parsed as a form too.
 		if isForm && strings.Contains(body, "&") && !strings.Contains(body, "\n") {
@@ -35,19 +40,23 @@ func (s *scanner) scanBody(body, contentType string) {
 	}
 }
 
+// binarySniffBytes is how many leading bytes decide whether content is binary.
+const binarySniffBytes = 256
+
+// looksLikeForm reports whether body begins with "name=" and has no white space inside.
 func looksLikeForm(body string) bool {
-	name, _, has := strings.Cut(body[:min(len(body), 64)], "=")
-	return has && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
+	name, _, hasEquals := strings.Cut(body[:min(len(body), 64)], "=")
+	return hasEquals && name != "" && isPlainName(name) && !strings.ContainsAny(strings.TrimSpace(body), " \n")
 }
 
-func trimStart(text string) string {
+func trimBOMAndSpace(text string) string {
 	return strings.TrimLeft(strings.TrimPrefix(text, "\xef\xbb\xbf"), " \t\r\n")
 }
 
 // scanDocument scans the values of a JSON or XML document, and reports whether text is such a document.
 func (s *scanner) scanDocument(text string) bool {
-	text = trimStart(text)
-	if len(text) < 4 || len(s.layers) >= layersMax {
+	text = trimBOMAndSpace(text)
+	if len(text) < 4 || len(s.layers) >= decodingDepthMax {
 		return false
 	}
 	switch text[0] {
@@ -62,21 +71,31 @@ func (s *scanner) scanDocument(text string) bool {
 
 // scanXMLBody is like scanDocument for a whole body, which counts as XML even without an XML declaration.
 func (s *scanner) scanXMLBody(body string) bool {
-	body = trimStart(body)
-	// Server-side script tags, such as "<%" and "<?php", do not begin XML.
-	return len(body) > 4 && body[0] == '<' && body[1] != '%' && (body[1] != '?' || strings.HasPrefix(body, "<?xml")) &&
-		s.scanContainer(layerXML, body, (*scanner).scanXML)
+	body = trimBOMAndSpace(body)
+	// XML begins with a tag, but not with a server-side script tag such as "<%" or "<?php".
+	if len(body) <= 4 || body[0] != '<' {
+		return false
+	}
+	isScriptTag := body[1] == '%' || (body[1] == '?' && !strings.HasPrefix(body, "<?xml"))
+	if isScriptTag {
+		return false
+	}
+	return s.scanContainer(layerXML, body, (*scanner).scanXML)
 }
 
-// scanContainer calls walk on a JSON or XML document with l added to the current layers, and then restores the
-// scanner's state. All values inside a secret parameter are secret too.
-func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string) bool) bool {
-	name, secret := s.name, s.secret
-	s.layers, s.secret = append(s.layers, l), secret || s.part != partFile && isSecretName(name)
+// scanContainer calls walk on a JSON or XML document, and then restores the scanner's state. During the walk,
+// containerLayer is added to s.layers, the stack of encodings and containers that enclose the current value. If the
+// document is the value of a secret parameter, such as a password, all values inside it are secret too.
+func (s *scanner) scanContainer(containerLayer layer, text string, walk func(*scanner, string) bool) bool {
+	name, secret := s.name, s.inSecret
+	s.layers = append(s.layers, containerLayer)
+	if !secret && s.part != partFile {
+		s.inSecret = isSecretName(name)
+	}
 	ok := walk(s, text)
 	s.layers = s.layers[:len(s.layers)-1]
 	s.name = name
-	s.secret = secret
+	s.inSecret = secret
 	return ok
 }
 
@@ -84,49 +103,53 @@ func (s *scanner) scanContainer(l layer, text string, walk func(*scanner, string
 // and truncated input, and reports whether text contained only such syntax.
 func (s *scanner) scanJSON(text string) bool {
 	// Decoded strings are pushed onto the arena, a stack of bytes, and popped when they have been scanned.
-	base := len(s.arena)
-	defer func() { s.arena = s.arena[:base] }()
+	initialArenaLen := len(s.arena)
+	defer func() { s.arena = s.arena[:initialArenaLen] }()
 	var lastPunct byte // the last punctuation character
-	for i := 0; i < len(text) && s.budget >= 0; i++ {
+	for i := 0; i < len(text) && s.budgetLeft >= 0; i++ {
 		switch c := text[i]; {
 		case c == '"' || c == '\'':
 			end := stringEnd(text, i)
-			raw := text[i+1 : end]
-			next := trimStart(text[min(end+1, len(text)):])
+			value := text[i+1 : end]
+			next := trimBOMAndSpace(text[min(end+1, len(text)):])
+			// Skip a short comment after the string.
 			if comment, isComment := strings.CutPrefix(next, "/*"); isComment {
 				_, after, _ := strings.Cut(comment[:min(len(comment), 256)], "*/")
-				next = trimStart(after)
+				next = trimBOMAndSpace(after)
 			}
 			// If anything but JSON punctuation follows the string, this is not JSON.
 			if next != "" && strings.IndexByte(":,]}/{[", next[0]) < 0 {
 				return false
 			}
-			mark := len(s.arena)
-			if strings.IndexByte(raw, '\\') >= 0 {
-				s.arena = decodeString(s.arena, raw)
-				raw = unsafeString(s.arena[mark:])
+			arenaLen := len(s.arena)
+			if strings.IndexByte(value, '\\') >= 0 {
+				s.arena = decodeString(s.arena, value)
+				value = unsafeString(s.arena[arenaLen:])
 			}
 			i = end
+			// A string before a colon is a key. It names the values that follow. The key itself is scanned only if it
+			// contains more than the characters of an ordinary name.
 			if strings.HasPrefix(next, ":") {
 				s.name = ""
-				if !isPlainName(raw) {
-					s.scanValue(raw)
+				if !isPlainName(value) {
+					s.scanValue(value)
 				}
-				s.name = raw // the decoded key stays on the arena
+				s.name = value // the decoded key stays on the arena
 				continue
 			}
 			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
 			// Jackson wrapper array.
-			if isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name); isTypeKeyValue ||
-				lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], raw) {
-				if h, found := s.checker.CheckTypeHint(raw, isTypeKeyValue); found {
-					s.recordHit(h, raw)
+			isTypeKeyValue := lastPunct == ':' && isTypeKey(s.name)
+			isWrapperClass := lastPunct == '[' && strings.HasPrefix(next, ",") && isJacksonWrapper(next[1:], value)
+			if isTypeKeyValue || isWrapperClass {
+				if h, found := s.checker.CheckTypeHint(value, isTypeKeyValue); found {
+					s.recordHit(h, value)
 				}
 			}
-			s.scanValue(raw)
-			s.arena = s.arena[:mark]
+			s.scanValue(value)
+			s.arena = s.arena[:arenaLen]
 		case c == '{' && lastPunct == '{' && !strings.HasPrefix(text[i+1:], `"`):
-			// a template, unless it is an object used as a key, which Fastjson accepts
+			// "{{" begins a template, not JSON. The exception is an object used as a key, which Fastjson accepts.
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			lastPunct = c
@@ -135,7 +158,7 @@ func (s *scanner) scanJSON(text string) bool {
 			if n < 0 {
 				return false
 			}
-			i += n + 3
+			i += n + 3 // the last byte of the comment
 		// Outside strings, only the characters of numbers, literals and bare keys may occur. MarksOf returns the
 		// classes of special characters in a text.
 		case c > ' ' && syntax.MarksOf(text[i:i+1])&^(syntax.Dot|syntax.Plus) != 0:
@@ -154,7 +177,9 @@ func stringEnd(text string, open int) int {
 			return len(text)
 		}
 		i += n
-		if before := text[open:i]; (len(before)-len(strings.TrimRight(before, `\`)))%2 == 0 {
+		before := text[open:i]
+		backslashes := len(before) - len(strings.TrimRight(before, `\`))
+		if backslashes%2 == 0 { // the quote is not escaped
 			return i
 		}
 	}
@@ -167,15 +192,20 @@ func isTypeKey(key string) bool {
 // isJacksonWrapper reports whether ["class", …] continues like Jackson's wrapper array: with the object, or with a URL
 // for its constructor.
 func isJacksonWrapper(rest, class string) bool {
-	rest = trimStart(rest)
-	return strings.HasPrefix(rest, "{") || strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
+	rest = trimBOMAndSpace(rest)
+	if strings.HasPrefix(rest, "{") {
+		return true
+	}
+	return strings.HasPrefix(rest, `"http`) && strings.HasSuffix(class, "Context")
 }
 
-// scanXML scans a document as a whole, and then its text nodes and attribute values.
+// scanXML scans a document as a whole, and then its text nodes and attribute values. It accepts any text, and so always
+// returns true.
 func (s *scanner) scanXML(text string) bool {
 	documentClasses := syntax.XXE.Set() | syntax.Deserialization.Set() | syntax.XSS.Set() | syntax.JNDI.Set()
+	// Check the whole document only for the attack classes above. syntax.Markup tells the checker to expect tags.
 	s.check(text, syntax.Markup, syntax.MarksOf(text), s.detector.enabled&documentClasses)
-	for text != "" && s.budget >= 0 {
+	for text != "" && s.budgetLeft >= 0 {
 		content, rest, _ := strings.Cut(text, "<")
 		s.scanXMLText(strings.TrimSpace(content))
 		if data, isCDATA := strings.CutPrefix(rest, "![CDATA["); isCDATA {
@@ -183,6 +213,7 @@ func (s *scanner) scanXML(text string) bool {
 			s.scanValue(data)
 			continue
 		}
+		// The tag's name becomes the parameter name of its attribute values and of the text that follows.
 		end := strings.IndexAny(rest, " \t\r\n>")
 		if end < 0 {
 			break
@@ -190,7 +221,7 @@ func (s *scanner) scanXML(text string) bool {
 		s.name = rest[:end]
 		text = rest[end:]
 		// Scan the quoted attribute values up to the end of the tag, except in declarations.
-		declaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
+		isDeclaration := strings.HasPrefix(rest, "!") || strings.HasPrefix(rest, "?")
 		for {
 			i := strings.IndexAny(text, `"'>`)
 			if i < 0 {
@@ -202,7 +233,7 @@ func (s *scanner) scanXML(text string) bool {
 				break
 			}
 			content, text, _ = strings.Cut(text, quote)
-			if !declaration {
+			if !isDeclaration {
 				s.scanXMLText(content)
 			}
 		}
@@ -211,18 +242,20 @@ func (s *scanner) scanXML(text string) bool {
 }
 
 func (s *scanner) scanXMLText(text string) {
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
 	if strings.IndexByte(text, '&') >= 0 {
 		s.arena = decodeEntities(s.arena, text)
-		text = unsafeString(s.arena[mark:])
+		text = unsafeString(s.arena[arenaLen:])
 	}
 	s.scanValue(text)
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 }
 
-// scanMultipart scans the fields and files of a form. It takes the boundary from the body, because servers differ in
-// how they read it from the header.
+// scanMultipart scans the fields and files of a form, and reports whether body is multipart. It takes the boundary from
+// the body, because servers differ in how they read it from the header.
 func (s *scanner) scanMultipart(body string) bool {
+	// Skip any preamble before the first boundary line. If there is no such line, Index returns -1 and body stays
+	// unchanged.
 	if !strings.HasPrefix(body, "--") {
 		body = body[strings.Index(body, "\n--")+1:]
 	}
@@ -231,19 +264,26 @@ func (s *scanner) scanMultipart(body string) bool {
 	if len(boundary) < 3 || len(boundary) > 300 || !strings.HasPrefix(boundary, "--") {
 		return false
 	}
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
+	// Parts are separated by a newline and the boundary. Build that string on the arena to avoid an allocation.
 	s.arena = append(append(s.arena, '\n'), boundary...)
-	for separator := unsafeString(s.arena[mark:]); rest != "" && s.spendBudget(""); {
-		var content, name, file string
+	separator := unsafeString(s.arena[arenaLen:])
+	for rest != "" {
+		if !s.spendBudget("") { // each part has a fixed cost, even if it is empty
+			break
+		}
+		var content, name, fileName string
 		content, rest, _ = strings.Cut(rest, separator)
+		// Skip the remainder of the boundary line.
 		_, rest, _ = strings.Cut(rest, "\n")
+		// Read the part's headers, up to the empty line.
 		for content != "" {
 			var line string
 			line, content, _ = strings.Cut(content, "\n")
 			if line == "" || line == "\r" {
 				break
 			}
-			name, file = parseDisposition(line, name, file)
+			name, fileName = parseDisposition(line, name, fileName)
 		}
 		content = strings.TrimSuffix(content, "\r")
 		s.part = partBody
@@ -252,25 +292,25 @@ func (s *scanner) scanMultipart(body string) bool {
 			s.scanValue(name)
 		}
 		s.name = name
-		if file != "" {
-			s.scanFile(file, content)
-		} else if isBinary(content, 256) {
+		if fileName != "" {
+			s.scanFile(fileName, content)
+		} else if isBinary(content, binarySniffBytes) {
 			s.scanBinary(content)
 		} else {
 			s.scanValue(content)
 		}
 	}
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 	return true
 }
 
 // parseDisposition updates the field name and file name from one header line of a part. If a name is given more than
 // once, the last one wins, as in PHP.
-func parseDisposition(line, name, file string) (string, string) {
+func parseDisposition(line, name, fileName string) (string, string) {
 	for {
-		key, rest, has := strings.Cut(line, "=")
-		if !has {
-			return name, file
+		key, rest, hasEquals := strings.Cut(line, "=")
+		if !hasEquals {
+			return name, fileName
 		}
 		terminator := ";"
 		rest = strings.TrimLeft(rest, " \t")
@@ -281,53 +321,69 @@ func parseDisposition(line, name, file string) (string, string) {
 		var value string
 		rest = strings.TrimSuffix(rest, "\r")
 		value, line, _ = strings.Cut(rest, terminator)
-		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' { // a quote inside the name
+		// More text follows the quote directly, so the quote was part of the value. Take the rest of the line.
+		if terminator != ";" && line != "" && line[0] != ';' && line[0] != ' ' {
 			value = strings.TrimSuffix(rest, terminator)
 			line = ""
 		}
+		// The key is the text between the last ";" or ":" and the equals sign.
 		key = strings.TrimSpace(key[strings.LastIndexAny(key, ";:")+1:])
 		switch {
 		case strings.EqualFold(key, "name"):
 			name = value
 		case hasPrefixFold(key, "filename"):
-			file = value
+			fileName = value
 		}
 	}
 }
 
 // scanFile scans an uploaded file and its name.
 func (s *scanner) scanFile(name, content string) {
-	if !s.spendBudget(content[:len(content)/8]) { // cheaper, as most of a file is only searched for a few bytes
+	// Charge only an eighth of the size to the request's scan budget, because most of a file is merely searched, not
+	// parsed.
+	if !s.spendBudget(content[:len(content)/8]) {
 		return
 	}
 	s.part = partFile
 	s.name = name
 	// Look for ".." as a whole path element.
-	if i := max(strings.Index(name, "../"),
-		strings.Index(name, `..\`)); i == 0 || i > 0 && (name[i-1] == '/' || name[i-1] == '\\') {
+	i := max(strings.Index(name, "../"), strings.Index(name, `..\`))
+	followsSeparator := i > 0 && (name[i-1] == '/' || name[i-1] == '\\')
+	if i == 0 || followsSeparator {
 		s.recordHit(syntax.Hit{Class: syntax.Traversal, Form: formUploadTraversal}, name)
 	}
 	s.scanValue(name)
 	s.scanUpload(name, content)
+	// Check the upload again under its percent-decoded name.
 	if strings.Contains(name, "%") {
 		s.decodeLayer(layerURL, decodePath, name, func(s *scanner, name string) { s.scanUpload(name, content) })
 	}
-	switch start := trimStart(content); {
+	// Serialized objects and XML files are also checked for the attacks that target their parsers.
+	switch start := trimBOMAndSpace(content); {
 	case syntax.IsSerializedObject(content):
 		s.scanBinary(content)
-	case strings.HasPrefix(start, "<?xml") || strings.HasPrefix(start, "<svg") ||
+	case strings.HasPrefix(start, "<?xml"),
+		strings.HasPrefix(start, "<svg"),
 		strings.HasPrefix(start, "<!DOCTYPE") && !hasPrefixFold(start, "<!DOCTYPE html"):
 		s.check(start, syntax.Markup, syntax.MarksOf(start),
 			s.detector.enabled&(syntax.XXE.Set()|syntax.XSS.Set()|syntax.Deserialization.Set()))
 	}
 }
 
-// scanUpload scans content that the server is asked to store under the given name. Outside a multipart file, a hit at
-// offset 0 (h.At) counts only if the content begins with a server-side script tag.
+// scanUpload scans content that the server is asked to store under the given name: a multipart file, or the body of a
+// PUT request. A hit in a multipart file always counts. A hit in a PUT body counts only if the content has a
+// server-side script tag.
 func (s *scanner) scanUpload(name, content string) {
-	if h, found := s.checker.File(name, content); found &&
-		(s.part == partFile || h.At > 0 || strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
-			strings.HasPrefix(content, "<jsp")) {
+	h, found := s.checker.File(name, content)
+	if !found {
+		return
+	}
+	// h.At is the offset of the script tag. It is also 0 if there is no tag, so offset 0 needs its own check.
+	beginsWithScriptTag := strings.HasPrefix(content, "<%") || strings.HasPrefix(content, "<?p") ||
+		strings.HasPrefix(content, "<jsp")
+	hasScriptTag := h.At > 0 || beginsWithScriptTag
+	isMultipartFile := s.part == partFile
+	if isMultipartFile || hasScriptTag {
 		part := s.part
 		s.part = partFile
 		s.name = name

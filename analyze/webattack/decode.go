@@ -21,16 +21,28 @@ import (
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 lowers the case of a letter, and an
-// unsigned comparison such as c-'0' < 10 tests both ends of a range.
+// hexValue returns the value of a hexadecimal digit, or -1. Here and below, c|0x20 converts an ASCII letter to lower
+// case.
 func hexValue(c byte) int {
-	switch {
-	case c-'0' < 10:
+	switch lower := c | 0x20; {
+	case '0' <= c && c <= '9':
 		return int(c - '0')
-	case c|0x20-'a' < 6:
-		return int(c|0x20-'a') + 10
+	case 'a' <= lower && lower <= 'f':
+		return int(lower-'a') + 10
 	}
 	return -1
+}
+
+func isASCIILetter(c byte) bool {
+	lower := c | 0x20
+	return 'a' <= lower && lower <= 'z'
+}
+
+func isOctalDigit(c byte) bool { return '0' <= c && c <= '7' }
+
+// hasOctalEscape reports whether the three bytes at s[i:] are the octal code of an ASCII character, 000 to 177.
+func hasOctalEscape(s string, i int) bool {
+	return i+2 < len(s) && (s[i] == '0' || s[i] == '1') && isOctalDigit(s[i+1]) && isOctalDigit(s[i+2])
 }
 
 // parseHex parses the n hexadecimal digits at s[i:]. It returns -1 if they are missing or invalid.
@@ -52,12 +64,12 @@ func parseHex(s string, i, n int) rune {
 func decodePath(dst []byte, s string) []byte { return decodePercent(dst, s, '+') }
 func decodeForm(dst []byte, s string) []byte { return decodePercent(dst, s, ' ') }
 
-// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plus.
-func decodePercent(dst []byte, s string, plus byte) []byte {
+// decodePercent decodes %XX and %uXXXX escapes, and replaces each '+' with plusReplacement.
+func decodePercent(dst []byte, s string, plusReplacement byte) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		if c == '+' {
-			c = plus
+			c = plusReplacement
 		} else if c == '%' {
 			if r := parseHex(s, i+1, 2); r >= 0 {
 				c = byte(r)
@@ -77,7 +89,8 @@ func decodePercent(dst []byte, s string, plus byte) []byte {
 func dropPercent(dst []byte, s string) []byte {
 	for i := range len(s) {
 		// Keep every byte except a percent sign between two letters.
-		if s[i] != '%' || i == 0 || i+1 == len(s) || s[i-1]|0x20-'a' >= 26 || s[i+1]|0x20-'a' >= 26 {
+		insideWord := s[i] == '%' && i > 0 && i+1 < len(s) && isASCIILetter(s[i-1]) && isASCIILetter(s[i+1])
+		if !insideWord {
 			dst = append(dst, s[i])
 		}
 	}
@@ -106,10 +119,11 @@ func unescape(dst []byte, s string, isJSON bool) []byte {
 		} else if r = parseHex(s, i+2, 2); next == 'x' && r >= 0 {
 			dst = append(dst, byte(r))
 			i = i + 3
-		} else if !isJSON && next-'0' < 2 && i+3 < len(s) && s[i+2]-'0' < 8 && s[i+3]-'0' < 8 {
+		} else if !isJSON && hasOctalEscape(s, i+1) {
 			dst = append(dst, (next-'0')<<6|(s[i+2]-'0')<<3|(s[i+3]-'0'))
 			i = i + 3
 		} else if k := strings.IndexByte(`nrtbf"'\/`, next); isJSON && k >= 0 {
+			// This string holds the decoded characters, in the order of the escape letters above.
 			dst = append(dst, "\n\r\t\b\f\"'\\/"[k])
 			i = i + 1
 		} else {
@@ -125,6 +139,8 @@ var entities = map[string]byte{
 	"equals": '=', "grave": '`', "semi": ';', "period": '.', "dollar": '$', "lbrace": '{', "rbrace": '}', "num": '#',
 }
 
+// lookupEntity returns the character of a named reference. The reference counts only if it was terminated by a
+// semicolon.
 func lookupEntity(name string, terminated bool) (c byte, known bool) {
 	if terminated {
 		c, known = entities[strings.ToLower(name)]
@@ -140,7 +156,8 @@ func decodeEntities(dst []byte, s string) []byte {
 			continue
 		}
 		if s[i+1] != '#' {
-			name, _, terminated := strings.Cut(s[i+1:min(i+9, len(s))], ";")
+			const longestEntity = len("&newline;")
+			name, _, terminated := strings.Cut(s[i+1:min(i+longestEntity, len(s))], ";")
 			if c, known := lookupEntity(name, terminated); known {
 				dst = append(dst, c)
 				i = i + len(name) + 1
@@ -149,15 +166,20 @@ func decodeEntities(dst []byte, s string) []byte {
 			}
 			continue
 		}
-		from, base := i+2, 10
-		if s[from]|0x20 == 'x' {
-			from, base = from+1, 16
+		// A numeric reference is "&#" with decimal digits or "&#x" with hexadecimal ones. Its semicolon is optional.
+		digitsStart, base := i+2, 10
+		if s[digitsStart]|0x20 == 'x' {
+			digitsStart, base = digitsStart+1, 16
 		}
-		end, r := from, 0
-		for ; end < len(s) && hexValue(s[end]) >= 0 && hexValue(s[end]) < base && r <= utf8.MaxRune; end++ {
-			r = r*base + hexValue(s[end])
+		end, r := digitsStart, 0
+		for ; end < len(s) && r <= utf8.MaxRune; end++ {
+			digit := hexValue(s[end])
+			if digit < 0 || digit >= base {
+				break
+			}
+			r = r*base + digit
 		}
-		if end == from {
+		if end == digitsStart {
 			dst = append(dst, '&')
 			continue
 		}
@@ -175,7 +197,8 @@ func decodeOverlong(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i++ {
 		c := s[i]
 		switch {
-		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81.
+		// ASCII in two bytes begins with C0 or C1, and in three bytes with E0 80 or E0 81. The lowest bit of that
+		// prefix is bit 6 of the character, and the last byte holds the other six bits.
 		case c&0xfe == 0xc0 && i+1 < len(s):
 			c = c<<6&0x40 | s[i+1]&0x3f
 			i = i + 1
@@ -195,7 +218,7 @@ func decodeFullWidth(dst []byte, s string) []byte {
 	for _, r := range s {
 		switch {
 		case r >= 0xff01 && r <= 0xff5e:
-			r -= 0xfee0
+			r -= 0xff01 - '!' // the full-width forms have the same order as ASCII
 		case r == '∕' || r == '⁄':
 			r = '/'
 		case r == '∖':
@@ -213,6 +236,7 @@ func decodeFullWidth(dst []byte, s string) []byte {
 // gbkDecoder decodes GBK, in which the second byte of a character can look like \, | or `.
 type gbkDecoder struct{ decoder transform.Transformer }
 
+// decode converts s to UTF-8, which takes at most three bytes for each input byte. It copies invalid GBK unchanged.
 func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	if g.decoder == nil {
 		g.decoder = simplifiedchinese.GBK.NewDecoder()
@@ -226,6 +250,7 @@ func (g *gbkDecoder) decode(dst []byte, s string) []byte {
 	return dst[:len(dst)+n]
 }
 
+// isUTF16 reports whether s begins with a UTF-16 byte order mark, or with "<?" in UTF-16.
 func isUTF16(s string) bool {
 	return strings.HasPrefix(s, "\xff\xfe") || strings.HasPrefix(s, "\xfe\xff") || strings.HasPrefix(s, "<\x00?\x00") ||
 		strings.HasPrefix(s, "\x00<\x00?")
@@ -234,12 +259,13 @@ func isUTF16(s string) bool {
 // decodeUTF16 converts UTF-16 to UTF-8, dropping byte order marks and surrogates. The first byte of s gives the byte
 // order.
 func decodeUTF16(dst []byte, s string) []byte {
-	highByte := 1
+	highByteOffset := 1
+	// Big-endian text begins with the byte order mark FE FF, or with the zero byte of an ASCII character.
 	if s[0] == 0xfe || s[0] == 0 {
-		highByte = 0
+		highByteOffset = 0
 	}
 	for i := 0; i+1 < len(s); i += 2 {
-		if r := rune(s[i+highByte])<<8 | rune(s[i+1-highByte]); r != 0xfeff && !utf16.IsSurrogate(r) {
+		if r := rune(s[i+highByteOffset])<<8 | rune(s[i+1-highByteOffset]); r != 0xfeff && !utf16.IsSurrogate(r) {
 			dst = utf8.AppendRune(dst, r)
 		}
 	}
@@ -263,10 +289,11 @@ func isObjectOrGzip(b []byte) bool {
 	return syntax.IsSerializedObject(unsafeString(b)) || strings.HasPrefix(unsafeString(b), gzipMagic)
 }
 
-// isBinary reports whether the first n bytes of s include a control byte.
+// isBinary reports whether the first n bytes of s include a control byte other than white space and ESC.
 func isBinary(s string, n int) bool {
 	for i := range min(n, len(s)) {
-		if c := s[i]; c < '\t' || c > '\r' && c < ' ' && c != 0x1b {
+		const esc = 0x1b
+		if c := s[i]; c < '\t' || ('\r' < c && c < ' ' && c != esc) {
 			return true
 		}
 	}
@@ -275,9 +302,9 @@ func isBinary(s string, n int) bool {
 
 // looksLikeText reports whether the first decoded bytes of a token are text. Most tokens are random and fail this test.
 func looksLikeText(b []byte) bool {
-	for len(b) > 3 {
+	for len(b) >= utf8.UTFMax { // the last bytes may be an incomplete character
 		r, n := utf8.DecodeRune(b)
-		if r == utf8.RuneError || r < '\t' || r > '\r' && r < ' ' {
+		if r == utf8.RuneError || r < '\t' || ('\r' < r && r < ' ') {
 			return false
 		}
 		b = b[n:]
@@ -301,8 +328,9 @@ func decodeBase64(dst []byte, s string) []byte {
 			}
 			return dst[:begin]
 		}
-		bits = bits<<6&0xffff | int(v)
-		bitCount = bitCount + 6
+		// Each character adds six bits. A byte is emitted whenever eight have accumulated.
+		bits = (bits<<6)&0xffff | int(v)
+		bitCount += 6
 		if bitCount >= 8 {
 			bitCount -= 8
 			dst = append(dst, byte(bits>>bitCount))
@@ -321,13 +349,18 @@ func decodeHex(dst []byte, s string) []byte {
 	for i := 0; i < len(s); i += 2 {
 		r := parseHex(s, i, 2)
 		dst = append(dst, byte(r))
-		if r < 0 || len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
+		if r < 0 {
+			return dst[:begin]
+		}
+		if len(dst)-begin == sniffLen && !looksLikeText(dst[begin:]) && !isObjectOrGzip(dst[begin:]) {
 			return dst[:begin]
 		}
 	}
 	return discardUnlessTextOrObject(dst, begin)
 }
 
+// discardUnlessTextOrObject removes the decoded bytes, dst[begin:], unless they are valid UTF-8, a serialized object or
+// gzip data.
 func discardUnlessTextOrObject(dst []byte, begin int) []byte {
 	if b := dst[begin:]; !isObjectOrGzip(b) && !utf8.Valid(b) {
 		return dst[:begin]

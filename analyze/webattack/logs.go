@@ -19,7 +19,8 @@ type logEvaluator struct {
 	emit func(*alert.Alert)
 }
 
-// NewJudge returns an evaluator for logged requests. It implements engine.EventDetector.
+// NewJudge implements engine.EventDetector. It returns an evaluator that scans logged requests for attacks and passes
+// its alerts to emit.
 func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 	return &logEvaluator{scanner: newScanner(d), emit: emit}
 }
@@ -59,7 +60,9 @@ func (l *logEvaluator) Event(e *event.Event) {
 	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
 		l.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
 	}
+	// The arena is the buffer that holds the decoded fields. They have all been scanned, so it can be reused.
 	l.arena = l.arena[:0]
+	// end returns the attacks that were found. The response's status then shows whether each may have succeeded.
 	for _, f := range l.end() {
 		status := intField(e, event.HTTPResponseStatusCode)
 		v := f.evaluateResponse(&response{status: status})
@@ -99,14 +102,15 @@ func endpoint(e *event.Event, ip, port event.Name) netip.AddrPort {
 // server's address, so the server is also identified by name.
 func setEventContext(a *alert.Alert, e *event.Event) {
 	a.AppProto = "http"
-	a.Src, a.Dst = endpoint(e, event.SourceIP, event.SourcePort),
-		endpoint(e, event.DestinationIP, event.DestinationPort)
+	a.Src = endpoint(e, event.SourceIP, event.SourcePort)
+	a.Dst = endpoint(e, event.DestinationIP, event.DestinationPort)
+	const maxDomainLength = 253
 	// In the log of an observing device, such as a firewall, the host name is not that of the web server.
-	if host := cmp.Or(e.Text(event.HostName),
-		e.Text(event.HostHostname)); host != "" && e.Find(event.ObserverVendor) == nil {
-		a.Entity = "host:" + sanitize(host, 253)
+	hostName := cmp.Or(e.Text(event.HostName), e.Text(event.HostHostname))
+	if hostName != "" && e.Find(event.ObserverVendor) == nil {
+		a.Entity = "host:" + sanitize(hostName, maxDomainLength)
 	} else if domain := e.Text(event.URLDomain); domain != "" {
-		a.Entity = "domain:" + sanitize(domain, 253)
+		a.Entity = "domain:" + sanitize(domain, maxDomainLength)
 	}
 	if e.Sequence != 0 {
 		a.Events = []uint64{e.Sequence}

@@ -15,12 +15,15 @@ type verdict struct {
 }
 
 const (
+	// These are bit sets of the attack classes that can make a server run a command, and of those that can make it
+	// reveal a file.
 	executionClasses = 1<<syntax.Command | 1<<syntax.Expression | 1<<syntax.Code | 1<<syntax.Deserialization |
 		1<<syntax.JNDI | 1<<syntax.Upload | 1<<syntax.Traversal
 	fileReadClasses = executionClasses | 1<<syntax.XXE | 1<<syntax.SQL
 )
 
-// successProofs lists the strings in a response that show that an attack has succeeded.
+// successProofs lists the strings in a response that show that an attack has succeeded. Each entry has the attack
+// classes to which it applies, the reason that the alert gives, and the strings.
 var successProofs = [...]struct {
 	classes syntax.Set
 	reason  text
@@ -100,8 +103,10 @@ type response struct {
 	latency  time.Duration // from the request to the first byte of the response
 }
 
-// evaluateResponse derives the outcome of the finding from the response.
+// evaluateResponse derives the outcome of the finding from the response. A doubtful finding (f.Doubtful) is one that
+// harmless requests also produce.
 func (f *finding) evaluateResponse(r *response) verdict {
+	// Ignore proofs that the request itself contains, because the response may merely echo them.
 	if set := findProofs(r.body, f.Class) &^ f.proofsInRequest; set != 0 {
 		for i := range successProofs {
 			if set&(1<<i) != 0 {
@@ -110,26 +115,25 @@ func (f *finding) evaluateResponse(r *response) verdict {
 		}
 	}
 	refused := isRefusalStatus(r.status, f.Class)
+	const minProvingDelay = 2 * time.Second
+	delayedAsRequested := f.Delay >= minProvingDelay && r.latency >= f.Delay-maxAckDelay
 	switch {
 	case f.Class == syntax.XSS:
-		// f.Expect is the text that a successful attack puts in the response. For XSS, an HTML page must repeat it with
-		// its opening bracket or quote unescaped.
-		if i := strings.Index(r.body, f.Expect); r.html && !f.Doubtful && len(f.Expect) >= 10 &&
-			strings.ContainsAny(f.Expect[:3], `<"'`) && i >= 0 && !strings.HasSuffix(r.body[:i], `\`) {
+		// f.Expect is the text that a successful attack puts in the response. For XSS, it is the script itself.
+		if r.html && !f.Doubtful && repeatsUnescaped(r.body, f.Expect) {
 			return verdict{
 				alert.OutcomeSucceeded, text{ZH: "响应的网页中原样带有该脚本", EN: "the page repeats the script unescaped"},
 			}
 		}
-	// A short result could occur by chance, so it counts only as a whole number in a small, complete response.
-	case len(f.Expect) >= 5 && strings.Contains(r.body, f.Expect),
-		f.Expect != "" && r.complete && len(r.body) < 200 && !refused && containsNumber(r.body, f.Expect):
+	// For the other classes, it is the result of the injected expression or query.
+	case r.containsResult(f.Expect, refused):
 		return verdict{
 			alert.OutcomeSucceeded,
 			text{ZH: "响应中有注入内容的运算结果", EN: "the response holds the result of what was injected"},
 		}
 	// The payload asked the server to wait for f.Delay, and the response took that long. A delay does not confirm a
-	// doubtful finding, one that harmless requests also produce.
-	case f.Delay >= 2*time.Second && r.latency >= f.Delay-maxAckDelay && !refused && !f.Doubtful:
+	// doubtful finding.
+	case delayedAsRequested && !refused && !f.Doubtful:
 		return verdict{
 			alert.OutcomeSucceeded,
 			text{ZH: "响应按注入的时长延迟", EN: "the response was delayed as long as the request asked"},
@@ -138,10 +142,35 @@ func (f *finding) evaluateResponse(r *response) verdict {
 	switch {
 	case refused:
 		return verdict{alert.OutcomeFailed, text{ZH: "请求被拒绝", EN: "the request was refused"}}
+	// Only a complete body of less than 8 KiB can count as a block page.
 	case r.complete && len(r.body) < 8<<10 && containsAny(r.body, blockPageMarkers):
 		return verdict{alert.OutcomeFailed, text{ZH: "响应是防火墙的拦截页面", EN: "the response is a firewall's block page"}}
 	}
 	return verdict{outcome: alert.OutcomeAttempt}
+}
+
+// repeatsUnescaped reports whether page repeats script with its opening bracket or quote unescaped. A very short
+// script, or one without such a character among its first three, proves nothing.
+func repeatsUnescaped(page, script string) bool {
+	const minScriptBytes = 10
+	if len(script) < minScriptBytes || !strings.ContainsAny(script[:3], `<"'`) {
+		return false
+	}
+	i := strings.Index(page, script)
+	return i >= 0 && !strings.HasSuffix(page[:i], `\`)
+}
+
+// containsResult reports whether the body contains the expected result of an injection. A short result could occur by
+// chance, so it counts only as a whole number in a small, complete response to a request that was not refused.
+func (r *response) containsResult(result string, refused bool) bool {
+	const minDistinctiveBytes, smallBodyBytes = 5, 200
+	if len(result) >= minDistinctiveBytes && strings.Contains(r.body, result) {
+		return true
+	}
+	if result == "" || refused {
+		return false
+	}
+	return r.complete && len(r.body) < smallBodyBytes && containsNumber(r.body, result)
 }
 
 func containsNumber(body, number string) bool {
@@ -153,9 +182,10 @@ func containsNumber(body, number string) bool {
 	return false
 }
 
-// isRefusalStatus reports whether an HTTP status shows that an attack failed. A JNDI lookup runs when the request is
-// logged, and a serialized object when it is read, so these attacks may have succeeded even if the application answers
-// "not found" or "bad request".
+// isRefusalStatus reports whether an HTTP status shows that an attack failed. Some attacks take effect before the
+// application rejects the request. A JNDI lookup runs when the request is logged, so it may succeed despite "not found"
+// or "bad request". A serialized object or an XML entity takes effect when the body is parsed, so it may succeed
+// despite "bad request" or "unauthorized".
 func isRefusalStatus(status int, class syntax.Class) bool {
 	switch status {
 	case 403, 406, 412, 413, 414, 418, 429, 431, 444, 451, 501:

@@ -22,12 +22,18 @@ var (
 	formDisguisedCoding = syntax.Form{EN: "a disguised Transfer-Encoding", ZH: "变形的 Transfer-Encoding"}
 )
 
-// scanRequest scans all parts of a request from captured traffic.
+// scanRequest scans all parts of a request from captured traffic. During the scan, s.part and s.name say where the
+// current value comes from. s.budgetLeft is the amount of text that may still be scanned, and scanning stops once it is
+// negative.
+//
+// The methods in this file build on three others. check tests a text for the given classes of attack. scanValue tests a
+// text as it is, and then in its decoded forms. decodeLayer decodes a text once and, if that changes it, passes the
+// result to a callback and returns true.
 func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
 	s.scanTarget(unsafeString(r.RawURI))
-	var contentType, coding []byte
+	var contentType, transferEncoding []byte
 	for i := range r.Headers {
 		name := unsafeString(r.Headers[i].Name)
 		value := r.Headers[i].Value
@@ -35,17 +41,18 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 		case strings.EqualFold(name, "content-type"):
 			contentType = value
 		case strings.EqualFold(name, "transfer-encoding"):
-			coding = value
+			transferEncoding = value
 		}
 		s.scanHeader(name, unsafeString(value))
 	}
-	if coding != nil || len(t.Anomalies) > 0 {
-		s.checkFraming(t, unsafeString(coding))
+	if transferEncoding != nil || len(t.Anomalies) > 0 {
+		s.checkFraming(t, unsafeString(transferEncoding))
 	}
 	if body := unsafeString(r.Body.Data); body != "" {
 		s.scanBody(body, unsafeString(contentType))
 		if string(r.Method) == "PUT" {
 			path, _, _ := bytes.Cut(r.URI, []byte{'?'})
+			// A PUT request uploads its body as a file, whose name is the path.
 			s.scanUpload(strings.TrimRight(unsafeString(path), "/"), body)
 		}
 		if r.Body.Truncated && hasPrefixFold(unsafeString(contentType), "multipart/") {
@@ -65,27 +72,34 @@ func hasPrefixFold(s, prefix string) bool {
 func (s *scanner) scanTarget(uri string) {
 	path, query, _ := strings.Cut(uri, "?")
 	// Strip the scheme and host from an absolute URL.
-	if scheme := strings.Index(path, "://"); scheme > 0 && scheme < 6 && path[0] != '/' {
-		path = path[scheme+3:]
+	if schemeLen := strings.Index(path, "://"); schemeLen > 0 && schemeLen <= len("https") && path[0] != '/' {
+		path = path[schemeLen+len("://"):]
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part = partPath
 	s.name = ""
 	// Skip ordinary paths: those with no special characters but slashes and dots, and no sign of a traversal or a
 	// sensitive directory. MarksOf returns the classes of special characters in a text.
-	if marks := syntax.MarksOf(path); marks&^(syntax.Slash|syntax.Dot) != 0 || strings.Contains(path, "/.") ||
-		strings.Contains(path, "../") || strings.Contains(path, "etc/") || strings.Contains(path, "-INF") {
+	hasSpecialChars := syntax.MarksOf(path)&^(syntax.Slash|syntax.Dot) != 0
+	if hasSpecialChars || mayLeaveWebRoot(path) {
 		s.scanPath(path)
 	}
 	s.part = partQuery
 	s.scanPairs(query)
 }
 
+// mayLeaveWebRoot reports whether a path hints at a traversal, a hidden file, or a directory such as /etc or WEB-INF.
+func mayLeaveWebRoot(path string) bool {
+	return strings.Contains(path, "/.") || strings.Contains(path, "../") ||
+		strings.Contains(path, "etc/") || strings.Contains(path, "-INF")
+}
+
 func (s *scanner) scanPath(path string) {
 	s.scanValue(path)
-	// Routes can take parameters from the path, as in "/item/1 and 1=1".
-	if special := strings.IndexAny(path, "%( +"); special > 0 {
-		if rest := path[strings.LastIndexByte(path[:special], '/')+1:]; len(rest) < len(path) {
+	// Routes can take parameters from the path, as in "/item/1 and 1=1". Scan the rest of the path as a value of its
+	// own, from the first segment that has a special character.
+	if firstSpecial := strings.IndexAny(path, "%( +"); firstSpecial > 0 {
+		if rest := path[strings.LastIndexByte(path[:firstSpecial], '/')+1:]; len(rest) < len(path) {
 			s.scanURLEncoded(strings.TrimSuffix(rest, "/"))
 		}
 	}
@@ -99,25 +113,29 @@ func (s *scanner) scanPath(path string) {
 	}
 }
 
-// scanPairs scans a list of the form name=value&….
+// scanPairs scans a list of the form name=value&…. Each value is scanned by itself. A pair without a value or with an
+// unusual name is also scanned as a whole, because the attack may be in the name.
 func (s *scanner) scanPairs(list string) {
-	for list != "" && s.budget >= 0 {
+	for list != "" && s.budgetLeft >= 0 {
 		var pair string
 		pair, list, _ = strings.Cut(list, "&")
-		name, value, has := strings.Cut(pair, "=")
+		name, value, hasValue := strings.Cut(pair, "=")
 		s.name = ""
-		if !has || !isPlainName(name) {
-			s.secret = isSecretName(name)
+		if !hasValue || !isPlainName(name) {
+			// The whole pair is scanned without a parameter name, so s.inSecret records whether it holds a secret, such
+			// as a password.
+			s.inSecret = isSecretName(name)
 			s.scanURLEncoded(pair)
-			// PHP uses the bracketed part as an array key, which frameworks put into queries
-			if open := strings.LastIndexByte(name, '['); open >= 0 {
-				s.scanURLEncoded(strings.TrimSuffix(name[open+1:], "]"))
-			} else if open = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); open >= 0 {
-				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[open+3:], "%5D"), "%5d"))
+			// In "name[key]", PHP uses the bracketed part as an array key, which frameworks put into queries. Scan it
+			// by itself, whether or not the brackets are percent-encoded.
+			if bracket := strings.LastIndexByte(name, '['); bracket >= 0 {
+				s.scanURLEncoded(strings.TrimSuffix(name[bracket+1:], "]"))
+			} else if bracket = max(strings.LastIndex(name, "%5B"), strings.LastIndex(name, "%5b")); bracket >= 0 {
+				s.scanURLEncoded(strings.TrimSuffix(strings.TrimSuffix(name[bracket+3:], "%5D"), "%5d"))
 			}
-			s.secret = false
+			s.inSecret = false
 		}
-		if has {
+		if hasValue {
 			s.name = name
 			s.scanURLEncoded(value)
 		}
@@ -130,14 +148,20 @@ func isPlainName(name string) bool {
 	for {
 		i := strings.IndexByte(name, '%')
 		if i < 0 {
-			// Other is punctuation that no check needs, and High is any non-ASCII byte.
-			return syntax.MarksOf(name)&^(syntax.Dot|syntax.Other|syntax.High|syntax.Colon) == 0 &&
-				// These substrings occur in attacks on class loaders and in prototype pollution.
-				!strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
+			// A plain name may have dots, colons, non-ASCII bytes (High), and punctuation that no attack check needs
+			// (Other).
+			const allowedMarks = syntax.Dot | syntax.Other | syntax.High | syntax.Colon
+			if syntax.MarksOf(name)&^allowedMarks != 0 {
+				return false
+			}
+			// These substrings occur in attacks on class loaders and in prototype pollution.
+			return !strings.Contains(name, "Loader") && !strings.Contains(name, "proto")
 		}
-		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded.
-		if c := parseHex(name, i+1, 2); !isPlainName(name[:i]) ||
-			c != '[' && c != ']' && c != '$' && c != ':' && c < 0x80 {
+		// Only brackets, '$', ':' and non-ASCII bytes may be percent-encoded. The text before the escape has no '%', so
+		// the recursive call checks it with the test above. The loop then continues after the escape.
+		c := parseHex(name, i+1, 2)
+		mayBeEncoded := c == '[' || c == ']' || c == '$' || c == ':' || c >= 0x80
+		if !isPlainName(name[:i]) || !mayBeEncoded {
 			return false
 		}
 		name = name[i+3:]
@@ -146,14 +170,15 @@ func isPlainName(name string) bool {
 
 // scanURLEncoded scans a value that every server URL-decodes once.
 func (s *scanner) scanURLEncoded(text string) {
-	if strings.IndexByte(text, '%') < 0 && strings.IndexByte(text, '+') < 0 ||
-		!s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
-		s.scanValue(text)
+	hasEscapes := strings.IndexByte(text, '%') >= 0 || strings.IndexByte(text, '+') >= 0
+	if hasEscapes && s.decodeLayer(layerURL, decodeForm, text, (*scanner).scanValue) {
+		return // the decoded text has been scanned
 	}
+	s.scanValue(text)
 }
 
 func (s *scanner) scanHeader(name, value string) {
-	// HTTP/2's :path header has already been scanned as the request's target.
+	// Skip very short values. Also skip HTTP/2's :path header, which has already been scanned as the request's target.
 	if len(value) < 4 || name == ":path" {
 		return
 	}
@@ -161,41 +186,47 @@ func (s *scanner) scanHeader(name, value string) {
 	s.name = name
 	switch {
 	case strings.EqualFold(name, "cookie"):
-		s.scanCached(value, (*scanner).scanCookies)
+		s.scanUnlessKnownClean(value, (*scanner).scanCookies)
 	case strings.EqualFold(name, "referer"):
-		s.scanCached(value, (*scanner).scanReferrer)
+		s.scanUnlessKnownClean(value, (*scanner).scanReferrer)
 	case strings.EqualFold(name, "authorization"):
-		s.scanCached(value, (*scanner).scanCredentials)
+		s.scanUnlessKnownClean(value, (*scanner).scanCredentials)
 	default:
-		s.scanCached(value, (*scanner).scanValue)
+		s.scanUnlessKnownClean(value, (*scanner).scanValue)
 	}
 }
 
 func (s *scanner) scanCookies(list string) {
 	s.part = partCookie
 	s.name = ""
-	if strings.Contains(list, "{") { // such payloads contain semicolons of their own
+	// Check the unsplit list too, because a payload in braces may itself contain semicolons. Only the attack classes
+	// JNDI, Command and Deserialization are checked, as far as they are enabled.
+	if strings.Contains(list, "{") {
 		s.check(list, syntax.Cookie, syntax.MarksOf(list),
 			s.detector.enabled&(syntax.JNDI.Set()|syntax.Command.Set()|syntax.Deserialization.Set()))
 	}
-	for list != "" && s.budget >= 0 {
+	for list != "" && s.budgetLeft >= 0 {
 		var cookie string
 		cookie, list, _ = strings.Cut(list, "; ")
-		name, value, has := strings.Cut(cookie, "=")
+		name, value, hasValue := strings.Cut(cookie, "=")
 		s.name = name
-		if !has || !isPlainName(name) {
+		if !hasValue || !isPlainName(name) {
 			s.name = ""
 			value = cookie
 		}
 		if len(value) > 2 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]
 		}
-		s.scanCached(value, (*scanner).scanValue)
+		s.scanUnlessKnownClean(value, (*scanner).scanValue)
 	}
 }
 
-// scanReferrer scans the URL of the referring page. Data that a browser encoded in it was meant for that page and is
-// scanned with that page's request, but Log4j interprets the URL wherever it is logged.
+// scanReferrer scans the URL of the referring page. Anything that is not a well-formed URL is scanned like any other
+// value.
+//
+// The URL's query was meant for that page, and was scanned with that page's request. A URL is therefore checked only
+// for attacks on code that logs or stores it: JNDI lookups and SQL injection. If it has no query but has escapes, its
+// decoded form is also scanned in full.
 func (s *scanner) scanReferrer(url string) {
 	if !strings.HasPrefix(url, "http") || strings.ContainsAny(url, " <\"") {
 		s.scanValue(url)
@@ -222,27 +253,28 @@ func (s *scanner) scanCredentials(value string) {
 	}
 }
 
-// checkFraming detects requests whose length two servers could read differently (request smuggling).
+// checkFraming detects requests whose length two servers could read differently (request smuggling). coding is the
+// value of the Transfer-Encoding header.
 func (s *scanner) checkFraming(t *http.Transaction, coding string) {
-	h := syntax.Hit{Class: syntax.Smuggling}
+	hit := syntax.Hit{Class: syntax.Smuggling}
 	s.part = partHeader
 	s.name = "Transfer-Encoding"
 	switch r := &t.Request; {
 	case slices.Contains(t.Anomalies, "duplicate_content_length_field_in_request"):
-		h.Form = formTwoLengths
+		hit.Form = formTwoLengths
 		s.name = "Content-Length"
 	case !strings.Contains(strings.ToLower(coding), "chunked"):
-		return
+		return // the remaining cases all concern chunked coding
 	case r.Get("content-length") != nil:
-		h.Form = formBothLengths
-	// HTTP/2, recognized by its :method header, forbids chunked coding. "ncoding :" finds a space before the header's
-	// colon.
+		hit.Form = formBothLengths
+	// HTTP/2, recognized by its :method header, forbids chunked coding. The search for "ncoding :" finds
+	// "Transfer-Encoding :", with a space before the colon.
 	case isDisguisedCoding(coding) || r.Get(":method") != nil || bytes.Contains(r.RawHeaders, []byte("ncoding :")):
-		h.Form = formDisguisedCoding
+		hit.Form = formDisguisedCoding
 	default:
 		return
 	}
-	s.recordHit(h, "")
+	s.recordHit(hit, "")
 }
 
 // isDisguisedCoding reports whether a list of transfer codings has an unknown coding or does not end with chunked.

@@ -23,47 +23,52 @@ import (
 const (
 	responseTimeout = 15 * time.Second // how long an alert waits for the response
 	waitingMax      = 4096             // default limit of waiting attacks per inspector
-	lookAheadMax    = 16               // transactions of a flow that are read ahead
-	rescanOverlap   = 128              // response bytes that are scanned again, to find a proof that spans two packets
+	lookAheadMax    = 16               // lookAhead examines only this many of a flow's newest transactions
+	// response bytes that are scanned again, to find evidence of success that spans two packets
+	rescanOverlap = 128
 )
 
 // exchangeID identifies a request. tx is the transaction ID plus 1, so that the zero value matches no request.
 type exchangeID struct{ flow, tx uint64 }
 
-// network distinguishes flows whose alerts may be assigned different zones.
-type network struct {
+// networkID identifies a virtual network by its VLAN tags and VXLAN identifier. Alerts in different virtual networks
+// may be assigned to different zones.
+type networkID struct {
 	vlan [3]uint16
 	vni  uint32
 }
 
-// attack is a request with findings, whose alerts wait for the response.
+// attack is a request in which the scanner found signs of an attack (findings). Its alerts wait for the response, which
+// shows whether the attack succeeded. verdicts holds that outcome for each finding.
 type attack struct {
 	exchangeID
 	findings       []finding
 	verdicts       []verdict
 	request, app   string
 	client, server netip.AddrPort
-	network        network
+	network        networkID
 	at             time.Time
 	packet         uint64
 	status         int
 	latency        time.Duration
 	bytesScanned   int // bytes of the response body examined so far
-	// delivered is set once the pipeline has delivered the request, which lookAhead may have seen earlier. reported is
-	// set once the alerts are raised.
-	delivered, reported bool
+	// delivered is set once the pipeline has passed the request to inspector.Transaction. lookAhead may have found the
+	// request before that. alertsEmitted is set once the attack's alerts have been emitted.
+	delivered, alertsEmitted bool
 }
 
 // inspector scans the requests of one worker.
 type inspector struct {
 	*scanner
-	emit         func(*alert.Alert)
-	scanned      [512]exchangeID      // recently scanned requests; an HTTP/2 stream is delivered again for every frame
-	waiting      map[uint64][]*attack // by flow ID
-	waitingCount int                  // number of attacks in waiting
-	maxWaiting   int                  // limit of waitingCount
-	waitingGauge atomic.Int64         // copy of waitingCount for other goroutines
-	queue        []*attack            // oldest first; reported attacks are removed lazily
+	emit func(*alert.Alert)
+	// recentlyScanned is a hash table of the requests that were scanned recently. It prevents a second scan, since
+	// HTTP/2 delivers a stream again for every frame.
+	recentlyScanned [512]exchangeID
+	waiting         map[uint64][]*attack // by flow ID
+	waitingCount    int                  // total number of attacks in the map waiting
+	maxWaiting      int                  // limit of waitingCount
+	waitingGauge    atomic.Int64         // copy of waitingCount for other goroutines
+	queue           []*attack            // oldest first; attacks whose alerts were emitted are removed lazily
 }
 
 // NewInspector implements engine.TrafficDetector.
@@ -72,9 +77,8 @@ func (d *Detector) NewInspector(emit func(*alert.Alert)) engine.Inspector {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	in.maxWaiting = cmp.Or(d.waitingMax, waitingMax)
-	d.inspectors = append(slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool {
-		return p.Value() == nil
-	}), weak.Make(in))
+	live := slices.DeleteFunc(d.inspectors, func(p weak.Pointer[inspector]) bool { return p.Value() == nil })
+	d.inspectors = append(live, weak.Make(in))
 	return in
 }
 
@@ -83,26 +87,29 @@ func (*inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chu
 
 // Transaction implements engine.Inspector.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
-	in.inspect(p, f, dir, tx, false)
+	const ahead = false
+	in.inspect(p, f, dir, tx, ahead)
 }
 
-// lookAhead inspects the data that this packet acknowledges. The pipeline delivers that data only with the other side's
-// next packet, which can be long in coming after a request that hangs or a response on a keep-alive connection.
+// lookAhead inspects the other side's data that this packet acknowledges, without waiting for the pipeline to deliver
+// it. The pipeline delivers that data only with the other side's next packet. That packet may come much later, as after
+// a request that hangs or a response on a keep-alive connection.
 func (in *inspector) lookAhead(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
 	if dir == flow.ToServer && len(list) > 0 && len(in.waiting[f.ID]) == 0 {
-		return // no attack is waiting for this response
+		return // the packet acknowledges a response, and no attack is waiting for one
 	}
 	for _, tx := range list[max(0, len(list)-lookAheadMax):] {
-		// The last argument marks the change as seen ahead of its delivery.
+		// Inspect the transactions in which the other side has sent new data.
 		if tx.Base().Changed(dir.Other()) {
-			in.inspect(p, f, dir.Other(), tx, true)
+			const ahead = true
+			in.inspect(p, f, dir.Other(), tx, ahead)
 		}
 	}
 }
 
-// inspect scans a request once it is complete, and follows the response to an attack. ahead is true if the pipeline has
-// yet to deliver this change.
+// inspect scans a request once it is complete. If the request is an attack, later calls evaluate its response. ahead is
+// true if the call comes from lookAhead, before the pipeline has delivered the data.
 func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction, ahead bool) {
 	var t *http.Transaction
 	switch tx := tx.(type) {
@@ -114,12 +121,14 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	if t == nil || !t.RequestSeen || !t.Complete(flow.ToServer) || in.detector.enabled == 0 {
 		return
 	}
-	id := exchangeID{f.ID, t.TxID + 1}
-	a := in.find(id)
-	slot := &in.scanned[(id.flow*31+id.tx)%uint64(len(in.scanned))]
-	// Scan each request once. While the waiting list is full, leave a request seen ahead until it is delivered.
-	if a == nil && dir == flow.ToServer && *slot != id && (!ahead || in.waitingCount < in.maxWaiting) {
-		*slot = id
+	id := exchangeID{flow: f.ID, tx: t.TxID + 1}
+	a := in.findWaiting(id)
+	recentSlot := &in.recentlyScanned[(id.flow*31+id.tx)%uint64(len(in.recentlyScanned))]
+	// Scan each request once. If no more attacks can wait, postpone the scan of a request from lookAhead until the
+	// pipeline delivers the request.
+	isNewRequest := a == nil && dir == flow.ToServer && *recentSlot != id
+	if isNewRequest && (!ahead || in.waitingCount < in.maxWaiting) {
+		*recentSlot = id
 		if found := in.scanRequest(t); len(found) > 0 {
 			a = &attack{
 				exchangeID: id,
@@ -128,13 +137,14 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				app:        tx.Protocol(),
 				client:     f.Client,
 				server:     f.Server,
-				network:    network{f.VLAN, f.VNI},
+				network:    networkID{vlan: f.VLAN, vni: f.VNI},
 				at:         p.Time,
 				packet:     p.Number,
 			}
+			// If the attack cannot wait, raise its alerts at once, with as much of the response as has arrived.
 			if !in.enqueue(a) {
 				a.observeResponse(t, p.Time)
-				in.raise(a)
+				in.emitAlerts(a)
 				return
 			}
 		}
@@ -144,14 +154,17 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 	}
 	if dir == flow.ToServer && !ahead {
 		a.delivered = true
-		*slot = id
+		*recentSlot = id
 	}
-	if a.reported || a.observeResponse(t, p.Time) {
-		in.report(a)
+	if !a.alertsEmitted {
+		if waitIsOver := a.observeResponse(t, p.Time); !waitIsOver {
+			return
+		}
 	}
+	in.finish(a) // emits the alerts only if that has not happened yet
 }
 
-func (in *inspector) find(id exchangeID) *attack {
+func (in *inspector) findWaiting(id exchangeID) *attack {
 	if in.waitingCount > 0 {
 		for _, a := range in.waiting[id.flow] {
 			if a.tx == id.tx {
@@ -170,9 +183,10 @@ func (in *inspector) enqueue(a *attack) bool {
 		return false
 	}
 	if len(in.queue) >= 2*in.maxWaiting {
-		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.reported })
+		in.queue = slices.DeleteFunc(in.queue, func(a *attack) bool { return a.alertsEmitted })
 	}
-	in.waiting[a.flow], in.queue = append(in.waiting[a.flow], a), append(in.queue, a)
+	in.waiting[a.flow] = append(in.waiting[a.flow], a)
+	in.queue = append(in.queue, a)
 	in.waitingCount++
 	in.waitingGauge.Store(int64(in.waitingCount))
 	return true
@@ -180,10 +194,11 @@ func (in *inspector) enqueue(a *attack) bool {
 
 // observeResponse evaluates the response received so far, and reports whether the wait is over.
 func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
-	if now.Sub(a.at) > responseTimeout { // keeps the result independent of whether another flow's packet came first
+	if now.Sub(a.at) > responseTimeout { // a late response is ignored, whether or not Packet has noticed yet
 		return true
 	}
 	r := &t.Response
+	// There is no response header yet. Keep waiting, unless the server's side has ended without one.
 	if t.Progress(flow.ToClient) < http.InBody || r.Status == 0 {
 		return t.Complete(flow.ToClient)
 	}
@@ -191,47 +206,52 @@ func (a *attack) observeResponse(t *http.Transaction, now time.Time) bool {
 		a.status = r.Status
 		a.latency = now.Sub(a.at)
 	}
-	done := t.Complete(flow.ToClient)
+	responseComplete := t.Complete(flow.ToClient)
 	contentType := r.Get("content-type")
 	from := min(max(0, a.bytesScanned-rescanOverlap), len(r.Body.Data))
 	// Some checks, such as the one for block pages, need a small body as a whole.
-	if done && len(r.Body.Data) < 8<<10 {
+	if responseComplete && len(r.Body.Data) < 8<<10 {
 		from = 0
 	}
-	seen := response{
+	observed := response{
 		status:   a.status,
 		latency:  a.latency,
 		html:     contentType == nil || bytes.Contains(contentType, []byte("html")),
 		body:     unsafeString(r.Body.Data[from:]),
-		complete: done && from == 0,
+		complete: responseComplete && from == 0,
 	}
 	a.bytesScanned = len(r.Body.Data)
 	allSucceeded := true
 	for i := range a.findings {
 		if a.verdicts[i].outcome != alert.OutcomeSucceeded {
-			a.verdicts[i] = a.findings[i].evaluateResponse(&seen)
+			a.verdicts[i] = a.findings[i].evaluateResponse(&observed)
 		}
 		allSucceeded = allSucceeded && a.verdicts[i].outcome == alert.OutcomeSucceeded
 	}
-	return done || allSucceeded || r.Body.Truncated
+	return responseComplete || allSucceeded || r.Body.Truncated
 }
 
-// Packet implements engine.Inspector. It reports attacks that have waited long enough, since a silent flow ends only
-// minutes later.
+// Packet implements engine.Inspector. It also emits the alerts of attacks that have waited too long for a response,
+// because a silent flow ends only minutes later.
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if f != nil && (f.App == flow.AppHTTP || f.App == flow.AppHTTP2) {
 		in.lookAhead(p, f, dir)
 	}
 	for len(in.queue) > 0 {
 		a := in.queue[0]
-		if !a.reported {
+		if !a.alertsEmitted {
 			waited := p.Time.Sub(a.at)
-			// The sensor takes an alert's VLAN from the current flow, so wait for a flow of the same network.
-			if waited <= responseTimeout ||
-				waited <= 2*responseTimeout && (f == nil || a.network != network{f.VLAN, f.VNI}) {
+			// The sensor gives an alert the VLAN of the flow that it is currently processing. So a timed-out attack is
+			// best reported during a packet of its own network. Wait for such a packet for up to one more
+			// responseTimeout.
+			if waited <= responseTimeout {
 				return
 			}
-			in.report(a)
+			sameNetwork := f != nil && a.network == networkID{vlan: f.VLAN, vni: f.VNI}
+			if !sameNetwork && waited <= 2*responseTimeout {
+				return
+			}
+			in.finish(a)
 		}
 		in.queue[0] = nil
 		in.queue = in.queue[1:]
@@ -240,28 +260,29 @@ func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) 
 
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(f *flow.Flow) {
+	// Nothing more will be delivered on this flow. Setting delivered makes finish remove each attack.
 	for in.waitingCount > 0 && len(in.waiting[f.ID]) > 0 {
 		a := in.waiting[f.ID][0]
 		a.delivered = true
-		in.report(a)
+		in.finish(a)
 	}
 }
 
-// Retire reports all waiting attacks, because the engine is switching to another rule set.
+// Retire emits the alerts of all waiting attacks, because the engine is switching to another rule set.
 func (in *inspector) Retire() {
 	for _, a := range in.queue {
-		if !a.reported {
-			in.report(a)
+		if !a.alertsEmitted {
+			in.finish(a)
 		}
 	}
 	in.waitingGauge.Store(0)
 }
 
-// report raises the alerts of an attack once. The attack stays in waiting until the pipeline has delivered its request,
-// so that it is not detected again.
-func (in *inspector) report(a *attack) {
-	if !a.reported {
-		in.raise(a)
+// finish emits the alerts of an attack, unless that has happened already. It removes the attack from in.waiting only
+// once the pipeline has delivered the request. Otherwise the delivery would detect the attack again.
+func (in *inspector) finish(a *attack) {
+	if !a.alertsEmitted {
+		in.emitAlerts(a)
 	}
 	if !a.delivered {
 		return
@@ -275,7 +296,7 @@ func (in *inspector) report(a *attack) {
 	in.waitingGauge.Store(int64(in.waitingCount))
 }
 
-func (in *inspector) raise(a *attack) {
+func (in *inspector) emitAlerts(a *attack) {
 	for i := range a.findings {
 		if out := a.findings[i].newAlert(a.at, a.request, a.status, a.verdicts[i]); out != nil {
 			out.Proto = "TCP"
@@ -289,7 +310,7 @@ func (in *inspector) raise(a *attack) {
 			in.emit(out)
 		}
 	}
-	a.reported = true
+	a.alertsEmitted = true
 	a.findings = nil
 	a.verdicts = nil
 }

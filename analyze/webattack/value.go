@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	layersMax        = 6
+	decodingDepthMax = 6
 	scanBudget       = 2 << 20 // bytes of all values and layers of a request
 	costPerValue     = 16      // charged for each value in addition to its length
 	arenaRetainedMax = 1 << 20
@@ -46,37 +46,42 @@ const (
 	partFile
 )
 
+// place returns the equivalent of p in package syntax. The array is in the order of the constants above.
 func (p part) place() syntax.Place {
 	return [...]syntax.Place{syntax.Path, syntax.Query, syntax.Body, syntax.Header, syntax.Cookie, syntax.Body}[p]
 }
 
-// finding is an attack of one class in a request. It does not reference the request's memory. The hit is Doubtful if
-// harmless requests look the same, and its Expect is the output of a server that ran the payload.
+// finding is an attack of one class, such as SQL injection, in a request. It does not reference the request's memory.
+//
+// Hit.Doubtful is set if harmless requests can look the same; otherwise the hit is certain. Hit.Expect is the output
+// that a server would return if it ran the payload.
 type finding struct {
 	syntax.Hit
 	part    part
 	name    string
 	layers  []layer
 	excerpt string // "" if the value is secret
-	// proofsInRequest is a bit set of the successProofs in the value itself. They prove nothing if the response echoes
-	// them.
+	// proofsInRequest is a bit set over successProofs, the strings in a response that show that an attack has
+	// succeeded. It records the ones that the request's value already contains. Those prove nothing, because the
+	// response may merely echo them.
 	proofsInRequest uint32
 }
 
-// scanner scans one request at a time. It allocates only for findings.
+// scanner scans one request at a time. It allocates only for findings. part and name say where the current value comes
+// from, and layers lists the decodings that have produced it.
 type scanner struct {
-	detector  *Detector
-	checker   syntax.Checker
-	found     []finding
-	hits      int        // includes hits that were not kept
-	undecided syntax.Set // classes without a certain finding yet
-	budget    int
+	detector                 *Detector
+	checker                  syntax.Checker
+	findings                 []finding
+	hits                     int        // includes hits that were not kept
+	classesWithoutCertainHit syntax.Set // enabled attack classes that have no certain finding yet
+	budgetLeft               int
 
-	part   part
-	name   string
-	secret bool // the value is nested in a secret value
-	layers []layer
-	arena  []byte // stack of decoded texts
+	part     part
+	name     string
+	inSecret bool // the value is nested in a secret value
+	layers   []layer
+	arena    []byte // stack of decoded texts
 
 	gbk   gbkDecoder
 	unzip gzipDecoder
@@ -90,27 +95,28 @@ type scanner struct {
 func newScanner(d *Detector) *scanner { return &scanner{detector: d, seed: maphash.MakeSeed()} }
 
 func (s *scanner) begin() {
-	s.found = nil
-	s.undecided = s.detector.enabled
-	s.budget = scanBudget
+	s.findings = nil
+	s.classesWithoutCertainHit = s.detector.enabled
+	s.budgetLeft = scanBudget
 }
 
 func (s *scanner) end() []finding {
-	if s.budget < 0 {
+	if s.budgetLeft < 0 {
 		s.detector.partlyScanned.Add(1)
 	}
 	s.name = ""
 	if cap(s.arena) > arenaRetainedMax {
 		s.arena = nil
 	}
-	return s.found
+	return s.findings
 }
 
 // recordHit keeps the first hit of each class. A certain hit replaces a doubtful one.
 func (s *scanner) recordHit(h syntax.Hit, text string) {
 	s.hits++
-	i := slices.IndexFunc(s.found, func(f finding) bool { return f.Class == h.Class })
-	if !s.undecided.Has(h.Class) || i >= 0 && h.Doubtful {
+	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
+	hasEarlierFinding := earlierIndex >= 0
+	if !s.classesWithoutCertainHit.Has(h.Class) || (hasEarlierFinding && h.Doubtful) {
 		return
 	}
 	f := finding{
@@ -120,57 +126,58 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		layers:          slices.Clone(s.layers),
 		proofsInRequest: findProofs(text, h.Class),
 	}
-	// Quote the attack unless the value may be confidential: it is nested in a secret, is a cookie, or has the name of
-	// a secret and is not a file.
-	if !s.secret && s.part != partCookie && (s.part == partFile || !isSecretName(s.name)) {
+	// Quote the attack only if the value is not confidential. The name of a file does not make its content a secret.
+	mayBeConfidential := s.inSecret || s.part == partCookie || (s.part != partFile && isSecretName(s.name))
+	if !mayBeConfidential {
 		f.excerpt = excerpt(text, h.At)
 	}
-	// An expected result that the request already contains could be a mere echo. For XSS, the echo is the proof.
+	// If the request already contains the expected output, a response could merely echo it. That output then proves
+	// nothing, so clear Expect. XSS is the exception, because there the echo is the proof of success.
 	if h.Class != syntax.XSS && strings.Contains(text, h.Expect) {
 		f.Expect = ""
 	}
 	if !h.Doubtful {
-		s.undecided &^= h.Class.Set()
+		s.classesWithoutCertainHit &^= h.Class.Set()
 	}
-	if i >= 0 {
-		s.found[i] = f
+	if earlierIndex >= 0 {
+		s.findings[earlierIndex] = f
 	} else {
-		s.found = append(s.found, f)
+		s.findings = append(s.findings, f)
 	}
 }
 
-// check records the hits in text for the attack classes in only. marks is the set of kinds of special character in
-// text.
-func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, only syntax.Set) {
-	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, only) {
+// check records the hits in text for the given attack classes. marks is the set of kinds of special character in text.
+func (s *scanner) check(text string, place syntax.Place, marks syntax.Marks, classes syntax.Set) {
+	for _, h := range s.checker.Check(syntax.Value{Text: text, Name: s.name, Place: place, Marks: marks}, classes) {
 		s.recordHit(h, text)
 	}
 }
 
-// decodeLayer decodes text and, if that changes it, calls then with the result. It reports whether it called then.
+// decodeLayer decodes text and, if that changes it, calls scanDecoded with the result. It reports whether it called
+// scanDecoded.
 func (s *scanner) decodeLayer(
-	l layer, decode func([]byte, string) []byte, text string, then func(*scanner, string),
+	l layer, decode func([]byte, string) []byte, text string, scanDecoded func(*scanner, string),
 ) bool {
-	if len(s.layers) >= layersMax {
+	if len(s.layers) >= decodingDepthMax {
 		return false
 	}
-	mark := len(s.arena)
+	arenaLen := len(s.arena)
 	s.arena = decode(s.arena, text)
-	decoded := unsafeString(s.arena[mark:])
+	decoded := unsafeString(s.arena[arenaLen:])
 	changed := decoded != "" && decoded != text
 	if changed {
 		s.layers = append(s.layers, l)
-		then(s, decoded)
+		scanDecoded(s, decoded)
 		s.layers = s.layers[:len(s.layers)-1]
 	}
-	s.arena = s.arena[:mark]
+	s.arena = s.arena[:arenaLen]
 	return changed
 }
 
 // spendBudget charges text to the request's scan budget, and reports whether the budget covers it.
 func (s *scanner) spendBudget(text string) bool {
-	s.budget -= len(text) + costPerValue
-	return s.budget >= 0
+	s.budgetLeft -= len(text) + costPerValue
+	return s.budgetLeft >= 0
 }
 
 // scanValue scans a value as it is, and then its decoded forms.
@@ -179,7 +186,8 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	marks := syntax.MarksOf(text)
-	// marks holds the classes of special characters in text. High stands for non-ASCII bytes.
+	// marks is the set of kinds of special character in text. High stands for non-ASCII bytes. scanNonUTF8 and
+	// scanDocument return true if they have scanned the value completely.
 	if marks&(syntax.Control|syntax.High) != 0 && s.scanNonUTF8(text, marks) {
 		return
 	}
@@ -187,11 +195,14 @@ func (s *scanner) scanValue(text string) {
 		return
 	}
 	s.check(text, s.part.place(), marks, s.detector.enabled)
-	// A value without other special characters may be hexadecimal or Base64.
-	if len(text) >= 8 && marks&^(syntax.Plus|syntax.Slash|syntax.Equals|syntax.Space|syntax.Separator) == 0 &&
-		s.part != partPath {
-		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) ||
-			s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
+	// A value with no special characters beyond those of Base64 may be hexadecimal or Base64.
+	const base64Marks = syntax.Plus | syntax.Slash | syntax.Equals | syntax.Space | syntax.Separator
+	const minEncodedBytes = 8
+	if len(text) >= minEncodedBytes && marks&^base64Marks == 0 && s.part != partPath {
+		if s.decodeLayer(layerHex, decodeHex, text, (*scanner).scanValue) {
+			return
+		}
+		if s.decodeLayer(layerBase64, decodeBase64, text, (*scanner).scanValue) {
 			return
 		}
 	}
@@ -206,21 +217,26 @@ func (s *scanner) scanUnescaped(text string, marks syntax.Marks) {
 		decode = decodePath
 	}
 	// A plus alone triggers decoding only in headers, cookies and files.
-	if (marks&syntax.Percent != 0 || marks&syntax.Plus != 0 && s.part >= partHeader) &&
-		s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
+	inHeaderCookieOrFile := s.part >= partHeader
+	mayBeURLEncoded := marks&syntax.Percent != 0 || (marks&syntax.Plus != 0 && inHeaderCookieOrFile)
+	if mayBeURLEncoded && s.decodeLayer(layerURL, decode, text, (*scanner).scanValue) {
 		return
 	}
+	// ASP drops stray percent signs inside words, so that "un%ion" becomes "union".
 	if marks&syntax.Percent != 0 && s.part == partQuery &&
 		s.decodeLayer(layerURL, dropPercent, text, (*scanner).scanValue) {
 		return
 	}
 	hasEscapes := marks&syntax.Backslash != 0
-	// next to tags, entities are text that an editor has escaped
+	// In a body with HTML tags, entities are text that an editor has escaped, so they are not decoded.
 	hasEntities := marks&syntax.Ampersand != 0 && (s.part != partBody || !strings.Contains(text, "</"))
-	if (hasEscapes || hasEntities) && !syntax.IsProse(text) &&
-		(hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) ||
-			hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue)) {
-		return
+	if (hasEscapes || hasEntities) && !syntax.IsProse(text) {
+		if hasEscapes && s.decodeLayer(layerEscapes, decodeEscapes, text, (*scanner).scanValue) {
+			return
+		}
+		if hasEntities && s.decodeLayer(layerEntities, decodeEntities, text, (*scanner).scanValue) {
+			return
+		}
 	}
 	if marks&syntax.High != 0 {
 		s.decodeLayer(layerFullWidth, decodeFullWidth, text, (*scanner).scanValue)
@@ -252,17 +268,20 @@ func (s *scanner) scanNonUTF8(text string, marks syntax.Marks) bool {
 func (s *scanner) scanBinary(b string) {
 	if h, found := s.checker.CheckBinary(b); found {
 		s.recordHit(h, b)
-	} else if syntax.IsSerializedObject(b) && len(s.layers) < layersMax/2 {
-		// Java reads class names in overlong UTF-8 too
+	} else if syntax.IsSerializedObject(b) && len(s.layers) < decodingDepthMax/2 {
+		// Java also accepts class names in overlong UTF-8, so decode that and check again. The condition above limits
+		// this recursion to half of the usual decoding depth.
 		s.decodeLayer(layerOverlong, decodeOverlong, b, (*scanner).scanBinary)
 	}
+	// Check the beginning of an embedded JNDI lookup as if it were a header value.
 	if i := strings.Index(b, "${jndi:"); i >= 0 {
 		s.check(b[i:min(i+256, len(b))], syntax.Header, syntax.Brace, syntax.JNDI.Set())
 	}
 }
 
-// scanCached calls scan on a header or cookie, unless cleanCache shows that it has no hit.
-func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
+// scanUnlessKnownClean calls scan on a header or cookie, unless cleanCache shows that it has no hit.
+func (s *scanner) scanUnlessKnownClean(text string, scan func(*scanner, string)) {
+	// The key covers the name too. The factor keeps the two hashes from cancelling out if name and value are equal.
 	key := maphash.String(s.seed, text) ^ maphash.String(s.seed, s.name)*31
 	slot := &s.cleanCache[key%uint64(len(s.cleanCache))]
 	if *slot == key {
@@ -270,7 +289,8 @@ func (s *scanner) scanCached(text string, scan func(*scanner, string)) {
 	}
 	hits := s.hits
 	scan(s, text)
-	if s.hits == hits && s.budget >= 0 {
+	// Cache the value only if it had no hit and the budget allowed it to be scanned completely.
+	if s.hits == hits && s.budgetLeft >= 0 {
 		*slot = key
 	}
 }

@@ -10,9 +10,9 @@ import (
 
 // Size limits of a Baseline.
 const (
-	textBytesMax = 128 << 10
-	shapesMax    = 4000
-	marksMax     = 1000
+	textBytesMax   = 128 << 10
+	shapeHashesMax = 4000
+	knownSignsMax  = 1000
 )
 
 // Outline holds the features by which two versions of a page are compared.
@@ -20,13 +20,14 @@ type Outline struct {
 	Title string   `json:"title,omitempty"`
 	Lines []string `json:"lines,omitempty"`
 	// Shape is the sorted set of hashes that describes the page's element structure.
-	Shape   []uint32 `json:"shape,omitempty"`
-	Picture Grid     `json:"picture,omitempty"`
+	Shape []uint32 `json:"shape,omitempty"`
+	// Picture is a coarse summary of the page's image, by which its appearance is compared.
+	Picture Grid `json:"picture,omitempty"`
 }
 
 // Outline returns the outline of p. Picture is left empty, for the caller to set if it has an image.
 func (p *Page) Outline() *Outline {
-	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapesMax)]}
+	o := &Outline{Title: p.Title, Shape: p.Shape[:min(len(p.Shape), shapeHashesMax)]}
 	remaining := textBytesMax
 	for _, line := range p.Lines {
 		o.Lines = append(o.Lines, strings.ToValidUTF8(line[:min(len(line), remaining)], ""))
@@ -41,12 +42,14 @@ func (p *Page) Outline() *Outline {
 // Digest returns a checksum of the page that ignores volatile content such as clocks and counters.
 func (p *Page) Digest() uint32 {
 	var all strings.Builder
-	// Unseen is the hidden text, and Covers lists the elements that cover the whole window.
+	// Unseen is the hidden text, and Covers lists the elements that cover the whole window. The Hidden field of a
+	// reference names the method by which the reference is hidden, if any.
 	fmt.Fprint(&all, p.Title, p.Lines, p.Unseen, p.Covers, p.Code, p.Styles)
 	for _, r := range p.Refs {
 		all.WriteString(r.URL.Host + r.URL.Path + r.Hidden)
 	}
-	// Drop words that contain a digit: they are likely to be tokens or nonces.
+	// Drop words that contain a digit, because they are likely to be tokens or nonces. Chinese text has no spaces, so a
+	// word with Chinese characters is kept, and loses only its digits below.
 	words := strings.FieldsFunc(all.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	words = slices.DeleteFunc(words, func(w string) bool {
 		return strings.ContainsAny(w, "0123456789") && !strings.ContainsFunc(w, isHan)
@@ -56,27 +59,35 @@ func (p *Page) Digest() uint32 {
 
 func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
-// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet.
+// Baseline is the known-good state of a page. The zero value describes a page that has not been seen yet. A Sign is one
+// indication that the page is compromised, such as a hidden link.
 type Baseline struct {
 	Seen    bool     `json:"seen"`
 	Outline *Outline `json:"outline,omitempty"`
-	Marks   []string `json:"marks,omitempty"` // keys (Sign.Key) of the known signs, oldest first
+	// the known signs: keys (Sign.Key) of the signs that are accepted as normal, oldest first
+	Marks []string `json:"marks,omitempty"`
 }
 
-// Evaluate returns the signs that should raise an alarm, and adds the others to the baseline. A sign is one indication
-// that the page is compromised. Known signs are skipped, and after the first check every new sign raises an alarm. If
-// current is nil, only the signs are evaluated and outlines are not compared.
+// Evaluate returns the signs that should raise an alarm. Signs that the baseline already knows are skipped. On the
+// first check, inconclusive signs are added to the baseline. After that, every new sign raises an alarm.
+//
+// Evaluate also compares current with the baseline's outline. Unless the page is defaced, current becomes the new
+// outline. If current is nil, only the signs are evaluated.
 func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
-	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion.
-	for _, s := range MostSuspicious(signs, marksMax/4) {
+	// A sign's Weight is Common, Odd or Sure, in order of rising suspicion. MostSuspicious limits the number of signs
+	// of each kind, so that one kind cannot fill the list of known signs.
+	for _, sign := range MostSuspicious(signs, knownSignsMax/4) {
+		if slices.Contains(b.Marks, sign.Key()) {
+			continue
+		}
+		suspiciousHiddenLink := sign.Kind == HiddenLink && sign.Weight != Common
 		switch {
-		case slices.Contains(b.Marks, s.Key()):
-		case !b.Seen && s.Weight < Sure && (s.Kind != HiddenLink || s.Weight == Common):
+		case !b.Seen && sign.Weight < Sure && !suspiciousHiddenLink:
 			// The first check accepts inconclusive signs as normal for this page. Suspicious hidden links are the
 			// exception, because they may have been planted years ago.
-			b.rememberSign(s)
+			b.rememberSign(sign)
 		default:
-			alarms = append(alarms, s)
+			alarms = append(alarms, sign)
 		}
 	}
 	b.Seen = true
@@ -84,18 +95,20 @@ func (b *Baseline) Evaluate(current *Outline, signs []Sign) (alarms []Sign) {
 		return alarms
 	}
 	if b.Outline != nil {
-		if s, ok := detectReplacement(b.Outline, current); ok {
-			alarms = append(alarms, s)
+		if sign, ok := detectReplacement(b.Outline, current); ok {
+			alarms = append(alarms, sign)
 		}
 	}
-	if !slices.ContainsFunc(alarms, func(s Sign) bool { return s.Kind == Defaced }) {
+	if !slices.ContainsFunc(alarms, func(sign Sign) bool { return sign.Kind == Defaced }) {
 		b.Outline = current
 	}
 	return alarms
 }
 
+// rememberSign adds s to the known signs, and drops the oldest ones beyond knownSignsMax.
 func (b *Baseline) rememberSign(s Sign) {
-	b.Marks = append(b.Marks[max(0, len(b.Marks)+1-marksMax):], s.Key())
+	excess := max(0, len(b.Marks)+1-knownSignsMax)
+	b.Marks = append(b.Marks[excess:], s.Key())
 }
 
 // Accept records s as harmless. If s is a sign of defacement, the next version of the page becomes the new baseline
@@ -118,7 +131,7 @@ type Change struct {
 func Compare(previous, current *Outline) Change {
 	c := Change{
 		Structure: percentMissing(previous.Shape, current.Shape),
-		Picture:   previous.Picture.Differs(current.Picture),
+		Picture:   previous.Picture.PercentDifferent(current.Picture),
 	}
 	if !slices.Equal(previous.Lines, current.Lines) {
 		c.Text = percentMissing(shingles(previous.Lines), shingles(current.Lines))
@@ -129,26 +142,34 @@ func Compare(previous, current *Outline) Change {
 // detectReplacement returns a defacement sign if the change does not look like normal editing. Editors keep the layout
 // and add about as much text as they remove, in the same language. A redesign keeps the text.
 func detectReplacement(previous, current *Outline) (Sign, bool) {
-	sign := func(reason, reasonZH string) (Sign, bool) {
+	defacement := func(reason, reasonZH string) (Sign, bool) {
 		return NewSign(Defaced, Odd, reason, reasonZH, current.Title), true
 	}
-	c := Compare(previous, current)
+	change := Compare(previous, current)
 	removed := Missing(previous.Lines, current.Lines)
 	added := Missing(current.Lines, previous.Lines)
 	removedLetters, removedHan := countLetters(removed)
 	addedLetters, addedHan := countLetters(added)
 	titleChange := percentMissing(shingles([]string{previous.Title}), shingles([]string{current.Title}))
+	// All changes are percentages.
+	newTitle := titleChange > 80
+	newTextAndLayoutOrTitle := change.Text >= 50 && (change.Structure >= 60 || newTitle)
+	almostAllTextGone := change.Text >= 97
+	newTitleAndLayout := newTitle && change.Structure >= 50
+	littleTextAdded := addedLetters*5 < removedLetters
+	// Over half of the removed letters are Chinese characters, but under a tenth of the added ones.
+	chineseReplaced := removedHan*2 > removedLetters && addedHan*10 < addedLetters
 	switch {
-	case c.Text >= 50 && (c.Structure >= 60 || titleChange > 80), c.Text >= 97, titleChange > 80 && c.Structure >= 50:
-		return sign("the page has been replaced", "页面被整体替换")
-	case c.Text >= 60 && addedLetters*5 < removedLetters:
-		return sign("most of the text has been wiped out", "页面内容被大量清除")
-	case c.Text >= 30 && removedHan*2 > removedLetters && addedHan*10 < addedLetters:
-		return sign("the text has given way to another language", "正文被替换为其他语言")
+	case newTextAndLayoutOrTitle, almostAllTextGone, newTitleAndLayout:
+		return defacement("the page has been replaced", "页面被整体替换")
+	case change.Text >= 60 && littleTextAdded:
+		return defacement("most of the text has been wiped out", "页面内容被大量清除")
+	case change.Text >= 30 && chineseReplaced:
+		return defacement("the text has given way to another language", "正文被替换为其他语言")
 	case titleChange == 100 && !strings.Contains(current.Title, previous.Title):
-		return sign("the title has been replaced", "标题被替换")
-	case c.Picture >= 60:
-		return sign("the page looks wholly different", "页面外观整体改变")
+		return defacement("the title has been replaced", "标题被替换")
+	case change.Picture >= 60:
+		return defacement("the page looks wholly different", "页面外观整体改变")
 	}
 	return Sign{}, false
 }
@@ -171,8 +192,13 @@ func shingles(lines []string) (set []uint32) {
 	const shingleBytes = 9
 	for _, line := range lines {
 		text := []byte(withoutDigits(line))
-		// A shorter line yields one hash, unless it is empty.
-		for i := range max(len(text)-shingleBytes+1, min(len(text), 1)) {
+		// Hash every window of shingleBytes. A line that is shorter than one window yields one hash, unless it is
+		// empty.
+		windows := max(len(text)-shingleBytes+1, 1)
+		if len(text) == 0 {
+			windows = 0
+		}
+		for i := range windows {
 			set = append(set, crc32.ChecksumIEEE(text[i:min(len(text), i+shingleBytes)]))
 		}
 	}

@@ -16,9 +16,13 @@ import (
 // Lexicon holds the phrases and script patterns that indicate a compromised page. Use Builtin and With to get the
 // normalized form that matching requires.
 //
-// Boasts are phrases that intruders write, and Spam is what they advertise. Doubtful lists the entries of both that
-// legitimate pages use too. Reporting lists words that mark a line as news about the subject. Trusted lists domains
-// that any website may refer to.
+// Boasts lists phrases that intruders write on a defaced page. Spam lists the things that intruders advertise on it.
+//
+// The next three lists prevent false positives. Doubtful repeats those entries of Boasts and Spam that legitimate pages
+// use too. Reporting lists words that are typical of news reports about such attacks. Trusted lists domains that any
+// website may refer to.
+//
+// Code lists the patterns of harmful scripts.
 type Lexicon struct {
 	Boasts    []string  `json:"boasts,omitempty"`
 	Spam      []string  `json:"spam,omitempty"`
@@ -28,8 +32,9 @@ type Lexicon struct {
 	Code      []Pattern `json:"code,omitempty"`
 }
 
-// Pattern describes a harmful script. One of Any must occur in the script and, if Near is set, one of Near close to it.
-// Sure means that a match is conclusive. Why and WhyZH give the reason in English and Chinese.
+// Pattern describes a harmful script. One of the strings in Any must occur in the script. If Near is set, one of its
+// strings must also occur within 300 bytes of that match. Sure means that a match is conclusive. Why and WhyZH give the
+// reason in English and Chinese.
 type Pattern struct {
 	Kind  Kind     `json:"kind"`
 	Sure  bool     `json:"sure,omitempty"`
@@ -111,24 +116,27 @@ func mapStrings(list []string, f func(string) string) (out []string) {
 func normalizeText(s string) string {
 	const digits, letters = "013457", "oieast"
 	var out strings.Builder
-	inWord, spaced := false, false
+	inWord, endsWithSpace := false, false
+	// NFKC folds full-width forms. The appended space ends the last word.
 	for _, r := range norm.NFKC.String(s) + " " {
 		if unicode.Is(unicode.Cf, r) {
-			continue
+			continue // an invisible format character, such as a zero-width space
 		}
-		standalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
-		letter := !standalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
-		if letter != inWord && !spaced {
+		// Chinese characters and these punctuation marks are kept, but are not part of an alphabetic word.
+		isStandalone := unicode.Is(unicode.Han, r) || r == ',' || r == '。' || r == '、'
+		isWordChar := !isStandalone && (unicode.IsLetter(r) || unicode.IsDigit(r))
+		// Write one space where a word begins or ends.
+		if isWordChar != inWord && !endsWithSpace {
 			out.WriteByte(' ')
-			spaced = true
+			endsWithSpace = true
 		}
 		if i := strings.IndexRune(digits, r); i >= 0 {
 			r = rune(letters[i])
 		}
-		inWord = letter
-		if letter || standalone {
+		inWord = isWordChar
+		if isWordChar || isStandalone {
 			out.WriteRune(unicode.ToLower(r))
-			spaced = false
+			endsWithSpace = false
 		}
 	}
 	return out.String()
@@ -137,7 +145,7 @@ func normalizeText(s string) string {
 // normalizeCode lower-cases a script, removes white space and unifies quotes. It also joins string literals that were
 // split to evade a search.
 func normalizeCode(code string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(strings.Map(func(r rune) rune {
+	compact := strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
 			return -1
@@ -145,20 +153,26 @@ func normalizeCode(code string) string {
 			return '\''
 		}
 		return unicode.ToLower(r)
-	}, code), "'+'", ""), `\/`, "/")
+	}, code)
+	joined := strings.ReplaceAll(compact, "'+'", "")
+	return strings.ReplaceAll(joined, `\/`, "/")
 }
 
 // countMatches returns how many of words occur in the normalized text. It returns 0 if the text is a news report on the
 // subject, or if the only match is an ambiguous word in a much longer text.
 func (l Lexicon) countMatches(normalized string, words []string) (n int) {
-	var last string
+	var lastMatch string
 	for _, w := range words {
 		if strings.Contains(normalized, w) {
-			n, last = n+1, w
+			n++
+			lastMatch = w
 		}
 	}
-	if n == 1 && len(normalized) > 3*len(last) && slices.Contains(l.Doubtful, last) ||
-		n > 0 && containsAny(normalized, l.Reporting...) {
+	if n == 0 {
+		return 0
+	}
+	onlyAmbiguousMatch := n == 1 && len(normalized) > 3*len(lastMatch) && slices.Contains(l.Doubtful, lastMatch)
+	if onlyAmbiguousMatch || containsAny(normalized, l.Reporting...) {
 		return 0
 	}
 	return n
@@ -166,17 +180,19 @@ func (l Lexicon) countMatches(normalized string, words []string) (n int) {
 
 // find returns an excerpt of the normalized code where the pattern matches.
 func (p Pattern) find(code string) (excerpt string, found bool) {
-	const near, excerptBytes, maxTries = 300, 60, 100
+	const nearBytes, excerptBytes, maxOccurrencesTried = 300, 60, 100
 	for _, word := range p.Any {
-		for at, try := 0, 0; try < maxTries; at, try = at+len(word), try+1 {
+		at := 0
+		for range maxOccurrencesTried {
 			i := strings.Index(code[at:], word)
 			if i < 0 {
 				break
 			}
 			at += i
-			if len(p.Near) == 0 || containsAny(code[max(0, at-near):min(len(code), at+near)], p.Near...) {
+			if len(p.Near) == 0 || containsAny(code[max(0, at-nearBytes):min(len(code), at+nearBytes)], p.Near...) {
 				return code[at:min(len(code), at+excerptBytes)], true
 			}
+			at += len(word)
 		}
 	}
 	return "", false

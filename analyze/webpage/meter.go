@@ -8,12 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// budget limits the cost of parsing one page. No estimate covers every input that makes the parser copy and compare
-// excessively, so the actual cost is measured too.
+// budget limits the cost of parsing one page. Crafted HTML can make the parser copy and compare excessively, and an
+// estimate made before parsing cannot catch every such input. The actual CPU time and allocations are therefore
+// measured too.
 type budget struct {
 	cpu time.Duration
-	// Allocations can only be counted for the whole process. The bytes limit therefore applies only after a page has
-	// used grace CPU time, which is more than legitimate pages need.
+	// bytes limits the allocated memory. Allocations can only be counted for the whole process, so they include those
+	// of other goroutines. The limit therefore applies only once parsing has used more CPU time than grace, which
+	// legitimate pages do not need.
 	grace time.Duration
 	bytes uint64
 }
@@ -22,8 +24,8 @@ func pageBudget() budget {
 	return budget{cpu: 10 * time.Second, grace: 250 * time.Millisecond, bytes: 512 << 20}
 }
 
-// meteredReader feeds a page to the parser in small reads, and fails when the budget is spent. Its goroutine must be
-// locked to one OS thread.
+// meteredReader feeds a page to the parser, and fails when the budget is spent. Its reads are small, so that the budget
+// is checked often. Its goroutine must be locked to one OS thread, because CPU time is measured per thread.
 type meteredReader struct {
 	source    io.Reader
 	limit     budget // absolute counter values at which the budget is spent
@@ -33,7 +35,8 @@ type meteredReader struct {
 
 func newMeteredReader(source io.Reader, b budget) *meteredReader {
 	now := threadCPUTime()
-	return &meteredReader{source: source, limit: budget{now + b.cpu, now + b.grace, allocatedBytes() + b.bytes}}
+	limit := budget{cpu: now + b.cpu, grace: now + b.grace, bytes: allocatedBytes() + b.bytes}
+	return &meteredReader{source: source, limit: limit}
 }
 
 func (m *meteredReader) Read(p []byte) (int, error) {
@@ -44,11 +47,17 @@ func (m *meteredReader) Read(p []byte) (int, error) {
 	return m.source.Read(p[:min(len(p), maxReadBytes)])
 }
 
+// exhausted reports whether the budget is spent. It reads the counters at most once per millisecond.
 func (m *meteredReader) exhausted() bool {
 	if !m.exceeded && time.Since(m.lastCheck) >= time.Millisecond {
 		now := threadCPUTime()
-		m.lastCheck, m.exceeded = time.Now(), now > m.limit.cpu ||
-			now >= m.limit.grace && allocatedBytes() > m.limit.bytes
+		m.lastCheck = time.Now()
+		switch {
+		case now > m.limit.cpu:
+			m.exceeded = true
+		case now >= m.limit.grace:
+			m.exceeded = allocatedBytes() > m.limit.bytes
+		}
 	}
 	return m.exceeded
 }

@@ -18,8 +18,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// Limits on the parsed form of a page. A three-byte tag costs about a hundred bytes, and attributes and base URLs can
-// be copied any number of times.
+// These limits bound the memory used by a parsed page, which can be far larger than its source. A three-byte tag takes
+// about a hundred bytes once parsed. Attributes and the base URL can be copied any number of times.
 const (
 	tagsMax           = 100_000
 	attributeBytesMax = 8 << 20
@@ -57,7 +57,9 @@ type Page struct {
 	Meta   []string // keywords and description
 	Lines  []string // visible text, one line per block; table cells are separated by tabs
 	Unseen []string // hidden text
-	Shape  []uint32 // sorted set of hashes of each element's tag and class with those of its parent
+	// Shape describes the page's structure as a sorted set of hashes. Each element contributes one hash, which covers
+	// the tag and class of the element and of its parent.
+	Shape  []uint32
 	Refs   []Ref
 	Code   []string // scripts and handlers
 	Styles []string
@@ -79,73 +81,80 @@ func Decode(body []byte, contentType string) string {
 
 // Parse parses a page as its server sent it. Hidden elements are inferred from the styles within the page.
 func Parse(pageURL *url.URL, source string) (*Page, error) {
-	return parse(pageURL, source, false, pageBudget())
+	return parse(pageURL, source, false /* rendered */, pageBudget())
 }
 
 // ParseRendered parses a page that a browser has rendered. The browser has marked hidden and covering elements with the
 // HTML attribute named by Attribute.
 func ParseRendered(pageURL *url.URL, source string) (*Page, error) {
-	return parse(pageURL, source, true, pageBudget())
+	return parse(pageURL, source, true /* rendered */, pageBudget())
 }
 
-func parse(pageURL *url.URL, source string, rendered bool, b budget) (*Page, error) {
+// parse builds the DOM tree and extracts a Page from it. limits bounds the CPU time and memory that it may use.
+func parse(pageURL *url.URL, source string, rendered bool, limits budget) (*Page, error) {
 	if !isWithinTreeLimits(source) {
 		return nil, errTooComplex
 	}
+	// The metered reader measures the CPU time of the current thread, so the goroutine must stay on that thread.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	m := newMeteredReader(strings.NewReader(source), b)
-	root, err := html.ParseWithOptions(m, html.ParseOptionEnableScripting(false))
+	meter := newMeteredReader(strings.NewReader(source), limits)
+	root, err := html.ParseWithOptions(meter, html.ParseOptionEnableScripting(false))
 	if err != nil {
 		return nil, fmt.Errorf("read the page: %w", err)
 	}
-	r := extractor{
+	e := extractor{
 		Page:       &Page{URL: pageURL},
 		base:       pageURL,
-		meter:      m,
+		meter:      meter,
 		appearance: func(n *html.Node) string { return attr(n, Attribute) },
 	}
 	if !rendered {
-		r.appearance = parseStyleSheet(root).appearance
+		e.appearance = parseStyleSheet(root).appearance
 	}
-	r.walkChildren(root, parentContext{})
-	if r.attributeBytes > attributeBytesMax || m.exceeded {
+	e.walkChildren(root, parentContext{})
+	if e.attributeBytes > attributeBytesMax || meter.exceeded {
 		return nil, errTooComplex
 	}
-	r.endLine()
-	r.markCollapsed(r.blocks)
-	slices.Sort(r.Shape)
-	r.Shape = slices.Compact(r.Shape)
-	return r.Page, nil
+	e.endLine()
+	e.markCollapsed(e.hiddenBlocks)
+	slices.Sort(e.Shape)
+	e.Shape = slices.Compact(e.Shape)
+	return e.Page, nil
 }
 
 // isWithinTreeLimits estimates the size of the DOM tree before it is built, and reports whether it is acceptable. An
 // HTML parser reopens unclosed formatting elements in each block, so a few hundred tags can create millions of
 // elements.
 func isWithinTreeLimits(source string) bool {
-	const formatting, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
+	const formattingTags, elementsMax = " b big code em font i nobr s small strike strong tt u ", 10 * tagsMax
 	tokens := html.NewTokenizer(strings.NewReader(source))
-	open := map[string]int{}
-	distinct := map[string]bool{}
-	for tags, unclosed, elements := 0, 0, 0; tags <= tagsMax && elements <= elementsMax; {
+	openByName := map[string]int{}
+	distinctStartTags := map[string]bool{}
+	tags, unclosed, reopenedElements := 0, 0, 0
+	for tags <= tagsMax && reopenedElements <= elementsMax {
 		kind := tokens.Next()
-		tokens.NextIsNotRawText() // inside SVG, no element holds raw text
+		tokens.NextIsNotRawText() // never skip content as raw text, because inside SVG even <script> may hold tags
 		switch raw := tokens.Raw(); kind {
 		case html.ErrorToken:
-			return true
+			return true // the end of the source
 		case html.TextToken:
+			// Text does not count as a tag.
 		default:
-			// a parser reopens at most three identical tags
-			tags = tags + 1
-			elements = elements + min(unclosed, 3*len(distinct))
-			if name, _ := tokens.TagName(); !strings.Contains(formatting, " "+string(name)+" ") {
+			tags++
+			// Each tag may make the parser reopen all unclosed formatting elements. HTML limits this to three copies of
+			// each distinct start tag.
+			reopenedElements += min(unclosed, 3*len(distinctStartTags))
+			name, _ := tokens.TagName()
+			if !strings.Contains(formattingTags, " "+string(name)+" ") {
 				continue
-			} else if kind != html.EndTagToken {
-				open[string(name)]++
-				unclosed = unclosed + 1
-				distinct[string(raw)] = true
-			} else if open[string(name)] > 0 {
-				open[string(name)]--
+			}
+			if kind != html.EndTagToken {
+				openByName[string(name)]++
+				unclosed++
+				distinctStartTags[string(raw)] = true
+			} else if openByName[string(name)] > 0 {
+				openByName[string(name)]--
 				unclosed--
 			}
 		}
@@ -156,19 +165,21 @@ func isWithinTreeLimits(source string) bool {
 // extractor walks the DOM tree and fills in a Page.
 type extractor struct {
 	*Page
-	base           *url.URL
-	meter          *meteredReader
+	base  *url.URL
+	meter *meteredReader
+	// appearance returns the method by which an element is hidden, such as the constant tinyText. It returns the
+	// constant covering if the element covers the window, and "" for an ordinary element.
 	appearance     func(*html.Node) string
 	line           strings.Builder
-	blocks         []hiddenBlock
+	hiddenBlocks   []hiddenBlock
 	attributeBytes int // counted against attributeBytesMax
 }
 
 // parentContext is the state that an element inherits from its ancestors.
 type parentContext struct {
-	parent         string
-	hidden         string
-	menuLevelsLeft int // remaining levels in which hiding is normal for a menu, tab or slider
+	parent         string // the parent's tag and class
+	hidden         string // the method by which an ancestor is hidden; "" if none is
+	menuLevelsLeft int    // remaining levels in which hiding is normal for a menu, tab or slider
 	inCell         bool
 }
 
@@ -178,6 +189,7 @@ func (e *extractor) walkChildren(n *html.Node, inherited parentContext) {
 		case c.Type == html.ElementNode:
 			e.walkElement(c, inherited)
 		case c.Type != html.TextNode:
+			// Ignore comments and the doctype.
 		case inherited.hidden == "":
 			e.line.WriteString(strings.ReplaceAll(c.Data, "\t", " "))
 		case strings.TrimSpace(c.Data) != "":
@@ -195,24 +207,27 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 		return
 	}
 	class, _, _ := strings.Cut(attr(n, "class"), " ")
-	name := n.Data + "." + withoutDigits(Clip(class))
-	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+name)))
-	inherited.parent = name
-	inherited.menuLevelsLeft = inherited.menuLevelsLeft - 1
+	tagAndClass := n.Data + "." + withoutDigits(Clip(class))
+	e.Shape = append(e.Shape, crc32.ChecksumIEEE([]byte(inherited.parent+">"+tagAndClass)))
+	inherited.parent = tagAndClass
+	inherited.menuLevelsLeft--
 	if isMenu(n) {
 		inherited.menuLevelsLeft = menuLevels
 	}
-	// An element inherits its ancestor's hiding method. Hiding is normal inside a menu, so there it counts only for
-	// tiny text, links with an inline style, and iframes.
-	switch hiding := e.appearance(n); {
+	// An element inherits its ancestor's hiding method. Menus hide their items for legitimate reasons, so inside a menu
+	// an element counts as hidden only if it is tiny text, a link with an inline style, or an iframe.
+	hiding := e.appearance(n)
+	inMenu := inherited.menuLevelsLeft > 0
+	isStyledLink := n.DataAtom == atom.A && attr(n, "style") != ""
+	switch {
 	case inherited.hidden != "":
-	case hiding == covering:
+	// Keep the ancestor's hiding method.
+	case hiding == coversWindow:
 		e.Covers = append(e.Covers, "<"+n.Data+"> "+cmp.Or(textOf(n), attr(n, "src")))
-	case inherited.menuLevelsLeft <= 0 || hiding == tinyText || n.DataAtom == atom.A && attr(n, "style") != "" ||
-		n.DataAtom == atom.Iframe:
+	case !inMenu || hiding == tinyText || isStyledLink || n.DataAtom == atom.Iframe:
 		inherited.hidden = hiding
 		if hiding != "" {
-			defer e.endBlock(n, len(e.Refs))
+			defer e.recordHiddenBlock(n, len(e.Refs))
 		}
 	}
 	e.collectReferences(n, inherited.hidden)
@@ -233,6 +248,7 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 		inherited.inCell = true
 		e.walkChildren(n, inherited)
 		e.line.WriteByte('\t')
+	// Inline elements continue the current line. The elements of the default case are blocks, which start a new line.
 	case atom.A, atom.Span, atom.B, atom.I, atom.U, atom.Em, atom.Strong, atom.Font, atom.Small, atom.Code, atom.Time,
 		atom.Sup, atom.Sub, atom.Abbr, atom.Bdi:
 		e.walkChildren(n, inherited)
@@ -248,10 +264,16 @@ func (e *extractor) walkElement(n *html.Node, inherited parentContext) {
 	}
 }
 
-// endBlock records a hidden element whose references begin at index first.
-func (e *extractor) endBlock(n *html.Node, first int) {
-	if first < len(e.Refs) {
-		e.blocks = append(e.blocks, hiddenBlock{attr(n, "id"), isWidget(n) || isDropdown(n), first, len(e.Refs)})
+// recordHiddenBlock records a hidden element after its children were walked, so that markCollapsed can later decide
+// whether a user can expand it. The element's references are Refs[firstRef:].
+func (e *extractor) recordHiddenBlock(n *html.Node, firstRef int) {
+	if firstRef < len(e.Refs) {
+		e.hiddenBlocks = append(e.hiddenBlocks, hiddenBlock{
+			id:     attr(n, "id"),
+			widget: isWidget(n) || isDropdown(n),
+			first:  firstRef,
+			end:    len(e.Refs),
+		})
 	}
 }
 
@@ -270,9 +292,12 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	add := func(use Use, address, text string) {
 		switch to, err := Resolve(e.base, address); {
 		case address == "" || err != nil:
-		case to.Scheme == "javascript" || to.Scheme == "data" && (use == Script || use == Frame):
+			return
+		case to.Scheme == "javascript", to.Scheme == "data" && (use == Script || use == Frame):
+			// The address itself holds code.
 			e.Code = append(e.Code, "src="+address)
 		case to.Host != "":
+			// The resolved URL may hold a copy of the base URL.
 			e.attributeBytes += len(e.base.Path) + len(e.base.RawQuery)
 			e.Refs = append(e.Refs, Ref{Use: use, URL: to, Text: text, Hidden: hidden})
 		}
@@ -284,11 +309,13 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 	switch n.DataAtom {
 	case atom.A, atom.Area:
-		// A plain link is also hidden if its only child is.
-		if onlyChild := n.FirstChild; onlyChild != nil && onlyChild == n.LastChild &&
-			onlyChild.Type == html.ElementNode &&
-			len(n.Attr) <= 2 && attr(onlyChild, "class") == "" {
-			hidden = cmp.Or(hidden, e.appearance(onlyChild))
+		// A link can also be hidden by hiding its content. This is recognized only in the simple case of a link with at
+		// most two attributes, whose only child is an element without a class.
+		child := n.FirstChild
+		wrapsOneElement := child != nil && child == n.LastChild && child.Type == html.ElementNode
+		isPlainLink := len(n.Attr) <= 2
+		if wrapsOneElement && isPlainLink && attr(child, "class") == "" {
+			hidden = cmp.Or(hidden, e.appearance(child))
 		}
 		add(Link, attr(n, "href"), cmp.Or(textOf(n), attr(n, "title")))
 	case atom.Script:
@@ -304,12 +331,14 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 			add(Style, attr(n, "href"), "")
 		}
 	case atom.Base:
+		// A <base> sends all relative URLs to its own address, so it is recorded as a redirect.
 		add(Redirect, attr(n, "href"), "")
 		if to, err := Resolve(e.URL, Clip(attr(n, "href"))); err == nil {
 			e.base = to
 		}
 	case atom.Meta:
 		content := attr(n, "content")
+		// The content of a refresh has the form "5; url=address".
 		if _, to, ok := strings.Cut(content, "="); ok && strings.EqualFold(attr(n, "http-equiv"), "refresh") {
 			add(Redirect, strings.Trim(to, `'" `), "")
 		} else if containsAny(strings.ToLower(attr(n, "name")), "keywords", "description") {
@@ -318,10 +347,12 @@ func (e *extractor) collectReferences(n *html.Node, hidden string) {
 	}
 }
 
+// isMenu reports whether n looks like a menu, tab, slider or similar element that normally hides some of its content.
 func isMenu(n *html.Node) bool {
 	if n.DataAtom == atom.Body || n.DataAtom == atom.Html {
 		return false
 	}
+	// "table" is removed so that it does not match "tab".
 	names := strings.ReplaceAll(strings.ToLower(attr(n, "class")+" "+attr(n, "id")+" "+attr(n, "role")), "table", "")
 	return n.DataAtom == atom.Nav || n.DataAtom == atom.Details ||
 		containsAny(names, "menu", "nav", "drop", "tab", "slide", "swiper", "carousel", "collaps", "select")

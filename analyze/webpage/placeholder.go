@@ -14,9 +14,13 @@ import (
 
 // benignLists holds the word lists of ordinary.yaml, which identify harmless content.
 //
-// A notice contains one of Closed, such as "maintenance", is otherwise made of Notice words, and has none of Taunts.
+// Three lists identify a notice that replaces a page. Closed lists words that announce a closure, such as
+// "maintenance", and a notice must contain one of them. Notice lists the other words that are usual in notices, of
+// which the rest must mostly consist. Taunts lists words that are typical of attackers, and a notice must contain none
+// of them.
+//
 // Familiar lists well-known domains. Widgets are names of elements that are shown on demand. Adverts are words of
-// advertising links. Bodies are the endings of the names of public bodies.
+// advertising links. Bodies are the endings of the names of public bodies, such as government agencies.
 type benignLists struct {
 	Closed   []string `json:"closed"`
 	Notice   []string `json:"notice"`
@@ -40,20 +44,24 @@ var benignWords = sync.OnceValue(func() (o benignLists) {
 // DetectPlaceholder reports whether p is a placeholder that the owner or a server shows instead of the page, such as a
 // notice of maintenance, a move or a closed site. It returns the text of the notice. An attacker can write
 // "maintenance" too, so every clause must be typical of notices, and the page must have no new external references.
-func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
+func (b *Baseline) DetectPlaceholder(lexicon Lexicon, home *url.URL, p *Page) (notice string, ok bool) {
 	const lettersMax = 500
+	// An outline holds a page's title and lines. If the baseline has one, p can be a placeholder only if it replaces
+	// that page, as opposed to being an edited version.
 	current, previous := p.Outline(), b.Outline
 	if previous == nil {
 		previous = &Outline{}
 	} else if _, isReplaced := detectReplacement(previous, current); !isReplaced {
 		return "", false
 	}
-	lines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
+	// Only the new text is examined. Missing returns the lines of its first argument that are not in the second.
+	newLines := slices.Concat(Missing([]string{current.Title}, []string{previous.Title}),
 		Missing(current.Lines, previous.Lines))
-	text := strings.ToLower(strings.Join(lines, "\n"))
+	text := strings.ToLower(strings.Join(newLines, "\n"))
 	words := benignWords()
-	if size, _ := countLetters(lines); size > lettersMax || !containsAny(text, words.Closed...) ||
-		containsAny(text, words.Taunts...) {
+	letters, _ := countLetters(newLines)
+	isShortNotice := letters <= lettersMax && containsAny(text, words.Closed...)
+	if !isShortNotice || containsAny(text, words.Taunts...) {
 		return "", false
 	}
 	previousText := strings.ToLower(previous.Title + "\n" + strings.Join(previous.Lines, "\n"))
@@ -62,23 +70,31 @@ func (b *Baseline) DetectPlaceholder(l Lexicon, home *url.URL, p *Page) (notice 
 			return "", false
 		}
 	}
-	for _, s := range l.Signs(home, p) {
-		// A notice may cover the window, and may load a script library or a visit counter from the same hosts as the
-		// website.
-		if !slices.Contains(b.Marks, s.Key()) && s.Why != coverReason && (s.Weight > Common || s.Kind != Injected) {
+	for _, sign := range lexicon.Signs(home, p) {
+		// Signs are indications that a page is compromised, and b.Marks holds the keys of the signs that the baseline
+		// already had. A new sign rules out a placeholder, with two exceptions. One is an element that covers the whole
+		// page (coverReason), as notices often do. The other is a new script (Injected) whose weight is at most Common,
+		// such as a library or a page view counter.
+		isCommonScript := sign.Kind == Injected && sign.Weight <= Common
+		isKnown := slices.Contains(b.Marks, sign.Key())
+		if !isKnown && sign.Why != coverReason && !isCommonScript {
 			return "", false
 		}
 	}
-	for _, r := range p.Refs {
-		existedBefore := r.Use == Link && r.Text != "" && strings.Contains(previousText, strings.ToLower(r.Text))
+	for _, ref := range p.Refs {
+		isOldLink := ref.Use == Link && ref.Text != "" && strings.Contains(previousText, strings.ToLower(ref.Text))
 		// A third-party reference rules out a placeholder, unless it is an old link, a well-known domain, a style
 		// sheet, or a host that the baseline already knows.
-		if l.IsThirdParty(home, r.URL) && !existedBefore && !isWellKnownDomain(r.URL) && r.Use != Style &&
-			!slices.Contains(b.Marks, Sign{Kind: Injected, Subject: r.URL.Host}.Key()) {
+		if !lexicon.IsThirdParty(home, ref.URL) || isOldLink || isWellKnownDomain(ref.URL) || ref.Use == Style {
+			continue
+		}
+		// The baseline knows a third-party host if it has accepted a sign of kind Injected for it.
+		isKnownHost := slices.Contains(b.Marks, Sign{Kind: Injected, Subject: ref.URL.Host}.Key())
+		if !isKnownHost {
 			return "", false
 		}
 	}
-	return strings.Join(lines, " "), true
+	return strings.Join(newLines, " "), true
 }
 
 // contactPattern matches details that any notice may contain: a government web or mail address, a place name or a
@@ -96,27 +112,29 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 	if strings.Contains(previousText, clause) {
 		return true
 	}
+	// Mark the bytes that belong to a known word, or to two Chinese characters that also occur in the website's name.
 	known := make([]bool, len(clause))
-	mark := func(from, size int) {
+	markKnown := func(from, size int) {
 		for i := range size {
 			known[from+i] = true
 		}
 	}
-	const pair = 6 // bytes in two Chinese characters
+	const twoHanBytes = 6 // bytes in two Chinese characters
 	for at, r := range clause {
-		if at+pair <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+pair]) {
-			mark(at, pair)
+		if at+twoHanBytes <= len(clause) && isHan(r) && strings.Contains(siteName, clause[at:at+twoHanBytes]) {
+			markKnown(at, twoHanBytes)
 		}
 		for _, list := range [][]string{l.Closed, l.Notice, l.Bodies} {
 			for _, w := range list {
 				if strings.HasPrefix(clause[at:], w) && (isHan(r) || isWholeWord(clause, at, at+len(w))) {
-					mark(at, len(w))
+					markKnown(at, len(w))
 				}
 			}
 		}
 	}
-	// Measure the text that no known word covers. A Chinese character counts as three letters. The clause passes if
-	// that text is at most three letters or less than half of the whole, and has no run of more than 15.
+	// Measure the text that no known word covers, with a Chinese character counting as three letters. The clause passes
+	// if two conditions hold. The unknown text has at most three letters, or is less than half of the clause. Also, no
+	// more than 15 unknown letters occur in a row.
 	totalWeight := 0
 	unknownWeight := 0
 	unknownRun := 0
@@ -129,19 +147,20 @@ func (l benignLists) isNoticeClause(clause, previousText, siteName string) bool 
 		if isHan(r) {
 			weight = 3
 		}
-		totalWeight = totalWeight + weight
-		unknownRun = unknownRun + weight
+		totalWeight += weight
+		unknownRun += weight
 		if known[at] {
 			unknownRun = 0
 		} else {
-			unknownWeight = unknownWeight + weight
+			unknownWeight += weight
 			longestUnknownRun = max(longestUnknownRun, unknownRun)
 		}
 	}
-	return (unknownWeight <= 3 || unknownWeight*2 < totalWeight) && longestUnknownRun <= 15
+	mostlyKnown := unknownWeight <= 3 || unknownWeight*2 < totalWeight
+	return mostlyKnown && longestUnknownRun <= 15
 }
 
 func isWholeWord(s string, from, to int) bool {
-	letter := func(i int) bool { return i >= 0 && i < len(s) && s[i] >= 'a' && s[i] <= 'z' }
-	return !letter(from-1) && !letter(to)
+	isLetterAt := func(i int) bool { return i >= 0 && i < len(s) && s[i] >= 'a' && s[i] <= 'z' }
+	return !isLetterAt(from-1) && !isLetterAt(to)
 }

@@ -27,14 +27,16 @@ const (
 // Weight is how suspicious a sign is on a page that has no baseline, that is, no known-good version to compare with.
 type Weight int
 
-// Values of Weight, from least to most suspicious.
+// Values of Weight, in order of increasing suspicion. Odd is unusual but may be legitimate, and Sure is certain
+// evidence of compromise.
 const (
-	Common Weight = iota // also found on legitimate pages
+	Common Weight = iota // also found on legitimate pages, so it matters only when it is new
 	Odd
 	Sure
 )
 
-// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese.
+// Sign is one indication that a page is compromised. Why and WhyZH give the reason in English and Chinese. Subject is
+// the domain, words or code concerned. It comes from the page, and so is untrusted.
 type Sign struct {
 	Kind    Kind   `json:"kind"`
 	Weight  Weight `json:"weight" doc:"0: matters only when it is new, 1: odd, 2: sure"`
@@ -59,7 +61,8 @@ func (s Sign) Key() string { return string(s.Kind) + " " + s.Subject }
 
 const coverReason = "something lies over the whole page"
 
-// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website.
+// Signs returns the signs that p shows without comparison to a baseline. home is the URL of its website. The lexicon
+// supplies the suspicious phrases, the patterns of harmful scripts, and the trusted domains.
 func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	signs := l.signsInText(p)
 	for _, ref := range p.Refs {
@@ -70,6 +73,8 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 	for _, code := range p.Code {
 		signs = append(signs, l.signsInCode(home, unescapeMarkup(normalizeCode(code)))...)
 	}
+	// Covers are elements that cover the whole window. Their digits are removed, so that a clock or a counter does not
+	// yield a new sign at every check.
 	for _, cover := range p.Covers {
 		signs = append(signs, NewSign(Defaced, Common, coverReason, "整个页面被覆盖", withoutDigits(cover)))
 	}
@@ -77,24 +82,29 @@ func (l Lexicon) Signs(home *url.URL, p *Page) []Sign {
 }
 
 func (l Lexicon) signsInText(p *Page) (signs []Sign) {
-	const maxSloganBytes = 200 // a longer line with one such phrase is ordinary prose
-	for _, part := range []struct {
+	const maxSloganBytes = 200 // a line of this length or more with only one intruder's phrase is ordinary prose
+	for _, section := range []struct {
 		lines        []string
 		kind         Kind
 		minSpamWords int // minimum number of spam words
 		why, whyZH   string
 	}{
-		{append([]string{p.Title}, p.Meta...), Defaced, 1, "title or keywords carry spam", "标题或关键词被植入违规内容"},
-		{p.Lines, Defaced, 2, "the text carries spam", "正文被植入违规内容"},
-		{p.Unseen, HiddenLink, 1, "hidden text carries spam", "隐藏文字含违规内容"},
+		{
+			lines: append([]string{p.Title}, p.Meta...), kind: Defaced, minSpamWords: 1,
+			why: "title or keywords carry spam", whyZH: "标题或关键词被植入违规内容",
+		},
+		{lines: p.Lines, kind: Defaced, minSpamWords: 2, why: "the text carries spam", whyZH: "正文被植入违规内容"},
+		{lines: p.Unseen, kind: HiddenLink, minSpamWords: 1, why: "hidden text carries spam", whyZH: "隐藏文字含违规内容"},
 	} {
-		for _, line := range part.lines {
+		for _, line := range section.lines {
 			folded := normalizeText(line)
 			// Boasts are phrases that intruders leave on a page.
-			if n := l.countMatches(folded, l.Boasts); n > 1 || n == 1 && len(line) < maxSloganBytes {
+			boasts := l.countMatches(folded, l.Boasts)
+			isSlogan := boasts == 1 && len(line) < maxSloganBytes
+			if boasts > 1 || isSlogan {
 				signs = append(signs, NewSign(Defaced, Sure, "an intruder has left a message", "出现入侵者留言", line))
-			} else if l.countMatches(folded, l.Spam) >= part.minSpamWords {
-				signs = append(signs, NewSign(part.kind, Sure, part.why, part.whyZH, line))
+			} else if l.countMatches(folded, l.Spam) >= section.minSpamWords {
+				signs = append(signs, NewSign(section.kind, Sure, section.why, section.whyZH, line))
 			}
 		}
 	}
@@ -102,7 +112,8 @@ func (l Lexicon) signsInText(p *Page) (signs []Sign) {
 }
 
 // signInRef returns the sign of compromise that a reference shows, if any. Apart from harmful scripts and automatic
-// downloads, only references to other owners' domains count.
+// downloads, only references to other owners' domains count. r.Hidden names the method by which the reference is
+// hidden, and is empty if it is visible.
 func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	host := r.URL.Host
 	if r.Use == Script {
@@ -114,10 +125,12 @@ func (l Lexicon) signInRef(home *url.URL, r Ref) (Sign, bool) {
 	case IsProgram(r.URL.Path) && (r.Use == Frame || r.Use == Redirect):
 		return DownloadSign(r.URL), true
 	case !l.IsThirdParty(home, r.URL):
+		return Sign{}, false
 	case r.Use == Link && r.Hidden != "":
-		// A hidden link is Odd, or Sure if it contains a spam word.
-		weight := Odd + Weight(min(1, l.countMatches(normalizeText(r.Text+" "+host), l.Spam)))
-		if weight == Odd && r.isBenignHiddenLink() {
+		weight := Odd
+		if l.countMatches(normalizeText(r.Text+" "+host), l.Spam) > 0 {
+			weight = Sure
+		} else if r.isBenignHiddenLink() {
 			weight = Common
 		}
 		return NewSign(HiddenLink, weight, "a link to another domain is hidden by "+Clip(r.Hidden),
@@ -153,13 +166,16 @@ func IsProgram(name string) bool {
 // downloadAction matches the query parameters of download handlers.
 var downloadAction = regexp.MustCompile(`(action|do)=(down|attach|file|getfile)`)
 
-// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out.
+// MayHaveSideEffects reports whether following the link u may change something, such as deleting or logging out. Any
+// action= or do= parameter counts, unless it requests a download.
 func MayHaveSideEffects(u *url.URL) bool {
 	return containsAny(downloadAction.ReplaceAllString(strings.ToLower(u.RequestURI()), ""), "delete", "remove",
 		"logout", "vote", "action=", "do=")
 }
 
 var (
+	// escapedMarkup matches an unescape() call that escapes only the punctuation of HTML tags. markupEscapes decodes
+	// such a call. It also drops spaces and turns all quotes into single quotes, to match normalized code.
 	escapedMarkup = regexp.MustCompile(`unescape\('%3c(?:[^%()+\\]|%3[c-f]|%2[027])*'\)`)
 	markupEscapes = strings.NewReplacer("unescape", "", "%3c", "<", "%3d", "=", "%3e", ">", "%3f", "?", "%20",
 		"", "%22", "'", "%27", "'")
@@ -186,13 +202,14 @@ func (l Lexicon) signsInCode(home *url.URL, code string) (signs []Sign) {
 		}
 	}
 	const contextBytes, maxHosts = 28, 1000
-	for _, at := range hostInCode.FindAllStringIndex(code, maxHosts) {
-		before := code[max(0, at[0]-contextBytes):at[0]]
-		to := &url.URL{Host: code[at[0]+len("//") : at[1]]}
+	for _, match := range hostInCode.FindAllStringIndex(code, maxHosts) {
+		before := code[max(0, match[0]-contextBytes):match[0]]
+		to := &url.URL{Host: code[match[0]+len("//") : match[1]]}
 		// A host counts only if the preceding code loads from it or sends to it. "n.replace(" and "n.assign(" match the
 		// methods of location.
 		loads := containsAny(before, "src=", "'src',", "location=", "location.href=", "n.replace(", "n.assign(",
 			"fetch(", "beacon(", "socket(", "import(", "getscript(", "'post',")
+		// The "//" must follow a scheme's colon, a quote or an equals sign, and so begin a URL.
 		if loads && strings.ContainsAny(before[len(before)-1:], ":'=") && l.IsThirdParty(home, to) {
 			signs = append(signs, NewSign(Injected, Common, "a script turns to another domain", "脚本访问外站", to.Host))
 		}
@@ -226,13 +243,13 @@ func registeredDomain(u *url.URL) string {
 // MostSuspicious returns up to maxPerKind distinct signs of each kind, ordered by descending weight.
 func MostSuspicious(signs []Sign, maxPerKind int) (out []Sign) {
 	seen := map[string]bool{}
-	kinds := map[Kind]int{}
+	countByKind := map[Kind]int{}
 	for _, s := range slices.SortedStableFunc(slices.Values(signs), func(a, b Sign) int {
 		return int(b.Weight - a.Weight)
 	}) {
-		if !seen[s.Key()] && kinds[s.Kind] < maxPerKind {
+		if !seen[s.Key()] && countByKind[s.Kind] < maxPerKind {
 			seen[s.Key()] = true
-			kinds[s.Kind]++
+			countByKind[s.Kind]++
 			out = append(out, s)
 		}
 	}

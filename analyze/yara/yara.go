@@ -86,11 +86,17 @@ func (in *inspector) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.
 // FlowEnd implements engine.Inspector.
 func (in *inspector) FlowEnd(*flow.Flow) {}
 
-// Transaction scans the files of a side when that side is complete, which happens once.
+// Transaction implements engine.Inspector. It scans the files that were sent in one direction of a transaction, once
+// that direction is complete. The caller reports a complete direction only once, so its files are not scanned again.
 func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	c, ok := tx.(proto.FileCarrier)
-	// A pseudo packet, which was not seen on the wire, triggers the scan even if the side is incomplete.
-	if !ok || !tx.Complete(dir) && !p.Pseudo {
+	if !ok {
+		return
+	}
+	// A pseudo packet is a synthetic packet that marks the end of the flow. No more data will follow, so the files are
+	// scanned even if the direction is incomplete.
+	readyToScan := tx.Complete(dir) || p.Pseudo
+	if !readyToScan {
 		return
 	}
 	for _, carried := range c.Files(dir) {
@@ -153,7 +159,8 @@ func newAlert(p *packet.Packet, f *flow.Flow, tx proto.Transaction, scanned *fil
 	if len(m.Tags) > 0 {
 		a.Metadata["tags"] = m.Tags
 	}
-	// Say so if only a part of the file was scanned: its data was truncated (Cut), or it was not received completely.
+	// Note in the alert if only a part of the file was scanned. That is the case if its data was truncated (Cut), or if
+	// it was not received completely.
 	if scanned.Cut() || scanned.State != file.Closed {
 		a.Metadata["scanned"] = []string{fmt.Sprintf("the first %d bytes of %d", len(scanned.Data), scanned.Size)}
 	}

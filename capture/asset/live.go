@@ -13,14 +13,14 @@ type Live struct {
 	merged atomic.Pointer[Table]
 }
 
-// Set replaces the entries.
+// Set replaces the run-time entries. The entries of File remain.
 func (l *Live) Set(entries map[netip.Prefix]Asset) {
 	t := &Table{assets: map[netip.Prefix]Asset{}}
 	if l.File != nil {
 		t.assets = maps.Clone(l.File.assets)
 	}
 	maps.Copy(t.assets, entries)
-	t.index()
+	t.indexPrefixLengths()
 	l.merged.Store(t)
 }
 

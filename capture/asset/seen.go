@@ -44,25 +44,27 @@ func (s *Seen) Limit(addresses int) {
 	s.limit = min(addresses, seenMax)
 }
 
-// First records a sighting of a, and returns the time it was first seen if it is new: first seen less than Young ago,
-// and after the learning period. Otherwise it returns the zero time.
+// First records a sighting of the address. If the address is new, First returns the time at which it was first seen.
+// Otherwise it returns the zero time. An address is new if it was first seen after the learning period, and less than
+// Young ago.
 func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 	now := at.UnixNano()
 	s.mu.RLock()
-	known := s.addresses[a]
+	entry := s.addresses[a]
 	// The last sighting is updated at most once an hour, so that most calls need only the read lock.
-	seenRecently := known != nil && now-known.last < int64(time.Hour)
+	seenRecently := entry != nil && now-entry.last < int64(time.Hour)
 	var first int64
-	if known != nil {
-		first = known.first
+	if entry != nil {
+		first = entry.first
 	}
 	s.mu.RUnlock()
 	if !seenRecently {
 		first = s.record(a, now)
 	}
-	// The address is not new if the table is full, if it appeared during the learning period, or if it has been known
-	// for too long.
-	if first == 0 || first-s.startedAt < int64(Young) || now-first >= int64(Young) {
+	tableFull := first == 0
+	seenWhileLearning := first-s.startedAt < int64(Young)
+	noLongerYoung := now-first >= int64(Young)
+	if tableFull || seenWhileLearning || noLongerYoung {
 		return time.Time{}
 	}
 	return time.Unix(0, first).UTC()
@@ -72,9 +74,9 @@ func (s *Seen) First(a netip.Addr, at time.Time) time.Time {
 func (s *Seen) record(a netip.Addr, now int64) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if known := s.addresses[a]; known != nil {
-		known.last = max(known.last, now)
-		return known.first
+	if entry := s.addresses[a]; entry != nil {
+		entry.last = max(entry.last, now)
+		return entry.first
 	}
 	if len(s.addresses) >= s.limit && !s.evictStaleLocked(now) {
 		s.overflows++
@@ -90,8 +92,8 @@ func (s *Seen) evictStaleLocked(now int64) bool {
 		return false
 	}
 	s.lastSweep = time.Unix(0, now)
-	for a, known := range s.addresses {
-		if now-known.last > int64(staleAfter) {
+	for a, entry := range s.addresses {
+		if now-entry.last > int64(staleAfter) {
 			delete(s.addresses, a)
 		}
 	}
@@ -99,7 +101,7 @@ func (s *Seen) evictStaleLocked(now int64) bool {
 }
 
 // Stats returns the number of tracked addresses, and the number not recorded because the table was full.
-func (s *Seen) Stats() (known int, full uint64) {
+func (s *Seen) Stats() (known int, overflows uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return len(s.addresses), s.overflows
@@ -113,10 +115,10 @@ func (s *Seen) Encode() []byte {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	b := binary.BigEndian.AppendUint64([]byte(seenMagic), uint64(s.startedAt))
-	for a, known := range s.addresses {
+	for a, entry := range s.addresses {
 		raw := a.As16()
-		b = binary.BigEndian.AppendUint64(append(b, raw[:]...), uint64(known.first))
-		b = binary.BigEndian.AppendUint64(b, uint64(known.last))
+		b = binary.BigEndian.AppendUint64(append(b, raw[:]...), uint64(entry.first))
+		b = binary.BigEndian.AppendUint64(b, uint64(entry.last))
 	}
 	return b
 }
@@ -132,8 +134,10 @@ func DecodeSeen(b []byte) (*Seen, error) {
 	}
 	s := NewSeen(time.Unix(0, int64(binary.BigEndian.Uint64(b[len(seenMagic):]))))
 	for b = b[headerSize:]; len(b) > 0; b = b[entrySize:] {
-		s.addresses[netip.AddrFrom16([16]byte(b)).Unmap()] = &seenRange{
-			int64(binary.BigEndian.Uint64(b[16:])), int64(binary.BigEndian.Uint64(b[24:])),
+		address := netip.AddrFrom16([16]byte(b)).Unmap()
+		s.addresses[address] = &seenRange{
+			first: int64(binary.BigEndian.Uint64(b[16:])),
+			last:  int64(binary.BigEndian.Uint64(b[24:])),
 		}
 	}
 	return s, nil

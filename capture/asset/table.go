@@ -54,18 +54,26 @@ func Parse(file, text string) (*Table, error) {
 		}
 		var network netip.Prefix
 		var a Asset
-		for at := 0; ; {
+		at := 0
+		for {
+			// Skip white space.
 			at += len(line[at:]) - len(strings.TrimLeft(line[at:], " \t\r\n"))
 			if at == len(line) || line[at] == '#' {
 				break
 			}
 			// A word ends at the first white space outside quotes.
 			end := at
-			for quoted := false; end < len(line) && (quoted || strings.IndexByte(" \t\r\n", line[end]) < 0); end++ {
-				quoted = quoted != (line[end] == '"')
+			quoted := false
+			for ; end < len(line); end++ {
+				if !quoted && strings.IndexByte(" \t\r\n", line[end]) >= 0 {
+					break
+				}
+				if line[end] == '"' {
+					quoted = !quoted
+				}
 			}
 			word := line[at:end]
-			if !network.IsValid() {
+			if isFirstWord := !network.IsValid(); isFirstWord {
 				network = parsePrefix(word)
 				if !network.IsValid() {
 					return nil, errorAt(at, "%q is no network; write such as 10.20.0.0/16 or 10.20.6.11", word)
@@ -83,9 +91,9 @@ func Parse(file, text string) (*Table, error) {
 			at = end
 		}
 		if !network.IsValid() {
-			continue
+			continue // a blank line or a comment
 		}
-		if _, again := t.assets[network]; again {
+		if _, duplicate := t.assets[network]; duplicate {
 			return nil, errorAt(0, "%s stands in a line before", network)
 		}
 		t.assets[network] = a
@@ -93,13 +101,13 @@ func Parse(file, text string) (*Table, error) {
 			return nil, errorAt(0, "more than %d lines", assetsMax)
 		}
 	}
-	t.index()
+	t.indexPrefixLengths()
 	return t, nil
 }
 
-func (t *Table) index() {
+func (t *Table) indexPrefixLengths() {
 	for p := range t.assets {
-		lengths := &t.prefixLengths[family(p.Addr())]
+		lengths := &t.prefixLengths[familyIndex(p.Addr())]
 		if !slices.Contains(*lengths, p.Bits()) {
 			*lengths = append(*lengths, p.Bits())
 		}
@@ -121,7 +129,7 @@ func parsePrefix(s string) netip.Prefix {
 	return p.Masked()
 }
 
-func family(a netip.Addr) int {
+func familyIndex(a netip.Addr) int {
 	if a.Is4() {
 		return 0
 	}
@@ -134,7 +142,7 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 		return Asset{}, false
 	}
 	a = a.Unmap()
-	for _, bits := range t.prefixLengths[family(a)] {
+	for _, bits := range t.prefixLengths[familyIndex(a)] {
 		p, err := a.Prefix(bits)
 		if err != nil {
 			break
@@ -147,14 +155,17 @@ func (t *Table) Find(a netip.Addr) (Asset, bool) {
 }
 
 // endpointFields names the fields of an event's source or destination.
-type endpointFields struct{ ip, name, unit, owner, seen event.Name }
+type endpointFields struct{ ip, name, unit, owner, firstSeen event.Name }
 
 func endpoints() [2]endpointFields {
 	return [2]endpointFields{
-		{event.SourceIP, event.SourceAsset, event.SourceUnit, event.SourceOwner, event.SourceFirstSeen},
 		{
-			event.DestinationIP, event.DestinationAsset,
-			event.DestinationUnit, event.DestinationOwner, event.DestinationFirstSeen,
+			ip: event.SourceIP, name: event.SourceAsset,
+			unit: event.SourceUnit, owner: event.SourceOwner, firstSeen: event.SourceFirstSeen,
+		},
+		{
+			ip: event.DestinationIP, name: event.DestinationAsset,
+			unit: event.DestinationUnit, owner: event.DestinationOwner, firstSeen: event.DestinationFirstSeen,
 		},
 	}
 }
@@ -177,8 +188,9 @@ func Tag(e *event.Event, d Directory, s *Seen) {
 				e.Str(endpoint.owner, info.Owner)
 			}
 		}
+		// First-seen times are tracked only for the site's own addresses: known assets and private addresses.
 		if s != nil && (known || a.IsPrivate()) {
-			e.At(endpoint.seen, s.First(a, e.When()))
+			e.At(endpoint.firstSeen, s.First(a, e.When()))
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 // writeFlow writes a finished flow.
 func (l *Logger) writeFlow(f *flow.Flow) {
+	// h holds the JSON text of the flow's endpoints and its Community ID.
 	h := l.cachedHeader(f)
 	b := append(l.buf, `{"timestamp":"`...)
 	b = l.timestamps.append(b, f.Last)
@@ -42,7 +43,7 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 	b = strconv.AppendInt(b, f.Last.Unix()-f.First.Unix(), 10)
 	b = appendString(b, "state", f.State.String())
 	b = appendString(b, "reason", endReasonName(f.End))
-	_, alerted := l.alerted[f.ID]
+	_, alerted := l.alertedFlows[f.ID]
 	b = appendBool(b, "alerted", alerted)
 	if f.TxCount > 0 {
 		b = appendUint(b, "tx_cnt", f.TxCount)
@@ -57,9 +58,13 @@ func (l *Logger) writeFlow(f *flow.Flow) {
 	l.endRecord()
 }
 
-// appendAppProto appends the application protocol. It writes "failed" only if the flow had payload.
+// appendAppProto appends the application protocol, unless it is still unknown. If detection failed, the value "failed"
+// is written only if the flow had payload.
 func appendAppProto(b []byte, f *flow.Flow) []byte {
-	if f.App == flow.AppUnknown || f.App == flow.AppFailed && f.Count[0].Payload+f.Count[1].Payload == 0 {
+	if f.App == flow.AppUnknown {
+		return b
+	}
+	if f.App == flow.AppFailed && f.Count[flow.ToServer].Payload+f.Count[flow.ToClient].Payload == 0 {
 		return b
 	}
 	return appendString(b, "app_proto", f.App.String())
@@ -106,7 +111,9 @@ var flagNames = [...]struct {
 func appendTCP(b []byte, f *flow.Flow) []byte {
 	toServer := f.TCPFlags[flow.ToServer]
 	toClient := f.TCPFlags[flow.ToClient]
-	if f.TCP == nil || f.TCP.State == 0 { // Suricata writes no flags for an untracked session
+	// State 0 is stream.StateNone: the TCP session is not tracked. Suricata writes no flags for such a session.
+	isTracked := f.TCP != nil && f.TCP.State != 0
+	if !isTracked {
 		toServer, toClient = 0, 0
 	}
 	b = append(b, `,"tcp":{"tcp_flags":"`...)
@@ -121,7 +128,7 @@ func appendTCP(b []byte, f *flow.Flow) []byte {
 			b = appendBool(b, x.name, true)
 		}
 	}
-	if f.TCP != nil && f.TCP.State != 0 {
+	if isTracked {
 		b = appendString(b, "state", f.TCP.State.String())
 		if f.TCP.GapBytes(flow.ToServer) > 0 {
 			b = appendBool(b, "ts_gap", true)

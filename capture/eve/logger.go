@@ -23,7 +23,7 @@ type Config struct {
 	Packet    bool   // alerts carry the frame
 }
 
-// Alert is a detection, with the fields of an EVE alert record.
+// Alert is a detection, with the fields of an alert record of EVE, which is Suricata's JSON log format.
 type Alert struct {
 	Time          time.Time
 	Action        string // "allowed" or "blocked"
@@ -39,7 +39,11 @@ type Alert struct {
 	Extra []byte
 }
 
-// Logger writes the events of one worker. It has the methods of pipeline.Inspector.
+// Logger writes the events of one worker as lines of EVE JSON. It has the methods of pipeline.Inspector.
+//
+// A transaction is written once, at the first of three points. Transaction queues it when it is complete and fully
+// inspected. queueCompleted queues it earlier, when it is complete but still waits for inspection. FlowEnd writes it in
+// any case.
 type Logger struct {
 	cfg        Config
 	out        *Output
@@ -48,15 +52,17 @@ type Logger struct {
 	timestamps timeFormatter
 	headers    [headerCacheSize]flowHeader
 	alerts     []Alert
-	ready      []completedTx // transactions to write with the current packet
-	// ended holds the transactions that FlowEnd must skip, because they have been written
-	ended        []proto.Transaction
-	alerted      map[uint64]struct{}            // IDs of flows that raised an alert
-	writtenEarly map[proto.Transaction]struct{} // written, but not yet passed to the inspectors in full
+	queuedTxs  []completedTx // transactions to write with the current packet
+	// skipAtFlowEnd holds transactions that have been written already, but that the pipeline may still list when the
+	// flow ends.
+	skipAtFlowEnd []proto.Transaction
+	alertedFlows  map[uint64]struct{} // IDs of flows that raised an alert
+	// writtenEarly holds the transactions that queueCompleted has queued before their inspection finished.
+	writtenEarly map[proto.Transaction]struct{}
 	nester       nester
 
 	// These flags cache the selected event types.
-	logAlerts, logFlows, logFiles, logAnomalies, logDecode bool
+	logAlerts, logFlows, logFiles, logAnomalies, logPacketAnomalies bool
 }
 
 // completedTx is a transaction to be written with the packet that completed it.
@@ -67,20 +73,24 @@ type completedTx struct {
 
 var _ pipeline.Inspector = (*Logger)(nil)
 
-// alertedMax limits the size of Logger.alerted.
+// alertedMax limits the size of Logger.alertedFlows.
 const alertedMax = 1 << 16
 
 // NewLogger returns a logger for one worker.
 func NewLogger(cfg Config, out *Output) *Logger {
+	const headroomBytes = 16 << 10 // for the record that takes the buffer past bufferBytes
 	l := &Logger{
 		cfg:          cfg,
 		out:          out,
-		buf:          make([]byte, 0, bufferBytes+16<<10),
-		alerted:      map[uint64]struct{}{},
+		buf:          make([]byte, 0, bufferBytes+headroomBytes),
+		alertedFlows: map[uint64]struct{}{},
 		writtenEarly: map[proto.Transaction]struct{}{},
 	}
-	l.logAlerts, l.logFlows, l.logFiles = cfg.Types.Has("alert"), cfg.Types.Has("flow"), cfg.Types.Has("fileinfo")
-	l.logAnomalies, l.logDecode = cfg.Types.Has("anomaly"), cfg.Types.Has("decode")
+	l.logAlerts = cfg.Types.Has("alert")
+	l.logFlows = cfg.Types.Has("flow")
+	l.logFiles = cfg.Types.Has("fileinfo")
+	l.logAnomalies = cfg.Types.Has("anomaly")
+	l.logPacketAnomalies = cfg.Types.Has("decode")
 	return l
 }
 
@@ -109,7 +119,9 @@ func (l *Logger) endRecord() {
 // Stream implements pipeline.Inspector.
 func (l *Logger) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk) {}
 
-// Transaction implements pipeline.Inspector. It queues finished transactions for writing.
+// Transaction implements pipeline.Inspector. It queues finished transactions for writing, unless they were written
+// early. It ignores frames, which are pieces of protocol data that are passed as transactions only so that rules can
+// match them.
 func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	if _, frame := tx.(*proto.Frame); frame || !isFinished(tx) {
 		return
@@ -117,25 +129,27 @@ func (l *Logger) Transaction(_ *packet.Packet, _ *flow.Flow, dir flow.Direction,
 	if len(l.writtenEarly) > 0 {
 		if _, ok := l.writtenEarly[tx]; ok {
 			delete(l.writtenEarly, tx)
-			l.ended = append(l.ended, tx)
+			l.skipAtFlowEnd = append(l.skipAtFlowEnd, tx)
 			return
 		}
 	}
-	l.ready = append(l.ready, completedTx{tx, dir})
+	l.queuedTxs = append(l.queuedTxs, completedTx{tx: tx, dir: dir})
 }
 
 const (
-	// liveMax is the most live transactions that a flow may have for queueCompleted to scan them on each packet.
-	liveMax = 16
-	// earlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after inspection.
-	earlyMax = 1 << 16
+	// openTxsMax limits the work of queueCompleted on each packet. It skips a flow that has more open transactions than
+	// this.
+	openTxsMax = 16
+	// writtenEarlyMax limits the size of Logger.writtenEarly. Beyond it, transactions are written only after
+	// inspection.
+	writtenEarlyMax = 1 << 16
 )
 
 // queueCompleted queues the transactions that are complete in both directions but not yet fully inspected. A response
 // is parsed when its receiver acknowledges it, but is inspected on the sender's next packet, which may come much later.
 func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 	list := pipeline.Transactions(f)
-	if len(list) == 0 || len(list) > liveMax || len(l.writtenEarly) >= earlyMax {
+	if len(list) == 0 || len(list) > openTxsMax || len(l.writtenEarly) >= writtenEarlyMax {
 		return
 	}
 	for _, tx := range list {
@@ -146,7 +160,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 		}
 		if _, ok := l.writtenEarly[tx]; !ok {
 			l.writtenEarly[tx] = struct{}{}
-			l.ready = append(l.ready, completedTx{tx, dir})
+			l.queuedTxs = append(l.queuedTxs, completedTx{tx: tx, dir: dir})
 		}
 	}
 }
@@ -156,7 +170,7 @@ func (l *Logger) queueCompleted(f *flow.Flow, dir flow.Direction) {
 func isFinished(tx proto.Transaction) bool {
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		// A one-sided transaction has only the direction Only.
+		// A one-sided transaction has data in a single direction, base.Only.
 		if base.OneSide && dir != base.Only {
 			continue
 		}
@@ -175,41 +189,46 @@ func (l *Logger) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 		}
 		clear(l.alerts)
 		l.alerts = l.alerts[:0]
-		if f != nil && len(l.alerted) < alertedMax {
-			l.alerted[f.ID] = struct{}{}
+		if f != nil && len(l.alertedFlows) < alertedMax {
+			l.alertedFlows[f.ID] = struct{}{}
 		}
 	}
 	if f != nil && !p.Pseudo {
 		l.queueCompleted(f, dir)
 	}
-	if len(l.ready) > 0 {
-		for i := range l.ready {
-			d := &l.ready[i]
-			l.writeTx(p, f, d.dir, d.tx)
+	if len(l.queuedTxs) > 0 {
+		for i := range l.queuedTxs {
+			completed := &l.queuedTxs[i]
+			l.writeTx(p, f, completed.dir, completed.tx)
 			if p.Pseudo {
-				l.ended = append(l.ended, d.tx)
+				l.skipAtFlowEnd = append(l.skipAtFlowEnd, completed.tx)
 			}
 		}
-		clear(l.ready)
-		l.ready = l.ready[:0]
+		clear(l.queuedTxs)
+		l.queuedTxs = l.queuedTxs[:0]
 	}
-	// Pseudo-packets are generated just before a flow ends. After a real packet, no FlowEnd needs the list.
+	// A pseudo packet is one that the pipeline generates just before a flow ends. FlowEnd may follow it, and needs
+	// l.skipAtFlowEnd. After a real packet, the pipeline releases the finished transactions, so the list can be
+	// cleared.
 	if !p.Pseudo {
-		clear(l.ended)
-		l.ended = l.ended[:0]
+		clear(l.skipAtFlowEnd)
+		l.skipAtFlowEnd = l.skipAtFlowEnd[:0]
 	}
-	// Write a decode record if the packet is invalid or has decoder or stream events.
-	if l.logDecode && !p.Pseudo &&
-		(p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}) {
+	if l.logPacketAnomalies && !p.Pseudo && hasAnomalies(p) {
 		l.writeDecode(p, f, dir)
 	}
+}
+
+// hasAnomalies reports whether a packet is invalid, or has decoder or stream events.
+func hasAnomalies(p *packet.Packet) bool {
+	return p.Invalid != packet.EventNone || !p.Events.Empty() || p.StreamEvents != [2]uint64{}
 }
 
 // FlowEnd implements pipeline.Inspector. It writes the unfinished transactions in their current state, then the flow.
 func (l *Logger) FlowEnd(f *flow.Flow) {
 	p := packet.Packet{Time: f.Last, Pseudo: true, Kind: f.Kind, Proto: f.Proto}
 	for _, tx := range pipeline.Transactions(f) {
-		if slices.Contains(l.ended, tx) {
+		if slices.Contains(l.skipAtFlowEnd, tx) {
 			continue
 		}
 		if _, ok := l.writtenEarly[tx]; ok {
@@ -222,10 +241,10 @@ func (l *Logger) FlowEnd(f *flow.Flow) {
 		}
 		l.writeTx(&p, f, dir, tx)
 	}
-	clear(l.ended)
-	l.ended = l.ended[:0]
+	clear(l.skipAtFlowEnd)
+	l.skipAtFlowEnd = l.skipAtFlowEnd[:0]
 	if l.logFlows {
 		l.writeFlow(f)
 	}
-	delete(l.alerted, f.ID)
+	delete(l.alertedFlows, f.ID)
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// nester converts the flat fields of an event into nested JSON objects. It holds reusable scratch space.
+// nester converts the flat fields of an event into the nested JSON objects of EVE, Suricata's log format. It holds
+// reusable scratch space.
 type nester struct {
 	ev      event.Event
 	entries []entry
@@ -22,11 +23,12 @@ type cachedPath struct {
 	resolved bool
 }
 
-// entry is one value, or one list, and the path it is written under.
+// entry is one value, or one list of values, and the dotted path under which it is written. skip is set once the entry
+// has been written, and also while it does not belong to the current pass of appendNested.
 type entry struct {
-	path string
-	list []event.Field
-	done bool
+	path   string
+	values []event.Field
+	skip   bool
 }
 
 // path returns the EVE path of a field in a protocol's records, or "" if the field is omitted.
@@ -34,17 +36,19 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 	if !f.Name().Known() {
 		return defaultPath(n.ev.NameOf(f), protocol, eventType)
 	}
-	list := n.paths[eventType]
-	if list == nil {
+	cache := n.paths[eventType]
+	if cache == nil {
 		if n.paths == nil {
 			n.paths = map[string][]cachedPath{}
 		}
-		list = make([]cachedPath, event.Names())
-		n.paths[eventType] = list
+		// event.Names returns the number of known field names.
+		cache = make([]cachedPath, event.Names())
+		n.paths[eventType] = cache
 	}
-	cached := &list[f.Name()]
+	cached := &cache[f.Name()]
 	if !cached.resolved {
-		name, ok := f.Name().String(), false
+		name := f.Name().String()
+		var ok bool
 		cached.path, ok = pathOverrides[eventType][name]
 		if !ok {
 			cached.path = defaultPath(name, protocol, eventType)
@@ -57,46 +61,50 @@ func (n *nester) path(f *event.Field, protocol, eventType string) string {
 // appendNested converts a transaction to an event and appends it as an object named after the protocol. The object
 // holds the fields below "fengsui.<protocol>." and the event's ECS fields.
 func (l *Logger) appendNested(b []byte, tx proto.Transaction) []byte {
-	n, eventType := &l.nester, typeName(tx)
+	n := &l.nester
+	eventType := typeName(tx)
 	n.ev.Reset(tx.Protocol(), tx.Base().Begun)
 	tx.Event(&n.ev)
 	n.entries = n.entries[:0]
 	fields := n.ev.Fields()
 	for i := 0; i < len(fields); {
+		// The values of a list are consecutive fields. End returns the index after the last of them.
 		end := n.ev.End(i)
 		if path := n.path(&fields[i], tx.Protocol(), eventType); path != "" {
-			n.entries = append(n.entries, entry{path: path, list: fields[i:end]})
+			n.entries = append(n.entries, entry{path: path, values: fields[i:end]})
 		}
 		i = end
 	}
-	// Members that go next to the protocol's object, such as "email" for smtp, have a path that begins with a slash.
-	// The first pass skips them by marking them done, and the second pass writes only them.
+	// The entries are written in two passes. The first pass writes the members of the protocol's object. The second
+	// pass writes the members that go next to that object, such as "email" for smtp. The paths of those members begin
+	// with a slash. Before each pass, skip is set for the entries of the other pass.
 	b = beginObject(b, eventType)
 	for i := range n.entries {
-		n.entries[i].done = strings.HasPrefix(n.entries[i].path, "/")
+		n.entries[i].skip = strings.HasPrefix(n.entries[i].path, "/")
 	}
 	b = append(n.appendMembers(b, n.entries, 0), '}')
 	hasSiblings := false
 	for i := range n.entries {
 		e := &n.entries[i]
-		e.done = !strings.HasPrefix(e.path, "/")
-		hasSiblings = hasSiblings || !e.done
+		e.skip = !strings.HasPrefix(e.path, "/")
+		hasSiblings = hasSiblings || !e.skip
 	}
 	if hasSiblings {
-		b = n.appendMembers(b, n.entries, 1)
+		b = n.appendMembers(b, n.entries, len("/"))
 	}
 	return b
 }
 
-// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit it. A field with the protocol's
-// prefix loses that prefix, and other fields keep their ECS name.
+// defaultPath returns the path of a field that is not in pathOverrides, or "" to omit the field. The path is the
+// field's name without the prefix "fengsui." and without the prefix of the protocol or event type. Fields under
+// "fengsui.tx.", "event." and "network." are omitted.
 func defaultPath(name, protocol, eventType string) string {
 	const productPrefix = "fengsui."
 	if rest, ok := strings.CutPrefix(name, productPrefix); ok {
-		if len(rest) > len(protocol) && rest[len(protocol)] == '.' && rest[:len(protocol)] == protocol {
+		if hasDottedPrefix(rest, protocol) {
 			return rest[len(protocol)+1:]
 		}
-		if len(rest) > len(eventType) && rest[len(eventType)] == '.' && rest[:len(eventType)] == eventType {
+		if hasDottedPrefix(rest, eventType) {
 			return rest[len(eventType)+1:]
 		}
 		if strings.HasPrefix(rest, "tx.") {
@@ -107,86 +115,97 @@ func defaultPath(name, protocol, eventType string) string {
 	if strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "network.") {
 		return ""
 	}
-	if len(name) > len(eventType) && name[len(eventType)] == '.' && name[:len(eventType)] == eventType {
+	if hasDottedPrefix(name, eventType) {
 		return name[len(eventType)+1:]
 	}
 	return name
 }
 
-// appendMembers appends the entries that are not yet done, using their paths from offset on. Entries that share the
-// next path component become one object.
-func (n *nester) appendMembers(b []byte, list []entry, offset int) []byte {
-	for i := range list {
-		if e := &list[i]; !e.done {
-			b = n.appendMember(b, list[i:], e, offset)
+// hasDottedPrefix reports whether name begins with prefix and a dot.
+func hasDottedPrefix(name, prefix string) bool {
+	return len(name) > len(prefix) && name[len(prefix)] == '.' && name[:len(prefix)] == prefix
+}
+
+// appendMembers appends the entries that do not have skip set. It ignores the first offset bytes of each path. Entries
+// that share the next path component become one object.
+func (n *nester) appendMembers(b []byte, entries []entry, offset int) []byte {
+	for i := range entries {
+		if e := &entries[i]; !e.skip {
+			b = n.appendMember(b, entries[i:], e, offset)
 		}
 	}
 	return b
 }
 
-// appendMember appends e and the entries of list that share its path component at offset. A component that ends in "!"
-// writes only the first value of a list, and one that ends in "[]" combines parallel lists into a list of objects.
-func (n *nester) appendMember(b []byte, list []entry, e *entry, offset int) []byte {
-	head, _, nested := strings.Cut(e.path[offset:], ".")
+// appendMember appends one JSON member, named after the component of e's path that starts at offset. If more components
+// follow, the member is an object that also holds the other entries with the same path prefix. Every entry that is
+// written gets skip set.
+//
+// A component may end in one of two markers. With "!", only the first value of a list is written. With "[]", the lists
+// below the component are combined into a list of objects; see appendRows.
+func (n *nester) appendMember(b []byte, entries []entry, e *entry, offset int) []byte {
+	component, _, nested := strings.Cut(e.path[offset:], ".")
 	if !nested {
-		e.done = true
-		if key, firstOnly := strings.CutSuffix(head, "!"); firstOnly {
-			return n.appendValue(appendKey(b, key), &e.list[0])
+		e.skip = true
+		if key, firstOnly := strings.CutSuffix(component, "!"); firstOnly {
+			return n.appendValue(appendKey(b, key), &e.values[0])
 		}
-		return n.appendValues(appendKey(b, head), e.list)
+		return n.appendValues(appendKey(b, component), e.values)
 	}
-	prefix := e.path[:offset+len(head)+1]
-	if key, rows := strings.CutSuffix(head, "[]"); rows {
-		return n.appendRows(appendKey(b, key), list, prefix)
+	prefix := e.path[:offset+len(component)+1]
+	if key, isRows := strings.CutSuffix(component, "[]"); isRows {
+		return n.appendRows(appendKey(b, key), entries, prefix)
 	}
-	b = beginObject(b, head)
-	for i := range list {
-		if x := &list[i]; !x.done && strings.HasPrefix(x.path, prefix) {
-			b = n.appendMember(b, list[i:], x, len(prefix))
+	b = beginObject(b, component)
+	for i := range entries {
+		if other := &entries[i]; !other.skip && strings.HasPrefix(other.path, prefix) {
+			b = n.appendMember(b, entries[i:], other, len(prefix))
 		}
 	}
 	return append(b, '}')
 }
 
-// appendRows appends parallel lists of equal length as a list of objects.
-func (n *nester) appendRows(b []byte, list []entry, prefix string) []byte {
+// appendRows appends the entries whose path begins with prefix as a JSON array of objects. Each such entry is a column:
+// the object at index i holds value i of every column.
+func (n *nester) appendRows(b []byte, entries []entry, prefix string) []byte {
 	b = append(b, '[')
 	for row := 0; ; row++ {
-		at := len(b)
+		rowStart := len(b)
 		if row > 0 {
 			b = append(b, ',')
 		}
 		b = append(b, '{')
-		more := false
-		for i := range list {
-			x := &list[i]
-			if !strings.HasPrefix(x.path, prefix) {
+		hasValues := false
+		for i := range entries {
+			column := &entries[i]
+			if !strings.HasPrefix(column.path, prefix) {
 				continue
 			}
-			x.done = true
-			if row < len(x.list) {
-				b = n.appendValue(appendKey(b, x.path[len(prefix):]), &x.list[row])
-				more = true
+			column.skip = true
+			if row < len(column.values) {
+				b = n.appendValue(appendKey(b, column.path[len(prefix):]), &column.values[row])
+				hasValues = true
 			}
 		}
-		if !more {
-			return append(b[:at], ']')
+		if !hasValues {
+			// All lists have ended, so take back the empty row.
+			return append(b[:rowStart], ']')
 		}
 		b = append(b, '}')
 	}
 }
 
 // appendValues appends a single value, or a list as a JSON array.
-func (n *nester) appendValues(b []byte, list []event.Field) []byte {
-	if !list[0].InList() {
-		return n.appendValue(b, &list[0])
+func (n *nester) appendValues(b []byte, values []event.Field) []byte {
+	if !values[0].InList() {
+		return n.appendValue(b, &values[0])
 	}
 	b = append(b, '[')
-	for i := range list {
+	for i := range values {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = n.appendValue(b, &list[i])
+		b = n.appendValue(b, &values[i])
 	}
 	return append(b, ']')
 }
@@ -194,7 +213,9 @@ func (n *nester) appendValues(b []byte, list []event.Field) []byte {
 // appendValue appends one value. Times use EVE's format for certificate dates.
 func (n *nester) appendValue(b []byte, f *event.Field) []byte {
 	if f.Type() == event.TypeTime {
-		return append(appendUTCTime(append(b, '"'), time.UnixMicro(int64(f.Number()))), '"')
+		b = append(b, '"')
+		b = appendUTCTime(b, time.UnixMicro(int64(f.Number())))
+		return append(b, '"')
 	}
 	if f.Type() == event.TypeText {
 		return jsontext.WireText(b, n.ev.Raw(f))

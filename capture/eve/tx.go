@@ -26,17 +26,17 @@ func typeName(tx proto.Transaction) string {
 func (l *Logger) writeTx(p *packet.Packet, f *flow.Flow, dir flow.Direction, tx proto.Transaction) {
 	kind := typeName(tx)
 	if l.cfg.Types.Has(kind) && shouldLog(tx) {
-		at := len(l.buf)
+		recordStart := len(l.buf)
 		b := l.beginRecord(p, f, recordDirection(kind, dir, tx), kind)
 		switch kind {
 		case "http", "smtp", "smb":
 			b = appendUint(b, "tx_id", tx.ID())
 		}
-		if object := l.appendTransaction(b, tx); len(object) > len(b) {
-			l.buf = object
+		if withTx := l.appendTransaction(b, tx); len(withTx) > len(b) {
+			l.buf = withTx
 			l.endRecord()
-		} else { // the exchange is empty, so drop the record
-			l.buf = l.buf[:at]
+		} else { // the transaction appended nothing, so drop the record that was begun
+			l.buf = l.buf[:recordStart]
 		}
 	}
 	if l.logAnomalies {
@@ -66,7 +66,8 @@ func shouldLog(tx proto.Transaction) bool {
 }
 
 // recordDirection returns the direction of the addresses in a record. As in Suricata, most protocols are logged from
-// client to server, and message-based protocols from sender to receiver.
+// client to server, and message-based protocols from sender to receiver. A transaction with OneSide set has only one
+// direction, which is given by its field Only.
 func recordDirection(kind string, dir flow.Direction, tx proto.Transaction) flow.Direction {
 	switch kind {
 	case "dns", "krb5", "snmp", "sip", "dhcp", "quic", "rdp", "tftp", "ntp", "ike":
@@ -113,7 +114,7 @@ func (l *Logger) writeAnomaly(p *packet.Packet, f *flow.Flow, dir flow.Direction
 // fileHashes lists the digests to log, in Suricata's order. sm3 is a Fengsui extension. Read-only.
 var fileHashes = [...]string{"md5", "sha1", "sha256", "sm3"}
 
-// appendFileMembers appends the members of a file's object.
+// appendFileMembers appends the members of the JSON object that describes a file, without the enclosing braces.
 func appendFileMembers(b []byte, tx proto.Transaction, carried *file.File) []byte {
 	b = jsontext.WireText(appendKey(b, "filename"), carried.Name)
 	b = appendBool(b, "gaps", carried.HasGaps())
@@ -145,11 +146,11 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 	if !ok {
 		return b
 	}
-	n := 0
+	fileCount := 0
 	for _, d := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, carried := range c.Files(d) {
-			n++
-			if n == 1 {
+			fileCount++
+			if fileCount == 1 {
 				b = append(b, `,"files":[`...)
 			} else {
 				b = append(b, ',')
@@ -157,7 +158,7 @@ func (l *Logger) appendFiles(b []byte, tx proto.Transaction) []byte {
 			b = append(appendFileMembers(append(b, '{'), tx, carried), '}')
 		}
 	}
-	if n > 0 {
+	if fileCount > 0 {
 		b = append(b, ']')
 	}
 	return b

@@ -7,20 +7,28 @@ import (
 	"strings"
 )
 
-// A serialized batch has tables of its repeated strings (field names and kinds), followed by the events. Numbers are
-// varints. Name values are valid for only one build of the program, so a field refers to its name by its index in the
-// table.
+// A serialized batch has two tables of repeated strings (field names and event kinds), followed by the events. Numbers
+// are varints. A field refers to its name by an index into the table. It cannot use its Name, the number of the name in
+// the built-in dictionary, because those numbers change between builds of the program.
 //
-//	batch = count names kinds event…          names, kinds = count (length text)…
-//	event = time-difference ingest-difference sequence-difference kind class|severity<<4 fields field…
-//	field = name type|row<<4 (length text | number)
+// Both tables consist of a count, followed by the length and the text of each string. The batch begins with the number
+// of events. Each event holds its time, ingest time and sequence number as differences from the previous event. Then
+// come the index of its kind, one byte of class|severity<<4, the number of fields, and the fields. Each field holds the
+// index of its name, one byte of type|position<<4, and either a length with that many bytes, or a number.
 
 // errTruncated means that a batch ends too early, or declares more items than it can hold.
 var errTruncated = errors.New("it is cut off or damaged")
 
+// These are the sizes of IP addresses.
+const (
+	ipv4Bytes = 4
+	ipv6Bytes = 16
+)
+
 // AppendBinary appends the batch in its on-disk format.
 func (b *Batch) AppendBinary(dst []byte) []byte {
-	var fields, kinds stringTable
+	// The first pass fills the string tables, which precede the events.
+	var fieldNames, kinds stringTable
 	var e Event
 	for i := range b.heads {
 		b.Event(i, &e)
@@ -28,14 +36,15 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		for j := range e.fields {
 			// The customName bit marks a name that is not in the dictionary.
 			if e.fields[j].name&customName == 0 {
-				fields.indexOfName(e.fields[j].name)
+				fieldNames.indexOfName(e.fields[j].name)
 			} else {
-				fields.indexOf(e.NameOf(&e.fields[j]))
+				fieldNames.indexOf(e.NameOf(&e.fields[j]))
 			}
 		}
 	}
 	dst = binary.AppendUvarint(dst, uint64(len(b.heads)))
-	dst = kinds.append(fields.append(dst))
+	dst = fieldNames.append(dst)
+	dst = kinds.append(dst)
 	var prev Head
 	for i := range b.heads {
 		b.Event(i, &e)
@@ -49,21 +58,23 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 		for j := range e.fields {
 			f := &e.fields[j]
 			if f.name&customName == 0 {
-				dst = binary.AppendUvarint(dst, uint64(fields.indexOfName(f.name)))
+				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOfName(f.name)))
 			} else {
-				dst = binary.AppendUvarint(dst, uint64(fields.indexOf(e.NameOf(f))))
+				dst = binary.AppendUvarint(dst, uint64(fieldNames.indexOf(e.NameOf(f))))
 			}
+			// position indicates whether the field is a single value, or starts or continues a list.
 			dst = append(dst, byte(f.typ)|byte(f.position)<<4)
 			switch {
-			case f.typ == TypeText || f.typ == TypeIP && f.size == 16:
+			case f.typ == TypeText, f.typ == TypeIP && f.size == ipv6Bytes:
 				dst = binary.AppendUvarint(dst, uint64(f.size))
 				// For these types, word is an offset into e.text.
-				dst = append(dst, e.text[f.word:][:f.size]...)
+				dst = append(dst, e.text[f.numberOrOffset:][:f.size]...)
 			case f.typ == TypeIP:
-				dst = binary.AppendUvarint(dst, 4)
-				dst = binary.BigEndian.AppendUint32(dst, uint32(f.word))
+				// An IPv4 address is stored in word itself.
+				dst = binary.AppendUvarint(dst, ipv4Bytes)
+				dst = binary.BigEndian.AppendUint32(dst, uint32(f.numberOrOffset))
 			default:
-				dst = binary.AppendUvarint(dst, f.word)
+				dst = binary.AppendUvarint(dst, f.numberOrOffset)
 			}
 		}
 	}
@@ -74,22 +85,24 @@ func (b *Batch) AppendBinary(dst []byte) []byte {
 type stringTable struct {
 	list   []string
 	byText map[string]int
-	byName []int32 // table index plus one, by dictionary Name
+	byName []int32 // by dictionary Name: the index in list plus one, or 0 if not yet listed
 }
 
 func (t *stringTable) indexOf(text string) int {
-	at, ok := t.byText[text]
+	index, ok := t.byText[text]
 	if !ok {
 		if t.byText == nil {
 			t.byText = map[string]int{}
 		}
 		text = strings.Clone(text) // text may alias a batch's buffer
-		at = len(t.list)
-		t.byText[text], t.list = at, append(t.list, text)
+		index = len(t.list)
+		t.byText[text] = index
+		t.list = append(t.list, text)
 	}
-	return at
+	return index
 }
 
+// indexOfName is like indexOf for a name of the dictionary. It avoids the map lookup after the first use.
 func (t *stringTable) indexOfName(n Name) int {
 	if t.byName == nil {
 		t.byName = make([]int32, len(names))
@@ -111,28 +124,33 @@ func (t *stringTable) append(dst []byte) []byte {
 // Decode appends to b the events in src, which AppendBinary produced.
 func (b *Batch) Decode(src []byte) error {
 	d := decoder{src: src}
-	// An event takes at least 5 bytes, and a field at least 3.
-	count := d.readCount(5)
-	fields := d.readStrings()
+	const (
+		// Lower bounds on the encoded sizes, with which readCount rejects impossible counts.
+		eventBytesMin = 5
+		fieldBytesMin = 3
+	)
+	count := d.readCount(eventBytesMin)
+	fieldNames := d.readStrings()
 	kinds := d.readStrings()
-	known := make([]Name, len(fields))
-	for i, s := range fields {
-		known[i] = nameByText[s]
+	dictionaryNames := make([]Name, len(fieldNames))
+	for i, s := range fieldNames {
+		dictionaryNames[i] = nameByText[s]
 	}
 	var e Event
 	var prev Head
 	for i := 0; i < count && !d.failed; i++ {
 		e.fields = e.fields[:0]
 		e.text = e.text[:0]
-		e.Time, e.Ingest = prev.Time+d.varint(), prev.Ingest+d.varint()
+		e.Time = prev.Time + d.varint()
+		e.Ingest = prev.Ingest + d.varint()
 		e.Sequence = prev.Sequence + uint64(d.varint())
 		e.Kind = d.readTableRef(kinds)
 		flags := d.byte()
-		e.Class = Class(flags & 15)
+		e.Class = Class(flags & 0x0f)
 		e.Severity = Severity(flags >> 4)
 		prev = e.Head
-		for range d.readCount(3) {
-			d.readField(&e, fields, known)
+		for range d.readCount(fieldBytesMin) {
+			d.readField(&e, fieldNames, dictionaryNames)
 		}
 		if !d.failed {
 			b.Add(&e)
@@ -147,11 +165,12 @@ func (b *Batch) Decode(src []byte) error {
 // decoder reads numbers and strings. It sets failed when the input is short or invalid.
 type decoder struct {
 	src    []byte
-	pos    int // reslicing src instead would write a pointer for every number
+	pos    int // offset of the next byte; cheaper than reslicing src, which writes a pointer
 	failed bool
 }
 
 func (d *decoder) uvarint() uint64 {
+	// This is the fast path for a number that takes one byte.
 	if d.pos < len(d.src) && d.src[d.pos] < 0x80 {
 		d.pos++
 		return uint64(d.src[d.pos-1])
@@ -214,6 +233,7 @@ func (d *decoder) readStrings() []string {
 	return list
 }
 
+// readTableRef reads an index, and returns that element of list.
 func (d *decoder) readTableRef(list []string) string {
 	n := d.uvarint()
 	if n >= uint64(len(list)) {
@@ -224,24 +244,25 @@ func (d *decoder) readTableRef(list []string) string {
 	return list[n]
 }
 
-// readField reads one field into e. fields is the batch's table of names, and known holds the dictionary Name of each,
-// or 0 if it has none.
-func (d *decoder) readField(e *Event, fields []string, known []Name) {
+// readField reads one field into e. fieldNames is the batch's table of names. dictionaryNames holds the dictionary Name
+// of each, or 0 if it has none.
+func (d *decoder) readField(e *Event, fieldNames []string, dictionaryNames []Name) {
 	nameIndex := d.uvarint()
 	flags := d.byte()
-	t := Type(flags & 15)
+	t := Type(flags & 0x0f)
 	position := listPosition(flags >> 4)
-	if nameIndex >= uint64(len(fields)) || t > TypeMAC || position > listNext ||
-		position == listNext && len(e.fields) == 0 {
+	outOfRange := nameIndex >= uint64(len(fieldNames)) || t > TypeMAC || position > listNext
+	continuesMissingList := position == listNext && len(e.fields) == 0
+	if outOfRange || continuesMissingList {
 		d.failed = true
 		d.pos = len(d.src)
 		return
 	}
-	name := known[nameIndex]
+	name := dictionaryNames[nameIndex]
 	if name == 0 {
-		name = e.Name(fields[nameIndex])
+		name = e.Name(fieldNames[nameIndex])
 	}
-	v := d.uvarint()
+	v := d.uvarint() // the length of a text or an address; otherwise the value itself
 	switch t {
 	case TypeText:
 		if v > TextMax {
@@ -252,17 +273,20 @@ func (d *decoder) readField(e *Event, fields []string, known []Name) {
 		addText(e, name, position, d.bytes(v))
 	case TypeIP:
 		b := d.bytes(v)
-		if v != 4 && v != 16 {
+		if v != ipv4Bytes && v != ipv6Bytes {
 			d.failed = true
 			d.pos = len(d.src)
 			return
 		}
 		f := Field{name: name, typ: t, position: position, size: uint16(v)}
-		if v == 4 && !d.failed {
-			f.word = uint64(binary.BigEndian.Uint32(b))
-		} else if !d.failed {
-			f.word = uint64(len(e.text))
-			e.text = append(e.text, b...)
+		// After a failure b may be nil, and Decode discards the event.
+		if !d.failed {
+			if v == ipv4Bytes {
+				f.numberOrOffset = uint64(binary.BigEndian.Uint32(b))
+			} else {
+				f.numberOrOffset = uint64(len(e.text))
+				e.text = append(e.text, b...)
+			}
 		}
 		e.fields = append(e.fields, f)
 	default:

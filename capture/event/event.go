@@ -45,12 +45,13 @@ type Head struct {
 	Time     int64  // when it happened, nanoseconds since 1970
 	Ingest   int64  // when it was received; 0 if it was observed live
 	Sequence uint64 // number on the receiving node; 0 until assigned
-	Kind     string // event.dataset
+	Kind     string // kind of event, such as KindFlow; written as the ECS field event.dataset
 	Class    Class
 	Severity Severity
 }
 
-// Event is one observation. Fields keep the order in which they were added.
+// Event is one observation. Fields keep the order in which they were added, and are named as in the Elastic Common
+// Schema (ECS). text is one buffer for all strings, IPv6 addresses and custom field names of the event.
 type Event struct {
 	Head
 	fields []Field
@@ -74,11 +75,11 @@ const (
 
 // Field is one value, in 16 bytes without pointers. It can be read only together with its event.
 type Field struct {
-	name     Name
-	size     uint16 // length of the text in bytes; 4 or 16 for an address
-	typ      Type
-	position listPosition
-	word     uint64 // a number, or an offset into the event's text
+	name           Name
+	size           uint16 // length of the text in bytes; 4 or 16 for an address
+	typ            Type
+	position       listPosition
+	numberOrOffset uint64 // a number, or an offset into the event's text
 }
 
 // listPosition marks a value as a scalar, the first item of a list, or a later item.
@@ -110,8 +111,8 @@ func (e *Event) Clone() *Event {
 // When returns the time of the event.
 func (e *Event) When() time.Time { return time.Unix(0, e.Time).UTC() }
 
-// Name returns the Name for text. If text is not in the dictionary, the Name is valid only for this event, until its
-// Reset.
+// Name returns the Name, a numeric ID, for the field name text. The dictionary lists the predefined field names. If
+// text is not in it, the Name is a custom one, which is valid only for this event and until its Reset.
 func (e *Event) Name(text string) Name {
 	if n, ok := nameByText[text]; ok {
 		return n
@@ -142,6 +143,7 @@ func (e *Event) Bytes(name Name, v []byte) {
 // addText adds a text value, even an empty one.
 func addText[T string | []byte](e *Event, name Name, position listPosition, v T) {
 	if len(v) > TextMax {
+		// Truncate at the start of a UTF-8 character, if there is one within the last few bytes.
 		end := TextMax
 		for end > TextMax-utf8.UTFMax && !utf8.RuneStart(v[end]) {
 			end--
@@ -149,7 +151,12 @@ func addText[T string | []byte](e *Event, name Name, position listPosition, v T)
 		v = v[:end]
 		e.setFlagOnce(EventTruncated)
 	}
-	e.fields = append(e.fields, Field{name: name, size: uint16(len(v)), position: position, word: uint64(len(e.text))})
+	e.fields = append(e.fields, Field{
+		name:           name,
+		size:           uint16(len(v)),
+		position:       position,
+		numberOrOffset: uint64(len(e.text)),
+	})
 	e.text = append(e.text, v...)
 }
 
@@ -161,7 +168,7 @@ func (e *Event) setFlagOnce(name Name) {
 }
 
 func (e *Event) addNumber(name Name, t Type, position listPosition, v uint64) {
-	e.fields = append(e.fields, Field{name: name, typ: t, position: position, word: v})
+	e.fields = append(e.fields, Field{name: name, typ: t, position: position, numberOrOffset: v})
 }
 
 // Int adds a signed number.
@@ -196,25 +203,26 @@ func (e *Event) At(name Name, v time.Time) {
 // Addr adds an address; an invalid one is left out.
 func (e *Event) Addr(name Name, v netip.Addr) { e.addAddr(name, scalar, v) }
 
+// addAddr stores an IPv4 address in the field itself, and an IPv6 address in the event's text.
 func (e *Event) addAddr(name Name, position listPosition, v netip.Addr) {
 	switch {
 	case v.Is4():
 		b := v.As4()
 		e.fields = append(e.fields, Field{
-			name:     name,
-			typ:      TypeIP,
-			position: position,
-			size:     4,
-			word:     uint64(binary.BigEndian.Uint32(b[:])),
+			name:           name,
+			typ:            TypeIP,
+			position:       position,
+			size:           4,
+			numberOrOffset: uint64(binary.BigEndian.Uint32(b[:])),
 		})
 	case v.IsValid():
 		b := v.As16()
 		e.fields = append(e.fields, Field{
-			name:     name,
-			typ:      TypeIP,
-			position: position,
-			size:     16,
-			word:     uint64(len(e.text)),
+			name:           name,
+			typ:            TypeIP,
+			position:       position,
+			size:           16,
+			numberOrOffset: uint64(len(e.text)),
 		})
 		e.text = append(e.text, b[:]...)
 	}
@@ -278,7 +286,7 @@ func (e *Event) Remove(name Name) {
 }
 
 // RemoveReservedFields removes the reserved fields (see [IsReserved]) from an event that an untrusted sender wrote. It
-// keeps TimeClaimed.
+// keeps TimeClaimed, the field that preserves an event's own timestamp when the event is stored under another time.
 func (e *Event) RemoveReservedFields() {
 	kept := e.fields[:0]
 	for i := range e.fields {

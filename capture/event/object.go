@@ -10,17 +10,19 @@ import (
 	"github.com/valyala/fastjson"
 )
 
-// Limits on a JSON object that is converted to an event. Members beyond them are stored as JSON text in event.rest.
+// Limits on a JSON object that is converted to an event. Members beyond them are collected into one JSON object, which
+// is stored as text in the field named "event.rest".
 const (
 	depthMax  = 8
 	fieldsMax = 512
 )
 
-// Reader reads JSON objects into events. It holds scratch space, so each goroutine needs its own.
+// Reader reads JSON objects into events. It holds scratch space, so each goroutine needs its own. path is the dotted
+// name of the current member, and restJSON is the unfinished value of event.rest.
 type Reader struct {
 	parser     fastjson.Parser
 	path       []byte
-	rest       []byte
+	restJSON   []byte
 	fieldsLeft int
 }
 
@@ -37,24 +39,24 @@ func (r *Reader) Object(e *Event, b []byte) error {
 		return fmt.Errorf("read JSON event: it begins with %s, not with an object", v.Type())
 	}
 	r.path = r.path[:0]
-	r.rest = r.rest[:0]
+	r.restJSON = r.restJSON[:0]
 	r.fieldsLeft = fieldsMax
-	r.readObject(e, o, 1)
-	if len(r.rest) > 0 {
-		e.Bytes(EventRest, append(r.rest, '}'))
+	r.readObject(e, o, 1 /* depth */)
+	if len(r.restJSON) > 0 {
+		e.Bytes(EventRest, append(r.restJSON, '}'))
 	}
 	return nil
 }
 
 func (r *Reader) readObject(e *Event, o *fastjson.Object, depth int) {
-	at := len(r.path)
+	parentLen := len(r.path)
 	o.Visit(func(key []byte, v *fastjson.Value) {
-		if at > 0 {
+		if parentLen > 0 {
 			r.path = append(r.path, '.')
 		}
 		r.path = append(r.path, key...)
 		r.readMember(e, v, depth)
-		r.path = r.path[:at]
+		r.path = r.path[:parentLen]
 	})
 }
 
@@ -83,18 +85,18 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 	if len(list) == 0 {
 		return
 	}
-	objects := 0
+	objectCount := 0
+	hasNestedList := false
 	for _, v := range list {
 		switch v.Type() {
 		case fastjson.TypeObject:
-			objects++
+			objectCount++
 		case fastjson.TypeArray:
-			// A nested list keeps the count negative, which selects the default case below.
-			objects = -len(list)
+			hasNestedList = true
 		}
 	}
 	switch {
-	case objects == 0 && len(list) <= r.fieldsLeft:
+	case objectCount == 0 && !hasNestedList && len(list) <= r.fieldsLeft:
 		r.fieldsLeft -= len(list)
 		name := e.Name(unsafeString(r.path))
 		position := listFirst
@@ -104,7 +106,7 @@ func (r *Reader) readList(e *Event, list []*fastjson.Value, depth int) {
 				position = listNext
 			}
 		}
-	case objects == len(list):
+	case objectCount == len(list):
 		r.readColumns(e, list, depth)
 	default:
 		for _, v := range list {
@@ -129,11 +131,11 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 				}
 			}
 			if len(columns) < fieldsMax {
-				columns = append(columns, column{string(key), []*fastjson.Value{v}})
+				columns = append(columns, column{key: string(key), values: []*fastjson.Value{v}})
 			}
 		})
 	}
-	at := len(r.path)
+	parentLen := len(r.path)
 	for _, c := range columns {
 		r.path = append(append(r.path, '.'), c.key...)
 		if depth < depthMax {
@@ -143,30 +145,32 @@ func (r *Reader) readColumns(e *Event, list []*fastjson.Value, depth int) {
 				r.addToRest(v)
 			}
 		}
-		r.path = r.path[:at]
+		r.path = r.path[:parentLen]
 	}
 }
 
-// addToRest appends a value that cannot become a field to event.rest, unless event.rest is full.
+// addToRest appends a value that cannot become a field to event.rest. No member is started once event.rest would be
+// more than half of TextMax with the member's name. A member that makes it reach TextMax is removed again.
 func (r *Reader) addToRest(v *fastjson.Value) {
-	if len(r.rest)+len(r.path) > TextMax/2 {
+	if len(r.restJSON)+len(r.path) > TextMax/2 {
 		return
 	}
-	before := len(r.rest)
+	before := len(r.restJSON)
 	if before == 0 {
-		r.rest = append(r.rest, '{')
+		r.restJSON = append(r.restJSON, '{')
 	} else {
-		r.rest = append(r.rest, ',')
+		r.restJSON = append(r.restJSON, ',')
 	}
-	r.rest = append(strconv.AppendQuote(r.rest, unsafeString(r.path)), ':')
-	r.rest = v.MarshalTo(r.rest)
-	if len(r.rest) >= TextMax {
-		r.rest = r.rest[:before]
+	r.restJSON = append(strconv.AppendQuote(r.restJSON, unsafeString(r.path)), ':')
+	r.restJSON = v.MarshalTo(r.restJSON)
+	if len(r.restJSON) >= TextMax {
+		r.restJSON = r.restJSON[:before]
 	}
 }
 
-// readHeadMember reports whether the current member belongs to the event's Head, and stores it if so. An invalid
-// timestamp or severity is kept as an ordinary field under another name.
+// readHeadMember reports whether the current member belongs to the event's Head, the fixed values that every event has
+// outside its fields. If so, it stores the value there. An invalid timestamp or severity is kept as an ordinary field
+// under another name.
 func (r *Reader) readHeadMember(e *Event, v *fastjson.Value) bool {
 	text := unsafeString(v.GetStringBytes())
 	switch string(r.path) {
@@ -212,10 +216,11 @@ func (e *Event) addJSONValue(name Name, position listPosition, v *fastjson.Value
 			e.addNumber(name, TypeUint, position, n)
 		} else if f, err := strconv.ParseFloat(text, 64); err == nil && strconv.FormatFloat(f, 'g', -1, 64) == text {
 			e.addNumber(name, TypeFloat, position, math.Float64bits(f))
-		} else { // keep the original digits, because a float would lose precision
+		} else { // a float would not reproduce these digits, so keep them as text
 			addText(e, name, position, text)
 		}
 	case fastjson.TypeString:
+		// An empty string is omitted, unless it is an item of a list.
 		if s := v.GetStringBytes(); len(s) > 0 || position != scalar {
 			addText(e, name, position, s)
 		}

@@ -12,9 +12,13 @@ import (
 
 // Fields returns the fields in the order in which they were added. The items of a list are adjacent. The slice aliases
 // the event's storage.
+//
+// A field's word holds the value itself for a number, boolean, time, MAC address or IPv4 address. For text and IPv6
+// addresses, word is the offset of the value in e.text, and size is its length in bytes.
 func (e *Event) Fields() []Field { return e.fields }
 
-// Name returns the number of the field's name.
+// Name returns the field's name in numeric form. That is an index into the dictionary of standard field names, unless
+// the customName bit is set. NameOf returns the text.
 func (f *Field) Name() Name { return f.name }
 
 // Type returns the type of the field's value.
@@ -27,16 +31,17 @@ func (f *Field) InList() bool { return f.position != scalar }
 func (f *Field) StartsValue() bool { return f.position != listNext }
 
 // Number returns the stored form of a number, boolean or time (microseconds since 1970).
-func (f *Field) Number() uint64 { return f.word }
+func (f *Field) Number() uint64 { return f.numberOrOffset }
 
 // NameOf returns the text of a field's name.
 func (e *Event) NameOf(f *Field) string {
 	if f.name&customName == 0 {
 		return f.name.String()
 	}
-	// A name that is not in the dictionary is stored in e.text at this offset, after a length byte.
+	// For a custom name, the other bits are an offset into e.text. A length byte is stored there, followed by the name.
 	at := int(f.name &^ customName)
-	return unsafeString(e.text[at+1:][:e.text[at]])
+	length := e.text[at]
+	return unsafeString(e.text[at+1:][:length])
 }
 
 // Raw returns the bytes of a text value, or nil for other types. The slice aliases the event's storage.
@@ -44,7 +49,7 @@ func (e *Event) Raw(f *Field) []byte {
 	if f.typ != TypeText {
 		return nil
 	}
-	return e.text[f.word:][:f.size]
+	return e.text[f.numberOrOffset:][:f.size]
 }
 
 // Address returns the value as an IP address, parsing it if it is text. The result is invalid if the value is not an
@@ -58,10 +63,10 @@ func (e *Event) Address(f *Field) netip.Addr {
 		return netip.Addr{}
 	case f.size == 4:
 		var b [4]byte
-		binary.BigEndian.PutUint32(b[:], uint32(f.word))
+		binary.BigEndian.PutUint32(b[:], uint32(f.numberOrOffset))
 		return netip.AddrFrom4(b)
 	}
-	return netip.AddrFrom16([16]byte(e.text[f.word:]))
+	return netip.AddrFrom16([16]byte(e.text[f.numberOrOffset:]))
 }
 
 // unsafeString returns b as a string without copying. The string is valid until b changes.
@@ -79,7 +84,9 @@ func (e *Event) Find(name Name) *Field {
 
 // End returns the index after the value that begins at field i: i+1 for a scalar, or the end of its list.
 func (e *Event) End(i int) int {
-	for i++; i < len(e.fields) && e.fields[i].position == listNext; i++ {
+	i++
+	for i < len(e.fields) && e.fields[i].position == listNext {
+		i++
 	}
 	return i
 }
@@ -97,6 +104,7 @@ func (e *Event) TextOf(name string) string {
 	return e.joinValues(func(f *Field) bool { return f.name&customName != 0 && e.NameOf(f) == name })
 }
 
+// joinValues returns the value of the first field that matches, as text. The items of a list are joined by commas.
 func (e *Event) joinValues(match func(*Field) bool) string {
 	for i := range e.fields {
 		if !match(&e.fields[i]) {
@@ -115,21 +123,21 @@ func (e *Event) joinValues(match func(*Field) bool) string {
 func (e *Event) AppendValue(dst []byte, f *Field) []byte {
 	switch f.typ {
 	case TypeInt:
-		return strconv.AppendInt(dst, int64(f.word), 10)
+		return strconv.AppendInt(dst, int64(f.numberOrOffset), 10)
 	case TypeUint:
-		return strconv.AppendUint(dst, f.word, 10)
+		return strconv.AppendUint(dst, f.numberOrOffset, 10)
 	case TypeFloat:
-		return strconv.AppendFloat(dst, math.Float64frombits(f.word), 'g', -1, 64)
+		return strconv.AppendFloat(dst, math.Float64frombits(f.numberOrOffset), 'g', -1, 64)
 	case TypeBool:
-		return strconv.AppendBool(dst, f.word != 0)
+		return strconv.AppendBool(dst, f.numberOrOffset != 0)
 	case TypeTime:
-		return appendTime(dst, time.UnixMicro(int64(f.word)))
+		return appendTime(dst, time.UnixMicro(int64(f.numberOrOffset)))
 	case TypeIP:
 		return e.Address(f).AppendTo(dst)
 	case TypeMAC:
 		var b [8]byte
-		binary.BigEndian.PutUint64(b[:], f.word)
+		binary.BigEndian.PutUint64(b[:], f.numberOrOffset)
 		return append(dst, net.HardwareAddr(b[2:]).String()...)
 	}
-	return append(dst, e.text[f.word:][:f.size]...)
+	return append(dst, e.text[f.numberOrOffset:][:f.size]...)
 }

@@ -10,30 +10,33 @@ import (
 )
 
 const (
-	commentsMax  = 16
-	commentBytes = 1024
+	commentsMax     = 16
+	commentBytesMax = 1024
 )
 
-// cut is an evidence file whose packets are still being collected.
+// cut is an evidence file whose packets are still being collected: a pcapng excerpt of the traffic around an alert. A
+// cut is normally written when it ends. It can also be written early, shortly after the alert, for a user who is
+// waiting for it.
 type cut struct {
 	file     fileInfo
-	rule     uint64
+	rule     uint64 // identifies the rule that raised the alert; 0 if there is none
 	limits   *Limits
-	end      time.Time // deadline, in packet time
+	end      time.Time // capture time at which collection ends
 	alertSeq uint64    // sequence number of the frame that raised the alert
 	comments []string
 
-	ifaces  []iface
-	blocks  []byte // packet blocks
-	packets int
-	bytes   int
+	ifaces      []iface
+	blocks      []byte // packet blocks
+	packetCount int
+	frameBytes  int
 	// full means that the cut accepts no more packets.
 	full bool
 
-	draft           bool      // the alert may still turn out to be a repeat
-	waitsForPackets bool      // counts against the quota of open cuts
-	earlyWriteAt    time.Time // packet time of the first write; zero means only at the end
-	saved           bool      // unchanged since the early write
+	// the alert may turn out to be a repeat, so the cut is not written until the caller confirms it
+	draft               bool
+	waitsForPackets     bool      // still collecting, and so counted in the quota of open cuts
+	earlyWriteAt        time.Time // capture time of the early write; zero means that none is pending
+	unchangedSinceWrite bool      // the early write has happened, and nothing was added after it
 }
 
 type iface struct {
@@ -46,46 +49,50 @@ const interfacesMax = 16
 
 func (c *cut) addComment(s string) {
 	if len(c.comments) < commentsMax {
-		if len(s) > commentBytes {
-			s = strings.ToValidUTF8(s[:commentBytes], "") + "…"
+		if len(s) > commentBytesMax {
+			s = strings.ToValidUTF8(s[:commentBytesMax], "") + "…"
 		}
 		c.comments = append(c.comments, s)
-		c.saved = false
+		c.unchangedSinceWrite = false
 	}
 }
 
-// add appends a frame as an enhanced packet block.
+// add appends a captured frame as an enhanced packet block of pcapng. e is the frame's entry in r, the ring buffer of
+// recent frames. The frame is dropped if it would exceed a limit of the cut.
 func (c *cut) add(r *ring, e *entry) {
 	if c.full || e == nil {
 		return
 	}
-	if c.packets == c.limits.Packets || c.bytes+int(e.size) > c.limits.Bytes {
+	if c.packetCount == c.limits.Packets || c.frameBytes+int(e.size) > c.limits.Bytes {
 		c.full = true
 		return
 	}
-	index := -1
+	ifaceIndex := -1
 	for i, f := range c.ifaces {
 		if f.link == e.link && f.name == e.iface {
-			index = i
+			ifaceIndex = i
 		}
 	}
-	if index < 0 {
+	if ifaceIndex < 0 {
 		if len(c.ifaces) == interfacesMax {
 			return
 		}
-		index = len(c.ifaces)
+		ifaceIndex = len(c.ifaces)
 		c.ifaces = append(c.ifaces, iface{e.link, e.iface})
 	}
-	c.packets++
-	c.saved = false
-	c.bytes += int(e.size)
+	c.packetCount++
+	c.unchangedSinceWrite = false
+	c.frameBytes += int(e.size)
 	le := binary.LittleEndian
-	body := le.AppendUint32(nil, uint32(index))
+	// The block holds the interface index, the two halves of the timestamp, the captured and original lengths, and the
+	// frame.
+	body := le.AppendUint32(nil, uint32(ifaceIndex))
 	body = le.AppendUint32(body, uint32(uint64(e.time)>>32))
 	body = le.AppendUint32(body, uint32(e.time))
 	body = le.AppendUint32(body, e.size)
 	body = le.AppendUint32(body, e.origLen)
 	body = pad(append(body, r.bytes(e)...))
+	// Attach the first comment to the frame that raised the alert as well, so that the frame is easy to find.
 	if e.seq == c.alertSeq && len(c.comments) > 0 {
 		body = endOptions(appendOption(body, optComment, c.comments[0]))
 	}
@@ -119,7 +126,7 @@ func (c *cut) encode() []byte {
 		endOptions(appendOption(head, optUserAppl, "fengsui")))
 	for _, f := range c.ifaces {
 		body := le.AppendUint16(nil, uint16(f.link))
-		body = le.AppendUint16(body, 0)
+		body = le.AppendUint16(body, 0) // reserved
 		body = le.AppendUint32(body, 0) // snap length: unlimited
 		if f.name != "" {
 			body = appendOption(body, optIfName, f.name)
@@ -138,6 +145,7 @@ func pad(b []byte) []byte {
 }
 
 func appendOption(b []byte, code uint16, v string) []byte {
+	// All options but the timestamp resolution are text, which must be valid UTF-8.
 	if code != optTSResol && !utf8.ValidString(v) {
 		v = strings.ToValidUTF8(v, "�")
 	}
@@ -149,6 +157,7 @@ func appendOption(b []byte, code uint16, v string) []byte {
 func endOptions(b []byte) []byte { return append(b, 0, 0, 0, 0) }
 
 func appendBlock(b []byte, kind uint32, body []byte) []byte {
+	// The 12 bytes are the block type and the total length, which is written both before and after the body.
 	n := uint32(len(body) + 12)
 	b = binary.LittleEndian.AppendUint32(b, kind)
 	b = binary.LittleEndian.AppendUint32(b, n)

@@ -13,14 +13,18 @@ import (
 	"slices"
 )
 
-// IndexFile is the name of the file that holds the metadata for ranking evidence files. It exists only in a store with
-// a Vault. It is a sequence of frames, each a length followed by records encrypted by the vault. A later record
-// replaces an earlier one with the same id. A record with the zero id holds the time up to which files of its level
-// were evicted.
+// IndexFile is the name of the index, which holds the metadata that decides which evidence files are evicted first. It
+// exists only in an encrypted store, that is, one with a Vault.
+//
+// The index is a sequence of frames. Each frame is a length, followed by encrypted records. A record describes one
+// evidence file, and replaces any earlier record with the same id. A record with the zero id is a watermark: it holds
+// the time up to which the files of one alert severity level were evicted.
 const IndexFile = "index"
 
 const (
-	// A record holds id, at, group, rule, source, blocks, level and the incident flag, in that order.
+	// recordBytes is the size of a record. Its fields, in order, are the file's id, its start time, the hashes of its
+	// alert's group, rule and source, its size in blocks, the alert's severity level, and a flag that is set if the
+	// group has been part of an incident.
 	recordBytes   = 16 + 8 + 8 + 4 + 4 + 4 + 1 + 1
 	frameRecords  = 4096
 	frameBytesMax = 1 << 20
@@ -28,12 +32,17 @@ const (
 
 func appendRecord(b []byte, f fileInfo) []byte {
 	le := binary.LittleEndian
-	b = le.AppendUint64(le.AppendUint64(append(b, f.id[:]...), uint64(f.at)), f.group)
-	b = append(le.AppendUint32(le.AppendUint32(le.AppendUint32(b, f.rule), f.source), f.blocks), byte(f.level), 0)
+	b = append(b, f.id[:]...)
+	b = le.AppendUint64(b, uint64(f.at))
+	b = le.AppendUint64(b, f.group)
+	b = le.AppendUint32(b, f.rule)
+	b = le.AppendUint32(b, f.source)
+	b = le.AppendUint32(b, f.blocks)
+	var incident byte
 	if f.incident {
-		b[len(b)-1] = 1
+		incident = 1
 	}
-	return b
+	return append(b, byte(f.level), incident)
 }
 
 func parseRecord(b []byte) fileInfo {
@@ -44,24 +53,25 @@ func parseRecord(b []byte) fileInfo {
 			group:  le.Uint64(b[24:]),
 			rule:   le.Uint32(b[32:]),
 			source: le.Uint32(b[36:]),
-			level:  min(Level(b[44]), Low),
+			// Low has the highest number, so this clamps an invalid level to the least severe.
+			level: min(Level(b[44]), Low),
 		},
 	}
 }
 
-// index reads and writes IndexFile. Without a vault it does nothing, because a plaintext directory belongs to an
-// analyst and holds only captures.
+// index reads and writes IndexFile. Without a vault it does nothing. An unencrypted directory is meant for an analyst
+// to use directly, so it holds only capture files.
 type index struct {
 	dir     string
 	vault   Vault
 	records int  // number of records in the file
-	torn    bool // the file is damaged and must be rewritten before an append
+	damaged bool // the file is damaged and must be rewritten before an append
 }
 
 func (i *index) path() string { return filepath.Join(i.dir, IndexFile) }
 
-// read calls each for every readable record. An unreadable frame loses the ranking metadata of its files, but not the
-// files.
+// read calls each for every readable record. If a frame is unreadable, the evidence files that it describes lose their
+// eviction metadata, but are kept.
 func (i *index) read(each func(fileInfo)) error {
 	if i.vault == nil {
 		return nil
@@ -74,15 +84,17 @@ func (i *index) read(each func(fileInfo)) error {
 		return err
 	}
 	defer f.Close()
-	for in := bufio.NewReader(f); ; {
+	in := bufio.NewReader(f)
+	for {
 		var length uint32
 		if err := binary.Read(in, binary.LittleEndian, &length); err != nil || length > frameBytesMax {
-			i.torn = !errors.Is(err, io.EOF)
+			// io.EOF is the clean end of the file. A partial or oversized length means damage.
+			i.damaged = !errors.Is(err, io.EOF)
 			return nil
 		}
 		frame := make([]byte, length)
 		if n, _ := io.ReadFull(in, frame); n < len(frame) {
-			i.torn = true
+			i.damaged = true
 			return nil
 		}
 		var plain []byte
@@ -90,7 +102,7 @@ func (i *index) read(each func(fileInfo)) error {
 		if err == nil {
 			plain, err = io.ReadAll(r)
 		}
-		i.torn = i.torn || err != nil
+		i.damaged = i.damaged || err != nil
 		for ; len(plain) >= recordBytes; plain = plain[recordBytes:] {
 			i.records++
 			each(parseRecord(plain))
@@ -104,7 +116,9 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 		for _, info := range part {
 			plain = appendRecord(plain, info)
 		}
-		frame := bytes.NewBuffer(make([]byte, 4, len(plain)+256))
+		// The frame begins with space for its length, which is filled in after encryption.
+		const lengthBytes, encryptionOverhead = 4, 256
+		frame := bytes.NewBuffer(make([]byte, lengthBytes, len(plain)+encryptionOverhead))
 		w, err := i.vault.Create(frame, IndexFile)
 		if err != nil {
 			return err
@@ -113,7 +127,7 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 		if err = errors.Join(err, w.Close()); err != nil {
 			return fmt.Errorf("evidence: encrypt the index: %w", err)
 		}
-		binary.LittleEndian.PutUint32(frame.Bytes(), uint32(frame.Len()-4))
+		binary.LittleEndian.PutUint32(frame.Bytes(), uint32(frame.Len()-lengthBytes))
 		if _, err := f.Write(frame.Bytes()); err != nil {
 			return err
 		}
@@ -121,25 +135,28 @@ func (i *index) writeFrames(f *os.File, list []fileInfo) error {
 	return nil
 }
 
-// add appends records, and syncs the file if flush is set. If the index is damaged or has grown far beyond fileCount
-// records, add rewrites it, and calls all to get the other records.
-func (i *index) add(list []fileInfo, flush bool, fileCount int, all func() []fileInfo) error {
-	if i.vault == nil || len(list) == 0 {
+// add appends the added records, and syncs the index if flush is set. fileCount is the number of evidence files in the
+// store. If the index is damaged or holds far more records than there are files, add rewrites the index instead. It
+// then calls allRecords to get the current records of the other files.
+func (i *index) add(added []fileInfo, flush bool, fileCount int, allRecords func() []fileInfo) error {
+	if i.vault == nil || len(added) == 0 {
 		return nil
 	}
-	if i.torn || i.records > 2*fileCount+frameRecords/4 {
-		return i.rewrite(append(all(), list...))
+	// The fixed allowance keeps a small index from being rewritten often.
+	mostlyObsolete := i.records > 2*fileCount+frameRecords/4
+	if i.damaged || mostlyObsolete {
+		return i.rewrite(append(allRecords(), added...))
 	}
 	f, err := os.OpenFile(i.path(), os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
 	}
-	if err = i.writeFrames(f, list); err == nil && flush {
+	if err = i.writeFrames(f, added); err == nil && flush {
 		err = f.Sync()
 	}
 	err = errors.Join(err, f.Close())
-	i.records = i.records + len(list)
-	i.torn = err != nil
+	i.records = i.records + len(added)
+	i.damaged = err != nil
 	return err
 }
 
@@ -155,12 +172,12 @@ func (i *index) rewrite(list []fileInfo) error {
 		return errors.Join(err, os.Remove(f.Name()))
 	}
 	i.records = len(list)
-	i.torn = false
+	i.damaged = false
 	return nil
 }
 
-// addToIndex appends records to the index. A failure loses ranking metadata after a restart, but no packets. s.dirMu
-// must be held.
+// addToIndex appends records to the index. After a failure, the files lack their eviction metadata at the next start,
+// but no packets are lost. s.dirMu must be held.
 func (s *Store) addToIndex(flush bool, list ...fileInfo) {
 	if err := s.index.add(list, flush, len(s.files), func() []fileInfo {
 		return append(s.watermarkRecords(), s.files...)
@@ -171,6 +188,7 @@ func (s *Store) addToIndex(flush bool, list ...fileInfo) {
 
 // watermarkRecords returns the index records that hold, for each level, the time up to which files were evicted.
 func (s *Store) watermarkRecords() (list []fileInfo) {
+	// Levels are numbered from 1, so removedUpTo[i] belongs to level i+1.
 	for i, at := range s.removedUpTo {
 		if at != 0 {
 			list = append(list, fileInfo{at: at, origin: origin{level: Level(i + 1)}})

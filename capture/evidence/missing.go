@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Cause is the reason that an evidence file does not exist.
+// Cause is the reason that an evidence file, the recorded packets of an alert, does not exist.
 type Cause uint8
 
 // The causes. Until it is closed, a store remembers the causes for the last 32768 evicted files, and for as many files
@@ -18,9 +18,9 @@ const (
 	DiskSlow        // the write queue was full
 	DiskError       // the write failed
 	Evicted         // deleted to free space
-	Flooded         // evicted because its rule or source exceeded its share
+	Flooded         // evicted because the files of its rule or source exceeded their share of the store
 	Vanished        // deleted from outside the store
-	NoSpace         // protected files left no space for its level, rule or source
+	NoSpace         // rejected, because files that may not be evicted had used up the space allowed to it
 )
 
 // MissingError is returned by Open for a file that does not exist. It wraps fs.ErrNotExist.
@@ -69,11 +69,13 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	e := &MissingError{Name: Name(id)}
-	l, known := s.evicted.byID[id]
+	l, known := s.evictedLog.byID[id]
 	if !known {
-		l, known = s.dropped.byID[id]
+		l, known = s.droppedLog.byID[id]
 	}
-	switch _, listed := s.find(id); {
+	// A file that the store still lists, although it cannot be opened, was deleted from outside.
+	_, listed := s.find(id)
+	switch {
 	case s.pending[id]:
 		e.Cause = Recording
 	case known:
@@ -88,6 +90,6 @@ func (s *Store) missingError(id [16]byte) *MissingError {
 // recordLoss records that an alert's packets were not stored. s.mu must be held.
 func (s *Store) recordLoss(id [16]byte, cause Cause) {
 	s.stats.LastNotKept = s.cfg.Hooks.Now()
-	s.dropped.add(id, cause, s.stats.LastNotKept)
+	s.droppedLog.add(id, cause, s.stats.LastNotKept)
 	delete(s.pending, id)
 }

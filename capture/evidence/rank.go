@@ -16,6 +16,7 @@ const (
 	Low
 )
 
+// effective returns the level by which a file is ranked: Medium if l is unknown, and never less severe than Low.
 func (l Level) effective() Level {
 	if l == 0 {
 		return Medium
@@ -25,11 +26,12 @@ func (l Level) effective() Level {
 
 // Decisions holds the triage decisions about alert groups, keyed by Request.Group. Groups that are not listed are open.
 type Decisions struct {
-	Closed    map[string]time.Time // a group with a later file counts as reopened
+	Closed    map[string]time.Time // when each group was closed; a group with a later file counts as reopened
 	Incidents []string
 }
 
-// origin identifies the alert group, rule and source of a file by their hashes, and holds its level. 0 means unknown.
+// origin identifies the alert group, rule and source of an evidence file by their hashes, and holds its level. The
+// source is the sender of the traffic. In each field, 0 means unknown.
 type origin struct {
 	group        uint64
 	rule, source uint32
@@ -51,19 +53,22 @@ func shortHash(h uint64) uint32 {
 	if h == 0 {
 		return 0
 	}
-	return uint32(h*0x9e3779b97f4a7c15>>32) | 1
+	const fibonacciMultiplier = 0x9e3779b97f4a7c15 // mixes all bits of h into the upper half
+	return uint32((h*fibonacciMultiplier)>>32) | 1
 }
 
-// holder is a rule or a source at one level, to which usage is charged. A source's flood of low alerts therefore does
-// not count against its critical ones.
+// holder is the party to which a file's disk usage is charged: one rule or one source, at one level. Each level is
+// charged separately, so a source's flood of low alerts does not count against its critical ones.
 type holder struct {
-	hash   uint32
-	level  Level
-	source bool
+	hash     uint32
+	level    Level
+	isSource bool
 }
 
-func (o origin) ruleHolder() holder   { return holder{o.rule, o.level.effective(), false} }
-func (o origin) sourceHolder() holder { return holder{o.source, o.level.effective(), true} }
+func (o origin) ruleHolder() holder { return holder{hash: o.rule, level: o.level.effective()} }
+func (o origin) sourceHolder() holder {
+	return holder{hash: o.source, level: o.level.effective(), isSource: true}
+}
 
 // fileInfo is the metadata of an evidence file.
 type fileInfo struct {
@@ -86,27 +91,39 @@ const (
 	// incidentRetention is how long a file stays protected when its incident is no longer listed: the six months for
 	// which logs must be kept.
 	incidentRetention = 184 * 24 * time.Hour
-	// floodFiles is the number of files that a rule or source may hold, whatever their size, before it counts as a
-	// flood.
+	// floodFiles is the number of files that a holder may always have, whatever their size. With more files than this,
+	// a holder that exceeds its share of the store counts as a flood.
 	floodFiles = 8
 )
 
-// role classifies a file by the state of its alert group and its position in that group.
+// role classifies a file by the state of its alert group (closed, open, or part of an incident) and its position in
+// that group. The role and the level together determine the file's eviction rank. The roles from firstOfOpen on are
+// protected: such files are evicted only in unusual cases, such as after the limits were lowered.
 type role uint8
 
 const (
 	ofClosed role = iota
 	middleOfOpen
 	newestOfOpen // the file that the console opens
-	firstOfOpen  // the first at its level
+	firstOfOpen  // the group's first file at its level
 	middleOfIncident
-	endOfIncident
+	endOfIncident // the first or last file of an incident's group
 )
 
 func (r role) protected() bool { return r >= firstOfOpen }
 
-// Eviction ranks. The lowest rank is evicted first. Each level, from Low upward, has its own copy of the first three
-// ranks, and its own rankNewest and rankFirst.
+// These are the eviction ranks. The lowest rank is evicted first. In ascending order, they form four blocks:
+//
+// The first block has ranksPerLevel ranks for each level, from Low to Critical. Within a level, the order is rankFlood,
+// rankClosed, rankMiddle.
+//
+// The second block starts at rankNewest. It holds the newest file of each open group, and has one rank for each of the
+// four levels.
+//
+// The third block starts at rankFirst. It holds the first files of open groups, and also has one rank for each level.
+//
+// The fourth block holds the files of incidents. The first and last file of a group have rankIncident + 1, and the
+// files between them have rankIncident.
 const (
 	rankFlood     = iota // beyond the share of its rule or source
 	rankClosed           // its group is closed
@@ -114,19 +131,19 @@ const (
 	ranksPerLevel        // the number of ranks that each level has in this block
 
 	rankNewest   = 4 * ranksPerLevel
-	rankFirst    = rankNewest + 4 // from here on, evicted only if the limits were lowered
+	rankFirst    = rankNewest + 4 // ranks from here on belong to protected roles
 	rankIncident = rankFirst + 4
 )
 
 // ranking computes the eviction order of a store's files.
 type ranking struct {
-	files   []fileInfo // oldest first
-	total   int64      // the store's limit in bytes
-	minCost int64      // minimum cost of a file, so that shares also apply when the file count is the limit
-	roles   []role
-	ranks   []uint8
-	groups  map[uint64]span
-	order   []int32 // indexes into files, in eviction order
+	files    []fileInfo // oldest first
+	bytesMax int64      // the store's limit in bytes
+	minCost  int64      // least cost charged for a file, so that many small files also use up a holder's share
+	roles    []role
+	ranks    []uint8
+	groups   map[uint64]span
+	order    []int32 // indexes into files, in eviction order
 }
 
 // span holds the indexes of a group's first and last file.
@@ -135,18 +152,21 @@ type span struct{ first, last int32 }
 // newRanking assigns each file its role. Call arrange to compute the order.
 func newRanking(files []fileInfo, bytesMax int64, filesMax int, d Decisions, now time.Time) *ranking {
 	r := &ranking{
-		files: files, total: bytesMax, minCost: bytesMax / int64(filesMax),
+		files: files, bytesMax: bytesMax, minCost: bytesMax / int64(filesMax),
 		roles: make([]role, len(files)), ranks: make([]uint8, len(files)), groups: map[uint64]span{},
 	}
 	r.assignRoles(d, now)
 	return r
 }
 
-// arrange computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
-func (r *ranking) arrange() *ranking {
+// sortForEviction computes the eviction order and returns r. It sorts again after markFloods, which changes ranks.
+func (r *ranking) sortForEviction() *ranking {
 	r.sort()
-	r.markFloods(origin.sourceHolder, 16) // the smaller share first, so that one source does not use up a rule's share
-	r.markFloods(origin.ruleHolder, 8)
+	// A source's basic share is 1/16 of the store, and a rule's is 1/8. Sources are checked first, so that one source
+	// does not use up a rule's share.
+	const sourceShareDivisor, ruleShareDivisor = 16, 8
+	r.markFloods(origin.sourceHolder, sourceShareDivisor)
+	r.markFloods(origin.ruleHolder, ruleShareDivisor)
 	r.sort()
 	return r
 }
@@ -168,8 +188,9 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 	}
 	closed := map[uint64]bool{}
 	incidents := hashSet(d.Incidents)
-	for name, upTo := range d.Closed {
-		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(upTo) {
+	// A group counts as closed only if none of its files is later than the time at which it was closed.
+	for name, closedAt := range d.Closed {
+		if s, ok := r.groups[hash(name)]; ok && !time.Unix(0, r.files[s.last].at).After(closedAt) {
 			closed[hash(name)] = true
 		}
 	}
@@ -179,7 +200,9 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 		// A file without a group counts as first or last, because it may be the only file of an open group.
 		isFirstOrLast := f.group == 0 || i == s.first || i == s.last
 		age := now.Sub(time.Unix(0, f.at))
-		switch incident := incidents[f.group] || f.incident && age < incidentRetention; {
+		recentlyInIncident := f.incident && age < incidentRetention
+		incident := incidents[f.group] || recentlyInIncident
+		switch {
 		case incident && isFirstOrLast:
 			r.roles[i] = endOfIncident
 			r.ranks[i] = rankIncident + 1
@@ -187,18 +210,23 @@ func (r *ranking) assignRoles(d Decisions, now time.Time) {
 			r.roles[i] = middleOfIncident
 			r.ranks[i] = rankIncident
 		case closed[f.group] || age >= openGroupTTL:
-			r.roles[i], r.ranks[i] = ofClosed, r.levelIndex(i)*ranksPerLevel+rankClosed
+			r.roles[i] = ofClosed
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankClosed
 		case f.group != 0 && !hasFirst[f.groupLevel()]:
 			hasFirst[f.groupLevel()] = true
-			r.roles[i], r.ranks[i] = firstOfOpen, rankFirst+r.levelIndex(i)
+			r.roles[i] = firstOfOpen
+			r.ranks[i] = rankFirst + r.levelIndex(i)
 		case !isFirstOrLast:
-			r.roles[i], r.ranks[i] = middleOfOpen, r.levelIndex(i)*ranksPerLevel+rankMiddle
+			r.roles[i] = middleOfOpen
+			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankMiddle
 		default:
-			r.roles[i], r.ranks[i] = newestOfOpen, rankNewest+r.levelIndex(i)
+			r.roles[i] = newestOfOpen
+			r.ranks[i] = rankNewest + r.levelIndex(i)
 		}
 	}
 }
 
+// hashSet returns the set of the groups' hashes. The empty name, which means no group, is never a member.
 func hashSet(groups []string) map[uint64]bool {
 	set := make(map[uint64]bool, len(groups))
 	for _, g := range groups {
@@ -210,7 +238,8 @@ func hashSet(groups []string) map[uint64]bool {
 // sort orders the files by rank, then by age. It uses a counting sort, because there are few ranks and may be a million
 // files.
 func (r *ranking) sort() {
-	var next [rankIncident + 3]int32
+	const rankCount = rankIncident + 2
+	var next [rankCount + 1]int32 // by rank: the position in order of its next file
 	for _, rank := range r.ranks {
 		next[rank+1]++
 	}
@@ -224,24 +253,33 @@ func (r *ranking) sort() {
 	}
 }
 
-// markFloods moves the files by which a holder exceeds its share to the lowest rank of their level. The share is
-// 1/parts of the store, twice that at High, and four times that at Critical.
-func (r *ranking) markFloods(holderOf func(origin) holder, parts int64) {
-	type use struct{ cost, files int64 }
-	uses := map[holder]use{}
-	eligible := func(i int32) bool {
+// markFloods demotes the files by which a holder exceeds its share of the store to the lowest rank of their level. A
+// holder's share is 1/shareDivisor of the store at Low and Medium, twice as much at High, and four times as much at
+// Critical.
+//
+// It first adds up each holder's usage, leaving out protected files and those already demoted. It then demotes files in
+// eviction order, until their holder is within its share or has only floodFiles left.
+func (r *ranking) markFloods(holderOf func(origin) holder, shareDivisor int64) {
+	type usage struct{ cost, files int64 }
+	usageByHolder := map[holder]usage{}
+	canDemote := func(i int32) bool {
 		return !r.roles[i].protected() && r.ranks[i] != r.levelIndex(i)*ranksPerLevel+rankFlood
 	}
 	for _, i := range r.order {
-		if h := holderOf(r.files[i].origin); h.hash != 0 && eligible(i) {
-			uses[h] = use{uses[h].cost + r.cost(i), uses[h].files + 1}
+		if h := holderOf(r.files[i].origin); h.hash != 0 && canDemote(i) {
+			usageByHolder[h] = usage{cost: usageByHolder[h].cost + r.cost(i), files: usageByHolder[h].files + 1}
 		}
 	}
 	for _, i := range r.order {
 		h := holderOf(r.files[i].origin)
-		// The shift multiplies the share by 2 at High and by 4 at Critical.
-		if u := uses[h]; u.files > floodFiles && u.cost > r.total/parts<<(Medium-min(h.level, Medium)) && eligible(i) {
-			uses[h] = use{u.cost - r.cost(i), u.files - 1}
+		u := usageByHolder[h]
+		if u.files <= floodFiles {
+			continue
+		}
+		doublings := Medium - min(h.level, Medium) // 1 at High and 2 at Critical
+		share := (r.bytesMax / shareDivisor) << doublings
+		if u.cost > share && canDemote(i) {
+			usageByHolder[h] = usage{cost: u.cost - r.cost(i), files: u.files - 1}
 			r.ranks[i] = r.levelIndex(i)*ranksPerLevel + rankFlood
 		}
 	}

@@ -13,7 +13,11 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Limits bounds a Recorder and its cuts (evidence files in progress). A zero field takes the default in its comment.
+// Limits bounds a Recorder and its cuts. A cut is an evidence file in progress: the packets of one flow around an
+// alert. A long cut stays open for the packets after the alert, whereas a short cut ends with the alert's packet.
+//
+// The last value in each field's comment is its default, which applies if the field is zero. Packet time is the time
+// given by the packets' timestamps.
 type Limits struct {
 	RingBytes     int           // buffer of recent frames, per worker, 32 MiB
 	Before        time.Duration // packet time before the alert, 60 s
@@ -22,8 +26,8 @@ type Limits struct {
 	BeforeBytes   int           // bytes before the alert, 256 KiB
 	Packets       int           // total packets, 1000
 	Bytes         int           // total packet bytes, 1 MiB
-	Open          int           // cuts that wait for more packets, 256
-	Short         int           // additional cuts per After interval, which end with the alert's packet, 16384
+	Open          int           // long cuts open at once, 256
+	Short         int           // short cuts in each interval of length After, for alerts that get no long cut, 16384
 }
 
 func (l *Limits) setDefaults() {
@@ -55,11 +59,12 @@ type Request struct {
 	Time    time.Time // packet time
 	Comment string    // human-readable description of the alert
 
-	// The following fields rank the file and divide the space among alerts. All are optional.
+	// The following fields are optional. They determine the file's priority, and which rule and source it counts
+	// against when storage space is divided among alerts.
 	Level  Level
 	Group  string // the alert group
 	Source string // the sender of the traffic
-	Kind   string // the rule whose share is charged; if empty, Rule is used
+	Kind   string // names the rule that the file counts against; if empty, Rule is used
 
 	Early bool // also write the file one second after the alert, since a user may be waiting
 }
@@ -67,6 +72,8 @@ type Request struct {
 // earlyWriteDelay is long enough to include the server's response.
 const earlyWriteDelay = time.Second
 
+// origin returns the hashes of the request's group, rule and source, with its level. Quotas are accounted by these.
+// Levels run from Critical (1) to Low (4), so a lower number is more severe. A number above Low counts as Low.
 func (r *Request) origin() origin {
 	return origin{
 		group:  hash(r.Group),
@@ -81,13 +88,13 @@ type Recorder struct {
 	limits       Limits
 	store        *Store
 	ring         *ring
-	open         map[uint64][]*cut // by flow
+	openCuts     map[uint64][]*cut // by flow ID
 	openCount    int               // number of open cuts
 	nextDeadline time.Time         // earliest end or early write of an open cut
-	longQuota    quota             // open cuts other than drafts
+	longQuota    quota             // limits the long cuts; drafts (see Draft) do not count
 
-	shortQuota quota // short cuts in the interval that ends at shortUntil
-	shortUntil time.Time
+	shortQuota       quota // limits the short cuts in the interval that ends at shortIntervalEnd
+	shortIntervalEnd time.Time
 
 	stats recorderStats
 }
@@ -111,13 +118,15 @@ func (r *Recorder) Frame(f *source.Frame) {
 	}
 }
 
-// Packet implements pipeline.Inspector. It assigns the current frame to f.
+// Packet implements pipeline.Inspector. It assigns the current frame, which is the newest one in the ring buffer, to
+// the flow f.
 func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 	e := r.ring.get(r.ring.seq)
 	if e == nil || p.Pseudo {
 		return
 	}
 	if f == nil {
+		// An IP fragment has no flow yet. Tag its frame, so that assignFragments finds it after reassembly.
 		if p.Fragment {
 			e.frag = fragmentKey(p)
 		}
@@ -131,13 +140,13 @@ func (r *Recorder) Packet(p *packet.Packet, f *flow.Flow, _ flow.Direction) {
 
 // assignFrame assigns a frame to a flow and adds it to the flow's open cuts.
 func (r *Recorder) assignFrame(e *entry, flowID uint64) {
-	if !r.ring.claim(e, flowID) || r.openCount == 0 {
+	if !r.ring.assignToFlow(e, flowID) || r.openCount == 0 {
 		return
 	}
-	for _, c := range r.open[flowID] {
+	for _, c := range r.openCuts[flowID] {
 		c.add(r.ring, e)
 	}
-	r.sweep(flowID)
+	r.finishFullCuts(flowID)
 }
 
 // fragmentKey returns a hash that is shared by the fragments of one IP packet. It is unique enough, because it is
@@ -180,8 +189,8 @@ func (r *Recorder) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Ch
 // Transaction implements pipeline.Inspector.
 func (r *Recorder) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An alert that a later inspector raises in FlowEnd
-// gets the earlier packets, and its cut ends by timeout.
+// FlowEnd implements pipeline.Inspector. It finishes the flow's cuts. An inspector that runs after this one may still
+// raise an alert for the flow. That alert's cut gets the earlier packets, and ends by timeout.
 func (r *Recorder) FlowEnd(f *flow.Flow) {
 	if r.openCount == 0 {
 		return
@@ -192,14 +201,14 @@ func (r *Recorder) FlowEnd(f *flow.Flow) {
 // Cut starts an evidence file for an alert and returns its name. It returns "" if there are too many cuts, which never
 // happens for a Critical alert. The worker calls it while the pipeline processes the packet that raised the alert.
 func (r *Recorder) Cut(req Request) string {
-	if name := r.join(&req); name != "" {
+	if name := r.joinOpenCut(&req); name != "" {
 		return name
 	}
-	long, ok := r.admit(&req)
+	isLong, ok := r.admit(&req)
 	if !ok {
 		return ""
 	}
-	return r.commitDraft(r.startCut(&req), &req, long)
+	return r.commitDraft(r.startCut(&req), &req, isLong)
 }
 
 // Draft is a cut that gets a file only if Keep is called. The caller must limit the number of drafts, and call Keep or
@@ -211,33 +220,37 @@ type Draft struct {
 }
 
 // Draft is like Cut, for an alert that may turn out not to need a file.
-func (r *Recorder) Draft(req Request) *Draft { return &Draft{r, r.startCut(&req), req} }
+func (r *Recorder) Draft(req Request) *Draft {
+	c := r.startCut(&req)
+	return &Draft{recorder: r, cut: c, req: req}
+}
 
 // Keep commits the draft and returns the name that Cut would have returned.
 func (d *Draft) Keep() string {
-	name := d.recorder.join(&d.req)
+	name := d.recorder.joinOpenCut(&d.req)
 	if name == "" {
-		if long, ok := d.recorder.admit(&d.req); ok {
-			return d.recorder.commitDraft(d.cut, &d.req, long)
+		if isLong, ok := d.recorder.admit(&d.req); ok {
+			return d.recorder.commitDraft(d.cut, &d.req, isLong)
 		}
 	}
 	d.Discard()
 	return name
 }
 
-// Discard drops the packets.
+// Discard drops the draft's packets. It ends the cut, which is not written because it is still a draft.
 func (d *Draft) Discard() {
 	d.cut.full = true
-	d.recorder.sweep(d.req.FlowID)
+	d.recorder.finishFullCuts(d.req.FlowID)
 }
 
-// join adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It returns the
-// file's name, or "" if there is no such cut.
-func (r *Recorder) join(req *Request) string {
+// joinOpenCut adds an alert to an open cut of the same flow, rule and group whose level is at least as severe. It
+// returns the file's name, or "" if there is no such cut.
+func (r *Recorder) joinOpenCut(req *Request) string {
 	o := req.origin()
-	for _, c := range r.open[req.FlowID] {
-		if req.Rule != 0 && c.rule == req.Rule && !c.draft && c.file.group == o.group &&
-			c.file.level.effective() <= o.level.effective() {
+	for _, c := range r.openCuts[req.FlowID] {
+		sameRule := req.Rule != 0 && c.rule == req.Rule
+		severeEnough := c.file.level.effective() <= o.level.effective()
+		if sameRule && !c.draft && c.file.group == o.group && severeEnough {
 			c.addComment(req.Comment)
 			r.stats.joined.Add(1)
 			return Name(c.file.id)
@@ -246,28 +259,32 @@ func (r *Recorder) join(req *Request) string {
 	return ""
 }
 
-// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (long). When the quota of
-// long cuts is full, an alert still gets a short cut, with only the packets that led to it, so that a scan cannot
-// deprive a later attack of evidence.
-func (r *Recorder) admit(req *Request) (long, ok bool) {
+// admit reports whether an alert gets a file (ok), and whether its cut waits for more packets (isLong). When the quota
+// of long cuts is used up, an alert still gets a short cut, with only the packets that led to it. This way a scan
+// cannot deprive a later attack of evidence.
+func (r *Recorder) admit(req *Request) (isLong, ok bool) {
 	o := req.origin()
-	long = r.longQuota.admits(o, 1)
-	if !long {
-		if !req.Time.Before(r.shortUntil) || r.shortQuota.held == nil {
+	isLong = r.longQuota.admits(o, 1)
+	ok = isLong
+	if !isLong {
+		// Start a new interval of the short quota if the last one has ended, or if there has been none.
+		if !req.Time.Before(r.shortIntervalEnd) || r.shortQuota.usedByHolder == nil {
 			r.shortQuota = newQuota(int64(r.limits.Short))
-			r.shortUntil = req.Time.Add(r.limits.After)
+			r.shortIntervalEnd = req.Time.Add(r.limits.After)
 		}
-		if ok = o.level == Critical || r.shortQuota.admits(o, 1); ok {
+		ok = o.level == Critical || r.shortQuota.admits(o, 1)
+		if ok {
 			r.shortQuota.add(o, 1)
 		} else {
 			r.stats.refused.Add(1)
 		}
 	}
-	r.store.recordAdmission(req.ID, long || ok)
-	return long, long || ok
+	r.store.recordAdmission(req.ID, ok)
+	return isLong, ok
 }
 
-// startCut returns a draft with the packets up to the alert's. The draft is added to r.open unless it is full.
+// startCut returns a draft with the packets up to the alert's. The draft is added to r.openCuts unless it is full. A
+// cut is marked as full once it takes no more packets, whether it has reached a limit or has ended for another reason.
 func (r *Recorder) startCut(req *Request) *cut {
 	c := &cut{
 		file:     fileInfo{id: req.ID, at: r.store.cfg.Hooks.Now().UnixNano(), origin: req.origin()},
@@ -283,12 +300,13 @@ func (r *Recorder) startCut(req *Request) *cut {
 		c.full = true
 		return c
 	}
-	for _, seq := range slices.Backward(r.ring.recentFrames(req.FlowID, req.Time.Add(-r.limits.Before),
-		r.limits.BeforePackets, r.limits.BeforeBytes)) {
+	since := req.Time.Add(-r.limits.Before)
+	newestFirst := r.ring.recentFrames(req.FlowID, since, r.limits.BeforePackets, r.limits.BeforeBytes)
+	for _, seq := range slices.Backward(newestFirst) {
 		c.add(r.ring, r.ring.get(seq))
 	}
 	if !c.full {
-		r.open[req.FlowID] = append(r.open[req.FlowID], c)
+		r.openCuts[req.FlowID] = append(r.openCuts[req.FlowID], c)
 		r.openCount++
 		if r.openCount == 1 || c.end.Before(r.nextDeadline) {
 			r.nextDeadline = c.end
@@ -298,15 +316,15 @@ func (r *Recorder) startCut(req *Request) *cut {
 }
 
 // commitDraft turns a draft into a real cut and returns its file name.
-func (r *Recorder) commitDraft(c *cut, req *Request, long bool) string {
+func (r *Recorder) commitDraft(c *cut, req *Request, isLong bool) string {
 	r.stats.cuts.Add(1)
 	c.draft = false
 	switch {
-	case c.full: // already removed from r.open
+	case c.full: // not in r.openCuts any more, or never added to it
 		r.finish(c)
-	case !long:
+	case !isLong:
 		c.full = true
-		r.sweep(req.FlowID)
+		r.finishFullCuts(req.FlowID)
 	default:
 		c.waitsForPackets = true
 		r.longQuota.add(c.file.origin, 1)
@@ -325,22 +343,23 @@ func (r *Recorder) finish(c *cut) {
 	if c.waitsForPackets {
 		r.longQuota.add(c.file.origin, -1)
 	}
-	if !c.draft && !c.saved {
+	if !c.draft && !c.unchangedSinceWrite {
 		r.store.enqueue(job{fileInfo: c.file, data: c.encode()})
 	}
 }
 
 // finishFlow finishes the cuts of a flow.
 func (r *Recorder) finishFlow(flowID uint64) {
-	for _, c := range r.open[flowID] {
+	for _, c := range r.openCuts[flowID] {
 		c.full = true
 	}
-	r.sweep(flowID)
+	r.finishFullCuts(flowID)
 }
 
-// sweep finishes the full cuts of a flow.
-func (r *Recorder) sweep(flowID uint64) {
-	list := r.open[flowID]
+// finishFullCuts finishes the cuts of a flow that are marked as full, and removes them from r.openCuts. To end a cut
+// for any reason, set its full field and call finishFullCuts.
+func (r *Recorder) finishFullCuts(flowID uint64) {
+	list := r.openCuts[flowID]
 	remaining := list[:0]
 	for _, c := range list {
 		if c.full {
@@ -351,25 +370,25 @@ func (r *Recorder) sweep(flowID uint64) {
 		}
 	}
 	if len(remaining) == 0 {
-		delete(r.open, flowID)
+		delete(r.openCuts, flowID)
 		return
 	}
 	clear(list[len(remaining):])
-	r.open[flowID] = remaining
+	r.openCuts[flowID] = remaining
 }
 
 // expire finishes the cuts whose deadline has passed, and performs the early writes that are due.
 func (r *Recorder) expire(now time.Time) {
 	r.nextDeadline = time.Time{}
-	for id, list := range r.open {
+	for id, list := range r.openCuts {
 		for _, c := range list {
 			c.full = !now.Before(c.end)
 			if c.full {
 				continue
 			}
 			if !c.earlyWriteAt.IsZero() && !now.Before(c.earlyWriteAt) {
-				c.earlyWriteAt, c.saved = time.Time{},
-					r.store.enqueue(job{fileInfo: c.file, data: c.encode(), early: true})
+				c.unchangedSinceWrite = r.store.enqueue(job{fileInfo: c.file, data: c.encode(), isEarlyWrite: true})
+				c.earlyWriteAt = time.Time{}
 			}
 			for _, t := range [...]time.Time{c.earlyWriteAt, c.end} {
 				if !t.IsZero() && (r.nextDeadline.IsZero() || t.Before(r.nextDeadline)) {
@@ -377,13 +396,13 @@ func (r *Recorder) expire(now time.Time) {
 				}
 			}
 		}
-		r.sweep(id)
+		r.finishFullCuts(id)
 	}
 }
 
 // Close finishes all open cuts. Call it after the worker has stopped.
 func (r *Recorder) Close() {
-	for id := range r.open {
+	for id := range r.openCuts {
 		r.finishFlow(id)
 	}
 	r.stats.frames.Store(r.ring.seq)

@@ -9,7 +9,7 @@ import (
 
 // entry is one frame in the ring.
 type entry struct {
-	seq     uint64 // starts at 1; 0 marks an empty slot
+	seq     uint64 // starts at 1; 0 marks an unused entry
 	offset  uint64 // virtual offset of its bytes; modulo the ring size it indexes data
 	time    int64  // Unix nanoseconds
 	size    uint32
@@ -21,13 +21,16 @@ type entry struct {
 	iface   string
 }
 
-// chainRef refers to a frame and to one of its two flow slots, as seq<<1 | slot. 0 ends the chain.
+// chainRef refers to a frame and to one of its two flow slots, as seq<<1 | slot. A slot is an index into entry.flow and
+// entry.prev. A hash chain links the frames of all flows that hash to the same element of ring.heads, newest first. The
+// value 0 ends the chain.
 type chainRef uint64
 
 func makeChainRef(seq uint64, slot int) chainRef { return chainRef(seq<<1 | uint64(slot)) }
 
-// ring is a circular buffer of recent frames. Virtual offsets only increase, so a frame's offset shows whether it was
-// overwritten.
+// ring is a circular buffer of recent frames. A virtual offset counts bytes from the ring's creation and never wraps,
+// so a frame's offset shows whether the frame was overwritten. The lengths of entries and heads are powers of two, so
+// both are indexed with a mask.
 type ring struct {
 	data    []byte
 	pos     uint64 // virtual offset of the next write
@@ -74,7 +77,9 @@ func (r *ring) put(f *source.Frame) {
 // get returns a frame, or nil if it was overwritten.
 func (r *ring) get(seq uint64) *entry {
 	e := &r.entries[seq&uint64(len(r.entries)-1)]
-	if seq == 0 || e.seq != seq || e.offset+uint64(len(r.data)) < r.pos {
+	entryReused := e.seq != seq
+	dataOverwritten := e.offset+uint64(len(r.data)) < r.pos
+	if seq == 0 || entryReused || dataOverwritten {
 		return nil
 	}
 	return e
@@ -85,43 +90,48 @@ func (r *ring) bytes(e *entry) []byte {
 	return r.data[off : off+uint64(e.size)]
 }
 
-// head returns the head of the hash chain for a flow ID.
-func (r *ring) head(flow uint64) *chainRef {
-	return &r.heads[flow*0x9e3779b97f4a7c15>>32&uint64(len(r.heads)-1)]
+// chainHead returns the head of the hash chain for a flow ID.
+func (r *ring) chainHead(flow uint64) *chainRef {
+	const fibonacciMultiplier = 0x9e3779b97f4a7c15 // mixes all bits of flow into the upper half
+	mixed := (flow * fibonacciMultiplier) >> 32
+	return &r.heads[mixed&uint64(len(r.heads)-1)]
 }
 
-// claim assigns a frame to a flow. It returns false if the frame already belongs to that flow or to two others.
-func (r *ring) claim(e *entry, flow uint64) bool {
-	slot := 0
+// assignToFlow assigns a frame to a flow, and links it into the flow's hash chain. It returns false if the frame
+// already belongs to that flow or to two others.
+func (r *ring) assignToFlow(e *entry, flow uint64) bool {
+	var slot int
 	switch {
 	case e.flow[0] == flow || e.flow[1] == flow:
 		return false
 	case e.flow[0] == 0:
+		slot = 0
 	case e.flow[1] == 0:
 		slot = 1
 	default:
 		return false // in nested tunnels, only the two outermost flows are tracked
 	}
-	h := r.head(flow)
+	h := r.chainHead(flow)
 	e.flow[slot], e.prev[slot] = flow, *h
 	*h = makeChainRef(e.seq, slot)
 	return true
 }
 
 // recentFrames returns the sequence numbers of a flow's frames, newest first, within the given limits.
-func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []uint64 {
+func (r *ring) recentFrames(flow uint64, since time.Time, maxPackets, bytesLeft int) []uint64 {
 	var out []uint64
 	oldest := since.UnixNano()
-	// Other flows share the hash chain. The walk ends at the latest at the oldest frame that is still in the ring.
-	for at, steps := *r.head(flow), 0; at != 0 && steps < walkMax; steps++ {
+	// Other flows share the hash chain, so their frames are skipped. The walk stops when it reaches a frame that has
+	// been overwritten or is too old.
+	for at, steps := *r.chainHead(flow), 0; at != 0 && steps < walkMax; steps++ {
 		e := r.get(uint64(at >> 1))
 		if e == nil || e.time < oldest {
 			break
 		}
 		slot := at & 1
 		if e.flow[slot] == flow {
-			bytes -= int(e.size)
-			if len(out) == packets || bytes < 0 {
+			bytesLeft -= int(e.size)
+			if len(out) == maxPackets || bytesLeft < 0 {
 				break
 			}
 			out = append(out, e.seq)
@@ -131,5 +141,5 @@ func (r *ring) recentFrames(flow uint64, since time.Time, packets, bytes int) []
 	return out
 }
 
-// walkMax limits the number of chain entries visited for one cut.
+// walkMax limits the number of chain entries that one call of recentFrames visits.
 const walkMax = 1 << 16

@@ -16,31 +16,39 @@ import (
 	"time"
 )
 
-// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. Each chunk of an encrypted file is one write.
+// Vault encrypts files on disk. Package gmcrypto/sealfile implements it. The writer that Create returns passes each
+// encrypted chunk to w in a single Write call.
 type Vault interface {
 	Create(w io.Writer, name string) (io.WriteCloser, error)
 	Unseal(r io.Reader, name string) (io.Reader, error)
 }
 
-// StoreConfig configures a Store. A zero field takes the default in its comment.
+// StoreConfig configures a Store. A zero field takes the default in its comment. A cut is the set of packets that is
+// collected for one alert and becomes one file. A cut is open while it still collects packets.
 type StoreConfig struct {
 	Dir        string // created with mode 0700 if missing
-	FilesMax   int    // BytesMax / 4 KiB, so that it is never the limit
-	BytesMax   int64  // 1 GiB
-	Queue      int    // cuts in the write queue, 4096
-	QueueBytes int64  // bytes in the write queue, 64 MiB
-	Limits     Limits
-	Vault      Vault // if nil, files are plaintext and their ranking metadata is not stored
-	Hooks      *Hooks
+	FilesMax   int    // maximum number of files; default BytesMax / 4 KiB, so that BytesMax is reached first
+	BytesMax   int64  // maximum total size; default 1 GiB
+	Queue      int    // maximum cuts in the write queue; default 4096
+	QueueBytes int64  // maximum bytes in the write queue; default 64 MiB
+	// Limits bounds each Recorder, which buffers the recent frames of one capture worker and collects the cuts.
+	Limits Limits
+	Vault  Vault // if nil, files are not encrypted and their eviction metadata is not stored
+	Hooks  *Hooks
 }
 
 // Hooks holds the callbacks of a store. It is a separate type so that StoreConfig stays comparable.
 type Hooks struct {
+	// Decisions returns the alert groups that analysts have closed, and those that they have turned into incidents. The
+	// files of incidents are protected from eviction. So is the first file of each severity level in a group that is
+	// still open.
+	//
 	// Decisions is called before files are evicted; see Review. It is never called concurrently, nor by NewStore. If it
-	// is nil, all groups are open.
+	// is nil, all groups count as open.
 	Decisions func() (Decisions, error)
 	Now       func() time.Time // defaults to time.Now
-	// ExpiryNow is the clock by which the protection of an open group ends. Nil means Now.
+	// ExpiryNow returns the time that is used to decide whether the protection of an open group's files has expired. If
+	// it is nil, Now is used.
 	ExpiryNow func() time.Time
 }
 
@@ -60,13 +68,15 @@ type Stats struct {
 	Error   string // error of the last failed write
 
 	// Displaced counts the protected files among Removed, which were evicted because the limits were lowered.
-	Displaced                              uint64
+	Displaced uint64
+	// LastNotKept is the last time that an alert's packets were not stored, for any reason. LastNoRoom and
+	// LastDisplaced are the last times that NoRoom and Displaced increased.
 	LastNotKept, LastNoRoom, LastDisplaced time.Time
 	FilesMax, BytesMax                     uint64
-	Levels                                 [4]Reach // from Critical to Low
+	Levels                                 [4]Reach // by severity level, from Critical to Low
 }
 
-// Reach describes how far back the files of one level go.
+// Reach describes how far back in time the files of one severity level go.
 type Reach struct {
 	Files       uint64
 	Oldest      time.Time // zero if there are no files
@@ -83,18 +93,20 @@ func Name(id [16]byte) string {
 	return hex.EncodeToString(id[:]) + extension
 }
 
-// parseName returns the alert id in a file name, and whether the name is that of an evidence file of this store.
-func (s *Store) parseName(name string) (id [16]byte, valid bool) {
+// parseStoredName returns the alert id in the name of a file on disk, and whether the name is that of an evidence file
+// of this store. It expects encryptedSuffix if the store encrypts its files.
+func (s *Store) parseStoredName(name string) (id [16]byte, valid bool) {
 	if s.cfg.Vault != nil {
 		name, valid = strings.CutSuffix(name, encryptedSuffix)
 		if !valid {
 			return id, false
 		}
 	}
-	return parseName(name)
+	return parseAlertID(name)
 }
 
-func parseName(name string) ([16]byte, bool) {
+// parseAlertID is the inverse of Name. It reports false for a name that Name cannot return.
+func parseAlertID(name string) ([16]byte, bool) {
 	var id [16]byte
 	text, ok := strings.CutSuffix(name, extension)
 	if !ok || len(text) != 32 {
@@ -106,8 +118,7 @@ func parseName(name string) ([16]byte, bool) {
 	return id, Name(id) == name
 }
 
-// Store writes finished cuts (the packets collected for an alert) to a directory that it owns, and keeps the directory
-// within its limits.
+// Store writes finished cuts to a directory that it owns, and keeps the directory within its limits.
 type Store struct {
 	cfg  StoreConfig
 	done chan struct{}
@@ -118,28 +129,31 @@ type Store struct {
 	// budget tracks the space of the protected files, which are evicted only if the limits are lowered.
 	budget protectedBudget
 
-	mu        sync.Mutex
-	changed   sync.Cond // signals changes of queue, writing and closed
-	closed    bool
-	writing   bool
-	queue     [4][]job // by level: the most severe is written first
-	queued    quota
-	recorders []*Recorder
-	stats     Stats
-	pending   map[[16]byte]bool // files whose name was returned but that are not yet written
+	mu         sync.Mutex
+	changed    sync.Cond // signals changes of queue, writing and closed
+	closed     bool
+	writing    bool
+	queue      [4][]job // by level: the most severe is written first
+	queueQuota quota
+	recorders  []*Recorder
+	stats      Stats
+	pending    map[[16]byte]bool // files whose name was returned but that are not yet written
 
-	dropped, evicted lossLog
+	// These logs remember why recent files were never written or were evicted, so that Open can give the reason.
+	droppedLog, evictedLog lossLog
 
 	// Writing the following fields requires both locks. Reading requires either.
-	files       []fileInfo // sorted by id, and so by time
-	bytes       int64
+	files []fileInfo // sorted by id, and so by time
+	bytes int64
+	// removedUpTo holds, for each level, the time of the newest evicted file in Unix nanoseconds, or 0.
 	removedUpTo [4]int64
 }
 
+// job is a cut that waits in the write queue.
 type job struct {
 	fileInfo
-	data  []byte
-	early bool // an early write; the cut is still open
+	data         []byte
+	isEarlyWrite bool // the cut is still open, and is written now because a user may be waiting for it
 }
 
 // NewStore opens a directory and starts the writer goroutine. Close stops it.
@@ -148,7 +162,10 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		cfg.BytesMax = 1 << 30
 	}
 	if cfg.FilesMax <= 0 {
-		cfg.FilesMax = int(min(blocksOf(min(cfg.BytesMax, 1<<42)), 1<<30))
+		// Allow one file per block. The caps keep the number of blocks from overflowing.
+		const maxBytes, maxFiles = 1 << 42, 1 << 30
+		blocks := blocksOf(min(cfg.BytesMax, maxBytes))
+		cfg.FilesMax = int(min(blocks, maxFiles))
 	}
 	if cfg.Queue <= 0 {
 		cfg.Queue = 4096
@@ -169,32 +186,36 @@ func NewStore(cfg StoreConfig) (*Store, error) {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s := &Store{
-		cfg:     cfg,
-		done:    make(chan struct{}),
-		index:   index{dir: cfg.Dir, vault: cfg.Vault},
-		queued:  newQuota(cfg.QueueBytes),
-		pending: map[[16]byte]bool{},
+		cfg:        cfg,
+		done:       make(chan struct{}),
+		index:      index{dir: cfg.Dir, vault: cfg.Vault},
+		queueQuota: newQuota(cfg.QueueBytes),
+		pending:    map[[16]byte]bool{},
 	}
 	s.changed.L = &s.mu
 	if err := s.scan(); err != nil {
 		return nil, fmt.Errorf("evidence: %w", err)
 	}
 	s.recomputeBudget()
+	// trim evicts files until the store is within its limits. With a Decisions hook, nothing is evicted until Review
+	// has fetched the decisions, because they determine which files are protected.
 	if cfg.Hooks.Decisions == nil {
 		s.trim()
 	}
-	go s.run()
+	go s.runWriter()
 	return s, nil
 }
 
 // NewRecorder returns the recorder of one worker.
 func (s *Store) NewRecorder() *Recorder {
 	l := s.cfg.Limits
+	// ring buffers the worker's recent frames. longQuota limits the open cuts that keep collecting packets after their
+	// alert.
 	r := &Recorder{
 		limits:    l,
 		store:     s,
 		ring:      newRing(l.RingBytes),
-		open:      map[uint64][]*cut{},
+		openCuts:  map[uint64][]*cut{},
 		longQuota: newQuota(int64(l.Open)),
 	}
 	s.mu.Lock()
@@ -213,7 +234,8 @@ func (s *Store) Release(r *Recorder) {
 		return
 	}
 	s.recorders = slices.Delete(s.recorders, i, i+1)
-	// The counters of released recorders accumulate in a placeholder without a ring, which is first in the list.
+	// The counters of released recorders accumulate in a placeholder Recorder. The placeholder is first in the list,
+	// and is recognized by having no ring buffer.
 	totals := &Recorder{}
 	if len(s.recorders) > 0 && s.recorders[0].ring == nil {
 		totals = s.recorders[0]
@@ -263,26 +285,30 @@ func (s *Store) recordAdmission(id [16]byte, admitted bool) {
 	}
 }
 
-// queueCost returns a job's cost in bytes. Its minimum makes one quota enforce both Queue and QueueBytes.
+// queueCost returns the bytes that a job is charged in the queue's quota. Each job costs at least QueueBytes / Queue,
+// so the one quota limits both the number of jobs and their size.
 func (s *Store) queueCost(j job) int64 {
 	return max(int64(len(j.data)), s.cfg.QueueBytes/int64(s.cfg.Queue))
 }
 
-// enqueue queues a cut for writing, or counts it as lost. An early write uses only spare capacity, and is not counted
-// if it is dropped.
+// enqueue queues a cut for writing, and reports whether it was accepted. A rejected cut is counted as lost. A rejected
+// early write is not counted, because the cut is written again when it is finished.
 func (s *Store) enqueue(j job) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// An early write below Critical is also dropped once the queue is a quarter full.
-	if s.closed || !s.queued.admits(j.origin, s.queueCost(j)) ||
-		j.early && j.level != Critical && s.queued.used > s.queued.limit/4 {
-		if !j.early {
+	tooBusyForEarly := j.isEarlyWrite && j.level != Critical && s.queueQuota.used > s.queueQuota.limit/4
+	if s.closed || !s.queueQuota.admits(j.origin, s.queueCost(j)) || tooBusyForEarly {
+		if !j.isEarlyWrite {
 			s.stats.Lost++
 			s.recordLoss(j.id, DiskSlow)
 		}
 		return false
 	}
-	s.queued.add(j.origin, s.queueCost(j))
+	// The origin identifies the alert's rule and source. The quota tracks their usage, so that one flood of alerts
+	// cannot crowd out all others.
+	s.queueQuota.add(j.origin, s.queueCost(j))
+	// effective maps any level, even an unknown one, to the range from 1 (Critical) to 4 (Low).
 	q := &s.queue[j.level.effective()-1]
 	*q = append(*q, j)
 	s.changed.Broadcast()
@@ -290,7 +316,7 @@ func (s *Store) enqueue(j job) bool {
 }
 
 // dequeue waits for a job. ok is false if the store is closed and the queue is empty. queueShort reports whether the
-// queue is short enough to sync the file.
+// queue is nearly empty, so that there is time to sync the file to disk.
 func (s *Store) dequeue() (j job, queueShort, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -303,8 +329,9 @@ func (s *Store) dequeue() (j job, queueShort, ok bool) {
 				q[0] = job{}
 				s.queue[i] = q[1:]
 				s.writing = true
-				s.queued.add(j.origin, -s.queueCost(j))
-				return j, s.queued.used <= s.queued.limit/32, true
+				s.queueQuota.add(j.origin, -s.queueCost(j))
+				queueShort = s.queueQuota.used <= s.queueQuota.limit/32
+				return j, queueShort, true
 			}
 		}
 		if s.closed {
@@ -337,21 +364,26 @@ func (s *Store) Close() error {
 	return nil
 }
 
-func (s *Store) run() {
+func (s *Store) runWriter() {
 	defer close(s.done)
-	for j, queueShort, ok := s.dequeue(); ok; j, queueShort, ok = s.dequeue() {
+	for {
+		j, queueShort, ok := s.dequeue()
+		if !ok {
+			return
+		}
 		s.dirMu.Lock()
+		// admit checks that there is space for the file. After the write, trim evicts files to stay within the limits.
 		if s.admit(&j) {
-			s.writeJob(j, queueShort)
+			s.writeAndCount(j, queueShort)
 			s.trim()
 		}
 		s.dirMu.Unlock()
 	}
 }
 
-// writeJob writes a file and updates the counters. s.dirMu must be held.
-func (s *Store) writeJob(j job, flush bool) {
-	err := s.writeFile(&j, flush)
+// writeAndCount writes a file and updates the counters. s.dirMu must be held.
+func (s *Store) writeAndCount(j job, syncToDisk bool) {
+	err := s.writeFile(&j, syncToDisk)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, j.id)
@@ -360,7 +392,7 @@ func (s *Store) writeJob(j job, flush bool) {
 		s.stats.Failed++
 		s.stats.Error = err.Error()
 		s.recordLoss(j.id, DiskError)
-	case exists:
+	case exists: // the file replaces its early version
 		if s.budget.isProtected(&j.fileInfo) {
 			s.budget.add(&j.fileInfo, s.budget.cost(j.blocks)-s.budget.cost(s.files[at].blocks))
 		}
@@ -381,7 +413,8 @@ func (s *Store) recordError(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats.Failed++
-	s.stats.Error, s.stats.LastNotKept = err.Error(), s.cfg.Hooks.Now()
+	s.stats.Error = err.Error()
+	s.stats.LastNotKept = s.cfg.Hooks.Now()
 }
 
 func (s *Store) find(id [16]byte) (int, bool) {
@@ -401,15 +434,16 @@ func (s *Store) filePath(name string) string {
 // Open opens the evidence file that is named in an alert's metadata. Reading a file from an interrupted write ends with
 // the vault's error. If the file does not exist, a *MissingError gives the reason.
 func (s *Store) Open(name string) (io.ReadCloser, error) {
-	id, valid := parseName(name)
+	id, valid := parseAlertID(name)
 	if !valid {
 		return nil, fmt.Errorf("evidence: %q is not a valid file name: %w", name, fs.ErrNotExist)
 	}
 	f, err := os.Open(s.filePath(name))
 	if errors.Is(err, fs.ErrNotExist) {
 		missingErr := s.missingError(id)
+		// Try again, because the file may have been written while the cause was looked up.
 		f, err = os.Open(s.filePath(name))
-		if errors.Is(err, fs.ErrNotExist) { // it may have been written meanwhile
+		if errors.Is(err, fs.ErrNotExist) {
 			return nil, missingErr
 		}
 	}

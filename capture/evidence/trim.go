@@ -9,16 +9,22 @@ import (
 )
 
 const (
-	// slackParts makes a full store free 1/slackParts of its limits at once, so that one ranking serves many new files.
-	slackParts = 64
+	// slackDivisor sets the extra space that an eviction frees, which is 1/slackDivisor of the store's limits. The
+	// files then need not be ranked again for every new file.
+	slackDivisor = 64
 	// removeErrorsMax is the number of failed removals that ends an eviction round. One bad file must not block the
 	// others, but on a read-only disk all removals fail.
 	removeErrorsMax = 8
 )
 
-// Review fetches the decisions, marks the files of incidents so that they stay protected, and enforces the limits. If
-// Hooks.Decisions is set, call it at startup and periodically. If it returns an error, the limits were still enforced,
-// using the last known decisions.
+// Review fetches the triage decisions about alert groups: which are closed, and which are incidents. It marks the files
+// of incidents so that they stay protected, and enforces the store's limits.
+//
+// A file is protected if it belongs to an incident, or is the first file of an open alert group at its severity level.
+// Protected files are evicted last.
+//
+// If Hooks.Decisions is set, call Review at startup and periodically. If it returns an error, the limits were still
+// enforced, using the last known decisions.
 func (s *Store) Review() error {
 	s.dirMu.Lock()
 	defer s.dirMu.Unlock()
@@ -33,15 +39,15 @@ func (s *Store) refreshDecisions() error {
 	if s.cfg.Hooks.Decisions == nil {
 		return nil
 	}
-	d, err := s.cfg.Hooks.Decisions()
+	decisions, err := s.cfg.Hooks.Decisions()
 	if err != nil {
 		return err
 	}
-	s.decisions = d
-	if len(d.Incidents) == 0 {
+	s.decisions = decisions
+	if len(decisions.Incidents) == 0 {
 		return nil
 	}
-	incidents := hashSet(d.Incidents)
+	incidents := hashSet(decisions.Incidents)
 	var marked []fileInfo
 	s.mu.Lock()
 	for i := range s.files {
@@ -51,49 +57,60 @@ func (s *Store) refreshDecisions() error {
 		}
 	}
 	s.mu.Unlock()
+	// true flushes the index, so that the marks survive a restart.
 	s.addToIndex(true, marked...)
 	return nil
 }
 
-// excess returns the amount by which the store exceeds its limits. If reserve is set, it uses the lower limits for
-// unprotected files.
-func (s *Store) excess(reserve bool) (files int, bytes int64) {
+// excess returns the amount by which the store exceeds its limits, which is negative if there is space left.
+//
+// The reserve is the 1/reserveDivisor of the store that unprotected files may not use. If withReserve is set, the
+// limits are lowered by the reserve. A store without Hooks.Decisions has no reserve.
+func (s *Store) excess(withReserve bool) (files int, bytes int64) {
 	files = len(s.files) - s.cfg.FilesMax
 	bytes = s.bytes - s.cfg.BytesMax
-	if reserve && s.cfg.Hooks.Decisions != nil {
-		return files + s.cfg.FilesMax/reserveParts, bytes + s.cfg.BytesMax/reserveParts
+	if withReserve && s.cfg.Hooks.Decisions != nil {
+		return files + s.cfg.FilesMax/reserveDivisor, bytes + s.cfg.BytesMax/reserveDivisor
 	}
 	return files, bytes
 }
 
 // needsEviction reports whether adding moreFiles and moreBytes would require evicting files.
 func (s *Store) needsEviction(moreFiles int, moreBytes int64) bool {
-	files, bytes := s.excess(len(s.files) > s.budget.files)
-	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.surplus > 0
+	// s.budget accounts for the protected files, and s.budget.files is their number. s.budget.reserveOverrun is
+	// positive if the first files of Low and Medium alert groups alone extend into the reserve, and is then the number
+	// of bytes by which they do.
+	hasUnprotected := len(s.files) > s.budget.files
+	files, bytes := s.excess(hasUnprotected)
+	return files+moreFiles > 0 || bytes+moreBytes > 0 || s.budget.reserveOverrun > 0
 }
 
-// trim evicts files in rank order until the store is within its limits. s.dirMu must be held.
+// trim evicts files, the least valuable first, until the store is within its limits. s.dirMu must be held.
 func (s *Store) trim() {
 	if !s.needsEviction(0, 0) {
 		return
 	}
 	now := s.cfg.Hooks.Now()
-	r := s.recomputeBudget().arrange()
+	// recomputeBudget also classifies each file: it has a role, which indicates whether it is protected, and a rank, of
+	// which the lowest is evicted first. ranked.order lists the indexes of the files in eviction order, so the
+	// protected files come last.
+	ranked := s.recomputeBudget().sortForEviction()
 	// Unprotected files are evicted until the reserve and some slack are free. Protected files are evicted only while
-	// the store is over its hard limits (overFiles, overBytes) or the budget has a surplus, and never after a removal
-	// has failed.
-	filesToFree, bytesToFree := s.excess(true)
+	// the store is over its hard limits (filesOverLimit, bytesOverLimit) or the budget has a surplus. No protected file
+	// is evicted after a removal has failed.
+	filesToFree, bytesToFree := s.excess(true /* withReserve */)
 	// Free some more than necessary, so that the next files need no eviction.
-	filesToFree = filesToFree + s.cfg.FilesMax/slackParts
-	bytesToFree = bytesToFree + s.cfg.BytesMax/slackParts
-	overFiles, overBytes := s.excess(false)
+	filesToFree += s.cfg.FilesMax / slackDivisor
+	bytesToFree += s.cfg.BytesMax / slackDivisor
+	filesOverLimit, bytesOverLimit := s.excess(false /* withReserve */)
 	deleted, failures := map[[16]byte]bool{}, 0
-	for _, i := range r.order {
-		if r.roles[i].protected() {
-			if failures > 0 || overFiles <= 0 && overBytes <= 0 && s.budget.surplus <= 0 {
+	for _, i := range ranked.order {
+		if ranked.roles[i].protected() {
+			withinLimits := filesOverLimit <= 0 && bytesOverLimit <= 0 && s.budget.reserveOverrun <= 0
+			if failures > 0 || withinLimits {
 				break
 			}
-			s.budget.surplus -= r.cost(i)
+			s.budget.reserveOverrun -= ranked.cost(i)
 		} else if filesToFree <= 0 && bytesToFree <= 0 {
 			break
 		}
@@ -106,23 +123,31 @@ func (s *Store) trim() {
 			}
 			continue
 		}
-		filesToFree = filesToFree - 1
-		bytesToFree = bytesToFree - f.bytes()
 		deleted[f.id] = true
-		overFiles = overFiles - 1
-		overBytes = overBytes - f.bytes()
-		s.recordEviction(f, r.roles[i], r.ranks[i] == r.levelIndex(i)*ranksPerLevel+rankFlood, now)
+		filesToFree--
+		bytesToFree -= f.bytes()
+		filesOverLimit--
+		bytesOverLimit -= f.bytes()
+		// A file is part of a flood if its rule or its source address has used more than its share of the store. Each
+		// severity level has its own block of ranksPerLevel ranks, and rankFlood is the offset of such files within the
+		// block.
+		isFlood := ranked.ranks[i] == ranked.levelIndex(i)*ranksPerLevel+rankFlood
+		s.recordEviction(f, ranked.roles[i], isFlood, now)
 	}
 	s.mu.Lock()
 	s.files = slices.DeleteFunc(s.files, func(f fileInfo) bool { return deleted[f.id] })
 	s.recount()
 	s.mu.Unlock()
+	// Fewer files remain than were protected, so the budget is out of date.
 	if len(s.files) < s.budget.files {
 		s.recomputeBudget()
 	}
+	// Record, for each level, the time up to which files were evicted. The index is not flushed.
 	s.addToIndex(false, s.watermarkRecords()...)
 }
 
+// recordEviction remembers why f was evicted, and updates the statistics. Displaced counts the protected files that
+// were evicted.
 func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,10 +155,11 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 	if flood {
 		cause = Flooded
 	}
-	s.evicted.add(f.id, cause, now)
+	s.evictedLog.add(f.id, cause, now)
 	s.stats.Removed++
-	upTo := &s.removedUpTo[f.level.effective()-1]
-	*upTo = max(*upTo, f.at)
+	// Levels are numbered from 1. effective treats an unknown level as Medium.
+	newestEvicted := &s.removedUpTo[f.level.effective()-1]
+	*newestEvicted = max(*newestEvicted, f.at)
 	if fileRole.protected() {
 		s.stats.Displaced++
 		s.stats.LastDisplaced = now
@@ -143,6 +169,7 @@ func (s *Store) recordEviction(f *fileInfo, fileRole role, flood bool, now time.
 // recount recomputes the total size and the per-level statistics. s.mu must be held.
 func (s *Store) recount() {
 	s.bytes = 0
+	// A Reach describes how far back the files of one severity level go.
 	s.stats.Levels = [4]Reach{}
 	for i := range s.files {
 		s.countFile(&s.files[i])
@@ -151,9 +178,9 @@ func (s *Store) recount() {
 
 func (s *Store) countFile(f *fileInfo) {
 	s.bytes += f.bytes()
-	l := &s.stats.Levels[f.level.effective()-1]
-	if at := time.Unix(0, f.at); l.Files == 0 || at.Before(l.Oldest) {
-		l.Oldest = at
+	levelStats := &s.stats.Levels[f.level.effective()-1]
+	if at := time.Unix(0, f.at); levelStats.Files == 0 || at.Before(levelStats.Oldest) {
+		levelStats.Oldest = at
 	}
-	l.Files++
+	levelStats.Files++
 }

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// identifyCompressed identifies single-stream compression formats.
+// identifyCompressed identifies single-stream compression formats. A window, here and below, is a byte slice with
+// methods that read integers at byte offsets. Bytes beyond its end read as zero.
 func identifyCompressed(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -46,8 +47,9 @@ func identifyCompressed(b []byte) (Type, bool) {
 func describeGzip(w window) string {
 	var s strings.Builder
 	s.WriteString("gzip compressed data")
-	flags, at := w.u8(3), 10
-	if w.u8(2) != 8 {
+	const headerBytes, methodDeflate = 10, 8
+	flags, at := w.u8(3), headerBytes
+	if w.u8(2) != methodDeflate {
 		s.WriteString(", reserved method")
 	}
 	// Flag 4 is FEXTRA, an extra field to skip, and flag 8 is FNAME, the original file name.
@@ -102,6 +104,7 @@ func identifyArchive(b []byte) (Type, bool) {
 			"application/x-7z-compressed",
 			fmt.Sprintf("7-zip archive data, version %d.%d", w.u8(6), w.u8(7)),
 		}, true
+	// A cabinet's header has its size at offset 8, and the number of files at 28.
 	case hasPrefix(b, "MSCF\x00\x00\x00\x00"):
 		return Type{
 			"application/vnd.ms-cab-compressed",
@@ -127,7 +130,8 @@ func pluralSuffix(n int) string {
 
 func describeRAROS(w window) string {
 	// The archive header is followed by the first file header, which has the host OS at offset 15.
-	at := 7 + 13
+	const signatureBytes, archiveHeaderBytes = 7, 13
+	at := signatureBytes + archiveHeaderBytes
 	// 0x74 is the block type of a file header.
 	if w.u8(at+2) != 0x74 {
 		return ""
@@ -148,13 +152,13 @@ func describeRAROS(w window) string {
 // describeShortcut describes a Windows shortcut ([MS-SHLLINK] 2.1).
 func describeShortcut(w window) string {
 	s := "MS Windows shortcut"
-	for i, word := range []string{
+	for i, flagText := range []string{
 		"Item id list present", "Points to a file or directory", "Has Description string", "Has Relative path",
 		"Has Working directory", "Has command line arguments", "Icon number=0",
 	} {
-		// The words describe the link flags, from the lowest bit up.
+		// The link flags are at offset 20. The texts describe them from the lowest bit up.
 		if w.le32(20)&(1<<i) != 0 {
-			s += ", " + word
+			s += ", " + flagText
 		}
 	}
 	return s
@@ -175,6 +179,7 @@ func identifyZip(b []byte) (Type, bool) {
 	if t, ok := identifyZipDocument(w, names); ok {
 		return t, true
 	}
+	// The local header has the required version, in tenths, at offset 4, and the compression method at 8.
 	version := w.u8(4)
 	method := map[int]string{
 		0:  "store",
@@ -225,12 +230,13 @@ func zipNames(w window) []string {
 	return names
 }
 
+// identifyZipDocument identifies a format that is based on ZIP by names, the names of the archive's first members.
 func identifyZipDocument(w window, names []string) (Type, bool) {
 	const office = "application/vnd.openxmlformats-officedocument."
 	// In OpenDocument and EPUB files, the first member holds the MIME type, uncompressed.
 	if len(names) > 0 && names[0] == "mimetype" {
-		n := int(w.le32(18))
-		at := 30 + w.le16(26) + w.le16(28)
+		n := int(w.le32(18))               // the size of its data
+		at := 30 + w.le16(26) + w.le16(28) // after its header, name and extra field
 		if n > 0 && n < 100 && at+n <= len(w) {
 			return identifyOpenDocument(string(w[at : at+n]))
 		}
@@ -245,7 +251,9 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 	if hasMacros {
 		macroSuffix = ", with macros"
 	}
-	ooxml := len(names) > 0 &&
+	// Office Open XML files typically begin with one of these members. This is the fallback if no member shows the
+	// exact format.
+	startsLikeOOXML := len(names) > 0 &&
 		(names[0] == "[Content_Types].xml" || names[0] == "_rels/.rels" || names[0] == "docProps/app.xml" ||
 			names[0] == "mimetype")
 	for i, n := range names {
@@ -262,7 +270,8 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			}, true
 		// A JAR has its manifest among the first two members, or the marker 0xCAFE in the extra field of the first.
 		case n == "META-INF/MANIFEST.MF" && i < 2,
-			strings.HasPrefix(n, "META-INF/") && i == 0 && w.le16(28) == 4 && w.hasAt(30+w.le16(26), "\xfe\xca"):
+			strings.HasPrefix(n, "META-INF/") && i == 0 && hasJARMarker(w):
+			// An APK has such a manifest too. It is identified when the loop reaches its Android manifest.
 			if !containsName(names, "AndroidManifest.xml") {
 				return Type{"application/java-archive", "Java archive data (JAR)"}, true
 			}
@@ -270,10 +279,17 @@ func identifyZipDocument(w window, names []string) (Type, bool) {
 			return Type{"application/x-ios-app", "iOS App Zip archive data"}, true
 		}
 	}
-	if ooxml {
+	if startsLikeOOXML {
 		return Type{"application/octet-stream", "Microsoft OOXML" + macroSuffix}, true
 	}
 	return Type{}, false
+}
+
+// hasJARMarker reports whether the extra field of a ZIP file's first member is just the marker 0xCAFE.
+func hasJARMarker(w window) bool {
+	const localHeaderBytes = 30
+	nameLen, extraLen := w.le16(26), w.le16(28)
+	return extraLen == 4 && w.hasAt(localHeaderBytes+nameLen, "\xfe\xca")
 }
 
 func containsName(names []string, name string) bool {
@@ -319,8 +335,8 @@ func identifyOLE2(b []byte) (Type, bool) {
 	}
 	const text = "Composite Document File V2 Document"
 	macroSuffix := ""
-	if bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT")) ||
-		bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
+	hasVBAStorage := bytes.Contains(b, toUTF16LE("VBA")) && bytes.Contains(b, toUTF16LE("PROJECT"))
+	if hasVBAStorage || bytes.Contains(b, toUTF16LE("_VBA_PROJECT")) {
 		macroSuffix = ", with macros"
 	}
 	for _, k := range [...]struct{ entry, mime, name string }{
@@ -340,6 +356,7 @@ func identifyOLE2(b []byte) (Type, bool) {
 	if bytes.Contains(b, []byte("\x84\x10\x0c\x00\x00\x00\x00\x00\xc0\x00\x00\x00\x00\x00\x00\x46")) {
 		return Type{"application/x-msi", text + ", Little Endian, MSI Installer"}, true
 	}
+	// "Book" is the name of the workbook stream in Excel 5 and 95.
 	if bytes.Contains(b, toUTF16LE("Book")) {
 		return Type{
 			"application/vnd.ms-excel",

@@ -14,7 +14,9 @@ func (f *File) Event(e *event.Event) {
 	e.Bytes(event.FileName, f.Name)
 	e.Uint(event.FileSize, f.Size)
 	e.Str(event.FileState, f.State.String())
-	e.Bool(event.FileGaps, f.gap)
+	e.Bool(event.FileGaps, f.hasGap)
+	// f may be a piece of a larger file, such as an HTTP byte range. Start is the piece's offset, and Whole is the
+	// declared size of the complete file.
 	if f.Start > 0 || f.Whole > 0 {
 		e.Uint(event.FileStart, f.Start)
 		e.Uint(event.FileWhole, f.Whole)
@@ -41,10 +43,18 @@ func (c *Config) Finish(f *File, e *event.Event) {
 		return
 	}
 	f.done = true
-	if f.Size > 0 && (f.Store || c.StoreAll || c.Wanted != nil && c.Wanted(string(f.Name), f.Data)) {
+	if f.Size > 0 && c.shouldStore(f) {
 		e.Bool(event.FileStored, c.Store.enqueue(f, e))
 	}
 	f.Release()
+}
+
+// shouldStore reports whether a rule or the configuration asks for f to be stored.
+func (c *Config) shouldStore(f *File) bool {
+	if f.Store || c.StoreAll {
+		return true
+	}
+	return c.Wanted != nil && c.Wanted(string(f.Name), f.Data)
 }
 
 // digestFields maps digest names to event fields. It is read-only.

@@ -7,6 +7,8 @@ import (
 )
 
 // identifyMZ identifies DOS, Windows and OS/2 programs, which begin with MZ.
+//
+// Here and below, a window reads integers at byte offsets of the file. Bytes beyond the end read as zero.
 func identifyMZ(b []byte) (Type, bool) {
 	if !hasPrefix(b, "MZ") && !hasPrefix(b, "ZM") {
 		return Type{}, false
@@ -15,47 +17,61 @@ func identifyMZ(b []byte) (Type, bool) {
 	const mime = "application/x-dosexec"
 	// Offset 0x3c points to the second header (PE, NE, LE or LX). In a plain DOS program, the relocation table offset
 	// at 0x18 is less than 0x40, and there is no second header.
-	at := int(w.le32(0x3c))
-	if w.le16(0x18) < 0x40 && !w.hasAt(at, "PE\x00\x00") || at <= 0 || at > len(b)-4 {
-		if at > 0 && at < 1<<24 && at > len(b)-4 && w.le16(0x18) >= 0x40 {
-			// the second header is beyond the available bytes
-			return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
-		}
+	secondHeader := int(w.le32(0x3c))
+	const headerOffsetLimit = 1 << 24
+	looksLikePlainDOS := w.le16(0x18) < 0x40
+	beyondData := secondHeader > len(b)-4
+	if !looksLikePlainDOS && beyondData && secondHeader > 0 && secondHeader < headerOffsetLimit {
+		// The second header has a plausible offset, but lies beyond the available bytes.
+		return Type{mime, "MS-DOS executable, MZ for MS-DOS"}, true
+	}
+	if secondHeader <= 0 || beyondData || (looksLikePlainDOS && !w.hasAt(secondHeader, "PE\x00\x00")) {
 		return Type{mime, "MS-DOS executable"}, true
 	}
 	switch {
-	case w.hasAt(at, "PE\x00\x00"):
-		return describePE(w, at), true
-	case w.hasAt(at, "NE"):
+	case w.hasAt(secondHeader, "PE\x00\x00"):
+		return describePE(w, secondHeader), true
+	case w.hasAt(secondHeader, "NE"):
 		kind := "executable"
-		if w.le16(at+0x0c)&0x8000 != 0 {
+		const libraryFlag = 0x8000
+		if flags := w.le16(secondHeader + 0x0c); flags&libraryFlag != 0 {
 			kind = "DLL"
 		}
 		return Type{mime, "MS-DOS executable, NE for MS Windows 3.x (" + kind + ")"}, true
-	case w.hasAt(at, "LE"):
+	case w.hasAt(secondHeader, "LE"):
 		return Type{mime, "MS-DOS executable, LE executable"}, true
-	case w.hasAt(at, "LX"):
+	case w.hasAt(secondHeader, "LX"):
 		return Type{mime, "MS-DOS executable, LX for OS/2"}, true
 	}
 	return Type{mime, "MS-DOS executable"}, true
 }
 
 // describePE describes a PE file whose header is at the given offset (Microsoft PE Format).
-func describePE(w window, at int) Type {
+func describePE(w window, header int) Type {
 	var s strings.Builder
-	optionalHeader := at + 24
-	characteristics := w.le16(at + 22)
+	// These are offsets from the PE signature.
+	const (
+		machineAt            = 4
+		sectionCountAt       = 6
+		optionalHeaderSizeAt = 20
+		characteristicsAt    = 22
+		optionalHeaderAt     = 24
+	)
+	// The optional header begins with one of these magic numbers, or with that of PE32.
+	const magicPE32Plus, magicROM = 0x20b, 0x107
+	optionalHeader := header + optionalHeaderAt
+	characteristics := w.le16(header + characteristicsAt)
 	is64Bit := false
 	switch w.le16(optionalHeader) {
-	case 0x20b:
+	case magicPE32Plus:
 		is64Bit = true
 		s.WriteString("PE32+ executable")
-	case 0x107:
+	case magicROM:
 		s.WriteString("PE ROM image")
 	default:
 		s.WriteString("PE32 executable")
 	}
-	if characteristics&0x2000 != 0 {
+	if characteristics&0x2000 != 0 { // IMAGE_FILE_DLL
 		s.WriteString(" (DLL)")
 	}
 	// This field is the subsystem.
@@ -79,11 +95,12 @@ func describePE(w window, at int) Type {
 	case 14:
 		s.WriteString(" (XBOX)")
 	}
-	s.WriteString(" " + peMachine(w.le16(at+4)))
+	s.WriteString(" " + peMachine(w.le16(header+machineAt)))
 	// This is IMAGE_FILE_DEBUG_STRIPPED.
 	if characteristics&0x0200 != 0 {
 		s.WriteString(" (stripped to external PDB)")
 	}
+	// Find the table of data directories, whose entries have 8 bytes.
 	directories := optionalHeader + 96
 	if is64Bit {
 		directories = optionalHeader + 112
@@ -93,9 +110,10 @@ func describePE(w window, at int) Type {
 		s.WriteString(" Mono/.Net assembly")
 	}
 	s.WriteString(", for MS Windows")
-	sections := w.le16(at + 6)
-	sectionTable := optionalHeader + w.le16(at+20)
-	// Each 40-byte section header begins with its name, which reveals common packers.
+	sections := w.le16(header + sectionCountAt)
+	sectionTable := optionalHeader + w.le16(header+optionalHeaderSizeAt)
+	// Each 40-byte section header begins with its name, which reveals common packers. The PE format allows at most 96
+	// sections.
 	for i := range min(sections, 96) {
 		switch {
 		case w.hasAt(sectionTable+40*i, "UPX0"):
@@ -144,6 +162,7 @@ func identifyELF(b []byte) (Type, bool) {
 		return Type{}, false
 	}
 	w := window(b)
+	// Bytes 4, 5 and 7 hold the class, the byte order and the OS ABI.
 	bigEndian := w.u8(5) == 2
 	u16 := func(at int) int {
 		if bigEndian {
@@ -206,19 +225,20 @@ func hasInterpreter(w window, bigEndian bool) bool {
 	}
 	// Read e_phoff, e_phentsize and e_phnum. They are at other offsets in a 64-bit file, of whose e_phoff only the low
 	// half is read.
-	at := int(u32(28))
-	size := u16(42)
+	tableOffset := int(u32(28))
+	entrySize := u16(42)
 	count := u16(44)
-	if w.u8(4) == 2 {
-		at = int(u32(32))
-		size = u16(54)
+	const class64Bit, ptInterp, maxHeaders = 2, 3, 64
+	if w.u8(4) == class64Bit {
+		tableOffset = int(u32(32))
+		entrySize = u16(54)
 		count = u16(56)
 		if bigEndian {
-			at = int(u32(36))
+			tableOffset = int(u32(36))
 		}
 	}
-	for i := range min(count, 64) {
-		if u32(at+i*size) == 3 {
+	for i := range min(count, maxHeaders) {
+		if u32(tableOffset+i*entrySize) == ptInterp {
 			return true
 		}
 	}
@@ -297,7 +317,9 @@ func identifyMachO(b []byte) (Type, bool) {
 	case 0xcefaedfe, 0xcffaedfe:
 		u32 = w.le32
 	case 0xcafebabe:
-		if n := w.be32(4); n > 0 && n < 20 { // a Java class has its version here
+		// A universal binary has the number of its architectures at offset 4. A Java class has the same magic number,
+		// but has its version there, which is at least 45.
+		if n := w.be32(4); n > 0 && n < 20 {
 			return Type{mime, fmt.Sprintf("Mach-O universal binary with %d architectures", n)}, true
 		}
 		return Type{}, false
@@ -311,6 +333,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	if u32(0)&1 == 1 {
 		bitness = "64-bit "
 	}
+	// Look up the header's cputype field, at offset 4.
 	cpu := map[uint32]string{
 		7:          "i386",
 		0x01000007: "x86_64",
@@ -322,6 +345,7 @@ func identifyMachO(b []byte) (Type, bool) {
 	if cpu == "" {
 		cpu = "unknown architecture"
 	}
+	// Look up the header's filetype field, at offset 12.
 	kind := map[uint32]string{
 		1:  "object",
 		2:  "executable",
@@ -341,6 +365,7 @@ func identifyMachO(b []byte) (Type, bool) {
 func identifyJavaClass(b []byte) (Type, bool) {
 	w := window(b)
 	major := w.be16(6)
+	// Major version 45 belongs to Java 1.1, and each later release adds one.
 	if w.be32(0) != 0xcafebabe || len(b) < 8 || major < 45 {
 		return Type{}, false
 	}

@@ -2,7 +2,8 @@ package file
 
 import "bytes"
 
-// textLanguage is the language or markup of a text.
+// textLanguage is the language or markup of a text. Its Type holds the MIME type and the description, in the wording of
+// file(1).
 type textLanguage struct {
 	Type
 	executable   bool // file(1) calls it executable
@@ -18,12 +19,15 @@ func detectLanguage(b []byte) textLanguage {
 			return t
 		}
 	case hasPrefixFold(trimmed, "<?xml"):
-		if bytes.Contains(lowerHead(trimmed, 1024), []byte("<svg")) {
+		if bytes.Contains(lowercasePrefix(trimmed, 1024), []byte("<svg")) {
 			return textLanguage{Type: Type{"image/svg+xml", "SVG Scalable Vector Graphics image"}, omitEncoding: true}
 		}
+		// Take the three characters after version=" in the XML declaration. Without that attribute, assume 1.0.
 		version := "1.0"
-		if i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version=")); i >= 0 && i+12 <= len(trimmed) {
-			version = printable(trimmed[i+9 : i+12])
+		i := bytes.Index(trimmed[:min(len(trimmed), 64)], []byte("version="))
+		start := i + len(`version="`)
+		if end := start + len("1.0"); i >= 0 && end <= len(trimmed) {
+			version = printable(trimmed[start:end])
 		}
 		return textLanguage{Type: Type{"text/xml", "XML " + version + " document"}}
 	case hasPrefixFold(trimmed, "<svg"):
@@ -57,10 +61,12 @@ func detectLanguage(b []byte) textLanguage {
 	return detectScript(b)
 }
 
-// parseShebang reads a #! line.
+// parseShebang identifies a script by the interpreter in its #! line. It returns false if the line names no
+// interpreter.
 func parseShebang(b []byte) (textLanguage, bool) {
 	line, _, _ := bytes.Cut(b[2:], []byte{'\n'})
 	line = bytes.TrimSpace(line[:min(len(line), 128)])
+	// The first word that occurs in the line wins. "sh" comes last, because it is part of "bash", "zsh" and others.
 	for _, s := range [...]struct{ word, mime, name string }{
 		{"bash", "text/x-shellscript", "Bourne-Again shell script"},
 		{"python", "text/x-script.python", "Python script"},
@@ -83,8 +89,9 @@ func parseShebang(b []byte) (textLanguage, bool) {
 	return textLanguage{Type: Type{"text/plain", "a " + printable(line) + " script"}, executable: true}, len(line) > 0
 }
 
+// isHTML reports whether b begins with a common HTML tag.
 func isHTML(b []byte) bool {
-	for range 8 { // comments may come first
+	for range 8 { // skip up to 8 leading HTML comments
 		if !hasPrefix(b, "<!--") {
 			break
 		}
@@ -107,7 +114,7 @@ func isHTML(b []byte) bool {
 
 // isJSON reports whether b begins like a JSON object or array.
 func isJSON(b []byte) bool {
-	if len(b) < 2 || b[0] != '{' && b[0] != '[' {
+	if len(b) < 2 || (b[0] != '{' && b[0] != '[') {
 		return false
 	}
 	rest := bytes.TrimLeft(b[1:], " \t\r\n")
@@ -118,12 +125,14 @@ func isJSON(b []byte) bool {
 		if rest[0] == '}' {
 			return len(bytes.TrimSpace(rest[1:])) == 0
 		}
+		// An object that is not empty begins with a quoted key and a colon.
 		if rest[0] != '"' {
 			return false
 		}
 		i := bytes.IndexByte(rest[1:], '"')
 		return i >= 0 && hasPrefix(bytes.TrimLeft(rest[i+2:], " \t\r\n"), ":")
 	}
+	// This is an array, so check its first element.
 	switch c := rest[0]; {
 	case c == '{':
 		return isJSON(rest)
@@ -149,21 +158,22 @@ func isMail(b []byte) bool {
 		"Return-Path:", "Received:", "Delivered-To:", "Message-ID:",
 		"From:", "To: ", "Relay-Version:", "Date: ", "Subject: ",
 	} {
-		if hasPrefixFold(b, lowerText(s)) {
+		if hasPrefixFold(b, lowercaseString(s)) {
 			return bytes.Contains(b, []byte("\n"))
 		}
 	}
 	return false
 }
 
-func lowerText(s string) string { return string(bytes.ToLower([]byte(s))) }
+func lowercaseString(s string) string { return string(bytes.ToLower([]byte(s))) }
 
-func lowerHead(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
+func lowercasePrefix(b []byte, limit int) []byte { return bytes.ToLower(b[:min(len(b), limit)]) }
 
-// detectScript identifies a script without a signature by its keywords: at least two different ones, or one that does
-// not occur in prose.
+// detectScript identifies a script without a signature by the keywords in its first 8 KiB. A language matches if the
+// text contains one of its decisiveWords, which do not occur in prose, or at least two of its commonWords. The first
+// language that matches wins. If none does, the result is the zero value.
 func detectScript(b []byte) textLanguage {
-	text := lowerHead(b, 8192)
+	text := lowercasePrefix(b, 8192)
 	for _, s := range [...]struct {
 		mime, name    string
 		executable    bool

@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// identifyImage identifies image formats. The descriptions in this file are worded like those of file(1), which rules
+// match against. A window is the file's first bytes, with methods that read an integer at an offset: u8 reads one byte,
+// le16 and le32 are little-endian, and be16 and be32 are big-endian. Bytes past the end read as zero.
 func identifyImage(b []byte) (Type, bool) {
 	w := window(b)
 	switch {
@@ -16,15 +19,17 @@ func identifyImage(b []byte) (Type, bool) {
 	case hasPrefix(b, "GIF87a"), hasPrefix(b, "GIF89a"):
 		return Type{"image/gif", fmt.Sprintf("GIF image data, version %s, %d x %d", b[3:6], w.le16(6), w.le16(8))}, true
 	// The signatures of bitmaps, icons and cursors are weak, so their header fields must also be plausible.
-	case hasPrefix(b, "BM") && w.le32(14) < 256 && w.le32(14) >= 12 && w.le32(6) == 0:
+	case hasPrefix(b, "BM") && isPlausibleBitmap(w):
 		return Type{"image/bmp", describeBitmap(w)}, true
-	case hasPrefix(b, "\x00\x00\x01\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && (w.le16(10) < 2):
+	case hasPrefix(b, "\x00\x00\x01\x00") && isPlausibleIconDirectory(w) && w.le16(10) < 2:
+		// an icon has 0 or 1 color planes
 		return Type{
 			"image/vnd.microsoft.icon",
 			fmt.Sprintf("MS Windows icon resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
 				iconDimension(w.u8(6)), iconDimension(w.u8(7))),
 		}, true
-	case hasPrefix(b, "\x00\x00\x02\x00") && w.le16(4) > 0 && w.le16(4) < 256 && w.u8(9) == 0 && w.le32(14) > 40:
+	case hasPrefix(b, "\x00\x00\x02\x00") && isPlausibleIconDirectory(w) && w.le32(14) > 40:
+		// the first image must be larger than its 40-byte header
 		return Type{
 			"image/x-win-bitmap",
 			fmt.Sprintf("MS Windows cursor resource - %d icon%s, %dx%d", w.le16(4), pluralSuffix(w.le16(4)),
@@ -50,6 +55,20 @@ func iconDimension(n int) int {
 	return n
 }
 
+// isPlausibleBitmap checks the reserved field of a BMP file and the size of its second header.
+func isPlausibleBitmap(w window) bool {
+	reserved, headerSize := w.le32(6), w.le32(14)
+	return reserved == 0 && headerSize >= 12 && headerSize < 256
+}
+
+// isPlausibleIconDirectory checks the image count of an icon or cursor file, and the reserved byte of its first entry.
+func isPlausibleIconDirectory(w window) bool {
+	images, reserved := w.le16(4), w.u8(9)
+	return images > 0 && images < 256 && reserved == 0
+}
+
+// describePNG describes the IHDR chunk. It has the width at offset 16, the height at 20, the bit depth at 24, the color
+// type at 25 and the interlace method at 28.
 func describePNG(w window) string {
 	if !w.hasAt(12, "IHDR") {
 		return "PNG image data, CORRUPTED"
@@ -78,12 +97,15 @@ func describeJPEG(w window) string {
 	if w.hasAt(6, "JFIF\x00") {
 		fmt.Fprintf(&s, ", JFIF standard %d.%02d", w.u8(11), w.u8(12))
 	}
-	at := 2
-	for range 64 {
+	const maxSegments = 64
+	at := 2 // after the start-of-image marker
+	for range maxSegments {
 		if w.u8(at) != 0xff || at+4 > len(w) {
 			break
 		}
 		marker, length := w.u8(at+1), w.be16(at+2)
+		// Exif data is in an APP1 segment. As in file(1), the capitalization depends on whether that is the first
+		// segment.
 		if marker == 0xe1 && w.hasAt(at+4, "Exif\x00") {
 			if w.hasAt(6, "Exif\x00") {
 				s.WriteString(", Exif standard")
@@ -98,6 +120,7 @@ func describeJPEG(w window) string {
 			} else {
 				s.WriteString(", baseline")
 			}
+			// The frame header has the precision, the height, the width and the number of components, in that order.
 			fmt.Fprintf(&s, ", precision %d, %dx%d, components %d", w.u8(at+4), w.be16(at+7), w.be16(at+5), w.u8(at+9))
 			break
 		}
@@ -110,7 +133,7 @@ func describeJPEG(w window) string {
 }
 
 func describeBitmap(w window) string {
-	// The size of the second header identifies the format.
+	// The size of the second header identifies the format. The width, the height and the bits per pixel follow it.
 	if w.le32(14) == 12 {
 		return fmt.Sprintf("PC bitmap, OS/2 1.x format, %d x %d", w.le16(18), w.le16(20))
 	}
@@ -132,7 +155,7 @@ func identifyMedia(b []byte) (Type, bool) {
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v1"}, true
 	case w.be16(0)&0xfffe == 0xfff2 && hasMP3Rates(w.u8(2)):
 		return Type{"audio/mpeg", "MPEG ADTS, layer III, v2"}, true
-	case w.be16(0)&0xfff6 == 0xfff0 && w.u8(2)>>2&15 < 13:
+	case w.be16(0)&0xfff6 == 0xfff0 && hasAACSampleRate(w.u8(2)):
 		return Type{"audio/x-hx-aac-adts", "MPEG ADTS, AAC"}, true
 	case hasPrefix(b, "OggS"):
 		return Type{"application/ogg", "Ogg data"}, true
@@ -184,6 +207,9 @@ func hasMP3Rates(b int) bool {
 	sampleRate := b >> 2 & 3
 	return bitRate != 0 && bitRate != 15 && sampleRate != 3
 }
+
+// hasAACSampleRate reports whether the third byte of an AAC frame names one of the 13 sample rates that exist.
+func hasAACSampleRate(b int) bool { return (b>>2)&15 < 13 }
 
 func describeRIFF(w window) Type {
 	switch {

@@ -7,12 +7,19 @@ import (
 )
 
 // identifyDocument identifies documents that begin with a readable signature but need not be text.
+//
+// As elsewhere in this file, w is a window on b: it reads integers and strings at byte offsets, and bytes beyond the
+// end read as zero.
 func identifyDocument(b []byte) (Type, bool) {
 	w := window(b)
-	if i := bytes.Index(b[:min(len(b), 1024)], []byte("%PDF-")); i >= 0 && (i == 0 || i < 1019) {
-		v := b[i+5:]
+	// The PDF signature may follow other data, within the first KiB. The version comes directly after it.
+	const pdfSignature, searchBytes, maxVersionBytes = "%PDF-", 1024, 4
+	i := bytes.Index(b[:min(len(b), searchBytes)], []byte(pdfSignature))
+	if i >= 0 && i+len(pdfSignature) < searchBytes {
+		v := b[i+len(pdfSignature):]
+		isVersionByte := func(c byte) bool { return (c >= '0' && c <= '9') || c == '.' }
 		end := 0
-		for end < len(v) && end < 4 && (v[end] >= '0' && v[end] <= '9' || v[end] == '.') {
+		for end < min(len(v), maxVersionBytes) && isVersionByte(v[end]) {
 			end++
 		}
 		return Type{"application/pdf", "PDF document, version " + string(v[:end])}, true
@@ -40,6 +47,7 @@ func identifyDocument(b []byte) (Type, bool) {
 func identifyPcap(b []byte) (Type, bool) {
 	w := window(b)
 	const mime = "application/vnd.tcpdump.pcap"
+	// The pcap header has the version at offsets 4 and 6, the capture length at 16, and the link type at 20.
 	describe := func(resolution, order string, u16 func(int) int, u32 func(int) uint32) (Type, bool) {
 		return Type{
 			mime,
@@ -56,6 +64,7 @@ func identifyPcap(b []byte) (Type, bool) {
 		return describe("nanosecond", "big-endian", w.be16, w.be32)
 	case 0x4d3cb2a1:
 		return describe("nanosecond", "little-endian", w.le16, w.le32)
+	// This is the type of the first pcapng block. The byte-order magic follows at offset 8.
 	case 0x0a0d0d0a:
 		if w.le32(8) == 0x1a2b3c4d || w.be32(8) == 0x1a2b3c4d {
 			return Type{"application/octet-stream", "pcapng capture file"}, true
@@ -71,8 +80,9 @@ func identifyKeys(b []byte) (Type, bool) {
 		if end < 0 {
 			end = bytes.Index(b[:min(len(b), 80)], []byte("-----\r"))
 		}
-		if end > 11 {
-			switch label := string(b[11:end]); label {
+		const labelStart = len("-----BEGIN ")
+		if end > labelStart {
+			switch label := string(b[labelStart:end]); label {
 			case "CERTIFICATE":
 				return Type{"text/plain", "PEM certificate"}, true
 			case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
@@ -100,8 +110,8 @@ func identifyKeys(b []byte) (Type, bool) {
 			}
 		}
 	}
-	// A certificate is a sequence of a sequence that begins with [0] version. PKCS#7 and PKCS#12 have their own
-	// identifying first fields.
+	// In DER, the bytes 0x30 0x82 begin a sequence with a two-byte length. A certificate is a sequence of a sequence
+	// that begins with [0] version. PKCS#7, PKCS#12 and RSA keys have their own identifying first fields.
 	w := window(b)
 	if w.be16(0) == 0x3082 && len(b) > 32 {
 		switch {
@@ -120,26 +130,28 @@ func identifyKeys(b []byte) (Type, bool) {
 
 // identifyText distinguishes text from binary data, and identifies its encoding and, if possible, its language.
 func identifyText(b []byte) (Type, bool) {
-	encoding, plain, ok := encodingOf(b)
+	encoding, text, ok := encodingOf(b)
 	if !ok {
 		return Type{}, false
 	}
-	head := plain[:min(len(plain), 8192)]
-	t := detectLanguage(head)
-	lines := describeLines(plain)
+	head := text[:min(len(text), 8192)]
+	language := detectLanguage(head)
+	lineDescription := describeLines(text)
 	switch {
-	case t.Description == "":
-		return Type{"text/plain", encoding + lines}, true
-	case t.omitEncoding:
-		return Type{t.MIME, t.Description}, true
-	case t.executable:
-		return Type{t.MIME, t.Description + ", " + encoding + " executable" + lines}, true
+	// No language was recognized.
+	case language.Description == "":
+		return Type{"text/plain", encoding + lineDescription}, true
+	case language.omitEncoding:
+		return Type{language.MIME, language.Description}, true
+	case language.executable:
+		return Type{language.MIME, language.Description + ", " + encoding + " executable" + lineDescription}, true
 	}
-	return Type{t.MIME, t.Description + ", " + encoding + lines}, true
+	return Type{language.MIME, language.Description + ", " + encoding + lineDescription}, true
 }
 
-// encodingOf returns the name of the character set, and the text to examine, with UTF-16 narrowed to single bytes.
-func encodingOf(b []byte) (name string, plain []byte, ok bool) {
+// encodingOf returns the name of the character set, and the text to examine. The text has no byte order mark (BOM), and
+// UTF-16 is narrowed to single bytes. ok is false if b is not text.
+func encodingOf(b []byte) (name string, text []byte, ok bool) {
 	switch {
 	case hasPrefix(b, "\xef\xbb\xbf"):
 		if isText(b[3:]) {
@@ -168,6 +180,7 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 		return "Unicode text, UTF-8 text", b, true
 	}
 	for _, c := range b {
+		// ISO 8859 has no printable characters in this range.
 		if c >= 0x80 && c < 0xa0 {
 			return "Non-ISO extended-ASCII text", b, true
 		}
@@ -179,7 +192,7 @@ func encodingOf(b []byte) (name string, plain []byte, ok bool) {
 func trimPartialRune(b []byte) []byte {
 	for i := 1; i <= 3 && i <= len(b); i++ {
 		c := b[len(b)-i]
-		if c >= 0xc0 {
+		if c >= 0xc0 { // the first byte of a multibyte sequence
 			if !utf8.FullRune(b[len(b)-i:]) {
 				return b[:len(b)-i]
 			}
@@ -196,7 +209,15 @@ func trimPartialRune(b []byte) []byte {
 func isText(b []byte) bool {
 	for _, c := range b {
 		// The only control characters allowed are BEL to CR, and ESC.
-		if c < ' ' && (c < 7 || c > 13) && c != 0x1b || c == 0x7f {
+		const escape, del = 0x1b, 0x7f
+		if c == del {
+			return false
+		}
+		if c < ' ' {
+			allowed := (c >= '\a' && c <= '\r') || c == escape
+			if allowed {
+				continue
+			}
 			return false
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"golang.org/x/net/bpf"
 )
 
-// byDirection combines a source test and a destination test according to the direction qualifier.
+// byDirection combines a source test and a destination test according to the direction qualifier. Without a direction,
+// either test may match.
 func byDirection(dir string, src, dst *cond) *cond {
 	switch dir {
 	case "src":
@@ -38,34 +39,36 @@ func (b *builder) matchMAC(n *node) (*cond, error) {
 // matchHost tests addresses and networks. The source and destination addresses are at offsets 12 and 16 of an IPv4
 // header, 8 and 24 of an IPv6 header, and 14 and 24 of an ARP or RARP packet.
 func (b *builder) matchHost(n *node) (*cond, error) {
-	net, q := b.layout.netOffset, n.quals
+	netOffset, q := b.layout.netOffset, n.quals
 	if n.operand.addr.Is6() {
 		if q.proto != "" && q.proto != "ip6" {
 			return nil, b.fail(n, "%s has no IPv6 addresses", q.proto)
 		}
 		return allOf(b.matchEtherType(typeIP6),
-			byDirection(q.dir, b.matchAddress(net+8, n.operand), b.matchAddress(net+24, n.operand))), nil
+			byDirection(q.dir, b.matchAddress(netOffset+8, n.operand), b.matchAddress(netOffset+24, n.operand))), nil
 	}
-	ip := func(etherType uint32, src, dst int) *cond {
+	// src and dst are the offsets of the two addresses in the protocol's header.
+	matchProtocol := func(etherType uint32, src, dst int) *cond {
 		return allOf(b.matchEtherType(etherType),
-			byDirection(q.dir, b.matchAddress(net+src, n.operand), b.matchAddress(net+dst, n.operand)))
+			byDirection(q.dir, b.matchAddress(netOffset+src, n.operand), b.matchAddress(netOffset+dst, n.operand)))
 	}
 	switch q.proto {
 	case "":
-		return anyOf(ip(typeIP, 12, 16), ip(typeARP, 14, 24), ip(typeRARP, 14, 24)), nil
+		return anyOf(matchProtocol(typeIP, 12, 16), matchProtocol(typeARP, 14, 24),
+			matchProtocol(typeRARP, 14, 24)), nil
 	case "ip":
-		return ip(typeIP, 12, 16), nil
+		return matchProtocol(typeIP, 12, 16), nil
 	case "arp":
-		return ip(typeARP, 14, 24), nil
+		return matchProtocol(typeARP, 14, 24), nil
 	case "rarp":
-		return ip(typeRARP, 14, 24), nil
+		return matchProtocol(typeRARP, 14, 24), nil
 	}
 	return nil, b.fail(n, "%s goes with port, not with %s; write such as %s and host …", q.proto, q.kind, q.proto)
 }
 
 // matchAddress compares an address or network in 32-bit words.
-func (b *builder) matchAddress(off int, v value) *cond {
-	raw, bitsLeft := v.addr.AsSlice(), v.bits
+func (b *builder) matchAddress(off int, network value) *cond {
+	raw, bitsLeft := network.addr.AsSlice(), network.bits
 	var list []*cond
 	for i := 0; i < len(raw) && bitsLeft > 0; i += 4 {
 		mask := ^uint32(0)
@@ -81,8 +84,9 @@ func (b *builder) matchAddress(off int, v value) *cond {
 	return allOf(list...)
 }
 
-// matchPort tests ports of TCP (6), UDP (17) and SCTP (132) in first fragments. The protocol number is at offset 9 of
-// an IPv4 header, and at offset 6 of the 40-byte IPv6 header.
+// matchPort tests a port or a range of ports. Without a protocol qualifier, it tests TCP (6), UDP (17) and SCTP (132).
+// An IPv4 packet must be unfragmented or the first fragment. The protocol number is at offset 9 of an IPv4 header, and
+// at offset 6 of the 40-byte IPv6 header.
 func (b *builder) matchPort(n *node) (*cond, error) {
 	protos := []uint32{6, 17, 132}
 	switch n.quals.proto {
@@ -92,7 +96,7 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 	default:
 		return nil, b.fail(n, "%s has no ports; tcp, udp and sctp have", n.quals.proto)
 	}
-	net := b.layout.netOffset
+	netOffset := b.layout.netOffset
 	hasTransport := func(off int) *cond {
 		var list []*cond
 		for _, p := range protos {
@@ -101,19 +105,19 @@ func (b *builder) matchPort(n *node) (*cond, error) {
 		return anyOf(list...)
 	}
 	// v4 and v6 test the port at offset off of the transport header: 0 for the source and 2 for the destination.
-	// LoadMemShift loads the length of the IPv4 header.
+	// LoadMemShift loads the length of the IPv4 header, which LoadIndirect then adds to its offset.
 	v4 := func(off int) *cond {
 		return b.matchRange(n.operand, []bpf.Instruction{
-			bpf.LoadMemShift{Off: uint32(net)}, bpf.LoadIndirect{Off: uint32(net + off), Size: 2},
+			bpf.LoadMemShift{Off: uint32(netOffset)}, bpf.LoadIndirect{Off: uint32(netOffset + off), Size: 2},
 		})
 	}
 	v6 := func(off int) *cond {
-		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 40 + off), Size: 2}})
+		return b.matchRange(n.operand, []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(netOffset + 40 + off), Size: 2}})
 	}
 	return anyOf(
-		allOf(b.matchEtherType(typeIP), hasTransport(net+9), b.matchFirstFragment(),
+		allOf(b.matchEtherType(typeIP), hasTransport(netOffset+9), b.matchFirstFragment(),
 			byDirection(n.quals.dir, v4(0), v4(2))),
-		allOf(b.matchEtherType(typeIP6), hasTransport(net+6), byDirection(n.quals.dir, v6(0), v6(2))),
+		allOf(b.matchEtherType(typeIP6), hasTransport(netOffset+6), byDirection(n.quals.dir, v6(0), v6(2))),
 	), nil
 }
 
@@ -126,10 +130,10 @@ func (b *builder) matchFirstFragment() *cond {
 	})
 }
 
-func (b *builder) matchRange(v value, load []bpf.Instruction) *cond {
-	if v.lo == v.hi {
-		return &cond{load: load, jump: bpf.JumpEqual, val: v.lo}
+func (b *builder) matchRange(portRange value, load []bpf.Instruction) *cond {
+	if portRange.lo == portRange.hi {
+		return &cond{load: load, jump: bpf.JumpEqual, val: portRange.lo}
 	}
-	return allOf(&cond{load: load, jump: bpf.JumpGreaterOrEqual, val: v.lo},
-		&cond{load: load, jump: bpf.JumpLessOrEqual, val: v.hi})
+	return allOf(&cond{load: load, jump: bpf.JumpGreaterOrEqual, val: portRange.lo},
+		&cond{load: load, jump: bpf.JumpLessOrEqual, val: portRange.hi})
 }

@@ -9,18 +9,26 @@ import (
 // scratchSlots is the number of words of BPF scratch memory.
 const scratchSlots = 16
 
-// buildRelation builds an arithmetic comparison. The protocols whose bytes it reads must be present in the packet.
+// These are the values of arith.op that are not operators.
+const (
+	arithConstant = ""  // a constant value
+	arithLoad     = "[" // a load from the packet, proto[left:size]
+)
+
+// buildRelation builds the comparison of the arithmetic expressions n.lhs and n.rhs. The resulting condition also
+// requires the packet to contain every protocol whose bytes the expressions read. Those extra conditions are called
+// guards.
 func (b *builder) buildRelation(n *node) (*cond, error) {
 	var guards []*cond
-	x, err := b.foldConstants(n.a, &guards)
+	x, err := b.foldConstants(n.lhs, &guards)
 	if err != nil {
 		return nil, err
 	}
-	y, err := b.foldConstants(n.b, &guards)
+	y, err := b.foldConstants(n.rhs, &guards)
 	if err != nil {
 		return nil, err
 	}
-	c := &cond{jump: map[string]bpf.JumpTest{
+	jumpTests := map[string]bpf.JumpTest{
 		"=":  bpf.JumpEqual,
 		"==": bpf.JumpEqual,
 		"!=": bpf.JumpNotEqual,
@@ -28,32 +36,33 @@ func (b *builder) buildRelation(n *node) (*cond, error) {
 		"<=": bpf.JumpLessOrEqual,
 		">":  bpf.JumpGreaterThan,
 		">=": bpf.JumpGreaterOrEqual,
-	}[n.op]}
-	b.slot = 0
-	// An empty op is a constant, which the jump can compare with directly.
-	if y.op == "" {
-		c.val = y.k
-		c.load, err = b.compileArith(x)
+	}
+	comparison := &cond{jump: jumpTests[n.op]}
+	b.slotsInUse = 0
+	// The jump can compare with a constant directly. Any other operand must be in register X.
+	if y.op == arithConstant {
+		comparison.val = y.constant
+		comparison.load, err = b.compileArith(x)
 		if err != nil {
 			return nil, err
 		}
 	} else {
-		c.compareX = true
-		c.load, err = b.compileOperands(x, y)
+		comparison.compareX = true
+		comparison.load, err = b.compileOperands(x, y)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return allOf(append(guards, c)...), nil
+	return allOf(append(guards, comparison)...), nil
 }
 
 // foldConstants evaluates constant subexpressions, and appends to guards the conditions under which the loads are
-// valid. In an arith, the op "" is the constant k, and the op "[" is a load, proto[l:size].
+// valid.
 func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 	switch a.op {
-	case "", "len":
+	case arithConstant, "len":
 		return a, nil
-	case "[":
+	case arithLoad:
 		guard, err := b.protocolGuard(a)
 		if err != nil {
 			return nil, err
@@ -61,38 +70,39 @@ func (b *builder) foldConstants(a *arith, guards *[]*cond) (*arith, error) {
 		if guard != nil {
 			*guards = append(*guards, guard)
 		}
-		index, err := b.foldConstants(a.l, guards)
+		index, err := b.foldConstants(a.left, guards)
 		if err != nil {
 			return nil, err
 		}
-		c := *a
-		c.l = index
-		return &c, nil
+		folded := *a
+		folded.left = index
+		return &folded, nil
 	}
 	c := *a
 	var err error
-	c.l, err = b.foldConstants(a.l, guards)
+	c.left, err = b.foldConstants(a.left, guards)
 	if err != nil {
 		return nil, err
 	}
 	if a.op == "neg" {
-		if c.l.op == "" {
-			return &arith{offset: a.offset, k: -c.l.k}, nil
+		if c.left.op == arithConstant {
+			return &arith{textOffset: a.textOffset, constant: -c.left.constant}, nil
 		}
 		return &c, nil
 	}
-	c.r, err = b.foldConstants(a.r, guards)
+	c.right, err = b.foldConstants(a.right, guards)
 	if err != nil {
 		return nil, err
 	}
-	if c.r.op == "" && c.r.k == 0 && (a.op == "/" || a.op == "%") {
-		return nil, &Error{b.e.text, a.offset, "division by zero"}
+	rightIsConstant := c.right.op == arithConstant
+	if rightIsConstant && c.right.constant == 0 && (a.op == "/" || a.op == "%") {
+		return nil, &Error{b.expr.text, a.textOffset, "division by zero"}
 	}
-	if c.r.op == "" && c.r.k > 31 && (a.op == "<<" || a.op == ">>") {
-		return nil, &Error{b.e.text, a.offset, "a shift by more than 31 bits"}
+	if rightIsConstant && c.right.constant > 31 && (a.op == "<<" || a.op == ">>") {
+		return nil, &Error{b.expr.text, a.textOffset, "a shift by more than 31 bits"}
 	}
-	if c.l.op == "" && c.r.op == "" {
-		return &arith{offset: a.offset, k: calculate(a.op, c.l.k, c.r.k)}, nil
+	if c.left.op == arithConstant && rightIsConstant {
+		return &arith{textOffset: a.textOffset, constant: calculate(a.op, c.left.constant, c.right.constant)}, nil
 	}
 	return &c, nil
 }
@@ -109,8 +119,9 @@ func (b *builder) protocolGuard(a *arith) (*cond, error) {
 	case "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
 		return b.matchEtherType(etherTypes[a.proto]), nil
 	case "icmp6":
-		return b.matchIPv6Proto(58), nil
+		return b.matchIPv6Proto(ipProtocols["icmp6"]), nil
 	}
+	// The remaining protocols, such as tcp, are read only over IPv4. Their header is only in the first fragment.
 	return allOf(b.matchIPv4Proto(ipProtocols[a.proto]), b.matchFirstFragment()), nil
 }
 
@@ -147,22 +158,22 @@ var aluOps = map[string]bpf.ALUOp{
 // compileArith returns code that leaves the value of a in register A.
 func (b *builder) compileArith(a *arith) ([]bpf.Instruction, error) {
 	switch a.op {
-	case "":
-		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.k}}, nil
+	case arithConstant:
+		return []bpf.Instruction{bpf.LoadConstant{Dst: bpf.RegA, Val: a.constant}}, nil
 	case "len":
 		return []bpf.Instruction{bpf.LoadExtension{Num: bpf.ExtLen}}, nil
-	case "[":
+	case arithLoad:
 		return b.compileLoad(a)
 	case "neg":
-		code, err := b.compileArith(a.l)
+		code, err := b.compileArith(a.left)
 		return append(code, bpf.NegateA{}), err
 	}
 	op := aluOps[a.op]
-	if a.r.op == "" {
-		code, err := b.compileArith(a.l)
-		return append(code, bpf.ALUOpConstant{Op: op, Val: a.r.k}), err
+	if a.right.op == arithConstant {
+		code, err := b.compileArith(a.left)
+		return append(code, bpf.ALUOpConstant{Op: op, Val: a.right.constant}), err
 	}
-	code, err := b.compileOperands(a.l, a.r)
+	code, err := b.compileOperands(a.left, a.right)
 	return append(code, bpf.ALUOpX{Op: op}), err
 }
 
@@ -181,20 +192,22 @@ func (b *builder) compileOperands(x, y *arith) ([]bpf.Instruction, error) {
 	if err != nil {
 		return nil, err
 	}
-	b.slot--
+	b.slotsInUse--
 	return append(append(code, more...), bpf.TAX{}, bpf.LoadScratch{Dst: bpf.RegA, N: slot}), nil
 }
 
+// reserveSlot returns the next free word of scratch memory. The caller releases it by decrementing b.slotsInUse. a
+// gives the position for an error message.
 func (b *builder) reserveSlot(a *arith) (int, error) {
-	if b.slot >= scratchSlots {
+	if b.slotsInUse >= scratchSlots {
 		return 0, &Error{
-			b.e.text,
-			a.offset,
+			b.expr.text,
+			a.textOffset,
 			fmt.Sprintf("the arithmetic needs more than %d intermediate results", scratchSlots),
 		}
 	}
-	b.slot++
-	return b.slot - 1, nil
+	b.slotsInUse++
+	return b.slotsInUse - 1, nil
 }
 
 // compileLoad returns code that loads proto[index:size] into register A.
@@ -206,24 +219,27 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 	case "ether", "link":
 		base = 0
 	case "ip", "ip6", "arp", "rarp", "decnet", "lat", "moprc", "mopdl", "aarp", "atalk", "sca", "loopback":
+		// These headers start at the network offset, so base stays as it is.
 	case "icmp6":
-		base += 40
+		base += 40 // the IPv6 header
 	default:
 		afterIPv4 = true
 	}
 	// LoadMemShift loads the length of the IPv4 header into register X.
 	shift := bpf.LoadMemShift{Off: uint32(b.layout.netOffset)}
-	if a.l.op == "" {
-		off := uint32(base) + a.l.k
-		if off < a.l.k || off > 1<<20 {
-			return nil, &Error{b.e.text, a.offset, "the offset is behind every packet"}
+	if a.left.op == arithConstant {
+		off := uint32(base) + a.left.constant
+		const maxOffset = 1 << 20
+		overflowed := off < a.left.constant
+		if overflowed || off > maxOffset {
+			return nil, &Error{b.expr.text, a.textOffset, "the offset is behind every packet"}
 		}
 		if !afterIPv4 {
 			return []bpf.Instruction{bpf.LoadAbsolute{Off: off, Size: int(a.size)}}, nil
 		}
 		return []bpf.Instruction{shift, bpf.LoadIndirect{Off: off, Size: int(a.size)}}, nil
 	}
-	code, err := b.compileArith(a.l)
+	code, err := b.compileArith(a.left)
 	if err != nil {
 		return nil, err
 	}
@@ -235,7 +251,7 @@ func (b *builder) compileLoad(a *arith) ([]bpf.Instruction, error) {
 		// Add the length of the IPv4 header to the index in A.
 		code = append(code, bpf.StoreScratch{Src: bpf.RegA, N: slot}, shift, bpf.LoadScratch{Dst: bpf.RegA, N: slot},
 			bpf.ALUOpX{Op: bpf.ALUOpAdd})
-		b.slot--
+		b.slotsInUse--
 	}
 	return append(code, bpf.TAX{}, bpf.LoadIndirect{Off: uint32(base), Size: int(a.size)}), nil
 }

@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/packet"
 )
 
-// Target describes the frames on which a program will run.
+// Target describes the frames on which a program will run. A program is a filter expression in tcpdump syntax, compiled
+// to classic BPF.
 type Target struct {
 	Link packet.LinkType
 	// Metadata is set if the program runs in the kernel, which provides the outermost VLAN tag and the packet's
@@ -42,11 +43,12 @@ type frameLayout struct {
 	metadataTagUsed bool // the VLAN tag in the kernel's metadata has been tested
 }
 
+// builder translates the syntax tree of an expression into a tree of conditions on packet bytes.
 type builder struct {
-	e      *Expr
-	target Target
-	layout frameLayout
-	slot   int // scratch memory in use
+	expr       *Expr
+	target     Target
+	layout     frameLayout
+	slotsInUse int // number of BPF scratch memory slots in use
 }
 
 // linkLayouts holds the initial layout of each link type. It is read-only.
@@ -69,9 +71,9 @@ var linkLayouts = map[packet.LinkType]frameLayout{
 // Compile makes a program for one link type. The error is an *Error.
 func (e *Expr) Compile(t Target) (*Program, error) {
 	if t.SnapLen == 0 {
-		t.SnapLen = 262144
+		t.SnapLen = 256 << 10
 	}
-	b := &builder{e: e, target: t}
+	b := &builder{expr: e, target: t}
 	layout, ok := linkLayouts[t.Link]
 	if !ok {
 		return nil, &Error{e.text, 0, fmt.Sprintf("no filters for link type %s", t.Link)}
@@ -85,9 +87,11 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 			return nil, err
 		}
 	}
-	// Labels 0 (accept) and 1 (reject) are predefined.
+	// The emitter turns the conditions into steps, which jump to labels. labelSteps maps each label to its step. The
+	// labels that accept and reject are predefined, and have no step, which -1 marks.
 	em := &emitter{labelSteps: []int{-1, -1}}
-	em.emit(root, 0, 1)
+	const acceptLabel, rejectLabel = 0, 1
+	em.emit(root, acceptLabel, rejectLabel)
 	code := em.assemble(t.SnapLen)
 	if code == nil {
 		return nil, &Error{e.text, 0, fmt.Sprintf("needs more than %d instructions", programMax)}
@@ -96,18 +100,18 @@ func (e *Expr) Compile(t Target) (*Program, error) {
 }
 
 func (b *builder) fail(n *node, format string, args ...any) error {
-	return &Error{b.e.text, n.offset, fmt.Sprintf(format, args...)}
+	return &Error{b.expr.text, n.offset, fmt.Sprintf(format, args...)}
 }
 
 // build generates conditions in source order, because vlan, mpls and pppoes change the layout for later tests.
 func (b *builder) build(n *node) (*cond, error) {
 	switch n.kind {
 	case nodeAnd, nodeOr:
-		l, err := b.build(n.l)
+		l, err := b.build(n.left)
 		if err != nil {
 			return nil, err
 		}
-		r, err := b.build(n.r)
+		r, err := b.build(n.right)
 		if err != nil {
 			return nil, err
 		}
@@ -116,7 +120,7 @@ func (b *builder) build(n *node) (*cond, error) {
 		}
 		return anyOf(l, r), nil
 	case nodeNot:
-		x, err := b.build(n.l)
+		x, err := b.build(n.left)
 		if err != nil {
 			return nil, err
 		}
@@ -126,6 +130,8 @@ func (b *builder) build(n *node) (*cond, error) {
 	case nodeWord:
 		return b.buildKeyword(n)
 	}
+	// The node is a value with qualifiers. In "tcp src port 80", proto is "tcp", dir is "src" and kind is "port".
+	// A numeric value is in n.operand.lo.
 	switch {
 	case n.quals.kind == "port" || n.quals.kind == "portrange":
 		return b.matchPort(n)
@@ -138,31 +144,36 @@ func (b *builder) build(n *node) (*cond, error) {
 }
 
 // matchEtherType tests which network protocol a packet carries, by Ethernet type. For framings without an Ethernet
-// type, it translates IPv4 (0x0800) and IPv6 (0x86dd) to the IP version, the address family or the PPP protocol.
+// type, it translates IPv4 and IPv6 to the IP version, the address family or the PPP protocol. The arguments of
+// matchBytes are an offset, a size, a mask and the value that the masked bytes must have.
 func (b *builder) matchEtherType(etherType uint32) *cond {
 	layout := &b.layout
-	nibble := map[uint32]uint32{0x0800: 0x40, 0x86dd: 0x60}[etherType]
+	// versionByte has the IP version in its upper half. It is 0 if the protocol is not IP.
+	versionByte := map[uint32]uint32{typeIP: 4 << 4, typeIP6: 6 << 4}[etherType]
 	switch layout.framing {
 	case framingEther:
 		return matchBytes(layout.typeOffset, 2, 0xffff, etherType)
 	case framingRaw:
-		if nibble != 0 {
-			return matchBytes(layout.netOffset, 1, 0xf0, nibble)
+		if versionByte != 0 {
+			return matchBytes(layout.netOffset, 1, 0xf0, versionByte)
 		}
 	case framingMPLS:
-		if nibble != 0 {
-			// The previous label must have the bottom-of-stack bit set.
-			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, nibble))
+		if versionByte != 0 {
+			// The previous label must have the bottom-of-stack bit set. That is the lowest bit of the third of its four
+			// bytes.
+			return allOf(matchBytes(layout.netOffset-2, 1, 1, 1), matchBytes(layout.netOffset, 1, 0xf0, versionByte))
 		}
 	case framingIP4, framingIP6:
-		if etherType == 0x0800 && layout.framing == framingIP4 || etherType == 0x86dd && layout.framing == framingIP6 {
+		bothIPv4 := etherType == typeIP && layout.framing == framingIP4
+		bothIPv6 := etherType == typeIP6 && layout.framing == framingIP6
+		if bothIPv4 || bothIPv6 {
 			return always()
 		}
 	case framingNull:
-		switch etherType { // the family is in the capturing host's byte order
-		case 0x0800:
+		switch etherType { // the family is in the capturing host's byte order, so test both orders
+		case typeIP:
 			return anyOf(matchBytes(0, 4, 0xffffffff, 2), matchBytes(0, 4, 0xffffffff, 2<<24))
-		case 0x86dd:
+		case typeIP6:
 			var list []*cond
 			// These are the values of AF_INET6 on different operating systems. AF_INET is 2 on all of them.
 			for _, family := range []uint32{10, 24, 28, 30} {
@@ -171,28 +182,36 @@ func (b *builder) matchEtherType(etherType uint32) *cond {
 			return anyOf(list...)
 		}
 	case framingPPP:
-		if p, ok := map[uint32]uint32{0x0800: 0x21, 0x86dd: 0x57, 0x8847: 0x281}[etherType]; ok {
+		pppProtocols := map[uint32]uint32{typeIP: 0x21, typeIP6: 0x57, typeMPLS: 0x281}
+		if p, ok := pppProtocols[etherType]; ok {
 			return matchBytes(layout.typeOffset, 2, 0xffff, p)
 		}
 	}
 	return never()
 }
 
+// Ethernet types.
 const (
-	typeIP, typeARP, typeRARP, typeIP6 = 0x0800, 0x0806, 0x8035, 0x86dd
-	typeMPLS, typePPPoED, typePPPoES   = 0x8847, 0x8863, 0x8864
+	typeIP     = 0x0800
+	typeARP    = 0x0806
+	typeRARP   = 0x8035
+	typeIP6    = 0x86dd
+	typeMPLS   = 0x8847
+	typePPPoED = 0x8863 // PPPoE discovery
+	typePPPoES = 0x8864 // PPPoE session
 )
 
-// matchIPv4Proto tests the protocol in the IPv4 header.
+// matchIPv4Proto tests the protocol, which is at offset 9 of the IPv4 header.
 func (b *builder) matchIPv4Proto(proto uint32) *cond {
 	return allOf(b.matchEtherType(typeIP), matchBytes(b.layout.netOffset+9, 1, 0xff, proto))
 }
 
-// matchIPv6Proto tests the next header, either directly or after a fragment header (44).
+// matchIPv6Proto tests the next header, which is at offset 6 of the IPv6 header. If that is a fragment header (44), it
+// also tests the next header there, at offset 40.
 func (b *builder) matchIPv6Proto(proto uint32) *cond {
-	n := b.layout.netOffset
-	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(n+6, 1, 0xff, proto),
-		allOf(matchBytes(n+6, 1, 0xff, 44), matchBytes(n+40, 1, 0xff, proto))))
+	netOffset := b.layout.netOffset
+	return allOf(b.matchEtherType(typeIP6), anyOf(matchBytes(netOffset+6, 1, 0xff, proto),
+		allOf(matchBytes(netOffset+6, 1, 0xff, 44), matchBytes(netOffset+40, 1, 0xff, proto))))
 }
 
 // matchProtoName tests for a protocol that is named without a value: tcp, ip6, arp.
@@ -204,13 +223,15 @@ func (b *builder) matchProtoName(word string) (*cond, bool) {
 	case "icmp", "igmp", "igrp", "vrrp", "carp":
 		return b.matchIPv4Proto(ipProtocols[word]), true
 	case "icmp6":
-		return b.matchIPv6Proto(58), true
+		return b.matchIPv6Proto(ipProtocols[word]), true
 	case "ether", "link":
 		return nil, false
 	}
 	return b.matchEtherType(etherTypes[word]), true
 }
 
+// buildKeyword builds the condition for a keyword such as vlan or less. The word "proto" stands for a bare protocol
+// name.
 func (b *builder) buildKeyword(n *node) (*cond, error) {
 	layout := &b.layout
 	switch n.word {
@@ -258,6 +279,7 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 	}
 	c := b.matchEtherType(typePPPoES)
 	if n.hasOperand {
+		// The operand is the session ID, at offset 2 of the PPPoE header.
 		c = allOf(c, matchBytes(layout.netOffset+2, 2, 0xffff, n.operand.lo))
 	}
 	// Later tests apply to the PPP payload, after the 6-byte PPPoE header and the 2-byte PPP protocol.
@@ -269,9 +291,12 @@ func (b *builder) buildKeyword(n *node) (*cond, error) {
 func (b *builder) matchVLAN(n *node) (*cond, error) {
 	layout := &b.layout
 	// A tag needs an Ethernet type, in an Ethernet header or directly before the network header.
-	if layout.framing != framingEther || layout.typeOffset+2 != layout.netOffset && !layout.hasMAC {
+	canCarryTag := layout.hasMAC || layout.typeOffset+2 == layout.netOffset
+	if layout.framing != framingEther || !canCarryTag {
 		return nil, b.fail(n, "vlan has no meaning on this link type")
 	}
+	// The kernel moves the outermost tag from the frame into metadata. Test it there, and leave the offsets unchanged.
+	// The VLAN ID is the low 12 bits of a tag.
 	if b.target.Metadata && !layout.metadataTagUsed {
 		layout.metadataTagUsed = true
 		c := &cond{
@@ -308,12 +333,13 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 	case framingEther, framingPPP:
 		c = b.matchEtherType(typeMPLS)
 	case framingMPLS:
-		// the previous label's bottom-of-stack bit is clear, so another label follows
+		// The previous label's bottom-of-stack bit is clear, so another label follows.
 		c = matchBytes(layout.netOffset-2, 1, 1, 0)
 	default:
 		return nil, b.fail(n, "mpls has no meaning on this link type")
 	}
 	if n.hasOperand {
+		// The label's value is in the top 20 of its 32 bits.
 		c = allOf(c, matchBytes(layout.netOffset, 4, 0xfffff000, n.operand.lo<<12))
 	}
 	layout.framing = framingMPLS
@@ -323,7 +349,7 @@ func (b *builder) matchMPLS(n *node) (*cond, error) {
 
 func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 	isMulticast := n.word == "multicast"
-	net := b.layout.netOffset
+	netOffset := b.layout.netOffset
 	switch n.quals.proto {
 	case "", "ether", "link":
 		if !b.layout.hasMAC {
@@ -333,11 +359,13 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 			// Test the group bit of the destination MAC address.
 			return matchBytes(0, 1, 1, 1), nil
 		}
+		// All six bytes of the destination MAC address are 0xff. They are tested as four bytes and two.
 		return allOf(matchBytes(2, 4, 0xffffffff, 0xffffffff), matchBytes(0, 2, 0xffff, 0xffff)), nil
 	case "ip":
 		if isMulticast {
+			// The first byte of the destination address, at offset 16, is at least 224.
 			return allOf(b.matchEtherType(typeIP), &cond{
-				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(net + 16), Size: 1}},
+				load: []bpf.Instruction{bpf.LoadAbsolute{Off: uint32(netOffset + 16), Size: 1}},
 				jump: bpf.JumpGreaterOrEqual,
 				val:  224,
 			}), nil
@@ -345,7 +373,8 @@ func (b *builder) matchBroadcastOrMulticast(n *node) (*cond, error) {
 		return nil, b.fail(n, "ip broadcast needs the mask of the network; write such as dst host 10.0.255.255")
 	case "ip6":
 		if isMulticast {
-			return allOf(b.matchEtherType(typeIP6), matchBytes(net+24, 1, 0xff, 255)), nil
+			// The first byte of the destination address, at offset 24, is 255.
+			return allOf(b.matchEtherType(typeIP6), matchBytes(netOffset+24, 1, 0xff, 255)), nil
 		}
 	}
 	return nil, b.fail(n, "%s %s has no meaning", n.quals.proto, n.word)

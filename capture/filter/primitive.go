@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// parsePrimitive reads qualifiers and a value, a protocol alone, or a keyword.
+// parsePrimitive parses one test of a tcpdump-style filter: qualifiers and a value (tcp dst port 80), a protocol alone
+// (tcp), or a keyword (vlan).
 func (p *parser) parsePrimitive() (*node, error) {
 	t := p.peek()
 	if t.kind == tokWord {
@@ -26,7 +27,8 @@ func (p *parser) parsePrimitive() (*node, error) {
 		if t.kind == tokOp {
 			return nil, p.fail(t, fmt.Sprintf("%q stands where a test should", t.text))
 		}
-		q = p.last
+		// A bare value inherits the qualifiers of the previous test, as 443 does in "port 80 or 443".
+		q = p.lastQualifiers
 		if q == (qualifiers{}) {
 			q.kind = "host" // a bare value, with no earlier qualifiers to carry over
 		}
@@ -41,13 +43,13 @@ func (p *parser) parsePrimitive() (*node, error) {
 		case next.kind == tokWord && unsupportedWords[next.text] != "":
 			return nil, p.fail(next, unsupportedWords[next.text])
 		}
-		p.last = qualifiers{}
+		p.lastQualifiers = qualifiers{}
 		return &node{kind: nodeWord, offset: t.at, word: "proto", quals: q}, nil
 	}
 	if q.kind == "" {
 		q.kind = "host"
 	}
-	p.last = q
+	p.lastQualifiers = q
 	if p.isOp("(") {
 		return p.parseValueList(q)
 	}
@@ -65,13 +67,14 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 		q.dir = p.next().text
 		given = true
 		// "src or dst" and "src and dst" are one direction; "src or host x" is not.
-		if save := p.pos; true {
-			if kind, ok := p.parseConnective(); ok && (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir {
-				p.pos++
-				q.dir = map[nodeKind]string{nodeAnd: "both", nodeOr: "either"}[kind]
-			} else {
-				p.pos = save
-			}
+		beforeConnective := p.pos
+		kind, hasConnective := p.parseConnective()
+		oppositeFollows := (p.isWord("src") || p.isWord("dst")) && p.peek().text != q.dir
+		if hasConnective && oppositeFollows {
+			p.pos++
+			q.dir = map[nodeKind]string{nodeAnd: "both", nodeOr: "either"}[kind]
+		} else {
+			p.pos = beforeConnective
 		}
 	}
 	if t := p.peek(); t.kind == tokWord && kindWords[t.text] {
@@ -82,7 +85,8 @@ func (p *parser) parseQualifiers() (q qualifiers, given bool) {
 	return q, given
 }
 
-// parseValueList reads (80 or 443) after qualifiers.
+// parseValueList parses the values that share the qualifiers q, such as (80 or 443). It calls itself for each element,
+// so it also accepts a single value or a negated element.
 func (p *parser) parseValueList(q qualifiers) (*node, error) {
 	if err := p.enterNested(); err != nil {
 		return nil, err
@@ -92,7 +96,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		if t := p.peek(); p.isWord("not") || p.isOp("!") {
 			p.pos++
 			x, err := p.parseValueList(q)
-			return &node{kind: nodeNot, offset: t.at, l: x}, err
+			return &node{kind: nodeNot, offset: t.at, left: x}, err
 		}
 		return p.parseValue(q)
 	}
@@ -106,7 +110,7 @@ func (p *parser) parseValueList(q qualifiers) (*node, error) {
 		}
 		var right *node
 		right, err = p.parseValueList(q)
-		left = &node{kind: kind, offset: at, l: left, r: right}
+		left = &node{kind: kind, offset: at, left: left, right: right}
 	}
 	if err != nil {
 		return nil, err
@@ -142,7 +146,8 @@ func (p *parser) parseKeyword() (*node, error) {
 			return nil, p.fail(next, fmt.Sprintf("%s takes a number up to %d", t.text, limit))
 		}
 		p.pos++
-		n.operand = value{lo: k, num: true}
+		// lo holds an operand that is a single number.
+		n.operand = value{lo: k, isNumber: true}
 		n.hasOperand = true
 	} else if numberRequired {
 		return nil, p.fail(next, t.text+" needs a length in bytes")
@@ -208,8 +213,9 @@ func (v *value) parsePorts(isRange bool) string {
 		}
 		if i == 0 {
 			v.lo = n
+		} else {
+			v.hi = n
 		}
-		v.hi = n
 	}
 	if v.lo > v.hi {
 		v.lo, v.hi = v.hi, v.lo
@@ -220,11 +226,11 @@ func (v *value) parsePorts(isRange bool) string {
 func (v *value) parseProtocol(outerProto string) string {
 	table := ipProtocols
 	limit := uint64(255)
-	what := "an IP protocol"
+	description := "an IP protocol"
 	if outerProto == "ether" || outerProto == "link" {
 		table = etherTypes
 		limit = 0xffff
-		what = "an Ethernet type"
+		description = "an Ethernet type"
 	}
 	if n, ok := parseNumber(v.text, limit); ok {
 		v.lo = n
@@ -232,7 +238,7 @@ func (v *value) parseProtocol(outerProto string) string {
 	}
 	n, ok := table[v.text]
 	if !ok {
-		return fmt.Sprintf("%q is not %s", v.text, what)
+		return fmt.Sprintf("%q is not %s", v.text, description)
 	}
 	v.lo = n
 	return ""
@@ -242,7 +248,8 @@ func (v *value) parseProtocol(outerProto string) string {
 func (v *value) parseMAC() string {
 	text := v.text
 	parts := strings.FieldsFunc(text, func(r rune) bool { return r == ':' || r == '-' || r == '.' })
-	if len(parts) == 3 && len(parts[0]) == 4 && len(parts[1]) == 4 && len(parts[2]) == 4 && len(text) == 14 {
+	threeGroupsOfFour := len(parts) == 3 && len(parts[0]) == 4 && len(parts[1]) == 4 && len(parts[2]) == 4
+	if threeGroupsOfFour && len(text) == len("aabb.ccdd.eeff") {
 		parts = []string{parts[0][:2], parts[0][2:], parts[1][:2], parts[1][2:], parts[2][:2], parts[2][2:]}
 	}
 	if len(parts) != 6 {
@@ -261,6 +268,7 @@ func (v *value) parseMAC() string {
 // parseNetwork reads 10.0.0.0/8, 10.0.0.0 mask 255.0.0.0, 192.168 (which means /16), 2001:db8::/32.
 func (p *parser) parseNetwork(v *value) string {
 	text := v.text
+	// Set the default prefix length. A shortened IPv4 address implies 8 bits for each number, and is padded with zeros.
 	if !strings.Contains(text, ":") {
 		if n := strings.Count(text, "."); n < 3 {
 			v.bits = 8 * (n + 1)
@@ -293,6 +301,7 @@ func (p *parser) parseNetwork(v *value) string {
 		b := m.As4()
 		mask := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 		bits := 0
+		// The prefix length is the number of leading ones. No other bit may be set.
 		for mask&0x80000000 != 0 {
 			mask <<= 1
 			bits++

@@ -39,6 +39,8 @@ const (
 // Match runs the program over a frame from a capture file; wireLen is the frame's length before truncation. A load
 // beyond the captured bytes rejects the frame, as in the kernel.
 func (p *Program) Match(b []byte, wireLen int) bool {
+	// a and x are BPF's accumulator and index register. Each index into mem is masked with 15, to keep it within the 16
+	// scratch slots.
 	var a, x uint32
 	var mem [scratchSlots]uint32
 	for pc := 0; pc < len(p.raw); pc++ {
@@ -50,10 +52,11 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			x = in.K
 		case opLdAbsW, opLdAbsH, opLdAbsB, opLdIndW, opLdIndH, opLdIndB:
 			off := uint64(in.K)
+			// An indirect load adds x to the offset.
 			if in.Op >= opLdIndW {
 				off += uint64(x)
 			}
-			// the size bits are 0 for a word, 8 for a half word and 16 for a byte
+			// The size bits (0x18) are 0 for a word, 8 for a half word and 16 for a byte, which gives 4, 2 and 1 bytes.
 			size := uint64(4) >> ((in.Op & 0x18) >> 3)
 			if off+size > uint64(len(b)) || in.K >= extensionOffset {
 				return false
@@ -76,6 +79,7 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 			if uint64(in.K) >= uint64(len(b)) {
 				return false
 			}
+			// Load the length of an IPv4 header, whose low four bits count 32-bit words.
 			x = uint32(b[in.K]&0x0f) * 4
 		case opSt:
 			mem[in.K&15] = a
@@ -112,24 +116,25 @@ func (p *Program) Match(b []byte, wireLen int) bool {
 
 // branch returns how many instructions a conditional jump skips.
 func branch(in *bpf.RawInstruction, a, k uint32) int {
-	var yes bool
-	switch in.Op & 0xf0 {
-	case 0x10:
-		yes = a == k
-	case 0x20:
-		yes = a > k
-	case 0x30:
-		yes = a >= k
-	case 0x40:
-		yes = a&k != 0
+	var taken bool
+	switch in.Op & 0xf0 { // the upper four bits select the comparison
+	case 0x10: // BPF_JEQ
+		taken = a == k
+	case 0x20: // BPF_JGT
+		taken = a > k
+	case 0x30: // BPF_JGE
+		taken = a >= k
+	case 0x40: // BPF_JSET
+		taken = a&k != 0
 	}
-	if yes {
+	if taken {
 		return int(in.Jt)
 	}
 	return int(in.Jf)
 }
 
-// alu applies an arithmetic operation to a. It returns false for a division by zero, which rejects the packet.
+// alu applies an arithmetic operation to a. The upper four bits of op select the operation, from BPF_ADD (0x00) to
+// BPF_XOR (0xa0). It returns false for a division by zero or an unknown operation, which rejects the packet.
 func alu(op uint16, a *uint32, k uint32) bool {
 	switch op & 0xf0 {
 	case 0x00:

@@ -65,6 +65,7 @@ func (f *Flow) Header(e *event.Event) {
 // omitted, because every column takes space in the store for years.
 func (f *Flow) Record(e *event.Event) {
 	f.Header(e)
+	// 0 is the specification's default seed.
 	e.Str(event.NetworkCommunityID, f.CommunityID(0))
 	c := &f.Count[ToServer]
 	s := &f.Count[ToClient]
@@ -124,11 +125,14 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	src, dst := f.Client, f.Server
 	sport := src.Port()
 	dport := dst.Port()
-	ports := true
+	hasPorts := true
 	oneWay := false
 	switch f.Kind {
 	case packet.KindTCP, packet.KindUDP:
 	case packet.KindICMP, packet.KindICMPv6:
+		// For ICMP, the specification uses the message type and its counterpart, such as echo request and echo reply,
+		// as the ports. A type without a counterpart uses its code as the destination port, and its endpoints are never
+		// swapped.
 		p := packet.Packet{Kind: f.Kind, ICMP: packet.ICMPHeader{Type: f.ICMPType, Code: f.ICMPCode}}
 		other, paired := icmpCounterpart(&p)
 		sport = uint16(f.ICMPType)
@@ -138,9 +142,11 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 			oneWay = true
 		}
 	default:
-		ports = f.Proto == packet.ProtoSCTP
+		hasPorts = f.Proto == packet.ProtoSCTP
 	}
-	if !oneWay && (dst.Addr().Less(src.Addr()) || dst.Addr() == src.Addr() && dport < sport) {
+	// The smaller endpoint comes first, so that both directions have the same ID.
+	dstIsSmaller := dst.Addr().Less(src.Addr()) || (dst.Addr() == src.Addr() && dport < sport)
+	if !oneWay && dstIsSmaller {
 		src, dst, sport, dport = dst, src, dport, sport
 	}
 	var storage [40]byte
@@ -148,7 +154,7 @@ func (f *Flow) AppendCommunityID(b []byte, seed uint16) []byte {
 	buf = appendAddr(buf, src.Addr())
 	buf = appendAddr(buf, dst.Addr())
 	buf = append(buf, byte(f.Proto), 0)
-	if ports {
+	if hasPorts {
 		buf = append(buf, byte(sport>>8), byte(sport), byte(dport>>8), byte(dport))
 	}
 	sum := sha1.Sum(buf)

@@ -17,12 +17,12 @@ const FlowsMax = 200_000
 
 // Config bounds a Table. A zero field takes the default in its comment.
 type Config struct {
-	FlowsMax int      // 200 000, divided among the tables of a process; see Limit
-	TCP      Timeouts // 60 s, 600 s, 60 s
-	UDP      Timeouts // 30 s, 300 s
-	ICMP     Timeouts // 30 s, 300 s
-	Other    Timeouts // 30 s, 300 s
-	Worker   uint16   // goes into the flow IDs
+	FlowsMax int      // 200 000; a process divides this among its tables with Table.Limit
+	TCP      Timeouts // new 60 s, established 600 s, closed 60 s
+	UDP      Timeouts // 30 s, 300 s, 10 s
+	ICMP     Timeouts // 30 s, 300 s, 10 s
+	Other    Timeouts // 30 s, 300 s, 10 s
+	Worker   uint16   // becomes the top 16 bits of each flow ID
 	VLAN     VLANMode
 }
 
@@ -30,9 +30,9 @@ func (c *Config) setDefaults() {
 	if c.FlowsMax <= 0 {
 		c.FlowsMax = FlowsMax
 	}
-	set := func(t *Timeouts, fresh, established, closed time.Duration) {
+	set := func(t *Timeouts, newTimeout, established, closed time.Duration) {
 		if t.New <= 0 {
-			t.New = fresh
+			t.New = newTimeout
 		}
 		if t.Established <= 0 {
 			t.Established = established
@@ -49,8 +49,11 @@ func (c *Config) setDefaults() {
 
 // Stats holds the counters of a Table.
 type Stats struct {
-	Created, Now, Peak              uint64
-	TCP, UDP, ICMP, ICMPv6, Others  uint64 // created, by transport
+	// Created counts all flows so far. Now and Peak are the current and the highest number of flows in the table.
+	Created, Now, Peak             uint64
+	TCP, UDP, ICMP, ICMPv6, Others uint64 // created, by transport
+	// Ends counts all flows that have ended. Reused counts those that a new connection on the same addresses and ports
+	// replaced.
 	TimedOut, Evicted, Reused, Ends uint64
 	VLANMismatch                    uint64 // flows whose directions carry different tags
 }
@@ -70,19 +73,25 @@ const (
 	sweepInterval = 100 * time.Millisecond // packet time between checks for expired flows
 )
 
-// Table is the bounded flow table of one worker.
+// Table is the bounded flow table of one worker. Each flow is in two linked lists. The chain of its hash bucket
+// (Flow.link.chain) serves lookups. The timeout list for its protocol group and state (Flow.link.prev and next) serves
+// expiry.
 type Table struct {
-	cfg       Config
-	buckets   []*Flow
-	mask      uint64
-	seed      uint64
-	lists     [numLists]timeoutList
-	count     int
-	spilled   int // flows that are hashed with their tags
+	cfg     Config
+	buckets []*Flow
+	mask    uint64
+	seed    uint64
+	lists   [numLists]timeoutList
+	count   int
+	// numHashedWithVLAN counts the flows whose hash includes their VLAN tags. The hash normally leaves the tags out, so
+	// flows that differ only in their tags share a chain. Once a chain holds siblingsMax such flows, further ones are
+	// hashed with their tags, so that a sender cannot make the chain arbitrarily long.
+	numHashedWithVLAN int
+	// free is the list of ended flows whose memory can be reused.
 	free      *Flow
 	nextID    uint64
 	clock     packet.Clock
-	age       time.Duration // elapsed capture time, by which flows expire
+	elapsed   time.Duration // capture time so far; Flow.link.lastSeen and lastSweep use this scale
 	lastSweep time.Duration
 	onEnd     func(*Flow)
 	stats     Stats
@@ -96,10 +105,10 @@ func NewTable(cfg Config, end func(*Flow)) *Table {
 		seed:   maphash.Bytes(maphash.MakeSeed(), []byte("flow table")),
 		nextID: uint64(cfg.Worker)<<48 | 1,
 	}
-	for g, o := range [numGroups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
-		t.lists[g*numStates+int(StateNew)].timeout = o.New
-		t.lists[g*numStates+int(StateEstablished)].timeout = o.Established
-		t.lists[g*numStates+int(StateClosed)].timeout = o.Closed
+	for group, timeouts := range [numGroups]Timeouts{cfg.TCP, cfg.UDP, cfg.ICMP, cfg.Other} {
+		t.lists[group*numStates+int(StateNew)].timeout = timeouts.New
+		t.lists[group*numStates+int(StateEstablished)].timeout = timeouts.Established
+		t.lists[group*numStates+int(StateClosed)].timeout = timeouts.Closed
 	}
 	return t
 }
@@ -122,27 +131,33 @@ func (t *Table) Limit(flows int) { t.cfg.FlowsMax = flows }
 // is true for a new flow, to which the caller then attaches its own state.
 func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 	var key Key
+	// Both directions of a flow have the same key, which orders the two endpoints as A and B. swapped is true if the
+	// packet comes from B.
 	swapped, ok := key.set(p)
 	if !ok {
 		return nil, ToServer, false
 	}
 	t.advance(p.Time)
-	var opening stream.Opening
-	var renewed bool
-	f, hash, spilled := t.find(&key, swapped, true)
+	var earlierSYN stream.Opening
+	var isNewConnection bool
+	const joinAcrossVLANs = true // a first reply with other VLAN tags may join an existing flow
+	f, hash, hashedWithVLAN := t.find(&key, swapped, joinAcrossVLANs)
 	if f != nil {
+		// If this flow has timed out or its ports are being reused, it ends below, and its replacement takes over its
+		// hash.
 		hash = f.link.hash
-		spilled = f.link.spilled
+		hashedWithVLAN = f.link.hashedWithVLAN
 		dir = f.direction(swapped)
 		switch {
-		case t.age-f.link.lastSeen > t.lists[f.link.list].timeout:
+		case t.elapsed-f.link.lastSeen > t.lists[f.link.list].timeout:
 			t.stats.TimedOut++
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
-			// Renewal reports whether the packet begins a new connection on the same addresses and ports.
-			opening, renewed = f.TCP.Renewal(p, dir)
-			if renewed {
+			// Renewal reports whether the packet begins a new connection on the same addresses and ports. If the SYN of
+			// that connection arrived before this packet, Renewal returns it too, and the new flow keeps it in Opening.
+			earlierSYN, isNewConnection = f.TCP.Renewal(p, dir)
+			if isNewConnection {
 				t.stats.Reused++
 				t.finish(f, EndReused)
 				f = nil
@@ -154,11 +169,11 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			return nil, ToServer, false
 		}
 		f = t.create(key, hash, swapped, p)
-		f.link.spilled = spilled
-		if spilled {
-			t.spilled++
+		f.link.hashedWithVLAN = hashedWithVLAN
+		if hashedWithVLAN {
+			t.numHashedWithVLAN++
 		}
-		f.Opening = opening
+		f.Opening = earlierSYN
 		dir = f.direction(swapped)
 		isNew = true
 	}
@@ -189,6 +204,8 @@ func isICMPError(p *packet.Packet) bool {
 	return false
 }
 
+// direction returns the direction of a packet within f. swapped is true if the packet comes from endpoint B of the
+// flow's key, and clientIsB is true if B is the client.
 func (f *Flow) direction(swapped bool) Direction {
 	if swapped == f.link.clientIsB {
 		return ToServer
@@ -196,6 +213,7 @@ func (f *Flow) direction(swapped bool) Direction {
 	return ToClient
 }
 
+// create adds a flow for its first packet p. If the table is full, create first evicts flows.
 func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Flow {
 	for n := 0; t.count >= t.cfg.FlowsMax && n < evictMax; n++ {
 		t.stats.Evicted++
@@ -258,6 +276,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	b := &t.buckets[hash&t.mask]
 	f.link.chain = *b
 	*b = f
+	// A flow begins in the first list of its group, which is that of StateNew.
 	f.link.list = uint8(group * numStates)
 	t.pushBack(f)
 	t.count++
@@ -266,7 +285,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	return f
 }
 
-// grow doubles the buckets. The table's bound on flows bounds them as well.
+// grow doubles the number of buckets. It needs no limit of its own, because the number of flows is limited.
 func (t *Table) grow() {
 	old := t.buckets
 	t.buckets = make([]*Flow, 2*len(old))
@@ -291,15 +310,19 @@ func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	if p.Time.After(f.Last) {
 		f.Last = p.Time
 	}
-	f.link.lastSeen = t.age
+	f.link.lastSeen = t.elapsed
 	f.TCPFlags[dir] |= p.TCP.Flags
+	// f.established is the value that rules see as flow:established. For TCP, it reflects the state before this
+	// packet. Other protocols are established from the first reply on.
 	f.established = f.State == StateEstablished
 	if f.Kind == packet.KindTCP {
-		f.established = f.established || f.TCP != nil && f.TCP.State >= stream.StateEstablished
+		if f.TCP != nil && f.TCP.State >= stream.StateEstablished {
+			f.established = true
+		}
 	} else if f.State == StateNew && f.SeenBoth() {
 		t.SetState(f, StateEstablished)
 		f.established = true
-		return
+		return // SetState has already moved the flow to the end of its new list
 	}
 	l := &t.lists[f.link.list]
 	if l.tail != f {
@@ -314,6 +337,7 @@ func (t *Table) SetState(f *Flow, s State) {
 		return
 	}
 	t.unlink(f)
+	// A list's index is group*numStates + state, so this selects the new state's list in the same group.
 	f.link.list = f.link.list - uint8(f.State) + uint8(s)
 	f.State = s
 	t.pushBack(f)
@@ -344,23 +368,23 @@ func (t *Table) Flush() {
 // advance moves the clock and ends flows whose time is up.
 func (t *Table) advance(now time.Time) {
 	// At advances the clock and returns the elapsed capture time.
-	t.age = t.clock.At(now)
-	if t.age-t.lastSweep < sweepInterval {
+	t.elapsed = t.clock.At(now)
+	if t.elapsed-t.lastSweep < sweepInterval {
 		return
 	}
-	t.lastSweep = t.age
+	t.lastSweep = t.elapsed
 	for i := range t.lists {
 		l := &t.lists[i]
-		for l.head != nil && t.age-l.head.link.lastSeen > l.timeout {
+		for l.head != nil && t.elapsed-l.head.link.lastSeen > l.timeout {
 			t.stats.TimedOut++
 			t.finish(l.head, EndTimeout)
 		}
 	}
 }
 
-// evictionCandidate returns the flow to evict from a full table: the longest idle of the new and closed flows. A flood
-// of single packets thus displaces itself, not established flows. If new and closed flows are few, it returns the
-// longest idle flow of all.
+// evictionCandidate returns the flow to evict from a full table. Normally this is the longest idle of the new and
+// closed flows, so that a flood of single packets does not displace established flows. If at most an eighth of the
+// flows are new or closed, it is the longest idle flow of all.
 func (t *Table) evictionCandidate() *Flow {
 	unestablished := 0
 	for i := range t.lists {
@@ -372,7 +396,8 @@ func (t *Table) evictionCandidate() *Flow {
 	for i := range t.lists {
 		h := t.lists[i].head
 		// Spare established flows while more than an eighth of the table is new or closed.
-		if h == nil || unestablished > t.count/8 && State(i%numStates) == StateEstablished {
+		spared := unestablished > t.count/8 && State(i%numStates) == StateEstablished
+		if h == nil || spared {
 			continue
 		}
 		if f == nil || h.link.lastSeen < f.link.lastSeen {
@@ -382,6 +407,7 @@ func (t *Table) evictionCandidate() *Flow {
 	return f
 }
 
+// finish reports the end of a flow to onEnd, removes the flow from the table, and puts its memory on the free list.
 func (t *Table) finish(f *Flow, reason EndReason) {
 	f.End = reason
 	t.stats.Ends++
@@ -393,8 +419,8 @@ func (t *Table) finish(f *Flow, reason EndReason) {
 	}
 	*b = f.link.chain
 	t.count--
-	if f.link.spilled {
-		t.spilled--
+	if f.link.hashedWithVLAN {
+		t.numHashedWithVLAN--
 	}
 	*f = Flow{}
 	f.link.chain = t.free

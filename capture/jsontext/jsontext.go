@@ -12,11 +12,13 @@ func Text[T string | []byte](dst []byte, s T) []byte { return appendString(dst, 
 // \xNN.
 func WireText[T string | []byte](dst []byte, s T) []byte { return appendString(dst, s, true) }
 
-func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
+// appendString appends s as a JSON string. If escapeAllIfInvalid is set and s is not valid UTF-8, every non-ASCII byte
+// is escaped. Otherwise only the invalid bytes are.
+func appendString[T string | []byte](dst []byte, s T, escapeAllIfInvalid bool) []byte {
 	dst = append(dst, '"')
 	from := 0
-	invalid := false
-	validated := !validateAll
+	escapeNonASCII := false
+	validated := !escapeAllIfInvalid
 	for i := 0; i < len(s); {
 		c := s[i]
 		if c >= 0x20 && c < utf8.RuneSelf && c != '"' && c != '\\' {
@@ -24,11 +26,12 @@ func appendString[T string | []byte](dst []byte, s T, validateAll bool) []byte {
 			continue
 		}
 		if c >= utf8.RuneSelf {
+			// Validate the rest of s once, at its first non-ASCII byte.
 			if !validated {
 				validated = true
-				invalid = !isValidFrom(s, i)
+				escapeNonASCII = !isValidFrom(s, i)
 			}
-			if n := runeLen(s, i); n > 0 && !invalid {
+			if n := runeLen(s, i); n > 0 && !escapeNonASCII {
 				i += n
 				continue
 			}

@@ -14,23 +14,26 @@ const kindAudit = "auditd"
 // argsMax is how many arguments of a process are kept; their text is bounded by event.TextMax.
 const argsMax = 1024
 
-// joinAuditRecord merges the auditd records that the kernel writes for one new process. Each record also becomes an
-// event immediately, so none is delayed. The last one, PROCTITLE, also gets the fields of the others; if it never
-// arrives, Flush emits an extra event.
+// joinAuditRecord merges the auditd records that the kernel writes for one new process. e is the event parsed from
+// line. Every record is emitted as its own event without delay, while its fields are also collected in a pending entry.
+// The event of the last record (PROCTITLE or EOE) receives the collected fields. If that record never arrives, Flush
+// emits them as an extra event.
 func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	kind := e.Text(event.EventCode)
 	last := kind == "PROCTITLE" || kind == "EOE"
 	if !last && kind != "SYSCALL" && kind != "EXECVE" && kind != "CWD" && kind != "PATH" {
 		return
 	}
+	// The key of the pending entry identifies the log stream, the host and the audit event.
 	key := r.stream()
-	key.part += "\x00" + truncateKeyPart(e.Text(event.HostName)) + "\x00" + auditEventID(line)
+	key.subsource += "\x00" + keyPartTail(e.Text(event.HostName)) + "\x00" + auditEventID(line)
 	m := r.memory
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	if last {
 		if p := m.find(key); p != nil {
 			m.remove(p)
+			// Arguments come only from an EXECVE record. Without one, no process was started.
 			if p.args != nil {
 				p.fillProcessStart(e)
 			}
@@ -50,7 +53,8 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 	case "CWD":
 		p.copyFields(e, event.ProcessWorkingDirectory)
 	case "PATH":
-		if bytes.Contains(line, []byte(" item=0 ")) { // the file that was run; its interpreter and the loader follow
+		// Item 0 is the file that was run. Later items are its interpreter and the loader.
+		if bytes.Contains(line, []byte(" item=0 ")) {
 			p.copyFields(e, event.FilePath)
 		}
 	case "EXECVE":
@@ -59,13 +63,14 @@ func (r *Reader) joinAuditRecord(line []byte, e *event.Event) {
 }
 
 // auditEventID returns the key shared by the records of one audit event: the node name, if any, and audit(time:serial).
-// The systemd journal forwards records without it, one event after another.
+// The systemd journal forwards records without these parts, so they all get the same key. That works because the
+// journal forwards one event after another.
 func auditEventID(line []byte) string {
 	before, rest, _ := bytes.Cut(line, []byte("audit("))
 	id, _, _ := bytes.Cut(rest, []byte(")"))
 	_, node, _ := bytes.Cut(before, []byte("node="))
 	node, _, _ = bytes.Cut(node, []byte(" "))
-	return truncateKeyPart(string(node) + " " + string(id))
+	return keyPartTail(string(node) + " " + string(id))
 }
 
 func (p *pending) copyFields(e *event.Event, names ...event.Name) {
@@ -82,7 +87,8 @@ func (p *pending) copyFields(e *event.Event, names ...event.Name) {
 func (p *pending) parseArguments(line []byte) {
 	for word := range bytes.FieldsSeq(line) {
 		name, value, ok := bytes.Cut(word, []byte("="))
-		if !ok || len(name) < 2 || name[0] != 'a' || name[1]-'0' > 9 || bytes.HasSuffix(name, []byte("_len")) {
+		isArgument := ok && len(name) >= 2 && name[0] == 'a' && startsWithDigit(name[1:])
+		if !isArgument || bytes.HasSuffix(name, []byte("_len")) {
 			continue
 		}
 		if plain, err := hex.AppendDecode(nil, value); err == nil {
@@ -106,10 +112,11 @@ func (p *pending) parseArguments(line []byte) {
 
 // fillProcessStart turns e into a process creation event, as Sigma's rules for Linux expect it.
 func (p *pending) fillProcessStart(e *event.Event) {
+	// Copy the collected fields into e. The zeros mean that the copy starts at the first field and excludes none.
 	overlay(e, &p.fields, 0, 0)
 	e.Remove(event.EventCategory)
 	e.Str(event.EventCategory, "process")
-	e.Remove(event.ProcessCommandLine) // the title is cut after 128 bytes
+	e.Remove(event.ProcessCommandLine) // replace the PROCTITLE text, which is cut after 128 bytes
 	e.Str(event.ProcessCommandLine, strings.Join(p.args, " "))
 	e.Strs(event.ProcessArgs, p.args)
 	e.Str(event.LogsourceCategory, "process_creation")

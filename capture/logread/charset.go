@@ -17,11 +17,12 @@ import (
 	"fengsui/capture/logs"
 )
 
-// charset holds the state for converting lines to UTF-8. The conversion is reversible: the original bytes can be
-// recovered from the text and log.charset, or from fengsui.raw.
+// charset holds the state for converting lines to UTF-8. The conversion is reversible. The original bytes can be
+// recovered from the text and the event field log.charset, or else from the field fengsui.raw, which holds them in
+// base64.
 type charset struct {
 	decoded, reencoded []byte
-	converted          bool // the current line has been converted
+	converted          bool // the current line has been converted, here or by the agent that sent it
 }
 
 // rawChunkBytes is the most bytes whose base64 form fits in one field value without truncation.
@@ -29,9 +30,10 @@ const rawChunkBytes = event.TextMax / 4 * 3
 
 // asciiPrefixLen returns how many bytes at the beginning of b are ASCII.
 func asciiPrefixLen(b []byte) int {
-	const high = 0x8080808080808080
+	// Test 16 bytes at a time. A byte is ASCII if its high bit is clear.
+	const highBits = 0x8080808080808080
 	n := 0
-	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&high == 0; b = b[16:] {
+	for ; len(b) >= 16 && (binary.LittleEndian.Uint64(b)|binary.LittleEndian.Uint64(b[8:]))&highBits == 0; b = b[16:] {
 		n += 16
 	}
 	for _, c := range b {
@@ -43,8 +45,8 @@ func asciiPrefixLen(b []byte) int {
 	return n
 }
 
-// decode returns a line as UTF-8, and adds the fields needed to recover the original bytes to the envelope, the
-// metadata that accompanies the line.
+// decode returns a line as UTF-8. It also adds the fields that are needed to recover the original bytes to r.envelope,
+// which is the metadata that accompanies the line.
 func (r *Reader) decode(raw []byte) []byte {
 	asciiLen := asciiPrefixLen(raw)
 	if asciiLen == len(raw) {
@@ -54,45 +56,53 @@ func (r *Reader) decode(raw []byte) []byte {
 	if r.converted {
 		return raw
 	}
-	valid := utf8.Valid(raw[asciiLen:])
-	encodingName := r.from.Encoding
+	validUTF8 := utf8.Valid(raw[asciiLen:])
+	encodingName := r.sender.Encoding
 	switch {
-	case hasBOM && valid:
+	case hasBOM && validUTF8:
 		return raw
 	case encodingName == "" || encodingName == logs.UTF16:
-		// the file reader has converted UTF-16; other files of the input may be anything
-		encodingName = r.guessEncoding(raw, asciiLen, valid)
-	case valid && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == wide): // a shipper has converted it
+		// No encoding is configured, or it is UTF-16. The file reader has already converted UTF-16 files, so this line
+		// is either UTF-8 by now or comes from a file in another encoding. Guess in both cases.
+		encodingName = r.guessEncoding(raw, asciiLen, validUTF8)
+	case validUTF8 && (encodingName == logs.Latin1 || classifyUTF8(raw, asciiLen) == hasWideCharacters):
+		// The line is valid UTF-8 despite the configured encoding, so a log shipper has already converted it. For the
+		// Chinese encodings, that is assumed only if the line has characters of three or more bytes (wide).
 		return raw
 	}
 	if encodingName != logs.UTF8 && r.transcode(raw, encodingName) {
 		r.converted = true
 		r.envelope.Str(event.LogCharset, encodingName)
+		// The text will be truncated, so the original could not be recovered from it.
 		if len(r.decoded) > event.TextMax {
 			storeRaw(raw, &r.envelope)
 		}
-		if !valid && encodingName == logs.GB18030 {
+		// Remember that this stream sends GBK, which decides its later ambiguous lines.
+		if !validUTF8 && encodingName == logs.GB18030 {
 			r.memory.setGBK(r.stream(), true)
 		}
 		return r.decoded
 	}
-	if valid {
+	if validUTF8 {
 		return raw
 	}
 	return r.escape(raw)
 }
 
 // guessEncoding returns the encoding to try. asciiLen is the offset of the first non-ASCII byte.
-func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
-	if !valid {
+func (r *Reader) guessEncoding(raw []byte, asciiLen int, validUTF8 bool) string {
+	if !validUTF8 {
 		if isTruncatedUTF8(raw[asciiLen:]) {
 			return logs.UTF8
 		}
 		return logs.GB18030
 	}
 	anyGBK := r.memory.anyGBK.Load()
-	// The line is valid UTF-8, but GBK text can be that by chance. classifyUTF8 rates how plausible it is as UTF-8. An
-	// ambiguous line follows the earlier lines of its stream.
+	// The line is valid UTF-8, but GBK text can be valid UTF-8 by chance. classifyUTF8 rates how plausible the line is
+	// as UTF-8. The highest rating, wide, means that it has characters of three or more bytes.
+	//
+	// An ambiguous line gets the encoding of the earlier lines of its stream (the same sender or file). anyGBK avoids
+	// that lookup while no stream has sent GBK.
 	switch classifyUTF8(raw, asciiLen) {
 	case unlikely:
 		return logs.GB18030
@@ -100,7 +110,7 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 		if anyGBK && r.memory.isGBK(r.stream()) {
 			return logs.GB18030
 		}
-	case likely, wide:
+	case likely, hasWideCharacters:
 		if anyGBK {
 			r.memory.setGBK(r.stream(), false)
 		}
@@ -112,28 +122,32 @@ func (r *Reader) guessEncoding(raw []byte, asciiLen int, valid bool) string {
 // that limit the line length. Half of such lines are also valid GBK.
 func isTruncatedUTF8(b []byte) bool {
 	for n := 1; n < utf8.UTFMax && n < len(b); n++ {
-		if before := b[:len(b)-n]; !utf8.FullRune(b[len(before):]) && utf8.Valid(before) {
+		before, lastBytes := b[:len(b)-n], b[len(b)-n:]
+		if !utf8.FullRune(lastBytes) && utf8.Valid(before) {
 			last, _ := utf8.DecodeLastRune(before)
-			// Require at least four continuation bytes, as in two Chinese characters, and a last whole character that
-			// is plausible in Chinese text.
+			// Require at least four continuation bytes, as in two Chinese characters. The last whole character must
+			// also be plausible in Chinese text: ASCII, or from U+2000 up, where punctuation and the CJK characters
+			// are.
 			return len(before)-utf8.RuneCount(before) >= 4 && (last < utf8.RuneSelf || last >= 0x2000)
 		}
 	}
 	return false
 }
 
-// undoAgentDecoding undoes an agent's conversion of a line, so that it can be decoded again: it returns the original
-// bytes if the input is configured with a different encoding than the agent guessed. Otherwise it returns text.
+// undoAgentDecoding returns the original bytes of a line that an agent has converted to UTF-8, so that they can be
+// decoded again. It does so only if the input is configured with a different encoding than the agent guessed. Otherwise
+// it returns text unchanged.
 func (r *Reader) undoAgentDecoding(text []byte) []byte {
 	guessed := r.envelope.Text(event.LogCharset)
 	encodedRaw := r.envelope.Text(event.Raw)
 	r.converted = guessed != "" || encodedRaw != ""
-	if !r.converted || r.from.Encoding == "" || r.from.Encoding == guessed {
+	if !r.converted || r.sender.Encoding == "" || r.sender.Encoding == guessed {
 		return text
 	}
 	var raw []byte
 	var err error
 	if encodedRaw != "" {
+		// The chunks that storeRaw wrote are joined by commas.
 		raw, err = base64.StdEncoding.DecodeString(strings.ReplaceAll(encodedRaw, ",", ""))
 	} else {
 		raw, err = simplifiedchinese.GB18030.NewEncoder().Bytes(text)
@@ -178,27 +192,27 @@ func storeRaw(raw []byte, e *event.Event) {
 
 // transcode decodes raw and reports whether the text encodes back to the same bytes.
 func (c *charset) transcode(raw []byte, encodingName string) bool {
-	var set encoding.Encoding
+	var codec encoding.Encoding
 	switch encodingName {
 	case logs.Big5:
-		set = traditionalchinese.Big5
+		codec = traditionalchinese.Big5
 	case logs.Latin1:
-		set = charmap.ISO8859_1
+		codec = charmap.ISO8859_1
 	default:
-		set = simplifiedchinese.GB18030
+		codec = simplifiedchinese.GB18030
 	}
 	var ok bool
-	c.decoded, ok = transformBytes(c.decoded, raw, set.NewDecoder())
+	c.decoded, ok = transformBytes(c.decoded, raw, codec.NewDecoder())
 	if !ok || bytes.ContainsRune(c.decoded, utf8.RuneError) {
 		return false
 	}
-	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, set.NewEncoder())
+	c.reencoded, ok = transformBytes(c.reencoded, c.decoded, codec.NewEncoder())
 	return ok && bytes.Equal(c.reencoded, raw)
 }
 
 // transformBytes transforms src into dst, reallocating dst if it is too small.
 func transformBytes(dst, src []byte, t transform.Transformer) ([]byte, bool) {
-	if need := 4*len(src) + 16; cap(dst) < need { // at most three bytes of UTF-8 for two, four for one
+	if need := 4*len(src) + 16; cap(dst) < need { // an upper bound: one source byte yields at most four bytes
 		dst = make([]byte, need)
 	}
 	n, _, err := t.Transform(dst[:cap(dst)], src, true)

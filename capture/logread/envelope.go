@@ -10,19 +10,25 @@ import (
 	"fengsui/capture/logs"
 )
 
-// kindAgent is the agent transport. Its hosts are authenticated by token or key, and its timestamps say when a line was
-// read.
+// kindAgent is the kind of a sender that is an agent on a host. The Reader's field from describes the sender of the
+// current line. An agent's host is authenticated by token or key. An agent's timestamps say when it read a line, not
+// when the line was written.
 const kindAgent = "agent"
 
 // prependEnvelopeHeader gives a bare message a syslog-style header, "host program[pid]: ", and returns the line to
 // parse. The values come from the envelope, the metadata that a wrapper or transport supplied with the line.
 func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
-	h, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
+	header, program := &r.header, rawField(&r.envelope, event.LogSyslogAppname)
 	if program == nil {
 		program = rawField(&r.envelope, event.ProcessName)
 	}
-	// Keep the line if the envelope names no program, or if the line has its own header.
-	if program == nil || h.Priority >= 0 || h.Program != nil && (h.Host != nil || bytes.Equal(h.Program, program)) {
+	// Keep the line if the envelope names no program, or if the line has its own header. A line has its own header if
+	// it has a syslog priority (Priority is -1 otherwise). It also has one if it has a program tag that either comes
+	// with a host or names the same program as the envelope.
+	if program == nil || header.Priority >= 0 {
+		return line
+	}
+	if header.Program != nil && (header.Host != nil || bytes.Equal(header.Program, program)) {
 		return line
 	}
 	b := r.withHeader[:0]
@@ -43,7 +49,8 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 	b = append(b, ": "...)
 	messageStart := len(b)
 	b = append(b, bytes.TrimPrefix(line, []byte(" "))...)
-	*h = logs.Header{
+	// Body is the line without its host, and Message is the body without the program tag.
+	*header = logs.Header{
 		Priority: -1,
 		Line:     b,
 		Body:     b[hostEnd+1:],
@@ -51,42 +58,47 @@ func (r *Reader) prependEnvelopeHeader(line []byte) []byte {
 		Message:  b[messageStart:],
 	}
 	if hostEnd > 0 {
-		h.Host = b[:hostEnd]
+		header.Host = b[:hostEnd]
 	}
 	if pidEnd > programNameEnd {
-		h.PID = b[programNameEnd+1 : pidEnd]
+		header.PID = b[programNameEnd+1 : pidEnd]
 	}
 	r.withHeader = b
 	return b
 }
 
-// addEnvelope merges the envelope into e. Envelope fields override those parsed by a pack, except for the host in the
-// line's header and a time with a zone.
+// addEnvelope merges the envelope into e, the event that was parsed from the line. The envelope's fields override those
+// of e, with two exceptions: a host that the line's header names, and a time whose zone is known.
 func (r *Reader) addEnvelope(e *event.Event) {
-	envelope, h := &r.envelope, &r.header
+	envelope, header := &r.envelope, &r.header
 	if len(envelope.Fields()) == 0 && envelope.Time == 0 {
 		return
 	}
-	isAgent := r.from.Kind == kindAgent
+	isAgent := r.sender.Kind == kindAgent
+	// If the envelope has no host.name, use its host.hostname.
 	if name := rawField(envelope, event.HostHostname); envelope.Find(event.HostName) == nil {
 		envelope.Bytes(event.HostName, name)
 	}
-	lineNamesHost := r.isWindowsEvent || h.Priority >= 0 || h.Program != nil
-	// Drop the envelope's host name if the line names its own host, or if it is only the name of the observer. An
-	// agent's host name always stays, because it is authenticated.
-	if !isAgent &&
-		(lineNamesHost && e.Find(event.HostName) != nil ||
-			bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName))) {
-		envelope.Remove(event.HostName)
+	lineNamesHost := r.isWindowsEvent || header.Priority >= 0 || header.Program != nil
+	// Drop the envelope's host name if the line names its own host, or if it only repeats the name of the observer (the
+	// device that reported the event). An agent's host name always stays, because it is authenticated.
+	if !isAgent {
+		hasOwnHost := lineNamesHost && e.Find(event.HostName) != nil
+		if hasOwnHost || bytes.Equal(rawField(e, event.ObserverHostname), rawField(envelope, event.HostName)) {
+			envelope.Remove(event.HostName)
+		}
 	}
-	overlay(e, envelope, 0, 0)
-	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper.
+	overlay(e, envelope, 0 /* start */, 0 /* except */)
+	// An agent's time is only the time of reading, unless it came from syslog or from a wrapper (an outer format around
+	// the line).
 	isReadTime := isAgent && envelope.Find(event.LogSyslogPriority) == nil && !r.hasWrapperTime
 	switch {
 	case envelope.Time == 0 || envelope.Time == e.Time:
-	// The line's own time wins if its zone is stated or configured, or if the envelope only says when the line was
-	// read.
-	case e.Time != 0 && (r.assumedZone == nil || r.from.Zone != nil || isReadTime):
+		return // the envelope has no different time
+	// The line's own time wins in three cases: the line states its zone (assumedZone is nil), the sender has a
+	// configured zone, or the envelope only says when the line was read. The envelope's time then becomes
+	// event.created.
+	case e.Time != 0 && (r.assumedZone == nil || r.sender.Zone != nil || isReadTime):
 		if e.Find(event.EventCreated) == nil {
 			e.At(event.EventCreated, time.Unix(0, envelope.Time))
 		}
@@ -103,7 +115,8 @@ func rawField(e *event.Event, name event.Name) []byte {
 	return nil
 }
 
-// findField returns the first field with the given name, which need not be in the dictionary.
+// findField returns the first field with the given name. Unlike Event.Find, it also finds names that are not in the
+// dictionary of predefined fields.
 func findField(e *event.Event, name string) *event.Field {
 	fields := e.Fields()
 	for i := range fields {
@@ -120,24 +133,28 @@ func removeField(e *event.Event, name string) {
 	}
 }
 
-// overlay copies the fields of src to dst, starting at index from and skipping those named except. They replace dst's
-// fields of the same name. If src has a name twice, the first wins.
-func overlay(dst, src *event.Event, from int, except event.Name) {
+// overlay copies the fields of src to dst, beginning at index start. If except is not 0, it skips the fields with that
+// name. The copies replace dst's fields of the same name. If src has a name from the dictionary twice, the first value
+// wins.
+func overlay(dst, src *event.Event, start int, except event.Name) {
 	fields := src.Fields()
+	// A list takes several fields, and End returns the index after the whole value.
 next:
-	for i := from; i < len(fields); i = src.End(i) {
+	for i := start; i < len(fields); i = src.End(i) {
 		name := fields[i].Name()
 		switch {
 		case name == except:
 			continue
 		case name.Known():
-			for j := from; j < i; j++ {
+			// The name is in the dictionary. Skip the value if an earlier field of src had the same name.
+			for j := start; j < i; j++ {
 				if fields[j].Name() == name {
 					continue next
 				}
 			}
 			dst.Remove(name)
 		default:
+			// A name that is not in the dictionary has a different number in each event, so go by its text.
 			removeField(dst, src.NameOf(&fields[i]))
 			name = dst.Name(src.NameOf(&fields[i]))
 		}
@@ -148,13 +165,16 @@ next:
 // copyField copies the value that begins at field i. Text is converted to the type that the field dictionary specifies.
 func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	f := &src.Fields()[i]
-	typ, _ := name.Type()
+	dictionaryType, _ := name.Type()
 	switch {
 	case f.InList():
 		copyList(dst, name, src, src.Fields()[i:src.End(i)])
-	case f.Type() == event.TypeText && typ == event.TypeText:
+	case f.Type() == event.TypeText && dictionaryType == event.TypeText:
 		dst.Bytes(name, src.Raw(f))
-	case f.Type() == event.TypeUint, f.Type() == event.TypeInt && typ == event.TypeUint && int64(f.Number()) >= 0:
+	case f.Type() == event.TypeUint:
+		dst.Uint(name, f.Number())
+	case f.Type() == event.TypeInt && dictionaryType == event.TypeUint && int64(f.Number()) >= 0:
+		// The dictionary declares the field as unsigned, and the value is not negative.
 		dst.Uint(name, f.Number())
 	case f.Type() == event.TypeInt:
 		dst.Int(name, int64(f.Number()))
@@ -168,6 +188,7 @@ func copyField(dst *event.Event, name event.Name, src *event.Event, i int) {
 	case f.Type() == event.TypeIP:
 		dst.Addr(name, src.Address(f))
 	default:
+		// Put parses the text as the type that the dictionary specifies.
 		logs.Put(dst, name, src.AppendValue(nil, f))
 	}
 }
@@ -186,10 +207,10 @@ func copyList(dst *event.Event, name event.Name, src *event.Event, items []event
 		}
 	}
 	// The list keeps its type only if all items have that type.
-	switch len(items) {
-	case len(numbers):
+	switch {
+	case len(numbers) == len(items):
 		dst.Ints(name, numbers)
-	case len(addresses):
+	case len(addresses) == len(items):
 		dst.Addrs(name, addresses)
 	default:
 		dst.Strs(name, texts)

@@ -14,8 +14,9 @@ import (
 // maxSavedLayoutBytes bounds the output of Layouts.
 const maxSavedLayoutBytes = 4 << 20
 
-// layoutEntry is a stream's layout, the columns that the directives of a W3C log have declared, and the time of its
-// last use.
+// layoutEntry holds the layout of one stream and the time of its last use. A layout is the format, including the
+// columns, that the directives of a W3C log declare. A stream is the lines of one sender, or of one file if the sender
+// ships several.
 type layoutEntry struct {
 	*layout
 	lastUsed atomic.Int64 // seconds since 1970
@@ -37,11 +38,11 @@ func (m *Memory) layout(s stream, now time.Time) *layout {
 func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	before := m.layouts[s]
-	if before != nil && reflect.DeepEqual(before.layout, l) {
+	existing := m.layouts[s]
+	if existing != nil && reflect.DeepEqual(existing.layout, l) {
 		return
 	}
-	if before == nil && len(m.layouts) >= layoutsMax {
+	if existing == nil && len(m.layouts) >= layoutsMax {
 		var oldest stream
 		var oldestEntry *layoutEntry
 		for other, entry := range m.layouts {
@@ -51,14 +52,22 @@ func (m *Memory) setLayout(s stream, l *layout, now time.Time) {
 		}
 		delete(m.layouts, oldest)
 	}
-	d := &layoutEntry{layout: l}
-	d.lastUsed.Store(now.Unix())
-	putBounded(&m.layouts, layoutsMax, s, d)
+	newEntry := &layoutEntry{layout: l}
+	newEntry.lastUsed.Store(now.Unix())
+	putBounded(&m.layouts, layoutsMax, s, newEntry)
+	// While anyLayout is false, readers skip the lock and the look-up.
 	m.anyLayout.Store(true)
-	m.changes.Add(1)
+	m.layoutChanges.Add(1)
 }
 
-// savedLayout is a layout on disk. Names of streams are bytes, because they need not be UTF-8.
+// savedLayout is a layout on disk.
+//
+// Input, Sender and Part identify its stream. Part names the host and file if the sender ships several files. Sender
+// and Part are bytes, because they need not be UTF-8. Used is the Unix time of the layout's last use.
+//
+// Software and Day come from the #Software and #Date directives, and Fields holds the column names, separated by
+// spaces. Local means that times are not UTC, and Commas that columns are comma-separated. Kind is the kind of log,
+// such as "iis".
 type savedLayout struct {
 	Input    string `json:"input"`
 	Sender   []byte `json:"sender"`
@@ -73,7 +82,7 @@ type savedLayout struct {
 }
 
 // LayoutChanges returns how many times a W3C directive has changed a layout.
-func (m *Memory) LayoutChanges() uint64 { return m.changes.Load() }
+func (m *Memory) LayoutChanges() uint64 { return m.layoutChanges.Load() }
 
 // Layouts serializes the W3C column layouts for LoadLayouts, most recently used first, up to 4 MiB.
 func (m *Memory) Layouts() ([]byte, error) {
@@ -83,34 +92,35 @@ func (m *Memory) Layouts() ([]byte, error) {
 		all = append(all, savedLayout{
 			Input:    s.input,
 			Sender:   []byte(s.sender),
-			Part:     []byte(s.part),
+			Part:     []byte(s.subsource),
 			Used:     entry.lastUsed.Load(),
 			Software: entry.software,
 			Day:      entry.day,
-			Local:    entry.local,
-			Commas:   entry.commas,
-			Fields:   strings.Join(entry.names, " "),
+			Local:    entry.localTime,
+			Commas:   entry.commaSeparated,
+			Fields:   strings.Join(entry.columns, " "),
 			Kind:     entry.kind,
 		})
 	}
 	m.mu.RUnlock()
 	slices.SortFunc(all, func(a, b savedLayout) int { return cmp.Compare(b.Used, a.Used) })
-	const end = "]}"
+	// Assemble the JSON object one layout at a time, so that it can be ended before it exceeds the size limit.
+	const closing = "]}"
 	text := []byte(`{"layouts":[`)
 	for i, l := range all {
-		one, err := json.Marshal(l)
+		encoded, err := json.Marshal(l)
 		if err != nil {
 			return nil, err
 		}
-		if len(text)+1+len(one)+len(end) > maxSavedLayoutBytes {
+		if len(text)+len(",")+len(encoded)+len(closing) > maxSavedLayoutBytes {
 			break
 		}
 		if i > 0 {
 			text = append(text, ',')
 		}
-		text = append(text, one...)
+		text = append(text, encoded...)
 	}
-	return append(text, end...), nil
+	return append(text, closing...), nil
 }
 
 // LoadLayouts restores the layouts serialized by Layouts.
@@ -122,9 +132,9 @@ func (m *Memory) LoadLayouts(text []byte) error {
 		return fmt.Errorf("read the columns of W3C logs: %w", err)
 	}
 	for _, s := range saved.Layouts[:min(len(saved.Layouts), layoutsMax)] {
-		l := &layout{software: s.Software, day: s.Day, local: s.Local, commas: s.Commas, kind: s.Kind}
+		l := &layout{software: s.Software, day: s.Day, localTime: s.Local, commaSeparated: s.Commas, kind: s.Kind}
 		if s.Fields != "" {
-			l.names = strings.Split(s.Fields, " ")
+			l.columns = strings.Split(s.Fields, " ")
 		}
 		m.setLayout(stream{s.Input, string(s.Sender), string(s.Part)}, l, time.Unix(s.Used, 0))
 	}

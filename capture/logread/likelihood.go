@@ -8,13 +8,14 @@ import "unicode/utf8"
 type utf8Likelihood uint8
 
 const (
-	unlikely  utf8Likelihood = iota // 谢伟 is "лΰ"
-	ambiguous                       // 写邪 is "да": the sender's other lines decide
-	likely                          // José, Иванов
-	wide                            // it has characters of three bytes or more
+	unlikely          utf8Likelihood = iota // the GBK name 谢伟 reads as "лΰ" in UTF-8
+	ambiguous                               // GBK 写邪 reads as "да", a real word, so the sender's other lines decide
+	likely                                  // such as José or Иванов
+	hasWideCharacters                       // the text has UTF-8 characters of three bytes or more, such as Chinese
 )
 
-// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII.
+// classifyUTF8 rates valid UTF-8 whose first asciiLen bytes are ASCII. It rates each run of non-ASCII characters as a
+// word. One likely word outweighs any unlikely ones.
 func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 	anyUnlikely, anyLikely := false, false
 	for i := asciiLen; i < len(b); {
@@ -22,16 +23,18 @@ func classifyUTF8(b []byte, asciiLen int) utf8Likelihood {
 			i++
 			continue
 		}
-		from := i
+		wordStart := i
 		for ; i < len(b) && b[i] >= utf8.RuneSelf; i += 2 {
+			// A first byte of 0xe0 or more begins a character of three or four bytes.
 			if b[i] >= 0xe0 {
-				return wide
+				return hasWideCharacters
 			}
-			anyLikely = anyLikely || b[i+1] < 0xa1 // no GB 2312 character has such a second byte
+			anyLikely = anyLikely || b[i+1] < 0xa1 // no common GBK character (GB 2312) has such a second byte
 		}
-		v := classifyWord(b[from:i], from > 0 && isASCIILetter(b[from-1]) || i < len(b) && isASCIILetter(b[i]))
-		anyUnlikely = anyUnlikely || v == unlikely
-		anyLikely = anyLikely || v == likely
+		attached := (wordStart > 0 && isASCIILetter(b[wordStart-1])) || (i < len(b) && isASCIILetter(b[i]))
+		rating := classifyWord(b[wordStart:i], attached)
+		anyUnlikely = anyUnlikely || rating == unlikely
+		anyLikely = anyLikely || rating == likely
 	}
 	switch {
 	case anyLikely:
@@ -46,8 +49,8 @@ func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
 // classifyWord rates a run of two-byte characters. attached is true if the run is adjacent to an ASCII letter.
 func classifyWord(word []byte, attached bool) utf8Likelihood {
-	const long = 4 // this many letters of one alphabet rarely occur by chance
-	kind, n := neutral, 0
+	const convincingLength = 4 // this many letters of one alphabet rarely occur by chance
+	wordScript, letters := neutral, 0
 	for _, c := range string(word) {
 		s := scriptOf(c)
 		if s == accent && attached {
@@ -56,21 +59,31 @@ func classifyWord(word []byte, attached bool) utf8Likelihood {
 		switch {
 		case s == neutral:
 			continue
-		case s == rare || s == accent || kind != neutral && s != kind:
+		case s == rare || s == accent:
+			return unlikely
+		case wordScript != neutral && s != wordScript: // the word mixes scripts
 			return unlikely
 		}
-		kind, n = s, n+1
+		wordScript, letters = s, letters+1
 	}
-	switch {
-	// The scripts after latin are the other alphabets.
-	case kind == latin && attached, kind > latin && n >= long:
+	// Real text has accented Latin letters next to ASCII ones, or long words in one of the other alphabets.
+	isOtherAlphabet := wordScript > latin
+	if (wordScript == latin && attached) || (isOtherAlphabet && letters >= convincingLength) {
 		return likely
-	case kind == latin && n > 1, kind == symbol && n > 1 && !attached, kind == armenian && n < 3:
+	}
+	// These runs are rare in real text: several accented letters or symbols by themselves, or a very short Armenian
+	// word.
+	if (wordScript == latin || wordScript == symbol) && letters > 1 && !attached {
+		return unlikely
+	}
+	if wordScript == armenian && letters < 3 {
 		return unlikely
 	}
 	return ambiguous
 }
 
+// script is the alphabet or other class to which a two-byte character belongs. The non-Latin alphabets must come after
+// latin, because classifyWord relies on that order.
 type script uint8
 
 const (
@@ -86,6 +99,8 @@ const (
 	arabic
 )
 
+// scriptOf classifies a two-byte character. The ranges hold the commonly used letters of each alphabet, and everything
+// else is rare.
 func scriptOf(c rune) script {
 	switch c {
 	case '\u00a0', '«', '»', '°', '±', 'µ', '×':
@@ -102,7 +117,9 @@ func scriptOf(c rune) script {
 		return symbol
 	case c < 0x180:
 		return latin
-	case c < 0x2b0 || c == 0x2bb || c == 0x2bc || c >= 0x300 && c < 0x329:
+	case c < 0x2b0, // Latin Extended-B and phonetic letters
+		c == 0x2bb, c == 0x2bc, // letters that look like an apostrophe
+		c >= 0x300 && c < 0x329: // combining accents
 		return accent
 	case c >= 0x386 && c <= 0x3ce:
 		return greek
@@ -112,7 +129,7 @@ func scriptOf(c rune) script {
 		return armenian
 	case c >= 0x5d0 && c <= 0x5ea:
 		return hebrew
-	case c >= 0x60c && c <= 0x66d || c >= 0x67e && c <= 0x6d5 || c >= 0x6f0 && c <= 0x6f9:
+	case c >= 0x60c && c <= 0x66d, c >= 0x67e && c <= 0x6d5, c >= 0x6f0 && c <= 0x6f9:
 		return arabic
 	}
 	return rare

@@ -11,8 +11,13 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a Memory. At gbkMax and layoutsMax, an entry is evicted for the new one. At the other two, audit records
-// and partial lines are left unjoined.
+// Limits of a Memory.
+//
+// gbkMax limits the streams that are known to use the GBK encoding. layoutsMax limits the streams with a known layout
+// (the columns of a W3C log). At either limit, a new entry evicts another.
+//
+// pendingMax and maxPendingBytes limit the pending entries, which wait to be joined with later lines. At either limit,
+// Linux audit records and partial lines are left unjoined.
 const (
 	gbkMax          = 16384
 	layoutsMax      = 4096
@@ -23,41 +28,46 @@ const (
 // JoinWithin is how long a node waits for the rest of a line, or for the other audit records of a process.
 const JoinWithin = 3 * time.Second
 
-// stream identifies related lines: those of one sender, or of one file if the sender ships several.
-type stream struct{ input, sender, part string }
+// stream identifies related lines: those of one sender, or of one file if the sender ships several. subsource
+// distinguishes the streams of one sender, for example by host and file path.
+type stream struct{ input, sender, subsource string }
 
 // maxKeyPartBytes bounds each sender-supplied part of a stream key.
 const maxKeyPartBytes = 512
 
-// stream returns the stream of the current line.
+// stream returns the stream of the current line. If the line came wrapped in another format, such as a container
+// runtime's, the wrapper's metadata (the envelope) identifies the host and the file.
 func (r *Reader) stream() stream {
-	s := stream{input: r.from.Input, sender: r.from.Name}
+	s := stream{input: r.sender.Input, sender: r.sender.Name}
 	if r.wrapped {
-		s.part = truncateKeyPart(r.envelope.Text(event.HostName)) +
-			"\x00" + truncateKeyPart(r.envelope.Text(event.Sender)) +
-			truncateKeyPart(r.envelope.Text(event.LogFilePath))
+		s.subsource = keyPartTail(r.envelope.Text(event.HostName)) +
+			"\x00" + keyPartTail(r.envelope.Text(event.Sender)) +
+			keyPartTail(r.envelope.Text(event.LogFilePath))
 	}
 	return s
 }
 
-func truncateKeyPart(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
+// keyPartTail returns the last maxKeyPartBytes bytes of s.
+func keyPartTail(s string) string { return s[max(0, len(s)-maxKeyPartBytes):] }
 
 // Memory is the per-sender state learned from earlier lines. The zero value is empty and ready to use.
 type Memory struct {
-	anyGBK, anyLayout atomic.Bool // let ordinary lines skip the lock
+	anyGBK, anyLayout atomic.Bool // set if the map gbk or layouts has entries, so that ordinary lines skip the lock
 	pendingCount      atomic.Int32
 	unjoined          atomic.Uint64
 
-	mu      sync.RWMutex
-	gbk     map[stream]bool
-	layouts map[stream]*layoutEntry
-	changes atomic.Uint64 // counts layout changes
+	mu            sync.RWMutex
+	gbk           map[stream]bool
+	layouts       map[stream]*layoutEntry
+	layoutChanges atomic.Uint64 // counts layout changes
 
+	// previous holds the last syslog line of each host.
 	previous previousLines
 
+	// joinMu guards the fields below.
 	joinMu       sync.Mutex
 	pending      map[stream]*list.Element // of *pending
-	order        list.List                // the oldest first
+	pendingByAge list.List                // the oldest first
 	pendingBytes int
 	maxPending   int // limit on len(pending); 0 means pendingMax
 }
@@ -82,13 +92,13 @@ func (m *Memory) isGBK(s stream) bool {
 	return m.gbk[s]
 }
 
-func (m *Memory) setGBK(s stream, is bool) {
-	if m.isGBK(s) == is {
+func (m *Memory) setGBK(s stream, usesGBK bool) {
+	if m.isGBK(s) == usesGBK {
 		return
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if is {
+	if usesGBK {
 		putBounded(&m.gbk, gbkMax, s, true)
 	} else {
 		delete(m.gbk, s)
@@ -102,7 +112,7 @@ type pending struct {
 	from   *logs.Sender
 	since  time.Time
 	size   int
-	fields event.Event // the line's envelope, or the process
+	fields event.Event // the line's envelope, or the fields of the audited process
 
 	text    []byte // the line so far
 	emitted int    // bytes of text already emitted as an event
@@ -114,8 +124,9 @@ type pending struct {
 // is reached. The caller must hold joinMu.
 func (r *Reader) reservePending(key stream, size int) *pending {
 	m := r.memory
-	if m.pendingBytes+size > maxPendingBytes ||
-		m.pending[key] == nil && len(m.pending) >= cmp.Or(m.maxPending, pendingMax) {
+	tooManyBytes := m.pendingBytes+size > maxPendingBytes
+	tableFull := len(m.pending) >= cmp.Or(m.maxPending, pendingMax)
+	if tooManyBytes || (tableFull && m.pending[key] == nil) {
 		m.unjoined.Add(1)
 		return nil
 	}
@@ -123,7 +134,7 @@ func (r *Reader) reservePending(key stream, size int) *pending {
 		if m.pending == nil {
 			m.pending = map[stream]*list.Element{}
 		}
-		m.pending[key] = m.order.PushBack(&pending{key: key, from: r.from, since: r.now})
+		m.pending[key] = m.pendingByAge.PushBack(&pending{key: key, from: r.sender, since: r.now})
 		m.pendingCount.Add(1)
 	}
 	p := m.find(key)
@@ -141,7 +152,7 @@ func (m *Memory) find(key stream) *pending {
 }
 
 func (m *Memory) remove(p *pending) {
-	m.order.Remove(m.pending[p.key])
+	m.pendingByAge.Remove(m.pending[p.key])
 	delete(m.pending, p.key)
 	m.pendingBytes -= p.size
 	m.pendingCount.Add(-1)
@@ -163,15 +174,17 @@ func (m *Memory) JoinStats() (waiting int64, unjoined uint64) {
 	return int64(m.pendingCount.Load()), m.unjoined.Load()
 }
 
-// popExpired removes and returns the entries pending since before cutoff, and then the oldest ones while more than half
-// of the capacity is used.
+// popExpired removes and returns the entries that have been pending since before cutoff. If more than half of the
+// capacity is still in use after that, it also removes the oldest of the other entries, and counts them as unjoined.
 func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
-	for m.order.Len() > 0 {
-		p, _ := m.order.Front().Value.(*pending)
+	for m.pendingByAge.Len() > 0 {
+		p, _ := m.pendingByAge.Front().Value.(*pending)
 		if p.since.After(cutoff) {
-			if len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2 && m.pendingBytes <= maxPendingBytes/2 {
+			fewEntries := len(m.pending) <= cmp.Or(m.maxPending, pendingMax)/2
+			fewBytes := m.pendingBytes <= maxPendingBytes/2
+			if fewEntries && fewBytes {
 				break
 			}
 			m.unjoined.Add(1)
@@ -182,12 +195,12 @@ func (m *Memory) popExpired(cutoff time.Time) (all []*pending) {
 	return all
 }
 
-// copyUnsaved copies the parts of a sender's pending lines that have not been emitted yet. The entries remain, so that
-// the complete line can still be parsed.
-func (m *Memory) copyUnsaved(from *logs.Sender) (all []*pending) {
+// copyUnemitted copies the parts of a sender's pending lines that have not been emitted yet, and marks them as emitted.
+// The entries remain, so that the complete line can still be parsed.
+func (m *Memory) copyUnemitted(from *logs.Sender) (all []*pending) {
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
-	for at := m.order.Front(); at != nil; at = at.Next() {
+	for at := m.pendingByAge.Front(); at != nil; at = at.Next() {
 		if p, _ := at.Value.(*pending); p.emitted < len(p.text) && p.key.input == from.Input &&
 			p.key.sender == from.Name {
 			all = append(all, &pending{
@@ -208,10 +221,10 @@ func (r *Reader) Flush(cutoff, now time.Time, e *event.Event, emit func(from *lo
 	}
 }
 
-// Save emits events for a sender's incomplete lines, whose parts returned the result JoinStats. It must be called before
-// those lines are acknowledged.
+// Save emits events for a sender's incomplete lines. Their parts, for which the Reader returned [Held], exist only in
+// memory until then. Save must therefore be called before those parts are acknowledged to the sender.
 func (r *Reader) Save(from *logs.Sender, now time.Time, e *event.Event, emit func(from *logs.Sender)) {
-	r.emitPending(r.memory.copyUnsaved(from), now, e, emit)
+	r.emitPending(r.memory.copyUnemitted(from), now, e, emit)
 }
 
 func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit func(*logs.Sender)) {
@@ -228,29 +241,34 @@ func (r *Reader) emitPending(all []*pending, now time.Time, e *event.Event, emit
 			p.fillProcessStart(e)
 		// The entry holds the beginning of a line, which is emitted as a truncated event.
 		case p.emitted < len(p.text):
-			r.envelope, r.wrapped, r.converted = p.fields, true, p.fields.Find(event.LogCharset) != nil
+			// Restore the Reader's state from the time when the line began. A charset field in the envelope shows that
+			// the text has already been converted from that charset.
+			r.envelope = p.fields
+			r.wrapped = true
+			r.converted = p.fields.Find(event.LogCharset) != nil
 			if !r.parseText(r.decode(p.text[p.emitted:]), e).IsEvent() {
 				continue
 			}
-			e.Remove(event.EventTruncated)
+			e.Remove(event.EventTruncated) // avoids a duplicate field
 			e.Bool(event.EventTruncated, true)
 		default:
-			continue
+			continue // all of the entry's text has been emitted already
 		}
 		emit(p.from)
 	}
 }
 
-// join reassembles the parts of a container's log line. It returns the complete line, or false if more parts are
-// expected.
+// join reassembles the parts of a container's log line. more means that another part follows this one. join returns the
+// complete line, or false if it holds the part back to wait for the rest.
 func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
-	const partBytes = 17 << 10 // runtimes cut at 16 KiB
+	const partBytes = 17 << 10 // the largest part, with a margin: runtimes cut lines at 16 KiB
 	m := r.memory
 	if !more && !m.HasPending() {
 		return part, true
 	}
 	key := r.stream()
-	key.part += "\x00" + truncateKeyPart(r.envelope.TextOf("stream"))
+	// A container's stdout and stderr are joined separately.
+	key.subsource += "\x00" + keyPartTail(r.envelope.TextOf("stream"))
 	m.joinMu.Lock()
 	defer m.joinMu.Unlock()
 	p, buffered := m.find(key), 0
@@ -263,11 +281,11 @@ func (r *Reader) join(part []byte, more bool) ([]byte, bool) {
 		if p == nil {
 			size += sizeOf(&r.envelope)
 		}
-		if q := r.reservePending(key, size); q != nil {
+		if reserved := r.reservePending(key, size); reserved != nil {
 			if p == nil {
-				q.fields = *r.envelope.Clone()
+				reserved.fields = *r.envelope.Clone()
 			}
-			q.text = append(q.text, part...)
+			reserved.text = append(reserved.text, part...)
 			return nil, false
 		}
 	}

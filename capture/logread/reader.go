@@ -14,18 +14,22 @@ import (
 // Result is the outcome of parsing a line.
 type Result uint8
 
-// Results. Only the first two give an event.
+// These are the results. Only the first two give an event. A pack is a mapping pack, the rules that map one product's
+// log format to event fields.
 const (
 	Unparsed Result = iota // no pack matches the line
 	Read                   // the line was parsed
 	Dropped                // a pack drops it, or it is a directive of a W3C log
-	Held                   // it is part of a line: see Reader.Save
+	Held                   // it is one part of a split line, and is held until the rest arrives
 )
 
 // IsEvent reports whether there is an event to store.
 func (r Result) IsEvent() bool { return r <= Read }
 
-// Reader parses log lines. It holds scratch buffers and belongs to one goroutine.
+// Reader parses log lines. A line may arrive inside wrappers, such as the JSON of a log shipper or a container runtime.
+// The metadata from all of a line's wrappers is called its envelope.
+//
+// A Reader holds scratch buffers and belongs to one goroutine.
 type Reader struct {
 	// Explain makes the reader keep a Trace of each line.
 	Explain bool
@@ -35,13 +39,13 @@ type Reader struct {
 	charset
 	wrappers
 
-	from        *logs.Sender
+	sender      *logs.Sender
 	now         time.Time
 	header      logs.Header
 	assumedZone *time.Location
 	trace       Trace
 
-	withHeader, withoutRepeat []byte   // the line with its envelope's header; the line without "message repeated"
+	withHeader, withoutRepeat []byte   // buffers for the results of prependEnvelopeHeader and expandRepeated
 	previous                  []byte   // the line that "last message repeated" refers to
 	values                    [][]byte // column values of a W3C line
 }
@@ -53,7 +57,8 @@ type Trace struct {
 	Packs  normalize.Explanation
 }
 
-// New returns a reader.
+// New returns a reader. m holds the state that is learned from each sender's earlier lines, such as its encoding and
+// its W3C columns.
 func New(packs *normalize.Packs, m *Memory) *Reader {
 	return &Reader{packs: normalize.NewReader(packs), memory: m}
 }
@@ -65,7 +70,7 @@ func (r *Reader) Trace() *Trace { return &r.trace }
 func (r *Reader) AssumedZone() *time.Location { return r.assumedZone }
 
 func (r *Reader) begin(from *logs.Sender, now time.Time) {
-	r.from = from
+	r.sender = from
 	r.now = now
 	r.assumedZone = nil
 	r.converted = false
@@ -83,12 +88,15 @@ func (r *Reader) begin(from *logs.Sender, now time.Time) {
 // Line parses a raw line into e. now is the time at which the line arrived.
 func (r *Reader) Line(from *logs.Sender, raw []byte, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
+	// decode converts the line to UTF-8. unwrap removes its wrappers and passes the rest to parseText.
 	return r.unwrap(r.decode(raw), e)
 }
 
-// Fields parses an event that its input delivered as fields rather than as a raw line: event.original is the line, and
-// the other fields are its envelope, the metadata that accompanies it. If the event's kind differs from its sender's,
-// or its class is not log, its input has already parsed it and only its text is converted to UTF-8.
+// Fields parses an event that its input delivered as fields rather than as a raw line. The field event.original is the
+// line, and the other fields are its envelope.
+//
+// If the event's kind differs from its sender's, or its class is not log, its input has already parsed it. Fields then
+// only converts its text to UTF-8.
 func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result {
 	r.begin(from, now)
 	f := e.Find(event.EventOriginal)
@@ -96,22 +104,28 @@ func (r *Reader) Fields(from *logs.Sender, now time.Time, e *event.Event) Result
 		return Read
 	}
 	if e.Kind != from.Kind || e.Class != event.ClassLog {
-		r.convert(e)
+		r.convertOriginal(e)
 		return Read
 	}
 	r.wrapped = true
 	r.envelope.Time = e.Time
 	line, envelopeStart := e.Raw(f), 0
-	if doc, at := postedDocument(e); doc != nil {
+	// If the input built e from a JSON document, parse that whole document instead. The envelope is then only the
+	// fields that the transport added, from envelopeIndex on.
+	if doc, envelopeIndex := postedDocument(e); doc != nil {
 		line = doc
-		envelopeStart = at
+		envelopeStart = envelopeIndex
 		r.isSubmittedDocument = true
 	}
+	// Copy the fields from envelopeStart on into the envelope, except for event.original.
 	overlay(&r.envelope, e, envelopeStart, event.EventOriginal)
 	if from.Kind == kindHTTP && len(r.envelope.Fields()) > 0 {
+		// Copy the program, process ID and host from the shipper's field names to the standard fields.
 		normalizeOrigin(&r.envelope)
 	}
-	r.rawLine = append(r.rawLine[:0], line...) // e is about to be emptied
+	r.rawLine = append(r.rawLine[:0], line...) // copy the line, because parsing resets e
+	// An agent may have converted the line to UTF-8 from an encoding other than the configured one. If so, restore the
+	// original bytes and decode them again.
 	return r.unwrap(r.decode(r.undoAgentDecoding(r.rawLine)), e)
 }
 
@@ -122,7 +136,7 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, raw)
 	r.begin(from, now)
-	r.header.Read(r.convert(e), now, r.zone())
+	r.header.Read(r.convertOriginal(e), now, r.zone())
 	if !r.header.Time.IsZero() {
 		e.Time = r.header.Time.UnixNano()
 	}
@@ -132,48 +146,57 @@ func (r *Reader) Forward(from *logs.Sender, raw []byte, now time.Time, e *event.
 func (r *Reader) Convert(from *logs.Sender, e *event.Event) {
 	r.begin(from, time.Time{})
 	if e.Find(event.EventOriginal) != nil {
-		r.convert(e)
+		r.convertOriginal(e)
 	}
 }
 
-// convert converts e's event.original to UTF-8 and returns it.
-func (r *Reader) convert(e *event.Event) []byte {
+// convertOriginal converts e's event.original to UTF-8 and returns it.
+func (r *Reader) convertOriginal(e *event.Event) []byte {
 	raw := e.Raw(e.Find(event.EventOriginal))
 	text := r.decode(raw)
+	// The text differs from raw if decode has changed its encoding, or has removed a byte order mark.
 	if r.converted || len(text) != len(raw) {
 		e.Remove(event.EventOriginal)
 		e.Bytes(event.EventOriginal, text)
+		// decode has put the fields that are needed to recover the original bytes into the envelope. Copy them to e.
+		// The zeros mean: start at the first field, and skip none.
 		overlay(e, &r.envelope, 0, 0)
 	}
 	return text
 }
 
-func (r *Reader) zone() *time.Location { return cmp.Or(r.from.Zone, logs.China()) }
+func (r *Reader) zone() *time.Location { return cmp.Or(r.sender.Zone, logs.China()) }
 
 // parseText parses a line whose wrappers have been removed.
 func (r *Reader) parseText(line []byte, e *event.Event) Result {
 	r.resetEvent(e, line)
 	h := &r.header
 	h.Read(line, r.now, r.zone())
-	at, zoned := h.Time, h.Zoned
-	line, lastRepeatCount := r.expandLastRepeated(line)
+	// Syslog daemons abbreviate repeated lines with two kinds of notice. BSD's "last message repeated" refers to the
+	// previous line, and expandLastRepeated resolves it. rsyslog's "message repeated" includes the text, and
+	// expandRepeated resolves it.
+	//
+	// expandLastRepeated replaces the header with that of the previous line, so save the notice's own time first.
+	noticeTime, noticeHasZone := h.Time, h.Zoned
+	line, bsdRepeatCount := r.expandLastRepeated(line)
 	if r.wrapped {
 		line = r.prependEnvelopeHeader(line)
 	}
 	line, count := r.expandRepeated(line)
-	result, done := r.parseW3C(e)
-	if !done {
-		result = r.applyPacks(line, r.from.Pack, e)
+	// A W3C log declares its own columns, so its lines need no mapping pack.
+	result, isW3C := r.parseW3C(e)
+	if !isW3C {
+		result = r.applyPacks(line, r.sender.Pack, e)
 	} else if r.Explain {
 		r.trace = Trace{Line: line}
 	}
-	if lastRepeatCount > 0 { // the repetitions take the time of the notice
-		count = lastRepeatCount
+	if bsdRepeatCount > 0 { // the repetitions take the time of the notice
+		count = bsdRepeatCount
 		e.Time = 0
 		r.assumedZone = nil
-		if !at.IsZero() {
-			e.Time = at.UnixNano()
-			if !zoned {
+		if !noticeTime.IsZero() {
+			e.Time = noticeTime.UnixNano()
+			if !noticeHasZone {
 				r.assumedZone = r.zone()
 			}
 		}
@@ -183,14 +206,15 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		e.Uint(event.EventCount, count)
 	}
 	r.addEnvelope(e)
-	if e.Kind == kindAudit && lastRepeatCount == 0 {
+	if e.Kind == kindAudit && bsdRepeatCount == 0 {
+		// auditd describes one new process in several lines. Collect their fields in the event of the last line.
 		r.joinAuditRecord(line, e)
 	}
 	return result
 }
 
 func (r *Reader) resetEvent(e *event.Event, line []byte) {
-	e.Reset(r.from.Kind, time.Time{})
+	e.Reset(r.sender.Kind, time.Time{})
 	e.Class = event.ClassLog
 	e.Bytes(event.EventOriginal, line)
 }
@@ -202,8 +226,10 @@ func (r *Reader) applyPacks(line []byte, preferredPack string, e *event.Event) R
 		r.trace = Trace{Line: line, Header: r.header}
 		r.packs.Listen(&r.trace.Packs)
 	}
-	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.from.Zone, Received: r.now}, e)
+	result := r.packs.Line(line, &r.header, normalize.Hints{Pack: preferredPack, Zone: r.sender.Zone, Received: r.now},
+		e)
 	r.assumedZone = r.packs.AssumedZone()
+	// Fate is the trace's field for the outcome.
 	r.trace.Packs.Fate = result
 	switch result {
 	case normalize.Read:
@@ -231,17 +257,20 @@ func (r *Reader) expandRepeated(line []byte) ([]byte, uint64) {
 		return line, 0
 	}
 	text = bytes.TrimSuffix(bytes.TrimSpace(text), []byte("]"))
-	at := len(line) - len(message)
-	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:at]...), text...)
+	headerLen := len(line) - len(message)
+	r.withoutRepeat = append(append(r.withoutRepeat[:0], line[:headerLen]...), text...)
 	h := &r.header
-	// Point the header's slices at the new line. The difference in capacity gives each one's offset in the old line.
+	// Point the header's slices at the new line. Each is a subslice of the old line, so the difference in capacity
+	// gives its offset there.
 	for _, part := range []*[]byte{&h.Host, &h.Program, &h.PID, &h.MsgID, &h.Data} {
-		if from := cap(line) - cap(*part); *part != nil && from >= 0 && from+len(*part) <= at {
-			*part = r.withoutRepeat[from : from+len(*part)]
+		if offset := cap(line) - cap(*part); *part != nil && offset >= 0 && offset+len(*part) <= headerLen {
+			*part = r.withoutRepeat[offset : offset+len(*part)]
 		}
 	}
-	h.Line = r.withoutRepeat[min(at, len(line)-len(h.Line)):]
-	h.Body = r.withoutRepeat[min(at, len(line)-len(h.Body)):]
-	h.Message = r.withoutRepeat[at:]
+	// Line and Body are suffixes of the old line. Each keeps its starting offset in the new line. If it began after the
+	// header, it now begins at the end of the header.
+	h.Line = r.withoutRepeat[min(headerLen, len(line)-len(h.Line)):]
+	h.Body = r.withoutRepeat[min(headerLen, len(line)-len(h.Body)):]
+	h.Message = r.withoutRepeat[headerLen:]
 	return r.withoutRepeat, count
 }

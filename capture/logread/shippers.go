@@ -16,8 +16,9 @@ import (
 // Splunk fields.
 const kindHTTP = "http"
 
-// Member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use for a line's metadata, in
-// order of preference. They are read-only.
+// A log shipper may wrap a line in a JSON object, the wrapper, whose other members hold metadata about the line (its
+// envelope). These are the member names that rsyslog, syslog-ng, Filebeat, Logstash, Fluent Bit, Vector and NXLog use
+// for that metadata, in order of preference. They are read-only.
 var (
 	programNames = []string{
 		"SYSLOG_IDENTIFIER", "syslog_identifier", "syslog.identifier", "PROGRAM", "program",
@@ -42,7 +43,8 @@ var (
 		"stream", "tag", "tags", "facility", "offset", "attrs", "container_id", "container_name", "logtag", "_p",
 	}
 
-	// These members identify an object as a wrapper.
+	// Any of these members identifies an object as a wrapper: journalMarkers as an entry of the systemd journal, and
+	// shipperMarkers as the output of a log shipper.
 	journalMarkers = []string{
 		"__REALTIME_TIMESTAMP", "__CURSOR", "SYSLOG_IDENTIFIER", "_HOSTNAME", "_TRANSPORT", "_SYSTEMD_UNIT", "_COMM",
 	}
@@ -59,15 +61,22 @@ func hasAny(v *fastjson.Value, names []string) bool {
 
 // isOnlyEnvelope reports whether an object holds only a line and metadata on where and when it was written.
 func isOnlyEnvelope(v *fastjson.Value) bool {
-	only := true
+	allKnown := true
 	v.GetObject().Visit(func(key []byte, _ *fastjson.Value) {
 		name := string(key)
-		only = only &&
-			(logs.IsLineName(name) ||
-				slices.ContainsFunc([][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames},
-					func(names []string) bool { return slices.Contains(names, name) }))
+		allKnown = allKnown && (logs.IsLineName(name) || isMetadataName(name))
 	})
-	return only
+	return allKnown
+}
+
+// isMetadataName reports whether shippers use a member of this name for a line's metadata.
+func isMetadataName(name string) bool {
+	for _, names := range [][]string{timeNames, hostNames, fileNames, programNames, pidNames, otherNames} {
+		if slices.Contains(names, name) {
+			return true
+		}
+	}
+	return false
 }
 
 func programOf(v *fastjson.Value) []byte {
@@ -100,9 +109,10 @@ func normalizeEnvelope(e *event.Event) {
 	}
 }
 
-// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields.
+// normalizeOrigin copies a wrapper's program, process ID and host to the standard event fields. A missing value adds no
+// field, because e.Bytes ignores empty values.
 func normalizeOrigin(e *event.Event) {
-	// a tag is "sshd[811]:"
+	// The program may be given as a whole syslog tag, such as "sshd[811]:", which includes the process ID.
 	program, pid, _ := bytes.Cut(bytes.TrimRight(firstNonEmpty(e, programNames), "]: "), []byte("["))
 	if e.Find(event.LogSyslogAppname) == nil {
 		e.Bytes(event.LogSyslogAppname, program)
@@ -111,21 +121,25 @@ func normalizeOrigin(e *event.Event) {
 		pid = firstNonEmpty(e, pidNames)
 	}
 	if len(pid) == 0 {
-		_, pid, _ = bytes.Cut(bytes.TrimRight(firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"}),
-			"]: "), []byte("["))
+		// The program may have come from another member, while a separate syslog tag holds the process ID.
+		tag := firstNonEmpty(e, []string{"syslogtag", "syslog-tag", "syslog_tag"})
+		_, pid, _ = bytes.Cut(bytes.TrimRight(tag, "]: "), []byte("["))
 	}
 	if n, err := strconv.ParseUint(string(pid), 10, 32); err == nil && e.Find(event.ProcessPid) == nil {
 		e.Uint(event.ProcessPid, n)
 	}
-	host := firstNonEmpty(e, hostNames[:1]) // the original sender; host.name is then the Filebeat that listened
+	host := firstNonEmpty(e, hostNames[:1]) // only log.syslog.hostname, which names the original sender
 	if host == nil {
-		host = firstNonEmpty(e, nodeNames) // in Kubernetes the shipper's own host is its pod
+		host = firstNonEmpty(e, nodeNames) // the Kubernetes node, because the shipper's own host is just its pod
 	}
+	// A host found above overrides host.name, which then names only the shipper or a relay. The other members in
+	// hostNames are used only if the event has no host.name.
 	if host != nil {
 		e.Remove(event.HostName)
 	} else if e.Find(event.HostName) == nil {
 		host = firstNonEmpty(e, hostNames)
 	}
+	// A host that is given as an IP address goes to host.ip instead.
 	if addr, err := netip.ParseAddr(string(host)); err != nil {
 		e.Bytes(event.HostName, host)
 	} else if e.Find(event.HostIP) == nil {

@@ -12,7 +12,8 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Limits of a #Fields line. The lines that follow a longer one are left to the mapping packs.
+// These limits apply to the #Fields directive, which declares the columns of a W3C extended log. If a directive exceeds
+// them, the lines after it are left to the mapping packs, which are the product-specific rules for parsing logs.
 const (
 	columnsMax   = 128
 	directiveMax = 4096
@@ -20,12 +21,12 @@ const (
 
 // layout is the format declared by the directives of a W3C log. It is replaced, never modified.
 type layout struct {
-	software string
-	day      string // from #Date, for logs without a date column
-	local    bool   // its times are not UTC
-	commas   bool   // columns are comma-separated, as in Exchange
-	names    []string
-	kind     string
+	software       string
+	day            string // from #Date, for logs without a date column
+	localTime      bool   // its times are not UTC
+	commaSeparated bool   // columns are comma-separated, as in Exchange
+	columns        []string
+	kind           string
 }
 
 // Kinds of events of W3C logs.
@@ -69,29 +70,40 @@ var columnFields = map[string]event.Name{
 	"server-hostname": event.HostName,
 }
 
-// parseW3C parses the current line if it is a directive or matches the columns declared for its stream. done is false
-// if the mapping packs must still parse the line.
+// parseW3C parses the current line if it is a directive, or if it matches the columns declared for its stream. A stream
+// is the lines of one sender, or of one of the sender's files. r.memory holds the layout of each stream.
+//
+// If done is false, result has no meaning and the mapping packs must still parse the line.
 func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	h := &r.header
-	// try the whole line first: "#Date: 2020-11-12 02:00:00" also parses as a host and a date
+	// h.Line is the whole line, and h.Message is the part after its syslog header. Try the whole line first, because
+	// "#Date: 2020-11-12 02:00:00" also parses as a header with a host and a date.
 	for _, text := range [...][]byte{h.Line, h.Message} {
 		if len(text) > 0 && text[0] == '#' && r.applyDirective(text) {
-			// inside a syslog message, a directive is also parsed as an ordinary log
-			return Dropped, len(text) == len(h.Line) && h.Priority < 0
+			// A directive that is a line of its own is dropped. A directive inside a syslog message is also parsed as
+			// an ordinary log. A negative Priority means that the line has no syslog priority.
+			isWholeLine := len(text) == len(h.Line) && h.Priority < 0
+			return Dropped, isWholeLine
 		}
 	}
-	// Skip the line if no layout is known, if it is syslog that does not begin like a row, or if the sender is
-	// configured for another mapping pack.
-	if !r.memory.anyLayout.Load() || h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) ||
-		r.from.Pack != "" && r.from.Pack != kindIIS {
+	// The line is not a W3C row in three cases: no stream has declared a layout yet, the line is a syslog message that
+	// does not begin with a digit as rows do, or the sender is configured for another mapping pack.
+	if !r.memory.anyLayout.Load() {
+		return 0, false
+	}
+	if h.Priority >= 0 && !startsWithDigit(h.Message) && !startsWithDigit(h.Line) {
+		return 0, false
+	}
+	if r.sender.Pack != "" && r.sender.Pack != kindIIS {
 		return 0, false
 	}
 	l := r.memory.layout(r.stream(), r.now)
-	if l == nil || l.names == nil {
+	if l == nil || l.columns == nil {
 		return 0, false
 	}
 	if r.matchLayout(l, h.Line) {
-		*h = logs.Header{Priority: -1} // the supposed header was really the first columns
+		// the whole line is a row, so its first columns were mistaken for a syslog header
+		*h = logs.Header{Priority: -1}
 	} else if !r.matchLayout(l, h.Message) {
 		return 0, false
 	}
@@ -102,7 +114,7 @@ func (r *Reader) parseW3C(e *event.Event) (result Result, done bool) {
 	return Read, true
 }
 
-func startsWithDigit(b []byte) bool { return len(b) > 0 && b[0]-'0' <= 9 }
+func startsWithDigit(b []byte) bool { return len(b) > 0 && '0' <= b[0] && b[0] <= '9' }
 
 // applyDirective applies a line such as "#Fields: date time" to the stream's layout, and reports whether it is a
 // directive.
@@ -121,11 +133,11 @@ func (r *Reader) applyDirective(line []byte) bool {
 	switch truncatedValue := strings.Clone(value[:min(len(value), 64)]); name {
 	case "Software":
 		l.software = truncatedValue
-		l.local = false
+		l.localTime = false
 	case "Date":
 		l.day, _, _ = strings.Cut(truncatedValue, " ")
 	case "Time Format":
-		l.local = strings.EqualFold(value, "local")
+		l.localTime = strings.EqualFold(value, "local")
 	case "Fields":
 		l.setColumns(value)
 	default:
@@ -135,27 +147,30 @@ func (r *Reader) applyDirective(line []byte) bool {
 	return true
 }
 
+// setColumns applies the value of a #Fields directive, and derives the kind of log from the column names. It leaves
+// l.columns nil if the log must be left to the mapping packs.
 func (l *layout) setColumns(fields string) {
-	l.names = nil
-	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") { // Blue Coat has a pack
+	l.columns = nil
+	// Blue Coat's SGOS has a mapping pack of its own
+	if len(fields) > directiveMax || strings.HasPrefix(l.software, "SGOS") {
 		return
 	}
 	fields = strings.ToLower(fields)
-	l.commas = strings.Contains(fields, ",")
+	l.commaSeparated = strings.Contains(fields, ",")
 	names := strings.FieldsFunc(fields, func(c rune) bool { return c == ',' || c <= ' ' })
 	if len(names) == 0 || len(names) > columnsMax {
 		return
 	}
-	l.names = names
+	l.columns = names
 	l.kind = kindW3C
 	has := func(name string) bool { return slices.Contains(names, name) }
 	switch {
 	case has("src-ip") && has("tcpflags"):
-		// The firewall logs local time. A resumed file repeats only #Fields, so assume local time if no other directive
-		// was seen.
+		// These are the columns of Windows Firewall, which logs local time. When reading resumes in the middle of a
+		// file, only #Fields is repeated. So assume local time if no #Software directive was seen.
 		l.kind = kindFirewall
-		l.local = l.local || l.software == ""
-	case has("x-session"): // the FTP server of IIS
+		l.localTime = l.localTime || l.software == ""
+	case has("x-session"): // the FTP server of IIS, which keeps the generic kind
 	case has("cs-uri-stem") || has("cs-uri") || has("cs-method"):
 		if l.software == "" || strings.HasPrefix(l.software, "Microsoft") {
 			l.kind = kindIIS
@@ -166,39 +181,42 @@ func (l *layout) setColumns(fields string) {
 // matchLayout splits a line into r.values and reports whether they match the layout.
 func (r *Reader) matchLayout(l *layout, line []byte) bool {
 	separator := byte(' ')
-	if l.commas {
+	if l.commaSeparated {
 		separator = ','
-	} else if bytes.Count(line, []byte("\t")) == len(l.names)-1 {
+	} else if bytes.Count(line, []byte("\t")) == len(l.columns)-1 {
 		separator = '\t'
 	}
 	line = bytes.TrimRight(line, " \r\n")
-	r.values = splitColumns(r.values[:0], line, separator, false)
-	if len(r.values) != len(l.names) { // IIS quotes nothing: a client's quotes must not move columns
-		r.values = splitColumns(r.values[:0], line, separator, true)
+	const ignoreQuotes, honorQuotes = false, true
+	r.values = splitColumns(r.values[:0], line, separator, ignoreQuotes)
+	// Honour quotes only if the plain split gives a different number of columns. IIS quotes nothing, so quotes that a
+	// client put into a request must not change the column boundaries.
+	if len(r.values) != len(l.columns) {
+		r.values = splitColumns(r.values[:0], line, separator, honorQuotes)
 	}
-	if len(r.values) != len(l.names) {
+	if len(r.values) != len(l.columns) {
 		return false
 	}
-	for i, name := range l.names {
-		v := r.values[i]
+	for i, name := range l.columns {
+		value := r.values[i]
 		if name == "date" || name == "time" || name == "date-time" {
-			if !startsWithDigit(v) {
+			if !startsWithDigit(value) {
 				return false
 			}
-		} else if (name == "c-ip" || name == "s-ip") && string(v) != "-" && !parseAddress(v).IsValid() {
+		} else if (name == "c-ip" || name == "s-ip") && string(value) != "-" && !parseAddress(value).IsValid() {
 			return false
 		}
 	}
 	return true
 }
 
-// splitColumns appends the columns of line to values. If quotes is set, a column that begins with a quote may contain
-// the separator.
-func splitColumns(values [][]byte, line []byte, separator byte, quotes bool) [][]byte {
+// splitColumns appends the columns of line to values. If honorQuotes is set, a column that begins with a quote may
+// contain the separator.
+func splitColumns(values [][]byte, line []byte, separator byte, honorQuotes bool) [][]byte {
 	for len(values) <= columnsMax {
 		end := 0
 		for quoted := false; end < len(line) && (quoted || line[end] != separator); end++ {
-			if quotes && line[end] == '"' && line[0] == '"' {
+			if honorQuotes && line[end] == '"' && line[0] == '"' {
 				quoted = !quoted
 			}
 		}
@@ -229,10 +247,11 @@ func parseAddress(text []byte) netip.Addr {
 func (r *Reader) mapRow(l *layout, e *event.Event) {
 	e.Kind = l.kind
 	day, clock := l.day, ""
-	ftp := slices.Contains(l.names, "x-session")
-	for i, name := range l.names {
+	ftp := slices.Contains(l.columns, "x-session")
+	for i, name := range l.columns {
 		switch v := r.values[i]; {
 		case len(v) == 0 || string(v) == "-":
+			// The column has no value.
 		case name == "date":
 			day = string(v)
 		case name == "time":
@@ -240,14 +259,15 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 		case name == "date-time":
 			day, clock, _ = strings.Cut(string(v), "T")
 		case ftp && strings.HasPrefix(name, "cs-uri"), ftp && (name == "cs-method" || name == "sc-status"):
-			// see parseFTPCommand
+			// parseFTPCommand maps these columns below.
 		default:
 			l.mapColumn(e, name, v)
 		}
 	}
 	zone := time.UTC
-	if l.local {
+	if l.localTime {
 		zone = r.zone()
+		// The line names no time zone, so record the zone that is assumed for it.
 		r.assumedZone = r.zone()
 	} else {
 		r.assumedZone = nil
@@ -268,6 +288,8 @@ func (r *Reader) mapRow(l *layout, e *event.Event) {
 	}
 }
 
+// mapColumn adds one column's value to e. If several columns map to the same event field, the first one fills it, and
+// the others are stored as w3c.NAME.
 func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 	field, known := columnFields[name]
 	typ, _ := field.Type()
@@ -289,6 +311,7 @@ func (l *layout) mapColumn(e *event.Event, name string, v []byte) {
 	case name == "cs(cookie)": // a credential, so it is kept only in the original line
 	case strings.Contains(name, "forwarded-for") || strings.Contains(name, "x-real-ip") || name == "originalip":
 		var all []netip.Addr
+		// IIS writes a space as "+".
 		for item := range bytes.SplitSeq(v, []byte(",")) {
 			all = append(all, parseAddress(bytes.Trim(item, "+ ")))
 		}
@@ -315,7 +338,11 @@ const forwardedIP = "network.forwarded_ip"
 func (l *layout) addWebFields(e *event.Event) {
 	e.Str(event.EventCategory, "web")
 	if f := e.Find(event.HTTPResponseStatusCode); f != nil && f.Type() == event.TypeUint {
-		e.Str(event.EventOutcome, map[bool]string{true: "success", false: "failure"}[f.Number() < 400])
+		outcome := "failure"
+		if f.Number() < 400 {
+			outcome = "success"
+		}
+		e.Str(event.EventOutcome, outcome)
 	}
 	path := rawField(e, event.URLPath)
 	if url := rawField(e, event.URLOriginal); url == nil {

@@ -17,38 +17,42 @@ import (
 // container runtime encloses a line, and they can be nested, such as Fluent Bit's around Docker's.
 const wrappersMax = 4
 
-// dockerPartBytes is the size at which Docker cuts a line, less a character that did not fit.
+// dockerPartBytes is the minimum size of a part of a line that Docker has split. Docker cuts at 16 KiB, and the 4 bytes
+// allow for a UTF-8 character that did not fit.
 const dockerPartBytes = 16<<10 - 4
 
 // wrappers is the scratch state for unwrapping a line.
 type wrappers struct {
-	envelope     event.Event    // metadata from all wrappers removed so far
+	envelope     event.Event    // the envelope: metadata from all wrappers removed so far
 	envelopeZone *time.Location // zone assumed for the envelope's time; nil if it had its own
-	// the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields)
+	// wrapped means that the line came with metadata: in a wrapper, or as an event with fields (see Reader.Fields).
 	wrapped        bool
 	hasWrapperTime bool // a wrapper supplied a time
-	// the input received the outermost JSON document as an event, not as a line of text
+	// isSubmittedDocument means that the input received the outermost JSON document as an event, not as a line of text.
 	isSubmittedDocument bool
 	isWindowsEvent      bool // the line is a Windows event in JSON
 
-	parser  fastjson.Parser
-	object  event.Reader
-	layer   event.Event // the members of one document
-	rawLine []byte
-	inner   [wrappersMax][]byte
+	parser     fastjson.Parser
+	object     event.Reader
+	members    event.Event // the members of the JSON document that is being examined
+	rawLine    []byte
+	innerLines [wrappersMax][]byte
 }
 
-// postedDocument returns the JSON document from which the input built e, or nil. The input stores the line as
-// event.original, and the whole document as a second event.original, so that it can be parsed as if it came from a
-// file. envelopeStart is the index of the first field that the transport added after it.
+// postedDocument returns the JSON document from which a log input built e, or nil if there is none. Such an event has
+// two fields named event.original: the first holds the log line, and the second the whole document. The document is
+// kept so that it can be parsed as if it came from a file.
+//
+// The fields after the document hold metadata that the transport added. envelopeStart is the index of the first of
+// them.
 func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
-	fields, seen := e.Fields(), false
+	fields, seenOriginal := e.Fields(), false
 	for i := range fields {
 		if f := &fields[i]; f.Name() == event.EventOriginal && !f.InList() {
-			if text := e.Raw(f); seen && isJSON(text) {
+			if text := e.Raw(f); seenOriginal && isJSON(text) {
 				doc, envelopeStart = text, i+1
 			}
-			seen = true
+			seenOriginal = true
 		}
 	}
 	return doc, envelopeStart
@@ -56,11 +60,13 @@ func postedDocument(e *event.Event) (doc []byte, envelopeStart int) {
 
 func isJSON(line []byte) bool { return len(line) > 1 && line[0] == '{' }
 
-// unwrap removes a line's wrappers and parses the innermost line.
+// unwrap removes a line's wrappers and parses the innermost line into e. It returns Held if the line is only a part of
+// a longer one, whose remaining parts have not arrived.
 func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 	for depth := range wrappersMax {
-		inner, more, ok := r.unwrapCRI(line)
-		if !ok {
+		inner, more, unwrapped := r.unwrapCRI(line)
+		if !unwrapped {
+			// A line that is neither CRI nor valid JSON has no further wrapper, and is parsed as text below.
 			if !isJSON(line) {
 				break
 			}
@@ -68,16 +74,17 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 			if err != nil {
 				break
 			}
-			inner, more, ok = r.unwrapDocument(line, v, e)
-			if !ok {
+			inner, more, unwrapped = r.unwrapDocument(line, v, e)
+			if !unwrapped { // the JSON document is the log record itself
 				return r.parseRecord(line, e)
 			}
 		}
 		r.wrapped = true
 		r.isSubmittedDocument = false
-		r.inner[depth] = append(r.inner[depth][:0], inner...)
-		line, ok = r.join(r.inner[depth], more)
-		if !ok {
+		r.innerLines[depth] = append(r.innerLines[depth][:0], inner...)
+		var complete bool
+		line, complete = r.join(r.innerLines[depth], more)
+		if !complete {
 			return Held
 		}
 		line = r.decode(line)
@@ -92,22 +99,27 @@ func (r *Reader) unwrap(line []byte, e *event.Event) Result {
 // the text continues on the next line.
 func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	const maxTimeLen = len(time.RFC3339Nano) + 1
-	if len(line) < 29 || line[10] != 'T' || line[4] != '-' {
+	const prefixAfterTime = len(" stdout F")
+	const minLineLen = len("2026-11-12T02:00:01Z") + prefixAfterTime
+	// Reject most other lines quickly, by the punctuation of the date.
+	if len(line) < minLineLen || line[10] != 'T' || line[4] != '-' {
 		return nil, false, false
 	}
-	n := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
-	if n < 0 || len(line) < n+9 {
+	timeLen := bytes.IndexByte(line[:min(len(line), maxTimeLen)], ' ')
+	if timeLen < 0 || len(line) < timeLen+prefixAfterTime {
 		return nil, false, false
 	}
 	// After the time come a six-letter stream name and a one-letter tag.
-	name := line[n+1 : n+7]
-	tag := line[n+8]
-	text = line[n+9:]
-	if string(name) != "stdout" && string(name) != "stderr" || line[n+7] != ' ' || tag != 'F' && tag != 'P' ||
-		len(text) > 0 && text[0] != ' ' {
+	streamName := line[timeLen+1 : timeLen+7]
+	tag := line[timeLen+8]
+	text = line[timeLen+prefixAfterTime:]
+	validStream := string(streamName) == "stdout" || string(streamName) == "stderr"
+	validTag := tag == 'F' || tag == 'P'
+	spacesAroundTag := line[timeLen+7] == ' ' && (len(text) == 0 || text[0] == ' ')
+	if !validStream || !validTag || !spacesAroundTag {
 		return nil, false, false
 	}
-	at, _, size := logs.ReadTime(line[:n], r.now, time.UTC)
+	at, _, size := logs.ReadTime(line[:timeLen], r.now, time.UTC)
 	if size == 0 {
 		return nil, false, false
 	}
@@ -115,35 +127,40 @@ func (r *Reader) unwrapCRI(line []byte) (text []byte, more, ok bool) {
 	r.envelopeZone = nil
 	r.hasWrapperTime = true
 	removeField(&r.envelope, "stream")
-	r.envelope.Bytes(r.envelope.Name("stream"), name)
+	r.envelope.Bytes(r.envelope.Name("stream"), streamName)
 	return text[min(1, len(text)):], tag == 'P', true
 }
 
 // unwrapDocument unwraps a JSON object if it is a wrapper: it adds the members to the envelope and returns the inner
-// line. For any other object, it leaves the members in r.layer. e is scratch space.
+// line. more reports whether that line continues in the next wrapper. Any other object is a record, which is a log
+// entry in its own right. For a record, ok is false and the members are left in r.members. e is scratch space.
 func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (line []byte, more, ok bool) {
-	layer := &r.layer
-	layer.Reset("", time.Time{})
+	members := &r.members
+	members.Reset("", time.Time{})
 	r.isWindowsEvent = windows.IsObject(v)
 	if r.isWindowsEvent {
+		// A Windows event is a record, not a wrapper. If Winlogbeat sent it, keep all its members. Otherwise keep only
+		// its time.
 		if v.Exists("winlog") {
 			r.loadMembers(doc)
 		} else if at, err := time.Parse(time.RFC3339Nano, string(v.GetStringBytes("@timestamp"))); err == nil {
-			layer.Time = at.UnixNano()
+			members.Time = at.UnixNano()
 		}
 		return nil, false, false
 	}
+	// An entry of the systemd journal wraps its MESSAGE.
 	if v.Exists("MESSAGE") && hasAny(v, journalMarkers) {
-		logs.JournalEntry(layer, v)
-		line = rawField(layer, event.EventOriginal)
+		logs.JournalEntry(members, v)
+		line = rawField(members, event.EventOriginal)
 		if line != nil {
 			r.mergeIntoEnvelope(v)
 			return line, false, true
 		}
-		layer.Reset("", time.Time{})
+		members.Reset("", time.Time{})
 	}
 	r.loadMembers(doc)
-	name, line := logs.LineOf(layer)
+	// LineOf finds the member that holds the log line, such as "message" or "log".
+	name, line := logs.LineOf(members)
 	if line == nil {
 		return nil, false, false
 	}
@@ -154,49 +171,51 @@ func (r *Reader) unwrapDocument(doc []byte, v *fastjson.Value, e *event.Event) (
 	if !r.isWrapper(doc, v, line, e) {
 		return nil, false, false
 	}
-	removeField(layer, name)
-	if bytes.Equal(rawField(layer, event.Message), line) { // Logstash sends it twice
-		layer.Remove(event.Message)
+	removeField(members, name)
+	if bytes.Equal(rawField(members, event.Message), line) { // Logstash sends it twice
+		members.Remove(event.Message)
 	}
-	normalizeEnvelope(layer)
+	normalizeEnvelope(members)
 	r.mergeIntoEnvelope(v)
 	// Docker marks a partial line by a full-sized part without a newline, and Fluent Bit and Fluentd by the tag P.
-	more = name == "log" && v.Exists("stream") && len(line) >= dockerPartBytes && line[len(line)-1] != '\n' ||
-		string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
+	isDocker := name == "log" && v.Exists("stream")
+	isDockerPart := isDocker && len(line) >= dockerPartBytes && line[len(line)-1] != '\n'
+	more = isDockerPart || string(v.GetStringBytes("logtag")) == "P" || string(v.GetStringBytes("_p")) == "P"
 	return line, more, true
 }
 
-// loadMembers loads a document's members into r.layer, dropping the fields that only a node may set.
+// loadMembers loads a document's members into r.members, dropping the fields that only a node may set.
 func (r *Reader) loadMembers(doc []byte) {
-	layer := &r.layer
-	if r.object.Object(layer, doc) != nil {
+	members := &r.members
+	if r.object.Object(members, doc) != nil {
 		return // not expected: doc has already been parsed
 	}
-	layer.RemoveReservedFields()
+	members.RemoveReservedFields()
 	// Object stores the members event.dataset and event.severity outside the fields, so add them back as fields.
-	layer.Str(event.EventProvider, layer.Kind)
-	if layer.Severity != event.SeverityNone {
-		layer.Str(event.EventSeverityName, strconv.Itoa(int(layer.Severity)))
+	members.Str(event.EventProvider, members.Kind)
+	if members.Severity != event.SeverityNone {
+		members.Str(event.EventSeverityName, strconv.Itoa(int(members.Severity)))
 	}
 }
 
-// mergeIntoEnvelope adds r.layer to the envelope. An inner wrapper is closer to the event, so its fields override those
-// of outer ones.
+// mergeIntoEnvelope adds r.members to the envelope. An inner wrapper is closer to the event, so its fields override
+// those of outer ones.
 func (r *Reader) mergeIntoEnvelope(v *fastjson.Value) {
-	layer := &r.layer
+	members := &r.members
 	var zone *time.Location
-	if layer.Time == 0 {
-		layer.Time, zone = r.documentTime(v)
+	if members.Time == 0 {
+		members.Time, zone = r.documentTime(v)
 	}
-	if layer.Time != 0 {
-		r.envelope.Time = layer.Time
+	if members.Time != 0 {
+		r.envelope.Time = members.Time
 		r.envelopeZone = zone
 		r.hasWrapperTime = true
 	}
-	if r.from.Kind == kindAgent { // an agent may not claim another host's name
-		layer.Remove(event.HostName)
+	if r.sender.Kind == kindAgent { // an agent may not claim another host's name
+		members.Remove(event.HostName)
 	}
-	overlay(&r.envelope, layer, 0, event.EventOriginal)
+	// Copy all fields, from index 0, except event.original.
+	overlay(&r.envelope, members, 0, event.EventOriginal)
 }
 
 // documentTime returns a document's time, and the zone assumed for it, if any.
@@ -223,35 +242,41 @@ func (r *Reader) documentTime(v *fastjson.Value) (int64, *time.Location) {
 // isWrapper reports whether v is a shipper's wrapper rather than a record of an application or device, which may also
 // have a "message" member.
 func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.Event) bool {
+	// It is a wrapper if it has a shipper's typical members, or if the inner line is itself JSON or a W3C directive.
 	if hasAny(v, shipperMarkers) || v.Exists("agent", "type") || v.Exists("log", "file") || isJSON(line) ||
 		line[0] == '#' {
 		return true
 	}
 	h := &r.header
 	h.Read(line, r.now, r.zone())
-	if h.Priority >= 0 || !h.Time.IsZero() && h.Host != nil && h.Program != nil {
+	hasFullHeader := !h.Time.IsZero() && h.Host != nil && h.Program != nil
+	if h.Priority >= 0 || hasFullHeader { // the inner line is syslog
 		return true
 	}
-	// If a mapping pack recognizes the whole document, it is a record. If one recognizes the inner line, it is a
-	// wrapper.
-	r.applyPacksToDocument(doc, r.from.Pack, e)
+	// A mapping pack is a set of parsing rules for a log format. A pack is either specific to a product, or generic and
+	// only guesses. If a product-specific pack for structured logs (JSON or Windows events) recognizes the whole
+	// document, the document is a record.
+	r.applyPacksToDocument(doc, r.sender.Pack, e)
 	if r.packs.MatchedSpecificPack() && r.packs.Structured() {
 		return false
 	}
 	if isOnlyEnvelope(v) {
 		return true
 	}
+	// Now try the packs on the inner line. Its header must be read again, because applyPacksToDocument replaced it.
 	r.resetEvent(e, nil)
 	h.Read(line, r.now, r.zone())
+	// If only the document names the program, prefix the line with that name, as syslog would.
 	if h.Program == nil && hasAny(v, programNames) {
 		line = append(append(programOf(v), ": "...), line...)
 		h.Read(line, r.now, r.zone())
 	}
-	r.applyPacks(line, r.from.Pack, e)
-	// MatchedSpecificPack means that a product-specific pack matched, rather than one that guesses.
+	r.applyPacks(line, r.sender.Pack, e)
+	// If a product-specific pack recognizes the inner line, the document is a wrapper.
 	if r.packs.MatchedSpecificPack() {
 		return true
 	}
+	// If nothing else decides, a document that was submitted as an event is a wrapper, unless it looks like a record.
 	return r.isSubmittedDocument && !r.hasRecordFields(v, e)
 }
 
@@ -259,7 +284,7 @@ func (r *Reader) isWrapper(doc []byte, v *fastjson.Value, line []byte, e *event.
 func (r *Reader) hasRecordFields(v *fastjson.Value, e *event.Event) bool {
 	var a fastjson.Arena
 	rest := a.NewObject()
-	name, _ := logs.LineOf(&r.layer)
+	name, _ := logs.LineOf(&r.members)
 	v.GetObject().Visit(func(key []byte, member *fastjson.Value) {
 		if string(key) != name {
 			rest.Set(string(key), member)
@@ -277,37 +302,39 @@ func (r *Reader) applyPacksToDocument(doc []byte, preferredPack string, e *event
 	return r.applyPacks(doc, preferredPack, e)
 }
 
-// parseRecord parses a document that is not a wrapper. Its members are in r.layer.
+// parseRecord parses a document that is not a wrapper. Its members are in r.members.
 func (r *Reader) parseRecord(doc []byte, e *event.Event) Result {
-	preferredPack, layer := r.from.Pack, &r.layer
+	preferredPack, members := r.sender.Pack, &r.members
 	if r.isWindowsEvent && preferredPack == "" {
 		preferredPack = "windows"
 	}
 	result := r.applyPacksToDocument(doc, preferredPack, e)
-	// these are not stored as fields
+	// An event holds these values outside its fields, so remove any fields of these names.
 	for _, name := range []string{"@timestamp", "event.dataset", "event.sequence", "event.severity", "event.ingested"} {
 		removeField(e, name)
 	}
-	if e.Time == 0 && layer.Time == 0 {
+	if e.Time == 0 && members.Time == 0 {
 		if v, err := r.parser.ParseBytes(doc); err == nil {
 			e.Time, r.assumedZone = r.documentTime(v)
 		}
 	}
 	// The document's own @timestamp wins, unless a product-specific mapping pack found a time with an explicit zone.
-	if layer.Time != 0 && (e.Time == 0 || r.assumedZone != nil || !r.packs.MatchedSpecificPack()) {
-		e.Time = layer.Time
+	packTimeIsReliable := e.Time != 0 && r.assumedZone == nil && r.packs.MatchedSpecificPack()
+	if members.Time != 0 && !packTimeIsReliable {
+		e.Time = members.Time
 		r.assumedZone = nil
 	}
 	if r.isWindowsEvent { // copy the fields that Winlogbeat adds to the event
-		fields := layer.Fields()
-		for i := 0; i < len(fields); i = layer.End(i) {
-			if name := layer.NameOf(&fields[i]); findField(e, name) == nil &&
+		fields := members.Fields()
+		for i := 0; i < len(fields); i = members.End(i) {
+			if name := members.NameOf(&fields[i]); findField(e, name) == nil &&
 				!strings.HasPrefix(name, "winlog.event_data.") {
-				copyField(e, e.Name(name), layer, i)
+				copyField(e, e.Name(name), members, i)
 			}
 		}
 	} else if !r.packs.MatchedSpecificPack() {
-		overlay(e, layer, 0, event.EventOriginal)
+		// No pack knows the product, so keep all of the document's members as fields, except event.original.
+		overlay(e, members, 0, event.EventOriginal)
 	}
 	r.addEnvelope(e)
 	return result

@@ -30,22 +30,22 @@ const (
 // Frames splits a stream into lines. It detects which of the two syslog framings is in use from the first bytes, and
 // again after an error.
 type Frames struct {
-	Framing Framing
-	r       *bufio.Reader
-	syslog  bool   // a NUL may end a message too
-	buf     []byte // a line that does not fit the reader's buffer
+	Framing        Framing
+	r              *bufio.Reader
+	nulEndsMessage bool   // a NUL may end a message too, as in syslog
+	buf            []byte // a line that does not fit the reader's buffer
 }
 
-// NewFrames reads from r.
+// NewFrames returns a Frames that reads from r. Syslog inputs pass Unknown, which also allows a NUL to end a message.
 func NewFrames(r io.Reader, framing Framing) *Frames {
-	return &Frames{Framing: framing, syslog: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
+	return &Frames{Framing: framing, nulEndsMessage: framing == Unknown, r: bufio.NewReaderSize(r, 64<<10)}
 }
 
 // Buffered returns the number of buffered bytes. If it is 0, Next may block.
 func (f *Frames) Buffered() int { return f.r.Buffered() }
 
-// Next returns the next line without its terminator. The line is valid until the next call, and cut reports whether it
-// was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
+// Next returns the next line without its terminator, and skips empty lines. The line is valid until the next call, and
+// cut reports whether it was truncated. With ErrFrame, line holds the skipped bytes and reading can continue.
 func (f *Frames) Next() (line []byte, cut bool, err error) {
 	for {
 		if f.Framing == Unknown {
@@ -78,38 +78,38 @@ func (f *Frames) detectFraming() (Framing, error) {
 			}
 			return Unknown, err
 		}
-		switch c := b[n-1]; {
-		// This may still be a length prefix, so look at the next byte.
-		case c >= '0' && c <= '9' && n <= maxLengthDigits:
-		case c == ' ' && n > 1:
+		c := b[n-1]
+		if c >= '0' && c <= '9' && n <= maxLengthDigits {
+			continue // this may still be a length prefix, so look at the next byte
+		}
+		if c == ' ' && n > 1 {
 			b, err = f.r.Peek(n + 1)
 			if err == nil && b[n] == '<' {
 				return Counted, nil
 			}
-			return Lines, nil
-		default:
-			return Lines, nil
 		}
+		return Lines, nil
 	}
 }
 
+// readCounted reads a frame that consists of a decimal length, a space, and that many bytes. If the length is invalid,
+// it returns the rest of the line with ErrFrame, and the framing is detected anew.
 func (f *Frames) readCounted() (line []byte, cut bool, err error) {
-	size, n := 0, 0
-	for ; ; n++ {
+	size, digits := 0, 0
+	for {
 		c, err := f.r.ReadByte()
 		if err != nil {
 			return nil, false, err
 		}
-		if c == ' ' && n > 0 {
+		if c == ' ' && digits > 0 {
 			break
 		}
-		if n == 0 && (c == '\n' || c == '\r' || c == 0) { // some end a counted frame with a line feed as well
-			n--
+		if digits == 0 && (c == '\n' || c == '\r' || c == 0) { // skip a line end that follows the previous frame
 			continue
 		}
-		if c < '0' || c > '9' || n == maxLengthDigits {
+		if c < '0' || c > '9' || digits == maxLengthDigits {
 			f.Framing = Unknown
-			_ = f.r.UnreadByte() // nothing was read since
+			_ = f.r.UnreadByte() // cannot fail directly after ReadByte
 			line, _, err = f.readLine()
 			if err == nil {
 				err = ErrFrame
@@ -117,6 +117,7 @@ func (f *Frames) readCounted() (line []byte, cut bool, err error) {
 			return line, false, err
 		}
 		size = size*10 + int(c-'0')
+		digits++
 	}
 	keep := min(size, FrameMax)
 	if cap(f.buf) < keep {
@@ -151,12 +152,14 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 	if err == nil {
 		return trimEnd(line), false, nil
 	}
+	// The line is longer than the reader's buffer, or the read failed. Collect up to FrameMax bytes of it in f.buf.
 	f.buf = f.buf[:0]
 	for {
-		remaining := FrameMax - len(f.buf)
-		if len(line) > remaining {
-			cut = cut || len(trimEnd(line)) > remaining
-			line = line[:remaining]
+		spaceLeft := FrameMax - len(f.buf)
+		if len(line) > spaceLeft {
+			// The line does not count as truncated if only its terminator is lost.
+			cut = cut || len(trimEnd(line)) > spaceLeft
+			line = line[:spaceLeft]
 		}
 		f.buf = append(f.buf, line...)
 		if !errors.Is(err, bufio.ErrBufferFull) {
@@ -172,21 +175,25 @@ func (f *Frames) readLine() (line []byte, cut bool, err error) {
 
 // readSlice is like bufio.Reader.ReadSlice, but in syslog a message may end with a line feed or a NUL.
 func (f *Frames) readSlice() ([]byte, error) {
-	if !f.syslog {
+	if !f.nulEndsMessage {
 		return f.r.ReadSlice('\n')
 	}
-	for searched := 0; ; {
-		_, err := f.r.Peek(searched + 1)
+	searched := 0 // buffered bytes that are known to hold no terminator
+	for {
+		_, err := f.r.Peek(searched + 1) // waits for at least one more byte
 		b, _ := f.r.Peek(f.r.Buffered())
 		end := messageEnd(b, searched)
 		// Without a terminator, return the buffered bytes with the read error, or else wait for more.
-		if end == 0 && err != nil {
+		switch {
+		case end > 0:
+			err = nil
+		case err != nil:
 			end = len(b)
-		} else if err = nil; end == 0 {
+		default:
 			searched = len(b)
 			continue
 		}
-		_, _ = f.r.Discard(end) // they are buffered
+		_, _ = f.r.Discard(end) // cannot fail, because these bytes are buffered
 		return b[:end], err
 	}
 }
@@ -195,11 +202,14 @@ func (f *Frames) readSlice() ([]byte, error) {
 // search starts at from. Python's SysLogHandler and others end each message with a NUL (RFC 6587, 3.4.2), and may have
 // line feeds inside it. A NUL in the middle of text does not end a message.
 func messageEnd(b []byte, from int) int {
+	// end is the result if no NUL ends the message, and limit bounds the search for a NUL.
 	end, limit := 0, len(b)
-	if feed := bytes.IndexByte(b[from:], '\n'); feed >= 0 {
-		end = from + feed + 1
+	if lineFeed := bytes.IndexByte(b[from:], '\n'); lineFeed >= 0 {
+		end = from + lineFeed + 1
 		limit = end
-		// the next line may continue this message, as in a stack trace
+		// A syslog message begins with a priority, such as <13>. If this message has one and the next line does not,
+		// that line may continue the message, as in a stack trace. Extend the search for a NUL up to the next line that
+		// has a priority.
 		if b[0] == '<' && end < len(b) && b[end] != '<' {
 			limit = len(b)
 			if next := bytes.Index(b[end:], []byte("\n<")); next >= 0 {
@@ -207,14 +217,18 @@ func messageEnd(b []byte, from int) int {
 			}
 		}
 	}
-	for at := from; ; {
+	at := from
+	for {
 		nul := bytes.IndexByte(b[at:limit], 0)
 		if nul < 0 {
 			return end
 		}
 		at += nul + 1
 		// A NUL ends the message only at the end of b, or before the next priority, such as <13>.
-		if at == len(b) || b[at] == '<' && (at+1 == len(b) || b[at+1] >= '0' && b[at+1] <= '9') {
+		if at == len(b) {
+			return at
+		}
+		if b[at] == '<' && (at+1 == len(b) || isASCIIDigit(b[at+1])) {
 			return at
 		}
 	}

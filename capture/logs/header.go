@@ -19,19 +19,21 @@ type Header struct {
 	Line     []byte // the line without priority
 	Body     []byte // Line without date and host
 	Message  []byte // the body without the program
-	Level    []byte // the word for its level, in an application's line that has a time and no host
-	Inline   bool   // the time is in brackets, after a level or before a separator, and remains part of Body
-	Doubtful bool   // the first word of Body could be a host, but nothing shows that the line is syslog: see TakeHost
+	Level    []byte // the level, such as ERROR, in an application's line that has a time and no host
+	Inline   bool   // the time is part of an application's text (in brackets, for example), and stays in Body
+	// Doubtful is set if the first word of Body could be a host, but nothing shows that the line is syslog. The word
+	// then stays in Body. A caller that knows that a device wrote the line can move it to Host with TakeHost.
+	Doubtful bool
 }
 
 const (
-	priorityDigits = 5
-	programMax     = 48
-	hostMax        = 255
+	maxPriorityDigits = 5
+	maxProgramBytes   = 48
+	maxHostBytes      = 255
 )
 
-// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. now supplies the year and zone the
-// time zone if the line lacks them.
+// Read parses the header of a line: RFC 5424, RFC 3164, a vendor's variant, or none. If the line gives no year, it is
+// taken from now. If the line gives no time zone, zone is used.
 func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	*h = Header{Priority: -1}
 	rest := h.parsePriority(line)
@@ -41,9 +43,10 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 	rest = bytes.TrimLeft(rest, " ")
 	dateEnd := h.parseDate(rest, now, zone)
-	if dateEnd < 0 { // a counter, and perhaps the host, before the date: Cisco, Ruijie
+	if dateEnd < 0 { // Cisco and Ruijie put a counter, and perhaps the host, before the date
+		// Skip up to two words that end in ": ", and look for the date after each.
 		for at, tries := 0, 0; tries < 2 && dateEnd < 0; tries++ {
-			n := bytes.Index(rest[at:min(len(rest), at+hostMax)], []byte(": "))
+			n := bytes.Index(rest[at:min(len(rest), at+maxHostBytes)], []byte(": "))
 			if n <= 0 || bytes.IndexByte(rest[at:at+n], ' ') >= 0 {
 				break
 			}
@@ -51,6 +54,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 			at += n + 2
 			dateEnd = h.parseDate(rest[at:], now, zone)
 			if dateEnd >= 0 {
+				// The word before the date is the host, unless it is the counter.
 				if !allDigits(word) {
 					h.Host = word
 				}
@@ -59,6 +63,9 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 		}
 	}
 	if dateEnd < 0 {
+		// The line has no syslog date. It may still be an application's line. parseInlineTime finds a time at its very
+		// beginning, such as one in brackets. parsePrefixedTime finds a time after a prefix, such as "WARN [main] ".
+		// Both set h.Inline if they succeed.
 		h.parseInlineTime(rest, now, zone)
 		if !h.Inline && h.Priority < 0 {
 			h.parsePrefixedTime(rest, now, zone)
@@ -70,6 +77,7 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	date := rest[:dateEnd]
 	rest = skipVerbosePriority(bytes.TrimLeft(rest[dateEnd:], " "))
 	if h.Host == nil {
+		// In syslog, the word after the date is the host. In an application's line, it is part of the text.
 		rest = h.parseHostIfSyslog(date, rest)
 	}
 	h.Body = rest
@@ -84,7 +92,8 @@ func (h *Header) Read(line []byte, now time.Time, zone *time.Location) {
 	}
 }
 
-// parsePriority parses a priority such as <13> and returns the rest of b.
+// parsePriority parses a priority such as <13> and returns the rest of b. A negative priority is skipped, but counts as
+// absent.
 func (h *Header) parsePriority(b []byte) []byte {
 	if len(b) < 3 || b[0] != '<' {
 		return b
@@ -95,7 +104,7 @@ func (h *Header) parsePriority(b []byte) []byte {
 		i++
 	}
 	from := i
-	for i < len(b) && i-from < priorityDigits && b[i] >= '0' && b[i] <= '9' {
+	for i < len(b) && i-from < maxPriorityDigits && b[i] >= '0' && b[i] <= '9' {
 		n = n*10 + int(b[i]-'0')
 		i++
 	}
@@ -113,6 +122,7 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 	if len(b) < 2 || b[0] != '1' || b[1] != ' ' {
 		return false
 	}
+	// The five words after the version are the time, the host, the program, the PID and the message ID.
 	var words [5][]byte
 	rest := b[2:]
 	for i := range words {
@@ -127,10 +137,13 @@ func (h *Header) parseRFC5424(b []byte, now time.Time, zone *time.Location) bool
 	if n < 0 {
 		return false
 	}
-	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // some senders put a word here; the rest is still valid
-	h.Host, h.Program, h.PID, h.MsgID = nilIfDash(words[1]), nilIfDash(words[2]), nilIfDash(words[3]),
-		nilIfDash(words[4])
+	h.Time, h.Zoned, _ = ReadTime(words[0], now, zone) // ignore an invalid time: some senders put a word here
+	h.Host = nilIfDash(words[1])
+	h.Program = nilIfDash(words[2])
+	h.PID = nilIfDash(words[3])
+	h.MsgID = nilIfDash(words[4])
 	h.Data = nilIfDash(rest[:n])
+	// The message may begin with a UTF-8 byte order mark.
 	rest = bytes.TrimPrefix(bytes.TrimPrefix(rest[n:], []byte(" ")), []byte("\xef\xbb\xbf"))
 	h.Body = rest
 	h.Message = rest
@@ -144,7 +157,8 @@ func nilIfDash(b []byte) []byte {
 	return b
 }
 
-// structuredDataLen returns the length of structured data at the beginning of b, -1 when there is none.
+// structuredDataLen returns the length of the RFC 5424 structured data at the beginning of b, or -1 if there is none.
+// Structured data is either "-" or a run of elements in brackets. It must be followed by a space or the end of b.
 func structuredDataLen(b []byte) int {
 	if len(b) > 0 && b[0] == '-' && (len(b) == 1 || b[1] == ' ') {
 		return 1
@@ -152,6 +166,8 @@ func structuredDataLen(b []byte) int {
 	i := 0
 	for i < len(b) && b[i] == '[' {
 		quoted := false
+		// Advance from the opening bracket to just after the closing one. Within quotes, a bracket is ordinary text,
+		// and a backslash escapes the next byte.
 		for i++; ; i++ {
 			if i >= len(b) {
 				return -1
@@ -166,17 +182,23 @@ func structuredDataLen(b []byte) int {
 			}
 		}
 	}
-	if i == 0 || i < len(b) && b[i] != ' ' {
+	if i == 0 || (i < len(b) && b[i] != ' ') {
 		return -1
 	}
 	return i
 }
 
-// parseDate parses a date, optionally preceded by a Cisco or H3C marker. It returns the offset of its end, or -1 if
-// there is none.
+// parseDate parses a date, optionally preceded by one of the markers '*', '.' and '%' that Cisco and H3C devices write.
+// It returns the offset of the date's end, or -1 if there is no date.
 func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 	at := 0
-	for at < len(b) && at < 2 && (b[at] == '*' || b[at] == '.' || b[at] == '%' || at > 0 && b[at] == ' ') {
+	const maxMarkerBytes = 2
+	for at < len(b) && at < maxMarkerBytes {
+		isMarker := b[at] == '*' || b[at] == '.' || b[at] == '%'
+		isSpaceAfterMarker := at > 0 && b[at] == ' '
+		if !isMarker && !isSpaceAfterMarker {
+			break
+		}
 		at++
 	}
 	t, zoned, n := ReadTime(b[at:], now, zone)
@@ -198,7 +220,7 @@ func (h *Header) parseDate(b []byte, now time.Time, zone *time.Location) int {
 // parseHost takes the next word as the host if it can be one, and returns the rest of b.
 func (h *Header) parseHost(b []byte) []byte {
 	n := bytes.IndexByte(b, ' ')
-	if n <= 0 || n > hostMax {
+	if n <= 0 || n > maxHostBytes {
 		return b
 	}
 	word := b[:n]
@@ -209,8 +231,14 @@ func (h *Header) parseHost(b []byte) []byte {
 		}
 		return b
 	}
-	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") || word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") ||
-		h.Priority < 0 && allDigits(word) { // in a file, a number after the date is a thread ID or milliseconds
+	// A host name has no punctuation of running text, whether ASCII or Chinese.
+	if bytes.ContainsAny(word, "=[]{}%|;\"'<>,\t") {
+		return b
+	}
+	if word[0] >= utf8.RuneSelf && bytes.ContainsAny(word, "【：，。") {
+		return b
+	}
+	if h.Priority < 0 && allDigits(word) { // without a priority (as in a file), it is a thread ID or milliseconds
 		return b
 	}
 	h.Host = word
@@ -222,7 +250,8 @@ func skipVerbosePriority(b []byte) []byte {
 	if len(b) == 0 || b[0] != '<' {
 		return b
 	}
-	end := bytes.Index(b[:min(len(b), 20)], []byte("> "))
+	const maxVerbosePriorityBytes = 20
+	end := bytes.Index(b[:min(len(b), maxVerbosePriorityBytes)], []byte("> "))
 	if end < 0 || bytes.IndexByte(b[:end], '.') < 0 {
 		return b
 	}
@@ -232,7 +261,7 @@ func skipVerbosePriority(b []byte) []byte {
 // parseProgram parses "name[123]: " or "name: " and returns the rest of b, or all of b if there is no such tag.
 func (h *Header) parseProgram(b []byte) []byte {
 	i := 0
-	for i < len(b) && i < programMax && isNameByte(b[i]) {
+	for i < len(b) && i < maxProgramBytes && isNameByte(b[i]) {
 		i++
 	}
 	if i == 0 || i == len(b) {
@@ -241,12 +270,15 @@ func (h *Header) parseProgram(b []byte) []byte {
 	name := b[:i]
 	if b[i] == '[' {
 		end := i + 1
-		for end < len(b) && end-i < 12 && b[end] >= '0' && b[end] <= '9' {
+		const maxPIDDigits = 11
+		for end < len(b) && end-i <= maxPIDDigits && isASCIIDigit(b[end]) {
 			end++
 		}
 		pid := b[i+1 : end]
-		if end < len(b) && b[end] == ':' { // Unbound's thread
-			for end++; end < len(b) && b[end] >= '0' && b[end] <= '9'; end++ {
+		if end < len(b) && b[end] == ':' { // Unbound writes name[pid:thread]; skip the thread
+			end++
+			for end < len(b) && isASCIIDigit(b[end]) {
+				end++
 			}
 		}
 		if end == len(b) || b[end] != ']' || len(pid) == 0 {
@@ -260,10 +292,12 @@ func (h *Header) parseProgram(b []byte) []byte {
 		}
 		return bytes.TrimPrefix(rest, []byte(" "))
 	}
-	if b[i] != ':' || i+1 < len(b) && b[i+1] != ' ' {
+	endsInColon := b[i] == ':' && (i+1 == len(b) || b[i+1] == ' ')
+	if !endsInColon {
 		return b
 	}
 	switch string(name) {
+	// These name the format of the message, not a program.
 	case "CEF", "LEEF":
 		return b
 	}

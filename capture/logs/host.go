@@ -5,18 +5,20 @@ import (
 	"time"
 )
 
-// parseInlineTime parses a time that begins an application's line and is in brackets or quotes, or followed by a
-// separator. The time remains part of the message.
+// parseInlineTime parses a time at the start of an application's line. The time must be in brackets or quotes, or be
+// followed by a separator. It remains part of the message.
 func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	s := timeScanner{b: b}
-	opened := s.skipWord("[", "(", `"`, "【") >= 0
+	// skipWord consumes the first of its arguments that matches, and returns -1 if none does.
+	bracketed := s.skipWord("[", "(", `"`, "【") >= 0
 	from := s.at
 	t, zoned, n := ReadTime(b[from:], now, zone)
-	if n == 0 || allDigits(b[s.at:s.at+n]) && !opened { // a bare number before a comma is more often an id
+	// a number without brackets is more often an ID than a time
+	if n == 0 || (allDigits(b[s.at:s.at+n]) && !bracketed) {
 		return
 	}
 	s.at += n
-	if opened {
+	if bracketed {
 		if s.skipWord(" Asia/Shanghai", " Asia/Chongqing", " PRC") >= 0 {
 			t, _, _ = ReadTime(b[from:], now, China())
 			zoned = true
@@ -24,8 +26,15 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 		if s.skipWord("]", ")", `"`, "】") < 0 {
 			return
 		}
-	} else if s.skipWord(",", "\t", "，", "[", "【", "：") < 0 && (h.Priority >= 0 || !s.skipAny("|;")) {
-		return
+	} else {
+		hasSeparator := s.skipWord(",", "\t", "，", "[", "【", "：") >= 0
+		// Priority is -1 for a line without a syslog priority; only there do "|" and ";" count as separators
+		if !hasSeparator && h.Priority < 0 {
+			hasSeparator = s.skipAny("|;")
+		}
+		if !hasSeparator {
+			return
+		}
 	}
 	h.Time = t
 	h.Zoned = zoned
@@ -33,8 +42,8 @@ func (h *Header) parseInlineTime(b []byte, now time.Time, zone *time.Location) {
 	h.Level = levelIn(b[s.at:])
 }
 
-// TakeHost takes the first word of a Doubtful header for its host. It is for callers who know that a device wrote the
-// line.
+// TakeHost treats the first word of the body as the host, if the header is Doubtful. Doubtful means that the word could
+// be a host, but nothing shows that the line is syslog. TakeHost is for callers who know that a device wrote the line.
 func (h *Header) TakeHost() {
 	if !h.Doubtful {
 		return
@@ -47,54 +56,77 @@ func (h *Header) TakeHost() {
 	h.Message = h.parseProgram(h.Body)
 }
 
-// parseHostIfSyslog parses the host from the text after a date, unless the line comes from an application, where a
-// level, a thread or a sentence follows the date.
+// parseHostIfSyslog decides whether the first word of b, the text after a date, is a syslog host. If it is, the
+// function sets h.Host and returns the text after the word. Otherwise it returns b: the line comes from an application,
+// and the word is a level, a thread or the start of a sentence. If the evidence is inconclusive, the function also
+// returns b, and sets h.Doubtful.
 func (h *Header) parseHostIfSyslog(date, b []byte) []byte {
-	// older syslogds forward without a host
+	// Older syslog daemons forward this notice without a host.
 	if bytes.HasPrefix(bytes.TrimPrefix(b, []byte("--- ")), []byte("last message repeated ")) {
 		return b
 	}
 	rest := h.parseHost(b)
 	word := h.Host
-	if word == nil || len(rest) > 0 && rest[0] == '%' {
+	ciscoTagFollows := len(rest) > 0 && rest[0] == '%'
+	if word == nil || ciscoTagFollows {
 		return rest
 	}
-	isClassic, hasOffset := classifySyslogDate(date)
-	var next Header
-	next.parseProgram(rest)
-	hasProgramTag := next.Program != nil && !isLevel(next.Program)
+	isClassicDate, hasOffset := classifySyslogDate(date)
+	// Check whether a program tag, such as "sshd[123]:", follows the word.
+	var programHeader Header
+	programHeader.parseProgram(rest)
+	hasProgramTag := programHeader.Program != nil && !isLevel(programHeader.Program)
+	afterWord := b[len(word):]
+	hasPriority := h.Priority >= 0
+	isHost := false
 	switch {
-	// The cases that return accept word as the host. All others give it back to the message below.
-	case (isClassic || hasOffset) && hasProgramTag && next.PID != nil && word[0] >= 'a':
-		return rest
+	case (isClassicDate || hasOffset) && hasProgramTag && programHeader.PID != nil && word[0] >= 'a':
+		// A syslog date together with a program tag that has a process ID is conclusive, unless the word begins with
+		// a capital or a digit.
+		isHost = true
 	case isLevel(word) || isProgramInternalName(word):
-	// A classic syslog date, or a priority with a date that has no comma before its fraction, marks a syslog line.
-	case isClassic ||
-		h.Priority >= 0 && !bytes.Contains(date[len(date)/2:], []byte(",")) &&
-			!bytes.HasPrefix(b[len(word):], []byte("   ")):
-		return rest
-	case bytes.HasPrefix(b[len(word):], []byte("  ")): // a column, as in SQL Server's log
+		// The word is certainly not a host.
+	case isClassicDate:
+		isHost = true
+	case hasPriority && !hasCommaBeforeFraction(date) && !bytes.HasPrefix(afterWord, []byte("   ")):
+		// A priority shows that the line is syslog. The exceptions are typical of applications: a comma before the
+		// fraction of a second, and three spaces that pad the word to a column.
+		isHost = true
+	case bytes.HasPrefix(afterWord, []byte("  ")):
+		// The word is padded to a column, as in SQL Server's log.
 		h.Doubtful = true
-	// A program tag marks syslog if the date has an offset, the tag has a process ID or names a system program, or the
-	// word contains a digit. So does a known untagged syslog message.
-	case hasProgramTag &&
-		(hasOffset || next.PID != nil || isSystemProgram(next.Program) || bytes.ContainsAny(word, "0123456789")) ||
-		isUntaggedSyslog(rest):
-		return rest
+	case hasProgramTag && (hasOffset || programHeader.PID != nil || isSystemProgram(programHeader.Program)):
+		// A program tag needs one more sign of syslog: a zone offset, a process ID or a system program.
+		isHost = true
+	case hasProgramTag && bytes.ContainsAny(word, "0123456789"):
+		// A digit in the word is such a sign too.
+		isHost = true
+	case isUntaggedSyslog(rest):
+		isHost = true
 	default:
 		h.Doubtful = true
+	}
+	if isHost {
+		return rest
 	}
 	h.Host = nil
 	return b
 }
 
-// classifySyslogDate recognizes the two date forms that syslog daemons write to files: "Nov 12 10:01:02", and RFC 3339
-// with an offset.
+// hasCommaBeforeFraction reports whether the second half of a date has a comma, as in "10:01:02,345".
+func hasCommaBeforeFraction(date []byte) bool {
+	return bytes.Contains(date[len(date)/2:], []byte(","))
+}
+
+// classifySyslogDate recognizes the two date forms that syslog daemons write to files. classic is true for "Nov 12
+// 10:01:02", and offset is true for RFC 3339 with a zone offset.
 func classifySyslogDate(date []byte) (classic, offset bool) {
 	n := len(date)
-	if n > 19 && date[10] == 'T' {
-		return false, bytes.ContainsAny(date[19:], "+-")
+	const dayEnd, secondsEnd = len("2006-01-02"), len("2006-01-02T15:04:05")
+	if n > secondsEnd && date[dayEnd] == 'T' {
+		return false, bytes.ContainsAny(date[secondsEnd:], "+-")
 	}
+	// The date begins with a month name. It is in the classic form unless it has a comma.
 	if monthOf(date) != 0 {
 		return bytes.IndexByte(date, ',') < 0, false
 	}
@@ -103,9 +135,13 @@ func classifySyslogDate(date []byte) (classic, offset bool) {
 	}
 	// Accept the classic form with a localized month name.
 	const longest = len("十一月 12 10:01:02")
-	return n >= 8 && n <= longest && date[n-3] == ':' && date[n-6] == ':' && !allDigits(date[:4]) &&
-		bytes.Count(date, []byte(" ")) >= 2 && date[0] != '0' &&
-		!bytes.ContainsAny(date, "-/,"), false
+	endsInClock := n >= len("10:01:02") && n <= longest && date[n-3] == ':' && date[n-6] == ':'
+	if !endsInClock || allDigits(date[:4]) { // four digits would be a year
+		return false, false
+	}
+	// Require a month, a day and a time. A leading zero or a date separator indicates another format.
+	hasThreeWords := bytes.Count(date, []byte(" ")) >= 2
+	return hasThreeWords && date[0] != '0' && !bytes.ContainsAny(date, "-/,"), false
 }
 
 // isUntaggedSyslog reports whether b is a known syslog message that has no program tag.
@@ -137,8 +173,12 @@ func isProgramInternalName(word []byte) bool {
 		}
 	}
 	dot := bytes.LastIndexByte(word, '.')
-	// A class name looks like com.example.Main.
-	return dot > 0 && dot+2 < len(word) && word[0] >= 'a' && word[dot+1]-'A' < 26 && word[dot+2]-'a' < 26
+	// A class name looks like com.example.Main: it does not begin with a capital or a digit, and its last part is
+	// capitalized.
+	if dot <= 0 || dot+2 >= len(word) {
+		return false
+	}
+	return word[0] >= 'a' && isUpperASCII(word[dot+1]) && isLowerASCII(word[dot+2])
 }
 
 // isLevel reports whether word is a log level, in English or Chinese, ignoring case.
@@ -149,8 +189,8 @@ func isLevel(word []byte) bool {
 	}
 	for i, c := range word {
 		lower[i] = c
-		if c-'A' < 26 {
-			lower[i] = c | 0x20
+		if isUpperASCII(c) {
+			lower[i] = c + ('a' - 'A')
 		}
 	}
 	switch string(lower[:len(word)]) {
@@ -163,35 +203,39 @@ func isLevel(word []byte) bool {
 	return false
 }
 
-// maxLevelWordOffset is how many words after the time are searched for a level.
-const maxLevelWordOffset = 5
+// maxLevelSearchWords is how many words after the time are searched for a level.
+const maxLevelSearchWords = 5
 
 // levelIn finds the log level among the first words of b. Because "error" can also be an ordinary word, a level must
 // come first, or be in capitals, in brackets, or in Chinese.
 func levelIn(b []byte) []byte {
 	const separators = " \t[]()<>|,;:\"【】：，"
-	b = b[:min(len(b), 160)]
-	for n := 0; n < maxLevelWordOffset; {
+	const maxSearchedBytes = 160
+	b = b[:min(len(b), maxSearchedBytes)]
+	for wordIndex := 0; wordIndex < maxLevelSearchWords; {
 		rest := bytes.TrimLeft(b, separators)
 		if len(rest) == 0 {
 			break
 		}
-		bracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
+		afterBracket := len(rest) < len(b) && b[len(b)-len(rest)-1] == '['
 		end := bytes.IndexAny(rest, separators)
 		if end < 0 {
 			end = len(rest)
 		}
 		word := rest[:end]
-		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' { // Monolog's channel.LEVEL
+		// Monolog writes channel.LEVEL. If the word has a dot and does not end in a lower-case letter, keep only the
+		// part after the dot.
+		if dot := bytes.IndexByte(word, '.'); dot > 0 && dot+1 < end && word[end-1] < 'a' {
 			word = word[dot+1:]
 		}
 		// A last byte outside a to z means that the word is in capitals or in Chinese.
-		if last := rest[end-1]; isLevel(word) && (n == 0 || bracket || last < 'a' || last > 'z') {
+		if isLevel(word) && (wordIndex == 0 || afterBracket || !isLowerASCII(rest[end-1])) {
 			return word
 		}
 		b = rest[end:]
+		// A dash between fields does not count as a word.
 		if word[0] != '-' {
-			n++
+			wordIndex++
 		}
 	}
 	return nil

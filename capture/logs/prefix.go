@@ -9,7 +9,8 @@ import (
 const maxPrefixWords = 2
 
 // parsePrefixedTime parses the time of an application's line when a level, a process ID, a bracketed name or
-// punctuation precedes it: "WARN [main] ", Redis's "812:M ", WebLogic's "####<". All of it remains part of the message.
+// punctuation precedes it: "WARN [main] ", Redis's "812:M ", WebLogic's "####<". If it finds a time, it sets h.Inline,
+// which means that the prefix and the time remain part of the message.
 func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location) {
 	if len(b) < 16 || h.parseGlog(b, now, zone) {
 		return
@@ -17,12 +18,11 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 	var level []byte
 	s := timeScanner{b: b}
 	for words := 0; ; words++ {
-		// "【"[0] is 0xe3, the first byte of CJK punctuation. Chinese characters begin with a higher byte.
-		for s.skipAny(" \t[]()<>#|:,-") || s.peek() == "【"[0] && s.skipWord("【", "】") >= 0 {
-		}
+		// Skip the punctuation before the next word.
+		s.skipPunctuation()
 		if s.at > 0 {
 			t, zoned, n := ReadTime(b[s.at:], now, zone)
-			// a bare number is more often an id or a size
+			// A bare number is more often an ID or a size than a time.
 			if n > 0 && len(bytes.Trim(b[s.at:s.at+n], "0123456789.")) > 0 {
 				if level == nil {
 					level = levelIn(b[s.at+n:])
@@ -35,9 +35,11 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 			}
 		}
 		from := s.at
-		for s.at-from <= programMax && (isNameByte(s.peek()) || s.peek() > "【"[0] && s.at+3 <= len(b)) {
+		// No time begins here, so read one word of name bytes and Chinese characters. The word is limited to about the
+		// longest program name, maxProgramBytes.
+		for s.at-from <= maxProgramBytes && (isNameByte(s.peek()) || s.atChineseCharacter()) {
 			s.at++
-			if b[s.at-1] > "【"[0] { // a Chinese character
+			if b[s.at-1] > cjkPunctuationLeadByte { // a Chinese character has two more bytes
 				s.at += 2
 			}
 		}
@@ -46,8 +48,9 @@ func (h *Header) parsePrefixedTime(b []byte, now time.Time, zone *time.Location)
 			return
 		case isLevel(word):
 			level = word
-		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a thread or a component
-		case !allDigits(word) && (len(word) != 1 || word[0]-'A' >= 26): // one capital is a role or a level
+		case from > 0 && b[from-1] == '[' && s.peek() == ']': // a bracketed thread or component: keep looking
+		case !allDigits(word) && (len(word) != 1 || !isUpperASCII(word[0])):
+			// only a number or a single capital (a role or a level) may precede the time
 			return
 		}
 	}
@@ -60,12 +63,38 @@ func (h *Header) parseGlog(b []byte, now time.Time, zone *time.Location) bool {
 	if !s.skipAny("IWEF") {
 		return false
 	}
-	n := s.number(8)
+	n := s.readNumber(8)
 	d := date{year: n / 10000, month: n / 100 % 100, day: n % 100}
-	if s.at != 5 && (s.at != 9 || d.year < 1970 || d.year > 2262) || !s.skip(' ') || !s.clock(&d) || !d.isValid() {
+	withoutYear := s.at == len("E1220")
+	withYear := s.at == len("E20261220") && isSupportedYear(d.year)
+	if !withoutYear && !withYear {
+		return false
+	}
+	if !s.skip(' ') || !s.readClock(&d) || !d.isValid() {
 		return false
 	}
 	h.Time = d.toTime(zone, now)
 	h.Inline = true
 	return true
+}
+
+// cjkPunctuationLeadByte is the first byte of CJK punctuation, such as 【, in UTF-8. Chinese characters begin with a
+// higher byte.
+const cjkPunctuationLeadByte = 0xe3
+
+// skipPunctuation skips white space, brackets and separators.
+func (s *timeScanner) skipPunctuation() {
+	for {
+		if s.skipAny(" \t[]()<>#|:,-") {
+			continue
+		}
+		if s.peek() != cjkPunctuationLeadByte || s.skipWord("【", "】") < 0 {
+			return
+		}
+	}
+}
+
+// atChineseCharacter reports whether the next three bytes look like a Chinese character.
+func (s *timeScanner) atChineseCharacter() bool {
+	return s.peek() > cjkPunctuationLeadByte && s.at+3 <= len(s.b)
 }

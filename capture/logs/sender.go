@@ -12,28 +12,29 @@ import (
 // Sender is a source of lines within one input, such as an address, a file or a topic. Its exported fields do not
 // change.
 type Sender struct {
-	Input string         // name of the input in the configuration
-	Kind  string         // its transport
-	Name  string         // address, path, topic, …
-	Addr  netip.Addr     // not valid where there is none
-	Unit  string         // the organization it belongs to; "" = not known
-	Pack  string         // mapping pack for its lines; "" = detect from each line
-	Zone  *time.Location // for times without a zone; nil = the pack's zone, or +08:00
+	Input string     // name of the input in the configuration
+	Kind  string     // its transport
+	Name  string     // address, path, topic, …
+	Addr  netip.Addr // not valid where there is none
+	Unit  string     // the organization it belongs to; "" = not known
+	// the mapping pack (the parsing rules for one log format) for its lines; "" = detect from each line
+	Pack string
+	Zone *time.Location // for times without a zone; nil = the pack's zone, or +08:00
 
 	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 
-	clock offsetTracker
+	clockOffset offsetTracker
 
-	lines, bytes, shed, truncated, unmatched atomic.Uint64
+	lines, bytes, shed, truncated, unparsed atomic.Uint64
 
 	lastSent   atomic.Int64 // nanoseconds since 1970
-	lastLookup atomic.Int64 // when the sender was last looked up
+	lastLookup atomic.Int64 // when an input last looked the sender up in the table of senders
 	longestGap atomic.Int64 // longest pause between lines, halved every day
 
-	tag atomic.Uint64 // of the next line
+	tag atomic.Uint64 // a number that the input attaches to the next line, to recognize its receipt; see SetTag
 
 	finite    atomic.Bool // it is expected to end, so silence is not reported
-	evicted   atomic.Bool // it was removed from the table of senders
+	evicted   atomic.Bool // it was removed from the node's table of senders
 	mu        sync.Mutex
 	malformed map[string]*Fault
 }
@@ -42,41 +43,43 @@ type Sender struct {
 type Fault struct {
 	Kind   string
 	Count  uint64
-	Sample string // of the current hour, at most SampleMax bytes
+	Sample string // an example of the input, replaced at most once an hour; at most SampleMax bytes
 	At     time.Time
 }
 
 // Limits on the retained samples of malformed input.
 const (
-	SampleMax = 256
-	kindsMax  = 16
+	SampleMax     = 256
+	maxFaultKinds = 16
 )
 
-// CountLine counts a received line.
+// CountLine counts a received line of size bytes. now is in nanoseconds since 1970.
 func (s *Sender) CountLine(size int, now int64) {
 	s.lines.Add(1)
 	s.bytes.Add(uint64(size))
-	if before := s.lastSent.Swap(now); before != 0 && now-before > s.longestGap.Load() {
-		s.longestGap.Store(now - before)
+	if previous := s.lastSent.Swap(now); previous != 0 && now-previous > s.longestGap.Load() {
+		s.longestGap.Store(now - previous)
 	}
 }
 
-// CountDropped counts lines that were dropped for lack of capacity.
+// CountDropped counts lines that were dropped (shed) for lack of capacity.
 func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
 
 // Cut counts a line that was truncated because it was longer than FrameMax.
 func (s *Sender) Cut() { s.truncated.Add(1) }
 
 // CountUnparsed counts a line that matched no mapping pack.
-func (s *Sender) CountUnparsed() { s.unmatched.Add(1) }
+func (s *Sender) CountUnparsed() { s.unparsed.Add(1) }
 
-// Malformed counts input that could not be read, and keeps one sample an hour. kind is a constant of the transport.
+// Malformed counts input that could not be read, and keeps one sample an hour. kind names the fault, and is one of the
+// fixed strings that the transport uses.
 func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f := s.malformed[kind]
 	if f == nil {
-		if len(s.malformed) >= kindsMax {
+		// All further kinds share one entry.
+		if len(s.malformed) >= maxFaultKinds {
 			kind = "other"
 			f = s.malformed[kind]
 		}
@@ -95,13 +98,14 @@ func (s *Sender) Malformed(kind string, sample []byte, now time.Time) {
 	}
 }
 
-// SenderStatus is a snapshot of a sender's counters.
+// SenderStatus is a snapshot of a sender's counters. Last is the time of its last line. Clock describes a constant
+// error of whole hours in its timestamps, if one was detected.
 type SenderStatus struct {
 	Input, Kind, Name string
 	Lines, Bytes      uint64
 	Shed              uint64 // lines dropped for lack of capacity
-	Cut               uint64 // lines longer than FrameMax
-	Unread            uint64 // lines that matched no mapping pack
+	Cut               uint64 // lines truncated because they were longer than FrameMax
+	Unread            uint64 // unparsed lines, which matched no mapping pack
 	Last              time.Time
 	Faults            []Fault
 	Clock             ClockOffset
@@ -117,7 +121,7 @@ func (s *Sender) Status() SenderStatus {
 		Bytes:  s.bytes.Load(),
 		Shed:   s.shed.Load(),
 		Cut:    s.truncated.Load(),
-		Unread: s.unmatched.Load(),
+		Unread: s.unparsed.Load(),
 	}
 	out.Clock = s.ClockOffset(time.Now())
 	if n := s.lastSent.Load(); n != 0 {
@@ -132,7 +136,8 @@ func (s *Sender) Status() SenderStatus {
 	return out
 }
 
-// A sender is silent when it has paused ten times as long as it ever did before, and at least a quarter of an hour.
+// A sender counts as silent once its current pause exceeds both minSilence and silenceFactor times its longest earlier
+// pause.
 const (
 	silenceFactor = 10
 	minSilence    = 15 * time.Minute
@@ -142,6 +147,7 @@ const (
 // it.
 func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 	last := s.lastSent.Load()
+	// The sender has no line on record, so measure from when an input last looked it up.
 	if last == 0 {
 		last = s.lastLookup.Load()
 	}
@@ -159,22 +165,23 @@ func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1
 // RecordLookup records that the sender was looked up at now.
 func (s *Sender) RecordLookup(now time.Time) { s.lastLookup.Store(now.UnixNano()) }
 
-// Evict marks the sender as evicted, and returns and resets its counters. If it sends again, ClearEvicted returns true
-// once.
+// Evict marks the sender as removed from the table of senders. It returns the sender's counters and resets them. It
+// subtracts the returned values instead of storing zero, so that concurrent increments are not lost. The next call of
+// ClearEvicted returns true.
 func (s *Sender) Evict() SenderStatus {
 	s.evicted.Store(true)
 	out := s.Status()
 	for _, c := range []struct {
-		counter *atomic.Uint64
-		was     uint64
+		counter  *atomic.Uint64
+		reported uint64
 	}{
 		{&s.lines, out.Lines},
 		{&s.bytes, out.Bytes},
 		{&s.shed, out.Shed},
 		{&s.truncated, out.Cut},
-		{&s.unmatched, out.Unread},
+		{&s.unparsed, out.Unread},
 	} {
-		c.counter.Add(-c.was)
+		c.counter.Add(-c.reported) // unsigned negation wraps around, so this subtracts
 	}
 	s.lastSent.Store(0)
 	s.longestGap.Store(0)
@@ -203,16 +210,16 @@ func (s *SenderStatus) Add(status SenderStatus) {
 		s.Last = status.Last
 	}
 	for _, f := range status.Faults {
-		at := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
-		if at < 0 {
+		i := slices.IndexFunc(s.Faults, func(have Fault) bool { return have.Kind == f.Kind })
+		if i < 0 {
 			s.Faults = append(s.Faults, f)
 			continue
 		}
-		f.Count += s.Faults[at].Count
-		s.Faults[at] = f
+		f.Count += s.Faults[i].Count
+		s.Faults[i] = f
 	}
 }
 
-// DecayLongestGap halves the recorded longest pause, so that one long night does not count forever. It is called once a
-// day.
+// DecayLongestGap halves the recorded longest pause, so that a single long pause does not raise the threshold for
+// silence forever. It is called once a day.
 func (s *Sender) DecayLongestGap() { s.longestGap.Store(s.longestGap.Load() / 2) }

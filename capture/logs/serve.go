@@ -23,7 +23,8 @@ const (
 )
 
 // Serve calls handle for each connection in its own goroutine, until ctx ends or l fails. It then closes the
-// connections, which interrupts their reads, and waits for all handlers. LimitConnections limits the number of connections.
+// connections, which interrupts their reads, and waits for all handlers. in is the node's interface for log inputs. The
+// number of connections is limited by LimitConnections.
 func Serve(
 	ctx context.Context,
 	in Intake,
@@ -31,10 +32,11 @@ func Serve(
 	handle func(ctx context.Context, conn net.Conn, from *Sender) error,
 ) error {
 	ctx, cancel := context.WithCancel(ctx)
-	var all sync.WaitGroup
-	defer all.Wait()
+	var handlers sync.WaitGroup
+	defer handlers.Wait()
 	defer cancel()
-	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
+	stopClosingListener := context.AfterFunc(ctx, func() { _ = l.Close() })
+	defer stopClosingListener()
 	in.Listening(l.Addr())
 	limited := LimitConnections(in, l)
 	for {
@@ -55,9 +57,10 @@ func Serve(
 		}
 		addr := Peer(conn.RemoteAddr())
 		from := in.Sender(addr.String(), addr)
-		all.Go(func() {
+		handlers.Go(func() {
 			defer conn.Close()
-			defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+			stopClosingConn := context.AfterFunc(ctx, func() { _ = conn.Close() })
+			defer stopClosingConn()
 			if err := task.Catch(func() error { return handle(ctx, conn, from) }); err != nil && ctx.Err() == nil {
 				in.Log().Info("a connection ended early", "sender", from.Name, "error", err)
 			}
@@ -77,32 +80,33 @@ func Secure(ctx context.Context, conn net.Conn, config *tls.Config, from *Sender
 	return secured, nil
 }
 
-// ServerTLS returns the TLS configuration that authenticates the site to senders. If clients names a file of PEM
+// ServerTLS returns the TLS configuration that authenticates the site to senders. If clientCAFile names a file of PEM
 // certificates, senders must present a client certificate that verifies against one of them.
-func ServerTLS(in Intake, clients string) (*tls.Config, error) {
+func ServerTLS(in Intake, clientCAFile string) (*tls.Config, error) {
 	config, err := in.TLS()
 	if err != nil {
 		return nil, err
 	}
-	// TLS 1.3 sends session tickets after the handshake. A sender that never reads would close its socket with them
-	// unread, which resets the connection and discards the lines that have not left it yet.
+	// Disable session tickets. TLS 1.3 sends them after the handshake, and a sender that never reads would close its
+	// socket with them unread. That resets the connection, and discards the log lines that are still in the sender's
+	// socket buffer.
 	config = config.Clone()
 	config.SessionTicketsDisabled = true
-	if clients == "" {
+	if clientCAFile == "" {
 		return config, nil
 	}
-	text, err := os.ReadFile(clients)
+	text, err := os.ReadFile(clientCAFile)
 	if err != nil {
 		return nil, fmt.Errorf("read the senders' authority: %w", err)
 	}
 	config.ClientAuth, config.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
 	if !config.ClientCAs.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s holds no certificate in PEM form", clients)
+		return nil, fmt.Errorf("%s holds no certificate in PEM form", clientCAFile)
 	}
 	return config, nil
 }
 
-// Peer is the address of the other end, not valid for sockets that have none.
+// Peer returns the IP address in a TCP or UDP address. For any other kind of address it returns the zero Addr.
 func Peer(a net.Addr) netip.Addr {
 	switch a := a.(type) {
 	case *net.TCPAddr:

@@ -8,9 +8,12 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ReadTime parses the time at the beginning of b, in any form found in log headers: RFC 3339 and its variants, "Dec 7
-// 10:13:06" with a year before, after or absent, Unix time, and the forms of Chinese locales. It returns the time,
-// whether it specifies its zone, and its length in bytes, which is 0 if there is none.
+// ReadTime parses the time at the beginning of b, in any form found in log headers. These are RFC 3339 and its
+// variants, Unix time, the forms of Chinese locales, and "Dec 7 10:13:06", whose year may come before or after the time
+// of day or be absent.
+//
+// zone applies if the text names no zone, and now is used to infer a missing year. zoned reports whether the text
+// determines its own zone. size is the length of the text in bytes, or 0 if b does not begin with a time.
 func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
 	at, zoned, size = readEnglish(b, now, zone)
 	if size > 0 {
@@ -19,57 +22,79 @@ func ReadTime(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned
 	return readChinese(b, now, zone)
 }
 
+func isASCIIDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+func isUpperASCII(c byte) bool { return 'A' <= c && c <= 'Z' }
+
+func isLowerASCII(c byte) bool { return 'a' <= c && c <= 'z' }
+
+// isSupportedYear reports whether a year lies in the range of Unix time in int64 nanoseconds.
+func isSupportedYear(year int) bool { return year >= 1970 && year <= 2262 }
+
+// readAfterYear parses the month, the day and the time of day that follow a leading year.
+func (s *timeScanner) readAfterYear(d *date) bool {
+	hasDate := s.readNumericMonthDay(d) || (s.skip(' ') && s.readNamedMonthDay(d))
+	return hasDate && s.skipSeparator() && s.readClock(d)
+}
+
+// readEnglish is like ReadTime, for the forms that have only digits and English names. A text that begins with a digit
+// is a Unix time or a numeric date. Any other text begins with an optional weekday, normally followed by the name of a
+// month. In both cases, parseSuffix finally reads any AM or PM, zone and year after the time of day, and builds the
+// result.
 func readEnglish(b []byte, now time.Time, zone *time.Location) (at time.Time, zoned bool, size int) {
+	// No supported form is shorter than eight bytes.
 	if len(b) < 8 {
 		return time.Time{}, false, 0
 	}
 	s := timeScanner{b: b}
 	var d date
-	if c := b[0]; c >= '0' && c <= '9' {
+	if isASCIIDigit(b[0]) {
 		if t, n := parseUnixTime(b); n > 0 {
 			return t, true, n
 		}
-		d.year = s.number(4)
-		// The first number does not have exactly four digits, so it is not a full year. Try the other numeric forms.
-		if s.at < 4 || s.peek() >= '0' && s.peek() <= '9' {
+		d.year = s.readNumber(4)
+		// A first number of exactly four digits is the year. Otherwise, rewind and try the numeric forms that begin
+		// with the day, have no separators, or have a two-digit year.
+		startsWithYear := s.at >= 4 && !isASCIIDigit(s.peek())
+		if !startsWithYear {
 			s.at = 0
 			d = (date{})
-			if !s.otherNumericTime(&d) && !s.shortYear(&d, now) {
+			if !s.readOtherNumericTime(&d) && !s.readShortYearTime(&d, now) {
 				return time.Time{}, false, 0
 			}
-			// Otherwise the time begins with a four-digit year. 2262 is the last year of int64 nanoseconds.
-		} else if d.year < 1970 || d.year > 2262 || !s.numericMonthDay(&d) && (!s.skip(' ') || !s.namedMonthDay(&d)) ||
-			!s.separator() || !s.clock(&d) {
+		} else if !isSupportedYear(d.year) || !s.readAfterYear(&d) {
 			return time.Time{}, false, 0
 		}
 	} else {
-		s.weekday()
-		if s.at > 0 && s.peek()-'0' < 10 && s.otherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
-			return s.finish(&d, now, zone)
+		s.skipWeekday()
+		hasWeekday := s.at > 0
+		if hasWeekday && isASCIIDigit(s.peek()) && s.readOtherNumericTime(&d) { // "Thu, 12 Nov 2026 10:01:02"
+			return s.parseSuffix(&d, now, zone)
 		}
-		if !s.namedMonthDay(&d) {
+		if !s.readNamedMonthDay(&d) {
 			return time.Time{}, false, 0
 		}
 		s.skip(',')
-		before := s.at
-		s.spaces()
-		if s.year(&d) {
-			s.spaces()
+		savedOffset := s.at
+		s.skipSpaces()
+		// The year may precede the time of day, as in "Dec 7, 2026 10:13:06".
+		if s.readYear(&d) {
+			s.skipSpaces()
 		} else {
-			s.at = before
-			s.spaces()
+			s.at = savedOffset
+			s.skipSpaces()
 		}
-		if !s.clock(&d) {
+		if !s.readClock(&d) {
 			return time.Time{}, false, 0
 		}
-		if d.year == 0 { // the year may follow: H3C, asctime
-			before = s.at
-			if !s.skip(' ') || !s.year(&d) {
-				s.at = before
+		if d.year == 0 { // the year may follow the time of day, as in asctime and H3C logs
+			savedOffset = s.at
+			if !s.skip(' ') || !s.readYear(&d) {
+				s.at = savedOffset
 			}
 		}
 	}
-	return s.finish(&d, now, zone)
+	return s.parseSuffix(&d, now, zone)
 }
 
 // date holds the parsed components of a time. Year 0 means that the year is absent.
@@ -88,48 +113,52 @@ const maxLeapYearGap = 8
 // toTime converts d to a time. Without a year, it chooses the latest such date that is not in the future, allowing a
 // day for clock errors.
 func (d *date) toTime(zone *time.Location, now time.Time) time.Time {
-	day := func(year int) time.Time {
+	inYear := func(year int) time.Time {
 		return time.Date(year, time.Month(d.month), d.day, d.hour, d.minute, d.second, d.nano, zone)
 	}
 	if d.year != 0 {
-		return day(d.year)
+		return inYear(d.year)
 	}
 	limit := now.Add(24 * time.Hour)
 	year := limit.In(zone).Year()
 	for y := year; y > year-maxLeapYearGap; y-- {
-		// February 29 exists only in a leap year.
-		if t := day(y); !t.After(limit) && (d.day < 29 || t.Day() == d.day || d.month != 2) {
+		t := inYear(y)
+		// If the year has no February 29, time.Date moves that date into March.
+		isMissingFebruaryDay := d.month == 2 && d.day >= 29 && t.Day() != d.day
+		if !t.After(limit) && !isMissingFebruaryDay {
 			return t
 		}
 	}
-	return day(year)
+	return inYear(year)
 }
 
-// parseUnixTime reads 10 digits of seconds, perhaps with a fraction, 13 of milliseconds or 16 of microseconds.
+// parseUnixTime parses a Unix time of 10 digits (seconds, with an optional fraction), 13 digits (milliseconds) or 16
+// digits (microseconds). It also returns the number of bytes read, which is 0 if b does not begin with such a time.
 func parseUnixTime(b []byte) (time.Time, int) {
-	n, v := 0, int64(0)
-	for n < len(b) && n < 17 && b[n] >= '0' && b[n] <= '9' {
-		v = v*10 + int64(b[n]-'0')
-		n++
+	size, value := 0, int64(0)
+	for size < len(b) && size < 17 && b[size] >= '0' && b[size] <= '9' {
+		value = value*10 + int64(b[size]-'0')
+		size++
 	}
 	switch {
-	case n == 13:
-		return time.UnixMilli(v), n
-	case n == 16:
-		return time.UnixMicro(v), n
-	case n != 10:
+	case size == 13:
+		return time.UnixMilli(value), size
+	case size == 16:
+		return time.UnixMicro(value), size
+	case size != 10:
 		return time.Time{}, 0
 	}
 	nano := 0
-	if n < len(b) && b[n] == '.' {
-		s := timeScanner{b: b, at: n + 1}
-		nano = s.fraction()
-		n = s.at
+	if size < len(b) && b[size] == '.' {
+		s := timeScanner{b: b, at: size + 1}
+		nano = s.readFraction()
+		size = s.at
 	}
-	return time.Unix(v, int64(nano)), n
+	return time.Unix(value, int64(nano)), size
 }
 
-// timeScanner is a cursor over b; at is the current offset.
+// timeScanner is a cursor over b; at is the current offset. Its parsing methods advance the cursor, store their results
+// in a date, and report whether they succeeded. In this file, c|0x20 converts an ASCII letter to lower case.
 type timeScanner struct {
 	b  []byte
 	at int
@@ -150,13 +179,13 @@ func (s *timeScanner) skip(c byte) bool {
 	return true
 }
 
-func (s *timeScanner) spaces() {
+func (s *timeScanner) skipSpaces() {
 	for s.skip(' ') {
 	}
 }
 
-// number parses up to maxDigits digits. It returns -1 if there are none.
-func (s *timeScanner) number(maxDigits int) int {
+// readNumber parses up to maxDigits digits. It returns -1 if there are none.
+func (s *timeScanner) readNumber(maxDigits int) int {
 	n, from := 0, s.at
 	for s.at-from < maxDigits && s.peek() >= '0' && s.peek() <= '9' {
 		n = n*10 + int(s.b[s.at]-'0')
@@ -168,36 +197,39 @@ func (s *timeScanner) number(maxDigits int) int {
 	return n
 }
 
-// numericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
-func (s *timeScanner) numericMonthDay(d *date) bool {
+// readNumericMonthDay reads "-12-07", "/12/07", ".12.07", " 12 07".
+func (s *timeScanner) readNumericMonthDay(d *date) bool {
 	c := s.peek()
-	if c != '-' && c != '/' && c != '.' && (c != ' ' || s.at+1 == len(s.b) || s.b[s.at+1] > '1') {
+	isPunctuation := c == '-' || c == '/' || c == '.'
+	// If the separator is a space, the month must have two digits, so its first digit is 0 or 1.
+	isSpaceBeforeMonth := c == ' ' && s.at+1 < len(s.b) && s.b[s.at+1] <= '1'
+	if !isPunctuation && !isSpaceBeforeMonth {
 		return false
 	}
 	s.at++
-	d.month = s.number(2)
+	d.month = s.readNumber(2)
 	if !s.skip(c) {
 		return false
 	}
-	d.day = s.number(2)
+	d.day = s.readNumber(2)
 	return d.day > 0
 }
 
-// separator skips the separator between date and time.
-func (s *timeScanner) separator() bool {
+// skipSeparator skips the separator between date and time, and reports whether there was one.
+func (s *timeScanner) skipSeparator() bool {
 	switch s.peek() {
 	case 'T', 't', ' ', ':', '-':
 		s.at++
-		s.spaces()
+		s.skipSpaces()
 		s.skipWord("- ")
 		return true
 	}
 	return false
 }
 
-// clock parses a time of day such as "10:13:06", with an optional fraction.
-func (s *timeScanner) clock(d *date) bool {
-	d.hour = s.number(2)
+// readClock parses a time of day such as "10:13:06", with an optional fraction.
+func (s *timeScanner) readClock(d *date) bool {
+	d.hour = s.readNumber(2)
 	if d.hour < 0 {
 		return false
 	}
@@ -206,24 +238,25 @@ func (s *timeScanner) clock(d *date) bool {
 		return false
 	}
 	s.at++
-	d.minute = s.number(2)
+	d.minute = s.readNumber(2)
 	if d.minute < 0 || !s.skip(c) {
 		return false
 	}
-	d.second = s.number(2)
+	d.second = s.readNumber(2)
 	if d.second < 0 {
 		return false
 	}
-	if f := s.peek(); (f == '.' || f == ',' || f == ':') && s.at+1 < len(s.b) && s.b[s.at+1] >= '0' &&
-		s.b[s.at+1] <= '9' {
+	next := s.peek()
+	isDecimalMark := next == '.' || next == ',' || next == ':'
+	if isDecimalMark && s.at+1 < len(s.b) && isASCIIDigit(s.b[s.at+1]) {
 		s.at++
-		d.nano = s.fraction()
+		d.nano = s.readFraction()
 	}
 	return true
 }
 
-// fraction reads digits as nanoseconds.
-func (s *timeScanner) fraction() int {
+// readFraction reads the digits of a fraction of a second, and returns them as nanoseconds.
+func (s *timeScanner) readFraction() int {
 	n, unit := 0, int(time.Second)
 	for s.peek() >= '0' && s.peek() <= '9' {
 		unit /= 10
@@ -233,12 +266,12 @@ func (s *timeScanner) fraction() int {
 	return n
 }
 
-// year parses a year of exactly four digits.
-func (s *timeScanner) year(d *date) bool {
+// readYear parses a year of exactly four digits that is not followed by ':' or '-'. On failure, it consumes nothing.
+func (s *timeScanner) readYear(d *date) bool {
 	before := s.at
-	y := s.number(4)
-	if s.at-before == 4 && y >= 1970 && y <= 2262 && (s.at == len(s.b) || s.b[s.at] < '0' || s.b[s.at] > '9') &&
-		s.peek() != ':' && s.peek() != '-' {
+	y := s.readNumber(4)
+	next := s.peek()
+	if s.at-before == 4 && isSupportedYear(y) && !isASCIIDigit(next) && next != ':' && next != '-' {
 		d.year = y
 		return true
 	}
@@ -246,8 +279,8 @@ func (s *timeScanner) year(d *date) bool {
 	return false
 }
 
-// weekday skips "Mon ", "Mon, " and "Monday, ".
-func (s *timeScanner) weekday() {
+// skipWeekday skips "Mon ", "Mon, " and "Monday, ". Any three letters that are not a month count as a weekday.
+func (s *timeScanner) skipWeekday() {
 	if len(s.b) < 8 || monthOf(s.b) != 0 {
 		return
 	}
@@ -257,6 +290,7 @@ func (s *timeScanner) weekday() {
 		}
 	}
 	end := 3
+	// A weekday's full name ends in "day". The check below reads the two bytes after the name, so they must exist.
 	if i := bytes.Index(s.b[:min(len(s.b), len("Wednesday"))], []byte("day")); i >= 3 && i+5 <= len(s.b) {
 		end = i + 3
 	}
@@ -267,8 +301,8 @@ func (s *timeScanner) weekday() {
 	}
 }
 
-// namedMonthDay reads "Dec  7" and "December 7".
-func (s *timeScanner) namedMonthDay(d *date) bool {
+// readNamedMonthDay reads "Dec  7" and "December 7".
+func (s *timeScanner) readNamedMonthDay(d *date) bool {
 	d.month = monthOf(s.b[s.at:])
 	if d.month == 0 {
 		return false
@@ -279,8 +313,8 @@ func (s *timeScanner) namedMonthDay(d *date) bool {
 	if !s.skip(' ') {
 		return false
 	}
-	s.spaces()
-	d.day = s.number(2)
+	s.skipSpaces()
+	d.day = s.readNumber(2)
 	return d.day > 0
 }
 
@@ -290,49 +324,53 @@ func monthOf(b []byte) int {
 		return 0
 	}
 	const names = "janfebmaraprmayjunjulaugsepoctnovdec"
-	x := b[0] | 0x20
-	y := b[1] | 0x20
-	z := b[2] | 0x20
+	first := b[0] | 0x20
+	second := b[1] | 0x20
+	third := b[2] | 0x20
 	for i := 0; i < len(names); i += 3 {
-		if names[i] == x && names[i+1] == y && names[i+2] == z {
+		if names[i] == first && names[i+1] == second && names[i+2] == third {
 			return i/3 + 1
 		}
 	}
 	return 0
 }
 
-// zone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8", " CST" and returns seconds east of Greenwich.
-// CST is China's.
-func (s *timeScanner) zone() (offset int, ok bool) {
-	before := s.at
-	spaced := s.skip(' ')
-	hourDigits := 2
-	if spaced && s.at+4 < len(s.b) {
+// readZone reads "Z", "+08:00", "+0800", "+08", " +0800", " UTC", " GMT+8" or " CST", and returns seconds east of
+// Greenwich. CST is taken as China Standard Time.
+func (s *timeScanner) readZone() (offset int, ok bool) {
+	start := s.at
+	afterSpace := s.skip(' ')
+	minHourDigits := 2
+	// Skip "GMT" or "UTC" before a sign. The hour may then have a single digit.
+	if afterSpace && s.at+4 < len(s.b) {
 		switch string(s.b[s.at : s.at+4]) {
 		case "GMT+", "GMT-", "UTC+", "UTC-":
 			s.at = s.at + 3
-			hourDigits = 1
+			minHourDigits = 1
 		}
 	}
 	switch c := s.peek(); {
-	case (c == 'Z' || c == 'z') && !spaced:
+	case (c == 'Z' || c == 'z') && !afterSpace:
 		s.at++
 		return 0, true
 	case c == '+' || c == '-':
 		s.at++
-		from := s.at
-		h := s.number(2)
-		if s.at-from >= hourDigits && h <= 14 {
+		hoursStart := s.at
+		hours := s.readNumber(2)
+		// No zone is more than 14 hours from UTC. The minutes are optional.
+		if s.at-hoursStart >= minHourDigits && hours <= 14 {
 			s.skip(':')
-			m := max(s.number(2), 0)
-			s.skip('Z') // "+08:00Z" is seen
-			offset = (h*60 + m) * 60
+			minutes := max(s.readNumber(2), 0)
+			s.skip('Z') // some senders write "+08:00Z"
+			offset = (hours*60 + minutes) * 60
 			if c == '-' {
 				offset = -offset
 			}
-			return offset, m < 60
+			return offset, minutes < 60
 		}
-	case spaced && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
+	// A separate word of exactly three bytes may be the name of a zone. An unknown word falls through to the failure
+	// below.
+	case afterSpace && s.at+3 <= len(s.b) && (s.at+3 == len(s.b) || !isNameByte(s.b[s.at+3])):
 		word := string(s.b[s.at : s.at+3])
 		s.at += 3
 		switch word {
@@ -342,23 +380,24 @@ func (s *timeScanner) zone() (offset int, ok bool) {
 			return chinatime.OffsetSeconds, true
 		}
 	}
-	s.at = before
+	s.at = start
 	return 0, false
 }
 
-// fixedZone returns the zone of an offset; those of whole hours are made once.
+// fixedZone returns the zone with an offset in seconds east of UTC. It takes whole-hour zones from a table, to avoid an
+// allocation.
 func fixedZone(offset int) *time.Location {
 	if offset == 0 {
 		return time.UTC
 	}
 	if offset%3600 == 0 && offset <= 14*3600 && offset >= -14*3600 {
-		return zones[offset/3600+14]
+		return wholeHourZones[offset/3600+14]
 	}
 	return time.FixedZone("", offset)
 }
 
-// zones holds the whole-hour time zones from -14 to 14. It is read-only.
-var zones = func() (out [29]*time.Location) {
+// wholeHourZones holds the zones from UTC-14 to UTC+14, so the index is the offset in hours plus 14. It is read-only.
+var wholeHourZones = func() (out [29]*time.Location) {
 	for i := range out {
 		out[i] = time.FixedZone("", (i-14)*3600)
 	}
@@ -368,12 +407,12 @@ var zones = func() (out [29]*time.Location) {
 // China returns the zone assumed for times that specify none, unless the sender is configured otherwise.
 func China() *time.Location { return fixedZone(chinatime.OffsetSeconds) }
 
-// maxClockAhead is how far a sender's clock may be ahead. A later timestamp would close the time windows in which other
-// events are counted.
+// maxClockAhead is how far a sender's clock may be ahead. Events are counted in time windows, and a timestamp further
+// in the future would close the windows of other events too early.
 const maxClockAhead = time.Minute
 
-// Plausible reports whether at is an acceptable event time: after oldest, where retention begins, and less than a
-// minute after now.
+// Plausible reports whether at is an acceptable event time. It must be representable as positive Unix nanoseconds,
+// later than oldest (the start of the retention period), and less than maxClockAhead after now.
 func Plausible(at time.Time, oldest, now time.Time) bool {
 	return at.Unix() > 0 && at.Unix() < math.MaxInt64/int64(time.Second) && at.After(oldest) &&
 		at.Before(now.Add(maxClockAhead))

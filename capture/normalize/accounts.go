@@ -1,12 +1,15 @@
 package normalize
 
-import "strings"
+import (
+	"strings"
+	"unicode/utf8"
+)
 
 // accountMax is the maximum length in bytes of an account name in free text.
 const accountMax = 64
 
-// accountLabels are words that precede an account name. A label must come before any label that is its prefix.
-// Read-only.
+// accountLabels are words that precede an account name. The first label that matches is used, so a longer one such as
+// "username" must come before its prefix "user". Read-only.
 var accountLabels = [...]string{
 	"用户名", "用户", "账号", "帐号", "账户", "帐户", "管理员", "username", "Username", "user", "User", "principal",
 }
@@ -23,14 +26,21 @@ func findAccount(b []byte) (begin, end int) {
 	for i := range len(text) {
 		// Skip offsets where no label can start. The Chinese labels start with a byte of at least 0xe5, and the English
 		// ones with "u", "U" or "p" at the start of a word.
-		if c := text[i]; c < 0xe5 && (c|0x20 != 'u' && c != 'p' || i > 0 && text[i-1] < 0x80 && isWordByte(text[i-1])) {
-			continue
+		if c := text[i]; c < 0xe5 {
+			if c != 'u' && c != 'U' && c != 'p' {
+				continue
+			}
+			if i > 0 && text[i-1] < utf8.RuneSelf && isWordByte(text[i-1]) {
+				continue
+			}
 		}
 		for _, label := range accountLabels {
 			if rest, ok := strings.CutPrefix(text[i:], label); ok {
-				if name, remaining := parseAccountAfterLabel(rest,
-					label[0] >= 0x80 || label == "principal" && strings.HasPrefix(rest, " ")); name != "" {
-					return len(text) - remaining, len(text) - remaining + len(name)
+				isChinese := label[0] >= utf8.RuneSelf
+				allowUnquoted := isChinese || (label == "principal" && strings.HasPrefix(rest, " "))
+				if name, remaining := parseAccountAfterLabel(rest, allowUnquoted); name != "" {
+					begin = len(text) - remaining
+					return begin, begin + len(name)
 				}
 				break
 			}
@@ -56,9 +66,13 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 			return inner[:n], len(inner)
 		}
 	}
+	// The name is not quoted, so find the first character that cannot belong to it.
 	n := strings.IndexFunc(rest, func(c rune) bool {
-		if c >= 0x80 { // a Chinese name must follow a delimiter, and ends at the first character that is not Han
-			return !hasDelimiter || rest[0] < 0x80 || c < '一' || c > '鿿'
+		if c >= utf8.RuneSelf {
+			// A Chinese name must follow a delimiter, and ends at the first character that is not Han.
+			startsWithASCII := rest[0] < utf8.RuneSelf
+			isHan := c >= '一' && c <= '鿿'
+			return !hasDelimiter || startsWithASCII || !isHan
 		}
 		return !isWordByte(byte(c)) && !strings.ContainsRune(`.-_@\$`, c)
 	})
@@ -71,7 +85,8 @@ func parseAccountAfterLabel(text string, allowUnquoted bool) (name string, remai
 		strings.EqualFold(name, "ip") ||
 		strings.EqualFold(name, "id")
 	// A Chinese name has at most four characters.
-	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || n > len("欧阳某某") && rest[0] >= 0x80 {
+	tooLongForChinese := n > len("欧阳某某") && rest[0] >= utf8.RuneSelf
+	if !allowUnquoted || isAddress || isAnotherLabel || n > accountMax || tooLongForChinese {
 		return "", 0
 	}
 	return name, len(rest)

@@ -8,21 +8,25 @@ import (
 )
 
 // cefStep parses CEF or LEEF: a header of values separated by "|", followed by key=value pairs. Both parts use
-// backslash escapes. The values are stored in slots, the named pieces of a line from which a mapping pack writes event
-// fields.
+// backslash escapes.
+//
+// The values are stored in slots, which are named pieces of the line. A mapping pack, the YAML description of one log
+// format, later turns slots into event fields. keys maps the key of a pair to its slot. passthrough also keeps every
+// pair as an event field of its own, under the prefix "cef" or "leef".
 type cefStep struct {
-	leef   bool
-	header []int // slots of the header values after the format version
-	keys   *keyIndex
-	rest   passthroughRule
+	leef        bool
+	header      []int // slots of the header values after the format version
+	keys        *keyIndex
+	passthrough passthroughRule
 }
 
 func (c *compiler) compileCEF(n yamlNode, format string) step {
-	s := &cefStep{leef: format == "leef", keys: c.keys, rest: passthroughRule{"", format}}
+	s := &cefStep{leef: format == "leef", keys: c.keys, passthrough: passthroughRule{fieldPrefix: format}}
+	// This step has no options, so any key in its YAML mapping is reported as an error.
 	c.dispatchMembers(n, nil)
 	names := []string{"vendor", "product", "version", "id", "name", "level"}
 	if s.leef {
-		names = names[:4]
+		names = names[:4] // LEEF has no name and level
 	}
 	for _, name := range names {
 		s.header = append(s.header, c.slot(n, name))
@@ -32,12 +36,14 @@ func (c *compiler) compileCEF(n yamlNode, format string) step {
 
 func (s *cefStep) source() int { return slotMessage }
 
-func (s *cefStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+// run parses the given span of the line. It reports whether the span has a complete header.
+func (s *cefStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	at := bytes.IndexByte(text, '|') + 1
 	if at == 0 {
 		return false
 	}
+	// The first header value is the format version, such as "LEEF:2.0".
 	isVersion2 := bytes.IndexByte(text[:at], '2') >= 0
 	for _, slot := range s.header {
 		if at > len(text) {
@@ -50,30 +56,36 @@ func (s *cefStep) run(ps *parseState, from span) bool {
 			}
 			end++
 		}
-		ps.setSlot(slot, ps.unescapeCEF(span{from.from + int32(at), from.from + int32(end)}, `\|=`, nil))
+		ps.setSlot(slot, ps.unescapeCEF(span{input.from + int32(at), input.from + int32(end)}, `\|=`, nil))
 		at = end + 1
 	}
 	if at >= len(text) {
 		return true
 	}
+	// escapes lists the characters that may follow a backslash in a value. Only CEF has \n and \r.
 	delim, escapes := []byte(" "), `\|=nr`
 	if s.leef {
 		var size int
 		delim, size = leefDelimiter(ps, text[at:], isVersion2)
-		at, escapes = at+size, `\|=`
+		at += size
+		escapes = `\|=`
 	}
-	s.parsePairs(ps, span{from.from + int32(at), from.to}, delim, escapes)
+	s.parsePairs(ps, span{input.from + int32(at), input.to}, delim, escapes)
 	return true
 }
 
-// leefDelimiter parses the delimiter field that precedes the pairs in LEEF 2.0, and returns the delimiter and the
-// field's length. If no delimiter is declared, it is a tab or one of the substitutes that senders and relays use for a
-// tab.
+// leefDelimiter returns the delimiter between the pairs of a LEEF message. In LEEF 2.0, a field before the pairs may
+// declare it, and size is the length of that field.
+//
+// If no delimiter is declared, leefDelimiter looks for a tab, or for one of the substitutes that senders and relays use
+// for a tab. The last resort is a space.
 func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, size int) {
 	if isVersion2 {
+		// The declared delimiter is "|" itself, with or without a backslash before it.
 		if bytes.HasPrefix(text, []byte("||")) || bytes.HasPrefix(text, []byte(`\||`)) {
 			return unsafeBytes("|"), bytes.Index(text, []byte("||")) + 2
 		}
+		// The delimiter field is optional, and "0x0000|" is its longest form. Text that contains "=" is already a pair.
 		end := bytes.IndexByte(text[:min(len(text), len("0x0000|"))], '|')
 		field := text[:max(end, 0)]
 		if end >= 0 && bytes.IndexByte(field, '=') < 0 {
@@ -96,8 +108,12 @@ func leefDelimiter(ps *parseState, text []byte, isVersion2 bool) (delim []byte, 
 		}
 	}
 	for _, candidate := range [...]string{"\t", "#011", "^", "|", "¦", `\t`} {
-		if i := bytes.Index(text[size:],
-			unsafeBytes(candidate)); i >= 0 && (candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0) {
+		i := bytes.Index(text[size:], unsafeBytes(candidate))
+		if i < 0 {
+			continue
+		}
+		// A substitute counts only if a key follows it.
+		if candidate == "\t" || keyLength(text[size+i+len(candidate):]) > 0 {
 			return unsafeBytes(candidate), size
 		}
 	}
@@ -118,75 +134,90 @@ func keyLength(text []byte) int {
 }
 
 // parsePairs parses the key=value pairs. A value ends at an unescaped delimiter that is followed by a key.
-func (s *cefStep) parsePairs(ps *parseState, from span, delim []byte, escapes string) {
-	text := ps.text(from)
-	var name []byte
+func (s *cefStep) parsePairs(ps *parseState, input span, delim []byte, escapes string) {
+	text := ps.text(input)
+	var key []byte
 	valueStart := 0
-	flush := func(end int) {
-		if name == nil {
+	// storePair stores the current pair, whose value ends at the index end. Before the first key it does nothing.
+	storePair := func(end int) {
+		if key == nil {
 			return
 		}
-		v := ps.unescapeCEF(span{
-			from.from + int32(valueStart),
-			from.from + int32(valueStart+len(bytes.TrimRight(text[valueStart:end], " \t"))),
-		}, escapes, delim)
+		valueEnd := valueStart + len(bytes.TrimRight(text[valueStart:end], " \t"))
+		v := ps.unescapeCEF(span{input.from + int32(valueStart), input.from + int32(valueEnd)}, escapes, delim)
 		// A key may fill a slot that the pack defines, but not a built-in one.
-		if slot := s.keys.get(name); slot >= firstPackSlot {
+		if slot := s.keys.get(key); slot >= firstPackSlot {
 			ps.setSlot(slot, v)
 		}
-		ps.addExtra(&s.rest, name, v)
+		ps.addExtra(&s.passthrough, key, v)
 	}
-	// At the start of the text and after each delimiter, look for a key at next. A key ends the previous value.
-	for i, first := 0, true; i < len(text); first = false {
-		next := i
+	// Look for a key at the start of the text and after each delimiter. keyStart is the index at which that key would
+	// begin. A key ends the previous value.
+	for i := 0; i < len(text); {
+		atStart := i == 0
+		keyStart := i
 		switch {
 		case bytes.HasPrefix(text[i:], delim):
-			next += len(delim)
+			keyStart += len(delim)
+		// In CEF, a tab also separates pairs.
 		case text[i] == '\t' && !s.leef:
-			next++
+			keyStart++
+		// Skip an escaped character, which may be the delimiter. White space cannot be escaped.
 		case text[i] == '\\' && delim[0] != ' ' && delim[0] != '\t':
 			i += 2
 			continue
-		case !first:
+		case !atStart:
+			// This is an ordinary byte of a value, so no key begins here.
 			i++
 			continue
 		}
-		if s.leef && next < len(text) && text[next] == ' ' && delim[0] != ' ' {
-			next++
+		spaceAfterDelimiter := keyStart < len(text) && text[keyStart] == ' ' && delim[0] != ' '
+		if s.leef && spaceAfterDelimiter {
+			keyStart++
 		}
-		n := keyLength(text[next:])
-		if n == 0 || delim[0] != ' ' && bytes.Contains(text[next:next+n], delim) {
+		keyLen := keyLength(text[keyStart:])
+		isKey := keyLen > 0 && (delim[0] == ' ' || !bytes.Contains(text[keyStart:keyStart+keyLen], delim))
+		if !isKey {
 			i++
 			continue
 		}
-		flush(i)
-		name = text[next : next+n]
-		valueStart = next + n + 1
+		storePair(i)
+		key = text[keyStart : keyStart+keyLen]
+		valueStart = keyStart + keyLen + 1
 		i = valueStart
 	}
-	flush(max(valueStart, len(bytes.TrimSuffix(text, delim))))
+	// The last value extends to the end of the text, excluding a trailing delimiter.
+	endOfPairs := len(bytes.TrimSuffix(text, delim))
+	storePair(max(valueStart, endOfPairs))
 }
 
-// unescapeCEF removes the backslash escapes from the span s. A backslash before a character that is not in escapes
-// shows that the sender does not escape backslashes, as in C:\temp\new. In that case only those before "=" and "|" are
-// removed.
+// unescapeCEF removes the backslash escapes from the span s. escapes lists the characters that may be escaped, besides
+// the delimiter.
+//
+// Some senders do not escape backslashes, as in C:\temp\new. A backslash before a character that may not be escaped
+// reveals such a sender. In that case, only the backslashes before "=", "|" and the delimiter are removed.
 func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span {
 	text := ps.text(s)
 	if bytes.IndexByte(text, '\\') < 0 {
 		return s
 	}
-	escaped := func(i int) bool {
-		return i < len(text) &&
-			(strings.IndexByte(escapes, text[i]) >= 0 ||
-				len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0])
+	isEscapable := func(i int) bool {
+		if i >= len(text) {
+			return false
+		}
+		if strings.IndexByte(escapes, text[i]) >= 0 {
+			return true
+		}
+		return len(delimiter) > 0 && delimiter[0] != ' ' && text[i] == delimiter[0]
 	}
 	for i := 0; i < len(text); i++ {
 		if text[i] == '\\' {
 			i++
-			if !escaped(i) {
+			if !isEscapable(i) {
 				escapes = "=|"
 				// A doubled backslash shows that the sender does escape backslashes, and merely escapes other
-				// characters needlessly.
+				// characters needlessly. The first byte is left out, because a network path such as \\server begins
+				// with two backslashes even when it is not escaped.
 				if bytes.Contains(text[1:], []byte(`\\`)) {
 					escapes = `=|\`
 				}
@@ -197,7 +228,7 @@ func (ps *parseState) unescapeCEF(s span, escapes string, delimiter []byte) span
 	start := len(ps.scratch)
 	for i := 0; i < len(text); i++ {
 		c := text[i]
-		if c == '\\' && escaped(i+1) {
+		if c == '\\' && isEscapable(i+1) {
 			i++
 			c = text[i]
 			switch c {

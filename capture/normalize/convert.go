@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// valueKind is the type as which a value is parsed.
+// valueKind is the type that a value is parsed as.
 type valueKind uint8
 
 const (
@@ -81,19 +81,21 @@ func defaultKind(name string, t event.Type) valueKind {
 	}[t]
 }
 
-// writeTyped parses v as m.as and writes it to the named field. It reports whether v was valid.
+// writeTyped parses v as the kind that the mapping specifies (m.kind), and writes it to the named field of the event.
+// It reports whether v was valid.
 func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) bool {
 	e := ps.event
-	if m.list && m.as != asCVE {
+	// CVE IDs are always written as a list, by putCVEs below.
+	if m.isList && m.kind != asCVE {
 		return m.writeList(ps, name, v)
 	}
-	switch m.as {
+	switch m.kind {
 	case asInt, asUint, asBytes:
 		n, rest, ok := parseIntPrefix(v)
 		if !ok {
 			return false
 		}
-		if m.as == asBytes {
+		if m.kind == asBytes {
 			n *= byteMultiplier(rest)
 		}
 		if n < 0 {
@@ -112,12 +114,14 @@ func (m *fieldMapping) writeTyped(ps *parseState, name event.Name, v []byte) boo
 		if err != nil {
 			return false
 		}
-		if m.as == asDuration {
-			e.Int(name, int64(f*m.unit))
+		if m.kind == asDuration {
+			// m.durationUnitNanos is the length in nanoseconds of the unit in which the log gives durations.
+			e.Int(name, int64(f*m.durationUnitNanos))
 		} else {
 			e.Float(name, f)
 		}
 	case asBool:
+		// The first character decides: 1, t(rue) and y(es) mean true. c|0x20 is an ASCII letter in lower case.
 		e.Bool(name, len(v) > 0 && (v[0] == '1' || v[0]|0x20 == 't' || v[0]|0x20 == 'y'))
 	case asTime, asUTC:
 		at, _, ok := m.parseTime(ps, v)
@@ -158,6 +162,7 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 	found := 0
 	for {
 		start := len(ps.scratch)
+		// appendCVE leaves the ID at the end of ps.scratch, the buffer for text that is derived from the line.
 		rest := appendCVE(ps, v)
 		if rest == nil {
 			break
@@ -167,13 +172,15 @@ func putCVEs(ps *parseState, name event.Name, v []byte) bool {
 		} else {
 			e.AppendListItem(id)
 		}
-		found, v = found+1, rest
+		found++
+		v = rest
 	}
 	return found > 0
 }
 
 // trimDomain removes a port and a final dot from a domain name.
 func trimDomain(v []byte) []byte {
+	// Only a single colon can introduce a port. Several colons suggest an IPv6 address.
 	if i := bytes.LastIndexByte(v, ':'); i > 0 && bytes.IndexByte(v[:i], ':') < 0 {
 		if n, rest, ok := parseIntPrefix(v[i+1:]); ok && n > 0 && len(rest) == 0 {
 			v = v[:i]
@@ -187,28 +194,33 @@ func trimDomain(v []byte) []byte {
 
 // parsePort parses a port, alone or after an address: 192.0.2.1:80(ge0/1), 192.0.2.1/80, 192.0.2.1(80).
 func parsePort(v []byte) (uint64, bool) {
-	i := bytes.LastIndexByte(v, ':') + 1
-	isIPv6 := i > 0 && bytes.IndexByte(v[:i-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 && bytes.IndexByte(v, ']') < 0
-	if i == 0 || isIPv6 {
-		i = bytes.LastIndexAny(v, "/(") + 1
+	// The port follows the last colon. If there is none, or the colons belong to a bare IPv6 address, it follows the
+	// last "/" or "(". Otherwise v is the port itself.
+	portAt := bytes.LastIndexByte(v, ':') + 1
+	isBareIPv6 := portAt > 0 && bytes.IndexByte(v[:portAt-1], ':') >= 0 && bytes.IndexByte(v, '.') < 0 &&
+		bytes.IndexByte(v, ']') < 0
+	if portAt == 0 || isBareIPv6 {
+		portAt = bytes.LastIndexAny(v, "/(") + 1
 	}
-	n, rest, ok := parseIntPrefix(v[i:])
-	return uint64(n), ok && n > 0 && n <= 65535 && (len(rest) == 0 || rest[0] != '.' && rest[0] != ':')
+	n, rest, ok := parseIntPrefix(v[portAt:])
+	partOfAddress := len(rest) > 0 && (rest[0] == '.' || rest[0] == ':')
+	return uint64(n), ok && n > 0 && n <= 65535 && !partOfAddress
 }
 
-// parseTime parses a timestamp with m.layout or, without a layout, in any known device format. zoned reports whether
-// the text includes a time zone.
+// parseTime parses a timestamp with m.timeLayout or, without a layout, in any known device format. zoned reports
+// whether the text includes a time zone.
 func (m *fieldMapping) parseTime(ps *parseState, v []byte) (at time.Time, zoned, ok bool) {
 	zone := ps.hints.zone()
-	if m.as == asUTC {
+	if m.kind == asUTC {
 		zone = time.UTC
 	}
-	if m.layout != "" {
-		if len(v) > len(m.layout) {
-			v = v[:len(m.layout)]
+	if m.timeLayout != "" {
+		// Ignore any text after the timestamp, which is assumed to be as long as the layout.
+		if len(v) > len(m.timeLayout) {
+			v = v[:len(m.timeLayout)]
 		}
-		at, err := time.ParseInLocation(m.layout, string(v), zone)
-		return at, strings.Contains(m.layout, "-07") || strings.Contains(m.layout, "Z07"), err == nil
+		at, err := time.ParseInLocation(m.timeLayout, string(v), zone)
+		return at, strings.Contains(m.timeLayout, "-07") || strings.Contains(m.timeLayout, "Z07"), err == nil
 	}
 	at, zoned, n := logs.ReadTime(v, ps.hints.now(), zone)
 	return at, zoned, n > 0
@@ -227,11 +239,13 @@ func trim(v []byte) []byte {
 
 // isPlaceholder reports whether v means "no value", such as "-" or "null". v must not be empty.
 func isPlaceholder(v []byte) bool {
-	if len(v) > 9 {
+	const longestPlaceholder = len("undefined")
+	if len(v) > longestPlaceholder {
 		return false
 	}
 	switch v[0] {
 	case '-', '*':
+		// This matches values such as "--", "***" and "-@-".
 		return len(bytes.Trim(v, "-@*")) == 0
 	case '?':
 		return len(v) == 1
@@ -239,11 +253,11 @@ func isPlaceholder(v []byte) bool {
 	case 0xe6:
 		return string(v) == "未知"
 	case 'n', 'N', 'u', 'U', '(', '<':
-		var small [9]byte
+		var folded [longestPlaceholder]byte
 		for i, c := range v {
-			small[i] = caseFoldMap[c]
+			folded[i] = caseFoldMap[c]
 		}
-		switch string(small[:len(v)]) {
+		switch string(folded[:len(v)]) {
 		case "null", "none", "nil", "n/a", "(null)", "(none)", "<null>", "unknown", "undefined":
 			return true
 		}
@@ -264,7 +278,7 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 		i = 1
 	}
 	from := i
-	for ; i < len(v) && v[i]-'0' < 10; i++ {
+	for ; i < len(v) && isASCIIDigit(v[i]); i++ {
 		n = n*10 + int64(v[i]-'0')
 		if n < 0 {
 			return 0, nil, false
@@ -279,7 +293,7 @@ func parseIntPrefix(v []byte) (n int64, rest []byte, ok bool) {
 // decimalPrefix returns the decimal number at the start of v.
 func decimalPrefix(v []byte) []byte {
 	for i, c := range v {
-		if c-'0' > 9 && c != '.' && c != '-' {
+		if !isASCIIDigit(c) && c != '.' && c != '-' {
 			return v[:i]
 		}
 	}
@@ -322,18 +336,20 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	}
 	v = bytes.TrimPrefix(v, []byte("IPv6:"))
 	end := 0
+	// unhex returns 255 for a byte that is not a hexadecimal digit.
 	for end < len(v) && (unhex(v[end]) < 16 || v[end] == ':' || v[end] == '.') {
 		end++
 	}
 	// An IPv6 address has 2 to 45 characters, contains a colon, and is not followed by more of a word.
-	if end < 2 || end > 45 || bytes.IndexByte(v[:end], ':') < 0 || end < len(v) && isWordByte(v[end]) {
+	wordContinues := end < len(v) && isWordByte(v[end])
+	if end < 2 || end > 45 || wordContinues || bytes.IndexByte(v[:end], ':') < 0 {
 		return netip.Addr{}, false
 	}
 	if ipv4, ok := bytes.CutPrefix(v, []byte("::ffff:")); ok && bytes.IndexByte(ipv4, '.') > 0 {
 		return parseAddr(ipv4) // a port may follow
 	}
-	if ipv4, ok := bytes.CutPrefix(v[:end],
-		[]byte("::")); ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
+	ipv4, ok := bytes.CutPrefix(v[:end], []byte("::"))
+	if ok && bytes.Count(ipv4, []byte(".")) == 3 && bytes.IndexByte(ipv4, ':') < 0 {
 		// Qi'anxin devices write an IPv4 address as "::192.0.2.1".
 		v = ipv4
 		end = len(ipv4)
@@ -342,12 +358,18 @@ func parseAddr(v []byte) (netip.Addr, bool) {
 	return a.Unmap(), err == nil
 }
 
+// isASCIIDigit needs only one comparison, because the subtraction wraps around for bytes below '0'.
+func isASCIIDigit(c byte) bool { return c-'0' < 10 }
+
+// isASCIILetter accepts both cases. Here and elsewhere in this package, c|0x20 is an ASCII letter in lower case.
+func isASCIILetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+
 func isWordByte(c byte) bool {
-	return c-'0' < 10 || c|0x20 >= 'a' && c|0x20 <= 'z' || c == '.' || c == '-' || c == '_'
+	return isASCIIDigit(c) || isASCIILetter(c) || c == '.' || c == '-' || c == '_'
 }
 
 // parseIPv4Prefix parses a dotted IPv4 address at the start of v. used is its length in bytes.
-func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
+func parseIPv4Prefix(v []byte) (address uint32, used int, ok bool) {
 	for part := range 4 {
 		if part > 0 {
 			if used >= len(v) || v[used] != '.' {
@@ -355,63 +377,66 @@ func parseIPv4Prefix(v []byte) (n uint32, used int, ok bool) {
 			}
 			used++
 		}
-		m, from := uint32(0), used
-		for used < len(v) && used < from+3 && v[used]-'0' < 10 {
-			m = m*10 + uint32(v[used]-'0')
+		octet, from := uint32(0), used
+		for used < len(v) && used < from+3 && isASCIIDigit(v[used]) {
+			octet = octet*10 + uint32(v[used]-'0')
 			used++
 		}
-		if used == from || m > 255 {
+		if used == from || octet > 255 {
 			return 0, 0, false
 		}
-		n = n<<8 | m
+		address = address<<8 | octet
 	}
-	return n, used, true
+	return address, used, true
 }
 
-// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".".
+// parseMAC parses twelve hexadecimal digits, optionally separated by ":", "-" or ".". It rejects the all-zero address.
 func parseMAC(v []byte) (mac [6]byte, ok bool) {
-	n := 0
-	group := 0 // digits since the last separator; 0:0:5e omits leading zeros
+	digits := 0
+	groupDigits := 0 // a group can have one digit if leading zeros are omitted, as in 0:0:5e
 	for i := 0; i <= len(v); i++ {
 		if i == len(v) || v[i] == ':' || v[i] == '-' || v[i] == '.' {
-			// A group of one digit is the low half of its byte.
-			if group == 1 && n < 12 {
-				mac[n/2] >>= 4
-				n++
+			// The single digit was stored as the high half of its byte. Move it to the low half, and count the omitted
+			// zero.
+			if groupDigits == 1 && digits < 12 {
+				mac[digits/2] >>= 4
+				digits++
 			}
-			group = 0
+			groupDigits = 0
 			continue
 		}
 		d := unhex(v[i])
-		if d > 15 || n == 12 {
+		if d > 15 || digits == 12 {
 			return mac, false
 		}
-		if n%2 == 0 {
-			mac[n/2] = d << 4
+		if digits%2 == 0 {
+			mac[digits/2] = d << 4
 		} else {
-			mac[n/2] |= d
+			mac[digits/2] |= d
 		}
-		n++
-		group++
+		digits++
+		groupDigits++
 	}
-	return mac, n == 12 && mac != [6]byte{}
+	return mac, digits == 12 && mac != [6]byte{}
 }
 
 // appendCVE finds an id such as CVE-2021-44228 in v, or accepts a bare 2021-44228, and appends it to ps.scratch. It
 // returns the rest of v, or nil if there is no id.
 func appendCVE(ps *parseState, v []byte) []byte {
-	for i := 0; i+13 <= len(v); i++ {
+	const hyphenAt = len("2021") // after the year
+	// Look for the prefix "CVE-", in either case.
+	for i := 0; i+len("CVE-2021-0001") <= len(v); i++ {
 		if v[i]|0x20 == 'c' && v[i+1]|0x20 == 'v' && v[i+2]|0x20 == 'e' && v[i+3] == '-' {
 			v = v[i+4:]
 			break
 		}
 	}
 	end := 0
-	for end < len(v) && (v[end]-'0' < 10 || v[end] == '-' && end == 4) {
+	for end < len(v) && (isASCIIDigit(v[end]) || (v[end] == '-' && end == hyphenAt)) {
 		end++
 	}
 	// Require a year that begins with 1 or 2, a hyphen, and at least four digits.
-	if end < 9 || v[4] != '-' || v[0] != '1' && v[0] != '2' {
+	if end < len("2021-0001") || v[hyphenAt] != '-' || (v[0] != '1' && v[0] != '2') {
 		return nil
 	}
 	ps.scratch = append(append(ps.scratch, "CVE-"...), v[:end]...)
@@ -429,6 +454,7 @@ var transforms = map[string]transform{
 	"hex":      decodeHex,
 	"base64":   decodeBase64,
 	"unescape": unescape,
+	// This transform discards common words that are not account names.
 	"username": dropStopWord,
 }
 

@@ -7,10 +7,12 @@ import (
 	"fengsui/capture/event"
 )
 
-// Copies returns the fields to which the built-in packs for product copy the value of key unchanged. Detection rules
-// need this because they may refer to a field by the vendor's key.
+// Copies returns the event fields to which the built-in packs for product copy the value of a vendor's log key
+// unchanged. A pack describes how to parse one kind of log and map its values to event fields. Detection rules need
+// this because they may refer to a field by the vendor's key.
 func Copies(product, key string) []string { return copiedFields()[[2]string{product, key}] }
 
+// copiedFields returns the results of Copies, indexed by product and key.
 var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 	all := map[[2]string][]string{}
 	set, err := Compile(Builtin())
@@ -23,16 +25,22 @@ var copiedFields = sync.OnceValue(func() map[[2]string][]string {
 			continue
 		}
 		p.forEachMapping(func(m *fieldMapping) {
-			if m.to != toField || m.table != nil || m.joined {
+			// A mapping that translates its value through a table, or joins several values, does not copy.
+			writesField := m.destination == toField
+			changesValue := m.table != nil || m.joined
+			if !writesField || changesValue {
 				return
 			}
 			field := m.customName
 			if field == "" {
 				field = m.name.String()
 			}
+			// A slot is a named piece of the log line. Slots below firstPackSlot are predefined, and are not vendor
+			// keys.
 			for _, s := range m.slots {
-				if at := [2]string{product, p.slots[s]}; s >= firstPackSlot && !slices.Contains(all[at], field) {
-					all[at] = append(all[at], field)
+				productAndKey := [2]string{product, p.slots[s]}
+				if s >= firstPackSlot && !slices.Contains(all[productAndKey], field) {
+					all[productAndKey] = append(all[productAndKey], field)
 				}
 			}
 		})
@@ -53,7 +61,8 @@ func Verdict(word string) string {
 // constantFor returns the constant that the pack always writes to the named field, or "".
 func (p *pack) constantFor(name event.Name) (text string) {
 	for i := range p.mappings {
-		if m := &p.mappings[i]; m.to == toField && m.customName == "" && m.name == name && len(m.constant) == 1 {
+		if m := &p.mappings[i]; m.destination == toField && m.customName == "" && m.name == name &&
+			len(m.constant) == 1 {
 			text = m.constant[0]
 		}
 	}

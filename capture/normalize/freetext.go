@@ -5,126 +5,153 @@ import (
 	"encoding/binary"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
-// freeTextStep implements the pack section "speech". It extracts addresses and the outcome of a login or access from
-// free text, for lines that no pattern matches. It fills its own slots, which are named pieces of the line: @from and
-// @to are the first source and destination address, with the port if one follows, and @said is failure, success or
-// denied. If there is an outcome, @user is the account that the text names. The struct's fields are slot numbers.
-type freeTextStep struct{ slot, from, to, port, verdict, user int }
+// freeTextStep extracts addresses, and the outcome of a login or access, from a log line that no pattern matches. It
+// implements the section "speech" of a pack. A pack is a set of parsing rules for log lines.
+//
+// The results go into slots, which are named pieces of the line. @from is the first source address and @to the first
+// destination address, each with any ":port" suffix. @port is a source port that is written in another way. @said is
+// the outcome: failure, success or denied. If there is an outcome, @user is the account that the text names.
+//
+// The struct's fields are slot numbers. inputSlot is the slot whose text is read.
+type freeTextStep struct{ inputSlot, srcAddrSlot, dstAddrSlot, portSlot, outcomeSlot, userSlot int }
 
 func (c *compiler) compileFreeText(n yamlNode) step {
 	s := &freeTextStep{
-		slot:    slotMessage,
-		from:    c.slot(n, "@from"),
-		to:      c.slot(n, "@to"),
-		port:    c.slot(n, "@port"),
-		verdict: c.slot(n, "@said"),
-		user:    c.slot(n, "@user"),
+		inputSlot:   slotMessage,
+		srcAddrSlot: c.slot(n, "@from"),
+		dstAddrSlot: c.slot(n, "@to"),
+		portSlot:    c.slot(n, "@port"),
+		outcomeSlot: c.slot(n, "@said"),
+		userSlot:    c.slot(n, "@user"),
 	}
-	c.dispatchMembers(n, map[string]func(yamlNode){"from": func(node yamlNode) { s.slot = c.slot(node, c.text(node)) }})
+	// The section's key "from" selects a slot to read instead of the message.
+	c.dispatchMembers(n,
+		map[string]func(yamlNode){"from": func(node yamlNode) { s.inputSlot = c.slot(node, c.text(node)) }})
 	return s
 }
 
-func (s *freeTextStep) source() int { return s.slot }
+func (s *freeTextStep) source() int { return s.inputSlot }
 
-func (s *freeTextStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
-	var bySide [3]span // first address of each side
-	verdict := span{}
+// run scans the text in the span input, fills the slots, and reports whether it found an address or an outcome. A span
+// is a byte range [from, to) of the line, or of ps.scratch for text that the line does not contain. Offsets in text are
+// relative to input.from.
+func (s *freeTextStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
+	var addressByRole [3]span // first address in each role; indexed by roleUnknown, roleSource and roleDestination
+	outcome := span{}
 	for i := range text {
 		// Look only where a word, an address or a non-ASCII character can start.
-		if i > 0 && isWordByte(text[i-1]) && text[i-1] != '-' && text[i] < 0x80 ||
-			!isWordByte(text[i]) && text[i] < 0x80 && text[i] != ':' {
-			continue
-		}
-		if verdict.empty() && i+4 <= len(text) {
-			if word := verdictAt(text, i); word != "" {
-				start := len(ps.scratch)
-				ps.scratch = append(ps.scratch, word...)
-				verdict = ps.scratchSpan(start)
+		if c := text[i]; c < utf8.RuneSelf {
+			insideWord := i > 0 && isWordByte(text[i-1]) && text[i-1] != '-'
+			if insideWord {
+				continue
+			}
+			if !isWordByte(c) && c != ':' {
+				continue
 			}
 		}
+		// Phrases are looked up by their first four bytes, so at least four must remain.
+		if outcome.empty() && i+4 <= len(text) {
+			if word := outcomeAt(text, i); word != "" {
+				start := len(ps.scratch)
+				ps.scratch = append(ps.scratch, word...)
+				outcome = ps.scratchSpan(start)
+			}
+		}
+		// An address begins with a hexadecimal digit (for which unhex is below 16) or a colon.
 		if unhex(text[i]) < 16 || text[i] == ':' {
 			if n := addressLen(text[i:]); n > 0 && !isInErlangDate(text, i) {
-				if at := sideOf(text, i); bySide[at].empty() {
-					bySide[at] = span{from.from + int32(i), from.from + int32(i+n)}
+				if role := roleOf(text, i); addressByRole[role].empty() {
+					addressByRole[role] = span{input.from + int32(i), input.from + int32(i+n)}
 				}
 			}
 		}
 	}
 	// Without an explicit source, an address of unknown role is taken as the source.
-	if bySide[sideFrom].empty() {
-		bySide[sideFrom], bySide[sideUnknown] = bySide[sideUnknown], span{}
+	if addressByRole[roleSource].empty() {
+		addressByRole[roleSource], addressByRole[roleUnknown] = addressByRole[roleUnknown], span{}
 	}
-	if at := bySide[sideFrom]; !at.empty() {
-		if port, ok := bytes.CutPrefix(bytes.TrimLeft(text[at.to-from.from:], ",] "), []byte("port ")); ok {
+	if src := addressByRole[roleSource]; !src.empty() {
+		srcStart, srcEnd := int(src.from-input.from), int(src.to-input.from)
+		afterSrc := bytes.TrimLeft(text[srcEnd:], ",] ")
+		// The source's port may follow as "port 22", or be written with a thousands separator.
+		if port, ok := bytes.CutPrefix(afterSrc, []byte("port ")); ok {
 			n := 0
-			for n < len(port) && port[n]-'0' < 10 {
+			for n < len(port) && isASCIIDigit(port[n]) {
 				n++
 			}
-			begin := from.to - int32(len(port))
-			ps.setSlot(s.port, span{begin, begin + int32(n)})
-		} else if high, low := groupedPort(text[at.from-from.from:], int(at.to-at.from)); low != nil {
+			begin := input.to - int32(len(port)) // port extends to the end of the input
+			ps.setSlot(s.portSlot, span{begin, begin + int32(n)})
+		} else if high, low := groupedPort(text[srcStart:], srcEnd-srcStart); low != nil {
 			start := len(ps.scratch)
 			ps.scratch = append(append(ps.scratch, high...), low...)
-			ps.setSlot(s.port, ps.scratchSpan(start))
+			ps.setSlot(s.portSlot, ps.scratchSpan(start))
 		}
 	}
-	if !verdict.empty() {
+	if !outcome.empty() {
 		if begin, end := findAccount(text); end > begin {
-			ps.setSlot(s.user, span{from.from + int32(begin), from.from + int32(end)})
+			ps.setSlot(s.userSlot, span{input.from + int32(begin), input.from + int32(end)})
 		}
 	}
-	ps.setSlot(s.from, bySide[sideFrom])
-	ps.setSlot(s.to, bySide[sideTo])
-	ps.setSlot(s.verdict, verdict)
-	return !bySide[sideFrom].empty() || !bySide[sideTo].empty() || !verdict.empty()
+	ps.setSlot(s.srcAddrSlot, addressByRole[roleSource])
+	ps.setSlot(s.dstAddrSlot, addressByRole[roleDestination])
+	ps.setSlot(s.outcomeSlot, outcome)
+	return !addressByRole[roleSource].empty() || !addressByRole[roleDestination].empty() || !outcome.empty()
 }
 
-// isInErlangDate reports whether offset at is the year in a date such as "15-Dec-2026::09:30:05", which otherwise looks
-// like an IPv6 address.
-func isInErlangDate(text []byte, at int) bool {
-	return at > 0 && text[at-1] == '-' && at+6 < len(text) && matchDigits.accepts(text[at:at+4]) &&
-		string(text[at+4:at+6]) == "::"
+// isInErlangDate reports whether offset pos is the year in a date such as "15-Dec-2026::09:30:05", which otherwise
+// looks like an IPv6 address.
+func isInErlangDate(text []byte, pos int) bool {
+	return pos > 0 && text[pos-1] == '-' && pos+6 < len(text) && matchDigits.accepts(text[pos:pos+4]) &&
+		string(text[pos+4:pos+6]) == "::"
 }
 
-// groupedPort returns the digits of a port that Java has formatted with a thousands separator, as in "192.0.2.1:51,234
-// ". end is the offset of the comma.
+// groupedPort returns the digits of a port that Java has formatted with a thousands separator. For "192.0.2.1:51,234",
+// high is "51" and low is "234". text begins with the address, and end is the offset of the comma. Both results are nil
+// if there is no such port.
 func groupedPort(text []byte, end int) (high, low []byte) {
 	_, high, _ = bytes.Cut(text[:end], []byte(":"))
 	rest := text[end:]
-	if len(high) > 2 || !matchDigits.accepts(high) || len(rest) < 4 || rest[0] != ',' ||
-		!matchDigits.accepts(rest[1:4]) || len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
+	if len(high) > 2 || !matchDigits.accepts(high) {
+		return nil, nil
+	}
+	// A comma and three digits must follow, and then a space, a ">" or the end of the text.
+	if len(rest) < 4 || rest[0] != ',' || !matchDigits.accepts(rest[1:4]) {
+		return nil, nil
+	}
+	if len(rest) > 4 && rest[4] != ' ' && rest[4] != '>' {
 		return nil, nil
 	}
 	return high, rest[1:4]
 }
 
-// verdictAt returns the outcome that the phrase at the given offset states, or "". Surrounding words can negate a
-// success.
-func verdictAt(text []byte, at int) string {
-	p := verdictPhrases.matchPrefix(text[at:])
+// outcomeAt returns the outcome that the phrase at offset pos states, or "". Surrounding words can negate a success.
+func outcomeAt(text []byte, pos int) string {
+	p := outcomePhrases.matchPrefix(text[pos:])
+	// "locked" is not an outcome itself. It counts as a failure only if the thing that is locked is an account.
 	if p.meaning == "locked" {
-		if !endsWithAccount(text[:at]) {
+		if !endsWithAccount(text[:pos]) {
 			return ""
 		}
 		p.meaning = "failure"
 	}
-	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), at, p.text) {
+	if p.meaning == "failure" && isUnlockMessage(unsafeString(text), pos, p.text) {
 		return ""
 	}
 	if p.meaning != "success" {
 		return p.meaning
 	}
-	before := strings.TrimRight(unsafeString(text[:at]), " ")
-	after := strings.TrimLeft(unsafeString(text[at+len(p.text):]), "fuly") // the rest of "successfully"
+	before := strings.TrimRight(unsafeString(text[:pos]), " ")
+	after := strings.TrimLeft(unsafeString(text[pos+len(p.text):]), "fuly") // the rest of "successfully"
 	for _, negation := range [...]string{" not", "n't", " never", " not been", " not be", "未", "未能", "没有", "无法", "不能"} {
 		if strings.HasSuffix(before, negation) {
 			return "failure"
 		}
 	}
-	// A phrase that is only a label, as in "login success: false", takes its meaning from the answer.
+	// A success phrase may be only a label, as in "login success: false". The value after the label then decides.
 	if answer := strings.TrimLeft(after, `:：=?？" `); strings.ContainsAny(after[:len(after)-len(answer)], ":：=?？") {
 		for _, negation := range [...]string{"false", "False", "FALSE", "否", "失败"} {
 			if strings.HasPrefix(answer, negation) {
@@ -132,7 +159,7 @@ func verdictAt(text []byte, at int) string {
 			}
 		}
 	}
-	// a successful CAPTCHA or logout is not a login
+	// A successful CAPTCHA (验证码) or logout (退出, 注销) is not a login.
 	if strings.HasSuffix(before, "验证码") || strings.HasSuffix(before, "退出") || strings.HasSuffix(before, "注销") {
 		return ""
 	}
@@ -158,21 +185,24 @@ func endsWithAccount(text []byte) bool {
 	}
 }
 
-// isUnlockMessage reports whether the phrase describes an earlier lockout in a message that unlocks the account.
-// "请联系管理员解锁" (ask an administrator to unlock) does not count as an unlock.
-func isUnlockMessage(text string, at int, phrase string) bool {
-	before := text[max(0, at-lockContextBytes):at]
-	rest := text[at:min(len(text), at+lockContextBytes)]
+// isUnlockMessage reports whether the failure phrase at offset pos only describes an earlier lockout, in a message that
+// unlocks the account. Such a message is not a failed login. "请联系管理员解锁" (ask an administrator to unlock) does not count
+// as an unlock.
+func isUnlockMessage(text string, pos int, phrase string) bool {
+	before := text[max(0, pos-lockContextBytes):pos]
+	rest := text[pos:min(len(text), pos+lockContextBytes)]
 	// The phrase must mention a lock (锁定), or be an error (错误) that is followed by one.
 	if !strings.Contains(phrase, "锁定") && (!strings.HasSuffix(phrase, "错误") || !strings.Contains(rest, "锁定")) {
 		return false
 	}
 	for _, unlock := range [...]string{"解锁", "解除锁定"} {
 		if head, tail, ok := strings.Cut(before, unlock); ok {
-			// The unlock (解锁) does not count next to "failed", "not", "unable", "cannot" or "after".
+			// An unlock (解锁) is mentioned before the phrase. It does not count next to "failed", "not", "unable",
+			// "cannot" or "after".
 			negates := func(no string) bool { return strings.HasSuffix(head, no) || strings.HasPrefix(tail, no) }
 			return !slices.ContainsFunc([]string{"失败", "未", "无法", "不能", "后"}, negates)
 		}
+		// After the phrase, only "already unlocked" or "unlocked successfully" counts.
 		if strings.Contains(rest, "已"+unlock) || strings.Contains(rest, unlock+"成功") {
 			return true
 		}
@@ -180,11 +210,13 @@ func isUnlockMessage(text string, at int, phrase string) bool {
 	return false
 }
 
-// Roles of an address in a sentence.
+// The roles of an address in a sentence.
 const (
-	sideUnknown = iota
-	sideFrom
-	sideTo
+	roleUnknown = iota
+	roleSource
+	roleDestination
+	// roleNeutral is never the role of an address. It marks a word that leaves the role open, such as "host".
+	roleNeutral
 )
 
 // addressLen returns the length of the address at the start of text, including a port. It returns 0 if there is none,
@@ -192,22 +224,33 @@ const (
 func addressLen(text []byte) int {
 	if _, n, ok := parseIPv4Prefix(text); ok {
 		end := n
-		if end+1 < len(text) && text[end] == ':' && text[end+1]-'0' < 10 {
-			for end++; end < len(text) && text[end]-'0' < 10; end++ {
+		if end+1 < len(text) && text[end] == ':' && isASCIIDigit(text[end+1]) {
+			end++ // the colon before the port
+			for end < len(text) && isASCIIDigit(text[end]) {
+				end++
 			}
 		}
-		if end == len(text) || !isWordByte(text[end]) ||
-			text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1])) {
+		if end == len(text) || !isWordByte(text[end]) {
+			return end
+		}
+		endsSentence := text[end] == '.' && (end+1 == len(text) || !isWordByte(text[end+1]))
+		if endsSentence {
 			return end
 		}
 		return 0
 	}
 	n := 0
-	for n < len(text) && n < 45 && (unhex(text[n]) < 16 || text[n] == ':' || text[n] == '.') {
+	const maxIPv6Len = 45
+	for n < len(text) && n < maxIPv6Len && (unhex(text[n]) < 16 || text[n] == ':' || text[n] == '.') {
 		n++
 	}
 	n = len(bytes.TrimRight(text[:n], ".:"))
-	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 || n < len(text) && isWordByte(text[n]) && text[n] != '.' {
+	// Rule out text that is too short or has too few colons before trying to parse it as an IPv6 address.
+	if n < 4 || bytes.Count(text[:n], []byte(":")) < 2 {
+		return 0
+	}
+	wordContinues := n < len(text) && isWordByte(text[n]) && text[n] != '.'
+	if wordContinues {
 		return 0
 	}
 	if _, ok := parseAddr(text[:n]); !ok {
@@ -219,40 +262,41 @@ func addressLen(text []byte) int {
 // lookbehindWords is how many words before an address are examined to find its role.
 const lookbehindWords = 4
 
-// sideOf decides from the preceding words whether an address is a source or a destination.
-func sideOf(text []byte, at int) int {
+// roleOf decides from the preceding words whether the address at offset pos is a source or a destination.
+func roleOf(text []byte, pos int) int {
 	for range lookbehindWords {
 		// Step back over everything but letters. An arrow, "->" or "=>", marks a destination.
-		for at > 0 && text[at-1] < 0x80 && (text[at-1]|0x20 < 'a' || text[at-1]|0x20 > 'z') {
-			if text[at-1] == '>' && at > 1 && (text[at-2] == '-' || text[at-2] == '=') {
-				return sideTo
+		for pos > 0 && text[pos-1] < utf8.RuneSelf && !isASCIILetter(text[pos-1]) {
+			if text[pos-1] == '>' && pos > 1 && (text[pos-2] == '-' || text[pos-2] == '=') {
+				return roleDestination
 			}
-			at--
+			pos--
 		}
-		end := at
-		for at > 0 && (text[at-1]|0x20 >= 'a' && text[at-1]|0x20 <= 'z' || text[at-1] >= 0x80) {
-			at--
+		end := pos
+		for pos > 0 && (isASCIILetter(text[pos-1]) || text[pos-1] >= utf8.RuneSelf) {
+			pos--
 		}
-		if at == end {
+		if pos == end {
 			break
 		}
-		// An unknown word (0) ends the search with sideUnknown. A neutral word (3) continues it.
-		side := sideWords.get(text[at:end])
-		for _, s := range chineseSideWords {
-			if strings.HasSuffix(unsafeString(text[at:end]), s.word) {
-				side = s.side
+		// A word that is not listed gives roleUnknown, which ends the search. After a neutral word, the search
+		// continues with the word before it.
+		role := roleWords.get(text[pos:end])
+		for _, s := range chineseRoleWords {
+			if strings.HasSuffix(unsafeString(text[pos:end]), s.word) {
+				role = s.side
 			}
 		}
-		if side <= sideTo {
-			return side
+		if role != roleNeutral {
+			return role
 		}
 	}
-	return sideUnknown
+	return roleUnknown
 }
 
-// sideWords maps words that precede an address to its role. Words of the third group are neutral, so the search
+// roleWords maps words that precede an address to its role. Words of the third group are neutral, so the search
 // continues before them, as in "from host" or "to the address". Read-only.
-var sideWords = func() *keyIndex {
+var roleWords = func() *keyIndex {
 	x := newKeyIndex(&caseFoldMap)
 	for i, words := range []string{
 		"from by client source src attacker offender remote rhost peer caller user clientip srcip sourceip remoteip",
@@ -260,35 +304,36 @@ var sideWords = func() *keyIndex {
 		"ip address addr host ipaddress hostname the an ipv node network interface tcp udp http https with port machine computer station on master",
 	} {
 		for w := range strings.FieldsSeq(words) {
+			// The groups are roleSource (1), roleDestination (2) and roleNeutral (3).
 			x.set(w, i+1)
 		}
 	}
 	return x
 }()
 
-// chineseSideWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
+// chineseRoleWords are matched as suffixes of the text before an address, because Chinese has no spaces between words.
 // Read-only.
-var chineseSideWords = [...]struct {
+var chineseRoleWords = [...]struct {
 	word string
 	side int
 }{
-	{"从", sideFrom},
-	{"来自", sideFrom},
-	{"源", sideFrom},
-	{"客户端", sideFrom},
-	{"攻击者", sideFrom},
-	{"到", sideTo},
-	{"访问", sideTo},
-	{"向", sideTo},
-	{"目的", sideTo},
-	{"目标", sideTo},
-	{"服务器", sideTo},
-	{"监听", sideTo},
+	{"从", roleSource},
+	{"来自", roleSource},
+	{"源", roleSource},
+	{"客户端", roleSource},
+	{"攻击者", roleSource},
+	{"到", roleDestination},
+	{"访问", roleDestination},
+	{"向", roleDestination},
+	{"目的", roleDestination},
+	{"目标", roleDestination},
+	{"服务器", roleDestination},
+	{"监听", roleDestination},
 }
 
 // phraseTable finds which of many phrases a text starts with, ignoring case.
 type phraseTable struct {
-	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one
+	buckets [1 << 10]uint8 // by hash of the first four bytes: index in lists plus one, or 0 for no list
 	lists   [][]phrase
 }
 
@@ -301,20 +346,21 @@ func hashFoldedPrefix(b []byte) uint32 {
 	}) * 2654435761 >> 22
 }
 
+// matchPrefix returns the phrase that text starts with, or the zero phrase. text must have at least four bytes.
 func (p *phraseTable) matchPrefix(text []byte) phrase {
 	h := p.buckets[hashFoldedPrefix(text)]
 	if h == 0 {
 		return phrase{}
 	}
 	for _, s := range p.lists[h-1] {
-		if len(text) >= len(s.text) && equalNormalized(text[:len(s.text)], s.text) {
+		if len(text) >= len(s.text) && equalFolded(text[:len(s.text)], s.text) {
 			return s
 		}
 	}
 	return phrase{}
 }
 
-func equalNormalized(a []byte, b string) bool {
+func equalFolded(a []byte, b string) bool {
 	for i, c := range a {
 		if caseFoldMap[c] != caseFoldMap[b[i]] {
 			return false
@@ -323,9 +369,9 @@ func equalNormalized(a []byte, b string) bool {
 	return true
 }
 
-// verdictPhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
-// wins. Read-only.
-var verdictPhrases = func() *phraseTable {
+// outcomePhrases are the phrases with which programs report the outcome of a login or access. The first one in a text
+// wins. In each entry below, the text lists phrases of the same meaning, separated by "|". Read-only.
+var outcomePhrases = func() *phraseTable {
 	p := &phraseTable{}
 	for _, kind := range []phrase{
 		{

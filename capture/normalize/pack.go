@@ -19,8 +19,10 @@ type pack struct {
 	markers    []string
 	begin      startPosition
 	isFallback bool
-	device     bool // the pack sets observer.vendor, so the word after the date is a host name
-	zone       *time.Location
+	// isDevice is true if the pack sets observer.vendor, and thus describes the logs of a device. In those logs, an
+	// ambiguous word after the date in the header is taken as the host name.
+	isDevice bool
+	zone     *time.Location
 
 	slots          []string // slot names, by slot number
 	patterns       []*pattern
@@ -31,24 +33,27 @@ type pack struct {
 	senderMappings []fieldMapping // default mappings for the host and process that sent the line
 }
 
-// startPosition is where in the line a pack starts to parse.
+// startPosition is where in the line a pack starts to parse: at its marker, at the message that follows the syslog
+// header, after the header's host name, after the header's time, or at a date.
 type startPosition uint8
 
 const (
 	atMarker startPosition = iota
 	atMessage
-	atHost
-	atTime
+	afterHost
+	afterTime
 	atDate
 )
 
-// step parses the text of its source slot and fills other slots. The pack language calls it a reader.
+// step parses the text of its source slot and fills other slots. The YAML of a pack and its error messages call a step
+// a reader.
 type step interface {
 	source() int
 	run(ps *parseState, from span) bool
 }
 
-// insideStep matches patterns against a slot.
+// insideStep implements the "inside" section. It splits the text of a slot further, with the first pattern that
+// matches.
 type insideStep struct {
 	slot     int
 	patterns []*pattern
@@ -65,7 +70,7 @@ func (s *insideStep) run(ps *parseState, from span) bool {
 	return false
 }
 
-// branch selects field mappings by the value of a slot.
+// branch selects a list of field mappings by the value of the first of its slots that is not empty.
 type branch struct {
 	slots  []int
 	choice *valueMatcher
@@ -154,7 +159,8 @@ func (c *compiler) slot(n yamlNode, name string) int {
 	return len(c.pack.slots) - 1
 }
 
-// target returns the number of a field that the pack writes.
+// target returns the number of a target, which is an event field that the pack writes. Numbers are assigned on first
+// use.
 func (c *compiler) target(n yamlNode, name string) int {
 	i, ok := c.targets[name]
 	if !ok {
@@ -168,11 +174,12 @@ func (c *compiler) target(n yamlNode, name string) int {
 	return i
 }
 
-// compilePack compiles one pack. all holds the packs that it may inherit from with "like", and shared holds the tables
-// available to every pack.
-func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, error) {
+// compilePack compiles one pack. allPacks holds the packs that it may inherit from with "like", and shared holds the
+// tables available to every pack.
+func compilePack(n yamlNode, allPacks []yamlNode, shared map[string]*table) (*pack, error) {
 	c := &compiler{
-		pack:    &pack{},
+		pack: &pack{},
+		// keys maps slot names to slot numbers. Its byte map is applied to names before they are compared.
 		keys:    newKeyIndex(&caseSensitiveMap),
 		tables:  map[string]*table{},
 		targets: map[string]int{},
@@ -184,8 +191,9 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 	if err != nil {
 		return nil, err
 	}
-	members = c.inheritMembers(members, all)
-	// Compile "fold" and "tables" first, wherever they appear, because other sections depend on them.
+	members = c.inheritMembers(members, allPacks)
+	// Compile "fold" (case-insensitive slot names) and "tables" (lookup tables) first, wherever they appear, because
+	// other sections depend on them.
 	for _, m := range members {
 		switch m.key {
 		case "fold":
@@ -196,7 +204,9 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 			c.compileTables(m.value)
 		}
 	}
-	// These built-in slots come first in every pack. Slot 0, "_", discards its value.
+	// These built-in slots come first in every pack. Slot 0, "_", discards its value. @host, @program, @pid, @data
+	// (structured data) and @id (MSGID) come from the syslog header. @before is the text between the header and the
+	// marker, and @case is the name of the pattern that matched.
 	c.pack.slots = []string{"_", "message", "@host", "@program", "@pid", "@data", "@before", "@case", "@id"}
 	for i, name := range c.pack.slots[1:] {
 		c.keys.set(name, i+1)
@@ -211,21 +221,23 @@ func compilePack(n yamlNode, all []yamlNode, shared map[string]*table) (*pack, e
 	return c.pack, nil
 }
 
-// inheritMembers appends the sections inherited from the pack named by "like": those that are not about parsing.
-func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMember {
+// inheritMembers appends the sections that a pack inherits from the pack that its "like" section names. Only the
+// sections that map values to fields are inherited, not those that parse the line.
+func (c *compiler) inheritMembers(members []yamlMember, allPacks []yamlNode) []yamlMember {
 	for _, m := range members {
 		if m.key != "like" {
 			continue
 		}
 		name := c.text(m.value)
-		for _, other := range all {
-			theirs, _ := other.members() // errors are reported when that pack is compiled
-			if !slices.ContainsFunc(theirs, func(member yamlMember) bool {
+		for _, other := range allPacks {
+			otherMembers, _ := other.members() // errors are reported when that pack is compiled
+			isNamedPack := slices.ContainsFunc(otherMembers, func(member yamlMember) bool {
 				return member.key == "pack" && member.value.isText(name)
-			}) {
+			})
+			if !isNamedPack {
 				continue
 			}
-			for _, t := range theirs {
+			for _, t := range otherMembers {
 				if slices.Contains([]string{"fold", "tables", "by", "fields", "logsource"}, t.key) {
 					members = append(members, t)
 				}
@@ -240,7 +252,7 @@ func (c *compiler) inheritMembers(members []yamlMember, all []yamlNode) []yamlMe
 // compileSection compiles one top-level section of a pack. Steps run in the order in which they appear.
 func (c *compiler) compileSection(m yamlMember) {
 	p, v := c.pack, m.value
-	steps := func(compile func(yamlNode) step) {
+	addSteps := func(compile func(yamlNode) step) {
 		for _, i := range v.items() {
 			p.steps = append(p.steps, compile(i))
 		}
@@ -259,33 +271,37 @@ func (c *compiler) compileSection(m yamlMember) {
 	case "zone":
 		c.compileZone(v)
 	case "need":
+		// The pack matches a line only if it fills all of these slots.
 		for _, name := range c.texts(v) {
 			p.requiredSlots = append(p.requiredSlots, c.slot(v, name))
 		}
 	case "read":
+		// These patterns are matched against the message before any step runs. One of them must match.
 		p.patterns = c.compilePatterns(v)
 	case "pairs":
-		steps(c.compilePairs)
+		addSteps(c.compilePairs)
 	case "json":
-		steps(c.compileJSON)
+		addSteps(c.compileJSON)
 	case "xml":
-		steps(c.compileXML)
+		addSteps(c.compileXML)
 	case "csv":
-		steps(c.compileCSV)
+		addSteps(c.compileCSV)
 	case "windows":
-		steps(c.compileWinEvent)
+		addSteps(c.compileWinEvent)
 	case "windows_text":
-		steps(c.compileWinText)
+		addSteps(c.compileWinText)
 	case "cef", "leef":
-		steps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
+		addSteps(func(n yamlNode) step { return c.compileCEF(n, m.key) })
 	case "forwarded":
-		steps(c.compileForwarded)
+		addSteps(c.compileForwarded)
 	case "regex":
-		steps(c.compileRegex)
+		addSteps(c.compileRegex)
 	case "speech":
-		steps(c.compileFreeText)
+		// This step extracts addresses, an account and an outcome from free text.
+		addSteps(c.compileFreeText)
 	case "sides":
-		steps(c.compileSides)
+		// This step decides which of two addresses is the client.
+		addSteps(c.compileSides)
 	case "inside":
 		c.compileInside(v)
 	case "by":
@@ -294,7 +310,7 @@ func (c *compiler) compileSection(m yamlMember) {
 		p.mappings = append(p.mappings, c.compileMappings(v)...)
 	case "logsource":
 		c.compileLogSource(v)
-	// compilePack has already handled these.
+	// compilePack has already handled these sections, so there is nothing to do.
 	case "fold", "tables", "like":
 	default:
 		c.fail(m.keyNode.errorf("%q is no part of a pack", m.key))
@@ -318,9 +334,9 @@ func (c *compiler) compileStartPosition(n yamlNode) {
 	case "message":
 		c.pack.begin = atMessage
 	case "host":
-		c.pack.begin = atHost
+		c.pack.begin = afterHost
 	case "time":
-		c.pack.begin = atTime
+		c.pack.begin = afterTime
 	case "date":
 		c.pack.begin = atDate
 	default:
@@ -349,9 +365,9 @@ func (c *compiler) compileLogSource(n yamlNode) {
 		target := "fengsui.logsource." + m.key
 		name, _ := event.Lookup(target)
 		c.pack.mappings = append(c.pack.mappings, fieldMapping{
-			target:   c.target(m.keyNode, target),
-			name:     name,
-			constant: []string{c.text(m.value)},
+			targetIndex: c.target(m.keyNode, target),
+			name:        name,
+			constant:    []string{c.text(m.value)},
 		})
 	}
 }
@@ -361,12 +377,13 @@ func (c *compiler) compileTables(n yamlNode) {
 	tables, err := n.members()
 	c.fail(err)
 	for _, m := range tables {
-		t := &table{name: m.key, choice: newValueMatcher(), texts: []string{""}}
+		// Index 0 of texts is a placeholder, because the matcher returns 0 if no value matches.
+		t := &table{name: m.key, matcher: newValueMatcher(), texts: []string{""}}
 		values, err := m.value.members()
 		c.fail(err)
 		for _, v := range values {
 			t.texts = append(t.texts, c.text(v.value))
-			t.choice.add(v.key, len(t.texts)-1)
+			t.matcher.add(v.key, len(t.texts)-1)
 		}
 		c.tables[m.key] = t
 	}
@@ -384,11 +401,13 @@ func (c *compiler) compileInside(n yamlNode) {
 	}
 }
 
-// compileBranches compiles {slot: {value: {target: source}}}.
+// compileBranches compiles the "by" section, which has the form {slot: {value: {target: source}}}. The key may name
+// several slots, separated by "|".
 func (c *compiler) compileBranches(n yamlNode) {
 	slots, err := n.members()
 	c.fail(err)
 	for _, m := range slots {
+		// Case 0 has no mappings, because the matcher returns 0 if no value matches.
 		b := branch{choice: newValueMatcher(), cases: [][]fieldMapping{nil}}
 		for name := range strings.SplitSeq(m.key, "|") {
 			b.slots = append(b.slots, c.slot(m.keyNode, name))
@@ -415,8 +434,8 @@ func (c *compiler) finish(n yamlNode) {
 	if len(p.patterns) == 0 && len(p.steps) == 0 {
 		c.fail(n.errorf("a pack needs a reader: read, pairs, json, xml, csv or regex"))
 	}
-	_, p.device = c.targets["observer.vendor"]
-	if p.device {
+	_, p.isDevice = c.targets["observer.vendor"]
+	if p.isDevice {
 		c.addSenderMapping(n, "observer.ip", slotHost, asIP)
 		c.addSenderMapping(n, "observer.hostname", slotHost, asName)
 	} else {
@@ -429,12 +448,12 @@ func (c *compiler) finish(n yamlNode) {
 
 func (c *compiler) addSenderMapping(n yamlNode, target string, slot int, as valueKind) {
 	name, _ := event.Lookup(target)
-	_, list := name.Type()
+	_, isList := name.Type()
 	c.pack.senderMappings = append(c.pack.senderMappings, fieldMapping{
-		target: c.target(n, target),
-		name:   name,
-		slots:  []int{slot},
-		as:     as,
-		list:   list,
+		targetIndex: c.target(n, target),
+		name:        name,
+		slots:       []int{slot},
+		kind:        as,
+		isList:      isList,
 	})
 }

@@ -10,27 +10,34 @@ import (
 // sentence before the first key, and omit spaces or add them around "=". The parser therefore looks ahead: a value ends
 // where another key begins.
 type pairsStep struct {
-	from          int
-	separators    []string // between pairs; the one that occurs first in the text is used
-	assignOps     []string // between key and value; any of them
-	quote         string   // quote characters
-	terminators   string   // characters that may follow the last pair
-	freeText      []bool   // by slot: the value ends only at a key that the pack knows
-	altSeparator  string   // also ends a value, if a key that the pack knows follows
-	lengths       bool     // values have an Oracle length prefix such as [8]
-	minPairs      int      // the step fails with fewer pairs
-	keys          *keyIndex
-	rest          passthroughRule
-	keepRest      bool // write pairs under their own names, as rest specifies
-	leftoversOnly bool // write only the pairs that no field consumed verbatim
+	sourceSlot      int
+	separators      []string // between pairs; the one that occurs first in the text is used
+	assignOps       []string // between key and value; any of them
+	quote           string   // quote characters
+	terminators     string   // characters that may follow the last pair
+	freeText        []bool   // by slot: true for free text, which ends only at a key that the pack knows
+	altSeparator    string   // also ends a value, if a key that the pack knows follows
+	hasLengthPrefix bool     // values have an Oracle length prefix such as [8]
+	minPairs        int      // the step fails with fewer pairs
+	keys            *keyIndex
+	passthrough     passthroughRule
+	keepAllPairs    bool // also write every pair as a field named passthrough.to + key
+	leftoversOnly   bool // write such a field only for a pair whose value no other field holds
 }
 
 // keyMax is the maximum length of a key in bytes.
 const keyMax = 64
 
+// These are the values of the allowSpaces and mustBeKnown arguments of keyAt and makeKey.
+const (
+	keyWithSpaces, keyWithoutSpaces = true, false
+	knownKeyOnly, anyKey            = true, false
+)
+
+// compilePairs compiles the YAML options of a pack's key-value step.
 func (c *compiler) compilePairs(n yamlNode) step {
 	p := &pairsStep{
-		from:        slotMessage,
+		sourceSlot:  slotMessage,
 		separators:  []string{" "},
 		assignOps:   []string{"="},
 		quote:       `"`,
@@ -39,14 +46,14 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	}
 	var freeTextKeys []string
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from":    func(node yamlNode) { p.from = c.slot(node, c.text(node)) },
+		"from":    func(node yamlNode) { p.sourceSlot = c.slot(node, c.text(node)) },
 		"between": func(node yamlNode) { p.separators = c.texts(node) },
 		"is":      func(node yamlNode) { p.assignOps = c.texts(node) },
 		"quote":   func(node yamlNode) { p.quote = c.text(node) },
 		"end":     func(node yamlNode) { p.terminators = c.text(node) },
 		"long":    func(node yamlNode) { freeTextKeys = c.texts(node) },
 		"also":    func(node yamlNode) { p.altSeparator = c.text(node) },
-		"lengths": func(node yamlNode) { p.lengths = c.boolean(node) },
+		"lengths": func(node yamlNode) { p.hasLengthPrefix = c.boolean(node) },
 		"least":   func(node yamlNode) { p.minPairs = c.number(node) },
 		"keys": func(node yamlNode) {
 			for _, name := range c.texts(node) {
@@ -54,8 +61,8 @@ func (c *compiler) compilePairs(n yamlNode) step {
 			}
 		},
 		"rest": func(node yamlNode) {
-			p.rest = passthroughRule{"", c.text(node)}
-			p.keepRest = true
+			p.passthrough = passthroughRule{"", c.text(node)}
+			p.keepAllPairs = true
 		},
 		"left": func(node yamlNode) { p.leftoversOnly = c.boolean(node) },
 	})
@@ -71,41 +78,43 @@ func (c *compiler) compilePairs(n yamlNode) step {
 	return p
 }
 
-// pairKey is a key found in the text. slot is 0 if the pack does not use the key.
+// pairKey is a key found in the text. The pack "knows" a key if it has a slot of that name. Otherwise slot is 0.
 type pairKey struct {
 	name        []byte
 	slot        int
 	valueOffset int
 }
 
-func (p *pairsStep) source() int { return p.from }
+func (p *pairsStep) source() int { return p.sourceSlot }
 
-func (p *pairsStep) run(ps *parseState, from span) bool {
-	text := ps.text(from)
+func (p *pairsStep) run(ps *parseState, input span) bool {
+	text := ps.text(input)
 	s := pairScan{pairsStep: p, text: text, pairSeparator: p.chooseSeparator(text)}
-	k, ok := s.firstKey()
-	if ok && strings.IndexByte(p.terminators, ')') >= 0 {
+	k, haveKey := s.firstKey()
+	if haveKey && strings.IndexByte(p.terminators, ')') >= 0 {
 		// k.name is a subslice of text, so the difference in capacity is its offset.
 		before := bytes.TrimRight(text[:cap(text)-cap(k.name)], " ")
 		s.inBrackets = len(before) > 0 && before[len(before)-1] == '('
 	}
-	n := 0
-	for ; ok; n++ {
-		value, next, more := s.parseValue(k)
-		v := span{from.from + value.from, from.from + value.to}
+	pairCount := 0
+	for ; haveKey; pairCount++ {
+		value, next, haveNext := s.parseValue(k)
+		// value is relative to text, so convert it to offsets in the whole line.
+		valueInLine := span{input.from + value.from, input.from + value.to}
 		if k.slot != 0 {
-			ps.setSlot(k.slot, v)
+			ps.setSlot(k.slot, valueInLine)
 		}
 		if p.leftoversOnly {
-			ps.addLeftover(&p.rest, k, v)
-		} else if p.keepRest {
-			ps.addExtra(&p.rest, k.name, v)
+			ps.addLeftover(&p.passthrough, k, valueInLine)
+		} else if p.keepAllPairs {
+			ps.addExtra(&p.passthrough, k.name, valueInLine)
 		} else if k.slot == 0 {
-			ps.addExtra(nil, k.name, v)
+			// With a nil rule, the unused pair is recorded only for an explanation of the parse.
+			ps.addExtra(nil, k.name, valueInLine)
 		}
-		k, ok = next, more
+		k, haveKey = next, haveNext
 	}
-	return n > 0 && n >= p.minPairs
+	return pairCount > 0 && pairCount >= p.minPairs
 }
 
 // chooseSeparator returns the configured separator that occurs first in text.
@@ -118,12 +127,17 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 			}
 		}
 	}
-	if best == " " && len(p.separators) > 1 { // ignore spaces in a leading sentence: "login failed, user=li, ip=…"
+	// A space that comes first may only be part of a leading sentence, as in "login failed, user=li, ip=…". That is the
+	// case if no key-value delimiter precedes the space. The real separator then follows the first value, here ", "
+	// after "li". It is recognized as the first space after that value together with the byte before the space, and is
+	// used only if it is a configured separator.
+	if best == " " && len(p.separators) > 1 {
 		_, value, _ := bytes.Cut(text[at:], unsafeBytes(p.assignOps[0]))
-		if n := bytes.IndexByte(value, ' '); n > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0 &&
-			!bytes.ContainsAny(value[:n], `"'`) {
+		spaceAt := bytes.IndexByte(value, ' ')
+		sentenceComesFirst := spaceAt > 0 && bytes.IndexByte(text[:at], p.assignOps[0][0]) < 0
+		if sentenceComesFirst && !bytes.ContainsAny(value[:spaceAt], `"'`) {
 			for _, s := range p.separators {
-				if s == unsafeString(value[n-1:n+1]) {
+				if s == unsafeString(value[spaceAt-1:spaceAt+1]) {
 					return s
 				}
 			}
@@ -132,6 +146,7 @@ func (p *pairsStep) chooseSeparator(text []byte) string {
 	return best
 }
 
+// pairScan holds the state of parsing one text with a pairsStep.
 type pairScan struct {
 	*pairsStep
 	text          []byte
@@ -163,12 +178,13 @@ func (s *pairScan) firstKey() (pairKey, bool) {
 		for from > 0 && !s.canKeyStartAfter(from-1) {
 			from--
 		}
-		if k, ok := s.makeKey(from, at, at+n, false); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
+		// The key may contain spaces only if the pack knows it. Otherwise only the last word is the key.
+		if k, ok := s.makeKey(from, at, at+n, anyKey); ok && (k.slot != 0 || bytes.IndexByte(k.name, ' ') < 0) {
 			return k, true
 		}
 		from = bytes.LastIndexByte(s.text[:to], ' ') + 1
 		if from < to {
-			return s.makeKey(from, at, at+n, false)
+			return s.makeKey(from, at, at+n, anyKey)
 		}
 	}
 	return pairKey{}, false
@@ -192,6 +208,7 @@ func (s *pairScan) canKeyStartAfter(i int) bool {
 // requires a key that the pack knows.
 func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 	for i < len(s.text) {
+		// Some devices, such as DPtech firewalls, write backticks after a separator.
 		if s.text[i] == ' ' || s.text[i] == '`' {
 			i++
 		} else if s.text[i] == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[i:]), s.pairSeparator) {
@@ -200,23 +217,26 @@ func (s *pairScan) keyAt(i int, allowSpaces, mustBeKnown bool) (pairKey, bool) {
 			break
 		}
 	}
+	// If spaces do not separate the pairs, a key may always contain them.
 	allowSpaces = allowSpaces || s.pairSeparator[0] != ' '
 	for j := i; j < len(s.text) && j < i+keyMax; j++ {
 		c := s.text[j]
 		if n := s.assignOpLen(j); n > 0 {
 			return s.makeKey(i, j, j+n, mustBeKnown)
 		}
+		// Spaces between the key and its delimiter, as in "key = value", are accepted only for a known key.
 		if c == ' ' && !allowSpaces {
 			for j < len(s.text) && s.text[j] == ' ' {
 				j++
 			}
 			if n := s.assignOpLen(j); n > 0 {
-				return s.makeKey(i, j, j+n, true)
+				return s.makeKey(i, j, j+n, knownKeyOnly)
 			}
 			return pairKey{}, false
 		}
-		if c == s.pairSeparator[0] && strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator) && c != ' ' ||
-			c == '"' || c == '\n' || c == '\\' {
+		atSeparator := c != ' ' && c == s.pairSeparator[0] &&
+			strings.HasPrefix(unsafeString(s.text[j:]), s.pairSeparator)
+		if atSeparator || c == '"' || c == '\n' || c == '\\' {
 			return pairKey{}, false
 		}
 	}
@@ -239,8 +259,12 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 	for to > from && s.text[to-1] == ' ' {
 		to--
 	}
-	for from < to && (s.text[from] == ' ' || s.text[from] == '(' && s.text[to-1] != ')') {
-		from++
+	// Skip leading spaces, and an opening bracket that the key does not close.
+	for ; from < to; from++ {
+		unclosedBracket := s.text[from] == '(' && s.text[to-1] != ')'
+		if s.text[from] != ' ' && !unclosedBracket {
+			break
+		}
 	}
 	if to > from && s.text[to-1] == ')' { // drop a numeric suffix, as in Name(1003)
 		if i := bytes.LastIndexByte(s.text[from:to], '('); i > 0 {
@@ -261,26 +285,31 @@ func (s *pairScan) makeKey(from, to, valueOffset int, mustBeKnown bool) (pairKey
 			}
 		}
 	}
-	return pairKey{name, slot, valueOffset}, slot != 0 || !mustBeKnown
+	return pairKey{name: name, slot: slot, valueOffset: valueOffset}, slot != 0 || !mustBeKnown
 }
 
-// parseValue parses the value of k and the key that follows it.
+// parseValue parses the value of k and the key that follows it. v is relative to s.text, and more reports whether there
+// is a next key.
 func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 	i := k.valueOffset
-	if s.lengths {
+	if s.hasLengthPrefix {
 		i = s.skipLengthPrefix(i)
 	}
 	for i < len(s.text) && s.text[i] == ' ' && s.pairSeparator[0] != ' ' {
 		i++
 	}
-	if j := s.skipSpaces(i); s.strayQuotes < strayQuotesMax && j < len(s.text) &&
-		strings.IndexByte(s.quote, s.text[j]) >= 0 {
-		if v, next, more, closed := s.parseQuoted(j); closed {
+	quoteAt := s.skipSpaces(i)
+	tryQuoted := s.strayQuotes < strayQuotesMax && quoteAt < len(s.text) &&
+		strings.IndexByte(s.quote, s.text[quoteAt]) >= 0
+	if tryQuoted {
+		if v, next, more, closed := s.parseQuoted(quoteAt); closed {
 			return v, next, more
 		}
 		s.strayQuotes++
 	}
-	for j := i; ; {
+	// An unquoted value ends at the first separator that a key follows.
+	j := i
+	for {
 		n := bytes.Index(s.text[j:], unsafeBytes(s.pairSeparator))
 		if len(s.pairSeparator) == 1 {
 			n = bytes.IndexByte(s.text[j:], s.pairSeparator[0])
@@ -291,7 +320,8 @@ func (s *pairScan) parseValue(k pairKey) (v span, next pairKey, more bool) {
 			}
 			return s.lastValue(i), pairKey{}, false
 		}
-		if next, ok := s.keyAt(j+n+len(s.pairSeparator), false, s.freeText[k.slot]); ok {
+		mustBeKnown := s.freeText[k.slot]
+		if next, ok := s.keyAt(j+n+len(s.pairSeparator), keyWithoutSpaces, mustBeKnown); ok {
 			if v, altKey, ok := s.findAltSeparator(k, i, j+n); ok {
 				return v, altKey, true
 			}
@@ -317,7 +347,7 @@ func (s *pairScan) findAltSeparator(k pairKey, from, to int) (span, pairKey, boo
 			return span{}, pairKey{}, false
 		}
 		at += n
-		if next, ok := s.keyAt(at+len(s.altSeparator), false, true); ok && next.valueOffset <= to {
+		if next, ok := s.keyAt(at+len(s.altSeparator), keyWithoutSpaces, knownKeyOnly); ok && next.valueOffset <= to {
 			return span{int32(from), int32(at)}, next, true
 		}
 	}
@@ -341,9 +371,10 @@ func (s *pairScan) skipLengthPrefix(i int) int {
 	return i
 }
 
-// parseQuoted parses a quoted value. The closing quote is the one followed by a key or by the end of the pairs. If no
-// quote closes the value, ok is false and the quotes are literal text, unless the value was truncated.
-func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
+// parseQuoted parses the value whose opening quote is at offset i. The closing quote is the one followed by a key or by
+// the end of the pairs. v, next and more are as for parseValue. If no quote closes the value, closed is false and the
+// caller treats the quotes as literal text. A truncated value counts as closed.
+func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, closed bool) {
 	quote := s.text[i]
 	i++
 	firstClose, sawQuote := -1, false
@@ -355,23 +386,27 @@ func (s *pairScan) parseQuoted(i int) (v span, next pairKey, more, ok bool) {
 		j += n
 		sawQuote = true
 		// This quote closes the value if a key follows that is either known or preceded by a separator.
-		if next, ok := s.keyAt(j+1, true, false); ok && (next.slot != 0 || j+1 < len(s.text) && s.isSeparatorAt(j+1)) {
+		if next, closed := s.keyAt(j+1, keyWithSpaces, anyKey); closed && (next.slot != 0 || s.isSeparatorAt(j+1)) {
 			return span{int32(i), int32(j)}, next, true, true
 		}
 		if s.isOnlyTerminatorsFrom(j + 1) {
 			return span{int32(i), int32(j)}, pairKey{}, false, true
 		}
 		// Otherwise remember the first quote that could close it, in case no better one follows.
-		if firstClose < 0 && (s.isSeparatorAt(j+1) || s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))) {
-			firstClose = j
+		if firstClose < 0 {
+			bracketCloses := s.inBrackets && bytes.HasPrefix(s.text[j+1:], []byte(") "))
+			if s.isSeparatorAt(j+1) || bracketCloses {
+				firstClose = j
+			}
 		}
 	}
-	if firstClose >= 0 { // skip the text without a key that follows
+	if firstClose >= 0 { // text without a key follows the closing quote; look for a key after the next separator
 		if j := bytes.Index(s.text[firstClose+1:], unsafeBytes(s.pairSeparator)); j >= 0 {
-			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), false, false)
+			next, more = s.keyAt(firstClose+1+j+len(s.pairSeparator), keyWithoutSpaces, anyKey)
 		}
 		return span{int32(i), int32(firstClose)}, next, more, true
 	}
+	// If there is no second quote at all, the value was truncated, and it runs to the end of the text.
 	return span{int32(i), int32(len(s.text))}, pairKey{}, false, !sawQuote
 }
 
@@ -389,8 +424,9 @@ func (s *pairScan) isOnlyTerminatorsFrom(j int) bool {
 	return true
 }
 
-// bracketedEnd returns the end of the last value. If the pairs are in brackets within a sentence, that is the last
-// closing bracket that the value did not open.
+// bracketedEnd returns the end of the last value, which starts at offset i. That is normally the end of the text. If
+// the pairs are in brackets, it examines the last ")" that has no matching "(" in the value. If a space follows that
+// bracket, the sentence continues after it, and the value ends at the bracket.
 func (s *pairScan) bracketedEnd(i int) int {
 	to, depth := len(s.text), 0
 	for j := i; s.inBrackets && j < len(s.text); j++ {
@@ -415,15 +451,20 @@ func (s *pairScan) lastValue(i int) span {
 	to := s.bracketedEnd(i)
 	for to > i {
 		c := s.text[to-1]
-		bracket := strings.IndexByte(")(][}{", c)
-		switch {
-		case c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator):
-		case strings.IndexByte(s.terminators, c) < 0:
-			return span{int32(i), int32(to)}
+		const brackets = ")(][}{"
+		bracket := strings.IndexByte(brackets, c)
+		if c == ' ' || strings.HasSuffix(unsafeString(s.text[i:to]), s.pairSeparator) {
+			to--
+			continue
+		}
+		if strings.IndexByte(s.terminators, c) < 0 {
+			break
+		}
 		// Keep a bracket that is balanced within the value. Flipping the low bit of its index gives its counterpart.
-		case bracket >= 0 &&
-			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{")(][}{"[bracket^1]}):
-			return span{int32(i), int32(to)}
+		isBalancedBracket := bracket >= 0 &&
+			bytes.Count(s.text[i:to], []byte{c}) <= bytes.Count(s.text[i:to], []byte{brackets[bracket^1]})
+		if isBalancedBracket {
+			break
 		}
 		to--
 	}

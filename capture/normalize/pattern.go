@@ -5,22 +5,25 @@ import (
 	"strings"
 )
 
-// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}", and stores each piece in the slot
-// that its braces name. The text must start with the first literal and contain the others in order. It may continue
-// after the last one.
+// pattern splits a text at literals, as in "Accepted {method} for {user*} from {ip}". Each pair of braces names a slot,
+// which is a variable of the parser. The slot receives the text between the surrounding literals. The text must start
+// with the first literal and contain the others in order. It may continue after the last one.
 type pattern struct {
-	name   string // stored in the slot @case on a match
+	// name is optional. On a match it is stored in the special slot "@case", so that later steps can tell which pattern
+	// matched.
+	name   string
 	source string
-	head   string
+	prefix string
 	parts  []patternPart
 }
 
-// patternPart is a slot and the literal that ends it. With an empty literal, the slot ends with the text.
+// patternPart is a slot and the literal that follows it. Only the last part can have an empty literal. Its value then
+// extends to the end of the text or, if the part has a constraint, to the end of one token.
 type patternPart struct {
-	slot    int // 0: discard the value
-	greedy  bool
-	kind    slotConstraint
-	literal string
+	slot       int // the slot's number, or 0 to discard the value
+	greedy     bool
+	constraint slotConstraint
+	literal    string
 }
 
 // slotConstraint is the form that a slot's value must have for the pattern to match.
@@ -41,19 +44,19 @@ const partsMax = 24
 // when it matches.
 func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	var list []*pattern
-	for _, i := range n.items() {
+	for _, item := range n.items() {
 		name := ""
-		patterns := []yamlNode{i}
-		if i.isMapping() {
-			members, err := i.members()
+		patterns := []yamlNode{item}
+		if item.isMapping() {
+			members, err := item.members()
 			if err != nil || len(members) != 1 {
-				c.fail(i.errorf("a pattern has at most one name"))
+				c.fail(item.errorf("a pattern has at most one name"))
 				continue
 			}
 			name, patterns = members[0].key, members[0].value.items()
 		}
-		for _, one := range patterns {
-			if p := c.compilePattern(one); p != nil {
+		for _, patternNode := range patterns {
+			if p := c.compilePattern(patternNode); p != nil {
 				p.name = name
 				list = append(list, p)
 			}
@@ -62,8 +65,9 @@ func (c *compiler) compilePatterns(n yamlNode) []*pattern {
 	return list
 }
 
-// compilePattern compiles a pattern with {slot}, {slot*} (greedy), {slot:word|int|ip|level} and {_}. "{{" is a literal
-// brace.
+// compilePattern compiles one pattern. {slot} takes the text up to the first occurrence of the next literal, and the
+// greedy {slot*} takes as much as it can. {slot:word}, {slot:int}, {slot:ip} and {slot:level} constrain the value. {_}
+// discards it. "{{" is a literal brace.
 func (c *compiler) compilePattern(n yamlNode) *pattern {
 	source, err := n.text()
 	if err != nil {
@@ -72,7 +76,9 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 	}
 	p := &pattern{source: source}
 	rest := source
-	literal := func() (lit string, more bool) {
+	// readLiteral consumes rest up to the next slot, and returns the text before that slot. It also reports whether a
+	// slot follows.
+	readLiteral := func() (lit string, hasNextSlot bool) {
 		var b strings.Builder
 		for {
 			i := strings.IndexByte(rest, '{')
@@ -91,7 +97,8 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		}
 	}
 	var more bool
-	for p.head, more = literal(); more; {
+	p.prefix, more = readLiteral()
+	for more {
 		name, after, closed := strings.Cut(rest, "}")
 		if !closed {
 			c.fail(n.errorf("%q: a { is not closed", source))
@@ -103,19 +110,19 @@ func (c *compiler) compilePattern(n yamlNode) *pattern {
 		switch kind {
 		case "":
 		case "word":
-			part.kind = matchWord
+			part.constraint = matchWord
 		case "int":
-			part.kind = matchDigits
+			part.constraint = matchDigits
 		case "ip":
-			part.kind = matchAddress
+			part.constraint = matchAddress
 		case "level":
-			part.kind = matchLevel
+			part.constraint = matchLevel
 		default:
 			c.fail(n.errorf("%q: %q is none of word, int, ip, level", source, kind))
 		}
 		name, part.greedy = strings.CutSuffix(name, "*")
 		part.slot = c.slot(n, name)
-		part.literal, more = literal()
+		part.literal, more = readLiteral()
 		if part.literal == "" && more {
 			c.fail(n.errorf("%q: two slots need something between them", source))
 		}
@@ -136,21 +143,21 @@ type mismatch struct {
 
 // run matches the pattern against a span and fills the slots. On failure it leaves the slots unchanged and returns the
 // mismatch.
-func (p *pattern) run(ps *parseState, from span) (bool, mismatch) {
-	for !from.empty() && ps.text(from)[0] == ' ' {
-		from.from++
+func (p *pattern) run(ps *parseState, input span) (bool, mismatch) {
+	for !input.empty() && ps.text(input)[0] == ' ' {
+		input.from++
 	}
-	text := ps.text(from)
-	if len(text) < len(p.head) || string(text[:len(p.head)]) != p.head {
-		return false, mismatch{0, p.head}
+	text := ps.text(input)
+	if len(text) < len(p.prefix) || string(text[:len(p.prefix)]) != p.prefix {
+		return false, mismatch{0, p.prefix}
 	}
 	m := matcher{pattern: p, text: text, backtracksLeft: backtracksMax}
-	if !m.match(0, len(p.head)) {
+	if !m.match(0, len(p.prefix)) {
 		return false, m.furthest
 	}
 	for i := range p.parts {
 		if s := p.parts[i].slot; s > 0 {
-			ps.setSlot(s, span{from.from + m.found[i].from, from.from + m.found[i].to})
+			ps.setSlot(s, span{input.from + m.values[i].from, input.from + m.values[i].to})
 		}
 	}
 	if p.name != "" {
@@ -168,7 +175,7 @@ const backtracksMax = 64
 type matcher struct {
 	*pattern
 	text           []byte
-	found          [partsMax]span
+	values         [partsMax]span
 	backtracksLeft int
 	furthest       mismatch // the mismatch at the highest offset
 }
@@ -177,10 +184,11 @@ type matcher struct {
 func (m *matcher) match(i, at int) bool {
 	for ; i < len(m.parts); i++ {
 		part := &m.parts[i]
-		end, next := len(m.text), len(m.text)
+		// If no case applies, this is an unconstrained last slot, which takes the rest of the text.
+		valueEnd, nextPartStart := len(m.text), len(m.text)
 		switch {
-		case part.literal == "" && part.kind != matchAny: // the text may continue after the last slot
-			end = part.kind.tokenEnd(m.text, at)
+		case part.literal == "" && part.constraint != matchAny: // a constrained last slot takes only one token
+			valueEnd = part.constraint.tokenEnd(m.text, at)
 		case part.literal != "" && part.greedy:
 			return m.matchGreedy(i, at)
 		case part.literal != "":
@@ -193,14 +201,17 @@ func (m *matcher) match(i, at int) bool {
 			if j < 0 {
 				return m.fail(at, part.literal)
 			}
-			end = at + j
-			next = at + j + len(part.literal)
+			valueEnd = at + j
+			nextPartStart = at + j + len(part.literal)
 		}
-		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
-			return m.fail(at, [...]string{"", "one word", "a number", "an address", "a level"}[part.kind])
+		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:valueEnd])) {
+			wanted := [...]string{
+				matchWord: "one word", matchDigits: "a number", matchAddress: "an address", matchLevel: "a level",
+			}
+			return m.fail(at, wanted[part.constraint])
 		}
-		m.found[i] = span{int32(at), int32(end)}
-		at = next
+		m.values[i] = span{int32(at), int32(valueEnd)}
+		at = nextPartStart
 	}
 	return true
 }
@@ -214,13 +225,14 @@ func (m *matcher) matchGreedy(i, at int) bool {
 			break
 		}
 		end = at + j
-		if part.kind != matchAny && !part.kind.accepts(trim(m.text[at:end])) {
+		if part.constraint != matchAny && !part.constraint.accepts(trim(m.text[at:end])) {
 			continue
 		}
 		if m.match(i+1, end+len(part.literal)) {
-			m.found[i] = span{int32(at), int32(end)}
+			m.values[i] = span{int32(at), int32(end)}
 			return true
 		}
+		// Search again for an earlier occurrence of the literal, which may overlap this one.
 		end += len(part.literal) - 1
 	}
 	return m.fail(at, part.literal)
@@ -243,15 +255,16 @@ var levelWords = func() *keyIndex {
 	return x
 }()
 
-// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits.
+// tokenEnd returns where a pattern's final slot ends: at the end of its word or its digits. Punctuation at the end of a
+// word is left out.
 func (s slotConstraint) tokenEnd(text []byte, at int) int {
-	from := at
+	start := at
 	for ; at < len(text) && text[at] != ' '; at++ {
-		if s == matchDigits && text[at]-'0' > 9 {
+		if s == matchDigits && !isASCIIDigit(text[at]) {
 			return at
 		}
 	}
-	for at > from && bytes.IndexByte([]byte(".,;:)!"), text[at-1]) >= 0 {
+	for at > start && bytes.IndexByte([]byte(".,;:)!"), text[at-1]) >= 0 {
 		at--
 	}
 	return at
@@ -263,7 +276,7 @@ func (s slotConstraint) accepts(v []byte) bool {
 		return len(v) > 0 && bytes.IndexByte(v, ' ') < 0
 	case matchDigits:
 		for _, c := range v {
-			if c-'0' > 9 {
+			if !isASCIIDigit(c) {
 				return false
 			}
 		}

@@ -37,7 +37,7 @@ func (h *Hints) now() time.Time {
 	return h.Received
 }
 
-// Fate is the outcome of parsing a line.
+// Fate is the outcome of parsing a line. In the names of its values, "read" means that a pack understood the line.
 type Fate uint8
 
 // Values of Fate.
@@ -61,17 +61,23 @@ type Reader struct {
 // NewReader returns a Reader that uses the current Set of p.
 func NewReader(p *Packs) *Reader { return &Reader{packs: p, found: make([]*pack, 0, 8)} }
 
-// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. h is the parsed
-// header of the line. Line does not allocate unless a pack uses regular expressions.
+// Line parses a UTF-8 line and adds its fields, kind, class, severity and, if present, time to e. Line does not
+// allocate unless a pack uses regular expressions.
+//
+// h is the parsed header of the line. It holds three suffixes of the line: h.Line starts after the syslog priority,
+// h.Body after the time and host, and h.Message after the program name.
 func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) Fate {
 	ps := &r.state
-	ps.event, ps.hints, ps.fate, ps.header = e, hints, Read, h
+	ps.event = e
+	ps.hints = hints
+	ps.outcome = Read
+	ps.header = h
 	ps.line = trimLineEnd(line)
 	e.Class = event.ClassLog
 	ps.unwrapRelayHeader()
-	p := r.choosePack(r.packs.current())
+	matchedPack := r.choosePack(r.packs.current())
 	h = ps.header // may have changed to the device's header, if a relay's came first
-	r.last = p
+	r.last = matchedPack
 	ps.assumedZone = nil
 	if !h.Time.IsZero() {
 		e.Time = h.Time.UnixNano()
@@ -79,26 +85,26 @@ func (r *Reader) Line(line []byte, h *logs.Header, hints Hints, e *event.Event) 
 			ps.assumedZone = hints.zone()
 		}
 	}
-	if p == nil {
+	if matchedPack == nil {
 		e.Kind = KindUnread
-		ps.fate = Unread
+		ps.outcome = Unread
 		ps.writeHeaderFields()
 		ps.deriveFields(nil)
 	} else {
-		e.Kind = p.name
+		e.Kind = matchedPack.name
 		// If neither the line nor the sender's configuration gives a zone, read the header's time in the pack's zone.
-		if p.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
+		if matchedPack.zone != nil && !h.Zoned && hints.Zone == nil && !h.Time.IsZero() {
 			y, m, d := h.Time.Date()
 			e.Time = time.Date(y, m, d, h.Time.Hour(), h.Time.Minute(), h.Time.Second(), h.Time.Nanosecond(),
-				p.zone).UnixNano()
-			ps.assumedZone = p.zone
+				matchedPack.zone).UnixNano()
+			ps.assumedZone = matchedPack.zone
 		}
-		ps.writeFields(p)
-		ps.deriveFields(p)
+		ps.writeFields(matchedPack)
+		ps.deriveFields(matchedPack)
 	}
 	ps.event = nil
 	ps.header = nil
-	return ps.fate
+	return ps.outcome
 }
 
 // AssumedZone returns the zone assumed for the time of the last line. It returns nil if the line stated its zone or had
@@ -120,9 +126,10 @@ func (r *Reader) Structured() bool {
 }
 
 // Listen makes the Reader record a trace of the following lines in explanation.
-func (r *Reader) Listen(explanation *Explanation) { r.state.listener = explanation }
+func (r *Reader) Listen(explanation *Explanation) { r.state.explanation = explanation }
 
-// setTime sets the event's time to one that a pack has parsed.
+// setTime sets the event's time to one that a pack has parsed. zoned reports whether the text stated its zone. If it
+// did not, and the time was read in the zone from the hints, that zone is recorded for AssumedZone.
 func (ps *parseState) setTime(at time.Time, zoned bool) {
 	ps.event.Time = at.UnixNano()
 	ps.assumedZone = nil
@@ -143,26 +150,33 @@ func trimLineEnd(line []byte) []byte {
 // prepended its header. A missing time or host is taken from the relay's header.
 func (ps *parseState) unwrapRelayHeader() {
 	text := trim(ps.header.Message)
+	// Shorter text is not taken for a header. The checks below may therefore index its first bytes.
 	if len(text) < 16 {
 		return
 	}
 	startsWithMonth := text[0] >= 'A' && text[0] <= 'Z' && text[1] >= 'a' && text[3] == ' '
 	// Application messages also start with an ISO time, so it counts as a header only if a program name follows.
 	startsWithISOTime := text[0] == '2' && text[10] == 'T'
+	// A network device's console message starts with "*" or with a single "%".
 	isConsoleLine := (text[0] == '*' || text[0] == '%') && text[1] != '%'
 	if !startsWithMonth && !startsWithISOTime && !isConsoleLine && text[0] != '<' {
 		return
 	}
 	ps.deviceHeader.Read(text, ps.hints.now(), ps.hints.zone())
 	inner, outer := &ps.deviceHeader, ps.header
+	// A line with a syslog priority, like a console message, comes from a device. For such a line, TakeHost resolves an
+	// ambiguous first word by taking it as the host name.
 	if isConsoleLine || inner.Priority >= 0 {
 		inner.TakeHost()
 	}
-	// Without a priority, the text is a header only if it has a time, and also a host after a month or a program after
-	// an ISO time.
-	if inner.Priority < 0 &&
-		(inner.Time.IsZero() || inner.Host == nil && startsWithMonth || startsWithISOTime && inner.Program == nil) {
-		return
+	// Without a syslog priority, the text counts as a header only if it has a time. A time that starts with a month
+	// must also be followed by a host, and an ISO time by a program.
+	if inner.Priority < 0 {
+		lacksHost := startsWithMonth && inner.Host == nil
+		lacksProgram := startsWithISOTime && inner.Program == nil
+		if inner.Time.IsZero() || lacksHost || lacksProgram {
+			return
+		}
 	}
 	if inner.Time.IsZero() {
 		inner.Time = outer.Time
@@ -174,7 +188,8 @@ func (ps *parseState) unwrapRelayHeader() {
 	ps.header = inner
 }
 
-// spanOf returns the position in the line of piece, which is a subslice of it.
+// spanOf returns the position in the line of piece, which is a subslice of it. Both slices end in the same backing
+// array, so the difference between their capacities is the offset.
 func (ps *parseState) spanOf(piece []byte) span {
 	from := int32(cap(ps.line) - cap(piece))
 	if to := from + int32(len(piece)); piece != nil && from >= 0 && to <= int32(len(ps.line)) {
@@ -183,24 +198,28 @@ func (ps *parseState) spanOf(piece []byte) span {
 	return span{}
 }
 
-// suffixOffset returns the offset in the line of piece, which is a suffix of it.
+// suffixOffset returns the offset in the line of piece, which is a suffix of the line. For a nil piece it returns the
+// length of the line.
 func (ps *parseState) suffixOffset(piece []byte) int {
-	if s := ps.spanOf(piece[:0]); piece != nil {
-		return int(s.from)
+	if piece == nil {
+		return len(ps.line)
 	}
-	return len(ps.line)
+	// Only the start is needed, so locate the empty prefix of piece.
+	return int(ps.spanOf(piece[:0]).from)
 }
 
-// choosePack returns the pack that matches the line, with its slots (named pieces of the line) filled, or nil. It tries
-// the pack configured for the sender, then the packs for the program, then packs in the order of their markers
-// (identifying substrings) in the line, and finally the fallback packs.
+// choosePack returns the pack that matches the line, or nil. On a match, the pack's slots are filled. A slot is a named
+// piece of the line.
+//
+// The packs are tried in this order: the pack configured for the sender, the packs for the program, the packs whose
+// marker occurs in the line, and the fallback packs. A marker is a substring that identifies a pack's format.
 func (r *Reader) choosePack(s *Set) *pack {
 	ps := &r.state
-	message := ps.suffixOffset(ps.header.Message)
+	messageStart := ps.suffixOffset(ps.header.Message)
 	var configured *pack
 	if ps.hints.Pack != "" {
 		configured = s.packByName(ps.hints.Pack)
-		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, message)) {
+		if configured != nil && ps.tryPack(configured, configured.markerOffset(ps.line, messageStart)) {
 			return configured
 		}
 	}
@@ -210,11 +229,13 @@ func (r *Reader) choosePack(s *Set) *pack {
 	}
 	if len(program) > 0 {
 		for _, p := range s.byProgram(program) {
-			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, message)) {
+			if p != configured && ps.tryPack(p, p.markerOffset(ps.line, messageStart)) {
 				return p
 			}
 		}
 	}
+	// Scan the line from left to right. next returns the next offset at which any marker occurs, and the packs of the
+	// markers there.
 	for at := 0; ; at++ {
 		r.found, at = s.markers.next(ps.line, at, r.found)
 		if at < 0 {
@@ -234,7 +255,8 @@ func (r *Reader) choosePack(s *Set) *pack {
 	return nil
 }
 
-// markerOffset returns the offset of the first of the pack's markers that occurs in line, or fallback.
+// markerOffset returns the offset of the first of the pack's markers that occurs in line. It returns fallback if none
+// occurs, or if the pack does not start parsing at a marker.
 func (p *pack) markerOffset(line []byte, fallback int) int {
 	if p.begin == atMarker {
 		for _, m := range p.markers {
@@ -246,12 +268,14 @@ func (p *pack) markerOffset(line []byte, fallback int) int {
 	return fallback
 }
 
-// tryPack runs the steps of p to fill its slots, and reports whether p matches the line.
+// tryPack runs the steps of p to fill its slots, and reports whether p matches the line. marker is the offset in the
+// line at which p starts to parse if p.begin is atMarker.
 func (ps *parseState) tryPack(p *pack, marker int) bool {
-	outer := ps.header
-	// Doubtful means that the header has a word that may or may not be a host name. For a device's pack, it is.
-	if p.device && outer.Doubtful {
-		ps.headerWithHost = *outer
+	original := ps.header
+	// Doubtful means that the header has a word that may or may not be a host name. If p is the pack of a device, the
+	// word is taken as the host, unless that would consume the marker.
+	if p.isDevice && original.Doubtful {
+		ps.headerWithHost = *original
 		ps.headerWithHost.TakeHost()
 		if p.begin != atMarker || ps.suffixOffset(ps.headerWithHost.Body) <= marker {
 			ps.header = &ps.headerWithHost
@@ -262,7 +286,7 @@ func (ps *parseState) tryPack(p *pack, marker int) bool {
 	}
 	matched := ps.tryWithHeader(ps.header, p, marker)
 	if !matched {
-		ps.header = outer
+		ps.header = original
 	}
 	return matched
 }
@@ -285,8 +309,8 @@ func (ps *parseState) parseRelayedHeader(marker int) {
 		ps.relayedHeader = *ps.header
 	}
 	// Without a time, the text may still name the program, as in "host NAME: ".
-	if last := trim(before); ps.relayedHeader.Program == nil && len(last) > 1 && last[len(last)-1] == ':' {
-		ps.relayedHeader.Program = last[bytes.LastIndexByte(last, ' ')+1 : len(last)-1]
+	if text := trim(before); ps.relayedHeader.Program == nil && len(text) > 1 && text[len(text)-1] == ':' {
+		ps.relayedHeader.Program = text[bytes.LastIndexByte(text, ' ')+1 : len(text)-1]
 	}
 	ps.relayedHeader.Body = ps.header.Body
 	ps.relayedHeader.Message = ps.header.Message
@@ -300,11 +324,14 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 	ps.scratch = ps.scratch[:0]
 	ps.extras = ps.extras[:0]
 	ps.windows.filled = false
+	// Find the offset at which the pack starts to parse. Despite their names, afterHost starts after the header's host,
+	// and afterTime after the header's time, which is where the host begins. atMessage starts after the whole header,
+	// atDate at a date, and atMarker at the marker.
 	begin := marker
 	switch {
-	case p.begin == atHost:
+	case p.begin == afterHost:
 		begin = ps.suffixOffset(h.Body)
-	case p.begin == atTime:
+	case p.begin == afterTime:
 		begin = ps.suffixOffset(h.Body)
 		if host := ps.spanOf(h.Host); !host.empty() {
 			begin = int(host.from)
@@ -313,8 +340,12 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		begin = ps.suffixOffset(h.Message)
 	case p.begin == atDate:
 		begin = ps.suffixOffset(h.Message)
-		// If the message does not start with a date such as 2026-01-05, start at h.Line instead.
-		if begin+4 >= len(ps.line) || ps.line[begin]-'0' > 9 || ps.line[begin+4] != '-' && ps.line[begin+4] != '/' {
+		// If the message does not start with a date such as 2026-01-05, the date is in the header. Start at h.Line,
+		// which is the line without its priority.
+		afterYear := begin + len("2026")
+		startsWithDate := afterYear < len(ps.line) && isASCIIDigit(ps.line[begin]) &&
+			(ps.line[afterYear] == '-' || ps.line[afterYear] == '/')
+		if !startsWithDate {
 			begin = ps.suffixOffset(h.Line)
 		}
 	}
@@ -322,18 +353,24 @@ func (ps *parseState) tryWithHeader(h *logs.Header, p *pack, marker int) bool {
 		begin++
 	}
 	ps.slots[slotMessage] = span{int32(begin), int32(len(ps.line))}
-	ps.slots[slotHost], ps.slots[slotProgram] = ps.spanOf(h.Host), ps.spanOf(h.Program)
-	ps.slots[slotPID], ps.slots[slotData], ps.slots[slotID] = ps.spanOf(h.PID), ps.spanOf(h.Data), ps.spanOf(h.MsgID)
+	ps.slots[slotHost] = ps.spanOf(h.Host)
+	ps.slots[slotProgram] = ps.spanOf(h.Program)
+	ps.slots[slotPID] = ps.spanOf(h.PID)
+	ps.slots[slotData] = ps.spanOf(h.Data)
+	ps.slots[slotID] = ps.spanOf(h.MsgID)
+	// slotBefore holds the text between the start of the message and the marker.
 	if from := ps.suffixOffset(h.Message); p.begin == atMarker && from < begin {
 		ps.slots[slotBefore] = span{int32(from), int32(begin)}
 	}
+	// A slot refers either to the line or to the scratch buffer. The program from the hints is not in the line, so copy
+	// it to that buffer.
 	if h.Program == nil && ps.hints.Program != "" {
 		ps.scratch = append(ps.scratch, ps.hints.Program...)
 		ps.slots[slotProgram] = ps.scratchSpan(0)
 	}
 	matched := ps.runSteps(p)
-	if ps.listener != nil {
-		ps.listener.recordTry(ps, p, matched)
+	if ps.explanation != nil {
+		ps.explanation.recordTry(ps, p, matched)
 	}
 	return matched
 }
@@ -345,8 +382,8 @@ func (ps *parseState) runSteps(p *pack) bool {
 	patternMatched := len(p.patterns) == 0
 	for _, pat := range p.patterns {
 		ok, where := pat.run(ps, message)
-		if ps.listener != nil {
-			ps.listener.recordPattern(pat, ok, where)
+		if ps.explanation != nil {
+			ps.explanation.recordPattern(pat, ok, where)
 		}
 		if ok {
 			patternMatched = true
@@ -359,8 +396,8 @@ func (ps *parseState) runSteps(p *pack) bool {
 	for i, s := range p.steps {
 		from := ps.slots[s.source()]
 		ok := !from.empty() && s.run(ps, from)
-		if ps.listener != nil && !from.empty() {
-			ps.listener.recordStep(p, s, ok)
+		if ps.explanation != nil && !from.empty() {
+			ps.explanation.recordStep(p, s, ok)
 		}
 		if !ok && i == 0 && len(p.patterns) == 0 {
 			return false
@@ -380,6 +417,7 @@ func (ps *parseState) hasSlots(need []int) bool {
 
 // writeFields writes the event's fields from the slots.
 func (ps *parseState) writeFields(p *pack) {
+	// Reset the bit sets of the fields that have been written and of the slots whose text they have used.
 	ps.written = [targetsMax / 64]uint64{}
 	ps.consumed = [slotsMax / 64]uint64{}
 	ps.leftovers = 0
@@ -389,6 +427,8 @@ func (ps *parseState) writeFields(p *pack) {
 			ps.assumedZone = nil
 		}
 	}
+	// A mapping writes an event field from a slot. A branch chooses one of several lists of mappings by the value of
+	// its first non-empty slot. The pack's unconditional mappings run after the branches.
 	for i := range p.branches {
 		b := &p.branches[i]
 		var v []byte
@@ -398,22 +438,26 @@ func (ps *parseState) writeFields(p *pack) {
 				break
 			}
 		}
-		list := b.cases[b.choice.match(v)]
-		for j := range list {
-			list[j].run(ps)
+		selected := b.cases[b.choice.match(v)]
+		for j := range selected {
+			selected[j].run(ps)
 		}
 	}
 	for i := range p.mappings {
 		p.mappings[i].run(ps)
 	}
+	// Extras are parsed key-value members that may be written under their own names. An extra that is marked as a
+	// leftover is written only if no field already holds its text. Any other extra is written if the pack has a
+	// passthrough rule for it. The remaining extras were recorded only for the trace.
 	for i := range ps.extras {
 		switch extra := &ps.extras[i]; {
 		case extra.isLeftover:
 			ps.writeLeftover(extra)
-		case extra.rest != nil:
+		case extra.passthrough != nil:
 			ps.writeExtra(extra)
 		}
 	}
+	// Finally, fill in the host and the process that sent the line, unless the pack has set those fields.
 	for i := range p.senderMappings {
 		if ps.event.Find(p.senderMappings[i].name) == nil {
 			p.senderMappings[i].run(ps)
@@ -421,12 +465,14 @@ func (ps *parseState) writeFields(p *pack) {
 	}
 }
 
-// writeExtra writes an extra member to the event under its own name.
+// writeExtra writes an extra member to the event under its own name. The member's passthrough rule replaces the prefix
+// passthrough.path of that name with passthrough.fieldPrefix. If the name without the prefix is an alias of a known
+// field, the value is written to that field instead. A known field that already has a value is not overwritten.
 func (ps *parseState) writeExtra(extra *extraMember) {
 	v := ps.text(extra.value)
 	path := ps.text(extra.name)
-	if len(extra.rest.path) > 0 {
-		path = path[len(extra.rest.path)+1:]
+	if len(extra.passthrough.path) > 0 {
+		path = path[len(extra.passthrough.path)+1:]
 	}
 	if len(v) == 0 || len(path) == 0 {
 		return
@@ -434,8 +480,8 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 	name, known := event.LookupAlias(unsafeString(path))
 	if !known {
 		start := len(ps.scratch)
-		if extra.rest.to != "" {
-			ps.scratch = append(append(ps.scratch, extra.rest.to...), '.')
+		if extra.passthrough.fieldPrefix != "" {
+			ps.scratch = append(append(ps.scratch, extra.passthrough.fieldPrefix...), '.')
 		}
 		ps.scratch = append(ps.scratch, path...)
 		text := unsafeString(ps.scratch[start:])
@@ -448,11 +494,12 @@ func (ps *parseState) writeExtra(extra *extraMember) {
 	if known && ps.event.Find(name) != nil {
 		return
 	}
-	typ, list := event.TypeText, false
+	typ, isList := event.TypeText, false
 	if known {
-		typ, list = name.Type()
+		typ, isList = name.Type()
 	}
-	m := fieldMapping{as: defaultKind(name.String(), typ), list: list}
+	m := fieldMapping{kind: defaultKind(name.String(), typ), isList: isList}
+	// If the value cannot be converted to the field's type, keep it as text.
 	if !m.writeTyped(ps, name, v) {
 		ps.event.Bytes(name, v)
 	}

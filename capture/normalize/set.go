@@ -62,6 +62,9 @@ func ReadDirectory(dir string) ([]Source, error) {
 }
 
 // Set is a collection of compiled packs. It is immutable and safe for concurrent use.
+//
+// A pack is selected for a log line by the program name in the line's header, or by a marker, which is an identifying
+// substring. Fallback packs are tried when no other pack matches.
 type Set struct {
 	packs         []*pack
 	programs      map[string][]*pack
@@ -77,9 +80,9 @@ func Compile(sources []Source) (*Set, error) {
 		return nil, err
 	}
 	s := &Set{programs: map[string][]*pack{}}
-	texts, errs := parseAll(sources)
-	for _, n := range texts {
-		p, err := compilePack(n, texts, shared)
+	definitions, errs := parseAll(sources)
+	for _, definition := range definitions {
+		p, err := compilePack(definition, definitions, shared)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -106,13 +109,13 @@ func Compile(sources []Source) (*Set, error) {
 	return s, errors.Join(errs...)
 }
 
-// CompileOverBuiltin compiles the built-in packs together with more. A pack in more replaces a built-in pack of the
+// CompileOverBuiltin compiles the built-in packs together with extra. A pack in extra replaces a built-in pack of the
 // same name.
-func CompileOverBuiltin(more []Source) (*Set, error) {
-	if len(more) == 0 {
+func CompileOverBuiltin(extra []Source) (*Set, error) {
+	if len(extra) == 0 {
 		return builtinSet()
 	}
-	return Compile(append(Builtin(), more...))
+	return Compile(append(Builtin(), extra...))
 }
 
 // builtinSet compiles the built-in packs once, which takes 40 ms. The result is read-only.
@@ -159,7 +162,7 @@ type About struct {
 	Name     string   `json:"name"`
 	Programs []string `json:"programs"` // matched against the header
 	Markers  []string `json:"markers"`  // matched anywhere in the line
-	Guesses  bool     `json:"guesses"`  // tried when no other pack matches
+	Guesses  bool     `json:"guesses"`  // a fallback pack, tried when no other pack matches
 }
 
 // Describe describes all packs, sorted by name.
@@ -238,7 +241,7 @@ const markerMin = 4
 
 // markerFinder finds the first of many markers in a line, in one pass.
 type markerFinder struct {
-	buckets [1 << 12]uint8 // by hash of the first four bytes: index in lists plus one
+	buckets [1 << 12]uint8 // by hash of a marker's first four bytes: index in lists plus one, or 0
 	lists   [][]markerEntry
 }
 
@@ -247,34 +250,35 @@ type markerEntry struct {
 	pack *pack
 }
 
+// hashPrefix maps four bytes to a 12-bit bucket index, using Knuth's multiplicative hash.
 func hashPrefix(prefix uint32) uint32 { return prefix * 2654435761 >> 20 }
 
 func (f *markerFinder) add(text string, p *pack) {
-	h := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
-	if *h == 0 {
-		if len(f.lists) == 255 { // further markers share a list, which is slower but correct
-			*h = 255
+	listNumber := &f.buckets[hashPrefix(binary.LittleEndian.Uint32(unsafeBytes(text)))]
+	if *listNumber == 0 {
+		if len(f.lists) == 255 { // a list number must fit in a byte, so further buckets share the last list
+			*listNumber = 255
 		} else {
 			f.lists = append(f.lists, nil)
-			*h = uint8(len(f.lists))
+			*listNumber = uint8(len(f.lists))
 		}
 	}
-	// Of the markers that match at one offset, the longest is the most specific.
-	list := append(f.lists[*h-1], markerEntry{text, p})
+	// Keep the list sorted longest first. Of the markers that match at one offset, the longest is the most specific.
+	list := append(f.lists[*listNumber-1], markerEntry{text, p})
 	slices.SortStableFunc(list, func(a, b markerEntry) int { return cmp.Compare(len(b.text), len(a.text)) })
-	f.lists[*h-1] = list
+	f.lists[*listNumber-1] = list
 }
 
-// next finds the first offset, starting from at, where any marker occurs. It returns the packs of those markers and the
-// offset, or -1 if there is none.
+// next finds the first offset, starting from at, where any marker occurs. It returns the packs of the markers that
+// occur there, and the offset, or -1 if there is none. The result reuses the storage of found.
 func (f *markerFinder) next(line []byte, at int, found []*pack) ([]*pack, int) {
 	found = found[:0]
 	for ; at+4 <= len(line); at++ {
-		h := f.buckets[hashPrefix(binary.LittleEndian.Uint32(line[at:]))]
-		if h == 0 {
+		listNumber := f.buckets[hashPrefix(binary.LittleEndian.Uint32(line[at:]))]
+		if listNumber == 0 {
 			continue
 		}
-		for _, m := range f.lists[h-1] {
+		for _, m := range f.lists[listNumber-1] {
 			if strings.HasPrefix(unsafeString(line[at:]), m.text) {
 				found = append(found, m.pack)
 			}

@@ -1,7 +1,10 @@
 package normalize
 
-// sidesStep decides which of two addresses is the client when the line does not state the direction. It assumes that a
-// server has a well-known port or that a client has an ephemeral one.
+// sidesStep decides which of two endpoints is the client when the log line does not state the direction. It assumes
+// that a server has a well-known port or that a client has an ephemeral one.
+//
+// client and server are the numbers of two slots. A slot is a named part of the line that an earlier step has
+// extracted, and the number 0 means no slot.
 type sidesStep struct{ client, server int }
 
 // Bounds of the well-known and the ephemeral port ranges.
@@ -24,11 +27,13 @@ func (c *compiler) compileSides(n yamlNode) step {
 
 func (s *sidesStep) source() int { return s.client }
 
+// run swaps the two slots if their ports suggest that the roles are reversed. from is the content of the client slot.
 func (s *sidesStep) run(ps *parseState, from span) bool {
 	to := ps.slots[s.server]
 	clientPort, ok := parsePort(ps.text(from))
 	serverPort, okServer := parsePort(ps.text(to))
-	if ok && okServer && clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin) {
+	looksReversed := clientPort < serverPort && (clientPort <= servicePortMax || serverPort >= ephemeralPortMin)
+	if ok && okServer && looksReversed {
 		ps.slots[s.client], ps.slots[s.server] = to, from
 	}
 	return true

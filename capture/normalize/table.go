@@ -4,26 +4,26 @@ import "strings"
 
 // caseSensitiveMap and caseFoldMap normalize bytes for key comparison. Both treat a space as "_". caseFoldMap also
 // treats "-" as "_" and ignores ASCII case. Both are read-only.
-var caseSensitiveMap, caseFoldMap = func() (p, f [256]byte) {
-	for i := range p {
+var caseSensitiveMap, caseFoldMap = func() (sensitive, folded [256]byte) {
+	for i := range sensitive {
 		c := byte(i)
 		if c == ' ' {
 			c = '_'
 		}
-		p[i] = c
-		f[i] = c
+		sensitive[i] = c
+		folded[i] = c
 		if c == '-' {
-			f[i] = '_'
+			folded[i] = '_'
 		}
 		if c >= 'A' && c <= 'Z' {
-			f[i] = c + 'a' - 'A'
+			folded[i] = c + 'a' - 'A'
 		}
 	}
-	return p, f
+	return sensitive, folded
 }()
 
-// keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It is modified only
-// while packs are compiled.
+// keyIndex is a hash table from short keys to positive numbers, whose lookups do not allocate. It uses linear probing.
+// It is modified only while mapping packs, the definitions of log formats, are compiled.
 type keyIndex struct {
 	byteMap *[256]byte
 	entries []indexEntry // the length is a power of two
@@ -32,13 +32,15 @@ type keyIndex struct {
 
 type indexEntry struct {
 	key   string
-	value int32 // 0: free
+	value int32 // 0 means that the entry is free
 }
 
 func newKeyIndex(byteMap *[256]byte) *keyIndex {
 	return &keyIndex{byteMap: byteMap, entries: make([]indexEntry, 16)}
 }
 
+// hash is a variant of FNV-1 over the normalized key. Its last step mixes the high bits into the low bits, which select
+// the entry.
 func (k *keyIndex) hash(key []byte) uint32 {
 	h := uint32(len(key))
 	for _, c := range key {
@@ -49,6 +51,7 @@ func (k *keyIndex) hash(key []byte) uint32 {
 
 // set maps key to value, which must be positive.
 func (k *keyIndex) set(key string, value int) {
+	// Double the table when it is half full.
 	if 2*k.count >= len(k.entries) {
 		old := k.entries
 		k.entries = make([]indexEntry, 2*len(old))
@@ -60,33 +63,34 @@ func (k *keyIndex) set(key string, value int) {
 		}
 	}
 	for i := k.hash([]byte(key)); ; i++ {
-		c := &k.entries[i&uint32(len(k.entries)-1)]
-		if c.value == 0 {
+		entry := &k.entries[i&uint32(len(k.entries)-1)]
+		isFree := entry.value == 0
+		if isFree {
 			k.count++
-		} else if !k.keysEqual([]byte(key), c.key) {
-			continue
 		}
-		*c = indexEntry{key, int32(value)}
-		return
+		if isFree || k.keysEqual([]byte(key), entry.key) {
+			*entry = indexEntry{key, int32(value)}
+			return
+		}
 	}
 }
 
 // get returns the number of a key, 0 when there is none.
 func (k *keyIndex) get(key []byte) int {
 	for i := k.hash(key); ; i++ {
-		c := &k.entries[i&uint32(len(k.entries)-1)]
-		if c.value == 0 || k.keysEqual(key, c.key) {
-			return int(c.value)
+		entry := &k.entries[i&uint32(len(k.entries)-1)]
+		if entry.value == 0 || k.keysEqual(key, entry.key) {
+			return int(entry.value)
 		}
 	}
 }
 
-func (k *keyIndex) keysEqual(a []byte, b string) bool {
-	if len(a) != len(b) {
+func (k *keyIndex) keysEqual(key []byte, stored string) bool {
+	if len(key) != len(stored) {
 		return false
 	}
-	for i, c := range a {
-		if k.byteMap[c] != k.byteMap[b[i]] {
+	for i, c := range key {
+		if k.byteMap[c] != k.byteMap[stored[i]] {
 			return false
 		}
 	}
@@ -99,9 +103,10 @@ type valueMatcher struct {
 	exact     *keyIndex
 	wildcards []wildcard
 	fallback  int
-	ifEmpty   int // the number of the key ""; if 0, an empty value gives fallback
+	ifEmpty   int // the number for the empty value; 0 means that fallback applies
 }
 
+// wildcard is a lower-case pattern of the form prefix*suffix or prefix*infix*suffix. Any of the parts may be empty.
 type wildcard struct {
 	prefix, infix, suffix string
 	value                 int
@@ -125,6 +130,7 @@ func (m *valueMatcher) add(keys string, value int) {
 			parts := strings.Split(strings.ToLower(key), "*")
 			w.prefix = parts[0]
 			w.suffix = parts[len(parts)-1]
+			// Only one infix is supported. Any further ones are ignored.
 			if len(parts) > 2 {
 				w.infix = parts[1]
 			}
@@ -146,15 +152,19 @@ func (m *valueMatcher) match(value []byte) int {
 	}
 	for i := range m.wildcards {
 		w := &m.wildcards[i]
-		if len(value) >= len(w.prefix)+len(w.infix)+len(w.suffix) && equalFold(value[:len(w.prefix)], w.prefix) &&
-			equalFold(value[len(value)-len(w.suffix):], w.suffix) &&
-			(w.infix == "" || containsFold(value[len(w.prefix):len(value)-len(w.suffix)], w.infix)) {
+		if len(value) < len(w.prefix)+len(w.infix)+len(w.suffix) {
+			continue
+		}
+		prefixEnd, suffixStart := len(w.prefix), len(value)-len(w.suffix)
+		endsMatch := equalFold(value[:prefixEnd], w.prefix) && equalFold(value[suffixStart:], w.suffix)
+		if endsMatch && (w.infix == "" || containsFold(value[prefixEnd:suffixStart], w.infix)) {
 			return w.value
 		}
 	}
 	return m.fallback
 }
 
+// equalFold reports whether a equals lower, ignoring the ASCII case of a. Both must have the same length.
 func equalFold(a []byte, lower string) bool {
 	for i, c := range a {
 		if c >= 'A' && c <= 'Z' {
@@ -178,13 +188,13 @@ func containsFold(text []byte, lower string) bool {
 
 // table is a lookup table that maps values to strings.
 type table struct {
-	name   string
-	choice *valueMatcher
-	texts  []string // indexed by the result of choice
+	name    string
+	matcher *valueMatcher
+	texts   []string // indexed by the matcher's number; index 0 stands for no match
 }
 
 // lookup returns the table's entry for value. ok reports whether there is one.
 func (t *table) lookup(value []byte) (text string, ok bool) {
-	n := t.choice.match(value)
+	n := t.matcher.match(value)
 	return t.texts[n], n != 0
 }

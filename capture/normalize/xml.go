@@ -6,65 +6,72 @@ import (
 	"unicode/utf8"
 )
 
-// xmlStep parses XML into slots, the named pieces of a line from which event fields are written. Slots are named by
-// path, without the root element: <Event><System><EventID>1 fills System.EventID. An attribute is a member of its
-// element. A Windows element such as <Data Name="Image"> is named by its Name attribute. Namespaces, comments and
-// declarations are skipped, and the parsed part of a truncated document is kept.
+// xmlStep parses XML into slots. A slot is a named variable of the parser, from which event fields are written.
+//
+// Each slot is named by its path, without the root element: <Event><System><EventID>1 fills System.EventID. An
+// attribute is treated like a child of its element. A Windows element such as <Data Name="Image"> is named by its Name
+// attribute. Namespaces, comments and declarations are skipped. If the document is truncated, the part that was parsed
+// is kept.
 type xmlStep struct {
-	from int
-	keys *keyIndex
-	rest []passthroughRule
+	inputSlot int
+	keys      *keyIndex
+	// passthrough selects the paths whose values become event fields under their own names.
+	passthrough []passthroughRule
 }
 
 func (c *compiler) compileXML(n yamlNode) step {
-	m := &xmlStep{from: slotMessage, keys: c.keys}
+	x := &xmlStep{inputSlot: slotMessage, keys: c.keys}
 	c.dispatchMembers(n, map[string]func(yamlNode){
-		"from": func(node yamlNode) { m.from = c.slot(node, c.text(node)) },
-		"rest": func(node yamlNode) { m.rest = c.compilePassthroughRules(node) },
+		"from": func(node yamlNode) { x.inputSlot = c.slot(node, c.text(node)) },
+		"rest": func(node yamlNode) { x.passthrough = c.compilePassthroughRules(node) },
 	})
-	return m
+	return x
 }
 
-func (x *xmlStep) source() int { return x.from }
+func (x *xmlStep) source() int { return x.inputSlot }
 
-func (x *xmlStep) run(ps *parseState, from span) bool {
-	s := xmlScan{state: ps, text: ps.text(from), base: from.from}
-	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, rest: x.rest}, state: ps}
+func (x *xmlStep) run(ps *parseState, input span) bool {
+	s := xmlScan{state: ps, text: ps.text(input), textOffset: input.from}
+	s.leaves = jsonScan{jsonStep: &jsonStep{keys: x.keys, passthroughs: x.passthrough}, state: ps}
 	ps.path = ps.path[:0]
 	s.read()
-	return s.leaves.found > 0
+	return s.leaves.valueCount > 0
 }
 
+// xmlScan is the state of parsing one document. state.path holds the dotted path of the current element. Elements that
+// are nested deeper than depthMax count in depth, but are otherwise ignored.
 type xmlScan struct {
 	// leaves is used only to store values by path, in the same way as for JSON.
 	leaves     jsonScan
 	state      *parseState
 	text       []byte
-	base       int32
-	at         int
-	pathStarts [depthMax + 1]int // where the path of each open element begins
+	textOffset int32
+	pos        int
+	pathStarts [depthMax + 1]int // by depth: the length of state.path before the open element was added
 	depth      int
 }
 
 func (s *xmlScan) read() {
-	from := -1 // where the text of the innermost element begins
-	for s.at < len(s.text) {
-		i := bytes.IndexByte(s.text[s.at:], '<')
-		if i < 0 || s.at+i+1 >= len(s.text) {
+	contentStart := -1 // offset of the current element's text; -1 if there is no text to store
+	for s.pos < len(s.text) {
+		i := bytes.IndexByte(s.text[s.pos:], '<')
+		if i < 0 || s.pos+i+1 >= len(s.text) {
 			return
 		}
-		s.at += i + 1
-		switch s.text[s.at] {
+		s.pos += i + 1
+		switch s.text[s.pos] {
+		// A declaration or a comment.
 		case '?', '!':
 			s.skipPast('>')
+		// An end tag. The element's text is stored only if the element has no child elements.
 		case '/':
 			if s.depth == 0 {
 				return
 			}
-			if from >= 0 && s.depth <= depthMax {
-				s.storeLeaf(from, s.at-1)
+			if contentStart >= 0 && s.depth <= depthMax {
+				s.storeLeaf(contentStart, s.pos-1)
 			}
-			from = -1
+			contentStart = -1
 			s.skipPast('>')
 			if s.depth <= depthMax {
 				s.state.path = s.state.path[:s.pathStarts[s.depth]]
@@ -72,30 +79,32 @@ func (s *xmlScan) read() {
 			s.depth--
 		default:
 			if s.parseStartTag() {
-				from = s.at
+				contentStart = s.pos
 			} else {
-				from = -1
+				contentStart = -1
 			}
 		}
 	}
 }
 
 func (s *xmlScan) skipPast(c byte) {
-	if i := bytes.IndexByte(s.text[s.at:], c); i >= 0 {
-		s.at += i + 1
+	if i := bytes.IndexByte(s.text[s.pos:], c); i >= 0 {
+		s.pos += i + 1
 	} else {
-		s.at = len(s.text)
+		s.pos = len(s.text)
 	}
 }
 
-// parseStartTag parses a start tag after its "<", and reports whether the element has content.
+// parseStartTag parses a start tag after its "<". It reports whether content follows that may be stored. That is not so
+// for a self-closing tag, a truncated tag, or an element that is nested too deeply.
 func (s *xmlScan) parseStartTag() bool {
 	name := s.parseName()
 	s.depth++
 	if s.depth > depthMax {
-		i := bytes.IndexByte(s.text[s.at:], '>')
+		i := bytes.IndexByte(s.text[s.pos:], '>')
 		s.skipPast('>')
-		if i > 0 && s.text[s.at-2] == '/' {
+		selfClosing := i > 0 && s.text[s.pos-2] == '/'
+		if selfClosing {
 			s.depth--
 		}
 		return false
@@ -104,17 +113,18 @@ func (s *xmlScan) parseStartTag() bool {
 	if s.depth > 1 {
 		s.pushPath(name)
 	}
-	for s.at < len(s.text) {
-		switch c := s.text[s.at]; {
+	for s.pos < len(s.text) {
+		switch c := s.text[s.pos]; {
 		case c <= ' ':
-			s.at++
+			s.pos++
+		// A self-closing tag ends its element at once.
 		case c == '/':
 			s.skipPast('>')
 			s.state.path = s.state.path[:s.pathStarts[s.depth]]
 			s.depth--
 			return false
 		case c == '>':
-			s.at++
+			s.pos++
 			return true
 		default:
 			s.parseAttribute()
@@ -123,12 +133,13 @@ func (s *xmlScan) parseStartTag() bool {
 	return false
 }
 
+// parseName reads the name of an element or attribute, and returns it without its namespace prefix.
 func (s *xmlScan) parseName() []byte {
-	from := s.at
-	for s.at < len(s.text) && s.text[s.at] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.at]) < 0 {
-		s.at++
+	start := s.pos
+	for s.pos < len(s.text) && s.text[s.pos] > ' ' && bytes.IndexByte([]byte("=/>"), s.text[s.pos]) < 0 {
+		s.pos++
 	}
-	name := s.text[from:s.at]
+	name := s.text[start:s.pos]
 	return name[bytes.IndexByte(name, ':')+1:]
 }
 
@@ -141,34 +152,36 @@ func (s *xmlScan) pushPath(name []byte) {
 
 func (s *xmlScan) parseAttribute() {
 	name := s.parseName()
-	for s.at < len(s.text) && (s.text[s.at] == '=' || s.text[s.at] <= ' ') {
-		s.at++
+	for s.pos < len(s.text) && (s.text[s.pos] == '=' || s.text[s.pos] <= ' ') {
+		s.pos++
 	}
-	if s.at == len(s.text) || s.text[s.at] != '"' && s.text[s.at] != '\'' {
-		s.at = min(s.at+1, len(s.text))
+	hasQuotedValue := s.pos < len(s.text) && (s.text[s.pos] == '"' || s.text[s.pos] == '\'')
+	if !hasQuotedValue {
+		s.pos = min(s.pos+1, len(s.text))
 		return
 	}
-	quote := s.text[s.at]
-	s.at++
-	from := s.at
+	quote := s.text[s.pos]
+	s.pos++
+	valueStart := s.pos
 	s.skipPast(quote)
-	to := max(from, s.at-1)
-	before := len(s.state.path)
+	valueEnd := max(valueStart, s.pos-1)
+	elementPathLen := len(s.state.path)
 	switch {
 	// In <Data Name="X">, X replaces "Data" in the path.
 	case s.depth > 2 && string(name) == "Name" && string(s.state.path[s.pathStarts[s.depth]:]) == ".Data":
-		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[from:to]...)
+		s.state.path = append(s.state.path[:s.pathStarts[s.depth]+1], s.text[valueStart:valueEnd]...)
 	case s.depth > 1:
 		s.pushPath(name)
-		s.storeLeaf(from, to)
-		s.state.path = s.state.path[:before]
+		s.storeLeaf(valueStart, valueEnd)
+		s.state.path = s.state.path[:elementPathLen]
 	}
 }
 
-// storeLeaf decodes the entities in text[from:to] and stores the result in the slot for the current path.
-func (s *xmlScan) storeLeaf(from, to int) {
-	text := s.text[from:to]
-	v := span{s.base + int32(from), s.base + int32(to)}
+// storeLeaf decodes the entities in text[textStart:textEnd], and stores the result in the slot for the current path. It
+// ignores text that is only white space.
+func (s *xmlScan) storeLeaf(textStart, textEnd int) {
+	text := s.text[textStart:textEnd]
+	v := span{s.textOffset + int32(textStart), s.textOffset + int32(textEnd)}
 	if bytes.IndexByte(text, '&') >= 0 {
 		start := len(s.state.scratch)
 		s.decodeEntities(text)
@@ -179,6 +192,7 @@ func (s *xmlScan) storeLeaf(from, to int) {
 	}
 }
 
+// decodeEntities appends text to the scratch buffer, with its entities decoded. Invalid entities are copied unchanged.
 func (s *xmlScan) decodeEntities(text []byte) {
 	for len(text) > 0 {
 		i := bytes.IndexByte(text, '&')
@@ -187,7 +201,8 @@ func (s *xmlScan) decodeEntities(text []byte) {
 		}
 		s.state.scratch = append(s.state.scratch, text[:i]...)
 		text = text[i:]
-		end := bytes.IndexByte(text[:min(len(text), 12)], ';')
+		const entityBytesMax = 12
+		end := bytes.IndexByte(text[:min(len(text), entityBytesMax)], ';')
 		if end < 0 {
 			s.state.scratch = append(s.state.scratch, '&')
 			text = text[1:]
@@ -205,11 +220,13 @@ func (s *xmlScan) decodeEntities(text []byte) {
 		case "apos":
 			s.state.scratch = append(s.state.scratch, '\'')
 		default:
+			// Any other entity must be a code point, such as &#x41; or &#65;.
+			const codePointBits = 21
 			n, err := uint64(0), strconv.ErrSyntax
-			if len(name) > 2 && name[0] == '#' && name[1]|0x20 == 'x' {
-				n, err = strconv.ParseUint(name[2:], 16, 21)
+			if len(name) > 2 && name[0] == '#' && (name[1] == 'x' || name[1] == 'X') {
+				n, err = strconv.ParseUint(name[2:], 16, codePointBits)
 			} else if len(name) > 1 && name[0] == '#' {
-				n, err = strconv.ParseUint(name[1:], 10, 21)
+				n, err = strconv.ParseUint(name[1:], 10, codePointBits)
 			}
 			if err != nil {
 				s.state.scratch = append(s.state.scratch, text[:end+1]...)

@@ -42,20 +42,22 @@ func (p *Packet) TransportChecksum() Checksum {
 
 func (p *Packet) verifyTransport() Checksum {
 	b := p.IPPayload
-	// Sound means that the capture source has already verified the checksum.
+	// Sound means that the capture source has already verified the checksum. The kinds from KindTCP on are TCP, UDP,
+	// ICMP and ICMPv6.
 	if p.Sound && p.Kind >= KindTCP {
 		return ChecksumGood
 	}
 	switch p.Kind {
 	case KindUDP:
+		// A checksum field of zero means that the sender computed no checksum.
 		if b[6] == 0 && b[7] == 0 {
 			if p.IPVersion == 4 {
 				return ChecksumAbsent
 			}
 			return ChecksumBad // mandatory over IPv6 (RFC 8200 8.1)
 		}
-		b = b[:8+len(p.Payload)]
-	// These are verified below, together with the pseudo header.
+		b = b[:udpHeaderBytes+len(p.Payload)]
+	// These kinds need no preparation. They are verified after the switch, together with the pseudo header.
 	case KindTCP, KindICMPv6:
 	case KindICMP:
 		return checksumResult(fold(sum(0, b)) == 0xffff)
@@ -65,6 +67,8 @@ func (p *Packet) verifyTransport() Checksum {
 	return checksumResult(fold(sum(p.pseudoHeader(len(b)), b)) == 0xffff)
 }
 
+// pseudoHeader returns the sum of the pseudo header for n bytes of transport header and payload. It covers that length,
+// the protocol, and the source and destination addresses in the IP header.
 func (p *Packet) pseudoHeader(n int) uint64 {
 	acc := toSumOrder(uint16(n)) + toSumOrder(uint16(p.Proto))
 	if p.IPVersion == 4 {
@@ -114,7 +118,8 @@ func sum(acc uint64, b []byte) uint64 {
 // toSumOrder converts a number from network byte order to the order that sum uses.
 func toSumOrder(v uint16) uint64 { return uint64(bits.ReverseBytes16(v)) }
 
-// fold returns the sixteen-bit sum in network order.
+// fold returns the sixteen-bit sum in network order. The result is 0xffff if the summed bytes include a correct
+// checksum.
 func fold(acc uint64) uint16 {
 	acc = acc>>32 + acc&0xffffffff
 	acc = acc>>32 + acc&0xffffffff

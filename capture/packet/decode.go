@@ -6,9 +6,11 @@ import (
 	"time"
 )
 
-// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode. It
-// returns EventNone if all supported layers were decoded, and otherwise the event that stopped decoding. In that case
-// Kind shows how far it got, and no fields of the layers inside the malformed one are set.
+// Decode overwrites p with the contents of one frame. p refers to data, without copying it, until the next Decode.
+//
+// An Event is a malformation or anomaly that decoding finds. Decode returns EventNone if all supported layers were
+// decoded, and otherwise the event that stopped it. In that case p.Kind shows how far it got, and the fields of the
+// layers inside the malformed one are not set.
 func (p *Packet) Decode(at time.Time, data []byte, origLen int, link LinkType) Event {
 	*p = Packet{} // clear in place; a composite literal with values would be built in a temporary and copied
 	p.Time = at
@@ -48,57 +50,81 @@ func (p *Packet) fail(e Event) Event {
 	return e
 }
 
+// These are the sizes of headers without options or extensions.
+const (
+	ethernetHeaderBytes = 14
+	ipv4HeaderBytes     = 20
+	ipv6HeaderBytes     = 40
+	tcpHeaderBytes      = 20
+	udpHeaderBytes      = 8
+	sctpHeaderBytes     = 12
+	espHeaderBytes      = 8
+)
+
+// ipLengthMax is the largest value of the 16-bit length field in an IP header.
+const ipLengthMax = 0xffff
+
+// These are the bits of the IPv4 field that holds the flags and the fragment offset.
+const (
+	ipv4FlagReserved   = 0x8000
+	ipv4FlagDontFrag   = 0x4000
+	ipv4FlagMoreFrags  = 0x2000
+	ipv4FragOffsetMask = 0x1fff
+)
+
 func (p *Packet) decodeIPv4(b []byte) Event {
-	if len(b) < 20 {
+	if len(b) < ipv4HeaderBytes {
 		return p.fail(EventIPv4TooSmall)
 	}
 	if b[0]>>4 != 4 {
 		return p.fail(EventIPv4WrongVersion)
 	}
-	header := int(b[0]&0x0f) * 4
-	if header < 20 {
+	headerLen := int(b[0]&0x0f) * 4
+	if headerLen < ipv4HeaderBytes {
 		return p.fail(EventIPv4HeaderTooSmall)
 	}
-	total := int(binary.BigEndian.Uint16(b[2:]))
-	if total == 0 && (len(b) > 0xffff || p.useFrameLen) { // offloaded segment whose length is not in the header
-		total = len(b)
+	totalLen := int(binary.BigEndian.Uint16(b[2:]))
+	// With segmentation offload, the header may give the length as zero. Use the frame's length instead if the packet
+	// is too long for the length field, or if useFrameLen asks for it.
+	if totalLen == 0 && (len(b) > ipLengthMax || p.useFrameLen) {
+		totalLen = len(b)
 	}
-	if total < header {
-		// Segmentation offload can leave the length at zero. Remember where the header is, so that the packet can be
-		// decoded again with useFrameLen set.
-		if total == 0 && Proto(b[9]) == ProtoTCP {
+	if totalLen < headerLen {
+		// Otherwise a zero length is an error. For TCP it may still be due to offload, so remember where the header is.
+		// The packet can then be decoded again with useFrameLen set.
+		if totalLen == 0 && Proto(b[9]) == ProtoTCP {
 			p.recordZeroLength(b)
 		}
 		return p.fail(EventIPv4LenBelowHeader)
 	}
-	if total > len(b) {
+	if totalLen > len(b) {
 		return p.fail(EventIPv4Truncated)
 	}
 	p.IPVersion = 4
 	p.LinkLen = len(p.Data) - len(b)
 	p.Kind = KindIP
-	p.IPHeader = b[:header]
-	p.IPPayload = b[header:total]
+	p.IPHeader = b[:headerLen]
+	p.IPPayload = b[headerLen:totalLen]
 	p.TOS = b[1]
 	p.IPID = uint32(binary.BigEndian.Uint16(b[4:]))
 	frag := binary.BigEndian.Uint16(b[6:])
-	p.Reserved = frag&0x8000 != 0
-	p.DontFrag = frag&0x4000 != 0
-	p.MoreFrags = frag&0x2000 != 0
-	// The low 13 bits hold the offset in units of 8 bytes.
-	p.FragOff = frag & 0x1fff << 3
-	p.Fragment = frag&0x3fff != 0 // MF or an offset
+	p.Reserved = frag&ipv4FlagReserved != 0
+	p.DontFrag = frag&ipv4FlagDontFrag != 0
+	p.MoreFrags = frag&ipv4FlagMoreFrags != 0
+	p.FragOff = (frag & ipv4FragOffsetMask) * 8 // the field counts units of 8 bytes
+	p.Fragment = frag&(ipv4FlagMoreFrags|ipv4FragOffsetMask) != 0
 	p.TTL = b[8]
 	p.Proto = Proto(b[9])
 	p.Src = netip.AddrFrom4([4]byte(b[12:16]))
 	p.Dst = netip.AddrFrom4([4]byte(b[16:20]))
-	if header > 20 {
-		p.IPOptions = b[20:header]
+	if headerLen > ipv4HeaderBytes {
+		p.IPOptions = b[ipv4HeaderBytes:headerLen]
 		p.decodeIPv4Options()
 		if p.Invalid != EventNone {
 			return p.Invalid
 		}
 	}
+	// The transport layer of a fragment is decoded only after reassembly.
 	if p.Fragment {
 		return EventNone
 	}
@@ -125,32 +151,32 @@ func (p *Packet) decodeTransport() Event {
 		}
 		return p.decodeICMPv6(b)
 	}
-	switch p.Proto { // these protocols have no decoded application layer
+	switch p.Proto { // for these protocols, only the ports, if any, and the payload are located
 	case ProtoSCTP:
-		if len(b) < 12 {
+		if len(b) < sctpHeaderBytes {
 			return p.fail(EventSCTPTooSmall)
 		}
 		p.SrcPort = binary.BigEndian.Uint16(b)
 		p.DstPort = binary.BigEndian.Uint16(b[2:])
-		p.Payload = b[12:]
+		p.Payload = b[sctpHeaderBytes:]
 	case ProtoESP:
-		if len(b) < 8 {
+		if len(b) < espHeaderBytes {
 			return p.fail(EventESPTooSmall)
 		}
-		p.Payload = b[8:]
+		p.Payload = b[espHeaderBytes:]
 	}
 	return EventNone
 }
 
 func (p *Packet) decodeTCP(b []byte) Event {
-	if len(b) < 20 {
+	if len(b) < tcpHeaderBytes {
 		return p.fail(EventTCPTooSmall)
 	}
-	header := int(b[12]>>4) * 4
-	if header < 20 {
+	headerLen := int(b[12]>>4) * 4
+	if headerLen < tcpHeaderBytes {
 		return p.fail(EventTCPHeaderTooSmall)
 	}
-	if header > len(b) {
+	if headerLen > len(b) {
 		return p.fail(EventTCPInvalidOptLen)
 	}
 	p.Kind = KindTCP
@@ -162,29 +188,29 @@ func (p *Packet) decodeTCP(b []byte) Event {
 	t.Flags = b[13]
 	t.Window = binary.BigEndian.Uint16(b[14:])
 	t.Urgent = binary.BigEndian.Uint16(b[18:])
-	p.Transport = b[:header]
-	p.Payload = b[header:]
-	if header > 20 {
-		p.decodeTCPOptions(b[20:header])
+	p.Transport = b[:headerLen]
+	p.Payload = b[headerLen:]
+	if headerLen > tcpHeaderBytes {
+		p.decodeTCPOptions(b[tcpHeaderBytes:headerLen])
 	}
 	return EventNone
 }
 
 func (p *Packet) decodeUDP(b []byte) Event {
-	if len(b) < 8 {
+	if len(b) < udpHeaderBytes {
 		return p.fail(EventUDPHeaderTooSmall)
 	}
 	n := int(binary.BigEndian.Uint16(b[4:]))
 	if n > len(b) {
 		return p.fail(EventUDPTooSmall)
 	}
-	if n < 8 {
+	if n < udpHeaderBytes {
 		return p.fail(EventUDPLenInvalid)
 	}
 	p.Kind = KindUDP
 	p.SrcPort = binary.BigEndian.Uint16(b)
 	p.DstPort = binary.BigEndian.Uint16(b[2:])
-	p.Transport = b[:8]
-	p.Payload = b[8:n]
+	p.Transport = b[:udpHeaderBytes]
+	p.Payload = b[udpHeaderBytes:n]
 	return EventNone
 }

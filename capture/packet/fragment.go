@@ -11,7 +11,7 @@ type DefragLimits struct {
 	TrackersMax  int           // packets in reassembly at once, 4096; the oldest is evicted
 	BytesMax     int           // total bytes buffered, 32 MiB; the oldest packet is evicted
 	FragmentsMax int           // fragments per packet, 8192 (65 535 bytes in units of 8); later ones are ignored
-	Timeout      time.Duration // packet time to wait for the next fragment, 60 s
+	Timeout      time.Duration // wait for the next fragment, by packet timestamps, 60 s
 }
 
 func (l *DefragLimits) setDefaults() {
@@ -36,15 +36,15 @@ type DefragStats struct {
 
 // Defragmenter reassembles IPv4 and IPv6 fragments. See the package comment for the overlap policy.
 type Defragmenter struct {
-	limits     DefragLimits
-	trackers   map[fragKey]*fragTracker
-	head, tail *fragTracker // least and most recently used
-	free       *fragTracker // one spare, so that steady traffic does not allocate trackers
-	clock      Clock
-	age        time.Duration
-	bytes      int
-	out        []byte
-	stats      DefragStats
+	limits         DefragLimits
+	trackers       map[fragKey]*fragTracker
+	oldest, newest *fragTracker // the least and the most recently used tracker
+	spare          *fragTracker // one spare, so that steady traffic does not allocate trackers
+	clock          Clock
+	age            time.Duration // monotonic packet time, as last read from clock
+	bytes          int
+	out            []byte
+	stats          DefragStats
 }
 
 type fragKey struct {
@@ -55,12 +55,15 @@ type fragKey struct {
 }
 
 // fragTracker holds the fragments of one packet. A fragment is deliverable if it will reach the host: its header is
-// acceptable and its TTL is not too low (see ExpiresInTransit). A packet that is complete only with undeliverable
-// fragments is dubious.
+// acceptable and its TTL is not too low. ExpiresInTransit(ttl, usual) decides the latter, by comparing the fragment's
+// TTL with one that is usual for the sender.
+//
+// A packet that is complete only with undeliverable fragments is dubious. It is returned once, and its tracker is kept.
+// The packet is returned again if deliverable fragments later cover all of it.
 type fragTracker struct {
 	key                   fragKey
 	next, prev            *fragTracker
-	lastSeen              time.Duration // Clock age at the latest fragment
+	lastSeen              time.Duration // the Defragmenter's age when the latest fragment arrived
 	data                  []byte
 	parts                 []fragPart // sorted by start
 	longestPart           int        // length of the longest part, which bounds the search for overlaps
@@ -68,12 +71,12 @@ type fragTracker struct {
 	deliverableContiguous int        // like contiguous, but only from fragments that will reach the host
 	deliverableEnd        int        // highest end offset of the fragments that will reach the host
 	emitted               bool       // already returned once, as a dubious packet
-	total                 int        // payload length; -1 until the last fragment arrives
+	totalLength           int        // payload length; -1 until the last fragment arrives
 	header                []byte     // IP header of the first fragment
 	proto                 Proto
 	haveFirst             bool
 	maxTTL                uint8 // highest TTL among the fragments
-	totalTTL              uint8 // TTL of the fragment that set total
+	lastFragmentTTL       uint8 // TTL of the fragment that set totalLength
 	extHeaders            uint16
 	events                EventSet
 }
@@ -94,7 +97,7 @@ func (d *Defragmenter) Held() int { return d.bytes }
 func (d *Defragmenter) EvictOlderHalf() {
 	for range (len(d.trackers) + 1) / 2 {
 		d.stats.Evicted++
-		d.drop(d.head)
+		d.drop(d.oldest)
 	}
 }
 
@@ -107,7 +110,7 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	d.expire(d.clock.At(p.Time))
 	start := int(p.FragOff)
 	end := int(p.FragOff) + len(p.IPPayload)
-	if end > 0xffff {
+	if end > ipLengthMax {
 		p.Events.Add(eventForIPVersion(p, EventIPv4FragTooLarge, EventIPv6FragTooLarge))
 		d.stats.Refused++
 		return false
@@ -118,8 +121,8 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 		d.stats.Refused++
 		return false
 	}
-	for d.bytes > d.limits.BytesMax && d.head != nil {
-		evicted := d.head
+	for d.bytes > d.limits.BytesMax && d.oldest != nil {
+		evicted := d.oldest
 		d.stats.Evicted++
 		d.drop(evicted)
 		if evicted == t {
@@ -143,7 +146,8 @@ func (d *Defragmenter) Add(p, rebuilt *Packet) bool {
 	rebuilt.Dubious = rebuilt.Dubious || dubious
 	rebuilt.OrigLen += p.LinkLen // as if it had arrived in one frame
 	rebuilt.Rebuilt = true
-	// Sound means that the capture source verified the transport checksum. It saw only the fragments.
+	// Sound means that the capture source has verified the transport checksum. The source saw only the fragments, so it
+	// cannot have verified the reassembled packet.
 	rebuilt.Sound = false
 	rebuilt.ExtHdrs |= ext
 	for i := range events {
@@ -173,14 +177,15 @@ func (d *Defragmenter) trackerFor(p *Packet) *fragTracker {
 	} else {
 		for len(d.trackers) >= d.limits.TrackersMax {
 			d.stats.Evicted++
-			d.drop(d.head)
+			d.drop(d.oldest)
 		}
-		t = d.free
-		d.free = nil
+		t = d.spare
+		d.spare = nil
 		if t == nil {
 			t = &fragTracker{}
 		}
-		*t = fragTracker{key: k, total: -1, data: t.data[:0], parts: t.parts[:0], header: t.header[:0]}
+		// Reuse the buffers of the spare tracker.
+		*t = fragTracker{key: k, totalLength: -1, data: t.data[:0], parts: t.parts[:0], header: t.header[:0]}
 		d.bytes += cap(t.data)
 		d.trackers[k] = t
 	}
@@ -200,18 +205,19 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 	if p.DroppedByHosts() {
 		ttl = 0
 	}
+	// The highest TTL serves as the usual one, so a higher TTL can make earlier fragments undeliverable.
 	if ttl > t.maxTTL {
 		t.maxTTL = ttl
 		t.recomputeDeliverable()
 	}
-	// The last fragment gives the total length. A later one overrides it only if the earlier one will not reach the
-	// host.
+	// The fragment without the more-fragments flag gives the total length. A second such fragment replaces that length
+	// only if, compared with its own TTL, the TTL of the first is too low to reach the host.
 	if !p.MoreFrags {
 		switch {
-		case t.total < 0 || ExpiresInTransit(t.totalTTL, ttl):
-			t.total = end
-			t.totalTTL = ttl
-		case t.total != end:
+		case t.totalLength < 0 || ExpiresInTransit(t.lastFragmentTTL, ttl):
+			t.totalLength = end
+			t.lastFragmentTTL = ttl
+		case t.totalLength != end:
 			t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 		}
 	}
@@ -227,7 +233,9 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 	if end > len(t.data) {
 		before := cap(t.data)
 		if end > cap(t.data) {
-			grown := make([]byte, end, max(end, min(2*cap(t.data), 0xffff), 2048))
+			const capacityMin = 2048
+			doubled := min(2*cap(t.data), ipLengthMax)
+			grown := make([]byte, end, max(end, doubled, capacityMin))
 			copy(grown, t.data)
 			t.data = grown
 		} else {
@@ -240,65 +248,70 @@ func (t *fragTracker) add(p *Packet, start, end, partsMax int, bufferedBytes *in
 }
 
 // isComplete reports whether every byte has arrived. Hosts do not accept a packet that has fragments beyond its end.
+// The bytes must therefore be contiguous up to the end of every deliverable fragment, even beyond the total length.
 func (t *fragTracker) isComplete() bool {
-	return t.total >= 0 && t.haveFirst && t.contiguous >= max(t.total, t.deliverableEnd)
+	return t.totalLength >= 0 && t.haveFirst && t.contiguous >= max(t.totalLength, t.deliverableEnd)
 }
 
 // rebuild writes the reassembled packet to d.out: the first fragment's header with its fragment fields cleared, then
 // the data.
 func (d *Defragmenter) rebuild(t *fragTracker, p *Packet) {
 	d.out = append(d.out[:0], t.header...)
-	d.out = append(d.out, t.data[:t.total]...)
+	d.out = append(d.out, t.data[:t.totalLength]...)
 	h := d.out
 	if p.IPVersion == 6 {
-		binary.BigEndian.PutUint16(h[4:], uint16(t.total))
+		// Set the payload length and the next header.
+		binary.BigEndian.PutUint16(h[4:], uint16(t.totalLength))
 		h[6] = byte(t.proto) // headers before the fragment header are omitted
 		return
 	}
 	// Header and data can reach 60 + 65535 bytes. Truncate them to the maximum IPv4 length.
-	if len(h) > 0xffff {
-		h = h[:0xffff]
+	if len(h) > ipLengthMax {
+		h = h[:ipLengthMax]
 		d.out = h
 	}
+	// Bytes 2 and 3 are the total length.
 	binary.BigEndian.PutUint16(h[2:], uint16(len(h)))
-	// Clear MF and the fragment offset, then recompute the header checksum.
+	// Clear the more-fragments flag and the fragment offset (bytes 6 and 7), then recompute the header checksum (bytes
+	// 10 and 11).
 	h[6] = h[6] & 0xc0
 	h[7] = 0
 	h[10] = 0
 	h[11] = 0
+	// sum adds the header's 16-bit words, starting from 0, and fold adds the carries back in (RFC 1071).
 	binary.BigEndian.PutUint16(h[10:], ^fold(sum(0, h[:len(t.header)])))
 }
 
 // expire sets the current age and drops the packets whose latest fragment is older than the timeout.
 func (d *Defragmenter) expire(age time.Duration) {
 	d.age = age
-	for d.head != nil && age-d.head.lastSeen > d.limits.Timeout {
+	for d.oldest != nil && age-d.oldest.lastSeen > d.limits.Timeout {
 		d.stats.TimedOut++
-		d.drop(d.head)
+		d.drop(d.oldest)
 	}
 }
 
 func (d *Defragmenter) pushBack(t *fragTracker) {
-	t.prev = d.tail
+	t.prev = d.newest
 	t.next = nil
-	if d.tail != nil {
-		d.tail.next = t
+	if d.newest != nil {
+		d.newest.next = t
 	} else {
-		d.head = t
+		d.oldest = t
 	}
-	d.tail = t
+	d.newest = t
 }
 
 func (d *Defragmenter) unlink(t *fragTracker) {
 	if t.prev != nil {
 		t.prev.next = t.next
 	} else {
-		d.head = t.next
+		d.oldest = t.next
 	}
 	if t.next != nil {
 		t.next.prev = t.prev
 	} else {
-		d.tail = t.prev
+		d.newest = t.prev
 	}
 	t.next = nil
 	t.prev = nil
@@ -309,5 +322,5 @@ func (d *Defragmenter) drop(t *fragTracker) {
 	d.unlink(t)
 	delete(d.trackers, t.key)
 	d.bytes -= cap(t.data)
-	d.free = t
+	d.spare = t
 }

@@ -28,6 +28,7 @@ const (
 )
 
 const (
+	// mplsLabelsMax limits the labels in an MPLS stack. The other constants are PPP protocol numbers.
 	mplsLabelsMax = 16
 	pppIPv4       = 0x0021
 	pppIPv6       = 0x0057
@@ -80,6 +81,7 @@ func (l LinkType) Supported() bool {
 	return false
 }
 
+// decodeLink decodes a frame according to its link type.
 func (p *Packet) decodeLink(b []byte) Event {
 	switch p.Link {
 	case LinkEthernet:
@@ -104,14 +106,17 @@ func (p *Packet) decodeLink(b []byte) Event {
 	return p.fail(EventLinkUnsupported)
 }
 
+// decodeEthernet decodes an Ethernet frame. Like the other decode methods, it returns the Event (a decoding anomaly)
+// that made the rest of the packet unreadable, or EventNone. p.fail records and returns such an event. An anomaly that
+// leaves the packet valid is only added to p.Events.
 func (p *Packet) decodeEthernet(b []byte) Event {
-	if len(b) < 14 {
+	if len(b) < ethernetHeaderBytes {
 		return p.fail(EventEthernetTooSmall)
 	}
 	copy(p.DstMAC[:], b)
 	copy(p.SrcMAC[:], b[6:])
 	p.HasMAC = true
-	return p.decodeEtherType(binary.BigEndian.Uint16(b[12:]), b[14:])
+	return p.decodeEtherType(binary.BigEndian.Uint16(b[12:]), b[ethernetHeaderBytes:])
 }
 
 // decodeEtherType follows VLAN tags, then the network layer.
@@ -127,6 +132,7 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 			if len(b) < 4 {
 				return p.fail(EventVLANTooSmall)
 			}
+			// p.VLAN is a fixed array of VLAN IDs, and p.VLANs counts those in use.
 			if p.VLANs == len(p.VLAN) {
 				return p.fail(EventVLANTooManyLayers)
 			}
@@ -140,7 +146,8 @@ func (p *Packet) decodeEtherType(t uint16, b []byte) Event {
 	}
 }
 
-// decodeOther decodes the less common headers that can occur between Ethernet and IP.
+// decodeOther decodes the less common headers that can occur between Ethernet and IP. An E-Tag or MACsec header that is
+// too short, and a MACsec payload that is unreadable, are treated like an unknown EtherType.
 func (p *Packet) decodeOther(t uint16, b []byte) Event {
 	switch t {
 	case EtherTypePPPoES:
@@ -168,10 +175,16 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 			return p.followEtherType(b, 6, EventEthernetUnknownType)
 		}
 	case EtherTypeMACsec:
-		// The payload is readable unless the encrypted or changed flag (0x0c) is set. The tag has 6 bytes, and 8 more
-		// if flag 0x20 announces a channel identifier.
-		if len(b) >= 16 && b[0]&0x0c == 0 {
-			return p.followEtherType(b, 6+int(b[0]&0x20)/4, EventEthernetUnknownType)
+		const (
+			flagsEncryptedOrChanged = 0x0c // either flag makes the payload unreadable
+			flagChannelID           = 0x20 // the tag includes a channel identifier of 8 bytes
+		)
+		if len(b) >= 16 && b[0]&flagsEncryptedOrChanged == 0 {
+			tagLen := 6
+			if b[0]&flagChannelID != 0 {
+				tagLen += 8
+			}
+			return p.followEtherType(b, tagLen, EventEthernetUnknownType)
 		}
 	case EtherTypeDCE: // an outer header without EtherType, then the frame
 		if len(b) < 16 {
@@ -188,7 +201,7 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 		return p.followEtherType(b, 6, EventEthernetUnknownType)
 	}
 	// Frames with an 802.3 length field (LLC), LLDP and the like carry no IP, but are not malformed. After a VLAN tag,
-	// however, the rule language treats an unknown type as an error.
+	// however, an unknown type is an error, because detection rules expect that event.
 	p.Events.Add(EventEthernetUnknownType)
 	if p.VLANs > 0 {
 		return p.fail(EventVLANUnknownType)
@@ -200,35 +213,43 @@ func (p *Packet) decodeOther(t uint16, b []byte) Event {
 // link-layer header or EtherType. Packet.shims counts them.
 const shimsMax = 4
 
-// followEtherType continues decoding with the EtherType at offset off, unless shimsMax is exceeded. If that EtherType
-// is not recognized, decoding fails with the event unknown. The exception is EventEthernetUnknownType, which is
-// recorded without being a failure.
-func (p *Packet) followEtherType(b []byte, off int, unknown Event) Event {
+// followEtherType continues decoding after a shim, with the EtherType at offset off. It fails if shimsMax is exceeded.
+//
+// unknownTypeEvent is the event with which decoding fails if that EtherType is not recognized. If it is
+// EventEthernetUnknownType, the event is only recorded, as for a frame without a shim.
+func (p *Packet) followEtherType(b []byte, off int, unknownTypeEvent Event) Event {
 	p.shims++
 	if p.shims > shimsMax {
 		return p.fail(EventTunnelTooDeep)
 	}
 	e := p.decodeEtherType(binary.BigEndian.Uint16(b[off:]), b[off+2:])
-	if p.Events.Has(EventEthernetUnknownType) && unknown != EventEthernetUnknownType {
-		return p.fail(unknown)
+	if p.Events.Has(EventEthernetUnknownType) && unknownTypeEvent != EventEthernetUnknownType {
+		return p.fail(unknownTypeEvent)
 	}
 	return e
 }
 
 // decodeARP validates the header of an ARP packet for IPv4 over Ethernet (RFC 826).
 func (p *Packet) decodeARP(b []byte) Event {
+	const (
+		headerBytes      = 8
+		packetBytes      = 28 // the header, two MAC addresses and two IPv4 addresses
+		hardwareEthernet = 1
+		macBytes         = 6
+		ipv4AddrBytes    = 4
+	)
 	switch {
-	case len(b) < 8:
+	case len(b) < headerBytes:
 		return p.fail(EventARPTooSmall)
-	case binary.BigEndian.Uint16(b) != 1:
+	case binary.BigEndian.Uint16(b) != hardwareEthernet:
 		return p.fail(EventARPHardware)
 	case binary.BigEndian.Uint16(b[2:]) != EtherTypeIPv4:
 		return p.fail(EventARPProtocol)
-	case len(b) < 28:
+	case len(b) < packetBytes:
 		return p.fail(EventARPInvalid)
-	case b[4] != 6:
+	case b[4] != macBytes:
 		return p.fail(EventARPHardwareSize)
-	case b[5] != 4:
+	case b[5] != ipv4AddrBytes:
 		return p.fail(EventARPProtocolSize)
 	}
 	if op := binary.BigEndian.Uint16(b[6:]); op == 0 || op > 4 { // requests and replies of ARP and RARP
@@ -252,6 +273,8 @@ func (p *Packet) decodeRaw(b []byte) Event {
 	return p.fail(EventRawInvalidVersion)
 }
 
+// decodeSLL decodes a Linux cooked header of 16 bytes. It has the length of the link-layer address at offset 4, the
+// address at 6, and the EtherType at 14.
 func (p *Packet) decodeSLL(b []byte) Event {
 	if len(b) < 16 {
 		return p.fail(EventSLLTooSmall)
@@ -301,12 +324,13 @@ func (p *Packet) decodeNull(b []byte) Event {
 
 // decodePPP accepts the address and control bytes (0xff 0x03) and compressed protocol fields.
 func (p *Packet) decodePPP(b []byte) Event {
+	// Cisco HDLC, which can occur inside the PPP link type, has the address 0x0f or 0x8f and the control byte 0.
 	if len(b) >= 2 && b[0] == 0xff && b[1] == 0x03 {
 		b = b[2:]
-	} else if len(b) >= 4 && (b[0] == 0x0f || b[0] == 0x8f) && b[1] == 0 { // Cisco HDLC inside the PPP link type
+	} else if len(b) >= 4 && (b[0] == 0x0f || b[0] == 0x8f) && b[1] == 0 {
 		return p.decodeCHDLC(b)
 	}
-	return p.decodePPPProto(b, false)
+	return p.decodePPPProto(b, false /* inPPPoE */)
 }
 
 // decodePPPProto decodes the PPP protocol field and its payload. inPPPoE is true if PPPoE carries the packet.
@@ -322,19 +346,19 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	}
 	switch proto {
 	case pppIPv4:
-		if len(rest) < 20 {
+		if len(rest) < ipv4HeaderBytes {
 			return p.fail(EventPPPIPv4TooSmall)
 		}
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(rest)
 	case pppVJUncomp: // RFC 1144: an IP packet whose protocol field holds the connection number
-		if len(rest) < 20 {
+		if len(rest) < ipv4HeaderBytes {
 			return p.fail(EventPPPVJUTooSmall)
 		}
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(rest)
 	case pppIPv6:
-		if len(rest) < 40 {
+		if len(rest) < ipv6HeaderBytes {
 			return p.fail(EventPPPIPv6TooSmall)
 		}
 		p.EtherType = EtherTypeIPv6
@@ -347,7 +371,7 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 		return EventNone
 	}
 	if proto >= 0x4000 && proto&1 == 1 { // RFC 1661 2: control protocols such as LCP
-		if !inPPPoE { // every PPPoE session begins with them
+		if !inPPPoE { // not an anomaly in PPPoE, where every session begins with control protocols
 			p.Events.Add(EventPPPUnsupported)
 		}
 		return EventNone
@@ -358,7 +382,8 @@ func (p *Packet) decodePPPProto(b []byte, inPPPoE bool) Event {
 	return p.fail(EventPPPWrongType)
 }
 
-// decodePPPoE reads the session stage of RFC 2516.
+// decodePPPoE reads the session stage of RFC 2516. The header has 6 bytes, with the code in byte 1 and the payload
+// length in the last two. At least one byte of PPP must follow.
 func (p *Packet) decodePPPoE(b []byte) Event {
 	if len(b) < 7 {
 		return p.fail(EventPPPoETooSmall)
@@ -371,7 +396,7 @@ func (p *Packet) decodePPPoE(b []byte) Event {
 	if n < len(b) {
 		b = b[:n]
 	}
-	return p.decodePPPProto(b, true)
+	return p.decodePPPProto(b, true /* inPPPoE */)
 }
 
 // decodePPPoEDiscovery validates a PPPoE discovery packet (RFC 2516): the code must be known, and the tags must fill
@@ -381,7 +406,7 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 		return p.fail(EventPPPoETooSmall)
 	}
 	switch b[1] {
-	case 0x07, 0x09, 0x19, 0x65, 0xa7: // PADO, PADI, PADR, PADS, PADT
+	case 0x07, 0x09, 0x19, 0x65, 0xa7: // valid codes: PADO, PADI, PADR, PADS, PADT
 	default:
 		return p.fail(EventPPPoEWrongCode)
 	}
@@ -390,7 +415,9 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	if n > len(b) {
 		return p.fail(EventPPPoEMalformedTags)
 	}
-	for b = b[:n]; len(b) >= 4; {
+	b = b[:n]
+	// Each tag has a type and a length of two bytes each, followed by its value.
+	for len(b) >= 4 {
 		size := 4 + int(binary.BigEndian.Uint16(b[2:]))
 		if size > len(b) {
 			return p.fail(EventPPPoEMalformedTags)
@@ -403,6 +430,7 @@ func (p *Packet) decodePPPoEDiscovery(b []byte) Event {
 	return EventNone
 }
 
+// decodeCHDLC decodes a Cisco HDLC header: an address byte, a control byte and an EtherType.
 func (p *Packet) decodeCHDLC(b []byte) Event {
 	if len(b) < 4 {
 		return p.fail(EventCHDLCTooSmall)
@@ -415,13 +443,15 @@ func (p *Packet) decodeNSH(b []byte) Event {
 	if len(b) < 8 {
 		return p.fail(EventNSHTooSmall)
 	}
+	// The first word has the version in its top two bits, and the length in units of 4 bytes in its low six bits.
 	head := binary.BigEndian.Uint16(b)
 	if head>>14 != 0 {
 		p.Events.Add(EventNSHVersion)
 		return EventNone
 	}
 	headerLen := int(head&0x3f) * 4
-	// Metadata type 1 has a fixed length and type 2 a variable one.
+	// The first 8 bytes are followed by metadata. With metadata type 1, the header has 24 bytes in all. With type 2,
+	// its length is variable.
 	metadataType := b[2] & 0x0f
 	nextProto := b[3]
 	switch {
@@ -437,20 +467,25 @@ func (p *Packet) decodeNSH(b []byte) Event {
 		return EventNone
 	}
 	b = b[headerLen:]
+	const (
+		nshIPv4     = 1
+		nshIPv6     = 2
+		nshEthernet = 3
+		nshMPLS     = 5
+	)
 	switch nextProto {
-	case 1:
+	case nshIPv4:
 		p.EtherType = EtherTypeIPv4
 		return p.decodeIPv4(b)
-	case 2:
+	case nshIPv6:
 		p.EtherType = EtherTypeIPv6
 		return p.decodeIPv6(b)
-	// 3 is Ethernet and 5 is MPLS.
-	case 3, 5:
+	case nshEthernet, nshMPLS:
 		p.shims++
 		if p.shims > shimsMax {
 			return p.fail(EventTunnelTooDeep)
 		}
-		if nextProto == 5 {
+		if nextProto == nshMPLS {
 			return p.decodeMPLS(b)
 		}
 		return p.decodeEthernet(b)
@@ -473,13 +508,13 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 			continue
 		}
 		switch label := labelEntry >> 12; {
-		case label == 0:
+		case label == 0: // IPv4 explicit null
 			p.EtherType = EtherTypeIPv4
 			return p.decodeIPv4(b)
 		case label == 1:
 			p.Events.Add(EventMPLSRouterAlert) // not allowed at the bottom of the stack
 			return EventNone
-		case label == 2:
+		case label == 2: // IPv6 explicit null
 			p.EtherType = EtherTypeIPv6
 			return p.decodeIPv6(b)
 		case label == 3:
@@ -508,5 +543,6 @@ func (p *Packet) decodeMPLS(b []byte) Event {
 		}
 		return p.fail(EventMPLSUnknownPayload)
 	}
+	// The stack has not ended within mplsLabelsMax labels. This is reported like a truncated stack.
 	return p.fail(EventMPLSTooSmall)
 }

@@ -28,14 +28,17 @@ func (p *Packet) UseFrameLength() {
 
 // recordZeroLength records the offset of the IP header b. b must extend to the end of the frame.
 func (p *Packet) recordZeroLength(b []byte) {
-	if at := len(p.Data) - len(b); at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
-		p.zeroLengthOffset = uint16(at + 1)
+	at := len(p.Data) - len(b)
+	// The offset must fit in 16 bits, and b must really be the tail of p.Data.
+	if at >= 0 && at < 0xffff && &p.Data[at] == &b[0] {
+		p.zeroLengthOffset = uint16(at + 1) // plus one, so that 0 means none
 	}
 }
 
-// Offloaded reports whether a TCP segment appears to have been captured before a network card finished it, or after a
-// card merged it. That is the case if its checksum field is zero or holds only the sum of the pseudo header, or if it
-// exceeds the MTU. A sender can forge the first two conditions.
+// Offloaded reports whether a TCP segment appears to have been captured before a NIC finished it, or after a NIC merged
+// it with others. That is the case if the segment exceeds the MTU, if its checksum field is zero, or if that field
+// holds only the sum of the pseudo header. A sender can forge the last two conditions. A packet that was reassembled
+// from fragments (Rebuilt) never counts as offloaded.
 func (p *Packet) Offloaded() bool {
 	if p.Kind != KindTCP || p.Rebuilt {
 		return false
@@ -43,6 +46,7 @@ func (p *Packet) Offloaded() bool {
 	if p.useFrameLen || len(p.IPHeader)+len(p.IPPayload) > mtu {
 		return true
 	}
-	field := binary.BigEndian.Uint16(p.Transport[16:])
-	return field == 0 || field == fold(p.pseudoHeader(len(p.IPPayload))) || field == fold(p.pseudoHeader(0))
+	checksum := binary.BigEndian.Uint16(p.Transport[16:])
+	// The sum of the pseudo header may have been computed with the segment's length, or with a length of 0.
+	return checksum == 0 || checksum == fold(p.pseudoHeader(len(p.IPPayload))) || checksum == fold(p.pseudoHeader(0))
 }

@@ -2,27 +2,36 @@ package packet
 
 import "sort"
 
-// fragPart is the byte range that one fragment contributed to a packet.
+// fragPart is the byte range that one IP fragment contributed to a reassembled packet.
+//
+// An attacker may send fragments that the sensor sees but the host does not, by giving them a low TTL.
+// ExpiresInTransit(ttl, usual) reports whether a fragment with the first TTL will expire before the host, given that
+// the second TTL is usual for its sender. In this file, the usual TTL is either that of a competing fragment or
+// t.maxTTL, the highest TTL among the packet's fragments.
 type fragPart struct {
 	start, end int
-	ttl        uint8 // 0 if hosts drop the fragment
+	ttl        uint8 // the fragment's TTL, or 0 if hosts drop the fragment because of its header
 }
 
-// mergeFragment copies a fragment's bytes wherever no stored fragment takes precedence. A fragment whose TTL is too low
-// to reach the host (see ExpiresInTransit) always loses. Otherwise the policy is that of BSD for IPv6 and of Windows
-// for IPv4, as described in the package comment.
+// mergeFragment copies the payload of fragment p to t.data[start:end], except where a stored part wins against it.
+//
+// A fragment that will expire in transit always loses. Otherwise, for IPv6, the fragment that starts first wins, as on
+// BSD. IPv4 follows Windows, where a stored part that starts later can win too.
 func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
+	// Find the first part that starts after the fragment's start, and then step back over the earlier parts that may be
+	// long enough to reach it.
 	first := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > start })
 	for first > 0 && t.parts[first-1].start+t.longestPart > start {
 		first--
 	}
-	// Find t.parts[first:last], the parts that may overlap the fragment. coveredEnd is the end of the range covered by
-	// those that do not lose to it by TTL.
-	last := first
+	// Find t.parts[first:limit], the parts that may overlap the fragment. overlapEnd is the highest end of those that
+	// do. coveredEnd is how far they cover the fragment without a gap, not counting parts that lose to it because of
+	// their TTL.
+	limit := first
 	overlapEnd := start
 	coveredEnd := start
-	for ; last < len(t.parts) && t.parts[last].start < end; last++ {
-		if old := &t.parts[last]; old.end > start {
+	for ; limit < len(t.parts) && t.parts[limit].start < end; limit++ {
+		if old := &t.parts[limit]; old.end > start {
 			if !ExpiresInTransit(old.ttl, ttl) && old.start <= coveredEnd {
 				coveredEnd = max(coveredEnd, old.end)
 			}
@@ -33,37 +42,42 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 		t.events.Add(eventForIPVersion(p, EventIPv4FragOverlap, EventIPv6FragOverlap))
 	}
 	if end <= t.contiguous && end <= coveredEnd {
-		return // all of its bytes have already arrived in order
+		// All of its bytes have already arrived. t.contiguous is the number of bytes received without a gap from the
+		// start of the packet.
+		return
 	}
-	// Copy the fragment's bytes around the parts that keep theirs. copyFrom is the first offset not yet resolved, and
-	// partStart is where the new part will begin.
+	// Copy the fragment's bytes into the gaps between the stored parts that win against it. copyFrom is the first
+	// offset that has been neither copied nor skipped. newPartStart is the start that will be recorded for the
+	// fragment.
 	copyFrom := start
-	partStart := start
+	newPartStart := start
 	pastFirstOverlap := false
-	for i := first; i < last; i++ {
+	for i := first; i < limit; i++ {
 		old := &t.parts[i]
 		if old.end <= start {
 			continue
 		}
-		keepOld := old.start <= start
+		var keepOld bool
+		oldStartsFirst := old.start <= start
 		switch {
 		case ExpiresInTransit(ttl, old.ttl):
 			keepOld = true
 		case ExpiresInTransit(old.ttl, ttl):
 			keepOld = false
-		// For IPv6, the fragment that starts first wins.
 		case p.IPVersion == 6:
-		// For IPv4, the first overlapping part also wins if it starts later but does not end before the new fragment
-		// does.
+			keepOld = oldStartsFirst
+		// For IPv4, the first overlapping part wins if it starts no later than the fragment. The fragment is then
+		// recorded as starting where that part ends. The part also wins if it starts later but reaches at least to the
+		// fragment's end.
 		case !pastFirstOverlap:
 			pastFirstOverlap = true
-			if keepOld {
-				partStart = old.end
-			} else {
-				keepOld = end <= old.end
+			keepOld = oldStartsFirst || end <= old.end
+			if oldStartsFirst {
+				newPartStart = old.end
 			}
 		default:
-			keepOld = old.start > partStart
+			// For IPv4, each further overlapping part wins if it starts after the fragment's recorded start.
+			keepOld = old.start > newPartStart
 		}
 		if !keepOld {
 			continue
@@ -76,10 +90,11 @@ func (t *fragTracker) mergeFragment(p *Packet, start, end int, ttl uint8) {
 	if copyFrom < end {
 		copy(t.data[copyFrom:end], p.IPPayload[copyFrom-start:])
 	}
-	t.insertPart(fragPart{start: min(partStart, end), end: end, ttl: ttl})
+	t.insertPart(fragPart{start: min(newPartStart, end), end: end, ttl: ttl})
 }
 
-// insertPart inserts a part in sorted order, after any parts with the same start.
+// insertPart inserts a part in sorted order, after any parts with the same start. It updates how far the packet is
+// contiguous, both for all fragments and for the deliverable ones, which will reach the host.
 func (t *fragTracker) insertPart(part fragPart) {
 	at := sort.Search(len(t.parts), func(i int) bool { return t.parts[i].start > part.start })
 	t.longestPart = max(t.longestPart, part.end-part.start)
@@ -87,6 +102,7 @@ func (t *fragTracker) insertPart(part fragPart) {
 	copy(t.parts[at+1:], t.parts[at:])
 	t.parts[at] = part
 	if part.start <= t.contiguous && part.end > t.contiguous {
+		// Passing 0 as the usual TTL makes every part count, whatever its TTL.
 		t.contiguous = t.contiguousEnd(at, t.contiguous, 0)
 	}
 	if part.start <= t.deliverableContiguous && part.end > t.deliverableContiguous {
@@ -110,9 +126,9 @@ func (t *fragTracker) recomputeDeliverable() {
 
 // contiguousEnd returns the end of the gapless range that the parts from index at onward cover after pos. It skips
 // parts that will expire in transit, given the usual TTL.
-func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
+func (t *fragTracker) contiguousEnd(at, pos int, usualTTL uint8) int {
 	for ; at < len(t.parts) && t.parts[at].start <= pos; at++ {
-		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usual) {
+		if q := &t.parts[at]; !ExpiresInTransit(q.ttl, usualTTL) {
 			pos = max(pos, q.end)
 		}
 	}
@@ -120,7 +136,8 @@ func (t *fragTracker) contiguousEnd(at, pos int, usual uint8) int {
 }
 
 // isDubious reports whether some of the packet's bytes, or its length, came only from fragments that will not reach the
-// host.
+// host. t.totalLength is the packet's payload length, and t.lastFragmentTTL is the TTL of the fragment that gave that
+// length.
 func (t *fragTracker) isDubious() bool {
-	return t.deliverableContiguous < t.total || ExpiresInTransit(t.totalTTL, t.maxTTL)
+	return t.deliverableContiguous < t.totalLength || ExpiresInTransit(t.lastFragmentTTL, t.maxTTL)
 }

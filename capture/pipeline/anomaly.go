@@ -10,17 +10,21 @@ import (
 func (pi *Pipeline) recordDetectionAnomalies(
 	f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
 ) {
+	// The flow announced TLS, as with STARTTLS, but another protocol followed.
 	if fs.wantsTLS && f.App != flow.AppTLS {
 		f.AppEvents |= flow.AppEventNoTLS
 	}
 	fs.wantsTLS = false
-	if f.TCP == nil || f.TCP.Midstream || fs.restarts > 0 {
+	// The remaining checks need the first bytes of a TCP connection. They do not apply to a flow that was picked up in
+	// mid-stream, or whose protocol detection was restarted after a change of protocol.
+	if f.TCP == nil || f.TCP.Midstream || fs.detectionRestarts > 0 {
 		return
 	}
 	if dir == flow.ToClient && protocol.ClientFirst && f.TCP.Size(flow.ToServer) == 0 {
 		f.AppEvents |= flow.AppEventWrongDirection
 	}
-	fs.checkSecond = len(pi.inspectors) > 0 && protocol.BothSides
+	// BothSides means that the protocol can be recognised from the first bytes of either direction.
+	fs.mustCheckSecondDir = len(pi.inspectors) > 0 && protocol.BothSides
 	fs.secondDir = dir.Other()
 }
 
@@ -29,7 +33,7 @@ const secondDirectionBytesMin = 16
 
 // checkSecondDirection tries to recognise the first bytes of the direction that did not decide the flow's protocol.
 func (pi *Pipeline) checkSecondDirection(f *flow.Flow, fs *flowState, b []byte) {
-	fs.checkSecond = false
+	fs.mustCheckSecondDir = false
 	pi.probe = proto.Probe{
 		Dir:        fs.secondDir,
 		Data:       b[:min(len(b), proto.DetectBytesMax)],

@@ -8,9 +8,10 @@ import (
 )
 
 const (
-	// unconsumedMax is the most that a parser may leave unconsumed before it is considered to have failed.
+	// unconsumedMax is the number of bytes that a parser may leave unconsumed before it is considered to have failed.
 	unconsumedMax = 256 << 10
-	// undetectedMax limits the bytes buffered for one direction while only the other could still identify the protocol.
+	// undetectedMax limits the bytes that are buffered for one direction while detection waits for the other direction
+	// to identify the protocol.
 	undetectedMax = 64 << 10
 	// datagramProbes is the number of datagrams per direction that protocol detection examines.
 	datagramProbes    = 2
@@ -20,15 +21,17 @@ const (
 
 func (pi *Pipeline) newFlowState(f *flow.Flow) *flowState {
 	var fs *flowState
-	if n := len(pi.free); n > 0 {
-		fs = pi.free[n-1]
-		pi.free = pi.free[:n-1]
+	if n := len(pi.freeFlowStates); n > 0 {
+		fs = pi.freeFlowStates[n-1]
+		pi.freeFlowStates = pi.freeFlowStates[:n-1]
 	} else {
 		fs = &flowState{}
 	}
 	fs.pipeline = pi
 	fs.flow = f
-	pi.share.Open(&fs.live.Account, fs)
+	// fs.live holds the flow's open transactions. Opening its Account charges their memory to this worker's share of
+	// the memory budget.
+	pi.budgetShare.Open(&fs.live.Account, fs)
 	return fs
 }
 
@@ -36,24 +39,31 @@ func (pi *Pipeline) releaseFlowState(fs *flowState) {
 	fs.live.Account.Close()
 	list := fs.live.List
 	clear(list)
-	if cap(list) > 16 {
+	const maxReusedListCap = 16
+	if cap(list) > maxReusedListCap {
 		list = nil
 	}
 	*fs = flowState{}
 	fs.live.List = list[:0]
-	if len(pi.free) < maxFreeFlowStates {
-		pi.free = append(pi.free, fs)
+	if len(pi.freeFlowStates) < maxFreeFlowStates {
+		pi.freeFlowStates = append(pi.freeFlowStates, fs)
 	}
 }
 
-// feedParser passes the newly available bytes of one direction to the parser. The loop terminates because each
-// iteration consumes bytes or skips a gap, and a window has a finite number of both.
+// feedParser passes the newly available bytes of one direction to the flow's parser. If there is no parser yet, it
+// first tries to detect the application protocol.
+//
+// Bytes stay in the stream's buffer until the parser consumes them. fs.examinedBytes counts those buffered bytes that
+// the parser or detection has already seen, so there is work only if the buffer holds more.
+//
+// The loop terminates because each iteration examines new bytes or skips a gap, and the buffer has a finite number of
+// both.
 func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
-	s := f.TCP
+	session := f.TCP
 	for !fs.parsingStopped {
-		// Ready returns the bytes that the parser may see and has not consumed. Hole, below, is the size of the gap
-		// after them.
-		b := s.Ready(dir)
+		// Ready returns the buffered bytes up to the next gap. Hole, below, returns the size of that gap, or 0 if there
+		// is none.
+		b := session.Ready(dir)
 		if len(b) > fs.examinedBytes[dir] {
 			if fs.parser == nil {
 				swapped := pi.detect(p, f, fs, dir, b)
@@ -62,7 +72,9 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 				}
 			}
 			if fs.parser != nil {
-				if fs.checkSecond && fs.secondDir == dir {
+				// The protocol was detected from one direction. Check the first bytes of the other direction
+				// (secondDir) once.
+				if fs.mustCheckSecondDir && fs.secondDir == dir {
 					pi.checkSecondDirection(f, fs, b)
 				}
 				inheritProtocol(f, dir)
@@ -70,33 +82,35 @@ func (pi *Pipeline) feedParser(p *packet.Packet, f *flow.Flow, fs *flowState, di
 				continue
 			}
 		}
-		hole := s.Hole(dir)
-		if hole == 0 || fs.parsingStopped {
+		gapSize := session.Hole(dir)
+		if gapSize == 0 || fs.parsingStopped {
 			break
 		}
-		pi.handleGap(p, f, fs, dir, hole)
+		pi.handleGap(p, f, fs, dir, gapSize)
 	}
 	if fs.parsingStopped {
 		pi.skipGaps(p, f, fs, dir)
 		return
 	}
-	if s.Finished(dir) && !fs.ended[dir] && len(s.Ready(dir)) <= fs.examinedBytes[dir] {
+	// The direction has finished, and all its bytes have been examined.
+	if session.Finished(dir) && !fs.ended[dir] && len(session.Ready(dir)) <= fs.examinedBytes[dir] {
 		fs.ended[dir] = true
 		if fs.parser != nil {
-			fs.parser.End(&pi.ctx, dir, s.Ready(dir))
+			fs.parser.End(&pi.ctx, dir, session.Ready(dir))
 			pi.afterParserCall(fs)
 		} else {
 			f.AppDone[dir] = true
-			pi.concludeDetection(f, fs)
+			pi.giveUpIfUndetected(f, fs)
 		}
 	}
 }
 
-// parse gives b to the parser, consumes the bytes that it read, and acts on its verdict. Sealed means that the rest of
-// the flow is encrypted.
+// parse gives b to the parser, consumes the bytes that the parser has read, and acts on its verdict. The verdict Sealed
+// means that the rest of the flow is encrypted.
 func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) {
 	n, verdict := pi.callParser(f, fs, dir, b)
 	n = min(max(n, 0), len(b))
+	// Charge the parsed bytes to the memory of the newest transaction.
 	fs.chargeTx(n)
 	pi.streams.Consume(f.TCP, dir, n)
 	fs.examinedBytes[dir] = len(b) - n
@@ -106,35 +120,40 @@ func (pi *Pipeline) parse(f *flow.Flow, fs *flowState, dir flow.Direction, b []b
 		pi.restartDetection(f, fs)
 	case verdict == proto.Fail || fs.examinedBytes[dir] > unconsumedMax:
 		pi.stats.ParserFailed++
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	case verdict == proto.Stop:
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	case verdict == proto.Sealed:
-		if fs.frames == nil { // encrypted records are frames too, so parsing continues if frames are wanted
-			pi.stopApp(f, fs)
+		// Rules can inspect frames (protocol units, such as TLS records) even if they are encrypted. fs.frames is set
+		// if any rule does, and parsing then continues.
+		if fs.frames == nil {
+			pi.stopParsing(f, fs)
 		}
 		if !f.NoPayload {
-			// buffered bytes are still inspected once
+			// Stop inspecting the payload, but flush the buffered bytes so that they are still inspected once.
 			f.NoPayload = true
 			f.NoPayloadAt = pi.packetNumber
-			fs.flush = [2]bool{true, true}
+			fs.inspectStreamNow = [2]bool{true, true}
 		}
 	}
 }
 
-// afterParserCall collects the flush requests, expected flows and transaction changes from a parser call.
+// afterParserCall collects the side effects of a parser call from pi.ctx. These are requests to inspect the raw stream
+// now (Flush), and announcements of related flows, such as FTP data connections (Expected). It also sets fs.txAdvanced
+// if a transaction has advanced in either direction.
 func (pi *Pipeline) afterParserCall(fs *flowState) {
-	for d := range fs.flush {
-		fs.flush[d] = fs.flush[d] || pi.ctx.Flush[d]
+	for d := range fs.inspectStreamNow {
+		fs.inspectStreamNow[d] = fs.inspectStreamNow[d] || pi.ctx.Flush[d]
 	}
 	pi.ctx.Flush = [2]bool{}
 	if len(pi.ctx.Expected) > 0 {
 		pi.addExpectedFlows()
 	}
-	fs.dirty = fs.dirty || fs.live.Changed[0] || fs.live.Changed[1]
+	fs.txAdvanced = fs.txAdvanced || fs.live.Changed[0] || fs.live.Changed[1]
 }
 
-// restartDetection restarts protocol detection at the current position of both directions.
+// restartDetection restarts protocol detection at the current position of both directions, as after STARTTLS. The
+// parser may have named the next protocol in pi.ctx.Next.
 func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	fs.parser.End(&pi.ctx, flow.ToServer, nil)
 	fs.parser.End(&pi.ctx, flow.ToClient, nil)
@@ -142,18 +161,19 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	fs.endFrames()
 	fs.parser = nil
 	f.AppBefore = f.App
-	fs.restarts++
-	if fs.restarts > restartsMax {
-		pi.stopApp(f, fs)
+	fs.detectionRestarts++
+	if fs.detectionRestarts > restartsMax {
+		pi.stopParsing(f, fs)
 		return
 	}
 	fs.examinedBytes = [2]int{}
-	fs.checkSecond = false
+	fs.mustCheckSecondDir = false
 	fs.wantsTLS = pi.ctx.Next == flow.AppTLS
 	f.AppDone = [2]bool{}
 	f.AppDir = [2]flow.App{}
 	if pi.ctx.Next != flow.AppUnknown {
-		if pi.ctx.Next != flow.AppTLS { // TLS must be confirmed by its first bytes
+		// assign the announced protocol at once, except TLS, which its first bytes must confirm
+		if pi.ctx.Next != flow.AppTLS {
 			pi.assignProtocol(f, fs, pi.ctx.Next, pi.ctx.NextData)
 		}
 		pi.ctx.Next = flow.AppUnknown
@@ -161,8 +181,8 @@ func (pi *Pipeline) restartDetection(f *flow.Flow, fs *flowState) {
 	}
 }
 
-// stopApp ends protocol detection and parsing for a flow.
-func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
+// stopParsing ends the detection and parsing of a flow's application protocol.
+func (pi *Pipeline) stopParsing(f *flow.Flow, fs *flowState) {
 	fs.parsingStopped = true
 	fs.endFrames()
 	if f.TCP != nil {
@@ -171,52 +191,60 @@ func (pi *Pipeline) stopApp(f *flow.Flow, fs *flowState) {
 	}
 }
 
-// skipGaps skips the gaps of a direction that has no parser; its bytes are only matched raw.
+// skipGaps skips the gaps of a direction that has no parser. The bytes of such a direction are used only for pattern
+// matching on the raw stream.
 func (pi *Pipeline) skipGaps(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
-	for hole := f.TCP.Hole(dir); hole > 0; hole = f.TCP.Hole(dir) {
+	for gapSize := f.TCP.Hole(dir); gapSize > 0; gapSize = f.TCP.Hole(dir) {
 		pi.inspectBeforeGap(p, f, dir)
-		pi.streams.Skip(f.TCP, dir, hole)
+		pi.streams.Skip(f.TCP, dir, gapSize)
 	}
 }
 
-// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. If the
-// packet that reveals the gap is from the other direction, a pseudo packet is used instead.
+// inspectBeforeGap inspects the bytes before a gap, because they must not be joined with the bytes after it. Inspectors
+// need a packet that travels in the direction of those bytes. If p travels the other way, a pseudo packet (a synthetic
+// one with the flow's addresses) is used instead.
 func (pi *Pipeline) inspectBeforeGap(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if len(pi.inspectors) == 0 || f.TCP.Pending(dir) == 0 {
 		return
 	}
-	if fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port(); fromClient == (dir == flow.ToServer) {
+	fromClient := p.Src == f.Client.Addr() && p.SrcPort == f.Client.Port()
+	travelsInDir := fromClient == (dir == flow.ToServer)
+	if travelsInDir {
 		pi.inspectStream(p, f, dir)
 		return
 	}
 	pi.makePseudo(f, dir)
 	pi.inspectStream(&pi.pseudo[dir], f, dir)
 	pi.inspectPacket(&pi.pseudo[dir], f, dir)
+	// Reset the per-packet inspection state that the pseudo packet has used.
 	pi.chunksUsed = 0
-	pi.streamInspected = [2]bool{}
+	pi.streamSeenSincePacket = [2]bool{}
 }
 
 // handleGap reports a gap to the parser and continues after it.
-func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, hole int64) {
+func (pi *Pipeline) handleGap(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, gapSize int64) {
 	stream.Note(p, stream.EventGap)
 	pi.inspectBeforeGap(p, f, dir)
 	fs.examinedBytes[dir] = 0
 	if fs.parser == nil {
-		pi.streams.Skip(f.TCP, dir, hole)
+		pi.streams.Skip(f.TCP, dir, gapSize)
 		f.AppDone[dir] = true
-		pi.concludeDetection(f, fs)
+		pi.giveUpIfUndetected(f, fs)
 		return
 	}
-	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), hole)
+	verdict := fs.parser.Gap(&pi.ctx, dir, f.TCP.Ready(dir), gapSize)
 	pi.afterParserCall(fs)
-	pi.streams.Skip(f.TCP, dir, hole)
+	pi.streams.Skip(f.TCP, dir, gapSize)
 	if verdict != proto.Continue {
 		pi.stats.ParserFailed++
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }
 
 // detect tries to detect the protocol from one direction. It reports whether it swapped the flow's client and server.
+//
+// The flow's App is its application protocol, and AppDir is the protocol seen in each direction. AppDone marks the
+// directions in which detection has finished. AppEvents holds anomalies of the detection, which rules can match.
 func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, b []byte) bool {
 	fs.examinedBytes[dir] = len(b)
 	if !f.AppDone[dir] {
@@ -227,8 +255,8 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 		// reversed means that the bytes match the opposite direction, and pending that more bytes may still match.
 		found, reversed, pending := proto.Detect(pi.protocols, &pi.probe)
 		if found != nil {
-			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows that
-			// the guess was wrong.
+			// In a session picked up midstream, client and server were guessed. Swap them if the protocol shows the
+			// opposite roles, unless stream bytes have already been delivered for inspection.
 			swap := reversed && f.TCP.Midstream && !f.TCP.RawDelivered()
 			if swap {
 				pi.table.Swap(f)
@@ -243,13 +271,15 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 			f.AppDone[dir] = true
 		}
 	}
+	// Too much is buffered to wait any longer for the other direction, so end detection in both.
 	if len(b) > undetectedMax {
+		// Record an anomaly if this direction was not recognised and the other has sent nothing.
 		if f.AppDone[dir] && f.TCP.Size(dir.Other()) == 0 {
 			f.AppEvents |= flow.AppEventSkipped
 		}
 		f.AppDone = [2]bool{true, true}
 	}
-	pi.concludeDetection(f, fs)
+	pi.giveUpIfUndetected(f, fs)
 	return false
 }
 
@@ -258,14 +288,18 @@ func (pi *Pipeline) detect(p *packet.Packet, f *flow.Flow, fs *flowState, dir fl
 func (pi *Pipeline) setDetectedProtocol(
 	p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction, protocol *proto.Protocol,
 ) {
-	f.App, f.AppDir[dir], f.AppDone[dir] = protocol.App, protocol.App, true
+	f.App = protocol.App
+	f.AppDir[dir] = protocol.App
+	f.AppDone[dir] = true
 	pi.recordDetectionAnomalies(f, fs, dir, protocol)
-	liftDepth(f, protocol)
+	removeDepthLimit(f, protocol)
 	pi.attachFramer(f, fs)
+	// Some protocols are only detected, and have no parser.
 	if protocol.New == nil {
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 		return
 	}
+	// The argument is true for a datagram flow.
 	fs.parser = protocol.New(f.TCP == nil)
 	if f.TCP == nil {
 		return
@@ -276,23 +310,26 @@ func (pi *Pipeline) setDetectedProtocol(
 	}
 }
 
-// inheritProtocol ends detection for the second direction at its first bytes, by giving it the protocol of the first.
+// inheritProtocol gives a direction the flow's protocol, which was detected from the other direction. That ends
+// detection in this direction too.
 func inheritProtocol(f *flow.Flow, dir flow.Direction) {
 	if !f.AppDone[dir] {
-		f.AppDir[dir], f.AppDone[dir] = f.App, true
+		f.AppDir[dir] = f.App
+		f.AppDone[dir] = true
 	}
 }
 
-// liftDepth removes the stream depth limit for protocols that carry entire files, as Suricata does.
-func liftDepth(f *flow.Flow, protocol *proto.Protocol) {
+// removeDepthLimit removes the limit on how many bytes of a stream are reassembled. As in Suricata, that applies to
+// protocols that carry entire files.
+func removeDepthLimit(f *flow.Flow, protocol *proto.Protocol) {
 	// Whole marks a protocol that carries files of any size.
 	if protocol.Whole && f.TCP != nil {
 		f.TCP.LiftDepth()
 	}
 }
 
-// concludeDetection gives up detection once neither direction can identify the protocol.
-func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
+// giveUpIfUndetected stops detection and parsing if detection has finished in both directions without finding a parser.
+func (pi *Pipeline) giveUpIfUndetected(f *flow.Flow, fs *flowState) {
 	if f.AppDone[0] && f.AppDone[1] && fs.parser == nil && !fs.parsingStopped {
 		if fs.wantsTLS {
 			f.AppEvents |= flow.AppEventNoTLS
@@ -301,7 +338,7 @@ func (pi *Pipeline) concludeDetection(f *flow.Flow, fs *flowState) {
 			f.App = flow.AppFailed
 			f.AppDir = [2]flow.App{flow.AppFailed, flow.AppFailed}
 		}
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }
 
@@ -311,7 +348,7 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 		return
 	}
 	if fs.parser == nil && !f.AppDone[dir] {
-		fs.probes[dir]++
+		fs.probedDatagrams[dir]++
 		pi.probe = proto.Probe{
 			Dir:        dir,
 			Data:       p.Payload,
@@ -323,9 +360,9 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 			pi.setDetectedProtocol(p, f, fs, dir, found)
 		} else {
 			f.AppDir[dir] = flow.AppFailed // unless the next datagram is recognised
-			if fs.probes[dir] >= datagramProbes {
+			if fs.probedDatagrams[dir] >= datagramProbes {
 				f.AppDone[dir] = true
-				pi.concludeDetection(f, fs)
+				pi.giveUpIfUndetected(f, fs)
 			}
 		}
 	}
@@ -336,6 +373,6 @@ func (pi *Pipeline) feedDatagram(p *packet.Packet, f *flow.Flow, fs *flowState, 
 	_, verdict := pi.callParser(f, fs, dir, p.Payload)
 	pi.afterParserCall(fs)
 	if verdict != proto.Continue {
-		pi.stopApp(f, fs)
+		pi.stopParsing(f, fs)
 	}
 }

@@ -15,6 +15,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	pi.ctx = proto.NewContext(f, f.Last, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
 	if f.TCP != nil {
+		// Feed the parser the rest of both TCP streams. Flush releases even the bytes that were never acknowledged.
 		pi.countSession(f)
 		pi.makePseudo(f, flow.ToServer)
 		pi.makePseudo(f, flow.ToClient)
@@ -35,19 +36,27 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 		}
 		pi.afterParserCall(fs)
 	}
-	// Inspect each direction that still has anything outstanding, on a pseudo packet.
-	var rest [2]bool
+	// Run a last inspection of each direction that needs one. No real packet is left, so a pseudo packet stands in. A
+	// direction needs an inspection in any of these cases:
+	//
+	// A transaction has changed. A frame (a protocol record that the parser has marked) is waiting for inspection. The
+	// inspectors have received stream data, but not the packet that must follow it. There are bytes that the inspectors
+	// have not received.
+	var outstanding [2]bool
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		rest[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamInspected[dir] ||
-			len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		hasUninspectedBytes := len(pi.inspectors) > 0 && f.TCP != nil && f.TCP.Pending(dir) > 0
+		outstanding[dir] = fs.live.Changed[dir] || fs.frames.Waiting(dir) || pi.streamSeenSincePacket[dir] ||
+			hasUninspectedBytes
 	}
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
-		if rest[dir] {
+		if outstanding[dir] {
 			pi.makePseudo(f, dir)
-			fs.flush[dir] = true
+			fs.inspectStreamNow[dir] = true
 			pi.inspect(&pi.pseudo[dir], f, fs, dir)
 		}
 	}
+	// fs.live holds the flow's unfinished transactions. First finish those that it dropped because there were too many,
+	// and then those that it still holds.
 	for _, tx := range fs.live.Overflow() {
 		pi.stats.TxLost++
 		pi.finishTx(f, tx)
@@ -58,6 +67,7 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	for _, in := range pi.inspectors {
 		in.FlowEnd(f)
 	}
+	// Count the flow under its application protocol. The mask keeps the index within the 64 counters.
 	pi.stats.FlowsByApp[f.App&63]++
 	if pi.sink != nil {
 		pi.ev.Reset(event.KindFlow, f.Last)
@@ -71,7 +81,8 @@ func (pi *Pipeline) endFlow(f *flow.Flow) {
 	pi.ctx = saved
 }
 
-// makePseudo makes the packet on which the rest of a flow is inspected.
+// makePseudo sets pi.pseudo[dir] to a pseudo packet: one that has the flow's addresses but was not seen on the wire.
+// Inspectors need a packet when there is none, as at the end of a flow.
 func (pi *Pipeline) makePseudo(f *flow.Flow, dir flow.Direction) {
 	src, dst := f.Client, f.Server
 	if dir == flow.ToClient {
@@ -105,6 +116,7 @@ func (pi *Pipeline) emitFiles(f *flow.Flow, tx proto.Transaction, c proto.FileCa
 	base := tx.Base()
 	for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 		for _, file := range c.Files(dir) {
+			// TakeLog returns true only on its first call, so each file is logged once.
 			if !file.TakeLog() {
 				continue
 			}

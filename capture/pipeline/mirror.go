@@ -6,11 +6,12 @@ import (
 	"fengsui/capture/stream"
 )
 
-// Repairs selects the faults of mirror ports and offloading network cards for which a worker compensates. The zero
-// value selects none, like Suricata's defaults. Faults are counted either way.
+// Repairs selects the capture faults for which a worker compensates. They are caused by mirror ports, and by NICs that
+// offload checksums or segmentation. The zero value selects none, like Suricata's defaults. Faults are counted either
+// way.
 type Repairs struct {
-	// Offload uses the segments of a sender whose checksums are wrong from its first segment on. Those of other senders
-	// are still validated.
+	// Offload accepts the segments of a sender whose checksums are invalid from its first segment on. The checksums of
+	// other senders are still validated.
 	Offload bool
 	// ZeroLength takes the frame's length where the IP header of a TCP segment says 0.
 	ZeroLength bool
@@ -33,7 +34,7 @@ type MirrorStats struct {
 	Sessions    uint64 // TCP sessions that carried data
 	OneSided    uint64 // of these, seen in one direction only
 	Midstream   uint64 // of these, seen in both directions but without a whole handshake
-	NoSynAck    uint64 // of the Midstream sessions, those with a SYN; Config.Midstream does not follow them
+	NoSynAck    uint64 // of the Midstream sessions, those with a SYN but no SYN/ACK
 	SynAckFirst uint64 // SYNs that came after their SYN/ACK
 	Offloaded   uint64 // TCP segments that were used although their checksum is wrong, see Repairs.Offload
 	ZeroLength  uint64 // TCP segments whose IP header says length 0
@@ -61,31 +62,41 @@ type Fault struct {
 }
 
 // Faults lists every kind of fault, including those not seen. s holds the counters of workers with this configuration.
+//
+// A fault can be handled by its repair in c.Repairs, or by one of two Suricata-style options of c itself. c.Midstream,
+// which is separate from c.Repairs.Midstream, follows sessions whose handshake was not seen. c.AsyncOneside follows
+// sessions of which only one direction is seen.
 func (c *Config) Faults(s *Stats) []Fault {
-	m, r := &s.Mirror, &c.Repairs
-	oneSided := m.OneSided
-	if r.VLAN == flow.VLANStrict { // each half of such a session was counted as a session with one direction
+	mirror, repairs := &s.Mirror, &c.Repairs
+	oneSided := mirror.OneSided
+	// Strict mode counts a session whose VLAN tags differ by direction as two one-sided sessions. Subtract those,
+	// because they are reported as FaultVLAN.
+	if repairs.VLAN == flow.VLANStrict {
 		oneSided -= min(oneSided, 2*s.Flows.VLANMismatch)
 	}
-	list := []Fault{
-		{FaultBadChecksum, s.BadChecksum, s.TCP, false},
-		{FaultOffload, m.Offloaded, s.TCP, true},
-		{FaultZeroLength, m.ZeroLength, s.TCP + s.Invalid, r.ZeroLength},
-		{FaultVLAN, s.Flows.VLANMismatch, s.Flows.Created, r.VLAN != flow.VLANStrict},
-		{FaultSynAckFirst, m.SynAckFirst, s.Flows.TCP, r.SynAckFirst || c.Midstream || c.AsyncOneside},
-		{FaultOneSided, oneSided, m.Sessions, r.OneSided || c.AsyncOneside},
+	allSessions := s.Flows.Created
+	if repairs.VLAN == flow.VLANStrict {
+		// In strict mode each mismatch created a second flow for the same session.
+		allSessions -= min(allSessions, s.Flows.VLANMismatch)
+	}
+	synAckFirstHandled := repairs.SynAckFirst || c.Midstream || c.AsyncOneside
+	oneSidedHandled := repairs.OneSided || c.AsyncOneside
+	// Config.Midstream alone does not follow a session that has a SYN but no SYN/ACK.
+	midstreamOptionSuffices := c.Midstream && (mirror.NoSynAck == 0 || oneSidedHandled)
+	return []Fault{
+		{Kind: FaultBadChecksum, Count: s.BadChecksum, Of: s.TCP, Handled: false},
+		{Kind: FaultOffload, Count: mirror.Offloaded, Of: s.TCP, Handled: true},
+		{Kind: FaultZeroLength, Count: mirror.ZeroLength, Of: s.TCP + s.Invalid, Handled: repairs.ZeroLength},
+		{Kind: FaultVLAN, Count: s.Flows.VLANMismatch, Of: allSessions, Handled: repairs.VLAN != flow.VLANStrict},
+		{Kind: FaultSynAckFirst, Count: mirror.SynAckFirst, Of: s.Flows.TCP, Handled: synAckFirstHandled},
+		{Kind: FaultOneSided, Count: oneSided, Of: mirror.Sessions, Handled: oneSidedHandled},
 		{
-			FaultMidstream,
-			m.Midstream,
-			m.Sessions,
-			r.Midstream || c.Midstream && (m.NoSynAck == 0 || r.OneSided || c.AsyncOneside),
+			Kind:    FaultMidstream,
+			Count:   mirror.Midstream,
+			Of:      mirror.Sessions,
+			Handled: repairs.Midstream || midstreamOptionSuffices,
 		},
 	}
-	if r.VLAN == flow.VLANStrict {
-		// Entry 3 is FaultVLAN. In strict mode each mismatch created a second flow for the same session.
-		list[3].Of -= min(list[3].Of, list[3].Count)
-	}
-	return list
 }
 
 // checksumState records whether one endpoint of a session sends valid checksums.
@@ -94,33 +105,51 @@ type checksumState uint8
 const (
 	checksumUnknown   checksumState = iota
 	checksumOffloaded               // invalid from the first segment on
-	checksumValid                   // valid in a conclusive segment
+	checksumValid                   // valid in a segment that rules out offloading
 )
 
-// acceptChecksum reports whether a segment should be used, given its checksum. A host cannot open a session with bad
-// checksums, so if they are bad from the start, the capture is at fault. Once a sender has sent valid ones, a bad one
-// means corruption or an evasion attempt.
+// acceptChecksum reports whether a segment should be used, given its checksum. A host that really sent bad checksums
+// could not have opened a session. So if a sender's checksums are bad from the start, its packets were captured before
+// its NIC filled them in. Once a sender has sent valid checksums, a bad one means corruption or an evasion attempt.
 func (pi *Pipeline) acceptChecksum(p *packet.Packet, fs *flowState) bool {
-	sender := &fs.senders[0] // by address and port, because client and server may be swapped
-	if p.SrcPort < p.DstPort || p.SrcPort == p.DstPort && p.Src.Less(p.Dst) {
-		sender = &fs.senders[1]
+	// Pick the sender's entry by comparing ports and addresses. The direction cannot be used, because inferDirection
+	// may later swap the session's client and server.
+	senderState := &fs.senders[0]
+	if p.SrcPort < p.DstPort || (p.SrcPort == p.DstPort && p.Src.Less(p.Dst)) {
+		senderState = &fs.senders[1]
 	}
 	if pi.cfg.IgnoreChecksums || p.TransportChecksum() != packet.ChecksumBad {
-		// A host that offloads still computes the checksum of some bare ACKs itself, and one in 65536 unfinished
-		// checksums is valid by chance.
-		if *sender == checksumUnknown ||
-			*sender == checksumOffloaded && (p.TCP.Flags&packet.SYN != 0 || len(p.Payload) > 0 && !p.Offloaded()) {
-			*sender = checksumValid
+		switch *senderState {
+		case checksumUnknown:
+			*senderState = checksumValid
+		case checksumOffloaded:
+			// One valid checksum does not prove that the sender has stopped offloading. A host that offloads still
+			// computes the checksum of some bare ACKs itself. Also, the partial checksum that it leaves for the NIC is
+			// valid by chance in one of 65536 segments. So only a SYN, or a data segment that does not look offloaded,
+			// changes the state.
+			isSYN := p.TCP.Flags&packet.SYN != 0
+			if isSYN || (len(p.Payload) > 0 && !p.Offloaded()) {
+				*senderState = checksumValid
+			}
 		}
 		// Dubious marks a packet that the receiving host may drop.
-		p.Dubious = p.Dubious || p.ZeroLength() && !pi.cfg.IgnoreChecksums
+		if p.ZeroLength() && !pi.cfg.IgnoreChecksums {
+			p.Dubious = true
+		}
 		return true
 	}
+	// The checksum is invalid.
+	repairOffload := pi.cfg.Repairs.Offload
 	switch {
-	case pi.cfg.Repairs.Offload && *sender != checksumValid:
-		*sender = checksumOffloaded
-	case pi.cfg.Repairs.Offload && len(p.Payload) > 0 && p.Offloaded(), p.ZeroLength():
-		p.Dubious = true // large-segment offload or evasion; the bytes count unless others replace them
+	case repairOffload && *senderState != checksumValid:
+		*senderState = checksumOffloaded
+	case repairOffload && len(p.Payload) > 0 && p.Offloaded():
+		// The sender has sent valid checksums before, so this is either large-segment offload or an evasion attempt.
+		// The segment's bytes are used, unless another segment later replaces them.
+		p.Dubious = true
+	case p.ZeroLength():
+		// An IP length of 0 is also a sign of large-segment offload, and is treated in the same way.
+		p.Dubious = true
 	default:
 		pi.stats.BadChecksum++
 		return false
@@ -141,17 +170,22 @@ func (pi *Pipeline) handleZeroLength(p *packet.Packet) {
 // inferDirection returns the direction of a segment of a session that is not established yet. For a session picked up
 // midstream, it swaps client and server if the ports suggest that the first packet came from the server.
 func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Direction) flow.Direction {
-	// Count a client's first packet if it is a SYN that arrives after the server's SYN/ACK, unless the session replaced
-	// an earlier one (Opening).
-	if p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN && dir == flow.ToServer && f.Count[dir].Packets == 1 &&
-		f.TCPFlags[flow.ToClient]&packet.SYN != 0 && f.Opening == (stream.Opening{}) {
+	// Count a SYN that was captured after its SYN/ACK. A session that replaced an earlier one on the same addresses and
+	// ports is not counted. Only such a session has f.Opening set, which holds its SYN.
+	isSYN := p.TCP.Flags&(packet.SYN|packet.ACK) == packet.SYN
+	isFirstFromClient := dir == flow.ToServer && f.Count[dir].Packets == 1
+	sawSynAck := f.TCPFlags[flow.ToClient]&packet.SYN != 0
+	if isSYN && isFirstFromClient && sawSynAck && f.Opening == (stream.Opening{}) {
 		pi.stats.Mirror.SynAckFirst++
 	}
 	if !pi.streams.StartsMidstream(f.TCP, p) {
 		return dir
 	}
 	const privileged, ephemeral = 1024, 32768
-	if c, s := f.Client.Port(), f.Server.Port(); c < privileged && s >= privileged || c < ephemeral && s >= ephemeral {
+	clientPort, serverPort := f.Client.Port(), f.Server.Port()
+	onlyClientPrivileged := clientPort < privileged && serverPort >= privileged
+	onlyServerEphemeral := clientPort < ephemeral && serverPort >= ephemeral
+	if onlyClientPrivileged || onlyServerEphemeral {
 		pi.table.Swap(f)
 		return dir.Other()
 	}
@@ -160,9 +194,9 @@ func (pi *Pipeline) inferDirection(p *packet.Packet, f *flow.Flow, dir flow.Dire
 
 // countSession updates MirrorStats for a TCP flow that ends.
 func (pi *Pipeline) countSession(f *flow.Flow) {
-	flags := f.TCPFlags[0] | f.TCPFlags[1]
-	both := f.TCPFlags[0] & f.TCPFlags[1]
-	if f.Count[0].Payload+f.Count[1].Payload == 0 || flags&packet.ACK == 0 {
+	flagsInEither := f.TCPFlags[0] | f.TCPFlags[1]
+	flagsInBoth := f.TCPFlags[0] & f.TCPFlags[1]
+	if f.Count[0].Payload+f.Count[1].Payload == 0 || flagsInEither&packet.ACK == 0 {
 		return
 	}
 	m := &pi.stats.Mirror
@@ -170,9 +204,9 @@ func (pi *Pipeline) countSession(f *flow.Flow) {
 	switch {
 	case !f.SeenBoth():
 		m.OneSided++
-	case flags&packet.SYN == 0:
+	case flagsInEither&packet.SYN == 0:
 		m.Midstream++
-	case both&packet.SYN == 0 && both&packet.ACK != 0: // half of the handshake was lost
+	case flagsInBoth&packet.SYN == 0 && flagsInBoth&packet.ACK != 0: // half of the handshake was lost
 		m.Midstream++
 		if f.TCPFlags[flow.ToServer]&packet.SYN != 0 {
 			m.NoSynAck++

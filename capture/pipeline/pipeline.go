@@ -19,23 +19,26 @@ import (
 
 // Config configures a worker. The zero value gives the usual defaults of an IDS.
 type Config struct {
-	// IgnoreChecksums uses TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums to
-	// its card. By default they are not used.
+	// IgnoreChecksums accepts TCP segments whose checksum is wrong, for captures taken on a host that leaves checksums
+	// to its network card. By default such segments are not used.
 	IgnoreChecksums bool
 	Midstream       bool // follow TCP sessions whose handshake was not seen
 	AsyncOneside    bool // follow TCP sessions of which one direction is seen
 	NoTunnels       bool // do not look into GRE, IP in IP, VXLAN, GENEVE, Teredo
-	Repairs         Repairs
+	// Repairs selects the faults of mirror ports and offloading network cards to compensate for.
+	Repairs Repairs
 	// RawChunk is the number of new stream bytes that are buffered before inspectors see them; zero means 2560. A
 	// message that a parser has completed is inspected at once.
 	RawChunk int
 	Flow     flow.Config
-	// Midstream, AsyncOneway and Raw are set from the above and from whether there are inspectors
+	// Stream configures TCP reassembly. New overwrites its fields Midstream, AsyncOneway and Repairs with the settings
+	// above. New also sets Stream.Raw, which keeps stream bytes for pattern matching, if there are inspectors.
 	Stream stream.Config
 	Defrag packet.DefragLimits
 	Limits registry.Limits // of the protocol parsers
-	Files  *file.Config    // the data to keep and compute for files; nil is the default
-	// Frames returns the names of a protocol's frames that inspectors want. It is called when a flow's protocol is
+	Files  *file.Config    // what to store and which digests to compute for transferred files; nil is the default
+	// Frames returns the names of a protocol's frames that inspectors want. Such a frame is a named range of the
+	// stream, such as a message header, and not a link-layer frame. Frames is called when a flow's protocol is
 	// detected. nil means no frames.
 	Frames func(flow.App) []string
 	Load   Load // controls load shedding, see shed.go; nil disables it
@@ -47,12 +50,13 @@ type Config struct {
 	LowPriority func(f *flow.Flow) bool
 }
 
-// Pipeline is one worker. See doc.go for the order of things.
+// Pipeline is one worker. It decodes packets, tracks flows, parses protocols and calls its inspectors, which evaluate
+// the traffic. doc.go describes the order of these steps.
 type Pipeline struct {
 	cfg           Config
 	inspectors    []Inspector
 	sink          Sink
-	share         *budget.Share
+	budgetShare   *budget.Share
 	table         *flow.Table
 	streams       *stream.Assembler
 	defrag        *packet.Defragmenter
@@ -61,20 +65,21 @@ type Pipeline struct {
 	stats         Stats
 	published     atomic.Pointer[Stats]
 
-	// pkts holds the current packet and those nested in it, by depth.
-	pkts            [packet.TunnelDepthMax + 3]packet.Packet
-	pseudo          [2]packet.Packet // by direction, see makePseudo
-	ctx             proto.Context
-	probe           proto.Probe     // reused, so that detection does not allocate
-	chunks          []*stream.Chunk // passed to inspectors for the current packet
-	chunksUsed      int
-	streamInspected [2]bool // by direction: Stream was called since the last call of Packet
-	ev              event.Event
-	free            []*flowState
-	packetNumber    uint64
+	// pkts holds the current packet and those nested in it, by depth. Each tunnel and each reassembly of fragments adds
+	// one level. Besides the tunnels, the size allows for the outermost packet and two reassemblies.
+	pkts                  [packet.TunnelDepthMax + 3]packet.Packet
+	pseudo                [2]packet.Packet // by direction: stand-in packets for inspectors, see makePseudo
+	ctx                   proto.Context
+	probe                 proto.Probe     // reused, so that detection does not allocate
+	chunks                []*stream.Chunk // passed to inspectors for the current packet
+	chunksUsed            int
+	streamSeenSincePacket [2]bool // by direction: Inspector.Stream was called since the last Inspector.Packet
+	ev                    event.Event
+	freeFlowStates        []*flowState
+	packetNumber          uint64
 
 	expected      []expectedFlow // flows that parsers have announced
-	lastPublished time.Time      // packet time of the last publication
+	lastPublished time.Time      // packet time at which stats was last copied to published
 }
 
 // New returns a worker. It starts nothing. sink may be nil.
@@ -97,10 +102,17 @@ func New(cfg Config, insp []Inspector, sink Sink) *Pipeline {
 		cfg.Budget = budget.New(0)
 	}
 	pi := &Pipeline{
-		cfg: cfg, inspectors: insp, sink: sink, share: cfg.Budget.Join(), streams: stream.NewAssembler(cfg.Stream),
-		defrag: packet.NewDefragmenter(cfg.Defrag), protocols: registry.Protocols(cfg.Limits),
+		cfg:         cfg,
+		inspectors:  insp,
+		sink:        sink,
+		budgetShare: cfg.Budget.Join(),
+		streams:     stream.NewAssembler(cfg.Stream),
+		defrag:      packet.NewDefragmenter(cfg.Defrag),
+		protocols:   registry.Protocols(cfg.Limits),
 	}
-	pi.share.Open(&pi.defragAccount, defragHolder{pi})
+	// Charge the memory of IP fragments to this worker's share of the budget. defragHolder is called when fragments
+	// must be released.
+	pi.budgetShare.Open(&pi.defragAccount, defragHolder{pi})
 	pi.table = flow.NewTable(cfg.Flow, pi.endFlow)
 	pi.publish()
 	return pi
@@ -119,7 +131,8 @@ func (pi *Pipeline) Run(ctx context.Context, src source.Source) error {
 	return nil
 }
 
-// Frame takes one frame. A frame without data only moves the clock (live sources send them while nothing arrives).
+// Frame processes one link-layer frame. A frame without data only advances the worker's time. Live sources send such
+// frames while no packets arrive.
 func (pi *Pipeline) Frame(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 {
 		pi.Tick(f.Time)
@@ -139,7 +152,7 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	// Sound means that the source reports the transport checksum as valid.
 	p.Sound = f.Sound
 	pi.processPacket(p, 0)
-	pi.share.EnforceLimit()
+	pi.budgetShare.EnforceLimit()
 	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
 		pi.lastPublished = f.Time
 		pi.publish()
@@ -153,7 +166,7 @@ func (pi *Pipeline) Tick(now time.Time) {
 }
 
 // Close returns the worker's share of the budget to the other workers. Only Stats may be called afterwards.
-func (pi *Pipeline) Close() { pi.share.Leave() }
+func (pi *Pipeline) Close() { pi.budgetShare.Leave() }
 
 // Flush ends all flows. The worker can go on afterwards.
 func (pi *Pipeline) Flush() {

@@ -15,24 +15,24 @@ type Load interface {
 // LevelMax is the highest level of shedding.
 const LevelMax = 6
 
-// The order of load shedding. Levels up to levelCut reduce how much payload is matched per direction; headers,
-// protocols and transactions are unaffected. From levelLow on, low-priority flows are shed: they are still counted and
-// recorded, but neither parsed nor inspected. levelAll sheds every flow once its beginning has been seen. Shedding is
-// permanent for a flow, because resuming in the middle would give wrong results.
+// The order of load shedding. Levels up to levelMaxCut reduce how much payload is matched per direction; headers,
+// protocols and transactions are unaffected. From levelShedLowPriority on, low-priority flows are shed: they are still
+// counted and recorded, but neither parsed nor inspected. levelShedAll sheds every flow once its beginning has been
+// seen. Shedding is permanent for a flow, because resuming in the middle would give wrong results.
 const (
-	levelCut = 4
-	levelLow = 5
-	levelAll = 6
+	levelMaxCut          = 4
+	levelShedLowPriority = 5
+	levelShedAll         = 6
 )
 
 // cutAfter is the number of payload bytes that are matched per direction, by level. It is read-only.
 var cutAfter = [LevelMax + 1]uint64{
-	1:        512 << 10,
-	2:        128 << 10,
-	3:        32 << 10,
-	levelCut: 8 << 10,
-	levelLow: 8 << 10,
-	levelAll: 8 << 10,
+	1:                    512 << 10,
+	2:                    128 << 10,
+	3:                    32 << 10,
+	levelMaxCut:          8 << 10,
+	levelShedLowPriority: 8 << 10,
+	levelShedAll:         8 << 10,
 }
 
 // bulkBytes is the payload size above which a flow counts as bulk.
@@ -80,6 +80,7 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 		}
 		return true
 	}
+	// Cut marks a direction whose payload is no longer matched.
 	limit := cutAfter[shed.Level]
 	if shed.Level > 0 && !f.Cut[dir] && f.Count[dir].Payload > limit {
 		f.Cut[dir] = true
@@ -94,10 +95,11 @@ func (pi *Pipeline) shedLoad(p *packet.Packet, f *flow.Flow, fs *flowState, dir 
 	if f.Cut[dir] {
 		shed.CutBytes += n
 	}
-	if shed.Level < levelLow || n == 0 {
+	if shed.Level < levelShedLowPriority || n == 0 {
 		return false
 	}
-	if pi.cfg.LowPriority(f) || shed.Level == levelAll && f.Count[0].Payload+f.Count[1].Payload > 2*limit {
+	beginningSeen := f.Count[0].Payload+f.Count[1].Payload > 2*limit
+	if pi.cfg.LowPriority(f) || (shed.Level == levelShedAll && beginningSeen) {
 		pi.shedFlow(f, fs)
 	}
 	return false // this packet is still processed
@@ -108,7 +110,7 @@ func (pi *Pipeline) shedFlow(f *flow.Flow, fs *flowState) {
 	f.LetGo = true
 	pi.stats.Shed.Flows++
 	fs.dropFrames()
-	pi.stopApp(f, fs)
+	pi.stopParsing(f, fs)
 	if f.TCP != nil {
 		pi.streams.StopRaw(f.TCP, flow.ToServer)
 		pi.streams.StopRaw(f.TCP, flow.ToClient)

@@ -44,7 +44,8 @@ func (s *Stats) InvalidBy() map[string]uint64 {
 	return m
 }
 
-// Stats returns the counters as of at most 4096 packets or a second of packet time ago; after Flush they are exact.
+// Stats returns the most recently published counters. They lag by at most 4096 packets or one second of packet time,
+// and are exact after Flush.
 func (pi *Pipeline) Stats() Stats {
 	if s := pi.published.Load(); s != nil {
 		return *s
@@ -59,13 +60,15 @@ const (
 
 // publish hands a copy of the counters to readers in other goroutines.
 func (pi *Pipeline) publish() {
-	pi.table.Limit(pi.share.Part(pi.cfg.Flow.FlowsMax)) // the number of workers may have changed
+	// The workers divide the flow limit among themselves. Recompute this worker's part, because their number may have
+	// changed.
+	pi.table.Limit(pi.budgetShare.Part(pi.cfg.Flow.FlowsMax))
 	s := new(Stats)
 	*s = pi.stats
 	s.Defrag = pi.defrag.Stats()
 	s.Flows = pi.table.Stats()
 	s.Stream = pi.streams.Stats()
-	s.Shed.Budget = pi.share.Stats()
+	s.Shed.Budget = pi.budgetShare.Stats()
 	pi.published.Store(s)
 }
 

@@ -8,30 +8,37 @@ import (
 )
 
 // flowState is the pipeline's state for a flow, besides its TCP session. It is stored in Flow.Layer.
+//
+// The parser turns the flow's bytes into transactions, such as a request with its response. live lists the transactions
+// that are not finished yet. Inspectors are the detectors that examine packets, transactions and the raw stream, which
+// is the reassembled TCP payload before parsing.
 type flowState struct {
-	pipeline       *Pipeline
-	flow           *flow.Flow
-	live           proto.Live
-	parser         proto.Parser
-	frames         *proto.Framer // nil unless rules inspect frames of the protocol
-	parsingStopped bool          // recognition failed, or the parser is done
-	examinedBytes  [2]int        // by direction, so that the same bytes are not examined twice
-	probes         [2]int        // datagrams examined by detection
-	ended          [2]bool
-	flush          [2]bool // inspect the raw stream at the next opportunity
-	dirty          bool    // a transaction advanced since emitFinishedTxs ran
-	restarts       int
+	pipeline          *Pipeline
+	flow              *flow.Flow
+	live              proto.Live
+	parser            proto.Parser
+	frames            *proto.Framer // nil unless rules inspect frames of the protocol
+	parsingStopped    bool          // protocol detection failed, or the parser is done
+	examinedBytes     [2]int        // by direction, so that the same bytes are not examined twice
+	probedDatagrams   [2]int        // datagrams examined by protocol detection, by direction
+	ended             [2]bool       // by direction: parsing has reached its end
+	inspectStreamNow  [2]bool       // inspect the raw stream at the next opportunity
+	txAdvanced        bool          // a transaction advanced since emitFinishedTxs ran
+	detectionRestarts int           // how often protocol detection was restarted after a change of protocol
 
-	checkSecond bool // secondDir must be checked once; see checkSecondDirection
-	secondDir   flow.Direction
-	wantsTLS    bool // TLS was announced
-	streamBytes int  // stream bytes charged to the budget
+	// protocol detection must still check secondDir, the direction that did not decide the protocol
+	mustCheckSecondDir bool
+	secondDir          flow.Direction
+	wantsTLS           bool // the protocol announced a switch to TLS
+	streamBytes        int  // stream bytes charged to the memory budget
 	// senders records, for each endpoint, whether it sends valid checksums.
 	senders [2]checksumState
 }
 
-// processPacket runs a decoded packet through all stages, and then any packet that it carries.
+// processPacket runs a decoded packet through all stages, and then any packet that it carries. depth is the packet's
+// nesting level. pi.pkts holds one packet for each level, so its length limits the nesting.
 func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
+	// A packet whose IP length field is 0 is counted, and may be repaired with the length of its frame.
 	if p.ZeroLength() {
 		pi.handleZeroLength(p)
 	}
@@ -42,6 +49,7 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 		return
 	case p.Fragment:
 		reassembled := depth+1 < len(pi.pkts) && pi.defrag.Add(p, &pi.pkts[depth+1])
+		// Charge the defragmenter's current memory use to the memory budget.
 		defragHolder{pi}.updateCharge()
 		pi.inspectPacket(p, nil, flow.ToServer)
 		if reassembled {
@@ -50,10 +58,11 @@ func (pi *Pipeline) processPacket(p *packet.Packet, depth int) {
 		return
 	}
 	// The tunnel header is decoded first, because its errors are events of the outer packet.
-	inner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
-	p.Carrier = inner
+	hasInner := !pi.cfg.NoTunnels && depth+1 < len(pi.pkts) && p.DecodeInner(&pi.pkts[depth+1])
+	// Carrier marks a packet whose payload is another packet, which is inspected separately.
+	p.Carrier = hasInner
 	pi.processFlowPacket(p)
-	if inner {
+	if hasInner {
 		pi.stats.Inner++
 		pi.processPacket(&pi.pkts[depth+1], depth+1)
 	}
@@ -92,6 +101,8 @@ func (pi *Pipeline) countPacket(p *packet.Packet) {
 	}
 }
 
+// inspectPacket passes a packet to every inspector. f is nil for a packet without a flow. Callers then pass
+// flow.ToServer as a placeholder for dir.
 func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	for _, in := range pi.inspectors {
 		in.Packet(p, f, dir)
@@ -99,7 +110,6 @@ func (pi *Pipeline) inspectPacket(p *packet.Packet, f *flow.Flow, dir flow.Direc
 }
 
 // processFlowPacket finds the packet's flow, feeds its parser, runs the inspectors and emits finished transactions.
-// These are steps 3 to 6 of the package comment.
 func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	f, dir, isNew := pi.table.Packet(p)
 	if f == nil {
@@ -110,8 +120,11 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		f.Layer = pi.newFlowState(f)
 		if f.Kind == packet.KindTCP {
 			f.TCP = pi.streams.New()
+			// If the flow replaces an earlier session, Opening holds the SYN that began the new one. Otherwise Open
+			// does nothing.
 			pi.streams.Open(f.TCP, f.Opening)
 		}
+		// A parser can announce a future flow and its protocol. pi.expected holds these announcements.
 		if len(pi.expected) > 0 {
 			pi.matchExpectedFlow(p, f, f.Layer.(*flowState))
 		}
@@ -119,6 +132,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 	fs := f.Layer.(*flowState)
 	pi.ctx.Reset(f, p.Time, &fs.live)
 	pi.ctx.Files = pi.cfg.Files
+	// Under overload, some flows are no longer parsed or inspected. shedLoad returns true for their packets.
 	if pi.cfg.Load != nil {
 		pi.pollLoad()
 		if pi.shedLoad(p, f, fs, dir) {
@@ -136,8 +150,9 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		}
 	}
 	pi.inspect(p, f, fs, dir)
+	// Charge the bytes that the TCP stream now holds to the memory budget.
 	fs.chargeStream()
-	if fs.dirty {
+	if fs.txAdvanced {
 		pi.emitFinishedTxs(f, fs)
 	}
 }
@@ -152,6 +167,8 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, di
 	if !pi.trackSegment(p, f, dir) {
 		return dir
 	}
+	// Without a parser, only the raw stream is inspected. Move it past any lost bytes in the direction that this
+	// segment acknowledges.
 	if fs.parsingStopped {
 		if len(pi.inspectors) > 0 {
 			pi.skipGaps(p, f, fs, dir.Other())
@@ -168,6 +185,8 @@ func (pi *Pipeline) processTCP(p *packet.Packet, f *flow.Flow, fs *flowState, di
 		dir = dir.Other()
 		client = f.Client
 	}
+	// Bytes are normally parsed once the peer acknowledges them. The exceptions are a session of which only one side is
+	// seen (Async), and a direction that has ended.
 	if !s.Async && !s.Finished(dir) {
 		return dir // no bytes of its own direction can have become available
 	}
@@ -184,7 +203,7 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 		return false
 	}
 	if f.TCP.Unconfirmed() {
-		return true // it stays in StateNew, which is evicted first, because one side is easy to spoof
+		return true // only one side was seen, which is easy to spoof; the flow stays in StateNew and is evicted first
 	}
 	switch f.TCP.State {
 	case stream.StateEstablished, stream.StateFinWait1, stream.StateFinWait2, stream.StateClosing,
@@ -196,7 +215,7 @@ func (pi *Pipeline) trackSegment(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	return true
 }
 
-// inspect runs step 5 of the package comment: stream chunks, transactions, then the packet.
+// inspect passes the new data of one direction to the inspectors: stream chunks, then transactions, then the packet.
 func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir flow.Direction) {
 	if len(pi.inspectors) == 0 {
 		if fs.live.Changed[dir] {
@@ -206,13 +225,13 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	}
 	if f.TCP != nil && pi.isStreamChunkDue(f, fs, dir) {
 		pi.inspectStream(p, f, dir)
-		if fs.flush[dir] {
+		if fs.inspectStreamNow[dir] {
 			f.TCP.MarkMessageEnd(dir)
-			fs.flush[dir] = false
+			fs.inspectStreamNow[dir] = false
 		}
 	}
-	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping its
-	// bytes.
+	// NoPayload means that the payload is no longer inspected, as after encryption has begun, so stop keeping the raw
+	// stream. Wanted reports whether the parser or raw inspection still needs the bytes of a direction.
 	if f.NoPayload && f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.StopRaw(f.TCP, dir)
 	}
@@ -222,6 +241,7 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 	if fs.live.Changed[dir] {
 		fs.live.Changed[dir] = false
 		for _, tx := range fs.live.List {
+			// TakeChange reports whether the transaction has advanced in this direction, and clears that flag.
 			if !tx.Base().TakeChange(dir) {
 				continue
 			}
@@ -231,8 +251,10 @@ func (pi *Pipeline) inspect(p *packet.Packet, f *flow.Flow, fs *flowState, dir f
 		}
 	}
 	pi.inspectPacket(p, f, dir)
+	// The packet is done. Reset the per-packet state that inspectStream sets, and release the stream bytes that are no
+	// longer needed.
 	pi.chunksUsed = 0
-	pi.streamInspected = [2]bool{}
+	pi.streamSeenSincePacket = [2]bool{}
 	if f.TCP != nil && f.TCP.Wanted(dir) {
 		pi.streams.Trim(f.TCP, dir)
 	}
@@ -246,11 +268,15 @@ func (pi *Pipeline) clearChanges(fs *flowState, dir flow.Direction) {
 	}
 }
 
+// isStreamChunkDue reports whether the uninspected bytes of the raw stream should be inspected now. That is the case if
+// they fill a chunk, if a flush was requested, or if the direction has ended or reached its depth limit.
 func (pi *Pipeline) isStreamChunkDue(f *flow.Flow, fs *flowState, dir flow.Direction) bool {
 	n := f.TCP.Pending(dir)
-	return n > 0 && (n >= pi.cfg.RawChunk || fs.flush[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
+	return n > 0 && (n >= pi.cfg.RawChunk || fs.inspectStreamNow[dir] || f.TCP.Finished(dir) || f.TCP.DepthReached(dir))
 }
 
+// inspectStream passes the next chunk of the raw stream to the inspectors. pi.chunks is a list of reusable chunks, of
+// which the first pi.chunksUsed are in use for the current packet.
 func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if pi.chunksUsed == len(pi.chunks) {
 		pi.chunks = append(pi.chunks, new(stream.Chunk))
@@ -258,29 +284,32 @@ func (pi *Pipeline) inspectStream(p *packet.Packet, f *flow.Flow, dir flow.Direc
 	c := pi.chunks[pi.chunksUsed]
 	if pi.streams.Raw(f.TCP, dir, c) {
 		pi.chunksUsed++
-		pi.streamInspected[dir] = true
+		pi.streamSeenSincePacket[dir] = true
 		for _, in := range pi.inspectors {
 			in.Stream(p, f, dir, c)
 		}
 	}
 }
 
-// emitFinishedTxs runs step 6 of the package comment: finished transactions become events and leave the list.
+// emitFinishedTxs turns the flow's finished transactions into events, and removes them from the list of live ones.
 func (pi *Pipeline) emitFinishedTxs(f *flow.Flow, fs *flowState) {
+	// Transactions that overflowed the list are emitted as they are, and counted as lost.
 	if fs.live.Lost > 0 {
 		for _, tx := range fs.live.Overflow() {
 			pi.stats.TxLost++
 			pi.finishTx(f, tx)
 		}
 	}
-	fs.dirty = false
+	fs.txAdvanced = false
 	kept := fs.live.List[:0]
 	for _, tx := range fs.live.List {
 		if pi.isFinished(tx) {
 			pi.finishTx(f, tx)
 			continue
 		}
-		fs.dirty = fs.dirty || tx.Base().Pending()
+		// Pending means that the transaction has changes that are not inspected yet. It may be finished once they are,
+		// so emitFinishedTxs must run again.
+		fs.txAdvanced = fs.txAdvanced || tx.Base().Pending()
 		kept = append(kept, tx)
 	}
 	clear(fs.live.List[len(kept):])
@@ -303,6 +332,7 @@ func (pi *Pipeline) isFinished(tx proto.Transaction) bool {
 }
 
 func (pi *Pipeline) finishTx(f *flow.Flow, tx proto.Transaction) {
+	// The mask keeps the protocol number within the array of counters.
 	pi.stats.Transactions[f.App&63]++
 	defer releaseTx(tx)
 	// TakeLog reports whether the transaction has yet to be logged.

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/netip"
 	"os"
 	"slices"
@@ -19,7 +20,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Place is the location and operator of a range. An empty field is unknown.
+// Place is the location and network operator of an address range. An empty field is unknown.
 type Place struct{ Country, Region, City, Operator string }
 
 // Table finds places by address.
@@ -55,14 +56,15 @@ func Open(path string) (*Table, error) {
 	return t, nil
 }
 
-// span is one line of a file.
-type span struct{ first, last, place uint32 }
+// addressRange is one line of a file. placeIndex is an index into Table.places.
+type addressRange struct{ first, last, placeIndex uint32 }
 
-// Read reads the ranges of a file. A header line is skipped.
+// Read reads a CSV file of address ranges. Each line has the first address, the last address and the country,
+// optionally followed by province, city and operator. A header line is skipped.
 func Read(r io.Reader) (*Table, error) {
 	t := &Table{places: []Place{{}}}
 	indexOf := map[Place]uint32{}
-	var spans []span
+	var ranges []addressRange
 	lines := csv.NewReader(r)
 	lines.ReuseRecord = true
 	lines.FieldsPerRecord = -1
@@ -85,25 +87,31 @@ func Read(r io.Reader) (*Table, error) {
 		first, err1 := netip.ParseAddr(record[0])
 		last, err2 := netip.ParseAddr(record[1])
 		if err := errors.Join(err1, err2); err != nil || !first.Is4() || !last.Is4() || last.Less(first) {
-			if line == 1 && !strings.ContainsAny(record[0], ".．。") { // a mistyped range is not a header line
+			// a first field with a dot is a mistyped address, not a heading
+			if line == 1 && !strings.ContainsAny(record[0], ".．。") {
 				continue
 			}
 			return nil, fmt.Errorf("line %d: %q to %q is not an IPv4 address range", line, record[0], record[1])
 		}
-		if len(spans) == rangesMax {
+		if len(ranges) == rangesMax {
 			return nil, fmt.Errorf("more than %d ranges", rangesMax)
 		}
 		// Province, city and operator are optional.
 		texts := append(slices.Clone(record[2:]), "", "", "")
-		p := Place{texts[0], texts[1], texts[2], texts[3]}
-		n, known := indexOf[p]
+		p := Place{Country: texts[0], Region: texts[1], City: texts[2], Operator: texts[3]}
+		placeIndex, known := indexOf[p]
 		if !known {
-			n = uint32(len(t.places))
-			indexOf[p], t.places = n, append(t.places, p)
+			placeIndex = uint32(len(t.places))
+			indexOf[p] = placeIndex
+			t.places = append(t.places, p)
 		}
-		spans = append(spans, span{ipv4ToUint32(first), ipv4ToUint32(last), n})
+		ranges = append(ranges, addressRange{
+			first:      ipv4ToUint32(first),
+			last:       ipv4ToUint32(last),
+			placeIndex: placeIndex,
+		})
 	}
-	t.flatten(spans)
+	t.flatten(ranges)
 	return t, nil
 }
 
@@ -112,42 +120,46 @@ func ipv4ToUint32(a netip.Addr) uint32 {
 	return binary.BigEndian.Uint32(b[:])
 }
 
-// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap.
-func (t *Table) flatten(spans []span) {
-	slices.SortStableFunc(spans, func(a, b span) int {
+// flatten turns ranges, which may be nested, into adjacent intervals that do not overlap. Where ranges are nested, the
+// innermost one decides the place.
+func (t *Table) flatten(ranges []addressRange) {
+	slices.SortStableFunc(ranges, func(a, b addressRange) int {
 		return cmp.Or(cmp.Compare(a.first, b.first), cmp.Compare(b.last, a.last))
 	})
-	begin := func(at, place uint32) {
+	beginInterval := func(at, placeIndex uint32) {
 		if n := len(t.starts); n > 0 && t.starts[n-1] == at {
-			t.placeIndex[n-1] = place
+			t.placeIndex[n-1] = placeIndex
 		} else {
-			t.starts, t.placeIndex = append(t.starts, at), append(t.placeIndex, place)
+			t.starts = append(t.starts, at)
+			t.placeIndex = append(t.placeIndex, placeIndex)
 		}
 	}
-	var open []span // ranges that contain the current address, widest first
+	var open []addressRange // ranges that contain the current address, widest first
 	// closeBefore ends the open ranges that end before an address. After each, the enclosing range takes over, if there
 	// is one.
-	closeBefore := func(before uint64) {
-		for len(open) > 0 && uint64(open[len(open)-1].last) < before {
+	closeBefore := func(limit uint64) {
+		for len(open) > 0 && uint64(open[len(open)-1].last) < limit {
 			end := open[len(open)-1].last
 			open = open[:len(open)-1]
+			// Also drop the outer ranges that have ended by this address.
 			for len(open) > 0 && open[len(open)-1].last <= end {
 				open = open[:len(open)-1]
 			}
-			place := uint32(0)
+			placeIndex := uint32(0)
 			if len(open) > 0 {
-				place = open[len(open)-1].place
+				placeIndex = open[len(open)-1].placeIndex
 			}
-			if end != 1<<32-1 {
-				begin(end+1, place)
+			if end != math.MaxUint32 {
+				beginInterval(end+1, placeIndex)
 			}
 		}
 	}
-	for _, s := range spans {
+	for _, s := range ranges {
 		closeBefore(uint64(s.first))
-		begin(s.first, s.place)
+		beginInterval(s.first, s.placeIndex)
 		open = append(open, s)
 	}
+	// Close all remaining ranges; 1<<32 is beyond the last IPv4 address.
 	closeBefore(1 << 32)
 }
 
@@ -183,9 +195,9 @@ func (t *Table) Tag(e *event.Event) {
 	})
 }
 
-func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
+func (t *Table) tag(e *event.Event, ipField event.Name, locationFields [4]event.Name) {
 	f := e.Find(ipField)
-	if f == nil || e.Find(names[0]) != nil {
+	if f == nil || e.Find(locationFields[0]) != nil {
 		return
 	}
 	a := e.Address(f)
@@ -194,7 +206,7 @@ func (t *Table) tag(e *event.Event, ipField event.Name, names [4]event.Name) {
 	}
 	if p, ok := t.Find(a); ok {
 		for i, text := range []string{p.Country, p.Region, p.City, p.Operator} {
-			e.Str(names[i], text)
+			e.Str(locationFields[i], text)
 		}
 	}
 }

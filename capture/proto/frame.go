@@ -27,9 +27,9 @@ type Frame struct {
 	Name string
 	Data []byte // excludes bytes lost in capture
 
-	next, end int64 // stream offsets of the next byte to copy, and of the frame's end
-	open      bool  // the parser has yet to find its end
-	done      bool
+	next, end  int64 // stream offsets of the next byte to copy, and of the frame's end
+	endUnknown bool  // the parser has yet to find its end
+	complete   bool
 }
 
 // Protocol implements Transaction.
@@ -39,14 +39,16 @@ func (f *Frame) Protocol() string { return f.App.String() }
 func (f *Frame) Progress(flow.Direction) int { return 0 }
 
 // Complete implements Transaction.
-func (f *Frame) Complete(flow.Direction) bool { return f.done }
+func (f *Frame) Complete(flow.Direction) bool { return f.complete }
 
 // Event implements Transaction.
 func (f *Frame) Event(*event.Event) {}
 
 // Framer extracts frames from one flow. The parser only marks their positions, using subslices of its input. The Framer
-// copies the wanted frames, even where they continue into bytes that the parser skips. The methods for parsers do
-// nothing on a nil Framer, which nearly all flows have.
+// copies the frames that were requested with Want, even where they continue into bytes that the parser skips.
+//
+// Nearly all flows want no frames and have a nil Framer. The methods that parsers call (Mark, Record, Open and Close)
+// therefore do nothing on nil.
 type Framer struct {
 	account *budget.Account
 	app     flow.App
@@ -60,11 +62,13 @@ type Framer struct {
 	streamOffset int64
 }
 
-// wantedFrame is a requested frame name, with its latest frame in each direction.
+// wantedFrame is a requested frame name. For each direction, start and end are the stream offsets of the latest frame
+// of that name, and are 0 before the first. openFrame is the frame that Open has begun and Close has not yet ended, or
+// nil.
 type wantedFrame struct {
 	name       string
 	start, end [2]int64
-	open       [2]*Frame
+	openFrame  [2]*Frame
 }
 
 // NewFramer returns a Framer that charges its memory to account.
@@ -85,10 +89,12 @@ func (fr *Framer) Stream(p Parser, c *Context, dir flow.Direction, offset uint64
 	fr.input = b
 	fr.streamOffset = int64(offset)
 	for i := range fr.wanted {
-		if f := fr.wanted[i].open[dir]; f != nil && f.next < fr.streamOffset { // its end may have been lost in a gap
-			f.done = true
+		// bytes of this frame were lost in a gap, and its end may have been among them, so end it here
+		if f := fr.wanted[i].openFrame[dir]; f != nil && f.next < fr.streamOffset {
+			f.complete = true
 		}
 	}
+	// If the whole stream is wanted, begin its frame on the first call.
 	if w := fr.find(StreamFrame); w != nil && w.end[dir] == 0 {
 		fr.begin(w, fr.streamOffset, unbounded)
 	}
@@ -105,15 +111,18 @@ func (fr *Framer) Datagram(p Parser, c *Context, dir flow.Direction, b []byte) (
 	return n, v
 }
 
+// read calls the parser, which marks frames, and then copies the input into the unfinished frames.
 func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 	c.Frames = fr
 	n, v := p.Data(c, fr.dir, fr.input)
 	for _, f := range fr.pending[fr.dir] {
-		switch {
-		case f.done:
-		case f.open: // unconsumed bytes may belong to the next frame
+		if f.complete {
+			continue
+		}
+		if f.endUnknown {
+			// Copy only the consumed bytes, because the others may belong to the next frame.
 			fr.fill(f, min(n, len(fr.input)))
-		default:
+		} else {
 			fr.fill(f, len(fr.input))
 		}
 	}
@@ -126,14 +135,16 @@ func (fr *Framer) read(p Parser, c *Context) (int, Verdict) {
 func (fr *Framer) fill(f *Frame, n int) {
 	reached := fr.streamOffset + int64(n)
 	from := max(f.next, fr.streamOffset)
-	if to := min(f.end, reached, from+int64(frameBytesMax-len(f.Data))); from < to {
+	freeBytes := int64(frameBytesMax - len(f.Data))
+	to := min(f.end, reached, from+freeBytes)
+	if from < to {
 		f.Data = append(f.Data, fr.input[from-fr.streamOffset:to-fr.streamOffset]...)
 		f.next = to
 		// Charge the bytes to the flow's memory account, and mark the frame as changed.
 		fr.account.Take(budget.Messages, int(to-from))
 		f.Touch(fr.dir)
 	}
-	f.done = f.end <= reached || len(f.Data) == frameBytesMax
+	f.complete = f.end <= reached || len(f.Data) == frameBytesMax
 }
 
 // Mark declares that a frame of size bytes begins at b[from]; it may extend beyond b. Marking the same frame again, as
@@ -144,18 +155,18 @@ func (fr *Framer) Mark(name string, b []byte, from, size int) {
 	}
 }
 
-// Record marks three frames for a record of size bytes at the start of b: the whole record, its header of head bytes,
-// and the data after the header.
-func (fr *Framer) Record(whole, header, data string, b []byte, head, size int) {
+// Record marks three frames for a record of size bytes at the start of b: the whole record, its header of headerSize
+// bytes, and the data after the header. The arguments whole, header and data are the names of these frames.
+func (fr *Framer) Record(whole, header, data string, b []byte, headerSize, size int) {
 	if fr != nil {
-		fr.record(whole, header, data, b, head, size)
+		fr.record(whole, header, data, b, headerSize, size)
 	}
 }
 
-func (fr *Framer) record(whole, header, data string, b []byte, head, size int) {
+func (fr *Framer) record(whole, header, data string, b []byte, headerSize, size int) {
 	fr.mark(whole, b, 0, size)
-	fr.mark(header, b, 0, min(head, size))
-	fr.mark(data, b, head, size-head)
+	fr.mark(header, b, 0, min(headerSize, size))
+	fr.mark(data, b, headerSize, size-headerSize)
 }
 
 func (fr *Framer) mark(name string, b []byte, from, size int) {
@@ -168,21 +179,22 @@ func (fr *Framer) mark(name string, b []byte, from, size int) {
 	}
 }
 
-// Open says that a frame whose end is not known yet begins at b[from], unless one of that name is open.
+// Open declares that a frame begins at b[from], and that its end is not known yet. It does nothing if a frame of that
+// name is already open.
 func (fr *Framer) Open(name string, b []byte, from int) {
-	if w, start := fr.locate(name, b, from); w != nil && w.open[fr.dir] == nil {
+	if w, start := fr.locate(name, b, from); w != nil && w.openFrame[fr.dir] == nil {
 		f := fr.begin(w, start, unbounded)
-		w.open[fr.dir] = f
-		f.open = true
+		w.openFrame[fr.dir] = f
+		f.endUnknown = true
 	}
 }
 
 // Close ends the open frame of that name, if there is one, just before b[to].
 func (fr *Framer) Close(name string, b []byte, to int) {
-	if w, end := fr.locate(name, b, to); w != nil && w.open[fr.dir] != nil {
-		f := w.open[fr.dir]
-		w.open[fr.dir] = nil
-		f.open = false
+	if w, end := fr.locate(name, b, to); w != nil && w.openFrame[fr.dir] != nil {
+		f := w.openFrame[fr.dir]
+		w.openFrame[fr.dir] = nil
+		f.endUnknown = false
 		f.end = end
 	}
 }
@@ -196,8 +208,8 @@ func (fr *Framer) find(name string) *wantedFrame {
 	return nil
 }
 
-// locate returns the wanted frame of that name and the stream offset of b[at]. Bytes that a parser has reassembled or
-// decoded have no stream offset, and so no frames.
+// locate returns the wanted frame of that name and the stream offset of b[at]. It returns nil if the frame is not
+// wanted, or if b is not part of the input. Bytes that a parser has reassembled or decoded therefore yield no frames.
 func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	if fr == nil || len(b) == 0 {
 		return nil, 0
@@ -210,6 +222,8 @@ func (fr *Framer) locate(name string, b []byte, at int) (*wantedFrame, int64) {
 	return fr.find(name), fr.streamOffset + int64(offset+at)
 }
 
+// begin starts a frame between two stream offsets. If too many frames are pending, the frame is counted as lost. It is
+// still returned, but is never filled or delivered.
 func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 	w.start[fr.dir], w.end[fr.dir] = start, end
 	f := &Frame{State: State{OneSide: true, Only: fr.dir}, App: fr.app, Name: w.name, next: start, end: end}
@@ -225,7 +239,7 @@ func (fr *Framer) begin(w *wantedFrame, start, end int64) *Frame {
 // End marks the frames of a direction as complete, with the data that they have so far.
 func (fr *Framer) End(dir flow.Direction) {
 	for _, f := range fr.pending[dir] {
-		f.done = true
+		f.complete = true
 	}
 }
 
@@ -236,13 +250,13 @@ func (fr *Framer) Waiting(dir flow.Direction) bool { return fr != nil && len(fr.
 // returns the number of frames dropped since the last call because there were too many.
 func (fr *Framer) Deliver(dir flow.Direction, deliver func(*Frame)) (lost uint64) {
 	fr.pending[dir] = slices.DeleteFunc(fr.pending[dir], func(f *Frame) bool {
-		if (f.TakeChange(dir) || f.done) && len(f.Data) > 0 {
+		if (f.TakeChange(dir) || f.complete) && len(f.Data) > 0 {
 			deliver(f)
 		}
-		if f.done {
+		if f.complete {
 			fr.account.Give(budget.Messages, frameCost+len(f.Data))
 		}
-		return f.done
+		return f.complete
 	})
 	lost = fr.lost
 	fr.lost = 0

@@ -16,9 +16,11 @@ type Verdict uint8
 const (
 	// Continue asks to be called again when more data arrives.
 	Continue Verdict = iota
-	// Stop ends parsing of the flow. Its protocol stays known, and its bytes are still matched raw.
+	// Stop ends parsing of the flow. Its protocol stays known, and the rules' patterns are still matched against its
+	// unparsed bytes.
 	Stop
-	// Sealed means that the rest of the flow is encrypted, so it need not be matched either.
+	// Sealed means that the rest of the flow is encrypted. Parsing ends, and patterns need not be matched against its
+	// bytes either.
 	Sealed
 	// Fail means that the bytes are invalid. Parsing ends, and the flow keeps its protocol name.
 	Fail
@@ -28,21 +30,24 @@ const (
 
 // Context is the state that a parser may use during a call.
 type Context struct {
-	Now  time.Time // of the packet
+	Now  time.Time // the timestamp of the current packet
 	Flow *flow.Flow
-	// Flush asks for pattern matching of the raw stream up to here, by direction: a message is complete.
+	// Flush is indexed by direction. A parser sets it when a message is complete, to request that the raw stream up to
+	// this point be matched against the rules' patterns.
 	Flush [2]bool
 	// Malformed counts messages that could not be read at all.
 	Malformed uint64
-	// Next, together with the verdict Restart, names the protocol with which the flow continues. That protocol's
-	// NewExpected gets NextData. AppUnknown leaves the choice to detection.
+	// Next names the protocol with which the flow continues after the verdict Restart. AppUnknown leaves the choice to
+	// protocol detection. NextData is passed to that protocol's NewExpected function, which creates its parser.
 	Next     flow.App
 	NextData any
-	// Files selects the data to keep and compute for files; nil is the default.
+	// Files configures how much of a transferred file is kept, and which digests are computed. nil selects the default.
 	Files *file.Config
-	// Frames receives the positions of records during Data. It is nil if no rule inspects them.
+	// Frames receives the positions of protocol records during a call of Parser.Data. It is nil if no rule inspects
+	// them.
 	Frames *Framer
-	// Expected are the flows that parsers have announced during this call; the pipeline takes them.
+	// Expected lists the flows that the parser has announced with Expect during this call. The packet pipeline collects
+	// them after the call.
 	Expected []Expectation
 
 	live *Live
@@ -64,8 +69,8 @@ func (c *Context) NewFile(dir flow.Direction, name []byte) *file.File {
 	return file.New(c.Files, dir, name).Charge(c.Account())
 }
 
-// Account returns the flow's memory account, for parsers and the objects that they create. Transactions and files
-// charge it themselves.
+// Account returns the flow's memory account, to which a parser charges the memory that it holds. Transactions and files
+// charge their own memory to the account.
 func (c *Context) Account() *budget.Account {
 	if c.live == nil {
 		return nil
@@ -73,7 +78,8 @@ func (c *Context) Account() *budget.Account {
 	return &c.live.Account
 }
 
-// Begin starts a transaction: it gets the flow's next ID.
+// Begin starts a transaction, such as a request with its response. It gives tx the flow's next ID, charges txBaseBytes
+// to the flow's memory account, and adds tx to the flow's unfinished transactions (Live).
 func (c *Context) Begin(tx Transaction) {
 	s := tx.Base()
 	s.TxID = c.Flow.TxCount
@@ -106,14 +112,15 @@ type Forgetter interface {
 	Forget(tx Transaction) bool
 }
 
-// TransactionsMax limits the transactions of a flow that wait for their other half. Beyond it, the oldest is dropped.
+// TransactionsMax limits the unfinished transactions of a flow, such as requests that wait for their response. Beyond
+// the limit, the oldest is dropped.
 const TransactionsMax = 512
 
 // Live is the list of a flow's unfinished transactions, oldest first.
 type Live struct {
 	List     []Transaction
 	Lost     uint64         // dropped because there were too many
-	Changed  [2]bool        // some transaction has advanced, by direction
+	Changed  [2]bool        // by direction: whether any transaction has advanced
 	Account  budget.Account // memory held by the flow
 	overflow []Transaction
 }
@@ -127,7 +134,7 @@ func (l *Live) add(tx Transaction) {
 	l.List = append(l.List, tx)
 }
 
-// Overflow returns the transactions that were pushed out and forgets them.
+// Overflow returns the transactions that were dropped from List because of TransactionsMax since the previous call.
 func (l *Live) Overflow() []Transaction {
 	o := l.overflow
 	l.overflow = nil
@@ -139,7 +146,7 @@ func NewContext(f *flow.Flow, now time.Time, live *Live) Context {
 	return Context{Now: now, Flow: f, live: live}
 }
 
-// Reset is NewContext in place, which spares each packet a copy.
+// Reset reinitializes c as NewContext would. It avoids copying a Context for every packet.
 func (c *Context) Reset(f *flow.Flow, now time.Time, live *Live) {
 	*c = Context{}
 	c.Now = now

@@ -9,9 +9,12 @@ import (
 )
 
 // waitForInterface waits until capture can resume, on the same interface under any name or on a new interface with the
-// configured name. The workers keep their flow state. idle is called each second.
+// configured name. It returns the ring to read from. The workers keep their flow state. idle is called each second.
+//
+// Several sources share one interface (l.shared), each with its own packet ring in a common fanout group. l.index is
+// the number of this source, whereas r.index is the kernel's index of the interface to which the ring is bound.
 func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error) (*ring, error) {
-	t := l.tap
+	t := l.shared
 	l.interfaceDown.Store(true)
 	defer l.interfaceDown.Store(false)
 	l.notify(errDown)
@@ -19,24 +22,27 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	defer ticker.Stop()
 	lastTick, reopened := time.Now(), false
 	for {
-		if !isUp(r.index) { // the original interface, or a replacement found since
+		if !isUp(r.index) { // r is bound to the original interface, or to a replacement that was found since
 			reopened = false
 			next, err := t.rebind(l.index)
 			if err != nil {
 				return r, err
 			}
 			if next != nil {
+				// Close the old ring, and count the packets that are lost with it.
 				l.counts.drops.Add(r.abandon())
 				r, reopened = next, true
 			}
 		}
+		// A reopened ring starts with a filter that drops everything. It gets the real filter, t.filterCode, only when
+		// all rings have joined the fanout group. Until then it could receive the other rings' packets too.
 		if isUp(r.index) && (!reopened || t.allBoundTo(r.index)) {
 			if reopened {
-				if err := r.setFilter(t.code); err != nil {
+				if err := r.setFilter(t.filterCode); err != nil {
 					return r, err
 				}
 			}
-			l.noCarrier = false
+			l.lastCheckNoCarrier = false
 			l.watchCarrier(r)
 			return r, nil
 		}
@@ -54,24 +60,27 @@ func (l *live) waitForInterface(ctx context.Context, r *ring, idle func() error)
 	}
 }
 
-// watchCarrier polls the carrier once a second, because the kernel does not notify sockets of it. It reports a loss
-// only on the second miss, because the flag lags after an interface comes up. The ring is read meanwhile, so a wrong
-// flag loses nothing.
+// watchCarrier checks the interface's carrier. It is polled once a second, because the kernel does not notify sockets
+// of a change. It reports a loss only at the second check in a row that finds no carrier, because the flag lags after
+// an interface comes up. The ring is still read in the meantime, so an incorrect flag loses no packets.
 func (l *live) watchCarrier(r *ring) {
-	switch {
 	// Only the first source watches the carrier.
-	case l.index > 0:
+	if l.index > 0 {
+		return
+	}
+	switch {
 	case r.hasCarrier():
-		l.noCarrier = false
+		l.lastCheckNoCarrier = false
 		l.notify(nil)
-	case l.noCarrier:
+	case l.lastCheckNoCarrier:
 		l.notify(errNoCarrier)
 	default:
-		l.noCarrier = true
+		l.lastCheckNoCarrier = true
 	}
 }
 
-// notify passes the reason for an outage, or nil, to Notice if it has changed, and counts new outages.
+// notify passes the reason for an outage, or nil at its end, to the Notice callback if the reason has changed. It also
+// counts new outages. Only the first source does this.
 func (l *live) notify(reason error) {
 	if l.index > 0 || errors.Is(l.lastNotice, reason) {
 		return
@@ -81,10 +90,10 @@ func (l *live) notify(reason error) {
 	}
 	l.lastNotice = reason
 	if reason != nil {
-		reason = fmt.Errorf("capturing %s: %w", l.tap.iface, reason)
+		reason = fmt.Errorf("capturing %s: %w", l.shared.iface, reason)
 	}
-	if l.tap.opts.Notice != nil {
-		l.tap.opts.Notice(reason)
+	if l.shared.opts.Notice != nil {
+		l.shared.opts.Notice(reason)
 	}
 }
 
@@ -93,32 +102,35 @@ func isUp(index int) bool {
 	return err == nil && ifc.Flags&net.FlagUp != 0
 }
 
-// rebind opens ring i on the interface that has the configured name. It returns nil if there is none yet, or if the
-// previous ring has not joined: the join order decides which flows each ring gets.
-func (t *tap) rebind(i int) (*ring, error) {
-	ifc, err := net.InterfaceByName(t.iface)
+// rebind opens ring i on the interface that has the configured name. It returns nil if there is no such interface yet,
+// or if ring i-1 has not joined the fanout group. Rings must join in order, because the order decides which flows each
+// ring gets.
+func (s *sharedInterface) rebind(i int) (*ring, error) {
+	ifc, err := net.InterfaceByName(s.iface)
 	if err != nil || ifc.Flags&net.FlagUp == 0 {
 		return nil, nil //nolint:nilnil,nilerr // not yet
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	// The same interface may have come up since the caller checked. A new ring would then be in a different group from
-	// the rest, and would get every packet too.
-	if t.bound[i] == ifc.Index || i > 0 && t.bound[i-1] != ifc.Index {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// The same interface may have come up since the caller checked. A new ring would then be in a different fanout
+	// group from the other rings, and would get a copy of every packet.
+	alreadyBound := s.boundIfaceIndex[i] == ifc.Index
+	previousNotJoined := i > 0 && s.boundIfaceIndex[i-1] != ifc.Index
+	if alreadyBound || previousNotJoined {
 		return nil, nil //nolint:nilnil // not yet
 	}
-	if link, err := interfaceLink(t.iface); err != nil || link != t.link {
+	if link, err := interfaceLink(s.iface); err != nil || link != s.link {
 		return nil, fmt.Errorf("the interface has come back as another kind (%s, was %s): start the capture anew",
-			link, t.link)
+			link, s.link)
 	}
-	return t.bind(i, ifc)
+	return s.bind(i, ifc)
 }
 
 // allBoundTo reports whether all rings are bound to the interface with this index.
-func (t *tap) allBoundTo(index int) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, b := range t.bound {
+func (s *sharedInterface) allBoundTo(index int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range s.boundIfaceIndex {
 		if b != index {
 			return false
 		}

@@ -17,11 +17,12 @@ import (
 type FileOptions struct {
 	// Speed is the replay speed: 0 as fast as possible, 1 as captured, 10 ten times as fast.
 	Speed float64
-	// Repeat is how many more times the files are read after the first; -1 until ctx is cancelled. Each round begins
-	// where the one before ended in time, so packet time never goes back.
+	// Repeat is how many more times the files are read after the first round. With -1 they are read until ctx is
+	// cancelled. The timestamps of each round continue from those of the previous round, so packet time never goes
+	// back.
 	Repeat int
-	// Rebase shifts packet time so that the first packet has the time at which Run begins. It is the clock to use,
-	// usually time.Now; nil keeps the times of the file.
+	// Rebase is an optional clock, usually time.Now. If it is set, timestamps are shifted so that the first packet has
+	// the time at which Run begins. If it is nil, packets keep the timestamps of the file.
 	Rebase func() time.Time
 	// Filter is a tcpdump expression; packets that do not match are counted and not delivered. "" passes everything.
 	Filter string
@@ -63,6 +64,7 @@ func CheckPcapFile(path string) error {
 			continue // reading would consume the input
 		}
 		var c counts
+		// A read buffer of 64 KiB is enough here. The counts are discarded.
 		o, err := open(p, &c, 1<<16)
 		if err != nil {
 			return err
@@ -89,19 +91,20 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 		}
 		fi.filter.expr = e
 	}
-	list, err := expandDirectories(fi.paths)
+	paths, err := expandDirectories(fi.paths)
 	if err != nil {
 		return err
 	}
-	clock := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
+	pace := pacer{disabled: fi.opts.Speed <= 0 && fi.opts.Repeat == 0 && fi.opts.Rebase == nil}
 	if fi.opts.Rebase != nil {
-		clock.rebase = true
-		clock.rebaseTo = fi.opts.Rebase()
+		pace.rebase = true
+		pace.rebaseTo = fi.opts.Rebase()
 	}
+	// Counts are kept locally while reading. publish makes their final values visible to Counters.
 	defer fi.counts.publish()
 	for round := 0; fi.opts.Repeat < 0 || round <= fi.opts.Repeat; round++ {
 		readBefore := fi.counts.read
-		if err := fi.readOnce(ctx, list, &clock, emit); err != nil {
+		if err := fi.readOnce(ctx, paths, &pace, emit); err != nil {
 			if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 				return nil
 			}
@@ -113,12 +116,13 @@ func (fi *fileSource) Run(ctx context.Context, emit func(*Frame) error) error {
 		if fi.counts.read == readBefore {
 			break // an empty file repeated for ever would spin
 		}
-		clock.nextRound()
+		pace.nextRound()
 	}
 	return nil
 }
 
-// openedFile is a capture file that is being read.
+// openedFile is a capture file that is being read. f is the frame that was read last. iface is the file's base name,
+// which frames carry as their interface name.
 type openedFile struct {
 	r     reader
 	iface string
@@ -184,11 +188,11 @@ func (fi *fileSource) advance(o *openedFile) error {
 }
 
 // readOnce replays all files for one round.
-func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer, emit func(*Frame) error) error {
-	if len(list) > 1 {
-		return fi.merge(ctx, list, clock, emit)
+func (fi *fileSource) readOnce(ctx context.Context, paths []string, pace *pacer, emit func(*Frame) error) error {
+	if len(paths) > 1 {
+		return fi.merge(ctx, paths, pace, emit)
 	}
-	o, err := open(list[0], &fi.counts, readAhead)
+	o, err := open(paths[0], &fi.counts, readAhead)
 	if err != nil {
 		return err
 	}
@@ -200,16 +204,16 @@ func (fi *fileSource) readOnce(ctx context.Context, list []string, clock *pacer,
 			}
 			return err
 		}
-		if err := fi.deliver(ctx, &o.f, clock, emit); err != nil {
+		if err := fi.deliver(ctx, &o.f, pace, emit); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (fi *fileSource) deliver(ctx context.Context, f *Frame, clock *pacer, emit func(*Frame) error) error {
-	if !clock.disabled {
-		if wait := clock.adjust(f, fi.opts.Speed); wait > 0 {
+func (fi *fileSource) deliver(ctx context.Context, f *Frame, pace *pacer, emit func(*Frame) error) error {
+	if !pace.disabled {
+		if wait := pace.adjust(f, fi.opts.Speed); wait > 0 {
 			fi.opts.Sleep(ctx, wait)
 			if ctx.Err() != nil {
 				return nil

@@ -34,7 +34,8 @@ type reader interface {
 	next(f *Frame) error
 }
 
-// newReader detects the format from the first bytes. name is used in errors.
+// newReader detects the format from the first bytes. name is used in errors. c holds the source's statistics, which
+// only the pcapng reader needs.
 func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, error) {
 	in := newInput(r, name, bufferSize)
 	head, err := in.peek(4)
@@ -61,10 +62,10 @@ func newReader(r io.Reader, name string, c *counts, bufferSize int) (reader, err
 
 // classicReader reads the format of libpcap (https://www.ietf.org/archive/id/draft-ietf-opsawg-pcap-04.html).
 type classicReader struct {
-	in        *input
-	bigEndian bool   // byte order of the file
-	unit      uint32 // nanoseconds per unit of a time stamp's fraction
-	link      packet.LinkType
+	in           *input
+	bigEndian    bool   // byte order of the file
+	nanosPerTick uint32 // nanoseconds per unit of a time stamp's fraction: 1000 or 1
+	link         packet.LinkType
 }
 
 func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
@@ -72,9 +73,9 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 	if err != nil {
 		return nil, in.formatError("the file header is cut off")
 	}
-	r := &classicReader{in: in, bigEndian: big, unit: 1000}
+	r := &classicReader{in: in, bigEndian: big, nanosPerTick: 1000}
 	if nano {
-		r.unit = 1
+		r.nanosPerTick = 1
 	}
 	major := binary.LittleEndian.Uint16(h[4:])
 	minor := binary.LittleEndian.Uint16(h[6:])
@@ -97,6 +98,8 @@ func newClassicReader(in *input, big, nano bool) (*classicReader, error) {
 
 func (r *classicReader) next(f *Frame) error {
 	in := r.in
+	// Each packet has a 16-byte header: the seconds and the fraction of its time stamp, and then its captured and
+	// original lengths.
 	h, err := in.peek(16)
 	if err != nil {
 		return err
@@ -122,8 +125,9 @@ func (r *classicReader) next(f *Frame) error {
 		return err
 	}
 	in.skip(len(b))
-	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.unit)).UTC()
+	f.Time = time.Unix(int64(sec), int64(frac)*int64(r.nanosPerTick)).UTC()
 	f.Data = b[16:]
+	// The original length is untrusted. Keep it at or above the captured length, and small enough for a 32-bit int.
 	f.OrigLen = int(min(max(origLen, capturedLen), 1<<30))
 	f.Link = r.link
 	return nil

@@ -26,7 +26,10 @@ type ring struct {
 	stored, read uint64 // packets written by the kernel, as of the last takeDrops, and packets read
 }
 
-// Offsets in struct tpacket_block_desc and struct tpacket3_hdr (linux/if_packet.h).
+// These are byte offsets of fields in the kernel's structures (linux/if_packet.h). The block constants refer to struct
+// tpacket_block_desc, which begins each block: its status, its number of packets, and the offset of its first packet.
+// The hdr constants refer to struct tpacket3_hdr, which precedes each packet and is hdrBytes long. In that header,
+// hdrMAC gives the offset of the frame, and hdrTCI and hdrTPID give the VLAN tag.
 const (
 	blockStatus, blockPackets, blockFirst = 8, 12, 16
 
@@ -58,6 +61,9 @@ func openRing(ifc *net.Interface, o *LiveOptions) (_ *ring, err error) {
 	if err := unix.SetsockoptInt(fd, unix.SOL_PACKET, unix.PACKET_RESERVE, vlanTagBytes); err != nil {
 		return nil, fmt.Errorf("reserve: %w", err)
 	}
+	// TPACKET_V3 packs frames of any size into a block, so the frame size of 2048 is nominal. The kernel only requires
+	// it to agree with the number of frames. Retire_blk_tov is the time in milliseconds after which a partly filled
+	// block is handed over.
 	req := unix.TpacketReq3{
 		Block_size:     uint32(r.blockSize),
 		Block_nr:       uint32(r.blocks),
@@ -123,15 +129,17 @@ func (r *ring) takeDrops() uint64 {
 	return uint64(st.Drops)
 }
 
-// abandon closes a ring that is replaced, and returns the packets that are lost with it.
+// abandon closes a ring that is being replaced. It returns the number of packets that are lost with it: those that the
+// kernel dropped, and those that were stored but not read.
 func (r *ring) abandon() uint64 {
 	n := r.takeDrops()
 	r.close()
 	return n + r.stored - min(r.read, r.stored)
 }
 
-// hasCarrier reports whether the interface has a carrier, and true if that is unknown. It looks up by index, since the
-// interface may have been renamed.
+// hasCarrier reports whether the interface has a carrier. If that cannot be determined, it returns true. The interface
+// may have been renamed, so hasCarrier first looks up its current name by index (SIOCGIFNAME), and then reads its
+// flags.
 func (r *ring) hasCarrier() bool {
 	req, _ := unix.NewIfreq("") // fails only for a long name
 	req.SetUint32(uint32(r.index))
@@ -178,44 +186,50 @@ func (r *ring) release() {
 	r.current = (r.current + 1) % r.blocks
 }
 
-// forEachPacket calls emit for each frame of the current block, which the kernel must have handed over.
+// forEachPacket reads each frame of the current block into f, and then calls emit. The kernel must have handed over the
+// block. ethernet means that the frames have Ethernet headers, so that VLAN tags can be restored.
 func (r *ring) forEachPacket(f *Frame, ethernet bool, emit func() error) error {
 	block := r.mem[r.current*r.blockSize : (r.current+1)*r.blockSize]
 	n := int(native.Uint32(block[blockPackets:]))
-	at := int(native.Uint32(block[blockFirst:]))
+	packetOffset := int(native.Uint32(block[blockFirst:]))
 	r.read += uint64(n)
 	for range n {
-		if at < 0 || at+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
-			return fmt.Errorf("the ring is damaged at byte %d", at)
+		if packetOffset < 0 || packetOffset+hdrBytes > len(block) { // bounds check, even on the kernel's offsets
+			return fmt.Errorf("the ring is damaged at byte %d", packetOffset)
 		}
-		h := block[at:]
-		mac := int(native.Uint16(h[hdrMAC:]))
-		size := int(native.Uint32(h[hdrSnapLen:]))
-		if mac+size > len(h) {
-			return fmt.Errorf("the ring is damaged at byte %d", at)
+		packet := block[packetOffset:]
+		frameOffset := int(native.Uint16(packet[hdrMAC:]))
+		size := int(native.Uint32(packet[hdrSnapLen:]))
+		if frameOffset+size > len(packet) {
+			return fmt.Errorf("the ring is damaged at byte %d", packetOffset)
 		}
-		f.Time = time.Unix(int64(native.Uint32(h[hdrSec:])), int64(native.Uint32(h[hdrNsec:]))).UTC()
-		f.Data = h[mac : mac+size : mac+size]
-		f.OrigLen = max(int(native.Uint32(h[hdrLen:])), size)
-		st := native.Uint32(h[hdrStatus:])
-		f.Sound = st&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
-		// The kernel has stripped a VLAN tag. Move the MAC addresses into the reserved space, and reinsert the tag
-		// after them.
-		if st&unix.TP_STATUS_VLAN_VALID != 0 && ethernet && size >= 12 && mac >= hdrBytes+vlanTagBytes {
+		f.Time = time.Unix(int64(native.Uint32(packet[hdrSec:])), int64(native.Uint32(packet[hdrNsec:]))).UTC()
+		f.Data = packet[frameOffset : frameOffset+size : frameOffset+size]
+		f.OrigLen = max(int(native.Uint32(packet[hdrLen:])), size)
+		status := native.Uint32(packet[hdrStatus:])
+		// f.Sound tells later stages to skip the check of the transport checksum. The checksum has either been verified
+		// already, or is left to the network card and not filled in yet.
+		f.Sound = status&(unix.TP_STATUS_CSUMNOTREADY|unix.TP_STATUS_CSUM_VALID) != 0
+		// If the kernel has stripped a VLAN tag, move the two MAC addresses (12 bytes) into the reserved space, and
+		// reinsert the tag after them.
+		tagStripped := status&unix.TP_STATUS_VLAN_VALID != 0
+		hasMACAddresses := ethernet && size >= 12
+		hasReservedSpace := frameOffset >= hdrBytes+vlanTagBytes
+		if tagStripped && hasMACAddresses && hasReservedSpace {
 			tpid := uint16(unix.ETH_P_8021Q)
-			if st&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
-				tpid = native.Uint16(h[hdrTPID:])
+			if status&unix.TP_STATUS_VLAN_TPID_VALID != 0 {
+				tpid = native.Uint16(packet[hdrTPID:])
 			}
-			f.Data = h[mac-vlanTagBytes : mac+size : mac+size]
+			f.Data = packet[frameOffset-vlanTagBytes : frameOffset+size : frameOffset+size]
 			f.OrigLen += vlanTagBytes
-			copy(f.Data, h[mac:mac+12])
+			copy(f.Data, packet[frameOffset:frameOffset+12])
 			binary.BigEndian.PutUint16(f.Data[12:], tpid)
-			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(h[hdrTCI:])))
+			binary.BigEndian.PutUint16(f.Data[14:], uint16(native.Uint32(packet[hdrTCI:])))
 		}
 		if err := emit(); err != nil {
 			return err
 		}
-		at += int(native.Uint32(h[hdrNext:]))
+		packetOffset += int(native.Uint32(packet[hdrNext:]))
 	}
 	return nil
 }

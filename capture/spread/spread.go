@@ -23,7 +23,7 @@ type Worker interface {
 const (
 	batchFrames      = 512
 	batchBytes       = 256 << 10
-	batchesPerWorker = 8 // batches are pooled, so one worker may hold all of them
+	batchesPerWorker = 8 // sizes the common pool of batches; a single worker may hold the whole pool
 	// WorkersMax bounds the workers of a Spread.
 	WorkersMax = 255
 )
@@ -44,17 +44,24 @@ type workerSlot struct {
 	bytesAssigned uint64
 }
 
-// Spread distributes the frames of a source over workers.
+// Spread distributes the frames of a source over workers. All frames between the same two addresses go to the same
+// worker.
+//
+// Frames are numbered from 1, and progress tracks how far each worker has got. A worker waits at its gate (see Gate)
+// before it uses shared state, so that this state is used in the order of the frames. For that, progress must also know
+// the first unsent number: every frame below it has been sent to its worker.
 type Spread struct {
-	slots     []*workerSlot
-	order     order
-	free      chan *batch
-	batches   int            // made so far
-	owner     [1 << 16]uint8 // by hash of an address pair: the index of its worker plus one, or 0 if unassigned
-	layers    [packet.TunnelDepthMax + 2]packet.Packet
-	number    uint64
-	unordered bool          // see Unordered
-	runTokens chan struct{} // semaphore of running workers; nil means no limit, see Limit
+	slots            []*workerSlot
+	progress         progressTracker
+	freeBatches      chan *batch
+	batchesAllocated int // number of batches allocated so far
+	// workerByAddressPair is indexed by the hash of an address pair. It holds the index of the pair's worker plus one,
+	// or 0 if the pair has no worker yet.
+	workerByAddressPair [1 << 16]uint8
+	layers              [packet.TunnelDepthMax + 2]packet.Packet
+	lastFrameNumber     uint64
+	unordered           bool          // see Unordered
+	runTokens           chan struct{} // semaphore of running workers; nil means no limit, see Limit
 }
 
 // New makes a Spread over workers, at least one and at most WorkersMax.
@@ -62,11 +69,11 @@ func New(workers []Worker) (*Spread, error) {
 	if len(workers) == 0 || len(workers) > WorkersMax {
 		return nil, fmt.Errorf("spread over %d workers: want 1 to %d", len(workers), WorkersMax)
 	}
-	s := &Spread{free: make(chan *batch, len(workers)*batchesPerWorker)}
+	s := &Spread{freeBatches: make(chan *batch, len(workers)*batchesPerWorker)}
 	for _, w := range workers {
 		s.slots = append(s.slots, &workerSlot{worker: w})
 	}
-	s.order.init(len(workers))
+	s.progress.init(len(workers))
 	return s, nil
 }
 
@@ -74,16 +81,17 @@ func New(workers []Worker) (*Spread, error) {
 // has finished all packets before the one that worker i is processing.
 func (s *Spread) Gate(i int) func() {
 	return func() {
-		if s.order.othersPast(i, s.order.positions[i].current.Load()) {
+		if s.progress.othersPast(i, s.progress.progress[i].current.Load()) {
 			return
 		}
 		s.releaseToken()
-		s.order.wait(i)
+		s.progress.wait(i)
 		s.acquireToken()
 	}
 }
 
-// WorkersFor returns the number of workers needed to keep threads busy while some workers wait at their gates.
+// WorkersFor returns the number of workers needed to keep the given number of threads busy while some workers wait at
+// their gates.
 func WorkersFor(threads int) int { return max(threads, min(3*threads, WorkersMax)) }
 
 // Limit sets how many workers may run at a time. A worker that waits at its gate, or for frames, yields to another.
@@ -102,18 +110,21 @@ func (s *Spread) releaseToken() {
 	}
 }
 
-// Unordered lets workers pass their gates immediately when they flush their flows. If the caller does not use Gate
-// either, each worker uses shared state as soon as it needs it, like the workers of live capture rings. That is faster,
-// but which packet exhausts a host's threshold then varies between runs.
+// Unordered gives up the ordering of access to shared state. It lets workers pass their gates immediately when they
+// flush their flows. If the caller does not use Gate either, each worker uses shared state as soon as it needs it, as
+// the workers of a live capture do.
+//
+// That is faster, but the results can vary between runs. For example, a different packet may reach a rule's threshold
+// for a host.
 func (s *Spread) Unordered() { s.unordered = true }
 
-// Run reads src to its end, or until ctx is cancelled, and flushes the workers. The error is the source's. It is called
-// once for each source; numbers of frames go on from one to the next.
+// Run reads src to its end, or until ctx is cancelled, and flushes the workers. Any error comes from the source. Run
+// may be called again with another source, and the frame numbers then continue.
 func (s *Spread) Run(ctx context.Context, src source.Source) error {
-	s.order.start(s.number)
+	s.progress.start(s.lastFrameNumber)
 	var group sync.WaitGroup
 	for i := range s.slots {
-		s.slots[i].queue = make(chan *batch, cap(s.free))
+		s.slots[i].queue = make(chan *batch, cap(s.freeBatches))
 		group.Go(func() { s.work(i) })
 	}
 	err := src.Run(ctx, func(f *source.Frame) error {
@@ -123,7 +134,7 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFrontier(s.number + 1)
+	s.progress.advanceFirstUnsent(s.lastFrameNumber + 1)
 	for _, slot := range s.slots {
 		close(slot.queue)
 	}
@@ -135,19 +146,21 @@ func (s *Spread) Run(ctx context.Context, src source.Source) error {
 	return nil
 }
 
-// flush ends all flows. Gates open for one worker after the other.
+// flush ends all flows. The workers flush concurrently, but a worker's gate opens only after the workers before it have
+// finished.
 func (s *Spread) flush() {
 	var group sync.WaitGroup
-	s.order.beginFlush(s.number)
+	s.progress.beginFlush(s.lastFrameNumber)
 	for i, slot := range s.slots {
 		group.Go(func() {
+			// Report this worker as finished in advance, so that no other worker waits for it.
 			if s.unordered {
-				s.order.endFlush(i)
+				s.progress.endFlush(i)
 			}
 			s.acquireToken()
 			slot.worker.Flush()
 			s.releaseToken()
-			s.order.endFlush(i)
+			s.progress.endFlush(i)
 		})
 	}
 	group.Wait()
@@ -157,31 +170,32 @@ func (s *Spread) flush() {
 func (s *Spread) dispatch(f *source.Frame) {
 	if len(f.Data) == 0 && f.OrigLen == 0 { // a clock tick: send it to every worker at once
 		for i := range s.slots {
-			s.add(i, 0, f)
+			s.addToBatch(i, 0, f)
 			s.send(i)
 		}
-		s.order.advanceFrontier(s.number + 1)
+		s.progress.advanceFirstUnsent(s.lastFrameNumber + 1)
 		return
 	}
-	s.number++
+	s.lastFrameNumber++
 	i := s.pickWorker(f)
-	s.add(i, s.number, f)
+	s.addToBatch(i, s.lastFrameNumber, f)
 	if b := s.slots[i].pending; len(b.frames) >= batchFrames || len(b.bytes) >= batchBytes {
 		s.send(i)
-		s.order.advanceFrontier(s.lowestUnsent())
+		// Other workers may still have pending batches with earlier frames.
+		s.progress.advanceFirstUnsent(s.lowestUnsent())
 	}
 }
 
-func (s *Spread) add(i int, number uint64, f *source.Frame) {
+func (s *Spread) addToBatch(i int, number uint64, f *source.Frame) {
 	slot := s.slots[i]
 	if slot.pending == nil {
 		slot.pending = s.emptyBatch()
 	}
 	b := slot.pending
-	at := len(b.bytes)
+	start := len(b.bytes)
 	b.bytes = append(b.bytes, f.Data...)
 	b.frames = append(b.frames, *f)
-	b.frames[len(b.frames)-1].Data = b.bytes[at:len(b.bytes):len(b.bytes)]
+	b.frames[len(b.frames)-1].Data = b.bytes[start:len(b.bytes):len(b.bytes)]
 	b.numbers = append(b.numbers, number)
 }
 
@@ -191,7 +205,7 @@ func (s *Spread) send(i int) {
 	if slot.pending == nil {
 		return
 	}
-	s.order.markSent(i, slot.pending.numbers)
+	s.progress.markSent(i, slot.pending.numbers)
 	slot.queue <- slot.pending
 	slot.pending = nil
 }
@@ -200,24 +214,26 @@ func (s *Spread) send(i int) {
 // other workers may be waiting for those frames.
 func (s *Spread) emptyBatch() *batch {
 	select {
-	case b := <-s.free:
+	case b := <-s.freeBatches:
 		return b
 	default:
 	}
-	if s.batches < cap(s.free) {
-		s.batches++
+	if s.batchesAllocated < cap(s.freeBatches) {
+		s.batchesAllocated++
+		// The extra 64 KiB are for the last frame, which may take the batch beyond batchBytes.
 		return &batch{bytes: make([]byte, 0, batchBytes+1<<16)}
 	}
 	for i := range s.slots {
 		s.send(i)
 	}
-	s.order.advanceFrontier(s.number)
-	return <-s.free
+	// The frame lastFrameNumber is the one being added, so it has not been sent yet.
+	s.progress.advanceFirstUnsent(s.lastFrameNumber)
+	return <-s.freeBatches
 }
 
-// lowestUnsent is the lowest number that no worker has been sent yet.
+// lowestUnsent returns the lowest frame number that has not been sent to its worker yet.
 func (s *Spread) lowestUnsent() uint64 {
-	low := s.number + 1
+	low := s.lastFrameNumber + 1
 	for _, slot := range s.slots {
 		if slot.pending != nil && len(slot.pending.numbers) > 0 {
 			low = min(low, slot.pending.numbers[0])
@@ -233,22 +249,23 @@ func (s *Spread) work(i int) {
 		s.acquireToken()
 		for k := range b.frames {
 			if n := b.numbers[k]; n > 0 {
-				s.order.begin(i, n)
+				s.progress.begin(i, n)
 				slot.worker.FrameAt(n, &b.frames[k])
 			} else {
 				slot.worker.Tick(b.frames[k].Time)
 			}
 		}
-		s.order.done(i, b.numbers)
+		s.progress.done(i, b.numbers)
 		s.releaseToken()
 		b.frames = b.frames[:0]
 		b.numbers = b.numbers[:0]
 		b.bytes = b.bytes[:0]
-		s.free <- b
+		s.freeBatches <- b
 	}
 }
 
-// pickWorker chooses the worker of a frame.
+// pickWorker chooses the worker of a frame by the addresses of its innermost packet. A new pair of addresses goes to
+// the worker that has been assigned the fewest bytes. A frame without addresses goes to worker 0.
 func (s *Spread) pickWorker(f *source.Frame) int {
 	if len(s.slots) == 1 {
 		return 0
@@ -258,19 +275,21 @@ func (s *Spread) pickWorker(f *source.Frame) int {
 	for k := 1; k < len(s.layers) && p.DecodeInner(&s.layers[k]); k++ {
 		p = &s.layers[k]
 	}
-	p.UseFrameLength() // assign it to its flow's worker even if that worker will not parse it
+	// If the packet's IP length is zero, decode it again with the length of its frame. It then goes to its flow's
+	// worker, even if that worker will not parse it.
+	p.UseFrameLength()
 	i := 0
 	if h, ok := hashAddressPair(p); ok {
-		owner := &s.owner[h]
-		if *owner == 0 {
-			for k, x := range s.slots {
-				if x.bytesAssigned < s.slots[i].bytesAssigned {
+		workerPlusOne := &s.workerByAddressPair[h]
+		if *workerPlusOne == 0 {
+			for k, slot := range s.slots {
+				if slot.bytesAssigned < s.slots[i].bytesAssigned {
 					i = k
 				}
 			}
-			*owner = uint8(i + 1)
+			*workerPlusOne = uint8(i + 1)
 		}
-		i = int(*owner) - 1
+		i = int(*workerPlusOne) - 1
 	}
 	s.slots[i].bytesAssigned += uint64(len(f.Data))
 	return i

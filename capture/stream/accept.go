@@ -3,18 +3,28 @@ package stream
 import "fengsui/capture/packet"
 
 // handleData handles a packet after the handshake. It validates the packet as the receiver would, applies the
-// acknowledgement, stores the payload and tracks FINs.
+// acknowledgement, stores the payload and tracks FINs. It returns false if it rejects the packet.
+//
+// Offsets count from a side's first byte after the SYN. For each side, next is the offset after the highest byte that
+// it has sent, acked is the offset up to which its bytes are acknowledged, and limit is the end of the window in which
+// it may send. fin is the offset of its FIN, or -1.
+//
+// A segment that the receiver may have dropped is still stored, but with a rank that lets a better copy of the same
+// bytes replace it. rankLikelyDropped means probably dropped. rankMaybeDropped means that only some hosts would accept
+// it.
 func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if t.Flags&packet.ACK == 0 {
 		return false
 	}
-	if !sender.known {
-		sender.adopt(t.Seq - 1)
+	// A side that has not been seen yet takes its initial sequence number from this packet. Here and below, s.Async
+	// means that only one direction is captured.
+	if !sender.hasISN {
+		sender.setMidstreamISN(t.Seq - 1)
 	}
-	if !receiver.known {
-		receiver.adopt(t.Ack - 1)
+	if !receiver.hasISN {
+		receiver.setMidstreamISN(t.Ack - 1)
 	}
 	if s.isTimestampOld(sender.ts, sender, p, dir) {
 		Note(p, EventInvalidTimestamp)
@@ -32,6 +42,7 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		Note(p, outOfWindowEvent(s.State, t.Flags&packet.FIN != 0))
 		return false
 	}
+	// The segment repeats bytes that are already acknowledged.
 	if n > 0 && off+n <= min(sender.acked, sender.next) {
 		Note(p, EventSpuriousRetransmission)
 		if s.State == StateCloseWait {
@@ -40,37 +51,46 @@ func (a *Assembler) handleData(s *Session, p *packet.Packet, dir Direction) bool
 		}
 		Note(p, EventEstBeforeLastAck)
 	}
-	likelyLost := s.isLikelyDropped(sender, receiver, p)
-	// Hosts drop a segment that acknowledges bytes never sent. The capture may also just be late, so the bytes are kept
-	// until another copy replaces them.
-	dropped := likelyLost || !s.Async && (ack > receiver.next || ack < 0)
+	// The IP or TCP header may show that the packet never reached the receiver, or was dropped there. An insertion
+	// attack uses such packets to mislead a monitor.
+	droppedForHeaders := s.isLikelyDropped(sender, receiver, p)
+	// Hosts also drop a segment whose acknowledgement is out of range: either beyond the bytes that were sent, or too
+	// old, which a negative offset shows. But the capture may simply not have seen the acknowledged bytes yet, so such
+	// an acknowledgement is still applied below.
+	ackOutOfRange := !s.Async && (ack > receiver.next || ack < 0)
+	presumedDropped := droppedForHeaders || ackOutOfRange
 	doubtRank := int64(0)
-	if dropped {
-		doubtRank = rankDoubtful
-	} else if sender.hasMaybeTS && s.isTimestampOld(sender.maybeTS, sender, p, dir) {
-		doubtRank = rankUnsure
+	if presumedDropped {
+		doubtRank = rankLikelyDropped
+	} else if sender.hasUnsureTS && s.isTimestampOld(sender.unsureTS, sender, p, dir) {
+		doubtRank = rankMaybeDropped
 	}
-	// Record the timestamp of an in-order segment. If its acknowledgement is too old, only some hosts would record it,
-	// so it goes into maybeTS.
-	if t.Options.HasTimestamp && !likelyLost && (off == sender.next || !sender.hasTS) {
-		if !dropped {
-			sender.hasTS, sender.ts, s.lastTS[dir] = true, t.Options.TSVal, p.Time.UnixNano()
-		} else if ack < 0 && (!sender.hasMaybeTS || int32(t.Options.TSVal-sender.maybeTS) > 0) {
-			sender.hasMaybeTS = true
-			sender.maybeTS = t.Options.TSVal
+	// Record the sender's first timestamp, and that of every in-order segment.
+	if t.Options.HasTimestamp && !droppedForHeaders && (off == sender.next || !sender.hasTS) {
+		ackTooOld := ack < 0
+		if !presumedDropped {
+			sender.hasTS = true
+			sender.ts = t.Options.TSVal
+			s.lastTS[dir] = p.Time.UnixNano()
+		} else if ackTooOld && (!sender.hasUnsureTS || int32(t.Options.TSVal-sender.unsureTS) > 0) {
+			// Only some hosts record the timestamp before they drop such a segment, so keep the newest one separately
+			// in unsureTS. Those hosts then reject segments with an older timestamp, which get rankMaybeDropped above.
+			sender.hasUnsureTS = true
+			sender.unsureTS = t.Options.TSVal
 		}
 	}
-	if !likelyLost {
+	if !droppedForHeaders {
 		sender.next = max(sender.next, off)
 		s.applyAck(sender, receiver, t, ack)
 	}
 	if s.Async {
+		// The receiver's acknowledgements are not captured, so assume that the bytes before this segment have arrived.
 		sender.acked = max(sender.acked, min(off, sender.next))
 	}
 	if n > 0 {
 		a.store(s, sender, off, p, doubtRank)
 	}
-	if dropped {
+	if presumedDropped {
 		return true
 	}
 	if t.Flags&packet.FIN != 0 {
@@ -97,13 +117,14 @@ func (s *Session) isTimestampOld(last uint32, sender *side, p *packet.Packet, di
 }
 
 // isAckValid reports whether ack is within the data that may have been sent.
-func (s *Session) isAckValid(acked *side, ack int64) bool {
-	if s.Async || s.Midstream && !acked.hasLimit {
+func (s *Session) isAckValid(receiver *side, ack int64) bool {
+	windowUnknown := s.Midstream && !receiver.hasLimit
+	if s.Async || windowUnknown {
 		return true
 	}
-	upper := acked.next
-	if acked.hasLimit {
-		upper = max(upper, acked.limit)
+	upper := receiver.next
+	if receiver.hasLimit {
+		upper = max(upper, receiver.limit)
 	}
 	return ack <= upper+1 // a FIN may follow the last byte of a full window
 }
@@ -115,7 +136,8 @@ func (s *Session) isSeqInWindow(sender *side, off, n int64) bool {
 	}
 	upper := max(sender.limit, sender.acked+1) // one byte into a closed window is a probe
 	if s.Midstream {
-		upper = max(upper, sender.next+1<<20)
+		const midstreamWindow = 1 << 20 // without the handshake, the real window is not known
+		upper = max(upper, sender.next+midstreamWindow)
 	}
 	return off+n <= upper
 }
@@ -175,7 +197,7 @@ func outOfWindowEvent(st State, fin bool) Event {
 // applyAck records the acknowledgement and window that the sender's packet announces for the receiver's bytes.
 func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int64) {
 	receiver.acked = max(receiver.acked, ack)
-	// later bytes are acknowledged, so that FIN never arrived
+	// If bytes after a recorded FIN are acknowledged, that FIN never arrived, so forget it.
 	if receiver.fin >= 0 && ack > receiver.fin+1 && ack <= receiver.next {
 		receiver.fin = -1
 	}
@@ -188,23 +210,27 @@ func (s *Session) applyAck(sender, receiver *side, t *packet.TCPHeader, ack int6
 }
 
 // store adds p's payload to the sender's stream at sequence offset off, up to the depth limit. doubtRank is zero, or
-// rankUnsure or rankDoubtful if the receiver may have dropped the segment, so that another copy can replace it.
+// rankMaybeDropped or rankLikelyDropped if the receiver may have dropped the segment, so that another copy can replace
+// it.
 func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet, doubtRank int64) {
 	payload := p.Payload
 	end := off + int64(len(payload))
 	if end <= sender.next && off < sender.next {
 		a.stats.Retransmitted++
-		// normal before the close, and the rules that count this event do not expect it then
+		// Retransmissions are normal on an established connection, and the rules that count this event do not expect it
+		// there. Report it only once the connection is closing.
 		if s.State > StateEstablished {
 			Note(p, EventRetransmission)
 		}
 	}
 	sender.next = max(sender.next, end)
-	w := &sender.win
-	if w.appOff && w.rawOff {
+	buffer := &sender.win
+	// Neither a protocol parser nor pattern matching on the raw stream needs more bytes, so they are not stored.
+	if buffer.parserStopped && buffer.rawStopped {
 		p.InStream = true
 		return
 	}
+	// Cut off the bytes that lie before the start of the stream.
 	if off < 0 {
 		if end <= 0 {
 			return
@@ -212,9 +238,10 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		payload = payload[-off:]
 		off = 0
 	}
-	if doubtRank != rankDoubtful {
+	if doubtRank != rankLikelyDropped {
 		sender.setUrgentPointer(off, p)
 	}
+	// The application's stream excludes TCP urgent bytes. From here on, off and end are offsets in that stream.
 	payload = a.stripUrgentBytes(sender, off, payload)
 	off = sender.streamOffset(off)
 	end = off + int64(len(payload))
@@ -233,7 +260,7 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 		}
 		payload = payload[:a.cfg.Depth-off]
 	}
-	result, differs := w.insert(off, payload, doubtRank, &a.cfg, &a.pool)
+	result, differs := buffer.insert(off, payload, doubtRank, &a.cfg, &a.pool)
 	if differs {
 		a.stats.Overlaps++
 		Note(p, EventOverlapDifferent)
@@ -254,7 +281,8 @@ func (a *Assembler) store(s *Session, sender *side, off int64, p *packet.Packet,
 	}
 }
 
-// advanceCloseState updates the session's state for FINs and their acknowledgements.
+// advanceCloseState updates the session's state for FINs and their acknowledgements. The states are named from the
+// server's point of view: a first FIN from the client leads to CLOSE-WAIT, and one from the server to FIN-WAIT-1.
 func (s *Session) advanceCloseState(p *packet.Packet, dir Direction, ack int64) {
 	fin := p.TCP.Flags&packet.FIN != 0
 	receiver := &s.side[dir.Other()]

@@ -2,7 +2,13 @@ package stream
 
 import "fengsui/capture/packet"
 
-// handshake handles a packet before the session is established, and reports whether the packet fits it.
+// handshake handles a packet before the session is established, and reports whether the packet is valid for the
+// session.
+//
+// Throughout this file, Note records an anomaly on the packet, and "4WHS" in an event's name refers to the four-way
+// handshake of a simultaneous open. For each side of a session, isn is the initial sequence number, and known means
+// that the isn has been seen. A side's offset method converts a sequence number to a stream offset, where 0 is the
+// first byte after the SYN. next is the offset after the last byte that the side has sent.
 func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	switch {
@@ -21,7 +27,7 @@ func (a *Assembler) handshake(s *Session, p *packet.Packet, dir Direction) bool 
 		return false
 	}
 	if s.State == StateSynSent {
-		return a.asyncStart(s, p, dir)
+		return a.handleMissingSynAck(s, p, dir)
 	}
 	return a.finishHandshake(s, p, dir)
 }
@@ -33,17 +39,17 @@ const echoTicksMax = 1 << 20
 // such a reply, even a RST.
 func (s *Session) hasInvalidEcho(t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
-	o := &t.Options
-	return o.HasTimestamp && o.TSEcr != 0 && (!client.hasTS || o.TSEcr-client.ts > echoTicksMax)
+	options := &t.Options
+	return options.HasTimestamp && options.TSEcr != 0 && (!client.hasTS || options.TSEcr-client.ts > echoTicksMax)
 }
 
 // handleRepeatedSyn handles a second SYN before the handshake is complete.
 func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Direction) bool {
 	sender := &s.side[dir]
 	if dir == packet.ToClient {
-		if s.State == StateSynSent && !sender.known { // simultaneous open
+		if s.State == StateSynSent && !sender.hasISN { // simultaneous open
 			Note(p, EventSyn4WHS)
-			sender.start(openingOf(p))
+			sender.start(synParamsOf(p))
 			return true
 		}
 		Note(p, EventSynToClient)
@@ -54,7 +60,7 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 	}
 	Note(p, EventSynResendDiffSeq)
 	if len(s.syns) < synsMax {
-		s.syns = append(s.syns, openingOf(p))
+		s.syns = append(s.syns, synParamsOf(p))
 	}
 	return true
 }
@@ -62,19 +68,24 @@ func (a *Assembler) handleRepeatedSyn(s *Session, p *packet.Packet, dir Directio
 // synsMax is how many SYNs, and SYN/ACKs, with different numbers are remembered.
 const synsMax = 8
 
-// selectSyn finds the SYN that a SYN/ACK acknowledges and makes it the session's. It reports whether there is one.
+// maxWindowScale is the largest valid window scale (RFC 7323). It is assumed for a side whose SYN was not seen.
+const maxWindowScale = 14
+
+// selectSyn finds the SYN that a SYN/ACK acknowledges, among the current one and the alternatives in s.syns. It makes
+// that SYN the current one, and reports whether it found a match.
 func (a *Assembler) selectSyn(s *Session, t *packet.TCPHeader) bool {
 	client := &s.side[packet.ToServer]
-	if first := client.isn + 1; t.Ack == first || t.Ack == first+uint32(s.synData) {
+	// The server may acknowledge only the SYN, or also the synData bytes of data that the SYN carried.
+	if firstSeq := client.isn + 1; t.Ack == firstSeq || t.Ack == firstSeq+uint32(s.synData) {
 		return true
 	}
-	for i, o := range s.syns {
-		if t.Ack != o.seq+1 {
+	for i, syn := range s.syns {
+		if t.Ack != syn.seq+1 {
 			continue
 		}
 		a.dropSynPayload(s)
-		s.syns[i] = client.currentOpening()
-		client.start(o)
+		s.syns[i] = client.currentSynParams()
+		client.start(syn)
 		return true
 	}
 	return false
@@ -85,7 +96,7 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToServer {
-		if s.State == StateSynSent && sender.known && receiver.known { // the fourth packet of a simultaneous open
+		if s.State == StateSynSent && sender.hasISN && receiver.hasISN { // the fourth packet of a simultaneous open
 			return s.checkSimultaneousSynAck(p, sender, receiver)
 		}
 		if s.State == StateSynSent {
@@ -101,31 +112,35 @@ func (a *Assembler) handleSynAck(s *Session, p *packet.Packet, dir Direction) bo
 		return false
 	}
 	firstSeq := receiver.isn + 1
+	// This SYN/ACK differs from an earlier one. Remember each of them until the client's ACK shows which one the client
+	// has accepted. An Opening holds the sequence number and the options of a SYN or SYN/ACK.
 	if s.State == StateSynRecv && (sender.isn != t.Seq || firstSeq != previousFirstSeq) {
 		Note(p, EventSynAckResendDiffSeq)
+		// The first SYN/ACK is not in the list yet, so add it too.
 		if len(s.altSynAcks) == 0 {
-			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentOpening(), ack: previousFirstSeq})
+			s.altSynAcks = append(s.altSynAcks, synAck{Opening: sender.currentSynParams(), ack: previousFirstSeq})
 		}
 		if len(s.altSynAcks) >= synsMax {
 			Note(p, EventSynAckFlood)
 			return false
 		}
-		s.altSynAcks = append(s.altSynAcks, synAck{Opening: openingOf(p), ack: firstSeq, window: t.Window})
+		s.altSynAcks = append(s.altSynAcks, synAck{Opening: synParamsOf(p), ack: firstSeq, window: t.Window})
 		return true
 	}
 	if s.State == StateSynRecv {
 		return true // a retransmission
 	}
 	s.State = StateSynRecv
+	// The SYN carried data (TCP Fast Open), but the server has not acknowledged that data.
 	if t.Ack == firstSeq && s.synData > 0 {
 		Note(p, EventSynAckTFOIgnored)
 		a.dropSynPayload(s)
 	}
 	s.TFO = s.synData > 0
 	clientScale := receiver.wscale
-	sender.start(openingOf(p))
-	// 14 is the largest valid window scale (RFC 7323).
-	s.scaled = t.Options.HasWScale && clientScale <= 14
+	sender.start(synParamsOf(p))
+	// Windows are scaled only if the server offers scaling and the client's scale is valid.
+	s.scaled = t.Options.HasWScale && clientScale <= maxWindowScale
 	if !t.Options.HasWScale {
 		sender.wscale = 0
 		receiver.wscale = 0
@@ -164,32 +179,47 @@ func (a *Assembler) finishSimultaneousOpen(s *Session, p *packet.Packet, server,
 	return a.handleData(s, p, dir)
 }
 
-// asyncStart handles data or an ACK while only the client's SYN is known.
-func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool {
+// handleMissingSynAck handles data or an ACK while only the client's SYN is known. The capture may have lost the
+// SYN/ACK, or may see only one direction.
+//
+// A session has Async set while its packets are followed in only one direction. It is then called one-sided.
+// cfg.AsyncOneway always allows such sessions.
+//
+// cfg.Repairs allows them only as a guess, which later packets may correct: Repairs.OneSided if only one direction is
+// captured, and Repairs.Midstream if the handshake is missing. Such a session has guessed set, and seenDir is the
+// direction that has been seen.
+func (a *Assembler) handleMissingSynAck(s *Session, p *packet.Packet, dir Direction) bool {
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
-	if dir == packet.ToClient && sender.known && receiver.known {
+	if dir == packet.ToClient && sender.hasISN && receiver.hasISN {
 		return a.finishSimultaneousOpen(s, p, sender, receiver, dir)
 	}
 	if dir != packet.ToServer {
-		// The server acknowledges the client, so only its SYN/ACK was lost. If one-sided sessions are allowed, the
-		// client's packets start the session instead.
+		// The packet comes from the server. If it acknowledges bytes that the client has sent, the capture must have
+		// lost the SYN/ACK. Repairs.Midstream then allows a guessed session to start here. The session is one-sided
+		// until the client's next packet.
+		//
+		// If one-sided sessions are allowed anyway, this packet is ignored, and the client's packets start the session.
 		ack := receiver.offset(t.Ack)
-		if !a.cfg.Repairs.Midstream || a.cfg.Repairs.OneSided || a.cfg.AsyncOneway || ack < 0 || ack > receiver.next {
+		allowsOneSided := a.cfg.Repairs.OneSided || a.cfg.AsyncOneway
+		acksSentBytes := ack >= 0 && ack <= receiver.next
+		if !a.cfg.Repairs.Midstream || allowsOneSided || !acksSentBytes {
 			return false
 		}
 		s.State = StateEstablished
 		s.Async = true
-		s.guessed = true
+		s.tentative = true
 		s.seenDir = dir
 		s.scaled = true
-		sender.wscale = 14
+		sender.wscale = maxWindowScale
 		return a.handleData(s, p, dir)
 	}
 	off := sender.offset(t.Seq)
 	isFirstData := off == 0 || off == s.synData
-	// The client sends although no SYN/ACK was seen. Unless this starts a one-sided session, only keep the data.
-	if !a.cfg.AsyncOneway && (!a.cfg.Repairs.OneSided || !isFirstData || receiver.known) {
+	// The client is sending although no SYN/ACK was seen. If the configuration allows it, this packet starts a
+	// one-sided session. Otherwise its data is only stored.
+	guessOneSided := a.cfg.Repairs.OneSided && isFirstData && !receiver.hasISN
+	if !a.cfg.AsyncOneway && !guessOneSided {
 		a.storeEarlyData(s, sender, p)
 		return false
 	}
@@ -199,14 +229,15 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 	}
 	s.State = StateEstablished
 	s.Async = true
-	receiver.adopt(t.Ack - 1)
+	// Infer the server's initial sequence number from the client's acknowledgement.
+	receiver.setMidstreamISN(t.Ack - 1)
 	s.scaled = sender.wscale > 0
 	if !a.cfg.AsyncOneway {
-		s.guessed = true
+		s.tentative = true
 		s.seenDir = dir
-		// the server's scale is unknown; assume the largest in case it appears
+		// The server's scale is unknown, so assume the largest in case the server appears.
 		s.scaled = true
-		receiver.wscale = 14
+		receiver.wscale = maxWindowScale
 	}
 	return a.handleData(s, p, dir)
 }
@@ -214,9 +245,11 @@ func (a *Assembler) asyncStart(s *Session, p *packet.Packet, dir Direction) bool
 // storeEarlyData stores data that was captured before the SYN/ACK. The server's acknowledgement will show whether it
 // was received.
 func (a *Assembler) storeEarlyData(s *Session, sender *side, p *packet.Packet) {
-	if off := sender.offset(p.TCP.Seq); len(p.Payload) > 0 && off >= 0 &&
-		off+int64(len(p.Payload)) <= int64(p.TCP.Window) {
-		a.store(s, sender, off, p, rankDoubtful)
+	off := sender.offset(p.TCP.Seq)
+	fitsWindow := off >= 0 && off+int64(len(p.Payload)) <= int64(p.TCP.Window)
+	if len(p.Payload) > 0 && fitsWindow {
+		// With rankLikelyDropped, these bytes lose to any overlapping segment of a better rank.
+		a.store(s, sender, off, p, rankLikelyDropped)
 		p.InStream = false // not yet part of any session
 	}
 }
@@ -226,8 +259,15 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 	t := &p.TCP
 	sender, receiver := &s.side[dir], &s.side[dir.Other()]
 	if dir == packet.ToClient {
-		ackLost := sender.offset(t.Seq) == 0 && (len(p.Payload) > 0 || receiver.offset(t.Ack) > max(receiver.acked, 0))
+		// If the server sends its first data or acknowledges new data, it has received the client's ACK, which the
+		// capture must have lost. The ACK is not required either if the session was picked up without its full
+		// handshake (s.Midstream), or if one-sided sessions are allowed.
+		atFirstByte := sender.offset(t.Seq) == 0
+		acksNewData := receiver.offset(t.Ack) > max(receiver.acked, 0)
+		ackLost := atFirstByte && (len(p.Payload) > 0 || acksNewData)
 		if s.Midstream || a.cfg.AsyncOneway || ackLost {
+			// The client's direction counts as unseen if the session was picked up without its full handshake, or if no
+			// receive window is known for the client's data (hasLimit).
 			s.Async = s.Midstream || !receiver.hasLimit
 			s.State = StateEstablished
 			return a.handleData(s, p, dir)
@@ -241,6 +281,8 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 	if len(s.altSynAcks) > 0 {
 		a.selectSynAck(s, t)
 	}
+	// The client's numbers can be checked only if the whole handshake was seen. limit is the offset up to which the
+	// server's window allows the client to send.
 	if !s.Midstream {
 		seq := sender.offset(t.Seq)
 		ack := receiver.offset(t.Ack)
@@ -260,14 +302,16 @@ func (a *Assembler) finishHandshake(s *Session, p *packet.Packet, dir Direction)
 // selectSynAck picks the SYN/ACK that the client answered.
 func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 	for i := range s.altSynAcks {
-		c := &s.altSynAcks[i]
-		if c.seq+1 != t.Ack || c.ack != t.Seq {
+		candidate := &s.altSynAcks[i]
+		if candidate.seq+1 != t.Ack || candidate.ack != t.Seq {
 			continue
 		}
-		if client := &s.side[packet.ToServer]; client.isn+1 != c.ack {
-			a.selectSyn(s, &packet.TCPHeader{Ack: c.ack})
+		// If this SYN/ACK answers a SYN other than the current one, switch to that SYN. selectSyn reads only the Ack
+		// field of the header.
+		if client := &s.side[packet.ToServer]; client.isn+1 != candidate.ack {
+			a.selectSyn(s, &packet.TCPHeader{Ack: candidate.ack})
 		}
-		s.side[packet.ToClient].start(c.Opening)
+		s.side[packet.ToClient].start(candidate.Opening)
 		break
 	}
 	s.altSynAcks = s.altSynAcks[:0]
@@ -276,13 +320,13 @@ func (a *Assembler) selectSynAck(s *Session, t *packet.TCPHeader) {
 // noteLateSyn records the event for a SYN or SYN/ACK that arrives after the handshake.
 func (s *Session) noteLateSyn(p *packet.Packet, dir Direction) {
 	sender := &s.side[dir]
-	ack := p.TCP.Flags&packet.ACK != 0
+	isSynAck := p.TCP.Flags&packet.ACK != 0
 	switch {
-	case !ack && dir == packet.ToClient:
+	case !isSynAck && dir == packet.ToClient:
 		Note(p, EventEstSynToClient)
-	case !ack && p.TCP.Seq == sender.isn:
+	case !isSynAck && p.TCP.Seq == sender.isn:
 		Note(p, EventEstSynResend)
-	case !ack:
+	case !isSynAck:
 		Note(p, EventEstSynResendDiffSeq)
 	case dir == packet.ToServer:
 		Note(p, EventEstSynAckToServer)

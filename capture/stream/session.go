@@ -7,8 +7,8 @@ import (
 // Direction of the bytes of a stream.
 type Direction = packet.Direction
 
-// State is the state of a TCP session. After the handshake the names are those the server's end goes through (a FIN
-// from the client makes CLOSE-WAIT, one from the server FIN-WAIT-1).
+// State is the state of a TCP session. After the handshake, a session has the state of the server's end. For example, a
+// FIN from the client leads to CLOSE-WAIT, and a FIN from the server leads to FIN-WAIT-1.
 type State uint8
 
 // Session states, in the words of RFC 9293.
@@ -42,8 +42,8 @@ func (s State) String() string {
 
 // Chunk is a piece of one direction of a stream, in order.
 type Chunk struct {
-	// Data is a window on the stream. Its last New bytes have not been delivered before. The bytes before them are a
-	// look-back, so that a pattern that spans two chunks can be found.
+	// Data is a contiguous part of the stream. Its last New bytes have not been delivered before. The bytes before them
+	// are a look-back, so that a pattern that spans two chunks can be found.
 	Data   []byte
 	New    int
 	Offset uint64 // position of Data[0] in this direction's stream, the first byte after SYN being 0
@@ -52,70 +52,79 @@ type Chunk struct {
 	End    bool   // nothing will follow in this direction
 }
 
-// side is the state of the data sent by one end of a session.
+// side is the state of the data sent by one end of a session. Its offsets count from the first byte after the SYN. The
+// abbreviations are isn for the initial sequence number, wscale for the window scale, and ts for the TCP timestamp.
+//
+// A packet with a bad IP header, such as a wrong checksum, is normally presumed to be dropped by its receiver. If the
+// side's SYN already had such a header, for example because the host offloads checksums, ignoreBadIPHeaders turns that
+// presumption off.
+//
+// The depth limit (Config.Depth) is the number of bytes that are reassembled in one direction. win buffers those bytes.
 type side struct {
-	isn             uint32
-	known           bool  // isn is known
-	next            int64 // offset after the highest byte it has sent, by its own packets
-	acked           int64 // offset below which the other side has acknowledged; beyond next where the capture is behind
-	limit           int64 // offset up to which the other side allows it to send
-	hasLimit        bool
-	wscale          uint8
-	ttl             uint8 // highest TTL of its packets at the tap
-	alwaysLooksLost bool  // even its first packet looked like one that hosts drop, so that sign is ignored
-	hasTS           bool
-	ts              uint32
-	hasMaybeTS      bool // maybeTS is set
-	// maybeTS is the timestamp of a packet whose acknowledgement is too old. Some hosts record it before dropping the
-	// packet.
-	maybeTS      uint32
+	isn    uint32
+	hasISN bool  // isn is set
+	next   int64 // offset after the highest byte seen in this side's packets
+	// offset up to which the other side has acknowledged; exceeds next if data was not captured yet
+	acked              int64
+	limit              int64 // offset up to which the other side allows it to send
+	hasLimit           bool
+	wscale             uint8
+	ttl                uint8 // highest TTL of its packets at the tap
+	ignoreBadIPHeaders bool  // its SYN had an IP header that hosts should drop
+	hasTS              bool
+	ts                 uint32
+	hasUnsureTS        bool // unsureTS is set
+	// unsureTS is the newest timestamp of a packet whose acknowledgement is too old. Hosts drop such a packet, but some
+	// record its timestamp first. The receiver may therefore be using either ts or unsureTS.
+	unsureTS     uint32
 	fin          int64   // offset of its FIN, -1 when none was seen
 	depthReached bool    // the depth limit was reached
 	depthAt      int64   // offset of the depth limit
-	gaps         int64   // bytes lost
-	started      bool    // Raw has delivered some of its bytes
+	lostBytes    int64   // bytes missing from the capture
+	rawDelivered bool    // Assembler.Raw has delivered some of its bytes for pattern matching
 	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
 	hasUrgent    bool    // urgentOffset is set
 	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
 	win          window
 }
 
-// Opening holds the parameters of a SYN. The zero value means no SYN.
+// Opening holds the parameters of a SYN or SYN/ACK. seen is false in the zero value, which means no SYN. badIPHeader
+// means that hosts should drop the packet because of its IP header. signed means that it has a TCP signature option.
 type Opening struct {
-	seen, lost, hasTS, signed bool
-	ttl                       uint8
-	wscale                    uint8
-	seq, ts                   uint32
+	seen, badIPHeader, hasTS, signed bool
+	ttl                              uint8
+	wscale                           uint8
+	seq, ts                          uint32
 }
 
-func openingOf(p *packet.Packet) Opening {
+func synParamsOf(p *packet.Packet) Opening {
 	o := &p.TCP.Options
 	return Opening{
-		seen:   true,
-		lost:   p.DroppedByHosts(),
-		hasTS:  o.HasTimestamp,
-		signed: o.Signed,
-		ttl:    p.TTL,
-		wscale: o.WScale,
-		seq:    p.TCP.Seq,
-		ts:     o.TSVal,
+		seen:        true,
+		badIPHeader: p.DroppedByHosts(),
+		hasTS:       o.HasTimestamp,
+		signed:      o.Signed,
+		ttl:         p.TTL,
+		wscale:      o.WScale,
+		seq:         p.TCP.Seq,
+		ts:          o.TSVal,
 	}
 }
 
-// currentOpening returns the parameters of the side's own SYN.
-func (s *side) currentOpening() Opening {
+// currentSynParams returns the parameters of the side's own SYN.
+func (s *side) currentSynParams() Opening {
 	return Opening{
-		seen:   true,
-		lost:   s.alwaysLooksLost,
-		hasTS:  s.hasTS,
-		ttl:    s.ttl,
-		wscale: s.wscale,
-		seq:    s.isn,
-		ts:     s.ts,
+		seen:        true,
+		badIPHeader: s.ignoreBadIPHeaders,
+		hasTS:       s.hasTS,
+		ttl:         s.ttl,
+		wscale:      s.wscale,
+		seq:         s.isn,
+		ts:          s.ts,
 	}
 }
 
-// synAck is one of several SYN/ACKs with different numbers.
+// synAck records a SYN/ACK when the server has sent several with different sequence or acknowledgement numbers.
 type synAck struct {
 	Opening
 	ack    uint32
@@ -130,12 +139,13 @@ type Session struct {
 	Reset     bool // closed by RST
 	TFO       bool // the SYN carried data that was acknowledged
 
-	side             [2]side // indexed by Direction: client, then server
+	side [2]side // indexed by Direction: client, then server
+	// lastTS holds, for each direction, the packet time in nanoseconds at which its TCP timestamp was last recorded.
 	lastTS           [2]int64
-	synData          int64 // bytes of data in the SYN, until the SYN/ACK decides
+	synData          int64 // bytes of data in the SYN, until the SYN/ACK shows whether they were accepted
 	scaled           bool  // both sides agreed on window scaling
-	flush            bool  // the session has ended, so unacknowledged bytes are visible too
-	noDepthLimit     bool  // no depth limit
+	flushed          bool  // the session has ended, so unacknowledged bytes are delivered too
+	noDepthLimit     bool  // set by LiftDepth
 	resetBy          Direction
 	stateBeforeReset State // state when a RST closed it
 	timestamps       bool  // both sides agreed on time stamps
@@ -144,22 +154,23 @@ type Session struct {
 	syns             []Opening // SYNs seen before the handshake was complete; the server answers one of them
 	pendingSyn       Opening   // a SYN within the session; it starts a new one if the server answers it
 
-	guessed      bool      // followed because of Config.Repairs
-	seenDir      Direction // the side that is seen while a guessed session is Async
+	tentative    bool      // followed although part of the handshake is missing; see Config.Repairs
+	seenDir      Direction // the side that is seen while a tentative session is Async
 	synAckFirst  bool      // its first packet was a SYN/ACK
 	scaleOffered bool      // that SYN/ACK offered window scaling
 }
 
-// Size is how many bytes the side dir sent, as far as sequence numbers tell (the rule keyword stream_size).
+// Size returns the number of bytes sent in a direction, according to the sequence numbers. It implements the rule
+// keyword stream_size.
 func (s *Session) Size(dir Direction) uint64 { return uint64(max(0, s.side[dir].next)) }
 
 // GapBytes is how many bytes of a direction were lost.
-func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].gaps) }
+func (s *Session) GapBytes(dir Direction) uint64 { return uint64(s.side[dir].lostBytes) }
 
-// Held is how many bytes the session's buffers take.
+// Held returns the memory that the session's buffers take, in bytes. This includes out-of-order (early) segments.
 func (s *Session) Held() int {
 	a, b := &s.side[0].win, &s.side[1].win
-	return cap(a.data) + a.earlyBytes + cap(b.data) + b.earlyBytes
+	return cap(a.data) + a.outOfOrderBytes + cap(b.data) + b.outOfOrderBytes
 }
 
 // LiftDepth removes the session's reassembly depth limit, for protocols that carry longer files.
@@ -170,8 +181,9 @@ func (s *Session) DepthReached(dir Direction) bool { return s.side[dir].depthRea
 
 // Finished reports whether a side's data is acknowledged up to its FIN, or the session has ended.
 func (s *Session) Finished(dir Direction) bool {
-	x := &s.side[dir]
-	return s.flush || x.fin >= 0 && x.acked >= x.fin
+	sender := &s.side[dir]
+	finAcked := sender.fin >= 0 && sender.acked >= sender.fin
+	return s.flushed || finAcked
 }
 
 // InitialSeq returns the sequence number of the first byte after the SYN.
@@ -232,7 +244,8 @@ func (a *Assembler) New() *Session {
 	}
 	for i := range s.side {
 		s.side[i].fin = -1
-		s.side[i].win.rawOff = !a.cfg.Raw
+		// Bytes are kept for pattern matching only if Config.Raw is set.
+		s.side[i].win.rawStopped = !a.cfg.Raw
 	}
 	return s
 }
@@ -248,17 +261,21 @@ func (a *Assembler) Release(s *Session) {
 		return
 	}
 	// Reset the session for reuse, but keep the capacity of its slices.
-	var keep [2]window
+	var emptyWindows [2]window
 	var urgent [2][]int64
-	for i := range keep {
+	for i := range emptyWindows {
 		urgent[i] = s.side[i].urgent[:0]
-		keep[i] = window{suspect: s.side[i].win.suspect[:0], early: s.side[i].win.early[:0]}
-		if cap(keep[i].early) > 64 {
-			keep[i].early = nil
+		emptyWindows[i] = window{
+			suspect:            s.side[i].win.suspect[:0],
+			outOfOrderSegments: s.side[i].win.outOfOrderSegments[:0],
+		}
+		// Drop an unusually large list of out-of-order segments, so that a free session holds little memory.
+		if cap(emptyWindows[i].outOfOrderSegments) > 64 {
+			emptyWindows[i].outOfOrderSegments = nil
 		}
 	}
 	*s = Session{altSynAcks: s.altSynAcks[:0], syns: s.syns[:0]}
-	s.side[0].win, s.side[1].win = keep[0], keep[1]
+	s.side[0].win, s.side[1].win = emptyWindows[0], emptyWindows[1]
 	s.side[0].urgent, s.side[1].urgent = urgent[0], urgent[1]
 	a.free = append(a.free, s)
 }

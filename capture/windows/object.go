@@ -17,22 +17,28 @@ func IsObject(v *fastjson.Value) bool {
 
 // Object adds the fields of a Windows event in JSON to e. It reports whether v is such an event, and leaves e unchanged
 // if not.
+//
+// In its original XML form, a Windows event has a System element with its metadata, and an EventData or UserData
+// element with its values. The readers below add the metadata with the function System, and the values with the
+// function Data.
 func Object(e *event.Event, v *fastjson.Value) bool {
 	read, v := readerOf(v)
 	if read == nil {
 		return false
 	}
 	read(e, v)
-	Complete(e)
+	Complete(e) // adds derived fields that rules expect
 	return true
 }
 
-// readerOf returns the reader of v's form, nil for any other object, and the part of v to give it.
+// readerOf detects the JSON form of v. It returns the function that reads that form, and the value to pass to it, which
+// is the member "Event" if v has one. The function is nil if v is not a Windows event.
 func readerOf(v *fastjson.Value) (func(*event.Event, *fastjson.Value), *fastjson.Value) {
 	if inner := v.Get("Event"); inner != nil {
 		v = inner
 	}
 	switch {
+	// Several keys form a path: this tests for System.EventID.
 	case v.Exists("System", "EventID"):
 		return readNested, v
 	case v.Exists("EventID") && (v.Exists("Channel") || v.Exists("SourceName") || v.Exists("Provider_Name")):
@@ -55,7 +61,8 @@ func readNested(e *event.Event, v *fastjson.Value) {
 	}
 }
 
-// readSystem reads <System>: its parts have a text, attributes, or both.
+// readSystem reads the System element. Each of its children has text, XML attributes, or both. An attribute is stored
+// under the name child_attribute, such as Provider_Name.
 func readSystem(e *event.Event, o *fastjson.Object) {
 	o.Visit(func(key []byte, v *fastjson.Value) {
 		if v.Type() != fastjson.TypeObject {
@@ -64,6 +71,8 @@ func readSystem(e *event.Event, o *fastjson.Object) {
 			}
 			return
 		}
+		// XML-to-JSON converters either group the attributes under "#attributes", or prefix their names with "@" or
+		// "-".
 		attributes := v
 		if a := v.Get("#attributes"); a != nil {
 			attributes = a
@@ -79,6 +88,7 @@ func readSystem(e *event.Event, o *fastjson.Object) {
 	})
 }
 
+// firstText returns the text of the first value that is not nil, or "" if there is none.
 func firstText(all ...*fastjson.Value) string {
 	for _, v := range all {
 		if v != nil {
@@ -98,6 +108,7 @@ func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 		name := string(key)
 		switch {
 		case name == "#attributes" || name == "xmlns" || strings.HasPrefix(name, "@"):
+			// Skip XML attributes, which are not event data.
 		case name == "Data":
 			readDataElement(e, m)
 		case m.Type() == fastjson.TypeObject && m.Get("#text") != nil:
@@ -118,7 +129,8 @@ func addMembers(e *event.Event, v *fastjson.Value, depth int) {
 	})
 }
 
-// readDataElement reads <Data> in its shapes: a value without a name, several, or objects that name themselves.
+// readDataElement reads a Data element. The element is an unnamed value, an object with a name and a value, or an array
+// of these. Unnamed values are stored under the name "Data".
 func readDataElement(e *event.Event, v *fastjson.Value) {
 	switch v.Type() {
 	case fastjson.TypeArray:
@@ -150,6 +162,7 @@ var systemKeys = map[string]bool{
 	"Execution_ProcessID": true, "Execution_ThreadID": true, "Security_UserID": true,
 }
 
+// readFlat reads the form in which the parts of the System element and the event data are members of one object.
 func readFlat(e *event.Event, v *fastjson.Value) {
 	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
 		switch name := string(key); {
@@ -197,20 +210,23 @@ func readWinlogbeat(e *event.Event, v *fastjson.Value) {
 		}
 	}
 	e.Str(event.Message, firstText(v.Get("message")))
-	v.GetObject().Visit(func(key []byte, m *fastjson.Value) { // values that a module has moved to ECS names
-		if name := string(key); m.Type() == fastjson.TypeObject &&
-			!slices.Contains([]string{"winlog", "event", "@metadata", "agent", "ecs", "log"}, name) {
+	// a Winlogbeat module may have moved values to fields of the Elastic Common Schema
+	v.GetObject().Visit(func(key []byte, m *fastjson.Value) {
+		name := string(key)
+		skipped := []string{"winlog", "event", "@metadata", "agent", "ecs", "log"}
+		if m.Type() == fastjson.TypeObject && !slices.Contains(skipped, name) {
 			addByPath(e, name, m, 1)
 		}
 	})
 }
 
-// addByPath adds the members of an object by their path.
+// addByPath adds v to e under its dotted path, such as process.name. If v is an object, each member is added with its
+// key appended to the path.
 func addByPath(e *event.Event, path string, v *fastjson.Value, depth int) {
 	const depthMax = 8
-	known, ok := event.Lookup(path)
+	field, isKnownField := event.Lookup(path)
 	switch {
-	case ok && e.Find(known) != nil: // already set from the event's own data
+	case isKnownField && e.Find(field) != nil: // skip it: the field is already set from the event's own data
 	case v.Type() == fastjson.TypeObject && depth < depthMax:
 		v.GetObject().Visit(func(key []byte, m *fastjson.Value) { addByPath(e, path+"."+string(key), m, depth+1) })
 	case v.Type() == fastjson.TypeArray:

@@ -22,9 +22,10 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		}
 		return n
 	}
-	if _, ok := recordID(v); !ok {
+	if _, ok := eventID(v); !ok {
 		return false
 	}
+	// Get-WinEvent calls the event's id "Id". Any other record must have members that Get-EventLog writes.
 	if v.Exists("Id") {
 		return count("ProviderName", "LogName", "TimeCreated", "LevelDisplayName", "TaskDisplayName",
 			"ContainerLog") >= 2
@@ -33,16 +34,17 @@ func isPowerShellRecord(v *fastjson.Value) bool {
 		count("EntryType", "MachineName", "Message", "ReplacementStrings") > 0
 }
 
-// recordID returns the event's id. InstanceId has qualifiers in its upper bits.
-func recordID(v *fastjson.Value) (uint64, bool) {
+// eventID returns the event's id. InstanceId has qualifiers in its upper bits, so only the lower 16 bits are used.
+func eventID(v *fastjson.Value) (uint64, bool) {
 	id, err := strconv.ParseUint(firstText(v.Get("Id"), v.Get("EventID"), v.Get("InstanceId")), 10, 32)
 	return id & 0xffff, err == nil
 }
 
-// readPowerShell reads a PowerShell record. Its values have no names, so they are named by position, or else parsed
-// from the message text.
+// readPowerShell reads a PowerShell record into e. System adds a value that the event's XML has in its <System>
+// element, and Data adds one that it has in <EventData>. The record's data values have no names, so they are named by
+// their position if the event is known. Otherwise Text parses named values from the message text.
 func readPowerShell(e *event.Event, v *fastjson.Value) {
-	id, _ := recordID(v)
+	id, _ := eventID(v)
 	provider := firstText(v.Get("ProviderName"), v.Get("Source"))
 	message := firstText(v.Get("Message"))
 	channel := cmp.Or(firstText(v.Get("LogName")), channelOf(provider, id))
@@ -61,25 +63,28 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 		{"Execution_ThreadID", firstText(v.Get("ThreadId"))},
 		{"Security_UserID", unwrapValue(v.Get("UserId"))},
 	} {
-		if part[1] != "" {
-			System(e, part[0], part[1])
+		if name, value := part[0], part[1]; value != "" {
+			System(e, name, value)
 		}
 	}
 	setRecordTime(e, unwrapValue(cmp.Or(v.Get("TimeCreated"), v.Get("TimeGenerated"), v.Get("TimeWritten"))))
 	e.Str(event.Message, message)
 
 	values := recordValues(v)
-	if names := valueNames[eventKey{strings.ToLower(channel), id}]; len(names) > 0 && len(values) > 0 {
+	names := valueNames[eventKey{channel: strings.ToLower(channel), id: id}]
+	if len(names) > 0 && len(values) > 0 {
 		for i, value := range values[:min(len(values), len(names))] {
-			name, form, _ := strings.Cut(names[i], ":")
-			if bits, err := strconv.Atoi(form); err == nil {
+			// A name such as "SubjectLogonId:64" means that the XML has the value in hexadecimal, with that many bits.
+			name, bitsText, _ := strings.Cut(names[i], ":")
+			if bits, err := strconv.Atoi(bitsText); err == nil {
 				value = toHex(value, bits)
 			}
 			Data(e, name, value)
 		}
 		return
 	}
-	if id == 4104 {
+	const scriptBlockEventID = 4104
+	if id == scriptBlockEventID {
 		Data(e, "ScriptBlockText", scriptBlock(message))
 	} else {
 		Text(e, id, provider, message)
@@ -89,12 +94,14 @@ func readPowerShell(e *event.Event, v *fastjson.Value) {
 	}
 }
 
-// channelOf names the log of well-known sources: Get-EventLog does not say it, and rules are chosen by it.
+// channelOf returns the name of the log that a well-known source writes to. Get-EventLog omits that name, but rules are
+// selected by it.
 func channelOf(provider string, id uint64) string {
 	switch provider {
 	case "Microsoft-Windows-Security-Auditing":
 		return "Security"
 	case "Microsoft-Windows-Eventlog":
+		// These events are about the Security log itself, such as 1102 for a cleared log.
 		if id >= 1100 && id <= 1108 {
 			return "Security"
 		}
@@ -109,13 +116,14 @@ func channelOf(provider string, id uint64) string {
 	return ""
 }
 
-// setRecordTime reads "/Date(milliseconds)/" of Windows PowerShell and the ISO time of later versions. Any other is
-// local time, and left to the pack.
+// setRecordTime sets the event's time from the "/Date(milliseconds)/" of Windows PowerShell, or from the ISO time of
+// later versions. Any other text is a local time, which is stored as EventTime for a normalization pack to interpret.
 func setRecordTime(e *event.Event, text string) {
 	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
-		const latest = 1 << 43 // nanoseconds of later times do not fit
-		if ms, err := strconv.ParseInt(rest[:max(0, strings.IndexAny(rest, "+-)"))], 10,
-			64); err == nil && ms < latest {
+		const latest = 1 << 43 // in milliseconds; later times would overflow as nanoseconds
+		// The number ends at a zone offset or at the closing parenthesis.
+		digits := rest[:max(0, strings.IndexAny(rest, "+-)"))]
+		if ms, err := strconv.ParseInt(digits, 10, 64); err == nil && ms < latest {
 			e.Time = time.UnixMilli(ms).UnixNano()
 			return
 		}
@@ -149,7 +157,8 @@ func unwrapValue(v *fastjson.Value) string {
 	return firstText(v)
 }
 
-// toHex writes a decimal number, which may be negative, as the XML has it.
+// toHex converts a decimal number to hexadecimal, as the event's XML has it. A negative number becomes its two's
+// complement with the given number of bits. Any other text is returned unchanged.
 func toHex(text string, bits int) string {
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {

@@ -18,8 +18,8 @@ var integrityLevels = map[string]string{
 	"S-1-16-20480": "Protected",
 }
 
-// serviceAccounts maps SIDs to the standard names of the accounts that event 4688 names after the computer or in the
-// local language. It is read-only.
+// serviceAccounts maps the SIDs of the built-in service accounts to their standard names. Event 4688 itself gives the
+// computer's name or a localized name for these accounts. The map is read-only.
 var serviceAccounts = map[string]string{
 	"S-1-5-18": `NT AUTHORITY\SYSTEM`,
 	"S-1-5-19": `NT AUTHORITY\LOCAL SERVICE`,
@@ -29,16 +29,17 @@ var serviceAccounts = map[string]string{
 // Complete is called once all of an event has been read. For Security event 4688 (process creation), it adds the fields
 // that Sysmon has for a new process, which rules expect.
 func Complete(e *event.Event) {
-	text := func(name event.Name) string {
+	fieldText := func(name event.Name) string {
 		if f := e.Find(name); f != nil {
 			return string(e.AppendValue(nil, f))
 		}
 		return ""
 	}
-	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != 4688 {
+	if f := e.Find(event.WinlogEventID); f == nil || f.Type() == event.TypeText || f.Number() != idProcessCreation {
 		return
 	}
-	data := func(key string) string {
+	// eventData returns a value of the event's own data. Windows writes "-" for an absent value.
+	eventData := func(key string) string {
 		fields := e.Fields()
 		name := "winlog.event_data." + key
 		for i := range fields {
@@ -48,47 +49,57 @@ func Complete(e *event.Event) {
 		}
 		return ""
 	}
-	if data("NewProcessName") != "" && e.Find(event.ProcessExecutable) == nil {
-		e.Str(event.ProcessExecutable, data("NewProcessName"))
+	if eventData("NewProcessName") != "" && e.Find(event.ProcessExecutable) == nil {
+		e.Str(event.ProcessExecutable, eventData("NewProcessName"))
 	}
 	if e.Find(event.ProcessParentExecutable) == nil {
-		e.Str(event.ProcessParentExecutable, data("ParentProcessName"))
+		e.Str(event.ProcessParentExecutable, eventData("ParentProcessName"))
 	}
-	if e.Find(event.ProcessParentPid) == nil { // this event's ProcessId is the parent's
-		if parent := text(event.ProcessPid); strings.HasPrefix(parent, "0x") || data("NewProcessId") != "" {
+	// In event 4688, ProcessId identifies the parent and NewProcessId the new process. ProcessId has been read into
+	// ProcessPid, so move it to ProcessParentPid. Do so only if the event has the format of 4688: a hexadecimal
+	// ProcessId, or a NewProcessId.
+	if e.Find(event.ProcessParentPid) == nil {
+		if parent := fieldText(event.ProcessPid); strings.HasPrefix(parent, "0x") || eventData("NewProcessId") != "" {
 			e.Remove(event.ProcessPid)
 			e.Str(e.Name("winlog.event_data.ProcessId"), parent)
 			addPID(e, event.ProcessParentPid, parent)
-			addPID(e, event.ProcessPid, data("NewProcessId"))
+			addPID(e, event.ProcessPid, eventData("NewProcessId"))
 		}
 	}
+	// account returns the name of one of the event's two accounts. The role "Subject" is the account that created the
+	// process. The role "Target", if present, is the account under which the process runs.
 	account := func(role string) string {
-		if name := serviceAccounts[data(role+"UserSid")]; name != "" {
+		if name := serviceAccounts[eventData(role+"UserSid")]; name != "" {
 			return name
 		}
-		return strings.TrimPrefix(data(role+"DomainName")+`\`+data(role+"UserName"), `\`)
+		return strings.TrimPrefix(eventData(role+"DomainName")+`\`+eventData(role+"UserName"), `\`)
 	}
 	role := "Subject"
-	if data("TargetUserName") != "" {
+	if eventData("TargetUserName") != "" {
 		role = "Target"
 	}
-	label := data("MandatoryLabel")
+	label := eventData("MandatoryLabel")
 	level := integrityLevels[label]
-	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // as the event's text has it
+	if name, ok := strings.CutSuffix(label, " Mandatory Level"); ok { // the message text has a name in place of the SID
 		level = name[strings.LastIndexByte(name, '\\')+1:]
 	}
-	for _, f := range [][2]string{
+	for _, f := range []struct{ key, value string }{
 		{"User", account(role)},
 		{"ParentUser", account("Subject")},
-		{"LogonId", data(role + "LogonId")},
+		{"LogonId", eventData(role + "LogonId")},
 		{"IntegrityLevel", level},
 	} {
-		if data(f[0]) == "" {
-			Data(e, f[0], f[1])
+		// Add the value to the event's own data, unless the event already has it.
+		if eventData(f.key) == "" {
+			Data(e, f.key, f.value)
 		}
 	}
 }
 
+// idProcessCreation is the ID of the Security event for a new process.
+const idProcessCreation = 4688
+
+// addPID adds a process ID that is given in decimal or in hexadecimal.
 func addPID(e *event.Event, name event.Name, text string) {
 	if n, err := strconv.ParseUint(text, 0, 32); err == nil {
 		e.Uint(name, n)

@@ -18,41 +18,53 @@ var rsyslogUnescaper = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "
 
 type labelledValue struct{ name, text string }
 
-// Text adds the values in the English or Chinese message text of an event, under their XML names. It is for agents that
-// send only the text.
+// Text adds the values in the English or Chinese message text of an event, under the names that they have in the
+// event's XML form. It is for agents that send only the text. A label is the caption in front of a value, such as
+// "Account Name".
 func Text(e *event.Event, id uint64, provider, text string) {
-	known := labels
+	nameByLabel := labels
 	if strings.Contains(provider, "Sysmon") {
-		known = sysmonLabels
+		nameByLabel = sysmonLabels
 	}
 	var found []labelledValue
 	indexOf := func(name string) int {
 		return slices.IndexFunc(found, func(v labelledValue) bool { return v.name == name })
 	}
-	role := "Subject"
-	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), known, id) {
-		// In labelList, "-" marks a label without a value, "=" a heading that sets the role of the next account, and
-		// "+" a part of that account.
+	accountRole := "Subject"
+	for _, v := range splitAtLabels(rsyslogUnescaper.Replace(text), nameByLabel, id) {
+		// In the label tables, the first character of a name may be a marker.
+		//
+		// "-" marks a label that only ends the previous value, and has no value of its own.
+		//
+		// "=" marks a heading, such as "New Logon". The rest of the name is the role, such as Subject or Target, of the
+		// account that follows.
+		//
+		// "+" marks a field of that account. Its XML name is the role followed by the rest of the name, so "+LogonId"
+		// becomes "TargetLogonId".
 		switch v.name[0] {
 		case '-':
 			continue
 		case '=':
-			role = v.name[1:]
+			accountRole = v.name[1:]
 			continue
 		case '+':
-			if indexOf(nameFor(id, role+v.name[1:])) >= 0 { // a second account, under a heading that is not known
-				role = "Target"
+			// If the current role already has this field, a second account has begun under an unknown heading.
+			// That account is assumed to be the target.
+			if indexOf(nameFor(id, accountRole+v.name[1:])) >= 0 {
+				accountRole = "Target"
 			}
-			v.name = role + v.name[1:]
+			v.name = accountRole + v.name[1:]
 		}
 		v.name = nameFor(id, v.name)
 		if i := indexOf(v.name); i < 0 {
 			found = append(found, v)
 		} else if v.name == "IpAddress" || v.name == "IpPort" {
-			// the last one wins: a client chooses the earlier names and could inject a label
+			// Normally the first value of a name is kept. For these two the last one is kept, because the client
+			// chooses the text of earlier values and could inject a false label there.
 			found[i] = v
 		}
 	}
+	// Data adds one value to the event under its XML name.
 	for _, v := range found {
 		Data(e, v.name, v.text)
 	}
@@ -68,8 +80,10 @@ func nameFor(id uint64, name string) string {
 		return strings.Replace(name, "User", "", 1)
 	case id == 4634 || id == 4647:
 		return strings.Replace(name, "Subject", "Target", 1)
+		// 4769, a Kerberos service ticket request, is in this range but is not account management.
 	case name == "TargetUserSid" && id >= 4720 && id <= 4799 && id != 4769:
 		return "TargetSid"
+		// IDs up to 255 are those of Sysmon, which keeps the name SourcePort.
 	case name == "SourcePort" && !filtering && id > 255:
 		return "IpPort"
 	case name == "SourceAddress" && !filtering:
@@ -86,36 +100,35 @@ func nameFor(id uint64, name string) string {
 	return name
 }
 
-// splitAtLabels cuts a text at the labels that are known.
-func splitAtLabels(text string, known map[string]string, id uint64) []labelledValue {
-	if i := strings.LastIndexByte(text, '\t'); i > 0 && strings.Trim(text[i+1:], "0123456789") == "" &&
-		!strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
-		text = text[:i] // remove the counter that the Snare agent appends
-	}
+// splitAtLabels cuts a text at its labels, and returns the value after each. nameByLabel maps the labels to the names
+// of their values.
+func splitAtLabels(text string, nameByLabel map[string]string, id uint64) []labelledValue {
+	text = trimSnareCounter(text)
 	var list []labelledValue
-	from := 0 // of the last value
-	for at, r := range text {
+	valueStart := 0 // the offset at which the latest value begins
+	for colonAt, r := range text {
 		if r != ':' && r != '：' {
 			continue
 		}
-		start, name := labelBefore(text[from:at], known)
+		labelOffset, name := labelBefore(text[valueStart:colonAt], nameByLabel)
 		if name == "" {
 			continue
 		}
 		if n := len(list); n > 0 {
-			list[n-1].text = trimValue(list[n-1].name, text[from:from+start])
+			list[n-1].text = trimValue(list[n-1].name, text[valueStart:valueStart+labelOffset])
 		}
 		list = append(list, labelledValue{name: name})
-		from = at + len(string(r))
+		valueStart = colonAt + len(string(r))
 		// These values are free text, so stop looking for labels.
-		if name == "CommandLine" && id == 4688 || name == "TaskContent" || len(list) == labelsMax {
+		isFreeText := (name == "CommandLine" && id == idProcessCreation) || name == "TaskContent"
+		if isFreeText || len(list) == labelsMax {
 			break
 		}
 	}
 	if n := len(list); n > 0 {
-		rest := text[from:]
+		rest := text[valueStart:]
 		end := -1
-		// Cut off the explanation that Windows appends to event 4688.
+		// Cut off the explanation that Windows appends to event 4688 (process creation).
 		for _, note := range []string{
 			"Token Elevation Type indicates", "“令牌提升类型”", `"令牌提升类型"`, "令牌提升类型表示", "令牌提升类型指示",
 		} {
@@ -129,12 +142,27 @@ func splitAtLabels(text string, known map[string]string, id uint64) []labelledVa
 	return list
 }
 
-// labelBefore finds the longest label that text ends with.
-func labelBefore(text string, known map[string]string) (start int, name string) {
+// trimSnareCounter removes the counter that the Snare agent appends after a tab. A number that follows a label is a
+// value, and is kept.
+func trimSnareCounter(text string) string {
+	i := strings.LastIndexByte(text, '\t')
+	if i <= 0 || strings.Trim(text[i+1:], "0123456789") != "" {
+		return text
+	}
+	if strings.HasSuffix(strings.TrimRight(text[:i], "\t "), ":") {
+		return text
+	}
+	return text[:i]
+}
+
+// labelBefore finds the longest known label that text ends with. It returns the label's offset in text and the name of
+// its value, which is "" if there is no such label.
+func labelBefore(text string, nameByLabel map[string]string) (start int, name string) {
 	text = strings.TrimRight(text, " ")
 	for i := max(0, len(text)-labelMax); i < len(text); i++ {
-		if i == 0 || text[i-1] <= ' ' || text[i-1] == '.' || strings.HasSuffix(text[:i], "。") {
-			if name := known[text[i:]]; name != "" {
+		startsWord := i == 0 || text[i-1] <= ' ' || text[i-1] == '.' || strings.HasSuffix(text[:i], "。")
+		if startsWord {
+			if name := nameByLabel[text[i:]]; name != "" {
 				return i, name
 			}
 		}
@@ -142,8 +170,8 @@ func labelBefore(text string, known map[string]string) (start int, name string) 
 	return 0, ""
 }
 
-// trimValue cuts a value at the end of its original line, which agents replace with several spaces. Commands are not
-// cut, because they may contain such spaces.
+// trimValue cuts a value at the end of its original line. Agents replace a line end with a tab or with two or more
+// spaces. Commands are not cut, because they may contain such white space.
 func trimValue(name, text string) string {
 	text = strings.TrimSpace(text)
 	if strings.HasSuffix(name, "CommandLine") || name == "TaskContent" || name == "ServiceFileName" {
@@ -153,11 +181,12 @@ func trimValue(name, text string) string {
 		text = text[:i]
 	}
 	text, _, _ = strings.Cut(text, "  ")
+	// These values are single words.
 	switch name {
 	case "LogonType", "Status", "SubStatus", "IpAddress", "IpPort", "SourcePort", "KeyLength", "+LogonId":
 		text, _, _ = strings.Cut(text, " ")
 	}
-	// the value is empty, and a label follows that is not known
+	// A text that ends in a colon is an unknown label, so the value itself is empty.
 	if strings.HasSuffix(text, ":") || strings.HasSuffix(text, "：") {
 		return ""
 	}

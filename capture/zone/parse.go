@@ -17,13 +17,14 @@ type Error struct {
 	Reason       string
 }
 
-// Error gives place and reason in one line.
+// Error formats the error as "file:line:column: reason".
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Name, e.Line, e.Column, e.Reason)
 }
 
-// Parse reads a zone file: a line for each zone with name, kind and members, and comments after #. Lines of one name
-// add up.
+// Parse reads a zone file. A zone is a named part of the network. Each line gives a zone's name, its kind, and its
+// members: networks, VLANs, and the network identifiers (VNIs) of tunnels. Lines with the same name add members to the
+// same zone. A comment starts with #.
 //
 //	office    in-vpc     10.1.0.0/16 10.2.0.0/16
 //	tenant-7  in-vpc     vni:7007 10.0.0.0/8
@@ -34,17 +35,17 @@ func Parse(name, text string) ([]Zone, error) {
 		return nil, &Error{name, 1, 1, fmt.Sprintf("larger than %d MiB", textBytesMax>>20)}
 	}
 	var zones []Zone
-	index := map[string]int{}
-	number := 0
+	indexByName := map[string]int{}
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		line, _, _ = strings.Cut(line, "#")
-		words := words(line)
+		words := splitWords(line)
 		if len(words) == 0 {
 			continue
 		}
 		errorAt := func(w word, format string, args ...any) error {
-			return &Error{name, number, w.column, fmt.Sprintf(format, args...)}
+			return &Error{name, lineNumber, w.column, fmt.Sprintf(format, args...)}
 		}
 		if reason := CheckName(words[0].text); reason != "" {
 			return nil, errorAt(words[0], "the name %s", reason)
@@ -56,10 +57,10 @@ func Parse(name, text string) ([]Zone, error) {
 		if !ok {
 			return nil, errorAt(words[1], "kind %q is not boundary, management, in-vpc or inter-vpc", words[1].text)
 		}
-		i, exists := index[words[0].text]
+		i, exists := indexByName[words[0].text]
 		if !exists {
 			i = len(zones)
-			index[words[0].text] = i
+			indexByName[words[0].text] = i
 			zones = append(zones, Zone{Name: words[0].text, Kind: kind})
 		} else if zones[i].Kind != kind {
 			return nil, errorAt(words[1], "zone %s is %s above", zones[i].Name, zones[i].Kind)
@@ -115,9 +116,10 @@ type word struct {
 	column int
 }
 
-// words splits a line at blanks.
-func words(line string) []word {
+// splitWords splits a line at blanks, and records the column of each word, counted from 1.
+func splitWords(line string) []word {
 	var out []word
+	// start is the offset of the current word, or -1 between words. The appended space ends the last word.
 	start := -1
 	for i, r := range line + " " {
 		blank := r == ' ' || r == '\t' || r == '\r' || r == '\n'

@@ -11,10 +11,13 @@ import (
 	"unicode/utf8"
 )
 
-// Kind is the kind of a zone, and also the class of a flow.
+// Kind is the kind of a zone. It also serves as the class of a flow, which classify derives from the zones of the
+// flow's two ends.
 type Kind uint8
 
-// Kinds of zones. None is the class of a flow with both ends outside.
+// Kinds of zones. Boundary is where the site meets other networks. Management is the network from which the site is
+// administered. InVPC is one virtual private cloud or network segment, and InterVPC is a transit network between those.
+// None is not a kind of zone, but the class of a flow whose ends are both outside all zones.
 const (
 	None Kind = iota
 	Boundary
@@ -59,14 +62,16 @@ const (
 	nameMax    = 64
 )
 
-// Zone is a named part of the network.
+// Zone is a named part of the network. If it has tags (VLANs or VNIs), its Networks belong to it only in packets with
+// one of those tags.
 type Zone struct {
 	Name     string
 	Kind     Kind
 	Networks []netip.Prefix
 	VLANs    []uint16 // 1 to 4094
 	VNIs     []uint32 // 1 to 2^24-1
-	// Anywhere lists networks that belong to the zone regardless of tags, unless an earlier zone has the same network.
+	// Anywhere lists networks that belong to the zone regardless of a packet's tags, unless an earlier zone has the
+	// same network.
 	Anywhere []netip.Prefix
 }
 
@@ -78,7 +83,8 @@ type Table struct {
 	vlans    map[uint16]*tagZones // by innermost VLAN
 	vnis     map[uint32]*tagZones
 
-	extended atomic.Pointer[Table] // if set, look-ups use it instead of this table
+	// the table that the latest Extend built; if set, look-ups use it instead of this table
+	extended atomic.Pointer[Table]
 }
 
 // BaseZones returns the zones that the table was made with, without those that Extend added.
@@ -183,6 +189,7 @@ var errDuplicateMember = errors.New("already belongs to another zone")
 // add indexes z under index, which is its position plus 1. A zone that has tags but no networks becomes the default
 // zone of those tags.
 func (t *Table) add(z *Zone, index int) error {
+	// tagged holds the entries of the zone's tags: first one for each of z.VLANs, then one for each of z.VNIs.
 	var tagged []*tagZones
 	for _, v := range z.VLANs {
 		if t.vlans[v] == nil {
@@ -196,17 +203,16 @@ func (t *Table) add(z *Zone, index int) error {
 		}
 		tagged = append(tagged, t.vnis[v])
 	}
-	for i, tag := range tagged {
-		if len(z.Networks) > 0 {
-			continue
-		}
-		if tag.defaultZone != 0 && tag.defaultZone != index {
-			if i < len(z.VLANs) {
-				return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
+	if len(z.Networks) == 0 {
+		for i, tag := range tagged {
+			if tag.defaultZone != 0 && tag.defaultZone != index {
+				if i < len(z.VLANs) {
+					return fmt.Errorf("VLAN %d %w", z.VLANs[i], errDuplicateMember)
+				}
+				return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
 			}
-			return fmt.Errorf("VNI %d %w", z.VNIs[i-len(z.VLANs)], errDuplicateMember)
+			tag.defaultZone = index
 		}
-		tag.defaultZone = index
 	}
 	for _, n := range z.Networks {
 		if len(tagged) == 0 && !t.untagged.add(n, index) {
@@ -218,6 +224,7 @@ func (t *Table) add(z *Zone, index int) error {
 			}
 		}
 	}
+	// A duplicate in Anywhere is not an error. The earlier zone keeps the network.
 	for _, n := range z.Anywhere {
 		t.untagged.add(n, index)
 	}
@@ -239,6 +246,7 @@ func (t *Table) Find(a netip.Addr, vlan uint16, vni uint32) *Zone {
 	if vlan != 0 {
 		byVLAN = t.vlans[vlan]
 	}
+	// i is the zone's position in t.zones plus 1. It is 0 as long as no zone has been found.
 	i := 0
 	if byVNI != nil {
 		i = byVNI.nets.find(a)
@@ -275,16 +283,18 @@ func (t *Table) Path(src, dst netip.Addr, vlan uint16, vni uint32) Path {
 	return p
 }
 
+// classify returns the class of a flow between the zones a and b. A nil zone is an end outside all zones. The first
+// case that applies decides. A flow is InVPC only if both ends are in the same InVPC zone.
 func classify(a, b *Zone) Kind {
-	is := func(k Kind) bool { return a != nil && a.Kind == k || b != nil && b.Kind == k }
+	eitherIs := func(k Kind) bool { return (a != nil && a.Kind == k) || (b != nil && b.Kind == k) }
 	switch {
 	case a == nil && b == nil:
 		return None
-	case is(Management):
+	case eitherIs(Management):
 		return Management
-	case a == nil || b == nil || is(Boundary):
+	case a == nil || b == nil || eitherIs(Boundary):
 		return Boundary
-	case is(InterVPC) || a != b:
+	case eitherIs(InterVPC) || a != b:
 		return InterVPC
 	}
 	return InVPC
@@ -319,7 +329,7 @@ const (
 	LabelSource      = "source_zone"
 	LabelDestination = "destination_zone"
 	LabelClass       = "zone_class"
-	LabelWay         = "network_direction" // always present
+	LabelWay         = "network_direction" // unlike the other keys, never omitted
 )
 
 // Label writes the path into an alert's metadata.

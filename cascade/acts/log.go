@@ -18,14 +18,17 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Append returns these errors without having written anything.
+// Append returns these errors without having written anything. ErrChanged means that the case has gained acts since the
+// draft's author read it. ErrFull means that this site has reached the limit on its acts for one case.
 var (
 	ErrChanged = errors.New("somebody else has acted on it meanwhile")
 	ErrFull    = errors.New("this site has acted on it as often as it may")
 )
 
-// Log holds a site's acts: the actions that people take on cases, replicated between sites. All fields except Tree,
-// Lasting and Signatures are required. It is safe for concurrent use.
+// Log holds a site's acts. An act is an action that a person takes on a case, such as an incident, and is replicated
+// between sites. The acts are stored in a table of the ledger, the site's replicated database.
+//
+// All exported fields except Tree, Lasting and Signatures are required. A Log is safe for concurrent use.
 type Log struct {
 	Site   identity.Site
 	Tree   *topology.Lineage
@@ -33,10 +36,11 @@ type Log struct {
 	Sealer *gmcrypto.Sealer
 	Logger *slog.Logger
 
-	Lasting    bool            // true if Ledger is a LastingTable, whose acts never expire
-	Signatures *attest.Service // nil: nothing is signed or verified
+	Lasting    bool            // acts never expire; set this if Ledger is a LastingTable
+	Signatures *attest.Service // signs and verifies acts; nil disables both
 
-	// sessionErrors ends failed sessions and counts refusals and malformed frames.
+	// sessionErrors ends failed replication sessions with other sites. It counts the sessions that were refused, and
+	// those that sent malformed frames.
 	sessionErrors wire.Endings
 	index         index
 }
@@ -44,16 +48,19 @@ type Log struct {
 // Draft is an act to be appended.
 type Draft struct {
 	Case    Case
-	Seen    []Act // the acts of the case on which this draft is based
+	Seen    []Act // the case's acts that the author had read when making the draft
 	Body    []byte
-	Expires time.Time // ignored in a lasting log
+	Expires time.Time // ignored if Log.Lasting is set
 
-	Unjudged bool // skips the optimistic locking check: append even if the case has changed since Seen was read
+	// Unjudged turns off optimistic locking for this draft. The act is then appended even if the case has gained acts
+	// that are not in Seen.
+	Unjudged bool
 }
 
 // Append commits drafts atomically on behalf of this site and the actor of ctx, and returns their IDs. auditLabel names
 // the action in the audit trail.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([]string, error) {
+	// Via is the site through which the acts enter the ledger, which here is this site itself.
 	command := &wire.CommandActs{Via: l.Site.String(), What: auditLabel}
 	now := time.Now().UnixNano()
 	var ids []string
@@ -72,23 +79,28 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 			Expires: d.Expires.UnixNano(),
 			Body:    d.Body,
 		}
-		// Sort the act after every act that it is based on, regardless of clocks. The min prevents overflow.
+		// Order is the key by which all sites sort the acts of a case. The new act must sort after every act in Seen,
+		// even if another site's clock is ahead. The min prevents overflow.
 		for _, seen := range d.Seen {
 			a.Order = max(a.Order, min(seen.order, math.MaxInt64-1)+1)
 		}
 		if l.Lasting {
 			a.Expires = math.MaxInt64
 		}
+		// Mark is a keyed digest by which this site later recognizes the act as its own.
 		a.Mark = l.computeMark(a)
 		if err := a.Check(); err != nil {
 			return nil, err
 		}
 		stored := l.seal(a)
+		// For optimistic locking, the command carries the number of acts that the draft is based on. The ledger refuses
+		// the command if the case now has a different number of acts.
 		seen := uint32(len(d.Seen))
 		if d.Unjudged {
 			seen = seenUnchecked
 		}
-		command.Acts, command.Seen = append(command.Acts, stored), append(command.Seen, seen)
+		command.Acts = append(command.Acts, stored)
+		command.Seen = append(command.Seen, seen)
 		ids = append(ids, actOf(a, stored.GetId()).ID)
 	}
 	switch err := l.propose(ctx, l.commandKind(KindAppend, KindAppendLasting), command); {
@@ -107,6 +119,7 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...Draft) ([
 // Refused returns the number of acts and sessions of other sites that were refused since startup.
 func (l *Log) Refused() uint64 { return l.sessionErrors.Refused() + l.sessionErrors.Malformed() }
 
+// commandKind picks one of two ledger command kinds, according to whether this log's acts expire.
 func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 	if l.Lasting {
 		return lasting
@@ -118,17 +131,18 @@ func (l *Log) commandKind(expiring, lasting uint16) uint16 {
 // reported as wire.CodeUnavailable.
 func (l *Log) propose(ctx context.Context, kind uint16, c proto.Message) error {
 	_, err := ledger.ProposeEncoded(ctx, l.Ledger, kind, proto.Marshal, c)
-	if _, refused := errors.AsType[*ledger.Refusal](err); err != nil && !refused &&
-		!errors.Is(err, ledger.ErrInvalid) &&
-		!errors.Is(err, ledger.ErrEncoding) {
+	_, refused := errors.AsType[*ledger.Refusal](err)
+	invalid := errors.Is(err, ledger.ErrInvalid) || errors.Is(err, ledger.ErrEncoding)
+	if err != nil && !refused && !invalid {
 		return wire.Refuse(wire.CodeUnavailable, "the site cannot commit now: %w", err)
 	}
 	return err
 }
 
-// computeMark returns the act's mark, a keyed digest by which this site later recognizes the act as its own.
+// computeMark returns the value for the act's Mark field. Only this site has the key that is needed to compute it.
 func (l *Log) computeMark(a *wire.Act) []byte { return l.Sealer.BlindIndex("act", digest(a)) }
 
+// sealContext returns the associated data that binds an encrypted body to the ID of its act.
 func sealContext(id []byte) []byte { return append([]byte("fengsui act v1"), id...) }
 
 // seal returns the act with its body encrypted. It copies field by field, so that unknown fields added by a peer, which

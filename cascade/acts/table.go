@@ -17,7 +17,11 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Command kinds of the table. The numbers are stored on disk and must not change.
+// These are the kinds of command that the table applies. The table stores acts, which are the actions that people take
+// on a case, such as an incident. An act's origin is the site that made it, and a case's home is the site that the case
+// belongs to.
+//
+// The numbers are stored on disk and must not change.
 const (
 	KindAppend uint16 = 540 // acts of this site
 	KindAccept uint16 = 541 // acts from the parent or a child
@@ -28,7 +32,7 @@ func Kinds() []uint16 { return []uint16{KindAppend, KindAccept} }
 
 // Storage limits.
 const (
-	caseActsMax          = 200      // per origin and case
+	caseActsMax          = 200      // acts that one origin may add to one case
 	quotaBytesMax        = 64 << 20 // quota for acts received through one site
 	maxExpiredPerCommand = 1000
 )
@@ -40,23 +44,35 @@ const (
 	codeQuotaExceeded
 )
 
-// Key layout of the bucket. Strings in keys end with a zero byte, and numbers are 8 bytes, big-endian. A seq is a
-// sequence number in a log, and a head is the digest of the log up to that number. A share is a quota key (see
-// shareOf), and via is the site that acts were received from.
+// These constants give the key layout of the bucket, in the form "key → value". Strings in keys end with a zero byte,
+// and numbers are 8 bytes, big-endian. The layout uses these terms:
+//
+// A seq is a sequence number in a site's log of acts. A head is the digest of the log up to that number.
+//
+// A case is identified by its topic (the kind of case), its home and its key.
+//
+// via is the neighbouring site that an act was received from.
+//
+// A share is the group of acts that come from one county and arrived via one site. Storage is accounted by share (see
+// quotaKeyOf).
+//
+// A lasting log is one whose acts never expire (see LastingTable).
 const (
 	prefixLog          = "l" // seq → StoredAct
 	prefixCase         = "c" // topic, home, key, origin, id → seq
 	prefixExpiry       = "x" // share, expires, seq → seq
-	prefixShare        = "s" // share → bytes held
-	prefixPeerPosition = "h" // via → seq and head, in the log of that site
-	keyEnd             = "e" // → seq and head, in this log
+	prefixQuotaUsage   = "s" // share → bytes held
+	prefixPeerPosition = "h" // via → seq and head up to which the log of that site has been received
+	keyEnd             = "e" // → seq and head at the end of this log
 	keyDroppedCount    = "d" // → number of acts dropped or evicted before they expired
 
-	prefixAcked = "t" // peer → seq and head in this log, up to which it has committed; lasting logs only
-	keyReleased = "r" // → number of acts released
+	// peer → seq and head in this log, up to which the peer has committed; used only in lasting logs
+	prefixAcked = "t"
+	keyReleased = "r" // → number of acts released (removed) from a lasting log
 )
 
-// seenUnchecked replaces the number of acts seen for a draft that skips the optimistic locking check.
+// seenUnchecked is a special value in a command's Seen list. For each new act, that list normally holds the number of
+// acts that its case had when the author read it. seenUnchecked makes checkAppendable skip that comparison.
 const seenUnchecked = math.MaxUint32
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
@@ -78,15 +94,15 @@ func originKey(a *wire.Act) []byte { return append(caseKey(caseOf(a)), a.GetOrig
 
 func actKey(s *wire.StoredAct) []byte { return append(originKey(s.GetAct()), s.GetId()...) }
 
-// shareOf returns the quota key that an act is charged to: the site it came from, and its origin truncated to county
-// level. A county therefore gains no quota by inventing sites below itself.
-func shareOf(s *wire.StoredAct) string {
+// quotaKeyOf returns the key of the share that an act is charged to. It consists of the site that the act was received
+// from, and the county of the act's origin. A county therefore gains no quota by inventing sites below itself.
+func quotaKeyOf(s *wire.StoredAct) string {
 	// The first six digits of a site code identify the county.
 	return fmt.Sprintf("%s\x00%.6s", s.GetVia(), s.GetAct().GetOrigin())
 }
 
 func expiryKey(s *wire.StoredAct, seq uint64) []byte {
-	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, shareOf(s), encodeUint64(uint64(s.GetAct().GetExpires())),
+	return fmt.Appendf(nil, "%s%s%s%s", prefixExpiry, quotaKeyOf(s), encodeUint64(uint64(s.GetAct().GetExpires())),
 		encodeUint64(seq))
 }
 
@@ -94,8 +110,10 @@ func expiryKey(s *wire.StoredAct, seq uint64) []byte {
 func scanPrefix(b *bbolt.Bucket, prefix []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(k, v []byte) bool) {
 		c := b.Cursor()
-		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix) && yield(k, v); {
-			k, v = c.Next()
+		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
+			if !yield(k, v) {
+				return
+			}
 		}
 	}
 }
@@ -133,14 +151,18 @@ func decodeAct(v []byte) (*wire.StoredAct, error) {
 }
 
 // Table is the ledger table that stores acts, the actions that people take on cases. All of its state is in its bucket.
-type Table struct{ shareBytes uint64 }
+type Table struct {
+	// quotaBytes is the quota for all acts received through one site, summed over their shares.
+	quotaBytes uint64
+}
 
 // NewTable returns the table.
-func NewTable() *Table { return &Table{quotaBytesMax} }
+func NewTable() *Table { return &Table{quotaBytes: quotaBytesMax} }
 
 // Apply applies one command. Both command kinds are idempotent.
 func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
-	if c.Kind != KindAppend && c.Kind != KindAccept || c.Version > 1 {
+	knownKind := c.Kind == KindAppend || c.Kind == KindAccept
+	if !knownKind || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to acts: upgrade this node", c.Kind,
 			c.Version)
 	}
@@ -149,11 +171,13 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("acts: %w", err)
 	}
 	b := tx.Bucket()
+	// ExpiryTime is the time against which the command checks whether acts have expired.
 	now := c.ExpiryTime().UnixNano()
 	var err error
 	if c.Kind == KindAppend {
-		err = checkUnchanged(b, &body, caseActsMax)
+		err = checkAppendable(b, &body, caseActsMax)
 	} else {
+		// Record how far the sending site's log has been received.
 		err = putPosition(b, prefixPeerPosition+body.GetVia(), body.GetReached())
 	}
 	if err != nil {
@@ -180,15 +204,15 @@ func (t *Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, t.enforceQuota(b, body.GetVia())
 }
 
-// checkUnchanged refuses acts whose case has grown since it was read (optimistic locking), and acts whose origin
-// already has maxActs acts in the case.
-func checkUnchanged(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
+// checkAppendable checks new acts of this site. It refuses an act whose case has grown since the author read it
+// (optimistic locking). It also refuses an act whose origin already has maxActs acts in the case.
+func checkAppendable(b *bbolt.Bucket, c *wire.CommandActs, maxActs int) error {
 	if len(c.GetSeen()) != len(c.GetActs()) {
 		return errors.New("acts: not each says what it has seen")
 	}
 	for i, s := range c.GetActs() {
 		switch {
-		case b.Get(actKey(s)) != nil: // a retry of the same command
+		case b.Get(actKey(s)) != nil: // the act is already stored, so this is a retry and needs no checks
 		case c.Seen[i] != seenUnchecked && countPrefix(b, caseKey(caseOf(s.GetAct()))) != int(c.Seen[i]):
 			return &ledger.Refusal{Code: codeChanged, Text: ErrChanged.Error()}
 		case countPrefix(b, originKey(s.GetAct())) >= maxActs:
@@ -208,18 +232,22 @@ func putAct(b *bbolt.Bucket, s *wire.StoredAct) error {
 		return fmt.Errorf("write an act: %w", err)
 	}
 	return errors.Join(
-		b.Put(logKey(seq), v), b.Put(actKey(s), encodeUint64(seq)), b.Put(expiryKey(s, seq), encodeUint64(seq)),
-		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)), addToCounter(b, prefixShare+shareOf(s), len(v)),
+		b.Put(logKey(seq), v),
+		b.Put(actKey(s), encodeUint64(seq)),
+		b.Put(expiryKey(s, seq), encodeUint64(seq)),
+		b.Put([]byte(keyEnd), append(encodeUint64(seq), s.Head...)),
+		addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), len(v)),
 	)
 }
 
 func deleteExpired(b *bbolt.Bucket, now int64) error {
 	var expired []uint64
 	// The expiry index is ordered by time only within a share, so each share is scanned separately.
-	for share := range scanPrefix(b, []byte(prefixShare)) {
-		prefix := append([]byte(prefixExpiry), share[len(prefixShare):]...)
+	for usageKey := range scanPrefix(b, []byte(prefixQuotaUsage)) {
+		prefix := append([]byte(prefixExpiry), usageKey[len(prefixQuotaUsage):]...)
 		for k, seq := range scanPrefix(b, prefix) {
-			if int64(decodeUint64(k[len(prefix):])) > now || len(expired) == maxExpiredPerCommand {
+			expires := int64(decodeUint64(k[len(prefix):]))
+			if expires > now || len(expired) == maxExpiredPerCommand {
 				break
 			}
 			expired = append(expired, decodeUint64(seq))
@@ -234,22 +262,23 @@ func deleteExpired(b *bbolt.Bucket, now int64) error {
 }
 
 // enforceQuota keeps the acts received through one site within their quota. It evicts acts of the county that uses the
-// most, earliest expiry first.
+// most bytes, earliest expiry first.
 func (t *Table) enforceQuota(b *bbolt.Bucket, via string) error {
 	for {
 		var totalBytes, largestBytes uint64
-		var largest string
-		for k, v := range scanPrefix(b, []byte(prefixShare+via+"\x00")) {
+		var largestShare string
+		for k, v := range scanPrefix(b, []byte(prefixQuotaUsage+via+"\x00")) {
 			totalBytes += decodeUint64(v)
 			if decodeUint64(v) > largestBytes {
 				largestBytes = decodeUint64(v)
-				largest = string(k[len(prefixShare):])
+				largestShare = string(k[len(prefixQuotaUsage):])
 			}
 		}
-		if totalBytes <= t.shareBytes {
+		if totalBytes <= t.quotaBytes {
 			return nil
 		}
-		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largest))
+		// The share's first entry in the expiry index is the act that expires first.
+		_, seq := b.Cursor().Seek([]byte(prefixExpiry + largestShare))
 		if err := errors.Join(deleteAct(b, decodeUint64(seq)), addToCounter(b, keyDroppedCount, 1)); err != nil {
 			return err
 		}
@@ -265,15 +294,16 @@ func deleteAct(b *bbolt.Bucket, seq uint64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(addToCounter(b, prefixShare+shareOf(s), -len(v)), b.Delete(logKey(seq)), b.Delete(actKey(s)),
+	return errors.Join(addToCounter(b, prefixQuotaUsage+quotaKeyOf(s), -len(v)), b.Delete(logKey(seq)),
+		b.Delete(actKey(s)),
 		b.Delete(expiryKey(s, seq)))
 }
 
 // maxCasesInAudit is the maximum number of cases that one audit entry names.
 const maxCasesInAudit = 20
 
-// AboutLasting is like [About] for a lasting log, whose acts never expire. In its commands, the last act is the one
-// that was requested.
+// AboutLasting is like [About] for a lasting log, whose acts never expire. A command of such a log may hold several
+// acts. Only the last one was requested by the user, so only its case is named.
 func AboutLasting(body []byte) (object, what string) {
 	var c wire.CommandActs
 	if proto.Unmarshal(body, &c) != nil || len(c.GetActs()) == 0 {

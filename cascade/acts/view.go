@@ -11,20 +11,23 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Read returns the acts of each case, in the order that is the same at every site.
+// Read returns the acts of each case. A case is something that people work on together, and an act is one action that a
+// person has taken on it. The acts are sorted in an order that is the same at every site.
 func (l *Log) Read(cases ...Case) ([][]Act, error) {
 	out := make([][]Act, len(cases))
 	return out, l.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, c := range cases {
-			for _, seq := range scanPrefix(b, caseKey(c)) {
-				s, err := decodeAct(b.Get(logKey(decodeUint64(seq))))
+			// The entries under a case's key are an index. Their values are the sequence numbers of its acts in the
+			// log.
+			for _, encodedSeq := range scanPrefix(b, caseKey(c)) {
+				stored, err := decodeAct(b.Get(logKey(decodeUint64(encodedSeq))))
 				if err == nil {
-					err = l.unseal(s)
+					err = l.unseal(stored)
 				}
 				if err != nil {
 					return err
 				}
-				out[i] = append(out[i], l.publicAct(s))
+				out[i] = append(out[i], l.toPublicAct(stored))
 			}
 			slices.SortFunc(out[i], compareActs)
 		}
@@ -33,15 +36,15 @@ func (l *Log) Read(cases ...Case) ([][]Act, error) {
 }
 
 // Holds reports whether the log has any act of the case.
-func (l *Log) Holds(c Case) (held bool, err error) {
+func (l *Log) Holds(c Case) (found bool, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		held = countPrefix(b, caseKey(c)) > 0
+		found = countPrefix(b, caseKey(c)) > 0
 		return nil
 	})
-	return held, err
+	return found, err
 }
 
-// filterMissing returns the decrypted acts in list that are not yet in the log.
+// filterMissing returns those acts in list that are not yet in the log. The acts must be decrypted. It modifies list.
 func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
 		list = slices.DeleteFunc(list, func(a *wire.Act) bool { return b.Get(append(originKey(a), idOf(a)...)) != nil })
@@ -51,7 +54,7 @@ func (l *Log) filterMissing(list []*wire.Act) ([]*wire.Act, error) {
 }
 
 // Changes calls each for every act after the given position in this site's log, and returns the position of the last
-// one. Position 0 is the start.
+// one. A position is an act's sequence number in the log, and 0 is the start.
 func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (uint64, error) {
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
 		after = seq
@@ -61,7 +64,8 @@ func (l *Log) Changes(after uint64, each func(c Case, origin identity.Site)) (ui
 	return after, err
 }
 
-// Follow is like [Log.Changes], but passes the acts themselves, and only those of the wanted topics.
+// Follow is like [Log.Changes], but passes the acts themselves, decrypted, and only those of the wanted topics. It sets
+// each act's Place to the act's position in the log, and via to the site that it was received from.
 func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act)) (uint64, error) {
 	var unsealErr error
 	err := l.walk(after, func(seq uint64, s *wire.StoredAct) bool {
@@ -70,7 +74,7 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 			if unsealErr != nil {
 				return false
 			}
-			a := l.publicAct(s)
+			a := l.toPublicAct(s)
 			a.Place = seq
 			a.via = identity.Site(s.GetVia())
 			each(a)
@@ -81,17 +85,21 @@ func (l *Log) Follow(after uint64, wanted func(topic string) bool, each func(Act
 	return after, errors.Join(err, unsealErr)
 }
 
-// Released returns the number of acts released (removed) from a lasting log, whose acts never expire. If that differs
-// from knownCount, it calls inspect with a function that reports whether the log still has the act at a position.
-func (l *Log) Released(knownCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
+// Released returns the number of acts that [Log.Release] has removed from the log. Release is used with logs whose acts
+// never expire, to remove acts that the caller has stored elsewhere.
+//
+// lastCount is the number that the caller has last seen. If the number has changed, Released calls inspect, so that the
+// caller can find out which acts are gone. inspect receives a function that reports whether the log still has the act
+// at a position.
+func (l *Log) Released(lastCount uint64, inspect func(held func(place uint64) bool)) (uint64, error) {
 	err := l.Ledger.View(func(b *bbolt.Bucket) error {
-		if n := decodeUint64(b.Get([]byte(keyReleased))); n != knownCount {
-			knownCount = n
+		if n := decodeUint64(b.Get([]byte(keyReleased))); n != lastCount {
+			lastCount = n
 			inspect(func(place uint64) bool { return b.Get(logKey(place)) != nil })
 		}
 		return nil
 	})
-	return knownCount, err
+	return lastCount, err
 }
 
 // End returns the position of the newest act.
@@ -131,21 +139,23 @@ func (l *Log) position(key string) (p *wire.LogPlace, err error) {
 	return p, err
 }
 
-// resumePosition returns the position after which to resume sending to a peer that has committed this log up to held. A
-// position's head, the digest of the log up to that point, must match too. It returns 0, the start, if this log has no
-// such position.
-func (l *Log) resumePosition(peer identity.Site, held *wire.LogPlace) (after uint64, err error) {
+// resumePosition returns the position after which to resume sending acts to a peer. committed is the point up to which
+// the peer has committed this log.
+//
+// A wire.LogPlace consists of a position (Seq) and the digest of the log up to that position (Head). If this log has no
+// position with the peer's digest, resumePosition returns 0, so that the peer receives the log from its start.
+func (l *Log) resumePosition(peer identity.Site, committed *wire.LogPlace) (after uint64, err error) {
 	err = l.Ledger.View(func(b *bbolt.Bucket) error {
-		// Check the last acknowledged position first, because the act at that position may have been released from the
-		// log.
-		if acked := getPosition(b,
-			prefixAcked+peer.String()); acked != nil && bytes.Equal(acked.GetHead(), held.GetHead()) {
+		// Check the position that the peer last acknowledged first, because [Log.Release] may have removed the act at
+		// that position.
+		acked := getPosition(b, prefixAcked+peer.String())
+		if acked != nil && bytes.Equal(acked.GetHead(), committed.GetHead()) {
 			after = acked.GetSeq()
 			return nil
 		}
-		s, err := decodeAct(b.Get(logKey(held.GetSeq())))
-		if err == nil && bytes.Equal(s.GetHead(), held.GetHead()) {
-			after = held.GetSeq()
+		stored, err := decodeAct(b.Get(logKey(committed.GetSeq())))
+		if err == nil && bytes.Equal(stored.GetHead(), committed.GetHead()) {
+			after = committed.GetSeq()
 		}
 		return err
 	})

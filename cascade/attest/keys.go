@@ -11,15 +11,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Storage limits. They apply per prefix of the site code, so that invented sites use up only the quota of the site that
-// invented them.
+// The first two constants limit the stored records for each county and each city. A record is a site's signing key, or
+// a requirement that a site's data be signed. Counties and cities are identified by prefixes of the site code. A site
+// that invents sites below itself therefore uses up only the quota of its own area.
 const (
 	countyRecordsMax = 512
 	cityRecordsMax   = 4096
 	verifiedMax      = 4096 // verified chains cached in memory
 )
 
-// key is a site's key whose chain leads to a known root.
+// key is a site's public signing key whose certificate chain leads to a known root. encoded is that chain.
 type key struct {
 	identity.Peer
 	encoded []byte
@@ -42,12 +43,13 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	if k != nil {
 		return k
 	}
-	// peer is set even if the certificate dates are invalid
+	// The error is ignored, because signatures must stay valid after a certificate has expired. Verify fills in peer if
+	// the chain is valid or only its dates are wrong.
 	peer, _ := s.cfg.Trust.Verify(parseChain(encoded), time.Now())
 	if peer.Key == nil || peer.Role != identity.RoleSite {
 		return nil
 	}
-	k = &key{peer, slices.Clone(encoded)}
+	k = &key{Peer: peer, encoded: slices.Clone(encoded)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.verified) >= verifiedMax {
@@ -57,47 +59,53 @@ func (s *Service) verifyChain(encoded []byte) *key {
 	return k
 }
 
-// loadKey returns a key from the store, or nil. If the key's chain passes through a key of this site's own chain, the
-// current certificates replace the stored ones from there up, because this site may have joined a parent since.
+// loadKey returns a key from the store, or nil if there is none whose chain verifies.
+//
+// The stored chain may be out of date, because this site may have joined a parent since it was stored. So if a
+// certificate in the stored chain has the same site and key as one in this site's own chain, loadKey first tries a
+// chain that continues from there with this site's current certificates.
 func (s *Service) loadKey(name string) (*key, error) {
-	r, found, err := s.cfg.Store.Get(name)
+	record, found, err := s.cfg.Store.Get(name)
 	if !found {
 		return nil, err
 	}
-	current := s.cfg.Signer.Chain()
-	own := parseChain(encodeChain(current))
-	var lowerCerts [][]byte
-	for _, c := range parseChain(r.Data) {
-		if i := slices.IndexFunc(own, func(certificate *identity.Certificate) bool {
+	ownDER := s.cfg.Signer.Chain()
+	ownCerts := parseChain(encodeChain(ownDER))
+	var certsBelowOwn [][]byte
+	for _, c := range parseChain(record.Data) {
+		i := slices.IndexFunc(ownCerts, func(certificate *identity.Certificate) bool {
 			return certificate.Site() == c.Site() && certificate.PublicKey().Equal(c.PublicKey())
-		}); i >= 0 {
-			if k := s.verifyChain(encodeChain(append(lowerCerts, current[i:]...))); k != nil {
+		})
+		if i >= 0 {
+			updatedChain := append(certsBelowOwn, ownDER[i:]...)
+			if k := s.verifyChain(encodeChain(updatedChain)); k != nil {
 				return k, nil
 			}
 			break
 		}
-		lowerCerts = append(lowerCerts, c.Raw())
+		certsBelowOwn = append(certsBelowOwn, c.Raw())
 	}
-	return s.verifyChain(r.Data), nil
+	return s.verifyChain(record.Data), nil
 }
 
 // storeKey stores a key, unless the store already has a chain for it that still verifies.
 func (s *Service) storeKey(ctx context.Context, k *key) error {
-	if held, err := s.loadKey(k.name()); held != nil || err != nil {
+	if stored, err := s.loadKey(k.name()); stored != nil || err != nil {
 		return err
 	}
-	return s.put(ctx, "key/", k.Site, k.name(),
+	return s.putWithinQuota(ctx, "key/", k.Site, k.name(),
 		fmt.Sprintf("signing key of %s recorded: %s", k.Site, k.Key.Fingerprint()), k.encoded)
 }
 
-// put stores a record whose ID begins with prefix and origin. It drops the record if the origin's city or county has
-// reached its limit.
-func (s *Service) put(
+// putWithinQuota stores a record about the site origin. id must begin with prefix, followed by origin. If the records
+// with that prefix have reached the limit for the origin's city or county, it drops the record and returns nil.
+func (s *Service) putWithinQuota(
 	ctx context.Context, prefix string, origin identity.Site, id, auditText string, data []byte,
 ) error {
 	// The first four digits of a site code identify the city, and the first six the county.
 	for digits, limit := range map[int]int{4: cityRecordsMax, 6: countyRecordsMax} {
-		n, err := s.cfg.Store.Count(fmt.Sprintf("%s%.*s", prefix, digits, origin))
+		areaCode := fmt.Sprintf("%.*s", digits, origin)
+		n, err := s.cfg.Store.Count(prefix + areaCode)
 		if err != nil {
 			return err
 		}
@@ -113,33 +121,38 @@ func requirementID(kind Kind, via, origin identity.Site) string {
 	return fmt.Sprintf("required/%s/%s/%s", via, origin, kind)
 }
 
-// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbour
-// via.
+// requireSignatures records that items of this kind and origin must be signed when they arrive through the neighbouring
+// site via. An item is a piece of data that sites exchange, such as an observation. Its origin is the site that created
+// it.
 func (s *Service) requireSignatures(ctx context.Context, kind Kind, via, origin identity.Site) error {
 	id := requirementID(kind, via, origin)
 	if _, found, err := s.cfg.Store.Get(id); found || err != nil {
 		return err
 	}
-	return s.put(ctx, "required/"+via.String()+"/", origin, id,
+	return s.putWithinQuota(ctx, "required/"+via.String()+"/", origin, id,
 		fmt.Sprintf("%s of %s from %s must be signed from now on", kind, origin, via), nil)
 }
 
-// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through via. A
-// requirement applies to its own kind at once, and to the other kinds after a day, because their backlog travels on
-// other streams.
+// isSignatureRequired reports whether items of this kind and origin must be signed when they arrive through the
+// neighbour via. A requirement that was recorded for one kind applies to that kind at once. It applies to the other
+// kinds only after a day, because their older, unsigned items travel on other streams and may still be on their way.
 func (s *Service) isSignatureRequired(kind Kind, via, origin identity.Site) (bool, error) {
+	// These are all the kinds of item. Acts are actions on cases.
 	for _, k := range []Kind{Observations, Acts, CaseEvents} {
 		r, found, err := s.cfg.Store.Get(requirementID(k, via, origin))
-		if err != nil || found && (k == kind || time.Since(r.Changed) > day) {
-			// The result is true if a requirement applies, and false if the lookup failed.
-			return err == nil, err
+		if err != nil {
+			return false, err
+		}
+		if found && (k == kind || time.Since(r.Changed) > day) {
+			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// RequireOwn stops accepting unsigned items that the parent sends back in this site's name. It has no effect until
-// Config.Upgraded reports true. The delay lets a reinstalled site first receive the items of its previous installation.
+// RequireOwn requires signatures on the items that come from the parent and name this site as their origin. It does
+// nothing until Config.Upgraded reports that all nodes of this site sign their items. Until then, a reinstalled site
+// can still get back the unsigned items of its previous installation.
 func (s *Service) RequireOwn(ctx context.Context, kind Kind, parent identity.Site) error {
 	if s == nil || !s.cfg.Upgraded() {
 		return nil

@@ -2,6 +2,7 @@ package attest
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -17,10 +18,10 @@ const (
 	keyBytes = 8
 	// The header holds the flags, the key ID and the signature length.
 	headerBytes = 1 + keyBytes + 1
-	// A path step holds the sibling's side (0 for left, 1 for right) and its hash.
+	// A step of a Merkle path holds the sibling's side (0 for left, 1 for right) and its hash.
 	pathStepBytes = 1 + 32
 
-	flagUpgraded = 1 // every node on the path signs items and forwards proofs
+	flagAllNodesUpgraded = 1 // every node between the item's origin and here signs items and forwards proofs
 )
 
 type keyID [keyBytes]byte
@@ -30,8 +31,10 @@ func idOf(key *gmcrypto.PublicKey) keyID {
 	return keyID(sum[:keyBytes])
 }
 
-// proof is the signature of one item. It is encoded as flags, key ID, signature length, signature, and the sibling's
-// side and hash for each level of the Merkle tree.
+// proof shows that the site of origin signed an item. Items are signed in batches: the signature covers the root of a
+// Merkle tree of the batch, and path leads from the item to that root.
+//
+// A proof is encoded as flags, key ID, signature length, signature, and one path step for each level of the tree.
 type proof struct {
 	flags           byte
 	key             keyID
@@ -44,17 +47,19 @@ func parseProof(b []byte) (proof, error) {
 	if len(b) < headerBytes || len(b) > wire.ProofBytesMax {
 		return proof{}, errMalformed
 	}
-	end := headerBytes + int(b[headerBytes-1])
+	signatureBytes := int(b[headerBytes-1])
+	end := headerBytes + signatureBytes
 	if end > len(b) || (len(b)-end)%pathStepBytes != 0 {
 		return proof{}, errMalformed
 	}
-	return proof{b[0], keyID(b[1 : 1+keyBytes]), b[headerBytes:end], b[end:]}, nil
+	return proof{flags: b[0], key: keyID(b[1 : 1+keyBytes]), signature: b[headerBytes:end], path: b[end:]}, nil
 }
 
 func (p proof) bytes() []byte {
 	return bytes.Join([][]byte{{p.flags}, p.key[:], {byte(len(p.signature))}, p.signature, p.path}, nil)
 }
 
+// hashLeaf and hashPair begin with different bytes, so that a leaf cannot be mistaken for an inner node.
 func hashLeaf(digest [32]byte) [32]byte    { return gmcrypto.SM3([]byte{0}, digest[:]) }
 func hashPair(left, right []byte) [32]byte { return gmcrypto.SM3([]byte{1}, left, right) }
 
@@ -107,7 +112,7 @@ func parseChain(b []byte) (chain []*identity.Certificate) {
 		if len(b) < 2 || len(chain) == identity.ChainMax {
 			return nil
 		}
-		end := 2 + int(b[0])<<8 + int(b[1])
+		end := 2 + int(binary.BigEndian.Uint16(b))
 		if end > len(b) {
 			return nil
 		}

@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// standbyWait is how long unsigned items from a backup parent wait for a report that their origin has left its own
-// parent.
+// standbyWait limits how long unsigned items wait if they arrive through a backup parent while their origin, the site
+// that made them, is still reported online at its usual parent. After that time they are refused.
 const standbyWait = 15 * time.Second
 
 var (
@@ -20,21 +20,25 @@ var (
 	errStandby = errors.New("it is unsigned, and comes from a backup parent that is not in use")
 )
 
-// pageVerifier holds the state of one call of Receive.
+// pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site, via. An
+// item is a piece of replicated data that its origin may have signed.
 type pageVerifier struct {
 	*Service
-	kind     Kind
-	via      identity.Site
-	keys     map[string]*key         // by name; nil: unknown
-	checked  map[string]error        // by key, message and signature
-	unsigned map[identity.Site]error // why unsigned items of an origin are refused
+	kind             Kind
+	via              identity.Site
+	keys             map[string]*key         // signing keys by name; nil for a key that is unknown
+	checked          map[string]error        // results of signature checks, by key, message and signature
+	unsignedRefusals map[identity.Site]error // by origin: why its unsigned items are refused; nil if they are accepted
 	// waited is the total time that this page has waited, up to standbyWait.
 	waited time.Duration
 }
 
-// Receive verifies a page of items sent by the neighbour via. It sets Refused on the items that it refuses, and sets
-// Proof on the others to the proof to store, if any. After an error the results are invalid, and the page must be sent
-// again.
+// Receive verifies a page of items sent by the neighbouring site via. chains holds the certificate chains of the
+// signing keys. An item's proof is its origin's signature over a Merkle root, with the path from the item to that root.
+//
+// Receive sets Refused on the items that it refuses. On the other items, it sets Proof to the proof to store, if any.
+// After an error the results are invalid, and the page must be sent again. A nil Service accepts all items, and drops
+// their proofs.
 func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, chains [][]byte, items []Item) error {
 	if s == nil {
 		for i := range items {
@@ -46,43 +50,47 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		return nil
 	}
 	verifier := &pageVerifier{
-		Service:  s,
-		kind:     kind,
-		via:      via,
-		keys:     map[string]*key{},
-		checked:  map[string]error{},
-		unsigned: map[identity.Site]error{},
+		Service:          s,
+		kind:             kind,
+		via:              via,
+		keys:             map[string]*key{},
+		checked:          map[string]error{},
+		unsignedRefusals: map[identity.Site]error{},
 	}
 	for _, encoded := range chains {
 		if k := s.verifyChain(encoded); k != nil {
 			verifier.keys[k.name()] = k
 		}
 	}
-	used := map[*key]bool{}
+	usedKeys := map[*key]bool{}
 	mustSign := map[identity.Site]bool{}
-	upgraded := s.cfg.Upgraded()
+	// A site is upgraded if all its nodes run a release that signs items and forwards proofs.
+	thisSiteUpgraded := s.cfg.Upgraded()
 	for i := range items {
-		it := &items[i]
-		itemProof, k, err := verifier.check(it)
-		if err == nil && k == nil && !it.Refused {
-			err = verifier.checkUnsigned(ctx, it)
+		item := &items[i]
+		itemProof, k, err := verifier.check(item)
+		isUnsigned := err == nil && k == nil && !item.Refused
+		if isUnsigned {
+			err = verifier.checkUnsigned(ctx, item)
 		}
 		if err != nil {
 			return err
 		}
-		it.Proof = nil
+		item.Proof = nil
 		if k != nil {
-			it.Proof = itemProof.encodeForwarded(upgraded)
-			used[k] = true
-			// The flag shows that every node on the path forwards proofs, so later items of this origin must be signed
-			// too. A neighbour's own items need no proof.
-			if itemProof.flags&flagUpgraded != 0 && it.Origin != via {
-				mustSign[it.Origin] = true
+			// The proof is valid, so keep it for the next site. Its flagAllNodesUpgraded is cleared unless this site is
+			// upgraded.
+			item.Proof = itemProof.encodeForwarded(thisSiteUpgraded)
+			usedKeys[k] = true
+			// flagAllNodesUpgraded shows that every node between the origin and this site forwards proofs, so later
+			// items of this origin must be signed too. The exception is a neighbour's own items, which need no proof.
+			if itemProof.flags&flagAllNodesUpgraded != 0 && item.Origin != via {
+				mustSign[item.Origin] = true
 			}
 		}
 	}
 	var err error
-	for k := range used {
+	for k := range usedKeys {
 		err = errors.Join(err, s.storeKey(ctx, k))
 	}
 	for origin := range mustSign {
@@ -91,70 +99,79 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 	return err
 }
 
-// check returns an item's proof and the key that signed it. The key is nil if the item is unsigned or was refused.
-func (v *pageVerifier) check(it *Item) (p proof, k *key, err error) {
-	if len(it.Proof) == 0 {
+// check verifies an item's proof. It has three outcomes besides an error. If the proof is valid, check returns it with
+// the key that signed it. If the item has no proof or names an unknown key, the key is nil, and the item counts as
+// unsigned. If the proof is invalid, the key is nil too, and check sets the item's Refused.
+func (v *pageVerifier) check(item *Item) (p proof, k *key, err error) {
+	if len(item.Proof) == 0 {
 		return p, nil, nil
 	}
-	p, proofErr := parseProof(it.Proof)
-	if proofErr == nil {
-		name := keyName(it.Origin, p.key)
-		cached := false
-		k, cached = v.keys[name]
-		if !cached {
-			k, err = v.loadKey(name)
-			v.keys[name] = k
+	p, proofErr := parseProof(item.Proof)
+	if proofErr != nil {
+		v.refuse(v.kind, v.via, item, proofErr)
+		return p, nil, nil
+	}
+	name := keyName(item.Origin, p.key)
+	k, cached := v.keys[name]
+	if !cached {
+		k, err = v.loadKey(name)
+		v.keys[name] = k
+	}
+	if k == nil {
+		return p, nil, err
+	}
+	// The items of a batch share one signature, so each result is cached.
+	msg := signedMessage(v.kind, item.Origin, p.root(item.Digest))
+	cacheKey := name + string(msg) + string(p.signature)
+	proofErr, cached = v.checked[cacheKey]
+	if !cached {
+		if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
+			proofErr = errAltered
 		}
-		if k == nil {
-			return p, nil, err
-		}
-		msg := signedMessage(v.kind, it.Origin, p.root(it.Digest))
-		cacheKey := name + string(msg) + string(p.signature)
-		proofErr, cached = v.checked[cacheKey]
-		if !cached {
-			if k.Key.Verify(signatureLabel, msg, p.signature) != nil {
-				proofErr = errAltered
-			}
-			v.checked[cacheKey] = proofErr
-		}
+		v.checked[cacheKey] = proofErr
 	}
 	if proofErr != nil {
-		v.refuse(v.kind, v.via, it, proofErr)
+		v.refuse(v.kind, v.via, item, proofErr)
 		return p, nil, nil
 	}
 	return p, k, nil
 }
 
 // checkUnsigned accepts or refuses an unsigned item, deciding once per origin and page. The neighbour's own items are
-// always accepted. Others are refused if their origin is known to sign, or if the neighbour is still only the origin's
-// unused backup parent after standbyWait.
-func (v *pageVerifier) checkUnsigned(ctx context.Context, it *Item) error {
-	reason, decided := v.unsigned[it.Origin]
-	excepted := slices.Contains(v.cfg.AcceptUnsigned, it.Origin.String()) ||
+// always accepted. Other items are refused in two cases:
+//
+//   - Their origin is known to sign, and AcceptUnsigned lists neither the origin nor the neighbour.
+//   - The neighbour is only the origin's backup parent, and the origin stays online at its usual parent for standbyWait.
+func (v *pageVerifier) checkUnsigned(ctx context.Context, item *Item) error {
+	refusal, decided := v.unsignedRefusals[item.Origin]
+	unsignedAllowed := slices.Contains(v.cfg.AcceptUnsigned, item.Origin.String()) ||
 		slices.Contains(v.cfg.AcceptUnsigned, v.via.String())
-	if !decided && it.Origin != v.via {
-		required, err := v.isSignatureRequired(v.kind, v.via, it.Origin)
+	if !decided && item.Origin != v.via {
+		required, err := v.isSignatureRequired(v.kind, v.via, item.Origin)
 		if err != nil {
 			return err
 		}
-		if required && !excepted {
-			reason = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier release, list it in accept_unsigned and restart",
-				it.Origin, v.via)
+		if required && !unsignedAllowed {
+			refusal = fmt.Errorf("it is unsigned, though that site signs; if %s or %s has gone back to an earlier "+
+				"release, list it in accept_unsigned and restart",
+				item.Origin, v.via)
 		}
-		for reason == nil && v.cfg.Standby(v.via, it.Origin) {
+		// Standby reports whether the neighbour is only a backup parent of an origin that is online at its usual
+		// parent. The origin may just have failed over, so poll until that is no longer reported.
+		for refusal == nil && v.cfg.Standby(v.via, item.Origin) {
 			v.waited += time.Second
 			if v.waited > standbyWait {
-				reason = errStandby
+				refusal = errStandby
 			} else if !task.Sleep(ctx, time.Second) {
 				return ctx.Err()
 			}
 		}
-		v.unsigned[it.Origin] = reason
+		v.unsignedRefusals[item.Origin] = refusal
 	}
-	if reason != nil {
-		v.refuse(v.kind, v.via, it, reason)
+	if refusal != nil {
+		v.refuse(v.kind, v.via, item, refusal)
 	} else {
-		v.acceptUnsigned(it.Origin)
+		v.acceptUnsigned(item.Origin)
 	}
 	return nil
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Large bodies are fetched as blobs outside the session, so that a block list is not queued behind a large rule set.
+// The large bodies of policy documents are fetched as blobs, outside the session with the parent. A block list is
+// therefore not queued behind a large rule set.
 
 const (
 	maxPostponed    = 256 // documents waiting for their bodies
@@ -22,20 +23,25 @@ func bodyRef(d *wire.Document) blob.Ref {
 	return ref
 }
 
-// postpone queues a document for fetchPostponed if its body has to be fetched (the document is "detached"), or if its
-// base version has not been committed yet. The base is the version that stays in force while this one has to wait.
+// postpone queues a document for fetchPostponed if the document cannot be committed yet. There are two reasons for
+// that. A "detached" document arrived without its body, which has to be fetched. Or the document names a base version
+// that has not been committed yet. The base is the earlier version that stays in force until the new one takes effect.
 func (s *session) postpone(ctx context.Context, d *wire.Document) (postponed bool, err error) {
 	if s.cfg.Blobs == nil {
 		return false, nil
 	}
-	store := Store{s.cfg.Ledger, s.cfg.Sealer}
+	store := Store{Ledger: s.cfg.Ledger, Sealer: s.cfg.Sealer}
 	if d.GetDetached() {
 		d.Body = store.FindBody(bodyRef(d)) // may already be stored, for example after a rollback
 		d.Detached = d.Body == nil
 	}
 	info, err := store.DocumentInfo(KeyOf(d))
-	if err != nil || !d.GetDetached() && TermsOf(d).Base <= info.Newest().GetVersion() {
+	if err != nil {
 		return false, err
+	}
+	mustWait := d.GetDetached() || TermsOf(d).Base > info.Newest().GetVersion()
+	if !mustWait {
+		return false, nil
 	}
 	select {
 	case s.postponed <- d:
@@ -53,7 +59,9 @@ func (s *session) fetchPostponed(ctx context.Context) error {
 			return nil
 		case d := <-s.postponed:
 			if err := s.queueResult(d, s.fetchAndCommit(ctx, d)); err != nil {
-				select { // wait, because the next session retries at once and a full disk would fail again
+				// The error ends the session, and the next session retries at once. Wait first, because a cause such as
+				// a full disk would recur.
+				select {
 				case <-ctx.Done():
 				case <-time.After(fetchErrorDelay):
 				}
@@ -71,6 +79,7 @@ func (s *session) fetchAndCommit(ctx context.Context, d *wire.Document) error {
 		return err
 	}
 	body, err := s.cfg.Blobs.Bytes(ctx, bodyRef(d))
+	// A digest mismatch keeps its own code. Any other failure is reported as an unavailable body.
 	if code := wire.CodeOf(err); code == wire.CodeDigest {
 		return err
 	} else if err != nil {

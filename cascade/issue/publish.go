@@ -89,7 +89,7 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 		if err != nil {
 			return nil, err
 		}
-		c := committer{p.cfg.Site, p.cfg.Ledger, p.cfg.Sealer}
+		c := committer{site: p.cfg.Site, ledger: p.cfg.Ledger, sealer: p.cfg.Sealer}
 		if err = c.commit(ctx, doc, d.Body); err == nil {
 			doc.Body = nil
 			return doc, nil
@@ -103,13 +103,16 @@ func (p *Publisher) Issue(ctx context.Context, d Draft) (*wire.Document, error) 
 
 // sign builds and signs the header of the next version of the draft's document.
 func (p *Publisher) sign(d Draft) (*wire.Document, error) {
-	key := Key{p.cfg.Site, d.Kind, d.Name}
+	key := Key{Issuer: p.cfg.Site, Kind: d.Kind, Name: d.Name}
 	highest, err := readHighest(p.cfg.Ledger, key)
 	if err != nil {
 		return nil, err
 	}
-	// This check must follow readHighest. A concurrent version is then either seen here, or takes the same version
-	// number and makes the commit fail.
+	// Check the version that the draft expects to be the newest; with First, Replaces is 0, which means that no version
+	// may exist.
+	//
+	// This check must come after readHighest. If another publisher commits a version before the check, the check sees
+	// it. If it commits later, both publishers use the same version number, and this commit fails.
 	if d.Replaces != 0 || d.First {
 		if err := checkNewest(p.cfg.Ledger, key, d.Replaces); err != nil {
 			return nil, err
@@ -120,16 +123,21 @@ func (p *Publisher) sign(d Draft) (*wire.Document, error) {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version, doc.Created, doc.BodySize, doc.BodyDigest = highest+1, time.Now().UnixNano(), uint64(len(d.Body)),
-		sum[:]
+	doc.Version = highest + 1
+	doc.Created = time.Now().UnixNano()
+	doc.BodySize = uint64(len(d.Body))
+	doc.BodyDigest = sum[:]
 	digest := Digest(doc)
-	for chainUnchanged := false; !chainUnchanged; { // retry if the site's key changes between Chain and Sign
+	// Sign again if the site's key changed between Chain and Sign, because the signature must match the chain.
+	for {
 		doc.Chain = p.cfg.Signer.Chain()
 		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
 		}
-		chainUnchanged = slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal)
+		if slices.EqualFunc(doc.Chain, p.cfg.Signer.Chain(), bytes.Equal) {
+			break
+		}
 	}
 	if err := doc.Check(); err != nil {
 		return nil, err
@@ -143,7 +151,9 @@ func propose(ctx context.Context, l *ledger.Handle, kind uint16, m proto.Message
 	return value, commitError(err)
 }
 
-// commitError maps a ledger failure to a wire error code, so that a peer learns only that the site cannot commit.
+// commitError converts a ledger failure to an error with a wire code, which can be reported to a peer. A table's
+// refusal and an encoding error are returned unchanged. An invalid command becomes CodeTooLarge. Any other failure
+// becomes CodeUnavailable, which says only that the site cannot commit now.
 func commitError(err error) error {
 	var refusal *ledger.Refusal
 	switch {
@@ -162,7 +172,8 @@ type committer struct {
 	sealer Sealer
 }
 
-// commit returns errNotNewer when the ledger holds this version or a newer one.
+// commit encrypts body and stores it in the ledger with its header, doc. It returns errNotNewer when the ledger holds
+// this version or a newer one.
 func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) error {
 	bodyID := make([]byte, wire.IDBytes)
 	if _, err := rand.Read(bodyID); err != nil {
@@ -170,6 +181,7 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 	}
 	header := proto.CloneOf(doc)
 	header.Body = nil
+	// Detached only says that a body is transferred separately from its header, so the flag is not stored.
 	header.Detached = false
 	var sealed [][]byte
 	for i := uint32(0); int(i)*wire.DocumentChunkBytes < len(body); i++ {

@@ -37,14 +37,17 @@ type ServerStats struct {
 	Malformed uint64 // frames that violated the protocol; each ended its session
 }
 
-// Server sends each child the documents that concern it and receives the child's state reports. Any number of sessions
-// may run at once.
+// Server runs at a parent site. It sends each child site the documents (versioned policies) that concern the child. In
+// return it receives state reports, which indicate whether the documents were applied in the child's subtree. Any number of
+// sessions may run at once.
 type Server struct {
 	cfg   ServerConfig
 	stats struct{ sessions, documents, states atomic.Uint64 }
 	// sessionErrors ends failed sessions and counts refusals and malformed frames.
 	sessionErrors wire.Endings
-	index         index
+	// documentIndex caches the list of documents for all sessions. Its revision lets each session find the changes
+	// since it last read the list.
+	documentIndex index
 	limiter       *rate.Limiter
 }
 
@@ -70,7 +73,11 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 func (s *Server) Stats() ServerStats {
 	c := &s.stats
 	return ServerStats{
-		c.sessions.Load(), c.documents.Load(), s.sessionErrors.Refused(), c.states.Load(), s.sessionErrors.Malformed(),
+		Sessions:  c.sessions.Load(),
+		Documents: c.documents.Load(),
+		Refused:   s.sessionErrors.Refused(),
+		States:    c.states.Load(),
+		Malformed: s.sessionErrors.Malformed(),
 	}
 }
 
@@ -80,11 +87,11 @@ type serverSession struct {
 	*Server
 	conn          *wire.Conn
 	peer          identity.Peer
-	acks          chan uint64    // reports committed, for the writer to acknowledge
+	acks          chan uint64    // log positions of committed reports, for the writer to acknowledge
 	childVersions map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
 	fetchesBlobs  bool           // the child fetches large bodies itself
 
-	seenRevision uint64             // last index revision that the writer has processed
+	seenRevision uint64             // last revision of documentIndex that the writer has processed
 	topologyDoc  *topology.Document // the topology for which seenRevision is valid
 }
 
@@ -93,6 +100,7 @@ type serverSession struct {
 func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends or Serve returns.
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
@@ -107,14 +115,15 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		wg := task.Group{Stop: cancel}
 		var sendErr error
 		wg.Go(func() {
-			sendErr = ss.send(ctx)
+			sendErr = ss.writeLoop(ctx)
 			if sendErr != nil {
 				cancel() // ends the reader
 			}
 		})
-		err = ss.read(ctx)
+		err = ss.readLoop(ctx)
 		cancel()
 		wg.Wait()
+		// If the writer failed, the reader saw only an ordinary end, so report the writer's error.
 		if wire.Ended(err) {
 			err = sendErr
 		}
@@ -124,11 +133,14 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	})
 }
 
-// handshake reads the child's hello frames and replies with the position up to which the child's state log is committed
-// here.
+// handshake reads the child's hello frames, which list the document versions that the child has, and sends the reply.
+//
+// The child keeps a numbered log of the state changes that it reports. The field Mark of the reply tells the child up
+// to which position that log is committed here, so that it can resume from there.
 func (ss *serverSession) handshake() error {
-	version := uint32(0)
-	for more := true; more; {
+	protocolVersion := uint32(0)
+	// The child's list of versions may span several hello frames. The last frame has More unset.
+	for {
 		var up wire.IssueUp
 		if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
 			return err
@@ -137,9 +149,10 @@ func (ss *serverSession) handshake() error {
 		if hello == nil {
 			return wire.Refuse(wire.CodeMalformed, "hello: another frame came")
 		}
-		if version == 0 {
+		// The protocol version is taken from the first hello frame.
+		if protocolVersion == 0 {
 			var err error
-			version, err = wire.CheckVersion(hello.GetVersion())
+			protocolVersion, err = wire.CheckVersion(hello.GetVersion())
 			if err != nil {
 				return err
 			}
@@ -150,36 +163,36 @@ func (ss *serverSession) handshake() error {
 		if len(ss.childVersions) > wire.DocumentsMax {
 			return wire.Refuse(wire.CodeTooLarge, "hello.have: more than %d documents", wire.DocumentsMax)
 		}
-		more = hello.GetMore()
-		if more {
+		if hello.GetMore() {
 			continue
 		}
 		ss.fetchesBlobs = hello.GetBlobs()
-		committedPosition, err := readMark(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
+		committedPosition, err := readCommittedPosition(ss.cfg.Ledger, ss.peer.Site, hello.GetLog())
 		if err != nil {
 			return err
 		}
 		return ss.conn.Write(&wire.IssueDown{
-			Body: &wire.IssueDown_Welcome{Welcome: &wire.IssueWelcome{Version: version, Mark: committedPosition}},
+			Body: &wire.IssueDown_Welcome{
+				Welcome: &wire.IssueWelcome{Version: protocolVersion, Mark: committedPosition},
+			},
 		})
 	}
-	return nil
 }
 
-// send sends the child all versions newer than those it has, and then each new one as it is committed. It also
+// writeLoop sends the child all versions newer than those it has, and then each new one as it is committed. It also
 // acknowledges the child's reports.
-func (ss *serverSession) send(ctx context.Context) error {
+func (ss *serverSession) writeLoop(ctx context.Context) error {
 	for {
-		// a changed topology may make other documents concern the child
+		// A changed topology may make other documents concern the child, so all documents are considered again.
 		if latest := ss.cfg.Tree.Document(); latest != ss.topologyDoc {
 			ss.seenRevision = 0
 			ss.topologyDoc = latest
 		}
-		list, err := ss.index.current(ss.cfg.Ledger)
+		listing, err := ss.documentIndex.current(ss.cfg.Ledger)
 		if err != nil {
 			return err
 		}
-		due, err := ss.dueDocuments(list.since(ss.seenRevision))
+		due, err := ss.dueDocuments(listing.since(ss.seenRevision))
 		if err != nil {
 			return err
 		}
@@ -190,20 +203,21 @@ func (ss *serverSession) send(ctx context.Context) error {
 			if err := ss.sendDocument(d); err != nil {
 				return err
 			}
+			// Send a pending acknowledgement between documents, so that it does not wait for the whole list.
 			select {
-			case through := <-ss.acks:
-				if err := ss.acknowledge(through); err != nil {
+			case logPosition := <-ss.acks:
+				if err := ss.acknowledge(logPosition); err != nil {
 					return err
 				}
 			default:
 			}
 		}
-		ss.seenRevision = list.revision
+		ss.seenRevision = listing.revision
 		select {
 		// The channel signals that the list of documents has changed.
-		case <-list.outdated:
-		case through := <-ss.acks:
-			if err := ss.acknowledge(through); err != nil {
+		case <-listing.outdated:
+		case logPosition := <-ss.acks:
+			if err := ss.acknowledge(logPosition); err != nil {
 				return err
 			}
 		case <-ctx.Done():
@@ -212,43 +226,48 @@ func (ss *serverSession) send(ctx context.Context) error {
 	}
 }
 
-// dueDocuments selects the versions to send to the child. A child that has an older version gets the new one even if it
-// is no longer a recipient, or it would apply the older version forever. A version that may have to wait is preceded by
-// its base version, which is in force in the meantime.
-func (ss *serverSession) dueDocuments(all []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
-	store := Store{ss.cfg.Ledger, ss.cfg.Sealer}
-	for _, d := range all {
-		h := d.GetHeader()
-		childVersion := ss.childVersions[KeyOf(h)]
-		if h.GetVersion() <= childVersion || !ss.cfg.Tree.Above(siteOf(h.GetIssuer()), ss.peer.Site) {
+// dueDocuments selects the versions to send to the child. shouldForward decides whether the child or a site below it is
+// a recipient. A child that has an older version gets the new one even if it is no longer a recipient, because it would
+// otherwise apply the older version forever.
+//
+// A version's terms can delay its effect, for example until a start time or a later wave of a roll-out. The terms then
+// name a base version, which is in force in the meantime. The base version is sent first.
+func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
+	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
+	for _, d := range changed {
+		header := d.GetHeader()
+		childVersion := ss.childVersions[KeyOf(header)]
+		// Skip a version that the child already has, and a document whose issuer is not an ancestor of the child.
+		if header.GetVersion() <= childVersion || !ss.cfg.Tree.Above(toSite(header.GetIssuer()), ss.peer.Site) {
 			continue
 		}
 		childHasOlder := childVersion > 0
-		if baseVersion := TermsOf(h).Base; baseVersion > childVersion {
-			info, err := store.DocumentInfo(KeyOf(h))
+		if baseVersion := TermsOf(header).Base; baseVersion > childVersion {
+			info, err := store.DocumentInfo(KeyOf(header))
 			if err != nil {
 				return nil, err
 			}
-			if base := info.Version(baseVersion); base != nil &&
-				(childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site)) {
-				due = append(due, base)
-				childHasOlder = true
+			if base := info.Version(baseVersion); base != nil {
+				if childHasOlder || shouldForward(ss.cfg.Tree, base.GetHeader(), ss.peer.Site) {
+					due = append(due, base)
+					childHasOlder = true // it will have the base version
+				}
 			}
 		}
-		if childHasOlder || shouldForward(ss.cfg.Tree, h, ss.peer.Site) {
+		if childHasOlder || shouldForward(ss.cfg.Tree, header, ss.peer.Site) {
 			due = append(due, d)
 		}
 	}
 	return due, nil
 }
 
-// sendDocument sends one document. It reads the body in a single transaction, because committing a newer version may
-// delete it.
+// sendDocument sends one document. readBody reads the whole body in a single ledger transaction, because committing a
+// newer version may delete that body.
 func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
-	h := proto.CloneOf(d.GetHeader()) // all sessions share d
+	header := proto.CloneOf(d.GetHeader()) // all sessions share d
 	var body []byte
-	h.Detached = ss.fetchesBlobs && h.GetBodySize() > wire.DocumentChunkBytes
-	if !h.Detached {
+	header.Detached = ss.fetchesBlobs && header.GetBodySize() > wire.DocumentChunkBytes
+	if !header.Detached {
 		body, err = readBody(ss.cfg.Ledger, ss.cfg.Sealer, d)
 		if err != nil {
 			return err
@@ -257,10 +276,10 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 	// A small body travels inside the header. A large one follows in chunks, unless the child fetches it itself
 	// (Detached).
 	if len(body) <= wire.DocumentChunkBytes {
-		h.Body = body
+		header.Body = body
 		body = nil
 	}
-	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: h}}); err != nil {
+	if err := ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_Document{Document: header}}); err != nil {
 		return err
 	}
 	for i := uint32(0); len(body) > 0; i++ {
@@ -271,13 +290,13 @@ func (ss *serverSession) sendDocument(d *wire.StoredDocument) (err error) {
 		}
 		body = body[n:]
 	}
-	ss.childVersions[KeyOf(h)] = h.GetVersion()
+	ss.childVersions[KeyOf(header)] = header.GetVersion()
 	ss.stats.documents.Add(1)
 	return nil
 }
 
-// read handles results and reports until the stream ends.
-func (ss *serverSession) read(ctx context.Context) error {
+// readLoop handles results and reports until the stream ends.
+func (ss *serverSession) readLoop(ctx context.Context) error {
 	for {
 		var up wire.IssueUp
 		if err := ss.conn.Read(&up); err != nil {
@@ -321,27 +340,28 @@ func (ss *serverSession) handleResult(ctx context.Context, r *wire.DocumentResul
 	return ss.commit(ctx, &wire.CommandStates{States: []*wire.StoredState{sealState(ss.cfg.Sealer, state)}})
 }
 
-// handleReport commits the states of the child's subtree and queues an acknowledgement for the writer.
+// handleReport commits the states of the child's subtree and queues an acknowledgement for the writer. r.Log identifies
+// the child's log of state changes, and r.Through is the last position in it that the report covers.
 func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) error {
-	c := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
+	cmd := &wire.CommandStates{Child: string(ss.peer.Site), Log: r.GetLog(), Through: r.GetThrough()}
 	for i, s := range r.GetStates() {
-		// Carried reports whether the site's data may pass through the child, or once could. Carries, below, covers
-		// only the present.
-		if !ss.cfg.Tree.Carried(ss.peer.Site, siteOf(s.GetSite())) {
+		// A report may name only sites whose data passes through the child now, or was allowed to in the past.
+		if !ss.cfg.Tree.EverCarried(ss.peer.Site, toSite(s.GetSite())) {
 			return wire.Refuse(wire.CodeOutOfScope, "report.states[%d].site: %s is not in the subtree of %s", i,
 				s.GetSite(), ss.peer.Site)
 		}
 		// After a move in the tree, a child also reports on documents of its former parent and on sites that are no
-		// longer below it. Those states are skipped.
-		if ss.cfg.Tree.Contains(siteOf(s.GetIssuer()), ss.cfg.Site) &&
-			ss.cfg.Tree.Carries(ss.peer.Site, siteOf(s.GetSite())) {
-			c.States = append(c.States, sealState(ss.cfg.Sealer, s))
+		// longer below it. Those states are skipped. A state is kept if its issuer is this site or a site above, and
+		// its site's data currently passes through the child.
+		if ss.cfg.Tree.Contains(toSite(s.GetIssuer()), ss.cfg.Site) &&
+			ss.cfg.Tree.Carries(ss.peer.Site, toSite(s.GetSite())) {
+			cmd.States = append(cmd.States, sealState(ss.cfg.Sealer, s))
 		}
 	}
-	if err := ss.commit(ctx, c); err != nil {
+	if err := ss.commit(ctx, cmd); err != nil {
 		return err
 	}
-	ss.stats.states.Add(uint64(len(c.GetStates())))
+	ss.stats.states.Add(uint64(len(cmd.GetStates())))
 	select {
 	case ss.acks <- r.GetThrough():
 		return nil
@@ -350,8 +370,10 @@ func (ss *serverSession) handleReport(ctx context.Context, r *wire.StateReport) 
 	}
 }
 
-func (ss *serverSession) acknowledge(through uint64) error {
-	return ss.conn.Write(&wire.IssueDown{Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: through}}})
+func (ss *serverSession) acknowledge(logPosition uint64) error {
+	return ss.conn.Write(&wire.IssueDown{
+		Body: &wire.IssueDown_StateAck{StateAck: &wire.StateAck{Through: logPosition}},
+	})
 }
 
 func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) error {
@@ -369,8 +391,8 @@ func (ss *serverSession) commit(ctx context.Context, c *wire.CommandStates) erro
 // reserveSend reserves a document's bytes from the rate limiter and returns how long to wait before sending it.
 func (s *Server) reserveSend(d *wire.StoredDocument) time.Duration {
 	size := headerBytes
-	if body := d.GetHeader().GetBodySize(); body <= wire.DocumentChunkBytes {
-		size += int(body)
+	if bodySize := d.GetHeader().GetBodySize(); bodySize <= wire.DocumentChunkBytes {
+		size += int(bodySize)
 	}
 	return s.limiter.ReserveN(time.Now(), size).Delay()
 }

@@ -11,13 +11,14 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the child's side of one stream. It runs four goroutines, which read documents, fetch bodies, send results
-// and report states. The reader never writes, because it could deadlock with a parent that is itself blocked writing.
+// session is the child site's side of one stream, over which its parent sends signed documents (policies). It runs four
+// goroutines, which read documents, fetch bodies, send results and report states. The reader never writes, because it
+// could deadlock with a parent that is itself blocked writing.
 type session struct {
 	*Client
 	conn      *wire.Conn
 	acks      chan uint64
-	postponed chan *wire.Document // documents waiting for their body or base version
+	postponed chan *wire.Document // documents that wait for their body, or for an earlier version they depend on
 
 	mu      sync.Mutex
 	results []*wire.DocumentResult // waiting to be sent
@@ -33,6 +34,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends, which unblocks its reads and writes.
 	defer wire.Bind(ctx, conn)()
 	c.stats.sessions.Add(1)
 	s := &session{
@@ -83,10 +85,10 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 func (s *session) sendResults(ctx context.Context) error {
 	for {
 		s.mu.Lock()
-		due := s.results
+		queued := s.results
 		s.results = nil
 		s.mu.Unlock()
-		for _, r := range due {
+		for _, r := range queued {
 			if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Result{Result: r}}); err != nil {
 				return err
 			}
@@ -99,27 +101,30 @@ func (s *session) sendResults(ctx context.Context) error {
 	}
 }
 
-// handshake sends the versions that this site has, and returns the position up to which the parent has this site's
-// state log.
+// handshake sends the document versions that this site has. It returns the position up to which the parent has received
+// this site's state log. That log records the changes in the state of documents, such as applied or refused.
 func (s *session) handshake() (parentPosition uint64, err error) {
-	have, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
+	unsentVersions, logID, lastChange, err := readHelloState(s.cfg.Ledger, s.cfg.Tree, s.cfg.Site)
 	if err != nil {
 		return 0, err
 	}
-	for more := true; more; {
-		n := min(len(have), wire.HelloVersionsMax)
+	// A long list of versions is split over several hello frames. At least one frame is always sent.
+	for {
+		n := min(len(unsentVersions), wire.HelloVersionsMax)
 		h := &wire.IssueHello{
 			Version: wire.Version,
-			Have:    have[:n],
+			Have:    unsentVersions[:n],
 			Log:     logID[:],
 			Last:    lastChange,
 			Blobs:   s.cfg.Blobs != nil,
 		}
-		have = have[n:]
-		more = len(have) > 0
-		h.More = more
+		unsentVersions = unsentVersions[n:]
+		h.More = len(unsentVersions) > 0
 		if err := s.conn.Write(&wire.IssueUp{Body: &wire.IssueUp_Hello{Hello: h}}); err != nil {
 			return 0, err
+		}
+		if !h.More {
+			break
 		}
 	}
 	var down wire.IssueDown
@@ -136,6 +141,7 @@ func (s *session) handshake() (parentPosition uint64, err error) {
 	if _, err := wire.CheckVersion(welcome.GetVersion()); err != nil {
 		return 0, err
 	}
+	// GetMark returns the position up to which the parent has committed this site's state log.
 	if welcome.GetMark() > lastChange {
 		// The parent is ahead of the local log, so the log was truncated (by restoring a backup) and its numbers refer
 		// to different changes. Resend the whole log.
@@ -157,10 +163,8 @@ func (s *session) read(ctx context.Context) error {
 				return err
 			}
 		case *wire.IssueDown_StateAck:
-			select {
-			case s.acks <- body.StateAck.GetThrough():
-			default:
-				return wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+			if err := s.deliverAck(body.StateAck.GetThrough()); err != nil {
+				return err
 			}
 		case *wire.IssueDown_End:
 			return body.End.Err()
@@ -174,9 +178,11 @@ func (s *session) read(ctx context.Context) error {
 // document that fails verification is rejected, and the session continues. A failure to commit ends the session, so
 // that the parent sends the document again.
 func (s *session) handleDocument(ctx context.Context, d *wire.Document) (err error) {
-	// A body arrives in one of three ways: in chunks after the header, inside the header, or as a separate blob
-	// (detached).
-	if !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize() {
+	// A body arrives in one of three ways: in chunks after the header, inside the header, or not at all, because it
+	// must be fetched as a separate blob (detached). In the last two cases, the document may have to wait for its body
+	// or for an earlier version. postpone then hands it to the goroutine that runs fetchPostponed.
+	chunksFollow := !d.GetDetached() && uint64(len(d.GetBody())) != d.GetBodySize()
+	if chunksFollow {
 		d.Body, err = s.readChunks(d)
 		if err != nil {
 			return err
@@ -191,7 +197,7 @@ func (s *session) verifyAndCommit(ctx context.Context, d *wire.Document, body []
 	if err := verifyWithBody(d, body, s.cfg.Site, s.cfg.Tree, s.cfg.Trust, time.Now()); err != nil {
 		return err
 	}
-	return committer{s.cfg.Site, s.cfg.Ledger, s.cfg.Sealer}.commit(ctx, d, body)
+	return committer{site: s.cfg.Site, ledger: s.cfg.Ledger, sealer: s.cfg.Sealer}.commit(ctx, d, body)
 }
 
 // queueResult queues the outcome of a document for the parent. If err is not caused by the document itself, it is
@@ -236,33 +242,44 @@ func (s *session) queueResult(d *wire.Document, err error) error {
 // readChunks reads the body chunks that follow a document's header.
 func (s *session) readChunks(d *wire.Document) ([]byte, error) {
 	body := make([]byte, 0, wire.DocumentChunkBytes) // grows with the data received, not with the claimed size
-	for i := uint32(0); uint64(len(body)) < d.GetBodySize(); i++ {
+	var nextIndex uint32
+	for uint64(len(body)) < d.GetBodySize() {
 		var down wire.IssueDown
 		if err := s.conn.ReadWithin(wire.ReceiptTimeout, &down); err != nil {
 			return nil, err
 		}
 		// An acknowledgement between chunks does not count as a chunk.
 		if ack := down.GetStateAck(); ack != nil {
-			select {
-			case s.acks <- ack.GetThrough():
-			default:
-				return nil, wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+			if err := s.deliverAck(ack.GetThrough()); err != nil {
+				return nil, err
 			}
-			i--
 			continue
 		}
 		chunk := down.GetChunk()
-		if chunk == nil || chunk.GetIndex() != i || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
-			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", i,
+		isNextChunk := chunk != nil && chunk.GetIndex() == nextIndex
+		if !isNextChunk || uint64(len(body)+len(chunk.GetData())) > d.GetBodySize() {
+			return nil, wire.Refuse(wire.CodeMalformed, "chunk: want number %d of a body of %d bytes", nextIndex,
 				d.GetBodySize())
 		}
 		body = append(body, chunk.GetData()...)
+		nextIndex++
 	}
 	return body, nil
 }
 
-// reportStates sends the parent every state change after position in this site's change log, including future ones, one
-// report at a time.
+// deliverAck passes to sendReport the position in the state log that the parent has acknowledged. Only one report is
+// outstanding at a time, so a full channel means that the parent has acknowledged a report that was never sent.
+func (s *session) deliverAck(through uint64) error {
+	select {
+	case s.acks <- through:
+		return nil
+	default:
+		return wire.Refuse(wire.CodeMalformed, "state_ack: nothing was reported")
+	}
+}
+
+// reportStates sends the parent every change after position in this site's state log, including future ones, one report
+// at a time.
 func (s *session) reportStates(ctx context.Context, position uint64) error {
 	for {
 		changed := s.cfg.Ledger.Watch()
@@ -270,6 +287,8 @@ func (s *session) reportStates(ctx context.Context, position uint64) error {
 		if err != nil {
 			return err
 		}
+		// through is the position up to which the log was read. It also advances over changes that need no report. Wait
+		// only if there is nothing to report and the position has not moved.
 		if len(report.GetStates()) == 0 && through == position {
 			select {
 			case <-changed:

@@ -10,13 +10,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Place is the site and time for which a document's terms are evaluated.
+// Place is the site and time for which the terms of a document are evaluated. A document is a versioned policy that a
+// site issues to the sites below it.
 type Place struct {
 	Site identity.Site
 	Tree *topology.Lineage
 	Now  time.Time
-	// Runs returns the version of a document that is in force at Site. It is nil if Site is not the local site, because
-	// the versions in force and the holds of other sites are unknown.
+	// Runs returns the version of a document that is in force at Site. The field is nil unless Site is the local site,
+	// because this site does not know which versions other sites enforce. Holds and dependencies on other documents are
+	// therefore evaluated only if Runs is set.
 	Runs func(Key) uint64
 }
 
@@ -26,9 +28,11 @@ type Standing struct {
 	Key
 	Newest   *wire.Document
 	Versions []*wire.StoredDocument // candidates to enforce; the node uses the first one that it can apply
-	State    wire.State             // waiting, held or ended; zero when the newest version is the first of Versions
-	Reason   string
-	Next     time.Time // when the result next changes through time alone; zero: never
+	// State and Reason say why the newest version is not in force: it is waiting, held or ended. State is zero if
+	// nothing keeps the newest version out of force.
+	State  wire.State
+	Reason string
+	Next   time.Time // when the result next changes through time alone; zero: never
 }
 
 // DocumentInfo holds a document's stored versions, roll-out progress and hold at this site. A hold pins the site to one
@@ -36,7 +40,7 @@ type Standing struct {
 type DocumentInfo struct {
 	Versions        []*wire.StoredDocument // the newest first
 	Progress        *wire.Progress         // of the latest roll-out that has recorded progress; never nil
-	ProgressVersion uint64                 // version of the document that carries Progress
+	ProgressVersion uint64                 // version of the separate document in which Progress is stored
 	Hold            *Hold                  // nil if the document is not held
 }
 
@@ -58,14 +62,18 @@ func (d *DocumentInfo) Version(number uint64) *wire.StoredDocument {
 	return nil
 }
 
-// standingAt evaluates the versions from newest to oldest. It skips waiting and held versions, and stops at one that
-// ends the document for this Place.
+// standingAt returns the document's Standing at place. It evaluates the versions from newest to oldest, and skips those
+// that are waiting or held. It stops at a version that has ended (is withdrawn, expired or meant for other sites), so
+// no older version takes its place.
 func (d *DocumentInfo) standingAt(place Place) Standing {
 	s := Standing{Key: KeyOf(d.Newest()), Newest: d.Newest()}
 	for i, v := range d.Versions {
 		terms := TermsOf(v.GetHeader())
+		// Next is the earliest future time at which a version starts or expires.
 		for _, ns := range []int64{terms.NotBefore, terms.NotAfter} {
-			if t := time.Unix(0, ns); t.After(place.Now) && (s.Next.IsZero() || t.Before(s.Next)) {
+			t := time.Unix(0, ns)
+			isEarliest := s.Next.IsZero() || t.Before(s.Next)
+			if t.After(place.Now) && isEarliest {
 				s.Next = t
 			}
 		}
@@ -77,7 +85,7 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 		if state == wire.StateEnded {
 			break
 		}
-		if state == 0 {
+		if state == 0 { // nothing keeps this version out of force
 			s.Versions = append(s.Versions, v)
 		}
 	}
@@ -87,28 +95,29 @@ func (d *DocumentInfo) standingAt(place Place) Standing {
 // evaluateVersion returns the state and reason that keep a version out of force. The state is zero if the version may
 // be in force.
 func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Terms, place Place) (wire.State, string) {
-	// A hold applies only to the local site, which is the only one for which Runs is set.
-	held := d.Hold != nil && place.Runs != nil
+	isLocalSite := place.Runs != nil
+	// A hold applies only to the local site.
+	held := d.Hold != nil && isLocalSite
 	// The version that a hold pins does not wait for its roll-out wave.
 	pinned := held && document.GetVersion() == d.Hold.Version
-	stamp := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
+	formatTime := func(ns int64) string { return time.Unix(0, ns).UTC().Format(time.RFC3339) }
 	switch {
 	case held && document.GetVersion() > d.Hold.Version:
 		return wire.StateHeld, d.Hold.Why
 	case !pinned && !d.rolloutReached(document, terms.Rollout, place.Site):
 		return wire.StateWaiting, fmt.Sprintf("for wave %d", WaveOf(terms.Rollout, place.Site)+1)
 	case place.Now.UnixNano() < terms.NotBefore:
-		return wire.StateWaiting, "until " + stamp(terms.NotBefore)
+		return wire.StateWaiting, "until " + formatTime(terms.NotBefore)
 	case terms.Withdrawn:
 		return wire.StateEnded, "withdrawn"
 	case terms.NotAfter != 0 && place.Now.UnixNano() >= terms.NotAfter:
-		return wire.StateEnded, "expired at " + stamp(terms.NotAfter)
+		return wire.StateEnded, "expired at " + formatTime(terms.NotAfter)
 	case !AppliesTo(place.Tree, document, place.Site):
 		return wire.StateEnded, "meant for other sites"
 	}
 	// Needs lists versions of other documents that must be in force first.
 	for _, need := range terms.Needs {
-		if place.Runs != nil && place.Runs(KeyOf(need)) < need.GetVersion() {
+		if isLocalSite && place.Runs(KeyOf(need)) < need.GetVersion() {
 			return wire.StateWaiting, fmt.Sprintf("for %s %s version %d", need.GetKind(), need.GetName(),
 				need.GetVersion())
 		}
@@ -119,35 +128,44 @@ func (d *DocumentInfo) evaluateVersion(document *wire.Document, terms *wire.Term
 	return 0, ""
 }
 
-// rolloutReached reports whether a version's roll-out has reached site. An abandoned roll-out reaches no site, so that
-// no node falls back to its version.
+// rolloutReached reports whether a version's roll-out has reached site. A roll-out puts a version in force in waves,
+// one group of sites after another. An abandoned roll-out reaches no site, so that no node falls back to its version.
 func (d *DocumentInfo) rolloutReached(document *wire.Document, r *wire.Rollout, site identity.Site) bool {
 	if !Unfinished(document, d.Progress) {
 		return true
 	}
 	if newest := TermsOf(d.Newest()); r.GetId() != newest.Rollout.GetId() {
-		// This version belongs to an earlier roll-out. If the newest version names it as its base (fallback), that
-		// roll-out has finished and only its progress document is still missing. Otherwise it was abandoned.
+		// This version belongs to an earlier roll-out, which is not recorded as finished. Either that roll-out was
+		// abandoned, or it did finish and its progress document has not arrived yet.
+		//
+		// The newest version tells the two cases apart, because it names its fallback version in Base. If Base is this
+		// version, the earlier roll-out finished.
 		return document.GetVersion() == newest.Base
 	}
 	wave := WaveOf(r, site)
 	// The first wave is open at once. Each later wave opens when the one before it has passed.
-	return wave == 0 || d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
+	if wave == 0 {
+		return true
+	}
+	return d.Progress.GetId() == r.GetId() && wave <= len(d.Progress.GetPassed())
 }
 
-// applyOverrides ends each default document for which a nearer site has issued one of the same kind and name.
+// applyOverrides takes overridden defaults out of force. A default is a document whose terms allow lower sites to
+// replace it. It is overridden if a site below its issuer has issued a document of the same kind and name, and that
+// document may be enforced.
 func applyOverrides(all []Standing, tree *topology.Lineage) {
 	for i, s := range all {
 		if len(s.Versions) == 0 || !TermsOf(s.Versions[0].GetHeader()).Default {
 			continue
 		}
-		nearer := slices.IndexFunc(all, func(standing Standing) bool {
-			return standing.Kind == s.Kind && standing.Name == s.Name && len(standing.Versions) > 0 &&
-				tree.Above(s.Issuer, standing.Issuer)
+		nearer := slices.IndexFunc(all, func(other Standing) bool {
+			return other.Kind == s.Kind && other.Name == s.Name && len(other.Versions) > 0 &&
+				tree.Above(s.Issuer, other.Issuer)
 		})
 		if nearer >= 0 {
-			all[i].Versions, all[i].State, all[i].Reason = nil, wire.StateEnded,
-				"overridden by "+all[nearer].Issuer.String()
+			all[i].Versions = nil
+			all[i].State = wire.StateEnded
+			all[i].Reason = "overridden by " + all[nearer].Issuer.String()
 		}
 	}
 }

@@ -15,11 +15,14 @@ import (
 )
 
 // Command kinds of the table. The numbers are a file format.
+//
+// A document has a header and a body, which is stored in encrypted pieces. Pieces that do not fit into the commit
+// command are staged, which means that earlier commands store them.
 const (
 	KindStage  uint16 = 300 // a piece of a body that does not fit into one command
 	KindCommit uint16 = 301 // a document
-	KindStates uint16 = 302 // states of documents on nodes
-	KindHold   uint16 = 303 // pins this site to a version, or releases it
+	KindStates uint16 = 302 // reported states of documents on nodes, such as received or applied
+	KindHold   uint16 = 303 // sets or ends a hold, which pins this site to one version of a document
 	KindLabel  uint16 = 304 // a name for a set of sites
 )
 
@@ -30,31 +33,34 @@ const (
 	commandVersion = 1
 	historyMax     = 8             // versions stored per document, including the newest
 	stagedBodyTTL  = 2 * time.Hour // lifetime of the pieces of an uncommitted body
-	// how far a reported version may exceed the stored one, so a child cannot exhaust version numbers
+	// maxVersionsAhead is how far a reported version may exceed the stored one. A report beyond that is ignored, so
+	// that a child site cannot exhaust the version numbers.
 	maxVersionsAhead = 1 << 20
 )
 
-// Keys of the bucket. A document key is issuer 0 kind 0 name 0; numbers are big endian.
+// Keys of the bucket, on the left, and their values. "document" stands for issuer 0 kind 0 name 0, where 0 is a zero
+// byte. Sizes in bytes are in parentheses, and numbers are big endian. The change log numbers the changes to states, so
+// that they can be reported to the parent in order.
 //
 //	d document version(8)        StoredDocument
 //	p bodyID(16) index(4)        an encrypted piece of a body
 //	b bodyID(16)                 time first staged, ns(8); deleted on commit
 //	s document site 0 node       StoredState
 //	c change(8)                  key of the changed state; only its latest change is listed
-//	m child                      StateMark
+//	m child                      StateMark: how far the child's change log is committed here
 //	g                            ID of the change log(16), last change(8)
 //	h document                   held version(8), encrypted reason
 //	l label                      site codes, separated by spaces
 const (
-	prefixDocument = 'd'
-	prefixPiece    = 'p'
-	prefixStaged   = 'b'
-	prefixState    = 's'
-	prefixChange   = 'c'
-	prefixMark     = 'm'
-	prefixLog      = 'g'
-	prefixHold     = 'h'
-	prefixLabel    = 'l'
+	prefixDocument      = 'd'
+	prefixPiece         = 'p'
+	prefixStaged        = 'b'
+	prefixState         = 's'
+	prefixChange        = 'c'
+	prefixChildPosition = 'm'
+	prefixLog           = 'g'
+	prefixHold          = 'h'
+	prefixLabel         = 'l'
 )
 
 var keyLog = []byte{prefixLog}
@@ -62,7 +68,8 @@ var keyLog = []byte{prefixLog}
 // TopicDocuments is the ledger topic for changes to documents and holds. It excludes states, which change constantly.
 const TopicDocuments = "documents"
 
-// Table holds the site's documents and their states on every known node. It is stateless: all data is in the bucket.
+// Table holds the site's documents, which are signed policies such as rule sets, and their states on every known node.
+// It is stateless: all data is in the bucket.
 type Table struct{}
 
 // NewTable returns the table.
@@ -118,9 +125,9 @@ func stateKey(k Key, site, node string) []byte {
 
 func changeKey(n uint64) []byte { return binary.BigEndian.AppendUint64([]byte{prefixChange}, n) }
 
-func applyStage(b *bbolt.Bucket, at time.Time, body []byte) error {
+func applyStage(b *bbolt.Bucket, at time.Time, payload []byte) error {
 	var c wire.CommandStage
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return fmt.Errorf("stage command: %w", err)
 	}
 	if len(c.GetBodyId()) != wire.IDBytes || len(c.GetSealed()) == 0 {
@@ -146,7 +153,12 @@ func dropStaleBodies(b *bbolt.Bucket, at time.Time) error {
 	var stale [][]byte
 	cur := b.Cursor()
 	for k, v := cur.Seek([]byte{prefixStaged}); bytes.HasPrefix(k, []byte{prefixStaged}); k, v = cur.Next() {
-		if len(v) == 8 && at.Sub(time.Unix(0, int64(binary.BigEndian.Uint64(v)))) > stagedBodyTTL {
+		const timestampBytes = 8
+		if len(v) != timestampBytes {
+			continue
+		}
+		stagedAt := time.Unix(0, int64(binary.BigEndian.Uint64(v)))
+		if at.Sub(stagedAt) > stagedBodyTTL {
 			stale = append(stale, bytes.Clone(k[1:]))
 		}
 	}
@@ -175,15 +187,16 @@ func dropBody(b *bbolt.Bucket, bodyID []byte) error {
 }
 
 // applyCommit stores a new version of a document and returns an encoded CommitResult. If the document applies to this
-// site, it also records the state "received".
-func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte) ([]byte, error) {
+// site (Concerns), it also records the state "received".
+func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, payload []byte) ([]byte, error) {
 	var c wire.CommandCommit
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return nil, fmt.Errorf("commit command: %w", err)
 	}
 	doc := c.GetDocument()
-	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes ||
-		len(c.GetSealed()) > int(doc.GetPieces()) {
+	// Sealed holds the first encrypted pieces of the body, and Pieces is the total number of pieces.
+	tooManyPieces := len(c.GetSealed()) > int(doc.GetPieces())
+	if doc.GetHeader().GetVersion() == 0 || len(doc.GetBodyId()) != wire.IDBytes || tooManyPieces {
 		return nil, errors.New("commit command: document, body id or pieces missing")
 	}
 	key := KeyOf(doc.GetHeader())
@@ -216,7 +229,7 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 	if err := putDocument(b, key, doc, c.GetSealed(), at); err != nil {
 		return nil, err
 	}
-	if Concerns(doc.GetHeader(), siteOf(c.GetSite())) {
+	if Concerns(doc.GetHeader(), toSite(c.GetSite())) {
 		received := &wire.DocumentState{
 			Issuer: string(key.Issuer), Kind: key.Kind, Name: key.Name, Version: doc.GetHeader().GetVersion(),
 			Site: c.GetSite(), State: wire.StateReceived, At: at.UnixNano(),
@@ -228,8 +241,8 @@ func applyCommit(b *bbolt.Bucket, at time.Time, commandID [16]byte, body []byte)
 	return proto.Marshal(result)
 }
 
-// putDocument writes a document with its pieces. It deletes versions beyond historyMax, except the held version and the
-// new version's base.
+// putDocument writes a document with its encrypted pieces, and deletes the versions beyond historyMax. It keeps the
+// version that a hold pins. It also keeps the new version's base, which is the fallback version during a roll-out.
 func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]byte, at time.Time) error {
 	for i, piece := range sealed {
 		if err := b.Put(pieceKey(doc.GetBodyId(), uint32(i)), piece); err != nil {
@@ -251,6 +264,7 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	if err != nil {
 		return err
 	}
+	// The terms are the conditions under which the version was issued.
 	terms := TermsOf(doc.GetHeader())
 	// A mandatory version or a withdrawal ends any hold that pins this site to an older version.
 	if terms.Mandatory || terms.Withdrawn {
@@ -258,10 +272,10 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 			return fmt.Errorf("ending a hold: %w", err)
 		}
 	}
-	held, _, _ := holdOf(b, key)
+	heldVersion, _, _ := holdOf(b, key)
 	for _, old := range versions[:max(len(versions)-historyMax, 0)] {
 		number := old.GetHeader().GetVersion()
-		if number == held || number == terms.Base {
+		if number == heldVersion || number == terms.Base {
 			continue
 		}
 		if err := dropBody(b, old.GetBodyId()); err != nil {
@@ -274,11 +288,12 @@ func putDocument(b *bbolt.Bucket, key Key, doc *wire.StoredDocument, sealed [][]
 	return nil
 }
 
-// applyStates stores the states in a command. If they come from a child, it also advances the child's mark, the
-// position up to which the child's change log is committed here.
-func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
+// applyStates stores the states in a command. If they come from a child site, it also records the position up to which
+// the child's change log is committed here. That position is stored as a StateMark, in which Log is the ID of the
+// change log and Through is the number of the last committed change.
+func applyStates(b *bbolt.Bucket, commandID [16]byte, payload []byte) error {
 	var c wire.CommandStates
-	if err := proto.Unmarshal(body, &c); err != nil {
+	if err := proto.Unmarshal(payload, &c); err != nil {
 		return fmt.Errorf("states command: %w", err)
 	}
 	if c.GetChild() != "" && len(c.GetLog()) != wire.IDBytes {
@@ -297,12 +312,12 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if c.GetChild() == "" {
 		return nil
 	}
-	mark, err := markOf(b, siteOf(c.GetChild()))
+	committed, err := committedPositionOf(b, toSite(c.GetChild()))
 	if err != nil {
 		return err
 	}
-	// Within the same change log, the mark only moves forward.
-	if bytes.Equal(mark.GetLog(), c.GetLog()) && mark.GetThrough() >= c.GetThrough() {
+	// Within the same change log, the position only moves forward.
+	if bytes.Equal(committed.GetLog(), c.GetLog()) && committed.GetThrough() >= c.GetThrough() {
 		return nil
 	}
 	v, err := proto.MarshalOptions{Deterministic: true}.Marshal(&wire.StateMark{
@@ -312,7 +327,7 @@ func applyStates(b *bbolt.Bucket, commandID [16]byte, body []byte) error {
 	if err != nil {
 		return fmt.Errorf("encoding mark: %w", err)
 	}
-	if err := b.Put(append([]byte{prefixMark}, c.GetChild()...), v); err != nil {
+	if err := b.Put(append([]byte{prefixChildPosition}, c.GetChild()...), v); err != nil {
 		return fmt.Errorf("writing mark: %w", err)
 	}
 	return nil
@@ -328,6 +343,7 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
+	// Ignore a state whose version is implausibly far ahead.
 	if state.GetVersion() > newest.GetHeader().GetVersion()+maxVersionsAhead {
 		return nil
 	}
@@ -336,21 +352,23 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return err
 	}
-	// Limit the number of documents that are known only from state reports.
+	// Limit the number of documents that are known only from state reports. Once wire.DocumentsMax distinct documents
+	// have states, a first report about a document that is not stored here is ignored.
 	if newest == nil && old == nil && countDocuments(b, prefixState) >= wire.DocumentsMax {
 		return nil
 	}
 	if old != nil {
 		oldState := old.GetState()
-		if oldState.GetVersion() > state.GetVersion() ||
-			oldState.GetVersion() == state.GetVersion() && oldState.GetAt() >= state.GetAt() {
+		olderVersion := state.GetVersion() < oldState.GetVersion()
+		sameVersionNotLater := state.GetVersion() == oldState.GetVersion() && state.GetAt() <= oldState.GetAt()
+		if olderVersion || sameVersionNotLater {
 			return nil
 		}
 		if err := b.Delete(changeKey(old.GetChange())); err != nil {
 			return fmt.Errorf("renumbering state: %w", err)
 		}
 	}
-	logID, last, err := logOf(b)
+	logID, last, err := changeLogOf(b)
 	if err != nil {
 		return err
 	}
@@ -365,12 +383,13 @@ func putState(b *bbolt.Bucket, commandID [16]byte, s *wire.StoredState) error {
 	if err != nil {
 		return fmt.Errorf("encoding state: %w", err)
 	}
-	for _, put := range [][2][]byte{
-		{entryKey, v},
-		{changeKey(last), entryKey},
-		{keyLog, binary.BigEndian.AppendUint64(logID[:], last)},
-	} {
-		if err := b.Put(put[0], put[1]); err != nil {
+	records := []struct{ key, value []byte }{
+		{key: entryKey, value: v},
+		{key: changeKey(last), value: entryKey},
+		{key: keyLog, value: binary.BigEndian.AppendUint64(logID[:], last)},
+	}
+	for _, record := range records {
+		if err := b.Put(record.key, record.value); err != nil {
 			return fmt.Errorf("writing state: %w", err)
 		}
 	}

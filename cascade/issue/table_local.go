@@ -12,7 +12,8 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Holds and labels are local to a site and are never sent to other sites.
+// labelsMax limits a site's labels. A label is a name for a set of sites, by which a document's targets can be chosen.
+// Labels and holds (see Hold) are local to a site, and are never sent to other sites.
 
 const labelsMax = 256
 
@@ -54,8 +55,10 @@ func (s Store) propose(ctx context.Context, kind uint16, command any) error {
 	return commitError(err)
 }
 
+// holdKey returns the bucket key of a document's hold: the document's key prefix with prefixHold as its first byte.
 func holdKey(k Key) []byte { return append([]byte{prefixHold}, documentPrefix(k)[1:]...) }
 
+// holdOf reads a document's hold, which is stored as an 8-byte version followed by the encrypted reason.
 func holdOf(b *bbolt.Bucket, key Key) (version uint64, encryptedReason []byte, held bool) {
 	v := b.Get(holdKey(key))
 	if len(v) < 8 {
@@ -70,18 +73,22 @@ func applyHold(b *bbolt.Bucket, body []byte) error {
 		return fmt.Errorf("hold command: %w", err)
 	}
 	newest, err := newestOf(b, c.Key)
-	switch terms := TermsOf(newest.GetHeader()); {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.Why == nil && b.Get(holdKey(c.Key)) == nil:
+	}
+	terms := TermsOf(newest.GetHeader())
+	isRelease := c.Why == nil
+	switch {
+	case isRelease && b.Get(holdKey(c.Key)) == nil:
 		return fmt.Errorf("%s is not held here", c.Key)
-	case c.Why == nil:
+	case isRelease:
 		return b.Delete(holdKey(c.Key))
 	case terms.Mandatory:
 		return fmt.Errorf("%s is mandatory: only its issuer can take it back", c.Key)
 	case terms.Withdrawn:
 		return fmt.Errorf("%s is withdrawn", c.Key)
-	case newest == nil || c.Version != 0 && b.Get(documentKey(c.Key, c.Version)) == nil:
+	case newest == nil, // the document is unknown
+		c.Version != 0 && b.Get(documentKey(c.Key, c.Version)) == nil: // the version to hold is not stored
 		return fmt.Errorf("version %d of %s is not kept here", c.Version, c.Key)
 	}
 	return b.Put(holdKey(c.Key), append(binary.BigEndian.AppendUint64(nil, c.Version), c.Why...))

@@ -18,7 +18,8 @@ func TermsOf(d *wire.Document) *wire.Terms {
 	return t
 }
 
-// Tier returns the administrative level of a site code: 1 for a province, 2 for a city, 3 for a county or below.
+// Tier returns the administrative level of a site code: 1 for a province, 2 for a city, 3 for a county or below. Each
+// level adds two digits to the code's prefix.
 func Tier(site identity.Site) uint32 { return uint32(min(len(site.Prefix())/2, 3)) }
 
 // AppliesTo reports whether site is to apply the document, immediately or in a later wave. The site must be in the
@@ -28,36 +29,44 @@ func AppliesTo(tree *topology.Lineage, d *wire.Document, site identity.Site) boo
 		return false
 	}
 	t := TermsOf(d)
-	return (len(t.Tiers) == 0 || slices.Contains(t.Tiers, Tier(site))) &&
-		(len(t.Sites) == 0 || slices.Contains(t.Sites, site.String()))
+	if len(t.Tiers) > 0 && !slices.Contains(t.Tiers, Tier(site)) {
+		return false
+	}
+	return len(t.Sites) == 0 || slices.Contains(t.Sites, site.String())
 }
 
 // Concerns is like AppliesTo, but derives the hierarchy from site codes alone, as if no site had moved.
 func Concerns(d *wire.Document, site identity.Site) bool { return AppliesTo(nil, d, site) }
 
+// isTargeted reports whether site is in the subtree of the document's issuer and, if the document has targets, in the
+// subtree of one of them.
 func isTargeted(tree *topology.Lineage, d *wire.Document, site identity.Site) bool {
-	containsSite := func(s string) bool { return tree.Contains(siteOf(s), site) }
+	containsSite := func(s string) bool { return tree.Contains(toSite(s), site) }
 	return containsSite(d.GetIssuer()) &&
 		(len(d.GetTargets()) == 0 || slices.ContainsFunc(d.GetTargets(), containsSite))
 }
 
 // shouldForward reports whether a child needs the document, either for itself or for a site reached through it.
 func shouldForward(tree *topology.Lineage, d *wire.Document, child identity.Site) bool {
-	carries := func(s string) bool { return tree.Carries(child, siteOf(s)) }
-	if only := TermsOf(d).Sites; len(only) > 0 && !slices.ContainsFunc(only, carries) {
+	reachedThroughChild := func(s string) bool { return tree.Carries(child, toSite(s)) }
+	if selectedSites := TermsOf(d).Sites; len(selectedSites) > 0 &&
+		!slices.ContainsFunc(selectedSites, reachedThroughChild) {
 		return false
 	}
-	return isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), carries) ||
-		// CarriedOutsideCode are the sites reached through the child although their site codes are not below its code.
-		slices.ContainsFunc(tree.Document().CarriedOutsideCode(child), func(ward identity.Site) bool {
-			return isTargeted(tree, d, ward)
-		})
+	if isTargeted(tree, d, child) || slices.ContainsFunc(d.GetTargets(), reachedThroughChild) {
+		return true
+	}
+	// Some sites are reached through the child although their site codes are not below its code.
+	return slices.ContainsFunc(tree.Document().CarriedOutsideCode(child), func(site identity.Site) bool {
+		return isTargeted(tree, d, site)
+	})
 }
 
 // ProgressPrefix is prepended to a document's kind to form the kind of the document that records its roll-out progress.
 const ProgressPrefix = "rollout:"
 
-// WaveOf returns the zero-based index of the site's wave. An unlisted site is in the last wave.
+// WaveOf returns the zero-based index of the site's wave, the group of sites with which the roll-out reaches it. An
+// unlisted site is in the last wave.
 func WaveOf(r *wire.Rollout, site identity.Site) int {
 	for i, w := range r.GetWaves() {
 		if slices.Contains(w.GetSites(), site.String()) {
@@ -74,7 +83,8 @@ func Unfinished(d *wire.Document, p *wire.Progress) bool {
 	return r != nil && !slices.Contains(p.GetFinished(), r.GetId())
 }
 
-// Current returns a copy of the newest version's roll-out progress.
+// Current returns a copy of the newest version's roll-out progress. If the stored progress belongs to another roll-out,
+// only its list of finished roll-outs is kept.
 func (d *DocumentInfo) Current() *wire.Progress {
 	if id := TermsOf(d.Newest()).Rollout.GetId(); id != d.Progress.Id {
 		return &wire.Progress{Id: id, Finished: slices.Clone(d.Progress.Finished)}
@@ -99,7 +109,7 @@ func (d *DocumentInfo) Advance(p *wire.Progress) (Draft, error) {
 func ReissueDraft(d *wire.Document, body []byte) Draft {
 	draft := Draft{Kind: d.GetKind(), Name: d.GetName(), Body: body, Terms: TermsOf(d)}
 	for _, t := range d.GetTargets() {
-		draft.Targets = append(draft.Targets, siteOf(t))
+		draft.Targets = append(draft.Targets, toSite(t))
 	}
 	return draft
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
@@ -12,9 +13,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction. They return copies, which stay valid after it ends.
+// The functions in this file read documents (versioned policies) and their states from a bbolt bucket, within one
+// transaction. A state indicates whether a site or node has applied a document. The results are copies, which stay valid
+// after the transaction ends. The exported functions treat a nil bucket as empty.
+//
+// Each key in the bucket begins with one byte for the type of record, such as prefixDocument or prefixState. For these
+// two types, the document's issuer, kind and name follow. Replacing the first byte of a document's prefix therefore
+// gives the prefix of its states.
 
-func siteOf(s string) identity.Site { return identity.Site(s) }
+func toSite(s string) identity.Site { return identity.Site(s) }
 
 func parseDocument(v []byte) (*wire.StoredDocument, error) {
 	d := &wire.StoredDocument{}
@@ -46,12 +53,14 @@ func countDocuments(b *bbolt.Bucket, prefix byte) int {
 	n := 0
 	cur := b.Cursor()
 	for k, _ := cur.Seek([]byte{prefix}); len(k) > 0 && k[0] == prefix; n++ {
-		end := 0 // offset after issuer 0 kind 0 name 0
-		for range 3 {
+		// Find the end of the issuer, kind and name, each of which is terminated by a zero byte.
+		const terminatedFields = 3
+		end := 0
+		for range terminatedFields {
 			end += bytes.IndexByte(k[end:], 0) + 1
 		}
 		next := bytes.Clone(k[:end])
-		next[end-1] = 1 // past all keys of this document
+		next[end-1] = 1 // raising the last terminator gives a key past all keys of this document
 		k, _ = cur.Seek(next)
 	}
 	return n
@@ -78,9 +87,7 @@ func History(b *bbolt.Bucket, key Key) ([]*wire.StoredDocument, error) {
 		return nil, nil
 	}
 	list, err := versionsOf(b, key)
-	for i, j := 0, len(list)-1; i < j; i, j = i+1, j-1 {
-		list[i], list[j] = list[j], list[i]
-	}
+	slices.Reverse(list)
 	return list, err
 }
 
@@ -105,7 +112,8 @@ func newestOf(b *bbolt.Bucket, key Key) (*wire.StoredDocument, error) {
 	return parseDocument(last)
 }
 
-// Body decrypts the body of a stored document. A nil bucket or a missing piece is an error.
+// Body returns the decrypted body of a stored document. A body is stored in numbered pieces, each encrypted on its own.
+// A missing piece is an error, even if the bucket is nil.
 func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 	body := make([]byte, 0, min(d.GetHeader().GetBodySize(), wire.DocumentBodyBytesMax))
 	for i := range d.GetPieces() {
@@ -118,6 +126,7 @@ func Body(b *bbolt.Bucket, s Sealer, d *wire.StoredDocument) ([]byte, error) {
 				d.GetHeader().GetVersion(), i)
 		}
 		var err error
+		// Open appends the decrypted piece to body.
 		body, err = s.Open(body, sealed, pieceAAD(d.GetBodyId(), i))
 		if err != nil {
 			return nil, fmt.Errorf("body of %s version %d: piece %d: %w", KeyOf(d.GetHeader()),
@@ -184,23 +193,25 @@ func Highest(b *bbolt.Bucket, key Key) (uint64, error) {
 	return highest, nil
 }
 
-// logOf returns the ID of the state change log and the number of its last change. The ID is zero until the first
-// change.
-func logOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
+// changeLogOf returns the ID of this site's change log and the number of its last change. The log numbers the changes
+// of states, so that they can be reported to the parent site in order. The ID is zero until the first change.
+func changeLogOf(b *bbolt.Bucket) (log [16]byte, last uint64, err error) {
 	v := b.Get(keyLog)
 	if v == nil {
 		return log, 0, nil
 	}
+	// The record holds the 16-byte ID and the 8-byte change number.
 	if len(v) != 24 {
 		return log, 0, fmt.Errorf("log of changes: %d bytes, want 24", len(v))
 	}
 	return [16]byte(v), binary.BigEndian.Uint64(v[16:]), nil
 }
 
-// markOf returns the ID of a child's change log and the position up to which it is committed here.
-func markOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
+// committedPositionOf returns how much of a child site's change log has been committed here. The result, a
+// wire.StateMark, holds the ID of that log and the position reached in it. It is empty if nothing has been committed.
+func committedPositionOf(b *bbolt.Bucket, child identity.Site) (*wire.StateMark, error) {
 	m := &wire.StateMark{}
-	if err := proto.Unmarshal(b.Get(append([]byte{prefixMark}, child...)), m); err != nil {
+	if err := proto.Unmarshal(b.Get(append([]byte{prefixChildPosition}, child...)), m); err != nil {
 		return nil, fmt.Errorf("mark of %s: %w", child, err)
 	}
 	return m, nil
@@ -215,8 +226,8 @@ func changesAfter(b *bbolt.Bucket, after uint64, limit int) (list []*wire.Stored
 	}
 	cur := b.Cursor()
 	// A change key has 9 bytes: the prefix and the change number. Its value is the key of the changed state.
-	for k, v := cur.Seek(changeKey(after + 1)); len(k) == 9 && k[0] == prefixChange &&
-		len(list) < limit; k, v = cur.Next() {
+	isChangeKey := func(k []byte) bool { return len(k) == 9 && k[0] == prefixChange }
+	for k, v := cur.Seek(changeKey(after + 1)); isChangeKey(k) && len(list) < limit; k, v = cur.Next() {
 		s, err := getState(b, v)
 		if err != nil {
 			return nil, after, err

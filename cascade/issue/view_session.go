@@ -12,10 +12,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read for the sessions and the publisher, each in one transaction.
+// readHighest returns the highest known version of a document.
+//
+// Like the other functions in this file, it reads the ledger in one transaction, on behalf of the sessions between
+// sites or of the publisher. A document is a policy that a site issues to the sites below. A state says how a node has
+// handled a document. Each site numbers the changes of its states in a change log, which it reports to its parent. A
+// position is the number of a change in that log.
 
 func readHighest(l *ledger.Handle, key Key) (version uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
+		// Highest covers both the versions stored here and those that sites below have reported.
 		version, err = Highest(b, key)
 		return err
 	})
@@ -38,24 +44,25 @@ func readBody(l *ledger.Handle, s Sealer, d *wire.StoredDocument) (body []byte, 
 	return body, err
 }
 
-// readMark returns the position up to which a child's change log is committed here, or zero if logID is not the
-// recorded log ID.
-func readMark(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
+// readCommittedPosition returns the position up to which a child's change log is committed here. It returns zero if
+// logID differs from the recorded ID of that child's log.
+func readCommittedPosition(l *ledger.Handle, child identity.Site, logID []byte) (through uint64, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
 			return nil
 		}
-		m, err := markOf(b, child)
-		if err == nil && bytes.Equal(m.GetLog(), logID) {
-			through = m.GetThrough()
+		committed, err := committedPositionOf(b, child)
+		if err == nil && bytes.Equal(committed.GetLog(), logID) {
+			through = committed.GetThrough()
 		}
 		return err
 	})
 	return through, err
 }
 
-// readHelloState returns the contents of a child's hello: its versions of documents issued by sites above, and the ID
-// and last number of its change log.
+// readHelloState returns the contents of the hello with which site opens a session to its parent. These are the
+// versions that site holds of documents issued by sites above, the ID of its change log, and the number of the last
+// change in that log.
 func readHelloState(
 	l *ledger.Handle, tree *topology.Lineage, site identity.Site,
 ) (have []*wire.DocumentVersion, logID [16]byte, last uint64, err error) {
@@ -65,7 +72,7 @@ func readHelloState(
 			return err
 		}
 		for _, d := range docs {
-			if h := d.GetHeader(); tree.Above(siteOf(h.GetIssuer()), site) {
+			if h := d.GetHeader(); tree.Above(toSite(h.GetIssuer()), site) {
 				have = append(have, &wire.DocumentVersion{
 					Issuer:  h.GetIssuer(),
 					Kind:    h.GetKind(),
@@ -74,7 +81,7 @@ func readHelloState(
 				})
 			}
 		}
-		logID, last, err = logOf(b)
+		logID, last, err = changeLogOf(b)
 		return err
 	})
 	return have, logID, last, err
@@ -92,26 +99,29 @@ func readChanges(
 	report := &wire.StateReport{}
 	through := after
 	err := l.View(func(b *bbolt.Bucket) error {
-		list, end, err := changesAfter(b, after, wire.ReportStatesMax)
+		list, lastExamined, err := changesAfter(b, after, wire.ReportStatesMax)
 		if err != nil || b == nil {
 			return err
 		}
-		logID, _, err := logOf(b)
+		logID, _, err := changeLogOf(b)
 		if err != nil {
 			return err
 		}
 		report.Log = logID[:]
 		size := 0
 		for _, stored := range list {
-			if !tree.Above(siteOf(stored.GetState().GetIssuer()), site) {
+			if !tree.Above(toSite(stored.GetState().GetIssuer()), site) {
 				through = stored.GetChange()
 				continue
 			}
+			// openState decrypts the stored state.
 			state, err := openState(sealer, stored)
 			if err != nil {
 				return err
 			}
 			size += proto.Size(state)
+			// The report is full, so it ends before this state. It always holds at least one state, so that reporting
+			// makes progress.
 			if size > reportBytesMax && len(report.GetStates()) > 0 {
 				report.Through = through
 				return nil
@@ -119,7 +129,8 @@ func readChanges(
 			report.States = append(report.States, state)
 			through = stored.GetChange()
 		}
-		through = end
+		// All states fit, so the report covers every change that changesAfter examined.
+		through = lastExamined
 		report.Through = through
 		return nil
 	})

@@ -14,7 +14,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// Store gives access to a site's documents. Each method reads in one transaction.
+// Store gives access to a site's documents (versioned policies). They are kept in the ledger, the site's replicated
+// database, and Sealer decrypts their bodies. Each method reads in one transaction.
 type Store struct {
 	Ledger *ledger.Handle
 	Sealer Sealer
@@ -43,8 +44,8 @@ func (s Store) States(key Key) (list []*wire.DocumentState, err error) {
 	return list, err
 }
 
-// DocumentInfo returns a document's versions, roll-out progress and hold (a pin to one version at this site). The
-// result has no versions if the document does not exist.
+// DocumentInfo returns a document's versions, the progress of its roll-out to the sites below, and its hold. A hold
+// pins the document to one version at this site. The result has no versions if the document does not exist.
 func (s Store) DocumentInfo(key Key) (d *DocumentInfo, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		d, err = s.readInfo(b, key)
@@ -59,8 +60,8 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if version, sealed, held := holdOf(b, key); held {
-		reason, err := s.Sealer.Open(nil, sealed, holdKey(key))
+	if version, sealedReason, held := holdOf(b, key); held {
+		reason, err := s.Sealer.Open(nil, sealedReason, holdKey(key))
 		if err != nil {
 			return nil, fmt.Errorf("decrypting the reason for holding %s: %w", key, err)
 		}
@@ -72,16 +73,20 @@ func (s Store) readInfo(b *bbolt.Bucket, key Key) (d *DocumentInfo, err error) {
 		return nil, err
 	}
 	d.ProgressVersion = progress.GetHeader().GetVersion()
+	// If there is no progress document, the body is empty. A read error is returned at the end, together with d.
 	body, err := Body(b, s.Sealer, progress)
 	if proto.Unmarshal(body, d.Progress) != nil {
-		d.Progress.Reset() // invalid progress starts no wave and does not block other documents
+		// Treat undecodable progress as none, so that it neither advances the roll-out nor fails the read of other
+		// documents.
+		d.Progress.Reset()
 	}
 	return d, err
 }
 
-// EvaluateTerms reports, for every document whose kind is wanted, which versions may be in force at the given site and
-// time.
-func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Standing, err error) {
+// EvaluateTerms returns a Standing for every document whose kind is wanted. A document's terms are the issuer's
+// conditions on where and when a version is in force. place gives the site and the time for which to evaluate them. A
+// Standing lists the versions that may be enforced there and then.
+func (s Store) EvaluateTerms(place Place, wanted func(kind string) bool) (all []Standing, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		for _, key := range documentKeys(b) {
 			if !wanted(key.Kind) {
@@ -91,11 +96,13 @@ func (s Store) EvaluateTerms(at Place, wanted func(kind string) bool) (all []Sta
 			if err != nil {
 				return err
 			}
-			all = append(all, d.standingAt(at))
+			all = append(all, d.standingAt(place))
 		}
 		return nil
 	})
-	applyOverrides(all, at.Tree)
+	// If a document is marked as a default, a document of the same kind and name overrides it, provided that its issuer
+	// is nearer in the site tree.
+	applyOverrides(all, place.Tree)
 	return all, err
 }
 
@@ -106,19 +113,21 @@ func documentKeys(b *bbolt.Bucket) (list []Key) {
 	// Compact merges the versions of one document.
 	for k, _ := cur.Seek([]byte{prefixDocument}); len(k) > 8 && k[0] == prefixDocument; k, _ = cur.Next() {
 		parts := strings.Split(string(k[1:]), "\x00")
-		list = append(list, Key{siteOf(parts[0]), parts[1], parts[2]})
+		list = append(list, Key{toSite(parts[0]), parts[1], parts[2]})
 	}
 	return slices.Compact(list)
 }
 
-// FindBody returns the body that matches ref, from any stored version of any document, or nil if there is none.
+// FindBody returns the body with the digest and size in ref, from any stored version of any document, or nil if there
+// is none.
 func (s Store) FindBody(ref blob.Ref) (body []byte) {
-	// Small bodies are never sent as blobs. They are not returned, because a child could guess the digest of a short
-	// list meant for other sites.
+	// Only large bodies are transferred between sites by digest, as blobs. A small body is never returned. Otherwise a
+	// child site could guess the content of a short list that is meant for other sites, and confirm the guess by
+	// requesting its digest.
 	if ref.Size <= wire.DocumentChunkBytes {
 		return nil
 	}
-	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error the caller fetches the body instead
+	_ = s.Ledger.View(func(b *bbolt.Bucket) error { // on an error, body is nil and the caller downloads it instead
 		cur := b.Cursor()
 		for k, v := cur.Seek([]byte{prefixDocument}); len(k) > 0 && k[0] == prefixDocument; k, v = cur.Next() {
 			// Searching the encoded record for the digest avoids decoding every document.
@@ -135,7 +144,8 @@ func (s Store) FindBody(ref blob.Ref) (body []byte) {
 	return body
 }
 
-// Labels returns the sites assigned to each of this site's labels.
+// Labels returns this site's labels, each with the codes of its sites. A label names a group of sites to which
+// documents can be issued.
 func (s Store) Labels() (labels map[string][]string, err error) {
 	err = s.Ledger.View(func(b *bbolt.Bucket) error {
 		labels = labelsOf(b)

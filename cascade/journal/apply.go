@@ -12,33 +12,44 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Command kinds of the journal table. The numbers are stored on disk and must not change. The kinds from KindClose on
-// manage a run, which is a range of entries that is archived as one segment file; segment.go describes its lifecycle.
+// Command kinds of the journal table. The numbers are stored on disk and must not change.
+//
+// The journal keeps records in streams. A stream is a hash chain. It holds the records of one class (a priority
+// category) that one site, the origin, produced in one epoch. An epoch is a period in which the site numbers its
+// records consecutively; the site begins a new one after a restore, for example. A head is the hash of a chain up to
+// some sequence number. An entry of a stream is either a batch of records or a gap, which stands in for lost or
+// discarded records.
+//
+// The kinds from KindClose on manage a run, which is a range of entries that is archived as one segment file.
+// segment.go describes the lifecycle of a run.
 const (
 	KindAppend   uint16 = 210 // appends a batch produced by this site
 	KindAccept   uint16 = 211 // accepts batches and gaps from a child
 	KindAbove    uint16 = 212 // records which entries the parent holds
 	KindNewEpoch uint16 = 213 // begins a new epoch
-	KindAttest   uint16 = 214 // stores signed statements: grants, heads, receipts
-	// appends a record that the ledger creates itself, in the transaction of the action that it describes
+	KindAttest   uint16 = 214 // stores signed statements: grants (see KindGrant), heads, and the parent's receipts
+	// KindNote appends a record that the ledger creates itself, in the same transaction as the action that the record
+	// describes.
 	KindNote   uint16 = 215
 	KindHalt   uint16 = 216 // halts a stream whose origin signed a head that differs from the local one
 	KindResume uint16 = 217 // resumes a halted stream at an operator's request
-	// KindGrant is like KindAttest, but grants an epoch to an enrolled child even if this site has already granted
-	// epochs to OriginsMax sites.
+	// KindGrant stores a grant, the statement by which a parent recognizes an epoch of a child. KindAttest can store
+	// grants too, but only for up to OriginsMax sites. KindGrant accepts the grant for an enrolled child even beyond
+	// that limit.
 	KindGrant uint16 = 218
-	// These kinds close a run, record its segment and which nodes hold it, drop its entries from the state, expire it,
-	// discard it, place a hold on it, and replace its segment with a trimmed one.
-	KindClose     uint16 = 220
-	KindSealed    uint16 = 221
-	KindHeld      uint16 = 222
-	KindDrop      uint16 = 223
-	KindExpire    uint16 = 224
-	KindShed      uint16 = 225
-	KindHold      uint16 = 226
-	KindTrim      uint16 = 227
-	KindTrimmed   uint16 = 228
-	commandFormat        = 1
+	// The following kinds manage a run and its segment file.
+	KindClose  uint16 = 220 // closes a run
+	KindSealed uint16 = 221 // records the segment that a run was written to
+	KindHeld   uint16 = 222 // records which nodes store a copy of a segment
+	KindDrop   uint16 = 223 // drops a run's entries from the replicated state
+	KindExpire uint16 = 224 // ends a run's retention
+	KindShed   uint16 = 225 // discards a run
+	// places or releases an operator's hold, which keeps a run from expiring or being discarded
+	KindHold    uint16 = 226
+	KindTrim    uint16 = 227 // announces a trimmed segment, in which gaps replace the records that one site delivered
+	KindTrimmed uint16 = 228 // replaces a run's segment with the trimmed one
+
+	commandFormat = 1 // newest command version that this release can apply
 )
 
 // Kinds lists the table's command kinds.
@@ -90,7 +101,9 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	return nil, fmt.Errorf("command kind %d does not belong to the journal", c.Kind)
 }
 
-// Formed is a batch as a node proposes it: encrypted, and numbered under the node's process ID.
+// Formed is an encrypted batch of records, as a node proposes it to the ledger. It is numbered by the process that
+// created it, where a process is one execution of the node's program. The embedded Outline is the metadata that can be
+// read without decrypting Sealed.
 type Formed struct {
 	Origin  identity.Site
 	Class   wire.Class
@@ -106,7 +119,8 @@ func (b *Batch) Seal(s Sealer, class wire.Class) []byte {
 	return s.Seal(make([]byte, 0, len(b.Packed)+sealOverheadMax), b.Packed, sealContext(class, b.Root))
 }
 
-// Encode returns the body of a KindAppend command. Spools store batches in the same format.
+// Encode returns the body of a KindAppend command. A node's spool, its on-disk queue of uncommitted batches, uses the
+// same format.
 func (f *Formed) Encode() []byte {
 	b := appendStr8(make([]byte, 0, 128+len(f.Sealed)), string(f.Origin))
 	b = append(append(b, byte(f.Class)), f.Process[:]...)
@@ -127,16 +141,18 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	f := &Formed{Origin: identity.Site(r.str8("origin")), Class: wire.Class(r.u8("class"))}
 	copy(f.Process[:], r.take(ProcessBytes, "process"))
 	f.Number = r.u64("number")
-	// a batch without records (see EncodeEmptyBatch); its Size field holds the number of lost records
+	// If only an outline is left, the batch has no records (see EncodeEmptyBatch). The outline's Size field then holds
+	// the number of lost records.
 	if len(b)-r.off == outlineBytes && r.err == nil {
-		r.take(len(f.Root)+2, "nothing")
+		r.take(len(f.Root)+2, "nothing") // skip the outline's root hash and 16-bit record count
 		f.Lost = r.u32("lost")
 		return f, nil
 	}
 	f.Outline = readOutline(&r)
 	f.Sealed = r.take(len(b)-r.off, "batch")
-	if r.err == nil &&
-		(f.Origin == "" || !f.Class.Valid() || f.Number == 0 || len(f.Sealed) > PackedBytesMax+sealOverheadMax) {
+	invalidHeader := f.Origin == "" || !f.Class.Valid() || f.Number == 0
+	tooLarge := len(f.Sealed) > PackedBytesMax+sealOverheadMax
+	if r.err == nil && (invalidHeader || tooLarge) {
 		r.fail("batch %d of %s, class %d, %d bytes", f.Number, f.Origin, f.Class, len(f.Sealed))
 	}
 	if err := r.end(); err != nil {
@@ -145,8 +161,14 @@ func DecodeFormed(b []byte) (*Formed, error) {
 	return f, nil
 }
 
-// Answer is the result of a KindAppend command. If the verdict is Taken, Epoch and First give the epoch and sequence
-// number of the batch's first record. If it is Early, First is the batch number that the site expects next.
+// Answer is the result of a KindAppend command. Its meaning depends on the verdict.
+//
+// Taken means that the batch was accepted. Epoch and First then give the epoch and sequence number of its first record.
+//
+// Recognised means that the batch is a duplicate of one that was accepted before.
+//
+// Early means that earlier batches of the process are missing. First is then the batch number that the site expects
+// next.
 type Answer struct {
 	Verdict Verdict
 	Epoch   uint32
@@ -157,18 +179,21 @@ type Answer struct {
 func DecodeAnswer(b []byte) (a Answer, err error) {
 	r := reader{b: b}
 	a.Verdict, a.Epoch, a.First = Verdict(r.u8("verdict")), r.u32("epoch"), r.u64("first")
-	if err := r.end(); err != nil || a.Verdict == 0 || a.Verdict > Early {
+	knownVerdict := Taken <= a.Verdict && a.Verdict <= Early
+	if err := r.end(); err != nil || !knownVerdict {
 		return a, fmt.Errorf("the answer to a batch cannot be read (verdict %d): %w", a.Verdict, errors.Join(err))
 	}
 	return a, nil
 }
 
 func (a Answer) encode() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch), a.First)
+	b := binary.BigEndian.AppendUint32([]byte{byte(a.Verdict)}, a.Epoch)
+	return binary.BigEndian.AppendUint64(b, a.First)
 }
 
-// markRetention is how long the Mark (the last accepted batch number) of an inactive process is kept. It exceeds the
-// age up to which any spool is trusted.
+// markRetention is how long the Mark of an inactive process is kept. A Mark is the number of the last batch that was
+// accepted from a process, and it is how duplicates are recognized. The retention therefore exceeds the age up to which
+// a spooled batch may still be proposed.
 const markRetention = 13 * 30 * 24 * time.Hour
 
 // applyAppend appends one of this site's own batches, provided that its number is the next one expected from its
@@ -185,21 +210,27 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if own.origin != "" && own.origin != batch.Origin {
 		return nil, fmt.Errorf("own records are of %s here, not of %s", own.origin, batch.Origin)
 	}
-	key := append([]byte{byte(batch.Class)}, batch.Process[:]...)
+	markKey := append([]byte{byte(batch.Class)}, batch.Process[:]...)
 	var mark Mark
-	if v := s.get(bucketMarks, key); v != nil {
+	if v := s.get(bucketLastBatches, markKey); v != nil {
 		mark = Mark(binary.BigEndian.Uint64(v))
 	}
-	next, verdict := mark.Take(batch.Number)
+	// Take compares the batch number with the mark. The switch handles every batch that adds no records. An accepted
+	// batch with records is appended after it.
+	newMark, verdict := mark.Take(batch.Number)
 	switch {
 	// The batch arrived before an earlier one of its process.
 	case verdict == Early:
 		return Answer{Verdict: verdict, First: uint64(mark) + 1}.encode(), nil
 	case verdict == Taken && batch.Lost > 0:
-		return Answer{Verdict: verdict}.encode(), errors.Join(s.appendLost(own, batch, c), s.putMark(key, next, c))
+		// The batch stands in for records that its node lost.
+		err := errors.Join(s.appendLost(own, batch, c), s.putMark(markKey, newMark, c))
+		return Answer{Verdict: verdict}.encode(), err
 	case verdict == Taken && batch.Records == 0:
-		return Answer{Verdict: verdict}.encode(), s.putMark(key, next, c)
+		// An empty batch only consumes its number.
+		return Answer{Verdict: verdict}.encode(), s.putMark(markKey, newMark, c)
 	case verdict != Taken:
+		// The batch is a duplicate of one that was accepted before.
 		return Answer{Verdict: verdict}.encode(), nil
 	}
 	if own.epoch == 0 {
@@ -212,10 +243,11 @@ func (s store) applyAppend(c *ledger.Command) ([]byte, error) {
 	if err := s.appendOwn(own, batch.Class, e, c.At.UnixNano()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.putMark(key, next, c), s.closeLargestRun()); err != nil {
+	// closeLargestRun closes a run only if the open runs together have become too large.
+	if err := errors.Join(s.putMark(markKey, newMark, c), s.closeLargestRun()); err != nil {
 		return nil, err
 	}
-	return Answer{Taken, own.epoch, e.First}.encode(), nil
+	return Answer{Verdict: Taken, Epoch: own.epoch, First: e.First}.encode(), nil
 }
 
 // lostReason is the reason that reconciliation reports for records that a node could neither propose nor spool.
@@ -230,9 +262,9 @@ func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err er
 		}
 	}
 	at := c.At.UnixNano()
-	for left := uint64(batch.Lost); left > 0; {
-		n := min(left, GapRecordsMax)
-		left -= n
+	for remaining := uint64(batch.Lost); remaining > 0; {
+		n := min(remaining, GapRecordsMax)
+		remaining -= n
 		gap := &Gap{By: batch.Origin, Reason: lostReason, At: at}
 		if err := s.appendOwn(own, batch.Class, &Entry{Outline: Outline{Records: int(n)}, Gap: gap}, at); err != nil {
 			return err
@@ -244,59 +276,73 @@ func (s store) appendLost(own ownSite, batch *Formed, c *ledger.Command) (err er
 // appendOwn appends e to this site's own stream of the class. The caller sets only the content of e; appendOwn fills in
 // its place in the chain.
 func (s store) appendOwn(own ownSite, class wire.Class, e *Entry, at int64) error {
-	stream, err := s.streamState(Stream{own.origin, own.epoch, class})
+	stream, err := s.streamState(Stream{Origin: own.origin, Epoch: own.epoch, Class: class})
 	if err != nil {
 		return err
 	}
-	// Lane identifies the stream. e starts the stream, or continues its first branch; Ends lists the branches (unbroken
-	// ranges) held here.
-	e.Lane, e.First, e.Before, e.Ingest = stream.Lane, 1, Genesis(own.origin, own.epoch, class, own.epochID), at
+	// Fill in the ID of the stream (Lane), the time of arrival (Ingest), the first sequence number, and the head that
+	// precedes e (Before).
+	//
+	// stream.Ends lists the unbroken ranges of the stream that this site holds. If there is no range yet, e starts the
+	// stream. Otherwise e continues the first range, whose final head is After.
+	e.Lane = stream.Lane
+	e.Ingest = at
+	e.First = 1
+	e.Before = Genesis(own.origin, own.epoch, class, own.epochID)
 	if len(stream.Ends) > 0 {
 		e.First, e.Before = stream.Ends[0].Last+1, stream.Ends[0].After
 	}
 	if e.Gap != nil {
+		// A gap has no records to hash, so the chain advances with a zero root hash.
 		e.Gap.After = Next(e.Before, e.First, e.Records, at, Hash{})
 	}
-	if taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at); err != nil || !taken {
+	taken, err := s.appendToStream(stream, e, stream.Ends.Hash(), at)
+	if err != nil || !taken {
 		return fmt.Errorf("the own lane %s does not go on from %d: %w", stream.Lane, e.First, errors.Join(err))
 	}
 	return s.putStream(stream)
 }
 
 // putMark stores a process's mark. For a new process it also deletes marks that have been inactive for longer than
-// markRetention. Process IDs begin with the start time, so the oldest come first.
+// markRetention. Process IDs begin with the start time, so the search meets the oldest marks first.
 func (s store) putMark(key []byte, mark Mark, c *ledger.Command) error {
 	at := c.At.UnixNano()
 	// This is the first batch of the process in this class. Delete up to four expired marks of the class.
 	if mark == 1 {
 		var expired [][]byte
-		err := s.each(bucketMarks, key[:1], func(k, v []byte) (bool, error) {
+		const maxDeletions = 4
+		classPrefix := key[:1]
+		err := s.each(bucketLastBatches, classPrefix, func(k, v []byte) (bool, error) {
 			// The value holds the mark and then the time of its last update, 8 bytes each.
-			if c.ExpiryTime().UnixNano()-int64(binary.BigEndian.Uint64(v[8:])) > int64(markRetention) {
+			updatedAt := int64(binary.BigEndian.Uint64(v[8:]))
+			if c.ExpiryTime().UnixNano()-updatedAt > int64(markRetention) {
 				expired = append(expired, append([]byte(nil), k...))
 			}
-			return len(expired) < 4, nil
+			return len(expired) < maxDeletions, nil
 		})
 		if err != nil {
 			return err
 		}
 		for _, k := range expired {
-			if err := s.Bucket.Bucket(bucketMarks).Delete(k); err != nil {
+			if err := s.Bucket.Bucket(bucketLastBatches).Delete(k); err != nil {
 				return fmt.Errorf("forgetting a process: %w", err)
 			}
 		}
 	}
-	return s.put(bucketMarks, key,
+	return s.put(bucketLastBatches, key,
 		binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, uint64(mark)), uint64(at)))
 }
 
 // appendToStream adds e to the journal if the stream accepts it, and reports whether it did. It updates stream in
 // memory; the caller must store it.
-func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64) (bool, error) {
+//
+// senderRangesHash is the hash of the stream's ranges as the sender last saw them. An entry that continues no range is
+// accepted only if that hash is current, which shows that the sender knew the entry to be missing here.
+func (s store) appendToStream(stream *StreamState, e *Entry, senderRangesHash Hash, at int64) (bool, error) {
 	if e.First > math.MaxInt64 {
 		return false, nil
 	}
-	ends, taken := stream.Ends.Take(e.Link(), seen)
+	ends, taken := stream.Ends.Take(e.Link(), senderRangesHash)
 	if !taken {
 		return false, nil
 	}
@@ -313,8 +359,8 @@ func (s store) appendToStream(stream *StreamState, e *Entry, seen Hash, at int64
 	return true, nil
 }
 
-// NewEpochBody returns the body of a KindNewEpoch command. The site begins a new epoch, unless it has already left the
-// given one. The command's result is the current epoch.
+// NewEpochBody returns the body of a KindNewEpoch command. leaving is the epoch that the site wants to end. The command
+// begins a new epoch, unless the site has already moved past that one. The command's result is the current epoch.
 func NewEpochBody(origin identity.Site, leaving uint32) []byte {
 	return appendStream(nil, Stream{Origin: origin, Epoch: leaving})
 }
@@ -329,7 +375,8 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if own.origin != "" && own.origin != origin || origin == "" {
+	isOtherSite := own.origin != "" && own.origin != origin
+	if isOtherSite || origin == "" {
 		return nil, fmt.Errorf("life: this site is %q, not %q", own.origin, origin)
 	}
 	if own.epoch <= leaving {
@@ -342,19 +389,20 @@ func (s store) applyNewEpoch(c *ledger.Command) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(nil, own.epoch), nil
 }
 
-// AboveBody returns the body of a KindAbove command. It records that the parent holds all records of the class before a
-// position, and the given ranges of some streams.
+// AboveBody returns the body of a KindAbove command, which records how much the parent holds. The parent holds all
+// records of the class whose position in this site's journal is below the parameter before. In addition, streams gives
+// the ranges of each stream that the parent holds.
 func AboveBody(class wire.Class, before uint64, streams map[Stream]Ends) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{byte(class)}, before)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(streams)))
-	for l, delivered := range streams {
-		b = appendEnds(appendStream(b, l), delivered[:min(len(delivered), PiecesMax)])
+	for streamID, delivered := range streams {
+		b = appendBranches(appendStream(b, streamID), delivered[:min(len(delivered), PiecesMax)])
 	}
 	return b
 }
 
-// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered. Any others are rediscovered
-// in the next session.
+// PiecesMax is the maximum number of ranges of a stream that are remembered as delivered to the parent. Any further
+// ranges are rediscovered in the next replication session.
 const PiecesMax = 16
 
 // applyParentProgress applies a KindAbove command. The Above fields of the class and of its streams record how much the
@@ -366,23 +414,25 @@ func (s store) applyParentProgress(body []byte) error {
 		return err
 	}
 	class.Above = min(r.u64("position"), class.Next)
-	var list []*StreamState
+	var updated []*StreamState
+	// The body continues with a count of streams, and the ID and delivered ranges of each. Streams of which this site
+	// holds nothing are ignored.
 	for n := int(r.u16("lanes")); n > 0 && r.err == nil; n-- {
-		l := readStream(&r, class.Class)
-		delivered := readEnds(&r)
-		stream, err := s.streamState(l)
+		streamID := readStream(&r, class.Class)
+		delivered := readBranches(&r)
+		stream, err := s.streamState(streamID)
 		if err != nil {
 			return err
 		}
 		if len(stream.Ends) > 0 {
 			stream.Above = delivered
-			list = append(list, stream)
+			updated = append(updated, stream)
 		}
 	}
 	if err := r.end(); err != nil || !class.Class.Valid() {
 		return fmt.Errorf("above: %w", errors.Join(err))
 	}
-	for _, stream := range list {
+	for _, stream := range updated {
 		if err := s.putStream(stream); err != nil {
 			return err
 		}

@@ -22,15 +22,19 @@ const (
 
 const batchFormat = 1
 
-// Batch is a sequence of records of one class, created once by one node. It is never split, merged or renumbered
-// between the spool and the top site.
+// Batch is a sequence of records of one class (such as alerts), created once by one node. It is never split, merged or
+// renumbered on its way from that node's local queue (the spool) to the top site.
 type Batch struct {
 	Outline
 	Packed []byte // the records, compressed; see Unpack
 }
 
-// Outline is the metadata of a batch that a ledger can read without decrypting the batch. The creator and every
-// receiver compute it from the records.
+// Outline is the metadata of a batch. A site's replicated store (the ledger) can read it without decrypting the batch.
+// The creator and every receiver compute it from the records.
+//
+// Root is the root hash of the records, which represents them in the hash chain. A record ID consists of the ID of the
+// creating process (one run of the program) and a counter. Process, Low and High thus describe the range of the batch's
+// IDs.
 type Outline struct {
 	Root     Hash
 	Records  int
@@ -66,11 +70,17 @@ func NewCodec() (*Codec, error) {
 
 // Size returns the number of bytes that the record counts towards BatchBytesMax.
 func (r *Record) Size() int {
-	// The terms are the ID, event time, level, type length, type and part count. A part counts as its tag plus the
-	// larger of its two encodings: a hash, or a length, salt and content.
-	n := 16 + 8 + 1 + 1 + len(r.Type) + 1
+	const (
+		idBytes, timeBytes, levelBytes  = 16, 8, 1
+		typeLengthBytes, partCountBytes = 1, 1
+		tagBytes, dataLengthBytes       = 1, 4
+	)
+	n := idBytes + timeBytes + levelBytes + typeLengthBytes + len(r.Type) + partCountBytes
+	// A part is a section of the record that can be withheld, leaving only its hash. It counts with the larger of its
+	// two encodings: withheld, or complete.
 	for i := range r.Parts {
-		n += 1 + max(len(Hash{}), 4+saltBytes+len(r.Parts[i].Data))
+		completeBytes := dataLengthBytes + saltBytes + len(r.Parts[i].Data)
+		n += tagBytes + max(len(Hash{}), completeBytes)
 	}
 	return n
 }
@@ -94,6 +104,7 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	addSalts(records)
 	s := getScratch()
 	defer s.release()
+	// s is a set of reusable buffers, so the compressed result is cloned below.
 	s.plain = appendRecords(slices.Grow(s.plain[:0], size), records)
 	s.packed = c.enc.EncodeAll(s.plain, s.packed[:0])
 	b := &Batch{Outline: s.outline(records), Packed: bytes.Clone(s.packed)}
@@ -101,10 +112,11 @@ func (c *Codec) Form(records []Record) (*Batch, error) {
 	return b, nil
 }
 
-// addSalts generates a random salt for every part that needs one and has none yet.
+// addSalts generates a random salt for every part that needs one and has none yet. The salt keeps anyone who has only a
+// withheld part's hash from guessing the content.
 func addSalts(records []Record) {
-	n := 0
-	each := func(f func(p *Part)) {
+	totalBytes := 0
+	forEachUnsalted := func(f func(p *Part)) {
 		for i := range records {
 			for j := range records[i].Parts {
 				if p := &records[i].Parts[j]; p.Tag.salted() && p.withheld == nil && p.salt == nil {
@@ -113,10 +125,10 @@ func addSalts(records []Record) {
 			}
 		}
 	}
-	each(func(*Part) { n += saltBytes })
-	random := make([]byte, n)
+	forEachUnsalted(func(*Part) { totalBytes += saltBytes })
+	random := make([]byte, totalBytes)
 	_, _ = rand.Read(random) // never fails
-	each(func(p *Part) {
+	forEachUnsalted(func(p *Part) {
 		p.salt = random[:saltBytes:saltBytes]
 		random = random[saltBytes:]
 	})
@@ -167,7 +179,10 @@ func (s *scratch) outline(records []Record) Outline {
 
 // Holds reports whether the batch may contain a record with this ID.
 func (o *Outline) Holds(id ID) bool {
-	return o.Process == (Process{}) || o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
+	if o.Process == (Process{}) {
+		return true // the IDs come from several processes, so their range is unknown
+	}
+	return o.Process == id.Process() && o.Low <= id.Counter() && id.Counter() <= o.High
 }
 
 // Unpack decompresses and decodes the records of a batch. It treats packed as untrusted, including its lengths and its
@@ -202,7 +217,8 @@ func readRecords(plain []byte) ([]Record, error) {
 	return own.readRecords(plain)
 }
 
-// readRecords decodes records, which point into plain and into s.
+// readRecords decodes the records of a decompressed batch. The records share memory with plain and with the scratch
+// buffers in s, so they are valid only until either is reused.
 func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	r := reader{b: plain}
 	if v := r.u8("format"); r.err == nil && v != batchFormat {
@@ -212,7 +228,9 @@ func (s *scratch) readRecords(plain []byte) ([]Record, error) {
 	if n == 0 || n > BatchRecordsMax {
 		return nil, fmt.Errorf("a batch of %d records, want 1 to %d", n, BatchRecordsMax)
 	}
-	s.records, s.parts = slices.Grow(s.records[:0], n)[:n], slices.Grow(s.parts[:0], 2*n)
+	s.records = slices.Grow(s.records[:0], n)[:n]
+	// All records share one slice of parts. Two parts per record is only the initial capacity.
+	s.parts = slices.Grow(s.parts[:0], 2*n)
 	for i := range s.records {
 		s.parts = readRecord(&r, &s.records[i], s.parts)
 		if r.err != nil {

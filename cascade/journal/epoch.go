@@ -4,17 +4,23 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 )
 
-// Limits that bound the stored state, however many epochs and sites a malicious child invents.
+// The origin of a record is the site that produced it. An epoch is one unbroken period of an origin's history; a
+// restore begins a new one. A parent recognizes a child's epoch by signing a statement called a grant. The epoch ID is
+// a hash that distinguishes two epochs with the same number. Error messages call an epoch a "life".
+//
+// These limits bound the stored state, however many epochs and sites a malicious child invents.
 const (
 	EpochsMax     = 256 // epochs per origin
-	maxEpochBurst = 8   // epochs that one origin may register within maxEpochBurst minutes
-	OriginsMax    = 256 // origins to which one site has granted epochs; not enforced at that site itself
+	maxEpochBurst = 8   // is both a count and a number of minutes: an origin may register 8 epochs in 8 minutes
+	// origins to which one site may grant epochs; enforced only by the sites above the granting site
+	OriginsMax = 256
 )
 
 // ErrBudget means that a child has exceeded its limit of epochs or origins.
@@ -46,22 +52,25 @@ func (s store) eachEpoch(
 	})
 }
 
-// checkEpoch reports whether the stream's epoch is registered, and whether a range of the stream may begin at sequence
-// number first, after the head (chain hash) before. Only a range that begins at 1 is checked: before must then be the
-// genesis hash of the epoch.
-func (s store) checkEpoch(stream Stream, first uint64, before Hash) (known, validStart bool, err error) {
+// checkEpoch checks a range of a stream that begins at sequence number first. hashBefore is the hash of the stream's
+// chain just before the range. known reports whether the stream's epoch is registered.
+//
+// validStart reports whether the range begins correctly. A range at the start of the stream must follow the genesis
+// (initial) hash of the epoch. For any later range, validStart is true.
+func (s store) checkEpoch(stream Stream, first uint64, hashBefore Hash) (known, validStart bool, err error) {
 	validStart = first > 1
 	err = s.eachEpoch(stream.Origin, func(epoch uint32, epochID Hash, _ int64, _ []byte) bool {
 		if epoch == stream.Epoch {
 			known = true
-			validStart = validStart || before == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
+			validStart = validStart || hashBefore == Genesis(stream.Origin, stream.Epoch, stream.Class, epochID)
 		}
-		return epoch <= stream.Epoch
+		return epoch <= stream.Epoch // epochs are in ascending order, so stop at the first later one
 	})
 	return known, validStart, err
 }
 
-// putEpoch registers the epoch that a grant recognizes. In a grant, Head holds the epoch ID.
+// putEpoch registers the epoch that a grant recognizes, with the registration time at. In a grant, the field Head holds
+// the epoch ID.
 func (s store) putEpoch(grant *Signed, at int64) error {
 	row, err := s.encodeStored(grant)
 	if err != nil {
@@ -71,13 +80,16 @@ func (s store) putEpoch(grant *Signed, at int64) error {
 		append(binary.BigEndian.AppendUint64(nil, uint64(at)), row...))
 }
 
-// checkEpochBudget refuses a new epoch if its origin has too many, or has registered too many recently; the caller may
-// retry later. A child that is enrolled here was invited by an operator, so the number of such children is not limited.
-func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
+// checkEpochBudget refuses a new epoch if its origin has too many epochs, or has registered too many recently. In the
+// latter case the caller may retry later.
+//
+// For the first epoch of an origin, it also limits the number of children of the granting site. enrolled means that the
+// origin is enrolled at this site. An operator has invited such a child, so the limit on children does not apply to it.
+func (s store) checkEpochBudget(grant *Signed, registeredNow int64, enrolled bool) error {
 	count, recent := 0, 0
 	err := s.eachEpoch(grant.Origin, func(_ uint32, _ Hash, registeredAt int64, _ []byte) bool {
 		count++
-		if at-registeredAt < int64(maxEpochBurst*time.Minute) {
+		if registeredNow-registeredAt < int64(maxEpochBurst*time.Minute) {
 			recent++
 		}
 		return true
@@ -96,36 +108,40 @@ func (s store) checkEpochBudget(grant *Signed, at int64, enrolled bool) error {
 }
 
 // checkChildBudget refuses another child of a site that has granted epochs to too many sites. Without this limit, a
-// county could invent any number of counties.
-func (s store) checkChildBudget(by identity.Site) error {
+// site below this one could invent any number of children.
+func (s store) checkChildBudget(parent identity.Site) error {
 	lastCounted, children := "", 0
 	err := s.each(bucketEpochs, nil, func(k, value []byte) (bool, error) {
 		r := reader{b: k}
 		// The value is an 8-byte registration time, followed by the grant if there is one. Keys are sorted by origin,
 		// so each origin is counted once.
 		grantReader := reader{b: value, off: min(8, len(value))}
-		if origin := r.str8("origin"); origin != lastCounted && len(value) > 8 && readStatement(&grantReader).By == by {
-			lastCounted, children = origin, children+1
+		origin := r.str8("origin")
+		hasGrant := len(value) > 8
+		if origin != lastCounted && hasGrant && readStatement(&grantReader).By == parent {
+			lastCounted = origin
+			children++
 		}
 		return children < OriginsMax, nil
 	})
 	if err == nil && children >= OriginsMax {
-		err = fmt.Errorf("%w: %s has granted lives to %d sites", ErrBudget, by, children)
+		err = fmt.Errorf("%w: %s has granted lives to %d sites", ErrBudget, parent, children)
 	}
 	return err
 }
 
-// beginEpoch starts a new epoch of this site, with a number that it has never used and an epoch ID derived from the
-// command's ID and time.
-func (s store) beginEpoch(own ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
+// beginEpoch starts a new epoch of this site. site holds this site's code and current epoch, and is returned with the
+// new epoch. That epoch has a number that the site has never used, and an epoch ID derived from the ID and time of the
+// ledger command.
+func (s store) beginEpoch(site ownSite, at time.Time, commandID [16]byte) (ownSite, error) {
 	// The epoch number is the Unix time in seconds, clamped to 32 bits, or the previous number plus one if that is
 	// higher.
-	own.epoch = max(own.epoch+1, uint32(min(max(at.Unix(), 1), 1<<32-2)))
-	own.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:],
-		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano())))
-	if err := s.put(bucketEpochs, epochKey(own.origin, own.epoch, own.epochID),
-		binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))); err != nil {
-		return own, err
+	unixSeconds := uint32(min(max(at.Unix(), 1), math.MaxUint32-1))
+	site.epoch = max(site.epoch+1, unixSeconds)
+	timestamp := binary.BigEndian.AppendUint64(nil, uint64(at.UnixNano()))
+	site.epochID = gmcrypto.SM3([]byte{hashEpochID}, commandID[:], timestamp)
+	if err := s.put(bucketEpochs, epochKey(site.origin, site.epoch, site.epochID), timestamp); err != nil {
+		return site, err
 	}
-	return own, s.putOwnSite(own)
+	return site, s.putOwnSite(site)
 }

@@ -17,7 +17,8 @@ const (
 )
 
 // HeldBody returns the body of a KindHeld command, which reports that a node has the segments of these runs on its
-// disk, or has lost them. A run is a range of journal entries that is archived as one segment file.
+// disk, or has lost them. A run is a range of journal entries that is archived as one segment file. The nodes that have
+// the file are its holders.
 func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	if has {
 		return heldBody(node, segmentHeld, runs)
@@ -25,9 +26,11 @@ func HeldBody(node string, has bool, runs ...RunRef) []byte {
 	return heldBody(node, segmentLost, runs)
 }
 
-// HeldNextBody returns the body of a KindHeld command that reports that a node has the trimmed segment of a run.
+// HeldNextBody returns the body of a KindHeld command, which reports that a node has the trimmed segment of a run. A
+// trimmed segment is a copy with some records removed (see TrimBody), and is later to replace the original.
 func HeldNextBody(node string, r RunRef) []byte { return heldBody(node, nextSegmentHeld, []RunRef{r}) }
 
+// heldBody encodes a KindHeld command: the node, the segment state, and the list of runs.
 func heldBody(node string, status byte, runs []RunRef) []byte {
 	b := append(appendStr8(nil, node), status)
 	b = binary.BigEndian.AppendUint16(b, uint16(len(runs)))
@@ -48,6 +51,7 @@ func (s store) applyHeld(body []byte) error {
 		if err != nil {
 			return err
 		}
+		// Only a sealed run has been written to a segment file.
 		if run != nil && run.Sealed {
 			runs = append(runs, run)
 		}
@@ -58,19 +62,21 @@ func (s store) applyHeld(body []byte) error {
 	for _, run := range runs {
 		holders := &run.Holders
 		if status == nextSegmentHeld {
+			if !run.Next.Exists() {
+				continue // no trimmed segment has been announced for this run
+			}
 			holders = &run.Next.Holders
 		}
 		i := slices.Index(*holders, node)
+		listed := i >= 0
+		hasSegment := status != segmentLost
 		switch {
-		// No trimmed segment has been announced for this run.
-		case status == nextSegmentHeld && !run.Next.Exists():
-			continue
-		case status != segmentLost && i < 0 && len(*holders) < holdersMax:
+		case hasSegment && !listed && len(*holders) < holdersMax:
 			*holders = append(*holders, node)
-		case status == segmentLost && i >= 0:
+		case !hasSegment && listed:
 			*holders = slices.Delete(*holders, i, i+1)
 		default:
-			continue
+			continue // the list is unchanged, so there is nothing to store
 		}
 		if err := s.putRun(run); err != nil {
 			return err
@@ -79,22 +85,28 @@ func (s store) applyHeld(body []byte) error {
 	return nil
 }
 
-// TrimBody returns the body of a KindTrim command. It announces a replacement segment for the run, in which gaps
-// replace the records that one site delivered. Any replacement announced earlier is discarded.
+// TrimBody returns the body of a KindTrim command, which announces a trimmed segment for the run. In that segment, the
+// records that one site delivered are replaced by gaps, which are placeholders for discarded records. Any trimmed
+// segment announced earlier is discarded.
 func TrimBody(r RunRef, segment Hash, size uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(appendRunRef(nil, r), segment[:]...), size)
 }
 
-// TrimmedBody returns the body of a KindTrimmed command. It replaces the run's segment with the trimmed one, which a
-// majority of the given number of voters must hold. stretches lists the ranges that became gaps.
+// TrimmedBody returns the body of a KindTrimmed command, which replaces the run's segment with the trimmed one. voters
+// is the number of the site's voting nodes, and a majority of them must hold the trimmed segment. stretches lists the
+// ranges of records that became gaps.
 func TrimmedBody(r RunRef, segment Hash, voters int, stretches []Stretch) []byte {
 	return appendStretches(append(append(appendRunRef(nil, r), segment[:]...), byte(voters)), stretches)
 }
 
-// trim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
-// KindTrimmed makes it the run's segment. A run that an operator has placed on hold (run.Held) cannot be trimmed.
-func (s store) trim(kind uint16, run *Run, r *reader) error {
-	switch segment := r.hash("segment"); {
+// applyTrim applies a KindTrim or KindTrimmed command to run. KindTrim records the replacement segment in run.Next, and
+// KindTrimmed makes it the run's segment.
+//
+// A run cannot be trimmed while an operator has protected it from deletion (run.Held, which is unrelated to
+// run.Holders). Its records must exist only in the segment (run.Dropped), and the segment must not have expired.
+func (s store) applyTrim(kind uint16, run *Run, r *reader) error {
+	segment := r.hash("segment")
+	switch {
 	case run.Held:
 		return errors.New("a person holds it")
 	case !run.Dropped || run.Expired:
@@ -103,7 +115,8 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 		run.Next = File{Segment: segment, Size: r.u64("size")}
 		return r.end()
 	default:
-		voters, list := int(r.u8("voters")), readStretches(r, run.Class)
+		// The command is KindTrimmed.
+		voters, trimmed := int(r.u8("voters")), readStretches(r, run.Class)
 		if err := r.end(); err != nil {
 			return err
 		}
@@ -112,20 +125,26 @@ func (s store) trim(kind uint16, run *Run, r *reader) error {
 				len(run.Next.Holders), voters)
 		}
 		// The trimmed segment becomes the current one, and Past remembers the old one for removal.
-		run.Past, run.Segment, run.Size, run.Holders, run.Next = run.Segment, run.Next.Segment, run.Next.Size,
-			run.Next.Holders, File{}
-		for _, stretch := range list {
+		run.Past = run.Segment
+		run.Segment = run.Next.Segment
+		run.Size = run.Next.Size
+		run.Holders = run.Next.Holders
+		run.Next = File{}
+		for _, stretch := range trimmed {
 			// Given counts the records that trimming has replaced with gaps.
 			run.Given += stretch.Records()
 		}
-		return s.countShed(list)
+		return s.countDiscarded(trimmed)
 	}
 }
 
-// countShed adds to each stream's Shed (its count of discarded records) the records in the trimmed ranges that the
-// parent does not hold. Lane identifies a stream, and Above lists the ranges that the parent holds.
-func (s store) countShed(list []Stretch) error {
-	for _, stretch := range list {
+// countDiscarded counts the trimmed records that the parent site has not received, and which are therefore lost. It
+// adds them to their stream's Shed counter. A stream is the hash chain of one class of records from one site.
+//
+// A stretch is an unbroken range of one stream: Lane identifies the stream, and Link is the range. A stream's Above
+// lists the ranges that the parent has.
+func (s store) countDiscarded(trimmed []Stretch) error {
+	for _, stretch := range trimmed {
 		stream, err := s.streamState(stretch.Lane)
 		if err != nil {
 			return err

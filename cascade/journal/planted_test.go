@@ -18,11 +18,11 @@ var planted = []struct {
 	{
 		"a place is a number, not a head",
 		"ends.go",
-		"link.Last+1 == l.First && link.After == l.Before",
-		"link.Last+1 == l.First",
+		"return branch.Last+1 == l.First && branch.After == l.Before",
+		"return branch.Last+1 == l.First",
 		"TestTree",
 	},
-	{"what the sender has seen is ignored", "ends.go", "seen == e.Hash()", "true", "TestTree"},
+	{"what the sender has seen is ignored", "ends.go", "expectedEndsHash == e.Hash()", "true", "TestTree"},
 	{"delivered is what the numbers say", "ends.go", "has(their.Last, their.After)", "true", "TestTree"},
 	{"doubt is taken for missing", "ends.go", "state = Uncertain", "state = Missing", "TestTree"},
 	{"no producer marks", "mark.go", "return m, Recognised", "return m, Taken", "TestProducers"},
@@ -38,7 +38,7 @@ var planted = []struct {
 		"sent counts as delivered",
 		"../upload/plan.go",
 		"s.inFlightBytes[source] += sent.bytes",
-		"s.inFlightBytes[source] += sent.bytes; stream.delivered = stream.delivered.With(link); " +
+		"s.inFlightBytes[source] += sent.bytes; stream.delivered = stream.delivered.With(chainRange); " +
 			"s.acks.add(stream.Lane, stream.delivered, 1, 0)",
 		"TestParentLedgerDown",
 	},

@@ -9,20 +9,24 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lane identifies a stream: the hash chain of the records of one class that an origin produced in one epoch.
+// Lane identifies a stream. A stream is a hash chain of the records of one class (a priority category) that one site,
+// the origin, produced in one epoch. An epoch is a span of time in which the origin's chain continues without starting
+// over. The head of a chain is its hash at a given point.
 type Lane struct {
 	Origin identity.Site
 	Epoch  uint32 // the second in which the epoch began, by the origin's clock
 	Class  wire.Class
 }
 
-// Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
+// Stream is an alias of Lane, and is the preferred name. Lane cannot be renamed, because it is also the name of an
+// embedded field in exported structs.
 type Stream = Lane
 
 // String formats the stream as origin/epoch/class, for logs and errors.
 func (l Lane) String() string { return fmt.Sprintf("%s/%d/%s", l.Origin, l.Epoch, l.Class.Word()) }
 
-// Entry is a batch or a gap as it is stored in a site's journal.
+// Entry is a batch of records, or a gap, as it is stored in a site's journal. Its encoded form in the database is
+// called a row.
 type Entry struct {
 	Lane            // the stream
 	Position uint64 // index of its first record among all records of the class, in the order this site accepted them
@@ -30,10 +34,11 @@ type Entry struct {
 	Before   Hash   // the chain's head before it
 	Ingest   int64  // when the origin's ledger accepted it, by the origin's clock
 	Received int64  // when this site's ledger accepted it
-	Outline         // for a gap, only Records is set
+	Outline         // the batch's unencrypted metadata; for a gap, only Records is set
 	Gap      *Gap   // nil for a batch
 	sealed   []byte
-	plain    []byte // set instead of sealed when the entry comes from a segment
+	// unencrypted records, set instead of sealed for a rowPlain row or an entry read from an archive segment
+	plain []byte
 }
 
 // Gap is a placeholder for discarded records. It keeps the chain unbroken, and lets reconciliation show which site
@@ -73,8 +78,9 @@ type Sealer interface {
 
 // sealContext returns the associated data that binds an encrypted batch to its class and content.
 func sealContext(class wire.Class, root Hash) []byte {
-	return append(append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...),
-		append([]byte{byte(class)}, root[:]...)...)
+	b := append(make([]byte, 0, 24+len(root)), "fengsui batch v2"...)
+	b = append(b, byte(class))
+	return append(b, root[:]...)
 }
 
 // Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
@@ -91,9 +97,11 @@ func (e *Entry) Packed(s Sealer) ([]byte, error) {
 }
 
 const (
+	// The first byte of a row is its kind.
 	rowBatch = 1
 	rowGap   = 2
-	rowPlain = 3 // an unencrypted batch created by the ledger, which has no key; its secrets arrive already encrypted
+	// an unencrypted batch that the ledger created without access to a key; its secrets are already encrypted
+	rowPlain = 3
 
 	reasonBytesMax  = 200
 	sealOverheadMax = 512 // bytes that encryption may add
@@ -109,7 +117,8 @@ func appendOutline(b []byte, o *Outline) []byte {
 	b = binary.BigEndian.AppendUint64(b, uint64(o.To))
 	b = append(b, o.Level)
 	b = append(b, o.Process[:]...)
-	// Low and High have 48 bits each, and are packed into 12 bytes.
+	// Low and High are the lowest and highest counter among the record IDs. They have 48 bits each, and are packed into
+	// 12 bytes: first Low with the top 16 bits of High, and then the other 32 bits of High.
 	b = binary.BigEndian.AppendUint64(b, o.Low<<16|o.High>>32)
 	return binary.BigEndian.AppendUint32(b, uint32(o.High))
 }
@@ -120,8 +129,9 @@ func readOutline(r *reader) (o Outline) {
 	o.From, o.To, o.Level = int64(r.u64("from")), int64(r.u64("to")), r.u8("level")
 	copy(o.Process[:], r.take(ProcessBytes, "process"))
 	// These 8 bytes hold the 48 bits of Low and the top 16 bits of High. The rest of High follows.
-	n := r.u64("ids")
-	o.Low, o.High = n>>16, n&0xffff<<32|uint64(r.u32("ids"))
+	lowAndTopOfHigh := r.u64("ids")
+	o.Low = lowAndTopOfHigh >> 16
+	o.High = (lowAndTopOfHigh&0xffff)<<32 | uint64(r.u32("ids"))
 	if r.err == nil && (o.Records == 0 || o.Records > BatchRecordsMax || o.Size > BatchBytesMax) {
 		r.fail("a batch of %d records, %d bytes", o.Records, o.Size)
 	}
@@ -150,8 +160,8 @@ func readGap(r *reader) (records int, g *Gap) {
 	return records, g
 }
 
-// GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. A segment's blocks count
-// their records in 32 bits.
+// GapRecordsMax is the maximum number of records in one gap; a larger loss takes several gaps. The limit exists because
+// gaps are archived in segment files, whose blocks store their record counts in 32 bits.
 const GapRecordsMax = RunRecordsMax
 
 // appendStream appends the stream's origin and epoch. The class is not included.
@@ -161,7 +171,8 @@ func appendStream(b []byte, l Stream) []byte {
 }
 
 func readStream(r *reader, class wire.Class) Stream {
-	l := Stream{Origin: identity.Site(r.internedString(int(r.u8("origin")))), Epoch: r.u32("epoch"), Class: class}
+	originLen := int(r.u8("origin"))
+	l := Stream{Origin: identity.Site(r.internedString(originLen)), Epoch: r.u32("epoch"), Class: class}
 	if r.err == nil && (l.Origin == "" || l.Epoch == 0 || !class.Valid()) {
 		r.fail("%s is no lane", l)
 	}
@@ -185,7 +196,10 @@ func (e *Entry) appendRow(b []byte) []byte {
 	if e.Gap != nil {
 		return appendGap(b, e.Records, e.Gap)
 	}
-	return append(append(appendOutline(b, &e.Outline), e.sealed...), e.plain...)
+	b = appendOutline(b, &e.Outline)
+	// Only one of sealed and plain is set.
+	b = append(b, e.sealed...)
+	return append(b, e.plain...)
 }
 
 // readRow decodes the output of appendRow. The entry's encrypted bytes alias b.

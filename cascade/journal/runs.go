@@ -9,18 +9,27 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// Limits at which a run is closed. They depend only on replicated state, so a run closes at the same entry on every
-// node.
+// Limits at which a run, a range of journal entries that is archived as one file, is closed. They depend only on
+// replicated state, so a run closes at the same entry on every node.
 const (
-	RunRecordsMax = 131_072 // a gap counts as one record; otherwise every claim of a large loss would close a run
+	// RunRecordsMax limits a run's Weight. A gap, which is a range of lost records, counts as one record there.
+	// Otherwise every large gap would close a run.
+	RunRecordsMax = 131_072
 	RunBytesMax   = 16 << 20
 	RunTimeMax    = 30 * 24 * time.Hour
-	openBytesMax  = 96 << 20 // all open runs together; the largest closes first
+	openBytesMax  = 96 << 20 // limits all open runs together; if it is exceeded, the largest run is closed
 	holdersMax    = 16
 )
 
-// Run describes a contiguous range of a class's journal. It is open while entries are added, and is archived as one
-// segment file after it closes.
+// Run describes a contiguous range of the journal of one record class. The journal is a sequence of entries. An entry
+// is a batch of records, or a gap that stands for lost records. A record's position is its index among all records of
+// the class.
+//
+// A run is open while entries are added, and its entries are then in the replicated state. After it closes, it is
+// archived as one file, called a segment.
+//
+// A segment can later be trimmed: it is rewritten with gaps in place of the records that one site delivered. Next, Past
+// and Given track this.
 type Run struct {
 	Class   wire.Class
 	Number  uint64
@@ -33,15 +42,15 @@ type Run struct {
 	Closed  bool
 	Dropped bool // its entries were removed from the state and exist only in the segment
 	Expired bool // the segment may be deleted too
-	Held    bool // an operator has placed a hold, so the run may neither expire nor be discarded; unrelated to Holders
+	Held    bool // an operator has ordered the run to be retained, so it may neither expire nor be discarded
 	// Sealed is set once the run has been written to a segment file.
 	Sealed  bool
 	Segment Hash     // digest of the segment's file
 	Size    uint64   // of the segment's file
-	Holders []string // nodes that have the segment on their disk
-	Next    File     // a trimmed segment that replaces this one once a majority holds it
-	Past    Hash     // the previous segment, to be removed
-	Given   uint64   // number of records that trimming replaced with gaps
+	Holders []string // nodes that store a copy of the segment, at most holdersMax
+	Next    File     // the trimmed segment that replaces Segment once a majority of nodes have it
+	Past    Hash     // digest of the untrimmed segment that Segment has replaced; its file is to be removed
+	Given   uint64   // number of records that trimming has replaced with gaps
 }
 
 // File describes a segment file and the nodes that hold it.
@@ -74,6 +83,15 @@ func readFile(r *reader) (f File) {
 // End returns the position after the run's last record.
 func (r *Run) End() uint64 { return r.First + r.Records }
 
+// wouldExceedLimits reports whether the run would be too large or too old if an entry of the given weight and size were
+// added at time now.
+func (r *Run) wouldExceedLimits(weight uint64, rowBytes int, now int64) bool {
+	tooManyRecords := r.Weight+weight > RunRecordsMax
+	tooManyBytes := r.Bytes+uint64(rowBytes) > RunBytesMax
+	tooOld := now-r.Opened > int64(RunTimeMax)
+	return tooManyRecords || tooManyBytes || tooOld
+}
+
 const (
 	flagClosed = 1 << iota
 	flagDropped
@@ -83,11 +101,20 @@ const (
 )
 
 func (r *Run) flags() (f byte) {
-	// The order matches the flag constants.
-	for i, set := range []bool{r.Closed, r.Dropped, r.Expired, r.Held, r.Sealed} {
-		if set {
-			f |= 1 << i
-		}
+	if r.Closed {
+		f |= flagClosed
+	}
+	if r.Dropped {
+		f |= flagDropped
+	}
+	if r.Expired {
+		f |= flagExpired
+	}
+	if r.Held {
+		f |= flagHeld
+	}
+	if r.Sealed {
+		f |= flagSealed
 	}
 	return f
 }
@@ -105,24 +132,25 @@ func (s store) putRun(r *Run) error {
 
 func readRun(key, v []byte) (*Run, error) {
 	k := reader{b: key}
-	out := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
+	run := &Run{Class: wire.Class(k.u8("class")), Number: k.u64("run")}
 	r := reader{b: v}
 	flags := r.u8("flags")
-	out.Closed = flags&flagClosed != 0
-	out.Dropped = flags&flagDropped != 0
-	out.Expired = flags&flagExpired != 0
-	out.Held = flags&flagHeld != 0
-	out.Sealed = flags&flagSealed != 0
-	out.First, out.Records, out.Weight, out.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
-	out.Opened, out.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
+	run.Closed = flags&flagClosed != 0
+	run.Dropped = flags&flagDropped != 0
+	run.Expired = flags&flagExpired != 0
+	run.Held = flags&flagHeld != 0
+	run.Sealed = flags&flagSealed != 0
+	run.First, run.Records, run.Weight, run.Bytes = r.u64("first"), r.u64("records"), r.u64("weight"), r.u64("bytes")
+	run.Opened, run.Newest = int64(r.u64("opened")), int64(r.u64("newest"))
 	f := readFile(&r)
-	out.Segment, out.Size, out.Holders, out.Next, out.Past = f.Segment, f.Size, f.Holders, readFile(&r),
-		r.hash("segment before")
-	out.Given = r.u64("given up")
+	run.Segment, run.Size, run.Holders = f.Segment, f.Size, f.Holders
+	run.Next = readFile(&r)
+	run.Past = r.hash("segment before")
+	run.Given = r.u64("given up")
 	if err := errors.Join(k.end(), r.end()); err != nil {
-		return nil, fmt.Errorf("run %d of %s: %w", out.Number, out.Class.Word(), err)
+		return nil, fmt.Errorf("run %d of %s: %w", run.Number, run.Class.Word(), err)
 	}
-	return out, nil
+	return run, nil
 }
 
 // run returns the run with the given class and number, or nil if there is none.
@@ -135,7 +163,11 @@ func (s store) run(class wire.Class, number uint64) (*Run, error) {
 	return readRun(key, v)
 }
 
-// Key prefixes in a run's bucket. Entries are keyed by position, and chain heads by stream and last sequence number.
+// Key prefixes in a run's bucket, which holds the run's entries and an index of chain heads. Entries are keyed by
+// position.
+//
+// A stream is one site's records of one class, which are linked in a hash chain. A head is the chain's hash up to some
+// record. Heads are keyed by the stream and that record's sequence number.
 const (
 	prefixEntry = 'n'
 	prefixHead  = 'x'
@@ -145,20 +177,25 @@ func entryKey(position uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{prefixEntry}, position)
 }
 
-func headKey(l Stream, last uint64) []byte {
-	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, l), last)
+func headKey(stream Stream, last uint64) []byte {
+	return binary.BigEndian.AppendUint64(appendStream([]byte{prefixHead}, stream), last)
 }
 
-// addEntry appends an entry to its class's journal and sets its position. The caller must update the stream's state.
+// addEntry appends an entry to its class's journal and sets its position. at is the time at which the entry is
+// accepted. addEntry starts a new run if the entry does not fit in the open one. The caller must update the stream's
+// state.
 func (s store) addEntry(e *Entry, at int64) error {
-	class, err := s.class(e.Class)
+	classState, err := s.class(e.Class)
 	if err != nil {
 		return err
 	}
-	e.Position = class.Next
+	// classState.Next is the position of the next record, and classState.Run is the number of the open run.
+	e.Position = classState.Next
 	e.Received = at
-	row := e.appendRow(make([]byte, 0, 200+len(e.sealed)))
-	run, err := s.run(e.Class, class.Run)
+	// row is the entry's stored form. Its bulk is e.sealed, the encrypted records.
+	const rowHeaderEstimate = 200
+	row := e.appendRow(make([]byte, 0, rowHeaderEstimate+len(e.sealed)))
+	run, err := s.run(e.Class, classState.Run)
 	if err != nil {
 		return err
 	}
@@ -166,18 +203,16 @@ func (s store) addEntry(e *Entry, at int64) error {
 	if e.Gap != nil {
 		weight = 1
 	}
-	if run != nil &&
-		(run.Weight+weight > RunRecordsMax || run.Bytes+uint64(len(row)) > RunBytesMax ||
-			at-run.Opened > int64(RunTimeMax)) {
+	if run != nil && run.wouldExceedLimits(weight, len(row), at) {
 		run.Closed = true
 		if err := s.putRun(run); err != nil {
 			return err
 		}
-		class.Run = class.Run + 1
+		classState.Run = classState.Run + 1
 		run = nil
 	}
 	if run == nil {
-		run = &Run{Class: e.Class, Number: class.Run, First: e.Position, Opened: at}
+		run = &Run{Class: e.Class, Number: classState.Run, First: e.Position, Opened: at}
 	}
 	data, err := s.subBucket(bucketData)
 	if err != nil {
@@ -189,18 +224,19 @@ func (s store) addEntry(e *Entry, at int64) error {
 	}
 	// Positions only increase, so pages fill from the left and need little free space.
 	b.FillPercent = 0.9
-	after := e.After()
-	// The index maps the stream, last sequence number and position of the entry to the chain's head after it.
+	headAfter := e.After()
+	// Index the chain's head after this entry. The key consists of the entry's stream (e.Lane), the sequence number of
+	// its last record, and its position.
 	indexKey := binary.BigEndian.AppendUint64(headKey(e.Lane, e.First+uint64(e.Records)-1), e.Position)
-	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, after[:])); err != nil {
+	if err := errors.Join(b.Put(entryKey(e.Position), row), b.Put(indexKey, headAfter[:])); err != nil {
 		return fmt.Errorf("writing position %d of %s: %w", e.Position, e.Class.Word(), err)
 	}
 	run.Records += uint64(e.Records)
 	run.Weight += weight
-	run.Bytes += uint64(len(row) + len(indexKey) + len(after))
+	run.Bytes += uint64(len(row) + len(indexKey) + len(headAfter))
 	run.Newest = at
-	class.Next = run.End()
-	if err := errors.Join(s.putRun(run), s.putClass(class)); err != nil {
+	classState.Next = run.End()
+	if err := errors.Join(s.putRun(run), s.putClass(classState)); err != nil {
 		return err
 	}
 	return nil
@@ -233,13 +269,13 @@ func (s store) closeLargestRun() error {
 
 // closeRun ends the open run of a class; the next entry opens another.
 func (s store) closeRun(run *Run) error {
-	class, err := s.class(run.Class)
+	classState, err := s.class(run.Class)
 	if err != nil {
 		return err
 	}
 	run.Closed = true
-	class.Run = run.Number + 1
-	return errors.Join(s.putRun(run), s.putClass(class))
+	classState.Run = run.Number + 1
+	return errors.Join(s.putRun(run), s.putClass(classState))
 }
 
 // dropData deletes the entries of a run from the replicated state.

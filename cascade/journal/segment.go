@@ -12,11 +12,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Lifecycle of a run (a range of the journal that is archived as one segment file). The leader proposes each step after
-// the files that it needs are durable.
+// A run is a range of the journal that is archived as one segment file. It passes through the following steps. The
+// leader proposes each step after the files that it needs are durable.
 //
-//	open ──close──▶ closed ──sealed──▶ has a segment ──held by a majority──▶ ──drop──▶ only the segment ──expire──▶ only this row
-//	                                                                            shed: gaps replace undelivered records
+// First, the run is closed, and accepts no more entries. It is then sealed (KindSealed), which means written to a
+// segment. Once a majority of the nodes hold the segment, KindDrop removes the run's entries from the replicated state.
+// Finally, KindExpire ends the retention of the segment, and only the run's metadata remains.
+//
+// A run can also be shed (KindShed), which means discarded early. Records that were not yet delivered to the parent
+// site are then replaced by gaps. A gap is a placeholder that keeps the hash chain of the records unbroken.
 //
 // The records that one site delivered can be removed from a run that it shares with others. KindTrim announces a
 // segment with gaps in their place. Once a majority holds that segment, KindTrimmed makes it the run's segment.
@@ -36,18 +40,20 @@ func appendRunRef(b []byte, r RunRef) []byte {
 	return binary.BigEndian.AppendUint64(append(b, byte(r.Class)), r.Number)
 }
 
-// CloseBody returns the body of a KindClose command, which closes an open run whose first entry is old.
+// CloseBody returns the body of a KindClose command, which closes an open run so that it can be archived. It is used
+// for a run that has been open for too long.
 func CloseBody(r RunRef) []byte { return appendRunRef(nil, r) }
 
 // SealedBody returns the body of a KindSealed command, which records that a closed run has been written to the segment
-// with that digest. A later command can replace the segment only while fewer than a majority of voters hold it.
+// with that digest. voters is the number of the site's voting nodes. A later command can replace the segment only while
+// no majority of the voters holds it.
 func SealedBody(r RunRef, segment Hash, size uint64, voters int) []byte {
 	b := append(appendRunRef(nil, r), segment[:]...)
 	return append(binary.BigEndian.AppendUint64(b, size), byte(voters))
 }
 
-// DropBody returns the body of a KindDrop command, which removes the run's entries from the state. A majority of the
-// given number of voters must hold the segment.
+// DropBody returns the body of a KindDrop command, which removes the run's entries from the replicated state, so that
+// they exist only in the segment. A majority of the given number of voters must hold the segment.
 func DropBody(r RunRef, voters int) []byte { return append(appendRunRef(nil, r), byte(voters)) }
 
 // ExpireBody returns the body of a KindExpire command, which ends the run's retention. The parent must already hold the
@@ -61,10 +67,14 @@ func appendFlag(b []byte, set bool) []byte {
 	return append(b, 0)
 }
 
-// HoldBody returns the body of a KindHold command, with which an operator places or releases a hold on a run.
+// HoldBody returns the body of a KindHold command, with which an operator places or releases a hold on a run. A run
+// with a hold (Run.Held) can neither expire nor be discarded. This is unrelated to Run.Holders, the nodes that store
+// its segment.
 func HoldBody(r RunRef, hold bool) []byte { return appendFlag(appendRunRef(nil, r), hold) }
 
-// Stretch is an unbroken range of one stream within a run.
+// Stretch is an unbroken range of one stream within a run. A stream is a hash chain of the records of one class from
+// one site. Link gives the range's first and last sequence numbers, and the chain's heads (its hash values) before and
+// after the range.
 type Stretch struct {
 	Lane // the stream
 	Link
@@ -82,7 +92,7 @@ func ShedBody(r RunRef, by identity.Site, reason string, stretches []Stretch) []
 func appendStretches(b []byte, stretches []Stretch) []byte {
 	b = binary.BigEndian.AppendUint32(b, uint32(len(stretches)))
 	for _, s := range stretches {
-		b = appendEnds(appendStream(b, s.Lane), Ends{s.Link})
+		b = appendBranches(appendStream(b, s.Lane), Ends{s.Link})
 	}
 	return b
 }
@@ -90,7 +100,7 @@ func appendStretches(b []byte, stretches []Stretch) []byte {
 func readStretches(r *reader, class wire.Class) (list []Stretch) {
 	for n := r.u32("stretches"); n > 0 && r.err == nil; n-- {
 		stream := readStream(r, class)
-		ends := readEnds(r)
+		ends := readBranches(r)
 		if r.err == nil && len(ends) != 1 {
 			r.fail("a stretch of %d pieces", len(ends))
 		}
@@ -129,7 +139,9 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 			return fmt.Errorf("sealed: %w", err)
 		}
 		// A different segment cannot replace one that a majority holds, or that is the only copy of the records.
-		if run.Sealed && run.Segment != segment && (run.Dropped || len(run.Holders) > voters/2) {
+		replacesSegment := run.Sealed && run.Segment != segment
+		majorityHasSegment := len(run.Holders) > voters/2
+		if replacesSegment && (run.Dropped || majorityHasSegment) {
 			return fmt.Errorf("%s has a segment already: %x", ref, run.Segment)
 		}
 		if run.Segment != segment {
@@ -167,7 +179,7 @@ func (s store) applyRunCommand(kind uint16, at int64, body []byte) error {
 			return fmt.Errorf("shed %s: %w", ref, err)
 		}
 	case KindTrim, KindTrimmed:
-		if err := s.trim(kind, run, &r); err != nil {
+		if err := s.applyTrim(kind, run, &r); err != nil {
 			return fmt.Errorf("trim %s: %w", ref, err)
 		}
 	}
@@ -189,7 +201,7 @@ func (s store) checkCanExpire(run *Run, at int64, top bool) error {
 		return fmt.Errorf(
 			"its newest record is %d days old; T/DSAG 003-2025 §6.2 c wants history and logs kept for 6 months",
 			(at-run.Newest)/int64(24*time.Hour))
-	// The parent holds all records before position class.Above.
+	// class.Above is the position before which the parent (the site above) has all records.
 	case !top && class.Above < run.End():
 		return errors.New("the parent does not have all of it yet")
 	}
@@ -211,7 +223,7 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 		if err != nil {
 			return err
 		}
-		// Above lists the ranges that the parent holds, and Shed counts discarded records.
+		// stream.Above lists the ranges that the parent has. stream.Shed counts the discarded records.
 		for _, missing := range subtractRanges(stretch.Link, stream.Above) {
 			if err := s.addGaps(stretch.Lane, missing, gap, at); err != nil {
 				return err
@@ -226,17 +238,18 @@ func (s store) shed(run *Run, at int64, r *reader) error {
 	return s.dropData(run)
 }
 
-// addGaps appends as many gaps as are needed to cover missing. The heads between these gaps are synthesized, because
-// the records' own heads may have been deleted.
-func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
+// addGaps appends as many gaps as are needed to cover missing, because one gap covers at most GapRecordsMax records.
+// The last gap ends at the real chain head. The heads between the gaps are synthesized, because the real ones may have
+// been deleted with the records.
+func (s store) addGaps(stream Stream, missing Link, gap Gap, at int64) error {
 	for first, before := missing.First, missing.Before; first <= missing.Last; {
 		g := gap
 		n := min(missing.Last-first+1, GapRecordsMax)
 		g.After = missing.After
-		if first+n <= missing.Last {
+		if first+n <= missing.Last { // another gap follows, so synthesize the head as if for a batch with a zero root
 			g.After = Next(before, first, int(n), at, Hash{})
 		}
-		e := &Entry{Lane: l, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
+		e := &Entry{Lane: stream, First: first, Before: before, Ingest: at, Outline: Outline{Records: int(n)}, Gap: &g}
 		if err := s.addEntry(e, at); err != nil {
 			return err
 		}
@@ -246,26 +259,32 @@ func (s store) addGaps(l Stream, missing Link, gap Gap, at int64) error {
 	return nil
 }
 
-// subtractRanges returns the parts of l that lie outside the covered ranges. Those ranges must end at heads of the same
-// chain as l; the code that recorded them has ensured this.
-func subtractRanges(l Link, covered Ends) (rest []Link) {
+// subtractRanges returns the parts of remaining that lie outside the covered ranges. The result takes its hashes from
+// the ends of those ranges, so they must belong to the same hash chain as remaining. That was verified when the ranges
+// were recorded.
+func subtractRanges(remaining Link, covered Ends) (uncovered []Link) {
 	covered = slices.Clone(covered)
 	slices.SortFunc(covered, func(a, b Link) int { return cmp.Compare(a.First, b.First) })
-	for _, p := range covered {
+	for _, coveredRange := range covered {
 		switch {
-		// p ends before the remaining part of l.
-		case p.Last < l.First:
-		case p.First > l.Last:
-			return append(rest, l)
+		case coveredRange.Last < remaining.First:
+			continue // this range ends before the remaining part
+		case coveredRange.First > remaining.Last: // this range and all later ones begin after the remaining part
+			return append(uncovered, remaining)
 		default:
-			if p.First > l.First {
-				rest = append(rest, Link{First: l.First, Before: l.Before, Last: p.First - 1, After: p.Before})
+			if coveredRange.First > remaining.First {
+				uncovered = append(uncovered, Link{
+					First:  remaining.First,
+					Before: remaining.Before,
+					Last:   coveredRange.First - 1,
+					After:  coveredRange.Before,
+				})
 			}
-			if p.Last >= l.Last {
-				return rest
+			if coveredRange.Last >= remaining.Last {
+				return uncovered
 			}
-			l.First, l.Before = p.Last+1, p.After
+			remaining.First, remaining.Before = coveredRange.Last+1, coveredRange.After
 		}
 	}
-	return append(rest, l)
+	return append(uncovered, remaining)
 }

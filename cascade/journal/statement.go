@@ -14,23 +14,28 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Kinds of statements. The numbers are stored on disk and must not change.
+// These are the kinds of statements. The numbers are stored on disk and must not change.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. The
+// type Lane, and its alias Stream, identify a stream. A class is a kind of record, such as alerts or incidents. An
+// epoch is a period of a site's history; a restore begins a new one. A head is the hash of a chain up to a sequence
+// number.
 const (
 	StatementGrant   byte = 1 // a grant: the parent recognizes this epoch of a child; Head is the epoch ID
 	StatementHead    byte = 2 // a signed head: the origin had this head at this sequence number
 	StatementReceipt byte = 3 // a receipt: the parent holds the stream up to this sequence number, with this head
 )
 
-// labels gives each kind of statement its own signature domain, so that a signature of one kind is not valid for
-// another.
-var labels = map[byte]gmcrypto.Label{
+// signatureLabels gives each kind of statement its own signature domain, so that a signature of one kind is not valid
+// for another.
+var signatureLabels = map[byte]gmcrypto.Label{
 	StatementGrant:   "fengsui grant v1",
 	StatementHead:    "fengsui head v1",
 	StatementReceipt: "fengsui receipt v1",
 }
 
-// Statement is a claim that a site signs about a stream. A head (the hash of the stream's chain at a sequence number)
-// covers all records before it, so one signature covers them all.
+// Statement is a claim that a site signs about a stream. A head depends on all records before it, so one signature
+// covers them all.
 type Statement struct {
 	Kind byte
 	By   identity.Site // the signer
@@ -75,7 +80,7 @@ func readStatement(r *reader) (s Statement) {
 	s.Seq = r.u64("sequence")
 	s.Head = r.hash("head")
 	s.At = int64(r.u64("clock"))
-	if r.err == nil && (labels[s.Kind] == "" || s.Epoch == 0) {
+	if r.err == nil && (signatureLabels[s.Kind] == "" || s.Epoch == 0) {
 		r.fail("a statement of kind %d about %s", s.Kind, s.Lane)
 	}
 	return s
@@ -86,7 +91,7 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 	digest := gmcrypto.SM3(s.bytes())
 	for {
 		chain := by.Chain()
-		sig, err := by.Sign(labels[s.Kind], digest[:])
+		sig, err := by.Sign(signatureLabels[s.Kind], digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing a statement about %s: %w", s.Lane, err)
 		}
@@ -98,8 +103,10 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 }
 
 // Verify checks that the site named in the statement has signed it. The certificate must lead to a trusted root, and
-// have been valid at the statement's time. Any site of a higher tier is accepted as the parent; only the topology shows
-// whether it really was.
+// have been valid at the statement's time.
+//
+// For a grant or a receipt, Verify accepts as the signer any site whose tier, its level in the hierarchy of sites, is
+// above the origin's. Only the topology shows whether that site really was the origin's parent.
 func (s *Signed) Verify(trust Verifier) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
@@ -121,7 +128,7 @@ func (s *Signed) Verify(trust Verifier) error {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
 	digest := gmcrypto.SM3(s.bytes())
-	if err := peer.Key.Verify(labels[s.Kind], digest[:], s.Signature); err != nil {
+	if err := peer.Key.Verify(signatureLabels[s.Kind], digest[:], s.Signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", s.By, err)
 	}
 	return nil
@@ -184,32 +191,36 @@ func DecodeSigned(b []byte) (*Signed, error) {
 // maxStatementsPerStream is the number of most recent statements of each kind that are kept for a stream.
 const maxStatementsPerStream = 16
 
-// applyAttest stores signed statements, which the proposer has already verified. Each certificate chain is stored only
-// once. enrolled exempts the grants from the OriginsMax limit.
-func (s store) applyAttest(at int64, body []byte, enrolled bool) error {
+// applyAttest applies a KindAttest command, whose body is built by AttestBody. It stores the signed statements, which
+// the node that proposed the command has already verified. Each certificate chain is stored only once.
+//
+// enrolled means that the grants are for children that an operator has invited to this site. Such grants are exempt
+// from OriginsMax, the limit on the number of children to which one site may grant epochs.
+func (s store) applyAttest(committedAt int64, body []byte, enrolled bool) error {
 	r := reader{b: body}
 	var list []*Signed
 	for n := int(r.u16("statements")); n > 0 && r.err == nil; n-- {
-		one, err := DecodeSigned(r.take(int(r.u32("length")), "statement"))
+		decoded, err := DecodeSigned(r.take(int(r.u32("length")), "statement"))
 		if err != nil {
 			return err
 		}
-		list = append(list, one)
+		list = append(list, decoded)
 	}
 	if err := r.end(); err != nil {
 		return fmt.Errorf("vouch: %w", err)
 	}
 	for _, signed := range list { // check all statements before writing any
+		// A grant for an epoch that is not stored yet must stay within the limits on the number of epochs.
 		if signed.Kind == StatementGrant &&
 			s.get(bucketEpochs, epochKey(signed.Origin, signed.Epoch, signed.Head)) == nil {
-			if err := s.checkEpochBudget(signed, at, enrolled); err != nil {
+			if err := s.checkEpochBudget(signed, committedAt, enrolled); err != nil {
 				return err
 			}
 		}
 	}
 	for _, signed := range list {
 		if signed.Kind == StatementGrant {
-			if err := s.putEpoch(signed, at); err != nil {
+			if err := s.putEpoch(signed, committedAt); err != nil {
 				return err
 			}
 			continue
@@ -232,7 +243,9 @@ func AttestBody(list ...*Signed) []byte {
 	return b
 }
 
-func statementKeyPrefix(kind byte, l Stream) []byte { return append([]byte{kind}, streamKey(l)...) }
+func statementKeyPrefix(kind byte, stream Stream) []byte {
+	return append([]byte{kind}, streamKey(stream)...)
+}
 
 // encodeStored returns the storage format of a signed statement, which refers to its certificate chain by hash. It
 // stores the chain if it is new.
@@ -255,9 +268,9 @@ func (s store) readStored(b []byte) (*Signed, error) {
 	if err := r.end(); err != nil {
 		return nil, fmt.Errorf("a stored statement: %w", err)
 	}
-	c := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
-	signed.Chain = readChain(&c)
-	if err := c.end(); err != nil {
+	chainReader := reader{b: append([]byte(nil), s.get(bucketChains, chainHash[:])...)}
+	signed.Chain = readChain(&chainReader)
+	if err := chainReader.end(); err != nil {
 		return nil, fmt.Errorf("certificates of a stored statement: %w", err)
 	}
 	return signed, nil

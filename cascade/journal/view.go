@@ -13,16 +13,27 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read the table's bucket within one transaction. The bucket may be nil while the table is empty.
-// Their results are copies, which remain valid after the transaction.
+// The functions below read the journal table's bucket within one transaction. The bucket may be nil while the table is
+// empty. Their results are copies, which remain valid after the transaction.
+//
+// Each class (type) of records has its own journal, in which a position numbers the records from 1. An entry is one
+// batch of records, or a gap that stands for lost records.
+//
+// A stream is the hash chain of the records of one class that one origin (the producing site) wrote in one epoch. A
+// site begins a new epoch after a recovery, for example. Sequence numbers count the records within a stream. A head is
+// the chain's hash after a given record, and a branch is an unbroken range of the chain.
+//
+// "The state" is the site's replicated database. It groups consecutive entries into runs. A run is open while entries
+// are added to it. After it closes, it is archived as one segment file, and its entries are dropped from the state.
 
 // Streams returns every stream of a class, or of all classes when class is 0, ordered by class, origin and epoch. In
-// each result, Lane identifies the stream, and Ends lists its branches (unbroken ranges) held here.
+// each result, Lane identifies the stream, and Ends lists the branches that this site holds.
 func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error) {
 	var prefix []byte
 	if class != 0 {
 		prefix = []byte{byte(class)}
 	}
+	// each continues as long as the callback returns true and no error.
 	err = store{b}.each(bucketStreams, prefix, func(k, v []byte) (bool, error) {
 		r := reader{b: k}
 		stream := &StreamState{Lane: readStream(&r, wire.Class(r.u8("class")))}
@@ -30,14 +41,21 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 			return false, fmt.Errorf("key of a stream: %w", err)
 		}
 		list = append(list, stream)
-		// Only a stream with overlapping branches needs the correction below.
-		if err := stream.read(v); err != nil || !stream.Ends.HasOverlap() {
+		if err := stream.read(v); err != nil {
 			return true, err
 		}
-		// Above, the ranges that the parent holds, tracks sequence numbers, so it counts a range only once where two
-		// branches overlap. Both branches are known to be delivered only when the whole class is.
-		c, err := ClassOf(b, stream.Class)
-		if err == nil && c.Above == c.Next {
+		// Only a stream with overlapping branches needs the correction below.
+		if !stream.Ends.HasOverlap() {
+			return true, nil
+		}
+		// stream.Above lists the ranges of sequence numbers that the parent holds. Where two branches overlap, it
+		// counts the shared numbers only once, so it understates what was delivered.
+		//
+		// classState.Above is the position before which the parent holds everything of the class. If that position has
+		// reached the end of the journal (classState.Next), every branch has been delivered, and stream.Above is
+		// corrected accordingly.
+		classState, err := ClassOf(b, stream.Class)
+		if err == nil && classState.Above == classState.Next {
 			stream.Above = stream.Ends
 		}
 		return true, err
@@ -46,7 +64,9 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 }
 
 // StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.
-func StreamOf(b *bbolt.Bucket, l Stream) (*StreamState, error) { return store{b}.streamState(l) }
+func StreamOf(b *bbolt.Bucket, stream Stream) (*StreamState, error) {
+	return store{b}.streamState(stream)
+}
 
 // ClassOf returns the current positions in the journal of a class.
 func ClassOf(b *bbolt.Bucket, class wire.Class) (*ClassState, error) { return store{b}.class(class) }
@@ -60,8 +80,8 @@ func Classes(b *bbolt.Bucket) (list []wire.Class, err error) {
 	return list, err
 }
 
-// Runs returns the runs of a class from the given number on, oldest first. A run is a range of entries that is archived
-// as one segment file. The list includes expired runs, of which only the metadata is left.
+// Runs returns the runs of a class from the given run number on, oldest first. The list includes expired runs, of which
+// only the metadata is left.
 func Runs(b *bbolt.Bucket, class wire.Class, from uint64) (list []*Run, err error) {
 	if b == nil || b.Bucket(bucketRuns) == nil {
 		return nil, nil
@@ -101,7 +121,7 @@ type EpochInfo struct {
 	Origin identity.Site
 	Epoch  uint32
 	Life   Hash
-	Grant  *Signed // nil while no parent has granted it
+	Grant  *Signed // the parent's signed recognition of the epoch; nil while there is none
 }
 
 // Epochs returns the registered epochs of an origin, oldest first.
@@ -122,25 +142,30 @@ func Epochs(b *bbolt.Bucket, origin identity.Site) (list []EpochInfo, err error)
 	return list, err
 }
 
-// CheckGrant returns an error if the epoch cannot be granted at this time, so that callers need not propose a command
-// that would be refused. A grant is the parent's signed recognition of a child's epoch.
+// CheckGrant returns an error if storing the grant now would exceed the limits on epochs and origins. Callers use it to
+// avoid proposing a command that would be refused.
 func CheckGrant(b *bbolt.Bucket, grant *Signed, now time.Time) error {
-	return store{b}.checkEpochBudget(grant, now.UnixNano(), false)
+	const enrolled = false
+	return store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
-// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command to
-// propose, which is KindAttest whenever that suffices, because earlier releases do not know KindGrant.
+// CheckChildGrant is like CheckGrant for a child that is enrolled at this site. It also returns the kind of command
+// that stores the grant. KindAttest stores any signed statement. KindGrant stores a grant even beyond the limit on the
+// number of origins (OriginsMax). KindAttest is preferred whenever it suffices, because earlier releases do not know
+// KindGrant.
 func CheckChildGrant(b *bbolt.Bucket, grant *Signed, now time.Time) (kind uint16, err error) {
 	if CheckGrant(b, grant, now) == nil {
 		return KindAttest, nil
 	}
-	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), true)
+	const enrolled = true // exempts the child from the OriginsMax limit
+	return KindGrant, store{b}.checkEpochBudget(grant, now.UnixNano(), enrolled)
 }
 
-// Statements returns the retained statements of a kind about a stream, oldest first.
-func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error) {
+// Statements returns the retained signed statements about a stream, oldest first. kind is StatementGrant, StatementHead
+// (a head that the origin has signed) or StatementReceipt (a confirmation of delivery from a site above).
+func Statements(b *bbolt.Bucket, kind byte, stream Stream) (list []*Signed, err error) {
 	s := store{b}
-	err = s.each(bucketStatements, statementKeyPrefix(kind, l), func(_, v []byte) (bool, error) {
+	err = s.each(bucketStatements, statementKeyPrefix(kind, stream), func(_, v []byte) (bool, error) {
 		signed, err := s.readStored(v)
 		list = append(list, signed)
 		return true, err
@@ -151,13 +176,14 @@ func Statements(b *bbolt.Bucket, kind byte, l Stream) (list []*Signed, err error
 // findRun returns the run that holds a position. It uses binary search, because run numbers are consecutive and their
 // rows are never deleted.
 func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
-	low, high := uint64(1), class.Run
+	low, high := uint64(1), class.Run // class.Run is the number of the newest run
 	for low < high {
 		mid := (low + high + 1) / 2
 		r, err := s.run(class.Class, mid)
 		if err != nil {
 			return nil, err
 		}
+		// Find the last run that begins at or before position.
 		if r != nil && r.First <= position {
 			low = mid
 		} else {
@@ -171,8 +197,8 @@ func (s store) findRun(class *ClassState, position uint64) (*Run, error) {
 type Page struct {
 	Entries []*Entry
 	Next    uint64 // position at which to continue
-	// Away is set if the next entries are archived. Read them from this run's segment, or skip the run if it has
-	// expired.
+	// Away is set if the page is empty because the next entries have been dropped from the state. It is the run that
+	// they belong to. Read them from that run's segment, or skip the run if it has expired.
 	Away *Run
 	End  bool // there are currently no more entries
 }
@@ -181,13 +207,13 @@ type Page struct {
 // one.
 func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, error) {
 	s := store{b}
-	state, err := s.class(class)
+	classState, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
 	page := &Page{Next: max(from, 1)}
-	for page.Next < state.Next && maxBytes > 0 {
-		run, err := s.findRun(state, page.Next)
+	for page.Next < classState.Next && maxBytes > 0 {
+		run, err := s.findRun(classState, page.Next)
 		if err != nil {
 			return nil, err
 		}
@@ -201,7 +227,7 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, 
 			return page, nil
 		}
 		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Next() {
+		for k, v := seekEntry(c, page.Next); maxBytes > 0 && isEntryKey(k); k, v = c.Next() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
@@ -211,32 +237,35 @@ func Read(b *bbolt.Bucket, class wire.Class, from uint64, maxBytes int) (*Page, 
 			maxBytes -= len(v)
 		}
 	}
-	page.End = page.Next >= state.Next
+	page.End = page.Next >= classState.Next
 	return page, nil
 }
 
 // seekEntry finds the entry that holds a position.
 func seekEntry(c *bbolt.Cursor, position uint64) (k, v []byte) {
 	k, v = c.Seek(entryKey(position))
-	if len(k) > 0 && k[0] == prefixEntry && binary.BigEndian.Uint64(k[1:]) == position {
+	if isEntryKey(k) && binary.BigEndian.Uint64(k[1:]) == position {
 		return k, v
 	}
 	return c.Prev()
 }
 
+// isEntryKey reports whether k, a key in a run's bucket, belongs to an entry. The entry's position follows the prefix.
+func isEntryKey(k []byte) bool { return len(k) > 0 && k[0] == prefixEntry }
+
 // ReadBack returns entries of a class before a position, newest first. A position of 0 means the end of the journal.
 func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*Page, error) {
 	s := store{b}
-	state, err := s.class(class)
+	classState, err := s.class(class)
 	if err != nil {
 		return nil, err
 	}
-	if before == 0 || before > state.Next {
-		before = state.Next
+	if before == 0 || before > classState.Next {
+		before = classState.Next
 	}
 	page := &Page{Next: before}
 	for page.Next > 1 && maxBytes > 0 {
-		run, err := s.findRun(state, page.Next-1)
+		run, err := s.findRun(classState, page.Next-1)
 		if err != nil || run == nil {
 			return nil, fmt.Errorf("journal of %s: no run holds position %d (%w)", class.Word(), page.Next-1, err)
 		}
@@ -247,7 +276,7 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 			return page, nil
 		}
 		c := s.Bucket.Bucket(bucketData).Bucket(runKey(class, run.Number)).Cursor()
-		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && len(k) > 0 && k[0] == prefixEntry; k, v = c.Prev() {
+		for k, v := seekEntry(c, page.Next-1); maxBytes > 0 && isEntryKey(k); k, v = c.Prev() {
 			e, err := readRow(class, binary.BigEndian.Uint64(k[1:]), bytes.Clone(v))
 			if err != nil {
 				return nil, err
@@ -261,57 +290,71 @@ func ReadBack(b *bbolt.Bucket, class wire.Class, before uint64, maxBytes int) (*
 	return page, nil
 }
 
-// Place returns the position of the batch that ends at the given sequence number and head of a stream, if it is still
-// in the state. If it is not found, hasArchived reports whether some runs exist only as segments.
-func Place(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
+// Place returns the position of the batch that ends at the given sequence number and head (chain hash) of a stream, if
+// it is still in the replicated state. It searches the runs from the newest to the oldest. If the batch is not found,
+// position is 0, and hasArchived reports whether some runs exist only as segments.
+func Place(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (position uint64, hasArchived bool, err error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return 0, false, nil
 	}
-	key := headKey(l, seq)
+	key := headKey(stream, seq)
 	runs := b.Bucket(bucketData).Cursor()
-	k, _ := runs.Seek(runKey(l.Class, math.MaxUint64)) // past all runs of the class
+	k, _ := runs.Seek(runKey(stream.Class, math.MaxUint64)) // past all runs of the class
 	if k == nil {
 		k, _ = runs.Last()
 	} else {
 		k, _ = runs.Prev()
 	}
-	oldestRun := uint64(0)
-	for ; len(k) > 0 && k[0] == byte(l.Class); k, _ = runs.Prev() {
-		oldestRun = binary.BigEndian.Uint64(k[1:])
+	oldestInState := uint64(0)
+	for ; len(k) > 0 && k[0] == byte(stream.Class); k, _ = runs.Prev() {
+		oldestInState = binary.BigEndian.Uint64(k[1:])
 		c := b.Bucket(bucketData).Bucket(k).Cursor()
-		for k, v := c.Seek(key); bytes.HasPrefix(k, key); k, v = c.Next() {
-			if Hash(v) == head {
-				return binary.BigEndian.Uint64(k[len(key):]), false, nil
+		// Each run has an index of its entries by stream and last sequence number. An index key ends with the entry's
+		// position, and its value is the head after the entry.
+		for indexKey, headAfterEntry := c.Seek(key); bytes.HasPrefix(indexKey,
+			key); indexKey, headAfterEntry = c.Next() {
+			if Hash(headAfterEntry) == head {
+				return binary.BigEndian.Uint64(indexKey[len(key):]), false, nil
 			}
 		}
 	}
-	state, err := store{b}.class(l.Class)
+	classState, err := store{b}.class(stream.Class)
 	if err != nil {
 		return 0, false, err
 	}
-	// Run numbers start at 1. Some runs are archived if the oldest one in the state is a later one, or if none is in
-	// the state although some have closed.
-	return 0, oldestRun > 1 || oldestRun == 0 && state.Run > 1, nil
+	// Run numbers start at 1. If no run is in the state, the runs before the current one (classState.Run) are archived.
+	// Otherwise the runs before the oldest one in the state are archived.
+	noneInState := oldestInState == 0
+	if noneInState {
+		return 0, classState.Run > 1, nil
+	}
+	return 0, oldestInState > 1, nil
 }
 
 // Following returns the entry that follows the given sequence number and head of a stream, if it is still in the state.
 // For sequence number 0 it returns the stream's first entry.
-func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error) {
+func Following(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (*Entry, error) {
 	if b == nil || b.Bucket(bucketData) == nil {
 		return nil, nil
 	}
 	data := b.Bucket(bucketData)
-	streamPrefix := appendStream([]byte{prefixHead}, l)
+	streamPrefix := appendStream([]byte{prefixHead}, stream)
 	runs := data.Cursor()
-	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
-		entries := data.Bucket(run)
+	for runID, _ := runs.Seek([]byte{
+		byte(stream.Class),
+	}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+		entries := data.Bucket(runID)
 		c := entries.Cursor()
-		for k, _ := c.Seek(headKey(l, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
+		for k, _ := c.Seek(headKey(stream, seq+1)); bytes.HasPrefix(k, streamPrefix); k, _ = c.Next() {
 			// After the prefix, the key holds the entry's last sequence number and then its position.
 			position := binary.BigEndian.Uint64(k[len(streamPrefix)+8:])
-			e, err := readRow(l.Class, position, bytes.Clone(entries.Get(entryKey(position))))
-			if err != nil || e.First > seq+1 {
+			e, err := readRow(stream.Class, position, bytes.Clone(entries.Get(entryKey(position))))
+			if err != nil {
 				return nil, err
+			}
+			// e.First is the entry's first sequence number, and e.Before is the head that precedes the entry.
+			if e.First > seq+1 {
+				return nil, nil // the search has passed seq+1 without finding the entry
 			}
 			if e.First == seq+1 && (seq == 0 || e.Before == head) {
 				return e, nil
@@ -324,20 +367,22 @@ func Following(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (*Entry, error)
 // BytesFrom estimates the size of a class's journal from a position on, in the state and in segments.
 func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64, err error) {
 	s := store{b}
-	state, err := s.class(class)
-	if err != nil || position >= state.Next {
+	classState, err := s.class(class)
+	if err != nil || position >= classState.Next {
 		return 0, err
 	}
-	first, err := s.findRun(state, position)
-	if err != nil || first == nil {
+	firstRun, err := s.findRun(classState, position)
+	if err != nil || firstRun == nil {
 		return 0, err
 	}
-	runs, err := Runs(b, class, first.Number)
+	runs, err := Runs(b, class, firstRun.Number)
 	for _, r := range runs {
 		size := r.Bytes
+		// A dropped run has left the state and exists only as a segment file, whose size is r.Size.
 		if r.Dropped && !r.Expired {
 			size = r.Size
 		}
+		// If position is inside this run, count only the share of the run that follows it.
 		if remaining := r.End() - max(position, r.First); remaining < r.Records {
 			size = uint64(float64(size) * float64(remaining) / float64(r.Records))
 		}
@@ -348,23 +393,29 @@ func BytesFrom(b *bbolt.Bucket, class wire.Class, position uint64) (total uint64
 
 // HeadConflicts reports whether head conflicts with the local chain: a batch that ends at seq has a different head. It
 // returns false if that cannot be decided, because seq is in a gap, has been archived, or may belong to another branch.
-func HeadConflicts(b *bbolt.Bucket, l Stream, seq uint64, head Hash) (bool, error) {
-	state, err := store{b}.streamState(l)
-	if err != nil || b == nil || b.Bucket(bucketData) == nil || state.Ends.HasOverlap() {
+func HeadConflicts(b *bbolt.Bucket, stream Stream, seq uint64, head Hash) (bool, error) {
+	streamState, err := store{b}.streamState(stream)
+	if err != nil || b == nil || b.Bucket(bucketData) == nil || streamState.Ends.HasOverlap() {
 		return false, err
 	}
 	data := b.Bucket(bucketData)
-	key := headKey(l, seq)
+	key := headKey(stream, seq)
 	runs := data.Cursor()
-	for run, _ := runs.Seek([]byte{byte(l.Class)}); len(run) > 0 && run[0] == byte(l.Class); run, _ = runs.Next() {
-		entries := data.Bucket(run)
-		k, after := entries.Cursor().Seek(key)
+	for runID, _ := runs.Seek([]byte{
+		byte(stream.Class),
+	}); len(runID) > 0 && runID[0] == byte(stream.Class); runID, _ = runs.Next() {
+		entries := data.Bucket(runID)
+		k, headAfterEntry := entries.Cursor().Seek(key)
 		if !bytes.HasPrefix(k, key) {
 			continue
 		}
-		e, err := readRow(l.Class, binary.BigEndian.Uint64(k[len(key):]),
-			bytes.Clone(entries.Get(entryKey(binary.BigEndian.Uint64(k[len(key):])))))
-		return err == nil && e.Gap == nil && Hash(after) != head, err
+		position := binary.BigEndian.Uint64(k[len(key):])
+		e, err := readRow(stream.Class, position, bytes.Clone(entries.Get(entryKey(position))))
+		if err != nil {
+			return false, err
+		}
+		isBatch := e.Gap == nil
+		return isBatch && Hash(headAfterEntry) != head, nil
 	}
 	return false, nil
 }

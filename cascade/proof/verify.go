@@ -27,27 +27,30 @@ const streamsMax = 1 << 20
 type Report struct {
 	Site identity.Site // the site that wrote the file
 	At   time.Time
-	// fingerprint of the root of trust; compare it with the province's out of band, e.g. by phone
+	// Root is the fingerprint of the root certificate that all signatures lead to. Compare it out of band, for example
+	// by phone, with the root of the top site (the province).
 	Root    gmcrypto.Fingerprint
-	Entries uint64 // batches and gaps
+	Entries uint64 // batches of records, and gaps that stand for missing records
 	Records uint64
 	// Lanes has one report for each stream in the file.
 	Lanes []*StreamReport
 }
 
-// StreamReport describes the verified content of one stream: the hash chain of one origin's records of one class in one
-// epoch. The embedded Lane identifies the stream.
+// StreamReport describes the verified content of one stream. A stream is the hash chain of the records that have the
+// same origin site, class and epoch. An epoch is one unbroken period of the origin's history; a restore begins a new
+// one. The head of a stream at a sequence number is the chain's hash after that record. Field names and error messages
+// call a stream a "lane", and an epoch a "life".
 type StreamReport struct {
 	journal.Lane        // the stream
 	First, Last  uint64 // range of sequence numbers in the file
 	Records      uint64
-	Withheld     uint64 // parts that are present only as hashes
-	GivenUp      uint64 // records in gaps
+	Withheld     uint64 // parts of records that were left out, and are present only as hashes
+	GivenUp      uint64 // records that are missing, and are represented by gaps
 	Signed       uint64 // the origin's signature covers all records up to this sequence number
 	Whole        bool   // the file has the stream unbroken from its first record
 	Receipts     []Receipt
 	epochIDs     []journal.Hash
-	ends         []branchEnd
+	branchEnds   []branchEnd
 }
 
 // Receipt is a site's signed statement that it held a stream up to a sequence number.
@@ -57,7 +60,8 @@ type Receipt struct {
 	At  time.Time
 }
 
-// branchEnd is the last sequence number of an unbroken range of a stream, with the chain's hash (head) at that point.
+// branchEnd is the last sequence number of a branch, with the head at that number. A branch is an unbroken range of a
+// stream. A file can hold several branches of one stream, for example if records between them are absent.
 type branchEnd struct {
 	seq  uint64
 	head journal.Hash
@@ -67,11 +71,11 @@ type branchEnd struct {
 type Fault struct {
 	Lane journal.Stream
 	Seq  uint64     // 0 if the error is not about one record
-	ID   journal.ID // of the record, when that can still be read
+	ID   journal.ID // the record's ID; zero if it cannot be read
 	What string
 }
 
-// Error names the record.
+// Error returns the message, with the stream and, if known, the record.
 func (f *Fault) Error() string {
 	switch {
 	case f.Seq == 0:
@@ -85,16 +89,16 @@ func (f *Fault) Error() string {
 // errShort means that a frame ends before its content does.
 var errShort = errors.New("a frame of the export is cut short")
 
-// frameReader decodes the fields of a frame. The first field that does not fit sets bad.
+// frameReader decodes the fields of a frame. The first field that does not fit sets truncated.
 type frameReader struct {
-	b   []byte
-	bad bool
+	b         []byte
+	truncated bool
 }
 
 func (f *frameReader) take(n int) []byte {
-	if f.bad || n > len(f.b) {
-		f.bad = true
-		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check bad later.
+	if f.truncated || n > len(f.b) {
+		f.truncated = true
+		// Return enough zero bytes for any fixed-size field, so that callers can decode them and check truncated later.
 		return make([]byte, max(min(n, 64), 8))
 	}
 	v := f.b[:n]
@@ -114,10 +118,17 @@ func (f *frameReader) hash() (h journal.Hash) {
 }
 
 // verifier is the state of Verify.
+//
+// Besides records, a file holds three kinds of signed statements. In a signed head, the origin states its head at a
+// sequence number. In a receipt, a site above states that it holds the stream up to a sequence number and head. In a
+// grant, the parent site recognizes an epoch of the origin. grants holds the grants by epoch ID.
+//
+// digest is the running hash of all frames so far. ended is set once the end frame has been read.
 type verifier struct {
 	Report
-	trust     journal.Verifier
-	unmatched map[journal.Stream][]*journal.Signed // heads and receipts not yet matched to an entry
+	trust journal.Verifier
+	// signed heads and receipts that have not yet been matched to a batch or a gap
+	unmatched map[journal.Stream][]*journal.Signed
 	grants    map[journal.Hash]*journal.Signed
 	digest    hash.Hash
 	ended     bool
@@ -175,20 +186,21 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 	f := frameReader{b: b}
 	var err error
 	switch kind {
-	case frameFrom:
+	// This frame says which site wrote the file, and when.
+	case frameExporter:
 		v.Site, v.At = identity.Site(f.text()), time.Unix(0, int64(f.u64())).UTC()
 	case frameStream:
 		stream := &StreamReport{
 			Lane: journal.Stream{Origin: identity.Site(f.text()), Epoch: f.u32(), Class: wire.Class(f.u8())},
 		}
-		for n := f.u8(); n > 0 && !f.bad; n-- {
+		for n := f.u8(); n > 0 && !f.truncated; n-- {
 			stream.epochIDs = append(stream.epochIDs, f.hash())
 		}
 		v.Lanes = append(v.Lanes, stream)
 		if len(v.Lanes) > streamsMax {
 			return fmt.Errorf("the export lists more than %d streams", streamsMax)
 		}
-	case frameSign:
+	case frameStatement:
 		return v.verifyStatement(b)
 	case frameBatch:
 		err = v.verifyBatch(&f)
@@ -198,25 +210,25 @@ func (v *verifier) verifyFrame(kind byte, b []byte) error {
 		entries := f.u64()
 		records := f.u64()
 		sum := f.hash()
-		if !f.bad && (entries != v.Entries || records != v.Records) {
+		if !f.truncated && (entries != v.Entries || records != v.Records) {
 			return fmt.Errorf("the export says that it has %d batches with %d records, and has %d with %d", entries,
 				records, v.Entries, v.Records)
 		}
-		if have := v.digest.Sum(nil); !f.bad && journal.Hash(have) != sum {
+		if have := v.digest.Sum(nil); !f.truncated && journal.Hash(have) != sum {
 			return errors.New("the export was changed outside its records")
 		}
 		v.ended = true
 	default:
 		return fmt.Errorf("the export is damaged: a frame of kind %d", kind)
 	}
-	if err == nil && f.bad {
+	if err == nil && f.truncated {
 		err = errShort
 	}
 	return err
 }
 
-// verifyStatement checks a statement's signature. Its head is compared with the chain later, when the records have been
-// read.
+// verifyStatement checks the signature of a statement, which is a grant, a signed head or a receipt. The chain hash
+// that a signed head or a receipt states is compared later, when the records have been read.
 func (v *verifier) verifyStatement(b []byte) error {
 	s, err := journal.DecodeSigned(b)
 	if err != nil {
@@ -246,27 +258,30 @@ func (v *verifier) verifyStatement(b []byte) error {
 	return nil
 }
 
+// readStream reads a stream's index from a frame, and returns that stream's report.
 func (v *verifier) readStream(f *frameReader) (*StreamReport, error) {
 	i := f.u32()
-	if f.bad || int(i) >= len(v.Lanes) {
+	if f.truncated || int(i) >= len(v.Lanes) {
 		return nil, fmt.Errorf("the export is damaged: stream %d of %d", i, len(v.Lanes))
 	}
 	return v.Lanes[i], nil
 }
 
+// verifyBatch checks each record of a batch against the hash that the frame lists for it. It then computes the head
+// after the batch, and adds the batch to the stream's chain.
 func (v *verifier) verifyBatch(f *frameReader) error {
 	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
 	first := f.u64()
-	before := f.hash()
-	ingest := int64(f.u64())
-	leaves := make([]journal.Hash, f.u16())
-	for i := range leaves {
-		leaves[i] = f.hash()
+	headBefore := f.hash()
+	acceptedAt := int64(f.u64())
+	recordHashes := make([]journal.Hash, f.u16())
+	for i := range recordHashes {
+		recordHashes[i] = f.hash()
 	}
-	if f.bad || len(leaves) == 0 {
+	if f.truncated || len(recordHashes) == 0 {
 		return errShort
 	}
 	records, err := journal.DecodeRecords(f.b)
@@ -278,16 +293,16 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 			What: "it was changed: " + unreadable.Err.Error(),
 		}
 	}
-	if err != nil || len(records) != len(leaves) {
+	if err != nil || len(records) != len(recordHashes) {
 		return &Fault{
 			Lane: stream.Lane,
 			Seq:  first,
 			What: fmt.Sprintf("the batch that begins here was changed: %d records, %d leaves (%v)", len(records),
-				len(leaves), err),
+				len(recordHashes), err),
 		}
 	}
-	for i, leaf := range journal.Leaves(records) {
-		if leaf != leaves[i] {
+	for i, computedHash := range journal.Leaves(records) {
+		if computedHash != recordHashes[i] {
 			return &Fault{Lane: stream.Lane, Seq: first + uint64(i), ID: records[i].ID, What: "it was changed"}
 		}
 		for j := range records[i].Parts {
@@ -296,70 +311,75 @@ func (v *verifier) verifyBatch(f *frameReader) error {
 			}
 		}
 	}
-	after := journal.Next(before, first, len(leaves), ingest, journal.RootOf(leaves))
-	stream.Records += uint64(len(leaves))
-	v.Records += uint64(len(leaves))
+	headAfter := journal.Next(headBefore, first, len(recordHashes), acceptedAt, journal.RootOf(recordHashes))
+	stream.Records += uint64(len(recordHashes))
+	v.Records += uint64(len(recordHashes))
 	return v.addLink(stream, journal.Link{
 		First:  first,
-		Before: before,
-		Last:   first + uint64(len(leaves)) - 1,
-		After:  after,
+		Before: headBefore,
+		Last:   first + uint64(len(recordHashes)) - 1,
+		After:  headAfter,
 	})
 }
 
+// verifyGap adds a gap to the stream's chain. The records of a gap are missing, so the head after it cannot be computed
+// and is taken from the frame.
 func (v *verifier) verifyGap(f *frameReader) error {
 	stream, err := v.readStream(f)
 	if err != nil {
 		return err
 	}
 	first := f.u64()
-	before := f.hash()
+	headBefore := f.hash()
 	records := f.u32()
-	after := f.hash()
-	if f.bad || records == 0 {
+	headAfter := f.hash()
+	if f.truncated || records == 0 {
 		return errShort
 	}
 	stream.GivenUp += uint64(records)
 	return v.addLink(stream, journal.Link{
 		First:  first,
-		Before: before,
+		Before: headBefore,
 		Last:   first + uint64(records) - 1,
-		After:  after,
+		After:  headAfter,
 	})
 }
 
 // addLink adds a batch or a gap to the stream's chain, and matches it against the signed statements.
 func (v *verifier) addLink(stream *StreamReport, link journal.Link) error {
 	v.Entries++
-	at := slices.IndexFunc(stream.ends, func(e branchEnd) bool {
+	branchIndex := slices.IndexFunc(stream.branchEnds, func(e branchEnd) bool {
 		return e.seq+1 == link.First && e.head == link.Before
 	})
 	switch {
-	case at >= 0:
-		stream.ends[at] = branchEnd{link.Last, link.After}
+	// The link continues an existing branch.
+	case branchIndex >= 0:
+		stream.branchEnds[branchIndex] = branchEnd{link.Last, link.After}
+	// The link begins the stream, so it must follow the initial hash of one of the listed epochs.
 	case link.First == 1:
 		if !slices.ContainsFunc(stream.epochIDs, func(epochID journal.Hash) bool {
 			return journal.Genesis(stream.Origin, stream.Epoch, stream.Class, epochID) == link.Before
 		}) {
 			return &Fault{Lane: stream.Lane, Seq: 1, What: "the lane does not begin with a life of its origin"}
 		}
-		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
+		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
 	default:
 		// The link may start a new branch, unless its sequence number continues an existing branch with a different
 		// head.
-		if slices.ContainsFunc(stream.ends, func(e branchEnd) bool { return e.seq+1 == link.First }) {
+		if slices.ContainsFunc(stream.branchEnds, func(e branchEnd) bool { return e.seq+1 == link.First }) {
 			return &Fault{
 				Lane: stream.Lane,
 				Seq:  link.First,
 				What: "the batch that begins here does not follow from the one before: one of the two was changed",
 			}
 		}
-		stream.ends = append(stream.ends, branchEnd{link.Last, link.After})
+		stream.branchEnds = append(stream.branchEnds, branchEnd{link.Last, link.After})
 	}
 	if stream.First == 0 || link.First < stream.First {
 		stream.First = link.First
 	}
 	stream.Last = max(stream.Last, link.Last)
+	// Move the signed heads and receipts that match the end of this link from unmatched into the report.
 	v.unmatched[stream.Lane] = slices.DeleteFunc(v.unmatched[stream.Lane], func(s *journal.Signed) bool {
 		if s.Seq != link.Last || s.Head != link.After {
 			return false
@@ -380,7 +400,7 @@ func (v *verifier) finish() (*Report, error) {
 		for _, s := range v.unmatched[stream.Lane] {
 			// An unmatched statement within the file's range means that the chain was changed. The exception is a
 			// stream with several branches, because each branch has its own signed heads.
-			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.ends) < 2 {
+			if s.Seq >= stream.First && s.Seq <= stream.Last && len(stream.branchEnds) < 2 {
 				return nil, &Fault{
 					Lane: stream.Lane,
 					Seq:  s.Seq,
@@ -394,7 +414,7 @@ func (v *verifier) finish() (*Report, error) {
 				return nil, &Fault{Lane: stream.Lane, What: "its grant is for another life"}
 			}
 		}
-		stream.Whole = stream.First == 1 && len(stream.ends) == 1
+		stream.Whole = stream.First == 1 && len(stream.branchEnds) == 1
 		slices.SortFunc(stream.Receipts, func(a, b Receipt) int {
 			return cmp.Or(cmp.Compare(a.By, b.By), cmp.Compare(a.Seq, b.Seq))
 		})

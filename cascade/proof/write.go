@@ -15,25 +15,30 @@ import (
 
 const magic = "fengsui export v1\n"
 
-// Kinds of frames.
+// These are the kinds of frames. A frame consists of its kind, the length of its content, and the content.
+// frameExporter names the exporting site and the time, and frameStatement holds one signed statement.
 const (
-	frameFrom   = 'F'
-	frameStream = 'L'
-	frameSign   = 'S'
-	frameBatch  = 'B'
-	frameGap    = 'G'
-	frameEnd    = 'E'
+	frameExporter  = 'F'
+	frameStream    = 'L'
+	frameStatement = 'S'
+	frameBatch     = 'B'
+	frameGap       = 'G'
+	frameEnd       = 'E'
 )
 
-// Stream is the header of one stream in an export file. All headers precede the records. The embedded Lane identifies
-// the stream.
+// Stream is the header of one stream in an export file. All headers precede the records.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A class
+// is a category of records, such as alerts. An epoch is a period of the site's history; a restore begins a new one.
+// Package journal also calls a stream a Lane.
 type Stream struct {
-	journal.Lane                   // the stream
-	Lives        []journal.Hash    // IDs of the epochs with which the stream may begin
-	Signed       []*journal.Signed // grants, heads and receipts
+	journal.Lane                   // identifies the stream: origin, epoch and class
+	Lives        []journal.Hash    // epoch IDs: hashes that distinguish epochs with the same number
+	Signed       []*journal.Signed // signed statements about the stream's epoch and chain hashes
 }
 
-// Writer writes one file.
+// Writer writes one export file. After the headers, the file holds entries. An entry is a batch of records, or a gap
+// that stands for discarded records.
 type Writer struct {
 	out         *bufio.Writer
 	digest      hash.Hash // digest of all frames before the end frame
@@ -52,15 +57,19 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	if _, err := writer.out.WriteString(magic); err != nil {
 		return nil, fmt.Errorf("writing the export: %w", err)
 	}
-	if err := writer.writeFrame(frameFrom,
-		binary.BigEndian.AppendUint64(appendStr8(nil, string(site)), uint64(at.UnixNano()))); err != nil {
+	exporter := appendShortString(nil, string(site))
+	exporter = binary.BigEndian.AppendUint64(exporter, uint64(at.UnixNano()))
+	if err := writer.writeFrame(frameExporter, exporter); err != nil {
 		return nil, err
 	}
 	for i, stream := range streams {
 		writer.streamIndex[stream.Lane] = uint32(i)
-		b := binary.BigEndian.AppendUint32(appendStr8(nil, string(stream.Origin)), stream.Epoch)
-		b = append(b, byte(stream.Class), byte(min(len(stream.Lives), 255)))
-		for _, epochID := range stream.Lives[:min(len(stream.Lives), 255)] {
+		b := appendShortString(nil, string(stream.Origin))
+		b = binary.BigEndian.AppendUint32(b, stream.Epoch)
+		// The number of epoch IDs is written as one byte, so at most 255 are included.
+		epochIDs := stream.Lives[:min(len(stream.Lives), 255)]
+		b = append(b, byte(stream.Class), byte(len(epochIDs)))
+		for _, epochID := range epochIDs {
 			b = append(b, epochID[:]...)
 		}
 		if err := writer.writeFrame(frameStream, b); err != nil {
@@ -69,7 +78,7 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	}
 	for _, stream := range streams {
 		for _, s := range stream.Signed {
-			if err := writer.writeFrame(frameSign, s.Encode()); err != nil {
+			if err := writer.writeFrame(frameStatement, s.Encode()); err != nil {
 				return nil, err
 			}
 		}
@@ -77,7 +86,8 @@ func NewWriter(w io.Writer, site identity.Site, at time.Time, streams []Stream) 
 	return writer, nil
 }
 
-func appendStr8(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
+// appendShortString appends s, preceded by its length in one byte.
+func appendShortString(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
 func (w *Writer) writeFrame(kind byte, content []byte) error {
 	header := binary.BigEndian.AppendUint32([]byte{kind}, uint32(len(content)))
@@ -92,6 +102,8 @@ func (w *Writer) writeFrame(kind byte, content []byte) error {
 	return nil
 }
 
+// beginEntry returns the fields with which the frames of batches and gaps begin: the stream's index, the sequence
+// number of the first record, and the hash of the chain before that record.
 func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	index, known := w.streamIndex[e.Lane]
 	if !known {
@@ -103,7 +115,9 @@ func (w *Writer) beginEntry(e *journal.Entry) ([]byte, error) {
 	return append(b, e.Before[:]...), nil
 }
 
-// Batch adds a batch with its records, some parts of which may have been withheld.
+// Batch adds a batch with its records, some parts of which may have been withheld. The frame also holds the time at
+// which the origin accepted the batch (Ingest), and the leaf hash of each record. A leaf hash covers all parts of its
+// record.
 func (w *Writer) Batch(e *journal.Entry, records []journal.Record) error {
 	b, err := w.beginEntry(e)
 	if err != nil {
@@ -125,15 +139,20 @@ func (w *Writer) Gap(e *journal.Entry) error {
 		return err
 	}
 	b = binary.BigEndian.AppendUint32(b, uint32(e.Records))
+	// After is the hash of the chain after the discarded records, and By is the site that discarded them.
 	b = append(b, e.Gap.After[:]...)
-	b = appendStr8(appendStr8(b, string(e.Gap.By)), e.Gap.Reason)
-	return w.writeFrame(frameGap, binary.BigEndian.AppendUint64(b, uint64(e.Gap.At)))
+	b = appendShortString(b, string(e.Gap.By))
+	b = appendShortString(b, e.Gap.Reason)
+	b = binary.BigEndian.AppendUint64(b, uint64(e.Gap.At))
+	return w.writeFrame(frameGap, b)
 }
 
 // Close writes the end frame and flushes the file. Without that frame, Verify rejects the file as truncated.
 func (w *Writer) Close() error {
 	b := binary.BigEndian.AppendUint64(nil, w.entries)
-	if err := w.writeFrame(frameEnd, w.digest.Sum(binary.BigEndian.AppendUint64(b, w.records))); err != nil {
+	b = binary.BigEndian.AppendUint64(b, w.records)
+	b = w.digest.Sum(b) // appends the digest of all earlier frames
+	if err := w.writeFrame(frameEnd, b); err != nil {
 		return err
 	}
 	if err := w.out.Flush(); err != nil {

@@ -12,11 +12,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// ValueLimit returns how many of its most frequent values a site reports, so that the overall top k can be found among
-// them.
+// ValueLimit returns how many of its most frequent values a site reports. The limit exceeds the number of values that
+// were requested, so that the most frequent values of all sites together can be found among those reported.
 //
-// A wire.Figure specifies an aggregation, and wire.Figures is its result. The specification asks for the Top most
-// frequent values, for all values with a count of Least or more, or for the counts of the values in Only.
+// A wire.Figure specifies an aggregation. It asks for one of three things: the Top most frequent values, all values
+// whose count is at least Least, or the counts of the values listed in Only.
 func ValueLimit(spec *wire.Figure) int {
 	switch {
 	case len(spec.GetOnly()) > 0:
@@ -48,28 +48,32 @@ func mergeAggregates(spec *wire.Figure, parts []*wire.Aggregates) *wire.Aggregat
 	return out
 }
 
-// mergeValues merges lists of frequent values. A value's Count is a lower bound: the sum over the parts that list it. A
-// part's Rest is an upper bound on the count of any value that it omits. It is added to the More of each omitted value,
-// so that the true count lies between Count and Count+More.
+// mergeValues merges the parts' lists of frequent values into out.
+//
+// A merged value's Count is the sum over the parts that list the value, and is therefore a lower bound. A part's Rest
+// is an upper bound on the count of any value that the part omits. For each part that omits a value, that part's Rest
+// is added to the value's More. The true count thus lies between Count and Count+More.
 func mergeValues(spec *wire.Figure, out *wire.Aggregates, parts []*wire.Aggregates) {
 	byValue := map[string]*wire.Value{}
-	restOfListing := map[string]uint64{} // by value: the sum of Rest over the parts that list it
+	restOfListingParts := map[string]uint64{} // by value: the sum of Rest over the parts that list it
 	for _, p := range parts {
 		out.Rest += p.GetRest()
 		for _, v := range p.GetValues() {
-			sum := byValue[v.GetValue()]
-			if sum == nil {
-				sum = &wire.Value{Value: v.GetValue()}
-				byValue[sum.Value] = sum
+			merged := byValue[v.GetValue()]
+			if merged == nil {
+				merged = &wire.Value{Value: v.GetValue()}
+				byValue[merged.Value] = merged
 			}
-			sum.Count, sum.More = sum.Count+v.GetCount(), sum.More+v.GetMore()
-			restOfListing[sum.Value] += p.GetRest()
+			merged.Count, merged.More = merged.Count+v.GetCount(), merged.More+v.GetMore()
+			restOfListingParts[merged.Value] += p.GetRest()
 		}
 	}
 	totalRest := out.Rest
 	for text, v := range byValue {
+		// Add the Rest of the parts that omit the value. With Only, each site counts every requested value, so there is
+		// nothing to add.
 		if len(spec.GetOnly()) == 0 {
-			v.More += totalRest - restOfListing[text]
+			v.More += totalRest - restOfListingParts[text]
 		}
 		out.Values = append(out.Values, v)
 	}
@@ -98,55 +102,66 @@ func Trim(result *wire.Aggregates, limit int) {
 	result.Values = kept
 }
 
-// refineTopK sends follow-up queries until the k most frequent values are certain or time runs out. Few queries need
-// this, because each site reports more than k values.
-func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, a *Answer, start time.Time, copies Copies) {
+// refineTopK repeats the query with narrower aggregations until the k most frequent values are certain or time runs
+// out. It updates the aggregation's result, answer.Figures, in place. Few queries need a repetition, because each site
+// reports more than k values.
+//
+// start is when the query began. copies searches this site's copies of the alerts of the sites below.
+func (h *Hub) refineTopK(ctx context.Context, q *wire.Query, answer *Answer, start time.Time, copies Copies) {
 	k := int(q.GetFigure().GetTop())
-	requery := func(f *wire.Figure) *Answer {
-		left := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
-		if left < 10*time.Millisecond {
+	// requery repeats the query with another aggregation and without result rows. It returns nil if time has run out,
+	// the query fails, or a site that answered before is now missing.
+	requery := func(spec *wire.Figure) *Answer {
+		remaining := time.Duration(q.GetRemainingMs())*time.Millisecond - time.Since(start)
+		if remaining < 10*time.Millisecond {
 			return nil
 		}
 		next := proto.CloneOf(q)
-		next.Figure = f
+		next.Figure = spec
 		next.Limit = 0
-		next.RemainingMs = uint32(left.Milliseconds())
-		b, err := h.ask(ctx, next, copies)
-		if err != nil || !coversSites(b, a) {
+		next.RemainingMs = uint32(remaining.Milliseconds())
+		refined, err := h.ask(ctx, next, copies)
+		if err != nil || !coversSites(refined, answer) {
 			return nil
 		}
-		return b
+		return refined
 	}
-	threshold := kthCount(a.Figures.Values, k)
-	// A value that no site reported could be in the top k. It would then have at least an even share of the threshold
-	// at some site, so ask for all such values.
-	if a.Figures.Rest >= max(threshold, 1) {
-		if b := requery(&wire.Figure{
+	threshold := kthCount(answer.Figures.Values, k)
+	// A value that no site reported could be in the top k. Its total would then reach the threshold, so at least one
+	// site would have counted it threshold/len(answer.Sites) times or more. Ask each site for all values with such a
+	// count.
+	if answer.Figures.Rest >= max(threshold, 1) {
+		if refined := requery(&wire.Figure{
 			Field: q.Figure.Field,
 			Top:   q.Figure.Top,
-			Least: max(1, threshold/uint64(len(a.Sites))),
-		}); b != nil {
+			Least: max(1, threshold/uint64(len(answer.Sites))),
+		}); refined != nil {
 			// The new result replaces the first one, which raises or confirms the threshold.
-			a.Figures, threshold = b.Figures, kthCount(b.Figures.Values, k)
+			answer.Figures, threshold = refined.Figures, kthCount(refined.Figures.Values, k)
 		}
 	}
 	// Collect the values that could be in the top k. If any of their counts is inexact, query exactly those values.
-	var unsure bool
+	var anyInexact bool
 	var candidates []string
-	for _, v := range a.Figures.Values {
+	for _, v := range answer.Figures.Values {
 		if v.Count+v.More >= threshold {
 			candidates = append(candidates, v.Value)
-			unsure = unsure || v.More > 0
+			anyInexact = anyInexact || v.More > 0
 		}
 	}
-	if unsure {
-		if b := requery(&wire.Figure{Field: q.Figure.Field, Top: q.Figure.Top, Only: candidates}); b != nil {
-			b.Figures.Rest = a.Figures.Rest
-			a.Figures = b.Figures
+	if anyInexact {
+		if refined := requery(&wire.Figure{
+			Field: q.Figure.Field,
+			Top:   q.Figure.Top,
+			Only:  candidates,
+		}); refined != nil {
+			// A query with Only yields no bound for the other values, so keep the earlier bound.
+			refined.Figures.Rest = answer.Figures.Rest
+			answer.Figures = refined.Figures
 		}
 	}
-	Trim(a.Figures, k)
-	a.Took = time.Since(start)
+	Trim(answer.Figures, k)
+	answer.Took = time.Since(start)
 }
 
 // kthCount returns the count of the k-th value, or 0 if there are fewer values.

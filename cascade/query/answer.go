@@ -11,7 +11,7 @@ import (
 	"fengsui/federation/task"
 )
 
-// queryHandler answers one query.
+// queryHandler answers one query. The result is partial because it covers only some of the sites that were asked.
 type queryHandler func(ctx context.Context, q *wire.Query) (*partialResult, error)
 
 // serveQueries runs the answering side of a stream. It reads queries and answers each in its own goroutine until the
@@ -22,38 +22,38 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 	defer wg.Wait()
 	defer cancel()
 	var mu sync.Mutex
-	open := map[[wire.IDBytes]byte]context.CancelFunc{}
+	cancelByID := map[[wire.IDBytes]byte]context.CancelFunc{}
 	for {
-		var down wire.QueryDown
-		if err := conn.Read(&down); err != nil {
+		var message wire.QueryDown
+		if err := conn.Read(&message); err != nil {
 			return err
 		}
-		if c := down.GetCancel(); c != nil {
+		if c := message.GetCancel(); c != nil {
 			mu.Lock()
-			if stop := open[[wire.IDBytes]byte(c.GetId())]; stop != nil {
+			if stop := cancelByID[[wire.IDBytes]byte(c.GetId())]; stop != nil {
 				stop()
 			}
 			mu.Unlock()
 			continue
 		}
-		q := down.GetQuery()
+		q := message.GetQuery()
 		id := [wire.IDBytes]byte(q.GetId())
 		mu.Lock()
-		if len(open) >= wire.QueriesOpenMax || open[id] != nil {
+		if len(cancelByID) >= wire.QueriesOpenMax || cancelByID[id] != nil {
 			mu.Unlock()
 			return wire.Refuse(wire.CodeMalformed, "query: more than %d under way, or one id twice",
 				wire.QueriesOpenMax)
 		}
 		queryCtx, stop := context.WithTimeout(ctx, time.Duration(q.GetRemainingMs())*time.Millisecond)
-		open[id] = stop
+		cancelByID[id] = stop
 		mu.Unlock()
 		wg.Go(func() {
-			p, err := handle(queryCtx, q)
+			result, err := handle(queryCtx, q)
 			mu.Lock()
-			delete(open, id)
+			delete(cancelByID, id)
 			mu.Unlock()
 			stop()
-			if writePages(conn, q, p, err) != nil {
+			if writePages(conn, q, result, err) != nil {
 				_ = conn.Close() // the peer has stopped reading; this ends the loop above
 			}
 		})
@@ -61,40 +61,41 @@ func serveQueries(ctx context.Context, conn *wire.Conn, handle queryHandler) err
 }
 
 // writePages sends a partial result as pages. The last page carries the list of sites and the aggregates. failure is
-// the handler's error, if any; p may then be nil.
-func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error) error {
-	if p == nil {
-		p = newPartialResult(q)
+// the handler's error, if any; page may then be nil.
+func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure error) error {
+	if result == nil {
+		result = newPartialResult(q)
 	}
-	p.mu.Lock()
-	rows := p.rows
-	sites := p.sites
-	aggregates := p.aggregates
-	// A result that ended before its last page carries the reason in code and text.
-	if failure == nil && !isClosed(p.complete) {
-		failure = &wire.Error{Code: p.code, Text: p.text}
+	result.mu.Lock()
+	rows := result.rows
+	sites := result.sites
+	aggregates := result.aggregates
+	// result.complete is closed when the result's last page has arrived. If the result ended before that,
+	// result.missingCode and result.missingText give the reason. result.missingCompleteness is the completeness (by
+	// default, Offline) to report for a site that should have answered but is not listed.
+	if failure == nil && !isClosed(result.complete) {
+		failure = &wire.Error{Code: result.missingCode, Text: result.missingText}
 	}
-	completeness := p.fallback
-	p.mu.Unlock()
-	// Report the failure as the status of one site: the site named by Via if the query was forwarded, and otherwise the
-	// site that is the query's scope.
+	completeness := result.missingCompleteness
+	result.mu.Unlock()
+	// If the result lists no site, report the failure as the status of one site. For a forwarded query, that is the
+	// site named by Via, and it gets the fallback completeness. Otherwise it is the site that is the query's scope, and
+	// it is reported as having refused the query.
 	if failure != nil && len(sites) == 0 {
 		site := q.GetVia()
 		if site == "" {
 			site = q.GetScope()
 			completeness = wire.Refused
 		}
-		st := wire.StatusOf(failure)
-		sites = []*wire.SiteAnswer{{Site: site, Completeness: completeness, Code: st.GetCode(), Text: st.GetText()}}
+		status := wire.StatusOf(failure)
+		sites = []*wire.SiteAnswer{
+			{Site: site, Completeness: completeness, Code: status.GetCode(), Text: status.GetText()},
+		}
 	}
 	sites = truncateSites(sites)
-	// Send at least one page, even if there are no rows. A page takes its first row regardless of size.
-	for first := true; first || len(rows) > 0; first = false {
-		n, size := 0, 0
-		for n < len(rows) && n < wire.PageRowsMax && (n == 0 || size+proto.Size(rows[n]) <= wire.PageBytesMax) {
-			size += proto.Size(rows[n])
-			n++
-		}
+	// Send at least one page, even if there are no rows.
+	for {
+		n := rowsInNextPage(rows)
 		page := &wire.AnswerPage{Id: q.GetId(), Rows: rows[:n]}
 		rows = rows[n:]
 		if len(rows) == 0 {
@@ -106,8 +107,23 @@ func writePages(conn *wire.Conn, q *wire.Query, p *partialResult, failure error)
 		if err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: page}}); err != nil {
 			return err
 		}
+		if len(rows) == 0 {
+			return nil
+		}
 	}
-	return nil
+}
+
+// rowsInNextPage returns how many of the leading rows fit into one page. A page takes its first row regardless of size.
+func rowsInNextPage(rows []*wire.Row) int {
+	n, size := 0, 0
+	for n < len(rows) && n < wire.PageRowsMax {
+		size += proto.Size(rows[n])
+		if n > 0 && size > wire.PageBytesMax {
+			break
+		}
+		n++
+	}
+	return n
 }
 
 // In a list of more than maxSitesWithFullText sites, each site's text is cut to truncatedTextBytes so that the list
@@ -117,6 +133,8 @@ const (
 	truncatedTextBytes   = 48
 )
 
+// truncateSites shortens a long list of sites so that it fits into a frame. It cuts the sites' texts, and leaves out
+// all sites after the first wire.SummarySitesMax. It does not modify its argument.
 func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
 	if len(sites) <= maxSitesWithFullText {
 		return sites

@@ -14,34 +14,41 @@ import (
 
 // headroom returns how much of the remaining time a site reserves so that its answer arrives before the requester's
 // deadline: a tenth, within bounds.
-func headroom(left time.Duration) time.Duration {
-	return min(max(left/10, 20*time.Millisecond), 250*time.Millisecond)
+func headroom(remaining time.Duration) time.Duration {
+	return min(max(remaining/10, 20*time.Millisecond), 250*time.Millisecond)
 }
 
-// Ask answers q from this site's own records and from every site below it that is in scope, by ctx's deadline or
-// Query.remaining_ms, whichever comes first. An error concerns only the query itself (malformed, unknown scope,
-// expression not understood here); failures of single sites are reported in Answer.Sites. If a user of this site asks
-// for the most frequent values, follow-up queries make their counts exact.
+// Ask answers q from this site's own records and from every site below it that is in scope. It returns by ctx's
+// deadline or after q.RemainingMs, whichever comes first.
+//
+// An error concerns only the query itself: it is malformed, its scope is unknown, or this site does not understand its
+// expression. Failures of single sites are reported in Answer.Sites.
+//
+// Each site returns only its own most frequent values, so their merged counts may be too low. If the query comes from a
+// user of this site, follow-up queries make these counts exact.
 func (h *Hub) Ask(ctx context.Context, q *wire.Query) (*Answer, error) {
 	return h.AskWithCopies(ctx, q, nil)
 }
 
 // ask runs one round of q: it queries this site and its children in parallel and merges their results. If copies is not
 // nil, it also searches the local copies of the alerts of sites below.
-func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer, error) {
+func (h *Hub) ask(callerCtx context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	h.stats.asked.Add(1)
 	if err := q.Check(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(caller, time.Duration(q.GetRemainingMs())*time.Millisecond)
+	ctx, cancel := context.WithTimeout(callerCtx, time.Duration(q.GetRemainingMs())*time.Millisecond)
 	defer cancel()
 	m := newMerger(q, h.cfg.Tree)
-	includeSelf, subtrees, err := h.resolveScope(q, m.only)
+	includeSelf, subtrees, err := h.resolveScope(q, m.filter)
 	if err != nil {
 		return nil, err
 	}
-	template := withVia(q, "") // each subtree gets a copy that names only its own sites
+	// template is the basis of the queries for the children. withVia returns a copy of q with the given Via. Via is set
+	// only on a query that is forwarded between the nodes of one site, so it is empty in all other copies. The Only
+	// list, which restricts a query to certain sites, is cleared here and refilled for each subtree.
+	template := withVia(q, "")
 	template.Only = nil
 
 	var wg task.Group
@@ -56,8 +63,9 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 	}
 	for _, subtree := range subtrees {
 		wg.Go(func() {
-			m.add(h.askChild(ctx, queryForSubtree(template, m.only, subtree, len(subtrees)), subtree.child),
-				subtree.sites, subtree.child)
+			childQuery := queryForSubtree(template, m.filter, subtree, len(subtrees))
+			result := h.askChild(ctx, childQuery, subtree.child)
+			m.add(result, subtree.sites, subtree.child)
 		})
 	}
 	wg.Wait()
@@ -66,7 +74,7 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 		return nil, refused
 	}
 	if copies != nil && !isNodeLocal(q.GetStore()) {
-		h.addCopies(caller, q, m, copies, start)
+		h.addCopies(callerCtx, q, m, copies, start)
 	}
 	answer := m.answer()
 	answer.Took = time.Since(start)
@@ -77,8 +85,8 @@ func (h *Hub) ask(caller context.Context, q *wire.Query, copies Copies) (*Answer
 // askOwnSite adds the results of this node and of the site's other nodes to m. It returns an error if this node refuses
 // the query.
 func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
-	// Others lists the site's other nodes that store their own events. A query about the nodes themselves goes to all
-	// other live nodes instead, which Living lists.
+	// Choose which other nodes of this site to query. Usually these are the nodes that store their own events
+	// (cfg.Others). A query about the nodes themselves goes to all other live nodes (cfg.Living).
 	others := h.cfg.Others
 	if q.GetStore() == StoreNodes {
 		others = h.cfg.Living
@@ -101,16 +109,17 @@ func (h *Hub) askOwnSite(ctx context.Context, q *wire.Query, m *merger) error {
 	return refused
 }
 
-// budgetBytesPerRow is a child's minimum byte budget for each requested row, however many children there are, because
-// all of the newest rows may come from one child.
+// budgetBytesPerRow sets the minimum byte budget of a child: this many bytes for each requested row. The minimum does
+// not shrink with the number of children, because all of the newest rows may come from one child.
 const budgetBytesPerRow = 8 << 10
 
-// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. Each gets twice an
-// even share of the byte budget, because few use all of theirs.
+// queryForSubtree returns the copy of q to send to subtree, which is one of subtreeCount subtrees. The byte budget
+// limits the size of an answer. Each subtree gets twice an even share of it, because few subtrees use all of theirs.
 func queryForSubtree(q *wire.Query, only siteFilter, subtree childSubtree, subtreeCount int) *wire.Query {
 	down := withVia(q, "")
-	down.BudgetBytes = min(q.BudgetBytes,
-		max(2*q.BudgetBytes/uint64(subtreeCount), uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax))
+	doubleShare := 2 * q.BudgetBytes / uint64(subtreeCount)
+	minBudget := max(uint64(q.Limit)*budgetBytesPerRow, wire.RecordPayloadBytesMax)
+	down.BudgetBytes = min(q.BudgetBytes, max(doubleShare, minBudget))
 	if len(only) > 0 {
 		for _, site := range subtree.sites {
 			down.Only = append(down.Only, site.String())
@@ -140,9 +149,10 @@ type childSubtree struct {
 func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, subtrees []childSubtree, err error) {
 	scope := identity.Site(q.GetScope())
 	wanted := func(s identity.Site) bool {
-		return (s == scope || q.GetSubtree() && h.cfg.Tree.Contains(scope, s)) && only.has(s.String())
+		inScope := s == scope || (q.GetSubtree() && h.cfg.Tree.Contains(scope, s))
+		return inScope && only.allows(s.String())
 	}
-	// the query started here, not at a site above
+	// A query that started at this site may cover only this site and the sites below it.
 	if identity.Site(q.GetAsker()) == h.cfg.Site && !h.cfg.Tree.Contains(h.cfg.Site, scope) {
 		where := "beside"
 		if h.cfg.Tree.Above(scope, h.cfg.Site) {
@@ -168,7 +178,7 @@ func (h *Hub) resolveScope(q *wire.Query, only siteFilter) (includeSelf bool, su
 		return false, nil, wire.Refuse(wire.CodeNotFound, "scope %s: %s knows no such site below it", scope, h.cfg.Site)
 	}
 	for child, sites := range byChild {
-		subtrees = append(subtrees, childSubtree{child, sites})
+		subtrees = append(subtrees, childSubtree{child: child, sites: sites})
 	}
 	slices.SortFunc(subtrees, func(a, b childSubtree) int { return cmp.Compare(a.child, b.child) })
 	return includeSelf, subtrees, nil
@@ -185,7 +195,7 @@ func newSiteFilter(q *wire.Query) siteFilter {
 	return only
 }
 
-func (s siteFilter) has(site string) bool { return len(s) == 0 || s[site] }
+func (s siteFilter) allows(site string) bool { return len(s) == 0 || s[site] }
 
 // search returns this site's own partial result.
 func (h *Hub) search(ctx context.Context, q *wire.Query) (*partialResult, error) {
@@ -200,20 +210,24 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	status := &wire.SiteAnswer{
 		Site: string(site), Completeness: wire.Answered, Matched: matched, TookMs: milliseconds(time.Since(start)),
 	}
-	// When a site above queries this site's alerts, report how much of them this site still holds. The requester can
-	// then add those lost in a restore from its own copy.
-	if h.cfg.Holdings != nil && site == h.cfg.Site && identity.Site(q.GetAsker()) != site &&
-		!isNodeLocal(q.GetStore()) {
+	// When a site above queries this site's alerts, report the holdings: how many of its own alerts this site still
+	// holds. If this site lost alerts in a restore from backup, the requester can then add them from its own copy.
+	askedFromAbove := site == h.cfg.Site && identity.Site(q.GetAsker()) != site
+	isAlertQuery := !isNodeLocal(q.GetStore())
+	if h.cfg.Holdings != nil && askedFromAbove && isAlertQuery {
 		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
 	var refusal *wire.Error
 	switch {
 	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
-		// these stores are paged, and a page must have no gaps
+		// Node-local stores are read in pages, and a page must have no gaps. Dropping a row for its size therefore
+		// makes the answer partial.
 		status.Completeness = wire.Partial
 		status.Code = wire.CodeTooLarge
 		status.Text = overBudgetText
 	case err == nil:
+		// The search is complete, so the status stays Answered.
+	// The site is a child that is a third-party platform, and its search timed out.
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
 		status.Completeness = wire.Late
 		status.Code = wire.CodeDeadline
@@ -237,7 +251,9 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Text = "its own records cannot be searched"
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
+	// The field Figures carries the aggregates of the search.
 	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates})
+	// Only a refusal is returned as an error. A late or partial search is described by its status alone.
 	if status.Completeness != wire.Refused {
 		err = nil
 	}
@@ -249,10 +265,12 @@ func (h *Hub) askChild(ctx context.Context, q *wire.Query, child identity.Site) 
 	if p := h.askAttachedChild(ctx, h.withRemainingTime(ctx, q), child); p != nil {
 		return p
 	}
+	// Unless another node reaches the child, the result is empty and reports the child's sites as offline.
 	p := newPartialResult(q).end(wire.Offline, wire.CodeUnavailable, "no link with it")
 	if h.cfg.Locate == nil || h.cfg.Forward == nil {
 		return p
 	}
+	// Try each node of this site that may hold the child's session, until one of them reaches the child.
 	for _, node := range h.cfg.Locate(child) {
 		p = h.forward(ctx, h.withRemainingTime(ctx, q), child, node)
 		if !p.isUnreachable(child) || ctx.Err() != nil {
@@ -271,7 +289,8 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 			return s.GetCompleteness() == wire.Offline
 		}
 	}
-	return p.fallback == wire.Offline && len(p.rows) == 0
+	// p does not list the child. p.missingCompleteness is the status of the sites that it does not list.
+	return p.missingCompleteness == wire.Offline && len(p.rows) == 0
 }
 
 // askAttachedChild queries a child that is attached to this node. It returns nil if the child is not attached.
@@ -298,9 +317,9 @@ func isNodeLocal(store string) bool { return store != "" && store != "alerts" }
 // withRemainingTime returns a copy of q with the time that remains for the next hop.
 func (h *Hub) withRemainingTime(ctx context.Context, q *wire.Query) *wire.Query {
 	deadline, _ := ctx.Deadline() // Hub.ask always sets a deadline
-	left := time.Until(deadline)
+	remaining := time.Until(deadline)
 	down := withVia(q, "")
-	down.RemainingMs = uint32(max(1, (left - headroom(left)).Milliseconds()))
+	down.RemainingMs = uint32(max(1, (remaining - headroom(remaining)).Milliseconds()))
 	return down
 }
 

@@ -11,10 +11,13 @@ import (
 
 // Copies searches this site's copies of the alerts that the sites below have delivered.
 type Copies interface {
-	// SearchCopies is like Searcher.Search over the alerts of the given sites. A site's holdings describe how much of
-	// its own alerts it still holds, which after a restore may be less than it has delivered. For a site with nil
-	// holdings SearchCopies searches all alerts; otherwise it searches those beyond the holdings. The returned counts
-	// name only the sites for which such a copy exists.
+	// SearchCopies is like Searcher.Search, but searches the local copies of the given sites' alerts.
+	//
+	// Each site maps to its holdings, which say up to which record the site still has its own alerts. After a restore
+	// from a backup, a site may have fewer alerts than it has delivered. SearchCopies searches only the alerts beyond
+	// the holdings, or all alerts of the site if its holdings are nil.
+	//
+	// The returned map holds the number of matches by site. It omits the sites of which there is no copy to search.
 	SearchCopies(
 		ctx context.Context,
 		q *wire.Query,
@@ -23,15 +26,19 @@ type Copies interface {
 	) (map[identity.Site]uint64, *wire.Aggregates, error)
 }
 
-// copyTimeMin is the minimum time for searching the copies when a late site has used up the deadline.
+// copyTimeMin is the minimum time allowed for searching the copies. It applies when waiting for a slow site has used up
+// the query's deadline.
 const copyTimeMin = 200 * time.Millisecond
 
-// AskWithCopies is like Ask, but uses local copies for the alerts that a site below cannot supply because it is offline
-// or late, or lost them in a restore. An offline or late site is still listed as such, since it may have more alerts.
-// Each alert is counted at its site or here, never at both.
+// AskWithCopies is like Ask, but falls back on local copies for the alerts that a site below cannot supply. That
+// happens if the site is offline, does not answer in time (wire.Late), or has lost alerts in a restore. An offline or
+// late site is still listed as such, because it may have alerts that it has not delivered. Each alert is counted at its
+// own site or here, never at both.
 func (h *Hub) AskWithCopies(ctx context.Context, q *wire.Query, copies Copies) (*Answer, error) {
 	start := time.Now()
 	a, err := h.ask(ctx, q, copies)
+	// Figure is the query's aggregation. If it requests the k most frequent values, the site where the query originated
+	// refines that list with follow-up queries.
 	if err == nil && q.GetFigure().GetTop() > 0 && identity.Site(q.GetAsker()) == h.cfg.Site {
 		h.refineTopK(ctx, q, a, start, copies)
 	}
@@ -45,25 +52,25 @@ func hasSearched(s *wire.SiteAnswer) bool {
 
 // addCopies adds the matches from local copies to m. Call it after all partial results have been merged.
 func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Copies, start time.Time) {
-	wanted := map[identity.Site]*wire.Holdings{}
+	sitesToSearch := map[identity.Site]*wire.Holdings{}
 	for site, s := range m.sites {
 		switch c := s.GetCompleteness(); {
 		// This site's own alerts need no copy.
 		case site == h.cfg.Site:
 		case (c == wire.Offline || c == wire.Late) && s.GetMatched() == 0:
-			wanted[site] = nil
+			sitesToSearch[site] = nil
 		case hasSearched(s) && s.GetHoldings() != nil:
-			wanted[site] = s.GetHoldings()
+			sitesToSearch[site] = s.GetHoldings()
 		}
 	}
-	if len(wanted) == 0 {
+	if len(sitesToSearch) == 0 {
 		return
 	}
 	allowed := time.Duration(q.GetRemainingMs()) * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, max(allowed-time.Since(start), allowed/10, copyTimeMin))
 	defer cancel()
 	p := newPartialResult(q)
-	matched, aggregates, err := copies.SearchCopies(ctx, q, wanted, p.addRow)
+	matched, aggregates, err := copies.SearchCopies(ctx, q, sitesToSearch, p.addRow)
 	if len(matched) == 0 {
 		if err != nil {
 			h.cfg.Logger.Warn("query: the copies of alerts cannot be searched", "err", err)
@@ -95,6 +102,8 @@ func (h *Hub) addCopies(ctx context.Context, q *wire.Query, m *merger, copies Co
 		if s.Text != "" {
 			note = s.Text + "; " + note
 		}
-		s.Matched, s.Text, m.matchesFromCopies[site] = s.Matched+n, wire.Clip(note), n
+		s.Matched += n
+		s.Text = wire.Clip(note)
+		m.matchesFromCopies[site] = n
 	}
 }

@@ -16,18 +16,23 @@ import (
 
 const overBudgetText = "its rows are larger than its share of the answer: ask it alone, or for fewer"
 
-// merger combines partial results into one answer as they arrive.
+// merger combines partial results into one answer as they arrive. Each result comes from a source, which is this site
+// or a child that answers for its subtree.
+//
+// Besides rows, an answer has a status for each site (wire.SiteAnswer). Its Completeness indicates whether the site has
+// searched all of its records (Answered), only some of them (Partial), or none, for example because it Refused the
+// query. A query's store is the kind of records that it searches, such as alerts or nodes.
 type merger struct {
-	q    *wire.Query
-	only siteFilter
-	tree *topology.Lineage
+	q      *wire.Query
+	filter siteFilter
+	tree   *topology.Lineage
 
 	mu         sync.Mutex
 	sources    []*sourceRows
 	sites      map[identity.Site]*wire.SiteAnswer
 	aggregates []*wire.Aggregates
-	// matchesFromCopies counts, by site, the matches found in this site's copies of that site's alerts. It is nil
-	// unless such copies were searched, which happens only in alert queries.
+	// matchesFromCopies counts, for each site below, the matches found in the copies of its alerts that this site
+	// holds. It is nil unless such copies were searched, which happens only in alert queries.
 	matchesFromCopies map[identity.Site]uint64
 	firstDropped      *wire.Row // the newest row that did not fit; no older row may take its place
 	overBudget        bool      // firstDropped exceeded the byte budget, not the row limit
@@ -42,7 +47,7 @@ type sourceRows struct {
 }
 
 func newMerger(q *wire.Query, tree *topology.Lineage) *merger {
-	return &merger{q: q, only: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
+	return &merger{q: q, filter: newSiteFilter(q), tree: tree, sites: map[identity.Site]*wire.SiteAnswer{}}
 }
 
 // add merges the partial result of one source, which may answer only for itself and the sites below it. expected lists
@@ -58,35 +63,42 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	defer p.mu.Unlock()
 	// A source that counted matches at sites outside the filter runs an older version that ignores the filter. Its
 	// aggregates cannot be separated by site, so the whole result is rejected.
-	if p.aggregates != nil &&
-		slices.ContainsFunc(p.sites, func(s *wire.SiteAnswer) bool {
-			return s.GetMatched() > 0 && !m.only.has(s.GetSite())
-		}) {
+	matchedOutsideFilter := func(s *wire.SiteAnswer) bool {
+		return s.GetMatched() > 0 && !m.filter.allows(s.GetSite())
+	}
+	if p.aggregates != nil && slices.ContainsFunc(p.sites, matchedOutsideFilter) {
 		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
 			source.String()+" cannot count for some of its sites alone: upgrade it")
 	}
-	// A source may answer for itself and the sites below it. As a backup parent, it may also answer for the queried
-	// sites that it currently relays for.
+	// A source may answer for itself and the sites below it. It may also be the backup parent of other sites, which
+	// connect to it while their own parent is unreachable. It may answer for those too, if they are expected.
+	// tree.Carries reports whether a site's data may pass through the source.
 	mayAnswerFor := func(name string) bool {
 		site := identity.Site(name)
-		return (m.tree.Contains(source, site) || m.tree.Carries(source, site) && slices.Contains(expected, site)) &&
-			m.only.has(name)
+		if m.tree.Contains(source, site) {
+			return m.filter.allows(name)
+		}
+		relayedBySource := m.tree.Carries(source, site) && slices.Contains(expected, site)
+		return relayedBySource && m.filter.allows(name)
 	}
-	from := &sourceRows{source: source}
+	accepted := &sourceRows{source: source}
 	rowsPerOrigin := map[string]int{}
 	for _, r := range p.rows {
-		if m.q.GetStore() == StoreNodes { // one row per node; more would use up the share of sibling sites further up
+		// A query about nodes yields one row per node. Drop a site's rows beyond the maximum number of nodes.
+		// Otherwise, in the merge at the next site up, they would displace the rows of other sites from the same
+		// source.
+		if m.q.GetStore() == StoreNodes {
 			rowsPerOrigin[r.GetOrigin()]++
 			if rowsPerOrigin[r.GetOrigin()] > wire.SiteNodesMax {
 				continue
 			}
 		}
 		if mayAnswerFor(r.GetOrigin()) {
-			from.rows = append(from.rows, r)
+			accepted.rows = append(accepted.rows, r)
 		}
 	}
-	slices.SortStableFunc(from.rows, NewestFirst)
-	m.sources = append(m.sources, from)
+	slices.SortStableFunc(accepted.rows, NewestFirst)
+	m.sources = append(m.sources, accepted)
 	if isPaged(m.q.GetStore()) { // drop older rows early instead of holding them until the slowest child answers
 		m.sources = []*sourceRows{{rows: m.newestRows()}}
 	}
@@ -94,14 +106,20 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 		m.aggregates = append(m.aggregates, p.aggregates)
 	}
 	for _, s := range p.sites {
+		if !mayAnswerFor(s.GetSite()) {
+			continue
+		}
 		// A site may be listed twice, through its parent and through its backup parent. A failure must not replace a
 		// successful search.
-		if mayAnswerFor(s.GetSite()) && (hasSearched(s) || !hasSearched(m.sites[identity.Site(s.GetSite())])) {
-			m.sites[identity.Site(s.GetSite())] = s
+		site := identity.Site(s.GetSite())
+		if hasSearched(s) || !hasSearched(m.sites[site]) {
+			m.sites[site] = s
 		}
 	}
-	fallback := &wire.SiteAnswer{Completeness: p.fallback, Code: p.code, Text: p.text}
-	if s := m.sites[source]; s != nil && s.GetCompleteness() != wire.Answered && s.GetCompleteness() != wire.Partial {
+	// Every expected site must appear in the answer. A site that no result has listed gets the status that p provides
+	// for missing sites (p.fallback, with its code and text).
+	fallback := &wire.SiteAnswer{Completeness: p.missingCompleteness, Code: p.missingCode, Text: p.missingText}
+	if s := m.sites[source]; s != nil && !hasSearched(s) {
 		fallback = s // the source's failure applies to all sites below it
 	}
 	for _, site := range expected {
@@ -116,20 +134,25 @@ func (m *merger) addLocked(p *partialResult, expected []identity.Site, source id
 	}
 }
 
-// addPeerNode merges the partial result of another node of this site into the site's answer, which gets the worse
-// completeness of the two.
+// addPeerNode merges the partial result of another node of this site into the site's status. The site counts as
+// Answered only if both the earlier nodes and this node have answered in full.
 func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	before := m.sites[site]
+	// Remove the site's status so far, so that addLocked records the other node's status in its place. The two are
+	// combined below.
 	delete(m.sites, site)
 	m.addLocked(p, []identity.Site{site}, site)
 	merged := proto.CloneOf(m.sites[site])
-	if before.GetCompleteness() == wire.Refused || merged.GetCompleteness() == wire.Refused {
+	// merged starts as a copy of the other node's status.
+	switch peer := merged.GetCompleteness(); {
+	case before.GetCompleteness() == wire.Refused || peer == wire.Refused:
 		merged.Completeness = wire.Refused
-	} else if merged.GetCompleteness() != wire.Answered {
+	case peer != wire.Answered:
 		merged.Completeness = wire.Partial
-	} else if before.GetCompleteness() != wire.Answered {
+	case before.GetCompleteness() != wire.Answered:
+		// The other node has answered in full, so the earlier failure stays, with its reason.
 		merged.Completeness = before.Completeness
 		merged.Code = before.Code
 		merged.Text = before.Text
@@ -149,15 +172,18 @@ func NewestFirst(a, b *wire.Row) int {
 // unused shares go to the others. A source with many rows, or with timestamps in the future, therefore cannot displace
 // the other sources.
 func (m *merger) selectRows() []*wire.Row {
-	// the alerts of a single site are paged too
-	if isPaged(m.q.GetStore()) || m.matchesFromCopies != nil && !m.q.GetSubtree() {
+	// An alert query for a single site is paged, even if its rows come from two sources: the site itself and this
+	// site's copies of its alerts.
+	isSingleSiteWithCopy := m.matchesFromCopies != nil && !m.q.GetSubtree()
+	if isPaged(m.q.GetStore()) || isSingleSiteWithCopy {
 		return m.newestRows()
 	}
-	p := newPartialResult(m.q)
+	selected := newPartialResult(m.q)
 	seen := map[string]bool{}
 	// the order of arrival must not affect the result
 	slices.SortStableFunc(m.sources, func(a, b *sourceRows) int { return cmp.Compare(a.source, b.source) })
 	for {
+		// Take the next row from the source that occupies the smallest fraction of the answer so far.
 		var next *sourceRows
 		for _, s := range m.sources {
 			if s.taken < len(s.rows) && (next == nil || s.usedFraction(m.q) < next.usedFraction(m.q)) {
@@ -173,8 +199,8 @@ func (m *merger) selectRows() []*wire.Row {
 		if seen[id] {
 			continue
 		}
-		if !p.addRowLocked(r) { // p is not shared
-			if len(p.rows) >= p.limit {
+		if !selected.addRowLocked(r) { // selected is local to this function, so no lock is needed
+			if len(selected.rows) >= selected.maxRows {
 				break
 			}
 			// skip this source, whose row exceeds the remaining budget; others may have smaller rows
@@ -184,16 +210,17 @@ func (m *merger) selectRows() []*wire.Row {
 		seen[id] = true
 		next.bytes += uint64(len(r.GetPayload()))
 	}
-	slices.SortFunc(p.rows, NewestFirst)
-	return p.rows
+	slices.SortFunc(selected.rows, NewestFirst)
+	return selected.rows
 }
 
-// isPaged reports whether a store is read page by page, newest first. StoreNodes is not: its rows have no such order,
+// isPaged reports whether a store is read page by page, newest first. That applies to node-local stores, which are not
+// replicated, so that each node holds only its own records. The exception is StoreNodes: its rows have no such order,
 // and every node's row is needed.
 func isPaged(store string) bool { return isNodeLocal(store) && store != StoreNodes }
 
-// newestRows picks the rows of a paged answer: the newest rows of all sources without a gap, so that the next page
-// begins at the last row.
+// newestRows picks the rows of a paged answer: the newest rows of all sources. It stops at the first row that does not
+// fit, because the next page continues after the last row returned and would never show a skipped one.
 func (m *merger) newestRows() []*wire.Row {
 	var all []*wire.Row
 	for _, s := range m.sources {
@@ -201,18 +228,18 @@ func (m *merger) newestRows() []*wire.Row {
 	}
 	slices.SortFunc(all, NewestFirst)
 	all = slices.CompactFunc(all, func(a, b *wire.Row) bool { return NewestFirst(a, b) == 0 })
-	p := newPartialResult(m.q)
+	selected := newPartialResult(m.q)
 	for _, r := range all {
 		if m.firstDropped != nil && NewestFirst(m.firstDropped, r) <= 0 {
 			break
 		}
-		if !p.addRowLocked(r) { // p is not shared
+		if !selected.addRowLocked(r) { // selected is local to this function, so no lock is needed
 			m.firstDropped = r
-			m.overBudget = p.overBudget
+			m.overBudget = selected.overBudget
 			break
 		}
 	}
-	return p.rows
+	return selected.rows
 }
 
 // usedFraction returns the fraction of the answer that the source already occupies, in rows or in bytes, whichever is
@@ -261,4 +288,5 @@ func MergeFollowUp(q *wire.Query, earlier, later *Answer) *Answer {
 	return m.answer()
 }
 
+// milliseconds returns d in milliseconds, capped so that it fits into a uint32.
 func milliseconds(d time.Duration) uint32 { return uint32(min(d.Milliseconds(), 1<<31)) }

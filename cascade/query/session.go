@@ -12,7 +12,8 @@ import (
 	"fengsui/federation/task"
 )
 
-// session is the querying side of a stream. It sends queries and receives pages, for many queries at once.
+// session is the querying side of a stream, over which a site asks one of its child sites. It sends queries and
+// receives the answers in pages, for many queries at once.
 type session struct {
 	conn *wire.Conn
 	out  chan *wire.QueryDown // buffered, so that a peer that does not read blocks only writeLoop
@@ -50,6 +51,7 @@ func (s *session) run(ctx context.Context) error {
 		case *wire.QueryUp_End:
 			return body.End.Err()
 		default:
+			// The only other message is the hello, which was read before the session began.
 			return wire.Refuse(wire.CodeMalformed, "hello: a second one")
 		}
 	}
@@ -124,11 +126,12 @@ func (s *session) ask(ctx context.Context, q *wire.Query) *partialResult {
 	}
 }
 
-// partialResult is one source's contribution to an answer.
+// partialResult is one source's contribution to an answer, such as that of one child and its subtree. sites holds the
+// status of each site that the source reports on.
 type partialResult struct {
 	mu         sync.Mutex
-	limit      int
-	budget     uint64
+	maxRows    int
+	maxBytes   uint64
 	rows       []*wire.Row
 	bytes      uint64
 	sites      []*wire.SiteAnswer
@@ -137,16 +140,21 @@ type partialResult struct {
 	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page
 
-	// fallback, code and text are the status of the expected sites that this result does not list.
-	fallback wire.Completeness
-	code     wire.Code
-	text     string
+	// missingCompleteness, missingCode and missingText are the status to report for any site that should have answered
+	// but is missing from sites.
+	missingCompleteness wire.Completeness
+	missingCode         wire.Code
+	missingText         string
 }
 
 func newPartialResult(q *wire.Query) *partialResult {
 	return &partialResult{
-		limit: int(q.GetLimit()), budget: q.GetBudgetBytes(), complete: make(chan struct{}),
-		fallback: wire.Offline, code: wire.CodeUnavailable, text: "not in the answer of the site above it",
+		maxRows:             int(q.GetLimit()),
+		maxBytes:            q.GetBudgetBytes(),
+		complete:            make(chan struct{}),
+		missingCompleteness: wire.Offline,
+		missingCode:         wire.CodeUnavailable,
+		missingText:         "not in the answer of the site above it",
 	}
 }
 
@@ -173,8 +181,8 @@ func (p *partialResult) addPage(page *wire.AnswerPage) {
 // addRowLocked adds one row and returns true, unless that would exceed a limit.
 func (p *partialResult) addRowLocked(r *wire.Row) bool {
 	size := uint64(len(r.GetPayload()))
-	if len(p.rows) >= p.limit || p.bytes+size > p.budget {
-		p.overBudget = len(p.rows) < p.limit
+	if len(p.rows) >= p.maxRows || p.bytes+size > p.maxBytes {
+		p.overBudget = len(p.rows) < p.maxRows
 		return false
 	}
 	p.rows = append(p.rows, r)
@@ -195,14 +203,15 @@ func (p *partialResult) end(c wire.Completeness, code wire.Code, text string) *p
 	defer p.mu.Unlock()
 	if !p.ended {
 		p.ended = true
-		p.fallback = c
-		p.code = code
-		p.text = text
+		p.missingCompleteness = c
+		p.missingCode = code
+		p.missingText = text
 	}
 	return p
 }
 
-// withVia returns a copy of q with Via set to via.
+// withVia returns a copy of q with Via set to via. Via is used between the nodes of one site. It names the child whose
+// session the receiving node must hand the query to.
 func withVia(q *wire.Query, via string) *wire.Query {
 	c := proto.CloneOf(q)
 	c.Via = via

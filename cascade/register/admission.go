@@ -16,8 +16,9 @@ func fingerprint(k *gmcrypto.PublicKey) []byte {
 	return f[:]
 }
 
-// buildClaim turns an enrolment request into a command, after checking it against the channel's authenticated key and
-// this site's position in the tree.
+// buildClaim turns an enrolment request into a claim. A claim is the command, committed to the site's replicated
+// ledger, with which an applicant redeems its invite. buildClaim checks that the channel has authenticated a key, and
+// that the applicant can be a child site or a node of this site.
 func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.CommandClaim, identity.Request, error) {
 	var certRequest identity.Request
 	if _, err := wire.CheckVersion(req.GetVersion()); err != nil {
@@ -30,6 +31,7 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	switch {
 	case peer.Key == nil:
 		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
+	// A site's request must name no node, and the topology must allow this site to be the applicant's parent.
 	case req.Purpose == wire.PurposeSite &&
 		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
 		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s",
@@ -48,7 +50,8 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	}, certRequest, nil
 }
 
-// enrol answers an enrolment request with its current state, and again when it is decided.
+// enrol answers an enrolment request with its current state, and again when it is decided. It calls onVerified once the
+// applicant has proved that it holds an invite.
 func (s *Server) enrol(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, req *wire.EnrolRequest, onVerified func(),
 ) error {
@@ -56,6 +59,7 @@ func (s *Server) enrol(
 	if err != nil {
 		return err
 	}
+	// Check the claim against the local replica first, so that an invalid invite costs no commit.
 	precheck, err := precheckClaim(s.cfg.Ledger, s.cfg.Now(), cmd)
 	if err != nil {
 		return err
@@ -70,37 +74,40 @@ func (s *Server) enrol(
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	onVerified()
-	// An applicant that runs the first release of this program is too old, and is turned away here.
+	// An applicant that runs the first release of Fengsui is too old to deliver alerts to this site, and is turned away
+	// here.
 	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
 		return err
 	}
-	out, err := s.propose(ctx, KindClaim, cmd)
+	claimed, err := s.propose(ctx, KindClaim, cmd)
 	if err != nil {
 		return err
 	}
 	s.stats.enrolments.Add(1)
-	m := out.Member
+	// A Member is the stored entry of an enrolled or applying site or node.
+	member := claimed.Member
 	// A child that was certified before this site joined a parent needs a certificate under the current root.
-	if s.isUnderOtherRoot(m) {
-		m, err = s.recertify(ctx, m, certRequest, req.GetRequest())
+	if s.isUnderOtherRoot(member) {
+		member, err = s.recertify(ctx, member, certRequest, req.GetRequest())
 		if err != nil {
 			return err
 		}
-		return s.reply(c, m, certRequest.Key)
+		return s.reply(c, member, certRequest.Key)
 	}
-	// CodeOK for a pending member means that the invite grants approval without an operator.
-	if m.State == wire.EnrolPending && out.Code == wire.CodeOK {
-		m, err = s.approve(ctx, m, "invite", "approved with the invite", req.GetInviteId())
+	// CodeOK for a pending member means that the invite grants approval without an operator. The two strings are
+	// recorded as the approver and the reason.
+	if member.State == wire.EnrolPending && claimed.Code == wire.CodeOK {
+		member, err = s.approve(ctx, member, "invite", "approved with the invite", req.GetInviteId())
 		if err != nil {
 			return err
 		}
 	}
-	return s.awaitDecision(ctx, c, m, certRequest.Key)
+	return s.awaitDecision(ctx, c, member, certRequest.Key)
 }
 
 // awaitDecision sends the enrolment state to the applicant each time it changes, until the request is decided or the
 // applicant disconnects.
-func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
+func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, member *wire.Member, key *gmcrypto.PublicKey) error {
 	ctx, cancel := context.WithCancel(ctx)
 	disconnected := make(chan struct{})
 	go func() { // the deferred function waits for it
@@ -115,24 +122,30 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 		c.Interrupt()
 		<-disconnected
 	}()
+	// Zero is not a valid state, so the first pass always sends a reply.
 	sentState := wire.EnrolState(0)
 	for {
 		changed := s.cfg.Ledger.Watch()
-		current, err := readMember(s.cfg.Ledger, m.Purpose, identity.Site(m.Site), m.Node)
+		current, err := readMember(s.cfg.Ledger, member.Purpose, identity.Site(member.Site), member.Node)
 		if err != nil {
 			return err
 		}
-		// this node's replica may lag behind the outcome
-		if current != nil && lastChangedAt(current) >= lastChangedAt(m) {
-			if !bytes.Equal(current.Key, m.Key) {
-				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", m.Site, m.Node)
+		// Ignore a stored member that is older than member, because this node's replica may not have applied the claim
+		// yet.
+		if current != nil && lastChangedAt(current) >= lastChangedAt(member) {
+			if !bytes.Equal(current.Key, member.Key) {
+				return wire.Refuse(wire.CodeNameTaken, "another key has meanwhile asked for %s %s", member.Site,
+					member.Node)
 			}
-			m = current
+			member = current
 		}
-		if m.State != sentState {
-			sentState = m.State
-			if err := s.reply(c, m, key); err != nil || sentState != wire.EnrolPending {
+		if member.State != sentState {
+			sentState = member.State
+			if err := s.reply(c, member, key); err != nil {
 				return err
+			}
+			if decided := sentState != wire.EnrolPending; decided {
+				return nil
 			}
 		}
 		select {
@@ -144,22 +157,22 @@ func (s *Server) awaitDecision(ctx context.Context, c *wire.Conn, m *wire.Member
 }
 
 // lastChangedAt returns the time of the member's latest request or decision.
-func lastChangedAt(m *wire.Member) int64 { return max(m.GetAskedAt(), m.GetDecidedAt()) }
+func lastChangedAt(member *wire.Member) int64 { return max(member.GetAskedAt(), member.GetDecidedAt()) }
 
 // reply sends the state of an enrolment. For an approved one it includes the certificate chain and, for a node, the
 // site's secrets.
-func (s *Server) reply(c *wire.Conn, m *wire.Member, key *gmcrypto.PublicKey) error {
-	r := &wire.EnrolReply{State: m.State, Site: string(s.cfg.Site), Text: m.Reason}
+func (s *Server) reply(c *wire.Conn, member *wire.Member, key *gmcrypto.PublicKey) error {
+	r := &wire.EnrolReply{State: member.State, Site: string(s.cfg.Site), Text: member.Reason}
 	for _, n := range s.cfg.Nodes() {
 		if len(r.Addresses) < wire.AddressesMax {
 			r.Addresses = append(r.Addresses, n.Address)
 		}
 	}
-	switch m.State {
+	switch member.State {
 	case wire.EnrolApproved:
 		r.Code = wire.CodeOK
-		r.Chain = m.Chain
-		if m.Purpose == wire.PurposeNode {
+		r.Chain = member.Chain
+		if member.Purpose == wire.PurposeNode {
 			var err error
 			r.Secrets, err = s.cfg.Secrets.Secrets(key)
 			if err != nil {

@@ -13,7 +13,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// EnrolConfig configures Enrol. All fields are required except Addresses, Pending, Retry and Now.
+// EnrolConfig configures Enrol, with which a new site or node obtains its certificate from the site that invited it.
+// Token is the invitation. All fields are required except Addresses, Pending, Retry and Now.
 type EnrolConfig struct {
 	Token *wire.Token
 	// Request is the certificate request (identity.NewRequest) for a site's CA key or for a node's key. A resumed
@@ -48,8 +49,9 @@ const (
 	replicaLag = 3 * time.Second
 )
 
-// Enrol retries until the request is approved or permanently refused, or ctx ends. It is idempotent: calling it again
-// with the same request, at any later time, returns an answer that was lost. A refusal is a *wire.Error.
+// Enrol sends the enrolment request, and retries until it is approved or permanently refused, or ctx ends. A refusal is
+// a *wire.Error. If the reply is lost, Enrol can be called again with the same request at any later time, and returns
+// the same decision.
 func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if cfg.Token == nil || cfg.ChannelKey == nil || cfg.Open == nil || cfg.Name == "" {
 		return nil, errors.New("enrolling: token, channel key, open and name are required")
@@ -57,23 +59,25 @@ func Enrol(ctx context.Context, cfg EnrolConfig) (*Enrolled, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	r, err := identity.ParseRequest(cfg.Request)
+	request, err := identity.ParseRequest(cfg.Request)
 	if err != nil {
 		return nil, fmt.Errorf("enrolling: %w", err)
 	}
-	if r.Site != identity.Site(cfg.Token.Site) || (cfg.Token.Purpose == wire.PurposeNode) != (r.Node != "") {
+	tokenIsForNode := cfg.Token.Purpose == wire.PurposeNode
+	requestIsForNode := request.Node != ""
+	if request.Site != identity.Site(cfg.Token.Site) || tokenIsForNode != requestIsForNode {
 		return nil, wire.Refuse(wire.CodeForbidden, "the token is for %s (%s), the request for %s/%s", cfg.Token.Site,
-			cfg.Token.Purpose, r.Site, r.Node)
+			cfg.Token.Purpose, request.Site, request.Node)
 	}
 	retry := task.Backoff{First: retryMin, Max: retryMax, Jitter: true}
 	began := cfg.Now()
 	for {
-		done, err := attemptEnrol(ctx, cfg, r)
+		enrolled, err := attemptEnrol(ctx, cfg, request)
 		// The answering node may not have applied a new invite yet.
 		mayLag := wire.CodeOf(err) == wire.CodeInviteUnknown && cfg.Now().Sub(began) < replicaLag
 		switch {
 		case err == nil:
-			return done, nil
+			return enrolled, nil
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("enrolling: %w", ctx.Err())
 		case isPermanent(err) && !mayLag:
@@ -103,12 +107,15 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 	if err != nil {
 		return nil, fmt.Errorf("reaching the inviting site: %w", err)
 	}
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	req := &wire.EnrolRequest{
 		Version: enrolVersion, Purpose: cfg.Token.Purpose, InviteId: cfg.Token.InviteId, Request: cfg.Request,
 		Name: cfg.Name, Addresses: cfg.Addresses,
 	}
+	// Prove knowledge of the token's secret without sending it. The proof is an HMAC of the request and the channel
+	// key. Its key is the verifier, the hash of the secret that the inviting site has stored.
 	verifier := Verifier(cfg.Token.Secret)
 	mac := proof(verifier[:], req, fingerprint(cfg.ChannelKey))
 	req.Proof = mac[:]
@@ -136,10 +143,11 @@ func attemptEnrol(ctx context.Context, cfg EnrolConfig, r identity.Request) (*En
 				if cfg.Pending != nil {
 					cfg.Pending(reply.GetText())
 				}
-				continue
+				continue // keep waiting for the decision
 			case wire.EnrolApproved:
 				return verifyApproval(cfg, r, reply)
 			}
+			// Any other state is a refusal.
 			return nil, &wire.Error{
 				Code: reply.GetCode(),
 				Text: wire.Clip(reply.GetState().String() + ": " + reply.GetText()),
@@ -160,15 +168,16 @@ func verifyApproval(cfg EnrolConfig, r identity.Request, reply *wire.EnrolReply)
 		return nil, err
 	}
 	trust := identity.NewPinned(gmcrypto.Fingerprint(cfg.Token.RootFingerprint))
-	peer, err := trust.Verify(e.Chain, cfg.Now())
+	certified, err := trust.Verify(e.Chain, cfg.Now())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeSignature, "certificate of the answer: %w", err)
 	}
-	if peer.Site != r.Site || peer.Node != r.Node || !peer.Key.Equal(r.Key) ||
-		e.Site != identity.Site(cfg.Token.Parent) {
+	certifiesRequest := certified.Site == r.Site && certified.Node == r.Node && certified.Key.Equal(r.Key)
+	fromInvitingSite := e.Site == identity.Site(cfg.Token.Parent)
+	if !certifiesRequest || !fromInvitingSite {
 		return nil, wire.Refuse(wire.CodeSignature, "the answer of %s certifies %s, not the key asked for", e.Site,
-			peer)
+			certified)
 	}
-	e.Chain = peer.Chain // ends at the token's root; any certificates beyond it are dropped
+	e.Chain = certified.Chain // ends at the token's root; any certificates beyond it are dropped
 	return e, nil
 }

@@ -14,8 +14,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// urgentBurst is how many changes to the problems of one child's subtree may be committed without delay. Further
-// changes wait for countsCommitInterval.
+// urgentBurst is the burst size of the rate limit on urgent commits. A child's routine reports are committed to the
+// ledger at most once per countsCommitInterval. A report is urgent if the problems in the child's subtree have changed,
+// and up to urgentBurst such reports in a row are committed sooner.
 const urgentBurst = 3
 
 // EncodeHealth returns the wire encoding of h, or nil if h is nil.
@@ -33,7 +34,7 @@ func DecodeHealth(b []byte) *wire.SiteHealth {
 	return h
 }
 
-// briefHealth leaves out the details of problems.
+// briefHealth returns the encoded health b without the node names and details of its problems.
 func briefHealth(b []byte) []byte {
 	h := DecodeHealth(b)
 	for _, p := range h.GetProblems() {
@@ -43,7 +44,8 @@ func briefHealth(b []byte) []byte {
 	return EncodeHealth(h)
 }
 
-// sameProblems reports whether two summaries of the same shape list the same problems, ignoring statistics and details.
+// sameProblems reports whether two summaries list the same problems, ignoring statistics and details. A summary is a
+// child's report on the state of each site in its subtree. Both summaries must list the same sites in the same order.
 func sameProblems(a, b *wire.Summary) bool {
 	return slices.EqualFunc(a.Sites, b.Sites, func(x, y *wire.SiteState) bool {
 		if bytes.Equal(x.Health, y.Health) {
@@ -51,7 +53,8 @@ func sameProblems(a, b *wire.Summary) bool {
 		}
 		hx := DecodeHealth(x.Health)
 		hy := DecodeHealth(y.Health)
-		return (hx == nil) == (hy == nil) &&
+		bothOrNeitherKnown := (hx == nil) == (hy == nil)
+		return bothOrNeitherKnown &&
 			slices.EqualFunc(hx.GetProblems(), hy.GetProblems(), func(p, q *wire.SiteProblem) bool {
 				return p.Id == q.Id && p.Level == q.Level
 			})
@@ -64,7 +67,8 @@ func (s *Server) allowUrgentCommit(site identity.Site, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.urgentLimiters[site] == nil {
-		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(3*countsCommitInterval), urgentBurst)
+		const refillInterval = 3 * countsCommitInterval // time to regain one commit of the burst
+		s.urgentLimiters[site] = rate.NewLimiter(rate.Every(refillInterval), urgentBurst)
 	}
 	return s.urgentLimiters[site].AllowN(now, 1)
 }
@@ -76,36 +80,42 @@ func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.latestSummaries[site] = summary
 }
 
-// Refresh replaces the health of the sites below with the latest values from the heartbeat sessions on this node, and
-// clears it for sites without a session. It is meant for a site that cannot commit, whose ledger holds only stale
-// reports.
+// Refresh updates the health of the sites below in summary, which is this site's own summary. It is meant for times
+// when this site cannot commit to its ledger, so that the children's reports in the ledger are stale.
+//
+// Refresh takes the health from the latest heartbeats that this node has received. It clears the health of a site if
+// the child that reports on it has no session on this node.
 func (s *Server) Refresh(summary *wire.Summary) {
-	reported := map[[2]string][]byte{} // keyed by child and site, so a child can report only on its own subtree
+	// The key includes the reporting child, so a child can report only on its own subtree.
+	type reportKey struct{ child, site string }
+	reported := map[reportKey][]byte{}
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
-		for _, x := range latest.Sites {
-			reported[[2]string{string(child), x.Site}] = x.Health
+		for _, state := range latest.Sites {
+			reported[reportKey{child: string(child), site: state.Site}] = state.Health
 		}
 	}
 	s.mu.Unlock()
 	// The first entry is this site. Parents come before their children, so one pass finds the direct child that each
 	// site is below.
 	below := summary.Sites[1:]
-	directChild := map[string]string{}
-	for _, x := range below {
-		directChild[x.Site] = directChild[x.Parent]
-		if x.Parent == summary.Site {
-			directChild[x.Site] = x.Site
+	directChildOf := map[string]string{}
+	for _, state := range below {
+		directChildOf[state.Site] = directChildOf[state.Parent]
+		if state.Parent == summary.Site {
+			directChildOf[state.Site] = state.Site
 		}
-		x.Health = reported[[2]string{directChild[x.Site], x.Site}]
-		if len(x.Health) > wire.HealthBytesMax {
-			x.Health = nil
+		state.Health = reported[reportKey{child: directChildOf[state.Site], site: state.Site}]
+		if len(state.Health) > wire.HealthBytesMax {
+			state.Health = nil
 		}
 	}
 }
 
-// ReportHealth sends the parent the health of a site that has no leader, and therefore no heartbeat. It closes conn.
+// ReportHealth sends a site's health to its parent. It is used while the site has no leader, because heartbeats, which
+// normally carry the health, are sent only by the leader. It closes conn.
 func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health []byte) error {
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	c := wire.NewConn(conn)
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Health: health}}}
@@ -126,11 +136,13 @@ func ReportHealth(ctx context.Context, conn net.Conn, site identity.Site, health
 	return nil
 }
 
-// ServeHealth handles one ReportHealth call and closes conn. The child's link stays offline. If the link is online, the
-// report comes from a minority of the child's nodes and is ignored.
+// ServeHealth handles one ReportHealth call and closes conn. The report does not mark the child's link as online. If
+// the link is already online, the child does have a leader. The report then comes from nodes that are cut off from that
+// leader, and is ignored.
 func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		reported := up.GetHeartbeat().GetSummary()
+		// The first entry of a summary is the reporting site itself.
 		if reported.GetSite() != string(peer.Site) || DecodeHealth(reported.Sites[0].Health) == nil {
 			return errWrongStream("the sender's own health")
 		}
@@ -149,15 +161,22 @@ func (s *Server) ServeHealth(ctx context.Context, conn net.Conn, peer identity.P
 // commitOfflineHealth commits an offline child's last summary again, with the new health. It does nothing if the child
 // is online, the health is unchanged, or the previous commit is too recent.
 func (s *Server) commitOfflineHealth(ctx context.Context, site identity.Site, health []byte) error {
-	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "")
+	// Read the registration of the child site as a whole, not that of one of its nodes.
+	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, site, "" /* node */)
 	if err != nil || m.GetLink().GetOnline() {
 		return err
 	}
 	summary := &wire.Summary{Site: string(site), Sites: []*wire.SiteState{{Site: string(site), Name: m.GetName()}}}
-	// The false argument of summaryDue means that this commit is not urgent.
-	if err := readSummary(s.cfg.Ledger, summary); err != nil || bytes.Equal(summary.Sites[0].Health, health) ||
-		!s.summaryDue(site, s.cfg.Now(), false) {
+	// The stored summary, if there is one, replaces this minimal one.
+	if err := readSummary(s.cfg.Ledger, summary); err != nil {
 		return err
+	}
+	if bytes.Equal(summary.Sites[0].Health, health) {
+		return nil
+	}
+	const urgent = false
+	if !s.reserveSummaryCommit(site, s.cfg.Now(), urgent) {
+		return nil
 	}
 	summary.Sites[0].Health = health
 	_, err = s.propose(ctx, KindSummary, summary)

@@ -14,12 +14,13 @@ import (
 // release.
 const FirstRelease = "7c67176"
 
-// tooOldVersion replaces, in a summary, the version of a site that runs the first release. Sites above forward it like
-// any other version.
+// tooOldVersion is the version that is reported for a site that runs the first release. It replaces the site's own
+// version in a summary, the report on a subtree that each site sends to its parent. Sites above forward it like any
+// other version.
 const tooOldVersion = FirstRelease + " (too old)"
 
-// enrolVersion in a request shows that the applicant is newer than the first release. Earlier releases send 1, and
-// accept any higher number.
+// enrolVersion is the protocol version in this release's enrolment requests. It shows that the applicant is newer than
+// the first release. Earlier releases send 1, and accept any higher number.
 const enrolVersion = 2
 
 // probeWait is how long an applicant that runs the first release is given to disconnect before its invite is used.
@@ -30,9 +31,10 @@ func TooOld(s *wire.SiteState) bool { return s.GetVersion() == tooOldVersion }
 
 // rejectFirstRelease ends the enrolment of an applicant that runs the first release, after sending it the reason.
 //
-// The first and second releases send identical requests. Both print the text of a pending reply, but only the first
-// disconnects if the text contains a control character. The second reads that character as a question mark, and does
-// not print the same text twice.
+// The first and second releases send identical requests, so a probe is needed to tell them apart. The probe is two
+// pending replies: a notice that ends in a question mark, and the same notice with a control character in place of that
+// mark. The first release prints the notice and disconnects on the control character, which cancels ctx. The second
+// release reads the character as a question mark, does not print the same text twice, and keeps waiting.
 func (s *Server) rejectFirstRelease(
 	ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request,
 ) error {
@@ -42,7 +44,8 @@ func (s *Server) rejectFirstRelease(
 	notice := wire.Clip(fmt.Sprintf("%s runs release %.64s (format 2). Release %s (format 1) is too old to deliver alerts to it and stops here: "+
 		"upgrade it, then run the same command again. Checking: is this program newer?", s.cfg.Site, s.cfg.Release,
 		FirstRelease))
-	for _, text := range []string{notice, strings.TrimSuffix(notice, "?") + "\x7f"} {
+	withControlChar := strings.TrimSuffix(notice, "?") + "\x7f"
+	for _, text := range []string{notice, withControlChar} {
 		reply := &wire.EnrolReply{
 			Code:  wire.CodePending,
 			State: wire.EnrolPending,
@@ -65,8 +68,8 @@ func (s *Server) rejectFirstRelease(
 	}
 }
 
-// markTooOld marks the sites in the summary of a child that runs the first release as too old. No later release can run
-// below such a child either.
+// markTooOld takes the summary of a child that runs the first release. It marks the child as too old, and also every
+// site below it that reports a version, because no later release can run below such a child.
 func markTooOld(s *wire.Summary) {
 	for _, site := range s.GetSites() {
 		if site.GetSite() == s.GetSite() || site.GetVersion() != "" {

@@ -15,18 +15,23 @@ import (
 // renewLabel is the domain separation label for the signature of a renewal (see gmcrypto.Label).
 const renewLabel gmcrypto.Label = "fengsui renew v1"
 
-// ServeRenew certifies a child's CA key again, or a new key that replaces it, and closes conn. The request must be
-// signed with the stored key, so a request for a new key is signed with both keys.
+// ServeRenew certifies a child site's CA key again, or a new key that replaces it, and closes conn.
+//
+// Every certificate request is signed with the key to be certified. A renewal also carries a proof, which is a
+// signature by the child's current key as this site has it on record.
 func (s *Server) ServeRenew(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
 		var chain [][]byte
-		err := errWrongStream("renewals")
+		var err error
 		switch {
 		case up.GetRenew() != nil:
 			chain, err = s.renew(ctx, peer, up.GetRenew())
-		// A ward request is one that a child forwards for a site that was moved below it.
+		// In a ward request, a child asks for a certificate on behalf of another site, which was moved below that
+		// child.
 		case up.GetWard() != nil:
 			chain, err = s.certifyMovedSite(ctx, peer, up.GetWard())
+		default:
+			err = errWrongStream("renewals")
 		}
 		if err != nil {
 			return err
@@ -48,40 +53,42 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s/%s", peer, certRequest.Site,
 			certRequest.Node)
 	}
-	m, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
+	member, err := readMember(s.cfg.Ledger, wire.PurposeSite, peer.Site, "")
 	switch {
 	case err != nil:
 		return nil, err
-	// A standby member may connect here, but another site is its parent.
-	case m.GetState() != wire.EnrolApproved || m.Standby:
+	// A standby member uses this site only as its backup parent. It may connect here, but renews with its real parent.
+	case member.GetState() != wire.EnrolApproved || member.Standby:
 		return nil, wire.Refuse(wire.CodeRevoked, "%s is not an approved child of %s", peer.Site, s.cfg.Site)
 	}
-	if len(m.Chain) == 0 { // the child was moved here, and only its key is stored
+	if len(member.Chain) == 0 { // the child was moved here, and only its key is on record
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			return nil, err
 		}
-		m.Chain = [][]byte{peer.Chain[1].Raw()}
+		// Use the certificate that the peer presents. Chain[0] is its node's certificate, and Chain[1] its site's.
+		member.Chain = [][]byte{peer.Chain[1].Raw()}
 	}
-	stored, err := identity.ParseDER(m.Chain[0])
+	storedCert, err := identity.ParseDER(member.Chain[0])
 	if err != nil {
 		return nil, fmt.Errorf("the certificate on record of %s: %w", peer.Site, err)
 	}
-	nextKey := fingerprint(certRequest.Key)
-	// In a retry, the requested key is already stored but the peer still presents another one.
-	isRetry := bytes.Equal(nextKey, m.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), m.Key)
-	if isRetry && !stored.NotBefore().After(s.cfg.Now()) {
-		return m.Chain, nil // a retry with the previous key: the reply was lost
+	requestedKey := fingerprint(certRequest.Key)
+	// A request is a retry if the requested key is already on record, but the peer still presents another one.
+	isRetry := bytes.Equal(requestedKey, member.Key) && !bytes.Equal(fingerprint(peer.Chain[1].PublicKey()), member.Key)
+	if isRetry && !storedCert.NotBefore().After(s.cfg.Now()) {
+		return member.Chain, nil // the reply was lost, so send the stored chain again
 	}
-	// The child rejects a certificate that was signed while this clock was ahead. Its retry needs no proof, because the
-	// new key is already stored and the request carries that key's signature.
-	if err := stored.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
+	// A retry gets here only if the stored certificate is dated in the future: it was signed while this clock was
+	// ahead, and the child has rejected it. Such a retry needs no proof, because the new key is already stored and the
+	// request carries that key's signature. Any other request must be signed with the stored key.
+	if err := storedCert.PublicKey().Verify(renewLabel, req.GetRequest(), req.GetProof()); err != nil && !isRetry {
 		return nil, wire.Refuse(wire.CodeProof, "the request is not signed with the key on record")
 	}
-	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: m.Name})
+	chain, err := s.certify(ctx, certRequest, &wire.WardRequest{Request: req.GetRequest(), Name: member.Name})
 	if err != nil {
 		return nil, fmt.Errorf("certifying %s: %w", peer.Site, err)
 	}
-	cmd := &wire.CommandRenew{Site: m.Site, Key: m.Key, Next: nextKey, Request: req.GetRequest()}
+	cmd := &wire.CommandRenew{Site: member.Site, Key: member.Key, Next: requestedKey, Request: req.GetRequest()}
 	for _, c := range chain {
 		cmd.Chain = append(cmd.Chain, c.Raw())
 	}
@@ -92,29 +99,33 @@ func (s *Server) renew(ctx context.Context, peer identity.Peer, req *wire.RenewR
 	return out.Member.Chain, nil
 }
 
-// certify signs the certificate of a site whose code is below this site's code. It forwards any other request to the
-// parent as a WardRequest, which asks for a certificate on behalf of another site.
+// certify obtains the certificate of a site. Site codes are hierarchical, and this site signs only for the codes below
+// its own. It forwards any other request to the parent as a WardRequest, which asks for a certificate on behalf of
+// another site.
 func (s *Server) certify(
 	ctx context.Context, certRequest identity.Request, req *wire.WardRequest,
 ) ([]*identity.Certificate, error) {
 	if s.cfg.Site.Above(certRequest.Site) {
 		return s.cfg.Issuer.IssueSite(ctx, certRequest, req.GetName())
 	}
-	// cfg.Above opens a renewal stream to the parent.
+	// The site code is not below this site's. Despite the similar name, cfg.Above is no test: it opens a renewal stream
+	// to the parent.
 	conn, err := s.cfg.Above(ctx)
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeUnavailable, "the site above signs for %s, and cannot be asked now: %w",
 			certRequest.Site, err)
 	}
+	// Bind closes conn when ctx ends, and the function that it returns closes conn at once.
 	defer wire.Bind(ctx, conn)()
 	return requestChain(conn, &wire.RegisterUp{Body: &wire.RegisterUp_Ward{Ward: req}})
 }
 
-// certifyMovedSite certifies a site that the topology document has moved below a child. The child attests the key, as
-// every parent does. A backup parent cannot attest it.
+// certifyMovedSite certifies a site that the topology document has moved below a child. The topology document lists the
+// exceptions to the hierarchy that the site codes imply. The child attests the site's key, as every parent does for its
+// children. A child that is only the site's backup parent cannot attest the key.
 func (s *Server) certifyMovedSite(
 	ctx context.Context, peer identity.Peer, req *wire.WardRequest,
-) (list [][]byte, err error) {
+) (derChain [][]byte, err error) {
 	certRequest, err := identity.ParseRequest(req.GetRequest())
 	if err != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "ward.request: %w", err)
@@ -122,18 +133,19 @@ func (s *Server) certifyMovedSite(
 	if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 		return nil, err
 	}
-	// The peer's certificate must be current, and the request must be for a site that is below the peer in the topology
-	// document but not by its code.
-	if peer.Lapsed || certRequest.Node != "" || peer.Site.Contains(certRequest.Site) ||
-		!s.cfg.Tree.Above(peer.Site, certRequest.Site) {
+	// The peer's certificate must not have expired (Lapsed), and the request must be for a site that was moved below
+	// the peer. Such a site is below the peer in the topology document, but not according to its site code.
+	isSiteRequest := certRequest.Node == ""
+	belowByCode := peer.Site.Contains(certRequest.Site)
+	if peer.Lapsed || !isSiteRequest || belowByCode || !s.cfg.Tree.Above(peer.Site, certRequest.Site) {
 		return nil, wire.Refuse(wire.CodeOutOfScope, "%s asks for a certificate of %s, which was not moved below it",
 			peer, certRequest.Site)
 	}
 	chain, err := s.certify(ctx, certRequest, req)
 	for _, c := range chain {
-		list = append(list, c.Raw())
+		derChain = append(derChain, c.Raw())
 	}
-	return list, err
+	return derChain, err
 }
 
 // Renew asks the parent over conn to certify next as site's CA key. next may be the current key or a replacement for

@@ -34,8 +34,9 @@ type Secrets interface {
 	Secrets(pub *gmcrypto.PublicKey) ([]byte, error)
 }
 
-// ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. Tree,
-// Trust and Above are needed for topology documents.
+// ServerConfig configures a Server. Site, Node, Ledger, Issuer, Secrets, Root, Nodes and Logger are required. The
+// fields Tree, Trust and Above are needed for topology documents, the signed documents that assign each site its
+// parent.
 type ServerConfig struct {
 	Site    identity.Site
 	Node    string // this node
@@ -46,8 +47,9 @@ type ServerConfig struct {
 	Root func() gmcrypto.Fingerprint
 	// Nodes returns the current nodes of this site with their advertised addresses.
 	Nodes func() []*wire.NodeAddress
-	// Leads reports whether this node is the site's leader. The leader marks a link offline if the node that holds it
-	// is not Alive. If either function is nil, such a link stays online until its child reconnects.
+	// Leads reports whether this node is the site's leader, and Alive reports whether another node of the site is up.
+	// The leader marks a child's link offline if the node that serves the link is down. If either function is nil, such
+	// a link stays online until its child reconnects.
 	Leads  func() bool
 	Alive  func(node string) bool
 	Now    func() time.Time // default time.Now
@@ -61,8 +63,8 @@ type ServerConfig struct {
 
 	Tree  *topology.Lineage
 	Trust Trust // verifies topology documents
-	// Above opens a renewal stream to the parent. A site that was moved here must be certified by a site whose code is
-	// above its own.
+	// Above opens a certificate renewal stream to the parent. This site can certify only sites whose site code falls
+	// under its own. For any other site that was moved here, it forwards the request to the parent.
 	Above func(ctx context.Context) (net.Conn, error)
 }
 
@@ -75,15 +77,19 @@ type ServerStats struct {
 	Open       int    // heartbeat sessions currently open
 }
 
-// Server handles enrolments and heartbeats, and carries out operators' decisions.
+// Server handles enrolments and heartbeats, and carries out operators' decisions. An applicant is a child site, or an
+// additional node of this site, that asks to enrol. The ledger keeps a member record (wire.Member) for each applicant,
+// from its first request on.
 type Server struct {
 	cfg        ServerConfig
 	enrolSlots chan struct{} // semaphore for enrolments in progress
 	mu         sync.Mutex
-	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // heartbeat sessions held here
-	// when a summary was last committed, over all sessions
-	lastSummaryAt   map[identity.Site]time.Time
-	urgentLimiters  map[identity.Site]*rate.Limiter // limits commits caused by changed problems
+	sessions   map[identity.Site]map[[wire.IDBytes]byte]bool // IDs of the heartbeat sessions on this node, by child
+	// lastSummaryAt holds, for each child, when its summary was last committed in any session. A summary is the child's
+	// report on its own subtree.
+	lastSummaryAt map[identity.Site]time.Time
+	// urgentLimiters limits, for each child, the extra commits that are made when the child's health problems change.
+	urgentLimiters  map[identity.Site]*rate.Limiter
 	latestSummaries map[identity.Site]*wire.Summary // for each child with a session on this node
 	stats           struct{ enrolments, sessions atomic.Uint64 }
 	// sessionEnds tells peers why their streams end, and counts refused and malformed requests.
@@ -159,7 +165,8 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		// Only the first release of this program sends heartbeats on this stream, so the session is marked as too old.
+		// Only the first release of this program sends heartbeats on the enrolment stream. The true argument marks the
+		// child's release as too old.
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
 			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true)
 		}
@@ -205,7 +212,8 @@ func isAccepted(c wire.Code) bool {
 	return c == wire.CodeOK || c == wire.CodePending || c == wire.CodeDuplicate
 }
 
-// Invitation describes an invite that an operator creates.
+// Invitation describes an invite that an operator creates. Valid is how long the invite can be used, and By names the
+// operator.
 type Invitation struct {
 	Purpose  wire.Purpose
 	Site     identity.Site // the site that may enrol; for a node, this site
@@ -238,6 +246,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 		return "", fmt.Errorf("invite secret: %w", err)
 	}
 	root := s.cfg.Root()
+	// The ledger stores only a verifier that is derived from the secret, and never the secret itself.
 	verifier := Verifier(secret)
 	expires := s.cfg.Now().Add(inv.Valid)
 	t := &wire.Token{
@@ -266,12 +275,13 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 // checkInvitable returns an error if this site may not invite a child with the given code.
 func (s *Server) checkInvitable(site identity.Site) error {
 	topo := s.cfg.Tree.Document()
+	// Place returns a site's entry in the topology document. Its Parent is empty if the document assigns none.
 	switch parent := topo.Place(site).Parent; {
 	case parent != "" && parent != s.cfg.Site:
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
 	case topo.RoleOf(s.cfg.Site, site) != topology.Parent:
 		return wire.Refuse(wire.CodeOutOfScope, "%s is not below %s", site, s.cfg.Site)
-	// A drained site accepts no children.
+	// A drained site is one that the topology document has closed to children.
 	case topo.Place(s.cfg.Site).Drained:
 		return wire.Refuse(wire.CodeForbidden, "%s is drained, and takes no children", s.cfg.Site)
 	}
@@ -301,14 +311,18 @@ type Decision struct {
 	Reason  string
 }
 
-// Approve certifies the applicant's key and admits it. A second approval changes nothing, unless the site has changed
-// its key since. In that case the site may change its key again without waiting for a day.
+// Approve certifies the applicant's key and admits the applicant.
+//
+// Approving a member again normally changes nothing. If the member has changed its key since, the approval records that
+// an operator has reviewed the new key. Without such a review, a member must wait a day before it may change its key
+// again.
 func (s *Server) Approve(ctx context.Context, d Decision) error {
 	m, err := s.member(d)
 	if err != nil {
 		return err
 	}
-	// A standby member may connect here, but like a moved one it has another parent.
+	// A member that has moved away has another parent. So does a standby member, which is a site that connects here
+	// only as a fallback. This site cannot approve either.
 	if m.State == wire.EnrolMoved || m.Standby {
 		return wire.Refuse(wire.CodeConflict, "%s has another parent: fengsui topology move, at the topmost site",
 			m.Site)
@@ -362,6 +376,8 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 	}
 	var chain []*identity.Certificate
 	if m.Purpose == wire.PurposeSite {
+		// certify signs the request here, or forwards it to the parent as a WardRequest, a request on behalf of another
+		// site.
 		chain, err = s.certify(ctx, r, &wire.WardRequest{Request: m.Request, Name: m.Name})
 	} else {
 		chain, err = s.cfg.Issuer.IssueNode(ctx, r)
@@ -393,10 +409,10 @@ func (s *Server) approve(ctx context.Context, m *wire.Member, by, reason string,
 type Start struct {
 	Node     string
 	Key      *gmcrypto.PublicKey
-	Count    uint64 // stored on the node's disk and incremented at each start
-	Instance [wire.IDBytes]byte
-	First    bool   // the site's first node, which never enrols: its first start registers it
-	Request  []byte // for the first node: its certificate request (identity.NewRequest)
+	Count    uint64             // stored on the node's disk and incremented at each start
+	Instance [wire.IDBytes]byte // identifies the process, so that it can safely repeat its proposal
+	First    bool               // the site's first node, which never enrols: its first start registers it
+	Request  []byte             // for the first node: its certificate request (identity.NewRequest)
 }
 
 // Started records that a node has started. CodeConflict means that another process has started with this count, so this
@@ -422,9 +438,10 @@ func (s *Server) SetParent(ctx context.Context, p *wire.Parent) error {
 		return err
 	}
 	if old != nil {
-		same := proto.Clone(p).(*wire.Parent)
-		same.Since = old.Since
-		if proto.Equal(same, old) {
+		// Compare p with the stored parent, ignoring the time Since.
+		withOldSince := proto.Clone(p).(*wire.Parent)
+		withOldSince.Since = old.Since
+		if proto.Equal(withOldSince, old) {
 			return nil
 		}
 	}

@@ -20,7 +20,12 @@ import (
 // sites, nodes or links is committed with the next heartbeat.
 const countsCommitInterval = 10 * time.Second
 
-// session is the server side of one child's heartbeat stream.
+// session is the server side of the heartbeat stream of one child site. A heartbeat may carry a summary: the sites and
+// nodes of the child's subtree, with their record counts and health. The session commits the summaries to the ledger,
+// the site's replicated state.
+//
+// The session also maintains the child's link. A link is the ledger's record of whether a child is online, and of the
+// node and session through which it is connected.
 type session struct {
 	*Server
 	peer      identity.Peer
@@ -30,15 +35,16 @@ type session struct {
 	linked    bool // this session has taken over the link from any earlier session
 }
 
-// serveSession serves a heartbeat session. It ends after silence for HeartbeatLost, a broken stream or a revocation.
-// The link is then marked offline, unless another session has taken it over. tooOld means that the child runs an
-// unsupported release, which is then recorded in its summaries.
+// serveSession serves a heartbeat session. The session ends if the child is silent for wire.HeartbeatLost, the stream
+// breaks, or the child is revoked. The link is then marked offline, unless another session has taken it over. tooOld
+// means that the child runs an unsupported release, which is then recorded in its summaries.
 func (s *Server) serveSession(
 	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
 ) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
+	// An empty role means that the topology does not allow the peer to connect to this site as a child.
 	if s.cfg.Tree.Document().RoleOf(s.cfg.Site, peer.Site) == "" {
 		return wire.Refuse(wire.CodeForbidden, "%s is not below %s", peer, s.cfg.Site)
 	}
@@ -50,16 +56,17 @@ func (s *Server) serveSession(
 		return err
 	}
 	s.stats.sessions.Add(1)
-	s.trackSession(peer.Site, se.id, true)
+	s.trackSession(peer.Site, se.id, true /* open */)
 	defer func() {
-		s.trackSession(peer.Site, se.id, false)
+		s.trackSession(peer.Site, se.id, false /* open */)
 		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
-		if err := se.commitLink(cleanupCtx, false); err != nil {
+		if err := se.commitLink(cleanupCtx, false /* online */); err != nil {
 			s.cfg.Logger.Warn("register: link not noted as offline yet", "child", peer.Site, "err", err)
 		}
 	}()
-	for beat := first; ; {
+	beat := first
+	for {
 		if tooOld {
 			markTooOld(beat.GetSummary())
 		}
@@ -91,7 +98,8 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
 		}
 		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			se.sessionEnds.CountRefused() // the previous summary stays in effect
+			// Count the summary as a refused request. The previous summary stays in effect.
+			se.sessionEnds.CountRefused()
 			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
 		} else {
 			se.pending = s
@@ -101,15 +109,16 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
 		return err
 	}
-	// A failure to commit must not end the session. The commit is retried at the next heartbeat.
+	// The commits below have a timeout. If the ledger is unavailable, the session continues, and they are retried at
+	// the next heartbeat. Any other error ends the session.
 	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
 	defer cancel()
-	m, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
-	if err == nil && m.GetState() != wire.EnrolApproved {
-		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(m.GetState()))
+	member, err := readMember(se.cfg.Ledger, wire.PurposeSite, se.peer.Site, "")
+	if err == nil && member.GetState() != wire.EnrolApproved {
+		return wire.Refuse(wire.CodeRevoked, "%s is %s", se.peer.Site, stateName(member.GetState()))
 	}
-	if err == nil && (!se.linked || !m.GetLink().GetOnline()) {
-		err = se.commitLink(ctx, true)
+	if err == nil && (!se.linked || !member.GetLink().GetOnline()) {
+		err = se.commitLink(ctx, true /* online */)
 		se.linked = err == nil
 	}
 	if err == nil {
@@ -117,12 +126,13 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	}
 	switch wire.CodeOf(err) {
 	case wire.CodeOK:
+		return nil
 	case wire.CodeUnavailable:
 		se.cfg.Logger.Warn("register: heartbeat not committed yet", "child", se.peer.Site, "err", err)
+		return nil
 	default:
 		return err
 	}
-	return nil
 }
 
 // commitLink records in the ledger that this session's link to the child is online or offline.
@@ -139,16 +149,19 @@ func (se *session) commitLink(ctx context.Context, online bool) error {
 	return err
 }
 
-// commitSummary commits the pending summary if it is due. The session's first summary and a change of sites, nodes or
-// links are urgent. A change of problems is urgent within a rate limit.
+// commitSummary commits the pending summary if it is due. An urgent summary is due sooner. The session's first summary
+// is urgent, and so is a change of sites, nodes or links. A change in the health problems that the sites report is
+// urgent only as often as a rate limit allows.
 func (se *session) commitSummary(ctx context.Context) error {
 	now := se.cfg.Now()
 	if se.pending == nil {
 		return nil
 	}
-	urgent := se.committed == nil || !sameShape(se.pending, se.committed) ||
-		!sameProblems(se.pending, se.committed) && se.allowUrgentCommit(se.peer.Site, now)
-	if !se.summaryDue(se.peer.Site, now, urgent) {
+	urgent := se.committed == nil || !sameShape(se.pending, se.committed)
+	if !urgent && !sameProblems(se.pending, se.committed) {
+		urgent = se.allowUrgentCommit(se.peer.Site, now)
+	}
+	if !se.reserveSummaryCommit(se.peer.Site, now, urgent) {
 		return nil
 	}
 	if _, err := se.propose(ctx, KindSummary, se.pending); err != nil {
@@ -159,26 +172,31 @@ func (se *session) commitSummary(ctx context.Context) error {
 	return nil
 }
 
-// sameShape reports whether two summaries are equal apart from counts, backlog and health.
+// sameShape reports whether two summaries have the same shape, that is, the same sites, nodes and links. It ignores
+// counts, backlog and health.
 func sameShape(a, b *wire.Summary) bool {
 	shape := func(s *wire.Summary) *wire.Summary {
 		s = proto.Clone(s).(*wire.Summary)
-		for _, x := range s.Sites {
-			x.Counts = nil
-			x.Backlog = 0
-			x.Health = nil
+		for _, site := range s.Sites {
+			site.Counts = nil
+			site.Backlog = 0
+			site.Health = nil
 		}
 		return s
 	}
 	return proto.Equal(shape(a), shape(b))
 }
 
-// summaryDue reports whether a child's summary may be committed now, and if so records the time. The time is kept
-// across sessions, for the lifetime of the server.
-func (s *Server) summaryDue(site identity.Site, now time.Time, urgent bool) bool {
+// reserveSummaryCommit reports whether a child's summary may be committed now, and if so records the time. An urgent
+// summary has a shorter minimum interval. The time is kept across sessions, for the lifetime of the server.
+func (s *Server) reserveSummaryCommit(site identity.Site, now time.Time, urgent bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if since := now.Sub(s.lastSummaryAt[site]); since < shapeCommitInterval || !urgent && since < countsCommitInterval {
+	elapsed := now.Sub(s.lastSummaryAt[site])
+	if elapsed < shapeCommitInterval {
+		return false
+	}
+	if !urgent && elapsed < countsCommitInterval {
 		return false
 	}
 	s.lastSummaryAt[site] = now
@@ -220,8 +238,8 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 }
 
-// reapBatchSize is how many links are marked offline concurrently, and thus in one commit. After a restart, all links
-// are dead.
+// reapBatchSize is how many links are marked offline concurrently. The ledger combines concurrent proposals into one
+// commit. That matters after a restart, when all links must be marked at once.
 const reapBatchSize = 128
 
 // reapDeadLinks marks offline every link that is recorded as online but whose session no longer exists.
@@ -242,6 +260,7 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 					Site:    m.Site,
 					Node:    m.Link.Node,
 					Session: m.Link.Session,
+					Online:  false,
 				})
 				if wire.CodeOf(err) != wire.CodeNotFound {
 					errs[i] = err

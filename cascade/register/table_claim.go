@@ -12,10 +12,15 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// evaluateClaim decides the outcome of an enrolment request without changing anything. A replica calls it before
-// proposing, so that a request without an invite costs no commit, and Apply calls it again. If the request must be
-// stored, its invite is returned too. A repeated request with the same key always gets the same answer, regardless of
-// the invite's later state. The exception is a withdrawn invite, which approves nothing, not even a pending request.
+// evaluateClaim decides the outcome of a claim (an enrolment request) without changing anything. A replica calls it
+// before proposing the claim, so that a request without a valid invite costs no Raft commit. Apply calls it again. The
+// returned invite is nil unless the request is new and must be stored.
+//
+// A Member is the stored record of a node or child site that has asked to enrol. Its field Request is its certificate
+// request.
+//
+// A repeated request with the same key gets the same answer, even if the invite has since expired. The exception is a
+// withdrawn invite, which no longer approves a pending request.
 func evaluateClaim(
 	b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim,
 ) (out *wire.Outcome, invite *wire.Invite, err error) {
@@ -28,15 +33,18 @@ func evaluateClaim(
 	if !found {
 		return refusal(wire.CodeInviteUnknown, "no such invite here"), nil, nil
 	}
-	// A peer that cannot prove the secret learns nothing else about the invite.
+	// The peer proves that it knows the invite's secret with an HMAC over the request and the key of its secure
+	// channel. The HMAC's key is invite.Verifier, the hash of the secret. A peer that fails this check learns nothing
+	// else about the invite.
 	if want := proof(invite.Verifier, req, cmd.ChannelKey); !hmac.Equal(want[:], req.Proof) {
 		return refusal(wire.CodeProof, "the token's secret was not proved"), nil, nil
 	}
-	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || invite.Node != "" && invite.Node != cmd.Node {
+	nodeAllowed := invite.Node == "" || invite.Node == cmd.Node
+	if invite.Purpose != req.Purpose || invite.Site != cmd.Site || !nodeAllowed {
 		return refusal(wire.CodeForbidden, "the invite is for %s %s", invite.Site, invite.Node), nil, nil
 	}
-	m := &wire.Member{}
-	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), m)
+	member := &wire.Member{}
+	known, err := get(b, memberKey(req.Purpose, cmd.Site, cmd.Node), member)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -45,14 +53,14 @@ func evaluateClaim(
 	if invite.Approved && !invite.Withdrawn {
 		code = wire.CodeOK
 	}
-	sameKey := known && bytes.Equal(m.Key, cmd.Key)
-	// This is a repeated request: the key is already approved, or it has used this invite before and was not revoked.
-	if sameKey &&
-		(m.State == wire.EnrolApproved || m.State != wire.EnrolRevoked && bytes.Equal(m.InviteId, invite.Id)) {
-		return &wire.Outcome{Code: code, Member: m}, nil, nil
+	sameKey := known && bytes.Equal(member.Key, cmd.Key)
+	askedWithThisInvite := member.State != wire.EnrolRevoked && bytes.Equal(member.InviteId, invite.Id)
+	isRepeat := sameKey && (member.State == wire.EnrolApproved || askedWithThisInvite)
+	if isRepeat {
+		return &wire.Outcome{Code: code, Member: member}, nil, nil
 	}
 	switch {
-	case sameKey && m.State == wire.EnrolRevoked:
+	case sameKey && member.State == wire.EnrolRevoked:
 		return refusal(wire.CodeRevoked, "this key was revoked: enrol with a new one"), nil, nil
 	case len(invite.UsedBy) > 0 && !bytes.Equal(invite.UsedBy, cmd.Key):
 		return refusal(wire.CodeInviteUsed, "the invite was used by another key: ask for a new one"), nil, nil
@@ -61,7 +69,7 @@ func evaluateClaim(
 	case at.UnixNano() >= invite.Expires:
 		return refusal(wire.CodeInviteExpired, "the invite expired at %s: ask for a new one",
 			time.Unix(0, invite.Expires).UTC().Format(time.RFC3339)), nil, nil
-	case known && m.State == wire.EnrolApproved:
+	case known && member.State == wire.EnrolApproved:
 		return refusal(wire.CodeNameTaken, "%s %s is enrolled with another key: revoke that first", cmd.Site,
 			cmd.Node), nil, nil
 	}
@@ -97,8 +105,9 @@ func applyClaim(b *bbolt.Bucket, at time.Time, cmd *wire.CommandClaim) (*wire.Ou
 	return out, put(b, memberKey(out.Member.Purpose, cmd.Site, cmd.Node), out.Member)
 }
 
-// applyStart records a node's start count. If another process has used the count, two copies of one disk are running,
-// and the second is refused. The site's first node never enrols, so its first start registers it.
+// applyStart records that a node has started. cmd.Count is the node's own count of its starts, and cmd.Instance
+// identifies the process. If another process has already reported that count, two copies of one disk are running, and
+// the second is refused. The site's first node never enrols, so its first start registers it.
 func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Outcome, error) {
 	if err := checkSite(cmd.GetSite()); err != nil {
 		return nil, err
@@ -108,13 +117,13 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		return nil, errors.New("start: node, key, instance or count missing")
 	}
 	key := memberKey(wire.PurposeNode, cmd.Site, cmd.Node)
-	m := &wire.Member{}
-	known, err := get(b, key, m)
+	member := &wire.Member{}
+	known, err := get(b, key, member)
 	switch {
 	case err != nil:
 		return nil, err
 	case !known && cmd.First:
-		m = &wire.Member{
+		member = &wire.Member{
 			Purpose:   wire.PurposeNode,
 			Site:      cmd.Site,
 			Node:      cmd.Node,
@@ -128,17 +137,17 @@ func applyStart(b *bbolt.Bucket, at time.Time, cmd *wire.CommandStart) (*wire.Ou
 		}
 	case !known:
 		return refusal(wire.CodeForbidden, "%s is not enrolled at %s", cmd.Node, cmd.Site), nil
-	case m.State != wire.EnrolApproved || !bytes.Equal(m.Key, cmd.Key):
+	case member.State != wire.EnrolApproved || !bytes.Equal(member.Key, cmd.Key):
 		return refusal(wire.CodeRevoked, "%s is %s, or enrolled with another key", memberName(cmd.Site, cmd.Node),
-			stateName(m.State)), nil
+			stateName(member.State)), nil
 	// The same process has proposed its start again.
-	case bytes.Equal(m.Instance, cmd.Instance):
-		return &wire.Outcome{Code: wire.CodeOK, Member: m}, nil
-	case cmd.Count <= m.Starts:
+	case bytes.Equal(member.Instance, cmd.Instance):
+		return &wire.Outcome{Code: wire.CodeOK, Member: member}, nil
+	case cmd.Count <= member.Starts:
 		return refusal(wire.CodeConflict, "%s has started %d times, this copy of it counts %d",
-			memberName(cmd.Site, cmd.Node), m.Starts, cmd.Count), nil
+			memberName(cmd.Site, cmd.Node), member.Starts, cmd.Count), nil
 	}
-	m.Starts = cmd.Count
-	m.Instance = cmd.Instance
-	return &wire.Outcome{Code: wire.CodeOK, Member: m}, put(b, key, m)
+	member.Starts = cmd.Count
+	member.Instance = cmd.Instance
+	return &wire.Outcome{Code: wire.CodeOK, Member: member}, put(b, key, member)
 }

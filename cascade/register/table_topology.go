@@ -14,9 +14,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// isNewerTopology reports whether a supersedes b. A CommandChart is the stored form of a topology document, and Rooted
-// is the date of the root certificate that signed it. That date is compared first, so a stolen key of an earlier root
-// cannot override its successor by using a high version.
+// isNewerTopology reports whether a supersedes b. A topology document is the signed description of the tree of sites:
+// it gives the parents and keys of sites. The wire types call it a chart, and CommandChart is its stored form.
+//
+// Rooted is the date of the root certificate that signed the document. That date is compared before the version, so a
+// stolen key of an earlier root cannot override its successor by using a high version.
 func isNewerTopology(a, b *wire.CommandChart) bool {
 	return cmp.Or(cmp.Compare(a.GetRooted(), b.GetRooted()), cmp.Compare(a.GetVersion(), b.GetVersion())) > 0
 }
@@ -41,10 +43,12 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	if err != nil {
 		return nil, err
 	}
-	here := identity.Site(cmd.GetSite())
-	// Add a member for each unknown site that the document allows to connect here. The next loop sets its final state.
+	thisSite := identity.Site(cmd.GetSite())
+	// A member is this site's record of a child site. Add a member for each unknown site that the document allows to
+	// connect here. A new member starts as EnrolMoved, the state of a site that is not admitted here. The next loop
+	// sets its final state.
 	for _, site := range topo.Sites() {
-		if topo.RoleOf(here, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
+		if topo.RoleOf(thisSite, site) != "" && b.Get(memberKey(wire.PurposeSite, string(site), "")) == nil {
 			members = append(members, &wire.Member{
 				Purpose: wire.PurposeSite,
 				Site:    string(site),
@@ -56,7 +60,7 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	}
 	for _, m := range members {
 		before := m.State
-		updateMemberFromTopology(m, topo, here)
+		updateMemberFromTopology(m, topo, thisSite)
 		if m.State != before {
 			m.DecidedAt = at.UnixNano()
 			m.DecidedBy = string(topo.Top)
@@ -72,46 +76,56 @@ func applyTopology(b *bbolt.Bucket, at time.Time, cmd *wire.CommandChart) (*wire
 	return &wire.Outcome{Code: wire.CodeOK}, put(b, keyTopology, cmd)
 }
 
-// updateMemberFromTopology updates a member to match the topology document. A parent's own record of a key takes
-// precedence over the document, as does any site's revocation of a key.
-func updateMemberFromTopology(m *wire.Member, topo *topology.Document, here identity.Site) {
+// updateMemberFromTopology updates a member to match the topology document. Two local facts take precedence over the
+// document. If this site is the member's parent, the key that it has recorded for the member stays. If this site has
+// revoked the member's key, that key stays revoked.
+func updateMemberFromTopology(m *wire.Member, topo *topology.Document, thisSite identity.Site) {
 	site := identity.Site(m.Site)
-	place := topo.Place(site)
-	// role is this site's role for the member, such as parent or backup. It is empty if the member may not connect
-	// here. place.Parent is empty if the document does not reposition the member.
-	role := topo.RoleOf(here, site)
-	sameKey := bytes.Equal(m.Key, place.Key)
+	entry := topo.Place(site)
+	hasEntry := entry.Parent != ""      // the document has an entry that gives the member a parent
+	role := topo.RoleOf(thisSite, site) // this site's role for the member, such as parent or backup
+	mayConnect := role != ""
+	enrolledHere := len(m.InviteId) > 0
+	sameKey := bytes.Equal(m.Key, entry.Key)
+
+	// A pending, rejected or revoked member normally stays unchanged. It is updated only if it now belongs to another
+	// parent under a new key, and the document lets it connect here.
+	if m.State != wire.EnrolApproved && m.State != wire.EnrolMoved {
+		hasOtherKey := len(entry.Key) > 0 && !sameKey
+		if !hasOtherKey || !mayConnect || role == topology.Parent {
+			return
+		}
+	}
+
 	switch {
-	// A pending, rejected or revoked member stays unchanged, unless the document gives it another key and this site has
-	// a role other than parent.
-	case m.State != wire.EnrolApproved && m.State != wire.EnrolMoved &&
-		(sameKey || len(place.Key) == 0 || role == "" || role == topology.Parent):
-	// The member may not connect here, or it never enrolled here and the document no longer places it here.
-	case role == "" || place.Parent == "" && len(m.InviteId) == 0:
+	// The member may not connect here, or it was known only from an entry that the document no longer has.
+	case !mayConnect, !hasEntry && !enrolledHere:
 		m.State = wire.EnrolMoved
 		m.Standby = false
-		m.Reason = "its parent is " + cmp.Or(string(place.Parent), "another")
-	// The document retires the site, and names its current or previous key.
-	case place.Retired && (sameKey || bytes.Equal(m.Previous, place.Key)):
+		m.Reason = "its parent is " + cmp.Or(string(entry.Parent), "another")
+	// The document retires the site, and names the member's current key or its previous one.
+	case entry.Retired && (sameKey || bytes.Equal(m.Previous, entry.Key)):
 		m.State = wire.EnrolRevoked
 		m.Reason = "retired"
-	// The member is already a regular child, so this site's own record stands.
+		// The member is already a regular child, so this site's own record stands.
 	case role == topology.Parent && m.State == wire.EnrolApproved && !m.Standby:
-	case place.Parent == "": // back at the parent where it enrolled
+		return
+	// The member enrolled here and the document no longer moves it, so it is a regular child again.
+	case !hasEntry:
 		m.State = wire.EnrolApproved
 		m.Standby = false
 		m.Reason = ""
-	// The member's parent attests no key for it, so it cannot be authenticated.
-	case len(place.Key) == 0:
+	// The member's parent has reported no key for it, so it cannot be authenticated.
+	case len(entry.Key) == 0:
 		m.State = wire.EnrolMoved
 		m.Key = nil
 		m.Previous = nil
-		m.Reason = string(place.Parent) + " does not vouch for it"
+		m.Reason = string(entry.Parent) + " does not vouch for it"
 	// Admit the member with the document's key. Standby means that it may connect here although another site is its
 	// parent.
 	default:
 		if !sameKey {
-			m.Key = place.Key
+			m.Key = entry.Key
 			m.Previous = nil
 			m.Request = nil
 			m.Chain = nil
@@ -140,15 +154,15 @@ type parsedTopology struct {
 	topo   *topology.Document
 }
 
-// storedTopology returns the stored topology document, and parses it again only if its bytes have changed.
-func (t *Table) storedTopology(b *bbolt.Bucket) (*topology.Document, error) {
+// cachedTopology returns the stored topology document, and parses it again only if its bytes have changed.
+func (t *Table) cachedTopology(b *bbolt.Bucket) (*topology.Document, error) {
 	stored := b.Get(keyTopology)
 	if last := t.topologyCache.Load(); last != nil && bytes.Equal(last.stored, stored) {
 		return last.topo, nil
 	}
 	topo, err := storedTopology(b)
 	if err == nil {
-		t.topologyCache.Store(&parsedTopology{bytes.Clone(stored), topo})
+		t.topologyCache.Store(&parsedTopology{stored: bytes.Clone(stored), topo: topo})
 	}
 	return topo, err
 }

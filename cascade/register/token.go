@@ -15,11 +15,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The text form of a token is "fs1." followed by unpadded base64url of 24-byte blocks, 32 characters each. A block has
-// 22 bytes of content and a 16-bit checksum over its number and content, so a typing error is detected and located to
-// within 32 characters. The content is
+// A token is the invitation with which a new site joins a parent site. People copy it as text.
 //
-//	length(2) crc32 of the token(4) token (protobuf) zeros up to the block's end
+// The text form is "fs1." followed by unpadded base64url of 24-byte blocks, 32 characters each. A block has 22 bytes of
+// content and a 16-bit checksum over its number and content. A typing error is thus detected, and located to within 32
+// characters.
+//
+// The contents of all blocks, joined together, hold the token's length (2 bytes), its CRC-32 (4 bytes), the token as a
+// protobuf message, and zeros up to the end of the last block.
 const (
 	tokenPrefix       = "fs1."
 	tokenBlockBytes   = 24
@@ -31,7 +34,7 @@ const (
 
 // TokenError describes an invalid token and gives the position of the error, in characters counted from 1.
 type TokenError struct {
-	From, To int // 0: no particular place
+	From, To int // both are 0 if the error has no particular position
 	Reason   string
 }
 
@@ -91,7 +94,9 @@ func ParseToken(s string) (*wire.Token, error) {
 	text := s[len(tokenPrefix):]
 	for i := range len(text) {
 		c := text[i]
-		if !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_') {
+		isLetter := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+		isDigit := c >= '0' && c <= '9'
+		if !isLetter && !isDigit && c != '-' && c != '_' {
 			at := len(tokenPrefix) + i + 1
 			return nil, &TokenError{From: at, To: at, Reason: fmt.Sprintf("%q is not part of a token", rune(c))}
 		}
@@ -101,8 +106,10 @@ func ParseToken(s string) (*wire.Token, error) {
 		from := i * tokenBlockChars
 		to := min((i+1)*tokenBlockChars, len(text))
 		block, err := base64.RawURLEncoding.Strict().DecodeString(text[from:to])
-		if err != nil || len(block) != tokenBlockBytes ||
-			blockChecksum(i, block[:tokenContentBytes]) != binary.BigEndian.Uint16(block[tokenContentBytes:]) {
+		isWholeBlock := err == nil && len(block) == tokenBlockBytes
+		isIntact := isWholeBlock &&
+			blockChecksum(i, block[:tokenContentBytes]) == binary.BigEndian.Uint16(block[tokenContentBytes:])
+		if !isIntact {
 			reason := "a character here is wrong, missing or too many"
 			if to-from < tokenBlockChars {
 				reason = "the token is cut off, or characters are missing"
@@ -125,8 +132,9 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	}
 	body := b[tokenHeaderBytes : tokenHeaderBytes+n]
 	rest := b[tokenHeaderBytes+n:]
-	if crc32.ChecksumIEEE(body) != binary.BigEndian.Uint32(b[2:]) || len(rest) >= tokenContentBytes ||
-		strings.Trim(string(rest), "\x00") != "" {
+	storedCRC := binary.BigEndian.Uint32(b[2:]) // follows the 2-byte length
+	restIsPadding := len(rest) < tokenContentBytes && strings.Trim(string(rest), "\x00") == ""
+	if crc32.ChecksumIEEE(body) != storedCRC || !restIsPadding {
 		return nil, &TokenError{Reason: "its parts do not fit together"}
 	}
 	var t wire.Token
@@ -142,8 +150,9 @@ func parseTokenContent(b []byte) (*wire.Token, error) {
 	return &t, nil
 }
 
-// VerifyParent returns the function with which an enrolling peer verifies the inviting site's nodes. The chain must end
-// in the token's root and belong to a node of the token's parent.
+// VerifyParent returns the function with which a joining site verifies the certificate chain of a node of the inviting
+// site. The chain must end in the root certificate whose fingerprint is in the token. It must belong to a node of the
+// site that the token names as the parent.
 func VerifyParent(t *wire.Token, now func() time.Time) func([]*identity.Certificate) (identity.Peer, error) {
 	return func(chain []*identity.Certificate) (identity.Peer, error) {
 		trust := identity.NewPinned(gmcrypto.Fingerprint(t.GetRootFingerprint()))

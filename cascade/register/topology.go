@@ -32,8 +32,8 @@ type Signer interface {
 	Chain() [][]byte
 }
 
-// SignTopology signs a topology document, which the wire types call a chart. Verifiers accept only the top site's
-// signature.
+// SignTopology signs a topology document, which describes the tree of sites. The wire types and the error messages call
+// this document a chart. Verifiers accept only the signature of the top site, the root of the tree.
 func SignTopology(doc *topology.Document, signer Signer) (*wire.SignedChart, error) {
 	body, err := json.Marshal(doc)
 	if err != nil {
@@ -84,8 +84,9 @@ func FormatTopology(signed *wire.SignedChart) (string, error) {
 // ParseTopology decodes the output of FormatTopology. It does not verify the signature.
 func ParseTopology(text string) (*wire.SignedChart, error) {
 	signed := &wire.SignedChart{}
-	if block, _ := pem.Decode([]byte(text)); block == nil || block.Type != topologyPEMType ||
-		proto.Unmarshal(block.Bytes, signed) != nil {
+	block, _ := pem.Decode([]byte(text))
+	isTopologyBlock := block != nil && block.Type == topologyPEMType
+	if !isTopologyBlock || proto.Unmarshal(block.Bytes, signed) != nil {
 		return nil, wire.Refuse(wire.CodeMalformed, "this is not what fengsui topology export writes")
 	}
 	return signed, nil
@@ -121,13 +122,14 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 	if err != nil {
 		return err
 	}
-	// Rooted is the date of the signing root certificate, which takes precedence over the version.
+	// Rooted is the start date of the root certificate that signed the document. Documents are compared by that date
+	// first and by version second, so that a stolen key of an earlier root cannot win with a high version.
 	cmd := &wire.CommandChart{Site: string(s.cfg.Site), Rooted: root.NotBefore().Unix(), Version: doc.Version}
 	if !isNewerTopology(cmd, stored) {
 		return wire.Refuse(wire.CodeStaleVersion, "this chart is version %d, and %d is held", doc.Version,
 			stored.GetVersion())
 	}
-	// drops any fields that a relay added
+	// Copy only the known fields, to drop any that a relaying site added.
 	cmd.Chart = &wire.SignedChart{Body: signed.Body, Signature: signed.Signature, Chain: signed.Chain}
 	_, err = s.propose(ctx, KindTopology, cmd)
 	return err
@@ -138,8 +140,9 @@ func (s *Server) CommitTopology(ctx context.Context, signed *wire.SignedChart) e
 func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer) error {
 	switch err := s.CommitTopology(ctx, offer.GetChart()); wire.CodeOf(err) {
 	case wire.CodeOK, wire.CodeStaleVersion:
+		return nil
 	case wire.CodeUnavailable, wire.CodeInternal:
-		return err
+		return err // this site has failed, rather than the document
 	default:
 		s.sessionEnds.CountRefused()
 		s.cfg.Logger.Warn("register: a topology document is not trusted", "err", err)
@@ -152,6 +155,7 @@ func (s *Server) handleTopologyOffer(ctx context.Context, offer *wire.ChartOffer
 // it may not know of the move yet.
 func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
+		// The message's Chart field holds the peer's offer, and the offer's Chart field holds the signed document.
 		if up.GetChart() == nil {
 			return errWrongStream("the chart")
 		}
@@ -172,10 +176,11 @@ func (s *Server) ServeTopology(ctx context.Context, conn net.Conn, peer identity
 	})
 }
 
-// sendTopologyUpdates sends an offer at once and after every change, until ctx ends. theirs is the document that the
-// peer holds; an offer includes the stored document only if it differs.
+// sendTopologyUpdates sends an offer at once and after every change, until ctx ends. peerDocument is the document that
+// the peer holds. An offer includes the stored document only if the two differ. It includes a refusal unless the peer
+// is an approved child, and the active document allows it to use this site as its uplink.
 func (s *Server) sendTopologyUpdates(
-	ctx context.Context, c *wire.Conn, peer identity.Peer, theirs *wire.SignedChart,
+	ctx context.Context, c *wire.Conn, peer identity.Peer, peerDocument *wire.SignedChart,
 ) error {
 	for {
 		changed := s.cfg.Tree.Changed()
@@ -184,9 +189,9 @@ func (s *Server) sendTopologyUpdates(
 			return err
 		}
 		offer := &wire.ChartOffer{}
-		if !proto.Equal(stored.Chart, theirs) {
+		if !proto.Equal(stored.Chart, peerDocument) {
 			offer.Chart = stored.Chart
-			theirs = stored.Chart
+			peerDocument = stored.Chart
 		}
 		if err := CheckChild(s.cfg.Ledger, peer); err != nil {
 			offer.Refusal = wire.StatusOf(err).GetText()
@@ -207,17 +212,19 @@ func (s *Server) sendTopologyUpdates(
 // CheckUplink exchanges topology documents with a site above over conn, which it closes. It returns nil if this site
 // may use that site as its uplink.
 func (s *Server) CheckUplink(ctx context.Context, conn net.Conn) error {
-	return s.exchangeTopology(ctx, conn, true)
+	return s.exchangeTopology(ctx, conn, true /* once */)
 }
 
 // WatchTopology receives topology updates from the uplink site until ctx ends, and then returns nil.
 func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (net.Conn, error)) error {
+	// Keep runs one session after another, with backoff. Each session returns false to Keep, so that the backoff is
+	// reset only after a session that lasted long.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := open(ctx)
 		if err != nil {
 			return false, err
 		}
-		return false, s.exchangeTopology(ctx, conn, false)
+		return false, s.exchangeTopology(ctx, conn, false /* once */)
 	}, func(err error) {
 		s.cfg.Logger.Debug("register: the topology session ended, will open another", "err", err)
 	})
@@ -227,6 +234,7 @@ func (s *Server) WatchTopology(ctx context.Context, open func(context.Context) (
 // exchangeTopology offers this site's document to a site above and commits the documents that it receives. If once is
 // set, it returns after the first reply, with an error if that site refuses to be the uplink.
 func (s *Server) exchangeTopology(ctx context.Context, conn net.Conn, once bool) error {
+	// Close conn when ctx ends or this function returns.
 	defer wire.Bind(ctx, conn)()
 	stored, err := readTopologyRecord(s.cfg.Ledger)
 	if err != nil {

@@ -14,9 +14,13 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The functions below read within one transaction and return copies.
+// decodeAll decodes all values whose key begins with prefix.
+//
+// The functions in this file read the register, the ledger table that records the enrolment of child sites and of this
+// site's nodes. They return copies, which stay valid after the transaction. Those that take a bucket treat nil as an
+// empty table.
 
-func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
+func decodeAll[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) ([]M, error) {
 	if b == nil {
 		return nil, nil
 	}
@@ -32,10 +36,10 @@ func list[M proto.Message](b *bbolt.Bucket, prefix []byte, newMessage func() M) 
 	return out, nil
 }
 
-// Members returns every child site (purpose site) or every further node of this site (purpose
-// node) that ever asked to enrol, ordered by code or name.
+// Members returns all members of one kind that ever asked to enrol. With PurposeSite these are the child sites, ordered
+// by code. With PurposeNode they are the nodes that asked to join this site, ordered by name.
 func Members(b *bbolt.Bucket, purpose wire.Purpose) ([]*wire.Member, error) {
-	return list(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
+	return decodeAll(b, []byte{prefixMember, byte(purpose)}, func() *wire.Member { return &wire.Member{} })
 }
 
 // MemberOf returns one member, nil when it is not known. Node is empty for a site.
@@ -53,7 +57,7 @@ func MemberOf(b *bbolt.Bucket, purpose wire.Purpose, site identity.Site, node st
 
 // Invites returns the stored invites, including used ones.
 func Invites(b *bbolt.Bucket) ([]*wire.Invite, error) {
-	return list(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
+	return decodeAll(b, []byte{prefixInvite}, func() *wire.Invite { return &wire.Invite{} })
 }
 
 // ParentOf returns the site's record of its parent, nil for a root.
@@ -77,7 +81,8 @@ func readMember(l *ledger.Handle, purpose wire.Purpose, site identity.Site, node
 	return m, err
 }
 
-// precheckClaim runs evaluateClaim on this replica.
+// precheckClaim returns the outcome that a claim would have on this node's replica, without changing anything. A claim
+// is a request to enrol with an invite.
 func precheckClaim(l *ledger.Handle, at time.Time, cmd *wire.CommandClaim) (out *wire.Outcome, err error) {
 	err = l.View(func(b *bbolt.Bucket) error {
 		if b == nil {
@@ -131,8 +136,8 @@ func RevokeBody(m *wire.Member, by, reason string) ([]byte, error) {
 	return b, nil
 }
 
-// KeysOf returns the keys that the site's nodes share, wrapped for each node. It returns nil while the first node's
-// initial keys are in use.
+// KeysOf returns the keys that the site's nodes share, with one encrypted copy for each node. It returns nil as long as
+// the site still uses the initial keys of its first node.
 func KeysOf(b *bbolt.Bucket) (*wire.SiteKeys, error) {
 	if b == nil {
 		return nil, nil

@@ -10,25 +10,29 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// usageDecayBytes is the usage of one child above which the usage counts of all children are halved.
+// usageDecayBytes makes old uploads count less. When the usage of one child site exceeds it, the usage counts of all
+// children are halved.
 const usageDecayBytes = 16 << 20
 
 // chargeChild adds uploaded bytes to a child's usage.
 func (s *session) chargeChild(child identity.Site, bytes int) {
-	if s.usage == nil {
-		s.usage = map[identity.Site]int{}
+	if s.recentBytesByChild == nil {
+		s.recentBytesByChild = map[identity.Site]int{}
 	}
-	s.usage[child] += bytes
-	if s.usage[child] > usageDecayBytes {
-		for c := range s.usage {
-			s.usage[c] /= 2
+	s.recentBytesByChild[child] += bytes
+	if s.recentBytesByChild[child] > usageDecayBytes {
+		for c := range s.recentBytesByChild {
+			s.recentBytesByChild[c] /= 2
 		}
 	}
 }
 
-// sendFairShare prevents head-of-line blocking between children. The session's cursors send the journal in order of
-// position, so one child's bulk would delay every later record. While the backlog exceeds the window, the children that
-// have sent the least continue their own streams out of order. The cursors later find these batches already delivered.
+// sendFairShare prevents head-of-line blocking between the child sites whose records this site relays to its parent.
+//
+// The journal interleaves the records of many streams. A cursor sends the journal in order, so a large upload of one
+// child would delay every later record. The send window limits the bytes in flight. While the backlog exceeds that
+// window, sendFairShare sends further batches out of order, for the children that have sent the least. The cursors
+// later find that these batches are already delivered.
 func (s *session) sendFairShare() (progressed bool, err error) {
 	s.mu.Lock()
 	windowFull := s.windowFull
@@ -37,6 +41,7 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 	if !windowFull {
 		return false, nil
 	}
+	// If the backlog is large, also start a second cursor near the end of the journal, so that new records do not wait.
 	if err := s.startNewestCursor(); err != nil {
 		return false, err
 	}
@@ -54,59 +59,68 @@ func (s *session) sendFairShare() (progressed bool, err error) {
 }
 
 // starvedStreams lists the streams that have something to send, except those of the child with the highest usage,
-// ordered by lowest usage first. Streams that the parent has not heard of are added to p for a hello.
+// ordered by lowest usage first. Streams that the parent has not heard of are added to p, to be announced in a hello
+// message.
 func (s *session) starvedStreams(p *sendPlan, states []*journal.StreamState) (list []*streamState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maxUsage := 0
-	for _, n := range s.usage {
-		maxUsage = max(maxUsage, n)
-	}
+	maxUsage := s.maxChildUsage()
 	for _, state := range states {
-		// Lane is the stream's ID. Ends lists the branches (unbroken ranges of the stream's hash chain) that this site
-		// holds.
+		// Lane is the stream's ID. A stream's records form a hash chain, and a branch is an unbroken range of that
+		// chain. Ends lists the branches that this site holds, and parentEnds those that the parent holds. Last returns
+		// their highest sequence number.
 		stream := s.streams[state.Lane]
 		if stream == nil {
 			p.newStreams = append(p.newStreams, s.addStream(state.Lane))
 			continue
 		}
-		if stream.phase == phaseReady && state.Ends.Last() > stream.parentEnds.Last() &&
-			s.usage[stream.child] < maxUsage {
+		hasUnsentRecords := state.Ends.Last() > stream.parentEnds.Last()
+		belowMaxUsage := s.recentBytesByChild[stream.child] < maxUsage
+		if stream.phase == phaseReady && hasUnsentRecords && belowMaxUsage {
 			list = append(list, stream)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *streamState) int { return cmp.Compare(s.usage[a.child], s.usage[b.child]) })
+	slices.SortStableFunc(list, func(a, b *streamState) int {
+		return cmp.Compare(s.recentBytesByChild[a.child], s.recentBytesByChild[b.child])
+	})
 	return list
 }
 
-// continueStream plans the batches that follow the parent's end of a stream, until the window is full or the stream's
-// child has the highest usage.
+// maxChildUsage returns the highest usage of any child. The caller must hold s.mu.
+func (s *session) maxChildUsage() int {
+	highest := 0
+	for _, n := range s.recentBytesByChild {
+		highest = max(highest, n)
+	}
+	return highest
+}
+
+// continueStream adds to p the batches of a stream that follow the last record that the parent holds. It stops when the
+// window is full or the stream's child has the highest usage.
 func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	for {
 		s.mu.Lock()
-		end, ok := stream.resumePoint()
-		maxUsage := 0
-		for _, n := range s.usage {
-			maxUsage = max(maxUsage, n)
-		}
-		ok = ok && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && s.usage[stream.child] < maxUsage
+		resumeAt, canResume := stream.resumePoint()
+		belowMaxUsage := s.recentBytesByChild[stream.child] < s.maxChildUsage()
+		maySend := canResume && stream.phase == phaseReady && s.windowHasSpace(sourceFairShare) && belowMaxUsage
 		s.mu.Unlock()
-		if !ok {
+		if !maySend {
 			return nil
 		}
-		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, end)
+		entry, err := readFollowing(s.cfg.Ledger, stream.Lane, resumeAt)
 		if err != nil || entry == nil {
 			return err
 		}
 		s.mu.Lock()
 		// Stop if the receive goroutine changed the stream while mu was released.
-		if current, ok := stream.resumePoint(); !ok || current != end || stream.phase != phaseReady {
+		if current, ok := stream.resumePoint(); !ok || current != resumeAt || stream.phase != phaseReady {
 			s.mu.Unlock()
 			return nil
 		}
-		full, err := s.planEntry(p, entry, sourceFairShare, map[journal.Stream]journal.Ends{})
-		after, _ := stream.resumePoint()
-		advanced := err == nil && !full && after != end
+		emptyBranchCache := map[journal.Stream]journal.Ends{}
+		windowFull, err := s.planEntry(p, entry, sourceFairShare, emptyBranchCache)
+		resumeAfterPlanning, _ := stream.resumePoint()
+		advanced := err == nil && !windowFull && resumeAfterPlanning != resumeAt
 		p.progressed = p.progressed || advanced
 		s.mu.Unlock()
 		if !advanced {
@@ -115,20 +129,23 @@ func (s *session) continueStream(p *sendPlan, stream *streamState) error {
 	}
 }
 
-// resumePoint returns the newest branch end at the parent that is also in our own chain. Its sequence number is 0 while
-// the parent holds nothing. ok is false if the parent holds later records that are not in our chain.
+// resumePoint returns the point after which the stream can be continued: the end of the parent's newest branch that is
+// also part of this site's hash chain. Its sequence number is 0 while the parent holds nothing. ok is false if the
+// parent holds later records that are not in this site's chain.
 func (s *streamState) resumePoint() (p chainPoint, ok bool) {
 	for _, branch := range s.parentEnds {
-		// Last is the branch's last sequence number, and After is the chain's hash after that record.
-		if s.ownHeads[branch.After] && branch.Last > p.seq {
-			p = chainPoint{branch.Last, branch.After}
+		// Last is the branch's last sequence number, and After is the chain's hash after that record. sharedHeads holds
+		// the hashes that are known to be in this site's chain.
+		if s.sharedHeads[branch.After] && branch.Last > p.seq {
+			p = chainPoint{seq: branch.Last, head: branch.After}
 		}
 	}
-	return p, len(s.parentEnds) == 0 || p.seq == s.parentEnds.Last()
+	parentHoldsNothing := len(s.parentEnds) == 0
+	return p, parentHoldsNothing || p.seq == s.parentEnds.Last()
 }
 
-// The window holds about as many bytes as the link carries in maxQueueDelay. A newly committed record therefore waits
-// no longer than that, however slow the link is.
+// The send window starts at initialWindowBytes, and is adjusted to hold about as many bytes as the link carries in
+// maxQueueDelay. A newly committed record therefore waits no longer than maxQueueDelay, however slow the link is.
 const (
 	initialWindowBytes = 64 << 10
 	maxQueueDelay      = time.Second
@@ -136,20 +153,24 @@ const (
 
 // pacer adapts the send window to the capacity of the link.
 type pacer struct {
-	window      int           // bytes that may be in flight
-	helloSentAt time.Time     // when the session's first hello was sent
-	baseRTT     time.Duration // round-trip time of that hello: the latency of the idle link
-	shrunkAt    uint64        // number of the last batch planned when the window last shrank
+	window            int           // bytes that may be in flight
+	helloSentAt       time.Time     // when the session's first hello was sent
+	baseRTT           time.Duration // round-trip time of that hello: the latency of the idle link
+	lastBatchAtShrink uint64        // number of the last batch planned when the window last shrank
 }
 
-// onAck adjusts the window after a batch is acknowledged. last is the number of the last batch sent. A long queueing
-// delay halves the window, at most once for the batches then in flight. A short delay grows it.
-func (p *pacer) onAck(batch *sentBatch, last uint64) {
-	switch waited := time.Since(batch.at) - p.baseRTT; {
-	case waited > maxQueueDelay && batch.number > p.shrunkAt:
-		p.window = max(p.window/2, yieldBytes)
-		p.shrunkAt = last
-	case waited < maxQueueDelay/2:
+// onAck adjusts the window after a batch is acknowledged. lastSentNumber is the number of the last batch sent. A long
+// queueing delay halves the window, at most once for the batches then in flight. A short delay grows it.
+func (p *pacer) onAck(batch *sentBatch, lastSentNumber uint64) {
+	queueDelay := time.Since(batch.sentAt) - p.baseRTT
+	sentAfterShrink := batch.number > p.lastBatchAtShrink
+	switch {
+	case queueDelay > maxQueueDelay && sentAfterShrink:
+		// yieldBytes is the amount that may be in flight even while more urgent records are waiting.
+		const minWindowBytes = yieldBytes
+		p.window = max(p.window/2, minWindowBytes)
+		p.lastBatchAtShrink = lastSentNumber
+	case queueDelay < maxQueueDelay/2:
 		p.window = min(p.window+batch.bytes, wire.WindowBytes)
 	}
 }

@@ -11,6 +11,16 @@ import (
 )
 
 // receive handles the parent's replies until the connection ends, and then cancels the session.
+//
+// A session uploads streams of records to the parent site. The records of a stream have consecutive sequence numbers,
+// and form a hash chain. A head is the chain's hash at one record.
+//
+// A site may hold only parts of a stream. Each unbroken range that it holds is a branch. The list of its branches is
+// called its ends. The wire format and package journal call a stream a Lane, and a branch a Strand or Link.
+//
+// Locally, the records of all streams are interleaved in the journal. A position is the number of a record in the
+// journal, starting at 1. stream.firstSkipped is the lowest position of a stream that must be retried, or 0 if there is
+// none.
 func (s *session) receive() {
 	defer s.cancel()
 	for {
@@ -26,6 +36,7 @@ func (s *session) receive() {
 			return
 		}
 		select {
+		// Wake the sending side, unless a signal is already pending.
 		case s.wake <- struct{}{}:
 		default:
 		}
@@ -35,10 +46,11 @@ func (s *session) receive() {
 func (s *session) handleReply(down *wire.UploadDown) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waitingSince = time.Now()
+	s.replyWaitStart = time.Now()
 	switch body := down.GetBody().(type) {
 	case *wire.UploadDown_Ends:
-		// Handled is the number of the last batch answered, so 0 marks the reply to a hello.
+		// Handled is the number of the last batch that the reply covers. It is 0 in the reply to a hello, which covers
+		// no batch.
 		if body.Ends.GetHandled() == 0 {
 			return s.handleHelloReply(body.Ends)
 		}
@@ -53,18 +65,18 @@ func (s *session) handleReply(down *wire.UploadDown) error {
 	return nil
 }
 
-// handleHelloReply handles the parent's reply to a hello, which announces streams. For each stream (Lane), the reply
-// lists the parent's ends: the branches (Strands), or unbroken ranges of the stream's hash chain, that the parent
-// holds.
+// handleHelloReply handles the parent's reply to a hello, the message in which this site announces streams. The reply
+// lists the parent's ends for each of those streams.
 func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 	if len(s.pendingHellos) == 0 || len(m.GetLanes()) != len(s.pendingHellos[0]) {
 		return wire.Refuse(wire.CodeMalformed, "ends: %d lanes, not as asked", len(m.GetLanes()))
 	}
-	if !s.greeted {
+	// The session's first reply also carries the parent's protocol version, and gives the first round-trip time.
+	if !s.versionChecked {
 		if _, err := wire.CheckVersion(m.GetVersion()); err != nil {
 			return err
 		}
-		s.greeted = true
+		s.versionChecked = true
 		s.pacer.baseRTT = time.Since(s.pacer.helloSentAt)
 		s.stats.sessions.Add(1)
 	}
@@ -75,10 +87,11 @@ func (s *session) handleHelloReply(m *wire.UploadEnds) error {
 				reply.GetEpoch(), stream.Lane)
 		}
 		if reply.GetCode() != wire.CodeOK {
-			s.suspendStream(stream, stream.retryFrom, "the parent takes nothing of it",
+			s.suspendStream(stream, stream.firstSkipped, "the parent takes nothing of it",
 				(&wire.Status{Code: reply.GetCode(), Text: cmp.Or(reply.GetReason(), "asked for its ends")}).Err())
 			continue
 		}
+		// A grant is the parent's signed statement that it recognizes the stream.
 		for _, g := range reply.GetGrants() {
 			if err := s.handleGrant(stream, g); err != nil {
 				return err
@@ -98,50 +111,58 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 	if err != nil {
 		return err
 	}
-	// Above lists the ranges that this site has recorded as held by the parent.
+	// info.Above lists the ranges that this site has recorded as held by the parent. If the parent's ends do not span
+	// all of them, the parent has lost records.
 	stream.delivered = info.Above
 	regressed := slices.ContainsFunc(info.Above, func(link journal.Link) bool { return !parentEnds.Spans(link) })
 	if regressed {
 		s.cfg.Logger.Warn("upload: the parent has fewer records than before: it was restored or replaced; the missing records will be uploaded again",
 			"lane", stream.Lane.String())
 	}
-	// if branches overlap, sequence numbers do not show which one was delivered
+	// Forget the recorded deliveries if the parent has lost records. Do the same if the local branches overlap, because
+	// sequence numbers then do not show which branch was delivered.
 	if regressed || info.Ends.HasOverlap() {
 		stream.delivered = nil
-		// Examine the whole journal again, from its first position.
+		// skip marks a position for a retry. Marking the first position makes the session examine the whole journal
+		// again.
 		stream.skip(1)
 	}
 	return s.resyncStream(stream, parentEnds)
 }
 
-// resyncStream adopts the parent's ends and resumes the stream.
+// resyncStream adopts the parent's ends as the basis for further batches, and resumes the stream from its first skipped
+// position. For each of the parent's branches, it first looks up whether the branch's last head is also in this site's
+// copy of the chain.
 func (s *session) resyncStream(stream *streamState, parentEnds journal.Ends) error {
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
 	if err != nil {
-		s.suspendStream(stream, stream.retryFrom, "what the parent holds of it cannot be looked up here", err)
+		s.suspendStream(stream, stream.firstSkipped, "what the parent holds of it cannot be looked up here", err)
 		return nil
 	}
 	stream.reset(parentEnds, isOwnHead)
 	s.rejections.set(stream.Lane, "")
-	// The parent holds records of our own stream that we do not know, so another copy of this site may have written
-	// them.
+	// The stream is this site's own, but the parent holds records of it that this site does not have. Another copy of
+	// this site may have written them, which would be a fork.
 	if stream.Origin == s.cfg.Origin && slices.Contains(isOwnHead, false) {
 		s.suspectedForks = append(s.suspectedForks, stream)
 	}
-	if retryFrom := stream.retryFrom; retryFrom > 0 {
-		stream.retryFrom = 0
+	if retryFrom := stream.firstSkipped; retryFrom > 0 {
+		stream.firstSkipped = 0
 		s.rewind(retryFrom)
 	}
 	return nil
 }
 
-// rewind makes the cursors examine all entries from position on again.
+// rewind makes the session examine all journal entries from position onwards again.
+//
+// Normally backlogCursor reads the whole journal, and its end is 0. A nonzero end splits the journal: backlogCursor
+// reads the positions before that end, and newestCursor reads the rest.
 func (s *session) rewind(position uint64) {
-	if s.low.end == 0 || position < s.low.end {
-		s.low.rewind(position)
+	if s.backlogCursor.backlogEnd == 0 || position < s.backlogCursor.backlogEnd {
+		s.backlogCursor.rewind(position)
 	}
-	if s.low.end > 0 {
-		s.high.rewind(max(position, s.low.end))
+	if s.backlogCursor.backlogEnd > 0 {
+		s.newestCursor.rewind(max(position, s.backlogCursor.backlogEnd))
 	}
 }
 
@@ -160,7 +181,7 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		}
 	}
 	affected := []*streamState{}
-	records := uint64(0)
+	deliveredRecords := uint64(0)
 	for len(s.inFlight) > 0 && s.inFlight[0].number <= m.GetHandled() {
 		batch := s.inFlight[0]
 		s.inFlight = s.inFlight[1:]
@@ -171,58 +192,66 @@ func (s *session) handleBatchAck(m *wire.UploadEnds) error {
 		if !slices.Contains(affected, stream) {
 			affected = append(affected, stream)
 		}
-		theirs, reported := parentEnds[stream.Lane]
-		// The batch was delivered if it lies within a branch at the parent that ends in our own chain. Otherwise it
-		// must be examined again.
-		if reported && slices.ContainsFunc(theirs, func(branch journal.Link) bool {
-			return branch.First <= batch.link.First && batch.link.Last <= branch.Last && stream.ownHeads[branch.After]
-		}) {
+		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
+		// The batch was delivered if one of the parent's branches contains it, and that branch's last head (After) is
+		// also in this site's chain. Otherwise the batch's position is marked for a retry.
+		containsBatch := func(branch journal.Link) bool {
+			return branch.First <= batch.link.First && batch.link.Last <= branch.Last &&
+				stream.sharedHeads[branch.After]
+		}
+		if hasReportedEnds && slices.ContainsFunc(reportedEnds, containsBatch) {
 			stream.delivered = stream.delivered.With(batch.link)
-			records += batch.link.Records()
+			deliveredRecords += batch.link.Records()
 			continue
 		}
 		stream.skip(batch.position)
 		if stream.phase == phaseReady {
+			// Send no more of this stream until its batches in flight are answered and it is resynchronized below.
 			stream.phase = phaseResync
 			s.stats.rewinds.Add(1)
 		}
 	}
-	if records > 0 {
-		s.progressed = true
-		s.stats.delivered.Add(records)
+	if deliveredRecords > 0 {
+		s.parentCommitted = true
+		s.stats.delivered.Add(deliveredRecords)
 	}
 	for _, stream := range affected {
-		// Once none of the stream's batches is in flight, adopt the parent's ends if they were not as expected. A
-		// stream that is suspended, or that awaits a reply about chain points, is resynchronized later.
-		if theirs, reported := parentEnds[stream.Lane]; reported && stream.inFlight == 0 &&
-			stream.phase != phaseRefused &&
-			stream.phase != phaseAsking && (stream.phase == phaseResync || !slices.Equal(theirs, stream.parentEnds)) {
-			if err := s.resyncStream(stream, theirs); err != nil {
+		// Resynchronize a stream if the parent's ends are not as expected, but only once none of its batches is in
+		// flight. A suspended stream (phaseRefused) is resynchronized later instead. So is a stream that is waiting for
+		// the reply that handleHeld processes (phaseAsking).
+		reportedEnds, hasReportedEnds := parentEnds[stream.Lane]
+		resyncsLater := stream.phase == phaseRefused || stream.phase == phaseAsking
+		unexpectedEnds := stream.phase == phaseResync || !slices.Equal(reportedEnds, stream.parentEnds)
+		if hasReportedEnds && stream.inFlight == 0 && !resyncsLater && unexpectedEnds {
+			if err := s.resyncStream(stream, reportedEnds); err != nil {
 				return err
 			}
 		}
-		// records is the total for all streams, so it is passed only once.
-		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), records)
-		records = 0
+		// deliveredRecords is the total for all streams, so it is passed only with the first.
+		s.acks.add(stream.Lane, stream.delivered, s.ackedPosition(), deliveredRecords)
+		deliveredRecords = 0
 	}
 	return nil
 }
 
-// handleHeld handles the parent's reply about which chain points (sequence numbers with their chain hashes) it holds.
+// handleHeld handles the parent's reply to a request that asked which chain points the parent holds. A chain point is a
+// sequence number with its head. s.pendingChainQueries lists the streams with such a request outstanding, and
+// stream.asked lists the chain points of the request.
 func (s *session) handleHeld(h *wire.UploadHeld) error {
-	if len(s.pendingAsks) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingAsks[0].Lane ||
-		len(h.GetHeld()) != len(s.pendingAsks[0].asked) {
+	// The reply must match the oldest pending request: the same stream, and one result for each chain point.
+	if len(s.pendingChainQueries) == 0 || streamFromWire(h.GetEnds(), s.class) != s.pendingChainQueries[0].Lane ||
+		len(h.GetHeld()) != len(s.pendingChainQueries[0].asked) {
 		return wire.Refuse(wire.CodeMalformed, "held: %d places, not as asked", len(h.GetHeld()))
 	}
-	stream := s.pendingAsks[0]
-	s.pendingAsks = s.pendingAsks[1:]
+	stream := s.pendingChainQueries[0]
+	s.pendingChainQueries = s.pendingChainQueries[1:]
 	if code := h.GetEnds().GetCode(); code != wire.CodeOK {
-		s.suspendStream(stream, stream.retryFrom, "the parent cannot tell now what it holds of it",
+		s.suspendStream(stream, stream.firstSkipped, "the parent cannot tell now what it holds of it",
 			(&wire.Status{Code: code, Text: "asked for places"}).Err())
 		return nil
 	}
 	asked := stream.asked
-	previous := stream.heldByParent
+	previouslyHeld := stream.heldByParent
 	endsUnchanged := slices.Equal(stream.parentEnds, endsFromWire(h.GetEnds().GetStrands()))
 	if err := s.resyncStream(stream, endsFromWire(h.GetEnds().GetStrands())); err != nil {
 		return err
@@ -231,7 +260,7 @@ func (s *session) handleHeld(h *wire.UploadHeld) error {
 	stream.heldByParent = map[journal.Hash]bool{}
 	// Earlier replies remain valid only if the parent's ends have not changed.
 	if endsUnchanged {
-		for head, held := range previous {
+		for head, held := range previouslyHeld {
 			stream.heldByParent[head] = held
 		}
 	}

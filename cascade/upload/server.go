@@ -25,11 +25,11 @@ type ServerConfig struct {
 	Ledger *ledger.Handle
 	Sealer journal.Sealer // encrypts incoming records with this site's key
 	Codec  *journal.Codec
-	Signer journal.Signer   // signs grants and receipts
+	Signer journal.Signer   // signs receipts for records, and grants (see Server)
 	Trust  journal.Verifier // verifies the signatures of sites below
 	Away   journal.Archive  // reads archived records; nil if nothing is ever archived
-	// Waits returns the reason why a child must hold back records of a class because there is no space for more of its
-	// records, or "" if it may send. If Waits is nil, children never wait.
+	// Waits returns the reason why a child must hold back its records of a class, or "" if it may send them. A child
+	// must wait when this site has no space for more of its records. If Waits is nil, children never wait.
 	Waits  func(child identity.Site, class wire.Class) string
 	Logger *slog.Logger
 }
@@ -42,22 +42,29 @@ type ServerStats struct {
 	Passed    uint64 // batches that changed nothing: duplicate, competing or out of order
 	Refused   uint64 // batches, streams or sessions refused
 	Malformed uint64 // frames or batches that failed validation
-	Disputed  uint64 // streams halted because their origin signed a different head than the one held here
-	Busy      uint64 // sessions refused because the child has too many
-	Waits     uint64 // batches and streams deferred because there is no space for more of the child's records
+	// Disputed counts the streams that were halted because their origin signed a head that conflicts with the one
+	// stored here. A head is the latest position of a stream.
+	Disputed uint64
+	Busy     uint64 // sessions refused because the child has too many
+	Waits    uint64 // batches and streams deferred because there is no space for more of the child's records
 }
 
 // Server receives and commits the uploads of child sites. Any number of sessions may run concurrently, including
-// several of one child and on several nodes of the site. Each child, together with the sites below it, has its own
-// budget.
+// several of one child and on several nodes of the site.
+//
+// Records arrive in batches, and each batch belongs to a stream of the site that created the records, their origin. A
+// stream's numbering is valid within an epoch. The server recognizes an epoch by signing a grant for it.
+//
+// Each child, together with the sites below it, has its own budget of sessions, proposals (pending writes to the
+// ledger) and uncommitted bytes. The load of one child therefore cannot use up the resources of another.
 type Server struct {
 	cfg   ServerConfig
 	stats struct {
 		sessions, batches, records, passed, disputed, busy, waits atomic.Uint64
 	}
-	// terminator tells peers why their sessions end, and counts refused and malformed requests.
-	terminator wire.Endings
-	// backlog throttles proposals of new records.
+	// sessionEnder tells peers why their sessions end, and counts refused and malformed requests.
+	sessionEnder wire.Endings
+	// backlog limits the rate at which new records are proposed to the ledger.
 	backlog *backlog.Limiter
 
 	mu       sync.Mutex
@@ -84,8 +91,8 @@ func (s *Server) Stats() ServerStats {
 		Batches:   c.batches.Load(),
 		Records:   c.records.Load(),
 		Passed:    c.passed.Load(),
-		Refused:   s.terminator.Refused(),
-		Malformed: s.terminator.Malformed(),
+		Refused:   s.sessionEnder.Refused(),
+		Malformed: s.sessionEnder.Malformed(),
 		Disputed:  c.disputed.Load(),
 		Busy:      c.busy.Load(),
 		Waits:     c.waits.Load(),
@@ -97,6 +104,7 @@ func (s *Server) Stats() ServerStats {
 func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// Close conn when ctx ends or when Serve returns.
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
@@ -115,18 +123,20 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 		s.releaseBudget(peer.Site, ss.budget)
 	}()
 
+	// readLoop runs in this goroutine and queues what it reads. commitLoop drains the queue in another.
 	var commitErr error
 	wg := task.Group{Stop: cancel}
 	wg.Go(func() {
 		err := ss.commitLoop(ctx)
 		commitErr = ss.end(err)
 		if err != nil {
-			cancel() // unblock the reader, which would deadlock with a peer that waits for us
+			cancel() // unblock readLoop, which would otherwise wait forever for a peer that awaits our reply
 		}
 	})
 	readErr := task.Catch(func() error { return ss.readLoop(ctx) })
 	close(ss.queue)
 	wg.Wait() // frames already read are committed and answered before the end is sent
+	// A panic in readLoop was caught only so that commitLoop could finish first. Raise it again now.
 	if p, ok := errors.AsType[*task.Panic](readErr); ok {
 		panic(p)
 	}
@@ -138,7 +148,7 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 
 // end sends the peer the reason why the session ends, if the peer is still listening.
 func (ss *serverSession) end(err error) error {
-	return ss.terminator.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
+	return ss.sessionEnder.End(ss.conn, ss.peer, err, func(st *wire.Status) wire.Message {
 		return &wire.UploadDown{Body: &wire.UploadDown_End{End: st}}
 	})
 }

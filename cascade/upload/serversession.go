@@ -13,11 +13,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// serverSession is the server's side of one upload session.
+// serverSession is the parent's side of one upload session, in which a child site sends records. The parent stores them
+// by proposing commands to its ledger, the site's replicated state.
 //
-// The wire and journal types call a stream a Lane. A stream's ends are the branches (Strands on the wire), or unbroken
-// ranges of its hash chain, that a site holds. A head is the chain's hash after a record, and a chain point (Place on
-// the wire) is a sequence number with its head.
+// A stream holds the records of one class that one site, the origin, wrote in one epoch. The wire and journal types
+// call a stream a Lane. An epoch is an unbroken period of the origin's history, numbered by the second in which it
+// began.
+//
+// The records of a stream form a hash chain. A head is the chain's hash after a record. A chain point (Place on the
+// wire) is a sequence number together with its head.
+//
+// A branch (Strand on the wire) is an unbroken range of a stream. The ends of a stream are the first and last chain
+// points of each branch that a site holds. They tell the child which records are still missing.
+//
+// An offer is a batch of records that is proposed to the ledger. A gap stands in for records that were discarded.
 type serverSession struct {
 	*Server
 	conn             *wire.Conn
@@ -26,19 +35,19 @@ type serverSession struct {
 	class            wire.Class
 	version          uint32
 	queue            chan incoming
-	uncommittedBytes atomic.Int64 // acquired from the budget and not yet released
+	uncommittedBytes atomic.Int64 // acquired from the child's budget, and not yet released
 }
 
-// incoming is a queued frame: a hello, a request about chain points, a signed head or a batch. Frames are answered in
-// order of arrival.
+// incoming is a queued frame: a hello, a request about chain points (ask), a signed head or a batch. For a batch,
+// either offer or refusal is set. Frames are answered in order of arrival.
 type incoming struct {
-	hello   *wire.UploadHello
-	ask     *wire.UploadAsk
-	head    *journal.Signed
-	offer   *journal.Offer // validated and encrypted
-	refusal *wire.Refusal  // set if the batch will not be proposed
-	number  uint64         // batch number, counted from 1; 0 if the frame is not a batch
-	bytes   int64          // acquired from the child's budget of uncommitted bytes
+	hello       *wire.UploadHello
+	ask         *wire.UploadAsk
+	head        *journal.Signed
+	offer       *journal.Offer // validated and encrypted
+	refusal     *wire.Refusal  // set if the batch will not be proposed
+	batchNumber uint64         // batch number, counted from 1; 0 if the frame is not a batch
+	bytes       int64          // acquired from the child's budget of uncommitted bytes
 }
 
 // mayUpload reports whether the child may upload the records of site.
@@ -46,19 +55,19 @@ func (ss *serverSession) mayUpload(site identity.Site) bool {
 	return ss.cfg.Tree.Carries(ss.peer.Site, site)
 }
 
-// mayInspect reports whether the child may ask which records of site are held here. A former parent of the site may do
-// so to finish its reconciliation, but it cannot add records.
+// mayInspect reports whether the child may ask which records of site are held here. A child that used to relay the
+// site's records may still ask, so that it can finish reconciling them, but it cannot add records.
 func (ss *serverSession) mayInspect(site identity.Site) bool {
-	return ss.cfg.Tree.Carried(ss.peer.Site, site)
+	return ss.cfg.Tree.EverCarried(ss.peer.Site, site)
 }
 
 // readLoop reads and queues frames until the connection ends.
 func (ss *serverSession) readLoop(ctx context.Context) error {
-	var up wire.UploadUp
-	if err := ss.conn.ReadWithin(wire.HelloTimeout, &up); err != nil {
+	var frame wire.UploadUp
+	if err := ss.conn.ReadWithin(wire.HelloTimeout, &frame); err != nil {
 		return err
 	}
-	hello := up.GetHello()
+	hello := frame.GetHello()
 	if hello == nil {
 		return wire.Refuse(wire.CodeMalformed, "hello: the first frame is another")
 	}
@@ -68,9 +77,11 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		return err
 	}
 	ss.class = hello.GetClass()
-	for number := uint64(0); ; {
+	// Each iteration queues the current frame, starting with the hello above, and then reads the next one.
+	var lastBatchNumber uint64 // batches must be numbered consecutively from 1
+	for {
 		var in incoming
-		switch body := up.GetBody().(type) {
+		switch body := frame.GetBody().(type) {
 		case *wire.UploadUp_Hello:
 			in.hello = body.Hello
 			if in.hello.GetClass() != ss.class {
@@ -85,9 +96,10 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 				return wire.Refuse(wire.CodeMalformed, "head: %w", err)
 			}
 		case *wire.UploadUp_Batch:
-			number++
-			if body.Batch.GetNumber() != number {
-				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(), number)
+			lastBatchNumber++
+			if body.Batch.GetNumber() != lastBatchNumber {
+				return wire.Refuse(wire.CodeMalformed, "batch.number: %d, want %d", body.Batch.GetNumber(),
+					lastBatchNumber)
 			}
 			in = ss.prepareBatch(body.Batch)
 			if err := ss.budget.uncommitted.Acquire(ctx, in.bytes); err != nil {
@@ -100,8 +112,8 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		up = wire.UploadUp{}
-		if err := ss.conn.Read(&up); err != nil {
+		frame = wire.UploadUp{}
+		if err := ss.conn.Read(&frame); err != nil {
 			return err
 		}
 	}
@@ -112,10 +124,10 @@ func (ss *serverSession) readLoop(ctx context.Context) error {
 func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 	ss.stats.batches.Add(1)
 	// The 256 extra bytes allow for the batch's fields other than its records.
-	in := incoming{number: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
+	in := incoming{batchNumber: b.GetNumber(), bytes: int64(len(b.GetPacked()) + 256)}
 	stream := streamFromWire(b, ss.class)
 	refuse := func(code wire.Code, format string, args ...any) incoming {
-		in.refusal = &wire.Refusal{Number: in.number, Code: code, Reason: wire.Clip(fmt.Sprintf(format, args...))}
+		in.refusal = &wire.Refusal{Number: in.batchNumber, Code: code, Reason: wire.Clip(fmt.Sprintf(format, args...))}
 		return in
 	}
 	if !ss.mayUpload(stream.Origin) {
@@ -127,8 +139,10 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		ss.stats.waits.Add(1)
 		return refuse(wire.CodeBusy, "%s", reason)
 	}
+	// before is the stream's head before the batch's first record.
 	before := hashFromWire(b.GetBefore())
-	seen := hashFromWire(b.GetSeen())
+	// A batch that opens a new branch carries the hash of the ends that the child expects this site to have.
+	expectedEndsHash := hashFromWire(b.GetSeen())
 	if g := b.GetGap(); g != nil {
 		gap := journal.Gap{
 			After:  hashFromWire(g.GetAfter()),
@@ -139,7 +153,8 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		if !ss.mayUpload(gap.By) || g.GetRecords() > journal.GapRecordsMax {
 			return refuse(wire.CodeMalformed, "a gap of %d records by %s", g.GetRecords(), gap.By)
 		}
-		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap, seen)
+		in.offer = journal.NewGapOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), int(g.GetRecords()), gap,
+			expectedEndsHash)
 		return in
 	}
 	received, err := ss.cfg.Codec.Receive(b.GetPacked())
@@ -147,7 +162,7 @@ func (ss *serverSession) prepareBatch(b *wire.Batch) incoming {
 		return refuse(wire.CodeMalformed, "%v", err)
 	}
 	in.offer = journal.NewOffer(stream, b.GetFirstSeq(), before, b.GetIngest(), received,
-		received.Seal(ss.cfg.Sealer, ss.class), seen)
+		received.Seal(ss.cfg.Sealer, ss.class), expectedEndsHash)
 	return in
 }
 
@@ -196,7 +211,8 @@ func (ss *serverSession) gatherBatches(first incoming) (group []incoming, next *
 			if !more {
 				return group, nil
 			}
-			if in.number == 0 || size+in.bytes > proposalBytesMax {
+			isBatch := in.batchNumber != 0
+			if !isBatch || size+in.bytes > proposalBytesMax {
 				return group, &in
 			}
 			group = append(group, in)
@@ -215,17 +231,18 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 	answer := &wire.UploadEnds{Version: ss.version}
 	bytes := int64(0)
 	for _, in := range group {
-		answer.Handled = in.number
+		answer.Handled = in.batchNumber
 		bytes += in.bytes
 		if in.refusal != nil {
 			if in.refusal.GetCode() != wire.CodeBusy {
-				ss.terminator.CountMalformed()
+				// The terminator, which ends sessions, also keeps the counts of malformed and refused requests.
+				ss.sessionEnder.CountMalformed()
 			}
 			answer.Refused = append(answer.Refused, in.refusal)
 			continue
 		}
 		offers = append(offers, in.offer)
-		numbers = append(numbers, in.number)
+		numbers = append(numbers, in.batchNumber)
 	}
 	defer func() {
 		ss.uncommittedBytes.Add(-bytes)
@@ -237,22 +254,23 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 			return err
 		}
 		for i, outcome := range accepted.Outcomes {
-			// An offer is committed, is skipped because it changes nothing, belongs to a halted stream, or fails
-			// because no recorded epoch matches the start of its stream.
+			// OfferTaken means that the offer was committed, and OfferSkipped that it changed nothing. OfferHalted
+			// means that its stream is halted (see haltIfDiverged). The only other outcome is that no recorded epoch
+			// matches the start of the stream.
 			switch outcome {
 			case journal.OfferTaken:
 				ss.stats.records.Add(uint64(offers[i].Records))
 			case journal.OfferSkipped:
 				ss.stats.passed.Add(1)
 			case journal.OfferHalted:
-				ss.terminator.CountRefused()
+				ss.sessionEnder.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
 					Reason: ss.haltedMessage(offers[i].Lane),
 				})
 			default:
-				ss.terminator.CountRefused()
+				ss.sessionEnder.CountRefused()
 				answer.Refused = append(answer.Refused, &wire.Refusal{
 					Number: numbers[i],
 					Code:   wire.CodeConflict,
@@ -273,6 +291,7 @@ func (ss *serverSession) commitBatches(ctx context.Context, group []incoming) er
 }
 
 func (ss *serverSession) proposeOffers(ctx context.Context, offers []*journal.Offer) (*journal.Accepted, error) {
+	// The backlog limiter throttles proposals of new records.
 	ss.backlog.Wait(ctx, ss.class)
 	value, err := ss.proposeThrottled(ctx, ledger.Command{
 		Kind: journal.KindAccept,
@@ -313,7 +332,7 @@ func (ss *serverSession) handleAsk(ctx context.Context, ask *wire.UploadAsk) err
 	}
 	points := make([]chainPoint, 0, len(ask.GetPlaces()))
 	for _, p := range ask.GetPlaces() {
-		points = append(points, chainPoint{p.GetSeq(), hashFromWire(p.GetHead())})
+		points = append(points, chainPoint{seq: p.GetSeq(), head: hashFromWire(p.GetHead())})
 	}
 	held, ends, archived, err := readChainPoints(ss.cfg.Ledger, stream, points)
 	if err != nil {
@@ -363,6 +382,7 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 	if err != nil {
 		return err
 	}
+	// No receipt is sent for a head that is not held. Unless the head may be in the archive, check for a conflict.
 	if !held {
 		if !archived {
 			return ss.haltIfDiverged(ctx, head)
@@ -391,13 +411,16 @@ func (ss *serverSession) handleHead(ctx context.Context, head *journal.Signed) e
 	})
 }
 
-// waitForHead waits until this node's replica has reached a signed head, and reports whether the head is held. The wait
-// is needed because a follower acknowledges a batch before it applies it. The child sends each head only once per
-// session, so a replica that does not catch up ends the session.
+// waitForHead waits until this node's replica has reached a signed head. It reports whether the head is held in the
+// ledger, and whether it may be in the archive instead. The wait is needed because a follower acknowledges a batch
+// before it applies it. The child sends each head only once per session, so a replica that does not catch up ends the
+// session.
 func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) (held, archived bool, err error) {
-	for timeout := time.After(wire.ReceiptTimeout / 2); ; {
+	timeout := time.After(wire.ReceiptTimeout / 2)
+	point := chainPoint{seq: head.Seq, head: head.Head}
+	for {
 		changed := ss.cfg.Ledger.Watch()
-		found, ends, archived, err := readChainPoints(ss.cfg.Ledger, head.Lane, []chainPoint{{head.Seq, head.Head}})
+		found, ends, archived, err := readChainPoints(ss.cfg.Ledger, head.Lane, []chainPoint{point})
 		if err != nil {
 			return false, false, err
 		}
@@ -423,9 +446,10 @@ func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 		ss.peer.Site, ss.cfg.Site, stream))
 }
 
-// haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed.
+// haltIfDiverged halts a stream if the chain held here cannot be the one that its origin signed. A halted stream
+// accepts no records until an operator resumes it.
 func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signed) error {
-	differs, state, err := readDispute(ss.cfg.Ledger, head)
+	differs, state, err := readHeadConflict(ss.cfg.Ledger, head)
 	// Disputed is nonzero if the stream is already halted.
 	if err != nil || !differs || state.Disputed > 0 {
 		return err
@@ -443,10 +467,12 @@ func (ss *serverSession) haltIfDiverged(ctx context.Context, head *journal.Signe
 	return nil
 }
 
-// handleHello replies with the ends of the streams, read from this node's replica. If the replica lags, the child only
-// resends batches that change nothing.
+// handleHello replies with the ends of the streams that the child announces, read from this node's replica. A lagging
+// replica does no harm: the child then resends batches that are already stored, and they are skipped.
 func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHello) error {
-	answer, waitReason := &wire.UploadEnds{Version: ss.version}, ss.cfg.Waits(ss.peer.Site, ss.class)
+	answer := &wire.UploadEnds{Version: ss.version}
+	// waitReason is nonempty if there is no space for more of the child's records.
+	waitReason := ss.cfg.Waits(ss.peer.Site, ss.class)
 	for _, announced := range hello.GetLanes() {
 		stream := streamFromWire(announced, ss.class)
 		out := &wire.LaneEnds{Origin: announced.GetOrigin(), Epoch: announced.GetEpoch(), Code: wire.CodeOutOfScope}
@@ -467,7 +493,8 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			out.Code, out.Reason = wire.CodeConflict, ss.haltedMessage(stream)
 			continue
 		}
-		// Lives lists the epochs that share this stream. Normally there is one.
+		// Lives lists the epochs that write to this stream. Normally there is one. But a stream is identified by the
+		// epoch's number, and two distinct epochs of an origin can have the same number.
 		for _, epoch := range announced.GetLives() {
 			var grant *journal.Signed
 			grant, err = ss.ensureEpoch(ctx, info, epoch)
@@ -483,7 +510,7 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			ss.terminator.CountRefused()
+			ss.sessionEnder.CountRefused()
 			ss.cfg.Logger.Warn("upload: an epoch of a site was rejected", "child", ss.peer.Site,
 				"lane", stream.String(), "err", err)
 			out.Code, out.Reason = wire.CodeOf(err), wire.StatusOf(err).GetText()
@@ -494,10 +521,14 @@ func (ss *serverSession) handleHello(ctx context.Context, hello *wire.UploadHell
 	return ss.conn.Write(&wire.UploadDown{Body: &wire.UploadDown_Ends{Ends: answer}})
 }
 
-// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. An epoch needs a grant, a
-// signed statement in which its origin's parent recognizes it. This site grants the epochs of a direct child. Any other
-// epoch must come with its grant. The result is the grant to send to the child, or nil if the child needs none. Fields
-// named Life hold an epoch ID, a hash that distinguishes two epochs with the same number.
+// ensureEpoch makes sure that an announced epoch of a stream is recorded in the ledger. It returns the grant to send to
+// the child, or nil if the child needs none.
+//
+// An epoch needs a grant, a signed statement in which its origin's parent recognizes it. This site grants the epochs of
+// a direct child. The epoch of a site further down must come with its grant.
+//
+// Fields named Life hold an epoch ID, a hash that distinguishes two epochs with the same number. A grant stores this ID
+// in its Head field.
 func (ss *serverSession) ensureEpoch(
 	ctx context.Context, info streamInfo, announced *wire.Life,
 ) (*journal.Signed, error) {
@@ -524,32 +555,27 @@ func (ss *serverSession) ensureEpoch(
 			Head: epochID,
 			At:   time.Now().UnixNano(),
 		}.Sign(ss.cfg.Signer)
-	} else if announced.GetGrant() == nil {
-		err = wire.Refuse(wire.CodeConflict, "no grant comes with it")
-	} else if grant, err = journal.DecodeSigned(announced.GetGrant().GetSigned()); err == nil {
-		if err = grant.Verify(ss.cfg.Trust); err != nil {
-			err = wire.Refuse(wire.CodeSignature, "its grant: %w", err)
-		} else if grant.Kind != journal.StatementGrant || grant.Origin != info.Origin || grant.Epoch != info.Epoch ||
-			grant.Head != epochID {
-			err = wire.Refuse(wire.CodeMalformed, "the grant is for another life")
-		} else if !ss.cfg.Tree.Carried(grant.By, info.Origin) {
-			err = wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
-		}
+	} else {
+		grant, err = ss.verifyRelayedGrant(info, epochID, announced.GetGrant())
 	}
 	if err != nil {
 		return nil, err
 	}
+	// checkGrant checks whether the ledger would accept the grant now, and returns the kind of command with which to
+	// record it.
 	kind, err := checkGrant(ss.cfg.Ledger, grant, info.Origin == ss.peer.Site)
 	if err != nil { // avoid a commit that would be refused anyway
 		return nil, wire.Refuse(wire.CodeBusy, "%w", err)
 	}
 	_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: kind, Body: journal.AttestBody(grant)})
 	var refusal *ledger.Refusal
-	// Other children may have used up the slots for this kind of command in the meantime. Retry once if another kind
-	// applies now.
+	// For a direct child, the kind of command depends on whether a limit on the number of children has been reached.
+	// Other children may have reached that limit since the check, so that the ledger refuses the command. In that case
+	// check again, and retry once if checkGrant now selects another kind.
 	if errors.As(err, &refusal) && info.Origin == ss.peer.Site {
-		if next, refused := checkGrant(ss.cfg.Ledger, grant, true); refused == nil && next != kind {
-			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: next, Body: journal.AttestBody(grant)})
+		retryKind, checkErr := checkGrant(ss.cfg.Ledger, grant, true /* isDirectChild */)
+		if checkErr == nil && retryKind != kind {
+			_, err = ss.proposeThrottled(ctx, ledger.Command{Kind: retryKind, Body: journal.AttestBody(grant)})
 		}
 	}
 	if errors.As(err, &refusal) {
@@ -559,7 +585,32 @@ func (ss *serverSession) ensureEpoch(
 		return nil, ss.unavailableError(ctx, "a grant", err)
 	}
 	if info.Origin != ss.peer.Site {
-		grant = nil
+		return nil, nil // the child supplied the grant itself
+	}
+	return grant, nil
+}
+
+// verifyRelayedGrant decodes the grant that a child presents for an epoch of a site below it. The grant must name that
+// epoch, and its signer must be allowed to relay the origin's records, now or in the past.
+func (ss *serverSession) verifyRelayedGrant(
+	info streamInfo, epochID journal.Hash, statement *wire.Statement,
+) (*journal.Signed, error) {
+	if statement == nil {
+		return nil, wire.Refuse(wire.CodeConflict, "no grant comes with it")
+	}
+	grant, err := journal.DecodeSigned(statement.GetSigned())
+	if err != nil {
+		return nil, err
+	}
+	if err := grant.Verify(ss.cfg.Trust); err != nil {
+		return nil, wire.Refuse(wire.CodeSignature, "its grant: %w", err)
+	}
+	namesEpoch := grant.Origin == info.Origin && grant.Epoch == info.Epoch && grant.Head == epochID
+	if grant.Kind != journal.StatementGrant || !namesEpoch {
+		return nil, wire.Refuse(wire.CodeMalformed, "the grant is for another life")
+	}
+	if !ss.cfg.Tree.EverCarried(grant.By, info.Origin) {
+		return nil, wire.Refuse(wire.CodeSignature, "its grant: %s has nothing to say about %s", grant.By, info.Origin)
 	}
 	return grant, nil
 }

@@ -23,52 +23,72 @@ const (
 	retryAfter         = time.Minute
 )
 
-// session is one connection to the parent, for one class. One goroutine sends and one receives. mu guards the state
-// that they share.
+// session is one connection to the parent site, which uploads the journal's records of one class. One goroutine sends
+// and one receives. mu guards the state that they share.
 //
-// A hello announces streams (which the wire and journal types call Lanes). The parent replies with its ends: the ranges
-// of each stream's hash chain that it holds. A head is the chain's hash after a record. A position counts records in
-// the journal of the whole class.
+// The code uses these terms:
+//
+// The ledger is the site's replicated state, and the journal is the log of records in it. A class is a category of
+// records, such as alerts or audit events, with its own upload priority.
+//
+// A stream holds the records of one origin site, one class and one epoch, linked in a hash chain. The wire and journal
+// types call a stream a Lane. An epoch is one unbroken period of a site's history; the site starts a new one when its
+// history has forked. A grant is a signed statement that recognizes an epoch.
+//
+// A head is the chain's hash after a record. A chain point is a sequence number together with its head. A position
+// counts records in the journal of the whole class, across all streams.
+//
+// A hello is a message that announces streams. The parent answers it with its ends, which are the ranges (branches) of
+// each stream that it holds.
+//
+// The window is the limit on the bytes that are sent but not yet acknowledged.
 type session struct {
 	*Client
 	conn   *wire.Conn
 	class  wire.Class
-	wake   chan struct{} // receive signals send that something changed
+	wake   chan struct{} // signalled by the receiving goroutine to wake the sending one
 	cancel context.CancelFunc
 
-	mu              sync.Mutex
-	greeted         bool
-	started         bool  // the initial hellos have been answered
-	progressed      bool  // the parent committed something
-	receiveErr      error // the error that ended receive
-	streams         map[journal.Stream]*streamState
-	pendingHellos   [][]*streamState // unanswered hellos, in order
-	pendingAsks     []*streamState   // unanswered requests about chain points, in order
-	inFlight        []sentBatch      // unacknowledged batches, in order
-	inFlightBytes   [numSources]int  // their bytes, by source
-	pacer           pacer
-	usage           map[identity.Site]int // bytes recently sent for each child
-	windowFull      bool                  // the backlog exceeds the window
-	lastBatchNumber uint64
-	refusedSince    time.Time // when the first stream or run was suspended; used only by send
-	headsDue        time.Time // when to look for heads to sign; zero if there are none
-	waitingSince    time.Time // time of the last reply, or of a request sent while none was pending
-	low             cursor    // ascends from the last position known to be delivered
-	high            cursor    // ascends from the newest records while low has a backlog
-	// unsaved holds the parent's grants and receipts that have yet to be stored in the ledger.
-	unsaved        []*journal.Signed
-	suspectedForks []*streamState // own streams in which the parent holds a head that is not ours
-	skipped        skippedRun     // written only by send
+	mu                    sync.Mutex
+	versionChecked        bool
+	initialHellosAnswered bool  // no batch is sent until this is true
+	parentCommitted       bool  // the parent has committed records of this session
+	receiveErr            error // the error that ended receive
+	streams               map[journal.Stream]*streamState
+	pendingHellos         [][]*streamState // unanswered hellos, in order
+	pendingChainQueries   []*streamState   // unanswered queries whether the parent holds certain chain points, in order
+	inFlight              []sentBatch      // unacknowledged batches, in order
+	inFlightBytes         [numSources]int  // their bytes, by source
+	pacer                 pacer
+	recentBytesByChild    map[identity.Site]int // bytes recently sent for each child site
+	windowFull            bool                  // the backlog exceeds the window
+	lastBatchNumber       uint64
+	retryWaitStart        time.Time // when the wait to retry a refused stream or a skipped run began; used only by send
+	// when to next send signed heads for the delivered records; zero if none are pending
+	headsDue time.Time
+	// start of the reply timeout: the last reply, or a request sent while none was pending
+	replyWaitStart time.Time
+	backlogCursor  cursor // ascends from the last position known to be delivered
+	// newestCursor sends the newest records ahead of a large backlog. It starts near the journal's end, and
+	// backlogCursor.backlogEnd is set to that starting position. While backlogCursor.backlogEnd is 0, newestCursor is
+	// unused.
+	newestCursor cursor
+	// unsavedStatements holds the parent's signed statements that have yet to be stored in the ledger. They are grants
+	// and receipts. A receipt confirms that the parent holds a stream up to a record.
+	unsavedStatements []*journal.Signed
+	suspectedForks    []*streamState // own streams in which the parent holds a head that is not ours
+	firstSkipped      skippedRun     // written only by send
 }
 
-// skippedRun is the lowest position that was skipped because its run (a range of entries archived as one segment file)
-// could not be read.
+// skippedRun identifies the first archived records that could not be read and were skipped. A run is a range of journal
+// entries that is archived as one segment file.
 type skippedRun struct {
 	run      *journal.Run // nil if nothing was skipped
 	position uint64
 }
 
-// sentBatch is a batch in flight.
+// sentBatch is a batch in flight. link is the range of the stream's hash chain that the batch covers, and position is
+// its position in the journal. number counts the batches of the session; the parent's replies refer to it.
 type sentBatch struct {
 	stream   *streamState
 	link     journal.Link
@@ -76,16 +96,17 @@ type sentBatch struct {
 	number   uint64
 	bytes    int
 	source   batchSource
-	at       time.Time
+	sentAt   time.Time
 }
 
 // batchSource identifies the mechanism that sent a batch. Each source has its own share of the window.
 type batchSource int
 
 const (
-	sourceOldest    batchSource = iota // the cursor that ascends from the last delivered position
-	sourceNewest                       // the cursor over the newest records
-	sourceFairShare                    // a child that would otherwise wait behind another child's bulk
+	sourceOldest batchSource = iota // the cursor that ascends from the last delivered position
+	sourceNewest                    // the cursor over the newest records
+	// batches of a child site that would otherwise wait behind another child's large backlog
+	sourceFairShare
 	numSources
 )
 
@@ -112,8 +133,8 @@ func (s *session) send(ctx context.Context) error {
 	}
 }
 
-// begin finds the starting position and announces all streams. Fully delivered streams are included, because a parent
-// that was restored from a backup has older ends for those too.
+// begin finds the starting position and announces all streams. It includes the streams that were already fully
+// delivered, because a parent that was restored from a backup may have lost their last records.
 func (s *session) begin() error {
 	state, err := readClass(s.cfg.Ledger, s.class)
 	if err != nil {
@@ -123,8 +144,8 @@ func (s *session) begin() error {
 	if err != nil {
 		return err
 	}
-	// The parent holds everything before the position Above.
-	s.low.next = state.Above
+	// Above is the position up to which the records have been delivered to the site above, the parent.
+	s.backlogCursor.next = state.Above
 	if err := s.startNewestCursor(); err != nil {
 		return err
 	}
@@ -132,46 +153,49 @@ func (s *session) begin() error {
 	for _, id := range streams {
 		list = append(list, s.addStream(id))
 	}
-	return s.sendHellos(list, true)
+	return s.sendHellos(list, true /* first */)
 }
 
 // startNewestCursor starts a second cursor near the end of the journal if the backlog is large.
 func (s *session) startNewestCursor() error {
 	s.mu.Lock()
-	from := s.low.next
-	hasTwoCursors := s.low.end > 0
+	from := s.backlogCursor.next
+	hasTwoCursors := s.backlogCursor.backlogEnd > 0
 	threshold := uint64(newestFirstWindows * s.pacer.window)
 	s.mu.Unlock()
 	if hasTwoCursors {
 		return nil
 	}
-	start, err := readNewest(s.cfg.Ledger, s.class, from, threshold)
+	// start is after from only if the backlog is larger than threshold bytes.
+	start, err := readNewestStart(s.cfg.Ledger, s.class, from, threshold)
 	if err != nil || start <= from {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.low.next < start {
-		s.high = cursor{next: start}
-		s.low.end = start
+	if s.backlogCursor.next < start {
+		s.newestCursor = cursor{next: start}
+		s.backlogCursor.backlogEnd = start
 	}
 	return nil
 }
 
+// addStream creates the state of a stream. Its child is the child site through which the stream's records arrive.
 func (s *session) addStream(id journal.Stream) *streamState {
 	stream := &streamState{Lane: id, child: s.cfg.Child(id.Origin)}
 	s.streams[id] = stream
 	return stream
 }
 
-// wait blocks until there may be something to send. It fails, ending the session, if a reply is outstanding for longer
-// than ReceiptTimeout.
+// wait blocks until there may be something to send. changed signals a change in the ledger. wait also retries refused
+// streams and skipped runs once retryAfter has passed. It fails, ending the session, if a reply is outstanding for
+// longer than ReceiptTimeout.
 func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 	var timeout, headsDue, retry <-chan time.Time
 	s.mu.Lock()
-	needsRetry := s.skipped.run != nil
+	needsRetry := s.firstSkipped.run != nil
 	if s.isAwaitingReply() {
-		t := time.NewTimer(time.Until(s.waitingSince.Add(wire.ReceiptTimeout)))
+		t := time.NewTimer(time.Until(s.replyWaitStart.Add(wire.ReceiptTimeout)))
 		defer t.Stop()
 		timeout = t.C
 	}
@@ -184,20 +208,21 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		needsRetry = needsRetry || stream.phase == phaseRefused
 	}
 	if needsRetry {
-		if s.refusedSince.IsZero() {
-			s.refusedSince = time.Now()
+		if s.retryWaitStart.IsZero() {
+			s.retryWaitStart = time.Now()
 		}
-		t := time.NewTimer(time.Until(s.refusedSince.Add(retryAfter)))
+		t := time.NewTimer(time.Until(s.retryWaitStart.Add(retryAfter)))
 		defer t.Stop()
 		retry = t.C
 	}
 	s.mu.Unlock()
 	select {
 	case <-retry:
-		s.refusedSince = time.Time{}
+		s.retryWaitStart = time.Time{}
 		s.retrySkippedRun(ctx)
 		return s.retryRefused()
 	case <-changed:
+		// The change may have brought a signed head that a stream was waiting for.
 		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:
@@ -212,20 +237,21 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 }
 
 func (s *session) isAwaitingReply() bool {
-	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingAsks) > 0
+	return len(s.inFlight)+len(s.pendingHellos)+len(s.pendingChainQueries) > 0
 }
 
 // startReplyTimer starts the reply timeout unless a reply is already outstanding.
 func (s *session) startReplyTimer() {
 	if !s.isAwaitingReply() {
-		s.waitingSince = time.Now()
+		s.replyWaitStart = time.Now()
 	}
 }
 
 // sendHellos asks the parent for its ends of the given streams. The first hello of a session is sent even if there are
 // no streams.
 func (s *session) sendHellos(streams []*streamState, first bool) error {
-	for ; first || len(streams) > 0; first = false {
+	// Each hello takes up to HelloStreamsMax streams.
+	for first || len(streams) > 0 {
 		part := streams[:min(len(streams), wire.HelloStreamsMax)]
 		streams = streams[len(part):]
 		hello := &wire.UploadHello{Version: wire.Version, Class: s.class}
@@ -239,7 +265,8 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 			}
 			wireStream := &wire.Lane{Origin: string(stream.Origin), Epoch: stream.Epoch}
 			for _, epoch := range info.epochs[:min(len(info.epochs), wire.EpochsMax)] {
-				// Life is the epoch ID, a hash that distinguishes two epochs with the same number.
+				// The wire type Life describes one epoch, and its field Life is the epoch ID. The ID is a hash that
+				// distinguishes two epochs with the same number, which is why one stream can list several epochs.
 				wireEpoch := &wire.Life{Life: epoch.Life[:]}
 				grant, err := s.grantFor(epoch)
 				if err != nil {
@@ -256,6 +283,7 @@ func (s *session) sendHellos(streams []*streamState, first bool) error {
 		s.startReplyTimer()
 		if first {
 			s.pacer.helloSentAt = time.Now()
+			first = false
 		}
 		s.pendingHellos = append(s.pendingHellos, part)
 		s.mu.Unlock()
@@ -272,44 +300,50 @@ func (s *session) fillWindow(ctx context.Context) (progressed bool, err error) {
 		return false, err
 	}
 	s.mu.Lock()
-	s.started = s.started || len(s.pendingHellos) == 0
-	started := s.started
+	// Once set, the flag stays true, so that later hellos do not hold up the other streams.
+	s.initialHellosAnswered = s.initialHellosAnswered || len(s.pendingHellos) == 0
+	answered := s.initialHellosAnswered
 	s.mu.Unlock()
-	if !started {
+	if !answered {
 		return false, nil // the parent has not sent its ends yet
 	}
 	progressed, err = s.sendFairShare()
 	if err != nil {
 		return progressed, err
 	}
-	for _, cur := range []*cursor{&s.high, &s.low} {
+	for _, cur := range []*cursor{&s.newestCursor, &s.backlogCursor} {
 		s.mu.Lock()
-		// The high cursor is in use only while low.end marks the position where it started.
-		idle := cur == &s.high && s.low.end == 0
+		// newestCursor is in use only while backlogCursor.backlogEnd marks the position where it started.
+		unused := cur == &s.newestCursor && s.backlogCursor.backlogEnd == 0
 		needsRead := len(cur.pending) == 0
-		requested := cur.next
+		cursorPosition := cur.next
 		s.mu.Unlock()
-		if idle {
+		if unused {
 			continue
 		}
-		from := requested
-		list := []*journal.Entry(nil)
+		// Read more entries if the cursor has none left, without holding mu. planFromCursor gets both positions. With
+		// cursorPosition it detects that receive has moved the cursor meanwhile. readablePosition is where the entries
+		// begin, after any expired or unreadable runs.
+		readablePosition := cursorPosition
+		entries := []*journal.Entry(nil)
 		if needsRead {
-			list, from, err = s.readEntries(ctx, requested)
+			entries, readablePosition, err = s.readEntries(ctx, cursorPosition)
 			if err != nil {
 				return progressed, err
 			}
 		}
-		p := s.planFromCursor(cur, requested, from, list)
-		if p.err != nil {
-			return progressed, p.err
+		batchPlan := s.planFromCursor(cur, cursorPosition, readablePosition, entries)
+		if batchPlan.err != nil {
+			return progressed, batchPlan.err
 		}
-		if err := s.writePlan(p); err != nil {
+		// Send the messages that planFromCursor has chosen.
+		if err := s.writePlan(batchPlan); err != nil {
 			return progressed, err
 		}
-		progressed = progressed || p.progressed
+		progressed = progressed || batchPlan.progressed
 	}
 	s.mu.Lock()
+	// While this class is busy, the sessions of less urgent classes limit themselves to yieldBytes.
 	s.busy[s.class.Rank()].Store(progressed || len(s.inFlight) > 0)
 	s.mu.Unlock()
 	return progressed, nil
@@ -333,6 +367,7 @@ func (s *session) readEntries(ctx context.Context, from uint64) ([]*journal.Entr
 			return nil, from, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
 				page.Away.Number, s.class.Word())
 		}
+		// Around returns all entries that are stored together with position from. Drop those that end before it.
 		list, err := s.cfg.Away.Around(ctx, page.Away, from)
 		if err == nil {
 			return slices.DeleteFunc(list, func(e *journal.Entry) bool {
@@ -358,14 +393,14 @@ func (s *session) skipRun(run *journal.Run, position uint64, err error) {
 		"class", run.Class.Word(), "run", run.Number, "position", position, "err", err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.skipped.run == nil || position < s.skipped.position {
-		s.skipped = skippedRun{run, position}
+	if s.firstSkipped.run == nil || position < s.firstSkipped.position {
+		s.firstSkipped = skippedRun{run: run, position: position}
 	}
 }
 
 // retrySkippedRun rewinds to the skipped run if the run has become readable.
 func (s *session) retrySkippedRun(ctx context.Context) {
-	skipped := s.skipped
+	skipped := s.firstSkipped
 	if skipped.run == nil {
 		return
 	}
@@ -374,7 +409,7 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.skipped = skippedRun{}
+	s.firstSkipped = skippedRun{}
 	s.rewind(skipped.position)
 }
 
@@ -382,9 +417,9 @@ func (s *session) retrySkippedRun(ctx context.Context) {
 // checking suspected forks.
 func (s *session) runLedgerTasks(ctx context.Context) error {
 	s.mu.Lock()
-	unsaved := s.unsaved
+	unsaved := s.unsavedStatements
 	suspects := s.suspectedForks
-	s.unsaved = nil
+	s.unsavedStatements = nil
 	s.suspectedForks = nil
 	s.mu.Unlock()
 	if len(unsaved) > 0 {
@@ -403,15 +438,19 @@ func (s *session) runLedgerTasks(ctx context.Context) error {
 	return nil
 }
 
-// checkFork examines one of this site's own streams for which the parent holds a head that is not ours. Either this
-// replica lags, or another instance has written under the site's name, from a copy of its disk or before a restore. In
-// the latter case new records get a new epoch. Records that only this site holds are still uploaded.
+// checkFork examines one of this site's own streams in which the parent holds a head that this replica does not know.
+// There are two possible causes. Either this replica lags behind its site, or another instance has written under the
+// site's name: a copy of the site's disk, or the site itself before a restore.
+//
+// In the second case the history has forked, so checkFork starts a new epoch for new records. The records of the old
+// epoch that only this site holds are still uploaded.
 func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	// Fresh waits until this replica has caught up, which rules out lag.
 	if err := s.cfg.Fresh(ctx); err != nil {
 		return fmt.Errorf("checking stream %s: %w", stream.Lane, err)
 	}
 	s.mu.Lock()
+	// Compare the parent's ends with this site's chain again. If they all match now, the cause was lag.
 	parentEnds := stream.parentEnds
 	s.mu.Unlock()
 	isOwnHead, err := s.matchOwnHeads(stream.Lane, parentEnds)
@@ -434,21 +473,23 @@ func (s *session) checkFork(ctx context.Context, stream *streamState) error {
 	return nil
 }
 
-// matchOwnHeads reports, for each of the parent's branches, whether its end is in this site's own chains.
-func (s *session) matchOwnHeads(stream journal.Stream, parentEnds journal.Ends) ([]bool, error) {
+// matchOwnHeads reports, for each of the parent's branches, whether this site's own chain contains the branch's final
+// chain point. That point consists of the last sequence number (Last) and the head after it (After).
+func (s *session) matchOwnHeads(streamID journal.Stream, parentEnds journal.Ends) ([]bool, error) {
 	points := make([]chainPoint, 0, len(parentEnds))
-	for _, t := range parentEnds {
-		points = append(points, chainPoint{t.Last, t.After})
+	for _, branch := range parentEnds {
+		points = append(points, chainPoint{seq: branch.Last, head: branch.After})
 	}
-	held, _, archived, err := readChainPoints(s.cfg.Ledger, stream, points)
+	held, _, archived, err := readChainPoints(s.cfg.Ledger, streamID, points)
+	// If part of the stream is archived, look in the archive (cfg.Away) for the points that the ledger does not hold.
 	if err != nil || !archived || s.cfg.Away == nil {
 		return held, err
 	}
 	for i, p := range points {
 		if !held[i] {
-			held[i], err = s.cfg.Away.Holds(context.Background(), stream, p.seq, p.head)
+			held[i], err = s.cfg.Away.Holds(context.Background(), streamID, p.seq, p.head)
 			if err != nil {
-				return nil, fmt.Errorf("looking for a head of stream %s: %w", stream, err)
+				return nil, fmt.Errorf("looking for a head of stream %s: %w", streamID, err)
 			}
 		}
 	}

@@ -12,17 +12,25 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// view runs f on the journal's bucket, and names the subject in any error. The subjects below, like the journal's
-// types, call a stream a "lane" and an epoch a "life".
-func view(handle *ledger.Handle, subject string, f func(b *bbolt.Bucket) error) error {
+// readJournal runs f on the journal's bucket in the ledger, the site's replicated store. description names the data
+// being read, for error messages.
+//
+// The functions in this file use these terms. A class is a priority class of records, and each class has its own
+// journal. An epoch is a numbered generation of a site's ledger. A stream is the hash chain of one site's records of
+// one class in one epoch. A head is the hash of that chain up to some sequence number, and a chainPoint is a sequence
+// number with its head. A branch is an unbroken range of a stream.
+//
+// The journal's Lane fields identify a stream, and its Ends type lists branches. In the error texts, "lanes" are
+// streams and "lives" are epochs.
+func readJournal(handle *ledger.Handle, description string, f func(b *bbolt.Bucket) error) error {
 	if err := handle.View(f); err != nil {
-		return fmt.Errorf("reading %s: %w", subject, err)
+		return fmt.Errorf("reading %s: %w", description, err)
 	}
 	return nil
 }
 
 func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
-	err = view(handle, "the journals", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the journals", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Classes(b)
 		return err
 	})
@@ -30,7 +38,7 @@ func readClasses(handle *ledger.Handle) (list []wire.Class, err error) {
 }
 
 func readClass(handle *ledger.Handle, class wire.Class) (state *journal.ClassState, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		state, err = journal.ClassOf(b, class)
 		return err
 	})
@@ -46,22 +54,24 @@ func readStreams(handle *ledger.Handle, class wire.Class) (list []journal.Stream
 }
 
 func readPage(handle *ledger.Handle, class wire.Class, from uint64, maxBytes int) (page *journal.Page, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) (err error) {
 		page, err = journal.Read(b, class, from, maxBytes)
 		return err
 	})
 	return page, err
 }
 
-// readNewest returns the position of the newest records if more than maxBytes follow position from. Otherwise it
+// readNewestStart supports sending the newest records ahead of a large backlog. If more than maxBacklogBytes of records
+// follow position from, it returns the position that lies about newestBytes before the journal's end. Otherwise it
 // returns 0.
-func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) (start uint64, err error) {
-	err = view(handle, "a journal", func(b *bbolt.Bucket) error {
+func readNewestStart(handle *ledger.Handle, class wire.Class, from, maxBacklogBytes uint64) (start uint64, err error) {
+	err = readJournal(handle, "a journal", func(b *bbolt.Bucket) error {
 		backlogBytes, err := journal.BytesFrom(b, class, from)
-		if err != nil || backlogBytes <= maxBytes {
+		if err != nil || backlogBytes <= maxBacklogBytes {
 			return err
 		}
-		page, err := journal.ReadBack(b, class, 0, newestBytes)
+		const journalEnd = 0
+		page, err := journal.ReadBack(b, class, journalEnd, newestBytes)
 		if err == nil && len(page.Entries) > 0 {
 			start = page.Next
 		}
@@ -72,7 +82,7 @@ func readNewest(handle *ledger.Handle, class wire.Class, from, maxBytes uint64) 
 
 // readStreamStates returns the state of every stream of a class.
 func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.StreamState, err error) {
-	err = view(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the lanes", func(b *bbolt.Bucket) (err error) {
 		list, err = journal.Streams(b, class)
 		return err
 	})
@@ -81,21 +91,23 @@ func readStreamStates(handle *ledger.Handle, class wire.Class) (list []*journal.
 
 // readFollowing returns the entry that follows point p in a stream, or nil if that entry is not in the ledger.
 func readFollowing(handle *ledger.Handle, stream journal.Stream, p chainPoint) (e *journal.Entry, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		e, err = journal.Following(b, stream, p.seq, p.head)
 		return err
 	})
 	return e, err
 }
 
-// streamInfo is the local state of a stream, as needed to send or answer a hello.
+// streamInfo is the local state of a stream. It is needed to send or answer a hello, the message with which two sites
+// compare their copies of the stream.
 type streamInfo struct {
-	*journal.LaneState                     // the stream's state
-	epochs             []journal.EpochInfo // the recorded epochs that have the stream's epoch number
+	*journal.LaneState // the stream's state
+	// all recorded epochs with the stream's epoch number; different epochs can share a number
+	epochs []journal.EpochInfo
 }
 
 func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) (err error) {
 		out.LaneState, err = journal.StreamOf(b, stream)
 		if err != nil {
 			return err
@@ -111,35 +123,37 @@ func readStream(handle *ledger.Handle, stream journal.Stream) (out streamInfo, e
 	return out, err
 }
 
-// readChainPoints reports which of the given points of a stream's hash chain this site holds. From the same snapshot it
-// returns the stream's ends, which are the ranges of the chain held here. archived is true if some points can only be
-// looked up in archive segments.
+// readChainPoints reports in held, for each of the given points, whether this site holds it. It also returns the
+// branches of the stream that this site holds, read in the same transaction. archived is true if some point was not
+// found but may be in an archive segment, which this function does not search.
 func readChainPoints(
 	handle *ledger.Handle, stream journal.Stream, points []chainPoint,
-) (held []bool, ends journal.Ends, archived bool, err error) {
-	err = view(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
+) (held []bool, branches journal.Ends, archived bool, err error) {
+	err = readJournal(handle, "lane "+stream.String(), func(b *bbolt.Bucket) error {
 		state, err := journal.StreamOf(b, stream)
 		if err != nil {
 			return err
 		}
-		ends = state.Ends
+		branches = state.Ends
 		for _, p := range points {
 			position, inArchive, err := journal.Place(b, stream, p.seq, p.head)
 			if err != nil {
 				return err
 			}
 			archived = archived || inArchive
-			// position is the journal position of the batch that ends at the point, or 0 if it is not in the ledger.
-			held = append(held, position > 0 || hasEndAt(ends, p))
+			// position is the journal position of the batch that ends at the point, or 0 if the ledger has no such
+			// batch. A point at the end of a branch counts as held even then.
+			held = append(held, position > 0 || hasEndAt(branches, p))
 		}
 		return nil
 	})
-	return held, ends, archived, err
+	return held, branches, archived, err
 }
 
-// readDispute reports whether a signed head contradicts the stream's chain here, and returns the stream's state.
-func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
-	err = view(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
+// readHeadConflict reports whether a signed head contradicts this site's copy of the stream. It also returns the
+// stream's state.
+func readHeadConflict(handle *ledger.Handle, s *journal.Signed) (differs bool, state *journal.StreamState, err error) {
+	err = readJournal(handle, "lane "+s.Lane.String(), func(b *bbolt.Bucket) (err error) {
 		state, err = journal.StreamOf(b, s.Lane)
 		if err != nil {
 			return err
@@ -152,33 +166,35 @@ func readDispute(handle *ledger.Handle, s *journal.Signed) (differs bool, state 
 
 // readOwnEpoch returns this site's code and its current epoch.
 func readOwnEpoch(handle *ledger.Handle) (origin identity.Site, epoch uint32, err error) {
-	err = view(handle, "the own site", func(b *bbolt.Bucket) (err error) {
+	err = readJournal(handle, "the own site", func(b *bbolt.Bucket) (err error) {
 		origin, epoch, _, err = journal.Own(b)
 		return err
 	})
 	return origin, epoch, err
 }
 
-// checkGrant returns the kind of command that stores a grant (a parent's signed recognition of a site's epoch), or the
-// reason why the grant cannot be stored now. isDirectChild is true if the epoch belongs to a direct child.
-func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refused error) {
-	if err := view(handle, "the lives on record", func(b *bbolt.Bucket) error {
+// checkGrant checks whether a grant can be stored now. A grant is a parent's signed recognition of a site's epoch.
+// checkGrant returns the kind of ledger command that stores the grant, or the reason for refusing it. isDirectChild is
+// true if the epoch belongs to a direct child.
+func checkGrant(handle *ledger.Handle, grant *journal.Signed, isDirectChild bool) (kind uint16, refusal error) {
+	if err := readJournal(handle, "the lives on record", func(b *bbolt.Bucket) error {
 		if isDirectChild {
-			kind, refused = journal.CheckChildGrant(b, grant, time.Now())
+			kind, refusal = journal.CheckChildGrant(b, grant, time.Now())
 		} else {
-			kind, refused = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
+			kind, refusal = journal.KindAttest, journal.CheckGrant(b, grant, time.Now())
 		}
 		return nil
 	}); err != nil {
 		return 0, err
 	}
-	return kind, refused
+	return kind, refusal
 }
 
-// readHead returns the newest head (chain hash) of a stream that its origin signed. It returns nil if the stream's
-// branches overlap: two epochs then share the stream, and the parent may hold the other one.
+// readHead returns the newest head of a stream that the stream's origin site has signed. It returns nil if the stream's
+// branches overlap. In that case two instances of the origin have continued the same stream, and the parent may hold
+// the other instance's records.
 func readHead(handle *ledger.Handle, stream journal.Stream) (newest *journal.Signed, err error) {
-	err = view(handle, "signed heads", func(b *bbolt.Bucket) error {
+	err = readJournal(handle, "signed heads", func(b *bbolt.Bucket) error {
 		list, err := journal.Statements(b, journal.StatementHead, stream)
 		if err != nil {
 			return err

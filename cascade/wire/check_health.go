@@ -1,14 +1,16 @@
 package wire
 
-// Limits on a site's health in a summary, and on the streams that a query answer lists as held.
+// Limits on the health report that a site sends to its parent.
 const (
 	HealthBytesMax        = 4 << 10
 	HealthProblemsMax     = 10
 	ProblemDetailBytesMax = 200
-	HeldStreamsMax        = 32
+	// HeldStreamsMax limits the alert streams for which a site's answer to a query says how many records it holds.
+	HeldStreamsMax = 32
 )
 
-// Check implements Checker.
+// Check implements Checker. SiteBytesMax, the size limit of a site code, also serves as the limit for short status
+// words here and in SiteProblem.
 func (h *SiteHealth) Check() error {
 	if h == nil {
 		return malformed("health", "missing")

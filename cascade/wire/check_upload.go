@@ -1,6 +1,13 @@
 package wire
 
 // Check implements Message. The frame must have exactly one valid body.
+//
+// A child site uploads records to its parent in UploadUp frames. A hello names the streams to upload, a batch carries
+// records, and an ask queries which records the parent holds. A head is a signed statement of a stream's hash after a
+// given record.
+//
+// A stream is a hash chain of records, and is represented by the type Lane. It holds the records of one class that one
+// origin site wrote in one epoch. An epoch is a numbered generation of that site's journal.
 func (u *UploadUp) Check() error {
 	switch b := u.GetBody().(type) {
 	case *UploadUp_Hello:
@@ -15,7 +22,9 @@ func (u *UploadUp) Check() error {
 	return malformed("body", "missing or unknown")
 }
 
-// Check implements Message.
+// Check implements Message. UploadDown is a frame from the parent to the child. "ends" lists the ranges of records that
+// the parent holds, and "held" answers an ask. "end" is the final status of the session. "receipt" is the parent's
+// signed acknowledgement of records.
 func (d *UploadDown) Check() error {
 	switch b := d.GetBody().(type) {
 	case *UploadDown_Ends:
@@ -39,7 +48,8 @@ func (h *UploadHello) Check() error {
 	)
 }
 
-// Check implements Checker. A Lane names a record stream, and its Lives are the epochs that share the stream.
+// Check implements Checker. A Lane names a stream by its origin and epoch number. Different epochs of a site can have
+// the same number, so Lives lists the unique IDs of all epochs with this number. Normally there is only one.
 func (l *Lane) Check() error {
 	return firstError(
 		checkSite("origin", l.GetOrigin()),
@@ -50,12 +60,14 @@ func (l *Lane) Check() error {
 	)
 }
 
-// Check implements Checker. A Life holds the ID of an epoch and, if the epoch has been granted, the grant.
+// Check implements Checker. The type Life identifies one epoch, by the unique ID in its field of the same name. Grant
+// is the signed statement by which the origin's parent accepts the epoch. It is absent until the parent has done so.
 func (l *Life) Check() error {
 	return firstError(checkDigest("life", l.GetLife()), checkOptional("grant", l.GetGrant()))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadEnds is the parent's answer to a hello or to batches. It says which records the
+// parent holds, and which batches it refused.
 func (e *UploadEnds) Check() error {
 	return firstError(
 		checkPositive("version", uint64(e.GetVersion())),
@@ -66,7 +78,8 @@ func (e *UploadEnds) Check() error {
 	)
 }
 
-// Check implements Checker. LaneEnds lists the branches (Strands) of one stream that the parent holds.
+// Check implements Checker. LaneEnds lists the ranges (Strands) of one stream that the parent holds. Its code is OK, or
+// else says why the parent accepts nothing from this stream.
 func (e *LaneEnds) Check() error {
 	if e.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -82,7 +95,8 @@ func (e *LaneEnds) Check() error {
 	)
 }
 
-// Check implements Checker. A Strand is a branch: an unbroken range of a stream's hash chain.
+// Check implements Checker. A Strand is an unbroken range of a stream's hash chain. "before" and "after" are the
+// chain's hashes before its first record and after its last.
 func (s *Strand) Check() error {
 	if s.GetLast() < s.GetFirst() {
 		return malformed("last", "%d is before %d", s.GetLast(), s.GetFirst())
@@ -91,7 +105,7 @@ func (s *Strand) Check() error {
 		checkDigest("after", s.GetAfter()))
 }
 
-// Check implements Checker.
+// Check implements Checker. A Refusal says why the parent refused the batch with the given number.
 func (r *Refusal) Check() error {
 	if r.GetCode() <= 0 {
 		return malformed("code", "missing")
@@ -99,7 +113,7 @@ func (r *Refusal) Check() error {
 	return firstError(checkPositive("number", r.GetNumber()), checkText("reason", r.GetReason(), TextBytesMax))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadAsk asks whether the parent holds the given positions (Places) of one stream.
 func (a *UploadAsk) Check() error {
 	return firstError(
 		checkSite("origin", a.GetOrigin()),
@@ -115,26 +129,32 @@ func (p *Place) Check() error {
 	return firstError(checkPositive("seq", p.GetSeq()), checkDigest("head", p.GetHead()))
 }
 
-// Check implements Checker.
+// Check implements Checker. UploadHeld answers an UploadAsk, with one boolean for each position.
 func (h *UploadHeld) Check() error {
 	return firstError(checkMax("held", len(h.GetHeld()), AskPlacesMax), inField("ends", h.GetEnds().Check()))
 }
 
-// Check implements Checker. It checks only the size; cascade/journal decodes the content.
+// Check implements Checker. A Statement is a site's signed assertion about a stream. Only its size is checked here;
+// cascade/journal decodes the content.
 func (s *Statement) Check() error {
 	return firstError(checkPositive("signed", uint64(len(s.GetSigned()))),
 		checkMax("signed: bytes", len(s.GetSigned()), StatementBytesMax))
 }
 
-// Check implements Checker. The records are validated when they are unpacked.
+// Check implements Checker. A Batch carries consecutive records of one stream. "number" counts the batches of the
+// session from 1, and "before" is the chain's hash before the first record. The records are validated when they are
+// unpacked.
 func (b *Batch) Check() error {
-	// The limit leaves room to add record counts without overflow.
+	// This limit ensures that adding a record count to the sequence number cannot overflow.
 	if b.GetFirstSeq() > 1<<62 {
 		return malformed("first_seq", "%d is out of range", b.FirstSeq)
 	}
-	if (b.GetGap() == nil) == (len(b.GetPacked()) == 0) {
+	hasGap := b.GetGap() != nil
+	hasRecords := len(b.GetPacked()) > 0
+	if hasGap == hasRecords {
 		return malformed("packed", "a batch has either records or a gap")
 	}
+	// "seen" is an optional hash of the ranges that the sender last saw the parent report.
 	if len(b.GetSeen()) != 0 && len(b.GetSeen()) != DigestBytes {
 		return malformed("seen", "%d bytes, want none or %d", len(b.Seen), DigestBytes)
 	}
@@ -149,7 +169,7 @@ func (b *Batch) Check() error {
 	)
 }
 
-// Check implements Checker.
+// Check implements Checker. A Gap stands in for records that the site "by" has discarded.
 func (g *Gap) Check() error {
 	if g == nil {
 		return malformed("", "missing")

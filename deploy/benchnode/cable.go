@@ -21,6 +21,8 @@ func (n *node) checkLinkDown(ctx context.Context) error {
 			return err == nil && len(s.Capture) == 1 && s.Capture[0].State == want
 		}
 	}
+	// The capture link is a veth pair. The node captures on soakIn, and soakOut is the far end. Each step sets the far
+	// end up or down, and then waits for one effect.
 	for _, step := range []struct {
 		farEnd, what string
 		happened     func() bool
@@ -32,7 +34,7 @@ func (n *node) checkLinkDown(ctx context.Context) error {
 		{"up", "capture ran again", state("running")},
 		{"up", "the site reported no more of it", func() bool { return !n.reportsNoTraffic(ctx) }},
 	} {
-		if err := ip(ctx, "link", "set", soakOut, step.farEnd); err != nil {
+		if err := runIPCommand(ctx, "link", "set", soakOut, step.farEnd); err != nil {
 			return err
 		}
 		if err := n.waitUntil(ctx, step.what, 2*time.Second, step.happened); err != nil {
@@ -57,7 +59,7 @@ func (n *node) reportsNoTraffic(ctx context.Context) bool {
 	type problem struct{ ID, Level, Detail string }
 	var site struct{ Health struct{ Problems []problem } }
 	return n.call(ctx, &site, "topology", "show") == nil &&
-		slices.Contains(site.Health.Problems, problem{"no_traffic", "blind", soakIn})
+		slices.Contains(site.Health.Problems, problem{ID: "no_traffic", Level: "blind", Detail: soakIn})
 }
 
 func (n *node) countCableAlerts(ctx context.Context) int {

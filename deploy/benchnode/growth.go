@@ -19,9 +19,10 @@ const (
 	nodeMemory  = "memory of the node"
 	childMemory = "memory of its children"
 
-	// A size counts as flat if it grows from the third quarter to the last by at most 5% plus this many bytes.
-	memorySlack = 32 * mib
-	fileSlack   = mib
+	// A size counts as flat if its median grows by at most 5% plus a fixed allowance from the third quarter of the
+	// samples to the last. These constants are the allowances for memory and for files, in bytes.
+	memoryAllowance = 32 * mib
+	fileAllowance   = mib
 )
 
 // sample holds the memory use, and the size of each top-level entry of the data directory, at one time, in bytes.
@@ -43,11 +44,13 @@ func (n *node) sample() sample {
 	return s
 }
 
-// evaluateGrowth returns a table of the samples, and an error unless every size is flat in the second half and within
-// its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound may be exceeded by a
-// quarter, because quotas are enforced between writes and files grow in steps. A run with slack above 1 is too short to
-// reach the bounds, so bounded sizes may still grow.
-func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (string, error) {
+// evaluateGrowth returns a table of the samples. It also returns an error unless every size is flat in the second half
+// of the run and within its bound, if it has one. It compares medians, because memory and journals fluctuate. A bound
+// may be exceeded by 25%, because quotas are enforced between writes and files grow in steps.
+//
+// allowanceFactor multiplies memoryAllowance and fileAllowance. A factor above 1 also marks the run as short. A short
+// run does not reach the bounds, so a size that has a bound is then allowed to keep growing.
+func evaluateGrowth(samples []sample, bounds map[string]int64, allowanceFactor int64) (string, error) {
 	if len(samples) < 8 {
 		return "", fmt.Errorf("%d samples are too few to judge", len(samples))
 	}
@@ -64,16 +67,19 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 		medians := quarterMedians(samples, name)
 		peak := peaks[name]
 		bound := bounds[name]
-		allowedGrowth := slack * fileSlack
+		allowedGrowth := allowanceFactor * fileAllowance
 		if name == nodeMemory || name == childMemory {
-			allowedGrowth = slack * memorySlack
+			allowedGrowth = allowanceFactor * memoryAllowance
 		}
 		verdict := "flat"
-		switch flat := medians[3]-medians[2] <= medians[2]/20+allowedGrowth; {
+		growth := medians[3] - medians[2]
+		fivePercent := medians[2] / 20
+		flat := growth <= fivePercent+allowedGrowth
+		switch {
 		case bound > 0 && peak > bound+bound/4:
 			verdict = fmt.Sprintf("BEYOND its bound of %d", bound/mib)
 			errs = append(errs, fmt.Errorf("%s has reached %d MiB, beyond its bound of %d", name, peak/mib, bound/mib))
-		case bound > 0 && slack > 1:
+		case bound > 0 && allowanceFactor > 1:
 			verdict = fmt.Sprintf("bound of %d kept", bound/mib)
 		case bound > 0 && (flat || hasNoNewPeak(samples, name, allowedGrowth)):
 			verdict = fmt.Sprintf("flat, bound of %d kept", bound/mib)
@@ -83,6 +89,7 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 				fmt.Errorf("%s grows in the second half, from %.1f to %.1f MiB", name, inMiB(medians[2]),
 					inMiB(medians[3])))
 		case peak < mib/10:
+			// A flat entry below 0.1 MiB is only counted, and gets no row in the table.
 			smallFiles++
 			continue
 		}
@@ -91,7 +98,7 @@ func evaluateGrowth(samples []sample, bounds map[string]int64, slack int64) (str
 			inMiB(medians[2]), inMiB(medians[3]), inMiB(peak), verdict)
 	}
 	table += fmt.Sprintf("\n%d more files stay below 0.1 MiB. Flat: the last quarter exceeds the third by at most 5 %% and %d MiB (memory: %d MiB).",
-		smallFiles, slack*fileSlack/mib, slack*memorySlack/mib)
+		smallFiles, allowanceFactor*fileAllowance/mib, allowanceFactor*memoryAllowance/mib)
 	return table, errors.Join(errs...)
 }
 

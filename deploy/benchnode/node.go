@@ -49,8 +49,8 @@ func (s *nodeStatus) shed() uint64 {
 	return n
 }
 
-// startNode initializes and starts a node. Extra settings have the form KEY=VALUE, where the prefix DATA/ in a value
-// means the data directory.
+// startNode initializes and starts a node. builtin enables the built-in detections. Extra settings have the form
+// KEY=VALUE, where the prefix DATA/ in a value means the data directory.
 func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string) (*node, error) {
 	data, err := os.MkdirTemp(b.dir, "node")
 	if err != nil {
@@ -62,6 +62,7 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	}
 	_ = free.Close() // only needed to find a free port
 	n := &node{program: b.program, data: data}
+	// A site is identified by an administrative division code. 440106 is that of a county-level district.
 	args := []string{
 		"node",
 		"init",
@@ -91,15 +92,26 @@ func (b *bench) startNode(ctx context.Context, builtin bool, settings ...string)
 	return n, nil
 }
 
+// loadRules waits until the node is ready, and issues the rules file as a rule set policy named "rules". It then waits
+// until the rules are applied and the node is idle.
+//
+// The node is ready once it is the leader and its event store has started for every class of events. With builtin, its
+// built-in detection scenarios must be loaded too.
 func (n *node) loadRules(ctx context.Context, rules string, builtin bool) error {
 	err := n.waitUntil(ctx, "the node was ready", 300*time.Millisecond, func() bool {
 		s, err := n.status(ctx)
-		ready := err == nil && s.Cluster.IsLeader && len(s.Events.Classes) > 0 &&
-			(!builtin || s.Detection.Scenarios > 0)
-		for _, c := range s.Events.Classes {
-			ready = ready && c.Starts > 0
+		if err != nil || !s.Cluster.IsLeader || len(s.Events.Classes) == 0 {
+			return false
 		}
-		return ready
+		if builtin && s.Detection.Scenarios <= 0 {
+			return false
+		}
+		for _, c := range s.Events.Classes {
+			if c.Starts == 0 {
+				return false
+			}
+		}
+		return true
 	})
 	if err == nil {
 		err = n.call(ctx, nil, "policy", "issue", "ruleset", "rules", rules)

@@ -25,79 +25,92 @@ const storeFlushWait = 15 * time.Second
 
 // cost holds the measurements of one replay.
 type cost struct {
-	cpu, engines   float64 // CPU seconds of all processes, and the share of the event store's engines
+	// cpu is the CPU seconds of all processes. storeCPU is the part of it that was used by the child processes that run
+	// a node's event store, which the output calls its engines.
+	cpu, storeCPU  float64
 	alerts, events uint64
 }
 
-// replay measures the CPU time for the capture. Every contestant (program under test) is restarted for each round.
+// replay measures the CPU time that each contestant (program under test) needs for the capture file, and prints a
+// table. Every contestant is restarted for each round.
+//
+// The contestants are a whole node (withNode), a node with the built-in detection enabled (withBuiltin), the standalone
+// command `fengsui detect` (withDetect), that command with SM3 file hashing (withSM3), and Suricata.
 func (b *bench) replay(ctx context.Context) error {
-	order := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata}, func(c string) bool {
-		return !b.has(c) || c == withSuricata && b.suricata == nil
-	})
+	contestants := slices.DeleteFunc([]string{withNode, withBuiltin, withDetect, withSM3, withSuricata},
+		func(contestant string) bool {
+			notInstalled := contestant == withSuricata && b.suricata == nil
+			return !b.isSelected(contestant) || notInstalled
+		})
 	costs := map[string][]cost{}
-	for _, c := range order {
-		costs[c] = make([]cost, b.rounds)
+	for _, contestant := range contestants {
+		costs[contestant] = make([]cost, b.rounds)
 	}
-	if err := b.replayRounds(ctx, order, costs); err != nil {
+	if err := b.runReplayRounds(ctx, contestants, costs); err != nil {
 		return err
 	}
 	fmt.Print("\nCPU seconds for the replayed capture, without start-up and the loading of rules. A node's are those of all its processes until every event is stored.\n\n" +
 		"| contestant | CPU seconds | in the store's engines | ÷ `detect` | alerts | events stored |\n|---|---|---|---|---|---|\n")
-	for _, c := range order {
-		var cpu, engines, ratio, alerts, events []float64
-		for round, roundCost := range costs[c] {
+	for _, contestant := range contestants {
+		var cpu, storeCPU, ratio, alerts, events []float64
+		for round, roundCost := range costs[contestant] {
 			cpu = append(cpu, roundCost.cpu)
 			alerts = append(alerts, float64(roundCost.alerts))
-			if c == withNode || c == withBuiltin {
-				engines = append(engines, roundCost.engines)
+			if contestant == withNode || contestant == withBuiltin {
+				storeCPU = append(storeCPU, roundCost.storeCPU)
 				events = append(events, float64(roundCost.events))
 			}
-			if b.has(withDetect) {
+			if b.isSelected(withDetect) {
 				ratio = append(ratio, roundCost.cpu/costs[withDetect][round].cpu)
 			}
 		}
-		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(c), formatSpread("%.2f", cpu),
-			formatSpread("%.2f", engines), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
+		fmt.Printf("| %s | %s | %s | %s | %s | %s |\n", b.label(contestant), formatSpread("%.2f", cpu),
+			formatSpread("%.2f", storeCPU), formatSpread("%.2f", ratio), formatSpread("%.0f", alerts),
 			formatSpread("%.0f", events))
 	}
-	if b.has(withNode) && b.has(withDetect) && b.has(withSM3) {
-		var floor []float64
+	// A node does at least the work of detect with SM3 file hashing, and also stores events. The sum of these two costs
+	// is therefore a lower bound for the node's cost.
+	if b.isSelected(withNode) && b.isSelected(withDetect) && b.isSelected(withSM3) {
+		var lowerBound []float64
 		for round, roundCost := range costs[withNode] {
-			floor = append(floor, (costs[withSM3][round].cpu+roundCost.engines)/costs[withDetect][round].cpu)
+			lowerBound = append(lowerBound, (costs[withSM3][round].cpu+roundCost.storeCPU)/costs[withDetect][round].cpu)
 		}
 		fmt.Printf("\nFloor for the node, (`detect` with SM3 + the store's engines) ÷ `detect`: %s\n",
-			formatSpread("%.2f", floor))
+			formatSpread("%.2f", lowerBound))
 	}
 	return nil
 }
 
-// replayRounds fills costs. A node is nearly idle while it waits for its store's flush, so the next contestant runs
-// meanwhile.
-func (b *bench) replayRounds(ctx context.Context, order []string, costs map[string][]cost) error {
+// runReplayRounds runs every contestant once per round, and fills costs. After its replay, a node is nearly idle while
+// it waits for its event store to flush, so the next contestant starts during that wait.
+func (b *bench) runReplayRounds(ctx context.Context, contestants []string, costs map[string][]cost) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var storing sync.WaitGroup
 	for round := range b.rounds {
-		for _, c := range order {
+		for _, contestant := range contestants {
 			if ctx.Err() != nil {
 				break
 			}
-			progress("replay, round %d: %s", round+1, c)
-			into := &costs[c][round]
+			progress("replay, round %d: %s", round+1, contestant)
+			result := &costs[contestant][round]
 			err := warmPageCache(b.pcap)
-			switch {
-			case err != nil:
-			case c == withDetect, c == withSM3:
-				*into, err = b.replayDetect(ctx, c == withSM3)
-			case c == withSuricata:
-				*into, err = b.replaySuricata(ctx)
+			if err != nil {
+				fail(err)
+				continue
+			}
+			switch contestant {
+			case withDetect, withSM3:
+				*result, err = b.replayDetect(ctx, contestant == withSM3)
+			case withSuricata:
+				*result, err = b.replaySuricata(ctx)
 			default:
 				var finish func() (cost, error)
-				finish, err = b.replayNode(ctx, c == withBuiltin)
+				finish, err = b.replayNode(ctx, contestant == withBuiltin)
 				if err == nil {
 					storing.Go(func() {
 						var err error
-						*into, err = finish()
+						*result, err = finish()
 						if err != nil {
 							fail(err)
 						}
@@ -126,55 +139,60 @@ func warmPageCache(path string) error {
 
 // replayNode replays the capture in a new node. finish waits until the events are stored, and stops the node.
 func (b *bench) replayNode(ctx context.Context, builtin bool) (finish func() (cost, error), err error) {
-	n, err := b.startNode(ctx, builtin)
+	node, err := b.startNode(ctx, builtin)
 	if err != nil {
 		return nil, err
 	}
-	own, engines := n.cpu()
+	// cpu returns the CPU seconds of the node's own process, and those of the child processes that run its event store.
+	ownBefore, storeBefore := node.cpu()
 	var job struct {
 		State  string
 		Raised uint64
 	}
-	if err = n.call(ctx, &job, "capture", "replay", b.pcap, "--wait"); err == nil && job.State != "done" {
+	if err = node.call(ctx, &job, "capture", "replay", b.pcap, "--wait"); err == nil && job.State != "done" {
 		err = fmt.Errorf("the replay is %s", job.State)
 	}
 	ended := time.Now()
 	if err == nil {
-		err = n.waitUntilIdle(ctx)
+		err = node.waitUntilIdle(ctx)
 	}
 	if err != nil {
-		n.close()
+		node.close()
 		return nil, err
 	}
 	return func() (cost, error) {
-		defer n.close()
+		defer node.close()
 		task.Sleep(ctx, storeFlushWait-time.Since(ended))
-		var s nodeStatus
-		if err := n.waitUntil(ctx, "its events were stored", time.Second, func() bool {
+		// The store keeps separate counters for each class of events. The benchmark uses those of the first class.
+		var status nodeStatus
+		if err := node.waitUntil(ctx, "its events were stored", time.Second, func() bool {
 			var err error
-			s, err = n.status(ctx)
-			return err == nil && s.Events.Classes[0].Waiting == 0
+			status, err = node.status(ctx)
+			return err == nil && status.Events.Classes[0].Waiting == 0
 		}); err != nil {
 			return cost{}, err
 		}
-		ownNow, enginesNow := n.cpu()
-		found, err := n.countSearchable(ctx)
-		if stored := s.Events.Classes[0].Stored; err == nil &&
-			(found != s.Events.Taken || stored != found || s.shed() > 0) {
+		ownNow, storeNow := node.cpu()
+		searchable, err := node.countSearchable(ctx)
+		stored := status.Events.Classes[0].Stored
+		// The measurement is valid only if every event that the node accepted (Taken) is stored and searchable, and
+		// nothing was dropped under load.
+		complete := searchable == status.Events.Taken && stored == searchable && status.shed() == 0
+		if err == nil && !complete {
 			err = fmt.Errorf("the node took %d events, stored %d and finds %d; it shed %d events and alerts",
-				s.Events.Taken, stored, found, s.shed())
+				status.Events.Taken, stored, searchable, status.shed())
 		}
 		return cost{
-			cpu:     ownNow - own + enginesNow - engines,
-			engines: enginesNow - engines,
-			alerts:  job.Raised,
-			events:  found,
+			cpu:      ownNow - ownBefore + storeNow - storeBefore,
+			storeCPU: storeNow - storeBefore,
+			alerts:   job.Raised,
+			events:   searchable,
 		}, err
 	}, nil
 }
 
-// detectCommand prepares `fengsui detect` with a node's settings. Its EVE output goes to a file in dir, which the
-// caller must close.
+// detectCommand prepares `fengsui detect` with the settings that a node uses. The command's EVE output goes to a file
+// in dir. The caller must close the returned file.
 func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (*exec.Cmd, *os.File, error) {
 	eve, err := os.Create(filepath.Join(dir, "eve.json"))
 	cmd := exec.CommandContext(ctx, b.program, append([]string{
@@ -193,8 +211,9 @@ func (b *bench) detectCommand(ctx context.Context, dir string, args ...string) (
 	return cmd, eve, err
 }
 
-// replayDetect passes an empty capture on a pipe before the real one. Once detect has read the pipe, its rules are
-// known to be loaded.
+// replayDetect measures `fengsui detect`, without the time that it takes to load its rules. To find that time, it first
+// passes an empty capture on a pipe. detect reads the pipe only after its rules are loaded, and goes on to the real
+// capture when the pipe is closed.
 func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	dir, err := os.MkdirTemp(b.dir, withDetect)
 	if err != nil {
@@ -202,7 +221,7 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	args := []string{"--pcap", "-", "--pcap", b.pcap}
-	if sm3 { // detect computes SM3 only if an indicator needs it
+	if sm3 { // detect computes SM3 only if an indicator needs it, so give it an arbitrary SM3 indicator
 		list := filepath.Join(dir, "indicators")
 		if err := os.WriteFile(list, []byte("sm3 "+strings.Repeat("5a", 32)+"\n"), 0o600); err != nil {
 			return cost{}, err
@@ -214,34 +233,35 @@ func (b *bench) replayDetect(ctx context.Context, sm3 bool) (cost, error) {
 		return cost{}, err
 	}
 	defer eve.Close()
-	empty, feed, err := os.Pipe()
+	pipeReader, pipeWriter, err := os.Pipe()
 	if err != nil {
 		return cost{}, err
 	}
-	defer empty.Close()
-	defer feed.Close()
-	if err := copyHeader(feed, b.pcap); err != nil {
+	defer pipeReader.Close()
+	defer pipeWriter.Close()
+	if err := copyHeader(pipeWriter, b.pcap); err != nil {
 		return cost{}, err
 	}
-	cmd.Stdin = empty
+	cmd.Stdin = pipeReader
 	p, err := start(cmd, dir)
 	if err != nil {
 		return cost{}, err
 	}
 	err = p.waitUntil(ctx, "its rules were loaded", 20*time.Millisecond, func() bool {
 		// TIOCINQ returns the number of bytes that are still in the pipe.
-		unread, err := unix.IoctlGetInt(int(empty.Fd()), unix.TIOCINQ)
+		unread, err := unix.IoctlGetInt(int(pipeReader.Fd()), unix.TIOCINQ)
 		return err == nil && unread == 0
 	})
 	if err == nil {
 		err = p.waitUntilIdle(ctx)
 	}
 	loadingCPU, _ := p.cpu()
-	err = errors.Join(err, feed.Close())
+	err = errors.Join(err, pipeWriter.Close())
 	totalCPU, waitErr := p.wait()
 	return cost{cpu: totalCPU - loadingCPU, alerts: lastNumber(p.readLog(), ", alerts")}, errors.Join(err, waitErr)
 }
 
+// copyHeader writes only the file header of pcap, which makes a capture without packets.
 func copyHeader(to io.Writer, pcap string) error {
 	f, err := os.Open(pcap)
 	if err != nil {

@@ -22,6 +22,7 @@ import (
 )
 
 const (
+	// These are the two ends of a veth pair. Packets are sent on soakOut, and the node captures them on soakIn.
 	soakOut, soakIn    = "send0", "capture0"
 	soakSyslog         = "127.0.0.1:5514" // the port is free, because the network namespace is private
 	packetsPerLogLine  = 100
@@ -30,12 +31,13 @@ const (
 )
 
 type soakOptions struct {
-	length time.Duration
-	rate   float64 // packets a second
-	slack  int64
+	length       time.Duration
+	rate         float64 // packets a second
+	growthFactor int64   // multiplies the tolerated growth of memory and files; above 1 for short runs
 }
 
-// soakLimits are small, so that the node reaches them early.
+// soakLimits are the node's settings for the soak test, a long run under constant load. The limits are small, so that
+// the node reaches them early.
 var soakLimits = []string{
 	"limits.traffic_memory=16MiB", "limits.events=256MiB", "limits.free_disk=64MiB",
 	"limits.raft_log=48MiB", "store.quota=128MiB", "history.quota=6MiB",
@@ -49,30 +51,33 @@ var soakLimits = []string{
 	"limits.rule_counters=2000", "limits.business_actors=1000", "limits.alert_groups=2000",
 }
 
-// soakBounds limits the data that grows by design until it reaches a limit, which takes about an hour.
+// soakBounds gives the size limit of each file or directory of the node that grows by design. Reaching these limits
+// takes about an hour.
 var soakBounds = map[string]int64{
-	"events":     256 * mib,
-	"evidence":   32 * mib,
+	"events":   256 * mib,
+	"evidence": 32 * mib,
+	// This file stores observations. Its bound is the sum of limits.observations and limits.observations_below.
 	"shelves.db": (16 + 16) * mib,
-	"archive":    (6 + 6) * mib, // the quota, plus a new segment until the oldest is deleted
+	"archive":    (6 + 6) * mib, // history.quota, plus a new segment until the oldest is deleted
 	"store":      128 * mib,
 	"state":      96 * mib,               // records that are not yet archived
-	"raft":       (48 + 32 + 2*96) * mib, // the log, the reserve, and two snapshots
+	"raft":       (48 + 32 + 2*96) * mib, // limits.raft_log, a reserve, and two snapshots of "state"
 }
 
-// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files.
+// runSoak sends traffic and logs to a whole node, and evaluates the growth of its memory and files. It then checks the
+// packet counts, the evidence of an early alert, and the node's reaction to a link failure.
 func (b *bench) runSoak(ctx context.Context) error {
-	s, err := soakSender(b.pcap)
+	packetSender, err := soakSender(b.pcap)
 	if err != nil {
 		return err
 	}
-	// Otherwise the kernel answers router advertisements in the capture, and its packets distort the counts.
-	// the file is absent without IPv6
+	// Disable IPv6. Otherwise the kernel answers router advertisements in the capture, and its packets distort the
+	// counts. The error is ignored, because the file is absent on a system without IPv6.
 	_ = os.WriteFile("/proc/sys/net/ipv6/conf/default/disable_ipv6", []byte("1"), 0o600)
-	if err := addVeth(ctx, soakOut, soakIn, s.mtu); err != nil {
+	if err := addVeth(ctx, soakOut, soakIn, packetSender.mtu); err != nil {
 		return err
 	}
-	n, err := b.startNode(ctx, true, soakLimits...)
+	n, err := b.startNode(ctx, true /* built-in detections */, soakLimits...)
 	if err != nil {
 		return err
 	}
@@ -84,20 +89,20 @@ func (b *bench) runSoak(ctx context.Context) error {
 		return err
 	}
 	packets := int(b.soak.rate * b.soak.length.Seconds())
-	var first *nodeAlert
-	rate, samples, err := b.feed(ctx, n, s, packets, func() {
-		if first == nil { // fetch it early, because the small archive quota soon removes it from the ledger
-			first = n.firstCritical(ctx)
+	var firstCritical *nodeAlert
+	rate, samples, err := b.feed(ctx, n, packetSender, packets, func() {
+		if firstCritical == nil { // fetch the alert early, because the small archive quota soon deletes it
+			firstCritical = n.firstCritical(ctx)
 		}
 	})
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%s at %.0f packets/s (%.1f Mbit/s) on %d cores, %d passes with new addresses.\n\n", b.soak.length,
-		rate.packets, rate.mbits, runtime.NumCPU(), s.pass)
-	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.slack)
+		rate.packets, rate.mbits, runtime.NumCPU(), packetSender.pass)
+	table, growthErr := evaluateGrowth(samples, soakBounds, b.soak.growthFactor)
 	fmt.Println(table)
-	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, first),
+	return errors.Join(growthErr, n.checkPacketCounts(ctx, uint64(packets)), n.checkEvidence(ctx, firstCritical),
 		n.checkLinkDown(ctx))
 }
 
@@ -107,7 +112,8 @@ func soakSender(path string) (*sender, error) {
 	if len(files) == 0 {
 		return newSender(path, math.MaxInt)
 	}
-	all, unreadable := &sender{}, 0
+	all := &sender{}
+	unreadable := 0
 	for _, file := range files {
 		if s, err := newSender(file, math.MaxInt); err != nil {
 			unreadable++
@@ -129,29 +135,32 @@ func (b *bench) feed(
 	ctx context.Context, n *node, s *sender, packets int, afterSample func(),
 ) (rate sendRate, samples []sample, err error) {
 	group, ctx := errgroup.WithContext(ctx)
-	sending, done := context.WithCancel(ctx)
-	defer done()
+	sending, stopSending := context.WithCancel(ctx)
+	defer stopSending()
 	group.Go(func() (err error) {
-		defer done()
+		defer stopSending()
 		rate, err = s.send(ctx, soakOut, packets, b.soak.rate)
 		return err
 	})
 	group.Go(func() error {
+		// Send one log line in the time that packetsPerLogLine packets take.
 		return sendLogs(sending, time.Duration(packetsPerLogLine/b.soak.rate*float64(time.Second)))
 	})
 	group.Go(func() error {
-		for began := time.Now(); task.Sleep(sending, b.soak.length/soakSamples); {
+		began := time.Now()
+		for task.Sleep(sending, b.soak.length/soakSamples) {
 			select {
 			case <-n.ended:
 				return n.failure(errors.New("the node has ended"))
 			default:
 			}
-			now := n.sample()
+			usage := n.sample()
 			afterSample()
-			samples = append(samples, now)
+			samples = append(samples, usage)
+			// Report progress twelve times per run.
 			if len(samples)%(soakSamples/12) == 0 {
 				progress("soak, %s: node %d MiB, children %d MiB", time.Since(began).Round(time.Second),
-					now[nodeMemory]/mib, now[childMemory]/mib)
+					usage[nodeMemory]/mib, usage[childMemory]/mib)
 			}
 		}
 		return nil
@@ -170,7 +179,11 @@ func sendLogs(ctx context.Context, every time.Duration) error {
 	for i := 0; task.Sleep(ctx, every); i++ {
 		now := time.Now()
 		// Alternate between private (10.x) and public (36.x) clients after each set of three lines.
-		from := netip.AddrFrom4([4]byte{[2]byte{10, 36}[i/3%2], byte(i >> 16), byte(i >> 8), byte(i)})
+		firstOctet := byte(10)
+		if (i/3)%2 == 1 {
+			firstOctet = 36
+		}
+		from := netip.AddrFrom4([4]byte{firstOctet, byte(i >> 16), byte(i >> 8), byte(i)})
 		line := [...]string{
 			fmt.Sprintf("sshd 812 - - Failed password for invalid user u%d from %s port 40022 ssh2", i, from),
 			fmt.Sprintf("sshd 812 - - Accepted password for clerk%d from %s port 40022 ssh2", i%500, from),
@@ -192,8 +205,8 @@ func (n *node) checkPacketCounts(ctx context.Context, packets uint64) error {
 	began := time.Now()
 	waitErr := n.waitUntil(ctx, "it had counted the packets", time.Second, func() bool {
 		s, err = n.status(ctx)
-		return err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets ||
-			time.Since(began) > packetCountTimeout
+		allCounted := err == nil && len(s.Capture) == 1 && s.Capture[0].Packets+s.Capture[0].Dropped >= packets
+		return allCounted || time.Since(began) > packetCountTimeout
 	})
 	if err := cmp.Or(waitErr, err); err != nil {
 		return err
@@ -227,7 +240,7 @@ func (n *node) firstCritical(ctx context.Context) *nodeAlert {
 	return nil
 }
 
-// checkEvidence exports the packets of the first critical alert.
+// checkEvidence checks that the packets of a, the first critical alert, can still be exported.
 func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	switch {
 	case a == nil:
@@ -235,7 +248,7 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 	case len(a.Metadata.Evidence) == 0:
 		return fmt.Errorf("the first critical alert, %s, never had packets", a.ID)
 	}
-	file := filepath.Join(filepath.Dir(n.log), "first.pcapng")
+	file := filepath.Join(filepath.Dir(n.logPath), "first.pcapng")
 	if err := n.call(ctx, nil, "alert", "packets", a.Metadata.Evidence[0], "--reason", "soak",
 		"--out", file); err != nil {
 		return fmt.Errorf("the first critical alert, %s, has lost its packets: %w", a.ID, err)
@@ -252,12 +265,17 @@ func (n *node) checkEvidence(ctx context.Context, a *nodeAlert) error {
 
 // pcapngPackets counts the enhanced packet blocks of a little-endian file.
 func pcapngPackets(data []byte) (n int) {
-	for le := binary.LittleEndian; len(data) >= 12; {
+	const (
+		blockBytesMin       = 12 // the type, the length and a copy of the length
+		enhancedPacketBlock = 6
+	)
+	le := binary.LittleEndian
+	for len(data) >= blockBytesMin {
 		size := int64(le.Uint32(data[4:]))
-		if size < 12 || size > int64(len(data)) {
+		if size < blockBytesMin || size > int64(len(data)) {
 			break
 		}
-		if le.Uint32(data) == 6 {
+		if le.Uint32(data) == enhancedPacketBlock {
 			n++
 		}
 		data = data[size:]

@@ -55,7 +55,7 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 	}
 	var files []file
 	for _, f := range content {
-		files = append(files, file{f.Name, 0o644, f.Content})
+		files = append(files, file{name: f.Name, mode: 0o644, data: f.Content})
 	}
 	archive, err := pack(files)
 	if err != nil {
@@ -73,24 +73,26 @@ func MakeUpdate(content []UpdateFile, created time.Time, key *gmcrypto.PrivateKe
 // signing keys.
 func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 	var m updateManifest
-	signer, size, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
+	signer, frameSize, err := readFrame(bytes.NewReader(data), updateLabel, &m, &m.Key)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrUpdateDamaged, err)
-	case gmcrypto.SM3(data[size:]) != m.Digest:
+	case gmcrypto.SM3(data[frameSize:]) != m.Digest:
 		return nil, fmt.Errorf("%w: it is cut off, or its content has another digest", ErrUpdateDamaged)
 	case !slices.Contains(trusted, signer.String()):
 		return nil, fmt.Errorf("%w: it is signed by %s", ErrUpdateSigner, signer)
 	case m.Format != format:
 		return nil, fmt.Errorf("the package has format %d, this version reads %d", m.Format, format)
 	}
-	plain, err := zstd.NewReader(bytes.NewReader(data[size:]), zstd.WithDecoderConcurrency(1))
+	plain, err := zstd.NewReader(bytes.NewReader(data[frameSize:]), zstd.WithDecoderConcurrency(1))
 	if err != nil {
 		return nil, fmt.Errorf("unpack the package: %w", err)
 	}
 	defer plain.Close()
 	u := &Update{Created: m.Created, Signer: signer}
-	for files, left := tar.NewReader(plain), int64(updateBytesMax); ; {
+	files := tar.NewReader(plain)
+	bytesLeft := int64(updateBytesMax)
+	for {
 		h, err := files.Next()
 		if errors.Is(err, io.EOF) {
 			return u, nil
@@ -98,14 +100,14 @@ func OpenUpdate(data []byte, trusted []string) (*Update, error) {
 		if err != nil {
 			return nil, fmt.Errorf("unpack the package: %w", err)
 		}
-		left -= h.Size
-		if left < 0 || len(u.Files) == updateFilesMax {
+		bytesLeft -= h.Size
+		if bytesLeft < 0 || len(u.Files) == updateFilesMax {
 			return nil, fmt.Errorf("the package holds more than %d files or %d MiB", updateFilesMax, updateBytesMax>>20)
 		}
 		content, err := io.ReadAll(files)
 		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", h.Name, err)
 		}
-		u.Files = append(u.Files, UpdateFile{h.Name, content})
+		u.Files = append(u.Files, UpdateFile{Name: h.Name, Content: content})
 	}
 }

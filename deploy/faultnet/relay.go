@@ -13,16 +13,17 @@ import (
 
 // Limits of a relay.
 const (
-	packetBytesMax   = 64 << 10 // the maximum UDP payload
-	socketBytes      = 4 << 20  // kernel buffers, large enough not to drop bursts
-	conversationsMax = 256      // senders to one front; more are dropped and counted
-	waitingMax       = 1 << 15  // packets held back at once by delays; more are dropped and counted
+	packetBytesMax = 64 << 10 // the maximum UDP payload
+	socketBytes    = 4 << 20  // kernel buffers, large enough not to drop bursts
+	// limit on the senders to one target; packets of further senders are dropped and counted
+	conversationsMax = 256
+	waitingMax       = 1 << 15 // packets held back at once by delays; more are dropped and counted
 )
 
 // Config of a Relay.
 type Config struct {
-	Listen  string   // IP address of the fronts, default 127.0.0.1; ports are chosen automatically
-	Targets []string // UDP addresses (IP:port); one front is opened for each
+	Listen  string   // IP address on which senders reach the relay, default 127.0.0.1; ports are chosen automatically
+	Targets []string // UDP addresses (IP:port); each gets its own local port, called its front
 	Seed    uint64   // seeds all random decisions
 }
 
@@ -47,20 +48,21 @@ type Relay struct {
 	closeOnce sync.Once
 	closeErr  error
 
-	passed, wasCut, lost, refused, sendErrors atomic.Uint64
+	passed, droppedByCut, lost, refused, sendErrors atomic.Uint64
 }
 
 type front struct {
 	conn   *net.UDPConn
 	target *net.UDPAddr
-	number uint64
+	index  uint64
 
 	mu            sync.Mutex
 	stopped       bool
 	conversations map[netip.AddrPort]*conversation
 }
 
-// conversation holds the upstream socket and fault state of one sender.
+// conversation holds the state of one sender. upstream is its socket to the target. up decides the loss, duplication
+// and delay of its packets to the target, and down does the same for the replies.
 type conversation struct {
 	peer     netip.AddrPort
 	upstream *net.UDPConn
@@ -90,7 +92,7 @@ func Open(c Config) (*Relay, error) {
 		r.fronts = append(r.fronts, &front{
 			conn:          conn,
 			target:        to,
-			number:        uint64(i),
+			index:         uint64(i),
 			conversations: map[netip.AddrPort]*conversation{},
 		})
 	}
@@ -127,12 +129,14 @@ func (r *Relay) Run(ctx context.Context) error {
 	for _, f := range r.fronts {
 		r.wg.Go(func() { errs <- r.serve(f) })
 	}
+	// Wait for every front to stop. The first real failure closes the relay, which stops the other fronts.
 	var all []error
 	for range r.fronts {
 		if err := <-errs; err != nil && !errors.Is(err, net.ErrClosed) {
 			all = append(all, err, r.Close())
 		}
 	}
+	// Without fronts there was nothing to wait for above, but Run must still block until ctx ends.
 	if len(r.fronts) == 0 {
 		<-ctx.Done()
 	}
@@ -177,7 +181,13 @@ func (r *Relay) Shape(f Faults) error {
 
 // Stats returns the counts so far.
 func (r *Relay) Stats() Stats {
-	return Stats{r.passed.Load(), r.wasCut.Load(), r.lost.Load(), r.refused.Load(), r.sendErrors.Load()}
+	return Stats{
+		Passed:     r.passed.Load(),
+		Cut:        r.droppedByCut.Load(),
+		Lost:       r.lost.Load(),
+		Refused:    r.refused.Load(),
+		SendErrors: r.sendErrors.Load(),
+	}
 }
 
 // serve forwards the packets of one front to its target.
@@ -188,7 +198,7 @@ func (r *Relay) serve(f *front) error {
 		if err != nil {
 			return fmt.Errorf("relay front: %w", err)
 		}
-		c, err := r.conversation(f, from)
+		c, err := r.conversationFor(f, from)
 		if err != nil {
 			return err
 		}
@@ -200,8 +210,8 @@ func (r *Relay) serve(f *front) error {
 	}
 }
 
-// conversation returns a sender's conversation, creating it if needed. It returns nil if there are too many.
-func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, error) {
+// conversationFor returns a sender's conversation, creating it if needed. It returns nil if there are too many.
+func (r *Relay) conversationFor(f *front, from netip.AddrPort) (*conversation, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if c := f.conversations[from]; c != nil {
@@ -219,8 +229,13 @@ func (r *Relay) conversation(f *front, from netip.AddrPort) (*conversation, erro
 	}
 	enlargeBuffers(upstream)
 	// Give each direction of each conversation its own random stream.
-	stream := (f.number*conversationsMax + uint64(len(f.conversations))) * 2
-	c := &conversation{from, upstream, newShaper(r.seed, stream), newShaper(r.seed, stream+1)}
+	streamNumber := (f.index*conversationsMax + uint64(len(f.conversations))) * 2
+	c := &conversation{
+		peer:     from,
+		upstream: upstream,
+		up:       newShaper(r.seed, streamNumber),
+		down:     newShaper(r.seed, streamNumber+1),
+	}
 	f.conversations[from] = c
 	r.wg.Go(func() { r.relayReplies(f, c) })
 	return c, nil
@@ -243,10 +258,11 @@ func (r *Relay) relayReplies(f *front, c *conversation) {
 }
 
 // forward applies the current faults to one packet. It copies b if the packet is delayed.
-func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
+func (r *Relay) forward(b []byte, s *shaper, write func([]byte) error) {
+	// There is one delay for each copy to send: none for a lost packet, and several for a duplicated one.
 	delays := s.nextDelays(*r.faults.Load())
 	if r.cut.Load() {
-		r.wasCut.Add(1)
+		r.droppedByCut.Add(1)
 		return
 	}
 	if len(delays) == 0 {
@@ -255,24 +271,24 @@ func (r *Relay) forward(b []byte, s *shaper, send func([]byte) error) {
 	}
 	for _, delay := range delays {
 		if delay == 0 {
-			r.send(b, send)
+			r.write(b, write)
 			continue
 		}
 		held := append([]byte(nil), b...)
-		if !r.queue.put(time.Now().Add(delay), func() { r.send(held, send) }) {
+		if !r.queue.put(time.Now().Add(delay), func() { r.write(held, write) }) {
 			r.refused.Add(1)
 		}
 	}
 }
 
-func (r *Relay) send(b []byte, send func([]byte) error) {
+func (r *Relay) write(b []byte, write func([]byte) error) {
 	if r.cut.Load() {
-		r.wasCut.Add(1)
+		r.droppedByCut.Add(1)
 		return
 	}
-	r.passed.Add(1) // count before sending, so that the receiver always sees the packet in Stats
-	if err := send(b); err != nil {
-		// Undo the increment.
+	r.passed.Add(1) // count before sending, so that a receiver that has the packet also finds it in Stats
+	if err := write(b); err != nil {
+		// Undo the increment. Adding ^uint64(0) subtracts one.
 		r.passed.Add(^uint64(0))
 		r.sendErrors.Add(1)
 	}

@@ -10,9 +10,11 @@ import (
 )
 
 const (
-	// MinSettle is the shortest trial. The supervisor needs it to stop a program that lacks sources or rules
-	// before that program declares itself healthy.
-	MinSettle = 4 * time.Second
+	// MinHealthyFor is the lower bound of Trial.HealthyFor. After an upgrade, the new program runs on trial: it must
+	// stay healthy for HealthyFor, and then confirms itself. The supervisor, which is the process that started the
+	// program, rolls back a program that has lost sources or rules. The lower bound gives it time to do so before the
+	// confirmation.
+	MinHealthyFor = 4 * time.Second
 
 	coveragePollInterval = 500 * time.Millisecond
 )
@@ -34,8 +36,9 @@ type Inspector interface {
 	IsConfigured(source string) bool
 }
 
-// lostSources lists the sources of c that are missing now, except those that the operator has removed.
-func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool) []string {
+// missingSources lists the sources that were monitored before and are missing now, except those that the operator has
+// removed.
+func (c *Coverage) missingSources(current Coverage, isConfigured func(string) bool) []string {
 	var lost []string
 	for _, source := range c.Sources {
 		if !slices.Contains(current.Sources, source) && isConfigured(source) {
@@ -45,12 +48,16 @@ func (c *Coverage) lostSources(current Coverage, isConfigured func(string) bool)
 	return lost
 }
 
-// lostRules lists the rules of c that are missing now, except where the operator has changed a policy.
-// A release may retire some built-in rules, so a count matters only when more than half are gone.
+// lostRules lists the rules that were in force before and are missing now, except where the operator has changed a
+// policy.
+//
+// The numbers of rules are compared only if no policy has changed. A release may retire some built-in rules, so a kind
+// of rule counts as lost only when more than half of its rules are gone.
 func (c *Coverage) lostRules(current Coverage) []string {
 	var lost []string
 	isChanged := func(policy string) bool { return current.Versions[policy] > c.Versions[policy] }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged) {
+	anyPolicyChanged := slices.ContainsFunc(slices.Collect(maps.Keys(current.Versions)), isChanged)
+	if !anyPolicyChanged {
 		for _, kind := range slices.Sorted(maps.Keys(c.Rules)) {
 			if 2*current.Rules[kind] < c.Rules[kind] {
 				lost = append(lost, fmt.Sprintf("%s %d → %d", kind, c.Rules[kind], current.Rules[kind]))
@@ -70,22 +77,26 @@ type coverageError struct{ reason error }
 
 func (e *coverageError) Error() string { return e.reason.Error() }
 
-// watchCoverage compares the program on trial with its predecessor. The program may be an earlier release that makes no
-// such check, so its own confirmation is not enough. It returns nil when the trial has passed or ctx has ended.
-func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started State) error {
-	trial := started.Trial
+// watchCoverage compares the coverage of the program on trial with that of its predecessor. The program's own
+// confirmation is not enough, because it may be an earlier release that makes no such check. stateAtStart is the
+// upgrade state at the time when the program was started. watchCoverage returns nil when the trial has passed or ctx
+// has ended.
+func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, stateAtStart State) error {
+	trial := stateAtStart.Trial
 	ticker := time.NewTicker(coveragePollInterval)
 	defer ticker.Stop()
 	var lostSince, silentSince time.Time
-	rulesSeen := false
+	rulesRestored := false
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
 		}
-		trialEnded := !d.isOnTrial(started)
-		current, err := readCoverageWithin(ctx, inspector, trial.Within)
+		trialEnded := !d.isOnTrial(stateAtStart)
+		// HealthyDeadline is the time limit of the whole trial. It also serves as the timeout of one query, and as the
+		// time for which the program may fail to answer after the trial has ended.
+		current, err := readCoverageWithin(ctx, inspector, trial.HealthyDeadline)
 		if err != nil {
 			if !trialEnded {
 				continue // it is still starting
@@ -93,15 +104,15 @@ func (d Dir) watchCoverage(ctx context.Context, inspector Inspector, started Sta
 			if silentSince.IsZero() {
 				silentSince = time.Now()
 			}
-			if ctx.Err() == nil && time.Since(silentSince) >= trial.Within {
+			if ctx.Err() == nil && time.Since(silentSince) >= trial.HealthyDeadline {
 				return &coverageError{fmt.Errorf("did not report its sources and rules: %w", err)}
 			}
 			continue
 		}
-		lost := trial.Coverage.lostSources(current, inspector.IsConfigured)
-		if !rulesSeen { // once the rules were in force, only a policy can take them away
+		lost := trial.Coverage.missingSources(current, inspector.IsConfigured)
+		if !rulesRestored { // once all rules are back, only a policy can remove them, so stop checking
 			lostRules := trial.Coverage.lostRules(current)
-			rulesSeen = len(lostRules) == 0
+			rulesRestored = len(lostRules) == 0
 			lost = append(lost, lostRules...)
 		}
 		switch {
@@ -124,12 +135,13 @@ func readCoverageWithin(ctx context.Context, inspector Inspector, timeout time.D
 	return inspector.ReadCoverage(ctx)
 }
 
-// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile.
-func (d Dir) reject(started State, reason string) error {
+// reject rolls back to the program before a trial, even if the program on trial has confirmed itself meanwhile. It
+// records the reason, and the ID of the upgrade request (Order) that began the trial.
+func (d Dir) reject(stateAtStart State, reason string) error {
 	return d.updateState(func(s *State) {
-		s.Current = started.Current
+		s.Current = stateAtStart.Current
 		s.Trial = nil
-		s.Order = started.Trial.Order
-		s.Failure = started.Trial.Version + " " + reason
+		s.LastRequestID = stateAtStart.Trial.RequestID
+		s.Failure = stateAtStart.Trial.Version + " " + reason
 	})
 }

@@ -21,13 +21,14 @@ const (
 	spareBytes = 512 << 20 // disk space that staging must leave free for the ledger
 )
 
-// Dir is the directory of a node's programs. It is created on first use.
+// Dir is the directory that holds the programs that a node has received through upgrades. It is created on first use.
+// The program that was originally installed stays outside it, and acts as a supervisor that runs the current release.
 type Dir string
 
 // In returns the Dir inside a node's data directory.
 func In(data string) Dir { return Dir(filepath.Join(data, "releases")) }
 
-// Release is a program from a bundle.
+// Release is a program that was unpacked from a bundle, the file in which an upgrade is distributed.
 type Release struct {
 	Version string `json:"version"`
 	File    string `json:"file"`
@@ -36,24 +37,27 @@ type Release struct {
 // Trial is a release that is being tested before it becomes current.
 type Trial struct {
 	Release
-	// Order identifies the upgrade order, the request to upgrade, that began this trial.
-	Order        int64          `json:"order"`
-	HealthyFor   time.Duration  `json:"settle"` // it must be continuously healthy for this long
-	Within       time.Duration  `json:"within"` // deadline, counted from its start
-	HealthBefore map[string]int `json:"before"` // severity of each health check under the previous program
-	Starts       int            `json:"starts"`
+	// RequestID is the ID of the upgrade request that began this trial.
+	RequestID  int64         `json:"order"`
+	HealthyFor time.Duration `json:"settle"` // time for which the release must stay healthy
+	// time limit for staying healthy for HealthyFor, counted from the release's start
+	HealthyDeadline time.Duration  `json:"within"`
+	HealthBefore    map[string]int `json:"before"` // severity of each health check under the previous program
+	// Starts counts how often the release has been started. A release that is interrupted too often fails its trial.
+	Starts int `json:"starts"`
 
-	Coverage *Coverage `json:"coverage,omitempty"` // of the previous program; nil if that release does not record it
+	// the data sources and detection rules that the previous program ran; nil if unknown
+	Coverage *Coverage `json:"coverage,omitempty"`
 }
 
-// State is the content of the state file. Its format must stay compatible, because the installed program may be years
-// older than the one that it runs.
+// State is the content of the state file. Its format must stay compatible, because the installed program reads it, and
+// may be years older than the release that it runs.
 type State struct {
-	Installed string   `json:"installed,omitempty"` // version of the supervisor
-	Current   *Release `json:"current,omitempty"`   // nil = the installed program
-	Trial     *Trial   `json:"trial,omitempty"`
-	Order     int64    `json:"order,omitempty"`   // the upgrade order whose trial ended last
-	Failure   string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
+	Installed     string   `json:"installed,omitempty"` // version of the installed program
+	Current       *Release `json:"current,omitempty"`   // nil = the installed program
+	Trial         *Trial   `json:"trial,omitempty"`
+	LastRequestID int64    `json:"order,omitempty"`   // ID of the upgrade request whose trial ended last
+	Failure       string   `json:"failure,omitempty"` // reason for the rollback; empty if there was none
 }
 
 // Running returns the release that should run, or nil for the installed program.
@@ -95,7 +99,7 @@ func (d Dir) updateState(edit func(*State)) error {
 	return durable.WriteFile(d.Path(stateFile), b, 0o600)
 }
 
-// Stage unpacks a bundle's program next to the current one, and removes all others.
+// Stage unpacks a bundle's program into the directory. It first removes all programs except the current release.
 func (d Dir) Stage(b *bundle.Bundle) (Release, error) {
 	if b.Arch != runtime.GOARCH {
 		return Release{}, fmt.Errorf("the bundle is for %s, this machine is %s", b.Arch, runtime.GOARCH)
@@ -125,6 +129,7 @@ func (d Dir) removeUnusedPrograms() error {
 	}
 	entries, err := os.ReadDir(string(d))
 	for _, e := range entries {
+		// Contains also matches the temporary file of an interrupted write, whose name has a dot before filePrefix.
 		if strings.Contains(e.Name(), filePrefix) && (s.Current == nil || s.Current.File != e.Name()) {
 			err = errors.Join(err, durable.Remove(d.Path(e.Name())))
 		}
@@ -141,7 +146,7 @@ func (d Dir) Confirm() error {
 		if t := s.Trial; t != nil {
 			s.Current = &t.Release
 			s.Trial = nil
-			s.Order = t.Order
+			s.LastRequestID = t.RequestID
 			s.Failure = ""
 		}
 	})
@@ -152,7 +157,7 @@ func (d Dir) Fail(reason string) error {
 	return d.updateState(func(s *State) {
 		if t := s.Trial; t != nil {
 			s.Trial = nil
-			s.Order = t.Order
+			s.LastRequestID = t.RequestID
 			s.Failure = t.Version + " " + reason
 		}
 	})

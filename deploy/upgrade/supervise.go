@@ -17,44 +17,49 @@ import (
 	"fengsui/federation/durable"
 )
 
-// The protocol between a supervisor and its child, which is the same in all versions.
+// These constants are the protocol between a supervisor process and the program that it runs as its child. The protocol
+// is the same in all versions.
 const (
-	// EnvRelease is set for a supervised program, and holds the version of its bundle.
+	// EnvRelease is set for a supervised program, and holds the version of the upgrade bundle that it came from.
 	EnvRelease = "SUPERVISED_RELEASE"
-	// EnvChecksCoverage is set if the supervisor compares sources and rules during a trial.
+	// EnvChecksCoverage is set if the supervisor checks coverage. Coverage is the traffic and log sources that a node
+	// monitors and the rules that it applies; a new release must not lose any of them.
 	EnvChecksCoverage = "SUPERVISOR_CHECKS_COVERAGE"
 	// ExitSwitch is the exit code for ErrSwitch.
 	ExitSwitch = 75
 )
 
 const (
-	startsMax = 3 // per trial, so that a program that crashes the machine is not restarted forever
-	// StopBudget is how long a node may take to stop: more than the budgets of its services together, less than the
-	// unit's TimeoutStopSec.
+	maxTrialStarts = 3 // starts per trial, so that a release that crashes the machine is not restarted forever
+	// StopBudget is how long a node may take to stop. It is longer than the stop timeouts of all its services together,
+	// and shorter than TimeoutStopSec in the systemd unit.
 	StopBudget = 280 * time.Second
 )
 
 // ErrSwitch means that a different program must run next.
 var ErrSwitch = errors.New("another version takes over")
 
-// Supervisor configures the installed program in its role as the parent process of a release, which is a program from
-// an upgrade bundle. A new release first runs on trial, and is rolled back if that fails.
+// Supervisor configures the supervising process. The program that was installed from a package acts as the supervisor,
+// and runs a release (a program from an upgrade bundle) as its child. A new release first runs on trial, and is rolled
+// back if the trial fails.
 type Supervisor struct {
 	Version        string
 	Args, Environ  []string
 	Stdout, Stderr io.Writer
 	Signals        <-chan os.Signal // forwarded to the child
 	Logger         *slog.Logger
-	Inspector      Inspector // needed for a trial that has a Coverage
+	Inspector      Inspector // queries the running node; needed if the trial checks coverage
 }
 
-// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the caller must run the
-// node itself, and does so immediately if the node was never upgraded.
+// Supervise runs releases until ctx ends or the current release exits. It returns ErrSwitch if the installed program,
+// which is the caller, must run the node itself. It does so immediately if the node was never upgraded.
 func (d Dir) Supervise(ctx context.Context, sup Supervisor) error {
-	switch s, err := d.State(); {
-	case err != nil:
+	initial, err := d.State()
+	if err != nil {
 		return err
-	case s.Running() == nil:
+	}
+	// Running returns the release that should run, or nil if the installed program should.
+	if initial.Running() == nil {
 		return ErrSwitch
 	}
 	// The effective user must own the directory, so that root runs no program that the node's user may have written.
@@ -87,9 +92,12 @@ func (d Dir) HasUnstartedTrial() bool {
 	return err == nil && s.Trial != nil && s.Trial.Starts == 0
 }
 
-// SuperviseTrial runs the release on trial as a child of the current release, and likewise each trial that follows. It
-// is for a machine whose installed program does not check coverage. That program holds the lock, and selects the next
-// release after ErrSwitch.
+// SuperviseTrial is for a machine whose installed program does not check coverage. On such a machine the current
+// release calls SuperviseTrial, and so becomes a second supervisor below the installed program. It runs the release on
+// trial as its own child and checks the coverage. It does the same for each trial that follows.
+//
+// SuperviseTrial does not lock the directory, because the installed program holds the lock. After ErrSwitch, the
+// installed program selects the next release.
 func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 	for d.HasUnstartedTrial() {
 		var started State
@@ -115,15 +123,17 @@ func (d Dir) SuperviseTrial(ctx context.Context, sup Supervisor) error {
 func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error {
 	runErr := d.run(ctx, sup, s)
 	var exit *exec.ExitError
-	var lost *coverageError
+	var coverageLoss *coverageError
+	// The cases that set reason are failed trials, which are rolled back below. All other cases return.
 	var reason string
 	switch {
-	case errors.As(runErr, &lost):
-		reason = lost.Error()
+	case errors.As(runErr, &coverageLoss):
+		reason = coverageLoss.Error()
 	case errors.Is(runErr, context.Canceled):
 		return nil
 	case errors.As(runErr, &exit) && exit.ExitCode() == ExitSwitch:
 		return ErrSwitch
+	// An exit during shutdown or outside a trial is no reason for a rollback.
 	case ctx.Err() != nil || !d.isOnTrial(s):
 		return runErr
 	case runErr != nil:
@@ -138,26 +148,32 @@ func (d Dir) runAndEvaluate(ctx context.Context, sup Supervisor, s State) error 
 	return ErrSwitch
 }
 
-// selectRelease decides which program runs next. It writes nothing for a release that is already current, which must
-// start even on a full disk.
+// selectRelease decides which program runs next. installed is the version of the installed program. If there is no
+// trial and that version is unchanged, it writes nothing, so that the current release can start even on a full disk.
 func (d Dir) selectRelease(installed string) (State, error) {
 	s, err := d.State()
-	if err != nil || s.Running() == nil || s.Trial == nil && s.Installed == installed {
+	if err != nil {
 		return s, err
 	}
-	if s.Trial != nil && s.Trial.Starts >= startsMax {
-		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself", startsMax)); err != nil {
+	nothingToRecord := s.Trial == nil && s.Installed == installed
+	if s.Running() == nil || nothingToRecord {
+		return s, nil
+	}
+	if s.Trial != nil && s.Trial.Starts >= maxTrialStarts {
+		if err := d.Fail(fmt.Sprintf("was interrupted %d times before it had proved itself",
+			maxTrialStarts)); err != nil {
 			return s, err
 		}
 	}
 	err = d.updateState(func(next *State) {
 		reinstalled := next.Installed != installed
 		if reinstalled && next.Current != nil && release.Compare(installed, next.Current.Version) != release.Older {
-			next.Current = nil // the installed package has caught up with the bundle
+			next.Current = nil // the installed package is at least as new as the release, so it runs instead
 		}
-		// Installing a package supersedes a trial that has already started.
+		// Installing a package cancels a trial that has already started. Order is the ID of an upgrade request. The
+		// state keeps the ID of the request whose trial ended last.
 		if reinstalled && next.Trial != nil && next.Trial.Starts > 0 {
-			next.Order = next.Trial.Order
+			next.LastRequestID = next.Trial.RequestID
 			next.Trial = nil
 			next.Failure = ""
 		}
@@ -170,35 +186,40 @@ func (d Dir) selectRelease(installed string) (State, error) {
 	return s, err
 }
 
-// isOnTrial reports whether the trial in started is still in progress.
+// isOnTrial reports whether a release is still on trial. started is the state at the time when that release was
+// started.
 func (d Dir) isOnTrial(started State) bool {
 	s, _ := d.State() // the next selectRelease reports an unreadable state
-	return started.Trial != nil && s.Trial != nil && s.Trial.Order == started.Trial.Order
+	return started.Trial != nil && s.Trial != nil && s.Trial.RequestID == started.Trial.RequestID
 }
 
+// run starts the release that s selects, forwards signals to it, and waits until it exits. During a trial, it also
+// stops a program that loses sources or rules, and kills one that does not finish the trial in time.
 func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
-	r := s.Running()
+	program := s.Running()
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	cmd := exec.CommandContext(ctx, d.Path(r.File), sup.Args...)
-	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+r.Version, EnvChecksCoverage+"=1")
+	cmd := exec.CommandContext(ctx, d.Path(program.File), sup.Args...)
+	cmd.Env = append(slices.Clone(sup.Environ), EnvRelease+"="+program.Version, EnvChecksCoverage+"=1")
 	cmd.Stdout = sup.Stdout
 	cmd.Stderr = sup.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = StopBudget
 	// tie makes the kernel kill the child if this process dies.
-	defer tie(cmd)()
+	unlockThread := tie(cmd)
+	defer unlockThread()
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
 	var deadline <-chan time.Time
 	if s.Trial != nil {
-		// by then a working program has evaluated itself and can report its own reason
-		deadline = time.After(2 * s.Trial.Within)
+		// The release must prove healthy within HealthyDeadline. Allow twice as long, so that a release that is still
+		// responsive can first report its own reason for failing.
+		deadline = time.After(2 * s.Trial.HealthyDeadline)
 	}
 	if s.Trial != nil && s.Trial.Coverage != nil {
 		watcher.Go(func() {
@@ -209,10 +230,10 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 	}
 	for {
 		select {
-		case err := <-ended:
-			var lost *coverageError
-			if errors.As(context.Cause(ctx), &lost) {
-				return lost
+		case err := <-exited:
+			var coverageLoss *coverageError
+			if errors.As(context.Cause(ctx), &coverageLoss) {
+				return coverageLoss
 			}
 			return err
 		case sig := <-sup.Signals:
@@ -220,8 +241,8 @@ func (d Dir) run(ctx context.Context, sup Supervisor, s State) error {
 		case <-deadline:
 			if d.isOnTrial(s) {
 				_ = cmd.Process.Kill() // fails only if it has just exited
-				<-ended                //nolint:errcheck // it says that it was killed
-				return fmt.Errorf("no word from it in %s", 2*s.Trial.Within)
+				<-exited               //nolint:errcheck // it says that it was killed
+				return fmt.Errorf("no word from it in %s", 2*s.Trial.HealthyDeadline)
 			}
 		}
 	}

@@ -29,28 +29,33 @@ const ConfigEnv = "FENGSUI_HEAT"
 
 // Parameters of the workload.
 const (
-	RecordBytes = 300
-	Window      = 8192 // records that the first hop has not acknowledged
-	Clients     = 512  // concurrent writers in the cluster benchmark
-	maxInFlight = 4 * Window
-	steadyRate  = 10_000
-	cutRate     = 20_000
-	urgentEvery = 10 * time.Millisecond
+	RecordBytes            = 300
+	Window                 = 8192 // limit on the records that were sent to the first server but not acknowledged by it
+	Clients                = 512  // concurrent writers in the cluster benchmark
+	maxInFlight            = 4 * Window
+	steadyRecordsPerSecond = 10_000
+	outageRecordsPerSecond = 20_000
+	urgentEvery            = 10 * time.Millisecond
 )
 
 // RunConfig is the configuration of one benchmark run.
 type RunConfig struct {
 	Hops int           // links between the sender's server and the receiver's; 0 selects a three-node cluster instead
-	Cut  bool          // the first link is cut for Time
+	Cut  bool          // if set, the run measures an outage of the first link, which lasts for Time
 	Time time.Duration // duration of each phase
 }
 
 // Results holds the measurements of a run, by name.
+//
+// "p50" and "p99" are latencies in milliseconds. "rate" is in records per second, "cpu" in microseconds per record, and
+// "memory" in megabytes. After an outage, "first" is the seconds until the first record arrives, and "catch-up" is the
+// records per second at which the backlog drains.
 type Results map[string]float64
 
-// Chain controls a chain of servers, each of which stores the records that it forwards.
+// Chain controls a chain of servers, each of which stores the records that it forwards. The first server receives the
+// records from the sender, and the receiver reads them from the last.
 type Chain struct {
-	// Send sends one record, and takes ownership of it. It blocks only while the window is full.
+	// Send sends one record, and takes ownership of it. It blocks only while Window records are unacknowledged.
 	Send         func(record []byte, urgent bool) error
 	Cut, Restore func() // take the first link down and bring it back
 }
@@ -62,23 +67,27 @@ type Stopwatch struct {
 	mu         sync.Mutex
 	seen       []bool
 	duplicates int
-	latencies  []time.Duration // only of timed records
+	latencies  []time.Duration // only of the records that carry a due time
 }
 
-// recordBody is the constant part of a record. The rest is its number, its time and 128 random digits, so that it
-// compresses about as well as an alert.
+// recordBody is the constant part of a record. The rest is the record's number, its time and 128 random digits, so that
+// a record compresses about as well as an alert.
 const recordBody = `{"site":"440106","detector":"signature","msg":"WEB_SERVER Possible SQL injection in a request","category":"web-application-attack","severity":1,"payload":"`
 
 // newRecord returns the next record. Its latency is measured from due, unless due is zero.
 func (s *Stopwatch) newRecord(due time.Time) []byte {
+	// The header holds the record's number and then due, in 8 bytes each. Random digits are appended 16 at a time, so
+	// the buffer has 16 bytes to spare; the excess is cut off.
 	r := make([]byte, 16, RecordBytes+16)
 	binary.BigEndian.PutUint64(r, s.sent.Add(1)-1)
 	if !due.IsZero() {
 		binary.BigEndian.PutUint64(r[8:], uint64(due.UnixNano()))
 	}
 	var random [8]byte
-	for r = append(r, recordBody...); len(r) < RecordBytes; r = hex.AppendEncode(r, random[:]) {
+	r = append(r, recordBody...)
+	for len(r) < RecordBytes {
 		binary.BigEndian.PutUint64(random[:], rand.Uint64())
+		r = hex.AppendEncode(r, random[:])
 	}
 	return r[:RecordBytes]
 }
@@ -121,8 +130,9 @@ func (s *Stopwatch) Run(ctx context.Context, cfg RunConfig, c Chain) (Results, e
 		return nil, fmt.Errorf("%d records arrived twice", s.duplicates)
 	}
 	slices.Sort(s.latencies)
-	r.results["p50"], r.results["p99"] = s.latencies[len(s.latencies)/2].Seconds()*1000,
-		s.latencies[len(s.latencies)*99/100].Seconds()*1000
+	percentileMillis := func(percent int) float64 { return s.latencies[len(s.latencies)*percent/100].Seconds() * 1000 }
+	r.results["p50"] = percentileMillis(50)
+	r.results["p99"] = percentileMillis(99)
 	_, r.results["memory"] = resourceUsage()
 	return r.results, nil
 }
@@ -152,11 +162,13 @@ func (r *run) drain(ctx context.Context, maxPending uint64) error {
 	return nil
 }
 
-// pace sends rate records per second. Latency is measured from each record's scheduled time, so a blocked sender does
-// not hide delays.
+// pace sends rate records per second for the length of a phase. If timed is set, their latency is measured. The latency
+// counts from each record's scheduled time, so that a blocked sender does not hide delays.
 func (r *run) pace(ctx context.Context, rate int, timed bool) error {
-	for began, at := time.Now(), time.Duration(0); at < r.Time; at += time.Second / time.Duration(rate) {
-		due := began.Add(at)
+	began := time.Now()
+	for offset := time.Duration(0); offset < r.Time; offset += time.Second / time.Duration(rate) {
+		due := began.Add(offset)
+		// The interval between records is below a millisecond, so one sleep of that length is enough to reach due.
 		if time.Now().Before(due) {
 			if !task.Sleep(ctx, time.Millisecond) {
 				return ctx.Err()
@@ -173,13 +185,14 @@ func (r *run) pace(ctx context.Context, rate int, timed bool) error {
 }
 
 func (r *run) steady(ctx context.Context) error {
-	if err := r.pace(ctx, steadyRate, true); err != nil {
+	if err := r.pace(ctx, steadyRecordsPerSecond, true /* timed */); err != nil {
 		return err
 	}
 	return r.drain(ctx, 0)
 }
 
-// flood sends as fast as records arrive.
+// flood sends as fast as the chain delivers, with at most about maxInFlight records under way. It measures the rate and
+// the CPU time per record.
 func (r *run) flood(ctx context.Context) error {
 	began, before := time.Now(), r.sent.Load()
 	cpuBefore, _ := resourceUsage()
@@ -200,29 +213,35 @@ func (r *run) flood(ctx context.Context) error {
 }
 
 // outage builds a backlog behind a cut link, and then restores the link. From the first arrival until the backlog has
-// drained, it measures the latency of urgent records.
+// drained, it sends urgent records and measures their latency.
 func (r *run) outage(ctx context.Context) error {
 	r.chain.Cut()
-	if err := r.pace(ctx, cutRate, false); err != nil {
+	if err := r.pace(ctx, outageRecordsPerSecond, false /* timed */); err != nil {
 		return err
 	}
-	all := r.sent.Load()
+	sentBeforeRestore := r.sent.Load()
 	// One record arrived before the cut, in connect.
 	if arrivedDuringCut := r.arrived.Load() - 1; arrivedDuringCut > 0 {
 		return fmt.Errorf("%d records arrived while the link was cut", arrivedDuringCut)
 	}
 	r.chain.Restore()
-	restored, backlog := time.Now(), all-1
+	restored := time.Now()
+	// The record from connect is not part of the backlog.
+	backlog := sentBeforeRestore - 1
+	// Wait for the first record of the backlog.
 	if err := r.drain(ctx, backlog-1); err != nil {
 		return err
 	}
 	r.results["first"] = time.Since(restored).Seconds()
-	for more := true; more; more = r.arrived.Load() < all {
-		if err := r.chain.Send(r.newRecord(time.Now()), true); err != nil {
+	for {
+		if err := r.chain.Send(r.newRecord(time.Now()), true /* urgent */); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, urgentEvery) {
 			return ctx.Err()
+		}
+		if r.arrived.Load() >= sentBeforeRestore {
+			break
 		}
 	}
 	err := r.drain(ctx, 0)

@@ -14,9 +14,12 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Ensure makes sure that a complete segment is durably stored on this node. It reuses the intact blocks of a damaged
-// file or an interrupted fetch, and gets the others from the Source. Each block is verified before it is written, and
-// only one is in memory at a time.
+// Ensure makes sure that a complete segment is durably stored on this node. A segment is an archive file that is
+// identified by its digest d. It consists of sealed (encrypted) blocks, followed by a sealed footer that lists them.
+//
+// Ensure reuses the intact blocks of a damaged file or an interrupted fetch. It gets the others from the Source, which
+// provides them from the site's other nodes or from a backup. Each block is verified before it is written, and only one
+// is in memory at a time.
 func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	if a.Has(d) {
 		return nil
@@ -33,12 +36,13 @@ func (a *Archive) Ensure(ctx context.Context, d Digest) error {
 	return nil
 }
 
+// restore assembles the segment in a partial file, and then puts that file in place of the missing or damaged one.
 func (a *Archive) restore(ctx context.Context, d Digest) error {
-	sealed, err := a.loadSealedFooter(ctx, d)
+	sealedFooter, err := a.loadSealedFooter(ctx, d)
 	if err != nil {
 		return err
 	}
-	footer, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
@@ -56,66 +60,69 @@ func (a *Archive) restore(ctx context.Context, d Digest) error {
 	if err := a.quarantine(d); err != nil {
 		return err
 	}
-	return a.commitFile(part, d, sealed)
+	return a.commitFile(part, d, sealedFooter)
 }
 
-// fillBlocks writes all blocks to the partial file. On return the file ends with the last block, and its offset is at
-// the end.
-func (a *Archive) fillBlocks(ctx context.Context, d Digest, f *Footer, part *os.File) error {
-	old, err := os.Open(a.path(d))
+// fillBlocks writes all blocks to the partial file. It keeps each block that is already intact there, and otherwise
+// copies it from the damaged local file or, failing that, fetches it. On return the file ends with the last block, and
+// its offset is at the end.
+func (a *Archive) fillBlocks(ctx context.Context, d Digest, footer *Footer, part *os.File) error {
+	// damagedFile is nil if there is no local file that can be opened.
+	damagedFile, err := os.Open(a.path(d))
 	if err == nil {
-		defer func() { _ = old.Close() }() // read-only file
+		defer func() { _ = damagedFile.Close() }() // read-only file
 	}
-	for i := 0; i < len(f.Blocks); {
-		if _, err := readSealedBlock(part, &f.Blocks[i]); err == nil {
+	for i := 0; i < len(footer.Blocks); {
+		if _, err := readSealedBlock(part, &footer.Blocks[i]); err == nil {
 			i++
 			continue
 		}
-		if old != nil {
-			if sealed, err := readSealedBlock(old, &f.Blocks[i]); err == nil {
-				if _, err := part.WriteAt(sealed, f.Blocks[i].offset); err != nil {
+		if damagedFile != nil {
+			if sealed, err := readSealedBlock(damagedFile, &footer.Blocks[i]); err == nil {
+				if _, err := part.WriteAt(sealed, footer.Blocks[i].offset); err != nil {
 					return err
 				}
 				i++
 				continue
 			}
 		}
-		n := 1
+		fetchCount := 1
 		// Without a damaged local file, fetch all remaining blocks at once: an interrupted fetch leaves a prefix, so
 		// all later blocks are missing too.
-		for old == nil && i+n < len(f.Blocks) {
-			n++
+		if damagedFile == nil {
+			fetchCount = len(footer.Blocks) - i
 		}
-		if err := a.fetchBlocks(ctx, d, f, i, n, part); err != nil {
+		if err := a.fetchBlocks(ctx, d, footer, i, fetchCount, part); err != nil {
 			return err
 		}
-		i += n
+		i += fetchCount
 	}
-	if err := part.Truncate(f.blocksEnd()); err != nil {
+	if err := part.Truncate(footer.blocksEnd()); err != nil {
 		return err
 	}
-	_, err = part.Seek(f.blocksEnd(), io.SeekStart)
+	_, err = part.Seek(footer.blocksEnd(), io.SeekStart)
 	return err
 }
 
-// fetchBlocks gets n blocks from the Source, starting at block i, and writes them to part.
-func (a *Archive) fetchBlocks(ctx context.Context, d Digest, f *Footer, i, n int, part *os.File) error {
+// fetchBlocks gets count blocks from the Source, starting at block first, and writes them to part.
+func (a *Archive) fetchBlocks(ctx context.Context, d Digest, footer *Footer, first, count int, part *os.File) error {
 	if a.source == nil {
-		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, i)
+		return fmt.Errorf("%w: no source to fetch block %d from", ErrMissing, first)
 	}
-	next := i
-	// Piece 0 is the footer, so block i is piece i+1.
-	err := a.source.Pieces(ctx, d, i+1, n, func(p []byte) error {
-		if next == i+n || Digest(gmcrypto.SM3(p)) != f.Blocks[next].Digest {
+	next := first
+	// The Source delivers a segment in pieces. Piece 0 is the footer, so block i is piece i+1.
+	err := a.source.Pieces(ctx, d, first+1, count, func(block []byte) error {
+		if next == first+count || Digest(gmcrypto.SM3(block)) != footer.Blocks[next].Digest {
 			return fmt.Errorf("%w: received block %d differs from the one requested", ErrDamaged, next)
 		}
-		_, err := part.WriteAt(p, f.Blocks[next].offset)
-		durable.WriteBack(part, f.Blocks[next].offset, int64(len(p)))
+		_, err := part.WriteAt(block, footer.Blocks[next].offset)
+		// Start writing the block to disk now, so that the final sync does not have to write the whole file at once.
+		durable.WriteBack(part, footer.Blocks[next].offset, int64(len(block)))
 		next++
 		a.counters.blocksFetched.Add(1)
 		return err
 	})
-	if err == nil && next < i+n {
+	if err == nil && next < first+count {
 		err = fmt.Errorf("%w: block %d was not received", ErrMissing, next)
 	}
 	return err
@@ -145,23 +152,24 @@ func (a *Archive) quarantine(d Digest) error {
 // Pieces implements Source for the segments stored on this node. Piece 0 is the encrypted footer, and piece i is
 // encrypted block i-1. If a piece is damaged, it is not served and the segment is marked for repair.
 func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle func(piece []byte) error) error {
-	sealed, err := a.readLocalFooter(d)
+	sealedFooter, err := a.readLocalFooter(d)
 	if err != nil {
 		if errors.Is(err, errLocalDamage) {
 			a.markDamaged(d)
 		}
 		return fmt.Errorf("%w: %w", ErrMissing, err)
 	}
-	footer, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
-	if first < 0 || count < 1 || count > len(footer.Blocks)+1-first {
-		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, len(footer.Blocks)+1,
+	pieceCount := 1 + len(footer.Blocks)
+	if first < 0 || count < 1 || count > pieceCount-first {
+		return fmt.Errorf("serving segment %s: it has %d pieces, requested %d starting at %d", d, pieceCount,
 			count, first)
 	}
 	for i := first; i < first+count; i++ {
-		piece := sealed
+		piece := sealedFooter
 		if i > 0 {
 			piece, err = a.readLocalBlock(a.path(d), &footer.Blocks[i-1])
 			if err != nil {
@@ -179,9 +187,9 @@ func (a *Archive) Pieces(ctx context.Context, d Digest, first, count int, handle
 	return nil
 }
 
-// Check verifies the whole local file of a segment, and pauses after each block. If the file has changed, the segment
-// is marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an
-// error, but is not marked, because every copy has the same bytes.
+// Check verifies the whole local file of a segment, and pauses after each block. If the file is damaged, the segment is
+// marked so that Ensure repairs it. Data that matches its digest but cannot be decrypted or decoded is also an error.
+// The segment is not marked in that case, because every copy has the same bytes.
 func (a *Archive) Check(ctx context.Context, d Digest, pause time.Duration) error {
 	err := a.check(ctx, d, pause)
 	if errors.Is(err, errLocalDamage) {
@@ -199,20 +207,20 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		return err
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	sealed, err := readSealedFooter(file, d)
+	sealedFooter, err := readSealedFooter(file, d)
 	if err != nil {
 		return err
 	}
-	f, err := a.openFooter(sealed)
+	footer, err := a.openFooter(sealedFooter)
 	if err != nil {
 		return err
 	}
-	for i := range f.Blocks {
-		sealed, err := readSealedBlock(file, &f.Blocks[i])
+	for i := range footer.Blocks {
+		sealedBlock, err := readSealedBlock(file, &footer.Blocks[i])
 		if err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
-		if _, err := a.packer.open(f, i, sealed); err != nil {
+		if _, err := a.packer.open(footer, i, sealedBlock); err != nil {
 			return err
 		}
 		if !task.Sleep(ctx, pause) {
@@ -220,9 +228,12 @@ func (a *Archive) check(ctx context.Context, d Digest, pause time.Duration) erro
 		}
 	}
 	info, err := file.Stat()
-	if err == nil && info.Size() != f.blocksEnd()+int64(len(sealed))+trailerBytes {
-		err = fmt.Errorf("%w: %d bytes are too many", errLocalDamage,
-			info.Size()-f.blocksEnd()-int64(len(sealed))-trailerBytes)
+	if err != nil {
+		return err
 	}
-	return err
+	wantSize := footer.blocksEnd() + int64(len(sealedFooter)) + trailerBytes
+	if info.Size() != wantSize {
+		return fmt.Errorf("%w: %d bytes are too many", errLocalDamage, info.Size()-wantSize)
+	}
+	return nil
 }

@@ -12,12 +12,12 @@ const (
 	blocksMax       = 1 << 16
 	maxIDRanges     = 64  // per block; a block with more is read for every id lookup
 	tooManyIDRanges = 255 // stored instead of the count when it exceeds maxIDRanges
-	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). For a block and a
-	// stretch they are minimums.
-	blockEntryBytes = 4 + 32 + 4 + 4*8 + 1 + 1
-	idRangeBytes    = 10 + 6 + 6
-	markBytes       = 4 + 4 + 4 + 32
-	stretchBytes    = 1 + 4 + 8 + 32 + 4 + markBytes
+	// These are the encoded sizes of the footer's entries, field by field (see appendEncoded). The entries of a Block
+	// and of a Stretch vary in length, so their sizes are minimums.
+	blockEntryBytes  = 4 + 32 + 4 + 4*8 + 1 + 1
+	idRangeBytes     = idProcessBytes + 2*idCounterBytes
+	stretchPartBytes = 4 + 4 + 4 + 32
+	stretchBytes     = 1 + 4 + 8 + 32 + 4 + stretchPartBytes
 )
 
 // Span is a range of times in nanoseconds since 1970, both ends included.
@@ -34,20 +34,32 @@ func emptySpan() Span { return Span{math.MaxInt64, math.MinInt64} }
 // ID identifies a record: a 10-byte id of the process that created it, followed by a 6-byte counter.
 type ID [16]byte
 
+// An ID consists of these two parts.
+const (
+	idProcessBytes = 10
+	idCounterBytes = 6
+)
+
 // IDs is a range of ids of one process, both ends included. First and Last differ in their counters only.
 type IDs struct{ First, Last ID }
 
-func (i IDs) process() [10]byte { return [10]byte(i.First[:10]) }
+func (i IDs) process() [idProcessBytes]byte { return [idProcessBytes]byte(i.First[:idProcessBytes]) }
 
 func (i IDs) contains(id ID) bool {
-	return i.process() == [10]byte(id[:10]) && string(i.First[10:]) <= string(id[10:]) &&
-		string(id[10:]) <= string(i.Last[10:])
+	if i.process() != [idProcessBytes]byte(id[:idProcessBytes]) {
+		return false
+	}
+	// The counters are big-endian, so comparing them as strings compares their values.
+	counter := string(id[idProcessBytes:])
+	return string(i.First[idProcessBytes:]) <= counter && counter <= string(i.Last[idProcessBytes:])
 }
 
-// Head is the latest hash of a stream's hash chain.
+// Head is the state of a stream's hash chain at some point: the hash that covers all records up to that point.
 type Head [32]byte
 
-// Lane identifies a stream: the records of one origin in one epoch, within the segment's record class.
+// Lane identifies a stream: the hash chain of the records of one class that one site (the origin) wrote in one epoch.
+// All records of a segment (one archive file) have the same class, so Lane omits the class. An epoch is a generation of
+// a site's streams, in which sequence numbers start again from 1.
 type Lane struct {
 	Origin string
 	Epoch  uint32
@@ -56,10 +68,11 @@ type Lane struct {
 // Stream is the usual name of Lane. The type keeps its older name, because exported structs embed it.
 type Stream = Lane
 
-// Block is the footer's index entry for one block.
+// Block is the footer's index entry for one block, a group of records that is compressed as a whole. Ingest and Event
+// are the ranges of its records' ingest times and event times.
 type Block struct {
 	Digest  Digest
-	First   uint64 // journal position of the first record
+	First   uint64 // journal position of the first record (see Footer)
 	Records uint32
 	Ingest  Span
 	Event   Span
@@ -79,23 +92,27 @@ func (b *Block) MayHold(id ID) bool {
 	return b.ids == nil
 }
 
-// Stretch is a contiguous part of a stream's hash chain within the segment.
+// Stretch is a contiguous range of a stream's hash chain within the segment. Before and After are the chain heads at
+// its two ends. It has one stretchPart for each block that holds some of its records.
 type Stretch struct {
 	Lane                 // the stream
 	First, Last   uint64 // sequence numbers
 	Before, After Head
-	marks         []blockMark
+	parts         []stretchPart
 }
 
-// blockMark describes the part of a stretch that is in one block.
-type blockMark struct {
+// stretchPart describes the part of a stretch that is in one block. before is the chain head before its first record.
+type stretchPart struct {
 	block   uint32
 	records uint32
-	bytes   uint32 // uncompressed size of the batches, excluding gaps
+	bytes   uint32 // uncompressed size of the records, excluding placeholders for dropped ones
 	before  Head
 }
 
-// Footer is the index of a segment's contents.
+// Footer is the index of the contents of a segment, which is one archive file.
+//
+// A site keeps all records of one class, from all streams, in one log called a journal. A record's journal position is
+// its index in that log. Run identifies the range of the journal that the segment holds.
 type Footer struct {
 	Run       Run
 	Blocks    []Block
@@ -109,21 +126,23 @@ func (f *Footer) Records() uint64 {
 }
 
 // Shares returns the number of bytes of the file attributed to each origin. Blocks are compressed as a whole, so a
-// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps (shed
-// records) is not attributed to any origin.
+// shared block is divided in proportion to each origin's uncompressed bytes. A block that holds only gaps, which are
+// placeholders for dropped records, is not attributed to any origin.
 func (f *Footer) Shares() map[string]uint64 {
 	blockTotals := make([]uint64, len(f.Blocks))
 	for i := range f.Stretches {
-		for _, m := range f.Stretches[i].marks {
-			blockTotals[m.block] += uint64(m.bytes)
+		for _, part := range f.Stretches[i].parts {
+			blockTotals[part.block] += uint64(part.bytes)
 		}
 	}
 	shares := map[string]uint64{}
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
-		for _, m := range s.marks {
-			if m.bytes > 0 {
-				shares[s.Origin] += max(1, uint64(f.Blocks[m.block].length)*uint64(m.bytes)/blockTotals[m.block])
+		for _, part := range s.parts {
+			if part.bytes > 0 {
+				storedBytes := uint64(f.Blocks[part.block].length)
+				share := storedBytes * uint64(part.bytes) / blockTotals[part.block]
+				shares[s.Origin] += max(1, share)
 			}
 		}
 	}
@@ -160,33 +179,33 @@ type Place struct {
 	Before   Head
 }
 
-// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream has
-// branched and used that number twice.
+// Find returns the places of a stream's record with the given sequence number. There is more than one if the stream's
+// chain has forked, so that two records have that number.
 func (f *Footer) Find(stream Stream, sequence uint64) []Place {
-	var all []Place
+	var places []Place
 	for i := range f.Stretches {
 		s := &f.Stretches[i]
 		if s.Lane != stream || sequence < s.First || sequence > s.Last {
 			continue
 		}
-		at := s.First
-		for _, m := range s.marks {
-			if sequence-at < uint64(m.records) {
-				all = append(all, Place{int(m.block), at, m.before})
+		firstInBlock := s.First
+		for _, part := range s.parts {
+			if sequence-firstInBlock < uint64(part.records) {
+				places = append(places, Place{Block: int(part.block), Sequence: firstInBlock, Before: part.before})
 				break
 			}
-			at += uint64(m.records)
+			firstInBlock += uint64(part.records)
 		}
 	}
-	return all
+	return places
 }
 
-// HeadIn returns the chain head before a stretch's first batch in the given block. The caller can compute the later
-// heads from the batches.
+// HeadIn returns the chain head before a stretch's first record in the given block. stretch and block are indexes into
+// f.Stretches and f.Blocks. The caller can compute the later heads from the block's batches of records.
 func (f *Footer) HeadIn(stretch, block int) Head {
-	for _, m := range f.Stretches[stretch].marks {
-		if int(m.block) == block {
-			return m.before
+	for _, part := range f.Stretches[stretch].parts {
+		if int(part.block) == block {
+			return part.before
 		}
 	}
 	return Head{}
@@ -214,7 +233,9 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 		}
 		b = append(b, byte(len(block.ids)))
 		for _, r := range block.ids {
-			b = append(append(b, r.First[:]...), r.Last[10:]...)
+			// Both ends of a range belong to the same process, so only the counter of the last id is stored.
+			b = append(b, r.First[:]...)
+			b = append(b, r.Last[idProcessBytes:]...)
 		}
 	}
 	b = be.AppendUint32(b, uint32(len(f.Stretches)))
@@ -224,12 +245,12 @@ func (f *Footer) appendEncoded(b []byte) []byte {
 		b = be.AppendUint32(b, s.Epoch)
 		b = be.AppendUint64(b, s.First)
 		b = append(b, s.After[:]...)
-		b = be.AppendUint32(b, uint32(len(s.marks)))
-		for _, m := range s.marks {
-			b = be.AppendUint32(b, m.block)
-			b = be.AppendUint32(b, m.records)
-			b = be.AppendUint32(b, m.bytes)
-			b = append(b, m.before[:]...)
+		b = be.AppendUint32(b, uint32(len(s.parts)))
+		for _, part := range s.parts {
+			b = be.AppendUint32(b, part.block)
+			b = be.AppendUint32(b, part.records)
+			b = be.AppendUint32(b, part.bytes)
+			b = append(b, part.before[:]...)
 		}
 	}
 	return b
@@ -242,23 +263,30 @@ func decodeFooter(b []byte) (*Footer, error) {
 		return nil, fmt.Errorf("footer has version %d, this program reads %d", v, footerVersion)
 	}
 	f := &Footer{Run: Run{Class: c.u8(), Number: c.u64(), First: c.u64()}}
+	// count reads the number of entries in a list. Its arguments are the minimum size of an entry and the maximum
+	// number.
 	blocks := c.count(blockEntryBytes, blocksMax)
 	if blocks == 0 {
 		return nil, fmt.Errorf("%w: footer without blocks", ErrDamaged)
 	}
 	f.Blocks = make([]Block, blocks)
-	next, offset := f.Run.First, int64(0)
+	position, offset := f.Run.First, int64(0)
 	for i := range f.Blocks {
 		block := &f.Blocks[i]
 		block.offset = offset
-		block.First = next
-		block.length, block.Digest, block.Records = c.u32(), Digest(c.hash()), c.u32()
-		block.Ingest, block.Event = Span{c.i64(), c.i64()}, Span{c.i64(), c.i64()}
-		block.Level, block.ids = c.u8(), c.idRanges()
-		if block.Records == 0 || block.length > sealedBytesMax || next+uint64(block.Records) < next {
+		block.First = position
+		block.length = c.u32()
+		block.Digest = Digest(c.hash())
+		block.Records = c.u32()
+		block.Ingest = Span{First: c.i64(), Last: c.i64()}
+		block.Event = Span{First: c.i64(), Last: c.i64()}
+		block.Level = c.u8()
+		block.ids = c.idRanges()
+		positionOverflows := position+uint64(block.Records) < position
+		if block.Records == 0 || block.length > sealedBytesMax || positionOverflows {
 			return nil, fmt.Errorf("%w: footer's block %d of %d is invalid", ErrDamaged, i, blocks)
 		}
-		next += uint64(block.Records)
+		position += uint64(block.Records)
 		offset += int64(block.length)
 	}
 	f.Stretches = make([]Stretch, c.count(stretchBytes, footerBytesMax/stretchBytes))
@@ -289,36 +317,37 @@ func (c *cursor) idRanges() []IDs {
 		c.failed = true
 		return nil
 	}
-	all := make([]IDs, n)
-	for i := range all {
-		copy(all[i].First[:], c.take(16))
-		copy(all[i].Last[:10], all[i].First[:10])
-		copy(all[i].Last[10:], c.take(6))
+	ranges := make([]IDs, n)
+	for i := range ranges {
+		copy(ranges[i].First[:], c.take(idProcessBytes+idCounterBytes))
+		copy(ranges[i].Last[:idProcessBytes], ranges[i].First[:idProcessBytes])
+		copy(ranges[i].Last[idProcessBytes:], c.take(idCounterBytes))
 	}
-	return all
+	return ranges
 }
 
 // stretch reads one stretch into s and adds its record counts to the per-block totals in blockRecords.
 func (c *cursor) stretch(s *Stretch, blockRecords []uint64) error {
 	s.Origin = string(c.take(int(c.u8())))
 	s.Epoch, s.First, s.After = c.u32(), c.u64(), c.hash()
-	s.marks = make([]blockMark, c.count(markBytes, len(blockRecords)))
+	s.parts = make([]stretchPart, c.count(stretchPartBytes, len(blockRecords)))
 	records := uint64(0)
-	for i := range s.marks {
-		m := blockMark{c.u32(), c.u32(), c.u32(), c.hash()}
-		// Each mark must refer to an existing block, hold records, and follow the previous mark in block order.
-		if c.failed || int64(m.block) >= int64(len(blockRecords)) || m.records == 0 ||
-			i > 0 && m.block <= s.marks[i-1].block {
+	for i := range s.parts {
+		part := stretchPart{block: c.u32(), records: c.u32(), bytes: c.u32(), before: c.hash()}
+		blockExists := int64(part.block) < int64(len(blockRecords))
+		inBlockOrder := i == 0 || part.block > s.parts[i-1].block
+		if c.failed || !blockExists || part.records == 0 || !inBlockOrder {
 			return fmt.Errorf("%w: its blocks are invalid", ErrDamaged)
 		}
-		s.marks[i] = m
-		blockRecords[m.block] += uint64(m.records)
-		records += uint64(m.records)
+		s.parts[i] = part
+		blockRecords[part.block] += uint64(part.records)
+		records += uint64(part.records)
 	}
-	if c.failed || records == 0 || s.First+records < s.First {
+	sequenceOverflows := s.First+records < s.First
+	if c.failed || records == 0 || sequenceOverflows {
 		return fmt.Errorf("%w: it is empty or cut off", ErrDamaged)
 	}
-	s.Before = s.marks[0].before
+	s.Before = s.parts[0].before
 	s.Last = s.First + records - 1
 	return nil
 }

@@ -24,10 +24,14 @@ type Source interface {
 }
 
 // Segment reads one segment, whether its blocks are stored locally or come from the Source.
+//
+// A segment is an archive file of journal records. It consists of encrypted (sealed) blocks, an encrypted footer that
+// indexes them, and a trailer with the footer's length and a magic number. The file is named by the digest of the
+// encrypted footer, and the footer holds the digest of each block.
 type Segment struct {
 	Digest Digest
 	*Footer
-	a *Archive
+	archive *Archive
 }
 
 // Segment opens a segment by its digest. If the local file is missing or its footer is damaged, the footer is fetched
@@ -60,8 +64,9 @@ func (a *Archive) loadSealedFooter(ctx context.Context, d Digest) ([]byte, error
 	if errors.Is(err, errLocalDamage) {
 		a.markDamaged(d)
 	}
-	// The footer is piece 0, and its digest is the segment's digest.
-	return a.fetchPiece(ctx, d, 0, d, err)
+	// The footer's digest is the segment's digest, so d both names the segment and verifies the piece.
+	const footerPiece = 0
+	return a.fetchPiece(ctx, d, footerPiece, d, err)
 }
 
 func (a *Archive) openFooter(sealed []byte) (*Footer, error) {
@@ -81,13 +86,13 @@ func (a *Archive) cacheFooter(d Digest, f *Footer) {
 	}
 	a.footers[d] = f
 	a.footerCacheFree -= f.memorySize()
-	for old, g := range a.footers {
+	for otherDigest, otherFooter := range a.footers {
 		if a.footerCacheFree >= 0 {
 			break
 		}
-		if old != d { // random eviction is fine: reloading a footer costs one read
-			delete(a.footers, old)
-			a.footerCacheFree += g.memorySize()
+		if otherDigest != d { // random eviction is fine: reloading a footer costs one read
+			delete(a.footers, otherDigest)
+			a.footerCacheFree += otherFooter.memorySize()
 		}
 	}
 }
@@ -101,14 +106,22 @@ func (a *Archive) evictFooter(d Digest) {
 	}
 }
 
-// memorySize estimates the footer's memory use in bytes.
+// memorySize estimates the footer's memory use in bytes. A Stretch describes a contiguous range of one stream's
+// records, and has one part for each block that holds some of them.
 func (f *Footer) memorySize() int {
-	n := 256
+	const (
+		footerSize      = 256
+		blockSize       = 144
+		idRangeSize     = 32
+		stretchSize     = 160
+		stretchPartSize = 40
+	)
+	n := footerSize
 	for i := range f.Blocks {
-		n += 144 + 32*len(f.Blocks[i].ids)
+		n += blockSize + idRangeSize*len(f.Blocks[i].ids)
 	}
 	for i := range f.Stretches {
-		n += 160 + 40*len(f.Stretches[i].marks)
+		n += stretchSize + stretchPartSize*len(f.Stretches[i].parts)
 	}
 	return n
 }
@@ -118,12 +131,12 @@ func (s *Segment) Block(ctx context.Context, i int) ([]Batch, error) {
 	if i < 0 || i >= len(s.Blocks) {
 		return nil, fmt.Errorf("reading segment %s: it has no block %d", s.Digest, i)
 	}
-	sealed, err := s.a.loadSealedBlock(ctx, s.Digest, s.Footer, i)
+	sealed, err := s.archive.loadSealedBlock(ctx, s.Digest, s.Footer, i)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s, block %d (positions %d to %d): %w", s.Digest, i, s.Blocks[i].First,
 			s.Blocks[i].First+uint64(s.Blocks[i].Records)-1, err)
 	}
-	batches, err := s.a.packer.open(s.Footer, i, sealed)
+	batches, err := s.archive.packer.open(s.Footer, i, sealed)
 	if err != nil {
 		return nil, fmt.Errorf("reading segment %s: %w", s.Digest, err)
 	}
@@ -161,7 +174,8 @@ func (a *Archive) loadSealedBlock(ctx context.Context, d Digest, f *Footer, i in
 	return a.fetchPiece(ctx, d, i+1, f.Blocks[i].Digest, err)
 }
 
-// fetchPiece gets one piece from the Source and verifies it. localErr is the error from reading the local copy.
+// fetchPiece gets one piece of segment d from the Source, and verifies that its digest is want. localErr is the error
+// from reading the local copy. It is included in the error if the fetch fails too.
 func (a *Archive) fetchPiece(ctx context.Context, d Digest, piece int, want Digest, localErr error) ([]byte, error) {
 	if a.source == nil {
 		return nil, fmt.Errorf("%w: %w", ErrMissing, localErr)

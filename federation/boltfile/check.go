@@ -24,23 +24,50 @@ var ErrDamaged = errors.New("the database file is damaged")
 
 // These constants describe version 2 of bbolt's file format.
 const (
-	magic        = 0xED0CDAED
-	headerBytes  = 16 // header size of a page, an element or a bucket
-	metaBytes    = 64
-	branchPage   = 0x01
-	leafPage     = 0x02
-	metaPage     = 0x04
-	freelistPage = 0x10
-	bucketLeaf   = 0x01
-	noFreelist   = 1<<64 - 1
+	magic            = 0xED0CDAED
+	headerBytes      = 16 // header size of a page, an element or a bucket
+	metaBytes        = 64
+	branchPage       = 0x01
+	leafPage         = 0x02
+	metaPage         = 0x04
+	freelistPage     = 0x10
+	nestedBucketFlag = 0x01
+	noFreelist       = 1<<64 - 1
 
-	depthMax        = 256
+	formatVersion = 2
+	minPageBytes  = 1 << 10
+	maxPageBytes  = 1 << 24
+)
+
+const (
+	// depthMax is the greatest depth of a tree, including its nested buckets, that is accepted.
+	depthMax = 256
+	// minZeroRunBytes is the length from which a run of zeros in an encrypted value counts as damage.
 	minZeroRunBytes = 64
+)
+
+// These are the offsets of the fields in a page header. The page id is at offset 0.
+const (
+	pageKindOffset     = 8
+	pageElementsOffset = 10 // the number of elements
+	pageOverflowOffset = 12 // the number of overflow pages
+)
+
+// These are the offsets of the fields of a meta page, counted from the end of the page header. The magic number is at
+// offset 0.
+const (
+	metaVersionOffset   = 4
+	metaPageBytesOffset = 8
+	metaRootOffset      = 16
+	metaFreelistOffset  = 32
+	metaPageCountOffset = 40
+	metaTxOffset        = 48
+	metaChecksumOffset  = 56 // the checksum covers all fields before it
 )
 
 // Options controls the extent of a check.
 type Options struct {
-	BytesMax int64 // limit on the page bytes read; 0 = no limit
+	BytesMax int64 // the check stops, without an error, after reading this many page bytes; 0 = no limit
 	Sealed   bool  // values are encrypted, so a run of zeros in a value is damage
 }
 
@@ -77,11 +104,11 @@ func Check(path string, opt Options) (Summary, error) {
 }
 
 func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
-	m, count, err := newestMeta(f)
+	m, validMetas, err := newestMeta(f)
 	switch {
 	case err != nil:
 		return Summary{}, err
-	case count == 0:
+	case validMetas == 0:
 		return Summary{}, damagedErrorf("it has no meta page")
 	case m.pageCount > uint64(size)/m.pageBytes:
 		return Summary{}, damagedErrorf("it has %d of its %d pages", uint64(size)/m.pageBytes, m.pageCount)
@@ -90,35 +117,36 @@ func check(f io.ReaderAt, size int64, opt Options) (Summary, error) {
 	if err = w.checkFreelist(); err == nil {
 		err = w.checkTree(m.root, 0)
 	}
-	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: count == 1, pageBytes: int64(m.pageBytes)}, err
+	return Summary{Tx: m.tx, Sum: w.sum, OneMeta: validMetas == 1, pageBytes: int64(m.pageBytes)}, err
 }
 
 // newestMeta returns the meta page that bbolt would use, and how many of the two are valid.
-func newestMeta(f io.ReaderAt) (m meta, count int, err error) {
-	m, ok, err := readMeta(f, 0)
+func newestMeta(f io.ReaderAt) (m meta, validCount int, err error) {
+	m, firstValid, err := readMeta(f, 0)
 	if err != nil {
 		return m, 0, err
 	}
-	if ok {
-		count++
+	if firstValid {
+		validCount++
 	}
-	for at := uint64(1 << 10); at <= 1<<24; at *= 2 { // the second meta page is one page into the file
-		// If the first meta page is valid, it gives the page size. Otherwise every power of two is tried.
-		if ok && at != m.pageBytes {
+	// The second meta page is one page into the file. If the first meta page is valid, it gives the page size.
+	// Otherwise every power of two is tried.
+	for at := uint64(minPageBytes); at <= maxPageBytes; at *= 2 {
+		if firstValid && at != m.pageBytes {
 			continue
 		}
-		second, valid, err := readMeta(f, int64(at))
+		second, secondValid, err := readMeta(f, int64(at))
 		if err != nil {
 			return m, 0, err
 		}
-		if valid {
-			if !ok || second.tx > m.tx {
+		if secondValid {
+			if !firstValid || second.tx > m.tx {
 				m = second
 			}
-			return m, count + 1, nil
+			return m, validCount + 1, nil
 		}
 	}
-	return m, count, nil
+	return m, validCount, nil
 }
 
 // readMeta reads the meta page at a file offset. ok is false unless its magic number, version, checksum and page size
@@ -131,9 +159,17 @@ func readMeta(f io.ReaderAt, at int64) (m meta, ok bool, err error) {
 		return m, false, err
 	}
 	h := fnv.New64a()
-	_, _ = h.Write(b[:56]) // never fails
-	m = meta{pageBytes: u32(b[8:]), root: u64(b[16:]), freelist: u64(b[32:]), pageCount: u64(b[40:]), tx: u64(b[48:])}
-	return m, u32(b) == magic && u32(b[4:]) == 2 && u64(b[56:]) == h.Sum64() && m.pageBytes >= 1<<10, nil
+	_, _ = h.Write(b[:metaChecksumOffset]) // never fails
+	m = meta{
+		pageBytes: u32(b[metaPageBytesOffset:]),
+		root:      u64(b[metaRootOffset:]),
+		freelist:  u64(b[metaFreelistOffset:]),
+		pageCount: u64(b[metaPageCountOffset:]),
+		tx:        u64(b[metaTxOffset:]),
+	}
+	knownFormat := u32(b) == magic && u32(b[metaVersionOffset:]) == formatVersion
+	checksumMatches := u64(b[metaChecksumOffset:]) == h.Sum64()
+	return m, knownFormat && checksumMatches && m.pageBytes >= minPageBytes, nil
 }
 
 // ParseMetaPage parses meta page 0 or 1 of a file. It returns the page's transaction number, and a reconstruction of
@@ -146,7 +182,7 @@ func ParseMetaPage(page []byte, id int) (tx uint64, original []byte, ok bool) {
 	}
 	original = make([]byte, len(page))
 	binary.NativeEndian.PutUint64(original, uint64(id))
-	binary.NativeEndian.PutUint16(original[8:], metaPage)
+	binary.NativeEndian.PutUint16(original[pageKindOffset:], metaPage)
 	copy(original[headerBytes:], page[headerBytes:headerBytes+metaBytes])
 	return m.tx, original, true
 }
@@ -155,8 +191,7 @@ func u16(b []byte) uint64 { return uint64(binary.NativeEndian.Uint16(b)) }
 func u32(b []byte) uint64 { return uint64(binary.NativeEndian.Uint32(b)) }
 func u64(b []byte) uint64 { return binary.NativeEndian.Uint64(b) }
 
-// walker checks the pages that are reachable from a meta page. A page header holds the page id at offset 0, the kind at
-// 8, the element count at 10 and the number of overflow pages at 12.
+// walker checks the pages that are reachable from a meta page.
 type walker struct {
 	file      io.ReaderAt
 	meta      meta
@@ -188,7 +223,7 @@ func (w *walker) readPage(id uint64) ([]byte, error) {
 	if u64(b) != id {
 		return nil, damagedErrorf("page %d calls itself %d", id, u64(b))
 	}
-	if overflow := u32(b[12:]); overflow > 0 {
+	if overflow := u32(b[pageOverflowOffset:]); overflow > 0 {
 		for i := range overflow {
 			if err := w.markSeen(id + 1 + i); err != nil {
 				return nil, err
@@ -212,17 +247,18 @@ func (w *walker) checkFreelist() error {
 	if err != nil {
 		return err
 	}
-	count, ids := u16(b[10:]), b[headerBytes:]
+	const idBytes = 8
+	count, ids := u16(b[pageElementsOffset:]), b[headerBytes:]
 	// A count that does not fit in the header is stored before the first id.
 	if count == 0xFFFF {
 		count = u64(ids)
-		ids = ids[8:]
+		ids = ids[idBytes:]
 	}
-	if u16(b[8:]) != freelistPage || count > uint64(len(ids)/8) {
+	if u16(b[pageKindOffset:]) != freelistPage || count > uint64(len(ids)/idBytes) {
 		return damagedErrorf("page %d is no list of free pages", w.meta.freelist)
 	}
 	for i := range count {
-		if err := w.markSeen(u64(ids[8*i:])); err != nil {
+		if err := w.markSeen(u64(ids[idBytes*i:])); err != nil {
 			return err
 		}
 	}
@@ -245,9 +281,12 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 	if len(b) < headerBytes || depth > depthMax {
 		return damagedErrorf("page %d holds no tree", id)
 	}
-	kind, count := u16(b[8:]), u16(b[10:])
-	// The node must be a leaf or a non-empty branch, and its element headers must fit in it.
-	if kind != leafPage && (kind != branchPage || count == 0) || headerBytes*(count+1) > uint64(len(b)) {
+	kind, count := u16(b[pageKindOffset:]), u16(b[pageElementsOffset:])
+	isLeaf := kind == leafPage
+	isNonEmptyBranch := kind == branchPage && count > 0
+	isTreeNode := isLeaf || isNonEmptyBranch
+	headersFit := headerBytes*(count+1) <= uint64(len(b)) // the page header, and one header per element
+	if !isTreeNode || !headersFit {
 		return damagedErrorf("page %d is neither branch nor leaf", id)
 	}
 	var prevKey []byte
@@ -258,7 +297,7 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		keyOffset := u32(element)
 		keyBytes := u32(element[4:])
 		valueBytes := uint64(0)
-		if kind == leafPage {
+		if isLeaf {
 			keyOffset = u32(element[4:])
 			keyBytes = u32(element[8:])
 			valueBytes = u32(element[12:])
@@ -270,19 +309,21 @@ func (w *walker) checkNode(id uint64, b []byte, depth int) error {
 		}
 		prevKey = element[keyOffset : keyOffset+keyBytes]
 		var err error
-		switch value := element[keyOffset+keyBytes:][:valueBytes]; {
+		value := element[keyOffset+keyBytes:][:valueBytes]
+		// The value of a nested bucket begins with a header, whose first field is the id of the bucket's root page.
+		isNestedBucket := isLeaf && u32(element)&nestedBucketFlag != 0
+		switch {
 		case kind == branchPage:
-			err = w.checkTree(u64(element[8:]), depth+1)
-		case u32(element)&bucketLeaf == 0:
-			// This is an ordinary value. In the remaining cases the value is a nested bucket, which begins with the id
-			// of its root page.
+			childPage := u64(element[8:])
+			err = w.checkTree(childPage, depth+1)
+		case !isNestedBucket:
 			var zeros [minZeroRunBytes]byte
 			if w.opt.Sealed && bytes.Contains(value, zeros[:]) {
 				err = damagedErrorf("value %d of page %d is zeroed", i, id)
 			}
 		case len(value) < headerBytes:
 			err = damagedErrorf("bucket %d of page %d is cut", i, id)
-		case u64(value) == 0: // a small bucket is stored inline in its parent's page
+		case u64(value) == 0: // root page 0 means that the bucket is stored inline, after its header
 			err = w.checkNode(id, value[headerBytes:], depth+1)
 		default:
 			err = w.checkTree(u64(value), depth+1)

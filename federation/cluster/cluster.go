@@ -12,25 +12,27 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Cluster is this node's member of the site's Raft group.
+// Cluster is this node's member of the site's Raft group. In this file, "raft" is the local instance of the raft
+// library, and "the state" is the database (Config.FSM) to which it applies the log.
 type Cluster struct {
 	cfg     Config
 	log     *logAdapter
 	storage *storage
-	layer   *trackedLayer
-	// notices tells followers of a commit at once, without waiting for the next entry.
-	notices commitNotifier
+	streams *trackedLayer
+	// commitNotices informs followers of a commit at once, so that they need not wait for the next log entry to learn
+	// of it.
+	commitNotices commitNotifier
 
-	calls    chan *proposal    // from Propose to proposeLoop; unbuffered, so a call that was not received had no effect
-	reads    chan *readRequest // from Read to readLoop; unbuffered
-	started  chan struct{}     // closed when raft is running
-	stopping chan struct{}     // closed when stopping begins; no new calls are accepted
-	stopped  chan struct{}     // closed when raft has stopped; no more futures are resolved
-	failed   chan struct{}     // closed when storage has failed
+	proposals chan *proposal    // from Propose to proposeLoop; unbuffered, so an unreceived one had no effect
+	reads     chan *readRequest // from Read to readLoop; unbuffered
+	started   chan struct{}     // closed when raft is running
+	stopping  chan struct{}     // closed when stopping begins; no new calls are accepted
+	stopped   chan struct{}     // closed when raft has stopped; no more futures are resolved
+	failed    chan struct{}     // closed when storage has failed
 
 	raft atomic.Pointer[raft.Raft]
-	// lastDigest is the digest of the state at the last mark entry, which the leader commits so that all replicas
-	// compare their states at the same index (see compare.go). It is nil before the first mark.
+	// lastDigest is the digest of the state at the last mark entry, or nil before the first one. A mark is a log entry
+	// that the leader commits to make all replicas compare their states at the same index (see compare.go).
 	lastDigest   atomic.Pointer[stateDigest]
 	spaceLevel   atomic.Int32 // spaceOK, spaceLow or spaceCritical
 	lowSince     atomic.Int64 // when spaceLevel last left spaceOK, in Unix nanoseconds
@@ -69,8 +71,8 @@ func Open(cfg Config) (*Cluster, error) {
 	}
 	c := &Cluster{
 		cfg: cfg, log: log, storage: s,
-		layer:         newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
-		calls:         make(chan *proposal),
+		streams:       newTrackedLayer(cfg.Layer, cfg.Node, cfg.Advertise),
+		proposals:     make(chan *proposal),
 		reads:         make(chan *readRequest),
 		started:       make(chan struct{}),
 		stopping:      make(chan struct{}),
@@ -81,7 +83,7 @@ func Open(cfg Config) (*Cluster, error) {
 		proposerDone:  make(chan struct{}),
 	}
 	s.logs.onFailure = c.fail
-	c.notices.stop = c.stopped
+	c.commitNotices.stop = c.stopped
 	c.closeOnce = sync.OnceValue(c.shutdown)
 	return c, nil
 }
@@ -152,14 +154,17 @@ func (c *Cluster) Run(ctx context.Context) error {
 	loops.Wait()
 	c.inFlight.Wait()
 	c.serving.Wait()
-	if stopErr == nil { // otherwise raft may still open pipelines
-		c.notices.sending.Wait()
+	// commitNotices sends from goroutines of its own. Wait for them only if raft has stopped, because a running raft
+	// may start new ones.
+	if stopErr == nil {
+		c.commitNotices.sending.Wait()
 	}
 	return errors.Join(cause, stopErr)
 }
 
-// confirmWithVoters calls Config.Confirm if the site has other voters. It returns false without an error if this node
-// was stopped before they answered.
+// confirmWithVoters checks with the site's other voters, through Config.Confirm, that this node was not started from an
+// old copy of its disk. It reports whether the node may start raft. It returns false without an error if this node was
+// stopped before the voters answered.
 func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 	if c.cfg.Confirm == nil {
 		return true, nil
@@ -184,7 +189,7 @@ func (c *Cluster) confirmWithVoters(ctx context.Context) (bool, error) {
 // withStopCancel returns a context that is also canceled when this cluster begins to stop.
 func (c *Cluster) withStopCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	go func() { // ends when the caller cancels, at the latest
+	go func() { // this goroutine exits at the latest when the caller cancels
 		select {
 		case <-c.stopping:
 			cancel()
@@ -210,20 +215,22 @@ func (c *Cluster) waitForStop(ctx context.Context) error {
 	}
 }
 
-// startRaft creates the raft instance. raft panics on some disk failures during start-up, and on others guardedStore
-// exits the calling goroutine. So raft is created in its own goroutine, and both cases become errors.
-func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err error) {
-	trans = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream:  c.layer,
+// startRaft creates the raft instance. A disk failure during start-up either makes raft panic, or makes the log store
+// (guardedStore) exit the calling goroutine. startRaft therefore creates raft in a separate goroutine, and converts
+// both outcomes to errors.
+func (c *Cluster) startRaft() (r *raft.Raft, netTransport *raft.NetworkTransport, err error) {
+	netTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream:  c.streams,
 		MaxPool: 2,
 		Timeout: transportTimeout,
 		Logger:  c.log.hclog(),
 	})
 	s := c.storage
+	// From now on, the log store exits the calling goroutine on a failure at which raft would panic.
 	s.logs.running.Store(true)
 	done := make(chan struct{})
 	go func() {
-		// stays set only if guardedStore calls runtime.Goexit inside NewRaft
+		// This error stays set only if the log store (guardedStore) calls runtime.Goexit inside NewRaft.
 		err = errors.New("its goroutine was ended")
 		defer close(done)
 		defer func() {
@@ -231,32 +238,36 @@ func (c *Cluster) startRaft() (r *raft.Raft, trans *raft.NetworkTransport, err e
 				err = fmt.Errorf("panic: %v", p)
 			}
 		}()
-		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), notifyingFSM{raftFSM{c.cfg.FSM, c.cfg.Dir}, &c.notices},
-			s.cache, s.logs, s.snaps, failFastTransport{trans, &c.notices})
+		stateMachine := notifyingFSM{raftFSM: raftFSM{FSM: c.cfg.FSM, dir: c.cfg.Dir}, notices: &c.commitNotices}
+		transport := failFastTransport{NetworkTransport: netTransport, notices: &c.commitNotices}
+		// raft reads and writes its log through s.cache, which wraps s.logs. s.logs is also its store for the term and
+		// the vote.
+		r, err = raft.NewRaft(c.cfg.raftConfig(c.log), stateMachine, s.cache, s.logs, s.snaps, transport)
 	}()
 	<-done
 	if err != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		return nil, nil, fmt.Errorf("starting raft: %w", errors.Join(err, c.failure, trans.Close()))
+		return nil, nil, fmt.Errorf("starting raft: %w", errors.Join(err, c.failure, netTransport.Close()))
 	}
-	return r, trans, nil
+	return r, netTransport, nil
 }
 
-// stopRaft shuts down in this order: refuse new calls; let in-flight entries commit; transfer leadership, so that the
-// site need not wait for a timeout; close the streams, which a frozen peer would keep open; stop raft.
+// stopRaft shuts down in these steps. It refuses new calls. If the stop was requested (cause is nil), it lets in-flight
+// entries commit and transfers leadership, so that the site need not wait for an election timeout. It then closes the
+// streams, which a frozen peer would keep open, and stops raft.
 func (c *Cluster) stopRaft(r *raft.Raft, trans *raft.NetworkTransport, cause error) error {
 	c.beginStop()
 	if cause == nil {
 		c.drain()
 		c.transferLeadership(r)
 	}
-	c.layer.abortAll()
+	c.streams.abortAll()
 	done := make(chan struct{})
 	f := r.Shutdown()
 	go func() {
 		defer close(done)
-		_ = f.Error() // always nil; closes the transport
+		_ = f.Error() // waits for the shutdown and closes the transport; the error is always nil
 	}()
 	var err error
 	select {
@@ -348,11 +359,12 @@ func (c *Cluster) shutdown() error {
 		c.serving.Wait()
 	}
 	c.notifyLeaderChange() // wake the watchers that registered after Run returned
-	return errors.Join(c.layer.Close(), c.storage.close())
+	return errors.Join(c.streams.Close(), c.storage.close())
 }
 
 // waitForRaft waits until raft has started or ctx ends, and returns raft.
 func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
+	// Check for a stop first, because the select below chooses at random if raft has started too.
 	select {
 	case <-c.stopping:
 		return nil, ErrClosed

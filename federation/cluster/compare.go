@@ -29,12 +29,12 @@ type stateDigest struct {
 func (c *Cluster) compareLoop() {
 	ctx, cancel := c.withStopCancel(context.Background())
 	defer cancel()
-	mark := time.NewTicker(c.cfg.CompareEvery)
-	defer mark.Stop()
+	markTicker := time.NewTicker(c.cfg.CompareEvery)
+	defer markTicker.Stop()
 	var compareTimer <-chan time.Time // fires when the other nodes should have their digests too
 	for {
 		select {
-		case <-mark.C:
+		case <-markTicker.C:
 			if c.IsLeader() && len(c.otherVoters()) > 0 {
 				if _, err := c.Propose(ctx, ledger.Command{Kind: fsm.KindMark}); err != nil {
 					c.cfg.Logger.Debug("the states are not compared this time", "error", err)
@@ -46,7 +46,7 @@ func (c *Cluster) compareLoop() {
 				c.fail(fmt.Errorf("reading the whole state: %w", err))
 				return
 			}
-			c.lastDigest.Store(&stateDigest{m.Index, sum})
+			c.lastDigest.Store(&stateDigest{index: m.Index, sum: sum})
 			compareTimer = time.After(c.cfg.CompareEvery / 4)
 		case <-compareTimer:
 			compareTimer = nil
@@ -76,32 +76,38 @@ func (c *Cluster) compareDigests(ctx context.Context) error {
 	own := c.lastDigest.Load()
 	voters := c.otherVoters()
 	countByDigest := map[[32]byte]int{}
-	differ := 0
+	differing := 0
 	for _, s := range voters {
-		reply, err := c.roundTrip(ctx, s.Node, opSum, nil, func() bool { return true })
+		alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
+		reply, err := c.roundTrip(ctx, s.Node, opStateDigest, nil, alwaysWanted)
 		if err != nil {
 			continue // this voter is asked again after the next mark
 		}
 		cur := payloadReader{b: reply}
-		index, sum := cur.u64(), cur.take(32)
-		if cur.finish() != nil || index != own.index || [32]byte(sum) == own.sum {
+		index, sumBytes := cur.u64(), cur.take(len(own.sum))
+		if cur.finish() != nil || index != own.index {
+			continue // the reply is malformed or refers to another mark
+		}
+		sum := [32]byte(sumBytes)
+		if sum == own.sum {
 			continue
 		}
-		differ++
-		countByDigest[[32]byte(sum)]++
-		if countByDigest[[32]byte(sum)] > (len(voters)+1)/2 {
+		differing++
+		countByDigest[sum]++
+		votersIncludingSelf := len(voters) + 1
+		if countByDigest[sum] > votersIncludingSelf/2 {
 			return fmt.Errorf("%w: after entry %d", ErrDiffers, own.index)
 		}
 	}
-	c.counters.differing.Store(uint64(differ))
-	if differ > 0 {
+	c.counters.differingVoters.Store(uint64(differing))
+	if differing > 0 {
 		c.cfg.Logger.Error("nodes of this site hold different states, and neither side is the majority",
-			"entry", own.index, "others", differ)
+			"entry", own.index, "others", differing)
 	}
 	return nil
 }
 
-// encodeLastDigest returns the reply to an opSum request.
+// encodeLastDigest returns the reply to an opStateDigest request.
 func (c *Cluster) encodeLastDigest() []byte {
 	own := c.lastDigest.Load()
 	if own == nil {

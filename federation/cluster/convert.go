@@ -14,18 +14,22 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Each node converts the site's state to a new format independently:
+// This file lets each node convert the site's state to a new format independently of the other nodes.
 //
-// A node applies its whole log (Replay), converts the result, and keeps it as its only snapshot, with an empty log
-// (Resume). The snapshot has the term of the last entry, and an index that grows with that entry's index and differs
-// from node to node. So an election prefers the same logs as before, and its winner has every committed entry. No other
-// node matches the winner at any index, so each receives the winner's snapshot. The replicas are therefore equal, even
-// if their logs differed or the conversion uses random numbers.
+// A node applies its whole log (Replay) and converts the resulting state. It keeps that state as its only snapshot,
+// with an empty log (Resume).
+//
+// The snapshot has the term of the last entry. Its index is the last entry's index times indexMultiplier, plus a number
+// that is unique to the node. A longer log thus still gives a higher index. An election therefore prefers the same
+// nodes as before, and its winner has every committed entry.
+//
+// No two nodes have the same index, so the winner's log matches no other node's, and Raft sends the winner's snapshot
+// to each of them. The replicas are therefore equal, even if their logs differed or the conversion uses random numbers.
 
 // indexMultiplier scales old log indexes so that each node of a site gets a distinct new index for the same old one.
 const indexMultiplier = 64
 
-// convertedFile marks the snapshot that a node made of its own converted state.
+// convertedFile is the name of an empty file that marks the snapshot that a node made of its own converted state.
 const convertedFile = "converted"
 
 // History describes the end of a node's log.
@@ -54,6 +58,7 @@ func (t translatingLog) GetLog(index uint64, l *raft.Log) (err error) {
 func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History, err error) {
 	err = withOfflineStorage(&cfg, func(s *storage) error {
 		s.logs.walStore = translatingLog{s.logs.walStore, translate}
+		// reconcile checks that the log belongs to the state, and restores the newest snapshot if necessary.
 		if err := s.reconcile(&cfg); err != nil {
 			return err
 		}
@@ -65,6 +70,7 @@ func Replay(cfg Config, translate func(entry []byte) ([]byte, error)) (h History
 		if err != nil {
 			return fmt.Errorf("listing the snapshots: %w", err)
 		}
+		// The history ends at the newest snapshot or at the last log entry, whichever is later.
 		if len(snapshots) > 0 {
 			h.Index = snapshots[0].Index
 			h.Term = snapshots[0].Term
@@ -94,7 +100,7 @@ func Resume(cfg Config, h History) error {
 		if h.Index == 0 {
 			return nil
 		}
-		// Votes are not carried over, so the node may not vote in its old term again.
+		// Votes are not carried over, so the term is raised to keep the node from voting in its old term again.
 		if err := s.logs.SetUint64([]byte(keyTerm), max(h.CurrentTerm, h.Term)+1); err != nil {
 			return err
 		}
@@ -118,8 +124,10 @@ func Resume(cfg Config, h History) error {
 		slices.Sort(names)
 		// The node's rank among the sorted names makes the index unique to this node.
 		index := h.Index*indexMultiplier + uint64(slices.Index(names, cfg.Node)+1)
-		// An empty entry moves the state's applied index to the new index.
-		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, true); err != nil {
+		// An empty entry moves the state's applied index to the new index. strict makes a refusal of that entry an
+		// error.
+		const strict = true
+		if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: h.Term, Type: raft.LogNoop}, strict); err != nil {
 			return err
 		}
 		snapshot, err := cfg.FSM.Snapshot()
@@ -128,6 +136,7 @@ func Resume(cfg Config, h History) error {
 		}
 		defer snapshot.Release()
 		_, trans := raft.NewInmemTransport("") // used only to encode addresses
+		// The first index is that of the snapshot, and the second that of its configuration.
 		sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, h.Term, conf, index, trans)
 		if err != nil {
 			return fmt.Errorf("beginning a snapshot: %w", err)
@@ -141,6 +150,7 @@ func Resume(cfg Config, h History) error {
 
 // withOfflineStorage calls f with the open storage of a node that is not running.
 func withOfflineStorage(cfg *Config, f func(*storage) error) (err error) {
+	// No network is needed, so use a layer that neither dials nor accepts connections.
 	cfg.Layer = nullLayer{}
 	*cfg, err = cfg.withDefaults()
 	if err != nil {
@@ -159,8 +169,8 @@ type raftFSM struct {
 	dir string
 }
 
-// Restore installs the leader's snapshot and then deletes the one made by Resume, which may have a higher index and
-// would be preferred at the next start.
+// Restore installs the leader's snapshot, and then deletes the snapshot that Resume made. That snapshot may have a
+// higher index than the leader's, in which case Raft would prefer it at the next start.
 func (f raftFSM) Restore(source io.ReadCloser) error {
 	if err := f.FSM.Restore(source); err != nil {
 		return err
@@ -175,7 +185,8 @@ func (f raftFSM) Restore(source io.ReadCloser) error {
 		if _, err := os.Stat(filepath.Join(path, convertedFile)); err != nil {
 			continue
 		}
-		if err := durable.Move(path, path+".tmp"); err != nil { // the next start removes any leftovers
+		// rename first, because the next start removes any ".tmp" that a crash leaves
+		if err := durable.Move(path, path+".tmp"); err != nil {
 			return err
 		}
 		if err := os.RemoveAll(path + ".tmp"); err != nil {

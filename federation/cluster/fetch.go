@@ -20,14 +20,16 @@ import (
 // fetchChunkBytes is how much of a snapshot must be transferred within transportTimeout.
 const fetchChunkBytes = 1 << 20
 
-// Fetch replaces state with the state of another node, and stores that in dir as the newest snapshot. from is a stream
-// to the other node, opened like those of Config.Forward; Fetch closes it. Use Fetch when this node's state is wrong or
-// too old for its log. The votes and the log are unchanged, so this node loses nothing that it has acknowledged. The
-// cluster in dir must be closed.
-func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logger *slog.Logger) (err error) {
-	defer func() { _ = from.Close() }() // the transfer is over
+// Fetch replaces state with the state of another node, and stores the fetched state in dir as the newest snapshot. conn
+// is a connection to the other node, of the kind that Config.Forward opens; Fetch closes it. The cluster in dir must be
+// closed.
+//
+// Use Fetch when this node's state is wrong, or so old that its log no longer holds the entries that follow it. Fetch
+// leaves the Raft votes and the log unchanged, so this node loses nothing that it has acknowledged.
+func Fetch(ctx context.Context, dir string, state *fsm.FSM, conn net.Conn, logger *slog.Logger) (err error) {
+	defer func() { _ = conn.Close() }() // the transfer is over
 	// Cancellation aborts pending I/O through a deadline in the past.
-	stopWatchingContext := context.AfterFunc(ctx, func() { _ = from.SetDeadline(time.Unix(1, 0)) })
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer stopWatchingContext()
 	defer func() {
 		if err != nil {
@@ -43,7 +45,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return fmt.Errorf("opening the snapshots in %s: %w", dir, err)
 	}
-	head, err := requestSnapshot(from)
+	header, err := requestSnapshot(conn)
 	if err != nil {
 		return err
 	}
@@ -51,17 +53,18 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return fmt.Errorf("listing the snapshots in %s: %w", dir, err)
 	}
-	if len(localSnapshots) > 0 && localSnapshots[0].Index > head.Index {
-		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind", head.Index,
+	if len(localSnapshots) > 0 && localSnapshots[0].Index > header.Index {
+		return fmt.Errorf("its snapshot ends at entry %d, this node has one up to %d: the other is behind",
+			header.Index,
 			localSnapshots[0].Index)
 	}
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
-	sink, err := snaps.Create(raft.SnapshotVersionMax, head.Index, head.Term, head.Configuration,
-		head.ConfigurationIndex, trans)
+	sink, err := snaps.Create(raft.SnapshotVersionMax, header.Index, header.Term, header.Configuration,
+		header.ConfigurationIndex, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)
 	}
-	if err := copyInChunks(ctx, sink, from, from, head.Size); err != nil {
+	if err := copyInChunks(ctx, sink, conn, conn, header.Size); err != nil {
 		return errors.Join(err, sink.Cancel())
 	}
 	if err := sink.Close(); err != nil {
@@ -71,7 +74,7 @@ func Fetch(ctx context.Context, dir string, state *fsm.FSM, from net.Conn, logge
 	if err != nil {
 		return err
 	}
-	// The current state file is preserved for diagnosis before it is replaced.
+	// Keep preserves the current state file under another name, for diagnosis. Restore then replaces the state.
 	if err := state.Keep(); err != nil {
 		return errors.Join(err, content.Close())
 	}
@@ -90,6 +93,7 @@ func requestSnapshot(conn net.Conn) (*raft.SnapshotMeta, error) {
 	if err != nil {
 		return nil, err
 	}
+	// "it" stands for the other node in the error message.
 	if err := statusError("it", status(code), reply); err != nil {
 		return nil, err
 	}
@@ -121,8 +125,9 @@ func (c *Cluster) freshSnapshot() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	return c.storage.snaps.Open(list[0].ID)
 }
 
-// copyInChunks copies n bytes, and sets a new deadline on conn for each chunk.
-func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Conn, n int64) error {
+// copyInChunks copies n bytes from src to dst, and sets a new deadline on conn for each chunk. conn is whichever of src
+// and dst is the network connection.
+func copyInChunks(ctx context.Context, dst io.Writer, src io.Reader, conn net.Conn, n int64) error {
 	for n > 0 {
 		if err := conn.SetDeadline(time.Now().Add(transportTimeout)); err != nil {
 			return err
@@ -131,7 +136,7 @@ func copyInChunks(ctx context.Context, to io.Writer, from io.Reader, conn net.Co
 			return ctx.Err()
 		}
 		piece := min(n, fetchChunkBytes)
-		if _, err := io.CopyN(to, from, piece); err != nil {
+		if _, err := io.CopyN(dst, src, piece); err != nil {
 			return noEOF(err)
 		}
 		n -= piece
@@ -144,20 +149,27 @@ func encodeSnapshotHead(m *raft.SnapshotMeta) []byte {
 	for _, n := range []uint64{m.Index, m.Term, m.ConfigurationIndex, uint64(m.Size)} {
 		b = binary.BigEndian.AppendUint64(b, n)
 	}
+	// The empty argument of serversOf is the leader's ID. A snapshot's header marks no server as the leader.
 	return append(b, encodeServers(serversOf(m.Configuration, ""))...)
 }
 
 func decodeSnapshotHead(b []byte) (*raft.SnapshotMeta, error) {
-	c := payloadReader{b: b}
-	m := &raft.SnapshotMeta{Index: c.u64(), Term: c.u64(), ConfigurationIndex: c.u64(), Size: int64(c.u64())}
-	list, err := decodeServers(c.take(len(b) - c.off))
-	if err := errors.Join(c.finish(), err); err != nil {
+	reader := payloadReader{b: b}
+	m := &raft.SnapshotMeta{
+		Index:              reader.u64(),
+		Term:               reader.u64(),
+		ConfigurationIndex: reader.u64(),
+		Size:               int64(reader.u64()),
+	}
+	list, err := decodeServers(reader.take(len(b) - reader.off))
+	if err := errors.Join(reader.finish(), err); err != nil {
 		return nil, err
 	}
 	if m.Size < 0 {
 		return nil, fmt.Errorf("%w: a snapshot of %d bytes", errProtocol, uint64(m.Size))
 	}
 	for _, s := range list {
+		// In a Raft server address, "@" separates the node name from the network address.
 		if strings.Contains(s.Node, "@") {
 			return nil, fmt.Errorf("%w: the node name %q contains @", errProtocol, s.Node)
 		}

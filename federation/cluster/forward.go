@@ -11,14 +11,15 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// forwardBatch sends a batch of calls to the leader in one request. Calls that came from another node fail with
-// ErrNoLeader, so that two nodes that each consider the other the leader do not forward them in a loop.
+// forwardBatch sends a batch of proposals to the leader in one request. A proposal that another node has forwarded to
+// this one is not forwarded again, but fails with ErrNoLeader. Otherwise two nodes that each consider the other the
+// leader would forward it in a loop.
 func (c *Cluster) forwardBatch(batch []*proposal) {
-	leader, ok := c.Leader()
+	leader, leaderKnown := c.Leader()
 	var local []*proposal
 	var cmds []ledger.Command
 	for _, p := range batch {
-		if p.forwarded || !ok || leader == c.cfg.Node {
+		if p.forwarded || !leaderKnown || leader == c.cfg.Node {
 			p.done <- proposalResult{err: fmt.Errorf("%w: this node is not the leader", ErrNoLeader)}
 			continue
 		}
@@ -34,6 +35,8 @@ func (c *Cluster) forwardBatch(batch []*proposal) {
 			p.done <- proposalResult{err: err}
 			continue
 		}
+		// Each proposal gets its own part of the results, with the capacity limited so that it cannot append into the
+		// next part.
 		p.done <- proposalResult{results: results[:len(p.cmds):len(p.cmds)]}
 		results = results[len(p.cmds):]
 	}
@@ -98,23 +101,26 @@ func (c *Cluster) abortOnCancel(ctx context.Context, conn net.Conn, stillWanted 
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		// A deadline in the past aborts pending I/O. An error means that conn is already closed.
+		abort := func() { _ = conn.SetDeadline(time.Unix(1, 0)) }
 		for {
 			changed := c.LeaderWatch()
 			if !stillWanted() {
-				break
+				abort()
+				return
 			}
 			select {
 			case <-released:
 				return
-			case <-changed:
-				continue
-			// The context has ended or raft has stopped: leave the loop and abort the I/O.
+			case <-changed: // check stillWanted again
 			case <-ctx.Done():
+				abort()
+				return
 			case <-c.stopped:
+				abort()
+				return
 			}
-			break
 		}
-		_ = conn.SetDeadline(time.Unix(1, 0)) // an error means that conn is already closed
 	}()
 	return func() { close(released); <-done }
 }

@@ -26,33 +26,34 @@ import (
 var ErrLogLost = fmt.Errorf("this node lost its log and does not vote until it has the site's state again: %w",
 	ErrMissing)
 
-const lostFile = "lost"
+// lostLogMarkerFile exists in the cluster's directory from DropLog until the log has been replaced.
+const lostLogMarkerFile = "lost"
 
 // LogLost reports whether the cluster in dir has lost its log and needs Rejoin or Reseed.
 func LogLost(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, lostFile))
+	_, err := os.Stat(filepath.Join(dir, lostLogMarkerFile))
 	return err == nil
 }
 
 // DropLog moves the log and the votes of a closed cluster to its quarantine directory, replacing any dropped before. It
 // returns their new path, or "" if there was no log.
 func DropLog(dir string) (quarantinePath string, err error) {
-	from := filepath.Join(dir, "log")
+	logPath := filepath.Join(dir, "log")
 	quarantinePath = filepath.Join(dir, "quarantine", "log")
 	if err := durable.EnsureDir(filepath.Dir(quarantinePath), 0o700); err != nil {
 		return "", err
 	}
-	if err := durable.WriteFile(filepath.Join(dir, lostFile),
+	if err := durable.WriteFile(filepath.Join(dir, lostLogMarkerFile),
 		[]byte("The log was lost. This node does not vote while this file is here.\n"), 0o600); err != nil {
 		return "", err
 	}
-	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
+	if _, err := os.Stat(logPath); errors.Is(err, os.ErrNotExist) {
 		return "", nil
 	}
 	if err := os.RemoveAll(quarantinePath); err != nil {
 		return "", fmt.Errorf("setting the log aside: %w", err)
 	}
-	return quarantinePath, durable.Move(from, quarantinePath)
+	return quarantinePath, durable.Move(logPath, quarantinePath)
 }
 
 // DropSnapshot moves a snapshot of a closed cluster to its quarantine directory. It returns the new path, or "" if the
@@ -71,13 +72,16 @@ func Rejoin(ctx context.Context, cfg Config, leader net.Conn) error {
 	if err := commitMark(ctx, leader); err != nil {
 		return errors.Join(fmt.Errorf("asking the leader to commit without this node: %w", err), leader.Close())
 	}
+	// Fetch downloads the leader's state, and stores it as a snapshot.
 	if err := Fetch(ctx, cfg.Dir, cfg.FSM, leader, cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))); err != nil {
 		return err
 	}
-	return repairStorage(cfg, func(*storage, *Config) error { return nil })
+	noChange := func(*storage, *Config) error { return nil } // Fetch has already stored the snapshot
+	return repairStorage(cfg, noChange)
 }
 
-// commitMark asks the leader on conn to commit a mark entry, which does not change the state, and waits for the result.
+// commitMark asks the leader on conn to commit a KindMark command, which does not change the state, and waits for the
+// result.
 func commitMark(ctx context.Context, conn net.Conn) error {
 	payload, err := encodeProposal([]ledger.Command{{Kind: fsm.KindMark}})
 	if err != nil {
@@ -86,7 +90,9 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err := conn.SetDeadline(time.Now().Add(2 * forwardTimeout)); err != nil {
 		return err
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
+	// Cancellation aborts pending I/O through a deadline in the past.
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	defer stopWatchingContext()
 	if err := writeFrame(conn, byte(opPropose), payload); err != nil {
 		return err
 	}
@@ -94,12 +100,14 @@ func commitMark(ctx context.Context, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
-	return statusError("it", status(code), reply)
+	const nodeName = "it" // statusError names the node; the caller's message already names the leader
+	return statusError(nodeName, status(code), reply)
 }
 
 // Reseed replaces a lost log or snapshot with a snapshot of this node's own state. That is safe in a site of one node,
-// whose state holds every acknowledged entry, and in a site of two, where the other node has every committed entry. The
-// caller must ensure that there is no further node. other is nil in a site of one.
+// because its state holds every acknowledged entry. It is also safe in a site of two, because the other node has every
+// committed entry. The caller must ensure that there is no third node. other is the second node, or nil in a site of
+// one.
 func Reseed(cfg Config, other *Server) error {
 	if applied, _ := cfg.FSM.Applied(); applied == 0 {
 		return errors.New("the state is lost as well")
@@ -110,6 +118,7 @@ func Reseed(cfg Config, other *Server) error {
 // repairStorage opens the storage, calls change, and removes the marker of a lost log. The node may then vote again,
 // but only in terms later than that of its state.
 func repairStorage(cfg Config, change func(*storage, *Config) error) (err error) {
+	// The repair uses only files, so it needs no network transport.
 	cfg.Layer = nullLayer{}
 	cfg, err = cfg.withDefaults()
 	if err != nil {
@@ -121,20 +130,21 @@ func repairStorage(cfg Config, change func(*storage, *Config) error) (err error)
 	}
 	if err = change(s, &cfg); err == nil {
 		_, term := cfg.FSM.Applied()
-		err = s.markVotedInTerm(term)
+		err = s.recordVoteInTerm(term)
 	}
 	if err := errors.Join(err, s.close()); err != nil {
 		return err
 	}
-	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostFile)), durable.SyncDir(cfg.Dir))
+	return errors.Join(durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile)), durable.SyncDir(cfg.Dir))
 }
 
-// markVotedInTerm raises the current term to term and records a vote in it, so that this node cannot vote in that term
-// again.
-func (s *storage) markVotedInTerm(term uint64) error {
-	if have, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || have >= term {
+// recordVoteInTerm raises the current term to term and records a vote for a placeholder candidate in it. This node may
+// have voted in that term before it lost its log, and must not vote in it again.
+func (s *storage) recordVoteInTerm(term uint64) error {
+	if currentTerm, err := s.logs.GetUint64([]byte(keyTerm)); err != nil || currentTerm >= term {
 		return err
 	}
+	// These are raft's own keys for the term and the candidate of the last vote.
 	return errors.Join(s.logs.SetUint64([]byte("LastVoteTerm"), term),
 		s.logs.Set([]byte("LastVoteCand"), []byte("unknown")), s.logs.SetUint64([]byte(keyTerm), term))
 }
@@ -149,27 +159,34 @@ func (s *storage) reseed(cfg *Config, other *Server) error {
 			ID:       raft.ServerID(other.Node),
 			Address:  serverAddress(other.Node, other.Address),
 		})
-	} else if _, _, err := s.applyLog(cfg); err != nil { // with a single node, every log entry is committed
-		return err
+	} else {
+		// With a single node, every log entry is committed. Apply them all before the log is emptied.
+		if _, _, err := s.applyLog(cfg); err != nil {
+			return err
+		}
 	}
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return err
 	}
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
-	if index, term := cfg.FSM.Applied(); len(list) == 0 || list[0].Index < index {
-		// The FSM takes no snapshot until its last entry has been applied again, which changes nothing.
+	index, term := cfg.FSM.Applied()
+	needsSnapshot := len(snapshots) == 0 || snapshots[0].Index < index // snapshots is ordered newest first
+	if needsSnapshot {
+		// The FSM refuses to take a snapshot until it has applied an entry. Apply a no-op at the index that it has
+		// already reached, which changes nothing.
 		_ = cfg.FSM.Apply(&raft.Log{Index: index, Term: term, Type: raft.LogNoop})
 		if err := s.writeSnapshot(cfg, conf, index, term); err != nil {
 			return err
 		}
-	} else if err := s.markVotedInTerm(list[0].Term); err != nil {
+	} else if err := s.recordVoteInTerm(snapshots[0].Term); err != nil {
 		return err
 	}
 	first, err := s.logs.FirstIndex()
 	last, lastErr := s.logs.LastIndex()
+	// last is 0 if the log is already empty.
 	if err := errors.Join(err, lastErr); err != nil || last == 0 {
 		return err
 	}

@@ -12,15 +12,17 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// serverAddress returns a Raft server address, which includes the name of the node that must answer there. With a
-// network address alone, another node at a dead node's address could vote as the dead one.
+// serverAddress returns a Raft server address of the form node@address. It includes the name of the node that must
+// answer there. Otherwise, another node that took over a dead node's network address could vote in place of the dead
+// node.
 func serverAddress(node, address string) raft.ServerAddress {
 	return raft.ServerAddress(node + "@" + address)
 }
 
 // hostPort returns the network address within a Raft server address.
 func hostPort(a raft.ServerAddress) string {
-	// addresses in a log that is being converted have no node name
+	// A Raft log from the old data format, which is read during migration, has addresses without a node name. IndexByte
+	// then returns -1, so the whole address is returned.
 	return string(a[strings.IndexByte(string(a), '@')+1:])
 }
 
@@ -37,7 +39,8 @@ func serversOf(conf raft.Configuration, leader raft.ServerID) []Server {
 	return list
 }
 
-// Servers returns the site's nodes as this node knows them; see LeaderServers.
+// Servers returns the site's nodes according to this node's Raft configuration, which may be out of date. LeaderServers
+// asks the leader instead.
 func (c *Cluster) Servers() []Server {
 	r := c.raft.Load()
 	if r == nil {
@@ -59,7 +62,8 @@ func (c *Cluster) LeaderServers(ctx context.Context) (list []Server, err error) 
 		}
 		reply, err := c.callLeader(ctx, leader, opServers, nil)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrNoLeader, err) // the request is safe to retry
+			// ErrNoLeader makes retryWithLeader repeat this harmless request
+			return fmt.Errorf("%w: %w", ErrNoLeader, err)
 		}
 		list, err = decodeServers(reply)
 		return err
@@ -114,11 +118,16 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 	id := raft.ServerID(node)
 	addr := serverAddress(node, address)
 	current, known := c.member(node)
+	const anyPrevIndex = 0 // makes the change unconditional; another value must match the current configuration
+	addAsVoter := func() raft.IndexFuture { return r.AddVoter(id, addr, anyPrevIndex, enqueueTimeout) }
+	addAsNonvoter := func() raft.IndexFuture { return r.AddNonvoter(id, addr, anyPrevIndex, enqueueTimeout) }
 	switch {
 	case known && current.Voter && current.Address == address:
 		return nil
 	case known && current.Voter: // a new address; it keeps its vote
-		return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
+		return c.changeConfiguration(ctx, addAsVoter)
+	// The node is new, or is a non-voter with a new address. A non-voter at its known address matches no case, and only
+	// needs the promotion below.
 	case !known || current.Address != address:
 		if len(c.Servers()) >= serversMax {
 			return fmt.Errorf("%w: the site has %d nodes already", ledger.ErrInvalid, serversMax)
@@ -128,16 +137,14 @@ func (c *Cluster) addVoterAsLeader(ctx context.Context, node, address string) er
 		if err := c.Snapshot(); err != nil {
 			c.cfg.Logger.Info("no fresh snapshot for a new node", "node", node, "error", err)
 		}
-		if err := c.changeConfiguration(ctx, func() raft.IndexFuture {
-			return r.AddNonvoter(id, addr, 0, enqueueTimeout)
-		}); err != nil {
+		if err := c.changeConfiguration(ctx, addAsNonvoter); err != nil {
 			return err
 		}
 	}
 	if err := c.waitForCatchUp(ctx, r, node); err != nil {
 		return err
 	}
-	return c.changeConfiguration(ctx, func() raft.IndexFuture { return r.AddVoter(id, addr, 0, enqueueTimeout) })
+	return c.changeConfiguration(ctx, addAsVoter)
 }
 
 func (c *Cluster) member(node string) (Server, bool) {
@@ -150,8 +157,8 @@ func (c *Cluster) member(node string) (Server, bool) {
 }
 
 // changeConfiguration makes one change to the Raft configuration and waits for the result.
-func (c *Cluster) changeConfiguration(ctx context.Context, begin func() raft.IndexFuture) error {
-	err := c.await(ctx, begin())
+func (c *Cluster) changeConfiguration(ctx context.Context, startChange func() raft.IndexFuture) error {
+	err := c.await(ctx, startChange())
 	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
 	}
@@ -181,6 +188,8 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 		case <-c.stopping:
 			return ErrClosed
 		case <-ctx.Done():
+			// withoutRetry keeps only the text of lastErr, so that callers cannot mistake the result for an error that
+			// means "nothing was changed".
 			return fmt.Errorf("%w: it receives the log but has no vote yet, because it has not caught up (%w): check that it runs and is reachable, then add it again",
 				ErrUnknownOutcome, withoutRetry(lastErr))
 		}
@@ -191,13 +200,14 @@ func (c *Cluster) waitForCatchUp(ctx context.Context, r *raft.Raft, node string)
 func (c *Cluster) fetchAppliedIndex(ctx context.Context, node string) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
-	reply, err := c.roundTrip(ctx, node, opProgress, nil, func() bool { return true })
+	alwaysWanted := func() bool { return true } // a change of leader does not cancel the request
+	reply, err := c.roundTrip(ctx, node, opProgress, nil, alwaysWanted)
 	if err != nil {
 		return 0, err
 	}
-	cur := payloadReader{b: reply}
-	index := cur.u64()
-	return index, cur.finish()
+	reader := payloadReader{b: reply}
+	index := reader.u64()
+	return index, reader.finish()
 }
 
 func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
@@ -208,16 +218,17 @@ func (c *Cluster) removeAsLeader(ctx context.Context, node string) error {
 	if _, known := c.member(node); !known {
 		return nil
 	}
-	voters := 0
+	remainingVoters := 0
 	for _, s := range c.Servers() {
 		if s.Voter && s.Node != node {
-			voters++
+			remainingVoters++
 		}
 	}
-	if voters == 0 {
+	if remainingVoters == 0 {
 		return fmt.Errorf("%w: it is the last node with a vote", ledger.ErrInvalid)
 	}
 	return c.changeConfiguration(ctx, func() raft.IndexFuture {
-		return r.RemoveServer(raft.ServerID(node), 0, enqueueTimeout)
+		const anyPrevIndex = 0 // as in addVoterAsLeader
+		return r.RemoveServer(raft.ServerID(node), anyPrevIndex, enqueueTimeout)
 	})
 }

@@ -54,10 +54,12 @@ const (
 	opAddVoter  operation = 3
 	opRemove    operation = 4
 	opServers   operation = 5
-	opProgress  operation = 6
-	// opSum asks for the digest of the state at the last mark, an entry at which all replicas compare their states.
-	opSum      operation = 7
-	opSnapshot operation = 8
+	// opProgress asks for the index of the last log entry that the node has applied.
+	opProgress operation = 6
+	// opStateDigest asks for the digest of the replicated state at the last mark. A mark is a log entry at which all
+	// replicas compute a digest, so that their states can be compared.
+	opStateDigest operation = 7
+	opSnapshot    operation = 8
 )
 
 type status byte
@@ -73,7 +75,7 @@ const (
 // errProtocol is wrapped by errors about malformed data from a peer.
 var errProtocol = errors.New("the peer does not speak the forward protocol")
 
-// writeFrame sends one frame in one Write.
+// writeFrame sends one frame in one Write. code is the operation of a request, or the status of an answer.
 func writeFrame(w io.Writer, code byte, payload []byte) error {
 	if len(payload) > frameBytesMax {
 		return fmt.Errorf("sending %d bytes, at most %d", len(payload), frameBytesMax)
@@ -85,29 +87,31 @@ func writeFrame(w io.Writer, code byte, payload []byte) error {
 	return err
 }
 
-// readFrame reads one frame. It returns io.EOF if the stream ends before the frame's first byte.
+// readFrame reads one frame. code is the operation of a request, or the status of an answer. It returns io.EOF if the
+// stream ends before the frame's first byte.
 func readFrame(r io.Reader) (code byte, payload []byte, err error) {
-	var head [frameHeaderBytes]byte
-	if _, err := io.ReadFull(r, head[:]); err != nil {
+	var header [frameHeaderBytes]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
 		return 0, nil, err
 	}
-	n := binary.BigEndian.Uint32(head[2:])
-	if head[0] != protocolVersion || n > frameBytesMax {
-		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, head[0], n)
+	n := binary.BigEndian.Uint32(header[2:])
+	if header[0] != protocolVersion || n > frameBytesMax {
+		return 0, nil, fmt.Errorf("%w: version %d, payload of %d bytes", errProtocol, header[0], n)
 	}
-	// A small payload is allocated at once. The announced length of a large one is not trusted.
+	// A small payload is allocated at once. A large one is not, because a peer could announce a length that it never
+	// sends.
 	if n <= frameEagerBytesMax {
 		payload = make([]byte, n)
 		if _, err := io.ReadFull(r, payload); err != nil {
 			return 0, nil, noEOF(err)
 		}
-		return head[1], payload, nil
+		return header[1], payload, nil
 	}
 	var buf bytes.Buffer // memory grows only as bytes arrive
 	if _, err := io.CopyN(&buf, r, int64(n)); err != nil {
 		return 0, nil, noEOF(err)
 	}
-	return head[1], buf.Bytes(), nil
+	return header[1], buf.Bytes(), nil
 }
 
 // noEOF converts io.EOF to io.ErrUnexpectedEOF, for a stream that ends within a frame.
@@ -187,6 +191,7 @@ func appendText(b []byte, s string) []byte {
 	return append(b, s...)
 }
 
+// encodeProposal encodes the payload of opPropose. It splits the commands into as many log entries as they need.
 func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 	// The number of entries is filled in at the end.
 	b := binary.BigEndian.AppendUint16(nil, 0)
@@ -207,12 +212,12 @@ func encodeProposal(cmds []ledger.Command) ([]byte, error) {
 }
 
 func decodeProposal(b []byte) ([]ledger.Command, error) {
-	c := payloadReader{b: b}
+	reader := payloadReader{b: b}
 	var all []ledger.Command
-	for range c.u16() {
-		entry := c.take(c.u32())
-		if c.err != nil {
-			return nil, c.err
+	for range reader.u16() {
+		entry := reader.take(reader.u32())
+		if reader.err != nil {
+			return nil, reader.err
 		}
 		cmds, err := fsm.DecodeEntry(entry)
 		if err != nil {
@@ -223,7 +228,7 @@ func decodeProposal(b []byte) ([]ledger.Command, error) {
 			return nil, fmt.Errorf("%w: more than %d commands", errProtocol, callCommandsMax)
 		}
 	}
-	if err := c.finish(); err != nil {
+	if err := reader.finish(); err != nil {
 		return nil, err
 	}
 	if len(all) == 0 {
@@ -258,17 +263,17 @@ func encodeServers(list []Server) []byte {
 }
 
 func decodeServers(b []byte) ([]Server, error) {
-	c := payloadReader{b: b}
-	n := c.u16()
+	reader := payloadReader{b: b}
+	n := reader.u16()
 	if n > serversMax {
 		return nil, fmt.Errorf("%w: %d servers, at most %d", errProtocol, n, serversMax)
 	}
 	list := make([]Server, n)
 	for i := range list {
-		list[i] = Server{Node: c.text(), Address: c.text()}
-		flags := c.u8()
+		list[i] = Server{Node: reader.text(), Address: reader.text()}
+		flags := reader.u8()
 		list[i].Voter = flags&1 != 0
 		list[i].Leader = flags&2 != 0
 	}
-	return list, c.finish()
+	return list, reader.finish()
 }

@@ -71,6 +71,8 @@ type followerProgress struct {
 
 func lastIndex(r *raft.AppendEntriesRequest) uint64 { return r.PrevLogEntry + uint64(len(r.Entries)) }
 
+// recordSent records the commit index that a request conveys. A follower commits no further than the request's last
+// entry.
 func (p *followerProgress) recordSent(r *raft.AppendEntriesRequest) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -78,12 +80,13 @@ func (p *followerProgress) recordSent(r *raft.AppendEntriesRequest) {
 }
 
 // recordAck records a successful request and reports whether it advanced the follower's stored index.
-func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (more bool) {
+func (p *followerProgress) recordAck(r *raft.AppendEntriesRequest) (advanced bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.template = raft.AppendEntriesRequest{RPCHeader: r.RPCHeader, Term: r.Term}
-	more, p.stored = lastIndex(r) > p.stored, lastIndex(r)
-	return more
+	advanced = lastIndex(r) > p.stored
+	p.stored = lastIndex(r)
+	return advanced
 }
 
 // nextNotice returns the commit notice to send for e, or nil if the follower lacks the entry or has already been

@@ -21,6 +21,7 @@ type proposal struct {
 	done      chan proposalResult // buffered
 }
 
+// proposalResult is the outcome of a proposal. deliverResults also uses it for the outcome of a single command.
 type proposalResult struct {
 	results []ledger.Result
 	err     error
@@ -31,10 +32,12 @@ func isRetriable(err error) bool { return errors.Is(err, ErrNoLeader) }
 // Propose commits the commands in order, and returns one result for each once the site's leader has applied them. It
 // may be called on any node. It fills in a zero At or ID; a caller that intends to retry must set the ID itself.
 //
-// The commands of one call are not a transaction: they may be committed in several entries, with other commands between
-// them. ErrNoLeader, ErrLowSpace, ledger.ErrInvalid, ErrClosed, and the context's error before the proposal was
-// submitted, mean that the call had no effect. ErrUnknownOutcome means that some, all or none of the commands may take
-// effect.
+// The commands of one call are not a transaction. They may be committed in several entries of the Raft log, with other
+// commands between them.
+//
+// These errors mean that the call had no effect: ErrNoLeader, ErrLowSpace, ledger.ErrInvalid and ErrClosed. So does the
+// context's error, if the context ended before the proposal was submitted. ErrUnknownOutcome means that some, all or
+// none of the commands may take effect.
 func (c *Cluster) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
 	if len(cmds) == 0 {
 		return nil, nil
@@ -94,7 +97,7 @@ func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error)
 		}
 		bytes += fsm.EncodedLen(&cmds[i])
 	}
-	if bytes > callBytesMax-64 { // entry header and checksum
+	if bytes > callBytesMax-64 { // 64 bytes are reserved for an entry's header and checksum
 		return 0, fmt.Errorf("proposing %d bytes in one call, at most %d: %w", bytes, callBytesMax-64,
 			ledger.ErrInvalid)
 	}
@@ -104,15 +107,15 @@ func (c *Cluster) validateCommands(cmds []ledger.Command) (bytes int, err error)
 // enqueue passes a proposal to proposeLoop and waits for its result.
 func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, error) {
 	select {
-	case c.calls <- p:
+	case c.proposals <- p:
 	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
 		return nil, fmt.Errorf("proposing: %w", context.Cause(ctx)) // not submitted, so it had no effect
 	}
 	select {
-	case a := <-p.done:
-		return a.results, a.err
+	case result := <-p.done:
+		return result.results, result.err
 	case <-ctx.Done():
 		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, context.Cause(ctx))
 	}
@@ -122,11 +125,13 @@ func (c *Cluster) enqueue(ctx context.Context, p *proposal) ([]ledger.Result, er
 // flight, callers wait and the next batch grows. Batch size thus follows the load, without a batching delay.
 func (c *Cluster) proposeLoop() {
 	defer close(c.proposerDone)
-	slots := make(chan struct{}, maxBatchesInFlight)
+	// This channel is a semaphore. A slot is taken before a batch is gathered, and released when the batch has its
+	// results.
+	inFlightSlots := make(chan struct{}, maxBatchesInFlight)
 	var overflow *proposal // received, but did not fit into the last batch
 	for {
 		select {
-		case slots <- struct{}{}:
+		case inFlightSlots <- struct{}{}:
 		case <-c.stopping:
 			failClosed(overflow)
 			return
@@ -134,14 +139,14 @@ func (c *Cluster) proposeLoop() {
 		first := overflow
 		if first == nil {
 			select {
-			case first = <-c.calls:
+			case first = <-c.proposals:
 			case <-c.stopping:
 				return
 			}
 		}
 		var batch []*proposal
 		batch, overflow = c.gatherBatch(first)
-		c.dispatch(batch, func() { <-slots })
+		c.dispatch(batch, func() { <-inFlightSlots })
 	}
 }
 
@@ -158,7 +163,7 @@ func (c *Cluster) gatherBatch(first *proposal) (batch []*proposal, overflow *pro
 	count, size := len(first.cmds), first.bytes
 	for count < fsm.EntryCommandsMax && size < fsm.EntryBytesTarget {
 		select {
-		case p := <-c.calls:
+		case p := <-c.proposals:
 			if count+len(p.cmds) > fsm.EntryCommandsMax || size+p.bytes > fsm.EntryBytesTarget {
 				return batch, p
 			}
@@ -221,7 +226,7 @@ func (c *Cluster) submit(r *raft.Raft, batch []*proposal) []entryFuture {
 		if err == nil {
 			e.future = r.Apply(data, enqueueTimeout)
 			c.counters.entries.Add(1)
-			c.counters.bytes.Add(uint64(len(data)))
+			c.counters.entryBytes.Add(uint64(len(data)))
 		}
 		futures = append(futures, e)
 		cmds = cmds[n:]
@@ -251,20 +256,20 @@ type entryFuture struct {
 
 // deliverResults waits for the entries of a batch and sends each proposal its result.
 func (c *Cluster) deliverResults(batch []*proposal, futures []entryFuture) {
-	var all []proposalResult // one per command
+	var perCommand []proposalResult // one per command
 	for _, e := range futures {
 		results, err := c.entryResults(e)
 		for i := range e.commands {
 			if err != nil {
-				all = append(all, proposalResult{err: err})
+				perCommand = append(perCommand, proposalResult{err: err})
 			} else {
-				all = append(all, proposalResult{results: results[i : i+1]})
+				perCommand = append(perCommand, proposalResult{results: results[i : i+1]})
 			}
 		}
 	}
 	for _, p := range batch {
-		p.done <- mergeResults(all[:len(p.cmds)])
-		all = all[len(p.cmds):]
+		p.done <- mergeResults(perCommand[:len(p.cmds)])
+		perCommand = perCommand[len(p.cmds):]
 	}
 }
 
@@ -290,29 +295,32 @@ func (c *Cluster) entryResults(e entryFuture) ([]ledger.Result, error) {
 
 // mergeResults combines the results of a proposal's commands, which may be spread over several entries. It returns an
 // error that means "no effect" only if none of the commands took effect.
-func mergeResults(parts []proposalResult) proposalResult {
+func mergeResults(perCommand []proposalResult) proposalResult {
 	var results []ledger.Result
-	var failed error
-	unknown := false
-	for _, p := range parts {
+	var firstErr error
+	anyUnknown := false
+	for _, p := range perCommand {
 		if p.err == nil {
 			results = append(results, p.results...)
 			continue
 		}
-		unknown = unknown || errors.Is(p.err, ErrUnknownOutcome)
-		if failed == nil {
-			failed = p.err
+		anyUnknown = anyUnknown || errors.Is(p.err, ErrUnknownOutcome)
+		if firstErr == nil {
+			firstErr = p.err
 		}
 	}
 	switch {
-	case failed == nil:
+	case firstErr == nil:
 		return proposalResult{results: results}
-	case !unknown && len(results) > 0:
-		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(failed))}
-	case unknown && !errors.Is(failed, ErrUnknownOutcome):
-		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(failed))}
+	case !anyUnknown && len(results) > 0:
+		// Some commands were applied and others failed, so the error must not claim that the call had no effect.
+		return proposalResult{err: fmt.Errorf("%w: a part was applied: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
+	case anyUnknown && !errors.Is(firstErr, ErrUnknownOutcome):
+		// The first error means "no effect", but a later command has an unknown outcome.
+		return proposalResult{err: fmt.Errorf("%w: %w", ErrUnknownOutcome, withoutRetry(firstErr))}
 	default:
-		return proposalResult{err: failed}
+		// The first error already describes the whole call: either no command took effect, or it is ErrUnknownOutcome.
+		return proposalResult{err: firstErr}
 	}
 }
 

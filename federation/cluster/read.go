@@ -34,13 +34,15 @@ func (c *Cluster) Read(ctx context.Context, level Level, fn func(tx *bbolt.Tx) e
 // anywhere in the site before the call.
 func (c *Cluster) Catchup(ctx context.Context) error {
 	return c.retryWithLeader(ctx, func(string) error {
-		index, err := c.requestReadIndex(ctx, false)
+		const forwarded = false // the read is this node's own
+		index, err := c.requestReadIndex(ctx, forwarded)
 		if err != nil {
 			return err
 		}
 		waitCtx, cancel := context.WithTimeout(ctx, readRoundTimeout)
 		defer cancel()
 		err = c.cfg.FSM.WaitApplied(waitCtx, index)
+		// If only the wait has timed out, ErrNoLeader lets retryWithLeader try again.
 		if err != nil && waitCtx.Err() != nil && ctx.Err() == nil {
 			return fmt.Errorf("%w: this node is behind entry %d", ErrNoLeader, index)
 		}
@@ -48,7 +50,8 @@ func (c *Cluster) Catchup(ctx context.Context) error {
 	})
 }
 
-// readRequest is one pending request for a read index.
+// readRequest is one pending request for a read index. A read index is a position in the Raft log. A state that has
+// applied the log up to that position contains every command that was acknowledged before the request.
 type readRequest struct {
 	forwarded bool // came from another node, so it is never forwarded again
 	done      chan readResult
@@ -62,17 +65,17 @@ type readResult struct {
 // requestReadIndex asks readLoop for the index that a linearizable read must see, and waits for it. forwarded is true
 // for a request that came from another node.
 func (c *Cluster) requestReadIndex(ctx context.Context, forwarded bool) (uint64, error) {
-	p := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
+	req := &readRequest{forwarded: forwarded, done: make(chan readResult, 1)}
 	select {
-	case c.reads <- p:
+	case c.reads <- req:
 	case <-c.stopping:
 		return 0, ErrClosed
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
 	select {
-	case a := <-p.done:
-		return a.index, a.err
+	case result := <-req.done:
+		return result.index, result.err
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
@@ -84,20 +87,22 @@ func (c *Cluster) readLoop() {
 	for {
 		var batch []*readRequest
 		select {
-		case p := <-c.reads:
-			batch = append(batch, p)
+		case req := <-c.reads:
+			batch = append(batch, req)
 		case <-c.stopping:
 			return
 		}
-		for waiting := true; waiting && len(batch) < callCommandsMax; {
+		// Add the reads that are already waiting. The batch has the same size limit as a Propose call.
+	gather:
+		for len(batch) < callCommandsMax {
 			select {
-			case p := <-c.reads:
-				batch = append(batch, p)
+			case req := <-c.reads:
+				batch = append(batch, req)
 			default:
-				waiting = false
+				break gather
 			}
 		}
-		c.counters.rounds.Add(1)
+		c.counters.readRounds.Add(1)
 		c.readRound(batch, &confirmedTerm)
 	}
 }
@@ -108,29 +113,29 @@ func (c *Cluster) readRound(batch []*readRequest, confirmedTerm *uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), readRoundTimeout)
 	defer cancel()
 	r := c.raft.Load()
-	var forForwarded, forLocal readResult // results for other nodes' reads and for this node's
+	var forwardedResult, localResult readResult // results for other nodes' reads and for this node's
 	if r.State() == raft.Leader {
-		forForwarded.index, forForwarded.err = c.readIndex(ctx, r, confirmedTerm)
-		forLocal = forForwarded
+		forwardedResult.index, forwardedResult.err = c.readIndex(ctx, r, confirmedTerm)
+		localResult = forwardedResult
 	} else {
-		forForwarded.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
-		forLocal = forForwarded
+		forwardedResult.err = fmt.Errorf("%w: this node is not the leader", ErrNoLeader)
+		localResult = forwardedResult
 		if leader, ok := c.Leader(); ok && hasLocalRead(batch) {
-			forLocal.index, forLocal.err = c.leaderReadIndex(ctx, leader)
+			localResult.index, localResult.err = c.leaderReadIndex(ctx, leader)
 		}
 	}
-	for _, p := range batch {
-		if p.forwarded {
-			p.done <- forForwarded
+	for _, req := range batch {
+		if req.forwarded {
+			req.done <- forwardedResult
 		} else {
-			p.done <- forLocal
+			req.done <- localResult
 		}
 	}
 }
 
 func hasLocalRead(batch []*readRequest) bool {
-	for _, p := range batch {
-		if !p.forwarded {
+	for _, req := range batch {
+		if !req.forwarded {
 			return true
 		}
 	}
@@ -141,19 +146,18 @@ func hasLocalRead(batch []*readRequest) bool {
 func (c *Cluster) leaderReadIndex(ctx context.Context, leader string) (uint64, error) {
 	reply, err := c.callLeader(ctx, leader, opReadIndex, nil)
 	if err == nil {
-		cur := payloadReader{b: reply}
-		index := cur.u64()
-		if err = cur.finish(); err == nil {
+		payload := payloadReader{b: reply}
+		index := payload.u64()
+		if err = payload.finish(); err == nil {
 			return index, nil
 		}
 	}
 	return 0, fmt.Errorf("%w: %w", ErrNoLeader, err)
 }
 
-// readIndex finds an index such that a state which contains it contains everything
-// acknowledged before the call (Raft dissertation §6.4): the leader has committed an
-// entry of its own term, notes its commit index, and a quorum confirms that it still
-// leads in the same term.
+// readIndex computes a read index on the leader, in three steps (Raft dissertation §6.4). First, the leader must have
+// committed an entry in its own term; *confirmedTerm remembers the last term in which it has. Second, it notes its
+// commit index. Third, a quorum confirms that it still leads in the same term.
 func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *uint64) (uint64, error) {
 	term := r.CurrentTerm()
 	if *confirmedTerm != term {
@@ -177,8 +181,8 @@ func (c *Cluster) readIndex(ctx context.Context, r *raft.Raft, confirmedTerm *ui
 	return c.stateIndex(commit)
 }
 
-// stateIndex returns the applied index at which the state contains all entries up to commit. The two differ because
-// barriers and a new leader's initial no-op entry never reach the state machine.
+// stateIndex returns the index that the state machine must have applied to contain all entries up to commit. That index
+// may be lower than commit, because barriers and a new leader's initial no-op entry never reach the state machine.
 func (c *Cluster) stateIndex(commit uint64) (uint64, error) {
 	applied, _ := c.cfg.FSM.Applied()
 	for i := commit; i > applied; i-- {

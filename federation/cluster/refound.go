@@ -15,9 +15,11 @@ import (
 )
 
 // Refound forces a new cluster with this node as its only member, from the node's state and every entry of its log. It
-// then applies the given commands, so that the state records the start of a new epoch. Use it for a site that has
-// permanently lost its quorum, or for a state restored from a backup. Entries that only other nodes had are lost, and
-// those nodes must not be started again on their old disks.
+// then applies the given commands, with which the caller records in the state that the site's history continues from
+// this point as a new branch (an epoch).
+//
+// Use it for a site that has permanently lost its quorum, or for a state restored from a backup. Entries that only
+// other nodes had are lost, and those nodes must not be started again on their old disks.
 //
 // The node must not be running. The commands must have their time and ID set, and a refused command is an error.
 // Refound can be called again after a crash.
@@ -35,7 +37,9 @@ func Refound(cfg Config, commands ...ledger.Command) (err error) {
 	if err := errors.Join(s.refound(&cfg, commands), s.close()); err != nil {
 		return fmt.Errorf("re-creating the site: %w", err)
 	}
-	return durable.Remove(filepath.Join(cfg.Dir, lostFile))
+	// lostLogMarkerFile marks a node that has lost its log and must not vote. That no longer applies to the new
+	// cluster.
+	return durable.Remove(filepath.Join(cfg.Dir, lostLogMarkerFile))
 }
 
 func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
@@ -55,8 +59,9 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err != nil {
 		return err
 	}
-	if err := applyEntry(cfg.FSM, &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data},
-		true); err != nil {
+	const strict = true // a refused command is an error
+	entry := &raft.Log{Index: index, Term: term, Type: raft.LogCommand, Data: data}
+	if err := applyEntry(cfg.FSM, entry, strict); err != nil {
 		return err
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), term); err != nil {
@@ -65,10 +70,11 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 	if err := s.writeSingleNodeSnapshot(cfg, index, term); err != nil {
 		return err
 	}
+	// The log is empty, so there is nothing to clear.
 	if last == 0 {
 		return nil
 	}
-	// raft-wal accepts no gap: the next entry follows the snapshot
+	// Clear the log, because the next entry follows the snapshot and raft-wal accepts no gap.
 	if err := s.logs.DeleteRange(first, last); err != nil {
 		return fmt.Errorf("clearing the log: %w", err)
 	}
@@ -76,7 +82,7 @@ func (s *storage) refound(cfg *Config, commands []ledger.Command) error {
 }
 
 // applyLog applies all of this node's log entries to the state, committed or not, because no other node is left to
-// determine which were committed.
+// determine which were committed. It returns the log's first and last index, which are 0 if it is empty.
 func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 	if _, _, err := s.loadNewestSnapshot(cfg); err != nil {
 		return 0, 0, err
@@ -89,7 +95,7 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		return 0, 0, fmt.Errorf("reading the log: %w", err)
 	}
 	index, _ := cfg.FSM.Applied()
-	// The log has entries that are not applied yet, but it begins after the next one that the state needs.
+	// The log has unapplied entries, but there is a gap between the last applied entry and the start of the log.
 	if index < last && index+1 < first {
 		return 0, 0, fmt.Errorf(
 			"the state ends at entry %d and the log begins at %d: entries are missing: restore a backup", index, first)
@@ -102,7 +108,8 @@ func (s *storage) applyLog(cfg *Config) (first, last uint64, err error) {
 		if l.Type != raft.LogCommand && l.Type != raft.LogConfiguration {
 			continue
 		}
-		if err := applyEntry(cfg.FSM, &l, false); err != nil {
+		const strict = false // commands that were refused originally are refused again
+		if err := applyEntry(cfg.FSM, &l, strict); err != nil {
 			return 0, 0, err
 		}
 	}
@@ -137,6 +144,7 @@ func (s *storage) writeSnapshot(cfg *Config, conf raft.Configuration, index, ter
 	}
 	defer snapshot.Release()
 	_, trans := raft.NewInmemTransport("") // used only to encode addresses
+	// The second index is the one at which the configuration counts as committed.
 	sink, err := s.snaps.Create(raft.SnapshotVersionMax, index, term, conf, index, trans)
 	if err != nil {
 		return fmt.Errorf("beginning a snapshot: %w", err)

@@ -15,7 +15,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// storage is the open log and snapshot store in Config.Dir, consistent with the state.
+// storage is the open Raft log and snapshot store in Config.Dir. They are consistent with the state, the database
+// (Config.FSM) to which the log is applied.
 type storage struct {
 	release func() error // unlocks the directory
 	logs    *guardedStore
@@ -54,7 +55,8 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 			err = errors.Join(err, release())
 		}
 	}()
-	if _, err := updateReserve(cfg); err != nil { // opening the log needs disk space too
+	// release the reserve file if the disk is nearly full, because opening the log needs space
+	if _, err := updateReserve(cfg); err != nil {
 		cfg.Logger.Warn("the free disk space is unknown", "error", err)
 	}
 	if err := removeUnfinishedSnapshots(filepath.Join(cfg.Dir, "snapshots")); err != nil {
@@ -64,14 +66,14 @@ func openFiles(cfg *Config, log *logAdapter) (_ *storage, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the snapshots in %s: %w", cfg.Dir, err)
 	}
-	w, err := openLog(logDir, cfg, log)
+	wal, err := openLog(logDir, cfg, log)
 	if err != nil {
 		return nil, fmt.Errorf("opening the log in %s: %w", logDir, err)
 	}
-	s := &storage{release: release, logs: &guardedStore{walStore: w, dir: logDir}, snaps: snaps}
+	s := &storage{release: release, logs: &guardedStore{walStore: wal, dir: logDir}, snaps: snaps}
 	s.cache, err = raft.NewLogCache(logCacheEntries, s.logs)
 	if err != nil {
-		return nil, errors.Join(err, w.Close())
+		return nil, errors.Join(err, wal.Close())
 	}
 	return s, nil
 }
@@ -95,8 +97,8 @@ func removeUnfinishedSnapshots(dir string) error {
 	return nil
 }
 
-// reconcile uses the state's applied index, not file names, to decide whether the newest snapshot must be restored. It
-// fails if entries would be skipped or the log does not belong to the state. Raft itself would detect neither.
+// reconcile restores the newest snapshot if the state's applied index is behind it. It fails if entries would be
+// skipped or the log does not belong to the state. Raft itself would detect neither.
 func (s *storage) reconcile(cfg *Config) error {
 	if LogLost(cfg.Dir) {
 		return ErrLogLost
@@ -124,7 +126,7 @@ func (s *storage) reconcile(cfg *Config) error {
 		}
 		first, last = 0, 0
 	}
-	applied, term := cfg.FSM.Applied()
+	applied, appliedTerm := cfg.FSM.Applied()
 	switch {
 	case last > 0 && first > snapIndex+1:
 		return fmt.Errorf("the log in %s begins at entry %d, but the newest readable snapshot ends at %d: %w",
@@ -138,28 +140,28 @@ func (s *storage) reconcile(cfg *Config) error {
 		if err := s.logs.GetLog(applied, &l); err != nil {
 			return fmt.Errorf("reading log entry %d: %w", applied, err)
 		}
-		if l.Term != term {
+		if l.Term != appliedTerm {
 			return fmt.Errorf("the state has applied entry %d of term %d, the log has it in term %d: log and state do not belong "+
 				"together: empty this node's data and add it to the site again",
-				applied, term, l.Term)
+				applied, appliedTerm, l.Term)
 		}
 	}
 	return nil
 }
 
 // loadNewestSnapshot ensures that the state contains the newest snapshot, restoring it if needed. A snapshot that
-// cannot be restored is moved to quarantine, and the next is tried. contentIndex is the last index that the snapshot's
-// content covers.
+// cannot be restored is moved to quarantine, and the next is tried. index is the snapshot's index in Raft's metadata.
+// contentIndex is the last applied index according to the header of the snapshot's content, which may differ.
 func (s *storage) loadNewestSnapshot(cfg *Config) (index, contentIndex uint64, err error) {
 	for {
-		list, err := s.snaps.List()
+		snapshots, err := s.snaps.List()
 		if err != nil {
 			return 0, 0, fmt.Errorf("listing the snapshots in %s: %w", cfg.Dir, err)
 		}
-		if len(list) == 0 {
+		if len(snapshots) == 0 {
 			return 0, 0, nil
 		}
-		newest := list[0]
+		newest := snapshots[0]
 		contentIndex, err := s.restoreIfNeeded(cfg, newest.ID)
 		if err == nil {
 			return newest.Index, contentIndex, nil
@@ -200,6 +202,7 @@ func (s *storage) restoreIfNeeded(cfg *Config, id string) (contentIndex uint64, 
 	return contentIndex, nil
 }
 
+// snapshotPosition reads the index and term from the header of a snapshot's content.
 func snapshotPosition(path string) (index, term uint64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -228,7 +231,7 @@ func quarantine(dir, id string) error {
 // servers reads the newest configuration on disk, as raft will find it.
 func (s *storage) servers() ([]Server, error) {
 	var conf raft.Configuration
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return nil, fmt.Errorf("listing the snapshots: %w", err)
 	}
@@ -236,9 +239,9 @@ func (s *storage) servers() ([]Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the log: %w", err)
 	}
-	if len(list) > 0 {
-		conf = list[0].Configuration
-		from = max(from, list[0].ConfigurationIndex+1)
+	if len(snapshots) > 0 {
+		conf = snapshots[0].Configuration
+		from = max(from, snapshots[0].ConfigurationIndex+1)
 	}
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -253,6 +256,7 @@ func (s *storage) servers() ([]Server, error) {
 			conf = raft.DecodeConfiguration(l.Data)
 		}
 	}
+	// The empty ID means that no server is marked as the leader.
 	return serversOf(conf, ""), nil
 }
 
@@ -264,7 +268,7 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err != nil {
 		return fmt.Errorf("reading the log: %w", err)
 	}
-	list, err := s.snaps.List()
+	snapshots, err := s.snaps.List()
 	if err != nil {
 		return fmt.Errorf("listing the snapshots: %w", err)
 	}
@@ -272,7 +276,8 @@ func (s *storage) bootstrap(cfg *Config) error {
 	if err != nil {
 		return fmt.Errorf("reading the term: %w", err)
 	}
-	if last > 0 || len(list) > 0 || term > 1 {
+	// Term 1 without any entry does not count as existing state, because an interrupted bootstrap leaves it behind.
+	if last > 0 || len(snapshots) > 0 || term > 1 {
 		return nil
 	}
 	if err := s.logs.SetUint64([]byte(keyTerm), 1); err != nil {

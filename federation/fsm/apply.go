@@ -18,7 +18,7 @@ type position struct {
 
 var (
 	metaKey           = []byte("state")
-	metaName          = []byte(metaBucket)
+	metaBucketBytes   = []byte(metaBucket)
 	errAlreadyApplied = errors.New("already applied before a restart: the result is no longer known")
 	errLogMismatch    = errors.New(
 		"the log and the state do not belong together: this node must be emptied and added again")
@@ -35,12 +35,12 @@ func writeMeta(tx *bbolt.Tx, at position) error {
 	b = binary.BigEndian.AppendUint16(b, storeFormat)
 	b = binary.BigEndian.AppendUint64(b, at.index)
 	b = binary.BigEndian.AppendUint64(b, at.term)
-	return tx.Bucket(metaName).Put(metaKey, b)
+	return tx.Bucket(metaBucketBytes).Put(metaKey, b)
 }
 
 // readMeta returns the stored position, or the zero position if there is no meta record.
 func readMeta(tx *bbolt.Tx) (position, error) {
-	b := tx.Bucket(metaName)
+	b := tx.Bucket(metaBucketBytes)
 	if b == nil {
 		return position{}, nil
 	}
@@ -84,11 +84,13 @@ type commandPos struct {
 	command int
 }
 
-// attemptOutcome records how a command failed in an earlier attempt at the same transaction.
+// attemptOutcome records how a command failed in an earlier attempt at the same transaction. The zero value means that
+// the command has not failed.
 type attemptOutcome struct {
-	refusal   *ledger.Refusal // final result, so the command is not run again; nil: retry it
-	panic     string          // text of the command's last panic
-	skipAudit bool            // writing the audit record failed; apply the command without one
+	// if set, this is the command's final result and it is not run again; if nil, the command is run again
+	refusal   *ledger.Refusal
+	panicText string // text of the command's last panic
+	skipAudit bool   // writing the audit record failed; apply the command without one
 }
 
 // undoError means that a failed command has already written to the transaction. bbolt has no savepoints, so the whole
@@ -102,18 +104,23 @@ func (u *undoError) Error() string {
 	return fmt.Sprintf("command %d of entry %d must be undone", u.at.command, u.at.index)
 }
 
-// applyLogs is the core of the state machine. It depends only on its arguments, and is used by Raft, by crash recovery
-// and by tests. On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any
-// other error it must roll back and stop the replica.
+// applyLogs applies log entries to the state in tx, whose last applied entry is start. It depends only on its
+// arguments, and is used by Raft, by crash recovery and by tests. It stops early after an entry with a KindMark
+// command, and then returns fewer responses than there are logs.
+//
+// On an *undoError the caller must roll back, add the error's outcome to outcomes, and retry. On any other error it
+// must roll back and stop the replica.
 func applyLogs(
-	tx *bbolt.Tx, reg *registry, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+	tx *bbolt.Tx, reg *registry, start position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (*batch, error) {
-	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: at}
+	out := &batch{responses: make([]any, len(logs)), changed: map[change]bool{}, at: start}
 	for i, l := range logs {
 		if l.Index <= out.at.index {
-			// The entry is being replayed. Committed entries never change, so a different term proves that the log and
-			// the state come from different histories.
-			if l.Index == out.at.index && l.Term != out.at.term || l.Term > out.at.term {
+			// The entry has already been applied, and is being replayed. Committed entries never change, and terms
+			// never decrease along the log. Another term at the same index, or a higher term at an earlier index,
+			// therefore proves that the log and the state come from different histories.
+			sameIndexOtherTerm := l.Index == out.at.index && l.Term != out.at.term
+			if sameIndexOtherTerm || l.Term > out.at.term {
 				return out, fatalError(l,
 					"checking", fmt.Errorf("entry %d has term %d, the state has applied up to %d of term %d: %w",
 						l.Index, l.Term, out.at.index, out.at.term, errLogMismatch))
@@ -134,7 +141,7 @@ func applyLogs(
 			break
 		}
 	}
-	if out.at == at {
+	if out.at == start {
 		return out, nil
 	}
 	if err := writeMeta(tx, out.at); err != nil {
@@ -171,9 +178,12 @@ func applyEntry(
 			results[i].Err = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			continue
 		}
-		at := commandPos{l.Index, i}
-		outcome := outcomes[at]
+		pos := commandPos{index: l.Index, command: i}
+		// outcome starts as the result of earlier attempts at this transaction. If the command is run again, the result
+		// of this attempt replaces it.
+		outcome := outcomes[pos]
 		if outcome.refusal == nil {
+			// An execution runs c (its root) and the follow-up commands that c queues.
 			e := execution{tx: tx, reg: reg, root: c, out: out}
 			// execute returns a new outcome, so skipAudit is carried over from the earlier attempt.
 			skipAudit := outcome.skipAudit
@@ -182,7 +192,7 @@ func applyEntry(
 			var undoErr *undoError
 			switch {
 			case errors.As(err, &undoErr):
-				undoErr.at = at
+				undoErr.at = pos
 				return nil, undoErr
 			case err != nil:
 				return nil, fatalError(l, "applying", err)
@@ -192,8 +202,8 @@ func applyEntry(
 			results[i].Err = outcome.refusal
 			out.refused++
 		}
-		if outcome.panic != "" {
-			out.panics = append(out.panics, outcome.panic)
+		if outcome.panicText != "" {
+			out.panics = append(out.panics, outcome.panicText)
 		}
 		if outcome.skipAudit {
 			out.unaudited++
@@ -202,8 +212,9 @@ func applyEntry(
 			if !errors.As(err, &undoErr) {
 				return nil, fatalError(l, "writing down", err)
 			}
+			// The audit record has failed. Have the transaction retried without it.
 			outcome.skipAudit = true
-			return nil, &undoError{at: at, attemptOutcome: outcome}
+			return nil, &undoError{at: pos, attemptOutcome: outcome}
 		}
 	}
 	return results, nil

@@ -12,8 +12,9 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// execution tracks one command from the log and all its follow-ups, which are the commands that tables queue to run
-// atomically with it.
+// execution tracks one command from the Raft log (the root) and all its follow-ups. A table is a part of the replicated
+// state that applies certain kinds of command. A follow-up is a further command that a table queues to run atomically
+// with the root.
 type execution struct {
 	tx            *bbolt.Tx
 	reg           *registry
@@ -23,14 +24,18 @@ type execution struct {
 	followUpBytes int // total size of the follow-ups' bodies
 }
 
-// execute runs the command and its follow-ups, depth first. If the command itself is refused, it has written nothing,
-// and the refusal is its result. A refused follow-up or any panic yields an *undoError. The previous argument records a
-// panic in an earlier attempt.
+// execute runs the command and its follow-ups, depth first.
+//
+// If the table refuses the root command, nothing has been written, and the refusal is the command's result. A refused
+// follow-up or a panic may leave partial writes. execute then returns an *undoError, which makes the caller roll back
+// the transaction and retry it.
+//
+// previous is the outcome of the earlier attempt, if any. It shows whether the command has panicked before.
 func (e *execution) execute(previous attemptOutcome) ([]byte, attemptOutcome, error) {
 	value, refusal, err := e.run(e.root, 0)
 	if p, panicked := err.(*tablePanic); panicked { //nolint:errorlint // made in this file and never wrapped
-		outcome := attemptOutcome{panic: p.text}
-		if previous.panic != "" { // a second panic is caused by the command and is not transient
+		outcome := attemptOutcome{panicText: p.text}
+		if previous.panicText != "" { // a second panic is caused by the command and is not transient
 			outcome.refusal = &ledger.Refusal{
 				Code: ledger.CodePanic,
 				Text: fmt.Sprintf(
@@ -52,34 +57,38 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	if err != nil || refusal != nil {
 		return nil, refusal, err
 	}
-	e.out.changed[change{string(info.name), ""}] = true
+	e.out.changed[change{table: string(info.name)}] = true
 	for _, topic := range tx.Topics() {
-		e.out.changed[change{string(info.name), topic}] = true
+		e.out.changed[change{table: string(info.name), topic: topic}] = true
 	}
-	for i, next := range tx.FollowUps() {
+	for i, followUp := range tx.FollowUps() {
 		e.followUps++
-		e.followUpBytes += len(next.Body)
+		e.followUpBytes += len(followUp.Body)
 		// Follow-ups are limited per command, in total number, in total size and in depth.
-		if i == followUpsPerCommandMax || e.followUps > followUpsMax || e.followUpBytes > followUpBytesMax ||
-			depth == followUpDepthMax {
+		tooMany := i == followUpsPerCommandMax || e.followUps > followUpsMax
+		tooLarge := e.followUpBytes > followUpBytesMax
+		tooDeep := depth == followUpDepthMax
+		if tooMany || tooLarge || tooDeep {
 			return nil, nil, &undoError{
 				attemptOutcome: attemptOutcome{refusal: &ledger.Refusal{Code: ledger.CodeFollowUps, Text: fmt.Sprintf(
 					"command kind %d has too many consequences: at most %d each, %d in all, %d deep, %d bytes",
 					e.root.Kind, followUpsPerCommandMax, followUpsMax, followUpDepthMax, followUpBytesMax)}},
 			}
 		}
-		// A follow-up inherits the root command's time, actor and detail.
-		next.Version = max(next.Version, 1)
-		next.Flags = 0
-		next.At, next.Actor, next.Detail = e.root.At, e.root.Actor, e.root.Detail
-		next.ID = followUpID(e.root.ID, e.followUps)
+		// A version of 0 means 1. A follow-up has no flags, and inherits the root command's time, actor and detail.
+		followUp.Version = max(followUp.Version, 1)
+		followUp.Flags = 0
+		followUp.At, followUp.Actor, followUp.Detail = e.root.At, e.root.Actor, e.root.Detail
+		followUp.ID = followUpID(e.root.ID, e.followUps)
 		var refusal *ledger.Refusal
-		err := e.reg.check(&next)
-		if err != nil { // a bug in the table, identical on all replicas, so no reason to stop the site
+		err := e.reg.check(&followUp)
+		// The follow-up is invalid. That is a bug in the table, but it is the same on all replicas, so it is treated as
+		// a refusal and does not stop the site.
+		if err != nil {
 			refusal = &ledger.Refusal{Code: ledger.CodeUnknownKind, Text: err.Error()}
 			err = nil
 		} else {
-			_, refusal, err = e.run(&next, depth+1)
+			_, refusal, err = e.run(&followUp, depth+1)
 		}
 		if refusal != nil {
 			err = &undoError{attemptOutcome: attemptOutcome{refusal: refusal}}
@@ -91,8 +100,11 @@ func (e *execution) run(c *ledger.Command, depth int) ([]byte, *ledger.Refusal, 
 	return value, nil, nil
 }
 
-// writeAuditRecord applies the audit command that Spec.Trail returns for a finished command. A failure must not fail
-// that command, so it returns an *undoError and the transaction is retried without the audit record.
+// writeAuditRecord applies the command that adds the finished command c to the audit trail. reg.auditCommand builds
+// that command, and is nil if no table keeps an audit trail.
+//
+// A failure to write the record must not fail c. writeAuditRecord therefore returns an *undoError without an outcome,
+// and the caller retries the transaction without the audit record.
 func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result ledger.Result, out *batch) error {
 	if reg.auditCommand == nil {
 		return nil
@@ -101,8 +113,9 @@ func writeAuditRecord(tx *bbolt.Tx, reg *registry, c *ledger.Command, result led
 	if record == nil {
 		return nil
 	}
-	record.Version, record.At, record.Actor, record.Detail = max(record.Version, 1), c.At, c.Actor, c.Detail
-	record.ID = followUpID(c.ID, 0)
+	record.Version = max(record.Version, 1)
+	record.At, record.Actor, record.Detail = c.At, c.Actor, c.Detail
+	record.ID = followUpID(c.ID, 0) // follow-ups are numbered from 1, so 0 is free
 	if err := reg.check(record); err != nil {
 		return &undoError{}
 	}
@@ -145,7 +158,7 @@ func applyCommand(tx *ledger.Tx, info tableInfo, c *ledger.Command) (value []byt
 			err = fmt.Errorf("reading the state: %s", text)
 			return
 		}
-		err = &tablePanic{string(info.name), c.Kind, text}
+		err = &tablePanic{table: string(info.name), kind: c.Kind, text: text}
 	}()
 	v, applyErr := info.table.Apply(tx, c)
 	if applyErr != nil {

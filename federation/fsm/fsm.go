@@ -18,24 +18,33 @@ import (
 // stateFile is the name of the state inside the directory given to Open.
 const stateFile = "state.db"
 
-// FSM is the replicated state of one site on one node. It satisfies raft.FSM and
-// raft.BatchingFSM.
+// FSM is the replicated state of one site on one node. It satisfies raft.FSM and raft.BatchingFSM. The state is a bbolt
+// database that is divided into tables. Each table owns a bucket and applies its own kinds of command. A Raft log entry
+// holds one or more commands.
+//
+// Commits are normally made durable in a redo file, from which the state is recovered after a crash, so that bbolt need
+// not flush each one. avoidRedo turns that file off. applied is the position (index and term) of the last entry
+// applied.
 type FSM struct {
 	path string
 	reg  *registry
 
 	avoidRedo atomic.Bool
 
-	mu            sync.Mutex
-	failed        chan struct{} // closed when the state machine stops; replaced by Reopen
-	current       *store        // nil after Close
-	at            position
-	receivedIndex uint64 // highest index received from Raft or restored since Open; lower than at.index during a replay
+	mu      sync.Mutex
+	failed  chan struct{} // closed when the state machine stops; replaced by Reopen
+	current *store        // nil after Close
+	applied position
+	// receivedIndex is the highest index received from Raft or restored since Open. It is lower than applied.index
+	// while Raft replays old entries.
+	receivedIndex uint64
 	fatal         error
 	asideReason   error // why the state file was renamed as unreadable when last opened; nil if it was readable
 	stats         Stats
 	watch         watchers
-	marks         chan *Mark // holds the newest Mark (a view of the state for comparing replicas) not yet received
+	// marks holds the newest Mark that no reader has taken yet. A Mark is a read-only view of the state, used to
+	// compare replicas. A KindMark command creates it.
+	marks chan *Mark
 	// closeOnce closes the store and remembers the result. It is nil until Close is called.
 	closeOnce func() error
 }
@@ -48,7 +57,7 @@ type Stats struct {
 	Refused   uint64 // commands a table refused
 	Skipped   uint64 // unknown commands that were allowed to be skipped
 	Panics    uint64 // commands refused because a table panicked
-	Untold    uint64 // unaudited commands, which were applied without their audit record
+	Untold    uint64 // commands that were applied without their audit record
 	Undone    uint64 // transactions retried because a command had to be undone
 	Replayed  uint64 // entries that had been applied before
 	Snapshots uint64 // snapshots begun
@@ -73,7 +82,7 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, err
 	}
-	at, err := s.position()
+	applied, err := s.position()
 	if err == nil {
 		// Only the holder of the file lock may remove the temporary file of an interrupted restore.
 		err = errors.Join(durable.Remove(path+restoreSuffix), durable.SyncDir(dir))
@@ -81,7 +90,14 @@ func Open(dir string, specs []Spec) (*FSM, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
-	f := &FSM{path: path, reg: reg, failed: make(chan struct{}), current: s, at: at, marks: make(chan *Mark, 1)}
+	f := &FSM{
+		path:    path,
+		reg:     reg,
+		failed:  make(chan struct{}),
+		current: s,
+		applied: applied,
+		marks:   make(chan *Mark, 1),
+	}
 	f.watch.init()
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -146,7 +162,7 @@ func (f *FSM) Reopen() error {
 	if err != nil {
 		return err
 	}
-	at, err := s.position()
+	applied, err := s.position()
 	if err != nil {
 		return fmt.Errorf("opening the state %s: %w", f.path, errors.Join(err, s.close()))
 	}
@@ -156,7 +172,7 @@ func (f *FSM) Reopen() error {
 		return errors.Join(ErrClosed, s.close())
 	}
 	f.current = s
-	f.at = at
+	f.applied = applied
 	f.receivedIndex = 0
 	f.recordAside(asideReason)
 	f.countIgnoredCheckpoint(s)
@@ -189,9 +205,11 @@ func (f *FSM) stop(err error) error {
 // Apply applies one entry; raft calls ApplyBatch instead.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch applies consecutive committed entries and stores the position of the last one in the same transaction. An
-// entry with a KindMark command ends the transaction early. Each response is a []ledger.Result, or an error if this
-// call did not apply the entry. After a fatal error, every response is that error.
+// ApplyBatch applies consecutive committed entries, and stores the position of the last one in the same transaction. An
+// entry with a KindMark command ends a transaction, so the entries after it go into another.
+//
+// Each response is a []ledger.Result, or an error if this call did not apply the entry. After a fatal error, every
+// response is that error.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, 0, len(logs))
 	for len(responses) < len(logs) {
@@ -228,13 +246,14 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	}
 	defer s.release()
 	f.mu.Lock()
-	at := f.at
+	applied := f.applied
 	f.mu.Unlock()
-	if last := logs[len(logs)-1]; last.Index <= at.index {
-		// Nothing to write; applyLogs still compares terms, and touches no bucket.
-		out, err = applyLogs(nil, f.reg, at, logs, nil)
+	if last := logs[len(logs)-1]; last.Index <= applied.index {
+		// All of these entries have been applied before, so applyLogs needs neither a transaction nor the outcomes of
+		// earlier attempts (the two nil arguments). It only compares the entries' terms.
+		out, err = applyLogs(nil, f.reg, applied, logs, nil)
 	} else {
-		out, err = f.commit(s, at, logs)
+		out, err = f.commit(s, applied, logs)
 	}
 	switch {
 	case errors.Is(err, errSplitBatch):
@@ -249,12 +268,14 @@ func (f *FSM) applyBatch(logs []*raft.Log) (out *batch, err error) {
 	return out, nil
 }
 
-// commit runs applyLogs in a transaction, and retries it for each command that has to be undone. A command's result
-// therefore depends only on the commands before it, and never on how Raft batched the entries.
-func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
+// commit runs applyLogs in a transaction. A command that fails after it has written must be undone, but bbolt has no
+// savepoints. commit therefore rolls the transaction back, records the command's outcome, and retries without that
+// command's writes. As a result, a command's result depends only on the commands before it, and never on how Raft
+// batched the entries.
+func (f *FSM) commit(s *store, applied position, logs []*raft.Log) (*batch, error) {
 	outcomes := map[commandPos]attemptOutcome{}
 	for {
-		out, err := f.transact(s, at, logs, outcomes)
+		out, err := f.transact(s, applied, logs, outcomes)
 		var undoErr *undoError
 		if !errors.As(err, &undoErr) {
 			return out, err
@@ -272,10 +293,11 @@ func (f *FSM) commit(s *store, at position, logs []*raft.Log) (*batch, error) {
 // transact runs applyLogs in one transaction. Memory faults in the mapped file and panics inside bbolt become errors
 // (see applyCommand).
 func (f *FSM) transact(
-	s *store, at position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
+	s *store, applied position, logs []*raft.Log, outcomes map[commandPos]attemptOutcome,
 ) (out *batch, err error) {
+	// Turn memory faults into panics now, and restore the previous setting on return.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	committing := false
+	prepared := false
 	defer func() {
 		if p := recover(); p != nil {
 			err = &FatalError{
@@ -284,22 +306,24 @@ func (f *FSM) transact(
 				Err:   fmt.Errorf("panic: %v\n%s", p, debug.Stack()),
 			}
 		}
-		if committing && err != nil {
+		// The redo file was prepared, but bbolt then failed to commit. Keep that file for recovery.
+		if prepared && err != nil {
 			s.redo.abandonCommit(err)
 		}
 	}()
 	err = s.db.Update(func(tx *bbolt.Tx) error {
-		// If bbolt flushes this commit itself, unused space at the end of the file may be filled with zeros first.
+		// If bbolt flushes this commit itself, first fill unused space at the end of the file with zeros, which makes
+		// later flushes cheaper.
 		if !s.db.NoSync {
 			s.prefill.Advance(s.file, tx.Size()) // no page beyond this size has ever been committed
 		}
-		out, err = applyLogs(tx, f.reg, at, logs, outcomes)
+		out, err = applyLogs(tx, f.reg, applied, logs, outcomes)
 		if err != nil {
 			return err
 		}
-		// The redo file may make the entries durable, so that bbolt can skip its own flushes.
+		// Where possible, make the entries durable in the redo file, so that bbolt can skip its own flushes.
 		err = s.redo.prepare(f.path, tx, logs[:len(out.responses)], f.avoidRedo.Load())
-		committing = err == nil
+		prepared = err == nil
 		return err
 	})
 	var fatal *FatalError
@@ -321,7 +345,7 @@ func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 			f.stats.Entries++
 		}
 	}
-	if out.at != f.at {
+	if out.at != f.applied {
 		f.stats.Batches++
 	}
 	f.stats.Commands += uint64(out.commands)
@@ -329,7 +353,7 @@ func (f *FSM) publishBatch(out *batch, logs []*raft.Log) {
 	f.stats.Skipped += uint64(out.skipped)
 	f.stats.Panics += uint64(len(out.panics))
 	f.stats.Untold += uint64(out.unaudited)
-	f.at = out.at
+	f.applied = out.at
 	f.receivedIndex = max(f.receivedIndex, logs[len(logs)-1].Index)
 	f.watch.notifyApplied()
 	for c := range out.changed {

@@ -18,26 +18,35 @@ const (
 	refusalTextBytesMax = 1024
 )
 
-// Limits on the follow-ups of one command from the log. They determine which commands are refused, so they are as fixed
-// as the wire format.
+// Limits on the follow-ups of one command from the log. A follow-up is a further command that a table queues while it
+// applies a command. These limits determine which commands are refused, so they are as fixed as the wire format.
 const (
 	followUpsPerCommandMax = 16      // direct follow-ups of one command
 	followUpsMax           = 64      // total at all depths
 	followUpDepthMax       = 4       // nesting depth
 	followUpBytesMax       = 1 << 20 // total size of the bodies
 
-	// undosPerBatchMax is the number of undone commands at which a batch's entries are applied one by one instead,
-	// because each undo repeats the whole transaction.
-	undosPerBatchMax = 8
-	// topicsMax bounds the topics watched at once. Watchers of further topics wake on every change of their table.
-	topicsMax = 4096
 )
 
-// Limits of the redo file.
+// undosPerBatchMax limits the undone commands in a batch of log entries. A batch is normally applied in one
+// transaction. A command is undone if it panics or one of its follow-ups is refused, and each undo rolls back and
+// repeats the whole transaction. At this limit, the batch is split and its entries are applied one by one.
+const undosPerBatchMax = 8
+
+// topicsMax limits the topics that are watched at once. A topic lets a watcher wait for only some of a table's changes.
+// Beyond the limit, watchers of further topics wake on every change of their table.
+const topicsMax = 4096
+
+// Limits of the redo file. The file makes a small transaction durable with one sequential flush instead of bbolt's two.
+// It holds a checkpoint of the state, and the entries applied since then.
 const (
-	redoBytes          = 1 << 20   // file size; each transaction takes at least one page
-	redoRecordBytesMax = 128 << 10 // above this, writing the data twice costs more than bbolt's own flushes
-	redoGrowthBytesMax = 128 << 10 // state growth since the checkpoint; bbolt reuses new pages only after the next one
+	redoBytes = 1 << 20 // file size; each transaction takes at least one page
+	// redoRecordBytesMax is the size above which a transaction bypasses the redo file. Writing more data twice would
+	// cost more than bbolt's own flushes.
+	redoRecordBytesMax = 128 << 10
+	// redoGrowthBytesMax is how much the state may grow before it is flushed and the checkpoint ends. bbolt cannot
+	// reuse the pages written since a checkpoint until that checkpoint ends.
+	redoGrowthBytesMax = 128 << 10
 )
 
 // Limits of the snapshot stream.

@@ -17,9 +17,10 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// openRecovered is like openReadable, but first recovers from an unclean shutdown: it rolls back to the redo file's
-// checkpoint and reapplies the later entries. After a crash during recovery, recovery simply runs again. If the state
-// file was unreadable and has been replaced by an empty one, asideReason says why.
+// openRecovered opens the state, after recovering from an unclean shutdown if there is a redo file. That file holds a
+// checkpoint of the state and the entries applied since, so recovery rolls back to the checkpoint and reapplies the
+// entries. After a crash during recovery, recovery simply runs again. If the state file was unreadable and has been
+// replaced by an empty one, asideReason says why.
 func openRecovered(path string, reg *registry) (s *store, asideReason, err error) {
 	redoData, err := os.ReadFile(path + redoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -29,21 +30,24 @@ func openRecovered(path string, reg *registry) (s *store, asideReason, err error
 	if err == nil {
 		logs, err = rollBack(path, redoData)
 	}
-	ignored := errors.Is(err, errForeignCheckpoint)
-	if err != nil && !ignored {
+	// A checkpoint of a different state file is not an error. The state is then opened as it is.
+	checkpointIsForeign := errors.Is(err, errForeignCheckpoint)
+	if err != nil && !checkpointIsForeign {
 		return nil, nil, fmt.Errorf("recovering the state %s: %w", path, err)
 	}
-	// No buckets are created yet: a second transaction could overwrite pages of the checkpoint.
+	// Pass no bucket names, so that no buckets are created yet. That would take a second transaction, which could
+	// overwrite pages of the checkpoint.
 	s, asideReason, err = openReadable(path, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	s.ignoredCheckpoint = ignored
+	s.redoFileIgnored = checkpointIsForeign
 	if asideReason == nil && len(logs) > 0 {
 		err = reapply(s, reg, logs)
 	}
 	if err == nil {
-		err = s.db.Sync() // the redo file may have been unusable
+		// Flush before removing the redo file. If that file was unusable, nothing above has flushed the state.
+		err = s.db.Sync()
 	}
 	if err == nil {
 		err = errors.Join(durable.Remove(path+redoSuffix), durable.SyncDir(filepath.Dir(path)))
@@ -63,8 +67,9 @@ var errForeignCheckpoint = errors.New("the checkpoint belongs to another state")
 // rollBack restores the checkpoint's meta pages and returns the entries applied after the checkpoint. It changes
 // nothing if the redo file has no checkpoint, or one of a different state file.
 func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
-	c, err := decodeRedo(redoData)
-	if c == nil {
+	redo, err := decodeRedo(redoData)
+	// The redo file has no checkpoint, or cannot be decoded.
+	if redo == nil {
 		return nil, err
 	}
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
@@ -87,13 +92,13 @@ func rollBack(path string, redoData []byte) (logs []*raft.Log, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if !c.belongsTo(&metas) {
+	if !redo.belongsTo(&metas) {
 		return nil, errForeignCheckpoint
 	}
-	if _, err := file.WriteAt(c.metas[:], 0); err != nil {
+	if _, err := file.WriteAt(redo.metas[:], 0); err != nil {
 		return nil, err
 	}
-	return c.logs, durable.SyncData(file)
+	return redo.logs, durable.SyncData(file)
 }
 
 // lockState takes the same file lock as bbolt, with the same timeout.
@@ -109,38 +114,40 @@ func lockState(file *os.File) error {
 	return errInUse
 }
 
-// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages. A damaged page
-// could be one that we wrote, so only a page with a valid checksum can prove that the file was replaced, or written by
-// an earlier release.
+// belongsTo reports whether the checkpoint was taken from the state file that has these meta pages (bbolt's two root
+// pages, which commits write alternately). A damaged page could be one that we wrote, so only a page with a valid
+// checksum can prove that the file was replaced, or written by an earlier release.
 func (c *redoContent) belongsTo(metas *metaPages) bool {
-	var valid, recorded int
-	var newest uint64
+	var intact, recorded int
+	var newestTxID uint64
 	for id := range 2 {
 		page := metas[id*storePageBytes : (id+1)*storePageBytes]
 		txID, reconstructed, ok := boltfile.ParseMetaPage(page, id)
 		if !ok {
 			continue
 		}
-		valid++
-		newest = max(newest, txID)
+		intact++
+		newestTxID = max(newestTxID, txID)
 		// bbolt's own checksum covers neither the page header nor the padding, so the page is also compared in the form
 		// in which bbolt wrote it.
-		if c.hasSum(id, castagnoli(page)) || c.hasSum(id, castagnoli(reconstructed)) {
+		if c.hasSum(id, crc32c(page)) || c.hasSum(id, crc32c(reconstructed)) {
 			recorded++
 		}
 	}
-	// valid counts the intact meta pages, and recorded counts those of them whose checksum is in the redo file. With no
-	// intact page, nothing proves that the file is a different one.
-	switch valid {
+	// intact counts the meta pages that are undamaged, and recorded counts those of them whose checksum is in the redo
+	// file. With no intact page, nothing proves that the file is a different one.
+	switch intact {
 	case 0:
 		return true
 	case 1:
-		// Each record corresponds to one commit, and only the last commit's meta page appears in no record.
+		// The one intact page must be recorded, or be that of the last commit. c.tx is the transaction ID at the
+		// checkpoint, and c.sums has one record for the checkpoint and one for each later commit. A record holds the
+		// checksums from before its commit, so only the last commit's meta page appears in no record.
 		lastCommit := c.tx + uint64(len(c.sums)-1)
-		return recorded == 1 || newest == lastCommit
+		return recorded == 1 || newestTxID == lastCommit
 	default:
 		// Both pages are intact. At least one must be recorded, and the file must not be older than the checkpoint.
-		return recorded > 0 && newest >= c.tx
+		return recorded > 0 && newestTxID >= c.tx
 	}
 }
 
@@ -149,24 +156,30 @@ func (c *redoContent) hasSum(id int, sum uint32) bool {
 	return slices.ContainsFunc(c.sums, func(known [2]uint32) bool { return known[id] == sum })
 }
 
-// reapply applies all entries in one flushed transaction.
+// reapply applies all entries in one flushed transaction. A command that fails after it has written aborts the
+// transaction with an undoError. Its outcome is then recorded in outcomes, by the command's position in the log, and
+// the transaction is repeated without that command's writes.
 func reapply(s *store, reg *registry, logs []*raft.Log) error {
 	outcomes := map[commandPos]attemptOutcome{}
-	applyAll := func(tx *bbolt.Tx) error {
-		at, err := readMeta(tx)
+	reapplyAll := func(tx *bbolt.Tx) error {
+		applied, err := readMeta(tx)
 		if err == nil {
 			err = createBuckets(tx, reg.names)
 		}
-		for rest := logs; len(rest) > 0 && err == nil; {
-			var out *batch
-			out, err = applyLogs(tx, reg, at, rest, outcomes) // stops after an entry with a KindMark command
-			at = out.at
-			rest = rest[len(out.responses):]
+		rest := logs
+		for len(rest) > 0 && err == nil {
+			var result *batch
+			// applyLogs returns early after a KindMark command, which marks a point at which replicas compare their
+			// states. The loop then continues with the remaining entries.
+			result, err = applyLogs(tx, reg, applied, rest, outcomes)
+			// Continue from the position that was reached. There is one response for each entry that was applied.
+			applied = result.at
+			rest = rest[len(result.responses):]
 		}
 		return err
 	}
 	for {
-		err := catchReadFault("applying the redo file", func() error { return s.db.Update(applyAll) })
+		err := catchReadFault("applying the redo file", func() error { return s.db.Update(reapplyAll) })
 		undoErr, ok := errors.AsType[*undoError](err)
 		if !ok {
 			return err

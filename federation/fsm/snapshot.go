@@ -60,14 +60,15 @@ func ReadSnapshotHeader(r io.Reader) (index, term uint64, err error) {
 func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.mu.Lock()
 	fatal := f.fatal
-	at := f.at
+	at := f.applied
 	replayed := f.receivedIndex
 	f.mu.Unlock()
 	if fatal != nil {
-		// The state lacks entries that Raft considers applied.
+		// After a fatal error, the state lacks entries that Raft considers applied, so a snapshot would be incomplete.
 		return nil, fatal
 	}
-	// After a restart, Raft has not yet replayed the log up to the state's position.
+	// After a restart, Raft replays its log, and the stored state may be ahead of that replay. Refuse a snapshot until
+	// the replay has reached the state's position.
 	if replayed < at.index {
 		return nil, ErrReplaying
 	}

@@ -18,10 +18,10 @@ import (
 type store struct {
 	db      *bbolt.DB
 	file    *os.File        // the file that db has open
-	prefill durable.Prefill // used inside write transactions only
+	prefill durable.Prefill // zeroes the file's unused end to speed up flushes; used inside write transactions only
 	redo    redoLog
 
-	ignoredCheckpoint bool // the redo file found at opening belonged to another state
+	redoFileIgnored bool // the redo file (see openStore) belonged to another state, so it was not applied
 
 	mu     sync.Mutex
 	refs   int // the FSM's own plus one per transaction
@@ -34,14 +34,17 @@ const lockTimeout = 300 * time.Millisecond
 
 var errInUse = errors.New("in use by another process: stop it first")
 
-// openStore opens or creates the file and its buckets, with these options:
-//   - every commit is flushed, unless the redo file covers it: bbolt pages carry no
-//     checksums, so damage from an unflushed, half-written file could not be noticed;
-//   - the free list is not written (NoFreelistSync): after a backlog has drained it would
-//     cost megabytes in every commit; it is rebuilt at open;
-//   - the address space is reserved at once (InitialMmapSize): growing the map has to wait
-//     for every reader, so one slow reader or snapshot would stall Apply.
-func openStore(path string, names []string) (*store, error) {
+// openStore opens or creates the file and its buckets. It chooses the bbolt options as follows.
+//
+// Every commit is flushed, unless the redo file (a write-ahead log beside the state) has already made it durable. bbolt
+// pages carry no checksums, so damage from an unflushed, half-written file could not be noticed.
+//
+// The free list is not written (NoFreelistSync), but is rebuilt at opening. After a backlog has drained, writing it
+// would cost megabytes in every commit.
+//
+// The address space is reserved at once (InitialMmapSize). Growing the memory map has to wait for every reader, so one
+// slow reader or snapshot would otherwise stall Apply.
+func openStore(path string, bucketNames []string) (*store, error) {
 	var file *os.File
 	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
 		OpenFile: func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
@@ -60,8 +63,8 @@ func openStore(path string, names []string) (*store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, err)
 	}
-	s := &store{db: db, file: file, redo: redoLog{db: db, state: file}, refs: 1, closed: make(chan struct{})}
-	if err := s.ensureBuckets(names); err != nil {
+	s := &store{db: db, file: file, redo: redoLog{db: db, stateFile: file}, refs: 1, closed: make(chan struct{})}
+	if err := s.ensureBuckets(bucketNames); err != nil {
 		return nil, fmt.Errorf("opening the state %s: %w", path, errors.Join(err, s.close()))
 	}
 	return s, nil
@@ -69,14 +72,14 @@ func openStore(path string, names []string) (*store, error) {
 
 // ensureBuckets creates the missing buckets. This is the only change not made by a command. It cannot make replicas
 // differ, because snapshots and Hash ignore empty buckets.
-func (s *store) ensureBuckets(names []string) error {
+func (s *store) ensureBuckets(bucketNames []string) error {
 	missing := false
 	err := s.db.View(func(tx *bbolt.Tx) error {
 		if _, err := readMeta(tx); err != nil {
 			return err
 		}
-		missing = tx.Bucket(metaName) == nil
-		for _, n := range names {
+		missing = tx.Bucket(metaBucketBytes) == nil
+		for _, n := range bucketNames {
 			missing = missing || tx.Bucket([]byte(n)) == nil
 		}
 		return nil
@@ -84,7 +87,7 @@ func (s *store) ensureBuckets(names []string) error {
 	if err != nil || !missing {
 		return err
 	}
-	return s.db.Update(func(tx *bbolt.Tx) error { return createBuckets(tx, names) })
+	return s.db.Update(func(tx *bbolt.Tx) error { return createBuckets(tx, bucketNames) })
 }
 
 func createBuckets(tx *bbolt.Tx, names []string) error {
@@ -96,6 +99,7 @@ func createBuckets(tx *bbolt.Tx, names []string) error {
 	return nil
 }
 
+// position returns the index and term of the last log entry that was applied to the state.
 func (s *store) position() (at position, err error) {
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		at, err = readMeta(tx)

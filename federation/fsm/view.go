@@ -23,6 +23,7 @@ func (f *FSM) View(fn func(tx *bbolt.Tx) error) error {
 // catchReadFault runs read and converts a read fault in the mapped file into an error, so that a bad sector does not
 // crash the program. Other panics propagate.
 func catchReadFault(step string, read func() error) (err error) {
+	// Make a memory fault a recoverable panic, and restore the previous setting on return.
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		p := recover()
@@ -37,32 +38,32 @@ func catchReadFault(step string, read func() error) (err error) {
 	return read()
 }
 
-// Applied returns index and term of the last log entry in the state.
+// Applied returns the index and term of the last log entry that has been applied to the state.
 func (f *FSM) Applied() (index, term uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.at.index, f.at.term
+	return f.applied.index, f.applied.term
 }
 
-// WaitApplied returns when the state holds the entry with the given index, or when ctx
-// ends or the state machine has stopped.
+// WaitApplied blocks until the log entry with the given index has been applied. It returns an error if ctx ends or the
+// state machine stops first.
 func (f *FSM) WaitApplied(ctx context.Context, index uint64) error {
 	for {
 		f.mu.Lock()
-		at := f.at
+		applied := f.applied
 		fatal := f.fatal
 		failed := f.failed
 		advanced := f.watch.advanced
 		f.mu.Unlock()
 		switch {
-		case at.index >= index:
+		case applied.index >= index:
 			return nil
 		case fatal != nil:
 			return fatal
 		}
 		select {
 		case <-advanced:
-		case <-failed:
+		case <-failed: // the state machine has stopped; the next iteration returns the error
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -76,10 +77,12 @@ func (f *FSM) Stats() Stats {
 	return f.stats
 }
 
-// Watch returns a channel that is closed when a batch has been applied that changed the
-// named table (topic ""), or one topic of it, and when a snapshot has been restored. Call it
-// again for the next change; to miss nothing, call it before reading. A name that no spec
-// lists is never notified except by a restore.
+// Watch returns a channel that is closed when an applied batch has changed the named table, or when a snapshot has been
+// restored. A topic is a name that a command attaches to its change of a table. If topic is not "", Watch selects the
+// changes with that topic.
+//
+// The channel signals one change, so call Watch again for the next. To miss nothing, call it before reading the state.
+// For a table that the FSM was not opened with, only a restore closes the channel.
 func (f *FSM) Watch(table, topic string) <-chan struct{} {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -89,8 +92,9 @@ func (f *FSM) Watch(table, topic string) <-chan struct{} {
 // watchers holds the channels to close on a change, guarded by FSM.mu. Watchers of the same table and topic share a
 // channel.
 type watchers struct {
-	advanced chan struct{}            // closed at every advance of the position
-	changes  map[change]chan struct{} // tables, and up to topicsMax topics
+	advanced chan struct{} // closed and replaced whenever the applied index advances
+	// one channel for each watched table or topic; see channelFor for the limit on topics
+	changes map[change]chan struct{}
 }
 
 func (w *watchers) init() {

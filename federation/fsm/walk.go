@@ -30,10 +30,11 @@ func writeState(w io.Writer, tx *bbolt.Tx) error {
 	out := bufio.NewWriterSize(w, 64<<10)
 	c := tx.Cursor()
 	for name, value := c.First(); name != nil; name, value = c.Next() {
-		if value != nil || bytes.Equal(name, metaName) {
-			continue // bbolt allows no key-value pairs at the top level
+		if value != nil || bytes.Equal(name, metaBucketBytes) {
+			continue // skip the state machine's own bucket, and anything that is not a bucket
 		}
 		b := tx.Bucket(name)
+		// Skip an empty bucket, which has no keys and has never advanced its sequence counter.
 		if k, _ := b.Cursor().First(); k == nil && b.Sequence() == 0 {
 			continue
 		}
@@ -143,10 +144,12 @@ func (r *itemReader) readKey() ([]byte, error) {
 		return nil, err
 	}
 	top := len(r.lastKeys) - 1
-	if len(k) == 0 || r.lastKeys[top] != nil && bytes.Compare(k, r.lastKeys[top]) <= 0 {
+	previous := r.lastKeys[top]
+	outOfOrder := previous != nil && bytes.Compare(k, previous) <= 0
+	if len(k) == 0 || outOfOrder {
 		return nil, fmt.Errorf("%w: keys out of order", ErrCorrupt)
 	}
-	if top == 0 && bytes.Equal(k, metaName) {
+	if top == 0 && bytes.Equal(k, metaBucketBytes) {
 		return nil, fmt.Errorf("%w: holds the state machine's own bucket", ErrCorrupt)
 	}
 	r.lastKeys[top] = k
@@ -163,7 +166,7 @@ func (r *itemReader) readLength() (uint64, error) {
 			return 0, wrapTruncation(err)
 		}
 		encoded[i] = b
-		if b < 0x80 {
+		if b < 0x80 { // no continuation bit
 			break
 		}
 	}
@@ -174,7 +177,8 @@ func (r *itemReader) readLength() (uint64, error) {
 	return length, nil
 }
 
-// readBytes reads a length and that many bytes. For large values, memory grows only as data arrives.
+// readBytes reads a length and that many bytes. Beyond frameBytesMax, memory grows only as data arrives, so that a
+// corrupt length cannot cause a large allocation.
 func (r *itemReader) readBytes(limit uint64) ([]byte, error) {
 	n, err := r.readLength()
 	if err != nil {
@@ -203,7 +207,7 @@ func wrapTruncation(err error) error {
 	return err
 }
 
-// hashLabel separates state hashes from snapshot digests.
+// hashLabel is mixed into state hashes, so that they never equal a snapshot digest.
 const hashLabel = "fengsui fsm state v1"
 
 // Hash is a digest over the content of all tables, equal on replicas that have applied
@@ -217,6 +221,7 @@ func (f *FSM) Hash() (sum [32]byte, err error) {
 }
 
 func hash(tx *bbolt.Tx) ([32]byte, error) {
+	// Without a destination, the frame writer only computes the digest.
 	w := newFrameWriter(nil, newDigestChain(hashLabel, nil))
 	if err := writeState(w, tx); err != nil {
 		return [32]byte{}, err

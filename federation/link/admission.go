@@ -13,7 +13,8 @@ type Revocation struct {
 	At time.Time
 }
 
-// Revoked returns the most recent revocation, or nil if a connection to that site has been established since.
+// Revoked returns the most recent revocation. It returns nil if there was none, or if the revoking site has since
+// accepted a connection.
 func (t *Transport) Revoked() *Revocation { return t.revokedBy.Load() }
 
 // noteRevoked records that a site rejected this node. clearRevoked removes the record when that site admits it again.
@@ -48,13 +49,13 @@ func (t *Transport) Readmit() {
 
 func (t *Transport) readmit(conns []*conn) {
 	for _, c := range conns {
-		p, err := t.cfg.Verify(c.peer.Chain)
-		if err == nil && (p.Site != c.peer.Site || p.Node != c.peer.Node || p.Role != c.peer.Role) {
+		peer, err := t.cfg.Verify(c.peer.Chain)
+		if err == nil && (peer.Site != c.peer.Site || peer.Node != c.peer.Node || peer.Role != c.peer.Role) {
 			err = ErrUntrusted
 		}
 		if err == nil {
 			// Admitting KindLink means that the peer may be connected at all.
-			err = t.admit(p, KindLink)
+			err = t.admit(peer, KindLink)
 		}
 		if errors.Is(err, ErrNotReady) {
 			t.log.Info("link closed: this node must catch up first", "peer", c.name())
@@ -68,7 +69,7 @@ func (t *Transport) readmit(conns []*conn) {
 			continue
 		}
 		for _, s := range c.servedStreams() {
-			if err := t.admit(p, s.kind); err != nil {
+			if err := t.admit(peer, s.kind); err != nil {
 				t.stats.revoked.Add(1)
 				t.log.Warn("stream closed: the peer is no longer authorized to use it", "peer", c.name(),
 					"kind", s.kind, "err", err)
@@ -90,8 +91,8 @@ func admissionError(err error) *handshakeError {
 func (c *conn) servedStreams() []*Stream {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	list := make([]*Stream, 0, len(c.served))
-	for s := range c.served {
+	list := make([]*Stream, 0, len(c.servedStreamSet))
+	for s := range c.servedStreamSet {
 		list = append(list, s)
 	}
 	return list
@@ -101,23 +102,23 @@ func (c *conn) servedStreams() []*Stream {
 // change of permissions is seen by at least one of the two checks.
 func (c *conn) admitStream(s *Stream) error {
 	c.mu.Lock()
-	c.served[s] = struct{}{}
+	c.servedStreamSet[s] = struct{}{}
 	c.mu.Unlock()
-	return c.t.admit(c.peer, s.kind)
+	return c.transport.admit(c.peer, s.kind)
 }
 
 func (c *conn) untrackStream(s *Stream) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.served, s)
+	delete(c.servedStreamSet, s)
 }
 
-// MarkInvitationVerified records that a peer with a self-signed certificate has proved that it holds an invitation.
-// This extends its connection's time limit from three seconds to ten minutes, so that it can wait for a decision. For
-// other peers it does nothing.
+// MarkInvitationVerified records that a peer with a self-signed certificate, one that is not a node of any site, has
+// proved that it holds an invitation. This extends its connection's time limit from three seconds to ten minutes, so
+// that it can wait for a decision on its enrolment. For other peers it does nothing.
 func (s *Stream) MarkInvitationVerified() {
 	if s.conn.isSelfSigned() {
-		s.conn.t.registry.markInvitationVerified(s.conn).run()
+		s.conn.transport.registry.markInvitationVerified(s.conn).run()
 	}
 }
 
@@ -135,26 +136,28 @@ func (c *conn) closeIfExpired(now time.Time) {
 	}
 }
 
-// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. It
-// closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot lock out
-// new peers. Peers with and without a verified invitation are counted separately.
+// evictSelfSignedLocked returns the action that makes space for c when a limit on self-signed peers is reached. The
+// caller runs the action after it has released r.mu.
+//
+// The action closes the oldest such connection from c's address, or the oldest overall, so that idle connections cannot
+// lock out new peers. Peers with and without a verified invitation are counted separately.
 func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	var oldest, oldestSameIP *conn
 	total, sameIP := 0, 0
-	for o := range r.selfSigned {
-		if o == c || o.invitationVerified.Load() != c.invitationVerified.Load() {
+	for other := range r.selfSigned {
+		if other == c || other.invitationVerified.Load() != c.invitationVerified.Load() {
 			continue
 		}
 		total++
-		if oldest == nil || o.createdAt.Before(oldest.createdAt) {
-			oldest = o
+		if oldest == nil || other.createdAt.Before(oldest.createdAt) {
+			oldest = other
 		}
-		if o.ip != c.ip {
+		if other.ip != c.ip {
 			continue
 		}
 		sameIP++
-		if oldestSameIP == nil || o.createdAt.Before(oldestSameIP.createdAt) {
-			oldestSameIP = o
+		if oldestSameIP == nil || other.createdAt.Before(oldestSameIP.createdAt) {
+			oldestSameIP = other
 		}
 	}
 	switch {
@@ -166,11 +169,15 @@ func (r *registry) evictSelfSignedLocked(c *conn) deferredActions {
 	return nil
 }
 
-// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation.
+// markInvitationVerified moves a self-signed peer to the group of those with a verified invitation. If that group is
+// full, it returns an action that closes another connection, for the caller to run.
 func (r *registry) markInvitationVerified(c *conn) deferredActions {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, in := r.selfSigned[c]; !in || c.invitationVerified.Swap(true) {
+	if _, tracked := r.selfSigned[c]; !tracked {
+		return nil
+	}
+	if alreadyVerified := c.invitationVerified.Swap(true); alreadyVerified {
 		return nil
 	}
 	return r.evictSelfSignedLocked(c)

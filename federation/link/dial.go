@@ -18,7 +18,7 @@ type dialCall struct {
 	target   Target
 	key      dialKey
 	peer     peerKey // the peer being dialled, if known; guarded by registry.mu
-	replaces *conn   // the silent connection that this dial replaces
+	replaces *conn   // the connection that this dial replaces because the peer has gone silent on it
 
 	done chan struct{}
 
@@ -28,7 +28,7 @@ type dialCall struct {
 	conn    *conn
 	err     error
 	cancel  context.CancelFunc
-	queue   []queuedDatagram
+	queue   []queuedDatagram // datagrams to send once the connection is up
 
 	cancelled bool
 }
@@ -38,8 +38,8 @@ type queuedDatagram struct {
 	data []byte
 }
 
-// finish completes the call for all waiters. Only the first call has an effect. It cancels a dial that is no longer
-// needed, and sends the queued datagrams.
+// finish completes the dial for all waiters, and has no effect if it is called again. It cancels the dial if that is
+// still running, and sends the queued datagrams.
 func (d *dialCall) finish(c *conn, err error) {
 	d.mu.Lock()
 	if d.ended {
@@ -61,20 +61,22 @@ func (d *dialCall) finish(c *conn, err error) {
 	}
 }
 
-// commit is called before our hello is sent. From then on the peer may open streams on the connection, so the dial can
-// no longer be cancelled, and an unneeded connection is retired instead. commit returns false if the dial has already
-// been cancelled.
-func (d *dialCall) commit() bool {
+// disableCancel is called before this side sends its hello, the first message after the handshake. From then on the
+// peer may open streams on the connection, so the dial can no longer be cancelled. If the connection turns out to be
+// unneeded, it is retired instead: it takes no new streams, but its open ones continue. disableCancel returns false if
+// the dial has already been cancelled.
+func (d *dialCall) disableCancel() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.cancel = nil
 	return !d.cancelled
 }
 
-// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent.
+// connect returns a connection to the target. It dials if there is none, or if the existing one has gone silent. A
+// target without an address cannot be dialled, so even a silent connection is returned for it.
 func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	c := t.registry.find(target)
-	if c != nil && (!c.isSuspect() || target.Addr == "") {
+	if c != nil && (!c.isSilent() || target.Addr == "") {
 		return c, nil
 	}
 	if target.Addr == "" {
@@ -95,8 +97,8 @@ func (t *Transport) connect(ctx context.Context, target Target) (*conn, error) {
 	}
 }
 
-// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not abandon the
-// dial. It continues until its own timeout, so that the next caller finds the connection.
+// abandon removes a waiter, and cancels the dial if none is left. A caller whose deadline expired does not call
+// abandon. The dial then continues until its own timeout, so that the next caller finds the connection.
 func (d *dialCall) abandon() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -132,7 +134,7 @@ func (t *Transport) joinOrStartDial(target Target, replaces *conn) (*dialCall, e
 	}
 	if !t.start(func() { t.runDial(call) }) {
 		err := &DialError{Target: target, Reason: net.ErrClosed}
-		t.registry.endDial(call, false)
+		t.registry.endDial(call, false /* failed */)
 		call.finish(nil, err)
 		return nil, err
 	}
@@ -145,15 +147,17 @@ func (t *Transport) runDial(call *dialCall) {
 	defer cancel()
 	call.mu.Lock()
 	call.cancel = cancel
-	needed := !call.ended
+	stillPending := !call.ended
 	call.mu.Unlock()
-	if !needed {
-		t.registry.endDial(call, false)
+	if !stillPending {
+		t.registry.endDial(call, false /* failed */)
 		return
 	}
 	if err := t.dial(ctx, call); err != nil {
 		// The dial failed. If the peer has connected in the meantime, use that connection instead.
-		if other := t.registry.endDial(call, true); other != nil {
+		if other := t.registry.endDial(call, true /* failed */); other != nil {
+			// When both sides dial at once, only one connection is used and the other may be kept as an idle spare. The
+			// peer may be treating this connection as its spare. A promote message asks the peer to start using it.
 			other.sendControl(appendEmpty(nil, messagePromote))
 			call.finish(other, nil)
 			return
@@ -163,16 +167,19 @@ func (t *Transport) runDial(call *dialCall) {
 	}
 }
 
-// dial establishes one connection: the QUIC handshake, the channel handshake, the hellos, and the registration. The
-// connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly with
-// another connection.
+// dial establishes one connection. It runs the QUIC handshake first. It then runs the handshake of the channel, which
+// is the encrypted layer on top of QUIC that authenticates the peer. Finally it exchanges hello messages and registers
+// the connection.
+//
+// The connection is served in its own goroutine, which Close waits for. On success, dial finishes the call, possibly
+// with another connection.
 func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	target := call.target
 	fail := func(reason failReason, sentinel, err error) error {
 		call.mu.Lock()
-		needed := !call.ended
+		stillPending := !call.ended
 		call.mu.Unlock()
-		if needed { // a dial cancelled because the peer connected first is not a failure
+		if stillPending { // a dial cancelled because the peer connected first is not a failure
 			t.stats.countFailure(reason)
 		}
 		return &DialError{Target: target, Reason: sentinel, Err: err}
@@ -181,11 +188,14 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 	if err != nil {
 		return fail(reasonUnreachable, ErrUnreachable, err)
 	}
+	// Every connection needs a slot, which is its entry in the limiter of concurrent handshakes. QUIC's receive windows
+	// may grow only after the slot is marked as authenticated. An outgoing connection does not count toward the
+	// handshake limits, so there is nothing to release.
 	handshakeSlot := &slot{start: time.Now(), release: func() {}}
 	q, err := t.dialCarrier(context.WithValue(ctx, slotKey{}, handshakeSlot), addr)
 	if err != nil {
 		reason, sentinel := classifyCarrierError(err)
-		return fail(reason, sentinel, carrierError(err))
+		return fail(reason, sentinel, translateQUICError(err))
 	}
 	stopClosing := closeOnContextDone(ctx, q)
 	c, peerHello, err := t.authenticateOutgoing(ctx, q, call)
@@ -219,19 +229,21 @@ func (t *Transport) dial(ctx context.Context, call *dialCall) error {
 		c.close(codeBusy)
 		return fail(reasonBusy, ErrBusy, errors.New("this node's connection limit is reached"))
 	}
+	// The peer's own connection has not arrived, so ask it to use this one after all.
 	if chosen == c && peerDialWins {
 		c.sendControl(appendEmpty(nil, messagePromote))
 	}
 	t.stats.dialed.Add(1)
 	t.clearRevoked(c.peer.Site)
 	t.log.Info("link up", "peer", c.name(), "dialed", true, "used", chosen == c)
-	t.registry.endDial(call, false)
+	t.registry.endDial(call, false /* failed */)
 	call.finish(chosen, nil)
 	return nil
 }
 
-// dialCarrier establishes the QUIC connection. An unanswered attempt is abandoned after carrierIdleTimeout and
-// restarted until ctx ends. A new attempt retransmits at short intervals, so a recovered network path is found quickly.
+// dialCarrier establishes the carrier, which is the QUIC connection under the encrypted channel. An unanswered attempt
+// is abandoned after quicHandshakeIdleTimeout and restarted until ctx ends. A new attempt retransmits at short
+// intervals, so a recovered network path is found quickly.
 func (t *Transport) dialCarrier(ctx context.Context, addr net.Addr) (*quic.Conn, error) {
 	for {
 		q, err := t.quic.Dial(ctx, addr, t.clientTLS, t.quicConf)
@@ -260,10 +272,10 @@ func classifyCarrierError(err error) (failReason, error) {
 // the reason is known locally, it waits briefly for the peer's close code.
 func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 	if he, ok := errors.AsType[*handshakeError](err); ok {
-		sentinel := map[failReason]error{
+		knownLocally := map[failReason]error{
 			reasonSelf: ErrSelf, reasonBusy: ErrBusy, reasonUntrusted: ErrUntrusted, reasonRefused: ErrRefused,
-		}[he.reason]
-		if sentinel != nil {
+		}
+		if sentinel := knownLocally[he.reason]; sentinel != nil {
 			_ = q.CloseWithError(he.code, "")
 			return he.reason, sentinel
 		}
@@ -313,40 +325,44 @@ func (t *Transport) failOutgoing(q *quic.Conn, err error) (failReason, error) {
 
 // authenticateOutgoing runs the channel handshake on the first stream, and exchanges hellos on the second.
 func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call *dialCall) (*conn, hello, error) {
-	first, err := q.OpenStreamSync(ctx)
+	handshakeStream, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open first stream: %w", err)
 	}
 	var verifyErr error
+	// Note how often this node's identity has been renewed. If it is renewed during the handshake, which may have used
+	// the old certificate, conn.run can detect that.
 	renewals := t.renewals.Load()
 	conf, err := t.channelConfig(q, call.target, &verifyErr)
 	if err != nil {
 		return nil, hello{}, err
 	}
-	wire := &carrierStream{Stream: first, q: q}
-	sess, err := channel.Client(ctx, wire, conf)
+	handshakeConn := &carrierStream{Stream: handshakeStream, q: q}
+	sess, err := channel.Client(ctx, handshakeConn, conf)
 	if err != nil {
 		return nil, hello{}, classifyHandshakeError(err, verifyErr)
 	}
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, hello{}, admissionError(err)
 	}
-	_ = wire.Close()
-	second, err := q.OpenStreamSync(ctx)
+	_ = handshakeConn.Close()
+	controlStream, err := q.OpenStreamSync(ctx)
 	if err != nil {
 		return nil, hello{}, fmt.Errorf("open control stream: %w", err)
 	}
-	c := t.newConn(q, sess, second, true)
-	c.renewals = renewals
+	c := t.newConn(q, sess, controlStream, true /* dialed */)
+	c.renewalsAtHandshake = renewals
+	// The target does not name one particular node, so only now is it known which peer the dial has reached.
 	if !call.target.isSingleNode() {
 		t.registry.setDialPeer(call, c.key)
 	}
-	c.serial = t.dials.Add(1)
+	// Dials are numbered, so that both sides prefer the later of two connections.
+	c.serial = t.dialSerial.Add(1)
 	mine := hello{instance: t.instance, advertise: t.advertise, serial: c.serial}
 	if call.replaces != nil {
 		mine.flags |= helloReplaces
 	}
-	if !call.commit() {
+	if !call.disableCancel() {
 		return nil, hello{}, context.Cause(ctx)
 	}
 	if err := c.sendHello(ctx, mine); err != nil {
@@ -357,13 +373,14 @@ func (t *Transport) authenticateOutgoing(ctx context.Context, q *quic.Conn, call
 		return nil, hello{}, err
 	}
 	c.instance = theirs.instance
-	c.advertise = theirs.advertise
+	c.advertisedAddr = theirs.advertise
 	return c, theirs, nil
 }
 
 // awaitPeerConn waits up to yieldTimeout for the connection dialled by the peer, which the peer said takes priority
-// over c.
+// over c. It stops waiting early if c is closed, or if the peer sends a promote message to ask for c after all.
 func (t *Transport) awaitPeerConn(c *conn) {
+	// watchPrimary creates a registry entry for the peer, which must not stay behind without connections.
 	defer t.registry.removeIfEmpty(c.key)
 	timer := time.NewTimer(yieldTimeout)
 	defer timer.Stop()
@@ -378,7 +395,7 @@ func (t *Transport) awaitPeerConn(c *conn) {
 			return
 		case <-timer.C:
 			return
-		case <-c.q.Context().Done():
+		case <-c.quicConn.Context().Done():
 			return
 		}
 	}

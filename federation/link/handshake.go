@@ -28,8 +28,9 @@ func protocolError(err error) *handshakeError {
 	return &handshakeError{reason: reasonMalformed, code: codeProtocol, err: err}
 }
 
-// channelConfig returns the configuration for one channel handshake. A verification error is stored in verifyErr,
-// because it determines how the failure is reported.
+// channelConfig returns the configuration for one channel handshake, which authenticates the peer over a stream of the
+// QUIC connection. want is the peer that is expected. A verification error is stored in verifyErr, because it
+// determines how the failure is reported.
 func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (channel.Config, error) {
 	binding, err := channelBinding(q)
 	if err != nil {
@@ -38,8 +39,8 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 	verify := func(chain []*identity.Certificate) (identity.Peer, error) {
 		p, err := t.cfg.Verify(chain)
 		switch {
-		case err != nil:
-		case p.Key.Fingerprint() == t.self:
+		case err != nil: // keep the verification error
+		case p.Key.Fingerprint() == t.selfFingerprint:
 			err = ErrSelf
 		case !want.accepts(p):
 			err = fmt.Errorf("%w: asked for %s, found %s/%s", ErrUntrusted, want, p.Site, p.Node)
@@ -53,7 +54,8 @@ func (t *Transport) channelConfig(q *quic.Conn, want Target, verifyErr *error) (
 	return channel.Config{Key: t.cfg.Key, Chain: t.cfg.Chain(), Verify: verify, Binding: binding}, nil
 }
 
-// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code.
+// classifyHandshakeError maps a failed channel handshake to a failure reason and a close code. If the peer refused the
+// handshake, the hint is the reason that it gave.
 func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	hint := channel.Hint(0)
 	if re, ok := errors.AsType[*channel.RefusedError](err); ok {
@@ -61,20 +63,22 @@ func classifyHandshakeError(err, verifyErr error) *handshakeError {
 	}
 	switch {
 	case errors.Is(err, channel.ErrSelf), errors.Is(verifyErr, ErrSelf), hint == channel.HintSelf:
-		return &handshakeError{reasonSelf, codeSelf, err}
+		return &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
 	case errors.Is(err, channel.ErrPeer), verifyErr != nil:
-		return &handshakeError{reasonUntrusted, codeUntrusted, err}
+		return &handshakeError{reason: reasonUntrusted, code: codeUntrusted, err: err}
 	case hint == channel.HintCertificate:
-		return &handshakeError{reasonRefused, codeHandshake, err}
+		return &handshakeError{reason: reasonRefused, code: codeHandshake, err: err}
 	case isTimeout(err):
-		return &handshakeError{reasonTimeout, codeTimeout, err}
+		return &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 	}
-	return &handshakeError{reasonMalformed, codeHandshake, err}
+	return &handshakeError{reason: reasonMalformed, code: codeHandshake, err: err}
 }
 
 // serveIncoming authenticates a connection that the peer dialled. If that succeeds within authTimeout of the first
 // packet, it serves the connection until it ends.
 func (t *Transport) serveIncoming(q *quic.Conn) {
+	// The slot is this connection's place among the limited number of pending handshakes. The limiter may abort the
+	// handshake to free the slot.
 	handshakeSlot := slotOf(q)
 	defer handshakeSlot.release()
 	ctx, abort := context.WithCancelCause(t.ctx)
@@ -83,12 +87,13 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 	defer cancel()
 	t.limiter.setAbort(handshakeSlot, abort)
 	stopClosing := closeOnContextDone(ctx, q)
-	c, wait, err := t.authenticateIncoming(ctx, q)
+	c, isSpare, err := t.authenticateIncoming(ctx, q)
 	if timedOut := stopClosing(); err == nil && timedOut {
-		err = &handshakeError{reasonTimeout, codeTimeout, context.Cause(ctx)}
+		err = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: context.Cause(ctx)}
 		t.registry.remove(c)
 	}
-	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil { // already counted at eviction
+	// the limiter counted this failure when it evicted the handshake
+	if errors.Is(context.Cause(ctx), errTooManyHandshakes) && err != nil {
 		t.log.Debug("incoming link evicted: too many pending handshakes", "err", err)
 		return
 	}
@@ -97,17 +102,19 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		if !ok {
 			failure = classifyHandshakeError(err, nil)
 		}
-		appErr, closedByPeer := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
-		closedByPeer = closedByPeer && appErr.Remote
+		// The peer's close code, or the end of ctx, may explain the failure better than err does.
+		appErr, isAppErr := errors.AsType[*quic.ApplicationError](context.Cause(q.Context()))
+		closedByPeer := isAppErr && appErr.Remote
 		switch {
 		case closedByPeer && appErr.ErrorCode == codeAbandoned:
-			failure = &handshakeError{reasonAbandoned, codeAbandoned, err}
+			failure = &handshakeError{reason: reasonAbandoned, code: codeAbandoned, err: err}
 		case ctx.Err() != nil:
-			failure = &handshakeError{reasonTimeout, codeTimeout, err}
+			failure = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
-			failure = &handshakeError{reasonSelf, codeSelf, err}
+			failure = &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
+		// The handshake only seemed malformed: the peer broke it off because it does not trust this node.
 		case closedByPeer && appErr.ErrorCode == codeUntrusted && failure.reason == reasonMalformed:
-			failure = &handshakeError{reasonRefused, codeHandshake, err}
+			failure = &handshakeError{reason: reasonRefused, code: codeHandshake, err: err}
 		}
 		t.stats.countFailure(failure.reason)
 		t.log.Debug("incoming link refused", "reason", failReasonNames[failure.reason], "err", err)
@@ -115,12 +122,13 @@ func (t *Transport) serveIncoming(q *quic.Conn) {
 		return
 	}
 	handshakeSlot.release()
+	// A peer with a self-signed certificate is not a node of any site, so its address does not become known.
 	if !c.isSelfSigned() {
 		// Later handshakes from this node's address use the limiter's pool for known addresses.
 		t.limiter.known.add(addrPortOf(q.RemoteAddr()).Addr())
 	}
 	t.stats.accepted.Add(1)
-	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", wait)
+	t.log.Log(t.ctx, c.logLevel(), "link up", "peer", c.name(), "dialed", false, "spare", isSpare)
 	c.run()
 }
 
@@ -151,14 +159,14 @@ func closeOnContextDone(ctx context.Context, q *quic.Conn) func() (closed bool) 
 }
 
 // authenticateIncoming runs the channel handshake on the first stream, reads the peer's hello on the second, and
-// replies. A third stream before the reply is a protocol violation. wait reports whether the connection is only a
-// spare, because our own dial to the peer takes priority.
-func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, wait bool, err error) {
+// replies. A third stream before the reply is a protocol violation. isSpare reports whether the connection is only held
+// in reserve, because our own dial to the peer takes priority.
+func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *conn, isSpare bool, err error) {
 	select {
 	case <-q.HandshakeComplete():
 	case <-q.Context().Done():
 		if err := context.Cause(q.Context()); !isTimeout(err) {
-			return nil, false, &handshakeError{reasonAbandoned, codeAbandoned, err}
+			return nil, false, &handshakeError{reason: reasonAbandoned, code: codeAbandoned, err: err}
 		}
 		return nil, false, context.Cause(q.Context())
 	case <-ctx.Done():
@@ -167,57 +175,63 @@ func (t *Transport) authenticateIncoming(ctx context.Context, q *quic.Conn) (c *
 	// early accepts the streams that the peer opens before it is authenticated.
 	early := t.acceptEarly(ctx, q)
 	defer early.stop()
-	first, err := early.next(ctx)
+	handshakeStream, err := early.next(ctx)
 	if err != nil {
 		return nil, false, err
 	}
 	var verifyErr error
+	// Note how often this node's identity has been renewed, so that conn.run can detect a renewal during the handshake.
 	renewals := t.renewals.Load()
+	// The empty Target expects no particular peer.
 	conf, err := t.channelConfig(q, Target{}, &verifyErr)
 	if err != nil {
 		return nil, false, err
 	}
-	wire := &carrierStream{Stream: first, q: q}
-	sess, err := channel.Server(ctx, wire, conf)
+	handshakeConn := &carrierStream{Stream: handshakeStream, q: q}
+	sess, err := channel.Server(ctx, handshakeConn, conf)
 	if err != nil {
 		return nil, false, classifyHandshakeError(err, verifyErr)
 	}
+	// Ask Config.Admit whether this peer may connect.
 	if err := t.admit(sess.Peer(), KindLink); err != nil {
 		return nil, false, admissionError(err)
 	}
-	_ = wire.Close()
-	first.ReleaseStreamCredit()
-	second, err := early.next(ctx)
+	_ = handshakeConn.Close()
+	// Let the peer open another stream in place of this one.
+	handshakeStream.ReleaseStreamCredit()
+	controlStream, err := early.next(ctx)
 	if err != nil {
 		return nil, false, err
 	}
-	c = t.newConn(q, sess, second, false)
-	c.renewals = renewals
-	theirs, err := c.readHello(ctx)
+	c = t.newConn(q, sess, controlStream, false /* dialed */)
+	c.renewalsAtHandshake = renewals
+	peerHello, err := c.readHello(ctx)
 	if err != nil {
 		return nil, false, protocolError(err)
 	}
-	c.instance = theirs.instance
-	c.advertise = theirs.advertise
-	c.serial = theirs.serial
-	// stop reports whether the peer opened too many streams.
-	if early.stop() {
+	// instance is random for each run of the peer, and so reveals a restart. advertise is the address at which the peer
+	// says that it listens. serial numbers the peer's dials, so that the later of two connections can be chosen.
+	c.instance = peerHello.instance
+	c.advertisedAddr = peerHello.advertise
+	c.serial = peerHello.serial
+	if tooManyStreams := early.stop(); tooManyStreams {
 		return nil, false, protocolError(errors.New("stream opened before authentication"))
 	}
-	wait, ok := t.registry.registerAccepted(c, theirs.flags)
+	isSpare, ok := t.registry.registerAccepted(c, peerHello.flags)
 	if !ok {
-		return nil, false, &handshakeError{reasonBusy, codeBusy, ErrBusy}
+		return nil, false, &handshakeError{reason: reasonBusy, code: codeBusy, err: ErrBusy}
 	}
 	slotOf(q).authenticated.Store(true)
-	mine := hello{instance: t.instance, advertise: t.advertise}
-	if wait {
-		mine.flags |= helloWait
+	ownHello := hello{instance: t.instance, advertise: t.advertise}
+	if isSpare {
+		// Tell the peer to wait for the connection that this node is dialling.
+		ownHello.flags |= helloWait
 	}
-	if err := c.sendHello(ctx, mine); err != nil {
+	if err := c.sendHello(ctx, ownHello); err != nil {
 		t.registry.remove(c)
 		return nil, false, err
 	}
-	return c, wait, nil
+	return c, isSpare, nil
 }
 
 // earlyStreams accepts the streams of a peer that is not authenticated yet.
@@ -228,8 +242,8 @@ type earlyStreams struct {
 	tooMany bool // valid after done
 }
 
-// acceptEarly starts a goroutine that accepts the streams a peer may open before it is authenticated and closes the
-// connection when one more comes; stop ends it.
+// acceptEarly starts a goroutine that accepts the streams that a peer may open before it is authenticated. If the peer
+// opens more than preAuthStreamsMax, it closes the connection. The stop method ends the goroutine.
 func (t *Transport) acceptEarly(ctx context.Context, q *quic.Conn) *earlyStreams {
 	ctx, cancel := context.WithCancel(ctx)
 	e := &earlyStreams{streams: make(chan *quic.Stream, preAuthStreamsMax), cancel: cancel, done: make(chan struct{})}
@@ -278,9 +292,9 @@ func (t *Transport) newConn(q *quic.Conn, sess *channel.Session, control *quic.S
 	now := time.Now()
 	from := addrPortOf(q.RemoteAddr())
 	c := &conn{
-		t: t, q: q, sess: sess, datagramCipher: sess.Datagrams(),
+		transport: t, quicConn: q, sess: sess, datagramCipher: sess.Datagrams(),
 		peer: peer, key: keyOf(peer), fingerprint: peer.Key.Fingerprint(),
-		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), served: make(map[*Stream]struct{}),
+		isOtherSite: peer.Role == identity.RoleNode && !t.sameSite(peer), servedStreamSet: make(map[*Stream]struct{}),
 		dialed: dialed, remote: from.String(), ip: from.Addr(), createdAt: now,
 		sendq:   make(chan []byte, datagramQueueMax),
 		promote: make(chan struct{}, 1),

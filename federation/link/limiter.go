@@ -20,11 +20,17 @@ var errTooManyHandshakes = errors.New("too many unauthenticated connections")
 // recently have a separate pool of the same size.
 type handshakeLimiter struct {
 	mu            sync.Mutex
-	pools         [2]map[*slot]struct{} // [0] for unknown addresses, [1] for known ones
+	pools         [2]map[*slot]struct{} // indexed by poolUnknown and poolKnown
 	openByNetwork map[netip.Prefix]int  // unreleased slots, including evicted ones, by /16 (IPv4) or /48 (IPv6)
 	total         int                   // sum of openByNetwork
 	known         knownAddrs
 }
+
+// These are the indexes of handshakeLimiter.pools.
+const (
+	poolUnknown = 0
+	poolKnown   = 1
+)
 
 func newHandshakeLimiter() *handshakeLimiter {
 	return &handshakeLimiter{
@@ -38,7 +44,7 @@ func newHandshakeLimiter() *handshakeLimiter {
 type slot struct {
 	start         time.Time
 	ip            netip.Addr
-	authenticated atomic.Bool // allows the receive windows to grow
+	authenticated atomic.Bool // once set, QUIC may enlarge the connection's flow-control window
 	release       func()      // frees the slot; idempotent
 
 	// abort aborts the handshake. It is nil until setAbort. abort and evicted are guarded by handshakeLimiter.mu.
@@ -49,7 +55,8 @@ type slot struct {
 // slotKey is the context key of a connection's slot.
 type slotKey struct{}
 
-// slotOf returns the slot of a connection. Every connection of a Transport has one.
+// slotOf returns the slot of a connection. Every connection of a Transport has one. For any other connection, slotOf
+// returns a placeholder that is not counted.
 func slotOf(q *quic.Conn) *slot {
 	if s, ok := q.Context().Value(slotKey{}).(*slot); ok {
 		return s
@@ -62,9 +69,9 @@ func slotOf(q *quic.Conn) *slot {
 func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	pool := l.pools[0]
+	pool := l.pools[poolUnknown]
 	if l.known.has(ip) {
-		pool = l.pools[1]
+		pool = l.pools[poolKnown]
 	}
 	s = &slot{start: time.Now(), ip: ip}
 	// Index 1 selects the /16 (IPv4) or /48 (IPv6) by which openByNetwork counts.
@@ -73,17 +80,22 @@ func (l *handshakeLimiter) acquire(ip netip.Addr) (s *slot, evicted bool, err er
 		return nil, false, errTooManyHandshakes
 	}
 	var victim *slot
-	// Refuse the connection at the overall limit, or if its network holds a quarter of that limit. If only the
-	// address's share or the pool is full, try to evict another connection, and refuse if none can be evicted.
-	switch sameIP := slotsFromIP(pool, ip); {
+	// Three limits apply. unauthenticatedMax limits all slots that are not yet released, including evicted ones, and
+	// one network may hold a quarter of them. At that limit the connection is refused. handshakesPerIPMax limits one
+	// address, and handshakesMax one pool. At these two limits, try to evict another connection, and refuse only if
+	// none can be evicted.
+	sameIP := slotsFromIP(pool, ip)
+	addressFull := len(sameIP) >= handshakesPerIPMax
+	poolFull := len(pool) >= handshakesMax
+	switch {
 	case l.total >= unauthenticatedMax || l.openByNetwork[network] >= unauthenticatedMax/4:
 		return nil, false, errTooManyHandshakes
-	case len(sameIP) >= handshakesPerIPMax:
+	case addressFull:
 		victim = oldestPastGrace(sameIP)
-	case len(pool) >= handshakesMax:
+	case poolFull:
 		victim = pickVictim(pool, s)
 	}
-	if victim == nil && (len(pool) >= handshakesMax || len(slotsFromIP(pool, ip)) >= handshakesPerIPMax) {
+	if victim == nil && (addressFull || poolFull) {
 		return nil, false, errTooManyHandshakes
 	}
 	if victim != nil {
@@ -140,16 +152,19 @@ func prefixLengths(ip netip.Addr) [4]int {
 	return [4]int{32, 48, 56, 64}
 }
 
-// pickVictim selects the connection to evict for a new one, or returns nil. It finds the network with the most
-// connections, then the busiest subnet within it, and so on, and picks the oldest connection there. If that is the new
-// connection's own network, or one with no more connections than it, the victim must be older than handshakeGrace.
-// Otherwise many legitimate nodes could evict each other forever.
+// pickVictim selects the connection to evict for a new one, or returns nil. It first finds the network with the most
+// connections. If that is the new connection's own network, it repeats the search among that network's subnets. The
+// victim is the oldest connection of the network at which the search stops.
+//
+// Unless that network is busier than the new connection's own, the victim must be older than handshakeGrace. Otherwise
+// many legitimate nodes could evict each other forever.
 func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 	candidates := []*slot{incoming}
 	for s := range pool {
 		candidates = append(candidates, s)
 	}
-	for level := range 4 {
+	// Each pass narrows the candidates to one network, at the next longer prefix length.
+	for level := range prefixLengths(incoming.ip) {
 		networks := map[netip.Prefix][]*slot{}
 		busiest := netip.Prefix{}
 		for _, s := range candidates {
@@ -161,8 +176,9 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 		}
 		// Find the busiest network. Of equally busy ones, take the one with the oldest connection.
 		for p, slots := range networks {
-			if n := len(networks[busiest]); len(slots) > n ||
-				len(slots) == n && oldest(slots).start.Before(oldest(networks[busiest]).start) {
+			best := networks[busiest]
+			winsTie := len(slots) == len(best) && oldest(slots).start.Before(oldest(best).start)
+			if len(slots) > len(best) || winsTie {
 				busiest = p
 			}
 		}
@@ -174,8 +190,9 @@ func pickVictim(pool map[*slot]struct{}, incoming *slot) *slot {
 		case own != busiest && len(networks[own]) < len(candidates):
 			return oldest(candidates) // busier than the new connection's network, so no grace period applies
 		case own != busiest:
-			return oldestPastGrace(candidates)
+			return oldestPastGrace(candidates) // as busy as the new connection's network
 		}
+		// The new connection's own network is the busiest, so the next pass looks at its subnets.
 	}
 	return oldestPastGrace(candidates)
 }
@@ -198,19 +215,23 @@ func oldestPastGrace(list []*slot) *slot {
 	return nil
 }
 
-// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry).
+// needsAddressValidation reports whether a new connection from ip must first validate its address (QUIC Retry). This is
+// required once there are many unauthenticated connections, either in total or from that address.
 func (l *handshakeLimiter) needsAddressValidation(ip netip.Addr) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.total >= handshakesRetryAbove ||
-		len(slotsFromIP(l.pools[0], ip))+len(slotsFromIP(l.pools[1], ip)) >= handshakesPerIPRetryAbove
+	if l.total >= handshakesRetryAbove {
+		return true
+	}
+	fromIP := len(slotsFromIP(l.pools[poolUnknown], ip)) + len(slotsFromIP(l.pools[poolKnown], ip))
+	return fromIP >= handshakesPerIPRetryAbove
 }
 
 // pendingCount returns the number of unauthenticated connections that hold a slot.
 func (l *handshakeLimiter) pendingCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return len(l.pools[0]) + len(l.pools[1])
+	return len(l.pools[poolUnknown]) + len(l.pools[poolKnown])
 }
 
 // verifySourceAddress and connContext are the quic-go callbacks that apply the handshakeLimiter. Both are called for

@@ -15,7 +15,7 @@ import (
 // dialling and opening, not to the stream. A failure to connect is a *DialError. If the peer refuses the kind, the
 // stream's first Read or Write returns ErrKindRefused or ErrKindUnknown.
 func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Stream, error) {
-	var last error
+	var lastErr error
 	for range openAttemptsMax {
 		c, err := t.connect(ctx, target)
 		if err != nil {
@@ -28,16 +28,17 @@ func (t *Transport) OpenStream(ctx context.Context, target Target, k Kind) (*Str
 		if ctx.Err() != nil {
 			return nil, ctxDialError(target, ctx)
 		}
-		last = err
-		// Retry only if the connection was retired or has ended, because the next attempt then uses another one.
+		lastErr = err
+		// Retry only if the connection has ended or was retired (closed to new streams), because the next attempt then
+		// uses another connection.
 		if c.usable() {
 			break
 		}
 	}
-	if errors.Is(last, errRetired) {
-		last = &ClosedError{Reason: last.Error(), Err: errSuperseded}
+	if errors.Is(lastErr, errRetired) {
+		lastErr = &ClosedError{Reason: lastErr.Error(), Err: errSuperseded}
 	}
-	return nil, fmt.Errorf("open %v stream to %s: %w", k, target, last)
+	return nil, fmt.Errorf("open %v stream to %s: %w", k, target, lastErr)
 }
 
 // Connection is a handle for monitoring one established connection.
@@ -57,14 +58,14 @@ func (t *Transport) Connect(ctx context.Context, target Target) (*Connection, er
 func (c *Connection) Peer() identity.Peer { return c.c.peer }
 
 // Done is closed when the connection has ended.
-func (c *Connection) Done() <-chan struct{} { return c.c.q.Context().Done() }
+func (c *Connection) Done() <-chan struct{} { return c.c.quicConn.Context().Done() }
 
 // Err returns the reason why the connection ended, or nil while it is open. The error unwraps to net.ErrClosed.
 func (c *Connection) Err() error {
-	if c.c.q.Context().Err() == nil {
+	if c.c.quicConn.Context().Err() == nil {
 		return nil
 	}
-	return carrierError(context.Cause(c.c.q.Context()))
+	return translateQUICError(context.Cause(c.c.quicConn.Context()))
 }
 
 // Silent returns the time since the last packet from the peer, with a resolution of 250 ms. Because of keep-alives, a
@@ -73,7 +74,7 @@ func (c *Connection) Silent() time.Duration { return c.c.silentFor(time.Now()) }
 
 // Usable reports whether new streams go over this connection: it has not ended, is not being replaced, and has not
 // been silent for 2 s.
-func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSuspect() }
+func (c *Connection) Usable() bool { return c.c.usable() && !c.c.isSilent() }
 
 // Release stops opening streams on this connection, and closes it when the last stream has ended. A later stream to the
 // peer dials a new connection.
@@ -95,18 +96,19 @@ func (t *Transport) SendDatagram(target Target, k Kind, p []byte) error {
 		t.stats.datagramsDropped.Add(1)
 		return &DialError{Target: target, Reason: ErrNotConnected}
 	}
-	call, err := t.joinOrStartDial(target, nil)
+	dial, err := t.joinOrStartDial(target, nil /* replaces */)
 	if err != nil {
 		return err
 	}
-	call.mu.Lock()
-	if !call.ended && len(call.queue) < datagramsPerDialMax {
-		call.queue = append(call.queue, queuedDatagram{k, append([]byte(nil), p...)})
-		call.mu.Unlock()
+	dial.mu.Lock()
+	if !dial.ended && len(dial.queue) < datagramsPerDialMax {
+		dial.queue = append(dial.queue, queuedDatagram{k, append([]byte(nil), p...)})
+		dial.mu.Unlock()
 		return nil
 	}
-	c := call.conn
-	call.mu.Unlock()
+	// The dial has ended, or its queue is full. If the dial has succeeded meanwhile, use its connection.
+	c := dial.conn
+	dial.mu.Unlock()
 	if c != nil {
 		return c.enqueue(k, p)
 	}
@@ -122,7 +124,7 @@ func (c *conn) enqueue(k Kind, p []byte) error {
 	case c.sendq <- c.datagramCipher.Seal(nil, plain):
 		return nil
 	default:
-		c.t.stats.datagramsDropped.Add(1)
+		c.transport.stats.datagramsDropped.Add(1)
 		return fmt.Errorf("%w: congestion", ErrDatagramDropped)
 	}
 }
@@ -132,16 +134,16 @@ func (c *conn) sendLoop() {
 	for {
 		select {
 		case b := <-c.sendq:
-			if err := c.q.SendDatagram(b); err != nil {
+			if err := c.quicConn.SendDatagram(b); err != nil {
 				if c.ended() {
 					return
 				}
-				c.t.stats.datagramsDropped.Add(1)
+				c.transport.stats.datagramsDropped.Add(1)
 				continue
 			}
-			c.t.stats.datagramsSent.Add(1)
-			c.t.stats.bytesSent.Add(uint64(len(b)))
-		case <-c.q.Context().Done():
+			c.transport.stats.datagramsSent.Add(1)
+			c.transport.stats.bytesSent.Add(uint64(len(b)))
+		case <-c.quicConn.Context().Done():
 			return
 		}
 	}
@@ -151,13 +153,13 @@ func (c *conn) sendLoop() {
 func (c *conn) datagramLoop() {
 	var plain []byte
 	for {
-		b, err := c.q.ReceiveDatagram(c.q.Context())
+		b, err := c.quicConn.ReceiveDatagram(c.quicConn.Context())
 		if err != nil {
 			return
 		}
 		plain, err = c.datagramCipher.Open(plain[:0], b)
 		if err != nil || len(plain) == 0 {
-			c.t.stats.datagramsUndecodable.Add(1)
+			c.transport.stats.datagramsUndecodable.Add(1)
 			continue
 		}
 		// Datagrams of KindLink are only padding for liveness checks.
@@ -169,13 +171,14 @@ func (c *conn) datagramLoop() {
 
 // dispatchDatagram passes one datagram to its handler.
 func (c *conn) dispatchDatagram(k Kind, p []byte) {
-	h, ok := c.t.datagramHandlerOf(k)
-	if !ok || c.t.admit(c.peer, k) != nil {
-		c.t.stats.datagramsDropped.Add(1)
+	h, ok := c.transport.datagramHandlerOf(k)
+	if !ok || c.transport.admit(c.peer, k) != nil {
+		c.transport.stats.datagramsDropped.Add(1)
 		return
 	}
-	c.t.stats.datagramsReceived.Add(1)
-	c.t.stats.bytesReceived.Add(uint64(len(p)))
+	c.transport.stats.datagramsReceived.Add(1)
+	c.transport.stats.bytesReceived.Add(uint64(len(p)))
+	// A panic in the handler is logged. A datagram has no stream to close, so the cleanup function is empty.
 	defer c.recoverPanic("datagram", k, func() {})
 	h(c.peer, c.sourceAddr(), p)
 }

@@ -15,7 +15,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// carrierStream adapts a QUIC stream to net.Conn for gmcrypto/channel, and converts its errors to this package's.
+// carrierStream is the QUIC stream that carries the encrypted records of a Stream. It adapts the QUIC stream to
+// net.Conn for gmcrypto/channel, and converts QUIC's errors to those of this package.
 type carrierStream struct {
 	*quic.Stream
 	q *quic.Conn
@@ -24,14 +25,14 @@ type carrierStream struct {
 func (s *carrierStream) Read(p []byte) (int, error) {
 	n, err := s.Stream.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = carrierError(err)
+		err = translateQUICError(err)
 	}
 	return n, err
 }
 
 func (s *carrierStream) Write(p []byte) (int, error) {
 	n, err := s.Stream.Write(p)
-	return n, carrierError(err)
+	return n, translateQUICError(err)
 }
 
 // Close closes both directions. A QUIC stream whose read side is left open would count against the peer's limit
@@ -41,8 +42,11 @@ func (s *carrierStream) Close() error {
 	return s.CloseWrite()
 }
 
-// CloseWrite closes only the sending direction. It ignores QUIC's error for an already cancelled direction, because the
-// peer may have read the channel's encrypted end marker, which is authoritative, and left before the QUIC FIN was sent.
+// CloseWrite closes only the sending direction.
+//
+// It ignores the error that QUIC returns if that direction is already cancelled. The encrypted channel sends its own
+// end marker, and that marker decides whether the data is complete. The peer may therefore read the marker and cancel
+// the stream before the QUIC FIN is sent.
 func (s *carrierStream) CloseWrite() error {
 	_ = s.Stream.Close()
 	return nil
@@ -53,10 +57,10 @@ func (s *carrierStream) RemoteAddr() net.Addr { return s.q.RemoteAddr() }
 
 // Stream is an encrypted stream to or from an authenticated peer. It implements net.Conn.
 type Stream struct {
-	conn   *conn
-	raw    *carrierStream
-	sealed *channel.Conn
-	kind   Kind
+	conn      *conn
+	raw       *carrierStream
+	encrypted *channel.Conn
+	kind      Kind
 
 	writing  atomic.Int32
 	closing  atomic.Bool
@@ -67,10 +71,10 @@ type Stream struct {
 var _ net.Conn = (*Stream)(nil)
 
 func (c *conn) newStream(qs *quic.Stream) *Stream {
-	raw := &carrierStream{Stream: qs, q: c.q}
+	raw := &carrierStream{Stream: qs, q: c.quicConn}
 	return &Stream{
 		conn: c, raw: raw, done: make(chan struct{}),
-		sealed: c.sess.Stream(raw, uint64(qs.StreamID()), c.dialed),
+		encrypted: c.sess.Stream(raw, uint64(qs.StreamID()), c.dialed),
 	}
 }
 
@@ -97,16 +101,16 @@ func (s *Stream) Done() <-chan struct{} { return s.done }
 // Read reads data from the peer. io.EOF means that the peer closed its direction gracefully. Any other end, including a
 // lost connection, gives a different error.
 func (s *Stream) Read(p []byte) (int, error) {
-	n, err := s.sealed.Read(p)
-	s.conn.t.stats.bytesReceived.Add(uint64(n))
+	n, err := s.encrypted.Read(p)
+	s.conn.transport.stats.bytesReceived.Add(uint64(n))
 	return n, err
 }
 
 // Write encrypts and sends p. Each call produces at least one record, so one large Write is cheaper than many small
 // ones.
 func (s *Stream) Write(p []byte) (int, error) {
-	// Pending writes to another site that dialled this node count toward a limit. If that site leaves too much data
-	// unread, the stream is reset.
+	// If the peer is another site that dialled this node, the bytes of unfinished writes count toward a limit. The
+	// stream is reset when that site leaves too much data unread.
 	release, err := s.reserveUnread(len(p))
 	if err != nil {
 		return 0, err
@@ -114,15 +118,15 @@ func (s *Stream) Write(p []byte) (int, error) {
 	defer release()
 	s.writing.Add(1)
 	defer s.writing.Add(-1)
-	n, err := s.sealed.Write(p)
-	s.conn.t.stats.bytesSent.Add(uint64(n))
+	n, err := s.encrypted.Write(p)
+	s.conn.transport.stats.bytesSent.Add(uint64(n))
 	return n, err
 }
 
 // CloseWrite gracefully closes the sending direction. The peer reads io.EOF after the data already written. Reading is
 // still possible.
 func (s *Stream) CloseWrite() error {
-	if err := s.sealed.CloseWrite(); err != nil {
+	if err := s.encrypted.CloseWrite(); err != nil {
 		return fmt.Errorf("close write: %w", err)
 	}
 	return nil
@@ -132,8 +136,9 @@ func (s *Stream) CloseWrite() error {
 // delivered while the connection is open. A Write that is blocked in another goroutine fails, and the peer then sees a
 // reset instead of io.EOF. Close does not wait for the peer. A second Close returns the result of the first.
 func (s *Stream) Close() error {
-	// This avoids sync.Once. The first call may wait for a deadline, and a simulated clock does not advance while
-	// another goroutine is blocked on a mutex.
+	// A second caller waits on a channel instead of in sync.Once, for the sake of tests with a simulated clock. The
+	// first call may wait for a deadline, and the simulated clock does not advance while a goroutine is blocked on the
+	// mutex in sync.Once.
 	if s.closing.Swap(true) {
 		<-s.done
 		return s.closeErr
@@ -145,7 +150,7 @@ func (s *Stream) Close() error {
 	if s.writing.Load() > 0 {
 		s.reset(streamAborted)
 	}
-	if err := s.sealed.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
+	if err := s.encrypted.Close(); err != nil && !errors.Is(err, net.ErrClosed) {
 		s.closeErr = fmt.Errorf("close stream: %w", err)
 	}
 	return s.closeErr
@@ -173,13 +178,13 @@ func (s *Stream) LocalAddr() net.Addr { return s.raw.LocalAddr() }
 func (s *Stream) RemoteAddr() net.Addr { return s.raw.RemoteAddr() }
 
 // SetDeadline sets both deadlines. A read or write that misses its deadline fails with os.ErrDeadlineExceeded.
-func (s *Stream) SetDeadline(t time.Time) error { return s.sealed.SetDeadline(t) }
+func (s *Stream) SetDeadline(t time.Time) error { return s.encrypted.SetDeadline(t) }
 
 // SetReadDeadline sets the deadline of reads.
-func (s *Stream) SetReadDeadline(t time.Time) error { return s.sealed.SetReadDeadline(t) }
+func (s *Stream) SetReadDeadline(t time.Time) error { return s.encrypted.SetReadDeadline(t) }
 
 // SetWriteDeadline sets the deadline of writes.
-func (s *Stream) SetWriteDeadline(t time.Time) error { return s.sealed.SetWriteDeadline(t) }
+func (s *Stream) SetWriteDeadline(t time.Time) error { return s.encrypted.SetWriteDeadline(t) }
 
 // panicText formats a recovered value, truncated to 200 bytes.
 func panicText(v any) string {

@@ -18,25 +18,25 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Transport is a node's endpoint for all its links.
+// Transport is a node's endpoint for all its links, the authenticated QUIC connections to other nodes.
 type Transport struct {
-	cfg       Config
-	log       *slog.Logger
-	advertise string
-	self      gmcrypto.Fingerprint
-	instance  [instanceBytes]byte
+	cfg             Config
+	log             *slog.Logger
+	advertise       string
+	selfFingerprint gmcrypto.Fingerprint
+	instance        [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
-	socket    net.PacketConn // owned unless cfg.PacketConn was given
-	quic      *quic.Transport
-	quicConf  *quic.Config
-	serverTLS *tls.Config
-	clientTLS *tls.Config
-	limiter   *handshakeLimiter
-	registry  registry
-	stats     stats
-	dials     atomic.Uint64 // serial numbers of connections we dialled
-	revokedBy atomic.Pointer[Revocation]
-	renewals  atomic.Uint64 // calls of Renewed
+	socket     net.PacketConn // closed by Close, unless it is cfg.PacketConn
+	quic       *quic.Transport
+	quicConf   *quic.Config
+	serverTLS  *tls.Config
+	clientTLS  *tls.Config
+	limiter    *handshakeLimiter
+	registry   registry
+	stats      stats
+	dialSerial atomic.Uint64              // counter that numbers the connections this node dials
+	revokedBy  atomic.Pointer[Revocation] // set while a peer refuses to admit this node
+	renewals   atomic.Uint64              // counts changes of this node's identity; see Renewed
 
 	// ctx is cancelled by Close. All goroutines of the transport derive their context from it.
 	ctx    context.Context
@@ -65,10 +65,11 @@ func Open(cfg Config) (*Transport, error) {
 		return nil, fmt.Errorf("link config: %w", err)
 	}
 	t := &Transport{
-		cfg:       cfg,
-		log:       cfg.Logger,
-		self:      cfg.Key.Public().Fingerprint(),
-		socket:    cfg.PacketConn,
+		cfg:             cfg,
+		log:             cfg.Logger,
+		selfFingerprint: cfg.Key.Public().Fingerprint(),
+		socket:          cfg.PacketConn,
+		// The carrier is the QUIC connection underneath a link. Peers are authenticated by a handshake inside it.
 		quicConf:  carrierConfig(),
 		limiter:   newHandshakeLimiter(),
 		handlers:  make(map[Kind]handler),
@@ -77,6 +78,8 @@ func Open(cfg Config) (*Transport, error) {
 	if _, err := rand.Read(t.instance[:]); err != nil {
 		return nil, fmt.Errorf("link instance: %w", err)
 	}
+	// Known addresses are those from which nodes connected recently. They have their own handshake slots, so that a
+	// flood of unauthenticated clients cannot lock those nodes out.
 	if err := t.limiter.known.load(cfg.KnownFile); err != nil {
 		t.log.Warn("known addresses not loaded: unauthenticated connections may delay members", "err", err)
 	}
@@ -85,11 +88,13 @@ func Open(cfg Config) (*Transport, error) {
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	reset, err := deriveKey(cfg.Key, resetKeyLabel)
+	// QUIC's keys for stateless resets and for address validation tokens are derived from the node's key, so they stay
+	// the same after a restart.
+	resetSecret, err := deriveKey(cfg.Key, resetKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	token, err := deriveKey(cfg.Key, tokenKeyLabel)
+	tokenSecret, err := deriveKey(cfg.Key, tokenKeyLabel)
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
@@ -107,8 +112,8 @@ func Open(cfg Config) (*Transport, error) {
 	if t.advertise == "" {
 		t.advertise = t.socket.LocalAddr().String()
 	}
-	resetKey := quic.StatelessResetKey(reset)
-	tokenKey := quic.TokenGeneratorKey(token)
+	resetKey := quic.StatelessResetKey(resetSecret)
+	tokenKey := quic.TokenGeneratorKey(tokenSecret)
 	t.quic = &quic.Transport{
 		Conn:                t.socket,
 		StatelessResetKey:   &resetKey,
@@ -117,7 +122,7 @@ func Open(cfg Config) (*Transport, error) {
 		VerifySourceAddress: t.verifySourceAddress,
 		ConnContext:         t.connContext,
 	}
-	t.registry.init(t.self)
+	t.registry.init(t.selfFingerprint)
 	t.ctx, t.cancel = context.WithCancelCause(context.Background())
 	return t, nil
 }
@@ -203,8 +208,9 @@ func (t *Transport) Run(ctx context.Context) error {
 	return errors.Join(err, listener.Close(), t.limiter.known.save())
 }
 
-// acceptConnections starts a goroutine for each connection whose first message is complete. From then on the connection
-// can be closed. The handshakeLimiter limits their number.
+// acceptConnections starts a goroutine for each incoming connection. Accept returns a connection once the first message
+// of its QUIC handshake is complete, which is also the earliest time at which it can be closed. t.limiter bounds the
+// number of unauthenticated connections.
 func (t *Transport) acceptConnections(ctx context.Context, l *quic.EarlyListener) error {
 	for {
 		q, err := l.Accept(ctx)
@@ -228,12 +234,13 @@ func (t *Transport) isMonitoring() bool { return t.running.Load() }
 
 // sameSite reports whether a peer is a node of this node's own site.
 func (t *Transport) sameSite(p identity.Peer) bool {
+	// chain is this node's own certificate chain, leaf first.
 	chain := t.cfg.Chain()
 	return p.Role == identity.RoleNode && len(chain) > 0 && chain[0].Role() == identity.RoleNode &&
 		chain[0].Site() == p.Site
 }
 
-// start runs f in a goroutine Close waits for, unless the transport is closed.
+// start runs f in a goroutine that Close waits for. If the transport is closed, it returns false without running f.
 func (t *Transport) start(f func()) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -244,12 +251,13 @@ func (t *Transport) start(f func()) bool {
 	return true
 }
 
-// monitor checks the established connections four times a second. It tracks their silence, sends padded pings, and
-// closes expired ones. Once a minute it checks that each peer is still trusted.
+// monitor checks the established connections four times a second, and closes expired ones. It pings a silent
+// connection, with enough padding that a restarted peer answers with a QUIC stateless reset. Once a minute it calls
+// readmit, which checks that each peer is still trusted, and saves the known addresses (see Open).
 func (t *Transport) monitor(ctx context.Context) {
 	tick := time.NewTicker(monitorInterval)
 	defer tick.Stop()
-	last, verified := time.Now(), time.Now()
+	lastTick, lastVerified := time.Now(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -258,15 +266,15 @@ func (t *Transport) monitor(ctx context.Context) {
 		}
 		now := time.Now()
 		// If this process was paused or starved of CPU, silence says nothing about the peers.
-		paused := now.Sub(last) > 4*monitorInterval
-		last = now
+		paused := now.Sub(lastTick) > 4*monitorInterval
+		lastTick = now
 		conns, _ := t.registry.snapshot()
 		for _, c := range conns {
 			c.checkLiveness(now, paused)
 			c.closeIfExpired(now)
 		}
-		if now.Sub(verified) >= reverifyPeriod {
-			verified = now
+		if now.Sub(lastVerified) >= reverifyPeriod {
+			lastVerified = now
 			t.readmit(conns)
 			if err := t.limiter.known.save(); err != nil {
 				t.log.Warn(

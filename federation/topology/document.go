@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -13,14 +14,17 @@ import (
 // Limits of a topology document.
 const (
 	MaxDocumentBytes = 512 << 10
-	maxPastCarriers  = 64 // per site
+	maxPastCarriers  = 64 // maximum length of Place.Past
 )
 
-// Document is a topology document: it lists where the tree differs from the hierarchy of site codes. It must not be
-// modified once it is shared.
+// Document is a topology document: it lists where the tree of sites differs from the hierarchy of site codes. Error
+// messages call it a "chart". It must not be modified once it is shared.
 //
-// A site's code is a prefix padded with zeros. By default, the sites whose prefixes extend it are below it, and a
-// shorter prefix means a higher tier. A site "carries" another if it forwards that site's data upward.
+// A site's code is a prefix padded with zeros: the code 440100 has the prefix 4401. By default, a site is above all
+// sites whose prefixes extend its own, and a shorter prefix means a higher tier. identity.Site.Contains tests for this
+// default relation, and is also true for the site itself.
+//
+// A site "carries" another if it forwards that site's data upward.
 type Document struct {
 	Version  uint64                    `json:"version"`
 	Top      identity.Site             `json:"top"`
@@ -29,11 +33,15 @@ type Document struct {
 	Stations map[identity.Site]Station `json:"stations,omitempty"`
 }
 
-// Place is the position in the tree that the top site has ordered for one site. The sites below it move with it.
+// Place is the position in the tree that the top site has assigned to one site, which is then called a placed site. The
+// sites below it move with it. A Place results from orders, which are an operator's requests to change the tree, such
+// as to move a site below another parent.
 type Place struct {
 	Name string `json:"name,omitempty"`
-	Key  []byte `json:"key,omitempty"` // fingerprint of the site's key; empty while its parent attests none
-	// Pinned means that an operator supplied Key. The old parent's attestation is then ignored until the move ends.
+	// fingerprint of the site's key; empty until its parent has reported a key for it
+	Key []byte `json:"key,omitempty"`
+	// Pinned means that an operator supplied Key when moving the site to another parent. Until that move ends, the key
+	// that the old parent reports for the site is ignored.
 	Pinned bool `json:"pinned,omitempty"`
 
 	Parent identity.Site   `json:"parent"`
@@ -48,11 +56,13 @@ type Place struct {
 	Since   time.Time `json:"since,omitzero"`    // time of the last order
 }
 
-// Station holds the addresses and key by which a site is reached and authenticated by sites that did not enrol there.
+// Station holds the addresses and the key of an upper site. The document may direct a lower site to an upper site that
+// it never enrolled with. The lower site needs the Station to reach and authenticate that upper site.
 type Station struct {
-	Addrs     []string `json:"addrs"`
-	Key       []byte   `json:"key"`       // fingerprint
-	Certified int64    `json:"certified"` // Unix seconds; another key is accepted only if it was certified later
+	Addrs []string `json:"addrs"`
+	Key   []byte   `json:"key"` // fingerprint
+	// when Key was certified, in Unix seconds; a different key is accepted only if it was certified later
+	Certified int64 `json:"certified"`
 }
 
 // Parse decodes a topology document and validates its structure. It does not verify the author.
@@ -82,8 +92,10 @@ func (d *Document) check(site identity.Site) error {
 	if len(p.Past) > maxPastCarriers {
 		return fmt.Errorf("it has had %d parents, at most %d", len(p.Past), maxPastCarriers)
 	}
-	for i, s := range append([]identity.Site{site, p.Parent}, p.allCarriers()...) {
-		switch _, err := identity.ParseSite(string(s)); {
+	sites := append([]identity.Site{site, p.Parent}, p.allCarriers()...)
+	for i, s := range sites {
+		_, err := identity.ParseSite(string(s))
+		switch {
 		case err != nil:
 			return err
 		case !d.Top.Contains(s):
@@ -108,7 +120,7 @@ func (d *Document) Sites() []identity.Site {
 	return slices.Sorted(maps.Keys(d.Places))
 }
 
-// Place returns the site's entry. Its Parent is empty if the site has none.
+// Place returns the Place of a site. If the site has no Place, the result is the zero value, whose Parent is empty.
 func (d *Document) Place(site identity.Site) Place {
 	if d == nil {
 		return Place{}
@@ -141,9 +153,11 @@ func (p Place) parent() []identity.Site { return nonEmpty(p.Parent) }
 // Carriers lists the sites through which the site's records may currently be forwarded upward.
 func (p Place) Carriers() []identity.Site { return nonEmpty(p.Parent, p.Next, p.Former, p.Backup) }
 
+// allCarriers lists the site's current and past carriers.
 func (p Place) allCarriers() []identity.Site { return append(p.Carriers(), p.Past...) }
 
-// Contains reports whether b equals a or is under a's authority.
+// Contains reports whether b equals a or is under a's authority. It follows the parents that the document orders,
+// whereas identity.Site.Contains compares only the site codes.
 func (d *Document) Contains(a, b identity.Site) bool { return d.isAtOrAbove(a, b, Place.parent) }
 
 // Carries reports whether b's data may pass through a.
@@ -160,16 +174,17 @@ func (d *Document) isAtOrAbove(a, b identity.Site, upperSites func(Place) []iden
 	if d == nil {
 		return a.Contains(b)
 	}
-	for queue, i := []identity.Site{b}, 0; i < len(queue); i++ {
+	queue := []identity.Site{b}
+	for i := 0; i < len(queue); i++ {
 		placed := d.nearestPlaced(queue[i])
-		// An ancestor by code counts only if no site with a Place lies between the two, because a Place overrides the
-		// codes above it.
+		// The part of the code hierarchy that still applies runs from queue[i] up to its nearest placed site. Above
+		// that, the Place overrides the codes. a is found if it lies in that part.
 		if a.Contains(queue[i]) && (placed == "" || placed.Contains(a)) {
 			return true
 		}
-		for _, up := range upperSites(d.Places[placed]) {
-			if !slices.Contains(queue, up) {
-				queue = append(queue, up)
+		for _, upper := range upperSites(d.Places[placed]) {
+			if !slices.Contains(queue, upper) {
+				queue = append(queue, upper)
 			}
 		}
 	}
@@ -189,8 +204,9 @@ func (d *Document) nearestPlaced(site identity.Site) identity.Site {
 
 // codeOf pads a prefix with zeros to form a site code.
 func codeOf(prefix string) identity.Site {
-	const shortest = "000000"
-	return identity.Site(prefix + shortest[min(len(prefix), len(shortest)):])
+	const minCodeLength = 6
+	padding := max(0, minCodeLength-len(prefix))
+	return identity.Site(prefix + strings.Repeat("0", padding))
 }
 
 // Ancestors returns, sorted, the site and every code that carries it or once did, according to the site codes or the
@@ -214,8 +230,9 @@ func (d *Document) CarriedOutsideCode(site identity.Site) []identity.Site {
 	return slices.DeleteFunc(d.Sites(), func(s identity.Site) bool { return site.Contains(s) || !d.Carries(site, s) })
 }
 
-// Scope returns a text that changes whenever the document changes the carriers of the site or of the sites below it. It
-// is empty if the site codes alone apply.
+// Scope returns a text that describes the routes that concern a site: the current and past carriers of every placed
+// site above or below it. Callers use the text to detect a change of these routes. It is empty if the site codes alone
+// determine the routes.
 func (d *Document) Scope(site identity.Site) (text []byte) {
 	for _, s := range d.Sites() {
 		if p := d.Places[s]; d.EverCarried(site, s) || d.EverCarried(s, site) {
@@ -246,13 +263,19 @@ type UplinkTarget struct {
 // the site has no Place.
 func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 	p := d.Place(site)
-	all := []UplinkTarget{{p.Next, Next}, {p.Parent, Parent}, {p.Backup, Backup}}
-	if p.Direct {
-		all = append(all, UplinkTarget{d.Top, Direct})
+	candidates := []UplinkTarget{
+		{Site: p.Next, Role: Next},
+		{Site: p.Parent, Role: Parent},
+		{Site: p.Backup, Role: Backup},
 	}
-	for _, w := range all {
-		if w.Site != "" && !slices.ContainsFunc(list, func(way UplinkTarget) bool { return way.Site == w.Site }) {
-			list = append(list, w)
+	if p.Direct {
+		candidates = append(candidates, UplinkTarget{Site: d.Top, Role: Direct})
+	}
+	// A site that has several roles is listed once, with the most preferred one.
+	for _, candidate := range candidates {
+		listed := slices.ContainsFunc(list, func(t UplinkTarget) bool { return t.Site == candidate.Site })
+		if candidate.Site != "" && !listed {
+			list = append(list, candidate)
 		}
 	}
 	return list
@@ -261,13 +284,13 @@ func (d *Document) UplinkTargets(site identity.Site) (list []UplinkTarget) {
 // RoleOf returns the role of upper for a site that connects its uplink to it, or "" if that is not allowed. For a site
 // without a Place, any site above its code may be the parent.
 func (d *Document) RoleOf(upper, site identity.Site) Role {
-	ways := d.UplinkTargets(site)
-	if len(ways) == 0 && upper.Above(site) && d.Contains(upper, site) {
+	targets := d.UplinkTargets(site)
+	if len(targets) == 0 && upper.Above(site) && d.Contains(upper, site) {
 		return Parent
 	}
-	for _, w := range ways {
-		if w.Site == upper {
-			return w.Role
+	for _, target := range targets {
+		if target.Site == upper {
+			return target.Role
 		}
 	}
 	return ""

@@ -43,20 +43,20 @@ type Status struct {
 	Err       error         // why the last attempt failed, nil while connected
 
 	Connects     uint64 // connections made since New
-	FailedRounds uint64 // rounds in which no address answered
+	FailedRounds uint64 // dial rounds (attempts at all addresses) in which none answered
 }
 
 // Uplink maintains the connection to the parent site.
 type Uplink struct {
 	cfg Config
 
-	mu       sync.Mutex
-	state    Status
-	conn     *link.Connection // nil while not connected
-	target   link.Target      // of conn
-	avoid    string           // the address that just failed; tried last in the next round
-	changed  chan struct{}
-	badConns chan *link.Connection // connections that callers have reported as unusable
+	mu         sync.Mutex
+	state      Status
+	conn       *link.Connection // nil while not connected
+	target     link.Target      // of conn
+	failedAddr string           // the address that just failed; tried last in the next round
+	changed    chan struct{}
+	badConns   chan *link.Connection // connections that callers have reported as unusable
 }
 
 // New returns an Uplink. It does not connect until Run is called.
@@ -96,27 +96,32 @@ func (u *Uplink) Run(ctx context.Context) error {
 			continue
 		}
 		u.setConnected(conn, target)
-		releasePrevious(prev, conn)
+		releaseRedundant(prev, conn)
 		prev = conn
 		connectedAt := time.Now()
 		u.monitor(ctx, conn, target)
 		u.setDisconnected(conn.Err())
 		retry.Reset()
-		if time.Since(connectedAt) < pauseMin && !retry.Wait(ctx) {
-			// The pause avoids a tight loop against a parent that accepts and immediately disconnects.
-			return nil
+		if time.Since(connectedAt) < pauseMin {
+			// Pause, to avoid a tight loop against a parent that accepts and immediately disconnects.
+			if !retry.Wait(ctx) {
+				return nil
+			}
+			retry.Reset() // this pause does not count as a failed round
 		}
-		retry.Reset() // that pause does not count as a failed round
 	}
 	return nil
 }
 
-// Call opens one stream to any node of a site, independently of the uplink.
+// Call opens one stream to any node of a site, independently of the uplink. The site need not be the parent; the type
+// Parent only supplies its code and addresses.
 func Call(ctx context.Context, t *link.Transport, site Parent, k link.Kind) (*link.Stream, error) {
 	if len(site.Addrs) == 0 {
 		return nil, fmt.Errorf("no address of %s is known", site.Site)
 	}
-	_, target, err := (&Uplink{cfg: Config{Transport: t}}).dialRound(ctx, site)
+	// Use a temporary Uplink only to find a node that answers.
+	dialer := &Uplink{cfg: Config{Transport: t}}
+	_, target, err := dialer.dialRound(ctx, site)
 	if err != nil {
 		return nil, err
 	}
@@ -134,17 +139,21 @@ func (u *Uplink) Leave() {
 	}
 }
 
-// releasePrevious gives up the previous connection, unless both lead to the same node, in which case package link keeps
-// only one. Streams to a node that has gone silent are aborted, so that their owners can retry. Other streams run to
-// completion.
-func releasePrevious(prev, current *link.Connection) {
-	if prev == nil || prev.Peer().Site == current.Peer().Site && prev.Peer().Node == current.Peer().Node {
+// releaseRedundant gives up a connection that current has made redundant. It does nothing if both lead to the same
+// node, because package link then keeps only one. If the redundant connection has gone silent, its streams are aborted,
+// so that their owners can retry. Otherwise they run to completion.
+func releaseRedundant(redundant, current *link.Connection) {
+	if redundant == nil {
 		return
 	}
-	if prev.Usable() {
-		prev.Release()
+	sameNode := redundant.Peer().Site == current.Peer().Site && redundant.Peer().Node == current.Peer().Node
+	if sameNode {
+		return
+	}
+	if redundant.Usable() {
+		redundant.Release()
 	} else {
-		prev.Close()
+		redundant.Close()
 	}
 }
 
@@ -152,10 +161,10 @@ func releasePrevious(prev, current *link.Connection) {
 func (u *Uplink) dialOrder(p Parent) []string {
 	addrs := slices.Clone(p.Addrs[:min(len(p.Addrs), addrsMax)])
 	u.mu.Lock()
-	avoid := u.avoid
+	failedAddr := u.failedAddr
 	u.mu.Unlock()
-	if i := slices.Index(addrs, avoid); i >= 0 {
-		addrs = append(slices.Delete(addrs, i, i+1), avoid)
+	if i := slices.Index(addrs, failedAddr); i >= 0 {
+		addrs = append(slices.Delete(addrs, i, i+1), failedAddr)
 	}
 	return addrs
 }
@@ -178,9 +187,10 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 	defer func() {
 		cancel()
 		dials.Wait()
-		for running := len(results); running > 0; running-- {
+		// Give up the connections that were established after the winner.
+		for range len(results) {
 			if r := <-results; r.conn != nil && winner != nil {
-				releasePrevious(r.conn, winner)
+				releaseRedundant(r.conn, winner)
 			}
 		}
 	}()
@@ -191,7 +201,7 @@ func (u *Uplink) dialRound(ctx context.Context, p Parent) (*link.Connection, lin
 		running++
 		dials.Go(func() {
 			conn, err := u.cfg.Transport.Connect(ctx, link.Target{Addr: addr, Site: p.Site})
-			results <- dialResult{addr, conn, err}
+			results <- dialResult{addr: addr, conn: conn, err: err}
 		})
 	}
 	launch()
@@ -239,7 +249,7 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 		case bad := <-u.badConns:
 			if bad == conn {
 				u.mu.Lock()
-				u.avoid = target.Addr
+				u.failedAddr = target.Addr
 				u.mu.Unlock()
 				return
 			}
@@ -247,11 +257,11 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 			p := u.cfg.Parent()
 			if conn.Usable() {
 				lastUsable = time.Now()
+			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				// Leave an unusable connection at once if there is another address to try, and otherwise after the
 				// grace period.
-			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
 				u.mu.Lock()
-				u.avoid = target.Addr
+				u.failedAddr = target.Addr
 				u.mu.Unlock()
 				return
 			}
@@ -268,17 +278,17 @@ func (u *Uplink) setConnected(conn *link.Connection, target link.Target) {
 	defer u.mu.Unlock()
 	u.conn = conn
 	u.target = target
-	u.avoid = ""
+	u.failedAddr = ""
 	u.state = Status{
 		Connected: true, Addr: target.Addr, Site: target.Site, Node: target.Node, Since: time.Now(),
 		Connects: u.state.Connects + 1, FailedRounds: u.state.FailedRounds,
 	}
-	u.wakeLocked()
+	u.notifyWatchersLocked()
 	u.cfg.Logger.Info("uplink up", "site", target.Site, "node", target.Node, "addr", target.Addr)
 }
 
-// setDisconnected publishes that there is no connection. err is the reason that the last attempt failed, or nil if
-// there was no attempt.
+// setDisconnected publishes that there is no connection. err is the reason why the connection ended or the last dial
+// round failed. It is nil if there was no failure.
 func (u *Uplink) setDisconnected(err error) {
 	site := u.cfg.Parent().Site
 	u.mu.Lock()
@@ -297,11 +307,11 @@ func (u *Uplink) setDisconnected(err error) {
 	u.state.Addr = ""
 	u.state.Node = ""
 	u.state.Since = time.Now()
-	u.wakeLocked()
+	u.notifyWatchersLocked()
 	u.cfg.Logger.Warn("uplink down", "site", u.state.Site, "err", err)
 }
 
-func (u *Uplink) wakeLocked() {
+func (u *Uplink) notifyWatchersLocked() {
 	close(u.changed)
 	u.changed = make(chan struct{})
 }

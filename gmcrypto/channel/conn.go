@@ -57,10 +57,10 @@ type Conn struct {
 	plain     []byte  // undelivered plaintext; a slice of body
 	rerr      error
 
-	wmu   sync.Mutex // guards the writing half
-	out   cipherState
-	ended bool
-	werr  error
+	wmu     sync.Mutex // guards the writing half
+	out     cipherState
+	endSent bool
+	werr    error
 }
 
 func newConn(c net.Conn, buffers *bufferPool, in, out [32]byte) *Conn {
@@ -99,8 +99,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// readRecord reads the next record, resuming where a deadline interrupted it. It decrypts into p if the whole record
-// fits, and otherwise into c.plain.
+// readRecord reads the next record, resuming where a deadline interrupted it. If the whole plaintext fits in p, it
+// decrypts into p and returns the length. Otherwise it decrypts into c.plain and returns 0.
 func (c *Conn) readRecord(p []byte) (int, error) {
 	if err := c.fill(c.header[:], 0); err != nil {
 		return 0, err
@@ -213,7 +213,7 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 	switch {
 	case c.werr != nil:
 		return c.werr
-	case c.ended:
+	case c.endSent:
 		return ErrWriteClosed
 	}
 	size := recordOverhead + len(p)
@@ -243,13 +243,13 @@ func (c *Conn) writeRecord(kind byte, p []byte) error {
 func (c *Conn) CloseWrite() error {
 	c.wmu.Lock()
 	defer c.wmu.Unlock()
-	if c.ended && c.werr == nil {
+	if c.endSent && c.werr == nil {
 		return nil
 	}
 	if err := c.writeRecord(kindEnd, nil); err != nil {
 		return err
 	}
-	c.ended = true
+	c.endSent = true
 	if half, ok := c.c.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
@@ -263,15 +263,17 @@ func (c *Conn) Close() error {
 		return nil
 	}
 	if c.wmu.TryLock() {
-		if c.werr == nil && !c.ended {
+		if c.werr == nil && !c.endSent {
 			_ = c.c.SetWriteDeadline(time.Now().Add(closeTimeMax))
 			_ = c.writeRecord(kindEnd, nil) // on failure, the peer correctly sees a truncated stream
-			c.ended = true
+			c.endSent = true
 		}
 		c.out.wipe()
 		c.wmu.Unlock()
 	}
 	err := c.c.Close()
+	// If a Read is in progress, it holds rmu. It then fails on the closed connection, and handleReadError cleans up
+	// instead.
 	if c.rmu.TryLock() {
 		c.rerr = net.ErrClosed
 		c.releaseBuffer()

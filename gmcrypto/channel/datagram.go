@@ -18,8 +18,8 @@ const (
 	Overhead = counterSize + tagSize
 	// replayWindow is how far behind the highest counter a datagram may arrive.
 	replayWindow = 2048
-	// epochBits sets the lifetime of a datagram key to 2^24 datagrams. At 1,200 bytes each, that is 2^30.3 blocks,
-	// which keeps SM4-GCM's distinguishing advantage below 2^-68.
+	// epochBits sets the length of an epoch, the range of counters that share one key, to 2^24 datagrams. At 1,200
+	// bytes each, that is 2^30.3 blocks, which keeps SM4-GCM's distinguishing advantage below 2^-68.
 	epochBits = 24
 )
 
@@ -38,17 +38,17 @@ type Datagrams struct {
 	}
 }
 
-// datagramKeys are the keys of one direction: one for each epoch, derived from
-// the direction's secret when it is first needed.
+// datagramKeys holds the keys of one direction. The key of each epoch is derived from the direction's secret when it is
+// first needed. The keys of a few recent epochs are cached, because datagrams may arrive out of order.
 type datagramKeys struct {
 	secret    [32]byte
 	epochBits uint
-	slots     [4]struct {
+	cache     [4]struct {
 		aead  cipher.AEAD
 		iv    [nonceSize]byte
 		epoch uint64
 	}
-	nonce [nonceSize]byte // scratch
+	nonce [nonceSize]byte // buffer for the result of keyAndNonce
 }
 
 func newDatagrams(send, recv [32]byte) *Datagrams {
@@ -63,15 +63,16 @@ func newDatagrams(send, recv [32]byte) *Datagrams {
 // keyAndNonce returns the key and nonce for a counter. The nonce is valid until the next call.
 func (k *datagramKeys) keyAndNonce(counter uint64) (cipher.AEAD, []byte) {
 	epoch := counter >> k.epochBits
-	slot := &k.slots[epoch%uint64(len(k.slots))]
+	slot := &k.cache[epoch%uint64(len(k.cache))]
 	if slot.aead == nil || slot.epoch != epoch {
 		info := binary.BigEndian.AppendUint64([]byte(labelEpoch), epoch)
 		slot.aead, slot.iv = recordKey(k.secret[:], string(info))
 		slot.epoch = epoch
 	}
 	k.nonce = slot.iv
-	low := k.nonce[4:]
-	binary.BigEndian.PutUint64(low, binary.BigEndian.Uint64(low)^counter)
+	// XOR the counter into the last eight bytes of the IV.
+	nonceTail := k.nonce[4:]
+	binary.BigEndian.PutUint64(nonceTail, binary.BigEndian.Uint64(nonceTail)^counter)
 	return slot.aead, k.nonce[:]
 }
 
@@ -101,11 +102,14 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	// seen is a circular bitmap with one bit for each counter in the replay window.
 	word := &r.seen[counter/64%uint64(len(r.seen))]
 	bit := uint64(1) << (counter % 64)
-	old := counter <= r.highest
-	if counter == 0 || old && (r.highest-counter >= replayWindow || *word&bit != 0) {
+	isNewest := counter > r.highest
+	behindWindow := !isNewest && r.highest-counter >= replayWindow
+	duplicate := !isNewest && *word&bit != 0
+	if counter == 0 || behindWindow || duplicate {
 		return nil, ErrReplay
 	}
-	if counter>>r.epochBits > r.highest>>r.epochBits+1 {
+	epoch, highestEpoch := counter>>r.epochBits, r.highest>>r.epochBits
+	if epoch > highestEpoch+1 {
 		// 2^24 consecutive datagrams are never lost, so this one is forged. Do not derive a key for it.
 		return nil, fmt.Errorf("%w: counter is impossibly far ahead", ErrRecord)
 	}
@@ -114,7 +118,8 @@ func (d *Datagrams) Open(dst, p []byte) ([]byte, error) {
 	if err != nil {
 		return nil, ErrRecord
 	}
-	if !old {
+	// Update the window only now, so that a forged datagram cannot move it.
+	if isNewest {
 		d.advanceLocked(counter)
 	}
 	*word |= bit

@@ -19,7 +19,7 @@ import (
 const (
 	// HandshakeTimeMax limits a handshake, even if its context allows longer.
 	HandshakeTimeMax = 10 * time.Second
-	// BindingBytesMin is the shortest carrier binding that is accepted.
+	// BindingBytesMin is the minimum length of Config.Binding.
 	BindingBytesMin = 16
 	bindingBytesMax = 1024
 	// refusalTimeMax is the write timeout for sending a refusal to the peer.
@@ -76,7 +76,8 @@ func Server(ctx context.Context, c net.Conn, cfg Config) (*Session, error) {
 	return run(ctx, c, handshake{cfg: cfg, random: rand.Reader})
 }
 
-// handshake is the single-use state of one side.
+// handshake is the single-use state of one side. exchange performs the SM2 key agreement, and transcript is the running
+// hash of the messages.
 type handshake struct {
 	cfg    Config
 	client bool
@@ -89,31 +90,33 @@ type handshake struct {
 }
 
 func run(ctx context.Context, c net.Conn, h handshake) (*Session, error) {
-	name, steps := "server", h.runServer
+	side, runSide := "server", h.runServer
 	if h.client {
-		name = "client"
-		steps = h.runClient
+		side = "client"
+		runSide = h.runClient
 	}
 	if err := h.cfg.check(); err != nil {
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	release, err := applyDeadline(ctx, c)
 	if err != nil {
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	h.conn = c
 	h.exchange, err = newExchange(h.cfg.Key, h.random)
 	if err != nil {
 		release()
-		return nil, fmt.Errorf("channel %s: %w", name, err)
+		return nil, fmt.Errorf("channel %s: %w", side, err)
 	}
 	defer h.exchange.destroy()
 	h.transcript = newTranscript(h.cfg.Binding)
+	// Copy the transcript's hash before the first message is added. At this point it covers the channel binding, and it
+	// is the salt from which the session's keys are derived.
 	salt := h.transcript.hash
-	if err := steps(); err != nil {
+	if err := runSide(); err != nil {
 		h.sendRefusal(err)
 		release()
-		return nil, fmt.Errorf("channel %s: %w", name, withCause(ctx, err))
+		return nil, fmt.Errorf("channel %s: %w", side, withCause(ctx, err))
 	}
 	release()
 	return newSession(h.client, h.peer, &h.exchange.key, salt[:], h.transcript.hash[:]), nil
@@ -144,11 +147,13 @@ func applyDeadline(ctx context.Context, c net.Conn) (release func(), err error) 
 	}, nil
 }
 
-// withCause adds the context's error to one that it has caused. The connection's
-// deadline may fire a moment before the context's own timer does.
+// withCause adds the context's error to err if the context has ended. It also does so for a timeout at the context's
+// deadline, because the connection's deadline may fire slightly before the context's own timer.
 func withCause(ctx context.Context, err error) error {
 	cause := context.Cause(ctx)
-	if d, ok := ctx.Deadline(); ok && cause == nil && errors.Is(err, os.ErrDeadlineExceeded) && !time.Now().Before(d) {
+	deadline, hasDeadline := ctx.Deadline()
+	deadlinePassed := hasDeadline && !time.Now().Before(deadline)
+	if cause == nil && deadlinePassed && errors.Is(err, os.ErrDeadlineExceeded) {
 		cause = context.DeadlineExceeded
 	}
 	if cause == nil {
@@ -157,64 +162,69 @@ func withCause(ctx context.Context, err error) error {
 	return fmt.Errorf("%w (%w)", err, cause)
 }
 
-// runClient sends the hello (m1), reads the reply (m2) and sends the confirmation (m3). confirmA and confirmB are the
-// key confirmations of the client and the server.
+// runClient sends the hello, reads the reply and sends the confirmation.
+//
+// The hello and the reply each carry the sender's certificate chain and its point, which is its ephemeral public key. A
+// party holds the public values of one side. exchange.confirmA and exchange.confirmB prove that the client and the
+// server, respectively, have derived the shared key.
 func (h *handshake) runClient() error {
 	localPoint := h.exchange.point()
-	m1, err := newHello(localPoint, h.cfg.Chain)
+	helloMsg, err := newHello(localPoint, h.cfg.Chain)
 	if err != nil {
 		return err
 	}
-	if _, err := h.conn.Write(m1); err != nil {
+	if _, err := h.conn.Write(helloMsg); err != nil {
 		return fmt.Errorf("send hello: %w", err)
 	}
-	h.transcript.add(m1)
+	h.transcript.add(helloMsg)
 	client := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelClient), point: localPoint}
 
 	b, err := readMessage(h.conn, typeReply)
 	if err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	m2 := reply(b)
-	if err := m2.check(); err != nil {
+	replyMsg := reply(b)
+	if err := replyMsg.check(); err != nil {
 		return fmt.Errorf("read reply: %w", err)
 	}
-	if err := h.verifyPeer(m2.point(), m2.chain()); err != nil {
+	if err := h.verifyPeer(replyMsg.point(), replyMsg.chain()); err != nil {
 		return err
 	}
-	h.transcript.add(m2.signed())
-	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: m2.point()}
-	// The third argument is the peer.
+	// confirmedBytes returns the reply without the server's confirmation, which is added to the transcript later.
+	h.transcript.add(replyMsg.confirmedBytes())
+	server := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelServer), point: replyMsg.point()}
+	// agree computes the shared key and both confirmations. Its arguments are the client, the server, and whichever of
+	// the two is the peer.
 	if err := h.exchange.agree(client, server, server); err != nil {
 		return err
 	}
-	if !confirmationMatches(m2.confirm(), &h.exchange.confirmB) {
+	if !confirmationMatches(replyMsg.confirm(), &h.exchange.confirmB) {
 		return fmt.Errorf("check reply: %w", ErrConfirm)
 	}
-	m3 := newConfirm(h.exchange.confirmA[:])
-	if _, err := h.conn.Write(m3); err != nil {
+	confirmMsg := newConfirm(h.exchange.confirmA[:])
+	if _, err := h.conn.Write(confirmMsg); err != nil {
 		return fmt.Errorf("send confirmation: %w", err)
 	}
-	h.transcript.add(m2.confirm())
-	h.transcript.add(m3)
+	h.transcript.add(replyMsg.confirm())
+	h.transcript.add(confirmMsg)
 	return nil
 }
 
-// runServer reads the hello (m1), sends the reply (m2) and reads the confirmation (m3).
+// runServer reads the hello, sends the reply and reads the confirmation. runClient describes their contents.
 func (h *handshake) runServer() error {
 	b, err := readMessage(h.conn, typeHello)
 	if err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	m1 := hello(b)
-	if err := m1.check(); err != nil {
+	helloMsg := hello(b)
+	if err := helloMsg.check(); err != nil {
 		return fmt.Errorf("read hello: %w", err)
 	}
-	if err := h.verifyPeer(m1.point(), m1.chain()); err != nil {
+	if err := h.verifyPeer(helloMsg.point(), helloMsg.chain()); err != nil {
 		return err
 	}
-	h.transcript.add(m1)
-	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: m1.point()}
+	h.transcript.add(helloMsg)
+	client := party{static: h.peer.Key.ECDH(), identity: h.transcript.identity(labelClient), point: helloMsg.point()}
 
 	localPoint := h.exchange.point()
 	chain := h.cfg.Chain
@@ -222,29 +232,30 @@ func (h *handshake) runServer() error {
 	if len(h.peer.Show) > 0 {
 		chain = h.peer.Show
 	}
-	m2, err := newReply(localPoint, chain)
+	replyMsg, err := newReply(localPoint, chain)
 	if err != nil {
 		return err
 	}
-	h.transcript.add(m2.signed())
+	h.transcript.add(replyMsg.confirmedBytes())
 	server := party{static: h.cfg.Key.Public().ECDH(), identity: h.transcript.identity(labelServer), point: localPoint}
 	if err := h.exchange.agree(client, server, client); err != nil {
 		return err
 	}
-	copy(m2.confirm(), h.exchange.confirmB[:])
-	if _, err := h.conn.Write(m2); err != nil {
+	// The server's confirmation is known only now. Write it into the space reserved for it in the reply.
+	copy(replyMsg.confirm(), h.exchange.confirmB[:])
+	if _, err := h.conn.Write(replyMsg); err != nil {
 		return fmt.Errorf("send reply: %w", err)
 	}
-	h.transcript.add(m2.confirm())
+	h.transcript.add(replyMsg.confirm())
 
-	m3, err := readMessage(h.conn, typeConfirm)
+	confirmMsg, err := readMessage(h.conn, typeConfirm)
 	if err != nil {
 		return fmt.Errorf("read confirmation: %w", err)
 	}
-	if !confirmationMatches(confirm(m3).value(), &h.exchange.confirmA) {
+	if !confirmationMatches(confirm(confirmMsg).value(), &h.exchange.confirmA) {
 		return fmt.Errorf("check confirmation: %w", ErrConfirm)
 	}
-	h.transcript.add(m3)
+	h.transcript.add(confirmMsg)
 	return nil
 }
 
@@ -265,10 +276,11 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrPeer, err)
 	}
+	roleMayOpenChannels := peer.Role == identity.RoleNode || peer.Role == identity.RoleEnrolling
 	switch {
 	case !peer.Key.Equal(leaf.PublicKey()):
 		return fmt.Errorf("%w: Verify returned a different key", ErrPeer)
-	case peer.Role != leaf.Role() || peer.Role != identity.RoleNode && peer.Role != identity.RoleEnrolling:
+	case peer.Role != leaf.Role() || !roleMayOpenChannels:
 		return fmt.Errorf("%w: a %s may not open channels", ErrPeer, peer.Role)
 	case h.client && peer.Role == identity.RoleEnrolling:
 		// The name of an enrolling peer is unverified, so it may never be the server.
@@ -278,8 +290,8 @@ func (h *handshake) verifyPeer(point, chain []byte) error {
 	return nil
 }
 
-// sendRefusal sends the peer a one-byte hint for err, if there is a hint and the peer is still in the handshake. Write
-// errors are harmless and ignored.
+// sendRefusal sends the peer a one-byte hint about the reason for err, if there is such a hint and the peer is still in
+// the handshake. It sends nothing if err is itself a refusal from the peer. Write errors are harmless and ignored.
 func (h *handshake) sendRefusal(err error) {
 	var refused *RefusedError
 	hint, ok := hintFor(err)
@@ -287,7 +299,7 @@ func (h *handshake) sendRefusal(err error) {
 		return
 	}
 	if !h.client && errors.Is(err, ErrConfirm) {
-		return // the client has left the handshake: it would read this as a record
+		return // the client has finished its handshake, and would read the refusal as session data
 	}
 	_ = h.conn.SetWriteDeadline(time.Now().Add(refusalTimeMax))
 	_, _ = h.conn.Write(newRefusal(hint))

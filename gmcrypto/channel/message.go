@@ -27,15 +27,16 @@ const (
 )
 
 const (
-	// suiteSM is the only suite: SM2 key exchange, SM3, SM4-GCM.
+	// suiteSM is the only suite: SM2 key exchange, SM3, SM4-GCM. The names RA, RB, SA and SB below are those of the SM2
+	// key exchange, in which A is the client and B is the server.
 	suiteSM = 1
 
 	pointSize   = 64 // x || y, without the 0x04 in front
 	confirmSize = 32
 	suiteSize   = 4 // suite(2) || reserved(2), zero
 
-	// bodyBytesMax caps hello and reply before anything is known of the peer: a
-	// chain of eight ordinary certificates is under 6 KiB.
+	// bodyBytesMax limits the body of a hello or reply, which is read before the peer is authenticated. It is ample: a
+	// chain of eight ordinary certificates takes less than 6 KiB.
 	bodyBytesMax = 24 << 10
 )
 
@@ -98,11 +99,11 @@ func newReply(point []byte, chain []*identity.Certificate) (reply, error) {
 	return reply(m), setLength(m)
 }
 
-func (r reply) body() []byte    { return r[frameHeaderSize:] }
-func (r reply) point() []byte   { return r.body()[:pointSize] }
-func (r reply) chain() []byte   { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
-func (r reply) signed() []byte  { return r[:len(r)-confirmSize] }
-func (r reply) confirm() []byte { return r[len(r)-confirmSize:] }
+func (r reply) body() []byte           { return r[frameHeaderSize:] }
+func (r reply) point() []byte          { return r.body()[:pointSize] }
+func (r reply) chain() []byte          { return r[frameHeaderSize+pointSize : len(r)-confirmSize] }
+func (r reply) confirmedBytes() []byte { return r[:len(r)-confirmSize] }
+func (r reply) confirm() []byte        { return r[len(r)-confirmSize:] }
 
 func (r reply) check() error {
 	if len(r.body()) < pointSize+confirmSize {
@@ -111,7 +112,7 @@ func (r reply) check() error {
 	return nil
 }
 
-// confirm is message 3, client to server; the body is SA, 32 bytes.
+// confirm is message 3, client to server. Its body is SA, the client's key confirmation of 32 bytes.
 type confirm []byte
 
 func newConfirm(sa []byte) confirm {
@@ -127,10 +128,11 @@ func (c confirm) value() []byte { return c[frameHeaderSize:] }
 // Hint.
 func newRefusal(h Hint) []byte {
 	m := append(newFrame(typeRefusal), byte(h))
-	m[7] = 1
+	m[7] = 1 // the low byte of the body length
 	return m
 }
 
+// newFrame returns a frame header whose body length is still zero. The caller appends the body and sets the length.
 func newFrame(kind byte) []byte {
 	m := make([]byte, 0, 2048)
 	m = append(m, frameMagic...)
@@ -146,7 +148,8 @@ func setLength(m []byte) error {
 	return nil
 }
 
-// appendChain writes count(1), then for each certificate length(2) and DER.
+// appendChain appends the number of certificates in one byte. Each certificate follows as a two-byte length and its DER
+// encoding.
 func appendChain(m []byte, chain []*identity.Certificate) ([]byte, error) {
 	if len(chain) == 0 || len(chain) > identity.ChainMax {
 		return nil, fmt.Errorf("%w: our chain has %d certificates, want 1 to %d", ErrConfig, len(chain),
@@ -195,37 +198,38 @@ func parseChain(b []byte) ([]*identity.Certificate, error) {
 
 // readMessage reads exactly one frame of the wanted type. It checks the length before allocating.
 func readMessage(r io.Reader, want byte) ([]byte, error) {
-	var h [frameHeaderSize]byte
-	if _, err := io.ReadFull(r, h[:]); err != nil {
+	var header [frameHeaderSize]byte
+	if _, err := io.ReadFull(r, header[:]); err != nil {
 		return nil, err
 	}
-	if string(h[:4]) != frameMagic {
+	if string(header[:4]) != frameMagic {
 		return nil, fmt.Errorf("%w: it does not begin with %s", ErrMalformed, frameMagic)
 	}
-	kind := h[5]
-	n := int(binary.BigEndian.Uint16(h[6:]))
-	if h[4] != protocolVersion {
+	kind := header[5]
+	n := int(binary.BigEndian.Uint16(header[6:]))
+	if header[4] != protocolVersion {
 		// The header layout is the same in every version. Draining the body lets the peer finish its write and read the
 		// refusal.
 		_, _ = io.CopyN(io.Discard, r, int64(min(n, bodyBytesMax)))
-		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, h[4], protocolVersion)
+		return nil, fmt.Errorf("%w: %d, want %d", ErrVersion, header[4], protocolVersion)
 	}
-	low, high := 0, 0
+	minBodyBytes, maxBodyBytes := 0, 0
 	switch {
 	case kind == typeRefusal:
-		low, high = 1, 1
+		minBodyBytes, maxBodyBytes = 1, 1
 	case kind != want:
 		return nil, fmt.Errorf("%w: type %d, want %d", ErrMalformed, kind, want)
 	case kind == typeConfirm:
-		low, high = confirmSize, confirmSize
+		minBodyBytes, maxBodyBytes = confirmSize, confirmSize
 	default:
-		high = bodyBytesMax
+		maxBodyBytes = bodyBytesMax
 	}
-	if n < low || n > high {
-		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, low, high)
+	if n < minBodyBytes || n > maxBodyBytes {
+		return nil, fmt.Errorf("%w: type %d with %d bytes, want %d to %d", ErrMalformed, kind, n, minBodyBytes,
+			maxBodyBytes)
 	}
 	m := make([]byte, frameHeaderSize+n)
-	copy(m, h[:])
+	copy(m, header[:])
 	if _, err := io.ReadFull(r, m[frameHeaderSize:]); err != nil {
 		return nil, err
 	}

@@ -17,20 +17,24 @@ type Session struct {
 	datagrams *Datagrams
 	buffers   bufferPool
 
-	mu        sync.Mutex // guards the fields below
-	master    [32]byte
-	exporter  [32]byte
+	mu sync.Mutex // guards the fields below
+	// master is the secret from which the keys of streams and datagrams are derived. exporter is the secret for Export.
+	master   [32]byte
+	exporter [32]byte
+	// used records the stream ids that have been used, for each of the four classes of id (see Stream).
 	used      [4]streamWindow
 	destroyed bool
 }
 
-// newSession derives the session's secrets from K. The transcript hash is in
-// the info, the prologue hash (with the carrier binding) is the salt.
+// newSession derives the session's secrets with HKDF from key, the shared key of the handshake. transcript is the hash
+// of the whole handshake, and goes into HKDF's info. salt is the hash from before the first message. It covers the
+// channel binding, a secret that only the two ends of the underlying transport know.
 func newSession(client bool, peer identity.Peer, key *[32]byte, salt, transcript []byte) *Session {
 	s := &Session{client: client, peer: peer}
 	copy(s.master[:], gmcrypto.HKDFSM3(key[:], salt, labelMaster+string(transcript), 32))
 	copy(s.exporter[:], gmcrypto.HKDFSM3(key[:], salt, labelExporter+string(transcript), 32))
 	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, labelDatagram, 64))
+	// newDatagrams takes the secret for sending first, and then the one for receiving.
 	if client {
 		s.datagrams = newDatagrams(fromClient, fromServer)
 	} else {
@@ -72,9 +76,11 @@ func (s *Session) Export(label string, n int) []byte {
 }
 
 // Stream wraps c in an encrypted stream and takes ownership of c. Both ends must pass the same id, and use each id at
-// most once in a session. A repeated id would reuse keys, so it gives a Conn that fails with ErrStreamReused. (QUIC
-// stream ids are already unique. Ids fall into four classes by their two lowest bits, and an id that is 8192 or more
-// positions behind the highest one used in its class is also rejected.)
+// most once in a session. A repeated id would reuse keys, so it gives a Conn that fails with ErrStreamReused.
+//
+// Ids are tracked like QUIC stream ids, which can be passed unchanged. The two lowest bits select one of four classes,
+// and the other bits are the stream's number in its class. Only the latest 8192 numbers of a class are remembered, so
+// an older number is rejected as if it had been used.
 //
 // initiator must be true if this side was the client of the handshake, regardless of which side opened the stream. A
 // wrong value gives a Conn that fails with ErrRole.
@@ -92,6 +98,7 @@ func (s *Session) Stream(c net.Conn, id uint64, initiator bool) *Conn {
 	}
 	info := binary.BigEndian.AppendUint64([]byte(labelStream), id)
 	fromClient, fromServer := splitSecrets(gmcrypto.HKDFSM3(s.master[:], nil, string(info), 64))
+	// newConn takes the secret for receiving first, and then the one for sending.
 	if s.client {
 		return newConn(c, &s.buffers, fromServer, fromClient)
 	}
@@ -108,7 +115,8 @@ func (s *Session) Destroy() {
 	clear(s.exporter[:])
 }
 
-// streamWindow remembers which of the latest stream numbers were used.
+// streamWindow remembers which of the latest stream numbers were used. bits is a ring: number n has the bit at n modulo
+// streamWindowSize.
 type streamWindow struct {
 	next uint64 // one above the highest number used
 	bits [streamWindowSize / 64]uint64
@@ -123,13 +131,15 @@ func (w *streamWindow) claim(n uint64) bool {
 		if n-w.next >= streamWindowSize {
 			clear(w.bits[:])
 		} else {
-			for i := w.next; i < n; i++ { // numbers skipped are free again
+			for i := w.next; i < n; i++ { // clear the bits of skipped numbers, which older numbers may have set
 				w.bits[i/64%uint64(len(w.bits))] &^= 1 << (i % 64)
 			}
 		}
 		w.next = n + 1
+	// n is too old for the window to show whether it was used.
 	case w.next-n > streamWindowSize:
 		return false
+	// n is within the window, and its bit shows that it was used.
 	case w.bits[n/64%uint64(len(w.bits))]&(1<<(n%64)) != 0:
 		return false
 	}

@@ -13,7 +13,8 @@ import (
 // maxCachedSignatures bounds a Trust's cache of verified signatures. Each key takes 64 bytes.
 const maxCachedSignatures = 4096
 
-// Peer is the identity proved by a verified chain.
+// Peer is the identity proved by a verified chain. Each site has an authority: a certificate with RoleSite, which signs
+// the certificates of the site's nodes and the authorities of the sites below it.
 type Peer struct {
 	Site  Site
 	Node  string // empty for a site authority
@@ -23,7 +24,8 @@ type Peer struct {
 	// Lapsed means that the chain is valid except that it has expired, so the peer may only request renewal. Verify
 	// never sets it; a caller that tolerates ErrExpired does.
 	Lapsed bool
-	// Show is the chain that a server presents to this peer in place of its usual one. Verify never sets it.
+	// Show, if set, is the certificate chain that this side, as the server, presents to the peer in place of its usual
+	// chain. Verify never sets it; a caller does so for host agents.
 	Show []*Certificate
 }
 
@@ -51,13 +53,16 @@ func (p Peer) String() string {
 	return s
 }
 
-// Trust is a set of trust anchors. Only Follow changes the set, and the change also applies to every Trust derived with
-// WithEnrollingPeers. It is safe for concurrent use.
+// Trust is a set of trust anchors, the root authorities to which a chain must lead. The set changes only when Follow
+// replaces a root with its successor. That change also applies to every Trust derived with WithEnrollingPeers. A Trust
+// is safe for concurrent use.
 type Trust struct {
 	anchors        *atomic.Pointer[map[gmcrypto.Fingerprint]anchor] // the map is never written to
 	allowEnrolling bool
 	signatures     *signatureCache
-	formerTrusts   atomic.Pointer[[]formerTrust] // see SetFormer; not shared with trusts made from this one
+	// formerTrusts holds the roots that sites had before they joined this tree of sites (see SetFormer). It is not
+	// shared with derived trusts.
+	formerTrusts atomic.Pointer[[]formerTrust]
 }
 
 // NewTrust returns a Trust with the given authorities as anchors. Certificates of other roles are ignored, because they
@@ -116,14 +121,16 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	}
 	path, root, err := t.pathToAnchor(chain)
 	if err != nil {
-		// The chain may still be valid under a former trust; see SetFormer.
+		// A site's chain may lead to a root that the site had before it joined this tree; see SetFormer.
 		if peer, ok := t.verifyFormer(chain, now); ok {
 			return peer, nil
 		}
 		return Peer{}, err
 	}
 	for i := 1; i < len(path); i++ {
-		if err := t.checkStep(path, i, root.replacedAt.IsZero()); err != nil {
+		// replacedAt is zero while no successor of the anchor is known.
+		allowSuccessor := root.replacedAt.IsZero()
+		if err := t.checkStep(path, i, allowSuccessor); err != nil {
 			return Peer{}, err
 		}
 	}
@@ -132,6 +139,7 @@ func (t *Trust) Verify(chain []*Certificate, now time.Time) (Peer, error) {
 	if err := checkTime(path, now); err != nil {
 		return peer, err
 	}
+	// An anchor that has been replaced stays trusted only for a limited time.
 	return peer, root.checkRotation(path, now)
 }
 
@@ -146,6 +154,7 @@ func (t *Trust) verifyEnrolling(chain []*Certificate) (Peer, error) {
 		return Peer{}, newChainError(chain, 1,
 			fmt.Errorf("%w: nothing may follow an enrolling peer's certificate", ErrMalformed))
 	}
+	// c.x is the parsed X.509 certificate.
 	if err := c.x.CheckSignature(c.x.SignatureAlgorithm, c.x.RawTBSCertificate, c.x.Signature); err != nil {
 		return Peer{}, newChainError(chain, 0, ErrSignature)
 	}
@@ -179,24 +188,26 @@ func (t *Trust) pathToAnchor(chain []*Certificate) ([]*Certificate, anchor, erro
 	return append(append([]*Certificate(nil), chain...), issuer.cert), issuer, nil
 }
 
-// namesIssuer reports whether c names parent as its issuer. The profile binds key identifiers to keys, so a matching
-// parent has the right key.
+// namesIssuer reports whether c names parent as its issuer. This package's certificate format ties each key identifier
+// to one key, so a parent with a matching identifier has the right key.
 func namesIssuer(c, parent *Certificate) bool {
 	return bytes.Equal(c.x.RawIssuer, parent.x.RawSubject) && bytes.Equal(c.x.AuthorityKeyId, parent.x.SubjectKeyId)
 }
 
-// checkStep checks that path[i] was allowed to sign path[i-1] and did so. allowSuccessor permits the top site to
-// present a root that succeeds the trust anchor. It is false if the anchor's successor is already known, because no
-// other root can be that successor.
+// checkStep checks that path[i] was allowed to sign path[i-1] and did so.
+//
+// An authority normally signs only the authorities of lower sites. The exception is a successor: a new root of the top
+// site that is signed by an earlier root of that site. allowSuccessor permits path[i-1] to be a successor. It is false
+// once the anchor's successor is known, because an anchor has only one.
 func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error {
 	child, parent := path[i-1], path[i]
-	authoritiesBelow := 0 // authorities below parent; an earlier root of the same site is not above it
+	otherSitesBelow := 0 // certificates of other sites' authorities below parent; a successor does not count
 	for _, c := range path[:i] {
 		if c.Role() == RoleSite && c.Site() != parent.Site() {
-			authoritiesBelow++
+			otherSitesBelow++
 		}
 	}
-	// A successor is a root of the top site that is signed by an earlier root of the same site.
+	// Only the top site may sign a successor for itself.
 	allowSuccessor = allowSuccessor && child.Site() == parent.Site() && parent.Site() == path[len(path)-1].Site()
 	switch {
 	case parent.Role() != RoleSite:
@@ -208,9 +219,9 @@ func (t *Trust) checkStep(path []*Certificate, i int, allowSuccessor bool) error
 	case child.Role() == RoleNode && parent.Site() != child.Site():
 		return newChainError(path, i-1,
 			fmt.Errorf("%w: a node of %s signed by %s", ErrLevel, child.Site(), parent.Site()))
-	case authoritiesBelow > parent.x.MaxPathLen:
+	case otherSitesBelow > parent.x.MaxPathLen:
 		return newChainError(path, i,
-			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, authoritiesBelow, parent.x.MaxPathLen))
+			fmt.Errorf("%w: %d authorities below it, %d allowed", ErrPathLength, otherSitesBelow, parent.x.MaxPathLen))
 	case !namesIssuer(child, parent):
 		return newChainError(path, i-1, fmt.Errorf("%w: it names another issuer", ErrSignature))
 	}
@@ -246,10 +257,10 @@ type signatureCache struct {
 
 func (c *signatureCache) check(child, parent *Certificate) error {
 	var id [64]byte
-	a := child.Fingerprint()
-	b := parent.Fingerprint()
-	copy(id[:32], a[:])
-	copy(id[32:], b[:])
+	childFingerprint := child.Fingerprint()
+	parentFingerprint := parent.Fingerprint()
+	copy(id[:32], childFingerprint[:])
+	copy(id[32:], parentFingerprint[:])
 	c.mu.Lock()
 	_, known := c.seen[id]
 	c.mu.Unlock()

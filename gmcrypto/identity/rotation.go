@@ -11,41 +11,42 @@ const (
 	// Overlap is how long a root remains trusted after it is replaced: a year, plus the day by which certificates are
 	// backdated.
 	Overlap = 366 * 24 * time.Hour
-	// LineMax is the maximum number of successive roots that a tree retains.
-	LineMax = 8
+	// MaxRoots is the maximum number of successive root certificates that a tree of sites retains.
+	MaxRoots = 8
 )
 
 // Succeed creates the certificate of a root that replaces an earlier one. The earlier root signs it, so a peer that
 // trusts only the earlier root can verify the successor from the chain alone.
 func Succeed(
-	old *gmcrypto.PrivateKey,
+	rootKey *gmcrypto.PrivateKey,
 	root *Certificate,
-	next *gmcrypto.PublicKey,
+	successorKey *gmcrypto.PublicKey,
 	from time.Time,
-	valid time.Duration,
+	validity time.Duration,
 ) (*Certificate, error) {
-	if err := checkIssuer(old, root); err != nil {
+	if err := checkIssuer(rootKey, root); err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	template, err := newTemplate(root.subject, root.displayName, next, from, valid)
+	template, err := newTemplate(root.subject, root.displayName, successorKey, from, validity)
 	if err != nil {
 		return nil, fmt.Errorf("make the successor of %s: %w", root, err)
 	}
-	// two rotations in a day, or a clock set back: keep the roots in order
+	// A successor must start later than its predecessor. That may not hold after two rotations in a day, or after the
+	// clock was set back.
 	if !template.NotBefore.After(root.NotBefore()) {
 		template.NotBefore = root.NotBefore().Add(time.Second)
 	}
 	template.MaxPathLen = pathLengthMax
 	// issuer and subject share a name, so only the key ID distinguishes them
 	template.AuthorityKeyId = root.x.SubjectKeyId
-	return sign(template, root.x.ToX509(), next, old)
+	return sign(template, root.x.ToX509(), successorKey, rootKey)
 }
 
-// CheckLine checks that roots form a line: the successive roots of one tree, newest first, each signed by the next in
-// the slice.
-func CheckLine(roots []*Certificate) error {
-	if len(roots) == 0 || len(roots) > LineMax {
-		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), LineMax, ErrMalformed)
+// CheckSuccession checks that roots are the successive root certificates of one tree of sites, newest first, each
+// signed by the next in the slice.
+func CheckSuccession(roots []*Certificate) error {
+	if len(roots) == 0 || len(roots) > MaxRoots {
+		return fmt.Errorf("%d roots in the rotation chain, want 1 to %d: %w", len(roots), MaxRoots, ErrMalformed)
 	}
 	for i, c := range roots {
 		if c.Role() != RoleSite || c.Site() != roots[0].Site() {
@@ -65,17 +66,17 @@ func CheckLine(roots []*Certificate) error {
 	return nil
 }
 
-// Follow replaces t's anchors with a succession of roots that CheckLine accepts. The newest is trusted indefinitely,
-// and each other root until Overlap after its successor became valid.
-func (t *Trust) Follow(line []*Certificate) error {
-	if err := CheckLine(line); err != nil {
+// Follow replaces t's anchors with a succession of roots that CheckSuccession accepts. The newest is trusted
+// indefinitely, and each other root until Overlap after its successor became valid.
+func (t *Trust) Follow(roots []*Certificate) error {
+	if err := CheckSuccession(roots); err != nil {
 		return err
 	}
 	anchors := map[gmcrypto.Fingerprint]anchor{}
-	for i, c := range line {
+	for i, c := range roots {
 		a := anchor{cert: c}
 		if i > 0 {
-			a.replacedAt = line[i-1].NotBefore()
+			a.replacedAt = roots[i-1].NotBefore()
 		}
 		anchors[c.Fingerprint()] = a
 	}
@@ -99,6 +100,7 @@ func (a anchor) checkRotation(path []*Certificate, now time.Time) error {
 	case now.After(a.replacedAt.Add(Overlap)):
 		return newChainError(path, top,
 			fmt.Errorf("%w (another root took its place on %s)", ErrExpired, a.replacedAt.Format(time.DateOnly)))
+	// A replaced root must not issue new site certificates, even during the overlap.
 	case top > 0 && path[top-1].Role() == RoleSite && path[top-1].NotBefore().After(a.replacedAt):
 		return newChainError(path, top-1, fmt.Errorf("%w (issued by a root that had been replaced)", ErrExpired))
 	}

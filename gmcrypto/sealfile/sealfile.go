@@ -28,23 +28,25 @@ const (
 	headerBytes     = len(magic) + fileIDBytes
 	chunkBytes      = 128 << 10
 	maxSealOverhead = 512 // bytes that encryption may add to a chunk
-	lastBit         = 1 << 31
+	lastChunkFlag   = 1 << 31
 )
 
 // chunkAAD generates the associated data that binds each chunk to its file and position.
 type chunkAAD struct {
-	prefix  []byte // the part before the chunk number
-	context string
-	n       uint64
+	prefix      []byte // the part before the chunk number
+	context     string
+	chunkNumber uint64
 }
 
 func newChunkAAD(fileID []byte, context string) chunkAAD {
 	return chunkAAD{prefix: append([]byte("fengsui sealed file v1"), fileID...), context: context}
 }
 
+// next returns the associated data of the next chunk, and advances the chunk number. last marks the file's final chunk,
+// so that a truncation can be detected.
 func (a *chunkAAD) next(last bool) []byte {
-	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.n)
-	a.n++
+	b := binary.BigEndian.AppendUint64(a.prefix[:len(a.prefix):len(a.prefix)], a.chunkNumber)
+	a.chunkNumber++
 	if last {
 		b = append(b, 1)
 	} else {
@@ -63,7 +65,8 @@ type Writer struct {
 	err     error // first error; nothing is written after it
 }
 
-// NewWriter begins a file. Each chunk is one Write to w, so w can make it durable before the next.
+// NewWriter begins an encrypted file. context is authenticated with every chunk, so NewReader must be given the same
+// value. Each chunk is one Write to w, so w can make it durable before the next.
 func NewWriter(w io.Writer, s Sealer, context string) (*Writer, error) {
 	fileID := make([]byte, fileIDBytes)
 	if _, err := rand.Read(fileID); err != nil {
@@ -104,6 +107,7 @@ func (w *Writer) Close() error {
 	if w.err == nil {
 		w.flush(true)
 		if w.err == nil {
+			// This call succeeds, but all later calls fail.
 			w.err = errors.New("the sealed file is closed")
 			return nil
 		}
@@ -116,7 +120,7 @@ func (w *Writer) flush(last bool) {
 	w.out = w.sealer.Seal(append(w.out[:0], 0, 0, 0, 0), w.pending, w.aad.next(last))
 	length := uint32(len(w.out) - 4)
 	if last {
-		length |= lastBit
+		length |= lastChunkFlag
 	}
 	binary.BigEndian.PutUint32(w.out, length)
 	w.pending = w.pending[:0]
@@ -176,10 +180,10 @@ func (r *Reader) readChunk() error {
 		return wrapReadError(err)
 	}
 	length := binary.BigEndian.Uint32(head[:])
-	last := length&lastBit != 0
-	length &^= lastBit
+	last := length&lastChunkFlag != 0
+	length &^= lastChunkFlag
 	if length > chunkBytes+maxSealOverhead {
-		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.n, length)
+		return fmt.Errorf("%w: chunk %d has %d bytes", ErrDamaged, r.aad.chunkNumber, length)
 	}
 	if cap(r.sealed) < int(length) {
 		r.sealed = make([]byte, length)
@@ -188,7 +192,7 @@ func (r *Reader) readChunk() error {
 	if _, err := io.ReadFull(r.r, r.sealed); err != nil {
 		return wrapReadError(err)
 	}
-	n := r.aad.n
+	n := r.aad.chunkNumber
 	plaintext, err := r.sealer.Open(r.plaintext[:0], r.sealed, r.aad.next(last))
 	if err != nil {
 		return fmt.Errorf("%w: chunk %d: %w", ErrDamaged, n, err)

@@ -25,8 +25,8 @@ type Batch struct {
 	messages []message
 }
 
-// message is a range of Batch.padded: the content up to end, then padding up to next.
-type message struct{ start, end, next int }
+// message is a range of Batch.padded: the content up to end, then padding up to paddedEnd.
+type message struct{ start, end, paddedEnd int }
 
 // Add copies one message, given in pieces.
 func (b *Batch) Add(pieces ...[]byte) {
@@ -38,9 +38,12 @@ func (b *Batch) Add(pieces ...[]byte) {
 	end := len(b.padded)
 	// SM3 padding is the byte 0x80, zeros, and the 8-byte length in bits. The zeros bring the total to a multiple of
 	// blockBytes.
-	b.padded = append(append(b.padded, 0x80), zeros[:-(end-start+9)&(blockBytes-1)]...)
+	b.padded = append(b.padded, 0x80)
+	const markerAndLengthBytes = 1 + 8
+	zeroCount := -(end - start + markerAndLengthBytes) & (blockBytes - 1) // distance to the next multiple
+	b.padded = append(b.padded, zeros[:zeroCount]...)
 	b.padded = binary.BigEndian.AppendUint64(b.padded, uint64(end-start)*8)
-	b.messages = append(b.messages, message{start, end, len(b.padded)})
+	b.messages = append(b.messages, message{start: start, end: end, paddedEnd: len(b.padded)})
 }
 
 // Sums appends the digests to dst in the order of Add, and empties the batch.
@@ -65,6 +68,8 @@ var vectorWorks = sync.OnceValue(func() bool {
 		return false
 	}
 	var b Batch
+	// The test hashes messages of different lengths. There is one more than there are SIMD lanes, so one lane is
+	// reused.
 	var sums [lanes + 1][32]byte
 	var text []byte
 	for i := range sums {
@@ -84,7 +89,7 @@ var initialState = [8]uint32{
 	0x7380166f, 0x4914b2b9, 0x172442d7, 0xda8a0600, 0xa96f30bc, 0x163138aa, 0xe38dee4d, 0xb0fb0e4e,
 }
 
-// roundConstants are T(j) <<< j.
+// roundConstants holds SM3's constant T(j) for each round j, rotated left by j bits.
 var roundConstants = func() (k [64]uint32) {
 	for j := range k {
 		t := uint32(0x79cc4519)
@@ -97,24 +102,27 @@ var roundConstants = func() (k [64]uint32) {
 }()
 
 // sumVector hashes the messages in parallel, giving each SIMD lane the next message as soon as it has finished one.
+// words holds each SIMD lane's expanded block. sumVector fills its first 16 words, and compress derives the others.
 func (b *Batch) sumVector(sums [][32]byte) {
 	var (
-		state [8][lanes]uint32
-		words [68][lanes]uint32
-		rest  [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
-		index [lanes]int    // index of each SIMD lane's message
+		state        [8][lanes]uint32
+		words        [68][lanes]uint32
+		rest         [lanes][]byte // blocks still to be hashed; empty if the SIMD lane is idle
+		messageIndex [lanes]int    // index of each SIMD lane's message
 	)
-	for next := 0; ; {
+	next := 0 // index of the first message that has not been started
+	for {
 		busy := false
 		for l := range lanes {
+			// An idle SIMD lane takes the next message. Long messages are hashed by the scalar code instead.
 			for ; len(rest[l]) == 0 && next < len(b.messages); next++ {
 				m := b.messages[next]
 				if m.end-m.start > messageBytesMax {
 					sums[next] = gmcrypto.SM3(b.padded[m.start:m.end])
 					continue
 				}
-				rest[l] = b.padded[m.start:m.next]
-				index[l] = next
+				rest[l] = b.padded[m.start:m.paddedEnd]
+				messageIndex[l] = next
 				for i, v := range &initialState {
 					state[i][l] = v
 				}
@@ -134,7 +142,7 @@ func (b *Batch) sumVector(sums [][32]byte) {
 		for l := range lanes {
 			// After a message's last block, the state is its digest.
 			if len(rest[l]) == blockBytes {
-				sum := &sums[index[l]]
+				sum := &sums[messageIndex[l]]
 				for i := range state {
 					binary.BigEndian.PutUint32(sum[4*i:4*i+4], state[i][l])
 				}

@@ -43,13 +43,17 @@ const (
 	serverFinished = "server finished"
 )
 
-// handshake is the state of a handshake in progress, on either side. Each side is sequential code that names the
-// message it reads next, so there is no state machine for an out-of-order message to confuse.
+// handshake is the state of a handshake in progress, on either side. Section numbers in this file refer to GB/T
+// 38636-2020.
+//
+// Each side is written as sequential code that names the message it expects next. There is thus no state machine that
+// an out-of-order message could confuse.
 type handshake struct {
 	*Conn
-	unread                     []byte // buffered message bytes; messages need not align with records
-	transcript                 hash.Hash
-	messages                   []byte // the bytes hashed into transcript
+	unread     []byte    // buffered message bytes; messages need not align with records
+	transcript hash.Hash // hash of all handshake messages so far
+	// the same messages unhashed, because some clients sign these instead of their hash
+	rawTranscript              []byte
 	clientRandom, serverRandom []byte
 	masterSecret               []byte
 }
@@ -70,9 +74,10 @@ func runHandshake(ctx context.Context, raw net.Conn, steps func(*handshake) erro
 	return h.Conn, nil
 }
 
-// vector returns content with a big-endian length prefix of lengthSize bytes.
-func vector(lengthSize int, content []byte) []byte {
-	return append(binary.BigEndian.AppendUint32(nil, uint32(len(content)))[4-lengthSize:], content...)
+// lengthPrefixed returns content with a big-endian length prefix of lengthSize bytes.
+func lengthPrefixed(lengthSize int, content []byte) []byte {
+	length := binary.BigEndian.AppendUint32(nil, uint32(len(content)))
+	return append(length[4-lengthSize:], content...)
 }
 
 func uint16Bytes(v uint16) []byte { return binary.BigEndian.AppendUint16(nil, v) }
@@ -83,16 +88,16 @@ func randomBytes(n int) []byte {
 	return b
 }
 
-// helloRandom begins with the time, as §6.4.5.2 asks.
+// helloRandom returns the random value for a hello message. It begins with the time, as §6.4.5.2 requires.
 func helloRandom() []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(time.Now().Unix())), randomBytes(randomSize-4)...)
 }
 
-// send queues a message; a flight goes out with flush.
+// send queues a message. The queued messages are sent together by flush.
 func (h *handshake) send(kind messageType, parts ...[]byte) {
-	message := append([]byte{byte(kind)}, vector(3, slices.Concat(parts...))...)
+	message := append([]byte{byte(kind)}, lengthPrefixed(3, slices.Concat(parts...))...)
 	h.transcript.Write(message)
-	h.messages = append(h.messages, message...)
+	h.rawTranscript = append(h.rawTranscript, message...)
 	h.queue(recordHandshake, message)
 }
 
@@ -114,6 +119,7 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 		return nil, err
 	}
 	kind := messageType(h.unread[0])
+	// The header is the type byte followed by a 24-bit length.
 	size := messageHeaderSize + int(binary.BigEndian.Uint32(h.unread)&0xffffff)
 	switch {
 	case kind != want:
@@ -127,11 +133,11 @@ func (h *handshake) receive(want messageType) (cryptobyte.String, error) {
 	message := h.unread[:size:size]
 	h.unread = h.unread[size:]
 	h.transcript.Write(message)
-	h.messages = append(h.messages, message...)
+	h.rawTranscript = append(h.rawTranscript, message...)
 	return message[messageHeaderSize:], nil
 }
 
-// receiveVector reads a message that is one signature or one ciphertext.
+// receiveVector reads a message whose body is one value with a 16-bit length prefix: a signature or a ciphertext.
 func (h *handshake) receiveVector(want messageType) ([]byte, error) {
 	body, err := h.receive(want)
 	if err != nil {
@@ -147,9 +153,10 @@ func (h *handshake) receiveVector(want messageType) ([]byte, error) {
 func (h *handshake) sendCertificates(chain []*Certificate) {
 	var list []byte
 	for _, c := range chain {
-		list = append(list, vector(3, c.x.Raw)...)
+		// c.x is the parsed X.509 certificate, and Raw is its DER encoding.
+		list = append(list, lengthPrefixed(3, c.x.Raw)...)
 	}
-	h.send(typeCertificate, vector(3, list))
+	h.send(typeCertificate, lengthPrefixed(3, list))
 }
 
 func (h *handshake) receiveCertificates() ([]*Certificate, error) {
@@ -178,7 +185,7 @@ func (h *handshake) receiveCertificates() ([]*Certificate, error) {
 // exchangeParams returns the data that the server signs to bind the encryption certificate to this connection
 // (§6.4.5.4).
 func (h *handshake) exchangeParams(encryption *Certificate) []byte {
-	return slices.Concat(h.clientRandom, h.serverRandom, vector(3, encryption.x.Raw))
+	return slices.Concat(h.clientRandom, h.serverRandom, lengthPrefixed(3, encryption.x.Raw))
 }
 
 // deriveKeys derives the connection's keys from the premaster secret.
@@ -199,7 +206,8 @@ func (h *handshake) receiveFinished(label string, p protection) error {
 	if err != nil {
 		return err
 	}
-	// data received in plaintext must not be treated as protected
+	// The record must be the single byte 1. No handshake bytes may be left in the buffer either: they arrived in
+	// plaintext, and must not be treated as protected.
 	if len(change) != 1 || change[0] != 1 || len(h.unread) > 0 {
 		return malformed("change of cipher")
 	}

@@ -32,7 +32,8 @@ const (
 	paddingMax   = 255
 )
 
-// prf is P_SM3 (§5.2.4, §5.2.5).
+// prf is the pseudorandom function P_SM3. It expands secret, label and seed to n bytes, like the PRF of TLS 1.2. See
+// §5.2.4 and §5.2.5 of GB/T 38636-2020, to which all section numbers in this file refer.
 func prf(secret []byte, label string, seed []byte, n int) []byte {
 	seed = slices.Concat([]byte(label), seed)
 	var out []byte
@@ -53,10 +54,12 @@ type protection interface {
 
 // protections splits the key block (§6.5.2) into the record protection of the client and that of the server.
 func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, server protection, err error) {
-	block := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
+	// The length is what CBC needs. GCM uses only the beginning.
+	keyBlock := prf(master, "key expansion", slices.Concat(serverRandom, clientRandom), 2*(sm3.Size+keySize))
+	// takePair takes the next two values of n bytes from the key block: the client's, then the server's.
 	takePair := func(n int) [2][]byte {
-		both := [2][]byte{block[:n], block[n : 2*n]}
-		block = block[2*n:]
+		both := [2][]byte{keyBlock[:n], keyBlock[n : 2*n]}
+		keyBlock = keyBlock[2*n:]
 		return both
 	}
 	var macKeys, keys, salts [2][]byte
@@ -74,14 +77,14 @@ func (s Suite) protections(master, clientRandom, serverRandom []byte) (client, s
 			return nil, nil, fmt.Errorf("key SM4: %w", err)
 		}
 		if s == SuiteCBC {
-			both[i] = &cbc{c, hmac.New(sm3.New, macKeys[i])}
+			both[i] = &cbc{block: c, mac: hmac.New(sm3.New, macKeys[i])}
 			continue
 		}
 		aead, err := cipher.NewGCM(c)
 		if err != nil {
 			return nil, nil, fmt.Errorf("key SM4-GCM: %w", err)
 		}
-		both[i] = &gcm{aead, salts[i]}
+		both[i] = &gcm{aead: aead, salt: salts[i]}
 	}
 	return both[0], both[1], nil
 }
@@ -107,7 +110,8 @@ type gcm struct {
 }
 
 func (g *gcm) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte {
-	dst = binary.BigEndian.AppendUint64(dst, seq) // a counter cannot repeat, as 64 random bits could
+	// the explicit nonce is the sequence number, which unlike a random value cannot repeat
+	dst = binary.BigEndian.AppendUint64(dst, seq)
 	return g.aead.Seal(dst, slices.Concat(g.salt, dst[len(dst)-explicitSize:]), plain,
 		additionalData(seq, kind, len(plain)))
 }
@@ -139,9 +143,11 @@ func (c *cbc) seal(dst []byte, seq uint64, kind recordType, plain []byte) []byte
 	c.mac.Write(additionalData(seq, kind, len(plain)))
 	c.mac.Write(plain)
 	dst = c.mac.Sum(append(dst, plain...))
-	missing := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
-	for range missing {
-		dst = append(dst, byte(missing-1))
+	// Pad to a whole block. Every padding byte, and the final length byte, holds the length of the padding without that
+	// byte.
+	paddingBytes := sm4.BlockSize - (len(dst)-start)%sm4.BlockSize
+	for range paddingBytes {
+		dst = append(dst, byte(paddingBytes-1))
 	}
 	cipher.NewCBCEncrypter(c.block, iv).CryptBlocks(dst[start:], dst[start:])
 	return dst
@@ -159,24 +165,27 @@ func (c *cbc) open(seq uint64, kind recordType, body []byte) ([]byte, bool) {
 	cipher.NewCBCDecrypter(c.block, iv).CryptBlocks(data, data)
 
 	padding := data[len(data)-1]
+	// longest and shortest bound the length of the content. claimedLength is the length that the last byte implies.
 	longest := len(data) - sm3.Size - 1
 	shortest := max(longest-paddingMax, 0)
-	claimed := longest - int(padding) // if negative, it is none of the lengths tried
+	claimedLength := longest - int(padding) // if negative, it is none of the lengths tried
 
 	c.mac.Reset()
-	c.mac.Write(additionalData(seq, kind, claimed))
+	c.mac.Write(additionalData(seq, kind, claimedLength))
 	c.mac.Write(data[:shortest])
 	sum := make([]byte, 0, sm3.Size)
-	good := 0
+	valid := 0
 	for n := shortest; n <= longest; n++ {
-		good |= subtle.ConstantTimeEq(int32(n),
-			int32(claimed)) & subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
-		// every byte after the matching MAC must be padding
-		good &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
+		isClaimedLength := subtle.ConstantTimeEq(int32(n), int32(claimedLength))
+		macMatches := subtle.ConstantTimeCompare(c.mac.Sum(sum), data[n:n+sm3.Size])
+		valid |= isClaimedLength & macMatches
+		// Every byte after the matching MAC must be padding. Each iteration checks one such byte. Before the match,
+		// valid is still 0, so the check has no effect.
+		valid &= subtle.ConstantTimeByteEq(data[n+sm3.Size], padding)
 		c.mac.Write(data[n : n+1])
 	}
-	if good != 1 {
+	if valid != 1 {
 		return nil, false
 	}
-	return data[:claimed], true
+	return data[:claimedLength], true
 }

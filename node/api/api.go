@@ -24,7 +24,8 @@ type Status struct {
 	Console   string    `json:"console,omitempty"` // address of the web console; empty if this node has none
 
 	ConsoleNote string `json:"console_note,omitempty"` // why the console's address serves the API but no pages
-	// streams that accept no more records until an operator resumes them
+	// HaltedStreams lists the record streams that accept no more records until an operator resumes them. A stream is
+	// the sequence of one site's records of one class, such as alerts.
 	HaltedStreams []string  `json:"halted,omitempty"`
 	Restarts      []Restart `json:"restarts,omitempty"`  // services that panicked and were restarted
 	ReadOnly      string    `json:"read_only,omitempty"` // why the ledger accepts no commands, and since when
@@ -41,19 +42,20 @@ type Status struct {
 	Certificate  Certificate     `json:"certificate"`
 	Roots        []Root          `json:"roots"` // currently trusted, newest first
 	Load         LoadStatus      `json:"load"`
-	Evidence     *EvidenceStatus `json:"evidence,omitempty"` // nil when no packets are kept
-	History      HistoryStatus   `json:"history"`
-	Events       EventsStatus    `json:"events"`
-	Share        []ShareStatus   `json:"share"`
-	// damaged files in the data directory, including those refilled within the last week
+	// Evidence describes the packets that are kept as evidence for alerts.
+	Evidence   *EvidenceStatus    `json:"evidence,omitempty"` // nil when no packets are kept
+	History    HistoryStatus      `json:"history"`
+	Events     EventsStatus       `json:"events"`
+	Forwarding []ForwardingStatus `json:"share"`
+	// Damage lists the damaged files in the data directory, including those that were restored within the last week.
 	Damage []FileLoss    `json:"damage,omitempty"`
 	Limits []LimitStatus `json:"limits,omitempty"`
 
 	BlindSpots []BlindSpot `json:"blind_spots" doc:"why this node may miss attacks, the worst first"`
 }
 
-// ShareStatus counts the items forwarded to an external system since the node started.
-type ShareStatus struct {
+// ForwardingStatus counts the items forwarded to an external system since the node started.
+type ForwardingStatus struct {
 	Name     string `json:"name"`
 	Type     string `json:"type"`
 	Sent     uint64 `json:"sent"`
@@ -72,11 +74,12 @@ type LoadStatus struct {
 	MemoryLimit       float64 `json:"memory_limit,omitempty"` // 0: none
 	UploadedBytes     uint64  `json:"upward_bytes"`           // bytes of records sent to the parent
 	UploadWaitSeconds float64 `json:"upward_waited_seconds"`  // time that those records waited to be sent
-	ShedPayloadBytes  uint64  `json:"shed_payload_bytes"`     // not inspected: beyond the inspection depth
-	ShedFlows         uint64  `json:"shed_flows"`             // flows dropped from inspection
-	ShedFlowBytes     uint64  `json:"shed_flow_bytes"`        // bytes of those flows
-	TrafficMemory     int64   `json:"traffic_memory_bytes"`   // memory held for the traffic under inspection
-	TrafficMemoryMax  int64   `json:"traffic_memory_bytes_max"`
+	// payload bytes that were not inspected because they lay beyond the inspection depth
+	ShedPayloadBytes uint64 `json:"shed_payload_bytes"`
+	ShedFlows        uint64 `json:"shed_flows"`           // flows dropped from inspection
+	ShedFlowBytes    uint64 `json:"shed_flow_bytes"`      // bytes of those flows
+	TrafficMemory    int64  `json:"traffic_memory_bytes"` // memory held for the traffic under inspection
+	TrafficMemoryMax int64  `json:"traffic_memory_bytes_max"`
 	// times a flow had to release memory because the limit was reached
 	Evictions    uint64 `json:"traffic_memory_given_way"`
 	EvictedBytes uint64 `json:"traffic_memory_given_bytes"` // bytes released that way
@@ -102,15 +105,15 @@ type NodeStatus struct {
 }
 
 // ParentStatus is this node's view of the link to the parent site. Only the site's leader holds the link. On other
-// nodes Connected is false and Holder names the leader.
+// nodes Connected is false and UplinkNode names the leader.
 type ParentStatus struct {
-	Site      string    `json:"site"`
-	Connected bool      `json:"connected"`
-	Holder    string    `json:"holder"`         // node that runs the uplink
-	Addr      string    `json:"addr,omitempty"` // address in use
-	Since     time.Time `json:"since"`          // when the current state began
-	Addrs     []string  `json:"addrs"`          // addresses it may be reached at
-	Error     string    `json:"error,omitempty"`
+	Site       string    `json:"site"`
+	Connected  bool      `json:"connected"`
+	UplinkNode string    `json:"holder"`         // node that runs the uplink
+	Addr       string    `json:"addr,omitempty"` // address in use
+	Since      time.Time `json:"since"`          // when the current state began
+	Addrs      []string  `json:"addrs"`          // addresses it may be reached at
+	Error      string    `json:"error,omitempty"`
 	// record classes that the parent is not accepting, each with the reason
 	BlockedClasses []string `json:"waits,omitempty"`
 
@@ -143,8 +146,9 @@ type Detection struct {
 	Documents  []AppliedDocument `json:"documents"`
 	Scenarios  int               `json:"scenarios"`
 	Web        bool              `json:"web"` // the web attack detector runs
-	// Builtin is the state of built-in detection. "offered" means that the site was upgraded and nobody has decided
-	// yet. The counts above include the built-in rules.
+	// Builtin is the state of the built-in detection rules, which the counts above include. "offered" means that the
+	// site was upgraded from an earlier release, and nobody has decided yet whether to use these rules. They do not run
+	// in that state.
 	Builtin string `json:"builtin" enum:"on,off,offered" doc:"built-in detection; its rules are among those counted"`
 }
 
@@ -183,7 +187,7 @@ type Certificate struct {
 type Root struct {
 	Fingerprint string    `json:"fingerprint"`
 	Since       time.Time `json:"since"`
-	Until       time.Time `json:"until"` // for a replaced root: the end of its last year
+	Until       time.Time `json:"until"` // when trust in this root ends; a replaced root is trusted for one more year
 }
 
 // Health is the answer of RouteHealth. Status is the worst of the checks: ok, degraded, failing.
@@ -203,11 +207,13 @@ type HealthCheck struct {
 
 // InviteRequest asks for a one-time enrolment token.
 type InviteRequest struct {
-	Purpose string `json:"purpose" enum:"site,node"` // site: a child site. node: an additional node of this site
-	Site    string `json:"site,omitempty"`           // purpose site: the code the child will have
-	// purpose site: display name. purpose node: node name, "" lets the node choose
+	// "site" invites a child site, and "node" an additional node of this site
+	Purpose string `json:"purpose" enum:"site,node"`
+	Site    string `json:"site,omitempty"` // for a site: the site code that the child will have
+	// Name is the display name of an invited site, or the name of an invited node. If it is empty, a node chooses its
+	// own name.
 	Name    string        `json:"name,omitempty"`
-	Approve bool          `json:"approve,omitempty"` // purpose site: enrol without a further decision
+	Approve bool          `json:"approve,omitempty"` // for a site: admit it without waiting for an operator's approval
 	TTL     time.Duration `json:"ttl_ns,omitempty"`  // 0 = 24 h; at most 30 days
 }
 
@@ -221,17 +227,18 @@ type Invite struct {
 	State   string    `json:"state"` // open, used, expired
 }
 
-// Site is one child site in the register.
+// Site is one child site in the register, which is this site's list of the sites that have asked to enrol with it.
 type Site struct {
-	Site        string    `json:"site"`
-	Name        string    `json:"name"`
-	State       string    `json:"state"` // pending, approved, rejected, revoked
-	Reason      string    `json:"reason,omitempty"`
-	Requested   time.Time `json:"requested"`
-	Decided     time.Time `json:"decided"`
-	Fingerprint string    `json:"fingerprint"` // of the key to be certified; compare it out of band before approving
-	Link        string    `json:"link"`        // online, offline, never
-	Holder      string    `json:"holder,omitempty"`
+	Site      string    `json:"site"`
+	Name      string    `json:"name"`
+	State     string    `json:"state"` // pending, approved, rejected, revoked
+	Reason    string    `json:"reason,omitempty"`
+	Requested time.Time `json:"requested"`
+	Decided   time.Time `json:"decided"`
+	// Fingerprint identifies the key that is to be certified. Compare it out of band before approving the site.
+	Fingerprint string    `json:"fingerprint"`
+	Link        string    `json:"link"`             // online, offline, never
+	Holder      string    `json:"holder,omitempty"` // the node that holds the link
 	Since       time.Time `json:"since"`
 
 	KeyRefused bool `json:"key_refused,omitempty" doc:"it tries to connect with a key that has been replaced"`
@@ -252,23 +259,28 @@ type NodeRemoval struct {
 type PolicyRequest struct {
 	Kind string `json:"kind" minLength:"1"` // ruleset, indicators, blocklist
 	Name string `json:"name" minLength:"1"`
-	// site codes, each meaning that site and all below it; empty = the whole subtree
+	// Targets lists site codes, each of which selects that site and all sites below it. If it is empty, the policy
+	// applies to this site's whole subtree.
 	Targets []string `json:"targets,omitempty"`
 	Body    []byte   `json:"body,omitempty"` // base64 in JSON; at most BodyBytesMax
-	// confirms a body without entries, which disables the policy's previous content
+	// Empty confirms that the body is meant to have no entries. Such a version disables the policy's previous content.
 	Empty bool `json:"empty,omitempty"`
 
-	Shrink   bool   `json:"shrink,omitempty"`   // confirms losing half or more of the entries, or any sites
+	// Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
+	Shrink   bool   `json:"shrink,omitempty"`
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
 
 	Terms   PolicyTerms  `json:"terms,omitzero"`
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once
-	// sign even if this node would refuse the policy or it exceeds the cost limit
+	// Force signs and issues the policy even if this node would refuse it, or if it exceeds the cost limit.
 	Force bool `json:"force,omitempty"`
 
+	// Files may be given instead of Body. These files and archives are combined into one body.
 	Files       []PolicyFile `json:"files,omitempty" maxItems:"2000" doc:"instead of a body: files and archives, which become one"`
 	SkipRefused bool         `json:"skip_refused,omitempty" doc:"leave out the signatures and Sigma rules that the engine refuses"`
 
+	// Columns applies if a block list, calendar or list of websites is given as a table. It maps each column heading to
+	// a field. A column that maps to "" is ignored.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a block list, calendar or list of websites that is a table: heading to field; an empty field leaves the column out"`
 }
 
@@ -284,18 +296,22 @@ type Policy struct {
 	Digest  string         `json:"digest"`           // SM3 of the body, hex
 	Body    []byte         `json:"body,omitempty"`   // only in RoutePolicy
 	States  map[string]int `json:"states,omitempty"` // nodes by state, over the subtree
-	Sites   map[string]int `json:"sites,omitempty"`  // in lists: the number of target sites in each PolicySite state
+	// only in lists of policies: the number of target sites in each PolicySite state
+	Sites map[string]int `json:"sites,omitempty"`
 
 	Terms     PolicyTerms `json:"terms"`
 	Withdrawn bool        `json:"withdrawn,omitempty"`
-	Rollout   *Rollout    `json:"rollout,omitempty"` // the roll-out of this version, or the one that it interrupted
+	// the roll-out of this version, or an earlier roll-out that this version interrupted
+	Rollout *Rollout `json:"rollout,omitempty"`
 	// set if the answering site stays on one version instead of applying newer ones
-	Hold *PolicyAct `json:"hold,omitempty"`
+	Hold *PolicyAction `json:"hold,omitempty"`
 
+	// Skipped reports the rules that were left out. Like ImportReport and Table, it is set only in the response to the
+	// request that issued the policy.
 	Skipped *SkippedRules `json:"skipped,omitempty" doc:"only in the answer to issuing"`
-	// Account reports how the files were imported.
-	Account *PolicyAccount `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
-	Table   *table.Summary `json:"table,omitempty" doc:"only in the answer to issuing a table"`
+	// ImportReport reports how the files were imported.
+	ImportReport *PolicyImportReport `json:"account,omitempty" doc:"only in the answer to issuing, if the files were converted"`
+	Table        *table.Summary      `json:"table,omitempty" doc:"only in the answer to issuing a table"`
 }
 
 // PolicyState is one node's state for the newest policy version that it has seen.
@@ -318,17 +334,19 @@ type PolicyStatus struct {
 	Versions []Policy     `json:"versions"` // retained versions, newest first
 }
 
-// Alert is one alert record in this site's ledger, own or received.
+// Alert is one alert record in this site's ledger, raised here or received from a site below. Origin is the site that
+// raised it, and Seq is its sequence number among that site's records of one Class and Epoch. A site begins a new
+// epoch, and with it a new sequence, when it is restored from a backup, for example.
 type Alert struct {
 	Position string `json:"position"` // resume point for paging and tail at this node's site; opaque
 	ID       string `json:"id"`       // record id, 32 hex digits, the same at every tier
 	Origin   string `json:"origin"`
-	Sensor   string `json:"sensor"` // the origin's node that detected it
+	Sensor   string `json:"sensor"` // the node of the origin site that detected it
 	Epoch    uint32 `json:"epoch"`
 	Class    string `json:"class"`
 	Seq      uint64 `json:"seq"`
 
-	Time     time.Time `json:"time"`     // of the packet
+	Time     time.Time `json:"time"`     // time of the packet
 	Detected time.Time `json:"detected"` // origin's clock when the detector raised it
 	Received time.Time `json:"received"` // this site's clock when its ledger accepted it
 
@@ -341,7 +359,7 @@ type Alert struct {
 	Severity int    `json:"severity"` // 1 (worst) to 4, as Suricata
 	// the priority shown to users: 1 critical, 2 high, 3 medium, 4 low
 	Level int `json:"level"`
-	// the asset at the origin's own end of the flow, as known to the origin
+	// Asset is the machine at the end of the flow that belongs to the origin site, as named in that site's inventory.
 	Asset     string `json:"asset,omitempty"`
 	Unit      string `json:"unit,omitempty"` // the unit that owns the asset
 	Zone      string `json:"zone,omitempty"` // the asset's zone
@@ -356,7 +374,8 @@ type Alert struct {
 	Indicator string `json:"indicator,omitempty"`
 	Rule      string `json:"rule,omitempty"`   // rule id, for detectors that do not number their rules
 	Entity    string `json:"entity,omitempty"` // the subject, if it is not an address: host:pc1, user:root
-	// event.sequence of the underlying events, stored at the sensor
+	// Events holds the sequence numbers (the field event.sequence) of the events that caused the alert. The events
+	// themselves are stored at the sensor.
 	Events   []uint64            `json:"events,omitempty"`
 	Line     string              `json:"line,omitempty"` // text of the last of those events
 	Count    uint64              `json:"count"`          // packets or transactions aggregated into the alert
@@ -442,8 +461,9 @@ type Replay struct {
 	Committed uint64    `json:"committed"` // alert records the ledger has accepted
 	Truncated bool      `json:"cut_off"`   // the file ends inside a packet; everything before was read
 
-	First time.Time   `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
-	Last  time.Time   `json:"last_packet,omitzero"`
+	First time.Time `json:"first_packet,omitzero" doc:"time of the first packet, once the replay has ended"`
+	Last  time.Time `json:"last_packet,omitzero"`
+	// Hints lists the reasons why the replay may have missed attacks. It is set once the replay has ended.
 	Hints []BlindSpot `json:"hints,omitempty" doc:"what may have hidden attacks, once the replay has ended"`
 }
 
@@ -474,8 +494,8 @@ type SiteRoot struct {
 	SM2 string `json:"sm2" doc:"for TLCP"`
 }
 
-// Upward is the bandwidth limit for records on the link to the parent site.
-type Upward struct {
+// UplinkLimit is the bandwidth limit for records on the link to the parent site.
+type UplinkLimit struct {
 	Limit int64 `json:"limit" minimum:"0"` // bytes a second; 0: no limit
 }
 

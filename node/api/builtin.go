@@ -1,6 +1,9 @@
 package api
 
-// States of built-in detection at a site.
+import "fengsui/node/infra/bilingual"
+
+// These are the states of built-in detection at a site. BuiltinOffered means that the detections are available, but no
+// policy has yet turned any of them on or all of them off.
 const (
 	BuiltinOn      = "on"
 	BuiltinOff     = "off"
@@ -16,7 +19,8 @@ type Builtin struct {
 	Detections []BuiltinDetection `json:"detections" doc:"those that were selected"`
 }
 
-// BuiltinGroup counts the detections of one category.
+// BuiltinGroup counts the detections of one category. Part is the type of detector that runs them, and On is the number
+// that are enabled.
 type BuiltinGroup struct {
 	Part     string `json:"part" enum:"signatures,web,scenarios,sigma"`
 	Category string `json:"category"`
@@ -25,10 +29,7 @@ type BuiltinGroup struct {
 }
 
 // BuiltinText is one text in both languages.
-type BuiltinText struct {
-	ZH string `json:"zh"`
-	EN string `json:"en"`
-}
+type BuiltinText bilingual.Text
 
 // BuiltinDetection is one built-in rule.
 type BuiltinDetection struct {
@@ -44,7 +45,7 @@ type BuiltinDetection struct {
 	OffBy      string      `json:"off_by,omitempty" doc:"the policy that switches it off: ISSUER/builtin/NAME"`
 }
 
-// BuiltinFilter selects built-in detections.
+// BuiltinFilter selects the built-in detections that Builtin.Detections lists.
 type BuiltinFilter struct {
 	Select string `query:"select" maxLength:"200" doc:"all, a part, PART/CATEGORY or an id; absent: only the counts"`
 }

@@ -30,7 +30,8 @@ type Client struct {
 	http   *http.Client
 }
 
-// NewClient returns a client for the API socket at path (see SocketName). Nothing is dialled before the first call.
+// NewClient returns a client for the API socket with the given path (see SocketName). Nothing is dialled before the
+// first call.
 func NewClient(socket string) *Client {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		var d net.Dialer
@@ -88,7 +89,7 @@ func (c *Client) Invites(ctx context.Context) ([]Invite, error) {
 	return Get[[]Invite](ctx, c, RouteInvites, nil)
 }
 
-// Sites lists the child sites in the register.
+// Sites lists the child sites in this site's membership table.
 func (c *Client) Sites(ctx context.Context) ([]Site, error) {
 	return Get[[]Site](ctx, c, RouteSites, nil)
 }
@@ -152,7 +153,7 @@ func (c *Client) AlertIDs(ctx context.Context, f AlertFilter) (AlertIDPage, erro
 // AllAlertIDs returns the alert ids from all pages.
 func (c *Client) AllAlertIDs(ctx context.Context, f AlertFilter) ([]AlertID, error) {
 	var all []AlertID
-	f.Limit = idPageMax
+	f.Limit = alertIDPageMax
 	for {
 		p, err := c.AlertIDs(ctx, f)
 		if err != nil {
@@ -202,6 +203,7 @@ func (c *Client) TailAlerts(ctx context.Context, r TailRequest, ready func(), fn
 	if err := lines.Err(); err != nil {
 		return Problemf(CodeInterrupted, "tail again from the last position", "alert tail broke: %v", err)
 	}
+	// The node uses this HTTP trailer to say why it ended a stream early.
 	if reason := res.Trailer.Get(trailerEnd); reason != "" {
 		return Problemf(CodeInterrupted, "", "the node ended the alert tail: %v", reason)
 	}
@@ -223,7 +225,7 @@ func (c *Client) Replays(ctx context.Context) ([]Replay, error) {
 	return Get[[]Replay](ctx, c, RouteReplays, nil)
 }
 
-// Replay returns one job; with wait it answers when the job has ended.
+// Replay returns one replay job. If wait is true, it returns only when the job has ended.
 func (c *Client) Replay(ctx context.Context, id string, wait bool) (Replay, error) {
 	v := url.Values{}
 	if wait {
@@ -242,7 +244,8 @@ func (c *Client) Enforcement(ctx context.Context) (Enforcement, error) {
 	return Get[Enforcement](ctx, c, RouteEnforcement, nil)
 }
 
-// Balance returns the reconciliation of the ledger's streams: how many records each has produced, delivered and shed.
+// Balance returns the record counts of each stream in the ledger (the site's replicated state): how many were produced,
+// delivered and dropped under load.
 func (c *Client) Balance(ctx context.Context) (Balances, error) {
 	return Get[Balances](ctx, c, RouteBalance, nil)
 }
@@ -252,7 +255,7 @@ func (c *Client) Backup(ctx context.Context, r BackupRequest) (Backup, error) {
 	return Post[Backup](ctx, c, RouteBackups, r)
 }
 
-// Receipts returns the receipts that the sites above have signed.
+// Receipts returns the signed statements in which the sites above confirm how much of each record stream they hold.
 func (c *Client) Receipts(ctx context.Context) ([]Receipt, error) {
 	return Get[[]Receipt](ctx, c, RouteReceipts, nil)
 }
@@ -263,8 +266,8 @@ func (c *Client) Export(ctx context.Context, r ExportRequest) (Export, error) {
 }
 
 // SetUpward sets the bandwidth limit for records sent to the parent.
-func (c *Client) SetUpward(ctx context.Context, u Upward) (Upward, error) {
-	return Call[Upward](ctx, c, http.MethodPut, RouteUpward, nil, u)
+func (c *Client) SetUpward(ctx context.Context, u UplinkLimit) (UplinkLimit, error) {
+	return Call[UplinkLimit](ctx, c, http.MethodPut, RouteUplinkBandwidth, nil, u)
 }
 
 // Users lists the site's accounts.
@@ -394,8 +397,10 @@ func (c *Client) Send(ctx context.Context, method, path string, v url.Values, in
 			return nil, fmt.Errorf("build request of %s: %w", path, err)
 		}
 		req.Header, req.URL.RawQuery = header, v.Encode()
-		// Return the outcome, unless the call failed and may be retried.
-		if res, err := c.roundTrip(req); !c.waitForRetry(ctx, retries, &backoff, err) {
+		// waitForRetry reports whether the call failed in a way that is worth a retry. If so, it first sleeps for the
+		// back-off delay.
+		res, err := c.roundTrip(req)
+		if retry := c.waitForRetry(ctx, retries, &backoff, err); !retry {
 			return res, err
 		}
 	}
@@ -415,6 +420,7 @@ func (c *Client) roundTrip(req *http.Request) (*http.Response, error) {
 		return nil, Problemf(CodeUnreadable, "is the node of the same version?", "the node answered %s with status %d",
 			req.URL.Path, res.StatusCode)
 	}
+	// This client authenticates with a token or a certificate, so replace the node's request to log in.
 	if p.Code == CodeLogin {
 		p.Message = "the node does not know this token or certificate"
 		p.Hint = "it may have ended or been revoked: make a new one"
@@ -446,19 +452,19 @@ func (c *Client) Download(ctx context.Context, route string, r any, w io.Writer)
 
 // DownloadWithHeader is like Download, but first passes the response header to the callback.
 func (c *Client) DownloadWithHeader(
-	ctx context.Context, route string, r any, w io.Writer, header func(http.Header),
+	ctx context.Context, route string, r any, w io.Writer, onHeader func(http.Header),
 ) error {
 	res, err := c.Send(ctx, http.MethodPost, route, nil, r)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = res.Body.Close() }()
-	header(res.Header)
+	onHeader(res.Header)
 	if _, err := io.Copy(w, res.Body); err != nil {
 		return fmt.Errorf("read the answer of %s: %w", route, err)
 	}
-	if end := res.Trailer.Get(trailerEnd); end != "" {
-		return fmt.Errorf("it ends early: %s", end)
+	if reason := res.Trailer.Get(trailerEnd); reason != "" {
+		return fmt.Errorf("it ends early: %s", reason)
 	}
 	return nil
 }

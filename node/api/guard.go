@@ -45,7 +45,7 @@ func requireWellFormed(ctx huma.Context, next func(huma.Context)) {
 func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	query, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		// ignoring a filter would return the wrong results
+		// Refuse the request, because ignoring an unreadable filter would return the wrong results.
 		return Problemf(CodeBadRequest, "", "the query is malformed: %v", err)
 	}
 	for _, param := range o.Parameters {
@@ -71,8 +71,8 @@ func checkParamsAndHeaders(r *http.Request, o *huma.Operation) *Problem {
 	return nil
 }
 
-// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which the ledger
-// compares times.
+// isTimeOutOfRange reports whether text is a time that does not fit in Unix nanoseconds, the form in which stored times
+// are compared.
 func isTimeOutOfRange(text string) bool {
 	t, err := time.Parse(time.RFC3339, text)
 	return err == nil && !time.Unix(0, t.UnixNano()).Equal(t)
@@ -90,13 +90,15 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 		return nil
 	}
 	timeout := BodyTimeout
-	if o.Security == nil { // an unauthenticated client occupies a call slot while it sends
+	// A public route, which has no security requirement, gets less time. The number of concurrent calls is limited, and
+	// a slow unauthenticated client counts against that limit for as long as it sends.
+	if o.Security == nil {
 		timeout = publicBodyTimeout
 	}
 	controller := http.NewResponseController(w)
 	_ = controller.SetReadDeadline(time.Now().Add(timeout)) // a test recorder supports no deadline
 	content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, o.MaxBodyBytes))
-	if _, over := errors.AsType[*http.MaxBytesError](err); over {
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return Problemf(CodeTooLarge, "", "this call takes at most %d bytes", o.MaxBodyBytes)
 	} else if err != nil {
 		return Problemf(CodeBadRequest, "", "the request did not arrive whole within %v", timeout)
@@ -113,14 +115,16 @@ func readBody(w http.ResponseWriter, r *http.Request, o *huma.Operation) *Proble
 // while encoding/json decodes the other. The setting is process-wide.
 var enableStrictCasing = sync.OnceFunc(func() { huma.ValidateStrictCasing = true })
 
-// checkJSON limits the size of the tree that a decoder would build from text, in which a two-byte value takes dozens of
-// bytes. It also rejects duplicate members: only the last would be validated against the schema, but all would be
-// merged into the request.
+// checkJSON limits the depth of a JSON text and its number of values. The size of the text is not enough, because a
+// value of two bytes takes dozens once it is decoded.
+//
+// checkJSON also rejects duplicate members. Only the last of them would be validated against the schema, but all would
+// be merged into the request.
 func checkJSON(text []byte) *Problem {
 	if !utf8.Valid(text) {
 		return Problemf(CodeBadRequest, "", "the body is not UTF-8")
 	}
-	w := jsonWalk{Decoder: json.NewDecoder(bytes.NewReader(text))}
+	w := jsonValidator{Decoder: json.NewDecoder(bytes.NewReader(text))}
 	w.UseNumber()
 	switch err := w.walkValue(0); {
 	case errors.Is(err, errJSONTooComplex):
@@ -134,26 +138,27 @@ func checkJSON(text []byte) *Problem {
 
 var errJSONTooComplex = errors.New("too deep, or too many values")
 
-type jsonWalk struct {
+type jsonValidator struct {
 	*json.Decoder
-	values int
+	valueCount int
 }
 
 // walkValue consumes one JSON value with everything nested in it. It enforces the limits and rejects duplicate members.
-func (w *jsonWalk) walkValue(depth int) error {
-	first, err := w.Token()
-	opening, nested := first.(json.Delim)
-	w.values++
-	if w.values > JSONValuesMax || nested && depth == jsonDepthMax {
+func (v *jsonValidator) walkValue(depth int) error {
+	token, err := v.Token()
+	opening, isContainer := token.(json.Delim)
+	v.valueCount++
+	// Stop if the body has too many values, or if this object or array would exceed the depth limit.
+	if v.valueCount > JSONValuesMax || isContainer && depth == jsonDepthMax {
 		return errJSONTooComplex
 	}
-	if !nested {
+	if !isContainer {
 		return err
 	}
 	seen := map[json.Token]bool{}
-	for w.More() {
+	for v.More() {
 		if opening == '{' {
-			name, err := w.Token()
+			name, err := v.Token()
 			if err != nil {
 				return err
 			}
@@ -162,11 +167,12 @@ func (w *jsonWalk) walkValue(depth int) error {
 			}
 			seen[name] = true
 		}
-		if err := w.walkValue(depth + 1); err != nil {
+		if err := v.walkValue(depth + 1); err != nil {
 			return err
 		}
 	}
-	_, err = w.Token()
+	// Consume the closing bracket or brace.
+	_, err = v.Token()
 	return err
 }
 
@@ -178,6 +184,7 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 		return Problemf(CodeBadRequest, "the node has another working directory than you",
 			"the path %q is not absolute", path)
 	}
+	// Allow the local operator, and any path inside one of the configured directories.
 	if CallerOf(ctx).Local() ||
 		slices.ContainsFunc(ro.Core.Directories, func(dir string) bool { return isWithinDir(dir, path) }) {
 		return nil
@@ -192,14 +199,16 @@ func (ro *Router) CheckPath(ctx context.Context, path string) error {
 // isWithinDir reports whether path, which need not exist, is dir or below it, with no symbolic link that leads outside.
 func isWithinDir(dir, path string) bool {
 	rel, err := filepath.Rel(dir, path)
-	if err != nil || slices.Contains(strings.Split(path, "/"), "..") { // Rel drops "link/..", the kernel does not
+	// filepath.Rel simplifies "link/.." away, whereas the kernel follows the link, so any ".." is refused.
+	if err != nil || slices.Contains(strings.Split(path, "/"), "..") {
 		return false
 	}
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return false
 	}
-	defer func() { _ = root.Close() }() // only read from
+	defer func() { _ = root.Close() }() // the directory was only read, so a Close error does not matter
+	// os.Root fails with a different error if the path escapes dir.
 	_, err = root.Stat(rel)
 	return err == nil || errors.Is(err, os.ErrNotExist)
 }
@@ -212,17 +221,19 @@ func etag(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	response := record(ctx.Context(), ctx, next)
-	if response.status == http.StatusOK {
-		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(response.Bytes()))
-		response.header.Set("ETag", currentTag)
-		if ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"),
-			","); ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
-			response.status = http.StatusNotModified
-			response.Reset()
+	// record runs the handler, and holds its response in memory.
+	buffered := recordResponse(ctx.Context(), ctx, next)
+	if buffered.status == http.StatusOK {
+		currentTag := fmt.Sprintf(`"%.16x"`, gmcrypto.SM3(buffered.Bytes()))
+		buffered.header.Set("ETag", currentTag)
+		// The caller already has this response if any of its If-None-Match headers lists the tag, or if it sends "*".
+		ifNoneMatch := strings.Join(r.Header.Values("If-None-Match"), ",")
+		if ifNoneMatch == "*" || strings.Contains(ifNoneMatch, currentTag) {
+			buffered.status = http.StatusNotModified
+			buffered.Reset()
 		}
 	}
-	response.sendTo(w)
+	buffered.sendTo(w)
 }
 
 // respondsWithJSON reports whether an operation returns one JSON value, as opposed to a stream or a file, which must
@@ -250,8 +261,8 @@ func (c *Caller) Local() bool {
 	return c != nil && c.Session == nil && !c.Anonymous && !c.From.IsValid()
 }
 
-// Refusal returns the reason why the caller may not perform o, or nil if it may. All rights checks go through this
-// method.
+// Refusal returns the reason why the caller may not perform o, or nil if it may. The caller must have the right o.Need,
+// or the alternative right o.OrNeed if there is one. All rights checks go through this method.
 func (c *Caller) Refusal(o *Operation) *Problem {
 	p := c.refusalFor(o)
 	if p == nil || o.OrNeed == "" {
@@ -275,7 +286,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		return nil
 	case c == nil || c.Anonymous:
 		return Problemf(CodeLogin, "log in", "not logged in, or the session has expired")
-	case c.Session == nil: // the operator, who could read the node's files anyway
+	case c.Session == nil: // A caller without a session is the node's operator, who could read the node's files anyway.
 		if o.OwnAccount {
 			return Problemf(CodeNotAllowed, "log in to the console", "this call applies to a user's own account")
 		}
@@ -285,6 +296,7 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
+	// The operation requires no right, and is allowed even before the account is fully set up.
 	case o.Need == "" && !o.NeedsSetupDone:
 		return nil
 	// The account still has mandatory setup steps.

@@ -24,9 +24,11 @@ const (
 	headerReplayed       = "Idempotent-Replayed"
 )
 
-// idempotent is middleware that gives a write repeated under the same Idempotency-Key the first response, with no
-// second effect. The response is kept only in this node's memory, because it may contain a secret. If it is lost, the
-// ledger still knows that the write was done (node/storage/idempotency).
+// idempotent is middleware that makes a write safe to repeat. A request that repeats an Idempotency-Key gets the first
+// request's response, and has no second effect.
+//
+// The response is kept only in this node's memory, because it may contain a secret. If the response is lost, the ledger
+// (the site's replicated state store) still records that the write was done; see node/storage/idempotency.
 func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	key := r.Header.Get(HeaderIdempotencyKey)
@@ -34,21 +36,23 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	case !acceptsIdempotencyKey(ctx.Operation()):
 		next(ctx)
 		return
-	case key == "": // the caller will not retry, but the leader may still change during this call
+	case key == "": // the node may retry internally after a leader change, so generate a key
 		next(huma.WithContext(ctx, idempotency.WithRequestKey(ctx.Context(), rand.Text())))
 		return
-	case len(key) > keyBytesMax:
+	case len(key) > idempotencyKeyBytesMax:
 		Refuse(w,
-			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey, keyBytesMax))
+			Problemf(CodeBadRequest, "use a UUID", "an %s has at most %d bytes", HeaderIdempotencyKey,
+				idempotencyKeyBytesMax))
 		return
 	}
 	// Scope the key to the session, so that one caller cannot obtain another's response.
 	if session := CallerOf(ctx.Context()).Session; session != nil {
 		key = session.ID + " " + key
 	}
+	// A request body has already been read into memory. If there is none, the content is empty.
 	body, _ := r.Body.(bufferedBody)
 	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
-	a, first := ro.attempts.begin(key, requestHash, time.Now())
+	a, first := ro.idempotencyCache.begin(key, requestHash, time.Now())
 	switch {
 	case first:
 		ro.runAttempt(a, ctx, next)
@@ -57,6 +61,7 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 			"this %s was already used for another request", HeaderIdempotencyKey))
 		return
 	default:
+		// This is a repeat of a known request, so it gets the response of the first attempt.
 		w.Header().Set(headerReplayed, "true")
 	}
 	select {
@@ -67,8 +72,9 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	}
 }
 
-// acceptsIdempotencyKey reports whether an operation accepts a key: it must be a write by an authenticated caller.
-// Calls of third-party platforms can be repeated without one.
+// acceptsIdempotencyKey reports whether an operation accepts a key. It must be a write by an authenticated caller, with
+// a buffered request body and a JSON response. Operations for third-party platforms (Platform) are excluded, because
+// their calls can be repeated without a key.
 func acceptsIdempotencyKey(o *huma.Operation) bool {
 	op, _ := o.Metadata[MetaOperation].(*Operation)
 	return o.Method != http.MethodGet && op != nil && !op.Public && !op.ReadOnly && !op.StreamsBody &&
@@ -80,31 +86,33 @@ func acceptsIdempotencyKey(o *huma.Operation) bool {
 // retries.
 func (ro *Router) runAttempt(a *attempt, ctx huma.Context, next func(huma.Context)) {
 	response := newRecording()
-	// remains the response if the handler panics
+	// Start with an internal error, which remains the response if the handler panics.
 	Refuse(response, Problemf(CodeInternal, "this is a bug: please report it", "internal error in the node"))
-	defer func() { ro.attempts.end(a, response) }()
+	defer func() { ro.idempotencyCache.end(a, response) }()
 
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx.Context()))
 	defer cancel()
-	// There are two exceptions: a long-running call ends when its caller disconnects, and every call ends when the
-	// server shuts down.
+	// The write is detached from the request's context, and is cancelled in only two cases. A long-running call ends
+	// when its caller disconnects, and every call ends when the server shuts down.
 	stop := context.AfterFunc(ctx.Context(), func() {
 		if OperationOf(ctx).LongRunning || errors.Is(context.Cause(ctx.Context()), http.ErrServerClosed) {
 			cancel()
 		}
 	})
 	defer stop()
-	response = record(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
+	// The ledger identifies the write by the key together with the request's hash.
+	response = recordResponse(idempotency.WithRequestKey(detached, a.key+string(a.requestHash[:])), ctx, next)
 }
 
-// attempts holds the writes of the last few minutes, by idempotency key.
-type attempts struct {
-	mu        sync.Mutex
-	byKey     map[string]*attempt
-	completed []*attempt // finished attempts whose response is retained, oldest first
-	bytes     int
+// attemptCache holds the writes of the last few minutes, by idempotency key.
+type attemptCache struct {
+	mu            sync.Mutex
+	byKey         map[string]*attempt
+	completed     []*attempt // finished attempts whose response is retained, oldest first
+	retainedBytes int
 }
 
+// attempt is one execution of a write. Repeats of the request wait for it and receive its response.
 type attempt struct {
 	key         string
 	requestHash [32]byte
@@ -113,21 +121,28 @@ type attempt struct {
 	response    *recording // set when done is closed
 }
 
-// size returns the approximate memory use of a finished attempt, in bytes.
+// size returns the approximate memory use of a finished attempt, in bytes. It allows 1 KiB for everything but the
+// response body.
 func (a *attempt) size() int { return a.response.Cap() + 1<<10 }
 
-// begin returns the attempt for a key, and whether it is new and must be run by the caller. It first evicts the
-// responses that are too old or exceed the memory limit.
-func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
+// begin returns the attempt for a key. first is true if the attempt is new, in which case the caller must run it. begin
+// first evicts the responses that are too old or exceed the memory limit.
+func (at *attemptCache) begin(key string, requestHash [32]byte, now time.Time) (a *attempt, first bool) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
-	expired := 0
-	for ; expired < len(at.completed) &&
-		(at.bytes > cachedResponseBytesMax || now.Sub(at.completed[expired].began) > cachedResponseTTL); expired++ {
-		at.bytes -= at.completed[expired].size()
-		delete(at.byKey, at.completed[expired].key)
+	// Evict from the oldest attempt onward, for as long as the cache is over its memory limit or the attempt is older
+	// than cachedResponseTTL.
+	evicted := 0
+	for ; evicted < len(at.completed); evicted++ {
+		overLimit := at.retainedBytes > cachedResponseBytesMax
+		expired := now.Sub(at.completed[evicted].began) > cachedResponseTTL
+		if !overLimit && !expired {
+			break
+		}
+		at.retainedBytes -= at.completed[evicted].size()
+		delete(at.byKey, at.completed[evicted].key)
 	}
-	at.completed = slices.Delete(at.completed, 0, expired)
+	at.completed = slices.Delete(at.completed, 0, evicted)
 	if a := at.byKey[key]; a != nil {
 		return a, false
 	}
@@ -138,7 +153,7 @@ func (at *attempts) begin(key string, requestHash [32]byte, now time.Time) (a *a
 
 // end stores an attempt's response. After a temporary failure (5xx or 429) the key is forgotten, so that a retry runs
 // again.
-func (at *attempts) end(a *attempt, response *recording) {
+func (at *attemptCache) end(a *attempt, response *recording) {
 	at.mu.Lock()
 	defer at.mu.Unlock()
 	a.response = response
@@ -148,7 +163,8 @@ func (at *attempts) end(a *attempt, response *recording) {
 		return
 	}
 	// Retain the response, and count it toward the memory limit.
-	at.completed, at.bytes = append(at.completed, a), at.bytes+a.size()
+	at.completed = append(at.completed, a)
+	at.retainedBytes += a.size()
 }
 
 // recording is a buffered response that has not been sent.
@@ -160,8 +176,8 @@ type recording struct {
 
 func newRecording() *recording { return &recording{header: http.Header{}, status: http.StatusOK} }
 
-// record runs the rest of the handler chain under ctx and returns the buffered response.
-func record(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
+// recordResponse runs the rest of the handler chain under ctx and returns the buffered response.
+func recordResponse(ctx context.Context, call huma.Context, next func(huma.Context)) *recording {
 	r, _ := humago.Unwrap(call)
 	response := newRecording()
 	next(humago.NewContext(call.Operation(), r.WithContext(ctx), response))

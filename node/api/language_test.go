@@ -46,7 +46,7 @@ func localizedHandler() http.Handler {
 						Actor:   "operator 0",
 						Name:    "root at n1",
 						Object:  "user 3",
-						What:    "call: add-user",
+						Action:  "call: add-user",
 						Refused: "not_allowed",
 					},
 				}, nil
@@ -133,9 +133,30 @@ func TestAuditIsTranslatedForWhoAsks(t *testing.T) {
 	} {
 		var lines []AuditLine
 		w := askIn(t, localizedHandler(), &Caller{}, language, "GET", RouteAudit, "")
-		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].What != "call: add-user" ||
+		if err := json.Unmarshal(w.Body.Bytes(), &lines); err != nil || lines[0].Action != "call: add-user" ||
 			!reflect.DeepEqual(lines[0].ZH, want) {
 			t.Errorf("%q: %s", language, w.Body)
+		}
+	}
+}
+
+// The first parameter contains the format's own fixed text, so matching the finished sentence would split it wrongly.
+func TestProblemKeepsItsParameters(t *testing.T) {
+	const format = "this is a backup of %s, not of %s"
+	want := []string{"a, not of b", "c"}
+	problem := Problemf(CodeRefused, "", format, want[0], want[1])
+	routed := Handler(Core{}, slog.New(slog.DiscardHandler), func(r *Router) {
+		Handle(r, "test", Operation{Method: "GET", Path: Prefix + "/fail", ID: "fail"},
+			func(context.Context, *NoInput) (string, error) { return "", problem })
+	})
+	for name, handler := range map[string]http.Handler{"from a route": routed, "from a listener": problem} {
+		body := askIn(t, Localized(handler), &Caller{}, "en", "GET", Prefix+"/fail", "").Body.Bytes()
+		var got problemDocument
+		if err := json.Unmarshal(body, &got); err != nil {
+			t.Fatal(err)
+		}
+		if got.MessageID != format || !slices.Equal(got.Params, want) {
+			t.Errorf("%s: %s", name, body)
 		}
 	}
 }

@@ -2,20 +2,22 @@ package api
 
 import "time"
 
-// Routes of version 1. A {…} in a path is a placeholder for a value.
+// Routes of version 1 of the API. A {…} in a path is a placeholder for a value. Sites form a tree, so "above" and
+// "below" refer to a site's ancestors and descendants. The ledger is a site's replicated state.
 const (
-	RouteStatus        = Prefix + "/status"
-	RouteHealth        = Prefix + "/health"
-	RouteMetrics       = Prefix + "/metrics"
-	RouteTAXII         = "/taxii2/" // fixed by the TAXII standard
-	RouteDocument      = Prefix + "/openapi.json"
-	RouteTopology      = Prefix + "/topology"
-	RouteInvites       = Prefix + "/invites"
-	RouteSites         = Prefix + "/sites"
-	RouteSiteApprove   = Prefix + "/sites/{site}/approve"
-	RouteSiteReject    = Prefix + "/sites/{site}/reject"
-	RouteSiteRevoke    = Prefix + "/sites/{site}/revoke"
-	RouteNode          = Prefix + "/nodes/{node}"
+	RouteStatus      = Prefix + "/status"
+	RouteHealth      = Prefix + "/health"
+	RouteMetrics     = Prefix + "/metrics"
+	RouteTAXII       = "/taxii2/" // fixed by the TAXII standard
+	RouteOpenAPI     = Prefix + "/openapi.json"
+	RouteTopology    = Prefix + "/topology"
+	RouteInvites     = Prefix + "/invites"
+	RouteSites       = Prefix + "/sites"
+	RouteSiteApprove = Prefix + "/sites/{site}/approve"
+	RouteSiteReject  = Prefix + "/sites/{site}/reject"
+	RouteSiteRevoke  = Prefix + "/sites/{site}/revoke"
+	RouteNode        = Prefix + "/nodes/{node}"
+	// RouteRoots creates a new root of trust at the topmost site.
 	RouteRoots         = Prefix + "/roots"
 	RoutePolicies      = Prefix + "/policies"
 	RoutePolicy        = Prefix + "/policies/{kind}/{name}"
@@ -32,89 +34,102 @@ const (
 	RouteReplays       = Prefix + "/replays"
 	RouteReplay        = Prefix + "/replays/{id}"
 	RouteEnforcement   = Prefix + "/enforcement"
-	RouteBalance       = Prefix + "/ledger/balance"
-	RouteBackups       = Prefix + "/backups"
-	RouteReceipts      = Prefix + "/ledger/receipts"
-	RouteResume        = Prefix + "/ledger/resume"
-	RouteExports       = Prefix + "/ledger/exports"
-	RouteAudit         = Prefix + "/audit"
-	RouteAuditProof    = Prefix + "/audit/proof"
-	RouteUpward        = Prefix + "/upward"
+	// RouteBalance reconciles the records that were produced with those that were delivered, dropped or are pending.
+	RouteBalance  = Prefix + "/ledger/balance"
+	RouteBackups  = Prefix + "/backups"
+	RouteReceipts = Prefix + "/ledger/receipts"
+	// RouteResume lets a disputed stream of records continue after an operator has reviewed it. A stream is disputed,
+	// and halts, when its hash here differs from the hash that the producing site has signed.
+	RouteResume          = Prefix + "/ledger/resume"
+	RouteExports         = Prefix + "/ledger/exports"
+	RouteAudit           = Prefix + "/audit"
+	RouteAuditProof      = Prefix + "/audit/proof"
+	RouteUplinkBandwidth = Prefix + "/upward"
 
 	RouteLoginOptions   = Prefix + "/login/ways"
 	RouteLoginChallenge = Prefix + "/login/challenge"
 	RouteLoginPasskey   = Prefix + "/login/passkey"
 	RouteLoginProvider  = Prefix + "/login/provider"
 	RouteLoginReturn    = Prefix + "/login/provider/return"
-	RouteLoginPass      = Prefix + "/login/pass"
-	RouteMyLock         = Prefix + "/me/lock"
-	RouteWakeChallenge  = Prefix + "/me/wake/challenge"
-	RouteWakePasskey    = Prefix + "/me/wake/passkey"
-	RoutePasskeyOffer   = Prefix + "/me/passkeys/offer"
-	RoutePasskeys       = Prefix + "/me/passkeys"
-	RouteRecovery       = Prefix + "/me/recovery"
-	RoutePasses         = Prefix + "/me/passes"
-	RouteMyAlerts       = Prefix + "/me/alerts"
-	RouteGlimpse        = Prefix + "/me/glimpse"
-	RouteLoginRules     = Prefix + "/roles/rules"
-	RouteUserGroups     = Prefix + "/groups"
-	RouteUserGroup      = Prefix + "/groups/{name}"
-	RouteAdmissions     = Prefix + "/admissions"
-	RouteAdmission      = Prefix + "/admissions/{id}"
-	RouteDirectories    = Prefix + "/directories"
-	RouteRequests       = Prefix + "/requests"
-	RouteRequest        = Prefix + "/requests/{number}"
-	RouteAuditSummary   = Prefix + "/audit/summary"
-	RouteAuditExport    = Prefix + "/audit/export"
+	// A pass is a one-time credential with which a user of a site above logs in to a site below.
+	RouteLoginPass   = Prefix + "/login/pass"
+	RouteLockSession = Prefix + "/me/lock"
+	// The routes under /me/wake unlock a locked session.
+	RouteUnlockChallenge = Prefix + "/me/wake/challenge"
+	RouteUnlockPasskey   = Prefix + "/me/wake/passkey"
+	// An offer route begins the enrolment of a passkey or of another second factor.
+	RoutePasskeyOffer  = Prefix + "/me/passkeys/offer"
+	RoutePasskeys      = Prefix + "/me/passkeys"
+	RouteRecoveryCodes = Prefix + "/me/recovery"
+	RoutePasses        = Prefix + "/me/passes"
+	RouteMyAlerts      = Prefix + "/me/alerts"
+	// RouteSiteTreePreview previews the tree of sites for a user who has arrived through a one-time login link.
+	RouteSiteTreePreview = Prefix + "/me/glimpse"
+	RouteLoginRules      = Prefix + "/roles/rules"
+	RouteUserGroups      = Prefix + "/groups"
+	RouteUserGroup       = Prefix + "/groups/{name}"
+	// An admission gives a user of a site above temporary access to this site.
+	RouteAdmissions = Prefix + "/admissions"
+	RouteAdmission  = Prefix + "/admissions/{id}"
+	// RouteDirectories configures the LDAP server and the OpenID provider.
+	RouteDirectories      = Prefix + "/directories"
+	RouteApprovalRequests = Prefix + "/requests"
+	RouteApprovalRequest  = Prefix + "/requests/{number}"
+	RouteAuditSummary     = Prefix + "/audit/summary"
+	RouteAuditExport      = Prefix + "/audit/export"
 
-	RouteLoginCaptcha = Prefix + "/login/picture"
-	RouteLogin        = Prefix + "/login"
-	RouteLoginCode    = Prefix + "/login/code"
-	RouteLoginLink    = Prefix + "/login/link"
-	RouteLogout       = Prefix + "/logout"
-	RouteMe           = Prefix + "/me"
-	RouteWake         = Prefix + "/me/wake"
-	RouteMyPassword   = Prefix + "/me/password"
-	RouteFactors      = Prefix + "/me/factors"
-	RouteFactorOffer  = Prefix + "/me/factors/offer"
-	RouteFactor       = Prefix + "/me/factors/{id}"
-	RouteMySessions   = Prefix + "/me/sessions"
-	RouteMySession    = Prefix + "/me/sessions/{id}"
-	RouteTokens       = Prefix + "/me/tokens"
-	RouteToken        = Prefix + "/me/tokens/{id}"
-	RouteRoles        = Prefix + "/roles"
-	RouteUsers        = Prefix + "/users"
-	RouteUser         = Prefix + "/users/{number}"
-	RouteUserReset    = Prefix + "/users/{number}/reset"
-	RouteUserLink     = Prefix + "/users/{number}/link"
+	RouteLoginCaptcha  = Prefix + "/login/picture"
+	RouteLogin         = Prefix + "/login"
+	RouteLoginCode     = Prefix + "/login/code"
+	RouteLoginLink     = Prefix + "/login/link"
+	RouteLogout        = Prefix + "/logout"
+	RouteMe            = Prefix + "/me"
+	RouteUnlockSession = Prefix + "/me/wake"
+	RouteMyPassword    = Prefix + "/me/password"
+	RouteFactors       = Prefix + "/me/factors"
+	RouteFactorOffer   = Prefix + "/me/factors/offer"
+	RouteFactor        = Prefix + "/me/factors/{id}"
+	RouteMySessions    = Prefix + "/me/sessions"
+	RouteMySession     = Prefix + "/me/sessions/{id}"
+	RouteTokens        = Prefix + "/me/tokens"
+	RouteToken         = Prefix + "/me/tokens/{id}"
+	RouteRoles         = Prefix + "/roles"
+	RouteUsers         = Prefix + "/users"
+	RouteUser          = Prefix + "/users/{number}"
+	RouteUserReset     = Prefix + "/users/{number}/reset"
+	RouteUserLink      = Prefix + "/users/{number}/link"
+	// RouteSiteRoot serves the root certificate with which browsers and log senders verify this site.
 	RouteSiteRoot     = Prefix + "/root"
 	RouteUserUnlock   = Prefix + "/users/{number}/unlock"
 	RouteUserSessions = Prefix + "/users/{number}/sessions"
 )
 
 const (
-	BodyBytesMax           = 48 << 20 // a request body: a rule set of 32 MiB as base64 fits
-	responseBytesMax       = 256 << 20
-	lineBytesMax           = 1 << 20   // one line of a tail
-	headerBytesMax         = 256 << 10 // positions grow with the number of sites
-	callsMax               = 128       // concurrent calls, including tails
-	callTimeout            = 90 * time.Second
-	BodyTimeout            = 30 * time.Second // for a request body to arrive
-	ioTimeout              = 30 * time.Second
-	idleTimeout            = 60 * time.Second
-	shutdownTimeout        = 3 * time.Second
-	DefaultBodyBytesMax    = 1 << 20  // for a call that sets no other limit
-	publicBodyBytesMax     = 64 << 10 // the same, for a call that needs no login
-	publicBodyTimeout      = 5 * time.Second
+	BodyBytesMax     = 48 << 20 // largest request body of any call; fits a rule set of 32 MiB in base64
+	responseBytesMax = 256 << 20
+	lineBytesMax     = 1 << 20   // one line of the live alert stream
+	headerBytesMax   = 256 << 10 // request headers; large because a paging cursor grows with the number of sites
+	callsMax         = 128       // concurrent calls, including live alert streams
+	callTimeout      = 90 * time.Second
+	BodyTimeout      = 30 * time.Second // for a request body to arrive
+	// ioTimeout is the default time that a caller has to send a request, or to read each piece of the response.
+	ioTimeout           = 30 * time.Second
+	idleTimeout         = 60 * time.Second
+	shutdownTimeout     = 3 * time.Second
+	DefaultBodyBytesMax = 1 << 20  // request body of a call that sets no limit of its own
+	publicBodyBytesMax  = 64 << 10 // default for the request body of a call that needs no login
+	publicBodyTimeout   = 5 * time.Second
+	// jsonDepthMax and JSONValuesMax limit the nesting and the number of values in a JSON request body.
 	jsonDepthMax           = 32
 	JSONValuesMax          = 250_000
-	detailBytesMax         = 2000 // of a problem's detail, which may quote the request
-	keyBytesMax            = 128
-	cachedResponseTTL      = 10 * time.Minute // for writes repeated under an Idempotency-Key
+	detailBytesMax         = 2000 // the detail text of an error response, which may quote the request
+	idempotencyKeyBytesMax = 128
+	// how long a response is kept for a write that is repeated with its Idempotency-Key
+	cachedResponseTTL      = 10 * time.Minute
 	cachedResponseBytesMax = 16 << 20
 	DefaultPageSize        = 100
-	idPageMax              = 50_000
-	QueryDeadline          = 5 * time.Second
+	alertIDPageMax         = 50_000
+	DefaultQueryTimeout    = 5 * time.Second
 	queryTimeoutMax        = 60 * time.Second
 	defaultInviteTTL       = 24 * time.Hour
 	maxInviteTTL           = 30 * 24 * time.Hour

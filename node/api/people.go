@@ -16,7 +16,8 @@ type Captcha struct {
 	PNG []byte `json:"png"`
 }
 
-// Login is the first step of a login: name, password and CAPTCHA.
+// Login is the first step of a login: name, password and CAPTCHA. CaptchaID is the ID of the Captcha, and CaptchaAnswer
+// is the text that its image shows.
 type Login struct {
 	Name          string `json:"name" maxLength:"64"`
 	Password      string `json:"password" maxLength:"256"`
@@ -35,7 +36,7 @@ type LoginLink struct {
 	Link string `json:"link"`
 }
 
-// LoginStep describes the next step of a login.
+// LoginStep describes the next step of a login. If a second factor is needed, the client sends Ticket back with it.
 type LoginStep struct {
 	Next          string    `json:"next" enum:"code,in"` // code: answer with a second factor. in: logged in
 	Ticket        string    `json:"ticket,omitempty"`
@@ -45,8 +46,8 @@ type LoginStep struct {
 	LastLoginFrom string    `json:"last_from,omitempty"`
 }
 
-// LoginWays holds the settings that the login page needs.
-type LoginWays struct {
+// LoginOptions holds the settings that the login page needs.
+type LoginOptions struct {
 	Site           string `json:"site"`
 	Provider       string `json:"provider,omitempty"` // title of the OpenID provider, if there is one
 	MaxFailures    int    `json:"failures"`           // number of failures that locks an account
@@ -93,7 +94,7 @@ type PasskeyAnswer struct {
 	Name   string `json:"name,omitempty" maxLength:"64" doc:"of a new key"`
 }
 
-// OwnAlerts is one page of the alerts about a unit's networks and assets, the newest first.
+// OwnAlerts is one page of the alerts about the networks and assets of the caller's unit (organisation), newest first.
 type OwnAlerts struct {
 	Networks []string   `json:"networks"`
 	Alerts   []OwnAlert `json:"alerts"`
@@ -116,48 +117,52 @@ type OwnAlert struct {
 	Target string    `json:"target"`
 }
 
-// Glimpse is an overview of the tree for a user who is still setting up an account. It contains no addresses and no
-// alert details.
-type Glimpse struct {
-	Sites  []GlimpseSite `json:"sites"`  // this one first
-	Alerts uint64        `json:"alerts"` // alerts received at this site
-	Shed   uint64        `json:"shed"`
-	// median time from detector to this ledger, over the newest alerts
-	LatencyMillis float64   `json:"climb_ms"`
-	Origin        string    `json:"origin,omitempty"` // origin of the newest alert
-	Detected      time.Time `json:"detected,omitzero"`
-	Issued        time.Time `json:"issued,omitzero"` // when the newest policy was issued
-	Applied       int       `json:"applied"`         // nodes that have applied that policy
+// SetupOverview summarizes the tree of sites for a user who is still setting up an account. It contains no addresses
+// and no alert details.
+type SetupOverview struct {
+	Sites           []SetupOverviewSite `json:"sites"`  // this one first
+	Alerts          uint64              `json:"alerts"` // alerts received at this site
+	DiscardedAlerts uint64              `json:"shed"`
+	// LatencyMillis is the median time from the detection of an alert to its arrival at this site, over the newest
+	// alerts.
+	LatencyMillis   float64   `json:"climb_ms"`
+	NewestOrigin    string    `json:"origin,omitempty"` // origin of the newest alert
+	NewestDetected  time.Time `json:"detected,omitzero"`
+	PolicyIssued    time.Time `json:"issued,omitzero"` // when the newest policy was issued
+	NodesWithPolicy int       `json:"applied"`         // nodes that have applied that policy
 }
 
-// GlimpseSite is one site in a Glimpse.
-type GlimpseSite struct {
+// SetupOverviewSite is one site in a SetupOverview.
+type SetupOverviewSite struct {
 	Site   string `json:"site"`
 	Name   string `json:"name"`
 	Parent string `json:"parent,omitempty"`
 	Online bool   `json:"online"`
 }
 
-// Me describes the calling user.
+// Me describes the calling user and the current session. Number identifies the account, and Unit is the user's
+// organisation. The session ends at Until. Rules holds the site's rules for passwords and logins.
 type Me struct {
-	Number            uint32       `json:"number"`
-	Name              string       `json:"name"`
-	FullName          string       `json:"full,omitempty"`
-	Unit              string       `json:"unit,omitempty"`
-	Roles             []user.Role  `json:"roles"`
-	Rights            []user.Right `json:"rights"`
-	Todo              []string     `json:"todo"`   // setup steps required before anything else: password, factor
-	Locked            bool         `json:"locked"` // the session waits for a factor
-	IdleMinutes       int          `json:"idle_minutes"`
-	Until             time.Time    `json:"until"`
-	Factors           []Factor     `json:"factors"`
-	RecoveryCodesLeft int          `json:"recovery_codes"` // unused recovery codes
-	LastLogin         time.Time    `json:"last_login"`
-	LastLoginFrom     string       `json:"last_from,omitempty"`
-	Site              string       `json:"site"`
-	Source            string       `json:"source,omitempty"` // external source of the account: ldap, oidc, above
-	ByLink            bool         `json:"by_link"`          // the first password is set without an old one
-	Rules             user.Rules   `json:"rules"`
+	Number   uint32       `json:"number"`
+	Name     string       `json:"name"`
+	FullName string       `json:"full,omitempty"`
+	Unit     string       `json:"unit,omitempty"`
+	Roles    []user.Role  `json:"roles"`
+	Rights   []user.Right `json:"rights"`
+	// setup steps that the user must complete first: "password", "factor" (a second factor)
+	Todo              []string  `json:"todo"`
+	Locked            bool      `json:"locked"` // the session is locked until a second factor is given
+	IdleMinutes       int       `json:"idle_minutes"`
+	Until             time.Time `json:"until"`
+	Factors           []Factor  `json:"factors"`
+	RecoveryCodesLeft int       `json:"recovery_codes"` // unused recovery codes
+	LastLogin         time.Time `json:"last_login"`
+	LastLoginFrom     string    `json:"last_from,omitempty"`
+	Site              string    `json:"site"`
+	// who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
+	Source string     `json:"source,omitempty"`
+	ByLink bool       `json:"by_link"` // logged in by a LoginLink, so no old password is needed
+	Rules  user.Rules `json:"rules"`
 }
 
 // Factor is a second authentication factor.
@@ -189,7 +194,8 @@ type RecoveryCodes struct {
 	Codes []string `json:"codes"`
 }
 
-// Session is one login session of a user.
+// Session is one login session of a user. From is the client's address, and Factors names the authentication factors
+// that were used. Current marks the session that made the request.
 type Session struct {
 	ID      string    `json:"id"`
 	Began   time.Time `json:"began"`
@@ -199,7 +205,8 @@ type Session struct {
 	Current bool      `json:"this"`
 }
 
-// TokenRequest requests an API token with which a program acts on the caller's behalf.
+// TokenRequest requests an API token with which a program acts on the caller's behalf. The token is valid for Days
+// days. If Request holds a certificate signing request, the response has a certificate instead of a token.
 type TokenRequest struct {
 	Name   string       `json:"name" minLength:"1" maxLength:"64"`
 	Rights []user.Right `json:"rights" minItems:"1"`
@@ -208,8 +215,8 @@ type TokenRequest struct {
 	Request string `json:"request,omitempty" maxLength:"4096" doc:"PKCS#10 of an SM2 key, as PEM: the answer is then a certificate instead of a token"`
 }
 
-// TokenLine describes a token in a list.
-type TokenLine struct {
+// TokenInfo describes a token in a list. Certificate is true if the credential is a certificate instead of a token.
+type TokenInfo struct {
 	ID      string       `json:"id"`
 	Name    string       `json:"name"`
 	Rights  []user.Right `json:"rights"`
@@ -226,21 +233,23 @@ type Token struct {
 	Certificate string `json:"certificate,omitempty" doc:"PEM; the token is then empty"`
 }
 
-// User is an account as administrators see it.
+// User is an account as administrators see it. Number identifies the account, and Revision identifies its current
+// version. Until is the time at which the account expires, or zero for never.
 type User struct {
-	Number              uint32      `json:"number"`
-	Revision            uint32      `json:"revision"`
-	Name                string      `json:"name"`
-	FullName            string      `json:"full,omitempty"`
-	Unit                string      `json:"unit,omitempty"`
-	Phone               string      `json:"phone,omitempty"`
-	Roles               []user.Role `json:"roles"`
-	DirectRoles         []user.Role `json:"own_roles"` // roles assigned directly, not through a group
-	Groups              []string    `json:"groups"`
-	Source              string      `json:"source,omitempty"` // external source of the account: ldap, oidc, above
-	LockedForInactivity bool        `json:"unused"`           // locked because it has not been used for too long
-	Created             time.Time   `json:"made"`
-	Until               time.Time   `json:"until,omitzero"`
+	Number      uint32      `json:"number"`
+	Revision    uint32      `json:"revision"`
+	Name        string      `json:"name"`
+	FullName    string      `json:"full,omitempty"`
+	Unit        string      `json:"unit,omitempty"`
+	Phone       string      `json:"phone,omitempty"`
+	Roles       []user.Role `json:"roles"`
+	DirectRoles []user.Role `json:"own_roles"` // roles assigned directly, not through a group
+	Groups      []string    `json:"groups"`
+	// who authenticates the account: ldap, oidc, or above (a site above); "" for a local password
+	Source              string    `json:"source,omitempty"`
+	LockedForInactivity bool      `json:"unused"` // locked because it has not been used for too long
+	Created             time.Time `json:"made"`
+	Until               time.Time `json:"until,omitzero"`
 	// DisabledReason is the reason why the account is disabled, or "" if it is enabled.
 	DisabledReason string `json:"stopped,omitempty"`
 	// LockedUntil is the time at which the account's lock ends.
@@ -262,13 +271,15 @@ type NewUser struct {
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
 	Until    time.Time   `json:"until,omitzero"`
-	// SoleOfficer creates the account of a site that has only one officer. It gets all the roles that the tag lists.
+	// SoleOfficer creates the account for a site that is run by one person. The account gets the roles of system
+	// administrator, security administrator, duty officer and analyst. The flag is accepted only on the node's local
+	// socket.
 	SoleOfficer bool `json:"sole,omitempty" doc:"the site's only officer: system and security administrator, duty officer and analyst. At the local socket only"`
 }
 
 // UserChange lists changes to an account. Omitted fields stay unchanged.
 type UserChange struct {
-	// Revision, if set, must be the account's current revision.
+	// Revision, if set, is the revision that the caller has seen. The change is refused if the account has a newer one.
 	Revision uint32      `json:"revision,omitempty" doc:"the one that was looked at; refused when there is a newer one"`
 	FullName *string     `json:"full,omitempty" maxLength:"128"`
 	Unit     *string     `json:"unit,omitempty" maxLength:"256"`
@@ -280,13 +291,15 @@ type UserChange struct {
 	DisabledReason *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
 }
 
-// FirstPassword is shown once, and has to be changed at the first login.
+// FirstPassword is an account with its initial password. The password is shown once, and must be changed at the first
+// login.
 type FirstPassword struct {
 	User     User   `json:"user"`
 	Password string `json:"password"`
 }
 
-// RoleList holds the rights of each role, and the login rules.
+// RoleList holds the rights of each role, and the login rules. Bounds gives the allowed range of each numeric login
+// rule.
 type RoleList struct {
 	Roles           []RoleRights         `json:"roles"`
 	Rights          []user.Right         `json:"rights"`
@@ -335,7 +348,7 @@ func (c *Client) RemoveGroup(ctx context.Context, name string) error {
 	return err
 }
 
-// Admissions lists the grants that let users of the sites above log in at this site.
+// Admissions lists this site's admissions. An admission is a grant that lets users of a site above log in at this site.
 func (c *Client) Admissions(ctx context.Context) ([]user.Admission, error) {
 	return Get[[]user.Admission](ctx, c, RouteAdmissions, nil)
 }

@@ -18,7 +18,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Request is a call that needs an approver.
+// Request is an approval request: an API call that is held back until an approver has agreed to it. An approver is a
+// user with the right user.RightRoles. The route summaries call the approver the "second person".
 type Request struct {
 	Number      uint32         `json:"number"`
 	Operation   string         `json:"operation"` // its operation id in the OpenAPI document
@@ -32,15 +33,15 @@ type Request struct {
 	AccountName string         `json:"whom,omitempty"`   // the account that the call concerns; omitted in lists
 }
 
-// Signature records who took a step of a request, and when.
+// Signature records who made a request or decided on it, and when. It is not a cryptographic signature.
 type Signature struct {
-	Number uint32      `json:"number"` // 0: the node's operator
+	Number uint32      `json:"number"` // account number; 0 for the node's operator
 	Name   string      `json:"name"`
 	Roles  []user.Role `json:"roles,omitempty"`
 	At     time.Time   `json:"at"`
 }
 
-// Remark is the comment that accompanies a step of a request.
+// Remark is the comment that a user enters when agreeing to, declining, explaining or withdrawing a request.
 type Remark struct {
 	Text string `json:"text,omitempty" maxLength:"500"`
 }
@@ -50,11 +51,15 @@ type Remark struct {
 func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 	o := OperationOf(ctx)
 	caller := CallerOf(ctx.Context())
-	// Pass the call on if its route needs no approval, the operator makes it, or the node has no approval service. Also
-	// pass it on if the site's rules do not require approval, unless it is an approved call, which must still use up
-	// its approval.
-	if o.Approval == "" || caller.Session == nil || ro.Core.Requests == nil ||
-		!ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
+	routeNeedsNone := o.Approval == ""
+	isOperator := caller.Session == nil
+	noApprovalService := ro.Core.Requests == nil
+	if routeNeedsNone || isOperator || noApprovalService {
+		next(ctx)
+		return
+	}
+	// A call from executeApproved must use up its approval even if the site's rules no longer require one.
+	if !ro.Core.Users.Rules().NeedsApproval(o.Approval) && !isApprovedCall(ctx.Context()) {
 		next(ctx)
 		return
 	}
@@ -78,6 +83,7 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		Refuse(w, ro.Problem(ctx.Context(), o.ID, accountProblem(err)))
 		return
 	}
+	// Using up the approval marked the request as done. If the call fails, record that instead.
 	if p := callAndCaptureProblem(ctx, next); p != nil {
 		if err := ro.Core.Requests.Transition(ctx.Context(), number, approval.Failed, p.Message); err != nil {
 			ro.Log.WarnContext(ctx.Context(), "a request is still marked as done although its call failed",
@@ -98,11 +104,11 @@ func callAndCaptureProblem(ctx huma.Context, next func(huma.Context)) *Problem {
 // problemRecorder passes a response through, and keeps the beginning of it if it is an error.
 type problemRecorder struct {
 	http.ResponseWriter
-	status  int
-	refusal []byte
+	status    int
+	errorBody []byte
 }
 
-const refusalBytesMax = 2 << 10
+const errorBodyBytesMax = 2 << 10
 
 // WriteHeader implements http.ResponseWriter.
 func (r *problemRecorder) WriteHeader(status int) {
@@ -113,7 +119,7 @@ func (r *problemRecorder) WriteHeader(status int) {
 // Write implements http.ResponseWriter.
 func (r *problemRecorder) Write(b []byte) (int, error) {
 	if r.status >= http.StatusBadRequest {
-		r.refusal = append(r.refusal, b[:min(len(b), refusalBytesMax-len(r.refusal))]...)
+		r.errorBody = append(r.errorBody, b[:min(len(b), errorBodyBytesMax-len(r.errorBody))]...)
 	}
 	return r.ResponseWriter.Write(b)
 }
@@ -126,7 +132,7 @@ func (r *problemRecorder) problem() *Problem {
 		return nil
 	}
 	p := &Problem{}
-	if json.Unmarshal(r.refusal, p) != nil {
+	if json.Unmarshal(r.errorBody, p) != nil {
 		p = Problemf(CodeRefused, "", "%s", strings.ToLower(http.StatusText(r.status)))
 	}
 	return p
@@ -164,11 +170,12 @@ func requestRoutes(router *Router) {
 	const tag = "requests"
 	Handle(router, tag, Operation{
 		Method:         "GET",
-		Path:           RouteRequests,
+		Path:           RouteApprovalRequests,
 		ID:             "requests",
 		NeedsSetupDone: true,
 		Summary:        "Calls that take a second person: one's own, and all for who decides or audits",
 	}, func(ctx context.Context, _ *NoInput) ([]Request, error) {
+		// List the caller's own requests. Approvers and auditors see all requests.
 		all, err := router.Core.Requests.Requests()
 		out := []Request{}
 		for _, r := range all {
@@ -178,12 +185,13 @@ func requestRoutes(router *Router) {
 		}
 		return out, err
 	})
+	// The next route returns one approval request, including the call that is held back.
 	type pathNumber struct {
 		Number uint32 `path:"number"`
 	}
 	Handle(router, tag, Operation{
 		Method:         "GET",
-		Path:           RouteRequest,
+		Path:           RouteApprovalRequest,
 		ID:             "request",
 		NeedsSetupDone: true,
 		Summary:        "One of them, with the call itself",
@@ -194,8 +202,8 @@ func requestRoutes(router *Router) {
 		Number uint32 `path:"number"`
 		Body   Remark
 	}
-	// Register one route for each state transition. "explain" only adds the requester's reason, so the request keeps
-	// waiting.
+	// Register one route for each state transition. An approver may agree to a request or decline it. The requester may
+	// explain or withdraw it. "explain" only adds the requester's reason, so the request keeps waiting.
 	for _, transition := range []struct {
 		verb string
 		to   approval.State
@@ -223,18 +231,21 @@ func requestRoutes(router *Router) {
 		},
 	} {
 		transition.o.Method = "POST"
-		transition.o.Path = RouteRequest + "/" + transition.verb
+		transition.o.Path = RouteApprovalRequest + "/" + transition.verb
 		transition.o.ID = transition.verb + "-request"
 		Handle(router, tag, transition.o, func(ctx context.Context, in *transitionInput) (Request, error) {
-			if caller := CallerOf(ctx).Session; transition.to == approval.Agreed && caller != nil &&
-				caller.TokenName != "" {
+			// Only a person may approve a request, so a session that uses an API token is refused.
+			session := CallerOf(ctx).Session
+			usesToken := session != nil && session.TokenName != ""
+			if transition.to == approval.Agreed && usesToken {
 				return Request{}, Problemf(CodeRefused, "log in to the console", "a program cannot approve a request")
 			}
 			r, err := router.loadRequest(ctx, in.Number)
 			if err == nil {
 				err = router.Core.Requests.Transition(ctx, in.Number, transition.to, in.Body.Text)
 			}
-			// The node makes the call now, unless the requester has to repeat it.
+			// The node makes the approved call now, unless the requester has to repeat it. That is the case if the
+			// response is meant only for the requester, or if the call's body was not stored in full.
 			if err == nil && transition.to == approval.Agreed && r.Call.Automatic() {
 				err = router.executeApproved(ctx, &r)
 			}
@@ -254,14 +265,18 @@ func canSeeRequest(caller *Caller, r approval.Request) bool {
 
 func (ro *Router) loadRequest(ctx context.Context, number uint32) (Request, error) {
 	r, err := ro.Core.Requests.Request(number)
+	// A request that the caller may not see is reported as unknown.
 	if err != nil || !canSeeRequest(CallerOf(ctx), r) {
 		return Request{}, accountProblem(cmp.Or(err, approval.ErrUnknown))
 	}
 	out := ro.requestOf(r)
 	call, err := ro.Core.Requests.Call(number)
-	// If the call concerns an account, turn its path into the audit form "user NUMBER" and resolve that to a name.
-	out.Call, out.AccountName = &call, ro.Core.Users.AuditNameResolver()(strings.Replace(call.Target, RouteUsers+"/",
-		"user ", 1))
+	// If the call concerns an account, find the account's name. The resolver expects the form "user NUMBER", as in the
+	// audit log, so the prefix of the call's path is replaced with "user ".
+	auditObject := strings.Replace(call.Target, RouteUsers+"/", "user ", 1)
+	resolveName := ro.Core.Users.AuditNameResolver()
+	out.AccountName = resolveName(auditObject)
+	out.Call = &call
 	return out, accountProblem(err)
 }
 
@@ -287,15 +302,15 @@ func (ro *Router) requestOf(r approval.Request) Request {
 
 // Requests lists the calls that need an approver, newest first.
 func (c *Client) Requests(ctx context.Context) ([]Request, error) {
-	return Get[[]Request](ctx, c, RouteRequests, nil)
+	return Get[[]Request](ctx, c, RouteApprovalRequests, nil)
 }
 
 // Request returns one approval request, including its call.
 func (c *Client) Request(ctx context.Context, number string) (Request, error) {
-	return Get[Request](ctx, c, FillRoute(RouteRequest, number), nil)
+	return Get[Request](ctx, c, FillRoute(RouteApprovalRequest, number), nil)
 }
 
 // DecideRequest decides on a request. verb is "agree" or "decline".
 func (c *Client) DecideRequest(ctx context.Context, number, verb, remark string) (Request, error) {
-	return Post[Request](ctx, c, FillRoute(RouteRequest, number)+"/"+verb, Remark{remark})
+	return Post[Request](ctx, c, FillRoute(RouteApprovalRequest, number)+"/"+verb, Remark{remark})
 }

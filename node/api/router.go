@@ -25,7 +25,8 @@ import (
 // Prefix is the path prefix of every route of version 1.
 const Prefix = "/api/v1"
 
-// Router describes and serves the API for all listeners.
+// Router describes and serves the API for all listeners. It uses the huma library, which generates the OpenAPI
+// document. Every error response is a Problem (RFC 9457).
 type Router struct {
 	Huma huma.API
 	Core Core
@@ -33,10 +34,10 @@ type Router struct {
 
 	Mux *http.ServeMux // for routes outside the OpenAPI document
 
-	// AdmitPlatform guards the operations that are marked Platform.
+	// AdmitPlatform authenticates the third-party platforms that call the operations marked Platform.
 	AdmitPlatform func(ctx huma.Context, next func(huma.Context))
 
-	attempts attempts
+	idempotencyCache attemptCache
 }
 
 // Document returns the OpenAPI 3.1 document, as JSON.
@@ -48,22 +49,22 @@ func Document(routes ...func(*Router)) ([]byte, error) {
 func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
 	enableStrictCasing()
 	router := &Router{
-		Huma:     humago.New(mux, humaConfig()),
-		Mux:      mux,
-		Core:     core,
-		Log:      log,
-		attempts: attempts{byKey: map[string]*attempt{}},
+		Huma:             humago.New(mux, humaConfig()),
+		Mux:              mux,
+		Core:             core,
+		Log:              log,
+		idempotencyCache: attemptCache{byKey: map[string]*attempt{}},
 	}
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
 		router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
-	for _, group := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
+	for _, addRoutes := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {
-		group(router)
+		addRoutes(router)
 	}
 	doc := router.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
-	// errors use this package's format, not huma's
+	// Errors use this package's format, so replace huma's error schemas.
 	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
@@ -107,7 +108,7 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 	mux := http.NewServeMux()
 	router := newRouter(mux, core, log, routes)
 	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
-	mux.Handle("GET "+RouteDocument, router.documentHandler())
+	mux.Handle("GET "+RouteOpenAPI, router.documentHandler())
 	// No route matched. Try the other methods to distinguish a wrong method from an unknown path.
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
@@ -127,13 +128,13 @@ func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler 
 func humaConfig() huma.Config {
 	c := huma.DefaultConfig("Fengsui", "1")
 	c.Info.Description = "What the console and the command line use. Refusals are problem details (RFC 9457) with a code that never changes."
-	c.CreateHooks = nil // their schema links would contain the host name that the caller sent
-	// huma would serve them without authentication
+	c.CreateHooks = nil // huma's default hooks add schema links, which would contain the host name that the caller sent
+	// Turn off huma's own documentation routes, which it would serve without authentication.
 	c.DocsPath = ""
 	c.SchemasPath = ""
 	c.OpenAPIPath = ""
 	c.RejectUnknownQueryParameters = true
-	c.Transformers = []huma.Transformer{convertHumaError, translateAudit}
+	c.Transformers = []huma.Transformer{convertHumaError, passProblemsToWriter, translateAudit}
 	c.Components.Schemas = huma.NewMapRegistry("#/components/schemas/", schemaName)
 	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
 		"session": {Type: "apiKey", In: "cookie", Name: Cookie},
@@ -157,16 +158,22 @@ type Operation struct {
 	NeedsSetupDone bool
 	AllowLocked    bool // allowed while the session is locked
 	// requires authentication within the last few minutes; an older session is locked first
-	NeedsRecentAuth  bool
-	Approval         user.ApprovalClass // waits for an approver if the site's rules list this class
-	RequesterRepeats bool               // the response is only for the requester, who repeats the call after approval
-	Audited          bool               // gets an audit entry although it leaves no ledger command
-	Summary          string
-	Description      string // longer description, for API users
-	// long-running, for as long as the caller stays connected: paced replays take hours, and a first backup copies all
-	// history
+	NeedsRecentAuth bool
+	// Approval is the class of this action. The call waits for a second person's approval if the site's rules require
+	// one for that class.
+	Approval user.ApprovalClass
+	// once approved, the requester must repeat the call, because the response is for that person only
+	RequesterRepeats bool
+	// Audited makes the router write an audit entry for the call. That is needed if the call commits no command to the
+	// ledger (the replicated state), because only commands are audited otherwise.
+	Audited     bool
+	Summary     string
+	Description string // longer description, for API users
+	// LongRunning lets the call run for as long as the caller stays connected. For example, replaying a capture at its
+	// original speed can take hours, and a first backup copies all history.
 	LongRunning bool
-	// changes nothing although it is not a GET: it takes no Idempotency-Key, and ends when the caller disconnects
+	// ReadOnly marks a call that changes nothing although it is not a GET. It takes no Idempotency-Key, and ends when
+	// the caller disconnects.
 	ReadOnly    bool
 	StreamsBody bool  // reads its own body as it arrives, so it cannot be repeated under an Idempotency-Key
 	AnyNames    bool  // accepts names with control characters, such as that of a malware sample
@@ -188,7 +195,7 @@ func (o Operation) Describe(tag string) huma.Operation {
 		Tags:            []string{tag},
 		DefaultStatus:   o.Status,
 		MaxBodyBytes:    cmp.Or(o.BodyMax, DefaultBodyBytesMax),
-		BodyReadTimeout: -1, // requireWellFormed reads the body
+		BodyReadTimeout: -1, // no timeout in huma, because the requireWellFormed middleware reads the body
 		Metadata:        map[string]any{MetaOperation: &o},
 		Errors: []int{
 			http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusServiceUnavailable,
@@ -223,8 +230,12 @@ type NoInput struct{}
 // Body is the input of a call that takes one JSON value.
 type Body[T any] struct{ Body T }
 
-// Handle registers an operation that responds with one value.
-func Handle[I, O any](r *Router, tag string, o Operation, f func(ctx context.Context, in *I) (O, error)) {
+// Handle registers an operation that responds with one value. declared is an [Endpoint] whose types match those of f,
+// or a plain [Operation]. tag is the operation's group in the OpenAPI document.
+func Handle[I, O any, D Declaration[I, O]](
+	r *Router, tag string, declared D, f func(ctx context.Context, in *I) (O, error),
+) {
+	o := Operation(declared)
 	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
 		v, err := f(ctx, in)
 		if err != nil {
@@ -234,7 +245,8 @@ func Handle[I, O any](r *Router, tag string, o Operation, f func(ctx context.Con
 	})
 }
 
-// Problem converts any error into a problem that the caller can act on.
+// Problem converts any error into a Problem that the caller can act on. The second argument of Problemf is a hint about
+// what to do next.
 func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem {
 	var p *Problem
 	var refusal *ledger.Refusal
@@ -271,8 +283,8 @@ func (ro *Router) Problem(ctx context.Context, call string, err error) *Problem 
 	return Problemf(CodeInternal, "", "%v", err)
 }
 
-// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. The timeout covers
-// the longest wait of such calls.
+// limitDuration is middleware that applies callTimeout to every call that is not marked LongRunning. callTimeout is
+// long enough for the longest wait that such a call can make.
 func (ro *Router) limitDuration(ctx huma.Context, next func(huma.Context)) {
 	if OperationOf(ctx).LongRunning {
 		next(ctx)
@@ -317,13 +329,14 @@ func (ro *Router) metricsHandler() http.Handler {
 }
 
 func (ro *Router) documentHandler() http.Handler {
-	text := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
+	marshalDocument := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if who := CallerOf(r.Context()); who == nil || who.Anonymous {
-			Refuse(w, who.Refusal(&Operation{}))
+		// Any logged-in user may read the document. Refusal returns the matching problem, and accepts a nil caller.
+		if caller := CallerOf(r.Context()); caller == nil || caller.Anonymous {
+			Refuse(w, caller.Refusal(&Operation{}))
 			return
 		}
-		b, err := text()
+		b, err := marshalDocument()
 		if err != nil {
 			Refuse(w, ro.Problem(r.Context(), "openapi", err))
 			return
@@ -335,6 +348,8 @@ func (ro *Router) documentHandler() http.Handler {
 
 // Refuse writes a problem as the response. It is for middleware and handlers outside huma.
 func Refuse(w http.ResponseWriter, p *Problem) {
+	// Pass the problem to the writer that translates responses, if there is one.
+	passProblemToWriter(w, p)
 	b, err := p.MarshalJSON()
 	if err != nil { // cannot happen: a Problem holds only strings and a number
 		b = []byte(`{"code":"internal","detail":"the refusal has no text"}`)
@@ -370,8 +385,10 @@ type PathID struct {
 
 // HandleStored is like Handle, for a route that reads or changes the document store. It converts the store's errors
 // into problems.
-func HandleStored[I, O any](r *Router, tag string, o Operation, f func(context.Context, *I) (O, error)) {
-	Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
+func HandleStored[I, O any, D Declaration[I, O]](
+	r *Router, tag string, declared D, f func(context.Context, *I) (O, error),
+) {
+	Handle(r, tag, declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, StoreProblem(err)
 	})
@@ -383,7 +400,10 @@ type PathName struct {
 }
 
 // Core holds the dependencies of the router's own routes and middleware: login, accounts, approvals and the node's
-// status. An error that is a *Problem is sent unchanged. Any other becomes CodeInternal and is logged.
+// status. Requests holds the calls that await approval, and Recorder writes audit entries. SM2 is the site's
+// certificate authority for TLCP.
+//
+// If a dependency returns a *Problem, it is sent unchanged. An unrecognized error becomes CodeInternal and is logged.
 type Core struct {
 	Node            Node
 	Site            string // display name

@@ -8,6 +8,8 @@ import (
 	"fengsui/node/config"
 )
 
+// nodeRoutes registers the endpoints that reload the node's configuration, and that return its status, its health
+// checks with their worst result, and the site's root certificates.
 func nodeRoutes(r *Router) {
 	const tag = "node"
 	reloadRoutes(r, tag)
@@ -36,6 +38,8 @@ func nodeRoutes(r *Router) {
 		Public:  true,
 		Summary: "The root by which browsers and senders of logs believe this site",
 	}, func(context.Context, *NoInput) (SiteRoot, error) {
+		// Browsers and log senders install a root certificate in order to trust this site. There is one for TLS, and
+		// one with an SM2 key for TLCP, the Chinese counterpart of TLS.
 		pem, err := r.Core.Root()
 		if err != nil {
 			return SiteRoot{}, err
@@ -45,29 +49,32 @@ func nodeRoutes(r *Router) {
 	})
 }
 
-// InputStatus reports the state and counters of one log input.
+// InputStatus reports the state and counters of one log input, such as a syslog listener. Lines, Shed, Cut, Unparsed
+// and Malformed count log lines.
 type InputStatus struct {
-	Name        string         `json:"name"`
-	Type        string         `json:"type"`
-	State       string         `json:"state"` // waiting, running, failed (retried soon), done
-	Listens     []string       `json:"listens,omitempty"`
-	Error       string         `json:"error,omitempty"`
-	Lines       uint64         `json:"lines"`
-	Bytes       uint64         `json:"bytes"`
-	Shed        uint64         `json:"shed"`      // dropped for lack of capacity
-	Cut         uint64         `json:"cut"`       // longer than 64 KiB
-	Unparsed    uint64         `json:"unread"`    // not recognized by any mapping pack
+	Name    string   `json:"name"`
+	Type    string   `json:"type"`
+	State   string   `json:"state"` // waiting, running, failed (retried soon), done
+	Listens []string `json:"listens,omitempty"`
+	Error   string   `json:"error,omitempty"`
+	Lines   uint64   `json:"lines"`
+	Bytes   uint64   `json:"bytes"`
+	Shed    uint64   `json:"shed"` // dropped for lack of capacity
+	Cut     uint64   `json:"cut"`  // truncated because they were longer than 64 KiB
+	// not recognized by any mapping pack (the parsing rules for one log format)
+	Unparsed    uint64         `json:"unread"`
 	Malformed   uint64         `json:"malformed"` // not valid as a log
 	SenderCount int            `json:"senders_count"`
 	Senders     []SenderStatus `json:"senders"` // the busiest senders, at most 100
 
 	Silent []SenderStatus `json:"silent,omitempty"` // senders that have been silent far longer than usual
 
-	// senders whose times are off by whole hours, at most 100
+	// ClockOffsets lists at most 100 senders whose times are off by whole hours.
 	ClockOffsets []SenderClockOffset `json:"clock_offsets,omitempty"`
 
-	UnreadableCount int              `json:"unreadable_files_count,omitempty"`
-	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"` // at present, at most 100
+	UnreadableCount int `json:"unreadable_files_count,omitempty"`
+	// UnreadableFiles lists at most 100 of the files that cannot be read now.
+	UnreadableFiles []UnreadableFile `json:"unreadable_files,omitempty"`
 }
 
 // UnreadableFile is a log file that an input cannot read.
@@ -80,7 +87,8 @@ type UnreadableFile struct {
 type SenderClockOffset struct {
 	Sender string `json:"sender"`
 	Hours  int    `json:"hours"` // ahead of the node's clock; below 0: behind
-	// the input's time_zone that would correct it; absent when the logs name a zone
+	// TimeZone is the value of the input's time_zone setting that would correct the offset. It is absent if the logs
+	// specify their own zone.
 	TimeZone string `json:"time_zone,omitempty"`
 }
 
@@ -89,12 +97,12 @@ type SenderStatus struct {
 	Name      string      `json:"name"`
 	Lines     uint64      `json:"lines"`
 	Shed      uint64      `json:"shed,omitempty"`
-	Unread    uint64      `json:"unread,omitempty"`
+	Unparsed  uint64      `json:"unread,omitempty"`
 	Last      time.Time   `json:"last"`
 	Malformed []Malformed `json:"malformed,omitempty"`
 }
 
-// Malformed is one kind of input that could not be read.
+// Malformed counts the logs from one sender that could not be parsed for the same reason, which Kind names.
 type Malformed struct {
 	Kind   string    `json:"kind"`
 	Count  uint64    `json:"count"`

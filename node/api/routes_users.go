@@ -12,6 +12,15 @@ import (
 // Days returns n days as a duration.
 func Days(n int) time.Duration { return time.Duration(n) * 24 * time.Hour }
 
+// userRoutes registers the routes that manage accounts and access.
+//
+// Need is the right that a caller must have. RightUsers allows adding, changing and disabling accounts. RightRoles
+// allows setting the login rules and approving requests. The node's operator calls through the local socket and has no
+// session.
+//
+// An operation with Approval waits for a second person's approval if the site's rules require that. If it also has
+// RequesterRepeats, its response is meant only for the requester. The requester then repeats the call after the
+// approval to obtain that response.
 func userRoutes(r *Router) {
 	accessRoutes(r)
 	requestRoutes(r)
@@ -47,8 +56,8 @@ func userRoutes(r *Router) {
 			return FirstPassword{}, err
 		}
 		add := users.Add
-		// The only officer of a site combines administrator roles that are otherwise separated, so only the node's
-		// operator may create that account.
+		// SoleOfficer is for a site that has only one security officer. That account combines administrator roles that
+		// are otherwise separated, so only the node's operator, who calls through the local socket, may create it.
 		if u.SoleOfficer {
 			if !CallerOf(ctx).Local() {
 				return FirstPassword{}, Problemf(CodeNotAllowed, "ask the node's operator: fengsui user add --sole",
@@ -80,8 +89,10 @@ func userRoutes(r *Router) {
 			return User{}, err
 		}
 		// Users may not change their own roles, groups or expiry time.
-		if who := CallerOf(ctx).Session; who != nil && who.Account.Number == in.Number &&
-			(in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil) {
+		session := CallerOf(ctx).Session
+		isOwnAccount := session != nil && session.Account.Number == in.Number
+		changesRights := in.Body.Roles != nil || in.Body.Groups != nil || in.Body.Until != nil
+		if isOwnAccount && changesRights {
 			return User{}, ownRightsProblem()
 		}
 		c, err := buildUserChange(users, in.Number, &in.Body)
@@ -108,11 +119,15 @@ func userRoutes(r *Router) {
 			return FirstPassword{}, accountProblem(err)
 		}
 		a, err := users.Account(in.Number)
+		// A caller without a session is the node's operator. A reset by the operator raises an alert, because it could
+		// be the takeover of an account.
 		if CallerOf(ctx).Session == nil {
 			r.Core.OnOperatorReset(&a)
 		}
 		return FirstPassword{userOf(&a), password}, accountProblem(err)
 	})
+	// Create a one-time login link for an account that has not been used yet. The link replaces the account's first
+	// password, and is valid only on this node.
 	Handle(r, tag, Operation{
 		Method:           "POST",
 		Path:             RouteUserLink,
@@ -159,7 +174,7 @@ func userSessionRoutes(r *Router) {
 		Summary: "Where somebody is logged in",
 	}, func(_ context.Context, in *userNumberInput) ([]Session, error) {
 		list, err := users.Sessions(in.Number)
-		return sessionsOf(list, ""), accountProblem(err)
+		return sessionsOf(list, "" /* currentID */), accountProblem(err)
 	})
 	Handle(r, tag, Operation{
 		Method:  "DELETE",
@@ -175,8 +190,9 @@ func userSessionRoutes(r *Router) {
 	})
 }
 
-// isVisitor reports whether the caller is a user of a site above who has been admitted to this site for a limited time.
-func (c *Caller) isVisitor() bool {
+// isAdmittedFromAbove reports whether the caller is a user of a site above who has been admitted to this site for a
+// limited time. Messages call such a user a visitor.
+func (c *Caller) isAdmittedFromAbove() bool {
 	return c.Session != nil && c.Session.Account.Source == user.SourceAbove
 }
 
@@ -189,6 +205,7 @@ func ownRightsProblem() error {
 func accessRoutes(r *Router) {
 	const tag = "users"
 	users := r.Core.Users
+	// Replace the site's rules for passwords and logins.
 	Handle(r, tag, Operation{
 		Method:          "PUT",
 		Path:            RouteLoginRules,
@@ -218,7 +235,8 @@ func accessRoutes(r *Router) {
 		Summary:  "Make a group or replace it",
 	}, func(ctx context.Context, in *Body[user.Group]) (struct{}, error) {
 		// Changing a group to which the caller belongs would change the caller's own rights.
-		if who := CallerOf(ctx).Session; who != nil && slices.Contains(who.Account.Groups, in.Body.Name) {
+		session := CallerOf(ctx).Session
+		if session != nil && slices.Contains(session.Account.Groups, in.Body.Name) {
 			return struct{}{}, ownRightsProblem()
 		}
 		return struct{}{}, accountProblem(users.SetGroup(ctx, in.Body))
@@ -245,6 +263,8 @@ func accessRoutes(r *Router) {
 	}, func(context.Context, *NoInput) ([]user.Admission, error) {
 		return users.Admissions()
 	})
+	// Create an admission. If it names a user of a site above, it gives that user roles here. Otherwise it delegates
+	// roles: any user who holds one of them at the site above also holds it here.
 	Handle(r, tag, Operation{
 		Method:   "POST",
 		Path:     RouteAdmissions,
@@ -253,11 +273,11 @@ func accessRoutes(r *Router) {
 		Approval: user.ApproveUsers,
 		Summary:  "Let somebody of a site above in, or delegate roles to it, for a time",
 	}, func(ctx context.Context, in *Body[user.Admission]) (user.Admission, error) {
-		who := CallerOf(ctx)
-		if who.isVisitor() {
+		caller := CallerOf(ctx)
+		if caller.isAdmittedFromAbove() {
 			return user.Admission{}, Problemf(CodeRefused, "ask somebody of this site", "a visitor cannot admit others")
 		}
-		if err := checkCanAssignRoles(who, in.Body.Roles); err != nil {
+		if err := checkCanAssignRoles(caller, in.Body.Roles); err != nil {
 			return user.Admission{}, err
 		}
 		a, err := users.Admit(ctx, in.Body)
@@ -266,6 +286,7 @@ func accessRoutes(r *Router) {
 	type admission struct {
 		ID string `path:"id" maxLength:"16"`
 	}
+	// End an admission before it expires.
 	Handle(r, tag, Operation{
 		Method:  "DELETE",
 		Path:    RouteAdmission,
@@ -284,6 +305,8 @@ func accessRoutes(r *Router) {
 	}, func(context.Context, *NoInput) (idp.Directories, error) {
 		return users.Directories()
 	})
+	// Replace the settings of the external user directories (LDAP and OpenID). A secret that the request omits keeps
+	// its stored value.
 	Handle(r, tag, Operation{
 		Method:  "PUT",
 		Path:    RouteDirectories,
@@ -291,6 +314,7 @@ func accessRoutes(r *Router) {
 		Need:    user.RightRoles,
 		Summary: "Replace them, at the local socket only; a secret that is left out stays",
 	}, func(ctx context.Context, in *Body[idp.Directories]) (struct{}, error) {
+		// Only the node's operator, who has no session, may configure directories.
 		if CallerOf(ctx).Session != nil {
 			return struct{}{}, Problemf(CodeRefused, "ask the node's operator: fengsui user directories",
 				"whoever configures a directory can log in as any user in it")
@@ -316,6 +340,7 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 		return c, err
 	}
 	p := a.Profile
+	// Overwrite each profile field that the request sets.
 	for _, x := range []struct{ to, from *string }{{&p.FullName, u.FullName}, {&p.Unit, u.Unit}, {&p.Phone, u.Phone}} {
 		if x.from != nil {
 			*x.to = *x.from
@@ -325,6 +350,8 @@ func buildUserChange(users *user.Service, number uint32, u *UserChange) (user.Ch
 	return c, nil
 }
 
+// userOf converts an account to its API form. The API has more descriptive names for several fields. For example, Fresh
+// becomes MustChangePassword.
 func userOf(a *user.Account) User {
 	return User{
 		Number:              a.Number,
@@ -351,17 +378,21 @@ func userOf(a *user.Account) User {
 }
 
 // checkCanAssignRoles stops a caller from creating or taking over an account whose role supervises the caller's own.
-// The node's operator appoints the three administrators (三员), and a system administrator assigns the other roles.
-func checkCanAssignRoles(who *Caller, roles []user.Role) error {
-	if who.Session == nil {
+// The node's operator, who has no session, may assign any role, and appoints the three administrators (三员): system
+// administrator, security administrator and auditor. A system administrator assigns the other roles.
+func checkCanAssignRoles(caller *Caller, roles []user.Role) error {
+	if caller.Session == nil {
 		return nil
 	}
 	for _, r := range roles {
-		if r.IsAdministrative() && who.isVisitor() {
+		// A user who is temporarily admitted from a site above must not control an administrator's account.
+		if r.IsAdministrative() && caller.isAdmittedFromAbove() {
 			return Problemf(CodeNotAllowed, "ask somebody of this site",
 				"a visitor cannot manage an account of the role %s: it would outlast the admission", r)
 		}
-		if (r == user.RoleSecurity || r == user.RoleAuditor) && !who.Session.Account.HasRight(user.RightRoles) {
+		// Only a caller with the right to manage roles may control the account of a security administrator or an
+		// auditor.
+		if (r == user.RoleSecurity || r == user.RoleAuditor) && !caller.Session.Account.HasRight(user.RightRoles) {
 			return Problemf(CodeNotAllowed, "ask the node's operator: fengsui user",
 				"you cannot manage an account of the role %s: that role supervises yours", r)
 		}

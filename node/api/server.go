@@ -31,11 +31,11 @@ type Config struct {
 
 // Server serves the API on the local unix socket.
 type Server struct {
-	cfg   Config
-	ln    net.Listener
-	http  *http.Server
-	stop  context.CancelCauseFunc // cancels running calls, especially tails
-	slots chan struct{}
+	cfg       Config
+	ln        net.Listener
+	http      *http.Server
+	stop      context.CancelCauseFunc // cancels running calls, such as those that follow a log
+	callSlots chan struct{}
 
 	closeOnce sync.Once
 }
@@ -65,7 +65,7 @@ func Open(cfg Config) (*Server, error) {
 		return nil, errors.Join(fmt.Errorf("protect the API socket: %w", err), ln.Close())
 	}
 	base, stop := context.WithCancelCause(context.Background())
-	s := &Server{cfg: cfg, ln: ln, stop: stop, slots: make(chan struct{}, callsMax)}
+	s := &Server{cfg: cfg, ln: ln, stop: stop, callSlots: make(chan struct{}, callsMax)}
 	s.http = &http.Server{
 		Handler:           Localized(s.guard(withLegacyRoutes(cfg.Handler))),
 		ReadHeaderTimeout: cfg.IOTimeout,
@@ -129,8 +129,10 @@ func withPeer(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, peerKey{}, peer{uid, err})
 }
 
-// timedBody is a request body that must arrive within the I/O timeout. http.Server.ReadTimeout would also end every
-// call that takes longer, because its deadline applies to the read with which the server detects a disconnect.
+// timedBody is a request body that must arrive within the I/O timeout.
+//
+// http.Server.ReadTimeout cannot be used for this. Its deadline also applies to the background read with which the
+// server detects a disconnect, so it would end every call that runs for longer than the timeout.
 type timedBody struct {
 	io.ReadCloser
 	controller *http.ResponseController
@@ -141,7 +143,7 @@ func (s *Server) withReadTimeout(w http.ResponseWriter, body io.ReadCloser) io.R
 	if body == http.NoBody {
 		return body
 	}
-	// not a connection (a test's recorder): nothing to limit
+	// This fails only for a test's recorder, which has no connection to limit.
 	_ = controller.SetReadDeadline(time.Now().Add(s.cfg.IOTimeout))
 	return timedBody{body, controller}
 }
@@ -171,20 +173,21 @@ func (w timedWriter) Write(p []byte) (int, error) {
 // Unwrap lets http.ResponseController reach the connection.
 func (w timedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// guard admits only the owner and root, limits concurrent calls and body sizes, and converts a handler's panic into a
-// problem.
+// guard admits only the owner and root, and limits concurrent calls and body sizes. It converts a handler's panic into
+// an error response (a Problem).
 func (s *Server) guard(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		who, ok := r.Context().Value(peerKey{}).(peer)
-		if !ok || who.err != nil || who.uid != 0 && who.uid != s.cfg.Owner {
+		isRootOrOwner := who.uid == 0 || who.uid == s.cfg.Owner
+		if !ok || who.err != nil || !isRootOrOwner {
 			s.cfg.Logger.Warn("refused a local API caller", "uid", who.uid, "error", who.err)
 			Refuse(w, Problemf(CodeNotAllowed, "run the command as the user that runs the node, or as root",
 				"the local API serves its owner only"))
 			return
 		}
 		select {
-		case s.slots <- struct{}{}:
-			defer func() { <-s.slots }()
+		case s.callSlots <- struct{}{}:
+			defer func() { <-s.callSlots }()
 		default:
 			Refuse(w, Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", callsMax))
 			return

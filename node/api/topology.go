@@ -12,7 +12,9 @@ type TopologySite struct {
 	Site string `json:"site"`
 	Name string `json:"name"`
 	// Parent is the site to which this site's uplink is connected.
-	Parent     string            `json:"parent,omitempty" doc:"where it holds its line"`
+	Parent string `json:"parent,omitempty" doc:"where it holds its line"`
+	// Link is the state of the site's uplink: "online", "offline", or "never" if it has never connected. It is
+	// "unknown" if a site on the way to it is not online, and "self" for the answering site.
 	Link       string            `json:"link" doc:"online, offline, never; unknown behind a site that is not online; self for the answering site"`
 	Since      time.Time         `json:"since"`
 	Nodes      []TopologyNode    `json:"nodes"`
@@ -21,7 +23,9 @@ type TopologySite struct {
 	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
 	Version    string            `json:"version,omitempty"` // version of its program
 	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
-	Alerts     uint64            `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
+	// Alerts counts all of the site's alerts. It is the sum of Counts["alarm"], which counts alerts of the two most
+	// severe levels, and Counts["alert"], which counts the others.
+	Alerts uint64 `json:"alerts" doc:"all its alerts: counts.alert and counts.alarm, which has those of the two worst levels"`
 
 	Health SiteHealth `json:"health"`
 
@@ -34,11 +38,13 @@ type TopologySite struct {
 	// Backlog counts the records that the site has yet to deliver to its parent, as last reported.
 	Backlog uint64 `json:"backlog,omitempty" doc:"records that its parent lacks, as it last told"`
 
-	// TopologyVersion is the version of the topology document that the site follows.
+	// TopologyVersion is the version of the topology document that the site follows. That signed document assigns each
+	// site its parent.
 	TopologyVersion uint64 `json:"chart,omitempty" doc:"version of the chart that it goes by"`
 	// Place is the site's entry in the topology document.
 	Place *topology.Place `json:"place,omitempty" doc:"what was ordered about it"`
-	// Role is the relation of Parent to this site. It is set only with Place.
+	// Role says in which capacity the site named by Parent serves as this site's uplink: as its assigned parent, as the
+	// next parent to which it is moving, as a backup, or as a direct target. Role is set only if Place is.
 	Role topology.Role `json:"role,omitempty" doc:"with a place, what the site at which it holds its line is to it: parent, next, backup or direct"`
 	// MoveError is the reason why the site has not moved to its newly assigned parent.
 	MoveError string `json:"trouble,omitempty" doc:"why it has not gone to its next parent"`
@@ -93,11 +99,16 @@ type TopologyNode struct {
 // IsReachable reports whether the site is online or is the answering site, so that its data is current.
 func (s TopologySite) IsReachable() bool { return s.Link == "online" || s.Link == "self" }
 
-// All iterates over the site and the sites below it, parents first.
+// All iterates over the site and the sites below it in breadth-first order, so parents come first.
 func (s TopologySite) All() iter.Seq[TopologySite] {
 	return func(yield func(TopologySite) bool) {
-		for queue := []TopologySite{s}; len(queue) > 0 && yield(queue[0]); {
-			queue = append(queue[1:], queue[0].Children...)
+		queue := []TopologySite{s}
+		for len(queue) > 0 {
+			site := queue[0]
+			if !yield(site) {
+				return
+			}
+			queue = append(queue[1:], site.Children...)
 		}
 	}
 }

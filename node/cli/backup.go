@@ -55,14 +55,17 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		"recorded after the backup is lost unless it reached the parent site.", *from); err != nil {
 		return err
 	}
+	// The backup supplies default settings. If it cannot be read, the flags may still suffice, so readErr is examined
+	// only below.
 	defaults, readErr := node.RestoreDefaults(*from, string(key))
-	// The advertised address in the backup belongs to the old listen address.
+	// The backup's advertised address matches the old listen address, so it must not be used with a new one.
 	if configFlags.Values["listen"] != "" {
 		delete(defaults, "advertise")
 	}
 	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
 	if err != nil {
-		// the site code was expected from the backup, which could not be read
+		// Without --site, the site code should have come from the backup. The failure to read the backup is then the
+		// real cause.
 		if configFlags.Values["site"] == "" && readErr != nil {
 			return readErr
 		}
@@ -84,6 +87,7 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, r)
 	}
+	// A segment is one file of archived records.
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)
 	}
@@ -107,7 +111,7 @@ func printNotes(e command.Env, title string, notes []nodefiles.Note) {
 		e.Printf("%s:\n", command.Word(title))
 	}
 	for _, n := range notes {
-		e.Printf("- %s\n", terminal.Clean(e.T(n.What)+": "+e.Message(n.Text)))
+		e.Printf("- %s\n", terminal.Clean(e.T(n.Topic)+": "+e.Message(n.Text)))
 	}
 }
 
@@ -140,10 +144,10 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	// The last argument of RecoverQuorum is false for a dry run. A dry run provides the details for the
-	// confirmation.
+	// Before prompting, do a dry run, which changes nothing. It supplies the site, node and time that the prompt shows.
 	if *accept && f.WillPrompt() {
-		r, err := node.RecoverQuorum(*cfg, logger, false)
+		const acceptLoss = false
+		r, err := node.RecoverQuorum(*cfg, logger, acceptLoss)
 		if err != nil {
 			return err
 		}
@@ -159,9 +163,14 @@ func runNodeRecover(_ context.Context, e command.Env, args []string) error {
 	if !*f.JSON {
 		e.Printf("%s/%s holds the site through entry %d, of %s; what the others committed after that is missing\n",
 			r.Site, r.Node, r.Index, beijing.Format(r.DataAsOf, time.DateTime))
+	} else {
+		if err := command.PrintJSON(e.Stdout, r); err != nil {
+			return err
+		}
 		// With --json, a completed recovery prints nothing more. A dry run goes on to the error below.
-	} else if err := command.PrintJSON(e.Stdout, r); err != nil || *accept {
-		return err
+		if *accept {
+			return nil
+		}
 	}
 	if !*accept {
 		others := "any other"

@@ -45,7 +45,8 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *records < 1 || (*capture == "") != (*ruleFile == "") {
+	onlyOneFileGiven := (*capture == "") != (*ruleFile == "")
+	if *records < 1 || onlyOneFileGiven {
 		return command.Usagef("want at least one record, and --pcap and --rules together or not at all")
 	}
 	dir, err := os.MkdirTemp(*parentDir, "fengsui-bench-")
@@ -54,8 +55,9 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	b := node.LedgerBenchmark{
-		Records:  *records,
-		Dir:      dir,
+		Records: *records,
+		Dir:     dir,
+		// The demo's rules and capture are used unless --rules and --pcap are given.
 		Rules:    sampledata.Rules(),
 		Progress: func(step string) { fmt.Fprintln(e.Stderr, terminal.Clean(e.Message(step))) },
 	}
@@ -86,14 +88,14 @@ func runBenchLedger(ctx context.Context, e command.Env, args []string) (err erro
 		"committed", e.Sprintf("%.0f a second", r.AppendPerSecond),
 		"state.db", mb(r.StateBytes),
 		"segments", e.Sprintf("%d, %s, %.1f bytes a record", r.Segments, mb(int64(r.SegmentBytes)), r.BytesPerRecord),
-		"snapshot", fmt.Sprintf("%s, %s", seconds(r.Snapshot), mb(r.SnapshotBytes)),
-		"restart to serving", seconds(r.Restart),
+		"snapshot", fmt.Sprintf("%s, %s", seconds(r.SnapshotSeconds), mb(r.SnapshotBytes)),
+		"restart to serving", seconds(r.RestartSeconds),
 		"resident", e.Sprintf("%s, at most %s while records pour in", mb(r.ResidentBytes), mb(r.ResidentPeak)),
 		"commit, p99", e.Sprintf("%s quiet, %s while a segment is written (%.1f ×)", ms(r.IdleP99), ms(r.ArchivingP99),
 			r.ArchivingP99/r.IdleP99),
 		"new node",
-		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.NewNodeVotes),
-			seconds(r.NewNodeHasAllSegments)),
+		e.Sprintf("votes after %s, holds all segments after %s", seconds(r.SecondsUntilNewNodeVotes),
+			seconds(r.SecondsUntilNewNodeHasAllSegments)),
 	)
 }
 
@@ -141,6 +143,7 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return fmt.Errorf("make a directory for the store: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	// The store's engine is this same program, started with a subcommand.
 	self, err := os.Executable()
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)
@@ -156,10 +159,10 @@ func runBenchStore(ctx context.Context, e command.Env, args []string) (err error
 		return command.PrintJSON(e.Stdout, r)
 	}
 	if err := command.PrintPairs(e.Stdout,
-		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.PerSecond, r.InsertRatio),
+		"inserted", e.Sprintf("%.0f a second, %.2f × the bare engine", r.RowsPerSecond, r.InsertRatio),
 		"processor time a row", e.Sprintf("%.1f µs here, %.1f µs in the engine", r.SenderMicros, r.EngineMicros),
 		"on disk", e.Sprintf("%.1f bytes a row", r.BytesPerRow),
-		"resident", fmt.Sprintf("%.0f MB", r.Resident/1e6),
+		"resident", fmt.Sprintf("%.0f MB", r.EngineResidentBytes/1e6),
 	); err != nil {
 		return err
 	}

@@ -33,8 +33,11 @@ policy names and case numbers. The packages install all three.
 			if err := f.ParseArgs(args, 0, 1, "bash, zsh or fish"); err != nil {
 				return err
 			}
-			switch root := (&cobra.Command{Use: "fengsui"}); strings.Join(f.Args, "") {
+			root := &cobra.Command{Use: "fengsui"}
+			shell := strings.Join(f.Args, "") // there is at most one argument
+			switch shell {
 			case "", "bash":
+				// Here and for fish, the argument true includes descriptions in the completions.
 				return errors.Join(root.GenBashCompletionV2(e.Stdout, true), printText(e, bashCompletionFallback))
 			case "zsh":
 				return root.GenZshCompletion(e.Stdout)
@@ -65,13 +68,16 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 		return command.ExitUsage
 	}
 	word := args[len(args)-1]
-	leading, before := leadingFlags(args[1 : len(args)-1])
+	// args[0] is the hidden command by which cobra's script requests completions. The words after it are those already
+	// typed. Flags that precede the command name are split off.
+	globalFlags, typedWords := leadingFlags(args[1 : len(args)-1])
 	e.Terminal = true // the shell displays the output, so use the locale's language
 	e = e.Begin(ctx, "")
-	_, _ = command.CommonFlags(e, slices.Concat(leading, before), false) // for --lang
+	// The common flags are parsed only so that --lang takes effect.
+	_, _ = command.CommonFlags(e, slices.Concat(globalFlags, typedWords), false /* streaming */)
 	t.setSummaries(e.Lang())
-	for node, c := range t.commandOf {
-		node.ValidArgsFunction = func(
+	for cobraCmd, c := range t.commandOf {
+		cobraCmd.ValidArgsFunction = func(
 			_ *cobra.Command, args []string, word string,
 		) ([]string, cobra.ShellCompDirective) {
 			if c.Name == "help" {
@@ -80,17 +86,20 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 			if c.Hidden {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return completeCommand(ctx, e, *c, slices.Concat(leading, args), word)
+			return completeCommand(ctx, e, *c, slices.Concat(globalFlags, args), word)
 		}
 	}
 	t.root.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		if len(args) == 0 && !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return completeCommand(ctx, e,
-			command.ForNode("", "", 0, 0, "", "", func(*command.Flags) command.Action { return nil }), args, word)
+		// No command has been typed yet. Complete the flags of a dummy command. It has only the flags that are common
+		// to all commands that call a node (a Fengsui server).
+		declareNoFlags := func(*command.Flags) command.Action { return nil }
+		emptyCommand := command.ForNode("", "", 0, 0, "", "", declareNoFlags) // no name, arguments or help
+		return completeCommand(ctx, e, emptyCommand, args, word)
 	}
-	t.root.SetArgs(slices.Concat(args[:1], before, []string{word}))
+	t.root.SetArgs(slices.Concat(args[:1], typedWords, []string{word}))
 	t.root.SetOut(terminal.Unwrap(e.Stdout))
 	t.root.SetErr(io.Discard)
 	if t.root.ExecuteContext(ctx) != nil {
@@ -99,22 +108,22 @@ func (t commandTree) complete(ctx context.Context, e command.Env, args []string)
 	return command.ExitDone
 }
 
-// setSummaries sets the summary of every noun and verb, in the given language.
+// setSummaries sets the summary of every command group (noun) and command (verb), in the given language.
 func (t commandTree) setSummaries(lang string) {
-	for _, node := range t.root.Commands() {
-		node.Short = nounSummary(node.Name(), lang)
+	for _, cobraCmd := range t.root.Commands() {
+		cobraCmd.Short = nounSummary(cobraCmd.Name(), lang)
 	}
-	for node, c := range t.commandOf {
-		node.Short = summaryIn(*c, lang)
+	for cobraCmd, c := range t.commandOf {
+		cobraCmd.Short = summaryIn(*c, lang)
 	}
 }
 
 func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
-	node, _, rest := t.find(args)
+	cobraCmd, _, rest := t.find(args)
 	if len(args) == 0 {
 		candidates = []string{"--all", "exit-codes", "output", "remote"}
 	}
-	for _, sub := range node.Commands() {
+	for _, sub := range cobraCmd.Commands() {
 		if !sub.Hidden && len(rest) == 0 {
 			candidates = append(candidates, sub.Name()+"\t"+sub.Short)
 		}
@@ -124,7 +133,8 @@ func (t commandTree) helpTopics(args []string, word string) (candidates []string
 
 var (
 	flagInHelp = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
-	// flagInArgs matches a flag of a synopsis, and its placeholder if it has one.
+	// flagInArgs matches a flag in a command's synopsis, the usage line in Command.Args. It also matches the
+	// placeholder for the flag's value, if there is one.
 	flagInArgs    = regexp.MustCompile(`--([a-z][a-z0-9-]*)(?: ([^\s\]\[()|-][^\s\])]*))?`)
 	shellSafeWord = regexp.MustCompile(`^[\pL\pN_.,:/@+=-]+$`)
 )
@@ -134,43 +144,45 @@ func completeCommand(
 	ctx context.Context, e command.Env, c command.Command, args []string, word string,
 ) ([]string, cobra.ShellCompDirective) {
 	f := declaredFlags(ctx, c, e.Environ)
-	if f == nil { // another package parses this command's flags
+	if f == nil { // another package parses this command's flags, so find their names in the help text
 		if !strings.HasPrefix(word, "-") {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
 		candidates := flagInHelp.FindAllString(c.Args+" "+c.Help+" --help --lang --output", -1)
-		return filterCompletions(slices.Compact(slices.Sorted(slices.Values(candidates))),
-			word), cobra.ShellCompDirectiveNoFileComp
+		candidates = slices.Compact(slices.Sorted(slices.Values(candidates)))
+		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
 	positional, pendingFlag := parseTypedArgs(f, args)
 	if name, value, hasValue := command.SplitFlag(word); pendingFlag == "" && hasValue {
+		// The word is --name=value, so complete the value.
 		pendingFlag, word = name, value
 	} else if pendingFlag == "" && strings.HasPrefix(word, "-") {
+		// The word is the start of a flag's name.
 		candidates := []string{"--help"}
-		f.VisitAll(func(known *flag.Flag) {
+		f.VisitAll(func(declared *flag.Flag) {
 			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
-			if !f.Hidden(known.Name) && known.Name != "o" &&
-				(known.Name != "yes" || strings.Contains(c.Args, "--yes")) {
-				candidates = append(candidates, "--"+known.Name)
+			isUnlistedYes := declared.Name == "yes" && !strings.Contains(c.Args, "--yes")
+			if !f.Hidden(declared.Name) && declared.Name != "o" && !isUnlistedYes {
+				candidates = append(candidates, "--"+declared.Name)
 			}
 		})
 		return filterCompletions(candidates, word), cobra.ShellCompDirectiveNoFileComp
 	}
 	var completions []string
-	known := false
+	hasCompleter := false
 	for _, placeholder := range expectedValues(c, f, pendingFlag, len(positional)) {
 		values, ok := valuesOf(ctx, c, f, placeholder, positional)
 		completions = append(completions, values...)
-		known = known || ok
+		hasCompleter = hasCompleter || ok
 	}
-	if !known {
+	if !hasCompleter {
 		return nil, cobra.ShellCompDirectiveDefault // let the shell complete file names
 	}
 	return filterCompletions(completions, word), cobra.ShellCompDirectiveNoFileComp
 }
 
-// parseTypedArgs returns the positional arguments, and the flag that still needs a value. It sets only the flags that
-// select the node.
+// parseTypedArgs returns the positional arguments, and the flag that still needs a value. As a side effect it sets the
+// flags of f that select the node, so that completions come from the node that the user means.
 func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendingFlag string) {
 	for _, arg := range args {
 		name, value, hasValue := command.SplitFlag(arg)
@@ -193,8 +205,9 @@ func parseTypedArgs(f *command.Flags, args []string) (positional []string, pendi
 	return positional, pendingFlag
 }
 
-// expectedValues looks up in the synopsis which values a flag accepts or, if flagName is empty, the argument at index.
-// The results are placeholders such as SITE, or literal words.
+// expectedValues returns the values that the flag flagName accepts according to the synopsis. If flagName is empty, it
+// returns those of the positional argument at index. The results are placeholders such as SITE, or literal words. If
+// the flag has its own completer, the result is the completer's key, "--" + flagName.
 func expectedValues(c command.Command, f *command.Flags, flagName string, index int) []string {
 	switch {
 	case f.Completer("--"+flagName) != nil:
@@ -208,24 +221,29 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	// argument. A last word that ends in … also covers all later arguments.
 	placeholder := ""
 	if flagName == "" {
-		positionals := strings.Fields(strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ",
-			"|").Replace(flagInArgs.ReplaceAllString(c.Args, "")))
+		withoutFlags := flagInArgs.ReplaceAllString(c.Args, "")
+		removeBrackets := strings.NewReplacer("[", " ", "]", " ", "(", " ", ")", " ", " | ", "|")
+		positionals := strings.Fields(removeBrackets.Replace(withoutFlags))
 		positionals = slices.DeleteFunc(positionals, func(p string) bool { return strings.Trim(p, "|…") == "" })
-		if last := len(positionals) - 1; index <= last || last >= 0 && strings.HasSuffix(positionals[last], "…") {
+		last := len(positionals) - 1
+		lastRepeats := last >= 0 && strings.HasSuffix(positionals[last], "…")
+		if index <= last || lastRepeats {
 			placeholder = positionals[min(index, last)]
 		}
 	}
 	for _, m := range flagInArgs.FindAllStringSubmatch(c.Args, -1) {
+		// m[1] is a flag's name in the synopsis, and m[2] is its placeholder.
 		if m[1] == flagName {
 			placeholder = m[2]
 		}
 	}
+	// The synopsis separates alternatives with "|".
 	choices := strings.Split(strings.Trim(placeholder, "…|,"), "|")
 	switch {
 	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
 		return []string{"SITE"}
 	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil:
-		// an example, such as 2m
+		// A single word with lower-case letters and no completer is only an example, such as 2m.
 		return nil
 	}
 	return choices
@@ -233,21 +251,22 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 
 const completionTimeout = time.Second
 
-// valuesOf returns the completions for a placeholder. It returns none, without an error, if the node does not respond
-// in time. known is false if the placeholder has no completer, or the command contacts no node.
+// valuesOf returns the completions for a placeholder. A completer is a function that asks the node for them. If the
+// node does not respond in time, there are no completions and no error. hasCompleter is false if the placeholder has no
+// completer, or the command contacts no node.
 func valuesOf(
 	ctx context.Context, c command.Command, f *command.Flags, placeholder string, args []string,
-) (values []string, known bool) {
+) (values []string, hasCompleter bool) {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	completer := f.Completer(placeholder)
-	switch {
-	case completer != nil:
-	case placeholder != strings.ToUpper(placeholder):
+	if completer == nil {
 		// A word with lower-case letters is a literal choice rather than a placeholder.
-		return []string{placeholder}, true
-	case noun == "policy" && placeholder == "KIND":
-		return policy.Kinds(), true
-	default:
+		if placeholder != strings.ToUpper(placeholder) {
+			return []string{placeholder}, true
+		}
+		if noun == "policy" && placeholder == "KIND" {
+			return policy.Kinds(), true
+		}
 		completer = commonCompleter(noun, placeholder)
 	}
 	if completer == nil || !f.TargetsNode() {
@@ -290,12 +309,17 @@ func childSites(ctx context.Context, c *api.Client, _ []string) (values []string
 
 func subtreeSites(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
 	top, err := c.Topology(ctx)
-	// Walk the tree breadth first.
-	for queue := []api.TopologySite{top}; err == nil &&
-		len(queue) > 0; queue = append(queue[1:], queue[0].Children...) {
-		values = append(values, queue[0].Site+"\t"+queue[0].Name)
+	if err != nil {
+		return nil, err
 	}
-	return values, err
+	// Walk the tree breadth first.
+	queue := []api.TopologySite{top}
+	for len(queue) > 0 {
+		site := queue[0]
+		queue = append(queue[1:], site.Children...)
+		values = append(values, site.Site+"\t"+site.Name)
+	}
+	return values, nil
 }
 
 func policyNames(ctx context.Context, c *api.Client, args []string) (values []string, err error) {
@@ -311,7 +335,7 @@ func policyNames(ctx context.Context, c *api.Client, args []string) (values []st
 // caseNumbers lists the newest cases of a kind.
 func caseNumbers(kind cases.Kind) command.Completer {
 	return func(ctx context.Context, c *api.Client, _ []string) (values []string, err error) {
-		page, err := casesmod.Cases(ctx, c, cases.Filter{Kind: kind, Limit: 200})
+		page, err := casesmod.Cases.Call(ctx, c, cases.Filter{Kind: kind, Limit: 200})
 		for _, row := range page.Rows {
 			values = append(values, row.Number+"\t"+row.Title)
 		}
@@ -319,8 +343,8 @@ func caseNumbers(kind cases.Kind) command.Completer {
 	}
 }
 
-// filterCompletions returns the candidates that start with word. Names come from other users, so candidates with shell
-// metacharacters are dropped.
+// filterCompletions returns the candidates that start with word. A candidate is a value, optionally followed by a tab
+// and a description. Values may be names that other users chose, so those with shell metacharacters are dropped.
 func filterCompletions(candidates []string, word string) (matches []string) {
 	for _, candidate := range candidates {
 		value, description, _ := strings.Cut(candidate, "\t")

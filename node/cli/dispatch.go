@@ -11,8 +11,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandTree holds the commands as a cobra tree of nouns and verbs. Each command parses its own flags, because cobra
-// would read -data as -d -a -t -a and refuse it.
+// commandTree holds the commands as a cobra tree of nouns and verbs, as in "alert list". Each command parses its own
+// flags, because cobra would read -data as -d -a -t -a and refuse it.
 type commandTree struct {
 	root      *cobra.Command
 	commandOf map[*cobra.Command]*command.Command // no entry for a noun that is not itself a command
@@ -32,7 +32,8 @@ func newCommandTree() commandTree {
 	findOrAddChild := func(parent *cobra.Command, name, word string) *cobra.Command {
 		if byName[name] == nil {
 			byName[name] = &cobra.Command{
-				Use:                        word,
+				Use: word,
+				// Earlier spellings of the command still work.
 				Aliases:                    olderWordsFor(name),
 				SuggestionsMinimumDistance: 2,
 				DisableFlagParsing:         true,
@@ -47,8 +48,8 @@ func newCommandTree() commandTree {
 		if hasVerb {
 			node = findOrAddChild(node, c.Name, verb)
 		}
-		// Hide the tree node if its command is hidden, and remember which command it stands for.
-		node.Hidden, t.commandOf[node] = c.Hidden, &c
+		node.Hidden = c.Hidden
+		t.commandOf[node] = &c
 		node.Run = func(*cobra.Command, []string) {} // cobra completes only runnable commands
 	}
 	t.root.SetHelpCommand(byName["help"])
@@ -97,11 +98,7 @@ func (t commandTree) unknownCommandError(node *cobra.Command, word string) error
 // leadingFlags splits off the flags that may precede a command.
 func leadingFlags(args []string) (leading, rest []string) {
 	for len(args) > 0 {
-		name, _, hasValue := command.SplitFlag(args[0])
-		n := 2
-		if hasValue || name == "json" {
-			n = 1
-		}
+		name, n := flagNameAndLength(args[0])
 		if n > len(args) ||
 			!slices.Contains([]string{"data", "config", "server", "lang", "o", "output", "json"}, name) {
 			break
@@ -112,15 +109,11 @@ func leadingFlags(args []string) (leading, rest []string) {
 	return leading, args
 }
 
-// withoutNodeFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
+// withoutServerFlags drops the flags that select the server to contact, so that a shell alias such as "fengsui --data
 // DIR" also works for commands such as help and version.
-func withoutNodeFlags(leading []string) (remaining []string) {
+func withoutServerFlags(leading []string) (remaining []string) {
 	for len(leading) > 0 {
-		name, _, hasValue := command.SplitFlag(leading[0])
-		n := 2
-		if hasValue || name == "json" {
-			n = 1
-		}
+		name, n := flagNameAndLength(leading[0])
 		if name != "data" && name != "config" && name != "server" {
 			remaining = append(remaining, leading[:n]...)
 		}
@@ -129,8 +122,20 @@ func withoutNodeFlags(leading []string) (remaining []string) {
 	return remaining
 }
 
+// flagNameAndLength returns the name of the leading flag that begins with arg, and the number of arguments that it
+// occupies: two if its value is a separate argument, and otherwise one.
+func flagNameAndLength(arg string) (name string, argCount int) {
+	name, _, hasValue := command.SplitFlag(arg)
+	if hasValue || name == "json" {
+		return name, 1
+	}
+	return name, 2
+}
+
 func isHelpFlag(arg string) bool { return arg == "-h" || arg == "-help" || arg == "--help" }
 
+// run runs the command that args name, and returns the exit code. Env.Begin prepares a command's output, and Env.End
+// completes it. report prints any error and converts it to the exit code.
 func run(ctx context.Context, args []string, e command.Env) int {
 	t := newCommandTree()
 	if len(args) > 0 && (args[0] == cobra.ShellCompRequestCmd || args[0] == cobra.ShellCompNoDescRequestCmd) {
@@ -144,14 +149,15 @@ func run(ctx context.Context, args []string, e command.Env) int {
 	c := t.commandOf[node]
 	switch {
 	case c == nil:
-		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutNodeFlags(leading), rest))
+		return t.runNoun(e.Begin(ctx, node.Name()), node, typed, slices.Concat(withoutServerFlags(leading), rest))
 	case c.Hidden: // an internal command, which the server runs as a child process
 		return report(e, typed, c.Run(ctx, e, rest))
 	case slices.Contains([]string{"help", "version", "completion", "man", "api"}, c.Name):
-		leading = withoutNodeFlags(leading)
+		leading = withoutServerFlags(leading)
 	}
 	e = e.Begin(ctx, c.Name)
 	err := c.Run(ctx, e, slices.Concat(leading, rest))
+	// A command asks for its help page by returning a HelpRequest. More is additional text to print after the page.
 	if helpRequest := (command.HelpRequest{}); errors.As(err, &helpRequest) {
 		err = printCommandHelp(e, *c, helpRequest.More)
 	}
@@ -160,27 +166,27 @@ func run(ctx context.Context, args []string, e command.Env) int {
 
 // runNoun handles a command line that names no command. It prints the noun's help page, or a suggestion.
 func (t commandTree) runNoun(e command.Env, node *cobra.Command, typed string, args []string) int {
-	// The last argument says that the output is not an endless stream.
-	args, err := command.CommonFlags(e, args, false)
+	args, err := command.CommonFlags(e, args, false /* streaming */)
+	// Ignore --json, which CommonFlags adds for some -o formats, so that it is not taken for the first argument.
 	args = slices.DeleteFunc(args, func(a string) bool { return a == "--json" })
-	page := rootHelp(e)
+	helpPage := rootHelp(e)
 	if node != t.root {
-		page = nounHelp(e, node.Name())
+		helpPage = nounHelp(e, node.Name())
 	}
 	switch {
 	// The error is printed below.
 	case err != nil:
 	case len(args) > 0 && isHelpFlag(args[0]):
-		return report(e, typed, e.End(printText(e, page)))
+		return report(e, typed, e.End(printText(e, helpPage)))
 	case len(args) > 0 && (node == t.root || !strings.HasPrefix(args[0], "-")):
 		err = t.unknownCommandError(node, args[0])
+	// The user chose a machine-readable format with -o, and a help page cannot be printed in one.
 	case e.Format() != "":
 		err = command.Usagef("want a command")
 	default:
-		e.Notef("%s", page)
+		e.Notef("%s", helpPage)
 		return command.ExitUsage
 	}
-	// The last argument leaves out the pointer to the help page.
-	printError(e, typed, err, false)
+	printError(e, typed, err, false /* pointToHelp */)
 	return command.ExitUsage
 }

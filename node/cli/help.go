@@ -15,6 +15,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// helpCommand returns the help command. Most commands consist of a noun and a verb, as in "clock show", and help groups
+// them by noun.
 func helpCommand() command.Command {
 	return command.Command{
 		Name:    "help",
@@ -30,6 +32,7 @@ how to reach a node on another machine, "output" the formats and languages, and 
 	}
 }
 
+// topics holds the English text of the help pages that are not about a command.
 var topics = map[string]string{
 	"remote": remoteHelp,
 	"exit-codes": `0  done
@@ -67,11 +70,13 @@ func runHelp(_ context.Context, e command.Env, args []string) error {
 		return printText(e, topicIn(topic, e.Lang()))
 	}
 	t := newCommandTree()
+	// node is the noun or command that the arguments begin with, and rest holds the remaining arguments.
 	switch node, _, rest := t.find(f.Args); {
 	case len(rest) > 0 && node.HasSubCommands():
 		return t.unknownCommandError(node, rest[0])
 	case len(rest) > 0:
 		return command.Usagef("unexpected argument %q", rest[0])
+	// The node is only a noun.
 	case t.commandOf[node] == nil:
 		return printText(e, nounHelp(e, node.Name()))
 	default:
@@ -100,7 +105,9 @@ func rootHelp(e command.Env) string {
 		for pair := range slices.Chunk(g.nouns, 2) {
 			line := ""
 			for _, n := range pair {
-				line += "  " + terminal.Pad(terminal.Pad(n.name, 13)+" "+n.in(e.Lang()), 38)
+				const nameWidth, columnWidth = 13, 38
+				summary := n.in(e.Lang())
+				line += "  " + terminal.Pad(terminal.Pad(n.name, nameWidth)+" "+summary, columnWidth)
 			}
 			b.WriteString(strings.TrimRight(line, " ") + "\n")
 		}
@@ -110,7 +117,7 @@ func rootHelp(e command.Env) string {
 	return b.String()
 }
 
-// commandsOf returns the commands of two words that begin with a noun.
+// commandsOf returns the commands whose name consists of the given noun and a verb.
 func commandsOf(noun string) []command.Command {
 	return slices.DeleteFunc(commands(), func(c command.Command) bool { return !strings.HasPrefix(c.Name, noun+" ") })
 }
@@ -133,9 +140,10 @@ func nounHelp(e command.Env, noun string) string {
 		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
 }
 
-// olderNamesNote returns a note that names the former spelling of a renamed command or noun, or "" if there is none.
-func olderNamesNote(e command.Env, listed string) string {
-	if older := spellings(listed)[0]; older != listed {
+// olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none.
+func olderNamesNote(e command.Env, currentName string) string {
+	// spellings returns all accepted names, with the former ones first.
+	if older := spellings(currentName)[0]; older != currentName {
 		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
 	}
 	return ""
@@ -169,13 +177,14 @@ func commandHelp(e command.Env, c command.Command) string {
 		strings.TrimSpace(c.Name+" "+c.Args), bodyIn(c, e.Lang()))
 }
 
-// printCommandHelp prints the help of one command. If its name is also a noun, it lists that noun's commands.
-func printCommandHelp(e command.Env, c command.Command, more string) error {
+// printCommandHelp prints the help of one command, followed by suffix. If the command's name is also a noun, it also
+// lists that noun's commands.
+func printCommandHelp(e command.Env, c command.Command, suffix string) error {
 	text := commandHelp(e, c)
 	if others := commandsOf(c.Name); len(others) > 0 {
 		text += e.T("\nRelated commands:\n") + commandList(e.Lang(), others)
 	}
-	return printText(e, text+olderNamesNote(e, c.Name)+more)
+	return printText(e, text+olderNamesNote(e, c.Name)+suffix)
 }
 
 func printConfigHelp(e command.Env) error {
@@ -187,12 +196,13 @@ func printConfigHelp(e command.Env) error {
 		t = terminal.NewTable("# 变量", "对应的配置项")
 	}
 	for _, k := range config.Keys() {
-		switch {
-		// No environment variable overrides this key.
-		case k.Env == "":
-		case chinese:
+		// List only the keys that an environment variable overrides.
+		if k.Env == "" {
+			continue
+		}
+		if chinese {
 			t.Row("# "+k.Env, k.Path)
-		default:
+		} else {
 			t.Row("# "+k.Env, k.Path, k.Doc)
 		}
 	}

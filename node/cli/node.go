@@ -25,8 +25,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// tokenBytesMax bounds the file that holds an invite.
-const tokenBytesMax = 64 << 10
+// inviteBytesMax limits the size of an invite file. An invite is the token with which a new node enrols.
+const inviteBytesMax = 64 << 10
 
 func nodeInitCommand() command.Command {
 	return command.Command{
@@ -58,9 +58,10 @@ other key (` + "`fengsui help config`" + `).
 
 func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	data := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
-	invite := f.String("invite", "", "file with the token")
-	// The wait is unlimited unless --wait or --timeout gives a duration.
+	dataDir := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
+	invitePath := f.String("invite", "", "file with the token")
+	// WaitFor declares --wait and --timeout. Its arguments are the limits without either flag and with a bare --wait.
+	// Both are 0, which means that the wait is unlimited unless a flag gives a duration.
 	wait := f.WaitFor(0, 0)
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
@@ -68,14 +69,14 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *data == "" {
+	if *dataDir == "" {
 		return command.Usagef("want --data DIR")
 	}
-	token, defaults, err := readToken(e, *invite)
+	token, defaults, err := readInvite(e, *invitePath)
 	if err != nil {
 		return err
 	}
-	cfg, err := initConfig(e, *data, configFlags.Values, defaults)
+	cfg, err := initConfig(e, *dataDir, configFlags.Values, defaults)
 	if err != nil {
 		return err
 	}
@@ -105,7 +106,8 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 			},
 			Recovery: func(key string) { recoveryKey = key },
 		})
-	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
+	timedOut := ctx.Err() == nil && waitCtx.Err() != nil
+	if err != nil && timedOut {
 		return fmt.Errorf("not enrolled within %s (%s); run the same command again to go on", *wait, lastStep)
 	}
 	if err != nil {
@@ -132,13 +134,13 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	return nil
 }
 
-// readToken reads an invitation. It also returns the settings that the invitation implies for the new node, so that the
-// user need not enter them.
-func readToken(e command.Env, path string) (token string, defaults map[string]string, err error) {
+// readInvite reads the invite token from a file. It also returns the settings that the invite implies for the new node,
+// so that the user need not enter them.
+func readInvite(e command.Env, path string) (token string, defaults map[string]string, err error) {
 	if path == "" {
 		return "", nil, nil
 	}
-	b, err := command.ReadText(e, path, tokenBytesMax)
+	b, err := command.ReadText(e, path, inviteBytesMax)
 	if err != nil {
 		return "", nil, err
 	}
@@ -148,7 +150,7 @@ func readToken(e command.Env, path string) (token string, defaults map[string]st
 	}
 	defaults = map[string]string{"site": t.GetSite(), "node": cmp.Or(t.GetNode(), "n1")}
 	if t.GetPurpose() == wire.PurposeNode && t.GetNode() == "" {
-		delete(defaults, "node") // the site already has an n1, so the user must choose a name
+		delete(defaults, "node") // the invite adds a node to an existing site, which already has an n1
 	}
 	if t.GetName() != "" {
 		defaults["name"] = t.GetName()
@@ -160,7 +162,7 @@ func readToken(e command.Env, path string) (token string, defaults map[string]st
 // remaining keys. If there is one, values must agree with it, because conflicting settings are a mistake that the user
 // should see.
 func initConfig(e command.Env, dir string, values, defaults map[string]string) (*config.Config, error) {
-	values, err := withAbsoluteNames(values)
+	values, err := withAbsolutePaths(values)
 	if err != nil {
 		return nil, err
 	}
@@ -188,23 +190,23 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 		return nil, err
 	}
 	// Compare the settings with and without the flags, ignoring the comments that tell where each value came from.
-	var fileDump, b bytes.Buffer
-	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&b)); err != nil {
+	var fileDump, flagsDump bytes.Buffer
+	if err := errors.Join(fromFile.Dump(&fileDump), withFlags.Dump(&flagsDump)); err != nil {
 		return nil, err
 	}
-	withoutComments := func(b *bytes.Buffer) string {
-		return strings.NewReplacer(" # given", "", " # default", "").Replace(b.String())
+	withoutComments := func(dump *bytes.Buffer) string {
+		return strings.NewReplacer(" # given", "", " # default", "").Replace(dump.String())
 	}
-	if withoutComments(&fileDump) != withoutComments(&b) {
+	if withoutComments(&fileDump) != withoutComments(&flagsDump) {
 		return nil, command.Usagef("%s already exists with different settings; edit it, or leave the settings out",
 			path)
 	}
 	return fromFile, nil
 }
 
-// withAbsoluteNames makes the file names in values absolute. On the command line they are relative to the working
-// directory, but in the configuration they would be relative to its directory.
-func withAbsoluteNames(values map[string]string) (map[string]string, error) {
+// withAbsolutePaths returns a copy of values in which all file paths are absolute. A relative path on the command line
+// starts at the working directory, but in the configuration file it would start at that file's directory.
+func withAbsolutePaths(values map[string]string) (map[string]string, error) {
 	values = maps.Clone(values)
 	for key, name := range values {
 		if name == "" || !config.NamesFile(key) {
@@ -223,13 +225,18 @@ func withAbsoluteNames(values map[string]string) (map[string]string, error) {
 func writeConfig(e command.Env, dir, path string, values map[string]string) error {
 	var b strings.Builder
 	b.WriteString("# Written by `fengsui node init`. `fengsui help config` shows every key with its meaning and default.\n")
+	// unwritten holds the settings that are still to be written. By default, the data directory is the directory of the
+	// configuration file.
 	unwritten := map[string]string{"data": "."}
 	for k, v := range values {
 		unwritten[k] = v
 	}
+	// Unless the user chose a value, set capture.external_net to "any", because attackers may have private addresses
+	// too.
 	if _, ok := unwritten["capture.external_net"]; !ok {
-		b.WriteString(config.NewSiteDefaults)
+		b.WriteString(config.NewSiteDefaultsYAML)
 	}
+	// Write the values as YAML, in the order of config.Keys. A key such as a.b goes under the heading of its section a.
 	section := ""
 	for _, k := range config.Keys() {
 		v, ok := unwritten[k.Path]
@@ -256,7 +263,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 		}
 		fmt.Fprintf(&b, "%s: %s\n", name, v)
 	}
-	// Any key that is still left is unknown.
+	// Any key that is still left is unknown. Report one of them.
 	for k := range unwritten {
 		return command.Usagef("unknown key %q; `fengsui help config` lists the keys", k)
 	}
@@ -264,6 +271,7 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	if err != nil {
 		return fmt.Errorf("find %s: %w", dir, err)
 	}
+	// Validate the text before writing it. "settings" stands in for the file name in error messages.
 	if _, err := config.Parse("settings", abs, []byte(b.String())); err != nil {
 		var problems config.Problems
 		if errors.As(err, &problems) {

@@ -20,7 +20,7 @@ func report(e command.Env, name string, err error) int {
 	case errors.As(err, &exit):
 		return int(exit)
 	}
-	printError(e, name, err, true)
+	printError(e, name, err, true /* pointToHelp */)
 	if errors.As(err, new(config.Problems)) || errors.As(err, new(*command.UsageError)) ||
 		api.CodeOf(err) == api.CodeBadRequest {
 		return command.ExitUsage
@@ -46,7 +46,8 @@ func printError(e command.Env, name string, err error, pointToHelp bool) {
 		return
 	case errors.As(err, &usage):
 		text = e.Message(command.OneLine(usage.Text))
-		if pointToHelp && !strings.HasSuffix(usage.Text, "?") { // a suggestion is enough
+		// A text that ends in "?" already suggests a correction, so it needs no pointer to the help.
+		if pointToHelp && !strings.HasSuffix(usage.Text, "?") {
 			text = e.Sprintf("%s; see `fengsui help %s`", text, name)
 		}
 	case errors.As(err, &problem) && problem.Hint != "" && e.Lang() == "zh":

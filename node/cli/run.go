@@ -24,9 +24,15 @@ import (
 	"fengsui/node/site/migrate"
 )
 
-// supervise runs the program of the node's installed upgrade bundle as a child process. If there is none, it returns
-// upgrade.ErrSwitch, and the caller runs the node in this process. It needs only the data directory, because the
-// configuration may hold keys that this version does not know.
+// supervise runs the node as a child process if the node has been upgraded. An upgrade leaves the originally installed
+// program in place, and stores a bundle with the new release in the data directory. The installed program then acts as
+// the supervisor: it starts the release's program and watches it.
+//
+// upgrade.ErrSwitch means that a different program must run next. supervise returns it to tell the caller to run the
+// node in this process.
+//
+// supervise does not validate the configuration, which may hold keys that only the newer release knows. It only peeks
+// at the few settings that it needs, such as the data directory.
 func supervise(
 	ctx context.Context,
 	f *command.Flags,
@@ -39,6 +45,7 @@ func supervise(
 	if err != nil {
 		return err
 	}
+	// Restore the configuration file if it has been destroyed.
 	if err := damagemod.RestoreConfig(path); err != nil {
 		return err
 	}
@@ -48,14 +55,22 @@ func supervise(
 	cfg := readConfig()
 	// A supervisor sets EnvRelease for the program that it starts.
 	supervised := e.Getenv(upgrade.EnvRelease) != ""
-	// Run the node in this process if the data directory is unknown, or if this process already has a supervisor and
-	// need not supervise a trial run itself.
-	if cfg.Data == "" || supervised && !mustSuperviseTrial(e, cfg.Data) {
+	// Run the node in this process if the data directory is unknown.
+	if cfg.Data == "" {
 		return upgrade.ErrSwitch
 	}
+	// Also run the node in this process if the process already has a supervisor, unless it must supervise a trial
+	// itself. A trial is the first run of a new release, which is rolled back if it fails.
+	if supervised && !mustSuperviseTrial(e, cfg.Data) {
+		return upgrade.ErrSwitch
+	}
+	// Prevent root from running the packaged service's node by hand, which would leave files that the service cannot
+	// open.
 	if err := checkNotPackaged("/", cfg.Data); err != nil {
 		return err
 	}
+	// If the bundle's program is damaged, CheckRelease discards the upgrade, so that the installed program runs
+	// instead.
 	if err := damagemod.CheckRelease(cfg.Data); err != nil {
 		return err
 	}
@@ -79,6 +94,8 @@ func supervise(
 	} else {
 		err = upgrade.In(cfg.Data).Supervise(ctx, supervisor)
 	}
+	// This process has supervised a trial while it has a supervisor of its own. After the trial, it must not run the
+	// node. It exits with ExitSwitch, which asks its supervisor to select and start the next release.
 	if supervised && errors.Is(err, upgrade.ErrSwitch) {
 		return command.Exit(upgrade.ExitSwitch)
 	}
@@ -90,7 +107,8 @@ func supervise(
 }
 
 // mustSuperviseTrial reports whether this program, which came in a bundle, has to supervise the next upgrade's trial
-// run itself, because the installed program is too old to notice lost sources and rules.
+// itself. That is so if a trial is pending and the current supervisor is too old to check coverage. That check verifies
+// that the new release has kept all traffic sources, log sources and rules. Newer supervisors set EnvChecksCoverage.
 func mustSuperviseTrial(e command.Env, data string) bool {
 	return e.Getenv(upgrade.EnvChecksCoverage) == "" && upgrade.In(data).HasUnstartedTrial()
 }
@@ -99,6 +117,7 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
 	configFlags.DeclareSet(f)
+	// Stream declares that the command prints until it is interrupted. The command takes no positional arguments.
 	f.Stream()
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
@@ -115,24 +134,25 @@ func runNodeRun(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	data, err := runNodeInProcess(ctx, f, configFlags, self, hangup)
-	// ErrSwitch from the node means that it has stopped so that another release can run. Without a supervisor, or if it
-	// must supervise the trial itself, this process becomes the supervisor. Otherwise it exits with ExitSwitch, and its
-	// supervisor starts the release.
-	execProgram := syscall.Exec
-	switch {
-	case !errors.Is(err, upgrade.ErrSwitch):
+	if !errors.Is(err, upgrade.ErrSwitch) {
 		return err
-	case ctx.Err() != nil:
-		return nil
-	// There is no supervisor, so this process becomes one below.
-	case e.Getenv(upgrade.EnvRelease) == "":
-	case mustSuperviseTrial(e, data):
-		execProgram = upgrade.ExecTied
-	default:
-		return command.Exit(upgrade.ExitSwitch)
 	}
-	signal.Ignore(syscall.SIGHUP) // until the next program listens for it
-	// Re-execute this process as the supervisor, which releases the node's memory.
+	if ctx.Err() != nil {
+		return nil
+	}
+	// The node has stopped so that another release can run, and a supervisor must start that release.
+	execProgram := syscall.Exec
+	if supervised := e.Getenv(upgrade.EnvRelease) != ""; supervised {
+		if !mustSuperviseTrial(e, data) {
+			// Ask the existing supervisor to start the release.
+			return command.Exit(upgrade.ExitSwitch)
+		}
+		// ExecTied is like Exec, but the new program still dies with the existing supervisor.
+		execProgram = upgrade.ExecTied
+	}
+	signal.Ignore(syscall.SIGHUP) // ignored until the re-executed program listens for it
+	// This process becomes the supervisor. It re-executes itself, which frees the node's memory and leads to supervise
+	// again. execProgram returns only on failure.
 	return fmt.Errorf("start %s again: %w", self, execProgram(self, argv, e.Environ))
 }
 
@@ -160,16 +180,16 @@ func runNodeInProcess(
 	if !console.Built() {
 		logger.Warn(console.NotBuilt)
 	}
-	running := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
+	runningVersion := cmp.Or(e.Getenv(upgrade.EnvRelease), thisBuild().Version)
 	return cfg.Data, node.Run(ctx, *cfg,
 		node.Options{
 			Logger:  logger,
-			Version: running,
+			Version: runningVersion,
 			Engine:  []string{self, eventsmod.EngineSubcommand},
 			Process: process,
 			Ready: func() {
 				if err := systemd.Ready(e.Getenv("NOTIFY_SOCKET"),
-					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, running)); err != nil {
+					fmt.Sprintf("%s/%s, version %s", cfg.Site, cfg.Node, runningVersion)); err != nil {
 					logger.Warn("notifying systemd that the node is ready failed", "error", err)
 				}
 				if *f.JSON {

@@ -64,23 +64,25 @@ it uses the defaults. A second run changes nothing that exists: it starts a stop
 	}
 }
 
-// setup holds the state of one run of the setup command.
+// setup holds the state of one run of the setup command. An invitation is a token from an existing site, with which
+// this node joins that site or creates a site below it. separateDuties asks for three accounts (system administrator,
+// security administrator and auditor) instead of one.
 type setup struct {
-	e       command.Env
-	f       *command.Flags
-	values  map[string]string // configuration values, by key path
-	english bool
-	input   *bufio.Reader // the terminal; nil if setup is not interactive
+	env          command.Env
+	flags        *command.Flags
+	configValues map[string]string // configuration values, by key path
+	english      bool
+	input        *bufio.Reader // the terminal; nil if setup is not interactive
 
-	data, invite, user, homeNetworks string
-	interfaces                       command.List
-	timeout                          *time.Duration
-	foreground, separateDuties, yes  bool
-	builtin                          bool
+	dataDir, invitationPath, firstUserName, homeNetworks string
+	interfaces                                           command.List
+	timeout                                              *time.Duration
+	foreground, separateDuties, acceptDefaults           bool
+	builtinDetection                                     bool
 
-	token         string
-	tokenDefaults map[string]string // configuration values implied by the invitation
-	result        setupResult
+	invitationToken    string
+	invitationDefaults map[string]string // configuration values implied by the invitation
+	result             setupResult
 }
 
 // setupResult is the output for --json.
@@ -104,11 +106,11 @@ type setupAccount struct {
 }
 
 func runSetup(ctx context.Context, e command.Env, args []string) error {
-	s := &setup{e: e, f: command.NewFlags(e), values: map[string]string{}}
+	s := &setup{env: e, flags: command.NewFlags(e), configValues: map[string]string{}}
 	if err := s.parse(args); err != nil {
 		return err
 	}
-	client := api.NewClient(filepath.Join(s.data, api.SocketName))
+	client := api.NewClient(filepath.Join(s.dataDir, api.SocketName))
 	defer func() { _ = client.Close() }() // closes only idle connections
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -116,9 +118,13 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 	if err == nil {
 		err = s.finish(ctx, client)
 	}
-	if err != nil && *s.f.JSON && s.result.RecoveryKey != "" { // it is never shown again
+	// After an error, the JSON result is not printed. Print the recovery key anyway, because it can never be shown
+	// again.
+	if err != nil && *s.flags.JSON && s.result.RecoveryKey != "" {
 		fmt.Fprintf(e.Stderr, "recovery key: %s\n", s.result.RecoveryKey)
 	}
+	// node is set only if the node runs in this process (--foreground). In that case, wait until it ends, and stop it
+	// first if the setup has failed.
 	if node == nil {
 		return err
 	}
@@ -129,49 +135,55 @@ func runSetup(ctx context.Context, e command.Env, args []string) error {
 }
 
 func (s *setup) parse(args []string) error {
-	f := s.f
-	(&command.ConfigFlags{Values: s.values}).Declare(f)
-	f.Func("console", "sets console.listen", func(v string) error { s.values["console.listen"] = v; return nil })
-	f.StringVar(&s.data, "data", s.e.Getenv("FENGSUI_DATA"), "data directory")
-	f.StringVar(&s.invite, "invite", "", "file with the token")
-	// The wait is unlimited unless --wait or --timeout gives a duration.
+	f := s.flags
+	(&command.ConfigFlags{Values: s.configValues}).Declare(f)
+	f.Func("console", "sets console.listen", func(v string) error { s.configValues["console.listen"] = v; return nil })
+	f.StringVar(&s.dataDir, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
+	f.StringVar(&s.invitationPath, "invite", "", "file with the token")
+	// WaitFor declares --wait and --timeout. Its two arguments are the defaults for when no duration is given, and zero
+	// means no limit.
 	s.timeout = f.WaitFor(0, 0)
-	// With --foreground, the command prints until it is interrupted.
+	// Declare that, with --foreground, the command keeps printing until it is interrupted.
 	f.Stream("foreground")
-	f.StringVar(&s.user, "user", "admin", "name of the first account")
+	f.StringVar(&s.firstUserName, "user", "admin", "name of the first account")
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
 	f.StringVar(&s.homeNetworks, "home", "", "home networks")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")
-	f.BoolVar(&s.builtin, "builtin", true, "a new site has built-in detection on")
-	f.BoolVar(&s.yes, "yes", false, "ask nothing")
+	f.BoolVar(&s.builtinDetection, "builtin", true, "a new site has built-in detection on")
+	f.BoolVar(&s.acceptDefaults, "yes", false, "ask nothing")
 	lang := f.String("lang", "", "zh or en")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
 	if *lang != "" && *lang != "zh" && *lang != "en" {
 		return command.Usagef("--lang %s: want zh or en", *lang)
 	}
-	if s.separateDuties && (s.user == "security" || s.user == "auditor") {
-		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.user)
+	if s.separateDuties && (s.firstUserName == "security" || s.firstUserName == "auditor") {
+		return command.Usagef("--user %s: with --separate-duties that is the name of another account", s.firstUserName)
 	}
-	s.english = strings.HasPrefix(cmp.Or(*lang, s.e.Getenv(config.EnvLanguage), s.e.Getenv("LC_ALL"),
-		s.e.Getenv("LC_MESSAGES"), s.e.Getenv("LANG")), "en")
-	if in, ok := s.e.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && !s.yes && !*f.JSON {
+	s.english = strings.HasPrefix(cmp.Or(*lang, s.env.Getenv(config.EnvLanguage), s.env.Getenv("LC_ALL"),
+		s.env.Getenv("LC_MESSAGES"), s.env.Getenv("LANG")), "en")
+	mayPrompt := !s.acceptDefaults && !*f.JSON
+	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
 		s.input = bufio.NewReader(in)
 	}
-	if s.data == "" && os.Geteuid() == 0 {
-		s.data = command.DefaultDataDir
+	// Unless a data directory is given, root uses the system default, and other users use their XDG data directory. The
+	// last resort is ./fengsui-data.
+	if s.dataDir == "" && os.Geteuid() == 0 {
+		s.dataDir = command.DefaultDataDir
 	}
-	if home := s.e.Getenv("HOME"); s.data == "" && home != "" {
-		s.data = filepath.Join(cmp.Or(s.e.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")), "fengsui")
+	if home := s.env.Getenv("HOME"); s.dataDir == "" && home != "" {
+		s.dataDir = filepath.Join(cmp.Or(s.env.Getenv("XDG_DATA_HOME"), filepath.Join(home, ".local", "share")),
+			"fengsui")
 	}
 	var err error
-	s.data, err = filepath.Abs(cmp.Or(s.data, "fengsui-data"))
+	s.dataDir, err = filepath.Abs(cmp.Or(s.dataDir, "fengsui-data"))
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
-	s.token, s.tokenDefaults, err = readToken(s.e, s.invite)
+	s.invitationToken, s.invitationDefaults, err = readInvite(s.env, s.invitationPath)
 	return err
 }
 
@@ -182,26 +194,26 @@ func (s *setup) localized(zh, en string) string {
 	return zh
 }
 
-// translate translates a message from the node into setup's language.
+// translate returns an English message from the node in the language that setup uses.
 func (s *setup) translate(text string) string {
 	return s.localized(i18n.Printer{Language: i18n.Chinese}.Message(text), text)
 }
 
 // printLine prints a line in setup's language. With --json it prints nothing.
 func (s *setup) printLine(zh, en string, args ...any) {
-	if !*s.f.JSON {
-		fmt.Fprintln(s.e.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
+	if !*s.flags.JSON {
+		fmt.Fprintln(s.env.Stdout, fmt.Sprintf(s.localized(zh, en), args...))
 	}
 }
 
 // initAndStart creates the node if it does not exist, and starts it if it is not running. It returns the node if that
 // runs in this process, and nil otherwise.
 func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedNode, error) {
-	_, err := os.Stat(filepath.Join(s.data, config.FileName))
+	_, err := os.Stat(filepath.Join(s.dataDir, config.FileName))
 	isNewNode := errors.Is(err, fs.ErrNotExist)
 	if errors.Is(err, fs.ErrPermission) {
 		return nil, fmt.Errorf(
-			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.data)
+			"%s belongs to another user: run this with sudo, or choose another directory with --data", s.dataDir)
 	}
 	if st, err := client.Status(ctx); err == nil {
 		s.result.Started = "before"
@@ -211,7 +223,9 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 		return nil, err
 	}
 	if isNewNode {
-		_ = os.Remove(filepath.Join(s.data, joiningName)) // left by a run that ended before it wrote the configuration
+		// The joining marker is a file which shows that the node is waiting to join a parent. Remove a stale marker,
+		// left by a run that ended before it wrote the configuration.
+		_ = os.Remove(filepath.Join(s.dataDir, joiningName))
 		if err := s.promptForSettings(ctx); err != nil {
 			return nil, err
 		}
@@ -229,27 +243,29 @@ func (s *setup) initAndStart(ctx context.Context, client *api.Client) (*startedN
 
 // checkRunning refuses flags that conflict with the node that is already running.
 func (s *setup) checkRunning(st api.Status) error {
-	if s.token != "" && !enrol.UsedToken(s.data, s.token) {
+	if s.invitationToken != "" && !enrol.UsedToken(s.dataDir, s.invitationToken) {
 		advice := "choose another directory with --data"
-		if s.tokenDefaults["site"] == st.Site {
+		if s.invitationDefaults["site"] == st.Site {
 			advice = fmt.Sprintf("to join a parent with it, stop the node (process %d) and run this again", st.PID)
 		}
-		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.data, st.Site, st.Node, advice)
+		return fmt.Errorf("%s holds %s/%s, which was not made by this invitation: %s", s.dataDir, st.Site, st.Node,
+			advice)
 	}
 	if s.foreground {
 		return fmt.Errorf("%s/%s runs already, as process %d: stop it first, or leave out --foreground", st.Site,
 			st.Node, st.PID)
 	}
-	if len(s.values) == 0 {
+	if len(s.configValues) == 0 {
 		return nil
 	}
-	_, err := initConfig(s.e, s.data, s.values, nil)
+	// The configuration exists already, so initConfig only checks that the flags agree with it.
+	_, err := initConfig(s.env, s.dataDir, s.configValues, nil)
 	return err
 }
 
 // promptForSettings asks interactively for the settings that the flags did not give.
 func (s *setup) promptForSettings(ctx context.Context) error {
-	if s.input == nil || s.token != "" || s.values["site"] != "" {
+	if s.input == nil || s.invitationToken != "" || s.configValues["site"] != "" {
 		return nil
 	}
 	s.printLine("烽燧初始化。直接回车即采用方括号中的默认值。\n", "Fengsui setup. Enter takes the default in brackets.\n")
@@ -258,16 +274,16 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 			if path == "-" {
 				return errors.New(s.localized("请输入文件路径", "give the path of a file"))
 			}
-			s.token, s.tokenDefaults, err = readToken(s.e, path)
+			s.invitationToken, s.invitationDefaults, err = readInvite(s.env, path)
 			return err
 		})
-	if err == nil && s.token == "" {
-		s.values["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
+	if err == nil && s.invitationToken == "" {
+		s.configValues["site"], err = s.prompt(ctx, "行政区划代码（6 位，如 440106；以后不能修改）",
 			"Division code (6 digits, such as 440106; it cannot be changed later)", trialSite, s.configValidator("site",
 				s.localized("应为 6 位数字，如 440106", "want 6 digits, such as 440106")))
 	}
-	if err == nil && s.token == "" && s.values["name"] == "" {
-		s.values["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
+	if err == nil && s.invitationToken == "" && s.configValues["name"] == "" {
+		s.configValues["name"], err = s.prompt(ctx, "站点名称", "Name of the site", s.defaultName(),
 			s.configValidator("name", s.localized("最多 64 个字", "want at most 64 characters")))
 	}
 	if err == nil && !s.separateDuties {
@@ -286,7 +302,8 @@ func (s *setup) promptForSettings(ctx context.Context) error {
 	return err
 }
 
-// configValidator returns a function that checks a value for key by parsing it as configuration.
+// configValidator returns a function that checks an answer for the configuration key. The function parses a minimal
+// configuration that contains the answer, and returns errorText as the error if that fails.
 func (s *setup) configValidator(key, errorText string) func(string) error {
 	return func(answer string) error {
 		values := map[string]string{
@@ -298,7 +315,7 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 		}
 		text, err := json.Marshal(values)
 		if err == nil {
-			_, err = config.Parse("answer", s.data, text)
+			_, err = config.Parse("answer", s.dataDir, text)
 		}
 		if err != nil {
 			return errors.New(errorText)
@@ -310,10 +327,12 @@ func (s *setup) configValidator(key, errorText string) func(string) error {
 // prompt asks for a value until check accepts the answer.
 func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check func(string) error) (string, error) {
 	for {
-		fmt.Fprintf(s.e.Stdout, "%s: ", strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []"))
+		// Show the default in brackets, unless it is empty.
+		label := strings.TrimSuffix(s.localized(zh, en)+" ["+defaultAnswer+"]", " []")
+		fmt.Fprintf(s.env.Stdout, "%s: ", label)
 		var line string
 		read := make(chan error, 1)
-		go func() { // a terminal read cannot be interrupted; the program exits when ctx ends
+		go func() { // a terminal read cannot be interrupted, so cancelling ctx abandons this goroutine
 			var err error
 			line, err = s.input.ReadString('\n')
 			read <- err
@@ -327,7 +346,7 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 			}
 		}
 		answer := cmp.Or(strings.TrimSpace(line), defaultAnswer)
-		// full-width characters from a Chinese input method
+		// A Chinese input method may produce full-width characters. Convert them if the answer is a number, y or n.
 		if narrow := width.Fold.String(answer); strings.Trim(narrow, "0123456789yYnN") == "" {
 			answer = narrow
 		}
@@ -335,51 +354,59 @@ func (s *setup) prompt(ctx context.Context, zh, en, defaultAnswer string, check 
 		if err == nil {
 			return answer, nil
 		}
-		fmt.Fprintf(s.e.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
+		fmt.Fprintf(s.env.Stdout, "  %s\n", terminal.Clean(s.translate(err.Error())))
 	}
 }
 
 func (s *setup) defaultName() string {
-	if s.values["site"] == trialSite {
+	if s.configValues["site"] == trialSite {
 		return s.localized("试用站点", "Trial site")
 	}
-	return s.values["site"]
+	return s.configValues["site"]
 }
 
 // initNode runs `fengsui node init`.
 func (s *setup) initNode(ctx context.Context) error {
 	var out bytes.Buffer
-	joiningMarker := filepath.Join(s.data, joiningName)
-	e := command.Env{Stdin: strings.NewReader(s.token), Stdout: &out, Stderr: io.Discard, Environ: s.e.Environ}
+	joiningMarkerPath := filepath.Join(s.dataDir, joiningName)
+	e := command.Env{
+		Stdin:   strings.NewReader(s.invitationToken),
+		Stdout:  &out,
+		Stderr:  io.Discard,
+		Environ: s.env.Environ,
+	}
 	args := []string{
 		"--json",
 		"--data",
-		s.data,
+		s.dataDir,
 		"--timeout",
 		s.timeout.String(),
-		"--builtin=" + strconv.FormatBool(s.builtin),
+		"--builtin=" + strconv.FormatBool(s.builtinDetection),
 	}
-	for _, key := range slices.Sorted(maps.Keys(s.values)) {
-		args = append(args, "--set", key+"="+s.values[key])
+	for _, key := range slices.Sorted(maps.Keys(s.configValues)) {
+		args = append(args, "--set", key+"="+s.configValues[key])
 	}
-	if s.token != "" {
+	if s.invitationToken != "" {
 		s.printLine("正在加入。若邀请需要审批，请上级执行 fengsui site approve %s。",
 			"Joining. If the invitation needs approval, the parent runs: fengsui site approve %s",
-			s.tokenDefaults["site"])
+			s.invitationDefaults["site"])
 		args = append(args, "--invite", "-")
-		e.Stderr = s.e.Stderr
-		if !*s.f.JSON { // print progress in setup's language, although `node init` runs with --json
+		e.Stderr = s.env.Stderr
+		// Progress messages should appear in setup's language, although `node init` runs with --json. Env.Begin wraps
+		// Stderr in a writer that carries the language from Environ, so borrow that writer from a temporary Env.
+		if !*s.flags.JSON {
 			e.Stderr = command.Env{
-				Stderr:  s.e.Stderr,
+				Stderr:  s.env.Stderr,
 				Environ: []string{config.EnvLanguage + "=" + s.localized("zh", "en")},
 			}.Begin(ctx, "node init").Stderr
 		}
-		if err := errors.Join(os.MkdirAll(s.data, 0o700), os.WriteFile(joiningMarker, nil, 0o600)); err != nil {
+		if err := errors.Join(os.MkdirAll(s.dataDir, 0o700), os.WriteFile(joiningMarkerPath, nil, 0o600)); err != nil {
 			return fmt.Errorf("make the data directory: %w", err)
 		}
-		// An earlier run began to join a parent. Going on without its invitation would create a separate site.
-	} else if _, err := os.Stat(joiningMarker); err == nil && !isEnrolled(s.data) {
-		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.data)
+		// Without an invitation, check whether an earlier run began to join a parent. Continuing would then create a
+		// separate site by mistake.
+	} else if _, err := os.Stat(joiningMarkerPath); err == nil && !isEnrolled(s.dataDir) {
+		return fmt.Errorf("%s is waiting to join its parent: run this again with the same --invite", s.dataDir)
 	}
 	if err := runNodeInit(ctx, e, args); err != nil {
 		return err
@@ -387,9 +414,9 @@ func (s *setup) initNode(ctx context.Context) error {
 	if err := json.Unmarshal(out.Bytes(), &s.result); err != nil {
 		return fmt.Errorf("read the output of node init: %w", err)
 	}
-	_ = os.Remove(joiningMarker) // the marker is ignored once the node is enrolled
+	_ = os.Remove(joiningMarkerPath) // the marker is ignored once the node is enrolled
 	if key := s.result.RecoveryKey; key != "" {
-		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.data)
+		s.printLine("已创建站点 %s，数据目录 %s\n", "Made the site %s in %s\n", s.result.Site, s.dataDir)
 		s.printLine("恢复密钥：%s\n  用于解密本站点的备份，只显示这一次。请抄写下来，不要保存在这台机器上。\n",
 			"Recovery key: %s\n  It opens the site's backups and is shown only now. Write it down and keep it away from this machine.\n",
 			key)
@@ -404,7 +431,11 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 		return err
 	}
 	r := &s.result
-	r.Site, r.Node, r.Data, r.PID, r.Console = st.Site, st.Node, s.data, st.PID, s.consoleURL(st)
+	r.Site = st.Site
+	r.Node = st.Node
+	r.Data = s.dataDir
+	r.PID = st.PID
+	r.Console = s.consoleURL(st)
 	s.printStarted()
 	captureErr := s.configureCapture(ctx, client) // print the login link even if this fails
 	if r.Console != "" {
@@ -413,8 +444,8 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 		}
 	}
 	s.printConsoleAccess(st)
-	if *s.f.JSON {
-		return errors.Join(command.PrintJSON(s.e.Stdout, r), captureErr)
+	if *s.flags.JSON {
+		return errors.Join(command.PrintJSON(s.env.Stdout, r), captureErr)
 	}
 	return captureErr
 }
@@ -422,17 +453,17 @@ func (s *setup) finish(ctx context.Context, client *api.Client) error {
 func (s *setup) configureCapture(ctx context.Context, client *api.Client) error {
 	var errs []error
 	if s.homeNetworks != "" {
-		_, err := collectormod.SetHomeNetworks(ctx, client, []string{s.homeNetworks})
+		_, err := collectormod.SetHomeNetworks.Call(ctx, client,
+			api.BodyOf(collectormod.HomeNetworksRequest{Networks: []string{s.homeNetworks}}))
 		errs = append(errs, err)
 	}
 	for _, name := range s.interfaces {
-		settings, err := collectormod.Settings(ctx, client)
-		if err == nil &&
-			!slices.ContainsFunc(settings.Sources, func(c api.CollectorItem) bool {
-				return c.Settings.Text("interface") == name
-			}) {
-			if _, err = collectormod.PutCollected(ctx, client, collectormod.RouteSources,
-				"", api.CollectRequest{Settings: config.Values{"interface": name}}); err == nil {
+		settings, err := collectormod.Settings.Call(ctx, client, api.NoInput{})
+		capturesInterface := func(c api.CollectorItem) bool { return c.Settings.Text("interface") == name }
+		if err == nil && !slices.ContainsFunc(settings.Sources, capturesInterface) {
+			request := api.CollectRequest{Settings: config.Values{"interface": name}}
+			_, err = collectormod.SourceEndpoints.Add.Call(ctx, client, api.BodyOf(request))
+			if err == nil {
 				s.printLine("已开始采集网卡 %s。", "Capturing %s.", name)
 			}
 		}
@@ -444,10 +475,11 @@ func (s *setup) configureCapture(ctx context.Context, client *api.Client) error 
 // createAccounts creates the first accounts of a site, and a login link for each administrator or auditor who has not
 // set a password yet.
 func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.Status) error {
-	wanted := []api.NewUser{{Name: s.user, SoleOfficer: true}}
+	// A sole officer holds the roles of system administrator, security administrator, duty officer and analyst.
+	wanted := []api.NewUser{{Name: s.firstUserName, SoleOfficer: true}}
 	if s.separateDuties {
 		wanted = []api.NewUser{
-			{Name: s.user, Roles: []user.Role{user.RoleSystem}},
+			{Name: s.firstUserName, Roles: []user.Role{user.RoleSystem}},
 			{Name: "security", Roles: []user.Role{user.RoleSecurity, user.RoleDuty, user.RoleAnalyst}},
 			{Name: "auditor", Roles: []user.Role{user.RoleAuditor}},
 		}
@@ -456,7 +488,8 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	if err != nil {
 		return err
 	}
-	// an additional node may not have received its site's accounts yet
+	// Create accounts only in a site of one node, because an additional node may not have received its site's accounts
+	// yet.
 	if len(users) == 0 && st.Cluster.IsLeader && len(st.Cluster.Nodes) == 1 {
 		for _, u := range wanted {
 			created, err := client.AddUser(ctx, u)
@@ -468,8 +501,9 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 	}
 	for _, u := range users {
 		// Only an enabled administrator or auditor who still has the initial password and no second factor gets a link.
-		if !u.MustChangePassword || len(u.Factors) > 0 || u.DisabledReason != "" ||
-			!slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
+		isUnused := u.MustChangePassword && len(u.Factors) == 0
+		isEnabled := u.DisabledReason == ""
+		if !isUnused || !isEnabled || !slices.ContainsFunc(u.Roles, user.Role.IsAdministrative) {
 			continue
 		}
 		l, err := client.LinkUser(ctx, u.Number)
@@ -477,7 +511,9 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 			return err
 		}
 		s.result.Accounts = append(s.result.Accounts, setupAccount{
-			u.Name, u.Roles, s.result.Console + "/welcome#" + l.Link,
+			Name:  u.Name,
+			Roles: u.Roles,
+			Link:  s.result.Console + "/welcome#" + l.Link,
 		})
 	}
 	return nil
@@ -485,15 +521,17 @@ func (s *setup) createAccounts(ctx context.Context, client *api.Client, st api.S
 
 func (s *setup) printConsoleAccess(st api.Status) {
 	r, dataFlag := &s.result, ""
-	if s.data != command.DefaultDataDir {
-		dataFlag = " --data " + shellQuote(s.data)
+	if s.dataDir != command.DefaultDataDir {
+		dataFlag = " --data " + shellQuote(s.dataDir)
 	}
+	// ConsoleNote is set if the console's address serves the API but no pages.
 	if st.ConsoleNote != "" {
 		s.printLine("\n警告：本程序编译时未包含控制台，下面的地址打不开页面。请用 make build 重新编译。",
 			"\nWarning: this program was built without the console, so the address below opens no page. Build it with make build.")
 	}
 	switch {
-	case r.Console == "" && config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Probe:
+	// A probe is a kind of node that has no console by design.
+	case r.Console == "" && config.Peek(filepath.Join(s.dataDir, config.FileName), config.Overrides{}).Probe:
 		s.printLine("\n本节点是探针，没有控制台。添加采集网卡：fengsui capture add 网卡名%s",
 			"\nThis node is a probe and has no console. To capture: fengsui capture add INTERFACE%s", dataFlag)
 		return

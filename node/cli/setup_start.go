@@ -35,8 +35,10 @@ const (
 
 // fillDefaults sets defaults for the values of a new configuration that the user has not given.
 func (s *setup) fillDefaults() (err error) {
-	v := s.values
-	if s.token == "" {
+	v := s.configValues
+	// Without an invitation token, the node starts a new site, which needs a code and a name. trialSite is a
+	// placeholder code that no real site has.
+	if s.invitationToken == "" {
 		v["site"], v["node"] = cmp.Or(v["site"], trialSite), cmp.Or(v["node"], "n1")
 		v["name"] = cmp.Or(v["name"], s.defaultName())
 	}
@@ -46,18 +48,21 @@ func (s *setup) fillDefaults() (err error) {
 			return err
 		}
 	}
-	if at, err := netip.ParseAddrPort(v["listen"]); err == nil && at.Addr().IsUnspecified() && v["advertise"] == "" {
-		v["advertise"] = netip.AddrPortFrom(ownAddress(), at.Port()).String()
+	// Other nodes cannot connect to a wildcard address, so advertise this machine's own address instead.
+	if listen, err := netip.ParseAddrPort(v["listen"]); err == nil && listen.Addr().IsUnspecified() &&
+		v["advertise"] == "" {
+		v["advertise"] = netip.AddrPortFrom(ownAddress(), listen.Port()).String()
 	}
+	// A probe is a node that only monitors traffic, so it gets no web console.
 	if _, given := v["console.listen"]; !given && v["probe"] != "true" {
 		v["console.listen"], err = freeAddress("tcp", consolePort)
 	}
 	return err
 }
 
-// freeAddress returns the wildcard address with the first free port, starting at from.
-func freeAddress(network string, from int) (string, error) {
-	for port := from; port < from+maxPortAttempts; port++ {
+// freeAddress returns the wildcard address with the first free port, starting at firstPort.
+func freeAddress(network string, firstPort int) (string, error) {
+	for port := firstPort; port < firstPort+maxPortAttempts; port++ {
 		address := "0.0.0.0:" + strconv.Itoa(port)
 		var socket io.Closer
 		var err error
@@ -70,8 +75,8 @@ func freeAddress(network string, from int) (string, error) {
 			return address, socket.Close()
 		}
 	}
-	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, from,
-		from+maxPortAttempts-1)
+	return "", fmt.Errorf("no %s port from %d to %d is free: give --listen and --console", network, firstPort,
+		firstPort+maxPortAttempts-1)
 }
 
 // ownAddress returns the address at which other machines most likely reach this one: that of the default route's
@@ -106,7 +111,8 @@ func (s *setup) consoleURL(st api.Status) string {
 		return st.Console
 	}
 	host := ownAddress().String()
-	if names := config.Peek(filepath.Join(s.data, config.FileName), config.Overrides{}).Console.Names; len(names) > 0 {
+	if names := config.Peek(filepath.Join(s.dataDir, config.FileName),
+		config.Overrides{}).Console.Names; len(names) > 0 {
 		host = names[0]
 	}
 	u.Host = net.JoinHostPort(host, u.Port())
@@ -115,12 +121,12 @@ func (s *setup) consoleURL(st api.Status) string {
 
 // addConsole adds a console to the configuration of a node that `node init` created without one.
 func (s *setup) addConsole() error {
-	path := filepath.Join(s.data, config.FileName)
-	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.e)})
+	path := filepath.Join(s.dataDir, config.FileName)
+	cfg, err := config.Load(path, config.Overrides{Environ: command.ConfigEnviron(s.env)})
 	if err != nil || cfg.Probe || cfg.IsSet("console.listen") {
 		return err
 	}
-	address := s.values["console.listen"]
+	address := s.configValues["console.listen"]
 	if address == "" {
 		address, err = freeAddress("tcp", consolePort)
 		if err != nil {
@@ -132,7 +138,7 @@ func (s *setup) addConsole() error {
 		return err
 	}
 	consoleSection := fmt.Sprintf("\nconsole:\n  listen: %q\n", address)
-	if _, err := config.Parse(path, s.data, append(old, consoleSection...)); err != nil {
+	if _, err := config.Parse(path, s.dataDir, append(old, consoleSection...)); err != nil {
 		return fmt.Errorf("%s has no console, and one cannot be added to it: write `listen: %s` under console, and run this again",
 			path, address)
 	}
@@ -144,19 +150,21 @@ func (s *setup) addConsole() error {
 	return errors.Join(err, file.Close())
 }
 
-// unitFor returns the systemd unit that runs the node of a data directory. It returns "" if the package is not
-// installed under the directory root, or has no unit for that data directory.
-func unitFor(root, data string) string {
+// unitFor returns the systemd unit that runs the node of a data directory. root is the root of the file system,
+// normally "/". It returns "" if systemd is not running, the fengsui package is not installed, or the package has no
+// unit for that data directory.
+func unitFor(root, dataDir string) string {
 	exists := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil
 	}
 	unit, file := "fengsui", "fengsui.service"
-	if name, ok := strings.CutPrefix(data,
-		command.DefaultDataDir+"-"); ok && name != "" && !strings.Contains(name, "/") {
+	// The directory DefaultDataDir-NAME belongs to the instance NAME of the template unit.
+	name, hasPrefix := strings.CutPrefix(dataDir, command.DefaultDataDir+"-")
+	if hasPrefix && name != "" && !strings.Contains(name, "/") {
 		unit = "fengsui@" + name
 		file = "fengsui@.service"
-	} else if data != command.DefaultDataDir {
+	} else if dataDir != command.DefaultDataDir {
 		return ""
 	}
 	installed := slices.ContainsFunc([]string{"etc", "usr/lib", "lib"}, func(dir string) bool {
@@ -172,25 +180,32 @@ func unitFor(root, data string) string {
 func (s *setup) checkOwner() error {
 	var st syscall.Stat_t
 	// There is no conflict if the node does not exist yet, the current user owns it, or systemd will run it.
-	if syscall.Stat(filepath.Join(s.data, config.FileName), &st) != nil || int(st.Uid) == os.Geteuid() ||
-		!s.foreground && unitFor("/", s.data) != "" {
+	nodeExists := syscall.Stat(filepath.Join(s.dataDir, config.FileName), &st) == nil
+	if !nodeExists || int(st.Uid) == os.Geteuid() {
 		return nil
 	}
-	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.data, st.Uid)
+	if runBySystemd := !s.foreground && unitFor("/", s.dataDir) != ""; runBySystemd {
+		return nil
+	}
+	return fmt.Errorf("the node in %s belongs to the user with id %d: run this as that user", s.dataDir, st.Uid)
 }
 
 // checkNotPackaged prevents root from manually running the node of the packaged service, because the service could not
 // open the files afterwards.
-func checkNotPackaged(root, data string) error {
-	data, err := filepath.Abs(data)
+func checkNotPackaged(root, dataDir string) error {
+	dataDir, err := filepath.Abs(dataDir)
 	if err != nil {
 		return fmt.Errorf("find the data directory: %w", err)
 	}
+	unit := unitFor(root, dataDir)
+	if unit == "" || os.Geteuid() != 0 {
+		return nil
+	}
 	var st syscall.Stat_t
-	if unit := unitFor(root, data); unit != "" && os.Geteuid() == 0 &&
-		syscall.Stat(filepath.Join(root, data), &st) == nil && st.Uid != 0 {
+	ownedByOtherUser := syscall.Stat(filepath.Join(root, dataDir), &st) == nil && st.Uid != 0
+	if ownedByOtherUser {
 		return fmt.Errorf("the node in %s belongs to a service, which could not read what root writes there: start it with: systemctl start %s",
-			data, unit)
+			dataDir, unit)
 	}
 	return nil
 }
@@ -215,17 +230,19 @@ func (n *startedNode) wait() error {
 	return n.err
 }
 
-// start starts the node and waits until it accepts changes. It returns the node if that runs in this process.
+// start starts the node and waits until it accepts changes. The node runs in this process if foreground mode is on,
+// under systemd if there is a unit for it, and otherwise as a background process. Only in foreground mode is a
+// startedNode returned.
 func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, error) {
 	if s.foreground {
 		s.result.Started = "foreground"
-		node := runInGoroutine(func() error { return runNodeRun(ctx, s.e, []string{"--data", s.data}) })
+		node := runInGoroutine(func() error { return runNodeRun(ctx, s.env, []string{"--data", s.dataDir}) })
 		if err := waitUntilReady(ctx, client, node.ended); !errors.Is(err, errNodeExited) {
 			return node, err
 		}
 		return nil, cmp.Or(node.wait(), ctx.Err(), errNodeExited)
 	}
-	if unit := unitFor("/", s.data); unit != "" {
+	if unit := unitFor("/", s.dataDir); unit != "" {
 		s.result.Started = "systemd"
 		if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("systemctl enable --now %s: %w: %s; see: journalctl -u %s", unit, err,
@@ -239,7 +256,8 @@ func (s *setup) start(ctx context.Context, client *api.Client) (*startedNode, er
 		return nil, err
 	}
 	if err = waitUntilReady(ctx, client, node.ended); errors.Is(err, errNodeExited) {
-		log, _ := os.ReadFile(filepath.Join(s.data, logName))
+		// The last line of the node's log says why it has exited.
+		log, _ := os.ReadFile(filepath.Join(s.dataDir, logName))
 		lines := strings.Split(strings.TrimSpace(string(log)), "\n")
 		return nil, fmt.Errorf("%w: %s", err, strings.TrimPrefix(lines[len(lines)-1], "fengsui: node run: "))
 	}
@@ -252,16 +270,16 @@ func (s *setup) detach() (*startedNode, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
 	}
-	path := filepath.Join(s.data, logName)
+	path := filepath.Join(s.dataDir, logName)
 	_ = os.Rename(path, path+".1") // there is none at the first start
 	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open the node's log: %w", err)
 	}
 	defer func() { _ = log.Close() }() // the node has its own copy
-	cmd := exec.Command(self, "node", "run", "--data", s.data)
-	cmd.Dir = s.data
-	cmd.Env = s.e.Environ
+	cmd := exec.Command(self, "node", "run", "--data", s.dataDir)
+	cmd.Dir = s.dataDir
+	cmd.Env = s.env.Environ
 	cmd.Stdout = log
 	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
@@ -273,11 +291,12 @@ func (s *setup) detach() (*startedNode, error) {
 
 var errNodeExited = errors.New("the node did not start")
 
-// waitUntilReady waits until the node responds and its site has a leader.
+// waitUntilReady waits until the node responds and its site has a leader. It returns errNodeExited if ended, which may
+// be nil, is closed first.
 func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct{}) error {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(startTimeout); time.Now().Before(end); {
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
 		st, err := client.Status(ctx)
 		switch {
 		case err == nil && st.State == "running":
@@ -301,13 +320,15 @@ func waitUntilReady(ctx context.Context, client *api.Client, ended <-chan struct
 func (s *setup) printStarted() {
 	r := &s.result
 	r.Stop = "kill " + strconv.Itoa(r.PID)
-	unit := unitFor("/", s.data)
+	unit := unitFor("/", s.dataDir)
 	// Recommend systemctl if setup started the unit, or if the process belongs to the unit's cgroup.
-	if groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID)); unit != "" &&
-		(r.Started == "systemd" || bytes.Contains(groups, []byte("/"+unit+".service"))) {
+	cgroups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", r.PID))
+	runsInUnit := r.Started == "systemd" || bytes.Contains(cgroups, []byte("/"+unit+".service"))
+	if unit != "" && runsInUnit {
 		r.Stop = "systemctl stop " + unit
 	}
 	switch r.Started {
+	// The node was already running when setup began.
 	case "before":
 		s.printLine("节点 %s/%s 已在运行。停止：%s", "The node %s/%s runs already. To stop it: %s", r.Site, r.Node, r.Stop)
 	case "systemd":
@@ -318,16 +339,16 @@ func (s *setup) printStarted() {
 	default:
 		s.printLine("节点已在后台运行，日志在 %s。\n  停止：%s\n  停止或重启机器后，再运行一次本命令即可启动。",
 			"The node runs in the background, and logs to %s.\n  To stop it: %s\n  After that, or after a reboot, this command starts it again.",
-			filepath.Join(s.data, logName), r.Stop)
+			filepath.Join(s.dataDir, logName), r.Stop)
 	}
 }
 
-// joiningName is the file that marks a data directory whose invitation has not been approved yet. Without it, a second
-// run could create a root of trust there.
+// joiningName is the file that marks a data directory whose node is waiting for approval to join by invitation. Without
+// the file, a second run of setup could create a new root of trust in that directory.
 const joiningName = "joining"
 
 // isEnrolled reports whether a node has its certificate.
-func isEnrolled(data string) bool {
-	_, err := os.Stat(filepath.Join(data, "node.crt"))
+func isEnrolled(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, "node.crt"))
 	return err == nil
 }

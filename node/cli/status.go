@@ -29,6 +29,7 @@ func nodeStatusCommand() command.Command {
 func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	watch := f.Bool("watch", false, "go on until interrupted")
+	// With --watch, the command prints until it is interrupted.
 	f.Stream("watch")
 	c, err := f.ParseAndDial(args, 0, 0, "")
 	if err != nil {
@@ -50,12 +51,17 @@ func runNodeStatus(ctx context.Context, e command.Env, args []string) error {
 	return show(e.Stdout)
 }
 
-// alertsLine formats the alert counters. Alerts can be spooled to disk even when the site has a leader, for example if
-// its disk is full.
+// alertsLine formats the alert counters. "folded" counts the repeats that were aggregated, and "shed" counts the alerts
+// that were dropped.
+//
+// Spooled alerts wait on disk, usually because the site has no quorum. They can also be spooled while the site has a
+// leader, for example if its disk is full. The line then does not mention the quorum.
 func alertsLine(e command.Env, s api.Status) string {
 	p := s.Pipeline
 	disk := e.T("on disk without quorum")
-	if s.Cluster.Leader != "" && (p.Spooled > 0 || s.ReadOnly != "") {
+	// s.ReadOnly holds the reason why the ledger (the site's replicated state) accepts no writes, or "".
+	ledgerIsReadOnly := s.ReadOnly != ""
+	if s.Cluster.Leader != "" && (p.Spooled > 0 || ledgerIsReadOnly) {
 		disk = e.T("on disk")
 	}
 	return e.Sprintf("%d raised, %d folded, %d committed, %d waiting, %d %s, %d shed", p.Alerts, p.Aggregated,
@@ -63,6 +69,8 @@ func alertsLine(e command.Env, s api.Status) string {
 		p.Queued, p.Spooled, disk, p.Shed)
 }
 
+// printStatus prints the status as pairs of a label and a text, followed by a table. e.T translates a fixed text into
+// the user's language, and e.Message translates a message from the node.
 func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	leader := cmp.Or(s.Cluster.Leader, e.T("none"))
 	lines := []any{
@@ -79,6 +87,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		"key", e.Sprintf("%s, certificate until %s", s.Certificate.Fingerprint,
 			command.FormatTime(s.Certificate.NotAfter)),
 	}
+	// The current root certificate comes first, followed by earlier ones that are still trusted.
 	for i, r := range s.Roots {
 		name := "root"
 		if i > 0 {
@@ -86,6 +95,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		}
 		lines = append(lines, name, e.Sprintf("%s, trusted until %s", r.Fingerprint, command.FormatTime(r.Until)))
 	}
+	// ConsoleNote, ReadOnly, KeyProblem, ClockProblem and Revoked each hold a message about a problem, or "" if there
+	// is none.
 	if s.ConsoleNote != "" {
 		lines = append(lines,
 			"console", e.Sprintf("no pages, only the API at %s; %s", s.Console, e.Message(s.ConsoleNote)))
@@ -108,6 +119,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 		if s.Parent.Advice != nil {
 			lines = append(lines, "to do", s.Parent.Advice.In(e.Lang()))
 		}
+		// Each entry names a class of records that the parent is not accepting, and gives the reason.
 		for _, reason := range s.Parent.BlockedClasses {
 			lines = append(lines, "waits", e.Message(reason))
 		}
@@ -125,7 +137,8 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	lines = append(lines, "history", historyLine(e, s.History))
 	lines = append(lines, eventLines(e, s.Events)...)
 	lines = append(lines, limitLines(e, s.Limits)...)
-	for _, t := range s.Share {
+	// Share lists the external targets to which the node forwards data.
+	for _, t := range s.Forwarding {
 		lines = append(lines,
 			"shared",
 			e.Sprintf("%s (%s): %d sent, %d refused, %d missed", t.Name, t.Type, t.Sent, t.Refused, t.Missed)+
@@ -134,17 +147,19 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	if err := command.PrintPairs(w, append(lines, loadLines(e, s)...)...); err != nil {
 		return err
 	}
+	// One table lists the cluster members, the capture sources and the log inputs. Its headings describe only the
+	// members, and its empty first column indents the rows.
 	t := terminal.NewTable("", "member", "address", "votes", "alive", "leads")
 	for _, n := range s.Cluster.Nodes {
 		t.Row(" ", n.Name, n.Addr, command.YesNo(n.Voter), command.YesNo(n.Alive), command.YesNo(n.Leader))
 	}
-	for _, s := range s.Capture {
-		lost := e.Sprintf("%d dropped", s.Dropped)
-		if s.Outages > 0 {
-			lost += e.Sprintf(", away %d times", s.Outages)
+	for _, src := range s.Capture {
+		lost := e.Sprintf("%d dropped", src.Dropped)
+		if src.Outages > 0 {
+			lost += e.Sprintf(", away %d times", src.Outages)
 		}
-		t.Row(" ", s.Name, command.Word(s.Kind), command.Word(s.State), e.Sprintf("%d packets", s.Packets),
-			strings.TrimSpace(lost+" "+e.Message(s.Error)))
+		t.Row(" ", src.Name, command.Word(src.Kind), command.Word(src.State), e.Sprintf("%d packets", src.Packets),
+			strings.TrimSpace(lost+" "+e.Message(src.Error)))
 	}
 	for _, in := range s.Inputs {
 		t.Row(" ", in.Name, strings.Join(append([]string{in.Type}, in.Listens...), " "), command.Word(in.State),
@@ -153,6 +168,7 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	err := t.Print(w)
 	printRefused(w, s.Inputs)
 	printUnreadable(w, s.Inputs)
+	// Blind spots are the reasons why this node may miss attacks.
 	command.PrintBlindSpots(w, s.BlindSpots, e.Lang())
 	return err
 }
@@ -164,9 +180,9 @@ func parentLine(e command.Env, p *api.ParentStatus, node string) string {
 	case p.Connected:
 		return e.Sprintf("%s, connected to %s for %s", p.Site, p.Addr, command.FormatAge(p.Since))
 	// Holder is the node of this site that maintains the link to the parent.
-	case p.Holder != "" && p.Holder != node:
-		return e.Sprintf("%s, link runs on node %s", p.Site, p.Holder)
-	case p.Since.IsZero() || p.Holder == "":
+	case p.UplinkNode != "" && p.UplinkNode != node:
+		return e.Sprintf("%s, link runs on node %s", p.Site, p.UplinkNode)
+	case p.Since.IsZero() || p.UplinkNode == "":
 		return e.Sprintf("%s, not connected: %s", p.Site, e.Message(p.Error))
 	}
 	return e.Sprintf("%s, not connected for %s: %s", p.Site, command.FormatAge(p.Since), e.Message(p.Error))
@@ -192,6 +208,7 @@ func inputNotes(e command.Env, in api.InputStatus) string {
 // historyLine formats the size of the archived history, and how many days fit in its quota.
 func historyLine(e command.Env, h api.HistoryStatus) string {
 	line := e.Sprintf("%d segments, %d of %d MB", h.Segments, h.Bytes>>20, h.Quota>>20)
+	// Days is -1 while it is too early for an estimate.
 	if h.Days >= 0 {
 		line += e.Sprintf(", %d days fit", h.Days)
 	}
@@ -199,7 +216,8 @@ func historyLine(e command.Env, h api.HistoryStatus) string {
 		line += e.Sprintf(", %d still to be fetched", h.Missing)
 	}
 	for _, p := range h.Parts {
-		// This site's part of the history is over its share of the quota, so the site was told to wait.
+		// p is the part of the history that comes from the site p.Site. Waits is set if that part exceeds its share of
+		// the quota, so that p.Site was told to wait before sending more.
 		if p.Waits {
 			line += e.Sprintf("; %s has %d MB of it, its share is %d MB: it was told to wait", p.Site, p.Bytes>>20,
 				p.Share>>20)
@@ -216,7 +234,11 @@ func messageSuffix(e command.Env, message string) string {
 	return e.T("; ") + e.Message(message)
 }
 
-// eventLines formats the event counters.
+// eventLines formats the event counters. The node first writes the events that it has accepted ("taken") to a journal
+// on its disk, and delivers them from there to the event store.
+//
+// "shed" events were dropped for lack of space, and "refused" events were rejected by the store. "missed" events were
+// lost from the journal through disk damage. "lost" events were lost by the store after it had accepted them.
 func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	var waiting, shed uint64
 	for _, class := range s.Classes {
@@ -243,6 +265,7 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 		}
 		out = append(out, "stored", line+messageSuffix(e, class.Error)+messageSuffix(e, class.Loss))
 	}
+	// In a site of several nodes, each node's logs are copied to a second node.
 	if c := s.Copies; c != nil {
 		line := e.Sprintf("%d logs wait for a second node, %d were never copied, %d MB here", c.Waiting, c.Uncopied,
 			c.Bytes>>20)
@@ -251,7 +274,8 @@ func eventLines(e command.Env, s api.EventsStatus) (out []any) {
 	return out
 }
 
-// loadLines formats the load, memory and evidence status, where there is any to report.
+// loadLines formats the load, memory and evidence status, where there is any to report. The load level is the degree of
+// load shedding. At level 0, all traffic is inspected.
 func loadLines(e command.Env, s api.Status) (out []any) {
 	if l := s.Load; l.CPULimit > 0 || l.MemoryLimit > 0 || l.Level > 0 {
 		percent := func(v, limit float64) string {
@@ -263,21 +287,24 @@ func loadLines(e command.Env, s api.Status) (out []any) {
 		out = append(out, "load", e.Sprintf("level %d, processors %s, memory %s, shed %d bytes of payload and %d flows",
 			l.Level, percent(l.CPU, l.CPULimit), percent(l.Memory, l.MemoryLimit), l.ShedPayloadBytes, l.ShedFlows))
 	}
+	// Evictions counts the times that a flow had to release memory because the limit was reached.
 	if l := s.Load; l.Evictions > 0 {
 		out = append(out,
 			"memory", e.Sprintf("%d of %d MB held for traffic; it was full: flows gave way %d times, with %d MB",
 				l.TrafficMemory>>20, l.TrafficMemoryMax>>20, l.Evictions, l.EvictedBytes>>20))
 	}
+	// Evidence files hold the packets behind alerts.
 	if ev := s.Evidence; ev != nil {
 		out = append(out,
 			"evidence", strings.TrimSpace(e.Sprintf("%d files, %d of %d MiB, the oldest of %s, %d not kept %s",
 				ev.Files, ev.Bytes>>20, ev.BytesMax>>20, command.FormatTime(ev.Oldest), ev.NotKept,
 				e.Message(ev.Error))))
-		for _, l := range ev.Levels {
-			if !l.RemovedUpTo.IsZero() {
+		// For each alert severity that has had files deleted, show from when on its evidence is complete.
+		for _, severity := range ev.Levels {
+			if !severity.RemovedUpTo.IsZero() {
 				out = append(out,
-					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(l.Level), l.Files,
-						command.FormatTime(l.RemovedUpTo)))
+					"", e.Sprintf("%s: %d files, none deleted after %s", command.Word(severity.Level), severity.Files,
+						command.FormatTime(severity.RemovedUpTo)))
 			}
 		}
 		if ev.Displaced > 0 {

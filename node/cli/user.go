@@ -29,25 +29,29 @@ officer: system, security, duty and analyst in one account, which the compliance
 			f.Var(&groups, "group", "groups whose roles it has too")
 			f.Var(&roles, "role", "what the account may do; more than one, separated by commas")
 			// --full is the user's full name.
-			full := f.String("full", "", "what people call them")
+			fullName := f.String("full", "", "what people call them")
 			unit := f.String("unit", "", "where they work")
 			phone := f.String("phone", "", "where they can be reached")
 			until := f.String("until", "", "last day of the account")
-			sole := f.Bool("sole", false, "the site's only officer")
-			link := f.Bool("link", false, "print an address that opens the account once")
+			// --sole is for a site with a single staff member. The account gets the system, security, duty and analyst
+			// roles.
+			soleOfficer := f.Bool("sole", false, "the site's only officer")
+			printLink := f.Bool("link", false, "print an address that opens the account once")
+			// The numbers are the minimum and maximum count of positional arguments, and the text describes them in a
+			// usage error.
 			if err := f.ParseArgs(args, 1, 1, "one name to log in with"); err != nil {
 				return err
 			}
-			r := api.NewUser{
+			newUser := api.NewUser{
 				Name:        f.Args[0],
-				FullName:    *full,
+				FullName:    *fullName,
 				Unit:        *unit,
 				Phone:       *phone,
 				Roles:       parseListFlag[user.Role](roles),
 				Groups:      groups,
-				SoleOfficer: *sole,
+				SoleOfficer: *soleOfficer,
 			}
-			if len(r.Roles)+len(r.Groups) == 0 && !r.SoleOfficer {
+			if len(newUser.Roles)+len(newUser.Groups) == 0 && !newUser.SoleOfficer {
 				return command.Usagef("want --role or --group")
 			}
 			if *until != "" {
@@ -56,16 +60,16 @@ officer: system, security, duty and analyst in one account, which the compliance
 					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
 				}
 				// The account expires at the end of the given day.
-				r.Until = day.AddDate(0, 0, 1)
+				newUser.Until = day.AddDate(0, 0, 1)
 			}
 			c, err := f.Client()
 			if err != nil {
 				return err
 			}
-			if *link {
-				return addWithLink(ctx, f, c, r)
+			if *printLink {
+				return addWithLink(ctx, f, c, newUser)
 			}
-			created, err := c.AddUser(ctx, r)
+			created, err := c.AddUser(ctx, newUser)
 			if err != nil {
 				return err
 			}
@@ -74,6 +78,8 @@ officer: system, security, duty and analyst in one account, which the compliance
 	}
 }
 
+// printPassword prints an account's initial password. For an account that has no password at this site, the password is
+// empty and only a note is printed.
 func printPassword(f *command.Flags, p api.FirstPassword) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, p)
@@ -87,8 +93,9 @@ func printPassword(f *command.Flags, p api.FirstPassword) error {
 	return err
 }
 
-// addWithLink creates an account and prints its login link. Without a console the link would not work, so no account is
-// created. The exception is --json, where the calling program gets only the link's secret and builds the URL itself.
+// addWithLink creates an account and prints its one-time login link. If the node has no web console, the link would not
+// work, so no account is created. With --json no console is needed, because the calling program gets only the link's
+// secret and builds the URL itself.
 func addWithLink(ctx context.Context, f *command.Flags, c *api.Client, user api.NewUser) error {
 	st, err := c.Status(ctx)
 	if err != nil {
@@ -273,6 +280,7 @@ func siteRootCommand() command.Command {
     fengsui site root > site.pem` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// TLCP is the Chinese national variant of TLS, which uses SM2 certificates.
 			sm2 := f.Bool("sm2", false, "the root for TLCP")
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {

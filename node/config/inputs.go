@@ -68,38 +68,40 @@ func transports() []transport {
 // inputsPath is the key of the list of inputs.
 const inputsPath = "inputs"
 
-// inputKeys returns the keys common to all inputs. Each transport adds its own.
+// inputKeys returns the keys common to all inputs. Each transport adds its own. A key is one setting in the
+// configuration file. Its doc is the help text, and its ptr locates the field of Input that it sets (see Input for the
+// meanings).
 func inputKeys() []key[Input] {
 	return []key[Input]{
 		{
 			path:  "type",
 			doc:   "how logs arrive: " + strings.Join(transportNames(), ", "),
-			ptr:   func(i *Input) any { return &i.Type },
+			field: func(i *Input) any { return &i.Type },
 			check: oneOf(transportNames()...),
 		},
-		{path: "name", doc: "what the input is called", ptr: func(i *Input) any { return &i.Name }, check: checkName},
+		{path: "name", doc: "what the input is called", field: func(i *Input) any { return &i.Name }, check: checkName},
 		{
 			path:  "unit",
 			doc:   "organization its senders belong to",
-			ptr:   func(i *Input) any { return &i.Unit },
+			field: func(i *Input) any { return &i.Unit },
 			check: checkName,
 		},
 		{
 			path:  "pack",
 			doc:   "mapping pack of its lines; left out: found by each line",
-			ptr:   func(i *Input) any { return &i.Pack },
+			field: func(i *Input) any { return &i.Pack },
 			check: checkNotEmpty,
 		},
 		{
 			path:  "time_zone",
 			doc:   "of times that name none",
-			ptr:   func(i *Input) any { return &i.Zone },
+			field: func(i *Input) any { return &i.Zone },
 			check: checkTimeZone,
 		},
 		{
 			path:  "encoding",
 			doc:   "of its lines: utf-8, gb18030, gbk, big5, latin1, utf-16; left out: found from them",
-			ptr:   func(i *Input) any { return &i.Encoding },
+			field: func(i *Input) any { return &i.Encoding },
 			check: checkEncoding,
 		},
 	}
@@ -120,11 +122,13 @@ func (in *Input) keys() []key[Input] {
 	return append(keys, settingKeys(in.Run.Settings())...)
 }
 
+// failoverKey returns the key for Input.Failover. With failover, only one of the site's nodes that have the input runs
+// it. Another node takes over if that one fails.
 func failoverKey() key[Input] {
 	return key[Input]{
-		path: "failover",
-		doc:  "of the site's nodes that have this input, one runs it, and another when that one fails",
-		ptr:  func(i *Input) any { return &i.Failover },
+		path:  "failover",
+		doc:   "of the site's nodes that have this input, one runs it, and another when that one fails",
+		field: func(i *Input) any { return &i.Failover },
 	}
 }
 
@@ -135,7 +139,8 @@ func transportNames() (out []string) {
 	return out
 }
 
-// settingKeys converts a transport's settings to keys.
+// settingKeys converts a transport's settings to keys. Each setting's To already points into the transport, so ptr
+// ignores its argument.
 func settingKeys(settings []logs.Setting) (out []key[Input]) {
 	for _, s := range settings {
 		check := s.Check
@@ -143,11 +148,11 @@ func settingKeys(settings []logs.Setting) (out []key[Input]) {
 			check = checkNotEmpty
 		}
 		out = append(out, key[Input]{
-			path:  s.Name,
-			doc:   s.Doc,
-			ptr:   func(*Input) any { return s.To },
-			check: check,
-			file:  s.File,
+			path:       s.Name,
+			doc:        s.Doc,
+			field:      func(*Input) any { return s.To },
+			check:      check,
+			isFilePath: s.File,
 		})
 	}
 	return out
@@ -160,13 +165,15 @@ func (r *reader) readInputs(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, inputsPath, "is "+kindOf(n)+", want a list", "start each input with a dash, such as `- type: syslog`")
+		r.addProblem(n, inputsPath, "is "+kindOf(n)+", want a list",
+			"start each input with a dash, such as `- type: syslog`")
 		return
 	}
 	for i, item := range list.Values {
 		if in, ok := r.readInput(item, fmt.Sprintf("%s[%d]", inputsPath, i)); ok {
 			if slices.ContainsFunc(r.config.Inputs, func(input Input) bool { return input.Name == in.Name }) {
-				r.add(item, fmt.Sprintf("%s[%d]", inputsPath, i), "another input is called "+quote(in.Name)+" too",
+				r.addProblem(item, fmt.Sprintf("%s[%d]", inputsPath, i),
+					"another input is called "+quote(in.Name)+" too",
 					"give each a name")
 			}
 			r.config.Inputs = append(r.config.Inputs, in)
@@ -191,30 +198,30 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 			}
 		}
 	}
-	fields := in.keys()
+	keys := in.keys()
 	for _, v := range values {
 		name, ok := r.keyName(v, path+".")
 		if !ok {
 			continue
 		}
-		j := slices.IndexFunc(fields, func(k key[Input]) bool { return k.path == name })
+		keyIndex := slices.IndexFunc(keys, func(k key[Input]) bool { return k.path == name })
 		switch {
-		case j >= 0:
-			setField(r, fields[j], path+"."+name, &in, v.Value)
-		// Without a valid type, the transport's keys are unknown, so none is reported.
+		case keyIndex >= 0:
+			setField(r, keys[keyIndex], path+"."+name, &in, v.Value)
+		// Report an unknown key only if the type is valid. Otherwise the transport's keys are not known.
 		case in.Run != nil:
-			r.addUnknownKey(v.Key, path+"."+name, keyPaths(fields))
+			r.addUnknownKey(v.Key, path+"."+name, keyPaths(keys))
 		}
 	}
 	if len(r.problems) > problemsBefore {
 		return in, false
 	}
 	if in.Run == nil {
-		r.add(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
+		r.addProblem(item, path, "type is not given", "add one of "+strings.Join(transportNames(), ", "))
 		return in, false
 	}
 	if reason := in.Run.Check(); reason != "" {
-		r.add(item, path, reason, "")
+		r.addProblem(item, path, reason, "")
 	}
 	if in.Name == "" {
 		in.Name = in.Type
@@ -222,7 +229,8 @@ func (r *reader) readInput(item ast.Node, path string) (in Input, ok bool) {
 	return in, true
 }
 
-// dumpInputs writes every setting of every input.
+// dumpInputs writes the inputs as a YAML list, with every setting that is not empty. The first line of each input
+// begins with a dash.
 func (c *Config) dumpInputs(b *strings.Builder) {
 	if len(c.Inputs) == 0 {
 		b.WriteString("inputs: [] # default\n")
@@ -230,16 +238,17 @@ func (c *Config) dumpInputs(b *strings.Builder) {
 	}
 	b.WriteString("inputs: # given\n")
 	for _, in := range c.Inputs {
-		dash := "  - "
+		linePrefix := "  - "
 		for _, k := range in.keys() {
-			if value := dumpValue(k.ptr(&in)); value != `""` {
-				fmt.Fprintf(b, "%s%s: %s\n", dash, k.path, value)
-				dash = "    "
+			if value := dumpValue(k.field(&in)); value != `""` {
+				fmt.Fprintf(b, "%s%s: %s\n", linePrefix, k.path, value)
+				linePrefix = "    "
 			}
 		}
 	}
 }
 
+// checkEncoding returns the reason why s is not a valid encoding, or "".
 func checkEncoding(s string) string {
 	if _, err := logs.ParseEncoding(s); err != nil {
 		return "is not one of auto, utf-8, gb18030, gbk, big5, latin1, utf-16"

@@ -16,17 +16,18 @@ type limitValue struct {
 	value *int64
 }
 
-// limitKeys returns one key for each configurable limit.
+// limitKeys returns one key for each configurable limit. The value 0 selects the default, which depends on the
+// machine's size unless the limit is marked Constant.
 func limitKeys() (list []key[Config]) {
 	for id, l := range limits.Settable() {
 		doc := l.Description.EN + "; 0 = by the machine"
-		if l.Constant {
+		if l.FixedDefault {
 			doc = l.Description.EN + "; 0 = " + limitValue{limit: l}.format(l.Value)
 		}
 		list = append(list, key[Config]{
-			path: l.Key,
-			doc:  doc,
-			ptr:  func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
+			path:  l.Key,
+			doc:   doc,
+			field: func(c *Config) any { return limitValue{l, &c.Limits.Settable[id]} },
 		})
 	}
 	return list

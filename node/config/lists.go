@@ -27,7 +27,7 @@ func (r *reader) readSources(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, sourcesPath, "is "+kindOf(n)+", want a list",
+		r.addProblem(n, sourcesPath, "is "+kindOf(n)+", want a list",
 			"start each source with a dash, such as `- interface: eth1`")
 		return
 	}
@@ -51,22 +51,25 @@ func (r *reader) readSources(n ast.Node) {
 			}
 			setField(r, fields[j], path+"."+name, &s, v.Value)
 		}
+		// r.seen holds the path of every key that the file has given so far.
 		_, hasPcap := r.seen[path+".pcap"]
 		_, hasInterface := r.seen[path+".interface"]
-		if hasPcap == hasInterface {
-			r.add(item, path, "wants exactly one of pcap and interface", "")
+		hasOneKind := hasPcap != hasInterface
+		if !hasOneKind {
+			r.addProblem(item, path, "wants exactly one of pcap and interface", "")
 		}
-		invalidKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
+		// Report the keys that apply only to the other kind of source.
+		otherKindKeys := []string{"workers", "snaplen", "ring", "promiscuous"}
 		otherKind := "interface"
 		thisKind := "pcap"
 		if hasInterface {
-			invalidKeys = []string{"speed", "repeat"}
+			otherKindKeys = []string{"speed", "repeat"}
 			otherKind = "pcap"
 			thisKind = "interface"
 		}
-		for _, name := range invalidKeys {
-			if _, given := r.seen[path+"."+name]; given && hasPcap != hasInterface {
-				r.add(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
+		for _, name := range otherKindKeys {
+			if _, given := r.seen[path+"."+name]; given && hasOneKind {
+				r.addProblem(item, path+"."+name, "belongs to "+otherKind+", not to "+thisKind, "remove it")
 			}
 		}
 		if s.Name == "" {
@@ -83,7 +86,8 @@ func (r *reader) readZones(n ast.Node) {
 	}
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, zonesPath, "is "+kindOf(n)+", want a list", "start each zone with a dash, such as `- name: office`")
+		r.addProblem(n, zonesPath, "is "+kindOf(n)+", want a list",
+			"start each zone with a dash, such as `- name: office`")
 		return
 	}
 	fields := zoneKeys()
@@ -110,7 +114,7 @@ func (r *reader) readZones(n ast.Node) {
 		}
 		for _, k := range fields {
 			if _, given := r.seen[path+"."+k.path]; !given {
-				r.add(item, path, k.path+" is not given", "")
+				r.addProblem(item, path, k.path+" is not given", "")
 			}
 		}
 		z := zone.Zone{Name: e.name}
@@ -120,10 +124,11 @@ func (r *reader) readZones(n ast.Node) {
 		}
 		zones = append(zones, z)
 		// Each zone is checked together with the earlier ones, so that a conflict is reported at the zone that
-		// introduces it.
+		// introduces it. After the first problem among the zones, the check is skipped, because it would report that
+		// problem again.
 		if len(r.problems) == problemsBefore {
 			if _, err := zone.New(zones); err != nil {
-				r.add(item, path, err.Error(), "")
+				r.addProblem(item, path, err.Error(), "")
 			}
 		}
 	}

@@ -65,7 +65,8 @@ func load(path string, o Overrides) (*Config, error) {
 	if len(problems) == 0 {
 		problems = append(problems, crossCheck(c, path)...)
 	} else {
-		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice.
+		// Cross-checks need well-formed values. Skip them, so that one mistake is not reported twice, and only check
+		// that the required settings are present.
 		problems = append(problems, checkRequired(c, path, problems)...)
 	}
 	if len(problems) > 0 {
@@ -100,23 +101,25 @@ func fillDerived(c *Config) {
 
 // reader walks a parsed file and gathers problems.
 type reader struct {
-	name     string
+	fileName string
 	dir      string
 	config   *Config
 	problems []Problem
 	seen     map[string]int // key path to the line it was first given on
 }
 
+// parse reads the YAML text into a Config that starts with the defaults, and returns the problems in file order. It
+// applies no overrides and does not check settings against each other.
 func parse(name, dir string, text []byte) (*Config, []Problem) {
-	r := &reader{name: name, dir: dir, config: Default(), seen: map[string]int{}}
+	r := &reader{fileName: name, dir: dir, config: Default(), seen: map[string]int{}}
 	if len(text) > fileBytesMax {
-		r.add(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
+		r.addProblem(nil, "", fmt.Sprintf("is larger than %d KiB", fileBytesMax>>10),
 			"a configuration is a short text; is this the right file?")
 		return r.config, r.problems
 	}
 	text = document.PlainText(text)
 	if slices.Contains(text, 0) {
-		r.add(nil, "", "is not text", "is this the right file?")
+		r.addProblem(nil, "", "is not text", "is this the right file?")
 		return r.config, r.problems
 	}
 	file, err := yamltext.Parse(text, parser.AllowDuplicateMapKey())
@@ -131,7 +134,7 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 		}
 		docs++
 		if docs > 1 {
-			r.add(d.Body, "", "a second document starts here", "keep one document in the file")
+			r.addProblem(d.Body, "", "a second document starts here", "keep one document in the file")
 			break
 		}
 		r.readSection(d.Body, "")
@@ -145,9 +148,9 @@ func parse(name, dir string, text []byte) (*Config, []Problem) {
 	return r.config, addEncodingHints(name, text, r.problems)
 }
 
-// add records a problem with the given key, at the position of n if n is not nil.
-func (r *reader) add(n ast.Node, key, text, hint string) {
-	p := Problem{File: r.name, Key: key, Text: text, Hint: hint}
+// addProblem records a problem with the given key, at the position of n if n is not nil.
+func (r *reader) addProblem(n ast.Node, key, text, hint string) {
+	p := Problem{File: r.fileName, Key: key, Text: text, Hint: hint}
 	if n != nil {
 		p.Line, p.Column = position(firstToken(n))
 	}
@@ -178,7 +181,7 @@ func position(t *token.Token) (line, column int) {
 // addSyntaxError reports invalid YAML. The parser finds only the first such error.
 func (r *reader) addSyntaxError(err *yamltext.Error) {
 	p := Problem{
-		File:   r.name,
+		File:   r.fileName,
 		Line:   max(err.Line, 1),
 		Column: max(err.Column, 1),
 		Text:   "not YAML: " + oneLine(err.Reason),
@@ -198,22 +201,24 @@ func oneLine(s string) string {
 
 // readSection reads one mapping whose key paths all start with prefix.
 func (r *reader) readSection(n ast.Node, prefix string) {
-	values, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
+	entries, ok := r.mapping(n, strings.TrimSuffix(prefix, "."))
 	if !ok {
 		return
 	}
-	fields := keys()
-	for _, v := range values {
+	knownKeys := keys()
+	for _, v := range entries {
 		name, ok := r.keyName(v, prefix)
 		if !ok {
 			continue
 		}
 		path := prefix + name
-		// New files have the top-level dotted key capture.external_net. The same setting inside the capture section
-		// takes precedence, so skip the dotted key if that has been read.
+		// The setting capture.external_net can be written in two ways: inside the capture section, or as one dotted key
+		// at the top level, as generated configuration files do. The nested setting takes precedence, so skip the
+		// dotted key if the nested one has already been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue
 		}
+		// The next four settings are lists, each with a reader of its own.
 		if path == sourcesPath {
 			r.readSources(v.Value)
 			continue
@@ -230,11 +235,12 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 			r.readShares(v.Value)
 			continue
 		}
-		if i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path }); i >= 0 {
-			setField(r, fields[i], path, r.config, v.Value)
+		if i := slices.IndexFunc(knownKeys, func(k key[Config]) bool { return k.path == path }); i >= 0 {
+			setField(r, knownKeys[i], path, r.config, v.Value)
 			continue
 		}
-		if slices.ContainsFunc(fields, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
+		// If known keys lie below this path, it names a section.
+		if slices.ContainsFunc(knownKeys, func(k key[Config]) bool { return strings.HasPrefix(k.path, path+".") }) {
 			if v.Value != nil && v.Value.Type() != ast.NullType { // an empty section means its defaults
 				r.readSection(v.Value, path+".")
 			}
@@ -253,7 +259,7 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 		return []*ast.MappingValueNode{m}, true
 	}
 	hint := "see `fengsui help config` for the whole file"
-	r.add(n, path, "is "+kindOf(n)+", want keys with values", hint)
+	r.addProblem(n, path, "is "+kindOf(n)+", want keys with values", hint)
 	return nil, false
 }
 
@@ -262,38 +268,43 @@ func (r *reader) mapping(n ast.Node, path string) ([]*ast.MappingValueNode, bool
 func (r *reader) keyName(v *ast.MappingValueNode, prefix string) (string, bool) {
 	s, ok := v.Key.(*ast.StringNode)
 	if !ok {
-		r.add(v.Key, strings.TrimSuffix(prefix, "."), "a key here is "+kindOf(v.Key), "keys are plain words")
+		r.addProblem(v.Key, strings.TrimSuffix(prefix, "."), "a key here is "+kindOf(v.Key), "keys are plain words")
 		return "", false
 	}
 	path := prefix + s.Value
 	if s.Value == externalNetPath {
-		// a separate entry in seen, so that the dotted key and the nested key are not duplicates
+		// A file may contain both the dotted key capture.external_net and the nested setting of the same path (see
+		// readSection). Record the dotted key under a different name in seen, so that the two do not count as
+		// duplicates.
 		path += " (in one line)"
 	}
-	if line, again := r.seen[path]; again {
-		r.add(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
+	if line, duplicate := r.seen[path]; duplicate {
+		r.addProblem(v.Key, path, fmt.Sprintf("given twice, first on line %d", line), "keep one of them")
 		return "", false
 	}
 	r.seen[path], _ = position(v.Key.GetToken())
 	return s.Value, true
 }
 
+// addUnknownKey reports a key that is not among the known ones. Its hint names the setting to use for a secret, or else
+// the nearest known key.
 func (r *reader) addUnknownKey(n ast.Node, path string, known []string) {
-	last := path[strings.LastIndexByte(path, '.')+1:]
-	if slices.Contains(known, last+"_file") {
-		r.add(n, path, "secrets are not written into this file",
-			"put it into a file of mode 0600 and use "+last+"_file")
+	keyName := path[strings.LastIndexByte(path, '.')+1:]
+	if slices.Contains(known, keyName+"_file") {
+		r.addProblem(n, path, "secrets are not written into this file",
+			"put it into a file of mode 0600 and use "+keyName+"_file")
 		return
 	}
-	if instead, ok := secretKeys[last]; ok {
-		r.add(n, path, "secrets are not written into this file", "put it into a file of mode 0600 and use "+instead)
+	if instead, ok := secretKeys[keyName]; ok {
+		r.addProblem(n, path, "secrets are not written into this file",
+			"put it into a file of mode 0600 and use "+instead)
 		return
 	}
 	hint := "remove it; keys here are " + strings.Join(known, ", ")
-	if near := Nearest(last, known); near != "" {
+	if near := Nearest(keyName, known); near != "" {
 		hint = "did you mean " + near + "?"
 	}
-	r.add(n, path, "unknown key", hint)
+	r.addProblem(n, path, "unknown key", hint)
 }
 
 // keysUnder lists the names that are valid directly under prefix.

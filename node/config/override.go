@@ -21,9 +21,10 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	for i, k := range fields {
 		names[i] = envName(k.path)
 	}
-	set := func(k key[Config], source, shown, text string) {
+	set := func(k key[Config], source, displayName, text string) {
+		// "." makes relative paths refer to the working directory.
 		if problem := setText(k, c, ".", text); problem != "" {
-			out = append(out, Problem{File: source, Key: shown, Text: quote(text) + " " + problem})
+			out = append(out, Problem{File: source, Key: displayName, Text: quote(text) + " " + problem})
 			return
 		}
 		c.explicitKeys = append(c.explicitKeys, k.path)
@@ -70,7 +71,8 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 // service called fengsui.
 func isNonSettingEnv(name string) bool {
 	rest := strings.TrimPrefix(name, envPrefix)
-	return name == EnvConfig || name == EnvLanguage || strings.HasSuffix(rest, "SERVICE_HOST") ||
-		strings.Contains(rest, "SERVICE_PORT") ||
-		rest == "PORT" || strings.HasPrefix(rest, "PORT_") || rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
+	forRemoteNode := rest == "SERVER" || strings.HasPrefix(rest, "CLIENT_")
+	fromKubernetes := strings.HasSuffix(rest, "SERVICE_HOST") || strings.Contains(rest, "SERVICE_PORT") ||
+		rest == "PORT" || strings.HasPrefix(rest, "PORT_")
+	return name == EnvConfig || name == EnvLanguage || forRemoteNode || fromKubernetes
 }

@@ -34,12 +34,18 @@ func (c *Config) Portable() Portable {
 	defaults := Default()
 	defaults.Name = c.Site
 	for _, k := range keys() {
-		if value := dumpValue(k.ptr(c)); value != `""` && (c.IsSet(k.path) || value != dumpValue(k.ptr(defaults))) {
+		value := dumpValue(k.field(c))
+		if value == `""` {
+			continue
+		}
+		if c.IsSet(k.path) || value != dumpValue(k.field(defaults)) {
 			// The key "plan" holds either an ID or an absolute path, and names a file only in the second case.
-			p.Keys = append(p.Keys, Setting{k.path, value, k.file || k.path == "plan" && filepath.IsAbs(c.Plan)})
+			isPlanFile := k.path == "plan" && filepath.IsAbs(c.Plan)
+			p.Keys = append(p.Keys, Setting{Key: k.path, Value: value, File: k.isFilePath || isPlanFile})
 		}
 	}
 	for _, s := range c.Capture {
+		// Keep only the settings that apply to this kind of source, which is a file or an interface.
 		used := s.Values()
 		entry := slices.DeleteFunc(settingsOf(sourceKeys(), &s), func(one Setting) bool { return used[one.Key] == nil })
 		p.Lists[sourcesPath] = append(p.Lists[sourcesPath], entry)
@@ -53,6 +59,7 @@ func (c *Config) Portable() Portable {
 	if len(c.Zones) > 0 {
 		var b strings.Builder
 		c.dumpZones(&b)
+		// Remove the remark that dumpZones adds for human readers.
 		p.Zones = strings.Replace(b.String(), " # given", "", 1)
 	}
 	return p
@@ -60,8 +67,8 @@ func (c *Config) Portable() Portable {
 
 func settingsOf[T any](fields []key[T], of *T) (list []Setting) {
 	for _, k := range fields {
-		if value := dumpValue(k.ptr(of)); value != `""` && value != "[]" {
-			list = append(list, Setting{k.path, value, k.file})
+		if value := dumpValue(k.field(of)); value != `""` && value != "[]" {
+			list = append(list, Setting{Key: k.path, Value: value, File: k.isFilePath})
 		}
 	}
 	return list

@@ -51,14 +51,16 @@ func scalar(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// setField stores a YAML node's value in the key's field, or adds a problem.
+// setField stores a YAML node's value in a setting, or adds a problem to r. k describes the setting, and k.field(into)
+// returns a pointer to its field in into. The type of that pointer determines the format of the value. path names the
+// setting in error messages.
 func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
-	addTypeError := func(want string) { r.add(n, path, "is "+kindOf(n)+", want "+want, "") }
+	addTypeError := func(want string) { r.addProblem(n, path, "is "+kindOf(n)+", want "+want, "") }
 	if n == nil || n.Type() == ast.NullType {
-		r.add(n, path, "has no value", "give one or remove the key")
+		r.addProblem(n, path, "has no value", "give one or remove the key")
 		return
 	}
-	switch p := k.ptr(into).(type) {
+	switch p := k.field(into).(type) {
 	case *bool:
 		b, ok := n.(*ast.BoolNode)
 		if !ok {
@@ -73,8 +75,8 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 	default:
 		text, ok := scalar(n)
 		// These two settings are strings, but also accept a YAML list.
-		if list, isList := n.(*ast.SequenceNode); !ok && isList &&
-			(k.path == "capture.home_net" || k.path == "capture.external_net") {
+		acceptsList := k.path == "capture.home_net" || k.path == "capture.external_net"
+		if list, isList := n.(*ast.SequenceNode); isList && acceptsList {
 			text, ok = ruleList(list) // YAML parses [a,b] as a list, but the rule language treats it as one value
 		}
 		// An autoBool is parsed from text, but YAML has already parsed true and false as booleans.
@@ -87,12 +89,15 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 			return
 		}
 		if problem := setText(k, into, r.dir, text); problem != "" {
-			r.add(n, path, quote(text)+" "+problem, "")
+			r.addProblem(n, path, quote(text)+" "+problem, "")
 		}
 	}
+	// Record that the setting was given explicitly, rather than left at its default.
 	r.config.explicitKeys = append(r.config.explicitKeys, path)
 }
 
+// describeType describes the value that is expected for the field that p points to. An *int64 is a size in bytes. A
+// limitValue is a resource limit, which is either a size or a count.
 func describeType(p any) string {
 	switch p := p.(type) {
 	case limitValue:
@@ -112,18 +117,19 @@ func describeType(p any) string {
 	return "text (put it in quotes)"
 }
 
-// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem.
+// setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem. If
+// the setting names a file (k.isFilePath), a relative name is resolved against dir.
 func setText[T any](k key[T], into *T, dir, text string) string {
-	limit, bounded := boundsOf(k.path)
-	outside := func(v float64) bool { return bounded && !(v >= limit.min && v <= limit.max) }
-	switch p := k.ptr(into).(type) {
+	allowed, bounded := rangeOf(k.path)
+	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }
+	switch p := k.field(into).(type) {
 	case *string:
 		if k.check != nil {
 			if problem := k.check(text); problem != "" {
 				return problem
 			}
 		}
-		if k.file && !filepath.IsAbs(text) {
+		if k.isFilePath && !filepath.IsAbs(text) {
 			text = filepath.Join(dir, text)
 		}
 		*p = text
@@ -142,8 +148,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil {
 			return "is not a whole number"
 		}
-		if outside(float64(n)) {
-			return fmt.Sprintf("is outside %.0f to %.0f", limit.min, limit.max)
+		if isOutOfRange(float64(n)) {
+			return fmt.Sprintf("is outside %.0f to %.0f", allowed.min, allowed.max)
 		}
 		*p = n
 	case *int64:
@@ -151,8 +157,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if !ok {
 			return "is not a size; write such as 256MiB or 1GiB"
 		}
-		if outside(float64(n)) {
-			return fmt.Sprintf("is outside %s to %s", formatSize(int64(limit.min)), formatSize(int64(limit.max)))
+		if isOutOfRange(float64(n)) {
+			return fmt.Sprintf("is outside %s to %s", formatSize(int64(allowed.min)), formatSize(int64(allowed.max)))
 		}
 		*p = n
 	case *float64:
@@ -160,8 +166,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil || math.IsNaN(f) || math.IsInf(f, 0) {
 			return "is not a number"
 		}
-		if outside(f) {
-			return fmt.Sprintf("is outside %.0f to %.0f", limit.min, limit.max)
+		if isOutOfRange(f) {
+			return fmt.Sprintf("is outside %.0f to %.0f", allowed.min, allowed.max)
 		}
 		*p = f
 	case *time.Duration:
@@ -169,8 +175,8 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		if err != nil {
 			return "is not a time; write such as 500ms, 30s or 2m"
 		}
-		if outside(float64(d)) {
-			return fmt.Sprintf("is outside %s to %s", time.Duration(limit.min), time.Duration(limit.max))
+		if isOutOfRange(float64(d)) {
+			return fmt.Sprintf("is outside %s to %s", time.Duration(allowed.min), time.Duration(allowed.max))
 		}
 		*p = d
 	case *[]string:
@@ -192,19 +198,19 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 func (r *reader) readList(n ast.Node, path string, check func(string) string, p *[]string) {
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
-		r.add(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
+		r.addProblem(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
 		return
 	}
 	out := make([]string, 0, len(seq.Values))
 	for i, item := range seq.Values {
-		at := fmt.Sprintf("%s[%d]", path, i)
+		itemPath := fmt.Sprintf("%s[%d]", path, i)
 		text, ok := scalar(item)
 		if !ok {
-			r.add(item, at, "is "+kindOf(item)+", want text", "")
+			r.addProblem(item, itemPath, "is "+kindOf(item)+", want text", "")
 			continue
 		}
 		if problem := check(text); problem != "" {
-			r.add(item, at, quote(text)+" "+problem, "")
+			r.addProblem(item, itemPath, quote(text)+" "+problem, "")
 			continue
 		}
 		out = append(out, text)
@@ -225,7 +231,7 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 			continue
 		}
 		if !isVariableName(name) {
-			r.add(v.Key, path+"."+quote(name), "is not a variable name",
+			r.addProblem(v.Key, path+"."+quote(name), "is not a variable name",
 				"use capitals, digits and underscores, such as HTTP_SERVERS")
 			continue
 		}
@@ -234,11 +240,11 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 			text, ok = ruleList(list)
 		}
 		if !ok {
-			r.add(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
+			r.addProblem(v.Value, path+"."+name, "is "+kindOf(v.Value)+", want text or a list", "")
 			continue
 		}
 		if problem := check(text); problem != "" {
-			r.add(v.Value, path+"."+name, quote(text)+" "+problem, "")
+			r.addProblem(v.Value, path+"."+name, quote(text)+" "+problem, "")
 			continue
 		}
 		out[name] = text
@@ -248,7 +254,9 @@ func (r *reader) readVariables(n ast.Node, path string, check func(string) strin
 
 func isVariableName(s string) bool {
 	for i, r := range s {
-		if !(r >= 'A' && r <= 'Z' || r == '_' || i > 0 && r >= '0' && r <= '9') {
+		capital := r >= 'A' && r <= 'Z'
+		innerDigit := i > 0 && r >= '0' && r <= '9'
+		if !capital && !innerDigit && r != '_' {
 			return false
 		}
 	}
@@ -279,8 +287,8 @@ var sizeUnits = []struct {
 func parseSize(s string) (int64, bool) {
 	unit := int64(1)
 	for _, u := range sizeUnits {
-		if head, ok := strings.CutSuffix(s, u.suffix); ok {
-			s = strings.TrimSpace(head)
+		if digits, ok := strings.CutSuffix(s, u.suffix); ok {
+			s = strings.TrimSpace(digits)
 			unit = u.bytes
 			break
 		}

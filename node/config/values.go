@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Values holds the settings of one capture source or input as JSON values: strings, numbers, booleans or lists of
-// strings.
+// Values holds the settings of one packet capture source or log input as JSON values: strings, numbers, booleans or
+// lists of strings.
 type Values map[string]any
 
 // Text returns the value of a key if it is text.
@@ -21,7 +21,8 @@ func (v Values) Text(name string) string {
 	return s
 }
 
-// interfaceKeys returns the keys that are valid for a network interface source.
+// interfaceKeys returns the keys that are valid for a network interface source, which excludes those for capture files.
+// A key[T] describes one setting of a T: path is its name, and ptr returns a pointer to its field.
 func interfaceKeys() []key[Capture] {
 	return slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return k.path == "pcap" || k.path == "speed" || k.path == "repeat"
@@ -41,14 +42,15 @@ func ParseInterface(v Values) (Capture, error) {
 	return s, nil
 }
 
-// ParseInput reads an entry of inputs. Relative file names are relative to dir.
+// ParseInput reads an entry of the configuration's list of log inputs. Relative file names are relative to dir.
 func ParseInput(v Values, dir string) (Input, error) {
 	var in Input
 	i := slices.Index(transportNames(), v.Text("type"))
 	if i < 0 {
 		return in, fmt.Errorf("type: %s is not one of %s", quote(v.Text("type")), strings.Join(transportNames(), ", "))
 	}
-	// Run is the transport's implementation, which holds its settings.
+	// The type names a transport, which is a way of receiving logs. The field Run holds the transport's implementation
+	// and its settings.
 	in.Run = transports()[i].newInput()
 	if err := setValues(in.keys(), &in, dir, v); err != nil {
 		return in, err
@@ -60,16 +62,17 @@ func ParseInput(v Values, dir string) (Input, error) {
 	return in, nil
 }
 
-// Values returns every setting that is not empty, defaults too.
+// Values returns the input's settings, including defaults. Empty strings and empty lists are omitted.
 func (in Input) Values() Values {
 	values := valuesOf(in.keys(), &in)
 	if !in.Failover {
-		delete(values, "failover") // earlier releases refuse the key
+		delete(values, "failover") // omitted when false, because earlier releases reject this key as unknown
 	}
 	return values
 }
 
-// Files returns the settings that name a file, set or not.
+// Files returns the file name of each setting that names a file, keyed by setting. The file name is empty if the
+// setting is not set.
 func (in Input) Files() map[string]string {
 	out := map[string]string{}
 	for _, s := range in.Run.Settings() {
@@ -81,37 +84,42 @@ func (in Input) Files() map[string]string {
 	return out
 }
 
-// Values returns every setting that is not empty, defaults too.
+// Values returns the source's settings, including defaults. Empty strings and empty lists are omitted.
 func (c Capture) Values() Values {
 	if c.Interface != "" {
 		return valuesOf(interfaceKeys(), &c)
 	}
+	// The source is a capture file, so leave out the keys that only concern live capture.
 	return valuesOf(slices.DeleteFunc(sourceKeys(), func(k key[Capture]) bool {
 		return slices.Contains([]string{"workers", "snaplen", "ring", "promiscuous"}, k.path)
 	}), &c)
 }
 
-// IsSet reports whether the file, the environment or a flag has set a key.
+// IsSet reports whether the configuration file, the environment or a flag has set a key.
 func (c *Config) IsSet(path string) bool { return slices.Contains(c.explicitKeys, path) }
 
-func setValues[T any](fields []key[T], into *T, dir string, v Values) error {
+// setValues stores each value of v in the field of target that its key describes. Relative file names are relative to
+// dir.
+func setValues[T any](keys []key[T], target *T, dir string, v Values) error {
 	for _, name := range slices.Sorted(maps.Keys(v)) {
-		i := slices.IndexFunc(fields, func(k key[T]) bool { return k.path == name })
+		i := slices.IndexFunc(keys, func(k key[T]) bool { return k.path == name })
 		if i < 0 {
-			hint := "keys here are " + strings.Join(keyPaths(fields), ", ")
-			if near := Nearest(name, keyPaths(fields)); near != "" {
+			hint := "keys here are " + strings.Join(keyPaths(keys), ", ")
+			if near := Nearest(name, keyPaths(keys)); near != "" {
 				hint = "did you mean " + near + "?"
 			}
 			return fmt.Errorf("%s: unknown key; %s", quote(name), hint)
 		}
-		if problem := setValue(fields[i], into, dir, v[name]); problem != "" {
+		if problem := setValue(keys[i], target, dir, v[name]); problem != "" {
 			return fmt.Errorf("%s: %s", name, problem)
 		}
 	}
 	return nil
 }
 
-func setValue[T any](k key[T], into *T, dir string, value any) string {
+// setValue stores a value in the setting k of into. Like setList, it returns a description of the problem, or "" on
+// success.
+func setValue[T any](k key[T], target *T, dir string, value any) string {
 	var text string
 	switch v := value.(type) {
 	case string:
@@ -123,18 +131,18 @@ func setValue[T any](k key[T], into *T, dir string, value any) string {
 	case float64:
 		text = strconv.FormatFloat(v, 'f', -1, 64)
 	case []any:
-		return setList(k, into, v)
+		return setList(k, target, v)
 	default:
 		return "is not text, a number, true or false, or a list of texts"
 	}
-	if problem := setText(k, into, dir, text); problem != "" {
+	if problem := setText(k, target, dir, text); problem != "" {
 		return quote(text) + " " + problem
 	}
 	return ""
 }
 
-func setList[T any](k key[T], into *T, items []any) string {
-	p, ok := k.ptr(into).(*[]string)
+func setList[T any](k key[T], target *T, items []any) string {
+	p, ok := k.field(target).(*[]string)
 	if !ok {
 		return "is a list, want one value"
 	}
@@ -152,10 +160,10 @@ func setList[T any](k key[T], into *T, items []any) string {
 	return ""
 }
 
-func valuesOf[T any](fields []key[T], of *T) Values {
+func valuesOf[T any](keys []key[T], source *T) Values {
 	out := Values{}
-	for _, k := range fields {
-		switch p := k.ptr(of).(type) {
+	for _, k := range keys {
+		switch p := k.field(source).(type) {
 		case *string:
 			if *p != "" {
 				out[k.path] = *p
@@ -166,6 +174,7 @@ func valuesOf[T any](fields []key[T], of *T) Values {
 			out[k.path] = *p
 		case *float64:
 			out[k.path] = *p
+		// Sizes and durations are written as text, as in the configuration file.
 		case *int64, *time.Duration:
 			out[k.path] = dumpValue(p)
 		case *[]string:

@@ -57,18 +57,19 @@ func (s *Server) apiMiddleware(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		caller := s.identifyCaller(r)
-		// Choose the limiter and its key: the account for a user, the platform code for a third-party platform, and
-		// otherwise the address.
-		limits, client := s.anonymous, clientKey(caller.From)
+		// Choose the rate limiter, and the key by which it identifies the client. A logged-in user is identified by
+		// account. A third-party platform, which is an external system with an API token, is identified by its code.
+		// Any other caller is identified by its address.
+		limiter, client := s.anonymous, clientKey(caller.From)
 		if caller.Session != nil {
-			limits, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
+			limiter, client = s.authenticated, fmt.Sprint("account ", caller.Session.Account.Number)
 		} else if s.cfg.PlatformForToken != nil {
 			if code := s.cfg.PlatformForToken(caller.Secret); code != "" {
-				limits = s.platforms
+				limiter = s.platforms
 				client = "platform " + code
 			}
 		}
-		release, ok := limits.acquire(client, time.Now())
+		release, ok := limiter.acquire(client, time.Now())
 		if !ok {
 			s.refusals.record("rate", "client", client, "from", caller.From)
 			w.Header().Set("Retry-After", "1")
@@ -135,6 +136,7 @@ func (s *Server) identifyCaller(r *http.Request) *api.Caller {
 	} else if c, err := r.Cookie(api.Cookie); err == nil {
 		caller.Secret = c.Value
 	}
+	// Background calls and event streams are not user activity, so they do not reset the session's idle timeout.
 	keepAlive := r.Header.Get(backgroundCallHeader) == "" && r.Header.Get("Accept") != "text/event-stream"
 	session, err := caller.SessionIn(s.cfg.Users, keepAlive)
 	if err != nil {
@@ -151,18 +153,19 @@ func withDeadlines(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ContentLength != 0 {
 			// the API clears the deadline once it has read the body
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(sendTimeout))
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(ioTimeout))
 		}
 		next.ServeHTTP(deadlineWriter{w}, r)
 		if api.EndedEarly(w) && r.Header.Get("Sec-Fetch-Mode") != "" {
-			// A browser page cannot read the trailer that reports an incomplete response. Make the download fail, or a
-			// partial file would look complete.
+			// The response is incomplete, and Sec-Fetch-Mode shows that the client is a browser. A browser page cannot
+			// read the HTTP trailer that reports an incomplete response. Make the download fail, or a partial file
+			// would look complete.
 			_ = deadlineWriter{w}.FlushError() // without any response the browser would retry
 			// A deadline in the past aborts the response.
 			deadlineWriter{w}.setDeadline(time.Unix(1, 0))
 			return
 		}
-		deadlineWriter{w}.setDeadline(time.Now().Add(sendTimeout)) // for data that is still buffered
+		deadlineWriter{w}.setDeadline(time.Now().Add(ioTimeout)) // for data that is still buffered
 	})
 }
 
@@ -177,14 +180,14 @@ func (w deadlineWriter) setDeadline(t time.Time) {
 
 // Write implements http.ResponseWriter.
 func (w deadlineWriter) Write(b []byte) (int, error) {
-	w.setDeadline(time.Now().Add(sendTimeout))
+	w.setDeadline(time.Now().Add(ioTimeout))
 	defer w.setDeadline(time.Time{})
 	return w.ResponseWriter.Write(b)
 }
 
 // FlushError implements flushing for http.ResponseController.
 func (w deadlineWriter) FlushError() error {
-	w.setDeadline(time.Now().Add(sendTimeout))
+	w.setDeadline(time.Now().Add(ioTimeout))
 	defer w.setDeadline(time.Time{})
 	return http.NewResponseController(w.ResponseWriter).Flush()
 }

@@ -26,8 +26,8 @@ const (
 // slow client does not block others.
 type listener struct {
 	net.Listener
-	s     *Server
-	ready chan net.Conn
+	server *Server
+	ready  chan net.Conn
 }
 
 // Accept implements net.Listener.
@@ -50,7 +50,8 @@ func (l *listener) run(ctx context.Context) {
 		case errors.Is(err, net.ErrClosed):
 			return
 		case err != nil: // temporarily out of file descriptors
-			l.s.refusals.record("connections", "error", err)
+			// record takes the reason for a refusal, followed by key-value pairs for the log.
+			l.server.refusals.record("connections", "error", err)
 			time.Sleep(acceptRetryDelay)
 		default:
 			if c := l.admit(raw); c != nil {
@@ -64,19 +65,27 @@ func (l *listener) run(ctx context.Context) {
 // silently and returns nil, so that an unauthenticated client learns nothing.
 func (l *listener) admit(raw net.Conn) *admittedConn {
 	from := addrOf(raw.RemoteAddr().String())
-	ranges := l.s.cfg.Clients
-	reason := "address"
-	if len(ranges) == 0 || slices.ContainsFunc(ranges, func(p netip.Prefix) bool { return p.Contains(from) }) {
-		if release, ok := l.s.connections.acquire(clientKey(from), time.Now()); ok {
-			return &admittedConn{Conn: raw, release: release}
-		}
-		reason = "connections"
+	allowedNetworks := l.server.cfg.Clients
+	refuse := func(reason string) {
+		l.server.refusals.record(reason, "from", from)
+		_ = raw.Close()
 	}
-	l.s.refusals.record(reason, "from", from)
-	_ = raw.Close()
-	return nil
+	allowsAnyAddress := len(allowedNetworks) == 0
+	if !allowsAnyAddress &&
+		!slices.ContainsFunc(allowedNetworks, func(p netip.Prefix) bool { return p.Contains(from) }) {
+		refuse("address")
+		return nil
+	}
+	release, ok := l.server.connections.acquire(clientKey(from), time.Now())
+	if !ok {
+		refuse("connections")
+		return nil
+	}
+	return &admittedConn{Conn: raw, release: release}
 }
 
+// handshakeAndQueue performs the handshake and hands the connection to Accept. It closes the connection if the
+// handshake fails or ctx ends first.
 func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	c, err := l.handshake(ctx, raw)
@@ -88,7 +97,7 @@ func (l *listener) handshakeAndQueue(ctx context.Context, raw *admittedConn) {
 		case <-ctx.Done():
 		}
 	} else if !errors.Is(err, errNoClientData) && ctx.Err() == nil {
-		l.s.refusals.record("handshake", "from", raw.RemoteAddr(), "error", err)
+		l.server.refusals.record("handshake", "from", raw.RemoteAddr(), "error", err)
 	}
 	_ = raw.Close()
 }
@@ -102,7 +111,7 @@ const plainHTTPResponse = "HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain;
 
 // handshake performs a TLS or TLCP handshake, depending on the client's first bytes.
 func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn, err error) {
-	cfg := &l.s.cfg
+	cfg := &l.server.cfg
 	if cfg.TLS == nil {
 		return raw, nil
 	}
@@ -132,8 +141,11 @@ func (l *listener) handshake(ctx context.Context, raw *admittedConn) (_ net.Conn
 	}
 	c := tls.Server(raw, cfg.TLS)
 	err = c.HandshakeContext(ctx)
+	// crypto/tls sets the error's Conn if the client's first bytes do not look like TLS. Assume that they are plain
+	// HTTP.
 	if other, ok := errors.AsType[tls.RecordHeaderError](err); ok && other.Conn != nil {
-		_, _ = io.WriteString(raw, plainHTTPResponse) // the handshake error is the more useful one
+		// a write error is ignored, because the handshake error is more useful
+		_, _ = io.WriteString(raw, plainHTTPResponse)
 	}
 	return c, err
 }

@@ -15,9 +15,10 @@ import (
 //go:embed rules/*.txt
 var files embed.FS
 
-// pack returns all entries of the embedded files. The files are compiled in and covered by tests, so a parse error is a
-// bug and panics.
-var pack = sync.OnceValue(func() []entry {
+// allEntries returns all entries of the embedded files. An entry is either a detection or a helper rule, which raises
+// no alert and only sets a flowbit for detections. The files are compiled in and covered by tests, so a parse error is
+// a bug and panics.
+var allEntries = sync.OnceValue(func() []entry {
 	all, err := readAll(files)
 	if err != nil {
 		panic(err)
@@ -25,10 +26,10 @@ var pack = sync.OnceValue(func() []entry {
 	return all
 })
 
-// Detections lists the pack's detections in the order of their sids.
+// Detections lists the built-in detections in the order of their sids (signature IDs).
 func Detections() []builtin.Detection {
 	var all []builtin.Detection
-	for _, e := range pack() {
+	for _, e := range allEntries() {
 		if !e.helper {
 			d := e.Detection
 			d.Techniques = slices.Clone(d.Techniques)
@@ -38,17 +39,19 @@ func Detections() []builtin.Detection {
 	return all
 }
 
-// Rules returns the rule text, one rule per line, without the detections for whose ID off returns true. off may be nil.
-func Rules(off func(id string) bool) string {
+// Rules returns the rule text, one rule per line, with the helper rules first. It omits each detection for whose ID
+// isDisabled returns true. isDisabled may be nil.
+func Rules(isDisabled func(id string) bool) string {
 	var detections, helpers strings.Builder
-	for _, e := range pack() {
-		if !e.helper && (off == nil || !off(e.ID)) {
+	for _, e := range allEntries() {
+		if !e.helper && (isDisabled == nil || !isDisabled(e.ID)) {
 			e.write(&detections)
 		}
 	}
 	text := detections.String()
-	for _, e := range pack() {
-		// This suffix matches both isset and isnotset.
+	for _, e := range allEntries() {
+		// Include a helper only if an enabled detection tests its flowbit. The search text matches both "isset,NAME;"
+		// and "isnotset,NAME;".
 		if e.helper && strings.Contains(text, "set,"+e.flowbit+";") {
 			e.write(&helpers)
 		}
@@ -69,7 +72,8 @@ func (e *entry) write(b *strings.Builder) {
 			e.ID, e.rev)
 		return
 	}
-	// The priority is Suricata's 1 to 3, for EVE consumers that ignore signature_severity.
+	// Map the levels to Suricata's priorities 1 to 3, for EVE consumers that ignore signature_severity. The two most
+	// severe levels share priority 1.
 	priority := max(1, int(e.Level)-1)
 	fmt.Fprintf(b, "alert %s (msg:\"%s\"; %s target:%s; classtype:%s; priority:%d; ", e.header, e.Title.EN, e.options,
 		e.target, e.class, priority)

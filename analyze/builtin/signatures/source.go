@@ -15,9 +15,15 @@ import (
 	"fengsui/analyze/correlate"
 )
 
+// firstSID and lastSID bound the signature IDs (sids) of the built-in rules.
 const firstSID, lastSID = 9100000, 9199999
 
-// entry is one block of a source file: a detection, or a helper that sets a flowbit for detections.
+// entry is one block of a source file. It is either a detection, which is a rule that alerts, or a helper rule that
+// only sets a flowbit for detections to test.
+//
+// stage is the stage of an attack that a detection indicates. class and rev are the rule's classtype and revision.
+// target names the attacked address, src_ip or dest_ip. outcome is "likely_succeeded", "failed" or empty. header and
+// options are the two parts of the rule's text.
 type entry struct {
 	builtin.Detection
 	stage                       correlate.Stage
@@ -62,13 +68,13 @@ func readAll(from fs.FS) ([]entry, error) {
 	return all, nil
 }
 
-// parseCategory parses the file of one category. A line that begins with a sid starts an entry, which inherits the
-// values set before the first sid. Every other line is a key and a value for the current entry. Errors begin with the
-// line number.
+// parseCategory parses the file of one category. A line that begins with a sid starts a new entry. Every other line is
+// a key and a value for the current entry. The lines before the first sid set defaults, which every entry inherits.
+// Errors begin with the line number.
 func parseCategory(category, text string) ([]entry, error) {
 	defaults := entry{Detection: builtin.Detection{Part: builtin.Signatures, Category: category}, rev: "1"}
 	var all []entry
-	var starts []int
+	var startLines []int
 	current := &defaults
 	for i, line := range strings.Split(text, "\n") {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -79,7 +85,7 @@ func parseCategory(category, text string) ([]entry, error) {
 			if sid < firstSID || sid > lastSID {
 				return nil, fmt.Errorf("%d: sid %d is not between %d and %d", i+1, sid, firstSID, lastSID)
 			}
-			all, starts = append(all, defaults), append(starts, i+1)
+			all, startLines = append(all, defaults), append(startLines, i+1)
 			current = &all[len(all)-1]
 			current.ID = strconv.Itoa(sid)
 			// The words after a sid have the same syntax as those of a defaults line.
@@ -91,7 +97,7 @@ func parseCategory(category, text string) ([]entry, error) {
 	}
 	for i := range all {
 		if err := all[i].check(); err != nil {
-			return nil, fmt.Errorf("%d: sid %s: %w", starts[i], all[i].ID, err)
+			return nil, fmt.Errorf("%d: sid %s: %w", startLines[i], all[i].ID, err)
 		}
 	}
 	return all, nil
@@ -118,6 +124,7 @@ func (e *entry) set(key, value string) error {
 	return fmt.Errorf("unknown key %q", key)
 }
 
+// setWord applies one word of a sid line or a defaults line. The form of the word decides which attribute it sets.
 func (e *entry) setWord(word string) error {
 	name, value, _ := strings.Cut(word, ":")
 	switch {
@@ -132,6 +139,7 @@ func (e *entry) setWord(word string) error {
 	case word == "likely_succeeded", word == "failed":
 		e.outcome = word
 	case strings.HasPrefix(word, "CVE-"):
+		// Clip forces a copy, because entries share the slice that they inherit from the defaults.
 		e.cves = append(slices.Clip(e.cves), word)
 	case word == "target:src_ip", word == "target:dest_ip":
 		e.target = value
@@ -159,6 +167,7 @@ func (e *entry) setRule(value string) error {
 	if !ok || !strings.HasSuffix(options, ";") {
 		return errors.New(`a rule is "HEADER: OPTIONS;"`)
 	}
+	// A header of one word is only a protocol, and applies to all addresses and ports.
 	if !strings.Contains(header, " ") {
 		header += " any any -> any any"
 	}
@@ -169,8 +178,8 @@ func (e *entry) setRule(value string) error {
 	return nil
 }
 
-// expandWide turns each wide:"text" into a content in UTF-16LE. The zero after the last character is left out, so that
-// the text may also end a buffer.
+// expandWide replaces each option wide:"text" with a content option that matches the text in UTF-16LE. The zero byte
+// after the last character is left out, so that the text also matches at the very end of a buffer.
 func expandWide(options string) string {
 	var b strings.Builder
 	for {
@@ -181,6 +190,7 @@ func expandWide(options string) string {
 		}
 		var text string
 		text, options, _ = strings.Cut(rest, `"`)
+		// In a content option, |00| is a zero byte and |5c| is a backslash.
 		wide := strings.Join(strings.Split(text, ""), "|00|")
 		b.WriteString(`content:"` + strings.ReplaceAll(wide, `\`, "|5c|") + `"`)
 	}
@@ -190,7 +200,7 @@ func (e *entry) check() error {
 	switch {
 	case e.options == "":
 		return errors.New("the rule is missing")
-	case e.helper != (e.flowbit != ""):
+	case e.helper && e.flowbit == "", !e.helper && e.flowbit != "":
 		return errors.New("helper rules must set a flowbit, and other rules must not")
 	case e.helper && !strings.HasPrefix(e.flowbit, "fengsui."):
 		return errors.New(`the name of a flowbit begins with "fengsui."`)

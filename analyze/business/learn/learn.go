@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	keysMax  = business.ListMax // entries per map
-	daysMax  = 62
-	rolesMax = 40
-	usedMax  = 200 // resources per account
+	keysMax                = business.ListMax // entries per map
+	daysMax                = 62
+	rolesMax               = 40
+	maxResourcesPerAccount = 200 // resources per account
 )
 
 // sourceFields are the fields that may identify the system of a log line, in order of preference.
@@ -25,26 +25,28 @@ var sourceFields = []string{
 	"fengsui.db.name", "url.domain", "fengsui.collector", "process.name", "host.name",
 }
 
-// Learner collects the statistics from which the description of a business system is proposed. It counts events and the
-// acts in them: an act is one request, application action or database statement.
+// Learner collects statistics about a business system, from which a description of its normal use is proposed. It
+// counts events and the acts in them: an act is one request, application action or database statement.
 type Learner struct {
 	Events, Acts int
 	Crowded      int // times that a value was dropped because of a size limit
 
 	system       *business.System
-	acts         []business.Act
+	actsBuffer   []business.Act
 	days         map[string]bool
-	sourceCounts map[[2]string]int // lines by field and value; the zero key for lines without a source field
+	sourceCounts map[[2]string]int // log lines by {source field, its value}; the zero key counts the rest
 	servers      map[netip.AddrPort]*daySet
 	servingHosts map[netip.Addr]bool
 	networks     map[netip.Prefix]*daySet
 	accounts     map[string]*account
 	resources    map[resourceKey]*resource
-	guessed      map[[2]string]int // lines by field key and recognised heading
+	// guessedFields counts log lines by {field key, column heading}. The heading names the column of the log record
+	// that was guessed to hold the field.
+	guessedFields map[[2]string]int
 
 	pollDetector pollDetector
-	secondPass   bool   // the events are being fed for the second time
-	polls        []Poll // found in the first pass
+	secondPass   bool   // the caller is feeding the same events again, to count them without the polls
+	polls        []Poll // requests that clients repeat on a timer; found in the first pass, and ignored in the second
 }
 
 // daySet is the set of days on which something was seen.
@@ -60,20 +62,20 @@ func (s *daySet) add(day string) {
 type account struct {
 	name, role       string
 	acts, statements int
-	hours            [24]daySet
-	used             map[string]int
-	days             map[string]*peaks
+	daysByHour       [24]daySet
+	resourceUses     map[string]int
+	peaksByDay       map[string]*peaks
 }
 
-// peaks holds the maximum rates of one account on one day.
-type peaks struct{ calls, exported, bytes, changed, read peak }
+// peaks holds the maximum amounts of one account on one day.
+type peaks struct{ callsPerMinute, exportedRowsPerHour, exportedBytesPerHour, changedRowsPerAct, readRowsPerAct peak }
 
-// peak tracks the highest sum reached in any one period. Periods are numbered by the caller.
-type peak struct{ period, sum, highest int64 }
+// peak tracks the highest sum reached in any one bucket. The caller numbers the buckets, for example by minute or hour.
+type peak struct{ bucket, sum, highest int64 }
 
-func (p *peak) add(period, amount int64) {
-	if period != p.period {
-		p.period = period
+func (p *peak) add(bucket, amount int64) {
+	if bucket != p.bucket {
+		p.bucket = bucket
 		p.sum = 0
 	}
 	p.sum += amount
@@ -81,8 +83,8 @@ func (p *peak) add(period, amount int64) {
 }
 
 type resourceKey struct {
-	name  string
-	table bool
+	name    string
+	isTable bool
 }
 
 type resource struct {
@@ -93,16 +95,16 @@ type resource struct {
 // New returns an empty Learner.
 func New() *Learner {
 	return &Learner{
-		system:       business.NewSystem(),
-		days:         map[string]bool{},
-		sourceCounts: map[[2]string]int{},
-		servers:      map[netip.AddrPort]*daySet{},
-		servingHosts: map[netip.Addr]bool{},
-		networks:     map[netip.Prefix]*daySet{},
-		accounts:     map[string]*account{},
-		resources:    map[resourceKey]*resource{},
-		guessed:      map[[2]string]int{},
-		pollDetector: pollDetector{shapes: map[shapeKey]*shape{}},
+		system:        business.NewSystem(),
+		days:          map[string]bool{},
+		sourceCounts:  map[[2]string]int{},
+		servers:       map[netip.AddrPort]*daySet{},
+		servingHosts:  map[netip.Addr]bool{},
+		networks:      map[netip.Prefix]*daySet{},
+		accounts:      map[string]*account{},
+		resources:     map[resourceKey]*resource{},
+		guessedFields: map[[2]string]int{},
+		pollDetector:  pollDetector{shapes: map[shapeKey]*shape{}},
 	}
 }
 
@@ -110,7 +112,8 @@ func New() *Learner {
 // part of the proposal.
 func (l *Learner) System() *business.System { return l.system }
 
-// getOrAdd returns the value of key, adding it if needed. If the map is full, it returns a value that is not stored.
+// getOrAdd returns the value of key, adding it if needed. If the map is full, it counts a dropped value and returns a
+// throwaway one, so that callers need no check.
 func getOrAdd[K comparable, V any](l *Learner, table map[K]*V, key K) *V {
 	v := table[key]
 	if v == nil {
@@ -129,35 +132,42 @@ func (l *Learner) Event(e *event.Event) {
 	l.Events++
 	day := business.Beijing(e.When()).Format(time.DateOnly)
 	server := business.ServerOf(e)
+	// Once daysMax days are known, events of other days are ignored.
 	if !l.days[day] && len(l.days) >= daysMax {
 		l.Crowded++
 		return
 	}
-	l.acts = l.system.Acts(l.acts[:0], e)
+	l.actsBuffer = l.system.Acts(l.actsBuffer[:0], e)
 	if server.IsValid() && business.PortAnswered(e) {
 		getOrAdd(l, l.servers, server).add(day)
 		l.days[day] = true
-		if len(l.acts) > 0 && l.servers[server] != nil {
+		// servingHosts holds the servers on which an act was seen. The nil check excludes a server that did not fit
+		// into l.servers.
+		if len(l.actsBuffer) > 0 && l.servers[server] != nil {
 			l.servingHosts[server.Addr()] = true
 		}
 	}
-	for i := range l.acts {
-		if a := &l.acts[i]; !a.Refused && !slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) }) {
+	for i := range l.actsBuffer {
+		a := &l.actsBuffer[i]
+		if a.Refused {
+			continue
+		}
+		isPoll := slices.ContainsFunc(l.polls, func(p Poll) bool { return p.covers(a) })
+		if !isPoll {
 			l.days[day] = true
 			l.addAct(a, day)
 		}
 	}
-	if len(l.acts) > 0 && e.Class == event.ClassLog {
+	if len(l.actsBuffer) > 0 && e.Class == event.ClassLog {
 		var source [2]string
-		if i := slices.IndexFunc(sourceFields, func(field string) bool {
-			return e.TextOf(field) != ""
-		}); i >= 0 && len(l.sourceCounts) < keysMax {
+		i := slices.IndexFunc(sourceFields, func(field string) bool { return e.TextOf(field) != "" })
+		if i >= 0 && len(l.sourceCounts) < keysMax {
 			source = [2]string{sourceFields[i], e.TextOf(sourceFields[i])}
 		}
 		l.sourceCounts[source]++
 		for key, heading := range l.system.GuessedFields(e) {
-			if len(l.guessed) < keysMax {
-				l.guessed[[2]string{key, heading}]++
+			if len(l.guessedFields) < keysMax {
+				l.guessedFields[[2]string{key, heading}]++
 			}
 		}
 	}
@@ -176,136 +186,154 @@ func (l *Learner) addAct(a *business.Act, day string) {
 	}
 	if a.Address.IsValid() {
 		// Addresses are grouped by /24 for IPv4 and by /56 for IPv6.
-		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, min(a.Address.BitLen()*3/4, 56)).Masked()).add(day)
+		bits := 56
+		if a.Address.Is4() {
+			bits = 24
+		}
+		getOrAdd(l, l.networks, netip.PrefixFrom(a.Address, bits).Masked()).add(day)
 	}
 	if a.Account == "" {
 		return
 	}
-	who := getOrAdd(l, l.accounts, a.Account)
-	who.acts++
-	if who.used == nil {
-		who.name = a.Account
-		who.used = map[string]int{}
-		who.days = map[string]*peaks{}
+	acct := getOrAdd(l, l.accounts, a.Account)
+	acct.acts++
+	if acct.resourceUses == nil {
+		acct.name = a.Account
+		acct.resourceUses = map[string]int{}
+		acct.peaksByDay = map[string]*peaks{}
 	}
-	who.role = cmp.Or(a.Role, who.role)
-	who.hours[business.Beijing(a.At).Hour()].add(day)
-	if a.Verb != business.Login && a.Verb != business.Logout && (len(who.used) < usedMax || who.used[a.Resource] > 0) {
-		who.used[a.Resource]++
+	acct.role = cmp.Or(a.Role, acct.role)
+	acct.daysByHour[business.Beijing(a.At).Hour()].add(day)
+	if a.Verb != business.Login && a.Verb != business.Logout {
+		withinLimit := len(acct.resourceUses) < maxResourcesPerAccount || acct.resourceUses[a.Resource] > 0
+		if withinLimit {
+			acct.resourceUses[a.Resource]++
+		}
 	}
-	p := getOrAdd(l, who.days, day)
+	p := getOrAdd(l, acct.peaksByDay, day)
 	hour := a.At.Unix() / 3600
-	// Each act gets a period of its own, so these peaks hold the largest single act.
-	uniquePeriod := int64(l.Acts)
+	// The numbers of changed and read rows use a new bucket for each act, so their peaks are the largest single act.
+	uniqueBucket := int64(l.Acts)
 	if a.Database {
-		who.statements++
+		acct.statements++
 	} else {
-		p.calls.add(a.At.Unix()/60, 1)
+		p.callsPerMinute.add(a.At.Unix()/60, 1)
 	}
 	switch a.Verb {
 	case business.Export:
-		p.exported.add(hour, a.RowsOrOne())
-		p.bytes.add(hour, a.Bytes)
+		p.exportedRowsPerHour.add(hour, a.RowsOrOne())
+		p.exportedBytesPerHour.add(hour, a.Bytes)
 	case business.Change:
-		p.changed.add(uniquePeriod, a.RowsOrOne())
+		p.changedRowsPerAct.add(uniqueBucket, a.RowsOrOne())
 	case business.View:
-		p.read.add(uniquePeriod, a.RowsOrOne())
+		p.readRowsPerAct.add(uniqueBucket, a.RowsOrOne())
 	}
 }
 
-// isUsual reports whether set has more than one day. One day is enough if the sample has fewer than three.
-func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || len(set) == 1 && len(l.days) < 3 }
+// isUsual reports whether something that was seen on the days in set counts as normal. It must have been seen on more
+// than one day, but one day is enough if the sample covers fewer than three days.
+func (l *Learner) isUsual(set daySet) bool { return len(set) > 1 || (len(set) == 1 && len(l.days) < 3) }
 
 // role is a group of accounts that seem to do the same work.
 type role struct {
-	name    string
-	fromLog bool // the name comes from the log
-	program bool
-	members []*account
+	name      string
+	fromLog   bool // the name comes from the log
+	isProgram bool
+	members   []*account
 }
 
-// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. Each
-// program gets its own role.
+// inferRoles groups accounts by the role that the log names, and the others by the resources that they use. An account
+// that software uses instead of a person (see isProgram) gets a role of its own.
 func (l *Learner) inferRoles() (list []*role) {
 	busiest := slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int {
 		return cmp.Or(b.acts-a.acts, cmp.Compare(a.name, b.name))
 	})
-	for _, who := range busiest {
-		program := l.isProgram(who)
+	for _, acct := range busiest {
+		isProgram := l.isProgram(acct)
 		i := slices.IndexFunc(list, func(r *role) bool {
 			// Roles from the log are matched by name, and programs are never grouped. Other accounts join a group if
 			// they share 60% of their resource use with its busiest member.
-			if program || r.program || who.role != "" || r.fromLog {
-				return !program && r.fromLog && r.name == who.role
+			if isProgram || r.isProgram {
+				return false
 			}
-			return overlap(who, r.members[0]) >= 0.6
+			if acct.role != "" || r.fromLog {
+				return r.fromLog && r.name == acct.role
+			}
+			return overlap(acct, r.members[0]) >= 0.6
 		})
 		if i < 0 && len(list) < rolesMax {
-			r := &role{name: fmt.Sprintf("group-%d", len(list)+1), program: program}
-			if program {
+			r := &role{name: fmt.Sprintf("group-%d", len(list)+1), isProgram: isProgram}
+			if isProgram {
 				r.name = fmt.Sprintf("program-%d", len(list)+1)
-			} else if who.role != "" {
-				r.name = who.role
+			} else if acct.role != "" {
+				r.name = acct.role
 				r.fromLog = true
 			}
 			i = len(list)
 			list = append(list, r)
 		}
 		if i >= 0 {
-			list[i].members = append(list[i].members, who)
+			list[i].members = append(list[i].members, acct)
 		}
 	}
 	return list
 }
 
 // isProgram reports whether an account is active at least 18 hours a day, or mostly sends database statements.
-func (l *Learner) isProgram(who *account) bool {
+func (l *Learner) isProgram(acct *account) bool {
 	activeHours := 0
-	for _, days := range who.hours {
+	for _, days := range acct.daysByHour {
 		activeHours += len(days)
 	}
-	return activeHours >= 18*len(who.days) || who.statements*2 > who.acts
+	return activeHours >= 18*len(acct.peaksByDay) || acct.statements*2 > acct.acts
 }
 
 // overlap returns the share of resource use that two accounts have in common, from 0 to 1.
 func overlap(a, b *account) (share float64) {
-	total := func(who *account) (sum float64) {
-		for _, n := range who.used {
+	total := func(acct *account) (sum float64) {
+		for _, n := range acct.resourceUses {
 			sum += float64(n)
 		}
 		return max(sum, 1)
 	}
 	ofA, ofB := total(a), total(b)
-	for name, n := range a.used {
-		share += min(float64(n)/ofA, float64(b.used[name])/ofB)
+	for name, n := range a.resourceUses {
+		share += min(float64(n)/ofA, float64(b.resourceUses[name])/ofB)
 	}
 	return share
 }
 
-// proposeHours returns working hours that exclude the role's longest idle period, less a margin of one hour at each
-// end. The hours in defaultHours are always allowed, because one week does not show all overtime.
+// proposeHours returns the working hours to propose for a role: the whole day except the role's longest idle period.
+// The hour before and the hour after each active hour also count as active. So do the hours in defaultHours, because a
+// sample of one week does not show all overtime.
 func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Hours {
 	var allowed [24]bool
 	for hour := range allowed {
 		days := daySet{}
-		for _, who := range r.members {
-			maps.Copy(days, who.hours[hour])
+		for _, acct := range r.members {
+			maps.Copy(days, acct.daysByHour[hour])
 		}
 		if l.isUsual(days) {
-			allowed[(hour+23)%24], allowed[hour], allowed[(hour+1)%24] = true, true, true
+			previous, next := (hour+23)%24, (hour+1)%24
+			allowed[previous], allowed[hour], allowed[next] = true, true, true
 		}
-		allowed[hour] = allowed[hour] || hour*60 >= defaultHours.From && hour*60 < defaultHours.To
+		if minute := hour * 60; defaultHours.From <= minute && minute < defaultHours.To {
+			allowed[hour] = true
+		}
 	}
 	var best business.Hours
 	// Go around the clock twice, to find an idle period that spans midnight.
-	for hour, run, longest := 0, 0, 0; hour < 48; hour++ {
-		run++
+	idleHours, longest := 0, 0 // lengths of the current and the longest idle period, in hours
+	for hour := range 48 {
+		idleHours++
 		if allowed[hour%24] {
-			run = 0
+			idleHours = 0
 		}
-		if run > longest {
-			longest = run
-			best = business.Hours{From: (hour + 1) % 24 * 60, To: (hour + 1 - run) % 24 * 60}
+		if idleHours > longest {
+			longest = idleHours
+			// Work begins when the idle period ends, and ends when it begins.
+			idleStart, idleEnd := (hour+1-idleHours)%24, (hour+1)%24
+			best = business.Hours{From: idleEnd * 60, To: idleStart * 60}
 		}
 	}
 	return best
@@ -313,11 +341,11 @@ func (l *Learner) proposeHours(r *role, defaultHours business.Hours) business.Ho
 
 // proposeLimit returns three times the median of a role's daily peaks, rounded up to a multiple of ten. It returns 0 if
 // there are fewer than three peaks.
-func (r *role) proposeLimit(of func(*peaks) int64) int64 {
+func (r *role) proposeLimit(peakOf func(*peaks) int64) int64 {
 	var all []int64
-	for _, who := range r.members {
-		for _, p := range who.days {
-			if n := of(p); n > 0 {
+	for _, acct := range r.members {
+		for _, p := range acct.peaksByDay {
+			if n := peakOf(p); n > 0 {
 				all = append(all, n)
 			}
 		}
@@ -325,5 +353,7 @@ func (r *role) proposeLimit(of func(*peaks) int64) int64 {
 	if len(all) < 3 {
 		return 0
 	}
-	return min((3*business.Median(all)+9)/10*10, business.AmountMax)
+	limit := 3 * business.Median(all)
+	roundedUp := (limit + 9) / 10 * 10
+	return min(roundedUp, business.AmountMax)
 }

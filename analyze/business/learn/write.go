@@ -15,8 +15,8 @@ import (
 	"fengsui/analyze/business"
 )
 
-// shownMax keeps each list of a proposal short enough to be read.
-const shownMax = 60
+// maxListEntries keeps each list of a proposal short enough to be read.
+const maxListEntries = 60
 
 var (
 	plainScalar   = regexp.MustCompile(`^[\pL/][\pL\pN/*._-]*$`)
@@ -26,7 +26,9 @@ var (
 )
 
 // Propose returns the proposed description of the business system as YAML, with comments on the points that a person
-// should review.
+// should review. The proposal is based on the acts that the Learner has seen. An act is one request, logged action or
+// database statement. l.system is the description that the Learner started from, and supplies the default hours and
+// limits.
 func (l *Learner) Propose(name string) ([]byte, error) {
 	if l.Acts == 0 {
 		return nil, fmt.Errorf("none of %d events is a request, an action or a statement: see how the lines are read with `fengsui normalize test auto`",
@@ -60,14 +62,17 @@ func (l *Learner) Propose(name string) ([]byte, error) {
 // writeSources writes the log selectors and the servers that identify the system's events.
 func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	var logs, servers []string
-	for source, lines := range l.sourceCounts {
-		// source holds a field name and its value. If they cannot be used as a selector, write a placeholder. Among ten
-		// or more sources, those with fewer lines than 1% of the acts are left out.
-		if source[0] == "" || strings.Contains(source[1], "*") || len(source[1]) > 200 {
+	for source, lineCount := range l.sourceCounts {
+		// A log source is identified by an event field and its value. The field is empty if the lines have none.
+		field, value := source[0], source[1]
+		unusableAsSelector := field == "" || strings.Contains(value, "*") || len(value) > 200
+		// Among ten or more sources, leave out those whose line count is below 1% of the number of acts.
+		isMinor := lineCount*100 < l.Acts && len(l.sourceCounts) >= 10
+		if unusableAsSelector {
 			logs = append(logs, fmt.Sprintf(
 				"  - {fengsui.collector: %s}  # write the name of the input that takes these lines\n", quote(name)))
-		} else if lines*100 >= l.Acts || len(l.sourceCounts) < 10 {
-			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", source[0], quote(source[1])))
+		} else if !isMinor {
+			logs = append(logs, fmt.Sprintf("  - {%s: %s}\n", field, quote(value)))
 		}
 	}
 	slices.Sort(logs)
@@ -75,7 +80,9 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 		b.WriteString("logs:\n" + strings.Join(slices.Compact(logs), ""))
 	}
 	for _, server := range slices.SortedFunc(maps.Keys(l.servers), netip.AddrPort.Compare) {
-		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < shownMax {
+		// List a port only if its host has served at least one act (servingHosts), and if the port is usual. isUsual
+		// reports whether something was seen on more than one day, or at all in a sample of fewer than three days.
+		if l.servingHosts[server.Addr()] && l.isUsual(*l.servers[server]) && len(servers) < maxListEntries {
 			servers = append(servers, server.String())
 		}
 	}
@@ -86,18 +93,23 @@ func (l *Learner) writeSources(b *bytes.Buffer, name string) {
 	fmt.Fprintf(b, "servers: %s\n", yamlList(servers))
 }
 
-// writeFields writes the fields that were given or recognised, so that a person can correct them and a trace can search
-// by them.
+// writeFields writes the heading of the log column that supplies each field of an act, such as the account. A heading
+// was either given by the user or guessed. Writing it down lets a person correct it, and lets a search for a user's
+// activity query that column.
 func (l *Learner) writeFields(b *bytes.Buffer) {
 	named := l.system.NamedFields()
 	parts := []string{}
 	for _, key := range business.FieldKeys() {
 		// A heading that was given wins. Otherwise use the most frequent guess, and the alphabetically first on a tie.
+		// Guesses for the date and the time are never written.
 		heading, bestCount := named[key], 0
-		for guess, n := range l.guessed {
-			if named[key] == "" && guess[0] == key && key != "date" && key != "time" &&
-				cmp.Or(n-bestCount, cmp.Compare(heading, guess[1])) > 0 {
-				heading = guess[1]
+		for guess, n := range l.guessedFields {
+			guessedKey, guessedHeading := guess[0], guess[1]
+			if named[key] != "" || guessedKey != key || key == "date" || key == "time" {
+				continue
+			}
+			if n > bestCount || (n == bestCount && guessedHeading < heading) {
+				heading = guessedHeading
 				bestCount = n
 			}
 		}
@@ -119,7 +131,7 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 			rare = append(rare, network.String())
 		}
 	}
-	if len(usual) == 0 || len(l.networks) > shownMax {
+	if len(usual) == 0 || len(l.networks) > maxListEntries {
 		fmt.Fprintf(b, "# networks: []  # %d were seen: the system is taken to be open to all\n", len(l.networks))
 		return
 	}
@@ -129,22 +141,26 @@ func (l *Learner) writeNetworks(b *bytes.Buffer) {
 	}
 }
 
+// writeRoles writes the roles, which are groups of accounts that do the same work. A role marked as a program is an
+// account that software uses, so it gets no working hours.
 func (l *Learner) writeRoles(b *bytes.Buffer) {
 	for i, r := range l.inferRoles() {
 		if i == 0 {
 			b.WriteString("roles:\n")
 		}
 		var parts, names []string
-		for _, who := range r.members {
-			if !r.fromLog && !strings.Contains(who.name, "*") {
-				names = append(names, who.name)
+		for _, account := range r.members {
+			// List the accounts only for a role that was inferred. If the log names the role, no list is needed. A name
+			// with "*" is left out, because it would be read as a pattern.
+			if !r.fromLog && !strings.Contains(account.name, "*") {
+				names = append(names, account.name)
 			}
 		}
 		slices.Sort(names)
 		if len(names) > 0 {
 			parts = append(parts, "accounts: "+yamlList(names))
 		}
-		if r.program {
+		if r.isProgram {
 			parts = append(parts, "program: true")
 		} else if hours := l.proposeHours(r, l.system.Hours); hours != l.system.Hours {
 			parts = append(parts, "hours: "+quote(hours.String()))
@@ -157,21 +173,24 @@ func (l *Learner) writeRoles(b *bytes.Buffer) {
 }
 
 // raisedLimits returns the limits that must be raised because the role's ordinary days come too close to the defaults.
+// A peaks value holds the highest rates of one account on one day. proposeLimit derives a limit from these daily peaks.
 func (l *Learner) raisedLimits(r *role) (raised []string) {
-	raise := func(name string, standard int64, of func(*peaks) int64) {
-		if n := r.proposeLimit(of); n > standard {
+	raise := func(name string, defaultLimit int64, peakOf func(*peaks) int64) {
+		if n := r.proposeLimit(peakOf); n > defaultLimit {
 			raised = append(raised, fmt.Sprintf("%s: %d", name, n))
 		}
 	}
-	standard := l.system.Limits
-	if !r.program {
-		raise("repeats", standard.Repeats, func(p *peaks) int64 { return p.calls.highest })
+	defaultLimits := l.system.Limits
+	if !r.isProgram {
+		// The repeats limit counts the uses of one resource in a minute. The peak of all calls is an upper bound for
+		// that.
+		raise("repeats", defaultLimits.Repeats, func(p *peaks) int64 { return p.callsPerMinute.highest })
 	}
-	raise("calls", standard.Calls, func(p *peaks) int64 { return p.calls.highest })
-	raise("exported", standard.Exported, func(p *peaks) int64 { return p.exported.highest })
-	raise("megabytes", standard.Megabytes, func(p *peaks) int64 { return p.bytes.highest >> 20 })
-	raise("changed", standard.Changed, func(p *peaks) int64 { return p.changed.highest })
-	raise("read", standard.Read, func(p *peaks) int64 { return p.read.highest })
+	raise("calls", defaultLimits.Calls, func(p *peaks) int64 { return p.callsPerMinute.highest })
+	raise("exported", defaultLimits.Exported, func(p *peaks) int64 { return p.exportedRowsPerHour.highest })
+	raise("megabytes", defaultLimits.Megabytes, func(p *peaks) int64 { return p.exportedBytesPerHour.highest >> 20 })
+	raise("changed", defaultLimits.Changed, func(p *peaks) int64 { return p.changedRowsPerAct.highest })
+	raise("read", defaultLimits.Read, func(p *peaks) int64 { return p.readRowsPerAct.highest })
 	return raised
 }
 
@@ -187,10 +206,12 @@ func kindOf(name string) string {
 	return "action"
 }
 
-// writePolls writes the polls. They must precede the other resources, because the first match wins.
+// writePolls writes the polls, which are requests that clients repeat on a timer. They must precede the other
+// resources, because the first match wins.
 func writePolls(b *bytes.Buffer, polls []Poll) {
 	for _, p := range polls {
-		// A poll that is Counted stays in the statistics, so it is only mentioned in a comment.
+		// "does: nothing" excludes a resource from the statistics. A poll that is Counted may return data, so it is not
+		// excluded. It is only mentioned in a YAML comment, for a person to decide.
 		if p.Counted {
 			fmt.Fprintf(b,
 				"  # %s is polled every %s and still counts: if it gives out no data, describe it with `does: nothing`\n",
@@ -202,16 +223,22 @@ func writePolls(b *bytes.Buffer, polls []Poll) {
 	}
 }
 
+// writeResources writes the polls, followed by the most used resources. A resource is a URL path, an action or a
+// database table. Its key "does" holds the verb, which says what a use of the resource does.
 func (l *Learner) writeResources(b *bytes.Buffer) {
 	polls := l.Polls()
 	keys := slices.SortedFunc(maps.Keys(l.resources), func(x, y resourceKey) int {
 		return cmp.Or(l.resources[y].acts-l.resources[x].acts, cmp.Compare(x.name, y.name))
 	})
 	keys = slices.DeleteFunc(keys, func(k resourceKey) bool {
-		return !isDescribable(k.name) ||
-			!k.table && slices.ContainsFunc(polls, func(p Poll) bool { return !p.Counted && p.Pattern() == k.name })
+		if !isDescribable(k.name) {
+			return true
+		}
+		// writePolls already describes the polls that are left out of the statistics.
+		describesResource := func(p Poll) bool { return !p.Counted && p.Pattern() == k.name }
+		return !k.isTable && slices.ContainsFunc(polls, describesResource)
 	})
-	keys = keys[:min(len(keys), shownMax)]
+	keys = keys[:min(len(keys), maxListEntries)]
 	// The first matching pattern wins, so patterns with fewer wildcards go first.
 	slices.SortStableFunc(keys, func(x, y resourceKey) int {
 		return strings.Count(x.name, "*") - strings.Count(y.name, "*")
@@ -221,17 +248,20 @@ func (l *Learner) writeResources(b *bytes.Buffer) {
 	}
 	writePolls(b, polls)
 	for _, k := range keys {
-		r, name, kind, extraKeys := l.resources[k], k.name, kindOf(k.name), ""
-		if k.table {
+		r := l.resources[k]
+		name, kind := k.name, kindOf(k.name)
+		extraKeys := ""
+		if k.isTable {
 			kind = "table"
+			// If a resource that is not a table has the same name, add a suffix to keep the YAML keys distinct.
 			if l.resources[resourceKey{name: name}] != nil {
 				name += " (table)"
 			}
 		}
 		if verbs := slices.Collect(maps.Keys(r.verbs)); pollingPath.MatchString(name) {
 			extraKeys = ", does: nothing"
-		} else if len(verbs) == 1 && !k.table && verbs[0] != business.View && verbs[0] != business.Change {
-			// View and Change are inferred from the method
+		} else if len(verbs) == 1 && !k.isTable && verbs[0] != business.View && verbs[0] != business.Change {
+			// View and Change need not be written, because they are inferred from the method.
 			extraKeys = ", does: " + string(verbs[0])
 		}
 		if sensitiveName.MatchString(name) {

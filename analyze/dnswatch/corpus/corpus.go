@@ -31,14 +31,18 @@ func (l Lists) All() (names []string) {
 
 // Corpus holds the partitions of the names.
 type Corpus struct {
-	// Benign names are partitioned by their registered label: 55%, 20% and 25%.
+	// Train, Calibrate and Test hold 55%, 20% and 25% of the benign names. A hash of the registered DNS label
+	// ("example" in www.example.com) selects the partition.
 	Train, Calibrate, Test Lists
-	// Malware families are never split. Those that join dictionary words are kept separately, and every third of the
-	// others, in alphabetical order, is left out of training.
+	// Trained, LeftOut and Dictionary hold the names that malware generates, by family. A family is never split.
+	// Dictionary has the families that build names from dictionary words. Of the other families, every third in
+	// alphabetical order goes to LeftOut and is not used for training. The rest are used for training, and go to
+	// Trained.
 	Trained, LeftOut, Dictionary Lists
 }
 
-// Read reads a gzip-compressed CSV file with the columns domain, label (dga or benign) and source.
+// Read reads a gzip-compressed CSV file with the columns domain, class and source. The class is "benign", or "dga" for
+// a name from a domain generation algorithm.
 func Read(path string) (*Corpus, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -55,10 +59,14 @@ func Read(path string) (*Corpus, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
-	c := &Corpus{Lists{}, Lists{}, Lists{}, Lists{}, Lists{}, Lists{}}
+	c := &Corpus{
+		Train: Lists{}, Calibrate: Lists{}, Test: Lists{},
+		Trained: Lists{}, LeftOut: Lists{}, Dictionary: Lists{},
+	}
 	for _, row := range rows {
-		if part := c.partitionFor(row[0], row[1], row[2]); part != nil {
-			part[row[2]] = append(part[row[2]], row[0])
+		name, class, source := row[0], row[1], row[2]
+		if partition := c.partitionFor(name, class, source); partition != nil {
+			partition[source] = append(partition[source], name)
 		}
 	}
 	for i, family := range c.Trained.Sources() {
@@ -70,13 +78,14 @@ func Read(path string) (*Corpus, error) {
 	return c, nil
 }
 
-func (c *Corpus) partitionFor(name, label, source string) Lists {
+// partitionFor returns the partition for a row of the CSV file, or nil if its class is neither dga nor benign.
+func (c *Corpus) partitionFor(name, class, source string) Lists {
 	switch percentile := crc32.ChecksumIEEE([]byte(dnswatch.Split(name).Label)) % 100; {
-	case label == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
+	case class == "dga" && slices.Contains([]string{"gozi", "nymaim2", "suppobox"}, source):
 		return c.Dictionary
-	case label == "dga":
+	case class == "dga":
 		return c.Trained
-	case label != "benign":
+	case class != "benign":
 		return nil
 	case percentile < 55:
 		return c.Train
@@ -96,7 +105,7 @@ func Scores(names []string, score func(dnswatch.Name) float64) []float64 {
 }
 
 // Batches returns the mean scores of a thousand simulated hosts for each source. Each host queries one batch of names
-// from that source.
+// from that source. A batch is the number of names that the detector evaluates together.
 func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, source := range l.Sources() {
@@ -105,6 +114,7 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 		for range 1000 {
 			sum := 0.0
 			for i := range n {
+				// Draw n scores without replacement, by a partial Fisher-Yates shuffle.
 				k := i + rng.IntN(len(scores)-i)
 				scores[i], scores[k] = scores[k], scores[i]
 				sum += scores[i]
@@ -116,6 +126,8 @@ func (l Lists) Batches(score func(dnswatch.Name) float64) (means []float64) {
 }
 
 // Threshold returns the score that at most the given fraction of scores exceed.
-func Threshold(scores []float64, share float64) float64 {
-	return slices.Sorted(slices.Values(scores))[len(scores)-1-int(share*float64(len(scores)))]
+func Threshold(scores []float64, fraction float64) float64 {
+	sorted := slices.Sorted(slices.Values(scores))
+	allowedAbove := int(fraction * float64(len(scores)))
+	return sorted[len(sorted)-1-allowedAbove]
 }

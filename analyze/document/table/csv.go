@@ -9,45 +9,49 @@ import (
 var separators = []string{",", "\t", ";", "，", "|"}
 
 const (
-	cellsMax   = 100_000 // per line
-	retriesMax = 1000    // after this many stray quotes, no retry spans lines; each may read to the end of the file
+	cellsMax = 100_000 // per line
+	// retriesMax limits how many rows with stray quotes are retried as records that span several lines. Each such
+	// retry may read to the end of the file.
+	retriesMax = 1000
 )
 
-// QuoteFault is the Row.Fault, the reason to distrust a row, for a quote that is not closed or that closes too early.
+// QuoteFault is the value of Row.Fault for a row with a quote that is not closed, or that closes too early. Such a row
+// may have been read incorrectly.
 const QuoteFault = "a quote is out of place, so cells or rows may have run together"
 
 // csvReader differs from encoding/csv in that a stray quote spoils only one row, not the following ones.
 type csvReader struct {
-	rest      string
-	separator string
-	comments  bool // a line that begins with # is a comment, whatever quotes it has
-	width     int  // number of headings, once they are known
-	number    int
-	retries   int
-	err       error
+	rest          string
+	separator     string
+	allowComments bool // a line that begins with # is a comment, whatever quotes it has
+	columnCount   int  // number of headings, once they are known
+	rowNumber     int
+	retries       int
+	err           error
 }
 
 func (c *csvReader) next() (record, bool) {
 	if c.rest == "" || c.err != nil {
 		return record{}, false
 	}
-	c.number++
-	line, after, ended := strings.Cut(c.rest, "\n")
+	c.rowNumber++
+	line, after, hasNewline := strings.Cut(c.rest, "\n")
 	if len(line) > cellsMax && strings.Count(line, c.separator) > cellsMax {
-		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.number, cellsMax)
+		c.err = fmt.Errorf("%w: row %d has more than %d fields", ErrTooLarge, c.rowNumber, cellsMax)
 		return record{}, false
 	}
-	r := record{number: c.number, unterminated: !ended}
+	r := record{number: c.rowNumber, unterminated: !hasNewline}
 	switch {
-	case c.comments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
+	// A line that begins with a formula error such as #N/A is a row, not a comment.
+	case c.allowComments && strings.HasPrefix(line, "#") && !IsErrorValue(strings.SplitN(line, c.separator, 2)[0]):
 		r.comment = true
-		r.cells, _, _ = c.split(strings.TrimLeft(line, "# "), true)
+		r.cells, _, _ = c.splitRecord(strings.TrimLeft(line, "# "), true)
 		// A comment near the top that is followed by rows may hold their headings.
-		r.aboveRows = c.number <= titlesMax && c.beginsWithRow(after)
+		r.precedesRows = c.rowNumber <= maxTitleRows && c.beginsWithRow(after)
 	case !strings.Contains(line, `"`):
 		r.cells = strings.Split(line, c.separator)
 	default:
-		r.cells, after, r.fault = c.readQuoted(line, after)
+		r.cells, after, r.parseError = c.readQuoted(line, after)
 		r.unterminated = after == "" && !strings.HasSuffix(c.rest, "\n")
 	}
 	c.rest = after
@@ -59,6 +63,7 @@ func (c *csvReader) next() (record, bool) {
 
 // beginsWithRow reports whether the first line that is not a comment has several cells.
 func (c *csvReader) beginsWithRow(s string) bool {
+	// cellsMax serves here only as a generous limit on the bytes that are searched.
 	for line := range strings.Lines(s[:min(len(s), cellsMax)]) {
 		if strings.TrimSpace(line) != "" && line[0] != '#' {
 			return strings.Contains(line, c.separator)
@@ -68,23 +73,27 @@ func (c *csvReader) beginsWithRow(s string) bool {
 }
 
 // readQuoted reads a record that contains quotes. line is its first line, and after is the text that follows that line.
+//
 // It tries four readings in order: strict quoting, lazy quoting within the line, lazy quoting across lines, and
-// splitting at every separator. The last two report QuoteFault.
+// splitting at every separator. The last two report QuoteFault. Lazy quoting treats a stray quote inside a quoted cell
+// as text. The second argument of splitRecord selects it.
 func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault string) {
-	cells, rest, ok := c.split(c.rest, false)
+	cells, rest, ok := c.splitRecord(c.rest, false)
 	// Accept the strict reading if it stays within the line, or if the lines that it spans do not look like separate
 	// rows.
 	if ok && (len(rest) == len(after) || !c.looksLikeTwoRows(line, after)) {
 		return cells, rest, ""
 	}
-	cells, _, ok = c.split(line, true)
-	if ok && len(cells) == c.width { // "a "b" c": only one reading fits the headings
+	cells, _, ok = c.splitRecord(line, true)
+	if ok && len(cells) == c.columnCount { // as in "a "b" c"; the number of cells confirms this reading
 		return cells, after, ""
 	}
 	c.retries++
 	if c.retries <= retriesMax && !c.looksLikeTwoRows(line, after) {
-		cells, rest, ok = c.split(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
-		if ok && len(cells) == c.width && len(c.rest) <= 8*CellBytesMax {
+		// Limit the work by passing only a prefix of the input. The result is used only if that prefix is the whole
+		// remaining input, because rest would otherwise lack the text after the prefix.
+		cells, rest, ok = c.splitRecord(c.rest[:min(len(c.rest), 8*CellBytesMax)], true)
+		if ok && len(cells) == c.columnCount && len(c.rest) <= 8*CellBytesMax {
 			return cells, rest, QuoteFault
 		}
 	}
@@ -99,17 +108,18 @@ func (c *csvReader) readQuoted(line, after string) (cells []string, rest, fault 
 // spanning them is caused by stray quotes.
 func (c *csvReader) looksLikeTwoRows(line, after string) bool {
 	second, _, _ := strings.Cut(after, "\n")
-	return c.width >= 3 && strings.Count(line, c.separator) == c.width-1 &&
-		strings.Count(second, c.separator) == c.width-1 &&
+	return c.columnCount >= 3 && strings.Count(line, c.separator) == c.columnCount-1 &&
+		strings.Count(second, c.separator) == c.columnCount-1 &&
 		strings.Count(line, `"`) == 1
 }
 
-// split reads one record from the beginning of s. With lazy, a quote inside quotes that is not doubled is text.
-func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok bool) {
+// splitRecord reads one record from the beginning of s. If lazy is set, a single quote character inside a quoted cell
+// is treated as text.
+func (c *csvReader) splitRecord(s string, lazy bool) (cells []string, rest string, ok bool) {
 	for len(cells) <= cellsMax {
 		var cell string
-		if open, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
-			cell, s, ok = c.untilQuote(open, lazy)
+		if afterQuote, isQuoted := strings.CutPrefix(strings.TrimLeft(s, " "), `"`); isQuoted {
+			cell, s, ok = c.readQuotedCell(afterQuote, lazy)
 			if !ok {
 				return cells, "", false
 			}
@@ -130,9 +140,10 @@ func (c *csvReader) split(s string, lazy bool) (cells []string, rest string, ok 
 	return cells, "", false
 }
 
-// untilQuote reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed by a
-// separator or the end of the record.
-func (c *csvReader) untilQuote(s string, lazy bool) (cell, rest string, ok bool) {
+// readQuotedCell reads a quoted cell from s, which starts after the opening quote. The closing quote must be followed
+// by a separator or the end of the record. A doubled quote stands for one quote. Any other quote is an error, unless
+// lazy is set, in which case it is kept as text.
+func (c *csvReader) readQuotedCell(s string, lazy bool) (cell, rest string, ok bool) {
 	for at := 0; ; at++ {
 		i := strings.IndexByte(s[at:], '"')
 		if i < 0 {
@@ -162,6 +173,7 @@ func normalizeCell(cell string) string {
 	if len(cell) > 3 && strings.HasPrefix(cell, `="`) {
 		inner, wrapped = strings.CutSuffix(cell[2:], `"`)
 	}
+	// Unwrap only text that looks like a number, a date or an ID number, which may end in X.
 	if wrapped && inner != "" && inner[0] >= '0' && inner[0] <= '9' && strings.Trim(inner, "0123456789Xx-./: ") == "" {
 		return inner
 	}

@@ -19,23 +19,25 @@ type match struct {
 
 // vocabulary finds fields by their headings.
 type vocabulary struct {
-	// known maps the normalized names and aliases of fields to their matches, and mapped holds the user's explicit
-	// mapping by normalized heading.
-	known  map[string]match
-	mapped map[string]string
+	// Both maps are keyed by headings that text.Heading has normalized. known holds the names and aliases of the
+	// fields. userMapping holds the field that the user chose for a heading; an empty field leaves the column out.
+	known       map[string]match
+	userMapping map[string]string
 }
 
 func newVocabulary(o Options) (*vocabulary, error) {
-	v := &vocabulary{known: map[string]match{}, mapped: map[string]string{}}
-	var names []string
+	v := &vocabulary{known: map[string]match{}, userMapping: map[string]string{}}
+	var fieldNames []string
 	for _, f := range o.Fields {
-		names = append(names, f.Name)
+		fieldNames = append(fieldNames, f.Name)
 		for i, heading := range slices.Concat([]string{f.Name, f.ZH}, f.Aliases) {
 			key := text.Heading(heading)
-			// The name and the Chinese heading are equally certain, and each alias is less so than the one before. Only
-			// an explicit mapping has penalty 0.
+			// The name (i = 0) and the Chinese heading (i = 1) both get penalty 1. Each alias gets a higher penalty
+			// than the one before. Penalty 0 is reserved for the user's mapping.
 			penalty := max(i, 1)
-			if old, taken := v.known[key]; key != "" && (!taken || penalty < old.penalty) {
+			old, taken := v.known[key]
+			isBestSoFar := !taken || penalty < old.penalty
+			if key != "" && isBestSoFar {
 				v.known[key] = match{f.Name, penalty}
 			}
 		}
@@ -45,13 +47,15 @@ func newVocabulary(o Options) (*vocabulary, error) {
 	}
 	for _, heading := range slices.Sorted(maps.Keys(o.Mapping)) {
 		field := o.Mapping[heading]
+		// The user may name the field by any of its headings. An unknown field is an error, unless it is empty or the
+		// options define no fields at all.
 		if m, ok := v.known[text.Heading(field)]; ok {
 			field = m.field
-		} else if field != "" && names != nil {
+		} else if field != "" && fieldNames != nil {
 			return nil, fmt.Errorf("column %.60q is mapped to %.60q, which is none of %s", heading, field,
-				strings.Join(names, ", "))
+				strings.Join(fieldNames, ", "))
 		}
-		v.mapped[text.Heading(heading)] = field
+		v.userMapping[text.Heading(heading)] = field
 	}
 	return v, nil
 }
@@ -63,7 +67,7 @@ func (v *vocabulary) find(heading string) match {
 		return match{}
 	}
 	key := text.Heading(heading)
-	if field, ok := v.mapped[key]; ok {
+	if field, ok := v.userMapping[key]; ok {
 		return match{field: field}
 	}
 	if m, ok := v.known[key]; ok {
@@ -88,41 +92,49 @@ func (v *vocabulary) score(cells []string) int {
 	return len(fields)
 }
 
-// join merges two rows of headings into one, as when 联系人 spans 姓名 and 电话 in the row below.
-func (v *vocabulary) join(upper, lower []string) []string {
+// mergeRows merges two rows of headings into one. A heading in the upper row may span several columns, as when 联系人
+// (contact) stands above 姓名 (name) and 电话 (phone). The further cells of such a span are empty.
+func (v *vocabulary) mergeRows(upper, lower []string) []string {
 	joined := make([]string, max(len(upper), len(lower)))
-	group := ""
+	spanning := ""
 	copy(joined, upper)
 	for i, above := range joined {
 		if above != "" {
-			group = above
+			spanning = above
 		}
 		if i >= len(lower) || lower[i] == "" {
 			continue
 		}
 		joined[i] = lower[i]
-		if group != lower[i] && v.find(group+lower[i]).field != "" {
-			joined[i] = group + lower[i]
+		// Keep the spanning heading as a prefix if the two together name a field.
+		if spanning != lower[i] && v.find(spanning+lower[i]).field != "" {
+			joined[i] = spanning + lower[i]
 		}
 	}
 	return joined
 }
 
-// assignColumns maps each field to the column whose heading matches best. A tie is an error, and the map then has the
-// first of the tied columns.
+// assignColumns maps each field to the index of the column whose heading matches best. If two columns match a field
+// equally well, it returns an error together with the map, which then holds the first of them.
 func (v *vocabulary) assignColumns(headings []string) (columns map[string]int, err error) {
 	columns = map[string]int{}
+	// ties maps a field to a later column that matches as well as the chosen one.
 	ties := map[string]int{}
 	for i, heading := range headings {
 		m := v.find(heading)
 		if m.field == "" {
 			continue
 		}
-		at, taken := columns[m.field]
-		if penalty := v.find(headings[at]).penalty; !taken || m.penalty < penalty {
+		best, taken := columns[m.field]
+		if !taken {
+			columns[m.field] = i
+			continue
+		}
+		bestPenalty := v.find(headings[best]).penalty
+		if m.penalty < bestPenalty {
 			columns[m.field] = i
 			delete(ties, m.field)
-		} else if m.penalty == penalty {
+		} else if m.penalty == bestPenalty {
 			ties[m.field] = i
 		}
 	}

@@ -12,16 +12,16 @@ import (
 	"fengsui/analyze/document/internal/text"
 )
 
-// titlesMax is the maximum number of rows above the headings.
-const titlesMax = 100
+// maxTitleRows is the maximum number of title rows, the rows above the headings.
+const maxTitleRows = 100
 
 // record is a raw row of the file, of any kind.
 type record struct {
 	number       int
 	cells        []string
-	fault        string
+	parseError   string
 	comment      bool
-	aboveRows    bool // a comment that is followed by rows, so it may hold their headings
+	precedesRows bool // the row is a comment that is followed by data rows, so it may hold their headings
 	unterminated bool // the last row, without a line end
 }
 
@@ -53,7 +53,7 @@ func IsWorkbook(data []byte) bool {
 		(bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
 }
 
-// Open decodes a text, or unpacks a workbook of about rowsMax rows at most.
+// Open decodes a text file or unpacks a workbook. It rejects a workbook that has more than about rowsMax rows.
 func Open(data []byte, rowsMax int) (*Source, error) {
 	if IsWorkbook(data) {
 		sheets, err := readWorkbook(data, rowsMax)
@@ -86,13 +86,17 @@ func (s *Source) Text() []byte {
 	return b.Bytes()
 }
 
-// Scanner configures how Scan finds the headings.
+// Scanner configures how Scan finds the headings. In its Options, Fields are the columns that the importer knows, and
+// Mapping is the user's assignment of the file's headings to those fields.
 type Scanner struct {
 	Options // a RowsMax of 0 means no limit
 
-	// IsHeader is set for tables that a program exported. The first row that it accepts holds the headings, which may
-	// be in a comment, and other lines that begin with # are comments. Headings are renamed by Mapping, and Fields only
-	// describe them. If IsHeader is nil, the headings are the row that names the most Fields.
+	// IsHeader selects how the headings are found. If it is nil, the headings are the row that names the largest number
+	// of Fields.
+	//
+	// It is set for tables that a program exported. The headings are then the first row that IsHeader accepts, even if
+	// that row is a comment. Other lines that begin with # are comments. In this mode, Mapping renames the headings,
+	// and Fields are used only to describe the columns.
 	IsHeader func(headings []string) bool
 }
 
@@ -100,19 +104,20 @@ type Scanner struct {
 // headings name (1 if IsHeader accepted them), and 0 if none were found. titles are the rows above the headings, and
 // next yields the rows below.
 type sheetStart struct {
-	score    int
-	titles   []record
-	headings []string
-	last     int // the number of the last row of headings
-	next     func() (record, bool)
-	csv      *csvReader
+	score          int
+	titles         []record
+	headings       []string
+	lastHeadingRow int // the number of the last row of headings
+	next           func() (record, bool)
+	csv            *csvReader
 }
 
-type scan struct {
+// scanState is the state of one call to Source.Scan. vocab recognizes the headings that name known fields.
+type scanState struct {
 	Scanner
 	vocab   *vocabulary
 	summary Summary
-	row     func(Row) error
+	onRow   func(Row) error
 }
 
 // Scan calls row for each row of every sheet, and retains none.
@@ -121,7 +126,7 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	sc := &scan{Scanner: scanner, vocab: vocab, row: row}
+	sc := &scanState{Scanner: scanner, vocab: vocab, onRow: row}
 	sc.summary = Summary{
 		Format:   "csv",
 		Encoding: s.encoding,
@@ -140,28 +145,31 @@ func (s *Source) Scan(scanner Scanner, row func(Row) error) (Summary, error) {
 	return sc.summary, err
 }
 
-func (sc *scan) readCSV(all string) error {
+// readCSV tries every separator, and reads the text with the one that gives the best headings.
+func (sc *scanState) readCSV(content string) error {
 	var best sheetStart
 	for _, separator := range separators {
-		in := &csvReader{rest: all, separator: separator, comments: sc.IsHeader != nil}
+		in := &csvReader{rest: content, separator: separator, allowComments: sc.IsHeader != nil}
 		found := sc.findHeadings(in.next)
 		if in.err != nil {
 			return in.err
 		}
 		found.csv = in
-		if found.score > best.score || found.score == best.score && found.outranks(best) {
+		winsTie := found.score == best.score && found.outranks(best)
+		if found.score > best.score || winsTie {
 			best = found
 		}
 	}
 	if best.score == 0 {
 		return sc.noHeaderError(best)
 	}
-	// read again, because the row width helps to detect stray quotes
-	in := &csvReader{rest: all, separator: best.csv.separator, comments: best.csv.comments}
-	for range best.last {
+	// Read the file again with the chosen separator, because the row width, now known, helps to detect stray quotes.
+	in := &csvReader{rest: content, separator: best.csv.separator, allowComments: best.csv.allowComments}
+	// Skip the title rows and the headings.
+	for range best.lastHeadingRow {
 		in.next()
 	}
-	in.width = len(best.headings)
+	in.columnCount = len(best.headings)
 	best.next = in.next
 	best.csv = in
 	if err := sc.readBody("", best); err != nil {
@@ -179,12 +187,15 @@ func (s sheetStart) outranks(other sheetStart) bool {
 	return len(s.headings) > len(other.headings)
 }
 
-func (sc *scan) readSheets(sheets []sheet) error {
+// readSheets finds the visible sheet with the best headings, and reads all sheets that belong to the same table. It
+// lists the other sheets in the summary as skipped.
+func (sc *scanState) readSheets(sheets []sheet) error {
 	starts := make([]sheetStart, len(sheets))
 	best := sheetStart{}
 	for i, sh := range sheets {
 		if !sh.hidden {
 			starts[i] = sc.findHeadings(replayRecords(sh.records, nil))
+			// Even a sheet with a score of 0 is kept at first, so that noHeaderError has headings to quote.
 			if starts[i].score > best.score || best.headings == nil {
 				best = starts[i]
 			}
@@ -200,6 +211,7 @@ func (sc *scan) readSheets(sheets []sheet) error {
 		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
 			sc.summary.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
 		default:
+			// Rows are labelled with their sheet's name only if the workbook has several sheets.
 			if len(sheets) == 1 {
 				name = ""
 			}
@@ -213,23 +225,24 @@ func (sc *scan) readSheets(sheets []sheet) error {
 
 // isSameTable reports whether a sheet belongs to the same table as best. A sheet of instructions or of drop-down
 // choices does not, though it may also name a field or two.
-func (sc *scan) isSameTable(s, best sheetStart) bool {
+func (sc *scanState) isSameTable(s, best sheetStart) bool {
 	if sc.IsHeader != nil {
 		return true
 	}
-	has, _ := sc.vocab.assignColumns(s.headings) // ties are refused when the rows are read
-	wanted, _ := sc.vocab.assignColumns(best.headings)
+	// An error about ambiguous columns is reported later, when the rows are read.
+	sheetColumns, _ := sc.vocab.assignColumns(s.headings)
+	bestColumns, _ := sc.vocab.assignColumns(best.headings)
 	required := 0
 	for _, f := range sc.Fields {
-		if _, ok := wanted[f.Name]; ok && f.Required {
-			if _, ok := has[f.Name]; !ok {
+		if _, ok := bestColumns[f.Name]; ok && f.Required {
+			if _, ok := sheetColumns[f.Name]; !ok {
 				return false
 			}
 			required++
 		}
 	}
-	// The sheet has all the required columns of best. It must have two of them, or name at least half as many fields as
-	// best.
+	// At this point the sheet has every required column that best has. That is enough if there are at least two such
+	// columns. Otherwise the sheet must name at least half as many fields as best.
 	return required > 1 || 2*s.score >= best.score
 }
 
@@ -250,11 +263,13 @@ func replayRecords(records []record, next func() (record, bool)) func() (record,
 
 // findHeadings finds the row that scores best as headings, and reads only as far as needed. If the score is 0, the
 // headings are merely the cells of the widest row.
-func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
-	var head []record
+func (sc *scanState) findHeadings(next func() (record, bool)) sheetStart {
+	var leadingRows []record
 	var best sheetStart
+	// bodyStart is the index in leadingRows of the first row below the best headings. widest is the largest number of
+	// non-empty cells in a row so far.
 	bodyStart, widest := 0, 0
-	for len(head) <= titlesMax {
+	for len(leadingRows) <= maxTitleRows {
 		r, ok := next()
 		if !ok {
 			break
@@ -262,51 +277,60 @@ func (sc *scan) findHeadings(next func() (record, bool)) sheetStart {
 		if r.nonEmptyCells() == 0 {
 			continue
 		}
-		head = append(head, r)
-		score, headings, rows := sc.scoreHeadings(head)
+		leadingRows = append(leadingRows, r)
+		score, headings, headingRows := sc.scoreHeadings(leadingRows)
 		if score > best.score {
-			best = sheetStart{score: score, titles: head[:len(head)-rows], headings: headings, last: r.number}
-			bodyStart = len(head)
+			best = sheetStart{
+				score:          score,
+				titles:         leadingRows[:len(leadingRows)-headingRows],
+				headings:       headings,
+				lastHeadingRow: r.number,
+			}
+			bodyStart = len(leadingRows)
 		} else if best.score == 0 && r.nonEmptyCells() > widest && !r.comment {
 			best.headings = r.cells
 			widest = r.nonEmptyCells()
 		}
-		// The search ends at the first row that IsHeader accepts. Without IsHeader, it ends once the best row names
-		// more than two fields, consists mostly of them, and has a data row below it. A later, wider row would begin a
-		// second table.
-		if best.score > 0 &&
-			(sc.IsHeader != nil ||
-				len(head) > bodyStart && score == 0 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() &&
-					best.score > 2) {
+		// Decide whether to stop searching. With IsHeader, the search ends at the first row that it accepts. Without
+		// IsHeader, the search ends at a data row, provided that the best row so far names more than two fields and
+		// that most of its cells name fields. Searching on could find the wider headings of a second table.
+		if sc.IsHeader != nil && best.score > 0 {
+			break
+		}
+		isDataRow := len(leadingRows) > bodyStart && score == 0
+		// 2*score > cells means that more than half of the cells name fields.
+		if isDataRow && best.score > 2 && 2*best.score > (record{cells: best.headings}).nonEmptyCells() {
 			break
 		}
 	}
-	best.next = replayRecords(head[bodyStart:], next)
+	best.next = replayRecords(leadingRows[bodyStart:], next)
 	return best
 }
 
 // scoreHeadings scores the last record as headings, alone or joined with the one before, and returns how many rows the
 // headings span.
-func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows int) {
-	r := head[len(head)-1]
+func (sc *scanState) scoreHeadings(leadingRows []record) (score int, headings []string, rows int) {
+	r := leadingRows[len(leadingRows)-1]
 	if sc.IsHeader != nil {
 		// A single cell is not a heading row if it is a comment, or if it contains a separator and so was split with
 		// the wrong one.
 		singleCell := len(r.cells) == 1 && (r.comment || strings.ContainsAny(r.cells[0], ",;\t|，"))
-		if r.fault != "" || singleCell || r.comment && !r.aboveRows || !sc.IsHeader(sc.rename(r.cells)) {
+		ordinaryComment := r.comment && !r.precedesRows
+		if r.parseError != "" || singleCell || ordinaryComment || !sc.IsHeader(sc.rename(r.cells)) {
 			return 0, nil, 0
 		}
 		return 1, r.cells, 1
 	}
 	score = sc.vocab.score(r.cells)
-	if score == 0 || len(head) == 1 {
+	if score == 0 || len(leadingRows) == 1 {
 		return score, r.cells, 1
 	}
 	// Try two rows of headings if the row directly above has several cells, and at least half of this row's cells name
 	// fields.
-	if upper := head[len(head)-2]; upper.number == r.number-1 && upper.nonEmptyCells() > 1 &&
-		2*score >= r.nonEmptyCells() {
-		joined := sc.vocab.join(upper.cells, r.cells)
+	upper := leadingRows[len(leadingRows)-2]
+	isDirectlyAbove := upper.number == r.number-1
+	if isDirectlyAbove && upper.nonEmptyCells() > 1 && 2*score >= r.nonEmptyCells() {
+		joined := sc.vocab.mergeRows(upper.cells, r.cells)
 		if both := sc.vocab.score(joined); both > score && sc.vocab.score(upper.cells) > 0 {
 			return both, joined, 2
 		}
@@ -314,8 +338,10 @@ func (sc *scan) scoreHeadings(head []record) (score int, headings []string, rows
 	return score, r.cells, 1
 }
 
-// rename returns the headings as IsHeader and the rows see them. A column that is left out gets the heading LeftOut.
-func (sc *scan) rename(headings []string) []string {
+// rename returns the headings in the form in which they are passed to IsHeader and with each row. It removes markers
+// for required or optional columns. If IsHeader is set, it also applies the Mapping, and a column that the Mapping
+// leaves out gets the heading LeftOut. A heading longer than headingBytesMax stays unchanged.
+func (sc *scanState) rename(headings []string) []string {
 	renamed := make([]string, len(headings))
 	for i, heading := range headings {
 		renamed[i] = heading
@@ -323,17 +349,18 @@ func (sc *scan) rename(headings []string) []string {
 			continue
 		}
 		renamed[i] = text.Label(heading)
-		if field, ok := sc.vocab.mapped[text.Heading(heading)]; ok && sc.IsHeader != nil {
+		if field, ok := sc.vocab.userMapping[text.Heading(heading)]; ok && sc.IsHeader != nil {
 			renamed[i] = cmp.Or(field, LeftOut)
 		}
 	}
 	return renamed
 }
 
-// LeftOut is the heading that IsHeader and the rows show for a column which the Mapping leaves out.
+// LeftOut replaces the heading of a column that the Mapping leaves out.
 const LeftOut = "(left out)"
 
-func (sc *scan) noHeaderError(guess sheetStart) error {
+// noHeaderError explains that no headings were recognized. guess holds the row that is most likely to be the headings.
+func (sc *scanState) noHeaderError(guess sheetStart) error {
 	if guess.headings == nil {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
@@ -341,13 +368,20 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX",
 			ErrNoHeader)
 	}
+	// The Summary lists the columns so that the user can map them. The error quotes only the first few.
+	const maxQuotedHeadings, maxQuotedFields = 8, 4
 	var found, wanted []string
 	for _, heading := range guess.headings {
-		if heading != "" && sc.summary.addColumn(truncateCell(heading), "") >= 0 && len(found) < 8 {
+		if heading == "" {
+			continue
+		}
+		column := sc.summary.addColumn(truncateCell(heading), "")
+		// addColumn returns -1 if the Summary's list of columns is full.
+		if column >= 0 && len(found) < maxQuotedHeadings {
 			found = append(found, fmt.Sprintf("%.30q", heading))
 		}
 	}
-	for _, f := range sc.Fields[:min(len(sc.Fields), 4)] {
+	for _, f := range sc.Fields[:min(len(sc.Fields), maxQuotedFields)] {
 		wanted = append(wanted, strings.TrimSpace(f.ZH+" "+f.Name))
 	}
 	return fmt.Errorf("%w: the file has %s, and none is like %s; begin with the template, or name the columns with --column HEADING=FIELD",
@@ -355,7 +389,7 @@ func (sc *scan) noHeaderError(guess sheetStart) error {
 }
 
 // checkMapping rejects a mapping for a column that the file does not have, because that is a typo.
-func (sc *scan) checkMapping() error {
+func (sc *scanState) checkMapping() error {
 	var errs []error
 	for heading := range sc.Mapping {
 		key := text.Heading(heading)

@@ -13,12 +13,14 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// Limits of a workbook.
+// Limits of a workbook. An XLSX file is a zip archive, and its entries are called parts.
 const (
 	UnpackedMax  = 64 << 20 // all parts together, and the text of all cells
 	SheetsMax    = 200
 	partBytesMax = 4 << 20 // of each part that excelize decodes entirely into memory, such as styles
-	tagsMax      = 4_000_000
+	// tagsMax limits the XML tags in the table of shared strings. A plain string takes four tags, so this allows a
+	// million strings.
+	tagsMax = 4_000_000
 )
 
 var errDamaged = errors.New("the workbook is damaged: open it in a spreadsheet and save it again")
@@ -32,7 +34,8 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 	if err := checkParts(data); err != nil {
 		return nil, err
 	}
-	// With equal limits nothing is written to temporary files.
+	// excelize unpacks a part to a temporary file if it exceeds UnzipXMLSizeLimit. With equal limits, that never
+	// happens.
 	f, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
 		RawCellValue:      true,
 		UnzipSizeLimit:    UnpackedMax,
@@ -42,24 +45,25 @@ func readWorkbook(data []byte, rowsMax int) (sheets []sheet, err error) {
 		return nil, errDamaged
 	}
 	defer func() { _ = f.Close() }() // there are no temporary files to clean up
-	b := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
-	parts, err := b.sheetParts()
+	book := &workbook{file: f, formats: map[int]numberFormat{}, maxRows: rowsMax, bytesLeft: UnpackedMax}
+	parts, err := book.sheetParts()
 	if err == nil {
-		err = b.checkSize(parts)
+		err = book.checkSize(parts)
 	}
 	if err != nil {
 		return nil, err
 	}
 	sheets = []sheet{}
 	for i, listed := range f.WorkBook.Sheets.Sheet {
-		if parts[i] == nil { // a chart sheet
+		if parts[i] == nil { // not a worksheet
 			continue
 		}
-		records, err := b.readSheet(listed.Name, parts[i])
+		records, err := book.readSheet(listed.Name, parts[i])
 		if err != nil {
 			return nil, fmt.Errorf("sheet %.40q: %w", listed.Name, err)
 		}
 		if records != nil {
+			// The State of a hidden sheet is "hidden" or "veryHidden".
 			sheets = append(sheets, sheet{
 				name:    listed.Name,
 				hidden:  strings.HasSuffix(strings.ToLower(listed.State), "hidden"),
@@ -79,6 +83,7 @@ func checkParts(data []byte) error {
 	var total uint64
 	for _, f := range files.File {
 		name := strings.ToLower(strings.ReplaceAll(f.Name, `\`, "/"))
+		// Each size is capped so that the sum cannot overflow.
 		total += min(f.UncompressedSize64, UnpackedMax+1)
 		if total > UnpackedMax {
 			return fmt.Errorf(
@@ -86,8 +91,8 @@ func checkParts(data []byte) error {
 				ErrTooLarge, UnpackedMax>>20)
 		}
 		holdsCells := path.Dir(name) == "xl/worksheets" || strings.HasPrefix(name, "xl/sheet") || name == sharedStrings
-		if markup := strings.HasSuffix(name, ".xml") ||
-			strings.HasSuffix(name, ".rels"); markup && !holdsCells && f.UncompressedSize64 > partBytesMax {
+		isMarkup := strings.HasSuffix(name, ".xml") || strings.HasSuffix(name, ".rels")
+		if isMarkup && !holdsCells && f.UncompressedSize64 > partBytesMax {
 			return fmt.Errorf("%w: part %.60q of the workbook has more than %d MiB; save it as CSV", ErrTooLarge,
 				f.Name, partBytesMax>>20)
 		}
@@ -97,6 +102,7 @@ func checkParts(data []byte) error {
 
 const sharedStrings = "xl/sharedstrings.xml"
 
+// workbook is an XLSX file that is being read.
 type workbook struct {
 	file              *excelize.File
 	formats           map[int]numberFormat // by style
@@ -111,7 +117,8 @@ func (w *workbook) part(name string) []byte {
 	return data
 }
 
-// sheetParts returns the XML of each sheet that the workbook lists.
+// sheetParts returns the XML of each sheet that the workbook lists. The entry is nil for a sheet that is not a
+// worksheet.
 func (w *workbook) sheetParts() ([][]byte, error) {
 	var relations struct {
 		All []struct {
@@ -130,21 +137,23 @@ func (w *workbook) sheetParts() ([][]byte, error) {
 	parts := make([][]byte, len(listed))
 	used := map[string]bool{}
 	for i, s := range listed {
-		kind, name := "", ""
+		// The sheet's relationship gives its type and the name of its part. The name may be relative to xl/ or
+		// absolute. If there is no relationship, the name stays empty and the workbook counts as damaged.
+		relationType, partName := "", ""
 		for _, r := range relations.All {
 			if r.ID == s.ID {
-				kind = path.Base(r.Type)
-				name = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
+				relationType = path.Base(r.Type)
+				partName = path.Join("xl", strings.TrimPrefix(strings.ReplaceAll(r.Target, `\`, "/"), "/xl/"))
 			}
 		}
-		if kind != "" && kind != "worksheet" {
+		if relationType != "" && relationType != "worksheet" {
 			continue
 		}
-		parts[i] = w.part(name)
-		if parts[i] == nil || used[name] {
+		parts[i] = w.part(partName)
+		if parts[i] == nil || used[partName] {
 			return nil, errDamaged
 		}
-		used[name] = true
+		used[partName] = true
 	}
 	return parts, nil
 }
@@ -155,11 +164,12 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 	for _, part := range parts {
 		sheetRows := 0
 		for row := range bytes.SplitSeq(part, []byte("</row>")) {
+			// Count only rows that hold a value (v) or an inline string (is).
 			if bytes.Contains(row, []byte("</v>")) || bytes.Contains(row, []byte("</is>")) {
 				sheetRows++
 			}
 		}
-		rows += max(sheetRows-1, 0) // without the headings; titles count
+		rows += max(sheetRows-1, 0) // one heading row per sheet is not counted, but title rows are
 	}
 	if rows > w.maxRows {
 		return tooManyRows(w.maxRows)
@@ -175,7 +185,7 @@ func (w *workbook) checkSize(parts [][]byte) (err error) {
 func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	// A first pass over the XML validates the sheet, and finds its merged cells and the cells whose displayed text
 	// differs from the raw value.
-	found, err := w.survey(part)
+	sheetInfo, err := w.surveySheet(part)
 	if err != nil {
 		return nil, err
 	}
@@ -184,20 +194,21 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 		return nil, errDamaged
 	}
 	var records []record
-	var merging []mergedCell
-	for number := 1; rows.Next(); number++ {
+	var openMerges []mergedCell
+	for rowNumber := 1; rows.Next(); rowNumber++ {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
 			return nil, errDamaged
 		}
 		for i, cell := range cells {
-			if displayed, ok := found.displayed[position{number, i}]; ok {
+			if displayed, ok := sheetInfo.displayed[position{rowNumber, i}]; ok {
 				cell = displayed
 			}
 			cells[i] = normalizeCell(strings.ReplaceAll(cell, "\r\n", "\n"))
 		}
-		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty) // a row with only merged cells repeats the one above
-		cells, merging = fillMerged(cells, number, append(merging, found.merged[number]...))
+		// a row without them would only repeat merged cells from above
+		hasOwnCells := slices.ContainsFunc(cells, isNonEmpty)
+		cells, openMerges = fillMerged(cells, rowNumber, append(openMerges, sheetInfo.merged[rowNumber]...))
 		if !hasOwnCells {
 			continue
 		}
@@ -208,7 +219,7 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 			return nil, fmt.Errorf("%w: the cells have more than %d MiB; split the workbook", ErrTooLarge,
 				UnpackedMax>>20)
 		}
-		records = append(records, record{number: number, cells: cells})
+		records = append(records, record{number: rowNumber, cells: cells})
 	}
 	if rows.Close() != nil {
 		return nil, errDamaged
@@ -216,24 +227,27 @@ func (w *workbook) readSheet(name string, part []byte) ([]record, error) {
 	return records, nil
 }
 
-// mergedCell is a cell that spans the rows from first to last. Merges across columns are not filled, because they are
-// titles or notes.
+// mergedCell is a cell that spans the rows from firstRow to lastRow. Its text is copied into each of those rows. A cell
+// that is merged across columns is not copied to those columns, because it is a title or a note.
 type mergedCell struct {
-	column, first, last int
-	text                string
+	column, firstRow, lastRow int
+	text                      string
 }
 
-// fillMerged copies merged cells into a row, and returns those that continue below it.
-func fillMerged(cells []string, number int, merging []mergedCell) ([]string, []mergedCell) {
-	for i, m := range merging {
+// fillMerged copies the text of openMerges, the merged cells that span this row, into the row's cells. It returns the
+// cells, and the merged cells that continue below the row.
+func fillMerged(cells []string, rowNumber int, openMerges []mergedCell) ([]string, []mergedCell) {
+	for i, m := range openMerges {
 		switch {
-		case m.first == number && m.column < len(cells):
-			merging[i].text = cells[m.column]
+		case m.firstRow == rowNumber && m.column < len(cells):
+			// The merge begins in this row, which holds its text.
+			openMerges[i].text = cells[m.column]
 		case m.text != "":
+			// The merge began above. Extend the row to its column if necessary, and copy the text.
 			cells = append(cells, make([]string, max(0, m.column+1-len(cells)))...)
 			cells[m.column] = m.text
 		}
 	}
-	merging = slices.DeleteFunc(merging, func(m mergedCell) bool { return m.last <= number })
-	return cells, merging[:min(len(merging), ColumnsMax)] // more would overlap
+	openMerges = slices.DeleteFunc(openMerges, func(m mergedCell) bool { return m.lastRow <= rowNumber })
+	return cells, openMerges[:min(len(openMerges), ColumnsMax)] // with more merges than columns, some would overlap
 }

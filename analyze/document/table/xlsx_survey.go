@@ -15,9 +15,10 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// The row stream of excelize ends silently at damaged XML, returns an empty cell for a missing shared string, and
-// reports neither styles nor merged cells. Its other reader holds a whole sheet in memory. So each sheet is first
-// surveyed here, in one pass that keeps little state.
+// This file surveys each sheet, in one pass that keeps little state, before excelize reads the rows. The survey makes
+// up for gaps in the streaming reader of excelize. That reader ends silently at damaged XML, returns an empty cell for
+// a missing shared string, and reports neither styles nor merged cells. The other reader of excelize is no alternative,
+// because it holds a whole sheet in memory.
 
 // notCalculated is the placeholder for a formula that no spreadsheet has calculated, as in files that scripts write.
 const notCalculated = "#FORMULA!"
@@ -34,11 +35,16 @@ type survey struct {
 
 // cell is the state of the cell being surveyed.
 type cell struct {
-	at                position
-	kind              string
-	style             int
-	value             []byte
-	formula, hasValue bool
+	at                   position
+	kind                 string
+	style                int
+	value                []byte
+	hasFormula, hasValue bool
+}
+
+// hasResult reports whether a formula cell stores a calculated result. Only a text result may be empty.
+func (c *cell) hasResult() bool {
+	return c.hasValue && (len(c.value) > 0 || c.kind == "str")
 }
 
 func attribute(e xml.StartElement, name string) string {
@@ -50,8 +56,9 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// walk calls each for every token of a part, which must be well-formed XML.
-func walk(part []byte, each func(xml.Token) error) error {
+// walkXML calls the function each for every token of a part, which is one XML file of the workbook's archive. It
+// returns errDamaged if the XML is malformed or nested too deeply.
+func walkXML(part []byte, each func(xml.Token) error) error {
 	const depthMax = 32
 	in := xml.NewDecoder(bytes.NewReader(part))
 	depth := 0
@@ -79,9 +86,10 @@ var errLongCell = fmt.Errorf("%w: a cell has more than %d KiB", ErrTooLarge, tex
 
 func countSharedStrings(part []byte) (count int, err error) {
 	size := 0
-	err = walk(part, func(token xml.Token) error {
+	err = walkXML(part, func(token xml.Token) error {
 		if e, ok := token.(xml.StartElement); ok && e.Name.Local == "si" {
-			count, size = count+1, 0
+			count++ // an si element is one shared string
+			size = 0
 		} else if chars, ok := token.(xml.CharData); ok {
 			size += len(chars)
 			if size > textBytesMax {
@@ -93,11 +101,13 @@ func countSharedStrings(part []byte) (count int, err error) {
 	return count, err
 }
 
-func (w *workbook) survey(part []byte) (survey, error) {
+// surveySheet validates the XML of a sheet, and collects its merged cells and displayed texts. The elements v and t
+// hold a cell's value or text.
+func (w *workbook) surveySheet(part []byte) (survey, error) {
 	s := survey{displayed: map[position]string{}, merged: map[int][]mergedCell{}}
 	var c cell
 	inValue := false
-	err := walk(part, func(token xml.Token) error {
+	err := walkXML(part, func(token xml.Token) error {
 		switch t := token.(type) {
 		case xml.StartElement:
 			inValue = t.Name.Local == "v" || t.Name.Local == "t"
@@ -117,39 +127,44 @@ func (w *workbook) survey(part []byte) (survey, error) {
 	return s, err
 }
 
-// startElement handles a start tag. A row or cell without an explicit position follows the previous one.
+// startElement handles a start tag. A row or cell without an explicit position follows the previous one. The element c
+// is a cell, f its formula, v its value, and "is" its inline string.
 func (s *survey) startElement(e xml.StartElement, c *cell) error {
 	switch e.Name.Local {
 	case "row":
 		number := c.at.row + 1
 		if ref := attribute(e, "r"); ref != "" {
-			number, _ = strconv.Atoi(ref) // 0 is refused below
+			number, _ = strconv.Atoi(ref) // an invalid number gives 0, which is refused below
 		}
 		if number <= c.at.row {
 			return errDamaged
 		}
+		// Column -1 makes the row's first cell default to column 0.
 		c.at = position{number, -1}
 	case "c":
 		at := position{c.at.row, c.at.column + 1}
 		if ref := attribute(e, "r"); ref != "" {
+			// excelize counts columns from 1. Cells must appear from left to right.
 			column, _, err := excelize.CellNameToCoordinates(ref)
 			if err != nil || column-1 < at.column {
 				return errDamaged
 			}
 			at.column = column - 1
 		}
-		style, _ := strconv.Atoi(attribute(e, "s")) // without one it is 0
+		style, _ := strconv.Atoi(attribute(e, "s")) // a cell without a style attribute has style 0
 		*c = cell{at: at, kind: attribute(e, "t"), style: style, value: c.value[:0]}
 	case "f":
-		c.formula = true
+		c.hasFormula = true
 	case "v", "is":
 		c.hasValue = true
+	// Only merges that span several rows are recorded, and only by their first column.
 	case "mergeCell":
 		from, to, _ := strings.Cut(attribute(e, "ref"), ":")
 		column, first, err := excelize.CellNameToCoordinates(from)
 		_, last, errTo := excelize.CellNameToCoordinates(to)
-		if err == nil && errTo == nil && last > first && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
-			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, first: first, last: last})
+		spansRows := err == nil && errTo == nil && last > first
+		if spansRows && column <= ColumnsMax && len(s.merged[first]) < ColumnsMax {
+			s.merged[first] = append(s.merged[first], mergedCell{column: column - 1, firstRow: first, lastRow: last})
 		}
 	}
 	return nil
@@ -158,21 +173,25 @@ func (s *survey) startElement(e xml.StartElement, c *cell) error {
 // endCell validates a finished cell, and records its displayed text if that differs from the raw value. The cell kinds
 // are "s" (shared string), "b" (boolean), "n" or empty (number), and "str" (text result of a formula).
 func (w *workbook) endCell(s *survey, c *cell) error {
+	if isEmpty := len(c.value) == 0 && !c.hasFormula; isEmpty {
+		return nil
+	}
 	switch {
-	case len(c.value) == 0 && !c.formula:
 	case c.at.column >= ColumnsMax:
 		return fmt.Errorf("%w: row %d has more than %d columns", ErrTooLarge, c.at.row, ColumnsMax)
 	case len(c.value) > textBytesMax:
 		return errLongCell
-	case c.formula && (!c.hasValue || len(c.value) == 0 && c.kind != "str"):
+	case c.hasFormula && !c.hasResult():
 		s.displayed[c.at] = notCalculated
 	case c.kind == "s":
+		// The value is an index into the shared strings.
 		if i, err := strconv.Atoi(strings.TrimSpace(string(c.value))); err != nil || i < 0 || i >= w.sharedStringCount {
 			return errDamaged
 		}
 	case c.kind == "b":
 		s.displayed[c.at] = strconv.FormatBool(string(c.value) == "1")
 	case c.kind == "" || c.kind == "n":
+		// Huge numbers keep their raw form, because formatNumber would write out all their digits.
 		if n, err := strconv.ParseFloat(string(c.value), 64); err == nil && math.Abs(n) < 1e30 {
 			if displayed := w.formatNumber(n, c.style); displayed != string(c.value) {
 				s.displayed[c.at] = displayed
@@ -186,26 +205,35 @@ func (w *workbook) endCell(s *survey, c *cell) error {
 // date's year if the format hides it.
 type numberFormat struct {
 	date   bool
-	digits int // of a format like 000000, which shows leading zeros
+	digits int // minimum number of digits, for a format like 000000 that shows leading zeros
 }
 
-// literal matches the literal text in a number format.
-var literal = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
+// literalText matches the parts of a number format that are not digit or date codes: quoted and escaped text, bracketed
+// modifiers, and the name of the General format in English and Chinese.
+var literalText = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|\\.|(?i:general)|G/通用格式`)
 
-// format returns the number format of a cell style, and caches it. An unknown style has the zero format.
-func (w *workbook) format(style int) numberFormat {
+// formatOfStyle returns the number format of a cell style, and caches it. An unknown style has the zero format. CellXfs
+// is the workbook's list of cell styles.
+func (w *workbook) formatOfStyle(style int) numberFormat {
 	f, known := w.formats[style]
+	if known {
+		return f
+	}
 	styles := w.file.Styles
-	if known || styles == nil || styles.CellXfs == nil || style < 0 || style >= len(styles.CellXfs.Xf) ||
-		styles.CellXfs.Xf[style].NumFmtID == nil {
+	if styles == nil || styles.CellXfs == nil {
+		return f
+	}
+	if style < 0 || style >= len(styles.CellXfs.Xf) || styles.CellXfs.Xf[style].NumFmtID == nil {
 		return f
 	}
 	id := *styles.CellXfs.Xf[style].NumFmtID
 	// built-in date formats, from ECMA-376 part 1, 18.8.30
-	f.date = 14 <= id && id <= 22 || 27 <= id && id <= 36 || 50 <= id && id <= 58
+	f.date = (14 <= id && id <= 22) || (27 <= id && id <= 36) || (50 <= id && id <= 58)
+	// A custom format is a date if it shows a year, a day or an hour. If it consists only of zeros, it pads to that
+	// many digits.
 	for i := 0; styles.NumFmts != nil && i < len(styles.NumFmts.NumFmt); i++ {
 		if custom := styles.NumFmts.NumFmt[i]; custom.NumFmtID == id {
-			code := literal.ReplaceAllString(custom.FormatCode, "")
+			code := literalText.ReplaceAllString(custom.FormatCode, "")
 			f.date = strings.ContainsAny(code, "ydhYDH")
 			if strings.Trim(code, "0") == "" {
 				f.digits = min(len(code), 32)
@@ -218,8 +246,9 @@ func (w *workbook) format(style int) numberFormat {
 
 // formatNumber formats a value as a person would type it.
 func (w *workbook) formatNumber(n float64, style int) string {
-	f := w.format(style)
-	if !f.date || n < 0 || n >= 3_000_000 {
+	f := w.formatOfStyle(style)
+	const dayNumberLimit = 3_000_000 // shortly after the year 9999
+	if !f.date || n < 0 || n >= dayNumberLimit {
 		if n != math.Trunc(n) {
 			n, _ = strconv.ParseFloat(strconv.FormatFloat(n, 'g', 15, 64), 64) // a spreadsheet shows 15 digits
 		}
@@ -232,6 +261,7 @@ func (w *workbook) formatNumber(n float64, style int) string {
 		days += 1462
 	}
 	at := time.Date(1899, 12, 30+int(days), 0, 0, int(math.Round(dayFraction*86400)), 0, time.UTC)
+	// A value below 1 is a time of day. Zero seconds are omitted, and so is midnight after a date.
 	if n < 1 {
 		return strings.TrimSuffix(at.Format(time.TimeOnly), ":00")
 	}

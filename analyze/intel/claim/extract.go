@@ -19,12 +19,14 @@ const mentionsMax = 1000
 
 var mention = regexp.MustCompile(`(?i)h(tt|xx)ps?://[\w.:/?=&%~+-]+|([a-z0-9-]+\.)+[a-z0-9-]+(:\d+)?`)
 
-// Extract derives claims from a malicious file: its digests, and the URLs, addresses and names in it. A file also
-// mentions harmless values, so those are only watched until another source agrees. Each claim names its sample.
+// Extract derives claims (statements that a value is malicious) from a malware sample. It returns claims for the
+// sample's digests, and for the URLs, addresses and host names that the sample mentions. A sample also mentions
+// harmless values, so the mentioned values get a confidence below Medium. They raise no alert until another source
+// agrees. Each claim names its sample.
 func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) {
 	sum := sha256.Sum256(sample)
 	p := Profile{
-		Name:        threat.Brief(name),
+		Name:        threat.Truncate(name),
 		Type:        Other,
 		Confidence:  95,
 		Description: fmt.Sprintf("from the sample %.100q, SHA-256 %x", name, sum),
@@ -34,22 +36,29 @@ func Extract(name string, sample []byte, losses *document.Losses) (all []Claim) 
 	}
 	all = []Claim{digest("md5", md5.Sum(sample)), digest("sha256", sum), digest("sm3", gmcrypto.SM3(sample))} //nolint:gosec // see above
 	p.Confidence = Medium - 5
-	taken := map[threat.Observable]bool{}
-	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))),
-		func(r rune) bool { return r <= ' ' || r > '~' }) {
+	seen := map[threat.Observable]bool{}
+	// Undo the "defanged" notation, such as evil[.]com.
+	refanged := bytes.ReplaceAll(sample, []byte("[.]"), []byte("."))
+	isSeparator := func(r rune) bool { return r <= ' ' || r > '~' } // anything but visible ASCII
+	for word := range bytes.FieldsFuncSeq(appendUTF16Strings(refanged), isSeparator) {
 		if len(word) < len("a.b.c.d") || !bytes.Contains(word, []byte(".")) {
 			continue
 		}
 		for _, text := range mention.FindAll(word, mentionsMax) {
-			x, ok := threat.ParseObservable("", string(text))
-			if !ok || taken[x] || strings.HasPrefix(x.Kind, threat.Domain) && !looksLikeHost(x.Host()) {
+			observable, ok := threat.ParseObservable("", string(text))
+			if !ok || seen[observable] {
 				continue
 			}
-			if len(taken) == mentionsMax {
+			isDomain := strings.HasPrefix(observable.Kind, threat.Domain) // with or without a port
+			if isDomain && !looksLikeHost(observable.Host()) {
+				continue
+			}
+			if len(seen) == mentionsMax {
 				losses.Add("sample", fmt.Sprintf("only the first %d values in it are taken", mentionsMax), name)
 				return all
 			}
-			taken[x], all = true, append(all, newClaim(x, p))
+			seen[observable] = true
+			all = append(all, newClaim(observable, p))
 		}
 	}
 	return all
@@ -69,5 +78,7 @@ func appendUTF16Strings(sample []byte) []byte {
 func looksLikeHost(name string) bool {
 	top := name[strings.LastIndexByte(name, '.')+1:]
 	_, delegated := publicsuffix.PublicSuffix(top)
-	return delegated && !strings.Contains(" sh so py pl rs md zip java ", " "+top+" ")
+	// These top-level domains are also common file extensions.
+	const fileExtensions = " sh so py pl rs md zip java "
+	return delegated && !strings.Contains(fileExtensions, " "+top+" ")
 }

@@ -17,7 +17,7 @@ const (
 	defaultConfidence = 75 // for a source that gives none
 	tagsMax           = 16
 	maxRelated        = 16 // related objects from which an indicator takes names
-	lastSeen          = "x_last_seen"
+	lastSeenProperty  = "x_last_seen"
 )
 
 // customProperties returns the fields that a STIX indicator has no property for, by custom property name.
@@ -31,8 +31,8 @@ func (p *Profile) customProperties() map[string]*string {
 	}
 }
 
-// Object returns the claim as a STIX indicator, with version as its modification time. The id depends only on the
-// source and the key.
+// Object returns the claim as a STIX indicator, with version as its modification time. The indicator's id depends only
+// on the source and on c.Key, which is the claim's kind and value.
 func (c *Claim) Object(source string, version time.Time) threat.Object {
 	o := threat.New("indicator", source+" "+c.Key())
 	o["spec_version"] = "2.1"
@@ -41,16 +41,18 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	if c.Kind != KindPattern {
 		o["pattern"] = threat.AnyOf(c.Observable())
 	}
-	// The start of validity must not be after version, and must be before Until.
-	since := slices.MinFunc([]time.Time{
-		c.Seen, version, cmp.Or(c.Until, version.Add(time.Second)).Add(-time.Second),
-	}, time.Time.Compare)
+	// validFrom is normally c.Seen, the time at which the source last asserted the claim. It is moved back if
+	// necessary, so that it is not after version and is at least a second before the expiry time, c.Until. If the claim
+	// has no expiry time, justBeforeEnd equals version and so has no effect.
+	end := cmp.Or(c.Until, version.Add(time.Second))
+	justBeforeEnd := end.Add(-time.Second)
+	validFrom := slices.MinFunc([]time.Time{c.Seen, version, justBeforeEnd}, time.Time.Compare)
 	for key, at := range map[string]time.Time{
-		"created":     since,
-		"valid_from":  since,
-		"modified":    version,
-		"valid_until": c.Until,
-		lastSeen:      c.Seen,
+		"created":        validFrom,
+		"valid_from":     validFrom,
+		"modified":       version,
+		"valid_until":    c.Until,
+		lastSeenProperty: c.Seen,
 	} {
 		o.SetTime(key, at)
 	}
@@ -75,9 +77,11 @@ func (c *Claim) Object(source string, version time.Time) threat.Object {
 	return o
 }
 
-// Read converts the indicators in a collection to claims. Seen is zero if the source gives no time.
+// Read converts the STIX indicators in a collection to claims. A claim is one source's statement about one value. Its
+// Seen field is the time at which the source last asserted it, or zero if the source gives no time. Data that cannot be
+// imported is recorded in losses.
 func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
-	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, types: map[[3]string]string{}}
+	r := reader{Collection: c, losses: losses, related: map[string][]threat.Object{}, typeCache: map[[3]string]string{}}
 	r.indexRelations()
 	for _, o := range c.Objects {
 		switch {
@@ -85,17 +89,18 @@ func Read(c *threat.Collection, losses *document.Losses) (all []Claim) {
 			losses.Add(o.Type(), "not an indicator: at most its name is kept, with those it concerns", "")
 		case o.Text("pattern_type") != "stix":
 			losses.Add("indicator", "a rule in another language", o.Text("pattern_type"))
-		case o.Time("valid_from").After(c.Now.Add(Day)): // a time without a zone may be that far ahead
+		case o.Time("valid_from").After(c.Now.Add(Day)):
+			// allow a day, because a time without a zone may be that far ahead
 			losses.Add("indicator", "not valid yet", o.Text("pattern"))
 		case c.TLP(o) == Red:
 			losses.Add("indicator", "held back: TLP:RED must not be passed on", o.ID())
-		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand
+		case len(all) >= threat.ObjectsMax: // one pattern can list a hundred thousand values
 			c.Skip(losses,
 				"indicator", fmt.Sprintf("comes after %d values: take the file in parts", threat.ObjectsMax), o.ID())
 		default:
 			claim := Claim{
 				Profile: r.profile(o),
-				Seen:    cmp.Or(o.Time(lastSeen), o.Time("modified")),
+				Seen:    cmp.Or(o.Time(lastSeenProperty), o.Time("modified")),
 				Until:   o.Time("valid_until"),
 			}
 			// Treat the time as unknown if it is just the time of reading, or more than a day in the future.
@@ -130,13 +135,19 @@ func Withheld(c *threat.Collection) (all []Claim) {
 
 type reader struct {
 	*threat.Collection
-	losses  *document.Losses
-	related map[string][]threat.Object // by id: the objects that describe it, nearest first
-	types   map[[3]string]string       // cache for Classify, since a feed repeats the same texts
+	losses *document.Losses
+	// by object id: the objects that describe that object; direct relationships come before reports
+	related   map[string][]threat.Object
+	typeCache map[[3]string]string // cache for Classify, since a feed repeats the same texts
 }
 
-// split splits a pattern at its ORs, because plain values need only one lookup, and only the rest has to be evaluated.
+// split splits a pattern at its ORs into plain values and remaining subpatterns. A plain value needs only one lookup,
+// whereas a pattern has to be evaluated on every event.
+//
+// STIX calls a part in square brackets an observation. An OR may stand between observations, as in [a] OR [b], or
+// inside one, as in [a OR b].
 func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
+	// A Join is a list of terms with one operator. If the expression is something else, join.Op stays empty.
 	join, _ := e.(pattern.Join)
 	brackets, isBracketed := e.(pattern.Observation)
 	if isBracketed {
@@ -145,12 +156,15 @@ func (r *reader) split(e pattern.Expr) (all []threat.Observable) {
 	if join.Op == "OR" {
 		for _, term := range join.Terms {
 			if isBracketed {
+				// Give each term its own brackets, so that it is a complete pattern.
 				term = pattern.Observation{Of: term}
 			}
 			all = append(all, r.split(term)...)
 		}
 		return all
 	}
+	// Alternatives returns the plain values of which any one matches e. exact is false if e can also match in other
+	// ways, which are then lost.
 	if values, exact := threat.Alternatives(e); values != nil {
 		if !exact {
 			r.losses.Add("indicator.pattern", "only its single values are carried", e.String())
@@ -170,6 +184,8 @@ func isActor(o threat.Object) bool {
 
 func isFamily(o threat.Object) bool { return o.Type() == "malware" || o.Type() == "tool" }
 
+// link records that the object to describes the object with the given id. It ignores missing objects and indicators,
+// and keeps at most maxRelated links for each id.
 func (r *reader) link(id string, to threat.Object) {
 	if to != nil && to.Type() != "indicator" && len(r.related[id]) < maxRelated {
 		r.related[id] = append(r.related[id], to)
@@ -179,6 +195,7 @@ func (r *reader) link(id string, to threat.Object) {
 // indexRelations fills r.related from relationships and from objects that list members, such as reports.
 func (r *reader) indexRelations() {
 	for _, o := range r.Objects {
+		// If o is not a relationship, source and target are nil, and nothing is linked.
 		source := r.Get(o.Text("source_ref"))
 		target := r.Get(o.Text("target_ref"))
 		// Link an indicator to its target, anything to an actor or to software, and a malware family back to the actor
@@ -195,10 +212,9 @@ func (r *reader) indexRelations() {
 		// The members of a report are linked to the report, and to its actor and its malware family. If it names two
 		// actors or two families, it is unclear which is meant, so neither is linked.
 		for _, hasRole := range []func(threat.Object) bool{isActor, isFamily} {
-			if named := slices.DeleteFunc(slices.Clone(members), func(id string) bool {
-				return !hasRole(r.Get(id))
-			}); len(named) == 1 {
-				linkTargets = append(linkTargets, r.Get(named[0]))
+			withRole := slices.DeleteFunc(slices.Clone(members), func(id string) bool { return !hasRole(r.Get(id)) })
+			if len(withRole) == 1 {
+				linkTargets = append(linkTargets, r.Get(withRole[0]))
 			}
 		}
 		for _, id := range members {
@@ -209,8 +225,9 @@ func (r *reader) indexRelations() {
 	}
 }
 
-// profile builds an indicator's profile from the objects up to two relations away, such as a malware and the actor that
-// uses it. The limit also rules out cycles.
+// profile builds the Profile of an indicator, which is the descriptive part of a claim. It also uses the objects up to
+// two links away, such as a malware family and the actor that uses it. Stopping after two links also prevents endless
+// loops.
 func (r *reader) profile(o threat.Object) Profile {
 	p := Profile{
 		Name:        r.truncate("name", o.Text("name"), 200),
@@ -227,7 +244,8 @@ func (r *reader) profile(o threat.Object) Profile {
 		p.Confidence = n
 	}
 	if o[threat.Severity] != nil {
-		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity)) // 0 lets other sources decide
+		// an invalid severity yields 0 (not given), so the claims of other sources determine the severity
+		p.Severity, _ = threat.ParseSeverity(o.Text(threat.Severity))
 	}
 	for i, label := range o.Texts("labels") {
 		if i == tagsMax {
@@ -241,19 +259,20 @@ func (r *reader) profile(o threat.Object) Profile {
 			r.losses.Add("indicator."+key, "the library has no field for it", o.ID())
 		}
 	}
-	near := append([]threat.Object{o}, r.related[o.ID()]...)
+	nearby := append([]threat.Object{o}, r.related[o.ID()]...)
 	for _, n := range r.related[o.ID()] {
-		near = append(near, r.related[n.ID()]...)
+		nearby = append(nearby, r.related[n.ID()]...)
 	}
-	hints := p.fillFrom(near)
-	// If the threat type is not a known one, infer it from these texts, and cache the result.
-	if texts := [3]string{
-		p.Type + " " + p.Family + " " + strings.Join(p.Tags, " "), hints, p.Name + " " + p.Description,
-	}; !slices.Contains(Types(), p.Type) {
-		if r.types[texts] == "" {
-			r.types[texts] = Classify(texts[:]...)
+	hints := p.fillFrom(nearby)
+	// If p.Type is not a known threat type, infer it. Classify takes the type from the first of the three texts that
+	// names one. The result is cached.
+	if !slices.Contains(Types(), p.Type) {
+		labels := p.Type + " " + p.Family + " " + strings.Join(p.Tags, " ")
+		texts := [3]string{labels, hints, p.Name + " " + p.Description}
+		if r.typeCache[texts] == "" {
+			r.typeCache[texts] = Classify(texts[:]...)
 		}
-		p.Type = r.types[texts]
+		p.Type = r.typeCache[texts]
 	}
 	return p
 }
@@ -263,11 +282,12 @@ var handledProperties = strings.Fields(`type id spec_version created modified cr
 description confidence labels indicator_types kill_chain_phases object_marking_refs granular_markings x_mitre_platforms x_severity x_source x_last_seen
 x_library_type x_stage x_family x_actor x_platform`)
 
-// fillFrom fills empty fields from related objects, and returns their hints about the threat type.
+// fillFrom fills the empty fields of p from related objects. It returns words from those objects, separated by spaces,
+// from which Classify can infer the threat type.
 func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 	reportName := ""
 	for _, o := range objects {
-		name := threat.Brief(o.Text("name"))
+		name := threat.Truncate(o.Text("name"))
 		switch {
 		case isFamily(o):
 			p.Family = cmp.Or(p.Family, name)
@@ -280,16 +300,18 @@ func (p *Profile) fillFrom(objects []threat.Object) (hints string) {
 		}
 		if phases, _ := o["kill_chain_phases"].([]any); len(phases) > 0 {
 			phase, _ := phases[0].(map[string]any)
-			p.Stage = cmp.Or(p.Stage, threat.Brief(threat.Object(phase).Text("phase_name")))
+			p.Stage = cmp.Or(p.Stage, threat.Truncate(threat.Object(phase).Text("phase_name")))
 		}
 		p.Platform = cmp.Or(p.Platform, joinFirstFew(o, "x_mitre_platforms"))
 		if o.Type() == "tool" {
 			hints += " hacktool"
 		}
-		if len(hints) < 1000 {
+		const maxHintBytes = 1000
+		if len(hints) < maxHintBytes {
 			hints += " " + joinFirstFew(o, "malware_types") + " " + joinFirstFew(o, "threat_actor_types")
 		}
 	}
+	// If no actor is known, the name of the report takes its place.
 	p.Actor = cmp.Or(p.Actor, reportName)
 	return hints + " " + p.Actor
 }

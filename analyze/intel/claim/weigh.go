@@ -12,8 +12,9 @@ import (
 // ManualSource is the source name of claims that users entered manually.
 const ManualSource = "hand"
 
-// WeightedClaim is one source's claim about a value, together with the trust in that source and the resulting weight.
-// Site is the site at which the source is configured. Trust and Weight range from 0 to 100.
+// WeightedClaim is one source's claim that a value (an indicator, such as an address or a domain) is malicious or
+// benign. It adds the trust in that source and the resulting weight, which both range from 0 to 100. Site is the site
+// at which the source is configured.
 type WeightedClaim struct {
 	Claim
 	Site   string `json:"site" doc:"that has the source"`
@@ -48,86 +49,97 @@ type Standing struct {
 // InForce reports whether the value is matched against traffic and logs.
 func (s Standing) InForce() bool { return s.State == Active || s.State == Watched }
 
-// Weigh sets the weight of each claim and sorts them, heaviest first. The confidence is the probability that at least
-// one source calling the value malicious is right, and all calling it benign are wrong. Sources count as independent
-// unless they have the same name, since a city and its province may use the same feed.
-func Weigh(claims []WeightedClaim, now time.Time) (confidence int, s Standing) {
+// Weigh sets the weight of each claim and sorts the claims by descending weight. It returns the combined confidence,
+// from 0 to 100, and the resulting state of the value.
+//
+// The confidence is the probability that at least one claim that the value is malicious is true, and that all claims
+// that it is benign are false. Sources are treated as independent. Sources with the same name count as one, even at
+// different sites, because a city and its province may use the same feed.
+func Weigh(claims []WeightedClaim, now time.Time) (confidence int, standing Standing) {
 	for i := range claims {
-		v := &claims[i]
-		v.Weight = int(math.Round(float64(v.Confidence*v.Trust) * v.Freshness(now) / 100))
+		current := &claims[i]
+		current.Weight = int(math.Round(float64(current.Confidence*current.Trust) * current.Freshness(now) / 100))
 	}
 	slices.SortStableFunc(claims, func(a, b WeightedClaim) int { return b.Weight - a.Weight })
-	pMaliciousFalse := 1.0
-	pBenignFalse := 1.0
+	pMaliciousFalse := 1.0 // the probability that all claims that the value is malicious are false
+	pBenignFalse := 1.0    // the same for the claims that it is benign
 	neverExpires := false
 	for i := range claims {
-		v := &claims[i]
-		if !v.Benign && v.Confidence > 0 {
-			end := v.Expires()
+		current := &claims[i]
+		// The value expires with the last claim that calls it malicious.
+		if !current.Benign && current.Confidence > 0 {
+			end := current.Expires()
 			neverExpires = neverExpires || end.IsZero()
-			if end.After(s.Expires) {
-				s.Expires = end
+			if end.After(standing.Expires) {
+				standing.Expires = end
 			}
 		}
-		switch pFalse := 1 - float64(v.Weight)/100; {
-		// Only the heaviest claim of each source counts, but all manual claims do.
-		case v.Source != ManualSource &&
-			slices.ContainsFunc(claims[:i], func(earlier WeightedClaim) bool { return earlier.Source == v.Source }):
+		// Of the claims of one source, only the one with the highest weight counts. Manual claims all count.
+		sameSource := func(earlier WeightedClaim) bool { return earlier.Source == current.Source }
+		if current.Source != ManualSource && slices.ContainsFunc(claims[:i], sameSource) {
+			continue
+		}
+		pFalse := 1 - float64(current.Weight)/100
+		switch {
 		// A user's statement that the value is benign overrides all other sources.
-		case v.Benign && v.Source == ManualSource && v.Weight > 0:
+		case current.Benign && current.Source == ManualSource && current.Weight > 0:
 			pBenignFalse = 0
-		case v.Benign:
+		case current.Benign:
 			pBenignFalse *= pFalse
 		default:
 			pMaliciousFalse *= pFalse
 		}
 	}
 	if neverExpires {
-		s.Expires = time.Time{}
+		standing.Expires = time.Time{}
 	}
 	confidence = int(math.Round(100 * (1 - pMaliciousFalse) * pBenignFalse))
-	s.State = Expired
-	s.Grade = "low"
-	s.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
+	// The value stays Expired if no claim leaves it any confidence, and no claim with weight calls it benign.
+	standing.State = Expired
+	standing.Grade = "low"
+	standing.Disputed = pMaliciousFalse < 1 && pBenignFalse < 1
 	switch {
 	case confidence >= High:
-		s.State = Active
-		s.Grade = "high"
+		standing.State = Active
+		standing.Grade = "high"
 	case confidence >= Medium:
-		s.State = Active
-		s.Grade = "medium"
+		standing.State = Active
+		standing.Grade = "medium"
 	case confidence > 0:
-		s.State = Watched
+		standing.State = Watched
 	case pBenignFalse < 1:
-		s.State = Dismissed
+		standing.State = Dismissed
 	}
-	return confidence, s
+	return confidence, standing
 }
 
-// Join merges claims sorted by Weigh into one profile. Each field comes from the heaviest claim that has it, and the
-// tags come from all.
+// Join merges claims sorted by Weigh into one Profile, the descriptive attributes of a value. Each field comes from the
+// claim with the highest weight that sets it. The tags come from all claims, and the TLP level is the strictest among
+// them.
 func Join(claims []WeightedClaim) (p Profile) {
 	for i := range claims {
-		v := &claims[i]
-		p.Kind = v.Kind
-		p.Name = cmp.Or(p.Name, v.Name)
-		p.Stage = cmp.Or(p.Stage, v.Stage)
-		p.Family = cmp.Or(p.Family, v.Family)
-		p.Actor = cmp.Or(p.Actor, v.Actor)
-		p.Platform = cmp.Or(p.Platform, v.Platform)
-		p.Description = cmp.Or(p.Description, v.Description)
-		p.Severity = cmp.Or(p.Severity, v.Severity)
-		p.Tags = append(p.Tags, v.Tags...)
-		p.TLP = threat.Stricter(p.TLP, v.EffectiveTLP())
+		current := &claims[i]
+		p.Kind = current.Kind
+		p.Name = cmp.Or(p.Name, current.Name)
+		p.Stage = cmp.Or(p.Stage, current.Stage)
+		p.Family = cmp.Or(p.Family, current.Family)
+		p.Actor = cmp.Or(p.Actor, current.Actor)
+		p.Platform = cmp.Or(p.Platform, current.Platform)
+		p.Description = cmp.Or(p.Description, current.Description)
+		p.Severity = cmp.Or(p.Severity, current.Severity)
+		p.Tags = append(p.Tags, current.Tags...)
+		p.TLP = threat.Stricter(p.TLP, current.EffectiveTLP())
 	}
 	slices.Sort(p.Tags)
 	p.Type = TypeOf(claims)
-	p.Severity = cmp.Or(p.Severity, 2)
+	const defaultSeverity = 2
+	p.Severity = cmp.Or(p.Severity, defaultSeverity)
 	p.Tags = slices.Compact(p.Tags)
 	return p
 }
 
-// TypeOf returns the type given by the heaviest claim that is more specific than Other.
+// TypeOf returns the type of threat given by the first claim whose type is more specific than Other. The claims are
+// expected in the order that Weigh gives them.
 func TypeOf(claims []WeightedClaim) string {
 	for i := range claims {
 		if t := claims[i].Type; t != "" && t != Other {
@@ -137,14 +149,14 @@ func TypeOf(claims []WeightedClaim) string {
 	return Other
 }
 
-// TLP levels that restrict the forwarding of a claim.
+// Levels of the Traffic Light Protocol (TLP) that restrict the forwarding of a claim.
 const (
 	Strict = "tlp:amber+strict" // stays within the tree of sites
 	Red    = "tlp:red"          // stays at the site
 )
 
-// EffectiveTLP returns the strictest of TLP and the sharing marks among the tags. Users put marks in tags, and stored
-// claims may have them there.
+// EffectiveTLP returns the strictest of p.TLP and any sharing restrictions among the tags. The tags count because users
+// write TLP levels there, and stored claims may also have them there.
 func (p *Profile) EffectiveTLP() string {
 	tlp := p.TLP
 	for _, tag := range p.Tags {

@@ -17,7 +17,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// The formats.
+// The names of the supported formats of threat intelligence. GBT is modelled on the Chinese standard GB/T 36643-2018.
 const (
 	STIX     = "stix"
 	MISP     = "misp"
@@ -27,48 +27,53 @@ const (
 	List     = "list"
 )
 
-// ReadFolder adds the events that the manifest of a MISP feed lists. An event that is missing or broken is a loss and
-// does not stop the others.
+// ReadFolder adds to c the events that the manifest of a MISP feed lists. An event that is missing or broken is
+// reported in Reading.Losses, and does not stop the others.
 func ReadFolder(folder fs.FS, c *threat.Collection) (Reading, error) {
 	readFile := func(name string) (Reading, error) {
 		f, err := folder.Open(name)
 		if err != nil {
 			return Reading{}, err
 		}
-		reading, err := read(f, c, nil)
+		reading, err := read(f, c, nil /* columns */)
 		return reading, errors.Join(err, f.Close())
 	}
-	unread := c.Skipped()
+	skippedBefore := c.Skipped()
 	total, err := readFile("manifest.json")
 	if err != nil {
 		return Reading{}, fmt.Errorf("reading the folder as a MISP feed: %w", err)
 	}
 	var losses document.Losses
 	losses.Merge(total.Losses)
+	// total.events holds the event IDs that the manifest lists. Each event is read once, in sorted order.
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(total.events))) {
 		event, err := readFile(id + ".json")
+		// c.Err is set once the collection is full.
 		if c.Err() != nil {
 			return Reading{}, c.Err()
 		}
 		if err != nil {
+			// Skip counts the event as skipped, and adds it to losses with this reason.
 			c.Skip(&losses, "event", "is in the manifest and cannot be read", id+": "+err.Error())
 		}
 		total.Objects += event.Objects
 		losses.Merge(event.Losses)
 	}
 	total.Losses = losses.List()
-	total.Incomplete = c.Skipped() > unread
+	total.Incomplete = c.Skipped() > skippedBefore
 	return total, nil
 }
 
-// Write encodes c in a format, and returns the data that the format could not carry as losses. The guard applies only
-// to List; the other formats pass on the source's data unfiltered.
+// Write encodes c in a format. It also returns losses, which describe the data that the format could not carry.
+//
+// g filters out values that must not be used as indicators, such as the site's own addresses. It applies only to the
+// List format; the other formats pass on the source's data unfiltered.
 func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []document.Loss, error) {
 	var out limitedBuffer
 	var losses document.Losses
 	var err error
 	switch format {
-	case STIX: // STIX is the model, so nothing is lost
+	case STIX: // the data model is that of STIX, so nothing is lost
 		err = out.encode(stix.Write(c))
 	case List:
 		_, err = flat.WriteList(&out, c, g, &losses)
@@ -81,10 +86,11 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	default:
 		err = errors.New("there is no such format")
 	}
+	// Find the losses by reading the output back and comparing it with c.
 	if err == nil && format != STIX && format != List {
-		back := threat.NewCollection(c.Now)
-		_, err = read(bytes.NewReader(out), back, nil)
-		c.Compare(back, &losses)
+		readBack := threat.NewCollection(c.Now)
+		_, err = read(bytes.NewReader(out), readBack, nil)
+		c.Compare(readBack, &losses)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("writing %s: %w", format, err)
@@ -92,7 +98,8 @@ func Write(format string, c *threat.Collection, g *guard.Guard) ([]byte, []docum
 	return out, losses.List(), nil
 }
 
-// WriteFolder returns the files of a MISP feed by name, and the data that they could not carry as losses.
+// WriteFolder returns the files of a MISP feed by name. It also returns losses, which describe the data that the feed
+// could not carry.
 func WriteFolder(c *threat.Collection) (map[string][]byte, []document.Loss, error) {
 	_, losses, err := Write(MISP, c, nil)
 	if err != nil {

@@ -23,7 +23,8 @@ var ErrUnknown = errors.New(
 // ErrNothingRead is the error of ReadFile for a file of which no row or object could be read.
 var ErrNothingRead = errors.New("no indicator could be read")
 
-// Reading is the result of reading one file.
+// Reading is the result of reading one file. Losses lists the kinds of data that were not imported. The embedded
+// Account applies to a table or a list: it counts the rows, and lists the invalid ones as Faults.
 type Reading struct {
 	File     string          `json:"file"`
 	Format   string          `json:"format"`
@@ -34,18 +35,21 @@ type Reading struct {
 	Incomplete bool           `json:"incomplete,omitempty"` // a part that may hold indicators was not read
 	Table      *table.Summary `json:"table,omitempty"`
 
-	taken  int      // values accepted from a table or a list
-	events []string // event ids listed in a manifest
+	acceptedValues int      // values accepted from a table or a list
+	events         []string // event ids listed in the manifest of a MISP feed
 }
 
 // Read adds a file to c.
-func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readOne(r, c, nil) }
+func Read(r io.Reader, c *threat.Collection) (Reading, error) { return readSelfContained(r, c, nil) }
 
-// ReadFile is Read for a file supplied by a user. columns maps the headings of a table to flat.Fields. It is an error
-// if nothing in the file could be read. Even with an error, the Reading may have a Table whose columns can be mapped.
+// ReadFile is like Read, for a file supplied by a user. columns maps the headings of a table to flat.Fields. It returns
+// an error if nothing in the file could be read. Even with an error, the Reading may describe the file's Table, so that
+// the user can map its columns and try again.
 func ReadFile(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
-	reading, err := readOne(r, c, columns)
-	if err == nil && reading.Objects+reading.taken == 0 && (reading.Incomplete || reading.Skipped > 0) {
+	reading, err := readSelfContained(r, c, columns)
+	nothingAccepted := reading.Objects+reading.acceptedValues == 0
+	somethingSkipped := reading.Incomplete || reading.Skipped > 0
+	if err == nil && nothingAccepted && somethingSkipped {
 		err = fmt.Errorf("%w: %s", ErrNothingRead, reading.FirstFault())
 	}
 	return reading, err
@@ -61,13 +65,17 @@ func (r *Reading) FirstFault() string {
 		return ""
 	}
 	// Prefer a loss that has an example and a specific reason. Otherwise use the first.
-	l := r.Losses[max(0, slices.IndexFunc(r.Losses, func(l document.Loss) bool {
-		return l.Example != "" && l.Why != document.NotRead
-	}))]
+	l := r.Losses[0]
+	isSpecific := func(l document.Loss) bool { return l.Example != "" && l.Why != document.NotRead }
+	if i := slices.IndexFunc(r.Losses, isSpecific); i >= 0 {
+		l = r.Losses[i]
+	}
 	return fmt.Sprintf("%s: %s (%.80q)", l.What, l.Why, l.Example)
 }
 
-func readOne(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
+// readSelfContained reads a file that does not depend on other files. It rejects the manifest of a MISP feed, which
+// only lists other files.
+func readSelfContained(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, error) {
 	reading, err := read(r, c, columns)
 	if reading.Format == MISPFeed {
 		return Reading{}, errors.New("this is the manifest of a MISP feed: name its folder")
@@ -86,7 +94,9 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 	if err != nil {
 		return Reading{}, err
 	}
-	reading, objectsBefore, skippedBefore := Reading{Encoding: file.Encoding}, len(c.Objects), c.Skipped()
+	reading := Reading{Encoding: file.Encoding}
+	objectsBefore := len(c.Objects)
+	skippedBefore := c.Skipped()
 	file.Mapping = columns
 	switch {
 	case file.Syntax == document.Lines:
@@ -102,46 +112,55 @@ func read(r io.Reader, c *threat.Collection, columns table.Mapping) (Reading, er
 		return Reading{Table: reading.Table}, err
 	}
 	if !file.Complete() {
-		c.CountSkipped() // the file's losses name the cause
+		// Count the unread remainder as skipped, which sets Incomplete below. file.Losses already holds the cause.
+		c.CountSkipped()
 	}
+	// Give standard TLP markings to the new indicators whose sharing is restricted in a non-standard way.
 	c.AddStandardMarks(c.Objects[objectsBefore:], &file.Losses)
-	reading.Objects, reading.Losses, reading.Incomplete = len(c.Objects)-objectsBefore, file.Losses.List(),
-		c.Skipped() > skippedBefore
+	reading.Objects = len(c.Objects) - objectsBefore
+	reading.Losses = file.Losses.List()
+	reading.Incomplete = c.Skipped() > skippedBefore
 	return reading, c.Err()
 }
 
 // checkSize rejects an oversized file before parsing, because a syntax tree or a collection takes many times the memory
 // of its text.
 func checkSize(text []byte) error {
-	start := bytes.TrimSpace(text)
+	trimmed := bytes.TrimSpace(text)
 	// Text is JSON if it begins with "{", or with "[" and has a "{" soon after. Anything else is a table or a list.
-	if isJSON := bytes.HasPrefix(start, []byte("{")) ||
-		bytes.HasPrefix(start, []byte("[")) && bytes.Contains(start[:min(len(start), 256)], []byte("{")); !isJSON {
+	isObject := bytes.HasPrefix(trimmed, []byte("{"))
+	isArray := bytes.HasPrefix(trimmed, []byte("[")) && bytes.Contains(trimmed[:min(len(trimmed), 256)], []byte("{"))
+	if !isObject && !isArray {
 		if flat.TooLong(text) {
 			return fmt.Errorf("%w: more than %d rows or values; import them in parts", document.ErrTooLarge,
 				threat.ObjectsMax)
 		}
 		return nil
 	}
-	values, quoted := 0, false
-	depth, members := 0, 0 // the objects of a bundle
+	// Estimate the size of the JSON without parsing it. Text inside strings is ignored.
+	values, inString := 0, false
+	depth, bundleObjects := 0, 0 // brace depth, and objects directly inside the current outermost object
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\':
-			i++
+			i++ // skip the escaped character
 		case c == '"':
-			quoted = !quoted
-		case quoted:
+			inString = !inString
+		case inString:
+			continue // punctuation in a string does not count
 		case c == ',': // each comma or opening brace counts as a value
 			values++
 		case c == '{':
-			values, depth = values+1, depth+1
+			values++
+			depth++
+			// The outermost object is a bundle, such as that of STIX. Each object directly inside it counts against the
+			// limit on the objects of a collection.
 			if depth == 1 {
-				members = 0
+				bundleObjects = 0
 			} else if depth == 2 {
-				members++
+				bundleObjects++
 			}
-			if members > threat.ObjectsMax {
+			if bundleObjects > threat.ObjectsMax {
 				return threat.ErrTooMany
 			}
 		case c == '}':
@@ -152,39 +171,44 @@ func checkSize(text []byte) error {
 		return fmt.Errorf("%w: more than %d values; export it in parts", document.ErrTooLarge, limit)
 	}
 	// Also count nested indicators, by a key that each has: "pattern" in STIX and "to_ids" in MISP.
-	if len(text) > 30*threat.ObjectsMax &&
+	const minIndicatorBytes = 30 // a shorter text is not worth searching
+	if len(text) > minIndicatorBytes*threat.ObjectsMax &&
 		max(bytes.Count(text, []byte(`"pattern"`)), bytes.Count(text, []byte(`"to_ids"`))) > threat.ObjectsMax {
 		return threat.ErrTooMany
 	}
 	return nil
 }
 
+// readLines reads a file that is neither JSON nor XML. It tries three forms in turn: a table with a header, a CSV
+// without a header, and a list of values. Each attempt adds the indicators to c if the file has its form. The last two
+// are not tried if the user has mapped columns.
 func (r *Reading) readLines(file *document.File, c *threat.Collection) error {
-	rows := flat.NewReader(c, &file.Losses)
-	isTable, err := rows.File(file)
+	rowReader := flat.NewReader(c, &file.Losses)
+	isTable, err := rowReader.File(file)
 	switch {
 	case err != nil:
 		return err
 	case isTable:
 		r.Format = CSV
 		r.Table = file.Summary
-		file.Losses.AddUnread(file.Root)
-	case len(file.Mapping) == 0 && rows.ReadWithoutHeader(file.Text):
+		file.Losses.AddUnread(file.Root) // list the values that were never read
+	case len(file.Mapping) == 0 && rowReader.ReadWithoutHeader(file.Text):
 		r.Format = CSV
-	case len(file.Mapping) == 0 && rows.ReadList(string(file.Text)):
+	case len(file.Mapping) == 0 && rowReader.ReadList(string(file.Text)):
 		r.Format = List
+	// The file looks like a table, but its column of indicators is unknown.
 	case file.Summary != nil && (len(file.Summary.Columns) > 1 || len(file.Mapping) > 0):
 		r.Table = file.Summary
 		return fmt.Errorf("%w; if it is a table, name the column of indicators with --column HEADING=value", ErrUnknown)
-	case len(rows.Faults) > 0:
-		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rows.Faults[0].Place, rows.Faults[0].Value,
-			rows.Faults[0].Text)
+	case len(rowReader.Faults) > 0:
+		return fmt.Errorf("%w: %s: %.80q: %s", ErrUnknown, rowReader.Faults[0].Place, rowReader.Faults[0].Value,
+			rowReader.Faults[0].Text)
 	default:
 		return ErrUnknown
 	}
-	r.Account = rows.Account
-	r.taken = rows.Taken
-	return rows.Err()
+	r.Account = rowReader.Account
+	r.acceptedValues = rowReader.Taken
+	return rowReader.Err()
 }
 
 func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
@@ -200,7 +224,8 @@ func (r *Reading) readJSON(file *document.File, c *threat.Collection) error {
 		r.Format = GBT
 		readTree = gbt.Read
 	case misp.Manifest(file.Root) != nil:
-		r.Format, r.events = MISPFeed, misp.Manifest(file.Root)
+		r.Format = MISPFeed
+		r.events = misp.Manifest(file.Root)
 		return nil
 	default:
 		return ErrUnknown

@@ -7,19 +7,20 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// faultsMax bounds the faults listed in an Account. Losses counts them all.
+// faultsMax bounds the faults listed in an Account. Further faults are still counted in Reader.losses.
 const faultsMax = 100
 
-const notValid = "not a valid value of a known type"
+const reasonInvalidValue = "not a valid value of a known type"
 
-// Fault is a row or a line that was not fully read.
+// Fault is a row or a line that was not fully read. Place is its position in the file, and Text is the reason.
 type Fault struct {
 	Place string `json:"place" doc:"such as: line 7; sheet 域名, row 7"`
 	Value string `json:"value"`
 	Text  string `json:"text"`
 }
 
-// Account summarizes how the rows of a table or the lines of a list were read.
+// Account is the reading report for one file. It counts the rows of a table or the lines of a list, and names those
+// that could not be read. Rows does not count headings and comments, and Faults holds at most faultsMax entries.
 type Account struct {
 	Rows    int     `json:"rows,omitempty" doc:"of a table or a list, without headings and comments"`
 	Skipped int     `json:"skipped,omitempty" doc:"rows that were not read, or only in part"`
@@ -34,21 +35,21 @@ type Reader struct {
 	collection     *threat.Collection
 	losses         *document.Losses
 	labels         labelCache
-	plans          []*columnPlan
-	sheets         map[string]*columnPlan // by sheet: the plan of its last row
-	markColumns    map[string]bool
-	verdictColumns map[string]bool
-	sheetSubjects  map[string]subject // by sheet: whether it lists threats, victims or harmless values
-	place          func() string
-	rowSkipped     bool // the current row is already counted in Skipped
+	plans          []*columnSelection          // which columns hold indicators; one entry for each distinct header
+	sheets         map[string]*columnSelection // by sheet: the entry of plans that was used for the sheet's latest row
+	markColumns    map[string]bool             // by heading: whether the column holds sharing marks, such as TLP levels
+	verdictColumns map[string]bool             // by heading: whether the column holds a verdict on the row's values
+	sheetSubjects  map[string]subject          // by sheet: whether it lists threats, victims or harmless values
+	place          func() string               // describes the position of the current row, such as "line 7"
+	rowSkipped     bool                        // the current row is already counted in Skipped
 	tlp            string
-	tlpText        string // the text that states tlp
+	tlpText        string // the text that states tlp, the sharing mark of the whole file
 }
 
-// NewReader returns a reader for one file.
+// NewReader returns a reader for one file. It adds the indicators to c, and records the data that it drops in losses.
 func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 	return &Reader{
-		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnPlan{},
+		collection: c, losses: losses, labels: labelCache{}, sheets: map[string]*columnSelection{},
 		markColumns: map[string]bool{}, verdictColumns: map[string]bool{}, sheetSubjects: map[string]subject{},
 	}
 }
@@ -57,7 +58,9 @@ func NewReader(c *threat.Collection, losses *document.Losses) *Reader {
 // The mark applies to the whole file, so call ReadTitle before reading the rows.
 func (r *Reader) ReadTitle(text string) {
 	tlp := threat.MarkInText(text)
-	if tlp == "" && len(text) < 40 && !isASCII(text) {
+	// A short Chinese line may consist of nothing but a mark, so match the whole line in the same way as a tag.
+	const tagBytesLimit = 40
+	if tlp == "" && len(text) < tagBytesLimit && !isASCII(text) {
 		tlp = threat.MarkOfTag(text)
 	}
 	if threat.Stricter(r.tlp, tlp) != r.tlp {
@@ -80,33 +83,37 @@ func (r *Reader) beginRow(place func() string) {
 	r.rowSkipped = false
 }
 
-// skip records a possible indicator that was not read, which marks the result as incomplete.
-func (r *Reader) skip(what, reason, value string) {
-	r.collection.Skip(r.losses, what, reason, r.addFault(reason, value))
+// skip records a possible indicator that was not read, which marks the result as incomplete. itemKind names the item in
+// the report of losses, such as "value".
+func (r *Reader) skip(itemKind, reason, value string) {
+	r.collection.Skip(r.losses, itemKind, reason, r.addFault(reason, value))
 }
 
-// omit records a value that was understood, but is not an indicator.
-func (r *Reader) omit(what, reason, value string) {
-	r.losses.Add(what, reason, r.addFault(reason, value))
+// omit records a value that was understood, but is not an indicator. Unlike skip, it does not mark the result as
+// incomplete.
+func (r *Reader) omit(itemKind, reason, value string) {
+	r.losses.Add(itemKind, reason, r.addFault(reason, value))
 }
 
+// addFault counts the current row as skipped and lists the fault. It returns the row's position and the value, as an
+// example for the report of losses.
 func (r *Reader) addFault(reason, value string) (example string) {
 	if !r.rowSkipped {
 		r.Skipped = r.Skipped + 1
 		r.rowSkipped = true
 	}
 	if len(r.Faults) < faultsMax {
-		r.Faults = append(r.Faults, Fault{r.place(), threat.Brief(value), reason})
+		r.Faults = append(r.Faults, Fault{Place: r.place(), Value: threat.Truncate(value), Text: reason})
 	}
 	return r.place() + ": " + value
 }
 
 // reportPhrase records the parts of a phrase (a parsed line or cell) that were not accepted as values.
-func (r *Reader) reportPhrase(what string, p phrase) {
-	// Broken values are malformed, unsure ones are not marked as hostile, and bystanders belong to a victim or a
-	// contact.
-	for _, text := range p.broken {
-		r.skip(what, notValid, text)
+func (r *Reader) reportPhrase(itemKind string, p phrase) {
+	// Malformed values could not be parsed. Unsure values are valid, but nothing marks them as hostile. Bystanders are
+	// the values of a victim or a contact.
+	for _, text := range p.malformed {
+		r.skip(itemKind, reasonInvalidValue, text)
 	}
 	for _, text := range p.unsure {
 		r.skip("value", "nothing says that it is hostile; put it on a line of its own if it is", text)
@@ -119,29 +126,32 @@ func (r *Reader) reportPhrase(what string, p phrase) {
 	}
 }
 
-// mark is a TLP level with the text that states it.
-type mark struct{ tlp, text string }
+// sharingMark is a TLP level with the text that states it.
+type sharingMark struct{ tlp, text string }
 
-// marksBeside finds the sharing marks in the words of a line or a cell.
-func marksBeside(text string, p phrase) []mark {
+// marksBeside returns the sharing marks that stand beside the values in text, which is a line or a cell. p is its
+// parsed form. A bare text is a single value without other words, so it has no marks.
+func marksBeside(text string, p phrase) []sharingMark {
 	if isBare(text) {
 		return nil
 	}
-	marks := []mark{{threat.MarkInText(text), text}}
+	marks := []sharingMark{{tlp: threat.MarkInText(text), text: text}}
 	for _, word := range p.remarks {
 		if !isASCII(word) {
-			marks = append(marks, mark{threat.MarkOfTag(word), word})
+			marks = append(marks, sharingMark{tlp: threat.MarkOfTag(word), text: word})
 		}
 	}
 	return marks
 }
 
-func (r *Reader) applyMarks(o threat.Object, marks []mark) {
+func (r *Reader) applyMarks(o threat.Object, marks []sharingMark) {
 	for _, m := range marks {
 		o.Mark(m.tlp, m.text, r.losses)
 	}
 }
 
+// add adds the indicator o to the collection, with the file's sharing mark. If values are given, o gets a STIX pattern
+// that matches any of them.
 func (r *Reader) add(o threat.Object, values ...threat.Observable) {
 	if len(values) > 0 {
 		o["pattern"] = threat.AnyOf(values...)

@@ -9,23 +9,28 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// role is the party that a value belongs to, according to a heading, a label or a type word.
+// role is the party that a value belongs to, according to a heading, a label or a type word. A type word is the text in
+// a table's type column.
 type role int
 
 const (
-	unnamed   role = iota // names no kind of value
-	neutral               // names only a kind: "IP地址" (IP address)
-	hostile               // the attacker's: "攻击源IP" (attack source IP)
-	bystander             // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
+	unspecifiedRole role = iota // the words do not say whose value it is, and are not just the name of a kind
+	neutral                     // names only a kind: "IP地址" (IP address)
+	hostile                     // the attacker's: "攻击源IP" (attack source IP)
+	bystander                   // a victim's or a contact's: "受害IP" (victim IP), "联系邮箱" (contact mail)
 )
 
-// label is the role and kind given by the words before a value. kind is "" if it must be inferred from the value.
+// label describes a value in a threat report, according to the words before it. kind is the kind of indicator, such as
+// an IP address or a domain. It is "" if it must be inferred from the value.
 type label struct {
 	role role
 	kind string
 }
 
 const (
+	// hostileNouns matches nouns that mark a value as hostile by themselves, such as attacker (攻击者), blocklist (黑名单)
+	// and C2. hostileWords adds qualifiers such as malicious (恶意) and phishing (钓鱼). digestWords matches the names of
+	// hash algorithms.
 	hostileNouns = `攻击来?[源者方]|封禁|封堵|拉黑|阻断|黑名单|矿池|[暗黑]链|回连|外联|c2|c&c|cc|iocs?|失陷指标|威胁指标|attackers?|block(?:ed|list)?|blacklist`
 	hostileWords = hostileNouns +
 		`|恶意|攻击|钓鱼|诈骗|涉诈|博彩|木马|远控|样本|可疑|高危|威胁|仿冒|挖矿|放马|扫描源?|控制端|僵尸网络|关联|malicious|malware|phishing|suspicious`
@@ -33,66 +38,82 @@ const (
 )
 
 var (
+	// bystanderWords matches words such as victim (受害), target (目标), contact (联系) and allowlist (白名单).
 	bystanderWords = regexp.MustCompile(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
-	hostileEnd    = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
-	hostileNoun   = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
-	digestName    = regexp.MustCompile(`^` + digestWords + `$`)
+	hostileQualifierAtEnd = regexp.MustCompile(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
+	hostileNounAtEnd      = regexp.MustCompile(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
+	digestName            = regexp.MustCompile(`^` + digestWords + `$`)
+	// labelTail matches filler at the end of a label, such as "as follows" (如下), "list" (列表) and "is" (是).
 	labelTail     = regexp.MustCompile(`(?:如下|列表|清单|名单|信息|分别|包括|为|是|有|:)+$`)
 	parenthetical = regexp.MustCompile(`\([^)]*\)`)
 )
 
 // labelOf reads a heading, a type word, or the words before a value.
 func labelOf(text string) label {
-	const longest = 96 // only the end of a sentence describes the value after it
+	const tailBytesMax = 96 // only the end of a sentence describes the value after it
 	if threat.IsKind(text) {
-		return label{neutral, text}
+		return label{role: neutral, kind: text}
 	}
-	text = strings.ToLower(strings.ReplaceAll(document.Fold(text[max(0, len(text)-longest):]), " ", ""))
-	if hostileNoun.MatchString(text) && !bystanderWords.MatchString(text) {
+	tail := text[max(0, len(text)-tailBytesMax):]
+	// Fold converts full-width characters to ASCII.
+	text = strings.ToLower(strings.ReplaceAll(document.Fold(tail), " ", ""))
+	if hostileNounAtEnd.MatchString(text) && !bystanderWords.MatchString(text) {
 		return label{role: hostile}
 	}
-	original := text
+	withParentheses := text
 	text = labelTail.ReplaceAllString(parenthetical.ReplaceAllString(text, ""), "")
-	before, kind, named := cutKind(text)
-	hostileMatch := hostileNoun.FindStringIndex(before)
-	if named {
-		hostileMatch = hostileEnd.FindStringIndex(strings.TrimRight(before, "_-"))
+	beforeKind, kind, endsInKind := cutKind(text)
+	// If the text does not end in the name of a kind, only a noun such as "attacker" marks the value as hostile. If it
+	// does, a qualifier before that name is enough, as in "malicious domain".
+	hostileMatch := hostileNounAtEnd.FindStringIndex(beforeKind)
+	if endsInKind {
+		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(beforeKind, "_-"))
 	}
-	bystanderMatches := bystanderWords.FindAllStringIndex(original, -1)
+	bystanderMatches := bystanderWords.FindAllStringIndex(withParentheses, -1)
+	isBystander := bystanderMatches != nil
+	if isBystander && hostileMatch != nil {
+		// Both kinds of word occur, so the later one, which is nearer the value, decides.
+		lastBystanderEnd := bystanderMatches[len(bystanderMatches)-1][1]
+		hostileStart := hostileMatch[0]
+		isBystander = lastBystanderEnd > hostileStart
+	}
 	switch {
-	// If both kinds of word occur, the later one, which is nearer the value, decides.
-	case bystanderMatches != nil &&
-		(hostileMatch == nil || bystanderMatches[len(bystanderMatches)-1][1] > hostileMatch[0]):
-		return label{bystander, kind}
+	case isBystander:
+		return label{role: bystander, kind: kind}
 	case hostileMatch != nil:
-		return label{hostile, kind}
-	case kind != "" && before == "":
-		return label{neutral, kind}
+		return label{role: hostile, kind: kind}
+	case kind != "" && beforeKind == "":
+		return label{role: neutral, kind: kind}
 	}
-	return label{unnamed, kind}
+	return label{role: unspecifiedRole, kind: kind}
 }
 
 // cutKind removes the longest name of a kind from the end of text. Words such as 地址 (address) and 链接 (link) announce a
-// value but not its kind, so for them named is true and kind is empty.
-func cutKind(text string) (before, kind string, named bool) {
-	for at := max(0, len(text)-24); at < len(text); at++ {
+// value but not its kind, so for them endsInKind is true and kind is empty.
+func cutKind(text string) (before, kind string, endsInKind bool) {
+	const kindBytesMax = 24
+	for at := max(0, len(text)-kindBytesMax); at < len(text); at++ {
+		// The name of a kind cannot begin inside a UTF-8 character, with an underscore, or with the punctuation that
+		// ASCII places below '0'.
 		if !utf8.RuneStart(text[at]) || text[at] < '0' || text[at] == '_' {
 			continue
 		}
-		end := text[at:]
-		if m := digestName.FindStringSubmatch(end); m != nil {
+		suffix := text[at:]
+		if m := digestName.FindStringSubmatch(suffix); m != nil {
 			return text[:at], m[1], true
 		}
 		for _, name := range []string{
-			end, strings.TrimSuffix(end, "值"), strings.TrimSuffix(end, "s"), strings.TrimSuffix(end, "地址"),
+			// Also try the name without a trailing "value" (值), plural s or "address" (地址).
+			suffix, strings.TrimSuffix(suffix, "值"), strings.TrimSuffix(suffix, "s"), strings.TrimSuffix(suffix, "地址"),
 		} {
 			if name != "" && threat.IsKind(name) {
 				return text[:at], name, true
 			}
 		}
 	}
+	// These words mean address, link and website.
 	for _, name := range []string{"地址", "链接", "网站", "address", "addresses"} {
 		if rest, ok := strings.CutSuffix(text, name); ok {
 			return rest, "", true

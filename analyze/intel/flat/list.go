@@ -16,14 +16,15 @@ const (
 	preambleMax  = 100 // lines above the first value
 )
 
-// ReadList adds an indicator for each value in a sensor's list, a hosts file, a list of bare values or a notice. It
-// reports whether the text is such a list.
+// ReadList adds an indicator to c for each value in text, and reports whether the text is in a supported format. The
+// formats are a sensor's list (one value per line, optionally followed by fields such as severity=high), a hosts file,
+// a list of bare values, and a security notice written in prose. Anything that is not imported is recorded in losses.
 func ReadList(text string, c *threat.Collection, losses *document.Losses) bool {
 	return NewReader(c, losses).ReadList(text)
 }
 
-// TooLong reports, without parsing, whether a text has more rows or listed values than a collection can hold. Lines
-// above the first value do not count.
+// TooLong reports, without a full parse, whether a text has more rows or listed values than a collection can hold.
+// Lines above the first value do not count.
 func TooLong(text []byte) bool {
 	if bytes.Count(text, []byte("\n"))+countSeparators(text) < threat.ObjectsMax {
 		return false
@@ -38,6 +39,7 @@ func TooLong(text []byte) bool {
 		case rows == 0 && preambleLines < preambleMax &&
 			!labels.holdsValue(string(line[:min(len(line), lineBytesMax)])):
 			preambleLines++
+			// The line is a list of several values, each of which counts as a row.
 		case countSeparators(line) > 0 && bytes.IndexFunc(line, outsideList) < 0:
 			rows += 1 + countSeparators(bytes.TrimRight(line, listSeparators))
 		default:
@@ -57,26 +59,34 @@ func countSeparators(text []byte) (n int) {
 	return n
 }
 
-func outsideList(r rune) bool { return !inValue(r) && !strings.ContainsRune(listSeparators, r) }
+// outsideList reports whether r is neither part of a value nor a separator between values.
+func outsideList(r rune) bool { return !isValueRune(r) && !strings.ContainsRune(listSeparators, r) }
 
 func isComment(first byte) bool { return first == '#' || first == ';' || first == '!' }
 
+// holdsValue reports whether text has a value of any sort: an accepted value, a value that nothing marks as hostile
+// (unsure), a victim's or contact's value (bystanders), or a malformed value.
 func (c labelCache) holdsValue(text string) bool {
 	p := c.readPhrase(text, label{})
-	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.broken) > 0
+	return len(p.values)+len(p.unsure)+len(p.bystanders)+len(p.malformed) > 0
 }
 
-// ReadList is like the function ReadList, and also fills r's Account.
+// ReadList is like the function ReadList. It also updates r's counts, such as the rows read (Rows) and the values
+// accepted (Taken).
 func (r *Reader) ReadList(text string) bool {
-	if r.labels.unknownTable(text) {
+	if r.labels.isUnknownTable(text) {
 		return false
 	}
 	r.ReadTitles(text)
 	l := listReader{Reader: r}
 	number := 0
 	place := func() string { return "line " + strconv.Itoa(number) }
-	// Give up if the first 1000 rows yield no value.
-	for rest := text; rest != "" && r.Err() == nil && (r.Taken > 0 || r.Rows <= 1000); {
+	const rowsWithoutValueMax = 1000
+	rest := text
+	for rest != "" && r.Err() == nil {
+		if r.Taken == 0 && r.Rows > rowsWithoutValueMax {
+			break // this is not a list of values
+		}
 		var line string
 		line, rest, _ = strings.Cut(rest, "\n")
 		number = number + 1
@@ -87,12 +97,13 @@ func (r *Reader) ReadList(text string) bool {
 		}
 	}
 	// A text with nothing but comments counts as an empty list.
-	return r.Taken > 0 || r.Rows == 0 && l.proseLines == 0
+	isEmptyList := r.Rows == 0 && l.proseLines == 0
+	return r.Taken > 0 || isEmptyList
 }
 
-// unknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
+// isUnknownTable reports whether the first value is in a row below a row of headings. The user must then choose the
 // column that holds the attacker.
-func (c labelCache) unknownTable(text string) bool {
+func (c labelCache) isUnknownTable(text string) bool {
 	above, lines := "", 0
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line[:min(len(line), lineBytesMax)])
@@ -104,6 +115,8 @@ func (c labelCache) unknownTable(text string) bool {
 			above = line
 			continue
 		}
+		// This is the first line with a value. The line above is a row of headings if both lines have the same
+		// separator, unless it ends in a colon like a title.
 		return slices.ContainsFunc([]string{",", "\t", ";"}, func(separator string) bool {
 			return strings.Contains(strings.Trim(above, separator), separator) && strings.Contains(line, separator) &&
 				!strings.HasSuffix(above, ":")
@@ -112,7 +125,8 @@ func (c labelCache) unknownTable(text string) bool {
 	return false
 }
 
-// ReadTitles calls ReadTitle for the comments of a text and its lines without a value.
+// ReadTitles looks for sharing marks (TLP levels or their Chinese equivalents) that apply to the whole text. It passes
+// the comments and the lines without a value to ReadTitle.
 func (r *Reader) ReadTitles(text string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
@@ -123,12 +137,17 @@ func (r *Reader) ReadTitles(text string) {
 	}
 }
 
+// mayHoldSharingMark is a quick test that rules out most lines. A sharing mark either contains "TLP" or is written in
+// Chinese.
 func mayHoldSharingMark(line string) bool {
 	return !isASCII(line) || strings.Contains(strings.ToLower(line), "tlp")
 }
 
-// listReader reads a list line by line. section is the label of the last heading, which gives the lines below it a kind
-// and a role: neutral (only a kind), hostile (the attacker's) or bystander (a victim's or a contact's).
+// listReader reads a list line by line.
+//
+// section is the label of the last heading. A label gives the values below it a kind, such as domain, and a role. The
+// role is hostile (the attacker's values), bystander (a victim's or a contact's), neutral (the heading names only a
+// kind) or unspecifiedRole (none of these).
 type listReader struct {
 	*Reader
 	section      label
@@ -139,32 +158,40 @@ type listReader struct {
 }
 
 var (
-	word = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
+	wordPattern = regexp.MustCompile(`(?:"[^"]*"|\S)+`)
 	// tableRow matches a row of a table with an unknown header: a rank and a name, or an address and its owner.
 	tableRow = regexp.MustCompile(`^\d+,|^[^,\s/]+,[^,.:\d]+(?:,|$)`)
 	// boilerplateLine matches the lines of hosts files and Adblock lists that name no indicator.
 	boilerplateLine = regexp.MustCompile(
 		`^(?:\[Adblock|[\d.:a-f]+(?:%\w+)?\s+(?:localhost|local|broadcasthost|ip6-|0\.0\.0\.0$))`)
-	numbered    = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	// numberedValue matches a list number followed by a dotted value, such as "2.bad.example", and captures both.
+	numberedValue = regexp.MustCompile(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
+	// fileHeading matches a heading that announces file names, such as 文件名 (file name) or 恶意文件 (malicious file).
 	fileHeading = regexp.MustCompile(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// fileName matches file extensions, some of which are also top-level domains.
-	fileName  = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
-	anyNumber = regexp.MustCompile(`^\d{1,4}[.．]`)
+	fileName = regexp.MustCompile(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
+	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.
+	listNumberPrefix = regexp.MustCompile(`^\d{1,4}[.．]`)
 )
 
+// readLine adds the indicators of one line. rest is the text after that line. A line that may be an indicator but
+// cannot be read is recorded with skip. A line that is understood but is not an indicator is recorded with omit.
 func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
 		return
 	}
 	text, fields, comment := splitLine(l.stripNumber(line, rest))
-	section := l.section
-	if !isDigest(section.kind) { // only digests of equal length need a kind to distinguish them
-		section.kind = ""
+	defaultLabel := l.section
+	// only digests take their kind from the heading, since different digests can look alike
+	if !isDigest(defaultLabel.kind) {
+		defaultLabel.kind = ""
 	}
-	switch host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " "); {
+	// In a hosts file, the first word is an address and the rest are names.
+	host, names, _ := strings.Cut(strings.Replace(text, "\t", " ", 1), " ")
+	switch {
 	case names != "" && boilerplateLine.MatchString(text):
-		l.Rows--
+		l.Rows-- // beginRow has counted this line, but it is not a row
 		return
 	case l.inFileList && fileName.MatchString(text) && !strings.Contains(text, " "):
 		l.omit("line", "left out: the name of a file", line)
@@ -173,33 +200,38 @@ func (l *listReader) readLine(line, rest string) {
 	case strings.HasPrefix(text, "||") && strings.HasSuffix(text, "^"):
 		text = strings.Trim(text, "|^")
 	case strings.HasPrefix(text, "@@"), strings.HasPrefix(text, "||"):
-		l.omit("line", notValid, line)
+		l.omit("line", reasonInvalidValue, line)
 		return
 	// This is a line of a hosts file.
 	case names != "" && (host == "0.0.0.0" || host == "127.0.0.1"):
 		text = strings.TrimSpace(names)
-		section.kind = threat.Domain
+		defaultLabel.kind = threat.Domain
+	// This is a row of a table whose columns are unknown, so its value need not be the attacker's.
 	case strings.Contains(text, ",") && tableRow.MatchString(text) && l.labels.holdsValue(text):
-		l.skip("line", notValid, line)
+		l.skip("line", reasonInvalidValue, line)
 		return
 	}
-	p := l.labels.readPhrase(text, section)
-	if p.values == nil && section.kind != "" && section.kind != threat.Domain {
-		p = l.labels.readPhrase(text, label{role: section.role})
+	// Parse the text into a phrase, which holds the values of the line, sorted by whether they are accepted.
+	// defaultLabel applies to values that have no label on the line itself.
+	p := l.labels.readPhrase(text, defaultLabel)
+	// The line does not hold the section's kind of digest, so try again without assuming a kind.
+	if p.values == nil && defaultLabel.kind != "" && defaultLabel.kind != threat.Domain {
+		p = l.labels.readPhrase(text, label{role: defaultLabel.role})
 	}
 	l.prevHadValue = p.values != nil
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
+	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
 		l.readHeading(line, p)
 		return
 	}
 	l.reportPhrase("line", p)
-	// A line that names the attacker ends a section of victims.
-	if p.sectionLabel.role == hostile && l.section.role == bystander {
+	// A line that begins with a label for the attacker (p.leadingLabel) ends a section of victims.
+	if p.leadingLabel.role == hostile && l.section.role == bystander {
 		l.section = label{}
 	}
+	// Collect the sharing marks that apply to this line's values, from its words and from its comment.
 	marks := marksBeside(text, p)
 	if comment != "" {
-		marks = append(marks, mark{threat.MarkOfTag(comment[1:]), comment})
+		marks = append(marks, sharingMark{tlp: threat.MarkOfTag(comment[1:]), text: comment})
 	}
 	for _, x := range p.values {
 		o := threat.New("indicator", threat.AnyOf(x))
@@ -209,61 +241,81 @@ func (l *listReader) readLine(line, rest string) {
 	}
 }
 
-// readHeading handles a line without a value. Sentences and headings are a notice's own text; anything else may be a
-// damaged value.
+// readHeading handles a line without a value. A heading may begin a new section, and a sentence is counted as prose.
+// Anything else may be a damaged value, and is recorded as skipped.
 func (l *listReader) readHeading(line string, p phrase) {
+	// name is the text before the first colon, and nameLabel is the label that this text expresses. p.leadingLabel, in
+	// contrast, is the label that the phrase parser derived from the words of the whole line.
 	name, detail, _ := strings.Cut(normalizeWidth(line), ":")
-	const longest = 60
-	lineLabel := l.labels.of(name)
+	const headingBytesMax = 60
+	nameLabel := l.labels.of(name)
 	words := strings.Fields(line)
 	l.inFileList = fileHeading.MatchString(line)
-	switch announces := lineLabel.role == neutral || lineLabel.role == hostile; {
-	// A label or a kind is followed by something that did not parse, so it is a damaged value. Text with 个 is a count
-	// instead.
-	case announces && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"),
-		!announces && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
-		l.skip("line", notValid, line)
+	announcesValue := nameLabel.role == neutral || nameLabel.role == hostile
+	switch {
+	// A label is followed by something that resembles a value but did not parse. Text with the measure word 个 is not a
+	// value but a count, as in "3个".
+	case announcesValue && strings.ContainsAny(detail, "0123456789.") && !strings.Contains(detail, "个"):
+		l.skip("line", reasonInvalidValue, line)
 		return
-	case lineLabel.role == bystander && len(name) <= longest:
-		l.section = lineLabel
-	case p.sectionLabel.role == hostile, p.sectionLabel.role == neutral && l.section.role != bystander:
-		l.section = p.sectionLabel
-	// Other labels, column headings and sharing marks leave the section unchanged.
-	case p.sectionLabel.role != unnamed, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
-	// A single ASCII word that is neither a rule nor a heading, or a line that begins like a name or an address, is a
-	// damaged value.
-	case isASCII(line) && !strings.Contains(line, " ") && strings.Trim(line, "-=*_,") != "" &&
-		!strings.HasSuffix(line, ":"),
-		damaged.MatchString(line):
-		l.skip("line", notValid, line)
+	// The name of a kind is followed by a word that did not parse.
+	case !announcesValue && len(words) > 1 && threat.IsKind(words[0]) && isASCII(words[1]):
+		l.skip("line", reasonInvalidValue, line)
+		return
+		// A short heading begins a section of victims or contacts.
+	case nameLabel.role == bystander && len(name) <= headingBytesMax:
+		l.section = nameLabel
+		// A heading for the attacker always begins a section. One that names only a kind does not end a section of
+		// victims.
+	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
+		l.section = p.leadingLabel
+	// Other labels, column headings and sharing marks leave the section unchanged. This empty case keeps the next case
+	// from reporting them as damaged values.
+	case p.leadingLabel.role != unspecifiedRole, matchesHeading(line, valueColumns), threat.MarkInText(line) != "":
+		// A lone word, or a line that begins like a name or an address, is a damaged value.
+	case isLoneWord(line), damagedValue.MatchString(line):
+		l.skip("line", reasonInvalidValue, line)
 		return
 	}
-	l.Rows = l.Rows - 1
-	l.proseLines = l.proseLines + 1
+	// The line is prose, so it does not count as a row.
+	l.Rows--
+	l.proseLines++
 	l.losses.Add("lines without a value", document.NotRead, line)
 }
 
-// damaged matches a line that begins like a name or an address.
-var damaged = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
+// isLoneWord reports whether a line is a single ASCII word that is neither a horizontal rule nor a heading.
+func isLoneWord(line string) bool {
+	if !isASCII(line) || strings.Contains(line, " ") {
+		return false
+	}
+	isRule := strings.Trim(line, "-=*_,") == ""
+	return !isRule && !strings.HasSuffix(line, ":")
+}
 
-// stripNumber removes a list number, such as "2." from "2.bad.example". That is also a valid name, so the number must
-// be in sequence with the adjacent lines.
+// damagedValue matches a line that begins like a name or an address.
+var damagedValue = regexp.MustCompile(`^(?:[A-Za-z][\w-]*[.,，。][A-Za-z]|\d{1,3}[.,，。]\d{1,3}[.,，。]\d)`)
+
+// stripNumber removes a list number, such as "2." from "2.bad.example". Because "2.bad.example" is itself a valid
+// domain name, the number is removed only if it is in sequence with the adjacent lines.
 func (l *listReader) stripNumber(line, rest string) string {
 	prevNumber := l.prevNumber
 	l.prevNumber = 0
 	if line[0] < '0' || line[0] > '9' {
 		return line
 	}
-	if _, ok := threat.ParseObservable(threat.IP, line); ok || !anyNumber.MatchString(line) {
+	if _, ok := threat.ParseObservable(threat.IP, line); ok || !listNumberPrefix.MatchString(line) {
 		return line
 	}
-	n, _ := strconv.Atoi(line[:runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })])
-	m := numbered.FindStringSubmatch(line)
+	digits := runLength(line, func(r rune) bool { return r >= '0' && r <= '9' })
+	n, _ := strconv.Atoi(line[:digits])
+	// m[1] is the number, and m[2] the rest of the line. If the number cannot be mistaken for part of a name, as when a
+	// space follows it, it is remembered but left in place.
+	m := numberedValue.FindStringSubmatch(line)
 	if m == nil || strings.HasPrefix(m[2], " ") {
 		l.prevNumber = n
 		return line
 	}
-	// four numbers are an address, and five a numbered one
+	// Four dotted numbers are an address. Five, which have four dots, are an address with a list number.
 	if address := leadingAddress.FindString(normalizeWidth(line)); address != "" {
 		if strings.Count(address, ".") != 4 || n != prevNumber+1 {
 			return line
@@ -272,10 +324,12 @@ func (l *listReader) stripNumber(line, rest string) string {
 		return m[2]
 	}
 	next, _, _ := strings.Cut(strings.TrimSpace(rest[:min(len(rest), lineBytesMax)]), "\n")
-	following := numbered.FindStringSubmatch(strings.TrimSpace(next))
+	following := numberedValue.FindStringSubmatch(strings.TrimSpace(next))
 	// A numbered list starts with 1 if the next line has 2 and a different value.
-	starts := n == 1 && !l.prevHadValue && following != nil && following[1] == "2" && following[2] != m[2]
-	if !starts && (prevNumber == 0 || n != prevNumber+1) {
+	nextIsSecond := following != nil && following[1] == "2" && following[2] != m[2]
+	startsList := n == 1 && !l.prevHadValue && nextIsSecond
+	continuesList := prevNumber != 0 && n == prevNumber+1
+	if !startsList && !continuesList {
 		return line
 	}
 	l.prevNumber = n
@@ -291,17 +345,18 @@ func splitLine(line string) (text string, fields []string, comment string) {
 		return line, nil, ""
 	}
 	at := 0
-	for _, w := range word.FindAllStringIndex(line, -1) {
-		if isComment(line[w[0]]) {
-			return text, fields, line[w[0]:]
+	for _, span := range wordPattern.FindAllStringIndex(line, -1) {
+		start, end := span[0], span[1]
+		if isComment(line[start]) {
+			return text, fields, line[start:]
 		}
-		if key, _, ok := strings.Cut(line[w[0]:w[1]], "="); ok &&
-			slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
-			fields = append(fields, line[w[0]:w[1]])
+		key, _, hasValue := strings.Cut(line[start:end], "=")
+		if hasValue && slices.Contains([]string{"name", "source", "severity", "confidence", "tlp"}, key) {
+			fields = append(fields, line[start:end])
 		} else {
-			text += line[at:w[1]]
+			text += line[at:end] // includes the space before the word
 		}
-		at = w[1]
+		at = end
 	}
 	return text, fields, ""
 }

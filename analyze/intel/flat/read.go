@@ -17,16 +17,24 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// certificatesMax keeps one list from displacing the patterns of all other sources. Each certificate needs a pattern,
-// and a node evaluates a limited number of them.
+// certificatesMax limits the certificates that are read from one list. Each certificate becomes a STIX pattern, and a
+// node evaluates at most intel.PatternsMax patterns. Without this limit, one list could displace the patterns of all
+// other sources.
 const certificatesMax = intel.PatternsMax / 5
 
-// ReadCSV adds an indicator for each row. Consecutive rows with the same id form one indicator.
+// ReadCSV adds an indicator to c for each row of root. Consecutive rows with the same id form one indicator. Data that
+// cannot be imported is counted in losses.
+//
+// Rows and cells are document nodes, which track whether they have been read. Cells that are never read are reported as
+// lost. A node's Text method marks it as read, Peek does not, and Skip marks it without reading. The path "." refers to
+// the node itself.
 func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses) {
+	// A row has only its filled cells, so rebuild the header from all rows. A new heading is inserted after the heading
+	// of the preceding cell.
 	var header document.Header
 	for _, row := range root.All(".") {
 		at := 0
-		for _, n := range row.Children() { // a row has only its filled cells
+		for _, n := range row.Children() {
 			if i := slices.Index(header, n.Name); i >= 0 {
 				at = i + 1
 			} else {
@@ -40,12 +48,13 @@ func ReadCSV(root *document.Node, c *threat.Collection, losses *document.Losses)
 	r.readTable(root)
 }
 
-// File reads a file as a table, and reports whether it has a header. A text with a single column is left to ReadList,
-// because further headings may follow.
+// File reads a file as a table, and reports whether it has a header. A text file with a single column is not treated as
+// a table, because further headings may follow in it. The caller should pass such a file to ReadList.
 func (r *Reader) File(f *document.File) (bool, error) {
 	f.Fields = Fields()
 	found, err := f.Table(func(h document.Header) bool {
-		if len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0 || !IsHeader(h) {
+		isPlainList := len(h) == 1 && f.Encoding != "XLSX" && len(f.Mapping) == 0
+		if isPlainList || !IsHeader(h) {
 			return false
 		}
 		r.addHeader(h)
@@ -62,12 +71,14 @@ func (r *Reader) File(f *document.File) (bool, error) {
 	return true, r.Err()
 }
 
+// addHeader prepares for the rows under a header. It adds a plan, which lists the columns that hold indicators, and
+// notes which columns hold sharing marks or verdicts. A sharing mark is a TLP level or a Chinese equivalent.
 func (r *Reader) addHeader(h document.Header) {
-	if !slices.ContainsFunc(r.plans, func(p *columnPlan) bool { return slices.Equal(p.header, h) }) {
-		r.plans = append(r.plans, planOf(slices.Clone(h)))
+	if !slices.ContainsFunc(r.plans, func(p *columnSelection) bool { return slices.Equal(p.header, h) }) {
+		r.plans = append(r.plans, selectValueColumns(slices.Clone(h)))
 	}
 	for _, heading := range h {
-		r.markColumns[heading] = isMarkColumn(heading)
+		r.markColumns[heading] = isSharingMarkColumn(heading)
 		r.verdictColumns[heading] = verdictHeading.MatchString(document.Heading(heading))
 	}
 }
@@ -75,40 +86,47 @@ func (r *Reader) addHeader(h document.Header) {
 // readOutsideTable looks for sharing marks and for values in the titles and notes around a table.
 func (r *Reader) readOutsideTable(f *document.File) {
 	var titleFirstWords []string
-	for _, skip := range f.Summary.Skipped {
-		if skip.Code != table.SkipTitle && skip.Code != table.SkipFooter {
+	for _, skipped := range f.Summary.Skipped {
+		if skipped.Code != table.SkipTitle && skipped.Code != table.SkipFooter {
 			continue
 		}
-		r.ReadTitle(skip.Text)
-		if skip.Code == table.SkipTitle && listTitle.MatchString(skip.Text) {
-			r.sheetSubjects[skip.Sheet] = max(r.subjectOf(skip.Sheet), subjectIn(skip.Text))
+		r.ReadTitle(skipped.Text)
+		if skipped.Code == table.SkipTitle && listTitle.MatchString(skipped.Text) {
+			// A sheet's subject indicates whether it lists threats, victims or harmless values. Both the sheet's name and
+			// its title may state a subject. Take the more restrictive of the two, which has the higher value.
+			r.sheetSubjects[skipped.Sheet] = max(r.sheetSubject(skipped.Sheet), subjectFromTitle(skipped.Text))
 		}
-		start, _, _ := strings.Cut(skip.Text, " ")
+		start, _, _ := strings.Cut(skipped.Text, " ")
 		titleFirstWords = append(titleFirstWords, start)
-		if r.labels.readPhrase(skip.Text, label{}).values != nil {
+		// An indicator value in a title or footer is not imported, but is reported as skipped.
+		if r.labels.readPhrase(skipped.Text, label{}).values != nil {
 			r.collection.Skip(r.losses, "value", "stands outside the table",
-				table.Place(skip.Sheet, skip.Row)+": "+skip.Text)
+				table.Place(skipped.Sheet, skipped.Row)+": "+skipped.Text)
 		}
 	}
+	// Also search the raw text for sharing marks.
 	for raw := range bytes.Lines(f.Text) {
 		line := strings.Trim(string(raw[:min(len(raw), lineBytesMax)]), " \t\n,;")
 		if line == "" || !mayHoldSharingMark(line) {
 			continue
 		}
-		// Look for a sharing mark in a line that has neither separators nor a value, in a comment, and in a line that
-		// begins like one of the skipped titles.
-		alone := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
-		if alone || line[0] == '#' || slices.ContainsFunc(titleFirstWords, func(start string) bool {
-			return len(start) > 4 && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
-		}) {
+		// Three kinds of line count as titles: a line that has neither separators nor a value, a comment, and a line
+		// that begins with the first word of a title that the table reader skipped.
+		isBareText := !strings.ContainsAny(line, ",;\t|\"") && !r.labels.holdsValue(line)
+		beginsLine := func(start string) bool {
+			const shortWordBytes = 4 // a word of up to this length is too common to identify a title
+			return len(start) > shortWordBytes && strings.HasPrefix(strings.TrimPrefix(line, `"`), start)
+		}
+		if isBareText || line[0] == '#' || slices.ContainsFunc(titleFirstWords, beginsLine) {
 			r.ReadTitle(line)
 		}
 	}
 }
 
-// planFor selects the plan for a row from those of a workbook's sheets. It picks the header that covers the most cells
-// of the row, and in a tie that of the previous row.
-func (r *Reader) planFor(row *document.Node) *columnPlan {
+// planForRow selects the plan for a row. The sheets of a workbook may have different headers, and so different plans.
+// planForRow picks the plan whose header covers the most cells of the row. In a tie, it keeps the plan of the sheet's
+// previous row.
+func (r *Reader) planForRow(row *document.Node) *columnSelection {
 	best, bestCount := r.plans[0], -1
 	if len(r.plans) == 1 {
 		return best
@@ -120,7 +138,8 @@ func (r *Reader) planFor(row *document.Node) *columnPlan {
 				n++
 			}
 		}
-		if n > bestCount || n == bestCount && p == r.sheets[row.Name] {
+		winsTie := n == bestCount && p == r.sheets[row.Name] // row.Name is the name of the row's sheet
+		if n > bestCount || winsTie {
 			best, bestCount = p, n
 		}
 	}
@@ -128,13 +147,15 @@ func (r *Reader) planFor(row *document.Node) *columnPlan {
 	return best
 }
 
+// readTable adds the indicators of all rows. pendingIndicator and pendingValues hold the indicator that is still being
+// collected, because the next row may add values to it.
 func (r *Reader) readTable(root *document.Node) {
-	var last threat.Object
-	var values []threat.Observable
+	var pendingIndicator threat.Object
+	var pendingValues []threat.Observable
 	certificates := 0
 	flush := func() {
-		if last != nil {
-			r.add(last, values...)
+		if pendingIndicator != nil {
+			r.add(pendingIndicator, pendingValues...)
 		}
 	}
 	for _, row := range root.All(".") {
@@ -142,13 +163,16 @@ func (r *Reader) readTable(root *document.Node) {
 			return
 		}
 		r.beginRow(row.Place)
-		found, marks := r.rowValues(row, r.planFor(row))
+		// If a row yields no values, its problem has already been reported. Mark it as read, so that its cells are not
+		// reported as lost too.
+		found, marks := r.rowValues(row, r.planForRow(row))
 		if found == nil {
 			row.Skip(".")
 			continue
 		}
 		patternText := threat.AnyOf(found...)
-		// only this column distinguishes SSLBL's certificates from files
+		// The SSL blacklist of abuse.ch lists SHA-1 digests of certificates. Only its Listingdate column distinguishes
+		// them from the digests of files.
 		certificate := row.Has("Listingdate") && len(found) == 1 && found[0].Kind == "sha1"
 		if certificate {
 			certificates++
@@ -170,90 +194,106 @@ func (r *Reader) readTable(root *document.Node) {
 			continue
 		}
 		// Consecutive rows that describe the same indicator are merged into one with several values.
-		if !reflect.DeepEqual(o, last) {
+		if !reflect.DeepEqual(o, pendingIndicator) {
 			flush()
-			last, values = o, nil
+			pendingIndicator, pendingValues = o, nil
 		}
 		// Do not add the values again if the row repeats the previous one.
-		if len(values) == 0 || !slices.Equal(found, values[max(0, len(values)-len(found)):]) {
-			values = append(values, found...)
+		previous := pendingValues[max(0, len(pendingValues)-len(found)):]
+		if len(pendingValues) == 0 || !slices.Equal(found, previous) {
+			pendingValues = append(pendingValues, found...)
 		}
 	}
 	flush()
 }
 
-// cell returns the text of a cell, without the apostrophe that escapes a spreadsheet formula.
-func cell(row *document.Node, names string) string {
+// cellText returns the text of the cell under one of the given headings, without the apostrophe that escapes a
+// spreadsheet formula.
+func cellText(row *document.Node, names string) string {
 	return document.UnescapeFormula(row.Text(names))
 }
 
 // rowValues returns the values of a row, and the sharing marks next to them in their cells.
-func (r *Reader) rowValues(row *document.Node, p *columnPlan) (found []threat.Observable, marks []mark) {
+//
+// Each value has a label, which gives its kind (such as IP address) and its role. The role says whose value it is: the
+// attacker's (hostile), or a victim's or contact's (bystander). The role is neutral if the heading names only a kind.
+func (r *Reader) rowValues(row *document.Node, p *columnSelection) (found []threat.Observable, marks []sharingMark) {
 	// to_ids is MISP's flag for values that are meant for detection.
 	if row.Has("to_ids") && !row.Bool("to_ids") {
 		r.losses.Add("row", "not meant for detection", row.Peek(valueColumns))
 		return nil, nil
 	}
-	subject := r.subjectOf(row.Name)
+	subject := r.sheetSubject(row.Name)
 	if subject == harmless || r.isCleared(row) {
 		r.omit("row", "left out: it is listed as harmless or withdrawn", rowText(row))
 		return nil, nil
 	}
-	typeWord, filled := "", false
-	if p.typed {
+	typeWord := ""
+	hasValueCell := false // a value column of the row has content
+	if p.hasGenericValues {
+		// The value columns have generic headings. The word in the type column says what kind of value the row holds.
 		typeWord = row.Text(typeColumns)
 	}
-	for _, source := range p.values {
+	for _, column := range p.values {
 		for _, n := range row.Children() {
-			// Skip other columns, blank cells, and a fallback column once the row has a value. The path "." is the node
-			// itself. Peek reads it without marking it as read.
-			if n.Name != source.heading || source.fallback && filled || isBlank(n.Peek(".")) {
+			// Skip other columns and blank cells. Also skip a fallback column, which counts only if the row has no
+			// value yet. Peek returns a cell's text without marking the cell as read.
+			if n.Name != column.heading || (column.fallback && hasValueCell) || isBlank(n.Peek(".")) {
 				continue
 			}
-			text, l := cell(n, "."), source.label
-			if p.typed && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
-				typeWord = text // some vendors name the type column "Indicator"
+			text, l := cellText(n, "."), column.label
+			if p.hasGenericValues && typeWord == "" && len(p.values) > 1 && r.isTypeWord(text) {
+				typeWord = text // this cell holds the type, not a value: some vendors name the type column "Indicator"
 				continue
 			}
-			filled = true
-			if p.typed {
+			hasValueCell = true
+			if p.hasGenericValues {
 				var ok bool
 				l, text, ok = r.parseTypeWord(typeWord, text)
 				if !ok {
 					continue
 				}
 			}
-			// On a sheet that lists victims, a column is a victim's unless it names the attacker or a digest.
-			if subject == victims && !p.typed && l.role != hostile && !isDigest(l.kind) {
+			// On a sheet that lists victims, a column holds victims' values, which are not indicators. The exceptions
+			// are a column whose heading names the attacker, and a column of digests.
+			if subject == victims && !p.hasGenericValues && l.role != hostile && !isDigest(l.kind) {
 				l.role = bystander
 			}
-			ph := r.cellPhrase(row, n.Name, text, l)
-			found = append(found, ph.values...)
-			marks = append(marks, marksBeside(text, ph)...)
+			parsed := r.parseCell(row, n.Name, text, l)
+			found = append(found, parsed.values...)
+			marks = append(marks, marksBeside(text, parsed)...)
 		}
 	}
-	if !filled {
-		r.emptyRow(row)
+	if !hasValueCell {
+		r.reportEmptyRow(row)
 	}
 	return found, marks
 }
 
+// isTypeWord reports whether a cell names a type of value, instead of being a value.
 func (r *Reader) isTypeWord(text string) bool {
-	return threat.IsKind(text) && len(text) < 24 ||
-		!strings.ContainsAny(text, ".:") && !isHex(text) && r.labels.of(text).role != unnamed
+	const kindBytesLimit = 24
+	if threat.IsKind(text) && len(text) < kindBytesLimit {
+		return true
+	}
+	mayBeValue := strings.ContainsAny(text, ".:") || isHex(text)
+	return !mayBeValue && r.labels.of(text).role != unspecifiedRole
 }
 
 func isBlank(text string) bool {
 	return strings.Trim(text, " -/—－") == "" || document.NameMatches(text, "无|暂无|n/a|none|null")
 }
 
-// emptyRow reports a row without a value. If another column has one, the cells may have shifted.
-func (r *Reader) emptyRow(row *document.Node) {
+// reportEmptyRow reports a row whose value columns are empty. If another column has a value, the cells may have
+// shifted. Such a row is reported with r.skip, which marks the import as incomplete. A harmless row is reported with
+// r.omit, which does not.
+func (r *Reader) reportEmptyRow(row *document.Node) {
 	text := rowText(row)
-	// a signature, or a pre-filled row number
-	alone := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
-	// or a horizontal rule, as under a Markdown header
-	if alone || strings.Trim(text, "-:=/—, ") == "" {
+	// A single cell that resembles no value is harmless. It may be a signature, or a row number that was filled in
+	// ahead.
+	isLoneNote := len(row.Children()) == 1 && !r.labels.holdsValue(text) && !malformedValue.MatchString(text)
+	// A horizontal rule, as under a Markdown header, is harmless too.
+	if isLoneNote || strings.Trim(text, "-:=/—, ") == "" {
 		r.omit("row", "has no value", text)
 		return
 	}
@@ -268,9 +308,11 @@ func rowText(row *document.Node) string {
 	return strings.Join(cells, ", ")
 }
 
-// parseTypeWord interprets the word in the type column. If it is a Chinese word that names no kind, such as 木马
-// (trojan), the kind is inferred from the value.
+// parseTypeWord interprets word, the content of a row's type column, and returns the label and the text of the row's
+// value. If word is Chinese and names no kind, such as 木马 (trojan), the kind is later inferred from the value. ok is
+// false if word names an unsupported kind.
 func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok bool) {
+	// With a type such as "filename|md5", the value is a file name and a digest. Keep only the digest.
 	if digest, ok := strings.CutPrefix(word, "filename|"); ok {
 		r.losses.Add("file name beside a digest", document.NotRead, text)
 		word = digest
@@ -279,16 +321,19 @@ func (r *Reader) parseTypeWord(word, text string) (l label, value string, ok boo
 	l = r.labels.of(word)
 	switch {
 	case word == "", l.role == neutral, l.role == hostile, l.role == bystander:
+		return l, text, true // the word is absent or understood
 	case isASCII(word), strings.ContainsAny(word, "名径表号") && l.kind == "":
-		// unsupported kinds: file name (文件名), path (路径), registry (注册表), vulnerability ID (漏洞编号)
-		r.skip("value", notValid, word+" "+text)
+		// An unknown English word is an unsupported kind. So is a Chinese word with a character of file name (文件名),
+		// path (路径), registry (注册表) or vulnerability ID (漏洞编号).
+		r.skip("value", reasonInvalidValue, word+" "+text)
 		return l, "", false
 	}
 	return l, text, true
 }
 
-// cellPhrase parses a cell, after joining it with the row's range end or network mask if there is one.
-func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) phrase {
+// parseCell parses a cell into a phrase, which sorts the cell's values into indicators, malformed values and others.
+// Before parsing, it appends the range end or the network mask from another column of the row, if there is one.
+func (r *Reader) parseCell(row *document.Node, heading, text string, l label) phrase {
 	if matchesHeading(heading, startColumns) {
 		if end := row.Text(endColumns); end != "" {
 			text += "-" + end
@@ -296,28 +341,33 @@ func (r *Reader) cellPhrase(row *document.Node, heading, text string, l label) p
 		} else if mask := row.Text(maskColumns); mask != "" {
 			text += "/" + strings.TrimPrefix(mask, "/")
 		}
-	} else if mask := row.Peek(maskColumns); mask != "" &&
-		parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
-		text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
+	} else if mask := row.Peek(maskColumns); mask != "" {
+		// In any other column, the mask is used (and marked as read) only if the result is a valid network.
+		if parseValue(threat.Network, text+"/"+strings.TrimPrefix(mask, "/")) != nil {
+			text += "/" + strings.TrimPrefix(row.Text(maskColumns), "/")
+		}
 	}
 	p := r.labels.readPhrase(text, l)
-	if len(p.values)+len(p.broken)+len(p.unsure)+len(p.bystanders) == 0 {
-		p.broken = []string{strings.TrimSpace(l.kind + " " + text)}
+	// Nothing in the cell was recognized, so report the whole cell as malformed.
+	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
+		p.malformed = []string{strings.TrimSpace(l.kind + " " + text)}
 	}
 	r.reportPhrase("value", p)
 	return p
 }
 
-// readRow builds the indicator of a row. It returns nil if the expiry cannot be parsed, because an expired value would
-// otherwise become active again.
+// readRow builds the indicator of a row. Unless the row has its own ID, the indicator's ID is derived from idSeed.
+// readRow returns nil if the expiry cannot be parsed, because an expired value would otherwise become active again.
 func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	o := threat.New("indicator", idSeed)
 	if id, ok := document.Take(row, "id|uuid", func(s string) (string, bool) {
-		return threat.UUID(s), len(s) >= 36 && uuid.Validate(threat.UUID(s)) == nil
+		const uuidChars = 36
+		return threat.UUID(s), len(s) >= uuidChars && uuid.Validate(threat.UUID(s)) == nil
 	}); ok {
 		o["id"] = "indicator--" + id
 	}
 	until := timeIn(row, untilColumns, threat.China)
+	// A blank cell, or a word for "permanent", means that the indicator does not expire.
 	if text := row.Text(untilColumns); until.IsZero() && !isBlank(text) &&
 		!document.NameMatches(text, "永久|永久有效|长期|长期有效|never|permanent|0") {
 		r.skip("expiry", "not a date such as 2026-01-05", text)
@@ -325,16 +375,16 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 		return nil
 	}
 	o.SetTime("valid_until", until)
-	o.Set("name", cell(row, nameColumns))
-	o.Set("description", cell(row, descriptionColumns))
-	o.Set(threat.Source, cell(row, sourceColumns))
+	o.Set("name", cellText(row, nameColumns))
+	o.Set("description", cellText(row, descriptionColumns))
+	o.Set(threat.Source, cellText(row, sourceColumns))
 	o.SetTime("created", timeIn(row, "created", threat.China))
 	o.SetTime("modified", timeIn(row, "modified|更新时间", threat.China))
 	o.SetTime("valid_from", cmp.Or(timeIn(row, fromColumns, threat.China), timeIn(row, utcColumns, time.UTC)))
-	if n, ok := document.Take(row, confidenceColumns, folded(threat.ParseConfidence)); ok {
+	if n, ok := document.Take(row, confidenceColumns, withFoldedInput(threat.ParseConfidence)); ok {
 		o.SetInt("confidence", n)
 	}
-	if n, ok := document.Take(row, severityColumns, folded(threat.ParseSeverity)); ok {
+	if n, ok := document.Take(row, severityColumns, withFoldedInput(threat.ParseSeverity)); ok {
 		o.SetInt(threat.Severity, n)
 	}
 	for _, tags := range row.Texts(tagColumns) {
@@ -351,7 +401,7 @@ func (r *Reader) readRow(row *document.Node, idSeed string) threat.Object {
 	return o
 }
 
-func folded(parse func(string) (int, bool)) func(string) (int, bool) {
+func withFoldedInput(parse func(string) (int, bool)) func(string) (int, bool) {
 	return func(s string) (int, bool) { return parse(document.Fold(s)) }
 }
 
@@ -369,13 +419,18 @@ func (r *Reader) readMarks(row *document.Node, o threat.Object) {
 			n.Skip(".")
 			yes := document.NameMatches(text, "是|可|可以")
 			no := document.NameMatches(text, "否")
-			// A yes or no that allows sharing adds no mark.
-			if yesForbids := yesForbidsSharing.MatchString(n.Name); yes && !yesForbids &&
-				yesAllowsSharing.MatchString(n.Name) || no && yesForbids {
+			// The heading may call for yes or no, such as "may be shared?" or "classified?". An answer that allows
+			// sharing adds no mark.
+			yesForbids := yesForbidsSharing.MatchString(n.Name)
+			allowedByYes := yes && !yesForbids && yesAllowsSharing.MatchString(n.Name)
+			allowedByNo := no && yesForbids
+			if allowedByYes || allowedByNo {
 				continue
 			}
 			tlp, _ := threat.ParseMark(text)
 			o.Mark(tlp, text, r.losses)
+		// Split the tags further, and look for Chinese sharing marks among the pieces. Skip the pieces that mention
+		// TLP, and those that already are labels of o.
 		case document.NameMatches(n.Name, tagColumns):
 			for tag := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(" 　|/", r) }) {
 				if !isASCII(tag) && !strings.Contains(strings.ToLower(document.Fold(tag)), "tlp") &&

@@ -14,9 +14,10 @@ import (
 )
 
 var (
-	wildcard = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
-	protocol = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
-	// portsOrPath may be two ports, or a URL.
+	wildcardRange  = regexp.MustCompile(`^(\d{1,3}\.\d{1,3})(?:\.\*\.\*|(\.\d{1,3})\.\*)$`)
+	protocolSuffix = regexp.MustCompile(`(?i)(:\d+)/(?:tcp|udp)$`)
+	// portsOrPath matches text such as host:80/443, which may be a list of ports or a URL with a path. Such a value is
+	// ambiguous, so it is rejected.
 	portsOrPath = regexp.MustCompile(`^[^/]+:\d+(?:/(?:22|80|443|3389|8080|8443))+$`)
 	// malformedValue matches text that was meant as a value: a mistyped address or digest, a URL, or a name with a
 	// stray character.
@@ -29,8 +30,9 @@ var (
 	privateEndings = strings.Fields("example test invalid local lan internal onion bit")
 )
 
-// parseValue parses one word. It tolerates a kind that names the wrong type of host, because a column of domains often
-// holds addresses too. A digest must match its kind.
+// parseValue parses one word of an indicator list, and returns nil if it is not a valid value. kind is the type that
+// the list declares for the word, or "". A kind that names the wrong type of host is tolerated, because a column of
+// domains often holds addresses too. A digest must match its kind.
 func parseValue(kind, word string) []threat.Observable {
 	if strings.ContainsAny(word, "-~*") {
 		if all := parseRange(word); all != nil && !isDigest(kind) {
@@ -38,22 +40,35 @@ func parseValue(kind, word string) []threat.Observable {
 		}
 	}
 	if strings.Contains(word, "/") {
-		word = protocol.ReplaceAllString(word, "$1")
+		word = protocolSuffix.ReplaceAllString(word, "$1")
 		if portsOrPath.MatchString(word) {
 			return nil
 		}
 	}
-	x, ok := threat.ParseObservable(kind, word)
+	observable, ok := threat.ParseObservable(kind, word)
+	// The word does not parse as the declared kind, so infer the kind from the word. Accept the result only if it has a
+	// host, and the declared kind is a known one other than a digest.
 	if !ok && kind != "" {
-		x, ok = threat.ParseObservable("", word)
-		ok = ok && x.Host() != "" && threat.IsKind(kind) && !isDigest(kind)
+		observable, ok = threat.ParseObservable("", word)
+		if !ok || observable.Host() == "" {
+			return nil
+		}
+		if !threat.IsKind(kind) || isDigest(kind) {
+			return nil
+		}
 	}
-	// Reject a file name that parses as a domain, and a non-ASCII name without a known top-level domain.
-	if !ok || x.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(x.Value)) ||
-		!isASCII(word) && x.Kind != threat.URL && !hasKnownTLD(x) {
+	if !ok {
 		return nil
 	}
-	return []threat.Observable{x}
+	// Reject a file name that parses as a domain.
+	if observable.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(observable.Value)) {
+		return nil
+	}
+	// Reject a non-ASCII name without a known top-level domain.
+	if !isASCII(word) && observable.Kind != threat.URL && !hasKnownTLD(observable) {
+		return nil
+	}
+	return []threat.Observable{observable}
 }
 
 func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
@@ -63,6 +78,7 @@ func hasKnownTLD(observable threat.Observable) bool {
 	if observable.Kind != threat.Domain {
 		return true
 	}
+	// Look up an arbitrary name under the last label, to learn whether that label is an ICANN top-level domain.
 	_, icann := publicsuffix.PublicSuffix("a." + lastLabel(observable.Value))
 	return icann || slices.Contains(privateEndings, lastLabel(observable.Value))
 }
@@ -73,10 +89,13 @@ func isASCII(s string) bool {
 
 // isBare reports whether text is a single value that needs no tokenizing, as nearly every line of a feed is.
 func isBare(text string) bool {
-	// a URL may have commas and brackets of its own
+	// A URL may have commas and brackets of its own, so it counts as bare unless a separator or another URL follows it.
 	if strings.Contains(text, "://") && isASCII(text) && !strings.ContainsAny(text, " \t\n\"") {
-		return !nextURL.MatchString(text) && !strings.HasSuffix(text, ",") && !strings.HasSuffix(text, ";") &&
-			urlStart.MatchString(text)
+		if nextURL.MatchString(text) {
+			return false // a second URL follows the first
+		}
+		endsWithSeparator := strings.HasSuffix(text, ",") || strings.HasSuffix(text, ";")
+		return !endsWithSeparator && urlStart.MatchString(text)
 	}
 	return !strings.ContainsFunc(text, func(r rune) bool {
 		return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r)
@@ -86,16 +105,19 @@ func isBare(text string) bool {
 // parseRange gives the networks that cover a range of addresses, written 1.2.3.4-1.2.3.9, 1.2.3.4-9 or 1.2.3.*; nil for
 // anything else.
 func parseRange(word string) []threat.Observable {
-	if m := wildcard.FindStringSubmatch(word); m != nil && m[2] == "" {
+	// Rewrite 1.2.*.* and 1.2.3.* as ranges. m[1] holds the first two numbers, and m[2] the third if there is one.
+	if m := wildcardRange.FindStringSubmatch(word); m != nil && m[2] == "" {
 		word = m[1] + ".0.0-" + m[1] + ".255.255"
 	} else if m != nil {
 		word = m[1] + m[2] + ".0-255"
 	}
 	from, to, _ := strings.Cut(strings.Replace(word, "~", "-", 1), "-")
+	// Repair undoes damage from copying and typing, such as defanging, full-width characters and zero padding.
 	first, err := netip.ParseAddr(threat.Repair(from))
 	if err != nil {
 		return nil
 	}
+	// In the short form 1.2.3.4-9, the end of the range takes its first three numbers from the start.
 	if isNumber(to) && first.Is4() {
 		to = from[:strings.LastIndexByte(from, '.')+1] + to
 	}
@@ -106,30 +128,31 @@ func parseRange(word string) []threat.Observable {
 	return coveringPrefixes(first, last)
 }
 
-// coveringPrefixes returns the networks that cover a range. It returns nil for an unaligned range wider than a /16
-// (IPv6: a /112), because that is probably two unrelated addresses with a dash between them.
+// coveringPrefixes returns the networks that cover a range. It returns nil if the range needs several networks and also
+// extends beyond one /16 (IPv6: one /112). Such a range is probably two unrelated addresses with a dash between them.
 func coveringPrefixes(first, last netip.Addr) (all []threat.Observable) {
 	isSmall := netip.PrefixFrom(first, first.BitLen()-16).Contains(last)
 	for first.IsValid() && !last.Less(first) {
 		p := netip.PrefixFrom(first, first.BitLen())
+		// Widen p to the largest network that starts at first and ends no later than last.
 		for p.Bits() > 0 {
 			wider := netip.PrefixFrom(first, p.Bits()-1)
-			if wider.Masked().Addr() != first || last.Less(lastOf(wider)) {
+			if wider.Masked().Addr() != first || last.Less(lastAddress(wider)) {
 				break
 			}
 			p = wider
 		}
-		x, _ := threat.ParseObservable("", p.String()) // a prefix always parses
-		all = append(all, x)
+		network, _ := threat.ParseObservable("", p.String()) // a prefix always parses
+		all = append(all, network)
 		if len(all) > 1 && !isSmall {
 			return nil
 		}
-		first = lastOf(p).Next()
+		first = lastAddress(p).Next()
 	}
 	return all
 }
 
-func lastOf(p netip.Prefix) netip.Addr {
+func lastAddress(p netip.Prefix) netip.Addr {
 	raw := p.Addr().AsSlice()
 	for bit := p.Bits(); bit < 8*len(raw); bit++ {
 		raw[bit/8] |= 0x80 >> (bit % 8)

@@ -28,11 +28,12 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 		return err
 	}
 	for _, o := range c.Objects {
-		if slices.Contains(o.Texts("indicator_types"), "benign") { // as a row it would be taken for hostile
+		// a row has no column for this, so the value would be read back as hostile
+		if slices.Contains(o.Texts("indicator_types"), "benign") {
 			continue
 		}
 		values, _ := o.Observables()
-		rest := []string{
+		sharedCells := []string{
 			o.Text("name"),
 			o.Text("description"),
 			o.Text(threat.Severity),
@@ -47,8 +48,8 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 			localTime(o, "modified"),
 			o.ID(),
 		}
-		for _, x := range values {
-			row := append([]string{x.Kind, x.Value}, rest...)
+		for _, value := range values {
+			row := append([]string{value.Kind, value.Value}, sharedCells...)
 			for i, text := range row {
 				row[i] = document.EscapeCell(text)
 			}
@@ -61,18 +62,21 @@ func WriteCSV(to io.Writer, c *threat.Collection) error {
 	return w.Error()
 }
 
-// localTime writes a time of an object as RFC 3339 in Beijing time, so that people read the right day.
+// localTime formats a time of an object as RFC 3339 in Beijing time, so that people read the right day. It returns the
+// text unchanged if it is not a valid time, or if the conversion would pass the year 9999, the last that RFC 3339
+// allows.
 func localTime(o threat.Object, key string) string {
 	t, err := time.Parse(time.RFC3339, o.Text(key))
 	t = t.In(chinatime.Zone())
-	if err != nil || t.Year() > 9999 { // "never" is often the last second of 9999
+	if err != nil || t.Year() > 9999 { // "never" is often written as the last second of 9999 in UTC
 		return o.Text(key)
 	}
 	return t.Format(time.RFC3339Nano)
 }
 
-// WriteList writes the list format that sensors use. It includes, once, each value that is currently valid, may be
-// shared, and passes the guard. It returns the count of each kind.
+// WriteList writes the list format that sensors use, and returns the count of each kind of value. Each value is written
+// once, provided that it is currently valid, may be shared, and passes the guard, which rejects values that would match
+// harmless traffic. Everything that the list cannot carry is recorded in losses.
 func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *document.Losses) (map[string]int, error) {
 	counts := map[string]int{}
 	listed := map[threat.Observable]bool{}
@@ -82,34 +86,37 @@ func WriteList(w io.Writer, c *threat.Collection, g *guard.Guard, losses *docume
 			continue
 		}
 		fields := listFields(c, o)
-		for _, x := range values {
-			if listed[x] {
+		for _, value := range values {
+			if listed[value] {
 				continue
 			}
-			listed[x] = true
-			if reason := g.Check(x); reason != "" {
-				losses.Add(x.Kind, "held back: "+reason, x.Value)
+			listed[value] = true
+			if reason := g.Check(value); reason != "" {
+				losses.Add(value.Kind, "held back: "+reason, value.Value)
 				continue
 			}
-			line := x.Kind + " " + strings.ReplaceAll(x.Value, `"`, "%22") + fields + "\n"
-			// one invalid line would get the whole list rejected
+			line := value.Kind + " " + strings.ReplaceAll(value.Value, `"`, "%22") + fields + "\n"
+			// Parse the line as a sensor would, because one invalid line would get the whole list rejected.
 			if _, problems := intel.Parse("", line); problems != nil {
-				losses.Add(x.Kind, "does not fit a list; a node's library keeps it", x.Value)
+				losses.Add(value.Kind, "does not fit a list; a node's library keeps it", value.Value)
 				continue
 			}
-			if u, err := url.Parse(x.Value); x.Kind == threat.URL && err == nil && u.Port() != "" {
-				losses.Add("port of a url", "sensors match the url on every port", x.Value)
+			if u, err := url.Parse(value.Value); value.Kind == threat.URL && err == nil && u.Port() != "" {
+				losses.Add("port of a url", "sensors match the url on every port", value.Value)
 			}
 			if _, err := io.WriteString(w, line); err != nil {
 				return nil, err
 			}
-			counts[x.Kind]++
+			counts[value.Kind]++
 		}
 	}
 	return counts, nil
 }
 
+// valuesInForce returns the values of o that belong in a list, or nil if o must be left out. It records the reason in
+// losses, and also the properties of o that a list cannot express.
 func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losses) []threat.Observable {
+	// exact is false if the indicator's pattern is more than a plain list of these values.
 	values, exact := o.Observables()
 	reason := ""
 	switch {
@@ -142,6 +149,7 @@ func valuesInForce(c *threat.Collection, o threat.Object, losses *document.Losse
 	if tlp := c.TLP(o); strings.HasPrefix(tlp, "tlp:amber") {
 		losses.Add(tlp, "a list has no markings: mind to whom it is issued", "")
 	}
+	// Record a single loss if o has any property that a list does not handle.
 	for key := range o {
 		if !slices.Contains(handledProperties, key) {
 			losses.Add("context of an indicator", "a list has only name, severity, confidence and source", "")
@@ -158,6 +166,8 @@ var handledProperties = []string{
 	"type", "id", "spec_version", "created", "modified",
 }
 
+// listFields returns the attributes that follow the value on a list's line: severity, confidence, name and source. Each
+// begins with a space.
 func listFields(c *threat.Collection, o threat.Object) string {
 	var b strings.Builder
 	if n, ok := threat.ParseSeverity(o.Text(threat.Severity)); ok {
@@ -170,7 +180,7 @@ func listFields(c *threat.Collection, o threat.Object) string {
 		{"name", cmp.Or(o.Text("name"), o.Text("description"))}, {"source", c.SourceOf(o)},
 	} {
 		// The list format has no escapes, so a line break in a name would inject a line that bypasses the guard.
-		words := strings.FieldsFunc(threat.Brief(field[1]), func(r rune) bool {
+		words := strings.FieldsFunc(threat.Truncate(field[1]), func(r rune) bool {
 			return r == '"' || r == ' ' || !unicode.IsPrint(r)
 		})
 		if len(words) > 0 {

@@ -17,29 +17,34 @@ import (
 type node = document.Node
 
 const (
-	idPaths   = "id|标识号|标识"
-	markPaths = "handling|handling/*|tlp|密级|共享范围"
+	idPaths          = "id|标识号|标识"
+	sharingMarkPaths = "handling|handling/*|tlp|密级|共享范围"
 )
 
 // Is reports whether a JSON document is in the GB/T 36643 format: it declares that standard, or holds a component with
 // an id or an indicator expression.
 func Is(root *node) bool {
 	found := strings.Contains(root.Peek("standard"), "36643")
-	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+expression) })
+	// One component with an id or an indicator expression is enough.
+	walk(root, nil, func(n *node, _ *component, _ *node) { found = found || n.Has(idPaths+"|"+indicatorExpressionKey) })
 	return found
 }
 
-// walk visits the components at and below n. A component is recognized by its id or by its key.
-func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
+// walk calls visit for each component at and below n. A component is an object of one of the standard's eight kinds,
+// such as an indicator or an observation. The type component describes such a kind. parent is the node of the enclosing
+// component, or nil.
+func walk(n, parent *node, visit func(n *node, kind *component, parent *node)) {
+	// If n is a list, this loops over its elements. Otherwise it runs once, for n itself.
 	for _, member := range n.All(".") {
-		inner := parent
-		if c := recognize(member); c != nil {
-			visit(member, c, parent)
-			inner = member
+		enclosing := parent
+		if kind := recognize(member); kind != nil {
+			visit(member, kind, parent)
+			enclosing = member
 		}
 		for _, child := range member.Children() {
+			// Extensions, relations and an observation's "object" hold no components. Other functions read them.
 			if len(child.Children()) > 0 && !document.NameMatches(child.Name, "extension|extensions|relations|object") {
-				walk(child, inner, visit)
+				walk(child, enclosing, visit)
 			}
 		}
 	}
@@ -48,20 +53,22 @@ func walk(n, parent *node, visit func(n *node, c *component, parent *node)) {
 // idPrefix captures the component name in an id such as "indicator-0a1b2c" or "example:indicator-0a1b2c".
 var idPrefix = regexp.MustCompile(`^(?:[\w.-]+:)?([A-Za-z_-]+?)-+[0-9a-fA-F-]+$`)
 
+// recognize returns the kind of component that n is, or nil. The kind comes from the prefix of n's id. Failing that, it
+// comes from n's key in its parent, provided that n has a field that is typical of a component.
 func recognize(n *node) *component {
-	if len(n.Children()) < 2 { // a reference at most
+	if len(n.Children()) < 2 { // a node with fewer fields is at most a reference
 		return nil
 	}
 	if m := idPrefix.FindStringSubmatch(n.Peek(idPaths)); m != nil && componentNamed(m[1]) != nil {
 		return componentNamed(m[1])
 	}
-	if n.Has(idPaths + "|title|名称|value|object|" + expression) {
+	if n.Has(idPaths + "|title|名称|value|object|" + indicatorExpressionKey) {
 		return componentNamed(n.Name)
 	}
 	return nil
 }
 
-// entry is a component that is being converted to the model.
+// entry is a component that is being converted to the model, which is the STIX-like representation of package threat.
 type entry struct {
 	node        *node
 	object      threat.Object
@@ -69,7 +76,7 @@ type entry struct {
 	mentions    []string // the ids of the components inside it, and texts that may be ids
 }
 
-// Read adds a document's components to c.
+// Read adds a document's components to c. It records in losses the data that it cannot import.
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	root.Skip("standard|version")
 	var entries []*entry
@@ -115,19 +122,21 @@ func embeddedObject(n *node) threat.Object {
 
 func readComponent(n *node, kind *component, c *threat.Collection, losses *document.Losses) *entry {
 	e := &entry{node: n}
-	// Write stores the properties that the standard cannot express in an extension. If there is one, it is
-	// authoritative and overrides the standard's fields.
+	// When Write exports an object, it stores the properties that the standard cannot express in the field "extension".
+	// If that field is present, its properties override the standard's fields.
 	extension := embeddedObject(n.First("extension"))
 	id := n.Text(idPaths)
 	e.readObservables(kind, c, losses)
-	e.object = threat.New(kind.types[0],
-		cmp.Or(id, n.Peek("title|名称")+n.Peek("description|描述")+threat.AnyOf(e.observables...)))
+	// Without an id, the object's ID is derived from its content. The first of kind.types is the default object type.
+	content := n.Peek("title|名称") + n.Peek("description|描述") + threat.AnyOf(e.observables...)
+	e.object = threat.New(kind.types[0], cmp.Or(id, content))
 	o := e.object
 	if extension == nil {
 		o.Set(customPrefix+"id", id)
 	}
+	// Set ignores an empty value, so without an extension the default type stays.
 	o.Set("type", extension.Type())
-	for _, f := range fields {
+	for _, f := range sharedFields {
 		switch property := propertyOf(o, f.property); f.shape {
 		case text:
 			o.Set(property, n.Text(f.names))
@@ -148,7 +157,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 		o["revoked"] = true
 	}
 	if extension == nil {
-		for _, mark := range n.Texts(markPaths) {
+		// Convert each sharing restriction to a TLP marking.
+		for _, mark := range n.Texts(sharingMarkPaths) {
 			tlp, _ := threat.ParseMark(mark)
 			o.Mark(tlp, mark, losses)
 		}
@@ -165,8 +175,8 @@ func readComponent(n *node, kind *component, c *threat.Collection, losses *docum
 
 // keepUnknownFields preserves the fields that the model has no property for.
 func (e *entry) keepUnknownFields() {
-	known := idPaths + "|revoked|" + expression
-	for _, f := range fields {
+	known := idPaths + "|revoked|" + indicatorExpressionKey
+	for _, f := range sharedFields {
 		known += "|" + f.names
 	}
 	rest := map[string]any{}
@@ -183,11 +193,13 @@ func (e *entry) keepUnknownFields() {
 	}
 }
 
-// readObservables collects the values of which any one is a match. An indicator has typed values in its expression or
-// in itself, and an observation has equality tests in a single object. Values combined with AND are ignored.
+// readObservables collects the component's observables: the values, such as addresses, of which any one is a match. An
+// indicator has typed values, either in its expression or directly in its own fields. An observation has equality tests
+// in a single "object" group. Values that are combined with AND are ignored.
 func (e *entry) readObservables(kind *component, c *threat.Collection, losses *document.Losses) {
-	if kind.name == "indicator" && !document.NameMatches(e.node.Peek("operator|"+expression+"/operator"), "and") {
-		for _, n := range e.node.All(expression + "|.") {
+	operatorPaths := "operator|" + indicatorExpressionKey + "/operator"
+	if kind.name == "indicator" && !document.NameMatches(e.node.Peek(operatorPaths), "and") {
+		for _, n := range e.node.All(indicatorExpressionKey + "|.") {
 			name := n.Text("type|类型")
 			value := n.Text("value|值")
 			if x, ok := threat.ParseObservable(name, value); ok {
@@ -209,8 +221,8 @@ func (e *entry) readObservables(kind *component, c *threat.Collection, losses *d
 		if !document.NameMatches(cmp.Or(n.Peek("constraint"), "equal"), "equal") {
 			continue
 		}
-		// A field's name is its kind, except that "value" has the kind in object_type, and "record" holds an IP
-		// address.
+		// A field's name normally gives the kind of its observable. There are two exceptions: the kind of "value" is in
+		// object_type, and "record" holds an IP address.
 		kindOfField := map[string]string{"value": n.Peek("object_type"), "record": threat.IP}
 		for _, field := range n.All("*") {
 			if x, ok := threat.ParseObservable(cmp.Or(kindOfField[field.Name], field.Name), field.Peek(".")); ok {
@@ -235,14 +247,15 @@ func (e *entry) addTo(byID map[string]*entry, c *threat.Collection, losses *docu
 			continue
 		}
 		others = append(others, other.object)
-		switch {
 		// Only an indicator without values of its own inherits, and never from another indicator.
-		case o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator":
-		case len(values)+len(other.observables) > maxInheritedValues:
-			losses.Add("observation", "has too many values to become an indicator", id)
-		default:
-			values = append(values, other.observables...)
+		if o.Type() != "indicator" || e.observables != nil || other.object.Type() == "indicator" {
+			continue
 		}
+		if len(values)+len(other.observables) > maxInheritedValues {
+			losses.Add("observation", "has too many values to become an indicator", id)
+			continue
+		}
+		values = append(values, other.observables...)
 	}
 	if o.Type() == "indicator" && o["pattern"] == nil {
 		if values == nil {

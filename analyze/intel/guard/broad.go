@@ -12,7 +12,10 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// A list or pattern is too broad if it matches a quarter of random values, however it is written.
+// A warning list names harmless values. An indicator of compromise is suppressed if its value is on such a list.
+//
+// A warning list, or the STIX pattern of an indicator, is too broad if it matches at least 1/broadDivisor of a sample
+// of random values (probes). Probing works regardless of how the list or pattern is written.
 const (
 	broadDivisor  = 4
 	listProbes    = 512 // per kind of value
@@ -40,6 +43,7 @@ func (g generator) url() string             { return g.pick("http://", "https://
 func (g generator) email() string           { return g.word() + "@" + g.domain() }
 func (g generator) number(limit int) string { return strconv.Itoa(g.IntN(limit)) }
 
+// ipv4 returns a public address.
 func (g generator) ipv4() string {
 	for {
 		n := g.Uint32()
@@ -50,7 +54,7 @@ func (g generator) ipv4() string {
 	}
 }
 
-// ipv6 returns an address in one of the blocks from which the regional registries allocate.
+// ipv6 returns an address in one of the /12 blocks from which the regional registries allocate, such as 2400::/12.
 func (g generator) ipv6() string {
 	return netip.MustParseAddr(g.pick("240", "260", "280", "2a0", "2c0") + g.hex(1) + ":" + g.hex(4) + ":" + g.hex(4) +
 		"::" + g.hex(4)).String()
@@ -65,7 +69,7 @@ func (g *Guard) IsListed(observable threat.Observable) bool {
 // each time, so that a list cannot be crafted to avoid them.
 func (g *Guard) CheckLists() error {
 	gen := generator{rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))}
-	for _, k := range []struct {
+	for _, probe := range []struct {
 		kind, name string
 		draw       func() string
 	}{
@@ -80,20 +84,20 @@ func (g *Guard) CheckLists() error {
 	} {
 		suppressed := 0
 		for range listProbes {
-			if g.IsListed(threat.Observable{Kind: k.kind, Value: k.draw()}) {
+			if g.IsListed(threat.Observable{Kind: probe.kind, Value: probe.draw()}) {
 				suppressed++
 			}
 		}
 		if suppressed >= listProbes/broadDivisor {
 			return fmt.Errorf("the warning list is too broad: it would hold back about %d%% of all %s",
-				100*suppressed/listProbes, k.name)
+				100*suppressed/listProbes, probe.name)
 		}
 	}
 	return nil
 }
 
-// IsTooBroad reports whether ordinary events match a pattern. It uses the same test events each time, so that the
-// verdict on a pattern does not change between two pulls of a feed.
+// IsTooBroad reports whether a pattern matches a quarter or more of random, ordinary events. It generates the same
+// events each time, so that the verdict on a pattern does not change between two downloads of a feed.
 func IsTooBroad(e pattern.Expr) bool {
 	switch e := e.(type) {
 	case pattern.Qualified:
@@ -102,35 +106,45 @@ func IsTooBroad(e pattern.Expr) bool {
 		if e.Op == "OR" {
 			return slices.ContainsFunc(e.Terms, IsTooBroad)
 		}
-		return !slices.ContainsFunc(e.Terms, func(term pattern.Expr) bool { return !IsTooBroad(term) })
+		// AND and FOLLOWEDBY are too broad only if all of their terms are.
+		for _, term := range e.Terms {
+			if !IsTooBroad(term) {
+				return false
+			}
+		}
+		return true
 	case pattern.Observation:
-		return broadObservation(e)
+		return isObservationTooBroad(e)
 	}
 	return false
 }
 
-func broadObservation(observation pattern.Observation) bool {
-	o := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
-	m, err := pattern.Compile(observation, func(path string) int {
+func isObservationTooBroad(observation pattern.Observation) bool {
+	event := &randomEvent{generator: generator{rand.New(rand.NewPCG(1, 2))}}
+	// Compile calls the callback to obtain a number for each property path in the pattern, such as "url:value". The
+	// number is the path's index in event.paths.
+	matcher, err := pattern.Compile(observation, func(path string) int {
 		path = strings.ToLower(strings.ReplaceAll(path, "'", ""))
-		if !slices.Contains(o.paths, path) {
-			o.paths = append(o.paths, path)
+		if !slices.Contains(event.paths, path) {
+			event.paths = append(event.paths, path)
 		}
-		return slices.Index(o.paths, path)
+		return slices.Index(event.paths, path)
 	})
 	if err != nil { // a pattern that does not compile is never evaluated
 		return false
 	}
-	// Probe with events that have all properties, only those of a flow, and none.
-	for _, has := range []func(path string) bool{
+	// Probe with three kinds of event: events with all properties, events with only the properties of a network flow,
+	// and events with no properties.
+	for _, hasProperty := range []func(path string) bool{
 		func(string) bool { return true }, isFlowProperty, func(string) bool { return false },
 	} {
 		matches := 0
 		for range patternProbes {
-			o.has = has
-			o.drawn = map[int][]string{}
-			// Fits is not zero if the event matches a part of the pattern.
-			if m.Fits(o) != 0 {
+			event.hasProperty = hasProperty
+			event.drawn = map[int][]string{}
+			// Fits returns a bit for each bracketed part of the pattern that the event matches. An observation is a
+			// single such part.
+			if matcher.Fits(event) != 0 {
 				matches++
 			}
 		}
@@ -142,27 +156,33 @@ func broadObservation(observation pattern.Observation) bool {
 }
 
 func isFlowProperty(path string) bool {
-	return strings.HasPrefix(path, "ipv") ||
-		strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") &&
-			!strings.Contains(path, ":x_")
+	if strings.HasPrefix(path, "ipv") {
+		return true
+	}
+	// Protocol extensions and custom (x_) properties are not part of a plain flow.
+	return strings.HasPrefix(path, "network-traffic:") && !strings.Contains(path, "extensions") &&
+		!strings.Contains(path, ":x_")
 }
 
-// randomEvent is a random event that has all properties, only those of a flow, or none.
+// randomEvent is an event whose property values are generated on demand. paths lists the properties that the pattern
+// uses, and hasProperty decides which of them the event has. drawn caches the generated values by index in paths;
+// resetting it yields a new event.
 type randomEvent struct {
 	generator
-	paths []string
-	has   func(path string) bool
-	drawn map[int][]string
+	paths       []string
+	hasProperty func(path string) bool
+	drawn       map[int][]string
 }
 
 // Values implements pattern.Observed.
 func (e *randomEvent) Values(property int) []string {
-	if path := e.paths[property]; e.drawn[property] == nil && e.has(path) {
+	if path := e.paths[property]; e.drawn[property] == nil && e.hasProperty(path) {
 		e.drawn[property] = e.draw(path)
 	}
 	return e.drawn[property]
 }
 
+// draw returns plausible values for the STIX property with the given path.
 func (e *randomEvent) draw(path string) []string {
 	pathHas := func(parts ...string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(path, part) })
@@ -171,8 +191,8 @@ func (e *randomEvent) draw(path string) []string {
 	case pathHas("_ref.type"):
 		return []string{"ipv4-addr", "ipv6-addr", "domain-name"}
 	case pathHas("ipv4-addr:", "ipv6-addr:", "src_ref.value", "resolves_to"):
-		inside := "." + e.number(256) + "." + e.number(256)
-		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + inside, "192.168" + inside}
+		lastTwoOctets := "." + e.number(256) + "." + e.number(256)
+		return []string{e.ipv4(), e.ipv6(), "10." + e.number(256) + lastTwoOctets, "192.168" + lastTwoOctets}
 	case pathHas("mac-addr:"):
 		return []string{e.hex(2) + strings.Repeat(":"+e.hex(2), 5)}
 	case pathHas("process:") && pathHas("name", "command_line"):

@@ -14,17 +14,19 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// Guard holds the warning lists and the site's own addresses and names. The zero value rejects only values that can
-// never be indicators.
+// Guard identifies threat indicators that must be suppressed because they would match harmless traffic. It holds the
+// site's own addresses and names, and MISP-style warning lists of known harmless values. The zero value rejects only
+// values that can never be indicators.
 type Guard struct {
-	Private bool // allow private addresses, which attackers inside a government network have
+	Private bool // allow private addresses, because attackers inside a government network use them
 
 	own          list
 	ownAncestors map[string]bool // the site's own names and their parent domains
 	lists        []*list
 }
 
-// These are the widest networks allowed. The largest blocks that are known to be hijacked are about this size.
+// These are the shortest prefix lengths allowed for IPv4 and IPv6 networks. The largest blocks that are known to be
+// hijacked are about this size.
 const (
 	bitsMin4 = 10
 	bitsMin6 = 24
@@ -55,7 +57,7 @@ func (g *Guard) Protect(value string) error {
 		g.own.values = map[string]bool{}
 		g.ownAncestors = map[string]bool{}
 	}
-	if p, isNetwork := parseNetwork(x.Host()); isNetwork {
+	if p, isIP := parseNetwork(x.Host()); isIP {
 		g.own.networks = g.own.networks.with(p)
 		return nil
 	}
@@ -66,13 +68,16 @@ func (g *Guard) Protect(value string) error {
 	return nil
 }
 
-// ProtectHost is like Protect, for values that others report. It accepts a single address or name, and ignores a
-// network or a public suffix, which would also protect third parties.
+// ProtectHost is like Protect, but for values that come from an external report. It accepts a single address or name.
+// It ignores a network or a public suffix, because that would also protect third parties.
 func (g *Guard) ProtectHost(value string) {
 	x, _ := threat.ParseObservable("", value)
-	if _, isNetwork := parseNetwork(x.Host()); x.Kind != threat.Network &&
-		(isNetwork || publicSuffix(x.Host()) != x.Host()) {
-		_ = g.Protect(value) // the only error is a missing host, which is excluded above
+	if x.Kind == threat.Network {
+		return
+	}
+	_, isAddress := parseNetwork(x.Host())
+	if isAddress || publicSuffix(x.Host()) != x.Host() {
+		_ = g.Protect(value) // fails only for an empty host, which equals its own public suffix
 	}
 }
 
@@ -84,22 +89,25 @@ func parentDomain(name string) string {
 // Check returns the reason why a value must be suppressed, or "" if it is allowed.
 func (g *Guard) Check(observable threat.Observable) string {
 	host := observable.Host()
-	p, isNetwork := parseNetwork(host)
-	domain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
+	p, isIP := parseNetwork(host)
+	isDomain := observable.Kind == threat.Domain || observable.Kind == threat.DomainPort
 	switch {
 	case slices.Contains(emptyFileDigests, observable.Value):
 		return "the digest of an empty file"
-	case isNetwork && (p.Bits() < bitsMin4 || p.Addr().Is6() && p.Bits() < bitsMin6):
+	case isIP && isTooWide(p):
 		return "too wide a network"
-	case isNetwork && reserved.overlaps(p):
+	case isIP && reserved.overlaps(p):
 		return "a reserved address"
-	case isNetwork && g.own.networks.overlaps(p):
+	case isIP && g.own.networks.overlaps(p):
 		return "our own address"
-	case isNetwork && !g.Private && private.overlaps(p):
+	case isIP && !g.Private && private.overlaps(p):
 		return "a private address"
-	case g.own.hasName(host, ""), domain && g.ownAncestors[host]: // a sensor matches all subdomains of a domain
+		// Reject the site's own names and their subdomains. The "" argument makes hasName check every parent domain of
+		// host. Reject the parent domains of the site's names too, because a sensor matches all subdomains of a domain
+		// indicator.
+	case g.own.hasName(host, ""), isDomain && g.ownAncestors[host]:
 		return "our own name"
-	case domain && publicSuffix(host) == host:
+	case isDomain && publicSuffix(host) == host:
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {
@@ -108,6 +116,14 @@ func (g *Guard) Check(observable threat.Observable) string {
 		}
 	}
 	return ""
+}
+
+// isTooWide reports whether a network is wider than its address family allows.
+func isTooWide(p netip.Prefix) bool {
+	if p.Addr().Is6() {
+		return p.Bits() < bitsMin6
+	}
+	return p.Bits() < bitsMin4
 }
 
 func describeList(name string) string { return "on the warning list " + strconv.Quote(name) }
@@ -122,8 +138,8 @@ func (g *Guard) FindList(reason string) (name string, ok bool) {
 	return "", false
 }
 
-// CheckPattern returns the reason why a pattern must be suppressed, which is when values that Check rejects are enough
-// to match it.
+// CheckPattern returns the reason why a STIX pattern must be suppressed, or "" if it is allowed. A pattern is
+// suppressed if it can be matched by values that Check rejects, without any other value.
 func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 	switch e := e.(type) {
 	case pattern.Observation:
@@ -163,6 +179,7 @@ func mustNetworks(texts ...string) (all networks) {
 	return all.sorted()
 }
 
+// parseNetwork parses a network, or an address as a network of that one address.
 func parseNetwork(text string) (netip.Prefix, bool) {
 	if a, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(a, a.BitLen()), true
@@ -173,6 +190,7 @@ func parseNetwork(text string) (netip.Prefix, bool) {
 
 func byAddress(a, b netip.Prefix) int { return cmp.Or(a.Addr().Compare(b.Addr()), a.Bits()-b.Bits()) }
 
+// sorted sorts n, and returns it without the networks that another one contains.
 func (n networks) sorted() (outer networks) {
 	slices.SortFunc(n, byAddress)
 	for _, p := range n {
@@ -188,6 +206,7 @@ func (n networks) with(p netip.Prefix) networks {
 	switch i, _ := slices.BinarySearchFunc(n, p, byAddress); {
 	case !n.overlaps(p):
 		return slices.Insert(n, i, p)
+	// A single address that overlaps the list is already contained in it.
 	case p.IsSingleIP():
 		return n
 	}
@@ -196,5 +215,9 @@ func (n networks) with(p netip.Prefix) networks {
 
 func (n networks) overlaps(p netip.Prefix) bool {
 	i, _ := slices.BinarySearchFunc(n, p, byAddress)
-	return i < len(n) && n[i].Overlaps(p) || i > 0 && n[i-1].Overlaps(p)
+	// The list is sorted and disjoint, so only the two neighbours of p's position need checking.
+	if i < len(n) && n[i].Overlaps(p) {
+		return true
+	}
+	return i > 0 && n[i-1].Overlaps(p)
 }

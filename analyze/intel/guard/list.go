@@ -15,7 +15,7 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// list is one warning list.
+// list is one warning list: values that are known to be harmless, and so must not be used as indicators.
 type list struct {
 	name            string
 	matchSubdomains bool // a name also matches its subdomains
@@ -25,7 +25,8 @@ type list struct {
 	expressions     []*regexp.Regexp
 }
 
-// Substrings and expressions are tried one by one on every value.
+// Limits of one list. They are needed because substrings and expressions are tried one by one on every value.
+// instructionsMax bounds the size of one compiled expression.
 const (
 	substringsMax      = 10_000
 	expressionsMax     = 1000
@@ -42,6 +43,7 @@ func (g *Guard) Read(name string, r io.Reader) error {
 	}
 	kind := cmp.Or(file.Root.Text("type"), "string")
 	entries := file.Root.Texts("list")
+	// A plain text file has no root fields, so its entries come from its lines, without # comments.
 	if file.Syntax == document.Lines {
 		kind = "hostname"
 		for line := range strings.Lines(string(file.Text)) {
@@ -89,17 +91,19 @@ func (l *list) add(entry string) {
 	}
 	value, _ := threat.NormalDomain(strings.TrimSuffix(entry, "/")) // a value that is not a domain is still lower-cased
 	l.values[value] = true
+	// An entry with a leading dot, such as ".example.com", turns on subdomain matching for the whole list.
 	l.matchSubdomains = l.matchSubdomains || strings.HasPrefix(entry, ".")
 }
 
-// delimited matches a regular expression with PHP-style delimiters.
-var delimited = regexp.MustCompile(`^/(.*)/[a-z]*$`)
+// phpDelimitedPattern matches a regular expression with PHP-style delimiters, such as /abc/i, and captures the
+// expression itself.
+var phpDelimitedPattern = regexp.MustCompile(`^/(.*)/[a-z]*$`)
 
 func (l *list) addExpression(entry string) error {
 	if len(entry) > expressionBytesMax {
 		return fmt.Errorf("%w: an expression has more than %d bytes", document.ErrTooLarge, expressionBytesMax)
 	}
-	e, err := pattern.Regexp("(?i)"+delimited.ReplaceAllString(entry, "$1"), instructionsMax)
+	e, err := pattern.Regexp("(?i)"+phpDelimitedPattern.ReplaceAllString(entry, "$1"), instructionsMax)
 	if err != nil {
 		return fmt.Errorf("the entry %q: %w", entry, err)
 	}
@@ -124,7 +128,8 @@ func (l *list) has(observable threat.Observable) bool {
 		slices.ContainsFunc(l.expressions, func(e *regexp.Regexp) bool { return e.MatchString(observable.Value) }) {
 		return true
 	}
-	if observable.Kind == threat.URL { // a single file on a popular host may be malware
+	// A listed host does not cover a URL with a path, because one file on a popular host may be malware.
+	if observable.Kind == threat.URL {
 		if u, err := url.Parse(observable.Value); err == nil && u.RequestURI() != "/" {
 			return false
 		}
@@ -133,6 +138,12 @@ func (l *list) has(observable threat.Observable) bool {
 	if p, ok := parseNetwork(host); ok {
 		return l.networks.overlaps(p)
 	}
-	// stop at the public suffix: listing duckdns.org does not cover its customers
-	return host != "" && (l.values[host] || l.matchSubdomains && l.hasName(host, publicSuffix(host)))
+	if host == "" {
+		return false
+	}
+	if l.values[host] {
+		return true
+	}
+	// Try the parent domains, but stop at the public suffix: listing duckdns.org does not cover its customers.
+	return l.matchSubdomains && l.hasName(host, publicSuffix(host))
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/analyze/intel/threat"
 )
 
-// patternPaths maps the MISP types that are not observables to their paths in a STIX pattern.
+// patternPaths maps MISP attribute types to their object paths in a STIX pattern. It covers the types that
+// threat.ParseObservable does not handle.
 var patternPaths = map[string]string{
 	"filename":                "file:name",
 	"ssdeep":                  "file:hashes.SSDEEP",
@@ -39,33 +40,35 @@ var patternTypes = map[string]string{
 	"bro":           "zeek",
 }
 
-// patternOf returns the pattern for an attribute, or "" if no pattern can express it.
-func patternOf(kind, value string) string {
-	if patternTypes[kind] != "" {
+// patternOf returns the indicator pattern for an attribute of the given MISP type, or "" if no pattern can express it.
+// If the value is a rule, it is returned unchanged. Otherwise the result is a STIX pattern.
+func patternOf(mispType, value string) string {
+	if patternTypes[mispType] != "" {
 		return value
 	}
-	kinds := []string{kind}
-	values := []string{value}
-	if kind == "malware-sample" {
-		kind = "filename|md5"
+	partTypes := []string{mispType}
+	partValues := []string{value}
+	// The value of a malware-sample attribute is the sample's file name and its MD5 hash.
+	if mispType == "malware-sample" {
+		mispType = "filename|md5"
 	}
 	// A composite type such as filename|md5 has two values joined by "|". A host with a port is one value.
-	if at := strings.LastIndexByte(value,
-		'|'); at >= 0 && strings.Contains(kind, "|") && !strings.HasSuffix(kind, "|port") {
-		kinds = strings.SplitN(kind, "|", 2)
-		values = []string{value[:at], value[at+1:]}
+	isComposite := strings.Contains(mispType, "|") && !strings.HasSuffix(mispType, "|port")
+	if at := strings.LastIndexByte(value, '|'); at >= 0 && isComposite {
+		partTypes = strings.SplitN(mispType, "|", 2)
+		partValues = []string{value[:at], value[at+1:]}
 	}
 	var terms []string
-	for i, part := range kinds {
-		if x, ok := threat.ParseObservable(part, values[i]); ok {
+	for i, partType := range partTypes {
+		if x, ok := threat.ParseObservable(partType, partValues[i]); ok {
 			terms = append(terms, x.Comparison())
-		} else if patternPaths[part] != "" {
-			terms = append(terms, patternPaths[part]+" = "+pattern.Quote(values[i]))
+		} else if patternPaths[partType] != "" {
+			terms = append(terms, patternPaths[partType]+" = "+pattern.Quote(partValues[i]))
 		} else {
 			return ""
 		}
 	}
-	if kind == "domain|ip" { // MISP's own export to sensors matches either part
+	if mispType == "domain|ip" { // either part is enough for a match, as in MISP's own export to sensors
 		return "[" + strings.Join(terms, "] OR [") + "]"
 	}
 	return "[" + strings.Join(terms, " AND ") + "]"
@@ -76,8 +79,8 @@ const (
 	categoryPayload = "Payload delivery"
 )
 
-// types maps each kind of observable that MISP supports to its MISP type and category.
-var types = map[string]struct{ kind, category string }{
+// mispTypeByKind maps each kind of observable that MISP supports to its MISP type (the field kind) and category.
+var mispTypeByKind = map[string]struct{ kind, category string }{
 	threat.IP:         {"ip-dst", categoryNetwork},
 	threat.Network:    {"ip-dst", categoryNetwork},
 	threat.Domain:     {"domain", categoryNetwork},
@@ -93,26 +96,33 @@ var types = map[string]struct{ kind, category string }{
 	"email":           {"email", categoryPayload},
 }
 
-// attributeOf returns the MISP attribute for an object, or an empty kind if there is none. An indicator keeps its
-// original MISP type and value as long as its pattern agrees with them.
-func attributeOf(o threat.Object) (kind, category, value string) {
+// attributeOf returns the MISP attribute for a STIX object, or an empty type if there is none. An object that was
+// imported from MISP keeps its original type and value. An indicator does so only as long as its pattern agrees with
+// them.
+func attributeOf(o threat.Object) (mispType, category, value string) {
 	if slices.Contains(o.Texts("indicator_types"), "benign") { // as an attribute it would be treated as malicious
 		return "", "", ""
 	}
-	kind = o.Text(mispPropertyPrefix + "type")
+	mispType = o.Text(mispPropertyPrefix + "type")
 	value = o.Text(mispPropertyPrefix + "value")
-	if kind != "" && value != "" && (o.Type() != "indicator" || patternOf(kind, value) == o.Text("pattern")) {
-		return kind, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
+	if mispType != "" && value != "" && (o.Type() != "indicator" || patternOf(mispType, value) == o.Text("pattern")) {
+		return mispType, cmp.Or(o.Text(mispPropertyPrefix+"category"), "Other"), value
 	}
-	if all, exact := o.Observables(); exact && len(all) == 1 && types[all[0].Kind].kind != "" {
-		t, x := types[all[0].Kind], all[0]
+	// If the object is equivalent to a single observable that MISP supports, use that. MISP writes host:port as
+	// host|port.
+	if observables, exact := o.Observables(); exact && len(observables) == 1 &&
+		mispTypeByKind[observables[0].Kind].kind != "" {
+		t, x := mispTypeByKind[observables[0].Kind], observables[0]
 		if strings.HasSuffix(t.kind, "|port") {
 			x.Value = x.Host() + "|" + x.Value[strings.LastIndexByte(x.Value, ':')+1:]
 		}
 		return t.kind, t.category, x.Value
 	}
+	if o.Type() != "indicator" {
+		return "", "", ""
+	}
+	// Any other indicator becomes an attribute whose value is the whole pattern.
 	switch language := o.Text("pattern_type"); {
-	case o.Type() != "indicator":
 	case language == "stix":
 		return "stix2-pattern", categoryPayload, o.Text("pattern")
 	case language == "yara", language == "sigma":
@@ -124,12 +134,13 @@ func attributeOf(o threat.Object) (kind, category, value string) {
 }
 
 const (
-	mispPropertyPrefix = "x_misp_"  // of properties that only MISP has
-	stixObjectPrefix   = "stix-"    // of the name of an object that only STIX has
-	tagPrefix          = "fengsui:" // of a tag that carries a property of an indicator
+	mispPropertyPrefix = "x_misp_"  // begins the name of a STIX property that preserves a MISP field
+	stixObjectPrefix   = "stix-"    // begins the name of a MISP object that stands for a STIX-only object
+	tagPrefix          = "fengsui:" // begins a MISP tag that carries a property of an indicator
 )
 
-// These fields are kept unchanged. Numeric IDs that are meaningful only inside one MISP instance are dropped.
+// These lists name the fields of MISP events, attributes and objects that are preserved as STIX properties. They omit
+// the numeric IDs that are meaningful only inside one MISP instance.
 var (
 	eventFields = []string{
 		"date", "threat_level_id", "analysis", "distribution", "published", "extends_uuid", "disable_correlation",
@@ -142,4 +153,5 @@ var (
 	}
 )
 
+// property returns the name of the STIX property that preserves a MISP field.
 func property(field string) string { return mispPropertyPrefix + strings.ReplaceAll(field, "-", "_") }

@@ -14,22 +14,35 @@ import (
 )
 
 // node is a parsed JSON value. Its methods take paths, in which "|" separates alternatives, "/" descends, "*" matches
-// any name and "." is the node itself. Text and Skip mark a value as read, and Peek does not.
+// any name and "." is the node itself. Text and Skip mark a value as read, so that it is not reported as lost in the
+// conversion. Peek does not.
 type node = document.Node
 
 // Is reports whether a JSON document is in MISP's format.
 func Is(root *node) bool {
-	return root.Has("Event|Attribute|Orgc|threat_level_id") || root.Has("info") && root.Has("uuid|Object") ||
-		root.First("Object").Has("Attribute") ||
-		root.Has("response") &&
-			(root.First("response") == nil || root.First("response").Has("Event|Attribute|Object|info"))
+	switch {
+	case root.Has("Event|Attribute|Orgc|threat_level_id"):
+		return true
+	// An event without its wrapper.
+	case root.Has("info") && root.Has("uuid|Object"):
+		return true
+	// A MISP object with attributes.
+	case root.First("Object").Has("Attribute"):
+		return true
+	// A response of the API, which may be empty.
+	case root.Has("response"):
+		response := root.First("response")
+		return response == nil || response.Has("Event|Attribute|Object|info")
+	}
+	return false
 }
 
 // Manifest returns the UUIDs of the events that a feed lists, or nil if the document is not a manifest.
 func Manifest(root *node) []string {
 	var ids []string
 	for _, n := range root.All("*") {
-		if len(n.Name) != 36 || uuid.Validate(n.Name) != nil {
+		const uuidChars = 36 // Validate also accepts other spellings
+		if len(n.Name) != uuidChars || uuid.Validate(n.Name) != nil {
 			return nil
 		}
 		ids = append(ids, n.Name)
@@ -37,72 +50,85 @@ func Manifest(root *node) []string {
 	return ids
 }
 
-// Read adds a document's events to c.
+// Read converts the MISP events in a document to STIX objects and adds them to c. It records the data that it cannot
+// convert in losses.
 func Read(root *node, c *threat.Collection, losses *document.Losses) {
 	for _, n := range root.All("Event|response/Event|response|.") {
 		if n.Has("info|Attribute|Object") {
-			r := &reader{into: c, losses: losses, ids: map[string]string{}}
+			r := &reader{collection: c, losses: losses, ids: map[string]string{}}
 			r.read(n)
 		}
 	}
 }
 
-// reader reads one event.
+// reader converts one MISP event to a STIX report. The members of the event are the objects that the report refers to.
+//
+// The field event holds the report. It is nil while the report's own common fields are read. Reading a property of a
+// nil threat.Object gives the zero value.
 type reader struct {
-	into   *threat.Collection
-	losses *document.Losses
-	event  threat.Object
-	tlp    string            // the event's TLP label, which applies to all its members
-	ids    map[string]string // of its members, by UUID
+	collection *threat.Collection
+	losses     *document.Losses
+	event      threat.Object
+	tlp        string            // the event's TLP label, which applies to all its members
+	ids        map[string]string // STIX IDs of the event's members, by UUID
 }
 
 func (r *reader) read(n *node) {
-	e := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
-	e.Set("name", n.Text("info"))
-	// marks the report as a former event for the writer
-	e.Set(mispPropertyPrefix+"analysis", cmp.Or(e.Text(mispPropertyPrefix+"analysis"), "0"))
-	e.SetTime("published", n.Time("publish_timestamp"))
+	stixReport := r.readCommon("report", n, n.Peek("info")+n.Peek("date"), eventFields)
+	stixReport.Set("name", n.Text("info"))
+	// Always set the analysis property. The writer uses it to recognize a report that was a MISP event.
+	stixReport.Set(mispPropertyPrefix+"analysis", cmp.Or(stixReport.Text(mispPropertyPrefix+"analysis"), "0"))
+	stixReport.SetTime("published", n.Time("publish_timestamp"))
 	if name := n.Text("Orgc/name"); name != "" {
 		org := threat.New("identity", cmp.Or(n.Text("Orgc/uuid"), name))
-		org["name"], org["identity_class"], e["created_by_ref"] = name, "organization", org.ID()
-		org.SetTime("modified", e.Time("modified"))
-		defer r.addOnce(org) // last, because the event may contain the full object
+		org["name"] = name
+		org["identity_class"] = "organization"
+		stixReport["created_by_ref"] = org.ID()
+		org.SetTime("modified", stixReport.Time("modified"))
+		// Add the organization last. The event may contain a complete object for it, which then takes precedence.
+		defer r.addIfAbsent(org)
 	}
-	r.event, r.tlp = e, r.into.TLP(e)
+	r.event, r.tlp = stixReport, r.collection.TLP(stixReport)
 	for _, a := range n.All("Attribute") {
-		r.attribute(a, nil)
+		r.readAttribute(a, nil)
 	}
 	objects := n.All("Object")
-	sources := make([]string, len(objects))
+	objectIDs := make([]string, len(objects))
 	for i, object := range objects {
-		sources[i] = r.object(object)
-		// a UUID that STIX does not allow has been replaced
-		if id := object.Peek("uuid"); id != "" && r.into.Get(sources[i]) != nil {
-			r.ids[id] = sources[i]
+		objectIDs[i] = r.readObject(object)
+		// Also map the object's original UUID to its ID. They differ if STIX does not allow that UUID, and references
+		// still use the original.
+		if id := object.Peek("uuid"); id != "" && r.collection.Get(objectIDs[i]) != nil {
+			r.ids[id] = objectIDs[i]
 		}
 	}
 	for i, object := range objects {
-		r.references(sources[i], object)
+		r.readReferences(objectIDs[i], object)
 	}
-	r.galaxies(n)
-	for _, report := range n.All("EventReport") {
-		note := r.readCommon("note", report, report.Peek("content"), nil)
-		note["content"] = report.Text("content")
-		note.Set("abstract", report.Text("name"))
-		note.Append("object_refs", e.ID())
+	r.readGalaxies(n)
+	for _, eventReport := range n.All("EventReport") {
+		note := r.readCommon("note", eventReport, eventReport.Peek("content"), nil)
+		note["content"] = eventReport.Text("content")
+		note.Set("abstract", eventReport.Text("name"))
+		note.Append("object_refs", stixReport.ID())
 		r.add(note)
 	}
-	if e["object_refs"] == nil { // a report must refer to something
-		e.Append("object_refs", cmp.Or(e.Text("created_by_ref"), e.ID()))
+	// STIX requires a report to refer to at least one object. Use its author, or else the report itself.
+	if stixReport["object_refs"] == nil {
+		stixReport.Append("object_refs", cmp.Or(stixReport.Text("created_by_ref"), stixReport.ID()))
 	}
-	if e["name"] != nil || n.Has("uuid") { // a search response has no enclosing event
-		e["name"] = e.Text("name")
-		r.into.Add(e, r.losses)
+	// The response to a search may consist of attributes without an enclosing event. It has neither a name nor a UUID,
+	// and gets no report.
+	if stixReport["name"] != nil || n.Has("uuid") {
+		// Make sure that the property exists. It becomes "" if the event has no name.
+		stixReport["name"] = stixReport.Text("name")
+		r.collection.Add(stixReport, r.losses)
 	}
 }
 
-// readCommon creates an object from the fields that all MISP records have. If the UUID is missing, the ID is derived
-// from seed.
+// readCommon creates a STIX object of type kind from the fields that all MISP records have. fields names further MISP
+// fields to copy into custom properties. If the record has no UUID, the ID is derived from seed, a text that
+// distinguishes the record within its event.
 func (r *reader) readCommon(kind string, n *node, seed string, fields []string) threat.Object {
 	o := threat.New(kind, cmp.Or(n.Text("uuid"), r.event.ID()+seed))
 	o.SetTime("modified", cmp.Or(n.Time("timestamp"), r.event.Time("modified")))
@@ -119,13 +145,16 @@ func (r *reader) readCommon(kind string, n *node, seed string, fields []string) 
 	for _, name := range n.Texts("Tag/name") {
 		applyTag(o, name)
 	}
-	// A member inherits the event's TLP label if it has none, and always if that label is red.
-	if o["object_marking_refs"] == nil || r.tlp == threat.Red && r.into.TLP(o) != threat.Red {
+	// A member without a TLP label inherits the event's. If the event is TLP:RED, that label also overrides the
+	// member's own.
+	if o["object_marking_refs"] == nil || (r.tlp == threat.Red && r.collection.TLP(o) != threat.Red) {
 		o.Label(r.tlp)
 	}
 	return o
 }
 
+// applyTag adds a MISP tag to o. A valid tag that begins with tagPrefix and gives the expiry, confidence or severity
+// sets that property. Any other tag becomes a label.
 func applyTag(o threat.Object, name string) {
 	key, value, _ := strings.Cut(name, "=")
 	value = strings.Trim(value, `"`)
@@ -144,9 +173,9 @@ func applyTag(o threat.Object, name string) {
 	o.Label(name)
 }
 
-// add makes an object a member of the event.
+// add adds an object to the collection as a member of the event, and reports whether the collection accepted it.
 func (r *reader) add(o threat.Object) bool {
-	if !r.into.Add(o, r.losses) {
+	if !r.collection.Add(o, r.losses) {
 		return false
 	}
 	if r.ids[threat.UUID(o.ID())] != o.ID() {
@@ -156,23 +185,27 @@ func (r *reader) add(o threat.Object) bool {
 	return true
 }
 
-func (r *reader) addOnce(o threat.Object) {
-	if r.into.Get(o.ID()) == nil {
-		r.into.Add(o, r.losses)
+// addIfAbsent adds an object to the collection unless its ID is already there. The object does not become a member of
+// the event.
+func (r *reader) addIfAbsent(o threat.Object) {
+	if r.collection.Get(o.ID()) == nil {
+		r.collection.Add(o, r.losses)
 	}
 }
 
-// severities maps MISP's threat levels high, medium and low to alert levels.
+// severities maps MISP's threat levels 1, 2 and 3 (high, medium and low) to the alert levels of the same names, which
+// are numbered 2, 3 and 4.
 var severities = map[string]int{"1": 2, "2": 3, "3": 4}
 
-// attribute reads one attribute of an event, or of the MISP object parent. It becomes an indicator only if it is meant
-// for detection (to_ids) and a pattern can express it.
-func (r *reader) attribute(n *node, parent threat.Object) {
+// readAttribute reads one attribute. parent is the converted MISP object that contains the attribute, or nil if the
+// attribute belongs directly to the event. The attribute becomes an indicator only if it is meant for detection
+// (to_ids) and a STIX pattern can express it.
+func (r *reader) readAttribute(n *node, parent threat.Object) {
 	kind := n.Text("type")
 	value := n.Text("value")
 	forDetection := n.Bool("to_ids")
 	if kind == "" || value == "" {
-		r.into.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
+		r.collection.Skip(r.losses, "attribute", "has no type or no value", n.Peek("uuid"))
 		return
 	}
 	seed := parent.ID() + kind + value
@@ -181,10 +214,10 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	case forDetection && pattern != "":
 		o = r.readCommon("indicator", n, seed, attributeFields)
 		o["pattern"], o["pattern_type"] = pattern, cmp.Or(patternTypes[kind], "stix")
-		o.Set("name", threat.Brief(r.event.Text("name")))
+		o.Set("name", threat.Truncate(r.event.Text("name")))
 		o.SetTime("valid_from", n.Time("first_seen"))
-		if severity, ok := severities[r.event.Text(mispPropertyPrefix+
-			"threat_level_id")]; ok && o[threat.Severity] == nil {
+		threatLevel := r.event.Text(mispPropertyPrefix + "threat_level_id")
+		if severity, ok := severities[threatLevel]; ok && o[threat.Severity] == nil {
 			o.SetInt(threat.Severity, severity)
 		}
 	case kind == "vulnerability":
@@ -192,8 +225,11 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 		o["name"] = value
 	default:
 		o = r.readCommon("x-misp-attribute", n, seed, attributeFields)
+		// The attribute is kept as a custom object. If it was meant for detection, it is recorded as a loss, because no
+		// pattern can express it. If its kind is supported, the reason is an invalid value. Skip then also counts it as
+		// an indicator that could not be read.
 		if forDetection && threat.IsKind(kind) {
-			r.into.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
+			r.collection.Skip(r.losses, "attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		} else if forDetection {
 			r.losses.Add("attribute "+kind, "kept, but not as an indicator: no pattern says it", value)
 		}
@@ -210,19 +246,20 @@ func (r *reader) attribute(n *node, parent threat.Object) {
 	if parent != nil {
 		parent.Append("object_refs", o.ID())
 	}
-	for _, cluster := range r.galaxies(n) {
+	for _, cluster := range r.readGalaxies(n) {
 		link := threat.Relate("", o.ID(), "related-to", cluster)
 		link["modified"] = o["modified"]
 		r.add(link)
 	}
 	for _, s := range n.All("Sighting") {
-		r.sighting(s, o.ID())
+		r.readSighting(s, o.ID())
 	}
 }
 
-func (r *reader) sighting(n *node, sightedID string) {
+func (r *reader) readSighting(n *node, sightedID string) {
 	kind := "sighting"
-	if cmp.Or(n.Peek("type"), "0") != "0" { // a false positive or an expiry must not count as seen
+	// Type 0 is a real sighting. Any other type is a false positive or an expiry, which must not count as seen.
+	if cmp.Or(n.Peek("type"), "0") != "0" {
 		kind = "x-misp-sighting"
 	}
 	o := r.readCommon(kind, n, sightedID+n.Peek("date_sighting")+n.Peek("id"), []string{"type", "source"})
@@ -232,26 +269,30 @@ func (r *reader) sighting(n *node, sightedID string) {
 	r.add(o)
 }
 
-func (r *reader) object(n *node) (id string) {
+// readObject reads a MISP object, which is a named group of attributes, and returns its STIX ID.
+func (r *reader) readObject(n *node) (id string) {
 	name := n.Text("name")
 	if kind, ok := strings.CutPrefix(name, stixObjectPrefix); ok && n.Peek("template_uuid") == templateUUID(kind) {
 		return r.readSTIXObject(kind, n)
 	}
+	// The number of members so far distinguishes objects that have the same name and no UUID.
 	o := r.readCommon("x-misp-object", n, name+strconv.Itoa(len(r.ids)), objectFields)
 	o.Set("name", name)
 	for _, a := range n.All("Attribute") {
-		r.attribute(a, o)
+		r.readAttribute(a, o)
 	}
 	r.add(o)
 	return o.ID()
 }
 
-// readSTIXObject restores a STIX object that the writer wrapped in a MISP object, with one attribute for each property.
+// readSTIXObject restores a STIX object that this package's writer wrapped in a MISP object, with one attribute for
+// each property.
 func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	o := threat.Object{"type": kind, "id": kind + "--" + n.Text("uuid")}
 	for _, a := range n.All("Attribute") {
 		var value any = a.Text("value")
-		if a.Text("comment") == asJSON {
+		// The writer sets this comment on an attribute whose value is encoded as JSON.
+		if a.Text("comment") == jsonValueComment {
 			dec := json.NewDecoder(strings.NewReader(a.Text("value")))
 			dec.UseNumber()
 			if err := dec.Decode(&value); err != nil {
@@ -266,14 +307,15 @@ func (r *reader) readSTIXObject(kind string, n *node) (id string) {
 	if n.Bool("deleted") {
 		o["revoked"] = true
 	}
-	if r.into.TLP(o) == "" {
+	if r.collection.TLP(o) == "" {
 		o.Label(r.tlp)
 	}
 	r.add(o)
 	return o.ID()
 }
 
-func (r *reader) references(source string, object *node) {
+// readReferences converts the references of a MISP object to STIX relationships. source is the object's STIX ID.
+func (r *reader) readReferences(source string, object *node) {
 	for _, n := range object.All("ObjectReference") {
 		target := r.ids[n.Peek("referenced_uuid")]
 		if target == "" {
@@ -307,24 +349,26 @@ var clusterTypes = map[string]string{
 	"android":          "malware",
 }
 
-// galaxies reads the galaxy clusters of an event or an attribute, which name actors, malware and techniques, and
-// returns their IDs.
-func (r *reader) galaxies(parent *node) (ids []string) {
+// readGalaxies reads the galaxy clusters of an event or an attribute, and returns their STIX IDs. A galaxy is a MISP
+// catalogue of actors, malware or techniques, and a cluster is one of its entries.
+func (r *reader) readGalaxies(parent *node) (ids []string) {
 	for _, n := range parent.All("Galaxy/GalaxyCluster") {
 		galaxy := n.Text("type")
 		name := n.Text("value")
 		kind := "x-misp-galaxy-cluster"
-		for ending, known := range clusterTypes {
-			if strings.HasSuffix("-"+galaxy, "-"+ending) {
+		for suffix, known := range clusterTypes {
+			if strings.HasSuffix("-"+galaxy, "-"+suffix) {
 				kind = known
 			}
 		}
-		o := threat.New(kind, galaxy+"="+name) // older MISPs give all clusters of a galaxy one UUID
+		// The ID is derived from the names, because older versions of MISP give all clusters of a galaxy the same UUID.
+		o := threat.New(kind, galaxy+"="+name)
 		o["name"] = name
 		o[mispPropertyPrefix+"galaxy"] = galaxy
 		o.Set("description", n.Text("description"))
 		o.SetTime("modified", r.event.Time("modified"))
 		o.Append("labels", n.Texts("tag_name")...)
+		// In STIX, a course of action has no aliases.
 		if kind != "course-of-action" {
 			o.Append("aliases", n.Texts("meta/synonyms")...)
 		}

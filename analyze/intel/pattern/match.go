@@ -10,12 +10,16 @@ import (
 )
 
 const (
-	trailMax      = 64 // a set of observations is a 64-bit mask
+	maxTrailLength = 64 // maximum number of observations in a Trail, because a set of them is a 64-bit mask
+	// stepsMax limits the work of one backtracking search.
 	stepsMax      = 10_000
 	defaultWindow = 24 * time.Hour // how long observations are kept, unless the pattern's WITHIN is longer
 )
 
-// Observed is one observed event.
+// Observed is one observed event, called an observation.
+//
+// A STIX pattern consists of comparisons in square brackets, such as [a = 1] FOLLOWEDBY [b = 2]. Each pair of brackets
+// must be satisfied by a single observation. In the syntax tree, a pair of brackets has the type Observation.
 type Observed interface {
 	// Values returns the values of a property, identified by the number that Compile got for its path.
 	Values(property int) []string
@@ -27,30 +31,36 @@ type Fits uint64
 
 // Matcher is a compiled STIX pattern. It is immutable.
 type Matcher struct {
-	brackets      []func(Observed) bool
-	root          binder
+	// brackets holds one test for each pair of square brackets. Its index is the pair's bit in Fits.
+	brackets []func(Observed) bool
+	root     binder
+	// windowSeconds is how long a Trail keeps an observation.
 	windowSeconds float64
 }
 
 // Trail holds the latest observations that match some part of a pattern, in time order. The zero value is empty.
 type Trail struct {
-	seen      []sighting
+	seen      []observationRecord
 	stepsLeft int // remaining budget of the current search
 }
 
-type sighting struct {
+// observationRecord is all that a Trail keeps of an observation: its time and the brackets that it satisfies.
+type observationRecord struct {
 	at   time.Time
 	fits Fits
 }
 
-// set is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its lowest bit and s
-// &= s-1 to clear that bit.
-type set = uint64
+// observationSet is a bit mask of observations: bit i stands for Trail.seen[i]. Loops over a set use s&-s for its
+// lowest bit and s &= s-1 to clear that bit.
+type observationSet = uint64
 
-// binder is a compiled observation expression, evaluated by backtracking. The second argument holds the observations
-// that are still unused. The binder calls then for each subset of them that satisfies the expression, until then
+// binder is a compiled part of a pattern. It binds (assigns) observations to the brackets in that part, by
+// backtracking.
+//
+// unused is the set of observations that are still available. For each subset of them that satisfies the part, the
+// binder calls then with that subset. then tries to match the rest of the pattern. The binder stops as soon as then
 // returns true, and reports whether that happened.
-type binder func(t *Trail, unused set, then func(set) bool) bool
+type binder func(t *Trail, unused observationSet, then func(observationSet) bool) bool
 
 type compiler struct {
 	Matcher
@@ -62,8 +72,9 @@ type compiler struct {
 // never observed, and the pattern is rejected.
 func Compile(e Expr, property func(path string) int) (*Matcher, error) {
 	c := &compiler{Matcher: Matcher{windowSeconds: defaultWindow.Seconds()}, property: property}
-	c.root = c.observations(e)
-	if len(c.brackets) > 64 {
+	c.root = c.compileObservations(e)
+	const bracketsMax = 64 // the number of bits in Fits
+	if len(c.brackets) > bracketsMax {
 		c.fail("it has more than 64 observations")
 	}
 	return &c.Matcher, c.err
@@ -73,7 +84,7 @@ func (c *compiler) fail(format string, args ...any) {
 	c.err = cmp.Or(c.err, fmt.Errorf(format, args...))
 }
 
-// Fits returns the parts of the pattern that an observation matches, or 0 if it is irrelevant to the pattern.
+// Fits returns the pairs of brackets that an observation satisfies, or 0 if it is irrelevant to the pattern.
 func (m *Matcher) Fits(o Observed) (fits Fits) {
 	for i, holds := range m.brackets {
 		if holds(o) {
@@ -85,37 +96,46 @@ func (m *Matcher) Fits(o Observed) (fits Fits) {
 
 // Step adds an observation to a trail, and reports whether the pattern is satisfied.
 func (m *Matcher) Step(t *Trail, at time.Time, fits Fits) bool {
-	t.seen = slices.DeleteFunc(t.seen, func(s sighting) bool { return at.Sub(s.at).Seconds() > m.windowSeconds })
-	if len(t.seen) == trailMax {
+	t.seen = slices.DeleteFunc(t.seen, func(s observationRecord) bool {
+		return at.Sub(s.at).Seconds() > m.windowSeconds
+	})
+	if len(t.seen) == maxTrailLength {
 		t.evictOne()
 	}
-	t.seen = append(t.seen, sighting{at, fits})
+	t.seen = append(t.seen, observationRecord{at: at, fits: fits})
 	t.stepsLeft = stepsMax
-	slices.SortStableFunc(t.seen, func(a, b sighting) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(t.seen, func(a, b observationRecord) int { return a.at.Compare(b.at) })
 	// Search with all observations unused, and accept the first match.
-	return m.root(t, 1<<len(t.seen)-1, func(set) bool { return true })
+	all := observationSet(1)<<len(t.seen) - 1
+	return m.root(t, all, func(observationSet) bool { return true })
 }
 
-// evictOne drops the oldest observation of the most frequent kind, so that frequent observations cannot push out rare
-// ones.
+// evictOne drops the oldest observation among those with the most frequent Fits value, so that frequent observations
+// cannot push out rare ones.
 func (t *Trail) evictOne() {
 	counts := map[Fits]int{}
-	oldest := 0
-	maxCount := 0
+	victim := 0
+	highestCount := 0
+	// Go from newest to oldest. A Fits value reaches its full count at its oldest observation, so the last assignment
+	// selects the oldest observation of the most frequent value.
 	for i, s := range slices.Backward(t.seen) {
 		counts[s.fits]++
-		if counts[s.fits] >= maxCount {
-			oldest = i
-			maxCount = counts[s.fits]
+		if counts[s.fits] >= highestCount {
+			victim = i
+			highestCount = counts[s.fits]
 		}
 	}
-	t.seen = slices.Delete(t.seen, oldest, oldest+1)
+	t.seen = slices.Delete(t.seen, victim, victim+1)
 }
 
 // filter returns the observations in among for which wanted is true. It returns none once the step budget is used up,
 // which ends every search.
-func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
-	for t.stepsLeft--; among != 0 && t.stepsLeft > 0; among &= among - 1 {
+func (t *Trail) filter(among observationSet, wanted func(observationRecord) bool) (found observationSet) {
+	t.stepsLeft--
+	if t.stepsLeft <= 0 {
+		return 0
+	}
+	for ; among != 0; among &= among - 1 {
 		if i := bits.TrailingZeros64(among); wanted(t.seen[i]) {
 			found |= 1 << i
 		}
@@ -123,20 +143,23 @@ func (t *Trail) filter(among set, wanted func(sighting) bool) (found set) {
 	return found
 }
 
-// comparisons compiles the expression within one pair of square brackets.
-func (c *compiler) comparisons(e Expr) func(Observed) bool {
+// compileComparisons compiles the expression within one pair of square brackets.
+func (c *compiler) compileComparisons(e Expr) func(Observed) bool {
 	if j, ok := e.(Join); ok {
 		var terms []func(Observed) bool
 		for _, term := range j.Terms {
-			terms = append(terms, c.comparisons(term))
+			terms = append(terms, c.compileComparisons(term))
 		}
 		// One true term decides an OR, and one false term decides an AND. Without such a term, the result is the
 		// opposite.
 		decisive := j.Op == "OR"
 		return func(o Observed) bool {
-			return slices.ContainsFunc(terms, func(holds func(Observed) bool) bool {
-				return holds(o) == decisive
-			}) == decisive
+			for _, holds := range terms {
+				if holds(o) == decisive {
+					return decisive
+				}
+			}
+			return !decisive
 		}
 	}
 	comparison, _ := e.(Comparison)
@@ -145,7 +168,10 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 		c.fail("no event has %s", comparison.Path)
 	}
 	if comparison.Op == "EXISTS" {
-		return func(o Observed) bool { return len(o.Values(property)) > 0 != comparison.Negated }
+		return func(o Observed) bool {
+			exists := len(o.Values(property)) > 0
+			return exists != comparison.Negated
+		}
 	}
 	test, err := comparison.predicate()
 	c.err = cmp.Or(c.err, err)
@@ -154,26 +180,28 @@ func (c *compiler) comparisons(e Expr) func(Observed) bool {
 	}
 }
 
-// observations compiles an expression that combines bracketed observations.
-func (c *compiler) observations(e Expr) binder {
+// compileObservations compiles an expression that consists of one or more pairs of square brackets.
+func (c *compiler) compileObservations(e Expr) binder {
 	switch e := e.(type) {
 	case Qualified:
-		return c.qualified(e)
+		return c.compileQualified(e)
 	case Join:
-		joined := c.observations(e.Terms[0])
+		joined := c.compileObservations(e.Terms[0])
 		for _, term := range e.Terms[1:] {
-			joined = join(e.Op, joined, c.observations(term))
+			joined = joinBinders(e.Op, joined, c.compileObservations(term))
 		}
 		return joined
 	}
+	// The expression is a single pair of brackets. Its binder tries each observation that satisfies the pair, oldest
+	// first.
 	observation, _ := e.(Observation)
 	bit := Fits(1) << len(c.brackets)
-	c.brackets = append(c.brackets, c.comparisons(observation.Of))
-	return func(t *Trail, unused set, then func(set) bool) bool {
-		for candidates := t.filter(unused, func(s sighting) bool {
-			return s.fits&bit != 0
-		}); candidates != 0; candidates &= candidates - 1 {
-			if then(candidates & -candidates) {
+	c.brackets = append(c.brackets, c.compileComparisons(observation.Of))
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
+		candidates := t.filter(unused, func(s observationRecord) bool { return s.fits&bit != 0 })
+		for ; candidates != 0; candidates &= candidates - 1 {
+			oldest := candidates & -candidates
+			if then(oldest) {
 				return true
 			}
 		}
@@ -181,48 +209,52 @@ func (c *compiler) observations(e Expr) binder {
 	}
 }
 
-// join combines two binders with op. No observation is used by both sides.
-func join(op string, left, right binder) binder {
-	return func(t *Trail, unused set, then func(set) bool) bool {
+// joinBinders combines two binders with op, which is OR, AND or FOLLOWEDBY. No observation is used by both sides.
+func joinBinders(op string, left, right binder) binder {
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
 		if op == "OR" {
 			return left(t, unused, then) || right(t, unused, then)
 		}
-		return left(t, unused, func(first set) bool {
+		return left(t, unused, func(first observationSet) bool {
 			rest := unused &^ first
 			if op == "FOLLOWEDBY" {
-				// The right side may use only observations from the time of the left side's newest one on.
+				// The right side may not use an observation that is older than the newest one on the left side.
 				last := t.seen[bits.Len64(first)-1].at
-				rest = t.filter(rest, func(s sighting) bool { return !s.at.Before(last) })
+				rest = t.filter(rest, func(s observationRecord) bool { return !s.at.Before(last) })
 			}
-			return right(t, rest, func(second set) bool { return then(first | second) })
+			return right(t, rest, func(second observationSet) bool { return then(first | second) })
 		})
 	}
 }
 
-// qualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
-func (c *compiler) qualified(q Qualified) binder {
+// compileQualified compiles an expression with a REPEATS, WITHIN or START ... STOP qualifier.
+func (c *compiler) compileQualified(q Qualified) binder {
 	firstBracket := len(c.brackets)
-	operand := c.observations(q.Of)
+	operand := c.compileObservations(q.Of)
 	// operandBits has the bits of the brackets that compiling the operand has just added.
 	operandBits := Fits(1)<<len(c.brackets) - Fits(1)<<firstBracket
-	number, _ := strconv.ParseFloat(q.Args[0].Text, 64) // START has no number, and does not use this
+	// the count of REPEATS or the seconds of WITHIN; unused for START
+	number, _ := strconv.ParseFloat(q.Args[0].Text, 64)
 	switch q.Op {
 	case "REPEATS":
-		if number < 1 || number > trailMax {
-			c.fail("it repeats other than 1 to %d times", trailMax)
+		if number < 1 || number > maxTrailLength {
+			c.fail("it repeats other than 1 to %d times", maxTrailLength)
 		}
-		return func(t *Trail, unused set, then func(set) bool) bool {
-			return repeat(t, operand, int(number),
-				t.filter(unused, func(s sighting) bool { return s.fits&operandBits != 0 }), then)
+		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
+			relevant := t.filter(unused, func(s observationRecord) bool { return s.fits&operandBits != 0 })
+			return repeat(t, operand, int(number), relevant, then)
 		}
 	case "WITHIN":
 		c.windowSeconds = max(c.windowSeconds, number)
-		return func(t *Trail, unused set, then func(set) bool) bool {
-			// Try each observation as the start of the time window.
+		return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
+			// Try each observation as the start of the time window. The loop removes the older ones from unused, so the
+			// filter needs to check only the end of the window.
 			for ; unused != 0; unused &= unused - 1 {
 				from := t.seen[bits.TrailingZeros64(unused)].at
-				if operand(t, t.filter(unused, func(s sighting) bool { return s.at.Sub(from).Seconds() <= number }),
-					then) {
+				inWindow := t.filter(unused, func(s observationRecord) bool {
+					return s.at.Sub(from).Seconds() <= number
+				})
+				if operand(t, inWindow, then) {
 					return true
 				}
 			}
@@ -233,20 +265,29 @@ func (c *compiler) qualified(q Qualified) binder {
 	start, errStart := parseTime(q.Args[0].Text)
 	stop, errStop := parseTime(q.Args[1].Text)
 	c.err = cmp.Or(c.err, errStart, errStop)
-	return func(t *Trail, unused set, then func(set) bool) bool {
-		return operand(t, t.filter(unused, func(s sighting) bool { return !s.at.Before(start) && s.at.Before(stop) }),
-			then)
+	return func(t *Trail, unused observationSet, then func(observationSet) bool) bool {
+		inInterval := t.filter(unused, func(s observationRecord) bool {
+			return !s.at.Before(start) && s.at.Before(stop)
+		})
+		return operand(t, inInterval, then)
 	}
 }
 
-// repeat binds the repetitions in the order in which they begin, so that each combination is tried once.
-func repeat(t *Trail, operand binder, times int, unused set, then func(set) bool) bool {
+// repeat matches operand the given number of times, each time with different observations. It binds the repetitions in
+// the order in which they begin, so that each combination is tried once.
+func repeat(t *Trail, operand binder, times int, unused observationSet, then func(observationSet) bool) bool {
 	if times == 0 {
 		return then(0)
 	}
-	return bits.OnesCount64(unused) >= times && operand(t, unused, func(first set) bool {
+	if bits.OnesCount64(unused) < times {
+		return false
+	}
+	return operand(t, unused, func(first observationSet) bool {
 		// earlier holds all observations before the oldest one in first.
-		earlier := first&-first - 1
-		return repeat(t, operand, times-1, unused&^(first|earlier), func(rest set) bool { return then(first | rest) })
+		earlier := (first & -first) - 1
+		remaining := unused &^ (first | earlier)
+		return repeat(t, operand, times-1, remaining, func(rest observationSet) bool {
+			return then(first | rest)
+		})
 	})
 }

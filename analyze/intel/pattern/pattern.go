@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// Expr is a Join, an Observation, a Qualified or a Comparison. It prints as a text that parses to the same tree.
+// Expr is a node of a STIX pattern: a Join, an Observation, a Qualified or a Comparison. String returns a text that
+// parses to the same tree.
 type Expr interface{ String() string }
 
 // Join is two or more expressions with AND, OR or FOLLOWEDBY between them.
@@ -57,6 +58,8 @@ func (j Join) String() string {
 	terms := make([]string, len(j.Terms))
 	for i, t := range j.Terms {
 		terms[i] = t.String()
+		// joinOperators is ordered by precedence, lowest first. An inner join needs parentheses unless it binds
+		// tighter.
 		if inner, ok := t.(Join); ok && slices.Index(joinOperators, inner.Op) <= slices.Index(joinOperators, j.Op) {
 			terms[i] = "(" + terms[i] + ")"
 		}
@@ -71,6 +74,7 @@ func (q Qualified) String() string {
 	if _, ok := q.Of.(Join); ok {
 		of = "(" + of + ")"
 	}
+	// The keyword after the first argument is SECONDS, TIMES or STOP.
 	text := fmt.Sprintf("%s %s %s %s", of, q.Op, q.Args[0], qualifiers[q.Op].then)
 	if len(q.Args) > 1 {
 		text += " " + q.Args[1].String()

@@ -62,26 +62,32 @@ func (c *Collection) Skipped() int { return c.skipped }
 
 // SourceOf returns the name of an object's source, short enough to be repeated on every line of a list.
 func (c *Collection) SourceOf(o Object) string {
-	return Brief(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
+	return Truncate(cmp.Or(o.Text(Source), c.Get(o.Text("created_by_ref")).Text("name")))
 }
 
-// Brief truncates a text that many objects will repeat, so that a small file cannot expand hugely.
-func Brief(text string) string { return fmt.Sprintf("%.200s", text) }
+// Truncate shortens a text that many objects will repeat, so that a small file cannot expand hugely.
+func Truncate(text string) string { return fmt.Sprintf("%.200s", text) }
 
 // isID reports whether s has the form type--UUID, with a valid STIX type name.
 func isID(s string) bool {
 	kind, ok := strings.CutSuffix(s, "--"+UUID(s))
-	return ok && kind != "" && len(kind) <= 250 && strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == "" &&
-		uuid.Validate(UUID(s)) == nil
+	const typeNameBytesMax = 250
+	if !ok || kind == "" || len(kind) > typeNameBytesMax {
+		return false
+	}
+	hasOnlyAllowedChars := strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
+	return hasOnlyAllowedChars && uuid.Validate(UUID(s)) == nil
 }
 
-// Add validates an object and fills in the properties that STIX 2.1 requires. Of two versions, the later is kept. Add
-// reports whether the collection has the id afterwards.
+// Add validates an object and fills in the properties that STIX 2.1 requires. If the collection already has an object
+// with the same id, the one that was modified later is kept. Add reports whether the object was valid and the
+// collection has its id afterwards.
 func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	if !isID(o.ID()) || o.ID() != o.Type()+"--"+UUID(o.ID()) {
 		c.Skip(losses, "object", "has no id of the form type--UUID", o.ID())
 		return false
 	}
+	// An invalid relationship is a loss, but does not count in Skipped, because it holds no indicator.
 	if o.Type() == "relationship" && (!isID(o.Text("source_ref")) || !isID(o.Text("target_ref"))) {
 		losses.Add("relationship", "does not name both its ends", o.ID())
 		return false
@@ -107,6 +113,8 @@ func (c *Collection) Add(o Object, losses *document.Losses) bool {
 	return true
 }
 
+// checkPattern returns an error if o is an indicator whose pattern is missing, or is a STIX pattern that does not
+// parse.
 func (o Object) checkPattern() (err error) {
 	if o.Type() == "indicator" && (o.Text("pattern_type") == "stix" || o.Text("pattern") == "") {
 		_, err = pattern.Parse(o.Text("pattern"))
@@ -137,9 +145,12 @@ func (c *Collection) fillDefaults(o Object) {
 	setDefault("modified", o["created"])
 	switch o.Type() {
 	case "indicator":
-		if until := o.Time("valid_until"); o["valid_from"] == nil && !until.IsZero() &&
-			!until.After(o.Time("created")) {
-			o.SetTime("valid_from", until.Add(-time.Second)) // it must begin before it ends
+		// valid_from defaults to the creation time, but it must be earlier than valid_until. An indicator that had
+		// already expired when it was created is therefore made valid for one second.
+		until := o.Time("valid_until")
+		hasOnlyEnd := o["valid_from"] == nil && !until.IsZero()
+		if hasOnlyEnd && !until.After(o.Time("created")) {
+			o.SetTime("valid_from", until.Add(-time.Second))
 		}
 		setDefault("valid_from", o["created"])
 		setDefault("pattern_type", "stix")
@@ -150,8 +161,8 @@ func (c *Collection) fillDefaults(o Object) {
 	}
 }
 
-// Compare records as losses the data of c that is missing or different in roundTripped, which is c after a round trip
-// through a format.
+// Compare checks how well c survives conversion to another format and back. roundTripped is the result of that
+// conversion. Each object or property that is missing or different in it is added to losses.
 func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) {
 	for _, o := range c.Objects {
 		other := roundTripped.Get(o.ID())
@@ -160,8 +171,10 @@ func (c *Collection) Compare(roundTripped *Collection, losses *document.Losses) 
 			continue
 		}
 		for key, value := range o {
+			if o.propertyEquals(other, key) {
+				continue
+			}
 			switch {
-			case o.propertyEquals(other, key):
 			case other[key] == nil && value != nil:
 				losses.Add(o.Type()+"."+key, "not carried", o.ID())
 			default:
@@ -178,9 +191,11 @@ func (o Object) propertyEquals(other Object, key string) bool {
 	case reflect.DeepEqual(o[key], other[key]):
 		return true
 	case key == "pattern":
-		ours, exact := o.Observables()
-		theirs, exactToo := other.Observables()
-		return exact && exactToo && slices.Equal(ours, theirs)
+		// Compare the values that the patterns match. That is conclusive only if each list represents its pattern
+		// exactly.
+		ours, oursExact := o.Observables()
+		theirs, theirsExact := other.Observables()
+		return oursExact && theirsExact && slices.Equal(ours, theirs)
 	case strings.HasSuffix(key, "_refs"):
 		ours := slices.Sorted(slices.Values(o.Texts(key)))
 		return ours != nil && slices.Equal(ours, slices.Sorted(slices.Values(other.Texts(key))))

@@ -10,8 +10,11 @@ import (
 	"fengsui/analyze/document"
 )
 
-// Red is the TLP (Traffic Light Protocol) label of data that must not be shared. An unrecognized sharing mark is
-// treated as Red.
+// Red is the TLP (Traffic Light Protocol) label of data that must not be shared.
+//
+// A sharing mark is any text that says how far data may be shared, such as "TLP:AMBER" or "internal use only". The
+// functions in this file convert marks to TLP labels, which are canonical strings such as "tlp:amber". An unrecognized
+// mark is treated as Red.
 const Red = "tlp:red"
 
 // tlpByName maps the names of TLP levels, as normalized by lowerLetters, to their labels.
@@ -43,10 +46,13 @@ const (
 )
 
 var (
-	noSharingPattern  = regexp.MustCompile(noSharingPhrases)
-	tlpInText         = regexp.MustCompile(`(?i)(?:^|[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
-	restrictedWords   = strings.Fields(restrictedTags)
-	unrestrictedWords = strings.Fields(unrestrictedTags)
+	noSharingPattern = regexp.MustCompile(noSharingPhrases)
+	// tlpInText matches a TLP mark in running text, and captures its level. The capture is empty if "TLP:" is followed
+	// by a word that is not a known level.
+	tlpInText = regexp.MustCompile(`(?i)(?:^|` +
+		`[^a-z0-9._/-])tlp(?:[ _-]?v?[12]\.0)?(?:[ :=_(\[【"-]*(red|amber[ +_-]*strict|amber|yellow|green|white|clear|红|黄|琥珀|绿|白)| *: *\pL)`)
+	restrictedTagList   = strings.Fields(restrictedTags)
+	unrestrictedTagList = strings.Fields(unrestrictedTags)
 )
 
 // lowerLetters returns only the letters of a text, in lower case: "TLP：Red" and "tlp 2.0 RED" both give "tlpred".
@@ -62,25 +68,28 @@ func lowerLetters(text string) string {
 // ParseMark parses a field that holds only a sharing mark, such as a TLP column, and returns its TLP label, or "" if
 // sharing is not restricted. For an unrecognized text it returns Red and false.
 func ParseMark(text string) (tlp string, understood bool) {
-	word := lowerLetters(text)
-	tlp = tlpByName[strings.TrimPrefix(word, "tlp")]
+	letters := lowerLetters(text)
+	tlp = tlpByName[strings.TrimPrefix(letters, "tlp")]
 	switch {
 	case tlp != "":
 		return tlp, true
-	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedWords, word):
+	case strings.Trim(document.Fold(text), " -/—") == "", slices.Contains(unrestrictedTagList, letters):
 		return "", true
 	}
-	return Red, slices.Contains(restrictedWords, word) || noSharingPattern.MatchString(word)
+	// Any other text gives Red, but it counts as understood only if it is a known way of forbidding sharing.
+	forbidsSharing := slices.Contains(restrictedTagList, letters) || noSharingPattern.MatchString(letters)
+	return Red, forbidsSharing
 }
 
-// MarkOfTag returns the TLP label for a tag, or "" if the tag is not a sharing mark.
+// MarkOfTag returns the TLP label for a tag, which is a keyword attached to a piece of intelligence. It returns "" if
+// the tag is not a sharing mark. An overlong tag is searched as running text.
 func MarkOfTag(tag string) string {
 	if len(tag) > valueBytesMax {
 		return MarkInText(tag)
 	}
-	word := lowerLetters(tag)
+	letters := lowerLetters(tag)
 	// A tag that begins with "tlp" is a mark if a known level follows, or if "tlp" is a word of its own.
-	if rest, ok := strings.CutPrefix(word, "tlp"); ok && (tlpByName[rest] != "" || !continuesWord(tag)) {
+	if rest, ok := strings.CutPrefix(letters, "tlp"); ok && (tlpByName[rest] != "" || !tlpStartsLongerWord(tag)) {
 		if rest == "exchr" { // MISP's name for the Chatham House Rule, which hides the source and not the value
 			return ""
 		}
@@ -88,14 +97,14 @@ func MarkOfTag(tag string) string {
 		return tlp
 	}
 	// 密级 means "classification level".
-	if rest := strings.TrimPrefix(word, "密级"); slices.Contains(restrictedWords, rest) {
+	if rest := strings.TrimPrefix(letters, "密级"); slices.Contains(restrictedTagList, rest) {
 		return Red
 	}
 	return MarkInText(tag)
 }
 
-// continuesWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
-func continuesWord(tag string) bool {
+// tlpStartsLongerWord reports whether the "tlp" at the start of tag is part of a longer word, such as "TLPLoader".
+func tlpStartsLongerWord(tag string) bool {
 	tag = strings.ToLower(document.Fold(tag))
 	return len(tag) > 3 && strings.HasPrefix(tag, "tlp") && tag[3] >= 'a' && tag[3] <= 'z'
 }
@@ -103,6 +112,7 @@ func continuesWord(tag string) bool {
 // MarkInText returns the strictest TLP label that a title or a remark states, as "TLP:AMBER" or as a phrase like 不得外传
 // (do not distribute). It returns "" if there is none.
 func MarkInText(text string) (tlp string) {
+	// The phrases that forbid sharing are Chinese, so text that is pure ASCII need not be searched for them.
 	if strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		text = document.Fold(text)
 		if noSharingPattern.MatchString(text) {
@@ -130,6 +140,7 @@ func Stricter(a, b string) string {
 	return a
 }
 
+// tlpRank returns a number that rises with the strictness of label. It is -1 for an empty or unknown label.
 func tlpRank(label string) int {
 	return slices.IndexFunc(tlpMarkings, func(m marking) bool { return m.label == label })
 }

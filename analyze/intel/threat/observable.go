@@ -21,7 +21,8 @@ type Observable struct {
 	Value string `json:"value"`
 }
 
-// These are the kinds of observable that identify a network location. The others are listed only in kinds.
+// These are the kinds of observable that identify a network location. The other kinds, such as hashes, have no
+// constants, and are named only in the table kinds.
 const (
 	IP         = "ip"
 	Network    = "cidr"
@@ -40,8 +41,11 @@ type kind struct {
 	normalize func(string) (string, bool)
 }
 
-// kinds are in the order in which a value without a type is tried.
+// kinds lists all kinds of observable. To infer the kind of a value, ParseObservable tries them in this order.
 var kinds = []kind{
+	// The columns are name, aliases, path and normalize. Kinds may share an alias, and the form of the value then
+	// decides between them. For example, feeds also list networks under "ip". A host with a port has no single STIX
+	// path.
 	{IP, addressAliases, "ipv4-addr:value", normalIP},
 	{Network, addressAliases + "|ip|network|subnet|网段|IP段|地址段|IP地址段", "ipv4-addr:value", normalNetwork},
 	{IPPort, "ip-dst port|ip-src port|IP端口", "", normalHostPort(normalIP)},
@@ -80,20 +84,25 @@ func IsKind(name string) bool {
 // ParseObservable parses a value of the kind with the given name or alias. If name is empty, the kind is inferred from
 // the value.
 func ParseObservable(name, value string) (Observable, bool) {
+	// Repair may shorten the value, so this first limit is more generous than the final one.
 	if len(value) > 2*valueBytesMax {
 		return Observable{}, false
 	}
-	// Repair undoes defanging and similar changes to how a value is written.
+	// Repair restores a value that was altered for publication, for example defanged so that it cannot be clicked.
 	value = Repair(value)
 	if len(value) > valueBytesMax {
 		return Observable{}, false
 	}
 	for _, k := range kinds {
-		// Without a name, every kind is tried, but a URL must contain a slash.
-		if name == "" && (k.name != URL || strings.Contains(value, "/")) || name != "" && k.hasName(name) {
-			if normal, ok := k.normalize(value); ok {
-				return Observable{k.name, normal}, true
-			}
+		if name != "" && !k.hasName(name) {
+			continue
+		}
+		// When the kind is inferred, a value counts as a URL only if it contains a slash.
+		if name == "" && k.name == URL && !strings.Contains(value, "/") {
+			continue
+		}
+		if normal, ok := k.normalize(value); ok {
+			return Observable{Kind: k.name, Value: normal}, true
 		}
 	}
 	return Observable{}, false
@@ -102,6 +111,7 @@ func ParseObservable(name, value string) (Observable, bool) {
 // Host returns the address, network or domain in the value, or "" for a kind that has none.
 func (o Observable) Host() string {
 	switch o.Kind {
+	// These values consist of the host alone.
 	case IP, Network, Domain:
 		return o.Value
 	case IPPort, DomainPort:
@@ -125,8 +135,9 @@ func normalIP(s string) (string, bool) {
 
 func normalNetwork(s string) (string, bool) {
 	p, err := netip.ParsePrefix(s)
-	if p.Addr().Is4In6() && p.Bits() >= 96 {
-		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-96)
+	const mappedPrefixBits = 96 // bits that precede the IPv4 address in ::ffff:a.b.c.d
+	if p.Addr().Is4In6() && p.Bits() >= mappedPrefixBits {
+		p = netip.PrefixFrom(p.Addr().Unmap(), p.Bits()-mappedPrefixBits)
 	}
 	return p.Masked().String(), err == nil
 }
@@ -145,9 +156,11 @@ func NormalDomain(s string) (string, bool) {
 			s = ascii
 		}
 	}
-	return s, len(s) <= 253 && domainName.MatchString(s)
+	const dnsNameBytesMax = 253
+	return s, len(s) <= dnsNameBytesMax && domainName.MatchString(s)
 }
 
+// normalHostPort returns a normalize function that accepts "host:port" and "host|port".
 func normalHostPort(normalHost func(string) (string, bool)) func(string) (string, bool) {
 	return func(s string) (string, bool) {
 		host, port, ok := strings.Cut(s, "|")
@@ -164,14 +177,16 @@ func normalHostPort(normalHost func(string) (string, bool)) func(string) (string
 }
 
 var (
-	scheme      = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
-	likeNetwork = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
+	schemePattern  = regexp.MustCompile(`^[A-Za-z][\w+.-]*://`)
+	networkPattern = regexp.MustCompile(`^[\d.]+/(\d{1,3}|(\d{1,3}\.){3}\d{1,3})$`)
 )
 
-// normalURL also takes the forms without a scheme: IP:URI, IP:Port/URI and domain:Port/URI.
+// normalURL returns the normal form of a URL. It also accepts the forms without a scheme: IP:URI, IP:Port/URI and
+// domain:Port/URI.
 func normalURL(s string) (string, bool) {
-	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8.
-	if !scheme.MatchString(s) && !likeNetwork.MatchString(s) {
+	// Add a missing scheme, unless s looks like a network such as 10.0.0.0/8. A network thus gets no host name, and is
+	// rejected below.
+	if !schemePattern.MatchString(s) && !networkPattern.MatchString(s) {
 		// Reject a URL that has extra text before its scheme.
 		if at := strings.Index(s, "://"); at >= 0 && !strings.Contains(s[:at], "/") {
 			return "", false
@@ -186,8 +201,10 @@ func normalURL(s string) (string, bool) {
 	if !ok {
 		host, ok = NormalDomain(u.Hostname())
 	}
-	u.Scheme, u.Host = strings.Replace(u.Scheme, "hxxp", "http", 1),
-		strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
+	// Feeds write "hxxp" to keep a link from being clicked.
+	u.Scheme = strings.Replace(u.Scheme, "hxxp", "http", 1)
+	// JoinHostPort puts brackets around an IPv6 address, but leaves a trailing colon if there is no port.
+	u.Host = strings.TrimSuffix(net.JoinHostPort(host, u.Port()), ":")
 	u.RawQuery = strings.ReplaceAll(u.RawQuery, " ", "%20")
 	return u.String(), ok
 }

@@ -13,6 +13,7 @@ import (
 	"fengsui/internal/chinatime"
 )
 
+// defanged matches a separator in brackets, such as [.] or (at). Its group captures the separator.
 var defanged = regexp.MustCompile(`(?i)[\[(【{〔（［] ?(\.|。|．|dot|点|:|：|://|@|at) ?[\])】}〕）］]`)
 
 // Refang undoes the brackets that keep people from clicking, as in bad[.]example and bad【.】example.
@@ -48,12 +49,14 @@ func Repair(value string) string {
 	if strings.ContainsFunc(value, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		value = foldValue(value)
 	}
+	// The remaining repairs are for IPv4 addresses, which begin with a digit.
 	if value == "" || value[0] < '0' || value[0] > '9' {
 		return value
 	}
 	if len(value) == len("000.000.000.000") && padded.MatchString(value) {
 		parts := strings.Split(value, ".")
 		for i, part := range parts {
+			// Strip the leading zeros but keep the last digit, so that 000 becomes 0.
 			parts[i] = strings.TrimLeft(part[:2], "0") + part[2:]
 		}
 		return strings.Join(parts, ".")
@@ -62,8 +65,11 @@ func Repair(value string) string {
 		return value
 	}
 	if m := dottedMask.FindStringSubmatch(value); m != nil {
-		if ones, bits := net.IPMask(net.ParseIP(m[2]).To4()).Size(); bits == 32 {
-			return fmt.Sprintf("%s/%d", m[1], ones)
+		address := m[1]
+		mask := net.IPMask(net.ParseIP(m[2]).To4())
+		// Size returns 0, 0 if mask is not a valid netmask.
+		if ones, bits := mask.Size(); bits == 8*net.IPv4len {
+			return fmt.Sprintf("%s/%d", address, ones)
 		}
 	}
 	return value
@@ -79,10 +85,16 @@ func foldValue(value string) string {
 		hostStart = at + len("://")
 	}
 	path := ""
-	isNameChar := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || unicode.Is(unicode.Han, r) }
-	if at := strings.IndexByte(value[hostStart:],
-		'/'); at >= 0 && strings.ContainsFunc(value[hostStart+at:], isNameChar) {
-		value, path = value[:hostStart+at], value[hostStart+at:]
+	isNameChar := func(r rune) bool {
+		isASCIILetter := r < utf8.RuneSelf && unicode.IsLetter(r)
+		return isASCIILetter || unicode.Is(unicode.Han, r)
+	}
+	// The text after the host is a path only if it has a letter. Otherwise it may be a prefix length, as in /24.
+	hostLen := strings.IndexByte(value[hostStart:], '/')
+	pathStart := hostStart + hostLen
+	if hostLen >= 0 && strings.ContainsFunc(value[pathStart:], isNameChar) {
+		path = value[pathStart:]
+		value = value[:pathStart]
 	}
 	return strings.ReplaceAll(document.Fold(value), "。", ".") + path
 }
@@ -95,6 +107,7 @@ func isPunctuation(r rune) bool {
 // China is the zone of times that are written without one in tables and notices.
 var China = chinatime.Zone()
 
+// hasExplicitZone matches a Unix timestamp, or a time that ends in a zone.
 var hasExplicitZone = regexp.MustCompile(`^\d{9,13}$|:\d\d(\.\d+)? ?(Z|[+-]\d\d:?\d\d|UTC|GMT)$`)
 
 // ParseTime parses a time as people, spreadsheets and feeds write it. zone applies unless the text names one.
@@ -103,6 +116,7 @@ func ParseTime(s string, zone *time.Location) (time.Time, bool) {
 	if ok && hasExplicitZone.MatchString(s) {
 		return t, true
 	}
+	// For a text without a zone, the result of ParseDate takes precedence.
 	if date, err := document.ParseDate(s, zone); err == nil {
 		return date.UTC(), true
 	}

@@ -8,6 +8,7 @@ import (
 	"fengsui/analyze/document"
 )
 
+// marking is a TLP label and the id of a standard STIX marking definition for it.
 type marking struct{ label, id string }
 
 // tlpMarkings are the markings of the Traffic Light Protocol (TLP), versions 1 and 2, with the ids that OASIS assigned.
@@ -37,8 +38,11 @@ func (o Object) Label(label string) {
 	}
 }
 
-// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none. Tags count, and an
-// unrecognized mark is Red.
+// TLP returns the strictest TLP label on an object or on any part of it, or "" if there is none.
+//
+// It considers STIX markings, which an object refers to by ID. It also considers marks, which are sharing restrictions
+// in free text. These can occur in the object's labels, and in its tlp and x_tlp properties. A restriction that is not
+// recognized counts as Red, which forbids sharing.
 func (c *Collection) TLP(o Object) string {
 	tlp, _ := c.strictestMark(o)
 	return tlp
@@ -46,14 +50,14 @@ func (c *Collection) TLP(o Object) string {
 
 // strictestMark is like TLP, but also returns the text or id that determined the result.
 func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
-	consider := func(other, text string) {
-		if Stricter(tlp, other) != tlp {
-			tlp, decidedBy = other, text
+	consider := func(candidate, text string) {
+		if Stricter(tlp, candidate) != tlp {
+			tlp, decidedBy = candidate, text
 		}
 	}
 	// Accept a single string in place of a list, here and for the labels below.
 	refs := append(o.Texts("object_marking_refs"), o.Text("object_marking_refs"))
-	for _, part := range members[map[string]any](o["granular_markings"]) {
+	for _, part := range listItems[map[string]any](o["granular_markings"]) {
 		refs = append(refs, Object(part).Text("marking_ref"))
 	}
 	undefinedID := ""
@@ -62,33 +66,37 @@ func (c *Collection) strictestMark(o Object) (tlp, decidedBy string) {
 			consider(tlpMarkings[i].label, id)
 		} else if definition := c.Get(id); definition != nil {
 			consider(tlpOfDefinition(definition), id)
-		} else if other := MarkOfTag(id); other != "" { // a name in place of an id
-			consider(other, id)
+		} else if candidate := MarkOfTag(id); candidate != "" { // a name in place of an id
+			consider(candidate, id)
 		} else {
 			undefinedID = cmp.Or(undefinedID, id)
 		}
 	}
+	// MarkOfTag returns "" for a label that is not about sharing.
 	for _, tag := range append(o.Texts("labels"), o.Text("labels")) {
 		if tag != "" {
 			consider(MarkOfTag(tag), tag)
 		}
 	}
+	// These properties can only be about sharing, so ParseMark returns Red for any text that it does not recognize.
 	for _, key := range []string{"tlp", "x_tlp"} {
 		if text := o.Text(key); text != "" {
-			other, _ := ParseMark(text)
-			consider(other, text)
+			candidate, _ := ParseMark(text)
+			consider(candidate, text)
 		}
 	}
-	// An undefined marking makes the object Red only if it has no TLP marking. Next to one, it is taken for a copyright
-	// notice, whose definition TAXII servers send only once.
+	// A reference to a marking whose definition is missing makes the object Red, but only if the object has no TLP
+	// label. If it has one, the missing definition is assumed to be a copyright notice, because TAXII servers send such
+	// a definition only once.
 	if tlp == "" && undefinedID != "" {
 		return Red, undefinedID
 	}
 	return tlp, decidedBy
 }
 
-// tlpOfDefinition returns the TLP label of a marking definition. Some feeds redefine the TLP markings. A statement
-// restricts sharing only if it says so.
+// tlpOfDefinition returns the TLP label of a marking definition, or "" if it does not restrict sharing. Some feeds
+// define the TLP markings again under their own IDs. A definition with a free-text statement restricts sharing only if
+// the statement or the name says so.
 func tlpOfDefinition(marking Object) string {
 	definition, _ := marking["definition"].(map[string]any)
 	name := marking.Text("name")
@@ -99,23 +107,32 @@ func tlpOfDefinition(marking Object) string {
 		return label
 	case statement != "":
 		return Stricter(MarkOfTag(statement), MarkOfTag(name))
-	case strings.HasPrefix(strings.ToLower(name), "pap:"): // PAP restricts actions on a value, not its sharing
+	case strings.HasPrefix(strings.ToLower(name), "pap:"):
+		// the Permissible Actions Protocol restricts actions on a value, not its sharing
 		return ""
 	}
 	return cmp.Or(MarkOfTag(name), Red)
 }
 
-// Mark adds the standard marking for a TLP label that was derived from text, so that other programs honour it too. If
-// the label is Red but text is not TLP:RED, that is recorded in losses.
+// Mark adds the standard STIX marking for the label tlp, so that other programs honour the label too. text is the text
+// from which the label was derived. If the label is Red although text does not say TLP:RED, Mark records that
+// interpretation in losses, the list of import problems.
 func (o Object) Mark(tlp, text string, losses *document.Losses) {
-	if tlp == "" ||
-		slices.ContainsFunc(tlpMarkings, func(m marking) bool {
-			return m.label == tlp && slices.Contains(o.Texts("object_marking_refs"), m.id)
-		}) {
+	if tlp == "" {
+		return
+	}
+	alreadyMarked := slices.ContainsFunc(tlpMarkings, func(m marking) bool {
+		return m.label == tlp && slices.Contains(o.Texts("object_marking_refs"), m.id)
+	})
+	if alreadyMarked {
 		return
 	}
 	o.Label(tlp)
-	if tlp == Red && tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] != Red {
+	if tlp != Red {
+		return
+	}
+	textSaysRed := tlpByName[strings.TrimPrefix(lowerLetters(text), "tlp")] == Red
+	if !textSaysRed {
 		losses.Add("sharing mark", "forbids sharing or is not understood: taken as TLP:RED", text)
 	}
 }
@@ -128,8 +145,9 @@ func (c *Collection) AddStandardMarks(objects []Object, losses *document.Losses)
 			continue
 		}
 		// Only labels stricter than amber are added, and only if they do not already come from a standard marking.
-		if tlp, decidedBy := c.strictestMark(o); tlpRank(tlp) > tlpRank("tlp:amber") &&
-			!slices.Contains(tlpMarkings, marking{tlp, decidedBy}) {
+		tlp, decidedBy := c.strictestMark(o)
+		stricterThanAmber := tlpRank(tlp) > tlpRank("tlp:amber")
+		if stricterThanAmber && !slices.Contains(tlpMarkings, marking{label: tlp, id: decidedBy}) {
 			o.Mark(tlp, decidedBy, losses)
 		}
 	}

@@ -7,20 +7,23 @@ import (
 )
 
 const (
+	// valuesMax is the number of values that a Habit remembers.
 	valuesMax = 32
 	// reportedDays is the number of days on which a new value is reported before it becomes usual.
 	reportedDays = 2
-	// driftFactor is the factor by which recent days may exceed the learning period.
+	// driftFactor is the factor by which the peaks of recent days may exceed those of the learning period. Beyond it, a
+	// Drift is reported.
 	driftFactor = 2
 )
 
-// hourOf returns the hours since 1970 in Beijing time.
+// hourOf returns the hours since 1970 in Beijing time (UTC+8). Dividing the result by 24 gives the day.
 func hourOf(t time.Time) int64 { return t.Unix()/3600 + 8 }
 
-// Hour is the hour of the day in Beijing.
+// Hour returns the hour of the day in Beijing, from 0 to 23, also for times before 1970.
 func Hour(t time.Time) int { return int(hourOf(t)%24+24) % 24 }
 
-// Habit is the set of values that are usual for a person or host.
+// Habit is the set of values of one kind that are usual for a person or host, such as the addresses that a person logs
+// in from.
 type Habit struct {
 	// Days is the number of days with activity so far.
 	Days   int     `json:"days"`
@@ -28,15 +31,18 @@ type Habit struct {
 	Values []value `json:"values"`
 }
 
+// value is one value that a Habit remembers.
 type value struct {
 	Text string `json:"text"`
-	Day  int64  `json:"day"`            // when it was last seen
-	Owed int    `json:"owed,omitempty"` // remaining reports before it becomes usual
+	Day  int64  `json:"day"`            // the day on which the value was last seen, in days since 1970
+	Owed int    `json:"owed,omitempty"` // days on which it is still to be reported; 0 means that it is usual
 }
 
-// Add records the value text and reports whether it is unusual, at most once a day. Nothing is unusual during the first
-// learnDays active days. near lists values that are similar to text. If one of them is usual, a new text is accepted
-// but not learnt, so that a habit cannot be shifted in small steps.
+// Add records the value text and reports whether it is unusual. A value is reported at most once a day. Nothing is
+// unusual during the first learnDays active days.
+//
+// near lists values that are similar to text. If text is new and one of those values is usual, text is not reported. It
+// is not learnt either, so that a habit cannot be shifted in small steps.
 func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (unusual bool) {
 	day := hourOf(at) / 24
 	if day > h.Day {
@@ -61,7 +67,9 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 		// Today's report is the first.
 		newValue.Owed = reportedDays - 1
 	}
-	if len(h.Values) >= valuesMax { // a flood of new values evicts other new values first
+	if len(h.Values) >= valuesMax {
+		// Sort usual values before new ones, and recent values before old ones, and drop the last. A flood of new
+		// values thus evicts other new values first.
 		slices.SortFunc(h.Values, func(a, b value) int {
 			return cmp.Or(cmp.Compare(a.Owed, b.Owed), cmp.Compare(b.Day, a.Day))
 		})
@@ -73,23 +81,24 @@ func (h *Habit) Add(at time.Time, learnDays int, text string, near ...string) (u
 
 // Volume tracks the activity of a person or host in the busiest hour of each day.
 type Volume struct {
-	Usual float64   `json:"usual"` // the median daily peak of the learning period; 0 until it is over
-	Peaks []float64 `json:"peaks"` // the daily peaks of the last days
+	Usual float64   `json:"usual"` // median daily peak of the learning period; 0 while learning
+	Peaks []float64 `json:"peaks"` // the peaks of the last Limits.LearnDays completed days
 	Peak  float64   `json:"peak"`  // today's highest hourly total
-	Hour  int64     `json:"hour"`
-	Sum   float64   `json:"sum"` // the total of Hour, the current hour
+	// Hour is the current hour, in hours since 1970.
+	Hour int64   `json:"hour"`
+	Sum  float64 `json:"sum"` // the total of the current hour
 
-	// A second hour stays open, because otherwise one event from a clock that is ahead would make all correct events
-	// late.
+	// OtherHour and OtherSum hold the total of a second hour, which can still be added to. Without them, one event from
+	// a clock that is ahead would advance Hour, and all correct events would then count as late.
 	OtherHour int64   `json:"other_hour,omitempty"`
 	OtherSum  float64 `json:"other_sum,omitempty"`
 }
 
-// Limits are the thresholds for a Volume.
+// Limits are the thresholds for a Volume. LearnDays is the length of the learning period, in days with activity.
 type Limits struct {
 	LearnDays int
-	Times     float64 // factor over the usual volume that is a surge
-	Floor     float64 // a smaller hourly amount is never a surge
+	Times     float64 // an hourly total above Times × Volume.Usual is a surge
+	Floor     float64 // an hourly total up to Floor is never a surge
 }
 
 // Verdict is the result of Volume.Add.
@@ -98,22 +107,31 @@ type Verdict uint8
 // Verdicts.
 const (
 	Ordinary Verdict = iota
-	Surge            // in this hour
-	Drift            // over the last days; reported when a day begins
+	Surge            // the total of the event's hour is far above the usual peak
+	Drift            // the peaks of the last days are well above the usual peak; reported when a day begins
 )
 
-// Add counts an amount. Unless the verdict is Ordinary, it also returns the hourly amount that caused it.
+// Add adds amount to the total of the hour that contains at. It returns the verdict and the value behind it: the hour's
+// total for a Surge, the median of the recent daily peaks for a Drift, and 0 otherwise.
 func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) {
-	sum, recentMedian := &v.Sum, 0.0
+	sum := &v.Sum       // the total of the hour that the event belongs to
+	recentMedian := 0.0 // set only if this event closes a day
 	switch hour := hourOf(at); {
 	case hour == v.Hour:
+		// The event belongs to the current hour.
 	case hour == v.OtherHour:
 		sum = &v.OtherSum
 	case hour < v.Hour && hour >= v.Hour-24: // a late event; a larger step back means that a clock was changed
-		v.OtherHour, v.OtherSum, sum = hour, 0, &v.OtherSum
+		v.OtherHour = hour
+		v.OtherSum = 0
+		sum = &v.OtherSum
 	default:
-		// A new day closes the previous one, unless the other open hour already lies in the new day.
-		if hour/24 > v.Hour/24 && hour/24 != v.OtherHour/24 && v.Peak > 0 {
+		// The event starts a new current hour. If that hour is on a later day, the current day is closed. One case is
+		// excluded: if OtherHour is already on the event's day, an earlier event has begun that day, and no day must be
+		// closed for it a second time.
+		day := hour / 24
+		beginsNewDay := day > v.Hour/24 && day != v.OtherHour/24
+		if beginsNewDay && v.Peak > 0 {
 			recentMedian = v.closeDay(l.LearnDays)
 		}
 		v.OtherHour = v.Hour
@@ -123,8 +141,9 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	}
 	*sum += amount
 	v.Peak = max(v.Peak, *sum)
+	hasLearned := v.Usual > 0
 	switch {
-	case v.Usual > 0 && *sum > max(l.Times*v.Usual, l.Floor):
+	case hasLearned && *sum > max(l.Times*v.Usual, l.Floor):
 		return Surge, *sum
 	// Floor/Times is the lowest usual volume that is assumed, so that very small volumes do not drift.
 	case recentMedian > driftFactor*max(v.Usual, l.Floor/l.Times):
@@ -133,15 +152,16 @@ func (v *Volume) Add(at time.Time, amount float64, l Limits) (Verdict, float64) 
 	return Ordinary, 0
 }
 
-// closeDay records the day's peak and returns the median of the last days, or 0 if there are too few.
-func (v *Volume) closeDay(days int) float64 {
+// closeDay records the day's peak, and returns the median of the last learnDays peaks. It returns 0 if fewer peaks have
+// been recorded. The first median ends the learning period: it becomes Usual, which never changes afterwards.
+func (v *Volume) closeDay(learnDays int) float64 {
 	v.Peaks = append(v.Peaks, v.Peak)
 	v.Peak = 0
-	if len(v.Peaks) < days {
+	if len(v.Peaks) < learnDays {
 		return 0
 	}
-	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-days)
-	median := slices.Sorted(slices.Values(v.Peaks))[days/2]
+	v.Peaks = slices.Delete(v.Peaks, 0, len(v.Peaks)-learnDays)
+	median := slices.Sorted(slices.Values(v.Peaks))[learnDays/2]
 	v.Usual = cmp.Or(v.Usual, median)
 	return median
 }

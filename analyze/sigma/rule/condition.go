@@ -8,10 +8,13 @@ import (
 
 // conditionParser parses conditions over the selections of one rule, with this grammar:
 //
-//	or  = and { "or" and }        not  = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
-//	and = not { "and" not }       all  = or [ "|" "count" "(" [field] ")" [ "by" field { "," field } ] order number ]
+//	condition   = or [ "|" aggregation ]
+//	or          = and { "or" and }
+//	and         = not { "and" not }
+//	not         = "not" not | "(" or ")" | ("1"|"any"|"all") "of" ("them" | pattern) | name
+//	aggregation = ("count"|"sum"|"avg") "(" [field] ")" [ "by" field { "," field } ] comparison number
 type conditionParser struct {
-	names      []string // in the order of the file
+	names      []string // of the selections, in the order of the file
 	selections map[string]*Expr
 
 	source *node
@@ -22,28 +25,29 @@ type conditionParser struct {
 
 // token is a word or symbol of a condition, with its offset.
 type token struct {
-	text string
-	at   int
+	text   string
+	offset int
 }
 
 var tokenPattern = regexp.MustCompile(`[()|,]|[<>!=]=?|[^\s()|,<>!=]+`)
 
 // parse parses the condition in n. The Correlation is nil unless the condition ends in an aggregation, such as "|
-// count() > 5".
+// count() > 5". timeframe is the rule's "timeframe" value, or nil; only an aggregation needs it.
 func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error) {
 	c.source = n
 	c.tokens = c.tokens[:0]
 	c.next = 0
-	for _, w := range tokenPattern.FindAllStringIndex(n.text, -1) {
-		c.tokens = append(c.tokens, token{n.text[w[0]:w[1]], w[0]})
+	for _, span := range tokenPattern.FindAllStringIndex(n.text, -1) {
+		start, end := span[0], span[1]
+		c.tokens = append(c.tokens, token{text: n.text[start:end], offset: start})
 	}
-	x, err := c.or()
+	x, err := c.parseOr()
 	if err != nil {
 		return nil, nil, err
 	}
 	if c.accept("|") {
-		w, err := c.aggregation(timeframe)
-		return x, w, err
+		correlation, err := c.parseAggregation(timeframe)
+		return x, correlation, err
 	}
 	if c.next < len(c.tokens) {
 		return nil, nil, c.errorf("%q is not expected here", c.peek())
@@ -51,13 +55,14 @@ func (c *conditionParser) parse(n, timeframe *node) (*Expr, *Correlation, error)
 	return x, nil, nil
 }
 
-// errorf returns an error at the position of the next token.
+// errorf returns an error at the position of the next token, or at the end of the condition if no token is left. For a
+// condition of several lines, it uses the position of the condition itself.
 func (c *conditionParser) errorf(format string, args ...any) error {
 	position := *c.source
 	if !strings.Contains(c.source.text, "\n") {
 		position.column += len(c.source.text)
 		if c.next < len(c.tokens) {
-			position.column = c.source.column + c.tokens[c.next].at
+			position.column = c.source.column + c.tokens[c.next].offset
 		}
 	}
 	return position.errorf("condition: "+format, args...)
@@ -78,11 +83,11 @@ func (c *conditionParser) accept(word string) bool {
 	return true
 }
 
-func (c *conditionParser) or() (*Expr, error)  { return c.joined("or", Or, c.and) }
-func (c *conditionParser) and() (*Expr, error) { return c.joined("and", And, c.not) }
+func (c *conditionParser) parseOr() (*Expr, error)  { return c.parseJoined("or", Or, c.parseAnd) }
+func (c *conditionParser) parseAnd() (*Expr, error) { return c.parseJoined("and", And, c.parseNot) }
 
-// joined parses one or more operands that are separated by word, and combines them with op.
-func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
+// parseJoined parses one or more operands that are separated by word, and combines them with op.
+func (c *conditionParser) parseJoined(word string, op Op, parseOperand func() (*Expr, error)) (*Expr, error) {
 	var all []*Expr
 	for {
 		x, err := parseOperand()
@@ -96,7 +101,7 @@ func (c *conditionParser) joined(word string, op Op, parseOperand func() (*Expr,
 	}
 }
 
-func (c *conditionParser) not() (*Expr, error) {
+func (c *conditionParser) parseNot() (*Expr, error) {
 	c.depth++
 	if c.depth > 64 {
 		return nil, c.errorf("brackets and nots are nested too deep")
@@ -104,19 +109,19 @@ func (c *conditionParser) not() (*Expr, error) {
 	defer func() { c.depth-- }()
 	switch {
 	case c.accept("not"):
-		x, err := c.not()
+		x, err := c.parseNot()
 		if err != nil {
 			return nil, err
 		}
 		return not(x), nil
 	case c.accept("("):
-		x, err := c.or()
+		x, err := c.parseOr()
 		if err == nil && !c.accept(")") {
 			err = c.errorf("a bracket is not closed")
 		}
 		return x, err
 	case c.next+1 < len(c.tokens) && strings.EqualFold(c.tokens[c.next+1].text, "of"):
-		return c.quantifier()
+		return c.parseQuantifier()
 	}
 	x := c.selections[c.peek()]
 	switch {
@@ -129,17 +134,18 @@ func (c *conditionParser) not() (*Expr, error) {
 	return nil, c.errorf("there is no selection %q", c.peek())
 }
 
-// quantifier parses "1 of …" and "all of …".
-func (c *conditionParser) quantifier() (*Expr, error) {
-	op := Or
+// parseQuantifier parses "1 of …", "any of …" and "all of …".
+func (c *conditionParser) parseQuantifier() (*Expr, error) {
+	var op Op
 	switch how := strings.ToLower(c.peek()); how {
 	case "1", "any":
+		op = Or
 	case "all":
 		op = And
 	default:
 		return nil, c.errorf("%q of is not known: write 1, any or all", how)
 	}
-	c.next += 2
+	c.next += 2 // the quantifier and "of"
 	pattern := c.peek()
 	if strings.EqualFold(pattern, "them") {
 		pattern = "*"
@@ -157,6 +163,7 @@ func (c *conditionParser) quantifier() (*Expr, error) {
 	return join(op, all), nil
 }
 
+// comparisonOperators maps each operator to its Order, the type that represents a kind of comparison.
 var comparisonOperators = map[string]Order{
 	"<":  Less,
 	"<=": LessEqual,
@@ -167,8 +174,8 @@ var comparisonOperators = map[string]Order{
 	"!=": Unequal,
 }
 
-// aggregation parses the Sigma 1 aggregation expression that follows a "|".
-func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
+// parseAggregation parses the Sigma 1 aggregation expression that follows a "|".
+func (c *conditionParser) parseAggregation(timeframe *node) (*Correlation, error) {
 	types := map[string]CorrelationType{"count": EventCount, "sum": ValueSum, "avg": ValueAverage}
 	correlation := &Correlation{}
 	var ok bool
@@ -186,6 +193,7 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 		if !c.accept(")") {
 			return nil, c.errorf(") is missing")
 		}
+		// count(field) counts the distinct values of that field, not the events.
 		if correlation.Type == EventCount {
 			correlation.Type = ValueCount
 		}
@@ -215,7 +223,7 @@ func (c *conditionParser) aggregation(timeframe *node) (*Correlation, error) {
 	if c.next < len(c.tokens) {
 		return nil, c.errorf("%q is not expected here", c.peek())
 	}
-	correlation.Bounds = []Bound{{order, n}}
+	correlation.Bounds = []Bound{{Order: order, Value: n}}
 	if timeframe == nil {
 		return nil, c.errorf("it counts without a timeframe: say within which time")
 	}

@@ -16,6 +16,8 @@ var correlationKeys = []string{
 	"type", "rules", "aliases", "alias", "group-by", "timespan", "timeframe", "condition", "generate",
 }
 
+// correlation parses a Sigma correlation. n is the "correlation" member of the YAML document doc. The key "generate"
+// may be in either of them.
 func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 	if n.kind != kindMap {
 		return nil, n.errorf("correlation has members: type, rules, timespan, condition")
@@ -71,6 +73,8 @@ func firstNonNil(a, b *node) *node {
 	return b
 }
 
+// parseAliases parses the aliases, which give one name to fields that are named differently in the correlated rules.
+// The result maps an alias to a rule, and that rule to its field.
 func parseAliases(n *node) (map[string]map[string]string, error) {
 	if n == nil {
 		return nil, nil
@@ -110,7 +114,8 @@ func parseTimespan(n *node) (time.Duration, error) {
 	if len(n.text) >= 2 {
 		unit := timespanUnits[n.text[len(n.text)-1]]
 		count, err := strconv.Atoi(n.text[:len(n.text)-1])
-		if unit > 0 && err == nil && count > 0 && count <= int(10*365*24*time.Hour/unit) {
+		const maxTimespan = 10 * 365 * 24 * time.Hour
+		if unit > 0 && err == nil && count > 0 && count <= int(maxTimespan/unit) {
 			return time.Duration(count) * unit, nil
 		}
 	}
@@ -126,6 +131,7 @@ var boundOperators = map[string]Order{
 	"neq": Unequal,
 }
 
+// parseCondition parses the "condition" member of the correlation n. A temporal correlation needs none.
 func (co *Correlation) parseCondition(n *node) error {
 	condition := n.get("condition")
 	temporal := co.Type == Temporal || co.Type == TemporalOrdered
@@ -148,9 +154,12 @@ func (co *Correlation) parseCondition(n *node) error {
 				return e.value.errorf("%q is not a number", e.value.text)
 			}
 			if isBound {
-				co.Bounds = append(co.Bounds, Bound{order, v})
-			} else if co.Percentile = v; v <= 0 || v > 100 {
-				return e.value.errorf("a percentile lies above 0 and up to 100")
+				co.Bounds = append(co.Bounds, Bound{Order: order, Value: v})
+			} else {
+				co.Percentile = v
+				if v <= 0 || v > 100 {
+					return e.value.errorf("a percentile lies above 0 and up to 100")
+				}
 			}
 		case e.key == "field":
 			var err error
@@ -162,9 +171,9 @@ func (co *Correlation) parseCondition(n *node) error {
 			return e.at.errorf("correlation condition: %q is not known", e.key)
 		}
 	}
-	atLeast := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
+	isLowerBound := func(b Bound) bool { return b.Order == Greater || b.Order == GreaterEqual }
 	switch {
-	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !atLeast(b) }):
+	case co.Type == TemporalOrdered && slices.ContainsFunc(co.Bounds, func(b Bound) bool { return !isLowerBound(b) }):
 		return condition.errorf("temporal_ordered can only ask for gt or gte")
 	case len(co.Bounds) == 0:
 		return condition.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
@@ -180,7 +189,9 @@ func (co *Correlation) parseCondition(n *node) error {
 func (co *Correlation) TriggerCount() int {
 	switch co.Type {
 	case EventCount, ValueCount:
+	// The bounds below decide.
 	case Temporal, TemporalOrdered:
+		// Without bounds, every rule must match.
 		if len(co.Bounds) == 0 {
 			return len(co.Rules)
 		}

@@ -2,7 +2,8 @@ package rule
 
 import "strings"
 
-// detection parses the selections and the condition over them.
+// detection parses the selections and the condition over them. The condition may also be a list of conditions, any of
+// which must hold. The Correlation is nil unless the condition ends in an aggregation, such as "| count() > 5".
 func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if d.kind != kindMap {
 		return nil, nil, d.errorf("detection has members: selections and a condition")
@@ -23,22 +24,22 @@ func (r *reader) detection(d *node) (*Expr, *Correlation, error) {
 	if n == nil {
 		return nil, nil, d.errorf("there is no condition")
 	}
-	list := []*node{n}
+	conditions := []*node{n}
 	if n.kind == kindList {
-		list = n.list
+		conditions = n.list
 	}
 	var all []*Expr
 	var correlation *Correlation
-	for _, one := range list {
-		if one.kind == kindList || one.kind == kindMap || one.text == "" {
-			return nil, nil, one.errorf("a condition is text")
+	for _, condition := range conditions {
+		if condition.kind == kindList || condition.kind == kindMap || condition.text == "" {
+			return nil, nil, condition.errorf("a condition is text")
 		}
-		x, aggregation, err := c.parse(one, d.get("timeframe"))
+		x, aggregation, err := c.parse(condition, d.get("timeframe"))
 		if err != nil {
 			return nil, nil, err
 		}
-		if aggregation != nil && len(list) > 1 {
-			return nil, nil, one.errorf("a condition that counts must stand alone")
+		if aggregation != nil && len(conditions) > 1 {
+			return nil, nil, condition.errorf("a condition that counts must stand alone")
 		}
 		all = append(all, x)
 		correlation = aggregation
@@ -72,6 +73,7 @@ func (r *reader) selection(n *node) (*Expr, error) {
 		}
 		return join(Or, all), nil
 	}
+	// A single value is a keyword, so it has no field and no modifiers.
 	alternatives, err := r.value(&modifiers{}, n)
 	if err != nil {
 		return nil, err
@@ -98,18 +100,19 @@ func (r *reader) fields(n *node) (*Expr, error) {
 	return join(And, all), nil
 }
 
-// values reads the value or values under one key.
+// values reads the value or values under one key. m holds the key's field and modifiers, and m.groups has a bit for
+// each kind of modifier on the key.
 func (r *reader) values(m *modifiers, n *node) (*Expr, error) {
 	list := []*node{n}
 	if n.kind == kindList {
 		list = n.list
 	}
 	if len(list) == 0 {
-		return nil, n.errorf("%s has no values", m.name())
+		return nil, n.errorf("%s has no values", m.fieldLabel())
 	}
 	var all []*Expr
-	for _, one := range list {
-		alternatives, err := r.value(m, one)
+	for _, item := range list {
+		alternatives, err := r.value(m, item)
 		if err != nil {
 			return nil, err
 		}

@@ -11,10 +11,13 @@ import (
 // dashChars are the characters that Windows programs accept at the start of an option.
 const dashChars = "-/–—―"
 
-// expandDashes implements the windash modifier. It writes every option prefix (a dash before a word, with no word
-// before it) in all five ways, and returns false if that gives too many patterns.
+// expandDashes implements the windash modifier. It replaces every option prefix in p with each of the five dashChars,
+// and returns all combinations. An option prefix is a dash that has a word character after it, but none before it.
+// expandDashes returns false if there would be more than comparisonsPerValueMax combinations.
+//
+// A Pattern is a list of the pieces of text between its "*" wildcards.
 func expandDashes(p Pattern) ([]Pattern, bool) {
-	all := []Pattern{{}}
+	patterns := []Pattern{{}}
 	for _, piece := range p {
 		pieceVariants := []string{""}
 		before := ' '
@@ -25,25 +28,27 @@ func expandDashes(p Pattern) ([]Pattern, bool) {
 			if strings.ContainsRune(dashChars, c) && !isWordChar(before) && isWordChar(after) {
 				spellings = strings.Split(dashChars, "")
 			}
-			if len(all)*len(pieceVariants)*len(spellings) > formsMax {
+			if len(patterns)*len(pieceVariants)*len(spellings) > comparisonsPerValueMax {
 				return nil, false
 			}
 			pieceVariants = crossProduct(pieceVariants, spellings)
 			before, i = c, i+size
 		}
-		next := make([]Pattern, 0, len(all)*len(pieceVariants))
-		for _, a := range all {
-			for _, f := range pieceVariants {
-				next = append(next, append(a[:len(a):len(a)], f))
+		extended := make([]Pattern, 0, len(patterns)*len(pieceVariants))
+		for _, prefix := range patterns {
+			for _, variant := range pieceVariants {
+				// Limiting the capacity makes append copy prefix, so that the new patterns share no memory.
+				extended = append(extended, append(prefix[:len(prefix):len(prefix)], variant))
 			}
 		}
-		all = next
+		patterns = extended
 	}
-	return all, true
+	return patterns, true
 }
 
 func isWordChar(c rune) bool { return c == '_' || unicode.IsLetter(c) || unicode.IsDigit(c) }
 
+// crossProduct returns the concatenation of every string of a with every string of b. It may overwrite a.
 func crossProduct(a, b []string) []string {
 	if len(b) == 1 {
 		for i := range a {
@@ -60,10 +65,11 @@ func crossProduct(a, b []string) []string {
 	return out
 }
 
-// applyEncodings applies the encoding modifiers in the order written.
-func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
+// applyEncodings applies the encoding modifiers, which m.encode lists in the order written, to each pattern. n is the
+// rule's YAML node, for error messages.
+func (m *modifiers) applyEncodings(n *node, patterns []Pattern) ([]Pattern, error) {
 	var out []Pattern
-	for _, p := range all {
+	for _, p := range patterns {
 		text, plain := p.Plain()
 		if !plain {
 			return nil, n.errorf("%s of a value with wildcards has no meaning: escape them", m.encode[0])
@@ -80,6 +86,8 @@ func (m *modifiers) applyEncodings(n *node, all []Pattern) ([]Pattern, error) {
 			texts = next
 		}
 		for _, t := range texts {
+			// The byte AnyOne stands for the wildcard "?" in a pattern, so encoded text that contains this byte cannot
+			// be matched literally.
 			if strings.IndexByte(t, AnyOne) >= 0 {
 				return nil, n.errorf("%s of %q cannot be looked for: add base64offset", m.encode[0], text)
 			}
@@ -103,12 +111,16 @@ func encode(text, encoding string) []string {
 // shift bytes precede it.
 func base64AtOffset(text string, shift int) string {
 	coded := base64.StdEncoding.EncodeToString(append(make([]byte, shift), text...))
-	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding.
+	// Drop the characters at each end that share bits with the neighbouring bytes, and the padding. The first table
+	// gives the number of characters to drop at the start, by shift. The second gives the number to drop at the end, by
+	// the number of bytes in the last, incomplete group of three.
 	from := [3]int{0, 2, 3}[shift]
 	to := len(coded) - [3]int{0, 3, 2}[(len(text)+shift)%3]
 	return coded[from:to]
 }
 
+// utf16Text encodes text as big-endian UTF-16 for "utf16be", and otherwise as little-endian. "utf16" also adds a byte
+// order mark.
 func utf16Text(text, encoding string) string {
 	var b []byte
 	if encoding == "utf16" {

@@ -11,19 +11,20 @@ import (
 
 // Rule is one YAML document: a detection, a correlation of other rules, or a filter for other rules.
 type Rule struct {
-	File       string
-	Line       int // where its document begins
-	ID, Name   string
-	Title      string
-	TitleZH    string // from the custom attribute title_zh
-	Status     string
-	Level      string // informational, low, medium, high, critical, or ""
-	Tags       []string
-	Fields     []string // fields that its author wants to be shown
-	Source     Source
-	Condition  *Expr        // a detection's condition, or the condition that a filter adds
-	Window     *Correlation // set for a correlation, and for a detection with the old "| count() …"
-	Filters    []string     // for a filter, the rules it narrows, by id or name; "any" for all
+	File      string
+	Line      int // where its document begins
+	ID, Name  string
+	Title     string
+	TitleZH   string // from the custom attribute title_zh
+	Status    string
+	Level     string // informational, low, medium, high, critical, or ""
+	Tags      []string
+	Fields    []string // fields that the rule's author wants to be shown in an alert
+	Source    Source
+	Condition *Expr // a detection's condition, or the condition that a filter adds
+	// how matches are correlated; set for a correlation, and for a detection that uses the legacy syntax "| count() …"
+	Window     *Correlation
+	Filters    []string // for a filter, the rules it narrows, by id or name; "any" for all
 	IsFilter   bool
 	Correlates bool // the document is a correlation and has no condition of its own
 }
@@ -69,7 +70,7 @@ const (
 	ValueMedian     CorrelationType = "value_median"
 )
 
-// Bound is one limit of a count.
+// Bound is a limit on the result of a correlation, such as "more than 10". Order is the comparison operator.
 type Bound struct {
 	Order Order
 	Value float64
@@ -77,20 +78,22 @@ type Bound struct {
 
 // Correlation combines the matches of rules within a time window.
 type Correlation struct {
-	Type       CorrelationType
-	Rules      []string                     // by id or name; none for the old "| count()": the rule itself
-	Aliases    map[string]map[string]string // name in GroupBy or Fields → rule → that rule's field
+	Type CorrelationType
+	// by id or name; empty for the legacy "| count()", which counts the rule's own matches
+	Rules []string
+	// Aliases[name][rule] is the field of that rule for which a name in GroupBy or Fields stands
+	Aliases    map[string]map[string]string
 	GroupBy    []string
 	Fields     []string // the fields whose values are counted or summed
 	Percentile float64
 	Timespan   time.Duration
 	Bounds     []Bound // all must hold
-	Generate   bool    // the rules it names alert on their own as well
+	Generate   bool    // the rules in Rules also raise their own alerts
 }
 
 // Options are the site-specific inputs for parsing rules.
 type Options struct {
-	Values map[string][]string // placeholder values, such as Administrators → their names
+	Values map[string][]string // the values of each placeholder, such as the account names for Administrators
 	// Check only validates the rules. Placeholders may then lack a value, because each site supplies its own.
 	Check bool
 }
@@ -109,14 +112,14 @@ func Read(file string, text []byte, options Options) ([]*Rule, []*Error) {
 		if doc.isUnrelatedYAML() {
 			continue
 		}
-		one, err := r.rule(doc)
+		parsed, err := r.rule(doc)
 		if err != nil {
 			refused = append(refused, fileError(file, err))
 			continue
 		}
-		one.File = file
-		one.Line = doc.line
-		rules = append(rules, one)
+		parsed.File = file
+		parsed.Line = doc.line
+		rules = append(rules, parsed)
 	}
 	return rules, refused
 }
@@ -139,16 +142,18 @@ func fileError(file string, err error) *Error {
 
 type reader struct{ options Options }
 
-// applyActions expands the legacy syntax for rule variants, in which a document with "action: global" passes its
-// members to those that follow.
+// applyActions expands the legacy syntax for rule variants. A document with "action: global" passes its members to the
+// documents that follow, until one with "action: reset". A document with "action: repeat" stands for the previous rule
+// with its own members merged over it. A document with an unknown action is passed on unchanged, and reader.rule
+// rejects it.
 func (r *reader) applyActions(docs []*node) []*node {
-	var global, last *node
+	var global, previous *node
 	var all []*node
 	for _, doc := range docs {
 		action := doc.get("action")
 		if action == nil {
-			last = merge(global, doc)
-			all = append(all, last)
+			previous = merge(global, doc)
+			all = append(all, previous)
 			continue
 		}
 		switch action.text {
@@ -157,8 +162,8 @@ func (r *reader) applyActions(docs []*node) []*node {
 		case "reset":
 			global = nil
 		case "repeat":
-			last = merge(last, doc)
-			all = append(all, last)
+			previous = merge(previous, doc)
+			all = append(all, previous)
 		default:
 			all = append(all, doc)
 		}
@@ -166,22 +171,22 @@ func (r *reader) applyActions(docs []*node) []*node {
 	return all
 }
 
-// merge returns a with the members of b merged over it.
-func merge(a, b *node) *node {
-	if a == nil || a.kind != kindMap || b.kind != kindMap {
-		return b
+// merge returns base with the members of overlay merged over it, recursively. The member "action" is dropped.
+func merge(base, overlay *node) *node {
+	if base == nil || base.kind != kindMap || overlay.kind != kindMap {
+		return overlay
 	}
-	out := &node{kind: kindMap, line: b.line, column: b.column}
-	for _, e := range a.keys {
-		if over := b.get(e.key); over != nil {
-			e.value = merge(e.value, over)
+	out := &node{kind: kindMap, line: overlay.line, column: overlay.column}
+	for _, e := range base.keys {
+		if overriding := overlay.get(e.key); overriding != nil {
+			e.value = merge(e.value, overriding)
 		}
 		if e.key != "action" {
 			out.keys = append(out.keys, e)
 		}
 	}
-	for _, e := range b.keys {
-		if a.get(e.key) == nil && e.key != "action" {
+	for _, e := range overlay.keys {
+		if base.get(e.key) == nil && e.key != "action" {
 			out.keys = append(out.keys, e)
 		}
 	}
@@ -311,15 +316,16 @@ func (r *reader) filter(out *Rule, n *node) error {
 	if len(out.Filters) == 0 {
 		return rules.errorf("the filter names no rules")
 	}
-	rest := &node{kind: kindMap, line: n.line, column: n.column}
+	// Apart from "rules", a filter has the same members as a detection, so parse it as one.
+	detection := &node{kind: kindMap, line: n.line, column: n.column}
 	for _, e := range n.keys {
 		if e.key != "rules" {
-			rest.keys = append(rest.keys, e)
+			detection.keys = append(detection.keys, e)
 		}
 	}
-	var window *Correlation
-	out.Condition, window, err = r.detection(rest)
-	if err == nil && window != nil {
+	var correlation *Correlation
+	out.Condition, correlation, err = r.detection(detection)
+	if err == nil && correlation != nil {
 		return n.errorf("a filter cannot count")
 	}
 	return err

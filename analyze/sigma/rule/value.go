@@ -6,16 +6,19 @@ import (
 	"strings"
 )
 
-// formsMax is the maximum number of comparisons to which windash, base64offset and expand may expand one value.
-const formsMax = 3125
+// comparisonsPerValueMax is the maximum number of comparisons that one value may turn into under the Sigma modifiers
+// windash, base64offset and expand.
+const comparisonsPerValueMax = 3125
 
-// value converts one value under a key to comparisons, of which any must hold.
+// value converts one value of a Sigma detection key, such as CommandLine|contains, to comparisons. The value matches if
+// any of them holds. m holds the key's field and modifiers, and m.groups has a bit for each kind of modifier on the
+// key. If the key has no field, the value is a keyword, which is searched for anywhere.
 func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	switch {
 	case v.kind == kindList || v.kind == kindMap:
-		return nil, v.errorf("%s wants a value, not more fields", m.name())
+		return nil, v.errorf("%s wants a value, not more fields", m.fieldLabel())
 	case v.kind == kindNull:
-		// m.groups has a bit for each kind of modifier on the key. Only "all" and "neq" may go with null.
+		// Only the modifiers "all" and "neq" may go with null.
 		if m.groups&^(groupAll|groupNeq) != 0 {
 			return nil, v.errorf("null takes no modifier")
 		}
@@ -24,9 +27,10 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Empty})}, nil
 	case m.groups&groupExists != 0:
-		return m.exists(v)
-	// The value names another field to compare with. before and after allow extra text on that side, as the contains,
-	// endswith and startswith modifiers do.
+		return m.existsTest(v)
+	// The value names another field to compare with. That makes a test of kind Other, whose With is that other field.
+	// m.before and m.after allow extra text before or after the match: endswith sets before, startswith sets after, and
+	// contains sets both.
 	case m.groups&groupFieldRef != 0:
 		return []*Expr{testExpr(Test{
 			Field:    m.field,
@@ -35,10 +39,12 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 			Cased:    m.groups&groupCased != 0,
 			Before:   m.before,
 			After:    m.after,
-			ByNumber: m.groups&groupOrder != 0,
+			ByNumber: m.groups&groupOrdering != 0,
 			Order:    m.order,
 		})}, nil
-	case m.groups&(groupOrder|groupTimePart) != 0:
+	// The value is a number. It is compared by an ordering modifier such as gt, or with a part of a time such as the
+	// hour.
+	case m.groups&(groupOrdering|groupTimePart) != 0:
 		text := v.text
 		if v.decimal != "" {
 			text = v.decimal
@@ -55,7 +61,7 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 		return []*Expr{testExpr(t)}, nil
 	}
 	texts := []string{v.text}
-	if v.decimal != "" { // 0x10 is also 16
+	if v.decimal != "" { // a number such as 0x10 also matches its decimal form, 16
 		texts = append(texts, v.decimal)
 	}
 	if m.groups&groupExpand != 0 {
@@ -67,26 +73,26 @@ func (r *reader) value(m *modifiers, v *node) ([]*Expr, error) {
 	}
 	var all []*Expr
 	for _, text := range texts {
-		forms, err := m.comparisons(v, text)
+		comparisons, err := m.comparisons(v, text)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, forms...)
-		if len(all) > formsMax {
-			return nil, v.errorf("this value stands for more than %d others", formsMax)
+		all = append(all, comparisons...)
+		if len(all) > comparisonsPerValueMax {
+			return nil, v.errorf("this value stands for more than %d others", comparisonsPerValueMax)
 		}
 	}
 	return all, nil
 }
 
-func (m *modifiers) name() string {
+func (m *modifiers) fieldLabel() string {
 	if m.field == "" {
 		return "a keyword"
 	}
 	return m.field
 }
 
-func (m *modifiers) exists(n *node) ([]*Expr, error) {
+func (m *modifiers) existsTest(n *node) ([]*Expr, error) {
 	x := testExpr(Test{Field: m.field, Kind: Exists})
 	switch strings.ToLower(n.text) {
 	case "true", "yes": // YAML 1.1 treats yes and no as booleans
@@ -101,9 +107,13 @@ func (m *modifiers) exists(n *node) ([]*Expr, error) {
 func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	switch {
 	case m.groups&groupRegex != 0:
-		if m.before != m.after { // contains needs no anchor, because a regular expression matches anywhere
-			// Anchor the expression at its start for startswith, and at its end for endswith.
-			text = map[bool]string{true: `^(?:` + text + `)`, false: `(?:` + text + `)$`}[m.after]
+		if m.before != m.after { // "contains" needs no anchor: a regular expression matches anywhere
+			// Anchor the expression at the end that allows no extra text.
+			if m.after { // startswith
+				text = `^(?:` + text + `)`
+			} else { // endswith
+				text = `(?:` + text + `)$`
+			}
 		}
 		re, err := compileRegexp(text, m.flags)
 		if err != nil {
@@ -121,12 +131,14 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		}
 		return []*Expr{testExpr(Test{Field: m.field, Kind: Network, Network: p.Masked()})}, nil
 	}
+	// Any other value is a wildcard pattern. The windash modifier turns it into one pattern for each way of writing its
+	// option dashes.
 	all := []Pattern{parsePattern(text)}
-	if m.groups&groupDash != 0 {
+	if m.groups&groupWindash != 0 {
 		var ok bool
 		all, ok = expandDashes(all[0])
 		if !ok {
-			return nil, n.errorf("windash makes more than %d values of this one", formsMax)
+			return nil, n.errorf("windash makes more than %d values of this one", comparisonsPerValueMax)
 		}
 	}
 	cased := m.groups&groupCased != 0
@@ -136,6 +148,7 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 		if err != nil {
 			return nil, err
 		}
+		// Base64 is case-sensitive, so the comparison must be too if that is the last encoding.
 		cased = cased || strings.HasPrefix(m.encode[len(m.encode)-1], "base64")
 	}
 	out := make([]*Expr, len(all))
@@ -145,12 +158,15 @@ func (m *modifiers) comparisons(n *node, text string) ([]*Expr, error) {
 	return out, nil
 }
 
-// patternTest returns the test for a pattern. The patterns "" and "*" test whether there is a value at all.
+// patternTest returns the test for a pattern. A keyword, which has no field, matches anywhere in a value. A Pattern is
+// the list of the pieces of text between its stars. Two patterns are special. The pattern "", which is one empty piece,
+// tests that the field has no value. The pattern "*", which is two empty pieces, tests that it has a value.
 func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	t := Test{
-		Field:   m.field,
-		Kind:    Like,
-		Cased:   cased,
+		Field: m.field,
+		Kind:  Like,
+		Cased: cased,
+		// Add a star at each end that allows extra text.
 		Pattern: p.withStars(m.before || m.field == "", m.after || m.field == ""),
 	}
 	switch {
@@ -162,14 +178,16 @@ func (m *modifiers) patternTest(p Pattern, cased bool) Test {
 	return t
 }
 
+// placeholder matches an escaped percent sign, or a placeholder such as %name%.
 var placeholder = regexp.MustCompile(`\\%|%\w+%`)
 
 // expand replaces %name% with the values that the site defines for that name.
 func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 	texts := []string{""}
-	// add appends each of more to each text so far. It returns false if that would give too many texts.
-	add := func(more ...string) bool {
-		if len(texts)*len(more) > formsMax {
+	// appendToEach appends each of more to each text so far. It returns false if that would give too many texts, which
+	// cannot happen with a single argument.
+	appendToEach := func(more ...string) bool {
+		if len(texts)*len(more) > comparisonsPerValueMax {
 			return false
 		}
 		next := make([]string, 0, len(texts)*len(more))
@@ -181,18 +199,19 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 		texts = next
 		return true
 	}
-	at := 0
-	for _, found := range placeholder.FindAllStringIndex(n.text, -1) {
-		add(n.text[at:found[0]])
-		name := n.text[found[0]:found[1]]
-		at = found[1]
+	consumed := 0
+	for _, span := range placeholder.FindAllStringIndex(n.text, -1) {
+		appendToEach(n.text[consumed:span[0]])
+		name := n.text[span[0]:span[1]]
+		consumed = span[1]
 		if name == `\%` {
-			add("%")
+			appendToEach("%")
 			continue
 		}
 		values := r.options.Values[strings.Trim(name, "%")]
+		// Check means that the rule is only being validated, so the site's values need not be defined.
 		if len(values) == 0 && r.options.Check {
-			values = []string{"0.0.0.0"} // valid for every kind of comparison
+			values = []string{"0.0.0.0"} // a stand-in that is valid for every kind of comparison
 		}
 		if len(values) == 0 {
 			return nil, n.errorf("the site gives no value to %s", name)
@@ -204,10 +223,10 @@ func (r *reader) expand(m *modifiers, n *node) ([]string, error) {
 			}
 			values = quoted
 		}
-		if !add(values...) {
-			return nil, n.errorf("this value stands for more than %d others", formsMax)
+		if !appendToEach(values...) {
+			return nil, n.errorf("this value stands for more than %d others", comparisonsPerValueMax)
 		}
 	}
-	add(n.text[at:])
+	appendToEach(n.text[consumed:])
 	return texts, nil
 }

@@ -12,16 +12,16 @@ type span struct{ lo, hi netip.Addr }
 
 // Set is a set of addresses.
 type Set struct {
-	any     bool
-	negated bool
-	spans   []span // sorted, disjoint
+	any              bool
+	hasNegatedMember bool
+	spans            []span // sorted, disjoint
 }
 
 // Any is the set of all addresses.
 func Any() *Set { return &Set{any: true} }
 
 // Negated reports whether the expression has a negated member.
-func (s *Set) Negated() bool { return s.negated }
+func (s *Set) Negated() bool { return s.hasNegatedMember }
 
 // IsAny reports whether every address is in s.
 func (s *Set) IsAny() bool { return s.any }
@@ -46,25 +46,27 @@ func (s *Set) Contains(a netip.Addr) bool {
 	return false
 }
 
-// Parse reads an address expression. Errors are *Error.
+// Parse reads an address expression, which is a list of members that may be negated. A member is "any", an address, a
+// network or a range. vars defines the variables that the expression may use. Errors are *Error.
 func Parse(text string, vars Vars) (*Set, error) {
 	var included, excluded []span
-	all, negatedOnly := false, true
+	includesAny, negatedOnly := false, true
 	// Visit each member of the expression, starting without negation at depth 0.
 	err := walk(text, vars, false, 0, func(member string, negated bool) error {
 		spans, err := parseMember(member)
 		if err != nil {
 			return err
 		}
+		isAny := spans == nil
 		if negated {
-			if spans == nil {
+			if isAny {
 				return fmt.Errorf("!any matches nothing")
 			}
 			excluded = append(excluded, spans...)
 			return nil
 		}
 		negatedOnly = false
-		all = all || spans == nil
+		includesAny = includesAny || isAny
 		included = append(included, spans...)
 		return nil
 	})
@@ -72,13 +74,13 @@ func Parse(text string, vars Vars) (*Set, error) {
 		return nil, err
 	}
 	// With "any", or with only negated members, start from all addresses.
-	if all || negatedOnly {
+	if includesAny || negatedOnly {
 		if len(excluded) == 0 {
 			return Any(), nil
 		}
 		included = everything()
 	}
-	set := &Set{negated: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
+	set := &Set{hasNegatedMember: len(excluded) > 0, spans: subtract(merge(included), merge(excluded))}
 	if len(set.spans) == 0 {
 		return nil, failAt(0, "%s matches no address", strings.TrimSpace(text))
 	}
@@ -96,7 +98,7 @@ func everything() []span {
 	}
 }
 
-// parseMember reads any, an address, a network or a range; nil means any.
+// parseMember parses "any", an address, a network or a range. For "any" it returns nil spans.
 func parseMember(text string) ([]span, error) {
 	if strings.EqualFold(text, "any") {
 		return nil, nil
@@ -135,17 +137,18 @@ func parseAddr(text string) (netip.Addr, error) {
 
 // parseNetwork reads a.b.c.d/24 and a.b.c.d/255.255.255.0.
 func parseNetwork(text, base, mask string) ([]span, error) {
+	// Convert a dotted mask to a prefix length. The mask's one bits must all come before its zero bits.
 	if m, err := netip.ParseAddr(mask); err == nil && m.Is4() {
 		b := m.As4()
 		bits, onlyOnesSoFar := 0, true
 		for _, octet := range b {
 			for i := 7; i >= 0; i-- {
-				set := octet>>i&1 == 1
-				if set && !onlyOnesSoFar {
+				bitIsSet := octet>>i&1 == 1
+				if bitIsSet && !onlyOnesSoFar {
 					return nil, fmt.Errorf("%q is not a network mask", mask)
 				}
-				onlyOnesSoFar = onlyOnesSoFar && set
-				if set {
+				onlyOnesSoFar = onlyOnesSoFar && bitIsSet
+				if bitIsSet {
 					bits++
 				}
 			}
@@ -176,7 +179,10 @@ func merge(spans []span) []span {
 	for _, s := range spans {
 		if n := len(out); n > 0 && out[n-1].hi.Is4() == s.lo.Is4() {
 			last := &out[n-1]
-			if next := last.hi.Next(); s.lo.Compare(last.hi) <= 0 || next.IsValid() && next == s.lo {
+			next := last.hi.Next()
+			overlaps := s.lo.Compare(last.hi) <= 0
+			adjacent := next.IsValid() && next == s.lo
+			if overlaps || adjacent {
 				if last.hi.Less(s.hi) {
 					last.hi = s.hi
 				}
@@ -194,6 +200,7 @@ func subtract(included, excluded []span) []span {
 	for _, s := range included {
 		rest, covered := s, false
 		for _, hole := range excluded {
+			// Skip a hole that does not overlap the rest of the span.
 			if hole.lo.Is4() != rest.lo.Is4() || hole.hi.Less(rest.lo) || rest.hi.Less(hole.lo) {
 				continue
 			}

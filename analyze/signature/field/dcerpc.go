@@ -10,8 +10,8 @@ import (
 	"fengsui/capture/proto/dcerpc"
 )
 
-// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it, and
-// share their progress constants.
+// rpcCarrier is a transaction that may hold an RPC call. The transactions of packages dcerpc and smb implement it. Both
+// report their progress with the same constants, such as dcerpc.Begun and dcerpc.Done.
 type rpcCarrier interface {
 	RPC() *dcerpc.Call // nil when there is none
 }
@@ -29,8 +29,9 @@ func rpcCall(v *View) *dcerpc.Call {
 	return c
 }
 
-// DCEOrder reports whether the side of v sends its numbers in little-endian order, which byte_test and byte_jump need
-// for the option dce. known is false if the transaction is not DCE/RPC.
+// DCEOrder reports whether the numbers sent in direction v.Dir are in little-endian order. The keywords byte_test and
+// byte_jump need this for their option dce. known is false if the transaction is not DCE/RPC, or has no data in that
+// direction.
 func DCEOrder(v *View) (little, known bool) {
 	t, ok := v.Tx.(rpcCarrier)
 	if !ok {
@@ -43,7 +44,8 @@ func DCEOrder(v *View) (little, known bool) {
 	return c.Sides[v.Dir].Little, true
 }
 
-// rpcBuffers returns the buffer keywords for RPC calls, which the dcerpc and smb tables share.
+// rpcBuffers returns the keywords that select a buffer of an RPC call. The dcerpc and smb protocols share them. Need is
+// the progress that a transaction must have reached before the keyword is evaluated.
 func rpcBuffers() []Buffer {
 	return []Buffer{{
 		Names: []string{"dcerpc.stub_data", "dce_stub_data"}, Dirs: Both, Need: After(dcerpc.Done),
@@ -57,9 +59,9 @@ func rpcBuffers() []Buffer {
 	}}
 }
 
-// rpcTests returns the other keywords for RPC calls, which the dcerpc and smb tables share.
+// rpcTests returns the keywords that test a property of an RPC call. The dcerpc and smb protocols share them.
 func rpcTests() []Test {
-	need := Need{flow.ToServer: dcerpc.Begun} // a response is matched by the values of its request
+	need := Need{flow.ToServer: dcerpc.Begun} // the values come from the request, even when a response is matched
 	return []Test{
 		{
 			Names: []string{"dcerpc.iface", "dce_iface"},
@@ -80,7 +82,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		return nil, fmt.Errorf("%q is not an interface UUID", strings.TrimSpace(parts[0]))
 	}
 	anyFragment := false
-	compare := byte(0)
+	operator := byte(0)
 	version := uint16(0)
 	for i, p := range parts[1:] {
 		p = strings.TrimSpace(p)
@@ -92,7 +94,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 			if err != nil {
 				return nil, fmt.Errorf("interface version %q is not a 16-bit number", p[1:])
 			}
-			compare = p[0]
+			operator = p[0]
 			version = uint16(n)
 		default:
 			return nil, fmt.Errorf("%q is neither a version with operator nor any_frag", p)
@@ -103,6 +105,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 		if c == nil {
 			return false
 		}
+		// Use the current direction's side of the call, or the request if that side has not been seen.
 		side := &c.Sides[v.Dir]
 		if !side.Seen {
 			side = &c.Sides[flow.ToServer]
@@ -112,7 +115,7 @@ func parseInterface(value string) (func(v *View) bool, error) {
 			return false
 		}
 		for i := range c.Interfaces {
-			if c.Interfaces[i].UUID == uuid && versionHolds(compare, c.Interfaces[i].Major, version) {
+			if c.Interfaces[i].UUID == uuid && versionMatches(operator, c.Interfaces[i].Major, version) {
 				return true
 			}
 		}
@@ -120,8 +123,10 @@ func parseInterface(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func versionHolds(compare byte, got, want uint16) bool {
-	switch compare {
+// versionMatches reports whether got compares to want as operator requires. An operator of 0 means that the rule names
+// no version, and matches any.
+func versionMatches(operator byte, got, want uint16) bool {
+	switch operator {
 	case '<':
 		return got < want
 	case '>':
@@ -139,13 +144,13 @@ func parseOpnum(value string) (func(v *View) bool, error) {
 	type span struct{ from, to uint16 }
 	var list []span
 	for _, p := range strings.Split(value, ",") {
-		low, high, ranged := strings.Cut(strings.TrimSpace(p), "-")
+		low, high, isRange := strings.Cut(strings.TrimSpace(p), "-")
 		from, err := strconv.ParseUint(strings.TrimSpace(low), 10, 16)
 		if err != nil {
 			return nil, fmt.Errorf("operation %q is not a 16-bit number", p)
 		}
 		to := from
-		if ranged {
+		if isRange {
 			to, err = strconv.ParseUint(strings.TrimSpace(high), 10, 16)
 			if err != nil {
 				return nil, fmt.Errorf("operation range %q does not end with a number of 16 bits", p)

@@ -9,10 +9,12 @@ import (
 	dnp3proto "fengsui/capture/proto/dnp3"
 )
 
-// dnp3Side returns the fragment of the view's side.
+// dnp3Side returns the DNP3 application fragment in the direction that v inspects: the request or the response. Its
+// Seen field is false if there is none.
 func dnp3Side(v *View) *dnp3proto.Fragment { return &v.Tx.(*dnp3proto.Transaction).Side[v.Dir] }
 
-// parseDNP3Indications reads dnp3_ind:name[,name…]: any of these internal indications.
+// parseDNP3Indications parses the value of the rule keyword dnp3_ind:name[,name…]. The returned test matches a fragment
+// that has any of the named internal indication flags.
 func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	var want uint16
 	for _, name := range strings.Split(value, ",") {
@@ -25,18 +27,19 @@ func parseDNP3Indications(value string) (func(v *View) bool, error) {
 	return func(v *View) bool { f := dnp3Side(v); return f.Seen && f.Indications&want != 0 }, nil
 }
 
-// parseDNP3Object reads dnp3_obj:group,variation.
+// parseDNP3Object parses the value of the rule keyword dnp3_obj:group,variation. The returned test matches a fragment
+// that contains such an object.
 func parseDNP3Object(value string) (func(v *View) bool, error) {
 	group, variation, ok := strings.Cut(value, ",")
-	g, err := strconv.ParseUint(strings.TrimSpace(group), 10, 8)
+	groupNumber, err := strconv.ParseUint(strings.TrimSpace(group), 10, 8)
 	if !ok || err != nil {
 		return nil, fmt.Errorf("want group,variation, both 0 to 255")
 	}
-	n, err := strconv.ParseUint(strings.TrimSpace(variation), 10, 8)
+	variationNumber, err := strconv.ParseUint(strings.TrimSpace(variation), 10, 8)
 	if err != nil {
 		return nil, fmt.Errorf("variation %q is not 0 to 255", strings.TrimSpace(variation))
 	}
-	want := dnp3proto.Object{Group: uint8(g), Variation: uint8(n)}
+	want := dnp3proto.Object{Group: uint8(groupNumber), Variation: uint8(variationNumber)}
 	return func(v *View) bool {
 		for _, o := range dnp3Side(v).Objects {
 			if o == want {
@@ -47,9 +50,12 @@ func parseDNP3Object(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// dnp3 defines the rule keywords for DNP3. Each Get function returns the keyword's value number i. A fragment has only
+// one value for each keyword, so only i == 0 succeeds.
 func dnp3() Protocol {
-	words := map[string]uint64{}
-	dnp3proto.Functions(func(name string, code uint8) { words[name] = uint64(code) })
+	functionCodes := map[string]uint64{}
+	dnp3proto.Functions(func(name string, code uint8) { functionCodes[name] = uint64(code) })
+	// The keywords are evaluated only once the fragment has been parsed completely.
 	need := After(dnp3proto.Done)
 	return Protocol{
 		App: flow.AppDNP3,
@@ -58,7 +64,7 @@ func dnp3() Protocol {
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) { f := dnp3Side(v); return f.Data, i == 0 && f.Seen },
 		}},
 		Numbers: []Number{{
-			Names: []string{"dnp3_func", "dnp3.func"}, Dirs: Both, Need: need, Max: 255, Words: words,
+			Names: []string{"dnp3_func", "dnp3.func"}, Dirs: Both, Need: need, Max: 255, Words: functionCodes,
 			Get: func(v *View, i int) (uint64, bool) { f := dnp3Side(v); return uint64(f.Function), i == 0 && f.Seen },
 		}},
 		Tests: []Test{

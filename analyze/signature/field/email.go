@@ -13,8 +13,9 @@ func oneMail(m *mime.Mail) []*mime.Mail {
 	return []*mime.Mail{m}
 }
 
-// values returns value i of the concatenated values that get yields for each mail with a complete header.
-func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
+// valueAt returns the i-th value across all mails whose header is complete. get returns the k-th value of one mail, or
+// false if the mail has no more. The values of the first mail are counted first, then those of the second, and so on.
+func (mails carriedMails) valueAt(v *View, i int, get func(m *mime.Mail, k int) ([]byte, bool)) ([]byte, bool) {
 	for _, m := range mails(v) {
 		if !m.HeaderDone {
 			continue
@@ -34,48 +35,53 @@ func (mails carriedMails) values(v *View, i int, get func(m *mime.Mail, k int) (
 }
 
 // emailBuffers returns the email keywords, for any protocol that carries mail. headerNeed and bodyNeed are the parser
-// progress at which values from the header and from the body are final. multiple means that a transaction may carry
-// several mails, so that the buffers are lists that grow with each mail.
-func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails carriedMails) []Buffer {
+// progress at which values from the header and from the body are final.
+//
+// severalMails means that a transaction may carry several mails. A buffer then has several values (Multi), and gains
+// more with each mail (Grows).
+func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, severalMails bool, mails carriedMails) []Buffer {
+	// A value never changes once it is present, so it can be matched at once although more values may follow.
+	// alwaysEnded tells the engine so.
 	var ended func(*View, int) bool
-	if multiple {
+	if severalMails {
 		ended = alwaysEnded
 	}
-	field := func(name, field string) Buffer {
+	// headerBuffer returns the buffer for a header of which each mail has one value.
+	headerBuffer := func(name, header string) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  dirs,
 			Need:  headerNeed,
-			Multi: multiple,
-			Grows: multiple,
+			Multi: severalMails,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					if k > 0 {
 						return nil, false
 					}
-					return m.Value(field)
+					return m.Value(header)
 				})
 			},
 		}
 	}
 	return []Buffer{
-		field("email.from", "from"),
-		field("email.to", "to"),
-		field("email.cc", "cc"),
-		field("email.subject", "subject"),
-		field("email.date", "date"),
-		field("email.message_id", "message-id"),
-		field("email.x_mailer", "x-mailer"),
+		headerBuffer("email.from", "from"),
+		headerBuffer("email.to", "to"),
+		headerBuffer("email.cc", "cc"),
+		headerBuffer("email.subject", "subject"),
+		headerBuffer("email.date", "date"),
+		headerBuffer("email.message_id", "message-id"),
+		headerBuffer("email.x_mailer", "x-mailer"),
 		{
 			Names: []string{"email.received"},
 			Dirs:  dirs,
 			Need:  headerNeed,
 			Multi: true,
-			Grows: multiple,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) { return m.Nth("received", k) })
 			},
 		},
 		{
@@ -86,7 +92,7 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Grows: true,
 			Ended: alwaysEnded,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					if k >= len(m.URLs) {
 						return nil, false
 					}
@@ -98,11 +104,11 @@ func emailBuffers(dirs Dirs, headerNeed, bodyNeed Need, multiple bool, mails car
 			Names: []string{"email.body_md5"},
 			Dirs:  dirs,
 			Need:  bodyNeed,
-			Multi: multiple,
-			Grows: multiple,
+			Multi: severalMails,
+			Grows: severalMails,
 			Ended: ended,
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
-				return mails.values(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
+				return mails.valueAt(v, i, func(m *mime.Mail, k int) ([]byte, bool) {
 					return m.BodyMD5, k == 0 && m.BodyMD5 != nil
 				})
 			},

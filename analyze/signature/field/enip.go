@@ -20,13 +20,23 @@ func enipPDU(v *View) *enipproto.PDU {
 }
 
 // enipNumber defines a numeric keyword with one value per message. names lists its spellings, separated by spaces.
-func enipNumber(names string, limit uint64, words map[string]uint64, get func(p *enipproto.PDU) (uint64, bool)) Number {
+// limit is the largest value that a rule may name, and namedValues holds the words that a rule may use instead of
+// numbers.
+//
+// Like all keywords in this file, it applies in both directions (Dirs), once the message is completely parsed (Need).
+// The engine calls Get with i = 0, 1, … until Get reports that there is no further value.
+func enipNumber(
+	names string,
+	limit uint64,
+	namedValues map[string]uint64,
+	get func(p *enipproto.PDU) (uint64, bool),
+) Number {
 	return Number{
 		Names: strings.Fields(names),
 		Dirs:  Both,
 		Need:  After(enipproto.Done),
 		Max:   limit,
-		Words: words,
+		Words: namedValues,
 		Get: func(v *View, i int) (uint64, bool) {
 			p := enipPDU(v)
 			if p == nil || i > 0 {
@@ -47,7 +57,8 @@ func enipIdentity(name string, limit uint64, get func(identity *enipproto.Identi
 	})
 }
 
-// enipCIP defines a number that occurs several times in CIP messages.
+// enipCIP defines a numeric keyword that may have several values in each CIP message. One EtherNet/IP message may carry
+// several CIP messages, and i counts through the values of all of them.
 func enipCIP(name string, limit uint64, get func(m *enipproto.CIP) []uint32) Number {
 	return Number{
 		Names: []string{name},
@@ -104,6 +115,8 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 		}
 		want = append(want, uint32(x))
 	}
+	const service, class, attribute = 0, 1, 2 // indexes into want
+	hasClass, hasAttribute := len(want) > class, len(want) > attribute
 	return func(v *View) bool {
 		p := enipPDU(v)
 		if p == nil {
@@ -111,11 +124,16 @@ func parseCIPService(value string) (func(v *View) bool, error) {
 		}
 		for i := range p.CIP {
 			m := &p.CIP[i]
-			if uint32(m.Service) != want[0] || m.Answer && len(want) > 1 { // responses have no path
+			if uint32(m.Service) != want[service] {
 				continue
 			}
-			if (len(want) < 2 || slices.Contains(m.Classes, want[1])) &&
-				(len(want) < 3 || slices.Contains(m.Attributes, want[2])) {
+			if hasClass && m.Answer { // the class is in the request path, which responses lack
+				continue
+			}
+			if hasClass && !slices.Contains(m.Classes, want[class]) {
+				continue
+			}
+			if !hasAttribute || slices.Contains(m.Attributes, want[attribute]) {
 				return true
 			}
 		}

@@ -10,8 +10,12 @@ import (
 
 func ftpOf(v *View) *ftpproto.Transaction { return v.Tx.(*ftpproto.Transaction) }
 
-// ftpCommand makes a buffer out of the command line.
-func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
+// ftpCommandBuffer defines a buffer, a named source of bytes that rules can match, for a part of the command line. A
+// buffer's Get returns its value number i, and this buffer has only one value.
+//
+// Need holds the progress that the parser must have reached on the client's side and on the server's, in that order.
+// Here the command must have been read, and nothing is required of the server.
+func ftpCommandBuffer(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  ToServer,
@@ -26,12 +30,13 @@ func ftpCommand(name string, get func(t *ftpproto.Transaction) []byte) Buffer {
 	}
 }
 
-// ftpReplies defines a buffer over the reply lines for which get returns a value.
-func ftpReplies(name string, get func(r *ftpproto.Reply) []byte) Buffer {
+// ftpReplyBuffer defines a buffer with one value for each reply line for which get does not return nil.
+func ftpReplyBuffer(name string, get func(r *ftpproto.Reply) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  ToClient,
 		Multi: true,
+		// More reply lines may follow (Grows), but each line is complete and can be matched at once (Ended).
 		Grows: true,
 		Ended: alwaysEnded,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -73,38 +78,41 @@ func parseFTPReplyReceived(value string) (func(v *View) bool, error) {
 	case "yes", "on", "true", "1":
 		want = true
 	case "no", "off", "false", "0":
+		want = false
 	default:
 		return nil, errors.New("want yes, on, no or off")
 	}
 	return func(v *View) bool {
 		t := ftpOf(v)
-		return t.Command != nil && len(t.Replies) > 0 == want
+		hasReply := len(t.Replies) > 0
+		return t.Command != nil && hasReply == want
 	}, nil
 }
 
+// ftp defines the rule keywords of FTP.
 func ftp() Protocol {
-	done := After(ftpproto.Done)
+	bothSidesDone := After(ftpproto.Done)
 	return Protocol{
 		App: flow.AppFTP,
 		Buffers: []Buffer{
-			ftpCommand("ftp.command", func(t *ftpproto.Transaction) []byte { return t.Command }),
-			ftpCommand("ftp.command_data", func(t *ftpproto.Transaction) []byte { return t.Data }),
-			ftpReplies("ftp.reply", func(r *ftpproto.Reply) []byte { return r.Text }),
-			ftpReplies("ftp.completion_code", func(r *ftpproto.Reply) []byte { return r.Code }),
+			ftpCommandBuffer("ftp.command", func(t *ftpproto.Transaction) []byte { return t.Command }),
+			ftpCommandBuffer("ftp.command_data", func(t *ftpproto.Transaction) []byte { return t.Data }),
+			ftpReplyBuffer("ftp.reply", func(r *ftpproto.Reply) []byte { return r.Text }),
+			ftpReplyBuffer("ftp.completion_code", func(r *ftpproto.Reply) []byte { return r.Code }),
 		},
 		Numbers: []Number{{
-			Names: []string{"ftp.dynamic_port"}, Dirs: Both, Need: done, Max: 65535,
+			Names: []string{"ftp.dynamic_port"}, Dirs: Both, Need: bothSidesDone, Max: 65535,
 			Get: func(v *View, i int) (uint64, bool) {
 				t := ftpOf(v)
 				return uint64(t.Port), i == 0 && t.Port > 0
 			},
 		}},
 		Tests: []Test{
-			{Names: []string{"ftp.mode"}, Dirs: Both, Need: done, Value: ValueNeeded, Parse: parseFTPMode},
+			{Names: []string{"ftp.mode"}, Dirs: Both, Need: bothSidesDone, Value: ValueNeeded, Parse: parseFTPMode},
 			{
 				Names: []string{"ftp.reply_received"},
 				Dirs:  ToClient,
-				Need:  done,
+				Need:  bothSidesDone,
 				Value: ValueNeeded,
 				Parse: parseFTPReplyReceived,
 			},

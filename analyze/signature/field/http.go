@@ -8,7 +8,8 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// httpOf returns the view's request and response, for HTTP/1 or for one stream of HTTP/2.
+// httpOf returns the request and response of a view, for HTTP/1 or for one stream of HTTP/2. A view is a transaction
+// seen from one direction.
 func httpOf(v *View) *httpproto.Transaction {
 	if x, ok := v.Tx.(*httpproto.Transaction); ok {
 		return x
@@ -16,9 +17,15 @@ func httpOf(v *View) *httpproto.Transaction {
 	return &v.Tx.(*http2proto.Transaction).Transaction
 }
 
-// httpSide defines a single-valued buffer over the message of the view's side. need is the parser progress at which the
-// value is final.
-func httpSide(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
+// httpMessage defines a buffer over the request or the response, depending on the view's direction. A buffer is a named
+// source of bytes that a rule can match, such as http.uri.
+//
+// need is the state that the parser must have reached for the value to be final. That is the state after the one that
+// reads the value: InHeaders for a part of the first line, and InBody for a header.
+//
+// Here and below, Get is called with the index i of a value. Most buffers have only one value, and so have nothing for
+// i > 0.
+func httpMessage(name string, dirs Dirs, need int, get func(m *httpproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name}, Dirs: dirs, Need: After(need),
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -43,16 +50,21 @@ func httpHeader(name, header string, dirs Dirs) Buffer {
 			}
 			_, isHTTP2 := v.Tx.(*http2proto.Transaction)
 			headers := httpOf(v).Side(v.Dir).Headers
-			for i := range headers {
-				have := headers[i].Name
-				if len(have) != len(wantName) || isHTTP2 && !bytes.Equal(have, wantName) ||
-					!isHTTP2 && !bytes.EqualFold(have, wantName) {
+			for k := range headers {
+				headerName := headers[k].Name
+				if len(headerName) != len(wantName) {
 					continue
 				}
-				if value := headers[i].Value; value != nil {
+				if isHTTP2 && !bytes.Equal(headerName, wantName) {
+					continue
+				}
+				if !isHTTP2 && !bytes.EqualFold(headerName, wantName) {
+					continue
+				}
+				if value := headers[k].Value; value != nil {
 					return value, true
 				}
-				return have[:0], true
+				return headerName[:0], true // empty, but not nil
 			}
 			return nil, false
 		},
@@ -97,8 +109,8 @@ func httpHost(v *View, i int, scratch []byte) ([]byte, bool) {
 	case i == 0:
 		return r.Host, true
 	}
-	sent, _, _ := bytes.Cut(bytes.TrimSpace(r.HostRaw), []byte{':'})
-	if !bytes.HasSuffix(sent, []byte{'.'}) {
+	rawHost, _, _ := bytes.Cut(bytes.TrimSpace(r.HostRaw), []byte{':'})
+	if !bytes.HasSuffix(rawHost, []byte{'.'}) {
 		return nil, false
 	}
 	return append(append(scratch, r.Host...), '.'), true
@@ -118,7 +130,7 @@ func httpResponseLine(v *View, i int, scratch []byte) ([]byte, bool) {
 
 // httpBody defines a buffer for a message body, which grows as more of it arrives.
 func httpBody(name string, dirs Dirs) Buffer {
-	b := httpSide(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
+	b := httpMessage(name, dirs, httpproto.InBody, func(m *httpproto.Message) []byte {
 		if len(m.Body.Data) == 0 {
 			return nil
 		}
@@ -128,7 +140,8 @@ func httpBody(name string, dirs Dirs) Buffer {
 	return b
 }
 
-// httpFileData gives the body of a response, and the files of a request: the parts of a form are files of their own.
+// httpFileData returns value i of the buffer file.data. For a request that carries files, such as the parts of a form,
+// each file is one value. For any other request, and for a response, the only value is the body.
 func httpFileData(v *View, i int, scratch []byte) ([]byte, bool) {
 	if files := FilesOf(v); v.Dir == flow.ToServer && len(files) > 0 {
 		return fileData(v, i, scratch)
@@ -137,6 +150,7 @@ func httpFileData(v *View, i int, scratch []byte) ([]byte, bool) {
 	return data, i == 0 && len(data) > 0
 }
 
+// httpFileEnded reports whether value i of httpFileData is complete.
 func httpFileEnded(v *View, i int) bool {
 	if files := FilesOf(v); v.Dir == flow.ToServer && len(files) > 0 {
 		return fileEnded(v, i)
@@ -160,8 +174,8 @@ func httpHeaderLines(name string, dirs Dirs) Buffer {
 	}
 }
 
-// httpLegacyNames gives the older spellings of the HTTP sticky buffers. It is read-only. The engine handles content
-// modifiers such as http_uri, because they apply to the preceding content.
+// httpLegacyNames gives the older spellings of the buffer names. It is read-only. Content modifiers such as http_uri
+// are not listed. The engine handles those itself, because they apply to the content keyword that precedes them.
 var httpLegacyNames = map[string]string{
 	"http.header_names":  "http_header_names",
 	"http.protocol":      "http_protocol",
@@ -179,6 +193,7 @@ var httpLegacyNames = map[string]string{
 	"http.server":        "http_server",
 }
 
+// http returns the table of the rule keywords for HTTP.
 func http() Protocol {
 	p := Protocol{App: flow.AppHTTP, Events: httpproto.Anomalies, Files: Both, Buffers: []Buffer{
 		httpRequest("http.method", httpproto.InHeaders, func(r *httpproto.Request) []byte { return r.Method }),
@@ -205,14 +220,18 @@ func http() Protocol {
 			Need:  Need{0, httpproto.InHeaders},
 			Get:   httpResponseLine,
 		},
-		httpSide("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte { return m.Protocol }),
-		httpSide("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
-		httpSide("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.RawHeaders }),
-		httpSide("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+		httpMessage("http.protocol", Both, httpproto.InHeaders, func(m *httpproto.Message) []byte {
+			return m.Protocol
+		}),
+		httpMessage("http.header", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.NormHeaders }),
+		httpMessage("http.header.raw", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
+			return m.RawHeaders
+		}),
+		httpMessage("http.header_names", Both, httpproto.InBody, func(m *httpproto.Message) []byte {
 			return m.HeaderNames
 		}),
-		httpSide("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
-		httpSide("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
+		httpMessage("http.start", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Start }),
+		httpMessage("http.cookie", Both, httpproto.InBody, func(m *httpproto.Message) []byte { return m.Cookie }),
 		httpHeaderLines("http.request_header", ToServer),
 		httpHeaderLines("http.response_header", ToClient),
 		httpBody("http.request_body", ToServer),

@@ -12,8 +12,9 @@ import (
 	http2proto "fengsui/capture/proto/http2"
 )
 
-// http2Frames returns the frame data of the view's side: all of the client's, but only the server's connection-level
-// frames. As in Suricata, rules do not see the frames of responses.
+// http2Frames returns the frame data that rules can inspect in v, a transaction as seen from one side. For the client's
+// side, that is all frames. For the server's side, it is only the frames of stream 0, the connection itself. As in
+// Suricata, rules do not see the frames of responses.
 func http2Frames(v *View) *http2proto.Frames {
 	t := v.Tx.(*http2proto.Transaction)
 	if v.Dir == flow.ToClient && t.Stream != 0 {
@@ -22,7 +23,8 @@ func http2Frames(v *View) *http2proto.Frames {
 	return &t.Frames[v.Dir]
 }
 
-// http2Number defines a numeric keyword over the values of one kind of frame.
+// http2Number defines a numeric keyword over the values of one kind of frame. limit is the largest value, and words
+// holds the symbolic names that a rule may use for values. get returns value i, or false if there is none.
 func http2Number(
 	name string,
 	limit uint64,
@@ -43,18 +45,23 @@ func numberAt[T uint8 | uint32 | uint64](list []T, i int) (uint64, bool) {
 	return uint64(list[i]), true
 }
 
-// http2 returns the table of HTTP/2: the HTTP keywords, which also apply to a stream, and those for its own frames.
+// http2 returns the rule keywords of HTTP/2: the HTTP keywords, which also apply to a stream, and the keywords for
+// HTTP/2 frames.
 func http2() Protocol {
 	p := http()
 	p.App = flow.AppHTTP2
 	p.Events = http2proto.Anomalies
 	p.EventPrefix = ""
 	p.Frames = http2proto.FrameNames
+	// Drop the parts that apply only to HTTP/1. Stages lists the intermediate points of a transaction at which a rule
+	// can ask to run. Silent tests whether a side has sent nothing.
 	p.Stages = Stages{}
 	p.Silent = nil
 	p.Buffers = slices.DeleteFunc(p.Buffers, func(b Buffer) bool { // these exist only in HTTP/1
 		return b.Names[0] == "http.start" || b.Names[0] == "http.response_header"
 	})
+	// Need is the progress from which the buffer can be inspected; InBody means that the headers are complete. Multi
+	// means that the buffer has several values, one for each i.
 	p.Buffers = append(p.Buffers, Buffer{
 		Names: []string{"http2.header_name"}, Dirs: ToServer, Need: After(httpproto.InBody), Multi: true,
 		Get: func(v *View, i int, _ []byte) ([]byte, bool) {
@@ -93,7 +100,8 @@ func http2() Protocol {
 	return p
 }
 
-// withDNS adds the DNS keywords, for rules that match a stream and the DNS message that it carries (RFC 8484).
+// withDNS adds the DNS keywords to p, for DNS over HTTPS (RFC 8484). Each keyword is redirected to the DNS message that
+// an HTTP/2 stream carries, and is inspected once that side of the stream is complete.
 func withDNS(p *Protocol) {
 	dnsView := func(v *View) *View {
 		if t := v.Tx.(*http2proto.Transaction).DNS[v.Dir]; t != nil {
@@ -101,8 +109,8 @@ func withDNS(p *Protocol) {
 		}
 		return nil
 	}
-	inner := dns()
-	for _, b := range inner.Buffers {
+	dnsKeywords := dns()
+	for _, b := range dnsKeywords.Buffers {
 		get := b.Get
 		b.Need = After(httpproto.Done)
 		b.Get = func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -114,7 +122,7 @@ func withDNS(p *Protocol) {
 		}
 		p.Buffers = append(p.Buffers, b)
 	}
-	for _, n := range inner.Numbers {
+	for _, n := range dnsKeywords.Numbers {
 		get := n.Get
 		n.Need = After(httpproto.Done)
 		n.Get = func(v *View, i int) (uint64, bool) {
@@ -131,16 +139,16 @@ func withDNS(p *Protocol) {
 // parseHTTP2Settings parses a setting name, optionally followed by a condition on its value.
 func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 	text := strings.Trim(value, `" `)
-	at := strings.IndexAny(text, " =<>!")
+	nameEnd := strings.IndexAny(text, " =<>!")
 	// A name without a condition matches any value.
-	if at < 0 && text != "" {
-		text, at = text+">=0", len(text)
+	if nameEnd < 0 && text != "" {
+		text, nameEnd = text+">=0", len(text)
 	}
-	if at <= 0 {
+	if nameEnd <= 0 {
 		return nil, fmt.Errorf("%q is not a setting with a condition like SETTINGS_ENABLE_PUSH=0", text)
 	}
-	name := strings.ToUpper(text[:at])
-	condition := text[at:]
+	name := strings.ToUpper(text[:nameEnd])
+	condition := text[nameEnd:]
 	id, ok := http2proto.SettingNames[name]
 	if !ok {
 		n, err := strconv.ParseUint(name, 0, 16)
@@ -149,13 +157,13 @@ func parseHTTP2Settings(value string) (func(v *View) bool, error) {
 		}
 		id = uint16(n)
 	}
-	test, err := number.Parse(condition, 1<<32-1)
+	matcher, err := number.Parse(condition, 1<<32-1)
 	if err != nil {
 		return nil, err
 	}
 	return func(v *View) bool {
 		for _, s := range http2Frames(v).Settings {
-			if s.ID == id && test.Match(uint64(s.Value)) {
+			if s.ID == id && matcher.Match(uint64(s.Value)) {
 				return true
 			}
 		}

@@ -63,16 +63,16 @@ func parseModbus(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
-func (r *modbusRule) parsePart(word, text string) error {
-	parseInto := func(to **number.Condition, limit uint64) error {
+func (r *modbusRule) parsePart(keyword, text string) error {
+	parseInto := func(target **number.Condition, limit uint64) error {
 		c, err := number.Parse(text, limit)
 		if err != nil {
-			return fmt.Errorf("%s: %w", word, err)
+			return fmt.Errorf("%s: %w", keyword, err)
 		}
-		*to = &c
+		*target = &c
 		return nil
 	}
-	switch word {
+	switch keyword {
 	case "unit":
 		return parseInto(&r.unit, 255)
 	case "subfunction":
@@ -97,7 +97,7 @@ func (r *modbusRule) parsePart(word, text string) error {
 	case "access":
 		return r.parseAccess(text)
 	}
-	return fmt.Errorf("%q is not unit, function, subfunction, access, address or value", word)
+	return fmt.Errorf("%q is not unit, function, subfunction, access, address or value", keyword)
 }
 
 func (r *modbusRule) parseAccess(text string) error {
@@ -127,13 +127,19 @@ func (r *modbusRule) parseAccess(text string) error {
 func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 	request := &t.Request
 	holds := func(c *number.Condition, n uint64) bool { return c == nil || c.Match(n) }
-	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) ||
-		r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
+	if !holds(r.unit, uint64(t.Unit)) || !holds(r.function, uint64(request.Function)) {
+		return false
+	}
+	if r.subfunction != nil && (!request.HasSub || !r.subfunction.Match(uint64(request.Subfunction))) {
 		return false
 	}
 	// The function must be in the category or, if the category is negated, outside it.
-	if r.category != 0 && (r.category&modbusproto.CategoryOf(request.Function) != 0) == r.categoryNegated {
-		return false
+	if r.category != 0 {
+		inCategory := r.category&modbusproto.CategoryOf(request.Function) != 0
+		wantInCategory := !r.categoryNegated
+		if inCategory != wantInCategory {
+			return false
+		}
 	}
 	if r.access == 0 {
 		return true
@@ -153,7 +159,10 @@ func (r *modbusRule) match(t *modbusproto.Transaction) bool {
 		if !r.address.Match(uint64(int(span.Address) + i)) {
 			continue
 		}
-		if r.value == nil || i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
+		if r.value == nil {
+			return true
+		}
+		if i < len(request.Values) && r.value.Match(uint64(request.Values[i])) {
 			return true
 		}
 	}

@@ -9,7 +9,8 @@ import (
 	mqttproto "fengsui/capture/proto/mqtt"
 )
 
-// mqttTx returns the transaction if it belongs to the view's direction, and nil otherwise.
+// mqttTx returns the view's MQTT transaction. An MQTT transaction can be inspected in only one direction, t.Only, so
+// mqttTx returns nil for a view of the other direction.
 func mqttTx(v *View) *mqttproto.Transaction {
 	if t, ok := v.Tx.(*mqttproto.Transaction); ok && v.Dir == t.Only {
 		return t
@@ -17,8 +18,9 @@ func mqttTx(v *View) *mqttproto.Transaction {
 	return nil
 }
 
-// mqttBytes defines a buffer for one field of the transaction's first message of a type.
-func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte) Buffer {
+// mqttBytes defines a buffer for one field of the transaction's first message of the given type. Need is how far the
+// transaction must be parsed before a keyword is evaluated: here, it only has to have begun.
+func mqttBytes(name string, msgType uint8, get func(msg *mqttproto.Message) []byte) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
@@ -28,8 +30,12 @@ func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte)
 			if t == nil || i > 0 {
 				return nil, false
 			}
-			msg := t.First(kind)
-			if msg == nil || kind == mqttproto.Connect && msg.Connect == nil {
+			msg := t.First(msgType)
+			if msg == nil {
+				return nil, false
+			}
+			lacksConnectFields := msgType == mqttproto.Connect && msg.Connect == nil
+			if lacksConnectFields {
 				return nil, false
 			}
 			b := get(msg)
@@ -38,8 +44,8 @@ func mqttBytes(name string, kind uint8, get func(msg *mqttproto.Message) []byte)
 	}
 }
 
-// mqttTopics defines a buffer for the topics of the transaction's first message of a type.
-func mqttTopics(name string, kind uint8) Buffer {
+// mqttTopics defines a buffer for the topics of the transaction's first message of the given type.
+func mqttTopics(name string, msgType uint8) Buffer {
 	return Buffer{
 		Names: []string{name},
 		Dirs:  Both,
@@ -50,7 +56,7 @@ func mqttTopics(name string, kind uint8) Buffer {
 			if t == nil {
 				return nil, false
 			}
-			if msg := t.First(kind); msg != nil && i < len(msg.Topics) {
+			if msg := t.First(msgType); msg != nil && i < len(msg.Topics) {
 				return msg.Topics[i], true
 			}
 			return nil, false
@@ -58,7 +64,8 @@ func mqttTopics(name string, kind uint8) Buffer {
 	}
 }
 
-// mqttNumber defines a numeric keyword with one value for each message of the transaction.
+// mqttNumber defines a numeric keyword with one value for each message of the transaction. words maps the names that a
+// rule may write instead of a number to their values.
 func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Message) uint64) Number {
 	return Number{
 		Names: []string{name},
@@ -76,7 +83,8 @@ func mqttNumber(name string, words map[string]uint64, get func(msg *mqttproto.Me
 	}
 }
 
-// parseFlagList parses a list of named bits such as "a,!b", all of which must match, or an integer mask condition.
+// parseFlagList parses a condition on flags. It accepts three forms: "&mask=value" or "&mask!=value"; a number, which
+// the flags must equal; and a list of named bits such as "a,!b", all of which must match.
 func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, error) {
 	var set, unset uint64
 	if mask, ok := strings.CutPrefix(strings.TrimSpace(value), "&"); ok {
@@ -87,12 +95,12 @@ func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, e
 	}
 	for _, word := range strings.Split(value, ",") {
 		word = strings.ToLower(strings.TrimSpace(word))
-		name, not := strings.CutPrefix(word, "!")
+		name, negated := strings.CutPrefix(word, "!")
 		bit, ok := bits[strings.TrimSpace(name)]
 		switch {
 		case !ok:
 			return nil, fmt.Errorf("flag %q is not known", name)
-		case not:
+		case negated:
 			unset |= bit
 		default:
 			set |= bit
@@ -107,7 +115,7 @@ func parseFlagList(value string, bits map[string]uint64) (func(n uint64) bool, e
 // parseMaskCondition parses mask=value and mask!=value.
 func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	maskText, valueText, found := strings.Cut(text, "=")
-	maskText, differs := strings.CutSuffix(maskText, "!")
+	maskText, negated := strings.CutSuffix(maskText, "!")
 	mask, err := strconv.ParseUint(strings.TrimSpace(maskText), 0, 64)
 	if err != nil || !found {
 		return nil, fmt.Errorf("want &mask=value or &mask!=value, not %q", text)
@@ -119,7 +127,7 @@ func parseMaskCondition(text string) (func(n uint64) bool, error) {
 	if want&^mask != 0 {
 		return nil, fmt.Errorf("value %#x has bits outside of the mask %#x", want, mask)
 	}
-	return func(n uint64) bool { return (n&mask == want) != differs }, nil
+	return func(n uint64) bool { return (n&mask == want) != negated }, nil
 }
 
 // mqttFlags defines a keyword that matches if the flags of any message of the transaction meet the rule's list; see
@@ -153,9 +161,11 @@ func mqttFlags(name string, bits map[string]uint64, get func(msg *mqttproto.Mess
 
 func mqtt() Protocol {
 	types := map[string]uint64{}
+	// The packet type is a 4-bit number.
 	for i := range uint8(16) {
 		types[strings.ToLower(mqttproto.TypeName(i))] = uint64(i)
 	}
+	// connectBuffer defines a buffer for one field of a CONNECT packet. mqttproto.Opening is the parsed CONNECT packet.
 	connectBuffer := func(name string, get func(c *mqttproto.Opening) []byte) Buffer {
 		return mqttBytes(name, mqttproto.Connect, func(msg *mqttproto.Message) []byte { return get(msg.Connect) })
 	}
@@ -234,8 +244,8 @@ func mqttReason(v *View, i int) (uint64, bool) {
 	if t == nil {
 		return 0, false
 	}
-	for k := range t.Messages {
-		codes := t.Messages[k].Reasons
+	for msgIndex := range t.Messages {
+		codes := t.Messages[msgIndex].Reasons
 		if i < len(codes) {
 			return uint64(codes[i]), true
 		}

@@ -8,7 +8,8 @@ import (
 
 func smtpOf(v *View) *smtpproto.Transaction { return v.Tx.(*smtpproto.Transaction) }
 
-// smtpLines makes a buffer out of a list that grows line by line.
+// smtpLines returns a buffer with one value for each line of a list. The list may gain more lines, but each line is
+// complete when it appears.
 func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]byte) Buffer {
 	return Buffer{
 		Names: []string{name},
@@ -26,12 +27,14 @@ func smtpLines(name string, dirs Dirs, get func(t *smtpproto.Transaction) [][]by
 	}
 }
 
+// smtp defines the buffers that SMTP rules can match. A buffer's Need is the stage that the transaction must reach
+// before the buffer's value is available.
 func smtp() Protocol {
 	singleBuffer := func(name string, need int, get func(t *smtpproto.Transaction) []byte) Buffer {
 		return Buffer{
 			Names: []string{name},
 			Dirs:  ToServer,
-			Need:  Need{need, 0},
+			Need:  Need{flow.ToServer: need},
 			Get: func(v *View, i int, _ []byte) ([]byte, bool) {
 				if i > 0 {
 					return nil, false
@@ -41,6 +44,9 @@ func smtp() Protocol {
 			},
 		}
 	}
+	const multipleMails = false // a transaction carries at most one mail
+	headerNeed := Need{flow.ToServer: smtpproto.InBody}
+	bodyNeed := Need{flow.ToServer: smtpproto.Done}
 	return Protocol{
 		App: flow.AppSMTP,
 		Buffers: append([]Buffer{
@@ -50,7 +56,7 @@ func smtp() Protocol {
 			}),
 			smtpLines("smtp.rcpt_to", ToServer, func(t *smtpproto.Transaction) [][]byte { return t.RcptTo }),
 		},
-			emailBuffers(ToServer, Need{smtpproto.InBody, 0}, Need{smtpproto.Done, 0}, false,
+			emailBuffers(ToServer, headerNeed, bodyNeed, multipleMails,
 				func(v *View) []*mime.Mail { return oneMail(smtpOf(v).Mail) })...),
 		Frames: smtpproto.Frames,
 		Stages: smtpStages(),

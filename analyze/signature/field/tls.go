@@ -12,6 +12,9 @@ import (
 
 func tlsOf(v *View) *tlsproto.Transaction { return v.Tx.(*tlsproto.Transaction) }
 
+// tlsBuffer defines a buffer that can be inspected once the handshake has progressed as far as need, such as HelloDone.
+// A handshake has two sides, the client's and the server's. get returns value i of the side that sends in direction
+// dir, and false if there is no such value.
 func tlsBuffer(
 	name string,
 	dirs Dirs,
@@ -24,9 +27,9 @@ func tlsBuffer(
 	}
 }
 
-// tlsText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
+// tlsHelloText defines a single-valued buffer for a text that is derived from a hello message. An empty text counts as
 // absent.
-func tlsText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
+func tlsHelloText(dirs Dirs, get func(t *tlsproto.Transaction) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: dirs, Need: After(tlsproto.HelloDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -45,8 +48,8 @@ func leafCertificate(v *View) (*tlsproto.Certificate, bool) {
 	return &chain[0], true
 }
 
-// tlsCert defines a buffer for a text field of the leaf certificate.
-func tlsCert(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
+// tlsCertText defines a buffer for a text field of the leaf certificate.
+func tlsCertText(get func(c *tlsproto.Certificate) string, names ...string) Buffer {
 	return Buffer{
 		Names: names, Dirs: Both, Need: After(tlsproto.CertDone),
 		Get: func(v *View, i int, scratch []byte) ([]byte, bool) {
@@ -116,7 +119,7 @@ func tls() Protocol {
 		Stages: tlsStages(),
 		Silent: tlsSilent,
 		Buffers: []Buffer{
-			withNames(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
+			withAliases(tlsBuffer("tls.sni", ToServer, tlsproto.HelloDone,
 				func(t *tlsproto.Transaction, _ flow.Direction, i int) ([]byte, bool) {
 					return t.Client.SNI, i == 0 && t.Client.SNI != nil
 				}), "tls_sni"),
@@ -124,15 +127,19 @@ func tls() Protocol {
 			tlsBuffer("tls.random", Both, tlsproto.HelloDone, tlsRandom(0, 32)),
 			tlsBuffer("tls.random_time", Both, tlsproto.HelloDone, tlsRandom(0, 4)),
 			tlsBuffer("tls.random_bytes", Both, tlsproto.HelloDone, tlsRandom(4, 32)),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash", "ja3_hash"),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string", "ja3_string"),
-			tlsText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3SHash }, "ja3s.hash"),
-			tlsText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3S }, "ja3s.string"),
-			tlsText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash", "ja4_hash"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject", "tls_cert_subject"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
-			tlsCert(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3Hash }, "ja3.hash",
+				"ja3_hash"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA3 }, "ja3.string",
+				"ja3_string"),
+			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3SHash }, "ja3s.hash"),
+			tlsHelloText(ToClient, func(t *tlsproto.Transaction) string { return t.Server.JA3S }, "ja3s.string"),
+			tlsHelloText(ToServer, func(t *tlsproto.Transaction) string { return t.Client.JA4 }, "ja4.hash",
+				"ja4_hash"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Subject }, "tls.cert_subject",
+				"tls_cert_subject"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Issuer }, "tls.cert_issuer", "tls_cert_issuer"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Serial }, "tls.cert_serial", "tls_cert_serial"),
+			tlsCertText(func(c *tlsproto.Certificate) string { return c.Fingerprint }, "tls.cert_fingerprint",
 				"tls_cert_fingerprint"),
 			multiValued(tlsBuffer("tls.certs", Both, tlsproto.CertDone, tlsChainDER)),
 			tlsAltNames(),
@@ -163,7 +170,8 @@ func tls() Protocol {
 				Names: []string{"ssl_state"},
 				Dirs:  Both,
 				Value: ValueNeeded,
-				// The test is repeated as messages arrive, until the hello is done.
+				// The state changes with each handshake message, so Late has the test repeated as messages arrive.
+				// Until ends the repetition: the result is final once the side's hello is done.
 				Late:  true,
 				Until: tlsproto.HelloDone,
 				Parse: parseSSLState,
@@ -176,10 +184,11 @@ func tls() Protocol {
 			}),
 			tlsCertDate("tls_cert_notbefore", func(c *tlsproto.Certificate) time.Time { return c.NotBefore }),
 			tlsCertDate("tls_cert_notafter", func(c *tlsproto.Certificate) time.Time { return c.NotAfter }),
-			tlsCertWord("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
-			tlsCertWord("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
-			tlsCertWord("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
-			// The certificate is part of the evidence anyway, so tls.store has nothing to do.
+			tlsCertContains("tls.subject", func(c *tlsproto.Certificate) string { return c.Subject }),
+			tlsCertContains("tls.issuerdn", func(c *tlsproto.Certificate) string { return c.Issuer }),
+			tlsCertContains("tls.fingerprint", func(c *tlsproto.Certificate) string { return c.Fingerprint }),
+			// tls.store asks to save the certificate. The packets kept as evidence of an alert contain it anyway, so
+			// there is nothing to do.
 			{
 				Names: []string{"tls.store", "tls_store"},
 				Dirs:  Both,
@@ -196,8 +205,8 @@ func parseAlwaysTrue(string) (func(v *View) bool, error) {
 	return func(*View) bool { return true }, nil
 }
 
-func withNames(b Buffer, more ...string) Buffer {
-	b.Names = append(b.Names, more...)
+func withAliases(b Buffer, aliases ...string) Buffer {
+	b.Names = append(b.Names, aliases...)
 	return b
 }
 
@@ -211,7 +220,7 @@ var tlsVersions = map[string]uint16{
 func sideVersion(v *View) uint16 {
 	t := tlsOf(v)
 	if v.Dir == flow.ToServer && t.Client.Seen {
-		if len(t.Client.Versions) > 0 { // the one it prefers; the older field stops at 1.2
+		if len(t.Client.Versions) > 0 { // the client's preferred version; LegacyVersion never exceeds 1.2
 			return t.Client.Versions[0]
 		}
 		return t.Client.LegacyVersion
@@ -244,7 +253,8 @@ func splitList(value string) []string {
 	return list
 }
 
-// parseSSLVersion reads [!]word[,word…]; a ! before any word negates the whole.
+// parseSSLVersion parses a comma-separated list of versions, of which one must match. A "!" before any of them negates
+// the whole list.
 func parseSSLVersion(value string) (func(v *View) bool, error) {
 	negated := false
 	var want []uint16
@@ -254,8 +264,9 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 			word = strings.TrimSpace(rest)
 		}
 		v, ok := tlsVersions[strings.ToLower(word)]
-		// The bare forms such as "1.2" are valid only for tls.version.
-		if !ok || word[0] >= '0' && word[0] <= '9' {
+		// A bare number such as "1.2" is valid only for tls.version.
+		isBareNumber := ok && word[0] >= '0' && word[0] <= '9'
+		if !ok || isBareNumber {
 			return nil, fmt.Errorf("version %q is not sslv2, sslv3 or tls1.0 to tls1.3", word)
 		}
 		want = append(want, v)
@@ -267,11 +278,13 @@ func parseSSLVersion(value string) (func(v *View) bool, error) {
 				return !negated
 			}
 		}
+		// A side that has sent no hello does not match even a negated list.
 		return negated && have != 0
 	}, nil
 }
 
-// sslStates are the messages that ssl_state names; "unknown" never matches. It is read-only.
+// sslStates maps the names that ssl_state accepts to handshake messages. "unknown" has a value that no message has, so
+// it never matches. The map is read-only.
 var sslStates = map[string]tlsproto.Stage{
 	"client_hello": tlsproto.ClientHelloStage, "server_hello": tlsproto.ServerHelloStage,
 	"client_keyx": tlsproto.ClientKeyStage, "server_keyx": tlsproto.ServerKeyStage, "unknown": 0xff,
@@ -296,7 +309,8 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 	}
 	return func(v *View) bool {
 		for _, s := range states {
-			if (tlsOf(v).Latest == s.stage) == s.want {
+			isLatestMessage := tlsOf(v).Latest == s.stage
+			if isLatestMessage == s.want {
 				return true
 			}
 		}
@@ -304,6 +318,7 @@ func parseSSLState(value string) (func(v *View) bool, error) {
 	}, nil
 }
 
+// tlsCertTest defines a keyword without a value that tests the leaf certificate at the view's current time.
 func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) bool) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNone,
@@ -316,8 +331,9 @@ func tlsCertTest(name string, test func(c *tlsproto.Certificate, now time.Time) 
 	}
 }
 
-// tlsCertWord defines one of the older keywords that take the search text as their value.
-func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
+// tlsCertContains defines a keyword that matches if a text field of the leaf certificate contains the keyword's value.
+// A leading "!" negates the match.
+func tlsCertContains(name string, get func(c *tlsproto.Certificate) string) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,
 		Parse: func(value string) (func(v *View) bool, error) {
@@ -326,7 +342,8 @@ func tlsCertWord(name string, get func(c *tlsproto.Certificate) string) Test {
 			if text == "" {
 				return nil, fmt.Errorf("text is empty")
 			}
-			if name == "tls.fingerprint" { // browsers and openssl print it in capitals
+			// the stored fingerprint is lower case, but browsers and openssl print capitals
+			if name == "tls.fingerprint" {
 				text = strings.ToLower(text)
 			}
 			return func(v *View) bool {
@@ -345,7 +362,8 @@ var dateLayouts = []string{
 
 func parseDate(text string) (time.Time, error) {
 	text = strings.TrimSpace(text)
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 { // not a year
+	// a number too large for a year is a Unix time
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 9999 {
 		return time.Unix(n, 0), nil
 	}
 	for _, layout := range dateLayouts {
@@ -356,7 +374,8 @@ func parseDate(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is not a date like 2015-10-22 23:59:59", text)
 }
 
-// tlsCertDate reads date, <date, >date and date<>date, in UTC.
+// tlsCertDate defines a keyword that compares a date of the leaf certificate. Its value is date, <date, >date or
+// date<>date, in UTC.
 func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test {
 	return Test{
 		Names: []string{name}, Dirs: Both, Need: After(tlsproto.CertDone), Value: ValueNeeded,
@@ -382,8 +401,9 @@ func tlsCertDate(name string, get func(c *tlsproto.Certificate) time.Time) Test 
 				low, err = parseDate(text[1:])
 				test = func(t time.Time) bool { return t.After(low) }
 			default:
-				low, err = parseDate(text)
-				test = func(t time.Time) bool { return t.Equal(low) }
+				var exact time.Time
+				exact, err = parseDate(text)
+				test = func(t time.Time) bool { return t.Equal(exact) }
 			}
 			if err != nil {
 				return nil, err

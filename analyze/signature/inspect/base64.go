@@ -10,7 +10,8 @@ const (
 	Base64Strict                    // decodes nothing when there is one
 )
 
-// Base64 is base64_decode with the keywords that follow base64_data.
+// Base64 implements the rule keyword base64_decode. Then holds the keywords that follow base64_data, which inspect the
+// decoded bytes. If Relative is set, Offset counts from the end of the previous match.
 type Base64 struct {
 	Bytes    int // 0 for all
 	Offset   int
@@ -21,7 +22,7 @@ type Base64 struct {
 func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	data := b.Data
 	if ba.Relative {
-		data = data[min(s.offset, len(data)):]
+		data = data[min(s.matchEnd, len(data)):]
 	}
 	if ba.Offset > 0 {
 		if ba.Offset >= len(data) {
@@ -37,18 +38,19 @@ func (ba *Base64) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		return false
 	}
 	if ba.Then != nil {
-		saved := s.offset
-		s.offset = 0
+		saved := s.matchEnd
+		s.matchEnd = 0
 		s.inner = Buffer{Data: s.decoded}
-		ok := ba.Then.run(s, &s.inner)
-		s.offset = saved
+		ok := ba.Then.outerRun(s, &s.inner)
+		s.matchEnd = saved
 		if !ok {
-			// A failure in the decoded data must not stop backtracking in the outer buffer.
+			// The inner program may have set s.stop, which ends all backtracking. Another position in the outer buffer
+			// could still match, so keep s.stop only if the step limit was exceeded.
 			s.stop = s.overBudget
 			return false
 		}
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
 // AppendBase64 appends the decoded data. An incomplete last group is decoded as far as possible, except in strict mode.

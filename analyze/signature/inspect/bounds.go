@@ -8,7 +8,7 @@ const unbounded = math.MaxInt32
 // UsesAbsoluteOffsets reports whether any keyword depends on an absolute position, so that it matters where the buffer
 // begins. A relative keyword with no predecessor counts as absolute.
 func (p *Program) UsesAbsoluteOffsets() bool {
-	for i, step := range p.steps {
+	for i, step := range p.keywords {
 		var relative bool
 		switch t := step.(type) {
 		case *Content:
@@ -37,39 +37,46 @@ func (p *Program) UsesAbsoluteOffsets() bool {
 	return false
 }
 
-// Bounds returns the range [from, to) that must contain a non-negated content for the program to match. ok is false if
-// the range has no known end. It follows offset and depth, and traces distance and within back to a content with known
-// bounds.
+// Bounds returns the range [from, to) of the buffer in which the non-negated content c must lie for the program to
+// match. ok is false if the range has no known end.
+//
+// The modifiers offset and depth give the range directly. For distance and within, the range is derived from the range
+// of the preceding content.
 func (p *Program) Bounds(c *Content) (from, to int, ok bool) {
-	low, high := int64(0), int64(0) // range in which the last match may have ended
-	for _, step := range p.steps {
+	prevEndMin, prevEndMax := int64(0), int64(0) // the range in which the previous match may have ended
+	for _, step := range p.keywords {
 		switch t := step.(type) {
 		case *Content:
 			if t.Negated {
 				continue
 			}
-			lo, hi := t.area(low, high)
+			rangeFrom, rangeTo := t.possibleRange(prevEndMin, prevEndMax)
 			if t == c {
-				return int(min(lo, unbounded)), int(min(hi, unbounded)), hi < unbounded
+				return int(min(rangeFrom, unbounded)), int(min(rangeTo, unbounded)), rangeTo < unbounded
 			}
-			low = lo + int64(len(t.Pattern))
-			high = hi
+			prevEndMin = rangeFrom + int64(len(t.Pattern))
+			prevEndMax = rangeTo
 		// These keywords do not move the match position.
 		case *DataAt, *ByteTest, *Check:
 		case *Regex:
 			if !t.Negated {
-				low, high = 0, unbounded
+				prevEndMin, prevEndMax = 0, unbounded
 			}
 		default:
-			low, high = 0, unbounded
+			prevEndMin, prevEndMax = 0, unbounded
 		}
 	}
 	return 0, unbounded, false
 }
 
-// area returns the range that may contain the content, if the previous match ended between low and high.
-func (c *Content) area(low, high int64) (from, to int64) {
+// possibleRange returns the range that may contain the content, if the previous match ended between prevEndMin and
+// prevEndMax.
+//
+// Each modifier is a Number, which is either a variable (Var) or a constant (Plain). A constant Depth already includes
+// the offset, so it is the end of the range.
+func (c *Content) possibleRange(prevEndMin, prevEndMax int64) (from, to int64) {
 	to = unbounded
+	// The value of a variable is not known in advance, so such a content may be anywhere.
 	for _, n := range []Number{c.Offset, c.Depth, c.Distance, c.Within} {
 		if n.Var != NoVar && (c.HasOffset || c.HasDepth || c.HasDistance || c.HasWithin) {
 			return 0, unbounded
@@ -88,10 +95,11 @@ func (c *Content) area(low, high int64) (from, to int64) {
 	if c.HasDistance {
 		distance = c.Distance.Plain
 	}
-	from = max(low+distance, 0)
-	// If the end could be negative, there is no upper bound: Content.window treats such an end as no limit.
-	if c.HasWithin && high < unbounded && low+c.Within.Plain+distance >= 0 {
-		to = high + c.Within.Plain + distance
+	from = max(prevEndMin+distance, 0)
+	// If the end could be negative, there is no upper bound, because the matcher (Content.window) treats a negative end
+	// as no limit.
+	if c.HasWithin && prevEndMax < unbounded && prevEndMin+c.Within.Plain+distance >= 0 {
+		to = prevEndMax + c.Within.Plain + distance
 	}
 	return from, to
 }

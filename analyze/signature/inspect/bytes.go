@@ -8,7 +8,9 @@ import (
 // textBytesMax is the longest number in text form.
 const textBytesMax = 23
 
-// Source specifies where and how byte_test and related keywords read a number.
+// Source specifies where and how byte_test and related keywords read a number. Bytes is the number's length and Offset
+// its position; a Number is a constant or a rule variable. If Relative is set, Offset counts from the end of the
+// previous match (Scratch.offset). Little selects little-endian byte order.
 type Source struct {
 	Bytes    Number
 	Offset   Number
@@ -24,7 +26,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 	n := so.Bytes.value(s)
 	start := so.Offset.value(s)
 	if so.Relative {
-		start += int64(s.offset)
+		start += int64(s.matchEnd)
 	}
 	if start < 0 || n < 0 || n > textBytesMax || start+n > int64(len(b.Data)) {
 		return 0, 0, 0, false
@@ -41,7 +43,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 		return 0, 0, 0, false
 	}
 	var raw [8]byte
-	if so.Little || so.DCE && s.Little {
+	if so.Little || (so.DCE && s.Little) {
 		copy(raw[:], data)
 		value = binary.LittleEndian.Uint64(raw[:])
 	} else {
@@ -54,7 +56,7 @@ func (so *Source) read(s *Scratch, b *Buffer) (value uint64, at, used int, ok bo
 // parseText reads a number as strtoull does: blanks and a sign in front, then digits; used is 0 when there are none.
 func parseText(data []byte, base int) (value uint64, used int) {
 	i := 0
-	for i < len(data) && (data[i] == ' ' || data[i] >= '\t' && data[i] <= '\r') {
+	for i < len(data) && (data[i] == ' ' || (data[i] >= '\t' && data[i] <= '\r')) {
 		i++
 	}
 	negative := false
@@ -62,9 +64,9 @@ func parseText(data []byte, base int) (value uint64, used int) {
 		negative = data[i] == '-'
 		i++
 	}
-	prefixed := i+1 < len(data) && data[i] == '0' && data[i+1]|0x20 == 'x'
+	hasHexPrefix := i+1 < len(data) && data[i] == '0' && (data[i+1] == 'x' || data[i+1] == 'X')
 	switch {
-	case (base == 0 || base == 16) && prefixed && i+2 < len(data) && digitValue(data[i+2]) < 16:
+	case (base == 0 || base == 16) && hasHexPrefix && i+2 < len(data) && digitValue(data[i+2]) < 16:
 		base = 16
 		i += 2
 	case base == 0 && i < len(data) && data[i] == '0':
@@ -142,6 +144,8 @@ type ByteTest struct {
 	Mask    uint64
 }
 
+// match evaluates the keyword, which is step index of p. Like every match method in this file, it then runs the
+// remaining keywords with p.matchFrom, and reports whether all of them matched.
 func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, _, _, ok := t.Source.read(s, b)
 	if !ok {
@@ -165,7 +169,7 @@ func (t *ByteTest) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	default:
 		ok = value == want
 	}
-	return ok != t.Negated && p.next(index+1, s, b)
+	return ok != t.Negated && p.matchFrom(index+1, s, b)
 }
 
 // ByteJump is the keyword byte_jump. It reads a number and moves the position of later relative keywords by that many
@@ -180,6 +184,8 @@ type ByteJump struct {
 	Mask       uint64
 }
 
+// match rounds the jump up to a multiple of 4 if Align is set, and then adds PostOffset. The jump counts from the end
+// of the number that was read, unless FromStart or FromEnd selects an end of the buffer.
 func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	value, start, used, ok := j.Source.read(s, b)
 	if !ok {
@@ -204,8 +210,8 @@ func (j *ByteJump) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if to > int64(len(b.Data)) {
 		return false
 	}
-	s.offset = int(to)
-	return p.next(index+1, s, b)
+	s.matchEnd = int(to)
+	return p.matchFrom(index+1, s, b)
 }
 
 // ByteExtract is the keyword byte_extract. It reads a number into a variable for later keywords.
@@ -213,7 +219,7 @@ type ByteExtract struct {
 	Source     Source
 	Into       Var
 	Multiplier uint64
-	Align      uint64 // 0, 2 or 4
+	Align      uint64 // the value is rounded up to a multiple of this: 2 or 4, or 0 for no rounding
 }
 
 func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
@@ -226,8 +232,8 @@ func (e *ByteExtract) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		value += e.Align - value%e.Align
 	}
 	s.Values[e.Into] = value
-	s.offset = start + used
-	return p.next(index+1, s, b)
+	s.matchEnd = start + used
+	return p.matchFrom(index+1, s, b)
 }
 
 // ByteMath is the keyword byte_math. It reads a number, applies Op with Right, and stores the result in a variable.
@@ -263,6 +269,6 @@ func (m *ByteMath) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		value += right
 	}
 	s.Values[m.Into] = mask(value, m.Mask)
-	s.offset = start + used
-	return p.next(index+1, s, b)
+	s.matchEnd = start + used
+	return p.matchFrom(index+1, s, b)
 }

@@ -2,7 +2,8 @@ package inspect
 
 import "bytes"
 
-// Content is one content keyword with its modifiers.
+// Content is one content keyword of a Suricata rule, with its modifiers. Each Number is a constant, or a variable that
+// an earlier keyword sets.
 type Content struct {
 	Pattern    []byte // in lower case when NoCase
 	NoCase     bool
@@ -21,14 +22,17 @@ type Content struct {
 // Relative reports whether the content starts where the last match ended.
 func (c *Content) Relative() bool { return c.HasDistance || c.HasWithin }
 
-// window returns the range of the buffer that must contain the pattern. base is where the previous match ended. ok is
-// false if the range is empty.
-func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bool) {
+// searchRange returns the range of the buffer that must contain the pattern. prevEnd is where the previous match ended.
+// ok is false if the range is empty. s supplies the values of variables.
+//
+// The buffer may be a later piece of a stream. b.Start is then its position in that stream.
+func (c *Content) searchRange(s *Scratch, b *Buffer, prevEnd int) (from, to int64, ok bool) {
 	size := int64(len(b.Data))
 	to = size
-	streamStart := int64(min(b.Start, 1<<40))
+	const maxStreamStart = 1 << 40 // keeps the conversion to int64 from overflowing
+	streamStart := int64(min(b.Start, maxStreamStart))
 	if c.Relative() {
-		from = int64(base)
+		from = int64(prevEnd)
 		var distance int64
 		if c.HasDistance {
 			distance = c.Distance.value(s)
@@ -36,12 +40,12 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 		}
 		if c.HasWithin {
 			// As in Suricata, an end before the buffer's start means no limit.
-			if end := int64(base) + c.Within.value(s) + distance; end >= 0 {
+			if end := int64(prevEnd) + c.Within.value(s) + distance; end >= 0 {
 				to = min(to, end)
 			}
 		}
 		if c.HasDepth {
-			to = min(to, int64(base)+c.Depth.value(s))
+			to = min(to, int64(prevEnd)+c.Depth.value(s))
 		}
 		if c.HasOffset {
 			from = max(from, c.Offset.value(s))
@@ -61,34 +65,41 @@ func (c *Content) window(s *Scratch, b *Buffer, base int) (from, to int64, ok bo
 			from = c.Offset.value(s)
 		}
 	}
-	// Depth counts from the offset. For constants the sum is already stored, as in Suricata; for variables it is
-	// computed here.
-	if c.HasOffset && c.Offset.Var != NoVar || c.HasDepth && c.Depth.Var != NoVar {
+	// Depth counts from the offset. If both are constants, the stored depth already includes the offset, as in
+	// Suricata. If either is a variable, the offset is added here.
+	offsetIsVariable := c.HasOffset && c.Offset.Var != NoVar
+	depthIsVariable := c.HasDepth && c.Depth.Var != NoVar
+	if offsetIsVariable || depthIsVariable {
 		to += from
 	}
 	to = min(to, size)
 	return from, to, from <= to && to > 0
 }
 
-// match tries each occurrence of the pattern in its window until the rest of the program matches. Setting s.stop ends
-// the whole search, because backtracking cannot help an absolute keyword that has failed.
+// match tries each occurrence of the pattern in its search range until the rest of the program matches. The program p
+// is the sequence of keywords that a rule applies to the buffer, and index is this keyword's position in it.
+//
+// If a keyword that is not relative fails, other matches of the earlier keywords cannot change that. match then sets
+// s.stop, which ends the whole search without backtracking.
 func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
-	base := s.offset
-	from, to, ok := c.window(s, b, base)
+	prevEnd := s.matchEnd
+	from, to, ok := c.searchRange(s, b, prevEnd)
+	// The pattern cannot end the buffer if its search range ends earlier.
 	if c.EndsWith && to < int64(len(b.Data)) {
 		ok = false
 	}
 	if !ok {
 		return c.onNotFound(p, index, s, b)
 	}
-	first := true
+	firstAttempt := true
 	for {
-		found := c.find(b.Data[from:to])
-		if !s.spend(c.bytesScanned(found, int(to-from)) / bytesPerStep) {
+		foundAt := c.find(b.Data[from:to])
+		// Charge the scanned bytes to the search's budget of steps, and give up if the budget is used up.
+		if !s.spend(c.bytesScanned(foundAt, int(to-from)) / bytesPerWorkUnit) {
 			return false
 		}
-		if found < 0 {
-			if first {
+		if foundAt < 0 {
+			if firstAttempt {
 				return c.onNotFound(p, index, s, b)
 			}
 			return false
@@ -97,10 +108,10 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 			s.stop = s.stop || !c.Relative()
 			return false
 		}
-		first = false
-		start := from + int64(found)
-		s.offset = int(start) + len(c.Pattern)
-		if p.next(index+1, s, b) {
+		firstAttempt = false
+		start := from + int64(foundAt)
+		s.matchEnd = int(start) + len(c.Pattern)
+		if p.matchFrom(index+1, s, b) {
 			return true
 		}
 		// Try a later occurrence only if it could change the result of the following keywords.
@@ -114,21 +125,22 @@ func (c *Content) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// bytesScanned returns how many bytes a search of size bytes examined, given its result found.
-func (c *Content) bytesScanned(found, size int) int {
+// bytesScanned returns how many bytes a search of size bytes examined, given its result foundAt. With EndsWith nothing
+// is scanned, because only the end is compared.
+func (c *Content) bytesScanned(foundAt, size int) int {
 	switch {
 	case c.EndsWith:
 		return 0
-	case found < 0:
+	case foundAt < 0:
 		return size
 	}
-	return found
+	return foundAt
 }
 
 // onNotFound continues or fails the program when the pattern is absent.
 func (c *Content) onNotFound(p *Program, index int, s *Scratch, b *Buffer) bool {
 	if c.Negated {
-		return p.next(index+1, s, b)
+		return p.matchFrom(index+1, s, b)
 	}
 	s.stop = s.stop || !c.Relative()
 	return false
@@ -162,9 +174,11 @@ func IndexFold(data, lower []byte) int {
 	}
 	last := len(data) - len(lower)
 	first := lower[0]
-	letter := first >= 'a' && first <= 'z'
+	firstIsLetter := first >= 'a' && first <= 'z'
 	for i := 0; i <= last; i++ {
-		if !letter {
+		// Advance to the next candidate for the first byte. Setting the bit 0x20 converts an ASCII letter to lower
+		// case.
+		if !firstIsLetter {
 			skip := bytes.IndexByte(data[i:last+1], first)
 			if skip < 0 {
 				return -1

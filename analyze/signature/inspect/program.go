@@ -7,29 +7,29 @@ import (
 )
 
 const (
-	// stepsMax bounds the work on one buffer, plus one step for each of its bytes. A rule that needs more does not
-	// match. Trying a keyword is one step.
-	stepsMax = 30000
-	// bytesPerStep is how many bytes of a content search cost one step.
-	bytesPerStep = 16
+	// baseWorkLimit bounds the work of one rule on one buffer. The limit is baseWorkLimit units of work, plus one unit
+	// for each byte of the buffer. Trying a keyword costs one unit. A rule that exceeds the limit does not match.
+	baseWorkLimit = 30000
+	// bytesPerWorkUnit is how many bytes of a content search cost one unit of work.
+	bytesPerWorkUnit = 16
 )
 
 // VarsMax is how many byte_extract and byte_math results one rule may name.
 const VarsMax = 32
 
-// Var is the index of a byte_extract or byte_math result. NoVar means that the keyword has a constant.
+// Var is the index of a byte_extract or byte_math result in Scratch.Values.
 type Var int8
 
 // NoVar marks a Number as a constant.
 const NoVar Var = -1
 
-// Number is a constant or a variable.
+// Number is a numeric argument of a keyword. It is the constant Plain if Var is NoVar, and otherwise the variable Var.
 type Number struct {
 	Plain int64
 	Var   Var
 }
 
-// Plain makes a Number of n.
+// Plain returns the Number that is the constant n.
 func Plain(n int64) Number { return Number{Plain: n, Var: NoVar} }
 
 func (n Number) value(s *Scratch) int64 {
@@ -44,20 +44,20 @@ func (n Number) value(s *Scratch) int64 {
 type Scratch struct {
 	Regex    pcre.Scratch
 	Values   [VarsMax]uint64
-	Exceeds  uint64            // searches cut off at stepsMax
-	Spent    uint64            // steps of programs, without those of Regex
-	Little   bool              // byte order of the current DCE/RPC call
+	Exceeds  uint64            // counts the searches that were cut off at the work limit
+	Spent    uint64            // total units of work, excluding those counted in Regex
+	Little   bool              // the current DCE/RPC call is little-endian
 	Captured map[uint32][]byte // by Group.Name; cleared by StartRule
-	decoded  []byte
-	inner    Buffer // wraps decoded
+	decoded  []byte            // output of base64_decode
+	inner    Buffer            // wraps decoded, for the keywords that follow base64_data
 
-	offset     int // where relative keywords start
-	steps      int
-	limit      int  // maximum value of steps for the current buffer
-	stop       bool // ends the search, because backtracking cannot help
-	overBudget bool // the step limit was exceeded
-	memo       failureMemo
-	length     int // of the outer buffer
+	matchEnd   int // where relative keywords start
+	workDone   int
+	workLimit  int         // maximum value of workDone for the current buffer
+	stop       bool        // ends the search, because backtracking cannot help
+	overBudget bool        // the work limit was exceeded
+	memo       failureMemo // attempts that have already failed, so that backtracking can skip them
+	length     int         // length of the buffer that was passed to Match
 }
 
 // StartRule clears the variables and captures of the previous rule.
@@ -79,30 +79,34 @@ type Step interface {
 	match(p *Program, index int, s *Scratch, b *Buffer) bool
 }
 
-// Program is a list of keywords, ready to be tried.
+// Program is the list of a rule's keywords that inspect one buffer. They are tried in order, with backtracking. A
+// relative keyword starts where the previous match ended, so its failure makes an earlier keyword look for its next
+// match.
 type Program struct {
-	steps     []Step
-	memoKinds []memoKind // by keyword
+	keywords  []Step
+	memoKinds []memoKind // for each keyword: how its failures are remembered
 }
 
-// NewProgram returns a program of the steps. It marks each content and pcre that a relative keyword depends on.
+// NewProgram returns a program of the steps. It prepares the steps that precede a relative keyword for backtracking.
 func NewProgram(steps []Step) *Program {
 	for i, step := range steps {
 		if !isRelative(step) {
 			continue
 		}
+		// Every earlier pcre must report where its match ends, because a relative keyword may start there.
 		for _, earlier := range steps[:i] {
 			if r, ok := earlier.(*Regex); ok {
 				r.positionMatters = true
 			}
 		}
+		// The nearest earlier content or pcre must also try its next match if this keyword fails.
 		for j := i - 1; j >= 0; j-- {
 			if markDependent(steps[j]) {
 				break
 			}
 		}
 	}
-	return &Program{steps: steps, memoKinds: memoKinds(steps)}
+	return &Program{keywords: steps, memoKinds: memoKinds(steps)}
 }
 
 func isRelative(step Step) bool {
@@ -144,59 +148,61 @@ func markDependent(step Step) bool {
 }
 
 // Empty reports whether the program has no keyword.
-func (p *Program) Empty() bool { return p == nil || len(p.steps) == 0 }
+func (p *Program) Empty() bool { return p == nil || len(p.keywords) == 0 }
 
 // Steps lists the keywords.
-func (p *Program) Steps() []Step { return p.steps }
+func (p *Program) Steps() []Step { return p.keywords }
 
 // Match tries the program on a buffer.
 func (p *Program) Match(s *Scratch, b *Buffer) bool {
 	s.Regex.Reset(len(b.Data))
-	s.offset = 0
-	s.steps = 0
+	s.matchEnd = 0
+	s.workDone = 0
 	s.stop = false
 	s.length = len(b.Data)
-	s.limit = stepsMax + len(b.Data)
+	s.workLimit = baseWorkLimit + len(b.Data)
 	s.overBudget = false
-	ok := p.run(s, b)
-	s.Spent += uint64(s.steps)
+	ok := p.outerRun(s, b)
+	s.Spent += uint64(s.workDone)
 	return ok
 }
 
-// run tries the program from s.offset on.
-func (p *Program) run(s *Scratch, b *Buffer) bool {
-	run, base := s.memo.begin(len(p.steps))
-	ok := p.next(0, s, b)
-	s.memo.end(run, base)
+// outerRun tries the program from s.offset on.
+func (p *Program) outerRun(s *Scratch, b *Buffer) bool {
+	// Runs can be nested, so the memo's state for the enclosing run is saved here and restored afterwards.
+	outerRun, outerOffset := s.memo.begin(len(p.keywords))
+	ok := p.matchFrom(0, s, b)
+	s.memo.end(outerRun, outerOffset)
 	return ok
 }
 
-// next runs the program from the keyword at index, and skips an attempt that is known to fail.
-func (p *Program) next(index int, s *Scratch, b *Buffer) bool {
-	if index == len(p.steps) {
+// matchFrom runs the program from the keyword at index, and skips an attempt that is known to fail.
+func (p *Program) matchFrom(index int, s *Scratch, b *Buffer) bool {
+	if index == len(p.keywords) {
 		return true
 	}
 	if !s.spend(1) {
 		return false
 	}
-	m, offset := p.memoKinds[index], s.offset
-	if m == memoNone {
-		return p.steps[index].match(p, index, s, b)
+	memo, offset := p.memoKinds[index], s.matchEnd
+	if memo == memoNone {
+		return p.keywords[index].match(p, index, s, b)
 	}
-	if s.isKnownFailure(m, index) {
+	if s.isKnownFailure(memo, index) {
 		return false
 	}
-	if p.steps[index].match(p, index, s, b) {
+	if p.keywords[index].match(p, index, s, b) {
 		return true
 	}
-	s.recordFailure(m, index, offset)
+	s.recordFailure(memo, index, offset)
 	return false
 }
 
-// spend counts steps; false means that the search has taken too many and is over.
-func (s *Scratch) spend(steps int) bool {
-	s.steps += steps
-	if s.steps <= s.limit {
+// spend adds units to the work done on the current buffer, and reports whether the search may continue. It stops the
+// search when the limit is exceeded.
+func (s *Scratch) spend(units int) bool {
+	s.workDone += units
+	if s.workDone <= s.workLimit {
 		return true
 	}
 	if !s.overBudget {
@@ -207,7 +213,8 @@ func (s *Scratch) spend(steps int) bool {
 	return false
 }
 
-// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. It gets the outer buffer's bytes.
+// Check is a keyword that tests the buffer as a whole: bsize, dataset or entropy. Its result does not depend on the
+// offset, so a failure ends the search without backtracking.
 type Check struct {
 	Test func(data []byte) bool
 }
@@ -217,7 +224,7 @@ func (c *Check) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 		s.stop = true
 		return false
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
 // DataAt is the keyword isdataat, which tests whether the buffer extends to an offset.
@@ -229,20 +236,24 @@ type DataAt struct {
 
 func (d *DataAt) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	offset := d.Offset.value(s)
+	// A relative test asks whether at least offset bytes follow the previous match. An absolute test asks whether the
+	// buffer has a byte at the index offset.
 	var has bool
 	if d.Relative {
-		has = int64(s.offset)+offset <= int64(len(b.Data))
+		has = int64(s.matchEnd)+offset <= int64(len(b.Data))
 	} else {
 		has = offset < int64(len(b.Data))
 	}
 	if has == d.Negated {
+		// An absolute test does not depend on earlier matches, so backtracking cannot help.
 		s.stop = s.stop || !d.Relative
 		return false
 	}
-	return p.next(index+1, s, b)
+	return p.matchFrom(index+1, s, b)
 }
 
-// Regex is the pcre keyword.
+// Regex is the pcre keyword. hasDependent is set if this is the nearest content or pcre before a relative keyword. Only
+// then does a failure of the rest of the program make it try its next match.
 type Regex struct {
 	Expr            *pcre.Regex
 	Relative        bool // starts where the last match ended
@@ -255,28 +266,34 @@ type Regex struct {
 func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	base := 0
 	if r.Relative {
-		base = s.offset
+		base = s.matchEnd
 	}
 	if base > len(b.Data) {
 		return false
 	}
 	subject := b.Data[base:]
 	// The position of the match is not needed, so the cheaper Match is enough.
-	if r.Negated || !r.positionMatters && r.Groups == nil {
+	if r.Negated || (!r.positionMatters && r.Groups == nil) {
 		if r.Expr.Match(&s.Regex, subject) == r.Negated {
-			s.stop = s.stop || !r.Relative && !r.Negated
+			if !r.Relative && !r.Negated {
+				s.stop = true // the buffer has no match, so backtracking cannot help
+			}
 			return false
 		}
-		return p.next(index+1, s, b)
+		return p.matchFrom(index+1, s, b)
 	}
-	for from := 0; ; {
+	// Try each match in turn until the rest of the program holds.
+	from := 0
+	for {
 		start, end, ok := r.Expr.Find(&s.Regex, subject, from)
 		if !ok {
-			s.stop = s.stop || !r.Relative && from == 0
+			if !r.Relative && from == 0 {
+				s.stop = true // the buffer has no match, so backtracking cannot help
+			}
 			return false
 		}
-		s.offset = base + end
-		if p.next(index+1, s, b) {
+		s.matchEnd = base + end
+		if p.matchFrom(index+1, s, b) {
 			r.capture(s, subject, start)
 			return true
 		}
@@ -287,7 +304,8 @@ func (r *Regex) match(p *Program, index int, s *Scratch, b *Buffer) bool {
 	}
 }
 
-// Group is a capture group whose text is stored.
+// Group is a capture group whose text is stored in Scratch.Captured. Name is the number that stands for the name of the
+// variable that receives the text.
 type Group struct {
 	Expr *pcre.Capture
 	Name uint32

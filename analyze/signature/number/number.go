@@ -1,6 +1,6 @@
 // Package number parses the numeric conditions of rule options: "80", "<70", ">=4", "!0", "10-20", "10<>20" and
-// "&0xc0=0x80", in decimal or hexadecimal, with the units kb, mb and gb. For keywords with several values, a selector
-// after a comma chooses among them.
+// "&0xc0=0x80". Numbers are decimal or hexadecimal, and decimal ones may have the unit kb, mb or gb. Some keywords test
+// a list of values. For those, a word after a comma selects the values to which the condition applies; see Multi.
 //
 // Both range forms exclude their ends, as Suricata's do. Everything is immutable and safe for concurrent use.
 package number
@@ -30,9 +30,10 @@ const (
 // Condition is one test of an unsigned number.
 type Condition struct {
 	mode mode
-	// the operand in lo, or the ends of a range; for masked and notMasked, lo is the value and hi the mask
-	lo, hi uint64
-	closed uint64 // 1 if a range includes its ends
+	// The meaning of lo and hi depends on mode. A comparison has its operand in lo. A range (between, notBetween) runs
+	// from lo to hi. A bit test (masked, notMasked) applies the mask hi to the number, and compares the result with lo.
+	lo, hi   uint64
+	endSlack uint64 // 1 widens a range by one at each end, so that it includes its ends; otherwise 0
 }
 
 // Equal returns the condition that a number equals n.
@@ -47,7 +48,8 @@ var prefixes = []struct {
 // Parse reads a condition on numbers up to limit.
 func Parse(text string, limit uint64) (Condition, error) { return ParseNamed(text, limit, nil) }
 
-// ParseNamed reads a condition whose numbers may be given by name, in lower case.
+// ParseNamed is like Parse, but also accepts a name in place of a single number. The keys of names must be in lower
+// case.
 func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, error) {
 	text = strings.TrimSpace(text)
 	if mask, ok := strings.CutPrefix(text, "&"); ok {
@@ -67,16 +69,16 @@ func ParseNamed(text string, limit uint64, names map[string]uint64) (Condition, 
 		c.lo = n
 		return c, nil
 	}
-	low, high, ranged := strings.Cut(text, "<>")
-	if !ranged {
-		low, high, ranged = strings.Cut(text, "-")
+	low, high, isRange := strings.Cut(text, "<>")
+	if !isRange {
+		low, high, isRange = strings.Cut(text, "-")
 	}
 	var err error
 	c.lo, err = parseNumber(low, limit)
 	if err != nil {
 		return c, err
 	}
-	if !ranged {
+	if !isRange {
 		return c, nil
 	}
 	c.hi, err = parseNumber(high, limit)
@@ -116,13 +118,15 @@ func parseMask(text string, limit uint64) (c Condition, err error) {
 	if err != nil {
 		return c, err
 	}
+	// c.hi is the mask, and c.lo is the value.
 	if c.lo&^c.hi != 0 {
 		return c, fmt.Errorf("value %d has bits outside the mask %d", c.lo, c.hi)
 	}
 	return c, nil
 }
 
-// ParseBits parses a list of bit names. Each bit must be set, or clear if it has a ! in front.
+// ParseBits parses a comma-separated list of bit names into a bit test. The test requires each named bit to be set, or
+// to be clear if the name is preceded by "!". ok is false if a name is unknown.
 func ParseBits(text string, names map[string]uint64) (c Condition, ok bool) {
 	c.mode = masked
 	for _, word := range strings.Split(text, ",") {
@@ -161,8 +165,8 @@ func parseNumber(text string, limit uint64) (uint64, error) {
 		}
 	}
 	n, err := strconv.ParseUint(word, base, 64)
-	high, n := bits.Mul64(n, unit)
-	if err != nil || high != 0 || n > limit {
+	overflow, n := bits.Mul64(n, unit)
+	if err != nil || overflow != 0 || n > limit {
 		return 0, fmt.Errorf("%q is not a number up to %d", text, limit)
 	}
 	return n, nil
@@ -182,21 +186,21 @@ func (c Condition) Match(n uint64) bool {
 	case greaterEqual:
 		return n >= c.lo
 	case between:
-		return n+c.closed > c.lo && n < c.hi+c.closed
+		return n+c.endSlack > c.lo && n < c.hi+c.endSlack
 	case notBetween:
-		return n+c.closed <= c.lo || n >= c.hi+c.closed
+		return n+c.endSlack <= c.lo || n >= c.hi+c.endSlack
 	case masked:
 		return n&c.hi == c.lo
 	case notMasked:
 		return n&c.hi != c.lo
 	}
-	return n == c.lo
+	return n == c.lo // the mode is equal
 }
 
 // Inclusive returns the same condition, with a range that includes both ends.
 func (c Condition) Inclusive() Condition {
 	if c.mode == between || c.mode == notBetween {
-		c.closed = 1
+		c.endSlack = 1
 	}
 	return c
 }
@@ -207,7 +211,7 @@ func (c Condition) IsNotEqual() bool { return c.mode == notEqual }
 // Number returns the operand of the comparison.
 func (c Condition) Number() uint64 { return c.lo }
 
-// Max is a bound that no number which meets the condition exceeds; ok is false when there is none.
+// Max returns an upper bound for the numbers that meet the condition. ok is false if the condition sets no such bound.
 func (c Condition) Max() (n uint64, ok bool) {
 	switch c.mode {
 	case equal, less, lessEqual:
@@ -218,5 +222,5 @@ func (c Condition) Max() (n uint64, ok bool) {
 	return 0, false
 }
 
-// IsLowerBound reports whether a number that meets the condition still does when it grows.
+// IsLowerBound reports whether the condition is > or >=, so that a growing number that meets it keeps meeting it.
 func (c Condition) IsLowerBound() bool { return c.mode == greater || c.mode == greaterEqual }

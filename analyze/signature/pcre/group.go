@@ -5,27 +5,31 @@ import (
 	"strings"
 )
 
-// group parses a group, after its opening parenthesis.
+// group parses a group, after its opening parenthesis. It returns a nil node without an error for groups that match
+// nothing themselves: a comment, or a flag setting such as (?i).
+//
+// p.hasPrefix tests whether the remaining text begins with a prefix, and p.consume also skips that prefix. p.hasMore
+// reports whether any text remains.
 func (p *parser) group() (*node, error) {
-	if p.has("*") {
+	if p.hasPrefix("*") {
 		return nil, p.fail("backtracking verbs are not supported")
 	}
 	if !p.consume("?") {
-		p.captures++
-		return p.closeGroup(&node{kind: kindGroup, index: p.captures})
+		p.captureCount++
+		return p.groupBody(&node{kind: kindGroup, index: p.captureCount})
 	}
 	switch {
 	case p.consume("#"):
-		end := strings.IndexByte(p.text[p.at:], ')')
+		end := strings.IndexByte(p.text[p.pos:], ')')
 		if end < 0 {
 			return nil, p.fail("comment without end")
 		}
-		p.at += end + 1
+		p.pos += end + 1
 		return nil, nil
 	case p.consume(":"):
-		return p.closeGroup(&node{kind: kindGroup})
+		return p.groupBody(&node{kind: kindGroup})
 	case p.consume(">"):
-		return p.closeGroup(&node{kind: kindAtomic})
+		return p.groupBody(&node{kind: kindAtomic})
 	case p.consume("="):
 		return p.lookAround(&node{kind: kindLook})
 	case p.consume("!"):
@@ -35,26 +39,29 @@ func (p *parser) group() (*node, error) {
 	case p.consume("<!"):
 		return p.lookAround(&node{kind: kindLook, behind: true, negated: true})
 	case p.consume("P<"), p.consume("<"):
-		return p.named('>')
+		return p.namedGroup('>')
 	case p.consume("'"):
-		return p.named('\'')
+		return p.namedGroup('\'')
 	case p.consume("P="):
 		name, err := p.until(')')
 		if err != nil {
 			return nil, err
 		}
 		return p.backrefName(name)
-	case p.has("|"):
+	case p.hasPrefix("|"):
 		return nil, p.fail("branch reset groups are not supported")
 	case p.consume("("):
 		return p.conditional()
-	case p.has("R"), p.has("P>"), p.has("&"), p.has("C"), p.more() && p.text[p.at] >= '0' && p.text[p.at] <= '9':
+	// (?R), (?P>name), (?&name) and (?1) are recursion, and (?C) is a callout.
+	case p.hasPrefix("R"), p.hasPrefix("P>"), p.hasPrefix("&"), p.hasPrefix("C"),
+		p.hasMore() && p.text[p.pos] >= '0' && p.text[p.pos] <= '9':
 		return nil, p.fail("recursion and callouts are not supported")
 	}
 	return p.flagGroup()
 }
 
-func (p *parser) closeGroup(n *node) (*node, error) {
+// groupBody parses the content of a group into n, and consumes the closing parenthesis.
+func (p *parser) groupBody(n *node) (*node, error) {
 	sub, err := p.alternation()
 	if err != nil {
 		return nil, err
@@ -67,16 +74,16 @@ func (p *parser) closeGroup(n *node) (*node, error) {
 }
 
 func (p *parser) lookAround(n *node) (*node, error) {
-	p.looks++
-	defer func() { p.looks-- }()
-	return p.closeGroup(n)
+	p.lookAroundDepth++
+	defer func() { p.lookAroundDepth-- }()
+	return p.groupBody(n)
 }
 
 // conditional parses the text after "(?(": a group's number or name, or a look-around, then one or two branches.
 func (p *parser) conditional() (*node, error) {
 	out := &node{kind: kindConditional}
 	var condition *node
-	if p.has("?") {
+	if p.hasPrefix("?") {
 		look, err := p.group()
 		if err != nil {
 			return nil, err
@@ -110,26 +117,28 @@ func (p *parser) conditional() (*node, error) {
 	default:
 		return nil, p.fail("conditional group has more than two branches")
 	}
+	// The first two subexpressions are the branches for true and false. A look-around condition is stored as the third.
 	if condition != nil {
 		out.subs = append(out.subs, condition)
 	}
 	return out, nil
 }
 
-// groupNumber resolves a group's name or number. A negative number is relative to the current position.
+// groupNumber resolves a group's name or number. A negative number counts backward, so -1 is the most recently opened
+// capturing group.
 func (p *parser) groupNumber(name string) (int, error) {
 	n, err := strconv.Atoi(name)
 	if err != nil {
-		index, ok := p.names[name]
+		index, ok := p.groupIndexByName[name]
 		if !ok {
 			return 0, p.fail("reference to the unknown group %q", name)
 		}
 		return index, nil
 	}
 	if n < 0 {
-		n += p.captures + 1
+		n += p.captureCount + 1
 	}
-	if n <= 0 || n > p.captures {
+	if n <= 0 || n > p.captureCount {
 		return 0, p.fail("reference to the unknown group %q", name)
 	}
 	return n, nil
@@ -137,23 +146,24 @@ func (p *parser) groupNumber(name string) (int, error) {
 
 // until consumes and returns the non-empty text before the byte stop, and skips that byte.
 func (p *parser) until(stop byte) (string, error) {
-	end := strings.IndexByte(p.text[p.at:], stop)
+	end := strings.IndexByte(p.text[p.pos:], stop)
 	if end <= 0 {
 		return "", p.fail("name without end")
 	}
-	name := p.text[p.at : p.at+end]
-	p.at += end + 1
+	name := p.text[p.pos : p.pos+end]
+	p.pos += end + 1
 	return name, nil
 }
 
-func (p *parser) named(stop byte) (*node, error) {
+// namedGroup parses a named capturing group, whose name ends at the byte stop.
+func (p *parser) namedGroup(stop byte) (*node, error) {
 	name, err := p.until(stop)
 	if err != nil {
 		return nil, err
 	}
-	p.captures++
-	p.names[name] = p.captures
-	return p.closeGroup(&node{kind: kindGroup, index: p.captures})
+	p.captureCount++
+	p.groupIndexByName[name] = p.captureCount
+	return p.groupBody(&node{kind: kindGroup, index: p.captureCount})
 }
 
 func (p *parser) backrefName(name string) (*node, error) {
@@ -167,9 +177,9 @@ func (p *parser) backrefName(name string) (*node, error) {
 // flagGroup parses (?i) and (?i-s:...). Settings last to the end of the enclosing group.
 func (p *parser) flagGroup() (*node, error) {
 	on, opt := true, p.opt
-	for p.more() {
-		c := p.text[p.at]
-		p.at++
+	for p.hasMore() {
+		c := p.text[p.pos]
+		p.pos++
 		switch c {
 		case '-':
 			on = false
@@ -189,11 +199,12 @@ func (p *parser) flagGroup() (*node, error) {
 		case ':':
 			saved := p.opt
 			p.opt = opt
-			n, err := p.closeGroup(&node{kind: kindGroup})
+			n, err := p.groupBody(&node{kind: kindGroup})
 			p.opt = saved
 			return n, err
 		default:
-			p.at--
+			p.pos--
+			// The position has been moved back to the unsupported character.
 			return nil, p.fail("group (?%c is not supported", c)
 		}
 	}
@@ -202,28 +213,28 @@ func (p *parser) flagGroup() (*node, error) {
 
 // escape parses an escape sequence outside a class, after its backslash.
 func (p *parser) escape() (*node, error) {
-	if !p.more() {
+	if !p.hasMore() {
 		return nil, p.fail("backslash at the end")
 	}
-	c := p.text[p.at]
-	if s, ok := classLetter(c); ok {
-		p.at++
+	c := p.text[p.pos]
+	if s, ok := escapeClass(c); ok {
+		p.pos++
 		return &node{kind: kindSet, set: s}, nil
 	}
-	p.at++
+	p.pos++
 	switch c {
 	case 'b':
 		return &node{kind: kindWord}, nil
 	case 'B':
 		return &node{kind: kindNotWord}, nil
 	case 'A':
-		return &node{kind: kindBegin}, nil
+		return &node{kind: kindTextBegin}, nil
 	case 'z':
 		return &node{kind: kindEnd}, nil
 	case 'Z':
-		return &node{kind: kindEndLF}, nil
+		return &node{kind: kindEndOrFinalLF}, nil
 	case 'G':
-		return &node{kind: kindStart}, nil
+		return &node{kind: kindSearchStart}, nil
 	case 'N':
 		var s byteSet
 		s.add('\n')
@@ -232,7 +243,7 @@ func (p *parser) escape() (*node, error) {
 	case 'R':
 		return lineBreak(), nil
 	case 'K':
-		if p.looks > 0 {
+		if p.lookAroundDepth > 0 {
 			return nil, p.fail(`\K in a look-around is not supported`)
 		}
 		return &node{kind: kindKeep}, nil
@@ -243,12 +254,14 @@ func (p *parser) escape() (*node, error) {
 	case 'g':
 		return p.backrefG()
 	}
+	// Step back to the first digit and try to parse a back reference. If the digits are not one, charEscape reads them
+	// as a character escape.
 	if c >= '1' && c <= '9' {
-		p.at--
+		p.pos--
 		if n, ok := p.backrefDigits(); ok {
 			return n, nil
 		}
-		p.at++
+		p.pos++
 	}
 	value, err := p.charEscape(c)
 	if err != nil {
@@ -269,17 +282,19 @@ func lineBreak() *node {
 	}
 }
 
-// backrefDigits reads \1 … \99; numbers beyond the groups seen so far are octal, as PCRE says.
+// backrefDigits parses a back reference by number, such as \1. It returns false for a number of 10 or more that exceeds
+// the groups seen so far, which PCRE reads as an octal escape.
 func (p *parser) backrefDigits() (*node, bool) {
-	end := p.at
-	for end < len(p.text) && end < p.at+3 && p.text[end] >= '0' && p.text[end] <= '9' {
+	end := p.pos
+	for end < len(p.text) && end < p.pos+3 && p.text[end] >= '0' && p.text[end] <= '9' {
 		end++
 	}
-	n, err := strconv.Atoi(p.text[p.at:end])
-	if err != nil || n >= 10 && n > p.captures {
+	n, err := strconv.Atoi(p.text[p.pos:end])
+	isOctal := n >= 10 && n > p.captureCount
+	if err != nil || isOctal {
 		return nil, false
 	}
-	p.at = end
+	p.pos = end
 	return &node{kind: kindBackref, index: n, fold: p.opt.Caseless}, true
 }
 
@@ -307,12 +322,15 @@ func (p *parser) backrefG() (*node, error) {
 			return nil, err
 		}
 	} else {
-		end := p.at
-		for end < len(p.text) && (p.text[end] >= '0' && p.text[end] <= '9' || end == p.at && p.text[end] == '-') {
+		end := p.pos
+		if p.hasPrefix("-") {
 			end++
 		}
-		name = p.text[p.at:end]
-		p.at = end
+		for end < len(p.text) && p.text[end] >= '0' && p.text[end] <= '9' {
+			end++
+		}
+		name = p.text[p.pos:end]
+		p.pos = end
 	}
 	return p.backrefName(name)
 }

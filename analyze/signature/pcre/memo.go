@@ -2,78 +2,92 @@ package pcre
 
 import "bytes"
 
-// spanState caches, for one span (a repeat of one byte set) and one subject, the extent of the current run of bytes in
-// the set, and the end positions that have failed.
+// spanState is the cache of one span during one search. A span is a repetition of one byte set, such as [a-z]+, and a
+// run is a stretch of input whose bytes are all in that set. The cache holds the extent of the current run, and the end
+// positions of the span from which the rest of the pattern has failed to match.
+//
+// Failed positions are not cached for a contextual command. For such a command, the rest of the match depends on more
+// than the position, for example on captured groups.
 type spanState struct {
 	from, to int32 // the bytes in [from, to) are in the set; from is noPos at first
-	// inclusive range of failed end positions, with only bytes of the set between them; empty if failTo < failFrom
+	// failFrom and failTo are the inclusive range of end positions that have failed. All bytes between them are in the
+	// set. The range is empty if failTo < failFrom.
 	failFrom, failTo int32
 }
 
-// runEnd returns the end of the run of the span's set that starts at at, up to limit.
-func (s *search) runEnd(state *spanState, sp *span, at, limit int32) int32 {
+// runEnd returns the end of the run of the span's set that starts at pos, up to limit.
+func (s *search) runEnd(state *spanState, sp *span, pos, limit int32) int32 {
 	switch {
-	// The position is inside the cached run, which only needs extending.
-	case state.from != noPos && at >= state.from && at <= state.to:
-	case state.from != noPos && at < state.from: // the run may extend into the cached range
-		if to := s.scan(sp, at, min(state.from, limit)); to < state.from {
-			state.from = at
+	// The position is inside the cached run, so the cache stays as it is.
+	case state.from != noPos && pos >= state.from && pos <= state.to:
+		// The position is before the cached run. Scan the bytes in between.
+	case state.from != noPos && pos < state.from:
+		if to := s.scanSet(sp, pos, min(state.from, limit)); to < state.from {
+			// The new run ends before the cached one, and replaces it.
+			state.from = pos
 			state.to = to
 			return to
 		}
-		state.from = at
+		// The two runs are one.
+		state.from = pos
 	default:
-		state.from = at
-		state.to = at
+		// Nothing useful is cached. Start an empty run.
+		state.from = pos
+		state.to = pos
 	}
+	// The cached run now includes pos. Extend it toward limit.
 	if state.to < limit {
-		state.to = s.scan(sp, state.to, limit)
+		state.to = s.scanSet(sp, state.to, limit)
 	}
 	return min(state.to, limit)
 }
 
-// scan finds the first byte from at on that is not in the set, up to limit.
-func (s *search) scan(sp *span, at, limit int32) int32 {
-	begun := at
+// scanSet finds the first byte from pos on that is not in the span's set, up to limit.
+func (s *search) scanSet(sp *span, pos, limit int32) int32 {
+	start := pos
 	// stop is the only byte that is not in the set. It is stopNever if the set has all bytes, and stopMany if it lacks
 	// several.
 	switch sp.stop {
 	case stopNever:
 		return limit
 	case stopMany:
-		for at < limit && sp.set.has(s.data[at]) {
-			at++
+		for pos < limit && sp.set.has(s.data[pos]) {
+			pos++
 		}
 	default:
-		if n := bytes.IndexByte(s.data[at:limit], byte(sp.stop)); n >= 0 {
-			at += int32(n)
+		if n := bytes.IndexByte(s.data[pos:limit], byte(sp.stop)); n >= 0 {
+			pos += int32(n)
 		} else {
-			at = limit
+			pos = limit
 		}
 	}
-	s.steps -= int(at-begun) / bytesPerStep
-	return at
+	// Charge the scanned bytes to the search's budget of remaining steps.
+	s.stepsLeft -= int(pos-start) / bytesPerStep
+	return pos
 }
 
-// span consumes a run of bytes, and pushes a frame to try other lengths.
-func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
+// matchSpan executes the span command cmd, whose index in the program is pc. cmd.n is the number of its span. matchSpan
+// consumes a run of bytes from pos, and returns the position after it. Unless the span is possessive, it pushes a
+// backtracking frame to try other lengths.
+func (s *search) matchSpan(cmd *command, pc, pos int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	size := int32(len(s.data))
-	if sp.min > size-at {
+	if sp.min > size-pos {
 		return 0, false
 	}
-	low, high := at+sp.min, size
-	if sp.max < size-at {
-		high = at + sp.max
+	// low and high are the earliest and the latest position at which the span may end.
+	low, high := pos+sp.min, size
+	if sp.max < size-pos {
+		high = pos + sp.max
 	}
 	if sp.form == lazy {
-		if s.runEnd(state, sp, at, low) < low {
+		if s.runEnd(state, sp, pos, low) < low {
 			return 0, false
 		}
 		return s.findLazyEnd(cmd, pc, low, high)
 	}
-	high = s.runEnd(state, sp, at, high)
+	high = s.runEnd(state, sp, pos, high)
 	if high < low {
 		return 0, false
 	}
@@ -83,14 +97,14 @@ func (s *search) span(cmd *command, pc, at int32) (to int32, ok bool) {
 	return s.findGreedyEnd(cmd, pc, high, low)
 }
 
-// retrySpan tries the next length of a span whose last length failed.
+// retrySpan tries the next length of a span whose last length failed: a shorter one for a greedy span, a longer one for
+// a lazy span. f.at is the end position that failed, and f.to is the last one to try.
 func (s *search) retrySpan(f frame) (to int32, ok bool) {
-	cmd := &s.list[f.pc]
+	cmd := &s.commands[f.pc]
 	sp := &s.spans[cmd.n]
-	// The outcome of a contextual command depends on more than the position, such as on captured groups, so the span
-	// cannot record its failures.
+	// Remember the end position that failed.
 	if !cmd.contextual && s.canMemoize(f.at) {
-		s.runs[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
+		s.spanStates[cmd.n].recordFailure(f.at, f.at, s.data, sp.set)
 	}
 	if f.kind == shortenSpan {
 		return s.findGreedyEnd(cmd, f.pc, f.at-1, f.to)
@@ -101,11 +115,13 @@ func (s *search) retrySpan(f frame) (to int32, ok bool) {
 	return 0, false
 }
 
-// canMemoize reports whether a failure at a position holds regardless of how the search got there. It does not if a
-// loop's current iteration is still empty, because only a non-empty iteration may be followed by another.
-func (s *search) canMemoize(at int32) bool {
+// canMemoize reports whether a failure at pos is independent of how the search got there. That is not so if an
+// enclosing loop began its current iteration at pos. The iteration is then empty, and only a non-empty iteration may be
+// followed by another.
+func (s *search) canMemoize(pos int32) bool {
+	// Each of these registers holds the position at which a loop began its current iteration.
 	for _, register := range s.loopRegisters {
-		if s.registers[register] == at {
+		if s.registers[register] == pos {
 			return false
 		}
 	}
@@ -131,70 +147,78 @@ func (s *spanState) recordFailure(from, to int32, data []byte, set *byteSet) {
 	}
 }
 
-// canFollow reports whether the byte at a position can follow the span.
-func (s *search) canFollow(sp *span, at int32) bool {
-	return sp.follow == nil || int(at) < len(s.data) && sp.follow.has(s.data[at])
+// canFollow reports whether the rest of the pattern can begin with the byte at pos. sp.follow holds the possible bytes,
+// or is nil if they are unknown.
+func (s *search) canFollow(sp *span, pos int32) bool {
+	if sp.follow == nil {
+		return true
+	}
+	return int(pos) < len(s.data) && sp.follow.has(s.data[pos])
 }
 
 // findGreedyEnd finds the last position from high down to low at which the span may end successfully.
 func (s *search) findGreedyEnd(cmd *command, pc, high, low int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
-	scanned, at := 0, high
-	for ; at >= low; at-- {
-		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
-			at = state.failFrom
+	scanned, pos := 0, high
+	for ; pos >= low; pos-- {
+		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
+			pos = state.failFrom // skip the failed range; the loop's decrement moves below it
 			continue
 		}
-		if s.canFollow(sp, at) {
+		if s.canFollow(sp, pos) {
 			break
 		}
 		scanned++
 	}
-	s.steps -= scanned / bytesPerStep
-	if !cmd.contextual && at < high {
-		state.recordFailure(max(at+1, low), high, s.data, sp.set)
+	s.stepsLeft -= scanned / bytesPerStep
+	// Every end position that was passed over has failed.
+	if !cmd.contextual && pos < high {
+		state.recordFailure(max(pos+1, low), high, s.data, sp.set)
 	}
-	if at < low {
+	if pos < low {
 		return 0, false
 	}
-	s.push(frame{shortenSpan, pc, at, low})
-	return at, true
+	s.push(frame{kind: shortenSpan, pc: pc, at: pos, to: low})
+	return pos, true
 }
 
 // findLazyEnd finds the first position from low up to high at which the span may end successfully.
 func (s *search) findLazyEnd(cmd *command, pc, low, high int32) (to int32, ok bool) {
 	sp := &s.spans[cmd.n]
-	state := &s.runs[cmd.n]
+	state := &s.spanStates[cmd.n]
 	hasFailedRange := !cmd.contextual && state.failFrom <= state.failTo
-	scanned, at := 0, low
-	for ; ; at++ {
-		if hasFailedRange && at >= state.failFrom && at <= state.failTo {
-			at = min(state.failTo, high)
-		} else if s.canFollow(sp, at) {
+	scanned, pos := 0, low
+	for ; ; pos++ {
+		if hasFailedRange && pos >= state.failFrom && pos <= state.failTo {
+			// Skip to the last position of the failed range. The loop's increment moves past it.
+			pos = min(state.failTo, high)
+		} else if s.canFollow(sp, pos) {
 			ok = true
 			break
 		}
 		scanned++
-		if at == high || !sp.set.has(s.data[at]) {
+		// Stop if the span cannot grow by another byte.
+		if pos == high || !sp.set.has(s.data[pos]) {
 			break
 		}
 	}
-	s.steps -= scanned / bytesPerStep
+	s.stepsLeft -= scanned / bytesPerStep
 	// Every end position that was passed over has failed.
-	if last := at; !cmd.contextual {
+	if !cmd.contextual {
+		lastFailed := pos
 		if ok {
-			last--
+			lastFailed--
 		}
-		if last >= low {
-			state.recordFailure(low, last, s.data, sp.set)
+		if lastFailed >= low {
+			state.recordFailure(low, lastFailed, s.data, sp.set)
 		}
 	}
 	if ok {
-		s.push(frame{lengthenSpan, pc, at, high})
+		s.push(frame{kind: lengthenSpan, pc: pc, at: pos, to: high})
 	}
-	return at, ok
+	return pos, ok
 }
 
 const (
@@ -205,17 +229,17 @@ const (
 
 // failureTable is a hash table of failed search states. Collisions overwrite.
 type failureTable struct {
-	table []uint64
-	count uint64 // advances with each search
-	salt  uint64 // mixed into the current search's entries, so that stale ones do not match
+	table     []uint64
+	saltState uint64 // state of the generator of salts; advances with each search
+	salt      uint64 // mixed into the current search's entries, so that stale ones do not match
 }
 
 // begin starts a new search. It derives a fresh salt with SplitMix64, which invalidates the table without clearing it.
 func (f *failureTable) begin() {
-	f.count += hashMultiplier
-	mark := (f.count ^ f.count>>30) * 0xBF58476D1CE4E5B9
-	mark = (mark ^ mark>>27) * 0x94D049BB133111EB
-	f.salt = mark ^ mark>>31
+	f.saltState += hashMultiplier
+	mixed := (f.saltState ^ f.saltState>>30) * 0xBF58476D1CE4E5B9
+	mixed = (mixed ^ mixed>>27) * 0x94D049BB133111EB
+	f.salt = mixed ^ mixed>>31
 }
 
 func (f *failureTable) has(key uint64) bool {
@@ -231,24 +255,27 @@ func (f *failureTable) add(key uint64) {
 }
 
 // stateKey hashes a command and a position, and the captured groups if the command depends on them.
-func (s *search) stateKey(cmd *command, pc, at int32) uint64 {
-	key := (uint64(uint32(pc))<<32 | uint64(uint32(at)) + 1) * hashMultiplier
+func (s *search) stateKey(cmd *command, pc, pos int32) uint64 {
+	packed := uint64(uint32(pc))<<32 | uint64(uint32(pos))
+	key := (packed + 1) * hashMultiplier
 	if !cmd.contextual {
 		return key
 	}
-	for _, register := range s.context {
+	// Mix in the registers of the referenced groups, and the position of the innermost look-behind.
+	for _, register := range s.referencedRegisters {
 		key = (key ^ key>>29 ^ uint64(uint32(s.registers[register]))) * hashMultiplier
 	}
-	return (key ^ key>>29 ^ uint64(uint32(s.origin))) * hashMultiplier
+	return (key ^ key>>29 ^ uint64(uint32(s.lookBehindPos))) * hashMultiplier
 }
 
-// shouldTry reports whether a state is not known to fail. If so, it arranges for a failure to be memoized.
-func (s *search) shouldTry(cmd *command, pc, at int32) bool {
-	if s.failures.has(s.stateKey(cmd, pc, at)) {
+// shouldTry reports whether a state is worth trying, which it is unless it is known to fail. It also pushes a frame
+// that memoizes the failure if the search backtracks to this state.
+func (s *search) shouldTry(cmd *command, pc, pos int32) bool {
+	if s.failures.has(s.stateKey(cmd, pc, pos)) {
 		return false
 	}
-	if s.canMemoize(at) {
-		s.push(frame{memoizeFailure, pc, at, 0})
+	if s.canMemoize(pos) {
+		s.push(frame{kind: memoizeFailure, pc: pc, at: pos})
 	}
 	return true
 }

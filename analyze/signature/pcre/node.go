@@ -1,28 +1,28 @@
 package pcre
 
-// kind is the type of a syntax tree node.
+// kind is the type of a syntax tree node. In the comments below, /m is the multi-line flag.
 type kind uint8
 
 const (
 	kindEmpty kind = iota
-	kindSet        // one byte out of set
+	kindSet        // matches one byte that is in node.set
 	kindConcat
 	kindAlternate
 	kindRepeat
-	kindGroup // subs[0]; capture number in index, 0 for none
+	kindGroup // matches subs[0]; index is the capture number, or 0 if it does not capture
 	kindAtomic
-	kindLook // look-around: ahead or behind, negated or not
+	kindLook // look-ahead or look-behind, possibly negated
 	kindBackref
-	kindBegin       // \A, or ^ without m
-	kindBeginLine   // ^ with m
-	kindEnd         // \z, or $ with the end-only flag
-	kindEndLF       // \Z, or $ without m: at the end, or before a last line feed
-	kindEndLine     // $ with m
-	kindWord        // \b
-	kindNotWord     // \B
-	kindStart       // \G
-	kindKeep        // \K
-	kindConditional // subs[0] when group index has matched, else subs[1]; with index 0 the look-around subs[2] decides
+	kindTextBegin    // \A, or ^ without /m
+	kindBeginLine    // ^ with /m
+	kindEnd          // \z, or $ with PCRE's DOLLAR_ENDONLY flag
+	kindEndOrFinalLF // \Z, or $ without /m: at the end, or before a final line feed
+	kindEndLine      // $ with /m
+	kindWord         // \b
+	kindNotWord      // \B
+	kindSearchStart  // \G
+	kindKeep         // \K
+	kindConditional  // (?(condition)yes|no); see node
 )
 
 // repeatForm is the backtracking behaviour of a repeat.
@@ -37,6 +37,9 @@ const (
 // noMax is the upper bound of an unbounded repeat.
 const noMax = -1
 
+// node is a node of the syntax tree, and subs are its children. min, max and form describe a repeat. In a
+// kindConditional node, subs[0] applies if the condition holds, and subs[1] otherwise. The condition is that the
+// capture group numbered index has matched or, if index is 0, the look-around in subs[2].
 type node struct {
 	kind     kind
 	set      *byteSet
@@ -44,13 +47,13 @@ type node struct {
 	min, max int
 	form     repeatForm
 	index    int  // capture or back reference number
-	behind   bool // look-around
-	negated  bool // look-around
-	fold     bool // back reference compares without case
+	behind   bool // a look-around that looks behind, not ahead
+	negated  bool // a negative look-around
+	fold     bool // a back reference that ignores case
 }
 
-// widthMax stands for a width without limit.
-const widthMax = 1 << 20
+// unboundedWidth stands for a width without limit.
+const unboundedWidth = 1 << 20
 
 // width returns the minimum and maximum number of bytes that n consumes.
 func (n *node) width() (low, high int) {
@@ -63,7 +66,7 @@ func (n *node) width() (low, high int) {
 			low, high = low+l, high+h
 		}
 	case kindAlternate:
-		low = widthMax
+		low = unboundedWidth
 		for _, sub := range n.subs {
 			l, h := sub.width()
 			low = min(low, l)
@@ -76,12 +79,12 @@ func (n *node) width() (low, high int) {
 		low = l * n.min
 		high = h * n.max
 		if n.max == noMax && h > 0 {
-			high = widthMax
+			high = unboundedWidth
 		}
 	case kindBackref, kindConditional:
-		high = widthMax
+		high = unboundedWidth
 	}
-	return min(low, widthMax), min(high, widthMax)
+	return min(low, unboundedWidth), min(high, unboundedWidth)
 }
 
 // byteSet is a set of byte values.
@@ -124,7 +127,7 @@ func (s *byteSet) fold() {
 	}
 }
 
-func everything() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
+func allBytes() byteSet { return byteSet{^uint64(0), ^uint64(0), ^uint64(0), ^uint64(0)} }
 
 // single returns the byte of s, and reports whether it is the only one.
 func (s *byteSet) single() (byte, bool) {
@@ -177,8 +180,8 @@ func verticalSpaces() *byteSet {
 	return &s
 }
 
-// classLetter gives the set of \d, \w, \s, \h, \v and their negations.
-func classLetter(c byte) (*byteSet, bool) {
+// escapeClass returns the set for the letter c of an escape: \d, \w, \s, \h, \v or one of their negations.
+func escapeClass(c byte) (*byteSet, bool) {
 	var s *byteSet
 	switch c | 0x20 {
 	case 'd':

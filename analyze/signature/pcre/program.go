@@ -5,27 +5,29 @@ type opcode uint8
 
 const (
 	opMatch  opcode = iota
-	opSet           // consumes a byte in set, and continues at x
-	opSplit         // continues at both x and y
-	opAssert        // continues at x if the assertion holds
+	opSet           // consumes a byte in set, and continues at next
+	opSplit         // continues at both next and alt
+	opAssert        // continues at next if the assertion holds
 )
 
+// instruction is one state of the NFA. next and alt are indexes into program.code.
 type instruction struct {
-	op     opcode
-	assert kind // kindBegin, kindBeginLine, kindEnd, kindEndLine, kindWord, kindNotWord
-	set    *byteSet
-	x, y   uint16
+	op        opcode
+	assert    kind // kindTextBegin, kindBeginLine, kindEnd, kindEndLine, kindWord, kindNotWord
+	set       *byteSet
+	next, alt uint16
 }
 
 const (
 	programMax = 2000 // instructions
-	// repeatsMax is the most copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
+	// repeatsMax limits the copies to which a counted repeat is expanded. A larger count is treated as unbounded, so
 	// that the program accepts more than the expression.
 	repeatsMax = 64
 )
 
-// program is an expression as an NFA that decides whether there is a match. It accepts every subject that the
-// expression does and, if exact is set, no others.
+// program is a regular expression compiled to an NFA, which only decides whether there is a match. It accepts every
+// subject (input text) that the expression does. Constructs that an NFA cannot express are approximated, so that it
+// accepts more. If exact is set, nothing was approximated.
 type program struct {
 	code              []instruction
 	start             uint16
@@ -36,10 +38,13 @@ type program struct {
 	// classes maps each byte to its class; see classify.
 	classes    [256]uint8
 	classCount int // number of byte classes; the end of the subject has the class classCount
-	tooLarge   bool
+	// tooLarge is set once the code would exceed programMax. The indexes that the build returns are then meaningless,
+	// and the program is discarded.
+	tooLarge bool
 }
 
-// newProgram builds the automaton of an expression, nil when it would be too large to be of use.
+// newProgram builds the automaton of an expression. It returns nil if that would need more than programMax
+// instructions.
 func newProgram(root *node, anchored bool) *program {
 	p := &program{exact: true, anchored: anchored}
 	match := p.add(instruction{op: opMatch})
@@ -67,95 +72,102 @@ func (p *program) build(n *node, next uint16) uint16 {
 	}
 	switch n.kind {
 	case kindSet:
-		return p.add(instruction{op: opSet, set: n.set, x: next})
+		return p.add(instruction{op: opSet, set: n.set, next: next})
 	case kindConcat:
 		for i := len(n.subs) - 1; i >= 0; i-- {
 			next = p.build(n.subs[i], next)
 		}
 		return next
 	case kindAlternate:
-		at := p.build(n.subs[len(n.subs)-1], next)
+		entry := p.build(n.subs[len(n.subs)-1], next)
 		for i := len(n.subs) - 2; i >= 0; i-- {
-			at = p.add(instruction{op: opSplit, x: p.build(n.subs[i], next), y: at})
+			entry = p.add(instruction{op: opSplit, next: p.build(n.subs[i], next), alt: entry})
 		}
-		return at
+		return entry
 	case kindRepeat:
+		// A possessive repeat is treated as an ordinary one, which accepts at least as much.
 		p.exact = p.exact && n.form != possessive
 		return p.repeat(n, next)
 	case kindGroup:
 		return p.build(n.subs[0], next)
-	case kindAtomic: // accepts a subset of the group inside it
+	case kindAtomic: // Treat an atomic group as an ordinary group, which accepts at least as much.
 		p.exact = false
 		return p.build(n.subs[0], next)
-	case kindBackref: // the referenced text could be anything
+	case kindBackref: // A backreference could match any text, so treat it as a loop over all bytes.
 		p.exact = false
-		var any byteSet
-		any.negate()
-		loop := p.add(instruction{op: opSplit, y: next})
+		var allBytes byteSet
+		allBytes.negate()
+		loop := p.add(instruction{op: opSplit, alt: next})
 		if !p.tooLarge {
-			p.code[loop].x = p.add(instruction{op: opSet, set: &any, x: loop})
+			p.code[loop].next = p.add(instruction{op: opSet, set: &allBytes, next: loop})
 		}
 		return loop
-	case kindLook, kindStart: // these only restrict matches
+	case kindLook, kindSearchStart: // Look-arounds and \G only restrict matches, so ignoring them loses no match.
 		p.exact = false
 		return next
-	case kindEndLF:
-		// Instruction 0 is the match. Anything else means that more follows, so any line feed may be the last.
-		if next != 0 {
+	case kindEndOrFinalLF:
+		// kindEndOrFinalLF matches at the end of the subject, or before a final line feed. If more of the expression
+		// follows, approximate it as the end of any line. Otherwise it is exactly an optional line feed and then the
+		// end.
+		const matchInstruction = 0 // newProgram adds opMatch first
+		if next != matchInstruction {
 			p.exact = false
 			p.hasLineAssertions = true
-			return p.add(instruction{op: opAssert, assert: kindEndLine, x: next})
+			return p.add(instruction{op: opAssert, assert: kindEndLine, next: next})
 		}
 		var lf byteSet
 		lf.add('\n')
-		end := p.add(instruction{op: opAssert, assert: kindEnd, x: next})
-		return p.add(instruction{op: opSplit, x: p.add(instruction{op: opSet, set: &lf, x: end}), y: end})
-	case kindConditional: // accepts a subset of its two branches
+		end := p.add(instruction{op: opAssert, assert: kindEnd, next: next})
+		return p.add(instruction{op: opSplit, next: p.add(instruction{op: opSet, set: &lf, next: end}), alt: end})
+	case kindConditional: // Ignore the condition, and accept either branch.
 		p.exact = false
 		yes := p.build(n.subs[0], next)
-		return p.add(instruction{op: opSplit, x: yes, y: p.build(n.subs[1], next)})
+		return p.add(instruction{op: opSplit, next: yes, alt: p.build(n.subs[1], next)})
 	case kindWord, kindNotWord:
 		p.hasWordAssertions = true
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
 	case kindBeginLine, kindEndLine:
 		p.hasLineAssertions = true
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
-	case kindBegin, kindEnd:
-		return p.add(instruction{op: opAssert, assert: n.kind, x: next})
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
+	case kindTextBegin, kindEnd:
+		return p.add(instruction{op: opAssert, assert: n.kind, next: next})
 	}
 	return next // kindEmpty
 }
 
+// repeat adds the instructions of a repetition, and returns their entry point. Like build, it works backwards from
+// next: first the optional copies or the loop, then the required copies.
 func (p *program) repeat(n *node, next uint16) uint16 {
 	sub := n.subs[0]
-	low := n.min
-	high := n.max
-	if low > repeatsMax || high > repeatsMax {
+	minCount := n.min
+	maxCount := n.max
+	if minCount > repeatsMax || maxCount > repeatsMax {
 		p.exact = false
-		low = min(low, repeatsMax)
-		high = noMax
+		minCount = min(minCount, repeatsMax)
+		maxCount = noMax
 	}
-	at := next
-	if high == noMax {
-		loop := p.add(instruction{op: opSplit, y: next})
+	entry := next
+	if maxCount == noMax {
+		loop := p.add(instruction{op: opSplit, alt: next})
 		body := p.build(sub, loop)
 		if p.tooLarge {
 			return 0
 		}
-		p.code[loop].x = body
-		at = loop
+		p.code[loop].next = body
+		entry = loop
 	} else {
-		for range high - low {
-			at = p.add(instruction{op: opSplit, x: p.build(sub, at), y: next})
+		for range maxCount - minCount {
+			entry = p.add(instruction{op: opSplit, next: p.build(sub, entry), alt: next})
 		}
 	}
-	for range low {
-		at = p.build(sub, at)
+	for range minCount {
+		entry = p.build(sub, entry)
 	}
-	return at
+	return entry
 }
 
-// classify partitions the bytes into classes that no instruction distinguishes.
+// classify partitions the 256 byte values into classes. Two bytes are in the same class if every instruction treats
+// them alike.
 func (p *program) classify() {
 	var sets []*byteSet
 	for i := range p.code {
@@ -182,17 +194,19 @@ func (p *program) classify() {
 				outside[p.classes[c]] = true
 			}
 		}
-		var moved [256]uint8
+		// newClass maps a class that is split to the class that receives its bytes in s. An entry of 0 means that this
+		// class has not been created yet.
+		var newClass [256]uint8
 		for c := range 256 {
-			k := p.classes[c]
-			if !s.has(byte(c)) || !inside[k] || !outside[k] {
+			class := p.classes[c]
+			if !s.has(byte(c)) || !inside[class] || !outside[class] {
 				continue
 			}
-			if moved[k] == 0 {
-				moved[k] = uint8(p.classCount)
+			if newClass[class] == 0 {
+				newClass[class] = uint8(p.classCount)
 				p.classCount++
 			}
-			p.classes[c] = moved[k]
+			p.classes[c] = newClass[class]
 		}
 	}
 }

@@ -5,33 +5,35 @@ type Regex struct {
 	code              *code
 	prefixIndependent bool // see IsPrefixIndependent
 	anchored          bool // can only match at the start of the subject
-	text              string
+	pattern           string
 	opt               Options
 }
 
-// Scratch holds one goroutine's working memory.
+// Scratch holds one goroutine's working memory. The work on each subject (the text that is searched) is limited by a
+// budget of steps.
 type Scratch struct {
-	GivenUp   uint64                // searches that ran out of steps, and so reported no match
-	Spent     uint64                // steps of all subjects before the present one
-	automata  map[*Regex]*automaton // nil for an expression that has none
-	cells     int                   // total size of their tables
-	search    search
-	budget    int // of the present subject
-	exhausted bool
+	GivenUp    uint64                // searches that ran out of steps, and so reported no match
+	Spent      uint64                // steps used on all subjects before the current one
+	automata   map[*Regex]*automaton // the DFA of each expression; nil if the expression cannot use one
+	tableCells int                   // total size of the DFAs' transition tables
+	search     search
+	budget     int // steps allowed for the current subject
+	exhausted  bool
 }
 
 const (
-	// stepsBase and stepsPerByte make the budget of a subject. A step takes some 5 ns.
+	// The budget of a subject is stepsBase, plus stepsPerByte for each of its bytes. A step takes about 5 ns.
 	stepsBase    = 1 << 17
 	stepsPerByte = 4
 )
 
 // Reset sets the step budget for a subject of the given size. It covers all searches until the next Reset.
 func (s *Scratch) Reset(size int) {
-	s.Spent += uint64(s.budget - max(s.search.steps, 0))
+	s.Spent += uint64(s.budget - max(s.search.stepsLeft, 0))
 	s.budget = stepsBase + stepsPerByte*size
 	s.exhausted = false
-	s.search.steps = s.budget
+	s.search.stepsLeft = s.budget
+	// A search begins to memoize its failures only after shortSearch steps.
 	s.search.memoAfter = shortSearch
 }
 
@@ -41,6 +43,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 	if err != nil {
 		return nil, err
 	}
+	// The 0 means that no group is captured.
 	c, err := compile(root, 0)
 	if err != nil {
 		return nil, err
@@ -49,7 +52,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 		code:              c,
 		prefixIndependent: !opt.Anchored && !dependsOnPrefix(root),
 		anchored:          startsAnchored(root),
-		text:              pattern,
+		pattern:           pattern,
 		opt:               opt,
 	}, nil
 }
@@ -57,7 +60,7 @@ func Compile(pattern string, opt Options) (*Regex, error) {
 // startsAnchored reports whether every alternative of n is anchored at the start of the subject.
 func startsAnchored(n *node) bool {
 	switch n.kind {
-	case kindBegin:
+	case kindTextBegin:
 		return true
 	case kindConcat, kindGroup, kindAtomic:
 		return len(n.subs) > 0 && startsAnchored(n.subs[0])
@@ -75,7 +78,7 @@ func startsAnchored(n *node) bool {
 // dependsOnPrefix reports whether any part of n depends on the text before the match.
 func dependsOnPrefix(n *node) bool {
 	switch n.kind {
-	case kindBegin, kindBeginLine, kindWord, kindNotWord, kindStart:
+	case kindTextBegin, kindBeginLine, kindWord, kindNotWord, kindSearchStart:
 		return true
 	case kindLook:
 		if n.behind {
@@ -99,10 +102,10 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 	if s.checkExhausted() {
 		return false
 	}
-	switch v, exact := r.runAutomaton(s, subject, 0); {
-	case v == cannotMatch:
+	switch result, exact := r.runAutomaton(s, subject, 0); {
+	case result == cannotMatch:
 		return false
-	case v == canMatch && exact:
+	case result == canMatch && exact:
 		return true
 	}
 	_, _, ok := r.find(s, subject, 0)
@@ -111,10 +114,11 @@ func (r *Regex) Match(s *Scratch, subject []byte) bool {
 
 // Find returns the first match in subject that starts at from or later. Assertions see the whole subject.
 func (r *Regex) Find(s *Scratch, subject []byte, from int) (start, end int, ok bool) {
-	if from > len(subject) || from > 0 && r.anchored || s.checkExhausted() {
+	pastAnchor := r.anchored && from > 0
+	if from > len(subject) || pastAnchor || s.checkExhausted() {
 		return 0, 0, false
 	}
-	if v, _ := r.runAutomaton(s, subject, from); v == cannotMatch {
+	if result, _ := r.runAutomaton(s, subject, from); result == cannotMatch {
 		return 0, 0, false
 	}
 	return r.find(s, subject, from)
@@ -131,9 +135,9 @@ func (r *Regex) find(s *Scratch, subject []byte, from int) (start, end int, ok b
 	return start, end, ok
 }
 
-// checkExhausted reports whether the step budget is used up, and counts that the first time.
+// checkExhausted reports whether the step budget is used up. It increments GivenUp at most once per subject.
 func (s *Scratch) checkExhausted() bool {
-	if s.search.steps > 0 {
+	if s.search.stepsLeft > 0 {
 		return false
 	}
 	if !s.exhausted {
@@ -146,18 +150,20 @@ func (s *Scratch) checkExhausted() bool {
 // automataMax bounds the automata that a Scratch holds. Beyond it, all are dropped and rebuilt on demand.
 const automataMax = 4096
 
-// runAutomaton runs the expression's DFA, building it on first use. exact reports that canMatch is a definite match.
-func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, exact bool) {
+// runAutomaton runs the expression's DFA, building it on first use. The DFA of some expressions is only an
+// approximation, so a verdict of canMatch is definite only if exact is true. Otherwise the backtracking search must
+// confirm it.
+func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (result verdict, exact bool) {
 	a, ok := s.automata[r]
 	if !ok {
-		if len(s.automata) >= automataMax || s.cells >= cellsMax {
+		if len(s.automata) >= automataMax || s.tableCells >= cellsMax {
 			clear(s.automata)
-			s.cells = 0
+			s.tableCells = 0
 		}
 		if s.automata == nil {
 			s.automata = map[*Regex]*automaton{}
 		}
-		if root, err := parsePattern(r.text, r.opt); err == nil {
+		if root, err := parsePattern(r.pattern, r.opt); err == nil {
 			if p := newProgram(root, r.opt.Anchored); p != nil {
 				a = newAutomaton(p)
 			}
@@ -167,11 +173,11 @@ func (r *Regex) runAutomaton(s *Scratch, subject []byte, from int) (v verdict, e
 	if a == nil {
 		return unknown, false
 	}
-	v, read := a.run(s, subject, from)
-	s.search.steps -= read / bytesPerStep
-	if v == unknown {
-		s.cells -= len(a.table)
+	result, read := a.run(s, subject, from)
+	s.search.stepsLeft -= read / bytesPerStep
+	if result == unknown {
+		s.tableCells -= len(a.table)
 		s.automata[r] = nil // too many states: use only the backtracking search from here on
 	}
-	return v, a.prog.exact
+	return result, a.prog.exact
 }

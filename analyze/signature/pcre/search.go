@@ -2,15 +2,23 @@ package pcre
 
 import "slices"
 
-// The search tries the alternatives of a compiled expression in order and backtracks on failure, as PCRE does, so it
-// finds the same match. It avoids PCRE's worst cases by memoization: a command that failed at a position fails there
-// again, however it is reached. Each span (a repeat of one byte set) caches a range of such positions. Joins (commands
-// that are reached in several ways) share a table that is used once a search has become long (memo.go). A budget of
-// steps bounds the remaining cases.
+// An expression is compiled to a list of commands. The search tries their alternatives in order and backtracks on
+// failure, as PCRE does, so it finds the same match.
 //
-// In a command, do is the operation, x and y are the successors, and n, low and high are operands.
+// Memoization avoids PCRE's worst cases. If a command has failed at a position, it fails there again, however it is
+// reached. Such failures are remembered for two kinds of command. A span is a repeat of one byte set, such as [a-z]+,
+// and each span caches a range of failed positions. A join is a command with several predecessors, and all joins share
+// one table of failures (memo.go). That table is used only once a search has become long. A budget of steps bounds the
+// remaining cases.
+//
+// In a command, op is the operation. x is the index of the next command, and y is the index of the alternative, if
+// there is one. n, low and high are operands whose meaning depends on op. noPos stands for a missing command index as
+// well as for a missing position.
+//
+// A register stores a position in the data, such as the start or the end of a capture group.
 
-// frame is an entry of the backtracking stack.
+// frame is an entry of the backtracking stack. The meaning of pc, at and to depends on kind, as described for each kind
+// below. pc is normally the index of a command, but for restoreRegister it is the number of a register.
 type frame struct {
 	kind frameKind
 	pc   int32
@@ -21,11 +29,11 @@ type frame struct {
 type frameKind uint8
 
 const (
-	tryOther        frameKind = iota // continue at pc
-	restoreRegister                  // set register pc back to at
-	shortenSpan                      // the span at pc failed with its end at at; try earlier ends, down to to
-	lengthenSpan                     // try later ends, up to to
-	memoizeFailure                   // record that pc fails at at
+	tryOther        frameKind = iota // continue with command f.pc at position f.at
+	restoreRegister                  // set register f.pc back to the value f.at
+	shortenSpan                      // the span f.pc failed with the end f.at; try earlier ends, down to f.to
+	lengthenSpan                     // the same, but try later ends, up to f.to
+	memoizeFailure                   // record that command f.pc fails at position f.at
 )
 
 const (
@@ -42,49 +50,51 @@ const (
 // search is the state of one search.
 type search struct {
 	*code
-	data      []byte
-	from      int32 // the caller's start offset
-	origin    int32 // position of the innermost look-behind
-	steps     int   // remaining
-	memoAfter int   // steps before failures at joins are memoized
-	memoBelow int   // remaining steps at which that begins
-	frames    []frame
-	registers []int32
-	runs      []spanState
-	failures  failureTable
+	data          []byte
+	startOffset   int32 // the caller's start offset
+	lookBehindPos int32 // position at which the innermost running look-behind must end
+	stepsLeft     int   // remaining budget of steps
+	memoAfter     int   // number of steps after which failures at joins are memoized
+	memoBelow     int   // memoization is active once stepsLeft has fallen below this value
+	frames        []frame
+	registers     []int32
+	spanStates    []spanState
+	failures      failureTable
 }
 
 // find looks for the first match that begins at from or later.
 func (s *search) find(c *code, data []byte, from int, anchored bool) (start, end int, ok bool) {
 	s.code = c
 	s.data = data
-	s.from = int32(from)
-	s.memoBelow = s.steps - s.memoAfter
+	s.startOffset = int32(from)
+	s.memoBelow = s.stepsLeft - s.memoAfter
 	s.frames = s.frames[:0]
 	s.registers = fill(s.registers, c.registers, noPos)
-	s.runs = fill(s.runs, len(c.spans), spanState{from: noPos, failFrom: 1})
+	// Each span begins with an empty cache. A from of noPos means that no stretch of matching bytes is known. The range
+	// of failed positions is empty too, because failFrom (1) exceeds failTo (0).
+	s.spanStates = fill(s.spanStates, len(c.spans), spanState{from: noPos, failFrom: 1})
 	s.failures.begin()
-	for at := from; at <= len(data)-c.minLen; at++ {
+	for pos := from; pos <= len(data)-c.minLen; pos++ {
 		// Skip the bytes with which no match can begin.
-		if c.first != nil {
-			skipped := at
-			for at < len(data) && !c.first.has(data[at]) {
-				at++
+		if c.firstBytes != nil {
+			skipStart := pos
+			for pos < len(data) && !c.firstBytes.has(data[pos]) {
+				pos++
 			}
-			s.steps -= (at - skipped) / bytesPerStep
-			if at == len(data) || anchored && at > from {
+			s.stepsLeft -= (pos - skipStart) / bytesPerStep
+			if pos == len(data) || (anchored && pos > from) {
 				break
 			}
 		}
-		if end, ok := s.run(c.start, int32(at)); ok {
-			start = at
+		if end, ok := s.run(c.start, int32(pos)); ok {
+			start = pos
 			// \K moves the reported start of the match.
-			if kept := s.registers[keepAt]; kept != noPos {
+			if kept := s.registers[keepRegister]; kept != noPos {
 				start = int(kept)
 			}
 			return start, int(end), true
 		}
-		if anchored || s.steps <= 0 {
+		if anchored || s.stepsLeft <= 0 {
 			break
 		}
 	}
@@ -103,80 +113,85 @@ func fill[T any](list []T, n int, value T) []T {
 	return list
 }
 
-// run executes the code from pc until it accepts. The frames that it leaves on the stack then belong to the caller,
-// which may use them to restore registers and try other alternatives.
-func (s *search) run(pc, at int32) (end int32, ok bool) {
-	base, data := len(s.frames), s.data
+// run executes the commands from index pc at position pos until they accept, and returns the end of the match. The
+// frames that it leaves on the stack then belong to the caller, which may use them to restore registers and try other
+// alternatives.
+func (s *search) run(pc, pos int32) (end int32, ok bool) {
+	stackBase, data := len(s.frames), s.data
 	for {
-		s.steps--
-		if s.steps <= 0 {
+		s.stepsLeft--
+		if s.stepsLeft <= 0 {
 			return 0, false
 		}
-		cmd := &s.list[pc]
+		cmd := &s.commands[pc]
+		// next remains noPos if the command fails.
 		next := int32(noPos)
-		if cmd.join && s.steps < s.memoBelow && !s.shouldTry(cmd, pc, at) {
-			pc, at, ok = s.backtrack(base)
+		// In a long search, backtrack at once from a join that is known to fail at this position.
+		if cmd.join && s.stepsLeft < s.memoBelow && !s.shouldTry(cmd, pc, pos) {
+			pc, pos, ok = s.backtrack(stackBase)
 			if !ok {
 				return 0, false
 			}
 			continue
 		}
-		switch cmd.do {
+		switch cmd.op {
 		case doAccept:
-			return at, true
-		case doByte:
-			if int(at) < len(data) && data[at] == cmd.low {
+			return pos, true
+		case doByte: // low is the byte to match
+			if int(pos) < len(data) && data[pos] == cmd.low {
 				next = cmd.x
-				at++
+				pos++
 			}
 		case doSet:
-			if int(at) < len(data) && cmd.set.has(data[at]) {
+			if int(pos) < len(data) && cmd.set.has(data[pos]) {
 				next = cmd.x
-				at++
+				pos++
 			}
 		case doSpan:
-			if to, ok := s.span(cmd, pc, at); ok {
+			if to, ok := s.matchSpan(cmd, pc, pos); ok {
 				next = cmd.x
-				at = to
+				pos = to
 			}
 		case doFork:
-			// set and other, if not nil, hold the bytes with which the branches x and y can begin. If both are
-			// possible, x is tried first.
-			if cmd.set == nil || int(at) < len(data) && cmd.set.has(data[at]) {
+			// cmd.set holds the bytes with which branch x can begin, and cmd.other those with which branch y can begin.
+			// A nil set allows any byte. If both branches are possible, x is tried first and y is pushed for
+			// backtracking.
+			if cmd.set == nil || (int(pos) < len(data) && cmd.set.has(data[pos])) {
 				next = cmd.x
 			}
-			if cmd.other == nil || int(at) < len(data) && cmd.other.has(data[at]) {
+			if cmd.other == nil || (int(pos) < len(data) && cmd.other.has(data[pos])) {
 				if next != noPos {
-					s.push(frame{tryOther, cmd.y, at, 0})
+					s.push(frame{kind: tryOther, pc: cmd.y, at: pos})
 				} else {
 					next = cmd.y
 				}
 			}
-		case doBehindEnd:
-			if at == s.origin {
-				return at, true
+		case doBehindEnd: // the last command of a look-behind
+			if pos == s.lookBehindPos {
+				return pos, true
 			}
 		default:
 			var to int32
-			to, next = s.runRareCommand(cmd, at)
+			to, next = s.runRareCommand(cmd, pos)
 			if next != noPos {
-				at = to
+				pos = to
 			}
 		}
 		if next != noPos {
 			pc = next
 			continue
 		}
-		pc, at, ok = s.backtrack(base)
+		pc, pos, ok = s.backtrack(stackBase)
 		if !ok {
 			return 0, false
 		}
 	}
 }
 
+// push adds a frame to the stack. If the stack is full, it abandons the search by using up the budget of steps.
 func (s *search) push(f frame) {
 	if len(s.frames) >= framesMax {
-		s.steps = 0
+		s.stepsLeft = 0
 		return
 	}
 	s.frames = append(s.frames, f)
@@ -184,13 +199,14 @@ func (s *search) push(f frame) {
 
 // setRegister writes a register. Backtracking restores it.
 func (s *search) setRegister(register, value int32) {
-	s.push(frame{restoreRegister, register, s.registers[register], 0})
+	s.push(frame{kind: restoreRegister, pc: register, at: s.registers[register]})
 	s.registers[register] = value
 }
 
-// backtrack resumes the most recent alternative pushed since base.
-func (s *search) backtrack(base int) (pc, at int32, ok bool) {
-	for len(s.frames) > base {
+// backtrack pops frames until it finds an alternative to try, and returns the alternative's command and position. It
+// leaves the first stackBase frames alone, and ok is false if there is no alternative above them.
+func (s *search) backtrack(stackBase int) (pc, pos int32, ok bool) {
+	for len(s.frames) > stackBase {
 		top := len(s.frames) - 1
 		f := s.frames[top]
 		s.frames = s.frames[:top]
@@ -200,12 +216,13 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 		case restoreRegister:
 			s.registers[f.pc] = f.at
 		case memoizeFailure:
-			if s.steps > 0 {
-				s.failures.add(s.stateKey(&s.list[f.pc], f.pc, f.at))
+			// A failure that may be due to the exhausted budget is not recorded.
+			if s.stepsLeft > 0 {
+				s.failures.add(s.stateKey(&s.commands[f.pc], f.pc, f.at))
 			}
-		default:
-			if at, ok := s.retrySpan(f); ok {
-				return s.list[f.pc].x, at, true
+		default: // shortenSpan or lengthenSpan
+			if pos, ok := s.retrySpan(f); ok {
+				return s.commands[f.pc].x, pos, true
 			}
 		}
 	}
@@ -214,70 +231,73 @@ func (s *search) backtrack(base int) (pc, at int32, ok bool) {
 
 // runRareCommand runs the commands that few expressions have. It returns the new position and the next command, which
 // is noPos on failure.
-func (s *search) runRareCommand(cmd *command, at int32) (to int32, next int32) {
+func (s *search) runRareCommand(cmd *command, pos int32) (to int32, next int32) {
 	next = cmd.x
-	switch cmd.do {
-	case doAssert:
-		if !s.holds(kind(cmd.low), at) {
-			return at, noPos
+	switch cmd.op {
+	case doAssert: // low is the kind of assertion
+		if !s.assertionHolds(kind(cmd.low), pos) {
+			return pos, noPos
 		}
 	case doSave:
-		s.setRegister(cmd.n, at)
+		s.setRegister(cmd.n, pos)
 	case doClose:
+		// A capture group ends. Its registers begin at n, and groupOpen holds the position at which it was entered.
 		s.setRegister(cmd.n+groupBegin, s.registers[cmd.n+groupOpen])
-		s.setRegister(cmd.n+groupEnd, at)
+		s.setRegister(cmd.n+groupEnd, pos)
 	case doLoopCheck:
-		if s.registers[cmd.n] == at {
+		// Register n holds the start of the current iteration. Leave the loop if the iteration consumed nothing.
+		if s.registers[cmd.n] == pos {
 			next = cmd.y
 		}
 	case doBackref:
-		return s.backref(cmd, at)
-	case doIfGroup:
+		return s.backref(cmd, pos)
+	case doIfGroup: // a conditional: take branch y if the group has not matched
 		if s.registers[cmd.n+groupEnd] == noPos {
 			next = cmd.y
 		}
-	case doAtomic:
-		base := len(s.frames)
-		end, ok := s.run(cmd.n, at)
+	case doAtomic: // for this and the look-around commands, n is the first command of the subexpression
+		stackBase := len(s.frames)
+		end, ok := s.run(cmd.n, pos)
 		if !ok {
-			return at, noPos
+			return pos, noPos
 		}
-		s.commit(base)
+		s.commit(stackBase)
 		return end, next
-	case doLookAhead:
-		base := len(s.frames)
-		if _, ok := s.run(cmd.n, at); !ok {
-			return at, cmd.y
+	case doLookAhead: // continue at x if the subexpression matches, and otherwise at y, which may be noPos
+		stackBase := len(s.frames)
+		if _, ok := s.run(cmd.n, pos); !ok {
+			return pos, cmd.y
 		}
-		s.commit(base)
+		s.commit(stackBase)
 	case doLookBehind:
-		if !s.matchBehind(cmd, at) {
+		if !s.matchBehind(cmd, pos) {
 			next = cmd.y
 		}
 	}
-	return at, next
+	return pos, next
 }
 
-// matchBehind reports whether a look-behind matches text that ends at at.
-func (s *search) matchBehind(cmd *command, at int32) bool {
-	outer := s.origin
-	base := len(s.frames)
+// matchBehind reports whether a look-behind matches text that ends at pos. It tries every length of text from cmd.low
+// to cmd.high.
+func (s *search) matchBehind(cmd *command, pos int32) bool {
+	outerPos := s.lookBehindPos
+	stackBase := len(s.frames)
 	found := false
-	s.origin = at
-	for width := int32(cmd.low); width <= min(int32(cmd.high), at) && !found; width++ {
-		_, found = s.run(cmd.n, at-width)
+	s.lookBehindPos = pos
+	for width := int32(cmd.low); width <= min(int32(cmd.high), pos) && !found; width++ {
+		_, found = s.run(cmd.n, pos-width)
 	}
-	s.origin = outer
+	s.lookBehindPos = outerPos
 	if found {
-		s.commit(base)
+		s.commit(stackBase)
 	}
 	return found
 }
 
-// commit drops the alternatives pushed since base, but keeps the frames that restore registers.
-func (s *search) commit(base int) {
-	kept := s.frames[:base]
-	for _, f := range s.frames[base:] {
+// commit drops the alternatives above the first stackBase frames, but keeps the frames that restore registers.
+func (s *search) commit(stackBase int) {
+	kept := s.frames[:stackBase]
+	for _, f := range s.frames[stackBase:] {
 		if f.kind == restoreRegister {
 			kept = append(kept, f)
 		}
@@ -285,42 +305,53 @@ func (s *search) commit(base int) {
 	s.frames = kept
 }
 
-func (s *search) backref(cmd *command, at int32) (to int32, next int32) {
+// backref matches the text of the capture group whose registers begin at cmd.n. Its results are those of
+// runRareCommand.
+func (s *search) backref(cmd *command, pos int32) (to int32, next int32) {
 	from := s.registers[cmd.n+groupBegin]
 	end := s.registers[cmd.n+groupEnd]
-	if end == noPos || int(at+end-from) > len(s.data) {
-		return at, noPos
+	if end == noPos || int(pos+end-from) > len(s.data) {
+		return pos, noPos
 	}
-	s.steps -= int(end-from) / bytesPerStep
-	for i, c := range s.data[from:end] {
-		d := s.data[int(at)+i]
-		// A non-zero cmd.low means that case is ignored.
-		if c != d && (cmd.low == 0 || !isLetter(c) || c|0x20 != d|0x20) {
-			return at, noPos
+	s.stepsLeft -= int(end-from) / bytesPerStep
+	for i, captured := range s.data[from:end] {
+		actual := s.data[int(pos)+i]
+		if captured == actual {
+			continue
+		}
+		// Setting the bit 0x20 converts an ASCII letter to lower case.
+		ignoreCase := cmd.low != 0
+		if !ignoreCase || !isLetter(captured) || captured|0x20 != actual|0x20 {
+			return pos, noPos
 		}
 	}
-	return at + end - from, cmd.x
+	return pos + end - from, cmd.x
 }
 
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
-// holds reports whether an assertion holds at a position.
-func (s *search) holds(assert kind, at int32) bool {
+// assertionHolds reports whether an assertion holds at a position.
+func (s *search) assertionHolds(assert kind, pos int32) bool {
 	data, size := s.data, int32(len(s.data))
 	switch assert {
-	case kindBegin:
-		return at == 0
-	case kindBeginLine: // not after a line feed that ends the subject
-		return at == 0 || at < size && data[at-1] == '\n'
+	case kindTextBegin:
+		return pos == 0
+	case kindBeginLine: // a line feed at the very end of the data begins no line
+		return pos == 0 || (pos < size && data[pos-1] == '\n')
 	case kindEnd:
-		return at == size
-	case kindEndLF:
-		return at == size || at == size-1 && data[at] == '\n'
+		return pos == size
+	case kindEndOrFinalLF:
+		return pos == size || (pos == size-1 && data[pos] == '\n')
 	case kindEndLine:
-		return at == size || data[at] == '\n'
-	case kindStart:
-		return at == s.from
+		return pos == size || data[pos] == '\n'
+	case kindSearchStart: // \G
+		return pos == s.startOffset
 	}
-	boundary := (at > 0 && isWord(data[at-1])) != (at < size && isWord(data[at]))
-	return boundary == (assert == kindWord)
+	// Only \b and \B remain.
+	wordBefore := pos > 0 && isWord(data[pos-1])
+	wordAfter := pos < size && isWord(data[pos])
+	if assert == kindWord {
+		return wordBefore != wordAfter
+	}
+	return wordBefore == wordAfter
 }

@@ -119,14 +119,16 @@ func compare(t *testing.T, r *Regex, s *Scratch, subject []byte, from int) (exac
 		return false
 	}
 	if start2, end2, ok := search(0); ok != want || start2 != start || end2 != end {
-		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.text, r.opt, subject,
+		t.Fatalf("%q %+v on %q from %d: %d-%d %v, when it remembers all that failed %d-%d %v", r.pattern, r.opt,
+			subject,
 			from, start, end, want, start2, end2, ok)
 	}
 	switch v, exact := r.runAutomaton(s, subject, from); {
 	case v == cannotMatch && want:
-		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.text, r.opt, subject, from)
+		t.Fatalf("%q %+v on %q from %d: refused by the automaton, but it matches", r.pattern, r.opt, subject, from)
 	case v == canMatch && exact && !want:
-		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.text, r.opt, subject, from)
+		t.Fatalf("%q %+v on %q from %d: the automaton is certain, but there is no match", r.pattern, r.opt, subject,
+			from)
 	default:
 		return exact && v != unknown
 	}
@@ -178,11 +180,11 @@ func TestCost(t *testing.T) {
 		s.Reset(size)
 		subject := bytes.Repeat([]byte(unit), size/len(unit))
 		budget := 1 << 30
-		s.search.steps = budget
+		s.search.stepsLeft = budget
 		if _, _, ok := r.find(&s, subject, 0); ok {
 			t.Errorf("%s matches", pattern)
 		}
-		if cost := float64(budget-s.search.steps) / size; cost > perByte {
+		if cost := float64(budget-s.search.stepsLeft) / size; cost > perByte {
 			t.Errorf("%s on %q: %.1f steps a byte, want %.1f at most", pattern, unit, cost, perByte)
 		}
 	}
@@ -245,8 +247,8 @@ func TestAutomatonGivesUp(t *testing.T) {
 	if a := s.automata[r]; a != nil {
 		t.Errorf("still in use with %d states", len(a.sets))
 	}
-	if s.cells != 0 {
-		t.Errorf("%d cells are counted as in use", s.cells)
+	if s.tableCells != 0 {
+		t.Errorf("%d cells are counted as in use", s.tableCells)
 	}
 	subject[len(subject)-62], subject[len(subject)-1] = 'a', 'c'
 	if s.Reset(len(subject)); !r.Match(&s, subject) {

@@ -22,7 +22,9 @@ type pattern struct {
 type needle struct {
 	lower    string
 	from, to int32 // only occurrences within [from, to) of the buffer count
-	common   bool  // its best four-byte windows at stride four are common in traffic
+	// common means that even the pattern's rarest windows (runs of four consecutive bytes) are frequent in traffic. A
+	// search for those windows would give too many false candidates.
+	common bool
 }
 
 // noBound is the end of an unbounded range.
@@ -31,8 +33,9 @@ const noBound = math.MaxInt32
 // Add registers a pattern under an identifier, which many patterns may share. Empty patterns are ignored.
 func (b *Builder) Add(text []byte, id uint32) { b.AddWithin(text, id, 0, 0) }
 
-// AddWithin registers a pattern that counts only if it occurs entirely within bytes from to to-1 of the buffer, or of
-// the new part of a chunk. A to of 0 means no bound. A pattern that cannot fit there is ignored.
+// AddWithin registers a pattern that counts only if it occurs entirely within the byte range [from, to) of the buffer.
+// For ScanChunk, the range counts from the start of the new bytes. If to is 0, the range has no end. A pattern that is
+// longer than the range is ignored.
 func (b *Builder) AddWithin(text []byte, id uint32, from, to int) {
 	if p, ok := Prepare(text, id, from, to); ok {
 		b.AddPrepared(p)
@@ -56,6 +59,7 @@ func Prepare(text []byte, id uint32, from, to int) (p Pattern, ok bool) {
 		lower[i] = lowerTable[c]
 	}
 	n := needle{lower: string(lower), from: int32(from), to: int32(to)}
+	// longMin is the minimum length of a long pattern, one that can be searched for at only every fourth position.
 	n.common = len(lower) >= longMin && bestWindowsFrequency(n.lower) > commonMax
 	return Pattern{pattern{needle: n, id: id}}, true
 }
@@ -71,19 +75,24 @@ func (b *Builder) Len() int { return len(b.patterns) }
 
 // Table is a compiled set of patterns.
 type Table struct {
-	zones   []zone // by where their patterns must end, farthest first
+	zones   []zone // sorted by limit, largest first
 	size    int
 	longest int // length of the longest pattern
 }
 
-// zone holds the patterns that must occur within the first limit bytes.
+// zone holds the patterns that must occur within the first limit bytes of a buffer, and three ways to find them.
+// singles lists the one-byte patterns. teddy is a SIMD search for a small set of patterns. passes find the remaining
+// patterns.
+//
+// A pass is one sweep over the buffer. It hashes a window of a few bytes at every stride-th position, and looks the
+// hash up among the windows of its patterns. Longer patterns allow a larger stride, up to four.
 type zone struct {
 	limit   int
 	bounded bool
 	singles []single
 	teddy   *teddy
 	passes  []pass
-	accel   *accelerator // if set, replaces the three fields above
+	accel   *accelerator // Hyperscan; if set, it is tried before the three fields above
 }
 
 // single is a pattern of one byte.
@@ -105,41 +114,42 @@ func (b *Builder) Build() *Table { return b.BuildShared(nil) }
 // BuildShared is like Build, but reuses the passes that are in the cache.
 func (b *Builder) BuildShared(c *Cache) *Table {
 	t := &Table{size: len(b.patterns)}
-	var ends [len(zoneLimits) + 1]int // end of each zone's patterns in sorted, after a leading zero
+	var boundaries [len(zoneLimits) + 1]int // the patterns for zoneLimits[i] are sorted[boundaries[i]:boundaries[i+1]]
 	sorted := make([]pattern, 0, len(b.patterns))
-	low := int32(0)
+	previousLimit := int32(0)
 	for i, limit := range zoneLimits {
 		for _, p := range b.patterns {
-			if p.to > low && p.to <= limit {
+			if p.to > previousLimit && p.to <= limit {
 				sorted = append(sorted, p)
 				t.longest = max(t.longest, len(p.lower))
 			}
 		}
-		low = limit
-		ends[i+1] = len(sorted)
+		previousLimit = limit
+		boundaries[i+1] = len(sorted)
 	}
-	// Build the zones from the farthest to the nearest. Each covers sorted[ends[near]:ends[far]].
-	for far := len(zoneLimits); far > 0; {
-		near := far - 1
-		if ends[near] == ends[far] {
-			far--
+	// Build the zones, beginning with the largest limit. The current zone covers
+	// sorted[boundaries[startIndex]:boundaries[endIndex]]. A limit without patterns gets no zone.
+	for endIndex := len(zoneLimits); endIndex > 0; {
+		startIndex := endIndex - 1
+		if boundaries[startIndex] == boundaries[endIndex] {
+			endIndex--
 			continue
 		}
-		teddyMatcher := fastTeddy(sorted[ends[near]:ends[far]])
-		// Teddy, the SIMD search for a few patterns, costs the same for any patterns that suit it, so it takes those of
-		// nearer zones too.
-		for ; teddyMatcher != nil && near > 0; near-- {
-			if ends[near-1] == ends[near] {
+		teddyMatcher := fastTeddy(sorted[boundaries[startIndex]:boundaries[endIndex]])
+		// A teddy search takes the same time for any set of patterns that suits it. So extend the zone by the patterns
+		// of the zones with smaller limits, for as long as one teddy can still hold them all.
+		for ; teddyMatcher != nil && startIndex > 0; startIndex-- {
+			if boundaries[startIndex-1] == boundaries[startIndex] {
 				continue
 			}
-			joined := fastTeddy(sorted[ends[near-1]:ends[far]])
+			joined := fastTeddy(sorted[boundaries[startIndex-1]:boundaries[endIndex]])
 			if joined == nil {
 				break
 			}
 			teddyMatcher = joined
 		}
-		t.zones = append(t.zones, buildZone(sorted[ends[near]:ends[far]], teddyMatcher, c))
-		far = near
+		t.zones = append(t.zones, buildZone(sorted[boundaries[startIndex]:boundaries[endIndex]], teddyMatcher, c))
+		endIndex = startIndex
 	}
 	return t
 }
@@ -155,8 +165,9 @@ func fastTeddy(patterns []pattern) *teddy {
 
 func isSingle(p pattern) bool { return len(p.lower) == 1 }
 
-// isShort reports whether a pattern is unsuitable for a stride of four.
-func isShort(p pattern) bool { return len(p.lower) < longMin || p.common }
+// needsSmallStride reports whether a pattern is too short or too common to be searched for at only every fourth
+// position.
+func needsSmallStride(p pattern) bool { return len(p.lower) < longMin || p.common }
 
 // filter copies the patterns for which keep holds.
 func filter(patterns []pattern, keep func(pattern) bool) []pattern {
@@ -175,8 +186,8 @@ func filter(patterns []pattern, keep func(pattern) bool) []pattern {
 	return list
 }
 
-// buildZone builds the zone for group, which it overwrites. teddyMatcher, unless nil, finds all its patterns that are
-// longer than a byte.
+// buildZone builds the zone for the patterns in group, and overwrites group as it does so. If teddyMatcher is not nil,
+// it already finds all patterns of group that are longer than a byte.
 func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 	z := zone{teddy: teddyMatcher, accel: newAccelerator(group)}
 	for _, p := range group {
@@ -190,19 +201,23 @@ func buildZone(group []pattern, teddyMatcher *teddy, c *Cache) zone {
 		return z
 	}
 	rest := slices.DeleteFunc(group, isSingle)
-	if z.limit > splitMin { // without its short patterns, the rest is found at every fourth position
-		z.teddy = fastTeddy(filter(rest, isShort))
+	// In a large zone, try to move the short and common patterns to a teddy. The passes then need to examine only every
+	// fourth position.
+	if z.limit > splitMin {
+		z.teddy = fastTeddy(filter(rest, needsSmallStride))
 		if z.teddy != nil {
-			rest = slices.DeleteFunc(rest, isShort)
+			rest = slices.DeleteFunc(rest, needsSmallStride)
 		}
 	}
+	// plan divides the remaining patterns among passes. c.pass builds each pass, or takes it from the cache.
 	for _, s := range plan(rest) {
 		z.passes = append(z.passes, c.pass(s))
 	}
 	return z
 }
 
-// splitMin is the zone size from which a second, cheaper pass is worth its call overhead.
+// splitMin is the zone limit, in bytes, above which it pays to search for short and long patterns separately. In a
+// smaller zone, the extra call costs more than it saves.
 const splitMin = 100
 
 // Scan adds the identifiers of all patterns that occur in data.
@@ -212,11 +227,12 @@ func (t *Table) Scan(data []byte, h *Hits) { t.scan(data, 0, 0, h) }
 // scanned before. Bounds count from the beginning of data.
 func (t *Table) ScanNew(data []byte, seen int, h *Hits) { t.scan(data, seen, 0, h) }
 
-// ScanChunk is like ScanNew, for a piece of a stream whose first seen bytes are a look-back. Bounds count from the end
-// of the look-back, and a bounded pattern must not begin in it.
+// ScanChunk is like ScanNew, for a piece of a stream. The first seen bytes of data repeat the end of the previous
+// piece. Bounds count from the end of those repeated bytes, and a bounded pattern must not begin in them.
 func (t *Table) ScanChunk(data []byte, seen int, h *Hits) { t.scan(data, seen, seen, h) }
 
-// scan scans data with bounds counted from anchor.
+// scan implements the Scan methods. The first seen bytes of data were scanned before. The bounds of patterns count from
+// the offset anchor.
 func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 	for i := range t.zones {
 		z := &t.zones[i]
@@ -225,17 +241,21 @@ func (t *Table) scan(data []byte, seen, anchor int, h *Hits) {
 			if len(part) > z.limit {
 				part = part[:z.limit]
 			}
+			// Scan a bounded zone only if some of its range has not been scanned before.
 			if skip := seen - anchor; skip < len(part) {
 				z.scan(part, 0, skip, h)
 			}
 			continue
 		}
+		// An unbounded pattern may begin in the bytes that were seen before, so go back by the length of the longest
+		// pattern.
 		from := max(0, seen-t.longest)
 		z.scan(data[from:], anchor-from, seen-from, h)
 	}
 }
 
-// scan scans data with bounds counted from the offset anchor, which may be negative.
+// scan scans data with bounds counted from the offset anchor. anchor is negative if that point lies before the start of
+// data. If Hyperscan completes the scan, the other methods are not needed.
 func (z *zone) scan(data []byte, anchor, seen int, h *Hits) {
 	if z.accel != nil && z.accel.scan(data, anchor, seen, h) {
 		return
@@ -263,6 +283,9 @@ func (s *single) occursIn(data []byte, anchor, seen int) bool {
 		return false
 	}
 	part := data[from:to]
-	return bytes.IndexByte(part, s.lower) >= 0 ||
-		s.lower >= 'a' && s.lower <= 'z' && bytes.IndexByte(part, s.lower-0x20) >= 0
+	if bytes.IndexByte(part, s.lower) >= 0 {
+		return true
+	}
+	isLetter := s.lower >= 'a' && s.lower <= 'z'
+	return isLetter && bytes.IndexByte(part, s.lower-('a'-'A')) >= 0
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Kind is the type of a threshold.
+// Kind is the type of a threshold. A threshold limits how often the matches of a rule raise an alert, as in Suricata.
 type Kind uint8
 
 // These are the threshold types. Within a window, Limit alerts on the first Count matches, Threshold on every Count-th
@@ -38,11 +38,12 @@ type Spec struct {
 	By         By
 	Count      uint32
 	Window     time.Duration
-	Multiplier uint32 // backoff
+	Multiplier uint32 // for Backoff: the factor by which the count must grow between alerts
 }
 
 // Key identifies one counter.
 type Key struct {
+	// GID and SID identify the rule.
 	GID, SID uint32
 	Index    uint8 // a rule may have several thresholds
 	// A and B are the addresses by which matches are counted. B is set only for ByBoth.
@@ -71,25 +72,28 @@ func MakeKey(gid, sid uint32, index uint8, by By, src, dst netip.Addr, flow uint
 	return k
 }
 
-type count struct {
-	start time.Time
-	end   time.Time
-	n     uint32
-	next  uint32 // backoff: the count that alerts next
+// matchCounter counts n matches in the time window from start to end.
+type matchCounter struct {
+	start       time.Time
+	end         time.Time
+	n           uint32
+	nextAlertAt uint32 // for Backoff: the value of n at which the next alert is raised
 }
 
-func (c count) expired(now time.Time) bool { return now.After(c.end) || clockWasSetBack(c.start, now) }
+func (c matchCounter) expired(now time.Time) bool {
+	return now.After(c.end) || clockWasSetBack(c.start, now)
+}
 
-// setBackMin is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
+// minClockSetBack is how far time must go back to count as a clock change. Smaller steps occur because the packets of a
 // capture may be reordered.
-const setBackMin = 10 * time.Second
+const minClockSetBack = 10 * time.Second
 
-func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > setBackMin }
+func clockWasSetBack(start, now time.Time) bool { return start.Sub(now) > minClockSetBack }
 
 // Thresholds counts matches. The zero value is ready to use.
 type Thresholds struct {
 	mu     sync.Mutex
-	counts table[Key, count]
+	counts table[Key, matchCounter]
 }
 
 // Lost returns how many counts were evicted before they expired.
@@ -108,7 +112,7 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 		return t.backoff(spec, key, c, now)
 	}
 	if !ok || c.expired(now) {
-		c = count{start: now, end: now.Add(spec.Window)}
+		c = matchCounter{start: now, end: now.Add(spec.Window)}
 	}
 	c.n++
 	pass := false
@@ -133,9 +137,11 @@ func (t *Thresholds) Pass(spec *Spec, key Key, now time.Time) bool {
 // slightly reordered.
 const minSettledRemaining = time.Second
 
-// Settled returns the outcome of Pass if counting this match cannot change it or any later outcome in the window, even
-// if reordered packets deliver earlier matches afterwards. That is the case for a limit that has been reached and for a
-// filter that has been passed. Otherwise ok is false.
+// Settled predicts the result of Pass without counting the match. ok is true if the result is final for the rest of the
+// window, even if reordered packets deliver earlier matches afterwards.
+//
+// That is so in two cases. A Limit or Both threshold that has reached its count passes no more matches. A Filter that
+// has exceeded its count passes all further matches.
 func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -153,35 +159,39 @@ func (t *Thresholds) Settled(spec *Spec, key Key, now time.Time) (pass, ok bool)
 }
 
 // backoff alerts on match number spec.Count, and then each time the count has grown by the factor spec.Multiplier.
-func (t *Thresholds) backoff(spec *Spec, key Key, c count, now time.Time) bool {
-	if c.next == 0 {
-		c.next = spec.Count
+func (t *Thresholds) backoff(spec *Spec, key Key, c matchCounter, now time.Time) bool {
+	if isFirstMatch := c.nextAlertAt == 0; isFirstMatch {
+		c.nextAlertAt = spec.Count
 		c.start = now
 		// A backoff has no window. end only determines whether evicting the entry counts as a loss.
 		c.end = now.Add(24 * time.Hour)
 	}
 	c.n++
-	pass := c.n == c.next
+	pass := c.n == c.nextAlertAt
 	if pass {
-		c.next *= spec.Multiplier
+		c.nextAlertAt *= spec.Multiplier
 	}
 	t.counts.put(key, c, now)
 	return pass
 }
 
-// Rate counts matches for rate_filter and determines whether its new action is in force.
+// Rate counts matches for a rate_filter, which gives a rule a different action for a while once the rule matches too
+// often. Rate determines whether that new action is in force.
 type Rate struct {
 	mu     sync.Mutex
 	counts table[Key, rateCount]
 }
 
+// rateCount counts n matches in the window from start to end. After the rate was exceeded, the new action stays in
+// force up to the time until.
 type rateCount struct {
 	start, end, until time.Time
 	n                 uint32
 }
 
 func (c rateCount) expired(now time.Time) bool {
-	return now.After(c.end) && now.After(c.until) || clockWasSetBack(c.start, now)
+	isOver := now.After(c.end) && now.After(c.until)
+	return isOver || clockWasSetBack(c.start, now)
 }
 
 // Lost returns how many counts were evicted before they expired.
@@ -200,6 +210,7 @@ func (r *Rate) Exceeded(spec *Spec, timeout time.Duration, key Key, now time.Tim
 	if ok && clockWasSetBack(c.start, now) {
 		c = rateCount{}
 	}
+	// The new action is still in force. Matches are not counted meanwhile.
 	if !c.until.IsZero() && !now.After(c.until) {
 		return true
 	}

@@ -1,5 +1,5 @@
-// Package transform holds the transforms a rule puts between a sticky buffer and its content: dotprefix,
-// strip_whitespace, to_md5 and the rest.
+// Package transform implements Suricata's transforms, such as dotprefix, strip_whitespace and to_md5. A transform
+// changes a buffer before a rule's content is matched against it.
 //
 // A Func appends the transformed bytes to dst and returns it; it never writes to its input. Funcs are pure and safe for
 // concurrent use.
@@ -18,7 +18,7 @@ import (
 	"fengsui/analyze/signature/pcre"
 )
 
-// Func transforms in.
+// Func appends the transformed bytes of in to dst, and returns the extended slice.
 type Func func(dst, in []byte) []byte
 
 // withoutArgument holds the transforms that take no argument. It is read-only.
@@ -33,7 +33,7 @@ var withoutArgument = map[string]Func{
 	"to_sha256":            func(dst, in []byte) []byte { h := sha256.Sum256(in); return append(dst, h[:]...) },
 	"url_decode":           urlDecode,
 	"header_lowercase":     headerLower,
-	"strip_pseudo_headers": stripPseudo,
+	"strip_pseudo_headers": stripPseudoHeaders,
 	"domain":               domain,
 	"tld":                  tld,
 }
@@ -55,7 +55,7 @@ func Names() []string {
 	return names
 }
 
-// Parse gives the transform of a name with its argument.
+// Parse returns the transform with the given name, configured by argument.
 func Parse(name, argument string, hasArgument bool) (Func, error) {
 	switch name {
 	case "xor":
@@ -158,14 +158,14 @@ func urlDecode(dst, in []byte) []byte {
 
 // headerLower puts the names of a header block in lower case and leaves the values.
 func headerLower(dst, in []byte) []byte {
-	name := true
+	inName := true
 	for _, c := range in {
 		switch {
 		case c == ':':
-			name = false
+			inName = false
 		case c == '\n':
-			name = true
-		case name && c >= 'A' && c <= 'Z':
+			inName = true
+		case inName && c >= 'A' && c <= 'Z':
 			c |= 0x20
 		}
 		dst = append(dst, c)
@@ -173,8 +173,8 @@ func headerLower(dst, in []byte) []byte {
 	return dst
 }
 
-// stripPseudo removes the lines of HTTP/2 pseudo headers (those that begin with a colon).
-func stripPseudo(dst, in []byte) []byte {
+// stripPseudoHeaders removes the lines of HTTP/2 pseudo headers (those that begin with a colon).
+func stripPseudoHeaders(dst, in []byte) []byte {
 	for len(in) > 0 {
 		line := in
 		if end := bytes.IndexByte(in, '\n'); end >= 0 {
@@ -271,6 +271,8 @@ func parseBase64(argument string) (Func, error) {
 	}
 	return func(dst, in []byte) []byte {
 		start := len(dst)
+		// A bytesMax of 0 selects everything after offset. With any other value, at least one byte of input must follow
+		// the selected range; otherwise nothing is decoded.
 		if offset < len(in) && bytesMax < len(in)-offset {
 			data := in[offset:]
 			if bytesMax > 0 {
@@ -288,28 +290,32 @@ func parseBase64(argument string) (Func, error) {
 	}, nil
 }
 
-// decodableBase64Prefix returns the part of data that decodes. That is nothing if one character is left over. In RFC
-// 2045 mode, which skips other characters, it is the complete groups of four.
+// decodableBase64Prefix returns the prefix of data that can be decoded. In RFC 2045 mode, characters outside the
+// alphabet are skipped, and the prefix ends after the last complete group of four. In RFC 4648 mode, the prefix ends at
+// the first character outside the alphabet. Except in RFC 2045 mode, the result is nil if the last group has only one
+// character, which cannot encode a byte.
 func decodableBase64Prefix(data []byte, mode inspect.Base64Mode) []byte {
-	n, groupsEnd := 0, 0
+	// charCount counts the Base64 characters, and groupsEnd is the index after the last complete group of four.
+	charCount, groupsEnd := 0, 0
+scan:
 	for i, c := range data {
 		switch {
-		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/', c == '=' && n > 0:
-			n++
-			if n%4 == 0 {
+		case c >= 'A' && c <= 'Z', c >= 'a' && c <= 'z', c >= '0' && c <= '9', c == '+', c == '/',
+			c == '=' && charCount > 0:
+			charCount++
+			if charCount%4 == 0 {
 				groupsEnd = i + 1
 			}
+		// The decodable prefix ends before this character. An '=' gets here only if it precedes all Base64 characters.
 		case mode == inspect.Base64RFC4648 || c == '=':
 			data = data[:i]
-		}
-		if i >= len(data) {
-			break
+			break scan
 		}
 	}
 	if mode == inspect.Base64RFC2045 {
 		return data[:min(groupsEnd, len(data))]
 	}
-	if n%4 == 1 {
+	if charCount%4 == 1 {
 		return nil
 	}
 	return data

@@ -22,7 +22,8 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// unreadReason maps an error to the value for Part.Unread, the reason why a part was not read completely.
+// unreadReason maps an error to the value for Part.Unread, the reason why a part was not read completely. A Part is the
+// analysed file or an item nested in it.
 func unreadReason(err error) string {
 	var sevenZipErr *sevenzip.ReadError
 	switch {
@@ -35,15 +36,18 @@ func unreadReason(err error) string {
 	return Damaged
 }
 
-// readMember reads one file of an archive.
+// readMember reads one file of an archive and adds it as a child of p. If p is an office document, its XML markup is
+// analysed directly instead.
 func (p *Part) readMember(name string, r io.Reader) {
-	if !utf8.ValidString(name) { // Chinese Windows uses GB 18030
+	if !utf8.ValidString(name) { // assume GB 18030, which Chinese Windows uses for file names
 		name, _ = simplifiedchinese.GB18030.NewDecoder().String(name)
 	}
-	// The member would be extracted outside the target directory.
+	// A fact is a notable property of a part. The fact "escapes" means that a member would be extracted outside the
+	// target directory.
 	p.addFactIf("escapes", strings.HasPrefix(path.Clean(strings.ReplaceAll(name, `\`, "/")), "../"))
 	data := p.unpack(r)
-	if p.Kind != "document" || !p.readOfficeXML(name, data) {
+	readAsMarkup := p.Kind == "document" && p.readOfficeXML(name, data)
+	if !readAsMarkup {
 		p.addChild(Part{Name: name, Data: data})
 	}
 }
@@ -68,13 +72,16 @@ func readZip(p *Part) error {
 	}
 	// Method 12 is bzip2.
 	z.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	if slices.ContainsFunc(z.File, func(f *zip.File) bool {
+	// Office Open XML and OFD documents are ZIP files with characteristic members.
+	isDocumentMember := func(f *zip.File) bool {
 		return slices.Contains([]string{"word/_rels", "xl/_rels", "ppt/_rels"}, path.Dir(f.Name)) ||
 			f.Name == "word/document.xml" || f.Name == "OFD.xml"
-	}) {
+	}
+	if slices.ContainsFunc(z.File, isDocumentMember) {
 		p.Kind = "document"
 	}
-	// Read the small members first, so that padding cannot use up the budget before the payload is reached.
+	// Each analysis has a budget of unpacked bytes and parts. Read the small members first, so that padding cannot use
+	// up that budget before the payload is reached.
 	slices.SortStableFunc(z.File, func(a, b *zip.File) int {
 		return cmp.Compare(a.UncompressedSize64, b.UncompressedSize64)
 	})
@@ -84,6 +91,7 @@ func readZip(p *Part) error {
 			p.openMember(f.Name, f.Open)
 			continue
 		}
+		// Only the name of an encrypted member is known. Readable members give this fact when they are analysed.
 		p.markUnread(Encrypted)
 		p.addFactIf("carries-program", hasExtension(f.Name, runnableExtensions))
 	}
@@ -103,8 +111,8 @@ func read7z(p *Part) error {
 	return nil
 }
 
-// readSequential reads an archive that is a stream. next advances r to a member and returns its name. It stops at a
-// member that is too large, because skipping it would require unpacking it.
+// readSequential reads an archive that is a stream. next advances r to a member and returns its name. Reading stops at
+// a member that is too large, because skipping that member would require unpacking it.
 func (p *Part) readSequential(r io.Reader, next func() (string, error)) error {
 	for p.Unread != TooLarge && p.canAddPart() {
 		name, err := next()
@@ -128,7 +136,10 @@ func readRAR(p *Part) error {
 	}
 	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
-		return cmp.Or(h, &rardecode.FileHeader{}).Name, err
+		if h == nil {
+			return "", err
+		}
+		return h.Name, err
 	})
 }
 
@@ -136,10 +147,14 @@ func readTar(p *Part) error {
 	r := tar.NewReader(bytes.NewReader(p.Data))
 	return p.readSequential(r, func() (string, error) {
 		h, err := r.Next()
-		return cmp.Or(h, &tar.Header{}).Name, err
+		if h == nil {
+			return "", err
+		}
+		return h.Name, err
 	})
 }
 
+// readCompressed reads a single compressed file. Its one member is named like the file, without the extension.
 func readCompressed(p *Part) error {
 	in := bytes.NewReader(p.Data)
 	p.openMember(strings.TrimSuffix(path.Base(p.Name), path.Ext(p.Name)), func() (io.ReadCloser, error) {
@@ -159,10 +174,16 @@ func readCompressed(p *Part) error {
 	return nil
 }
 
-// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Windows mounts an image with a click, and its
-// files lose the mark that they came from outside.
+// readISO reads a disc image by its primary directory (ECMA-119 §9.1). Images are used to deliver malware, because
+// Windows mounts one with a click, and its files do not carry the Mark of the Web.
 func readISO(p *Part) error {
-	const sector, rootRecord, nameAt = 2048, 16*2048 + 156, 33
+	const (
+		sector        = 2048
+		rootRecord    = 16*sector + 156 // within the primary volume descriptor, which is sector 16
+		flagsAt       = 25              // offset in a directory record
+		nameAt        = 33              // likewise
+		directoryFlag = 2
+	)
 	// extent returns the data of a directory record, whose first sector is at offset 2 and whose length is at offset
 	// 10.
 	extent := func(record []byte) []byte {
@@ -172,17 +193,28 @@ func readISO(p *Part) error {
 	if len(p.Data) < rootRecord+nameAt {
 		return errDamaged
 	}
-	for dirs := [][]byte{extent(p.Data[rootRecord:])}; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
-		p.job.bytesLeft -= len(dirs[0]) // directories may contain each other
+	// nextRecord skips one record, or one byte of padding.
+	nextRecord := func(b []byte) []byte {
+		length := max(1, int(b[0]))
+		return b[min(len(b), length):]
+	}
+	dirs := [][]byte{extent(p.Data[rootRecord:])} // the queue of directories to read
+	for ; len(dirs) > 0 && p.canAddPart(); dirs = dirs[1:] {
+		p.job.bytesLeft -= len(dirs[0]) // charge each directory to the budget, so that a cycle of directories ends
 		// A directory record begins with its own length, and the byte before the name is the name's length.
-		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = rest[min(len(rest), max(1, int(rest[0]))):] {
-			switch name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1]))); {
-			case rest[0] == 0 || name <= "\x01": // padding, the directory itself, or its parent
-			// The flags mark a subdirectory.
-			case rest[25]&2 != 0:
-				p.job.partsLeft--
+		for rest := dirs[0]; len(rest) > nameAt && p.canAddPart(); rest = nextRecord(rest) {
+			name := string(clampedSlice(rest, nameAt, uint64(rest[nameAt-1])))
+			isPadding := rest[0] == 0
+			// The name "\x00" stands for the directory itself, and "\x01" for its parent.
+			isSelfOrParent := name <= "\x01"
+			if isPadding || isSelfOrParent {
+				continue
+			}
+			if isDirectory := rest[flagsAt]&directoryFlag != 0; isDirectory {
+				p.job.partsLeft-- // a directory counts against the budget like a part
 				dirs = append(dirs, extent(rest))
-			default:
+			} else {
+				// The suffix ";1" is the file's version number in ISO 9660.
 				p.readMember(strings.TrimSuffix(name, ";1"), bytes.NewReader(extent(rest)))
 			}
 		}

@@ -51,13 +51,15 @@ type Part struct {
 	job *job
 }
 
+// job holds the state that all parts of one file share: the remaining limits, and the callback.
 type job struct {
 	fileSize             int // in bytes
 	bytesLeft, partsLeft int
 	onPart               func(*Part)
 }
 
-// format holds a kind of part, the prefixes of the type descriptions that identify it, and its reader.
+// format describes a file format. kind is the kind of part, and read is its reader. types lists, separated by "|", the
+// prefixes of the file(1) descriptions that identify the format.
 type format struct {
 	kind, types string
 	read        func(*Part) error
@@ -95,41 +97,51 @@ func Facts() []string {
 		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
 }
 
-// Walk calls visit for every part of a file, in post-order.
-func Walk(name string, data []byte, visit func(*Part)) {
-	(&Part{Name: name, Data: data, job: &job{len(data), unpackedMax, partsMax, visit}}).open()
+// Walk calls onPart for every part of a file, in post-order.
+func Walk(name string, data []byte, onPart func(*Part)) {
+	root := &Part{
+		Name: name,
+		Data: data,
+		job:  &job{fileSize: len(data), bytesLeft: unpackedMax, partsLeft: partsMax, onPart: onPart},
+	}
+	root.analyze()
 }
 
-func (p *Part) open() {
-	read := p.identify()
-	func() {
-		defer func() {
-			if recover() != nil { // some libraries panic on invalid input
-				p.markUnread(Damaged)
-			}
-		}()
-		if read(p) != nil {
+// runReader calls read, and marks the part as damaged if read fails or panics.
+func (p *Part) runReader(read func(*Part) error) {
+	defer func() {
+		if recover() != nil { // some libraries panic on invalid input
 			p.markUnread(Damaged)
 		}
 	}()
+	if read(p) != nil {
+		p.markUnread(Damaged)
+	}
+}
+
+// analyze identifies and reads the part, including the parts inside it, and then passes it to the callback.
+func (p *Part) analyze() {
+	p.runReader(p.identify())
 	p.readAsScript()
 	p.checkName()
 	p.job.onPart(p)
 }
 
-// readAsScript reads a container again as text if its name or its first bytes are those of a script, because an
-// interpreter ignores the markers of a PDF or an archive.
+// readAsScript also reads a PDF, document, archive or mail as text, if its name or its first bytes are those of a
+// script. A file can be both, because an interpreter ignores the markers of the other format.
 func (p *Part) readAsScript() {
-	if slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) &&
-		(hasExtension(p.Name, scriptExtensions) ||
-			slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))) {
+	if !slices.Contains([]string{"pdf", "document", "archive", "mail"}, p.Kind) {
+		return
+	}
+	beginsAsScript := slices.Contains([]string{"#!", "<?", "<%"}, string(clampedSlice(p.Data, 0, 2)))
+	if hasExtension(p.Name, scriptExtensions) || beginsAsScript {
 		p.addChild(Part{Name: "as a script", Kind: "text", Type: "text", Data: p.Data})
 	}
 }
 
 // identify sets the part's kind and type, and returns its reader.
 func (p *Part) identify() (read func(*Part) error) {
-	if p.Kind != "" { // set by its container
+	if p.Kind != "" { // the containing part has already set the kind, and such parts are text
 		return readText
 	}
 	p.Type = file.Identify(p.Data).Description
@@ -160,20 +172,31 @@ func (p *Part) identify() (read func(*Part) error) {
 		read = readText
 	default:
 		// carve opens any program or archive that is embedded in the data.
-		p.Kind, read = "data", func(p *Part) error { p.Text = p.Data; p.carve(p.Data); return nil }
+		read = func(p *Part) error {
+			p.Text = p.Data
+			p.carve(p.Data)
+			return nil
+		}
+		p.Kind = "data"
 	}
 	return read
 }
 
-// Worth reports, from its name and first bytes, whether a file can carry code and is worth analyzing. Images, pages and
-// styles, which are most traffic, are skipped.
-func Worth(name string, head []byte) bool {
-	p := Part{Data: head}
+// Worth reports whether a file is worth analyzing because it can carry code. It decides from the name and the first
+// bytes. Images, web pages and style sheets, which make up most traffic, are skipped.
+func Worth(name string, firstBytes []byte) bool {
+	p := Part{Data: firstBytes}
 	p.identify()
-	return p.Kind != "text" && p.Kind != "data" ||
-		hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") ||
-		bytes.HasPrefix(head, []byte("#!")) || bytes.Contains(head, []byte("<?php")) ||
-		bytes.HasPrefix(head, []byte("<%"))
+	if p.Kind != "text" && p.Kind != "data" {
+		return true
+	}
+	// A double click runs a .js file too, but scripts of web pages have the same extension and are skipped.
+	if hasExtension(name, runnableExtensions) && !hasExtension(name, ".js") {
+		return true
+	}
+	// Otherwise only a script with an interpreter line, or a server-side page, qualifies.
+	return bytes.HasPrefix(firstBytes, []byte("#!")) || bytes.Contains(firstBytes, []byte("<?php")) ||
+		bytes.HasPrefix(firstBytes, []byte("<%"))
 }
 
 func (p *Part) addFactIf(fact string, condition bool) {
@@ -203,18 +226,20 @@ func (p *Part) canAddPart() bool {
 	return false
 }
 
-// unpack reads as much as the limits allow. It keeps the data read before an error, because programs open damaged files
-// too.
+// unpack reads as much as the limits allow. It keeps the data read before an error, because a user's programs may open
+// a damaged file too.
 func (p *Part) unpack(r io.Reader) []byte {
 	limit := max(0, min(BytesMax, p.job.bytesLeft))
 	data, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
 	p.job.bytesLeft -= len(data)
 	if len(data) > limit {
 		p.markUnread(TooLarge)
-		// A file that has unpacked to over 200 times its size is a decompression bomb.
-		if (unpackedMax-p.job.bytesLeft)/200 > p.job.fileSize && len(data) > 1<<20 {
+		// The file is a decompression bomb if it has unpacked to over 200 times its size in total, and to over 1 MiB in
+		// this part.
+		totalUnpacked := unpackedMax - p.job.bytesLeft
+		if totalUnpacked/200 > p.job.fileSize && len(data) > 1<<20 {
 			p.addFactIf("bomb", true)
-			return data[:1<<20] // the rest is padding
+			return data[:1<<20] // keep only the start; the rest of a bomb is padding
 		}
 	} else if err != nil {
 		p.markUnread(unreadReason(err))
@@ -230,10 +255,10 @@ func (p *Part) addChild(child Part) {
 	p.job.partsLeft--
 	child.Depth = p.Depth + 1
 	child.job = p.job
-	child.open()
-	p.addFactIf("carries-program",
-		child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable") ||
-			slices.Contains(child.Facts, "carries-program") && child.Kind == "archive")
+	child.analyze()
+	isProgram := child.Kind == "pe" || child.Kind == "elf" || slices.Contains(child.Facts, "runnable")
+	isArchiveWithProgram := child.Kind == "archive" && slices.Contains(child.Facts, "carries-program")
+	p.addFactIf("carries-program", isProgram || isArchiveWithProgram)
 }
 
 var errDamaged = errors.New("damaged")
@@ -245,17 +270,19 @@ const (
 	documentExtensions = ".pdf .doc .docx .xls .xlsx .ppt .pptx .wps .et .ofd .txt .jpg .jpeg .png .gif .bmp .mp4"
 )
 
+// hasExtension reports whether name has one of the space-separated extensions. It ignores case, and any trailing
+// spaces, dots and underscores.
 func hasExtension(name, extensions string) bool {
 	return slices.Contains(strings.Fields(extensions), strings.ToLower(path.Ext(strings.TrimRight(name, " ._"))))
 }
 
-// checkName adds the facts that follow from the part's name. A name is false if it has a right-to-left override
-// (U+202E), or gives a program the extension of a document.
+// checkName adds the facts that follow from the part's name. "false-name" means that the name has a right-to-left
+// override (U+202E), or gives a program the extension of a document. "double-ending" means a name such as
+// report.pdf.exe.
 func (p *Part) checkName() {
 	runs := hasExtension(p.Name, runnableExtensions)
 	p.addFactIf("runnable", runs)
-	p.addFactIf("false-name",
-		strings.ContainsRune(p.Name, '\u202e') ||
-			(p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions))
+	disguisedProgram := (p.Kind == "pe" || p.Kind == "elf") && hasExtension(p.Name, documentExtensions)
+	p.addFactIf("false-name", strings.ContainsRune(p.Name, '\u202e') || disguisedProgram)
 	p.addFactIf("double-ending", runs && hasExtension(strings.TrimSuffix(p.Name, path.Ext(p.Name)), documentExtensions))
 }

@@ -16,31 +16,43 @@ import (
 // break them.
 func readPDF(p *Part) error {
 	var text []byte
-	for rest, n := p.Data, 1; len(rest) > 0 && p.canAddPart(); n++ {
+	rest := p.Data
+	for n := 1; len(rest) > 0 && p.canAddPart(); n++ {
 		var before, data []byte
 		before, data, rest = nextStream(rest)
-		p.pdfNames(before)
+		// Record the facts from all objects before the stream. The second scan, below, gets only the stream's own
+		// names.
+		p.scanPDFNames(before)
 		text = append(text, before...)
-		names := p.pdfNames(before[max(0, bytes.LastIndex(before, []byte(" obj"))):])
-		isImageOrFont := slices.Contains(names, "Image") && slices.Contains(names, "Width") ||
-			slices.Contains(names, "Length1")
-		if isImageOrFont && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
+		// The stream's own dictionary follows the last obj keyword.
+		dictionaryStart := max(0, bytes.LastIndex(before, []byte(" obj")))
+		names := p.scanPDFNames(before[dictionaryStart:])
+		isImage := slices.Contains(names, "Image") && slices.Contains(names, "Width")
+		// Length1 is a key of embedded font programs.
+		isFont := slices.Contains(names, "Length1")
+		// Skip images and fonts, unless the stream also claims to hold PDF objects (ObjStm) or an embedded file.
+		if (isImage || isFont) && !slices.Contains(names, "ObjStm") && !slices.Contains(names, "EmbeddedFile") {
 			continue
 		}
+		// The line end before the endstream keyword is not part of an unencoded stream's data.
 		if !slices.Contains(names, "Filter") {
 			data = bytes.TrimSuffix(bytes.TrimSuffix(data, []byte("\n")), []byte("\r"))
 		}
-		data = p.pdfFilters(names, data)
+		data = p.applyPDFFilters(names, data)
 		switch {
 		case slices.Contains(names, "ObjStm"):
-			p.pdfNames(data)
+			p.scanPDFNames(data)
+		// Worth reports from the first bytes whether the stream is a file that can carry code. A stream has no file
+		// name.
 		case slices.Contains(names, "EmbeddedFile") || Worth("", data[:min(len(data), 1024)]):
 			p.addChild(Part{Name: fmt.Sprint("stream ", n), Data: data})
 			continue
 		}
-		text = append(text, data[:min(len(data), max(0, BytesMax-len(text)))]...)
+		bytesLeft := max(0, BytesMax-len(text))
+		text = append(text, data[:min(len(data), bytesLeft)]...)
 	}
-	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") { // otherwise the text is only prose
+	// p.Text is the text that is searched later. Set it only if the PDF has active content.
+	if slices.Contains(p.Facts, "script") || slices.Contains(p.Facts, "launches") {
 		p.Text = text
 	}
 	return nil
@@ -62,15 +74,16 @@ func nextStream(b []byte) (before, data, rest []byte) {
 	}
 }
 
-// pdfNames records the facts that the PDF names in b indicate, and returns up to the first 1000 names.
-func (p *Part) pdfNames(b []byte) (names []string) {
+// scanPDFNames looks for PDF names in b that indicate active content, and records each as a fact (a structural
+// property) of p. It returns up to the first 1000 names.
+func (p *Part) scanPDFNames(b []byte) (names []string) {
 	_, b, _ = bytes.Cut(b, []byte("/"))
-	for written := range bytes.SplitSeq(b, []byte("/")) {
-		if end := bytes.IndexAny(written, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
-			written = written[:end]
+	for rawName := range bytes.SplitSeq(b, []byte("/")) {
+		if end := bytes.IndexAny(rawName, " \t\r\n\f\x00()<>[]{}%"); end >= 0 {
+			rawName = rawName[:end]
 		}
 		// Decode #xx escapes, which can disguise a name such as /J#53.
-		pieces := strings.Split(string(written[:min(len(written), 64)]), "#")
+		pieces := strings.Split(string(rawName[:min(len(rawName), 64)]), "#")
 		name := pieces[0]
 		for _, piece := range pieces[1:] {
 			c, _ := hex.DecodeString(piece[:min(2, len(piece))])
@@ -87,23 +100,26 @@ func (p *Part) pdfNames(b []byte) (names []string) {
 		case "Launch":
 			p.addFactIf("launches", true)
 		case "Encrypt":
-			p.Unread = Encrypted // overrides Damaged, since encrypted streams look damaged
+			p.Unread = Encrypted // replaces any earlier reason, since encrypted streams look damaged
 		case "JavaScript", "EmbeddedFile":
+			// These names are no fact in themselves. They count only if they are disguised, which is checked below.
 		default:
 			continue
 		}
-		// One of the names above was written with escapes.
+		// The name is one of those listed above. It is disguised if it was written with escapes.
 		p.addFactIf("hidden-names", len(pieces) > 1)
 	}
 	return names
 }
 
-func (p *Part) pdfFilters(names []string, data []byte) []byte {
+// applyPDFFilters decodes a stream with the filters among names, in order. For a filter that is not supported, it
+// records in p.Unread that the part was not read completely.
+func (p *Part) applyPDFFilters(names []string, data []byte) []byte {
 	for _, name := range names {
 		switch name {
 		case "FlateDecode", "Fl":
 			if len(data) > 2 {
-				// skip zlib's header and checksum, which no viewer checks
+				// Skip zlib's two-byte header and ignore its checksum, which no viewer checks.
 				data = p.unpack(flate.NewReader(bytes.NewReader(clampedSlice(data, 2, math.MaxInt))))
 			}
 		case "ASCIIHexDecode", "AHx":

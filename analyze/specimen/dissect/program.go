@@ -9,20 +9,20 @@ import (
 	"math"
 )
 
-// hasHighEntropy reports whether bytes are as evenly distributed as only compression or encryption makes them. Machine
-// code has about 6.5 bits per byte.
+// hasHighEntropy reports whether b looks compressed or encrypted, which means an entropy above 7.3 bits per byte.
+// Machine code has about 6.5.
 func hasHighEntropy(b []byte) bool {
 	var counts [256]int
 	for _, c := range b {
 		counts[c]++
 	}
-	bits := 0.0
+	entropy := 0.0
 	for _, n := range counts {
 		if share := float64(n) / float64(len(b)); n > 0 {
-			bits -= share * math.Log2(share)
+			entropy -= share * math.Log2(share)
 		}
 	}
-	return bits > 7.3
+	return entropy > 7.3
 }
 
 // peHeader returns the bytes after the PE signature of a Windows program, or nil if b does not begin one.
@@ -30,29 +30,35 @@ func peHeader(b []byte) []byte {
 	if len(b) < 64 {
 		return nil
 	}
-	if rest, ok := bytes.CutPrefix(clampedSlice(b, uint64(binary.LittleEndian.Uint32(b[60:])), math.MaxInt),
-		[]byte("PE\x00\x00")); ok {
+	signatureAt := uint64(binary.LittleEndian.Uint32(b[60:])) // the last field of the 64-byte DOS header
+	if rest, ok := bytes.CutPrefix(clampedSlice(b, signatureAt, math.MaxInt), []byte("PE\x00\x00")); ok {
 		return rest
 	}
 	return nil
 }
 
-// readPE reads only the headers, and as leniently as Windows, because packers write values that debug/pe rejects.
-// Imports are matched as words of the text.
+// readPE examines a Windows program. p is a file, or an item nested in one. Each suspicious trait is recorded on p as a
+// fact, a short label such as "packed".
+//
+// readPE reads only the headers. It does so as leniently as Windows, because packers write values that debug/pe
+// rejects. The import table is not parsed. Instead the whole file becomes p.Text, which is later searched for words
+// such as the names of imported functions.
 func readPE(p *Part) error {
 	p.Text = p.Data
 	var h struct {
 		pe.FileHeader
-		_     [16]byte
+		_ [16]byte
+		// Entry is AddressOfEntryPoint, which lies 16 bytes into the optional header.
 		Entry uint32
 	}
-	head := peHeader(p.Data)
-	if _, err := binary.Decode(head, binary.LittleEndian, &h); err != nil {
+	afterSignature := peHeader(p.Data)
+	if _, err := binary.Decode(afterSignature, binary.LittleEndian, &h); err != nil {
 		return err
 	}
-	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, 96))
-	if _, err := binary.Decode(clampedSlice(head, 20+uint64(h.SizeOfOptionalHeader), math.MaxInt), binary.LittleEndian,
-		sections); err != nil {
+	const fileHeaderSize, maxSections = 20, 96
+	sections := make([]pe.SectionHeader32, min(h.NumberOfSections, maxSections))
+	sectionTable := clampedSlice(afterSignature, fileHeaderSize+uint64(h.SizeOfOptionalHeader), math.MaxInt)
+	if _, err := binary.Decode(sectionTable, binary.LittleEndian, sections); err != nil {
 		return err
 	}
 	entryInCode := h.Entry == 0 // a resource-only library has no entry point
@@ -62,6 +68,7 @@ func readPE(p *Part) error {
 		p.addFactIf("writable-code", executable && writable)
 		// An empty section that is writable and executable is space for unpacked code.
 		p.addFactIf("packed", executable && writable && s.SizeOfRawData == 0 && s.VirtualSize > 0)
+		// This section holds the entry point. If it is writable or has high entropy, the program is probably packed.
 		if h.Entry >= s.VirtualAddress && h.Entry-s.VirtualAddress < max(s.VirtualSize, s.SizeOfRawData) {
 			entryInCode = executable
 			p.addFactIf("packed",
@@ -74,6 +81,7 @@ func readPE(p *Part) error {
 	return nil
 }
 
+// readELF is like readPE, for an ELF program. It examines the executable segments among the first 32.
 func readELF(p *Part) error {
 	p.Text = p.Data
 	f, err := elf.NewFile(bytes.NewReader(p.Data))
@@ -90,11 +98,13 @@ func readELF(p *Part) error {
 	return nil
 }
 
-// carve opens the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
-// installer's tail. Later ones become its parts.
+// carve finds the first program or archive that is embedded anywhere in b: in resources, after an image, or in an
+// installer's tail. It adds everything from there to the end of b as a child of p. Any further embedded files are found
+// when that child is dissected in turn.
 func (p *Part) carve(b []byte) {
-	// Stop before a long chain of embedded files counts as a bomb. The text of the outermost one already holds their
-	// words.
+	// A file that is nested more than depthMax deep is reported as a decompression bomb. Stop at half that depth, so
+	// that a long chain of embedded files does not cause such a report. The search for words loses nothing, because the
+	// text of the outermost file includes the embedded files.
 	if p.Depth >= depthMax/2 {
 		return
 	}
@@ -104,15 +114,18 @@ func (p *Part) carve(b []byte) {
 		case 'M':
 			found = bytes.HasPrefix(rest, []byte("MZ")) && peHeader(rest) != nil
 		case 'R':
+			// These are the signatures of RAR 4 and RAR 5.
 			found = bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x00\xcf")) ||
 				bytes.HasPrefix(rest, []byte("Rar!\x1a\x07\x01\x00"))
 		case '7':
 			found = bytes.HasPrefix(rest, []byte("7z\xbc\xaf\x27\x1c\x00\x04"))
 		case 'P':
+			// A ZIP archive counts only if its end-of-directory record is near the end of b.
 			found = bytes.HasPrefix(rest, []byte("PK\x03\x04")) &&
 				bytes.Contains(rest[max(0, len(rest)-256):], []byte("PK\x05\x06"))
 		}
 		if found {
+			// The embedded file counts against the limit on unpacked bytes.
 			p.job.bytesLeft -= len(rest)
 			p.addChild(Part{Name: fmt.Sprintf("last %d bytes", len(rest)), Data: rest})
 			return

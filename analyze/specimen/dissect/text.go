@@ -18,34 +18,37 @@ import (
 	"golang.org/x/net/html/charset"
 )
 
-// encodedMin is the shortest run of base64 that is decoded: enough for a web shell of one line.
-const encodedMin = 24
+// minEncodedBytes is the length of the shortest run of base64 that is decoded: enough for a web shell of one line.
+const minEncodedBytes = 24
 
-// readText decodes the encoded content of a script. Each encoded file becomes a part, and all encoded text together
-// becomes one more.
+// readText decodes the base64 and hexadecimal content of a script. A part is a file or an item nested in one. Each
+// decoded container or program becomes a child part of p. All decoded text is joined into one further child part.
 func readText(p *Part) error {
 	p.Text = stripNULs(p.Data)
 	var decoded []byte
 	for at := 0; at < len(p.Text); at++ {
 		run := base64Run(p.Text[at:])
 		at += len(run)
-		if len(run) < encodedMin {
+		if len(run) < minEncodedBytes {
 			continue
 		}
-		// an extra final digit does not spoil the data before it
+		// The error is ignored, because an extra final digit does not spoil the data before it.
 		data, _ := base64.RawStdEncoding.AppendDecode(nil, run)
 		// A run of only hexadecimal digits is decoded as hexadecimal instead.
 		if len(bytes.TrimLeft(run, "0123456789abcdefABCDEF\r\n")) == 0 {
 			data = unhex(run)
 		}
 		// Inflate the data if the preceding code calls PHP's gzinflate or .NET's DeflateStream.
-		if before := bytes.ToLower(p.Text[max(0, at-len(run)-120) : at-len(run)]); bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
+		const lookBehind = 120
+		start := at - len(run)
+		before := bytes.ToLower(p.Text[max(0, start-lookBehind):start])
+		if bytes.Contains(before, []byte("gzinflate")) || bytes.Contains(before, []byte("deflatestream")) {
 			data = p.unpack(flate.NewReader(bytes.NewReader(data)))
 		}
 		if text := stripNULs(data); isPrintable(text) {
 			decoded = append(append(decoded, text...), ';')
 		} else if len(data) > 64 && isContainerOrProgram(data) {
-			p.addChild(Part{Name: fmt.Sprint("encoded at ", at-len(run)), Data: data})
+			p.addChild(Part{Name: fmt.Sprint("encoded at ", start), Data: data})
 		}
 	}
 	p.addChild(Part{Name: "decoded", Data: decoded})
@@ -61,10 +64,13 @@ func isContainerOrProgram(b []byte) bool {
 		}
 	}
 	// The remaining formats are a Windows program and an ISO 9660 image.
-	return b[0] == 'M' && peHeader(b) != nil || string(clampedSlice(b, 0x8001, 5)) == "CD001"
+	const isoMagicAt = 0x8001
+	isWindowsProgram := b[0] == 'M' && peHeader(b) != nil
+	return isWindowsProgram || string(clampedSlice(b, isoMagicAt, 5)) == "CD001"
 }
 
-// base64Run returns the run of base64 digits at the start of b, continuing across the ends of full lines.
+// base64Run returns the run of base64 digits at the start of b. The run continues across a line break if the line looks
+// like wrapped base64: it has at least 60 digits, and their number is a multiple of four.
 func base64Run(b []byte) []byte {
 	lineLen := 0
 	for i, c := range b {
@@ -72,6 +78,7 @@ func base64Run(b []byte) []byte {
 		// Setting bit 0x20 converts a letter to lower case, and '/' directly precedes '0' in ASCII.
 		case c|0x20 >= 'a' && c|0x20 <= 'z', c >= '/' && c <= '9', c == '+':
 			lineLen++
+		// A carriage return at the end of a wrapped line belongs to the run, but is not counted as a digit.
 		case c == '\r' && lineLen >= 60:
 		case c == '\n' && lineLen >= 60 && lineLen%4 == 0:
 			lineLen = 0
@@ -94,7 +101,8 @@ func stripNULs(b []byte) []byte {
 func isPrintable(b []byte) bool {
 	unprintable := 0
 	for _, c := range b {
-		if c >= 0x7f || c < ' ' && c != '\n' && c != '\r' && c != '\t' {
+		isControl := c < ' ' && c != '\n' && c != '\r' && c != '\t'
+		if c >= 0x7f || isControl {
 			unprintable++
 		}
 	}
@@ -110,7 +118,10 @@ func openMail(b []byte) (*mail.Message, error) {
 
 func isMail(b []byte) bool {
 	m, err := openMail(b[:min(len(b), 64<<10)])
-	return err == nil && m.Header.Get("Content-Type") != "" && m.Header.Get("From")+m.Header.Get("MIME-Version") != ""
+	if err != nil || m.Header.Get("Content-Type") == "" {
+		return false
+	}
+	return m.Header.Get("From") != "" || m.Header.Get("MIME-Version") != ""
 }
 
 func readMail(p *Part) error {
@@ -121,11 +132,13 @@ func readMail(p *Part) error {
 	return p.readEntity(textproto.MIMEHeader(m.Header), m.Body, 0)
 }
 
+// readEntity adds the content of a MIME entity to p as a child part. It descends into multipart entities.
 func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	// an entity without a type is identified by its bytes, like any other
+	// The error is ignored: an entity without a type is identified by its bytes, like any other.
 	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
 	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
-		for parts := multipart.NewReader(body, params["boundary"]); p.canAddPart(); {
+		parts := multipart.NewReader(body, params["boundary"])
+		for p.canAddPart() {
 			part, err := parts.NextRawPart()
 			if errors.Is(err, io.EOF) {
 				break
@@ -146,6 +159,8 @@ func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) err
 		body = quotedprintable.NewReader(body)
 	}
 	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
+	// Name the child after the attachment, or else after its media type. A name that cannot be decoded is used as it
+	// is.
 	name := cmp.Or(disposition["filename"], params["name"], media)
 	decodedName, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
 	p.readMember(cmp.Or(decodedName, name), body)

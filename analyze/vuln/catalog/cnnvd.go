@@ -16,10 +16,11 @@ var nationalSeverities = map[string]vuln.Severity{
 	"低危": vuln.Low,
 }
 
-// readCNNVD scans for tags, both of the format with <entry> and of the later one with <cnnvd_items>. The files quote
-// attacks without escaping them, so no XML parser accepts them.
+// readCNNVD reads an XML export of CNNVD, China's national vulnerability database, in the format with <entry> or the
+// later one with <cnnvd_items>. It searches the text for tags, because the files quote attacks without escaping them,
+// so no XML parser accepts them.
 func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
-	err := errNoEntries
+	err := errNoEntries // cleared by the first entry that is read
 	opening := "<entry>"
 	if strings.Contains(text, "<cnnvd_items>") {
 		opening = "<cnnvd_items>"
@@ -27,7 +28,10 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 	for entry := range strings.SplitSeq(text, opening) {
 		// drop the PAV element, whose inner tags could be mistaken for the entry's
 		if before, rest, ok := strings.Cut(entry, "<PAV>"); ok {
-			_, after, _ := strings.Cut(rest[max(0, strings.LastIndex(rest, "</PAV>")):], "</PAV>")
+			after := ""
+			if end := strings.LastIndex(rest, "</PAV>"); end >= 0 {
+				after = rest[end+len("</PAV>"):]
+			}
 			entry = before + after
 			losses.Add("PAV", document.NotRead, "")
 		}
@@ -44,6 +48,7 @@ func (c *Catalog) readCNNVD(text string, losses *document.Losses) error {
 			}
 			continue
 		}
+		// If the entry has a CVE number, that becomes its ID, and the CNNVD number becomes its alias.
 		if cve := element(entry, "cve-id", "cve_id"); isCVE(cve) {
 			e.ID, e.Alias = cve, e.ID
 		}

@@ -16,7 +16,7 @@ import (
 const Tool = "cpe"
 
 // productAliases maps the names used by banners, packages and older CPEs to NVD's vendor and product.
-var productAliases = invert(map[string]string{
+var productAliases = indexByAlias(map[string]string{
 	"apache:http_server":                "apache apache2 httpd apache_httpd apache_http_server",
 	"apache:log4j":                      "log4j log4j2 log4j-core liblog4j2-java",
 	"apache:shiro":                      "shiro shiro-core",
@@ -37,19 +37,21 @@ var productAliases = invert(map[string]string{
 	"tukaani:xz":                              "xz xz-utils liblzma5",
 })
 
-func invert(names map[string]string) map[string]product {
+// indexByAlias turns a map from "vendor:product" to space-separated aliases into a map from each alias to its product.
+func indexByAlias(aliasesByProduct map[string]string) map[string]product {
 	products := map[string]product{}
-	for canonical, others := range names {
+	for canonical, aliases := range aliasesByProduct {
 		vendor, name, _ := strings.Cut(canonical, ":")
-		for other := range strings.FieldsSeq(others) {
+		for alias := range strings.FieldsSeq(aliases) {
 			// "a" is the CPE part for applications.
-			products[other] = product{"a", vendor, name}
+			products[alias] = product{"a", vendor, name}
 		}
 	}
 	return products
 }
 
-// identify reads a CPE or a bare name, whose vendor may stay unknown.
+// identify parses text, which is either a CPE or a bare product name, and replaces a known alias with NVD's vendor and
+// product. For a bare name that is not an alias, the vendor is left empty.
 func identify(text string) cpe {
 	c, _ := parseCPE(text)
 	key := c.vendor + ":" + c.name
@@ -66,7 +68,7 @@ func (c *Catalog) compile() map[string][]rule {
 	rules := map[string][]rule{}
 	for e := range c.entries {
 		for i := range e.Affects {
-			r := rule{identify(e.Affects[i].Product), &e.Affects[i], e.ID}
+			r := rule{cpe: identify(e.Affects[i].Product), Range: &e.Affects[i], id: e.ID}
 			rules[r.name] = append(rules[r.name], r)
 		}
 	}
@@ -94,12 +96,13 @@ var packageVersion = regexp.MustCompile(`^(?:\d+:|[vV])?(\d.*?)((?:-\d|\+|[.~]df
 func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	installed := identify(cmp.Or(p.CPE, p.Name))
 	caveat := ""
-	rules := c.rules()[installed.name]
+	rules := c.rangesByProduct()[installed.name]
 	if len(rules) == 0 {
 		return nil
 	}
 	if parts := packageVersion.FindStringSubmatch(p.Version); parts != nil {
 		installed.version = cmp.Or(installed.version, strings.ToLower(parts[1]))
+		// A suffix marks a distribution's package, which may contain a backported fix.
 		if parts[2] != "" {
 			caveat = "; its distribution may have mended it"
 		}
@@ -110,9 +113,10 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	if installed.vendor == "" {
 		installed.vendor = vendorOf(rules)
 	}
-	done := map[string]bool{}
+	matchedIDs := map[string]bool{}
 	for _, r := range rules {
-		if done[r.id] || r.vendor != "" && r.vendor != installed.vendor {
+		otherVendor := r.vendor != "" && r.vendor != installed.vendor
+		if matchedIDs[r.id] || otherVendor {
 			continue
 		}
 		reason, ok := r.match(installed)
@@ -120,7 +124,7 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 			continue
 		}
 		e := c.Entry(r.id)
-		done[r.id] = true
+		matchedIDs[r.id] = true
 		findings = append(findings, vuln.Finding{
 			Tool:        Tool,
 			Title:       reason,
@@ -142,17 +146,21 @@ func (c *Catalog) Affecting(p vuln.Product) (findings []vuln.Finding) {
 	return findings
 }
 
-// vendorOf picks the vendor for a bare product name: GNU or a vendor named after the product, or else the only one.
-// Plug-ins are never chosen.
+// vendorOf picks the vendor for a bare product name, from the rules for that name. It prefers GNU or a vendor that is
+// named after the product. Otherwise it returns the vendor if the rules name only one, and "" if they name several.
+// Rules for plug-ins, which run inside other software, are ignored.
 func vendorOf(rules []rule) string {
 	var vendors []string
 	for _, r := range rules {
-		switch {
-		case r.plugin || r.vendor == "":
-		case r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
-			strings.HasPrefix(r.vendor, r.name+"-"):
+		if r.plugin || r.vendor == "" {
+			continue
+		}
+		if r.vendor == "gnu" || r.vendor == r.name || strings.HasPrefix(r.vendor, r.name+"_") ||
+			strings.HasPrefix(r.vendor, r.name+"-") {
 			return r.vendor
-		case len(vendors) < 2 && !slices.Contains(vendors, r.vendor):
+		}
+		// Two different vendors are enough to show that the name is ambiguous.
+		if len(vendors) < 2 && !slices.Contains(vendors, r.vendor) {
 			vendors = append(vendors, r.vendor)
 		}
 	}
@@ -164,21 +172,23 @@ func vendorOf(rules []rule) string {
 
 const matchesMax = 1_000_000
 
-// Match is Affecting for all products that findings name.
+// Match calls Affecting for every product that the findings name. It returns each vulnerability once per host and port.
 func (c *Catalog) Match(findings []vuln.Finding) ([]vuln.Finding, error) {
-	type place struct {
+	type matchKey struct {
 		host, protocol, id string
 		port               uint16
 	}
 	var matches []vuln.Finding
-	done := map[place]bool{}
+	reported := map[matchKey]bool{}
 	for _, f := range findings {
 		for _, p := range f.Products() {
 			for _, m := range c.Affecting(p) {
-				if at := (place{f.Host.String(), f.Protocol, m.IDs[0], f.Port}); !done[at] {
+				key := matchKey{host: f.Host.String(), protocol: f.Protocol, id: m.IDs[0], port: f.Port}
+				if !reported[key] {
 					m.Evidence = f.Tool + " saw " + p.CPE
 					m.Seen = f.Seen
-					done[at], matches = true, append(matches, m)
+					reported[key] = true
+					matches = append(matches, m)
 				}
 			}
 			if len(matches) > matchesMax {

@@ -61,10 +61,10 @@ type nvdNode struct {
 	}
 }
 
-// metric chooses the primary score, else NVD's own, else any. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order. The
-// order in the file is irrelevant.
-func (r *nvdRecord) metric() (best nvdMetric) {
-	rank := 0
+// bestMetric returns the primary score if there is one, else NVD's own, else any other. It ignores scores outside the
+// range 0 to 10. Ties go to CVSS 3.1, 3.0, 4.0 and 2, in that order.
+func (r *nvdRecord) bestMetric() (best nvdMetric) {
+	bestPriority := 0
 	for _, m := range slices.Concat(r.Metrics.CVSSMetricV31, r.Metrics.CVSSMetricV30, r.Metrics.CVSSMetricV40,
 		r.Metrics.CVSSMetricV2) {
 		priority := 1
@@ -76,19 +76,25 @@ func (r *nvdRecord) metric() (best nvdMetric) {
 		case m.Source == "nvd@nist.gov":
 			priority = 2
 		}
-		if priority > rank {
-			best, rank = m, priority
+		if priority > bestPriority {
+			best, bestPriority = m, priority
 		}
 	}
 	return best
 }
 
-// entry converts the record to an Entry, and adds the parts that it cannot use to losses.
+// entry converts the record to an Entry. It adds the parts that it cannot use to losses, the report of data that an
+// import has left out.
 func (r *nvdRecord) entry(losses *document.Losses) Entry {
-	m := r.metric().CVSSData
-	e := Entry{ID: strings.ToUpper(r.ID), Exploited: r.CISAExploitAdd != "", Score: m.BaseScore, Vector: m.VectorString}
+	cvss := r.bestMetric().CVSSData
+	e := Entry{
+		ID:        strings.ToUpper(r.ID),
+		Exploited: r.CISAExploitAdd != "",
+		Score:     cvss.BaseScore,
+		Vector:    cvss.VectorString,
+	}
 	e.Modified, _ = document.ParseTime(r.LastModified)
-	// Prefer the first English description.
+	// Prefer the first English description. The loop runs backward, so that earlier descriptions overwrite later ones.
 	for _, d := range slices.Backward(r.Descriptions) {
 		if e.Description == "" || cmp.Or(d.Lang, "en") == "en" {
 			e.Description = strings.TrimSpace(d.Value)
@@ -99,10 +105,12 @@ func (r *nvdRecord) entry(losses *document.Losses) Entry {
 			losses.Add("configuration", "says what is not affected", e.ID)
 			continue
 		}
+		// With AND, a product is vulnerable only in combination with another product.
 		conditional := c.Operator == "AND" ||
 			slices.ContainsFunc(c.Nodes, func(n nvdNode) bool { return n.Operator == "AND" })
 		for _, n := range c.Nodes {
 			for _, m := range n.CPEMatch {
+				// Remove the trailing wildcard fields from the CPE name.
 				name := strings.TrimRight(m.Criteria, ":*")
 				if _, ok := parseCPE(name); !ok {
 					losses.Add("product", "not a CPE", e.ID)
@@ -140,9 +148,9 @@ type nvdStream struct {
 	source  io.Reader
 	decoder *json.Decoder
 
-	bytesRead, sinceRecord int64
-	records, keptBytes     int
-	found                  bool
+	bytesRead, bytesSinceRecord int64
+	records, keptBytes          int
+	foundEntry                  bool
 }
 
 // Read enforces the size limits on the decoder, which buffers a whole value.
@@ -150,10 +158,10 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 	switch {
 	case s.bytesRead > nvdBytesMax:
 		return 0, fmt.Errorf("%w: more than %d GiB; import one year at a time", document.ErrTooLarge, nvdBytesMax>>30)
-	case s.sinceRecord >= nvdRecordMax:
+	case s.bytesSinceRecord >= nvdRecordMax:
 		return 0, fmt.Errorf("%w: a record of more than %d MiB", document.ErrTooLarge, nvdRecordMax>>20)
 	}
-	p = p[:min(int64(len(p)), nvdRecordMax-s.sinceRecord)]
+	p = p[:min(int64(len(p)), nvdRecordMax-s.bytesSinceRecord)]
 	var n int
 	var err error
 	for n < len(p) && err == nil { // fill p, since the decoder rescans pending white space after each short read
@@ -162,7 +170,7 @@ func (s *nvdStream) Read(p []byte) (int, error) {
 		n += more
 	}
 	s.bytesRead = s.bytesRead + int64(n)
-	s.sinceRecord = s.sinceRecord + int64(n)
+	s.bytesSinceRecord = s.bytesSinceRecord + int64(n)
 	return n, err
 }
 
@@ -172,7 +180,7 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	for {
 		token, err := s.decoder.Token()
 		switch {
-		case errors.Is(err, io.EOF) && !s.found:
+		case errors.Is(err, io.EOF) && !s.foundEntry:
 			return s.losses.List(), errNoEntries
 		case errors.Is(err, io.EOF):
 			return s.losses.List(), nil
@@ -190,15 +198,17 @@ func (c *Catalog) readNVD(from io.Reader) ([]document.Loss, error) {
 	}
 }
 
-// readPage reads the members of an object and its end.
+// readPage reads the rest of a top-level object, whose opening brace has been read. It imports the list of records, and
+// skips all other members.
 func (s *nvdStream) readPage() error {
 	for s.decoder.More() {
 		key, err := s.decoder.Token()
-		switch {
-		case err != nil:
-		case key == "vulnerabilities" || key == "cve_items":
+		if err != nil {
+			return err
+		}
+		if key == "vulnerabilities" || key == "cve_items" {
 			err = s.readRecords()
-		default:
+		} else {
 			err = s.decoder.Decode(&json.RawMessage{})
 		}
 		if err != nil {
@@ -219,16 +229,20 @@ func (s *nvdStream) readRecords() error {
 			CVE *nvdRecord
 		}
 		err := s.decoder.Decode(&item)
-		bad, malformed := errors.AsType[*json.UnmarshalTypeError](err)
+		// After a field of the wrong type the decoder can continue, so only this record is lost.
+		typeErr, malformed := errors.AsType[*json.UnmarshalTypeError](err)
 		if err != nil && !malformed {
 			return err
 		}
 		s.records = s.records + 1
-		s.sinceRecord = 0
-		switch e := cmp.Or(item.CVE, &item.nvdRecord).entry(&s.losses); {
+		s.bytesSinceRecord = 0
+		// NVD wraps each record in a "cve" member, whereas mirrors list bare records.
+		record := cmp.Or(item.CVE, &item.nvdRecord)
+		e := record.entry(&s.losses)
+		switch {
 		case malformed:
 			s.losses.Add("record", "is not in the form of JSON 2.0",
-				fmt.Sprintf("record %d %s: %s", s.records, e.ID, bad.Field))
+				fmt.Sprintf("record %d %s: %s", s.records, e.ID, typeErr.Field))
 		case !isCVE(e.ID):
 			s.losses.Add("record", "has no CVE number", fmt.Sprint("record ", s.records))
 		default:
@@ -239,7 +253,7 @@ func (s *nvdStream) readRecords() error {
 					nvdKeptMax>>20)
 			}
 			s.catalog.put(e)
-			s.found = true
+			s.foundEntry = true
 		}
 	}
 	_, err := s.decoder.Token()
@@ -248,9 +262,10 @@ func (s *nvdStream) readRecords() error {
 
 // size estimates the memory that an NVD entry takes.
 func (e *Entry) size() int {
-	n := 256 + len(e.Description) + len(e.Vector)
+	const entryOverhead, rangeOverhead = 256, 96
+	n := entryOverhead + len(e.Description) + len(e.Vector)
 	for _, r := range e.Affects {
-		n += 96 + len(r.Product) + len(r.From) + len(r.After) + len(r.UpTo) + len(r.Before)
+		n += rangeOverhead + len(r.Product) + len(r.From) + len(r.After) + len(r.UpTo) + len(r.Before)
 	}
 	return n
 }

@@ -15,30 +15,36 @@ import (
 	"fengsui/analyze/document"
 )
 
-// valuesMax bounds a file that is read whole.
-const valuesMax = 12_000_000
+// fileValuesMax limits the number of values that are parsed from a file that is read into memory instead of being
+// streamed.
+const fileValuesMax = 12_000_000
 
 var (
+	// packageMarker recognizes a Package, this program's own JSON format for vulnerabilities, by the key of its list of
+	// entries.
 	packageMarker = regexp.MustCompile(`"flaws"\s*:`)
 	errNoEntries  = errors.New("no entry of KEV (JSON, CSV), EPSS (CSV, JSON), NVD (JSON 2.0), CNNVD (XML) or of a warning's package (JSON) is in it")
 )
 
-// Read adds a file, detecting its format from its content, and returns the data that it could not use as losses. After
-// an error, the catalog may hold part of the file.
+// Read adds the entries of a file to the catalog, detecting the format from the content. The returned losses describe
+// the data that could not be imported. After an error, the catalog may hold part of the file.
 func (c *Catalog) Read(r io.Reader) ([]document.Loss, error) {
 	in, head, err := gunzipAndPeek(r)
 	if err != nil {
 		return nil, err
 	}
-	c.rules = sync.OnceValue(c.compile)
-	switch start := bytes.TrimPrefix(head, []byte("\ufeff")); {
-	case oldNVDPrefix.Match(start):
+	// The entries are about to change, so have the index of affected versions, which compile builds, rebuilt on its
+	// next use.
+	c.rangesByProduct = sync.OnceValue(c.compile)
+	switch headWithoutBOM := bytes.TrimPrefix(head, []byte("\ufeff")); {
+	case oldNVDPrefix.Match(headWithoutBOM):
 		return nil, errOldNVD
-	case nvdPrefix.Match(start):
-		_, _ = in.Discard(len(head) - len(start)) // these bytes are in the buffer
+	case nvdPrefix.Match(headWithoutBOM):
+		// skip the byte order mark; it is already buffered, so this cannot fail
+		_, _ = in.Discard(len(head) - len(headWithoutBOM))
 		return c.readNVD(in)
 	}
-	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: valuesMax})
+	file, err := document.ReadText(in, document.Limits{Bytes: document.UntrustedLimits().Bytes, Values: fileValuesMax})
 	if err != nil {
 		return nil, err
 	}
@@ -72,21 +78,27 @@ func gunzipAndPeek(r io.Reader) (in *bufio.Reader, head []byte, err error) {
 
 func isCVE(id string) bool { return strings.HasPrefix(id, "CVE-") && vulnIDPattern.MatchString(id) }
 
-// readFeed reads KEV entries (which have dateAdded), EPSS entries, and NVD records that were not streamed. In document
-// paths, "/" descends, "|" separates alternatives, and "." is the node itself.
+// readFeed reads three kinds of entry. A KEV entry, which marks a vulnerability as known to be exploited, has
+// dateAdded. An EPSS entry, which gives the probability of exploitation, has epss. An NVD record that was not streamed
+// has descriptions. Unusable entries are skipped, and noted in file.Losses.
+//
+// In document paths, "/" descends, "|" separates alternatives, and "." is the node itself.
 func (c *Catalog) readFeed(file *document.File) error {
 	err := file.Parse()
+	// Plain lines of text are read as a CSV table. The callback recognizes its header row.
 	if err == nil && file.Syntax == document.Lines {
 		_, err = file.Table(func(h document.Header) bool { return h.Has("cve|cveID") && h.Has("epss|dateAdded") })
 	}
 	if err != nil {
 		return err
 	}
-	err = errNoEntries
+	foundEntry := false
+	// The entries are the root itself, or lie under one of the keys that the various feeds use.
 	for _, n := range file.Root.All(".|data|cve_items|vulnerabilities|vulnerabilities/cve") {
 		e := Entry{ID: strings.ToUpper(n.Peek("cveID|cve|id"))}
 		switch {
 		case !isCVE(e.ID):
+			// Count a loss only if the node looks like an entry. It may also be a mere container, such as the root.
 			if n.Has("dateAdded|epss") {
 				file.Losses.Add("entry", "has no CVE number", e.ID)
 			}
@@ -96,7 +108,7 @@ func (c *Catalog) readFeed(file *document.File) error {
 			e.Title = n.Text("vulnerabilityName")
 		case n.Has("epss"):
 			var ok bool
-			e.EPSS, ok = number(n, "epss", 1)
+			e.EPSS, ok = parseBoundedNumber(n, "epss", 1)
 			if !ok {
 				file.Losses.Add("EPSS", "not between 0 and 1", e.ID)
 				continue
@@ -113,12 +125,16 @@ func (c *Catalog) readFeed(file *document.File) error {
 			continue
 		}
 		c.put(e)
-		err = nil
+		foundEntry = true
 	}
-	return err
+	if !foundEntry {
+		return errNoEntries
+	}
+	return nil
 }
 
-func number(n *document.Node, paths string, limit float64) (float64, bool) {
+// parseBoundedNumber returns the first value at paths that is a number from 0 to limit.
+func parseBoundedNumber(n *document.Node, paths string, limit float64) (float64, bool) {
 	return document.Take(n, paths, func(s string) (float64, bool) {
 		v, err := strconv.ParseFloat(s, 64)
 		return v, err == nil && v >= 0 && v <= limit

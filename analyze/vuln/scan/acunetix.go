@@ -8,14 +8,16 @@ import (
 	"fengsui/analyze/vuln"
 )
 
+// acunetixTimes lists the time formats that Acunetix uses.
 var acunetixTimes = []string{"2/1/2006, 15:04:05", "2/1/2006 03:04 PM", "2/1/2006 15:04", "1/2/2006 3:04:05 PM -07:00"}
 
-// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends and "|" separates
-// alternatives.
+// acunetixItem gives the path of each field of a finding in the XML report. In a path, "/" descends, "*" is any child,
+// and "|" separates alternatives. checkID identifies the scanner's test, and seen is when the finding was last seen.
+// levels gives the meaning of numeric severities, where 0 is informational.
 var acunetixItem = layout{
 	path:        "Affects",
 	component:   "Parameter",
-	check:       "ModuleName",
+	checkID:     "ModuleName",
 	title:       "Name",
 	severity:    "Severity",
 	levels:      levelsFromZero,
@@ -30,23 +32,25 @@ var acunetixItem = layout{
 	tags:        "Type",
 }
 
+// acunetixXML reads the XML report of Acunetix. r.fill returns a copy of a finding with the fields of a node added, so
+// each finding starts from the fields that apply to its whole scan.
 func acunetixXML(r *reader, top *node) {
-	for _, run := range top.All("ScanGroup/Scan") {
-		site := r.fill(vuln.Finding{}, run, layout{
-			host:  "StartURL|Crawler/StartUrl",
-			os:    "Os",
-			seen:  "FinishTime|StartTime",
-			times: acunetixTimes,
+	for _, scanNode := range top.All("ScanGroup/Scan") {
+		siteDefaults := r.fill(vuln.Finding{}, scanNode, layout{
+			host:        "StartURL|Crawler/StartUrl",
+			os:          "Os",
+			lastSeen:    "FinishTime|StartTime",
+			timeFormats: acunetixTimes,
 		})
-		r.addHost(site.Host)
-		if run.Bool("Aborted") {
+		r.addHost(siteDefaults.Host)
+		if scanNode.Bool("Aborted") {
 			r.markFailed("aborted")
 		}
-		if strings.EqualFold(run.Text("Responsive"), "false") {
+		if strings.EqualFold(scanNode.Text("Responsive"), "false") {
 			r.markFailed("the site did not answer")
 		}
-		for _, item := range run.All("ReportItems/ReportItem") {
-			f := r.fill(site, item, acunetixItem)
+		for _, item := range scanNode.All("ReportItems/ReportItem") {
+			f := r.fill(siteDefaults, item, acunetixItem)
 			if item.Bool("IsFalsePositive") {
 				f.Status = vuln.Dismissed
 			}
@@ -57,7 +61,7 @@ func acunetixXML(r *reader, top *node) {
 
 var acunetix360Item = layout{
 	url:         "Url",
-	check:       "Type",
+	checkID:     "Type",
 	title:       "Name",
 	severity:    "Severity",
 	status:      "State",
@@ -71,8 +75,8 @@ var acunetix360Item = layout{
 	references:  "ExternalReferences|RemedyReferences",
 	tags:        "Tags",
 	firstSeen:   "FirstSeenDate",
-	seen:        "LastSeenDate",
-	times:       acunetixTimes,
+	lastSeen:    "LastSeenDate",
+	timeFormats: acunetixTimes,
 }
 
 // acunetix360 reads both JSON and XML. In XML, each list has an enclosing element.
@@ -86,12 +90,14 @@ func acunetix360(r *reader, top *node) {
 	}
 }
 
+// acunetix360Scan reads the findings of one Acunetix 360 scan.
 func acunetix360Scan(r *reader, top *node, items []*node) {
-	site := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
-	r.addHost(site.Host)
+	siteDefaults := r.fill(vuln.Finding{}, top, layout{host: "Target/Url"})
+	r.addHost(siteDefaults.Host)
 	for _, item := range items {
 		f := r.fill(vuln.Finding{}, item, acunetix360Item)
-		f.Host = cmp.Or(f.Host, site.Host)
+		f.Host = cmp.Or(f.Host, siteDefaults.Host)
+		// The affected component is the request parameter that is flagged as vulnerable.
 		for _, parameter := range item.All("HttpRequest/Parameters|HttpRequest/Parameters/Parameter") {
 			if document.NameMatches(parameter.Text("Vulnerable"), "true|vulnerable") {
 				f.Component = parameter.Text("Name")
@@ -102,7 +108,7 @@ func acunetix360Scan(r *reader, top *node, items []*node) {
 }
 
 var acunetixType = layout{
-	check:       "vt_id",
+	checkID:     "vt_id",
 	title:       "name",
 	severity:    "severity",
 	levels:      levelsFromZero,
@@ -116,21 +122,24 @@ var acunetixType = layout{
 	tags:        "tags",
 }
 
+// acunetixExport reads the export format of Acunetix, whose top element is "export".
 func acunetixExport(r *reader, top *node) {
 	if !top.First("export").Has("scans") {
 		r.err = ErrUnknown
 	}
-	for _, run := range top.All("export/scans") {
-		site := r.fill(vuln.Finding{}, run, layout{
-			host: "info/start_url|info/host",
-			seen: "info/end_date|info/start_date",
+	for _, scanNode := range top.All("export/scans") {
+		siteDefaults := r.fill(vuln.Finding{}, scanNode, layout{
+			host:     "info/start_url|info/host",
+			lastSeen: "info/end_date|info/start_date",
 		})
-		r.addHost(site.Host)
+		r.addHost(siteDefaults.Host)
 		// The export describes each type of vulnerability once. Each result starts from the type that its vt_id names.
-		types := r.definitions(run.All("vulnerability_types"), acunetixType)
-		for _, n := range run.All("vulnerabilities/info") {
-			r.add(r.fill(withLocation(types[strings.ToLower(n.Peek("vt_id"))], site), n, layout{
-				check:     "vt_id",
+		types := r.definitions(scanNode.All("vulnerability_types"), acunetixType)
+		for _, n := range scanNode.All("vulnerabilities/info") {
+			// Peek reads a field without marking it as read. withLocation adds the scan's host and time.
+			vulnerabilityType := types[strings.ToLower(n.Peek("vt_id"))]
+			r.add(r.fill(withLocation(vulnerabilityType, siteDefaults), n, layout{
+				checkID:   "vt_id",
 				title:     "name",
 				status:    "status",
 				url:       "url",

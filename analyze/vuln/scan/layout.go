@@ -13,31 +13,37 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// layout gives the paths of the fields of a finding. In a path, "/" descends, "|" separates alternatives, "*" is any
-// child, and "." is the node itself. For a single value, the first alternative that parses wins; lists and prose take
-// all.
+// layout says where one scanner's report keeps each field of a finding. Each string is a path in the report's tree of
+// nodes. In a path, "/" descends, "|" separates alternatives, "*" is any child, and "." is the node itself. A field
+// with a single value takes the first alternative that parses. A list or a descriptive text collects all alternatives.
+//
+// Reading a text from a node marks it as read. The texts that stay unread are later reported as data that was not
+// imported.
 type layout struct {
 	host, mac, os, port, protocol, service            string
 	url, path, component, version, fixedIn, cpes      string
-	check, title, severity, status                    string
+	checkID, title, severity, status                  string
 	ids, cwes, score, vector, exploit                 string
 	description, solution, evidence, references, tags string
-	firstSeen, seen                                   string
+	firstSeen, lastSeen                               string
 
-	levels []vuln.Severity // meaning of numeric severities, from 0
-	times  []string        // the tool's own time layouts
-	// times without a zone are in UTC; otherwise they are the scanner's local time, which is taken to be China's
+	levels      []vuln.Severity // by number, from 0: the severity that the scanner means by that number
+	timeFormats []string        // the scanner's own time formats, in the syntax of package time
+	// utc means that times without a zone are in UTC. Otherwise they are in the scanner's local time, which is assumed
+	// to be China's.
 	utc bool
 }
 
-// fill returns a copy of f with the fields from n added.
+// fill returns a copy of f with the fields from n added. It returns an empty finding if the memory budget is used up.
 func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
-	// these are copied
-	if !r.chargeBudget(16 * (len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags))) {
+	// The lists of f are copied below, so charge their size to the memory budget.
+	const stringHeaderBytes = 16
+	copiedStrings := len(f.IDs) + len(f.CWEs) + len(f.CPEs) + len(f.References) + len(f.Tags)
+	if !r.chargeBudget(stringHeaderBytes * copiedStrings) {
 		return vuln.Finding{}
 	}
 	l.fillLocation(&f, n)
-	setIfNonZero(&f.Check, n.Text(l.check))
+	setIfNonZero(&f.Check, n.Text(l.checkID))
 	setIfNonZero(&f.Title, n.Text(l.title))
 	setIfNonZero(&f.FixedIn, n.Text(l.fixedIn))
 	setParsed(&f.Severity, n, l.severity, l.parseSeverity)
@@ -45,13 +51,14 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 	setParsed(&f.Score, n, l.score, parseScore)
 	setParsed(&f.Vector, n, l.vector, parseVector)
 	setParsed(&f.FirstSeen, n, l.firstSeen, l.parseTime)
-	setParsed(&f.Seen, n, l.seen, l.parseTime)
+	setParsed(&f.Seen, n, l.lastSeen, l.parseTime)
 	f.Exploit = n.Bool(l.exploit) || f.Exploit
+	// Prose reads all text at and below a path, one piece per line.
 	setIfNonZero(&f.Description, n.Prose(l.description))
 	setIfNonZero(&f.Solution, n.Prose(l.solution))
 	setIfNonZero(&f.Evidence, n.Prose(l.evidence))
-	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, publicIDs))
-	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, cwes))
+	f.IDs = slices.Concat(f.IDs, extract(n, l.ids, parsePublicIDs))
+	f.CWEs = slices.Concat(f.CWEs, extract(n, l.cwes, parseCWEs))
 	f.CPEs = slices.Concat(f.CPEs,
 		extract(n, l.cpes, func(s string) []string { return cpePattern.FindAllString(s, -1) }))
 	f.References = slices.Concat(f.References, extract(n, l.references, parseReferences))
@@ -61,11 +68,13 @@ func (r *reader) fill(f vuln.Finding, n *node, l layout) vuln.Finding {
 
 func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 	for _, host := range n.All(l.host) {
-		// Take marks a text as read if the function accepts it. Unread texts are later reported as losses.
-		document.Take(host, ".", func(s string) (string, bool) { return s, locate(f, s) })
+		// Take calls the function on the node's text, and marks the text as read if the function returns true.
+		// fillFromText stores the text in f as the host's address or name.
+		document.Take(host, ".", func(s string) (string, bool) { return s, fillFromText(f, s) })
 	}
 	if urls := n.Texts(l.url); len(urls) > 0 {
-		locateURL(f, urls[0])
+		// The first URL supplies the address, name and port, if f lacks them.
+		fillFromTarget(f, urls[0])
 		f.URLs = urls
 	}
 	setParsed(&f.Port, n, l.port, func(s string) (uint16, bool) {
@@ -74,8 +83,9 @@ func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 			// A port such as "general/tcp" means the host as a whole.
 			return 0, strings.HasPrefix(s, "general/")
 		}
-		setIfNonZero(&f.Protocol, m[2])
-		return parsePort(m[1])
+		port, protocol := m[1], m[2]
+		setIfNonZero(&f.Protocol, protocol)
+		return parsePort(port)
 	})
 	setIfNonZero(&f.Protocol, n.Text(l.protocol))
 	setIfNonZero(&f.Service, n.Text(l.service))
@@ -89,6 +99,7 @@ func (l *layout) fillLocation(f *vuln.Finding, n *node) {
 // setIfNonZero overwrites a field unless value is zero.
 func setIfNonZero[T comparable](field *T, value T) { *field = cmp.Or(value, *field) }
 
+// setParsed overwrites a field with the first text at paths that parse accepts, unless its value is zero.
 func setParsed[T comparable](field *T, n *node, paths string, parse func(string) (T, bool)) {
 	value, _ := document.Take(n, paths, parse)
 	setIfNonZero(field, value)
@@ -107,28 +118,30 @@ func extract(n *node, paths string, find func(string) []string) []string {
 	return all
 }
 
-// definitions reads the part of a report that describes each test once, for results to refer to.
+// definitions reads the part of a report that describes each of the scanner's checks once, for results to refer to. The
+// map's key is the check's ID in lower case.
 func (r *reader) definitions(nodes []*node, l layout) map[string]vuln.Finding {
-	byCheck := map[string]vuln.Finding{}
+	byCheckID := map[string]vuln.Finding{}
 	for _, n := range nodes {
 		if f := r.fill(vuln.Finding{}, n, l); r.chargeBudget(findingSize(f)) {
-			byCheck[strings.ToLower(f.Check)] = f
+			byCheckID[strings.ToLower(f.Check)] = f
 		}
 	}
-	return byCheck
+	return byCheckID
 }
 
 // withLocation returns f with the host, port, service and time of another finding.
-func withLocation(f, at vuln.Finding) vuln.Finding {
-	f.Host = at.Host
-	f.Port = at.Port
-	f.Protocol = at.Protocol
-	f.Service = at.Service
-	f.Seen = at.Seen
+func withLocation(f, other vuln.Finding) vuln.Finding {
+	f.Host = other.Host
+	f.Port = other.Port
+	f.Protocol = other.Protocol
+	f.Service = other.Service
+	f.Seen = other.Seen
 	return f
 }
 
-// nameByKey turns <tag name="os">…</tag> into <os>…</os>, so that paths and the loss report can name it.
+// nameByKey renames each node to its text at the path key. With the key "name", <tag name="os">…</tag> becomes
+// <os>…</os>. Paths and the report of unread texts can then refer to the node by that name.
 func nameByKey(nodes []*node, key string) {
 	for _, n := range nodes {
 		setIfNonZero(&n.Name, n.Text(key))
@@ -136,9 +149,11 @@ func nameByKey(nodes []*node, key string) {
 }
 
 var (
-	portPattern   = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
-	idPattern     = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
-	bareCVE       = regexp.MustCompile(`^\d{4}-\d{4,}$`)
+	// portPattern matches "443", "443/tcp" or "https (443/tcp)", and captures the port and the protocol.
+	portPattern = regexp.MustCompile(`(?:^|\()(\d+)(?:/(\w+))?\)?(?:$| )`)
+	idPattern   = regexp.MustCompile(`(?i)\b(CVE-\d{4}|CNVD(-C)?-\d{4}|CNNVD-\d{6})-\d{3,}`)
+	bareCVE     = regexp.MustCompile(`^\d{4}-\d{4,}$`)
+	// cwePattern captures the number in "CWE-79" as group 1, or a whole text such as "79, 89" as group 2.
 	cwePattern    = regexp.MustCompile(`(?i)CWE[-: #]+([1-9]\d*)|^([1-9][\d, ]*)$`)
 	cpePattern    = regexp.MustCompile(`(?:[px]-)?cpe:(?:/|2\.3:)[^\s,]+`)
 	vectorPattern = regexp.MustCompile(`(CVSS:\d\.\d/)?AV:\w(/\w+:\w+)+`)
@@ -153,16 +168,19 @@ func parsePort(s string) (uint16, bool) {
 	return uint16(n), true
 }
 
-func publicIDs(s string) []string {
+// parsePublicIDs returns the CVE, CNVD and CNNVD IDs in s. A text such as "2021-44228" is taken for a CVE ID.
+func parsePublicIDs(s string) []string {
 	if bareCVE.MatchString(s) {
 		return []string{"CVE-" + s}
 	}
 	return idPattern.FindAllString(strings.ToUpper(s), -1)
 }
 
-func cwes(text string) []string {
+// parseCWEs returns the CWE IDs in a text, which either has them with their prefix or is a list of bare numbers.
+func parseCWEs(text string) []string {
 	var all []string
 	for _, m := range cwePattern.FindAllStringSubmatch(text, -1) {
+		// One of the two groups is empty.
 		for number := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
 			all = append(all, "CWE-"+number)
 		}
@@ -196,6 +214,7 @@ func parseVector(s string) (string, bool) {
 	return vector, vector != ""
 }
 
+// severityWords lists the words that scanners use for each severity, separated by "|".
 var severityWords = [...]string{
 	vuln.Unrated:  "unknown",
 	vuln.Info:     "info|information|informational|none|log|debug|ok|best practice|信息|提示",
@@ -205,6 +224,7 @@ var severityWords = [...]string{
 	vuln.Critical: "critical|严重|危急|超危|紧急|极高|极危",
 }
 
+// levelsFromZero is the value of layout.levels for scanners that number severities from 0 (Info) to 4 (Critical).
 var levelsFromZero = []vuln.Severity{vuln.Info, vuln.Low, vuln.Medium, vuln.High, vuln.Critical}
 
 func (l *layout) parseSeverity(s string) (vuln.Severity, bool) {
@@ -242,7 +262,7 @@ func (l *layout) parseTime(s string) (time.Time, bool) {
 	if l.utc {
 		zone = time.UTC
 	}
-	for _, format := range l.times {
+	for _, format := range l.timeFormats {
 		if t, err := time.ParseInLocation(format, s, zone); err == nil {
 			return t.UTC(), true
 		}

@@ -11,21 +11,29 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// lineFormats are the reports with neither a tree nor a header.
+// lineFormats are the report formats that are neither XML, JSON nor a table with headings. Each has one result per
+// line. read receives the submatches of the line pattern as its parts argument.
+//
+// masscan and nmap share the "grepable" format (-oG), but only masscan writes a timestamp. The pattern for nmap
+// therefore begins with an empty group in the timestamp's position.
 var lineFormats = []struct {
 	tool string
 	line *regexp.Regexp
 	read func(r *reader, parts []string)
 }{
-	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), masscanLine},
-	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepable), grepableLine},
-	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), discoveredLine},
-	{"nmap", regexp.MustCompile(`^()` + grepable), grepableLine},
-	{"nuclei", regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`), nucleiLine},
-	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), niktoLine},
+	{"masscan", regexp.MustCompile(`^(open|closed|banner) (\w+) (\d+) (\S+) (\d+) ?(\S*) ?(.*)`), readMasscanLine},
+	{"masscan", regexp.MustCompile(`^Timestamp: (\d+)\s+` + grepableHostPattern), readGrepableLine},
+	{"masscan", regexp.MustCompile(`^Discovered open port (\d+)/(\w+) on (\S+)`), readDiscoveredLine},
+	{"nmap", regexp.MustCompile(`^()` + grepableHostPattern), readGrepableLine},
+	{
+		"nuclei",
+		regexp.MustCompile(`^(?:\[([\d :-]+)\] )?\[(\S.*?)\] \[([\w-]+)\] \[(\w+)\] (\S+) ?(.*)`),
+		readNucleiLine,
+	},
+	{"nikto", regexp.MustCompile(`^"([^"]*)","([^"]*)","(\d+)","([^"]*)","([A-Z]*)","(.*?)","(.*)"$`), readNiktoLine},
 }
 
-const grepable = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
+const grepableHostPattern = `Host: (\S+) \((\S*)\)\s+(?:Status: (\w+)|Ports: ([^\t]*))(.*)`
 
 var (
 	colourCode = regexp.MustCompile(`\x1b\[[\d;?]*[A-Za-z]`)
@@ -39,21 +47,26 @@ var (
 	closingComment = regexp.MustCompile(`^# (end$|Masscan done|Nmap done)`)
 )
 
-// lines reads a line-based report. The first line with a known format, which must be near the top, determines the tool.
-func (r *reader) lines(text string) {
-	if strings.HasPrefix(text, "#masscan") { // the only output if it found nothing
+// readLineReport reads a line-based report. The first line with a known format, which must be near the top, determines
+// the tool.
+func (r *reader) readLineReport(text string) {
+	if strings.HasPrefix(text, "#masscan") { // if masscan found nothing, no result line identifies the tool
 		r.Tool = "masscan"
 	}
-	number, awaitingClosingComment := 0, false
+	lineNumber, awaitingClosingComment := 0, false
 	for line := range strings.Lines(text) {
-		number++
-		if r.err != nil || r.Tool == "" && number > 50 {
+		lineNumber++
+		const maxLinesToDetect = 50
+		unrecognized := r.Tool == "" && lineNumber > maxLinesToDetect
+		if r.err != nil || unrecognized {
 			break
 		}
-		r.place = fmt.Sprint("line ", number)
+		// place is the location that messages about unreadable input refer to.
+		r.location = fmt.Sprint("line ", lineNumber)
 		line = strings.TrimSpace(line)
 		switch {
 		case openingComment.MatchString(line):
+			// A new run of the tool begins here, so a previous run without a closing comment was cut short.
 			if awaitingClosingComment {
 				r.markTruncated()
 			}
@@ -64,25 +77,34 @@ func (r *reader) lines(text string) {
 			r.markFailed(line)
 		case strings.HasPrefix(line, "[INF] Current nuclei version"):
 			r.Tool = cmp.Or(r.Tool, "nuclei")
-		// The line is blank, a comment, noise, or a result that readLine has just recorded.
-		case line == "" || line[0] == '#' || r.readLine(line) || toolOutputNoise.MatchString(line):
+		case line == "" || line[0] == '#':
+		// Skip blank lines and other comments.
 		default:
-			r.addUnreadable("line", "not understood", "")
+			recorded := r.readLine(line)
+			if !recorded && !toolOutputNoise.MatchString(line) {
+				r.addUnreadable("line", "not understood", "")
+			}
 		}
 	}
+	lastLine := text[strings.LastIndexByte(text, '\n')+1:]
 	switch {
 	case r.Tool == "":
 		r.err = ErrUnknown
 	case awaitingClosingComment:
 		r.markTruncated()
-	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(text[strings.LastIndexByte(text, '\n')+1:]):
+	case !strings.HasSuffix(text, "\n") && !closingComment.MatchString(lastLine):
 		r.noteMissingNewline()
 	}
 }
 
+// readLine records the result on a line, and reports whether the line has a known format. Once the tool is known, only
+// its formats are tried.
 func (r *reader) readLine(line string) bool {
 	for _, f := range lineFormats {
-		if parts := f.line.FindStringSubmatch(line); parts != nil && cmp.Or(r.Tool, f.tool) == f.tool {
+		if r.Tool != "" && r.Tool != f.tool {
+			continue
+		}
+		if parts := f.line.FindStringSubmatch(line); parts != nil {
 			r.Tool = f.tool
 			f.read(r, parts[1:])
 			return true
@@ -91,46 +113,53 @@ func (r *reader) readLine(line string) bool {
 	return false
 }
 
-// newFinding returns a finding with the given time, port and host.
+// newFinding returns a finding with the given time and port. hosts are the names and addresses of one host.
 func newFinding(when, port string, hosts ...string) (f vuln.Finding) {
 	f.Seen, _ = document.ParseTimeIn(when, chinatime.Zone()) // nuclei prints local time, masscan Unix time
 	f.Port, _ = parsePort(port)
 	for _, host := range hosts {
-		locate(&f, host)
+		fillFromText(&f, host)
 	}
 	return f
 }
 
-// masscanLine reads state, protocol, port, address, time, service and banner.
-func masscanLine(r *reader, parts []string) {
-	f := newFinding(parts[4], parts[2], parts[3])
-	f.Protocol = parts[1]
+// readMasscanLine records a line of masscan's list format. parts holds the state, protocol, port, address, time,
+// service and banner.
+func readMasscanLine(r *reader, parts []string) {
+	state, protocol, port, address, when := parts[0], parts[1], parts[2], parts[3], parts[4]
+	f := newFinding(when, port, address)
+	f.Protocol = protocol
 	f.Service = parts[5]
 	f.Evidence = parts[6]
-	r.addPort(f, strings.Replace(parts[0], "banner", "open", 1))
+	r.addPort(f, strings.Replace(state, "banner", "open", 1)) // a port that sends a banner is open
 }
 
-// discoveredLine reads port, protocol and address.
-func discoveredLine(r *reader, parts []string) {
+// readDiscoveredLine records a line of masscan's console output. parts holds the port, protocol and address.
+func readDiscoveredLine(r *reader, parts []string) {
 	f := newFinding("", parts[0], parts[2])
 	f.Protocol = parts[1]
 	r.addPort(f, "open")
 }
 
+// grepablePort captures the port, state, protocol, service and product of one entry in a list of ports.
 var grepablePort = regexp.MustCompile(`(\d+)/([^/]*)/([^/]*)/[^/]*/([^/]*)/[^/]*/([^/]*)`)
 
-// grepableLine reads time, address, name, status, ports and the rest.
-func grepableLine(r *reader, parts []string) {
-	f := newFinding(parts[0], "", parts[1], parts[2])
+// readGrepableLine records a host and its ports. parts holds the time, address, name, status, list of ports and the
+// rest of the line.
+func readGrepableLine(r *reader, parts []string) {
+	when, address, name := parts[0], parts[1], parts[2]
+	status, ports, rest := parts[3], parts[4], parts[5]
+	f := newFinding(when, "", address, name)
 	switch {
-	case parts[3] == "Timeout" || strings.Contains(parts[5], "Status: Timeout"):
-		r.markFailed("host timeout: " + parts[1])
-	case parts[3] != "" && parts[3] != "Up":
-		r.losses.Add("host", "did not answer", parts[1])
+	case status == "Timeout" || strings.Contains(rest, "Status: Timeout"):
+		r.markFailed("host timeout: " + address)
+	case status != "" && status != "Up":
+		// losses counts the parts of the input that are not imported, by kind and reason.
+		r.losses.Add("host", "did not answer", address)
 		return
 	}
 	r.addHost(f.Host)
-	for entry := range strings.SplitSeq(parts[4], "/, ") {
+	for entry := range strings.SplitSeq(ports, "/, ") {
 		if m := grepablePort.FindStringSubmatch(entry); m != nil {
 			f.Port, _ = parsePort(m[1])
 			f.Protocol = m[3]
@@ -141,15 +170,16 @@ func grepableLine(r *reader, parts []string) {
 			r.addUnreadable("port", "not understood", entry)
 		}
 	}
-	if parts[5] != "" {
+	if rest != "" {
 		r.losses.Add("fields behind the ports", document.NotRead, "")
 	}
 }
 
-// nucleiLine reads time, template, kind, severity, target and extracted values.
-func nucleiLine(r *reader, parts []string) {
+// readNucleiLine records a result of nuclei. parts holds the time, template, protocol, severity, target and extracted
+// values.
+func readNucleiLine(r *reader, parts []string) {
 	f := newFinding(parts[0], "")
-	locateURL(&f, parts[4])
+	fillFromTarget(&f, parts[4])
 	f.Check = parts[1]
 	f.Service = parts[2]
 	f.URLs = parts[4:5]
@@ -160,19 +190,21 @@ func nucleiLine(r *reader, parts []string) {
 	r.add(f)
 }
 
-// niktoLine reads name, address, port, references, method, path and message. The line without a method holds the
-// server's banner.
-func niktoLine(r *reader, parts []string) {
-	f := newFinding("", parts[2], parts[0], parts[1])
-	if parts[4] == "" {
-		f.Evidence = parts[6]
+// readNiktoLine records a line of Nikto's CSV format. parts holds the name, address, port, references, method, path and
+// message. A line without a method is not a vulnerability: its message is the server's banner.
+func readNiktoLine(r *reader, parts []string) {
+	name, address, port := parts[0], parts[1], parts[2]
+	references, method, message := parts[3], parts[4], parts[6]
+	f := newFinding("", port, name, address)
+	if method == "" {
+		f.Evidence = message
 		r.addPort(f, "open")
 		return
 	}
-	f.References = parseReferences(parts[3])
-	f.IDs = publicIDs(parts[3])
-	f.Evidence = parts[4]
+	f.References = parseReferences(references)
+	f.IDs = parsePublicIDs(references)
+	f.Evidence = method
 	f.Path = parts[5]
-	f.Title = parts[6]
+	f.Title = message
 	r.add(f)
 }

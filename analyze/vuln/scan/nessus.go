@@ -2,10 +2,12 @@ package scan
 
 import "fengsui/analyze/vuln"
 
+// nessusHost and nessusItem give the paths of a host's fields and a finding's fields in a .nessus file. In a path, "/"
+// descends into a child element and "|" separates alternatives.
 var nessusHost = layout{
 	host: "HostProperties/host-ip|HostProperties/host-fqdn|name|HostProperties/netbios-name",
 	mac:  "HostProperties/mac-address", os: "HostProperties/operating-system",
-	seen: "HostProperties/HOST_END_TIMESTAMP|HostProperties/HOST_END|HostProperties/HOST_START",
+	lastSeen: "HostProperties/HOST_END_TIMESTAMP|HostProperties/HOST_END|HostProperties/HOST_START",
 }
 
 var nessusItem = layout{
@@ -13,7 +15,7 @@ var nessusItem = layout{
 	protocol:    "protocol",
 	service:     "svc_name",
 	cpes:        "cpe",
-	check:       "pluginID",
+	checkID:     "pluginID",
 	title:       "compliance-check-name|pluginName",
 	severity:    "severity|risk_factor",
 	levels:      levelsFromZero,
@@ -30,8 +32,10 @@ var nessusItem = layout{
 	tags:        "pluginFamily",
 }
 
+// nessusXML reads the hosts and findings of a .nessus file.
 func nessusXML(r *reader, top *node) {
 	for _, h := range top.All("*/Report/ReportHost") {
+		// Rename each <tag name="host-ip"> to <host-ip>, and so on, so that the paths can refer to it.
 		nameByKey(h.All("HostProperties/tag"), "name")
 		host := r.fill(vuln.Finding{}, h, nessusHost)
 		r.addHost(host.Host)
@@ -41,7 +45,7 @@ func nessusXML(r *reader, top *node) {
 	}
 }
 
-// nessusRow has the columns of Nessus, of Security Center and of Tenable's cloud.
+// nessusRow gives the column names in the CSV exports of Nessus, Security Center and Tenable's cloud service.
 var nessusRow = layout{
 	host:     "IP Address|asset.display_ipv4_address|Host|DNS Name|FQDN|asset.name|NetBIOS Name",
 	mac:      "MAC Address",
@@ -50,7 +54,7 @@ var nessusRow = layout{
 	protocol: "Protocol",
 	url:      "URL|URI",
 	cpes:     "CPE|definition.cpe",
-	check:    "Plugin ID|Plugin|definition.id",
+	checkID:  "Plugin ID|Plugin|definition.id",
 	title:    "Plugin Name|Name|definition.name|Synopsis",
 	severity: "Severity|Risk|Risk Factor",
 	levels:   levelsFromZero,
@@ -67,7 +71,7 @@ var nessusRow = layout{
 	references:  "See Also|XREF|Cross References|definition.see_also",
 	tags:        "Family|Plugin Family|definition.family",
 	firstSeen:   "First Discovered|First Found|first_observed",
-	seen:        "Last Observed|Last Found|last_seen|Host End",
+	lastSeen:    "Last Observed|Last Found|last_seen|Host End",
 }
 
 func nessusCSV(r *reader, row *node) { r.add(r.fill(vuln.Finding{}, row, nessusRow)) }

@@ -9,11 +9,13 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var openvasResult = layout{
+// openvasXMLLayout gives the path of each field of a finding in a result element. "/" descends, and "|" separates
+// alternatives.
+var openvasXMLLayout = layout{
 	host:       "host|host/hostname",
 	port:       "port",
 	cpes:       "detection/result/details/detail/value",
-	check:      "nvt/oid",
+	checkID:    "nvt/oid",
 	title:      "nvt/name|name",
 	severity:   "threat",
 	status:     "threat",
@@ -24,23 +26,27 @@ var openvasResult = layout{
 	evidence:   "description",
 	references: "nvt/refs/ref/id|nvt/xref",
 	tags:       "nvt/family",
-	seen:       "creation_time",
+	lastSeen:   "creation_time",
 }
 
+// openvasXML reads an XML export of OpenVAS. In the paths, "*" matches any child element.
 func openvasXML(r *reader, top *node) {
 	reports := top.All("*|*/report|*/report/report")
 	if !slices.ContainsFunc(reports, func(n *node) bool { return n.Has("results|result|result_count") }) {
 		r.err = ErrUnknown // many programs call their root "report"
 	}
 	for _, report := range reports {
+		// A scan that ran to its end has the status "Done".
 		r.checkFinished(report.Text("scan_run_status"), "Done")
 		results := report.All("results/result|result")
 		if all, err := strconv.Atoi(report.Peek("result_count/filtered")); err == nil && all > len(results) {
 			r.markFailed(fmt.Sprintf("the report holds %d of %d results; export it with rows=-1", len(results), all))
 		}
 		for _, result := range results {
-			f := r.fill(vuln.Finding{}, result, openvasResult)
+			f := r.fill(vuln.Finding{}, result, openvasXMLLayout)
 			var about []string
+			// nvt/tags is a list of key=value pairs. Apart from the solution and the CVSS vector, the pairs that have a
+			// value make up the description.
 			for tag := range strings.SplitSeq(result.Text("nvt/tags"), "|") {
 				switch key, value, _ := strings.Cut(tag, "="); {
 				case key == "summary":
@@ -52,21 +58,23 @@ func openvasXML(r *reader, top *node) {
 				}
 			}
 			f.Description = strings.Join(about, "\n")
-			r.add(openvasRated(f, result.Text("qod/value")))
+			r.add(markIfLowQuality(f, result.Text("qod/value")))
 		}
 		for _, h := range report.All("host") {
 			r.addHost(r.fill(vuln.Finding{}, h, layout{host: "ip"}).Host)
 		}
+		// markFailed does nothing if the report lists no errors.
 		r.markFailed(report.Prose("errors/error/description"))
 	}
 }
 
-var openvasRow = layout{
+// openvasCSVLayout gives the column of each field of a finding in a CSV export.
+var openvasCSVLayout = layout{
 	host:        "IP|Hostname",
 	port:        "Port",
 	protocol:    "Port Protocol",
 	cpes:        "Product Detection Result",
-	check:       "NVT OID",
+	checkID:     "NVT OID",
 	title:       "NVT Name",
 	severity:    "Severity",
 	status:      "Severity",
@@ -77,16 +85,16 @@ var openvasRow = layout{
 	evidence:    "Specific Result|Vulnerability Detection Method|Product Detection Result",
 	references:  "CERTs|Other References",
 	tags:        "Solution Type",
-	seen:        "Timestamp",
+	lastSeen:    "Timestamp",
 }
 
 func openvasCSV(r *reader, row *node) {
-	r.add(openvasRated(r.fill(vuln.Finding{}, row, openvasRow), row.Text("QoD")))
+	r.add(markIfLowQuality(r.fill(vuln.Finding{}, row, openvasCSVLayout), row.Text("QoD")))
 }
 
-// openvasRated marks a finding as potential if its quality of detection is below the threshold at which OpenVAS shows
-// it by default.
-func openvasRated(f vuln.Finding, quality string) vuln.Finding {
+// markIfLowQuality marks a finding as potential if its quality of detection (QoD) is below 70, the threshold at which
+// OpenVAS shows it by default.
+func markIfLowQuality(f vuln.Finding, quality string) vuln.Finding {
 	if q, err := strconv.Atoi(quality); err == nil && q < 70 && f.Status == "" {
 		f.Status = vuln.Potential
 	}

@@ -16,15 +16,16 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// ToolTable is the tool of a plain table whose source is not named.
+// ToolTable is the tool name given to findings from a plain table, if the user does not name the tool that produced it.
 const ToolTable = "table"
 
 const portsPerCellMax = 100
 
-// vagueTitles are headings that may also mean the name of an asset or of much else.
+// vagueTitles are generic headings such as "name". They may hold the title of a finding, but also the name of an asset
+// or something else.
 const vagueTitles = "名称|标题|问题|name|title|issue"
 
-// isFixedHeadings are headings of a status column whose values are 是 or 否.
+// isFixedHeadings are headings that ask "is it fixed?". The values of such a status column are 是 (yes) or 否 (no).
 const isFixedHeadings = "是否修复|是否已修复|是否整改|是否已整改|是否完成整改|是否整改完成"
 
 // noteSheets are the sheets of a form that hold no findings.
@@ -74,8 +75,9 @@ func TableFields() []table.Field {
 	}
 }
 
-// plainTable reads a table that matches no scanner's format. After an error, only the Summary is kept.
-func (r *reader) plainTable(data []byte, o Options) error {
+// readPlainTable reads a plain table, which is a table that matches no scanner's format. r.Table gets the summary of
+// the table even if reading fails.
+func (r *reader) readPlainTable(data []byte, o Options) error {
 	t, err := table.Read(data, table.Options{Fields: TableFields(), Mapping: o.Columns})
 	if t != nil {
 		r.Table = &t.Summary
@@ -94,7 +96,8 @@ func (r *reader) plainTable(data []byte, o Options) error {
 	r.Tool = cmp.Or(strings.ToLower(o.Tool), ToolTable)
 	r.Syntax = t.Summary.Format
 	for _, row := range t.Rows {
-		r.place = row.Place()
+		// r.location names the row in any message about it. r.err is set once the report has failed as a whole.
+		r.location = row.Place()
 		if r.err != nil {
 			break
 		}
@@ -103,21 +106,26 @@ func (r *reader) plainTable(data []byte, o Options) error {
 		if row.Fault != "" {
 			r.addUnreadable("row", "cannot be read", row.Fault)
 		} else {
-			r.plainRow(row)
+			r.addPlainRow(row)
 		}
 	}
 	for _, c := range t.Summary.Columns {
+		// Add each column that has values but is mapped to no field to r.losses, the list of data that was not
+		// imported.
 		if c.Field == "" && c.Examples != nil {
 			r.losses.Add(c.Heading, document.NotRead, "")
 		}
 	}
 	for _, skip := range t.Summary.Skipped {
-		switch {
-		// Only skipped sheets matter here.
-		case skip.Code != table.SkipSheet && skip.Code != table.SkipHidden:
-		case document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text):
+		isSheet := skip.Code == table.SkipSheet || skip.Code == table.SkipHidden
+		if !isSheet {
+			continue
+		}
+		holdsOnlyNotes := document.NameMatches(skip.Sheet, noteSheets) && !findingInText.MatchString(skip.Text)
+		if holdsOnlyNotes {
 			r.losses.Add("sheet of notes", document.NotRead, skip.Sheet)
-		default:
+		} else {
+			// The sheet may hold findings. Record it as a gap, which marks the report as incomplete.
 			r.addGap("sheet", "was left out", skip.Sheet)
 		}
 	}
@@ -125,7 +133,7 @@ func (r *reader) plainTable(data []byte, o Options) error {
 }
 
 // missingColumn returns the required column that a table lacks, or "".
-func missingColumn(t *table.Table, mapped table.Mapping) string {
+func missingColumn(t *table.Table, userMapping table.Mapping) string {
 	var hasHost, hasTitle bool
 	for _, c := range t.Summary.Columns {
 		switch c.Field {
@@ -135,9 +143,12 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 			hasTitle = true
 		case "title":
 			// A vague heading counts only if the user mapped columns, the table is empty, or some row has a severity.
-			hasTitle = hasTitle || !document.NameMatches(c.Heading, vagueTitles) || len(mapped) > 0 ||
-				len(t.Rows) == 0 ||
-				slices.ContainsFunc(t.Rows, isRated)
+			isVague := document.NameMatches(c.Heading, vagueTitles)
+			if !isVague || len(userMapping) > 0 || len(t.Rows) == 0 {
+				hasTitle = true
+			} else if !hasTitle {
+				hasTitle = slices.ContainsFunc(t.Rows, hasSeverity)
+			}
 		case "id":
 			hasTitle = hasTitle || slices.ContainsFunc(t.Rows, func(row table.Row) bool { return rowIDs(row) != nil })
 		}
@@ -151,7 +162,8 @@ func missingColumn(t *table.Table, mapped table.Mapping) string {
 	return ""
 }
 
-// cell returns a field's text, or "" if it is a placeholder for an empty cell.
+// cell returns a field's text, or "" if it is a placeholder for an empty cell. document.Fold, here and below,
+// normalizes spacing and full-width characters.
 func cell(row table.Row, field string) string {
 	if text, _ := row.Cell(field); !isPlaceholder(document.Fold(text)) {
 		return text
@@ -159,27 +171,32 @@ func cell(row table.Row, field string) string {
 	return ""
 }
 
+// rowIDs returns the public vulnerability IDs, such as CVE IDs, in the ID columns of a row.
 func rowIDs(row table.Row) (ids []string) {
 	for _, field := range []string{"cve", "cnvd", "cnnvd", "id"} {
-		// 2026-0001 may also be a serial number
+		// A bare number such as 2026-0001 may be a serial number, so it counts as a CVE only in the CVE column.
 		if text := document.Fold(cell(row, field)); field == "cve" || !bareCVE.MatchString(text) {
-			ids = append(ids, publicIDs(text)...)
+			ids = append(ids, parsePublicIDs(text)...)
 		}
 	}
 	return ids
 }
 
-func isRated(row table.Row) bool {
+func hasSeverity(row table.Row) bool {
 	_, ok := plainSeverity(cell(row, "severity"))
 	return ok
 }
 
+// plainSeverity parses a severity, ignoring brackets, a remark in parentheses and the suffix 漏洞 (vulnerability).
 func plainSeverity(s string) (vuln.Severity, bool) {
-	s, _, _ = strings.Cut(strings.Trim(document.FoldName(document.Fold(s)), "[]【】"), "(")
+	s = document.FoldName(document.Fold(s))
+	s = strings.Trim(s, "[]【】")
+	s, _, _ = strings.Cut(s, "(")
 	s = strings.TrimSuffix(s, "漏洞")
 	if s == "未定级" {
 		return vuln.Unrated, true
 	}
+	// A layout describes a scanner's format. The empty one has no numeric scale of severities.
 	return (&layout{}).parseSeverity(s)
 }
 
@@ -209,14 +226,16 @@ func (r *reader) rowStatus(row table.Row) vuln.Status {
 			return vuln.Open
 		}
 	}
-	return plainValue(r, row, "status", plainStatus)
+	return parseCell(r, row, "status", plainStatus)
 }
 
+// spaceAtHan matches the spaces after or before a Chinese character. It captures the character, so that replacing a
+// match with "$1$2" removes only the spaces.
 var spaceAtHan = regexp.MustCompile(`(\p{Han}) +| +(\p{Han})`)
 
-// plainTitle normalizes the spacing and width of a title. Without an ID, a retest matches findings only by title, so
-// "SQL 注入" must equal "SQL注入".
-func plainTitle(s string) string {
+// normalizeTitle normalizes the spacing and width of a title. A finding without an ID is matched with the findings of
+// later scans only by its title, so "SQL 注入" must equal "SQL注入".
+func normalizeTitle(s string) string {
 	return spaceAtHan.ReplaceAllString(document.Fold(s), "$1$2")
 }
 
@@ -225,13 +244,13 @@ func plainTime(s string) (time.Time, bool) {
 	return d.UTC(), err == nil
 }
 
-// plainValue parses an optional cell, and records a loss if it is invalid.
-func plainValue[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
+// parseCell parses an optional cell. If the cell is invalid, parseCell adds it to r.losses and returns the zero value.
+func parseCell[T any](r *reader, row table.Row, field string, parse func(string) (T, bool)) (value T) {
 	if text := document.Fold(cell(row, field)); text != "" {
 		if parsed, ok := parse(text); ok {
 			return parsed
 		}
-		r.losses.Add(row.Heading(field), "not understood", r.place+": "+text)
+		r.losses.Add(row.Heading(field), "not understood", r.location+": "+text)
 	}
 	return value
 }
@@ -244,7 +263,8 @@ var (
 	portSlash     = regexp.MustCompile(`(\d)/(\d)`)
 )
 
-func (r *reader) plainRow(row table.Row) {
+// addPlainRow adds the findings of one row of a plain table to the report.
+func (r *reader) addPlainRow(row table.Row) {
 	f := vuln.Finding{
 		Title:       cell(row, "title"),
 		IDs:         rowIDs(row),
@@ -254,28 +274,32 @@ func (r *reader) plainRow(row table.Row) {
 		Description: cell(row, "description"),
 		Solution:    cell(row, "solution"),
 		Evidence:    cell(row, "evidence"),
-		Severity:    plainValue(r, row, "severity", plainSeverity),
+		Severity:    parseCell(r, row, "severity", plainSeverity),
 		Status:      r.rowStatus(row),
-		Score:       plainValue(r, row, "cvss", parseScore),
-		FirstSeen:   plainValue(r, row, "first_seen", plainTime),
-		Seen:        plainValue(r, row, "seen", plainTime),
+		Score:       parseCell(r, row, "cvss", parseScore),
+		FirstSeen:   parseCell(r, row, "first_seen", plainTime),
+		Seen:        parseCell(r, row, "seen", plainTime),
 	}
-	if protocol := strings.ToLower(document.Fold(cell(row, "protocol"))); protocol == "tcp" || protocol == "udp" ||
-		protocol == "sctp" {
+	protocol := strings.ToLower(document.Fold(cell(row, "protocol")))
+	if protocol == "tcp" || protocol == "udp" || protocol == "sctp" {
 		f.Protocol = protocol
 	} else {
 		f.Service = cmp.Or(f.Service, protocol) // people write http or ssh here
 	}
-	locate(&f, cell(row, "host"))
-	locate(&f, cell(row, "hostname"))
-	// The URL column holds a path or a full URL. A full URL supplies the host if there is none yet, and otherwise a
-	// missing port.
+	// fillFromText sets the finding's host and port from the text of a cell.
+	fillFromText(&f, cell(row, "host"))
+	fillFromText(&f, cell(row, "hostname"))
+	// The URL column holds a path or a full URL. If the finding has no host yet, a full URL supplies it. Otherwise the
+	// URL supplies only the port, and only if the row gives no port elsewhere.
 	if link := document.Fold(cell(row, "url")); strings.HasPrefix(link, "/") {
 		f.Path = link
-	} else if f.URLs = strings.Fields(link); f.Host.String() == "" {
-		locate(&f, link)
-	} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
-		f.Port = cmp.Or(f.Port, t.port)
+	} else {
+		f.URLs = strings.Fields(link)
+		if f.Host.String() == "" {
+			fillFromText(&f, link)
+		} else if t, ok := parseTarget(link); ok && cell(row, "port") == "" {
+			f.Port = cmp.Or(f.Port, t.port)
+		}
 	}
 	// A title such as "no vulnerabilities found" means that the host was scanned and is clean.
 	if title, _ := row.Cell("title"); f.IDs == nil && noFindingsTitle.MatchString(document.Fold(title)) {
@@ -283,7 +307,7 @@ func (r *reader) plainRow(row table.Row) {
 		return
 	}
 	if f.IDs == nil {
-		f.Title = plainTitle(f.Title)
+		f.Title = normalizeTitle(f.Title)
 	} else if f.Title == "" {
 		f.Title = f.IDs[0]
 	}
@@ -291,15 +315,17 @@ func (r *reader) plainRow(row table.Row) {
 	if !ok {
 		r.addUnreadable("port", "not understood", cell(row, "port"))
 	}
+	// If the port column is empty or invalid, add the finding as it is. The loop below then adds nothing.
 	if ports == nil {
 		r.add(f)
 	}
+	// The row yields one finding for each port. countExpansion limits the total number of such copies.
 	r.countExpansion(len(ports))
 	for _, p := range ports {
-		at := f
-		at.Port = cmp.Or(p.number, f.Port)
-		at.Protocol = cmp.Or(p.protocol, f.Protocol)
-		r.add(at)
+		forPort := f
+		forPort.Port = cmp.Or(p.number, f.Port)
+		forPort.Protocol = cmp.Or(p.protocol, f.Protocol)
+		r.add(forPort)
 	}
 }
 
@@ -311,6 +337,7 @@ type portSpec struct {
 // plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
 func plainPorts(text string) (ports []portSpec, ok bool) {
 	text = bracketedRemark.ReplaceAllString(document.Fold(strings.ReplaceAll(text, "\n", ",")), "")
+	// A slash between two digits, as in 80/443, separates ports.
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
 		if item == "" {
 			continue
@@ -323,7 +350,8 @@ func plainPorts(text string) (ports []portSpec, ok bool) {
 		if err != nil {
 			return nil, false
 		}
-		ports = append(ports, portSpec{uint16(number), cmp.Or(m[1], m[3])})
+		protocol := cmp.Or(m[1], m[3]) // written before or after the number
+		ports = append(ports, portSpec{number: uint16(number), protocol: protocol})
 	}
 	return ports, true
 }

@@ -7,7 +7,9 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-var nmapPort = layout{
+// nmapPortLayout describes a port element of an nmap report. A layout gives, for each field of a finding, the path at
+// which the report holds its value. In a path, "/" descends to a child or attribute, and "|" separates alternatives.
+var nmapPortLayout = layout{
 	port:      "portid",
 	protocol:  "protocol",
 	service:   "service/name",
@@ -17,31 +19,38 @@ var nmapPort = layout{
 	evidence:  "service/extrainfo|service/banner",
 }
 
-// nmapXML reads masscan's XML too, which imitates it.
-func nmapXML(r *reader, top *node) {
-	if top.Text("nmaprun/scanner") == "masscan" {
+// nmapXML reads the XML report of nmap. It also reads that of masscan, which imitates the format.
+func nmapXML(r *reader, root *node) {
+	if root.Text("nmaprun/scanner") == "masscan" {
 		r.Tool = "masscan"
 	}
-	r.markFailed(top.Text("nmaprun/runstats/finished/errormsg"))
-	run := r.fill(vuln.Finding{}, top, layout{seen: "nmaprun/start"})
-	for _, h := range top.All("nmaprun/host") {
+	// The reader tracks which values were read, so that it can list the rest as not imported. Text marks a value as
+	// read, whereas Peek, used below, does not. markFailed does nothing if the error message is empty.
+	r.markFailed(root.Text("nmaprun/runstats/finished/errormsg"))
+	// fill returns a copy of a finding, with the fields that the layout names read from a node. The finding for a host
+	// thus inherits the fields of the scan run, and the finding for a port inherits those of its host.
+	run := r.fill(vuln.Finding{}, root, layout{lastSeen: "nmaprun/start"})
+	for _, h := range root.All("nmaprun/host") {
 		if h.Text("status/state") == "down" {
+			// r.losses lists the entries of the report that are not imported, each with the reason.
 			r.losses.Add("host", "did not answer", h.Text("address/addr"))
 			continue
 		}
 		if h.Bool("timedout") {
 			r.markFailed("host timeout: " + h.Peek("address/addr"))
 		}
+		// Rename each address element after its addrtype attribute, so that the paths below can select ipv4, ipv6 or
+		// mac.
 		nameByKey(h.All("address"), "addrtype")
 		host := r.fill(run, h, layout{
-			host: "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
-			mac:  "mac/addr",
-			os:   "os/osmatch/name",
-			seen: "endtime",
+			host:     "ipv4/addr|ipv6/addr|address/addr|hostnames/hostname/name",
+			mac:      "mac/addr",
+			os:       "os/osmatch/name",
+			lastSeen: "endtime",
 		})
 		r.addHost(host.Host)
 		for _, p := range h.All("ports/port") {
-			port := r.fill(host, p, nmapPort)
+			port := r.fill(host, p, nmapPortLayout)
 			r.addPort(port, p.Text("state/state"))
 			for _, script := range p.All("script") {
 				nmapScript(r, port, script)
@@ -53,14 +62,18 @@ func nmapXML(r *reader, top *node) {
 	}
 }
 
-// nmapScript reads the tables of the script vulners and of the library vulns. For any other script, it keeps the output
-// as evidence.
-func nmapScript(r *reader, at vuln.Finding, script *node) {
-	at.Check = script.Text("id")
-	before := len(r.Findings)
+// nmapScript reads the result of one nmap script. base holds the host and port on which the script ran. Two kinds of
+// structured tables are understood: those of the script "vulners", and those of scripts that use nmap's library
+// "vulns". If no table yields a finding, the script's text output is kept as evidence.
+func nmapScript(r *reader, base vuln.Finding, script *node) {
+	base.Check = script.Text("id")
+	findingsBefore := len(r.Findings)
 	for _, table := range script.All("table") {
-		if at.Check == "vulners" {
-			product := r.fill(at, table, layout{cpes: "key"})
+		if base.Check == "vulners" {
+			// vulners writes one table per product, whose key is the product's CPE name, with one nested table per
+			// vulnerability. It infers these from the product's version without testing them, so they are only
+			// potential.
+			product := r.fill(base, table, layout{cpes: "key"})
 			product.Status = vuln.Potential
 			for _, entry := range table.All("table") {
 				nameByKey(entry.All("elem"), "key")
@@ -68,9 +81,11 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 			}
 			continue
 		}
+		// In the format of "vulns", each table describes one vulnerability. Rename <elem key="state"> to <state>, and
+		// so on, so that paths can select the values.
 		nameByKey(table.All("elem|table"), "key")
 		if strings.Contains(table.Peek("state"), "VULNERABLE") {
-			r.add(r.fill(at, table, layout{
+			r.add(r.fill(base, table, layout{
 				title:       "title",
 				status:      "state",
 				severity:    "risk_factor",
@@ -82,38 +97,45 @@ func nmapScript(r *reader, at vuln.Finding, script *node) {
 			}))
 		}
 	}
-	if len(r.Findings) > before {
+	if len(r.Findings) > findingsBefore {
 		return
 	}
-	nmapOutput(r, at, script.Text("output"))
+	addScriptOutput(r, base, script.Text("output"))
 }
 
-func nmapOutput(r *reader, at vuln.Finding, output string) {
-	at.Evidence = output
-	at.Severity = vuln.Info
-	if at.Check == "vulners" || at.Check == "vulscan" || strings.Contains(at.Evidence, "State: VULNERABLE") {
-		at.IDs = publicIDs(at.Evidence)
-		at.Severity = vuln.Unrated
-		at.Status = vuln.Potential
+// addScriptOutput adds a finding whose evidence is a script's text output. The finding is informational, unless the
+// script lists vulnerabilities or its output reports one. It then becomes a potential vulnerability, with the IDs (such
+// as CVEs) that the text mentions.
+func addScriptOutput(r *reader, finding vuln.Finding, output string) {
+	finding.Evidence = output
+	finding.Severity = vuln.Info
+	if finding.Check == "vulners" || finding.Check == "vulscan" ||
+		strings.Contains(finding.Evidence, "State: VULNERABLE") {
+		finding.IDs = parsePublicIDs(finding.Evidence)
+		finding.Severity = vuln.Unrated
+		finding.Status = vuln.Potential
 	}
-	r.add(at)
+	r.add(finding)
 }
 
-var masscanPort = layout{
+var masscanPortLayout = layout{
 	port:     "port",
 	protocol: "proto",
 	service:  "service/name|data/service_name",
 	evidence: "service/banner|data/banner",
 }
 
+// masscanJSON reads one record of masscan's JSON output.
 func masscanJSON(r *reader, record *node) {
-	host := r.fill(vuln.Finding{}, record, layout{host: "ip", seen: "timestamp"})
+	host := r.fill(vuln.Finding{}, record, layout{host: "ip", lastSeen: "timestamp"})
 	ports := record.All("ports")
 	r.addHost(host.Host)
+	// A record with rec_type describes a single port itself, instead of holding a list of ports.
 	if record.Text("rec_type") != "" {
 		ports = []*node{record}
 	}
 	for _, p := range ports {
-		r.addPort(r.fill(host, p, masscanPort), cmp.Or(p.Text("status|data/status"), "open")) // a banner has no status
+		// a record of a banner has no status, but implies an open port
+		r.addPort(r.fill(host, p, masscanPortLayout), cmp.Or(p.Text("status|data/status"), "open"))
 	}
 }

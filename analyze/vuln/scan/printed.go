@@ -25,46 +25,56 @@ var (
 )
 
 // nmapText reads the output of nmap -oN. The lines of a script's output begin with "|", and its last line with "|_".
-// at.Check holds the script's name while its output is being collected.
+//
+// Input that yields no finding is counted in the report, with a kind, a reason and an example. r.losses.Add counts
+// input that is known not to be a finding. r.addUnreadable counts input that may have been one.
 func nmapText(r *reader, text string) {
 	r.Tool = "nmap"
-	var at vuln.Finding
-	var output strings.Builder
-	number, sawScanWideScripts := 0, false
+	// current holds the host and port that the lines refer to. While a script's output is being collected,
+	// current.Check holds the name of that script. Otherwise it is empty.
+	var current vuln.Finding
+	var scriptOutput strings.Builder
+	lineNumber, sawScanWideScripts := 0, false
+	// The added line end produces a final empty line, at which an unfinished script is detected.
 	for line := range strings.SplitSeq(text+"\n", "\n") {
-		number++
+		lineNumber++
 		if r.err != nil {
 			return
 		}
 		line = strings.TrimSpace(line)
-		r.place = fmt.Sprint("line ", number)
-		if at.Check != "" && !strings.HasPrefix(line, "|") {
-			r.addUnreadable("script", "its output breaks off", at.Check)
-			at.Check = ""
+		r.location = fmt.Sprint("line ", lineNumber)
+		if current.Check != "" && !strings.HasPrefix(line, "|") {
+			r.addUnreadable("script", "its output breaks off", current.Check)
+			current.Check = ""
 		}
 		if m := nmapHostLine.FindStringSubmatch(line); m != nil {
-			at = newFinding("", "", m[1], m[2])
-			if m[3] == "" {
-				r.addHost(at.Host)
+			host, address, isDown := m[1], m[2], m[3] != ""
+			current = newFinding("" /* time */, "" /* port */, host, address)
+			if !isDown {
+				r.addHost(current.Host)
 			} else {
-				r.losses.Add("host", "did not answer", m[1])
+				r.losses.Add("host", "did not answer", host)
 			}
 		} else if m := nmapPortLine.FindStringSubmatch(line); m != nil {
-			at.Port, _ = parsePort(m[1])
-			at.Protocol = m[2]
-			at.Service = m[4]
-			at.Component = m[5]
-			r.addPort(at, m[3])
-		} else if at.Check != "" {
-			output.WriteString("\n" + strings.TrimLeft(line, "|_"))
+			current.Port, _ = parsePort(m[1])
+			current.Protocol = m[2]
+			current.Service = m[4]
+			current.Component = m[5]
+			state := m[3]
+			r.addPort(current, state)
+		} else if current.Check != "" {
+			// The line continues the output of the current script.
+			scriptOutput.WriteString("\n" + strings.TrimLeft(line, "|_"))
 		} else if m := nmapScriptLine.FindStringSubmatch(line); m != nil {
-			at.Check = m[1]
-			output.Reset()
-			output.WriteString(m[2])
+			// The line starts a script's output, and has the form "| name: text".
+			current.Check = m[1]
+			scriptOutput.Reset()
+			scriptOutput.WriteString(m[2])
 		} else if line == "Host script results:" {
-			at = vuln.Finding{Host: at.Host}
+			// The following scripts refer to the host, and to no port.
+			current = vuln.Finding{Host: current.Host}
 		} else if line == "Pre-scan script results:" || line == "Post-scan script results:" {
-			at = vuln.Finding{}
+			current = vuln.Finding{}
 			sawScanWideScripts = true
 		} else if strings.HasPrefix(line, "Skipping host ") {
 			r.markFailed(line)
@@ -73,17 +83,21 @@ func nmapText(r *reader, text string) {
 		} else if line != "" && line[0] != '#' {
 			r.addUnreadable("line", "not understood", "")
 		}
-		if at.Check != "" && strings.HasPrefix(line, "|_") {
-			if sawScanWideScripts && at.Host.String() == "" {
+		// The script's output is complete. A script that ran for the whole scan has no host, so it yields no finding.
+		if current.Check != "" && strings.HasPrefix(line, "|_") {
+			if sawScanWideScripts && current.Host.String() == "" {
 				r.losses.Add("script of the whole scan", document.NotRead, "")
 			} else {
-				nmapOutput(r, at, strings.TrimSpace(output.String()))
+				addScriptOutput(r, current, strings.TrimSpace(scriptOutput.String()))
 			}
-			at.Check = ""
+			current.Check = ""
 		}
 	}
-	if strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ") ||
-		strings.Count(text, "Nmap done") < len(nmapStart.FindAllStringIndex(text, -1)) {
+	// The file may hold several runs, each of which must end with "Nmap done".
+	lastHostUnfinished := strings.LastIndex(text, "Nmap done") < strings.LastIndex(text, "Nmap scan report for ")
+	runsStarted := len(nmapStart.FindAllStringIndex(text, -1))
+	runsFinished := strings.Count(text, "Nmap done")
+	if lastHostUnfinished || runsFinished < runsStarted {
 		r.markTruncated()
 	}
 }
@@ -91,27 +105,28 @@ func nmapText(r *reader, text string) {
 // niktoText reads the output of nikto -Format txt.
 func niktoText(r *reader, text string) {
 	r.Tool = "nikto"
-	var at vuln.Finding
-	number := 0
+	var current vuln.Finding
+	lineNumber := 0
 	for line := range strings.Lines(text) {
-		number++
+		lineNumber++
 		if r.err != nil {
 			return
 		}
 		line = strings.TrimSpace(line)
-		r.place = fmt.Sprint("line ", number)
+		r.location = fmt.Sprint("line ", lineNumber)
 		if host, ok := strings.CutPrefix(line, "+ Target Host: "); ok {
-			at = newFinding("", "", host)
-			r.addHost(at.Host)
+			current = newFinding("" /* time */, "" /* port */, host)
+			r.addHost(current.Host)
 		} else if port, ok := strings.CutPrefix(line, "+ Target Port: "); ok {
-			at.Port, _ = parsePort(port)
+			current.Port, _ = parsePort(port)
 		} else if m := niktoItemLine.FindStringSubmatch(line); m != nil {
-			f := at
-			title, see, _ := strings.Cut(m[4], " See: ")
-			f.References = parseReferences(m[1] + "\n" + strings.TrimSuffix(see, ":"))
-			f.IDs = publicIDs(line)
-			f.Evidence = m[2]
-			f.Path = m[3]
+			f := current
+			reference, method, path, message := m[1], m[2], m[3], m[4]
+			title, see, _ := strings.Cut(message, " See: ")
+			f.References = parseReferences(reference + "\n" + strings.TrimSuffix(see, ":"))
+			f.IDs = parsePublicIDs(line)
+			f.Evidence = method
+			f.Path = path
 			f.Title = title
 			r.add(f)
 		} else if line != "" && !strings.HasPrefix(line, "- Nikto") {

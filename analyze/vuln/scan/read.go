@@ -16,34 +16,36 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Options control how a plain table is read.
+// Options control how a plain table is read. A plain table is a CSV file or workbook that is not in the format of a
+// known scanner.
 type Options struct {
 	Columns table.Mapping // maps headings to TableFields; if set, a scanner's CSV is also read as a plain table
-	Tool    string        // its source; "" is ToolTable
+	Tool    string        // name of the tool that the table comes from; "" means ToolTable
 }
 
 // Read reads one report.
 func Read(from io.Reader) (*Report, error) {
 	report, err := ReadWith(from, Options{})
-	if err == nil && report.refusal != nil {
-		return nil, report.refusal
+	if err == nil && report.tableErr != nil {
+		return nil, report.tableErr
 	}
 	return report, err
 }
 
-// ReadWith reads one report. For a table whose columns are not understood it returns a Report with only its Table, so
-// that they can be mapped; Usable then gives the error.
+// ReadWith reads one report. If the file is a table whose columns are not recognized, it returns no error, but a Report
+// in which only Table is filled in. The user can then map the columns. Report.Usable returns the error for such a
+// report.
 func ReadWith(from io.Reader, o Options) (*Report, error) {
 	file, workbook, err := open(from)
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: bytesMax}
+	r := &reader{losses: &file.Losses, hosts: map[vuln.Host]bool{}, bytesLeft: expandedBytesMax}
 	r.Report = Report{Syntax: string(file.Syntax), Encoding: file.Encoding, Hosts: []vuln.Host{}}
 	switch text := bytes.TrimSpace(file.Text); {
-	// The report is empty.
+	// The report is empty, so there is nothing to read.
 	case len(text) == 0, string(text) == "null":
-	case file.Syntax == document.Lines:
+	case file.Syntax == document.Lines: // neither JSON nor XML
 		r.readText(file, workbook, o)
 	case len(o.Columns) > 0:
 		r.err = fmt.Errorf("columns can be named only in a table, and this is %s", strings.ToUpper(r.Syntax))
@@ -57,25 +59,31 @@ func ReadWith(from io.Reader, o Options) (*Report, error) {
 	if !file.Complete() && len(unreadParts) == 0 {
 		r.addGap("file", "a part of it could not be read", "")
 	}
-	// Losses are the parts of the file that were not read. Gaps are the losses that may hide a finding.
+	// Losses lists the parts of the file that were not read. Gaps lists the reasons why the report may lack a finding:
+	// unread parts, unreadable entries, and signs that the file was cut off.
 	file.Losses.Merge(r.Gaps)
-	r.Losses, r.Gaps = file.Losses.List(), slices.Concat(unreadParts, r.Gaps, r.truncationHints)
+	r.Losses = file.Losses.List()
+	r.Gaps = slices.Concat(unreadParts, r.Gaps, r.truncationHints)
 	return &r.Report, nil
 }
 
-// open reads and parses the input. It also returns the bytes of a workbook, which the File does not keep.
+// open reads and parses the input, after decompressing it if it is gzip data. It also returns the bytes of a workbook,
+// which the File does not keep.
 func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	in := bufio.NewReader(from)
-	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" { // the next read repeats any error
+	const gzipMagic, zipMagic = "\x1f\x8b", "PK\x03\x04"
+	if magic, _ := in.Peek(len(gzipMagic)); string(magic) == gzipMagic { // the next read repeats any error
 		from, err = gzip.NewReader(in)
 		if err != nil {
 			return nil, nil, fmt.Errorf("unpacking: %w", err)
 		}
 		in = bufio.NewReader(from)
 	}
-	source := from
+	// in buffers the input so that its first bytes can be examined. From here on, from is the reader that will be
+	// parsed. That is normally in, but may become a workbook in memory or the unbuffered file.
+	unbuffered := from
 	from = in
-	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
+	if magic, _ := in.Peek(len(zipMagic)); string(magic) == zipMagic {
 		workbook, err = io.ReadAll(io.LimitReader(in, table.BytesMax+1))
 		if err != nil {
 			return nil, nil, err
@@ -84,9 +92,9 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 				table.BytesMax>>20)
 		}
 		from = bytes.NewReader(workbook)
-	} else if s, ok := source.(io.Seeker); ok { // read a file directly, since a buffer hides its size
+	} else if s, ok := unbuffered.(io.Seeker); ok { // rewind and read a file directly, since a buffer hides its size
 		if _, err := s.Seek(-int64(in.Buffered()), io.SeekCurrent); err == nil {
-			from = source
+			from = unbuffered
 		}
 	}
 	limits := document.UntrustedLimits()
@@ -101,34 +109,39 @@ func open(from io.Reader) (file *document.File, workbook []byte, err error) {
 	return file, workbook, file.Parse()
 }
 
-// readTree reads JSON or XML. Files may have been concatenated, so each top-level value must come from the same tool.
+// readTree reads JSON or XML. The input may be several concatenated files, so it can have several top-level values. All
+// of them must come from the same tool.
 func (r *reader) readTree(file *document.File) {
-	f, known := recognize(file.Syntax, file.Root.Has)
+	// A format is recognized by its signature: the names of the root element or of the members that it must have.
+	reportFormat, known := recognize(file.Syntax, file.Root.Has)
 	if !known {
 		// several tools write [] or {} when they found nothing
-		if file.Syntax != document.JSON || file.Root.First("*") != nil || file.Root.Peek(".") != "" {
+		if file.Syntax != document.JSON || hasContent(file.Root) {
 			r.err = ErrUnknown
 		}
 		return
 	}
-	r.Tool = f.tool
-	tops := file.Root.All(".")
-	for i, top := range tops {
-		if len(tops) > 1 {
-			r.place = fmt.Sprint("entry ", i+1)
+	r.Tool = reportFormat.tool
+	// The path "." selects a node itself, or each of its items if it is a list.
+	topValues := file.Root.All(".")
+	for i, top := range topValues {
+		if len(topValues) > 1 {
+			// place is the position that error messages name.
+			r.location = fmt.Sprint("entry ", i+1)
 		}
 		switch {
 		case file.Syntax == document.XML:
 			for _, root := range top.Children() {
-				if !document.NameMatches(root.Name, f.signature) {
+				if !document.NameMatches(root.Name, reportFormat.signature) {
 					r.addUnreadable("part", "is of another report", root.Name)
 				}
 			}
-			f.read(r, top)
-		case f.fits(top.Has):
-			f.read(r, top)
-		case top.Peek("finished") == "" && (top.First("*") != nil || top.Peek(".") != ""):
-			// masscan ends with {"finished": 1}
+			reportFormat.read(r, top)
+		case reportFormat.matches(top.Has):
+			reportFormat.read(r, top)
+		case top.Peek("finished") == "" && hasContent(top):
+			// Report a value of another form, unless it is empty or is the {"finished": 1} with which masscan ends its
+			// output.
 			r.addUnreadable("entry", "is not in the form of the others", "")
 		}
 	}
@@ -137,6 +150,7 @@ func (r *reader) readTree(file *document.File) {
 
 // readText reads a file that is not JSON or XML: a scanner's table, its printed output, or a plain table.
 func (r *reader) readText(file *document.File, workbook []byte, o Options) {
+	// Remove the colour codes of output that was captured from a terminal.
 	if bytes.IndexByte(file.Text, '\x1b') >= 0 {
 		file.Text = colourCode.ReplaceAll(file.Text, nil)
 	}
@@ -144,9 +158,9 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if workbook != nil {
 		data = workbook
 	}
+	wasScannerTable := len(o.Columns) == 0 && r.readScannerTable(file)
 	switch {
-	// If readScannerTable returns true, it has already read the file.
-	case len(o.Columns) == 0 && r.readScannerTable(file):
+	case wasScannerTable: // it has been read, so only the checks for tables below remain
 	case workbook == nil && hasLine(file.Text, "Nmap scan report for "):
 		nmapText(r, string(file.Text))
 		return
@@ -154,7 +168,7 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 		niktoText(r, string(file.Text))
 		return
 	default:
-		if err := r.plainTable(data, o); err != nil {
+		if err := r.readPlainTable(data, o); err != nil {
 			r.tryLineFormats(file, err)
 			return
 		}
@@ -162,13 +176,12 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 	if r.err != nil {
 		return
 	}
-	if workbook == nil && !bytes.HasSuffix(bytes.TrimRight(file.Text, " "), []byte("\n")) &&
-		!endsQuoted.Match(file.Text[max(0, len(file.Text)-3):]) {
+	if workbook == nil && !endsCleanly(file.Text) {
 		r.noteMissingNewline()
 	}
 	for _, skip := range r.Table.Skipped {
-		// A skipped title row that looks like a finding is a gap, except for Qualys, which lists its scan targets
-		// there.
+		// The table reader skips the rows above the headings as titles. If such a row looks like a finding, record a
+		// gap. Qualys is an exception, because it lists its scan targets in those rows.
 		if skip.Code == table.SkipTitle && r.Tool != "qualys" && findingInText.MatchString(skip.Text) {
 			r.addGap("row", "stands above the headings, and may be a finding", table.Place(skip.Sheet, skip.Row))
 		}
@@ -177,29 +190,43 @@ func (r *reader) readText(file *document.File, workbook []byte, o Options) {
 
 var (
 	// endsQuoted matches a last cell with a closing quote, which shows that it was not truncated.
-	endsQuoted    = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	endsQuoted = regexp.MustCompile(`([^,;\t"]"|[,;\t]"")$`)
+	// findingInText matches a CVE number or an IPv4 address.
 	findingInText = regexp.MustCompile(`(?i)CVE-\d{4}-\d|(\d+\.){3}\d+( |$)`)
 )
 
 // tryLineFormats tries the formats that have a finding on each line. tableErr is the reason why the file is not a
 // table.
 func (r *reader) tryLineFormats(file *document.File, tableErr error) {
-	asTable := r.Report
+	// Save the result of the attempt to read a table, in case no line format fits either.
+	tableReport := r.Report
 	r.Table = nil
-	r.lines(string(file.Text))
+	r.readLineReport(string(file.Text))
 	if !errors.Is(r.err, ErrUnknown) {
 		return
 	}
 	switch {
 	// The file looks like a table with unknown columns. Keep its summary, so that the user can map them.
-	case asTable.Table != nil && len(asTable.Table.Columns) > 1:
-		r.Report = asTable
+	case tableReport.Table != nil && len(tableReport.Table.Columns) > 1:
+		r.Report = tableReport
 		r.err = nil
 		r.truncationHints = nil
-		r.refusal = tableErr
+		r.tableErr = tableErr
 	case !errors.Is(tableErr, ErrUnknown):
 		r.err = tableErr
 	}
+}
+
+// hasContent reports whether n has a child or any text.
+func hasContent(n *node) bool { return n.First("*") != nil || n.Peek(".") != "" }
+
+// endsCleanly reports whether text ends with a line end or with a quoted cell.
+func endsCleanly(text []byte) bool {
+	if bytes.HasSuffix(bytes.TrimRight(text, " "), []byte("\n")) {
+		return true
+	}
+	const longestMatch = len(`,""`)
+	return endsQuoted.Match(text[max(0, len(text)-longestMatch):])
 }
 
 func hasLine(text []byte, beginning string) bool {
@@ -208,39 +235,43 @@ func hasLine(text []byte, beginning string) bool {
 
 // readScannerTable reads a scanner's CSV, or a workbook made from it, and reports whether the file is one.
 func (r *reader) readScannerTable(file *document.File) bool {
-	var first format
+	// tableFormat is the format of the headings found so far. Headings of a second tool are an error.
+	var tableFormat format
 	isHeader := func(h document.Header) bool {
 		f, known := recognize(document.Lines, h.Has)
-		if known && first.tool != "" && f.tool != first.tool {
-			r.err = fmt.Errorf("it holds reports of %s and of %s: import them one by one", first.tool, f.tool)
+		if known && tableFormat.tool != "" && f.tool != tableFormat.tool {
+			r.err = fmt.Errorf("it holds reports of %s and of %s: import them one by one", tableFormat.tool, f.tool)
 		} else if known {
-			first = f
+			tableFormat = f
 		}
 		return known
 	}
 	found, err := file.Table(isHeader)
 	r.Table = file.Summary
+	// Return true after an error too, so that no other format is tried.
 	if err != nil || r.err != nil {
 		r.err = errors.Join(r.err, err)
 		return true
 	} else if !found {
 		return false
 	}
-	r.Tool = first.tool
+	r.Tool = tableFormat.tool
 	r.Syntax = file.Summary.Format
 	for _, row := range file.Root.All(".") {
-		r.place = row.Place()
+		r.location = row.Place()
 		if r.err != nil {
 			return true
 		}
 		if startsAnotherReport(row) {
-			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.place)
+			r.err = fmt.Errorf("%s has the headings of another report: import the reports one by one", r.location)
 			return true
 		}
-		first.read(r, row)
+		tableFormat.read(r, row)
 	}
 	file.Losses.AddUnread(file.Root)
-	if file.Summary.Format == "csv" { // the tree does not distinguish a missing cell from an empty one
+	// Scan the text again to find rows that end early. The parsed rows above do not distinguish a missing cell from an
+	// empty one.
+	if file.Summary.Format == "csv" {
 		_, r.err = table.OpenText(file.Text, file.Encoding).Scan(table.Scanner{
 			IsHeader: func(h []string) bool { return isHeader(h) },
 		}, func(row table.Row) error {
@@ -251,11 +282,14 @@ func (r *reader) readScannerTable(file *document.File) bool {
 	return true
 }
 
+// startsAnotherReport reports whether the cells of row are the headings of a known format.
 func startsAnotherReport(row *node) bool {
 	var cells document.Header
 	for _, c := range row.Children() {
 		text := c.Peek(".")
-		if len(text) > 100 || text != "" && text[0] >= '0' && text[0] <= '9' { // no heading is a number or an address
+		const maxHeadingBytes = 100
+		startsWithDigit := text != "" && text[0] >= '0' && text[0] <= '9'
+		if len(text) > maxHeadingBytes || startsWithDigit { // no heading is a number or an address
 			return false
 		}
 		cells = append(cells, text)
@@ -267,10 +301,12 @@ func startsAnotherReport(row *node) bool {
 // checkWidth records a truncation hint for a CSV row that ends early, because scanners and spreadsheets write every
 // cell. Missing cells of unnamed columns, whose headings look like "(F)", are ignored.
 func (r *reader) checkWidth(row table.Row) {
-	if r.Syntax != "csv" ||
-		!slices.ContainsFunc(row.Headings[min(len(row.Cells), len(row.Headings)):], func(h string) bool {
-			return !strings.HasPrefix(h, "(")
-		}) {
+	if r.Syntax != "csv" {
+		return
+	}
+	missing := row.Headings[min(len(row.Cells), len(row.Headings)):]
+	isNamed := func(heading string) bool { return !strings.HasPrefix(heading, "(") }
+	if !slices.ContainsFunc(missing, isNamed) {
 		return
 	}
 	// The last rows of a Qualys report list the hosts without findings, and end at the IP Status column.

@@ -12,7 +12,7 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// Report is the parsed content of one file.
+// Report is the parsed content of one vulnerability scanner's report.
 type Report struct {
 	Tool     string         `json:"tool"`   // "" for an empty report, which looks the same for several tools
 	Syntax   string         `json:"syntax"` // xml, json, csv, xlsx or text
@@ -22,11 +22,11 @@ type Report struct {
 	// Losses lists the parts of the file that were not read or not understood.
 	Losses []document.Loss `json:"losses"`
 	Failed bool            `json:"failed,omitempty"` // the scanner did not finish
-	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why an absent finding may still exist; see Complete
+	Gaps   []document.Loss `json:"gaps,omitempty"`   // reasons why the report may lack findings; see Complete
 	Table  *table.Summary  `json:"table,omitempty"`
 
 	hasUnreadable bool  // an entry could not be read
-	refusal       error // why the table's columns were not understood; see ReadWith
+	tableErr      error // why the table's columns were not understood; see ReadWith
 }
 
 // ToolTrivy is the one tool whose hosts are images and repositories, with names of any form.
@@ -53,25 +53,25 @@ var formats = map[document.Syntax][]format{
 		{"nmap", "nmaprun", nmapXML},
 		{"nexpose", "NexposeReport", nexposeXML},
 		{"nexpose", "NeXposeSimpleXML", nexposeSimple},
-		{"nikto", "niktoscan|niktoscans", nikto},
-		{"zap", "OWASPZAPReport", zap},
+		{"nikto", "niktoscan|niktoscans", readNikto},
+		{"zap", "OWASPZAPReport", readZAP},
 		{"acunetix", "ScanGroup", acunetixXML},
 		{"acunetix", "acunetix-360", acunetix360},
-		{"qualys", "ASSET_DATA_REPORT|HOST_LIST_VM_DETECTION_OUTPUT|SCAN", qualysXML},
-		{"qualys", "WAS_SCAN_REPORT|WAS_WEBAPP_REPORT", qualysWeb},
+		{"qualys", "ASSET_DATA_REPORT|HOST_LIST_VM_DETECTION_OUTPUT|SCAN", readQualysXML},
+		{"qualys", "WAS_SCAN_REPORT|WAS_WEBAPP_REPORT", readQualysWeb},
 		{"openvas", "report|get_reports_response|get_results_response", openvasXML},
 		{"sslyze", "document", sslyzeXML},
 	},
 	document.JSON: {
-		{"nuclei", "template-id", nuclei},
+		{"nuclei", "template-id", readNuclei},
 		{"masscan", "ip ports|rec_type", masscanJSON},
 		{"sslyze", "server_scan_results|accepted_targets", sslyzeJSON},
-		{"wpscan", "target_url|scan_aborted|interesting_findings", wpscan},
-		{"zap", "site version|generated|programName", zap},
-		{"zap", "alerts", zapAPI},
+		{"wpscan", "target_url|scan_aborted|interesting_findings", readWPScan},
+		{"zap", "site version|generated|programName", readZAP},
+		{"zap", "alerts", readZAPAPI},
 		{"acunetix", "Generated Target", acunetix360},
 		{"acunetix", "export", acunetixExport},
-		{"nikto", "host vulnerabilities|banner|server_banner", nikto},
+		{"nikto", "host vulnerabilities|banner|server_banner", readNikto},
 		{"testssl", "scanResult", testsslNested},
 		{"testssl", "id severity finding", testssl},
 		{"trivy", "ArtifactName|ArtifactType|ClusterName", trivy},
@@ -80,7 +80,7 @@ var formats = map[document.Syntax][]format{
 	},
 	document.Lines: {
 		{"openvas", "NVTName|NVTOID", openvasCSV},
-		{"qualys", "QID IP|Title", qualysCSV},
+		{"qualys", "QID IP|Title", readQualysCSV},
 		{
 			"nessus",
 			"Plugin|PluginID|PluginName|Synopsis|definition.name Risk|Severity|RiskFactor|Host|IPAddress|asset.name",
@@ -91,22 +91,29 @@ var formats = map[document.Syntax][]format{
 	},
 }
 
-func (f format) fits(has func(names string) bool) bool {
-	return !slices.ContainsFunc(strings.Fields(f.signature), func(names string) bool { return !has(names) })
+// matches reports whether a file has every item of the format's signature. has reports whether the file has one of the
+// "|"-separated names of an item.
+func (f format) matches(has func(names string) bool) bool {
+	for names := range strings.FieldsSeq(f.signature) {
+		if !has(names) {
+			return false
+		}
+	}
+	return true
 }
 
 func recognize(syntax document.Syntax, has func(names string) bool) (format, bool) {
 	for _, f := range formats[syntax] {
-		if f.fits(has) {
+		if f.matches(has) {
 			return f, true
 		}
 	}
 	return format{}, false
 }
 
-// bytesMax bounds the expanded size of a report's findings. Reports define a text once and refer to it, so a small file
-// can expand greatly.
-const bytesMax = 1 << 30
+// expandedBytesMax bounds the memory that a report's findings take. A report may define a text once and refer to it
+// from many findings, so a small file can expand greatly.
+const expandedBytesMax = 1 << 30
 
 // reader builds a report. After an error it accepts nothing more.
 type reader struct {
@@ -116,15 +123,17 @@ type reader struct {
 	bytesLeft int
 	err       error
 
-	place           string          // the row, line or entry that is being read
-	truncationHints []document.Loss // gaps at which nothing is known to be lost
-	expanded        int             // extra findings and hosts from expanding lists
+	location string // the row, line or entry that is being read
+	// truncationHints are signs that the file may be cut off, although no loss is certain. They are added to Gaps.
+	truncationHints []document.Loss
+	expanded        int // extra findings and hosts from expanding lists
 }
 
 // maxExpanded bounds the extra entries that the lists of hosts and ports in one report expand to.
 const maxExpanded = 100_000
 
-// countExpansion accounts for a list of n hosts or ports.
+// countExpansion records that one list was expanded to n hosts or ports. It fails the report if the extra entries of
+// all lists exceed maxExpanded.
 func (r *reader) countExpansion(n int) {
 	r.expanded += max(n-1, 0)
 	if r.expanded > maxExpanded && r.err == nil {
@@ -138,13 +147,15 @@ func (r *reader) chargeBudget(size int) bool {
 	r.bytesLeft -= size
 	if r.bytesLeft < 0 && r.err == nil {
 		r.err = fmt.Errorf("%w: its findings come to more than %d MiB; export it in parts", document.ErrTooLarge,
-			bytesMax>>20)
+			expandedBytesMax>>20)
 	}
 	return r.err == nil
 }
 
 func findingSize(f vuln.Finding) int {
-	n := 1024
+	// These are the approximate bytes of a Finding, a string header, and the vulnerability that each ID becomes.
+	const findingBytes, stringHeaderBytes, bytesPerID = 1024, 16, 256
+	n := findingBytes
 	texts := []string{
 		f.Check, f.Title, f.Host.Name, f.Host.MAC, f.Host.OS, f.Protocol,
 		f.Service, f.Path, f.Component, f.Version, f.FixedIn, f.Vector,
@@ -152,13 +163,14 @@ func findingSize(f vuln.Finding) int {
 	}
 	for _, list := range [][]string{texts, f.URLs, f.CPEs, f.IDs, f.CWEs, f.References, f.Tags} {
 		for _, s := range list {
-			n += 16 + len(s)
+			n += stringHeaderBytes + len(s)
 		}
 	}
-	return n + 256*len(f.IDs) // each ID becomes a vulnerability
+	return n + bytesPerID*len(f.IDs)
 }
 
-// addHost records that a host was scanned.
+// addHost records that a host was scanned. The host's name may be a list that a person has typed. r.targets expands it
+// to single hosts with optional ports, and returns nil if it is not valid.
 func (r *reader) addHost(h vuln.Host) {
 	if r.err != nil || h.String() == "" {
 		return
@@ -169,18 +181,20 @@ func (r *reader) addHost(h vuln.Host) {
 		r.addBadHost(h, "")
 	}
 	for _, t := range targets {
-		r.keepHost(t.Host)
+		r.appendHostOnce(t.Host)
 	}
 }
 
-func (r *reader) keepHost(h vuln.Host) {
+// appendHostOnce adds a single host to the report, unless the host is empty or already listed.
+func (r *reader) appendHostOnce(h vuln.Host) {
 	if key := (vuln.Host{Address: h.Address, Name: h.Name}); h.String() != "" && !r.hosts[key] {
 		r.hosts[key] = true
 		r.Hosts = append(r.Hosts, h)
 	}
 }
 
-// add completes a finding and keeps it.
+// add fills in the defaults of a finding, and appends one copy to the report for each host that it names. A finding
+// without a title is named after Check, the tool's name for its test.
 func (r *reader) add(f vuln.Finding) {
 	if r.err != nil || !r.chargeBudget(findingSize(f)) {
 		return
@@ -188,40 +202,47 @@ func (r *reader) add(f vuln.Finding) {
 	targets := r.targets(f.Host)
 	r.countExpansion(len(targets))
 	for _, t := range targets {
-		r.keepHost(t.Host)
+		r.appendHostOnce(t.Host)
 	}
 	f.Title = strings.Join(strings.Fields(cmp.Or(f.Title, f.Check)), " ")
 	if f.Title == "" {
 		r.addUnreadable("entry", "names neither a test nor a finding", f.Host.String())
 		return
 	}
-	if targets == nil { // kept for callers that only list findings
+	if targets == nil {
+		// Record the missing or invalid host as unreadable. Keep the finding with one empty target, for callers that
+		// only list findings.
 		r.addBadHost(f.Host, f.Title)
 		targets = []target{{}}
 	}
-	f.Tool, f.Status, f.Severity = r.Tool, cmp.Or(f.Status, vuln.Open), cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
+	f.Tool = r.Tool
+	f.Status = cmp.Or(f.Status, vuln.Open)
+	f.Severity = cmp.Or(f.Severity, vuln.SeverityOf(f.Score))
 	if len(f.IDs) == 0 {
-		f.IDs = publicIDs(f.Check + " " + f.Title)
+		f.IDs = parsePublicIDs(f.Check + " " + f.Title)
 	}
 	for _, list := range []*[]string{&f.URLs, &f.CPEs, &f.IDs, &f.CWEs, &f.References, &f.Tags} {
+		// Sort the list, and remove duplicates.
 		*list = slices.Compact(slices.Sorted(slices.Values(*list)))
 	}
 	for i, t := range targets {
+		// The first copy has been charged above.
 		if i > 0 && !r.chargeBudget(findingSize(f)) {
 			return
 		}
-		at := f
-		at.Host = t.Host
-		at.Port = cmp.Or(f.Port, t.port)
-		at.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
-		if at.Port == 0 {
-			at.Protocol = ""
+		finding := f
+		finding.Host = t.Host
+		finding.Port = cmp.Or(f.Port, t.port)
+		finding.Protocol = cmp.Or(strings.ToLower(f.Protocol), "tcp")
+		if finding.Port == 0 {
+			finding.Protocol = ""
 		}
-		r.Findings = append(r.Findings, at)
+		r.Findings = append(r.Findings, finding)
 	}
 }
 
-// addPort records an open port as a finding, and a port in another state as a loss.
+// addPort records an open port as a finding. The state "open|filtered" means that the scanner could not tell, and gives
+// a potential finding. A port in any other state is not imported, and is listed in the report's Losses.
 func (r *reader) addPort(f vuln.Finding, state string) {
 	if state == "open|filtered" {
 		f.Status = vuln.Potential

@@ -7,9 +7,10 @@ import (
 	"fengsui/analyze/document"
 )
 
-// checkSize counts values before a tree is built, which takes many times the memory of its text. The parsers count
-// again, exactly.
+// checkSize rejects an XML, JSON or CSV text that has more than limit values. It runs before parsing, because a parsed
+// tree takes many times the memory of its text. The count is only an estimate; the parsers enforce the limit exactly.
 func checkSize(text []byte, limit int) error {
+	// Each value takes at least one byte, so a short text cannot exceed the limit.
 	if len(text) <= limit {
 		return nil
 	}
@@ -27,13 +28,14 @@ func checkSize(text []byte, limit int) error {
 	return nil
 }
 
-// countJSON counts the values at the top, and the members of objects and lists.
+// countJSON counts the top-level objects and arrays, and the members of all objects and arrays.
 func countJSON(text []byte) (n int) {
 	depth := 0
 	quoted := false
 	justOpened := false
 	for i := 0; i < len(text); i++ {
 		c := text[i]
+		// The first member of an object or list has no comma before it, so count it here.
 		if justOpened && c > ' ' {
 			justOpened = false
 			if c != '}' && c != ']' {
@@ -52,7 +54,8 @@ func countJSON(text []byte) (n int) {
 			if depth == 0 {
 				n++
 			}
-			depth, justOpened = depth+1, true
+			depth++
+			justOpened = true
 		case c == '}', c == ']':
 			depth--
 		}
@@ -62,7 +65,8 @@ func countJSON(text []byte) (n int) {
 
 // countXML counts elements and attributes.
 func countXML(text []byte) (n int) {
-	for found := true; found; {
+	for {
+		var found bool // whether the markup has an end
 		_, text, _ = bytes.Cut(text, []byte("<"))
 		switch {
 		case bytes.HasPrefix(text, []byte("![CDATA[")):
@@ -72,12 +76,17 @@ func countXML(text []byte) (n int) {
 		default:
 			var tag []byte
 			tag, text, found = bytes.Cut(text, []byte(">"))
-			if len(tag) > 0 && tag[0] >= 'A' {
-				n += 1 + bytes.Count(tag, []byte(`"`))/2
+			// End tags and declarations begin with "/", "?" or "!", which sort before the letters.
+			isStartTag := len(tag) > 0 && tag[0] >= 'A'
+			if isStartTag {
+				attributes := bytes.Count(tag, []byte(`"`)) / 2
+				n += 1 + attributes
 			}
 		}
+		if !found {
+			return n
+		}
 	}
-	return n
 }
 
 // countCells counts the rows and non-empty cells of CSV. A line without a comma, as in a tool's printed output, is not
@@ -90,14 +99,20 @@ func countCells(text []byte) (n int) {
 		switch {
 		case c == '"':
 			quoted = !quoted
-		case !quoted && (c == ',' || c == '\n'):
-			if cellFilled && (c == ',' || inRow) {
+		case !quoted && c == ',':
+			if cellFilled {
 				n++
+				inRow = true
 			}
-			if c == '\n' && inRow {
+			cellFilled = false
+		case !quoted && c == '\n':
+			if inRow {
 				n++ // the row is a value too
+				if cellFilled {
+					n++
+				}
 			}
-			cellFilled, inRow = false, c == ',' && (inRow || cellFilled)
+			cellFilled, inRow = false, false
 		case c > ' ':
 			cellFilled = true
 		}

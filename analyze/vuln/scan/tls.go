@@ -10,28 +10,40 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// testssl reads a row of CSV or of flat JSON.
+// testssl reads one row of a testssl.sh report in CSV or flat JSON.
+//
+// The readers in this file find values by paths. In a path, "/" descends, "|" separates alternatives, "*" is any child,
+// and "." is the node itself. A layout gives the path of each field of a finding, and r.fill returns a copy of a
+// finding with those fields added.
 func testssl(r *reader, row *node) {
+	// The CSV column "fqdn/ip" (paths ignore punctuation in names) and the JSON member "ip" both hold NAME/ADDRESS.
 	name, address, _ := strings.Cut(row.Text("fqdn ip|ip"), "/")
-	testsslResult(r, newFinding("", "", name, address), row)
+	// A row has no time, and testsslResult reads its port.
+	const noTime, noPort = "", ""
+	testsslResult(r, newFinding(noTime, noPort, name, address), row)
 }
 
+// testsslNested reads a testssl.sh report in nested JSON.
 func testsslNested(r *reader, top *node) {
-	run := r.fill(vuln.Finding{}, top, layout{seen: "startTime"})
+	scanBase := r.fill(vuln.Finding{}, top, layout{lastSeen: "startTime"})
 	for _, target := range top.All("scanResult") {
-		host := r.fill(run, target, layout{host: "ip|targetHost", port: "port", service: "service"})
+		location := r.fill(scanBase, target, layout{host: "ip|targetHost", port: "port", service: "service"})
+		// Test results are grouped in sections, which are the target's children. The target itself may also be a
+		// result.
 		for _, n := range target.All(".|*") {
 			if n.Has("finding") {
-				testsslResult(r, host, n)
+				testsslResult(r, location, n)
 			}
 		}
 	}
 }
 
+// testsslResult adds the finding for one test result. location holds the host and port that were tested. The result's
+// "severity" supplies both the severity and the status, because it is "OK" for a test that passed.
 func testsslResult(r *reader, location vuln.Finding, n *node) {
 	f := r.fill(location, n, layout{
 		port:     "port",
-		check:    "id",
+		checkID:  "id",
 		severity: "severity",
 		status:   "severity",
 		ids:      "cve",
@@ -46,15 +58,16 @@ func testsslResult(r *reader, location vuln.Finding, n *node) {
 		r.markFailed(f.Title)
 		f.Severity = vuln.Info
 	}
-	if f.Severity == vuln.Info && len(f.IDs) > 0 { // the IDs only name the tests that were run
+	// an informational result lists the CVE IDs that were tested for and not found
+	if f.Severity == vuln.Info && len(f.IDs) > 0 {
 		f.Status = vuln.Passed
 	}
 	r.add(f)
 }
 
 // sslyzeChecks assigns titles and severities, because SSLyze only reports measurements. A check fires if the value at
-// path is one of bad. Both list alternatives separated by "|". The paths are those of SSLyze 2 to 6, below the result
-// of any command.
+// path is one of the values in bad. Both path and bad list alternatives separated by "|". The paths cover SSLyze 2 to
+// 6, and are relative to the result of a scan command. id is the CVE number, or empty if there is none.
 var sslyzeChecks = []struct {
 	path, bad string
 	title, id string
@@ -127,6 +140,8 @@ var sslyzeChecks = []struct {
 	{"ocsp_response_is_trusted", "false", "OCSP response is not trusted", "", vuln.Low},
 }
 
+// sslyzeProtocols lists the protocol versions. command is the path of the scan command that lists a version's cipher
+// suites, and severity applies if the server offers that version.
 var sslyzeProtocols = []struct {
 	command, name string
 	severity      vuln.Severity
@@ -139,6 +154,7 @@ var sslyzeProtocols = []struct {
 	{"tls_1_3_cipher_suites|tlsv1_3", "TLS 1.3", vuln.Info},
 }
 
+// sslyzeSuites lists the groups of weak cipher suites, each with a pattern for their names.
 var sslyzeSuites = []struct {
 	names    *regexp.Regexp
 	title    string
@@ -150,17 +166,19 @@ var sslyzeSuites = []struct {
 
 func sslyzeJSON(r *reader, top *node) {
 	// The time is in UTC, because SSLyze writes datetime.utcnow().
-	run := r.fill(vuln.Finding{}, top, layout{seen: "date_scans_completed", utc: true})
+	scanBase := r.fill(vuln.Finding{}, top, layout{lastSeen: "date_scans_completed", utc: true})
+	// Prose returns all text at a path. If there is any error text, markFailed marks the scan as unfinished.
 	r.markFailed(top.Prose("server_connectivity_errors|invalid_server_strings|invalid_targets"))
 	for _, server := range top.All("server_scan_results|accepted_targets") {
 		r.markFailed(server.Prose("connectivity_error_trace|scan_commands_errors|scan_result/*/error_reason"))
-		at := r.fill(run, server.First("server_location|server_info/server_location|server_info"),
+		location := r.fill(scanBase, server.First("server_location|server_info/server_location|server_info"),
 			layout{host: "ip_address|hostname", port: "port"})
-		sslyzeServer(r, at, server.First("scan_result|scan_commands_results|commands_results"))
+		sslyzeServer(r, location, server.First("scan_result|scan_commands_results|commands_results"))
 	}
 }
 
 func sslyzeXML(r *reader, top *node) {
+	// Without this attribute, the file is not an SSLyze report.
 	if top.Peek("document/SSLyzeVersion") == "" {
 		r.err = ErrUnknown
 	}
@@ -179,12 +197,13 @@ func sslyzeServer(r *reader, location vuln.Finding, commands *node) {
 		if len(evidence) > 0 {
 			r.add(withLocation(vuln.Finding{
 				Title:    title,
-				IDs:      publicIDs(id),
+				IDs:      parsePublicIDs(id),
 				Severity: severity,
 				Evidence: strings.Join(slices.Compact(evidence), "\n"),
 			}, location))
 		}
 	}
+	// Depending on the version of SSLyze, the values are directly under a command or nested within it.
 	for _, result := range commands.All(
 		"*|*/result|*/certificate_deployments|*/result/certificate_deployments|*/certificateValidation") {
 		for _, c := range sslyzeChecks {

@@ -6,15 +6,15 @@ import (
 	"fengsui/analyze/vuln"
 )
 
-// nucleiResult gives the path of each field of a finding in nuclei's JSON. In a path, "/" descends and "|" separates
-// alternatives.
+// nucleiResult gives the path of each field of a finding in the JSON of the nuclei scanner. In a path, "/" descends,
+// "|" separates alternatives, "*" matches any name, and "." is the node itself.
 var nucleiResult = layout{
 	host:        "ip|host|url",
 	port:        "port",
 	service:     "scheme|type",
 	url:         "matched-at|matched",
 	cpes:        "info/classification/cpe",
-	check:       "template-id",
+	checkID:     "template-id",
 	title:       "info/name|name",
 	severity:    "info/severity|severity",
 	ids:         "info/classification/cve-id",
@@ -26,17 +26,20 @@ var nucleiResult = layout{
 	evidence:    "extracted-results",
 	references:  "info/reference|template-url",
 	tags:        "info/tags",
-	seen:        "timestamp",
+	lastSeen:    "timestamp",
 }
 
-func nuclei(r *reader, result *node) {
+func readNuclei(r *reader, result *node) {
+	// fill returns a copy of a finding, completed with the fields that the layout locates in the node.
 	f := r.fill(vuln.Finding{}, result, nucleiResult)
-	var matched vuln.Finding // a template may go to another port than the one it was given
-	locateURL(&matched, result.Peek(nucleiResult.url))
+	var matched vuln.Finding // a nuclei template may test another port than the one it was given
+	// Peek is like Text, but does not mark the value as read.
+	fillFromTarget(&matched, result.Peek(nucleiResult.url))
 	setIfNonZero(&f.Port, matched.Port)
 	if matcher := result.Text("matcher-name|extractor-name"); matcher != "" {
 		f.Title += ": " + matcher
 	}
+	// The template ran but did not match, so the target passed the check.
 	if result.Text("matcher-status") == "false" {
 		f.Status = vuln.Passed
 	}
@@ -46,34 +49,35 @@ func nuclei(r *reader, result *node) {
 var niktoItem = layout{
 	url:        "namelink",
 	path:       "uri|url",
-	check:      "id",
+	checkID:    "id",
 	title:      "description|msg",
 	ids:        "references|description|msg",
 	evidence:   "method",
 	references: "references|osvdblink",
 }
 
-// nikto reads XML and JSON. Nikto gives no severities.
-func nikto(r *reader, top *node) {
+// readNikto reads a Nikto report in XML or JSON. Nikto gives no severities.
+func readNikto(r *reader, top *node) {
 	for _, site := range top.All(".|*/scandetails|*/niktoscan/scandetails") {
-		host := r.fill(vuln.Finding{}, site, layout{
+		hostDefaults := r.fill(vuln.Finding{}, site, layout{
 			host:      "targetip|ip|targethostname|host",
 			port:      "targetport|port",
 			component: "targetbanner|banner|server_banner",
-			seen:      "starttime",
+			lastSeen:  "starttime",
 		})
-		r.addHost(host.Host)
+		r.addHost(hostDefaults.Host)
 		for _, item := range site.All("item|vulnerabilities") {
-			r.add(r.fill(host, item, niktoItem))
+			r.add(r.fill(hostDefaults, item, niktoItem))
 		}
 	}
 }
 
 var zapAlert = layout{
-	url:         "uri|instances/uri|instances/instance/uri",
-	check:       "alertRef|pluginid",
-	title:       "alert|name",
-	severity:    "riskcode",
+	url:      "uri|instances/uri|instances/instance/uri",
+	checkID:  "alertRef|pluginid",
+	title:    "alert|name",
+	severity: "riskcode",
+	// levels maps the numeric severity, which starts at 0 for Info.
 	levels:      levelsFromZero,
 	ids:         "otherinfo|tags/tag/tag|tags/tag",
 	cwes:        "cweid",
@@ -82,24 +86,27 @@ var zapAlert = layout{
 	references:  "reference",
 }
 
-// zap reads XML and JSON. An alert is one finding with all its pages.
-func zap(r *reader, top *node) {
+// readZAP reads an OWASP ZAP report in XML or JSON. Each alert becomes one finding, whose evidence lists all affected
+// pages.
+func readZAP(r *reader, top *node) {
 	if roots := top.All("OWASPZAPReport"); roots != nil {
 		for _, root := range roots {
-			zap(r, root)
+			readZAP(r, root)
 		}
 		return
 	}
-	run := r.fill(vuln.Finding{}, top, layout{seen: "created|generated"})
+	scanDefaults := r.fill(vuln.Finding{}, top, layout{lastSeen: "created|generated"})
 	for _, site := range top.All("site") {
-		host := r.fill(run, site, layout{host: "host|name", port: "port"})
-		r.addHost(host.Host)
+		hostDefaults := r.fill(scanDefaults, site, layout{host: "host|name", port: "port"})
+		r.addHost(hostDefaults.Host)
 		for _, alert := range site.All("alerts/alertitem|alerts") {
 			if !alert.Has("pluginid|alert|name") { // in XML, "alerts" is the enclosing element
 				continue
 			}
-			f := r.fill(host, alert, zapAlert)
+			f := r.fill(hostDefaults, alert, zapAlert)
 			var evidence []string
+			// An instance is one affected request. The report lists instances in the alert itself, in a JSON array, or
+			// in XML child elements.
 			for _, instance := range alert.All(".|instances|instances/instance") {
 				if parts := instance.Texts("method|uri|param|attack|evidence"); parts != nil {
 					evidence = append(evidence, strings.Join(parts, " "))
@@ -115,8 +122,9 @@ func zap(r *reader, top *node) {
 	}
 }
 
-// zapAPI reads the answer of core/view/alerts, which has an alert for each page.
-func zapAPI(r *reader, top *node) {
+// readZAPAPI reads the response of ZAP's API call core/view/alerts, which has a separate alert for each page.
+func readZAPAPI(r *reader, top *node) {
+	// Without a plugin ID, the document is not recognized as this format.
 	if top.Peek("alerts/pluginId") == "" {
 		r.err = ErrUnknown
 	}
@@ -138,7 +146,7 @@ func zapAPI(r *reader, top *node) {
 var wpscanEntry = layout{
 	url:        "url",
 	fixedIn:    "fixed_in",
-	check:      "references/wpvulndb|type",
+	checkID:    "references/wpvulndb|type",
 	title:      "title|to_s",
 	ids:        "references/cve",
 	score:      "cvss/score",
@@ -158,25 +166,30 @@ var wpscanLists = []struct {
 	{"users/*", "Name of a user can be found out", vuln.Info},
 }
 
-func wpscan(r *reader, top *node) {
-	site := r.fill(vuln.Finding{}, top, layout{
-		host: "target_ip|target_url|effective_url",
-		seen: "stop_time|start_time",
+func readWPScan(r *reader, top *node) {
+	siteDefaults := r.fill(vuln.Finding{}, top, layout{
+		host:     "target_ip|target_url|effective_url",
+		lastSeen: "stop_time|start_time",
 	})
-	r.addHost(site.Host)
+	r.addHost(siteDefaults.Host)
+	// Each of these calls marks the scan as incomplete, but only if the report has that error message.
 	r.markFailed(top.Text("scan_aborted|not_fully_configured"))
 	r.markFailed(top.Text("vuln_api/error"))
 	for _, n := range top.All("interesting_findings") {
-		f := r.fill(site, n, wpscanEntry)
+		f := r.fill(siteDefaults, n, wpscanEntry)
 		f.Severity = vuln.Info
 		r.add(f)
 	}
 	for _, n := range top.All("version|main_theme|main_theme/parents|plugins/*|themes/*|themes/*/parents|timthumbs/*") {
-		component := r.fill(site, n, layout{component: "slug", version: "number|version/number", url: "location"})
+		component := r.fill(siteDefaults, n, layout{
+			component: "slug",
+			version:   "number|version/number",
+			url:       "location",
+		})
 		if n.Name == "version" {
 			component.Component = "WordPress"
 		}
-		if component.Version == "" { // WPScan then lists the vulnerabilities of all versions
+		if component.Version == "" { // without a version, WPScan lists the vulnerabilities of all versions
 			component.Status = vuln.Potential
 		}
 		for _, v := range n.All("vulnerabilities|version/vulnerabilities") {
@@ -185,7 +198,8 @@ func wpscan(r *reader, top *node) {
 	}
 	for _, list := range wpscanLists {
 		for _, n := range top.All(list.path) {
-			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name}, site))
+			r.add(withLocation(vuln.Finding{Title: list.title, Severity: list.severity, Component: n.Name},
+				siteDefaults))
 		}
 	}
 }

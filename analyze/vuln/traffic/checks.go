@@ -20,6 +20,8 @@ type check struct {
 	solution         string // in Chinese, as tickets are
 }
 
+// checks lists all checks. Each entry gives, in order: the name, the event kinds, the predicate, the severity, the tag,
+// the English and Chinese titles, and the solution.
 var checks = []check{
 	{
 		"plain-password", "ftp telnet pop3 imap redis ldap mqtt", plainLogin, vuln.Medium, vuln.TagPassword,
@@ -66,7 +68,7 @@ var checks = []check{
 		"SNMP answers a default community", "SNMP 使用默认团体名", "改用 SNMPv3，或更换团体名",
 	},
 	{
-		"open-vnc", "rfb", openVNC, vuln.Critical, vuln.TagConfiguration,
+		"open-vnc", "rfb", isPasswordlessVNC, vuln.Critical, vuln.TagConfiguration,
 		"VNC asks for no password", "VNC 无需口令", "启用认证，并只许堡垒机访问",
 	},
 	{
@@ -85,7 +87,7 @@ var checks = []check{
 		vuln.TagConfiguration,
 		"SSH version 1 is offered", "启用了 SSH 第 1 版", "只启用 SSH 第 2 版",
 	},
-	// vuln.Merge uses these titles to match the same findings from scanners.
+	// The titles of the following TLS checks matter: vuln.Merge uses them to match the same findings from scanners.
 	{
 		"ssl3", "tls", negotiated("ssl", "3"), vuln.Medium,
 		vuln.TagConfiguration, "SSL 3 enabled", "启用了 SSL 3", solutionModernTLS,
@@ -99,7 +101,7 @@ var checks = []check{
 		vuln.TagConfiguration, "TLS 1.1 enabled", "启用了 TLS 1.1", solutionModernTLS,
 	},
 	{
-		"expired-certificate", "tls", expired, vuln.Medium,
+		"expired-certificate", "tls", hasExpiredCertificate, vuln.Medium,
 		vuln.TagConfiguration, "The certificate has expired", "证书已过期", "更换证书",
 	},
 }
@@ -118,7 +120,8 @@ func fieldIs(e *event.Event, name event.Name, texts ...string) bool {
 	})
 }
 
-func number(e *event.Event, name event.Name) uint64 {
+// fieldNumber returns the value of a numeric field, or 0 if it is absent. A boolean field is 1 if true.
+func fieldNumber(e *event.Event, name event.Name) uint64 {
 	if f := e.Find(name); f != nil {
 		return f.Number()
 	}
@@ -134,8 +137,8 @@ func isDefaultAccount(e *event.Event) bool {
 		"sys", "system", "postgres", "scott")
 }
 
-// plainLogin reports whether e is a successful login with a cleartext password. The only kind that the switch does not
-// handle is MQTT. FTP's code 230 means logged in.
+// plainLogin reports whether e is a successful login with a cleartext password. FTP's code 230 means logged in. MQTT
+// events are handled after the switch.
 func plainLogin(e *event.Event) bool {
 	switch e.Kind {
 	case "ftp":
@@ -149,27 +152,33 @@ func plainLogin(e *event.Event) bool {
 	case "redis":
 		return fieldIs(e, event.DBOperation, "AUTH") && succeeded(e)
 	case "ldap":
-		return number(e, event.LDAPRequestBindRequestPasswordSent) == 1 && succeeded(e)
+		return fieldNumber(e, event.LDAPRequestBindRequestPasswordSent) == 1 && succeeded(e)
 	}
-	return number(e, event.MQTTPasswordSet) == 1 && succeeded(e)
+	return fieldNumber(e, event.MQTTPasswordSet) == 1 && succeeded(e)
 }
 
 // telnetLogin reports whether a telnet login succeeded. Telnet has no success status, so the server must have answered
 // with neither a refusal nor another prompt.
 func telnetLogin(e *event.Event) bool {
+	// Consider only the reply to a password prompt that has no recorded outcome and is not a command.
 	if e.Find(event.EventOutcome) != nil || e.Find(event.ProcessCommandLine) != nil ||
 		!strings.Contains(strings.ToLower(e.Text(event.TelnetPrompt)), "pass") {
 		return false
 	}
 	answer := e.Text(event.TelnetOutput)
+	// Output that ends in a colon is another prompt.
 	return answer != "" && !strings.HasSuffix(answer, ":")
 }
 
-func openVNC(e *event.Event) bool {
+// isPasswordlessVNC reports whether a VNC session used the security type None. A framebuffer width shows that the
+// server accepted the client.
+func isPasswordlessVNC(e *event.Event) bool {
 	const none = 1
-	return number(e, event.RFBAuthenticationSecurityType) == none && number(e, event.RFBFramebufferWidth) > 0
+	return fieldNumber(e, event.RFBAuthenticationSecurityType) == none && fieldNumber(e, event.RFBFramebufferWidth) > 0
 }
 
+// negotiated returns a predicate that matches handshakes with the given protocol and version in which a cipher was
+// chosen.
 func negotiated(protocol, version string) func(*event.Event) bool {
 	return func(e *event.Event) bool {
 		return fieldIs(e, event.TLSVersion, version) && fieldIs(e, event.TLSVersionProtocol, protocol) &&
@@ -177,7 +186,7 @@ func negotiated(protocol, version string) func(*event.Event) bool {
 	}
 }
 
-func expired(e *event.Event) bool {
+func hasExpiredCertificate(e *event.Event) bool {
 	end := e.Find(event.TLSServerNotAfter)
 	return end != nil && int64(end.Number()) < e.When().UnixMicro()
 }

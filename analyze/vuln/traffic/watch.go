@@ -28,7 +28,8 @@ type Watch struct {
 
 	isSiteAddress func(netip.Addr) bool
 	onFinding     func()
-	byKind        map[string][]*check
+	// byKind holds the checks that apply to each kind of event.
+	byKind map[string][]*check
 
 	mu            sync.Mutex
 	limit         int
@@ -37,14 +38,16 @@ type Watch struct {
 	findings      []vuln.Finding
 }
 
+// sighting is one vulnerability, identified by its check, on one server.
 type sighting struct {
 	server netip.AddrPort
 	check  *check
 }
 
-// New returns a Watch that calls found, which must not block, when there is something to Collect.
-func New(inside func(netip.Addr) bool, found func()) *Watch {
-	w := &Watch{isSiteAddress: inside, onFinding: found, limit: defaultLimit, byKind: map[string][]*check{}}
+// New returns a Watch for the servers whose address isSiteAddress accepts. It calls onFinding, which must not block,
+// when there is something to Collect.
+func New(isSiteAddress func(netip.Addr) bool, onFinding func()) *Watch {
+	w := &Watch{isSiteAddress: isSiteAddress, onFinding: onFinding, limit: defaultLimit, byKind: map[string][]*check{}}
 	for i := range checks {
 		for kind := range strings.FieldsSeq(checks[i].kinds) {
 			w.byKind[kind] = append(w.byKind[kind], &checks[i])
@@ -53,15 +56,17 @@ func New(inside func(netip.Addr) bool, found func()) *Watch {
 	return w
 }
 
-// Limit sets how many vulnerabilities are reported per hour; 0 selects the default.
-func (w *Watch) Limit(n int) {
+// SetLimit sets how many vulnerabilities are reported per hour; 0 selects the default.
+func (w *Watch) SetLimit(n int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.limit = cmp.Or(n, defaultLimit)
 }
 
-// Held returns how much of the limit is used, and how many findings were dropped.
-func (w *Watch) Held() (used int64, missed uint64) {
+// LimitUsage returns how much of the limit is used, and how many findings were dropped. The limit applies both to the
+// sightings reported in the current interval and to the findings that wait for Collect. The larger of the two numbers
+// counts as used.
+func (w *Watch) LimitUsage() (used int64, missed uint64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	n := len(w.findings)
@@ -78,11 +83,14 @@ func (w *Watch) Event(e *event.Event) {
 			continue
 		}
 		if to := e.Find(event.DestinationIP); to != nil && w.isSiteAddress(e.Address(to)) {
-			w.record(sighting{netip.AddrPortFrom(e.Address(to), uint16(number(e, event.DestinationPort))), c}, e)
+			port := uint16(fieldNumber(e, event.DestinationPort))
+			server := netip.AddrPortFrom(e.Address(to), port)
+			w.record(sighting{server: server, check: c}, e)
 		}
 	}
 }
 
+// record adds a finding for s, unless s was already reported in this interval or the limit is reached.
 func (w *Watch) record(s sighting, e *event.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -116,8 +124,9 @@ func (w *Watch) record(s sighting, e *event.Event) {
 	w.onFinding()
 }
 
-// Collect returns the findings since the last call. The survey lists no host as covered, because the absence of logins
-// proves nothing about a password.
+// Collect returns the findings since the last call. A survey's Covered list names the hosts that were examined fully,
+// and any earlier finding about them that is not repeated counts as fixed. Collect leaves that list empty, because
+// traffic cannot prove a fix: a weak password may still be set although nobody has logged in with it.
 func (w *Watch) Collect() vuln.Survey {
 	w.mu.Lock()
 	defer w.mu.Unlock()

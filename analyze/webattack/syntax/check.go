@@ -75,8 +75,8 @@ type Hit struct {
 
 func (h Hit) found() bool { return h.Form.EN != "" }
 
-// Marks is a bit set of the character classes in a value. A check runs only if the value has the characters that the
-// check needs.
+// Marks is a bit set of the character classes in a value, such as quotes or slashes. They are unrelated to the attack
+// classes. A check runs only if the value has the characters that the check needs.
 type Marks uint32
 
 // These are the character classes.
@@ -162,7 +162,7 @@ type Checker struct {
 
 var checks = [...]struct {
 	class Class
-	needs Marks // the check runs if the value has any of these
+	needs Marks // the check runs if the value has any of these; ^Marks(0) means any mark
 	run   func(*Checker) Hit
 }{
 	{JNDI, Brace, (*Checker).checkJNDI},
@@ -179,17 +179,22 @@ var checks = [...]struct {
 // Check returns at most one hit for each class in want. The result is valid until the next call.
 func (c *Checker) Check(v Value, want Set) []Hit {
 	c.hits = c.hits[:0]
-	// Skip plain values, which have no character that an attack needs. The exceptions are command parameters, and
-	// property paths through "class" (in either case) or "proto".
-	if v.Marks&^(Dot|High|Other|Equals|Plus|Percent) == 0 && !isCommandParam(v.Name) &&
-		(v.Marks&(Dot|Other) == 0 || !containsAny(v.Text, "lass", "proto")) {
-		return nil
+	// Skip plain values, which have no character that an attack needs. There are two exceptions: a parameter whose name
+	// suggests a command, and a property path such as class.module or __proto__.x. The needle "lass" finds both "class"
+	// and "Class".
+	const plainMarks = Dot | High | Other | Equals | Plus | Percent
+	if v.Marks&^plainMarks == 0 && !isCommandParam(v.Name) {
+		mayBePropertyPath := v.Marks&(Dot|Other) != 0 && containsAny(v.Text, "lass", "proto")
+		if !mayBePropertyPath {
+			return nil
+		}
 	}
 	c.reset(v)
 	for i := range checks {
 		check := &checks[i]
 		// The command check also runs on a value without marks, because a bare word such as whoami is a command.
-		if !want.Has(check.class) || v.Marks&check.needs == 0 && check.class != Command {
+		mayMatch := v.Marks&check.needs != 0 || check.class == Command
+		if !want.Has(check.class) || !mayMatch {
 			continue
 		}
 		h := check.run(c)
@@ -199,6 +204,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 		h.Class = check.class
 		if c.isQuotedInProse(h) {
 			h.Doubtful = true
+			// A script in prose may still be an attack. The second check ignores code samples, and may find no hit.
 			if h.Class == XSS {
 				h = c.checkXSSInProse(h)
 				if !h.found() {
@@ -214,6 +220,7 @@ func (c *Checker) Check(v Value, want Set) []Hit {
 func (c *Checker) reset(v Value) {
 	c.lowerBuf = append(c.lowerBuf[:0], v.Text...)
 	for i, b := range c.lowerBuf {
+		// The byte subtraction wraps around, so this tests for A to Z. Setting bit 0x20 gives the lower-case letter.
 		if b-'A' < 26 {
 			c.lowerBuf[i] = b | 0x20
 		}
@@ -224,6 +231,8 @@ func (c *Checker) reset(v Value) {
 // unsafeString returns b as a string without copying. The string is valid only while b is unchanged.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
+// isLetter and isDigit test for ASCII, with the same tricks as reset: bit 0x20 selects lower case, and byte subtraction
+// wraps around.
 func isLetter(c byte) bool   { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 func isDigit(c byte) bool    { return c-'0' < 10 }
 func isWordByte(c byte) bool { return isLetter(c) || isDigit(c) || c == '_' }
@@ -249,8 +258,8 @@ func skipWhile(s string, i int, match func(byte) bool) int {
 
 func allOf(s string, match func(byte) bool) bool { return s != "" && skipWhile(s, 0, match) == len(s) }
 
-// window returns at most n bytes of s, starting at i.
-func window(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
+// substring returns at most n bytes of s, starting at i.
+func substring(s string, i, n int) string { return s[min(i, len(s)):min(i+n, len(s))] }
 
 // indexAny returns the index in s of the first needle, in list order, that s contains, or -1.
 func indexAny(s string, needles []string) int {
@@ -283,15 +292,15 @@ func wordSet(list string) map[string]bool {
 
 // isNameIn reports whether the lower-case form of name is in set.
 func isNameIn(name string, set map[string]bool) bool {
-	var low [16]byte
-	if len(name) > len(low) {
+	var lowered [16]byte
+	if len(name) > len(lowered) {
 		return false
 	}
 	for i := range len(name) {
-		low[i] = name[i]
+		lowered[i] = name[i]
 		if isLetter(name[i]) {
-			low[i] |= 0x20
+			lowered[i] |= 0x20
 		}
 	}
-	return set[string(low[:len(name)])]
+	return set[string(lowered[:len(name)])]
 }

@@ -25,13 +25,17 @@ var (
 	}
 )
 
-// checkCode detects injected server-side code: ThinkPHP routes, prototype pollution, PHP-CGI options, script blocks and
-// dangerous calls.
+// checkCode detects injected server-side code in one value of an HTTP request: ThinkPHP routes, prototype pollution,
+// PHP-CGI options, script blocks and dangerous calls. c.lower is the value in lower case, and c.Name is the name of its
+// parameter. freeTextParams lists the names of parameters that hold free text, such as search terms.
 func (c *Checker) checkCode() Hit {
 	s := c.lower
-	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
+	// Marks holds the character classes that occur in the value, and Place is the part of the request that the value
+	// comes from.
 	if c.Marks&Backslash != 0 && c.Place != Header {
-		if i := strings.Index(s, `think\`); i >= 0 && i < 24 &&
+		// A ThinkPHP route names a class of the framework near the start of the value, and then one of its methods.
+		const routeOffsetLimit = 24
+		if i := strings.Index(s, `think\`); i >= 0 && i < routeOffsetLimit &&
 			containsAny(s[i:], "/invoke", "/input", "/write", "/display", "/get", "/load") {
 			return Hit{Form: formInvoke, At: i}
 		}
@@ -47,21 +51,37 @@ func (c *Checker) checkCode() Hit {
 		return Hit{Form: formServerCode, At: i}
 	}
 	if c.Marks&Angle != 0 {
-		// short means that the value is neither free text nor a pasted file. Any PHP code counts there; elsewhere only
-		// a web shell does.
-		short := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
-		if i := indexServerTag(s); i >= 0 &&
-			(short && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'") || isWebShell(s[i:])) {
-			return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
+		// A short value is neither free text nor a pasted file, which is a request body of several lines. In a short
+		// value, any PHP code is reported. In other values, only a web shell is reported.
+		isShortValue := !isNameIn(c.Name, freeTextParams) && (c.Place != Body || strings.Count(s, "\n") < 2)
+		if i := indexServerTag(s); i >= 0 {
+			isPHPInShortValue := isShortValue && s[i+1] == '?' && containsAny(s[i:], "(", "`", ";", "$", `"`, "'")
+			if isPHPInShortValue || isWebShell(s[i:]) {
+				// Expect is the output by which a response would prove that the server ran the payload. It is known if
+				// the payload prints the MD5 of a constant.
+				return Hit{Form: formServerCode, At: i, Expect: expectedMD5(c.Text, s)}
+			}
 		}
 	}
-	// A short web shell without an opening tag, such as eval($_POST['x']);.
-	if i := strings.Index(s, "$_"); i > 0 && c.Marks&Paren != 0 && len(s) < 400 && strings.HasSuffix(s, ";") &&
-		indexAny(s[:i], webShellSinks) >= 0 && isWebShell(s) {
-		return Hit{Form: formCall, At: indexAny(s[:i], webShellSinks)}
+	// Look for a short web shell without an opening tag, such as eval($_POST['x']);. A sink is a call that runs code or
+	// writes files, and it must precede the PHP request variable ($_…).
+	const statementBytesLimit = 400
+	inputIndex := strings.Index(s, "$_")
+	if inputIndex > 0 && c.Marks&Paren != 0 && len(s) < statementBytesLimit && strings.HasSuffix(s, ";") {
+		if sink := indexAny(s[:inputIndex], webShellSinks); sink >= 0 && isWebShell(s) {
+			return Hit{Form: formCall, At: sink}
+		}
 	}
 	return c.findDangerousCall()
 }
+
+// These bound the text that is examined around the opening parenthesis of a call.
+const (
+	calleeLookbackBytes    = 32
+	funcNameBytesMin       = 3
+	funcNameBytesMax       = 24
+	argumentLookaheadBytes = 64
+)
 
 // findDangerousCall looks for a call of a function that runs code or commands.
 func (c *Checker) findDangerousCall() Hit {
@@ -72,14 +92,18 @@ func (c *Checker) findDangerousCall() Hit {
 			break
 		}
 		i += n
-		if begin, sure := dangerousCallAt(s, i); begin >= 0 {
+		if begin, certain := dangerousCallAt(s, i); begin >= 0 {
 			if tag := indexServerTag(s[:begin]); tag >= 0 {
 				begin = tag
 			}
+			// A user may type a call into a search box, but rarely ends it with a semicolon. A call that may be a
+			// search term is only Doubtful, like one that is not certain. A Doubtful hit counts only if the response
+			// shows that the attack succeeded.
+			mayBeSearchTerm := certain && begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";")
 			return Hit{
 				Form:     formCall,
 				At:       begin,
-				Doubtful: !sure || begin == 0 && isNameIn(c.Name, freeTextParams) && !strings.HasSuffix(s, ";"),
+				Doubtful: !certain || mayBeSearchTerm,
 				Expect:   expectedMD5(c.Text, s),
 			}
 		}
@@ -87,69 +111,127 @@ func (c *Checker) findDangerousCall() Hit {
 	return Hit{}
 }
 
-// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1. sure is
-// false if the call could also be harmless.
-func dangerousCallAt(s string, open int) (begin int, sure bool) {
+// A functionCall is a name followed by an opening parenthesis, in text that may be code.
+type functionCall struct {
+	name               string
+	nameStart, nameEnd int
+	// argument is the start of the text in the parentheses, and firstWord is the word with which it begins.
+	argument, firstWord string
+	parenFollowsName    bool // neither white space nor a comment precedes the parenthesis
+}
+
+// parseFunctionCall parses the call whose opening parenthesis is at index open.
+func parseFunctionCall(s string, open int) functionCall {
+	searchStart := max(0, open-calleeLookbackBytes)
+	// Find the name before the parenthesis, skipping white space and a comment.
+	beforeParen := strings.TrimRight(s[searchStart:open], " \t\r\n")
+	if i := strings.LastIndex(beforeParen, "/*"); i >= 0 && strings.HasSuffix(beforeParen, "*/") {
+		beforeParen = strings.TrimRight(beforeParen[:i], " ")
+	}
+	nameEnd := searchStart + len(beforeParen)
+	nameStart := nameEnd
+	for nameStart > 0 && nameEnd-nameStart < funcNameBytesMax && isWordByte(s[nameStart-1]) {
+		nameStart--
+	}
+	// The "@" is PHP's operator for suppressing errors.
+	argument := strings.TrimLeft(substring(s, open+1, argumentLookaheadBytes), " @")
+	return functionCall{
+		name:             s[nameStart:nameEnd],
+		nameStart:        nameStart,
+		nameEnd:          nameEnd,
+		argument:         argument,
+		firstWord:        argument[:skipWhile(argument, 0, isWordByte)],
+		parenFollowsName: nameEnd == open,
+	}
+}
+
+// hasVariableOrStringArgument reports whether the argument begins with a PHP variable or a quote.
+func (c *functionCall) hasVariableOrStringArgument() bool {
+	isPHPVariable := byteAt(c.argument, 0) == '$' && !isDigit(byteAt(c.argument, 1)) // "$1" is not a variable
+	return isPHPVariable || oneOf(byteAt(c.argument, 0), "'\"`")
+}
+
+// dangerousCallAt returns the start of the dangerous call whose opening parenthesis is at index open, or -1 if the call
+// is not dangerous. certain is false if the call could also be harmless.
+func dangerousCallAt(s string, open int) (begin int, certain bool) {
 	begin = findIndirectCall(s, open)
 	if begin >= 0 {
 		return begin, true
 	}
-	near := max(0, open-32)
-	// Find the name before the parenthesis, skipping white space and a comment.
-	lead := strings.TrimRight(s[near:open], " \t\r\n")
-	if i := strings.LastIndex(lead, "/*"); i >= 0 && strings.HasSuffix(lead, "*/") {
-		lead = strings.TrimRight(lead[:i], " ")
-	}
-	end := near + len(lead)
-	for begin = end; begin > 0 && end-begin < 24 && isWordByte(s[begin-1]); {
-		begin--
-	}
-	name := s[begin:end]
-	before := byteAt(s, begin-1)
-	if len(name) < 3 {
+	call := parseFunctionCall(s, open)
+	if len(call.name) < funcNameBytesMin {
 		return -1, false
 	}
-	argument := strings.TrimLeft(window(s, open+1, 64), " @")
-	firstWord := argument[:skipWhile(argument, 0, isWordByte)]
-	// literal means that the first argument is a quoted string or a PHP variable.
-	literal := oneOf(byteAt(argument, 0), "'\"`") || byteAt(argument, 0) == '$' && !isDigit(byteAt(argument, 1))
-	switch {
-	case name == "require":
-		if containsAny(window(argument, 0, 20), "child_process") || hasAnyPrefix(argument, `'fs').`, `"fs").`) {
-			return begin, true
+	if call.name == "require" || call.name == "phpinfo" || printFuncs[call.name] {
+		if call.isProbe(s) {
+			return call.nameStart, true
 		}
-	case name == "phpinfo":
-		if byteAt(argument, 0) == ')' || isDigit(byteAt(argument, 0)) || byteAt(argument, 0) == '-' {
-			return begin, true
+		return -1, false
+	}
+
+	byteBeforeName, secondByteBeforeName := byteAt(s, call.nameStart-1), byteAt(s, call.nameStart-2)
+	// A dot after a quote is PHP's concatenation rather than a method call, except in Groovy's "…".execute().
+	isDotMethod := byteBeforeName == '.' && (!oneOf(secondByteBeforeName, `'"`) || call.name == "execute")
+	if isDotMethod {
+		return call.findDangerousMethod(s)
+	}
+	// A method (-> or ::) only shares its name with a dangerous function.
+	isArrowMethod := byteBeforeName == '>' && secondByteBeforeName == '-'
+	isStaticMethod := byteBeforeName == ':' && secondByteBeforeName == ':'
+	if !dangerousFuncs[call.name] || isArrowMethod || isStaticMethod {
+		return -1, false
+	}
+	return call.checkDangerousFunction()
+}
+
+// isProbe reports whether a call to require, phpinfo or a print function has a form that attackers use.
+func (c *functionCall) isProbe(s string) bool {
+	firstByte := byteAt(c.argument, 0)
+	switch c.name {
+	case "require":
+		// Node.js loads the module for running commands or for accessing files.
+		return containsAny(substring(c.argument, 0, 20), "child_process") || hasAnyPrefix(c.argument, `'fs').`, `"fs").`)
+	case "phpinfo":
+		return firstByte == ')' || isDigit(firstByte) || firstByte == '-'
+	}
+	// Scanners test for code execution by printing md5(…) or chr(…), or by writing a number to the response.
+	if (c.firstWord == "md5" || c.firstWord == "chr") && byteAt(c.argument, len(c.firstWord)) == '(' {
+		return true
+	}
+	return c.name == "write" && strings.HasSuffix(s[:c.nameStart], "response.") && isDigit(firstByte)
+}
+
+// findDangerousMethod returns the start of the method call if it is one of dangerousMethods, and otherwise -1.
+func (c *functionCall) findDangerousMethod(s string) (begin int, certain bool) {
+	if !c.hasVariableOrStringArgument() && !oneOf(byteAt(c.argument, 0), "[)") {
+		return -1, false
+	}
+	for _, method := range dangerousMethods {
+		if strings.HasSuffix(s[:c.nameEnd], method) {
+			return c.nameEnd - len(method), true
 		}
-	// Printing counts only as a scanner's probe: a digest, a character code, or a number written to the response.
-	case printFuncs[name]:
-		if (firstWord == "md5" || firstWord == "chr") && byteAt(argument, 3) == '(' ||
-			name == "write" && strings.HasSuffix(s[:begin], "response.") && isDigit(byteAt(argument, 0)) {
-			return begin, true
-		}
-	// A method call counts only if it is in dangerousMethods. A dot after a quote is PHP's concatenation instead,
-	// except in Groovy's "…".execute().
-	case before == '.' && !oneOf(byteAt(s, begin-2), `'"`) || before == '.' && name == "execute":
-		for _, m := range dangerousMethods {
-			if strings.HasSuffix(s[:end], m) && (literal || oneOf(byteAt(argument, 0), "[)")) {
-				return end - len(m), true
-			}
-		}
-	// The function is harmless, or is a method (-> or ::) that only shares a dangerous name.
-	case !dangerousFuncs[name] || before == '>' && byteAt(s, begin-2) == '-' ||
-		before == ':' && byteAt(s, begin-2) == ':':
-	// A dangerous function is called with a literal, with the result of another call, or with request data.
-	case literal, firstWord != "" && oneOf(byteAt(argument, len(firstWord)), "(") && end == open,
-		hasAnyPrefix(argument, "request.", "system.text.", "system.convert."):
-		// These names are also ordinary words, and functions of query languages.
-		common := name == "include" || name == "execute" || name == "assert" || end != open && name == "system"
-		return begin, !common || containsAny(argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
-	// The argument is an unquoted command, as in system(id).
-	case name == "system" || name == "exec" || name == "passthru" || name == "shell_exec":
-		if programs[firstWord]&needsNoArgument != 0 && byteAt(argument, len(firstWord)) == ')' && end == open {
-			return begin, true
-		}
+	}
+	return -1, false
+}
+
+// checkDangerousFunction returns the start of a call to one of dangerousFuncs, or -1 if its argument is harmless.
+func (c *functionCall) checkDangerousFunction() (begin int, certain bool) {
+	byteAfterFirstWord := byteAt(c.argument, len(c.firstWord))
+	argumentIsCall := c.firstWord != "" && byteAfterFirstWord == '(' && c.parenFollowsName
+	argumentIsRequestData := hasAnyPrefix(c.argument, "request.", "system.text.", "system.convert.")
+	if c.hasVariableOrStringArgument() || argumentIsCall || argumentIsRequestData {
+		// These names are also ordinary words, and functions of query languages. A call to one of them is certain only
+		// if its argument looks like a payload.
+		isCommonWord := c.name == "include" || c.name == "execute" || c.name == "assert" ||
+			(c.name == "system" && !c.parenFollowsName)
+		looksLikePayload := containsAny(c.argument, "$_", "request", "response.", "://", "/etc/", "base64", "chr(")
+		return c.nameStart, !isCommonWord || looksLikePayload
+	}
+	// The argument may be an unquoted command, as in system(id). It must be a known program that is useful without
+	// arguments.
+	runsCommand := c.name == "system" || c.name == "exec" || c.name == "passthru" || c.name == "shell_exec"
+	if runsCommand && programs[c.firstWord]&needsNoArgument != 0 && byteAfterFirstWord == ')' && c.parenFollowsName {
+		return c.nameStart, true
 	}
 	return -1, false
 }
@@ -157,24 +239,26 @@ func dangerousCallAt(s string, open int) (begin int, sure bool) {
 // findIndirectCall returns the start of a call to a computed name, such as ('sys'.'tem')('id') or $_GET['f']($x), or
 // -1.
 func findIndirectCall(s string, open int) int {
-	near := max(0, open-32)
+	searchStart := max(0, open-calleeLookbackBytes)
 	// A variable is called with request data, as in $f($_POST['x']).
 	if hasAnyPrefix(s[open+1:], "$_post[", "$_get[", "$_request[", "$_cookie[") {
-		if i := strings.LastIndexByte(s[near:open], '$'); i >= 0 && allOf(s[near+i+1:open], isWordByte) {
-			return near + i
+		if i := strings.LastIndexByte(s[searchStart:open], '$'); i >= 0 && allOf(s[searchStart+i+1:open], isWordByte) {
+			return searchStart + i
 		}
 	}
 	if !oneOf(s[open-1], `)]"'`) {
 		return -1
 	}
-	if i := strings.LastIndex(s[near:open], "$_"); i >= 0 && s[open-1] == ']' &&
-		hasAnyPrefix(s[near+i+2:], "get[", "post[", "request[", "cookie[") {
-		return near + i
+	// The function's name comes from the request, as in $_GET['f']($x).
+	if i := strings.LastIndex(s[searchStart:open], "$_"); i >= 0 && s[open-1] == ']' &&
+		hasAnyPrefix(s[searchStart+i+2:], "get[", "post[", "request[", "cookie[") {
+		return searchStart + i
 	}
-	// Collect the name backwards, skipping the quotes, dots and brackets that split it.
+	// The name may be split, as in ('sys'.'tem'). Collect its letters backwards into the end of name, skipping the
+	// quotes, dots, spaces and brackets between them.
 	var name [12]byte
 	n, i := len(name), open-1
-	for ; i >= near && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
+	for ; i >= searchStart && n > 0 && (isWordByte(s[i]) || oneOf(s[i], `()[]'". `)); i-- {
 		if isLetter(s[i]) || s[i] == '_' {
 			n--
 			name[n] = s[i]
@@ -196,26 +280,31 @@ func indexServerTag(s string) int {
 			break
 		}
 		i += n
-		rest := window(s, i+1, 12)
-		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server.
+		rest := substring(s, i+1, 12)
+		// The accepted tags are <?…, <%…, <jsp:… and a <script> element that runs on the server. A case continues the
+		// loop to reject this "<", and leaves the switch to accept it. Setting bit 0x20 converts a letter to lower
+		// case.
 		switch byteAt(rest, 0) | 0x20 {
 		case '?':
 			if !oneOf(byteAt(rest, 1), "pP= \t\r\n@$e") {
 				continue
 			}
-		case '%':
+		case '%': // "<%" needs no further test here
 		case 'j':
 			if !strings.HasPrefix(rest, "jsp:") {
 				continue
 			}
 		case 's':
-			if tag, _, _ := strings.Cut(window(s, i, 80), ">"); !strings.EqualFold(window(rest, 0, 6), "script") ||
-				!containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
+			tag, _, _ := strings.Cut(substring(s, i, 80), ">")
+			isScript := strings.EqualFold(substring(rest, 0, len("script")), "script")
+			if !isScript || !containsAny(tag, "runat", "RUNAT", `"php"`, "=php", "'php'") {
 				continue
 			}
 		default:
 			continue
 		}
+		// At least six bytes must follow the "<", and rest must be free of non-ASCII and control bytes. The test of
+		// rest[0] excludes the control characters that setting bit 0x20 has turned into "?" or "%".
 		if len(rest) >= 6 && rest[0] >= '%' && MarksOf(rest)&(High|Control) == 0 {
 			return i
 		}
@@ -238,10 +327,16 @@ var (
 	}
 )
 
-// isWebShell reports whether a script executes input from the request. low is the script in lower case. It must have
-// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables. The
-// last two sinks are inputs as well, so the first test omits them.
-func isWebShell(low string) bool {
-	return indexAny(low, webShellSinks[:len(webShellSinks)-2]) >= 0 && indexAny(low, webShellInputs) >= 0 ||
-		len(low) < 200 && indexAny(low, webShellSinks) >= 0 && strings.Count(low, "$") > 2
+// isWebShell reports whether a script executes input from the request. lower is the script in lower case. It must have
+// both a sink (a call that runs code or writes files) and an input, or be short with a sink and several variables.
+func isWebShell(lowerScript string) bool {
+	// The last two sinks, "($_post[" and "($_request[", each contain an input. They are left out of the first test,
+	// which either of them would satisfy on its own.
+	sinksWithoutInput := webShellSinks[:len(webShellSinks)-2]
+	if indexAny(lowerScript, sinksWithoutInput) >= 0 && indexAny(lowerScript, webShellInputs) >= 0 {
+		return true
+	}
+	const shortScriptBytes = 200
+	return len(lowerScript) < shortScriptBytes && indexAny(lowerScript, webShellSinks) >= 0 &&
+		strings.Count(lowerScript, "$") > 2
 }

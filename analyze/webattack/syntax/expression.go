@@ -59,25 +59,30 @@ var (
 )
 
 // checkExpression detects expression-language and template injection: paths to the class loader, Java calls, and
-// template expressions.
+// template expressions. c.lower is the parameter's value in lower case, and c.Name is the parameter's name.
+//
+// A hit is Doubtful if harmless requests look the same, as when a user types the name of a Java call into a search
+// field. Expect is the output that a server would produce if it evaluated the payload.
 func (c *Checker) checkExpression() Hit {
 	s := c.lower
 	if i := strings.Index(s, "classloader"); i > 0 {
 		i = indexAny(s, loaderPaths)
+		// A property path contains no spaces.
 		if i >= 0 && !strings.Contains(s[:i], " ") {
 			return Hit{Form: formClassLoader, At: i}
 		}
 	}
+	// This is a cheap test for fragments of javaCalls, made before the costly search. c.Marks holds the classes of
+	// special characters that occur in the value, such as Paren for parentheses and Sigil for any of "@#$!*".
 	if c.Marks&(Paren|Sigil) != 0 &&
 		containsAny(s, "java", "#", "getruntime", "forname", "processbuilder", "@o", "getengine", "context(", "mvel") {
+		i := c.indexIgnoringSpace(javaCalls)
+		hasCallOrAssignment := c.Marks&(Paren|Equals) != 0
 		// ".java:" marks a pasted stack trace, which names the same classes.
-		if i := c.indexIgnoringSpace(javaCalls); i >= 0 && c.Marks&(Paren|Equals) != 0 &&
-			!strings.Contains(s, ".java:") {
-			return Hit{
-				Form:     formJava,
-				At:       i,
-				Doubtful: i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`),
-			}
+		if i >= 0 && hasCallOrAssignment && !strings.Contains(s, ".java:") {
+			// A user who searches for a Java call types just the call, without string arguments.
+			mayBeSearchText := i == 0 && isNameIn(c.Name, freeTextParams) && !strings.ContainsAny(s, `'"`)
+			return Hit{Form: formJava, At: i, Doubtful: mayBeSearchText}
 		}
 	}
 	if c.Marks&(Brace|Angle|Sigil) == 0 {
@@ -95,34 +100,51 @@ func (c *Checker) findTemplateExpression() Hit {
 		if !oneOf(s[i], "$#%*{<[@") {
 			continue
 		}
+		// Only the first delimiter that opens at i is examined. Each break below moves on to the next position.
 		for _, d := range templateDelimiters {
 			if !strings.HasPrefix(s[i:], d.open) {
 				continue
 			}
-			body, _, closed := strings.Cut(window(s, i+len(d.open), 40), d.close)
-			// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or after
-			// a plus sign.
-			if result, is := evalArithmetic(body); is && (closed || d.open == "#set") &&
-				(len(d.open) > 1 || (i == 0 || s[i-1] == '+') && strings.Contains(body, "*")) {
-				return Hit{Form: formArithmetic, At: i, Expect: result}
+			const probeBytesMax, expressionBytesMax = 40, 2048
+			isSingleBrace := d.open == "{"
+			// bodyPrefix is the text after the opening delimiter, cut at the closing one or at probeBytesMax. That is
+			// enough for the short probes that are checked first.
+			bodyPrefix, _, closed := strings.Cut(substring(s, i+len(d.open), probeBytesMax), d.close)
+			if result, isArithmetic := evalArithmetic(bodyPrefix); isArithmetic && (closed || d.open == "#set") {
+				// A single brace is common in ordinary text, so it counts only with a multiplication, at the start or
+				// after a plus sign.
+				atStartOrAfterPlus := i == 0 || s[i-1] == '+'
+				if !isSingleBrace || (atStartOrAfterPlus && strings.Contains(bodyPrefix, "*")) {
+					return Hit{Form: formArithmetic, At: i, Expect: result}
+				}
 			}
 			// The whole value is {{config}} or {{self}}.
-			if d.open == "{{" && closed && i == 0 && len(s) == len(body)+4 &&
-				(strings.TrimSpace(body) == "config" || strings.TrimSpace(body) == "self") {
-				return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
+			if d.open == "{{" && closed && i == 0 && len(s) == len(bodyPrefix)+len("{{}}") {
+				if name := strings.TrimSpace(bodyPrefix); name == "config" || name == "self" {
+					return Hit{Form: formRuntimeAccess, Doubtful: isNameIn(c.Name, freeTextParams)}
+				}
 			}
-			// Skip text that was already searched, and single braces that do not begin a known template tag.
-			if i < searchedTo ||
-				d.open == "{" &&
-					!hasAnyPrefix(body, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+			// This position lies within an expression that was already searched for runtimeAccessMarkers.
+			if i < searchedTo {
 				break
 			}
-			whole := window(s, i, 2048)
-			if d.open != "{" && d.open != "<#" {
-				whole, _, _ = strings.Cut(whole, d.close)
+			// A single brace must begin a known template tag.
+			if isSingleBrace &&
+				!hasAnyPrefix(bodyPrefix, "if ", "if(", "if:", "php", "system(", "$smarty", "pboot:", "literal") {
+				break
 			}
-			searchedTo = i + len(whole)
-			if indexAny(whole, runtimeAccessMarkers) >= 0 || d.open == "<%" && strings.Count(whole, "`") == 2 {
+			expression := substring(s, i, expressionBytesMax)
+			// Search up to the closing delimiter. After "{" and "<#", search the whole window instead, including the
+			// text that follows the tag.
+			if d.open != "{" && d.open != "<#" {
+				expression, _, _ = strings.Cut(expression, d.close)
+			}
+			searchedTo = i + len(expression)
+			// Between <% and %>, a pair of backquotes runs a shell command.
+			if indexAny(expression, runtimeAccessMarkers) >= 0 ||
+				(d.open == "<%" && strings.Count(expression, "`") == 2) {
+				// Scanners often inject md5(constant), and look for its digest in the response. expectedMD5 computes
+				// that digest.
 				return Hit{Form: formRuntimeAccess, At: i, Expect: expectedMD5(c.Text, s)}
 			}
 			break
@@ -142,6 +164,7 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 	}
 	c.scratch = packed
 	n := indexAny(unsafeString(packed), needles)
+	// Map the index back to the original value by counting its non-blank bytes.
 	for i := 0; n >= 0; i++ {
 		if !isBlank(c.lower[i]) {
 			n--
@@ -156,6 +179,7 @@ func (c *Checker) indexIgnoringSpace(needles []string) int {
 // evalArithmetic evaluates an expression such as "7*7" or "1000+337". The only reason to put one into a template is to
 // probe whether it is evaluated.
 func evalArithmetic(body string) (result string, ok bool) {
+	// In an assignment such as #set($x=7*7), evaluate the right side.
 	if _, assigned, has := strings.Cut(body, "="); has {
 		body = assigned
 	}
@@ -169,10 +193,13 @@ func evalArithmetic(body string) (result string, ok bool) {
 	}
 	left := strings.Trim(body[:i], ` '"`)
 	right := strings.Trim(body[i+1:], ` '"`)
-	// Both operands must be numbers of at most nine digits. A subtraction counts only if its left operand has at least
-	// five.
-	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 ||
-		body[i] == '-' && len(left) < 5 {
+	// Both operands must be numbers of at most nine digits.
+	if !allOf(left, isDigit) || !allOf(right, isDigit) || len(left) > 9 || len(right) > 9 {
+		return "", false
+	}
+	// A subtraction counts only if its left operand has at least five digits, so that an ordinary range or date such as
+	// 2024-10 does not match.
+	if body[i] == '-' && len(left) < 5 {
 		return "", false
 	}
 	a, _ := strconv.ParseInt(left, 10, 64) // nine digits cannot overflow

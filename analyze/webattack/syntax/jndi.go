@@ -7,56 +7,62 @@ var (
 	formLookup = Form{"a Log4j lookup that reveals the server's Java", "探测服务器 Java 环境的 Log4j 查找表达式"}
 )
 
-const lookupDepthMax = 32
+const (
+	lookupDepthMax    = 32
+	lookupPrefixBytes = 16 // how much of a lookup is examined for a JNDI scheme
+	resolvedBytesMax  = 64 // how much of a lookup's value is kept
+)
 
 // checkJNDI resolves lookups from the inside out, as Log4j does, and so detects obfuscations such as ${${lower:j}ndi:…}
 // and ${${::-j}ndi:…}.
 func (c *Checker) checkJNDI() Hit {
-	s := c.lower
-	first := strings.Index(s, "${")
-	if first < 0 {
+	input := c.lower
+	firstLookup := strings.Index(input, "${")
+	if firstLookup < 0 {
 		return Hit{}
 	}
-	// open is the stack of unclosed lookups, each with its start in out (the text resolved so far) and in the value.
-	var open [lookupDepthMax]struct{ out, at int }
-	out, depth := c.scratch[:0], 0
-	defer func() { c.scratch = out }()
-	for i := first; i < len(s); i++ {
+	// open is the stack of unclosed lookups. For each lookup, out is its start in the text that has been resolved so
+	// far, and at is its start in the input.
+	var open [lookupDepthMax]struct{ resolved, at int }
+	resolved, depth := c.scratch[:0], 0
+	defer func() { c.scratch = resolved }()
+	for i := firstLookup; i < len(input); i++ {
 		switch {
 		// A lookup opens at "${". The dollar sign may itself be the result of the previous lookup.
-		case s[i] == '$' && byteAt(s, i+1) == '{',
-			s[i] == '{' && s[i-1] == '}' && byteAt(unsafeString(out), len(out)-1) == '$':
-			if depth == len(open) { // drop the outermost lookup
+		case input[i] == '$' && byteAt(input, i+1) == '{', // a literal "${"
+			// as in ${lower:$}{
+			input[i] == '{' && input[i-1] == '}' && byteAt(unsafeString(resolved), len(resolved)-1) == '$':
+			if depth == len(open) { // the stack is full, so drop the outermost lookup
 				depth = copy(open[:], open[1:])
 			}
-			open[depth].out, open[depth].at = len(out), i
+			open[depth].resolved, open[depth].at = len(resolved), i
 			depth++
-			if s[i] == '$' {
+			if input[i] == '$' {
 				i++
 			}
 		// Text outside lookups is ignored.
 		case depth == 0:
-		case s[i] == '}':
+		case input[i] == '}':
 			depth--
-			lookup := unsafeString(out[open[depth].out:])
+			lookup := unsafeString(resolved[open[depth].resolved:])
 			if lookup == "java:version" || lookup == "java:os" || lookup == "java:runtime" || lookup == "java:vm" {
 				if depth == 0 {
 					return Hit{Form: formLookup, At: open[0].at}
 				}
 			}
-			out = append(out[:open[depth].out], resolveLookup(lookup)...)
-		case strings.HasPrefix(s[i:], "ı"): // the upper case of dotless i is I
-			out = append(out, 'i')
+			resolved = append(resolved[:open[depth].resolved], resolveLookup(lookup)...)
+		case strings.HasPrefix(input[i:], "ı"): // Log4j can upper-case a dotless i to I; it takes two bytes
+			resolved = append(resolved, 'i')
 			i++
 		default:
-			out = append(out, s[i])
+			resolved = append(resolved, input[i])
 		}
 		// Match without waiting for the closing brace, which a log may have truncated.
 		if depth > 0 {
-			if lookup := window(unsafeString(out), open[depth-1].out,
-				16); strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[5:], ":") ||
-				// the name came from a lookup that only the server can resolve
-				hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
+			lookup := substring(unsafeString(resolved), open[depth-1].resolved, lookupPrefixBytes)
+			isJNDI := strings.HasPrefix(lookup, "jndi:") && strings.Contains(lookup[len("jndi:"):], ":")
+			// The word "jndi" before the scheme is missing if it came from a lookup that only the server can resolve.
+			if isJNDI || hasAnyPrefix(lookup, ":ldap:/", ":ldaps:/", ":rmi:/", ":dns:/") {
 				return Hit{Form: formJNDI, At: open[0].at}
 			}
 		}
@@ -67,13 +73,13 @@ func (c *Checker) checkJNDI() Hit {
 // resolveLookup returns the value of a lookup, or "" if the value depends on the server.
 func resolveLookup(lookup string) string {
 	if _, fallback, has := strings.Cut(lookup, ":-"); has {
-		return window(fallback, 0, 64)
+		return substring(fallback, 0, resolvedBytesMax)
 	}
 	switch kind, argument, _ := strings.Cut(lookup, ":"); kind {
 	case "lower", "upper":
-		return window(argument, 0, 64)
+		return substring(argument, 0, resolvedBytesMax)
 	case "date":
-		return window(strings.Trim(argument, "'"), 0, 64)
+		return substring(strings.Trim(argument, "'"), 0, resolvedBytesMax)
 	}
 	return ""
 }

@@ -3,6 +3,7 @@ package syntax
 import "strings"
 
 var (
+	// A Form describes a detected construct, in English and Chinese.
 	formTraversal     = Form{"steps up that leave the directory", "跳出所在目录的路径"}
 	formSystemFile    = Form{"the path of a system or configuration file", "系统文件或配置文件的路径"}
 	formWrapper       = Form{"a URL scheme that reads or runs local content", "可读取或执行本地内容的伪协议"}
@@ -37,74 +38,99 @@ var (
 
 func isSlash(c byte) bool { return c == '/' || c == '\\' }
 
-// checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion.
+// checkTraversal detects path traversal, access to system files, PHP stream wrappers and remote file inclusion in the
+// value being checked. c.lower is that value in lower case, and c.Name is the name of its parameter.
 func (c *Checker) checkTraversal() Hit {
 	s := strings.TrimSpace(c.lower)
-	if s == "" || len(s) > 8192 {
+	const pathBytesMax = 8192
+	if s == "" || len(s) > pathBytesMax {
 		return Hit{}
 	}
 	trimmedStart := strings.Index(c.lower, s[:1])
 	isFreeText := isNameIn(c.Name, freeTextParams)
 	// Marks holds the character classes in the value, and Place is the part of the request that it comes from.
 	if c.Marks&Colon != 0 && c.Place != Path {
+		// A data URL counts if it holds PHP code. "pd9" begins "<?" in base64, in lower case. A hit is Doubtful if
+		// harmless requests look the same; it then counts only if the response shows that the attack succeeded.
 		if hasAnyPrefix(s, wrapperSchemes...) ||
-			strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9") {
+			(strings.HasPrefix(s, "data:text/plain") && containsAny(s, "<?", "base64,pd9")) {
 			return Hit{Form: formWrapper, At: trimmedStart, Doubtful: isFreeText && !containsAny(s, "resource=", ",")}
 		}
 		if c.isRemoteInclude(s) {
 			return Hit{Form: formRemoteInclude, At: trimmedStart}
 		}
 	}
-	if c.Marks&(Slash|Backslash) == 0 || c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
+	// The remaining attacks need a path separator, and either a dot or the name of a system directory.
+	if c.Marks&(Slash|Backslash) == 0 {
 		return Hit{}
 	}
-	// Without "..", only a directly named system file can be an attack. Headers, URLs and most request paths are ruled
-	// out here.
-	if !strings.Contains(s, "..") &&
-		(c.Place == Header || strings.HasPrefix(s, "http") ||
-			c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.")) {
+	if c.Marks&Dot == 0 && !containsAny(s, "etc", "proc", "system32", "windows") {
 		return Hit{}
+	}
+	// Without "..", only a directly named system file can be an attack. Rule out headers, URLs, and request paths that
+	// contain no part of such a file's name.
+	if !strings.Contains(s, "..") {
+		if c.Place == Header || strings.HasPrefix(s, "http") {
+			return Hit{}
+		}
+		if c.Place == Path && !containsAny(s, "etc/", "web-inf", "proc/", ".ini", "/.") {
+			return Hit{}
+		}
 	}
 	clean, levelsUp, firstUp, obfuscated := c.walkPath(s)
-	if firstUp >= 0 && strings.ContainsAny(s[:firstUp], "\n<{") || firstUp > 0 && strings.Count(s[:firstUp], " ") > 1 {
-		return Hit{} // a link in prose
+	// If markup or several words precede the first "..", the value is a text that contains a link.
+	if firstUp > 0 && (strings.ContainsAny(s[:firstUp], "\n<{") || strings.Count(s[:firstUp], " ") > 1) {
+		return Hit{}
 	}
 	systemFileAt := indexAny(clean, systemFiles)
+	// The name of a system file must begin a path segment.
 	if systemFileAt > 0 && clean[systemFileAt-1] != '/' {
 		systemFileAt = -1
 	}
 	if firstUp < 0 {
+		// The path has no ".." segment.
 		if h := c.checkDirectPath(s); h.found() {
 			return h
 		}
-	}
-	if firstUp < 0 {
-		// There is no ".." segment, so only an absolute path to a system file counts.
-		absolute := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:") || s[0] == '~' ||
-			s[0] == '.' || strings.HasPrefix(s, "web-inf")
-		// No space may precede the file's name. In a request path, the name must also come first, begin with "." or "w"
-		// (as .git and web-inf do), or follow a segment that begins with "@".
-		if systemFileAt >= 0 && absolute && !strings.Contains(clean[:systemFileAt], " ") &&
-			(c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@') {
+		// Otherwise only an absolute path to a system file counts. A path that begins with "~", "." or "web-inf" is
+		// treated as absolute too.
+		startsAtRoot := isSlash(s[0]) || byteAt(s, 1) == ':' || strings.HasPrefix(s, "file:")
+		absolute := startsAtRoot || s[0] == '~' || s[0] == '.' || strings.HasPrefix(s, "web-inf")
+		// No space may precede the file's name.
+		if systemFileAt < 0 || !absolute || strings.Contains(clean[:systemFileAt], " ") {
+			return Hit{}
+		}
+		// Outside a request path, that is enough. In a request path, one more condition must hold: the file's name
+		// comes first, or it begins with "." or "w" (as .git and web-inf do), or the path begins with "@".
+		if c.Place != Path || systemFileAt == 0 || oneOf(clean[systemFileAt], ".w") || clean[0] == '@' {
 			return Hit{Form: formSystemFile, At: trimmedStart, Doubtful: isFreeText}
 		}
 		return Hit{}
 	}
-	// Relative links to images, scripts and pages are common, so they must climb further to count. Each empty case
-	// below is a hit.
+	// Relative links to images, scripts and pages are common, so they must climb further to count. A value with a
+	// control character is never taken for such a link.
 	isStaticFile := staticFileTypes[clean[strings.LastIndexByte(clean, '.')+1:]] && c.Marks&Control == 0
 	h := Hit{Form: formTraversal, At: trimmedStart + firstUp}
 	switch {
-	case systemFileAt >= 0, obfuscated, !isStaticFile && containsAny(s, "../../../", `..\..\..\`), levelsUp >= 4,
-		levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
+	case systemFileAt >= 0, obfuscated:
+		return h
+	case !isStaticFile && containsAny(s, "../../../", `..\..\..\`):
+		return h
+	// The path climbs far above its start.
+	case levelsUp >= 4, levelsUp >= 2 && !isStaticFile, levelsUp >= 3 && c.Place != Body:
+		return h
+	// One level is enough in a request path, or on the way to a private file.
 	case levelsUp >= 1 && !isStaticFile && (c.Place == Path || indexAny(clean, privateFiles) >= 0):
-	case c.Place == Path &&
-		(c.Marks&Backslash != 0 || !isStaticFile && strings.Contains(s, "/../../") ||
-			!isStaticFile && indexAny(clean, privateFiles) >= 0):
-	default:
+		return h
+	// The remaining cases apply only to a request path, even if it never rises above its start.
+	case c.Place != Path:
 		return Hit{}
+	case c.Marks&Backslash != 0:
+		return h
+	case !isStaticFile && (strings.Contains(s, "/../../") || indexAny(clean, privateFiles) >= 0):
+		return h
 	}
-	return h
+	return Hit{}
 }
 
 // checkDirectPath checks a path that has no ".." segment, according to the part of the request that it comes from.
@@ -117,14 +143,18 @@ func (c *Checker) checkDirectPath(s string) Hit {
 		if i := strings.Index(s, "../"); i > 1 && isLetter(s[i-1]) && allOf(s[1:i], isWordByte) {
 			return Hit{Form: formTraversal, At: i}
 		}
-		// File managers legitimately send such paths, in parameters named like path or dir.
+		// A query parameter names a file in a system directory. File managers legitimately send such paths, so
+		// parameters named like path or dir are exempt. "ath" matches both "path" and "Path".
 	case c.Place == Query && hasAnyPrefix(s, "/etc/", "/proc/", "/root/.") && c.Marks&Dot != 0 &&
 		!containsAny(c.Name, "ath", "dir", "Dir"):
 		return Hit{Form: formSystemFile, Doubtful: isNameIn(c.Name, freeTextParams)}
+	// The remaining cases apply only to parameters that select a page to include.
 	case !isNameIn(c.Name, pageParamNames):
+		return Hit{}
 	case hasAnyPrefix(s, "/etc/", "/proc/", "/var/log/", "/root/", `c:\windows\`, "c:/windows/"):
 		return Hit{Form: formSystemFile}
 	case strings.HasPrefix(s, `\\`) && scriptTypes[s[strings.LastIndexByte(s, '.')+1:]]:
+		// The value is the UNC path of a script on another host.
 		return Hit{Form: formRemoteInclude}
 	}
 	return Hit{}
@@ -137,30 +167,36 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	firstUp = -1
 	for i := 0; i < len(s); i++ {
 		end := skipWhile(s, i, func(c byte) bool { return !isSlash(c) })
-		name := s[i:end]
+		segment := s[i:end]
 		// In "file=..", a new path starts after the equals sign.
-		if equals := strings.LastIndexByte(name, '='); equals >= 0 && strings.HasSuffix(name, "..") {
-			name = name[equals+1:]
+		if equals := strings.LastIndexByte(segment, '='); equals >= 0 && strings.HasSuffix(segment, "..") {
+			segment = segment[equals+1:]
 			depth = 0
 		}
-		bare, _, hasParameter := strings.Cut(name, ";")
-		switch dots := strings.Trim(bare, ".\x00") == ""; {
-		case name == "" || name == ".":
-		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL.
-		case dots && len(bare) >= 2 && len(bare) <= 5 && (end < len(s) || name == ".."):
+		beforeSemicolon, _, hasParameter := strings.Cut(segment, ";")
+		onlyDots := strings.Trim(beforeSemicolon, ".\x00") == ""
+		looksLikeUp := onlyDots && len(beforeSemicolon) >= 2 && len(beforeSemicolon) <= 5
+		switch {
+		case segment == "" || segment == ".": // stays in the same directory
+		// This is a ".." segment, or an evasive form of it such as "....", "..;" or one with a NUL. An evasive form
+		// counts only if a slash follows it.
+		case looksLikeUp && (end < len(s) || segment == ".."):
 			if firstUp < 0 {
 				firstUp = i
 			}
-			obfuscated = obfuscated || hasParameter ||
-				len(bare) > 2 &&
-					(strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) || strings.Contains(bare, "\x00"))
-			if len(bare) != 3 { // three dots are an ellipsis
+			obfuscated = obfuscated || hasParameter
+			if !obfuscated && len(beforeSemicolon) > 2 {
+				// Forms such as "..././" and "....//" become "../" when a filter removes "../" or a NUL from them.
+				obfuscated = strings.HasPrefix(s[end:], "/./") || isSlash(byteAt(s, end+1)) ||
+					strings.Contains(beforeSemicolon, "\x00")
+			}
+			if len(beforeSemicolon) != 3 { // three dots are an ellipsis, which does not go up a level
 				depth--
 			}
 			levelsUp = max(levelsUp, -depth)
 		default:
 			depth++
-			out = append(append(out, name...), '/')
+			out = append(append(out, segment...), '/')
 		}
 		i = end
 	}
@@ -168,25 +204,32 @@ func (c *Checker) walkPath(s string) (clean string, levelsUp, firstUp int, obfus
 	return strings.TrimSuffix(unsafeString(out), "/"), levelsUp, firstUp, obfuscated
 }
 
-// isRemoteInclude reports whether a value is a URL meant for include(): it names a text or script file, and cuts off
-// any suffix that the application would append.
+// isRemoteInclude reports whether a value is a URL meant for PHP's include(). Such a URL typically names a text or
+// script file, and cuts off any suffix that the application would append.
 func (c *Checker) isRemoteInclude(s string) bool {
-	if c.Place != Query && c.Place != Body || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
+	isParameter := c.Place == Query || c.Place == Body
+	if !isParameter || !hasAnyPrefix(s, "http://", "https://", "ftp://") {
 		return false
 	}
-	file := strings.TrimRight(s, "?\x00#")
-	extension := file[strings.LastIndexByte(file, '.')+1:]
-	host := file[strings.IndexByte(file, ':')+1:]
+	trimmedURL := strings.TrimRight(s, "?\x00#")
+	extension := trimmedURL[strings.LastIndexByte(trimmedURL, '.')+1:]
+	afterScheme := trimmedURL[strings.IndexByte(trimmedURL, ':')+1:]
+	cutsOffSuffix := len(trimmedURL) < len(s)
+	lastByte := s[len(s)-1]
+	isTextFile := extension == "txt" || extension == "inc"
 	switch {
-	case strings.Contains(file, "?"):
+	case strings.Contains(trimmedURL, "?"):
 		return false
-	case len(file) < len(s) &&
-		(extension == "txt" || extension == "inc" || s[len(s)-1] == 0 || strings.Contains(c.Name, "path")):
+	// A trailing "?", "#" or NUL cuts off the suffix. That is enough with a text file, with a NUL, or in a path
+	// parameter.
+	case cutsOffSuffix && (isTextFile || lastByte == 0 || strings.Contains(c.Name, "path")):
 		return true
 	}
 	// Otherwise the parameter must be typical of include(), and the URL must end in "?" or name a script on a numeric
 	// host.
-	return isNameIn(c.Name, includeParamNames) &&
-		(len(file) < len(s) && s[len(s)-1] == '?' ||
-			isDigit(byteAt(host, 2)) && (extension == "txt" || extension == "php" || extension == "inc"))
+	if !isNameIn(c.Name, includeParamNames) {
+		return false
+	}
+	hostIsNumeric := isDigit(byteAt(afterScheme, len("//")))
+	return lastByte == '?' || (hostIsNumeric && (isTextFile || extension == "php"))
 }

@@ -1,6 +1,9 @@
 package syntax
 
-import "strings"
+import (
+	"strings"
+	"unicode/utf8"
+)
 
 // An article that quotes an attack contains the same bytes as the attack. Only the context differs: sentences, or the
 // markup of a code sample.
@@ -22,25 +25,28 @@ const (
 // proseScore measures the natural language in s, up to paragraphScore. It counts one point for each function word, and
 // one for every three letters of a non-Latin script.
 func proseScore(s string) int {
-	thirds := 0
-	for i := 0; i < len(s) && thirds < 3*paragraphScore; i++ {
+	scoreInThirds := 0
+	for i := 0; i < len(s) && scoreInThirds < 3*paragraphScore; i++ {
 		switch c := s[i]; {
-		// This is the UTF-8 lead byte of a non-Latin letter. 0xe2 begins punctuation and symbols.
+		// Count a non-Latin letter by its UTF-8 lead byte, which a continuation byte must follow. The lead byte 0xe2 is
+		// excluded, because it begins punctuation and symbols.
 		case c >= 0xd0 && c <= 0xee && byteAt(s, i+1)&0xc0 == 0x80 && c != 0xe2:
-			thirds++
+			scoreInThirds++
 		case isLetter(c):
 			end := skipWhile(s, i, isLetter)
+			// A function word counts only if it stands by itself and a space follows it.
 			if (i == 0 || oneOf(s[i-1], " \n>")) && byteAt(s, end) == ' ' && isNameIn(s[i:end], functionWords) {
-				thirds += 3
+				scoreInThirds += 3
 			}
+			// Skip the word. The loop also skips the byte that follows it.
 			i = end
 		}
 	}
-	return thirds / 3
+	return scoreInThirds / 3
 }
 
-// codeSampleMarkup lists the delimiters of code samples. Those with alone set mean nothing to a browser or are typical
-// of editors, so they show by themselves that a text is prose.
+// codeSampleMarkup lists the delimiters of code samples. alone is true if the delimiter alone proves that the text is
+// prose, because it means nothing to a browser or is typical of editors. The other delimiters also occur in attacks.
 var codeSampleMarkup = [...]struct {
 	open, close string
 	alone       bool
@@ -56,32 +62,41 @@ var codeSampleMarkup = [...]struct {
 	{"`", "`", false},
 }
 
-// nextCodeSample finds the first code sample that begins at or after from. unclosed records the markup that is never
-// closed, which keeps a sequence of calls linear.
-func nextCodeSample(low string, from int, unclosed *[len(codeSampleMarkup)]bool) (begin, end int, provesProse bool) {
-	for i := from; i < len(low); i++ {
-		if c := low[i]; c != '<' && c != '`' && c != '[' {
+// nextCodeSample finds the first code sample that begins at or after from, and returns -1 for begin if there is none.
+// provesProse is the alone flag of the sample's delimiter. unclosed remembers, across calls, the delimiters that have
+// no closing counterpart. They are not searched for again, which keeps the total time linear.
+func nextCodeSample(
+	lowered string, from int, unclosed *[len(codeSampleMarkup)]bool,
+) (begin, end int, provesProse bool) {
+	for i := from; i < len(lowered); i++ {
+		if c := lowered[i]; c != '<' && c != '`' && c != '[' {
 			continue
 		}
-		for k, s := range codeSampleMarkup {
-			// A single backquote right after a word or a shell operator is a command substitution, not a code sample.
-			if unclosed[k] || !strings.HasPrefix(low[i:], s.open) ||
-				s.open == "`" && (isWordByte(byteAt(low, i-1)) || oneOf(byteAt(low, i-1), ";|&'\"=")) {
+		for markupIndex, markup := range codeSampleMarkup {
+			// Skip the markup if it does not open here, or is known to have no closing delimiter.
+			if unclosed[markupIndex] || !strings.HasPrefix(lowered[i:], markup.open) {
 				continue
 			}
-			if n := strings.Index(low[i+len(s.open):], s.close); n >= 0 {
-				return i, i + len(s.open) + n + len(s.close), s.alone
+			// A single backquote right after a word or a shell operator begins a command substitution, not a code
+			// sample.
+			if before := byteAt(lowered, i-1); markup.open == "`" && (isWordByte(before) || oneOf(before, ";|&'\"=")) {
+				continue
 			}
-			unclosed[k] = true
+			if n := strings.Index(lowered[i+len(markup.open):], markup.close); n >= 0 {
+				return i, i + len(markup.open) + n + len(markup.close), markup.alone
+			}
+			unclosed[markupIndex] = true
 		}
 	}
 	return -1, -1, false
 }
 
-func inCodeSample(low string, pos int) (in, provesProse bool) {
+// inCodeSample reports whether pos lies in a code sample, and whether that sample's delimiter alone proves prose.
+func inCodeSample(lowered string, pos int) (in, provesProse bool) {
 	var unclosed [len(codeSampleMarkup)]bool
-	for from := 0; ; {
-		begin, end, provesProse := nextCodeSample(low, from, &unclosed)
+	from := 0
+	for {
+		begin, end, provesProse := nextCodeSample(lowered, from, &unclosed)
 		if begin < 0 || begin > pos {
 			return false, false
 		}
@@ -99,25 +114,33 @@ func IsProse(text string) bool {
 		containsAny(text, "```", "</syntaxhighlight>", "</nowiki>", "</code>", "</pre>")
 }
 
-// isQuotedInProse reports whether a hit is only quoted in text for human readers.
+// isQuotedInProse reports whether a hit, an apparent attack in the value, is merely quoted in text for human readers.
+// c.lower is the value in lower case, and c.Name is the name of its parameter. c.Place is the part of the request that
+// holds the value; Markup means a whole XML document.
 func (c *Checker) isQuotedInProse(h Hit) bool {
 	if c.Place != Body && c.Place != Query && c.Place != Markup {
 		return false
 	}
 	prefix := c.lower[:h.At]
 	rest := c.lower[h.At:]
-	// before and after measure the natural language on each side of the start of the hit.
-	before := proseScore(prefix)
-	after := proseScore(rest)
-	if in, provesProse := inCodeSample(c.lower,
-		h.At); in && (provesProse || before+after > 0 || isNameIn(c.Name, freeTextParams) && h.At > 0) {
-		return true
+	// Measure the natural language on each side of the start of the hit.
+	proseBefore := proseScore(prefix)
+	proseAfter := proseScore(rest)
+	// A hit in a code sample is quoted if the markup, the surrounding words or the parameter's name suggest prose.
+	if inSample, provesProse := inCodeSample(c.lower, h.At); inSample {
+		if provesProse || proseBefore+proseAfter > 0 {
+			return true
+		}
+		if h.At > 0 && isNameIn(c.Name, freeTextParams) {
+			return true
+		}
 	}
 	if c.Place == Markup {
 		return false
 	}
 	newlines := strings.Count(c.lower, "\n")
-	if after == 0 && newlines == 0 && isAppended(prefix) {
+	// A payload that is appended to an ordinary one-line value, with no prose after it, is an attack.
+	if proseAfter == 0 && newlines == 0 && isAppended(prefix) {
 		return false
 	}
 	switch h.Class {
@@ -128,13 +151,14 @@ func (c *Checker) isQuotedInProse(h Hit) bool {
 			return true
 		}
 	}
-	if isNameIn(c.Name, freeTextParams) && before > 0 && h.Class != XSS {
+	// In a free-text parameter such as a search, any prose before the hit is enough, except for XSS.
+	if isNameIn(c.Name, freeTextParams) && proseBefore > 0 && h.Class != XSS {
 		return true
 	}
-	// It is prose if a sentence precedes the hit or surrounds it, or if a paragraph follows it in a text of several
-	// lines.
-	return before >= sentenceScore || before > 0 && before+after >= sentenceScore ||
-		after >= paragraphScore && h.At > 0 && newlines > 0
+	sentencePrecedes := proseBefore >= sentenceScore
+	sentenceSurrounds := proseBefore > 0 && proseBefore+proseAfter >= sentenceScore
+	paragraphFollows := proseAfter >= paragraphScore && h.At > 0 && newlines > 0
+	return sentencePrecedes || sentenceSurrounds || paragraphFollows
 }
 
 // isAppended reports whether the text after prefix was appended to an ordinary value, as scanners do, rather than
@@ -146,16 +170,23 @@ func isAppended(prefix string) bool {
 	}
 	// The prefix is a plain value if it ends in a non-ASCII character, or has neither sentence punctuation nor enough
 	// words for a clause.
-	return last >= 0x80 ||
-		!containsAny(prefix, ": ", "：", "，", ", ") && proseScore(prefix) < sentenceScore &&
-			(proseScore(prefix) == 0 || strings.Count(prefix, " ") < 6)
+	if last >= utf8.RuneSelf {
+		return true
+	}
+	if containsAny(prefix, ": ", "：", "，", ", ") {
+		return false
+	}
+	const clauseSpaces = 6
+	score := proseScore(prefix)
+	return score == 0 || (score < sentenceScore && strings.Count(prefix, " ") < clauseSpaces)
 }
 
 // maskCodeSamples returns the value with its code samples replaced by spaces.
 func (c *Checker) maskCodeSamples() string {
 	c.masked = append(c.masked[:0], c.lower...)
 	var unclosed [len(codeSampleMarkup)]bool
-	for from := 0; ; {
+	from := 0
+	for {
 		begin, end, _ := nextCodeSample(c.lower, from, &unclosed)
 		if begin < 0 {
 			return unsafeString(c.masked)

@@ -15,9 +15,10 @@ var (
 )
 
 var (
-	// gadgets are name fragments of classes whose deserialization has side effects. Applications that exchange objects
-	// have no reason to send them.
-	gadgets = []string{
+	// javaGadgets are name fragments of Java classes whose deserialization has side effects. Applications that exchange
+	// objects have no reason to send them. netGadgets and xmlGadgets are the equivalents for .NET and for objects in
+	// XML.
+	javaGadgets = []string{
 		"functors.", "collections.map.lazymap", "collections4.map.lazymap", "tiedmapentry",
 		"transformingcomparator", "beancomparator", "templatesimpl", "jdbcrowsetimpl",
 		"badattributevalueexpexception", "annotationinvocationhandler", "unicastref",
@@ -40,7 +41,8 @@ var (
 		"delegateserializationholder", "activitysurrogateselector", "windowsidentity",
 		"assemblyinstaller", "psobject", "claimsidentity", "axhost+state", "sessionsecuritytoken", "xamlreader",
 	}
-	// typeHints count in JSON only, where they make the server resolve a name, open a connection or skip its own check.
+	// typeHints are fragments of class names that are suspicious only in a JSON type hint such as @type. There they
+	// make the server resolve a name, open a connection or skip its own check of the class.
 	typeHints = []string{
 		"java.net.", "java.lang.class", "java.lang.autocloseable", "java.lang.exception", "java.io.",
 		"datasource", "jndi", "com.sun.", "sun.rmi", "javax.", "ch.qos.logback",
@@ -53,6 +55,7 @@ var (
 		"unitofworkchangeset", "xmlapplicationcontext", "objectdataprovider",
 		"system.diagnostics.process", "java.io.printwriter", "sun.rmi.", "javax.naming.ldap",
 	}
+	// callOnLoadMarkers are YAML tags, a node-serialize marker and pickle opcodes that call a function on loading.
 	callOnLoadMarkers = []string{
 		"!!python/object/apply", "!!python/object/new", "!!javax.script", "!!com.sun.",
 		"!!java.net.url", "!!org.springframework", "!ruby/object:gem::", "_$$nd_func$$_",
@@ -68,6 +71,8 @@ const (
 
 // IsSerializedObject reports whether b begins like a serialized Java, Hessian, .NET or Python object.
 func IsSerializedObject(b string) bool {
+	// "\xff\x01" begins a .NET ViewState, "\x80" and a protocol version a Python pickle, and the last three prefixes a
+	// Hessian message.
 	return hasAnyPrefix(b, javaMagic, netMagic, "\xff\x01", "\x80\x02", "\x80\x03", "\x80\x04", "\x80\x05",
 		"c\x02\x00", "c\x01\x00", "H\x02\x00")
 }
@@ -93,18 +98,24 @@ func (c *Checker) checkBinaryObject() Hit {
 		}
 	// A Python pickle begins with 0x80.
 	case byteAt(s, 0) == 0x80:
-		if i := indexAny(s, []string{
-			"system", "popen", "subprocess", "eval", "exec",
-		}); i >= 0 && i < 64 && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
+		// The name of a dangerous function must come early, after the name of its module.
+		//
+		// "subprocess" is a special case, because it is itself a module and no other name precedes it. The search for a
+		// module therefore extends four bytes into the match, where it finds "subp".
+		const callOffsetLimit = 64
+		i := indexAny(s, []string{"system", "popen", "subprocess", "eval", "exec"})
+		if i >= 0 && i < callOffsetLimit && containsAny(s[:i+4], "posix", "os", "nt", "builtin", "subp") {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
+	// The remaining formats, Java serialization and Hessian, both name Java classes.
 	case strings.Contains(s, javaMagic) || IsSerializedObject(c.Text):
-		if i := indexAny(s, gadgets); i >= 0 {
+		if i := indexAny(s, javaGadgets); i >= 0 {
 			return Hit{Form: formJavaObject, At: i}
 		}
 		// A URL used as a map key triggers a DNS lookup when it is deserialized.
-		if i := strings.Index(s,
-			"\x0cjava.net.url"); i >= 0 && i < 160 && strings.Contains(s[:i], "java.util.hashmap") {
+		const urlOffsetLimit = 160
+		i := strings.Index(s, "\x0cjava.net.url") // the first byte is the length of the class name
+		if i >= 0 && i < urlOffsetLimit && strings.Contains(s[:i], "java.util.hashmap") {
 			return Hit{Form: formJavaObject, At: i + 1}
 		}
 	}
@@ -114,6 +125,8 @@ func (c *Checker) checkBinaryObject() Hit {
 // checkDeserialization detects dangerous serialized objects in binary, PHP, XML, YAML and pickle form.
 func (c *Checker) checkDeserialization() Hit {
 	s := c.lower
+	// c.Marks is the set of character classes in the value. Each check runs only if the characters that it needs are
+	// present.
 	if c.Marks&Control != 0 {
 		if h := c.checkBinaryObject(); h.found() {
 			return h
@@ -133,7 +146,7 @@ func (c *Checker) checkDeserialization() Hit {
 		}
 	}
 	// These are cheap tests for a YAML tag, a node-serialize function and a text pickle.
-	if containsAny(s, "!!", "!ruby", "_$$") || s[0] == 'c' && strings.Contains(window(s, 0, 16), "\n") {
+	if containsAny(s, "!!", "!ruby", "_$$") || (s[0] == 'c' && strings.Contains(substring(s, 0, 16), "\n")) {
 		if i := indexAny(s, callOnLoadMarkers); i >= 0 {
 			return Hit{Form: formCallOnLoad, At: i}
 		}
@@ -145,20 +158,25 @@ func (c *Checker) checkDeserialization() Hit {
 // ignores stdClass, which has no methods that could run.
 func indexPHPObject(s string) int {
 	for i := 0; i+8 < len(s); i++ {
-		if s[i+1] != ':' || s[i] != 'o' && s[i] != 'c' || isWordByte(byteAt(s, i-1)) {
+		// An object begins with "O:" or "C:" at the start of a word. s is in lower case.
+		beginsObject := s[i+1] == ':' && (s[i] == 'o' || s[i] == 'c')
+		if !beginsObject || isWordByte(byteAt(s, i-1)) {
 			continue
 		}
+		// The length of the name follows. It has up to three digits, and may have a plus sign, or a space in its place.
 		from := i + 2
 		if s[from] == '+' || s[from] == ' ' {
 			from++
 		}
 		end := skipWhile(s, from, isDigit)
-		if end == from || end-from > 3 || window(s, end, 2) != `:"` {
+		if end == from || end-from > 3 || substring(s, end, 2) != `:"` {
 			continue
 		}
 		n, _ := strconv.Atoi(s[from:end]) // only digits, so it cannot fail
-		if rest := window(s, end+2+n, 10); strings.HasPrefix(rest, `":`) && strings.Contains(rest, ":{") &&
-			window(s, end+2, n) != "stdclass" {
+		nameStart := end + len(`:"`)
+		afterName := substring(s, nameStart+n, 10)
+		opensFields := strings.HasPrefix(afterName, `":`) && strings.Contains(afterName, ":{")
+		if opensFields && substring(s, nameStart, n) != "stdclass" {
 			return i
 		}
 	}
@@ -168,12 +186,20 @@ func indexPHPObject(s string) int {
 // CheckTypeHint checks the class that a JSON document names for one of its objects. hinted is true if a key such as
 // @type names the class, and false if an array element does.
 func (c *Checker) CheckTypeHint(class string, hinted bool) (h Hit, found bool) {
+	// Skip values that cannot be a qualified class name.
 	if len(class) > 512 || !strings.Contains(class, ".") || strings.Contains(class, "/") {
 		return Hit{}, false
 	}
 	c.reset(Value{Text: class})
 	s := c.lower
-	found = indexAny(s, gadgets) >= 0 || indexAny(s, netGadgets) >= 0 || hinted && indexAny(s, typeHints) >= 0 ||
-		strings.Count(s, ".") > 1 && containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+	switch {
+	case indexAny(s, javaGadgets) >= 0, indexAny(s, netGadgets) >= 0:
+		found = true
+	case hinted && indexAny(s, typeHints) >= 0:
+		found = true
+	// A fully qualified name counts with these fragments even without a hint.
+	case strings.Count(s, ".") > 1:
+		found = containsAny(s, "jndi", "connectionsource", "hikariconfig", "managerlookup")
+	}
 	return Hit{Class: Deserialization, Form: formAutoType}, found
 }

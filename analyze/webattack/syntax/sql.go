@@ -10,25 +10,34 @@ import (
 )
 
 var (
-	formUnion     = Form{"a UNION query", "UNION 联合查询"}
-	formStacked   = Form{"a further SQL statement", "堆叠查询"}
-	formProbe     = Form{"an SQL function that waits, reads files or leaks data in an error", "延时、读文件或报错注入函数"}
-	formSubquery  = Form{"a subquery", "子查询"}
-	formCondition = Form{"an added SQL condition", "附加的 SQL 条件"}
-	formOrder     = Form{"a probe for the number of columns", "探测列数的子句"}
-	formCutOff    = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
-	formStatement = Form{"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句"}
+	formUnion        = Form{"a UNION query", "UNION 联合查询"}
+	formStacked      = Form{"a further SQL statement", "堆叠查询"}
+	formAbusableCall = Form{"an SQL function that waits, reads files or leaks data in an error", "延时、读文件或报错注入函数"}
+	formSubquery     = Form{"a subquery", "子查询"}
+	formCondition    = Form{"an added SQL condition", "附加的 SQL 条件"}
+	formOrder        = Form{"a probe for the number of columns", "探测列数的子句"}
+	formCutOff       = Form{"a quote and a comment that cuts off the statement", "用引号和注释截断语句"}
+	formStatement    = Form{
+		"a whole SQL statement about the database server or its passwords", "查询数据库服务器信息或口令的完整 SQL 语句",
+	}
 	formLoneQuote = Form{"an unmatched quote", "未闭合的引号"}
 )
 
-// checkSQL parses the value in each context where an application may have inserted it: unquoted, like a number, and
-// inside each kind of quotes.
+// checkSQL looks for SQL injection. It parses the value in each context where an application may have inserted it:
+// unquoted, like a number, and inside each kind of quotes. c.Text is the value, c.lower is its lower-case form, c.Marks
+// is the set of its character classes, and c.Name is the name of its parameter.
+//
+// In the result, Form names the construct that was found. Doubtful marks a hit that counts only if the response shows
+// that the attack succeeded. Expect is the text that such a response would contain, and Delay is how long the server
+// would wait before it.
 func (c *Checker) checkSQL() Hit {
 	h := c.checkUnquotedSQL()
 	if c.Marks&Quote != 0 {
 		for _, quote := range []byte("'\"`") {
-			// Try a quote only while there is no sure hit. In \'' the second quote is the one that closes the string.
+			// Try each kind of quote that occurs, until there is a hit that is not doubtful.
 			if i := strings.IndexByte(c.lower, quote); i >= 0 && (!h.found() || h.Doubtful) {
+				// If an escaped quote is followed by a second quote, the second quote is the one that closes the
+				// string.
 				if byteAt(c.lower, i-1) == '\\' && byteAt(c.lower, i+1) == quote {
 					i++
 				}
@@ -54,8 +63,8 @@ func conclusiveForm(features sqlFeatures) Form {
 		return formUnion
 	case features&featureStacked != 0:
 		return formStacked
-	case features&featureProbe != 0:
-		return formProbe
+	case features&featureAbusableCall != 0:
+		return formAbusableCall
 	case features&featureSubquery != 0 && features&(featureCatalog|featureServerInfo) != 0:
 		return formSubquery
 	case features&featureTautology != 0:
@@ -64,59 +73,72 @@ func conclusiveForm(features sqlFeatures) Form {
 	return Form{}
 }
 
+// hasAny reports whether f includes any of the features in mask.
+func (f sqlFeatures) hasAny(mask sqlFeatures) bool { return f&mask != 0 }
+
 // checkUnquotedSQL parses the value as if the application inserted it without quotes.
 func (c *Checker) checkUnquotedSQL() Hit {
 	p := sqlParser{sqlLexer: sqlLexer{s: c.lower}}
 	p.next()
-	first, word := p.kind, p.text
-	switch word {
+	firstKind, firstText := p.kind, p.text
+	switch firstText {
 	case "select", "exec", "execute", "waitfor", "copy", "declare":
-		// Reporting tools send whole queries, so only those about the server itself or its passwords count.
-		if c.lower != "select version()" && p.parseStatement() && p.parseTail() &&
-			(p.features&(featureProbe|featureCatalog|featureServerInfo) != 0 ||
-				containsAny(c.lower, "password", "passwd") && len(c.lower) < 120) {
+		// The value may be a whole statement. Reporting tools send whole queries, so only those about the server itself
+		// or its passwords count. A plain "select version()" is exempt as harmless.
+		if c.lower == "select version()" || !p.parseStatement() || !p.parseTail() {
+			return Hit{}
+		}
+		const shortQueryBytes = 120
+		isAboutServer := p.features.hasAny(featureAbusableCall | featureCatalog | featureServerInfo)
+		if isAboutServer || (len(c.lower) < shortQueryBytes && containsAny(c.lower, "password", "passwd")) {
 			return Hit{Form: formStatement, Delay: p.delay, Doubtful: isNameIn(c.Name, freeTextParams)}
 		}
 		return Hit{}
-	// The value continues the application's statement, so it begins without an operand.
+	// The value begins with a keyword or operator that continues the application's statement, so there is no first
+	// operand to parse. featureBeyondWords tells the parser that the text is more than bare words, which could be
+	// English prose.
 	case "and", "or", "union", "order", "having", ")", ";", ",", "||", "&&", "procedure", "asc", "desc":
-		p.features |= featureLiteral
+		p.features |= featureBeyondWords
 	default:
 		if !p.parseOperand() {
 			return c.checkPartialSQL(&p, 0)
 		}
 	}
-	lone := p.kind == tokenEnd
+	isSingleOperand := p.kind == tokenEnd
 	if !p.parseTail() {
 		return c.checkPartialSQL(&p, 0)
 	}
-	return c.classifyBare(&p, first, word, lone)
+	return c.classifyUnquoted(&p, firstKind, firstText, isSingleOperand)
 }
 
-// classifyBare names the injection in an unquoted value that has parsed as SQL. first and word are the kind and the
-// text of its first token, and lone means that it is a single operand.
-func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool) Hit {
+// classifyUnquoted names the injection in an unquoted value that has parsed as SQL. firstKind and firstText describe
+// its first token.
+func (c *Checker) classifyUnquoted(p *sqlParser, firstKind byte, firstText string, isSingleOperand bool) Hit {
 	features := p.features
 	// Weaker evidence counts only if the value starts like a number or closes one of the application's parentheses.
-	numericContext := first == tokenNumber || word == "-" || p.features&featureClosesParen != 0
+	numericContext := firstKind == tokenNumber || firstText == "-" || p.features&featureClosesParen != 0
+	hasCall := features.hasAny(featureCall)
+	hasCompare := features.hasAny(featureCompare)
+	hasLogic := features.hasAny(featureLogic)
+	hasServerInfo := features.hasAny(featureServerInfo)
 	h := Hit{Form: conclusiveForm(features), Delay: p.delay}
 	switch {
 	case h.found():
-		h.Doubtful = isNameIn(c.Name, freeTextParams) && first == tokenWord && (lone || word == "union")
-	case features&featureSubquery != 0 &&
-		(numericContext || first == '(' || features&featureCall != 0 && features&featureCompare != 0):
+		// A user may search for a lone function call, or for a phrase that begins with "union".
+		h.Doubtful = isNameIn(c.Name, freeTextParams) && firstKind == tokenWord &&
+			(isSingleOperand || firstText == "union")
+	case features.hasAny(featureSubquery) && (numericContext || firstKind == '(' || (hasCall && hasCompare)):
 		h.Form = formSubquery
 	// Server information counts after a numeric start, inside a comparison, or as a system variable next to a call.
-	case features&featureServerInfo != 0 &&
-		(numericContext && !lone || features&(featureCall|featureLogic) != 0 && features&featureCompare != 0 ||
-			features&featureCall != 0 && strings.Contains(c.lower, "@@")):
+	case hasServerInfo && numericContext && !isSingleOperand,
+		hasServerInfo && hasCompare && (hasCall || hasLogic),
+		hasServerInfo && hasCall && strings.Contains(c.lower, "@@"):
 		h.Form = formCondition
-	case strings.HasPrefix(c.lower, "1=1 and"): // clients of map servers begin filters this way
+	case strings.HasPrefix(c.lower, "1=1 and"):
+		// This is not an attack: clients of map servers begin their filters this way.
 	// A logical operator counts together with a comparison, a call, a truncating comment or a Boolean constant.
-	case numericContext && features&featureLogic != 0 &&
-		(features&(featureCompare|featureCall) != 0 ||
-			p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:]) ||
-			containsAny(c.lower, " true", " false")):
+	case numericContext && hasLogic &&
+		(hasCompare || hasCall || c.endsInTruncatingComment(p) || containsAny(c.lower, " true", " false")):
 		h.Form = formCondition
 	case numericContext && features&featureOrder != 0:
 		h.Form = formOrder
@@ -125,57 +147,73 @@ func (c *Checker) classifyBare(p *sqlParser, first byte, word string, lone bool)
 }
 
 // checkQuotedSQL parses the text after the quote at the given index, as if that quote closed the application's string.
-func (c *Checker) checkQuotedSQL(quote int) Hit {
-	p := sqlParser{sqlLexer: sqlLexer{s: c.lower, pos: quote + 1}, constant: true, features: featureLiteral}
+func (c *Checker) checkQuotedSQL(quoteAt int) Hit {
+	// The closed string is the first operand. It is a constant, and so the text is more than bare words.
+	p := sqlParser{
+		sqlLexer:        sqlLexer{s: c.lower, pos: quoteAt + 1},
+		lastWasConstant: true,
+		features:        featureBeyondWords,
+	}
 	p.next()
-	if p.accept(".") || p.kind == '(' || sqlProbeFuncs[p.text] { // a plus sign after the quote was decoded to a space
+	// Handle an operand that follows the quote without an operator. That happens when a plus sign between them was
+	// URL-decoded to a space. Such an operand counts only if it has a subquery or an abusable function, which is one
+	// that waits, reads files or leaks data in an error.
+	if p.accept(".") || p.kind == '(' || sqlAbusableFuncs[p.text] {
 		p.parseOperand()
-		if p.features&(featureProbe|featureSubquery) == 0 {
+		if p.features&(featureAbusableCall|featureSubquery) == 0 {
 			return Hit{}
 		}
-		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quote, Delay: p.delay}
+		return Hit{Form: cmp.Or(conclusiveForm(p.features), formSubquery), At: quoteAt, Delay: p.delay}
 	}
 	if !p.parseTail() {
-		return c.checkPartialSQL(&p, quote)
+		return c.checkPartialSQL(&p, quoteAt)
 	}
-	return c.classifyQuoted(&p, quote)
+	return c.classifyQuoted(&p, quoteAt)
 }
 
-// classifyQuoted names the injection in a value whose text after the quote at this index has parsed as SQL.
-func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
+// classifyQuoted names the injection in a value whose text after the quote at index quoteAt has parsed as SQL.
+func (c *Checker) classifyQuoted(p *sqlParser, quoteAt int) Hit {
 	features := p.features
-	lead := c.lower[:quote]
-	rest := c.lower[quote+1:]
-	truncated := p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
-	h := Hit{Form: conclusiveForm(features), At: quote, Delay: p.delay}
+	beforeQuote := c.lower[:quoteAt]
+	afterQuote := c.lower[quoteAt+1:]
+	truncated := c.endsInTruncatingComment(p)
+	// p.unclosed means that the last string is left for the application to close.
+	endsInShortConstant := p.lastWasConstant && len(afterQuote) <= 9
+	endsInShortString := p.unclosed && len(afterQuote) <= 4
+	extendsList := features.hasAny(featureExtendsList)
+	h := Hit{Form: conclusiveForm(features), At: quoteAt, Delay: p.delay}
+	if h.found() {
+		return h
+	}
 	switch {
-	case h.found():
 	case features&featureSubquery != 0:
 		h.Form = formSubquery
 	// After a back quote, the weaker evidence below does not count.
-	case c.lower[quote] == '`':
+	case c.lower[quoteAt] == '`':
+		return h
 	// A logical operator counts together with a comparison, a call, server information, a truncating comment or a short
 	// constant.
-	case features&(featureLogic|featureSymbolicLogic) != 0 &&
-		(features&(featureCompare|featureCall|featureServerInfo) != 0 || truncated || p.constant && len(rest) <= 9):
+	case features.hasAny(featureLogic|featureSymbolicLogic) &&
+		(features.hasAny(featureCompare|featureCall|featureServerInfo) || truncated || endsInShortConstant):
 		h.Form = formCondition
-	case features&featureServerInfo != 0 ||
-		features&featureCall != 0 && (p.unclosed || truncated) && features&featureExtendsList == 0:
+	// Server information counts by itself. A call counts if the value also neutralizes the application's closing quote.
+	case features.hasAny(featureServerInfo),
+		features.hasAny(featureCall) && (p.unclosed || truncated) && !extendsList:
 		h.Form = formCondition
 	case features&featureOrder != 0:
 		h.Form = formOrder
 	// A comparison of constants without a logical operator, as in '='.
-	case features&featureCompare != 0 && p.constant && (truncated || p.unclosed && len(rest) <= 4) &&
-		!containsAny(lead, " ", "="):
+	case features.hasAny(featureCompare) && p.lastWasConstant && (truncated || endsInShortString) &&
+		!containsAny(beforeQuote, " ", "="):
 		h.Form = formCondition
 	// A truncating comment counts after a plain word, or after the value has closed a parenthesis and continued a list.
-	case truncated &&
-		(!containsAny(lead, " ", "=", "(", ":", "{", "[") ||
-			features&featureClosesParen != 0 && features&featureExtendsList != 0):
-		// Real passwords can look like this, and an attacker truncates the statement before the password field.
+	case truncated && !containsAny(beforeQuote, " ", "=", "(", ":", "{", "["),
+		truncated && features.hasAny(featureClosesParen) && extendsList:
+		// The hit is doubtful in a password parameter. Real passwords can look like this, and an attacker would put the
+		// comment in an earlier parameter, to cut off the password check.
 		h.Form, h.Doubtful = formCutOff, containsAny(c.Name, "pass", "Pass", "pwd", "Pwd")
 	// A number followed only by quotes, as in 1', probes for an error.
-	case allOf(lead, isDigit) && strings.Trim(rest, `'")\`) == "":
+	case allOf(beforeQuote, isDigit) && strings.Trim(afterQuote, `'")\`) == "":
 		h.Form = formLoneQuote
 		h.Doubtful = true
 	}
@@ -187,23 +225,33 @@ func (c *Checker) classifyQuoted(p *sqlParser, quote int) Hit {
 func isTruncatingComment(comment string) bool {
 	text := strings.TrimLeft(comment, "-#/*")
 	rest := strings.Trim(text, " -+\x00\r\n\t*/")
-	return rest == "" || len(rest) <= 8 && comment[0] == '-' && text[0] == ' ' && allOf(rest, isWordByte)
+	if rest == "" {
+		return true
+	}
+	// Dashes and a space may be followed by one short word, as in "-- abcd".
+	return len(rest) <= 8 && comment[0] == '-' && text[0] == ' ' && allOf(rest, isWordByte)
 }
 
-// checkPartialSQL checks a value that performs an SQL action and then has a syntax error in all dialects that the
-// parser knows.
+// endsInTruncatingComment reports whether the value that p has parsed ends in a comment that cuts off a statement.
+func (c *Checker) endsInTruncatingComment(p *sqlParser) bool {
+	return p.trailingComment > 0 && isTruncatingComment(c.lower[p.trailingComment:])
+}
+
+// checkPartialSQL checks a value that begins as SQL but then has a syntax error in all dialects that the parser knows.
+// from is the index of the quote after which parsing began, or 0 for an unquoted value.
 func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 	form := conclusiveForm(p.features)
-	if form.EN == "" {
+	if form == (Form{}) {
 		// Without a conclusive feature, require a quote, a logical operator and a final comment.
 		end := strings.TrimRight(c.lower, " -")
-		if truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#"); truncated &&
-			p.features&featureLogic != 0 && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
+		truncated := strings.HasPrefix(c.lower[len(end):], "--") || strings.HasSuffix(end, "#")
+		if truncated && p.features.hasAny(featureLogic) && c.Marks&Quote != 0 && oneOf(c.lower[from], `'"`) {
 			return Hit{Form: formCondition, At: from}
 		}
 		return Hit{}
 	}
-	if is, _ := libinjection.IsSQLi(c.Text); !is && p.features&(featureUnion|featureProbe) == 0 {
+	// A UNION or an abusable function is enough by itself. Other conclusive features must be confirmed by libinjection.
+	if isSQLi, _ := libinjection.IsSQLi(c.Text); !isSQLi && p.features&(featureUnion|featureAbusableCall) == 0 {
 		return Hit{}
 	}
 	return Hit{
@@ -218,30 +266,34 @@ func (c *Checker) checkPartialSQL(p *sqlParser, from int) Hit {
 // only its fingerprints of queries count.
 func (c *Checker) checkSQLFingerprint() Hit {
 	i := strings.Index(c.lower, "select")
-	if i <= 0 || i > 128 || isLetter(byteAt(c.lower, i+6)) {
+	// The word "select" must come early, but not first.
+	const selectOffsetMax = 128
+	if i <= 0 || i > selectOffsetMax || isLetter(byteAt(c.lower, i+len("select"))) {
 		return Hit{}
 	}
-	is, tokens := libinjection.IsSQLi(c.Text)
-	switch {
+	isSQLi, fingerprint := libinjection.IsSQLi(c.Text)
 	// A fingerprint has one letter per token: s is a string, 1 a number, U is UNION and E is a keyword such as SELECT.
 	// It must begin with a string or a number.
-	case !is || !oneOf(tokens[0], "s1"):
-	case containsAny(tokens, "UE", "U(E"):
+	if !isSQLi || !oneOf(fingerprint[0], "s1") {
+		return Hit{}
+	}
+	switch {
+	case containsAny(fingerprint, "UE", "U(E"):
 		return Hit{Form: formUnion, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
-	case strings.Contains(tokens, "(E"):
+	case strings.Contains(fingerprint, "(E"):
 		return Hit{Form: formSubquery, At: max(0, strings.IndexAny(c.lower[:i], `'"`))}
 	}
 	return Hit{}
 }
 
-// expectedMD5 returns the middle of the digest that md5(constant) in a payload would produce. Scanners use it to see
-// whether their code has run.
-func expectedMD5(text, low string) string {
-	i := strings.Index(low, "md5(")
+// expectedMD5 returns the middle 16 hex digits of the digest that md5(constant) in a payload would produce. Scanners
+// look for that digest in the response to see whether their code has run.
+func expectedMD5(text, lower string) string {
+	i := strings.Index(lower, "md5(")
 	if i < 0 {
 		return ""
 	}
-	argument, _, closed := strings.Cut(window(text, i+4, 64), ")")
+	argument, _, closed := strings.Cut(substring(text, i+4, 64), ")")
 	argument = strings.Trim(argument, `'"`)
 	if !closed || !allOf(argument, isWordByte) {
 		return ""
@@ -252,9 +304,9 @@ func expectedMD5(text, low string) string {
 
 // concatMarker returns the text that concat(0x…, …) puts in front of stolen data, so that the attacker's tool can find
 // the data in the page.
-func concatMarker(low string) string {
-	_, rest, _ := strings.Cut(low, "concat(0x")
-	marker, err := hex.DecodeString(window(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))
+func concatMarker(lower string) string {
+	_, rest, _ := strings.Cut(lower, "concat(0x")
+	marker, err := hex.DecodeString(substring(rest[:skipWhile(rest, 0, isHexDigit)], 0, 64))
 	if err != nil || len(marker) < 5 {
 		return ""
 	}

@@ -14,21 +14,23 @@ const (
 	tokenBad        = 'x'
 )
 
-// sqlLexer tokenizes lower-case text in the union of the MySQL, SQL Server, Oracle, PostgreSQL and SQLite dialects.
+// sqlLexer tokenizes lower-case text in the union of the MySQL, SQL Server, Oracle, PostgreSQL and SQLite dialects. s
+// is the input. kind and text describe the current token, and pos is the offset after it.
 type sqlLexer struct {
 	s    string
 	pos  int
 	kind byte
 	text string
 
-	trailingComment int  // index of the comment that ends the text, or 0
+	trailingComment int  // offset of the comment that runs to the end of the input, or 0
 	versioned       bool // inside or after MySQL's /*! … */, whose content is executed
-	unclosed        bool // the last string runs to the end, where the application closes it
+	unclosed        bool // the last string has no closing quote; in an injection, the application's query supplies it
 }
 
-// skipSpace skips white space, including no-break spaces, and comments. It skips only the delimiters and version number
-// of /*! … */.
+// skipSpace skips white space, including no-break spaces, and comments. MySQL executes the content of /*! … */, so only
+// the delimiters and the version number of such a comment are skipped.
 func (l *sqlLexer) skipSpace() {
+	// A no-break space is 0xa0 in Latin-1, and 0xc2 0xa0 in UTF-8.
 	for s := l.s; l.pos < len(s); {
 		switch c, rest := s[l.pos], s[l.pos:]; {
 		case isBlank(c) || c == 0xa0 || c == 0xc2 && byteAt(rest, 1) == 0xa0:
@@ -36,6 +38,7 @@ func (l *sqlLexer) skipSpace() {
 		case c == '/' && strings.HasPrefix(rest, "/*!"):
 			l.pos = l.pos + 3
 			l.versioned = true
+			// A version number has at least five digits.
 			if end := skipWhile(s, l.pos, isDigit); end-l.pos >= 5 {
 				l.pos = end
 			}
@@ -44,7 +47,7 @@ func (l *sqlLexer) skipSpace() {
 		case c == '/' && byteAt(rest, 1) == '*':
 			l.skipComment(2, "*/")
 		case isDigit(c) && strings.HasPrefix(rest[1:], ".e") && oneOf(byteAt(rest, 3), "(),."):
-			// MySQL ignores this malformed number
+			// MySQL ignores a malformed number such as "1.e" before punctuation, so it acts as white space.
 			l.pos += 3
 		case c == '#', c == '-' && byteAt(rest, 1) == '-':
 			l.skipComment(1, "\n")
@@ -54,10 +57,12 @@ func (l *sqlLexer) skipSpace() {
 	}
 }
 
-func (l *sqlLexer) skipComment(open int, end string) {
+// skipComment skips a comment up to and including terminator, or to the end of the input. The search for terminator
+// starts openerLen bytes into the comment.
+func (l *sqlLexer) skipComment(openerLen int, terminator string) {
 	begin := l.pos
-	if n := strings.Index(l.s[begin+open:], end); n >= 0 {
-		l.pos += open + n + len(end)
+	if n := strings.Index(l.s[begin+openerLen:], terminator); n >= 0 {
+		l.pos += openerLen + n + len(terminator)
 	} else {
 		l.pos = len(l.s)
 	}
@@ -66,11 +71,13 @@ func (l *sqlLexer) skipComment(open int, end string) {
 	}
 }
 
+// isSQLWordByte reports whether c can occur in an identifier. Non-ASCII bytes can, except those of a no-break space.
 func isSQLWordByte(c byte) bool {
 	return isWordByte(c) || c == '$' || c >= 0x80 && c != 0xa0 && c != 0xc2
 }
 func isHexDigit(c byte) bool { return isDigit(c) || c >= 'a' && c <= 'f' }
 
+// next advances to the next token.
 func (l *sqlLexer) next() {
 	l.skipSpace()
 	s, i := l.s, l.pos
@@ -83,6 +90,8 @@ func (l *sqlLexer) next() {
 	switch c := s[i]; {
 	case c == '\'' || c == '"':
 		l.kind, end = tokenString, l.stringEnd(i)
+	// A number may begin with a dot, except after a word, where the dot qualifies a name. l.kind is still the kind of
+	// the previous token.
 	case isDigit(c) || c == '.' && isDigit(byteAt(s, end)) && l.kind != tokenWord:
 		l.kind, end = tokenNumber, numberEnd(s, i)
 	// \N is MySQL's NULL.
@@ -94,13 +103,14 @@ func (l *sqlLexer) next() {
 		l.kind = tokenString
 		end = len(s)
 		if n := strings.Index(s[i+2:], "$$"); n >= 0 {
-			end = i + n + 4
+			end = i + len("$$") + n + len("$$")
 		}
 	case isSQLWordByte(c):
 		l.kind, end = tokenWord, skipWhile(s, i, isSQLWordByte)
 	case c == '`' || c == '[':
 		l.kind = tokenBad
-		if n := strings.IndexAny(window(s, end, 64), "`]"); n >= 0 {
+		// The closing quote or bracket must be within the next 64 bytes.
+		if n := strings.IndexAny(substring(s, end, 64), "`]"); n >= 0 {
 			l.kind = tokenQuotedName
 			end = end + n + 1
 		}
@@ -112,11 +122,11 @@ func (l *sqlLexer) next() {
 		l.kind = c
 	case oneOf(c, "=<>!|&+-*/%^~:"):
 		l.kind = tokenOperator
-		for _, long := range [...]string{
+		for _, operator := range [...]string{
 			"<=>", "->>", "<=", ">=", "<>", "!=", "==", "||", "&&", "::", ":=", "<<", ">>", "->",
 		} {
-			if strings.HasPrefix(s[i:], long) {
-				end = i + len(long)
+			if strings.HasPrefix(s[i:], operator) {
+				end = i + len(operator)
 				break
 			}
 		}
@@ -127,7 +137,8 @@ func (l *sqlLexer) next() {
 	l.pos = end
 }
 
-// stringEnd returns the index after the string that begins at i. A doubled quote does not end it.
+// stringEnd returns the index after the string that begins at i. A doubled quote does not end the string. A doubled
+// backslash is skipped as a pair, but a backslash does not escape a quote.
 func (l *sqlLexer) stringEnd(i int) int {
 	s, quote := l.s, l.s[i]
 	for i++; i < len(s); i++ {

@@ -15,7 +15,7 @@ const (
 	featureCompare                               //
 	featureTautology                             // a condition that compares two constants
 	featureCall                                  // an SQL function call
-	featureProbe                                 // a function that waits, reads files or puts data into an error
+	featureAbusableCall                          // a function that waits, reads files or puts data into an error
 	featureServerInfo                            // the server's version, user or database
 	featureCatalog                               // a system table
 	featureSubquery                              //
@@ -24,8 +24,9 @@ const (
 	featureOrder                                 // order by a number, group by, having
 	featureClosesParen                           // closes a parenthesis that the application opened
 	featureExtendsList                           // continues a list that the application began
-	// has something other than bare words, such as a literal, a call or a list
-	featureLiteral
+	// featureBeyondWords means that the text has more than bare words, such as a literal, a call or a list. Bare words
+	// alone may be plain English.
+	featureBeyondWords
 )
 
 const sqlDepthMax = 64
@@ -33,7 +34,8 @@ const sqlDepthMax = 64
 var (
 	sqlReserved = wordSet("select from where union and or xor order group by having limit into as then else end when like rlike regexp between in is " +
 		"join on procedure waitfor asc desc intersect except div offset")
-	sqlProbeFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset gtid_subtract name_const randomblob zeroblob pg_read_file " +
+	sqlAbusableFuncs = wordSet("sleep pg_sleep benchmark extractvalue updatexml load_file gtid_subset " +
+		"gtid_subtract name_const randomblob zeroblob pg_read_file " +
 		"pg_ls_dir pg_read_binary_file lo_import lo_export sys_eval sys_exec xmltype openrowset opendatasource dblink dblink_connect load_extension json_keys " +
 		"st_latfromgeohash st_longfromgeohash st_pointfromgeohash geometrycollection query_to_xml get_lock fn_varbintohexstr fn_sqlvarbasetostr httpuritype")
 	sqlInfoFuncs = wordSet("version user database schema current_user system_user session_user db_name user_name suser_name suser_sname current_database " +
@@ -45,15 +47,20 @@ var (
 	sqlObjects = wordSet("table database schema user login view function procedure trigger index role or alias extension temporary")
 )
 
-// sqlParser parses the longest SQL prefix of a text and records its features. Its parse methods return false on a
-// syntax error.
+// sqlParser parses the longest SQL prefix of a request value and records its features, in order to detect SQL
+// injection. Its parse methods return false on a syntax error.
+//
+// The embedded lexer holds the input in s, the offset after the current token in pos, and that token in kind and text.
+// Its method next advances by one token. Its method accept consumes the token if it is one of the given texts.
+//
+// delay is the pause that the SQL requests with SLEEP or WAITFOR.
 type sqlParser struct {
 	sqlLexer
-	features    sqlFeatures
-	depth       int
-	constant    bool // the last operand was a constant
-	inCondition bool // parsing an operand of a logical operator or of a conditional
-	delay       time.Duration
+	features        sqlFeatures
+	depth           int
+	lastWasConstant bool // the last operand was a constant
+	inCondition     bool // parsing an operand of a logical operator or of a conditional
+	delay           time.Duration
 }
 
 func (p *sqlParser) parseExpr() bool { return p.parseOperand() && p.parseOperators() }
@@ -71,7 +78,7 @@ func (p *sqlParser) parseList() bool {
 // parseOperators parses the operators and further operands that follow an operand.
 func (p *sqlParser) parseOperators() bool {
 	for p.kind == tokenWord || p.kind == tokenOperator {
-		leftConstant, compare := p.constant, false
+		leftConstant, isComparison := p.lastWasConstant, false
 		switch p.text {
 		case "and", "or", "xor":
 			p.features = p.features | featureLogic
@@ -81,7 +88,8 @@ func (p *sqlParser) parseOperators() bool {
 			p.inCondition = true
 		case "=", "==", "<", ">", "<=", ">=", "<>", "!=", "<=>", "like", "rlike", "regexp", "ilike", "glob", "in",
 			"between", "is", "~":
-			compare = true
+			isComparison = true
+		// These words only modify the operator that follows, as in NOT IN or SOUNDS LIKE.
 		case "not", "sounds":
 			p.next()
 			continue
@@ -91,22 +99,23 @@ func (p *sqlParser) parseOperators() bool {
 			if !p.parseOperand() {
 				return false
 			}
-			p.constant = p.constant && leftConstant
+			// The result of an arithmetic or similar operator is constant only if both operands are.
+			p.lastWasConstant = p.lastWasConstant && leftConstant
 			continue
 		default:
 			return true
 		}
 		p.next()
 		// MySQL's full-text search ends in IN BOOLEAN MODE.
-		if compare && p.accept("boolean") && p.accept("mode") {
+		if isComparison && p.accept("boolean") && p.accept("mode") {
 			continue
 		}
 		if !p.parseOperand() {
 			return false
 		}
-		if compare {
+		if isComparison {
 			p.features |= featureCompare
-			if leftConstant && p.constant && p.inCondition {
+			if leftConstant && p.lastWasConstant && p.inCondition {
 				p.features |= featureTautology
 			}
 		}
@@ -119,6 +128,7 @@ func (p *sqlParser) parseOperand() bool {
 	if p.depth > sqlDepthMax {
 		return false
 	}
+	// Skip unary operators.
 	for p.accept("-", "+", "!", "~", "not", "binary") {
 		continue
 	}
@@ -126,11 +136,11 @@ func (p *sqlParser) parseOperand() bool {
 	switch p.kind {
 	case tokenNumber, tokenString:
 		constant = true
-		p.features = p.features | featureLiteral
+		p.features = p.features | featureBeyondWords
 		p.next()
 	case tokenVariable:
-		p.features |= featureLiteral
-		// This is a system variable, such as @@version.
+		p.features |= featureBeyondWords
+		// Two @ signs begin a system variable, such as @@version. Names of up to three characters are ignored.
 		if len(p.text) > 5 && p.text[1] == '@' {
 			p.features |= featureServerInfo
 		}
@@ -138,7 +148,7 @@ func (p *sqlParser) parseOperand() bool {
 	case '(':
 		p.next()
 		ok = p.parseSubqueryOrList() && p.acceptCloseParen()
-		constant = p.constant
+		constant = p.lastWasConstant
 	case '{': // ODBC: {name expression}
 		p.next()
 		p.next()
@@ -146,15 +156,15 @@ func (p *sqlParser) parseOperand() bool {
 	case tokenWord, tokenQuotedName:
 		constant = p.text == "null" || p.text == "true" || p.text == "false"
 		if constant {
-			p.features |= featureLiteral
+			p.features |= featureBeyondWords
 		}
 		ok = p.parseName()
 	default:
 		ok = p.accept("*")
-		p.features = p.features | featureLiteral
+		p.features = p.features | featureBeyondWords
 	}
 	p.depth--
-	p.constant = constant
+	p.lastWasConstant = constant
 	return ok
 }
 
@@ -175,21 +185,24 @@ func (p *sqlParser) parseSubqueryOrList() bool {
 
 // parseName parses a column, a table, a function call or a CASE expression.
 func (p *sqlParser) parseName() bool {
-	first := p.text
-	if sqlReserved[first] && (first != "like" || byteAt(p.s, p.pos) != '(') {
+	firstPart := p.text
+	// LIKE is reserved, except as the function call like(...).
+	isLikeCall := firstPart == "like" && byteAt(p.s, p.pos) == '('
+	if sqlReserved[firstPart] && !isLikeCall {
 		return false
 	}
-	if first == "case" {
+	if firstPart == "case" {
 		return p.parseCase()
 	}
-	last := first
+	lastPart := firstPart
 	quoteFollows := byteAt(p.s, p.pos) == '\''
 	p.next()
 	// This is a string with a type or character set prefix, such as n'…' or _utf8'…'.
-	if quoteFollows && (len(first) == 1 && oneOf(first[0], "nxbe") || first[0] == '_') {
+	if quoteFollows && (firstPart[0] == '_' || (len(firstPart) == 1 && oneOf(firstPart[0], "nxbe"))) {
 		p.next()
 		return true
 	}
+	// Read the remaining parts of a qualified name. Dots may repeat, as in SQL Server's master..sysobjects.
 	for p.kind == '.' {
 		for p.accept(".") {
 			continue
@@ -197,46 +210,52 @@ func (p *sqlParser) parseName() bool {
 		if p.kind != tokenWord && p.kind != tokenQuotedName && p.text != "*" {
 			return false
 		}
-		last = p.text
-		p.features = p.features | featureLiteral
+		lastPart = p.text
+		p.features = p.features | featureBeyondWords
 		p.next()
 	}
-	qualified := last != first
+	qualified := lastPart != firstPart
 	// mysql, master, dual and sys are also ordinary words, so they count only in qualified names.
-	if sqlCatalogs[first] && (qualified || first != "mysql" && first != "master" && first != "dual") ||
-		qualified && first == "sys" {
+	isOrdinaryWord := firstPart == "mysql" || firstPart == "master" || firstPart == "dual"
+	inSysSchema := qualified && firstPart == "sys"
+	if inSysSchema || (sqlCatalogs[firstPart] && (qualified || !isOrdinaryWord)) {
 		p.features |= featureCatalog
 	}
 	if p.kind != '(' {
-		if first == "current_user" || first == "system_user" {
+		if firstPart == "current_user" || firstPart == "system_user" {
 			p.features |= featureServerInfo
 		}
 		return true
 	}
 	p.next()
-	argument := p.text
-	if last == "if" || last == "iif" || last == "elt" {
+	// firstArgument is the first token of the arguments, or ")" if there are none.
+	firstArgument := p.text
+	if lastPart == "if" || lastPart == "iif" || lastPart == "elt" {
 		p.inCondition = true
 	}
 	if !p.parseArguments() {
 		return false
 	}
-	p.features |= featureLiteral
+	p.features |= featureBeyondWords
 	switch {
-	case last == "sleep" && (argument == ")" || qualified): // a method in another language
-	case sqlProbeFuncs[last] || hasAnyPrefix(first, "dbms_", "utl_", "ctxsys", "xp_") || first == "sys" && qualified:
-		p.features |= featureProbe
-		if strings.HasSuffix(last, "sleep") {
-			p.delay = parseSeconds(argument)
+	case lastPart == "sleep" && (firstArgument == ")" || qualified):
+		// Without an argument or with a qualifier, sleep is a method in another language, so no feature is recorded.
+	case sqlAbusableFuncs[lastPart] || hasAnyPrefix(firstPart, "dbms_", "utl_", "ctxsys", "xp_") || inSysSchema:
+		p.features |= featureAbusableCall
+		if strings.HasSuffix(lastPart, "sleep") {
+			p.delay = parseSeconds(firstArgument)
 		}
-	case sqlInfoFuncs[last] && !qualified && (argument == ")" || len(last) > 8 || last == "md5"):
+	// Short names such as user are common in other languages, so they count only without arguments. Names of more than
+	// 8 characters, and md5, also count with arguments.
+	case sqlInfoFuncs[lastPart] && !qualified && (firstArgument == ")" || len(lastPart) > 8 || lastPart == "md5"):
 		p.features |= featureServerInfo
-	case sqlFuncs[last]:
+	case sqlFuncs[lastPart]:
 		p.features |= featureCall
 	}
 	return true
 }
 
+// parseSeconds parses a whole number of seconds with up to three digits. It returns 0 for any other text.
 func parseSeconds(number string) time.Duration {
 	if !allOf(number, isDigit) || len(number) > 3 {
 		return 0
@@ -251,8 +270,12 @@ func (p *sqlParser) parseArguments() bool {
 		if !p.parseSubqueryOrList() {
 			return false
 		}
-		// Keywords may separate arguments, as in CAST(x AS t) or SUBSTRING(x FROM 1 FOR 2).
-		if p.accept("order") && p.text != "by" || !p.accept("as", "from", "for", "using", "separator", "by") {
+		// Keywords may separate arguments, as in CAST(x AS t), SUBSTRING(x FROM 1 FOR 2) or GROUP_CONCAT(x ORDER BY y).
+		// ORDER without BY ends the arguments.
+		if p.accept("order") && p.text != "by" {
+			break
+		}
+		if !p.accept("as", "from", "for", "using", "separator", "by") {
 			break
 		}
 	}
@@ -280,13 +303,14 @@ func (p *sqlParser) parseCase() bool {
 // parseAliasedList parses a list whose items may have aliases.
 func (p *sqlParser) parseAliasedList() bool {
 	for p.parseExpr() {
-		if p.accept("as") || p.kind == tokenWord && !sqlReserved[p.text] && !isJoinModifier(p.text) {
+		// Skip an alias, which either follows AS or is a word that is not a keyword.
+		if p.accept("as") || (p.kind == tokenWord && !sqlReserved[p.text] && !isJoinModifier(p.text)) {
 			p.next()
 		}
 		if !p.accept(",") {
 			return true
 		}
-		p.features |= featureLiteral
+		p.features |= featureBeyondWords
 	}
 	return false
 }
@@ -305,7 +329,8 @@ func (p *sqlParser) parseSelect() bool {
 	return p.parseAliasedList() && p.parseClauses()
 }
 
-// parseClauses parses the clauses that may follow the columns of a query, in any order.
+// parseClauses parses the clauses that may follow the columns of a query, in any order. It stops at the first token
+// that begins no clause.
 func (p *sqlParser) parseClauses() bool {
 	p.depth++
 	if p.depth > sqlDepthMax {
@@ -325,25 +350,28 @@ func (p *sqlParser) parseClauses() bool {
 			}
 			ok = p.parseExpr()
 		case p.accept("order", "group"):
-			if ok = p.accept("by"); ok && (p.kind == tokenNumber || word == "group") {
+			ok = p.accept("by")
+			if ok && (p.kind == tokenNumber || word == "group") {
 				p.features |= featureOrder
 			}
 			ok = ok && p.parseList()
 		case p.accept("limit", "offset"):
 			ok = p.parseList()
 		case p.accept("asc", "desc"):
+			// A sort direction needs no further parsing.
 		case p.accept("for"):
-			ok = p.accept("update") || p.accept("xml") && p.parseExpr()
+			ok = p.accept("update") || (p.accept("xml") && p.parseExpr())
 		case p.accept("union", "intersect", "except", "minus"):
 			ok = p.parseUnion()
 		case p.accept("into"):
 			if p.accept("outfile", "dumpfile") && p.kind == tokenString {
-				p.features |= featureProbe
+				p.features |= featureAbusableCall
 			}
 			ok = p.parseList()
 		case p.accept("procedure"):
-			if ok = p.text == "analyse" && p.parseOperand(); ok {
-				p.features |= featureProbe
+			ok = p.text == "analyse" && p.parseOperand()
+			if ok {
+				p.features |= featureAbusableCall
 			}
 		case word == "waitfor":
 			ok = p.parseWaitfor()
@@ -355,6 +383,8 @@ func (p *sqlParser) parseClauses() bool {
 	return ok
 }
 
+// parseUnion parses the SELECT that follows UNION or a similar operator. It clears featureBeyondWords first, so that
+// the flag then describes only the selected columns.
 func (p *sqlParser) parseUnion() bool {
 	p.accept("all", "distinct", "distinctrow")
 	for p.accept("(") {
@@ -363,15 +393,22 @@ func (p *sqlParser) parseUnion() bool {
 	if p.text != "select" {
 		return false
 	}
-	hadLiteral := p.features & featureLiteral
-	p.features &^= featureLiteral
+	priorBeyondWords := p.features & featureBeyondWords
+	p.features &^= featureBeyondWords
 	p.next()
 	p.accept("all", "distinct")
-	if p.accept("top") && !p.parseOperand() || !p.parseAliasedList() {
+	if p.accept("top") && !p.parseOperand() {
 		return false
 	}
-	// Require more than bare words, because "the credit union select plan" is plain English.
-	if p.features&featureLiteral != 0 || hadLiteral != 0 && p.text == "from" || p.trailingComment > 0 {
+	if !p.parseAliasedList() {
+		return false
+	}
+	// Require more than bare words, because "the credit union select plan" is plain English. The evidence may be in the
+	// selected columns, or in the earlier text if FROM follows. A comment at the end of the value is also enough;
+	// trailingComment is its offset, or 0.
+	selectsBeyondWords := p.features&featureBeyondWords != 0
+	priorEvidenceAndFrom := priorBeyondWords != 0 && p.text == "from"
+	if selectsBeyondWords || priorEvidenceAndFrom || p.trailingComment > 0 {
 		p.features |= featureUnion
 	}
 	return true
@@ -379,24 +416,30 @@ func (p *sqlParser) parseUnion() bool {
 
 func (p *sqlParser) parseWaitfor() bool {
 	p.next()
-	if !p.accept("delay", "time") || p.kind != tokenString && p.kind != tokenVariable {
+	if !p.accept("delay", "time") {
 		return false
 	}
-	clock := strings.Trim(p.text, `'"`)
-	p.features, p.delay = p.features|featureProbe, parseSeconds(clock[strings.LastIndexByte(clock, ':')+1:])
+	if p.kind != tokenString && p.kind != tokenVariable {
+		return false
+	}
+	timeOfDay := strings.Trim(p.text, `'"`) // hours:minutes:seconds
+	p.features |= featureAbusableCall
+	p.delay = parseSeconds(timeOfDay[strings.LastIndexByte(timeOfDay, ':')+1:])
 	p.next()
 	return true
 }
 
-// parseStatement parses a statement. For statements other than queries, it checks only the beginning.
+// parseStatement parses a statement. For statements other than queries, it checks only the beginning. Most of their
+// verbs are also English words, so each case requires a continuation that is typical of SQL.
 func (p *sqlParser) parseStatement() bool {
 	verb, ok := p.text, false
 	switch verb {
 	case "select":
-		hadLiteral := p.features & featureLiteral
-		p.features &^= featureLiteral
-		ok = p.parseSelect() && (p.features&featureLiteral != 0 || p.trailingComment > 0)
-		p.features |= hadLiteral
+		// The query itself must have more than bare words, so featureBeyondWords is cleared while it is parsed.
+		priorBeyondWords := p.features & featureBeyondWords
+		p.features &^= featureBeyondWords
+		ok = p.parseSelect() && (p.features&featureBeyondWords != 0 || p.trailingComment > 0)
+		p.features |= priorBeyondWords
 		return ok
 	case "waitfor":
 		return p.parseWaitfor()
@@ -406,35 +449,40 @@ func (p *sqlParser) parseStatement() bool {
 		return p.parseExpr() && (p.text == "waitfor" || p.text == "select") && p.parseStatement()
 	}
 	p.next()
-	switch object := p.text; verb {
+	switch secondWord := p.text; verb {
 	case "drop", "create", "alter", "truncate", "rename", "attach", "backup":
-		ok = sqlObjects[object] && p.peek() != ""
+		ok = sqlObjects[secondWord] && p.peek() != ""
 	case "insert", "replace", "merge":
-		ok = object == "into"
+		ok = secondWord == "into"
 	case "delete":
 		ok = p.accept("from") && p.parseOperand() && (p.kind == tokenEnd || p.kind == ';' || p.text == "where")
 	case "update":
 		ok = p.parseOperand() && p.text == "set"
 	case "declare", "set":
-		ok = p.kind == tokenVariable || object == "global"
+		ok = p.kind == tokenVariable || secondWord == "global"
 	case "exec", "execute", "call", "begin":
-		if containsAny(window(p.s, p.pos-len(object), 48), "xp_", "sp_", "dbms_", "utl_") {
-			p.features |= featureProbe
+		// The statement must call a system procedure, or run SQL from a variable or a string. substring returns the 48
+		// bytes that begin at the current token, and these are searched for the prefix of a system procedure.
+		if containsAny(substring(p.s, p.pos-len(secondWord), 48), "xp_", "sp_", "dbms_", "utl_") {
+			p.features |= featureAbusableCall
 		}
-		ok = p.features&featureProbe != 0 ||
-			verb != "begin" && (p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'") || p.kind == tokenVariable)
+		ok = p.features&featureAbusableCall != 0
+		if !ok && verb != "begin" {
+			opensDynamicSQL := p.kind == '(' && len(p.s) > p.pos && oneOf(p.s[p.pos], "@'")
+			ok = opensDynamicSQL || p.kind == tokenVariable
+		}
 	case "copy":
-		if ok = p.parseOperand() && p.accept("to", "from") &&
-			(p.kind == tokenString || p.text == "program"); p.text == "program" {
-			p.features |= featureProbe
+		ok = p.parseOperand() && p.accept("to", "from") && (p.kind == tokenString || p.text == "program")
+		if p.text == "program" {
+			p.features |= featureAbusableCall
 		}
 	case "shutdown":
-		ok = p.trailingComment > 0 || object == "with"
+		ok = p.trailingComment > 0 || secondWord == "with"
 	case "show":
 		ok = p.accept("tables", "databases", "columns", "grants", "variables") &&
 			(p.kind != tokenWord || p.text == "from")
 	case "grant":
-		ok = object == "all" || object == "dba"
+		ok = secondWord == "all" || secondWord == "dba"
 	case "load":
 		ok = p.accept("data") && p.accept("infile", "local")
 	case "prepare", "handler":
@@ -448,10 +496,11 @@ func (p *sqlParser) parseStatement() bool {
 	return ok
 }
 
-// parseTail parses the text that follows a value in the application's statement, and reports whether all of it is SQL.
+// parseTail parses injected text from the point where it has left the application's own string or number. It reports
+// whether all the remaining text is valid SQL there.
 func (p *sqlParser) parseTail() bool {
 	for p.kind != tokenEnd {
-		from := p.pos
+		startPos := p.pos
 		switch {
 		case p.accept(")"):
 			p.features |= featureClosesParen
@@ -477,8 +526,11 @@ func (p *sqlParser) parseTail() bool {
 			}
 			p.features |= featureStacked
 		default:
-			if !p.parseOperators() || !p.parseClauses() || p.pos == from && p.kind != tokenEnd {
+			if !p.parseOperators() || !p.parseClauses() {
 				return false
+			}
+			if p.pos == startPos && p.kind != tokenEnd {
+				return false // nothing was consumed, so the token is not valid here
 			}
 		}
 	}

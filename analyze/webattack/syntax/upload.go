@@ -17,36 +17,42 @@ var (
 	textTypes            = wordSet("txt md rst html htm log json xml csv wiki diff patch eml")
 )
 
-// File checks an uploaded file by its name and its first bytes.
+// File checks an uploaded file by its name and its first bytes, and reports whether it is an attack. The Form of the
+// Hit describes the attack in English and Chinese.
 func (c *Checker) File(name, content string) (h Hit, found bool) {
+	// reset puts the name into c.lower, in lower case.
 	c.reset(Value{Text: name})
 	base := c.lower[strings.LastIndexAny(c.lower, `/\`)+1:]
 	ext := strings.TrimLeft(base[strings.LastIndexByte(base, '.')+1:], " ")
-	script := scriptTypes[ext] && ext != base
-	image := imageTypes[ext]
-	text := textTypes[ext]
-	ambiguous := ambiguousScriptTypes[ext]
-	config := base == ".htaccess" || base == ".user.ini" || base == "web.config"
-	hidden, double := hiddenScriptExtension(base)
-	tag := indexServerTag(content)
-	if ambiguous && tag < 0 {
-		tag = strings.Index(content, "<!--#exec")
+	isScript := scriptTypes[ext] && ext != base
+	isImage := imageTypes[ext]
+	isText := textTypes[ext]
+	mayBeScript := ambiguousScriptTypes[ext]
+	isServerConfig := base == ".htaccess" || base == ".user.ini" || base == "web.config"
+	hiddenExt, doubleExt := hiddenScriptExtension(base)
+	// Find the first tag that opens server-side code, such as <?php. The offset is negative if there is none.
+	codeStart := indexServerTag(content)
+	if mayBeScript && codeStart < 0 {
+		codeStart = strings.Index(content, "<!--#exec")
 	}
-	if tag >= 0 || config {
+	// From here on, c.lower holds the file's content in lower case, instead of its name.
+	if codeStart >= 0 || isServerConfig {
 		c.reset(Value{Text: content, Place: Body})
 	}
-	h = Hit{Class: Upload, At: max(tag, 0)}
+	h = Hit{Class: Upload, At: max(codeStart, 0)}
+	hasCode := codeStart >= 0
 	switch {
-	case tag >= 0 && isWebShell(c.lower[tag:]) && (!text || !IsProse(c.lower[:tag])):
+	// A web shell counts in any file, unless a text file quotes it after some prose.
+	case hasCode && isWebShell(c.lower[codeStart:]) && (!isText || !IsProse(c.lower[:codeStart])):
 		h.Form = formShellContent
-	case hidden || double && tag >= 0:
+	case hiddenExt, doubleExt && hasCode:
 		h.Form = formHiddenType
-	case script || ambiguous && tag >= 0:
+	case isScript, mayBeScript && hasCode:
 		h.Form = formScriptFile
-	case image && tag >= 0 &&
-		(strings.HasPrefix(c.lower[tag:], "<?php") || strings.HasPrefix(c.lower[tag:], "<%@ page")):
+	case isImage && hasCode &&
+		(strings.HasPrefix(c.lower[codeStart:], "<?php") || strings.HasPrefix(c.lower[codeStart:], "<%@ page")):
 		h.Form = formHiddenScript
-	case config &&
+	case isServerConfig &&
 		containsAny(c.lower, "x-httpd-php", "sethandler", "addhandler", "auto_prepend_file", "auto_append_file",
 			"scriptprocessor"):
 		h.Form = formServerConfig
@@ -54,8 +60,9 @@ func (c *Checker) File(name, content string) (h Hit, found bool) {
 	return h, h.found()
 }
 
-// hiddenScriptExtension reports whether a script extension is followed by a suffix that servers strip (hidden: a.php.,
-// a.asp;.jpg, a.php::$DATA), or by any suffix, such as another extension (double).
+// hiddenScriptExtension looks for a script extension that is not at the end of a file name. hidden reports whether it
+// is followed by a suffix that servers strip, as in "a.php.", "a.asp;.jpg" or "a.php::$DATA". double reports whether it
+// is followed by anything at all, such as another extension.
 func hiddenScriptExtension(base string) (hidden, double bool) {
 	for i := range len(base) {
 		if base[i] != '.' {

@@ -8,6 +8,7 @@ import (
 )
 
 var (
+	// A Form names the dangerous construct that a hit has found, in English and Chinese.
 	formScript     = Form{"a script element", "script 标签"}
 	formHandler    = Form{"an event handler attribute", "事件处理属性"}
 	formScriptURL  = Form{"a URL that runs script", "可执行脚本的 URL"}
@@ -20,9 +21,10 @@ var (
 	// selfFiringEvents fire without a click.
 	selfFiringEvents = wordSet("onerror onload onfocus onfocusin ontoggle onbeforetoggle onstart onbegin onanimationstart onanimationend ontransitionend onpageshow " +
 		"onloadstart oncanplay onscroll onresize onhashchange onreadystatechange")
-	urlAttributes  = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
-	loaderElements = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
-	payloadFuncs   = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob function write writeln log fromcharcode")
+	urlAttributes    = wordSet("href src action formaction data xlink:href background poster to values from content code lowsrc dynsrc")
+	loaderElements   = wordSet("iframe frame object embed applet base meta link form svg math style isindex frameset")
+	payloadFunctions = wordSet("alert prompt confirm eval settimeout setinterval fetch import print atob " +
+		"function write writeln log fromcharcode")
 
 	// stealingMarkers occur in scripts that steal from a visitor or obfuscate themselves. probingMarkers occur in
 	// scripts with which a tester checks that injected code runs.
@@ -35,7 +37,8 @@ var (
 	}
 )
 
-// scriptThreshold is how clearly hostile a script must be to count as a hit.
+// scriptThreshold is how clearly hostile a script must be to count as a hit. anyScript accepts every script.
+// hostileScript requires one of probingMarkers or stealingMarkers, and stealingScript requires one of stealingMarkers.
 type scriptThreshold uint8
 
 const (
@@ -45,12 +48,18 @@ const (
 )
 
 func (t scriptThreshold) isMetBy(script string) bool {
-	return t == anyScript || indexAny(script, stealingMarkers) >= 0 ||
-		t == hostileScript && indexAny(script, probingMarkers) >= 0
+	if t == anyScript || indexAny(script, stealingMarkers) >= 0 {
+		return true
+	}
+	return t == hostileScript && indexAny(script, probingMarkers) >= 0
 }
 
 // checkXSS detects cross-site scripting: dangerous elements, script URLs, bare scripts, and values that break out of a
 // tag or a script.
+//
+// c.Text is the value, and c.lower is the value in lower case. c.Place is the part of the request that the value comes
+// from. The place Markup is a whole XML document, in which tags are expected. c.Marks is the set of special characters
+// in the value, such as angle brackets.
 func (c *Checker) checkXSS() Hit {
 	threshold := anyScript
 	if c.Place == Markup {
@@ -64,21 +73,25 @@ func (c *Checker) checkXSS() Hit {
 	if c.Place == Markup {
 		return Hit{}
 	}
-	if script, is := parseScriptURL(c.lower); is && c.Marks&Colon != 0 &&
-		(hostileScript.isMetBy(script) || c.Place == Query && containsAny(script, "=", "//")) {
-		return Hit{Form: formScriptURL}
+	// The whole value is a script URL. In a query string, an assignment or "//" in the script is enough.
+	if script, isScriptURL := parseScriptURL(c.lower); isScriptURL && c.Marks&Colon != 0 {
+		if hostileScript.isMetBy(script) || (c.Place == Query && containsAny(script, "=", "//")) {
+			return Hit{Form: formScriptURL}
+		}
 	}
 	if c.Marks&(Paren|Quote) == 0 {
 		return Hit{}
 	}
-	// Markdown and BBCode turn these into links.
+	// Markdown and BBCode turn these into links. substring(s, i, n) returns up to n bytes of s from offset i.
 	for _, link := range [...]string{"](javascript:", "=javascript:", "]javascript:", `="javascript:`} {
-		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(window(c.lower, i, 200)) {
+		if i := strings.Index(c.lower, link); i >= 0 && hostileScript.isMetBy(substring(c.lower, i, 200)) {
 			return Hit{Form: formScriptURL, At: i}
 		}
 	}
 	if hasAnyPrefix(c.lower, "window[", "self[", "top[", "this[", "document.location", "document.write(", "new image",
 		"[].", "[][", "(![]") && hostileScript.isMetBy(c.lower) {
+		// The value is a script without any tag. In a free-text parameter the hit is doubtful: it counts only if the
+		// response shows that the attack succeeded.
 		return Hit{Form: formBareScript, Doubtful: isNameIn(c.Name, freeTextParams)}
 	}
 	if h := c.checkTagBreakout(); h.found() {
@@ -87,24 +100,32 @@ func (c *Checker) checkXSS() Hit {
 	return c.checkScriptBreakout()
 }
 
-// checkXSSInProse rechecks an XSS hit in text for human readers. Outside code samples, a script counts if it steals
-// data, or if it ends a short comment.
-func (c *Checker) checkXSSInProse(first Hit) Hit {
+// checkXSSInProse rechecks an XSS hit in text that was written for human readers, such as a forum post. Such a text may
+// only be discussing a script, so scripts inside code samples are ignored. Other scripts count as attacks only in the
+// two situations that are described below.
+func (c *Checker) checkXSSInProse(original Hit) Hit {
 	text := c.maskCodeSamples()
 	h := c.checkElements(text, stealingScript)
-	// A stealing script counts in a long text, if no prose follows it, or if "//" (as in a URL) is near.
-	if h.found() && (len(text) > 2000 || proseScore(text[h.At:]) == 0 || containsAny(window(text, h.At, 300), "//")) {
+	// First, look for a script that steals data. It counts if the text is long, if no prose follows the script, or if
+	// "//" (as in a URL) follows nearby. proseScore is 0 for a text without natural language.
+	const shortTextBytes, longTextBytes, nearbyBytes = 400, 2000, 300
+	if h.found() && (len(text) > longTextBytes || proseScore(text[h.At:]) == 0 ||
+		containsAny(substring(text, h.At, nearbyBytes), "//")) {
 		h.Class = XSS
 		return h
 	}
-	prefix := strings.TrimSpace(text[:first.At])
-	// The original hit counts in a short text without code samples if it is the first tag, no prose follows it, and no
-	// colon introduces it.
-	if text == c.lower && len(text) < 400 && byteAt(text, first.At) == '<' && proseScore(text[first.At:]) == 0 &&
-		!strings.Contains(prefix, "<") &&
-		!strings.HasSuffix(prefix, ":") && !strings.HasSuffix(prefix, "：") {
-		first.Doubtful = false
-		return first
+	prefix := strings.TrimSpace(text[:original.At])
+	// Second, the original hit counts in a short text without code samples. The hit must be the first tag, no prose may
+	// follow it, and no colon may introduce it as an example.
+	hasCodeSamples := text != c.lower
+	if hasCodeSamples || len(text) >= shortTextBytes {
+		return Hit{}
+	}
+	isFirstTag := byteAt(text, original.At) == '<' && !strings.Contains(prefix, "<")
+	followsColon := strings.HasSuffix(prefix, ":") || strings.HasSuffix(prefix, "：")
+	if isFirstTag && !followsColon && proseScore(text[original.At:]) == 0 {
+		original.Doubtful = false
+		return original
 	}
 	return Hit{}
 }
@@ -120,34 +141,47 @@ func (c *Checker) checkElements(s string, threshold scriptThreshold) Hit {
 		if !isLetter(byteAt(s, i+1)) {
 			continue
 		}
-		end := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
-		name := s[i+1 : end]
+		nameEnd := skipWhile(s, i+1, func(c byte) bool { return !isBlank(c) && c != '/' && c != '>' && c != '<' })
+		name := s[i+1 : nameEnd]
+		// Drop an XML namespace prefix.
 		name = name[strings.LastIndexByte(name, ':')+1:]
-		form, next, attributes := c.checkAttributes(s, end, threshold)
+		form, tagEnd, attributeCount := c.checkAttributes(s, nameEnd, threshold)
+		// A request body may legitimately embed content, and svg and math elements are common everywhere.
+		mayBeLegitimate := c.Place == Body || name == "svg" || name == "math"
+		hasDangerousAttribute := form.EN != ""
 		switch {
-		case form.EN != "":
+		case hasDangerousAttribute:
+			// Keep the form that checkAttributes returned.
 		case name == "script":
-			body, _, _ := strings.Cut(window(s, next, 1000), "</script")
-			if !isInertScript(s[:i], s[end:next], body) && threshold.isMetBy(body) {
+			body, _, _ := strings.Cut(substring(s, tagEnd, 1000), "</script")
+			if !isInertScript(s[:i], s[nameEnd:tagEnd], body) && threshold.isMetBy(body) {
 				form = formScript
 			}
-		// A request body may legitimately embed content, and svg and math are common, so these count only if the value
-		// first closes the enclosing tag.
-		case threshold == anyScript && loaderElements[name] && attributes > 0 &&
-			(c.Place != Body && name != "svg" && name != "math" || closesEnclosingTag(s[:i])):
-			if is := libinjection.IsXSS(s[i:next]); is || name == "form" {
+		// The element is one that loads other content. If the element may be legitimate, it counts only if the value
+		// first closes the tag that it is inserted into.
+		case threshold == anyScript && loaderElements[name] && attributeCount > 0 &&
+			(!mayBeLegitimate || closesEnclosingTag(s[:i])):
+			if libinjection.IsXSS(s[i:tagEnd]) || name == "form" {
 				form = formElement
 			}
-		case threshold == anyScript && i == 0 && redirectsOrImports(name, s[end:next], s[next:], attributes):
+		// At the very start of the value, an element that redirects or imports counts in any case.
+		case threshold == anyScript && i == 0 &&
+			redirectsOrImports(name, s[nameEnd:tagEnd], s[tagEnd:], attributeCount):
 			form = formElement
 		}
 		if form.EN != "" {
-			return Hit{Form: form, At: i, Expect: strings.Clone(window(c.Text, i, min(max(next-i, 24), 80)))}
+			// A dangerous construct was found. Expect is the text that a vulnerable server would echo in its response:
+			// between 24 and 80 bytes from the start of the tag.
+			echoBytes := min(max(tagEnd-i, 24), 80)
+			return Hit{Form: form, At: i, Expect: strings.Clone(substring(c.Text, i, echoBytes))}
 		}
-		// Search inside a tag that contains "<", because an unclosed quote would hide the tags that follow.
-		i = end - 1
-		if strings.IndexByte(s[end:next], '<') < 0 || next-end > 512 {
-			i = next - 1
+		// Normally, continue after the tag. If a tag of up to 512 bytes contains "<", continue after its name instead,
+		// because an unclosed quote would hide the tags that follow. The loop adds 1 to i.
+		mayHideTags := strings.IndexByte(s[nameEnd:tagEnd], '<') >= 0 && tagEnd-nameEnd <= 512
+		if mayHideTags {
+			i = nameEnd - 1
+		} else {
+			i = tagEnd - 1
 		}
 	}
 	return Hit{}
@@ -175,15 +209,17 @@ func redirectsOrImports(name, attributes, content string, attributeCount int) bo
 	return false
 }
 
-// closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into.
+// closesEnclosingTag reports whether a value begins by closing the tag that it is inserted into, as in "> or </title>.
+// prefix is the part of the value before the element being checked. It must be short and end with ">", and its first
+// "<", if any, must begin a closing tag.
 func closesEnclosingTag(prefix string) bool {
-	prefix = strings.TrimRight(window(prefix, 0, 64), " ")
+	prefix = strings.TrimRight(substring(prefix, 0, 64), " ")
 	open := strings.IndexByte(prefix, '<')
 	return len(prefix) < 64 && strings.HasSuffix(prefix, ">") && (open < 0 || byteAt(prefix, open+1) == '/')
 }
 
-// checkAttributes parses the rest of a tag. It returns the dangerous construct in the tag, if any, the end of the tag,
-// and the number of attributes with values.
+// checkAttributes parses the attributes of a tag, starting at offset i. It returns the first dangerous construct, or
+// the zero Form if there is none. It also returns the end of the tag and the number of attributes with values.
 func (c *Checker) checkAttributes(s string, i int, threshold scriptThreshold) (form Form, end, count int) {
 	for {
 		i = skipWhile(s, i, func(c byte) bool { return isBlank(c) || c == '/' })
@@ -216,19 +252,24 @@ func attributeValue(s string, i int) (value string, end int) {
 }
 
 func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) Form {
-	handler := len(name) > 4 && strings.HasPrefix(name, "on")
-	if !handler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
+	isHandler := len(name) > 4 && strings.HasPrefix(name, "on")
+	if !isHandler && !urlAttributes[name] && name != "srcdoc" && name != "style" {
 		return Form{}
 	}
 	if containsAny(value, "&#", "&colon;", "&tab;", "&newline;", "&lpar;", "&lt;") {
 		value = strings.ToLower(html.UnescapeString(strings.NewReplacer("&tab;", "", "&newline;", "").Replace(value)))
 	}
-	if threshold == anyScript && c.Place == Body &&
-		(!selfFiringEvents[name] || strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")) {
-		threshold = hostileScript // editors write onclick="window.print()" and onload="resize(this)"
+	// A request body may hold HTML from a rich-text editor, with harmless handlers such as onclick="window.print()" and
+	// onload="resize(this)". Attributes like these count only if their script is hostile.
+	if threshold == anyScript && c.Place == Body {
+		mayComeFromEditor := !selfFiringEvents[name] ||
+			strings.HasPrefix(value, "this.") || strings.Contains(value, "(this")
+		if mayComeFromEditor {
+			threshold = hostileScript
+		}
 	}
 	switch {
-	case handler:
+	case isHandler:
 		if containsAny(value, "(", "`", "=", "alert", "eval") && threshold.isMetBy(value) {
 			return formHandler
 		}
@@ -244,15 +285,16 @@ func (c *Checker) checkAttribute(name, value string, threshold scriptThreshold) 
 		if _, url, refresh := strings.Cut(value, "url="); refresh && name == "content" {
 			value = url
 		}
-		if script, is := parseScriptURL(value); is && threshold.isMetBy(script) {
+		if script, runsScript := parseScriptURL(value); runsScript && threshold.isMetBy(script) {
 			return formScriptURL
 		}
 	}
 	return Form{}
 }
 
-// parseScriptURL returns the script that a URL runs. Like browsers, it skips control characters in the scheme.
-func parseScriptURL(url string) (script string, is bool) {
+// parseScriptURL reports whether a URL runs a script. It also returns the text that callers test against a
+// scriptThreshold. That text is normally the script itself, but in two cases it is a substitute that contains a marker.
+func parseScriptURL(url string) (script string, runsScript bool) {
 	var scheme [10]byte
 	n := 0
 	for i := skipWhile(url, 0, isBlank); i < len(url); i++ {
@@ -265,21 +307,25 @@ func parseScriptURL(url string) (script string, is bool) {
 					// VBScript's msgbox is the equivalent of alert, which is the marker that callers test for.
 					return "alert(", true
 				}
-				// The URL must run something, and must be neither void(0) nor a sentence that begins with "JavaScript:
-				// ".
-				return script, containsAny(script, "(", "`", "=") &&
-					(!strings.HasPrefix(script, "void") || len(script) > 10) &&
-					(byteAt(script, 0) != ' ' || proseScore(script) == 0)
+				// The URL must run something, and must be neither void(0) nor a sentence about JavaScript.
+				isVoid := strings.HasPrefix(script, "void") && len(script) <= 10
+				if isVoid || !containsAny(script, "(", "`", "=") {
+					return script, false
+				}
+				isSentence := byteAt(script, 0) == ' ' && proseScore(script) > 0
+				return script, !isSentence
 			case "data":
 				if hasAnyPrefix(script, "text/html;base64", "text/javascript", "application/javascript",
 					"application/x-javascript") {
-					// The prefix makes an opaque data URL meet every scriptThreshold.
-					return "eval(" + window(script, 0, 64), true
+					// The content of this data URL is not inspected. Adding "eval(", one of stealingMarkers, makes it
+					// meet every scriptThreshold.
+					return "eval(" + substring(script, 0, 64), true
 				}
 				return script, hasAnyPrefix(script, "text/html", ",") && containsAny(script, "<", "(")
 			}
 			return "", false
 		case c < ' ':
+			// Browsers skip control characters in the scheme.
 		case n == len(scheme) || !isLetter(c):
 			return "", false
 		default:
@@ -290,29 +336,38 @@ func parseScriptURL(url string) (script string, is bool) {
 	return "", false
 }
 
-// checkTagBreakout finds an event handler in a value that is inserted into one of the application's tags, as in x"
-// onfocus="….
+// checkTagBreakout finds an event handler in a value that is inserted into one of the application's tags. An example is
+// the value `x" onfocus="alert(1)`.
 func (c *Checker) checkTagBreakout() Hit {
 	s := c.lower
 	if c.Marks&Equals == 0 {
 		return Hit{}
 	}
+	// Search only the text before the first "<". checkElements handles the value's own tags.
 	s = s[:skipWhile(s, 0, func(c byte) bool { return c != '<' })]
-	for i, tries := 1, 0; i < len(s) && tries < 16; i++ {
-		if s[i] != 'o' || byteAt(s, i+1) != 'n' || !isBlank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
+	const triesMax, handlerNameBytesMin = 16, 5
+	for i, tries := 1, 0; i < len(s) && tries < triesMax; i++ {
+		// Look for an attribute whose name begins with "on", after white space, a quote or a slash.
+		if s[i] != 'o' || byteAt(s, i+1) != 'n' {
+			continue
+		}
+		if !isBlank(s[i-1]) && !oneOf(s[i-1], "\"'`/") {
 			continue
 		}
 		end := skipWhile(s, i, isLetter)
 		equals := skipWhile(s, end, isBlank)
-		if end-i < 5 || byteAt(s, equals) != '=' {
+		if end-i < handlerNameBytesMin || byteAt(s, equals) != '=' {
 			continue
 		}
 		tries++
 		value, _ := attributeValue(c.lower, equals+1)
-		if containsAny(value, "(", "`", "=") && (strings.ContainsAny(s[:i], `"'`) || hostileScript.isMetBy(value)) &&
-			// libinjection confirms that the name is a real event handler.
-			libinjection.IsXSS("<a "+s[i:end]+"=x>") {
-			return Hit{Form: formHandler, At: i, Expect: strings.Clone(window(c.Text, max(0, i-2), 60))}
+		if !containsAny(value, "(", "`", "=") {
+			continue // the handler runs nothing
+		}
+		followsQuote := strings.ContainsAny(s[:i], `"'`)
+		// libinjection confirms that the name is a real event handler.
+		if (followsQuote || hostileScript.isMetBy(value)) && libinjection.IsXSS("<a "+s[i:end]+"=x>") {
+			return Hit{Form: formHandler, At: i, Expect: strings.Clone(substring(c.Text, max(0, i-2), 60))}
 		}
 	}
 	return Hit{}
@@ -326,33 +381,18 @@ func (c *Checker) checkScriptBreakout() Hit {
 	// be joined to the call by an operator or separator.
 	for _, from := range [...]int{0, quote + 1, skipWhile(s, 0, isWordByte)} {
 		i := skipWhile(s, from, func(c byte) bool { return isBlank(c) || oneOf(c, `'");}]-+*/|&,^%<>=?:(\{$`) })
-		if from > 0 && !strings.ContainsAny(s[from:i], ";-+*/|&,^%?") || i == len(s) {
+		isJoined := from == 0 || strings.ContainsAny(s[from:i], ";-+*/|&,^%?")
+		if !isJoined || i == len(s) {
 			continue
 		}
 		end := skipWhile(s, i, func(c byte) bool { return isWordByte(c) || c == '.' })
 		path := s[i:end]
 		name := path[strings.LastIndexByte(path, '.')+1:]
 		breaksOutOfString := from > 0 && from == quote+1
-		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // (alert)(1)
+		if byteAt(s, end) == ')' && byteAt(s, i-1) == '(' { // the function's name is in parentheses, as in (alert)(1)
 			end++
 		}
-		// A case that does not continue is a hit.
-		switch next := byteAt(s, end); {
-		case next == '[' && breaksOutOfString &&
-			(path == "top" || path == "window" || path == "self" || path == "this"):
-		case next == '=' && breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror"):
-		case next != '(' && next != '`' || !payloadFuncs[name] || len(s) < end+2:
-			continue
-		case name == "alert" || name == "prompt" || name == "confirm":
-			if !breaksOutOfString && !isDigit(s[end+1]) && !oneOf(s[end+1], `'"/`) &&
-				!strings.HasPrefix(s[end+1:], "document.") {
-				continue
-			}
-		case !breaksOutOfString &&
-			(name != "eval" && name != "fetch" ||
-				!containsAny(s[end:], "atob(", ".cookie", "fromcharcode", "location.hash")):
-			continue
-		case name == "function" || name == "print" || name == "log" && path != "console.log":
+		if !isScriptPayload(path, name, s[end:], breaksOutOfString) {
 			continue
 		}
 		return Hit{
@@ -365,9 +405,40 @@ func (c *Checker) checkScriptBreakout() Hit {
 	return Hit{}
 }
 
+// isScriptPayload reports whether a dotted path, followed by the text rest, is a call or an assignment that attacks
+// use. name is the last element of path. More forms count if the value has first broken out of a quoted string.
+func isScriptPayload(path, name, rest string, breaksOutOfString bool) bool {
+	next := byteAt(rest, 0)
+	isCall := next == '(' || next == '`'
+	switch {
+	// A property of the global object is reached by a computed name, as in top['alert'].
+	case next == '[':
+		return breaksOutOfString && (path == "top" || path == "window" || path == "self" || path == "this")
+	case next == '=':
+		return breaksOutOfString && (name == "location" || path == "location.href" || name == "onerror")
+	case !isCall || !payloadFunctions[name] || len(rest) < 2:
+		return false
+	// These names are also ordinary words, so without a breakout they need a typical argument.
+	case name == "alert" || name == "prompt" || name == "confirm":
+		argument := rest[1:]
+		return breaksOutOfString || isDigit(argument[0]) || oneOf(argument[0], `'"/`) ||
+			strings.HasPrefix(argument, "document.")
+	// Without a breakout, only eval and fetch count, and only with an argument that decodes or steals something.
+	case !breaksOutOfString:
+		return (name == "eval" || name == "fetch") &&
+			containsAny(rest, "atob(", ".cookie", "fromcharcode", "location.hash")
+	case name == "log":
+		return path == "console.log"
+	}
+	// After a breakout, a call of any other payload function counts, except for these two.
+	return name != "function" && name != "print"
+}
+
+// expectedBreakoutEcho returns the text that a vulnerable server would echo, starting at the quote. It returns "" if
+// the value does not break out of a string.
 func (c *Checker) expectedBreakoutEcho(breaksOutOfString bool, quote int) string {
 	if !breaksOutOfString {
 		return ""
 	}
-	return strings.Clone(window(c.Text, quote, 60))
+	return strings.Clone(substring(c.Text, quote, 60))
 }

@@ -10,11 +10,13 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// field is an entry of the dictionary.
+// field is an entry of the dictionary. List means that the field has several values. Secret is the category of
+// sensitive data that the field holds, if any. Alias is the field's name in Windows events and Sigma rules.
 type field struct {
-	name   string
-	Type   string `yaml:"type"`
-	List   bool   `yaml:"list"`
+	name string
+	Type string `yaml:"type"`
+	List bool   `yaml:"list"`
+	// Means is the field's description in the documentation.
 	Means  string `yaml:"means"`
 	Secret string `yaml:"secret"`
 	Alias  string `yaml:"alias"`
@@ -46,6 +48,7 @@ func readDictionary(path string) ([]field, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Decode the file twice: into entries for the order of the fields, and strictly into byName for their values.
 	var entries yaml.MapSlice
 	if err := yaml.Unmarshal(text, &entries); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
@@ -98,8 +101,12 @@ func generateCode(list []field) ([]byte, error) {
 	for _, f := range list {
 		c := constantName(f.name)
 		// Both the constant name and the alias, if there is one, must be unique.
-		for _, key := range []string{c, "alias " + f.Alias} {
-			if other, ok := seen[key]; ok && key != "alias " {
+		uniqueKeys := []string{c}
+		if f.Alias != "" {
+			uniqueKeys = append(uniqueKeys, "alias "+f.Alias)
+		}
+		for _, key := range uniqueKeys {
+			if other, ok := seen[key]; ok {
 				return nil, fmt.Errorf("%s and %s would both be %s", other, f.name, key)
 			}
 			seen[key] = f.name

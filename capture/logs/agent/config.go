@@ -15,21 +15,21 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is the input for agents. There is one at most.
+// Config is the log input that receives logs from agents on hosts. A node has at most one.
 type Config struct {
-	Tokens string // file with a token a line, and the name of its host; "" = enrolled hosts only
-	// Streams calls handle for every stream that an agent opens, until ctx ends. It is set by the owner of the secure
-	// port.
+	Tokens string // file in which each line has a token and a host name; "" = enrolled hosts only
+	// Streams calls handle for every stream that an agent opens, until ctx ends. Agents connect through the node's
+	// secure port, so the code that serves that port sets this field.
 	Streams func(ctx context.Context, handle Handler) error
 
-	mu      sync.RWMutex
-	running logs.Intake
+	mu            sync.RWMutex
+	runningIntake logs.Intake
 }
 
 // Handler serves one stream. It calls its last argument once the agent has presented a valid token.
 type Handler func(ctx context.Context, conn net.Conn, onAuthenticated func()) error
 
-// New returns the default.
+// New returns the default configuration.
 func New() *Config { return &Config{} }
 
 // Settings implements logs.Input.
@@ -47,7 +47,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.Streams == nil {
 		return errors.New("agents connect through a node's secure port, and there is none here")
 	}
-	known, err := loadTokens(c.Tokens)
+	hostByTokenDigest, err := loadTokens(c.Tokens)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return c.Streams(ctx, func(ctx context.Context, conn net.Conn, onAuthenticated func()) error {
 		return serve(ctx, in, conn, func(token []byte) (string, bool) {
 			sum := sha256.Sum256(token)
-			for digest, name := range known {
+			for digest, name := range hostByTokenDigest {
 				if subtle.ConstantTimeCompare(digest[:], sum[:]) == 1 {
 					onAuthenticated()
 					return name, true

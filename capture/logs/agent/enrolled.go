@@ -18,19 +18,25 @@ const (
 	Connected = "connection-attempted"
 )
 
-// Take stores batches from an enrolled host, whose name the caller has authenticated, and returns nil once they are on
-// disk. Malformed data is counted but is not an error, because the host would only send it again.
+// Take stores batches of events from a host that is enrolled with this site. The caller must have authenticated the
+// host's name. Take returns nil once the events are on disk. Malformed data is counted but is not an error, because the
+// host would only send it again.
 func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if c.running == nil {
+	if c.runningIntake == nil {
 		return errors.New("the agent input is not running")
 	}
-	from := c.running.Sender(host, netip.Addr{})
-	out := c.running.Open(logs.Wait)
-	from.MarkFinite() // an idle host still checks in, and missed check-ins reveal its absence
+	from := c.runningIntake.Sender(host, netip.Addr{})
+	// With logs.Wait, writes block while the event store is backlogged.
+	out := c.runningIntake.Open(logs.Wait)
+	// MarkFinite turns off the warning about a sender that has gone silent. An idle host may have no events to send,
+	// and a host that is down is detected by its missed check-ins.
+	from.MarkFinite()
 	var r event.Reader
-	for rest, unpacked := bytes.NewReader(batches), 0; ; {
+	rest := bytes.NewReader(batches)
+	unpacked := 0
+	for {
 		text, err := readEvents(rest)
 		unpacked += len(text)
 		if unpacked > maxDecompressedBytes {
@@ -51,7 +57,7 @@ func (c *Config) Take(ctx context.Context, host string, batches []byte) error {
 func (c *Config) setRunning(in logs.Intake) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.running = in
+	c.runningIntake = in
 }
 
 // setSigmaLogsource sets the logsource fields by which Sigma rules for Linux match kernel events.

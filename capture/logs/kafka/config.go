@@ -14,22 +14,23 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Config is an input that reads Kafka topics.
+// Config configures a log input that reads Kafka topics.
 type Config struct {
-	Brokers  []string
+	Brokers  []string // host:port of some of the cluster's servers
 	Topics   []string
-	Group    string
-	Start    string // beginning or end, where the group has no position
+	Group    string // consumer group; nodes in the same group divide the topics' records among themselves
+	Start    string // "beginning" or "end": where to start if the group has no committed offset
 	TLS      bool
-	User     string
-	Password string // path of the password file
-	Login    string // plain, scram-sha-256, scram-sha-512
+	User     string // SASL user; empty means no authentication
+	Password string // path of the file with the user's password
+	Login    string // plain, scram-sha-256 or scram-sha-512
 }
 
-// New returns the default.
+// New returns a Config with the default settings.
 func New() *Config { return &Config{Group: "fengsui", Start: "beginning", Login: "scram-sha-512"} }
 
-// notEmpty checks a setting. Like all such checks, it returns the problem, or "" if the value is valid.
+// notEmpty rejects a blank setting. Like every logs.Setting.Check function, it returns a description of the problem, or
+// "" if the value is valid.
 func notEmpty(s string) string {
 	if strings.TrimSpace(s) == "" {
 		return "is empty; give a value or remove the key"
@@ -37,18 +38,18 @@ func notEmpty(s string) string {
 	return ""
 }
 
-func oneOf(words ...string) func(string) string {
+func oneOf(allowed ...string) func(string) string {
 	return func(s string) string {
-		for _, w := range words {
+		for _, w := range allowed {
 			if s == w {
 				return ""
 			}
 		}
-		return "is not one of " + strings.Join(words, ", ")
+		return "is not one of " + strings.Join(allowed, ", ")
 	}
 }
 
-// Settings implements logs.Input.
+// Settings implements logs.Input. It lists the configuration keys, each with the field that receives its value (To).
 func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{Name: "brokers", Doc: "some of the cluster's servers, host:port", To: &c.Brokers, Check: logs.CheckReach},
@@ -96,31 +97,31 @@ func (c *Config) options() ([]kgo.Opt, error) {
 	if c.Start == "end" {
 		start = kgo.NewOffset().AtEnd()
 	}
-	out := []kgo.Opt{
+	opts := []kgo.Opt{
 		kgo.SeedBrokers(c.Brokers...), kgo.ConsumeTopics(c.Topics...), kgo.ConsumerGroup(c.Group),
-		// if the offset has expired, read all remaining records
+		// If the committed offset has expired, reading restarts at the oldest remaining record.
 		kgo.ConsumeStartOffset(start), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.FetchMaxBytes(fetchBytes), kgo.ClientID("fengsui"),
 	}
 	if c.TLS {
-		out = append(out, kgo.DialTLSConfig(&tls.Config{MinVersion: tls.VersionTLS12}))
+		opts = append(opts, kgo.DialTLSConfig(&tls.Config{MinVersion: tls.VersionTLS12}))
 	}
 	if c.User == "" {
-		return out, nil
+		return opts, nil
 	}
 	text, err := os.ReadFile(c.Password)
 	if err != nil {
 		return nil, fmt.Errorf("read the password for Kafka: %w", err)
 	}
 	password := strings.TrimSpace(string(text))
-	var login sasl.Mechanism
+	var mechanism sasl.Mechanism
 	switch c.Login {
 	case "plain":
-		login = plain.Auth{User: c.User, Pass: password}.AsMechanism()
+		mechanism = plain.Auth{User: c.User, Pass: password}.AsMechanism()
 	case "scram-sha-256":
-		login = scram.Auth{User: c.User, Pass: password}.AsSha256Mechanism()
+		mechanism = scram.Auth{User: c.User, Pass: password}.AsSha256Mechanism()
 	default:
-		login = scram.Auth{User: c.User, Pass: password}.AsSha512Mechanism()
+		mechanism = scram.Auth{User: c.User, Pass: password}.AsSha512Mechanism()
 	}
-	return append(out, kgo.SASL(login)), nil
+	return append(opts, kgo.SASL(mechanism)), nil
 }

@@ -43,6 +43,8 @@ var (
 		{"\x0a\x0d\x0d\x0a", "a packet capture"},
 		{"\xff\xfe\x00\x00", "in UTF-32; save it as UTF-8"},
 	}
+	// windowsXML matches text that begins with an <Event> or <Events> element, which may follow an XML declaration,
+	// comments and one enclosing element. It also matches an XML declaration with nothing after it.
 	windowsXML = regexp.MustCompile(`^[\s\x00\x{feff}]*(?:<\?xml[^>]*>\s*$|(?:<\?xml[^>]*>\s*|<!--(?s:.*?)-->\s*)*(?:<\w+>\s*)?<Events?[\s>/])`)
 )
 
@@ -66,6 +68,7 @@ func Detect(head []byte) (Form, error) {
 		return Form{}, fmt.Errorf("%w: it holds binary data", ErrUnreadable)
 	}
 	f.xml = windowsXML.Match(text)
+	// If the head has no line feed, apart from leading ones, assume that carriage returns end its lines.
 	f.bareCR = bytes.IndexByte(bytes.TrimLeft(text, "\n"), '\n') < 0
 	return f, nil
 }
@@ -77,44 +80,50 @@ func encodingOf(head []byte) Form {
 		return Form{isUTF16: true, bigEndian: head[0] == 0xfe}
 	}
 	isASCIIUnit := func(low, high byte) bool {
-		return high == 0 && (low >= ' ' && low < 0x7f || low == '\r' || low == '\n')
+		printable := low >= ' ' && low < 0x7f
+		return high == 0 && (printable || low == '\r' || low == '\n')
 	}
-	little, big := 0, 0
+	littleEndianPairs, bigEndianPairs := 0, 0
 	for b := head; len(b) >= 4; b = b[2:] {
 		if isASCIIUnit(b[0], b[1]) && isASCIIUnit(b[2], b[3]) {
-			little++
+			littleEndianPairs++
 		}
 		if isASCIIUnit(b[1], b[0]) && isASCIIUnit(b[3], b[2]) {
-			big++
+			bigEndianPairs++
 		}
 	}
 	// UTF-16 requires more than one such pair per 64 bytes.
-	if max(little, big)*64 <= len(bytes.TrimRight(head, "\x00")) {
+	if max(littleEndianPairs, bigEndianPairs)*64 <= len(bytes.TrimRight(head, "\x00")) {
 		return Form{}
 	}
-	return Form{isUTF16: true, bigEndian: big > little}
+	return Form{isUTF16: true, bigEndian: bigEndianPairs > littleEndianPairs}
 }
 
 // isBinary reports whether text is binary data: it has many control characters, or short fields between NUL bytes, as
 // in wtmp. Separators and terminal colour codes count as text.
 func isBinary(text []byte) bool {
 	controls := 0
-	fields := 0
+	nulEndedFields := 0
 	nonNUL := 0
 	for i, c := range text {
 		if c == 0 {
 			if i > 0 && text[i-1] != 0 && text[i-1] != '\n' {
-				fields++
+				nulEndedFields++
 			}
 			continue
 		}
 		nonNUL++
-		if c > 1 && c < 7 || c > '\r' && c < 0x1b {
+		// These ranges leave out 0x01, BEL to CR, and ESC to 0x1f, all of which occur in text logs.
+		if (c >= 0x02 && c <= 0x06) || (c >= 0x0e && c <= 0x1a) {
 			controls++
 		}
 	}
-	return controls >= 4 && controls*32 > nonNUL ||
-		fields >= 4 && nonNUL < fields*12 && bytes.Contains(text, []byte{0, 0})
+	const minEvidence, bytesPerControl, shortFieldBytes = 4, 32, 12
+	if controls >= minEvidence && controls*bytesPerControl > nonNUL {
+		return true
+	}
+	hasShortFields := nulEndedFields >= minEvidence && nonNUL < nulEndedFields*shortFieldBytes
+	return hasShortFields && bytes.Contains(text, []byte{0, 0})
 }
 
 func (f Form) unitSize() int {
@@ -155,11 +164,16 @@ func (f Form) decode(dst, b []byte) []byte {
 
 // newTextReader is the streaming form of decode. It also drops the byte order mark.
 func (f Form) newTextReader(r io.Reader) io.Reader {
-	var plain transform.Transformer = transform.Nop
+	var fallback transform.Transformer = transform.Nop
 	if f.isUTF16 {
-		plain = unicode.UTF16(unicode.Endianness(!f.bigEndian), unicode.IgnoreBOM).NewDecoder()
+		order := unicode.LittleEndian
+		if f.bigEndian {
+			order = unicode.BigEndian
+		}
+		fallback = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
 	}
-	return transform.NewReader(r, unicode.BOMOverride(plain))
+	// A byte order mark selects the decoder. Without one, fallback is used.
+	return transform.NewReader(r, unicode.BOMOverride(fallback))
 }
 
 // Align rounds an offset up to a code unit boundary.

@@ -12,6 +12,7 @@ import (
 // Splitter splits the bytes of a file into records. It counts the file's raw bytes, whatever the encoding, so reading
 // can resume after any record.
 type Splitter struct {
+	// Form describes the file's character encoding and line ends, and whether the file holds XML events.
 	Form Form
 	// First matches the first line of a multi-line record. If it is nil, each line is a record.
 	First *regexp.Regexp
@@ -23,13 +24,13 @@ type Splitter struct {
 	// Skip is set while the rest of a truncated record is being dropped. It is part of the read position.
 	Skip bool
 
-	text, line []byte
+	decodeBuf, oneLineBuf []byte
 }
 
 const (
-	bom      = "\xef\xbb\xbf"
-	eventEnd = "</Event>"
-	tagMax   = 1024
+	utf8BOM       = "\xef\xbb\xbf"
+	eventEnd      = "</Event>"
+	maxWrapperLen = 1024
 )
 
 // Split returns the number of bytes of data that it consumed, the record in them, if any, and whether the record was
@@ -37,9 +38,12 @@ const (
 // will follow.
 func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut bool) {
 	unitSize := s.Form.unitSize()
+	// unitSize is the size of a code unit: two bytes in UTF-16, and otherwise one. Drop a partial unit at the end of
+	// the file.
 	if len(data) < unitSize && atEOF {
 		return len(data), nil, false
 	}
+	// Leave an incomplete code unit for the next call.
 	data = data[:len(data)/unitSize*unitSize]
 	if len(data) == 0 {
 		return 0, nil, false
@@ -47,6 +51,7 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	if s.Skip {
 		return s.skipRest(data, atEOF), nil, false
 	}
+	// Separators and XML wrappers before a record are consumed on their own, without a record.
 	n = s.separatorLen(data)
 	if n > 0 {
 		return n, nil, false
@@ -62,8 +67,11 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	}
 	if isEvent {
 		n, complete = s.elementEnd(data)
-	} else if n, complete = s.lineEnd(data); complete && s.First != nil && !s.Form.xml {
-		n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
+	} else {
+		n, complete = s.lineEnd(data)
+		if complete && s.First != nil && !s.Form.xml {
+			n, complete = s.multilineEnd(data, n, maxLen*unitSize, atEOF)
+		}
 	}
 	complete = complete || atEOF
 	// Wait for more data, unless the unfinished record is already too long. In that case it is returned truncated, and
@@ -73,16 +81,16 @@ func (s *Splitter) Split(data []byte, atEOF bool) (n int, record []byte, cut boo
 	}
 	record = data[:n]
 	if s.Form.isUTF16 || isEvent {
-		s.text = s.Form.decode(s.text[:0], record)
-		record = s.text
+		s.decodeBuf = s.Form.decode(s.decodeBuf[:0], record)
+		record = s.decodeBuf
 	}
 	if isEvent {
-		s.line = appendAsOneLine(s.line[:0], record)
-		record = s.line
+		s.oneLineBuf = appendAsOneLine(s.oneLineBuf[:0], record)
+		record = s.oneLineBuf
 	}
 	s.Skip = !complete
 	if s.Skip && isEvent {
-		n -= len(eventEnd) * unitSize // the data may end inside the end tag
+		n -= len(eventEnd) * unitSize // leave these bytes for skipRest: the end tag may begin in them
 	}
 	record, cut = truncateRecord(bytes.TrimRight(record, "\r\n\x00"), maxLen)
 	return n, record, cut || s.Skip
@@ -94,6 +102,7 @@ func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 	if len(record) <= maxLen {
 		return record, false
 	}
+	// Look for a character boundary in the last few bytes. If the record is not valid UTF-8, cut it at maxLen.
 	for n := maxLen; n > max(0, maxLen-utf8.UTFMax); n-- {
 		if utf8.RuneStart(record[n]) && utf8.Valid(record[:n]) {
 			return record[:n], true
@@ -104,56 +113,69 @@ func truncateRecord(record []byte, maxLen int) ([]byte, bool) {
 
 // separatorLen returns the length of the record separators at the start of data.
 func (s *Splitter) separatorLen(data []byte) (n int) {
-	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(bom)) {
-		return len(bom)
+	if !s.Form.isUTF16 && bytes.HasPrefix(data, []byte(utf8BOM)) {
+		return len(utf8BOM)
 	}
 	for ; n < len(data); n += s.Form.unitSize() {
 		c := s.Form.codeUnitAt(data, n)
-		if isSeparator := c == 0 || c == '\n' || c == '\r' || c == 0xfeff ||
-			s.Form.xml && (c == ' ' || c == '\t'); !isSeparator {
+		const byteOrderMark = 0xfeff
+		isSeparator := c == 0 || c == '\n' || c == '\r' || c == byteOrderMark
+		isXMLIndent := s.Form.xml && (c == ' ' || c == '\t')
+		if !isSeparator && !isXMLIndent {
 			break
 		}
 	}
 	return n
 }
 
-// lineEnd returns the length of the first line including its terminator, and whether the line is terminated.
+// lineEnd returns the length of the first line including its terminator, and whether the line is terminated. A line
+// ends at a line feed or a NUL and, if Form.bareCR is set, at a carriage return that no line feed follows.
 func (s *Splitter) lineEnd(data []byte) (int, bool) {
 	f := s.Form
 	if !f.isUTF16 && !f.bareCR {
-		n := bytes.IndexByte(data, '\n') + 1
-		if nul := bytes.IndexByte(data[:cmp.Or(n, len(data))], 0); nul >= 0 {
-			n = nul + 1
+		n, terminated := len(data), false
+		if lf := bytes.IndexByte(data, '\n'); lf >= 0 {
+			n, terminated = lf+1, true
 		}
-		return cmp.Or(n, len(data)), n > 0
+		if nul := bytes.IndexByte(data[:n], 0); nul >= 0 {
+			return nul + 1, true
+		}
+		return n, terminated
 	}
-	for i, unitSize := 0, f.unitSize(); i < len(data); i += unitSize {
-		if c := f.codeUnitAt(data, i); c == '\n' || c == 0 ||
-			c == '\r' && f.bareCR && (i+unitSize == len(data) || f.codeUnitAt(data, i+unitSize) != '\n') {
-			return i + unitSize, true
+	unitSize := f.unitSize()
+	for i := 0; i < len(data); i += unitSize {
+		c, next := f.codeUnitAt(data, i), i+unitSize
+		if c == '\n' || c == 0 {
+			return next, true
+		}
+		if c == '\r' && f.bareCR && (next == len(data) || f.codeUnitAt(data, next) != '\n') {
+			return next, true
 		}
 	}
 	return len(data), false
 }
 
 // multilineEnd returns the length of the multi-line record whose first line has n bytes, and whether the record is
-// complete.
-func (s *Splitter) multilineEnd(data []byte, n, maxLen int, atEOF bool) (int, bool) {
+// complete. maxRawLen is the maximum length of a record in bytes of the file, before decoding.
+func (s *Splitter) multilineEnd(data []byte, n, maxRawLen int, atEOF bool) (int, bool) {
 	for n < len(data) {
-		if n > maxLen || s.Form.codeUnitAt(data, n) == 0 {
+		// The record ends when it has become too long, or at a NUL.
+		if n > maxRawLen || s.Form.codeUnitAt(data, n) == 0 {
 			return n, true
 		}
-		next, complete := s.lineEnd(data[n:])
+		nextLineLen, complete := s.lineEnd(data[n:])
 		if !complete && !atEOF {
-			return n, s.Quiet || next > maxLen
+			// The next line is unfinished, so it may still belong to this record. Wait for it, unless the writer has
+			// paused or the line is already too long.
+			return n, s.Quiet || nextLineLen > maxRawLen
 		}
-		s.text = s.Form.decode(s.text[:0], data[n:n+next])
-		if s.First.Match(s.text) {
+		s.decodeBuf = s.Form.decode(s.decodeBuf[:0], data[n:n+nextLineLen])
+		if s.First.Match(s.decodeBuf) {
 			return n, true
 		}
-		n += next
+		n += nextLineLen
 	}
-	return n, s.Quiet || n > maxLen
+	return n, s.Quiet || n > maxRawLen
 }
 
 // skipRest returns the number of bytes to drop from the rest of a truncated record. It clears Skip when it reaches the
@@ -171,6 +193,7 @@ func (s *Splitter) skipRest(data []byte, atEOF bool) int {
 	if atEOF {
 		return len(data)
 	}
+	// Keep the last bytes, because they may be the beginning of the end tag.
 	return max(0, len(data)-len(eventEnd)*s.Form.unitSize())
 }
 
@@ -210,17 +233,18 @@ func (s *Splitter) startsWithTag(data []byte, tag string) bool {
 
 var rootTag = regexp.MustCompile(`^<(?:\?xml[^>]*|/?Events\b[^>]*|/?\w+)>$`)
 
-// wrapperLen returns the length of the XML declaration, comment or root tag at the start of data. wevtutil lets the
-// user choose the root's name.
+// wrapperLen returns the length of the wrapper at the start of data, or 0 if there is none. A wrapper is markup around
+// the events: an XML declaration, a comment, or a start or end tag of the root element. Any plain tag name is accepted
+// for the root, because the Windows tool wevtutil lets the user choose it.
 func (s *Splitter) wrapperLen(data []byte) int {
 	unitSize := s.Form.unitSize()
 	if !s.hasPrefix(data, "<") || s.startsWithTag(data, "<Event") {
 		return 0
 	}
-	data = data[:min(len(data), tagMax*unitSize)]
+	data = data[:min(len(data), maxWrapperLen*unitSize)]
 	if s.hasPrefix(data, "<!--") {
 		if at := s.index(data, "-->"); at >= 0 {
-			return at + 3*unitSize
+			return at + len("-->")*unitSize
 		}
 		return 0
 	}
@@ -232,7 +256,7 @@ func (s *Splitter) wrapperLen(data []byte) int {
 }
 
 // elementEnd returns the length of the Event element at the start of data, and whether it is complete. An event without
-// an end tag ends where the next one begins.
+// an end tag ends where the next one begins, which is recognised by "<Event xmlns".
 func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	unitSize := s.Form.unitSize()
 	for at := unitSize; ; at += unitSize {
@@ -250,19 +274,22 @@ func (s *Splitter) elementEnd(data []byte) (int, bool) {
 	}
 }
 
-// appendAsOneLine appends XML text to dst without the indentation between tags, and with the line ends in values
-// written as character references.
+// appendAsOneLine appends XML text to dst as a single line. It drops NUL bytes and the indentation between tags. A line
+// end becomes a space inside a tag, and a character reference elsewhere.
 func appendAsOneLine(dst, text []byte) []byte {
 	inTag := false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == 0:
+			// Drop the byte.
 		case c == '>':
 			dst = append(dst, c)
 			inTag = false
 			rest := bytes.TrimLeft(text[i+1:], " \t\r\n")
-			if gap := text[i+1 : len(text)-len(rest)]; len(rest) > 0 && rest[0] == '<' &&
-				bytes.ContainsAny(gap, "\r\n") {
+			// White space that contains a line end and leads up to the next tag is indentation.
+			gap := text[i+1 : len(text)-len(rest)]
+			beforeTag := len(rest) > 0 && rest[0] == '<'
+			if beforeTag && bytes.ContainsAny(gap, "\r\n") {
 				i += len(gap)
 			}
 		case c != '\r' && c != '\n':

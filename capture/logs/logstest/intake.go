@@ -19,7 +19,9 @@ import (
 	"fengsui/capture/logs"
 )
 
-// Intake implements logs.Intake in memory.
+// Intake implements logs.Intake in memory. An intake is the interface through which a log input, such as a syslog
+// listener, delivers its lines to the node. The input opens an output (logs.Out), writes lines to it, and commits them
+// to make them durable.
 type Intake struct {
 	t       testing.TB
 	Secured *tls.Config // returned by TLS
@@ -89,7 +91,7 @@ func (in *Intake) wait(description string, ready func() bool) {
 		select {
 		case <-changed:
 		case err := <-in.done:
-			in.done <- err
+			in.done <- err // put it back, because Stop receives it during cleanup
 			in.t.Fatalf("the input ended while waiting for %s: %v", description, err)
 		case <-timeout:
 			in.t.Fatalf("no %s in %v; lines: %q", description, waitTimeout, in.lines)
@@ -133,7 +135,8 @@ func (in *Intake) SetFull(full bool) {
 	in.full = full
 }
 
-// Positions returns the positions that were saved with Keep.
+// Positions returns the read positions that the input has saved, by key. An input saves them with Keep, so that it can
+// resume after a restart.
 func (in *Intake) Positions() map[string][]byte {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -162,7 +165,7 @@ func (in *Intake) update(f func()) {
 }
 
 // Open implements logs.Intake.
-func (in *Intake) Open(whenFull logs.Full) logs.Out { return &out{in: in, whenFull: whenFull} }
+func (in *Intake) Open(whenFull logs.Full) logs.Out { return &output{in: in, whenFull: whenFull} }
 
 // Sender implements logs.Intake.
 func (in *Intake) Sender(name string, addr netip.Addr) *logs.Sender {
@@ -194,13 +197,14 @@ func (in *Intake) TLS() (*tls.Config, error) { return in.Secured, nil }
 // Log implements logs.Intake.
 func (in *Intake) Log() *slog.Logger { return slog.New(slog.NewTextHandler(in.t.Output(), nil)) }
 
-type out struct {
+// output implements logs.Out. whenFull selects its behaviour while the store is full.
+type output struct {
 	in          *Intake
 	whenFull    logs.Full
 	uncommitted int
 }
 
-func (o *out) add(from *logs.Sender, text string) error {
+func (o *output) add(from *logs.Sender, text string) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()
@@ -214,10 +218,10 @@ func (o *out) add(from *logs.Sender, text string) error {
 }
 
 // Line implements logs.Out.
-func (o *out) Line(from *logs.Sender, raw []byte) error { return o.add(from, string(raw)) }
+func (o *output) Line(from *logs.Sender, raw []byte) error { return o.add(from, string(raw)) }
 
 // Event implements logs.Out.
-func (o *out) Event(from *logs.Sender, fill func(*event.Event) error) error {
+func (o *output) Event(from *logs.Sender, fill func(*event.Event) error) error {
 	var e event.Event
 	e.Reset(from.Kind, time.Time{})
 	e.Class = event.ClassLog
@@ -228,7 +232,7 @@ func (o *out) Event(from *logs.Sender, fill func(*event.Event) error) error {
 }
 
 // Commit implements logs.Out.
-func (o *out) Commit(context.Context) error {
+func (o *output) Commit(context.Context) error {
 	o.in.mu.Lock()
 	full := o.in.full
 	o.in.mu.Unlock()

@@ -8,7 +8,8 @@ import (
 	"github.com/netsampler/goflow2/v2/decoders/netflow"
 )
 
-// These are the information elements with which an exporter describes itself, in option records or in each flow.
+// These are the information elements (numbered field types) with which an exporter describes itself. They appear in
+// each flow, or in option records, which are records about the exporter and not about a flow.
 const (
 	elementSamplingInterval = 34
 	elementSamplerID        = 48
@@ -26,7 +27,9 @@ const (
 	optionCost = 64
 )
 
-// samplerKey identifies the scope of a sampling rate. If element is 0, the scope is the whole observation domain.
+// samplerKey identifies what a sampling rate applies to. domain is an observation domain, which is a part of the
+// exporter, such as a line card. Within it, the key selects one sampler or one ingress interface by its id. If element
+// is 0, the rate applies to the whole domain.
 type samplerKey struct {
 	domain  uint32
 	element uint16 // elementSamplerID or elementIngress
@@ -52,7 +55,9 @@ func findElement(list []netflow.DataField, elements ...uint16) (uint64, bool) {
 	return 0, false
 }
 
-// statedRate returns the sampling rate that a record states, as packets per sample, or 0 if it states none.
+// statedRate returns the sampling rate that a record states, as packets per sample, or 0 if it states none. Exporters
+// state it in one of five ways: as runs of sampled and skipped packets, as a sample size out of a population, as a
+// probability, or directly in either of two elements.
 func statedRate(list []netflow.DataField) uint64 {
 	rate := 0.0
 	if interval, _ := findElement(list, elementPacketInterval); interval > 0 {
@@ -82,8 +87,8 @@ func statedRate(list []netflow.DataField) uint64 {
 	return 0
 }
 
-// applyOptions stores the content of an option record. Options count towards the exporter's memory limit, and new ones
-// are dropped once it is reached.
+// applyOptions stores the boot time and the sampling rate in an option record. version is 9 for NetFlow v9, and 10 for
+// IPFIX. Options count towards the exporter's memory limit, and new ones are dropped once it is reached.
 func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.OptionsDataRecord) {
 	if s.rates == nil {
 		s.rates = map[samplerKey]uint64{}
@@ -91,28 +96,31 @@ func (s *exporterState) applyOptions(version uint16, domain uint32, r netflow.Op
 	}
 	if ms, _ := findElement(r.OptionsValues, elementSystemInit); ms > 0 {
 		if _, known := s.bootTimes[domain]; known || s.reserveMemory(optionCost) == nil {
-			s.bootTimes[domain] = time.UnixMilli(int64(ms & (1<<62 - 1)))
+			s.bootTimes[domain] = unixMillis(ms)
 		}
 	}
 	rate := statedRate(r.OptionsValues)
 	if rate == 0 {
 		return
 	}
-	ingress := uint16(elementIngress)
+	interfaceScope := uint16(elementIngress)
 	if version == 9 {
-		ingress = scopeInterface
+		interfaceScope = scopeInterface
 	}
-	keys := []samplerKey{{domain: domain}}
+	// The rate applies to the whole domain, unless the record's scope fields name one interface.
+	scopeKey := samplerKey{domain: domain}
+	if interfaceIndex, ok := findElement(r.ScopesValues, interfaceScope); ok && interfaceIndex != 0 {
+		scopeKey = samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}
+	}
+	keys := []samplerKey{scopeKey}
+	// If the record names a sampler, store the rate for that too. scopeKey is still needed, because flows often do not
+	// name their sampler. IPFIX may name the sampler in a scope field.
 	id, hasID := findElement(r.OptionsValues, elementSamplerID, elementSelectorID)
 	if !hasID && version != 9 {
 		id, hasID = findElement(r.ScopesValues, elementSamplerID, elementSelectorID)
 	}
-	if hasID { // also set the domain's rate, as flows often do not name their sampler
-		keys = append(keys, samplerKey{domain, elementSamplerID, id})
-	}
-	if port, ok := findElement(r.ScopesValues, ingress); ok && port != 0 {
-		// The rate applies to one interface, and not to the whole domain.
-		keys[0] = samplerKey{domain, elementIngress, port}
+	if hasID {
+		keys = append(keys, samplerKey{domain: domain, element: elementSamplerID, id: id})
 	}
 	for _, key := range keys {
 		if _, known := s.rates[key]; known || s.reserveMemory(optionCost) == nil {
@@ -128,13 +136,16 @@ func (o *exporterOptions) samplingRate(domain uint32, flow []netflow.DataField) 
 	}
 	if id, ok := findElement(flow, elementSamplerID, elementSelectorID); ok {
 		// Some devices describe their samplers in domain 0 only.
-		if rate := cmp.Or(o.rates[samplerKey{domain, elementSamplerID, id}],
-			o.rates[samplerKey{0, elementSamplerID, id}]); rate > 0 {
+		inDomainZero := samplerKey{domain: 0, element: elementSamplerID, id: id}
+		inOwnDomain := samplerKey{domain: domain, element: elementSamplerID, id: id}
+		if rate := cmp.Or(o.rates[inOwnDomain], o.rates[inDomainZero]); rate > 0 {
 			return rate
 		}
 	}
-	if port, ok := findElement(flow, elementIngress); ok && o.rates[samplerKey{domain, elementIngress, port}] > 0 {
-		return o.rates[samplerKey{domain, elementIngress, port}]
+	if interfaceIndex, ok := findElement(flow, elementIngress); ok {
+		if rate := o.rates[samplerKey{domain: domain, element: elementIngress, id: interfaceIndex}]; rate > 0 {
+			return rate
+		}
 	}
 	return o.rates[samplerKey{domain: domain}]
 }

@@ -35,7 +35,8 @@ const (
 	elementFirstSwitched = 22
 	elementIngress       = 10
 	elementEgress        = 14
-	// first of the start and end pairs in seconds, milliseconds, microseconds and nanoseconds
+	// The elements from elementStartSec to elementEndNano are four pairs of a start and an end time: in seconds,
+	// milliseconds, microseconds and nanoseconds.
 	elementStartSec       = 150
 	elementEndNano        = 157
 	elementEndReason      = 136
@@ -56,9 +57,9 @@ var endReasons = [...]string{
 
 // exporterClock is the reference for an exporter's relative timestamps.
 type exporterClock struct {
-	export    time.Time
-	uptime    uint32 // milliseconds at export
-	hasUptime bool   // uptime is valid
+	exportTime time.Time
+	uptime     uint32 // the exporter's uptime at exportTime, in milliseconds
+	hasUptime  bool   // uptime is valid
 }
 
 // timeAt converts an uptime to a time. The uptime wraps after 49.7 days, so the difference is computed in 32 bits.
@@ -68,43 +69,54 @@ func (c exporterClock) timeAt(uptime uint32) time.Time {
 	if ahead := time.Duration(uptime-c.uptime) * time.Millisecond; ahead < 24*time.Hour {
 		ago = -ahead
 	}
-	return c.export.Add(-ago)
+	return c.exportTime.Add(-ago)
 }
 
 // withBootTime returns the clock of a device that started at boot.
 func (c exporterClock) withBootTime(boot time.Time) exporterClock {
-	return exporterClock{export: c.export, uptime: uint32(c.export.Sub(boot).Milliseconds()), hasUptime: true}
+	return exporterClock{
+		exportTime: c.exportTime,
+		uptime:     uint32(c.exportTime.Sub(boot).Milliseconds()),
+		hasUptime:  true,
+	}
 }
+
+// unixMillis converts an exporter's count of milliseconds since 1970 to a time. It drops the top two bits, so that the
+// count stays positive as an int64.
+func unixMillis(ms uint64) time.Time { return time.UnixMilli(int64(ms & (1<<62 - 1))) }
 
 // relativeTimes decodes the timestamps that are relative to the device's boot or to the export time.
 func relativeTimes(list []netflow.DataField, c exporterClock) (start, end time.Time) {
+	// A record may state when the device booted, which gives its uptime.
 	if ms, _ := findElement(list, elementSystemInit); ms > 0 {
-		c = c.withBootTime(time.UnixMilli(int64(ms & (1<<62 - 1))))
+		c = c.withBootTime(unixMillis(ms))
 	}
 	if last, ok := findElement(list, elementLastSwitched); ok {
-		if !c.hasUptime { // without the uptime, the duration is still correct
+		// If the uptime is unknown, assume that the flow ended at the export. Its duration is still correct then.
+		if !c.hasUptime {
 			c.uptime = uint32(last)
 		}
 		end = c.timeAt(uint32(last))
-		c.hasUptime = true
+		c.hasUptime = true // the start below uses the same uptime, whether known or assumed
 	} else if ago, ok := findElement(list, elementEndDelta); ok {
-		end = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
+		end = c.exportTime.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	} else if ms, ok := findElement(list, elementObserved); ok {
-		end = time.UnixMilli(int64(ms & (1<<62 - 1)))
+		end = unixMillis(ms)
 	}
 	if first, ok := findElement(list, elementFirstSwitched); ok && c.hasUptime {
 		start = c.timeAt(uint32(first))
 	} else if ago, ok := findElement(list, elementStartDelta); ok {
-		start = c.export.Add(-time.Duration(uint32(ago)) * time.Microsecond)
+		start = c.exportTime.Add(-time.Duration(uint32(ago)) * time.Microsecond)
 	}
 	return start, end
 }
 
-// fillFlow fills e from the fields of one flow record, whose packets were sampled at rate.
-func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate uint64) {
+// fillFlow fills e from the fields of one flow record. The exporter sampled one in every samplingRate packets; 0 means
+// no sampling.
+func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, samplingRate uint64) {
 	start, end := relativeTimes(list, c)
 	var duration time.Duration
-	rate = setSamplingRate(e, rate)
+	samplingRate = setSamplingRate(e, samplingRate)
 	for _, f := range list {
 		b, ok := f.Value.([]byte)
 		// Skip empty fields, and vendor-specific ones (those with a private enterprise number).
@@ -135,14 +147,14 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 			}
 		default:
 			if name, ok := elementFields[f.Type]; ok {
-				setField(e, name, b, rate)
+				setField(e, name, b, samplingRate)
 			}
 		}
 	}
 	switch {
 	case duration > 0 && start.IsZero():
 		if end.IsZero() {
-			end = c.export
+			end = c.exportTime
 		}
 		start = end.Add(-duration)
 	case duration > 0 && end.IsZero():
@@ -152,11 +164,11 @@ func fillFlow(e *event.Event, list []netflow.DataField, c exporterClock, rate ui
 }
 
 // setSamplingRate records a sampling rate in e, and returns the factor by which to multiply packet and byte counts.
-func setSamplingRate(e *event.Event, rate uint64) uint64 {
-	if rate > 1 {
-		e.Uint(event.FlowSamplingRate, rate)
+func setSamplingRate(e *event.Event, samplingRate uint64) uint64 {
+	if samplingRate > 1 {
+		e.Uint(event.FlowSamplingRate, samplingRate)
 	}
-	return max(rate, 1)
+	return max(samplingRate, 1)
 }
 
 // decodeTimestamp decodes the value of one of the elements 150 to 157.
@@ -167,9 +179,10 @@ func decodeTimestamp(element uint16, b []byte) time.Time {
 	case 0:
 		return time.Unix(int64(uint32(n)), 0)
 	case 1:
-		return time.UnixMilli(int64(n & (1<<62 - 1)))
+		return unixMillis(n)
 	}
-	const ntpOffset = 2208988800 // seconds from 1900 to 1970; the fraction counts in 2^-32
+	const ntpOffset = 2208988800 // seconds from 1900 to 1970
+	// An NTP timestamp has the seconds since 1900 in its upper 32 bits, and a binary fraction of a second in the rest.
 	return time.Unix(int64(n>>32)-ntpOffset, int64((n&0xffffffff)*1e9>>32))
 }
 
@@ -185,7 +198,7 @@ func setTimes(e *event.Event, start, end time.Time) {
 }
 
 // setField adds a field to e, decoding b according to the field's type in the event dictionary.
-func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
+func setField(e *event.Event, name event.Name, b []byte, samplingRate uint64) {
 	typ, _ := name.Type()
 	switch typ {
 	case event.TypeIP:
@@ -198,10 +211,11 @@ func setField(e *event.Event, name event.Name, b []byte, rate uint64) {
 		// Only byte and packet counts are scaled by the sampling rate.
 		if name != event.SourceBytes && name != event.SourcePackets && name != event.DestinationBytes &&
 			name != event.DestinationPackets {
-			rate = 1
+			samplingRate = 1
 		}
 		if e.Find(name) == nil { // some devices send a count twice, the second time for egress
-			e.Uint(name, min(decodeUint(b), math.MaxInt64/rate)*rate)
+			// The count is capped so that the product fits in an int64.
+			e.Uint(name, min(decodeUint(b), math.MaxInt64/samplingRate)*samplingRate)
 		}
 	default:
 		for len(b) > 0 && b[len(b)-1] == 0 {
@@ -253,11 +267,11 @@ func fillFlowV5(e *event.Event, p *netflowlegacy.PacketNetFlowV5, r *netflowlega
 	e.Uint(event.SourcePort, uint64(r.SrcPort))
 	e.Uint(event.DestinationPort, uint64(r.DstPort))
 	setProtocol(e, r.Proto)
-	rate := setSamplingRate(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
-	e.Uint(event.SourceBytes, uint64(r.DOctets)*rate)
-	e.Uint(event.SourcePackets, uint64(r.DPkts)*rate)
+	samplingRate := setSamplingRate(e, uint64(p.SamplingInterval&(1<<14-1))) // the first two bits are the mode
+	e.Uint(event.SourceBytes, uint64(r.DOctets)*samplingRate)
+	e.Uint(event.SourcePackets, uint64(r.DPkts)*samplingRate)
 	e.Str(event.ObserverIngressInterfaceName, strconv.Itoa(int(r.Input)))
 	e.Str(event.ObserverEgressInterfaceName, strconv.Itoa(int(r.Output)))
-	c := exporterClock{export: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
+	c := exporterClock{exportTime: time.Unix(int64(p.UnixSecs), int64(p.UnixNSecs)), uptime: p.SysUptime}
 	setTimes(e, c.timeAt(r.First), c.timeAt(r.Last))
 }

@@ -31,7 +31,9 @@ type templateKey struct {
 	domain      uint32
 }
 
-// exporterState holds the templates and options of one exporter.
+// exporterState holds the templates of one exporter, the device that sends flow records. exporterOptions holds the
+// sampling rates and boot times that it has reported. costs is the estimated memory of each template, and memory is the
+// total charged to the exporter.
 type exporterState struct {
 	netflow.NetFlowTemplateSystem
 	exporterOptions
@@ -42,8 +44,8 @@ type exporterState struct {
 	lastSeen time.Time
 }
 
-// AddTemplate implements netflow.NetFlowTemplateSystem. It rejects templates of zero-length records, on which the
-// library would loop forever.
+// AddTemplate implements netflow.NetFlowTemplateSystem. It rejects a template in which half or more of the fields have
+// zero length. That includes templates whose whole record is empty, on which the library would loop forever.
 func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, template any) error {
 	var fields []netflow.Field
 	switch r := template.(type) {
@@ -60,7 +62,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 			empty++
 		}
 	}
-	// Reject a template in which half or more of the fields have no length.
+	// A template without any fields is rejected too.
 	if 2*empty >= len(fields) {
 		return errors.New("a template whose records have no length")
 	}
@@ -70,6 +72,7 @@ func (s *exporterState) AddTemplate(version uint16, domain uint32, id uint16, te
 		return err
 	}
 	s.costs[key] = cost
+	// The decoder keeps an exporter's state only once the exporter has a template.
 	s.decoder.exporters[s.exporter] = s
 	return s.NetFlowTemplateSystem.AddTemplate(version, domain, id, template)
 }
@@ -111,7 +114,9 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 	if len(b) < 4 {
 		return errors.New("it is too short"), nil
 	}
-	add := func(fill func(*event.Event)) {
+	// emitFlow sends one flow event to d.out, and calls fill to set its fields. After the first failure, which it
+	// stores in err, it does nothing.
+	emitFlow := func(fill func(*event.Event)) {
 		if err == nil {
 			err = d.out.Event(from, func(e *event.Event) error {
 				e.Kind = event.KindFlow
@@ -128,36 +133,36 @@ func (d *decoder) decode(from *logs.Sender, b []byte) (decodeErr, err error) {
 		decodeErr = netflowlegacy.DecodeMessageVersion(r, &p)
 		if decodeErr == nil {
 			for i := range p.Records {
-				add(func(e *event.Event) { fillFlowV5(e, &p, &p.Records[i]) })
+				emitFlow(func(e *event.Event) { fillFlowV5(e, &p, &p.Records[i]) })
 			}
 		}
 	case version == 9:
 		var p netflow.NFv9Packet
-		state := d.exporterState(from.Name)
+		state := d.stateOf(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, state, &p, nil)
 		state.addFlows(version, p.SourceId, p.FlowSets, exporterClock{
-			export:    time.Unix(int64(p.UnixSeconds), 0),
-			uptime:    p.SystemUptime,
-			hasUptime: true,
-		}, add)
+			exportTime: time.Unix(int64(p.UnixSeconds), 0),
+			uptime:     p.SystemUptime,
+			hasUptime:  true,
+		}, emitFlow)
 	case version == 10:
 		var p netflow.IPFIXPacket
-		state := d.exporterState(from.Name)
+		state := d.stateOf(from.Name)
 		decodeErr = netflow.DecodeMessageVersion(r, state, nil, &p)
 		state.addFlows(version, p.ObservationDomainId, p.FlowSets,
-			exporterClock{export: time.Unix(int64(p.ExportTime), 0)}, add)
+			exporterClock{exportTime: time.Unix(int64(p.ExportTime), 0)}, emitFlow)
 	// sFlow has a 32-bit version number, whereas NetFlow and IPFIX (version 10) have 16 bits.
 	case binary.BigEndian.Uint32(b) == 5:
-		decodeErr = d.decodeSFlow(b, add)
+		decodeErr = d.decodeSFlow(b, emitFlow)
 	default:
 		decodeErr = fmt.Errorf("version %d is not known", version)
 	}
 	return decodeErr, err
 }
 
-// exporterState returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
-// exporters.
-func (d *decoder) exporterState(exporter string) *exporterState {
+// stateOf returns the state of an exporter. Each exporter has its own, because template IDs are not unique across
+// exporters. A new state is added to d.exporters only later, by AddTemplate.
+func (d *decoder) stateOf(exporter string) *exporterState {
 	now := time.Now()
 	state := d.exporters[exporter]
 	if state == nil {
@@ -186,10 +191,10 @@ func (d *decoder) evictIdle(now time.Time) {
 	}
 }
 
-// addFlows adds the data records of a message. It first applies the message's option records, wherever they are in the
-// message.
+// addFlows emits a flow for each data record of a message. It first applies the message's option records, wherever they
+// are in the message, because they may carry the sampling rate and boot time for those flows.
 func (s *exporterState) addFlows(
-	version uint16, domain uint32, sets []any, c exporterClock, add func(func(*event.Event)),
+	version uint16, domain uint32, sets []any, clock exporterClock, emitFlow func(func(*event.Event)),
 ) {
 	for _, set := range sets {
 		if data, ok := set.(netflow.OptionsDataFlowSet); ok {
@@ -198,13 +203,15 @@ func (s *exporterState) addFlows(
 			}
 		}
 	}
-	if boot, ok := s.bootTimes[domain]; ok && !c.hasUptime {
-		c = c.withBootTime(boot)
+	// An IPFIX header has no uptime. Times relative to the exporter's boot then need the boot time from an option
+	// record.
+	if boot, ok := s.bootTimes[domain]; ok && !clock.hasUptime {
+		clock = clock.withBootTime(boot)
 	}
 	for _, set := range sets {
 		if data, ok := set.(netflow.DataFlowSet); ok {
 			for _, r := range data.Records {
-				add(func(e *event.Event) { fillFlow(e, r.Values, c, s.samplingRate(domain, r.Values)) })
+				emitFlow(func(e *event.Event) { fillFlow(e, r.Values, clock, s.samplingRate(domain, r.Values)) })
 			}
 		}
 	}

@@ -33,20 +33,23 @@ var errDocumentTooLong = errors.New("longer than 1 MiB")
 // body is a decompressed request body that enforces the size limits.
 type body struct {
 	*bufio.Reader
-	src         io.Reader
+	src io.Reader
+	// reservation accounts for the request's memory in a shared limiter.
 	reservation *reservation
 	size        int64
-	sum         maphash.Hash // hash of the decompressed bytes
-	stickyErr   error        // sticky, because net/http reports a truncated body once and then a clean EOF
-	closeSrc    func()
-	docBuf      []byte
-	pending     [][]byte // slices of docBuf: documents found inside an unclosed one
+	contentHash maphash.Hash // hash of the decompressed bytes
+	// stickyErr is the first read error, which every later read returns too. net/http reports a truncated body only
+	// once, and after that returns a clean EOF.
+	stickyErr error
+	closeSrc  func()
+	docBuf    []byte
+	pending   [][]byte // documents found inside an unclosed object, to be returned next; slices of docBuf
 }
 
 // openBody sets the request's body field to a reader that decodes its Content-Encoding.
 func (re *request) openBody() error {
 	b := &body{reservation: &re.reservation, closeSrc: func() {}}
-	b.sum.SetSeed(digestSeed)
+	b.contentHash.SetSeed(digestSeed)
 	raw := re.Body
 	switch coding := strings.ToLower(re.Header.Get("Content-Encoding")); coding {
 	case "", "identity":
@@ -90,13 +93,14 @@ func (re *request) openBody() error {
 
 func (b *body) close() { b.closeSrc() }
 
-// Read implements io.Reader as the source of the embedded bufio.Reader.
+// Read implements io.Reader as the source of the embedded bufio.Reader. It hashes and counts the decompressed bytes.
+// Other code must read through b.Reader, because this method bypasses the buffer.
 func (b *body) Read(p []byte) (int, error) {
 	if b.stickyErr != nil {
 		return 0, b.stickyErr
 	}
 	n, err := b.src.Read(p)
-	_, _ = b.sum.Write(p[:n]) // it never fails
+	_, _ = b.contentHash.Write(p[:n]) // it never fails
 	b.size += int64(n)
 	switch {
 	case b.size > unpackedMax:
@@ -123,11 +127,12 @@ func (b *body) readAllFrom(r io.Reader) ([]byte, error) {
 	var text []byte
 	for {
 		if len(text) == cap(text) {
-			size := min(max(2*len(text), 16<<10), bufferedBodyMax+1)
-			if err := b.reservation.reserveMemory(size - len(text)); err != nil {
+			// Double the buffer, up to one byte beyond the limit, so that an oversized body can be detected.
+			newCapacity := min(max(2*len(text), 16<<10), bufferedBodyMax+1)
+			if err := b.reservation.reserveMemory(newCapacity - len(text)); err != nil {
 				return nil, err
 			}
-			text = append(make([]byte, 0, size), text...)
+			text = append(make([]byte, 0, newCapacity), text...)
 		}
 		n, err := r.Read(text[len(text):cap(text)])
 		text = text[:len(text)+n]
@@ -227,12 +232,17 @@ func (b *body) readObject() ([]byte, error) {
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		// Stop at the end of the input, or before a line that starts with a brace. Such a brace belongs to this object
-		// only where a value may follow: after a colon, a comma or an opening bracket.
-		if err != nil ||
-			c == '\n' && (inString || lastNonSpace != ':' && lastNonSpace != ',' && lastNonSpace != '[') &&
-				b.atBrace() {
-			break // the JSON parser will report the error
+		// At the end of the input, the object stays unclosed. The JSON parser will report that.
+		if err != nil {
+			break
+		}
+		// The object also stays unclosed if the next line starts with a brace, which then begins the next object. Such
+		// a brace belongs to this object only where a value may follow: after a colon, a comma or an opening bracket.
+		if c == '\n' {
+			valueMayFollow := !inString && (lastNonSpace == ':' || lastNonSpace == ',' || lastNonSpace == '[')
+			if !valueMayFollow && b.atBrace() {
+				break
+			}
 		}
 		tooLong = len(b.docBuf) == documentMax
 		if !tooLong {
@@ -245,7 +255,8 @@ func (b *body) readObject() ([]byte, error) {
 		case escaped:
 			escaped = false
 		case inString:
-			escaped, inString = c == '\\', c != '"'
+			escaped = c == '\\'
+			inString = c != '"'
 		case c == '"':
 			inString = true
 		case c == '{':

@@ -22,7 +22,9 @@ const (
 // usage is a number of requests and an amount of memory in bytes.
 type usage struct{ requests, memory int }
 
-func (u usage) plus(o usage) usage { return usage{u.requests + o.requests, u.memory + o.memory} }
+func (u usage) plus(o usage) usage {
+	return usage{requests: u.requests + o.requests, memory: u.memory + o.memory}
+}
 
 // limiter divides the server's capacity, so that no single address can use all of it.
 type limiter struct {
@@ -48,7 +50,9 @@ func (re *reservation) acquire(delta usage) error {
 		perAddr.memory > memoryPerAddrMax {
 		return logs.ErrFull
 	}
-	lim.total, lim.byAddr[re.addr], re.held = total, perAddr, re.held.plus(delta)
+	lim.total = total
+	lim.byAddr[re.addr] = perAddr
+	re.held = re.held.plus(delta)
 	if perAddr == (usage{}) {
 		delete(lim.byAddr, re.addr)
 	}
@@ -65,7 +69,7 @@ func (re *reservation) reserveMemory(bytes int) error {
 }
 
 func (re *reservation) release() {
-	_ = re.acquire(usage{-re.held.requests, -re.held.memory}) // releasing cannot exceed a limit
+	_ = re.acquire(usage{requests: -re.held.requests, memory: -re.held.memory}) // releasing cannot exceed a limit
 }
 
 // A request is aborted when its body falls more than lagMax behind a rate of one byte per timePerByte.
@@ -77,11 +81,13 @@ const (
 // pacedBody enforces a minimum transfer rate on a request body. Only the time spent waiting for the sender counts.
 type pacedBody struct {
 	io.ReadCloser
-	setDeadline func(time.Time) error
-	end         time.Time
-	lag         time.Duration
-	readErr     error // the error that truncated the body
-	done        bool  // a deadline set after the last byte would cancel the request while it waits for the disk
+	setDeadline   func(time.Time) error
+	finalDeadline time.Time
+	lag           time.Duration
+	readErr       error // the error that truncated the body
+	// done is set at the end of the body. Read then sets no more deadlines, because one would cancel the request while
+	// its data is being written to disk.
+	done bool
 }
 
 func (p *pacedBody) Read(b []byte) (int, error) {
@@ -89,10 +95,14 @@ func (p *pacedBody) Read(b []byte) (int, error) {
 		return 0, io.EOF
 	}
 	began := time.Now()
-	// if this fails, the server's own deadline applies
-	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.end.Sub(began))))
+	// The read may last until the lag reaches lagMax, but not beyond the final deadline. If setting the deadline fails,
+	// the server's own one applies.
+	_ = p.setDeadline(began.Add(min(lagMax-p.lag, p.finalDeadline.Sub(began))))
 	n, err := p.ReadCloser.Read(b)
-	p.lag, p.done = max(p.lag+time.Since(began)-time.Duration(n)*timePerByte, 0), errors.Is(err, io.EOF)
+	// Waiting adds to the lag, and each byte received takes timePerByte off it.
+	waited, earned := time.Since(began), time.Duration(n)*timePerByte
+	p.lag = max(p.lag+waited-earned, 0)
+	p.done = errors.Is(err, io.EOF)
 	if err != nil && !p.done {
 		p.readErr = err
 	}

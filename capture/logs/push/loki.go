@@ -14,8 +14,8 @@ import (
 // labelSet is a list of at most attributesMax name and value pairs.
 type labelSet struct {
 	pairs     [][2]string
-	bytes     int
-	truncated bool
+	bytes     int  // estimated memory used by pairs
+	truncated bool // some pairs were dropped
 }
 
 func (l *labelSet) add(name, value string) {
@@ -38,14 +38,15 @@ type lokiLogEntry struct {
 // readLoki reads Loki streams of labelled lines, as JSON or as snappy-compressed protobuf.
 func readLoki(req *request) error {
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
-		text, err := req.body.readAll()
+		body, err := req.body.readAll()
 		if err != nil {
 			return err
 		}
-		return req.readLokiJSON(text)
+		return req.readLokiJSON(body)
 	}
 	read := req.body.readSnappy
-	// the header names the only compression layer, which openBody has already decoded
+	// Loki's protobuf body is snappy-compressed. If the Content-Encoding header says so, openBody has already
+	// decompressed it, and it must not be decompressed again.
 	if strings.EqualFold(req.Header.Get("Content-Encoding"), "snappy") {
 		read = req.body.readAllFrom
 	}
@@ -56,8 +57,9 @@ func readLoki(req *request) error {
 	return decodeLokiPush(text, req.stageLokiEntry, func(entry []byte) { req.countMalformed("Loki", entry) })
 }
 
-// stageLokiEntry stages one entry as an event.
+// stageLokiEntry converts one entry to an event, and adds it to the events of the request.
 func (re *request) stageLokiEntry(in *lokiLogEntry) error {
+	// A stream's labels are sent once but copied to every entry, so the total that a request may copy is limited.
 	if err := re.chargeSharedLabels(in.labels.bytes); err != nil {
 		return err
 	}
@@ -94,6 +96,7 @@ func labelFieldName(e *event.Event, label string) event.Name {
 }
 
 func (re *request) readLokiJSON(text []byte) error {
+	// Before parsing, reserve memory for the text and for each JSON value in it.
 	objects, others := countJSON(text)
 	if err := re.reservation.reserveMemory(len(text) + (objects+others)*nodeCost); err != nil {
 		return err
@@ -109,6 +112,7 @@ func (re *request) readLokiJSON(text []byte) error {
 	for _, stream := range v.GetArray("streams") {
 		labels := labelsFromJSON(stream.Get("stream"))
 		for _, value := range stream.GetArray("values") {
+			// An entry is [timestamp, line] or [timestamp, line, metadata].
 			parts := value.GetArray()
 			if len(parts) < 2 || parts[1].Type() != fastjson.TypeString {
 				re.countMalformed("Loki", value.MarshalTo(nil))
@@ -134,81 +138,95 @@ func labelsFromJSON(v *fastjson.Value) (out labelSet) {
 	return out
 }
 
-// forEachProtoField calls f for each field of a protobuf message, with text set for length-delimited fields and number
-// for varints.
-func forEachProtoField(b []byte, f func(n protowire.Number, text []byte, number uint64) error) error {
+// forEachProtoField calls f for each field of a protobuf message. f receives the field number and two values, of which
+// at most one is set: the bytes of a length-delimited field, and the number of a varint field.
+func forEachProtoField(
+	b []byte, f func(fieldNumber protowire.Number, bytesValue []byte, varintValue uint64) error,
+) error {
 	for len(b) > 0 {
-		n, kind, size := protowire.ConsumeTag(b)
+		fieldNumber, wireType, size := protowire.ConsumeTag(b)
 		if size < 0 {
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
-		var text []byte
-		var number uint64
-		switch kind {
+		var bytesValue []byte
+		var varintValue uint64
+		switch wireType {
 		case protowire.BytesType:
-			text, size = protowire.ConsumeBytes(b)
+			bytesValue, size = protowire.ConsumeBytes(b)
 		case protowire.VarintType:
-			number, size = protowire.ConsumeVarint(b)
+			varintValue, size = protowire.ConsumeVarint(b)
 		default:
-			size = protowire.ConsumeFieldValue(n, kind, b)
+			size = protowire.ConsumeFieldValue(fieldNumber, wireType, b)
 		}
 		if size < 0 {
 			return fmt.Errorf("%w: protobuf: %w", errMalformed, protowire.ParseError(size))
 		}
 		b = b[size:]
-		if err := f(n, text, number); err != nil {
+		if err := f(fieldNumber, bytesValue, varintValue); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// decodeLokiPush decodes Loki's PushRequest: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2,
+// decodeLokiPush decodes Loki's PushRequest. It calls handle for each entry, or skip if the entry is malformed.
+//
+// The protobuf field numbers are: streams=1 {labels=1, entries=2 {timestamp=1 {seconds=1, nanos=2}, line=2,
 // structuredMetadata=3 {name=1, value=2}}}.
 func decodeLokiPush(b []byte, handle func(*lokiLogEntry) error, skip func(entry []byte)) error {
 	return forEachProtoField(b, func(n protowire.Number, stream []byte, _ uint64) error {
-		if n != 1 {
+		const streamsField = 1
+		if n != streamsField {
 			return nil
 		}
 		var labels labelSet
-		return forEachProtoField(stream, func(n protowire.Number, text []byte, _ uint64) error {
-			switch n {
-			case 1:
-				labels = parseLokiLabels(string(text))
-			case 2:
+		return forEachProtoField(stream, func(streamField protowire.Number, value []byte, _ uint64) error {
+			const labelsField, entriesField = 1, 2
+			switch streamField {
+			case labelsField:
+				labels = parseLokiLabels(string(value))
+			case entriesField:
 				in := lokiLogEntry{labels: labels}
-				if decodeLokiEntry(text, &in) == nil {
+				if decodeLokiEntry(value, &in) == nil {
 					return handle(&in)
 				}
-				skip(text)
+				skip(value)
 			}
 			return nil
 		})
 	})
 }
 
-// decodeLokiEntry decodes one entry. The field numbers are listed at decodeLokiPush.
+// decodeLokiEntry decodes the protobuf message of one entry into in.
 func decodeLokiEntry(b []byte, in *lokiLogEntry) error {
-	return forEachProtoField(b, func(n protowire.Number, text []byte, _ uint64) error {
-		switch n {
-		case 1:
-			return forEachProtoField(text, func(n protowire.Number, _ []byte, number uint64) error {
-				switch n {
-				case 1:
+	const (
+		timestampField, lineField, metadataField = 1, 2, 3 // of an entry
+		secondsField, nanosField                 = 1, 2    // of a timestamp
+		nameField, valueField                    = 1, 2    // of a metadata pair
+	)
+	return forEachProtoField(b, func(entryField protowire.Number, content []byte, _ uint64) error {
+		switch entryField {
+		case timestampField:
+			return forEachProtoField(content, func(timeField protowire.Number, _ []byte, number uint64) error {
+				switch timeField {
+				case secondsField:
 					in.time += int64(number) * 1e9
-				case 2:
+				case nanosField:
 					in.time += int64(number)
 				}
 				return nil
 			})
-		case 2:
-			in.line = text
-		case 3:
+		case lineField:
+			in.line = content
+		case metadataField:
 			var pair [2]string
-			err := forEachProtoField(text, func(n protowire.Number, text []byte, _ uint64) error {
-				if n == 1 || n == 2 {
-					pair[n-1] = string(text)
+			err := forEachProtoField(content, func(pairField protowire.Number, text []byte, _ uint64) error {
+				switch pairField {
+				case nameField:
+					pair[0] = string(text)
+				case valueField:
+					pair[1] = string(text)
 				}
 				return nil
 			})

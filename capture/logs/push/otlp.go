@@ -14,7 +14,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// These are the limits on attributes. Attributes beyond them are dropped.
+// These constants limit the attributes of one log record. Attributes beyond the limits are dropped.
 const (
 	attributesMax     = 512
 	attributePathMax  = 255 // bytes of the name prefix of nested attributes
@@ -23,40 +23,47 @@ const (
 
 // readOTLPLogs reads an OTLP export request, which has the same layout as LogsData.
 func readOTLPLogs(req *request) error {
-	text, err := req.body.readAll()
+	body, err := req.body.readAll()
 	if err != nil {
 		return err
 	}
 	var data otlp.LogsData
 	if strings.HasPrefix(req.Header.Get("Content-Type"), "application/json") {
-		objects, others := countJSON(text)
-		if err := req.reservation.reserveMemory(len(text) + objects*nodeCost + others*itemCost); err != nil {
+		// Before decoding, reserve the memory that the decoded request is estimated to need. nodeCost is the estimate
+		// in bytes for each JSON object, and itemCost for each other value.
+		objects, others := countJSON(body)
+		if err := req.reservation.reserveMemory(len(body) + objects*nodeCost + others*itemCost); err != nil {
 			return err
 		}
-		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(text, &data)
+		err = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(body, &data)
 	} else {
 		var cost int
-		cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0)
+		// Estimate and reserve the memory for the protobuf form. The 0 is the initial nesting depth.
+		cost, err = messageCost(body, data.ProtoReflect().Descriptor(), 0)
 		if err != nil {
 			return err
 		}
-		if err := req.reservation.reserveMemory(len(text) + cost); err != nil {
+		if err := req.reservation.reserveMemory(len(body) + cost); err != nil {
 			return err
 		}
-		err = proto.Unmarshal(text, &data)
+		err = proto.Unmarshal(body, &data)
 	}
 	if err != nil {
-		if err := req.salvageOTLP(text, &data); err != nil {
+		// The request could not be decoded as a whole, so decode it record by record and keep the valid records.
+		if err := req.salvageOTLP(body, &data); err != nil {
 			return err
 		}
 	}
 	for _, resource := range data.GetResourceLogs() {
+		// The resource's attributes and the scope's name are copied into every event. The copies count against a limit,
+		// because a small request could otherwise expand greatly.
 		sharedBytes := proto.Size(resource.GetResource())
 		for _, scope := range resource.GetScopeLogs() {
 			for _, record := range scope.GetLogRecords() {
 				if err := req.chargeSharedLabels(sharedBytes + len(scope.GetScope().GetName())); err != nil {
 					return err
 				}
+				// stageEvent builds an event with the callback, and adds it to the request's pending events.
 				if err := req.stageEvent(func(e *event.Event) error {
 					fillLogRecord(e, record)
 					addAttributes(e, "", resource.GetResource().GetAttributes(), 0)
@@ -76,7 +83,9 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 	if e.Time == 0 {
 		e.Time = int64(r.GetObservedTimeUnixNano())
 	}
-	if body, nested := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); nested {
+	// A structured body becomes fields. setLineAndTime then picks the log line and the time from the body's JSON form.
+	// Any other body is the log line itself. Each argument 0 is the initial nesting depth.
+	if body, isStructured := r.GetBody().GetValue().(*common.AnyValue_KvlistValue); isStructured {
 		addAttributes(e, "", body.KvlistValue.GetValues(), 0)
 		setLineAndTime(e, appendJSON(nil, r.GetBody(), 0))
 	} else {
@@ -89,7 +98,8 @@ func fillLogRecord(e *event.Event, r *otlp.LogRecord) {
 }
 
 // formatID returns a trace or span ID in hexadecimal. In JSON the ID is already hexadecimal, but the library decodes it
-// as Base64, so formatID reverses that.
+// as Base64. That turns the 32 digits of a trace ID into 24 bytes, and the 16 digits of a span ID into 12 bytes. For
+// these two lengths, encoding as Base64 restores the original digits.
 func formatID(b []byte) string {
 	if len(b) == 24 || len(b) == 12 {
 		return base64.StdEncoding.EncodeToString(b)
@@ -97,6 +107,8 @@ func formatID(b []byte) string {
 	return hex.EncodeToString(b)
 }
 
+// addAttributes adds a list of attributes to e as fields. path is the prefix of their names and depth is their nesting
+// depth. At the top level, these are "" and 0.
 func addAttributes(e *event.Event, path string, list []*common.KeyValue, depth int) {
 	for _, a := range list {
 		if len(e.Fields()) < attributesMax {
@@ -105,6 +117,8 @@ func addAttributes(e *event.Event, path string, list []*common.KeyValue, depth i
 	}
 }
 
+// addAttribute adds one attribute to e. senderFieldName maps names that the node reserves to other fields, so that a
+// sender cannot set the reserved ones.
 func addAttribute(e *event.Event, name string, v *common.AnyValue, depth int) {
 	switch v := v.GetValue().(type) {
 	case *common.AnyValue_StringValue:

@@ -59,6 +59,8 @@ func readOTLPMetrics(req *request) error {
 					if p.GetFlags()&uint32(metrics.DataPointFlags_DATA_POINT_FLAGS_NO_RECORDED_VALUE_MASK) != 0 {
 						continue
 					}
+					// The resource's attributes and the metric's name and unit are repeated in the event of every data
+					// point. The request has a limit on such repeated bytes.
 					if err := req.chargeSharedLabels(sharedBytes + len(m.GetName()) + len(m.GetUnit())); err != nil {
 						return err
 					}
@@ -74,7 +76,8 @@ func readOTLPMetrics(req *request) error {
 						firstErr = fmt.Errorf("resourceMetrics[%d].scopeMetrics[%d].metrics[%d].dataPoints[%d]: %w", i,
 							j, k, n, pointErr)
 					}
-					req.from.Malformed("metric", []byte(firstErr.Error()), time.Now())
+					// Count the invalid point against its sender. The request's first error serves as the sample.
+					req.sender.Malformed("metric", []byte(firstErr.Error()), time.Now())
 				}
 			}
 		}
@@ -87,24 +90,27 @@ func readOTLPMetrics(req *request) error {
 
 // decodeMetrics decodes the body into data. It first reserves the memory that the decoder will need.
 func (re *request) decodeMetrics(data *metrics.MetricsData) error {
-	text, err := re.body.readAll()
+	body, err := re.body.readAll()
 	if err != nil {
 		return err
 	}
-	decode, cost := proto.Unmarshal, 0
+	decode, decodedBytes := proto.Unmarshal, 0
 	if isJSONRequest(re) {
-		objects, others := countJSON(text)
+		objects, others := countJSON(body)
 		decode = protojson.UnmarshalOptions{DiscardUnknown: true}.Unmarshal
-		cost = objects*nodeCost + others*itemCost
-	} else if cost, err = messageCost(text, data.ProtoReflect().Descriptor(), 0); err != nil {
-		return err
+		// nodeCost and itemCost are the estimated bytes of memory for a decoded object and for any other value.
+		decodedBytes = objects*nodeCost + others*itemCost
 	} else {
-		cost += 8 * len(text) // a packed bucket count of one byte becomes eight
+		decodedBytes, err = messageCost(body, data.ProtoReflect().Descriptor(), 0 /* depth */)
+		if err != nil {
+			return err
+		}
+		decodedBytes += 8 * len(body) // a packed bucket count of one byte becomes eight
 	}
-	if err := re.reservation.reserveMemory(len(text) + cost); err != nil {
+	if err := re.reservation.reserveMemory(len(body) + decodedBytes); err != nil {
 		return err
 	}
-	if err := decode(text, data); err != nil {
+	if err := decode(body, data); err != nil {
 		return fmt.Errorf("%w: %w", errMalformed, err)
 	}
 	return nil
@@ -126,27 +132,29 @@ func appendPoints[P dataPoint](list []dataPoint, points []P) []dataPoint {
 }
 
 // fillDataPoint resets e and fills it from a data point.
-func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resource []*common.KeyValue) error {
+func fillDataPoint(e *event.Event, m *metrics.Metric, p dataPoint, resourceAttrs []*common.KeyValue) error {
 	if m.GetName() == "" {
 		return errNoName
 	}
 	e.Reset(DatasetMetric, time.Time{})
-	e.Class, e.Time = event.ClassLog, int64(p.GetTimeUnixNano())
+	e.Class = event.ClassLog
+	e.Time = int64(p.GetTimeUnixNano())
 	e.Str(event.EventKind, DatasetMetric)
 	e.Str(e.Name("metric.name"), m.GetName())
 	e.Str(e.Name("metric.unit"), m.GetUnit())
 	if err := addValue(e, p); err != nil {
 		return err
 	}
+	// The arguments "labels." and 0 are the prefix of the field names and the initial nesting depth.
 	addAttributes(e, "labels.", p.GetAttributes(), 0)
-	for i, a := range resource {
-		path := ""
+	for i, a := range resourceAttrs {
+		prefix := ""
 		// A resource attribute named metric.* or event.* gets a prefix, so that it is not mistaken for one of the data
 		// point's own fields.
 		if family, _, _ := strings.Cut(a.GetKey(), "."); family == "metric" || family == "event" {
-			path = "labels."
+			prefix = "labels."
 		}
-		addAttributes(e, path, resource[i:i+1], 0)
+		addAttributes(e, prefix, resourceAttrs[i:i+1], 0)
 	}
 	// Remove the fields under "fengsui.", which only the node may set.
 	e.RemoveReservedFields()
@@ -159,6 +167,7 @@ func addValue(e *event.Event, p dataPoint) error {
 		e.Float(e.Name("metric.sum"), d.GetSum())
 		return nil
 	}
+	// Every data point that is not a distribution is a number.
 	number, _ := p.(*metrics.NumberDataPoint)
 	switch v := number.GetValue().(type) {
 	case *metrics.NumberDataPoint_AsInt:
@@ -173,7 +182,9 @@ func addValue(e *event.Event, p dataPoint) error {
 	return errNoValue
 }
 
-// stageDataPoint stages the scratch event. Unlike a log, a data point keeps its own dataset.
+// stageDataPoint adds the scratch event to the request's staged events, which wait in memory until the whole request
+// has been read. It reserves memory for the event's size plus logCost, a fixed overhead per event. The event keeps its
+// dataset, DatasetMetric.
 func (re *request) stageDataPoint() error {
 	before := re.staged.events.Size()
 	re.staged.events.Add(&re.staged.scratch)

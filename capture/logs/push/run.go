@@ -30,7 +30,7 @@ const (
 var errMalformed = errors.New("the request cannot be read")
 
 type server struct {
-	in       logs.Intake
+	intake   logs.Intake
 	tokens   tokens
 	http     *http.Server
 	limiter  limiter
@@ -39,8 +39,8 @@ type server struct {
 	readers  sync.Pool // *event.Reader
 }
 
-func newServer(in logs.Intake, t tokens) *server {
-	s := &server{in: in, tokens: t, limiter: limiter{byAddr: map[netip.Addr]usage{}}}
+func newServer(intake logs.Intake, t tokens) *server {
+	s := &server{intake: intake, tokens: t, limiter: limiter{byAddr: map[netip.Addr]usage{}}}
 	s.readers.New = func() any { return &event.Reader{} }
 	s.http = &http.Server{
 		Handler:           s,
@@ -54,10 +54,10 @@ func newServer(in logs.Intake, t tokens) *server {
 
 func (s *server) run(ctx context.Context, l net.Listener) error {
 	// Report the bound address to the node.
-	s.in.Listening(l.Addr())
+	s.intake.Listening(l.Addr())
 	ended := make(chan error, 1)
 	go func() {
-		limited := logs.LimitConnections(s.in, l)
+		limited := logs.LimitConnections(s.intake, l)
 		if s.http.TLSConfig != nil {
 			ended <- s.http.ServeTLS(limited, "", "")
 		} else {
@@ -76,20 +76,25 @@ func (s *server) run(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// request holds the state of one HTTP request while it is read and stored.
+// request holds the state of one HTTP request while it is read and stored. Its logs are first staged, that is,
+// collected in memory, and are stored only once the whole body has been read. Its reservation is its part of the
+// server's limits on concurrent requests.
 type request struct {
 	*http.Request
-	s                *server
-	staged           staged
-	from             *logs.Sender
-	body             *body
-	reader           *event.Reader
-	reservation      reservation
+	server      *server
+	staged      staged
+	sender      *logs.Sender
+	body        *body
+	reader      *event.Reader
+	reservation reservation
+	// sharedLabelBytes limits the work for labels that are sent once for many log lines. It sums their size once for
+	// each line.
 	sharedLabelBytes int64
-	accepted         int
-	rejected         int
-	truncated        int
-	bulkResults      []byte // JSON results of the items of an Elasticsearch bulk request
+	// accepted, rejected and truncated count the request's logs.
+	accepted    int
+	rejected    int
+	truncated   int
+	bulkResults []byte // JSON results of the items of an Elasticsearch bulk request
 
 	bulkHasErrors bool // at least one bulk item was rejected
 }
@@ -129,36 +134,44 @@ func handlerFor(r *http.Request) *protocolHandler {
 // ServeHTTP implements http.Handler.
 func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	addr := logs.Peer(parseRemoteAddr(r.RemoteAddr))
-	name, known := s.tokens.authenticate(r)
-	if name == "" {
-		name = addr.String()
+	senderName, authenticated := s.tokens.authenticate(r)
+	// A sender is named after its token or, without one, after its address.
+	if senderName == "" {
+		senderName = addr.String()
 	}
-	if !known {
+	if !authenticated {
 		w.Header().Set("WWW-Authenticate", "Bearer")
-		refuse(w, r, s.in.Sender(name, addr), errToken)
+		refuse(w, r, s.intake.Sender(senderName, addr), errToken)
 		return
 	}
 	handler := handlerFor(r)
 	if handler == nil {
+		// The request carries no logs. It may be one of the discovery and health requests that clients make before they
+		// send any.
 		if !serveClientProbe(w, r) {
-			refuse(w, r, s.in.Sender(name, addr), errPath)
+			refuse(w, r, s.intake.Sender(senderName, addr), errPath)
 		}
 		return
 	}
-	// copy r, because the server keeps using the original Body
+	// WithContext copies r. The copy's Body is replaced below, while the server keeps using the original.
 	req := &request{
 		Request:     r.WithContext(r.Context()),
-		s:           s,
-		from:        s.in.Sender(name, addr),
+		server:      s,
+		sender:      s.intake.Sender(senderName, addr),
 		reservation: reservation{limiter: &s.limiter, addr: addr},
 	}
 	if err := req.reservation.acquire(usage{requests: 1}); err != nil {
-		refuse(w, r, req.from, err)
+		refuse(w, r, req.sender, err)
 		return
 	}
 	defer req.reservation.release()
-	conn := http.NewResponseController(w)
-	paced := &pacedBody{ReadCloser: r.Body, setDeadline: conn.SetReadDeadline, end: time.Now().Add(readTimeout)}
+	controller := http.NewResponseController(w)
+	// pacedBody enforces a minimum transfer rate on the sender.
+	paced := &pacedBody{
+		ReadCloser:    r.Body,
+		setDeadline:   controller.SetReadDeadline,
+		finalDeadline: time.Now().Add(readTimeout),
+	}
 	req.Body, req.reader = paced, s.readers.Get().(*event.Reader)
 	defer s.readers.Put(req.reader)
 	err := req.read(handler)
@@ -166,12 +179,14 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = fmt.Errorf("the request did not arrive whole: %w", paced.readErr)
 	}
 	if err == nil {
+		// requests.Store runs req.store and keeps a shutdown from interrupting it. An interruption would make the
+		// sender repeat the logs.
 		err = s.requests.Store(req.store)
 	}
 	// Without a deadline, a client that never reads would hold its reservation.
-	_ = conn.SetWriteDeadline(time.Now().Add(responseTimeout))
+	_ = controller.SetWriteDeadline(time.Now().Add(responseTimeout))
 	if err != nil {
-		refuse(w, r, req.from, err)
+		refuse(w, r, req.sender, err)
 		return
 	}
 	handler.respond(w, req)
@@ -186,12 +201,15 @@ func (re *request) read(handler *protocolHandler) error {
 		return err
 	}
 	defer re.body.close()
-	if !strings.Contains(re.URL.Path, "/loki/") { // the length prefix of a snappy block can look like a byte order mark
+	// Skip a byte order mark, except for Loki. A Loki body may be a snappy block, whose length prefix can look like
+	// such a mark.
+	if !strings.Contains(re.URL.Path, "/loki/") {
 		re.body.skipBOM()
 	}
 	if err := handler.read(re); err != nil {
 		return err
 	}
+	// Refuse a request that has only malformed documents. A bulk request reports its errors per item instead.
 	if re.accepted == 0 && re.rejected > 0 && re.bulkResults == nil {
 		return fmt.Errorf("%w: nothing in it is a log (a JSON object of at most 1 MiB; for lines of text, send Content-Type: text/plain)",
 			errMalformed)
@@ -222,11 +240,11 @@ func parseRemoteAddr(s string) net.Addr {
 // countMalformed counts a malformed document. The other documents of the request are still accepted.
 func (re *request) countMalformed(kind string, doc []byte) {
 	re.rejected++
-	re.from.Malformed(kind, doc, time.Now())
+	re.sender.Malformed(kind, doc, time.Now())
 }
 
 // tryStageEvent is like stageEvent, but if fill fails, it counts doc as malformed and returns false without an error.
-func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (good bool, err error) {
+func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (staged bool, err error) {
 	var fillErr error
 	err = re.stageEvent(func(e *event.Event) error { fillErr = fill(e); return fillErr })
 	if fillErr != nil {
@@ -237,7 +255,7 @@ func (re *request) tryStageEvent(doc []byte, fill func(*event.Event) error) (goo
 }
 
 // stageDocument stages a JSON object as an event.
-func (re *request) stageDocument(doc []byte) (good bool, err error) {
+func (re *request) stageDocument(doc []byte) (staged bool, err error) {
 	return re.tryStageEvent(doc, func(e *event.Event) error {
 		err := re.reader.Object(e, doc)
 		if err == nil {

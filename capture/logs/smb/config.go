@@ -22,7 +22,7 @@ type Config struct {
 	tail.Rules
 }
 
-// New returns the default configuration.
+// New returns the default configuration, which polls the share for changes once a minute.
 func New() *Config {
 	c := &Config{Rules: tail.DefaultRules()}
 	c.Every = time.Minute
@@ -51,17 +51,17 @@ func (c *Config) Settings() []logs.Setting {
 	}, c.Rules.Settings()...)
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It returns a description of the first problem with the settings, or "".
 func (c *Config) Check() string {
-	for _, s := range [][2]string{
+	for _, required := range []struct{ name, value string }{
 		{"address", c.Address},
 		{"share", c.Share},
 		{"user", c.User},
 		{"password_file", c.Password},
 		{"paths", strings.Join(c.Paths, "")},
 	} {
-		if s[1] == "" {
-			return s[0] + " is not given"
+		if required.value == "" {
+			return required.name + " is not given"
 		}
 	}
 	return c.Rules.Check()

@@ -18,7 +18,8 @@ import (
 
 const dialTimeout = 20 * time.Second
 
-// share lists and opens the files of an SMB share. It implements tail.Place.
+// share lists and opens the files of an SMB share. It implements tail.Place, the location from which package tail
+// follows log files. paths holds the glob patterns of those files.
 type share struct {
 	conn  net.Conn
 	files *smb2.Share
@@ -26,6 +27,7 @@ type share struct {
 }
 
 func (c *Config) connect(ctx context.Context) (*share, error) {
+	// c.Password is the path of a file that holds the password.
 	password, err := os.ReadFile(c.Password)
 	if err != nil {
 		return nil, fmt.Errorf("read login credentials: %w", err)
@@ -34,7 +36,9 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", c.Address, err)
 	}
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	// Until connect returns, cancelling ctx closes the connection, which interrupts the login.
+	stopWatching := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer stopWatching()
 	files, err := c.mount(ctx, conn, strings.TrimRight(string(password), "\r\n"))
 	if err != nil {
 		_ = conn.Close()
@@ -71,10 +75,12 @@ func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*sm
 // List implements tail.Place. It stats each file, because the size in the directory entry is stale while Windows writes
 // the file.
 func (s *share) List() (out []tail.Entry, err error) {
-	if _, err := s.files.Stat(""); err != nil { // Glob treats a broken connection as an empty directory
+	// check the connection first, because Glob treats a broken one as an empty directory
+	if _, err := s.files.Stat(""); err != nil {
 		return nil, fmt.Errorf("list files: %w", err)
 	}
 	for _, pattern := range s.paths {
+		// The widened pattern also finds rotated and compressed files. tail.Match then filters the results.
 		names, err := fs.Glob(globFS{s.files}, tail.WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
@@ -86,6 +92,7 @@ func (s *share) List() (out []tail.Entry, err error) {
 			}
 			switch info, err := s.files.Stat(name); {
 			case errors.Is(err, fs.ErrNotExist):
+				continue // deleted since it was listed
 			case err != nil:
 				out = append(out, tail.Entry{Path: name, Rotated: rotated, Err: err})
 			case info.Mode().IsRegular():
@@ -121,14 +128,14 @@ type file struct {
 
 // ReadAt implements io.ReaderAt. A deleted file reads as empty.
 func (f file) ReadAt(p []byte, at int64) (int, error) {
-	open, err := f.files.Open(f.name)
+	remote, err := f.files.Open(f.name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, io.EOF
 	} else if err != nil {
 		return 0, err
 	}
-	defer func() { _ = open.Close() }() // the file was only read
-	n, err := open.ReadAt(p, at)
+	defer func() { _ = remote.Close() }() // the file was only read
+	n, err := remote.ReadAt(p, at)
 	if err == nil && n < len(p) {
 		err = io.EOF
 	}

@@ -16,8 +16,9 @@ import (
 
 // Traps is an input that receives traps.
 type Traps struct {
-	Listen  string
-	Secrets string // file with communities and users; "" = any community, no v3
+	Listen string
+	// path of a file with communities and SNMPv3 users; if empty, any community is accepted, and no SNMPv3
+	Secrets string
 }
 
 // NewTraps returns the default configuration.
@@ -45,7 +46,8 @@ func (t *Traps) Run(ctx context.Context, in logs.Intake) error {
 	})
 }
 
-// Poll is an input that polls devices.
+// Poll is an input that polls devices. Targets are their addresses, Objects are the OIDs of the subtrees to read, and
+// Every is the interval between polls.
 type Poll struct {
 	Targets []string
 	Objects []string
@@ -58,7 +60,11 @@ func NewPoll() *Poll {
 	return &Poll{
 		Every: 5 * time.Minute,
 		Objects: []string{
-			"1.3.6.1.2.1.1", "1.3.6.1.2.1.2.2", "1.3.6.1.2.1.31.1.1", "1.3.6.1.2.1.25.2.3", "1.3.6.1.2.1.25.3.3",
+			"1.3.6.1.2.1.1",      // system
+			"1.3.6.1.2.1.2.2",    // ifTable
+			"1.3.6.1.2.1.31.1.1", // ifXTable
+			"1.3.6.1.2.1.25.2.3", // hrStorageTable
+			"1.3.6.1.2.1.25.3.3", // hrProcessorTable
 		},
 	}
 }
@@ -78,7 +84,7 @@ func (p *Poll) Settings() []logs.Setting {
 	}
 }
 
-// Check implements logs.Input.
+// Check implements logs.Input. It describes the problem with the settings, or returns "" if they are valid.
 func (p *Poll) Check() string {
 	switch {
 	case len(p.Targets) == 0:
@@ -97,7 +103,8 @@ type secrets struct {
 	users       []*gosnmp.UsmSecurityParameters
 }
 
-// acceptsCommunity reports whether a version 1 or 2c trap may use the community. Any may if nothing is listed.
+// acceptsCommunity reports whether a version 1 or 2c trap may use the community. If neither communities nor users are
+// listed, every community is accepted.
 func (s *secrets) acceptsCommunity(community string) bool {
 	return s.communities[community] || len(s.communities)+len(s.users) == 0
 }
@@ -114,21 +121,22 @@ func readSecrets(path string) (*secrets, error) {
 	}
 	defer f.Close()
 	lines := bufio.NewScanner(f)
-	for n := 1; lines.Scan(); n++ {
+	for lineNumber := 1; lines.Scan(); lineNumber++ {
 		words := strings.Fields(lines.Text())
 		switch {
 		case len(words) == 0 || words[0][0] == '#':
+			continue // an empty line or a comment
 		case len(words) == 2 && words[0] == "community":
 			s.communities[words[1]] = true
-		case len(words)%2 == 0 && len(words) <= 6 && words[0] == "user":
+		case words[0] == "user" && (len(words) == 2 || len(words) == 4 || len(words) == 6):
 			u, err := newUser(words[1:])
 			if err != nil {
-				return nil, fmt.Errorf("%s:%d: %w", path, n, err)
+				return nil, fmt.Errorf("%s:%d: %w", path, lineNumber, err)
 			}
 			s.users = append(s.users, u)
 		default:
 			return nil, fmt.Errorf("%s:%d: write `community TEXT` or `user NAME SHA256 PASSPHRASE AES PASSPHRASE`",
-				path, n)
+				path, lineNumber)
 		}
 	}
 	if len(s.communities) == 0 && len(s.users) == 0 {
@@ -137,6 +145,8 @@ func readSecrets(path string) (*secrets, error) {
 	return s, lines.Err()
 }
 
+// newUser parses an SNMPv3 user. words holds the name, optionally the authentication algorithm and its passphrase, and
+// then optionally the privacy algorithm and its passphrase.
 func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 	u := &gosnmp.UsmSecurityParameters{
 		UserName:               words[0],
@@ -152,11 +162,11 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 			"SHA384": gosnmp.SHA384,
 			"SHA512": gosnmp.SHA512,
 		}
-		p, ok := known[normalizeAlgorithm(words[1])]
+		protocol, ok := known[normalizeAlgorithm(words[1])]
 		if !ok {
 			return nil, errors.New("the authentication is one of MD5, SHA, SHA224, SHA256, SHA384, SHA512")
 		}
-		u.AuthenticationProtocol = p
+		u.AuthenticationProtocol = protocol
 		u.AuthenticationPassphrase = words[2]
 	}
 	if len(words) > 4 {
@@ -166,11 +176,11 @@ func newUser(words []string) (*gosnmp.UsmSecurityParameters, error) {
 			"AES192": gosnmp.AES192,
 			"AES256": gosnmp.AES256,
 		}
-		p, ok := known[normalizeAlgorithm(words[3])]
+		protocol, ok := known[normalizeAlgorithm(words[3])]
 		if !ok {
 			return nil, errors.New("the privacy is one of DES, AES, AES192, AES256")
 		}
-		u.PrivacyProtocol = p
+		u.PrivacyProtocol = protocol
 		u.PrivacyPassphrase = words[4]
 	}
 	return u, nil

@@ -88,9 +88,10 @@ func fillTrap(e *event.Event, sender string, p *gosnmp.SnmpPacket) {
 		}
 	}
 	name := oid
-	if n, err := strconv.Atoi(strings.TrimPrefix(oid,
-		genericTrapPrefix)); err == nil && n >= 1 && n <= len(genericTrapNames) {
-		name = genericTrapNames[n-1]
+	// A standard trap is named by its usual name, and any other by its OID.
+	trapNumber, err := strconv.Atoi(strings.TrimPrefix(oid, genericTrapPrefix))
+	if err == nil && trapNumber >= 1 && trapNumber <= len(genericTrapNames) {
+		name = genericTrapNames[trapNumber-1]
 	}
 	e.Str(event.EventCode, oid)
 	e.Str(event.EventAction, name)
@@ -104,6 +105,7 @@ func addValues(e *event.Event, prefix string, list []gosnmp.SnmpPDU) {
 		name, row := splitOID(v.Name)
 		value := formatValue(v.Value)
 		line = fmt.Appendf(line, " %s=%s", name, value)
+		// The event gets the first row index among the values. The index 0 marks a scalar object, which is in no table.
 		if row != "" && row != "0" && e.TextOf("snmp.row") == "" {
 			e.Str(e.Name("snmp.row"), row)
 		}

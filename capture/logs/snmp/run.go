@@ -24,11 +24,14 @@ type receiver struct {
 }
 
 func newReceiver(s *secrets) *receiver {
-	r := &receiver{s, &gosnmp.GoSNMP{Version: gosnmp.Version3, SecurityModel: gosnmp.UserSecurityModel}}
+	r := &receiver{
+		secrets: s,
+		snmp:    &gosnmp.GoSNMP{Version: gosnmp.Version3, SecurityModel: gosnmp.UserSecurityModel},
+	}
 	if len(s.users) > 0 {
 		table := gosnmp.NewSnmpV3SecurityParametersTable(gosnmp.Logger{})
 		for _, u := range s.users {
-			// if no key can be derived, the user's traps fail to decode and are counted
+			// If no key can be derived, the user's traps fail to decode and are counted as malformed.
 			_ = table.Add(u.UserName, u.Copy())
 		}
 		r.snmp.SetTrapSecurityParametersTable(table)
@@ -43,17 +46,25 @@ func (r *receiver) datagramHandler(out logs.Out) logs.DatagramHandler {
 			from.Malformed("trap", []byte(err.Error()), time.Now())
 			return nil
 		}
-		if err := out.Event(from, func(e *event.Event) error {
+		err = out.Event(from, func(e *event.Event) error {
 			fillTrap(e, from.Name, p)
 			return nil
-		}); err != nil || p.PDUType != gosnmp.InformRequest {
+		})
+		if err != nil {
 			return err
+		}
+		if p.PDUType != gosnmp.InformRequest {
+			return nil
 		}
 		// An inform must be acknowledged. The response is the same packet with another type.
 		p.PDUType = gosnmp.GetResponse
 		p.Error = gosnmp.NoError
 		p.ErrorIndex = 0
-		if answer, err := p.MarshalMsg(); err != nil || d.Answer(answer) != nil {
+		answer, err := p.MarshalMsg()
+		if err == nil {
+			err = d.Answer(answer)
+		}
+		if err != nil {
 			from.Malformed("inform without answer", nil, time.Now())
 		}
 		return nil
@@ -67,6 +78,7 @@ func (r *receiver) decode(datagram []byte) (p *gosnmp.SnmpPacket, err error) {
 			p, err = nil, errors.New("the message cannot be read")
 		}
 	}()
+	// false makes the library use the configured security parameters, not those in the message.
 	p, err = r.snmp.UnmarshalTrap(datagram, false)
 	if err != nil {
 		return nil, err
@@ -106,11 +118,13 @@ func (p *Poll) pollLoop(ctx context.Context, in logs.Intake, s *secrets, target 
 	portNumber, _ := strconv.ParseUint(port, 10, 16)
 	addr, _ := netip.ParseAddr(host)
 	from := in.Sender(target, addr)
+	// With logs.Wait, writes block while the event store is backlogged.
 	out := in.Open(logs.Wait)
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
 	for {
 		if err := p.pollOnce(ctx, s, host, uint16(portNumber), from, out); err != nil && ctx.Err() == nil {
+			// Malformed counts a failure of the given kind for this device, and keeps the error text as a sample.
 			from.Malformed("no answer", []byte(err.Error()), time.Now())
 			in.Log().Warn("a device did not answer", "target", target, "error", err)
 		}
@@ -139,8 +153,10 @@ func (p *Poll) pollOnce(
 	if len(s.users) > 0 {
 		client.Version = gosnmp.Version3
 		client.SecurityModel = gosnmp.UserSecurityModel
-		client.SecurityParameters, client.MsgFlags = s.users[0].Copy(), securityFlags(s.users[0])
+		client.SecurityParameters = s.users[0].Copy()
+		client.MsgFlags = securityFlags(s.users[0])
 	}
+	// If the secrets hold several communities, an arbitrary one of them is used.
 	for name := range s.communities {
 		client.Community = name
 	}
@@ -149,17 +165,18 @@ func (p *Poll) pollOnce(
 	}
 	defer client.Conn.Close()
 	rows := map[string][]gosnmp.SnmpPDU{}
-	order := []string(nil)
-	count := 0
+	rowOrder := []string(nil)
+	valueCount := 0
 	for _, object := range p.Objects {
 		err := client.BulkWalk("."+strings.Trim(object, "."), func(v gosnmp.SnmpPDU) error {
-			count++
-			if count > valuesMax {
+			valueCount++
+			if valueCount > valuesMax {
 				return errors.New("it has more than 100000 values: ask for smaller subtrees")
 			}
+			// row is the index at the end of the OID. The values of one table row have the same index.
 			_, row := splitOID(v.Name)
 			if _, seen := rows[row]; !seen {
-				order = append(order, row)
+				rowOrder = append(rowOrder, row)
 			}
 			rows[row] = append(rows[row], v)
 			return nil
@@ -168,7 +185,7 @@ func (p *Poll) pollOnce(
 			return fmt.Errorf("ask %s for %s: %w", host, object, err)
 		}
 	}
-	for _, row := range order {
+	for _, row := range rowOrder {
 		if err := out.Event(from, func(e *event.Event) error {
 			addValues(e, from.Name+" row="+row, rows[row])
 			return nil

@@ -16,14 +16,17 @@ import (
 )
 
 const (
+	// A table is read in the order of one increasing column (Config.Column), such as an ID or a timestamp. A row can
+	// become visible later than rows with higher values, so each query starts somewhat below the highest value read.
+	// Consecutive queries therefore overlap, and the rows that were already read are recognized by their digests.
 	maxRowsPerQuery = 5000
-	maxSeenRows     = 8192 // row digests kept, so that consecutive queries can overlap
-	numberOverlap   = 1000 // how far below the last value a query starts, in a numeric column
+	maxSeenRows     = 8192 // row digests that are kept to recognize rows in the overlap
+	numberOverlap   = 1000 // size of the overlap for a numeric column; timeOverlap is the same for a time column
 	timeOverlap     = time.Minute
 	queryTimeout    = time.Minute
 )
 
-// position records how far a table has been read.
+// position records how far a table has been read. Last is the highest value of the increasing column so far.
 type position struct {
 	Last watermark `json:"last"`
 	Seen []uint64  `json:"seen"` // digests of the newest rows, the oldest first
@@ -34,8 +37,9 @@ const positionKey = "row"
 // Run implements logs.Input. It polls the table, and saves the read position (Intake.Keep) only after the new rows have
 // been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	from := in.Sender(c.Table, netip.Addr{})
-	db, err := c.open(cmp.Or(from.Zone, logs.China()))
+	sender := in.Sender(c.Table, netip.Addr{})
+	// The time zone is the one configured for the sender, and defaults to China's.
+	db, err := c.open(cmp.Or(sender.Zone, logs.China()))
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}
@@ -54,19 +58,15 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err := db.PingContext(pingCtx); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot reach %s: %w", c.Address, err)
 	}
+	// With logs.Wait, writes block instead of dropping events while the event store is backlogged.
 	out := in.Open(logs.Wait)
 	for {
-		rows, newRows, err := c.pollOnce(ctx, db, &p, from, out)
+		rows, newRows, err := c.pollOnce(ctx, db, &p, sender, out)
 		if ctx.Err() != nil {
 			return nil
 		}
 		if err == nil && newRows > 0 {
-			if err = out.Commit(ctx); err == nil {
-				text, err = json.Marshal(&p)
-				if err == nil {
-					err = in.Keep(positionKey, text)
-				}
-			}
+			err = commitAndSavePosition(ctx, in, out, &p)
 		}
 		if err != nil {
 			return err
@@ -88,9 +88,21 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 }
 
+// commitAndSavePosition commits the rows that were written to out, and then saves the position that follows them.
+func commitAndSavePosition(ctx context.Context, in logs.Intake, out logs.Out, p *position) error {
+	if err := out.Commit(ctx); err != nil {
+		return err
+	}
+	text, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	return in.Keep(positionKey, text)
+}
+
 // pollOnce reads the next rows, and returns how many there were and how many of them were new.
 func (c *Config) pollOnce(
-	ctx context.Context, db *sql.DB, p *position, from *logs.Sender, out logs.Out,
+	ctx context.Context, db *sql.DB, p *position, sender *logs.Sender, out logs.Out,
 ) (rows, newRows int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -107,13 +119,13 @@ func (c *Config) pollOnce(
 	if err != nil {
 		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
 	}
-	column := -1
+	columnIndex := -1
 	for i, name := range names {
 		if strings.EqualFold(name, c.Column) {
-			column = i
+			columnIndex = i
 		}
 	}
-	if column < 0 {
+	if columnIndex < 0 {
 		return 0, 0, errors.New("the rows lack the column " + c.Column)
 	}
 	seen := make(map[uint64]bool, len(p.Seen))
@@ -135,8 +147,8 @@ func (c *Config) pollOnce(
 		if seen[d] {
 			continue
 		}
-		if err := out.Event(from, func(e *event.Event) error {
-			fillRow(e, names, values, column, line)
+		if err := out.Event(sender, func(e *event.Event) error {
+			fillRow(e, names, values, columnIndex, line)
 			return nil
 		}); err != nil {
 			return rows, newRows, err
@@ -144,7 +156,7 @@ func (c *Config) pollOnce(
 		newRows++
 		seen[d] = true
 		p.Seen = append(p.Seen, d)
-		p.Last.advance(values[column])
+		p.Last.advance(values[columnIndex])
 	}
 	p.Seen = p.Seen[max(0, len(p.Seen)-maxSeenRows):]
 	if err := result.Err(); err != nil {

@@ -19,7 +19,7 @@ type Config struct {
 	Paths []string
 	Rules
 
-	scope *Scope // nil: any file
+	scope *Scope // restricts the files that may be read; nil allows any file
 }
 
 // Rules holds the read settings shared by local and remote files. Every is the poll interval.
@@ -113,26 +113,30 @@ func (r *Rules) Check() string {
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if c.scope != nil {
-		return Follow(ctx, in, confinedFiles{localFiles(c.Paths), c.scope}, c.Rules)
+		return Follow(ctx, in, confinedFiles{localFiles: localFiles(c.Paths), scope: c.scope}, c.Rules)
 	}
 	return Follow(ctx, in, localFiles(c.Paths), c.Rules)
 }
 
-// localFiles is the Place of the local files that match a list of glob patterns.
+// localFiles is a list of glob patterns. It implements Place, the interface that lists and opens files, for the local
+// file system.
 type localFiles []string
 
 // List implements Place.
 func (l localFiles) List() (out []Entry, err error) {
 	for _, pattern := range l {
+		// The widened pattern also finds the rotated and compressed versions of a file. It can find unrelated names
+		// too, which Match discards below.
 		names, err := filepath.Glob(WidenGlob(pattern))
 		if err != nil {
 			return nil, fmt.Errorf("find %s: %w", pattern, err)
 		}
-		// the file exists, but its directory cannot be listed
-		if _, err := os.Lstat(pattern); len(names) == 0 && err == nil {
-			names = []string{filepath.Clean(pattern)}
-		} else if len(names) == 0 {
-			if err := listingError(pattern); err != nil {
+		_, statErr := os.Lstat(pattern)
+		if len(names) == 0 {
+			if statErr == nil {
+				// The pattern names a file that exists, but its directory cannot be listed.
+				names = []string{filepath.Clean(pattern)}
+			} else if err := listingError(pattern); err != nil {
 				out = append(out, Entry{Path: pattern, Err: err})
 			}
 		}
@@ -172,6 +176,7 @@ func listingError(pattern string) error {
 	if wild := strings.IndexAny(pattern, "*?["); wild < 0 {
 		_, err = os.Lstat(pattern)
 	} else {
+		// Try to list the directory in which the first wildcard is expanded.
 		_, err = os.ReadDir(filepath.Dir(pattern[:wild+1]))
 	}
 	if isAccessError(err) {

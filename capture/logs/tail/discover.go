@@ -13,26 +13,32 @@ import (
 // errDeferred means that a file is not read yet: it is being written, or is a copy of a followed file.
 var errDeferred = errors.New("not yet")
 
-// errReplaced means that a file no longer has the content that was read.
+// errReplaced means that a file must be discovered again, because it has changed since it was examined.
 var errReplaced = errors.New("the file was replaced")
 
 // startFollowing opens a new file. If its content matches a retired mark, reading resumes there.
 //
-// A Mark is the saved read state of a file, and is retired when the file disappears. It identifies the file by its
-// content: Lead is the number of leading NUL bytes, Head is the digest of the Length bytes after them, and Tail is the
-// digest of the bytes before the read Offset. Checks holds checksums at earlier checkpoints. A part is a plain file or
-// one member of an archive.
+// A Mark is the saved read state of a file. It is retired, that is, moved to f.retired, when the file disappears. A
+// part is a plain file or one member of an archive, and each part has its own mark.
+//
+// A mark identifies the file by its content, in these fields. Lead is the number of leading NUL bytes. Length is the
+// number of bytes that were sampled after them, at most headBytes; it is not the file's size. Head is the digest of
+// that sample. Tail is the digest of the bytes just before the read Offset. Checks holds checksums of the bytes before
+// earlier offsets, which are called checkpoints.
 func (f *follower) startFollowing(e Entry) (err error) {
-	s := &source{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
+	s := &followedFile{Entry: e, unrotatedPath: unrotatedPath(e.Path), wasRotated: e.Rotated}
 	if f.adoptFinishedArchive(s) {
 		return nil
 	}
+	// f.place is the file system or other location that holds the followed files.
 	s.file, err = f.place.Open(e.Path)
 	if err != nil {
 		return err
 	}
 	defer func() {
-		if f.known[e.ID] != s || s.isArchive {
+		// Only a plain file that is now followed stays open. An archive is opened again when it is read.
+		isFollowed := f.followed[e.ID] == s
+		if !isFollowed || s.isArchive {
 			s.close()
 		}
 	}()
@@ -49,13 +55,17 @@ func (f *follower) startFollowing(e Entry) (err error) {
 	if s.isArchive {
 		s.parts, err = listMembers(s)
 		if err != nil {
+			// The archive may still be being written. Report the error only once it has not changed between two polls.
 			if w, ok := f.waiting[e.ID]; !ok || !w.sameSizeAndTime(e) {
 				f.waiting[e.ID] = waitingFile{Entry: e}
-				return errReplaced // the archive may still be being written
+				return errReplaced
 			}
 			f.reportContent(e.Path, e.Path, err)
 		}
 	}
+	// locateParts takes marks out of f.retired, so they are put back if it fails. After errReplaced they are not put
+	// back. checkNotCopy may then have retired the marks of a truncated file, and restoring the list would lose those
+	// marks.
 	retired := slices.Clone(f.retired)
 	if err := f.locateParts(s); err != nil {
 		if !errors.Is(err, errReplaced) {
@@ -63,7 +73,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		}
 		return err
 	}
-	f.known[e.ID] = s
+	f.followed[e.ID] = s
 	f.dirty = true
 	f.hasUnsavedFile = true
 	return nil
@@ -71,8 +81,8 @@ func (f *follower) startFollowing(e Entry) (err error) {
 
 // adoptFinishedArchive takes over the marks of an unchanged, completely read archive without decompressing it again. It
 // reports whether it did.
-func (f *follower) adoptFinishedArchive(s *source) bool {
-	// Packed is the size of the archive that the mark belongs to.
+func (f *follower) adoptFinishedArchive(s *followedFile) bool {
+	// A mark belongs to this archive if the file ID, the archive's size (Packed) and the modification time all match.
 	isOwnMark := func(m Mark) bool {
 		return m.ID == s.ID && m.Packed == s.Size && m.Modified == s.Modified.UnixNano() && m.Packed > 0
 	}
@@ -91,12 +101,13 @@ func (f *follower) adoptFinishedArchive(s *source) bool {
 	s.parts = parts
 	s.isArchive = true
 	f.retired = slices.DeleteFunc(f.retired, isOwnMark)
-	f.known[s.ID] = s
+	f.followed[s.ID] = s
 	return true
 }
 
-// locateParts finds the resume offset of each part, and drops the parts that are not text.
-func (f *follower) locateParts(s *source) error {
+// locateParts finds the resume offset of each part, and drops the archive members that are not text. It clears each
+// part's unpacked field when it has finished with the part, to release the decompressed content.
+func (f *follower) locateParts(s *followedFile) error {
 	var parts []*filePart
 	for _, part := range s.parts {
 		part.Path = s.Path
@@ -117,7 +128,8 @@ func (f *follower) locateParts(s *source) error {
 		if err != nil {
 			return err
 		}
-		part.unpacked, parts = nil, append(parts, part)
+		part.unpacked = nil
+		parts = append(parts, part)
 	}
 	s.parts = parts
 	return nil
@@ -126,19 +138,21 @@ func (f *follower) locateParts(s *source) error {
 // readHead reads the first bytes after any leading NUL bytes, and detects the file's format from them.
 func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	lead := p.Lead
-	for n := headBytes; ; n = readBytes {
-		head, err = readAt(r, lead, n)
+	readSize := headBytes
+	for {
+		head, err = readAt(r, lead, readSize)
 		if err != nil {
 			return nil, err
 		}
-		hole := logfile.LeadingNULs(head)
-		if hole == 0 {
+		nulCount := logfile.LeadingNULs(head)
+		if nulCount == 0 {
 			break
 		}
-		lead += int64(hole)
+		lead += int64(nulCount)
+		readSize = readBytes // a run of NUL bytes can be long, so skip it in larger steps
 	}
 	head = head[:min(len(head), headBytes)]
-	p.form, err = logfile.Detect(head)
+	p.encoding, err = logfile.Detect(head)
 	if err != nil {
 		return nil, err
 	}
@@ -146,29 +160,45 @@ func (p *filePart) readHead(r io.ReaderAt) (head []byte, err error) {
 	if len(written) == 0 {
 		lead = 0
 	}
-	p.Lead, p.Length, p.Head = lead, len(written), digest(written)
+	p.Lead = lead
+	p.Length = len(written)
+	p.Head = digest(written)
 	return head, nil
 }
 
-// checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file.
-func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
-	// unrelated short files often start with the same bytes
-	if part.Length == 0 || s.Path == s.unrotatedPath && part.size < headBytes {
+// checkNotCopy returns errDeferred if part is only a copy of the beginning of a followed file, its original. Log
+// rotation by copying and truncating makes such copies. It returns errReplaced if the original has just been truncated.
+// A file's unrotated path is its path without the suffix that rotation adds.
+func (f *follower) checkNotCopy(s *followedFile, part *filePart, head []byte) error {
+	if part.Length == 0 {
 		return nil
 	}
-	for _, other := range f.known {
-		// Skip the files that cannot be the original: archives, rotations of s itself, files of another log unless both
-		// have the same full head, and files that begin differently.
-		if other.isArchive || other.unrotatedPath == s.unrotatedPath && s.Path == s.unrotatedPath {
+	hasUnrotatedName := s.Path == s.unrotatedPath
+	isShort := part.size < headBytes
+	// Unrelated short files often start with the same bytes, so such a file counts as a copy only under a rotated name.
+	if hasUnrotatedName && isShort {
+		return nil
+	}
+	for _, other := range f.followed {
+		// An archive cannot be the original. If s has the log's unrotated name, the rotated files of that log cannot be
+		// either.
+		sameLog := other.unrotatedPath == s.unrotatedPath
+		isOwnRotation := sameLog && hasUnrotatedName
+		if other.isArchive || isOwnRotation {
 			continue
 		}
-		theirs := other.parts[0]
-		if other.unrotatedPath != s.unrotatedPath && (part.size < headBytes || theirs.Head != part.Head) {
+		// A file of another log can be the original only if both files have a full sample of headBytes, with the same
+		// digest.
+		otherPart := other.parts[0]
+		if !sameLog && (isShort || otherPart.Head != part.Head) {
 			continue
 		}
-		if theirs.Length <= part.Length && !theirs.matchesHead(part, head) {
+		// Skip a file that begins differently. The Head digests can be compared only if part's sample is at least as
+		// long as the other file's.
+		if otherPart.Length <= part.Length && !otherPart.matchesHead(part, head) {
 			continue
 		}
+		// Make the mark that part would have if it were read to its end. If the other file matches it, part is a copy.
 		fullMark := Mark{Lead: part.Lead, Length: part.Length, Head: part.Head, Offset: part.size}
 		tail, err := bytesBefore(s.content(part), part.size)
 		if err != nil {
@@ -178,8 +208,9 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 		if ok, _ := fullMark.matches(other.file); ok { // an error of the other file is reported when that file is read
 			return errDeferred
 		}
-		// the original was just truncated, so the copy may have grown since it was examined
-		if ok, err := theirs.matches(other.file); err == nil && !ok {
+		// If the other file no longer matches its own mark, the original was just truncated. The copy may have grown
+		// since it was examined, so both must be discovered again.
+		if ok, err := otherPart.matches(other.file); err == nil && !ok {
 			f.forget(other)
 			return errReplaced
 		}
@@ -189,100 +220,142 @@ func (f *follower) checkNotCopy(s *source, part *filePart, head []byte) error {
 
 // matchesHead reports whether part, whose first bytes are head, starts with the bytes that the mark recorded.
 func (m *Mark) matchesHead(part *filePart, head []byte) bool {
-	if m.Lead != part.Lead { // marks of older releases include leading NUL bytes in the digest
-		return m.Tail == 0 && m.Lead == 0 && m.ID == part.ID
+	if m.Lead != part.Lead {
+		// Older releases stored neither Tail nor Lead, and included leading NUL bytes in the digest. Such a mark can be
+		// matched only by its file ID.
+		isLegacyMark := m.Tail == 0 && m.Lead == 0
+		return isLegacyMark && m.ID == part.ID
 	}
 	return m.Length > 0 && m.Length <= len(head) && digest(head[:m.Length]) == m.Head
 }
 
-// resume positions part at the matching mark with the highest offset. It considers the retired marks, and those of
-// followed files with the same head. On a tie, it prefers a mark with the same file ID.
-func (f *follower) resume(s *source, part *filePart, head []byte) error {
+// resume positions part at the matching mark with the highest offset. It considers the retired marks, and the marks of
+// followed files with the same Head. On a tie, it prefers a mark with the same file ID. If no mark matches, reading
+// starts at offset 0.
+func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	r := s.content(part)
 	marks := slices.Clip(f.retired)
-	for _, other := range f.known {
+	for _, other := range f.followed {
 		for _, p := range other.parts {
 			if p.Offset >= headBytes && p.Head == part.Head {
 				marks = append(marks, p.Mark)
 			}
 		}
 	}
-	best := -1
+	bestIndex := -1
 	for i, m := range marks {
-		// Skip a mark that does not match the head, lies beyond the end, or is no better than the best so far.
-		if !m.matchesHead(part, head) || m.Offset > part.size ||
-			best >= 0 && (m.Offset < marks[best].Offset || m.Offset == marks[best].Offset && m.ID != part.ID) {
+		if !m.matchesHead(part, head) || m.Offset > part.size {
 			continue
+		}
+		if bestIndex >= 0 {
+			isFurther := m.Offset > marks[bestIndex].Offset
+			winsTie := m.Offset == marks[bestIndex].Offset && m.ID == part.ID
+			if !isFurther && !winsTie {
+				continue
+			}
 		}
 		if ok, err := m.matchesTail(r); err != nil {
 			return err
 		} else if ok {
-			best = i
+			bestIndex = i
 		}
 	}
-	var from Mark
-	if best >= 0 {
-		from = marks[best]
+	var resumeMark Mark
+	if bestIndex >= 0 {
+		resumeMark = marks[bestIndex]
 	}
-	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, from.Offset)
+	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, resumeMark.Offset)
 	if err != nil {
 		return err
 	}
+	// On the first run, the input may be configured to start at the end of the existing files.
+	skipsExisting := f.firstRun && f.rules.Start == End
+	bestIsRetired := bestIndex >= 0 && bestIndex < len(f.retired) // the retired marks come first in marks
 	switch {
-	// partial means that the archive is truncated, and may still be being written.
-	case alreadyRead && part.partial:
+	// archiveTruncated means that the archive is truncated, and may still be being written.
+	case alreadyRead && part.archiveTruncated:
 		return errDeferred
-	case alreadyRead || f.firstRun && f.rules.Start == End:
-		from = Mark{Offset: part.size}
-	case best >= 0 && best < len(f.retired):
-		s.wasRotated = s.wasRotated || from.Path != s.Path
-		f.retired = slices.Delete(f.retired, best, best+1)
+	case alreadyRead || skipsExisting:
+		resumeMark = Mark{Offset: part.size}
+	case bestIsRetired:
+		// The part takes over the retired mark. If the path has changed since, the file was rotated.
+		s.wasRotated = s.wasRotated || resumeMark.Path != s.Path
+		f.retired = slices.Delete(f.retired, bestIndex, bestIndex+1)
 	}
-	if from.Offset == 0 {
+	if resumeMark.Offset == 0 {
 		return nil
 	}
-	// Skip means that the offset is inside a truncated record, and Fields is the last W3C #Fields line.
-	part.Skip = from.Skip
-	part.Fields = from.Fields
-	part.Checks = from.Checks
-	if from.Tail == 0 && bytes.Contains(bytes.ReplaceAll(head, []byte{0}, nil), []byte(fieldsLine)) {
-		part.Fields = lastFields(io.NewSectionReader(r, 0, from.Offset))
+	// Carry over the rest of the read state. Skip means that the offset is inside a truncated record, and Fields is the
+	// last W3C #Fields line.
+	part.Skip = resumeMark.Skip
+	part.Fields = resumeMark.Fields
+	part.Checks = resumeMark.Checks
+	// A mark without Tail lacks the #Fields line. Such a mark was either created in the switch above or stored by an
+	// older release. If the file's first bytes contain a #Fields line, search for the last one before the offset.
+	// Removing the NUL bytes lets that check work on UTF-16 too.
+	if resumeMark.Tail == 0 {
+		headWithoutNULs := bytes.ReplaceAll(head, []byte{0}, nil)
+		if bytes.Contains(headWithoutNULs, []byte(fieldsLine)) {
+			part.Fields = lastFields(io.NewSectionReader(r, 0, resumeMark.Offset))
+		}
 	}
-	return part.advance(r, min(part.form.Align(from.Offset), part.size))
+	// Align moves the offset to a character boundary of the file's encoding.
+	return part.advance(r, min(part.encoding.Align(resumeMark.Offset), part.size))
 }
 
-// isAlreadyReadCopy reports whether part is a copy that was made before the last lines were read from its original,
-// which has disappeared. matchedOffset is how far another mark matches part.
-func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, matchedOffset int64) (bool, error) {
+// isAlreadyReadCopy reports whether all of part has already been read from its original. That happens if the copy was
+// made, more lines were then read from the original, and the original has since disappeared. matchedOffset is the
+// offset of the best mark that matches part, or 0. A retired mark counts only if it can be verified beyond that offset.
+func (f *follower) isAlreadyReadCopy(s *followedFile, part *filePart, head []byte, matchedOffset int64) (bool, error) {
 	if s.Path == s.unrotatedPath {
 		return false, nil
 	}
 	for _, m := range f.retired {
-		// The original was read beyond the end of the copy, begins with the same bytes and belongs to the same log. The
-		// copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
-		if m.Offset <= part.size || m.Lead != part.Lead || part.Modified > m.Modified && m.Tail != 0 && !part.partial ||
-			m.Length <= part.Length && !m.matchesHead(part, head) || unrotatedPath(m.Path) != s.unrotatedPath {
+		// The original must have been read beyond the end of the copy.
+		if m.Offset <= part.size || m.Lead != part.Lead {
 			continue
 		}
-		// marks of older releases allow no further check
-		if m.Tail == 0 && m.Length == headBytes && matchedOffset == 0 {
+		// The copy must not be newer than the last read, unless it is truncated or the mark is from an older release.
+		isLegacyMark := m.Tail == 0
+		if part.Modified > m.Modified && !isLegacyMark && !part.archiveTruncated {
+			continue
+		}
+		// Both must begin with the same bytes, and belong to the same log. The Head digests can be compared only if the
+		// copy's sample is at least as long as the mark's.
+		if m.Length <= part.Length && !m.matchesHead(part, head) {
+			continue
+		}
+		if unrotatedPath(m.Path) != s.unrotatedPath {
+			continue
+		}
+		// A mark of an older release has no checksums, so a full matching head must suffice.
+		if isLegacyMark && m.Length == headBytes && matchedOffset == 0 {
 			return true, nil
 		}
-		// Compare the mark's checksums at each checkpoint within the copy. One mismatch rules the mark out.
-		verified := int64(0)
+		// Compare the mark's checksums at each checkpoint within the copy. m.Checks holds checkDigits characters for
+		// each checkpoint. verifiedOffset becomes the last such checkpoint, or 0 after any mismatch, which rules the
+		// mark out.
+		verifiedOffset := int64(0)
 		for i := 0; i < len(m.Checks)/checkDigits && m.checkpoint(i) <= part.size; i++ {
 			b, err := bytesBefore(s.content(part), m.checkpoint(i))
 			if err != nil {
 				return false, err
 			}
-			verified = m.checkpoint(i)
-			if checksum(b) != m.Checks[i*checkDigits:][:checkDigits] {
-				verified = 0
+			verifiedOffset = m.checkpoint(i)
+			recorded := m.Checks[i*checkDigits : (i+1)*checkDigits]
+			if checksum(b) != recorded {
+				verifiedOffset = 0
 				break
 			}
 		}
-		if verified > matchedOffset &&
-			(part.partial || !f.isCommonHeader(s, part, verified) && !f.isSharedPrefix(m, verified)) {
+		if verifiedOffset <= matchedOffset {
+			continue
+		}
+		if part.archiveTruncated {
+			return true, nil
+		}
+		// The verified bytes identify the original only if other files do not begin with them too.
+		if !f.isCommonHeader(s, part, verifiedOffset) && !f.isSharedPrefix(m, verifiedOffset) {
 			return true, nil
 		}
 	}
@@ -291,31 +364,32 @@ func (f *follower) isAlreadyReadCopy(s *source, part *filePart, head []byte, mat
 
 // isCommonHeader reports whether the bytes before offset are also in the current file with the original's name. If so,
 // they do not identify a copy.
-func (f *follower) isCommonHeader(s *source, part *filePart, offset int64) bool {
-	for _, other := range f.known {
+func (f *follower) isCommonHeader(s *followedFile, part *filePart, offset int64) bool {
+	for _, other := range f.followed {
 		if other.Path == s.unrotatedPath && !other.isArchive {
-			ours, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
-			theirs, err := bytesBefore(other.file, offset)
-			return err == nil && offset >= headBytes && bytes.Equal(ours, theirs)
+			copyBytes, _ := bytesBefore(s.content(part), offset) // these bytes were just read successfully
+			currentBytes, err := bytesBefore(other.file, offset)
+			return err == nil && offset >= headBytes && bytes.Equal(copyBytes, currentBytes)
 		}
 	}
 	return false
 }
 
-// isSharedPrefix reports whether another file has the same checksums as m up to offset.
+// isSharedPrefix reports whether another file has the same checksums as m up to offset. A mark with a different Tail is
+// taken to belong to another file.
 func (f *follower) isSharedPrefix(m Mark, offset int64) bool {
-	n := 0
-	for m.checkpoint(n) <= offset {
-		n++
+	checkpointCount := 0
+	for m.checkpoint(checkpointCount) <= offset {
+		checkpointCount++
 	}
 	marks := slices.Clone(f.retired)
-	for _, o := range f.known {
+	for _, o := range f.followed {
 		for _, p := range o.parts {
 			marks = append(marks, p.Mark)
 		}
 	}
 	return slices.ContainsFunc(marks, func(mark Mark) bool {
-		return mark.Tail != m.Tail && strings.HasPrefix(mark.Checks, m.Checks[:n*checkDigits])
+		return mark.Tail != m.Tail && strings.HasPrefix(mark.Checks, m.Checks[:checkpointCount*checkDigits])
 	})
 }
 

@@ -13,42 +13,54 @@ import (
 	"time"
 )
 
-// Mark is the stored read state of a file. Offsets count decompressed bytes. Older releases write and read only the
-// first five fields.
+// Mark is the stored read state of one log file. It holds the read offset, and digests by which the file's content is
+// recognized after a rotation. Offsets count decompressed bytes.
+//
+// Head is a digest of the beginning of the file. It covers Length bytes, and skips the Lead NUL bytes with which the
+// file may begin. Tail is a digest of the last bytes that were read.
+//
+// Older releases write and read only the first five fields.
 type Mark struct {
 	Path   string `json:"path"`
 	ID     string `json:"id"`
 	Offset int64  `json:"offset"` // everything before it was committed
-	Head   uint64 `json:"head"`   // digest of the Length bytes that start at Lead
+	Head   uint64 `json:"head"`   // digest of the Length bytes that start at the offset Lead
 	Length int    `json:"length"`
 
 	Lead   int64  `json:"lead,omitempty"`   // number of leading NUL bytes
-	Tail   uint64 `json:"tail,omitempty"`   // digest of the bytes before Offset
-	Skip   bool   `json:"skip,omitempty"`   // Offset is inside a truncated record
+	Tail   uint64 `json:"tail,omitempty"`   // digest of up to tailBytes bytes before Offset
+	Skip   bool   `json:"skip,omitempty"`   // Offset is in a truncated record, whose rest is to be skipped
 	Fields string `json:"fields,omitempty"` // the last W3C #Fields line
-	// checksums at the checkpoints before Offset, to recognise a shorter copy
+	// Checks holds one checksum, of checkDigits hexadecimal digits, for each checkpoint before Offset. Checkpoints are
+	// fixed offsets in the file; see checkpoint. The checksums are used to recognize a shorter copy of the file.
 	Checks   string `json:"checks,omitempty"`
 	Modified int64  `json:"modified,omitempty"` // the file's modification time at the last read, in nanoseconds
-	Packed   int64  `json:"packed,omitempty"`   // size of the containing archive
-	Done     bool   `json:"done,omitempty"`     // in an archive, and completely read
+	Packed   int64  `json:"packed,omitempty"`   // size of the archive that contains the file, if any
+	Done     bool   `json:"done,omitempty"`     // the file is in an archive, and has been read completely
 }
 
-// positionEntry is an element of the stored position. One element has an empty Mark and holds the state of the whole
-// input.
+// positionEntry is an element of the stored position, which is the JSON list in which an input saves its progress.
+// There is one element for each file, with only Mark set. One more element has an empty Mark, and uses the other fields
+// for the state of the whole input.
 type positionEntry struct {
 	Mark
-	// Since maps each unrotated path to the modification time that its file had when it was first seen.
+	// Since maps the path of each log, without any rotation suffix, to the modification time that its file had when it
+	// was first seen.
 	Since map[string]int64 `json:"since,omitempty"`
-	// From is a point in the node's event journal. From there on, the journal may hold lines that follow the marks.
-	From  uint64   `json:"from,omitempty"`
-	Given []uint64 `json:"given,omitempty"` // tags (see recordTag) of the lines after the marks that are already stored
+	// From is a position in the node's event journal, where emitted lines are stored. From that position on, the
+	// journal may hold lines that lie beyond the marks' offsets. After a crash, those lines are looked up so that they
+	// are not stored twice.
+	From uint64 `json:"from,omitempty"`
+	// Given holds the tags (see recordTag) of lines that lie beyond the marks' offsets but were already given to the
+	// journal.
+	Given []uint64 `json:"given,omitempty"`
 }
 
 const (
 	positionKey  = "files"
 	tailBytes    = 256
 	checkDigits  = 8
-	storedTagTTL = time.Hour // after this, an already stored line is not expected in any file
+	storedTagTTL = time.Hour // time after loading for which the tags of already stored lines are kept
 )
 
 func digest(b []byte) uint64 {
@@ -60,12 +72,19 @@ func digest(b []byte) uint64 {
 // recordTag identifies a record by its offset and content, which rotation does not change. The tag fits in a JavaScript
 // number.
 func recordTag(offset int64, record []byte) uint64 {
-	return uint64(offset%(1<<20)+1)<<32 | uint64(crc32.ChecksumIEEE(record))
+	// The low 20 bits of the offset go above the 32 bits of the checksum. One is added so that a tag is never 0.
+	offsetPart := uint64(offset%(1<<20) + 1)
+	return offsetPart<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 
 // checkpoint returns the offset of the i-th checksum in Checks. Counted from Lead, the offsets double from 16 bytes up
 // to 4 KiB, and quadruple after that.
-func (m *Mark) checkpoint(i int) int64 { return m.Lead + 16<<(i+max(0, i-8)) }
+func (m *Mark) checkpoint(i int) int64 {
+	const firstOffset = 16
+	const lastDoubling = 8 // the index of the checkpoint at 4 KiB
+	doublings := i + max(0, i-lastDoubling)
+	return m.Lead + int64(firstOffset)<<doublings
+}
 
 func checksum(b []byte) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE(b)) }
 
@@ -85,7 +104,8 @@ func bytesBefore(r io.ReaderAt, offset int64) ([]byte, error) {
 	return readAt(r, max(0, offset-tailBytes), int(min(offset, tailBytes)))
 }
 
-// advance moves the mark to offset. r need only hold the bytes from tailBytes before the checkpoints that are passed.
+// advance moves the mark to offset, and adds the checksums of the checkpoints that it passes. r need not hold the whole
+// file, only the tailBytes bytes before each of those checkpoints and before offset.
 func (m *Mark) advance(r io.ReaderAt, offset int64) error {
 	for i := len(m.Checks) / checkDigits; m.checkpoint(i) <= offset; i++ {
 		b, err := bytesBefore(r, m.checkpoint(i))
@@ -107,21 +127,28 @@ func (m *Mark) matchesTail(r io.ReaderAt) (bool, error) {
 		return true, nil
 	}
 	b, err := bytesBefore(r, m.Offset)
-	return int64(len(b)) == min(m.Offset, tailBytes) && (m.Tail == 0 || digest(b) == m.Tail), err
+	if int64(len(b)) != min(m.Offset, tailBytes) {
+		return false, err // r ends before the offset
+	}
+	// A mark of an older release has no Tail, so only the length can be checked.
+	return m.Tail == 0 || digest(b) == m.Tail, err
 }
 
 // matches reports whether r has the content from which the mark was made.
 func (m *Mark) matches(r io.ReaderAt) (bool, error) {
 	head, err := readAt(r, m.Lead, m.Length)
-	if err != nil || m.Length > 0 && digest(head) != m.Head {
+	if err != nil {
 		return false, err
+	}
+	if m.Length > 0 && digest(head) != m.Head {
+		return false, nil
 	}
 	return m.matchesTail(r)
 }
 
 // loadPosition reads the stored position, and finds the lines that were stored after it was written.
 func (f *follower) loadPosition() error {
-	text, err := f.in.Position(positionKey)
+	text, err := f.intake.Position(positionKey)
 	f.firstRun = text == nil
 	if err != nil || f.firstRun {
 		return err
@@ -131,10 +158,15 @@ func (f *follower) loadPosition() error {
 		return fmt.Errorf("load file read positions: %w", err)
 	}
 	for _, entry := range all {
+		// A retired mark is one that belongs to no followed file. Every loaded mark starts as retired, until a file
+		// with its content is found. An entry with Length 0 has no digest by which a file could be recognized, so it
+		// yields no mark.
 		if entry.Length > 0 {
 			f.retired = append(f.retired, entry.Mark)
 		}
 		maps.Copy(f.firstSeenModTime, entry.Since)
+		// Add the lines that reached the journal after the position was saved. f.receipts looks them up, and may be
+		// nil.
 		if entry.From != 0 && f.receipts != nil {
 			tags, err := f.receipts.Since(entry.From)
 			if err != nil {
@@ -147,18 +179,20 @@ func (f *follower) loadPosition() error {
 			f.storedTags[tag]++
 		}
 	}
-	f.loaded = time.Now()
+	f.positionLoadedAt = time.Now()
+	// The files that will be followed may differ from the stored ones, so make prepareToEmit save the position.
 	f.hasUnsavedFile = true
 	return nil
 }
 
-// prepareToEmit saves the position if needed before lines are emitted: a restart must know their files, and where to
-// look for them in the journal.
+// prepareToEmit saves the position before lines are emitted, unless the stored one is sufficient. To avoid duplicates
+// after a crash, the stored position must list every followed file and a point in the journal.
 func (f *follower) prepareToEmit() error {
-	if f.receipts == nil || f.journalPointSaved && !f.hasUnsavedFile {
+	positionSuffices := f.journalPointSaved && !f.hasUnsavedFile
+	if f.receipts == nil || positionSuffices {
 		return nil
 	}
-	return f.savePosition(true)
+	return f.savePosition(true /* mayEmitMore */)
 }
 
 // savePosition waits until the emitted lines are on disk, and then stores the marks. mayEmitMore means that lines may
@@ -171,11 +205,13 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 	for _, m := range f.retired {
 		all = append(all, positionEntry{Mark: m})
 	}
-	for _, s := range f.sources() {
+	for _, s := range f.followedFiles() {
 		for _, part := range s.parts {
 			all = append(all, positionEntry{Mark: part.Mark})
 		}
 	}
+	// Keep firstSeenModTime bounded: once it has more than twice the maximum number of marks, drop the logs that no
+	// longer have a mark.
 	if len(f.firstSeenModTime) > 2*(filesMax+maxRetiredMarks) {
 		used := map[string]bool{}
 		for _, s := range all {
@@ -183,22 +219,22 @@ func (f *follower) savePosition(mayEmitMore bool) error {
 		}
 		maps.DeleteFunc(f.firstSeenModTime, func(name string, _ int64) bool { return !used[name] })
 	}
-	state := positionEntry{Since: f.firstSeenModTime}
+	inputState := positionEntry{Since: f.firstSeenModTime}
 	if mayEmitMore && f.receipts != nil {
-		state.From = f.receipts.Next()
+		inputState.From = f.receipts.Next()
 	}
-	if time.Since(f.loaded) > storedTagTTL {
+	if time.Since(f.positionLoadedAt) > storedTagTTL {
 		clear(f.storedTags)
 	}
 	for tag, n := range f.storedTags {
-		state.Given = append(state.Given, slices.Repeat([]uint64{tag}, n)...)
+		inputState.Given = append(inputState.Given, slices.Repeat([]uint64{tag}, n)...)
 	}
-	text, err := json.Marshal(append(all, state))
+	text, err := json.Marshal(append(all, inputState))
 	if err != nil {
 		return fmt.Errorf("save file read positions: %w", err)
 	}
 	f.dirty = false
 	f.hasUnsavedFile = false
-	f.journalPointSaved = state.From != 0
-	return f.in.Keep(positionKey, text)
+	f.journalPointSaved = inputState.From != 0
+	return f.intake.Keep(positionKey, text)
 }

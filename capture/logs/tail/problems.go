@@ -11,7 +11,7 @@ import (
 	"fengsui/capture/logs"
 )
 
-// otherFilesName is the name under which the files beyond the limit are reported.
+// otherFilesName is the name under which files are reported when there are too many to follow.
 const otherFilesName = "(others)"
 
 // problem is the reason why a file, or a member of an archive, is not read.
@@ -42,9 +42,9 @@ func (f *follower) recordProblem(name string, p problem, err error) {
 	if known {
 		return
 	}
-	f.in.Log().Warn("a file cannot be read", "path", name, "error", err)
+	f.intake.Log().Warn("a file cannot be read", "path", name, "error", err)
 	// Count the problem in the statistics that the input keeps for this file.
-	from := f.in.Sender(name, netip.Addr{})
+	from := f.intake.Sender(name, netip.Addr{})
 	from.MarkFinite()
 	from.Malformed("unreadable file", []byte(p.reason), time.Now())
 }
@@ -65,12 +65,14 @@ func (f *follower) publishProblems(paths map[string]bool) {
 	var list []logs.UnreadableFile
 	for _, name := range slices.Sorted(maps.Keys(f.problems)) {
 		p := f.problems[name]
-		if !p.seenInPoll && (!p.persistent || !paths[p.path]) {
+		stillApplies := p.persistent && paths[p.path]
+		if !p.seenInPoll && !stillApplies {
 			delete(f.problems, name)
 			continue
 		}
 		p.seenInPoll = false
-		f.problems[name], list = p, append(list, logs.UnreadableFile{Path: name, Reason: p.reason})
+		f.problems[name] = p
+		list = append(list, logs.UnreadableFile{Path: name, Reason: p.reason})
 	}
 	f.reportUnreadable(list)
 }

@@ -15,32 +15,39 @@ const (
 	readBytes          = 512 << 10 // fits the longest record, even in UTF-16
 	maxIdlePolls       = 2         // idle polls after which a multi-line record is complete
 	rotatedIdleTimeout = time.Minute
-	fieldsLine         = "#Fields:"
+	// fieldsLine begins the line of a W3C log that names the columns of the following lines.
+	fieldsLine = "#Fields:"
 )
 
-// filePart is the read state of a plain file, or of one member of an archive. In its Mark, Offset is how far it has
-// been read, Lead is the number of leading NUL bytes, and Head is the digest of the Length bytes after them, by which
-// the file is recognized. Length is not the file's length.
+// filePart is the read state of a plain file, or of one member of an archive.
+//
+// The embedded Mark is the portion of that state that is saved. Mark.Offset is the end of the last record that was
+// emitted, and Mark.Lead is the number of leading NUL bytes. The first bytes after those are called the head, and
+// identify the file. Mark.Head is the digest of the head, and Mark.Length is the length of the head, not of the file.
+//
+// The fields memberName, memberIndex and unpacked are used only for a member of an archive. unpacked reads the member's
+// decompressed content.
 type filePart struct {
 	Mark
-	form   logfile.Form
-	sender *logs.Sender
+	encoding logfile.Form
+	sender   *logs.Sender
 
-	size     int64 // size at discovery
-	member   string
-	index    int
-	partial  bool // its archive is truncated
-	unpacked io.ReaderAt
+	size             int64 // size at discovery
+	memberName       string
+	memberIndex      int
+	archiveTruncated bool // the archive that holds this member is truncated
+	unpacked         io.ReaderAt
 }
 
 func (p *filePart) name() string {
-	if p.member == "" {
+	if p.memberName == "" {
 		return p.Path
 	}
-	return p.Path + "/" + p.member
+	return p.Path + "/" + p.memberName
 }
 
-// fatalError wraps an error of the node, which stops the input. An error of a file does not.
+// fatalError wraps a failure of the node itself, which stops the whole input. A failure to read one file does not stop
+// the input.
 type fatalError struct{ error }
 
 // window is the most recently read range of a file.
@@ -52,30 +59,35 @@ type window struct {
 // ReadAt implements io.ReaderAt. Bytes before the window read as NUL. This is correct because the only earlier bytes
 // that are requested lie in a run of NUL bytes that reading has skipped.
 func (w window) ReadAt(p []byte, at int64) (int, error) {
-	hole := min(max(0, w.start-at), int64(len(p)))
-	clear(p[:hole])
-	n, err := bytes.NewReader(w.b).ReadAt(p[hole:], max(0, at-w.start))
-	return int(hole) + n, err
+	nulCount := min(max(0, w.start-at), int64(len(p)))
+	clear(p[:nulCount])
+	n, err := bytes.NewReader(w.b).ReadAt(p[nulCount:], max(0, at-w.start))
+	return int(nulCount) + n, err
 }
 
-// read emits about turnBytes of a file's new records, and reports whether there are more. lastRead means that the file
-// will not be read again: everything is read, and an unterminated line is emitted unless the file continues under
-// another name.
-func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, err error) {
+// read emits the new records of one part of the followed file s, and reports whether there are more. It stops after
+// about maxBytesPerPoll, so that the other files get their turn.
+//
+// lastRead means that the file will not be read again. In that case read continues to the end. It then also emits an
+// unterminated last line, unless the file continues under another name.
+func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bool, err error) {
 	r := s.content(part)
 	if err := f.refreshHead(s, part); err != nil {
 		return false, err
 	}
-	// final means that the file will not grow. There are three cases: this is the last read and the file does not
-	// continue under another name; the file is in an archive that is not truncated; or it was rotated and has been idle
-	// for a while.
-	final := lastRead && !s.continued || s.isArchive && !part.partial ||
-		s.Path != s.unrotatedPath && s.wasRotated && time.Duration(s.idlePolls)*f.rules.Every >= rotatedIdleTimeout
-	split := logfile.Splitter{Form: part.form, First: f.firstLine, Skip: part.Skip}
+	// final means that the file will not grow, so an unterminated line at its end is complete. That is the case if the
+	// file has disappeared for good, is in a complete archive, or was renamed by log rotation and has been idle since.
+	goneForGood := lastRead && !s.mayContinue
+	inCompleteArchive := s.isArchive && !part.archiveTruncated
+	idleTime := time.Duration(s.idlePolls) * f.rules.Every
+	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
+	final := goneForGood || inCompleteArchive || rotatedAndIdle
+	splitter := logfile.Splitter{Form: part.encoding, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
-	for at := max(part.Offset, part.Lead); lastRead || part.Offset-startOffset < turnBytes; {
-		// Also read the bytes before at, from which the mark's checksums are computed.
-		start := max(0, at-tailBytes)
+	readOffset := max(part.Offset, part.Lead)
+	for lastRead || part.Offset-startOffset < maxBytesPerPoll {
+		// Also read up to tailBytes before the read offset, because the mark's checksums are computed from them.
+		start := max(0, readOffset-tailBytes)
 		n, err := r.ReadAt(f.buf, start)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return false, err
@@ -88,12 +100,12 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 			part.Modified = modified
 		}
 		atEOF := n < len(f.buf)
-		if int64(n) <= at-start {
+		if int64(n) <= readOffset-start { // no data beyond the read position
 			return false, nil
 		}
 		// Once the file has been idle for long enough, a pending multi-line record counts as complete.
-		split.Quiet = atEOF && s.idlePolls >= maxIdlePolls
-		at, err = f.emitRecords(part, &split, window{f.buf[:n], start}, at, atEOF && final)
+		splitter.Quiet = atEOF && s.idlePolls >= maxIdlePolls
+		readOffset, err = f.emitRecords(part, &splitter, window{b: f.buf[:n], start: start}, readOffset, atEOF && final)
 		if err != nil || atEOF {
 			return false, err
 		}
@@ -101,6 +113,7 @@ func (f *follower) read(s *source, part *filePart, lastRead bool) (more bool, er
 	return true, nil
 }
 
+// verify returns errReplaced if the content of r no longer matches the checksums in the mark.
 func (p *filePart) verify(r io.ReaderAt) error {
 	ok, err := p.matches(r)
 	if err == nil && !ok {
@@ -109,42 +122,51 @@ func (p *filePart) verify(r io.ReaderAt) error {
 	return err
 }
 
-// refreshHead extends the head digest of a file that was shorter than headBytes.
-func (f *follower) refreshHead(s *source, part *filePart) error {
+// refreshHead extends the head of a file that was shorter than headBytes when the head was last read. It returns
+// errReplaced if the file has to be treated as a new one.
+func (f *follower) refreshHead(s *followedFile, part *filePart) error {
+	// Length excludes trailing NUL bytes, so a complete head can be one byte short, as in UTF-16.
 	if s.isArchive || part.Length >= headBytes-1 {
 		return nil
 	}
-	current := filePart{Mark: Mark{Lead: part.Lead}}
-	head, err := current.readHead(s.file)
+	onDisk := filePart{Mark: Mark{Lead: part.Lead}}
+	head, err := onDisk.readHead(s.file)
 	if verifyErr := part.verify(s.file); verifyErr != nil {
 		return verifyErr
 	}
-	if part.Length == 0 && current.Length > 0 && !s.draining ||
-		part.Length > 0 && err == nil && !part.matchesHead(&current, head) {
-		// The head no longer matches, or an empty file now has content. That content may be a copy of another file, so
-		// the file must be discovered and checked again, unless this is its last read.
+	// An empty file now has content. That content may be a copy of another file, so the file must be discovered and
+	// checked again, unless this is its last read.
+	if part.Length == 0 && onDisk.Length > 0 && !s.draining {
 		return errReplaced
 	}
+	// The file no longer begins with the recorded bytes.
+	if part.Length > 0 && err == nil && !part.matchesHead(&onDisk, head) {
+		return errReplaced
+	}
+	// An unreadable head is an error only if nothing has been read from the file yet.
 	if err != nil && part.Offset == 0 {
 		return err
 	}
 	if err == nil {
-		part.form = current.form
-		part.Lead = current.Lead
-		part.Length = current.Length
-		part.Head = current.Head
+		part.encoding = onDisk.encoding
+		part.Lead = onDisk.Lead
+		part.Length = onDisk.Length
+		part.Head = onDisk.Head
 	}
 	return nil
 }
 
-// emitRecords emits the records of w from offset at, and returns where it stopped. The mark advances only to the end of
-// the last record, because the bytes after it may be overwritten.
-func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window, at int64, ended bool) (int64, error) {
+// emitRecords emits the records of w from offset at, and returns the offset at which it stopped. ended means that no
+// more data will follow w. The mark advances only to the end of the last record, because the file's writer may still
+// overwrite the bytes after it.
+func (f *follower) emitRecords(
+	part *filePart, splitter *logfile.Splitter, w window, at int64, ended bool,
+) (int64, error) {
 	recordEnd := part.Offset
 	for {
 		// Skip is set while the rest of a truncated record is being dropped.
-		skipping := split.Skip
-		n, record, truncated := split.Split(w.b[at-w.start:], ended)
+		skipping := splitter.Skip
+		n, record, truncated := splitter.Split(w.b[at-w.start:], ended)
 		if n == 0 {
 			break
 		}
@@ -161,7 +183,7 @@ func (f *follower) emitRecords(part *filePart, split *logfile.Splitter, w window
 	if recordEnd == part.Offset {
 		return at, nil
 	}
-	part.Skip = split.Skip
+	part.Skip = splitter.Skip
 	f.dirty = true
 	return at, part.advance(w, recordEnd)
 }
@@ -174,8 +196,10 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	if bytes.HasPrefix(record, []byte(fieldsLine)) {
 		part.Fields = string(record)
 	}
+	// A sender represents the origin of log lines, here the file. The node evicts a sender that has been silent for a
+	// long time, in which case a new one is needed.
 	if part.sender == nil || part.sender.IsEvicted() {
-		part.sender = f.in.Sender(part.name(), netip.Addr{})
+		part.sender = f.intake.Sender(part.name(), netip.Addr{})
 		// A file is finite, so the sender's silence must not be reported.
 		part.sender.MarkFinite()
 		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
@@ -184,9 +208,10 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 			}
 		}
 	}
+	// f.receipts is set if the node can report which lines it has already stored.
 	if f.receipts != nil {
-		// Skip a record that was already stored before a crash. The #Fields line is always passed on, because later
-		// lines need it.
+		// Skip a record that was already stored before a crash. Such records are identified by a tag, which is computed
+		// from the offset and the content. The #Fields line is always passed on, because later lines need it.
 		tag := recordTag(at, record)
 		if f.storedTags[tag] > 0 && part.Fields != string(record) {
 			f.storedTags[tag]--

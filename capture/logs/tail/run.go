@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/logs/logfile"
 )
 
-// Place lists and opens files.
+// Place is a location of log files, such as the local disk or a remote server. It lists and opens them.
 type Place interface {
 	List() ([]Entry, error)
 	Open(path string) (File, error)
@@ -27,14 +27,15 @@ type Entry struct {
 	Path, ID string
 	Size     int64
 	Modified time.Time
-	// Rotated means that only the file's name before rotation matches a pattern. Such a file is read if it was modified
-	// since that name was first seen.
+	// Rotated means that the file's current name matches no pattern, but its name before rotation does, as with
+	// app.log.1 for the pattern app.log. Such a file is skipped if it is older than the modification time that app.log
+	// had when the input first saw it.
 	Rotated bool
 	Err     error // why the path, which may be a pattern, cannot be examined; if set, the entry is not read
 }
 
-func (e Entry) sameSizeAndTime(entry Entry) bool {
-	return e.Size == entry.Size && e.Modified.Equal(entry.Modified)
+func (e Entry) sameSizeAndTime(other Entry) bool {
+	return e.Size == other.Size && e.Modified.Equal(other.Modified)
 }
 
 // File is an open file.
@@ -70,43 +71,47 @@ func infoOf(file File) fs.FileInfo {
 // Limits of one input.
 const (
 	filesMax        = 1024 // files open at once
-	maxRetiredMarks = 1024 // marks retained for files that have disappeared
+	maxRetiredMarks = 1024 // read states (marks) retained for files that have disappeared
 	headBytes       = logfile.HeadBytes
-	turnBytes       = 4 << 20
+	maxBytesPerPoll = 4 << 20 // read from one file in a poll, before the other files get their turn
 )
 
-// source is a followed file.
-type source struct {
+// followedFile is a file that is being read. unrotatedPath is its path without the suffix that rotation adds: app.log
+// for app.log.1.
+type followedFile struct {
 	Entry
 	unrotatedPath string
 	file          File // an archive is open only while it is read
 	isArchive     bool
-	parts         []*filePart // one, unless it is an archive
+	parts         []*filePart // read state of each member of an archive; a plain file has one part
 	idlePolls     int         // polls since the file changed
-	continued     bool        // it may continue under a rotated name, where its last line can still be completed
-	draining      bool        // it has disappeared, and is being read for the last time
-	wasRotated    bool        // it was rotated, rather than just named after a date
+	mayContinue   bool        // the file may reappear under a rotated name, where its last line can still be completed
+	draining      bool        // the file has disappeared, and is being read for the last time
+	wasRotated    bool        // the file was rotated, rather than just named after a date
 }
 
-func (s *source) close() {
-	if s.file != nil {
-		_ = s.file.Close()
+func (f *followedFile) close() {
+	if f.file != nil {
+		_ = f.file.Close()
 	}
-	s.file = nil
+	f.file = nil
 }
 
-// waitingFile is a listed file that is not followed. A parked one is not opened again until it changes or another file
-// disappears.
+// waitingFile is a listed file that is not followed. Normally the next poll tries it again. If parked is set, the file
+// is not opened again until it changes or a followed file disappears.
 type waitingFile struct {
 	Entry
 	parked bool
 }
 
-// follower reads the files of one place. A Mark is the read state of one file, and the position is the stored form of
-// all marks.
+// follower reads the files of one Place.
+//
+// A Mark is the read state of one file. It includes a digest of the file's first bytes (its head), by which the file is
+// recognized after a rename. The position is the stored form of all marks, from which the follower resumes after a
+// restart.
 type follower struct {
-	in  logs.Intake
-	out logs.Out
+	intake logs.Intake
+	out    logs.Out
 	// receipts reports which lines the node has already stored, to avoid duplicates after a crash. It may be nil.
 	receipts         logs.Receipts
 	reportUnreadable func([]logs.UnreadableFile)
@@ -115,32 +120,35 @@ type follower struct {
 	firstLine        *regexp.Regexp
 	buf              []byte
 
-	known    map[string]*source     // by ID
-	waiting  map[string]waitingFile // by ID
-	problems map[string]problem     // by name
+	followed map[string]*followedFile // by ID
+	waiting  map[string]waitingFile   // by ID
+	problems map[string]problem       // by name
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
 	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
-	storedTags       map[uint64]int   // tags of lines that were stored before a crash
-	loaded           time.Time
+	storedTags       map[uint64]int   // counts, by tag (line identifier), the lines that were stored before a crash
+	positionLoadedAt time.Time
 
-	firstRun          bool // no position is stored: Rules.Start decides where to begin
-	dirty             bool // the marks have changed since the position was stored
-	hasUnsavedFile    bool // a followed file is missing from the stored position
-	journalPointSaved bool // the stored position records a point in the journal
+	firstRun       bool // no position is stored: Rules.Start decides where to begin
+	dirty          bool // the marks have changed since the position was stored
+	hasUnsavedFile bool // a followed file is missing from the stored position
+	// journalPointSaved is set while the stored position includes a point in the node's event journal. After a crash,
+	// the journal is searched from that point for lines that are already stored.
+	journalPointSaved bool
 	emitted           bool // a record was emitted in the current poll
 }
 
 func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) *follower {
 	f := &follower{
-		in:               in,
+		intake: in,
+		// Wait makes the follower block while the node cannot accept more lines.
 		out:              in.Open(logs.Wait),
 		receipts:         logs.ReceiptsOf(ctx),
 		reportUnreadable: logs.UnreadableOf(ctx),
 		place:            place,
 		rules:            rules,
 		buf:              make([]byte, readBytes),
-		known:            map[string]*source{},
+		followed:         map[string]*followedFile{},
 		waiting:          map[string]waitingFile{},
 		problems:         map[string]problem{},
 		firstSeenModTime: map[string]int64{},
@@ -153,7 +161,7 @@ func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) 
 }
 
 func (f *follower) close() {
-	for _, s := range f.known {
+	for _, s := range f.followed {
 		s.close()
 	}
 }
@@ -178,16 +186,17 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 		}
 		if ctx.Err() != nil {
 			if f.journalPointSaved {
-				return f.savePosition(false)
+				// This is a clean stop, so the next start need not search the journal.
+				return f.savePosition(false /* mayEmitMore */)
 			}
 			return nil
 		}
 	}
 }
 
-// sources returns the followed files, oldest first.
-func (f *follower) sources() []*source {
-	return slices.SortedFunc(maps.Values(f.known), func(a, b *source) int {
+// followedFiles returns the followed files, oldest first.
+func (f *follower) followedFiles() []*followedFile {
+	return slices.SortedFunc(maps.Values(f.followed), func(a, b *followedFile) int {
 		return cmp.Or(a.Modified.Compare(b.Modified), cmp.Compare(b.Path, a.Path))
 	})
 }
@@ -199,8 +208,8 @@ func (f *follower) poll() (more bool, err error) {
 		return false, err
 	}
 	listed := map[string]Entry{}
-	paths := map[string]bool{}
-	defer f.publishProblems(paths)
+	listedPaths := map[string]bool{}
+	defer f.publishProblems(listedPaths)
 	for _, e := range list {
 		if e.Err != nil {
 			if !e.Rotated && !f.isExcluded(e.Path) {
@@ -209,15 +218,23 @@ func (f *follower) poll() (more bool, err error) {
 			continue
 		}
 		// If one file is listed under several names, prefer a name that matches a pattern directly.
-		if previous, ok := listed[e.ID]; (!ok || previous.Rotated && !e.Rotated) &&
-			(f.known[e.ID] != nil || !f.isExcluded(e.Path)) {
-			listed[e.ID] = e
-			paths[e.Path] = true
+		previous, alreadyListed := listed[e.ID]
+		isBetterName := previous.Rotated && !e.Rotated
+		if alreadyListed && !isBetterName {
+			continue
 		}
+		// An exclusion does not apply to a file that is already followed.
+		if f.followed[e.ID] == nil && f.isExcluded(e.Path) {
+			continue
+		}
+		listed[e.ID] = e
+		listedPaths[e.Path] = true
 	}
+	// Forget the waiting files that are no longer listed.
 	maps.DeleteFunc(f.waiting, func(id string, _ waitingFile) bool { return listed[id].ID == "" })
 	f.emitted = false
-	for _, s := range f.sources() { // before following new files, which may be renamed known ones
+	// Update the followed files first, because a file that looks new may be one of them under another name.
+	for _, s := range f.followedFiles() {
 		if err := f.handleError(s, f.update(s, listed)); err != nil {
 			return false, err
 		}
@@ -226,7 +243,7 @@ func (f *follower) poll() (more bool, err error) {
 	f.dirty = f.dirty || f.firstRun
 	f.firstRun = false
 	unpacking := false // one archive at a time, to limit memory use
-	for _, s := range f.sources() {
+	for _, s := range f.followedFiles() {
 		if s.isArchive && unpacking {
 			continue
 		}
@@ -235,7 +252,9 @@ func (f *follower) poll() (more bool, err error) {
 			return false, err
 		}
 		more = more || hasMore
-		unpacking = unpacking || hasMore && s.isArchive
+		if hasMore && s.isArchive {
+			unpacking = true
+		}
 	}
 	if f.dirty || f.journalPointSaved {
 		return more, f.savePosition(f.emitted)
@@ -243,8 +262,9 @@ func (f *follower) poll() (more bool, err error) {
 	return more, nil
 }
 
-// handleError handles an error from reading s. It returns only errors of the node, which stop the input.
-func (f *follower) handleError(s *source, err error) error {
+// handleError handles an error from reading s. An error that concerns only this file is handled here. A fatalError,
+// which is a failure of the node, is returned and stops the input.
+func (f *follower) handleError(s *followedFile, err error) error {
 	var fatal fatalError
 	switch {
 	case errors.As(err, &fatal):
@@ -258,20 +278,21 @@ func (f *follower) handleError(s *source, err error) error {
 }
 
 // update refreshes s from the listing. It returns errReplaced if the file or its content has disappeared.
-func (f *follower) update(s *source, listed map[string]Entry) error {
+func (f *follower) update(s *followedFile, listed map[string]Entry) error {
 	e := listed[s.ID]
+	isListed := e.ID != ""
 	changed := !s.sameSizeAndTime(e)
 	s.idlePolls++
 	if changed {
 		s.idlePolls = 0
 	}
-	if s.isArchive && (changed || e.ID == "") {
+	if s.isArchive && (changed || !isListed) {
 		return errReplaced
 	}
-	// The file is no longer listed.
-	if e.ID == "" {
+	if !isListed {
 		return f.drain(s, listed)
 	}
+	// The file was renamed. Clearing a part's sender makes its later lines carry the new name.
 	if e.Path != s.Path {
 		s.unrotatedPath = unrotatedPath(e.Path)
 		s.wasRotated = true
@@ -286,7 +307,8 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		return nil
 	}
 	firstPart := s.parts[0]
-	if e.ID == e.Path { // the open file may no longer be the one at this path
+	if e.ID == e.Path { // the place has no stable IDs, so reopen the path: it may now name another file
+		// A file that has not changed for several polls need not be reopened.
 		if s.idlePolls > maxIdlePolls {
 			return nil
 		}
@@ -294,6 +316,7 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		if err != nil {
 			return err
 		}
+		// verify returns errReplaced if the content no longer matches the checksums in the mark.
 		if err := firstPart.verify(file); err != nil {
 			_ = file.Close()
 			if errors.Is(err, errReplaced) {
@@ -304,28 +327,40 @@ func (f *follower) update(s *source, listed map[string]Entry) error {
 		s.close()
 		s.file = file
 	}
-	// Length is the size of the head by which the file is recognized, and is 0 for an empty file.
-	if err := firstPart.verify(s.file); err != nil || firstPart.Length > 0 || !changed {
+	if err := firstPart.verify(s.file); err != nil {
 		return err
 	}
-	return errReplaced // it was empty; rediscover it in this poll
+	// Length is the size of the head by which the file is recognized. A file that was empty has no head. Once it
+	// changes, it is treated as replaced, so that this poll discovers it again as a new file.
+	if firstPart.Length == 0 && changed {
+		return errReplaced
+	}
+	return nil
 }
 
-// drain reads the rest of a file that is reachable only through its open handle.
-func (f *follower) drain(s *source, listed map[string]Entry) error {
+// drain reads the rest of a file that is reachable only through its open handle. Unless the input must stop, it returns
+// errReplaced, so that the caller stops following the file.
+func (f *follower) drain(s *followedFile, listed map[string]Entry) error {
 	part := s.parts[0]
-	if part.Length == 0 && s.Path != s.unrotatedPath { // an empty copy was replaced by the complete one
+	// An empty file under a rotated name was a copy in progress. The complete copy has replaced it, so there is nothing
+	// to read.
+	if part.Length == 0 && s.Path != s.unrotatedPath {
 		return errReplaced
 	}
 	for id, e := range listed {
 		// The file may continue in a rotated file of the same log that is new or has just changed.
-		if o := f.known[id]; id != s.ID && (o == nil || !o.sameSizeAndTime(e) || o.idlePolls == 0) &&
-			e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath && !e.Modified.Before(s.Modified) {
-			s.continued = true
+		other := f.followed[id]
+		isNewOrChanged := other == nil || !other.sameSizeAndTime(e) || other.idlePolls == 0
+		if id == s.ID || !isNewOrChanged {
+			continue
+		}
+		isRotationOfLog := e.Path != s.unrotatedPath && unrotatedPath(e.Path) == s.unrotatedPath
+		if isRotationOfLog && !e.Modified.Before(s.Modified) {
+			s.mayContinue = true
 		}
 	}
 	s.draining = true
-	_, err := f.read(s, part, true)
+	_, err := f.read(s, part, true /* lastRead */)
 	if errors.As(err, new(fatalError)) {
 		return err
 	}
@@ -338,53 +373,69 @@ func (f *follower) drain(s *source, listed map[string]Entry) error {
 // followNewFiles starts following the new files, originals before their copies: unrotated names first, archives last,
 // and longer files before shorter ones.
 func (f *follower) followNewFiles(listed map[string]Entry) {
-	var ranks [3][]Entry
+	const (
+		rankUnrotated = iota
+		rankRotated
+		rankArchive
+		rankCount
+	)
+	var entriesByRank [rankCount][]Entry
 	for id, e := range listed {
-		if w := f.waiting[id]; f.known[id] != nil || w.parked && w.sameSizeAndTime(e) && w.Path == e.Path {
+		w := f.waiting[id]
+		staysParked := w.parked && w.sameSizeAndTime(e) && w.Path == e.Path
+		if f.followed[id] != nil || staysParked {
 			continue
 		}
-		rank, name := 1, unrotatedPath(e.Path)
-		if name == e.Path {
-			rank = 0
+		logPath := unrotatedPath(e.Path)
+		rank := rankRotated
+		if logPath == e.Path {
+			rank = rankUnrotated
 		} else if packedSuffix.MatchString(e.Path) {
-			rank = 2
+			rank = rankArchive
 		}
-		if _, ok := f.firstSeenModTime[name]; !ok && !e.Rotated {
-			f.firstSeenModTime[name] = e.Modified.UnixNano()
+		if _, ok := f.firstSeenModTime[logPath]; !ok && !e.Rotated {
+			f.firstSeenModTime[logPath] = e.Modified.UnixNano()
 		}
-		ranks[rank] = append(ranks[rank], e)
+		entriesByRank[rank] = append(entriesByRank[rank], e)
 	}
 	openFiles := 0
-	for _, s := range f.known {
+	for _, s := range f.followed {
 		if !s.isArchive {
 			openFiles++
 		}
 	}
-	for _, entries := range ranks {
+	for _, entries := range entriesByRank {
 		slices.SortFunc(entries, func(a, b Entry) int {
 			return cmp.Or(cmp.Compare(b.Size, a.Size), cmp.Compare(a.Path, b.Path))
 		})
 		for _, e := range entries {
-			// Park the rotated files that are older than the time when their log was first seen.
-			if since, ok := f.firstSeenModTime[unrotatedPath(e.Path)]; e.Rotated &&
-				(!ok || e.Modified.UnixNano() < since) {
-				f.waiting[e.ID] = waitingFile{e, true}
+			// Park a rotated file that is older than its unrotated log file was when first seen, or whose unrotated log
+			// file has never been seen.
+			firstSeen, logSeen := f.firstSeenModTime[unrotatedPath(e.Path)]
+			predatesLog := !logSeen || e.Modified.UnixNano() < firstSeen
+			if e.Rotated && predatesLog {
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 				continue
 			}
-			if openFiles >= filesMax || len(f.known) >= filesMax+maxRetiredMarks {
+			if openFiles >= filesMax || len(f.followed) >= filesMax+maxRetiredMarks {
 				f.report(otherFilesName, errTooMany)
 				return
 			}
 			f.resetProblems(e.Path)
-			switch err := f.startFollowing(e); {
-			case err == nil && !f.known[e.ID].isArchive:
-				openFiles++
-			case err == nil, errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
+			err := f.startFollowing(e)
+			switch {
+			case err == nil:
+				if !f.followed[e.ID].isArchive {
+					openFiles++
+				}
+			case errors.Is(err, errReplaced), errors.Is(err, fs.ErrNotExist):
+				// The file changed or disappeared after the listing. The next poll lists it again if it still exists.
 			case errors.Is(err, errDeferred):
-				f.waiting[e.ID] = waitingFile{e, true}
+				// The file is still being written, or is a copy of a followed file.
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 			case errors.Is(err, logfile.ErrUnreadable):
 				f.reportContent(e.Path, e.Path, err)
-				f.waiting[e.ID] = waitingFile{e, true}
+				f.waiting[e.ID] = waitingFile{Entry: e, parked: true}
 			default:
 				f.report(e.Path, err)
 				f.waiting[e.ID] = waitingFile{Entry: e}
@@ -395,14 +446,16 @@ func (f *follower) followNewFiles(listed map[string]Entry) {
 
 var errTooMany = errors.New("there are more files than the 1024 that an input follows: some are not read")
 
-// readBatch reads the next batch from a file, or from the first unfinished part of an archive.
-func (f *follower) readBatch(s *source) (more bool, err error) {
+// readBatch reads the next batch from a file, or from the first unfinished part of an archive. It reports whether more
+// may be ready. For an archive, that is true until a call finds no unfinished part.
+func (f *follower) readBatch(s *followedFile) (more bool, err error) {
 	if !s.isArchive {
 		part := s.parts[0]
+		// Skip a file that is fully read and has been idle long enough for its last multi-line record to be complete.
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
-		return f.read(s, part, false)
+		return f.read(s, part, false /* lastRead */)
 	}
 	i := slices.IndexFunc(s.parts, func(part *filePart) bool { return !part.Done })
 	if i < 0 {
@@ -423,7 +476,7 @@ func (f *follower) readBatch(s *source) (more bool, err error) {
 	}
 	current := s.parts[i]
 	if current.Offset < current.size {
-		more, err = f.read(s, current, false)
+		more, err = f.read(s, current, false /* lastRead */)
 		if err != nil {
 			current.unpacked = nil
 			return false, err
@@ -445,9 +498,9 @@ func (f *follower) isExcluded(name string) bool {
 }
 
 // forget stops following a file and retains its marks.
-func (f *follower) forget(s *source) {
+func (f *follower) forget(s *followedFile) {
 	s.close()
-	delete(f.known, s.ID)
+	delete(f.followed, s.ID)
 	for _, part := range s.parts {
 		if part.Length > 0 {
 			f.retired = append(f.retired, part.Mark)
@@ -455,5 +508,6 @@ func (f *follower) forget(s *source) {
 	}
 	f.retired = f.retired[max(0, len(f.retired)-maxRetiredMarks):]
 	f.dirty = true
+	// A parked file may be a copy of the one that is gone, so all parked files are examined again.
 	maps.DeleteFunc(f.waiting, func(_ string, w waitingFile) bool { return w.parked })
 }

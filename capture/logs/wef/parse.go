@@ -40,11 +40,14 @@ func parse(body []byte) (e envelope, err error) {
 	}
 	// Events may contain characters that XML forbids. Rejecting them would make the host resend the same batch forever.
 	d := xml.NewDecoder(bytes.NewReader(bytes.Map(func(r rune) rune {
-		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xfffe || r == 0xffff {
+		isForbiddenControl := r < ' ' && r != '\t' && r != '\n' && r != '\r'
+		isNonCharacter := r == 0xfffe || r == 0xffff
+		if isForbiddenControl || isNonCharacter {
 			return '\ufffd'
 		}
 		return r
 	}, body)))
+	// The text is UTF-8 by now, whichever encoding its XML declaration names.
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	if err = d.Decode(&e); err == nil && e.Action == "" {
 		err = errors.New("the message names no action")

@@ -20,10 +20,10 @@ import (
 )
 
 const (
-	bodyMax        = 2 * envelopeBytes
-	bookmarkMax    = 16 << 10
-	readersMax     = 32 // messages in memory at once
-	requestTimeout = 30 * time.Second
+	bodyMax               = 2 * envelopeBytes
+	bookmarkMax           = 16 << 10
+	maxConcurrentMessages = 32 // messages in memory at once
+	requestTimeout        = 30 * time.Second
 )
 
 // Run implements logs.Input.
@@ -37,7 +37,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		return fmt.Errorf("listen for Windows hosts: %w", err)
 	}
 	in.Listening(l.Addr())
-	handler := &collector{in: in, channels: c.Channels, readers: make(chan struct{}, readersMax)}
+	handler := &collector{intake: in, channels: c.Channels, messageSlots: make(chan struct{}, maxConcurrentMessages)}
 	server := &http.Server{
 		Handler:        handler,
 		BaseContext:    func(net.Listener) context.Context { return ctx },
@@ -46,8 +46,10 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 		MaxHeaderBytes: 16 << 10,
 		ErrorLog:       slog.NewLogLogger(in.Log().Handler(), slog.LevelDebug),
 	}
-	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
+	stopWatching := context.AfterFunc(ctx, func() { _ = l.Close() })
+	defer stopWatching()
 	err = server.Serve(tls.NewListener(logs.LimitConnections(in, l), tlsConfig))
+	// Let the requests that are being stored finish, so that their hosts do not send the same events again.
 	handler.requests.Stop(ctx, server)
 	if ctx.Err() != nil {
 		return nil
@@ -55,12 +57,14 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return fmt.Errorf("serve Windows hosts: %w", err)
 }
 
+// collector serves Windows Event Forwarding over HTTPS. It identifies each host by its client certificate, and handles
+// one message of a host at a time.
 type collector struct {
-	in          logs.Intake
-	channels    []string
-	readers     chan struct{}
-	requests    logs.Requests
-	activeHosts sync.Map // hosts that hold or wait for a slot in readers
+	intake       logs.Intake
+	channels     []string
+	messageSlots chan struct{}
+	requests     logs.Requests
+	activeHosts  sync.Map // hosts that hold or wait for one of the messageSlots
 }
 
 func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -75,15 +79,15 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.activeHosts.Delete(host)
 	select {
-	case c.readers <- struct{}{}:
-		defer func() { <-c.readers }()
+	case c.messageSlots <- struct{}{}:
+		defer func() { <-c.messageSlots }()
 	case <-r.Context().Done():
 		http.Error(w, "the collector stops", http.StatusServiceUnavailable)
 		return
 	}
 	host = strings.ToLower(host)
 	remote, _ := netip.ParseAddrPort(r.RemoteAddr) // a TCP address always parses
-	from := c.in.Sender(host, remote.Addr().Unmap())
+	sender := c.intake.Sender(host, remote.Addr().Unmap())
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
 	if err == nil && len(body) == 0 { // Windows first probes authentication with an empty request
 		return
@@ -93,63 +97,74 @@ func (c *collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		e, err = parse(body)
 	}
 	if err != nil {
-		from.Malformed("envelope", []byte(err.Error()), time.Now())
+		sender.Malformed("envelope", []byte(err.Error()), time.Now())
 		http.Error(w, "that is no message of WS-Management", http.StatusBadRequest)
 		return
 	}
-	switch response, err := c.handleMessage(r, host, from, e); {
+	response, err := c.handleMessage(r, host, sender, e)
+	switch {
 	case err != nil:
 		http.Error(w, "the events cannot be stored now", http.StatusServiceUnavailable)
 	case response == "":
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		// encoding to UTF-16 cannot fail
-		wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
+		encoded, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(response)
 		w.Header().Set("Content-Type", "application/soap+xml;charset=UTF-16")
-		_, _ = io.WriteString(w, wide) // a host that gets no response resends
+		_, _ = io.WriteString(w, encoded) // a host that gets no response resends
 	}
 }
 
-func (c *collector) handleMessage(r *http.Request, host string, from *logs.Sender, e envelope) (string, error) {
+// handleMessage handles one WS-Management message and returns the response, or "" if the message needs none.
+func (c *collector) handleMessage(r *http.Request, host string, sender *logs.Sender, e envelope) (string, error) {
 	switch e.Action {
-	case actionEnumerate:
+	case actionEnumerate: // the host asks which events it should send
 		chain := r.TLS.VerifiedChains[0]
-		// Load the host's bookmark, which store saved with Keep. The issuer passed below is the second certificate of
-		// the chain, or the only one.
-		bookmark, err := c.in.Position(host)
-		return reply(e, actionEnumerate+"Response",
-			enumerateResponse(r.Host, chain[min(1, len(chain)-1)], c.channels, string(bookmark))), err
+		issuer := chain[min(1, len(chain)-1)] // the second certificate of the chain, or the only one
+		// The bookmark tells the host where to resume sending. storeEvents has saved it as the host's read position.
+		bookmark, err := c.intake.Position(host)
+		body := enumerateResponse(r.Host, issuer, c.channels, string(bookmark))
+		return reply(e, actionEnumerate+"Response", body), err
 	case actionEvents:
-		return reply(e, actionAck, ""), c.requests.Store(func() error { return c.store(r.Context(), host, from, e) })
+		ack := reply(e, actionAck, "")
+		// requests.Store delays a shutdown until the events are written.
+		return ack, c.requests.Store(func() error { return c.storeEvents(r.Context(), host, sender, e) })
 	case actionHeartbeat:
-		from.RecordLookup(time.Now())
-	case actionDroppedEvents:
-		from.CountDropped(1)
+		// A heartbeat has no events. Record only the time of the contact.
+		sender.RecordLookup(time.Now())
+	case actionDroppedEvents: // the host reports that it has lost events
+		sender.CountDropped(1)
 	default: // End or SubscriptionEnd
 		return "", nil
 	}
 	return reply(e, actionAck, ""), nil
 }
 
-// store writes the events and the bookmark of a message. It refuses for backpressure only before the first event,
-// because the host would resend all of them.
-func (c *collector) store(ctx context.Context, host string, from *logs.Sender, e envelope) error {
-	// An empty commit probes for backpressure without writing anything.
-	if err := cmp.Or(ctx.Err(), c.in.Open(logs.Refuse).Commit(ctx)); err != nil {
+// storeEvents writes the events and the bookmark of a message. If the event store is overloaded, it refuses the message
+// before writing anything. Once it has begun to write, it waits instead of refusing. Otherwise the host would resend
+// the whole message and duplicate the events already written.
+func (c *collector) storeEvents(ctx context.Context, host string, sender *logs.Sender, e envelope) error {
+	// An empty commit with the policy logs.Refuse fails if the event store is overloaded, and writes nothing.
+	if err := cmp.Or(ctx.Err(), c.intake.Open(logs.Refuse).Commit(ctx)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*requestTimeout)
 	defer cancel()
-	out := c.in.Open(logs.Wait)
+	out := c.intake.Open(logs.Wait)
 	for _, text := range e.Events {
+		// Reject an event that names another computer than the authenticated host.
 		if !isFromHost(text, host) {
-			from.Malformed("computer", []byte(text), time.Now())
-		} else if err := out.Line(from, []byte(strings.TrimSpace(text))); err != nil {
+			sender.Malformed("computer", []byte(text), time.Now())
+		} else if err := out.Line(sender, []byte(strings.TrimSpace(text))); err != nil {
 			return err
 		}
 	}
-	if err := out.Commit(ctx); err != nil || e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
+	if err := out.Commit(ctx); err != nil {
 		return err
 	}
-	return c.in.Keep(host, []byte(e.Bookmark.XML))
+	if e.Bookmark.XML == "" || len(e.Bookmark.XML) > bookmarkMax {
+		return nil
+	}
+	// Save the bookmark as the host's read position.
+	return c.intake.Keep(host, []byte(e.Bookmark.XML))
 }

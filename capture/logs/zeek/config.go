@@ -16,7 +16,8 @@ type Config struct{ tail.Config }
 // New returns the default configuration.
 func New() *Config { return &Config{*tail.New()} }
 
-// Run implements logs.Input.
+// Run implements logs.Input. It follows the files, and parses each line into an event. logs.Translated takes a factory
+// of parsers, because a parser has state and is not safe for concurrent use.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	return c.Config.Run(ctx, logs.Translated(in, func() func(*logs.Sender, []byte, *event.Event) error {
 		read := NewReader()
@@ -27,7 +28,7 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 // NewReader returns a function that parses one line of the named file into e. The function returns logs.ErrSkip for
 // header and empty lines, and is not safe for concurrent use.
 func NewReader() func(file string, line []byte, e *event.Event) error {
-	r := &reader{files: map[string]*columns{}, readHeader: readHeader}
+	r := &reader{columnsByFile: map[string]*columns{}, readHeader: readHeader}
 	return r.read
 }
 

@@ -78,12 +78,13 @@ type columns struct {
 	unset        string
 }
 
+// filesMax limits the number of files whose headers are cached. At the limit, the cache is cleared.
 const filesMax = 4096
 
 type reader struct {
-	parser     fastjson.Parser
-	files      map[string]*columns
-	readHeader func(path string) ([]byte, error)
+	parser        fastjson.Parser
+	columnsByFile map[string]*columns
+	readHeader    func(path string) ([]byte, error)
 }
 
 // read parses one line of a file into e.
@@ -91,20 +92,20 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 	if len(line) > 0 && line[0] == '{' {
 		return r.readJSON(file, line, e)
 	}
-	c := r.files[file]
+	c := r.columnsByFile[file]
 	if c == nil {
-		if len(r.files) >= filesMax {
-			clear(r.files)
+		if len(r.columnsByFile) >= filesMax {
+			clear(r.columnsByFile)
 		}
 		c = newColumns()
-		r.files[file] = c
+		r.columnsByFile[file] = c
 		if len(line) > 0 && line[0] != '#' { // reading resumed in the middle of the file
 			text, err := r.readHeader(file)
 			if err != nil {
 				return fmt.Errorf("read the columns of %s: %w", file, err)
 			}
-			for head := range bytes.SplitSeq(text, []byte("\n")) {
-				c.parseHeaderLine(head)
+			for headerLine := range bytes.SplitSeq(text, []byte("\n")) {
+				c.parseHeaderLine(headerLine)
 			}
 		}
 	}
@@ -124,8 +125,10 @@ func (r *reader) read(file string, line []byte, e *event.Event) error {
 		}
 		name := c.names[columnIndex]
 		columnIndex++
+		if value == c.unset || value == c.empty {
+			continue
+		}
 		switch {
-		case value == c.unset || value == c.empty:
 		case name == "ts":
 			setTime(e, value)
 		case strings.Contains(value, c.setSeparator) && isListColumn(logName, name):
@@ -142,7 +145,8 @@ func newColumns() *columns {
 	return &columns{separator: "\t", setSeparator: ",", empty: "(empty)", unset: "-"}
 }
 
-// parseHeaderLine parses a line that begins with '#'.
+// parseHeaderLine parses a line that begins with '#'. In the #separator line, a space follows the name. In all other
+// lines, the separator that it has declared does.
 func (c *columns) parseHeaderLine(line []byte) {
 	name, rest, _ := strings.Cut(strings.TrimRight(string(line), "\r"), " ")
 	if name == "#separator" {
@@ -193,8 +197,8 @@ func isListColumn(logName, name string) bool {
 	if !ok {
 		return false
 	}
-	_, list := n.Type()
-	return list
+	_, isList := n.Type()
+	return isList
 }
 
 func fieldFor(e *event.Event, logName, name string) event.Name {
@@ -213,14 +217,15 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 	if err != nil {
 		return fmt.Errorf("read a line of Zeek: %w", err)
 	}
-	declared := v.GetStringBytes("_path")
-	if declared == nil {
-		declared = v.GetStringBytes("@stream")
+	declaredLogName := v.GetStringBytes("_path")
+	if declaredLogName == nil {
+		declaredLogName = v.GetStringBytes("@stream")
 	}
-	logName := logNameOf(string(declared), file)
+	logName := logNameOf(string(declaredLogName), file)
 	initEvent(e, logName, line)
 	v.GetObject().Visit(func(key []byte, v *fastjson.Value) {
 		name := string(key)
+		// Accept id_orig_h as another spelling of id.orig_h, and so on.
 		if rest, ok := strings.CutPrefix(name, "id_"); ok {
 			name = "id." + rest
 		}
@@ -232,7 +237,7 @@ func (r *reader) readJSON(file string, line []byte, e *event.Event) error {
 				setTime(e, v.String())
 			}
 		// Skip null values and metadata such as _path and @stream.
-		case name[:min(1, len(name))] == "_" || name[:min(1, len(name))] == "@" || v.Type() == fastjson.TypeNull:
+		case strings.HasPrefix(name, "_"), strings.HasPrefix(name, "@"), v.Type() == fastjson.TypeNull:
 		case v.Type() == fastjson.TypeArray:
 			var list []string
 			for _, item := range v.GetArray() {
@@ -292,7 +297,8 @@ func initEvent(e *event.Event, logName string, line []byte) {
 func setTime(e *event.Event, s string) {
 	if f, err := strconv.ParseFloat(s, 64); err == nil && f > 0 && f < math.MaxUint32 {
 		seconds, fraction := math.Modf(f)
-		e.Time = time.Unix(int64(seconds), int64(math.Round(fraction*1e6))*1000).UnixNano()
+		microseconds := int64(math.Round(fraction * 1e6))
+		e.Time = time.Unix(int64(seconds), microseconds*int64(time.Microsecond)).UnixNano()
 	} else if at, err := time.Parse(time.RFC3339Nano, s); err == nil {
 		e.Time = at.UnixNano()
 	}

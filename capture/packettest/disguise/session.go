@@ -15,6 +15,12 @@ const (
 )
 
 // teardownScripts returns cases with FINs and RSTs that hosts ignore, and some that they accept.
+//
+// In all scripts, Attack is the request that must be detected, and Harmless is a request that must raise no alert.
+//
+// A seg is one TCP segment. Its offset counts from the first byte after the SYN, so the SYN itself is at -1. Without
+// flags, it is sent with ACK, so the empty seg is a bare ACK. Its ack field is added to the correct acknowledgement
+// number.
 func teardownScripts() []script {
 	var list []script
 	// addBeforeAndMid adds two cases: one sends s before the request, and the other in the middle of it.
@@ -34,11 +40,13 @@ func teardownScripts() []script {
 		addBeforeAndMid(f.name+"-after-window", seg{offset: 1 << 30, flags: f.flags})
 		addBeforeAndMid(f.name+"-before-window", seg{offset: -1, flags: f.flags})
 		addBeforeAndMid(f.name+"-far-before", seg{offset: -100_000, flags: f.flags})
-		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badSum: true})
-		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIP: true})
+		addBeforeAndMid(f.name+"-bad-checksum", seg{flags: f.flags, badTCPChecksum: true})
+		addBeforeAndMid(f.name+"-bad-ip-checksum", seg{flags: f.flags, badIPChecksum: true})
+		// With a TTL of 2, the segment expires before it reaches the server.
 		addBeforeAndMid(f.name+"-lost", seg{flags: f.flags, ttl: 2})
+		// Option 19 is an 18-byte TCP MD5 signature. Two NOP options pad it.
 		addBeforeAndMid(f.name+"-md5", seg{flags: f.flags, opts: append([]byte{19, 18}, "mmmmmmmmmmmmmmmm\x01\x01"...)})
-		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ack: 100_000})
+		addBeforeAndMid(f.name+"-ack-ahead", seg{flags: f.flags, ackDelta: 100_000})
 		list = append(list, requestScript(f.name+"-server-exact", func(sb *sessionBuilder) {
 			sb.send(toClient, seg{flags: f.flags})
 			sb.send(toServer, seg{data: Attack})
@@ -87,6 +95,7 @@ func teardownScripts() []script {
 			attackPart(0, 20)),
 		requestScript("fin-then-data-next", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{flags: fin | ack}, seg{offset: 1, data: Attack})
+			// The FIN has used one sequence number, so advance the client's offset by one.
 			sb.markReceived(1)
 		}),
 		segmentScript("fin-early-data", attackPart(0, 10), seg{offset: 10, flags: fin | ack},
@@ -103,7 +112,7 @@ func unusualHandshakeScripts() []script {
 	return []script{
 		handshakeScript("plain", func(sb *sessionBuilder) { sb.handshake() }),
 		handshakeScript("open-ecn", func(sb *sessionBuilder) {
-			// 0x80 is the CWR flag and 0x40 is ECE.
+			// The client sets both ECN flags, CWR (0x80) and ECE (0x40). The server answers with ECE.
 			sb.send(toServer, seg{offset: -1, flags: syn | 0xc0, opts: synOptions[:]})
 			sb.send(toClient, seg{offset: -1, flags: syn | ack | 0x40, opts: synOptions[:]})
 			sb.send(toServer, seg{})
@@ -165,20 +174,20 @@ func unusualHandshakeScripts() []script {
 		}),
 		handshakeScript("synack-wrong-ack-first", func(sb *sessionBuilder) {
 			sb.syn()
-			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ackDelta: 500, opts: synOptions[:]})
 			sb.synAck()
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("synack-wrong-ack-last", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toClient, seg{offset: -1, flags: syn | ack, ack: 500, opts: synOptions[:]})
+			sb.send(toClient, seg{offset: -1, flags: syn | ack, ackDelta: 500, opts: synOptions[:]})
 			sb.send(toServer, seg{})
 		}),
 		handshakeScript("open-third-wrong-ack", func(sb *sessionBuilder) {
 			sb.syn()
 			sb.synAck()
-			sb.send(toServer, seg{ack: 900}, seg{})
+			sb.send(toServer, seg{ackDelta: 900}, seg{})
 		}),
 		handshakeScript("open-third-wrong-seq", func(sb *sessionBuilder) {
 			sb.syn()
@@ -250,7 +259,7 @@ func repeatedSYNScripts() []script {
 			{"", seg{offset: -1, flags: syn}},
 			{"-other-isn", seg{offset: 7_000_000, flags: syn}},
 			{"-in-window", seg{offset: 100, flags: syn}},
-			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badSum: true}},
+			{"-bad-checksum", seg{offset: 7_000_000, flags: syn, badTCPChecksum: true}},
 			{"-lost", seg{offset: 7_000_000, flags: syn, ttl: 2}},
 			{"-lower-isn", seg{offset: -900, flags: syn}},
 			{"-syn-ack", seg{offset: 7_000_000, flags: syn | ack}},
@@ -268,43 +277,51 @@ func repeatedSYNScripts() []script {
 
 // portReuseScripts returns cases with two connections on the same ports, and the attack in the second one.
 func portReuseScripts() []script {
+	// These are the ways in which the first connection ends. sb.nextOffset holds each side's next in-order offset. Here
+	// and in sb.isn, index 0 is the client and index 1 the server.
 	ends := []struct {
 		name string
 		run  func(sb *sessionBuilder)
 	}{
 		{"fin", func(sb *sessionBuilder) { sb.close() }},
-		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: fin | ack}) }},
-		{"half-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: fin | ack}) }},
+		{"half", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: fin | ack}) }},
+		{
+			"half-server",
+			func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: fin | ack}) },
+		},
 		{"none", func(*sessionBuilder) {}},
-		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.next[0], flags: rst}) }},
-		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.next[1], flags: rst | ack}) }},
+		{"rst", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: sb.nextOffset[0], flags: rst}) }},
+		{"rst-server", func(sb *sessionBuilder) { sb.send(toClient, seg{offset: sb.nextOffset[1], flags: rst | ack}) }},
 		{"rst-out", func(sb *sessionBuilder) { sb.send(toServer, seg{offset: 1_000_000 - 1, flags: rst}) }},
 	}
 	var list []script
-	for _, e := range ends {
-		for _, n := range []struct {
+	for _, ending := range ends {
+		// isn is the client's initial sequence number in the second connection. In the first connection it is 1000.
+		// 1067 is the number that follows the first connection's SYN, 65-byte request and FIN.
+		for _, second := range []struct {
 			name string
 			isn  uint32
 		}{{"higher", 900_000}, {"lower", 5}, {"same", 1000}, {"next", 1067}} {
-			list = append(list, script{"reuse-" + e.name + "-" + n.name, func(sb *sessionBuilder) {
+			list = append(list, script{"reuse-" + ending.name + "-" + second.name, func(sb *sessionBuilder) {
 				sb.handshake()
 				sb.sendRequest(Harmless)
 				sb.sendResponse()
-				e.run(sb)
-				sb.reconnect(n.isn)
+				ending.run(sb)
+				sb.reconnect(second.isn)
 				sb.exchange(Attack)
 			}})
 		}
-		for _, s := range []time.Duration{30, 120, 700, 4000} {
-			list = append(list, script{fmt.Sprintf("reuse-%s-after-%ds", e.name, s), func(sb *sessionBuilder) {
-				sb.handshake()
-				sb.sendRequest(Harmless)
-				sb.sendResponse()
-				e.run(sb)
-				sb.wait(s * time.Second)
-				sb.reconnect(900_000)
-				sb.exchange(Attack)
-			}})
+		for _, seconds := range []time.Duration{30, 120, 700, 4000} {
+			list = append(list,
+				script{fmt.Sprintf("reuse-%s-after-%ds", ending.name, seconds), func(sb *sessionBuilder) {
+					sb.handshake()
+					sb.sendRequest(Harmless)
+					sb.sendResponse()
+					ending.run(sb)
+					sb.wait(seconds * time.Second)
+					sb.reconnect(900_000)
+					sb.exchange(Attack)
+				}})
 		}
 	}
 	// In this case the server has forgotten the first connection.

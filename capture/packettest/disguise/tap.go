@@ -5,11 +5,16 @@ import (
 	"strings"
 )
 
-// skewedCaptureScripts returns captures in which the two directions are out of sync, and cases with false
-// acknowledgements.
+// skewedCaptureScripts returns captures in which the two directions are out of sync, and captures with false
+// acknowledgements. A script builds one TCP session, in which the client sends the HTTP request Attack and the server
+// responds with Answer.
 func skewedCaptureScripts() []script {
-	// In these scripts, seg{} is a bare ACK, and sb.next holds the next stream offset of the client (0) and the server
-	// (1).
+	// In these scripts, seg describes a TCP segment, and seg{} is a bare ACK. Its offset field is the position in the
+	// sender's stream. Its ack field is added to the correct acknowledgement number.
+	//
+	// sb.nextOffset[0] is the client's next stream offset, and sb.nextOffset[1] is the server's. Advancing an offset
+	// makes the other side acknowledge those bytes, without adding a packet. markReceived does this for the client's
+	// offset.
 	return []script{
 		{"order-request-captured-before-synack", func(sb *sessionBuilder) {
 			sb.syn()
@@ -32,15 +37,15 @@ func skewedCaptureScripts() []script {
 			sb.markReceived(len(Attack))
 			sb.send(toClient, seg{}, seg{data: Answer})
 			sb.send(toServer, seg{data: Attack})
-			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.nextOffset[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.close()
 		}},
 		{"order-ack-captured-before-answer", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.sendRequest(Attack)
-			sb.next[1] += len(Answer)
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.nextOffset[1] += len(Answer)
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.send(toClient, seg{data: Answer})
 			sb.close()
 		}},
@@ -48,36 +53,37 @@ func skewedCaptureScripts() []script {
 			sb.handshake()
 			sb.sendRequest(Attack)
 			sb.send(toClient, seg{offset: len(Answer), flags: fin | ack}, seg{}, seg{data: Answer})
-			sb.next[1] += len(Answer) + 1
-			sb.send(toServer, seg{offset: sb.next[0]}, seg{offset: sb.next[0], flags: fin | ack})
+			sb.nextOffset[1] += len(Answer) + 1
+			sb.send(toServer, seg{offset: sb.nextOffset[0]}, seg{offset: sb.nextOffset[0], flags: fin | ack})
 		}},
 		requestScript("ack-server-ahead", func(sb *sessionBuilder) {
 			sb.send(toServer, seg{data: Attack})
-			sb.send(toClient, seg{ack: 5000})
+			sb.send(toClient, seg{ackDelta: 5000})
 		}),
 		requestScript("ack-client-ahead", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ack: 5000})
+			sb.send(toServer, seg{data: Attack}, seg{offset: len(Attack), ackDelta: 5000})
 		}),
 		requestScript("ack-client-ahead-first", func(sb *sessionBuilder) {
-			sb.send(toServer, seg{ack: 5000}, seg{data: Attack})
+			sb.send(toServer, seg{ackDelta: 5000}, seg{data: Attack})
 		}),
 		{"ack-server-never", func(sb *sessionBuilder) {
 			sb.handshake()
 			sb.send(toServer, seg{data: Attack})
 			sb.send(toClient, seg{data: Answer})
-			sb.next[1] += len(Answer)
+			sb.nextOffset[1] += len(Answer)
 			sb.markReceived(len(Attack))
-			sb.send(toServer, seg{offset: sb.next[0]})
+			sb.send(toServer, seg{offset: sb.nextOffset[0]})
 			sb.close()
 		}},
 	}
 }
 
 // captureGapScripts returns captures that miss client data before the attack. In each case, lost is the missing data
-// and sent is the data before it.
+// and sent is the data before it. In the "answered" variants, the server responds both before and after the missing
+// data. Harmless is an innocent request of the same length as Attack.
 func captureGapScripts() []script {
 	var list []script
-	for _, o := range []struct {
+	for _, gap := range []struct {
 		name       string
 		sent, lost string
 	}{
@@ -88,19 +94,19 @@ func captureGapScripts() []script {
 		{"byte", Harmless, "x"},
 	} {
 		for _, answered := range []bool{false, true} {
-			name := "hole-before-" + o.name
+			name := "hole-before-" + gap.name
 			if answered {
 				name += "-answered"
 			}
 			list = append(list, script{name, func(sb *sessionBuilder) {
 				sb.handshake()
-				if o.sent != "" {
-					sb.sendRequest(o.sent)
+				if gap.sent != "" {
+					sb.sendRequest(gap.sent)
 				}
 				if answered {
 					sb.sendResponse()
 				}
-				sb.markReceived(len(o.lost))
+				sb.markReceived(len(gap.lost))
 				if answered {
 					sb.sendResponse()
 				}
@@ -113,34 +119,38 @@ func captureGapScripts() []script {
 	return list
 }
 
-// partialCaptureCases returns captures with missing packets, each with and without the Midstream and Async options.
+// partialCaptureCases returns captures with missing packets. The cases are numbered from firstNumber.
+//
+// Each capture comes with all four combinations of two sensor options. Midstream follows sessions whose handshake was
+// not seen. Async follows sessions of which only one direction is seen.
 func partialCaptureCases(firstNumber int) []Case {
 	var list []Case
-	addFiltered := func(name string, want func(i int, fromClient bool) bool) {
-		for _, o := range []struct {
+	addFiltered := func(name string, keepFrame func(i int, fromClient bool) bool) {
+		for _, options := range []struct {
 			name       string
 			mid, async bool
 		}{{"", false, false}, {"-midstream", true, false}, {"-midstream-async", true, true}, {"-async", false, true}} {
-			sb := newSessionBuilder(firstNumber+len(list), false)
+			sb := newSessionBuilder(firstNumber+len(list), false /* v6 */)
 			sb.exchange(Attack)
 			c := *sb.capture
 			c.Frames = nil
 			for i, f := range sb.capture.Frames {
-				// byte 26 begins the source address, and only the client is in 10.0.0.0/8
-				if want(i, f.Data[26] == 10) {
+				// Byte 26 is the first byte of the source address, and only the client is in 10.0.0.0/8.
+				if keepFrame(i, f.Data[26] == 10) {
 					c.Frames = append(c.Frames, f)
 				}
 			}
 			list = append(list, Case{
-				Name:      name + o.name,
+				Name:      name + options.name,
 				Number:    sb.number,
 				Capture:   &c,
-				Midstream: o.mid,
-				Async:     o.async,
+				Midstream: options.mid,
+				Async:     options.async,
 			})
 		}
 	}
-	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response.
+	// The frames of an exchange are: 0 SYN, 1 SYN/ACK, 2 ACK, 3 request, 4 the server's ACK, 5 response. The "middle"
+	// cases start at frame n, the "side" cases have one direction, and the "hole" cases lack one frame.
 	for n := 1; n <= 6; n++ {
 		addFiltered(fmt.Sprintf("middle-%d", n), func(i int, _ bool) bool { return i >= n })
 	}

@@ -52,13 +52,15 @@ func writeFile(name string, seed uint64, size int) error {
 
 // write generates sessions until their frames total size bytes, and writes the frames in time order.
 func write(out io.Writer, seed uint64, size int) error {
+	// An empty capture yields only the file header. The header is stripped from each later batch of frames. The
+	// argument false selects timestamps in microseconds rather than nanoseconds.
 	if _, err := out.Write(packettest.NewCapture().Pcap(binary.LittleEndian, false)); err != nil {
 		return err
 	}
 	gen := newGenerator(seed)
 	var pending [][]source.Frame // the unwritten frames of each session
-	for second, generatedBytes := packettest.Start(),
-		0; generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
+	generatedBytes := 0
+	for second := packettest.Start(); generatedBytes < size || len(pending) > 0; second = second.Add(time.Second) {
 		for i := 0; i < sessionsPerSecond && generatedBytes < size; i++ {
 			frames := gen.session(second.Add(time.Duration(gen.random.Int64N(int64(time.Second)))))
 			for _, f := range frames {

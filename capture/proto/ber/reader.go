@@ -122,8 +122,10 @@ func Head(b []byte) (e Element, size int, err error) {
 	}
 	e.ID = b[0]
 	e.Tag = uint32(b[0] & tagBits)
+	// e.Header counts the octets read so far, and so is also the index of the next one.
 	e.Header = 1
-	// A larger tag number follows in groups of seven bits; the top bit marks that another group follows.
+	// If all five tag bits are set, the tag number follows in at most four groups of seven bits. The top bit of an
+	// octet marks that another group follows.
 	if e.Tag == tagBits {
 		e.Tag = 0
 		for {
@@ -144,12 +146,13 @@ func Head(b []byte) (e Element, size int, err error) {
 	if e.Header >= len(b) {
 		return Element{}, 0, ErrShort
 	}
-	first := b[e.Header]
+	// The first length octet is the length itself if it is below 0x80. The value 0x80 means an indefinite length.
+	firstLengthOctet := b[e.Header]
 	e.Header++
 	switch {
-	case first < 0x80:
-		return e, e.Header + int(first), nil
-	case first == 0x80:
+	case firstLengthOctet < 0x80:
+		return e, e.Header + int(firstLengthOctet), nil
+	case firstLengthOctet == 0x80:
 		if !e.Constructed() {
 			return Element{}, 0, ErrLength
 		}
@@ -157,21 +160,21 @@ func Head(b []byte) (e Element, size int, err error) {
 		return e, -1, nil
 	}
 	// In the long form, the low seven bits give the number of length octets.
-	n, lengthOctets := 0, int(first&0x7f)
+	length, lengthOctets := 0, int(firstLengthOctet&0x7f)
 	for range lengthOctets {
 		if e.Header >= len(b) {
 			return Element{}, 0, ErrShort
 		}
-		if n > lengthMax>>8 {
+		if length > lengthMax>>8 {
 			return Element{}, 0, ErrLength
 		}
-		n = n<<8 | int(b[e.Header])
+		length = length<<8 | int(b[e.Header])
 		e.Header++
 		if e.Header > 64 { // leading zeros are legal, but must be bounded
 			return Element{}, 0, ErrLength
 		}
 	}
-	return e, e.Header + n, nil
+	return e, e.Header + length, nil
 }
 
 // Size returns the size in octets of the element at the start of b, or ErrShort if more bytes are needed to determine
@@ -197,6 +200,7 @@ func readElement(b []byte, depth int) (Element, int, error) {
 		if err != nil {
 			return Element{}, 0, err
 		}
+		// Leave out the two end-of-contents octets.
 		e.Body = b[e.Header : e.Header+n-2]
 		return e, e.Header + n, nil
 	}
@@ -210,15 +214,15 @@ func readElement(b []byte, depth int) (Element, int, error) {
 // endOfContents returns the number of octets in b up to and including the two zero octets that end an indefinite
 // length.
 func endOfContents(b []byte, depth int) (int, error) {
-	open, at := 1, 0 // how many indefinite elements are open
+	openElements, at := 1, 0 // how many indefinite elements are open
 	for {
 		if len(b)-at < 2 {
 			return 0, ErrShort
 		}
 		if b[at] == 0 && b[at+1] == 0 {
 			at += 2
-			open--
-			if open == 0 {
+			openElements--
+			if openElements == 0 {
 				return at, nil
 			}
 			continue
@@ -228,8 +232,8 @@ func endOfContents(b []byte, depth int) (int, error) {
 			return 0, err
 		}
 		if e.Indefinite {
-			open++
-			if depth+open > DepthMax {
+			openElements++
+			if depth+openElements > DepthMax {
 				return 0, ErrDepth
 			}
 			at += e.Header

@@ -9,12 +9,14 @@ import (
 // Visitor is called for each PDU that belongs to a call. isNew is true for the call's first PDU.
 type Visitor func(call *Call, dir flow.Direction, isNew bool)
 
-// Association reads the PDUs of one connection or one open pipe.
+// Association reads the PDUs of one connection or one open pipe. A request or response may be split into fragments,
+// each of which is one PDU. The stub data is their payload: the call's marshalled arguments or results.
 type Association struct {
-	interfaces []Interface
-	calls      []*Call // unanswered, oldest first
-	partial    [2][]byte
-	stubBytes  int // bytes of stub data stored for open calls
+	// interfaces holds the presentation contexts, each of which binds a context ID to an RPC interface.
+	interfaces         []Interface
+	calls              []*Call // unanswered, oldest first
+	incompleteFragment [2][]byte
+	stubBytes          int // bytes of stub data stored for open calls
 	// Malformed counts PDUs that could not be read.
 	Malformed uint64
 }
@@ -32,7 +34,8 @@ func Plausible(b []byte) bool {
 // buffers an incomplete fragment, at most 64 KiB. If the bytes are not PDUs, it drops the buffer and returns false.
 func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 	for {
-		if buffered := a.partial[dir]; len(buffered) > 0 {
+		// First complete a buffered fragment: its header, and then the length that the header gives.
+		if buffered := a.incompleteFragment[dir]; len(buffered) > 0 {
 			need := headerBytes
 			if len(buffered) >= headerBytes {
 				h, _ := readHeader(buffered)
@@ -40,7 +43,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			}
 			n := min(need-len(buffered), len(b))
 			buffered = append(buffered, b[:n]...)
-			a.partial[dir] = buffered
+			a.incompleteFragment[dir] = buffered
 			b = b[n:]
 			if len(buffered) < need {
 				return true
@@ -49,7 +52,7 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 			if len(buffered) == headerBytes && need == headerBytes {
 				h, ok := readHeader(buffered)
 				if !ok {
-					a.drop(dir)
+					a.dropMalformed(dir)
 					return false
 				}
 				if h.fragmentLen > headerBytes {
@@ -57,35 +60,37 @@ func (a *Association) Feed(dir flow.Direction, b []byte, visit Visitor) bool {
 				}
 			}
 			a.PDU(dir, buffered, visit)
-			a.partial[dir] = buffered[:0]
+			a.incompleteFragment[dir] = buffered[:0]
 			continue
 		}
 		if len(b) == 0 {
 			return true
 		}
-		n, ok := a.next(dir, b, visit)
+		// Nothing is buffered, so parse directly from b. Buffer its end if that is an incomplete fragment.
+		n, ok := a.parseNextPDU(dir, b, visit)
 		if !ok {
-			a.drop(dir)
+			a.dropMalformed(dir)
 			return false
 		}
 		if n == 0 {
-			a.partial[dir] = append(a.partial[dir][:0], b...)
+			a.incompleteFragment[dir] = append(a.incompleteFragment[dir][:0], b...)
 			return true
 		}
 		b = b[n:]
 	}
 }
 
-func (a *Association) drop(dir flow.Direction) {
+func (a *Association) dropMalformed(dir flow.Direction) {
 	a.Malformed++
-	a.partial[dir] = nil
+	a.incompleteFragment[dir] = nil
 }
 
-// Lost reports a gap in one direction, and drops its incomplete fragment.
-func (a *Association) Lost(dir flow.Direction) { a.partial[dir] = nil }
+// Lost handles a gap in one direction by dropping its incomplete fragment.
+func (a *Association) Lost(dir flow.Direction) { a.incompleteFragment[dir] = nil }
 
-// next parses the PDU at the start of b and returns its length, or 0 if it is incomplete.
-func (a *Association) next(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
+// parseNextPDU parses the PDU at the start of b and returns its length, or 0 if it is incomplete. It returns false if b
+// does not begin with a PDU.
+func (a *Association) parseNextPDU(dir flow.Direction, b []byte, visit Visitor) (int, bool) {
 	if len(b) < headerBytes {
 		return 0, b[0] == versionMajor
 	}
@@ -113,6 +118,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 		if ok {
 			a.parseRequest(dir, &h, b, visit)
 		}
+	// These headers are at least as long as that of a request, so the same minimum applies.
 	case Response, Fault:
 		ok = len(b) >= requestBytes
 		if ok {
@@ -128,7 +134,7 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 			call.NakReason = h.order.Uint16(b[headerBytes:])
 		}
 		a.markRejected(call)
-		a.notify(call, dir, &h, isNew, visit)
+		a.recordAndVisit(call, dir, &h, isNew, visit)
 	}
 	if !ok {
 		a.Malformed++
@@ -139,14 +145,14 @@ func (a *Association) PDU(dir flow.Direction, b []byte, visit Visitor) {
 func (a *Association) beginCall(h *header) *Call {
 	call := &Call{ID: h.callID, Version: versionMajor}
 	if len(a.calls) >= callsMax {
-		a.forget(a.calls[0])
+		a.removeCall(a.calls[0])
 	}
 	a.calls = append(a.calls, call)
 	return call
 }
 
-// find returns the newest call of that ID.
-func (a *Association) find(id uint32) *Call {
+// findCall returns the newest open call with the given ID, or nil.
+func (a *Association) findCall(id uint32) *Call {
 	for i := len(a.calls) - 1; i >= 0; i-- {
 		if a.calls[i].ID == id {
 			return a.calls[i]
@@ -155,7 +161,7 @@ func (a *Association) find(id uint32) *Call {
 	return nil
 }
 
-func (a *Association) forget(call *Call) {
+func (a *Association) removeCall(call *Call) {
 	for i, c := range a.calls {
 		if c == call {
 			a.stubBytes -= c.storedStubBytes()
@@ -167,9 +173,10 @@ func (a *Association) forget(call *Call) {
 
 // callForResponse returns the call that a PDU answers, or a new call if the request was not seen.
 func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call, isNew bool) {
-	call = a.find(h.callID)
+	call = a.findCall(h.callID)
+	// This side has already sent the call's last fragment, so the PDU belongs to another call with the same ID.
 	if call != nil && call.Sides[dir].Done {
-		a.forget(call)
+		a.removeCall(call)
 		call = nil
 	}
 	if call == nil {
@@ -178,34 +185,41 @@ func (a *Association) callForResponse(h *header, dir flow.Direction) (call *Call
 	return call, false
 }
 
-// notify records a fragment's header in its side of the call, and calls the visitor.
-func (a *Association) notify(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
+// recordAndVisit records a fragment's header in its side of the call, and calls the visitor.
+func (a *Association) recordAndVisit(call *Call, dir flow.Direction, h *header, isNew bool, visit Visitor) {
 	call.Sides[dir].recordHeader(h)
 	// The call is over once both sides are done, or the server's is.
-	if call.Sides[0].Done && call.Sides[1].Done || dir == flow.ToClient && call.Sides[dir].Done {
-		a.forget(call)
+	bothDone := call.Sides[flow.ToServer].Done && call.Sides[flow.ToClient].Done
+	serverDone := dir == flow.ToClient && call.Sides[dir].Done
+	if bothDone || serverDone {
+		a.removeCall(call)
 	}
 	visit(call, dir, isNew)
 }
 
 func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visit Visitor) {
-	call := a.find(h.callID)
+	call := a.findCall(h.callID)
 	isNew := false
 	// A call ID may be reused before the answer arrives; the first-fragment flag then begins another call.
-	if call == nil || h.flags&flagFirst != 0 && call.Sides[dir].Seen || call.Sides[dir].Done {
+	idReused := call != nil && h.flags&flagFirst != 0 && call.Sides[dir].Seen
+	if call == nil || idReused || call.Sides[dir].Done {
 		call = a.beginCall(h)
 		isNew = true
 	}
 	bodyOffset := requestBytes
-	if h.flags&flagObject != 0 && len(b) >= requestBytes+16 {
-		bodyOffset += 16
+	const uuidBytes = len(UUID{})
+	if h.flags&flagObject != 0 && len(b) >= requestBytes+uuidBytes {
+		bodyOffset += uuidBytes
 		call.Object = readUUID(b[requestBytes:], h.littleEndian)
 		call.HasObject = true
 	}
 	if isNew {
-		call.ContextID, call.Opnum = h.order.Uint16(b[20:]), h.order.Uint16(b[22:])
+		// A request has its context ID at byte 20, and its operation number at byte 22.
+		call.ContextID = h.order.Uint16(b[20:])
+		call.Opnum = h.order.Uint16(b[22:])
 		for i := range a.interfaces {
-			// The context must be accepted or still pending.
+			// The context must be accepted or still pending. Pending is less than Accepted, and all other results are
+			// greater.
 			if a.interfaces[i].ID == call.ContextID && a.interfaces[i].Result <= Accepted {
 				call.Interfaces = append(call.Interfaces, a.interfaces[i])
 				break
@@ -216,7 +230,7 @@ func (a *Association) parseRequest(dir flow.Direction, h *header, b []byte, visi
 	var body []byte
 	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
-	a.notify(call, dir, h, isNew, visit)
+	a.recordAndVisit(call, dir, h, isNew, visit)
 }
 
 func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, visit Visitor) {
@@ -231,38 +245,40 @@ func (a *Association) parseResponse(dir flow.Direction, h *header, b []byte, vis
 	var body []byte
 	body, s.AuthType, s.AuthLevel = h.splitTrailer(b, bodyOffset)
 	s.appendStub(body, &a.stubBytes)
-	a.notify(call, dir, h, isNew, visit)
+	a.recordAndVisit(call, dir, h, isNew, visit)
 }
 
 // parseBind reads the presentation contexts that a client offers (C706 12.6.4.3).
 func (a *Association) parseBind(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
+	// The fixed part of a bind has 28 bytes.
 	if len(b) < 28 {
 		return false
 	}
 	call := a.beginCall(h)
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
-	// Byte 24 holds the number of contexts, and their list begins at byte 28.
-	at, complete := 28, true
+	// Byte 24 holds the number of contexts, and their list begins at byte 28. Each context has four bytes with its ID
+	// and its number of transfer syntaxes, then the interface's UUID and version, and then the transfer syntaxes.
+	offset, complete := 28, true
 	for range int(b[24]) {
-		if len(b)-at < 4+syntaxBytes {
+		if len(b)-offset < 4+syntaxBytes {
 			complete = false
 			break
 		}
 		iface := Interface{
-			ID: h.order.Uint16(b[at:]), UUID: readUUID(b[at+4:], h.littleEndian),
-			Major: h.order.Uint16(b[at+20:]), Minor: h.order.Uint16(b[at+22:]), Result: Pending,
+			ID: h.order.Uint16(b[offset:]), UUID: readUUID(b[offset+4:], h.littleEndian),
+			Major: h.order.Uint16(b[offset+20:]), Minor: h.order.Uint16(b[offset+22:]), Result: Pending,
 		}
 		if !h.littleEndian { // the version is one 32-bit number, with the major version in its low half
 			iface.Major, iface.Minor = iface.Minor, iface.Major
 		}
-		transfers := int(b[at+2])
-		at += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
+		transfers := int(b[offset+2])
+		offset += 4 + syntaxBytes + min(transfers, transfersMax)*syntaxBytes
 		if len(call.Interfaces) < contextsMax {
 			call.Interfaces = append(call.Interfaces, iface)
 		}
 		a.storeContext(iface)
 	}
-	a.notify(call, dir, h, true, visit)
+	a.recordAndVisit(call, dir, h, true /* isNew */, visit)
 	return complete
 }
 
@@ -282,33 +298,36 @@ func (a *Association) storeContext(i Interface) {
 // parseBindAck reads the server's result for each offered context (C706 12.6.4.4).
 func (a *Association) parseBindAck(dir flow.Direction, h *header, b []byte, visit Visitor) bool {
 	call, isNew := a.callForResponse(h, dir)
-	defer func() { a.notify(call, dir, h, isNew, visit) }()
+	defer func() { a.recordAndVisit(call, dir, h, isNew, visit) }()
 	if len(b) < 26 {
 		return false
 	}
 	_, call.Sides[dir].AuthType, call.Sides[dir].AuthLevel = h.splitTrailer(b, headerBytes)
 	// The secondary address has its length at byte 24. The results follow it, aligned to four bytes.
-	at := 26 + int(h.order.Uint16(b[24:]))
-	if at > len(b) {
+	offset := 26 + int(h.order.Uint16(b[24:]))
+	if offset > len(b) {
 		return false
 	}
-	call.Endpoint = append([]byte(nil), bytes.TrimRight(b[26:at], "\x00")...)
-	at = (at + 3) &^ 3
-	if len(b)-at < 4 {
+	call.Endpoint = append([]byte(nil), bytes.TrimRight(b[26:offset], "\x00")...)
+	offset = (offset + 3) &^ 3
+	if len(b)-offset < 4 {
 		return false
 	}
-	n := int(b[at])
-	at += 4
+	// The list begins with the number of results, padded to four bytes. Each entry holds a result, a reason and a
+	// transfer syntax.
+	n := int(b[offset])
+	offset += 4
 	for k := range n {
-		if len(b)-at < 4+syntaxBytes {
+		if len(b)-offset < 4+syntaxBytes {
 			return false
 		}
 		if k < len(call.Interfaces) {
 			i := &call.Interfaces[k]
-			i.Result, i.Reason = int(h.order.Uint16(b[at:])), h.order.Uint16(b[at+2:])
+			i.Result = int(h.order.Uint16(b[offset:]))
+			i.Reason = h.order.Uint16(b[offset+2:])
 			a.storeContext(*i)
 		}
-		at += 4 + syntaxBytes
+		offset += 4 + syntaxBytes
 	}
 	return true
 }

@@ -16,36 +16,43 @@ const (
 // isPlausibleDatagram reports whether b looks like a connectionless PDU. It checks the version (byte 0), the type (1),
 // the reserved flags (2), the data representation (4 to 6) and the body length (74).
 func isPlausibleDatagram(b []byte) bool {
-	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&0x81 != 0 || b[4]>>4 > 1 ||
-		b[4]&15 > 1 || b[5] > 3 || b[6] != 0 {
+	const reservedFlags = 0x81
+	if len(b) < datagramBytes || b[0] != datagramMajor || b[1] > CancelAck || b[2]&reservedFlags != 0 {
+		return false
+	}
+	if !isValidRepresentation(b[4], b[5]) || b[6] != 0 {
 		return false
 	}
 	order, _ := byteOrder(b[4])
 	bodyLen := int(order.Uint16(b[74:]))
-	// an authentication trailer may follow
-	return bodyLen == len(b)-datagramBytes || b[78] != 0 && bodyLen < len(b)-datagramBytes
+	if authType := b[78]; authType != 0 {
+		return bodyLen <= len(b)-datagramBytes // an authentication trailer may follow the body
+	}
+	return bodyLen == len(b)-datagramBytes
 }
 
-// parseDatagram parses one connectionless PDU.
+// parseDatagram parses one connectionless PDU. The header fields that it reads are at these offsets: object UUID (8),
+// interface UUID (24), activity UUID (40), interface version (60), sequence number (64), operation number (68), body
+// length (74), fragment number (76) and authentication type (78).
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if !isPlausibleDatagram(b) {
 		c.Malformed++
 		return
 	}
-	order, little := byteOrder(b[4])
+	order, littleEndian := byteOrder(b[4])
 	kind, flags := b[1], b[2]
 	if kind != Request && kind != Response && kind != Fault && kind != Reject {
 		return
 	}
-	activity := readUUID(b[40:], little)
+	activity := readUUID(b[40:], littleEndian)
 	sequence := order.Uint32(b[64:])
 	if p.isAnswered(activity, sequence) {
 		return // a retransmission
 	}
 	var t *Transaction
-	for _, u := range p.open {
-		if u.Call.Activity == activity && u.Call.Sequence == sequence {
-			t = u
+	for _, candidate := range p.open {
+		if candidate.Call.Activity == activity && candidate.Call.Sequence == sequence {
+			t = candidate
 		}
 	}
 	if t != nil && t.Call.Sides[dir].Done {
@@ -54,39 +61,53 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if t == nil {
 		t = p.beginDatagramCall(c, activity, sequence)
 		call := t.Call
-		call.Opnum, call.Object = order.Uint16(b[68:]), readUUID(b[8:], little)
+		call.Opnum = order.Uint16(b[68:])
+		call.Object = readUUID(b[8:], littleEndian)
 		call.HasObject = call.Object != UUID{}
 		version := order.Uint32(b[60:])
 		call.Interfaces = []Interface{
-			{UUID: readUUID(b[24:], little), Major: uint16(version), Minor: uint16(version >> 16), Result: Accepted},
+			{
+				UUID:   readUUID(b[24:], littleEndian),
+				Major:  uint16(version),
+				Minor:  uint16(version >> 16),
+				Result: Accepted,
+			},
 		}
+		// The call begins with a response, so its request was not captured. Mark the request side as ended.
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
 		}
 	}
-	s := &t.Call.Sides[dir]
-	s.Seen = true
-	s.Kind = kind
-	s.Little = little
-	s.AuthType = b[78]
+	side := &t.Call.Sides[dir]
+	side.Seen = true
+	side.Kind = kind
+	side.Little = littleEndian
+	side.AuthType = b[78]
 	fragment := order.Uint16(b[76:])
-	s.First = s.First || flags&flagDGFragment == 0 || fragment == 0
-	s.Done = flags&flagDGFragment == 0 || flags&flagDGLast != 0
-	s.Fragments++
-	body := b[datagramBytes : datagramBytes+int(order.Uint16(b[74:]))]
+	unfragmented := flags&flagDGFragment == 0
+	// First and Done record that the side's first and last fragments have been seen.
+	side.First = side.First || unfragmented || fragment == 0
+	side.Done = unfragmented || flags&flagDGLast != 0
+	side.Fragments++
+	bodyLen := int(order.Uint16(b[74:]))
+	body := b[datagramBytes : datagramBytes+bodyLen]
 	if (kind == Fault || kind == Reject) && len(body) >= 4 {
 		t.Call.Status = order.Uint32(body)
 	}
-	s.appendStub(body, &p.association.stubBytes)
+	// The body is stub data, the call's marshalled arguments or results. stubBytes counts the bytes stored for all open
+	// calls, so that their total can be limited.
+	side.appendStub(body, &p.association.stubBytes)
+	// Touch marks the side as changed, so that it is inspected again.
 	t.Touch(dir)
-	if dir == flow.ToClient && s.Done {
+	// The response is complete. Release the call, and remember its key so that retransmissions are recognized.
+	if dir == flow.ToClient && side.Done {
 		t.end(flow.ToServer)
 		p.association.stubBytes -= t.Call.storedStubBytes()
 		p.removeOpen(t)
-		if len(p.done) >= callsMax {
-			p.done = append(p.done[:0], p.done[1:]...)
+		if len(p.answered) >= callsMax {
+			p.answered = append(p.answered[:0], p.answered[1:]...)
 		}
-		p.done = append(p.done, datagramCallKey{activity, sequence})
+		p.answered = append(p.answered, datagramCallKey{activity, sequence})
 	}
 }
 
@@ -96,9 +117,9 @@ type datagramCallKey struct {
 	sequence uint32
 }
 
-// isAnswered reports whether a recent call was answered completely.
+// isAnswered reports whether the given call is among the last callsMax calls that were answered completely.
 func (p *Parser) isAnswered(activity UUID, sequence uint32) bool {
-	for _, x := range p.done {
+	for _, x := range p.answered {
 		if x.activity == activity && x.sequence == sequence {
 			return true
 		}

@@ -10,41 +10,42 @@ var Anomalies = []string{"malformed_data"}
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram    bool
-	association Association
-	open        []*Transaction    // transactions that still lack a side
-	done        []datagramCallKey // recently answered connectionless calls
-	lost        [2]bool
+	connectionless bool
+	association    Association       // parses the PDUs of the connection and groups them into calls
+	open           []*Transaction    // transactions whose request or response is still incomplete
+	answered       []datagramCallKey // recently answered connectionless calls
+	outOfSync      [2]bool           // by direction: a gap or a malformed PDU has hidden the start of the next PDU
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
 // New makes a parser.
-func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
+func New(datagram bool) proto.Parser { return &Parser{connectionless: datagram} }
 
 // Frames lists the names of the frames that the parser marks. It is read-only.
 var Frames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	if p.datagram {
+	if p.connectionless {
 		p.parseDatagram(c, dir, b)
 		return len(b), proto.Continue
 	}
-	if p.lost[dir] {
+	if p.outOfSync[dir] {
+		// Discard data until it begins with a plausible PDU header.
 		if !Plausible(b) || len(b) < headerBytes {
 			return len(b), proto.Continue
 		}
-		p.lost[dir] = false
+		p.outOfSync[dir] = false
 	}
-	visit := func(call *Call, dir flow.Direction, isNew bool) { p.visit(c, call, dir, isNew) }
-	done := 0
+	visit := func(call *Call, dir flow.Direction, isNew bool) { p.handlePDU(c, call, dir, isNew) }
+	consumed := 0
 	malformedBefore := p.association.Malformed
-	for len(b) > done {
-		n, ok := p.association.next(dir, b[done:], visit)
+	for len(b) > consumed {
+		n, ok := p.association.parseNextPDU(dir, b[consumed:], visit)
 		if !ok {
 			c.Malformed++
-			p.lost[dir] = true // a later segment may begin with a header
+			p.outOfSync[dir] = true // a later segment may begin with a header
 			if len(p.open) > 0 {
 				t := p.open[len(p.open)-1]
 				t.Anomaly("malformed_data")
@@ -52,17 +53,24 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			return len(b), proto.Continue
 		}
+		// The next PDU is incomplete, so wait for more data.
 		if n == 0 {
 			break
 		}
-		c.Frames.Record("pdu", "hdr", "data", b[done:], headerBytes, n)
-		done += n
+		// Mark three frames for rules: the whole PDU of n bytes, its header, and the data after the header.
+		c.Frames.Record("pdu", "hdr", "data", b[consumed:], headerBytes, n)
+		consumed += n
 	}
 	c.Malformed += p.association.Malformed - malformedBefore
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
+// handlePDU updates the transaction of a call after one of its PDUs was parsed. isNew is true for the call's first PDU.
+// The transaction is attached to the call in call.Owner.
+//
+// A transaction has one side for each direction. Touch records that a side has changed, so that it is inspected again.
+// The method end closes a side that is still incomplete, and has no effect on a complete side.
+func (p *Parser) handlePDU(c *proto.Context, call *Call, dir flow.Direction, isNew bool) {
 	t, _ := call.Owner.(*Transaction)
 	if isNew || t == nil {
 		t = &Transaction{Call: call}
@@ -74,6 +82,7 @@ func (p *Parser) visit(c *proto.Context, call *Call, dir flow.Direction, isNew b
 		p.addOpen(t)
 	}
 	if call.Sides[dir].Done {
+		// The message is complete, so ask for the rules to be matched against the stream up to here.
 		c.Flush[dir] = true
 		if dir == flow.ToClient {
 			t.end(flow.ToServer)
@@ -91,6 +100,8 @@ func (p *Parser) addOpen(t *Transaction) {
 	if len(p.open) >= callsMax {
 		old := p.open[0]
 		p.open = append(p.open[:0], p.open[1:]...)
+		// For a connectionless call, subtract its stub data (its encoded arguments) from the association's count of
+		// buffered bytes.
 		if old.UDP {
 			p.association.stubBytes -= old.Call.storedStubBytes()
 		}
@@ -111,7 +122,7 @@ func (p *Parser) removeOpen(t *Transaction) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.lost[dir] = true
+	p.outOfSync[dir] = true
 	return proto.Continue
 }
 

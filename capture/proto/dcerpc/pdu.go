@@ -34,7 +34,7 @@ var typeNames = [...]string{
 	"BIND", "BINDACK", "BINDNAK", "ALTER_CONTEXT", "ALTER_CONTEXT_RESP", "AUTH3", "SHUTDOWN", "CO_CANCEL", "ORPHANED",
 }
 
-// TypeName returns the name of a PDU type as EVE logs write it.
+// TypeName returns the name of a PDU type as Suricata's EVE logs write it.
 func TypeName(t uint8) string {
 	if int(t) < len(typeNames) {
 		return typeNames[t]
@@ -44,12 +44,12 @@ func TypeName(t uint8) string {
 
 const (
 	headerBytes     = 16
-	requestBytes    = 24
-	trailerBytes    = 8 // size of the authentication verifier without its token
-	contextsMax     = 64
-	callsMax        = 64
-	transfersMax    = 255
-	syntaxBytes     = 20
+	requestBytes    = 24  // size of the header of a request or response
+	trailerBytes    = 8   // size of the authentication verifier without its token
+	contextsMax     = 64  // presentation contexts (bound interfaces) that are remembered
+	callsMax        = 64  // calls that are tracked at once
+	transfersMax    = 255 // transfer syntaxes of one presentation context
+	syntaxBytes     = 20  // size of a syntax identifier: a UUID and a version
 	fragBytesMin    = headerBytes
 	versionMajor    = 5
 	maxMinorVersion = 1
@@ -93,7 +93,7 @@ func ParseUUID(s string) (u UUID, ok bool) {
 	if len(s) != 36 {
 		return u, false
 	}
-	n := 0
+	digitCount := 0
 	for i := 0; i < len(s); i++ {
 		if i == 8 || i == 13 || i == 18 || i == 23 {
 			if s[i] != '-' {
@@ -112,16 +112,16 @@ func ParseUUID(s string) (u UUID, ok bool) {
 		default:
 			return u, false
 		}
-		u[n/2] = u[n/2]<<4 | d
-		n++
+		u[digitCount/2] = u[digitCount/2]<<4 | d
+		digitCount++
 	}
 	return u, true
 }
 
 // readUUID reads an identifier whose first three parts have the sender's byte order.
-func readUUID(b []byte, little bool) (u UUID) {
+func readUUID(b []byte, littleEndian bool) (u UUID) {
 	copy(u[:], b[:16])
-	if little {
+	if littleEndian {
 		u[0], u[1], u[2], u[3] = b[3], b[2], b[1], b[0]
 		u[4], u[5], u[6], u[7] = b[5], b[4], b[7], b[6]
 	}
@@ -148,8 +148,7 @@ func byteOrder(drep byte) (binary.ByteOrder, bool) {
 
 // readHeader parses the common header. b must have at least 16 bytes; ok is false if they are not a valid header.
 func readHeader(b []byte) (h header, ok bool) {
-	// Bytes 4 and 5 are the data representation: byte order, character set and floating-point format.
-	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || b[4]>>4 > 1 || b[4]&15 > 1 || b[5] > 3 {
+	if b[0] != versionMajor || b[1] > maxMinorVersion || b[2] > typeMax || !isValidRepresentation(b[4], b[5]) {
 		return h, false
 	}
 	h.kind = b[2]
@@ -161,13 +160,21 @@ func readHeader(b []byte) (h header, ok bool) {
 	return h, h.fragmentLen >= fragBytesMin
 }
 
-// splitTrailer returns the body of a fragment without authentication padding and verifier, and the verifier's type and
-// level.
-func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, kind, level uint8) {
+// isValidRepresentation reports whether the first two bytes of a data representation name a known byte order, character
+// set and floating-point format.
+func isValidRepresentation(formats, floatFormat byte) bool {
+	order, characterSet := formats>>4, formats&15
+	return order <= 1 && characterSet <= 1 && floatFormat <= 3
+}
+
+// splitTrailer returns the body of a fragment, without authentication padding and verifier. It also returns the
+// verifier's type and level, which are 0 if there is no verifier. The verifier's first three bytes are its type, its
+// level and the length of the padding before it.
+func (h *header) splitTrailer(pdu []byte, bodyOffset int) (body []byte, authType, authLevel uint8) {
 	if h.authLen == 0 || h.authLen+trailerBytes > len(pdu)-bodyOffset {
 		return pdu[bodyOffset:], 0, 0
 	}
-	at := len(pdu) - h.authLen - trailerBytes
-	pad := min(int(pdu[at+2]), at-bodyOffset)
-	return pdu[bodyOffset : at-pad], pdu[at], pdu[at+1]
+	trailerStart := len(pdu) - h.authLen - trailerBytes
+	pad := min(int(pdu[trailerStart+2]), trailerStart-bodyOffset)
+	return pdu[bodyOffset : trailerStart-pad], pdu[trailerStart], pdu[trailerStart+1]
 }

@@ -74,7 +74,12 @@ func texts(list []netip.AddrPort) []string {
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || len(b) < 12 || b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
+	const minMessageBytes = 12
+	if !p.Datagram || len(b) < minMessageBytes {
+		return proto.No
+	}
+	// A message is a bencoded dictionary, "d…e", whose first key begins with its length.
+	if b[0] != 'd' || b[len(b)-1] != 'e' || b[1] < '1' || b[1] > '9' {
 		return proto.No
 	}
 	// The bencoded key "y" holds the message type: query, response or error.
@@ -83,8 +88,10 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	hasType := false
-	if forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" }) && hasType ||
-		bytes.HasPrefix(b, []byte("d1:")) {
+	// The 0 is the nesting depth of the outermost dictionary.
+	wellFormed := forEachEntry(b, 0, func(key, _ []byte) { hasType = hasType || string(key) == "y" })
+	// A malformed message is also accepted if it begins with a one-letter key, as real ones do.
+	if (wellFormed && hasType) || bytes.HasPrefix(b, []byte("d1:")) {
 		return proto.Yes
 	}
 	return proto.No
@@ -95,12 +102,13 @@ type Parser struct{}
 
 var _ proto.Parser = Parser{}
 
-// New makes a parser.
+// New returns a parser. Its argument, which is true for a datagram flow, is ignored.
 func New(bool) proto.Parser { return Parser{} }
 
 // Data implements proto.Parser.
 func (Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	t := &Transaction{}
+	// Each message is a transaction of its own, which has only the direction dir.
 	t.OneSide = true
 	t.Only = dir
 	if !t.parse(b) {

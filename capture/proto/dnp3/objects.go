@@ -7,7 +7,8 @@ type Object struct{ Group, Variation uint8 }
 
 const objectsMax = 256
 
-// pointSize is the size of a point in bytes, or in bits if points are packed.
+// pointSize is the size of a point, which is one value of an object type, such as one input. The size is in bytes, or
+// in bits if points are packed.
 type pointSize struct {
 	bytes int
 	bits  int
@@ -50,7 +51,7 @@ var pointSizes = map[Object]pointSize{
 	{121, 1}: {bytes: 7}, {122, 1}: {bytes: 13}, {122, 2}: {bytes: 11},
 }
 
-// sizeOf returns the point size of an object type. For strings, the variation is the size.
+// sizeOf returns the point size of an object type. For strings, which are groups 110 to 113, the variation is the size.
 func sizeOf(o Object) (pointSize, bool) {
 	if o.Group >= 110 && o.Group <= 113 {
 		return pointSize{bytes: int(o.Variation)}, true
@@ -59,39 +60,40 @@ func sizeOf(o Object) (pointSize, bool) {
 	return s, ok
 }
 
-// outcome is the result of parsing a fragment's objects.
+// outcome is the result of parsing the objects of an application fragment. objectsUnknown means that an unknown
+// qualifier or object type hides where the next header begins.
 type outcome uint8
 
 const (
-	objectsRead outcome = iota
+	objectsOK outcome = iota
 	objectsUnknown
-	objectsShort
+	objectsTruncated
 )
 
 // parseObjects parses object headers (IEEE 1815 4.2.2.7). hasData means that point data follows each header.
-func parseObjects(b []byte, hasData bool) (list []Object, end outcome) {
+func parseObjects(b []byte, hasData bool) (list []Object, result outcome) {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(list) < objectsMax {
-		o := Object{r.U8(), r.U8()}
+		o := Object{Group: r.U8(), Variation: r.U8()}
 		qualifier := r.U8()
-		n, variable, known := readRange(&r, qualifier)
+		n, variableSize, knownRangeCode := readRange(&r, qualifier)
 		if r.Short() {
-			return list, objectsShort
+			return list, objectsTruncated
 		}
 		list = append(list, o)
-		if !known {
+		if !knownRangeCode {
 			return list, objectsUnknown
 		}
-		if end := skipPoints(&r, o, qualifier, n, variable, hasData); end != objectsRead {
-			return list, end
+		if result := skipPoints(&r, o, qualifier, n, variableSize, hasData); result != objectsOK {
+			return list, result
 		}
 	}
-	return list, objectsRead
+	return list, objectsOK
 }
 
-// readRange reads a header's range field and returns the number of points. variable means that each point carries its
-// own size.
-func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) {
+// readRange reads a header's range field and returns the number of points. variableSize means that each point carries
+// its own size. knownRangeCode is false if the qualifier's range code is not supported.
+func readRange(r *wire.Reader, qualifier uint8) (n int64, variableSize, knownRangeCode bool) {
 	span := func(from, to uint32) int64 { return max(int64(to)-int64(from)+1, 0) }
 	// Range codes 0 to 5 give a start and a stop, 6 means all points, and the others give a count.
 	switch qualifier & 15 {
@@ -116,14 +118,15 @@ func readRange(r *wire.Reader, qualifier uint8) (n int64, variable, known bool) 
 }
 
 // skipPoints skips the n points that follow an object header.
-func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, hasData bool) outcome {
+func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variableSize, hasData bool) outcome {
 	// The prefix code determines whether each point is preceded by its index (1 to 3) or its size (4 to 6).
 	prefix := int(qualifier >> 4 & 7)
+	// These arrays map the prefix code to the width of the index or size field, which is 0 if there is no such field.
 	indexBytes := [8]int{1: 1, 2: 2, 3: 4}[prefix]
 	sizeBytes := [8]int{4: 1, 5: 2, 6: 4}[prefix]
-	if variable || sizeBytes > 0 {
-		if !hasData && !variable {
-			return objectsRead
+	if variableSize || sizeBytes > 0 {
+		if !hasData && !variableSize {
+			return objectsOK
 		}
 		for ; n > 0 && !r.Short(); n-- {
 			var length int
@@ -147,9 +150,12 @@ func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, ha
 		if !ok {
 			return objectsUnknown
 		}
+		// Points of one or two bits are packed together, unless each has an index.
 		if s.bits > 0 && indexBytes == 0 {
 			return skip(r, (n*int64(s.bits)+7)/8)
 		}
+		// Only one of s.bytes and s.bits is set. A point with an index is not packed, and each of its bits counts as
+		// one byte.
 		bytesPerPoint += int64(max(s.bytes, s.bits))
 	}
 	return skip(r, n*bytesPerPoint)
@@ -157,7 +163,7 @@ func skipPoints(r *wire.Reader, o Object, qualifier uint8, n int64, variable, ha
 
 func skip(r *wire.Reader, n int64) outcome {
 	if n > int64(r.Len()) {
-		return objectsShort
+		return objectsTruncated
 	}
 	r.Skip(int(n))
 	return outcomeOf(r)
@@ -165,7 +171,7 @@ func skip(r *wire.Reader, n int64) outcome {
 
 func outcomeOf(r *wire.Reader) outcome {
 	if r.Short() {
-		return objectsShort
+		return objectsTruncated
 	}
-	return objectsRead
+	return objectsOK
 }

@@ -12,7 +12,7 @@ const (
 	malformedPointer                           // a compression pointer into the header, or a pointer loop
 	malformedOverrun                           // a name or text that does not end within its record
 	malformedAddress                           // an A or AAAA record of the wrong size
-	// a key or signature that nearly fills a message, and overflows 16 bits with its name
+	// a key or signature that nearly fills a message, so that its size plus that of its name overflows 16 bits
 	malformedSignature
 	malformedTKEY // a TKEY query without its TKEY record
 	// so many NSEC3 iterations that they only serve to exhaust a validator
@@ -37,7 +37,7 @@ const (
 
 	nameTextMax       = 253      // 255 bytes on the wire: RFC 1035 3.1
 	signatureBytesMax = 32 << 10 // 4096-bit RSA needs only 512
-	signerAt          = 18       // offset of the signer's name in a signature record
+	signerOffset      = 18       // offset of the signer's name in a signature record
 	iterationsMax     = 2500     // RFC 5155 10.3
 )
 
@@ -47,40 +47,49 @@ func (p *parser) checkRecord(r *Record, off int) {
 	if size == 0 { // legal in an update that deletes records
 		return
 	}
-	fits := true
+	withinRecord := true
 	switch r.Type {
 	case TypeA, TypeAAAA:
-		if r.Class == classInternet && (r.Type == TypeA && size != 4 || r.Type == TypeAAAA && size != 16) {
+		addressBytes := 4
+		if r.Type == TypeAAAA {
+			addressBytes = 16
+		}
+		if r.Class == classInternet && size != addressBytes {
 			p.malformations |= malformedAddress
 		}
 	case TypeNS, TypeCNAME, TypePTR, TypeDNAME:
-		fits = p.nameFits(off, off+size)
+		withinRecord = p.nameFits(off, off+size)
 	case TypeMX:
-		fits = p.nameFits(off+2, off+size)
+		withinRecord = p.nameFits(off+2, off+size) // after the preference
 	case TypeSRV:
-		fits = p.nameFits(off+6, off+size)
+		withinRecord = p.nameFits(off+6, off+size) // after priority, weight and port
 	case TypeSOA:
 		// Two names are followed by five 32-bit numbers.
-		fits = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
+		withinRecord = p.nameFits(off, off+size) && p.nameFits(p.skipName(off), off+size-20)
 	case typeSIG, typeRRSIG, typeKEY, typeDNSKEY:
 		if size > signatureBytesMax {
 			p.malformations |= malformedSignature
 		}
-		fits = r.Type == typeKEY || r.Type == typeDNSKEY || p.checkUnreadName(off+signerAt, off+size)
+		if r.Type == typeSIG || r.Type == typeRRSIG {
+			withinRecord = p.checkUndecodedName(off+signerOffset, off+size)
+		}
 	case typeNSEC:
-		fits = p.checkUnreadName(off, off+size)
+		withinRecord = p.checkUndecodedName(off, off+size)
 	case typeNSEC3:
+		// The number of iterations follows one byte each of algorithm and flags.
 		if size >= 4 && binary.BigEndian.Uint16(r.Raw[2:]) > iterationsMax {
 			p.malformations |= malformedIterations
 		}
 	case TypeTXT:
+		// The data is a sequence of strings, each preceded by its length in one byte.
 		at := 0
 		for at < size {
 			at += 1 + int(r.Raw[at])
 		}
-		fits = at == size
+		withinRecord = at == size
 	case TypeOPT:
 		at := 0
+		// Each option has a two-byte code and a two-byte length.
 		for at+4 <= size {
 			at += 4 + int(binary.BigEndian.Uint16(r.Raw[at+2:]))
 		}
@@ -88,13 +97,14 @@ func (p *parser) checkRecord(r *Record, off int) {
 			p.malformations |= malformedOption
 		}
 	}
-	if !fits {
+	if !withinRecord {
 		p.malformations |= malformedOverrun
 	}
 }
 
-// nameFits reports whether the name at off ends by end, and a pointer at its end stays within the message. It does not
-// follow pointers; recordText does.
+// nameFits reports whether the name that starts at off ends at or before end. If the name ends with a compression
+// pointer, the pointer's target must lie within the message. nameFits does not follow pointers; recordText does that
+// when it formats the record.
 func (p *parser) nameFits(off, end int) bool {
 	for off < end {
 		switch c := int(p.msg[off]); {
@@ -102,7 +112,12 @@ func (p *parser) nameFits(off, end int) bool {
 			return true
 		// The two high bits mark a compression pointer with a 14-bit offset.
 		case c&0xc0 == 0xc0:
-			return off+2 <= end && c&0x3f<<8|int(p.msg[off+1]) < len(p.msg)
+			if off+2 > end {
+				return false
+			}
+			target := (c&0x3f)<<8 | int(p.msg[off+1])
+			return target < len(p.msg)
+		// The label types with only one of the two high bits are not valid.
 		case c&0xc0 != 0:
 			return false
 		default:
@@ -112,22 +127,31 @@ func (p *parser) nameFits(off, end int) bool {
 	return false
 }
 
-// checkUnreadName is nameFits for a name that recordText does not read, and also checks its pointers and length. The
-// name is not stored, and adds none of the anomalies that Parse returns.
-func (p *parser) checkUnreadName(off, end int) bool {
+// checkUndecodedName checks a name that recordText never decodes, and returns the result of nameFits. It also follows
+// the name's pointers, and records a malformation if a pointer is invalid or the name is too long.
+//
+// Decoding the name instead would set p.pointerLoop or p.nameTooLong, which would add to the anomalies that Parse
+// returns. This function changes only p.malformations.
+func (p *parser) checkUndecodedName(off, end int) bool {
 	if !p.nameFits(off, end) {
 		return false
 	}
-	for length, jumps := -1, 0; off+1 < len(p.msg) && p.msg[off] != 0; {
+	textLength := -1 // of the dotted text; each label adds a dot, except the first
+	jumps := 0
+	for off+1 < len(p.msg) && p.msg[off] != 0 {
 		c := int(p.msg[off])
 		if c&0xc0 == 0xc0 {
-			off = c&0x3f<<8 | int(p.msg[off+1])
-			jumps = jumps + 1
+			off = (c&0x3f)<<8 | int(p.msg[off+1])
+			jumps++
 			if off < headerBytes || jumps > jumpsMax {
 				p.malformations |= malformedPointer
 				break
 			}
-		} else if off, length = off+1+c, length+1+c; length > nameTextMax {
+			continue
+		}
+		off += 1 + c
+		textLength += 1 + c
+		if textLength > nameTextMax {
 			p.malformations |= malformedName
 			break
 		}
@@ -144,10 +168,13 @@ func (p *parser) malformationsOf(m *Message) malformations {
 		p.malformations |= malformedName
 	}
 	// A readable TKEY query that carries records, other than a lone OPT record, must have a TKEY record among them.
-	if !m.Response && p.sectionAnomaly == "" && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY &&
-		len(m.Answers)+len(m.Additionals) > 0 &&
-		!hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) && !hasOnlyOPT(m) {
-		p.malformations |= malformedTKEY
+	isTKEYQuery := !m.Response && len(m.Questions) > 0 && m.Questions[0].Type == typeTKEY
+	allSectionsRead := p.sectionAnomaly == ""
+	if isTKEYQuery && allSectionsRead {
+		carriesRecords := len(m.Answers)+len(m.Additionals) > 0 && !hasOnlyOPT(m)
+		if carriesRecords && !hasType(m.Answers, typeTKEY) && !hasType(m.Additionals, typeTKEY) {
+			p.malformations |= malformedTKEY
+		}
 	}
 	return p.malformations
 }

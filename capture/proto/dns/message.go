@@ -16,7 +16,11 @@ const (
 	questionsMax  = 64
 	textBytesMax  = 4096      // size of the text form of record data
 	arenaBytesMax = 256 << 10 // names and texts stored per message
-	classInternet = 1
+
+	minQuestionBytes = 5  // the root name, type and class
+	recordFixedBytes = 10 // type, class, TTL and data length, which follow the name
+	minRecordBytes   = 1 + recordFixedBytes
+	classInternet    = 1
 )
 
 // Record types that the parser decodes or names.
@@ -48,14 +52,18 @@ var (
 type parser struct {
 	msg   []byte
 	arena []byte // backing storage of names and texts
-	// Anomalies found while parsing.
+	// These record the anomalies found while parsing. malformations holds those defects that are used to attack the
+	// parsers of resolvers and servers; they are stored in the Message.
 	pointerLoop, nameTooLong, tooManyLabels bool
 	malformations                           malformations
 	sectionAnomaly                          string // the anomaly of the section that could not be read
 }
 
-// Parse parses a message. Only the Raw fields of records, and Data where it is the raw bytes, alias b. anomalies are
-// app-layer-event names. An error means that the header or the questions could not be parsed.
+// Parse parses a message. The Raw field of each record aliases b, and so does Data if the record has no text form.
+// Nothing else aliases b.
+//
+// anomalies holds the names that rules match with app-layer-event. An error means that the header or the questions
+// could not be parsed.
 func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	if len(b) < headerBytes {
 		return nil, fmt.Errorf("reading header: %w: %d bytes", ErrShort, len(b))
@@ -67,14 +75,15 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	m.Opcode = uint8(m.Flags >> 11 & 15)
 	m.RCode = m.Flags & 15
 	p := parser{msg: b, arena: make([]byte, 0, min(len(b)+64, 2048))}
-	off, err := p.questions(m, int(binary.BigEndian.Uint16(b[4:])))
+	off, err := p.readQuestions(m, int(binary.BigEndian.Uint16(b[4:])))
 	if err != nil {
 		return nil, err
 	}
 	sections := [3]*[]Record{&m.Answers, &m.Authorities, &m.Additionals}
 	for i, s := range sections {
+		// The header holds the record counts of the three sections from offset 6.
 		n := int(binary.BigEndian.Uint16(b[6+2*i:]))
-		off, err = p.records(s, off, n)
+		off, err = p.readRecords(s, off, n)
 		if err != nil {
 			p.sectionAnomaly = [3]string{"malformed_data", "invalid_authorities", "invalid_additionals"}[i]
 			break
@@ -82,7 +91,7 @@ func (m *Message) Parse(b []byte) (anomalies []string, err error) {
 	}
 	for i := range m.Additionals {
 		if r := &m.Additionals[i]; r.Type == TypeOPT {
-			m.RCode |= uint16(r.TTL>>24) << 4 // RFC 6891 6.1.3
+			m.RCode |= uint16(r.TTL>>24) << 4 // the top byte of the TTL extends the response code: RFC 6891 6.1.3
 		}
 	}
 	m.malformations = p.malformationsOf(m)
@@ -113,13 +122,13 @@ func (p *parser) anomalies(m *Message) []string {
 	return list
 }
 
-func (p *parser) questions(m *Message, n int) (int, error) {
+func (p *parser) readQuestions(m *Message, n int) (int, error) {
 	off := headerBytes
 	if n > 0 {
-		m.Questions = make([]Question, 0, min(n, questionsMax, len(p.msg)/5+1))
+		m.Questions = make([]Question, 0, min(n, questionsMax, len(p.msg)/minQuestionBytes+1))
 	}
 	for i := range n {
-		name, next, ok := p.name(off)
+		name, next, ok := p.readName(off)
 		if !ok || next+4 > len(p.msg) {
 			return off, fmt.Errorf("%w: question %d at byte %d", ErrQuestions, i, off)
 		}
@@ -133,13 +142,13 @@ func (p *parser) questions(m *Message, n int) (int, error) {
 	return off, nil
 }
 
-func (p *parser) records(to *[]Record, off, n int) (int, error) {
-	if n > 0 && *to == nil {
-		*to = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/11+1))
+func (p *parser) readRecords(section *[]Record, off, n int) (int, error) {
+	if n > 0 && *section == nil {
+		*section = make([]Record, 0, min(n, recordsMax, (len(p.msg)-off)/minRecordBytes+1))
 	}
 	for range n {
-		name, next, ok := p.name(off)
-		if !ok || next+10 > len(p.msg) {
+		name, next, ok := p.readName(off)
+		if !ok || next+recordFixedBytes > len(p.msg) {
 			return off, ErrShort
 		}
 		r := Record{
@@ -147,77 +156,80 @@ func (p *parser) records(to *[]Record, off, n int) (int, error) {
 			TTL: binary.BigEndian.Uint32(p.msg[next+4:]),
 		}
 		size := int(binary.BigEndian.Uint16(p.msg[next+8:]))
-		next += 10
+		next += recordFixedBytes
 		if next+size > len(p.msg) {
 			return off, ErrShort
 		}
 		r.Raw = p.msg[next : next+size]
-		if len(*to) < recordsMax && len(p.arena) < arenaBytesMax {
+		if len(*section) < recordsMax && len(p.arena) < arenaBytesMax {
 			r.Data = p.recordText(&r, next)
 			p.checkRecord(&r, next)
-			*to = append(*to, r)
+			*section = append(*section, r)
 		}
 		off = next + size
 	}
 	return off, nil
 }
 
-// name reads the name at off, following compression pointers. It returns the name, the offset after it in the message,
-// and whether it could be read. A length byte with both high bits set begins a pointer, and one with only one of them
-// set is invalid.
-func (p *parser) name(off int) ([]byte, int, bool) {
+// readName reads the name at off, following compression pointers, and appends its dotted form to p.arena. It returns
+// the name, the offset after it in the message, and whether it could be read.
+//
+// A name that loops or exceeds nameBytesMax is cut short and recorded as an anomaly, but still counts as read. A length
+// byte with both high bits set begins a pointer, and one with only one of them set is invalid.
+func (p *parser) readName(off int) ([]byte, int, bool) {
 	start := len(p.arena)
-	end := -1
+	endInMessage := -1 // set at the first pointer or at the final zero byte
 	jumps := 0
 	for {
 		if off >= len(p.msg) {
 			return nil, 0, false
 		}
-		c := int(p.msg[off])
+		lengthByte := int(p.msg[off])
 		switch {
-		case c == 0:
-			if end < 0 {
-				end = off + 1
+		case lengthByte == 0:
+			if endInMessage < 0 {
+				endInMessage = off + 1
 			}
+			// nameTextMax is the limit of RFC 1035, which is lower than this parser's own.
 			if len(p.arena)-start > nameTextMax {
 				p.malformations |= malformedName
 			}
-			return p.arena[start:len(p.arena):len(p.arena)], end, true
-		case c&0xc0 == 0xc0:
+			return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
+		case lengthByte&0xc0 == 0xc0:
 			if off+1 >= len(p.msg) {
 				return nil, 0, false
 			}
-			if end < 0 {
-				end = off + 2
+			if endInMessage < 0 {
+				endInMessage = off + 2
 			}
 			jumps++
 			if jumps > jumpsMax {
 				p.pointerLoop = true
 				p.tooManyLabels = p.tooManyLabels || len(p.arena) > start
-				return p.arena[start:len(p.arena):len(p.arena)], end, true
+				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, true
 			}
-			off = c&0x3f<<8 | int(p.msg[off+1])
+			off = lengthByte&0x3f<<8 | int(p.msg[off+1])
 			if off < headerBytes {
 				p.malformations |= malformedPointer
 			}
-		case c&0xc0 != 0:
+		case lengthByte&0xc0 != 0:
 			return nil, 0, false
 		default:
-			if off+1+c > len(p.msg) {
+			if off+1+lengthByte > len(p.msg) {
 				return nil, 0, false
 			}
-			if len(p.arena)-start+c+1 > nameBytesMax {
+			if len(p.arena)-start+lengthByte+1 > nameBytesMax {
 				p.nameTooLong = true
-				if end < 0 {
-					end = p.skipName(off)
+				if endInMessage < 0 {
+					endInMessage = p.skipName(off)
 				}
-				return p.arena[start:len(p.arena):len(p.arena)], end, end > 0
+				return p.arena[start:len(p.arena):len(p.arena)], endInMessage, endInMessage > 0
 			}
 			if len(p.arena) > start {
 				p.arena = append(p.arena, '.')
 			}
-			p.arena = append(p.arena, p.msg[off+1:off+1+c]...)
-			off += 1 + c
+			p.arena = append(p.arena, p.msg[off+1:off+1+lengthByte]...)
+			off += 1 + lengthByte
 		}
 	}
 }
@@ -225,21 +237,22 @@ func (p *parser) name(off int) ([]byte, int, bool) {
 // skipName returns the end of the name at off without storing it, or -1 if the name does not end.
 func (p *parser) skipName(off int) int {
 	for off < len(p.msg) {
-		c := int(p.msg[off])
+		lengthByte := int(p.msg[off])
 		switch {
-		case c == 0:
+		case lengthByte == 0:
 			return off + 1
-		case c&0xc0 == 0xc0:
+		case lengthByte&0xc0 == 0xc0:
 			return off + 2
-		case c&0xc0 != 0:
+		case lengthByte&0xc0 != 0:
 			return -1
 		}
-		off += 1 + c
+		off += 1 + lengthByte
 	}
 	return -1
 }
 
-// recordText returns the text form of the record data at off.
+// recordText returns the text form of the record data at off. It returns the raw data if the type has no text form or
+// the data is malformed.
 func (p *parser) recordText(r *Record, off int) []byte {
 	start := len(p.arena)
 	result := func() []byte { return p.arena[start:len(p.arena):len(p.arena)] }
@@ -252,13 +265,15 @@ func (p *parser) recordText(r *Record, off int) []byte {
 		p.arena = netip.AddrFrom16([16]byte(r.Raw)).AppendTo(p.arena)
 		return result()
 	case r.Type == TypeNS || r.Type == TypeCNAME || r.Type == TypePTR || r.Type == TypeDNAME:
-		if n, _, ok := p.name(off); ok {
+		if n, _, ok := p.readName(off); ok {
 			return n
 		}
+	// The text of an MX record omits the two-byte preference.
 	case r.Type == TypeMX && len(r.Raw) > 2:
-		if n, _, ok := p.name(off + 2); ok {
+		if n, _, ok := p.readName(off + 2); ok {
 			return n
 		}
+	// The text is "priority weight port target". readName appends the target to the arena.
 	case r.Type == TypeSRV && len(r.Raw) > 6:
 		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw)))
 		p.arena = append(p.arena, ' ')
@@ -266,11 +281,11 @@ func (p *parser) recordText(r *Record, off int) []byte {
 		p.arena = append(p.arena, ' ')
 		appendNumber(uint64(binary.BigEndian.Uint16(r.Raw[4:])))
 		p.arena = append(p.arena, ' ')
-		if _, _, ok := p.name(off + 6); ok {
+		if _, _, ok := p.readName(off + 6); ok {
 			return result()
 		}
 	case r.Type == TypeSOA:
-		if text, ok := p.soa(off); ok {
+		if text, ok := p.soaText(off); ok {
 			return text
 		}
 	case r.Type == TypeTXT:
@@ -285,15 +300,16 @@ func (p *parser) recordText(r *Record, off int) []byte {
 	return r.Raw
 }
 
-// soa writes "mname rname serial refresh retry expire minimum".
-func (p *parser) soa(off int) ([]byte, bool) {
+// soaText appends the text of an SOA record to the arena, and returns it: "mname rname serial refresh retry expire
+// minimum".
+func (p *parser) soaText(off int) ([]byte, bool) {
 	at := len(p.arena)
-	_, next, ok := p.name(off)
+	_, next, ok := p.readName(off)
 	if !ok {
 		return nil, false
 	}
 	p.arena = append(p.arena, ' ')
-	_, next, ok = p.name(next)
+	_, next, ok = p.readName(next)
 	if !ok || next+20 > len(p.msg) {
 		return nil, false
 	}
@@ -304,7 +320,8 @@ func (p *parser) soa(off int) ([]byte, bool) {
 	return p.arena[at:len(p.arena):len(p.arena)], true
 }
 
-// isPlausible reports whether b looks like a DNS message. strict is for traffic on ports other than the standard one.
+// isPlausible reports whether b looks like a DNS message. strict requests more checks, for traffic on ports other than
+// the standard one.
 func isPlausible(b []byte, strict bool) bool {
 	if len(b) < headerBytes {
 		return false
@@ -314,18 +331,17 @@ func isPlausible(b []byte, strict bool) bool {
 	answers := int(binary.BigEndian.Uint16(b[6:]))
 	authorities := int(binary.BigEndian.Uint16(b[8:]))
 	additionals := int(binary.BigEndian.Uint16(b[10:]))
-	declared := answers + authorities + additionals
+	recordCount := answers + authorities + additionals
 	// lenient servers answer a query whose single extra record is missing
-	if !strict && questions == 1 && declared == 1 {
-		declared = 0
+	if !strict && questions == 1 && recordCount == 1 {
+		recordCount = 0
 	}
-	// A question takes at least 5 bytes, and a record at least 11.
-	if 5*questions+11*declared > len(b)-headerBytes {
+	if minQuestionBytes*questions+minRecordBytes*recordCount > len(b)-headerBytes {
 		return false
 	}
 	p := parser{msg: b}
 	var m Message
-	off, err := p.questions(&m, min(questions, questionsMax))
+	off, err := p.readQuestions(&m, min(questions, questionsMax))
 	if err != nil || p.pointerLoop || p.nameTooLong {
 		return false
 	}
@@ -333,15 +349,24 @@ func isPlausible(b []byte, strict bool) bool {
 		return questions+answers+authorities+additionals > 0
 	}
 	// Require one question, a clear Z bit and an opcode up to UPDATE. A query must have no answers and no error code.
-	if questions != 1 || flags&0x0040 != 0 || flags>>11&15 > 5 || flags&0x8000 == 0 && (answers > 0 || flags&15 != 0) {
+	const opcodeUpdate, classAny = 5, 255
+	isQuery := flags&0x8000 == 0
+	opcode := (flags >> 11) & 15
+	hasZBit := flags&0x0040 != 0
+	rcode := flags & 15
+	if questions != 1 || hasZBit || opcode > opcodeUpdate {
+		return false
+	}
+	if isQuery && (answers > 0 || rcode != 0) {
 		return false
 	}
 	q := m.Questions[0]
-	if q.Class != classInternet && q.Class != 255 || q.Type == 0 || !printable(q.Name) {
+	usualClass := q.Class == classInternet || q.Class == classAny
+	if !usualClass || q.Type == 0 || !printable(q.Name) {
 		return false
 	}
 	var list []Record
-	off, err = p.records(&list, off, answers+authorities+additionals)
+	off, err = p.readRecords(&list, off, answers+authorities+additionals)
 	return err == nil && off == len(b)
 }
 

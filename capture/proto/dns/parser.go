@@ -23,6 +23,7 @@ func RecogniseDNS(p *proto.Probe) proto.Match {
 }
 
 func recogniseTCP(p *proto.Probe) proto.Match {
+	// Over TCP, a message is preceded by its length in two bytes.
 	if len(p.Data) < 2 {
 		if p.Port(53) {
 			return proto.Maybe
@@ -45,7 +46,10 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 		return proto.Maybe
 	}
 	// The message is incomplete, so check only its header: at most one question, and an opcode up to UPDATE.
-	if qd := binary.BigEndian.Uint16(b[4:]); qd <= 1 && binary.BigEndian.Uint16(b[2:])>>11&15 <= 5 {
+	const opcodeUpdate = 5
+	questions := binary.BigEndian.Uint16(b[4:])
+	opcode := (binary.BigEndian.Uint16(b[2:]) >> 11) & 15
+	if questions <= 1 && opcode <= opcodeUpdate {
 		return proto.Yes
 	}
 	return proto.No
@@ -53,7 +57,7 @@ func recogniseTCP(p *proto.Probe) proto.Match {
 
 // RecogniseMDNS is the proto.Recogniser of multicast DNS.
 func RecogniseMDNS(p *proto.Probe) proto.Match {
-	if p.Datagram && p.Port(5353) && isPlausible(p.Data, false) {
+	if p.Datagram && p.Port(5353) && isPlausible(p.Data, false /* strict */) {
 		return proto.Yes
 	}
 	return proto.No
@@ -62,7 +66,7 @@ func RecogniseMDNS(p *proto.Probe) proto.Match {
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
 	datagram, mdns bool
-	lost           [2]bool
+	afterGap       [2]bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -73,7 +77,8 @@ func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 // NewMDNS makes a parser of multicast DNS.
 func NewMDNS(datagram bool) proto.Parser { return &Parser{datagram: datagram, mdns: true} }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of bytes that rules can inspect,
+// and "pdu" is one whole message. The slice is read-only.
 var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
@@ -82,29 +87,34 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
-	for len(b)-done >= 2 {
-		n := int(binary.BigEndian.Uint16(b[done:]))
-		if p.lost[dir] { // after a gap, skip until the data looks like a message
-			if n < headerBytes || len(b)-done-2 < n || !isPlausible(b[done+2:done+2+n], true) {
+	consumed := 0
+	// Over TCP, each message is preceded by its length in two bytes.
+	for len(b)-consumed >= 2 {
+		n := int(binary.BigEndian.Uint16(b[consumed:]))
+		afterLength := b[consumed+2:]
+		isComplete := len(afterLength) >= n
+		// After a gap, discard all data until a delivery begins with a complete and plausible message.
+		if p.afterGap[dir] {
+			if n < headerBytes || !isComplete || !isPlausible(afterLength[:n], true /* strict */) {
 				return len(b), proto.Continue
 			}
-			p.lost[dir] = false
+			p.afterGap[dir] = false
 		}
-		if len(b)-done-2 < n {
+		if !isComplete {
 			break
 		}
 		if n > 0 {
-			p.parseMessage(c, dir, b[done+2:done+2+n])
+			p.parseMessage(c, dir, afterLength[:n])
+			// The message is complete, so request pattern matching of the raw stream up to here.
 			c.Flush[dir] = true
 		}
-		done += 2 + n
+		consumed += 2 + n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-// Carried begins the transaction of a message that another protocol carries. It returns nil if the message cannot be
-// parsed.
+// Carried parses a DNS message that is embedded in another protocol, and begins its transaction. It returns nil if the
+// message cannot be parsed.
 func Carried(c *proto.Context, dir flow.Direction, b []byte) *Transaction {
 	p := Parser{datagram: true}
 	return p.parseMessage(c, dir, b)
@@ -126,13 +136,19 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 	for _, a := range anomalies {
 		t.Anomaly(a)
 	}
-	for i := 0; t.malformations>>i != 0 && !p.mdns; i++ { // harmless devices often send sloppy multicast DNS
-		if t.malformations>>i&1 != 0 {
-			t.Anomaly(malformationNames[i])
+	// Malformations are the defects that are used to attack DNS parsers, and each has one bit. Raise a further anomaly
+	// for each, except in multicast DNS, where harmless devices often send malformed messages.
+	if t.malformations != 0 && !p.mdns {
+		for i, name := range malformationNames {
+			if t.malformations&(1<<i) != 0 {
+				t.Anomaly(name)
+			}
 		}
 	}
-	// If the first query of a flow was not captured, its client and server are swapped.
-	if reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53; !p.mdns && !reversed {
+	// If the capture missed the first query, the flow has its client and server swapped.
+	reversed := c.Flow.Client.Port() == 53 && c.Flow.Server.Port() != 53
+	// Report a message that travels in the wrong direction, provided that the flow's directions are meaningful.
+	if !p.mdns && !reversed {
 		if t.Response && dir == flow.ToServer {
 			t.Anomaly("not_a_request")
 		} else if !t.Response && dir == flow.ToClient {
@@ -140,13 +156,14 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) *T
 		}
 	}
 	c.Begin(t)
+	// Record that the transaction has new data in direction dir, so that the rules inspect it.
 	t.Touch(dir)
 	return t
 }
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
-	p.lost[dir] = true
+	p.afterGap[dir] = true
 	return proto.Continue
 }
 

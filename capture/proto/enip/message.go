@@ -7,7 +7,7 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Commands of the encapsulation (volume 2, table 2-3.2).
+// Commands of the EtherNet/IP encapsulation protocol (CIP Networks Library, volume 2, table 2-3.2).
 const (
 	CommandNOP               = 0x00
 	CommandListServices      = 0x04
@@ -37,13 +37,13 @@ const (
 )
 
 const (
-	headerBytes   = 24
-	dataMax       = 65511
-	cipMax        = 64
-	wrapMax       = 4
-	attributesMax = 64
-	itemsMax      = 32
-	textMax       = 128
+	headerBytes    = 24
+	dataMax        = 65511
+	cipMax         = 64 // CIP messages parsed in one PDU
+	nestingMax     = 4
+	listEntriesMax = 64
+	itemsMax       = 32
+	textMax        = 128
 )
 
 // CIP is one explicit message of the Common Industrial Protocol. Answer is set for a response.
@@ -119,7 +119,7 @@ func (p *PDU) parse(b []byte) bool {
 	case CommandRegisterSession:
 		p.Version = in.LE16()
 		p.HasVersion = true
-		in.Skip(2)
+		in.Skip(2) // option flags
 	case CommandListIdentity, CommandListServices, CommandListInterfaces:
 		return p.parseItems(&in)
 	case CommandSendRRData, CommandSendUnitData:
@@ -152,7 +152,7 @@ func (p *PDU) parseItems(r *wire.Reader) bool {
 			p.ServiceName, _ = wire.Keep(name, textMax)
 			ok = !in.Short()
 		case itemConnected:
-			in.Skip(2)
+			in.Skip(2) // sequence count
 			ok = !in.Short() && p.parseCIP(in.Rest(), 0)
 		case itemUnconnected:
 			ok = p.parseCIP(in.Rest(), 0)
@@ -185,9 +185,10 @@ func (p *PDU) parseIdentity(r *wire.Reader) bool {
 	return true
 }
 
-// parseCIP parses an explicit message and those wrapped in it.
+// parseCIP parses an explicit message and those wrapped in it. It returns false if a message is malformed. A message
+// beyond the limits on count or nesting is skipped, which is not an error.
 func (p *PDU) parseCIP(b []byte, depth int) bool {
-	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= wrapMax {
+	if len(b) == 0 || len(p.CIP) >= cipMax || depth >= nestingMax {
 		return true
 	}
 	r := wire.NewReader(b)
@@ -195,12 +196,14 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 	if m.Service&responseBit != 0 {
 		m.Service = m.Service &^ responseBit
 		m.Answer = true
-		r.Skip(1)
+		r.Skip(1) // reserved
 		m.Status = r.U8()
-		for range min(int(r.U8()), attributesMax) {
+		// The extended status is a count followed by that many 16-bit words.
+		for range min(int(r.U8()), listEntriesMax) {
 			m.Extended = append(m.Extended, r.LE16())
 		}
 	} else {
+		// The size of the path is given in 16-bit words.
 		m.parsePath(r.Bytes(2 * int(r.U8())))
 	}
 	if r.Short() {
@@ -211,9 +214,10 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		list := r
 		count := list.LE16()
 		if m.Service == serviceSetList {
-			count = min(count, 1) // values of unknown length separate the later attributes
+			// Read only the first attribute. The later ones follow values of unknown length, so they cannot be located.
+			count = min(count, 1)
 		}
-		for range min(int(count), attributesMax) {
+		for range min(int(count), listEntriesMax) {
 			if a := list.LE16(); !list.Short() {
 				m.Attributes = append(m.Attributes, uint32(a))
 			}
@@ -225,7 +229,7 @@ func (p *PDU) parseCIP(b []byte, depth int) bool {
 		return p.parseMultipleService(r.Rest(), depth)
 	// An Unconnected Send request to the connection manager wraps another message.
 	case m.Service == serviceUnconnected && !m.Answer && len(m.Classes) > 0 && m.Classes[0] == classConnections:
-		r.Skip(2)
+		r.Skip(2) // priority and timeout
 		inner := r.Bytes(int(r.LE16()))
 		return !r.Short() && p.parseCIP(inner, depth+1)
 	}
@@ -243,6 +247,7 @@ func (p *PDU) parseMultipleService(b []byte, depth int) bool {
 	if r.Short() {
 		return false
 	}
+	// Each message ends where the next begins, and the last ends with b.
 	offsets = append(offsets, len(b))
 	for i := 0; i+1 < len(offsets); i++ {
 		if offsets[i] > offsets[i+1] || offsets[i+1] > len(b) || !p.parseCIP(b[offsets[i]:offsets[i+1]], depth+1) {
@@ -258,8 +263,8 @@ func (c *CIP) parsePath(b []byte) {
 	for r.Len() > 0 && !r.Short() {
 		segment := r.U8()
 		switch {
-		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies,
-		// and the low two bits give its size.
+		// The top three bits give the segment type. In a logical segment, bits 2 to 4 say what the value identifies.
+		// The low two bits select a value of 8, 16 or 32 bits, and the wider values follow a pad byte.
 		case segment&0xe0 == 0x20: // logical
 			v := uint32(0)
 			switch segment & 3 {
@@ -278,14 +283,18 @@ func (c *CIP) parsePath(b []byte) {
 		case segment == 0x91: // symbol
 			n := int(r.U8())
 			name := r.Bytes(n)
+			// A name of odd length is followed by a pad byte.
 			r.Skip(n & 1)
-			if len(c.Symbols) < attributesMax && name != nil {
+			if len(c.Symbols) < listEntriesMax && name != nil {
 				c.Symbols = append(c.Symbols, string(name[:min(n, textMax)]))
 			}
 		case segment&0xe0 == 0: // port
+			// If this bit is set, the link address has a length byte and is padded to an even size. Otherwise the
+			// address is one byte.
 			if segment&0x10 != 0 {
 				n := int(r.U8())
-				r.Skip(n + n&1)
+				padding := n & 1
+				r.Skip(n + padding)
 			} else {
 				r.Skip(1)
 			}
@@ -297,6 +306,8 @@ func (c *CIP) parsePath(b []byte) {
 	}
 }
 
+// addLogicalSegment records the value of a logical segment that identifies a class (kind 0), an instance (1) or an
+// attribute (4). It ignores other kinds.
 func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
 	list := (*[]uint32)(nil)
 	switch kind {
@@ -309,7 +320,7 @@ func (c *CIP) addLogicalSegment(kind uint8, v uint32) {
 	default:
 		return
 	}
-	if len(*list) < attributesMax {
+	if len(*list) < listEntriesMax {
 		*list = append(*list, v)
 	}
 }

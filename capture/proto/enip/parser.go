@@ -18,8 +18,8 @@ const (
 )
 
 const (
-	port       = 44818
-	waitingMax = 64
+	port          = 44818
+	unansweredMax = 64
 )
 
 // Anomalies lists the app-layer events that the parser raises. It is read-only.
@@ -80,22 +80,24 @@ func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
 	var services, classes, instances, attributes, statuses []int64
 	var symbols []string
-	first := true
+	isFirstPDU := true
 	for _, p := range t.PDUs {
 		if p == nil {
 			continue
 		}
-		if first {
+		if isFirstPDU {
 			name := CommandNames[p.Command]
 			if name == "" {
 				name = strconv.Itoa(int(p.Command))
 			}
 			e.Str(event.ENIPCommand, name)
 		}
-		first = false
-		p.event(e)
+		isFirstPDU = false
+		p.addToEvent(e)
 		for i := range p.CIP {
 			m := &p.CIP[i]
+			// Of a CIP response, only the status is recorded. A request gives the service and the objects that it
+			// addresses.
 			if m.Answer {
 				statuses = append(statuses, int64(m.Status))
 				continue
@@ -122,7 +124,7 @@ func appendInt64s(to []int64, from []uint32) []int64 {
 	return to
 }
 
-func (p *PDU) event(e *event.Event) {
+func (p *PDU) addToEvent(e *event.Event) {
 	if p.Session != 0 {
 		e.Uint(event.ENIPSession, uint64(p.Session))
 	}
@@ -142,6 +144,7 @@ func (p *PDU) event(e *event.Event) {
 		e.Uint(event.ENIPIdentityVendorID, uint64(d.Vendor))
 		e.Uint(event.ENIPIdentityDeviceType, uint64(d.DeviceType))
 		e.Uint(event.ENIPIdentityProductCode, uint64(d.ProductCode))
+		// The low byte is the major revision, and the high byte the minor one.
 		e.Str(event.ENIPIdentityRevision, fmt.Sprintf("%d.%d", d.Revision&0xff, d.Revision>>8))
 		e.Uint(event.ENIPIdentitySerial, uint64(d.Serial))
 		e.Uint(event.ENIPIdentityState, uint64(d.State))
@@ -164,16 +167,19 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	le := binary.LittleEndian
-	n := int(le.Uint16(b[2:]))
-	if p.Datagram && len(b) != headerBytes+n {
+	dataLen := int(le.Uint16(b[2:]))
+	if p.Datagram && len(b) != headerBytes+dataLen {
 		return proto.No
 	}
 	if p.Port(port) {
 		return proto.Yes
 	}
 	// On other ports, accept only a register session request with session 0, status 0 and protocol version 1.
-	if le.Uint16(b) == CommandRegisterSession && n == 4 && len(b) == headerBytes+4 && le.Uint32(b[4:]) == 0 &&
-		le.Uint32(b[8:]) == 0 && le.Uint32(b[24:]) == 1 {
+	if le.Uint16(b) != CommandRegisterSession || dataLen != 4 || len(b) != headerBytes+dataLen {
+		return proto.No
+	}
+	session, status, version := le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[headerBytes:])
+	if session == 0 && status == 0 && version == 1 {
 		return proto.Yes
 	}
 	return proto.No
@@ -181,14 +187,14 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	frames   wire.Frames
-	waiting  []*Transaction // oldest first
+	datagram   bool
+	frames     wire.Frames
+	unanswered []*Transaction // transactions that have a message from only one side, oldest first
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Over TCP, frames cuts the stream into messages, and after a gap it resumes at a plausible header.
 func New(datagram bool) proto.Parser {
 	return &Parser{
 		datagram: datagram,
@@ -217,18 +223,19 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		frame, ok := p.frames.Next(dir, b[consumed:])
+		consumed += frame.Taken
 		if !ok {
 			p.raiseInvalidPDU(c, dir, &PDU{})
 			return len(b), proto.Fail
 		}
-		if f.Bytes == nil {
-			return done, proto.Continue
+		if frame.Bytes == nil {
+			return consumed, proto.Continue
 		}
-		p.parseMessage(c, dir, f.Bytes)
+		p.parseMessage(c, dir, frame.Bytes)
+		// A message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
 	}
 }
@@ -254,9 +261,9 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 		p.raiseInvalidPDU(c, dir, m)
 		return
 	}
-	for i, t := range p.waiting {
+	for i, t := range p.unanswered {
 		if other := t.PDUs[dir.Other()]; other != nil && other.Command == m.Command && other.Context == m.Context {
-			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
+			p.unanswered = append(p.unanswered[:i], p.unanswered[i+1:]...)
 			t.PDUs[dir] = m
 			p.finish(t)
 			return
@@ -267,17 +274,18 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	c.Begin(t)
 	t.Touch(dir)
 	if m.Command == CommandNOP || m.Command == CommandUnregisterSession || m.Status != 0 {
-		p.finish(t) // no response is expected
+		p.finish(t) // these commands have no response, and a message with an error status is itself a response
 		return
 	}
-	if len(p.waiting) >= waitingMax {
-		p.waiting[0].Anomaly("too_many_transactions")
-		p.finish(p.waiting[0])
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+	if len(p.unanswered) >= unansweredMax {
+		p.unanswered[0].Anomaly("too_many_transactions")
+		p.finish(p.unanswered[0])
+		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 	}
-	p.waiting = append(p.waiting, t)
+	p.unanswered = append(p.unanswered, t)
 }
 
+// finish marks both sides of t as complete. Touch records that a side has advanced, so that it is inspected again.
 func (p *Parser) finish(t *Transaction) {
 	t.finished = true
 	t.Touch(flow.ToServer)
@@ -292,10 +300,11 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
+	// Once the server's side has ended, no more responses can arrive.
 	if dir == flow.ToClient {
-		for _, t := range p.waiting {
+		for _, t := range p.unanswered {
 			p.finish(t)
 		}
-		p.waiting = nil
+		p.unanswered = nil
 	}
 }

@@ -9,9 +9,10 @@ import (
 )
 
 const (
-	listingMax = 4096
+	maxListingBytes = 4096
 	// maxBytesBeforeCommand is how many bytes of a data connection are held back until its command is known. The
-	// control connection's bytes are parsed when they are acknowledged, which may be later.
+	// command may be parsed after the data has arrived, because the control connection's bytes are parsed only when
+	// they are acknowledged.
 	maxBytesBeforeCommand = 64 << 10
 )
 
@@ -60,7 +61,8 @@ func (t *DataTransaction) Files(dir flow.Direction) []*file.File { return t.file
 func (t *DataTransaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "file")
 	e.Str(event.FTPDataCommand, t.Command)
-	if t.Command == "RETR" || t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE" {
+	transfersFile := t.Command == "RETR" || t.Command == "STOR" || t.Command == "STOU" || t.Command == "APPE"
+	if transfersFile {
 		e.Bytes(event.FTPDataFilename, t.Name)
 		e.Bytes(event.FileName, t.Name)
 	}
@@ -98,9 +100,11 @@ func RecogniseData(*proto.Probe) proto.Match { return proto.No }
 
 // Data implements proto.Parser.
 func (p *DataParser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
+	// GoesOn reports whether b begins like an HTTP/1 request. Restart has the flow's protocol detected again.
 	if p.tx == nil && dir == flow.ToServer && !p.transfer.isUpload() && http.GoesOn(b) {
 		return 0, proto.Restart // an HTTP request that happens to use the announced port
 	}
+	// The command is not known yet. Consume nothing, so that these bytes are passed again together with the next ones.
 	if p.tx == nil && p.transfer.Command == "" && len(b) < maxBytesBeforeCommand {
 		return 0, proto.Continue
 	}
@@ -117,8 +121,8 @@ func (p *DataParser) begin(c *proto.Context) *DataTransaction {
 	return p.tx
 }
 
-// file returns the file of a direction, creating it if needed. It returns nil for a listing.
-func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
+// fileFor returns the file of a direction, creating it if needed. It returns nil for a listing.
+func (p *DataParser) fileFor(c *proto.Context, dir flow.Direction) *file.File {
 	t := p.tx
 	switch t.Command {
 	case "LIST", "NLST", "MLSD":
@@ -133,23 +137,23 @@ func (p *DataParser) file(c *proto.Context, dir flow.Direction) *file.File {
 func (p *DataParser) write(c *proto.Context, dir flow.Direction, b []byte) {
 	t := p.begin(c)
 	t.Bytes += uint64(len(b))
-	if f := p.file(c, dir); f != nil {
+	if f := p.fileFor(c, dir); f != nil {
 		f.Write(b)
 	} else {
-		t.Listing = append(t.Listing, b[:min(len(b), listingMax-len(t.Listing))]...)
+		t.Listing = append(t.Listing, b[:min(len(b), maxListingBytes-len(t.Listing))]...)
 	}
 	t.touchBothSides()
 }
 
-// Gap implements proto.Parser.
-func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+// Gap implements proto.Parser. rest holds the unconsumed bytes that precede the gap.
+func (p *DataParser) Gap(c *proto.Context, dir flow.Direction, rest []byte, lostBytes int64) proto.Verdict {
 	if len(rest) > 0 {
 		p.write(c, dir, rest)
 	}
 	t := p.begin(c)
-	t.Bytes += uint64(n)
-	if f := p.file(c, dir); f != nil {
-		f.Gap(n)
+	t.Bytes += uint64(lostBytes)
+	if f := p.fileFor(c, dir); f != nil {
+		f.Gap(lostBytes)
 	}
 	t.touchBothSides()
 	return proto.Continue

@@ -17,13 +17,14 @@ type body struct {
 	dir         flow.Direction
 	stored      *Body
 	shared      *workerState
-	c           *proto.Context // context of the current call
+	parserCtx   *proto.Context // context of the current call
 	decoders    [codingsMax]*coding.Decoder
 	numDecoders int
 	sinks       [codingsMax]coding.Sink // where the output of each decoder goes
-	file        *file.File
+	file        *file.File              // set if the whole body is extracted as a file
+	// parser of a multipart request body, which extracts the uploaded files; may be nil
 	form        *form
-	lost        bool
+	undecodable bool // the body is encoded and has a gap, so the rest of it is discarded
 
 	account        *budget.Account
 	accountedBytes int // decoder memory currently charged to account
@@ -39,28 +40,28 @@ type workerState struct {
 func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 	m := t.Side(dir)
 	*bo = body{tx: t, dir: dir, stored: &m.Body, shared: shared}
-	for rest := m.Get("content-encoding"); len(rest) > 0; {
+	remainingCodings := m.Get("content-encoding")
+	for len(remainingCodings) > 0 {
 		var word []byte
-		word, rest, _ = bytes.Cut(rest, []byte{','})
+		word, remainingCodings, _ = bytes.Cut(remainingCodings, []byte{','})
 		kind, known := coding.Parse(word)
 		if !known {
 			t.Anomaly("abnormal_ce_header")
 		}
-		switch {
-		case kind == coding.Identity:
+		if kind == coding.Identity {
 			continue
-		case bo.numDecoders == codingsMax:
+		}
+		if bo.numDecoders == codingsMax {
 			t.Anomaly("too_many_encoding_layers")
-			rest = nil
-			continue
+			break
 		}
 		if kind == coding.Other { // this coding is not decoded, so expose the body as sent
 			bo.release()
 			return
 		}
-		bo.decoders[bo.numDecoders], bo.sinks[bo.numDecoders] = coding.New(kind, shared.limits.DecodedBytesMax,
-			&shared.pool),
-			bo.sinkForLayer(bo.numDecoders)
+		layer := bo.numDecoders
+		bo.decoders[layer] = coding.New(kind, shared.limits.DecodedBytesMax, &shared.pool)
+		bo.sinks[layer] = bo.sinkForLayer(layer)
 		bo.numDecoders++
 	}
 	if dir == flow.ToServer {
@@ -71,9 +72,9 @@ func (bo *body) start(t *Transaction, dir flow.Direction, shared *workerState) {
 // write consumes body bytes whose transfer coding has been removed.
 func (bo *body) write(c *proto.Context, b []byte) {
 	bo.stored.Wire += uint64(len(b))
-	bo.c = c
+	bo.parserCtx = c
 	switch {
-	case bo.lost: // an encoded body cannot be decoded after a gap
+	case bo.undecodable: // Discard b, because an encoded body cannot be decoded after a gap.
 	case bo.numDecoders == 0:
 		bo.writeDecoded(b)
 	default:
@@ -93,12 +94,13 @@ func (bo *body) updateAccount() {
 	for i := range bo.numDecoders {
 		n += bo.decoders[i].Held()
 	}
-	bo.account = bo.c.Account()
+	bo.account = bo.parserCtx.Account()
 	bo.account.Take(budget.Decoders, n-bo.accountedBytes)
 	bo.accountedBytes = n
 }
 
-// sinkForLayer returns the sink for the output of decoder i.
+// sinkForLayer returns the sink for the output of decoder i. Each decoder feeds the one before it, and decoder 0
+// produces the fully decoded bytes.
 func (bo *body) sinkForLayer(i int) coding.Sink {
 	if i == 0 {
 		return bo.decodedSink
@@ -123,21 +125,22 @@ func (bo *body) handleOutcome(o coding.Outcome) bool {
 		if bo.file != nil {
 			bo.file.Abort()
 		}
-	case coding.Plain: // not encoded despite the header, as some servers send it
+	case coding.Plain: // The body is not encoded, although its header says so. Some servers send such bodies.
 		bo.tx.Anomaly("gzip_decompression_failed")
 		return true
 	}
 	return false
 }
 
-// writeDecoded passes decoded bytes to the form, the file or the stored body.
+// writeDecoded passes decoded bytes to the multipart parser, if there is one, and stores them. A body that is extracted
+// as a file is stored in that file. Any other body is stored up to BodyBytesMax.
 func (bo *body) writeDecoded(b []byte) {
 	bo.stored.Total += uint64(len(b))
 	if bo.form != nil {
 		bo.form.write(b)
 	}
 	if bo.file == nil && bo.form == nil && bo.tx.carriesFile(bo.dir) {
-		bo.file = bo.tx.openFile(bo.c, bo.dir)
+		bo.file = bo.tx.openFile(bo.parserCtx, bo.dir)
 	}
 	if bo.file != nil {
 		bo.file.Write(b)
@@ -152,6 +155,7 @@ func (bo *body) writeDecoded(b []byte) {
 	}
 	oldCap := cap(bo.stored.Data)
 	bo.stored.Data = append(bo.stored.Data, b...)
+	// Charge the buffer's growth to the flow's memory account.
 	bo.tx.Hold(cap(bo.stored.Data) - oldCap)
 }
 
@@ -166,7 +170,7 @@ func (bo *body) gap(n int64) {
 	}
 	if bo.numDecoders > 0 {
 		bo.release()
-		bo.lost = true
+		bo.undecodable = true
 	}
 }
 
@@ -175,7 +179,7 @@ func (bo *body) finish(c *proto.Context, complete bool) {
 	if bo.stored == nil || bo.stored.Done {
 		return
 	}
-	bo.c = c
+	bo.parserCtx = c
 	bo.stored.Done = true
 	for i := bo.numDecoders - 1; i >= 0; i-- {
 		bo.handleOutcome(bo.decoders[i].Close(bo.sinks[i]))

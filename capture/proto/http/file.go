@@ -8,7 +8,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// Files implements proto.FileCarrier: response bodies, bodies of POST and PUT, and the files of forms, each a file.
+// Files implements proto.FileCarrier. A response body counts as a file, and so does the body of a POST or PUT request
+// and each file that is uploaded in a form.
 func (t *Transaction) Files(dir flow.Direction) []*file.File { return t.files[dir] }
 
 var _ proto.FileCarrier = (*Transaction)(nil)
@@ -25,12 +26,16 @@ func (t *Transaction) carriesFile(dir flow.Direction) bool {
 // openFile begins the file of a body.
 func (t *Transaction) openFile(c *proto.Context, dir flow.Direction) *file.File {
 	f := c.NewFile(dir, t.bodyName(dir))
-	if dir == flow.ToClient && t.Response.Status == 206 || dir == flow.ToServer {
+	// Content-Range applies to any request, but to a response only with the status 206 (Partial Content).
+	const statusPartialContent = 206
+	if dir == flow.ToServer || t.Response.Status == statusPartialContent {
 		if v := t.Side(dir).Get("content-range"); v != nil {
 			first, total, ok := ContentRange(v)
 			if !ok {
 				t.Anomaly("range_invalid")
 			}
+			// The body is a piece of a larger file. Start is the offset of the piece, and Whole is the size of that
+			// file.
 			f.Start = first
 			f.Whole = total
 		}
@@ -48,24 +53,25 @@ func (t *Transaction) addFile(dir flow.Direction, f *file.File) {
 func (t *Transaction) bodyName(dir flow.Direction) []byte {
 	if dir == flow.ToClient {
 		if name := DispositionName(t.Response.Get("content-disposition")); len(name) > 0 {
-			return t.checkName(name)
+			return t.flagLongName(name)
 		}
 	}
 	path, _, _ := bytes.Cut(t.Request.URI, []byte{'?'})
-	return t.checkName(path)
+	return t.flagLongName(path)
 }
 
-func (t *Transaction) checkName(name []byte) []byte {
+// flagLongName records an anomaly if name is too long. It returns name unchanged.
+func (t *Transaction) flagLongName(name []byte) []byte {
 	if len(name) > file.NameBytesMax {
 		t.Anomaly("file_name_too_long")
 	}
 	return name
 }
 
-// DispositionName finds the file name of a Content-Disposition value (RFC 6266): filename* before filename, nil when
-// there is neither.
+// DispositionName returns the file name in a Content-Disposition value (RFC 6266). It prefers the filename* parameter
+// to filename, and returns nil if there is neither.
 func DispositionName(v []byte) []byte {
-	var plain []byte
+	var plainName []byte
 	for len(v) > 0 {
 		var item []byte
 		item, v = nextParameter(v)
@@ -77,17 +83,17 @@ func DispositionName(v []byte) []byte {
 		value = bytes.TrimSpace(value)
 		switch {
 		case equalFold(key, "filename*"):
-			// charset'language'percent-encoded (RFC 8187)
+			// The value has the form charset'language'name, with a percent-encoded name (RFC 8187).
 			if _, rest, ok := bytes.Cut(value, []byte{'\''}); ok {
 				if _, name, ok := bytes.Cut(rest, []byte{'\''}); ok {
 					return decodePercent(nil, name)
 				}
 			}
-		case equalFold(key, "filename") && plain == nil:
-			plain = unquote(value)
+		case equalFold(key, "filename") && plainName == nil:
+			plainName = unquote(value)
 		}
 	}
-	return plain
+	return plainName
 }
 
 // nextParameter cuts at the next ";" that is not inside quotes.
@@ -123,6 +129,7 @@ func unquote(v []byte) []byte {
 	}
 	out := make([]byte, 0, len(v))
 	for i := 0; i < len(v) && v[i] != '"'; i++ {
+		// A quote that is the last byte closes the value even after a backslash, as in "C:\dir\".
 		if v[i] == '\\' && i+1 < len(v) && v[i+1] == '"' && i+2 < len(v) {
 			i++
 		}
@@ -159,6 +166,7 @@ func ContentRange(v []byte) (first, total uint64, ok bool) {
 
 func parseRangeNumber(b []byte) (uint64, bool) {
 	b = bytes.TrimSpace(b)
+	// A number of up to 18 digits cannot overflow.
 	if len(b) == 0 || len(b) > 18 {
 		return 0, false
 	}

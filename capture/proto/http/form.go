@@ -21,11 +21,11 @@ const (
 const (
 	boundaryMax = 256  // bytes of a boundary; the standard's limit is 70
 	partHeadMax = 8192 // bytes of a part's header
-	partsMax    = 1024 // files taken out of one form
+	partsMax    = 1024 // maximum number of files that are extracted from one form
 )
 
-// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Any multipart type is
-// accepted, as servers do.
+// form parses a multipart body incrementally (RFC 7578). Parts with a file name become files. Like servers, it accepts
+// multipart types other than form-data too.
 type form struct {
 	body         *body
 	boundary     []byte // with the leading "--"
@@ -33,16 +33,18 @@ type form struct {
 	carry        []byte // bytes that may belong to an incomplete boundary or header
 	file         *file.File
 	awaitingData bool // the part has a file name but no byte yet
-	begun        bool // bytes of this part, or of the preamble, have been consumed
+	// bytes of this part or of the preamble have been consumed, so a boundary must now follow a line end
+	pastPartStart bool
 }
 
 const multipart = "multipart/"
 
-// newForm returns nil for other content types and for those without boundary.
+// newForm returns the parser for a body with the given Content-Type. It returns nil if the type is not multipart or is
+// multipart/byteranges. It also returns nil, and records an anomaly, if the type has no valid boundary.
 func newForm(parent *body, contentType []byte) *form {
-	kind, rest := nextParameter(contentType)
-	if len(kind) < len(multipart) || !equalFold(kind[:len(multipart)], multipart) ||
-		equalFold(kind, "multipart/byteranges") {
+	mediaType, rest := nextParameter(contentType)
+	if len(mediaType) < len(multipart) || !equalFold(mediaType[:len(multipart)], multipart) ||
+		equalFold(mediaType, "multipart/byteranges") {
 		return nil
 	}
 	for len(rest) > 0 {
@@ -52,11 +54,11 @@ func newForm(parent *body, contentType []byte) *form {
 		if !ok || !equalFold(bytes.TrimSpace(key), "boundary") {
 			continue
 		}
-		b := unquote(bytes.TrimSpace(value))
-		if len(b) == 0 || len(b) > boundaryMax {
+		boundary := unquote(bytes.TrimSpace(value))
+		if len(boundary) == 0 || len(boundary) > boundaryMax {
 			break
 		}
-		return &form{body: parent, boundary: append([]byte("--"), b...)}
+		return &form{body: parent, boundary: append([]byte("--"), boundary...)}
 	}
 	parent.tx.Anomaly("multipart_generic_error")
 	return nil
@@ -86,11 +88,11 @@ func (f *form) step(b []byte) int {
 		i := f.findBoundary(b)
 		if i < 0 {
 			n := max(0, len(b)-len(f.boundary)-1) // hold back a possible partial boundary and its line end
-			f.begun = f.begun || n > 0
+			f.pastPartStart = f.pastPartStart || n > 0
 			f.writePartData(b[:n])
 			return n
 		}
-		f.begun = false
+		f.pastPartStart = false
 		f.writePartData(trimLineEnd(b[:i]))
 		f.endPart()
 		f.stage = atBoundary
@@ -105,6 +107,7 @@ func (f *form) step(b []byte) int {
 		}
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
+			// The boundary line is too long. Discard the input up to the next boundary, as in the preamble.
 			if len(b) > boundaryMax {
 				f.body.tx.Anomaly("multipart_generic_error")
 				f.stage = inPreamble
@@ -117,6 +120,7 @@ func (f *form) step(b []byte) int {
 	case inPartHead:
 		n := headersEnd(b, 0)
 		if n < 0 {
+			// The header is too long. Treat the rest as the data of a part without a file, which is discarded.
 			if len(b) > partHeadMax {
 				f.body.tx.Anomaly("multipart_invalid_header")
 				f.stage = inPart
@@ -128,18 +132,21 @@ func (f *form) step(b []byte) int {
 		f.stage = inPart
 		return n
 	}
-	return len(b) // epilogue
+	return len(b) // the epilogue, after the final boundary, is discarded
 }
 
-// findBoundary looks for a boundary at the beginning of a line.
+// findBoundary returns the offset of the first boundary that begins a line, or -1 if there is none.
 func (f *form) findBoundary(b []byte) int {
-	for at := 0; ; {
+	at := 0
+	for {
 		i := bytes.Index(b[at:], f.boundary)
 		if i < 0 {
 			return -1
 		}
 		i += at
-		if i == 0 && !f.begun || i > 0 && b[i-1] == '\n' {
+		startsPart := i == 0 && !f.pastPartStart
+		followsLineEnd := i > 0 && b[i-1] == '\n'
+		if startsPart || followsLineEnd {
 			return i
 		}
 		at = i + 1
@@ -153,7 +160,7 @@ func trimLineEnd(b []byte) []byte {
 
 // beginPart reads a part's header.
 func (f *form) beginPart(head []byte) {
-	found := false
+	hasDisposition := false
 	for len(head) > 0 {
 		var line []byte
 		line, head = nextLine(head)
@@ -168,14 +175,14 @@ func (f *form) beginPart(head []byte) {
 		if !equalFold(bytes.TrimSpace(name), "content-disposition") {
 			continue
 		}
-		found = true
-		if file := DispositionName(value); len(file) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
-			f.file = f.body.c.NewFile(f.body.dir, f.body.tx.checkName(file))
+		hasDisposition = true
+		if fileName := DispositionName(value); len(fileName) > 0 && len(f.body.tx.files[flow.ToServer]) < partsMax {
+			f.file = f.body.parserCtx.NewFile(f.body.dir, f.body.tx.flagLongName(fileName))
 			f.body.tx.addFile(f.body.dir, f.file)
 			f.awaitingData = true
 		}
 	}
-	if !found {
+	if !hasDisposition {
 		f.body.tx.Anomaly("multipart_invalid_header")
 	}
 }
@@ -199,7 +206,8 @@ func (f *form) endPart() {
 	f.awaitingData = false
 }
 
-// gap records n missing bytes. The current part receives the carried-over bytes and then the gap.
+// gap records n missing bytes. Inside a part, the part receives the carried-over bytes and then the gap. Anywhere else,
+// the parser discards the input up to the next boundary, as in the preamble.
 func (f *form) gap(n int64) {
 	if f.stage == inPart {
 		f.writePartData(f.carry)

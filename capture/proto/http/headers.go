@@ -15,7 +15,9 @@ func headersEnd(b []byte, from int) int {
 	if hasPrefix(b, "\n") {
 		return 1
 	}
-	for i := max(0, from-3); ; {
+	// Back up by three bytes, because the earlier search may have ended inside the closing "\r\n\r\n".
+	i := max(0, from-3)
+	for {
 		j := bytes.IndexByte(b[i:], '\n')
 		if j < 0 {
 			return -1
@@ -32,10 +34,11 @@ func headersEnd(b []byte, from int) int {
 }
 
 // isSpace reports whether c is white space around names and values. That includes NUL, as it does for servers.
-func isSpace(c byte) bool { return c == ' ' || c >= '\t' && c <= '\r' || c == 0 }
+func isSpace(c byte) bool { return c == ' ' || (c >= '\t' && c <= '\r') || c == 0 }
 
 // trim takes white space off both ends. The result is never nil, also when nothing is left.
 func trim(b []byte) []byte {
+	// Limit the capacity, so that appending to the result cannot overwrite the bytes after b.
 	b = b[:len(b):len(b)]
 	for len(b) > 0 && isSpace(b[0]) {
 		b = b[1:]
@@ -54,7 +57,7 @@ func (t *Transaction) parseHeaders(dir flow.Direction, block []byte, l *Limits) 
 	m := t.Side(dir)
 	m.RawHeaders = block
 	m.Headers = t.readFields(dir, block, l)
-	t.buildViews(dir, m)
+	t.buildRuleBuffers(dir, m)
 }
 
 // addTrailers parses the fields after a chunked body. Rules see them among the headers.
@@ -66,9 +69,10 @@ func (t *Transaction) addTrailers(dir flow.Direction, block []byte, l *Limits) {
 // has trailers.
 func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 	if m := t.Side(dir); len(fields) > 0 && m.Trailers == nil {
-		m.Trailers, t.Revised[dir] = fields, true
+		m.Trailers = fields
+		t.Revised[dir] = true // the header buffers change, so rules must inspect them again
 		m.Headers = append(m.Headers, m.Trailers...)
-		t.buildViews(dir, m)
+		t.buildRuleBuffers(dir, m)
 	}
 }
 
@@ -76,18 +80,15 @@ func (t *Transaction) SetTrailers(dir flow.Direction, fields []Header) {
 func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []Header {
 	side := sideName(dir)
 	list := make([]Header, 0, bytes.Count(block, []byte{'\n'}))
-	total := 0
+	fieldCount := 0
 	for len(block) > 0 {
 		var line []byte
 		line, block = nextLine(block)
 		if len(line) == 0 {
-			if len(block) == 0 {
-				break
-			}
 			continue
 		}
-		total++
-		if total > l.HeadersMax {
+		fieldCount++
+		if fieldCount > l.HeadersMax {
 			t.Anomaly(side + "_too_many_headers")
 			break
 		}
@@ -100,14 +101,15 @@ func (t *Transaction) readFields(dir flow.Direction, block []byte, l *Limits) []
 			if len(more) == 0 {
 				break
 			}
+			// line points into block, which is kept as the raw headers, so copy it before the first append.
 			if !cloned {
 				line = bytes.Clone(line)
 				cloned = true
 			}
 			line = append(append(line, ' '), more...)
 		}
-		name, value, colon := bytes.Cut(line, []byte{':'})
-		if !colon {
+		name, value, hasColon := bytes.Cut(line, []byte{':'})
+		if !hasColon {
 			t.Anomaly(side + "_field_missing_colon")
 			name, value = nil, line
 		}
@@ -142,7 +144,8 @@ func sideName(dir flow.Direction) string {
 	return "request"
 }
 
-// addField appends a field or joins it to an earlier one of its name.
+// addField appends a field to list. If list already has a field of that name, the value is joined to that field's value
+// instead. A repeated Content-Length is dropped, so the first one counts.
 func (t *Transaction) addField(list []Header, name, value []byte, side string) []Header {
 	for i := range list {
 		if !bytes.EqualFold(list[i].Name, name) || len(name) == 0 {
@@ -174,21 +177,24 @@ func nextLine(b []byte) (line, rest []byte) {
 	return bytes.TrimRight(b[:i], "\r"), b[i+1:]
 }
 
-// buildViews builds the buffers that rules inspect.
-func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
+// buildRuleBuffers builds the buffers that rules inspect. m.Start is the first line and the raw headers (http.start).
+// m.NormHeaders is the normalised headers without cookies (http.header). m.HeaderNames is the names alone
+// (http.header_names).
+func (t *Transaction) buildRuleBuffers(dir flow.Direction, m *Message) {
+	// The buffers share one allocation. Its size is an estimate: the headers appear twice, plus separators.
 	size := 2*len(m.RawHeaders) + len(m.Line) + 8*len(m.Headers) + 8
 	arena := make([]byte, 0, size)
-	at := 0
-	// takeView returns the bytes that were appended to arena since its last call.
-	takeView := func() []byte {
-		v := arena[at:len(arena):len(arena)]
-		at = len(arena)
+	bufferStart := 0
+	// takeBuffer returns the bytes that were appended to arena since its last call.
+	takeBuffer := func() []byte {
+		v := arena[bufferStart:len(arena):len(arena)]
+		bufferStart = len(arena)
 		return v
 	}
 	arena = append(arena, m.Line...)
 	arena = append(arena, "\r\n"...)
 	arena = append(arena, m.RawHeaders...)
-	m.Start = takeView()
+	m.Start = takeBuffer()
 	for i := range m.Headers {
 		h := &m.Headers[i]
 		if isCookie(dir, h.Name) {
@@ -200,7 +206,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, h.Value...)
 		arena = append(arena, "\r\n"...)
 	}
-	m.NormHeaders = takeView()
+	m.NormHeaders = takeBuffer()
 	if len(m.Headers) == 0 {
 		return
 	}
@@ -210,7 +216,7 @@ func (t *Transaction) buildViews(dir flow.Direction, m *Message) {
 		arena = append(arena, "\r\n"...)
 	}
 	arena = append(arena, "\r\n"...)
-	m.HeaderNames = takeView()
+	m.HeaderNames = takeBuffer()
 }
 
 func isCookie(dir flow.Direction, name []byte) bool {
@@ -254,7 +260,7 @@ func contentLength(b []byte) (int64, bool) {
 	n, digits := int64(0), 0
 	for ; i < len(b) && b[i] >= '0' && b[i] <= '9'; i++ {
 		digits++
-		if digits > 18 {
+		if digits > 18 { // could overflow an int64
 			return -1, false
 		}
 		n = n*10 + int64(b[i]-'0')

@@ -11,18 +11,20 @@ import (
 type stage uint8
 
 const (
-	atStart        stage = iota // before a start line
-	atHeaders                   // before the end of the header block
-	atLength                    // in a body of known length
-	atClose                     // in a body that ends with the connection
-	atChunk                     // before a chunk-size line
-	atData                      // in a chunk
-	atDataEnd                   // before the line end that follows a chunk
-	atTrailer                   // before the end of the trailer
-	atLost                      // after a gap, searching for a start line
-	atProtocol                  // after a request line without a protocol; the next bytes decide whether headers follow
-	atTrailing                  // directly after a message: the next message, or more body than was declared
-	atHeadlessBody              // in a body without a header, until something resembling a response arrives
+	atStart          stage = iota // before a start line
+	atHeaders                     // before the end of the header block
+	inSizedBody                   // in a body of known length
+	inBodyUntilClose              // in a body that ends with the connection
+	atChunk                       // before a chunk-size line
+	atData                        // in a chunk
+	atDataEnd                     // before the line end that follows a chunk
+	atTrailer                     // before the end of the trailer
+	atLost                        // after a gap, searching for a start line
+	// after a request line without a protocol; the next bytes decide whether headers follow
+	afterBareRequestLine
+	// directly after a message; either the next message follows, or more body than was declared
+	afterMessage
+	atHeadlessBody // in a body without a header, until something resembling a response arrives
 )
 
 // directionState is the parser's state for one direction.
@@ -30,7 +32,7 @@ type directionState struct {
 	stage          stage
 	tx             *Transaction
 	left           int64 // bytes left of the body or chunk
-	scanned        int   // of the unconsumed bytes, how many were searched for the end of the line or block
+	scanned        int   // number of unconsumed bytes that were already searched for the end of the line or block
 	body           body
 	truncated      bool // the message ended prematurely
 	midLine        bool // the next bytes continue a line that is not a request
@@ -39,7 +41,7 @@ type directionState struct {
 
 // pendingRequest is a request that awaits its response.
 type pendingRequest struct {
-	tx     *Transaction // nil if the transaction was evicted
+	tx     *Transaction // nil if Forget has evicted the transaction to free memory
 	method string       // kept after eviction, because it determines how the response is parsed
 }
 
@@ -83,8 +85,9 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 	}
-	// The input ends with the message, so complete it. An HTTP/0.9 request consists of its line alone.
-	if done == len(b) && (side.stage == atTrailing || side.stage == atProtocol) {
+	// The input ends exactly where the message does, so complete the message now. At afterBareRequestLine, the message
+	// is an HTTP/0.9 request, which consists of the request line alone.
+	if done == len(b) && (side.stage == afterMessage || side.stage == afterBareRequestLine) {
 		c.Frames.Close(Frames[dir], b, done)
 		return done, p.complete(c, dir)
 	}
@@ -121,9 +124,9 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		return p.startLine(c, dir, b)
 	case atHeaders, atTrailer:
 		return p.headers(c, dir, b)
-	case atTrailing, atHeadlessBody:
+	case afterMessage, atHeadlessBody:
 		return p.readTrailing(c, dir, b)
-	case atLength, atData:
+	case inSizedBody, atData:
 		if side.expectRejected && p.isBodySkipped(b) {
 			return 0, p.complete(c, dir)
 		}
@@ -135,17 +138,17 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			if side.stage == atData {
 				side.stage = atDataEnd
 			} else {
-				side.stage = atTrailing
+				side.stage = afterMessage
 			}
 		}
 		return n, proto.Continue
-	case atClose:
+	case inBodyUntilClose:
 		side.body.write(c, b)
 		side.tx.Touch(dir)
 		return len(b), proto.Continue
 	case atDataEnd:
 		return p.chunkEnd(dir, b)
-	case atProtocol:
+	case afterBareRequestLine:
 		return p.handleMissingProtocol(c, b)
 	}
 	return p.chunkSize(c, dir, b)
@@ -163,8 +166,14 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	if i < 0 {
 		side.scanned = len(b)
 		// Wait for the rest of the line, unless it is too long or is server data that cannot be a status line.
-		if len(b) <= p.limits.HeaderBytesMax && (side.stage == atLost || dir == flow.ToServer || startsResponse(b)) {
-			return 0, proto.Continue
+		//
+		// startsResponse is a lenient check that accepts "http" in any case, as clients do. responseLike, used below,
+		// is the strict check.
+		if len(b) <= p.limits.HeaderBytesMax {
+			mayBeStartLine := side.stage == atLost || dir == flow.ToServer || startsResponse(b)
+			if mayBeStartLine {
+				return 0, proto.Continue
+			}
 		}
 		if side.stage == atLost || dir == flow.ToClient {
 			side.scanned = 0
@@ -178,8 +187,13 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 	line := bytes.TrimRight(b[:n-1], "\r")
 	if side.stage == atLost {
 		// After a gap, skip lines until one looks like a start line.
-		if dir == flow.ToServer && (side.midLine || requestLike(line) == proto.No) ||
-			dir == flow.ToClient && responseLike(line) != proto.Yes {
+		var isStartLine bool
+		if dir == flow.ToServer {
+			isStartLine = !side.midLine && requestLike(line) != proto.No
+		} else {
+			isStartLine = responseLike(line) == proto.Yes
+		}
+		if !isStartLine {
 			side.midLine = false
 			return n, proto.Continue
 		}
@@ -188,7 +202,10 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 		return n, p.parseRequestLine(c, bytes.Clone(line))
 	}
 	if !startsResponse(line) {
-		if len(line) <= 2 || n < len(b) && b[n] == 'H' { // clients skip one stray line before the response
+		// Clients skip a stray line before the response. Skip it if it is very short, or if the next line begins with
+		// the H of "HTTP".
+		responseFollows := n < len(b) && b[n] == 'H'
+		if len(line) <= 2 || responseFollows {
 			return n, proto.Continue
 		}
 		return len(b), p.handleNonResponse(c, dir, b)
@@ -217,6 +234,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 	}
 	t := p.begin(c, dir)
 	t.Response.ContentLength = -1
+	// A response without a status line is valid only after an HTTP/0.9 request, which names no protocol.
 	if !t.RequestSeen || t.Request.Protocol != nil {
 		t.Anomaly("response_invalid_protocol")
 	}
@@ -225,7 +243,7 @@ func (p *Parser) handleNonResponse(c *proto.Context, dir flow.Direction, b []byt
 	side.body.write(c, b)
 	side.stage = atHeadlessBody
 	if t.RequestSeen && t.Request.Protocol == nil {
-		side.stage = atClose
+		side.stage = inBodyUntilClose
 	}
 	return proto.Continue
 }
@@ -276,9 +294,10 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 		p.waiting = append(p.waiting, pendingRequest{tx: t})
 		return t
 	}
+	// No request awaits this response, so the response gets a transaction without a request.
 	t.ResponseSeen = true
 	t.Anomaly("unable_to_match_response_to_request")
-	p.waiting = append(p.waiting, pendingRequest{tx: t}) // complete removes it
+	p.waiting = append(p.waiting, pendingRequest{tx: t}) // listed like any other transaction, until complete removes it
 	t.progress[flow.ToServer] = Done
 	t.Touch(flow.ToServer)
 	return t
@@ -300,17 +319,18 @@ func (p *Parser) headers(c *proto.Context, dir flow.Direction, b []byte) (int, p
 	side.scanned = 0
 	if side.stage == atTrailer {
 		side.tx.addTrailers(dir, bytes.Clone(b[:n]), p.limits)
-		side.stage = atTrailing
+		side.stage = afterMessage
 		return n, proto.Continue
 	}
 	side.tx.parseHeaders(dir, bytes.Clone(b[:n]), p.limits)
 	if dir == flow.ToServer {
-		return n, p.requestHeaders(c)
+		return n, p.finishRequestHeaders(c)
 	}
 	return n, p.responseHeaders(c)
 }
 
-// complete ends the current message of a direction.
+// complete ends the current message of a direction, and prepares that direction for the next message. It returns
+// proto.Restart if a tunnel follows, so that the tunnel's protocol is detected.
 func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side := &p.sides[dir]
 	t := side.tx
@@ -326,11 +346,13 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	side.stage = atStart
 	side.tx = nil
 	side.scanned = 0
+	// The rest of the current line is not a request, so skip ahead to the next start line.
 	if side.midLine {
 		side.stage = atLost
 	}
 	t.Side(dir).Body.Done = true
 	t.advance(dir, Done)
+	// Flush asks the caller to match the raw stream, up to the end of this message, against the rules' patterns.
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
 		p.holdClient = t.requestsSwitch()
@@ -365,7 +387,8 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 	return true
 }
 
-// methodName returns a method that decides how a response is read, or GET, which stands for all others.
+// methodName returns HEAD or CONNECT if b is one of them, because these methods change how the response is parsed. It
+// returns GET for any other method.
 func methodName(b []byte) string {
 	for _, m := range [...]string{"HEAD", "CONNECT"} {
 		if string(b) == m {
@@ -383,7 +406,8 @@ func (t *Transaction) advance(dir flow.Direction, to int) {
 	t.Touch(dir)
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data left unconsumed. If the gap lies
+// within a body, parsing continues. Otherwise the parser abandons the message and searches for the next start line.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	side := &p.sides[dir]
 	if side.tx == nil {
@@ -394,12 +418,12 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	m := side.tx.Side(dir)
 	m.Gap = true
 	switch {
-	case side.stage == atClose:
+	case side.stage == inBodyUntilClose:
 		side.body.gap(n)
-	case side.stage == atLength && n < side.left, side.stage == atData && n < side.left:
+	case (side.stage == inSizedBody || side.stage == atData) && n < side.left:
 		side.left -= n
 		side.body.gap(n)
-	case side.stage == atLength && n == side.left:
+	case side.stage == inSizedBody && n == side.left:
 		side.body.gap(n)
 		return p.complete(c, dir)
 	default:
@@ -423,8 +447,11 @@ func (p *Parser) abandon(c *proto.Context, dir flow.Direction, rest []byte) {
 	if side.stage == atChunk && len(rest) > 0 {
 		side.body.write(c, rest) // an unterminated size line: the body is not really chunked
 	}
-	side.truncated = side.stage != atClose && side.stage != atHeadlessBody
-	t.Side(dir).Body.Truncated = t.Side(dir).Body.Truncated || side.truncated && side.stage != atHeaders
+	// A body without a declared length ends wherever the data ends, so it is not truncated.
+	side.truncated = side.stage != inBodyUntilClose && side.stage != atHeadlessBody
+	if side.truncated && side.stage != atHeaders {
+		t.Side(dir).Body.Truncated = true
+	}
 	p.complete(c, dir)
 }
 

@@ -18,14 +18,14 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("request_line_leading_whitespace")
 		line = trimmed
 	}
-	i := bytes.IndexAny(line, " \t\v\f\r")
-	if i < 0 {
+	methodEnd := bytes.IndexAny(line, " \t\v\f\r")
+	if methodEnd < 0 {
 		r.Method = line
 		t.Anomaly("request_line_incomplete")
 	} else {
-		r.Method = line[:i]
-		rest := bytes.TrimLeft(line[i:], " \t\v\f\r")
-		if bytes.ContainsAny(line[i:len(line)-len(rest)], "\t\v\f\r") {
+		r.Method = line[:methodEnd]
+		rest := bytes.TrimLeft(line[methodEnd:], " \t\v\f\r")
+		if bytes.ContainsAny(line[methodEnd:len(line)-len(rest)], "\t\v\f\r") {
 			t.Anomaly("method_delim_non_compliant")
 		}
 		t.splitTarget(rest)
@@ -36,9 +36,10 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("request_invalid_protocol")
 	}
 	t.advance(flow.ToServer, InHeaders)
-	// A GET without a protocol may be HTTP/0.9, which has no headers.
+	// A GET without a protocol may be HTTP/0.9, which has no headers. In the stage afterBareRequestLine, the next bytes
+	// decide whether headers follow.
 	if noProtocol && bytes.Equal(r.Method, []byte("GET")) {
-		side.stage = atProtocol
+		side.stage = afterBareRequestLine
 		return proto.Continue
 	}
 	if noProtocol {
@@ -48,35 +49,42 @@ func (p *Parser) parseRequestLine(c *proto.Context, line []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// splitTarget parses "target protocol". The target ends at the first space, except that spaces before a final protocol
-// word belong to the target.
+// splitTarget parses "target protocol". The target normally ends at the first space. If more words follow and the last
+// one begins with "HTTP/", the target extends up to that last word instead.
 func (t *Transaction) splitTarget(rest []byte) {
 	r := &t.Request
-	i := bytes.IndexByte(rest, ' ')
-	if i < 0 {
-		i = bytes.IndexAny(rest, "\t\v\f\r")
-		if i >= 0 {
+	targetEnd := bytes.IndexByte(rest, ' ')
+	if targetEnd < 0 {
+		targetEnd = bytes.IndexAny(rest, "\t\v\f\r")
+		if targetEnd >= 0 {
 			t.Anomaly("uri_delim_non_compliant")
 		}
 	}
-	if i < 0 {
+	if targetEnd < 0 {
 		r.RawURI = rest
 		return
 	}
-	r.RawURI = rest[:i]
-	if proto := bytes.TrimSpace(rest[i:]); len(proto) > 0 {
-		r.Protocol = proto
+	r.RawURI = rest[:targetEnd]
+	if afterTarget := bytes.TrimSpace(rest[targetEnd:]); len(afterTarget) > 0 {
+		r.Protocol = afterTarget
 		// "GET /a b HTTP/1.1": the last word is the protocol, the spaces belong to the target.
-		if j := bytes.LastIndexByte(proto, ' '); j >= 0 && hasPrefix(proto[j+1:], "HTTP/") {
-			r.Protocol = proto[j+1:]
-			r.RawURI = bytes.TrimRight(rest[:len(rest)-len(bytes.TrimLeft(rest[i:], " \t"))+j], " ")
+		if lastSpace := bytes.LastIndexByte(afterTarget,
+			' '); lastSpace >= 0 && hasPrefix(afterTarget[lastSpace+1:], "HTTP/") {
+			r.Protocol = afterTarget[lastSpace+1:]
+			// lastSpace counts from the second word of rest, so find where that word begins.
+			secondWordAt := len(rest) - len(bytes.TrimLeft(rest[targetEnd:], " \t"))
+			r.RawURI = bytes.TrimRight(rest[:secondWordAt+lastSpace], " ")
 		}
 	}
 }
 
+// validProtocol reports whether b has the form "HTTP/1.1", with any two digits.
 func validProtocol(b []byte) bool {
-	return len(b) == 8 && hasPrefix(b, "HTTP/") && b[5] >= '0' && b[5] <= '9' && b[6] == '.' && b[7] >= '0' &&
-		b[7] <= '9'
+	if len(b) != len("HTTP/1.1") || !hasPrefix(b, "HTTP/") {
+		return false
+	}
+	major, dot, minor := b[5], b[6], b[7]
+	return major >= '0' && major <= '9' && dot == '.' && minor >= '0' && minor <= '9'
 }
 
 // normaliseTarget sets the normalised URI, and the host if the target names one.
@@ -138,15 +146,17 @@ func (t *Transaction) deferHostAnomaly(name string) { t.hostAnomalies = append(t
 func (t *Transaction) checkAuthScheme(v []byte) {
 	scheme, _, _ := bytes.Cut(v, []byte{' '})
 	switch {
-	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"):
-	case equalFold(scheme, "negotiate"), equalFold(scheme, "ntlm"):
+	case v == nil, equalFold(scheme, "basic"), equalFold(scheme, "digest"), equalFold(scheme, "bearer"),
+		equalFold(scheme, "negotiate"), equalFold(scheme, "ntlm"):
+		return // the header is absent, or the scheme is known
 	default:
 		t.Anomaly("request_auth_unrecognized")
 	}
 }
 
-// requestHeaders chooses the stage that follows a request's header block.
-func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
+// finishRequestHeaders processes a request's complete header block, and chooses the next parsing stage according to how
+// the body is delimited.
+func (p *Parser) finishRequestHeaders(c *proto.Context) proto.Verdict {
 	side := &p.sides[flow.ToServer]
 	t := side.tx
 	r := &t.Request
@@ -158,18 +168,18 @@ func (p *Parser) requestHeaders(c *proto.Context) proto.Verdict {
 	case r.Chunked:
 		side.stage = atChunk
 	case r.ContentLength > 0:
-		side.stage = atLength
+		side.stage = inSizedBody
 		side.left = r.ContentLength
-	default:
+	case bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1"):
 		// The body of a PUT without a length, in a protocol other than HTTP/1.x, lasts until the connection closes.
-		if bytes.Equal(r.Method, []byte("PUT")) && r.ContentLength < 0 && !hasPrefix(r.Protocol, "HTTP/1") {
-			side.stage = atClose
-			break
-		}
+		side.stage = inBodyUntilClose
+	default:
+		// The request has no body. If the client may switch to another protocol after it, it is complete now.
+		// Otherwise, the stage afterMessage checks whether the next bytes are a new message or an undeclared body.
 		if t.requestsSwitch() {
 			return p.complete(c, flow.ToServer)
 		}
-		side.stage = atTrailing
+		side.stage = afterMessage
 		return proto.Continue
 	}
 	p.startBody(t, side, flow.ToServer)

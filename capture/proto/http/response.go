@@ -9,7 +9,7 @@ import (
 
 // parseStatusLine parses a status line. line is retained.
 func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
-	h := &p.sides[flow.ToClient]
+	side := &p.sides[flow.ToClient]
 	t := p.begin(c, flow.ToClient)
 	r := &t.Response
 	*r = Response{Message: Message{Line: line, ContentLength: -1}} // replaces any earlier 100 Continue
@@ -38,32 +38,40 @@ func (p *Parser) parseStatusLine(c *proto.Context, line []byte) proto.Verdict {
 		t.Anomaly("response_invalid_status")
 	}
 	t.advance(flow.ToClient, InHeaders)
-	h.stage = atHeaders
+	side.stage = atHeaders
 	return proto.Continue
 }
 
 // responseHeaders chooses the stage that follows a response's header block (RFC 9112 6.3).
 func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
-	h := &p.sides[flow.ToClient]
-	t := h.tx
+	side := &p.sides[flow.ToClient]
+	t := side.tx
 	r := &t.Response
 	t.parseFraming(flow.ToClient, &r.Message)
+	const (
+		statusContinue           = 100
+		statusSwitchingProtocols = 101
+		statusNoContent          = 204
+		statusNotModified        = 304
+	)
 	method := t.Request.Method
+	isInformational := r.Status/100 == 1
 	switch {
-	case r.Status/100 == 1 && (r.Chunked || r.ContentLength > 0):
+	case isInformational && (r.Chunked || r.ContentLength > 0):
 		// A 1xx response that declares a body is neither interim nor a protocol switch. It is parsed below like any
 		// other.
-	case r.Status/100 == 1 && r.Status != 101 && t.RequestSeen:
+	case isInformational && r.Status != statusSwitchingProtocols && t.RequestSeen:
 		// Interim (RFC 9110 15.2): the final response comes under the same request.
 		t.advance(flow.ToClient, InHeaders)
-		if r.Status == 100 && t.continued {
+		if r.Status == statusContinue && t.continued {
 			t.Anomaly("100_continue_already_seen")
 		}
 		t.continued = true
-		h.stage = atStart
-		h.tx = nil
+		side.stage = atStart
+		side.tx = nil
 		return proto.Continue
-	case r.Status == 101:
+	case r.Status == statusSwitchingProtocols:
+		// The connection leaves HTTP only if this response answers a request that was seen and is still waiting.
 		p.tunnel = t.RequestSeen && len(p.waiting) > 0
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
@@ -71,30 +79,34 @@ func (p *Parser) responseHeaders(c *proto.Context) proto.Verdict {
 		p.tunnel = true
 		t.advance(flow.ToClient, InBody)
 		return p.complete(c, flow.ToClient)
-	case r.Status/100 == 1, r.Status == 204, r.Status == 304, bytes.Equal(method, []byte("HEAD")):
+	case isInformational, r.Status == statusNoContent, r.Status == statusNotModified, string(method) == "HEAD":
 		t.advance(flow.ToClient, InBody)
-		h.stage = atTrailing // ignore the declared length, but parse a body if one arrives anyway
+		side.stage = afterMessage // ignore the declared length, but parse a body if one arrives anyway
 		return proto.Continue
 	}
+	// Note whether the server has rejected a request with "Expect: 100-continue" before its body was sent.
 	p.recordExpectRejection(t)
 	if r.Chunked && hasPrefix(r.Protocol, "HTTP/1.0") {
 		t.Anomaly("response_chunked_old_proto")
 	}
-	if ct := r.Get("content-type"); len(ct) >= 20 && equalFold(ct[:20], "multipart/byteranges") {
+	const byteRanges = "multipart/byteranges"
+	contentType := r.Get("content-type")
+	if len(contentType) >= len(byteRanges) && equalFold(contentType[:len(byteRanges)], byteRanges) {
 		t.Anomaly("response_multipart_byteranges")
 	}
 	t.advance(flow.ToClient, InBody)
-	p.startBody(t, h, flow.ToClient)
+	p.startBody(t, side, flow.ToClient)
 	switch {
 	case r.Chunked:
-		h.stage = atChunk
+		side.stage = atChunk
 	case r.ContentLength > 0:
-		h.stage = atLength
-		h.left = r.ContentLength
+		side.stage = inSizedBody
+		side.left = r.ContentLength
+	// As above, afterMessage expects the next message, but also accepts a body that was not declared.
 	case r.ContentLength == 0:
-		h.stage = atTrailing
+		side.stage = afterMessage
 	default:
-		h.stage = atClose
+		side.stage = inBodyUntilClose
 	}
 	return proto.Continue
 }

@@ -7,11 +7,12 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readTrailing handles bytes that directly follow a message. Unless they start a new message, they are treated as more
-// body than was declared, as clients and lenient servers do.
+// readTrailing handles bytes that directly follow a message (the stage afterMessage). It also handles a body that
+// arrived without any header. Unless the bytes start a new message, they are treated as more body than was declared, as
+// clients and lenient servers do.
 func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.sides[dir]
-	if h.stage == atTrailing {
+	side := &p.sides[dir]
+	if side.stage == afterMessage {
 		if n := emptyLines(b); n > 0 {
 			return n, proto.Continue
 		}
@@ -20,21 +21,32 @@ func (p *Parser) readTrailing(c *proto.Context, dir flow.Direction, b []byte) (i
 		}
 	}
 	n := bytes.IndexByte(b, '\n') + 1
-	complete := n > 0
-	if !complete {
+	lineComplete := n > 0
+	if !lineComplete {
 		n = len(b)
 	}
-	if dir == flow.ToClient && startsResponse(b) && (h.stage == atTrailing || responseLike(b) == proto.Yes) ||
-		dir == flow.ToServer && startsRequest(b[:n], complete) {
+	var startsMessage bool
+	if dir == flow.ToServer {
+		startsMessage = startsRequest(b[:n], lineComplete)
+	} else if startsResponse(b) {
+		// Directly after a message, the lenient check of startsResponse is enough. Inside a body that arrived without a
+		// header, the stricter responseLike must agree.
+		startsMessage = side.stage == afterMessage || responseLike(b) == proto.Yes
+	}
+	if startsMessage {
 		return 0, p.complete(c, dir)
 	}
-	h.tx.Anomaly([2]string{flow.ToServer: "request_body_unexpected", flow.ToClient: "response_body_unexpected"}[dir])
-	if h.body.stored == nil {
-		p.startBody(h.tx, h, dir)
+	if dir == flow.ToServer {
+		side.tx.Anomaly("request_body_unexpected")
+	} else {
+		side.tx.Anomaly("response_body_unexpected")
 	}
-	h.body.write(c, b[:n])
-	h.tx.Touch(dir)
-	h.midLine = dir == flow.ToServer && !complete
+	if side.body.stored == nil {
+		p.startBody(side.tx, side, dir)
+	}
+	side.body.write(c, b[:n])
+	side.tx.Touch(dir)
+	side.midLine = dir == flow.ToServer && !lineComplete
 	return n, proto.Continue
 }
 
@@ -48,8 +60,8 @@ func startsResponse(b []byte) bool {
 	return equalFold(b[:n], "http"[:n])
 }
 
-// startsRequest reports whether a line starts a request: it has a known method, or an upper-case word and a protocol at
-// the end. For an incomplete line the word is enough.
+// startsRequest reports whether a line starts a request. The line must either begin with a known method, or begin with
+// an upper-case word and contain " HTTP/". If the line is not complete yet, the upper-case word is enough.
 func startsRequest(line []byte, complete bool) bool {
 	if requestLike(line) != proto.No {
 		return true
@@ -60,7 +72,13 @@ func startsRequest(line []byte, complete bool) bool {
 			return false
 		}
 	}
-	return len(word) > 0 && (!complete || more && bytes.Contains(rest, []byte(" HTTP/")))
+	if len(word) == 0 {
+		return false
+	}
+	if !complete {
+		return true
+	}
+	return more && bytes.Contains(rest, []byte(" HTTP/"))
 }
 
 // isBodySkipped reports whether the client, whose request was rejected before it sent the body, continues with its next
@@ -74,7 +92,11 @@ func (p *Parser) isBodySkipped(b []byte) bool {
 // recordExpectRejection records whether a request with Expect: 100-continue was rejected before its body arrived (RFC
 // 9110 10.1.1).
 func (p *Parser) recordExpectRejection(t *Transaction) {
-	h := &p.sides[flow.ToServer]
-	h.expectRejected = t.Response.Status/100 == 4 && h.tx == t && h.stage == atLength &&
-		h.left == t.Request.ContentLength && equalFold(t.Request.Get("expect"), "100-continue")
+	side := &p.sides[flow.ToServer]
+	if isClientError := t.Response.Status/100 == 4; !isClientError {
+		side.expectRejected = false
+		return
+	}
+	bodyNotBegun := side.tx == t && side.stage == inSizedBody && side.left == t.Request.ContentLength
+	side.expectRejected = bodyNotBegun && equalFold(t.Request.Get("expect"), "100-continue")
 }

@@ -13,8 +13,8 @@ import (
 const (
 	frameHeaderBytes = 9
 	streamsMax       = 512
-	frameBytesMax    = 256<<10 - 1 - frameHeaderBytes // of a frame that is read whole
-	blockBytesMax    = 64 << 10                       // of a header list
+	frameBytesMax    = 256<<10 - 1 - frameHeaderBytes // limit on a frame that is buffered whole
+	blockBytesMax    = 64 << 10                       // limit on a header list
 	fieldsMax        = 1024
 	tableBytesMax    = 64 << 10
 	stringBytesMax   = 32 << 10
@@ -25,30 +25,33 @@ const (
 	flagPriority   = 0x20
 )
 
-// halfState is the parser's state for one direction.
+// halfState is the parser's state for one direction of the connection. The part of a stream that travels in one
+// direction, its request or its response, is called a side.
 type halfState struct {
 	prefaceDone bool // the preface has been consumed or is not expected
 	skip        int  // bytes to pass over
 
-	// The DATA frame being read.
+	// The DATA frame being read. dataStream is nil if there is none, or if its stream was removed in mid-frame. The
+	// remaining content is then discarded.
 	dataStream     *stream
 	dataLeft       int // content bytes still to come
 	padding        int
-	dataEndsStream bool // it ends its side of the stream
+	dataEndsStream bool // the frame has END_STREAM
 
-	// The header block being read.
+	// The header block being read. A block is the compressed header list in a HEADERS or PUSH_PROMISE frame and the
+	// CONTINUATION frames that follow it.
 	table            *hpack.Decoder
 	fields           []http.Header
 	blockSize        int
 	blockOpen        bool // CONTINUATION frames are expected
 	blockStream      *stream
 	pushed           bool // the block is of PUSH_PROMISE
-	headersEndStream bool // its HEADERS frame ends the side
+	headersEndStream bool // the block's HEADERS frame has END_STREAM
 	blockFailed      bool
 	atBlockStart     bool // no byte of the block was read
 
-	// lost is set after a gap, until a plausible frame header is found.
-	lost            bool
+	// framingLost is set after a gap in the captured bytes, until a plausible frame header is found.
+	framingLost     bool
 	highestStreamID uint32 // highest stream ID opened
 }
 
@@ -62,11 +65,12 @@ type stream struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	kit       *http.Kit
-	half      [2]halfState
-	streams   map[uint32]*stream
-	order     []uint32 // stream IDs in order of opening
-	upgradeTx *http.Transaction
+	// kit holds the limits and decoders that the parsers of one worker share.
+	kit         *http.Kit
+	dirs        [2]halfState
+	streams     map[uint32]*stream
+	streamOrder []uint32 // stream IDs in order of opening
+	upgradeTx   *http.Transaction
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -91,14 +95,15 @@ func NewExpected(l http.Limits) func(data any) proto.Parser {
 
 func newParser(kit *http.Kit) *Parser {
 	p := &Parser{kit: kit, streams: map[uint32]*stream{}}
-	for dir := range p.half {
+	for dir := range p.dirs {
 		p.resetTable(flow.Direction(dir))
 	}
-	p.half[flow.ToClient].prefaceDone = true // only the client sends a preface string
+	p.dirs[flow.ToClient].prefaceDone = true // only the client sends a preface string
 	return p
 }
 
-// FrameNames lists the names of the frames that the parser marks. It must not be modified.
+// FrameNames lists the names under which rules can inspect a frame: "pdu" is the whole frame, "hdr" its header, and
+// "data" its payload. It must not be modified.
 var FrameNames = []string{"pdu", "hdr", "data"}
 
 // Data implements proto.Parser.
@@ -106,20 +111,21 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if p.upgradeTx != nil {
 		p.adoptUpgradeRequest(c)
 	}
-	done := 0
-	for done < len(b) {
-		n, v := p.step(c, dir, b[done:])
-		done += n
+	consumed := 0
+	for consumed < len(b) {
+		n, v := p.step(c, dir, b[consumed:])
+		consumed += n
 		if v != proto.Continue || n == 0 {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-// step consumes the preface, a frame, or the available part of a DATA frame. Zero means that more input is needed.
+// step consumes the preface, a frame, or the available part of a DATA frame. It returns the number of bytes consumed,
+// which is 0 if more input is needed.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	case h.skip > 0:
 		n := min(h.skip, len(b))
@@ -136,11 +142,12 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	n := min(len(b), len(preface))
 	if string(b[:n]) != preface[:n] {
-		// The data looks like an HTTP/1 request, so detect the protocol again.
+		// GoesOn reports whether the client has continued with an HTTP/1 request. In that case, detect the protocol
+		// again.
 		if http.GoesOn(b) {
 			return 0, proto.Restart
 		}
-		p.half[dir].prefaceDone = true
+		p.dirs[dir].prefaceDone = true
 		if len(b) >= frameHeaderBytes && isPlausibleFrameHeader(b) { // the capture began in mid-connection
 			return p.readFrame(c, dir, b)
 		}
@@ -150,30 +157,32 @@ func (p *Parser) readPreface(c *proto.Context, dir flow.Direction, b []byte) (in
 	if n < len(preface) {
 		return 0, proto.Continue
 	}
-	p.half[dir].prefaceDone = true
+	p.dirs[dir].prefaceDone = true
 	return n, proto.Continue
 }
 
-// isPlausibleFrameHeader reports whether b begins with a plausible frame header.
+// isPlausibleFrameHeader reports whether b begins with a plausible frame header: a 3-byte length, a type, flags and a
+// 4-byte stream ID (RFC 9113 4.1). Length and stream ID must suit the type. Where the RFC sets no tight bound, the
+// limits are heuristic.
 func isPlausibleFrameHeader(b []byte) bool {
-	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
+	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
 	id := binary.BigEndian.Uint32(b[5:])
 	switch kind {
 	case FrameData, FrameHeaders, FramePush, FrameContinuation:
-		return id > 0 && id < 1<<24 && n <= 1<<16
+		return id > 0 && id < 1<<24 && length <= 1<<16
 	case FramePriority:
-		return n == 5 && id > 0
+		return length == 5 && id > 0
 	case FrameReset:
-		return n == 4 && id > 0
+		return length == 4 && id > 0
 	case FrameSettings:
-		return n%6 == 0 && n < 256 && id == 0
+		return length%6 == 0 && length < 256 && id == 0
 	case FramePing:
-		return n == 8 && id == 0
+		return length == 8 && id == 0
 	case FrameGoAway:
-		return n >= 8 && n < 1<<14 && id == 0
+		return length >= 8 && length < 1<<14 && id == 0
 	case FrameWindow:
-		return n == 4
+		return length == 4
 	}
 	return false
 }
@@ -187,6 +196,7 @@ func (p *Parser) connectionAnomaly(c *proto.Context, dir flow.Direction, name st
 // beginConnectionTx begins the transaction for a connection-level frame. It is complete at once in both directions.
 func (p *Parser) beginConnectionTx(c *proto.Context, dir flow.Direction) *Transaction {
 	t := &Transaction{}
+	// A length of -1 means that none was declared.
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
@@ -204,71 +214,72 @@ const protocolName = "HTTP/2"
 
 // readFrame reads one frame header, and the frame unless it is DATA.
 func (p *Parser) readFrame(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	if len(b) < frameHeaderBytes {
 		return 0, proto.Continue
 	}
-	if h.lost {
+	if h.framingLost {
 		if !isPlausibleFrameHeader(b) {
 			return 1, proto.Continue // after a gap, skip one byte at a time until a frame header is found
 		}
-		h.lost = false
+		h.framingLost = false
 	}
-	n := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
+	length := int(b[0])<<16 | int(b[1])<<8 | int(b[2])
 	kind := b[3]
 	flags := b[4]
+	// The top bit of a stream ID is reserved.
 	id := binary.BigEndian.Uint32(b[5:]) &^ (1 << 31)
 	// Mark the whole frame, its header and its payload for rules that inspect frames.
-	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+n)
+	c.Frames.Record("pdu", "hdr", "data", b, frameHeaderBytes, frameHeaderBytes+length)
 	if kind == FrameData && id > 0 {
-		return p.beginData(c, dir, b, n, flags, id)
+		return p.beginData(c, dir, b, length, flags, id)
 	}
-	if n > frameBytesMax {
+	if length > frameBytesMax {
 		p.connectionAnomaly(c, dir, "long_frame_data")
-		h.skip = n
+		h.skip = length
 		return frameHeaderBytes, proto.Continue
 	}
-	if len(b) < frameHeaderBytes+n {
+	if len(b) < frameHeaderBytes+length {
 		return 0, proto.Continue
 	}
-	p.handleFrame(c, dir, kind, flags, id, b[frameHeaderBytes:frameHeaderBytes+n])
-	return frameHeaderBytes + n, proto.Continue
+	p.handleFrame(c, dir, kind, flags, id, b[frameHeaderBytes:frameHeaderBytes+length])
+	return frameHeaderBytes + length, proto.Continue
 }
 
 // beginData parses the header of a DATA frame. The content is consumed as it arrives.
 func (p *Parser) beginData(
-	c *proto.Context, dir flow.Direction, b []byte, n int, flags byte, id uint32,
+	c *proto.Context, dir flow.Direction, b []byte, payloadBytes int, flags byte, id uint32,
 ) (int, proto.Verdict) {
-	h := &p.half[dir]
-	taken := frameHeaderBytes
+	h := &p.dirs[dir]
+	consumed := frameHeaderBytes
 	h.padding = 0
-	if flags&flagPadded != 0 && n > 0 {
+	if flags&flagPadded != 0 && payloadBytes > 0 {
 		if len(b) < frameHeaderBytes+1 {
 			return 0, proto.Continue
 		}
 		h.padding = int(b[frameHeaderBytes])
-		taken++
-		n--
+		consumed++
+		payloadBytes--
 	}
 	s := p.stream(c, dir, id)
 	s.tx.Frames[dir].recordType(FrameData)
-	if h.padding > n {
+	if h.padding > payloadBytes {
 		s.tx.Anomaly("invalid_frame_data")
-		h.padding = n
+		h.padding = payloadBytes
 	}
 	h.dataStream = s
-	h.dataLeft = n - h.padding
+	h.dataLeft = payloadBytes - h.padding
 	h.dataEndsStream = flags&flagEndStream != 0
 	s.tx.Touch(dir)
 	if h.dataLeft == 0 {
 		p.endData(c, dir)
 	}
-	return taken, proto.Continue
+	return consumed, proto.Continue
 }
 
-// readData takes content of a DATA frame.
+// readData consumes the available content of the current DATA frame, and returns the number of bytes consumed.
 func (p *Parser) readData(c *proto.Context, dir flow.Direction, b []byte) int {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	n := min(h.dataLeft, len(b))
 	h.dataLeft -= n
 	if s := h.dataStream; s != nil {
@@ -291,13 +302,15 @@ func (p *Parser) writeBody(c *proto.Context, dir flow.Direction, s *stream, b []
 	}
 	body.Write(c, b)
 	if message := s.dns[dir]; message != nil && !message.write(b) {
-		s.tx.Anomaly([2]string{"dns_request_too_long", "dns_response_too_long"}[dir])
+		// The body is a DNS over HTTPS message, and has exceeded its size limit.
+		anomalyByDirection := [2]string{"dns_request_too_long", "dns_response_too_long"}
+		s.tx.Anomaly(anomalyByDirection[dir])
 	}
 	s.tx.Touch(dir)
 }
 
 func (p *Parser) endData(c *proto.Context, dir flow.Direction) {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	s := h.dataStream
 	h.dataStream = nil
 	h.skip = h.padding
@@ -320,6 +333,7 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 	t.Side(dir).Body.Done = true
 	t.Advance(dir, http.Done)
 	c.Flush[dir] = true
+	// The stream is finished once both sides have ended.
 	if t.Complete(dir.Other()) {
 		p.removeStream(t.Stream)
 	}
@@ -327,7 +341,7 @@ func (p *Parser) endSide(c *proto.Context, dir flow.Direction, s *stream, comple
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
-	h := &p.half[dir]
+	h := &p.dirs[dir]
 	switch {
 	// A gap within skipped bytes, or within the content of a DATA frame, leaves the framing intact.
 	case int64(h.skip) >= n && h.dataStream == nil && h.dataLeft == 0:
@@ -359,7 +373,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 	h.blockStream = nil
 	h.fields = nil
 	h.prefaceDone = true
-	h.lost = true
+	h.framingLost = true
 	p.resetTable(dir)
 	return proto.Continue
 }
@@ -369,7 +383,8 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
 	if p.upgradeTx != nil {
 		p.adoptUpgradeRequest(c)
 	}
-	for _, id := range append([]uint32(nil), p.order...) {
+	// Iterate over a copy, because endSide may remove streams.
+	for _, id := range append([]uint32(nil), p.streamOrder...) {
 		if s := p.streams[id]; s != nil {
 			p.endSide(c, dir, s, false)
 		}

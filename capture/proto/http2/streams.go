@@ -12,28 +12,36 @@ import (
 )
 
 // stream returns an open stream, opening it when it is new. Clients open odd IDs and servers even ones, in increasing
-// order, so a new stream that does not exceed its opener's highest ID is reported as a reuse.
+// order. A new stream whose ID is not above the highest that its opener has used is therefore reported as a reuse.
 func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream {
 	if s := p.streams[id]; s != nil {
 		return s
 	}
 	s := &stream{tx: &Transaction{Stream: id}}
 	t := s.tx
+	// The content lengths are not known yet.
 	t.Request.ContentLength = -1
 	t.Response.ContentLength = -1
 	c.Begin(t)
-	if len(p.order) >= streamsMax {
+	if len(p.streamOrder) >= streamsMax {
 		t.Anomaly("too_many_streams")
-		oldest := p.streams[p.order[0]]
+		// Free a slot by ending both sides of the oldest stream as incomplete.
+		oldest := p.streams[p.streamOrder[0]]
 		p.endSide(c, flow.ToServer, oldest, false)
 		p.endSide(c, flow.ToClient, oldest, false)
 	}
 	p.streams[id] = s
-	p.order = append(p.order, id)
-	if h := &p.half[dir]; id > h.highestStreamID {
+	p.streamOrder = append(p.streamOrder, id)
+	clientOpensID := id%2 == 1
+	sentByClient := dir == flow.ToServer
+	senderOwnsID := clientOpensID == sentByClient
+	h := &p.dirs[dir]
+	switch {
+	case id > h.highestStreamID:
 		h.highestStreamID = id
-		// The ID has the parity of the streams that this side opens. After a gap, it proves nothing.
-	} else if id&1 == 1 == (dir == flow.ToServer) && !h.lost {
+	case senderOwnsID && !h.framingLost:
+		// The sender has gone back to a lower ID. This is not reported while the parser is resynchronizing after a
+		// gap in the capture, because frames were missed.
 		t.Anomaly("stream_id_reuse")
 	}
 	return s
@@ -42,13 +50,13 @@ func (p *Parser) stream(c *proto.Context, dir flow.Direction, id uint32) *stream
 // removeStream removes a stream from the open streams.
 func (p *Parser) removeStream(id uint32) {
 	delete(p.streams, id)
-	if i := slices.Index(p.order, id); i >= 0 {
-		p.order = slices.Delete(p.order, i, i+1)
+	if i := slices.Index(p.streamOrder, id); i >= 0 {
+		p.streamOrder = slices.Delete(p.streamOrder, i, i+1)
 	}
-	for dir := range p.half {
-		h := &p.half[dir]
+	for dir := range p.dirs {
+		h := &p.dirs[dir]
 		if h.dataStream != nil && h.dataStream.tx.Stream == id {
-			h.dataStream = nil // skip the rest of its frame
+			h.dataStream = nil // skip the rest of the DATA frame that is being read
 			h.skip += h.dataLeft + h.padding
 			h.dataLeft = 0
 			h.padding = 0
@@ -56,15 +64,18 @@ func (p *Parser) removeStream(id uint32) {
 	}
 }
 
-// Forget implements proto.Forgetter.
+// Forget implements proto.Forgetter. It drops the stream of tx and returns true, unless the parser is still reading the
+// stream's headers or body.
 func (p *Parser) Forget(tx proto.Transaction) bool {
 	t, ok := tx.(*Transaction)
 	if !ok {
-		return true // a DNS message
+		return true // a DNS over HTTPS message, which has no stream of its own
 	}
-	for dir := range p.half {
-		if h := &p.half[dir]; h.dataStream != nil && h.dataStream.tx == t ||
-			h.blockStream != nil && h.blockStream.tx == t {
+	for dir := range p.dirs {
+		h := &p.dirs[dir]
+		readingData := h.dataStream != nil && h.dataStream.tx == t
+		readingHeaders := h.blockStream != nil && h.blockStream.tx == t
+		if readingData || readingHeaders {
 			return false
 		}
 	}
@@ -80,12 +91,13 @@ func (p *Parser) Forget(tx proto.Transaction) bool {
 // adoptUpgradeRequest turns the HTTP/1 upgrade request into stream 1 (RFC 7540 3.2), with its header fields as sent,
 // and its settings into a connection-level frame.
 func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
-	from := p.upgradeTx
+	upgrade := p.upgradeTx
 	p.upgradeTx = nil
-	r := &from.Request
+	r := &upgrade.Request
 	if v := r.Get("http2-settings"); v != nil {
 		t := p.beginConnectionTx(c, flow.ToServer)
 		b, err := base64.RawURLEncoding.DecodeString(string(bytes.TrimRight(v, "=")))
+		// Each setting has six bytes.
 		if err != nil || len(b)%6 != 0 {
 			t.Anomaly("invalid_http1_settings")
 		}
@@ -98,7 +110,7 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	for _, h := range r.Headers {
 		switch name := string(bytes.ToLower(h.Name)); {
 		case name == "http2-settings", name != "" && name[0] == ':':
-			continue
+			continue // drop the settings, which were recorded above, and anything that poses as a pseudo-header
 		case name == "host":
 			h.Name = []byte(":authority")
 		}
@@ -107,16 +119,20 @@ func (p *Parser) adoptUpgradeRequest(c *proto.Context) {
 	s.tx.SetFields(flow.ToServer, fields, protocolName)
 	s.tx.Frames[flow.ToServer].recordType(FrameHeaders)
 	s.headersSeen[flow.ToServer] = true
+	// The upgrade request is complete, so the client's side ends here.
 	p.endSide(c, flow.ToServer, s, true)
 }
 
-// handleFrame handles any frame other than a stream's DATA.
+// handleFrame handles any frame other than a stream's DATA. b is the payload, whose length and layout for each frame
+// type are those of RFC 9113 6.
 func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags byte, id uint32, b []byte) {
-	h := &p.half[dir]
-	// Only a CONTINUATION of the same stream may follow an unfinished header block. A pushed block belongs to the
-	// promised stream, so its ID is not compared.
-	if h.blockOpen &&
-		(kind != FrameContinuation || h.blockStream == nil || id != h.blockStream.tx.Stream && !h.pushed) {
+	h := &p.dirs[dir]
+	// A header block is a set of compressed headers. It begins in a HEADERS or PUSH_PROMISE frame, and may go on in
+	// CONTINUATION frames. While a block is unfinished, only a CONTINUATION of the same stream may follow. The block of
+	// a PUSH_PROMISE (h.pushed) is stored with the promised stream, whose ID differs from that of the frames, so the
+	// IDs are not compared then.
+	continuesBlock := kind == FrameContinuation && h.blockStream != nil && (h.pushed || id == h.blockStream.tx.Stream)
+	if h.blockOpen && !continuesBlock {
 		h.blockStream.tx.Anomaly("invalid_frame_header")
 		p.endBlock(c, dir)
 	}
@@ -136,19 +152,20 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 		p.handleConnectionFrame(c, dir, kind, b)
 		return
 	}
-	highest := h.highestStreamID
+	previousHighestID := h.highestStreamID
 	s := p.stream(c, dir, id)
 	t := s.tx
 	f := &t.Frames[dir]
 	f.recordType(kind)
 	switch kind {
 	case FrameHeaders, FramePush:
-		p.headers(c, dir, s, kind, flags, b)
+		p.readHeadersFrame(c, dir, s, kind, flags, b)
 		return
 	case FramePriority:
-		h.highestStreamID = highest // it may name a stream that is opened much later, or never
+		// undo any increase by p.stream: PRIORITY may name a stream that opens later, or never
+		h.highestStreamID = previousHighestID
 		if len(b) == 5 {
-			f.Priorities = appendBounded(f.Priorities, b[4])
+			f.Priorities = appendBounded(f.Priorities, b[4]) // the weight
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
@@ -159,12 +176,13 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 			t.Anomaly("invalid_frame_length")
 		}
 		t.Touch(dir)
+		// A reset cuts both sides short, so neither ends as complete.
 		p.endSide(c, dir, s, false)
 		p.endSide(c, dir.Other(), s, false)
 		return
 	case FrameWindow:
 		if len(b) == 4 {
-			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, windowIncrement(b))
 		} else {
 			t.Anomaly("invalid_frame_length")
 		}
@@ -172,10 +190,15 @@ func (p *Parser) handleFrame(c *proto.Context, dir flow.Direction, kind, flags b
 	t.Touch(dir)
 }
 
+// windowIncrement decodes the payload of a WINDOW_UPDATE frame, whose top bit is reserved.
+func windowIncrement(b []byte) uint32 { return be32(b) &^ (1 << 31) }
+
 func be32(b []byte) uint32 {
 	return uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
 }
 
+// streamOrConnectionTx returns the transaction of an open stream, and marks it as changed. If the stream is not open,
+// it begins a connection-level transaction instead.
 func (p *Parser) streamOrConnectionTx(c *proto.Context, dir flow.Direction, id uint32) *Transaction {
 	if s := p.streams[id]; s != nil {
 		s.tx.Touch(dir)
@@ -196,7 +219,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 		f.recordSettings(b)
 		for _, s := range f.Settings {
 			if s.ID == 1 { // SETTINGS_HEADER_TABLE_SIZE limits the table of the other direction
-				p.half[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
+				p.dirs[dir.Other()].table.SetAllowedMaxDynamicTableSize(min(s.Value, tableBytesMax))
 			}
 		}
 	case FramePing:
@@ -209,7 +232,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 	case FrameWindow:
 		badLength = len(b) != 4
 		if !badLength {
-			f.Windows = appendBounded(f.Windows, be32(b)&^(1<<31))
+			f.Windows = appendBounded(f.Windows, windowIncrement(b))
 		}
 	case FrameData:
 		t.Anomaly("data_stream_zero")
@@ -224,7 +247,7 @@ func (p *Parser) handleConnectionFrame(c *proto.Context, dir flow.Direction, kin
 
 func (f *Frames) recordSettings(b []byte) {
 	for ; len(b) >= 6; b = b[6:] {
-		f.Settings = appendBounded(f.Settings, Setting{uint16(b[0])<<8 | uint16(b[1]), be32(b[2:])})
+		f.Settings = appendBounded(f.Settings, Setting{ID: uint16(b[0])<<8 | uint16(b[1]), Value: be32(b[2:])})
 	}
 }
 

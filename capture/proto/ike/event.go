@@ -41,27 +41,30 @@ var payloadNames = map[uint8]string{
 
 func hexSPI(n uint64) string { return fmt.Sprintf("%016x", n) }
 
-// InitiatorSPI returns the initiator's index as 16 hexadecimal digits.
+// InitiatorSPI returns the initiator's security parameter index as 16 hexadecimal digits.
 func (t *Transaction) InitiatorSPI() string { return hexSPI(t.InitSPI) }
 
-// ResponderSPI returns the responder's index as 16 hexadecimal digits.
+// ResponderSPI returns the responder's security parameter index as 16 hexadecimal digits.
 func (t *Transaction) ResponderSPI() string { return hexSPI(t.RespSPI) }
 
 // Event implements proto.Transaction.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "network")
+	// Major is the IKE version. It is 0 if the message has no valid header, and there is then nothing to report.
 	if t.Major == 0 {
 		return
 	}
 	e.Uint(event.IKEVersion, uint64(t.Major))
 	e.Str(event.IKEInitSPI, t.InitiatorSPI())
 	e.Str(event.IKERespSPI, t.ResponderSPI())
-	if name := exchangeNames[t.Exchange]; name != "" && !(t.Major == 2 && t.Exchange < 34) {
+	// Exchange types below 34 belong to version 1, so their names do not apply to a version 2 message.
+	v1TypeInV2Message := t.Major == 2 && t.Exchange < 34
+	if name := exchangeNames[t.Exchange]; name != "" && !v1TypeInV2Message {
 		e.Str(event.IKEExchangeType, name)
 	}
 	e.Uint(event.IKEExchangeTypeNumber, uint64(t.Exchange))
 	e.Uint(event.IKEMessageID, uint64(t.MessageID))
-	// Only is the direction in which the message was sent.
+	// A transaction is a single message, and t.Only is the direction in which it was sent.
 	if t.Only == flow.ToServer {
 		e.Str(event.IKERole, "initiator")
 	} else {
@@ -87,10 +90,13 @@ func (t *Transaction) Event(e *event.Event) {
 		notify[i] = int64(n)
 	}
 	e.Ints(event.IKENotify, notify)
-	t.eventSA(e)
+	t.addSAFields(e)
 }
 
-func (t *Transaction) eventSA(e *event.Event) {
+// addSAFields adds the security association to e: the attributes that the responder chose, or those that the initiator
+// offered.
+func (t *Transaction) addSAFields(e *event.Event) {
+	// Chosen is empty unless the message is from the responder.
 	for _, a := range t.Chosen() {
 		switch a.Name {
 		case "alg_enc":
@@ -109,15 +115,16 @@ func (t *Transaction) eventSA(e *event.Event) {
 			e.Uint(event.IKESaLifeDuration, uint64(a.Value))
 		}
 	}
+	// The offered attributes are listed only for a message from the initiator.
 	if t.Only == flow.ToClient {
 		return
 	}
 	var offered []string
 	for _, p := range t.Proposals {
-		for _, list := range p.Transforms {
-			for _, a := range list {
-				if s := a.Name + ":" + strconv.FormatUint(uint64(a.Value), 10); len(offered) < transformsMax {
-					offered = append(offered, s)
+		for _, attributes := range p.Transforms {
+			for _, a := range attributes {
+				if len(offered) < transformsMax {
+					offered = append(offered, a.Name+":"+strconv.FormatUint(uint64(a.Value), 10))
 				}
 			}
 		}

@@ -20,7 +20,8 @@ const (
 	protoESP      = 3
 )
 
-// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2), paired by content.
+// Payload types of version 1 (RFC 2408 3.1) and version 2 (RFC 7296 3.2). A payload that exists in both versions has
+// both of its numbers on one line.
 const (
 	v1SA, v2SA         = 1, 33
 	v1Key, v2Key       = 4, 34
@@ -33,7 +34,8 @@ const (
 	v2Fragment         = 53
 )
 
-// Kinds of transform attributes: those of version 1 by attribute number (RFC 2409 A), of version 2 by transform type.
+// The attr constants are the attribute numbers of version 1 transforms (RFC 2409 A). The type constants are the
+// transform types of version 2.
 const (
 	attrEncryption       = 1
 	attrHash             = 2
@@ -54,7 +56,7 @@ const (
 
 // Attribute is a chosen or offered property of a security association.
 type Attribute struct {
-	Name  string // as ike.chosen_sa_attribute names it
+	Name  string // the name used by the rule keyword ike.chosen_sa_attribute
 	Value uint32
 }
 
@@ -75,7 +77,7 @@ type Message struct {
 	Encrypted      bool
 	Payloads       []uint8
 	Proposals      []Proposal
-	Key            []byte // nil: none
+	Key            []byte // the key exchange data, or nil; KeyBytes is its full length
 	KeyBytes       int
 	Nonce          []byte
 	NonceBytes     int
@@ -83,7 +85,7 @@ type Message struct {
 	Vendors        [][]byte
 	Notify         []uint16
 	protocolsKnown bool // every proposal's protocol is one we know
-	proposalsValid bool // every proposal has transforms
+	proposalsValid bool // every proposal has as many transforms as it declares, and at least one
 	numTransforms  int
 }
 
@@ -116,9 +118,15 @@ func isPlausibleHeader(b []byte) bool {
 	next, exchange := b[16], b[18]
 	switch b[17] >> 4 {
 	case 1:
-		return next <= 33 && (exchange <= 6 || exchange >= 32 && exchange <= 34) || next >= 128 && exchange <= 6
+		isBasicExchange := exchange <= 6
+		if next >= 128 { // a payload type for private use
+			return isBasicExchange
+		}
+		isDomainExchange := exchange >= 32 && exchange <= 34 // such as quick mode
+		return next <= 33 && (isBasicExchange || isDomainExchange)
 	case 2:
-		return (next == 0 || next >= v2SA && next <= 60) && exchange >= 34 && exchange <= 44
+		validPayload := next == 0 || (next >= v2SA && next <= 60)
+		return validPayload && exchange >= 34 && exchange <= 44
 	}
 	return false
 }
@@ -143,7 +151,7 @@ func (m *Message) parse(b []byte) bool {
 	for next != 0 && len(m.Payloads) < payloadsMax {
 		kind := next
 		m.Payloads = append(m.Payloads, kind)
-		if kind == v2Encrypted && m.Major == 2 || kind == v2Fragment && m.Major == 2 {
+		if m.Major == 2 && (kind == v2Encrypted || kind == v2Fragment) {
 			m.Encrypted = true
 			return true
 		}
@@ -161,8 +169,12 @@ func (m *Message) parse(b []byte) bool {
 	return true
 }
 
-// parsePayload reads the body of one payload, and reports whether it is well formed. wire.Keep returns a copy of
-// limited length.
+// parsePayload reads the body of one payload, and reports whether it is well formed.
+//
+// wire.Keep returns a copy of limited length. nonceMax also serves as the limit for identities and vendor IDs.
+//
+// The key of version 2 and the identities follow a 4-byte header, which is skipped. Of a notification, only the message
+// type is kept. It is at offset 6 in version 1, and at offset 2 in version 2.
 func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	isV2 := m.Major == 2
 	switch {
@@ -209,40 +221,44 @@ func (m *Message) parsePayload(kind uint8, b []byte) bool {
 	return true
 }
 
-// parseProposals reads the proposal substructures of a security association payload.
+// parseProposals reads the proposal substructures of a security association payload. Each proposal, and each transform
+// in it, begins with a 4-byte generic header: two bytes that are skipped, and a length that includes the header.
 func (m *Message) parseProposals(b []byte) bool {
 	r := wire.NewReader(b)
 	for r.Len() > 0 && len(m.Proposals) < proposalsMax {
 		r.Skip(2)
-		in := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
-		p := Proposal{Number: in.U8(), Protocol: in.U8()}
-		spiSize, count := in.U8(), in.U8()
-		in.Skip(int(spiSize))
-		if r.Short() || in.Short() {
+		proposalReader := wire.NewReader(r.Bytes(int(r.BE16()) - 4))
+		p := Proposal{Number: proposalReader.U8(), Protocol: proposalReader.U8()}
+		spiSize, declaredTransforms := proposalReader.U8(), proposalReader.U8()
+		proposalReader.Skip(int(spiSize))
+		if r.Short() || proposalReader.Short() {
 			return false
 		}
-		for in.Len() > 0 && m.numTransforms < transformsMax {
-			in.Skip(2)
-			body := in.Bytes(int(in.BE16()) - 4)
-			if in.Short() {
+		for proposalReader.Len() > 0 && m.numTransforms < transformsMax {
+			proposalReader.Skip(2)
+			body := proposalReader.Bytes(int(proposalReader.BE16()) - 4)
+			if proposalReader.Short() {
 				return false
 			}
-			t, ok := m.parseTransform(body)
+			attributes, ok := m.parseTransform(body)
 			if !ok {
 				return false
 			}
-			p.Transforms = append(p.Transforms, t)
+			p.Transforms = append(p.Transforms, attributes)
 			m.numTransforms++
 		}
 		// The known protocols are ISAKMP, AH, ESP and IPComp (4).
 		m.protocolsKnown = m.protocolsKnown && p.Protocol >= protoISAKMP && p.Protocol <= 4
-		m.proposalsValid = m.proposalsValid && count > 0 && int(count) == len(p.Transforms)
+		m.proposalsValid = m.proposalsValid && declaredTransforms > 0 && int(declaredTransforms) == len(p.Transforms)
 		m.Proposals = append(m.Proposals, p)
 	}
 	return true
 }
 
-// parseTransform parses the part of a transform that follows its generic header.
+// parseTransform parses the part of a transform that follows its generic header. That part has four fixed bytes and
+// then a list of attributes. In version 2, the fixed bytes hold the transform's type and ID, which become the first
+// attribute of the result. In version 1, they are skipped. Attributes that have no name in the rule language are left
+// out.
 func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 	r := wire.NewReader(b)
 	if m.Major == 2 {
@@ -250,7 +266,7 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 		r.Skip(1)
 		id := r.BE16()
 		if int(kind) < len(v2Names) && v2Names[kind] != "" {
-			list = append(list, Attribute{v2Names[kind], uint32(id)})
+			list = append(list, Attribute{Name: v2Names[kind], Value: uint32(id)})
 		}
 	} else {
 		r.Skip(4)
@@ -266,14 +282,15 @@ func (m *Message) parseTransform(b []byte) (list []Attribute, ok bool) {
 				value = value<<8 | uint32(c)
 			}
 		}
-		name := v1Names[kind&0x7fff]
-		if m.Major == 2 && kind&0x7fff == attrKeyLength {
+		number := kind & 0x7fff
+		name := ""
+		if m.Major != 2 {
+			name = v1Names[number]
+		} else if number == attrKeyLength { // the only attribute that version 2 defines
 			name = "sa_key_length"
-		} else if m.Major == 2 {
-			name = ""
 		}
 		if name != "" {
-			list = append(list, Attribute{name, value})
+			list = append(list, Attribute{Name: name, Value: value})
 		}
 	}
 	return list, !r.Short()

@@ -13,20 +13,20 @@ import (
 )
 
 const (
-	lineBytesMax    = 8 << 10
-	lineKeptMax     = 1024
-	requestsMax     = 64
-	responsesMax    = 256
-	waitingMax      = 128
-	mailsMax        = 32
-	filesMax        = 100
-	bodyKeptMax     = 16 << 10
-	tagBytesMax     = 64
-	userNameMax     = 256
-	mailboxMax      = 512
-	shortLiteralMax = 512 // literals up to this size are kept as part of the command
-	commandMax      = 32
-	sizeDigitsMax   = 10
+	lineBytesMax           = 8 << 10
+	storedLineBytesMax     = 1024
+	requestLinesMax        = 64
+	responseLinesMax       = 256
+	waitingTransactionsMax = 128
+	mailsMax               = 32
+	filesMax               = 100
+	storedBodyBytesMax     = 16 << 10
+	tagBytesMax            = 64
+	userNameBytesMax       = 256
+	mailboxBytesMax        = 512
+	shortLiteralMax        = 512 // longest literal (a {n} marker followed by n raw bytes) that is kept in a command
+	commandBytesMax        = 32
+	sizeDigitsMax          = 10
 )
 
 // directionState is the parser's state for one direction.
@@ -51,7 +51,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of IMAP. It matches the server's greeting, or a tagged command on port 143.
@@ -75,14 +75,14 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	first, _, complete := bytes.Cut(p.Data, []byte{'\n'})
 	if !complete {
-		if len(p.Data) > tagBytesMax+commandMax {
+		if len(p.Data) > tagBytesMax+commandBytesMax {
 			return proto.No
 		}
 		return proto.Maybe
 	}
 	_, rest := line.Word(bytes.TrimRight(first, "\r"))
 	word, _ := line.Word(rest)
-	switch string(line.Fold(word, commandMax)) {
+	switch string(line.Fold(word, commandBytesMax)) {
 	case "CAPABILITY", "LOGIN", "AUTHENTICATE", "STARTTLS", "ID", "NOOP", "LOGOUT":
 		return proto.Yes
 	}
@@ -109,7 +109,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			break
 		}
 		done += n
-		// This is the remainder of an overlong line.
+		// This is the remainder of an overlong line, so skip it.
 		if l.Rest {
 			continue
 		}
@@ -145,49 +145,50 @@ func literalSize(b []byte) (before []byte, n int64) {
 func (p *Parser) parseRequest(b []byte) {
 	state := &p.dirs[flow.ToServer]
 	p.clientSeen = true
-	before, n := literalSize(b)
+	before, literalLen := literalSize(b)
 	switch t := p.currentCommand; {
 	case state.afterLiteral && t != nil: // continues the command after a literal
-		state.text = append(state.text, b[:min(len(b), lineKeptMax)]...)
+		state.text = append(state.text, b[:min(len(b), storedLineBytesMax)]...)
 	// The line answers a SASL challenge of the AUTHENTICATE command in progress.
 	case t != nil && t.sasl && !t.Complete(flow.ToClient):
-		t.keepRequest(b)
+		t.storeRequestLine(b)
 		p.parseSASLResponse(t, b)
 		t.markBegun(flow.ToServer)
 		return
 	case t != nil && string(t.Command) == "IDLE" && bytes.EqualFold(b, []byte("DONE")):
-		t.keepRequest(b)
+		t.storeRequestLine(b)
 		t.markBegun(flow.ToServer)
 		return
 	case len(b) == 0:
 		return
 	default:
-		state.text = append(state.text[:0], b[:min(len(b), lineKeptMax)]...)
+		state.text = append(state.text[:0], b[:min(len(b), storedLineBytesMax)]...)
 		p.beginCommand(b)
 	}
 	t := p.currentCommand
-	state.afterLiteral = n >= 0
-	if n > 0 {
-		state.literalLeft = n
+	state.afterLiteral = literalLen >= 0
+	if literalLen > 0 {
+		state.literalLeft = literalLen
+		markerLen := len(b) - len(before)
 		if string(t.Command) == "APPEND" {
 			state.mail = p.newMail(t, flow.ToServer)
-		} else if len(before) < len(b) && len(state.text) >= len(b)-len(before) && n <= shortLiteralMax {
+		} else if markerLen > 0 && len(state.text) >= markerLen && literalLen <= shortLiteralMax {
 			// Replace the {n} marker with an opening quote. consumeLiteral adds the content and the closing quote, so
 			// the literal reads as a quoted string.
-			state.text = append(state.text[:len(state.text)-(len(b)-len(before))], '"')
+			state.text = append(state.text[:len(state.text)-markerLen], '"')
 		}
 	}
 	if !state.afterLiteral {
-		t.keepRequest(state.text)
+		t.storeRequestLine(state.text)
 		p.parseArguments(t, state.text)
 	}
 	t.markBegun(flow.ToServer)
 }
 
-// keepRequest stores a line from the client.
-func (t *Transaction) keepRequest(b []byte) {
-	if len(t.Requests) < requestsMax {
-		b, _ = line.Clip(b, lineKeptMax)
+// storeRequestLine stores a line from the client.
+func (t *Transaction) storeRequestLine(b []byte) {
+	if len(t.Requests) < requestLinesMax {
+		b, _ = line.Clip(b, storedLineBytesMax)
 		t.Requests = append(t.Requests, b)
 	}
 }
@@ -198,10 +199,11 @@ func (p *Parser) beginCommand(b []byte) {
 	tag, rest := line.Word(b)
 	word, rest := line.Word(rest)
 	t.Tag, _ = line.Clip(tag, tagBytesMax)
-	t.Command = line.Fold(word, commandMax)
+	// Fold returns the word in upper case, or nil if it is longer than the limit.
+	t.Command = line.Fold(word, commandBytesMax)
 	if string(t.Command) == "UID" {
 		word, _ = line.Word(rest)
-		t.Command = append(append(t.Command, ' '), line.Fold(word, commandMax)...)
+		t.Command = append(append(t.Command, ' '), line.Fold(word, commandBytesMax)...)
 	}
 	p.ctx.Begin(t)
 	if len(t.Command) == 0 || len(tag) == 0 {
@@ -210,7 +212,8 @@ func (p *Parser) beginCommand(b []byte) {
 	}
 	t.sasl = string(t.Command) == "AUTHENTICATE"
 	p.currentCommand = t
-	if len(p.waiting) >= waitingMax {
+	// If too many transactions await a response, finish the oldest and drop it.
+	if len(p.waiting) >= waitingTransactionsMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
 		p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
@@ -240,58 +243,67 @@ func cutAString(b []byte) (s, rest []byte) {
 	return s, nil
 }
 
-// parseArguments extracts the user name or mailbox from a complete command line.
+// parseArguments extracts the user name or mailbox from a complete command line. The arguments follow two words, the
+// tag and the command.
 func (p *Parser) parseArguments(t *Transaction, b []byte) {
 	_, rest := line.Word(b)
 	_, rest = line.Word(rest)
 	switch string(t.Command) {
 	case "LOGIN":
 		user, _ := cutAString(rest)
-		p.user, _ = line.Clip(user, userNameMax)
+		p.user, _ = line.Clip(user, userNameBytesMax)
 		t.User = p.user
 	case "AUTHENTICATE":
+		// The mechanism's name may be followed by the client's initial SASL response.
 		if _, initial := line.Word(rest); len(initial) > 0 {
 			p.parseSASLResponse(t, initial)
 		}
 	case "SELECT", "EXAMINE", "APPEND":
 		box, _ := cutAString(rest)
-		t.Mailbox, _ = line.Clip(box, mailboxMax)
+		t.Mailbox, _ = line.Clip(box, mailboxBytesMax)
 	}
 }
 
 // parseSASLResponse extracts the user name from the client's response to a SASL challenge.
 func (p *Parser) parseSASLResponse(t *Transaction, b []byte) {
 	plain, err := base64.StdEncoding.DecodeString(string(b[:min(len(b), lineBytesMax)]))
-	// Once the user is known, ignore the client's further responses, which may hold the password.
-	if err != nil || len(t.Requests) > 2 && len(t.User) > 0 {
+	// Requests[0] is the command and Requests[1] is the client's first response. Once the user is known, ignore any
+	// later responses, which may hold the password.
+	userKnown := len(t.Requests) > 2 && len(t.User) > 0
+	if err != nil || userKnown {
 		return
 	}
 	var name []byte
 	mechanism := ""
 	if len(t.Requests) > 0 {
+		// The mechanism is the third word of the command line, after the tag and AUTHENTICATE.
 		_, rest := line.Word(t.Requests[0])
 		_, rest = line.Word(rest)
 		word, _ := line.Word(rest)
-		mechanism = string(line.Fold(word, commandMax))
+		mechanism = string(line.Fold(word, commandBytesMax))
 	}
 	switch mechanism {
 	case "PLAIN":
+		// The response is the authorization identity, the user name and the password, separated by NUL.
 		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
 			name = parts[1]
 		}
 	case "LOGIN":
+		// The first response is the user name, and the second is the password.
 		if len(t.Requests) <= 2 {
 			name = plain
 		}
 	case "CRAM-MD5":
+		// The response is the user name, a space and a digest.
 		name = plain[:max(bytes.LastIndexByte(plain, ' '), 0)]
 	case "XOAUTH2", "OAUTHBEARER":
+		// The response consists of key=value pairs, separated by the byte 0x01.
 		if _, after, ok := bytes.Cut(plain, []byte("user=")); ok {
 			name, _, _ = bytes.Cut(after, []byte{1})
 		}
 	}
 	if len(name) > 0 {
-		p.user, _ = line.Clip(name, userNameMax)
+		p.user, _ = line.Clip(name, userNameBytesMax)
 		t.User = p.user
 	}
 }
@@ -311,11 +323,12 @@ func (p *Parser) newMail(t *Transaction, dir flow.Direction) *mime.Reader {
 		},
 		Anomaly: func(name string) {
 			t.Anomaly(name)
+			// The MIME reader raises this anomaly when the header exceeds its limits. Report it under IMAP's name too.
 			if name == "mime_parse_failed" {
 				t.Anomaly("too_many_headers")
 			}
 		},
-		KeepBody: bodyKeptMax,
+		KeepBody: storedBodyBytesMax,
 	})
 	t.Mails[dir] = append(t.Mails[dir], r.Mail())
 	return r
@@ -337,7 +350,8 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 			state.mail = nil
 		}
 	case dir == flow.ToServer:
-		if len(state.text) < lineKeptMax {
+		if len(state.text) < storedLineBytesMax {
+			// The literal is stored as a quoted string, so replace its own double quotes with single ones.
 			state.text = append(state.text, bytes.ReplaceAll(b, []byte{'"'}, []byte{'\''})...)
 			if state.literalLeft == 0 {
 				state.text = append(state.text, '"')
@@ -353,6 +367,7 @@ func (p *Parser) consumeLiteral(dir flow.Direction, b []byte) {
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	p.ctx = c
 	state := &p.dirs[dir]
+	// A gap that lies entirely within a literal does not disturb parsing. After any other gap, skip to the next line.
 	if n <= state.literalLeft && state.literalLeft > 0 {
 		state.literalLeft -= n
 		if state.mail != nil {
@@ -383,6 +398,7 @@ func (p *Parser) abortMail(dir flow.Direction) {
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.ctx = c
 	state := &p.dirs[dir]
+	// Parse the client's last, unterminated line, unless it is part of a literal or of a line that is being skipped.
 	if dir == flow.ToServer && len(rest) > 0 && state.literalLeft == 0 && !state.lines.Pending() {
 		p.parseRequest(rest)
 	}

@@ -8,15 +8,16 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseResponse parses a line from the server.
+// parseResponse parses a line from the server. A line may end by announcing a literal, as in "{123}". That many raw
+// bytes then follow, and the response continues after them.
 func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	state := &p.dirs[flow.ToClient]
-	before, n := literalSize(b)
+	beforeLiteral, literalLen := literalSize(b)
 	if state.afterLiteral && p.currentResponse != nil { // continues the response after a literal
 		t := p.currentResponse
 		t.keepResponse(b)
 		t.Touch(flow.ToClient)
-		p.expectLiteral(t, before, n)
+		p.expectLiteral(t, beforeLiteral, literalLen)
 		return proto.Continue
 	}
 	word, rest := line.Word(b)
@@ -24,6 +25,7 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	switch {
 	case len(word) == 0:
 		return proto.Continue
+	// "*" begins an untagged response, and "+" asks the client to continue its command.
 	case string(word) == "*" || string(word) == "+":
 		t = p.untaggedTransaction()
 	default:
@@ -32,7 +34,8 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 	t.keepResponse(b)
 	t.markBegun(flow.ToClient)
 	p.currentResponse = t
-	p.expectLiteral(t, before, n)
+	p.expectLiteral(t, beforeLiteral, literalLen)
+	// A response that belongs to no command ends here, unless a literal follows.
 	if t.Command == nil && !state.afterLiteral {
 		t.finish()
 	}
@@ -41,14 +44,14 @@ func (p *Parser) parseResponse(b []byte) proto.Verdict {
 
 // keepResponse stores a line from the server.
 func (t *Transaction) keepResponse(b []byte) {
-	if len(t.Responses) < responsesMax {
-		b, _ = line.Clip(b, lineKeptMax)
+	if len(t.Responses) < responseLinesMax {
+		b, _ = line.Clip(b, storedLineBytesMax)
 		t.Responses = append(t.Responses, b)
 	}
 }
 
-// untaggedTransaction returns the transaction that an untagged response belongs to, creating one if no command is
-// pending.
+// untaggedTransaction returns the transaction that an untagged response belongs to. That is the oldest command that is
+// waiting for its response, or a new transaction if no command is waiting.
 func (p *Parser) untaggedTransaction() *Transaction {
 	if len(p.waiting) > 0 {
 		return p.waiting[0]
@@ -58,32 +61,37 @@ func (p *Parser) untaggedTransaction() *Transaction {
 	return t
 }
 
-// expectLiteral prepares for the literal that a line announces.
-func (p *Parser) expectLiteral(t *Transaction, before []byte, n int64) {
+// expectLiteral prepares for the literal of literalLen bytes that a line announces. literalLen is -1 if the line
+// announces none. beforeLiteral is the text in front of the announcement.
+//
+// A response that belongs to no command, such as the greeting, is finished by its first line that announces no literal.
+func (p *Parser) expectLiteral(t *Transaction, beforeLiteral []byte, literalLen int64) {
 	state := &p.dirs[flow.ToClient]
-	state.afterLiteral = n >= 0
-	if n <= 0 {
+	state.afterLiteral = literalLen >= 0
+	if literalLen <= 0 {
 		if t.Command == nil && !state.afterLiteral {
 			t.finish()
 		}
 		return
 	}
-	state.literalLeft = n
-	if isMail(before) {
+	state.literalLeft = literalLen
+	if isMail(beforeLiteral) {
 		state.mail = p.newMail(t, flow.ToClient)
 	}
 }
 
-// isMail reports whether the last item named in a FETCH response is a whole mail or its header.
+// isMail reports whether the last item named in a FETCH response is a whole mail or its header, as with "BODY[]",
+// "BODY[HEADER]" or "RFC822". b is the text up to the item's literal.
 func isMail(b []byte) bool {
 	b = bytes.TrimRight(b, " ")
-	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' { // a partial fetch, from an offset
+	// a partial fetch; only one from offset 0 counts
+	if i := bytes.LastIndexByte(b, '<'); i > 0 && len(b) > 0 && b[len(b)-1] == '>' {
 		if string(b[i:]) != "<0>" {
 			return false
 		}
 		b = b[:i]
 	}
-	upper := bytes.ToUpper(b[max(len(b)-lineKeptMax, 0):])
+	upper := bytes.ToUpper(b[max(len(b)-storedLineBytesMax, 0):])
 	if bytes.HasSuffix(upper, []byte("RFC822")) || bytes.HasSuffix(upper, []byte("RFC822.HEADER")) {
 		return true
 	}
@@ -103,18 +111,19 @@ func isMail(b []byte) bool {
 	return len(section) == 0 || bytes.HasPrefix(section, []byte("HEADER"))
 }
 
-// parseTagged parses the tagged response that ends a command.
+// parseTagged parses the tagged response that ends a command. b is the whole line, and rest is the text after the tag.
 func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
-	at := -1
+	waitingIndex := -1
 	for i, t := range p.waiting {
 		if bytes.Equal(t.Tag, tag) {
-			at = i
+			waitingIndex = i
 			break
 		}
 	}
-	status, _ := line.Word(rest)
-	word := string(line.Fold(status, 8))
-	if word != "OK" && word != "NO" && word != "BAD" {
+	rawStatus, _ := line.Word(rest)
+	const statusBytesMax = 8 // a longer word folds to "", which is no valid status
+	upperStatus := string(line.Fold(rawStatus, statusBytesMax))
+	if upperStatus != "OK" && upperStatus != "NO" && upperStatus != "BAD" {
 		t := p.untaggedTransaction()
 		t.keepResponse(b)
 		t.Anomaly("invalid_data")
@@ -125,23 +134,23 @@ func (p *Parser) parseTagged(tag, rest, b []byte) proto.Verdict {
 		p.ctx.Malformed++
 		return proto.Continue
 	}
-	if at < 0 {
+	if waitingIndex < 0 {
 		t := &Transaction{User: p.user}
 		t.Tag, _ = line.Clip(tag, tagBytesMax)
 		p.ctx.Begin(t)
 		t.keepResponse(b)
-		if p.clientSeen { // otherwise only the server's direction is captured
+		if p.clientSeen { // without client data, the request was simply not captured
 			t.Anomaly("request_not_found")
 		}
 		t.finish()
 		return proto.Continue
 	}
-	t := p.waiting[at]
-	p.waiting = append(p.waiting[:at], p.waiting[at+1:]...)
+	t := p.waiting[waitingIndex]
+	p.waiting = append(p.waiting[:waitingIndex], p.waiting[waitingIndex+1:]...)
 	t.keepResponse(b)
-	t.Status = []byte(word)
+	t.Status = []byte(upperStatus)
 	t.finish()
-	if word != "OK" {
+	if upperStatus != "OK" {
 		if t == p.currentCommand && p.dirs[flow.ToServer].literalLeft > 0 { // the server rejected the announced literal
 			p.abortMail(flow.ToServer)
 			p.dirs[flow.ToServer].literalLeft, p.dirs[flow.ToServer].afterLiteral = 0, false
@@ -164,6 +173,7 @@ func (p *Parser) stopParsing(v proto.Verdict) proto.Verdict {
 		w.finish()
 	}
 	p.waiting = nil
+	// Have the stream so far matched against the detection rules, in both directions.
 	p.ctx.Flush = [2]bool{true, true}
 	return v
 }

@@ -41,8 +41,8 @@ type Transaction struct {
 	Mailbox             []byte // of SELECT, EXAMINE, APPEND
 
 	progress [2]int
-	sasl     bool
-	files    int
+	sasl     bool // the command is AUTHENTICATE, so further client lines belong to its SASL exchange
+	files    int  // number of attachments so far
 }
 
 var (
@@ -71,7 +71,7 @@ func (t *Transaction) Files(dir flow.Direction) []*file.File {
 	return list
 }
 
-// markBegun records that a side has sent data.
+// markBegun records that a side has sent data. Touch, here and in finish, makes the inspectors look at that side again.
 func (t *Transaction) markBegun(dir flow.Direction) {
 	t.progress[dir] = max(t.progress[dir], Begun)
 	t.Touch(dir)
@@ -90,29 +90,30 @@ const masked = "********"
 // maskedRequest returns request line i with its secrets masked.
 func (t *Transaction) maskedRequest(i int) string {
 	b := t.Requests[i]
-	switch string(t.Command) {
-	case "LOGIN", "AUTHENTICATE":
-	default:
+	hasSecrets := string(t.Command) == "LOGIN" || string(t.Command) == "AUTHENTICATE"
+	if !hasSecrets {
 		return string(b)
 	}
+	// The lines after the first continue the credentials, so they are masked entirely.
 	if i > 0 {
 		return masked
 	}
-	at := 0
-	for range 3 { // tag, command, user or mechanism
-		w, _ := line.Word(b[at:])
-		at += len(w)
-		for at < len(b) && (b[at] == ' ' || b[at] == '\t') {
-			at++
+	keptBytes := 0
+	for range 3 { // keep three words: the tag, the command, and the user name or SASL mechanism
+		w, _ := line.Word(b[keptBytes:])
+		keptBytes += len(w)
+		for keptBytes < len(b) && (b[keptBytes] == ' ' || b[keptBytes] == '\t') {
+			keptBytes++
 		}
 	}
-	if at >= len(b) {
+	if keptBytes >= len(b) {
 		return string(b)
 	}
-	return string(bytes.TrimRight(b[:at], " \t")) + " " + masked
+	return string(bytes.TrimRight(b[:keptBytes], " \t")) + " " + masked
 }
 
-// Event implements proto.Transaction.
+// Event implements proto.Transaction. Of the mails, it describes only the first one, and prefers a mail sent to the
+// server.
 func (t *Transaction) Event(e *event.Event) {
 	e.Str(event.EventCategory, "email")
 	e.Bytes(event.IMAPTag, t.Tag)

@@ -16,7 +16,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of IRC. It matches the client's registration (RFC 2812 3.1) or the server's first
@@ -28,12 +28,15 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	first, rest, complete := bytes.Cut(b, []byte{'\n'})
 	word, args := line.Word(bytes.TrimRight(first, "\r"))
+	// Fold converts the word to upper case. A word of more than 8 bytes becomes empty.
 	command := string(line.Fold(word, 8))
 	if !complete {
-		// The line is incomplete. It may be IRC if its first word is a registration command, or the beginning of one.
-		if len(b) < 512 && (len(args) > 0 || len(word) < 6) {
+		// The line is incomplete. It may be IRC if it is below the protocol's limit of 512 bytes, and its first word is
+		// a registration command or the beginning of one.
+		plausibleWord := len(args) > 0 || len(word) < 6 // the word has ended, or is still short
+		if len(b) < 512 && plausibleWord {
 			for _, w := range [...]string{"NICK", "USER", "PASS", "CAP"} {
-				if n := min(len(word), len(w)); command == w || command == w[:n] && n == len(word) {
+				if len(word) <= len(w) && command == w[:len(word)] {
 					return proto.Maybe
 				}
 			}
@@ -42,20 +45,24 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	switch command {
 	case "NICK":
+		// The nickname is a single word, or a trailing parameter that begins with a colon.
 		if len(args) > 0 && (!bytes.ContainsAny(args, " \t") || args[0] == ':') {
 			return proto.Yes
 		}
 	case "CAP":
+		// HasFold tests for a prefix, ignoring case.
 		if line.HasFold(args, "LS") || line.HasFold(args, "REQ") || line.HasFold(args, "END") {
 			return proto.Yes
 		}
 	case "USER":
+		// IRC's USER has four arguments, while FTP's has one.
 		if words := bytes.Fields(args); len(words) >= 4 {
 			return proto.Yes
 		}
 	case "PASS": // the next line must be another registration command
 		next, _, _ := bytes.Cut(rest, []byte{'\n'})
-		switch word, _ := line.Word(bytes.TrimRight(next, "\r")); string(line.Fold(word, 8)) {
+		nextCommand, _ := line.Word(bytes.TrimRight(next, "\r"))
+		switch string(line.Fold(nextCommand, 8)) {
 		case "NICK", "CAP":
 			return proto.Yes
 		case "USER":
@@ -87,6 +94,7 @@ func recogniseServer(b []byte) proto.Match {
 	}
 	first, _, complete := bytes.Cut(b[:min(len(b), 512)], []byte{'\n'})
 	_, rest := line.Word(first)
+	// The line begins with ":" and the server's name. Reply 001 is the welcome, and 020 asks the client to wait.
 	for _, w := range [...]string{"NOTICE ", "001 ", "020 ", "CAP "} {
 		if bytes.HasPrefix(rest, []byte(w)) {
 			return proto.Yes
@@ -103,54 +111,57 @@ var Frames = []string{"pdu"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
-	for done < len(b) {
-		l, n := p.lines[dir].Next(b[done:], lineBytesMax)
+	consumed := 0
+	for consumed < len(b) {
+		l, n := p.lines[dir].Next(b[consumed:], lineBytesMax)
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 		// Skip the remainder of an overlong line, and empty lines.
 		if l.Rest || len(l.Text) == 0 {
 			continue
 		}
 		c.Frames.Mark("pdu", l.Text, 0, len(l.Text))
 		if v := p.parseMessage(c, dir, l); v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // parseMessage parses one line.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, l line.Line) proto.Verdict {
 	t := &Transaction{}
+	// Each message is a transaction of its own, which has only this direction.
 	t.OneSide = true
 	t.Only = dir
-	ok := t.parse(l.Text)
-	if !ok {
+	valid := t.parse(l.Text)
+	if !valid {
 		c.Malformed++
 		t.Anomaly("invalid_message")
 	}
 	if l.Cut {
 		t.Anomaly("line_too_long")
 	}
-	switch {
 	// Track the client's nickname: the one that it asks for, the one in the server's welcome (001), or a change that
 	// the server confirms.
-	case dir == flow.ToServer && t.Command == "NICK" && len(t.Params) > 0,
-		dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0,
-		dir == flow.ToClient && t.Command == "NICK" && len(t.Params) > 0 && bytes.Equal(t.Nick(), p.nick):
+	isNickCommand := t.Command == "NICK" && len(t.Params) > 0
+	isRequest := dir == flow.ToServer && isNickCommand
+	isWelcome := dir == flow.ToClient && t.Command == "001" && len(t.Params) > 0
+	isConfirmedChange := dir == flow.ToClient && isNickCommand && bytes.Equal(t.Nick(), p.nick)
+	if isRequest || isWelcome || isConfirmedChange {
 		p.nick, _ = line.Clip(t.Params[0], nameBytesMax)
 	}
-	if ok && !l.Cut && isIgnored(t.Command, dir) {
+	if valid && !l.Cut && isIgnored(t.Command, dir) {
 		return proto.Continue
 	}
 	t.User = p.nick
 	t.DCC = t.parseDCC()
 	c.Begin(t)
 	t.Touch(dir)
-	if dir == flow.ToClient && t.Command == "670" { // STARTTLS
+	if dir == flow.ToClient && t.Command == "670" { // 670 accepts STARTTLS
+		// Have the plain text of both directions inspected, and hand the flow over to the TLS parser.
 		c.Flush = [2]bool{true, true}
 		c.Next = flow.AppTLS
 		return proto.Restart
@@ -163,6 +174,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 	if command == "PING" || command == "PONG" {
 		return true
 	}
+	// Apart from those, only the server's numeric replies can be routine.
 	if dir == flow.ToServer || len(command) != 3 || command[0] < '0' || command[0] > '9' {
 		return false
 	}
@@ -170,7 +182,7 @@ func isIgnored(command string, dir flow.Direction) bool {
 	case "001", "332", "670", "691": // welcome, topic, STARTTLS
 		return false
 	}
-	return command < "400" // error replies are logged
+	return command < "400" // error replies, from 400 up, are not ignored
 }
 
 // Gap implements proto.Parser.
@@ -179,7 +191,8 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 	return proto.Continue
 }
 
-// End implements proto.Parser.
+// End implements proto.Parser. It parses a last line that has no line ending, unless that line is the remainder of an
+// overlong one (Pending).
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	if len(rest) > 0 && !p.lines[dir].Pending() {
 		p.parseMessage(c, dir, line.Line{Text: rest})

@@ -39,6 +39,8 @@ var ErrMalformed = errors.New("not a Kerberos message")
 func (m *Message) Parse(b []byte) error {
 	r := ber.NewReader(b)
 	e, err := r.Next()
+	// The top three bits of the identifier must mark a constructed application tag. The tag's number is the message
+	// type.
 	if err != nil || e.ID&0xe0 != ber.Application(0) {
 		return ErrMalformed
 	}
@@ -55,6 +57,7 @@ func (m *Message) Parse(b []byte) error {
 	case Error:
 		ok = m.parseError(body)
 	default:
+		// AP messages are valid, but their fields are not parsed.
 		ok = m.Type == APRequest || m.Type == APReply
 	}
 	if !ok {
@@ -197,7 +200,7 @@ func parseString(e *ber.Element) []byte {
 		return nil
 	}
 	b := s.Octets()
-	return append([]byte{}, b[:min(len(b), partMax)]...)
+	return append([]byte{}, b[:min(len(b), stringBytesMax)]...)
 }
 
 // parsePrincipalName returns the parts of a principal name (RFC 4120 5.2.2).
@@ -208,13 +211,13 @@ func parsePrincipalName(e *ber.Element) (parts [][]byte) {
 			return true
 		}
 		list, _ := innerSequence(e)
-		for list.More() && len(parts) < partsMax {
+		for list.More() && len(parts) < namePartsMax {
 			s, err := list.Next()
 			if err != nil {
 				return false
 			}
 			b := s.Octets()
-			parts = append(parts, append([]byte{}, b[:min(len(b), partMax)]...))
+			parts = append(parts, append([]byte{}, b[:min(len(b), stringBytesMax)]...))
 		}
 		return true
 	})

@@ -12,7 +12,8 @@ type Parser struct {
 	datagram    bool
 	lastRequest uint32 // type of the last request
 	// lost is set for a direction whose message boundary is unknown, as after a gap.
-	lost        [2]bool
+	lost [2]bool
+	// bytesToSkip is, for each direction, the remaining length of a message that is oversized or was cut by a gap.
 	bytesToSkip [2]int
 }
 
@@ -21,12 +22,16 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser.
 func New(datagram bool) proto.Parser { return &Parser{datagram: datagram} }
 
-// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent.
+// Recognise is the proto.Recogniser of Kerberos. The application tag, version and message type must be consistent. If
+// TCP data is too short to decide, Recognise waits for more only on port 88, the Kerberos port.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if !p.Datagram {
 		// Over TCP, a 4-byte length comes first. Reject one that is far above messageMax.
-		if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] > messageMax>>16 {
+		if len(b) > 0 && b[0] != 0 {
+			return proto.No
+		}
+		if len(b) > 1 && b[1] > messageMax>>16 {
 			return proto.No
 		}
 		if len(b) < lengthPrefixBytes+1 {
@@ -45,7 +50,9 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	// A request to the client, or a reply to the server, means that the flow's sides are swapped.
-	if request := kind == ASRequest || kind == TGSRequest || kind == APRequest; request == (p.Dir == flow.ToClient) {
+	isRequest := kind == ASRequest || kind == TGSRequest || kind == APRequest
+	toClient := p.Dir == flow.ToClient
+	if isRequest == toClient {
 		return proto.Reversed
 	}
 	return proto.Yes
@@ -59,38 +66,39 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	}
 	// 0x60 marks a constructed application tag, whose number is the message type.
 	kind = b[0] &^ 0x60
-	switch kind {
-	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
-	default:
+	isApplicationTag := b[0]&0xe0 == 0x60
+	if !isKnownMessageType(kind) || !isApplicationTag {
 		return 0, false, false
 	}
-	if b[0]&0xe0 != 0x60 {
-		return 0, false, false
-	}
+	// Two length fields follow: that of the message, and that of the sequence inside it. Each pass skips one
+	// length field. The sequence tag stands between the two.
+	const sequenceTag = 0x30
 	at := 1
-	for _, want := range [...]byte{0x30, 0} { // the message's length, then the sequence's tag and length
+	for _, sequenceTagFollows := range [...]bool{true, false} {
 		if at >= len(b) {
 			return 0, false, true
 		}
 		n := b[at]
 		at++
-		// In the long form of a length, the low bits give the number of bytes that follow.
+		// In the long form of a length, the low bits give the number of bytes that follow. Only 1 to 4 bytes are
+		// accepted.
 		if n >= 0x80 {
 			if n == 0x80 || n > 0x84 {
 				return 0, false, false
 			}
 			at += int(n & 0x7f)
 		}
-		if want != 0 {
+		if sequenceTagFollows {
 			if at >= len(b) {
 				return 0, false, true
 			}
-			if b[at] != want {
+			if b[at] != sequenceTag {
 				return 0, false, false
 			}
 			at++
 		}
 	}
+	// The two fields that are checked below take 5 bytes each.
 	if len(b) < at+10 {
 		return 0, false, true
 	}
@@ -101,9 +109,20 @@ func parseHeader(b []byte) (kind byte, ok, needMore bool) {
 	}
 	// Expect two tagged one-byte integers: the version 5, then the message type. Their tags are [1] and [2] in a KDC
 	// request, and [0] and [1] otherwise.
-	ok = v[0] == tag && v[1] == 3 && v[2] == 2 && v[3] == 1 && v[4] == 5 && v[5] == tag+1 && v[6] == 3 && v[7] == 2 &&
-		v[8] == 1 && v[9] == kind
+	const fieldLen, integerTag, integerLen, version = 3, 2, 1, 5
+	ok = [10]byte(v) == [10]byte{
+		tag, fieldLen, integerTag, integerLen, version,
+		tag + 1, fieldLen, integerTag, integerLen, kind,
+	}
 	return kind, ok, false
+}
+
+func isKnownMessageType(kind byte) bool {
+	switch kind {
+	case ASRequest, ASReply, TGSRequest, TGSReply, APRequest, APReply, Error:
+		return true
+	}
+	return false
 }
 
 // Data implements proto.Parser.
@@ -112,19 +131,20 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.parseMessage(c, dir, b)
 		return len(b), proto.Continue
 	}
-	done := 0
-	for done < len(b) {
-		rest := b[done:]
+	consumed := 0
+	for consumed < len(b) {
+		rest := b[consumed:]
 		if p.bytesToSkip[dir] > 0 {
 			n := min(p.bytesToSkip[dir], len(rest))
 			p.bytesToSkip[dir] -= n
-			done += n
+			consumed += n
 			continue
 		}
 		if len(rest) < lengthPrefixBytes {
 			break
 		}
 		n := int64(binary.BigEndian.Uint32(rest))
+		// The message boundary is unknown. Discard the data unless it begins with a plausible length and header.
 		if p.lost[dir] {
 			if _, ok, _ := parseHeader(rest[lengthPrefixBytes:]); !ok || n > messageMax {
 				return len(b), proto.Continue
@@ -139,20 +159,22 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 				return len(b), proto.Continue
 			}
 			p.bytesToSkip[dir] = int(n)
-			done += lengthPrefixBytes
+			consumed += lengthPrefixBytes
 			continue
 		}
 		if int64(len(rest)-lengthPrefixBytes) < n {
 			break
 		}
 		p.parseMessage(c, dir, rest[lengthPrefixBytes:lengthPrefixBytes+int(n)])
+		// The message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
-		done += lengthPrefixBytes + int(n)
+		consumed += lengthPrefixBytes + int(n)
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-// parseMessage parses one message and creates its transaction.
+// parseMessage parses one message and creates its transaction. OneSide and Only say that the transaction has data in
+// direction dir only, and Touch schedules it for inspection. AP messages get no transaction.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t := &Transaction{}
 	t.OneSide = true
@@ -188,13 +210,14 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t.Touch(dir)
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data has left unconsumed.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
 	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {
 		if size := int64(binary.BigEndian.Uint32(rest)); size <= messageMax {
 			p.bytesToSkip[dir] = int(size)
+			// The part of the message that is in rest is not passed again, so it counts as lost too.
 			n += int64(len(rest) - lengthPrefixBytes)
 		}
 	}

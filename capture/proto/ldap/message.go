@@ -38,6 +38,10 @@ type Attribute struct {
 }
 
 // Request holds the parsed fields of an LDAP request.
+//
+// Types lists the names of the attributes that the request mentions, and Attributes has one element for each of their
+// values. NewRDN, NewSuperior and DeleteOld belong to a ModDNRequest. Abandoned is the message ID that an
+// AbandonRequest cancels.
 type Request struct {
 	Op                   uint8
 	ID                   uint64
@@ -50,7 +54,7 @@ type Request struct {
 	Scope, Deref         uint8 // of a search
 	SizeLimit, TimeLimit uint64
 	TypesOnly            bool
-	Filter               []byte // RFC 4515
+	Filter               []byte // the search filter, in the text form of RFC 4515
 	Types                [][]byte
 	Attributes           []Attribute
 	NewRDN, NewSuperior  []byte
@@ -59,7 +63,8 @@ type Request struct {
 	Abandoned            uint64
 }
 
-// Response holds the parsed fields of an LDAP response.
+// Response holds the parsed fields of an LDAP response. For a search entry, Types lists the names of its attributes,
+// and Attributes has one element for each of their values. References holds the URIs of a SearchReference.
 type Response struct {
 	Op         uint8
 	ID         uint64
@@ -77,8 +82,8 @@ type Response struct {
 var ErrMalformed = errors.New("not an LDAP message")
 
 // isRequest reports whether an operation is a request, and whether it is known.
-func isRequest(op uint32) (request, known bool) {
-	switch op {
+func isRequest(opTag uint32) (request, known bool) {
+	switch opTag {
 	case BindRequest, UnbindRequest, SearchRequest, ModifyRequest, AddRequest, DelRequest, ModDNRequest,
 		CompareRequest, AbandonRequest, ExtendedRequest:
 		return true, true
@@ -92,7 +97,8 @@ func isRequest(op uint32) (request, known bool) {
 // flowUsage counts the data that all unfinished transactions of a flow hold.
 type flowUsage struct{ bytes, responses int }
 
-// budget limits the strings kept for one transaction and, through its flowUsage, for the whole flow.
+// budget counts the data that is kept for one transaction, so that it can be limited. bytes is the total length of the
+// kept strings, and attributes counts the attribute names and values. flow holds the counts for the whole flow.
 type budget struct {
 	bytes, attributes int
 	flow              *flowUsage
@@ -100,7 +106,8 @@ type budget struct {
 
 // clone returns a copy of b, truncated to the remaining budget, and charges its length.
 func (bu *budget) clone(b []byte) []byte {
-	b = b[:min(len(b), textMax, max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes)))]
+	remaining := max(0, min(transactionBytesMax-bu.bytes, flowBytesMax-bu.flow.bytes))
+	b = b[:min(len(b), textMax, remaining)]
 	bu.bytes += len(b)
 	bu.flow.bytes += len(b)
 	return append([]byte{}, b...)
@@ -147,7 +154,7 @@ func readUint(r *ber.Reader, id byte) (uint64, bool) {
 }
 
 // parse reads a request's operation.
-func (re *Request) parse(op *ber.Element, quota *budget) bool {
+func (re *Request) parse(op *ber.Element, txBudget *budget) bool {
 	re.Op = uint8(op.Tag)
 	switch re.Op {
 	case UnbindRequest:
@@ -156,48 +163,49 @@ func (re *Request) parse(op *ber.Element, quota *budget) bool {
 		re.Abandoned, _ = op.Uint()
 		return true
 	case DelRequest:
-		re.DN = quota.clone(op.Body)
+		re.DN = txBudget.clone(op.Body)
 		re.HasDN = true
 		return true
 	case ExtendedRequest:
 		r := op.Inside()
+		// This element is the requestName, the OID of the operation.
 		e, err := r.Expect(ber.Context(0))
-		re.Name = quota.clone(e.Body)
+		re.Name = txBudget.clone(e.Body)
 		return err == nil
 	}
 	r := op.Inside()
 	if re.Op == BindRequest {
-		return re.parseBind(&r, quota)
+		return re.parseBind(&r, txBudget)
 	}
 	dn, ok := readOctetString(&r)
 	if !ok {
 		return false
 	}
-	re.DN = quota.clone(dn)
+	re.DN = txBudget.clone(dn)
 	re.HasDN = true
 	switch re.Op {
 	case SearchRequest:
-		return re.parseSearch(&r, quota)
+		return re.parseSearch(&r, txBudget)
 	case ModifyRequest:
-		return re.parseModify(&r, quota)
+		return re.parseModify(&r, txBudget)
 	case AddRequest:
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), txBudget)
 		return ok
 	case ModDNRequest:
 		rdn, ok := readOctetString(&r)
 		if !ok {
 			return false
 		}
-		re.NewRDN = quota.clone(rdn)
+		re.NewRDN = txBudget.clone(rdn)
 		if e, ok := r.Optional(ber.Boolean); ok {
 			re.DeleteOld = e.Bool()
 		}
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.NewSuperior = quota.clone(e.Body)
+			re.NewSuperior = txBudget.clone(e.Body)
 		}
 	case CompareRequest:
 		seq, err := r.Expect(ber.Sequence)
@@ -210,13 +218,13 @@ func (re *Request) parse(op *ber.Element, quota *budget) bool {
 		if !ok1 || !ok2 {
 			return false
 		}
-		re.Types = [][]byte{quota.clone(kind)}
-		re.Attributes = []Attribute{{Type: re.Types[0], Value: quota.clone(value), HasValue: true}}
+		re.Types = [][]byte{txBudget.clone(kind)}
+		re.Attributes = []Attribute{{Type: re.Types[0], Value: txBudget.clone(value), HasValue: true}}
 	}
 	return true
 }
 
-func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseBind(r *ber.Reader, txBudget *budget) bool {
 	v, ok := readUint(r, ber.Integer)
 	if !ok {
 		return false
@@ -225,19 +233,22 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	if !ok {
 		return false
 	}
-	re.Version, re.DN, re.HasDN = uint8(min(v, 255)), quota.clone(name), true
+	re.Version = uint8(min(v, 255))
+	re.DN = txBudget.clone(name)
+	re.HasDN = true
 	auth, err := r.Next()
 	if err != nil {
 		return false
 	}
 	switch auth.ID {
 	case ber.Context(0):
+		// This is a simple bind, and the body is the password.
 		re.Simple = true
 		re.Password = len(auth.Body) > 0
-	case ber.Explicit(3):
+	case ber.Explicit(3): // SASL
 		in := auth.Inside()
 		m, ok := readOctetString(&in)
-		re.Mechanism = quota.clone(m)
+		re.Mechanism = txBudget.clone(m)
 		return ok
 	case ber.Context(9), ber.Context(10), ber.Context(11): // Microsoft's Sicily authentication
 		re.Mechanism = []byte("NTLM")
@@ -245,36 +256,40 @@ func (re *Request) parseBind(r *ber.Reader, quota *budget) bool {
 	return true
 }
 
-func (re *Request) parseSearch(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseSearch(r *ber.Reader, txBudget *budget) bool {
 	scope, ok1 := readUint(r, ber.Enumerated)
 	deref, ok2 := readUint(r, ber.Enumerated)
-	size, ok3 := readUint(r, ber.Integer)
-	limit, ok4 := readUint(r, ber.Integer)
-	types, err := r.Expect(ber.Boolean)
+	sizeLimit, ok3 := readUint(r, ber.Integer)
+	timeLimit, ok4 := readUint(r, ber.Integer)
+	typesOnly, err := r.Expect(ber.Boolean)
 	if !ok1 || !ok2 || !ok3 || !ok4 || err != nil {
 		return false
 	}
-	re.Scope, re.Deref, re.SizeLimit, re.TimeLimit, re.TypesOnly = uint8(scope), uint8(deref), size, limit, types.Bool()
+	re.Scope = uint8(scope)
+	re.Deref = uint8(deref)
+	re.SizeLimit = sizeLimit
+	re.TimeLimit = timeLimit
+	re.TypesOnly = typesOnly.Bool()
 	filter, err := r.Next()
 	if err != nil {
 		return false
 	}
-	re.Filter = quota.clone(appendFilter(nil, &filter, 0))
+	re.Filter = txBudget.clone(appendFilter(nil, &filter, 0))
 	list, ok := r.Optional(ber.Sequence)
 	if !ok {
 		return true
 	}
-	for in := list.Inside(); in.More() && quota.attributes < attributesMax; quota.attributes++ {
+	for in := list.Inside(); in.More() && txBudget.attributes < attributesMax; txBudget.attributes++ {
 		a, ok := readOctetString(&in)
 		if !ok {
 			return false
 		}
-		re.Types = append(re.Types, quota.clone(a))
+		re.Types = append(re.Types, txBudget.clone(a))
 	}
 	return true
 }
 
-func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
+func (re *Request) parseModify(r *ber.Reader, txBudget *budget) bool {
 	list, err := r.Expect(ber.Sequence)
 	if err != nil {
 		return false
@@ -284,23 +299,25 @@ func (re *Request) parseModify(r *ber.Reader, quota *budget) bool {
 		if err != nil {
 			return false
 		}
-		c := change.Inside()
-		if _, ok := readUint(&c, ber.Enumerated); !ok {
+		changeFields := change.Inside()
+		// Skip the kind of change: add, delete or replace.
+		if _, ok := readUint(&changeFields, ber.Enumerated); !ok {
 			return false
 		}
-		types, list, ok := parseAttributes(c, quota)
+		types, attributes, ok := parseAttributes(changeFields, txBudget)
 		if !ok {
 			return false
 		}
-		re.Types, re.Attributes = append(re.Types, types...), append(re.Attributes, list...)
+		re.Types = append(re.Types, types...)
+		re.Attributes = append(re.Attributes, attributes...)
 	}
 	return true
 }
 
 // parseAttributes parses a list of attributes, each a sequence of a type and a set of values.
-func parseAttributes(r ber.Reader, quota *budget) (types [][]byte, list []Attribute, ok bool) {
+func parseAttributes(r ber.Reader, txBudget *budget) (types [][]byte, list []Attribute, ok bool) {
 	for r.More() {
-		if quota.attributes >= attributesMax {
+		if txBudget.attributes >= attributesMax {
 			break
 		}
 		e, err := r.Expect(ber.Sequence)
@@ -312,26 +329,26 @@ func parseAttributes(r ber.Reader, quota *budget) (types [][]byte, list []Attrib
 		if !ok {
 			return types, list, false
 		}
-		kind := quota.clone(name)
-		types = append(types, kind)
-		quota.attributes++
+		attributeType := txBudget.clone(name)
+		types = append(types, attributeType)
+		txBudget.attributes++
 		values, found := in.Optional(ber.Set)
 		if !found {
 			continue
 		}
-		for vals := values.Inside(); vals.More() && quota.attributes < attributesMax; quota.attributes++ {
+		for vals := values.Inside(); vals.More() && txBudget.attributes < attributesMax; txBudget.attributes++ {
 			v, ok := readOctetString(&vals)
 			if !ok {
 				return types, list, false
 			}
-			list = append(list, Attribute{Type: kind, Value: quota.clone(v), HasValue: true})
+			list = append(list, Attribute{Type: attributeType, Value: txBudget.clone(v), HasValue: true})
 		}
 	}
 	return types, list, true
 }
 
 // parse reads a response's operation.
-func (re *Response) parse(op *ber.Element, quota *budget) bool {
+func (re *Response) parse(op *ber.Element, txBudget *budget) bool {
 	re.Op = uint8(op.Tag)
 	r := op.Inside()
 	switch re.Op {
@@ -340,29 +357,30 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 		if !ok {
 			return false
 		}
-		re.DN = quota.clone(dn)
+		re.DN = txBudget.clone(dn)
 		seq, err := r.Expect(ber.Sequence)
 		if err != nil {
 			return false
 		}
-		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), quota)
+		re.Types, re.Attributes, ok = parseAttributes(seq.Inside(), txBudget)
 		return ok
 	case SearchReference:
-		for r.More() && quota.attributes < attributesMax {
+		for r.More() && txBudget.attributes < attributesMax {
 			uri, ok := readOctetString(&r)
 			if !ok {
 				return false
 			}
-			quota.attributes++
-			re.References = append(re.References, quota.clone(uri))
+			txBudget.attributes++
+			re.References = append(re.References, txBudget.clone(uri))
 		}
 		return true
 	case Intermediate:
 		if e, ok := r.Optional(ber.Context(0)); ok {
-			re.Name = quota.clone(e.Body)
+			re.Name = txBudget.clone(e.Body)
 		}
 		return true
 	}
+	// All other responses begin with an LDAPResult: the result code, the matched DN and a message.
 	code, ok := readUint(&r, ber.Enumerated)
 	if !ok {
 		return false
@@ -371,15 +389,15 @@ func (re *Response) parse(op *ber.Element, quota *budget) bool {
 	re.Result = uint32(min(code, 1<<32-1))
 	dn, ok1 := readOctetString(&r)
 	message, ok2 := readOctetString(&r)
-	re.DN, re.Message = quota.clone(dn), quota.clone(message)
+	re.DN, re.Message = txBudget.clone(dn), txBudget.clone(message)
 	if re.Op == ExtendedResponse {
 		for r.More() {
 			e, err := r.Next()
 			if err != nil {
 				break
 			}
-			if e.ID == ber.Context(10) {
-				re.Name = quota.clone(e.Body)
+			if e.ID == ber.Context(10) { // responseName
+				re.Name = txBudget.clone(e.Body)
 			}
 		}
 	}

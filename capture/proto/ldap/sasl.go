@@ -18,8 +18,10 @@ const (
 	signatureSize   = 16
 )
 
-// parseSASLHeader returns the length of a security layer buffer. more is true if b is too short to decide.
+// parseSASLHeader returns the length n of the security layer buffer at the start of b. ok is false if b does not start
+// with such a buffer. more is true if b is too short to decide.
 func parseSASLHeader(b []byte) (n int, ok, more bool) {
+	// The top byte of any acceptable length is zero.
 	if b[0] != 0 {
 		return 0, false, false
 	}
@@ -29,18 +31,22 @@ func parseSASLHeader(b []byte) (n int, ok, more bool) {
 	n = int(binary.BigEndian.Uint32(b))
 	t := b[saslLengthBytes:]
 	// Accept a Kerberos wrap token (05 04), an NTLM signature (version 1), or an older GSS-API token.
-	knownToken := t[0] == 5 && t[1] == 4 || t[0] == 1 && t[1] == 0 && t[2] == 0 && t[3] == 0 ||
-		t[0] == ber.Application(0)
+	isKerberos := t[0] == 5 && t[1] == 4
+	isNTLM := binary.LittleEndian.Uint32(t) == 1
+	knownToken := isKerberos || isNTLM || t[0] == ber.Application(0)
 	return n, knownToken && n > wrapBytes && n <= messageMax, false
 }
 
 // unwrapSigned returns the contents of a buffer that is signed but not encrypted.
 func unwrapSigned(token []byte) ([]byte, bool) {
-	if token[0] == 1 { // NTLM: encrypted buffers have the same form, but their contents do not look like a message
-		b := token[signatureSize:]
-		_, ok, _ := parseHeader(b)
-		return b, ok
+	// An NTLM signature begins with version 1. Signed and encrypted buffers have the same form, so they are told apart
+	// by whether the contents look like an LDAP message.
+	if token[0] == 1 {
+		payload := token[signatureSize:]
+		_, ok, _ := parseHeader(payload)
+		return payload, ok
 	}
+	// Of the other tokens, only a Kerberos wrap token without the sealed flag can be read.
 	if token[0] != 5 || token[2]&wrapSealed != 0 {
 		return nil, false
 	}
@@ -53,6 +59,7 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 		return nil, false
 	}
 	rotation %= len(b)
+	// For any other rotation, undo it in a copy.
 	if rotation != 0 && rotation != checksumLen {
 		b = append(append(make([]byte, 0, len(b)), b[rotation:]...), b[:rotation]...)
 		rotation = 0
@@ -63,7 +70,8 @@ func unwrapSigned(token []byte) ([]byte, bool) {
 	return b[:len(b)-checksumLen], true
 }
 
-// parseSASLBuffer parses the security layer buffer at the start of b.
+// parseSASLBuffer parses the security layer buffer at the start of b, and returns the number of bytes consumed. n is 0
+// if more input is needed. ok is false if b does not start with such a buffer.
 func (p *Parser) parseSASLBuffer(
 	c *proto.Context, dir flow.Direction, b []byte,
 ) (n int, verdict proto.Verdict, ok bool) {
@@ -76,18 +84,18 @@ func (p *Parser) parseSASLBuffer(
 	case len(b) < saslLengthBytes+size:
 		return 0, proto.Continue, true
 	}
-	text, ok := unwrapSigned(b[saslLengthBytes : saslLengthBytes+size])
+	messages, ok := unwrapSigned(b[saslLengthBytes : saslLengthBytes+size])
 	if !ok {
 		p.encrypted = true
 		return saslLengthBytes + size, proto.Stop, true
 	}
-	for len(text) > 0 && text[0] == ber.Sequence {
-		n, err := ber.Size(text)
-		if err != nil || n > len(text) {
+	for len(messages) > 0 && messages[0] == ber.Sequence {
+		n, err := ber.Size(messages)
+		if err != nil || n > len(messages) {
 			break
 		}
-		p.parseMessage(c, dir, text[:n])
-		text = text[n:]
+		p.parseMessage(c, dir, messages[:n])
+		messages = messages[n:]
 	}
 	return saslLengthBytes + size, proto.Continue, true
 }

@@ -4,9 +4,9 @@ import "bytes"
 
 // base64Decoder decodes a base64 stream incrementally.
 type base64Decoder struct {
-	acc uint32
-	n   int  // characters in acc
-	pad bool // one more "=" may follow
+	groupBits    uint32
+	groupLen     int  // characters in groupBits, which holds six bits for each
+	padMayFollow bool // one more "=" may follow
 }
 
 // base64Value maps a byte to its base64 value, to 64 for padding, and to 0xff otherwise. Read-only.
@@ -27,20 +27,22 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 	for _, c := range b {
 		v := base64Value[c]
 		switch {
+		// c is a base64 digit. Four digits make a group, which decodes to three bytes.
 		case v < 64:
-			d.pad = false
-			d.acc = d.acc<<6 | uint32(v)
-			d.n++
-			if d.n == 4 {
-				dst = append(dst, byte(d.acc>>16), byte(d.acc>>8), byte(d.acc))
-				d.acc = 0
-				d.n = 0
+			d.padMayFollow = false
+			d.groupBits = d.groupBits<<6 | uint32(v)
+			d.groupLen++
+			if d.groupLen == 4 {
+				dst = append(dst, byte(d.groupBits>>16), byte(d.groupBits>>8), byte(d.groupBits))
+				d.groupBits = 0
+				d.groupLen = 0
 			}
 		case v == 64:
 			// Padding is valid after two or three characters of a group. After two, a second "=" may follow.
-			ok = ok && (d.n >= 2 || d.pad)
-			d.pad = d.n == 2
+			ok = ok && (d.groupLen >= 2 || d.padMayFollow)
+			d.padMayFollow = d.groupLen == 2
 			dst = d.flush(dst)
+		// White space is skipped, and any other character is invalid.
 		case c != ' ' && c != '\t' && c != '\r' && c != '\n':
 			ok = false
 		}
@@ -50,14 +52,14 @@ func (d *base64Decoder) write(dst, b []byte) (out []byte, ok bool) {
 
 // flush appends the bytes of an incomplete group.
 func (d *base64Decoder) flush(dst []byte) []byte {
-	switch d.n {
+	switch d.groupLen {
 	case 2:
-		dst = append(dst, byte(d.acc>>4))
+		dst = append(dst, byte(d.groupBits>>4))
 	case 3:
-		dst = append(dst, byte(d.acc>>10), byte(d.acc>>2))
+		dst = append(dst, byte(d.groupBits>>10), byte(d.groupBits>>2))
 	}
-	d.acc = 0
-	d.n = 0
+	d.groupBits = 0
+	d.groupLen = 0
 	return dst
 }
 
@@ -82,11 +84,12 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 			dst = append(dst, b[i])
 			continue
 		}
+		// Fewer than two characters follow the "=", so the escape may continue in the next piece.
 		if i+2 >= len(b) && end == nil {
 			d.partial = bytes.Clone(b[i:])
 			return dst, ok
 		}
-		if i+1 == len(b) { // soft line break
+		if i+1 == len(b) { // an "=" at the end is a soft line break, so the line ending is dropped
 			return dst, ok
 		}
 		if i+2 < len(b) {
@@ -97,12 +100,14 @@ func (d *quotedPrintableDecoder) write(dst, b, end []byte) (out []byte, ok bool)
 				continue
 			}
 		}
+		// The escape is invalid, so keep the "=" as a literal character.
 		ok = false
 		dst = append(dst, '=')
 	}
 	return append(dst, end...), ok
 }
 
+// unhex returns the value of a hexadecimal digit, or 0xff if c is not one.
 func unhex(c byte) byte {
 	switch {
 	case c >= '0' && c <= '9':
@@ -122,15 +127,15 @@ func parseUUBegin(b []byte) []byte {
 	if !ok || len(rest) < 5 {
 		return nil
 	}
-	i := 0
-	for i < len(rest) && i < 4 && rest[i] >= '0' && rest[i] <= '7' {
-		i++
+	modeDigits := 0
+	for modeDigits < len(rest) && modeDigits < 4 && rest[modeDigits] >= '0' && rest[modeDigits] <= '7' {
+		modeDigits++
 	}
 	// The file mode has three or four octal digits.
-	if i < 3 || i >= len(rest) || rest[i] != ' ' {
+	if modeDigits < 3 || modeDigits >= len(rest) || rest[modeDigits] != ' ' {
 		return nil
 	}
-	return bytes.TrimSpace(rest[i:])
+	return bytes.TrimSpace(rest[modeDigits:])
 }
 
 // decodeUULine appends the decoded bytes of a line to dst. ok is false if the line is not uuencoded.
@@ -139,20 +144,24 @@ func decodeUULine(dst, b []byte) (out []byte, ok bool) {
 		return dst, false
 	}
 	// The first character gives the number of decoded bytes. Each further character holds six bits.
-	n := int(b[0]-' ') & 0x3f
+	decodedBytes := int(b[0]-' ') & 0x3f
 	b = b[1:]
-	if len(b) < (n*8+5)/6 || len(b) > n/3*4+8 { // some encoders omit trailing spaces; none adds more than one group
+	// The line needs enough characters for its bytes, but may end within a group, because some encoders omit trailing
+	// spaces. No encoder adds more than one extra group of four characters.
+	minChars, maxChars := (decodedBytes*8+5)/6, decodedBytes/3*4+8
+	if len(b) < minChars || len(b) > maxChars {
 		return dst, false
 	}
-	at := len(dst)
-	for len(dst)-at < n {
-		var g [4]byte
-		copy(g[:], b)
+	start := len(dst)
+	for len(dst)-start < decodedBytes {
+		// Each group of four characters yields three bytes.
+		var group [4]byte
+		copy(group[:], b)
 		b = b[min(4, len(b)):]
-		for i := range g {
-			g[i] = (g[i] - ' ') & 0x3f
+		for i := range group {
+			group[i] = (group[i] - ' ') & 0x3f
 		}
-		dst = append(dst, g[0]<<2|g[1]>>4, g[1]<<4|g[2]>>2, g[2]<<6|g[3])
+		dst = append(dst, group[0]<<2|group[1]>>4, group[1]<<4|group[2]>>2, group[2]<<6|group[3])
 	}
-	return dst[:at+n], true
+	return dst[:start+decodedBytes], true
 }

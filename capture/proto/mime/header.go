@@ -10,10 +10,10 @@ import (
 
 // header collects the fields of one header block.
 type header struct {
-	fields      []Field
-	bytes       int
-	canContinue bool // the last field may be continued
-	admitted    [len(vitalFields)]bool
+	fields        []Field
+	bytes         int
+	canContinue   bool // the last field may be continued
+	vitalAdmitted [len(vitalFields)]bool
 }
 
 // vitalFields lists the fields that describe a part's content or identify a mail. Read-only.
@@ -22,13 +22,13 @@ var vitalFields = [...]string{
 	"to", "cc", "subject", "message-id", "x-mailer",
 }
 
-// admit reports whether a field is accepted although the header is full. Each vital field is accepted once, so that
-// padding the header cannot hide an attachment.
-func (h *header) admit(name []byte) bool {
+// admitVital reports whether a field is accepted although the header is full. Each vital field is accepted once, so
+// that padding the header cannot hide an attachment.
+func (h *header) admitVital(name []byte) bool {
 	name = bytes.TrimRight(name, " \t")
 	for i, vital := range vitalFields {
-		if !h.admitted[i] && bytes.EqualFold(name, []byte(vital)) {
-			h.admitted[i] = true
+		if !h.vitalAdmitted[i] && bytes.EqualFold(name, []byte(vital)) {
+			h.vitalAdmitted[i] = true
 			return true
 		}
 	}
@@ -36,6 +36,9 @@ func (h *header) admit(name []byte) bool {
 }
 
 // addLine parses one line of the block, or the first piece of a long line. It reports anomalies through the callback.
+//
+// A name longer than fieldNameMax or a value longer than fieldValueMax is an anomaly, but is still kept. Names and
+// values are truncated only at fieldBytesMax, which is larger.
 func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.bytes += len(b)
 	if len(b) > 0 && (b[0] == ' ' || b[0] == '\t') {
@@ -51,7 +54,7 @@ func (h *header) addLine(b []byte, anomaly func(string)) {
 	}
 	if len(h.fields) >= headerFieldsMax || h.bytes > headerBytesMax {
 		anomaly("mime_parse_failed")
-		if !h.admit(name) {
+		if !h.admitVital(name) {
 			return
 		}
 	}
@@ -71,19 +74,26 @@ func (h *header) addLine(b []byte, anomaly func(string)) {
 	h.canContinue = true
 }
 
-// appendContinuation joins a continuation line to a field.
+// appendContinuation joins a continuation line to both forms of a field's value. In f.unfolded, one space replaces the
+// line's leading white space. In f.Value, only the first byte of that white space is dropped, as in Suricata. In both
+// forms, text beyond fieldBytesMax is dropped.
 func (f *Field) appendContinuation(b []byte, anomaly func(string)) {
 	if f.unfolded == nil {
 		f.unfolded = bytes.Clone(f.Value)
 	}
 	f.unfolded = append(f.unfolded, ' ')
 	more := bytes.TrimLeft(b, " \t")
-	f.unfolded = append(f.unfolded, more[:min(len(more), max(fieldBytesMax-len(f.unfolded), 0))]...)
-	b = b[1:]
-	f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
+	f.unfolded = appendWithinFieldLimit(f.unfolded, more)
+	f.Value = appendWithinFieldLimit(f.Value, b[1:])
 	if len(f.Value) > fieldValueMax {
 		anomaly("mime_long_header_value")
 	}
+}
+
+// appendWithinFieldLimit appends as much of more to value as fits within fieldBytesMax.
+func appendWithinFieldLimit(value, more []byte) []byte {
+	free := max(fieldBytesMax-len(value), 0)
+	return append(value, more[:min(len(more), free)]...)
 }
 
 // get returns the value of the first field with the given name, with each fold replaced by a space, for parsing
@@ -111,7 +121,7 @@ func mainValue(value []byte) string {
 // decodes percent-encoding and encoded words.
 func parameter(value []byte, name string) []byte {
 	var joined []byte
-	sections, encoded := 0, false
+	nextSection, encoded := 0, false
 	_, rest, _ := bytes.Cut(value, []byte{';'})
 	for len(rest) > 0 {
 		var key, val []byte
@@ -126,16 +136,16 @@ func parameter(value []byte, name string) []byte {
 			return []byte(decodeWords(string(val)))
 		case suffix == "*":
 			return decodeExtendedValue(val, true)
-		case suffix == "*"+strconv.Itoa(sections):
+		case suffix == "*"+strconv.Itoa(nextSection):
 			joined = append(joined, val...)
-			sections++
-		case suffix == "*"+strconv.Itoa(sections)+"*":
+			nextSection++
+		case suffix == "*"+strconv.Itoa(nextSection)+"*":
 			encoded = true
-			joined = append(joined, decodeExtendedValue(val, sections == 0)...)
-			sections++
+			joined = append(joined, decodeExtendedValue(val, nextSection == 0)...)
+			nextSection++
 		}
 	}
-	if sections == 0 {
+	if nextSection == 0 {
 		return nil
 	}
 	if !encoded {
@@ -173,7 +183,8 @@ func nextParameter(b []byte) (key, value, rest []byte) {
 	return key, bytes.TrimSpace(value), rest
 }
 
-// decodeExtendedValue decodes the percent-encoding of RFC 2231. The first section begins with charset'language'.
+// decodeExtendedValue decodes the percent-encoding of RFC 2231. If first is set, b is the first section of the value,
+// which begins with charset'language'.
 func decodeExtendedValue(b []byte, first bool) []byte {
 	charset := ""
 	if first {

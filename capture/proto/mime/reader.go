@@ -23,9 +23,10 @@ type Options struct {
 type readerState uint8
 
 const (
-	inHeader   readerState = iota // before the blank line of a header
-	inBody                        // in the content of a part
-	inPreamble                    // before the first delimiter or after the last
+	inHeader readerState = iota // before the blank line of a header
+	inBody                      // in the content of a part
+	// in a multipart, before the first delimiter or after the last; this text is ignored
+	outsideParts
 )
 
 // coding is a content transfer encoding.
@@ -51,21 +52,21 @@ type Reader struct {
 	parts      int
 
 	// State of the current part.
-	coding       coding
-	isText       bool
-	file         *file.File
-	inner        *Reader // set if the part is a nested mail
-	innerStarted bool    // the nested mail has had a line
-	b64          base64Decoder
-	quoted       quotedPrintableDecoder
-	links        linkScanner
-	uu           *file.File // uuencoded file within a text part
-	uuName       []byte     // name of the uuencoded file according to the part's header
-	eol          []byte     // line ending that is held back because it may belong to a delimiter
+	coding         coding
+	isText         bool
+	file           *file.File
+	nested         *Reader // set if the part is a nested mail
+	nestedStarted  bool    // the nested mail has had a line
+	b64            base64Decoder
+	quoted         quotedPrintableDecoder
+	links          linkScanner
+	uuFile         *file.File // uuencoded file within a text part
+	uuName         []byte     // name of the uuencoded file according to the part's header
+	heldLineEnding []byte     // held back until the next line: a line ending before a delimiter is not content
 
-	atLineStart bool // the next piece begins a line
+	atLineStart bool // the next call of Line begins a new line
 	lineLen     int  // bytes of the line so far
-	piece       []byte
+	partialLine []byte
 	buf         []byte
 	bodyHash    hash.Hash
 }
@@ -89,24 +90,24 @@ func (r *Reader) Write(b []byte) {
 	for len(b) > 0 {
 		i := bytes.IndexByte(b, '\n')
 		if i < 0 {
-			r.piece = append(r.piece, b...)
-			if len(r.piece) > pieceBytesMax {
-				r.Line(r.piece, nil)
-				r.piece = r.piece[:0]
+			r.partialLine = append(r.partialLine, b...)
+			if len(r.partialLine) > pieceBytesMax {
+				r.Line(r.partialLine, nil)
+				r.partialLine = r.partialLine[:0]
 			}
 			return
 		}
 		line := b[:i+1]
-		if len(r.piece) > 0 {
-			r.piece = append(r.piece, line...)
-			line = r.piece
+		if len(r.partialLine) > 0 {
+			r.partialLine = append(r.partialLine, line...)
+			line = r.partialLine
 		}
 		n := len(line) - 1
 		if n > 0 && line[n-1] == '\r' {
 			n--
 		}
 		r.Line(line[:n], line[n:])
-		r.piece = r.piece[:0]
+		r.partialLine = r.partialLine[:0]
 		b = b[i+1:]
 	}
 }
@@ -131,9 +132,9 @@ func (r *Reader) Line(b, lineEnding []byte) {
 	case r.state == inHeader: // the rest of a long field
 		if r.head.canContinue && len(b) > 0 {
 			f := &r.head.fields[len(r.head.fields)-1]
-			f.Value = append(f.Value, b[:min(len(b), max(fieldBytesMax-len(f.Value), 0))]...)
+			f.Value = appendLimited(f.Value, b, fieldBytesMax)
 		}
-	// If the line is a delimiter, handleDelimiter has consumed it.
+	// For a delimiter line, handleDelimiter has already done all the work.
 	case startsLine && len(b) > 2 && b[0] == '-' && b[1] == '-' && r.handleDelimiter(b):
 	case r.state == inBody:
 		r.readContent(b, lineEnding, startsLine)
@@ -189,9 +190,12 @@ func (r *Reader) finishHeader() {
 	default:
 		r.coding = plain
 	}
-	r.isText = mediaType == "" || len(mediaType) > 5 && mediaType[:5] == "text/"
-	if len(mediaType) > 10 && mediaType[:10] == "multipart/" && r.pushBoundary(contentType) {
-		r.state = inPreamble
+	hasMainType := func(prefix string) bool {
+		return len(mediaType) > len(prefix) && mediaType[:len(prefix)] == prefix
+	}
+	r.isText = mediaType == "" || hasMainType("text/")
+	if hasMainType("multipart/") && r.pushBoundary(contentType) {
+		r.state = outsideParts
 		return
 	}
 	name := r.fileName(disposition, contentType)
@@ -202,13 +206,14 @@ func (r *Reader) finishHeader() {
 	isMail := mediaType == "message/rfc822" || mediaType == "message/global"
 	// A part is a file if it has a name, is marked as an attachment, or is base64 data other than text or a mail.
 	// Uuencoded files are opened by readUULine instead.
-	if (len(name) > 0 || mainValue(disposition) == "attachment" || r.coding == base64 && !r.isText && !isMail) &&
-		r.coding != uuencoded {
+	isBinaryData := r.coding == base64 && !r.isText && !isMail
+	isFile := len(name) > 0 || mainValue(disposition) == "attachment" || isBinaryData
+	if isFile && r.coding != uuencoded {
 		r.file = r.openFile(name)
 	}
 	if isMail && r.depth < depthMax {
-		r.innerStarted = false
-		r.inner = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
+		r.nestedStarted = false
+		r.nested = &Reader{mail: r.mail, opts: r.opts, depth: r.depth + 1, atLineStart: true}
 	}
 }
 
@@ -221,6 +226,7 @@ func (r *Reader) pushBoundary(contentType []byte) bool {
 	}
 	if len(b) > boundaryMax {
 		r.opts.Anomaly("mime_long_boundary")
+		// A long boundary is still used, up to the maximum length of a line.
 		b = b[:min(len(b), lineBytesMax)]
 	}
 	r.boundaries = append(r.boundaries, append([]byte("--"), b...))
@@ -278,35 +284,35 @@ func (r *Reader) handleDelimiter(b []byte) bool {
 	// Two more hyphens mark the last delimiter of a multipart.
 	if bytes.HasPrefix(b[len(d):], []byte("--")) {
 		r.boundaries = r.boundaries[:found]
-		r.state = inPreamble
+		r.state = outsideParts
 		return true
 	}
 	r.parts++
 	if r.parts > partsMax {
 		r.opts.Anomaly("mime_malformed_msg")
-		r.state = inPreamble
+		r.state = outsideParts
 	}
 	return true
 }
 
 // readContent decodes a line, or a piece of one, in the body of a part.
 func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
-	if r.coding == base64 && r.inner != nil && !r.innerStarted && len(b) > 0 {
+	if r.coding == base64 && r.nested != nil && !r.nestedStarted && len(b) > 0 {
 		// RFC 2046 5.2.1 forbids base64 for a nested mail, so mail clients also open one that declares base64 but is
 		// plain text. A colon identifies a plain header line.
-		r.innerStarted = true
+		r.nestedStarted = true
 		if bytes.IndexByte(b, ':') > 0 {
 			r.coding = plain
 		}
 	}
-	out := r.buf[:0]
+	decoded := r.buf[:0]
 	var ok bool
 	switch r.coding {
 	case base64:
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		out, ok = r.b64.write(out, b)
+		decoded, ok = r.b64.write(decoded, b)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_base64")
 		}
@@ -314,68 +320,72 @@ func (r *Reader) readContent(b, lineEnding []byte, startsLine bool) {
 		if r.lineLen > encodedLineMax {
 			r.opts.Anomaly("mime_long_enc_line")
 		}
-		out = append(out, r.eol...)
-		out, ok = r.quoted.write(out, b, lineEnding)
+		decoded = append(decoded, r.heldLineEnding...)
+		decoded, ok = r.quoted.write(decoded, b, lineEnding)
 		if !ok {
 			r.opts.Anomaly("mime_invalid_qp")
 		}
-		r.eol = r.eol[:0]
-		if len(lineEnding) > 0 && bytes.HasSuffix(out, lineEnding) { // unless it was a soft line break
-			r.eol = append(r.eol, lineEnding...)
-			out = out[:len(out)-len(lineEnding)]
+		r.heldLineEnding = r.heldLineEnding[:0]
+		// hold the ending back; a soft line break has left none in the output
+		if len(lineEnding) > 0 && bytes.HasSuffix(decoded, lineEnding) {
+			r.heldLineEnding = append(r.heldLineEnding, lineEnding...)
+			decoded = decoded[:len(decoded)-len(lineEnding)]
 		}
 	default:
-		// The file gets the previous line's ending and this line without its own, which is held back in case a
-		// delimiter follows. A nested mail or the link scanner gets this line with its ending.
-		out = append(append(append(out, r.eol...), b...), lineEnding...)
-		r.eol = append(r.eol[:0], lineEnding...)
+		// The content is not encoded. The file gets the previous line's ending, followed by this line without its own
+		// ending. That ending is held back, because it is not content if a delimiter follows.
+		decoded = append(decoded, r.heldLineEnding...)
+		decoded = append(decoded, b...)
+		decoded = append(decoded, lineEnding...)
+		r.heldLineEnding = append(r.heldLineEnding[:0], lineEnding...)
 		if startsLine {
 			r.readUULine(b)
 		}
 		if r.file != nil {
-			r.file.Write(out[:len(out)-len(lineEnding)])
+			r.file.Write(decoded[:len(decoded)-len(lineEnding)])
 		}
-		out = out[len(out)-len(lineEnding)-len(b):]
+		// A nested mail or the link scanner gets only this line, with its ending.
+		decoded = decoded[len(decoded)-len(lineEnding)-len(b):]
 	}
-	r.buf = out[:0]
+	r.buf = decoded[:0]
 	if r.coding == base64 || r.coding == quotedPrintable {
 		if r.file != nil {
-			r.file.Write(out)
+			r.file.Write(decoded)
 		}
 	}
 	switch {
-	case r.inner != nil:
-		r.inner.Write(out)
+	case r.nested != nil:
+		r.nested.Write(decoded)
 	case r.isText || r.file != nil:
-		r.links.write(r.mail, out)
+		r.links.write(r.mail, decoded)
 	}
 }
 
 // readUULine processes a line that may belong to a uuencoded file.
 func (r *Reader) readUULine(b []byte) {
-	if r.uu == nil {
+	if r.uuFile == nil {
 		if name := parseUUBegin(b); name != nil && (r.isText || r.coding == uuencoded) {
 			if len(r.uuName) > 0 { // mail clients save the file under the header's name
 				name = r.uuName
 				r.uuName = nil
 			}
-			r.uu = r.openFile(name[:min(len(name), nameBytesMax)])
+			r.uuFile = r.openFile(name[:min(len(name), nameBytesMax)])
 		}
 		return
 	}
 	if string(b) == "end" {
-		r.uu.Close()
-		r.uu = nil
+		r.uuFile.Close()
+		r.uuFile = nil
 		return
 	}
 	var buf [64]byte
 	out, ok := decodeUULine(buf[:0], b)
 	if !ok {
-		r.uu.Abort()
-		r.uu = nil
+		r.uuFile.Abort()
+		r.uuFile = nil
 		return
 	}
-	r.uu.Write(out)
+	r.uuFile.Write(out)
 }
 
 // closePart ends the current part.
@@ -386,26 +396,27 @@ func (r *Reader) closePart() {
 			if r.file != nil {
 				r.file.Write(out)
 			}
-			if r.inner != nil {
-				r.inner.Write(out)
+			if r.nested != nil {
+				r.nested.Write(out)
 			}
 		}
 	case uuencoded, plain, quotedPrintable:
+		// Only the base64 decoder is flushed.
 	}
 	r.links.flush(r.mail)
-	if r.inner != nil {
-		r.inner.finish()
+	if r.nested != nil {
+		r.nested.finish()
 	}
 	if r.file != nil {
 		r.file.Close()
 	}
-	if r.uu != nil {
-		r.uu.Abort()
+	if r.uuFile != nil {
+		r.uuFile.Abort()
 	}
 	r.file = nil
-	r.uu = nil
-	r.inner = nil
-	r.eol = r.eol[:0]
+	r.uuFile = nil
+	r.nested = nil
+	r.heldLineEnding = r.heldLineEnding[:0]
 	r.quoted = quotedPrintableDecoder{}
 	r.coding = plain
 	r.isText = false
@@ -413,9 +424,9 @@ func (r *Reader) closePart() {
 
 // finish parses the buffered bytes and closes the current part.
 func (r *Reader) finish() {
-	if len(r.piece) > 0 {
-		r.Line(r.piece, nil)
-		r.piece = nil
+	if len(r.partialLine) > 0 {
+		r.Line(r.partialLine, nil)
+		r.partialLine = nil
 	}
 	if r.state == inHeader && len(r.head.fields) > 0 {
 		r.finishHeader()
@@ -423,12 +434,13 @@ func (r *Reader) finish() {
 	r.closePart()
 }
 
-// Close ends a mail that was written to its end, possibly with gaps.
+// Close ends a mail that was written to its end, possibly with gaps. It does nothing if the mail has already ended
+// (Mail.Over).
 func (r *Reader) Close() {
 	if r.mail.Over {
 		return
 	}
-	if len(r.boundaries) > 0 && r.state != inPreamble {
+	if len(r.boundaries) > 0 && r.state != outsideParts {
 		r.opts.Anomaly("mime_malformed_msg") // the last delimiter is missing
 	}
 	r.finish()
@@ -455,18 +467,18 @@ func (r *Reader) Abort() {
 // Gap records that n bytes are missing. The next bytes are treated as the start of a line.
 func (r *Reader) Gap(n int64) {
 	r.mail.Lost = true
-	if len(r.piece) > 0 {
-		r.Line(r.piece, nil)
-		r.piece = r.piece[:0]
+	if len(r.partialLine) > 0 {
+		r.Line(r.partialLine, nil)
+		r.partialLine = r.partialLine[:0]
 	}
 	r.atLineStart = true
 	if r.file != nil {
 		r.file.Gap(n)
 	}
-	if r.uu != nil {
-		r.uu.Gap(n)
+	if r.uuFile != nil {
+		r.uuFile.Gap(n)
 	}
-	if r.inner != nil {
-		r.inner.Gap(n)
+	if r.nested != nil {
+		r.nested.Gap(n)
 	}
 }

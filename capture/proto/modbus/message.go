@@ -2,7 +2,7 @@ package modbus
 
 import "fengsui/capture/proto/wire"
 
-// Function codes (Application Protocol 6).
+// Function codes, from section 6 of the Modbus Application Protocol specification.
 const (
 	ReadCoils          = 1
 	ReadDiscretes      = 2
@@ -29,7 +29,8 @@ const (
 // Access is a set of bits that describes what a request reads or writes.
 type Access uint8
 
-// Access bits.
+// Access bits. Discretes, Coils, Input and Holding name the table that is accessed; the last two are the input and
+// holding registers. Single and Multiple indicate whether a write covers one address or several.
 const (
 	Read Access = 1 << iota
 	Write
@@ -41,7 +42,7 @@ const (
 	Multiple
 )
 
-// Category classifies a function code by how it is allocated (Application Protocol 5.1).
+// Category classifies a function code by how it is allocated (section 5.1 of the specification).
 type Category uint8
 
 // Categories are bits, so that a rule can match several.
@@ -57,7 +58,7 @@ func CategoryOf(code uint8) Category {
 	switch {
 	case functions[code].name != "":
 		return Assigned
-	case code >= 65 && code <= 72 || code >= 100 && code <= 110:
+	case code >= 65 && code <= 72, code >= 100 && code <= 110:
 		return User
 	case code == 9 || code == 10 || code == 13 || code == 14 || code == 41 || code == 42 || code == 90 || code == 91 ||
 		code >= 125:
@@ -98,7 +99,7 @@ var functions = [256]function{
 // AccessOf returns the access bits of a function code.
 func AccessOf(code uint8) Access { return functions[code].access }
 
-// Range is a contiguous range of addresses.
+// Range is a contiguous range of addresses. Seen is false if the request has no such range.
 type Range struct {
 	Seen     bool
 	Address  uint16
@@ -110,7 +111,7 @@ func (r Range) Holds(address int) bool {
 	return r.Seen && address >= int(r.Address) && address < int(r.Address)+int(r.Quantity)
 }
 
-// Request holds the parsed fields of a Modbus request.
+// Request holds the parsed fields of a Modbus request. Subfunction is valid only if HasSub is set.
 type Request struct {
 	Function    uint8
 	Subfunction uint16
@@ -119,62 +120,68 @@ type Request struct {
 	Values      []uint16 // written values, starting at Write.Address; coils are 0 or 1
 }
 
-// Maximum quantities in a request (Application Protocol 6).
+// Maximum quantities in a request (section 6 of the specification). The last is the number of registers that a
+// ReadWriteRegisters request may write.
 const (
-	coilsReadMax      = 2000
-	coilsWrittenMax   = 1968
-	registersReadMax  = 125
-	registersWriteMax = 123
-	registersBothMax  = 121
+	coilsReadMax               = 2000
+	coilsWriteMax              = 1968
+	registersReadMax           = 125
+	registersWriteMax          = 123
+	readWriteRegistersWriteMax = 121
 )
 
 // parse parses the part of a request after the function code. It returns the name of an anomaly, or "".
 func (re *Request) parse(b []byte) string {
 	r := wire.NewReader(b)
 	valid := true
-	checkQuantity := func(r Range, highest uint16) { valid = valid && r.Quantity > 0 && r.Quantity <= highest }
+	checkQuantity := func(span Range, highest uint16) {
+		if span.Quantity == 0 || span.Quantity > highest {
+			valid = false
+		}
+	}
 	switch re.Function {
 	case ReadCoils, ReadDiscretes, ReadHolding, ReadInput:
-		re.Read = Range{true, r.BE16(), r.BE16()}
-		if re.Function <= ReadDiscretes {
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
+		if re.Function == ReadCoils || re.Function == ReadDiscretes {
 			checkQuantity(re.Read, coilsReadMax)
 		} else {
 			checkQuantity(re.Read, registersReadMax)
 		}
 	case WriteCoil:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		value := r.BE16()
-		// A coil is switched on by 0xff00 and off by 0.
+		// A coil is switched on by 0xff00 and off by 0. The top bit gives the value 1 or 0.
 		valid = value == 0 || value == 0xff00
 		re.Values = []uint16{value >> 15}
 	case WriteRegister:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		re.Values = []uint16{r.BE16()}
 	case MaskWriteRegister:
-		re.Write = Range{true, r.BE16(), 1}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 		// Skip the AND and OR masks.
 		r.Skip(4)
 	case WriteCoils, WriteRegisters:
-		re.Write = Range{true, r.BE16(), r.BE16()}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		valid = re.parseWriteValues(&r)
 	case ReadWriteRegisters:
-		re.Read = Range{true, r.BE16(), r.BE16()}
-		re.Write = Range{true, r.BE16(), r.BE16()}
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
+		re.Write = Range{Seen: true, Address: r.BE16(), Quantity: r.BE16()}
 		checkQuantity(re.Read, registersReadMax)
-		checkQuantity(re.Write, registersBothMax)
+		checkQuantity(re.Write, readWriteRegistersWriteMax)
 		valid = re.parseWriteValues(&r) && valid
 	case ReadFIFO:
 		// The request names only the address of the queue.
-		re.Read = Range{true, r.BE16(), 1}
+		re.Read = Range{Seen: true, Address: r.BE16(), Quantity: 1}
 	case Diagnostics:
 		re.Subfunction = r.BE16()
 		re.HasSub = true
-		r.Skip(2)
+		r.Skip(2) // the subfunction's data
 	case Encapsulated:
 		re.Subfunction = uint16(r.U8())
 		re.HasSub = true
 		r.Skip(r.Len())
 	case ReadFile, WriteFile:
+		// Skip the sub-requests, which follow their total length in bytes.
 		r.Skip(int(r.U8()))
 	default:
 		r.Skip(r.Len())
@@ -189,24 +196,26 @@ func (re *Request) parse(b []byte) string {
 	return ""
 }
 
-// parseWriteValues parses the values of a request that writes multiple coils or registers.
+// parseWriteValues parses the values of a request that writes multiple coils or registers, and reports whether the
+// quantity and the byte count are valid. Coils are packed eight to a byte, lowest bit first. Registers take two bytes
+// each, in big-endian order.
 func (re *Request) parseWriteValues(r *wire.Reader) bool {
-	size := int(r.U8())
-	b := r.Bytes(size)
-	n := int(re.Write.Quantity)
+	byteCount := int(r.U8())
+	b := r.Bytes(byteCount)
+	quantity := int(re.Write.Quantity)
 	if re.Function == WriteCoils {
-		if n == 0 || n > coilsWrittenMax || size != (n+7)/8 || r.Short() {
+		if quantity == 0 || quantity > coilsWriteMax || byteCount != (quantity+7)/8 || r.Short() {
 			return false
 		}
-		for i := range n {
+		for i := range quantity {
 			re.Values = append(re.Values, uint16(b[i/8]>>(i%8)&1))
 		}
 		return true
 	}
-	if n == 0 || n > registersWriteMax || size != 2*n || r.Short() {
+	if quantity == 0 || quantity > registersWriteMax || byteCount != 2*quantity || r.Short() {
 		return false
 	}
-	for i := range n {
+	for i := range quantity {
 		re.Values = append(re.Values, uint16(b[2*i])<<8|uint16(b[2*i+1]))
 	}
 	return true

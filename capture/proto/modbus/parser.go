@@ -9,28 +9,30 @@ import (
 )
 
 const (
-	headBytes        = 7 // transaction, protocol, length, unit
-	messageMax       = 260
-	waitingMax       = 512
-	lengthCountsFrom = 6 // the length field counts from here
+	headerBytes        = 7 // transaction ID (2 bytes), protocol ID (2), length (2), unit ID (1)
+	messageMax         = 260
+	maxPendingRequests = 512
+	lengthCountsFrom   = 6 // the length field counts the bytes from this offset on
+	unitOffset         = 6
+	wellKnownPort      = 502
 )
 
 // exchangeKey matches a response to its request.
 type exchangeKey struct {
-	number uint16
-	unit   uint8
+	transactionID uint16
+	unit          uint8
 }
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames  wire.Frames
-	waiting map[exchangeKey]*Transaction
-	order   []*Transaction // oldest first; answered ones are removed when they reach the front
+	frames       wire.Frames
+	waiting      map[exchangeKey]*Transaction
+	requestQueue []*Transaction // oldest first; an answered request is removed when it reaches the front
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser for one flow. It ignores its argument, which is true for a flow of datagrams.
 func New(bool) proto.Parser {
 	return &Parser{
 		waiting: map[exchangeKey]*Transaction{},
@@ -41,77 +43,94 @@ func New(bool) proto.Parser {
 // messageSize returns the length of the message at the start of b. It returns 0 if b is too short, and -1 if the header
 // is invalid.
 func messageSize(_ flow.Direction, b []byte) int64 {
-	if len(b) < headBytes {
+	if len(b) < headerBytes {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b[4:]))
+	// The length must cover at least the unit ID and the function code.
 	if n < 2 || n > messageMax-lengthCountsFrom {
 		return -1
 	}
 	return lengthCountsFrom + n
 }
 
+// isMessageStart reports whether b begins with a complete message that has protocol identifier 0 and a publicly defined
+// (Assigned) function code. It is used to resynchronize after a gap.
 func isMessageStart(dir flow.Direction, b []byte) bool {
 	n := messageSize(dir, b)
 	return n > 0 && n <= int64(len(b)) && binary.BigEndian.Uint16(b[2:]) == 0 &&
-		CategoryOf(b[headBytes]&^exceptionBit) == Assigned
+		CategoryOf(b[headerBytes]&^exceptionBit) == Assigned
 }
 
 // Recognise is the proto.Recogniser of Modbus. It matches one or more complete messages with a defined function.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// The protocol identifier (bytes 2 and 3) and the high byte of the length must be zero.
-	if len(b) > 2 && b[2] != 0 || len(b) > 3 && b[3] != 0 || len(b) > 4 && b[4] != 0 {
-		return proto.No
+	for i := 2; i <= 4 && i < len(b); i++ {
+		if b[i] != 0 {
+			return proto.No
+		}
 	}
-	n := messageSize(p.Dir, b)
+	firstSize := messageSize(p.Dir, b)
 	switch {
-	// Wait for the rest of an incomplete message only on the Modbus port.
-	case n < 0 || !p.Port(502) && n > 0 && n > int64(len(b)):
+	case firstSize < 0:
 		return proto.No
-	case n == 0 || n > int64(len(b)):
-		if p.Port(502) {
+	case firstSize == 0 || firstSize > int64(len(b)):
+		// Wait for the rest of an incomplete message only on the Modbus port.
+		if p.Port(wellKnownPort) {
 			return proto.Maybe
 		}
 		return proto.No
 	}
-	if p.Dir == flow.ToServer && b[headBytes]&exceptionBit != 0 || CategoryOf(b[headBytes]&^exceptionBit) != Assigned {
+	code := b[headerBytes]
+	exceptionFromClient := p.Dir == flow.ToServer && code&exceptionBit != 0
+	if exceptionFromClient || CategoryOf(code&^exceptionBit) != Assigned {
 		return proto.No
 	}
 	// Any further messages must have valid headers too.
-	for rest := b[n:]; len(rest) > 0; {
-		m := messageSize(p.Dir, rest)
-		if m < 0 || m > 0 && binary.BigEndian.Uint16(rest[2:]) != 0 {
+	for rest := b[firstSize:]; len(rest) > 0; {
+		nextSize := messageSize(p.Dir, rest)
+		otherProtocolID := nextSize > 0 && binary.BigEndian.Uint16(rest[2:]) != 0
+		if nextSize < 0 || otherProtocolID {
 			return proto.No
 		}
-		if m == 0 || m > int64(len(rest)) {
+		if nextSize == 0 || nextSize > int64(len(rest)) {
 			break
 		}
-		rest = rest[m:]
+		rest = rest[nextSize:]
 	}
 	var request Request
-	request.Function = b[headBytes]
-	if !p.Port(502) && (p.Dir == flow.ToClient || request.parse(b[headBytes+1:n]) != "") {
-		return proto.No // on other ports, require a fully valid request, because LDAP's long lengths look like a header
+	request.Function = b[headerBytes]
+	if !p.Port(wellKnownPort) {
+		// On other ports, require a fully valid request, because an LDAP message with a long length field can look
+		// like a Modbus header.
+		if p.Dir == flow.ToClient {
+			return proto.No
+		}
+		if anomaly := request.parse(b[headerBytes+1 : firstSize]); anomaly != "" {
+			return proto.No
+		}
 	}
 	return proto.Yes
 }
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		// ok is false if the next header has an invalid length. f.Bytes is nil if the next message is still incomplete.
+		// f.Taken is the number of bytes consumed in either case.
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
-			t := p.begin(c, binary.BigEndian.Uint16(b[done:]), b[done+6])
+			t := p.begin(c, binary.BigEndian.Uint16(b[consumed:]), b[consumed+unitOffset])
 			t.Anomaly("invalid_length")
 			p.finishOneSided(t, dir)
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		p.parseMessage(c, dir, f.Bytes)
 		// The message is complete, so ask for pattern matching of the stream up to here.
@@ -121,41 +140,42 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 
 // parseMessage parses one complete message.
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
-	number := binary.BigEndian.Uint16(b)
-	unit := b[6]
-	code := b[headBytes]
-	body := b[headBytes+1:]
+	transactionID := binary.BigEndian.Uint16(b)
+	unit := b[unitOffset]
+	code := b[headerBytes]
+	body := b[headerBytes+1:]
 	if binary.BigEndian.Uint16(b[2:]) != 0 {
 		c.Malformed++
-		t := p.begin(c, number, unit)
+		t := p.begin(c, transactionID, unit)
 		t.Request.Function = code
 		t.Anomaly("invalid_protocol_id")
 		p.finishOneSided(t, dir)
 		return
 	}
 	if dir == flow.ToServer {
-		p.handleRequest(c, number, unit, code, body)
+		p.handleRequest(c, transactionID, unit, code, body)
 		return
 	}
-	p.handleResponse(c, number, unit, code, body)
+	p.handleResponse(c, transactionID, unit, code, body)
 }
 
-func (p *Parser) begin(c *proto.Context, number uint16, unit uint8) *Transaction {
-	t := &Transaction{Number: number, Unit: unit}
+func (p *Parser) begin(c *proto.Context, transactionID uint16, unit uint8) *Transaction {
+	t := &Transaction{Number: transactionID, Unit: unit}
 	c.Begin(t)
 	return t
 }
 
 // finishOneSided ends a transaction that has only one message.
 func (p *Parser) finishOneSided(t *Transaction, dir flow.Direction) {
-	// The transaction exists only in the direction dir.
+	// Mark the transaction as having only the direction dir, so that nothing waits for a message in the other
+	// direction.
 	t.OneSide = true
 	t.Only = dir
 	t.finish(dir)
 }
 
-func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.begin(c, number, unit)
+func (p *Parser) handleRequest(c *proto.Context, transactionID uint16, unit, code uint8, body []byte) {
+	t := p.begin(c, transactionID, unit)
 	t.RequestSeen = true
 	t.Request.Function = code
 	if code == 0 || code&exceptionBit != 0 {
@@ -170,20 +190,25 @@ func (p *Parser) handleRequest(c *proto.Context, number uint16, unit, code uint8
 		t.Anomaly(anomaly)
 	}
 	t.finish(flow.ToServer)
-	k := exchangeKey{number, unit}
+	k := exchangeKey{transactionID, unit}
+	// A request that reuses the key of an unanswered one replaces it.
 	if old := p.waiting[k]; old != nil {
 		p.stopWaiting(old)
 	}
 	// Drop answered requests from the front of the queue, and the oldest unanswered one if the queue is full.
-	for len(p.order) > 0 && (len(p.order) >= waitingMax || p.order[0].done[flow.ToClient]) {
-		if !p.order[0].done[flow.ToClient] {
+	for len(p.requestQueue) > 0 {
+		oldest := p.requestQueue[0]
+		if stillWaiting := !oldest.done[flow.ToClient]; stillWaiting {
+			if len(p.requestQueue) < maxPendingRequests {
+				break
+			}
 			t.Anomaly("flooded")
 		}
-		p.stopWaiting(p.order[0])
-		p.order = p.order[1:]
+		p.stopWaiting(oldest)
+		p.requestQueue = p.requestQueue[1:]
 	}
 	p.waiting[k] = t
-	p.order = append(p.order, t)
+	p.requestQueue = append(p.requestQueue, t)
 }
 
 // stopWaiting removes a transaction from the waiting set and completes its response side.
@@ -196,10 +221,10 @@ func (p *Parser) stopWaiting(t *Transaction) {
 	}
 }
 
-func (p *Parser) handleResponse(c *proto.Context, number uint16, unit, code uint8, body []byte) {
-	t := p.waiting[exchangeKey{number, unit}]
+func (p *Parser) handleResponse(c *proto.Context, transactionID uint16, unit, code uint8, body []byte) {
+	t := p.waiting[exchangeKey{transactionID, unit}]
 	if t == nil {
-		t = p.begin(c, number, unit)
+		t = p.begin(c, transactionID, unit)
 		t.Request.Function = code &^ exceptionBit
 		t.Anomaly("unsolicited_response")
 		t.parseResponse(code, body)
@@ -233,10 +258,12 @@ func (t *Transaction) parseResponse(code uint8, body []byte) {
 	request := &t.Request
 	switch request.Function {
 	case ReadCoils, ReadDiscretes:
+		// Each coil or discrete input takes one bit, whereas each register takes two bytes.
 		t.checkByteCount(body, (int(request.Read.Quantity)+7)/8)
 	case ReadHolding, ReadInput, ReadWriteRegisters:
 		t.checkByteCount(body, 2*int(request.Read.Quantity))
 	case WriteCoil, WriteRegister, WriteCoils, WriteRegisters:
+		// The response repeats the address, followed by the value or the quantity.
 		if len(body) != 4 {
 			t.Anomaly("invalid_length")
 		} else if binary.BigEndian.Uint16(body) != request.Write.Address {
@@ -264,9 +291,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for _, t := range p.order {
+		for _, t := range p.requestQueue {
 			p.stopWaiting(t)
 		}
-		p.order = nil
+		p.requestQueue = nil
 	}
 }

@@ -50,6 +50,7 @@ type documentReader struct{ r wire.Reader }
 // newDocumentReader returns a reader for b, which begins with the document's length. A truncated document is read as
 // far as it goes.
 func newDocumentReader(b []byte) documentReader {
+	// The smallest document has five bytes: its length and a final NUL.
 	if len(b) < 5 {
 		return documentReader{}
 	}
@@ -80,7 +81,7 @@ func (d *documentReader) next() (e element, ok bool) {
 		e.body = r.Bytes(12)
 	case bsonDecimal128:
 		e.body = r.Bytes(16)
-	case bsonUndefined, bsonNull, bsonMax, bsonMin:
+	case bsonUndefined, bsonNull, bsonMax, bsonMin: // these types have no body
 	case bsonString, bsonCode, bsonSymbol:
 		e.body = r.Bytes(int(int32(r.LE32())))
 		if len(e.body) > 0 {
@@ -90,17 +91,17 @@ func (d *documentReader) next() (e element, ok bool) {
 		e.body = d.readEmbedded()
 	case bsonBinary:
 		n := int(int32(r.LE32()))
-		r.Skip(1)
+		r.Skip(1) // the subtype
 		e.body = r.Bytes(n)
 	case bsonRegex:
 		e.body = r.Text()
-		r.Text()
+		r.Text() // the options
 	case bsonPointer:
 		e.body = r.Bytes(int(int32(r.LE32())))
-		r.Skip(12)
+		r.Skip(12) // the object ID
 	case bsonCodeScope:
 		n := int(int32(r.LE32()))
-		e.body = r.Bytes(n - 4)
+		e.body = r.Bytes(n - 4) // the length counts its own four bytes
 	default:
 		return e, false
 	}
@@ -132,6 +133,7 @@ func (e *element) number() (int64, bool) {
 		return int64(binary.LittleEndian.Uint64(e.body)), true
 	case e.kind == bsonDouble && len(e.body) == 8:
 		f := math.Float64frombits(binary.LittleEndian.Uint64(e.body))
+		// Within this range, the conversion to an integer cannot overflow.
 		if f >= -1e15 && f <= 1e15 {
 			return int64(f), true
 		}
@@ -161,8 +163,8 @@ func isSecret(name string) bool {
 	return false
 }
 
-// render appends a document as JSON until dst has limit bytes. It omits the top-level fields that every command
-// carries.
+// render appends the BSON document b to dst as JSON, and stops once dst has limit bytes. depth is the nesting depth,
+// and array is true if b is an array. It omits the top-level fields that every command carries.
 func render(dst, b []byte, limit, depth int, array bool) []byte {
 	open, closing := byte('{'), byte('}')
 	if array {
@@ -189,16 +191,18 @@ func render(dst, b []byte, limit, depth int, array bool) []byte {
 			dst = strconv.AppendQuote(dst, e.name)
 			dst = append(dst, ':')
 		}
+		// Mask the value of a secret field, unless it is a 32-bit integer or a document. The fields of a document are
+		// checked in turn when it is rendered.
 		if isSecret(e.name) && e.kind != bsonInt32 && e.kind != bsonDocument {
 			dst = append(dst, `"***"`...)
 			continue
 		}
-		dst = e.render(dst, limit, depth)
+		dst = e.renderValue(dst, limit, depth)
 	}
 	return append(dst, closing)
 }
 
-func (e *element) render(dst []byte, limit, depth int) []byte {
+func (e *element) renderValue(dst []byte, limit, depth int) []byte {
 	switch e.kind {
 	case bsonDocument, bsonArray:
 		if depth >= depthMax {
@@ -206,7 +210,8 @@ func (e *element) render(dst []byte, limit, depth int) []byte {
 		}
 		return render(dst, e.body, limit, depth+1, e.kind == bsonArray)
 	case bsonString, bsonCode, bsonSymbol, bsonRegex, bsonPointer:
-		return strconv.AppendQuote(dst, string(e.body[:min(len(e.body), max(0, limit-len(dst)))]))
+		remaining := max(0, limit-len(dst))
+		return strconv.AppendQuote(dst, string(e.body[:min(len(e.body), remaining)]))
 	case bsonInt32, bsonInt64:
 		n, _ := e.number()
 		return strconv.AppendInt(dst, n, 10)
@@ -225,6 +230,7 @@ func (e *element) render(dst []byte, limit, depth int) []byte {
 		return append(dst, "null"...)
 	}
 	dst = append(dst, '"')
+	// The other types are shown as up to 32 bytes in hexadecimal.
 	dst = hex.AppendEncode(dst, e.body[:min(len(e.body), 32)])
 	return append(dst, '"')
 }

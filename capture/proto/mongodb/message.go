@@ -10,7 +10,8 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Operations.
+// These are the opcodes of the wire protocol, followed by its sizes and flags. Of a message that is longer than
+// keptMessageMax bytes, only the beginning is parsed.
 const (
 	opReply      = 1
 	opUpdate     = 2001
@@ -23,12 +24,22 @@ const (
 	opMsg        = 2013
 
 	headerBytes        = 16
-	messageMax         = 64 << 10
+	keptMessageMax     = 64 << 10
 	protocolMessageMax = 48<<20 + 16<<10 // the protocol's own limit
-	flagMore           = 0x02            // OP_MSG: more messages follow, and this one gets no reply
+	flagMoreToCome     = 0x02            // OP_MSG: more messages follow, and this one gets no reply
 	flagChecksum       = 0x01
 	zlibID             = 2
+
+	// These limit the length of the texts that are kept, in bytes.
+	commandNameMax  = 64
+	mechanismMax    = 64
+	databaseNameMax = 128
+	nameMax         = 256 // of a collection, a namespace or a user
+	errorTextMax    = 512
 )
+
+// clip returns at most the first limit bytes of b as a string.
+func clip(b []byte, limit int) string { return string(b[:min(len(b), limit)]) }
 
 // header is the message header.
 type header struct {
@@ -38,7 +49,7 @@ type header struct {
 
 func parseHeader(b []byte) header {
 	le := binary.LittleEndian
-	return header{le.Uint32(b), le.Uint32(b[4:]), le.Uint32(b[8:]), le.Uint32(b[12:])}
+	return header{size: le.Uint32(b), id: le.Uint32(b[4:]), responseTo: le.Uint32(b[8:]), op: le.Uint32(b[12:])}
 }
 
 func (h header) isPlausible() bool {
@@ -52,28 +63,28 @@ func (h header) isPlausible() bool {
 	return false
 }
 
-// decompress unwraps OP_COMPRESSED. name is the compressor, and ok reports whether the body was recovered, which
-// requires zlib or no compression.
-func decompress(b []byte) (op uint32, body []byte, name string, ok bool) {
+// decompress unwraps OP_COMPRESSED. It returns the original opcode and body, and the name of the compressor. ok reports
+// whether the body was recovered, which requires zlib or no compression.
+func decompress(b []byte) (op uint32, body []byte, compressor string, ok bool) {
 	r := wire.NewReader(b)
 	op = r.LE32()
-	r.Skip(4)
-	// The four bytes skipped above are the uncompressed size.
-	kind := r.U8()
-	switch kind {
-	case 0:
+	r.Skip(4) // the uncompressed size
+	compressorID := r.U8()
+	const noCompressionID, snappyID, zstdID = 0, 1, 3
+	switch compressorID {
+	case noCompressionID:
 		// Short reports whether a read went past the end.
 		return op, r.Rest(), "none", !r.Short()
-	case 1:
+	case snappyID:
 		return op, nil, "snappy", false
-	case 3:
+	case zstdID:
 		return op, nil, "zstd", false
 	case zlibID:
 		z, err := zlib.NewReader(bytes.NewReader(r.Rest()))
 		if err != nil {
 			return op, nil, "zlib", false
 		}
-		body, err = io.ReadAll(io.LimitReader(z, messageMax))
+		body, err = io.ReadAll(io.LimitReader(z, keptMessageMax))
 		return op, body, "zlib", len(body) > 0 || err == nil
 	}
 	return op, nil, "unknown", false
@@ -90,7 +101,7 @@ type request struct {
 }
 
 // parseCommand parses a command document. Its first field names the command, and that field's value is often the
-// collection.
+// collection. parseCommand reports whether the document has at least one field.
 func (re *request) parseCommand(b []byte) bool {
 	d := newDocumentReader(b)
 	for first := true; ; first = false {
@@ -100,17 +111,18 @@ func (re *request) parseCommand(b []byte) bool {
 		}
 		switch {
 		case first:
-			re.name = e.name[:min(len(e.name), 64)]
+			re.name = e.name[:min(len(e.name), commandNameMax)]
 			if e.kind == bsonString {
-				re.collection = string(e.body[:min(len(e.body), 256)])
+				re.collection = clip(e.body, nameMax)
 			}
+			// A legacy query may wrap the command in this field.
 			if (e.name == "$query" || e.name == "query") && e.kind == bsonDocument {
 				return re.parseCommand(e.body)
 			}
 		case e.name == "collection" && e.kind == bsonString && re.name == "getMore":
-			re.collection = string(e.body[:min(len(e.body), 256)])
+			re.collection = clip(e.body, nameMax)
 		case e.name == "$db" && e.kind == bsonString:
-			re.database = string(e.body[:min(len(e.body), 128)])
+			re.database = clip(e.body, databaseNameMax)
 		case e.name == "speculativeAuthenticate" && e.kind == bsonDocument:
 			inner := request{}
 			inner.parseCommand(e.body)
@@ -126,9 +138,9 @@ func (re *request) parseCommand(b []byte) bool {
 func (re *request) parseCredential(e *element) {
 	switch {
 	case e.name == "mechanism" && e.kind == bsonString:
-		re.mechanism = string(e.body[:min(len(e.body), 64)])
+		re.mechanism = clip(e.body, mechanismMax)
 	case e.name == "user" && e.kind == bsonString && re.name == "authenticate":
-		re.user = string(e.body[:min(len(e.body), 256)])
+		re.user = clip(e.body, nameMax)
 	case e.name == "payload" && re.name == "saslStart":
 		re.user = saslUser(re.mechanism, e.body)
 	}
@@ -139,7 +151,7 @@ func saslUser(mechanism string, payload []byte) string {
 	if mechanism == "PLAIN" {
 		parts := bytes.SplitN(payload, []byte{0}, 3)
 		if len(parts) == 3 {
-			return string(parts[1][:min(len(parts[1]), 256)])
+			return clip(parts[1], nameMax)
 		}
 		return ""
 	}
@@ -149,20 +161,27 @@ func saslUser(mechanism string, payload []byte) string {
 	for _, part := range bytes.Split(payload, []byte{','}) {
 		if name, ok := bytes.CutPrefix(part, []byte("n=")); ok {
 			name = bytes.ReplaceAll(bytes.ReplaceAll(name, []byte("=2C"), []byte{','}), []byte("=3D"), []byte{'='})
-			return string(name[:min(len(name), 256)])
+			return clip(name, nameMax)
 		}
 	}
 	return ""
 }
 
-// parseRequest parses the body of a client's message.
+// renderDocument appends the top-level BSON document b to dst as JSON, and stops once dst has limit bytes.
+func renderDocument(dst, b []byte, limit int) []byte {
+	const depth, isArray = 0, false
+	return render(dst, b, limit, depth, isArray)
+}
+
+// parseRequest parses the body of a client's message. It renders the command as JSON of about limit bytes.
 func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
 		flags := r.LE32()
-		req.noReply = flags&flagMore != 0
+		req.noReply = flags&flagMoreToCome != 0
 		for r.Len() > 0 {
+			// Only the checksum is left.
 			if flags&flagChecksum != 0 && r.Len() == 4 {
 				break
 			}
@@ -181,8 +200,8 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 			return req, false
 		}
 		var collection string
-		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
-		req.text = render(nil, r.Peek(), limit, 0, false)
+		req.database, collection, _ = strings.Cut(namespace[:min(len(namespace), nameMax)], ".")
+		req.text = renderDocument(nil, r.Peek(), limit)
 		if collection == "$cmd" {
 			return req, req.parseCommand(r.Rest())
 		}
@@ -192,7 +211,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	case opInsert, opUpdate, opDelete, opGetMore:
 		r.Skip(4)
 		namespace := string(r.Text())
-		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), 256)], ".")
+		req.database, req.collection, _ = strings.Cut(namespace[:min(len(namespace), nameMax)], ".")
 		req.name = map[uint32]string{
 			opInsert:  "insert",
 			opUpdate:  "update",
@@ -204,7 +223,7 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 			r.Skip(4)
 		}
 		if op != opGetMore {
-			req.text = render(nil, r.Rest(), limit, 0, false)
+			req.text = renderDocument(nil, r.Rest(), limit)
 		}
 		return req, !r.Short()
 	case opKill:
@@ -215,8 +234,9 @@ func parseRequest(op uint32, b []byte, limit int) (req request, ok bool) {
 	return req, false
 }
 
-// parseSection parses one section of OP_MSG. Kind 0 is the command document. Kind 1 is a sequence of documents,
-// preceded by its size and name.
+// parseSection parses one section of OP_MSG, and reports whether parsing can continue. Kind 0 is the command document.
+// Kind 1 is a sequence of documents, preceded by its size and name. A document begins with its length, and has at least
+// five bytes.
 func (re *request) parseSection(r *wire.Reader, limit int) bool {
 	switch r.U8() {
 	case 0:
@@ -224,7 +244,7 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 		if len(p) < 5 {
 			return false
 		}
-		re.text = render(re.text, p, limit, 0, false)
+		re.text = renderDocument(re.text, p, limit)
 		if !re.parseCommand(p) {
 			return false
 		}
@@ -234,8 +254,9 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 		}
 		r.Skip(int(n))
 	case 1:
-		n := int(int32(r.LE32()))
-		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), n-4))])
+		// The size counts its own four bytes. The sequence may be truncated.
+		rest := int(int32(r.LE32())) - 4
+		sequence := wire.NewReader(r.Peek()[:max(0, min(r.Len(), rest))])
 		name := sequence.Text()
 		if sequence.Short() {
 			return false
@@ -245,7 +266,7 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 			size := binary.LittleEndian.Uint32(p)
 			if len(re.text) < limit {
 				re.text = append(append(append(re.text, ' '), name...), ' ')
-				re.text = render(re.text, p, limit, 0, false)
+				re.text = renderDocument(re.text, p, limit)
 			}
 			re.documents++
 			if size < 5 || uint64(size) > uint64(len(p)) {
@@ -253,25 +274,26 @@ func (re *request) parseSection(r *wire.Reader, limit int) bool {
 			}
 			sequence.Skip(int(size))
 		}
-		if n-4 > r.Len() {
+		if rest > r.Len() {
 			return false
 		}
-		r.Skip(n - 4)
+		r.Skip(rest)
 	default:
 		return false
 	}
 	return !r.Short()
 }
 
-// reply holds the parsed fields of a server's reply.
+// reply holds the parsed fields of a server's reply. rows is the number of documents that were returned or affected.
+// moreReplies means that the server will send further replies to the same request.
 type reply struct {
-	failed    bool
-	code      int64
-	errorText string
-	rows      uint64
-	hasRows   bool
-	saslDone  bool // the SASL exchange is complete
-	more      bool
+	failed      bool
+	code        int64
+	errorText   string
+	rows        uint64
+	hasRows     bool
+	saslDone    bool // the SASL exchange is complete
+	moreReplies bool
 }
 
 // parseReply parses the body of a server's message.
@@ -279,7 +301,8 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 	r := wire.NewReader(b)
 	switch op {
 	case opMsg:
-		result.more = r.LE32()&flagMore != 0
+		result.moreReplies = r.LE32()&flagMoreToCome != 0
+		// The first section must be of kind 0, which holds the reply document.
 		if r.U8() != 0 {
 			return result, false
 		}
@@ -294,6 +317,7 @@ func parseReply(op uint32, b []byte) (result reply, ok bool) {
 		}
 		result.rows = uint64(n)
 		result.hasRows = true
+		// A single document may be the result of a command, or an error.
 		if n == 1 {
 			result.parseDocument(r.Rest())
 		}
@@ -316,7 +340,7 @@ func (r *reply) parseDocument(b []byte) {
 		case e.name == "code" && numeric:
 			r.code = n
 		case (e.name == "errmsg" || e.name == "$err") && e.kind == bsonString:
-			r.errorText = string(e.body[:min(len(e.body), 512)])
+			r.errorText = clip(e.body, errorTextMax)
 			r.failed = r.failed || e.name == "$err"
 		case e.name == "n" && numeric && n >= 0:
 			r.rows = uint64(n)

@@ -1,6 +1,7 @@
 package mongodb
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -11,13 +12,14 @@ import (
 	"fengsui/capture/proto/wire"
 )
 
-// Progress of one side.
+// These are the progress values of one direction of a transaction.
 const (
 	NotStarted = iota
 	Done
 )
 
-const waitingMax = 256
+// pendingRequestsMax limits the requests of one flow that await a reply.
+const pendingRequestsMax = 256
 
 // Transaction is one command with its reply.
 type Transaction struct {
@@ -59,24 +61,26 @@ func (t *Transaction) Event(e *event.Event) {
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	frames      wire.Frames
-	user        string
-	pendingUser string // user of the SASL exchange in progress
-	waiting     map[uint32]*Transaction
+	frames          wire.Frames
+	user            string                  // the authenticated user
+	pendingUser     string                  // user of the SASL exchange in progress
+	pendingRequests map[uint32]*Transaction // requests that await a reply, by request ID
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser.
+// New returns a parser. Its argument, which reports whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	return &Parser{
-		waiting: map[uint32]*Transaction{},
-		frames: wire.Frames{Max: messageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
+		pendingRequests: map[uint32]*Transaction{},
+		frames: wire.Frames{Max: keptMessageMax, Size: messageSize, Sync: func(_ flow.Direction, b []byte) bool {
 			return len(b) >= headerBytes && parseHeader(b).isPlausible()
 		}},
 	}
 }
 
+// messageSize returns the size of the message that begins at b. It returns 0 if more bytes are needed, and -1 if b does
+// not begin a message.
 func messageSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
@@ -92,7 +96,8 @@ func messageSize(_ flow.Direction, b []byte) int64 {
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// b[3] is the high byte of the message size, which is at most about 48 MiB.
-	if p.Dir == flow.ToClient || len(b) > 3 && b[3] > 3 {
+	sizeTooLarge := len(b) > 3 && b[3] > 3
+	if p.Dir == flow.ToClient || sizeTooLarge {
 		return proto.No
 	}
 	if len(b) < headerBytes {
@@ -102,8 +107,10 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	h := parseHeader(b)
-	// The shortest OP_MSG has 26 bytes. In a request, responseTo is 0 or -1.
-	if h.size < 26 || !h.isPlausible() || h.responseTo != 0 && h.responseTo != 1<<32-1 || h.op == opReply {
+	const shortestMessage = 26 // an OP_MSG
+	// In a request, responseTo is 0 or -1.
+	isRequest := h.op != opReply && (h.responseTo == 0 || h.responseTo == math.MaxUint32)
+	if h.size < shortestMessage || !h.isPlausible() || !isRequest {
 		return proto.No
 	}
 	return proto.Yes
@@ -111,16 +118,16 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
 			return len(b), proto.Fail
 		}
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
 		p.parseMessage(c, dir, f)
 		// The message is complete, so ask for pattern matching of the stream up to here.
@@ -132,41 +139,46 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, f wire.Frame
 	h := parseHeader(f.Bytes)
 	body := f.Bytes[headerBytes:]
 	compression := ""
-	readable := true
+	// The body is unreadable only if it is compressed and cannot be decompressed.
+	bodyReadable := true
 	if h.op == opCompressed {
-		h.op, body, compression, readable = decompress(body)
+		h.op, body, compression, bodyReadable = decompress(body)
 	}
 	if dir == flow.ToServer {
-		// Cut reports whether the message was truncated to messageMax.
-		p.handleRequest(c, h, body, compression, readable, f.Cut())
+		// Cut reports whether the message was truncated to keptMessageMax.
+		p.handleRequest(c, h, body, compression, bodyReadable, f.Cut())
 		return
 	}
-	t := p.waiting[h.responseTo]
+	t := p.pendingRequests[h.responseTo]
 	if t == nil {
 		return
 	}
 	t.Touch(flow.ToClient)
 	result, ok := parseReply(h.op, body)
 	switch {
-	case !readable:
+	case !bodyReadable:
+	// The reply's outcome is unknown, but the reply does not count as malformed.
 	case !ok:
 		c.Malformed++
 		t.Anomaly("malformed_response")
 	default:
 		p.applyReply(t, &result)
 	}
-	if !result.more {
-		delete(p.waiting, h.responseTo)
+	// If moreReplies is set, the server will send further replies to the same request.
+	if !result.moreReplies {
+		delete(p.pendingRequests, h.responseTo)
 		p.finish(t)
 	}
 }
 
-func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compression string, readable, truncated bool) {
+func (p *Parser) handleRequest(
+	c *proto.Context, h header, body []byte, compression string, bodyReadable, truncated bool,
+) {
 	t := &Transaction{Compressed: compression}
 	t.User = p.user
 	req, ok := parseRequest(h.op, body, database.StatementMax)
 	switch {
-	case !readable:
+	case !bodyReadable:
 		t.Operation = "compressed with " + compression
 	case !ok:
 		c.Malformed++
@@ -194,14 +206,15 @@ func (p *Parser) handleRequest(c *proto.Context, h header, body []byte, compress
 		p.finish(t)
 		return
 	}
-	if old := p.waiting[h.id]; old != nil {
+	// If the client reuses a request ID, the earlier request ends without a reply.
+	if old := p.pendingRequests[h.id]; old != nil {
 		p.finish(old)
-	} else if len(p.waiting) >= waitingMax {
+	} else if len(p.pendingRequests) >= pendingRequestsMax {
 		t.Anomaly("too_many_transactions")
 		p.finish(t)
 		return
 	}
-	p.waiting[h.id] = t
+	p.pendingRequests[h.id] = t
 }
 
 func (p *Parser) applyReply(t *Transaction, result *reply) {
@@ -236,9 +249,9 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 	if dir == flow.ToClient {
-		for id, t := range p.waiting {
+		for id, t := range p.pendingRequests {
 			p.finish(t)
-			delete(p.waiting, id)
+			delete(p.pendingRequests, id)
 		}
 	}
 }

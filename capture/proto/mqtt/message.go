@@ -25,7 +25,8 @@ const (
 	Auth
 )
 
-// These limit how much of a packet or a transaction is kept.
+// These limit how much of a packet or a transaction is kept. packetMax is in bytes. headerMax is the size of the
+// longest fixed header: one byte of type and flags, and four of length.
 const (
 	packetMax     = 128 << 10
 	topicsMax     = 256
@@ -59,7 +60,7 @@ const (
 	PropUser            = 0x26
 )
 
-// Opening holds the fields of a CONNECT packet.
+// Opening holds the fields of a CONNECT packet, which opens a session.
 type Opening struct {
 	Protocol    []byte // "MQTT", "MQIsdp"
 	Flags       uint8
@@ -73,10 +74,11 @@ type Opening struct {
 
 // Message is one packet.
 type Message struct {
-	Type    uint8
-	Flags   uint8 // low four bits of the first byte
-	Dir     flow.Direction
-	ID      uint16 // packet identifier, 0 when it has none
+	Type  uint8
+	Flags uint8 // low four bits of the first byte
+	Dir   flow.Direction
+	ID    uint16 // packet identifier, 0 when it has none
+	// Reasons holds the reason codes. SUBACK and UNSUBACK have one for each topic.
 	Reasons []uint8
 	Props   []Property
 
@@ -133,7 +135,7 @@ func (r *reader) varint() (n uint32) {
 	return 0
 }
 
-// properties reads the properties of version 5; ok is false when they are malformed.
+// properties reads the properties of MQTT 5, and appends them to list. ok is false if they are malformed.
 func (r *reader) properties(list []Property) (all []Property, ok bool) {
 	// The properties have a length prefix. Short reports whether a read went past the end.
 	b := r.Bytes(int(r.varint()))
@@ -188,7 +190,8 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Connack:
 		m.SessionPresent = r.U8()&1 != 0
 		m.Reasons = []uint8{r.U8()}
-		if r.Len() > 0 { // the version is unknown when CONNECT was not seen
+		// parse properties only if bytes remain, because the version is unknown if CONNECT was not seen
+		if r.Len() > 0 {
 			readProperties()
 		}
 	case Publish:
@@ -206,6 +209,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Subscribe, Unsubscribe:
 		m.ID = r.BE16()
 		readProperties()
+		// Read topics to the end of the packet. A truncated packet may end in the middle of a topic.
 		for ok && r.Len() > 0 && !(truncated && r.Short()) {
 			topic := r.readPrefixed()
 			if m.Type == Subscribe {
@@ -223,6 +227,7 @@ func (m *Message) parse(b []byte, truncated bool, missing int64, version *uint8,
 	case Disconnect, Auth:
 		m.parseReason(&r, *version, readProperties)
 	}
+	// Reading past the end is an error only if the packet is complete.
 	return ok && (truncated || !r.Short())
 }
 
@@ -243,7 +248,7 @@ func (m *Message) parseReason(r *reader, version uint8, readProperties func()) {
 // parseConnect parses a CONNECT packet (section 3.1 of all specifications).
 func (m *Message) parseConnect(r *reader, version *uint8) bool {
 	c := &Opening{Protocol: r.readPrefixed()}
-	*version = r.U8() & 0x7f // the top bit marks a bridge
+	*version = r.U8() & 0x7f // the top bit marks a bridge, which is a connection between brokers
 	c.Flags = r.U8()
 	c.KeepAlive = r.BE16()
 	ok := true

@@ -19,9 +19,7 @@ const (
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if p.Dir == flow.ToClient {
-		// A complete CONNACK: the type byte 0x20, a one-byte length, and flags of 0 or 1.
-		if (p.Port(1883) || p.Port(8883)) && len(b) >= 4 && b[0] == 0x20 && b[1] >= 2 && b[1] < 0x80 && b[2] <= 1 &&
-			int(b[1])+2 <= len(b) {
+		if (p.Port(1883) || p.Port(8883)) && isCompleteConnack(b) {
 			return proto.Yes
 		}
 		return proto.No
@@ -31,22 +29,42 @@ func Recognise(p *proto.Probe) proto.Match {
 		return proto.No
 	}
 	n := packetSize(b)
+	// packetSize returns -1 for an invalid length field, and 0 for an incomplete one.
 	if n < 0 {
 		return proto.No
 	}
+	if n == 0 {
+		return proto.Maybe
+	}
+	// Find the last byte of the length field. The protocol name follows it, with a two-byte length of its own.
 	at := 1
-	for n > 0 && b[at]&0x80 != 0 {
+	for b[at]&0x80 != 0 {
 		at++
 	}
-	if rest := b[min(at+1, len(b)):]; n > 0 && len(rest) >= 7 {
-		if bytes.HasPrefix(rest, []byte("\x00\x04MQTT")) || bytes.HasPrefix(rest, []byte("\x00\x06MQIsdp")[:7]) {
-			return proto.Yes
-		}
-		return proto.No
+	// The name is "MQTT", or "MQIsdp" in version 3.1. Only the first five letters of the latter are compared.
+	const comparedBytes = 7
+	rest := b[at+1:]
+	if len(rest) < comparedBytes {
+		return proto.Maybe
 	}
-	return proto.Maybe
+	if bytes.HasPrefix(rest, []byte("\x00\x04MQTT")) ||
+		bytes.HasPrefix(rest, []byte("\x00\x06MQIsdp")[:comparedBytes]) {
+		return proto.Yes
+	}
+	return proto.No
 }
 
+// isCompleteConnack reports whether b begins with a whole CONNACK: the type byte 0x20, a one-byte length, and flags of
+// 0 or 1.
+func isCompleteConnack(b []byte) bool {
+	if len(b) < 4 || b[0] != 0x20 {
+		return false
+	}
+	length, flags := int(b[1]), b[2]
+	return length >= 2 && length < 0x80 && flags <= 1 && length+2 <= len(b)
+}
+
+// exchangeKey identifies an exchange: a packet together with its acknowledgements.
 type exchangeKey struct {
 	dir  flow.Direction // direction of the first packet
 	kind uint8          // type of the first packet
@@ -65,7 +83,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	return &Parser{waiting: map[exchangeKey]*Transaction{}, frames: wire.Frames{
 		Max:  packetMax,
@@ -79,7 +97,7 @@ func New(bool) proto.Parser {
 func canResync(_ flow.Direction, b []byte) bool {
 	for range 4 {
 		n := packetSize(b)
-		// Packet type 0 and QoS 3 are invalid.
+		// Packet type 0 (the high four bits) and QoS 3 (bits 1 and 2 both set) are invalid.
 		if n <= 0 || n > int64(len(b)) || b[0]>>4 == 0 || b[0]&6 == 6 {
 			return false
 		}
@@ -117,18 +135,22 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 // handlePacket parses one packet and adds it to its exchange.
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame) {
 	b := f.Bytes
+	// The first byte holds the packet type in its high four bits, and the flags in its low four bits.
 	m := Message{Type: b[0] >> 4, Flags: b[0] & 15, Dir: dir}
 	at := 1
 	// Find the last byte of the length field, which ends the fixed header.
 	for b[at]&0x80 != 0 {
 		at++
 	}
+	// Mark three frames for rules to inspect: the whole packet, its fixed header, and the rest.
 	c.Frames.Record("pdu", "header", "data", b, at+1, int(f.Size))
 	payloadLimit := packetMax
 	if p.pendingPayload+len(b) > pendingPayloadMax {
 		payloadLimit = reducedPayloadMax
 	}
+	// b may hold only the beginning of the packet. f.Size is the full size, and f.Cut reports whether b is truncated.
 	missing := f.Size - int64(len(b))
+	// parse may change the version, but only a CONNECT is allowed to set it for the flow.
 	version := p.version
 	ok := m.parse(b[at+1:], f.Cut(), missing, &version, payloadLimit)
 	if m.Type == Connect {
@@ -147,10 +169,13 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	case Publish:
 		p.handlePublish(c, dir, m)
 	case Puback, Pubrec, Pubcomp:
-		// PUBREL and PUBCOMP follow a PUBREC, unless it reports an error.
-		final := m.Type != Pubrec || len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
+		// PUBACK and PUBCOMP end the exchange. A PUBREC is followed by PUBREL and PUBCOMP, so it ends the exchange only
+		// if it reports an error.
+		reportsError := len(m.Reasons) > 0 && m.Reasons[0] >= 0x80
+		final := m.Type != Pubrec || reportsError
 		p.handleAck(c, exchangeKey{dir.Other(), Publish, m.ID}, m, final, "missing_publish")
 	case Pubrel:
+		// PUBREL travels in the same direction as its PUBLISH, and never ends the exchange.
 		p.handleAck(c, exchangeKey{dir, Publish, m.ID}, m, false, "missing_publish")
 	case Subscribe, Unsubscribe:
 		t := p.begin(c, dir, m)
@@ -167,6 +192,7 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, f wire.Frame
 	case Unassigned:
 		p.emitSingle(c, dir, m, "unassigned_msg_type")
 	case Auth:
+		// AUTH exists only from MQTT 5 on. Version 0 means that the version is not known yet.
 		if p.version != 0 && p.version < 5 {
 			p.emitSingle(c, dir, m, "unassigned_msg_type")
 			return
@@ -184,10 +210,12 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction, m Message) *Transac
 	t.OneSide = true
 	t.Only = dir
 	t.add(m)
-	if !p.connackSeen && m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned {
+	needsConnection := m.Type != Connect && m.Type != Connack && m.Type != Auth && m.Type != Unassigned
+	if needsConnection && !p.connackSeen {
 		t.Anomaly("unintroduced_message")
 	}
 	c.Begin(t)
+	// Touch marks the transaction as changed, so that it is inspected.
 	t.Touch(dir)
 	return t
 }
@@ -222,7 +250,8 @@ func (p *Parser) awaitAck(t *Transaction, k exchangeKey) {
 	p.waiting[k] = t
 }
 
-// handleAck adds an acknowledgement to its exchange, or raises missingAnomaly if there is none.
+// handleAck adds an acknowledgement to its exchange, or raises missingAnomaly if there is none. If final is true, the
+// acknowledgement ends the exchange.
 func (p *Parser) handleAck(c *proto.Context, k exchangeKey, m Message, final bool, missingAnomaly string) {
 	t := p.waiting[k]
 	if t == nil {

@@ -20,14 +20,17 @@ const (
 	msgLogin     = 0x10
 	msgSSPI      = 0x11
 	msgPrelogin  = 0x12
+)
 
-	headerBytes    = 8
-	statusEOM      = 1
-	packetMax      = 32 << 10
-	messageMax     = 64 << 10
-	doneBytes      = 13
-	doneBytesPre72 = 9 // size of a DONE token before 7.2
-	textMax        = 256
+// Sizes and limits. A message is sent as one or more packets.
+const (
+	headerBytes    = 8        // size of a packet's header
+	statusEOM      = 1        // status bit that marks the last packet of a message
+	packetMax      = 32 << 10 // largest valid packet
+	messageMax     = 64 << 10 // bytes kept of a message
+	doneBytes      = 13       // size of a DONE token, which ends a response
+	doneBytesPre72 = 9        // size of a DONE token before TDS 7.2
+	textMax        = 256      // characters kept of a name
 )
 
 // Values of the pre-login encryption option ([MS-TDS] 2.2.6.5).
@@ -77,17 +80,18 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 		if at+5 > len(b) {
 			return "", 0, false
 		}
-		from := int(binary.BigEndian.Uint16(b[at+1:]))
-		n := int(binary.BigEndian.Uint16(b[at+3:]))
-		if from+n > len(b) {
+		valueOffset := int(binary.BigEndian.Uint16(b[at+1:]))
+		valueLen := int(binary.BigEndian.Uint16(b[at+3:]))
+		if valueOffset+valueLen > len(b) {
 			return "", 0, false
 		}
-		switch v := b[from : from+n]; {
-		case b[at] == 0 && n >= 4:
-			version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-				"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
-		case b[at] == 1 && n >= 1:
-			encryption = v[0] & 3
+		switch value := b[valueOffset : valueOffset+valueLen]; {
+		case b[at] == 0 && valueLen >= 4:
+			version = strconv.Itoa(int(value[0])) + "." + strconv.Itoa(int(value[1])) +
+				"." + strconv.Itoa(int(binary.BigEndian.Uint16(value[2:])))
+		case b[at] == 1 && valueLen >= 1:
+			// The two low bits hold one of the encrypt constants.
+			encryption = value[0] & 3
 		}
 		ok = true
 	}
@@ -98,7 +102,7 @@ func parsePrelogin(b []byte) (version string, encryption uint8, ok bool) {
 type login7 struct {
 	host, user, program, server, database string
 	integrated                            bool
-	tds72                                 bool // 7.2 or later
+	tds72                                 bool // the client speaks TDS 7.2 or later
 }
 
 // parseLogin parses a LOGIN7 message. Its fixed part has at least 86 bytes: the TDS version at offset 4, the flag for
@@ -107,7 +111,7 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	if len(b) < 86 {
 		return l, false
 	}
-	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000 || binary.LittleEndian.Uint32(b[4:])>>24 == 0x72
+	l.tds72 = binary.LittleEndian.Uint32(b[4:]) >= 0x72000000
 	l.integrated = b[25]&0x80 != 0
 	ok = true
 	field := func(at int) string {
@@ -128,7 +132,9 @@ func parseLogin(b []byte) (l login7, ok bool) {
 	return l, ok
 }
 
-// skipHeaders returns the data after ALL_HEADERS, and whether the headers are present.
+// skipHeaders returns the data after the ALL_HEADERS block with which a request may begin, and whether that block is
+// present. The block starts with 10 bytes: its total size (4), the size of its first header (4) and that header's type
+// (2).
 func skipHeaders(b []byte) (rest []byte, has bool) {
 	if len(b) < 10 {
 		return b, false
@@ -137,9 +143,10 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 	firstHeaderSize := binary.LittleEndian.Uint32(b[4:])
 	kind := binary.LittleEndian.Uint16(b[8:])
 	// No flag announces the headers, so check that the total size and the first header's size and type are plausible.
-	if total < 10 || total > 4096 || uint64(total) > uint64(len(b)) || firstHeaderSize < 6 ||
-		firstHeaderSize+4 > total || kind < 1 ||
-		kind > 3 {
+	plausibleTotal := total >= 10 && total <= 4096 && uint64(total) <= uint64(len(b))
+	plausibleFirstSize := firstHeaderSize >= 6 && firstHeaderSize+4 <= total
+	knownKind := kind >= 1 && kind <= 3
+	if !plausibleTotal || !plausibleFirstSize || !knownKind {
 		return b, false
 	}
 	return b[total:], true
@@ -148,7 +155,8 @@ func skipHeaders(b []byte) (rest []byte, has bool) {
 // parseRPC parses an RPC request, and returns the procedure's name and its SQL statement, if any.
 func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	r := wire.NewReader(b)
-	// A name length of 0xffff means that the ID of a well-known procedure follows.
+	// The procedure's name is preceded by its length in UTF-16 characters. The length null16 (0xffff) means that the ID
+	// of a well-known procedure follows instead.
 	if n := r.LE16(); n == null16 {
 		id := r.LE16()
 		procedure = procedures[id]
@@ -158,45 +166,52 @@ func parseRPC(b []byte) (procedure string, statement []byte, ok bool) {
 	} else {
 		procedure = string(utf16ToUTF8(r.Bytes(2 * int(n))))
 	}
-	r.Skip(2)
+	r.Skip(2) // the option flags
+	// Short reports whether a read has run past the end of the data.
 	if r.Short() || len(procedure) > 2*textMax {
 		return "", nil, false
 	}
-	textParamsToSkip, has := statementParamIndex[procedure]
-	if !has {
+	textParamsToSkip, hasStatement := statementParamIndex[procedure]
+	if !hasStatement {
 		return procedure, nil, true
 	}
 	for r.Len() > 0 && !r.Short() {
 		// Skip the parameter's name and status flags.
 		r.Skip(2 * int(r.U8()))
 		r.Skip(1)
-		c, known := readTypeInfo(&r)
+		// paramType describes the parameter's data type. Only text parameters count towards the statement's index.
+		paramType, known := readTypeInfo(&r)
 		if !known {
 			break
 		}
-		rest := r.Peek()
-		v := c.readValue(&r, true)
-		if v == nil && r.Short() && (c.isUTF16() || c.isCodePageText()) && len(rest) > 12 {
-			v = rest[8:] // the statement is truncated, so use the part that was kept
-			if c.encoding == partialLength {
-				v = rest[12:]
-			}
-		}
-		if !c.isUTF16() && !c.isCodePageText() {
+		valueStart := r.Peek()
+		const isParameter = true
+		value := paramType.readValue(&r, isParameter)
+		if !paramType.isUTF16() && !paramType.isCodePageText() {
 			continue
+		}
+		if truncated := value == nil && r.Short(); truncated && len(valueStart) > 12 {
+			// The message was truncated inside this value, so use the bytes that were kept. valueStart begins with the
+			// value's length prefix, and skipping 8 bytes is enough to pass it. The partial-length encoding has a
+			// prefix of 12 bytes: the total length (8) and the length of the first chunk (4).
+			value = valueStart[8:]
+			if paramType.encoding == partialLength {
+				value = valueStart[12:]
+			}
 		}
 		textParamsToSkip--
 		if textParamsToSkip < 0 {
-			if c.isUTF16() {
-				v = utf16ToUTF8(v)
+			if paramType.isUTF16() {
+				value = utf16ToUTF8(value)
 			}
-			return procedure, v, true
+			return procedure, value, true
 		}
 	}
 	return procedure, nil, true
 }
 
-// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake.
+// isTLS reports whether b begins with a TLS record, as a pre-login message does during the handshake. A record begins
+// with a type from 0x14 to 0x17 and the major version 3.
 func isTLS(b []byte) bool { return len(b) > 2 && b[0] >= 0x14 && b[0] <= 0x17 && b[1] == 3 }
 
 func trimNULs(b []byte) []byte { return bytes.TrimRight(b, "\x00") }

@@ -20,25 +20,28 @@ type messageBuffer struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	frames    wire.Frames
-	buffers   [2]messageBuffer
-	user      string
-	database  string
-	tds72     bool
-	current   *Transaction
-	prelogin  bool // the client's last message was a pre-login
-	encrypted bool // the session stays encrypted after the handshake
+	frames   wire.Frames
+	buffers  [2]messageBuffer
+	user     string
+	database string
+	// tds72 is set if the session uses TDS 7.2 or later.
+	tds72           bool
+	current         *Transaction
+	lastWasPrelogin bool // the client's last message was a pre-login
+	staysEncrypted  bool // the session stays encrypted after the handshake
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow carries datagrams.
 func New(bool) proto.Parser {
+	// Assume TDS 7.2 or later until a message shows otherwise.
 	return &Parser{
 		tds72: true,
 		frames: wire.Frames{Max: packetMax, Size: packetSize, Sync: func(dir flow.Direction, b []byte) bool {
 			n := packetSize(dir, b)
-			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet number.
+			// After a gap, resume only at a complete TDS packet that begins a message. b[6] is the packet's number
+			// within its message, which is 0 or 1 for the first packet.
 			return n > headerBytes && n <= int64(len(b)) && !isTLS(b) && b[6] <= 1
 		}},
 	}
@@ -51,6 +54,7 @@ func packetSize(dir flow.Direction, b []byte) int64 {
 		if len(b) < 5 {
 			return 0
 		}
+		// A TLS record has a 5-byte header: the type, the version (whose first byte is 3) and the length.
 		if b[1] != 3 {
 			return -1
 		}
@@ -59,7 +63,7 @@ func packetSize(dir flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
-	if b[0] == 'S' { // [MC-SMP]
+	if b[0] == 'S' { // a packet of the Session Multiplex Protocol ([MC-SMP]), whose header has 16 bytes
 		n := int64(binary.LittleEndian.Uint32(b[4:]))
 		if n < 16 || n > packetMax+16 {
 			return -1
@@ -85,16 +89,19 @@ func isKnownType(dir flow.Direction, kind uint8) bool {
 	return false
 }
 
-// Recognise implements proto.Recogniser. It matches a pre-login or a request with headers on any port, and other
-// messages on port 1433.
+// Recognise implements proto.Recogniser. On any port, it matches a pre-login, or a request that begins with the
+// ALL_HEADERS block. It matches other messages only on port 1433.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A packet header holds the type (byte 0), status (1), length (2-3), process ID (4-5), packet number (6) and an
 	// unused zero byte (7).
-	if len(b) > 0 && !isKnownType(p.Dir, b[0]) || len(b) > 1 && b[1] > 9 {
+	unknownType := len(b) > 0 && !isKnownType(p.Dir, b[0])
+	unknownStatus := len(b) > 1 && b[1] > 9
+	if unknownType || unknownStatus {
 		return proto.No
 	}
 	onPort := p.Port(1433)
+	// The checks below need the header and the first 8 bytes of the body.
 	if len(b) < 16 {
 		if onPort {
 			return proto.Maybe
@@ -111,11 +118,13 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Yes
 		}
 		return proto.No
-	// The first pre-login option is the version, and its offset lies within the packet.
+	// In a pre-login, b[8] is the type of the first option, which must be 0 (the version). b[9:11] is that option's
+	// offset, which must lie within the packet.
 	case b[0] == msgPrelogin && b[8] == 0 && n <= 1024 && int(binary.BigEndian.Uint16(b[9:])) < n:
 		return proto.Yes
 	case b[0] == msgBatch, b[0] == msgRPC, b[0] == msgTransact:
-		// 22 is the size of ALL_HEADERS with only a transaction descriptor.
+		// b[8] is the low byte of the size of ALL_HEADERS, which is 22 with only a transaction descriptor. The status
+		// b[1] may have only the end-of-message bit set.
 		if _, has := skipHeaders(b[headerBytes:]); has && b[6] <= 1 && b[1] <= 1 && b[8] == 22 {
 			return proto.Yes
 		}
@@ -131,11 +140,16 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	done := 0
 	for {
 		f, ok := p.frames.Next(dir, b[done:])
+		// f.Taken is the number of input bytes consumed. f.Bytes is nil until a whole packet has arrived.
 		done += f.Taken
 		if !ok {
 			c.Malformed++
 			if p.current != nil {
-				p.current.Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.current.Anomaly(anomaly)
 				p.finish()
 			}
 			return len(b), proto.Fail
@@ -153,18 +167,19 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) proto.Verdict {
 	if isTLS(b) {
 		if p.current != nil && p.current.Login {
+			// The login request is inside TLS and cannot be read, so count it as completely received (Requested).
 			p.current.Encrypted = true
 			p.current.Requested = true
 		}
 		// 0x17 is TLS application data, so the handshake is over.
-		if p.encrypted && b[0] == 0x17 {
+		if p.staysEncrypted && b[0] == 0x17 {
 			p.finish()
 			return proto.Stop
 		}
 		return proto.Continue
 	}
 	if b[0] == 'S' {
-		return proto.Continue
+		return proto.Continue // SMP packets are not parsed
 	}
 	msg := &p.buffers[dir]
 	if !msg.incomplete {
@@ -186,12 +201,14 @@ func (p *Parser) handlePacket(c *proto.Context, dir flow.Direction, b []byte) pr
 	if msg.incomplete {
 		return proto.Continue
 	}
+	// The message is complete, so have the rules match the raw stream up to this point.
 	c.Flush[dir] = true
 	if dir == flow.ToServer {
 		p.handleClientMessage(c, msg)
 	} else {
 		p.handleServerMessage(c, msg)
 	}
+	// Do not keep a large buffer for the next message.
 	if cap(msg.body) > packetMax {
 		msg.body = nil
 	}
@@ -220,13 +237,18 @@ func (p *Parser) finish() {
 }
 
 // handleClientMessage handles a complete message from the client.
+//
+// Batches and RPCs begin with the ALL_HEADERS block only in TDS 7.2 and later, so its presence shows the version. A
+// transaction's Cut flag means that its statement was truncated.
 func (p *Parser) handleClientMessage(c *proto.Context, msg *messageBuffer) {
-	p.prelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
+	// Pre-login messages also carry the TLS handshake. Those do not begin a new login.
+	p.lastWasPrelogin = msg.kind == msgPrelogin && !isTLS(msg.body)
 	switch msg.kind {
 	case msgPrelogin:
-		if p.prelogin {
+		if p.lastWasPrelogin {
 			t := p.begin(c)
 			t.Login = true
+			// The request is not complete until the login message arrives.
 			t.Requested = false
 			t.Operation = "LOGIN"
 		} else if t := p.current; t != nil {
@@ -267,6 +289,7 @@ func (p *Parser) handleRPC(c *proto.Context, msg *messageBuffer, rest []byte) {
 		return
 	}
 	t.Procedure = name
+	// The call carries no SQL text, so record it as the execution of the named procedure.
 	if statement == nil {
 		t.Text = []byte(name)
 		t.SetCommand("EXECUTE", t.Text, name)
@@ -284,21 +307,21 @@ func (p *Parser) handleLogin(c *proto.Context, msg *messageBuffer) {
 		t.Login = true
 		t.Operation = "LOGIN"
 	}
-	l, ok := parseLogin(msg.body)
+	login, ok := parseLogin(msg.body)
 	if !ok {
 		c.Malformed++
 		t.Anomaly("malformed_request")
 	}
-	p.user = l.user
-	p.database = l.database
-	p.tds72 = l.tds72
-	t.User = l.user
-	t.Database = l.database
-	t.Host = l.host
-	t.Program = l.program
-	t.Target = l.server
+	p.user = login.user
+	p.database = login.database
+	p.tds72 = login.tds72
+	t.User = login.user
+	t.Database = login.database
+	t.Host = login.host
+	t.Program = login.program
+	t.Target = login.server
 	t.Auth = "sql"
-	if l.integrated {
+	if login.integrated {
 		t.Auth = "integrated"
 	}
 	t.Requested = true
@@ -313,11 +336,12 @@ func (p *Parser) handleServerMessage(c *proto.Context, msg *messageBuffer) {
 	}
 	t.Answering = true
 	t.Touch(flow.ToClient)
-	if t.Login && (p.prelogin || msg.kind == msgPrelogin) {
-		p.prelogin = false
+	// This is the response to a pre-login, or a part of the TLS handshake. The login continues.
+	if t.Login && (p.lastWasPrelogin || msg.kind == msgPrelogin) {
+		p.lastWasPrelogin = false
 		if version, encryption, ok := parsePrelogin(msg.body); ok && !isTLS(msg.body) {
 			t.Server = version
-			p.encrypted = encryption == encryptOn || encryption == encryptRequired
+			p.staysEncrypted = encryption == encryptOn || encryption == encryptRequired
 		}
 		return
 	}

@@ -25,10 +25,12 @@ const (
 	tokDoneProc     = 0xfe
 	tokDoneInProc   = 0xff
 
-	doneError  = 0x02
-	doneCount  = 0x10
-	environDB  = 1
-	columnsMax = 4096
+	// Status flags of a DONE token: the statement failed, and the row count is valid.
+	doneError = 0x02
+	doneCount = 0x10
+	// envChangeDatabase is the type of ENVCHANGE token that announces a new current database.
+	envChangeDatabase = 1
+	columnsMax        = 4096
 )
 
 // result holds the information parsed from a response.
@@ -45,7 +47,9 @@ type result struct {
 	reachedEnd    bool // parseTokens reached the end of the response
 }
 
-// parseTokens parses the tokens of a response, up to the first one that it does not understand.
+// parseTokens parses the tokens of a response, up to the first one that it does not understand. Texts are UTF-16 and
+// their lengths count characters, so the lengths are doubled. Values are read only to skip them; the boolean argument
+// of readValue is true for a parameter and false for a column of a row.
 func (re *result) parseTokens(b []byte) {
 	r := wire.NewReader(b)
 	var columns []column
@@ -84,6 +88,8 @@ func (re *result) parseTokens(b []byte) {
 			}
 			c.readValue(&r, true)
 		case tokFeatureAck:
+			// Each feature is an ID and data with a four-byte length. The ID 0xff ends the list. Here and below, a huge
+			// length becomes negative as an int32, which makes Skip fail.
 			for r.Len() > 0 && r.U8() != 0xff {
 				r.Skip(int(int32(r.LE32())))
 			}
@@ -108,7 +114,7 @@ func (re *result) userTypeSize() int {
 
 func (re *result) parseDone(r *wire.Reader) {
 	status := r.LE16()
-	r.Skip(2)
+	r.Skip(2) // the current command
 	n := uint64(0)
 	if re.tds72 {
 		n = r.LE64()
@@ -148,6 +154,7 @@ func (re *result) parseFinalDone(b []byte) {
 // parseColumns parses the column definitions of a result set.
 func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 	n := r.LE16()
+	// A count of 0xffff means that no column definitions are sent.
 	if n == null16 {
 		return nil, true
 	}
@@ -161,7 +168,8 @@ func (re *result) parseColumns(r *wire.Reader) (list []column, ok bool) {
 		if !known {
 			return nil, false
 		}
-		if c.encoding == textPointer { // the table's name
+		// a text or image column is followed by its table's name, which has several parts from TDS 7.2 on
+		if c.encoding == textPointer {
 			parts := 1
 			if re.tds72 {
 				parts = int(r.U8())
@@ -185,7 +193,7 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 	switch tok {
 	case tokError:
 		number := r.LE32()
-		r.Skip(2)
+		r.Skip(2) // the state and the class
 		text := utf16ToUTF8(r.Bytes(2 * int(r.LE16())))
 		if !r.Short() && !re.failed {
 			re.failed = true
@@ -195,20 +203,22 @@ func (re *result) parseSizedToken(tok uint8, b []byte) {
 	case tokLoginAck:
 		r.Skip(1)
 		// The interface byte is followed by the TDS version, the product name and the product version.
-		version := r.Bytes(4)
-		name := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
-		v := r.Bytes(4)
+		tdsVersion := r.Bytes(4)
+		productName := utf16ToUTF8(r.Bytes(2 * int(r.U8())))
+		productVersion := r.Bytes(4)
 		if r.Short() {
 			return
 		}
 		re.loginAccepted = true
-		re.tds72 = version[0] >= 0x72 && version[0] < 0x80
-		re.server = string(trimNULs(name)) + " " + strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-			"." + strconv.Itoa(int(binary.BigEndian.Uint16(v[2:])))
+		// The first byte of the version has the major and minor version in its two halves, so 0x72 is 7.2.
+		re.tds72 = tdsVersion[0] >= 0x72 && tdsVersion[0] < 0x80
+		re.server = string(trimNULs(productName)) + " " + strconv.Itoa(int(productVersion[0])) +
+			"." + strconv.Itoa(int(productVersion[1])) +
+			"." + strconv.Itoa(int(binary.BigEndian.Uint16(productVersion[2:])))
 	case tokEnvironment:
-		if r.U8() == environDB {
-			if name := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
-				re.database = string(name)
+		if r.U8() == envChangeDatabase {
+			if productName := utf16ToUTF8(r.Bytes(2 * int(r.U8()))); !r.Short() {
+				re.database = string(productName)
 			}
 		}
 	}

@@ -12,8 +12,8 @@ import (
 type responseStage uint8
 
 const (
-	atHead    responseStage = iota
-	atColumns               // reading column definitions
+	atResultHeader responseStage = iota // expecting the first packet of a result
+	atColumns                           // reading column definitions
 	atRows
 )
 
@@ -31,19 +31,20 @@ func (p *Parser) handleServerPacket(c *proto.Context, f wire.Frame) proto.Verdic
 	switch p.phase {
 	case expectGreeting:
 		return p.handleGreeting(c, body)
-	// expectResponse is the phase that waits for the client's handshake response.
-	case expectResponse, authenticating:
+	// The server's packets in these two phases belong to the login.
+	case expectHandshakeResponse, authenticating:
 		return p.handleAuthResult(body)
 	}
-	if len(p.waiting) == 0 {
-		return proto.Continue // no command is waiting, so it was lost
+	if len(p.unanswered) == 0 {
+		return proto.Continue // no command is waiting, so the command's packet was not captured
 	}
-	t := p.waiting[0]
+	t := p.unanswered[0]
 	t.Answering = true
+	// Cut reports whether the packet was too long to be kept whole.
 	finished := p.handleResponsePacket(c, t, body, f.Cut())
 	t.Touch(flow.ToClient)
 	if finished {
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.unanswered = append(p.unanswered[:0], p.unanswered[1:]...)
 		p.finish(t)
 	}
 	return proto.Continue
@@ -55,7 +56,7 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	p.login = t
 	t.Answering = true
 	t.Touch(flow.ToClient)
-	if len(body) >= 3 && body[0] == markError {
+	if len(body) >= 3 && body[0] == markerError {
 		t.Fail(parseError(body))
 		p.finish(t)
 		return proto.Stop
@@ -69,7 +70,7 @@ func (p *Parser) handleGreeting(c *proto.Context, body []byte) proto.Verdict {
 	}
 	t.Server, t.Auth = truncateName(g.version), truncateName(g.plugin)
 	p.caps = g.caps
-	p.phase = expectResponse
+	p.phase = expectHandshakeResponse
 	return proto.Continue
 }
 
@@ -80,21 +81,23 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 		return proto.Continue
 	}
 	switch body[0] {
-	case markOK:
+	case markerOK:
 		t.Succeed()
 		p.finish(t)
 		p.phase = commandPhase
+		// The rest of the session is compressed, and is not parsed.
 		if t.Compressed {
 			return proto.Stop
 		}
-	case markError:
+	case markerError:
 		if len(body) >= 3 {
 			t.Fail(parseError(body))
 		}
 		p.finish(t)
 		return proto.Stop
-	case markEOF:
+	case markerEOF:
 		r := wire.NewReader(body[1:])
+		// During the login, the EOF marker begins a request to switch to the named authentication method.
 		if name := r.Text(); len(name) > 0 {
 			t.Auth = truncateName(string(name))
 		}
@@ -102,18 +105,20 @@ func (p *Parser) handleAuthResult(body []byte) proto.Verdict {
 	return proto.Continue
 }
 
-// handleResponsePacket handles one packet of a command's response, and reports whether it was the last.
+// handleResponsePacket handles one packet of a command's response, and reports whether it was the last. truncated means
+// that body holds only the start of the packet.
 func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []byte, truncated bool) bool {
 	if len(body) == 0 {
 		return false
 	}
 	state := &t.response
-	if body[0] == markError && state.stage != atColumns && len(body) >= 3 {
+	// An ERR packet has at least its marker and a two-byte error code.
+	if body[0] == markerError && state.stage != atColumns && len(body) >= 3 {
 		t.Fail(parseError(body))
 		return true
 	}
 	switch state.stage {
-	case atHead:
+	case atResultHeader:
 		return p.handleResultHeader(c, t, body)
 	case atColumns:
 		state.remaining--
@@ -129,7 +134,10 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 	}
 	// A row with a very long first value also begins with 0xfe, so only a short packet is an EOF. With capDeprecateEOF,
 	// the rows end with an OK packet that has this marker and may be longer.
-	if body[0] == markEOF && (len(body) < 9 || p.caps&capDeprecateEOF != 0 && !truncated) {
+	const shortestLongRow = 9 // the marker and an eight-byte length
+	mayBeLongOK := p.caps&capDeprecateEOF != 0 && !truncated
+	if body[0] == markerEOF && (len(body) < shortestLongRow || mayBeLongOK) {
+		// In an EOF packet, the status flags follow the marker and a two-byte count of warnings.
 		status := uint16(0)
 		if p.caps&capDeprecateEOF != 0 {
 			_, status = parseOK(body)
@@ -138,10 +146,11 @@ func (p *Parser) handleResponsePacket(c *proto.Context, t *Transaction, body []b
 		}
 		return p.endResultSet(t, status)
 	}
+	// Any other packet is a row. Count it, and for a text query also keep its values for rules to match.
 	t.AddRows(1)
 	if t.Command == comQuery {
 		if line, ok := formatRow(body, state.columns); ok {
-			t.addRow(line)
+			t.keepRowText(line)
 		}
 	}
 	return false
@@ -157,16 +166,19 @@ func (p *Parser) endResultSet(t *Transaction, status uint16) bool {
 // handleResultHeader handles the first packet of a result, and reports whether the response is complete.
 func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byte) bool {
 	state := &t.response
+	// eofPackets is the number of EOF packets that follow a list of definitions.
 	eofPackets := uint64(1)
 	if p.caps&capDeprecateEOF != 0 {
 		eofPackets = 0
 	}
+	// Some commands have responses of a special form. Only comChangeUser, once it has succeeded, goes on to the general
+	// forms below.
 	switch t.Command {
 	case comStatistics:
 		t.Succeed()
 		return true
 	case comFieldList:
-		if body[0] == markEOF {
+		if body[0] == markerEOF {
 			t.Succeed()
 			return true
 		}
@@ -177,17 +189,18 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 	case comStmtPrepare:
 		return p.handlePrepareResponse(c, t, body, eofPackets)
 	case comChangeUser:
-		if body[0] != markOK {
+		if body[0] != markerOK {
 			return false // part of the authentication exchange
 		}
 		p.user = t.User
 		p.database = t.Database
+	// The response to a fetch has no header, so this packet is already a row or the end of the rows.
 	case comStmtFetch:
 		state.stage = atRows
-		return p.handleResponsePacket(c, t, body, false)
+		return p.handleResponsePacket(c, t, body, false /* truncated */)
 	}
 	switch body[0] {
-	case markOK:
+	case markerOK:
 		rows, status := parseOK(body)
 		if t.Command != comChangeUser {
 			t.AddRows(rows)
@@ -198,22 +211,24 @@ func (p *Parser) handleResultHeader(c *proto.Context, t *Transaction, body []byt
 			p.applyUse(t)
 		}
 		return p.endResultSet(t, status)
-	case markEOF:
+	case markerEOF:
 		t.Succeed()
 		return true
-	case markLocalFile:
+	case markerLocalFile:
 		return false // the client sends the file, then OK comes
 	}
 	r := wire.NewReader(body)
+	// The packet begins a result set, and holds its number of columns as a length-encoded integer.
 	state.columns = readLenencInt(&r)
-	if r.Short() || state.columns == 0 || state.columns > 4096 {
+	const columnsMax = 4096
+	if r.Short() || state.columns == 0 || state.columns > columnsMax {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
 	state.stage = atColumns
 	state.remaining = state.columns + eofPackets
-	t.AddRows(0)
+	t.AddRows(0) // so that an empty result set reports a row count
 	return false
 }
 
@@ -235,14 +250,15 @@ func (p *Parser) handlePrepareResponse(c *proto.Context, t *Transaction, body []
 	r := wire.NewReader(body[1:])
 	id := r.LE32()
 	columns, params := uint64(r.LE16()), uint64(r.LE16())
-	if r.Short() || body[0] != markOK {
+	if r.Short() || body[0] != markerOK {
 		c.Malformed++
 		t.Anomaly("malformed_response")
 		return true
 	}
-	if len(p.prepared) < preparedMax {
+	if len(p.prepared) < maxPreparedStatements {
 		p.prepared[id] = t.Text
 	}
+	// The parameter definitions follow, and then the column definitions. An empty list has no EOF packet.
 	for _, n := range [...]uint64{params, columns} {
 		if n > 0 {
 			t.response.remaining += n + eofPackets

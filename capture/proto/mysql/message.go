@@ -50,7 +50,8 @@ const (
 	capDeprecateEOF     = 0x1000000
 	capZstd             = 0x4000000
 	capQueryAttributes  = 0x8000000
-	statusMoreResults   = 0x8
+	// statusMoreResults is a server status flag, not a capability: another result set follows.
+	statusMoreResults = 0x8
 )
 
 const (
@@ -58,11 +59,12 @@ const (
 	packetMax       = 64 << 10
 	payloadLenMax   = 0xffffff
 	protocolVersion = 10
-	markOK          = 0x00
-	markMore        = 0x01
-	markLocalFile   = 0xfb
-	markEOF         = 0xfe
-	markError       = 0xff
+	// The first byte of a server's packet marks its type.
+	markerOK        = 0x00
+	markerMore      = 0x01
+	markerLocalFile = 0xfb
+	markerEOF       = 0xfe
+	markerError     = 0xff
 )
 
 // greeting is the server's initial handshake packet.
@@ -106,10 +108,14 @@ type handshakeResponse struct {
 	program  string
 }
 
+// parseHandshakeResponse parses the client's reply to the greeting. Here, r.Text reads a NUL-terminated string, and
+// r.Short reports whether a read has gone past the end of the packet.
 func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	r := wire.NewReader(b)
 	p.caps = uint32(r.LE16())
-	if p.caps&capProtocol41 == 0 { // before 4.1
+	if p.caps&capProtocol41 == 0 { // a client older than MySQL 4.1
+		// Skip the maximum packet size. The user name, the authentication data and the database follow. The
+		// authentication data is read and discarded.
 		r.Skip(3)
 		p.user = string(r.Text())
 		if p.caps&capConnectWithDB != 0 {
@@ -134,6 +140,7 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 	default:
 		r.Text()
 	}
+	// The remaining fields are optional, so the packet is valid even if they are truncated.
 	ok = !r.Short()
 	if p.caps&capConnectWithDB != 0 {
 		p.database = string(r.Text())
@@ -142,17 +149,19 @@ func parseHandshakeResponse(b []byte) (p handshakeResponse, ok bool) {
 		p.plugin = string(r.Text())
 	}
 	if p.caps&capConnectAttrs != 0 && r.Len() > 0 {
-		in := wire.NewReader(readLenencString(&r))
+		attributes := wire.NewReader(readLenencString(&r))
+		// Look for the client program's name in at most 64 connection attributes, and keep at most 256 bytes of it.
+		// "program_name" takes precedence over "_client_name".
 		for range 64 {
-			name := readLenencString(&in)
-			value := readLenencString(&in)
-			if in.Short() {
+			name := readLenencString(&attributes)
+			value := readLenencString(&attributes)
+			if attributes.Short() {
 				break
 			}
 			if string(name) == "program_name" || p.program == "" && string(name) == "_client_name" {
 				p.program = string(value[:min(len(value), 256)])
 			}
-			if in.Len() == 0 {
+			if attributes.Len() == 0 {
 				break
 			}
 		}
@@ -178,13 +187,15 @@ func readLenencInt(r *wire.Reader) uint64 {
 func readLenencString(r *wire.Reader) []byte {
 	n := readLenencInt(r)
 	if n > uint64(r.Len()) {
+		// A negative count puts the reader into its failed state, so that Short reports true.
 		r.Skip(-1)
 		return nil
 	}
 	return r.Bytes(int(n))
 }
 
-// parseOK parses an OK packet.
+// parseOK returns the number of affected rows and the status flags of an OK packet. It skips the last insert ID, which
+// lies between them.
 func parseOK(b []byte) (rows uint64, status uint16) {
 	r := wire.NewReader(b[1:])
 	rows = readLenencInt(&r)
@@ -211,7 +222,7 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 			line = append(line, ',')
 		}
 		// In a row, this byte (0xfb) means NULL.
-		if p := r.Peek(); len(p) > 0 && p[0] == markLocalFile {
+		if p := r.Peek(); len(p) > 0 && p[0] == markerLocalFile {
 			r.Skip(1)
 			line = append(line, "NULL"...)
 			continue
@@ -224,7 +235,8 @@ func formatRow(b []byte, columns uint64) (line []byte, ok bool) {
 	return line, true
 }
 
-// statementText returns the SQL text of COM_QUERY, skipping any query attributes (MySQL 8.0.23).
+// statementText returns the SQL text of COM_QUERY. If attributes is set, the text follows a block of query attributes
+// (MySQL 8.0.23), which is skipped. If that block is malformed, all of b is returned.
 func statementText(b []byte, attributes bool) []byte {
 	if !attributes {
 		return b
@@ -245,6 +257,7 @@ func statementText(b []byte, attributes bool) []byte {
 	}
 	types := make([]byte, n)
 	for i := range types {
+		// Keep the type. Skip the flags byte and the name that follow it.
 		types[i] = r.U8()
 		r.Skip(1)
 		readLenencString(&r)

@@ -58,14 +58,15 @@ const (
 // parseCompoundCall parses the operations of a COMPOUND call (RFC 7530 15.2), which follow its tag and minor version.
 // It stops at an operation whose arguments it does not know.
 func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
-	r.opaque(nameMax)
-	r.skip(4)
+	r.opaque(nameMax) // tag
+	r.skip(4)         // minor version
 	opCount := r.u32()
 	var currentHandle []byte
 	var ops []uint32
-	t := &Transaction{} // collects fields until it is clear that the call has no read or write
+	collected := &Transaction{} // collects fields until it is clear that the call has no read or write
 	hasFileData := false
-	for i := uint32(0); i < opCount && !r.failed; i++ {
+	canContinue := true
+	for i := uint32(0); canContinue && i < opCount && !r.failed; i++ {
 		op := r.u32()
 		if r.failed {
 			break
@@ -80,53 +81,51 @@ func (p *Parser) parseCompoundCall(c *proto.Context, rpc *call, r *reader) {
 			currentHandle = nil
 		case opRead:
 			r.skip(stateIDBytes)
-			if offset := r.u64(); len(rpc.reads) < opsMax {
-				rpc.reads = append(rpc.reads, readPosition{bytes.Clone(currentHandle), offset})
+			if fileOffset := r.u64(); len(rpc.reads) < opsMax {
+				rpc.reads = append(rpc.reads, readPosition{handle: bytes.Clone(currentHandle), offset: fileOffset})
 			}
-			r.skip(4)
+			r.skip(4) // count
 			hasFileData = true
 		case opWrite:
 			r.skip(stateIDBytes)
-			offset := r.u64()
-			r.skip(4)
-			at, size := r.locateData()
-			if r.failed {
-				break
-			}
-			hasFileData = true
-			if !p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite), r, offset,
-				at,
-				size) {
-				opCount = 0 // skip the operations after the data
+			fileOffset := r.u64()
+			r.skip(4) // stability
+			dataStart, dataLen := r.locateData()
+			if !r.failed {
+				hasFileData = true
+				xfer := p.transferFor(c, rpc, flow.ToServer, currentHandle, opWrite)
+				// If the data extends beyond the buffered bytes, so do the later operations.
+				canContinue = p.writeFileData(flow.ToServer, xfer, r, fileOffset, dataStart, dataLen)
 			}
 		case opClose:
-			r.skip(4 + stateIDBytes)
+			r.skip(4 + stateIDBytes) // sequence number, state ID
 			p.closeTransfer(currentHandle, flow.ToServer)
 			p.closeTransfer(currentHandle, flow.ToClient)
-			t.Name = p.nameOf(currentHandle)
+			collected.Name = p.nameOf(currentHandle)
 		default:
-			if !r.readOpArgs(op, t, rpc) {
-				opCount = 0
-			}
+			// After an unknown operation, the start of the next one cannot be found.
+			canContinue = r.readOpArgs(op, collected, rpc)
 		}
-		if t.Handle == nil && currentHandle != nil {
-			t.Handle = bytes.Clone(currentHandle)
+		if collected.Handle == nil && currentHandle != nil {
+			collected.Handle = bytes.Clone(currentHandle)
 		}
 	}
+	// Reads and writes belong to the transaction of their file, so such a call gets none of its own.
 	if hasFileData {
 		return
 	}
 	rpc.tx = p.begin(c, rpc)
 	rpc.tx.Operations = ops
-	rpc.tx.Name = t.Name
-	rpc.tx.NewName = t.NewName
-	rpc.tx.Handle = t.Handle
+	rpc.tx.Name = collected.Name
+	rpc.tx.NewName = collected.NewName
+	rpc.tx.Handle = collected.Handle
 	if rpc.tx.Name == nil {
-		rpc.tx.Name = p.nameOf(t.Handle)
+		rpc.tx.Name = p.nameOf(collected.Handle)
 	}
 }
 
-// addName records a name that an operation gives to the current file.
+// addName records the name that an operation looks up, opens or creates, so that the reply can link it to a file
+// handle.
 func (c *call) addName(name []byte) {
 	if len(c.names) < opsMax {
 		c.names = append(c.names, name)
@@ -138,20 +137,21 @@ func (c *call) addName(name []byte) {
 func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 	switch op {
 	case opGetFH, opReadLink, opSaveFH:
+	// These operations have no arguments.
 	case opAccess, opOpenAttr, opSecNoName, opReclaimDone:
-		r.skip(4)
+		r.skip(4) // a single flag or mask
 	case opCommit:
-		r.skip(12)
+		r.skip(12) // offset, count
 	case opRenew, opDestroyID:
-		r.skip(8)
+		r.skip(8) // client ID
 	case opDelegReturn, opDestroySess, opFreeState, opConfirmID:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // state ID, or other identifiers of the same total size
 	case opOpenConfirm:
-		r.skip(stateIDBytes + 4)
+		r.skip(stateIDBytes + 4) // state ID, sequence number
 	case opDowngrade:
-		r.skip(stateIDBytes + 12)
+		r.skip(stateIDBytes + 12) // state ID, sequence number, share modes
 	case opSequence:
-		r.skip(stateIDBytes + 16)
+		r.skip(stateIDBytes + 16) // session ID, sequence number, two slot IDs, cache flag
 	case opGetAttr:
 		r.skipBitmap()
 	case opVerify, opNotVerify:
@@ -170,9 +170,9 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 		t.Name, t.NewName = r.readName(), r.readName()
 	case opCreate:
 		switch r.u32() {
-		case 3, 4: // devices
+		case 3, 4: // block and character devices, with their numbers
 			r.skip(8)
-		case 5: // symbolic link
+		case 5: // a symbolic link, with its target
 			r.opaque(bufferedMax)
 		}
 		t.Name = r.readName()
@@ -182,31 +182,31 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 		t.Name = r.readOpenArgs()
 		rpc.addName(t.Name)
 	case opReadDir:
-		r.skip(24)
+		r.skip(24) // cookie, verifier, two counts
 		r.skipBitmap()
 	case opLock:
-		r.skip(24)
-		if r.u32() == 1 {
-			r.skip(4 + stateIDBytes + 4 + 8)
-			r.opaque(nameMax)
+		r.skip(24) // lock type, reclaim flag, offset, length
+		if newOwner := r.u32() == 1; newOwner {
+			r.skip(4 + stateIDBytes + 4 + 8) // open sequence number, state ID, lock sequence number, client ID
+			r.opaque(nameMax)                // owner
 		} else {
-			r.skip(stateIDBytes + 4)
+			r.skip(stateIDBytes + 4) // state ID, sequence number
 		}
 	case opLockTest:
-		r.skip(28)
-		r.opaque(nameMax)
+		r.skip(28)        // lock type, offset, length, client ID
+		r.opaque(nameMax) // owner
 	case opUnlock:
-		r.skip(8 + stateIDBytes + 16)
+		r.skip(8 + stateIDBytes + 16) // lock type, sequence number, state ID, offset, length
 	case opSetClientID:
-		r.skip(8)
-		r.opaque(nameMax)
-		r.skip(4)
-		r.opaque(nameMax)
-		r.opaque(nameMax)
-		r.skip(4)
+		r.skip(8)         // verifier
+		r.opaque(nameMax) // client identifier
+		r.skip(4)         // callback program
+		r.opaque(nameMax) // callback network
+		r.opaque(nameMax) // callback address
+		r.skip(4)         // callback identifier
 	case opReleaseOwner:
-		r.skip(8)
-		r.opaque(nameMax)
+		r.skip(8)         // client ID
+		r.opaque(nameMax) // owner
 	default:
 		return false
 	}
@@ -214,45 +214,47 @@ func (r *reader) readOpArgs(op uint32, t *Transaction, rpc *call) bool {
 }
 
 // readOpenArgs reads the arguments of OPEN (RFC 7530 16.16.1) and returns the file name, or nil if the file is given by
-// a handle. The arguments are the sequence number, share modes and owner; the open type, followed by a create mode if
-// the type is 1; and the claim, of which types 0, 2 and 3 carry a name.
+// a handle.
 func (r *reader) readOpenArgs() []byte {
-	r.skip(12 + 8)
-	r.opaque(nameMax)
-	if r.u32() == 1 {
-		switch r.u32() {
-		case 0, 1:
+	r.skip(12 + 8)    // sequence number, share modes, client ID
+	r.opaque(nameMax) // owner
+	if creates := r.u32() == 1; creates {
+		switch createMode := r.u32(); createMode {
+		case 0, 1: // UNCHECKED4, GUARDED4
 			r.skipAttributes()
-		case 2:
-			r.skip(8)
-		case 3:
-			r.skip(8)
+		case 2: // EXCLUSIVE4
+			r.skip(8) // verifier
+		case 3: // EXCLUSIVE4_1
+			r.skip(8) // verifier
 			r.skipAttributes()
 		}
 	}
-	switch r.u32() {
-	case 0, 3:
+	switch claim := r.u32(); claim {
+	case 0, 3: // CLAIM_NULL, CLAIM_DELEGATE_PREV
 		return r.readName()
-	case 1:
-		r.skip(4)
-	case 2:
+	case 1: // CLAIM_PREVIOUS
+		r.skip(4) // delegation type
+	case 2: // CLAIM_DELEGATE_CUR
 		r.skip(stateIDBytes)
 		return r.readName()
-	case 5:
+	case 5: // CLAIM_DELEG_CUR_FH
 		r.skip(stateIDBytes)
 	}
 	return nil
 }
 
-// parseCompoundReply parses the results of a COMPOUND call. It stops at a result whose layout it does not know.
+// parseCompoundReply parses the results of a COMPOUND call, which follow its tag. It stops at a failed operation, and
+// at a result whose layout it does not know.
 func (p *Parser) parseCompoundReply(c *proto.Context, rpc *call, r *reader) {
 	r.opaque(nameMax)
-	n := r.u32()
+	resultCount := r.u32()
 	names, reads := rpc.names, rpc.reads
 	var name []byte
-	for i := uint32(0); i < n && !r.failed; i++ {
+	for i := uint32(0); i < resultCount && !r.failed; i++ {
 		op, status := r.u32(), r.u32()
 		switch op {
+		// parseCompoundCall recorded one name for each of these operations, in order. Take the next name, so that a
+		// later GETFH result can link it to the file's handle.
 		case opLookup, opOpen, opCreate:
 			if len(names) > 0 {
 				name = names[0]
@@ -288,10 +290,11 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opPutFH, opPutRoot, opPutPublic, opLookup, opLookupParent, opRestoreFH, opSaveFH, opDelegReturn, opRenew,
 		opVerify, opNotVerify,
 		opOpenAttr, opReleaseOwner, opDestroySess, opDestroyID, opReclaimDone, opConfirmID:
+	// These results consist only of the status.
 	case opAccess, opCommit:
-		r.skip(8)
+		r.skip(8) // two access masks, or a verifier
 	case opClose, opOpenConfirm, opDowngrade, opLock, opUnlock, opSetClientID:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // state ID, or a client ID and a verifier
 	case opCreate:
 		r.skip(changeInfoBytes)
 		r.skipBitmap()
@@ -306,13 +309,13 @@ func (r *reader) skipOpResult(op uint32) bool {
 	case opReadLink:
 		r.opaque(bufferedMax)
 	case opWrite:
-		r.skip(stateIDBytes)
+		r.skip(stateIDBytes) // count, stability and verifier, which together have the size of a state ID
 	case opSequence:
-		r.skip(stateIDBytes + 20)
+		r.skip(stateIDBytes + 20) // session ID, sequence number, three slot IDs, flags
 	case opFreeState:
 		r.skip(4)
 	case opOpen:
-		r.skip(stateIDBytes + changeInfoBytes + 4)
+		r.skip(stateIDBytes + changeInfoBytes + 4) // the last field holds the result flags
 		r.skipBitmap()
 		r.skipDelegation()
 	default:
@@ -326,12 +329,13 @@ func (r *reader) skipOpResult(op uint32) bool {
 func (r *reader) skipDelegation() {
 	switch r.u32() {
 	case 1:
-		r.skip(stateIDBytes + 4 + 12)
-		r.opaque(nameMax)
+		r.skip(stateIDBytes + 4 + 12) // state ID, recall flag, fixed part of an access control entry
+		r.opaque(nameMax)             // the entry's principal
 	case 2:
-		r.skip(stateIDBytes + 4 + 12 + 12)
+		r.skip(stateIDBytes + 4 + 12 + 12) // the same, with a space limit before the entry
 		r.opaque(nameMax)
 	case 3:
+		// The reasons "contention" and "resource" are followed by a flag.
 		if reason := r.u32(); reason == 1 || reason == 2 {
 			r.skip(4)
 		}

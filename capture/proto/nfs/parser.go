@@ -21,15 +21,24 @@ const (
 	replyDenied     = 1
 )
 
+const (
+	nfsPort = 2049
+
+	// minMessageBytes is the size of the six words with which a call begins. No shorter message is recognised.
+	minMessageBytes = 24
+)
+
 // directionState is the record framing state of one direction.
 type directionState struct {
-	remaining     int // bytes of the current fragment still to come
-	skip          int // how many of the remaining bytes to skip
-	data          int // how many of the remaining bytes are file data for transfer
-	transfer      *transfer
-	fragments     []byte // earlier fragments of the record
-	moreFragments bool   // the fragment is not the record's last
-	outOfSync     bool
+	// Over TCP, a message is sent as a record of one or more fragments. Each fragment begins with a mark of markBytes
+	// bytes, which holds its length and lastFragmentBit.
+	remaining     int       // bytes of the current fragment still to come
+	skipLeft      int       // how many of the remaining bytes to skip
+	fileDataLeft  int       // how many of the remaining bytes are file content, which is written to transfer
+	transfer      *transfer // the file that is being read or written by the current message
+	fragments     []byte    // earlier fragments of the record
+	moreFragments bool      // the fragment is not the record's last
+	outOfSync     bool      // the record boundaries are lost; resync searches for the next record
 }
 
 // call is an RPC call that awaits its reply.
@@ -48,13 +57,13 @@ type readPosition struct {
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	datagram bool
-	dirs     [2]directionState
-	pending  []*call
-	handles  []namedHandle
-	files    []*transfer
-	pool     pieces.Pool
-	creds    credentials
+	datagram     bool
+	dirs         [2]directionState
+	pendingCalls []*call
+	handles      []namedHandle
+	transfers    []*transfer
+	pool         pieces.Pool
+	creds        credentials
 }
 
 type credentials struct {
@@ -76,18 +85,18 @@ func Recognise(p *proto.Probe) proto.Match {
 		if len(b) >= 1 && b[0]&0x80 == 0 {
 			return proto.No
 		}
-		if len(b) < markBytes+24 {
-			if p.Port(2049) {
+		if len(b) < markBytes+minMessageBytes {
+			if p.Port(nfsPort) {
 				return proto.Maybe
 			}
 			return proto.No
 		}
-		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < 24 || n > recordMax {
+		if n := binary.BigEndian.Uint32(b) &^ lastFragmentBit; n < minMessageBytes || n > recordMax {
 			return proto.No
 		}
 		b = b[markBytes:]
 	}
-	if len(b) < 24 {
+	if len(b) < minMessageBytes {
 		return proto.No
 	}
 	kind := binary.BigEndian.Uint32(b[4:])
@@ -97,7 +106,7 @@ func Recognise(p *proto.Probe) proto.Match {
 			return proto.Reversed
 		}
 		return proto.Yes
-	case kind == rpcReply && p.Port(2049) && binary.BigEndian.Uint32(b[8:]) <= replyDenied:
+	case kind == rpcReply && p.Port(nfsPort) && binary.BigEndian.Uint32(b[8:]) <= replyDenied:
 		if p.Dir == flow.ToServer {
 			return proto.Reversed
 		}
@@ -109,7 +118,7 @@ func Recognise(p *proto.Probe) proto.Match {
 // isCall reports whether b begins with an NFS call. A call starts with six 32-bit words (24 bytes): transaction ID,
 // message type, RPC version, program, program version and procedure.
 func isCall(b []byte) bool {
-	if len(b) < 24 {
+	if len(b) < minMessageBytes {
 		return false
 	}
 	version := binary.BigEndian.Uint32(b[16:])
@@ -122,38 +131,43 @@ func isCall(b []byte) bool {
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
 	state := &p.dirs[dir]
 	if p.datagram {
-		markRPC(c, dir == flow.ToClient, b, 0, len(b))
+		// A frame is a byte range that signatures can inspect. The 0 is the size of the record mark, which a datagram
+		// does not have.
+		markRPCFrames(c, dir == flow.ToClient, b, 0, len(b))
 		p.handleMessage(c, dir, b)
-		p.truncateData(state)
+		p.abandonFileData(state)
 		return len(b), proto.Continue
 	}
-	done := 0
-	for done < len(b) {
-		n := p.step(c, dir, b[done:])
+	consumed := 0
+	for consumed < len(b) {
+		n := p.step(c, dir, b[consumed:])
 		if n == 0 {
 			break
 		}
-		done += n
+		consumed += n
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
 // step consumes the next bytes of a direction and returns their number, or 0 if it needs more.
+//
+// A fragment is consumed in up to four steps: its record mark, then up to bufferedMax bytes that are parsed as a
+// message, then the rest of its file content, and finally any other bytes, which are skipped.
 func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	state := &p.dirs[dir]
 	switch {
-	case state.data > 0:
-		n := min(state.data, len(b))
+	case state.fileDataLeft > 0:
+		n := min(state.fileDataLeft, len(b))
 		state.transfer.write(b[:n])
-		state.data = state.data - n
+		state.fileDataLeft = state.fileDataLeft - n
 		state.remaining = state.remaining - n
-		if state.data == 0 {
+		if state.fileDataLeft == 0 {
 			p.finishPiece(state)
 		}
 		return n
-	case state.skip > 0:
-		n := min(state.skip, len(b))
-		state.skip = state.skip - n
+	case state.skipLeft > 0:
+		n := min(state.skipLeft, len(b))
+		state.skipLeft = state.skipLeft - n
 		state.remaining = state.remaining - n
 		return n
 	case state.outOfSync:
@@ -165,11 +179,11 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 		}
 		p.handleFragment(c, dir, b[:buffered])
 		state.remaining -= buffered
-		if state.data > state.remaining { // more data than the record has
+		if state.fileDataLeft > state.remaining { // more data than the record has
 			c.Malformed++
-			state.data = state.remaining
+			state.fileDataLeft = state.remaining
 		}
-		if state.data == 0 {
+		if state.fileDataLeft == 0 {
 			p.finishPiece(state)
 		}
 		return buffered
@@ -179,13 +193,14 @@ func (p *Parser) step(c *proto.Context, dir flow.Direction, b []byte) int {
 	}
 	mark := binary.BigEndian.Uint32(b)
 	n := mark &^ lastFragmentBit
-	if n > recordMax || n == 0 && mark&lastFragmentBit == 0 {
+	isEmptyInnerFragment := n == 0 && mark&lastFragmentBit == 0
+	if n > recordMax || isEmptyInnerFragment {
 		c.Malformed++
 		p.reportMalformed(c, dir)
 		state.outOfSync = true
 		return markBytes
 	}
-	markRPC(c, dir == flow.ToClient, b, markBytes, int(n))
+	markRPCFrames(c, dir == flow.ToClient, b, markBytes, int(n))
 	state.remaining = int(n)
 	state.moreFragments = mark&lastFragmentBit == 0
 	return markBytes
@@ -204,42 +219,44 @@ func (p *Parser) handleFragment(c *proto.Context, dir flow.Direction, b []byte) 
 	state.fragments = append(state.fragments, b...)
 	if !state.moreFragments {
 		p.handleMessage(c, dir, state.fragments)
-		p.truncateData(state)
+		p.abandonFileData(state)
 		state.fragments = nil
 	}
 }
 
-// finishPiece ends the file piece that is being received, and skips the rest of the record.
+// finishPiece ends the piece of a file (the data of one read or write) that is being received, and skips the rest of
+// the record.
 func (p *Parser) finishPiece(state *directionState) {
 	if state.transfer != nil {
-		state.transfer.finish()
+		state.transfer.finishPiece()
 	}
 	state.transfer = nil
-	state.skip = state.remaining
+	state.skipLeft = state.remaining
 }
 
-// truncateData marks the outstanding file data of a message as lost, because no more of it will arrive.
-func (p *Parser) truncateData(state *directionState) {
-	if state.data > 0 {
-		state.transfer.lost(state.data)
-		state.transfer.finish()
-		state.data = 0
+// abandonFileData marks the outstanding file data of a message as lost, because no more of it will arrive.
+func (p *Parser) abandonFileData(state *directionState) {
+	if state.fileDataLeft > 0 {
+		state.transfer.lost(state.fileDataLeft)
+		state.transfer.finishPiece()
+		state.fileDataLeft = 0
 		state.transfer = nil
 	}
 }
 
-// resync looks for the beginning of a record and returns how many bytes come before it.
+// resync looks for the beginning of a record. It returns the number of bytes to consume, which are normally the bytes
+// before that record.
 func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int {
-	for at := 0; at+markBytes+24 <= len(b); at++ {
+	for at := 0; at+markBytes+minMessageBytes <= len(b); at++ {
 		m := b[at+markBytes:]
 		if b[at]&0x80 == 0 || binary.BigEndian.Uint32(b[at:])&^lastFragmentBit > recordMax {
 			continue
 		}
 		// Resume at an NFS call, or at a reply to a pending call.
-		if isCall(m) ||
-			dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply &&
-				p.findCall(binary.BigEndian.Uint32(m)) != nil {
+		isReply := dir == flow.ToClient && binary.BigEndian.Uint32(m[4:]) == rpcReply
+		if isCall(m) || (isReply && p.findCall(binary.BigEndian.Uint32(m)) != nil) {
 			state.outOfSync = false
+			// Returning 0 would mean that more bytes are needed, so consume the record mark instead.
 			if at == 0 {
 				return p.startRecord(state, b)
 			}
@@ -247,7 +264,7 @@ func (p *Parser) resync(state *directionState, dir flow.Direction, b []byte) int
 		}
 	}
 	// Keep the last bytes, which are too few to test but may begin a record.
-	return max(0, len(b)-(markBytes+23))
+	return max(0, len(b)-(markBytes+minMessageBytes-1))
 }
 
 // startRecord begins the record whose mark is at the start of b.
@@ -272,11 +289,12 @@ func (p *Parser) handleMessage(c *proto.Context, dir flow.Direction, b []byte) {
 		p.parseReply(c, r, xid)
 	}
 	if !p.datagram {
+		// The message is complete, so request pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 	}
 }
 
-// reportMalformed creates a transaction that has only the anomaly malformed_data.
+// reportMalformed creates a finished transaction that has only the direction dir and the anomaly malformed_data.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 	t := &Transaction{}
 	t.OneSide = true
@@ -290,7 +308,8 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	state := &p.dirs[dir]
-	// If the unconsumed input begins with a record mark, the gap may lie within that record.
+	// rest is the unconsumed input before the gap of n bytes. If it begins with a record mark, read the mark, because
+	// the gap may lie within that record.
 	if state.remaining == 0 && !state.outOfSync && len(rest) >= markBytes {
 		mark := binary.BigEndian.Uint32(rest)
 		state.remaining = int(mark &^ lastFragmentBit)
@@ -299,18 +318,19 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 	}
 	missing := n + int64(len(rest))
 	state.fragments = nil
+	// If the gap extends beyond the current fragment, or the fragment's length is implausible, the framing is lost.
 	if missing > int64(state.remaining) || state.remaining > recordMax {
-		p.truncateData(state)
+		p.abandonFileData(state)
 		*state = directionState{outOfSync: true}
 		return proto.Continue
 	}
-	if state.data > 0 {
-		lostData := min(state.data, int(missing))
+	if state.fileDataLeft > 0 {
+		lostData := min(state.fileDataLeft, int(missing))
 		state.transfer.lost(lostData)
-		state.data -= lostData
+		state.fileDataLeft -= lostData
 	}
 	state.remaining -= int(missing)
-	if state.data == 0 {
+	if state.fileDataLeft == 0 {
 		p.finishPiece(state)
 	}
 	return proto.Continue
@@ -318,19 +338,20 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
-	p.truncateData(&p.dirs[dir])
-	for _, rpc := range p.pending {
+	p.abandonFileData(&p.dirs[dir])
+	for _, rpc := range p.pendingCalls {
 		if rpc.tx != nil {
 			rpc.tx.end(dir)
 		}
 	}
-	open := p.files[:0]
-	for _, xfer := range p.files {
+	// Close the file transfers of this direction as incomplete, and keep the others.
+	stillOpen := p.transfers[:0]
+	for _, xfer := range p.transfers {
 		if xfer.dir == dir {
 			xfer.close(false)
 			continue
 		}
-		open = append(open, xfer)
+		stillOpen = append(stillOpen, xfer)
 	}
-	p.files = open
+	p.transfers = stillOpen
 }

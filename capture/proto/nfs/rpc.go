@@ -24,9 +24,9 @@ func (p *Parser) begin(c *proto.Context, rpc *call) *Transaction {
 
 // findCall returns the pending call with the given transaction ID, or nil.
 func (p *Parser) findCall(xid uint32) *call {
-	for i := len(p.pending) - 1; i >= 0; i-- {
-		if p.pending[i].xid == xid {
-			return p.pending[i]
+	for i := len(p.pendingCalls) - 1; i >= 0; i-- {
+		if p.pendingCalls[i].xid == xid {
+			return p.pendingCalls[i]
 		}
 	}
 	return nil
@@ -34,28 +34,30 @@ func (p *Parser) findCall(xid uint32) *call {
 
 // addPending stores a call until its reply arrives. At the limit, it abandons the oldest call.
 func (p *Parser) addPending(rpc *call) {
-	if len(p.pending) >= pendingMax {
-		if t := p.pending[0].tx; t != nil {
+	if len(p.pendingCalls) >= pendingMax {
+		if t := p.pendingCalls[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
 			t.end(flow.ToServer)
 			t.end(flow.ToClient)
 		}
-		p.pending = append(p.pending[:0], p.pending[1:]...)
+		p.pendingCalls = append(p.pendingCalls[:0], p.pendingCalls[1:]...)
 	}
-	p.pending = append(p.pending, rpc)
+	p.pendingCalls = append(p.pendingCalls, rpc)
 }
 
 // parseCall parses a call, starting after its message type.
 func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
-	if v, prog := r.u32(), r.u32(); r.failed || v != rpcVersion || prog != nfsProgram {
+	if protocolVersion, program := r.u32(),
+		r.u32(); r.failed || protocolVersion != rpcVersion || program != nfsProgram {
 		return
 	}
 	rpc := &call{xid: xid, version: r.u32(), procedure: r.u32()}
 	credsStart := r.pos
 	p.parseCredentials(r)
+	// A frame is a named range of the message that detection rules can match against.
 	c.Frames.Mark("rpc.creds", r.b, credsStart, r.pos-credsStart)
-	r.skip(4) // flavour of the verifier
-	r.opaque(credsMax)
+	r.skip(4)          // flavour of the verifier
+	r.opaque(credsMax) // body of the verifier
 	// Ignore an unknown version and a retransmitted call, and report a malformed one.
 	if r.failed || rpc.version < 2 || rpc.version > 4 || p.findCall(xid) != nil {
 		if r.failed {
@@ -64,7 +66,8 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		}
 		return
 	}
-	markNFS(c, false, rpc.version, r, p.dirs[flow.ToServer].remaining)
+	const isReply = false
+	markNFSFrames(c, isReply, rpc.version, r, p.dirs[flow.ToServer].remaining)
 	p.addPending(rpc)
 	switch {
 	// Version 4 has two procedures: NULL (0) and COMPOUND (1).
@@ -72,7 +75,7 @@ func (p *Parser) parseCall(c *proto.Context, r *reader, xid uint32) {
 		p.parseCompoundCall(c, rpc, r)
 	case rpc.version == 4:
 		rpc.tx = p.begin(c, rpc)
-		rpc.tx.Operations = []uint32{0}
+		rpc.tx.Operations = []uint32{0} // NULL
 	case rpc.version == 3:
 		p.parseCallV3(c, rpc, r)
 	default:
@@ -94,11 +97,11 @@ func (p *Parser) parseCredentials(r *reader) {
 		p.creds.known = false
 		return
 	}
-	in := &reader{b: b}
-	in.skip(4)
-	machine := in.opaque(machineMax)
-	uid, gid := in.u32(), in.u32()
-	if in.failed {
+	body := &reader{b: b}
+	body.skip(4) // stamp
+	machine := body.opaque(machineMax)
+	uid, gid := body.u32(), body.u32()
+	if body.failed {
 		return
 	}
 	if !bytes.Equal(machine, p.creds.machine) {
@@ -120,9 +123,13 @@ func (p *Parser) beginWithHandle(c *proto.Context, rpc *call, handle []byte) *Tr
 // readName reads and copies a file name.
 func (r *reader) readName() []byte { return bytes.Clone(r.opaque(nameMax)) }
 
-// parseCallV3 parses the arguments of a version 3 call.
+// parseCallV3 parses the arguments of a version 3 call. A handle is the server's opaque identifier of a file or
+// directory.
+//
+// Reads and writes get no transaction of their own. All reads, or all writes, of one file share the transaction of a
+// transfer (see transferFor). A read only remembers its position here, because the data comes with the reply.
 func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
-	if rpc.procedure == 0 {
+	if rpc.procedure == 0 { // NULL takes no handle
 		p.beginWithHandle(c, rpc, nil)
 		return
 	}
@@ -133,27 +140,29 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 		return
 	case v3Write:
 		offset := r.u64()
-		r.skip(8)
-		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v3Write), r, offset, at, n)
+		r.skip(8) // count, stability
+		if dataStart, dataLen := r.locateData(); !r.failed {
+			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v3Write)
+			p.writeFileData(flow.ToServer, xfer, r, offset, dataStart, dataLen)
 			return
 		}
+		// A malformed write gets an ordinary transaction below.
 	}
 	t := p.beginWithHandle(c, rpc, handle)
 	switch rpc.procedure {
 	case v3Lookup, v3Create, v3Mkdir, v3Symlink, v3Mknod, v3Remove, v3Rmdir:
 		t.Name = r.readName()
-		// The replies to lookups and creates return a handle for this name.
-		if rpc.procedure <= v3Mknod {
+		// Except for a removal, the reply returns a handle. Keep the name, so that it can be linked to that handle.
+		if rpc.procedure != v3Remove && rpc.procedure != v3Rmdir {
 			rpc.names = [][]byte{t.Name}
 		}
 	case v3Rename:
 		t.Name = r.readName()
-		r.opaque(handleMax)
+		r.opaque(handleMax) // skip the handle of the target directory
 		t.NewName = r.readName()
 	case v3Link:
 		t.Name = p.nameOf(handle)
-		r.opaque(handleMax)
+		r.opaque(handleMax) // skip the handle of the target directory
 		t.NewName = r.readName()
 	case v3Commit:
 		t.Name = p.nameOf(handle)
@@ -163,7 +172,8 @@ func (p *Parser) parseCallV3(c *proto.Context, rpc *call, r *reader) {
 	}
 }
 
-// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets.
+// parseCallV2 parses the arguments of a version 2 call, whose handles have 32 octets. It treats reads and writes as
+// parseCallV3 does.
 func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 	const handleBytes = 32
 	// NULL, ROOT and WRITECACHE take no handle.
@@ -177,13 +187,15 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		rpc.reads = []readPosition{{bytes.Clone(handle), uint64(r.u32())}}
 		return
 	case v2Write:
-		r.skip(4)
+		r.skip(4) // unused begin offset
 		offset := uint64(r.u32())
-		r.skip(4)
-		if at, n := r.locateData(); !r.failed {
-			p.writeFileData(flow.ToServer, p.transferFor(c, rpc, flow.ToServer, handle, v2Write), r, offset, at, n)
+		r.skip(4) // unused total count
+		if dataStart, dataLen := r.locateData(); !r.failed {
+			xfer := p.transferFor(c, rpc, flow.ToServer, handle, v2Write)
+			p.writeFileData(flow.ToServer, xfer, r, offset, dataStart, dataLen)
 			return
 		}
+		// A malformed write gets an ordinary transaction below.
 	}
 	t := p.beginWithHandle(c, rpc, handle)
 	switch rpc.procedure {
@@ -194,11 +206,11 @@ func (p *Parser) parseCallV2(c *proto.Context, rpc *call, r *reader) {
 		}
 	case v2Rename:
 		t.Name = r.readName()
-		r.skip(handleBytes)
+		r.skip(handleBytes) // the target directory
 		t.NewName = r.readName()
 	case v2Link:
 		t.Name = p.nameOf(handle)
-		r.skip(handleBytes)
+		r.skip(handleBytes) // the target directory
 		t.NewName = r.readName()
 	default:
 		t.Name = p.nameOf(handle)
@@ -211,20 +223,19 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 	if rpc == nil {
 		return // a reply of another RPC program, or to a call that was not seen
 	}
-	for i, o := range p.pending {
-		if o == rpc {
-			p.pending = append(p.pending[:i], p.pending[i+1:]...)
+	for i, pending := range p.pendingCalls {
+		if pending == rpc {
+			p.pendingCalls = append(p.pendingCalls[:i], p.pendingCalls[i+1:]...)
 			break
 		}
 	}
 	// An accepted reply has a verifier before its RPC status. The NFS status follows later.
 	denied := r.u32() != 0
-	status := uint32(0)
 	if !denied {
-		r.skip(4)
-		r.opaque(credsMax)
+		r.skip(4)          // flavour of the verifier
+		r.opaque(credsMax) // body of the verifier
 	}
-	status = r.u32()
+	status := r.u32()
 	if denied || status != 0 {
 		if rpc.tx != nil {
 			rpc.tx.Answered = true
@@ -234,9 +245,10 @@ func (p *Parser) parseReply(c *proto.Context, r *reader, xid uint32) {
 		}
 		return
 	}
-	if rpc.procedure != 0 {
-		markNFS(c, true, rpc.version, r, p.dirs[flow.ToClient].remaining)
-		status = r.u32()
+	if rpc.procedure != 0 { // the NULL procedure has no results
+		const isReply = true
+		markNFSFrames(c, isReply, rpc.version, r, p.dirs[flow.ToClient].remaining)
+		status = r.u32() // the NFS status
 		switch rpc.version {
 		case 4:
 			p.parseCompoundReply(c, rpc, r)
@@ -261,43 +273,46 @@ func (p *Parser) parseReplyV3(c *proto.Context, rpc *call, r *reader, status uin
 			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Create, v3Mkdir, v3Symlink, v3Mknod:
-		if status == 0 && r.u32() == 1 {
+		if status != 0 {
+			return
+		}
+		if hasHandle := r.u32() == 1; hasHandle {
 			p.setName(r.opaque(handleMax), rpc.names[0])
 		}
 	case v3Read:
-		const attributes = 84
-		if r.u32() == 1 {
-			r.skip(attributes)
+		const attributeBytes = 84
+		if hasAttributes := r.u32() == 1; hasAttributes {
+			r.skip(attributeBytes)
 		}
 		if status != 0 || len(rpc.reads) == 0 {
 			return
 		}
-		r.skip(4)
+		r.skip(4) // count
 		eof := r.u32() != 0
 		p.handleReadData(c, rpc, r, rpc.reads[0], v3Read, eof)
 	}
 }
 
 // handleReadData writes the data of a read reply to its file. It returns false if parsing cannot continue after the
-// data.
+// data, because the reply is malformed or the rest of the data has not arrived yet.
 func (p *Parser) handleReadData(
-	c *proto.Context, rpc *call, r *reader, from readPosition, operation uint32, eof bool,
+	c *proto.Context, rpc *call, r *reader, position readPosition, operation uint32, eof bool,
 ) bool {
-	at, n := r.locateData()
+	dataStart, dataLen := r.locateData()
 	if r.failed {
 		return false
 	}
-	if n == 0 {
+	if dataLen == 0 {
 		if eof {
-			p.closeTransfer(from.handle, flow.ToClient)
+			p.closeTransfer(position.handle, flow.ToClient)
 		}
 		return true
 	}
-	xfer := p.transferFor(c, rpc, flow.ToClient, from.handle, operation)
-	complete := p.writeFileData(flow.ToClient, xfer, r, from.offset, at, n)
+	xfer := p.transferFor(c, rpc, flow.ToClient, position.handle, operation)
+	complete := p.writeFileData(flow.ToClient, xfer, r, position.offset, dataStart, dataLen)
 	// Close the file at its end, once every byte up to there has arrived.
-	if eof && complete && xfer.assembler.Next >= from.offset+uint64(n) {
-		p.closeTransfer(from.handle, flow.ToClient)
+	if eof && complete && xfer.assembler.Next >= position.offset+uint64(dataLen) {
+		p.closeTransfer(position.handle, flow.ToClient)
 	}
 	return complete
 }
@@ -309,14 +324,16 @@ func (p *Parser) parseReplyV2(c *proto.Context, rpc *call, r *reader, status uin
 	}
 	switch rpc.procedure {
 	case v2Lookup, v2Create, v2Mkdir:
-		if h := r.readBytes(32); h != nil {
+		const handleBytes = 32
+		if h := r.readBytes(handleBytes); h != nil {
 			p.setName(h, rpc.names[0])
 		}
 	case v2Read:
-		const attributes = 68
-		r.skip(attributes)
+		const attributeBytes = 68
+		r.skip(attributeBytes)
 		if len(rpc.reads) > 0 {
-			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, false)
+			const eof = false // version 2 does not signal the end of a file
+			p.handleReadData(c, rpc, r, rpc.reads[0], v2Read, eof)
 		}
 	}
 }

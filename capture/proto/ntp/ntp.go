@@ -8,7 +8,7 @@ import (
 	"fengsui/capture/proto"
 )
 
-// These are the association modes of RFC 5905, figure 10.
+// These are the association modes of RFC 5905, section 7.3.
 const (
 	ModeReserved = iota
 	ModeSymmetricActive
@@ -28,7 +28,7 @@ const (
 	unixEpochOffset = 2208988800 // seconds from 1900 to 1970
 )
 
-// Progress of a message.
+// These are the values of Progress. An NTP message arrives whole, so it is always Done.
 const (
 	NotStarted = iota
 	Done
@@ -44,7 +44,7 @@ type Transaction struct {
 	Version     uint8
 	Mode        uint8
 	Leap        uint8
-	Stratum     uint8  // time messages only, like the fields through KeyID
+	Stratum     uint8  // Stratum to KeyID are set only for time messages
 	Poll        int8   // log2 of seconds
 	Precision   int8   // log2 of seconds
 	ReferenceID []byte // 4 bytes
@@ -67,8 +67,9 @@ func (t *Transaction) Progress(flow.Direction) int { return Done }
 // Complete implements proto.Transaction.
 func (t *Transaction) Complete(flow.Direction) bool { return true }
 
-// Timed reports whether the message is a time message, with stratum, reference and timestamps.
-func (t *Transaction) Timed() bool { return t.Readable && t.Mode < ModeControl }
+// IsTimeMessage reports whether the message is a time message, with stratum, reference and timestamps. The other kinds
+// are control messages and private messages.
+func (t *Transaction) IsTimeMessage() bool { return t.Readable && t.Mode < ModeControl }
 
 // TransmitTime returns the sender's transmit timestamp, or the zero time if it is unset. NTP time wraps in 2036, so a
 // value in the first half of the era is treated as after the wrap.
@@ -80,7 +81,9 @@ func (t *Transaction) TransmitTime() time.Time {
 	if seconds < 1<<31 {
 		seconds += 1 << 32
 	}
-	return time.Unix(seconds-unixEpochOffset, int64(t.Transmit&0xffffffff*1e9>>32)).UTC()
+	fraction := t.Transmit & 0xffffffff // in units of 2^-32 seconds
+	nanoseconds := int64((fraction * 1e9) >> 32)
+	return time.Unix(seconds-unixEpochOffset, nanoseconds).UTC()
 }
 
 // isPlausible reports whether b has a valid version and mode, and the minimum size for that mode.
@@ -89,18 +92,21 @@ func isPlausible(b []byte) bool {
 		return false
 	}
 	version, mode := b[0]>>3&7, b[0]&7
-	need := headerBytes
+	// Control and private messages have shorter headers than time messages.
+	minBytes := headerBytes
 	switch mode {
 	case ModeReserved:
 		return false
 	case ModeControl:
-		need = controlBytes
+		minBytes = controlBytes
 	case ModePrivate:
-		need = privateBytes
+		minBytes = privateBytes
 	}
-	return version >= 1 && version <= 4 && len(b) >= need
+	return version >= 1 && version <= 4 && len(b) >= minBytes
 }
 
+// parse fills in t from a message, and reports whether the message is valid. The first byte holds, from the top, two
+// bits of leap indicator, three bits of version and three bits of mode.
 func (t *Transaction) parse(b []byte) bool {
 	if !isPlausible(b) {
 		return false
@@ -112,8 +118,9 @@ func (t *Transaction) parse(b []byte) bool {
 	case ModeControl:
 		t.Response = b[1]&0x80 != 0
 		t.OpCode = b[1] & 0x1f
-		n := int(binary.BigEndian.Uint16(b[10:]))
-		t.Data = append([]byte(nil), b[controlBytes:min(len(b), controlBytes+min(n, dataMax))]...)
+		declaredBytes := int(binary.BigEndian.Uint16(b[10:]))
+		dataEnd := min(len(b), controlBytes+min(declaredBytes, dataMax))
+		t.Data = append([]byte(nil), b[controlBytes:dataEnd]...)
 	case ModePrivate:
 		t.Response = b[0]&0x80 != 0
 		t.Request = b[3]
@@ -129,15 +136,16 @@ func (t *Transaction) parse(b []byte) bool {
 	return true
 }
 
-// parseKeyID reads the key identifier from the authenticator after the extension fields. An authenticator is a
-// remainder of 4, 20 or 24 bytes (RFC 7822 7.5).
+// parseKeyID skips the extension fields, and reads the key identifier from the authenticator that follows them. A
+// remainder of 4, 20 or 24 bytes is an authenticator (RFC 7822 7.5). A longer remainder begins with an extension field,
+// which has at least 16 bytes and states its length at offset 2.
 func (t *Transaction) parseKeyID(b []byte) {
 	for len(b) > 24 {
-		n := int(binary.BigEndian.Uint16(b[2:]))
-		if n < 16 || n > len(b) {
+		extensionBytes := int(binary.BigEndian.Uint16(b[2:]))
+		if extensionBytes < 16 || extensionBytes > len(b) {
 			return
 		}
-		b = b[n:]
+		b = b[extensionBytes:]
 	}
 	if len(b) == 4 || len(b) == 20 || len(b) == 24 {
 		t.KeyID = binary.BigEndian.Uint32(b)
@@ -153,12 +161,15 @@ func Recognise(p *proto.Probe) proto.Match {
 	if p.Port(123) {
 		return proto.Yes
 	}
-	// On other ports, require a client or server message of version 3 or later, with a realistic stratum (byte 1), poll
-	// (byte 2) and precision (byte 3), and a transmit timestamp.
-	if mode := b[0] & 7; len(b) == headerBytes && (mode == ModeClient || mode == ModeServer) && b[0]>>3&7 >= 3 &&
-		b[1] <= 16 &&
-		int8(b[2]) >= 3 && int8(b[2]) <= 17 && int8(b[3]) <= -6 && int8(b[3]) >= -32 &&
-		binary.BigEndian.Uint64(b[40:]) != 0 {
+	// On other ports, require a client or server message of version 3 or later, with a realistic stratum, poll interval
+	// and precision, and a transmit timestamp.
+	version, mode := b[0]>>3&7, b[0]&7
+	if len(b) != headerBytes || version < 3 || (mode != ModeClient && mode != ModeServer) {
+		return proto.No
+	}
+	stratum, poll, precision := b[1], int8(b[2]), int8(b[3])
+	realistic := stratum <= 16 && poll >= 3 && poll <= 17 && precision >= -32 && precision <= -6
+	if transmit := binary.BigEndian.Uint64(b[40:]); realistic && transmit != 0 {
 		return proto.Yes
 	}
 	return proto.No

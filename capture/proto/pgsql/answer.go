@@ -14,6 +14,7 @@ var authNames = [...]string{"", "", "kerberos", "password", "crypt", "md5", "scm
 // handleServerMessage handles one message from the server: a type byte, a four-byte length and a body. The response to
 // an encryption request is either an error ('E') or a single byte, which is 'S' to accept SSL and 'G' to accept GSSAPI.
 func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdict {
+	const typeAndLengthBytes = 5
 	b := f.Bytes
 	if t := p.encryption; t != nil {
 		p.encryption = nil
@@ -30,17 +31,17 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 			}
 			return proto.Continue
 		}
-		code, text := parseErrorFields(b[5:])
+		code, text := parseErrorFields(b[typeAndLengthBytes:])
 		t.Fail(code, text)
 		p.finish(t)
 		return proto.Continue
 	}
-	body := b[5:]
+	body := b[typeAndLengthBytes:]
 	if t := p.login; t != nil {
 		p.handleAuthMessage(t, b[0], body)
 		return proto.Continue
 	}
-	if len(p.waiting) == 0 {
+	if len(p.pending) == 0 {
 		return proto.Continue // notices, or the query was lost
 	}
 	p.handleResponse(b[0], body)
@@ -49,19 +50,19 @@ func (p *Parser) handleServerMessage(c *proto.Context, f wire.Frame) proto.Verdi
 
 // handleAuthMessage handles a server message during the login: an authentication request ('R', whose code 0 is success
 // and 10 is SASL), ParameterStatus ('S'), ErrorResponse ('E') or ReadyForQuery ('Z').
-func (p *Parser) handleAuthMessage(t *Transaction, kind byte, body []byte) {
+func (p *Parser) handleAuthMessage(t *Transaction, serverType byte, body []byte) {
 	t.Answering = true
 	r := wire.NewReader(body)
-	switch kind {
+	switch serverType {
 	case 'R':
-		n := r.BE32()
-		if int(n) < len(authNames) && authNames[n] != "" {
-			t.Auth = authNames[n]
+		authCode := r.BE32()
+		if int(authCode) < len(authNames) && authNames[authCode] != "" {
+			t.Auth = authNames[authCode]
 		}
-		if n == 10 {
+		if authCode == 10 {
 			t.Auth = strings.ToLower(boundedString(r.Text()))
 		}
-		if n == 0 {
+		if authCode == 0 {
 			t.Succeed()
 			if t.Auth == "" {
 				t.Auth = "trust"
@@ -87,16 +88,17 @@ func (p *Parser) finishLogin(login *Transaction) {
 	p.login = nil
 }
 
-// parseErrorFields returns the code and message of an ErrorResponse.
+// parseErrorFields returns the code ('C') and message ('M') fields of an ErrorResponse. A zero byte ends the fields.
 func parseErrorFields(b []byte) (code string, message []byte) {
 	r := wire.NewReader(b)
-	for range 32 {
-		kind := r.U8()
-		if kind == 0 {
+	const maxFields = 32
+	for range maxFields {
+		fieldType := r.U8()
+		if fieldType == 0 {
 			break
 		}
 		value := r.Text()
-		switch kind {
+		switch fieldType {
 		case 'C':
 			code = boundedString(value)
 		case 'M':
@@ -108,22 +110,25 @@ func parseErrorFields(b []byte) (code string, message []byte) {
 
 // handleResponse handles one message of the response to the oldest pending request.
 //
-// kind is the server's message type: ReadyForQuery ('Z'), DataRow ('D'), CopyData ('d'), CommandComplete ('C'),
+// serverType is the server's message type: ReadyForQuery ('Z'), DataRow ('D'), CopyData ('d'), CommandComplete ('C'),
 // EmptyQueryResponse ('I'), PortalSuspended ('s'), FunctionCallResponse ('V'), ParseComplete ('1') or ErrorResponse
-// ('E'). A pending request has the client's message type: Query ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F')
-// or Sync ('S').
-func (p *Parser) handleResponse(kind byte, body []byte) {
-	head := p.waiting[0]
-	t := head.tx
-	if kind == 'Z' {
+// ('E').
+//
+// The kind of a pending request is the client's message type, in which the same letters have other meanings: Query
+// ('Q'), Parse ('P'), Execute ('E'), FunctionCall ('F') or Sync ('S'). A batch is a series of Parse and Execute
+// requests that ends with a Sync.
+func (p *Parser) handleResponse(serverType byte, body []byte) {
+	oldest := p.pending[0]
+	t := oldest.tx
+	if serverType == 'Z' {
 		p.readyForQuery()
 		return
 	}
 	if t == nil {
-		return // only the end of the batch is outstanding
+		return // a Sync has no transaction, and only waits for ReadyForQuery
 	}
 	t.Answering = true
-	switch kind {
+	switch serverType {
 	case 'D':
 		t.DataRows++
 		return
@@ -134,11 +139,11 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		t.applyCommandTag(cutNUL(body))
 	case 'I', 's', 'V':
 		t.Succeed()
-		if kind == 's' && t.DataRows > 0 {
+		if serverType == 's' && t.DataRows > 0 {
 			t.AddRows(t.DataRows)
 		}
 	case '1':
-		if head.kind == 'P' {
+		if oldest.kind == 'P' {
 			t.Succeed()
 		}
 	case 'E':
@@ -147,36 +152,41 @@ func (p *Parser) handleResponse(kind byte, body []byte) {
 		return
 	}
 	t.Touch(flow.ToClient)
-	if head.kind == 'E' && (kind == 'C' || kind == 'I' || kind == 's') {
+	// An Execute ends with its own result. The other requests stay pending until ReadyForQuery.
+	isExecute := oldest.kind == 'E'
+	isResult := serverType == 'C' || serverType == 'I' || serverType == 's'
+	if isExecute && isResult {
 		p.finish(t)
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
 }
 
 // abortBatch finishes the pending requests of a batch after an error, because the server does not execute the rest of
 // it. A simple query waits for ReadyForQuery instead.
 func (p *Parser) abortBatch() {
-	t := p.waiting[0].tx
+	t := p.pending[0].tx
 	t.Touch(flow.ToClient)
-	if p.waiting[0].kind != 'E' && p.waiting[0].kind != 'P' {
+	isExecuteOrParse := func(request pendingRequest) bool { return request.kind == 'E' || request.kind == 'P' }
+	if !isExecuteOrParse(p.pending[0]) {
 		return
 	}
-	n := 0
-	for n < len(p.waiting) && p.waiting[n].tx != nil && (p.waiting[n].kind == 'E' || p.waiting[n].kind == 'P') {
-		p.finish(p.waiting[n].tx)
-		n++
+	aborted := 0
+	for aborted < len(p.pending) && p.pending[aborted].tx != nil && isExecuteOrParse(p.pending[aborted]) {
+		p.finish(p.pending[aborted].tx)
+		aborted++
 	}
-	p.waiting = append(p.waiting[:0], p.waiting[n:]...)
+	p.pending = append(p.pending[:0], p.pending[aborted:]...)
 }
 
-// readyForQuery ends a batch or a simple query.
+// readyForQuery ends a batch or a simple query. It finishes the pending requests up to and including the first one that
+// ReadyForQuery answers: a Sync, a Query or a FunctionCall.
 func (p *Parser) readyForQuery() {
-	for i, e := range p.waiting {
-		p.finish(e.tx)
-		if e.kind == 'S' || e.kind == 'Q' || e.kind == 'F' {
-			p.waiting = append(p.waiting[:0], p.waiting[i+1:]...)
+	for i, request := range p.pending {
+		p.finish(request.tx)
+		if request.kind == 'S' || request.kind == 'Q' || request.kind == 'F' {
+			p.pending = append(p.pending[:0], p.pending[i+1:]...)
 			return
 		}
 	}
-	p.waiting = p.waiting[:0]
+	p.pending = p.pending[:0]
 }

@@ -10,45 +10,52 @@ import (
 )
 
 const (
-	messageMax       = 64 << 10
-	serverMessageMax = 1 << 30 // the server's own limit
-	preparedMax      = 256
-	waitingMax       = 128
-	nameMax          = 256
+	messageMax         = 64 << 10 // bytes that are kept of one message; the rest is skipped
+	protocolMessageMax = 1 << 30  // PostgreSQL's own limit on the length of a message
+	startupBytesMax    = 10000
+	preparedMax        = 256
+	pendingMax         = 128
+	nameMax            = 256
 
+	// These codes follow the length of a start-up message. They select protocol version 3, or request a cancellation,
+	// TLS or GSSAPI encryption.
 	codeVersion3 = 3 << 16
 	codeCancel   = 80877102
 	codeSSL      = 80877103
 	codeGSS      = 80877104
 )
 
-// pendingRequest is a request that awaits its response. A Sync has no transaction.
+// pendingRequest is a request that awaits its response. For a Sync message, which ends a batch of requests, tx is nil.
 type pendingRequest struct {
 	tx   *Transaction
 	kind byte // message type: Q, E, F, P (a Parse without Execute) or S
 }
 
 // Parser reads one flow. It implements proto.Parser.
+//
+// prepared maps the name of each prepared statement to its SQL text. portals does the same for portals, which are
+// prepared statements with bound parameters. Each map has at most preparedMax entries.
 type Parser struct {
-	frames     wire.Frames
-	user       string
-	database   string
-	encryption *Transaction // encryption request that awaits its one-byte response
-	login      *Transaction
-	waiting    []pendingRequest
-	prepared   map[string][]byte
-	portals    map[string][]byte
-	parsed     []byte // text of this batch's last Parse, until it is executed
-	hasParsed  bool
+	frames         wire.Frames
+	user           string
+	database       string
+	encryption     *Transaction // encryption request that awaits its one-byte response
+	login          *Transaction
+	pending        []pendingRequest
+	prepared       map[string][]byte
+	portals        map[string][]byte
+	unexecutedText []byte // SQL text of the last Parse since the previous Sync, until an Execute follows
+	hasUnexecuted  bool
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which is true for a datagram flow.
 func New(bool) proto.Parser {
 	p := &Parser{prepared: map[string][]byte{}, portals: map[string][]byte{}}
-	// After a gap, Sync resumes at a Query or Parse from the client, or at a RowDescription, CommandComplete,
-	// ParseComplete or ReadyForQuery from the server.
+	// The Sync callback, which is unrelated to the Sync message, finds a message at which to resume after missing
+	// bytes. It accepts a Query or Parse from the client, and a RowDescription, CommandComplete, ParseComplete or
+	// ReadyForQuery from the server.
 	p.frames = wire.Frames{Max: messageMax, Size: p.messageSize, Sync: func(dir flow.Direction, b []byte) bool {
 		n := p.messageSize(dir, b)
 		if n <= 0 || n > int64(len(b)) {
@@ -57,13 +64,15 @@ func New(bool) proto.Parser {
 		if dir == flow.ToServer {
 			return b[0] == 'Q' || b[0] == 'P'
 		}
-		return b[0] == 'T' || b[0] == 'C' || b[0] == '1' || b[0] == 'Z' && n == 6
+		const readyForQueryBytes = 6
+		return b[0] == 'T' || b[0] == 'C' || b[0] == '1' || (b[0] == 'Z' && n == readyForQueryBytes)
 	}}
 	return p
 }
 
 // messageSize returns the length of the message at the start of b, 0 if more bytes are needed, or -1 if it is invalid.
-// Start-up messages have no type byte, and the response to an encryption request is a single byte.
+// Start-up messages have no type byte. The response to an encryption request is a single byte, unless it is an
+// ErrorResponse ('E').
 func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 	if dir == flow.ToClient && p.encryption != nil && b[0] != 'E' {
 		return 1
@@ -78,7 +87,10 @@ func (p *Parser) messageSize(dir flow.Direction, b []byte) int64 {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint32(b[lengthOffset:]))
-	if n < 4 || n > serverMessageMax || lengthOffset == 0 && (n < 8 || n > 10000) {
+	if n < 4 || n > protocolMessageMax {
+		return -1
+	}
+	if isStartup := lengthOffset == 0; isStartup && (n < 8 || n > startupBytesMax) {
 		return -1
 	}
 	return n + int64(lengthOffset)
@@ -104,7 +116,8 @@ func isKnownType(dir flow.Direction, c byte) bool {
 // Recognise implements proto.Recogniser. It matches the first message of a client.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if len(b) > 0 && b[0] != 0 || len(b) > 1 && b[1] != 0 {
+	// The message begins with a 32-bit length, whose two high bytes are zero.
+	if (len(b) > 0 && b[0] != 0) || (len(b) > 1 && b[1] != 0) {
 		return proto.No
 	}
 	if len(b) < 8 {
@@ -117,8 +130,11 @@ func Recognise(p *proto.Probe) proto.Match {
 	code := binary.BigEndian.Uint32(b[4:])
 	// Accept an encryption request, a cancellation, or a version 3 start-up message whose first parameter looks like a
 	// name.
-	found := n == 8 && (code == codeSSL || code == codeGSS) || n == 16 && code == codeCancel ||
-		code>>16 == 3 && n >= 9 && n <= 10000 && len(b) > 8 && (b[8] >= 'a' && b[8] <= 'z' || b[8] == '_')
+	isEncryptionRequest := n == 8 && (code == codeSSL || code == codeGSS)
+	isCancellation := n == 16 && code == codeCancel
+	isStartup := code>>16 == 3 && n >= 9 && n <= startupBytesMax
+	nameFollows := len(b) > 8 && ((b[8] >= 'a' && b[8] <= 'z') || b[8] == '_')
+	found := isEncryptionRequest || isCancellation || (isStartup && nameFollows)
 	switch {
 	case !found:
 		return proto.No
@@ -130,27 +146,29 @@ func Recognise(p *proto.Probe) proto.Match {
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	done := 0
+	consumed := 0
 	for {
-		f, ok := p.frames.Next(dir, b[done:])
-		done += f.Taken
+		f, ok := p.frames.Next(dir, b[consumed:])
+		consumed += f.Taken
 		if !ok {
 			c.Malformed++
 			p.reportAnomaly(c, dir, "invalid_length")
 			return len(b), proto.Fail
 		}
+		// The next message is not complete yet.
 		if f.Bytes == nil {
-			return done, proto.Continue
+			return consumed, proto.Continue
 		}
-		var v proto.Verdict
+		var verdict proto.Verdict
 		if dir == flow.ToServer {
-			v = p.handleClientMessage(c, f)
+			verdict = p.handleClientMessage(c, f)
 		} else {
-			v = p.handleServerMessage(c, f)
+			verdict = p.handleServerMessage(c, f)
 		}
+		// A message is complete, so the raw stream up to here can be matched against rules.
 		c.Flush[dir] = true
-		if v != proto.Continue {
-			return done, v
+		if verdict != proto.Continue {
+			return consumed, verdict
 		}
 	}
 }
@@ -169,16 +187,17 @@ func (p *Parser) finish(t *Transaction) {
 	if t == nil || t.Over {
 		return
 	}
+	// If the server reported no row count, use the number of DataRow messages.
 	if t.DataRows > 0 && !t.HasRows {
 		t.AddRows(t.DataRows)
 	}
-	// Over marks both sides as complete. Touch has the inspectors look at a side again.
+	// Over marks both sides as complete. Touch schedules a side for another inspection by the detectors.
 	t.Over = true
 	t.Touch(flow.ToServer)
 	t.Touch(flow.ToClient)
 }
 
-// reportAnomaly creates a transaction for a message that cannot be parsed.
+// reportAnomaly creates a transaction for a message that cannot be parsed. The transaction has only the side dir.
 func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly string) {
 	t := &Transaction{Kind: Broken}
 	t.User = p.user
@@ -198,25 +217,27 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 	if b[0] == 0 {
 		return p.handleStartup(c, b)
 	}
+	// Skip the type byte and the 4-byte length.
 	r := wire.NewReader(b[5:])
 	switch b[0] {
 	case 'Q':
 		t := p.begin(c, Query, "")
-		// Keep copies at most messageMax bytes.
+		// wire.Keep returns a copy of at most messageMax bytes.
 		t.Text, _ = wire.Keep(cutNUL(r.Rest()), messageMax)
 		t.SetStatement(t.Text)
 		p.addPending(pendingRequest{t, 'Q'})
 	case 'P':
 		name := boundedString(r.Text())
 		text, _ := wire.Keep(readText(&r), messageMax)
+		// Running out of bytes is an error only if the message was not truncated at messageMax.
 		if r.Short() && !f.Cut() {
 			return p.reportMalformed(c, flow.ToServer)
 		}
 		if _, have := p.prepared[name]; have || len(p.prepared) < preparedMax {
 			p.prepared[name] = text
 		}
-		p.parsed = text
-		p.hasParsed = true
+		p.unexecutedText = text
+		p.hasUnexecuted = true
 	case 'B':
 		portal := boundedString(r.Text())
 		name := boundedString(r.Text())
@@ -230,10 +251,11 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 		t := p.begin(c, Execution, "")
 		t.Text = p.portals[boundedString(r.Text())]
 		t.SetStatement(t.Text)
-		p.parsed = nil
-		p.hasParsed = false
+		p.unexecutedText = nil
+		p.hasUnexecuted = false
 		p.addPending(pendingRequest{t, 'E'})
 	case 'C':
+		// Close applies to a prepared statement ('S') or to a portal.
 		if kind := r.U8(); kind == 'S' {
 			delete(p.prepared, boundedString(r.Text()))
 		} else {
@@ -252,13 +274,13 @@ func (p *Parser) handleClientMessage(c *proto.Context, f wire.Frame) proto.Verdi
 
 // handleSync ends a batch. A statement that was parsed but not executed in the batch becomes a Preparation transaction.
 func (p *Parser) handleSync(c *proto.Context) {
-	if p.hasParsed {
+	if p.hasUnexecuted {
 		t := p.begin(c, Preparation, "")
-		t.Text = p.parsed
+		t.Text = p.unexecutedText
 		t.SetStatement(t.Text)
 		t.Operation = "PREPARE"
-		p.parsed = nil
-		p.hasParsed = false
+		p.unexecutedText = nil
+		p.hasUnexecuted = false
 		p.addPending(pendingRequest{t, 'P'})
 	}
 	p.addPending(pendingRequest{nil, 'S'})
@@ -274,23 +296,24 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) proto.Ver
 	return proto.Continue
 }
 
-// addPending queues a request until its response arrives.
+// addPending queues a request until its response arrives. If the queue is full, the oldest request is finished without
+// a response.
 func (p *Parser) addPending(request pendingRequest) {
-	if len(p.waiting) >= 2*waitingMax {
-		if t := p.waiting[0].tx; t != nil {
+	if len(p.pending) >= 2*pendingMax { // twice, because each Sync takes an entry too
+		if t := p.pending[0].tx; t != nil {
 			t.Anomaly("too_many_transactions")
 			p.finish(t)
 		}
-		p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+		p.pending = append(p.pending[:0], p.pending[1:]...)
 	}
-	p.waiting = append(p.waiting, request)
+	p.pending = append(p.pending, request)
 }
 
 func (p *Parser) finishAll() {
-	for _, e := range p.waiting {
-		p.finish(e.tx)
+	for _, request := range p.pending {
+		p.finish(request.tx)
 	}
-	p.waiting = p.waiting[:0]
+	p.pending = p.pending[:0]
 }
 
 func boundedString(b []byte) string { return string(b[:min(len(b), nameMax)]) }
@@ -325,9 +348,11 @@ func (p *Parser) handleStartup(c *proto.Context, b []byte) proto.Verdict {
 		p.encryption = p.begin(c, Encryption, name)
 	case code == codeCancel:
 		p.finish(p.begin(c, Cancellation, "CANCEL"))
+	// The high 16 bits are the major protocol version.
 	case code>>16 == codeVersion3>>16:
 		t := p.begin(c, Login, "LOGIN")
-		for range 64 {
+		const parametersMax = 64
+		for range parametersMax {
 			name := r.Text()
 			if r.Short() || len(name) == 0 {
 				break

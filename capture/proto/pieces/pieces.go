@@ -17,7 +17,8 @@ const (
 	QueueBytes = 4 << 20
 	FlowBytes  = 16 << 20
 
-	offsetMax = 1 << 40 // a larger offset is invalid, or means the end of the file
+	// Begin ignores a larger offset and appends the piece. Such an offset is invalid or means "end of file".
+	offsetMax = 1 << 40
 )
 
 // Note describes an anomaly of a piece.
@@ -43,14 +44,14 @@ type piece struct {
 
 // File writes pieces to a file in order.
 type File struct {
-	F      *file.File
-	Next   uint64 // offset of the next expected byte
-	pool   *Pool
-	queue  []piece
-	queued int
+	F           *file.File
+	Next        uint64 // offset of the next expected byte
+	pool        *Pool
+	queue       []piece
+	queuedBytes int
 	// These fields describe the piece that is being received.
-	outOfOrder bool
-	overlap    uint64 // bytes of the piece to drop
+	outOfOrder  bool
+	bytesToDrop uint64 // bytes still to drop from the start of the piece
 }
 
 // New returns a File that writes to f and counts its queued bytes in pool.
@@ -65,9 +66,9 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		offset = f.Next
 	}
 	f.outOfOrder = false
-	f.overlap = 0
+	f.bytesToDrop = 0
 	if offset < f.Next {
-		f.overlap = f.Next - offset
+		f.bytesToDrop = f.Next - offset
 		return Overlap
 	}
 	if offset == f.Next {
@@ -76,7 +77,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 	switch {
 	case len(f.queue) >= QueueMax:
 		note = TooMany
-	case f.queued+n > QueueBytes || f.pool.Used+n > FlowBytes:
+	case f.queuedBytes+n > QueueBytes || f.pool.Used+n > FlowBytes:
 		note = TooLarge
 	default:
 		f.outOfOrder = true
@@ -89,7 +90,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		f.F.Gap(int64(offset - f.Next))
 		f.Next = offset
 	} else {
-		f.overlap = f.Next - offset
+		f.bytesToDrop = f.Next - offset
 	}
 	return note
 }
@@ -98,19 +99,21 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 func (f *File) Write(b []byte) bool {
 	if f.outOfOrder {
 		last := &f.queue[len(f.queue)-1]
-		if f.queued+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
-			// Buffer only the bytes that the file stores or hashes, and only while they form a prefix of the piece.
+		// Bytes that would exceed a queue limit are dropped.
+		if f.queuedBytes+len(b) <= QueueBytes && f.pool.Used+len(b) <= FlowBytes {
+			// Buffer only the bytes that the file stores or hashes. at is the position that b will have in the file.
+			// Once a byte of the piece has been left out, buffer no more, so that data remains a prefix of the piece.
 			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
 				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
 			}
 			last.size += len(b)
-			f.queued += len(b)
+			f.queuedBytes += len(b)
 			f.pool.Used += len(b)
 		}
 		return false
 	}
-	skip := min(f.overlap, uint64(len(b)))
-	f.overlap -= skip
+	skip := min(f.bytesToDrop, uint64(len(b)))
+	f.bytesToDrop -= skip
 	b = b[skip:]
 	if len(b) > 0 {
 		f.F.Write(b)
@@ -122,13 +125,14 @@ func (f *File) Write(b []byte) bool {
 // Lost records that the next n bytes of the current piece are missing.
 func (f *File) Lost(n int) {
 	if f.outOfOrder {
-		// drop the rest of the piece
+		// A queued piece cannot have a hole, so the rest of it is discarded. The drop count is set higher than any
+		// piece's length, which makes Write and Lost ignore all further bytes until the next piece begins.
 		f.outOfOrder = false
-		f.overlap = 1 << 63
+		f.bytesToDrop = 1 << 63
 		return
 	}
-	skip := min(f.overlap, uint64(n))
-	f.overlap -= skip
+	skip := min(f.bytesToDrop, uint64(n))
+	f.bytesToDrop -= skip
 	n -= int(skip)
 	if n > 0 {
 		f.F.Gap(int64(n))
@@ -140,13 +144,14 @@ func (f *File) Lost(n int) {
 // file grow.
 func (f *File) Finish() bool {
 	f.outOfOrder = false
-	f.overlap = 0
+	f.bytesToDrop = 0
 	return f.flushQueue(f.Next)
 }
 
-// flushQueue writes, in order, the queued pieces that start below the given offset and those contiguous with them. It
-// records gaps for missing bytes.
-func (f *File) flushQueue(below uint64) (grown bool) {
+// flushQueue writes queued pieces to the file, in order of their offsets. It writes every piece that starts before
+// forceBefore, and records a gap for any bytes that are missing in front of such a piece. It also writes the later
+// pieces that follow without a gap.
+func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 	for len(f.queue) > 0 {
 		first := 0
 		for i := range f.queue {
@@ -155,7 +160,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 			}
 		}
 		p := f.queue[first]
-		if p.offset > f.Next && p.offset >= below {
+		if p.offset > f.Next && p.offset >= forceBefore {
 			break
 		}
 		if p.offset > f.Next {
@@ -163,15 +168,16 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 			f.Next = p.offset
 		}
 		f.queue = append(f.queue[:first], f.queue[first+1:]...)
-		f.queued -= p.size
+		f.queuedBytes -= p.size
 		f.pool.Used -= p.size
-		// Skip the bytes that were already written, write the rest of the buffered prefix, and account for the bytes
-		// that were not buffered.
-		if duplicate := f.Next - p.offset; duplicate < uint64(p.size) {
-			handled := max(uint64(len(p.data)), duplicate)
-			f.F.Write(p.data[min(duplicate, uint64(len(p.data))):])
+		// The piece may begin with bytes that the file already has, and those are left out. The rest of the buffered
+		// prefix is written. The remaining bytes were received but not buffered, because the file does not need them.
+		// Skip adds them to the file's size without recording a gap.
+		if alreadyWritten := f.Next - p.offset; alreadyWritten < uint64(p.size) {
+			handled := max(uint64(len(p.data)), alreadyWritten)
+			f.F.Write(p.data[min(alreadyWritten, uint64(len(p.data))):])
 			f.F.Skip(p.size - int(handled))
-			f.Next += uint64(p.size) - duplicate
+			f.Next += uint64(p.size) - alreadyWritten
 			grown = true
 		}
 	}
@@ -180,6 +186,7 @@ func (f *File) flushQueue(below uint64) (grown bool) {
 
 // Close writes all queued pieces and ends the file. complete is false if the end of the file was not seen.
 func (f *File) Close(complete bool) {
+	// 1 << 63 is beyond the offset of every piece, so this writes the whole queue.
 	f.flushQueue(1 << 63)
 	if complete {
 		f.F.Close()

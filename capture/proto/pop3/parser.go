@@ -29,7 +29,7 @@ type Parser struct {
 	c           *proto.Context
 	lines       [2]line.Cutter
 	waiting     []*Transaction // commands without a complete response, oldest first
-	last        *Transaction
+	lastCommand *Transaction
 	user        []byte
 	mail        *mime.Reader // the mail in the current response
 	atLineStart bool         // the next byte of the mail begins a line
@@ -37,7 +37,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New returns a parser for one flow.
+// New returns a parser for one flow. It ignores its argument, which is true if the flow uses datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise implements proto.Recogniser. It matches the server's greeting or a first command; most commands count only
@@ -49,7 +49,7 @@ func Recognise(p *proto.Probe) proto.Match {
 		if p.Port(110) {
 			words = append(words, "USER ", "AUTH", "STLS\r\n", "QUIT\r\n")
 		}
-	} else if p.Port(110) { // on other ports it may be Redis
+	} else if p.Port(110) { // on other ports, these replies may come from Redis
 		words = append(words, "+OK\r\n", "-ERR ")
 	}
 	best := proto.No
@@ -120,7 +120,9 @@ func argCountRange(command string) (minArgs, maxArgs int, ok bool) {
 
 // handleCommand handles one line from the client.
 func (p *Parser) handleCommand(l line.Line) {
-	if t := p.last; t != nil && t.sasl && !t.Complete(flow.ToClient) {
+	// During a SASL exchange, the client's lines are responses to challenges rather than commands. Touch records that
+	// the transaction has advanced, so that it is inspected again.
+	if t := p.lastCommand; t != nil && t.sasl && !t.Complete(flow.ToClient) {
 		p.handleSASLResponse(t, l.Text)
 		t.Touch(flow.ToServer)
 		return
@@ -129,6 +131,7 @@ func (p *Parser) handleCommand(l line.Line) {
 	t.Line, _ = line.Clip(l.Text, lineBytesMax)
 	word, rest := line.Word(t.Line)
 	t.Command = word
+	// Fold returns the word in upper case, or nil if it is longer than the given number of bytes.
 	if up := line.Fold(word, 8); up != nil {
 		t.Command = up
 	}
@@ -164,12 +167,14 @@ func (p *Parser) handleCommand(l line.Line) {
 	case "CAPA", "RETR", "TOP":
 		t.multiline = true
 	}
+	// AUTH without arguments asks for the list of mechanisms.
 	t.multiline = t.multiline || name == "AUTH" && len(t.Args) == 0
 	t.User = p.user
-	// Commanded means that the command was read or, on the server's side, that its response has begun.
+	// Commanded is the progress value of a side whose first line was read: the client's command or the server's status
+	// line.
 	t.progress[flow.ToServer] = Commanded
 	t.Touch(flow.ToServer)
-	p.last = t
+	p.lastCommand = t
 	if len(p.waiting) >= waitingMax {
 		t.Anomaly("too_many_transactions")
 		p.waiting[0].finish()
@@ -212,6 +217,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	if len(p.waiting) > 0 {
 		t = p.waiting[0]
 	} else {
+		// No command is waiting, as for the server's greeting, so the response gets its own transaction.
 		t = &Transaction{}
 		p.c.Begin(t)
 		p.waiting = append(p.waiting, t)
@@ -225,6 +231,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 		if string(b) == "." {
 			return p.finishResponse(t)
 		}
+		// Remove the extra dot that the server puts before a line that begins with a dot.
 		if len(b) > 1 && b[0] == '.' {
 			b = b[1:]
 		}
@@ -243,6 +250,7 @@ func (p *Parser) handleResponseLine(l line.Line) proto.Verdict {
 	case t.sasl && len(b) > 0 && b[0] == '+' && len(word) == 1: // a challenge
 		return proto.Continue
 	case len(word) > 1 && (word[0] == '+' || word[0] == '-'):
+		// The status is "OK" or "ERR", without its sign. Header is the rest of the status line.
 		t.Status = line.Fold(word[1:], 16)
 		t.Header, _ = line.Clip(rest, rfcResponseBytesMax)
 	}
@@ -270,6 +278,7 @@ func (p *Parser) finishResponse(t *Transaction) proto.Verdict {
 	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
 	p.mail = nil
 	t.finish()
+	// The server has agreed to start TLS. End the remaining commands, and pass the flow to the TLS parser.
 	if string(t.Command) == "STLS" && string(t.Status) == "OK" {
 		t.STLS = true
 		for _, w := range p.waiting {
@@ -349,6 +358,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 	p.c = c
 	if dir == flow.ToServer {
+		// Parse a last command that has no line end, unless it is the remainder of a truncated line.
 		if len(rest) > 0 && !p.lines[dir].Pending() {
 			p.handleCommand(line.Line{Text: rest})
 		}

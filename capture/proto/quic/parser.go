@@ -7,35 +7,53 @@ import (
 )
 
 const (
-	packetsMax   = 16
-	helloMax     = 64 << 10
+	// packetsMax limits the QUIC packets that are parsed in one datagram.
+	packetsMax = 16
+	// helloMax limits the bytes of a hello, which is the TLS ClientHello or ServerHello in the Initial packets.
+	helloMax = 64 << 10
+	// fragmentsMax limits the parts of one hello that may arrive out of order.
 	fragmentsMax = 64
-	connIDMax    = 20
-	clientHello  = 1
-	serverHello  = 2
+	// connIDMax is the maximum length of a connection ID in bytes.
+	connIDMax = 20
+	// clientHello and serverHello are TLS handshake message types.
+	clientHello = 1
+	serverHello = 2
+)
+
+const (
+	longHeaderBit = 0x80 // in the first byte
+
+	// minLongHeaderBytes covers the first byte, the version, and the lengths of the two connection IDs.
+	minLongHeaderBytes = 7
 )
 
 // Recognise is the proto.Recogniser of QUIC: long headers of known versions (RFC 8999, 9000, 9369, drafts, Google's).
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
-	if !p.Datagram || len(b) < 7 {
+	if !p.Datagram || len(b) < minLongHeaderBytes {
 		return proto.No
 	}
-	if b[0]&0x80 != 0 {
+	if b[0]&longHeaderBit != 0 {
 		h, ok := readHeader(b)
+		// Version 0 marks a Version Negotiation packet.
 		if !ok || h.version == 0 {
 			return proto.No
 		}
 		v := h.version
-		// Google's versions are ASCII, such as "Q046" or "T050". IETF drafts start with 0xff0000.
-		known := initialSalt(v) != "" || v>>24 == 'Q' && b[2] == '0' || v>>8 == 0xff0000 || v>>24 == 'T' && b[2] == '0'
+		// Known versions are those with an Initial salt, all IETF drafts, and Google's, which are ASCII, such as "Q046"
+		// or "T050".
+		isDraft := v>>8 == 0xff0000
+		isGoogle := (v>>24 == 'Q' || v>>24 == 'T') && b[2] == '0'
+		known := initialSalt(v) != "" || isDraft || isGoogle
 		// On the QUIC port, also accept the reserved versions (RFC 9000 15), which have the version-independent header
 		// of RFC 8999.
-		if known || p.Port(443) && (v&0x0f0f0f0f == 0x0a0a0a0a) {
+		isReserved := v&0x0f0f0f0f == 0x0a0a0a0a
+		if known || (isReserved && p.Port(443)) {
 			return proto.Yes
 		}
 		return proto.No
 	}
+	// Google QUIC up to version Q043 has a "public header" instead of a long header.
 	if version, _, ok := readPublicHeader(b); ok && version[0] == 'Q' && (p.Port(443) || p.Port(80)) {
 		return proto.Yes
 	}
@@ -47,7 +65,7 @@ type directionState struct {
 	hello       []byte     // the contiguous prefix received so far
 	fragments   []fragment // out-of-order data after that prefix
 	queuedBytes int        // total size of fragments
-	done        bool
+	done        bool       // the hello was parsed or abandoned, so further packets are ignored
 }
 
 // fragment is a part of a hello that arrived out of order.
@@ -64,7 +82,7 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
@@ -103,7 +121,7 @@ const (
 
 // readHeader reads a long header (RFC 8999 5.1, RFC 9000 17.2).
 func readHeader(b []byte) (h header, ok bool) {
-	if len(b) < 7 || b[0]&0x80 == 0 {
+	if len(b) < minLongHeaderBytes || b[0]&longHeaderBit == 0 {
 		return h, false
 	}
 	h.version = be.Uint32(b[1:])
@@ -111,9 +129,13 @@ func readHeader(b []byte) (h header, ok bool) {
 	if h.version >= 0x51303434 && h.version <= 0x51303438 {
 		return readPackedLengthHeader(h.version, b)
 	}
+	// The first byte and the 4-byte version are followed by the destination and the source connection ID. Each ID is
+	// preceded by a length byte.
 	destIDLen := int(b[5])
-	if destIDLen > connIDMax || len(b) < 7+destIDLen {
-		if h.version>>24 == 'Q' && len(b) > 14 { // one byte holds both lengths
+	if destIDLen > connIDMax || len(b) < minLongHeaderBytes+destIDLen {
+		// In Google QUIC, whose versions begin with 'Q', b[5] may hold both lengths. Assume a single ID of 8 bytes,
+		// which ends at offset 14.
+		if h.version>>24 == 'Q' && len(b) > 14 {
 			return header{version: h.version, destID: b[6:14], pnOffset: 14}, true
 		}
 		return h, false
@@ -126,6 +148,8 @@ func readHeader(b []byte) (h header, ok bool) {
 	}
 	at += 1 + srcIDLen
 	h.pnOffset = at
+	// Version Negotiation (version 0) has no further header fields. For a version without a known Initial salt, their
+	// layout is unknown. In both cases h.kind and h.end stay 0.
 	if h.version == 0 || initialSalt(h.version) == "" {
 		return h, true
 	}
@@ -169,7 +193,9 @@ func readVarint(b []byte) (uint64, int) {
 	return v, n
 }
 
-func (p *Parser) begin(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
+// beginTransaction starts the transaction for one packet. OneSide and Only say that it has data in direction dir only,
+// and Touch schedules it for inspection.
+func (p *Parser) beginTransaction(c *proto.Context, dir flow.Direction, version uint32) *Transaction {
 	t := &Transaction{}
 	be.PutUint32(t.Version[:], version)
 	t.OneSide = true
@@ -185,14 +211,14 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		p.parseGoogleQUIC(c, dir, be.Uint32(version[:]), rest)
 		return 0
 	}
-	if b[0]&0x80 == 0 {
+	if b[0]&longHeaderBit == 0 {
 		return 0 // short header: encrypted
 	}
 	h, ok := readHeader(b)
 	if !ok {
 		c.Malformed++
-		if len(b) >= 7 && initialSalt(h.version) != "" {
-			p.begin(c, dir, h.version).Anomaly("error_on_header")
+		if len(b) >= minLongHeaderBytes && initialSalt(h.version) != "" {
+			p.beginTransaction(c, dir, h.version).Anomaly("error_on_header")
 		}
 		return 0
 	}
@@ -200,10 +226,14 @@ func (p *Parser) parsePacket(c *proto.Context, dir flow.Direction, b []byte) int
 		p.parseGoogleQUIC(c, dir, h.version, b[h.pnOffset:])
 		return 0
 	}
-	t := p.begin(c, dir, h.version)
+	t := p.beginTransaction(c, dir, h.version)
+	// Only an Initial packet of a known length can be decrypted. For a packet without a length, h.end is 0, so
+	// returning it skips the rest of the datagram.
 	if h.kind != typeInitial || h.end == 0 {
-		if dir == flow.ToClient && (h.version == 0 || h.end == 0 && h.kind == typeRetry) {
-			// the client restarts with another version or connection ID
+		isVersionNegotiation := h.version == 0
+		isRetry := h.end == 0 && h.kind == typeRetry
+		if dir == flow.ToClient && (isVersionNegotiation || isRetry) {
+			// The client will restart with another version or connection ID.
 			p.keys = nil
 			p.dirs = [2]directionState{}
 		}
@@ -230,6 +260,8 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 			return plain, true
 		}
 	}
+	// Initial keys are derived from the destination ID in a client's packet, so a server's packet cannot supply new
+	// keys.
 	if dir == flow.ToClient {
 		return nil, false
 	}
@@ -238,6 +270,7 @@ func (p *Parser) decrypt(dir flow.Direction, h header, b []byte) ([]byte, bool) 
 		return nil, false
 	}
 	plain, ok := k.side[dir].open(b, h.pnOffset, h.end)
+	// Adopt the new keys if they work, or if there are no others.
 	if ok || p.keys == nil {
 		p.keys = k
 		p.dirs = [2]directionState{}
@@ -262,32 +295,32 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 		switch kind := nextVarint(); kind {
 		case 0, 1: // PADDING, PING
 		case 2, 3: // ACK
-			nextVarint()
-			nextVarint()
+			nextVarint() // largest acknowledged
+			nextVarint() // delay
 			ranges := nextVarint()
-			nextVarint()
+			nextVarint() // first range
 			for i := uint64(0); i < ranges && ok; i++ {
-				nextVarint()
-				nextVarint()
+				nextVarint() // gap
+				nextVarint() // range length
 			}
-			if kind == 3 {
+			if kind == 3 { // three ECN counts follow
 				nextVarint()
 				nextVarint()
 				nextVarint()
 			}
 		case 6: // CRYPTO
-			at, n := nextVarint(), nextVarint()
+			offset, n := nextVarint(), nextVarint()
 			if !ok || n > uint64(len(b)) {
 				return false
 			}
-			p.handleCryptoFrame(t, dir, at, b[:n])
+			p.handleCryptoFrame(t, dir, offset, b[:n])
 			b = b[n:]
 		case 0x1c, 0x1d: // CONNECTION_CLOSE
-			nextVarint()
+			nextVarint() // error code
 			if kind == 0x1c {
-				nextVarint()
+				nextVarint() // frame type
 			}
-			n := nextVarint()
+			n := nextVarint() // length of the reason
 			if !ok || n > uint64(len(b)) {
 				return false
 			}
@@ -300,16 +333,16 @@ func (p *Parser) parseFrames(t *Transaction, dir flow.Direction, b []byte) bool 
 }
 
 // handleCryptoFrame adds the data of a CRYPTO frame, and parses the hello once it is complete.
-func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64, b []byte) {
+func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, offset uint64, b []byte) {
 	state := &p.dirs[dir]
 	if state.done {
 		return
 	}
-	if at+uint64(len(b)) > helloMax {
+	if offset+uint64(len(b)) > helloMax {
 		t.Anomaly("crypto_frag_too_long")
 		return
 	}
-	state.add(int(at), b)
+	state.add(int(offset), b)
 	if len(state.hello) < 4 {
 		return
 	}
@@ -347,25 +380,26 @@ func (p *Parser) handleCryptoFrame(t *Transaction, dir flow.Direction, at uint64
 }
 
 // add inserts b into the hello at the given offset.
-func (s *directionState) add(at int, b []byte) {
-	if at > len(s.hello) {
+func (s *directionState) add(offset int, b []byte) {
+	if offset > len(s.hello) {
 		if len(s.fragments) < fragmentsMax && s.queuedBytes+len(b) <= helloMax {
-			s.fragments = append(s.fragments, fragment{at, append([]byte(nil), b...)})
+			s.fragments = append(s.fragments, fragment{offset, append([]byte(nil), b...)})
 			s.queuedBytes += len(b)
 		}
 		return
 	}
-	if at+len(b) > len(s.hello) {
-		s.hello = append(s.hello, b[len(s.hello)-at:]...)
+	if offset+len(b) > len(s.hello) {
+		s.hello = append(s.hello, b[len(s.hello)-offset:]...)
 	}
 	for range len(s.fragments) { // each pass may make another fragment contiguous
 		merged := false
-		for i, q := range s.fragments {
-			if q.offset > len(s.hello) || q.b == nil {
+		for i, frag := range s.fragments {
+			alreadyMerged := frag.b == nil
+			if frag.offset > len(s.hello) || alreadyMerged {
 				continue
 			}
-			if q.offset+len(q.b) > len(s.hello) {
-				s.hello = append(s.hello, q.b[len(s.hello)-q.offset:]...)
+			if frag.offset+len(frag.b) > len(s.hello) {
+				s.hello = append(s.hello, frag.b[len(s.hello)-frag.offset:]...)
 			}
 			s.fragments[i].b = nil
 			merged = true

@@ -28,14 +28,14 @@ const (
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	tx   *Transaction
-	pdus [2]int
-	tls  proto.Parser // set when the session switches to TLS
+	tx           *Transaction
+	dataPDUCount [2]int
+	tls          proto.Parser // set when the session switches to TLS
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. It ignores its argument.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Recognise is the proto.Recogniser of RDP: a TPKT that holds only an X.224 connection request or confirm. Port 102 is
@@ -43,7 +43,8 @@ func New(bool) proto.Parser { return &Parser{} }
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	switch {
-	case len(b) > 0 && b[0] != tpktVersion || len(b) > 1 && b[1] != 0 || p.Port(102):
+	// A TPKT begins with its version and a reserved zero byte.
+	case len(b) > 0 && b[0] != tpktVersion, len(b) > 1 && b[1] != 0, p.Port(102):
 		return proto.No
 	case len(b) < tpktBytes+x224FixedBytes:
 		if p.Port(3389) {
@@ -51,14 +52,15 @@ func Recognise(p *proto.Probe) proto.Match {
 		}
 		return proto.No
 	}
-	n := int(binary.BigEndian.Uint16(b[2:]))
-	want := byte(x224Request)
+	packetLen := int(binary.BigEndian.Uint16(b[2:]))
+	wantCode := byte(x224Request)
 	if p.Dir == flow.ToClient {
-		want = x224Confirm
+		wantCode = x224Confirm
 	}
 	// The TPKT length must be plausible, the X.224 length byte must cover the rest of the packet, and the PDU type must
 	// suit the direction.
-	if n < tpktBytes+x224FixedBytes || n > connectPDUMax || int(b[4]) != n-tpktBytes-1 || b[5]&0xf0 != want {
+	if packetLen < tpktBytes+x224FixedBytes || packetLen > connectPDUMax || int(b[4]) != packetLen-tpktBytes-1 ||
+		b[5]&0xf0 != wantCode {
 		return proto.No
 	}
 	return proto.Yes
@@ -74,6 +76,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		c.Begin(p.tx)
 	}
 	consumed := 0
+	// Parse one TPKT packet at a time. The loop ends when parsePDU sets p.tls, because the session switches to TLS.
 	for p.tls == nil {
 		rest := b[consumed:]
 		if p.tx.Complete(dir) {
@@ -83,6 +86,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, p.verdict()
 		}
 		if rest[0] != tpktVersion { // the client's TLS data may be seen before the server's response
+			// The client has proposed security protocols and the server's choice is still unknown, so wait for it.
 			if dir == flow.ToServer && !p.tx.Answered && p.tx.Negotiates {
 				return consumed, proto.Continue
 			}
@@ -90,6 +94,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			return consumed, proto.Fail
 		}
 		n := int(binary.BigEndian.Uint16(rest[2:]))
+		// The shortest X.224 header has three bytes.
 		if n < tpktBytes+3 {
 			p.fail(c)
 			return consumed, proto.Fail
@@ -99,8 +104,10 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		p.parsePDU(c, dir, rest[tpktBytes:n])
 		consumed += n
+		// A message is complete, so ask for the raw stream to be matched against rules up to here.
 		c.Flush[dir] = true
 	}
+	// The session has just switched to TLS, so any remaining bytes belong to the TLS parser.
 	if consumed == len(b) {
 		return consumed, proto.Continue
 	}
@@ -114,13 +121,15 @@ func (p *Parser) parseTLS(c *proto.Context, dir flow.Direction, b []byte) (int, 
 	flush := c.Flush
 	n, v := p.tls.Data(c, dir, b)
 	if v == proto.Sealed {
-		// the end of the handshake does not end inspection
+		// Sealed would end rule matching for the encrypted rest of the flow. Stop ends only the parsing. The TLS
+		// parser's request to flush is undone too.
 		v = proto.Stop
 		c.Flush = flush
 	}
 	return n, v
 }
 
+// verdict stops the parsing once both directions are complete, unless the session continues with TLS.
 func (p *Parser) verdict() proto.Verdict {
 	if p.tx.Complete(flow.ToServer) && p.tx.Complete(flow.ToClient) && p.tls == nil {
 		return proto.Stop
@@ -153,11 +162,14 @@ func (p *Parser) parsePDU(c *proto.Context, dir flow.Direction, b []byte) {
 		case t.Selected != ProtocolRDP:
 			t.advance(flow.ToServer, Done)
 			t.advance(flow.ToClient, Done)
+			// The argument says that the flow does not consist of datagrams.
 			p.tls = tls.New(false)
 		}
+	// A direction is done once its MCS connect PDU, which holds the session's settings, has been found, or after
+	// pdusMax PDUs without it.
 	case code == x224Data:
-		p.pdus[dir]++
-		if t.parseSettings(dir, b) || p.pdus[dir] >= pdusMax {
+		p.dataPDUCount[dir]++
+		if t.parseSettings(dir, b) || p.dataPDUCount[dir] >= pdusMax {
 			t.advance(dir, Done)
 		}
 	default:
@@ -174,6 +186,7 @@ func (t *Transaction) parseRequest(b []byte) {
 		if value, isCookie := bytes.CutPrefix(text, []byte("Cookie: mstshash=")); isCookie {
 			t.Cookie = append([]byte(nil), value[:min(len(value), cookieMax)]...)
 		} else {
+			// Any other line is a routing token for a load balancer.
 			text = bytes.TrimPrefix(text, []byte("Cookie: msts="))
 			t.Token = append([]byte(nil), text[:min(len(text), cookieMax)]...)
 		}
@@ -192,6 +205,7 @@ func (t *Transaction) parseConfirm(b []byte) {
 	}
 	switch b[0] {
 	case negResponse:
+		// The second byte holds flags for the features that the server supports.
 		t.Supports = b[1]
 		t.Selected = binary.LittleEndian.Uint32(b[4:])
 	case negFailure:

@@ -11,12 +11,13 @@ import (
 	"fengsui/capture/proto/database"
 )
 
-// Progress of one side.
+// These are the values of Transaction.Progress, which says how far one direction of a transaction has been parsed.
 const (
 	NotStarted = iota
 	Done
 )
 
+// pendingMax limits the commands of one flow that await their reply.
 const pendingMax = 1024
 
 // Transaction is one command with its reply.
@@ -91,12 +92,14 @@ var multiKeyCommands = map[string]bool{
 	"SSUBSCRIBE": true,
 }
 
-// describeCommand sets the operation, statement and objects from t.Words.
+// describeCommand fills in the embedded database.Access from t.Words: the operation, the statement with its passwords
+// masked, and the keys that the command accesses. truncated says that the decoder kept only a part of the command.
 func (t *Transaction) describeCommand(truncated bool) {
-	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), 64)]))
+	const nameBytesMax = 64
+	name := strings.ToUpper(string(t.Words[0][:min(len(t.Words[0]), nameBytesMax)]))
 	operation := name
 	if containerCommands[name] && len(t.Words) > 1 {
-		operation += " " + strings.ToUpper(string(t.Words[1][:min(len(t.Words[1]), 64)]))
+		operation += " " + strings.ToUpper(string(t.Words[1][:min(len(t.Words[1]), nameBytesMax)]))
 	}
 	var keys []string
 	switch {
@@ -113,6 +116,7 @@ func (t *Transaction) describeCommand(truncated bool) {
 	}
 	t.Text = bytes.Join(t.Words, []byte{' '})
 	t.SetCommand(operation, bytes.Join(maskSecrets(name, t.Words), []byte{' '}), keys...)
+	// Cut marks the statement as truncated. SetCommand sets it too, if the statement is too long.
 	t.Cut = t.Cut || truncated
 }
 
@@ -127,25 +131,30 @@ func maskSecrets(name string, words [][]byte) [][]byte {
 	wordIs := func(i int, word string) bool { return i < len(words) && strings.EqualFold(string(words[i]), word) }
 	switch name {
 	case "AUTH":
-		// The password is the last word. A bare AUTH has none, so the index is moved out of range.
-		hide(len(words) - 1 + boolInt(len(words) == 1))
+		// The password is the last word. A bare AUTH has none.
+		if len(words) > 1 {
+			hide(len(words) - 1)
+		}
 	case "HELLO", "MIGRATE":
 		for i := range words {
-			if wordIs(i, "AUTH2") || name == "HELLO" && wordIs(i, "AUTH") {
-				hide(i + 2)
+			if wordIs(i, "AUTH2") || (name == "HELLO" && wordIs(i, "AUTH")) {
+				hide(i + 2) // a user name comes before the password
 			} else if wordIs(i, "AUTH") {
 				hide(i + 1)
 			}
 		}
 	case "CONFIG":
+		// CONFIG SET is followed by pairs of a setting and its value.
 		for i := 2; i+1 < len(words); i += 2 {
-			if w := strings.ToLower(string(words[i])); wordIs(1, "SET") &&
-				(strings.Contains(w, "pass") || w == "masterauth") {
+			setting := strings.ToLower(string(words[i]))
+			if wordIs(1, "SET") && (strings.Contains(setting, "pass") || setting == "masterauth") {
 				hide(i + 1)
 			}
 		}
 	case "ACL":
+		// The rules begin after ACL SETUSER and the user's name.
 		for i := 3; i < len(words); i++ {
+			// These rules add or remove a password or its hash. Keep only the rule's first character.
 			if wordIs(1, "SETUSER") && len(words[i]) > 0 && strings.IndexByte("><#!", words[i][0]) >= 0 {
 				out[i] = append(words[i][:1:1], "***"...)
 			}
@@ -161,26 +170,31 @@ func boolInt(b bool) int {
 	return 0
 }
 
-// Recognise is the proto.Recogniser: a client's command as an array of strings.
+// Recognise is the proto.Recogniser of Redis. It matches a client's command sent as an array of strings, which begins
+// with "*", the element count, CRLF and "$".
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	if len(b) == 0 || b[0] != '*' {
 		return proto.No
 	}
-	line, rest, complete := bytes.Cut(b[:min(len(b), 16)], []byte("\r\n"))
+	const firstLineBytesMax = 16
+	line, rest, complete := bytes.Cut(b[:min(len(b), firstLineBytesMax)], []byte("\r\n"))
 	for _, c := range line[1:] {
-		if (c < '0' || c > '9') && (c != '\r' || complete) {
+		isDigit := c >= '0' && c <= '9'
+		mayBeginLineEnd := c == '\r' && !complete
+		if !isDigit && !mayBeginLineEnd {
 			return proto.No
 		}
 	}
 	switch {
-	case !complete && len(b) >= 16:
+	case !complete && len(b) >= firstLineBytesMax:
 		return proto.No
 	case !complete || len(rest) == 0:
 		return proto.Maybe
 	case len(line) < 2 || rest[0] != '$':
 		return proto.No
-	// A command from the supposed server means that the flow's direction was guessed wrongly.
+	// A command from the supposed server, while the supposed client has the Redis port, means that the flow's direction
+	// was guessed wrongly.
 	case p.Dir == flow.ToClient && p.Port(6379) && p.ClientPort == 6379:
 		return proto.Reversed
 	case p.Dir == flow.ToClient:
@@ -200,9 +214,10 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
+	// Only a client may send inline commands, which are plain lines of text.
 	p.decoders[flow.ToServer].inline = true
 	return p
 }
@@ -212,8 +227,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	if p.outOfSync[dir] {
 		// After a gap, drop data until it begins with a command or, while a command is pending, with the type byte of a
 		// reply.
-		if dir == flow.ToServer && b[0] != '*' ||
-			dir == flow.ToClient && (len(p.pending) == 0 || bytes.IndexByte([]byte("+-:$*_,#(!=%~>|"), b[0]) < 0) {
+		if dir == flow.ToServer && b[0] != '*' {
+			return len(b), proto.Continue
+		}
+		const replyTypes = "+-:$*_,#(!=%~>|"
+		if dir == flow.ToClient && (len(p.pending) == 0 || strings.IndexByte(replyTypes, b[0]) < 0) {
 			return len(b), proto.Continue
 		}
 		p.outOfSync[dir] = false
@@ -226,7 +244,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if !ok {
 			c.Malformed++
 			if len(p.pending) > 0 {
-				p.pending[0].Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.pending[0].Anomaly(anomaly)
 			}
 			p.finishAll()
 			return len(b), proto.Fail
@@ -239,19 +261,22 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			p.handleReply(&d.current)
 		}
+		// The message is complete, so ask for the raw stream up to here to be matched against the rules.
 		c.Flush[dir] = true
 	}
 	return consumed, proto.Continue
 }
 
-func (p *Parser) handleCommand(c *proto.Context, r *message) {
-	if len(r.words) == 0 {
+// handleCommand begins a transaction for a command, and queues it until its reply arrives. Touch schedules one
+// direction of the transaction for inspection.
+func (p *Parser) handleCommand(c *proto.Context, msg *message) {
+	if len(msg.words) == 0 {
 		return
 	}
-	t := &Transaction{Words: r.words, repliesExpected: 1}
+	t := &Transaction{Words: msg.words, repliesExpected: 1}
 	t.User = p.user
 	t.Database = p.database
-	t.describeCommand(r.truncated)
+	t.describeCommand(msg.truncated)
 	switch t.Operation {
 	case "AUTH":
 		t.User = "default"
@@ -269,6 +294,7 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 			t.Database = string(t.Words[1][:min(len(t.Words[1]), 16)])
 		}
 	case "SUBSCRIBE", "PSUBSCRIBE", "SSUBSCRIBE":
+		// The server confirms each channel with its own reply.
 		t.repliesExpected = max(1, len(t.Words)-1)
 	}
 	c.Begin(t)
@@ -282,31 +308,34 @@ func (p *Parser) handleCommand(c *proto.Context, r *message) {
 
 // handleReply assigns a reply to the oldest pending command. The reply types used here are errors ('-' and '!'), pushes
 // ('>'), aggregates ('*', '~' and '%'), bulk strings ('$') and integers (':').
-func (p *Parser) handleReply(r *message) {
+func (p *Parser) handleReply(msg *message) {
 	if len(p.pending) == 0 {
 		return // a pub/sub message, or a reply whose command was lost
 	}
 	t := p.pending[0]
-	if r.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
+	// A push is not a reply, unless it confirms a SUBSCRIBE or UNSUBSCRIBE command.
+	if msg.kind == '>' && !strings.HasSuffix(t.Operation, "SUBSCRIBE") {
 		return
 	}
-	text := r.line
-	if r.kind == '!' && len(r.words) > 0 {
-		text = r.words[0]
+	text := msg.line
+	if msg.kind == '!' && len(msg.words) > 0 {
+		text = msg.words[0]
 	}
-	if r.kind == '-' || r.kind == '!' {
+	if msg.kind == '-' || msg.kind == '!' {
 		code, _, _ := bytes.Cut(text, []byte{' '})
 		t.Fail(string(code), text)
 	} else {
 		t.Succeed()
 	}
-	switch r.kind {
+	// Count the values that the command returned or affected as its rows. A bulk string is one row unless it is null.
+	// For a multi-key command such as DEL, an integer reply is taken as the count.
+	switch msg.kind {
 	case '*', '~', '%':
-		t.AddRows(uint64(r.count))
+		t.AddRows(uint64(msg.count))
 	case '$':
-		t.AddRows(uint64(boolInt(!r.null)))
+		t.AddRows(uint64(boolInt(!msg.null)))
 	case ':':
-		if n, err := strconv.ParseUint(string(r.line), 10, 63); err == nil && multiKeyCommands[t.Operation] {
+		if n, err := strconv.ParseUint(string(msg.line), 10, 63); err == nil && multiKeyCommands[t.Operation] {
 			t.AddRows(n)
 		}
 	}
@@ -314,6 +343,7 @@ func (p *Parser) handleReply(r *message) {
 	if t.repliesExpected > 0 {
 		return
 	}
+	// A new user or database applies to later commands only once the server has accepted it.
 	if t.Outcome == database.Success {
 		switch t.Operation {
 		case "AUTH", "HELLO":
@@ -344,7 +374,7 @@ func (p *Parser) finishAll() {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	d := &p.decoders[dir]
-	if d.bulkRemaining > n+2 { // inside a string whose length is known
+	if d.bulkRemaining > n+2 { // the gap lies inside a bulk string and ends before its CRLF
 		d.bulkRemaining -= n
 		d.wordTruncated = true
 		return proto.Continue
@@ -354,7 +384,10 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) pr
 		p.decoders[i].reset()
 	}
 	// The replies are out of sync after any gap, and the commands only after a gap of their own.
-	p.outOfSync[flow.ToServer], p.outOfSync[flow.ToClient] = p.outOfSync[flow.ToServer] || dir == flow.ToServer, true
+	p.outOfSync[flow.ToClient] = true
+	if dir == flow.ToServer {
+		p.outOfSync[flow.ToServer] = true
+	}
 	return proto.Continue
 }
 

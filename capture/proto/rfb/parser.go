@@ -12,8 +12,8 @@ const (
 	versionBytes    = 12 // "RFB 003.008\n"
 	challengeBytes  = 16
 	serverInitBytes = 24 // ServerInit without the name
-	textMax         = 255
-	typesMax        = 32
+	maxStringBytes  = 255
+	maxOfferedTypes = 32
 )
 
 // step is the message that a side is expected to send next.
@@ -21,16 +21,17 @@ type step uint8
 
 const (
 	stepVersion   step = iota
-	stepSecurity       // server: type or list of types; client: its choice
-	stepChallenge      // server: challenge; client: answer
-	stepResult         // server
-	stepReason         // server: the failure reason; ends the session
-	stepInit           // server: ServerInit; client: ClientInit
-	stepWait           // waiting for a message from the other side
+	stepSecurity       // the server sends a security type or a list of types; the client sends its choice
+	stepChallenge      // the server sends a challenge; the client sends its response
+	stepResult         // the server sends the result of the authentication
+	stepReason         // the server sends the reason for a failure, which ends the session
+	stepInit           // the server sends ServerInit; the client sends ClientInit
+	stepWait           // this side sends nothing until a message from the other side sets its next step
 	stepDone
 )
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser reads the handshake of one RFB (VNC) flow, and implements proto.Parser. The whole handshake is one
+// transaction. next holds the expected step for each direction.
 type Parser struct {
 	tx   *Transaction
 	next [2]step
@@ -41,12 +42,12 @@ var _ proto.Parser = (*Parser)(nil)
 // New returns a parser. The argument, which is set for datagram flows, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
-// Recognise is the proto.Recogniser: the version line, from either side.
+// Recognise implements proto.Recogniser. It matches the version line, which either side may send.
 func Recognise(p *proto.Probe) proto.Match {
-	const word = "RFB "
-	n := min(len(p.Data), len(word))
+	const prefix = "RFB "
+	n := min(len(p.Data), len(prefix))
 	switch {
-	case string(p.Data[:n]) != word[:n]:
+	case string(p.Data[:n]) != prefix[:n]:
 		return proto.No
 	case len(p.Data) < versionBytes:
 		return proto.Maybe
@@ -71,11 +72,11 @@ func parseVersion(b []byte) (v Version, ok bool) {
 		}
 		return n, true
 	}
-	var good [2]bool
-	v.Major, good[0] = number(b[4:7])
-	v.Minor, good[1] = number(b[8:11])
+	var valid [2]bool
+	v.Major, valid[0] = number(b[4:7])
+	v.Minor, valid[1] = number(b[8:11])
 	v.Seen = true
-	return v, good[0] && good[1]
+	return v, valid[0] && valid[1]
 }
 
 // minorVersion returns the negotiated minor version. The client's version takes precedence.
@@ -107,6 +108,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		c.Frames.Mark("pdu", b, consumed, n)
 		consumed += n
+		// A message is complete, so request pattern matching of the raw stream up to here.
 		c.Flush[dir] = true
 	}
 	return consumed, p.verdict()
@@ -135,6 +137,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		}
 		t.Version[dir] = v
 		p.next[dir] = stepSecurity
+		// advance records how far this side has progressed, so that rules that wait for that stage can run.
 		t.advance(dir, VersionDone)
 		return versionBytes
 	case stepSecurity:
@@ -165,6 +168,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		if dir == flow.ToClient {
 			return p.parseServerInit(c, b)
 		}
+		// This is ClientInit, whose only byte is the shared flag. With VNC authentication, it must not precede the
+		// server's result.
 		if t.SecuritySeen && t.Security == SecurityVNC && !t.ResultSeen {
 			return p.fail(c, "confused_state", b)
 		}
@@ -189,6 +194,7 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 		return 4
 	}
 	n := int(b[0])
+	// An empty list means that the server refuses the connection. It sends the reason next.
 	if n == 0 {
 		p.next[flow.ToClient] = stepReason
 		return 1
@@ -196,8 +202,9 @@ func (p *Parser) parseSecurityOffer(c *proto.Context, b []byte) int {
 	if len(b) < 1+n {
 		return 0
 	}
-	t.Offered = append(t.Offered, b[1:1+min(n, typesMax)]...)
+	t.Offered = append(t.Offered, b[1:1+min(n, maxOfferedTypes)]...)
 	p.next[flow.ToClient] = stepWait
+	// Touch records that this side has new data, so that rules inspect it.
 	t.Touch(flow.ToClient)
 	return 1 + n
 }
@@ -253,9 +260,12 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	switch {
 	case t.Result == ResultOK:
 		p.next[flow.ToClient] = stepInit
+		// ResultTooMany (too many attempts) is the highest defined result. An unknown result ends the parsing.
 	case t.Result > ResultTooMany:
 		t.Anomaly("unknown_security_result")
-		fallthrough
+		p.finishSide(flow.ToClient)
+		p.finishSide(flow.ToServer)
+	// Before version 3.8, no reason follows a failure.
 	case t.minorVersion() < 8:
 		p.finishSide(flow.ToClient)
 		p.finishSide(flow.ToServer)
@@ -265,18 +275,18 @@ func (p *Parser) parseSecurityResult(c *proto.Context, b []byte) int {
 	return 4
 }
 
-// readString parses a string with a four-byte length prefix. n is the number of bytes consumed, or 0 if more are
-// needed.
+// readString parses a string with a four-byte length prefix, and returns at most its first maxStringBytes bytes. It
+// does not wait for the rest of a longer string. n is the number of bytes consumed, or 0 if more are needed.
 func readString(b []byte) (s []byte, n int) {
 	if len(b) < 4 {
 		return nil, 0
 	}
 	size := binary.BigEndian.Uint32(b)
 	have := uint32(len(b) - 4)
-	if have < min(size, textMax) {
+	if have < min(size, maxStringBytes) {
 		return nil, 0
 	}
-	s = append([]byte(nil), b[4:4+min(size, textMax)]...)
+	s = append([]byte(nil), b[4:4+min(size, maxStringBytes)]...)
 	return s, 4 + int(min(size, have))
 }
 
@@ -295,6 +305,7 @@ func (p *Parser) parseServerInit(c *proto.Context, b []byte) int {
 	if len(b) < serverInitBytes {
 		return 0
 	}
+	// The last four bytes of the fixed part are the length prefix of the name.
 	name, n := readString(b[serverInitBytes-4:])
 	if n == 0 {
 		return 0
@@ -317,7 +328,8 @@ func (p *Parser) finishSide(dir flow.Direction) {
 	p.tx.advance(dir, Done)
 }
 
-// fail records an anomaly for an invalid message and stops parsing both directions.
+// fail records an anomaly for an invalid message and stops parsing both directions. It returns len(b), so that the
+// remaining bytes count as consumed.
 func (p *Parser) fail(c *proto.Context, anomaly string, b []byte) int {
 	c.Malformed++
 	p.tx.Anomaly(anomaly)

@@ -53,18 +53,19 @@ func (m *Message) parseStartLine(b []byte) bool {
 	}
 	m.Request = true
 	method, rest, ok := bytes.Cut(b, []byte{' '})
-	uri, version, ok2 := bytes.Cut(rest, []byte{' '})
+	uri, version, hasVersion := bytes.Cut(rest, []byte{' '})
 	m.Method = method
 	m.URI = uri
 	m.Version = bytes.TrimSpace(version)
-	return ok && ok2 && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
+	return ok && hasVersion && isMethodToken(method) && len(uri) > 0 && line.HasFold(m.Version, "SIP/")
 }
 
 // isMethodToken reports whether b is a valid method name.
 func isMethodToken(b []byte) bool {
 	for _, c := range b {
-		if (c < 'A' || c > 'Z') && (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.' &&
-			c != '!' {
+		isAlphanumeric := 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9'
+		isPunctuation := c == '-' || c == '_' || c == '.' || c == '!'
+		if !isAlphanumeric && !isPunctuation {
 			return false
 		}
 	}
@@ -85,6 +86,7 @@ func (m *Message) parseHeaders(b []byte) {
 			f := &m.Fields[len(m.Fields)-1]
 			l = bytes.TrimSpace(l)
 			if len(l) > 0 && len(f.Value)+len(l) < fieldBytesMax {
+				// Capping the capacity makes append copy the value instead of writing in place.
 				f.Value = append(append(f.Value[:len(f.Value):len(f.Value)], ' '), l...)
 			}
 			continue
@@ -98,7 +100,7 @@ func (m *Message) parseHeaders(b []byte) {
 			continue
 		}
 		value, _ = line.Clip(bytes.TrimSpace(value), fieldBytesMax)
-		m.Fields = append(m.Fields, Field{canonical, value})
+		m.Fields = append(m.Fields, Field{Name: canonical, Value: value})
 	}
 }
 
@@ -115,11 +117,13 @@ func (m *Message) canExceedFieldLimit(name string) bool {
 // canonicalName returns a field name in lower case, with compact forms expanded (RFC 3261 7.3.3 and later
 // registrations).
 func canonicalName(b []byte) string {
-	if len(b) > 64 {
+	const nameBytesMax = 64 // longer than any known name
+	if len(b) > nameBytesMax {
 		return ""
 	}
 	if len(b) == 1 {
-		switch b[0] | 0x20 {
+		const lowerCaseBit = 0x20
+		switch b[0] | lowerCaseBit {
 		case 'a':
 			return "accept-contact"
 		case 'b':
@@ -198,7 +202,8 @@ func (m *Message) user() []byte {
 	prefix := []byte(`username="`)
 	for _, name := range [...]string{"authorization", "proxy-authorization"} {
 		value := m.Get(name)
-		// Lowering the whole value would shift the positions, since it replaces invalid bytes with longer ones.
+		// Search in place. Converting the value to lower case first would shift the offsets, because the conversion
+		// replaces each invalid byte with a longer sequence.
 		for i := 0; i+len(prefix) <= len(value); i++ {
 			if bytes.EqualFold(value[i:i+len(prefix)], prefix) {
 				user, _, _ := bytes.Cut(value[i+len(prefix):], []byte{'"'})
@@ -225,19 +230,21 @@ func (m *Message) extractSDP() {
 			return
 		}
 		// Use the first part whose content type is SDP.
-		for rest := m.Body; ; {
+		rest := m.Body
+		for {
 			_, after, found := bytes.Cut(rest, append([]byte("--"), boundary...))
 			if !found {
 				return
 			}
 			part, _, _ := bytes.Cut(after, append([]byte("--"), boundary...))
+			// The part's headers begin on the line after the boundary. inner is used only to parse them.
 			var inner Message
 			if at := bytes.IndexByte(part, '\n'); at >= 0 {
 				inner.parseHeaders(part[at+1:])
 			}
-			if end := findBodyStart(part, 0); end >= 0 &&
-				bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
-				m.SDP = parseSDP(part[end:])
+			bodyStart := findBodyStart(part, 0)
+			if bodyStart >= 0 && bytes.Contains(bytes.ToLower(inner.Get("content-type")), []byte("application/sdp")) {
+				m.SDP = parseSDP(part[bodyStart:])
 				return
 			}
 			rest = after
@@ -248,6 +255,7 @@ func (m *Message) extractSDP() {
 // findBodyStart returns the offset after the first empty line, or -1 if there is none. from is the number of bytes
 // already searched.
 func findBodyStart(b []byte, from int) int {
+	// Start three bytes early, because "\n\r\n" may straddle the end of the bytes already searched.
 	for i := max(from-3, 0); i < len(b); i++ {
 		k := bytes.IndexByte(b[i:], '\n')
 		if k < 0 {

@@ -12,8 +12,10 @@ import (
 type directionState struct {
 	tx            *Transaction // the message whose body is being read
 	bodyRemaining int64        // body bytes still expected
-	scanned       int          // unconsumed bytes already searched for the empty line
-	outOfSync     bool
+	// how many of the unconsumed bytes were already searched for the empty line that ends the headers
+	scanned int
+	// outOfSync is set after a gap or an invalid message. Input is then skipped up to the next start line.
+	outOfSync bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
@@ -60,6 +62,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			rest = b[consumed:]
 			side.outOfSync = !canBeStartLine(rest)
 			if side.outOfSync {
+				// Keep an incomplete line for the next call, unless it has grown too long.
 				if len(rest) > fieldBytesMax {
 					consumed = len(b)
 				}
@@ -67,11 +70,12 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			}
 			continue
 		}
+		// A new message begins at rest.
 		end := findBodyStart(rest, side.scanned)
 		if end < 0 {
 			side.scanned = len(rest)
 			if len(rest) <= headerBytesMax {
-				break
+				return consumed, proto.Continue // wait for the rest of the headers
 			}
 			p.reportMalformed(c, dir, "headers_too_long")
 			return consumed, proto.Fail
@@ -116,6 +120,7 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	}
 	side := &p.dirs[dir]
 	side.tx, side.bodyRemaining = t, max(t.contentLength(), 0)
+	// The declared body length is capped so that it fits in an int.
 	t.markFrames(c, head, int(min(side.bodyRemaining, 1<<30)))
 	t.progress = InBody
 	t.Touch(dir)
@@ -125,7 +130,8 @@ func (p *Parser) beginMessage(c *proto.Context, dir flow.Direction, head []byte)
 	return true
 }
 
-// parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP.
+// parseHead starts a transaction from a start line and headers. It returns nil if they are not valid SIP. Each message
+// is a transaction of its own, so the transaction has only one direction (OneSide), which is recorded in Only.
 func (p *Parser) parseHead(c *proto.Context, dir flow.Direction, head []byte) *Transaction {
 	t := &Transaction{}
 	t.OneSide = true
@@ -189,9 +195,12 @@ func (p *Parser) finish(c *proto.Context, dir flow.Direction) {
 	side.bodyRemaining = 0
 }
 
+// parseDatagram parses a UDP datagram, which holds at most one message.
 func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	b = bytes.TrimLeft(b, "\r\n")
-	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") { // anything shorter is one of several kinds of keep-alive
+	// Ignore keep-alives. Some clients send padding, and others the four bytes "jaK\x00". Anything that is shorter than
+	// four bytes without its padding is treated as a keep-alive.
+	if len(bytes.Trim(b, "\x00\r\n \t")) < len("jaK\x00") {
 		return
 	}
 	end := findBodyStart(b, 0)
@@ -208,8 +217,8 @@ func (p *Parser) parseDatagram(c *proto.Context, dir flow.Direction, b []byte) {
 	if n := t.contentLength(); !complete || n > int64(len(content)) {
 		t.Anomaly("incomplete_data")
 	}
-	// Bytes after the declared length are not part of the message (RFC 3261 18.3), but Suricata and many phones read
-	// them.
+	// RFC 3261 18.3 says to discard bytes after the declared length. They are kept here, because Suricata and many
+	// phones read them.
 	if len(content) > 0 {
 		t.appendBody(content)
 	}

@@ -36,6 +36,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return nil, 0, true
 	}
 	b := token[at:]
+	// A message begins with the 8-byte signature and a 4-byte message type.
 	if len(b) < 12 {
 		return nil, 0, false
 	}
@@ -46,7 +47,14 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 	if len(b) < ntlmFixedBytes {
 		return nil, kind, false
 	}
-	flags := le.Uint32(b[60:])
+	// These are the offsets of the fields in an authenticate message.
+	const (
+		domainOffset = 28
+		userOffset   = 36
+		hostOffset   = 44
+		flagsOffset  = 60
+	)
+	flags := le.Uint32(b[flagsOffset:])
 	// readField reads the string that a descriptor points to: a 2-byte length, a 2-byte maximum, and a 4-byte offset.
 	readField := func(at int) []byte {
 		size := int(le.Uint16(b[at:]))
@@ -61,11 +69,14 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 		return decodeString(b[offset:int(offset)+size], flags&ntlmUnicode != 0)
 	}
 	ok = true
-	n = &NTLM{Domain: readField(28), User: readField(36), Host: readField(44)}
+	n = &NTLM{Domain: readField(domainOffset), User: readField(userOffset), Host: readField(hostOffset)}
 	if flags&ntlmVersion != 0 && len(b) >= ntlmFixedBytes+8 {
-		v := b[ntlmFixedBytes:]
-		n.Version = strconv.Itoa(int(v[0])) + "." + strconv.Itoa(int(v[1])) +
-			" build " + strconv.Itoa(int(le.Uint16(v[2:]))) + " rev " + strconv.Itoa(int(v[7]))
+		v := b[ntlmFixedBytes:] // the 8-byte version structure
+		major, minor := int(v[0]), int(v[1])
+		build := int(le.Uint16(v[2:]))
+		revision := int(v[7])
+		n.Version = strconv.Itoa(major) + "." + strconv.Itoa(minor) +
+			" build " + strconv.Itoa(build) + " rev " + strconv.Itoa(revision)
 	}
 	return n, kind, ok
 }
@@ -73,6 +84,7 @@ func parseNTLM(token []byte) (n *NTLM, kind uint32, ok bool) {
 // parseKerberos finds the ticket in a SPNEGO token (RFC 4178 4.2, RFC 4121 4.1); nil when there is none.
 func parseKerberos(token []byte) *Kerberos {
 	r := ber.NewReader(token[:min(len(token), maxTokenBytes)])
+	// A GSS-API token has the tag APPLICATION 0. It holds the OID of a mechanism, followed by that mechanism's token.
 	e, err := r.Expect(ber.Application(0))
 	if err != nil {
 		return nil
@@ -84,11 +96,11 @@ func parseKerberos(token []byte) *Kerberos {
 	if k := parseAPRequest(in.Rest()); k != nil { // Kerberos without SPNEGO around it
 		return k
 	}
-	init, ok := in.Optional(ber.Explicit(0))
+	negTokenInit, ok := in.Optional(ber.Explicit(0))
 	if !ok {
 		return nil
 	}
-	in = init.Inside()
+	in = negTokenInit.Inside()
 	seq, err := in.Expect(ber.Sequence)
 	if err != nil {
 		return nil
@@ -107,6 +119,7 @@ func parseKerberos(token []byte) *Kerberos {
 		if !ok {
 			return nil
 		}
+		// The mechToken is itself a GSS-API token.
 		gss := ber.NewReader(s.Octets())
 		g, err := gss.Expect(ber.Application(0))
 		if err != nil {

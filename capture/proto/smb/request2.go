@@ -17,13 +17,21 @@ const (
 	classDispositionEx = 64
 )
 
+// low24Bits masks a 32-bit length or offset from the wire, so that it is a small, non-negative int on every platform.
+const low24Bits = 0xffffff
+
 // parseRequest2 parses an SMB 2 request whose message is complete, or truncated at maxBufferedBytes. Field offsets in
 // this file are those of the request structures in [MS-SMB2] 2.2.
 func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 	r := p.newRequest2(hdr)
 	body := b[header2Bytes:]
 	// The size of each request's fixed part, indexed by command.
-	minBodyBytes := [...]int{36, 24, 4, 8, 4, 56, 24, 24, 48, 48, 48, 56, 4, 4, 32, 32, 40, 32, 24}
+	minBodyBytes := [...]int{
+		36, 24, 4, 8, 4, // negotiate, session setup, logoff, tree connect, tree disconnect
+		56, 24, 24, 48, 48, // create, close, flush, read, write
+		48, 56, 4, 4, 32, // lock, ioctl, cancel, echo, query directory
+		32, 40, 32, 24, // change notify, query info, set info, oplock break
+	}
 	if int(hdr.command) >= len(minBodyBytes) || len(body) < minBodyBytes[hdr.command] {
 		c.Malformed++
 		t := p.begin(c, r)
@@ -33,40 +41,51 @@ func (p *Parser) parseRequest2(c *proto.Context, hdr *header2, b []byte) {
 		return
 	}
 	switch hdr.command {
-	// These get no transaction. The handle of a query is remembered for the later commands of its compound.
+	// These get no transaction. A compound is a chain of commands in one message, in which a later command can refer to
+	// the handle of an earlier one. The handle of a query is remembered for that purpose.
 	case cmd2Cancel, cmd2QueryInfo:
 		if hdr.command == cmd2QueryInfo {
 			r.handle = p.requestHandle(r, hdr, body[24:40])
-			p.last = r
+			p.lastHandleRequest = r
 		}
 		return
 	case cmd2Read:
 		r.handle = p.requestHandle(r, hdr, body[16:32])
 		r.offset = le.Uint64(body[8:])
 		r.length = le.Uint32(body[4:])
-		if p.maxRead > 0 && r.length > p.maxRead || r.length > maxIOBytes {
+		overNegotiatedMax := p.maxRead > 0 && r.length > p.maxRead
+		if overNegotiatedMax || r.length > maxIOBytes {
 			r.tx = p.begin(c, r)
 			r.tx.Anomaly("read_request_too_large")
 			r.tx.advance(flow.ToServer, Done)
 		}
 	case cmd2Write:
 		p.parseWrite2(c, r, hdr, b)
+	case cmd2SetInfo:
+		// A set-info request gets a transaction only if it is a rename or a deletion.
+		if p.parseSetInfo2(c, r, hdr, b) {
+			p.fillTransaction2(c, r, hdr, b)
+		}
 	default:
-		// Set-info gets a transaction only for a rename or a deletion, and a pipe ioctl uses that of its DCE/RPC call.
-		// Every other request starts its own.
-		if hdr.command == cmd2SetInfo && !p.parseSetInfo2(c, r, hdr, b) {
-			break
+		if r.tx == nil && hdr.command == cmd2Ioctl {
+			p.parseTransceive2(c, r, hdr, b) // if the ioctl carries a DCE/RPC call, r.tx becomes the call's transaction
 		}
-		if r.tx == nil && (hdr.command != cmd2Ioctl || !p.parseTransceive2(c, r, hdr, b)) {
-			r.tx = p.begin(c, r)
-		}
-		p.parseRequestFields2(c, r, hdr, b)
-		if r.tx.call == nil {
-			r.tx.advance(flow.ToServer, Done)
-		}
+		p.fillTransaction2(c, r, hdr, b)
 	}
-	p.last = r
+	p.lastHandleRequest = r
 	p.addPending(r)
+}
+
+// fillTransaction2 begins a transaction for r unless it has one already, and copies the request's fields into it. It
+// marks the client's side as done, except for a DCE/RPC call, which may continue in later requests.
+func (p *Parser) fillTransaction2(c *proto.Context, r *request, hdr *header2, b []byte) {
+	if r.tx == nil {
+		r.tx = p.begin(c, r)
+	}
+	p.parseRequestFields2(c, r, hdr, b)
+	if r.tx.call == nil {
+		r.tx.advance(flow.ToServer, Done)
+	}
 }
 
 // parseRequestFields2 copies the fields of an SMB 2 request into its transaction.
@@ -74,20 +93,26 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 	t, body := r.tx, b[header2Bytes:]
 	switch hdr.command {
 	case cmd2Negotiate:
+		// 2 is the SMB version.
 		p.recordNegotiation(t, 2)
 		t.ClientGUID = canonicalGUID(body[12:28])
 		t.HasClient = true
-		n := int(le.Uint16(body[2:]))
-		if 36+2*n > len(body) || n == 0 {
+		const dialectsOffset = 36     // start of the list of 2-byte dialect numbers
+		n := int(le.Uint16(body[2:])) // number of dialects
+		if dialectsOffset+2*n > len(body) || n == 0 {
 			t.Anomaly("negotiate_malformed_dialects")
 		}
-		for i := 0; i < min(n, dialectsMax) && 38+2*i <= len(body); i++ {
-			t.Dialects = append(t.Dialects, dialectName2(le.Uint16(body[36+2*i:])))
+		for i := 0; i < min(n, dialectsMax) && dialectsOffset+2*(i+1) <= len(body); i++ {
+			t.Dialects = append(t.Dialects, dialectName2(le.Uint16(body[dialectsOffset+2*i:])))
 		}
 	case cmd2SessionSetup:
-		p.parseSecurityToken(t, clampedSlice(b, int(le.Uint16(body[12:])), int(le.Uint16(body[14:]))), flow.ToServer)
+		tokenOffset := int(le.Uint16(body[12:]))
+		tokenLength := int(le.Uint16(body[14:]))
+		p.parseSecurityToken(t, clampedSlice(b, tokenOffset, tokenLength), flow.ToServer)
 	case cmd2TreeConnect:
-		t.Share = decodeString(clampedSlice(b, int(le.Uint16(body[4:])), int(le.Uint16(body[6:]))), true)
+		pathOffset := int(le.Uint16(body[4:]))
+		pathLength := int(le.Uint16(body[6:]))
+		t.Share = decodeUTF16(clampedSlice(b, pathOffset, pathLength))
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd2TreeDisconnect:
@@ -95,15 +120,17 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 			t.treeShare = tr.name
 		}
 	case cmd2Create:
-		t.Name = decodeString(clampedSlice(b, int(le.Uint16(body[44:])), int(le.Uint16(body[46:]))), true)
-		// Access holds the create options.
+		nameOffset := int(le.Uint16(body[44:]))
+		nameLength := int(le.Uint16(body[46:]))
+		t.Name = decodeUTF16(clampedSlice(b, nameOffset, nameLength))
+		// Despite its name, Access holds the request's CreateOptions field.
 		t.Access = le.Uint32(body[40:])
 		t.Disposition = le.Uint32(body[36:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
 		r.handle = p.newHandle(r, t.Name)
 		t.treeShare = r.handle.share
-		t.Pipe = r.handle.pipe
+		t.Pipe = r.handle.isPipe
 	case cmd2Close:
 		r.handle = p.requestHandle(r, hdr, body[8:24])
 		p.copyHandleInfo(t, r.handle)
@@ -111,6 +138,7 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 	case cmd2Ioctl:
 		t.Function = le.Uint32(body[4:])
 		t.HasFunction = true
+		// The ID relatedHandle stands for the handle of an earlier command in the compound, which is r.related.
 		if id := [16]byte(body[8:24]); id != relatedHandle {
 			r.handle = p.findHandle(id)
 		} else if r.related != nil {
@@ -122,11 +150,11 @@ func (p *Parser) parseRequestFields2(c *proto.Context, r *request, hdr *header2,
 
 // recordNegotiation records a client's negotiation. A second one for the same version is an anomaly.
 func (p *Parser) recordNegotiation(t *Transaction, version uint8) {
-	// The version numbers 1 and 2 also serve as bits.
-	if p.negotiated&version != 0 {
+	// negotiatedVersions is a bit set. The version numbers 1 and 2 are distinct bits, so they serve as their own masks.
+	if p.negotiatedVersions&version != 0 {
 		t.Anomaly("duplicate_negotiate")
 	}
-	p.negotiated |= version
+	p.negotiatedVersions |= version
 }
 
 // copyHandleInfo copies a handle's name, share and ID into a transaction.
@@ -138,7 +166,7 @@ func (p *Parser) copyHandleInfo(t *Transaction, h *handle) {
 		t.Name = h.name
 	}
 	t.treeShare, t.Handle, t.HasHandle = h.share, h.id, h.hasID
-	if h.pipe {
+	if h.isPipe {
 		t.Pipe = true
 	}
 }
@@ -149,9 +177,10 @@ func (p *Parser) parseCloseRequest2(r *request) {
 		return
 	}
 	if r.handle.hasID {
-		// Earlier reads may still be answered, so the download ends only with the close response.
+		// Close only the upload. Earlier reads may still be answered, so the download ends only with the close
+		// response.
 		if transfer := r.handle.transfers[flow.ToServer]; transfer != nil {
-			transfer.close(true)
+			transfer.close(true /* complete */)
 			r.handle.transfers[flow.ToServer] = nil
 		}
 	}
@@ -175,11 +204,12 @@ func (p *Parser) parseSecurityToken(t *Transaction, b []byte, dir flow.Direction
 	}
 }
 
-// parseWrite2 parses a write that is small or goes to a pipe.
+// parseWrite2 parses a write whose message was buffered, because it is small or goes to a pipe. Larger writes to files
+// are streamed instead.
 func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byte) {
 	body := b[header2Bytes:]
 	dataOffset := int(le.Uint16(body[2:]))
-	n := int(min(le.Uint32(body[4:]), 1<<30))
+	n := int(min(le.Uint32(body[4:]), 1<<30)) // the data length, capped so that it fits a 32-bit int
 	offset := le.Uint64(body[8:])
 	r.handle = p.requestHandle(r, hdr, body[16:32])
 	if r.handle == nil {
@@ -187,9 +217,10 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 	}
 	data := clampedSlice(b, dataOffset, n)
 	// A handle whose open was not seen may be a pipe too.
-	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+	openNotSeen := r.handle.name == nil && r.handle.share == nil
+	if r.handle.isPipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-			r.handle.pipe = true
+			r.handle.isPipe = true
 			r.tx = t
 			return
 		}
@@ -197,13 +228,15 @@ func (p *Parser) parseWrite2(c *proto.Context, r *request, hdr *header2, b []byt
 	transfer := p.beginWrite(c, r, r.handle, offset, n)
 	transfer.write(data)
 	if len(data) < n {
+		// The message holds less data than the request announces.
 		transfer.markLost(n - len(data))
 		transfer.tx.Anomaly("negotiate_max_write_size_too_large")
 	}
 	transfer.finishPiece()
 }
 
-// parseTransceive2 parses a pipe transaction. It returns false for any other ioctl.
+// parseTransceive2 parses a pipe transaction: an ioctl that writes to a named pipe and reads the reply. If it carries a
+// DCE/RPC call, parseTransceive2 sets r.tx to the call's transaction and returns true.
 func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	if le.Uint32(body[4:]) != fsctlPipeTransceive {
@@ -214,43 +247,51 @@ func (p *Parser) parseTransceive2(c *proto.Context, r *request, hdr *header2, b 
 		return false
 	}
 	r.handle = h
-	t, ok := p.feedRPC(c, h, flow.ToServer, r,
-		clampedSlice(b, int(le.Uint32(body[24:])&0xffffff), int(le.Uint32(body[28:])&0xffffff)))
+	inputOffset := int(le.Uint32(body[24:]) & low24Bits)
+	inputLength := int(le.Uint32(body[28:]) & low24Bits)
+	t, ok := p.feedRPC(c, h, flow.ToServer, r, clampedSlice(b, inputOffset, inputLength))
 	if !ok || t == nil {
 		return false
 	}
-	h.pipe = true
+	h.isPipe = true
 	r.tx = t
 	return true
 }
 
-// parseSetInfo2 parses renames and deletions. It returns false for any other request.
+// parseSetInfo2 parses a rename or a deletion, and begins its transaction in r.tx. It returns false for any other
+// set-info request.
 func (p *Parser) parseSetInfo2(c *proto.Context, r *request, hdr *header2, b []byte) bool {
 	body := b[header2Bytes:]
 	r.handle = p.requestHandle(r, hdr, body[16:32])
 	if body[2] != 1 || r.handle == nil { // info type 1 is SMB2_0_INFO_FILE
 		return false
 	}
-	data := clampedSlice(b, int(le.Uint16(body[8:])), int(le.Uint32(body[4:])&0xffffff))
-	switch body[3] {
+	dataOffset := int(le.Uint16(body[8:]))
+	dataLength := int(le.Uint32(body[4:]) & low24Bits)
+	data := clampedSlice(b, dataOffset, dataLength)
+	infoClass := body[3]
+	switch infoClass {
 	case classRename:
-		if len(data) < 20 {
+		const nameOffset = 20
+		if len(data) < nameOffset {
 			return false
 		}
 		r.tx = p.begin(c, r)
-		r.tx.NewName = decodeString(clampedSlice(data, 20, int(le.Uint32(data[16:])&0xffffff)), true)
+		nameLength := int(le.Uint32(data[16:]) & low24Bits)
+		r.tx.NewName = decodeUTF16(clampedSlice(data, nameOffset, nameLength))
 		r.tx.Name = r.handle.name
 	case classDisposition, classDispositionEx:
-		if len(data) < 1 || data[0]&1 == 0 {
+		const deleteFlag = 1
+		if len(data) < 1 || data[0]&deleteFlag == 0 {
 			return false
 		}
 		r.tx = p.begin(c, r)
 		r.tx.Delete = true
-		r.disposition = true
+		r.marksForDeletion = true
 	default:
 		return false
 	}
-	r.tx.Function = uint32(body[3])
+	r.tx.Function = uint32(infoClass)
 	r.tx.HasFunction = true
 	p.copyHandleInfo(r.tx, r.handle)
 	return true

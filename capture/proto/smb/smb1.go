@@ -1,13 +1,11 @@
 package smb
 
 import (
-	"encoding/binary"
-
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
 )
 
-// Commands of SMB 1 ([MS-CIFS] 2.2.2.1).
+// Commands of SMB 1 ([MS-CIFS] 2.2.2.1). Throughout this file, a 1 in a name stands for SMB 1.
 const (
 	cmd1Open                 = 0x02
 	cmd1Create               = 0x03
@@ -73,12 +71,13 @@ func readHeader1(b []byte) header1 {
 	return h
 }
 
-func (h *header1) id() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
+// matchID returns the value by which a response is matched to its request.
+func (h *header1) matchID() uint64 { return uint64(h.process)<<16 | uint64(h.multiplexID) }
 
 func (h *header1) isUnicode() bool { return h.flags2&flag1Unicode != 0 }
 
-// ok reports whether a response's status is a success, or carries data anyway.
-func (h *header1) ok() bool {
+// succeeded reports whether a response's status is a success, or an error that still comes with data.
+func (h *header1) succeeded() bool {
 	if h.isDOSStatus {
 		return h.status&0xff == dosClassSuccess || h.status == 0x00ea0001 // ERRDOS, more data
 	}
@@ -93,7 +92,8 @@ type block struct {
 	bytesOffset int // offset of bytes in the message
 }
 
-// blockAt parses the parameter words and bytes at an offset of a message.
+// blockAt parses the parameter words and bytes at an offset of a message. The layout is a 1-byte word count, the 2-byte
+// words, a 2-byte byte count, and the bytes.
 func blockAt(msg []byte, at int, command uint8) (blk block, ok bool) {
 	if at >= len(msg) {
 		return blk, false
@@ -119,9 +119,11 @@ func isAndX(command uint8) bool {
 	return false
 }
 
-// parseMessage1 reads one message of SMB 1, with its chain.
+// parseMessage1 parses one SMB 1 message, with all its chained commands, and returns the number of bytes consumed. Zero
+// means that more bytes are needed.
 func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) int {
 	side := &p.sides[dir]
+	// side.left is the size of the whole message. Only its first maxBufferedBytes are parsed.
 	size := side.left
 	buffered := min(size, maxBufferedBytes)
 	if len(b) < buffered {
@@ -135,10 +137,11 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 		hdr := readHeader1(msg)
 		response := hdr.flags&flag1Response != 0
 		switch {
-		case !response && dir == flow.ToClient || response && dir == flow.ToServer:
+		case !response && dir == flow.ToClient, response && dir == flow.ToServer:
 			// a LOCKING_ANDX request from the server is legitimate: it breaks an opportunistic lock
-			if !(dir == flow.ToClient && hdr.command == cmd1LockingAndX) {
-				p.reportWrongDirection(c, dir, 1, uint16(hdr.command), hdr.id())
+			isOplockBreak := dir == flow.ToClient && hdr.command == cmd1LockingAndX
+			if !isOplockBreak {
+				p.reportWrongDirection(c, dir, 1 /* version */, uint16(hdr.command), hdr.matchID())
 			}
 		case response:
 			p.parseResponses1(c, &hdr, msg)
@@ -146,7 +149,9 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 			p.parseRequests1(c, &hdr, msg)
 		}
 	}
-	// Skip the part of the message that was too long to buffer.
+	// The rest of the message is too long to buffer, so skip it. To do that, switch the side to bulk mode, which
+	// consumes bytes without buffering them. Bulk mode reads side.pad bytes of padding, side.data bytes of file
+	// content, and side.tail bytes that it discards. Here the whole rest is the tail.
 	if buffered < size {
 		side.left -= buffered
 		side.atFirstMessage = false
@@ -160,16 +165,21 @@ func (p *Parser) parseMessage1(c *proto.Context, dir flow.Direction, b []byte) i
 	return side.consume(size)
 }
 
-// walkChain calls visit for each command of a message until visit returns false. It returns false if a command is
-// truncated.
-func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
+// walkChain calls handleBlock for each command of a message, until handleBlock returns false. first is the code of the
+// first command. walkChain itself returns false only if a command is truncated.
+func walkChain(msg []byte, first uint8, handleBlock func(blk block) bool) bool {
 	at, command := header1Bytes, first
 	for range chainMax {
 		blk, ok := blockAt(msg, at, command)
 		if !ok {
 			return false
 		}
-		if !visit(blk) || !isAndX(command) || len(blk.words) < 4 || blk.words[0] == noAndX {
+		if !handleBlock(blk) {
+			return true
+		}
+		// The words of an AndX command begin with the next command, a reserved byte and that command's offset.
+		hasNext := isAndX(command) && len(blk.words) >= 4 && blk.words[0] != noAndX
+		if !hasNext {
 			return true
 		}
 		next := int(le.Uint16(blk.words[2:]))
@@ -184,12 +194,12 @@ func walkChain(msg []byte, first uint8, visit func(blk block) bool) bool {
 
 // parseRequests1 reads the requests of a message.
 func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
-	var opened *handle // by an earlier command of the chain
+	var opened *handle // opened is the handle that an earlier command of the chain opened.
 	complete := walkChain(msg, hdr.command, func(blk block) bool {
 		r := &request{
 			version:   1,
 			command:   uint16(blk.command),
-			id:        hdr.id(),
+			matchID:   hdr.matchID(),
 			messageID: uint64(hdr.multiplexID),
 			session:   uint64(hdr.user),
 		}
@@ -206,15 +216,18 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 			p.parsePipeRequest1(c, r, blk, msg)
 		case cmd1Trans2:
 			p.parseTrans2(c, r, hdr, blk, msg)
+		// These commands get no response of their own. Ignore them, and stop walking the chain.
 		case cmd1NTCancel, cmd1TransactionSecondary:
 			return false
 		case cmd1LockingAndX:
+			// A lock request gets no transaction. It is recorded only so that its response can be matched.
 			p.addPending(r)
 		default:
 			r.tx = p.begin(c, r)
+			// For an open request, this sets r.handle to the new handle.
 			p.parseRequestFields1(r, hdr, blk, msg)
 			r.tx.advance(flow.ToServer, Done)
-			// has no response of its own
+			// A secondary request has no response of its own.
 			if blk.command == cmd1Trans2Secondary || blk.command == cmd1NTTransactSecondary {
 				r.tx.end(flow.ToClient)
 				return false
@@ -233,20 +246,24 @@ func (p *Parser) parseRequests1(c *proto.Context, hdr *header1, msg []byte) {
 }
 
 // parseRequestFields1 copies the fields of an SMB 1 request into its transaction. Offsets into the parameter words are
-// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string.
+// those of [MS-CIFS] 2.2.4. In the older commands, a format byte precedes each string, and the "+1" in their offsets
+// skips it.
 func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []byte) {
 	t := r.tx
+	// A tree is a connected share. findTree takes a session and a tree ID, and SMB 1 trees are all stored under session
+	// 0.
 	if tr := p.findTree(0, r.tree); tr != nil {
 		t.treeShare = tr.name
 	}
 	switch blk.command {
 	case cmd1Negotiate:
-		p.recordNegotiation(t, 1)
+		p.recordNegotiation(t, 1 /* version */)
 		p.dialects = nil
 		for b := blk.bytes; len(b) > 0 && len(p.dialects) < dialectsMax; {
-			s, next := readCString(b, 1, false)
+			s, next := readCString(b, 1, false /* wide */)
 			// Each dialect is the format byte 2 and a NUL-terminated string.
-			if b[0] != 2 || next == len(b) && b[len(b)-1] != 0 {
+			unterminated := next == len(b) && b[len(b)-1] != 0
+			if b[0] != 2 || unterminated {
 				t.Anomaly("negotiate_malformed_dialects")
 				break
 			}
@@ -266,25 +283,29 @@ func (p *Parser) parseRequestFields1(r *request, hdr *header1, blk block, msg []
 			return
 		}
 		t.Share, at = readCString(msg, at, hdr.isUnicode())
-		t.Service[flow.ToServer], _ = readCString(msg, at, false)
+		t.Service[flow.ToServer], _ = readCString(msg, at, false /* wide */)
 		t.Pipe = isIPC(t.Share)
 		r.share = t.Share
 	case cmd1TreeConnect:
-		s, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
-		_, next = readCString(msg, next+1, hdr.isUnicode())
-		t.Share, r.share, t.Pipe = s, s, isIPC(s)
+		share, next := readCString(msg, blk.bytesOffset+1, hdr.isUnicode())
+		_, next = readCString(msg, next+1, hdr.isUnicode()) // skip the password
+		t.Share = share
+		t.Pipe = isIPC(share)
+		r.share = share
 		t.Service[flow.ToServer], _ = readCString(msg, next+1, hdr.isUnicode())
 	case cmd1NTCreate:
 		if len(blk.words) < 48 {
 			return
 		}
 		at := blk.bytesOffset
+		// n is the length of the file name in bytes.
 		n := int(le.Uint16(blk.words[5:]))
 		if hdr.isUnicode() {
-			at += at & 1
+			at += at & 1 // UTF-16 strings begin at even offsets
 		}
 		t.Name = decodeString(clampedSlice(msg, at, n), hdr.isUnicode())
 		t.Disposition = le.Uint32(blk.words[35:])
+		// Access holds the CreateOptions field, not the access mask.
 		t.Access = le.Uint32(blk.words[39:])
 		t.Delete = t.Access&optionDeleteOnClose != 0
 		t.Directory = t.Access&optionDirectory != 0
@@ -320,14 +341,14 @@ func (p *Parser) newHandle1(r *request) {
 	r.handle = &handle{name: r.tx.Name}
 	if tr := p.findTree(0, r.tree); tr != nil {
 		r.handle.share = tr.name
-		r.handle.pipe = tr.pipe
-		r.tx.Pipe = tr.pipe
+		r.handle.isPipe = tr.isPipe
+		r.tx.Pipe = tr.isPipe
 	}
 }
 
-// handleID1 converts an SMB 1 file ID to a 16-byte handle ID.
+// handleID1 converts the 2-byte SMB 1 file ID at the start of words to a 16-byte handle ID, the form that SMB 2 uses.
 func handleID1(words []byte) (id [16]byte) {
-	// The 2-byte file ID goes first, and the last byte is set to 1.
+	// The 1 in the last byte keeps the ID from being all zeros, even if the file ID is 0.
 	id[0], id[1], id[15] = words[0], words[1], 1
 	return id
 }
@@ -335,8 +356,9 @@ func handleID1(words []byte) (id [16]byte) {
 // parseSessionSetup1 reads both forms of a session setup ([MS-CIFS] 2.2.4.53, [MS-SMB] 2.2.4.6).
 func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg []byte) {
 	var at int
+	// The size of the parameter words tells the two forms apart.
 	switch len(blk.words) {
-	case 24: // extended security
+	case 24: // with extended security, the bytes begin with a security token of n bytes
 		n := int(le.Uint16(blk.words[14:]))
 		p.parseSecurityToken(t, clampedSlice(msg, blk.bytesOffset, n), flow.ToServer)
 		at = blk.bytesOffset + n
@@ -352,11 +374,13 @@ func (p *Parser) parseSessionSetup1(t *Transaction, hdr *header1, blk block, msg
 	default:
 		return
 	}
+	// These are the NativeOS and NativeLanMan strings.
 	t.System[flow.ToServer], at = readCString(msg, at, hdr.isUnicode())
 	t.Manager[flow.ToServer], _ = readCString(msg, at, hdr.isUnicode())
 }
 
-// parseWrite1 reads the three kinds of writes.
+// parseWrite1 parses the three kinds of write request. Each has its own layout of parameter words ([MS-CIFS] 2.2.4).
+// offset is the position in the file, and dataOffset is the position of the data in the message.
 func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte) {
 	var offset uint64
 	var dataOffset, n int
@@ -364,20 +388,22 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 	switch {
 	case blk.command == cmd1WriteAndX && len(words) >= 24:
 		offset = uint64(le.Uint32(words[6:]))
-		n = int(le.Uint16(words[20:])) | int(le.Uint16(words[18:]))<<16
+		lengthLow := int(le.Uint16(words[20:]))
+		lengthHigh := int(le.Uint16(words[18:]))
+		n = lengthHigh<<16 | lengthLow
 		dataOffset = int(le.Uint16(words[22:]))
 		if len(words) >= 28 {
 			offset |= uint64(le.Uint32(words[24:])) << 32
 		}
-		words = words[4:]
+		words = words[4:] // skip the AndX words, so that the file ID comes first
 	case blk.command == cmd1Write && len(words) >= 10:
 		n = int(le.Uint16(words[2:]))
 		offset = uint64(le.Uint32(words[4:]))
-		dataOffset = blk.bytesOffset + 3
+		dataOffset = blk.bytesOffset + 3 // after a format byte and a 2-byte length
 	case blk.command == cmd1WriteClose && len(words) >= 12:
 		n = int(le.Uint16(words[2:]))
 		offset = uint64(le.Uint32(words[4:]))
-		dataOffset = blk.bytesOffset + 1
+		dataOffset = blk.bytesOffset + 1 // after a padding byte
 	default:
 		return
 	}
@@ -385,10 +411,12 @@ func (p *Parser) parseWrite1(c *proto.Context, r *request, blk block, msg []byte
 		r.handle = p.findOrAddHandle(r, handleID1(words))
 	}
 	data := clampedSlice(msg, dataOffset, n)
-	// A handle whose open was not seen may be a pipe too.
-	if r.handle.pipe || r.handle.name == nil && r.handle.share == nil {
+	// Try to parse the data as an RPC call if the handle is a named pipe. If the request that opened the handle was not
+	// captured, the handle may be a pipe too.
+	openNotSeen := r.handle.name == nil && r.handle.share == nil
+	if r.handle.isPipe || openNotSeen {
 		if t, ok := p.feedRPC(c, r.handle, flow.ToServer, r, data); ok {
-			r.handle.pipe = true
+			r.handle.isPipe = true
 			r.tx = t
 			p.addPending(r)
 			return
@@ -418,7 +446,7 @@ func (p *Parser) parseReadRequest1(r *request, blk block) {
 		if len(words) >= 24 {
 			r.offset |= uint64(le.Uint32(words[20:])) << 32
 		}
-		words = words[4:]
+		words = words[4:] // skip the AndX words, so that the file ID comes first
 	case blk.command == cmd1Read && len(words) >= 10:
 		r.offset = uint64(le.Uint32(words[4:]))
 	default:
@@ -430,9 +458,9 @@ func (p *Parser) parseReadRequest1(r *request, blk block) {
 	p.addPending(r)
 }
 
-// bigEndianGUID returns the server GUID from a negotiate response.
+// bigEndianGUID converts the server GUID at the start of b from wire byte order to the big-endian order of its text
+// form.
 func bigEndianGUID(b []byte) (g [16]byte) {
-	binary.BigEndian.PutUint64(g[:], binary.BigEndian.Uint64(b))
-	copy(g[8:], b[8:16])
+	copy(g[:], b[:16])
 	return canonicalGUID(g[:])
 }

@@ -7,59 +7,62 @@ import (
 	"fengsui/capture/proto/pieces"
 )
 
-// tree is a connected share.
+// tree is a connected share, which SMB calls a tree.
 type tree struct {
 	session uint64
 	id      uint32
 	name    []byte
-	pipe    bool
+	isPipe  bool
 }
 
-// handle is an open file or pipe; one whose create has not been answered has no ID yet.
+// handle is an open file or named pipe. It has no ID until the server has answered its create request. transfers holds
+// its file transfers, indexed by direction.
 type handle struct {
 	id        [16]byte
 	hasID     bool // id is set
 	name      []byte
 	share     []byte
-	pipe      bool
-	size      uint64 // of the file when it was opened
+	isPipe    bool
+	size      uint64 // the file's size when it was opened
 	rpc       *dcerpc.Association
 	transfers [2]*fileTransfer
 }
 
 // request is a command that waits for its response.
 type request struct {
-	version     uint8
-	command     uint16
-	id          uint64 // message ID; in SMB 1 the process and multiplex IDs
-	messageID   uint64
-	session     uint64
-	tree        uint32
-	tx          *Transaction
-	handle      *handle
-	share       []byte // of a tree connect
-	offset      uint64 // of a read
-	length      uint32
-	related     *request // the create a compound's later commands refer to
-	disposition bool
+	version uint8
+	command uint16
+	// matchID pairs a response with its request. It is the message ID, or in SMB 1 the process and multiplex IDs.
+	matchID          uint64
+	messageID        uint64
+	session          uint64
+	tree             uint32
+	tx               *Transaction
+	handle           *handle
+	share            []byte // for a tree connect, the name of the share
+	offset           uint64 // for a read, the offset in the file
+	length           uint32
+	related          *request // in a compound request, the earlier command whose handle this one uses
+	marksForDeletion bool
 }
 
 // Parser reads one flow. It implements proto.Parser.
 type Parser struct {
-	sides      [2]sideState
-	pending    []*request
-	handles    []*handle
-	trees      []*tree
-	pipes      []*handle // pipes that have carried calls
-	dialect    string
-	dialects   []string
-	negotiated uint8 // versions, as bits
-	maxRead    uint32
-	maxWrite   uint32
-	pool       pieces.Pool // buffers out-of-order file data
-	opaqueTx   *Transaction
-	calls      []*Transaction // pipe calls that await a response
-	last       *request       // the compound's last request with a handle, or create
+	sides              [2]sideState
+	pending            []*request
+	handles            []*handle
+	trees              []*tree
+	pipes              []*handle // pipes that have carried calls
+	dialect            string
+	dialects           []string
+	negotiatedVersions uint8 // bit set of the SMB versions that have been negotiated
+	maxRead            uint32
+	maxWrite           uint32
+	pool               pieces.Pool // buffers out-of-order file data
+	// opaqueTx is the transaction that reports, once per flow, that messages are encrypted or compressed.
+	opaqueTx          *Transaction
+	calls             []*Transaction // pipe calls that await a response
+	lastHandleRequest *request       // in the current compound request, the last command that created or named a handle
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -94,25 +97,31 @@ func (p *Parser) addPending(r *request) {
 	p.pending = append(p.pending, r)
 }
 
-// abandon ends the transaction of a request that will not be answered.
+// abandon ends the transaction of a request that will not be answered. A transaction that carries an RPC call or a file
+// stays open.
 func (r *request) abandon() {
 	if r.handle != nil && !r.handle.hasID {
-		r.handle.close(false)
+		r.handle.close(false /* complete */)
 	}
-	if r.tx != nil && r.tx.call == nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
+	if r.tx == nil {
+		return
+	}
+	carriesFile := r.tx.files[0] != nil || r.tx.files[1] != nil
+	if r.tx.call == nil && !carriesFile {
 		r.tx.end(flow.ToServer)
 		r.tx.end(flow.ToClient)
 	}
 }
 
-// findPending finds the request of a response, and removes it from the pending list unless keep is set.
-func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool) *request {
+// findPending returns the request that a response belongs to, or nil. It removes the request from the pending list
+// unless keepPending is set.
+func (p *Parser) findPending(version uint8, id uint64, command uint16, keepPending bool) *request {
 	for i := len(p.pending) - 1; i >= 0; i-- {
 		r := p.pending[i]
-		if r.version != version || r.id != id || r.command != command {
+		if r.version != version || r.matchID != id || r.command != command {
 			continue
 		}
-		if !keep {
+		if !keepPending {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
 		}
 		return r
@@ -120,8 +129,8 @@ func (p *Parser) findPending(version uint8, id uint64, command uint16, keep bool
 	return nil
 }
 
-// takeNegotiate1 removes and returns the pending SMB 1 negotiate request, if any.
-func (p *Parser) takeNegotiate1() *request {
+// takeSMB1Negotiate removes and returns the pending SMB 1 negotiate request, if any.
+func (p *Parser) takeSMB1Negotiate() *request {
 	for i, r := range p.pending {
 		if r.version == 1 && r.command == cmd1Negotiate {
 			p.pending = append(p.pending[:i], p.pending[i+1:]...)
@@ -142,7 +151,7 @@ func (p *Parser) addTree(session uint64, id uint32, name []byte, pipe bool) {
 	if len(p.trees) >= treesMax {
 		p.trees = append(p.trees[:0], p.trees[1:]...)
 	}
-	p.trees = append(p.trees, &tree{session: session, id: id, name: name, pipe: pipe})
+	p.trees = append(p.trees, &tree{session: session, id: id, name: name, isPipe: pipe})
 }
 
 // findTree returns the connected share with the given tree ID, or nil. SMB 1 passes 0 as the session.
@@ -160,22 +169,23 @@ func (p *Parser) newHandle(r *request, name []byte) *handle {
 	h := &handle{name: name}
 	if t := p.findTree(r.session, r.tree); t != nil {
 		h.share = t.name
-		h.pipe = t.pipe
+		h.isPipe = t.isPipe
 	}
 	return h
 }
 
-// registerHandle gives a handle its ID and adds it to the open handles.
+// registerHandle gives a handle its ID and adds it to the open handles. It closes an earlier handle with the same ID,
+// and the oldest handle if the limit is reached.
 func (p *Parser) registerHandle(h *handle, id [16]byte) {
-	for i, o := range p.handles {
-		if o.id == id {
-			o.close(false)
+	for i, other := range p.handles {
+		if other.id == id {
+			other.close(false /* complete */)
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			break
 		}
 	}
 	if len(p.handles) >= handlesMax {
-		p.handles[0].close(false)
+		p.handles[0].close(false /* complete */)
 		p.handles = append(p.handles[:0], p.handles[1:]...)
 	}
 	h.id = id
@@ -215,7 +225,7 @@ func (p *Parser) findHandle(id [16]byte) *handle {
 func (p *Parser) closeHandle(id [16]byte) {
 	for i := len(p.handles) - 1; i >= 0; i-- {
 		if p.handles[i].id == id {
-			p.handles[i].close(true)
+			p.handles[i].close(true /* complete */)
 			p.removePipe(p.handles[i])
 			p.handles = append(p.handles[:i], p.handles[i+1:]...)
 			return
@@ -226,18 +236,19 @@ func (p *Parser) closeHandle(id [16]byte) {
 // removePipe discards the DCE/RPC state of a pipe.
 func (p *Parser) removePipe(h *handle) {
 	h.rpc = nil
-	for i, o := range p.pipes {
-		if o == h {
+	for i, other := range p.pipes {
+		if other == h {
 			p.pipes = append(p.pipes[:i], p.pipes[i+1:]...)
 			return
 		}
 	}
 }
 
-// feedRPC passes bytes of a pipe to its DCE/RPC association. It returns the last call they belong to, and false if they
-// are not DCE/RPC.
+// feedRPC passes bytes of a pipe to its DCE/RPC association. It returns the transaction of the last call that the bytes
+// belong to. The boolean is false if they are not DCE/RPC.
 func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *request, b []byte) (*Transaction, bool) {
 	if h.rpc == nil {
+		// An association can begin only with client data that looks like DCE/RPC.
 		if dir == flow.ToClient || !dcerpc.Plausible(b) {
 			return nil, false
 		}
@@ -248,11 +259,13 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 		}
 	}
 	var last *Transaction
+	// Feed calls this function for each call that the bytes advance. call.Owner links a call to its transaction.
 	ok := h.rpc.Feed(dir, b, func(call *dcerpc.Call, dir flow.Direction, isNewCall bool) {
 		t, _ := call.Owner.(*Transaction)
 		if isNewCall || t == nil {
-			if r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2 {
-				t = r.tx // the command that carries it
+			isIoctlWithoutCall := r.tx != nil && r.tx.call == nil && r.command == cmd2Ioctl && r.version == 2
+			if isIoctlWithoutCall {
+				t = r.tx // reuse the transaction of the IOCTL command that carries the call
 			} else {
 				t = p.begin(c, r)
 			}
@@ -264,17 +277,21 @@ func (p *Parser) feedRPC(c *proto.Context, h *handle, dir flow.Direction, r *req
 			t.Handle = h.id
 			t.HasHandle = h.hasID
 			call.Owner = t
+			// A call that is first seen in its response will get no request data, so end the request side.
 			if dir == flow.ToClient {
 				t.end(flow.ToServer)
 			}
 		}
+		// Once the response is complete, no more of the request can follow.
 		if dir == flow.ToClient && call.Sides[dir].Done {
 			t.end(flow.ToServer)
 			p.removeCall(t)
 		}
+		// A rejected bind also ends the request side.
 		if call.Sides[dir].Kind == dcerpc.BindNak {
 			t.end(flow.ToServer)
 		}
+		// Touch marks a side as advanced, so that the rules inspect it.
 		t.Touch(dir)
 		if dir == flow.ToServer {
 			t.Touch(flow.ToClient) // the request's details apply to both sides
@@ -296,8 +313,8 @@ func (p *Parser) addCall(t *Transaction) {
 }
 
 func (p *Parser) removeCall(t *Transaction) {
-	for i, o := range p.calls {
-		if o == t {
+	for i, other := range p.calls {
+		if other == t {
 			p.calls = append(p.calls[:i], p.calls[i+1:]...)
 			return
 		}

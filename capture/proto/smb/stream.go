@@ -17,15 +17,24 @@ const (
 	nbssKeepAlive = 0x85
 )
 
-// transformBytes is the header of an encrypted message (MS-SMB2 2.2.41).
-const transformBytes = 52
+// transformHeaderBytes is the size of the header of an encrypted message (MS-SMB2 2.2.41).
+const transformHeaderBytes = 52
+
+// The byte before "SMB" at the start of a message identifies its protocol.
+const (
+	protocolCompressed = 0xfc
+	protocolEncrypted  = 0xfd
+	protocolSMB2       = 0xfe
+	protocolSMB1       = 0xff
+)
 
 // sideState is the framing state of one direction. A record is one NetBIOS session packet, which holds one or more SMB
 // messages.
 type sideState struct {
 	left int // bytes of the record still to come
-	// inBulk is set while file data is received: pad bytes, then data bytes for transfer (skipped if it is nil), then
-	// tail bytes. All are counted in left.
+	// inBulk is set while the rest of the record is streamed instead of parsed. That rest consists of three runs, in
+	// this order: pad bytes of padding, data bytes of file content, and tail bytes to discard. The file content is
+	// written to transfer, or skipped if transfer is nil. left includes all three counts.
 	inBulk          bool
 	pad, data, tail int
 	transfer        *fileTransfer
@@ -33,7 +42,8 @@ type sideState struct {
 	atFirstMessage  bool // the record's first message has not been consumed yet
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect: a whole unit (pdu), its header or its data. Frames is read-only.
 var Frames = []string{
 	"nbss.pdu", "nbss.hdr", "nbss.data", "smb1.pdu", "smb1.hdr", "smb1.data",
 	"smb2.pdu", "smb2.hdr", "smb2.data", "smb3.pdu", "smb3.hdr", "smb3.data",
@@ -52,6 +62,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 			n = p.parseMessage(c, dir, rest)
 		case side.needsResync:
 			n = side.resync(rest)
+			// resync also returns 0 if a record starts right here. Only the flag shows that more bytes are needed.
 			if n == 0 && side.needsResync {
 				return done, proto.Continue
 			}
@@ -68,7 +79,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 	return done, proto.Continue
 }
 
-// parseSessionHeader reads the session header.
+// parseSessionHeader parses a NetBIOS session header: a packet type and a 3-byte big-endian length. It returns the
+// number of bytes consumed.
 func (p *Parser) parseSessionHeader(c *proto.Context, side *sideState, b []byte) int {
 	if len(b) < nbssBytes {
 		return 0
@@ -107,13 +119,18 @@ func (s *sideState) resync(b []byte) int {
 	for at := 0; ; at++ {
 		i := bytes.Index(b[at:], []byte("SMB"))
 		if i < 0 {
+			// Keep the last bytes, which may begin a session header and protocol ID that are not complete yet.
 			return max(0, len(b)-(resyncWindow-1))
 		}
 		at += i
 		start := at - 1 - nbssBytes
-		// Accept a valid protocol byte that follows a session message header with a length of at least 32.
-		if start >= 0 && (b[at-1] == 0xff || b[at-1] == 0xfe || b[at-1] == 0xfd || b[at-1] == 0xfc) && b[start] == 0 &&
-			(b[start+1] != 0 || b[start+2] != 0 || b[start+3] >= 32) {
+		// The protocol byte must be valid, and must follow the header of a session message.
+		if start < 0 || b[at-1] < protocolCompressed || b[start] != nbssMessage {
+			continue
+		}
+		// The record must be long enough for the shortest SMB header.
+		length := int(b[start+1])<<16 | int(b[start+2])<<8 | int(b[start+3])
+		if length >= header1Bytes {
 			s.needsResync = false
 			return start
 		}
@@ -127,7 +144,8 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return 0
 	}
 	if side.left < 4 || b[1] != 'S' || b[2] != 'M' || b[3] != 'B' {
-		if side.atFirstMessage { // between messages of a compound there may be anything
+		// Only a bad first message is malformed. Arbitrary bytes may follow a message within a record.
+		if side.atFirstMessage {
 			c.Malformed++
 			p.reportMalformed(c, dir)
 		}
@@ -135,18 +153,16 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) in
 		return side.consumeBulk(b)
 	}
 	switch b[0] {
-	// The first byte selects the protocol: 0xfe is SMB 2, and 0xff is SMB 1.
-	case 0xfe:
+	case protocolSMB2:
 		return p.parseMessage2(c, dir, b)
-	case 0xff:
+	case protocolSMB1:
 		c.Frames.Record("smb1.pdu", "smb1.hdr", "smb1.data", b, header1Bytes, side.left)
 		return p.parseMessage1(c, dir, b)
-	// An encrypted message. 0xfc is a compressed one.
-	case 0xfd:
-		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformBytes, side.left)
-		p.reportOpaque(c, dir, true)
-	case 0xfc:
-		p.reportOpaque(c, dir, false)
+	case protocolEncrypted:
+		c.Frames.Record("smb3.pdu", "smb3.hdr", "smb3.data", b, transformHeaderBytes, side.left)
+		p.reportOpaque(c, dir, true /* encrypted */)
+	case protocolCompressed:
+		p.reportOpaque(c, dir, false /* encrypted */)
 	default:
 		c.Malformed++
 		p.reportMalformed(c, dir)
@@ -174,6 +190,7 @@ func (p *Parser) reportAnomaly(c *proto.Context, dir flow.Direction, anomaly str
 	if p.maxRead > 0 {
 		t.Version = 2
 	}
+	// The transaction has only the direction dir, and is complete at once.
 	t.OneSide = true
 	t.Only = dir
 	t.Anomaly(anomaly)
@@ -223,7 +240,8 @@ func (s *sideState) consumeBulk(b []byte) int {
 	return done
 }
 
-// finishPieceIfDone ends the current piece of a file once all its bytes have arrived.
+// finishPieceIfDone ends the current piece of a file once all its bytes have arrived. A piece is the file content that
+// one read or write message carries.
 func (s *sideState) finishPieceIfDone() {
 	if s.data > 0 || s.transfer == nil {
 		return
@@ -235,6 +253,7 @@ func (s *sideState) finishPieceIfDone() {
 // Gap implements proto.Parser.
 func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
 	side := &p.sides[dir]
+	// If the unconsumed bytes begin a record, its header shows whether the gap ends inside that record.
 	if !side.inBulk && side.left == 0 && !side.needsResync && len(rest) >= nbssBytes {
 		p.parseSessionHeader(c, side, rest)
 		rest = rest[nbssBytes:]
@@ -254,29 +273,29 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	if !side.inBulk {
 		side.skip(side.left)
 	}
-	k := min(side.pad, toSkip)
-	side.pad = side.pad - k
-	toSkip = toSkip - k
-	side.left = side.left - k
-	k = min(side.data, toSkip)
-	if k > 0 {
+	skipped := min(side.pad, toSkip)
+	side.pad = side.pad - skipped
+	toSkip = toSkip - skipped
+	side.left = side.left - skipped
+	skipped = min(side.data, toSkip)
+	if skipped > 0 {
 		if side.transfer != nil {
-			side.transfer.markLost(k)
+			side.transfer.markLost(skipped)
 		}
-		side.data = side.data - k
-		toSkip = toSkip - k
-		side.left = side.left - k
+		side.data = side.data - skipped
+		toSkip = toSkip - skipped
+		side.left = side.left - skipped
 		side.finishPieceIfDone()
 	}
-	k = min(side.tail, toSkip)
-	side.tail = side.tail - k
-	side.left = side.left - k
+	skipped = min(side.tail, toSkip)
+	side.tail = side.tail - skipped
+	side.left = side.left - skipped
 	side.inBulk = side.pad+side.data+side.tail > 0
 	p.dropRPCFragments(dir)
 	return proto.Continue
 }
 
-// dropRPCFragments drops the unfinished fragments of pipes in a direction.
+// dropRPCFragments drops the incomplete DCE/RPC fragments of all named pipes, in one direction.
 func (p *Parser) dropRPCFragments(dir flow.Direction) {
 	for _, h := range p.handles {
 		if h.rpc != nil {
@@ -294,19 +313,22 @@ func (p *Parser) End(_ *proto.Context, dir flow.Direction, _ []byte) {
 		side.transfer = nil
 	}
 	for _, r := range p.pending {
+		// A handle has no ID while the request that opens it is unanswered.
 		if r.handle != nil && !r.handle.hasID {
-			r.handle.close(false)
+			r.handle.close(false /* complete */)
 		}
+		// End the request's transaction here only if it carries no file in either direction.
 		if r.tx != nil && r.tx.files[0] == nil && r.tx.files[1] == nil {
 			r.tx.end(dir)
 		}
 	}
-	for _, o := range p.handles {
-		if transfer := o.transfers[dir]; transfer != nil {
-			transfer.close(false)
-			o.transfers[dir] = nil
+	for _, h := range p.handles {
+		if transfer := h.transfers[dir]; transfer != nil {
+			transfer.close(false /* complete */)
+			h.transfers[dir] = nil
 		}
 	}
+	// These are the RPC calls on pipes that still await a response.
 	for _, t := range p.calls {
 		t.end(dir)
 	}

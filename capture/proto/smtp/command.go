@@ -9,42 +9,49 @@ import (
 	"fengsui/capture/proto/line"
 )
 
-// parseCommand parses one line from the client. Afterwards, p.tx is the line's transaction.
-func (p *Parser) parseCommand(b []byte) verb {
-	word, rest := line.Word(b)
+// parseCommand parses one line from the client. It returns the verb, which tells the parser how to interpret the
+// server's reply. verbOther stands for all lines whose reply needs no special handling.
+//
+// Afterwards, p.tx is the line's transaction. QUIT, RSET and SASL responses belong to the latest transaction, even if
+// its mail is complete, so ensureTx begins one only if there is none. For other commands, ensureUnfinishedTx also
+// begins a new transaction after a complete mail.
+func (p *Parser) parseCommand(commandLine []byte) verb {
+	word, rest := line.Word(commandLine)
 	// Fold converts the word to upper case, or returns nil if it is longer than the limit.
 	name := string(line.Fold(word, 16))
+	// After AUTH, the client's lines are responses to the server's SASL challenges.
 	if p.mode == modeSASL {
-		if !isCommand(name, b) {
-			p.currentTx()
-			p.parseSASLResponse(b)
+		if !isCommand(name, commandLine) {
+			p.ensureTx()
+			p.parseSASLResponse(commandLine)
 			return verbOther
 		}
-		p.mode = modeCommands // the server's side is missing, or it refused
+		p.mode = modeCommands // the login has ended unnoticed: its reply was not captured, or was a refusal
 	}
 	switch name {
 	case "QUIT":
-		p.currentTx()
+		p.ensureTx()
 		return verbQuit
 	case "RSET":
-		p.currentTx()
+		p.ensureTx()
 		if p.mail != nil {
 			p.mail.Abort()
 		}
 		p.endMail()
 		return verbOther
 	}
-	t := p.activeTx()
+	t := p.ensureUnfinishedTx()
 	switch {
 	case name == "HELO" || name == "EHLO" || name == "LHLO":
 		p.parseHelo(rest)
 		return verbHelo
-	case line.HasFold(b, "MAIL FROM:"):
-		p.parseMailFrom(b[len("MAIL FROM:"):])
-	case line.HasFold(b, "RCPT TO:"):
-		p.parseRcptTo(b[len("RCPT TO:"):])
+	case line.HasFold(commandLine, "MAIL FROM:"):
+		p.parseMailFrom(commandLine[len("MAIL FROM:"):])
+	case line.HasFold(commandLine, "RCPT TO:"):
+		p.parseRcptTo(commandLine[len("RCPT TO:"):])
 	case name == "DATA":
 		if t.Mail == nil {
+			// A mail follows, unless the server refuses the command.
 			p.mode = modeDataPending
 			p.atLineStart = true
 			t.advance(flow.ToServer, InHeader)
@@ -130,9 +137,9 @@ func (p *Parser) parseRcptTo(rest []byte) {
 	t.advance(flow.ToServer, Envelope)
 }
 
-// parseBDAT begins a chunk (RFC 3030).
+// parseBDAT parses "BDAT size [LAST]", which announces a chunk of a mail (RFC 3030).
 func (p *Parser) parseBDAT(rest []byte) verb {
-	size, more := line.Word(rest)
+	size, afterSize := line.Word(rest)
 	n, err := strconv.ParseUint(string(size), 10, 64)
 	if err != nil {
 		p.tx.Anomaly("invalid_bdat")
@@ -143,7 +150,7 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 		return verbOther
 	}
 	p.startMail()
-	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(more), []byte("LAST"))
+	p.lastChunk = bytes.EqualFold(bytes.TrimSpace(afterSize), []byte("LAST"))
 	p.chunkLeft = int64(n)
 	if n > 0 {
 		p.mode = modeChunk
@@ -158,12 +165,12 @@ func (p *Parser) parseBDAT(rest []byte) verb {
 
 // parseAuth begins a log-in (RFC 4954).
 func (p *Parser) parseAuth(rest []byte) {
-	mechanism, initial := line.Word(rest)
+	mechanism, initialResponse := line.Word(rest)
 	p.saslMechanism = string(line.Fold(mechanism, 32))
 	p.saslStep = 0
 	p.mode = modeSASL
-	if len(initial) > 0 {
-		p.parseSASLResponse(initial)
+	if len(initialResponse) > 0 {
+		p.parseSASLResponse(initialResponse)
 	}
 }
 
@@ -174,26 +181,26 @@ func (p *Parser) parseSASLResponse(b []byte) {
 	if p.user != nil || len(b) > credentialsMax {
 		return
 	}
-	plain, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(b)))
+	decoded, err := base64.StdEncoding.DecodeString(string(bytes.TrimSpace(b)))
 	if err != nil {
 		return
 	}
 	var name []byte
 	switch p.saslMechanism {
-	case "PLAIN": // authorisation, user, password (RFC 4616)
-		if parts := bytes.Split(plain, []byte{0}); len(parts) == 3 {
+	case "PLAIN": // authorisation identity, user and password, separated by NUL bytes (RFC 4616)
+		if parts := bytes.Split(decoded, []byte{0}); len(parts) == 3 {
 			name = parts[1]
 		}
 	case "LOGIN": // first the user, then the password
 		if step == 0 {
-			name = plain
+			name = decoded
 		}
 	case "CRAM-MD5": // user, space, digest (RFC 2195)
-		if i := bytes.LastIndexByte(plain, ' '); i > 0 {
-			name = plain[:i]
+		if i := bytes.LastIndexByte(decoded, ' '); i > 0 {
+			name = decoded[:i]
 		}
-	case "XOAUTH2", "OAUTHBEARER": // user=…^A…
-		if _, after, ok := bytes.Cut(plain, []byte("user=")); ok {
+	case "XOAUTH2", "OAUTHBEARER": // fields that each end with the byte 0x01; one of them is user=NAME
+		if _, after, ok := bytes.Cut(decoded, []byte("user=")); ok {
 			name, _, _ = bytes.Cut(after, []byte{1})
 		}
 	}

@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	lineBytesMax    = 4096
-	rfcMaxLineBytes = 510 // RFC 5321 4.5.3.1.4, without line end
-	waitingMax      = 512
-	recipientsMax   = 100
-	pathBytesMax    = 1024
-	mailPieceMax    = 8 << 10
-	bdatBytesMax    = 1 << 32
-	credentialsMax  = 4096
-	userNameMax     = 256
-	replyDigits     = 3
-	tlsHandshake    = 0x16 // first byte of a TLS record
-	sslHello        = 0x80 // minimum first byte of an SSL 2 record
-	continuedReply  = '-'
-	terminatorBytes = 1 // "."
+	lineBytesMax     = 4096
+	rfcMaxLineBytes  = 510 // RFC 5321 4.5.3.1.4, without line end
+	awaitingReplyMax = 512
+	recipientsMax    = 100
+	pathBytesMax     = 1024
+	mailPieceMax     = 8 << 10
+	bdatBytesMax     = 1 << 32
+	credentialsMax   = 4096
+	userNameMax      = 256
+	replyDigits      = 3
+	tlsHandshake     = 0x16 // first byte of a TLS record
+	sslHello         = 0x80 // minimum first byte of an SSL 2 record
+	continuedReply   = '-'
+	terminatorBytes  = 1 // length of ".", the line that ends a mail
 )
 
 // mode is the kind of data that the client sends next.
@@ -33,7 +33,7 @@ type mode uint8
 const (
 	modeCommands    mode = iota
 	modeSASL             // answers to the server's challenges
-	modeDataPending      // a mail, unless DATA is refused first
+	modeDataPending      // the client has sent DATA; a mail follows unless the server refuses it first
 	modeData             // a mail
 	modeChunk            // a BDAT chunk
 )
@@ -59,14 +59,15 @@ type pendingCommand struct {
 	tx   *Transaction
 }
 
-// Parser reads one flow. It implements proto.Parser.
+// Parser reads one flow. It implements proto.Parser. A transaction covers one mail, and has one side for each
+// direction. Its method advance moves a side to a later stage, and Touch marks a side for another inspection.
 type Parser struct {
-	c            *proto.Context // of the current call
-	tx           *Transaction   // the last one begun
-	mailComplete bool           // its mail is complete
-	helo         []byte
-	user         []byte
-	waiting      []pendingCommand
+	ctx           *proto.Context // the context of the current call
+	tx            *Transaction   // the latest transaction
+	mailComplete  bool           // the mail of tx is complete
+	helo          []byte
+	user          []byte
+	awaitingReply []pendingCommand
 
 	lines            [2]line.Cutter
 	mode             mode
@@ -92,48 +93,49 @@ var Frames = []string{"command_line", "response_line", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer && p.tlsAccepted {
 		return 0, p.switchToTLS(b[0])
 	}
-	done := 0
-	for done < len(b) {
+	consumed := 0
+	for consumed < len(b) {
 		n, v := 0, proto.Continue
 		switch {
 		case dir == flow.ToClient:
-			n, v = p.readReplyLine(b[done:])
+			n, v = p.readReplyLine(b[consumed:])
 		case p.mode == modeDataPending || p.mode == modeData:
-			n = p.readMailLine(b[done:])
+			n = p.readMailLine(b[consumed:])
 		case p.mode == modeChunk:
-			n = p.readChunk(b[done:])
+			n = p.readChunk(b[consumed:])
 		default:
-			n = p.readCommandLine(b[done:])
+			n = p.readCommandLine(b[consumed:])
 		}
-		done += n
+		consumed += n
 		if n == 0 || v != proto.Continue {
-			return done, v
+			return consumed, v
 		}
 	}
-	return done, proto.Continue
+	return consumed, proto.Continue
 }
 
-// activeTx returns the transaction to which a command belongs. It begins a new one if the last mail is complete.
-func (p *Parser) activeTx() *Transaction {
+// ensureUnfinishedTx returns the transaction to which a command belongs. It begins a new one if the last mail is
+// complete.
+func (p *Parser) ensureUnfinishedTx() *Transaction {
 	if p.tx == nil || p.mailComplete {
 		if p.tx != nil {
-			p.finishServerSide(p.tx) // if no reply is to come, because the server's bytes were lost
+			p.finishServerSide(p.tx) // does nothing while a reply to the old transaction is still awaited
 		}
 		p.tx = &Transaction{Helo: p.helo, User: p.user}
 		p.mailComplete = false
-		p.c.Begin(p.tx)
+		p.ctx.Begin(p.tx)
 	}
 	return p.tx
 }
 
-// currentTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
-func (p *Parser) currentTx() *Transaction {
+// ensureTx returns the latest transaction, even if its mail is complete. It begins one only if there is none.
+func (p *Parser) ensureTx() *Transaction {
 	if p.tx == nil {
-		return p.activeTx()
+		return p.ensureUnfinishedTx()
 	}
 	return p.tx
 }
@@ -146,39 +148,48 @@ func (p *Parser) readCommandLine(b []byte) int {
 	if n == 0 || l.Rest {
 		return n
 	}
-	p.c.Flush[flow.ToServer] = true
-	verb := p.parseCommand(l.Text)
+	// Ask for the raw stream to be matched against the rules up to the end of this line.
+	p.ctx.Flush[flow.ToServer] = true
+
+	commandVerb := p.parseCommand(l.Text)
 	if l.Cut {
 		p.tx.Anomaly("truncated_line")
 	}
 	if len(l.Text) > rfcMaxLineBytes && p.mode != modeSASL {
 		p.tx.Anomaly("max_command_line_len_exceeded")
 	}
-	// Suricata shows a command with its line end and without, and rules are written for either.
-	p.c.Frames.Mark("command_line", b, 0, n)
-	p.c.Frames.Mark("command_line", b, 0, len(l.Text))
+	// Mark the frame twice, with and without the line ending. Suricata exposes both forms, and rules are written for
+	// either.
+	p.ctx.Frames.Mark("command_line", b, 0, n)
+	p.ctx.Frames.Mark("command_line", b, 0, len(l.Text))
 	p.tx.Touch(flow.ToServer)
-	if len(p.waiting) > 0 && p.waiting[len(p.waiting)-1].verb == verbStartTLS && verb != verbStartTLS {
+	// A client must wait for the reply to STARTTLS before it sends another command.
+	if len(p.awaitingReply) > 0 && p.awaitingReply[len(p.awaitingReply)-1].verb == verbStartTLS &&
+		commandVerb != verbStartTLS {
 		p.tx.Anomaly("invalid_pipelined_sequence")
 	}
 	// A SASL response is not queued: its reply belongs to the AUTH command that is already waiting.
-	if len(p.waiting) < waitingMax && !(p.mode == modeSASL && verb == verbOther) {
-		p.waiting = append(p.waiting, pendingCommand{verb, p.tx})
+	isSASLResponse := p.mode == modeSASL && commandVerb == verbOther
+	if len(p.awaitingReply) < awaitingReplyMax && !isSASLResponse {
+		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: commandVerb, tx: p.tx})
 	}
 	return n
 }
 
-// Gap implements proto.Parser.
-func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	p.c = c
+// Gap implements proto.Parser. rest is the unconsumed data before the gap. In this method, Lose makes the line cutter
+// skip to the next line ending, because the start of that line is missing. Reset only clears the cutter's state.
+func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, gapBytes int64) proto.Verdict {
+	p.ctx = c
 	if dir == flow.ToClient {
+		// The awaited replies may have been in the gap. Stop waiting for them, and end the server's side of the earlier
+		// transactions.
 		p.repliesLost = true
-		for _, w := range p.waiting {
-			if w.tx != p.tx {
-				w.tx.advance(dir, Done)
+		for _, pending := range p.awaitingReply {
+			if pending.tx != p.tx {
+				pending.tx.advance(dir, Done)
 			}
 		}
-		p.waiting = p.waiting[:0]
+		p.awaitingReply = p.awaitingReply[:0]
 		p.lines[dir].Lose()
 		if p.mode == modeSASL {
 			p.mode = modeCommands
@@ -188,14 +199,14 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 	switch p.mode {
 	case modeDataPending, modeData:
 		p.writePartialLine(rest)
-		p.mail.Gap(n)
+		p.mail.Gap(gapBytes)
 		p.mode = modeData
 		p.atLineStart = true
 		p.lines[dir].Reset()
 	case modeChunk:
-		k := min(n, p.chunkLeft)
-		p.mail.Gap(k)
-		p.chunkLeft -= k
+		lostInChunk := min(gapBytes, p.chunkLeft)
+		p.mail.Gap(lostInChunk)
+		p.chunkLeft -= lostInChunk
 		if p.chunkLeft == 0 {
 			p.endChunk()
 			p.lines[dir].Lose()
@@ -208,7 +219,7 @@ func (p *Parser) Gap(c *proto.Context, dir flow.Direction, rest []byte, n int64)
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer {
 		if len(rest) > 0 && (p.mode == modeData || p.mode == modeDataPending) {
 			p.writePartialLine(rest)
@@ -223,10 +234,10 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 		p.mail = nil
 		return
 	}
-	for _, w := range p.waiting {
-		w.tx.advance(dir, Done)
+	for _, pending := range p.awaitingReply {
+		pending.tx.advance(dir, Done)
 	}
-	p.waiting = p.waiting[:0]
+	p.awaitingReply = p.awaitingReply[:0]
 	if p.tx != nil {
 		p.tx.advance(dir, Done)
 	}
@@ -246,7 +257,7 @@ func (p *Parser) startMail() {
 	t := p.tx
 	if t.Mail == nil {
 		p.mail = mime.NewReader(mime.Options{
-			File:    func(name []byte) *file.File { return p.c.NewFile(flow.ToServer, name) },
+			File:    func(name []byte) *file.File { return p.ctx.NewFile(flow.ToServer, name) },
 			Anomaly: t.Anomaly,
 		})
 		t.Mail = p.mail.Mail()
@@ -255,9 +266,10 @@ func (p *Parser) startMail() {
 	t.advance(flow.ToServer, InHeader)
 }
 
-// readMailLine reads a line of a mail sent with DATA, or a piece of a long one.
+// readMailLine reads a line of a mail sent with DATA, or a piece of a long one. It returns the number of bytes
+// consumed, or 0 if it needs more data. The frame "data" spans the whole mail, for rules to match against.
 func (p *Parser) readMailLine(b []byte) int {
-	p.c.Frames.Open("data", b, 0)
+	p.ctx.Frames.Open("data", b, 0)
 	if p.mode == modeDataPending {
 		p.mode = modeData
 		// The server's replies are visible, so the client has sent the mail without waiting for 354.
@@ -266,28 +278,29 @@ func (p *Parser) readMailLine(b []byte) int {
 		}
 		p.startMail()
 	}
-	i := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
-	if i < 0 {
+	newline := bytes.IndexByte(b[:min(len(b), mailPieceMax)], '\n')
+	if newline < 0 {
 		if len(b) < mailPieceMax {
 			return 0
 		}
 		p.writeMailLine(b[:mailPieceMax], nil)
 		return mailPieceMax
 	}
-	n := i
-	if n > 0 && b[n-1] == '\r' {
-		n--
+	textLen := newline
+	if textLen > 0 && b[textLen-1] == '\r' {
+		textLen--
 	}
-	if p.atLineStart && n == terminatorBytes && b[0] == '.' {
-		p.c.Frames.Close("data", b, i+1)
+	if p.atLineStart && textLen == terminatorBytes && b[0] == '.' {
+		p.ctx.Frames.Close("data", b, newline+1)
 		p.endData()
-		return i + 1
+		return newline + 1
 	}
-	p.writeMailLine(b[:n], b[n:i+1])
-	return i + 1
+	p.writeMailLine(b[:textLen], b[textLen:newline+1])
+	return newline + 1
 }
 
-// writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2).
+// writeMailLine passes a line to the mail reader, with dot-stuffing removed (RFC 5321 4.5.2). end is the line ending,
+// or nil if the line is unfinished.
 func (p *Parser) writeMailLine(b, end []byte) {
 	if p.atLineStart && len(b) > 0 && b[0] == '.' {
 		b = b[1:]
@@ -322,8 +335,8 @@ func (p *Parser) endData() {
 	p.mail.Close()
 	p.mode = modeCommands
 	p.lines[flow.ToServer].Reset()
-	if len(p.waiting) < waitingMax {
-		p.waiting = append(p.waiting, pendingCommand{verbDataEnd, p.tx})
+	if len(p.awaitingReply) < awaitingReplyMax {
+		p.awaitingReply = append(p.awaitingReply, pendingCommand{verb: verbDataEnd, tx: p.tx})
 	}
 	p.endMail()
 }
@@ -331,12 +344,12 @@ func (p *Parser) endData() {
 // readChunk reads bytes of a BDAT chunk.
 func (p *Parser) readChunk(b []byte) int {
 	n := int(min(int64(len(b)), p.chunkLeft))
-	p.c.Frames.Open("data", b, 0)
+	p.ctx.Frames.Open("data", b, 0)
 	p.mail.Write(b[:n])
 	p.chunkLeft -= int64(n)
 	p.updateMailProgress()
 	if p.chunkLeft == 0 {
-		p.c.Frames.Close("data", b, n)
+		p.ctx.Frames.Close("data", b, n)
 		p.endChunk()
 	}
 	return n
@@ -345,7 +358,7 @@ func (p *Parser) readChunk(b []byte) int {
 // endChunk ends a chunk, and the mail when it was the last.
 func (p *Parser) endChunk() {
 	p.mode = modeCommands
-	p.c.Flush[flow.ToServer] = true
+	p.ctx.Flush[flow.ToServer] = true
 	if p.lastChunk {
 		p.mail.Close()
 		p.endMail()

@@ -5,7 +5,8 @@ import (
 	"fengsui/capture/proto"
 )
 
-// readReplyLine reads a line of the server.
+// readReplyLine parses one line from the server. It returns the number of bytes consumed, which is 0 if the line is
+// incomplete.
 func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 	l, n := p.lines[flow.ToClient].Next(b, lineBytesMax)
 	// A line that exceeds the limit arrives truncated, with Cut set. Its remainder arrives with Rest set, and is
@@ -14,49 +15,59 @@ func (p *Parser) readReplyLine(b []byte) (int, proto.Verdict) {
 		return n, proto.Continue
 	}
 	// Flush requests pattern matching of the raw stream up to here.
-	p.c.Flush[flow.ToClient] = true
+	p.ctx.Flush[flow.ToClient] = true
 	t := p.replyTx()
-	p.c.Frames.Mark("response_line", b, 0, n)
+	// Declare the line as a frame, a named range of the stream that rules can inspect.
+	p.ctx.Frames.Mark("response_line", b, 0, n)
 	if len(l.Text) > rfcMaxLineBytes {
 		t.Anomaly("max_reply_line_len_exceeded")
 	}
 	if l.Cut {
 		t.Anomaly("truncated_line")
 	}
+	// Touch marks the server's side as changed, so that it is inspected again.
 	t.Touch(flow.ToClient)
-	code, last, ok := parseReplyCode(l.Text)
+	code, isLastLine, ok := parseReplyCode(l.Text)
 	if !ok {
 		t.Anomaly("invalid_reply")
-		p.c.Malformed++
+		p.ctx.Malformed++
 		return n, proto.Continue
 	}
-	p.inMultilineReply = !last
-	if !last {
+	p.inMultilineReply = !isLastLine
+	if !isLastLine {
 		return n, proto.Continue
 	}
 	if !p.greetingSeen {
 		p.greetingSeen = true
-		if code != 220 {
+		if code != codeReady {
 			t.Anomaly("no_server_welcome_message")
 		}
 		// A greeting answers no command. Any other first reply may be for a command that is waiting.
-		if len(p.waiting) == 0 || code == 220 {
+		if len(p.awaitingReply) == 0 || code == codeReady {
 			return n, proto.Continue
 		}
 	}
 	return n, p.handleReply(code)
 }
 
+// Reply codes that the parser acts on (RFC 5321 4.2.3, RFC 4954).
+const (
+	codeReady         = 220 // the greeting, and the acceptance of STARTTLS
+	codeAuthChallenge = 334
+	codeStartMail     = 354
+	codeClosing       = 421
+)
+
 // replyTx returns the transaction a line of the server belongs to.
 func (p *Parser) replyTx() *Transaction {
-	if len(p.waiting) > 0 && p.greetingSeen {
-		return p.waiting[0].tx
+	if len(p.awaitingReply) > 0 && p.greetingSeen {
+		return p.awaitingReply[0].tx
 	}
-	return p.currentTx()
+	return p.ensureTx()
 }
 
 // parseReplyCode reads a reply's code and whether its line is the last one.
-func parseReplyCode(b []byte) (code int, last, ok bool) {
+func parseReplyCode(b []byte) (code int, isLastLine, ok bool) {
 	if len(b) < replyDigits {
 		return 0, false, false
 	}
@@ -74,48 +85,56 @@ func parseReplyCode(b []byte) (code int, last, ok bool) {
 
 // handleReply applies a complete reply to the oldest pending command.
 func (p *Parser) handleReply(code int) proto.Verdict {
-	if len(p.waiting) == 0 {
-		if !p.repliesLost && code != 421 && code != 334 { // the server may close the session unprompted
-			p.currentTx().Anomaly("unable_to_match_reply_with_request")
+	if len(p.awaitingReply) == 0 {
+		// Two replies are normal without a pending command: a closing notice and an AUTH challenge. Any other reply is
+		// an anomaly, unless lost server bytes have made matching impossible.
+		if !p.repliesLost && code != codeClosing && code != codeAuthChallenge {
+			p.ensureTx().Anomaly("unable_to_match_reply_with_request")
 		}
 		return proto.Continue
 	}
-	cmd := p.waiting[0]
-	if code == 334 { // a challenge: the final answer to AUTH is still to come
-		if cmd.verb == verbAuth || cmd.verb == verbOther {
-			p.mode = modeSASL
-			return proto.Continue
-		}
+	cmd := p.awaitingReply[0]
+	// The client's lines within a SASL exchange are queued as verbOther.
+	mayBeAuth := cmd.verb == verbAuth || cmd.verb == verbOther
+	if code == codeAuthChallenge && mayBeAuth {
+		// The command stays pending, because the final answer to AUTH is still to come.
+		p.mode = modeSASL
+		return proto.Continue
 	}
-	p.waiting = p.waiting[:copy(p.waiting, p.waiting[1:])]
-	if p.mode == modeSASL && (cmd.verb == verbAuth || cmd.verb == verbOther) {
+	p.awaitingReply = append(p.awaitingReply[:0], p.awaitingReply[1:]...) // remove cmd
+	if p.mode == modeSASL && mayBeAuth {
 		p.mode = modeCommands
 	}
 	switch cmd.verb {
 	case verbStartTLS:
-		if code == 220 {
+		if code == codeReady {
 			p.acceptStartTLS(cmd.tx)
 			return proto.Continue
 		}
 		cmd.tx.Anomaly("tls_rejected")
+	// This is the reply to DATA. In modeDataPending, the client has sent DATA but no mail yet.
 	case verbDataStart:
 		switch {
-		case code == 354 && p.mode == modeDataPending:
+		case code == codeStartMail && p.mode == modeDataPending:
 			p.mode = modeData
 			p.startMail()
-		case code != 354:
+		case code != codeStartMail:
 			cmd.tx.Anomaly("data_command_rejected")
 			if p.mode == modeDataPending {
 				p.mode = modeCommands
 			}
 		}
+	// This is the reply to the end of a mail: the final dot after DATA, or the last BDAT chunk.
 	case verbDataEnd, verbBDATLast:
 		cmd.tx.Code = code
 		cmd.tx.advance(flow.ToClient, Done)
 	case verbBDAT:
 		cmd.tx.Code = code
+	// The replies to these commands need no further handling.
 	case verbOther, verbHelo, verbAuth, verbQuit:
 	}
+	// p.tx is the client's current transaction. The client adds no more commands to an earlier transaction, or to one
+	// whose mail is complete.
 	if cmd.tx != p.tx || p.mailComplete {
 		p.finishServerSide(cmd.tx)
 	}
@@ -124,8 +143,8 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 
 // finishServerSide ends the server's side of a transaction once none of its commands is pending.
 func (p *Parser) finishServerSide(t *Transaction) {
-	for i := range p.waiting {
-		if p.waiting[i].tx == t {
+	for i := range p.awaitingReply {
+		if p.awaitingReply[i].tx == t {
 			return
 		}
 	}
@@ -138,22 +157,24 @@ func (p *Parser) acceptStartTLS(t *Transaction) {
 	t.TLS = true
 	p.tlsAccepted = true
 	p.endMail()
-	for _, w := range p.waiting {
+	for _, w := range p.awaitingReply {
 		w.tx.advance(flow.ToClient, Done)
 	}
-	p.waiting = nil
+	p.awaitingReply = nil
 	t.advance(flow.ToClient, Done)
 }
 
 // switchToTLS checks the client's first byte after STARTTLS was accepted. Protocol detection restarts in any case.
-func (p *Parser) switchToTLS(first byte) proto.Verdict {
+func (p *Parser) switchToTLS(firstByte byte) proto.Verdict {
 	p.tlsAccepted = false
-	if first != tlsHandshake && first < sslHello {
-		t := p.activeTx()
+	// A TLS record begins with tlsHandshake, and an SSL 2 record with a byte of at least sslHello.
+	if firstByte != tlsHandshake && firstByte < sslHello {
+		t := p.ensureUnfinishedTx()
 		t.Anomaly("failed_protocol_change")
 		t.Touch(flow.ToServer)
 	}
-	p.c.Flush = [2]bool{true, true}
-	p.c.Next = flow.AppTLS
+	p.ctx.Flush = [2]bool{true, true}
+	// Next is the protocol with which the flow continues after the restart.
+	p.ctx.Next = flow.AppTLS
 	return proto.Restart
 }

@@ -24,33 +24,34 @@ const (
 )
 
 const (
-	versionOne   = 0 // on the wire
-	versionTwoC  = 1
-	versionThree = 3
-	modelUSM     = 3
-	flagPrivacy  = 2
-	bindingsMax  = 64
-	valueMax     = 256
-	nameMax      = 256
+	versionOne    = 0 // version numbers as they are encoded on the wire
+	versionTwoC   = 1
+	versionThree  = 3
+	modelUSM      = 3
+	flagPrivacy   = 2
+	bindingsMax   = 64
+	valueBytesMax = 256
+	nameBytesMax  = 256
 )
 
 // Value types of RFC 2578.
 const (
-	typeIPAddress = 0x40
-	typeCounter32 = 0x41
-	typeGauge32   = 0x42
-	typeTimeTicks = 0x43
-	typeOpaque    = 0x44
-	typeCounter64 = 0x46
-	noSuchObject  = 0x80
-	noSuchInst    = 0x81
-	endOfView     = 0x82
+	typeIPAddress  = 0x40
+	typeCounter32  = 0x41
+	typeGauge32    = 0x42
+	typeTimeTicks  = 0x43
+	typeOpaque     = 0x44
+	typeCounter64  = 0x46
+	noSuchObject   = 0x80
+	noSuchInstance = 0x81
+	endOfView      = 0x82
 )
 
 // Binding is one variable with its value as text.
 type Binding struct{ OID, Value string }
 
-// Message is a parsed SNMP datagram.
+// Message is a parsed SNMP datagram. ErrorAt is the error-index of a response, which numbers the binding that caused
+// the error.
 type Message struct {
 	Version   uint8  // 1, 2 (2c), 3
 	Community []byte // versions 1 and 2c
@@ -68,7 +69,7 @@ type Message struct {
 	TrapOID   string
 	TrapFrom  netip.Addr
 	Bindings  []Binding
-	Cut       bool // there were more bindings
+	Cut       bool // Bindings was truncated to bindingsMax
 }
 
 // parseHeader parses the outer sequence and the version. ok is false if b is not an SNMP message.
@@ -96,13 +97,13 @@ func (m *Message) parse(b []byte) bool {
 		m.Version = 3
 		return m.parseV3(&r)
 	}
-	m.Version = uint8(version) + 1
+	m.Version = uint8(version) + 1 // versions 1 and 2c are 0 and 1 on the wire
 	c, err := r.Expect(ber.OctetString)
 	if err != nil {
 		return false
 	}
 	// Keep returns a copy that is truncated to the limit.
-	m.Community, _ = wire.Keep(c.Body, nameMax)
+	m.Community, _ = wire.Keep(c.Body, nameBytesMax)
 	return m.parsePDU(&r)
 }
 
@@ -135,6 +136,7 @@ func (m *Message) parseV3(r *ber.Reader) bool {
 	if m.Model == modelUSM && !m.parseUSM(security.Body) {
 		return false
 	}
+	// An encrypted PDU is an octet string. It cannot be parsed, so the message is valid if the PDU is present at all.
 	if m.Encrypted || r.Peek() == ber.OctetString {
 		m.Encrypted = true
 		return r.More()
@@ -149,13 +151,13 @@ func (m *Message) parseV3(r *ber.Reader) bool {
 		return false
 	}
 	if len(m.EngineID) == 0 {
-		m.EngineID, _ = wire.Keep(engine.Body, nameMax)
+		m.EngineID, _ = wire.Keep(engine.Body, nameBytesMax)
 	}
 	name, err := in.Expect(ber.OctetString)
 	if err != nil {
 		return false
 	}
-	m.Context, _ = wire.Keep(name.Body, nameMax)
+	m.Context, _ = wire.Keep(name.Body, nameBytesMax)
 	return m.parsePDU(&in)
 }
 
@@ -171,8 +173,8 @@ func (m *Message) parseUSM(b []byte) bool {
 	if err != nil {
 		return false
 	}
-	m.EngineID, _ = wire.Keep(engine.Body, nameMax)
-	for range 2 { // boots and time
+	m.EngineID, _ = wire.Keep(engine.Body, nameBytesMax)
+	for range 2 { // skip the engine's boot count and time
 		if _, err := in.Expect(ber.Integer); err != nil {
 			return false
 		}
@@ -181,7 +183,7 @@ func (m *Message) parseUSM(b []byte) bool {
 	if err != nil {
 		return false
 	}
-	m.User, _ = wire.Keep(user.Body, nameMax)
+	m.User, _ = wire.Keep(user.Body, nameBytesMax)
 	return true
 }
 
@@ -191,7 +193,8 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 	if err != nil || e.ID < ber.Explicit(0) || e.ID >= ber.Explicit(pduCount) {
 		return false
 	}
-	m.HasPDU, m.PDU = true, e.ID-ber.Explicit(0)
+	m.HasPDU = true
+	m.PDU = e.ID - ber.Explicit(0) // the context tag is the PDU type
 	in := e.Inside()
 	if m.PDU == TrapV1 {
 		return m.parseTrapV1(&in)
@@ -202,7 +205,8 @@ func (m *Message) parsePDU(r *ber.Reader) bool {
 			return false
 		}
 		n, _ := x.Int()
-		// GetBulk has non-repeaters and max-repetitions in place of the error fields
+		// Always keep the request ID. In GetBulk, the two error fields hold non-repeaters and max-repetitions instead,
+		// and are ignored.
 		if i == 0 || m.PDU != GetBulkRequest {
 			*p = n
 		}
@@ -227,7 +231,7 @@ func (m *Message) parseTrapV1(r *ber.Reader) bool {
 		return false
 	}
 	m.TrapType, _ = generic.Int()
-	for range 2 { // specific trap and time
+	for range 2 { // skip the specific trap number and the time stamp
 		if _, err := r.Next(); err != nil {
 			return false
 		}
@@ -276,9 +280,10 @@ func formatValue(e *ber.Element) string {
 	case ber.OID:
 		return e.OID()
 	case ber.OctetString:
-		b := e.Body[:min(len(e.Body), valueMax)]
+		b := e.Body[:min(len(e.Body), valueBytesMax)]
 		for _, c := range b {
-			if c < ' ' && c != '\t' && c != '\r' && c != '\n' || c == 0x7f {
+			isControl := c < ' ' || c == 0x7f
+			if isControl && c != '\t' && c != '\r' && c != '\n' {
 				return hex.EncodeToString(b)
 			}
 		}
@@ -288,12 +293,12 @@ func formatValue(e *ber.Element) string {
 		return a.String()
 	case noSuchObject:
 		return "noSuchObject"
-	case noSuchInst:
+	case noSuchInstance:
 		return "noSuchInstance"
 	case endOfView:
 		return "endOfMibView"
 	case ber.Null:
 		return ""
 	}
-	return hex.EncodeToString(e.Body[:min(len(e.Body), valueMax)])
+	return hex.EncodeToString(e.Body[:min(len(e.Body), valueBytesMax)])
 }

@@ -17,9 +17,9 @@ const (
 	optEncrypt  = 38
 	optEnviron  = 39
 
-	subMax     = 1024
-	environMax = 16
-	valueMax   = 256
+	subnegotiationBytesMax = 1024
+	variablesMax           = 16
+	valueMax               = 256
 
 	encryptStart = 3
 )
@@ -39,7 +39,7 @@ const (
 type commandFilter struct {
 	state decodeState
 	sub   []byte
-	// onSubnegotiation is called for each subnegotiation, and onTooLong for one that exceeds subMax.
+	// onSubnegotiation is called for each subnegotiation, and onTooLong for one that exceeds subnegotiationBytesMax.
 	onSubnegotiation func(option byte, b []byte)
 	onTooLong        func()
 }
@@ -95,7 +95,7 @@ func (f *commandFilter) appendText(dst, b []byte) []byte {
 
 // add adds a byte to the subnegotiation.
 func (f *commandFilter) add(c byte) {
-	if len(f.sub) < subMax {
+	if len(f.sub) < subnegotiationBytesMax {
 		f.sub = append(f.sub, c)
 		return
 	}
@@ -108,39 +108,41 @@ type Variable struct{ Name, Value []byte }
 
 // parseEnviron parses an IS or INFO message of RFC 1572, or of RFC 1408, which has the same codes.
 func parseEnviron(b []byte) []Variable {
-	// The first byte is 0 for IS and 2 for INFO.
-	if len(b) == 0 || b[0] != 0 && b[0] != 2 {
+	const messageIS, messageINFO = 0, 2
+	const codeVAR, codeVALUE, codeESC, codeUSERVAR = 0, 1, 2, 3
+	if len(b) == 0 || (b[0] != messageIS && b[0] != messageINFO) {
 		return nil
 	}
 	var list []Variable
-	var to *[]byte
+	var field *[]byte // the name or value that is being read
 	b = b[1:]
 	for i := 0; i < len(b); i++ {
 		switch c := b[i]; c {
-		case 0, 3: // VAR, USERVAR
-			if len(list) == environMax {
+		case codeVAR, codeUSERVAR:
+			if len(list) == variablesMax {
 				return list
 			}
 			list = append(list, Variable{})
-			to = &list[len(list)-1].Name
-		case 1: // VALUE
+			field = &list[len(list)-1].Name
+		case codeVALUE:
 			if len(list) > 0 {
-				to = &list[len(list)-1].Value
+				field = &list[len(list)-1].Value
 			}
 		default:
-			if c == 2 && i+1 < len(b) { // ESC
+			if c == codeESC && i+1 < len(b) { // the next byte is literal
 				i++
 				c = b[i]
 			}
-			if to != nil && len(*to) < valueMax {
-				*to = append(*to, c)
+			if field != nil && len(*field) < valueMax {
+				*field = append(*field, c)
 			}
 		}
 	}
 	return list
 }
 
-// parseTerminalType parses an IS message of RFC 1091.
+// parseTerminalType returns the terminal's name from an IS message of RFC 1091, whose first byte is 0. It returns nil
+// for any other message.
 func parseTerminalType(b []byte) []byte {
 	if len(b) < 2 || b[0] != 0 {
 		return nil

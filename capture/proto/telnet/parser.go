@@ -15,36 +15,48 @@ const (
 )
 
 // Parser reads one flow. It implements proto.Parser.
+//
+// Each line that the user types becomes a transaction, together with the server's output in reply. The output before
+// the first line forms a banner transaction. filters, one per direction, strip the Telnet commands and leave the text.
 type Parser struct {
-	c         *proto.Context
-	filters   [2]commandFilter
-	buf       []byte
-	tx        *Transaction // the transaction that receives output
-	typed     []byte       // the line so far
-	truncated bool
-	prompt    []byte // the server's line when typing began
-	typing    bool
-	// state within an escape sequence from the client: 0 outside one, 1 after ESC, 2 in its parameters
-	escape     int
-	serverLine []byte // the server's unfinished line
-	afterCR    bool   // the client's last byte was CR
-	user       []byte
-	terminal   []byte
-	environ    []Variable
-	tooLong    bool
-	encrypted  bool
+	ctx           *proto.Context
+	filters       [2]commandFilter
+	text          []byte
+	tx            *Transaction // the transaction that receives output
+	typed         []byte       // the line so far
+	lineTruncated bool
+	prompt        []byte // the server's line when typing began
+	typing        bool
+	// escape is the state within an escape sequence from the client, such as a cursor key sends.
+	escape                int
+	serverLine            []byte // the server's unfinished line
+	afterCR               bool   // the client's last byte was CR
+	user                  []byte
+	terminal              []byte
+	environ               []Variable
+	subnegotiationTooLong bool
+	encrypted             bool
 }
+
+// These are the values of Parser.escape. The bytes of an escape sequence are not part of the typed line.
+const (
+	escapeNone = iota
+	escapeAfterESC
+	escapeInParameters
+)
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser {
 	p := &Parser{}
 	for dir := range p.filters {
-		p.filters[dir].onTooLong = func() { p.tooLong = true }
+		p.filters[dir].onTooLong = func() { p.subnegotiationTooLong = true }
 	}
 	p.filters[flow.ToClient].onSubnegotiation = func(option byte, b []byte) {
-		p.encrypted = p.encrypted || option == optEncrypt && len(b) > 0 && b[0] == encryptStart
+		if option == optEncrypt && len(b) > 0 && b[0] == encryptStart {
+			p.encrypted = true
+		}
 	}
 	p.filters[flow.ToServer].onSubnegotiation = func(option byte, b []byte) {
 		switch option {
@@ -53,7 +65,9 @@ func New(bool) proto.Parser {
 		case optEnviron:
 			p.environ = parseEnviron(b)
 		case optEncrypt:
-			p.encrypted = p.encrypted || len(b) > 0 && b[0] == encryptStart
+			if len(b) > 0 && b[0] == encryptStart {
+				p.encrypted = true
+			}
 		}
 	}
 	return p
@@ -64,17 +78,28 @@ func New(bool) proto.Parser {
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
 	// A negotiation is IAC with WILL, WONT, DO or DONT and a plausible option number, or the start of a subnegotiation.
-	negotiates := func(b []byte) bool {
-		return len(b) >= 3 && b[0] == iac && (b[1] >= will && b[1] <= dont && b[2] <= 50 || b[1] == sb)
+	isNegotiation := func(b []byte) bool {
+		const maxPlausibleOption = 50
+		if len(b) < 3 || b[0] != iac {
+			return false
+		}
+		isVerb := b[1] >= will && b[1] <= dont
+		return b[1] == sb || (isVerb && b[2] <= maxPlausibleOption)
 	}
 	switch {
 	case len(b) > 0 && b[0] == iac:
-		if negotiates(b) && (p.Port(23) || len(b) >= 6 && b[1] != sb && negotiates(b[3:])) {
-			return proto.Yes
-		}
-		// There are too few bytes to decide.
-		if len(b) < 6 && (len(b) < 3 || negotiates(b)) {
+		const negotiationBytes = 3
+		switch {
+		case len(b) < negotiationBytes:
 			return proto.Maybe
+		case !isNegotiation(b):
+			return proto.No
+		case p.Port(23):
+			return proto.Yes
+		case len(b) < 2*negotiationBytes:
+			return proto.Maybe // wait for the second negotiation
+		case b[1] != sb && isNegotiation(b[negotiationBytes:]):
+			return proto.Yes
 		}
 		return proto.No
 	case !p.Port(23) || p.Dir == flow.ToServer:
@@ -86,37 +111,43 @@ func Recognise(p *proto.Probe) proto.Match {
 	}
 	for _, c := range b {
 		// Text that a terminal could display may still be followed by a prompt. Any other byte rules Telnet out.
-		if (c < ' ' || c > '~') && c != '\r' && c != '\n' && c != '\t' && c != 0x1b && c != 0 && c != '\a' {
-			return proto.No
+		switch c {
+		case '\r', '\n', '\t', '\a', 0, 0x1b: // 0x1b is ESC
+		default:
+			if c < ' ' || c > '~' {
+				return proto.No
+			}
 		}
 	}
 	return proto.Maybe
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect. "ctl" is a Telnet command, "data" is a line of text, and "pdu" is either. The list is read-only.
 var Frames = []string{"pdu", "ctl", "data"}
 
 // Data implements proto.Parser.
 func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, proto.Verdict) {
-	p.c = c
+	p.ctx = c
 	if c.Frames == nil {
-		p.buf = p.filters[dir].appendText(p.buf[:0], b)
+		p.text = p.filters[dir].appendText(p.text[:0], b)
 	} else {
-		p.buf = p.filters[dir].appendFramedText(c.Frames, p.buf[:0], b)
+		p.text = p.filters[dir].appendFramedText(c.Frames, p.text[:0], b)
 	}
 	if dir == flow.ToClient {
-		p.handleOutput(p.buf)
+		p.handleOutput(p.text)
 	} else {
-		for _, k := range p.buf {
+		for _, k := range p.text {
 			p.handleKey(k)
 		}
 	}
-	if p.tooLong {
-		p.tooLong = false
+	if p.subnegotiationTooLong {
+		p.subnegotiationTooLong = false
 		c.Malformed++
 		p.currentTx().Anomaly("subnegotiation_too_long")
 		p.tx.Touch(dir)
 	}
+	// Once the session is encrypted, nothing more can be parsed.
 	if p.encrypted {
 		p.finishOutput()
 		return len(b), proto.Stop
@@ -132,13 +163,16 @@ func (f *commandFilter) appendFramedText(frames *proto.Framer, dst, b []byte) []
 		if f.state != inText || c == iac {
 			name = "ctl"
 		}
+		// A command begins, which ends any open frame of text.
 		if f.state == inText && c == iac {
 			frames.Close("pdu", b, i)
 			frames.Close("data", b, i)
 		}
+		// Every byte belongs to a "pdu" frame and to a frame of its own sort.
 		frames.Open("pdu", b, i)
 		frames.Open(name, b, i)
 		dst = f.appendText(dst, b[i:i+1])
+		// Close both frames if this byte has completed a command or a line.
 		if f.state == inText && (name == "ctl" || c == '\n') {
 			frames.Close("pdu", b, i+1)
 			frames.Close(name, b, i+1)
@@ -152,7 +186,7 @@ func (p *Parser) currentTx() *Transaction {
 	if p.tx == nil {
 		p.tx = &Transaction{Kind: Banner}
 		p.tx.progress[flow.ToServer] = Done
-		p.c.Begin(p.tx)
+		p.ctx.Begin(p.tx)
 	}
 	return p.tx
 }
@@ -164,10 +198,14 @@ func (p *Parser) handleOutput(b []byte) {
 	}
 	// Keep the end of the server's unfinished line, which may be a prompt.
 	if i := bytes.LastIndexAny(b, "\r\n"); i >= 0 {
-		p.serverLine = append(p.serverLine[:0], b[max(i+1, len(b)-promptBytesMax):]...)
-	} else if p.serverLine = append(p.serverLine,
-		b[max(len(b)-promptBytesMax, 0):]...); len(p.serverLine) > promptBytesMax {
-		p.serverLine = p.serverLine[:copy(p.serverLine, p.serverLine[len(p.serverLine)-promptBytesMax:])]
+		start := max(i+1, len(b)-promptBytesMax)
+		p.serverLine = append(p.serverLine[:0], b[start:]...)
+	} else {
+		start := max(0, len(b)-promptBytesMax)
+		p.serverLine = append(p.serverLine, b[start:]...)
+		if excess := len(p.serverLine) - promptBytesMax; excess > 0 {
+			p.serverLine = append(p.serverLine[:0], p.serverLine[excess:]...)
+		}
 	}
 	if p.typing && bytes.IndexByte(b, '\n') < 0 {
 		return // The server is echoing what the user types.
@@ -183,23 +221,24 @@ func (p *Parser) handleOutput(b []byte) {
 
 // handleKey processes one byte that the user typed.
 func (p *Parser) handleKey(k byte) {
-	cr := p.afterCR
+	followsCR := p.afterCR
 	p.afterCR = k == '\r'
 	switch {
-	case p.escape == 1: // the byte after ESC
-		p.escape = 0
+	case p.escape == escapeAfterESC:
+		p.escape = escapeNone
 		if k == '[' || k == 'O' {
-			p.escape = 2
+			p.escape = escapeInParameters
 		}
-	case p.escape == 2: // parameters, up to a letter
-		if k >= '@' && k <= '~' {
-			p.escape = 0
+	case p.escape == escapeInParameters:
+		if k >= '@' && k <= '~' { // the sequence's final byte
+			p.escape = escapeNone
 		}
-	case k == 0x1b:
-		p.escape = 1
-	case cr && (k == '\n' || k == 0): // belongs to the CR
+	case k == 0x1b: // ESC
+		p.escape = escapeAfterESC
+	case followsCR && (k == '\n' || k == 0): // ignore the second byte of CR LF or CR NUL
 	case k == '\r' || k == '\n':
 		p.finishLine()
+	// DEL and backspace erase the last byte.
 	case k == 0x7f || k == '\b':
 		p.typed = p.typed[:max(len(p.typed)-1, 0)]
 	case k == 0x15 || k == 0x03: // ^U and ^C discard the line.
@@ -212,22 +251,23 @@ func (p *Parser) handleKey(k byte) {
 		if len(p.typed) < lineBytesMax {
 			p.typed = append(p.typed, k)
 		} else {
-			p.truncated = true
+			p.lineTruncated = true
 		}
 	}
 }
 
-// finishLine ends a line.
+// finishLine turns the typed line into a new transaction, which also receives the output that follows. The output of
+// the previous transaction ends here.
 func (p *Parser) finishLine() {
 	if !p.typing {
 		p.prompt = append(p.prompt[:0], p.serverLine...)
 	}
-	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.truncated}
+	t := &Transaction{Kind: kindOf(p.prompt), Terminal: p.terminal, Environ: p.environ, Cut: p.lineTruncated}
 	t.Line, _ = line.Clip(p.typed, lineBytesMax)
 	t.Prompt, _ = line.Clip(p.prompt, promptBytesMax)
 	p.typed = p.typed[:0]
 	p.typing = false
-	p.truncated = false
+	p.lineTruncated = false
 	p.serverLine = p.serverLine[:0]
 	if t.Kind == User {
 		p.user = t.Line
@@ -235,8 +275,9 @@ func (p *Parser) finishLine() {
 	t.User = p.user
 	p.finishOutput()
 	p.tx = t
-	p.c.Begin(t)
-	p.c.Flush[flow.ToServer] = true
+	p.ctx.Begin(t)
+	// Have the client's stream inspected now that a line is complete.
+	p.ctx.Flush[flow.ToServer] = true
 	t.advance(flow.ToServer, Done)
 }
 
@@ -268,8 +309,8 @@ func (p *Parser) finishOutput() {
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) proto.Verdict {
 	p.filters[dir].state = inText
 	if dir == flow.ToServer {
-		p.escape = 0
-		p.truncated = true
+		p.escape = escapeNone
+		p.lineTruncated = true
 	} else {
 		p.serverLine = p.serverLine[:0]
 	}
@@ -278,7 +319,7 @@ func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, _ int64) pr
 
 // End implements proto.Parser.
 func (p *Parser) End(c *proto.Context, dir flow.Direction, _ []byte) {
-	p.c = c
+	p.ctx = c
 	if dir == flow.ToServer {
 		if len(p.typed) > 0 {
 			p.finishLine()

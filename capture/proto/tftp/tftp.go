@@ -24,13 +24,13 @@ const (
 // Progress of one side.
 const (
 	NotStarted = iota
-	Begun      // of the server's side: it has answered
+	Begun      // only for the server's side: it has sent a reply
 	Done
 )
 
 const (
-	textMax    = 512
-	optionsMax = 16
+	maxTextBytes = 512
+	optionsMax   = 16
 )
 
 // Option is one option of a request.
@@ -95,16 +95,20 @@ func (t *Transaction) Event(e *event.Event) {
 	}
 }
 
-// parseRequest parses a request, and reports whether it is valid up to its last byte.
+// parseRequest parses a read or write request, and reports whether it is valid. Options after the first optionsMax are
+// neither checked nor kept.
 func (t *Transaction) parseRequest(b []byte) bool {
 	r := wire.NewReader(b)
 	t.Op = r.BE16()
+	// Text reads a NUL-terminated string. Short reports whether a read went past the end of the packet.
 	file, mode := r.Text(), r.Text()
-	if t.Op != OpRead && t.Op != OpWrite || r.Short() || len(file) == 0 {
+	isRequest := t.Op == OpRead || t.Op == OpWrite
+	if !isRequest || r.Short() || len(file) == 0 {
 		return false
 	}
 	switch strings.ToLower(string(mode)) {
 	case "octet", "netascii", "mail":
+	// These are the valid transfer modes.
 	default:
 		return false
 	}
@@ -115,18 +119,25 @@ func (t *Transaction) parseRequest(b []byte) bool {
 		}
 		t.Options = append(t.Options, Option{bytes.Clone(name), bytes.Clone(value)})
 	}
-	t.File, _ = wire.Keep(file, textMax)
+	// Keep returns a copy of at most maxTextBytes bytes.
+	t.File, _ = wire.Keep(file, maxTextBytes)
 	t.Mode = bytes.ToLower(mode)
 	return true
 }
 
 // Recognise is the proto.Recogniser.
 func Recognise(p *proto.Probe) proto.Match {
-	var t Transaction
 	// Accept a datagram of plausible size that is a valid read or write request. If it travels toward the supposed
 	// client, the flow's direction is reversed.
-	if p.Datagram && len(p.Data) >= 9 && len(p.Data) <= 2*textMax && p.Data[0] == 0 && p.Data[1] >= OpRead &&
-		p.Data[1] <= OpWrite && t.parseRequest(p.Data) {
+	const minRequestBytes = 9 // the opcode, a one-letter file name and the mode "mail", with their NULs
+	if !p.Datagram || len(p.Data) < minRequestBytes || len(p.Data) > 2*maxTextBytes {
+		return proto.No
+	}
+	if op := binary.BigEndian.Uint16(p.Data); op != OpRead && op != OpWrite {
+		return proto.No
+	}
+	var t Transaction
+	if t.parseRequest(p.Data) {
 		if p.Dir == flow.ToClient {
 			return proto.Reversed
 		}
@@ -140,7 +151,7 @@ type Parser struct{ current *Transaction }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow. The argument indicates whether the flow consists of datagrams, and is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // Data implements proto.Parser.
@@ -159,6 +170,7 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.finish()
 		c.Begin(t)
 		p.current = t
+		// Touch records that a side has advanced, so that the transaction is inspected.
 		t.Touch(flow.ToServer)
 	case OpData, OpAck, OpError, OpOptions:
 		p.handleTransferPacket(dir, op, b)
@@ -180,7 +192,7 @@ func (p *Parser) handleTransferPacket(dir flow.Direction, op uint16, b []byte) {
 	case OpError:
 		r := wire.NewReader(b[2:])
 		t.Failed, t.ErrorCode = true, r.BE16()
-		t.ErrorMessage, _ = wire.Keep(bytes.TrimRight(r.Rest(), "\x00"), textMax)
+		t.ErrorMessage, _ = wire.Keep(bytes.TrimRight(r.Rest(), "\x00"), maxTextBytes)
 		p.finish()
 	}
 	t.Touch(dir)

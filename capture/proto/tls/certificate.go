@@ -14,10 +14,11 @@ import (
 
 // parseChain reads a Certificate message of TLS 1.2 or older (RFC 5246 7.4.2).
 func parseChain(b []byte) []Certificate {
-	r := reader{b, true}
-	list := reader{r.bytes(r.u24()), r.ok}
+	r := reader{b: b, ok: true}
+	list := r.nested(r.u24())
 	if !list.ok { // the declared length is too large: parse the available bytes
-		list = reader{b[min(3, len(b)):], true}
+		const lengthBytes = 3
+		list = reader{b: b[min(lengthBytes, len(b)):], ok: true}
 	}
 	var chain []Certificate
 	for list.ok && len(list.b) > 0 && len(chain) < chainMax {
@@ -28,6 +29,7 @@ func parseChain(b []byte) []Certificate {
 		if chain == nil {
 			chain = make([]Certificate, 0, 3)
 		}
+		// Only the first certificates are parsed. The others are kept as raw bytes.
 		if len(chain) < maxParsedCertificates {
 			chain = append(chain, *parsedCertificate(der))
 		} else {
@@ -45,42 +47,56 @@ type element struct {
 
 // cutElement splits the first element from b. It supports only one-byte tags and definite lengths of up to four bytes.
 func cutElement(b []byte) (e element, rest []byte, ok bool) {
+	// If the low five bits of the first byte are all set, the tag continues in further bytes.
 	if len(b) < 2 || b[0]&0x1f == 0x1f {
 		return e, nil, false
 	}
-	n, at := int(b[1]), 2
-	if n >= 0x80 {
-		size := n & 0x7f
-		if size == 0 || size > 4 || len(b) < 2+size {
+	length, bodyStart := int(b[1]), 2
+	// In the long form, the low seven bits give the number of length bytes that follow.
+	if length >= 0x80 {
+		lengthBytes := length & 0x7f
+		if lengthBytes == 0 || lengthBytes > 4 || len(b) < 2+lengthBytes {
 			return e, nil, false
 		}
-		n = 0
-		for _, c := range b[2 : 2+size] {
-			n = n<<8 | int(c)
+		length = 0
+		for _, c := range b[2 : 2+lengthBytes] {
+			length = length<<8 | int(c)
 		}
-		at = 2 + size
+		bodyStart = 2 + lengthBytes
 	}
-	if n < 0 || n > len(b)-at {
+	if length < 0 || length > len(b)-bodyStart {
 		return e, nil, false
 	}
-	return element{b[0], b[at : at+n]}, b[at+n:], true
+	return element{tag: b[0], body: b[bodyStart : bodyStart+length]}, b[bodyStart+length:], true
 }
 
+// DER tags.
+const (
+	tagInteger     = 0x02
+	tagBitString   = 0x03
+	tagOctetString = 0x04
+	tagOID         = 0x06
+	tagSequence    = 0x30
+	tagVersion     = 0xa0 // [0] in a TBSCertificate
+	tagExtensions  = 0xa3 // [3] in a TBSCertificate
+)
+
 // parse fills in the fields that it can read from c.DER, and records any problems in c.anomalies. It descends into the
-// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version (tag 0xa0), serial number (0x02,
-// INTEGER), signature algorithm, issuer, validity, subject, public key and extensions (0xa3).
+// TBSCertificate (RFC 5280 4.1) and reads its fields in order: the optional version, serial number, signature
+// algorithm, issuer, validity, subject, public key and extensions.
 func (c *Certificate) parse() {
 	sum := sha1.Sum(c.DER)
-	c.Fingerprint = colonHex(sum[:], false)
-	var e element
-	b, ok := c.DER, true
-	// readNext reads the next element of b into e.
+	c.Fingerprint = colonHex(sum[:], false /* upper */)
+	var current element
+	unread, ok := c.DER, true
+	// readNext cuts the next element from unread and stores it in current. On failure it records anomalies and returns
+	// false.
 	readNext := func() bool {
-		if len(b) == 0 {
+		if len(unread) == 0 {
 			c.anomalies = append(c.anomalies, "certificate_missing_element", "invalid_certificate")
 			return false
 		}
-		e, b, ok = cutElement(b)
+		current, unread, ok = cutElement(unread)
 		if !ok {
 			c.anomalies = append(c.anomalies, "certificate_invalid_length", "invalid_certificate")
 		}
@@ -90,51 +106,53 @@ func (c *Certificate) parse() {
 	// same.
 	readSequence := func() bool {
 		ok := readNext()
-		c.expect(!ok || e.tag == 0x30, "certificate_invalid_der")
+		c.expect(!ok || current.tag == tagSequence, "certificate_invalid_der")
 		return ok
 	}
 	if !readNext() {
 		return
 	}
-	if e.tag != 0x30 {
+	if current.tag != tagSequence {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_der")
 		return
 	}
-	b = e.body
+	unread = current.body // enter the Certificate
 	if !readNext() {
 		return
 	}
-	b = e.body
+	unread = current.body // enter the TBSCertificate
 	if !readNext() {
 		return
 	}
-	if e.tag == 0xa0 {
-		version, _, _ := cutElement(e.body)
-		c.expect(version.tag == 0x02, "certificate_invalid_version")
+	if current.tag == tagVersion {
+		version, _, _ := cutElement(current.body)
+		c.expect(version.tag == tagInteger, "certificate_invalid_version")
 		if !readNext() {
 			return
 		}
 	}
-	if e.tag != 0x02 {
+	if current.tag != tagInteger {
 		c.anomalies = append(c.anomalies, "certificate_unknown_element", "certificate_invalid_serial")
 		return
 	}
 	// The serial number is written in upper case, unlike the fingerprint.
-	c.Serial = colonHex(e.body, true)
+	c.Serial = colonHex(current.body, true)
 	if !readSequence() {
 		return
 	}
-	if id, _, ok := cutElement(e.body); ok && id.tag == 0x06 {
+	// The signature algorithm begins with its OID.
+	if id, _, ok := cutElement(current.body); ok && id.tag == tagOID {
 		c.Signature = formatOID(id.body)
 	}
 	if !readSequence() {
 		return
 	}
-	c.Issuer = distinguishedName(e.body)
+	c.Issuer = distinguishedName(current.body)
 	if !readSequence() {
 		return
 	}
-	if from, rest, ok := cutElement(e.body); ok {
+	// The validity holds two times.
+	if from, rest, ok := cutElement(current.body); ok {
 		c.NotBefore = derTime(from)
 		if to, _, ok := cutElement(rest); ok {
 			c.NotAfter = derTime(to)
@@ -144,14 +162,15 @@ func (c *Certificate) parse() {
 	if !readSequence() {
 		return
 	}
-	c.Subject = distinguishedName(e.body)
+	c.Subject = distinguishedName(current.body)
 	if !readSequence() {
 		return
 	}
-	c.SM2 = bytes.Contains(e.body[:min(len(e.body), 32)], []byte(oidSM2Curve))
-	for len(b) > 0 && readNext() {
-		if e.tag == 0xa3 {
-			c.parseExtensions(e.body)
+	// The subject public key info names the curve in its algorithm identifier, which is within its first 32 bytes.
+	c.SM2 = bytes.Contains(current.body[:min(len(current.body), 32)], []byte(oidSM2Curve))
+	for len(unread) > 0 && readNext() {
+		if current.tag == tagExtensions {
+			c.parseExtensions(current.body)
 		}
 	}
 }
@@ -169,7 +188,7 @@ const oidSM2Curve = "\x06\x08\x2a\x81\x1c\xcf\x55\x01\x82\x2d"
 // parseExtensions reads the subject alternative name (2.5.29.17) and key usage (2.5.29.15) extensions.
 func (c *Certificate) parseExtensions(b []byte) {
 	list, _, ok := cutElement(b)
-	c.expect(list.tag == 0x30, "certificate_invalid_der")
+	c.expect(list.tag == tagSequence, "certificate_invalid_der")
 	if !ok {
 		return
 	}
@@ -181,24 +200,26 @@ func (c *Certificate) parseExtensions(b []byte) {
 		}
 		id, rest, ok := cutElement(ext.body)
 		c.expect(ok, "invalid_certificate")
-		// 0x55 0x1d encodes 2.5.29. It is followed by 0x11 for the alternative names or 0x0f for the key usage.
-		if !ok || len(id.body) != 3 || id.body[0] != 0x55 || id.body[1] != 0x1d ||
-			id.body[2] != 0x11 && id.body[2] != 0x0f {
+		const oidAltNames, oidKeyUsage = "\x55\x1d\x11", "\x55\x1d\x0f"
+		isAltNames := string(id.body) == oidAltNames
+		isKeyUsage := string(id.body) == oidKeyUsage
+		if !ok || (!isAltNames && !isKeyUsage) {
 			continue
 		}
 		for len(rest) > 0 {
-			var v element
-			v, rest, ok = cutElement(rest)
+			var field element
+			field, rest, ok = cutElement(rest)
 			if !ok {
 				return
 			}
-			switch {
-			// Skip the critical flag. The value is an OCTET STRING.
-			case v.tag != 0x04:
-			case id.body[2] == 0x11:
-				c.parseAltNames(v.body)
-			default:
-				c.parseKeyUsage(v.body)
+			// The extension's value is an OCTET STRING. Skip the optional critical flag before it.
+			if field.tag != tagOctetString {
+				continue
+			}
+			if isAltNames {
+				c.parseAltNames(field.body)
+			} else {
+				c.parseKeyUsage(field.body)
 			}
 		}
 	}
@@ -207,9 +228,10 @@ func (c *Certificate) parseExtensions(b []byte) {
 // parseKeyUsage stores the key usage bits, with the first one as the lowest bit.
 func (c *Certificate) parseKeyUsage(b []byte) {
 	e, _, ok := cutElement(b)
-	if !ok || e.tag != 0x03 || len(e.body) < 2 {
+	if !ok || e.tag != tagBitString || len(e.body) < 2 {
 		return
 	}
+	// The first byte counts the unused bits. At most two bytes of flags follow it.
 	for i, octet := range e.body[1:min(len(e.body), 3)] {
 		c.KeyUsage |= uint16(bits.Reverse8(octet)) << (8 * i)
 	}
@@ -229,7 +251,7 @@ func (c *Certificate) parseAltNames(b []byte) {
 		switch name.tag {
 		case 0x81, 0x82, 0x86: // mail, DNS, URI
 			c.AltNames = append(c.AltNames, string(name.body))
-		case 0x87:
+		case 0x87: // IP address
 			if a, ok := netip.AddrFromSlice(name.body); ok {
 				c.AltNames = append(c.AltNames, a.String())
 			}
@@ -238,7 +260,9 @@ func (c *Certificate) parseAltNames(b []byte) {
 	c.expect(len(b) == 0, "too_many_subject_alternative_names")
 }
 
-// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order.
+// distinguishedName formats a name as "C=CN, O=…, CN=…", in the certificate's order. A name is a list of sets of
+// attributes, and attributes of the same set are joined with " + ". It adds no further sets once the text has 4096
+// bytes.
 func distinguishedName(b []byte) string {
 	var s strings.Builder
 	for len(b) > 0 && s.Len() < 4096 {
@@ -247,7 +271,7 @@ func distinguishedName(b []byte) string {
 			break
 		}
 		b = rest
-		for attrs, first := set.body, true; len(attrs) > 0; first = false {
+		for attrs, firstInSet := set.body, true; len(attrs) > 0; firstInSet = false {
 			var attr element
 			attr, attrs, ok = cutElement(attrs)
 			if !ok {
@@ -259,7 +283,7 @@ func distinguishedName(b []byte) string {
 			}
 			v, _, _ := cutElement(value)
 			if s.Len() > 0 {
-				if first {
+				if firstInSet {
 					s.WriteString(", ")
 				} else {
 					s.WriteString(" + ")
@@ -317,12 +341,13 @@ func attributeName(oid []byte) string {
 	return formatOID(oid)
 }
 
-// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, and the first one holds two
-// components.
+// formatOID returns a DER object identifier in dotted form. Its numbers are in base 128, with the high bit set in every
+// byte but the last. The first number holds two components x and y, as 40*x + y.
 func formatOID(oid []byte) string {
 	var b []byte
 	n := uint64(0)
 	for _, c := range oid {
+		// Stop before the number overflows.
 		if n > 1<<56 {
 			break
 		}

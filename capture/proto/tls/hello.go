@@ -57,6 +57,12 @@ func (r *reader) u24() int {
 	return 0
 }
 
+// nested consumes n bytes and returns a reader for them. That reader is not ok if the bytes are missing.
+func (r *reader) nested(n int) reader {
+	b := r.bytes(n)
+	return reader{b: b, ok: r.ok}
+}
+
 func uint16List(b []byte, limit int) []uint16 {
 	n := min(len(b)/2, limit)
 	list := make([]uint16, n)
@@ -78,7 +84,7 @@ func (h *ServerHello) Read(b []byte) bool { return h.parse(b) }
 
 // parse parses a ClientHello (RFC 8446 4.1.2). The fields that were parsed remain set even if it returns false.
 func (h *ClientHello) parse(b []byte) bool {
-	r := reader{b, true}
+	r := reader{b: b, ok: true}
 	h.Seen = true
 	h.LegacyVersion = uint16(r.u16())
 	h.Random = bytes.Clone(r.bytes(32))
@@ -86,9 +92,10 @@ func (h *ClientHello) parse(b []byte) bool {
 	h.Ciphers = uint16List(r.bytes(r.u16()), ciphersMax)
 	r.bytes(r.u8()) // compression methods
 	if r.ok && len(r.b) > 0 {
-		ext := reader{r.bytes(r.u16()), r.ok}
-		if len(ext.b) >= 4 {
-			h.Extensions = slices.Grow(h.Extensions, 20)
+		ext := r.nested(r.u16())
+		const extensionHeaderBytes, typicalExtensions = 4, 20
+		if len(ext.b) >= extensionHeaderBytes {
+			h.Extensions = slices.Grow(h.Extensions, typicalExtensions)
 		}
 		for ext.ok && len(ext.b) > 0 {
 			kind := uint16(ext.u16())
@@ -116,12 +123,13 @@ func (h *ClientHello) parseServerName(r *reader) {
 		return
 	}
 	h.sawSNI = true
-	list := reader{r.bytes(r.u16()), r.ok}
+	list := r.nested(r.u16())
 	for list.ok && len(list.b) > 0 {
 		nameType := list.u8()
 		name := list.bytes(list.u16())
 		switch {
 		case !list.ok:
+			// The entry is truncated. This is reported after the loop.
 		case nameType != 0:
 			h.addAnomaly("invalid_sni_type")
 		case h.SNI == nil:
@@ -140,25 +148,27 @@ func (h *ClientHello) addAnomaly(name string) {
 }
 
 func (h *ClientHello) parseExtension(kind uint16, b []byte) {
-	r := reader{b, true}
+	const maxListEntries = 64 // limits the ALPN protocols, and the supported versions, that are recorded
+	r := reader{b: b, ok: true}
 	switch kind {
 	case extServerName:
 		h.parseServerName(&r)
 	case extGroups:
+		// The limit for cipher suites also serves for groups and signature algorithms.
 		h.Groups = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extPointFormats:
 		h.PointFormats = bytes.Clone(r.bytes(r.u8()))
 	case extSigAlgs:
 		h.SigAlgs = uint16List(r.bytes(r.u16()), ciphersMax)
 	case extALPN:
-		list := reader{r.bytes(r.u16()), r.ok}
-		for list.ok && len(list.b) > 0 && len(h.ALPN) < 64 {
+		list := r.nested(r.u16())
+		for list.ok && len(list.b) > 0 && len(h.ALPN) < maxListEntries {
 			if name := list.bytes(list.u8()); list.ok {
 				h.ALPN = append(h.ALPN, bytes.Clone(name))
 			}
 		}
 	case extVersions:
-		for _, v := range uint16List(r.bytes(r.u8()), 64) {
+		for _, v := range uint16List(r.bytes(r.u8()), maxListEntries) {
 			if !isGREASE(v) {
 				h.Versions = append(h.Versions, v)
 			}
@@ -168,22 +178,22 @@ func (h *ClientHello) parseExtension(kind uint16, b []byte) {
 
 // parse reads a ServerHello (RFC 8446 4.1.3).
 func (h *ServerHello) parse(b []byte) bool {
-	r := reader{b, true}
+	r := reader{b: b, ok: true}
 	parsed := ServerHello{Seen: true}
 	parsed.LegacyVersion = uint16(r.u16())
 	parsed.Version = parsed.LegacyVersion
 	parsed.Random = bytes.Clone(r.bytes(32))
 	parsed.SessionID = bytes.Clone(r.bytes(r.u8()))
 	parsed.Cipher = uint16(r.u16())
-	r.u8()
+	r.u8() // compression method
 	if !r.ok {
 		return false
 	}
 	if len(r.b) > 0 {
-		ext := reader{r.bytes(r.u16()), r.ok}
+		ext := r.nested(r.u16())
 		for ext.ok && len(ext.b) > 0 {
 			kind := uint16(ext.u16())
-			body := reader{ext.bytes(ext.u16()), ext.ok}
+			body := ext.nested(ext.u16())
 			if !ext.ok {
 				break
 			}
@@ -196,13 +206,14 @@ func (h *ServerHello) parse(b []byte) bool {
 					parsed.Version = uint16(v)
 				}
 			case extALPN:
-				list := reader{body.bytes(body.u16()), body.ok}
+				list := body.nested(body.u16())
 				parsed.ALPN = bytes.Clone(list.bytes(list.u8()))
 			}
 		}
 	}
 	parsed.fingerprint()
-	// A second ServerHello replaces the first only if its extensions differ.
+	// A connection has a second ServerHello after a HelloRetryRequest, which uses the same message format. The second
+	// one replaces the first only if its list of extensions differs.
 	if h.Seen && slices.Equal(h.Extensions, parsed.Extensions) {
 		return true
 	}
@@ -218,6 +229,7 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	// The message holds its length (2 bytes), type (1), version (2), and the lengths of the cipher list, the session ID
 	// and the challenge (2 each). The three-byte ciphers start at offset 11.
 	n := int(b[0]&0x7f)<<8 | int(b[1])
+	// The length n excludes its own 2 bytes, so the fixed fields take 9.
 	if b[2] != msgClientHello || n < 9 {
 		p.tx.Anomaly("invalid_sslv2_header")
 		p.tx.Touch(dir)
@@ -233,15 +245,18 @@ func (p *Parser) parseSSL2Hello(c *proto.Context, dir flow.Direction, b []byte) 
 	h.Seen = true
 	h.LegacyVersion = binary.BigEndian.Uint16(b[3:])
 	p.tx.Version = h.LegacyVersion
-	size := int(binary.BigEndian.Uint16(b[5:]))
-	for specs := b[11:min(11+size, 2+n)]; len(specs) >= 3 && len(h.Ciphers) < ciphersMax; specs = specs[3:] {
+	// Read the cipher list, but not beyond the end of the message.
+	cipherListBytes := int(binary.BigEndian.Uint16(b[5:]))
+	for specs := b[11:min(11+cipherListBytes, 2+n)]; len(specs) >= 3 && len(h.Ciphers) < ciphersMax; specs = specs[3:] {
 		if specs[0] == 0 { // a suite of SSL 3.0 or newer
 			h.Ciphers = append(h.Ciphers, binary.BigEndian.Uint16(specs[1:]))
 		}
 	}
 	p.dirs[dir].sawRecord = true
+	// The message is complete, so request pattern matching of the raw stream up to here.
 	c.Flush[dir] = true
 	p.tx.Latest = ClientHelloStage
+	// Touch marks the other direction as changed, so that inspectors examine it again too.
 	p.tx.Touch(dir.Other())
 	p.tx.advance(dir, HelloDone)
 	return 2 + n, proto.Continue

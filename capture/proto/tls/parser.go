@@ -39,12 +39,13 @@ const (
 
 // directionState is the parser's state for one direction.
 type directionState struct {
-	message          []byte // a handshake message that continues in the next record
-	skip             int    // bytes of an encrypted record still to come
+	partialMessage   []byte // a handshake message that continues in the next record
+	skipBytes        int    // bytes of an encrypted record still to come
 	pendingHeartbeat int    // size of this side's unanswered encrypted heartbeat
 	encrypted        bool
-	// lost is set after a gap, until data begins with a valid record header.
-	lost      bool
+	// outOfSync is set after lost bytes have hidden the record boundaries. It is cleared when data begins with a valid
+	// record header.
+	outOfSync bool
 	sawRecord bool // the first record was read
 	midRecord bool // a record has arrived only in part
 }
@@ -54,13 +55,13 @@ type Parser struct {
 	tx           *Transaction
 	dirs         [2]directionState
 	tlcp         bool
-	leakReported bool // see checkEncryptedHeartbeat
+	leakReported bool // an oversized encrypted heartbeat response was reported
 	sawAppData   bool // an application data record was seen
 }
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New makes a parser. Its argument, which indicates whether the flow consists of datagrams, is ignored.
 func New(bool) proto.Parser { return &Parser{} }
 
 // NewTLCP makes a parser of TLCP, whose records and handshake are those of TLS 1.1 except for the version (GB/T
@@ -78,7 +79,8 @@ func (p *Parser) isValidVersion(v uint16) bool {
 	return v>>8 == 3
 }
 
-// Frames lists the names of the frames that the parser marks. It is read-only.
+// Frames lists the names of the frames that the parser marks. A frame is a named range of the stream that rules can
+// inspect. The list is read-only.
 var Frames = []string{"pdu", "hdr", "data", "alert", "heartbeat", "ssl2.hdr", "ssl2.pdu"}
 
 // Data implements proto.Parser.
@@ -88,15 +90,17 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		p.tx = &Transaction{TLCP: p.tlcp}
 		c.Begin(p.tx)
 	}
+	// Latest is the handshake stage that rules match with ssl_state. It is reset for each new piece of data, unless
+	// that data continues a record.
 	if !side.midRecord {
 		p.tx.Latest = NoStage
 	}
 	side.midRecord = false
 	consumed, verdict := 0, proto.Continue
 	for consumed < len(b) && !side.midRecord {
-		if side.skip > 0 {
-			n := min(side.skip, len(b)-consumed)
-			side.skip -= n
+		if side.skipBytes > 0 {
+			n := min(side.skipBytes, len(b)-consumed)
+			side.skipBytes -= n
 			consumed += n
 			continue
 		}
@@ -108,8 +112,8 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		}
 		if p.sawAppData && p.dirs[0].encrypted && p.dirs[1].encrypted {
 			p.flushAndRelease(c)
-			// Sealed means that the rest of the flow is encrypted, and need not be inspected. Parsing continues only if
-			// frames must be marked.
+			// Both sides are encrypted and application data has begun. The verdict Sealed says that the rest of the
+			// flow need not be inspected. Parsing continues only if frames must be marked.
 			verdict = proto.Sealed
 			if c.Frames == nil {
 				break
@@ -131,20 +135,20 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	}
 	kind := b[0]
 	version := binary.BigEndian.Uint16(b[1:])
-	n := int(binary.BigEndian.Uint16(b[3:]))
-	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || n > recordBytesMax
-	if side.lost {
+	contentLen := int(binary.BigEndian.Uint16(b[3:]))
+	malformed := kind < recordCCS || kind > recordHeartbeat || !p.isValidVersion(version) || contentLen > recordBytesMax
+	if side.outOfSync {
 		if malformed {
 			return len(b), proto.Continue
 		}
-		side.lost = false
+		side.outOfSync = false
 	}
 	switch {
 	case kind < recordCCS || kind > recordHeartbeat:
 		p.tx.Anomaly("invalid_record_type")
-	case !p.isValidVersion(version) || version>>8 == 3 && version&0xff > 4:
+	case !p.isValidVersion(version), version>>8 == 3 && version&0xff > 4: // the newest version is 3.4, TLS 1.3
 		p.tx.Anomaly("invalid_record_version")
-	case n > recordBytesMax:
+	case contentLen > recordBytesMax:
 		p.tx.Anomaly("invalid_record_length")
 	}
 	if malformed {
@@ -154,33 +158,34 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 		return 0, proto.Fail
 	}
 	side.sawRecord = true
-	markFrames(c.Frames, b, n)
+	markFrames(c.Frames, b, contentLen)
+	// The content is encrypted, so consume only the header. Data skips the rest.
 	if kind == recordData || side.encrypted {
 		if kind == recordHeartbeat {
-			p.checkEncryptedHeartbeat(c, dir, n)
+			p.checkEncryptedHeartbeat(c, dir, contentLen)
 		}
-		side.skip = n
+		side.skipBytes = contentLen
 		p.sawAppData = p.sawAppData || kind == recordData
 		p.markEncrypted(dir)
 		return headerBytes, proto.Continue
 	}
-	if len(b) < headerBytes+n {
+	if len(b) < headerBytes+contentLen {
 		return 0, proto.Continue
 	}
 	if p.tx.Version == 0 {
 		p.tx.Version = version
 	}
-	body := b[headerBytes : headerBytes+n]
-	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest
+	body := b[headerBytes : headerBytes+contentLen]
+	p.tx.Touch(flow.ToServer) // rules of either direction may test Latest, so have both sides inspected again
 	p.tx.Touch(flow.ToClient)
 	switch kind {
 	case recordCCS:
 		p.markEncrypted(dir)
 	case recordAlert:
-		if n == 2 {
+		if contentLen == 2 {
 			p.tx.Alert = binary.BigEndian.Uint16(body)
 			p.tx.Touch(dir)
-		} else if n < 2 {
+		} else if contentLen < 2 {
 			p.tx.Anomaly("invalid_alert_message")
 		}
 	case recordHandshake:
@@ -188,7 +193,7 @@ func (p *Parser) parseRecord(c *proto.Context, dir flow.Direction, b []byte) (in
 	case recordHeartbeat:
 		p.checkHeartbeat(dir, body)
 	}
-	return headerBytes + n, proto.Continue
+	return headerBytes + contentLen, proto.Continue
 }
 
 // markFrames marks the frames of the record at the start of b, which has n bytes of content.
@@ -205,20 +210,20 @@ func markFrames(frames *proto.Framer, b []byte, n int) {
 // parseHandshake parses the handshake messages of one record.
 func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) {
 	side := &p.dirs[dir]
-	if len(side.message) > 0 {
-		if len(side.message)+len(b) > messageBytesMax+recordBytesMax {
+	if len(side.partialMessage) > 0 {
+		if len(side.partialMessage)+len(b) > messageBytesMax+recordBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			side.message = nil
+			side.partialMessage = nil
 			return
 		}
-		side.message = append(side.message, b...)
-		b = side.message
+		side.partialMessage = append(side.partialMessage, b...)
+		b = side.partialMessage
 	}
 	for len(b) >= messageHeadBytes {
 		n := int(b[1])<<16 | int(b[2])<<8 | int(b[3])
 		if n > messageBytesMax {
 			p.tx.Anomaly("handshake_invalid_length")
-			side.message = nil
+			side.partialMessage = nil
 			return
 		}
 		if len(b) < messageHeadBytes+n {
@@ -228,10 +233,10 @@ func (p *Parser) parseHandshake(c *proto.Context, dir flow.Direction, b []byte) 
 		b = b[messageHeadBytes+n:]
 	}
 	if len(b) == 0 {
-		side.message = side.message[:0]
+		side.partialMessage = side.partialMessage[:0]
 		return
 	}
-	side.message = append(side.message[:0], b...)
+	side.partialMessage = append(side.partialMessage[:0], b...)
 }
 
 func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b []byte) {
@@ -240,11 +245,13 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 	case msgClientHello:
 		t.Latest = ClientHelloStage
 		if t.Client.Seen || dir == flow.ToClient {
-			return // repeated after a HelloRetryRequest: the first one is the client's fingerprint
+			return // ignore a repeated or misdirected hello; the first is the client's fingerprint
 		}
 		if !t.Client.parse(b) {
 			t.Anomaly("invalid_handshake_message")
 		}
+		// Report the anomalies of the extensions. Setting Flush below requests pattern matching of the raw stream up to
+		// here.
 		for _, name := range t.Client.anomalies {
 			t.Anomaly(name)
 		}
@@ -269,6 +276,7 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, kind byte, b
 	case msgCertificate:
 		if len(t.Chain[dir]) == 0 {
 			t.Chain[dir] = parseChain(b)
+			// An empty chain is valid only if the message holds nothing but its three-byte length.
 			if len(t.Chain[dir]) == 0 && len(b) > 3 {
 				t.Anomaly("invalid_certificate")
 			}
@@ -293,7 +301,7 @@ func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 	p.tx.Anomaly("heartbeat_message")
 	// A heartbeat holds its type (1 for a request, 2 for a response), a two-byte payload length, the payload and
 	// padding.
-	if len(b) < 3 || b[0] != 1 && b[0] != 2 {
+	if len(b) < 3 || (b[0] != 1 && b[0] != 2) {
 		p.tx.Anomaly("invalid_heartbeat_message")
 	} else if int(binary.BigEndian.Uint16(b[1:])) > len(b)-3 {
 		p.tx.Anomaly("overflow_heartbeat_message")
@@ -307,6 +315,8 @@ func (p *Parser) checkHeartbeat(dir flow.Direction, b []byte) {
 // CVE-2014-0160 after the handshake.
 func (p *Parser) checkEncryptedHeartbeat(c *proto.Context, dir flow.Direction, size int) {
 	requestSize := &p.dirs[dir.Other()].pendingHeartbeat
+	// The type of an encrypted heartbeat is not visible. It counts as a request unless the other side awaits a
+	// response.
 	if *requestSize == 0 {
 		p.dirs[dir].pendingHeartbeat = size
 		return
@@ -329,7 +339,7 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 		return
 	}
 	side.encrypted = true
-	side.message = nil
+	side.partialMessage = nil
 	t := p.tx
 	t.Encrypted[dir] = true
 	// Up to TLS 1.2, a server that encrypts without having sent a certificate has resumed a session.
@@ -340,27 +350,31 @@ func (p *Parser) markEncrypted(dir flow.Direction) {
 	t.advance(dir, EncryptedPhase)
 }
 
+// flushAndRelease requests pattern matching of both raw streams, and frees the handshake buffers.
 func (p *Parser) flushAndRelease(c *proto.Context) {
 	c.Flush = [2]bool{true, true}
-	p.dirs[0].message, p.dirs[1].message = nil, nil
+	p.dirs[0].partialMessage, p.dirs[1].partialMessage = nil, nil
 }
 
+// endSide marks a side as complete, because nothing more of it will be parsed. EncryptedPhase is the final progress
+// value, so it also stands for a side that ended without encryption.
 func (p *Parser) endSide(dir flow.Direction) {
 	if p.tx != nil && p.tx.progress[dir] != EncryptedPhase {
 		p.tx.advance(dir, EncryptedPhase)
 	}
 }
 
-// Gap implements proto.Parser.
+// Gap implements proto.Parser. n bytes were lost. That does no harm if they lie within an encrypted record that is
+// being skipped.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, _ []byte, n int64) proto.Verdict {
 	side := &p.dirs[dir]
-	if int64(side.skip) >= n {
-		side.skip -= int(n)
+	if int64(side.skipBytes) >= n {
+		side.skipBytes -= int(n)
 		return proto.Continue
 	}
-	side.skip = 0
-	side.message = nil
-	side.lost = true
+	side.skipBytes = 0
+	side.partialMessage = nil
+	side.outOfSync = true
 	return proto.Continue
 }
 

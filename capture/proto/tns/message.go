@@ -11,26 +11,30 @@ import (
 
 // Packet types.
 const (
-	typeConnect  = 1
-	typeAccept   = 2
-	typeRefuse   = 4
-	typeRedirect = 5
-	typeData     = 6
-	typeAbort    = 9
-	typeResend   = 11
-	typeMarker   = 12
-	typeLast     = 19
+	typeConnect       = 1
+	typeAccept        = 2
+	typeRefuse        = 4
+	typeRedirect      = 5
+	typeData          = 6
+	typeAbort         = 9
+	typeResend        = 11
+	typeMarker        = 12
+	highestPacketType = 19
 )
 
 const (
-	headerBytes  = 8
-	packetMax    = 64 << 10
-	largeVersion = 315 // lengths have four bytes from this version on
-	textMax      = 512
-	connectFixed = 26 // bytes of a connect packet up to the offset of its data
+	headerBytes                  = 8
+	maxPacketBytes               = 64 << 10
+	firstVersionWith32BitLengths = 315 // protocol version from which packet lengths have four bytes
+	maxTextBytes                 = 512
+	connectFixedBytes            = 26 // bytes that follow the header in the fixed part of a connect packet
+
+	// minConnectBytes is the shortest connect packet that can be parsed. It includes the descriptor's length and
+	// offset. The last 6 bytes of the fixed part follow those fields, and are not read.
+	minConnectBytes = headerBytes + connectFixedBytes - 6
 )
 
-// Messages and calls of the two-task protocol.
+// Message types and function codes of TTC (Two-Task Common), the protocol that Oracle carries in TNS data packets.
 const (
 	ttcCall      = 0x03
 	ttcPiggyback = 0x11
@@ -50,8 +54,9 @@ var verbs = []string{
 	"ROLLBACK", "LOCK", "EXPLAIN", "AUDIT", "COMMENT", "RENAME", "PURGE", "FLASHBACK", "SET ", "/*", "--", "(SELECT",
 }
 
-// descriptorValue returns the value of (NAME=value) in a descriptor, ignoring case. It returns "" if the name is absent
-// or its value is nested.
+// descriptorValue returns the value of (NAME=value) in a connect descriptor, the parenthesized text in which a client
+// names the service that it wants. It ignores case, and truncates the value to maxTextBytes. It returns "" if the name
+// is absent. If the value is itself in parentheses, the result is "" too.
 func descriptorValue(descriptor, name string) string {
 	at := indexFold(descriptor, "("+name+"=")
 	if at < 0 {
@@ -62,24 +67,28 @@ func descriptorValue(descriptor, name string) string {
 	if end < 0 {
 		end = len(rest)
 	}
-	return rest[:min(end, textMax)]
+	return rest[:min(end, maxTextBytes)]
 }
 
-// indexFold is strings.Index ignoring ASCII case. name must be in upper case.
-func indexFold(s, name string) int {
-	for at := 0; at+len(name) <= len(s); at++ {
+// indexFold is strings.Index ignoring ASCII case. upper, the text to find, must be in upper case.
+func indexFold(s, upper string) int {
+	for at := 0; at+len(upper) <= len(s); at++ {
 		k := 0
-		for k < len(name) && (s[at+k] == name[k] || s[at+k] == name[k]|0x20 && name[k] >= 'A') {
+		for k < len(upper) {
+			isLowerCaseForm := upper[k] >= 'A' && s[at+k] == upper[k]|0x20
+			if s[at+k] != upper[k] && !isLowerCaseForm {
+				break
+			}
 			k++
 		}
-		if k == len(name) {
+		if k == len(upper) {
 			return at
 		}
 	}
 	return -1
 }
 
-// formatVersion converts a VSNNUM to a dotted release number.
+// formatVersion converts a VSNNUM, Oracle's packed version number, to a dotted release number.
 func formatVersion(number string) string {
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil {
@@ -90,26 +99,30 @@ func formatVersion(number string) string {
 }
 
 // isPrintable reports whether a byte may occur in SQL text.
-func isPrintable(c byte) bool { return c >= ' ' && c != 0x7f || c == '\n' || c == '\r' || c == '\t' }
+func isPrintable(c byte) bool { return (c >= ' ' && c != 0x7f) || c == '\n' || c == '\r' || c == '\t' }
 
 // findStatement finds SQL text in a client's call: a verb preceded by the length of the string, or of its first chunk.
 func findStatement(b []byte) []byte {
 	for at := 1; at < len(b); at++ {
 		// Skip bytes with which no entry of verbs can begin.
-		if c := b[at] | 0x20; (c < 'a' || c > 'w') && b[at] != '/' && b[at] != '-' && b[at] != '(' {
+		lower := b[at] | 0x20
+		mayStartKeyword := lower >= 'a' && lower <= 'w' // ALTER to WITH
+		if !mayStartKeyword && b[at] != '/' && b[at] != '-' && b[at] != '(' {
 			continue
 		}
 		if !startsWithVerb(b[at:]) {
 			continue
 		}
-		// 0xfe introduces a string that is sent in chunks.
-		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= 4 {
+		// The byte before the verb is a length. If 0xfe precedes that byte, the string is sent in chunks and the length
+		// is that of the first chunk.
+		const minStatementBytes, maxUnchunkedBytes = 4, 252
+		if at >= 2 && b[at-2] == 0xfe && int(b[at-1]) >= minStatementBytes {
 			if text := joinChunks(b[at-1:]); text != nil {
 				return text
 			}
 		}
 		n := int(b[at-1])
-		if n < 4 || n > 252 {
+		if n < minStatementBytes || n > maxUnchunkedBytes {
 			continue
 		}
 		if at+n > len(b) {
@@ -136,7 +149,9 @@ func startsWithVerb(b []byte) bool {
 	for _, v := range verbs {
 		if len(b) >= len(v) && bytes.EqualFold(b[:len(v)], []byte(v)) {
 			last := v[len(v)-1]
-			if last < 'A' || last > 'Z' || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
+			// A verb that ends in a letter must not be just the beginning of a longer word.
+			endsInLetter := last >= 'A' && last <= 'Z'
+			if !endsInLetter || len(b) == len(v) || !isIdentifierByte(b[len(v)]) {
 				return true
 			}
 		}
@@ -145,8 +160,13 @@ func startsWithVerb(b []byte) bool {
 }
 
 func isIdentifierByte(c byte) bool {
-	return c|0x20 >= 'a' && c|0x20 <= 'z' || c >= '0' && c <= '9' || c == '_'
+	lower := c | 0x20
+	return (lower >= 'a' && lower <= 'z') || (c >= '0' && c <= '9') || c == '_'
 }
+
+// attributeLengthLimit helps to recognize the four-byte length field of an attribute. Four bytes are taken to be such a
+// field only if their value is below this limit.
+const attributeLengthLimit = 1 << 12
 
 // joinChunks joins a string that was sent as length-prefixed chunks, up to a zero length or the end of b.
 func joinChunks(b []byte) []byte {
@@ -162,8 +182,12 @@ func joinChunks(b []byte) []byte {
 	return out
 }
 
-// authAttribute returns the value of an AUTH_ attribute. The name is followed by the value's length, twice: in four
-// bytes (sometimes the length in the widest encoding) or in compact form, and then in one byte.
+// authAttribute returns the value of an AUTH_ attribute, or "". The attribute's name is followed by two length fields,
+// and then by the value.
+//
+// The first length field has either four bytes or the compact form, which is a 1 and one byte. A four-byte field may
+// give the size that the value would have in the widest character encoding. The second field is one byte, and always
+// gives the actual length.
 func authAttribute(b []byte, name string) string {
 	at := bytes.Index(b, []byte(name))
 	if at < 0 {
@@ -172,11 +196,12 @@ func authAttribute(b []byte, name string) string {
 	rest := b[at+len(name):]
 	n := 0
 	switch {
-	// The length is in four bytes, and then in one byte.
-	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < 1<<12 && rest[4] > 0 && rest[0] != 1:
+	// The first length field has four bytes, and the one-byte length in rest[4] is not zero. A leading 1 is left to the
+	// next case, because it marks the compact form.
+	case len(rest) > 5 && binary.LittleEndian.Uint32(rest) < attributeLengthLimit && rest[4] > 0 && rest[0] != 1:
 		n = int(rest[4])
 		rest = rest[5:]
-	// The length is in compact form (a 1 and one byte), and then in one byte.
+	// The first length field is in compact form (a 1 and one byte), and the one-byte length in rest[2] repeats it.
 	case len(rest) > 3 && rest[0] == 1 && rest[1] == rest[2]:
 		n = int(rest[2])
 		rest = rest[3:]
@@ -193,24 +218,29 @@ func authAttribute(b []byte, name string) string {
 // and then searches backwards for a length byte that matches the printable text after it.
 func loginUser(b []byte) string {
 	at := bytes.Index(b, []byte("AUTH_"))
+	// The name must be preceded by up to five bytes of length fields, and by at least one byte of the user's name.
 	if at < 6 {
 		return ""
 	}
 	n := int(b[at-1]) // length of the attribute's name
-	end := -1
+	var end int       // index after the last byte of the user's name
 	switch {
 	case b[at-3] == 1 && int(b[at-2]) == n:
+		// The length is repeated in compact form: a 1 and one byte.
 		end = at - 3
-	case binary.LittleEndian.Uint32(b[at-5:]) < 1<<12:
-		// the length again, in characters or in bytes of the widest encoding
+	case binary.LittleEndian.Uint32(b[at-5:]) < attributeLengthLimit:
+		// The length is repeated in four bytes, counted in characters or in bytes of the widest encoding.
 		end = at - 5
+	default:
+		return ""
 	}
-	for k := 1; k <= 128 && end-k-1 >= 0; k++ {
-		if c := b[end-k]; !isPrintable(c) {
+	const maxUserBytes = 128
+	for nameLen := 1; nameLen <= maxUserBytes && end-nameLen-1 >= 0; nameLen++ {
+		if c := b[end-nameLen]; !isPrintable(c) {
 			break
 		}
-		if int(b[end-k-1]) == k {
-			return string(b[end-k : end])
+		if int(b[end-nameLen-1]) == nameLen {
+			return string(b[end-nameLen : end])
 		}
 	}
 	return ""
@@ -218,31 +248,34 @@ func loginUser(b []byte) string {
 
 // oraError returns the code and text of the first ORA- error message in b.
 func oraError(b []byte) (code string, text []byte) {
-	for at := 0; ; {
+	const prefixBytes, codeBytes = len("ORA-"), len("ORA-00000")
+	at := 0
+	for {
 		n := bytes.Index(b[at:], []byte("ORA-"))
-		if n < 0 || len(b) < at+n+9 {
+		if n < 0 || len(b) < at+n+codeBytes {
 			return "", nil
 		}
 		at += n
 		digits := true
-		for _, c := range b[at+4 : at+9] {
+		for _, c := range b[at+prefixBytes : at+codeBytes] {
 			digits = digits && c >= '0' && c <= '9'
 		}
 		if !digits {
-			at += 4
+			at += prefixBytes
 			continue
 		}
 		end := at
-		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < textMax {
+		for end < len(b) && isPrintable(b[end]) && b[end] != '\n' && end-at < maxTextBytes {
 			end++
 		}
-		return string(b[at : at+9]), b[at:end]
+		return string(b[at : at+codeBytes]), b[at:end]
 	}
 }
 
-// connectData returns the descriptor of a connect packet, or "" if it follows in a data packet.
+// connectData returns the connect descriptor and protocol version of a connect packet. The descriptor is "" if it
+// follows in a separate data packet. ok is false if the packet is malformed.
 func connectData(b []byte) (descriptor string, version uint16, ok bool) {
-	if len(b) < headerBytes+connectFixed-6 {
+	if len(b) < minConnectBytes {
 		return "", 0, false
 	}
 	r := wire.NewReader(b[headerBytes:])
@@ -250,8 +283,10 @@ func connectData(b []byte) (descriptor string, version uint16, ok bool) {
 	// Skip the connection options. The descriptor's length and offset follow them.
 	r.Skip(14)
 	n, offset := int(r.BE16()), int(r.BE16())
+	// The descriptor is not in this packet. That is valid if it is empty, or if it starts beyond the packet's end.
 	if r.Short() || offset > len(b) {
-		return "", version, n == 0 || offset >= len(b)
+		isEmpty, followsLater := n == 0, offset >= len(b)
+		return "", version, isEmpty || followsLater
 	}
 	return string(b[offset:min(len(b), offset+n)]), version, true
 }

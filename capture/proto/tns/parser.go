@@ -17,14 +17,14 @@ type Transaction struct {
 	proto.State
 	database.Access
 	database.Exchange
-	Text     []byte // the statement's text, or the connect descriptor
-	Service  string // service name or SID of a connection attempt
-	Program  string
-	Host     string // the client's host name
-	OSUser   string // the client's account on its host
-	Server   string // the server's release number
-	Redirect string // the address to which the server redirects a connection attempt
-	connect  bool
+	Text      []byte // the statement's text, or the connect descriptor
+	Service   string // service name or SID of a connection attempt
+	Program   string
+	Host      string // the client's host name
+	OSUser    string // the client's account on its host
+	Server    string // the server's release number
+	Redirect  string // the address to which the server redirects a connection attempt
+	isConnect bool
 }
 
 var _ proto.Transaction = (*Transaction)(nil)
@@ -57,23 +57,26 @@ type Parser struct {
 
 var _ proto.Parser = (*Parser)(nil)
 
-// New makes a parser.
+// New returns a parser for one flow. It ignores its argument, which indicates whether the flow consists of datagrams.
 func New(bool) proto.Parser {
 	p := &Parser{}
-	p.frames = wire.Frames{Max: packetMax, Size: p.packetSize}
+	p.frames = wire.Frames{Max: maxPacketBytes, Size: p.packetSize}
 	return p
 }
 
-// packetSize implements wire.Frames.Size. The header begins with the packet's length, and byte 4 is its type.
+// packetSize implements wire.Frames.Size. It returns 0 if the header is incomplete, and -1 if it is invalid. The header
+// begins with the packet's length, and byte 4 is its type.
 func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 	if len(b) < headerBytes {
 		return 0
 	}
 	n := int64(binary.BigEndian.Uint16(b))
+	// A two-byte length of zero can only be the upper half of a four-byte length.
 	if p.wideLengths || n == 0 {
 		n = int64(binary.BigEndian.Uint32(b))
 	}
-	if n < headerBytes || n > 2<<20 || b[4] == 0 || b[4] > typeLast {
+	const maxPlausibleBytes = 2 << 20
+	if n < headerBytes || n > maxPlausibleBytes || b[4] == 0 || b[4] > highestPacketType {
 		return -1
 	}
 	return n
@@ -82,10 +85,11 @@ func (p *Parser) packetSize(_ flow.Direction, b []byte) int64 {
 // Recognise is the proto.Recogniser. It accepts a connect packet.
 func Recognise(p *proto.Probe) proto.Match {
 	b := p.Data
+	// Bytes 2 and 3 are a checksum, which must be zero, and byte 4 is the packet type.
 	if len(b) > 4 && (b[2] != 0 || b[3] != 0 || b[4] != typeConnect) {
 		return proto.No
 	}
-	if len(b) < headerBytes+connectFixed-6 {
+	if len(b) < minConnectBytes {
 		if p.Port(1521) && p.Dir == flow.ToServer {
 			return proto.Maybe
 		}
@@ -96,10 +100,10 @@ func Recognise(p *proto.Probe) proto.Match {
 	minVersion := binary.BigEndian.Uint16(b[10:])
 	descriptorLen := int(binary.BigEndian.Uint16(b[24:]))
 	descriptorOffset := int(binary.BigEndian.Uint16(b[26:]))
-	// The lengths, the versions and the descriptor's offset must all be plausible.
-	if packetLen < 34 || version < 300 || version > 340 || minVersion > version || minVersion < 200 ||
-		descriptorOffset < 26 || descriptorOffset > packetLen ||
-		descriptorLen > 4096 {
+	plausibleLengths := packetLen >= headerBytes+connectFixedBytes && descriptorLen <= 4096
+	plausibleVersions := version >= 300 && version <= 340 && minVersion >= 200 && minVersion <= version
+	plausibleOffset := descriptorOffset >= connectFixedBytes && descriptorOffset <= packetLen
+	if !plausibleLengths || !plausibleVersions || !plausibleOffset {
 		return proto.No
 	}
 	if p.Dir == flow.ToClient {
@@ -117,7 +121,11 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		if !ok {
 			c.Malformed++
 			if p.current != nil {
-				p.current.Anomaly([...]string{"malformed_request", "malformed_response"}[dir])
+				anomaly := "malformed_request"
+				if dir == flow.ToClient {
+					anomaly = "malformed_response"
+				}
+				p.current.Anomaly(anomaly)
 				p.finish()
 			}
 			return len(b), proto.Fail
@@ -130,10 +138,13 @@ func (p *Parser) Data(c *proto.Context, dir flow.Direction, b []byte) (int, prot
 		} else {
 			p.parseServerPacket(f.Bytes)
 		}
+		// The packet is complete, so ask for pattern matching of the stream up to here.
 		c.Flush[dir] = true
 	}
 }
 
+// begin finishes the current transaction and starts a new one. Here and below, Touch notes that one side of a
+// transaction has changed, so that rules inspect it again.
 func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 	p.finish()
 	t := &Transaction{Exchange: database.Exchange{Requested: true}}
@@ -148,9 +159,9 @@ func (p *Parser) begin(c *proto.Context, operation string) *Transaction {
 
 func (p *Parser) finish() {
 	if t := p.current; t != nil {
-		// Answering means that the response has begun. Succeed keeps an earlier failure, and Over marks both sides as
-		// complete.
-		if t.Answering && !t.connect {
+		// If the server has begun to respond (Answering), the call counts as successful, unless a failure was already
+		// recorded. Setting Over marks both sides as complete.
+		if t.Answering && !t.isConnect {
 			t.Succeed()
 		}
 		t.Over = true
@@ -161,14 +172,14 @@ func (p *Parser) finish() {
 }
 
 func (p *Parser) parseClientPacket(c *proto.Context, b []byte) {
-	switch b[4] {
+	switch packetType := b[4]; packetType {
 	case typeConnect:
 		p.wideLengths = false
-		if t := p.current; t != nil && t.connect && !t.Answering { // the connect packet was resent
+		if t := p.current; t != nil && t.isConnect && !t.Answering { // the connect packet was resent
 			return
 		}
 		t := p.begin(c, "CONNECT")
-		t.connect = true
+		t.isConnect = true
 		descriptor, _, ok := connectData(b)
 		if !ok {
 			c.Malformed++
@@ -202,14 +213,16 @@ func (p *Parser) applyDescriptor(t *Transaction, descriptor string) {
 	t.Database = t.Service
 }
 
-// parseCall parses a client's call in a data packet.
+// parseCall parses a client's call in a data packet. Calls use Oracle's TTC layer, in which byte 0 is the message type
+// and byte 1 is the function code. A piggyback message is an extra call that is sent in front of the main one.
 func (p *Parser) parseCall(c *proto.Context, b []byte) {
-	if t := p.current; t != nil && t.connect && b[0] == '(' { // a descriptor too long for its connect packet
+	if t := p.current; t != nil && t.isConnect && b[0] == '(' { // a descriptor too long for its connect packet
 		p.applyDescriptor(t, string(b))
 		t.Touch(flow.ToServer)
 		return
 	}
-	if b[0] != ttcCall && b[0] != ttcPiggyback || len(b) < 3 {
+	isCall := b[0] == ttcCall || b[0] == ttcPiggyback
+	if !isCall || len(b) < 3 {
 		return
 	}
 	call := b[1]
@@ -229,9 +242,10 @@ func (p *Parser) parseCall(c *proto.Context, b []byte) {
 	case b[0] == ttcCall && call == callFetch:
 		return // fetches more rows of the previous statement
 	}
+	// Any other call, and any piggyback message, may contain an SQL statement. SetStatement supplies the operation.
 	if text := findStatement(b); text != nil {
 		t := p.begin(c, "")
-		t.Text, _ = wire.Keep(text, packetMax)
+		t.Text, _ = wire.Keep(text, maxPacketBytes)
 		t.SetStatement(t.Text)
 	}
 }
@@ -258,39 +272,42 @@ func (p *Parser) parseLogin(c *proto.Context, b []byte) {
 
 func (p *Parser) parseServerPacket(b []byte) {
 	t := p.current
+	// An accept packet begins with the protocol version, which determines the size of later length fields.
 	if b[4] == typeAccept && len(b) >= headerBytes+2 {
-		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= largeVersion
+		p.wideLengths = binary.BigEndian.Uint16(b[headerBytes:]) >= firstVersionWith32BitLengths
 	}
 	if t == nil {
 		return
 	}
 	t.Touch(flow.ToClient)
-	switch {
-	case b[4] == typeResend:
-		return
-	case b[4] == typeAccept && t.connect:
+	switch packetType := b[4]; {
+	case packetType == typeResend:
+		return // the server asks the client to repeat its connect packet
+	case packetType == typeAccept && t.isConnect:
 		t.Answering = true
 		t.Succeed()
 		p.finish()
-	case b[4] == typeRefuse && t.connect:
+	case packetType == typeRefuse && t.isConnect:
 		t.Answering = true
-		text := string(b[min(len(b), headerBytes+4):])
+		text := string(b[min(len(b), headerBytes+4):]) // after two reason codes and a length
 		code := descriptorValue(text, "CODE")
 		if code == "" {
 			code = descriptorValue(text, "ERR")
 		}
 		if n, err := strconv.Atoi(code); err == nil {
-			code = "ORA-" + strings.Repeat("0", max(0, 5-len(strconv.Itoa(n)))) + strconv.Itoa(n)
+			digits := strconv.Itoa(n) // padded to five, as Oracle prints them
+			code = "ORA-" + strings.Repeat("0", max(0, 5-len(digits))) + digits
 		}
 		t.Server = formatVersion(descriptorValue(text, "VSNNUM"))
 		t.Fail(code, []byte(text))
 		p.finish()
-	case b[4] == typeRedirect && t.connect:
+	case packetType == typeRedirect && t.isConnect:
 		t.Answering = true
-		t.Redirect = string(b[min(len(b), headerBytes+2):min(len(b), headerBytes+2+textMax)])
+		address := b[min(len(b), headerBytes+2):] // after its length
+		t.Redirect = string(address[:min(len(address), maxTextBytes)])
 		t.Succeed()
 		p.finish()
-	case b[4] == typeData && !t.connect && len(b) > headerBytes+2:
+	case packetType == typeData && !t.isConnect && len(b) > headerBytes+2:
 		t.Answering = true
 		// ORA-01403 ("no data found") marks the normal end of a result, and is not a failure.
 		if code, text := oraError(b[headerBytes+2:]); code != "" && code != "ORA-01403" &&
@@ -302,7 +319,8 @@ func (p *Parser) parseServerPacket(b []byte) {
 
 // Gap implements proto.Parser.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
-	if !p.frames.Gap(dir, rest, n) && p.current != nil {
+	nextPacketKnown := p.frames.Gap(dir, rest, n)
+	if !nextPacketKnown && p.current != nil {
 		p.current.Answering = false // the outcome is unknown
 		p.finish()
 	}

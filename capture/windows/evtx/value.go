@@ -67,12 +67,12 @@ func (w *walker) formatValue(v value) []string {
 	}
 	v.kind &^= kindList
 	if v.kind == kindText {
-		return strings.Split(strings.TrimRight(w.utf16(v.at, v.size), "\x00"), "\x00")
+		return strings.Split(strings.TrimRight(w.decodeUTF16(v.at, v.size), "\x00"), "\x00")
 	}
 	size := kindSizes[v.kind]
 	var all []string
 	for at := v.at; size > 0 && at+size <= v.at+v.size; at += size {
-		all = append(all, w.formatScalar(value{v.kind, at, size}))
+		all = append(all, w.formatScalar(value{kind: v.kind, at: at, size: size}))
 	}
 	return all
 }
@@ -84,10 +84,11 @@ func (w *walker) formatScalar(v value) string {
 	}
 	switch v.kind {
 	case kindText:
-		return w.utf16(v.at, v.size)
+		return w.decodeUTF16(v.at, v.size)
 	case kindANSI:
 		return strings.ToValidUTF8(string(b), "�")
 	case kindInt8, kindInt16, kindInt32, kindInt64:
+		// Shift left and back again to extend the sign.
 		shift := 64 - 8*kindSizes[v.kind]
 		return strconv.FormatInt(int64(littleEndianUint(b)<<shift)>>shift, 10)
 	case kindUint8, kindUint16, kindUint32, kindUint64:
@@ -125,6 +126,8 @@ func littleEndianUint(b []byte) (n uint64) {
 	return n
 }
 
+// formatSID formats a security identifier. It consists of a revision byte, the number of subauthorities, a big-endian
+// authority of 6 bytes, and 4 bytes for each subauthority.
 func formatSID(b []byte) string {
 	if len(b) < 8 || len(b) < 8+4*int(b[1]) {
 		return ""

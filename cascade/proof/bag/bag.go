@@ -17,19 +17,23 @@ import (
 )
 
 const (
-	// BytesMax is the maximum uncompressed size of a bag's content.
+	// BytesMax is the maximum uncompressed size of the content of a bag. A bag is an evidence package: a ZIP archive
+	// signed by a site.
 	BytesMax = 128 << 20
 	filesMax = 64
 
-	signatureLabel gmcrypto.Label = "fengsui evidence bag v1"
+	// signatureDomain distinguishes the signatures of bags from other signatures made with the same key.
+	signatureDomain gmcrypto.Label = "fengsui evidence bag v1"
 
+	// Seal adds four files to the caller's: the Label, the list of checksums, the signature of that list, and the
+	// signer's certificate chain. The list covers the caller's files and the Label.
 	labelFile     = "label.json"
 	sumsFile      = "SM3SUMS"
 	signatureFile = "SM3SUMS.sig"
 	chainFile     = "certificates.pem"
 )
 
-var plainName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
+var safeFileName = regexp.MustCompile(`^\w[\w.-]{0,63}$`)
 
 // Label records which site and user created a bag, when and why.
 type Label struct {
@@ -39,7 +43,8 @@ type Label struct {
 	Why  string        `json:"why"`
 }
 
-// Report describes the verified content of a bag.
+// Report describes the verified content of a bag. Digest is the signed digest of the bag's list of checksums, and Root
+// is the fingerprint of the root certificate against which the signature was verified.
 type Report struct {
 	Label
 	Digest gmcrypto.Fingerprint `json:"digest"`
@@ -61,8 +66,10 @@ func Seal(
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sums = append(sums, sumLine(name, files[name])...)
 	}
-	files[sumsFile], files[chainFile], digest = sums, identity.MarshalPEM(chain), gmcrypto.SM3(sums)
-	files[signatureFile], err = key.Sign(signatureLabel, digest[:])
+	files[sumsFile] = sums
+	files[chainFile] = identity.MarshalPEM(chain)
+	digest = gmcrypto.SM3(sums)
+	files[signatureFile], err = key.Sign(signatureDomain, digest[:])
 	if err != nil {
 		return nil, digest, fmt.Errorf("sign the package: %w", err)
 	}
@@ -76,7 +83,8 @@ func sumLine(name string, content []byte) []byte {
 
 func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	var b bytes.Buffer
-	z, size := zip.NewWriter(&b), 0
+	z := zip.NewWriter(&b)
+	size := 0
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		size += len(files[name])
 		if size > BytesMax {
@@ -94,8 +102,8 @@ func pack(files map[string][]byte, at time.Time) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Verify checks an archive and returns its content. The signature must lead to root. If root is nil, the bag's own root
-// is used and named in the report.
+// Verify checks an archive and returns its content. The signer's certificate chain must lead to the root certificate
+// whose fingerprint is root. If root is nil, the root of the bag's own chain is used, and the report names it.
 func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	files, err := unpack(archive)
 	if err != nil {
@@ -103,7 +111,7 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	}
 	sums := files[sumsFile]
 	signature := files[signatureFile]
-	chain := files[chainFile]
+	chainPEM := files[chainFile]
 	for _, name := range []string{sumsFile, signatureFile, chainFile} {
 		if files[name] == nil {
 			return nil, fmt.Errorf("%s is missing", name)
@@ -125,12 +133,14 @@ func Verify(archive []byte, root *gmcrypto.Fingerprint) (*Report, error) {
 	if err := json.Unmarshal(files[labelFile], &r.Label); err != nil {
 		return nil, fmt.Errorf("read %s: %w", labelFile, err)
 	}
-	if err := r.checkSigner(signature, chain, root); err != nil {
+	if err := r.checkSigner(signature, chainPEM, root); err != nil {
 		return nil, err
 	}
 	return r, nil
 }
 
+// checkSigner verifies that the site named in the Label has signed r.Digest, with certificates that were valid at the
+// Label's time. It sets r.Root to the root that it used.
 func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fingerprint) error {
 	chain, err := identity.ParsePEM(certificates)
 	if err != nil || len(chain) == 0 {
@@ -147,7 +157,7 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if peer.Role != identity.RoleSite || peer.Site != r.Site {
 		return fmt.Errorf("it is signed by %s, not by %q", peer, r.Site)
 	}
-	if err := peer.Key.Verify(signatureLabel, r.Digest[:], signature); err != nil {
+	if err := peer.Key.Verify(signatureDomain, r.Digest[:], signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", r.Site, err)
 	}
 	return nil
@@ -162,7 +172,7 @@ func unpack(archive []byte) (map[string][]byte, error) {
 	remaining := uint64(BytesMax)
 	for _, f := range z.File {
 		// Duplicate names are refused, because another program might show a file other than the one verified here.
-		if !plainName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
+		if !safeFileName.MatchString(f.Name) || !f.Mode().IsRegular() || files[f.Name] != nil {
 			return nil, fmt.Errorf("%.80q appears twice, or is not a regular file", f.Name)
 		}
 		if f.UncompressedSize64 > remaining || len(files) == filesMax {

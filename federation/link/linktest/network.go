@@ -111,8 +111,13 @@ func (n *Network) send(from, to netip.AddrPort, p []byte) {
 	if n.tap != nil {
 		n.tap(from, to, p)
 	}
-	lost := n.cut[[2]netip.AddrPort{from, to}] || n.loss > 0 && n.rng.Float64() < n.loss
-	lost = lost || n.mtu > 0 && len(p)+headerBytes(to) > n.mtu
+	lost := n.cut[[2]netip.AddrPort{from, to}]
+	if !lost && n.loss > 0 {
+		lost = n.rng.Float64() < n.loss
+	}
+	if n.mtu > 0 && len(p)+headerBytes(to) > n.mtu {
+		lost = true
+	}
 	delay := n.delay
 	if n.jitter > 0 {
 		delay += time.Duration(n.rng.Int64N(int64(n.jitter)))
@@ -222,11 +227,11 @@ func (s *Socket) SetReadDeadline(t time.Time) error {
 		s.timer = nil
 	}
 	// If the previous deadline has passed, its channel is closed and must be replaced.
-	passed := s.deadline
+	expiry := s.deadline
 	select {
-	case <-passed:
-		passed = make(chan struct{})
-		s.deadline = passed
+	case <-expiry:
+		expiry = make(chan struct{})
+		s.deadline = expiry
 	default:
 	}
 	if t.IsZero() {
@@ -236,16 +241,16 @@ func (s *Socket) SetReadDeadline(t time.Time) error {
 		s.timer = time.AfterFunc(d, func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if s.deadline == passed {
+			if s.deadline == expiry {
 				select {
-				case <-passed:
+				case <-expiry:
 				default:
-					close(passed)
+					close(expiry)
 				}
 			}
 		})
 		return nil
 	}
-	close(passed)
+	close(expiry)
 	return nil
 }

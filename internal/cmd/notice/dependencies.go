@@ -44,20 +44,27 @@ func goModules() ([]dependency, error) {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		for line := range strings.Lines(string(out)) {
-			f := strings.SplitN(strings.TrimSpace(line), " ", 3)
-			if len(f) < 3 || deps[f[0]].name != "" {
+			fields := strings.SplitN(strings.TrimSpace(line), " ", 3)
+			if len(fields) < 3 || deps[fields[0]].name != "" {
 				continue
 			}
-			files, err := licenceTexts(f[2])
+			modulePath, version, dir := fields[0], fields[1], fields[2]
+			files, err := licenceTexts(dir)
 			if err != nil {
 				return nil, err
 			}
 			licence := detectLicences(files)
 			if licence == "" {
 				return nil, fmt.Errorf("the licence of %s is not recognised: read it in %s and, if we may ship it, add it to internal/cmd/notice",
-					f[0], f[2])
+					modulePath, dir)
 			}
-			deps[f[0]] = dependency{"golang", f[0], f[1], licence, f[2]}
+			deps[modulePath] = dependency{
+				kind:    "golang",
+				name:    modulePath,
+				version: version,
+				licence: licence,
+				dir:     dir,
+			}
 		}
 	}
 	return sortedUnique(deps), nil
@@ -82,7 +89,8 @@ func licenceTexts(dir string) (texts []string, _ error) {
 	return texts, nil
 }
 
-// licences identifies each accepted licence by a distinctive phrase. An unknown licence fails the build until it is
+// licences identifies each accepted licence by a distinctive phrase, written in lower case without punctuation.
+// without, if not empty, is a phrase that the text must not contain. An unknown licence fails the build until it is
 // reviewed and added here.
 var licences = []struct{ id, phrase, without string }{
 	{"Apache-2.0", "apache license version 2 0", ""},
@@ -123,22 +131,31 @@ func npmPackages(lockFile []byte) ([]dependency, error) {
 	}
 	deps := map[string]dependency{}
 	// Walk the dependencies breadth first. The path "" is the console itself.
-	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
-		for name := range lock.Packages[queue[0]].Dependencies {
-			at := path.Join(queue[0], "node_modules", name)
-			// search the parent directories, as Node does
-			for dir := queue[0]; lock.Packages[at].Version == "" && dir != "."; {
+	queue := []string{""}
+	for len(queue) > 0 {
+		dependent := queue[0]
+		queue = queue[1:]
+		for name := range lock.Packages[dependent].Dependencies {
+			installPath := path.Join(dependent, "node_modules", name)
+			// If the package is not installed there, search the parent directories, as Node does.
+			dir := dependent
+			for lock.Packages[installPath].Version == "" && dir != "." {
 				dir = path.Dir(dir)
-				at = path.Join(dir, "node_modules", name)
+				installPath = path.Join(dir, "node_modules", name)
 			}
-			p := lock.Packages[at]
+			p := lock.Packages[installPath]
 			if p.License == "" {
 				return nil, fmt.Errorf("package-lock.json has no licence of %s", name)
 			}
-			if deps[at].name == "" {
-				deps[at], queue = dependency{
-					"npm", name, p.Version, p.License, path.Join(consoleDir, at),
-				}, append(queue, at)
+			if deps[installPath].name == "" {
+				deps[installPath] = dependency{
+					kind:    "npm",
+					name:    name,
+					version: p.Version,
+					licence: p.License,
+					dir:     path.Join(consoleDir, installPath),
+				}
+				queue = append(queue, installPath)
 			}
 		}
 	}

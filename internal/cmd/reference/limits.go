@@ -8,60 +8,69 @@ import (
 	"fengsui/node/infra/limits"
 )
 
-// limitsText holds the text of the limits page in one language. page introduces the page. settable, keyed, fixed and
-// shared are the title and introduction of its four tables: limits with common metrics, other configurable limits,
-// fixed limits, and limits of replicated state.
+// limitsText holds the text of the limits page in one language.
+//
+// The fields that end in Intro hold a title and an introduction, for the page and for each of its four tables. The
+// settable table lists the configurable limits that share the fengsui_limit metrics. The keyed table lists the other
+// configurable limits. The fixed table lists the limits that cannot be configured. The shared table lists the limits of
+// replicated state.
 type limitsText struct {
-	page, settable, keyed, fixed, shared               string
-	subjectHeading, value, key, metric, atLimitHeading string
-	byVolume, byMemory, colon, comma                   string
+	pageIntro, settableIntro, keyedIntro, fixedIntro, sharedIntro           string
+	subjectHeading, valueHeading, keyHeading, metricHeading, atLimitHeading string
+	volumeRangeFormat, memoryRangeFormat, colon, comma                      string
 }
 
 func limitsTextFor(code string) limitsText {
 	if code == "zh" {
 		return limitsText{
-			page: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
-			settable: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
+			pageIntro: "# 容量上限\n\n[English](limits.md)\n\n本页由 `make generate` 生成，列出随流量、日志或其他站点增长的存储和表，以及达到上限后的后果。\n",
+			settableIntro: "## 统一监测的上限\n\n配置项为 0 或省略时取默认值，修改后需重启。按内存确定的默认值在内存不少于 8 GiB 时取最大值，内存较少时按比例减少。只有一个数值的默认值与机器无关，因为调低会影响检测或丢失数据。\n\n" +
 				"各项的指标为 `fengsui_limit_used`、`fengsui_limit_max` 和 `fengsui_limit_lost_total`，标签 `limit` 为配置项去掉 `limits.` 后的名称。" +
 				"按流量来源、输入或工作协程分别计的上限，以用量最大者为准。`fengsui node status` 列出已用九成或已有丢弃的项，缓存除外。\n\n" +
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
-			keyed:          "## 其他可配置的上限\n",
-			fixed:          "## 固定的上限\n\n按节点计。\n",
-			shared:         "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
-			subjectHeading: "对象",
-			value:          "默认值",
-			key:            "配置项",
-			metric:         "指标",
-			atLimitHeading: "达到上限后",
-			byVolume:       "卷容量的 1/%d，%s 至 %s",
-			byMemory:       "按内存，%s 至 %s",
-			colon:          "：",
-			comma:          "、",
+			keyedIntro:        "## 其他可配置的上限\n",
+			fixedIntro:        "## 固定的上限\n\n按节点计。\n",
+			sharedIntro:       "## 复制状态的上限\n\n按站点计。所有节点必须一致，因此不可配置。\n",
+			subjectHeading:    "对象",
+			valueHeading:      "默认值",
+			keyHeading:        "配置项",
+			metricHeading:     "指标",
+			atLimitHeading:    "达到上限后",
+			volumeRangeFormat: "卷容量的 1/%d，%s 至 %s",
+			memoryRangeFormat: "按内存，%s 至 %s",
+			colon:             "：",
+			comma:             "、",
 		}
 	}
 	return limitsText{
-		page: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. It lists the stores and tables that traffic, logs or other sites can grow, " +
+		pageIntro: "# Limits\n\n[中文](limits.zh-CN.md)\n\n`make generate` writes this page. " +
+			"It lists the stores and tables that traffic, logs or other sites can grow, " +
 			"and what happens at their limits.\n",
-		settable: "## Limits with common metrics\n\nA key that is 0 or left out has its default, and a change needs a restart. " +
-			"A default by memory is largest from 8 GiB, and shrinks in proportion with less. " +
-			"A single number is the default on every machine, because less would cost detections or data.\n\n" +
-			"Each has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, whose label `limit` is the key without `limits.`. " +
-			"Where a limit holds for each source, input or worker, the fullest counts as used. " +
-			"`fengsui node status` lists those that are 90 % used or have dropped something, except caches.\n\n" +
-			"Dropped machines and external addresses also leave the site's other nodes, and machines the sites above, so the lowest limit of the nodes that record them counts. " +
+		settableIntro: "## Limits with common metrics\n\n" +
+			"A key that is 0 or left out has its default, and a change needs a restart. " +
+			"A default that depends on memory is largest on machines with 8 GiB or more, " +
+			"and is proportionally smaller on others. " +
+			"A single number is the default on every machine, because a lower limit would cost detections or data.\n\n" +
+			"Each limit has the metrics `fengsui_limit_used`, `fengsui_limit_max` and `fengsui_limit_lost_total`, " +
+			"whose label `limit` is the key without `limits.`. " +
+			"If a limit applies to each source, input or worker, the metric reports the highest usage among them. " +
+			"`fengsui node status` lists the limits that are 90 % used or have dropped something, except caches.\n\n" +
+			"A machine or external address that one node drops is also deleted on the site's other nodes, " +
+			"and a dropped machine is also deleted at the sites above. " +
+			"The lowest limit among the recording nodes therefore applies. " +
 			"The size of observations is an estimate. `shelves.db` reuses its free pages, and never shrinks.\n",
-		keyed:          "## Other limits with a key\n",
-		fixed:          "## Fixed limits\n\nThese count for each node.\n",
-		shared:         "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
-		subjectHeading: "what",
-		value:          "default",
-		key:            "key",
-		metric:         "metric",
-		atLimitHeading: "at the limit",
-		byVolume:       "1/%d of the volume, %s to %s",
-		byMemory:       "by memory, %s to %s",
-		colon:          ": ",
-		comma:          ", ",
+		keyedIntro:        "## Other limits with a key\n",
+		fixedIntro:        "## Fixed limits\n\nThese count for each node.\n",
+		sharedIntro:       "## Limits of replicated state\n\nThese count for each site. All nodes must agree on them, so they have no key.\n",
+		subjectHeading:    "what",
+		valueHeading:      "default",
+		keyHeading:        "key",
+		metricHeading:     "metric",
+		atLimitHeading:    "at the limit",
+		volumeRangeFormat: "1/%d of the volume, %s to %s",
+		memoryRangeFormat: "by memory, %s to %s",
+		colon:             ": ",
+		comma:             ", ",
 	}
 }
 
@@ -85,35 +94,42 @@ func limitsPage(l language) string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(text.page)
-	table := func(head string, list []limits.Limit, withKey, withMetric bool) {
+	b.WriteString(text.pageIntro)
+	type optionalColumns struct{ key, metric bool }
+	writeTable := func(intro string, list []limits.Limit, include optionalColumns) {
+		// row writes one row of the table, and returns its number of columns.
 		row := func(subject, key, value, metric, atLimit string) int {
 			cells := []string{subject}
-			if withKey {
+			if include.key {
 				cells = append(cells, key)
 			}
 			cells = append(cells, value)
-			if withMetric {
+			if include.metric {
 				cells = append(cells, metric)
 			}
 			b.WriteString("| " + strings.Join(append(cells, atLimit), " | ") + " |\n")
 			return len(cells) + 1
 		}
-		b.WriteString("\n" + head + "\n")
-		columns := row(text.subjectHeading, text.key, text.value, text.metric, text.atLimitHeading)
+		b.WriteString("\n" + intro + "\n")
+		columns := row(text.subjectHeading, text.keyHeading, text.valueHeading, text.metricHeading, text.atLimitHeading)
 		b.WriteString(strings.Repeat("|---", columns) + "|\n")
 		for _, limit := range list {
 			subject := localize(limit.Description)
 			value := localize(limit.Default)
 			if len(limit.Files) > 0 {
+				// Show each file name as inline code. inlineCode adds the outermost backticks, and the separator adds
+				// those between the names.
 				subject += text.colon + inlineCode(strings.Join(limit.Files, "`"+text.comma+"`"))
 			}
-			// The default is a share of the data volume, or scales with memory, or is a fixed value.
+			// The default scales with the size of the data volume, scales with memory, or is fixed. A default that
+			// scales is shown as a range, from Value divided by the floor divisor up to Value.
+			isSettable := limit.Max > 0 // only the limits of limits.Settable have a Max
+			scalesWithMemory := isSettable && !limit.FixedDefault
 			if limit.VolumeDivisor > 0 {
-				value = fmt.Sprintf(text.byVolume, limit.VolumeDivisor,
+				value = fmt.Sprintf(text.volumeRangeFormat, limit.VolumeDivisor,
 					formatAmount(limit, limit.Value/limits.VolumeFloorDivisor), formatAmount(limit, limit.Value))
-			} else if limit.Max > 0 && !limit.Constant {
-				value = fmt.Sprintf(text.byMemory, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
+			} else if scalesWithMemory {
+				value = fmt.Sprintf(text.memoryRangeFormat, formatAmount(limit, limit.Value/limits.MemoryFloorDivisor),
 					formatAmount(limit, limit.Value))
 			} else if value == "" {
 				value = formatAmount(limit, limit.Value)
@@ -122,11 +138,10 @@ func limitsPage(l language) string {
 		}
 	}
 	settable := limits.Settable()
-	// The last two arguments select the key column and the metric column.
-	table(text.settable, settable[:], true, false)
-	table(text.keyed, keyed, true, true)
-	table(text.fixed, fixed, false, true)
-	table(text.shared, shared, false, true)
+	writeTable(text.settableIntro, settable[:], optionalColumns{key: true})
+	writeTable(text.keyedIntro, keyed, optionalColumns{key: true, metric: true})
+	writeTable(text.fixedIntro, fixed, optionalColumns{metric: true})
+	writeTable(text.sharedIntro, shared, optionalColumns{metric: true})
 	return b.String()
 }
 

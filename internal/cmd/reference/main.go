@@ -19,28 +19,35 @@ const outputDir = "docs/reference"
 
 // language holds the fixed text of the pages in one language. The rest comes from the program's help.
 type language struct {
-	code, suffix, example        string
-	commands, shared             string
-	configuration, variablesHead string
+	// code selects the language of the help. suffix ends the names of the generated files. example is the text of the
+	// example configuration.
+	code, suffix, example string
+	// commandsIntro begins the commands page. sharedHeading is the title of its section on all commands.
+	commandsIntro, sharedHeading string
+	// configurationIntro begins the configuration page. variablesHeader is the header row of its tables of environment
+	// variables.
+	configurationIntro, variablesHeader string
 }
 
 func languages() []language {
 	return []language{{
 		code: "en", suffix: ".md", example: config.Example(),
-		commands: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui COMMAND --help` prints. " +
+		commandsIntro: "# Commands\n\n[中文](commands.zh-CN.md)\n\n`make generate` writes this page from the text " +
+			"that `fengsui COMMAND --help` prints. " +
 			"[The command line](../en/command-line.md) explains what all commands share.\n",
-		shared: "For all commands",
-		configuration: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page from the text that `fengsui help config` prints. " +
+		sharedHeading: "For all commands",
+		configurationIntro: "# Configuration\n\n[中文](configuration.zh-CN.md)\n\n`make generate` writes this page " +
+			"from the text that `fengsui help config` prints. " +
 			"`fengsui config check` checks a file.\n",
-		variablesHead: "| key | environment variable |",
+		variablesHeader: "| key | environment variable |",
 	}, {
 		code: "zh", suffix: ".zh-CN.md", example: helpzh.Example(),
-		commands: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
+		commandsIntro: "# 命令参考\n\n[English](commands.md)\n\n本页由 `make generate` 生成，内容与 `fengsui COMMAND --help` 的输出相同。" +
 			"各命令的通用用法见[命令行](../zh/command-line.md)。\n",
-		shared: "通用说明",
-		configuration: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
+		sharedHeading: "通用说明",
+		configurationIntro: "# 配置参考\n\n[English](configuration.md)\n\n本页由 `make generate` 生成，内容与 `fengsui help config` 的输出相同。" +
 			"可用 `fengsui config check` 检查配置文件。\n",
-		variablesHead: "| 配置项 | 环境变量 |",
+		variablesHeader: "| 配置项 | 环境变量 |",
 	}}
 }
 
@@ -67,24 +74,28 @@ func write(ctx context.Context, dir string) error {
 }
 
 func commandsPage(ctx context.Context, l language) string {
+	// The help has three levels of sections: tasks, groups of commands with the same noun, and commands. shared holds
+	// the topics that apply to all commands.
 	tasks, shared := cli.Help(ctx, l.code)
 	var index, body strings.Builder
 	for _, task := range tasks {
 		fmt.Fprintf(&index, "\n| %s | |\n|---|---|\n", task.Title)
 		fmt.Fprintf(&body, "\n## %s\n", task.Title)
 		for _, group := range task.Sections {
-			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title,
-				strings.ReplaceAll(group.Sections[0].Title, " ", "-"), group.Summary)
-			for _, c := range group.Sections {
-				fmt.Fprintf(&body, "\n### %s\n%s", c.Title, fencedBlock("text", c.Summary+"\n\n"+c.Text))
+			// A group has no heading of its own, so its index entry links to its first command.
+			anchor := strings.ReplaceAll(group.Sections[0].Title, " ", "-")
+			fmt.Fprintf(&index, "| [`%s`](#%s) | %s |\n", group.Title, anchor, group.Summary)
+			for _, command := range group.Sections {
+				fmt.Fprintf(&body, "\n### %s\n%s", command.Title,
+					fencedBlock("text", command.Summary+"\n\n"+command.Text))
 			}
 		}
 	}
-	fmt.Fprintf(&body, "\n## %s\n", l.shared)
+	fmt.Fprintf(&body, "\n## %s\n", l.sharedHeading)
 	for _, topic := range shared {
 		fmt.Fprintf(&body, "\n### %s\n%s", topic.Title, fencedBlock("text", topic.Text))
 	}
-	return l.commands + index.String() + body.String()
+	return l.commandsIntro + index.String() + body.String()
 }
 
 // topLevelKey matches a top-level YAML key, with the comment that precedes it.
@@ -92,21 +103,24 @@ var topLevelKey = regexp.MustCompile(`(?m)^(?:#.*\n)*(\w+):`)
 
 func configurationPage(l language) string {
 	var b strings.Builder
-	starts := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
-	b.WriteString(l.configuration + fencedBlock("yaml", l.example[:starts[0][0]]))
-	for i, m := range starts {
+	// Each top-level key gets a section. In a match m, m[0] is the offset at which the key's comment begins, and
+	// m[2]:m[3] is the range of the key's name. The text before the first match goes into the introduction.
+	matches := topLevelKey.FindAllStringSubmatchIndex(l.example, -1)
+	b.WriteString(l.configurationIntro + fencedBlock("yaml", l.example[:matches[0][0]]))
+	for i, m := range matches {
 		key := l.example[m[2]:m[3]]
 		end := len(l.example)
-		if i+1 < len(starts) {
-			end = starts[i+1][0]
+		if i+1 < len(matches) {
+			end = matches[i+1][0]
 		}
 		fmt.Fprintf(&b, "\n## %s\n%s", key, fencedBlock("yaml", l.example[m[0]:end]))
-		// The table header is written only before the section's first environment variable.
-		head := "\n" + l.variablesHead + "\n|---|---|\n"
+		// List the environment variables of the section's keys. pendingHeader is written before the first of them and
+		// is then emptied, so a section without variables gets no table.
+		pendingHeader := "\n" + l.variablesHeader + "\n|---|---|\n"
 		for _, k := range config.Keys() {
 			if k.Env != "" && strings.HasPrefix(k.Path+".", key+".") {
-				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", head, k.Path, k.Env)
-				head = ""
+				fmt.Fprintf(&b, "%s| `%s` | `%s` |\n", pendingHeader, k.Path, k.Env)
+				pendingHeader = ""
 			}
 		}
 	}

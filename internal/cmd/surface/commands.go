@@ -13,9 +13,11 @@ import (
 	"fengsui/node/module/command"
 )
 
-// commandFacts lists the commands with their flags, and the JSON fields that each can print. A fact is one line of the
-// public surface that other programs may rely on. The fields are found by static analysis of every value that the
-// command's code can pass to encoding/json.
+// commandFacts returns two sets of facts: the commands with their flags, and the JSON fields that each command can
+// print. A fact is one line of the public surface that other programs may rely on. The fields are found by static
+// analysis of every value that the command's code can pass to encoding/json.
+//
+// s is the type-checked source code of the commands. schemas maps each schema of the API to its Go type.
 func commandFacts(s *source, all []cli.Description, schemas map[string]string) (commands, printed facts, err error) {
 	commands, printed = facts{}, facts{}
 	inAPI := map[string]bool{}
@@ -28,8 +30,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 			return nil, nil, fmt.Errorf("the code of the command %q is not found at %s:%d", c.Name, c.File, c.Line)
 		}
 		for _, name := range c.Spellings {
-			w := &callWalker{source: s, command: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
-			w.visit(start, scope{})
+			w := &callWalker{source: s, factPrefix: name + ":", printed: printed, inAPI: inAPI, seen: map[string]bool{}}
+			w.walk(start, scope{})
 			commands.add(name)
 			for _, f := range c.Flags {
 				if command.IsBoolFlag(f) {
@@ -39,7 +41,8 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 				}
 			}
 			if len(c.Flags) == 0 {
-				// These flags are added by command.CommonFlags, which the walker does not follow.
+				// The description has no flags if another package parses them. Use the flags that the walker found
+				// instead. Add those of command.CommonFlags, which the walker does not follow.
 				for _, f := range append(w.flags, "--lang VALUE", "--o VALUE", "--output VALUE") {
 					commands.add(name, f)
 				}
@@ -49,11 +52,16 @@ func commandFacts(s *source, all []cli.Description, schemas map[string]string) (
 	return commands, printed, nil
 }
 
-// findCommand returns the syntax node from which to analyse a command. It prefers the Run field of a literal with the
-// command's name. Next comes a constructor call whose first argument is the name, or is the verb if the constructor is
-// named after the command's group. If the name is computed, it returns the function at the command's recorded line.
+// findCommand returns the syntax node from which to analyse a command. In order of preference, that is:
+//
+//  1. the Run field of a literal with the command's name;
+//  2. a constructor call whose first argument is the command's name;
+//  3. the function at the command's recorded line, for a command whose name is computed.
+//
+// A name such as "store tail" consists of a group and a verb. In case 2, the verb alone also matches if the
+// constructor's name begins with the group.
 func (s *source) findCommand(c cli.Description) ast.Node {
-	var constructor, runner ast.Node
+	var constructor, funcAtLine ast.Node
 	group, verb, _ := strings.Cut(c.Name, " ")
 	for _, file := range s.commands {
 		name := s.fset.Position(file.Pos()).Filename
@@ -69,21 +77,24 @@ func (s *source) findCommand(c cli.Description) ast.Node {
 					continue
 				}
 				first := n.Args[0]
-				if row, ok := first.(*ast.CompositeLit); ok {
-					first = fieldValue(row, "Name")
+				// The first argument is either the name itself, or a struct literal with a Name field.
+				if literal, ok := first.(*ast.CompositeLit); ok {
+					first = fieldValue(literal, "Name")
 				}
-				if word := s.constString(first); word == c.Name ||
-					word == verb && verb != "" && strings.HasPrefix(callee(n.Fun).String(), group) {
+				firstArgName := s.constString(first)
+				namesVerbOfGroup := firstArgName == verb && verb != "" &&
+					strings.HasPrefix(callee(n.Fun).String(), group)
+				if firstArgName == c.Name || namesVerbOfGroup {
 					constructor = n
 				}
 			case *ast.FuncLit, *ast.FuncDecl:
-				if inCommandFile && runner == nil && s.fset.Position(n.Pos()).Line == c.Line {
-					runner = n
+				if inCommandFile && funcAtLine == nil && s.fset.Position(n.Pos()).Line == c.Line {
+					funcAtLine = n
 				}
 			}
 		}
 	}
-	return cmp.Or(constructor, runner)
+	return cmp.Or(constructor, funcAtLine)
 }
 
 func isCommand(t types.Type) bool {
@@ -93,11 +104,11 @@ func isCommand(t types.Type) bool {
 // callWalker walks the call graph of one command.
 type callWalker struct {
 	*source
-	command string
-	printed facts
-	flags   []string
-	inAPI   map[string]bool // Go types whose fields api.txt lists
-	seen    map[string]bool
+	factPrefix string
+	printed    facts
+	flags      []string
+	inAPI      map[string]bool // Go types whose fields api.txt lists
+	seen       map[string]bool
 }
 
 // exprInfo describes an expression: its type and, for a map literal, its entries.
@@ -116,6 +127,7 @@ func (sc scope) resolve(t types.Type) types.Type {
 	return t
 }
 
+// valueOf describes the expression e, with its parameters resolved in sc. A map key that is not a constant becomes "*".
 func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	if id, ok := e.(*ast.Ident); ok && sc[w.info.Uses[id]].typ != nil {
 		return sc[w.info.Uses[id]]
@@ -133,9 +145,9 @@ func (w *callWalker) valueOf(e ast.Expr, sc scope) exprInfo {
 	return v
 }
 
-// visit follows every function that code uses. A call is visited before its callee's identifier, so the arguments are
-// known by then.
-func (w *callWalker) visit(code ast.Node, sc scope) {
+// walk follows every function that code uses. The traversal reaches a call before the identifier of the called
+// function, so the call's arguments are already recorded when that identifier is reached.
+func (w *callWalker) walk(code ast.Node, sc scope) {
 	arguments := map[*ast.Ident][]ast.Expr{}
 	for n := range ast.Preorder(code) {
 		switch n := n.(type) {
@@ -166,62 +178,67 @@ func callee(e ast.Expr) *ast.Ident {
 // followCall follows one use of a function. args is empty if the function is referenced but not called.
 func (w *callWalker) followCall(id *ast.Ident, fn *types.Func, args []ast.Expr, sc scope) {
 	callKey := fn.FullName()
-	if len(args) > 0 &&
-		slices.Contains([]string{
-			"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent",
-		}, callKey) {
+	jsonEncoders := []string{"(*encoding/json.Encoder).Encode", "encoding/json.Marshal", "encoding/json.MarshalIndent"}
+	if len(args) > 0 && slices.Contains(jsonEncoders, callKey) {
 		w.recordJSON("", w.valueOf(args[0], sc), sc, nil)
 	}
-	// Record a flag definition. Its name is the first argument, or the second for methods such as BoolVar.
+	// Record a flag definition. The methods that define flags take at least three arguments. The flag's name is the
+	// first argument, or the second for methods such as BoolVar.
 	if strings.HasPrefix(callKey, "(*flag.FlagSet).") && len(args) >= 3 {
-		if flag := cmp.Or(w.constString(args[0]),
-			w.constString(args[1])); flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
+		flag := cmp.Or(w.constString(args[0]), w.constString(args[1]))
+		if flag != "" && strings.HasPrefix(fn.Name(), "Bool") {
 			w.flags = append(w.flags, "--"+flag)
 		} else if flag != "" {
 			w.flags = append(w.flags, "--"+flag+" VALUE")
 		}
 	}
 	decl := w.functions[callKey]
-	if results := fn.Signature().Results(); decl == nil || callKey == "fengsui/node/cli.allCommands" ||
-		strings.HasSuffix(callKey, "command.CommonFlags") ||
-		len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type()) {
-		// Stop at functions without source here, at the common flags, and at references to other commands, which help
-		// lists but does not run.
+	// Stop at functions whose source is not loaded, and at the common flags.
+	if decl == nil || strings.HasSuffix(callKey, "command.CommonFlags") {
+		return
+	}
+	// Stop at references to other commands. The help command lists them, but does not run them.
+	results := fn.Signature().Results()
+	buildsCommand := len(args) == 0 && results.Len() == 1 && isCommand(results.At(0).Type())
+	if buildsCommand || callKey == "fengsui/node/cli.allCommands" {
 		return
 	}
 	// Bind the callee's type parameters and its parameters of type any. They become part of callKey, so that the callee
 	// is visited once for each distinct binding.
-	inner := scope{}
+	calleeScope := scope{}
 	signature := w.info.Defs[decl.Name].(*types.Func).Signature()
 	for i := range signature.TypeParams().Len() {
 		t := sc.resolve(w.info.Instances[id].TypeArgs.At(i))
-		inner[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
+		calleeScope[signature.TypeParams().At(i).Obj()] = exprInfo{typ: t}
 		callKey += " " + t.String()
 	}
 	for i := range min(len(args), signature.Params().Len()) {
 		if p := signature.Params().At(i); types.Identical(p.Type(), types.Universe.Lookup("any").Type()) {
-			inner[p] = w.valueOf(args[i], sc)
-			callKey += fmt.Sprint(" ", inner[p])
+			calleeScope[p] = w.valueOf(args[i], sc)
+			callKey += fmt.Sprint(" ", calleeScope[p])
 		}
 	}
 	if !w.seen[callKey] {
 		w.seen[callKey] = true
-		w.visit(decl.Body, inner)
+		w.walk(decl.Body, calleeScope)
 	}
 }
 
-// recordJSON records the JSON fields that encoding/json writes for v. API types are expanded only at the top level.
+// recordJSON records the JSON fields that encoding/json writes for expr, which is at path in the output. ancestors
+// holds the enclosing types, so that a recursive type is expanded only once. A nested API type is not expanded, because
+// api.txt already lists its fields.
 func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors []types.Type) {
 	record := func(kind string) {
 		if path != "" {
-			w.printed.add(w.command, path, kind)
+			w.printed.add(w.factPrefix, path, kind)
 		}
 	}
 	t := sc.resolve(expr.typ)
 	if p, ok := t.Underlying().(*types.Pointer); ok {
 		t = sc.resolve(p.Elem())
 	}
-	switch methods := types.NewMethodSet(types.NewPointer(t)); {
+	methods := types.NewMethodSet(types.NewPointer(t))
+	switch {
 	case methods.Lookup(nil, "MarshalText") != nil:
 		record("string")
 		return
@@ -244,7 +261,9 @@ func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors 
 		}
 	case *types.Struct:
 		record("object")
-		if !slices.Contains(ancestors, t) && (strings.Trim(path, "[]") == "" || !w.inAPI[types.Unalias(t).String()]) {
+		isTopLevel := strings.Trim(path, "[]") == ""
+		isAPIType := w.inAPI[types.Unalias(t).String()]
+		if !slices.Contains(ancestors, t) && (isTopLevel || !isAPIType) {
 			w.recordStructFields(path, u, sc, append(ancestors, t))
 		}
 	case *types.Map:
@@ -253,6 +272,7 @@ func (w *callWalker) recordJSON(path string, expr exprInfo, sc scope, ancestors 
 			w.recordJSON(path+".*", exprInfo{typ: u.Elem()}, sc, append(ancestors, t))
 		}
 	case interface{ Elem() types.Type }: // a slice or an array
+		// encoding/json writes a []byte as a base64 string.
 		if types.Identical(u.(types.Type), types.NewSlice(types.Typ[types.Byte])) {
 			record("string")
 		} else if !slices.Contains(ancestors, t) {

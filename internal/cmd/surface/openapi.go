@@ -18,8 +18,9 @@ type schema struct {
 	Enum                 []any
 }
 
-type content map[string]struct{ Schema *schema }
+type contentByMediaType map[string]struct{ Schema *schema }
 
+// document is the part of an OpenAPI document that apiFacts reads. Paths is keyed by route, and then by HTTP method.
 type document struct {
 	Paths map[string]map[string]struct {
 		OperationID string
@@ -28,14 +29,18 @@ type document struct {
 			Required bool
 			Schema   *schema
 		}
-		RequestBody struct{ Content content }
-		Responses   map[string]struct{ Content content }
+		RequestBody struct{ Content contentByMediaType }
+		Responses   map[string]struct{ Content contentByMediaType }
 	}
 	Components struct{ Schemas map[string]*schema }
 }
 
-// apiFacts lists routes, parameters, schemas and fields. "takes X" marks an input from callers, which must not gain
-// required fields later.
+// apiFacts lists the routes, parameters, schemas and fields of an OpenAPI document. Each fact is one line that
+// describes a part of the API on which clients may rely.
+//
+// The fact "takes X" marks X, an operation or a schema, as having input that clients supply. The fact "requires X F"
+// says that the parameter or field F of X is mandatory. A later release must not add a "requires" fact for such an X,
+// because existing clients would not send F.
 func apiFacts(text []byte) (facts, error) {
 	var d document
 	if err := json.Unmarshal(text, &d); err != nil {
@@ -76,12 +81,16 @@ func apiFacts(text []byte) (facts, error) {
 // mapValueSchema returns the schema of a map's values.
 func (s *schema) mapValueSchema() *schema {
 	var v *schema
-	if json.Unmarshal(s.AdditionalProperties, &v) != nil { // absent, true or false
+	// additionalProperties is absent or a boolean, and not a schema
+	if json.Unmarshal(s.AdditionalProperties, &v) != nil {
 		return nil
 	}
 	return v
 }
 
+// addSchema adds the facts about the type, enum values and properties of s. kind is the first word of each fact, such
+// as "field" or "parameter". location is the path to s, in which "[]" stands for the elements of an array and ".*" for
+// the values of a map.
 func (f facts) addSchema(kind, location string, s *schema) {
 	switch {
 	case s == nil:
@@ -112,6 +121,7 @@ func (d *document) addRequestFacts(f facts, s *schema) {
 	}
 	if name := path.Base(s.Ref); s.Ref != "" {
 		s = d.Components.Schemas[name]
+		// Visit each schema only once, because schemas can be recursive.
 		if s == nil || f["takes "+name] {
 			return
 		}

@@ -4,7 +4,7 @@
 //	testrun [-race] [-count N] PACKAGE...   runs every test that needs only Go, and records the skipped ones
 //	testrun [-race] -system                 runs the recorded tests; here a skip is a failure
 //
-// Only the tests named in .ci/skips.txt may be skipped by both.
+// A test may be skipped in both of these runs only if it is listed in .ci/skips.txt.
 package main
 
 import (
@@ -120,8 +120,9 @@ func (r runner) runWithSelectiveRace(res *results, packages []string) error {
 	}
 	fmt.Fprintf(r.out, "%d packages run with the race detector, and %d that start no goroutine without it\n",
 		len(byRace[true]), len(byRace[false]))
-	for _, r.race = range []bool{false, true} {
-		if err := r.run(res, byRace[r.race]); err != nil {
+	for _, race := range []bool{false, true} {
+		r.race = race // r is a copy, so this affects only the call below
+		if err := r.run(res, byRace[race]); err != nil {
 			return err
 		}
 	}
@@ -138,10 +139,11 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 	byRace := map[bool][]testID{}
 	for line := range strings.Lines(string(skipped)) {
 		pkg, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		t := testID{pkg, name}
+		t := testID{pkg: pkg, name: name}
 		allowance := allowed.find(t)
-		// runBy says how an allowed skip is run instead. Only a test that skips under the race detector can be run
-		// here.
+		// allowance is the test's line in allowedSkipsFile, if it has one. Its runBy field says how the test is run
+		// instead. A listed test stays skipped, unless runBy is withoutRace. Such a test skips itself only under the
+		// race detector, so it is run here without the detector.
 		if allowance != nil && allowance.runBy != withoutRace {
 			res.outcomes[t] = &outcome{action: "skip"}
 			continue
@@ -150,8 +152,9 @@ func (r runner) runSkipped(res *results, allowed allowedSkips) error {
 		byRace[race] = append(byRace[race], t)
 		res.outcomes[t] = &outcome{action: "skip", reason: "was not run"} // replaced when the test's result arrives
 	}
-	for _, r.race = range []bool{true, false} {
-		packages, pattern := selectTests(byRace[r.race])
+	for _, race := range []bool{true, false} {
+		r.race = race // r is a copy, so this affects only the call below
+		packages, pattern := selectTests(byRace[race])
 		if err := r.run(res, packages, "-run", pattern); err != nil {
 			return err
 		}
@@ -164,6 +167,7 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 	var names []string
 	for _, t := range tests {
 		packages = append(packages, t.pkg)
+		// go test matches each part of a subtest's name separately, so each part is anchored.
 		names = append(names, "^"+strings.ReplaceAll(regexp.QuoteMeta(t.name), "/", "$/^")+"$")
 	}
 	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")
@@ -171,6 +175,7 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 
 // run tests the packages in parallel, and then the exclusivePackages one at a time.
 func (r runner) run(res *results, packages []string, flags ...string) error {
+	// Each group is one call of go test. The first group holds all packages that may run together.
 	groups := [][]string{
 		slices.DeleteFunc(slices.Clone(packages), func(p string) bool { return slices.Contains(exclusivePackages, p) }),
 	}
@@ -191,8 +196,8 @@ func (r runner) run(res *results, packages []string, flags ...string) error {
 }
 
 func (r runner) command(args []string) *exec.Cmd {
-	// Vet is part of make check. Without the race detector, the flags match those of the shipped program, so the build
-	// cache is shared.
+	// Vet is turned off because make check runs it. Without the race detector, the build flags match those of the
+	// shipped program, so the two builds share the build cache.
 	flags := []string{
 		"test",
 		"-json",
@@ -204,8 +209,8 @@ func (r runner) command(args []string) *exec.Cmd {
 	}
 	env := append(os.Environ(), "CGO_ENABLED=0")
 	if r.race {
-		// By default, the race detector sleeps for a second at every exit.
 		flags = append(flags, "-race")
+		// By default, the race detector sleeps for a second at every exit. atexit_sleep_ms turns that off.
 		env = append(env, "CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 	} else {
 		// Many tests spend most of their time waiting, so run more of them than there are processors. The race detector
@@ -214,7 +219,9 @@ func (r runner) command(args []string) *exec.Cmd {
 			"-parallel="+strconv.Itoa(runtime.GOMAXPROCS(0)+1))
 	}
 	if !r.system {
-		env = append(env, testenv.Variable+"=off", "CI=") // with CI set, some tests fail where they would skip
+		// Make the system tests, which need more than Go, skip themselves. Also clear CI, because with it set, some
+		// tests fail where they would otherwise skip.
+		env = append(env, testenv.Variable+"=off", "CI=")
 	}
 	cmd := exec.Command("go", append(flags, args...)...)
 	cmd.Env = env

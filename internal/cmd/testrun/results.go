@@ -27,13 +27,13 @@ type outcome struct {
 
 // results collects the output of go test -json. It prints a line for each package, and the output of failed tests.
 type results struct {
-	out      io.Writer
-	outcomes map[testID]*outcome
-	running  map[testID][]string // output so far
+	out           io.Writer
+	outcomes      map[testID]*outcome
+	pendingOutput map[testID][]string // output of the tests and packages that have not finished
 }
 
 func newResults(out io.Writer) *results {
-	return &results{out: out, outcomes: map[testID]*outcome{}, running: map[testID][]string{}}
+	return &results{out: out, outcomes: map[testID]*outcome{}, pendingOutput: map[testID][]string{}}
 }
 
 func (r *results) runAndCollect(cmd *exec.Cmd) error {
@@ -54,7 +54,8 @@ func (r *results) runAndCollect(cmd *exec.Cmd) error {
 }
 
 func (r *results) read(events io.Reader) error {
-	for lines := bufio.NewReader(events); ; {
+	lines := bufio.NewReader(events)
+	for {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -65,34 +66,38 @@ func (r *results) read(events io.Reader) error {
 			Action, Package, Test, Output string
 			Elapsed                       float64
 		}
-		if json.Unmarshal(line, &e) != nil {
+		if json.Unmarshal(line, &e) != nil { // a line that is not JSON is printed as it is
 			e.Action = "build-output"
 			e.Output = string(line)
 		}
-		switch t := (testID{e.Package, e.Test}); e.Action {
+		t := testID{pkg: e.Package, name: e.Test}
+		switch e.Action {
 		case "build-output":
 			fmt.Fprint(r.out, e.Output)
 		case "output":
-			r.running[t] = append(r.running[t], e.Output)
+			r.pendingOutput[t] = append(r.pendingOutput[t], e.Output)
 		case "pass", "fail", "skip":
 			r.recordOutcome(t, e.Action, e.Elapsed)
 		}
 	}
 }
 
+// logLine matches a line that a test has logged, and captures the message. The last message of a skipped test is the
+// reason for the skip.
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.*)`)
 
 func (r *results) recordOutcome(t testID, action string, seconds float64) {
-	if t.name == "" { // after a panic or timeout, running tests never report a result
-		for unfinished := range r.running {
+	// After a panic or a timeout, the running tests never report a result. They fail together with their package.
+	if t.name == "" {
+		for unfinished := range r.pendingOutput {
 			if unfinished.pkg == t.pkg && unfinished.name != "" && action == "fail" {
 				r.recordOutcome(unfinished, "fail", 0)
 			}
 		}
 	}
 	o := &outcome{action: action, seconds: seconds}
-	output := r.running[t]
-	delete(r.running, t)
+	output := r.pendingOutput[t]
+	delete(r.pendingOutput, t)
 	switch {
 	case action == "fail":
 		fmt.Fprint(r.out, strings.Join(output, ""))
@@ -105,7 +110,8 @@ func (r *results) recordOutcome(t testID, action string, seconds float64) {
 			}
 		}
 	}
-	if before := r.outcomes[t]; before == nil || before.action != "fail" { // a failure in any of several runs wins
+	// if a test runs several times, any failure is kept
+	if before := r.outcomes[t]; before == nil || before.action != "fail" {
 		r.outcomes[t] = o
 	}
 }
@@ -120,8 +126,12 @@ func (r *results) withAction(action string) []testID {
 		}
 	}
 	for t, o := range r.outcomes {
-		if t.name == "" && action == "fail" && o.action == action &&
-			!slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg }) {
+		isFailedPackage := t.name == "" && o.action == "fail"
+		if action != "fail" || !isFailedPackage {
+			continue
+		}
+		hasFailedTest := slices.ContainsFunc(list, func(other testID) bool { return other.pkg == t.pkg })
+		if !hasFailedTest {
 			list = append(list, t)
 		}
 	}
@@ -138,12 +148,16 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	for _, t := range r.withAction("fail") {
 		failures = append(failures, t.String())
 	}
-	reasons := map[string][]testID{}
+	skipsByReason := map[string][]testID{}
 	skipped := 0
 	for _, t := range r.withAction("skip") {
 		reason := cmp.Or(r.outcomes[t].reason, "no reason given")
 		allowance := allowed.find(t)
-		// A test that may skip only under the race detector should have run without it.
+		// An allowance is an entry in allowedSkipsFile that permits a test to skip. Its runBy says how the test is run
+		// instead.
+		//
+		// An allowance with runBy withoutRace is for a test that skips under the race detector. Such a test should have
+		// been run again without the detector. If its outcome is still a skip, that counts as a failure.
 		if strict && (allowance == nil || allowance.runBy == withoutRace) {
 			failures = append(failures, fmt.Sprintf("%s skipped: %s (provide what it needs, or give the reason in %s)",
 				t, reason, allowedSkipsFile))
@@ -152,18 +166,18 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 		if allowance != nil {
 			reason = allowance.reason + " (" + allowance.runBy + ")"
 		}
-		reasons[reason] = append(reasons[reason], t)
+		skipsByReason[reason] = append(skipsByReason[reason], t)
 		skipped++
 	}
 	if skipped > 0 {
 		fmt.Fprintln(r.out, "\nSkipped, by reason:")
 	}
-	for _, reason := range slices.Sorted(maps.Keys(reasons)) {
+	for _, reason := range slices.Sorted(maps.Keys(skipsByReason)) {
 		more := ""
-		if len(reasons[reason]) > 1 {
+		if len(skipsByReason[reason]) > 1 {
 			more = ", ..."
 		}
-		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(reasons[reason]), reason, reasons[reason][0], more)
+		fmt.Fprintf(r.out, "%5d  %.160s: %s%s\n", len(skipsByReason[reason]), reason, skipsByReason[reason][0], more)
 	}
 	if skipped > 0 && !strict {
 		fmt.Fprintf(r.out, "make test-system runs these, except those that %s lists.\n", allowedSkipsFile)
@@ -176,6 +190,8 @@ func (r *results) report(allowed allowedSkips, strict bool) bool {
 	return len(failures) == 0
 }
 
+// printSlowest lists up to eight of the slowest entries that keep accepts, leaving out those that took less than a
+// second.
 func (r *results) printSlowest(title string, keep func(testID) bool) {
 	list := slices.DeleteFunc(slices.Collect(maps.Keys(r.outcomes)), func(t testID) bool {
 		return !keep(t) || r.outcomes[t].seconds < 1

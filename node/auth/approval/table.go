@@ -2,7 +2,6 @@ package approval
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -36,10 +35,10 @@ const (
 )
 
 const (
-	requestTTL        = 24 * time.Hour // time to decide, and again to use an approval
+	requestTTL        = 24 * time.Hour // time allowed for the decision, and then for using the approval
 	maxOpenPerUser    = 16             // open requests
 	maxStoredRequests = 256            // the oldest closed request is evicted; it remains in the audit
-	keyBytes          = 5
+	keyBytes          = 1 + 4          // a prefix and a request number
 )
 
 // Keys of the bucket.
@@ -54,12 +53,12 @@ const (
 type storedRequest struct {
 	Number        uint32    `json:"number"`
 	Operation     string    `json:"operation"`
-	Digest        []byte    `json:"digest"` // blind index of the call
+	Digest        []byte    `json:"digest"` // keyed hash that identifies the call
 	State         State     `json:"state"`
 	Requester     uint32    `json:"asker"`
 	Decider       uint32    `json:"decider,omitempty"` // 0: the node's operator, or not decided yet
-	Asked         time.Time `json:"asked"`
-	Decided       time.Time `json:"decided,omitzero"`
+	RequestedAt   time.Time `json:"asked"`
+	DecidedAt     time.Time `json:"decided,omitzero"`
 	Expires       time.Time `json:"until"`
 	Justification []byte    `json:"why,omitempty"`    // the requester's justification, encrypted
 	Remark        []byte    `json:"remark,omitempty"` // why it was declined or failed, encrypted
@@ -75,14 +74,15 @@ func (s *storedRequest) stateAt(now time.Time) State {
 
 func (s State) isOpen() bool { return s == Waiting || s == Agreed }
 
-// step is the body of a KindStep command. The command's actor is the person who takes the step.
+// step is the body of a KindStep command. It creates a request, or moves one to the state To. The command's actor is
+// the person who takes the step.
 type step struct {
 	Number    uint32 `json:"number,omitempty"` // 0: a new request
 	Operation string `json:"operation"`
 	To        State  `json:"to"`
 	Digest    []byte `json:"digest,omitempty"`
-	Call      []byte `json:"call,omitempty"`  // encrypted
-	Comment   []byte `json:"words,omitempty"` // comment, encrypted
+	Call      []byte `json:"call,omitempty"`  // the API call that awaits approval, encrypted; only for a new request
+	Comment   []byte `json:"words,omitempty"` // the justification, or the remark on a decision or failure; encrypted
 }
 
 // Table is the ledger table of requests. All its state is in the bucket.
@@ -98,7 +98,7 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 		return nil, fmt.Errorf("command kind %d, version %d, is no step of a request: upgrade this node", c.Kind,
 			c.Version)
 	}
-	// person is the actor's account number, or 0 for the node's operator.
+	// person is the actor's account number. It is 0 for the node's operator, who acts without an account.
 	var person uint32
 	if c.Actor.Type == ledger.ActorUser {
 		person = c.Actor.Number
@@ -140,23 +140,25 @@ func createRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*stor
 		}
 	}
 	oldestClosed := slices.IndexFunc(all, func(r *storedRequest) bool { return !r.stateAt(at).isOpen() })
-	if openByPerson >= maxOpenPerUser || len(all) >= maxStoredRequests && oldestClosed < 0 {
+	fullOfOpenRequests := len(all) >= maxStoredRequests && oldestClosed < 0
+	if openByPerson >= maxOpenPerUser || fullOfOpenRequests {
 		return nil, fmt.Errorf("too many requests wait (%d of one person, %d in all): withdraw one", maxOpenPerUser,
 			maxStoredRequests)
 	}
 	var err error
+	// The table is full, so evict the oldest closed request.
 	if len(all) >= maxStoredRequests {
 		err = errors.Join(b.Delete(key(prefixRequest, all[oldestClosed].Number)),
 			b.Delete(key(prefixCall, all[oldestClosed].Number)))
 	}
 	r := &storedRequest{
-		Number:    last + 1,
-		Operation: s.Operation,
-		Digest:    s.Digest,
-		State:     Waiting,
-		Requester: person,
-		Asked:     at,
-		Expires:   at.Add(requestTTL),
+		Number:      last + 1,
+		Operation:   s.Operation,
+		Digest:      s.Digest,
+		State:       Waiting,
+		Requester:   person,
+		RequestedAt: at,
+		Expires:     at.Add(requestTTL),
 	}
 	return r, errors.Join(err, b.Put(key(prefixCall, r.Number), s.Call))
 }
@@ -168,6 +170,9 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 	if json.Unmarshal(b.Get(key(prefixRequest, s.Number)), r) != nil {
 		return nil, ErrUnknown
 	}
+	// allowedFrom maps each target state to the states from which it can be reached. The requester adds a justification
+	// by moving from Waiting to Waiting. A request becomes Done before the approved call is made, so Failed follows
+	// Done.
 	allowedFrom := map[State][]State{
 		Waiting:   {Waiting},
 		Agreed:    {Waiting},
@@ -176,14 +181,15 @@ func advanceRequest(b *bbolt.Bucket, s *step, person uint32, at time.Time) (*sto
 		Done:      {Agreed},
 		Failed:    {Done},
 	}
-	switch decides := s.To == Agreed || s.To == Declined; {
+	isDecision := s.To == Agreed || s.To == Declined
+	switch {
 	case !slices.Contains(allowedFrom[s.To], r.stateAt(at)):
 		return nil, fmt.Errorf("request %d is %s", r.Number, r.stateAt(at))
-	case decides && person == r.Requester:
+	case isDecision && person == r.Requester:
 		return nil, errors.New("nobody is their own second person")
-	case decides:
+	case isDecision:
 		r.Decider = person
-		r.Decided = at
+		r.DecidedAt = at
 		r.Expires = at.Add(requestTTL)
 		r.Remark = s.Comment
 	case person != r.Requester:
@@ -231,16 +237,22 @@ func (svc *Service) sealedCall(number uint32) (sealed []byte, err error) {
 	return sealed, err
 }
 
-// DescribeCommand returns the object and the action of a command, for the audit.
+// DescribeCommand returns the object and the action of a command, for the audit trail. value is the result of Apply.
 func DescribeCommand(body, value []byte) (object, action string) {
 	var s step
 	if json.Unmarshal(body, &s) != nil {
 		return "", ""
 	}
-	verb := cmp.Or(map[State]string{Waiting: "explained", Done: "carried out"}[s.To], string(s.To))
-	if s.Number == 0 {
+	verb := string(s.To)
+	switch {
+	case s.Number == 0:
 		verb = "asked"
+	case s.To == Waiting:
+		verb = "explained"
+	case s.To == Done:
+		verb = "carried out"
 	}
+	// If the command succeeded, its result is the request's number, which the body of a new request lacks.
 	if len(value) == 4 {
 		s.Number = binary.BigEndian.Uint32(value)
 	}

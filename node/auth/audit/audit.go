@@ -23,14 +23,15 @@ import (
 // Type is the record type of audit entries.
 const Type = "audit"
 
-// Line is the audit entry for one command. It is a file format: fields are only ever added.
+// Line is the audit entry for one command. It is a file format: fields are only ever added. Roles has one bit for each
+// built-in role that the actor held.
 type Line struct {
-	Kind   uint16           `json:"kind"`             // the command's number
+	Kind   uint16           `json:"kind"`             // the kind of command
 	Actor  ledger.ActorType `json:"actor"`            // the kind of actor
 	Number uint32           `json:"number,omitempty"` // the actor's number: an account number, or an operator's uid
 	Roles  uint16           `json:"roles,omitempty"`
 	Object string           `json:"object,omitempty"` // the object of the command
-	What   string           `json:"what,omitempty"`   // the requested action
+	Action string           `json:"what,omitempty"`   // the requested action
 	Code   uint32           `json:"code,omitempty"`   // refusal code; 0: success
 	Text   string           `json:"text,omitempty"`   // the refusal as text
 	Digest string           `json:"digest"`           // SM3 of the command's body
@@ -47,8 +48,8 @@ func Decode(b []byte) (l Line, err error) {
 // Refused reports whether the command had no effect.
 func (l Line) Refused() bool { return l.Code != 0 || l.Text != "" }
 
-// isAlwaysAudited reports whether commands of this kind get an entry regardless of their actor. Commands by people
-// always get one. The remaining commands are covered by reconciliation.
+// isAlwaysAudited reports whether commands of this kind get an audit entry even if no person issued them. Other
+// automatic commands get no entry. They are accounted for by comparing record counts instead.
 func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	switch kind {
 	case register.KindInvite, register.KindDecide, register.KindWithdraw, register.KindKeys, register.KindRenew,
@@ -60,19 +61,23 @@ func isAlwaysAudited(kind uint16, subjects map[uint16]Subject) bool {
 	return subjects[kind].Always || kind == KindEvent || slices.Contains(user.Kinds(), kind)
 }
 
-// Subject tells the audit how to handle one kind of command that belongs to a higher layer, which this package does not
-// import.
+// Subject configures the auditing of one kind of command. Packages that depend on this one supply a Subject for each of
+// their own commands, because this package cannot import them.
 type Subject struct {
-	Always   bool // the commands get an entry regardless of their actor
+	Always bool // the commands get an entry regardless of their actor
+	// Describe returns the object and the action of a command, for its audit entry.
 	Describe func(body []byte) (object, what string)
 }
 
-// Trail returns the function with which a site's state machine derives the audit entry of a command; see fsm.Spec.
+// Trail returns the audit hook of a site's state machine; see fsm.Spec. Given an applied command and its result, the
+// hook returns a second command that stores the audit entry, or nil if no entry is needed. subjects is keyed by command
+// kind.
 func Trail(site identity.Site, subjects map[uint16]Subject) func(*ledger.Command, ledger.Result) *ledger.Command {
 	return func(c *ledger.Command, result ledger.Result) *ledger.Command {
 		byPerson := c.Actor.Type == ledger.ActorUser || c.Actor.Type == ledger.ActorOperator
-		// staged chunks of a policy precede its commit, which is audited
-		if !isAlwaysAudited(c.Kind, subjects) && (!byPerson || c.Kind == issue.KindStage) {
+		// The staged chunks of a policy need no entries, because the commit that follows them is audited.
+		auditedForActor := byPerson && c.Kind != issue.KindStage
+		if !isAlwaysAudited(c.Kind, subjects) && !auditedForActor {
 			return nil
 		}
 		b, err := json.Marshal(lineOf(c, result, subjects[c.Kind]))
@@ -98,42 +103,43 @@ func lineOf(c *ledger.Command, result ledger.Result, subject Subject) Line {
 	}
 	code := wire.CodeOK
 	switch {
-	// This range of kinds belongs to package register.
+	// Kinds 100 to 199 belong to package register, which manages the enrolment of sites and nodes.
 	case c.Kind >= 100 && c.Kind < 200:
-		var out *wire.Outcome
-		l.Object, l.What, out = register.DescribeCommand(c.Kind, c.Body, result.Value)
-		code = out.GetCode()
-		l.Text = out.GetText()
+		var outcome *wire.Outcome
+		l.Object, l.Action, outcome = register.DescribeCommand(c.Kind, c.Body, result.Value)
+		code = outcome.GetCode()
+		l.Text = outcome.GetText()
 	case c.Kind == journal.KindHalt || c.Kind == journal.KindResume:
-		l.Object, l.What = journal.About(c.Kind, c.Body)
-	// Package acts logs the actions taken on cases. Like the calls in the other arms, About returns the object and the
-	// action.
+		l.Object, l.Action = journal.About(c.Kind, c.Body)
+	// Package acts stores the actions that people take on cases, such as tickets and incidents. The Lasting variant is
+	// for actions that never expire.
 	case c.Kind == acts.KindAppend:
-		l.Object, l.What = acts.About(c.Body)
+		l.Object, l.Action = acts.About(c.Body)
 	case c.Kind == acts.KindAppendLasting:
-		l.Object, l.What = acts.AboutLasting(c.Body)
+		l.Object, l.Action = acts.AboutLasting(c.Body)
 	case c.Kind == issue.KindHold || c.Kind == issue.KindLabel:
-		l.Object, l.What = issue.DescribeLocal(c.Kind, c.Body)
+		l.Object, l.Action = issue.DescribeLocal(c.Kind, c.Body)
 	case c.Kind == deferred.KindSave:
-		l.Object, l.What = deferred.DescribeCommand(c.Body)
+		l.Object, l.Action = deferred.DescribeCommand(c.Body)
 	case c.Kind == issue.KindCommit:
-		l.Object, l.What, code = issue.DescribeCommit(c.Body, result.Value)
+		l.Object, l.Action, code = issue.DescribeCommit(c.Body, result.Value)
 	case c.Kind == KindDisclosure || c.Kind == KindSearch:
-		l.Object, l.What = describeCommand(c.Kind, c.Body)
+		l.Object, l.Action = describeCommand(c.Kind, c.Body)
 	case subject.Describe != nil:
-		l.Object, l.What = subject.Describe(c.Body)
+		l.Object, l.Action = subject.Describe(c.Body)
 	case c.Kind == docstore.KindChange:
-		l.Object, l.What = docstore.Describe(c.Body)
+		l.Object, l.Action = docstore.Describe(c.Body)
 	case c.Kind == KindEvent:
 		var e Event
-		_ = json.Unmarshal(c.Body, &e) // the table has already refused a malformed body
+		_ = json.Unmarshal(c.Body, &e) // the state machine has already refused a malformed body
 		l.Object = e.Object
-		l.What = e.Action
+		l.Action = e.Action
+		// Refused is the reason for a refusal, or empty.
 		l.Text = e.Refused
 	case c.Kind == approval.KindStep:
-		l.Object, l.What = approval.DescribeCommand(c.Body, result.Value)
+		l.Object, l.Action = approval.DescribeCommand(c.Body, result.Value)
 	case slices.Contains(user.Kinds(), c.Kind):
-		l.Object, l.What = user.DescribeCommand(c.Kind, c.Body, result.Value)
+		l.Object, l.Action = user.DescribeCommand(c.Kind, c.Body, result.Value)
 	}
 	// A pending or duplicate command does not count as refused.
 	if code != wire.CodeOK && code != wire.CodePending && code != wire.CodeDuplicate {

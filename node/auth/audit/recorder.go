@@ -19,7 +19,8 @@ import (
 // others share one entry with a count.
 const maxFailedLoginEntries = 128
 
-// Config connects a Recorder to the ledger.
+// Config connects a Recorder to the ledger, the site's replicated state. Every change to the ledger is a command, and
+// produces an audit entry when it is applied.
 type Config struct {
 	Ledger   *ledger.Handle
 	ReadOnly func() *ledger.ReadOnly   // returns why the ledger accepts no commands, or nil
@@ -27,11 +28,11 @@ type Config struct {
 	// NewID returns the id for a new entry.
 	NewID func() journal.ID
 	// Seal encrypts an actor's label, which holds the name and the address.
-	Seal func(who string) []byte
+	Seal func(label string) []byte
 }
 
 // Recorder audits actions that change nothing and therefore have no command of their own: searches, failed logins and
-// refused calls. Without a quorum, its entries wait in the node's spool, with their original time.
+// refused calls. Without a quorum, its entries wait in the node's spool, a local queue, and keep their original time.
 type Recorder struct {
 	cfg          Config
 	searches     aggregator[Search]
@@ -42,10 +43,17 @@ type Recorder struct {
 // NewRecorder returns a Recorder. Repeat counts are written only while Run is running.
 func NewRecorder(cfg Config) *Recorder {
 	r := &Recorder{cfg: cfg}
-	r.searches.write = func(ctx context.Context, s Search) error { return r.write(ctx, KindSearch, s.Encode, true) }
-	r.events.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, true) }
+	const waitForLedger, spoolOnly = true, false
+	r.searches.write = func(ctx context.Context, s Search) error {
+		return r.write(ctx, KindSearch, s.Encode, waitForLedger)
+	}
+	r.events.write = func(ctx context.Context, e Event) error {
+		return r.write(ctx, KindEvent, e.Encode, waitForLedger)
+	}
 	// These writes do not wait for the ledger: the duration of a refusal must not reveal whether its entry was new.
-	r.failedLogins.write = func(ctx context.Context, e Event) error { return r.write(ctx, KindEvent, e.Encode, false) }
+	r.failedLogins.write = func(ctx context.Context, e Event) error {
+		return r.write(ctx, KindEvent, e.Encode, spoolOnly)
+	}
 	return r
 }
 
@@ -63,14 +71,15 @@ type actorKey struct{}
 
 type actor struct {
 	ledger.Actor
-	label  string
-	sealed []byte
+	label       string
+	sealedLabel []byte
 }
 
 // WithActor returns a context that names the actor for the commands and audit entries made in it.
-func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, who string) context.Context {
-	sealed := r.cfg.Seal(who)
-	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{}, actor{a, who, sealed})
+func (r *Recorder) WithActor(ctx context.Context, a ledger.Actor, label string) context.Context {
+	sealed := r.cfg.Seal(label)
+	return context.WithValue(ledger.WithActor(ctx, a, sealed), actorKey{},
+		actor{Actor: a, label: label, sealedLabel: sealed})
 }
 
 func actorOf(ctx context.Context) actor {
@@ -81,29 +90,31 @@ func actorOf(ctx context.Context) actor {
 const fromSeparator = " from "
 
 // SplitActor splits an actor's label, as built by WithUserActor or WithAnonymousActor, into the name and the address.
-func SplitActor(who string) (name, from string) {
-	if i := strings.LastIndex(who, fromSeparator); i >= 0 {
-		return who[:i], who[i+len(fromSeparator):]
+func SplitActor(label string) (name, from string) {
+	if i := strings.LastIndex(label, fromSeparator); i >= 0 {
+		return label[:i], label[i+len(fromSeparator):]
 	}
-	return who, ""
+	return label, ""
 }
 
 // WithUserActor is like WithActor, for a logged-in user.
 func (r *Recorder) WithUserActor(ctx context.Context, s *user.Session) context.Context {
 	a := ledger.Actor{Type: ledger.ActorUser, Number: s.Account.Number}
+	// Bit i of Roles stands for the i-th built-in role.
 	for i, role := range user.Roles() {
 		if slices.Contains(s.Account.Roles, role) {
 			a.Roles |= 1 << i
 		}
 	}
-	who := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
-	for _, role := range s.Account.SiteRoles() { // the entry has bits only for built-in roles
-		who += " [" + string(role) + "]"
+	label := strings.TrimSpace(s.Account.Name + " " + s.Account.FullName)
+	// roles that the site has defined have no bit, so they are named in the label
+	for _, role := range s.Account.SiteRoles() {
+		label += " [" + string(role) + "]"
 	}
 	if s.TokenName != "" {
-		who += " by token " + s.TokenName
+		label += " by token " + s.TokenName
 	}
-	return r.WithActor(ctx, a, who+fromSeparator+s.From)
+	return r.WithActor(ctx, a, label+fromSeparator+s.From)
 }
 
 // WithAnonymousActor is like WithActor, for an unauthenticated client. It is recorded as a user with an address but no
@@ -131,8 +142,9 @@ func (r *Recorder) RecordEvent(ctx context.Context, object, action string) {
 func (r *Recorder) RecordFailedLogin(ctx context.Context, from netip.Addr, object, reason string) {
 	e := Event{Object: object, Action: "login", Refused: reason}
 	if r.failedLogins.isFullFor(from.String(), e, maxFailedLoginEntries) {
-		r.failedLogins.record(r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, ""),
-			"", Event{Action: e.Action, Refused: "too many to tell apart"})
+		// Count this failure in the shared entry, which names neither an address nor an account.
+		unnamedCtx := r.WithActor(ctx, ledger.Actor{Type: ledger.ActorUser}, "")
+		r.failedLogins.record(unnamedCtx, "", Event{Action: e.Action, Refused: "too many to tell apart"})
 		return
 	}
 	r.failedLogins.record(r.WithAnonymousActor(ctx, from), from.String(), e)
@@ -151,7 +163,7 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		ID:     r.cfg.NewID(),
 		At:     time.Now().UTC(),
 		Actor:  a.Actor,
-		Detail: a.sealed,
+		Detail: a.sealedLabel,
 		Body:   body,
 	}
 	if wait && r.cfg.ReadOnly() == nil {
@@ -159,7 +171,8 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 			return nil
 		}
 	}
-	line, err := json.Marshal(lineOf(&c, ledger.Result{}, Subject{}))
+	// Build the audit entry that the command would have produced, without a result or a subject.
+	entry, err := json.Marshal(lineOf(&c, ledger.Result{}, Subject{}))
 	if err != nil {
 		return err
 	}
@@ -167,8 +180,9 @@ func (r *Recorder) write(ctx context.Context, kind uint16, encode func() ([]byte
 		ID:    c.ID,
 		At:    c.At.UnixNano(),
 		Type:  Type,
-		Parts: []journal.Part{{Tag: journal.TagEvent, Data: line}},
+		Parts: []journal.Part{{Tag: journal.TagEvent, Data: entry}},
 	}
+	// The encrypted actor's label goes into a separate part, the one for addresses and accounts.
 	if c.Detail != nil {
 		record.Parts = append(record.Parts, journal.Part{Tag: journal.TagParties, Data: c.Detail})
 	}

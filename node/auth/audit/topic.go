@@ -14,7 +14,7 @@ import (
 // versions.
 const (
 	TopicLogin   = "login"
-	TopicRights  = "rights" // accounts, roles, groups, rules, visitors, approvals
+	TopicRights  = "rights" // accounts, roles, groups, rules, approvals, and admitted users of higher sites
 	TopicPolicy  = "policy"
 	TopicData    = "data" // raw data read, masked values shown
 	TopicExport  = "export"
@@ -32,20 +32,23 @@ func (l Line) Topics() []string {
 		topics = append(topics, TopicRefused)
 	}
 	// An entry is notable unless its action is routine and succeeded.
-	if routine := []string{
-		"", user.AuditProofUsed, "logged out", "session renewed", "first password given",
-	}; !slices.Contains(routine, l.What) || l.Refused() {
+	routineActions := []string{"", user.AuditProofUsed, "logged out", "session renewed", "first password given"}
+	if !slices.Contains(routineActions, l.Action) || l.Refused() {
 		topics = append(topics, TopicNotable)
 	}
 	return topics
 }
 
+// mainTopic returns the topic that follows from the entry's command kind and, where that is ambiguous, from the text of
+// its action (What). It returns "" if no topic applies. A "proof" is a user's credential, such as a one-time code.
 func (l Line) mainTopic() string {
 	switch l.Kind {
 	case user.KindSession, user.KindLock:
 		return TopicLogin
-	case user.KindProof:
-		if strings.HasSuffix(l.What, " used") {
+	case user.KindCredentials:
+		// Using a one-time code or a recovery code is part of a login. The other commands of this kind change
+		// credentials.
+		if strings.HasSuffix(l.Action, " used") {
 			return TopicLogin
 		}
 		return TopicRights
@@ -59,16 +62,19 @@ func (l Line) mainTopic() string {
 	case issue.KindCommit, issue.KindHold, issue.KindLabel:
 		return TopicPolicy
 	case KindDisclosure, KindSearch:
-		if strings.HasPrefix(l.What, "export") || strings.Contains(l.What, "taken as ") ||
-			strings.HasPrefix(l.What, "records with") {
+		// Exports are recognized by their wording: "taken as FORMAT" for the result of a search, and "records with" or
+		// "records without" for records of the ledger.
+		if strings.HasPrefix(l.Action, "export") || strings.Contains(l.Action, "taken as ") ||
+			strings.HasPrefix(l.Action, "records with") {
 			return TopicExport
 		}
 		return TopicData
 	case KindEvent:
-		if strings.HasPrefix(l.What, "call: export-") {
+		if strings.HasPrefix(l.Action, "call: export-") {
 			return TopicExport
 		}
-		if !strings.HasPrefix(l.What, "call: ") {
+		// Every event other than an API call concerns a login.
+		if !strings.HasPrefix(l.Action, "call: ") {
 			return TopicLogin
 		}
 	}

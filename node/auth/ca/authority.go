@@ -25,7 +25,8 @@ import (
 
 var errNoRoot = errors.New("the site has no root for browsers yet")
 
-// rootKeyAAD is the additional authenticated data with which the root's key is encrypted in the ledger.
+// rootKeyAAD is the additional authenticated data with which the key of the root certificate is encrypted in the
+// ledger, the site's replicated store.
 const rootKeyAAD = "fengsui browser root v1"
 
 // Config configures an Authority.
@@ -35,11 +36,13 @@ type Config struct {
 	Site   string   // display name
 	Names  []string // host names and addresses besides those of this machine
 
-	// waits until this node has applied all committed commands; nil if no wait is needed
+	// WaitApplied waits until this node has applied all committed ledger commands. It is nil if no wait is needed.
 	WaitApplied func(ctx context.Context)
 
-	// Own names the organisation's own certificate files, which are used instead of certificates issued by the site.
-	Own   Own
+	// Own names the files of certificates that the operator supplies. If set, they are used instead of certificates
+	// issued by the site.
+	Own OwnCertificates
+	// Clock detects jumps of the system clock. It may be nil.
 	Clock *clockguard.Guard
 }
 
@@ -101,11 +104,11 @@ func (a *Authority) Expires() (time.Time, error) {
 
 // Root returns the site's root certificate, which users install once, as PEM.
 func (a *Authority) Root() ([]byte, error) {
-	root, _, err := a.root(time.Now())
+	rootCert, _, err := a.parsedRoot(time.Now())
 	if err != nil {
 		return nil, err
 	}
-	return toPEM(root), nil
+	return toPEM(rootCert), nil
 }
 
 // certificate returns the current TLS certificate, issuing a new one if needed.
@@ -115,30 +118,34 @@ func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	// Keep the certificate until only a third of its validity is left.
-	if a.leaf != nil && !now.Before(a.leaf.Leaf.NotBefore) && now.Before(a.leaf.Leaf.NotAfter.Add(-leafValidity/3)) {
-		return a.leaf, nil
+	if a.leaf != nil {
+		// Keep the certificate until only a third of its validity is left.
+		cert := a.leaf.Leaf
+		renewAt := cert.NotAfter.Add(-leafValidity / 3)
+		if !now.Before(cert.NotBefore) && now.Before(renewAt) {
+			return a.leaf, nil
+		}
 	}
-	root, key, err := a.root(now)
+	rootCert, key, err := a.parsedRoot(now)
 	if err != nil {
 		return nil, err
 	}
-	a.leaf, err = a.issueLeaf(root, key, now)
+	a.leaf, err = a.issueLeaf(rootCert, key, now)
 	return a.leaf, err
 }
 
-// root returns the site's P-256 root and its key.
-func (a *Authority) root(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
+// parsedRoot returns the site's P-256 root certificate and its key.
+func (a *Authority) parsedRoot(now time.Time) (*x509.Certificate, *ecdsa.PrivateKey, error) {
 	der, keyDER, err := a.ensureRoot(KindRoot, rootKeyAAD, now, a.generateRoot)
 	if err != nil {
 		return nil, nil, err
 	}
-	root, err := x509.ParseCertificate(der)
+	rootCert, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, nil, err
 	}
 	key, err := x509.ParseECPrivateKey(keyDER)
-	return root, key, err
+	return rootCert, key, err
 }
 
 func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) {
@@ -146,7 +153,8 @@ func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	// OpenSSL treats a leaf with its issuer's name as self-signed
+	// The suffix "CA" makes the root's name differ from that of its leaves, because OpenSSL treats a leaf that has its
+	// issuer's name as self-signed.
 	t := certTemplate("烽燧 "+a.cfg.Site+" CA", now, rootValidity)
 	t.IsCA = true
 	t.BasicConstraintsValid = true
@@ -162,32 +170,36 @@ func (a *Authority) generateRoot(now time.Time) (der, keyDER []byte, err error) 
 // rootGenerator creates a root certificate and its key.
 type rootGenerator func(now time.Time) (der, key []byte, err error)
 
-// ensureRoot returns the site's root of the given kind and its key. It generates a root if there is none or the stored
-// one expires soon.
+// ensureRoot returns the site's root certificate and its key. kind selects the P-256 root or the SM2 root, and aad is
+// the additional authenticated data that the key is encrypted with. ensureRoot generates a root if there is none or the
+// stored one expires soon.
 func (a *Authority) ensureRoot(
 	kind uint16, aad string, now time.Time, generate rootGenerator,
 ) (der, key []byte, err error) {
 	if !a.cfg.Clock.Trusted() {
-		// Users have installed the root, so a jump of the clock must not replace it, nor create one that begins in the
+		// The system clock appears to be wrong, so use the guard's time, which ignores a jump ahead. Such a jump must
+		// not replace the root that users have installed. Nor must it create a root whose validity begins in the
 		// future.
 		now = a.cfg.Clock.Now()
 	}
-	r, err := a.storedRoot(kind)
-	if errors.Is(err, errNoRoot) || err == nil && !r.isFresh(now) {
-		// A failed replacement is ignored if there is an old root, which remains valid for a while.
-		if err := a.replaceRoot(kind, aad, now, generate); err != nil && r == nil {
+	stored, err := a.storedRoot(kind)
+	expiresSoon := err == nil && !stored.isFresh(now)
+	if errors.Is(err, errNoRoot) || expiresSoon {
+		// If there is an old root (stored is not nil), a failed replacement is ignored, because the old root remains
+		// valid for a while.
+		if err := a.replaceRoot(kind, aad, now, generate); err != nil && stored == nil {
 			return nil, nil, err
 		}
-		r, err = a.storedRoot(kind)
+		stored, err = a.storedRoot(kind)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	key, err = a.cfg.Sealer.Open(nil, r.Key, []byte(aad))
+	key, err = a.cfg.Sealer.Open(nil, stored.Key, []byte(aad))
 	if err != nil {
 		return nil, nil, fmt.Errorf("decrypt the key of the site's root for browsers: %w", err)
 	}
-	return r.Certificate, key, nil
+	return stored.Certificate, key, nil
 }
 
 // rootCommitTimeout limits the wait for a new root to be committed.
@@ -211,7 +223,8 @@ func (a *Authority) replaceRoot(kind uint16, aad string, now time.Time, generate
 }
 
 func certTemplate(name string, now time.Time, validity time.Duration) *x509.Certificate {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
+	const serialBits = 127
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
 	if err != nil {
 		panic("authority: no random numbers: " + err.Error())
 	}
@@ -225,7 +238,7 @@ func certTemplate(name string, now time.Time, validity time.Duration) *x509.Cert
 
 // issueLeaf generates a key for this node and certifies it for all the node's names and addresses.
 func (a *Authority) issueLeaf(
-	root *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
+	rootCert *x509.Certificate, rootKey *ecdsa.PrivateKey, now time.Time,
 ) (*tls.Certificate, error) {
 	leafKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -235,12 +248,12 @@ func (a *Authority) issueLeaf(
 	t.KeyUsage = x509.KeyUsageDigitalSignature
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 	t.DNSNames, t.IPAddresses = hostNamesAndAddrs(a.cfg.Names)
-	der, err := x509.CreateCertificate(rand.Reader, t, root, leafKey.Public(), rootKey)
+	der, err := x509.CreateCertificate(rand.Reader, t, rootCert, leafKey.Public(), rootKey)
 	if err != nil {
 		return nil, fmt.Errorf("make a certificate for browsers: %w", err)
 	}
 	leaf, err := x509.ParseCertificate(der)
-	return &tls.Certificate{Certificate: [][]byte{der, root.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
+	return &tls.Certificate{Certificate: [][]byte{der, rootCert.Raw}, PrivateKey: leafKey, Leaf: leaf}, err
 }
 
 // hostNamesAndAddrs returns the names and addresses under which this machine is reached, including those in extra.
@@ -256,11 +269,11 @@ func hostNamesAndAddrs(extra []string) (names []string, addrs []net.IP) {
 			names = append(names, n)
 		}
 	}
-	list, err := net.InterfaceAddrs()
+	interfaceAddrs, err := net.InterfaceAddrs()
 	if err != nil {
-		list = []net.Addr{&net.IPNet{IP: net.IPv4(127, 0, 0, 1)}}
+		interfaceAddrs = []net.Addr{&net.IPNet{IP: net.IPv4(127, 0, 0, 1)}}
 	}
-	for _, a := range list {
+	for _, a := range interfaceAddrs {
 		if n, ok := a.(*net.IPNet); ok {
 			addrs = append(addrs, n.IP)
 		}

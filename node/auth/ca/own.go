@@ -15,23 +15,25 @@ import (
 	"fengsui/gmcrypto/tlcp"
 )
 
-// Own names the files of an organisation's own certificates. For each kind that is omitted, the site's CA issues the
-// certificate.
-type Own struct {
-	Certificate, Key                     string // for TLS: PEM, or one PKCS#12 file and no Key
+// OwnCertificates names the files of the certificates that an organisation supplies itself. There are two kinds: one
+// certificate for TLS, and a pair for TLCP, the Chinese counterpart of TLS. For a kind that is omitted, the site's CA
+// issues the certificates.
+type OwnCertificates struct {
+	Certificate, Key                     string // for TLS: two PEM files, or PKCS#12 in Certificate alone
 	SigningCertificate, SigningKey       string // for TLCP: PEM
 	EncryptionCertificate, EncryptionKey string
-	Passphrase                           func() ([]byte, error) // of the PKCS#12 file and of the SM2 keys; nil: none
+	Passphrase                           func() ([]byte, error) // for the PKCS#12 file and the SM2 keys; may be nil
 }
 
-func (o Own) passphrase() ([]byte, error) {
+func (o OwnCertificates) passphrase() ([]byte, error) {
 	if o.Passphrase == nil {
 		return nil, nil
 	}
 	return o.Passphrase()
 }
 
-func (o Own) loadTLS() (*tls.Certificate, error) {
+// loadTLS loads the TLS certificate from two PEM files if a key file is named, and otherwise from one PKCS#12 file.
+func (o OwnCertificates) loadTLS() (*tls.Certificate, error) {
 	load := o.loadPKCS12
 	if o.Key != "" {
 		load = func() (tls.Certificate, error) { return tls.LoadX509KeyPair(o.Certificate, o.Key) }
@@ -43,23 +45,24 @@ func (o Own) loadTLS() (*tls.Certificate, error) {
 	return &c, nil
 }
 
-// loadPKCS12 converts the file to PEM, so that crypto/tls checks that the key belongs to the certificate.
-func (o Own) loadPKCS12() (none tls.Certificate, err error) {
+// loadPKCS12 loads the certificate chain and its key from a PKCS#12 file. It re-encodes them as PEM for
+// tls.X509KeyPair, which checks that the key belongs to the certificate.
+func (o OwnCertificates) loadPKCS12() (emptyCert tls.Certificate, err error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	file, err := os.ReadFile(o.Certificate)
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	key, leaf, issuers, err := pkcs12.DecodeChain(file, string(passphrase))
 	if err != nil {
-		return none, fmt.Errorf("%w; its password belongs into console.passphrase_file", err)
+		return emptyCert, fmt.Errorf("%w; its password belongs into console.passphrase_file", err)
 	}
 	der, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
-		return none, err
+		return emptyCert, err
 	}
 	chain := toPEM(leaf)
 	for _, c := range issuers {
@@ -72,7 +75,7 @@ func toPEM(c *x509.Certificate) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})
 }
 
-func (o Own) loadTLCP() (*tlcp.Identity, error) {
+func (o OwnCertificates) loadTLCP() (*tlcp.Identity, error) {
 	passphrase, err := o.passphrase()
 	if err != nil {
 		return nil, err
@@ -119,7 +122,9 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 			modTimes[i] = info.ModTime().UnixNano()
 		}
 	}
-	if !slices.Equal(modTimes, w.modTimes) || w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval {
+	changed := !slices.Equal(modTimes, w.modTimes)
+	retryDue := w.err != nil && time.Since(w.loadedAt) > reloadRetryInterval
+	if changed || retryDue {
 		var fresh *T
 		fresh, w.err = w.load()
 		if w.err == nil {

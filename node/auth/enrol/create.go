@@ -26,13 +26,13 @@ type Config struct {
 	Advertise  []string // the node's advertised addresses, sent when it enrols
 	Logger     *slog.Logger
 	Progress   func(step string) // receives one line of text per step; may be nil
-	// shows a new site's recovery key to the operator, once; nil = no key is created
-	Recovery func(key string)
-	// called before keys are created in a directory that holds no node yet; may be nil
-	Begin    func() error
-	Existing func() (Existing, error) // reads the ledger of a site that joins a parent later; may be nil
-	Now      func() time.Time         // nil = time.Now
-	Socket   net.PacketConn           // used to contact the parent; nil = a new UDP socket
+	// ShowRecoveryKey shows a new site's recovery key to the operator, once. If it is nil, no such key is created.
+	ShowRecoveryKey func(key string)
+	// BeforeCreate is called before keys are created in a directory that holds no node yet. It may be nil.
+	BeforeCreate func() error
+	ReadExisting func() (ExistingSite, error) // reads the ledger of a site that joins a parent later; may be nil
+	Now          func() time.Time             // nil = time.Now
+	Socket       net.PacketConn               // used to contact the parent; nil = a new UDP socket
 }
 
 func (c *Config) setDefaults() {
@@ -51,11 +51,11 @@ func (c *Config) setDefaults() {
 // ones.
 func Create(cfg Config) error {
 	cfg.setDefaults()
-	s, release, alreadySetUp, err := prepareDir(&cfg)
+	s, unlockDir, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
-	defer release()
+	defer unlockDir()
 	if alreadySetUp {
 		return s.ensureRecoveryKey(&cfg)
 	}
@@ -65,6 +65,7 @@ func Create(cfg Config) error {
 		return err
 	}
 	if !s.has(trustFile) {
+		// The certificate's validity begins a day early (backdating), so that nodes with slow clocks accept it.
 		root, err := identity.NewRoot(siteKey, cfg.Site, cfg.Name, cfg.Now().Add(-backdating), RootValidity)
 		if err != nil {
 			return fmt.Errorf("make the root certificate: %w", err)
@@ -86,16 +87,20 @@ func Create(cfg Config) error {
 	if err != nil {
 		return err
 	}
+	// The member file records which site and node the directory belongs to. First marks the node that bootstraps the
+	// site's cluster.
 	if err := s.writeMember(Member{Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
 	if err := s.ensureRecoveryKey(&cfg); err != nil {
 		return err
 	}
+	// The node's certificate is written last, because its presence marks the setup as complete.
 	return s.write(nodeCrtFile, identity.MarshalPEM(chain[:1]))
 }
 
-// prepareDir creates and locks the data directory. done reports whether the directory already holds the requested node.
+// prepareDir creates and locks the data directory. release unlocks it. done reports whether the directory already holds
+// the requested node, completely set up.
 func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	if _, err := identity.ParseSite(cfg.Site.String()); err != nil {
 		return s, nil, false, err
@@ -120,10 +125,12 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	switch {
 	// The directory holds no node yet, which is not an error.
 	case errors.Is(err, fs.ErrNotExist):
-		if err = nil; cfg.Begin != nil {
-			err = cfg.Begin()
+		err = nil
+		if cfg.BeforeCreate != nil {
+			err = cfg.BeforeCreate()
 		}
 	case err != nil:
+		// The member file is unreadable. Like the errors of the other cases, err is returned after the switch.
 	case m.Site != cfg.Site || m.Node != cfg.Node:
 		err = fmt.Errorf("%s already belongs to %s/%s, not to %s/%s: choose another data directory", cfg.Dir, m.Site,
 			m.Node, cfg.Site, cfg.Node)
@@ -141,7 +148,8 @@ func prepareDir(cfg *Config) (s store, release func(), done bool, err error) {
 	return s, release, false, nil
 }
 
-// loadOrCreateKeys loads or creates the node's key, the data key and the site's key, for the first node of a site.
+// loadOrCreateKeys loads or creates the keys of a site's first node. These are the node's key, the site's CA key, and
+// the data key with which sealer encrypts stored data.
 func loadOrCreateKeys(s store, cfg *Config) (node, site *gmcrypto.PrivateKey, sealer *gmcrypto.Sealer, err error) {
 	node, err = s.nodeKey(cfg.Passphrase)
 	if err != nil {

@@ -36,10 +36,10 @@ type Credentials struct {
 	store store
 
 	mu       sync.Mutex // guards the fields below, which change when a node leaves the site or the root is replaced
-	dataKeys [][]byte   // the key ring, oldest first
+	dataKeys [][]byte   // the keys with which Sealer encrypts stored data, oldest first
 	siteKey  *gmcrypto.PrivateKey
 	chain    []*identity.Certificate // the node's certificate and its issuers, without the root
-	root     *identity.Certificate
+	root     *identity.Certificate   // the root that chain leads to
 	roots    []*identity.Certificate // all known roots, newest first
 }
 
@@ -126,13 +126,13 @@ func (c *Credentials) checkConsistency(keys []*gmcrypto.PrivateKey) error {
 	return nil
 }
 
-// Starts returns the node's start count from its own disk. An old copy of the disk has a lower count than the site has
-// recorded.
-func (c *Credentials) Starts() (uint64, error) { return c.store.starts() }
+// Starts returns how often the node has started, according to its own disk. The site records this count too, so a lower
+// count here reveals that the node runs from an old copy of its disk.
+func (c *Credentials) Starts() (uint64, error) { return c.store.startCount() }
 
 // CountStart increments the start count and returns the new value.
 func (c *Credentials) CountStart() (uint64, error) {
-	n, err := c.store.starts()
+	n, err := c.store.startCount()
 	if err != nil {
 		return 0, err
 	}

@@ -39,9 +39,10 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	if len(via) > 0 {
 		t.Addresses = slices.Clone(via)
 	}
-	s, release, alreadyEnrolled, err := prepareDir(&cfg)
+	files, release, alreadyEnrolled, err := prepareDir(&cfg)
 	// A running node holds the directory's lock. That is fine only if it was enrolled with this token.
-	if _, inUse := errors.AsType[*durable.InUseError](err); inUse && (store{cfg.Dir}).has(nodeCrtFile) {
+	_, inUse := errors.AsType[*durable.InUseError](err)
+	if inUse && (store{cfg.Dir}).has(nodeCrtFile) {
 		if !UsedToken(cfg.Dir, token) {
 			return fmt.Errorf("the token was not used: stop the node, run this command again, and start it (%w)", err)
 		}
@@ -54,21 +55,21 @@ func Join(ctx context.Context, cfg Config, token string, via []string) error {
 	defer release()
 	if alreadyEnrolled {
 		// The site already exists, and now joins the token's parent.
-		if err := joinLate(ctx, &cfg, t); err != nil {
+		if err := joinExistingSite(ctx, &cfg, t); err != nil {
 			return err
 		}
-		return s.ensureRecoveryKey(&cfg)
+		return files.ensureRecoveryKey(&cfg)
 	}
 	if t.GetPurpose() == wire.PurposeNode {
-		return joinAsNode(ctx, &cfg, s, t)
+		return joinAsNode(ctx, &cfg, files, t)
 	}
-	return joinAsChildSite(ctx, &cfg, s, t)
+	return joinAsChildSite(ctx, &cfg, files, t)
 }
 
 // joinAsChildSite sets up the first node of a child site.
-func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the keys of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	nodeKey, siteKey, _, err := loadOrCreateKeys(s, cfg)
+	nodeKey, siteKey, _, err := loadOrCreateKeys(files, cfg)
 	if err != nil {
 		return err
 	}
@@ -85,27 +86,30 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
+	// The parent has certified the site's key. With that key, the site now certifies its first node itself.
 	chain, err := issueNode(siteKey, enrolled.Chain, cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
-	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
+	if err := files.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
 	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{
-		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteOf(t),
+	if err := files.writeMember(Member{
+		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteID(t),
 		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
 	}); err != nil {
 		return err
 	}
-	if err := s.ensureRecoveryKey(cfg); err != nil {
+	if err := files.ensureRecoveryKey(cfg); err != nil {
 		return err
 	}
-	if err := s.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
+	// The node's certificate is written last, because its presence marks the setup as complete. The root, which ends
+	// the chain, is left out because it is in the trust file.
+	if err := files.write(nodeCrtFile, identity.MarshalPEM(chain[:len(chain)-1])); err != nil {
 		return err
 	}
 	cfg.Progress(fmt.Sprintf("%s is enrolled below %s", cfg.Site, enrolled.Site))
@@ -113,9 +117,9 @@ func joinAsChildSite(ctx context.Context, cfg *Config, s store, t *wire.Token) e
 }
 
 // joinAsNode sets up an additional node of a site.
-func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error {
+func joinAsNode(ctx context.Context, cfg *Config, files store, t *wire.Token) error {
 	cfg.Progress(fmt.Sprintf("making the key of %s/%s in %s", cfg.Site, cfg.Node, cfg.Dir))
-	nodeKey, err := s.nodeKey(cfg.Passphrase)
+	nodeKey, err := files.nodeKey(cfg.Passphrase)
 	if err != nil {
 		return err
 	}
@@ -127,35 +131,37 @@ func joinAsNode(ctx context.Context, cfg *Config, s store, t *wire.Token) error 
 	if err != nil {
 		return err
 	}
-	sec, err := openSecrets(nodeKey, enrolled.Secrets, cfg.Site)
+	secrets, err := openSecrets(nodeKey, enrolled.Secrets, cfg.Site)
 	if err != nil {
 		return err
 	}
-	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(sec.SiteKey.Public()) {
+	// The chain is the node's certificate followed by the site's, which must match the site key received.
+	if len(enrolled.Chain) < 2 || !enrolled.Chain[1].PublicKey().Equal(secrets.SiteKey.Public()) {
 		return fmt.Errorf("the secrets received do not belong to the certificate of site %s", cfg.Site)
 	}
-	if err := s.writeSecrets(nodeKey, &sec); err != nil {
+	if err := files.writeSecrets(nodeKey, &secrets); err != nil {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
-	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
+	if err := files.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
 	addrs := enrolled.Addresses
 	if len(addrs) == 0 {
 		addrs = t.GetAddresses()
 	}
-	if err := s.writeMember(Member{
+	if err := files.writeMember(Member{
 		Site:     cfg.Site,
-		Name:     sec.Name,
+		Name:     secrets.Name,
 		Node:     cfg.Node,
 		Peers:    addrs,
-		NodeKeys: sec.NodeKeys,
-		Invite:   inviteOf(t),
+		NodeKeys: secrets.NodeKeys,
+		Invite:   inviteID(t),
 	}); err != nil {
 		return err
 	}
-	if err := s.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
+	// As for a child site, the certificate chain is written last and without the root.
+	if err := files.write(nodeCrtFile, identity.MarshalPEM(enrolled.Chain[:len(enrolled.Chain)-1])); err != nil {
 		return err
 	}
 	cfg.Progress(fmt.Sprintf("%s/%s is enrolled", cfg.Site, cfg.Node))
@@ -172,6 +178,7 @@ func requestEnrolment(
 	request []byte,
 	name string,
 ) (*register.Enrolled, error) {
+	// The certificate is backdated, so that it is valid even if the other side's clock is behind.
 	enrolCert, err := identity.NewEnrolmentCertificate(nodeKey, cfg.Site, cfg.Node, cfg.Now().Add(-backdating))
 	if err != nil {
 		return nil, fmt.Errorf("create the temporary enrolment certificate: %w", err)
@@ -210,6 +217,7 @@ func requestEnrolment(
 	nextAddr := 0
 	return register.Enrol(ctx, register.EnrolConfig{
 		Token: t, Request: request, ChannelKey: nodeKey.Public(), Name: name, Addresses: cfg.Advertise, Now: cfg.Now,
+		// Open tries each address of the token once, continuing after the one that it tried last.
 		Open: func(ctx context.Context) (net.Conn, error) {
 			var errs []error
 			for range t.GetAddresses() {
@@ -225,9 +233,9 @@ func requestEnrolment(
 					errs = append(errs, err)
 					continue
 				}
-				s, err := transport.OpenStream(ctx, target, link.KindEnrol)
+				stream, err := transport.OpenStream(ctx, target, link.KindEnrol)
 				if err == nil {
-					return s, nil
+					return stream, nil
 				}
 				errs = append(errs, err)
 			}

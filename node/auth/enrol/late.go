@@ -17,13 +17,14 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Existing describes a site, as read from the ledger of a stopped node.
-type Existing struct {
-	Parent      *ParentSite // nil if the site has no parent
-	OtherNodes  []string    // the other nodes
-	Children    []string
-	HasTopology bool // the ledger holds a topology document
-	NeedsNewKey bool // a removed node still knows the site's key
+// ExistingSite describes a site that is already set up and now joins a parent. It is read from the ledger (the site's
+// replicated state) of a stopped node.
+type ExistingSite struct {
+	Parent              *ParentSite // nil if the site has no parent
+	OtherNodes          []string    // names of the site's nodes other than this one
+	Children            []string
+	HasTopologyDocument bool // the ledger holds a topology document, which records moves of sites within the tree
+	NeedsNewKey         bool // a removed node still knows the site's key
 }
 
 // parentProbeTimeout limits the attempt to reach one address of the current parent.
@@ -37,38 +38,48 @@ func UsedToken(dir, token string) bool {
 		return false
 	}
 	m, err := s.member()
-	return err == nil && m.Invite == inviteOf(t)
+	return err == nil && m.Invite == inviteID(t)
 }
 
-func inviteOf(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
+func inviteID(t *wire.Token) string { return hex.EncodeToString(t.GetInviteId()) }
 
-// joinLate enrols an existing site below the token's parent. Only the site's certificates change, and its key if that
-// key must not be used again.
-func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
+// joinExistingSite enrols an existing site below the parent that issued the token. The site keeps its data and gets new
+// certificates. It also gets a new key if its current key was revoked or is known to a removed node.
+func joinExistingSite(ctx context.Context, cfg *Config, t *wire.Token) error {
 	c, err := Load(cfg.Dir, cfg.Passphrase)
 	switch {
 	case err != nil:
 		return err
-	case c.Member.Invite == inviteOf(t):
+	// c.Member is the content of member.json, the node's local record of its enrolment.
+	case c.Member.Invite == inviteID(t):
 		cfg.Progress("it was enrolled with this token: nothing is left to do")
 		return nil
 	case t.GetPurpose() == wire.PurposeNode:
 		return fmt.Errorf("this token adds a new node to %s, and %s holds a node already: use it with an empty data directory; "+
 			"to join a parent, ask that site for `fengsui site invite %s`", cfg.Site, cfg.Dir, cfg.Site)
 	}
-	var site Existing
-	if cfg.Existing != nil {
-		site, err = cfg.Existing()
+	var site ExistingSite
+	if cfg.ReadExisting != nil {
+		site, err = cfg.ReadExisting()
 		if err != nil {
 			return err
 		}
 	}
-	// Use the parent from member.json if the ledger has none, or if it still has the one from before an earlier join.
-	// With a topology document, the ledger's parent is kept.
-	if site.Parent == nil || c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site && !site.HasTopology {
+	// Determine the current parent. It is recorded both in the ledger (site.Parent) and in member.json
+	// (c.Member.Parent).
+	//
+	// An earlier join of this site updates member.json at once, and sets Joined there. The ledger learns of the new
+	// parent only later. So use member.json if the ledger has no parent, or has a different one after such a join.
+	//
+	// The exception is a site with a topology document, which may have moved the site to another parent. The ledger's
+	// parent is then kept even if it differs.
+	ledgerParentDiffers := site.Parent != nil && c.Member.Joined != nil && site.Parent.Site != c.Member.Parent.Site
+	if site.Parent == nil || (ledgerParentDiffers && !site.HasTopologyDocument) {
 		site.Parent = c.Member.Parent // the ledger does not record it yet
 	}
-	if site.HasTopology && c.IsTop() {
+	// A topology document is valid only in its own tree. A top site that joins a parent enters another tree, so it must
+	// not have such a document.
+	if site.HasTopologyDocument && c.IsTop() {
 		return errHasTopology(cfg.Site)
 	}
 	// Changing parents requires that the current parent has revoked this site.
@@ -81,7 +92,7 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		}
 		site.NeedsNewKey = true // a key that one parent has revoked is not reused at another
 	}
-	key, enrolled, err := c.certifyLate(ctx, cfg, t, &site)
+	key, enrolled, err := c.certifyExistingSite(ctx, cfg, t, &site)
 	if wire.CodeOf(err) == wire.CodeNameTaken {
 		return fmt.Errorf("%w: %s knows another key of %s. If this directory takes that site's place, run `fengsui site revoke %s` there, then this command again",
 			err, t.GetParent(), cfg.Site, cfg.Site)
@@ -90,9 +101,10 @@ func joinLate(ctx context.Context, cfg *Config, t *wire.Token) error {
 		return err
 	}
 	root := enrolled.Chain[len(enrolled.Chain)-1]
-	if site.HasTopology && root.Site() != c.Root().Site() {
+	if site.HasTopologyDocument && root.Site() != c.Root().Site() {
 		return errHasTopology(cfg.Site)
 	}
+	// Write the new credentials to disk. c still holds the old ones, so c.Roots below returns the old roots.
 	if err := c.switchTo(key, enrolled, t, cfg.Now()); err != nil {
 		return err
 	}
@@ -116,7 +128,7 @@ func errNewKeyNeedsSingleNode(cfg *Config, others []string) error {
 }
 
 // reportNewRoot prints the new root, and lists the nodes and sites that still depend on the old one.
-func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
+func reportNewRoot(cfg *Config, root *identity.Certificate, site *ExistingSite) {
 	cfg.Progress("new root of trust: " + root.Fingerprint().String())
 	if len(site.OtherNodes) > 0 {
 		cfg.Progress("every node of the site needs this: stop it, run the same command with the same token, start it. The others are " + strings.Join(site.OtherNodes, ", "))
@@ -131,13 +143,12 @@ func reportNewRoot(cfg *Config, root *identity.Certificate, site *Existing) {
 // checkRevokedByParent returns nil if the current parent has revoked the site.
 func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, parent *ParentSite) error {
 	transport, err := link.Open(link.Config{
-		// Advertise is a dummy address, because no peer dials this transport.
 		Listen:     ":0",
 		PacketConn: cfg.Socket,
 		Key:        c.NodeKey,
 		Chain:      c.Chain,
 		Logger:     cfg.Logger,
-		Advertise:  "127.0.0.1:1",
+		Advertise:  "127.0.0.1:1", // unused, because no peer dials this transport
 		Verify: func(chain []*identity.Certificate) (identity.Peer, error) {
 			return c.Trust.Verify(chain, cfg.Now())
 		},
@@ -145,31 +156,33 @@ func (c *Credentials) checkRevokedByParent(ctx context.Context, cfg *Config, par
 	if err != nil {
 		return err
 	}
-	defer func() { _ = transport.Close() }() // nothing was sent
-	state := "cannot be asked now"
+	defer func() { _ = transport.Close() }() // The error is ignored, because no data was sent.
+	parentAnswer := "cannot be asked now"
 	for _, addr := range parent.Addrs {
 		cfg.Progress(fmt.Sprintf("asking the present parent %s at %s", parent.Site, addr))
 		ctx, cancel := context.WithTimeout(ctx, parentProbeTimeout)
+		// The stream is opened only to see whether the parent still accepts this site's certificate.
 		_, err := transport.OpenStream(ctx, link.Target{Addr: addr, Site: parent.Site}, link.KindRenew)
 		cancel()
 		if errors.Is(err, link.ErrRevoked) {
 			return nil
 		}
 		if err == nil {
-			state = "still has it as a child"
+			parentAnswer = "still has it as a child"
 			break
 		}
 	}
 	return fmt.Errorf("%s is enrolled below %s, which %s: move it at the topmost site (fengsui topology move), or run `fengsui site revoke %s` at %s and then this command again",
-		cfg.Site, parent.Site, state, cfg.Site, parent.Site)
+		cfg.Site, parent.Site, parentAnswer, cfg.Site, parent.Site)
 }
 
-// certifyLate requests a certificate for the site's key. It requests one for a new key instead if a removed node knows
-// the current key or the parent has revoked it.
-func (c *Credentials) certifyLate(
-	ctx context.Context, cfg *Config, t *wire.Token, site *Existing,
+// certifyExistingSite requests a site certificate from the new parent, and returns it with the key that it certifies.
+// That is the site's current key, unless a removed node knows the current key or a parent has revoked it. A new key is
+// then used.
+func (c *Credentials) certifyExistingSite(
+	ctx context.Context, cfg *Config, t *wire.Token, site *ExistingSite,
 ) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
-	try := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
+	enrolWithKey := func(key *gmcrypto.PrivateKey) (*gmcrypto.PrivateKey, *register.Enrolled, error) {
 		request, err := identity.NewRequest(key, cfg.Site, "")
 		if err != nil {
 			return nil, nil, fmt.Errorf("ask for a site certificate: %w", err)
@@ -179,10 +192,11 @@ func (c *Credentials) certifyLate(
 		return key, enrolled, err
 	}
 	singleNode := len(site.OtherNodes) == 0
-	// Only a site of one node can change its key here. Try the current key first, unless such a site needs a new key or
-	// has saved one in an interrupted run.
-	if !singleNode || !site.NeedsNewKey && !c.store.has(joinKeyFile) {
-		key, enrolled, err := try(c.SiteKey())
+	// Only a single-node site can change its key here. Such a site starts with a new key if it is known to need one, or
+	// if an interrupted run has already saved one in joinKeyFile. Otherwise the current key is tried first.
+	startWithNewKey := singleNode && (site.NeedsNewKey || c.store.has(joinKeyFile))
+	if !startWithNewKey {
+		key, enrolled, err := enrolWithKey(c.SiteKey())
 		if wire.CodeOf(err) != wire.CodeRevoked {
 			return key, enrolled, err
 		}
@@ -194,12 +208,12 @@ func (c *Credentials) certifyLate(
 	if err != nil {
 		return nil, nil, err
 	}
-	key, got, err := try(newKey)
+	key, newEnrolment, err := enrolWithKey(newKey)
 	switch wire.CodeOf(err) {
-	case wire.CodeNameTaken: // the parent may still have the current key on record
-		return try(c.SiteKey())
-	case wire.CodeRevoked: // the next run generates another key
+	case wire.CodeNameTaken: // The parent may still have the current key on record, so fall back to that key.
+		return enrolWithKey(c.SiteKey())
+	case wire.CodeRevoked: // Delete the revoked new key, so that the next run generates another.
 		err = errors.Join(err, c.store.remove(joinKeyFile))
 	}
-	return key, got, err
+	return key, newEnrolment, err
 }

@@ -24,8 +24,8 @@ const (
 
 func formatRecoveryKey(scalar []byte) string {
 	sum := gmcrypto.SM3([]byte(recoveryLabel), scalar)
-	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(append(append([]byte(nil), scalar...),
-		sum[:recoveryCheckBytes]...))
+	keyWithChecksum := slices.Concat(scalar, sum[:recoveryCheckBytes])
+	s := base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(keyWithChecksum)
 	var groups []string
 	for ; len(s) > recoveryGroupChars; s = s[recoveryGroupChars:] {
 		groups = append(groups, s[:recoveryGroupChars])
@@ -49,12 +49,15 @@ func newRecoveryKey() (string, *gmcrypto.PublicKey, error) {
 // ParseRecovery parses a recovery key that a person has copied. Spaces, hyphens and case are ignored, and 0, 1 and 8
 // are read as the letters that they resemble.
 func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
-	clean := strings.NewReplacer("-", "", " ", "", "\n", "", "\r", "", "\t", "", "0", "O", "1", "I", "8",
-		"B").Replace(strings.ToUpper(text))
+	clean := strings.NewReplacer(
+		"-", "", " ", "", "\n", "", "\r", "", "\t", "",
+		"0", "O", "1", "I", "8", "B",
+	).Replace(strings.ToUpper(text))
 	b, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(clean)
 	if err != nil || len(b) != recoveryKeyBytes+recoveryCheckBytes {
 		return nil, errors.New("invalid recovery key format: want 11 groups of 5 letters and digits")
 	}
+	// Formatting the key again recomputes its checksum.
 	if strings.ReplaceAll(formatRecoveryKey(b[:recoveryKeyBytes]), "-", "") != clean {
 		return nil, errors.New("the recovery key has a typo: compare it with the original, group by group")
 	}
@@ -68,14 +71,14 @@ func ParseRecovery(text string) (*gmcrypto.PrivateKey, error) {
 // ensureRecoveryKey creates the site's recovery key if there is none, and shows it to the operator, who then holds the
 // only copy.
 func (s store) ensureRecoveryKey(cfg *Config) error {
-	if cfg.Recovery == nil || s.has(recoveryFile) {
+	if cfg.ShowRecoveryKey == nil || s.has(recoveryFile) {
 		return nil
 	}
 	text, pub, err := newRecoveryKey()
 	if err != nil {
 		return err
 	}
-	cfg.Recovery(text) // shown before it is saved: after a crash here, the next run shows a new key
+	cfg.ShowRecoveryKey(text) // shown before it is saved: after a crash here, the next run shows a new key
 	return s.writeOwned(recoveryFile, pub.Bytes())
 }
 
@@ -110,12 +113,14 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 	if c.Recovery == nil {
 		return nil, ErrNoRecovery
 	}
+	// The nil argument leaves out the list of the site's node keys.
 	sealed, err := c.Secrets(nil).Seal(c.Recovery)
 	if err != nil {
 		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	// c.chain begins with the node's own certificate, which is left out, and lacks the root.
 	chain := append(slices.Clone(c.chain[1:]), c.root)
 	return &Recoverable{
 		Site:    c.Member.Site,
@@ -128,7 +133,7 @@ func (c *Credentials) Recoverable() (*Recoverable, error) {
 // Open decrypts the secrets with the recovery key. It returns the site's public key, which verifies its records, and
 // the Sealer that decrypts them.
 func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcrypto.Sealer, error) {
-	sec, err := openSecrets(key, r.Secrets, r.Site)
+	secrets, err := openSecrets(key, r.Secrets, r.Site)
 	if errors.Is(err, gmcrypto.ErrDecrypt) {
 		return nil, nil, fmt.Errorf(
 			"this recovery key does not open the backup of %s: it belongs to another site, or was replaced since",
@@ -137,8 +142,8 @@ func (r *Recoverable) Open(key *gmcrypto.PrivateKey) (*gmcrypto.PublicKey, *gmcr
 	if err != nil {
 		return nil, nil, err
 	}
-	sealer, err := gmcrypto.NewSealer(sec.DataKeys...)
-	return sec.SiteKey.Public(), sealer, err
+	sealer, err := gmcrypto.NewSealer(secrets.DataKeys...)
+	return secrets.SiteKey.Public(), sealer, err
 }
 
 // Restore sets up the first node of a site that is being restored from a backup. If run again, it creates any missing
@@ -148,7 +153,7 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if r.Site != cfg.Site {
 		return fmt.Errorf("this is a backup of %s, not of %s", r.Site, cfg.Site)
 	}
-	sec, err := openSecrets(key, r.Secrets, r.Site)
+	secrets, err := openSecrets(key, r.Secrets, r.Site)
 	if err != nil {
 		return err
 	}
@@ -156,22 +161,23 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err != nil {
 		return fmt.Errorf("read the certificates of %s: %w", r.Site, err)
 	}
-	if !chain[0].PublicKey().Equal(sec.SiteKey.Public()) {
+	if !chain[0].PublicKey().Equal(secrets.SiteKey.Public()) {
 		return fmt.Errorf("the certificates and the secrets of %s do not belong together", r.Site)
 	}
-	s, release, done, err := prepareDir(&cfg)
+	s, release, alreadySetUp, err := prepareDir(&cfg)
 	if err != nil {
 		return err
 	}
 	defer release()
-	if done {
+	// The directory already holds this node.
+	if alreadySetUp {
 		return nil
 	}
-	node, err := s.nodeKey(cfg.Passphrase)
+	nodeKey, err := s.nodeKey(cfg.Passphrase)
 	if err != nil {
 		return err
 	}
-	if err := s.writeSecrets(node, &sec); err != nil {
+	if err := s.writeSecrets(nodeKey, &secrets); err != nil {
 		return err
 	}
 	root := chain[len(chain)-1]
@@ -181,9 +187,10 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err := s.writeMember(Member{Site: cfg.Site, Name: r.Name, Node: cfg.Node, First: true}); err != nil {
 		return err
 	}
-	crt, err := issueNode(sec.SiteKey, chain, cfg.Node, node.Public(), cfg.Now())
+	nodeChain, err := issueNode(secrets.SiteKey, chain, cfg.Node, nodeKey.Public(), cfg.Now())
 	if err != nil {
 		return err
 	}
-	return s.write(nodeCrtFile, identity.MarshalPEM(crt[:len(crt)-1]))
+	// The last certificate of the chain is the root, which is already in the trust file.
+	return s.write(nodeCrtFile, identity.MarshalPEM(nodeChain[:len(nodeChain)-1]))
 }

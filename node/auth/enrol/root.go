@@ -9,8 +9,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// maxEarlierRootsInChain is how many earlier roots a chain carries after its own root. They serve peers that do not
-// know the newest root yet, or whose invite names an earlier one.
+// maxEarlierRootsInChain is how many earlier root certificates a certificate chain carries after its own root. They are
+// for peers that do not know the newest root yet, or whose invite names an earlier root.
 const maxEarlierRootsInChain = 2
 
 // IsTop reports whether this node belongs to the top site, whose certificate is the root.
@@ -41,8 +41,9 @@ func (c *Credentials) Roots() []*identity.Certificate {
 func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) (changed bool, err error) {
 	known := c.Roots()
 	// Ignore a list that is the same as the known one, or older.
-	if slices.EqualFunc(roots, known, (*identity.Certificate).Equal) ||
-		len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal) {
+	same := slices.EqualFunc(roots, known, (*identity.Certificate).Equal)
+	older := len(roots) > 0 && slices.ContainsFunc(known[1:], roots[0].Equal)
+	if same || older {
 		return false, nil
 	}
 	if !slices.ContainsFunc(roots, known[0].Equal) {
@@ -50,12 +51,14 @@ func (c *Credentials) UpdateRoots(roots []*identity.Certificate, now time.Time) 
 			known[0].Fingerprint(),
 			identity.ErrUntrusted)
 	}
-	if err := identity.CheckLine(roots); err != nil {
+	// Each root must be signed by the next one in the list.
+	if err := identity.CheckSuccession(roots); err != nil {
 		return false, fmt.Errorf("the roots received do not form a chain: %w", err)
 	}
 	if err := c.store.write(trustFile, identity.MarshalPEM(roots)); err != nil {
 		return false, err
 	}
+	// Trust the newest root, and each older one for a limited time after it was replaced.
 	if err := c.Trust.Follow(roots); err != nil {
 		return false, err
 	}
@@ -75,14 +78,14 @@ func (c *Credentials) SuccessorRoots(next *gmcrypto.PublicKey, now time.Time) ([
 		return nil, err
 	}
 	roots := append([]*identity.Certificate{root}, c.Roots()...)
-	return roots[:min(len(roots), identity.LineMax)], nil
+	return roots[:min(len(roots), identity.MaxRoots)], nil
 }
 
-// setChain makes chain this node's current chain. The trusted roots determine where it ends: after a change of root,
-// the same certificates may lead to an earlier or a later one.
+// setChain makes chain this node's current certificate chain. It stores the chain as verification builds it from the
+// trusted roots, because after a change of root the same certificates may lead to an earlier or a later root.
 func (c *Credentials) setChain(chain []*identity.Certificate, now time.Time) error {
 	peer, err := c.Trust.Verify(chain, now)
-	if len(peer.Chain) < 2 { // the chain is set even if only the validity period is wrong
+	if len(peer.Chain) < 2 { // err is ignored if a chain was built, as it is when only the validity period is violated
 		return fmt.Errorf("the certificates of this node: %w", err)
 	}
 	c.mu.Lock()

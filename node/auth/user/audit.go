@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// AuditProofUsed is the audit text for the use of a one-time proof. It immediately precedes the entry for the login.
+// AuditProofUsed is the audit text for the use of a one-time proof of identity, such as a login code. In the audit
+// trail, it immediately precedes the entry for the login.
 const AuditProofUsed = "one-time proof used"
 
 // auditObject returns the name of an account in the audit trail. It uses the account number, because names are
@@ -29,7 +30,8 @@ func (svc *Service) AuditNameResolver() func(object string) string {
 	}
 }
 
-// DescribeCommand returns the audit object and the audit text for a command. Every replica stores these strings, so
+// DescribeCommand returns the audit object and the audit text for a command to the ledger, the site's replicated state.
+// The object names the subject of the change, and the text describes the change. Every replica stores these strings, so
 // they are part of the on-disk format and must never change. A body that cannot be decoded gets no text.
 func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	var request struct{ Number uint32 }
@@ -43,19 +45,22 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		if json.Unmarshal(body, &c) == nil {
 			text = c.auditText()
 		}
-	case KindProof:
-		var c proofCommand
+	case KindCredentials:
+		var c credentialCommand
 		if json.Unmarshal(body, &c) == nil {
 			text = c.auditText()
 		}
 	case KindSession:
 		var c sessionCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Renewed:
 			text = "session renewed"
 		case c.Begin != nil:
 			text = "logged in with " + c.Begin.Factors
+		// User names an account whose sessions all end.
 		case c.User != 0:
 			text = "all sessions ended"
 		default:
@@ -63,8 +68,10 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		}
 	case KindLock:
 		var c lockCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Until == 0:
 			text = "unlocked"
 		default:
@@ -73,8 +80,10 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 		}
 	case KindToken:
 		var c tokenCommand
+		if json.Unmarshal(body, &c) != nil {
+			return object, ""
+		}
 		switch {
-		case json.Unmarshal(body, &c) != nil:
 		case c.Create != nil:
 			text = fmt.Sprintf("token %s made for %s", c.Create.Name, joinWithCommas(c.Create.Rights))
 		default:
@@ -99,6 +108,7 @@ func DescribeCommand(kind uint16, body, result []byte) (object, text string) {
 	return object, text
 }
 
+// auditText lists the numeric login settings, and the kinds of operation that need a second person's approval.
 func (r *Rules) auditText() string {
 	var parts []string
 	for _, n := range r.Bounds() {
@@ -122,6 +132,8 @@ func (c *groupCommand) auditText() string {
 	return text
 }
 
+// auditText describes a change to an admission, which lets users of a site above log in here. An admission either names
+// one person, or has no Name and leaves the choice of people to that site.
 func (c *admissionCommand) auditText() string {
 	if c.End {
 		return "ended"
@@ -136,6 +148,7 @@ func (c *admissionCommand) auditText() string {
 
 func (c *accountCommand) auditText() string {
 	var parts []string
+	// A command without an account number creates the account.
 	if c.Number == 0 {
 		parts = append(parts, "account made")
 	}
@@ -148,6 +161,7 @@ func (c *accountCommand) auditText() string {
 	if c.Source != "" {
 		parts = append(parts, "from "+c.Source)
 	}
+	// DisabledReason is nil if the command leaves it unchanged, and points to "" if the command enables the account.
 	if c.DisabledReason != nil && *c.DisabledReason != "" {
 		parts = append(parts, "stopped: "+*c.DisabledReason)
 	} else if c.DisabledReason != nil {
@@ -164,7 +178,8 @@ func (c *accountCommand) auditText() string {
 	return strings.Join(parts, ", ")
 }
 
-func (c *proofCommand) auditText() string {
+// auditText describes a change to an account's credentials, or the use of a one-time proof.
+func (c *credentialCommand) auditText() string {
 	switch {
 	case c.Reset:
 		return "reset"
@@ -176,7 +191,7 @@ func (c *proofCommand) auditText() string {
 		return "second factor added: " + c.Add.Kind
 	case c.RemoveFactorID != "":
 		return "second factor removed"
-	case c.Recovery != nil:
+	case c.RecoveryCodes != nil:
 		return "new recovery codes"
 	case c.SigningKey != nil:
 		return "signing key made"

@@ -20,7 +20,8 @@ import (
 // not unlock a locked session, because the connection keeps presenting it after the user has walked away.
 const FactorCertificate = "certificate"
 
-// BindCertificate adds the client certificate of a user's connection as one of the user's second factors.
+// BindCertificate adds the client certificate of a user's connection as one of the user's second factors. It returns
+// new recovery codes if the account has none.
 func (svc *Service) BindCertificate(
 	ctx context.Context, s *Session, name string, cert *tlcp.Certificate,
 ) (recovery []string, err error) {
@@ -29,7 +30,8 @@ func (svc *Service) BindCertificate(
 			beijing.Format(cert.NotAfter(), time.DateOnly))
 	}
 	digest := certificateDigest(cert)
-	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], 0)
+	const lastStep = 0 // unlike other factors, a certificate has no time step or signature counter
+	return svc.bindFactor(ctx, s, FactorCertificate, name, digest[:], lastStep)
 }
 
 // AnswerCertificate performs the second step of a login with the connection's client certificate.
@@ -37,6 +39,7 @@ func (svc *Service) AnswerCertificate(
 	ctx context.Context, ticket string, cert *tlcp.Certificate, from netip.Addr,
 ) (LoginResult, error) {
 	digest := certificateDigest(cert)
+	// The callback returns the kind of factor that it has verified, or "" to reject the certificate.
 	return svc.finishLogin(ctx, ticket, from, func(_ context.Context, a *storedAccount, now time.Time) (string, error) {
 		bound, err := svc.factors(a, FactorCertificate)
 		if !cert.ValidAt(now) ||

@@ -18,9 +18,10 @@ import (
 const (
 	SourceLDAP  = "ldap"
 	SourceOIDC  = "oidc"
-	SourceAbove = "above" // a site above: see Admission
+	SourceAbove = "above" // a user of a higher site, who may log in here under an Admission (a temporary grant)
 )
 
+// directoriesContext is the associated data with which the directory settings are encrypted.
 const directoriesContext = "fengsui user directories v1"
 
 // ErrNoProvider means that OpenID login is currently unavailable. The reason is only in the node's log, so that
@@ -40,7 +41,8 @@ func (svc *Service) directories() (d idp.Directories, err error) {
 	return d, err
 }
 
-// Directories returns the external directories that the site trusts, without their secrets.
+// Directories returns the settings of the external directories that the site trusts, without their secrets. A directory
+// is an LDAP server or an OpenID Connect provider.
 func (svc *Service) Directories() (idp.Directories, error) {
 	d, err := svc.directories()
 	return d.Public(), err
@@ -71,24 +73,25 @@ func (svc *Service) SetDirectories(ctx context.Context, d idp.Directories) error
 		"directories: "+cmp.Or(joinWithCommas(servers), "none"))
 }
 
-// loginLDAP checks a name and password with the LDAP directory, and returns the user's account.
+// loginLDAP checks a name and password with the LDAP directory, and returns the user's account. A failure, here and
+// below, is the reason for a refused login as it appears in the audit trail. It is "" on success.
 func (svc *Service) loginLDAP(ctx context.Context, name, password string) (*storedAccount, failure) {
 	d, err := svc.directories()
 	if err == nil && d.LDAP == nil {
 		return nil, failPassword
 	}
-	var p idp.Person
+	var person idp.Person
 	if err == nil {
-		p, err = d.LDAP.Login(ctx, name, password)
+		person, err = d.LDAP.Login(ctx, name, password)
 	}
 	switch {
 	case errors.Is(err, idp.ErrDenied):
 		return nil, failPassword
 	case err != nil:
 		svc.log.Warn("the directory could not be asked", "error", err)
-		return nil, failDirectory
+		return nil, failDirectoryUnavailable
 	}
-	return svc.syncDirectoryUser(ctx, SourceLDAP, p)
+	return svc.syncDirectoryUser(ctx, SourceLDAP, person)
 }
 
 // BeginOIDC returns the provider's login URL, and a ticket that the browser must keep secret until it returns.
@@ -102,23 +105,26 @@ func (svc *Service) BeginOIDC(ctx context.Context, from netip.Addr) (url, ticket
 		svc.log.Warn("the identity provider could not be asked", "error", err)
 		return "", "", ErrNoProvider
 	}
+	// Remember the unfinished login under a new ticket. The purpose forProvider marks it as an OpenID login.
 	ticket, err = svc.challenges.add(pendingChallenge{purpose: forProvider, from: sourcePrefix(from), flow: flow},
 		time.Now())
 	return flow.URL, ticket, err
 }
 
-// FinishOIDC performs the first step of a login for a user who returns from the provider.
+// FinishOIDC performs the first step of a login for a user who returns from the provider. The second factor is checked
+// in a later step.
 func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, from netip.Addr) (LoginResult, error) {
-	challenge, ok := svc.challenges.redeem(ticket, time.Now(), false)
+	const keepTicket = false // a ticket can be used only once
+	challenge, ok := svc.challenges.redeem(ticket, time.Now(), keepTicket)
 	if !ok || challenge.purpose != forProvider {
 		return LoginResult{}, ErrNoSession
 	}
-	p, err := challenge.flow.Finish(ctx, state, code)
+	person, err := challenge.flow.Finish(ctx, state, code)
 	if err != nil {
 		svc.log.Warn("a login through the identity provider has failed", "error", err)
-		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProvider)
+		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failProviderRejected)
 	}
-	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, p)
+	a, reason := svc.syncDirectoryUser(ctx, SourceOIDC, person)
 	if reason == "" {
 		reason = svc.checkBarred(a, time.Now())
 	}
@@ -128,61 +134,75 @@ func (svc *Service) FinishOIDC(ctx context.Context, ticket, state, code string, 
 	return svc.continueLogin(ctx, a, from, SourceOIDC)
 }
 
-// syncDirectoryUser returns the account of a user authenticated by a directory, with its groups updated from the user's
-// current directory groups.
-func (svc *Service) syncDirectoryUser(ctx context.Context, source string, p idp.Person) (*storedAccount, failure) {
-	all, err := svc.Groups()
+// syncDirectoryUser returns the account of a user whom a directory has authenticated. It updates the account's groups
+// from the user's current directory groups. A group of this site names its directory group in External.
+func (svc *Service) syncDirectoryUser(ctx context.Context, source string, person idp.Person) (*storedAccount, failure) {
+	siteGroups, err := svc.Groups()
 	if err != nil {
-		return nil, failAccount
+		return nil, failAccountWrite
 	}
 	var groupNames []string
-	for _, g := range all {
+	for _, g := range siteGroups {
 		if g.External != "" &&
-			slices.ContainsFunc(p.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
+			slices.ContainsFunc(person.Groups, func(name string) bool { return idp.SameGroup(name, g.External) }) {
 			groupNames = append(groupNames, g.Name)
 		}
 	}
 	if len(groupNames) == 0 {
 		svc.log.Warn("a login was refused: no group of this site has one of the person's groups as its external name",
-			"source", source, "name", p.Name, "groups", p.Groups)
-		return nil, failGroup
+			"source", source, "name", person.Name, "groups", person.Groups)
+		return nil, failNoMatchingGroup
 	}
-	return svc.syncExternalAccount(ctx, Profile{Name: p.Name, FullName: p.FullName, Unit: p.Unit}, p.Subject,
+	return svc.syncExternalAccount(ctx, Profile{Name: person.Name, FullName: person.FullName, Unit: person.Unit},
+		person.Subject,
 		accountCommand{Source: source, Groups: groupNames})
 }
 
-// syncExternalAccount creates or updates the account of an externally authenticated user. It never returns an account
-// that was created for a different subject.
+// syncExternalAccount creates or updates the account of an externally authenticated user. subject is the user's
+// identifier at the external source. command holds the source and the values to set. It never returns an account that
+// was created for a different subject.
 func (svc *Service) syncExternalAccount(
-	ctx context.Context, p Profile, subject string, c accountCommand,
+	ctx context.Context, p Profile, subject string, command accountCommand,
 ) (*storedAccount, failure) {
-	c.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(c.Source+" "+subject))
-	c.Constraints = defaultConstraints()
+	// Store only a keyed hash of the subject, which is enough to compare it.
+	command.Subject = svc.cfg.Sealer.BlindIndex("user subject", []byte(command.Source+" "+subject))
+	command.Constraints = defaultConstraints()
 	a, err := svc.loadAccountByName(p.Name)
 	switch {
-	// There is no account of that name yet, so the command creates one.
+	// There is no account of that name yet, so the command creates one. Index is a keyed hash of the name, by which the
+	// account is found later.
 	case errors.Is(err, ErrUnknown):
-		c.Index, c.Profile, err = svc.nameIndex(p.Name), svc.encryptProfile(p), p.check()
-	case err != nil:
+		command.NameIndex = svc.nameIndex(p.Name)
+		command.Profile = svc.encryptProfile(p)
+		err = p.check()
+	case err != nil: // reported below
 	// The name belongs to the account of a different external identity, or to a local account.
-	case !bytes.Equal(a.Subject, c.Subject):
-		return nil, failName
-	// The account is already up to date.
-	case a.Admission == c.Admission && (c.Roles == nil || slices.Equal(a.Roles, c.Roles)) &&
-		(c.Groups == nil || slices.Equal(a.Groups, c.Groups)):
+	case !bytes.Equal(a.Subject, command.Subject):
+		return nil, failNameTaken
+	case isUpToDate(a, &command):
 		return a, ""
 	default:
-		c.Number = a.Number
+		// With an account number, the command updates that account instead of creating one.
+		command.Number = a.Number
 	}
 	if err == nil {
-		_, err = svc.propose(ctx, KindAccount, c)
+		// Commit the command to the site's replicated ledger.
+		_, err = svc.propose(ctx, KindAccount, command)
 	}
 	if err == nil {
 		a, err = svc.loadAccountByName(p.Name)
 	}
 	if err != nil {
-		svc.log.Warn("an account could not be made or brought up to date", "source", c.Source, "error", err)
-		return nil, failAccount
+		svc.log.Warn("an account could not be made or brought up to date", "source", command.Source, "error", err)
+		return nil, failAccountWrite
 	}
 	return a, ""
+}
+
+// isUpToDate reports whether the account already has the admission ID, roles and groups that c would set. A nil list in
+// c leaves the account's list unchanged.
+func isUpToDate(a *storedAccount, c *accountCommand) bool {
+	sameRoles := c.Roles == nil || slices.Equal(a.Roles, c.Roles)
+	sameGroups := c.Groups == nil || slices.Equal(a.Groups, c.Groups)
+	return a.Admission == c.Admission && sameRoles && sameGroups
 }

@@ -42,11 +42,14 @@ func (svc *Service) factors(a *storedAccount, kinds ...string) ([]storedFactor, 
 	return list, nil
 }
 
-// consumeProof records that a one-time proof (a code, a recovery code, a passkey counter or a pass) was used, so that
-// it cannot be replayed. Like a factorCheck it returns kind, or "" if the proof had been used before.
-func (svc *Service) consumeProof(ctx context.Context, kind string, c proofCommand) (string, error) {
+// consumeProof records that a one-time proof was used, so that it cannot be replayed. A proof is a one-time code, a
+// recovery code, a passkey's signature counter, or a login pass that a site above has signed for one of its users. Like
+// a factorCheck, consumeProof returns kind, or "" if the proof had been used before.
+func (svc *Service) consumeProof(ctx context.Context, kind string, c credentialCommand) (string, error) {
+	// The first field is a key that identifies the proof, so that a second use is detected even before the command is
+	// committed.
 	_, err := svc.proposeOrQueue(ctx, pendingCommand{
-		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindProof, c,
+		fmt.Sprintf("proof %d %s %d %x", c.Number, c.UsedFactorID, c.Step, c.UsedRecoveryCode), KindCredentials, c,
 	})
 	if errors.Is(err, errAlreadyUsed) {
 		return "", nil
@@ -59,17 +62,19 @@ func (svc *Service) consumeProof(ctx context.Context, kind string, c proofComman
 func (svc *Service) bindFactor(
 	ctx context.Context, s *Session, kind, name string, secret []byte, lastStep int64,
 ) (codes []string, err error) {
-	c := proofCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
+	// Number identifies the account. Keep identifies the session that adds the factor, which stays valid.
+	c := credentialCommand{Number: s.Account.Number, Keep: s.digest[:], Add: &storedFactor{
 		ID:       randomText(12),
 		Kind:     kind,
 		Name:     name,
 		Secret:   svc.cfg.Sealer.Seal(nil, secret, []byte(factorContext)),
 		LastStep: lastStep,
 	}}
+	// Account.Recovery is a count of the account's recovery codes.
 	if s.Account.Recovery == 0 {
-		codes, c.Recovery = svc.newRecoveryCodes(s.Account.Number)
+		codes, c.RecoveryCodes = svc.newRecoveryCodes(s.Account.Number)
 	}
-	if _, err = svc.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindCredentials, c); err != nil {
 		return nil, err
 	}
 	return codes, nil
@@ -81,14 +86,17 @@ func (svc *Service) UnbindFactor(ctx context.Context, s *Session, id string) err
 	if !slices.ContainsFunc(s.Account.Factors, func(f Factor) bool { return f.ID == id }) {
 		return refuse(codeMissing, "there is no such factor")
 	}
-	_, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, RemoveFactorID: id})
+	_, err := svc.propose(ctx, KindCredentials, credentialCommand{Number: s.Account.Number, RemoveFactorID: id})
 	return err
 }
 
 // RenewRecovery replaces the user's recovery codes. They cannot be retrieved later.
 func (svc *Service) RenewRecovery(ctx context.Context, s *Session) ([]string, error) {
 	codes, hashes := svc.newRecoveryCodes(s.Account.Number)
-	if _, err := svc.propose(ctx, KindProof, proofCommand{Number: s.Account.Number, Recovery: hashes}); err != nil {
+	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
+		Number:        s.Account.Number,
+		RecoveryCodes: hashes,
+	}); err != nil {
 		return nil, err
 	}
 	return codes, nil

@@ -9,7 +9,7 @@ import (
 	"fengsui/node/auth/user/passkey"
 )
 
-// FactorPasskey is a key pair in a device, used through the browser (WebAuthn).
+// FactorPasskey is the kind of second login factor that is a key pair in a device, used through the browser (WebAuthn).
 const FactorPasskey = "passkey"
 
 // Challenge is a WebAuthn challenge that the browser passes to an authenticator. The response must be sent back with
@@ -24,10 +24,11 @@ func (svc *Service) OfferPasskey(s *Session, origin string) (Challenge, error) {
 	return svc.challenge(s.Account.Number, origin, passkey.BeginRegistration)
 }
 
-// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login.
+// ChallengeTicket returns a passkey challenge for a user who has passed the first step of a login. The ticket is the
+// proof of that step.
 func (svc *Service) ChallengeTicket(ticket, origin string) (Challenge, error) {
 	// Keep the ticket, because the second step still needs it.
-	a, _, err := svc.accountForTicket(ticket, forFactor, true)
+	a, _, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
 	if err != nil {
 		return Challenge{}, err
 	}
@@ -55,10 +56,11 @@ func (svc *Service) challenge(
 	if err != nil {
 		return Challenge{}, err
 	}
+	// The WebAuthn user handle is NameIndex, a keyed hash of the account's name.
 	owner := passkey.Owner{
 		Site:   svc.cfg.Issuer,
 		Origin: origin,
-		Handle: a.Index,
+		Handle: a.NameIndex,
 		Name:   account.Name,
 		Keys:   map[string][]byte{},
 	}
@@ -78,15 +80,15 @@ func (svc *Service) challenge(
 func (svc *Service) BindPasskey(
 	ctx context.Context, s *Session, challengeID, name string, answer []byte,
 ) ([]string, error) {
-	pending, ok := svc.challenges.redeem(challengeID, time.Now(), false)
+	pending, ok := svc.challenges.redeem(challengeID, time.Now(), consumeChallenge)
 	if !ok || pending.purpose != forPasskey || pending.user != s.Account.Number {
 		return nil, invalidf("the challenge is over: begin again")
 	}
-	key, count, err := pending.ceremony.FinishRegistration(answer)
+	key, signCount, err := pending.ceremony.FinishRegistration(answer)
 	if err != nil {
 		return nil, invalidf("%v", err)
 	}
-	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(count))
+	return svc.bindFactor(ctx, s, FactorPasskey, name, key, int64(signCount))
 }
 
 // AnswerPasskey performs the second step of a login with a device's response to ChallengeTicket.
@@ -103,28 +105,34 @@ func (svc *Service) UnlockWithPasskey(
 	return svc.unlockSession(ctx, token, from, svc.passkeyCheck(challengeID, answer))
 }
 
-// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns "" and
-// no error if the answer is rejected.
+// passkeyCheck returns a check that consumes the challenge and verifies the device's answer. The check returns
+// FactorPasskey if the answer is accepted, and "" with no error if it is rejected.
 func (svc *Service) passkeyCheck(challengeID string, answer []byte) factorCheck {
 	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-		pending, ok := svc.challenges.redeem(challengeID, now, false)
+		pending, ok := svc.challenges.redeem(challengeID, now, consumeChallenge)
 		if !ok || pending.purpose != forPasskey || pending.user != a.Number {
 			return "", nil
 		}
-		id, count, err := pending.ceremony.FinishLogin(answer)
+		id, signCount, err := pending.ceremony.FinishLogin(answer)
 		if err != nil {
+			// id is then empty, so the loop below finds no key and rejects the answer.
 			svc.log.Info("a passkey was rejected", "account", a.Number, "error", err)
 		}
+		// Find the key that signed the answer. For a passkey, LastStep is the last signature counter that was accepted.
 		for _, f := range a.Factors {
+			if f.ID != id {
+				continue
+			}
 			switch {
-			case f.ID != id:
-			case count == 0 && f.LastStep == 0: // the device has no signature counter
+			case signCount == 0 && f.LastStep == 0: // the device has no signature counter
 				return FactorPasskey, nil
-			case int64(count) > f.LastStep: // a counter that does not increase indicates a cloned device
-				return svc.consumeProof(ctx, FactorPasskey, proofCommand{
+			case int64(signCount) > f.LastStep:
+				// Only a higher counter is accepted, because any other indicates a cloned device. consumeProof stores
+				// the new counter, so that this answer cannot be replayed.
+				return svc.consumeProof(ctx, FactorPasskey, credentialCommand{
 					Number:       a.Number,
 					UsedFactorID: id,
-					Step:         int64(count),
+					Step:         int64(signCount),
 				})
 			}
 		}

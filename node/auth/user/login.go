@@ -44,7 +44,10 @@ const (
 	StepCaptcha  = "picture"
 	StepPassword = "password"
 	StepCode     = "code"
-	StepExternal = "others" // an assertion by an identity provider or a site above
+	// StepExternal is the check of a login through an identity provider, or with a pass. Sites form a tree, and a pass
+	// is a signed assertion with which a user of a higher site (SourceAbove) logs in here. StepExternal is also used
+	// for any refusal that states its Reason.
+	StepExternal = "others"
 )
 
 // failure is the audit text for the reason that a login failed. It is "" on success.
@@ -52,24 +55,26 @@ type failure string
 
 const (
 	failPassword             failure = "wrong name or password"
-	failProof                failure = "wrong proof"
+	failInvalidCredential    failure = "wrong proof"
 	failLocked               failure = "locked"
 	failInactive             failure = "the account is disabled or has expired"
-	failUnused               failure = "the account was not used for too long"
+	failDormant              failure = "the account was not used for too long"
 	failFirstPasswordExpired failure = "the first password has lapsed"
-	failDirectory            failure = "the directory does not answer"
-	failProvider             failure = "the identity provider does not vouch for this login"
-	failGroup                failure = "in no group that is let in here"
-	failName                 failure = "the name belongs to another account"
-	failAccount              failure = "the account cannot be written now"
-	failPass                 failure = "the pass is not good"
-	failAdmission            failure = "no admission stands for this person"
+	failDirectoryUnavailable failure = "the directory does not answer"
+	failProviderRejected     failure = "the identity provider does not vouch for this login"
+	failNoMatchingGroup      failure = "in no group that is let in here"
+	failNameTaken            failure = "the name belongs to another account"
+	failAccountWrite         failure = "the account cannot be written now"
+	failInvalidPass          failure = "the pass is not good"
+	// An admission is a temporary grant that lets users of a higher site log in here.
+	failNoAdmission failure = "no admission stands for this person"
 )
 
-// LoginResult is the result of a successful login step.
+// LoginResult is the result of a successful login step. LastLogin and From are the time and the source address of the
+// previous login.
 type LoginResult struct {
 	Token     string   // the session token; "" if a second factor is still required
-	Ticket    string   // passed to the second step, if one is required
+	Ticket    string   // one-time secret to present in the second step, if one is required
 	Kinds     []string // kinds of second factor that the account has
 	FullName  string   // the user's full name
 	LastLogin time.Time
@@ -81,8 +86,10 @@ type LoginResult struct {
 func (svc *Service) Login(
 	ctx context.Context, name, password, captchaID, captchaAnswer string, from netip.Addr,
 ) (LoginResult, error) {
-	if challenge, ok := svc.challenges.redeem(captchaID, time.Now(), false); !ok || challenge.purpose != forCaptcha ||
-		!strings.EqualFold(challenge.answer, strings.TrimSpace(captchaAnswer)) {
+	challenge, ok := svc.challenges.redeem(captchaID, time.Now(), consumeChallenge)
+	solved := ok && challenge.purpose == forCaptcha &&
+		strings.EqualFold(challenge.answer, strings.TrimSpace(captchaAnswer))
+	if !solved {
 		return LoginResult{}, &DeniedError{Step: StepCaptcha}
 	}
 	return svc.LoginWithoutCaptcha(ctx, name, password, from)
@@ -93,11 +100,13 @@ func (svc *Service) LoginWithoutCaptcha(
 	ctx context.Context, name, password string, from netip.Addr,
 ) (LoginResult, error) {
 	a, err := svc.loadAccountByName(name)
-	// An unknown name gets a placeholder account, so that it is throttled like a real one.
+	// An unknown name gets a placeholder account, so that it is throttled like a real one. The placeholder's number is
+	// derived from a keyed hash of the name (nameIndex).
 	placeholder := &storedAccount{Number: binary.BigEndian.Uint32(svc.nameIndex(name)) | unknownAccountBit}
-	// Accounts from a site above or from OpenID have no password, so wrong passwords must not lock them. They use the
+	// Accounts from a higher site or from OpenID have no password, so wrong passwords must not lock them. They use the
 	// placeholder too.
-	if errors.Is(err, ErrUnknown) || err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC) {
+	hasNoPassword := err == nil && (a.Source == SourceAbove || a.Source == SourceOIDC)
+	if errors.Is(err, ErrUnknown) || hasNoPassword {
 		a = placeholder
 	} else if err != nil {
 		return LoginResult{}, err
@@ -107,6 +116,8 @@ func (svc *Service) LoginWithoutCaptcha(
 		return LoginResult{}, err
 	}
 	defer release()
+	// authenticated is the account that the password unlocks. It differs from a if an LDAP user logs in for the first
+	// time, because a is then the placeholder.
 	authenticated, reason := svc.checkPassword(ctx, a, name, password)
 	if reason == "" {
 		reason = svc.checkBarred(authenticated, time.Now())
@@ -116,12 +127,12 @@ func (svc *Service) LoginWithoutCaptcha(
 		return svc.continueLogin(ctx, authenticated, from, StepPassword)
 	case failPassword:
 		return LoginResult{}, svc.denyAndCount(ctx, a, from, StepPassword, reason)
-	case failDirectory:
+	case failDirectoryUnavailable:
 		// Respond as for a wrong password, to hide which accounts are local. The failure counts only against the
 		// placeholder, so it locks neither the account nor the source address.
 		svc.auditFailure(ctx, a, from, reason)
-		left, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
-		return LoginResult{}, &DeniedError{AttemptsLeft: left, Until: until, Step: StepPassword}
+		attemptsLeft, until := svc.throttle.recordFailure(svc.Rules(), placeholder.Number, netip.Addr{}, time.Now())
+		return LoginResult{}, &DeniedError{AttemptsLeft: attemptsLeft, Until: until, Step: StepPassword}
 	}
 	return LoginResult{}, svc.denyWithReason(ctx, a, from, reason) // the password was correct
 }
@@ -129,10 +140,17 @@ func (svc *Service) LoginWithoutCaptcha(
 // unknownAccountBit marks the placeholder account number of a name that does not exist.
 const unknownAccountBit = 1 << 31
 
+// A challenge is a short-lived secret that this node has issued: a CAPTCHA, a ticket for the second step, or a login
+// link. These values indicate whether looking up a challenge leaves it valid for another attempt.
+const (
+	keepChallenge    = true
+	consumeChallenge = false
+)
+
 func (a *storedAccount) exists() bool { return a != nil && a.Number&unknownAccountBit == 0 }
 
-// checkPassword returns the account if the password is correct. It computes the hash even if there is no verifier to
-// compare it with.
+// checkPassword returns the account if the password is correct. It hashes the password even if the account has no
+// verifier (stored password hash), so that the response time does not reveal whether the account exists.
 func (svc *Service) checkPassword(
 	ctx context.Context, a *storedAccount, name, password string,
 ) (*storedAccount, failure) {
@@ -140,7 +158,8 @@ func (svc *Service) checkPassword(
 	if verifier == nil {
 		verifier = svc.dummyVerifier()
 	}
-	switch matches := svc.verifyPassword(password, verifier); {
+	matches := svc.verifyPassword(password, verifier)
+	switch {
 	// An unknown name may belong to an LDAP user who has not logged in here before.
 	case !a.exists() || a.Source == SourceLDAP:
 		return svc.loginLDAP(ctx, name, password)
@@ -150,13 +169,17 @@ func (svc *Service) checkPassword(
 	return nil, failPassword
 }
 
+// passwordCheck returns a check that accepts the account's password. The check returns the kind of factor that it
+// verified, or "" for a wrong guess.
 func (svc *Service) passwordCheck(name, password string) factorCheck {
 	return func(ctx context.Context, a *storedAccount, _ time.Time) (string, error) {
-		switch _, reason := svc.checkPassword(ctx, a, name, password); {
+		_, reason := svc.checkPassword(ctx, a, name, password)
+		switch {
 		case reason == "":
 			return StepPassword, nil
 		case reason == failPassword || len(normalizeCode(password)) <= recoveryCodeLength:
-			// Input that is short enough to be a code counts as a wrong guess even if the directory failed.
+			// The same input may already have been tried as a one-time code. If it is short enough to be one, it counts
+			// as a wrong guess even if the LDAP directory failed.
 			return "", nil
 		default:
 			return "", &DeniedError{Step: StepExternal, Reason: string(reason)}
@@ -178,8 +201,9 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 	case a.LockedUntil > now.UnixNano():
 		return failLocked
 	case isDormant(a, svc.Rules(), now):
-		return failUnused
-	// Set is the time when the password was set.
+		return failDormant
+		// A password that another person has set expires unless the user changes it in time. a.Set is the time when the
+		// password was set.
 	case a.MustChangePassword && now.Sub(timeFromNanos(a.Set)) > firstPasswordTTL:
 		return failFirstPasswordExpired
 	}
@@ -187,14 +211,17 @@ func (svc *Service) checkBarred(a *storedAccount, now time.Time) failure {
 }
 
 // isDormant reports whether the account has been unused for so long that an administrator must unlock it. Users from a
-// site above are exempt, because their home site checks this.
+// higher site are exempt, because their home site checks this.
 func isDormant(a *storedAccount, r Rules, now time.Time) bool {
-	return a.Source != SourceAbove &&
-		now.Sub(timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))) > time.Duration(r.DormantDays)*day
+	if a.Source == SourceAbove {
+		return false
+	}
+	lastActivity := timeFromNanos(max(a.CreatedAt, a.LastLoginAt, a.Set, a.UnlockedAt))
+	return now.Sub(lastActivity) > time.Duration(r.DormantDays)*day
 }
 
-// continueLogin continues after the first step. It issues a ticket for the second factor or, if the account has none,
-// starts a session that can only bind one.
+// continueLogin continues after the first step. If the account has a second factor, it issues a ticket for the second
+// step. Otherwise it starts a restricted session, in which the user can only register a second factor.
 func (svc *Service) continueLogin(
 	ctx context.Context, a *storedAccount, from netip.Addr, firstFactor string,
 ) (LoginResult, error) {
@@ -214,30 +241,34 @@ func (svc *Service) continueLogin(
 			out.Kinds = append(out.Kinds, f.Kind)
 		}
 	}
+	// The ticket is valid only while the account's SessionEpoch is unchanged. That counter increases when the password
+	// or the roles change.
 	out.Ticket, err = svc.challenges.add(pendingChallenge{
-		purpose:     forFactor,
-		user:        a.Number,
-		epoch:       a.Epoch,
-		firstFactor: firstFactor,
+		purpose:      forFactor,
+		user:         a.Number,
+		sessionEpoch: a.SessionEpoch,
+		firstFactor:  firstFactor,
 	}, time.Now())
 	return out, err
 }
 
 // finishLogin performs the second step of a login, for any kind of factor.
 func (svc *Service) finishLogin(
-	ctx context.Context, ticket string, from netip.Addr, prove factorCheck,
+	ctx context.Context, ticket string, from netip.Addr, check factorCheck,
 ) (LoginResult, error) {
-	a, challenge, err := svc.accountForTicket(ticket, forFactor, true)
+	a, challenge, err := svc.accountForTicket(ticket, forFactor, keepChallenge)
 	if err != nil {
 		return LoginResult{}, err
 	}
-	kind, err := svc.attemptProof(ctx, a, from, StepCode, prove)
+	kind, err := svc.attemptAuthentication(ctx, a, from, StepCode, check)
 	if err != nil {
 		return LoginResult{}, err
 	}
 	// Consume the ticket only now, so that the user can retry after a wrong code.
-	svc.challenges.redeem(ticket, time.Now(), false)
+	svc.challenges.redeem(ticket, time.Now(), consumeChallenge)
 	token, err := svc.beginSession(ctx, a, from.String(), challenge.firstFactor+" and "+kind, time.Now())
+	// Presenting a second factor also lets the session use the user's personal signing key for a while. A session is
+	// identified by the digest of its token.
 	svc.sessions.unlockSigningKey(gmcrypto.SM3([]byte(token)), a, kind)
 	return LoginResult{Token: token}, err
 }
@@ -255,12 +286,13 @@ func (svc *Service) NewLoginLink(number uint32) (string, error) {
 	if !a.MustChangePassword || len(a.Factors) > 0 {
 		return "", errors.New("the account has been used: reset it first")
 	}
-	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, epoch: a.Epoch}, time.Now())
+	return svc.challenges.add(pendingChallenge{purpose: forLink, user: a.Number, sessionEpoch: a.SessionEpoch},
+		time.Now())
 }
 
 // LoginWithLink logs in with the secret from [Service.NewLoginLink].
 func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.Addr) (LoginResult, error) {
-	a, _, err := svc.accountForTicket(link, forLink, false)
+	a, _, err := svc.accountForTicket(link, forLink, consumeChallenge)
 	if err != nil {
 		return LoginResult{}, err
 	}
@@ -271,27 +303,28 @@ func (svc *Service) LoginWithLink(ctx context.Context, link string, from netip.A
 	return LoginResult{Token: token}, err
 }
 
-// UnlockSession unlocks a locked session. proof is the password, a code or, for a user from a site above, a new pass
-// signed by that site.
-func (svc *Service) UnlockSession(ctx context.Context, token, proof string, from netip.Addr) error {
+// UnlockSession unlocks a locked session. credential is the password, a one-time code or, for a user from a higher
+// site, a new pass signed by that site. It is tried as a pass, then as a code, and then as the password.
+func (svc *Service) UnlockSession(ctx context.Context, token, credential string, from netip.Addr) error {
 	return svc.unlockSession(ctx, token, from,
 		func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
-			if a.Source == SourceAbove && strings.HasPrefix(proof, assertion.Prefix) {
-				return svc.passCheck(proof)(ctx, a, now)
+			if a.Source == SourceAbove && strings.HasPrefix(credential, assertion.Prefix) {
+				return svc.passCheck(credential)(ctx, a, now)
 			}
-			if kind, err := svc.codeCheck(proof)(ctx, a, now); kind != "" || err != nil {
+			if kind, err := svc.codeCheck(credential)(ctx, a, now); kind != "" || err != nil {
 				return kind, err
 			}
 			account, err := svc.decryptAccount(a)
 			if err != nil {
 				return "", err
 			}
-			return svc.passwordCheck(account.Name, proof)(ctx, a, now)
+			return svc.passwordCheck(account.Name, credential)(ctx, a, now)
 		})
 }
 
-func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, prove factorCheck) error {
-	s, err := svc.Session(token, false)
+func (svc *Service) unlockSession(ctx context.Context, token string, from netip.Addr, check factorCheck) error {
+	const isActivity = false // an attempt to unlock does not reset the idle timer
+	s, err := svc.Session(token, isActivity)
 	if err != nil {
 		return err
 	}
@@ -299,7 +332,7 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	if err != nil {
 		return err
 	}
-	kind, err := svc.attemptProof(ctx, a, from, StepPassword, prove)
+	kind, err := svc.attemptAuthentication(ctx, a, from, StepPassword, check)
 	if err != nil {
 		return err
 	}
@@ -309,21 +342,21 @@ func (svc *Service) unlockSession(ctx context.Context, token string, from netip.
 	return nil
 }
 
-// attemptProof runs one throttled authentication attempt, and returns the kind of factor that was verified.
-func (svc *Service) attemptProof(
-	ctx context.Context, a *storedAccount, from netip.Addr, step string, prove factorCheck,
+// attemptAuthentication runs check as one throttled attempt, and returns the kind of factor that was verified.
+func (svc *Service) attemptAuthentication(
+	ctx context.Context, a *storedAccount, from netip.Addr, step string, check factorCheck,
 ) (string, error) {
 	release, err := svc.beginAttempt(ctx, a, from, step)
 	if err != nil {
 		return "", err
 	}
 	defer release()
-	kind, err := prove(svc.withActor(ctx, a, from.String()), a, time.Now())
+	kind, err := check(svc.withActor(ctx, a, from.String()), a, time.Now())
 	if err != nil {
 		return "", err
 	}
 	if kind == "" {
-		return "", svc.denyAndCount(ctx, a, from, step, failProof)
+		return "", svc.denyAndCount(ctx, a, from, step, failInvalidCredential)
 	}
 	svc.throttle.reset(a.Number)
 	return kind, nil
@@ -357,17 +390,16 @@ func (svc *Service) denyAndCount(
 	ctx context.Context, a *storedAccount, from netip.Addr, step string, reason failure,
 ) error {
 	rules := svc.Rules()
-	left, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
+	attemptsLeft, until := svc.throttle.recordFailure(rules, a.Number, from, time.Now())
 	svc.auditFailure(ctx, a, from, reason)
 	if !until.IsZero() && a.exists() {
 		lock := lockCommand{Number: a.Number, Until: until.UnixNano(), Failures: uint32(rules.Failures)}
-		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), pendingCommand{
-			fmt.Sprint("lock ", lock), KindLock, lock,
-		}); err != nil {
+		cmd := pendingCommand{key: fmt.Sprint("lock ", lock), kind: KindLock, body: lock}
+		if _, err := svc.proposeOrQueue(svc.cfg.Audit.WithAnonymousActor(ctx, from), cmd); err != nil {
 			svc.log.Warn("an account could not be locked at the site's other nodes", "account", a.Number, "error", err)
 		}
 	}
-	return &DeniedError{AttemptsLeft: left, Until: until, Step: step}
+	return &DeniedError{AttemptsLeft: attemptsLeft, Until: until, Step: step}
 }
 
 // denyWithReason refuses a login that was not a guess, and reveals the reason to the client.
@@ -382,7 +414,8 @@ func (svc *Service) auditFailure(ctx context.Context, a *storedAccount, from net
 	object := "unknown user"
 	if a.exists() {
 		object = auditObject(a.Number)
-	} else if reason == failGroup {
+	} else if reason == failNoMatchingGroup {
+		// The directory has authenticated this user, who has no account here. syncDirectoryUser has logged the name.
 		object = "user of the directory, named in the node's log"
 	}
 	svc.cfg.Audit.RecordFailedLogin(ctx, from, object, string(reason))

@@ -21,20 +21,23 @@ type WeakPasswordError struct{ Reason string }
 // Error implements error.
 func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Reason }
 
-// SetPassword changes the user's own password. A user who logged in with a link needs no old password. All sessions
-// end, and the calling session gets a new token.
-func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPassword string) (string, error) {
+// SetPassword changes the user's own password. It ends all of the user's sessions, and returns a new token for the
+// caller.
+func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, newPassword string) (string, error) {
 	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
 		return "", err
 	}
+	// Source names the external authenticator, and is empty for an account with a local password.
 	if a.Source != "" {
 		return "", invalidf("this account has no password here: change it where it comes from")
 	}
-	// Verify the old password, unless the user logged in with a link to set the first one.
+	// Verify the old password. That is skipped only if the user must set a new password and has logged in with a login
+	// link. attemptAuthentication runs the check as one throttled authentication attempt.
 	if !a.MustChangePassword || !s.ByLink() {
 		from, _ := netip.ParseAddr(s.From) // without an address, failures count only against the account
-		if _, err := svc.attemptProof(ctx, a, from, StepPassword, svc.passwordCheck(s.Account.Name, old)); err != nil {
+		if _, err := svc.attemptAuthentication(ctx, a, from, StepPassword,
+			svc.passwordCheck(s.Account.Name, oldPassword)); err != nil {
 			return "", err
 		}
 	}
@@ -42,12 +45,16 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 	if reason := rules.PasswordProblem(newPassword, s.Account.Name); reason != "" {
 		return "", &WeakPasswordError{reason}
 	}
-	for i, v := range append([][]byte{a.Password}, a.PastPasswords...) {
+	// The new password must differ from the current one, and from the PasswordHistory passwords before that. A verifier
+	// is the stored hash of a password.
+	verifiers := append([][]byte{a.Password}, a.PastPasswords...)
+	for i, v := range verifiers {
 		if i <= rules.PasswordHistory && svc.verifyPassword(newPassword, v) {
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
-	if _, err := svc.propose(ctx, KindProof, proofCommand{
+	// KindCredentials is the ledger command that changes an account's credentials.
+	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:   a.Number,
 		Password: svc.newVerifier(newPassword),
 	}); err != nil {
@@ -58,7 +65,8 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, old, newPasswor
 		return "", err
 	}
 	// The new session is marked as a renewal, so it is not audited as a login.
-	return svc.startSession(ctx, a, s.From, s.Factors, true, time.Now())
+	const renewed = true
+	return svc.startSession(ctx, a, s.From, s.Factors, renewed, time.Now())
 }
 
 // PasswordProblem describes why a new password breaks the rules, or returns "" if it is acceptable.
@@ -112,36 +120,40 @@ var commonPasswordParts = []string{
 
 // countCharClasses counts the character classes in s: lower case, upper case, digits and others.
 func countCharClasses(s string) int {
-	var small, capital, digit, other int
+	var lower, upper, digit, other int
 	for _, c := range s {
 		switch {
 		case unicode.IsDigit(c):
 			digit = 1
 		case unicode.IsUpper(c):
-			capital = 1
+			upper = 1
 		case unicode.IsLower(c):
-			small = 1
+			lower = 1
 		default:
 			other = 1
 		}
 	}
-	return small + capital + digit + other
+	return lower + upper + digit + other
 }
 
 // longestRun returns the length of the longest run of equal or consecutive characters, such as 12345 or edcba.
 func longestRun(s string) int {
 	longest := 0
-	n := 1
+	runLength := 1
 	step := rune(0)
-	last := rune(-1)
+	previous := rune(-1)
 	for _, c := range s {
-		if d := c - last; last >= 0 && d >= -1 && d <= 1 && (n == 1 || d == step) {
-			n, step = n+1, d
+		diff := c - previous
+		adjacent := previous >= 0 && -1 <= diff && diff <= 1
+		sameDirection := runLength == 1 || diff == step // the second character of a run sets its direction
+		if adjacent && sameDirection {
+			runLength++
+			step = diff
 		} else {
-			n = 1
+			runLength = 1
 		}
-		last = c
-		longest = max(longest, n)
+		previous = c
+		longest = max(longest, runLength)
 	}
 	return longest
 }
@@ -153,14 +165,15 @@ const (
 	verifierVersion  = 1
 )
 
-// These argon2id costs, 32 MiB and three passes, take a quarter of a second on an old county machine.
+// These argon2id costs, 32 MiB and three passes, take a quarter of a second on the old hardware of a small site.
 const (
 	argonPasses = 3
 	argonKiB    = 32 << 10
 )
 
-// newVerifier returns the stored form of a password: version, passes, HashMemoryKiB, salt, and the hash keyed with the
-// site's pepper. An attacker who steals the ledger also needs the site's key to test any guess.
+// newVerifier returns the stored form of a password. It consists of the version and the number of passes in one byte
+// each, HashMemoryKiB in four bytes, the salt, and the hash. The hash is keyed with a secret of the site. An attacker
+// who steals the ledger therefore also needs the site's key to test any guess.
 func (svc *Service) newVerifier(password string) []byte {
 	salt := make([]byte, saltBytes)
 	_, _ = rand.Read(salt) // never fails
@@ -169,24 +182,28 @@ func (svc *Service) newVerifier(password string) []byte {
 	return append(v, svc.hashPassword(password, salt, argonPasses, svc.cfg.HashMemoryKiB)...)
 }
 
-// verifyPassword reports whether password matches the verifier v.
-func (svc *Service) verifyPassword(password string, v []byte) bool {
+// verifyPassword reports whether password matches the verifier, whose format newVerifier describes.
+func (svc *Service) verifyPassword(password string, verifier []byte) bool {
 	const headerBytes = 6
-	if len(password) > passwordBytesMax || len(v) < headerBytes+saltBytes || v[0] != verifierVersion {
+	if len(password) > passwordBytesMax || len(verifier) < headerBytes+saltBytes || verifier[0] != verifierVersion {
 		return false
 	}
-	passes := uint32(v[1])
-	kib := binary.BigEndian.Uint32(v[2:])
+	passes := uint32(verifier[1])
+	kib := binary.BigEndian.Uint32(verifier[2:])
 	// Refuse implausible costs: no passes, or more than 1 GiB of memory.
 	if passes == 0 || kib > 1<<20 {
 		return false
 	}
-	return subtle.ConstantTimeCompare(v[headerBytes+saltBytes:],
-		svc.hashPassword(password, v[headerBytes:][:saltBytes], passes, kib)) == 1
+	salt := verifier[headerBytes : headerBytes+saltBytes]
+	storedHash := verifier[headerBytes+saltBytes:]
+	return subtle.ConstantTimeCompare(storedHash, svc.hashPassword(password, salt, passes, kib)) == 1
 }
 
 func (svc *Service) hashPassword(password string, salt []byte, passes, kib uint32) []byte {
 	svc.hashSlots <- struct{}{} // limits the memory that unauthenticated clients can consume
 	defer func() { <-svc.hashSlots }()
-	return svc.cfg.Sealer.BlindIndex("password", argon2.IDKey([]byte(password), salt, passes, kib, 1, verifierBytes))
+	const threads = 1
+	hash := argon2.IDKey([]byte(password), salt, passes, kib, threads, verifierBytes)
+	// BlindIndex computes a keyed hash with the site's secret.
+	return svc.cfg.Sealer.BlindIndex("password", hash)
 }

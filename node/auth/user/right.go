@@ -84,7 +84,8 @@ func (r Role) IsAdministrative() bool {
 	return r == RoleSystem || r == RoleSecurity || r == RoleAuditor
 }
 
-// defaultConstraints returns the role constraints of this version of the program.
+// defaultConstraints returns the rules that this version of the program imposes on accounts' roles: which roles exclude
+// each other, and which roles can manage users.
 func defaultConstraints() (c roleConstraints) {
 	for i, a := range Roles() {
 		if slices.Contains(a.Rights(), RightUsers) {
@@ -92,8 +93,9 @@ func defaultConstraints() (c roleConstraints) {
 			c.Managers = append(c.Managers, a)
 		}
 		for _, b := range Roles()[i+1:] {
-			// separation of duties: an auditor holds no other role
-			if a.IsAdministrative() && b.IsAdministrative() || a == RoleAuditor {
+			// Separation of duties: no account may hold two administrative roles, and an auditor holds no other role.
+			bothAdministrative := a.IsAdministrative() && b.IsAdministrative()
+			if bothAdministrative || a == RoleAuditor {
 				c.Exclusive = append(c.Exclusive, [2]Role{a, b})
 			}
 		}

@@ -26,18 +26,19 @@ type Config struct {
 	Issuer string       // the site's name, as authenticators show it
 	Rules  Rules        // used until the site sets its own
 	Logger *slog.Logger // nil = discard
-	// waits until this node has applied committed writes (read-your-writes); nil = no wait is needed
+	// WaitApplied waits until this node has applied the committed writes, so that it can read them. It is nil if no
+	// wait is needed.
 	WaitApplied   func(ctx context.Context)
 	HashMemoryKiB uint32 // memory cost of a password hash; 0 = 32 MiB
 
 	Documents *docstore.Store // stores site-defined roles; nil = the site has none
 
 	Site     identity.Site
-	Signer   assertion.Signer        // signs the passes with which this site's users log in at sites below
-	Trust    assertion.Trust         // verifies the passes of users from a site above
+	Signer   assertion.Signer        // signs the assertions that log this site's users in at sites below
+	Trust    assertion.Trust         // verifies the assertions that users from a site above present
 	Tree     *topology.Lineage       // the tree of sites
 	Audit    Audit                   // nil = only commands are audited
-	ReadOnly func() *ledger.ReadOnly // why the ledger is currently read-only; nil = found out only by proposing
+	ReadOnly func() *ledger.ReadOnly // returns why the ledger is read-only, or nil; optional, lets writes fail early
 }
 
 // Audit records the events that are not ledger commands.
@@ -102,7 +103,7 @@ func New(cfg Config) *Service {
 	}
 	return &Service{
 		cfg: cfg, roles: roles, log: cfg.Logger, hashSlots: make(chan struct{}, maxConcurrentHashes),
-		throttle: loginThrottle{busy: map[uint32]chan struct{}{}},
+		throttle: loginThrottle{attemptInProgress: map[uint32]chan struct{}{}},
 		sessions: localSessions{activity: map[[32]byte]sessionActivity{}, uncommitted: map[[32]byte]sessionRecord{}},
 		pending:  pendingQueue{added: make(chan struct{}, 1)},
 	}
@@ -119,7 +120,8 @@ type Profile struct {
 	Phone    string `json:"phone,omitempty"`
 }
 
-// Account is the decrypted view of a user's account.
+// Account is the decrypted view of a user's account. Number identifies the account within the site, and Made is the
+// time at which it was created.
 type Account struct {
 	Number, Revision uint32
 	Profile
@@ -131,12 +133,12 @@ type Account struct {
 	Made     time.Time
 	Until    time.Time // expiry; zero: none
 	Stopped  string    // the reason that it is disabled; "": enabled
-	Locked   time.Time // locked until this time
+	Locked   time.Time // end of the lockout
 	Fresh    bool      // the password must be changed before anything else
 	Password time.Time // when the password was set; zero: none yet
 	Factors  []Factor
 	Recovery int // unused recovery codes
-	// Seen and From are the time and the source address of the last login.
+	// Seen is the time of the last login, and From is its source address.
 	Seen     time.Time
 	From     string
 	Sessions int
@@ -153,7 +155,8 @@ type Factor struct {
 // ErrUnknown means that there is no such account.
 var ErrUnknown = errors.New("there is no such account")
 
-const profileContext = "fengsui user profile v1"
+// profileAAD is the additional authenticated data with which profiles are encrypted.
+const profileAAD = "fengsui user profile v1"
 
 // nameIndex returns the blind index of a login name: a keyed hash by which the account is found without storing the
 // name in plaintext.
@@ -167,26 +170,27 @@ func (svc *Service) decryptAccount(a *storedAccount) (Account, error) {
 		Revision: a.Revision,
 		Roles:    a.roles(),
 		Made:     timeFromNanos(a.CreatedAt),
-		Until:    timeFromNanos(a.Until),
+		Until:    timeFromNanos(a.ExpiresAt),
 		Stopped:  a.DisabledReason,
 		Locked:   timeFromNanos(a.LockedUntil),
 		Fresh:    a.MustChangePassword,
+		// a.Set is the time at which the password was set.
 		Password: timeFromNanos(a.Set),
-		Recovery: len(a.Recovery),
+		Recovery: len(a.RecoveryCodes),
 		Seen:     timeFromNanos(a.LastLoginAt),
 		Own:      a.Roles,
 		Groups:   a.Groups,
 		Source:   a.Source,
 	}
 	out.granted = svc.siteRoleRights(out.Roles)
-	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileContext))
+	p, err := svc.cfg.Sealer.Open(nil, a.Profile, []byte(profileAAD))
 	if err == nil {
 		err = json.Unmarshal(p, &out.Profile)
 	}
 	if err != nil {
 		return out, fmt.Errorf("read the profile of account %d: %w", a.Number, err)
 	}
-	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, a.LastLoginFrom, []byte(addressAAD)); err == nil {
 		out.From = string(from)
 	}
 	for _, f := range a.Factors {
@@ -215,7 +219,8 @@ func (svc *Service) Accounts() ([]Account, error) {
 		if err != nil {
 			return nil, err
 		}
-		out[i].Sessions, out[i].Unused = sessions[a.Number], isDormant(a, rules, time.Now())
+		out[i].Sessions = sessions[a.Number]
+		out[i].Unused = isDormant(a, rules, time.Now())
 	}
 	return out, nil
 }
@@ -271,25 +276,26 @@ func (svc *Service) addAccount(
 	if len(roles)+len(groups) == 0 {
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
-	first := firstPassword()
+	password := firstPassword()
 	c := accountCommand{
-		Index:         svc.nameIndex(p.Name),
-		Profile:       svc.encryptProfile(p),
-		Roles:         roles,
-		Groups:        groups,
-		FirstPassword: svc.newVerifier(first),
+		NameIndex: svc.nameIndex(p.Name),
+		Profile:   svc.encryptProfile(p),
+		Roles:     roles,
+		Groups:    groups,
+		// A verifier is the stored hash of a password.
+		FirstPassword: svc.newVerifier(password),
 		Constraints:   constraints,
 	}
 	if !until.IsZero() {
 		ns := until.UnixNano()
 		c.Until = &ns
 	}
-	n, err := svc.propose(ctx, KindAccount, c)
+	number, err := svc.propose(ctx, KindAccount, c)
 	if err != nil {
 		return Account{}, "", err
 	}
-	a, err := svc.Account(n)
-	return a, first, err
+	a, err := svc.Account(number)
+	return a, password, err
 }
 
 func (svc *Service) encryptProfile(p Profile) []byte {
@@ -297,15 +303,13 @@ func (svc *Service) encryptProfile(p Profile) []byte {
 	if err != nil {
 		panic("user: a profile is four texts: " + err.Error())
 	}
-	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileContext))
+	return svc.cfg.Sealer.Seal(nil, plain, []byte(profileAAD))
 }
 
 // checkName rejects names that are ambiguous or cannot be typed.
 func checkName(name string) error {
-	if name == "" || len(name) > 64 ||
-		strings.ContainsFunc(name, func(r rune) bool {
-			return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':'
-		}) {
+	isForbidden := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) || r == '/' || r == ':' }
+	if name == "" || len(name) > 64 || strings.ContainsFunc(name, isForbidden) {
 		return invalidf("the name %q: want up to 64 bytes without spaces, slashes and colons", name)
 	}
 	return nil
@@ -321,13 +325,17 @@ func (p *Profile) check() error {
 // Update changes an account. A change of its roles ends its existing sessions.
 func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Account, error) {
 	old, err := svc.Account(number)
+	// The constraints say which roles may not be held together. They depend on the account's current roles, because an
+	// account that already has both administrator roles may keep them.
 	constraints, rolesErr := svc.withSiteRoles(constraintsFor(old.Own), c.Roles)
 	if err = errors.Join(err, rolesErr); err != nil {
 		return old, err
 	}
-	// The roles and groups of an external account come from its source. For a user from a site above, so does the
-	// expiry.
-	if old.Source != "" && (c.Roles != nil || c.Groups != nil) || old.Source == SourceAbove && c.Until != nil {
+	// The roles and groups of an external account come from its source, such as a directory server, and cannot be
+	// changed here. For a user from a site above, the same applies to the expiry.
+	changesExternalRoles := old.Source != "" && (c.Roles != nil || c.Groups != nil)
+	changesExternalExpiry := old.Source == SourceAbove && c.Until != nil
+	if changesExternalRoles || changesExternalExpiry {
 		return old, invalidf("what this account may do follows from its groups in the directory, or from its admission: change those")
 	}
 	cmd := accountCommand{
@@ -346,6 +354,7 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 		cmd.Profile = svc.encryptProfile(*c.Profile)
 	}
 	if c.Until != nil {
+		// 0 means that the account never expires.
 		ns := int64(0)
 		if !c.Until.IsZero() {
 			ns = c.Until.UnixNano()
@@ -360,22 +369,23 @@ func (svc *Service) Update(ctx context.Context, number uint32, c Change) (Accoun
 
 // Reset removes a user's second factors, recovery codes and locks. For a local account, it also sets and returns a new
 // first password.
-func (svc *Service) Reset(ctx context.Context, number uint32) (first string, err error) {
+func (svc *Service) Reset(ctx context.Context, number uint32) (password string, err error) {
 	a, err := svc.loadAccount(number)
 	if err != nil {
 		return "", err
 	}
-	c := proofCommand{Number: number, Reset: true}
+	// This command removes the account's second factors, recovery codes and locks.
+	c := credentialCommand{Number: number, Reset: true}
 	if a.Source == "" {
-		first = firstPassword()
-		c.Password = svc.newVerifier(first)
+		password = firstPassword()
+		c.Password = svc.newVerifier(password)
 		c.MustChangePassword = true
 	}
-	if _, err = svc.propose(ctx, KindProof, c); err != nil {
+	if _, err = svc.propose(ctx, KindCredentials, c); err != nil {
 		return "", err
 	}
 	svc.throttle.reset(number)
-	return first, nil
+	return password, nil
 }
 
 // firstPasswordTTL is how long a first password, which another person has seen, is valid.
@@ -398,11 +408,13 @@ func (svc *Service) setSetting(ctx context.Context, kind uint16, value any, audi
 // Unlock unlocks an account that was locked after failures or for being unused.
 func (svc *Service) Unlock(ctx context.Context, number uint32) error {
 	svc.throttle.reset(number)
+	// A lock command with only the account's number removes the lock.
 	_, err := svc.propose(ctx, KindLock, lockCommand{Number: number})
 	return err
 }
 
-// propose commits a command and returns the number of the affected account.
+// propose commits a command to the ledger, the site's replicated database, and returns the number of the affected
+// account.
 func (svc *Service) propose(ctx context.Context, kind uint16, body any) (uint32, error) {
 	if readOnlyErr := svc.cfg.ReadOnly(); readOnlyErr != nil {
 		return 0, readOnlyErr

@@ -24,7 +24,8 @@ const (
 	TodoFactor   = "factor"   // bind a second factor
 )
 
-// Session is the login of a user, or of a program that acts for a user.
+// Session is the login of a user, or of a program that acts for a user. From is the client's address. Factors names the
+// authentication factors that were used.
 type Session struct {
 	ID        string // public identifier for lists; not the secret token
 	Account   Account
@@ -33,7 +34,7 @@ type Session struct {
 	From      string
 	Factors   string
 	Todo      []string
-	Locked    bool // a factor is required to continue
+	Locked    bool // the user must authenticate again to continue
 	AuthStale bool // the last authentication is too old for sensitive actions
 	// TokenName is the name of the API token, not its secret. It is empty for a user's login.
 	TokenName   string
@@ -52,21 +53,22 @@ var (
 )
 
 const (
-	fromContext = "fengsui user address v1"
+	addressAAD  = "fengsui user address v1"
 	tokenPrefix = "fst_"
 	secretLen   = 32
 )
 
-// localSessions is the session state that only this node has: the activity of each session, and the sessions that could
-// not be committed for lack of a quorum.
+// localSessions is the session state that only this node has. Sessions are normally stored in the ledger, the site's
+// replicated state. uncommitted holds those that could not be stored there for lack of a quorum. activity holds the
+// activity of each session. Both maps are keyed by the digest of the session's token.
 type localSessions struct {
 	mu          sync.Mutex
 	activity    map[[32]byte]sessionActivity
 	uncommitted map[[32]byte]sessionRecord
 }
 
-// sessionActivity records when a session was last used, when its user last authenticated, and when that unlocked the
-// user's signing key.
+// sessionActivity records when a session was last used, when its user last authenticated, and when an authentication
+// last unlocked the user's signing key.
 type sessionActivity struct{ lastUsed, authenticated, keyUnlocked time.Time }
 
 // recentAuthWindow is how long an authentication counts as recent.
@@ -93,25 +95,27 @@ func decodeNumber(v []byte) uint32 {
 func (svc *Service) beginSession(
 	ctx context.Context, a *storedAccount, from, factors string, now time.Time,
 ) (string, error) {
-	return svc.startSession(ctx, a, from, factors, false, now)
+	const renewed = false
+	return svc.startSession(ctx, a, from, factors, renewed, now)
 }
 
-// startSession implements beginSession. renewed marks a session that replaces one after a password change, and is not a
-// new login. Without a quorum, the session exists only on this node.
+// startSession creates a session and returns its token. renewed is true if the session replaces another one after a
+// password change, and so is not a new login. Without a quorum, the session exists only on this node.
 func (svc *Service) startSession(
 	ctx context.Context, a *storedAccount, from, factors string, renewed bool, now time.Time,
 ) (string, error) {
 	token, digest := newToken("")
 	s := sessionRecord{
-		User:    a.Number,
-		Epoch:   a.Epoch,
-		Began:   now.UnixNano(),
-		Until:   now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
-		From:    svc.cfg.Sealer.Seal(nil, []byte(from), []byte(fromContext)),
-		Factors: factors,
+		User:         a.Number,
+		SessionEpoch: a.SessionEpoch,
+		Began:        now.UnixNano(),
+		Until:        now.Add(time.Duration(svc.Rules().SessionHours) * time.Hour).UnixNano(),
+		From:         svc.cfg.Sealer.Seal(nil, []byte(from), []byte(addressAAD)),
+		Factors:      factors,
 	}
 	ctx = svc.withActor(ctx, a, from)
-	// answered is false if the ledger neither committed nor refused the command.
+	// answered is false if the ledger neither committed nor refused the command, as when it has no quorum. The session
+	// is then kept in memory only.
 	answered, err := svc.tryPropose(ctx, KindSession, sessionCommand{Digest: digest[:], Begin: &s, Renewed: renewed})
 	if !answered {
 		if err = svc.sessions.addUncommitted(digest, s); err == nil {
@@ -137,12 +141,14 @@ func (l *localSessions) addUncommitted(digest [32]byte, s sessionRecord) error {
 	return nil
 }
 
-// markActive resets a session's idle timer, unless the session was locked meanwhile.
+// markActive resets a session's idle timer. It does nothing if the session was locked meanwhile, because Lock deletes
+// the session's activity.
 func (l *localSessions) markActive(digest [32]byte, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if activity, ok := l.activity[digest]; ok {
-		l.activity[digest] = sessionActivity{now, activity.authenticated, activity.keyUnlocked}
+		activity.lastUsed = now
+		l.activity[digest] = activity
 	}
 }
 
@@ -189,38 +195,39 @@ func (svc *Service) Session(token string, isActivity bool) (*Session, error) {
 	now := time.Now()
 	svc.sessions.mu.Lock()
 	uncommitted, isUncommitted := svc.sessions.uncommitted[digest]
-	last, known := svc.sessions.activity[digest]
+	activity, tracked := svc.sessions.activity[digest]
 	svc.sessions.mu.Unlock()
 	var localRecord *sessionRecord
 	if isUncommitted {
 		localRecord = &uncommitted
 	}
-	s, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(s *sessionRecord) uint32 {
-		return s.User
+	record, a, err := loadCredential(svc, prefixSession, digest, localRecord, func(record *sessionRecord) uint32 {
+		return record.User
 	})
 	if err != nil {
 		return nil, err
 	}
-	// The account's Epoch increases to end all of its sessions. A pending command under the session's ID is a logout
-	// that is not yet committed.
-	if s.Epoch != a.Epoch || s.Until <= now.UnixNano() || checkActive(a, now) != nil ||
+	// An account's SessionEpoch is a counter that is increased to end all of its sessions. A session is valid only
+	// while its SessionEpoch equals that counter. A pending command under the session's ID is a logout that is not yet
+	// committed.
+	if record.SessionEpoch != a.SessionEpoch || record.Until <= now.UnixNano() || checkActive(a, now) != nil ||
 		svc.pending.has(sessionID(digest)) {
 		return nil, ErrNoSession
 	}
-	if timeFromNanos(s.Began).Sub(now) > clockguard.Tolerance {
+	if timeFromNanos(record.Began).Sub(now) > clockguard.Tolerance {
 		// The session began while the clock was ahead, and would outlive its maximum lifetime by that much.
 		return nil, ErrNoSession
 	}
-	out, err := svc.newSession(digest, &s, a, now)
+	session, err := svc.newSession(digest, &record, a, now)
 	if err != nil {
 		return nil, err
 	}
-	out.AuthStale = now.Sub(last.authenticated) > recentAuthWindow
-	out.Locked = !known || now.Sub(last.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
-	if isActivity && !out.Locked {
+	session.AuthStale = now.Sub(activity.authenticated) > recentAuthWindow
+	session.Locked = !tracked || now.Sub(activity.lastUsed) > time.Duration(svc.Rules().IdleMinutes)*time.Minute
+	if isActivity && !session.Locked {
 		svc.sessions.markActive(digest, now)
 	}
-	return out, nil
+	return session, nil
 }
 
 func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccount, now time.Time) (*Session, error) {
@@ -236,13 +243,14 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 		Factors: s.Factors,
 		digest:  digest,
 	}
-	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(fromContext)); err == nil {
+	if from, err := svc.cfg.Sealer.Open(nil, s.From, []byte(addressAAD)); err == nil {
 		out.From = string(from)
 	}
-	// Only local passwords expire. account.Password is the time when the password was set.
+	// Source names the account's external authenticator, and is empty for a local password. Only local passwords
+	// expire. account.Password is the time when the password was set.
 	expired := a.Source == "" && now.Sub(account.Password) > time.Duration(svc.Rules().PasswordDays)*day
-	// an expired password need not be changed while the ledger is read-only
-	if a.MustChangePassword || expired && svc.cfg.ReadOnly() == nil {
+	// An expired password need not be changed while the ledger is read-only.
+	if a.MustChangePassword || (expired && svc.cfg.ReadOnly() == nil) {
 		out.Todo = append(out.Todo, TodoPassword)
 	}
 	if len(a.Factors) == 0 && a.Source != SourceAbove { // a user from a site above has already used two factors there
@@ -253,20 +261,22 @@ func (svc *Service) newSession(digest [32]byte, s *sessionRecord, a *storedAccou
 
 // checkActive returns an error if the account is disabled or has expired.
 func checkActive(a *storedAccount, now time.Time) error {
-	if a.DisabledReason != "" || a.Until != 0 && a.Until <= now.UnixNano() {
+	expired := a.ExpiresAt != 0 && a.ExpiresAt <= now.UnixNano()
+	if a.DisabledReason != "" || expired {
 		return errInactive
 	}
 	return nil
 }
 
-// tokenSession returns the session of an API token or a granted certificate.
+// tokenSession returns the session of a program that authenticates with an API token or with a certificate. Both are
+// stored as a tokenRecord.
 func (svc *Service) tokenSession(digest [32]byte) (*Session, error) {
 	now := time.Now()
 	r, a, err := loadCredential(svc, prefixToken, digest, nil, func(r *tokenRecord) uint32 { return r.User })
 	if err != nil {
 		return nil, err
 	}
-	if r.Epoch != a.Epoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
+	if r.SessionEpoch != a.SessionEpoch || r.Until <= now.UnixNano() || checkActive(a, now) != nil {
 		return nil, ErrNoSession
 	}
 	account, err := svc.decryptAccount(a)
@@ -314,8 +324,11 @@ func (svc *Service) endSession(ctx context.Context, digest [32]byte) error {
 	delete(svc.sessions.uncommitted, digest)
 	svc.sessions.mu.Unlock()
 	queued, err := svc.proposeOrQueue(ctx, pendingCommand{
-		sessionID(digest), KindSession, sessionCommand{Digest: digest[:]},
+		key:  sessionID(digest),
+		kind: KindSession,
+		body: sessionCommand{Digest: digest[:]},
 	})
+	// The ledger did not answer and the logout was only queued, so record it in the audit trail here.
 	if queued {
 		svc.cfg.Audit.RecordEvent(ctx, "", "logged out")
 	}
@@ -332,7 +345,7 @@ func (svc *Service) activeSessions(user uint32, now time.Time) (*storedAccount, 
 	svc.sessions.mu.Lock()
 	defer svc.sessions.mu.Unlock()
 	for digest, s := range svc.sessions.uncommitted {
-		if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
+		if s.User == user && s.SessionEpoch == a.SessionEpoch && s.Until > now.UnixNano() {
 			list = append(list, sessionEntry{digest, s})
 		}
 	}
@@ -397,14 +410,14 @@ func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error 
 // MakeToken creates an API token that lets a program act for a user, with limited rights and for a limited time. The
 // token cannot be retrieved later.
 func (svc *Service) MakeToken(
-	ctx context.Context, user uint32, name string, rights []Right, valid time.Duration,
+	ctx context.Context, user uint32, name string, rights []Right, lifetime time.Duration,
 ) (string, error) {
 	token, digest := newToken(tokenPrefix)
 	return token, svc.createToken(ctx, digest, tokenRecord{
 		User:   user,
 		Name:   name,
 		Rights: rights,
-		Until:  time.Now().Add(valid).UnixNano(),
+		Until:  time.Now().Add(lifetime).UnixNano(),
 	})
 }
 
@@ -417,6 +430,8 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 	if err != nil {
 		return err
 	}
+	// An externally authenticated account gets no token, because the token would stay valid after the external source
+	// had disabled the account.
 	if a.Source != "" {
 		return invalidf("tokens are for the site's own accounts: one of this would outlast the word of who vouches for it")
 	}
@@ -429,7 +444,7 @@ func (svc *Service) createToken(ctx context.Context, digest [32]byte, t tokenRec
 			return &ledger.Refusal{Code: codeConflict, Text: "the account has no right " + string(r) + " to give"}
 		}
 	}
-	t.Epoch = a.Epoch
+	t.SessionEpoch = a.SessionEpoch
 	t.CreatedAt = time.Now().UnixNano()
 	_, err = svc.propose(ctx, KindToken, tokenCommand{Digest: digest[:], Create: &t})
 	return err

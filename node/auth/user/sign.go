@@ -18,17 +18,22 @@ var (
 		"only a user logged in at their own site, whose account has not changed since, can sign")
 )
 
-// keyUnlockDuration is how long a session may sign after presenting a second factor. It allows for several documents,
-// because a code cannot be used twice.
+// keyUnlockDuration is how long a session may sign after presenting a second factor. It is long enough for signing
+// several documents, because the user cannot present the same one-time code again for each of them.
 const keyUnlockDuration = 2 * time.Minute
 
-// unlockSigningKey allows a session to sign, if the kind of factor that it has just presented is a second factor.
+// unlockSigningKey allows the session with the given token digest to sign for keyUnlockDuration from its latest
+// authentication. kind is the kind of credential that the session has just presented. It must be a recovery code or one
+// of the account's second factors; otherwise nothing is unlocked.
 func (l *localSessions) unlockSigningKey(digest [32]byte, a *storedAccount, kind string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if activity, ok := l.activity[digest]; ok &&
-		(kind == recoveryFactor ||
-			slices.ContainsFunc(a.Factors, func(f storedFactor) bool { return f.Kind == kind })) {
+	activity, ok := l.activity[digest]
+	if !ok {
+		return
+	}
+	hasKind := func(f storedFactor) bool { return f.Kind == kind }
+	if kind == recoveryFactor || slices.ContainsFunc(a.Factors, hasKind) {
 		activity.keyUnlocked = activity.authenticated
 		l.activity[digest] = activity
 	}
@@ -41,7 +46,8 @@ func (svc *Service) Sign(ctx context.Context, s *Session, statement signature.St
 		return nil, ErrNotEntitled
 	}
 	now := time.Now()
-	a, sessions, err := svc.activeSessions(s.Account.Number, now) // a change of roles ends all sessions
+	// A change of roles ends all sessions, so a session that is still listed has the account's current roles.
+	a, sessions, err := svc.activeSessions(s.Account.Number, now)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +96,8 @@ func (svc *Service) signingKey(ctx context.Context, a *storedAccount) (*gmcrypto
 		return nil, err
 	}
 	defer clear(plain)
-	_, err = svc.propose(ctx, KindProof, proofCommand{
+	// Store the encrypted key. KindCredentials is the ledger command that changes an account's credentials.
+	_, err = svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:     a.Number,
 		SigningKey: svc.cfg.Sealer.Seal(nil, plain, aad),
 	})

@@ -12,8 +12,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Site-defined roles are kept in the document store, and accounts and groups hold only their names. A node of an
-// earlier release therefore applies every command identically, and grants nothing for a name that it does not know.
+// Site-defined roles are kept in the document store. Accounts and groups hold only the names of their roles. A node
+// that runs an earlier release can therefore apply the replicated account commands like any other node. It grants no
+// rights for a role name that it does not know.
 
 // SiteRole is a role that a site has defined itself.
 type SiteRole struct {
@@ -97,6 +98,7 @@ func (r *SiteRole) check() error {
 	return nil
 }
 
+// roleDocuments returns the site-defined roles by name. A service without a document store has none.
 func (svc *Service) roleDocuments() (map[string]*roleDocument, error) {
 	if svc.roles == nil {
 		return nil, nil
@@ -122,6 +124,7 @@ func (svc *Service) SetRole(ctx context.Context, r SiteRole) error {
 	if err := r.check(); err != nil {
 		return err
 	}
+	// With a single list, union sorts it and removes duplicates.
 	r.Rights = union(r.Rights)
 	err := docstore.Retry(func() error {
 		all, err := svc.roles.All()
@@ -182,13 +185,15 @@ func siteRolesOf(roles []Role) []Role { return slices.DeleteFunc(slices.Clone(ro
 // SiteRoles returns those of the account's roles that its site has defined.
 func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
 
-// HasRight reports whether one of the account's roles grants right.
+// HasRight reports whether one of the account's roles grants right. RolesGrant covers the built-in roles, and a.granted
+// holds the rights from site-defined roles.
 func (a *Account) HasRight(right Right) bool {
 	return RolesGrant(a.Roles, right) || slices.Contains(a.granted, right)
 }
 
-// siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor gets none, because a node
-// of an earlier release may have put an auditor into a group with such a role.
+// siteRoleRights returns the rights granted by the site-defined roles among roles. An auditor must not hold a
+// site-defined role, and gets no rights from one. The check is repeated here because a node of an earlier release may
+// have put an auditor into a group that has such a role.
 func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	siteRoles := siteRolesOf(roles)
 	if len(siteRoles) == 0 || slices.Contains(roles, RoleAuditor) {
@@ -207,8 +212,8 @@ func (svc *Service) siteRoleRights(roles []Role) (rights []Right) {
 	return slices.DeleteFunc(rights, func(r Right) bool { return !slices.Contains(SiteRoleRights(), r) })
 }
 
-// withSiteRoles checks that all roles are built in or site-defined. It returns c extended so that an auditor may hold
-// no site-defined role.
+// withSiteRoles checks that all roles are built in or site-defined. It returns c with additional constraints, which
+// make each site-defined role mutually exclusive with the auditor role.
 func (svc *Service) withSiteRoles(c roleConstraints, roles []Role) (roleConstraints, error) {
 	defined, err := svc.SiteRoles()
 	if err != nil {

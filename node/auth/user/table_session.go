@@ -2,6 +2,7 @@ package user
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -12,16 +13,24 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// applySession stores a new session if c.Begin is set. Otherwise it ends all sessions of c.User by advancing the
-// account's epoch or, if that is 0, the one session with c.Digest.
-func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uint32, error) {
+// applySession applies a session command and returns the number of the affected account. There are three cases:
+//
+// If c.Begin is set, it stores that new session. Otherwise, if c.User is not 0, it ends all of that user's sessions.
+// Otherwise it ends the one session with c.Digest.
+//
+// An account's epoch is a counter, and its sessions are valid only while they carry the current value. Incrementing the
+// epoch therefore ends them all.
+//
+// at is the time of the command, and is recorded as the time of the login. When a session is stored, all sessions that
+// expire at or before expiryCutoff are deleted.
+func applySession(b *bbolt.Bucket, at, expiryCutoff time.Time, c *sessionCommand) (uint32, error) {
 	if c.Begin == nil {
 		if c.User != 0 {
 			a, err := readAccount(b, c.User)
 			if err != nil {
 				return 0, err
 			}
-			a.Epoch++
+			a.SessionEpoch++
 			return a.Number, writeAccount(b, a)
 		}
 		s, _ := getRecord[sessionRecord](b, prefixSession, c.Digest)
@@ -32,12 +41,14 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 		return 0, err
 	}
 	// The epoch has advanced since the user authenticated, for example because the password changed.
-	if c.Begin.Epoch != a.Epoch {
+	if c.Begin.SessionEpoch != a.SessionEpoch {
 		return 0, refuse(codeStale, "the account was changed meanwhile")
 	}
-	if err := pruneRecords(b, prefixSession, expiry, sessionsMax-1,
-		func(s *sessionRecord) (uint32, uint32, int64, int64) { return s.User, s.Epoch, s.Began, s.Until },
-		a); err != nil {
+	fieldsOf := func(s *sessionRecord) (owner, epoch uint32, began, until int64) {
+		return s.User, s.SessionEpoch, s.Began, s.Until
+	}
+	const keep = sessionsMax - 1 // leaves space for the new session
+	if err := pruneRecords(b, prefixSession, expiryCutoff, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	a.LastLoginAt = at.UnixNano()
@@ -45,7 +56,9 @@ func applySession(b *bbolt.Bucket, at, expiry time.Time, c *sessionCommand) (uin
 	return a.Number, errors.Join(writeAccount(b, a), putByDigest(b, prefixSession, c.Digest, c.Begin))
 }
 
-func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, error) {
+// applyToken stores a new API token if c.Create is set, and otherwise deletes the token with c.Digest. It returns the
+// number of the token's account.
+func applyToken(b *bbolt.Bucket, _, expiryCutoff time.Time, c *tokenCommand) (uint32, error) {
 	if c.Create == nil {
 		t, _ := getRecord[tokenRecord](b, prefixToken, c.Digest)
 		return t.User, b.Delete(digestKey(prefixToken, c.Digest))
@@ -54,22 +67,25 @@ func applyToken(b *bbolt.Bucket, _, expiry time.Time, c *tokenCommand) (uint32, 
 	if err != nil {
 		return 0, err
 	}
-	if err := pruneRecords(b, prefixToken, expiry, tokensMax-1,
-		func(t *tokenRecord) (uint32, uint32, int64, int64) { return t.User, t.Epoch, t.CreatedAt, t.Until },
-		a); err != nil {
+	fieldsOf := func(t *tokenRecord) (owner, epoch uint32, began, until int64) {
+		return t.User, t.SessionEpoch, t.CreatedAt, t.Until
+	}
+	const keep = tokensMax - 1 // leaves space for the new token
+	if err := pruneRecords(b, prefixToken, expiryCutoff, keep, fieldsOf, a); err != nil {
 		return 0, err
 	}
 	return a.Number, putByDigest(b, prefixToken, c.Digest, c.Create)
 }
 
-// pruneRecords deletes the expired sessions or tokens under prefix. Of account a, it also deletes those of an earlier
-// epoch, and all but the newest keep.
+// pruneRecords deletes the sessions or tokens under prefix that expire at or before expiryCutoff. It also deletes
+// account a's records from an earlier epoch; tokens carry the same epoch as sessions. It then deletes a's oldest
+// records until at most keep remain. fieldsOf extracts the needed fields from a record.
 func pruneRecords[T any](
 	b *bbolt.Bucket,
 	prefix byte,
-	at time.Time,
+	expiryCutoff time.Time,
 	keep int,
-	fields func(*T) (owner, epoch uint32, began, until int64),
+	fieldsOf func(*T) (owner, epoch uint32, began, until int64),
 	a *storedAccount,
 ) error {
 	type ownRecord struct {
@@ -84,9 +100,11 @@ func pruneRecords[T any](
 		if err := json.Unmarshal(v, &r); err != nil {
 			return fmt.Errorf("reading %x: %w", k, err)
 		}
-		owner, epoch, began, until := fields(&r)
+		owner, epoch, began, until := fieldsOf(&r)
+		expired := until <= expiryCutoff.UnixNano()
+		revoked := owner == a.Number && epoch != a.SessionEpoch
 		switch {
-		case until <= at.UnixNano(), owner == a.Number && epoch != a.Epoch:
+		case expired, revoked:
 			toDelete = append(toDelete, bytes.Clone(k))
 		case owner == a.Number:
 			own = append(own, ownRecord{bytes.Clone(k), began})
@@ -95,7 +113,7 @@ func pruneRecords[T any](
 	// Sort oldest first, with the key as a tie-breaker.
 	slices.SortFunc(own, func(x, y ownRecord) int {
 		if x.began != y.began {
-			return int(min(max(x.began-y.began, -1), 1))
+			return cmp.Compare(x.began, y.began)
 		}
 		return bytes.Compare(x.key, y.key)
 	})
@@ -176,7 +194,8 @@ func readAccounts(b *bbolt.Bucket) []*storedAccount {
 	return list
 }
 
-// readAccountByName finds an account by the blind index of its name.
+// readAccountByName finds an account by the blind index of its name, a hash that allows lookup without storing the name
+// in clear text.
 func readAccountByName(b *bbolt.Bucket, index []byte) (*storedAccount, error) {
 	v := b.Get(nameKey(index))
 	if len(v) != 4 {

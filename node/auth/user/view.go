@@ -10,7 +10,8 @@ import (
 	"fengsui/federation/ledger"
 )
 
-// view reads the table, and converts a refusal for an unknown account to ErrUnknown.
+// view calls f with the table of users in the ledger, the site's replicated database. It converts the ledger's refusal
+// for an unknown account to ErrUnknown.
 func (svc *Service) view(f func(bucket *bbolt.Bucket) error) error {
 	err := svc.cfg.Ledger.View(f)
 	var r *ledger.Refusal
@@ -21,9 +22,9 @@ func (svc *Service) view(f func(bucket *bbolt.Bucket) error) error {
 }
 
 // loadAccount returns the account with the given number.
-func (svc *Service) loadAccount(n uint32) (a *storedAccount, err error) {
+func (svc *Service) loadAccount(accountNumber uint32) (a *storedAccount, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		a, err = readAccount(bucket, n)
+		a, err = readAccount(bucket, accountNumber)
 		return err
 	})
 	return a, err
@@ -38,17 +39,20 @@ func (svc *Service) loadAccountByName(name string) (a *storedAccount, err error)
 	return a, err
 }
 
-// loadAllAccounts returns all accounts, and the number of valid sessions of each.
+// loadAllAccounts returns all accounts, and the number of valid sessions of each, by account number.
+//
+// A session is valid if it has not expired and its SessionEpoch equals its account's SessionEpoch. Incrementing
+// SessionEpoch invalidates all earlier sessions and tokens of the account.
 func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessions map[uint32]int, err error) {
 	sessions = map[uint32]int{}
 	err = svc.view(func(bucket *bbolt.Bucket) error {
 		list = readAccounts(bucket)
 		epochs := map[uint32]uint32{}
 		for _, a := range list {
-			epochs[a.Number] = a.Epoch
+			epochs[a.Number] = a.SessionEpoch
 		}
 		forEachRecord(bucket, prefixSession, func(_ []byte, s *sessionRecord) {
-			if s.Until > now.UnixNano() && s.Epoch == epochs[s.User] {
+			if s.Until > now.UnixNano() && s.SessionEpoch == epochs[s.User] {
 				sessions[s.User]++
 			}
 		})
@@ -57,32 +61,33 @@ func (svc *Service) loadAllAccounts(now time.Time) (list []*storedAccount, sessi
 	return list, sessions, err
 }
 
-// NumbersUsed returns how many of the site's account numbers are assigned or were skipped. It returns 0 while the
-// ledger cannot be read.
+// NumbersUsed returns how many of the site's account numbers are used up. This includes the numbers that were skipped
+// after a restore from backup. It returns 0 while the ledger cannot be read.
 func (svc *Service) NumbersUsed() (n uint64) {
-	_ = svc.view(func(bucket *bbolt.Bucket) error { // reading the accounts reports this error
+	_ = svc.view(func(bucket *bbolt.Bucket) error { // callers see the same error when they read the accounts
 		n = uint64(decodeNumber(bucket.Get(keyLastNumber)))
 		return nil
 	})
 	return n
 }
 
-// loadCredential returns the session or token with the given digest, and its account. If uncommitted is not nil, it is
-// a record that exists only in memory, and is used instead of the stored one.
+// loadCredential returns the session or token with the given digest, and its account. prefix is the key prefix of
+// sessions or of tokens. If uncommitted is not nil, it is a record that exists only in memory, and is used instead of
+// the stored one. accountNumberOf returns the account number of a record.
 func loadCredential[T any](
-	svc *Service, prefix byte, digest [32]byte, uncommitted *T, user func(*T) uint32,
+	svc *Service, prefix byte, digest [32]byte, uncommitted *T, accountNumberOf func(*T) uint32,
 ) (r T, a *storedAccount, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		ok := uncommitted != nil
-		if ok {
+		found := uncommitted != nil
+		if found {
 			r = *uncommitted
 		} else {
-			r, ok = getRecord[T](bucket, prefix, digest[:])
+			r, found = getRecord[T](bucket, prefix, digest[:])
 		}
-		if !ok {
+		if !found {
 			return ErrNoSession
 		}
-		a, err = readAccount(bucket, user(&r))
+		a, err = readAccount(bucket, accountNumberOf(&r))
 		return err
 	})
 	return r, a, err
@@ -94,15 +99,15 @@ type sessionEntry struct {
 	sessionRecord
 }
 
-// sessionsOf returns the valid sessions of an account that are stored in the ledger.
-func (svc *Service) sessionsOf(user uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
+// sessionsOf returns an account, and those of its valid sessions that are stored in the ledger.
+func (svc *Service) sessionsOf(accountNumber uint32, now time.Time) (a *storedAccount, list []sessionEntry, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) (err error) {
-		a, err = readAccount(bucket, user)
+		a, err = readAccount(bucket, accountNumber)
 		if err != nil {
 			return err
 		}
 		forEachRecord(bucket, prefixSession, func(digest []byte, s *sessionRecord) {
-			if s.User == user && s.Epoch == a.Epoch && s.Until > now.UnixNano() {
+			if s.User == accountNumber && s.SessionEpoch == a.SessionEpoch && s.Until > now.UnixNano() {
 				list = append(list, sessionEntry{[32]byte(digest), *s})
 			}
 		})
@@ -118,14 +123,14 @@ type tokenEntry struct {
 }
 
 // tokensOf returns the valid tokens of an account.
-func (svc *Service) tokensOf(user uint32, now time.Time) (list []tokenEntry, err error) {
+func (svc *Service) tokensOf(accountNumber uint32, now time.Time) (list []tokenEntry, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) error {
-		a, err := readAccount(bucket, user)
+		a, err := readAccount(bucket, accountNumber)
 		if err != nil {
 			return err
 		}
 		forEachRecord(bucket, prefixToken, func(digest []byte, r *tokenRecord) {
-			if r.User == user && r.Epoch == a.Epoch && r.Until > now.UnixNano() {
+			if r.User == accountNumber && r.SessionEpoch == a.SessionEpoch && r.Until > now.UnixNano() {
 				list = append(list, tokenEntry{[32]byte(digest), *r})
 			}
 		})

@@ -13,9 +13,11 @@ import (
 	"fengsui/node/auth/user/assertion"
 )
 
-// Admission allows users of a site above to log in here as visitors, for a limited time. With a Name, it admits that
-// user with these roles. Without one, it delegates the roles: any user who holds one of them at the site above also
-// holds it here.
+// Admission allows users of a site above to log in here as visitors, for a limited time. A visitor logs in with a pass,
+// which is the home site's signed statement about the user.
+//
+// If Name is set, the admission gives Roles to that one user. Otherwise it delegates Roles: any user who holds one of
+// them at the site above also holds it here.
 type Admission struct {
 	ID    string    `json:"id,omitempty"`
 	Site  string    `json:"site" maxLength:"16"`
@@ -33,24 +35,27 @@ const (
 // Admit creates an admission for users of a site above.
 func (svc *Service) Admit(ctx context.Context, a Admission) (Admission, error) {
 	site, err := identity.ParseSite(a.Site)
-	switch left := time.Until(a.Until); {
+	remaining := time.Until(a.Until)
+	switch {
 	case err != nil || !svc.cfg.Tree.Above(site, svc.cfg.Site):
 		return a, invalidf("%q is no site above %s", a.Site, svc.cfg.Site)
-	case left <= 0 || left > admissionDaysMax*day:
+	case remaining <= 0 || remaining > admissionDaysMax*day:
 		return a, invalidf("an admission ends within the next %d days", admissionDaysMax)
 	case len(a.Roles) == 0:
 		return a, invalidf("an admission needs a role")
 	}
 	a.ID = randomText(8)
+	// union sorts the roles and removes duplicates.
 	a.Roles = union(a.Roles)
-	r := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
+	record := admissionRecord{ID: a.ID, Site: site.String(), Roles: a.Roles, Until: a.Until.UnixNano()}
 	if err = checkRoles(a.Roles); err == nil && a.Name != "" {
-		c := defaultConstraints()
-		r.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
-		err = cmp.Or(checkName(a.Name), c.check(a.Roles))
+		// An admission for one user must not give that user conflicting roles. The user's name is stored encrypted.
+		constraints := defaultConstraints()
+		record.Name = svc.cfg.Sealer.Seal(nil, []byte(a.Name), []byte(admissionContext))
+		err = cmp.Or(checkName(a.Name), constraints.check(a.Roles))
 	}
 	if err == nil {
-		_, err = svc.propose(ctx, KindAdmission, admissionCommand{Admission: r})
+		_, err = svc.propose(ctx, KindAdmission, admissionCommand{Admission: record})
 	}
 	return a, err
 }
@@ -84,8 +89,8 @@ func (svc *Service) Admissions() ([]Admission, error) {
 	return out, err
 }
 
-// grants returns the roles that the admission gives to the bearer of a pass.
-func (a *Admission) grants(p *assertion.Pass) []Role {
+// rolesFor returns the roles that the admission gives to the bearer of a pass.
+func (a *Admission) rolesFor(p *assertion.Pass) []Role {
 	switch {
 	case a.Site != p.From.String():
 		return nil
@@ -105,14 +110,16 @@ func (svc *Service) IssuePass(ctx context.Context, s *Session, to string) (strin
 	switch {
 	case err != nil || !svc.cfg.Tree.Above(svc.cfg.Site, site):
 		return "", invalidf("%q is no site below %s", to, svc.cfg.Site)
+	// The account is itself a visitor's. Only the user's home site can issue a pass.
 	case s.Account.Source == SourceAbove:
 		return "", invalidf("a visitor fetches passes at home")
 	}
 	p := assertion.Pass{
-		From:   svc.cfg.Site,
-		To:     site,
-		Name:   s.Account.Name,
-		Full:   s.Account.FullName,
+		From:     svc.cfg.Site,
+		To:       site,
+		Name:     s.Account.Name,
+		FullName: s.Account.FullName,
+		// Issuer is this site's name, which becomes the visitor's organisation.
 		Unit:   svc.cfg.Issuer,
 		Issued: time.Now(),
 	}
@@ -131,50 +138,61 @@ func (svc *Service) LoginVisitor(ctx context.Context, encodedPass string, from n
 	now := time.Now()
 	p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
 	if err != nil {
-		svc.auditFailure(ctx, nil, from, failPass)
+		svc.auditFailure(ctx, nil, from, failInvalidPass)
 		return LoginResult{}, &DeniedError{Step: StepExternal, Reason: err.Error()}
 	}
-	all, err := svc.Admissions()
+	admissions, err := svc.Admissions()
 	if err != nil {
 		return LoginResult{}, err
 	}
-	i := slices.IndexFunc(all, func(a Admission) bool { return len(a.grants(p)) > 0 })
+	i := slices.IndexFunc(admissions, func(admission Admission) bool { return len(admission.rolesFor(p)) > 0 })
 	if i < 0 {
-		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failAdmission)
+		return LoginResult{}, svc.denyWithReason(ctx, nil, from, failNoAdmission)
 	}
 	cmd := accountCommand{
 		Source:    SourceAbove,
-		Admission: all[i].ID,
-		Roles:     all[i].grants(p),
-		Until:     new(all[i].Until.UnixNano()),
+		Admission: admissions[i].ID,
+		Roles:     admissions[i].rolesFor(p),
+		Until:     new(admissions[i].Until.UnixNano()),
 	}
-	a, reason := svc.syncExternalAccount(ctx, Profile{Name: visitorName(p), FullName: p.Full, Unit: p.Unit},
+	// Create or update the visitor's account, and then check that it is not inactive, locked or otherwise barred. An
+	// empty denialReason means that the login may proceed.
+	account, denialReason := svc.syncExternalAccount(ctx, Profile{
+		Name:     visitorName(p),
+		FullName: p.FullName,
+		Unit:     p.Unit,
+	},
 		visitorName(p), cmd)
-	if reason == "" {
-		reason = svc.checkBarred(a, now)
+	if denialReason == "" {
+		denialReason = svc.checkBarred(account, now)
 	}
-	if reason != "" {
-		return LoginResult{}, svc.denyWithReason(ctx, a, from, reason)
+	if denialReason != "" {
+		return LoginResult{}, svc.denyWithReason(ctx, account, from, denialReason)
 	}
-	if _, err := svc.attemptProof(ctx, a, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
+	// Run passCheck as a throttled authentication attempt. The check records the pass as used, so that it cannot be
+	// replayed. StepExternal names the stage of the login that a denial refers to.
+	if _, err := svc.attemptAuthentication(ctx, account, from, StepExternal, svc.passCheck(encodedPass)); err != nil {
 		return LoginResult{}, err
 	}
-	token, err := svc.beginSession(ctx, a, from.String(), passFactor+" of "+p.From.String(), now)
-	return LoginResult{Token: token, FullName: p.Full}, err
+	token, err := svc.beginSession(ctx, account, from.String(), passFactor+" of "+p.From.String(), now)
+	return LoginResult{Token: token, FullName: p.FullName}, err
 }
 
 // visitorName returns the name of a visitor's account.
 func visitorName(p *assertion.Pass) string { return p.Name + "@" + p.From.String() }
 
 // passCheck returns a check that accepts a pass only if it names the account's user and is newer than the last pass
-// used.
+// used. The check returns passFactor if it accepts the pass, and "" otherwise.
 func (svc *Service) passCheck(encodedPass string) factorCheck {
-	return func(ctx context.Context, a *storedAccount, now time.Time) (string, error) {
+	return func(ctx context.Context, account *storedAccount, now time.Time) (string, error) {
 		p, err := assertion.Verify(encodedPass, svc.cfg.Site, svc.cfg.Tree, svc.cfg.Trust, now)
-		if err == nil && a.Source == SourceAbove && slices.Equal(a.Index, svc.nameIndex(visitorName(p))) &&
-			p.Issued.UnixNano() > a.LastPassIssuedAt {
-			return svc.consumeProof(ctx, passFactor, proofCommand{
-				Number:       a.Number,
+		namesThisUser := err == nil && account.Source == SourceAbove &&
+			slices.Equal(account.NameIndex, svc.nameIndex(visitorName(p)))
+		if namesThisUser && p.Issued.UnixNano() > account.LastPassIssuedAt {
+			// consumeProof records that a one-time credential was used. Its Step field is a value that must increase
+			// with each use, which for a pass is the issue time.
+			return svc.consumeProof(ctx, passFactor, credentialCommand{
+				Number:       account.Number,
 				UsedFactorID: passFactor,
 				Step:         p.Issued.UnixNano(),
 			})

@@ -21,8 +21,8 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	c := s.lab.Site(county)[0].Client()
-	past, err := createClosedIncident(ctx, c)
-	s.closedIncident = past.Number
+	closedIncident, err := createClosedIncident(ctx, c)
+	s.closedIncident = closedIncident.Number
 	if err := errors.Join(err, createBreachIncident(ctx, c), createTickets(ctx, c),
 		s.issueWarning(ctx, sites)); err != nil {
 		return fmt.Errorf("create the demo's cases: %w", err)
@@ -32,11 +32,11 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 
 // openCaseWithEntries opens a case and adds the entries to it.
 func openCaseWithEntries(
-	ctx context.Context, c *api.Client, o cases.Opening, entries ...cases.Entry,
+	ctx context.Context, c *api.Client, o cases.OpenRequest, entries ...cases.Entry,
 ) (cases.View, error) {
-	v, err := casesmod.OpenCase(ctx, c, o)
+	v, err := casesmod.OpenCase.Call(ctx, c, api.BodyOf(o))
 	for i := 0; err == nil && i < len(entries); i++ {
-		v, err = casesmod.EnterCase(ctx, c, v.Number, entries[i])
+		v, err = casesmod.EnterCase.Call(ctx, c, casesmod.ChangeInput[cases.Entry]{Number: v.Number, Body: entries[i]})
 	}
 	if err != nil {
 		return v, fmt.Errorf("%s: %w", o.Title, err)
@@ -44,45 +44,51 @@ func openCaseWithEntries(
 	return v, nil
 }
 
-// phoneReport returns a case entry for a report by telephone from caller, at office, to answeredBy. In an entry, What
-// is the event of the emergency plan, By is the role in which it was done, and DecidedBy is the person on whose behalf it
-// is recorded. The plan names its events and fields in Chinese.
-func phoneReport(office, caller, answeredBy string, at time.Time) cases.Entry {
+// phoneReport returns a case entry for the event "report" (报告), made by telephone (电话) at the given time. caller is the
+// person who called on behalf of reportingOffice, and answeredBy is the person who took the call. A zero time means
+// now.
+//
+// In an entry, What is an event of the emergency plan, By is the role that acted, and DecidedBy is the person on whose
+// behalf the entry is recorded. The plan names its events and fields in Chinese.
+func phoneReport(reportingOffice, caller, answeredBy string, at time.Time) cases.Entry {
 	return cases.Entry{
 		What:      "报告",
-		By:        office,
+		By:        reportingOffice,
 		DecidedBy: caller,
 		At:        at,
 		Attrs:     formFields{"via": "电话", "answered": answeredBy},
 	}
 }
 
-// createClosedIncident creates a closed incident in which one telephone report was late.
+// createClosedIncident creates a closed incident about an office computer that was infected with a cryptocurrency
+// miner. Its source, "unit", means that the affected organization (事发单位) reported it. One of its telephone reports is
+// late.
 func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
-	ago := func(minutes time.Duration) time.Time { return time.Now().Add(-minutes * time.Minute) }
-	form := formFields{"form": "事件信息报告"}
+	minutesAgo := func(minutes int) time.Time { return time.Now().Add(-time.Duration(minutes) * time.Minute) }
+	reportForm := formFields{"form": "事件信息报告"} // the incident report form
 	return openCaseWithEntries(ctx, c,
-		cases.Opening{
+		cases.OpenRequest{
 			Kind:     cases.KindIncident,
 			Title:    "卫健局一台办公终端被植入挖矿程序",
 			Address:  "10.106.16.40",
 			Source:   "unit",
-			Occurred: ago(75),
+			Occurred: minutesAgo(75),
 			Fields: formFields{
 				"事发原因": "安装了捆绑挖矿程序的软件", "危害程度": "一台终端变慢", "影响范围": "一台办公终端", "社会稳定情况": "平稳", "事态发展趋势": "没有扩散",
 				"可能造成的损失": "无", "采取的应对措施": "断网，重装系统", "其他与事件相关内容": "无",
 			},
 		},
-		phoneReport("事发单位", "谭敏", "陈志远", ago(62)),
-		// The incident is verified, three offices report it by telephone, the report form is approved, two offices
-		// report in writing, and the incident is resolved and closed.
-		cases.Entry{What: "核实", At: ago(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
-		phoneReport("县委网信办", "许静", "周敏", ago(45)), phoneReport("县政府", "刘建国", "周敏", ago(37)),
-		phoneReport("县委办公室", "黄伟", "梁海燕", ago(22)),
-		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: form}, cases.Entry{
+		phoneReport("事发单位", "谭敏", "陈志远", minutesAgo(62)),
+		// The incident is verified (核实), and three offices report it by telephone. Two people approve the report form,
+		// and two offices report in writing (书面). Finally the incident is resolved (处置完成) and closed (结案).
+		cases.Entry{What: "核实", At: minutesAgo(48), Attrs: formFields{"class": "失陷主机事件", "系统损失": "较小"}},
+		phoneReport("县委网信办", "许静", "周敏", minutesAgo(45)),
+		phoneReport("县政府", "刘建国", "周敏", minutesAgo(37)),
+		phoneReport("县委办公室", "黄伟", "梁海燕", minutesAgo(22)),
+		cases.Entry{What: cases.DocumentApproved, DecidedBy: "许静", Attrs: reportForm}, cases.Entry{
 			What:      cases.DocumentApproved,
 			DecidedBy: "刘建国",
-			Attrs:     form,
+			Attrs:     reportForm,
 		},
 		cases.Entry{What: "报告", By: "县政府", DecidedBy: "刘建国", Attrs: formFields{"via": "书面"}},
 		cases.Entry{What: "报告", By: "县委办公室", DecidedBy: "黄伟", Attrs: formFields{"via": "书面"}},
@@ -90,25 +96,33 @@ func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error
 	)
 }
 
-// createBreachIncident creates an incident that has just been verified, so its time limits are running while the user
-// explores the console.
+// createBreachIncident creates an incident from the alerts about a reverse shell on a web server. The incident has just
+// been verified, so its deadlines are running while the user explores the console.
 func createBreachIncident(ctx context.Context, c *api.Client) error {
 	var found triage.Listing
 	if err := poll(ctx, func() (ok bool, err error) {
-		found, err = triagemod.AlertGroups(ctx, c, triage.Filter{Text: "Reverse shell", Limit: 1})
+		found, err = triagemod.AlertGroups.Call(ctx, c,
+			triage.Query{Filter: triage.Filter{Text: "Reverse shell", Limit: 1}})
 		return len(found.Groups) > 0, err
 	}); err != nil {
 		return err
 	}
-	shell := found.Groups[0]
+	reverseShellGroup := found.Groups[0]
+	// member returns an entry that adds a person to the incident's response team.
 	member := func(duty, name, office, phone string) cases.Entry {
 		return cases.Entry{
 			What:  cases.MemberJoined,
 			Attrs: formFields{"duty": duty, "name": name, "office": office, "phone": phone},
 		}
 	}
+	// The affected organization reports the incident, it is verified (核实), and two offices report it by telephone. Then
+	// two people join the response team, the first step of the procedure is completed (步骤完成), and a task is added.
 	_, err := openCaseWithEntries(ctx, c,
-		cases.Opening{Kind: cases.KindIncident, Title: "政务服务网服务器被控制，向外反弹 Shell", Groups: []string{string(shell.ID)}},
+		cases.OpenRequest{
+			Kind:   cases.KindIncident,
+			Title:  "政务服务网服务器被控制，向外反弹 Shell",
+			Groups: []string{string(reverseShellGroup.ID)},
+		},
 		phoneReport("事发单位", "何俊杰", "陈志远", time.Time{}),
 		cases.Entry{What: "核实", Attrs: formFields{"class": "失陷主机事件", "影响对象": "其他重要网络和信息系统", "系统损失": "较大"}},
 		phoneReport("县委网信办", "许静", "周敏", time.Time{}), phoneReport("县政府", "刘建国", "周敏", time.Time{}),
@@ -119,10 +133,11 @@ func createBreachIncident(ctx context.Context, c *api.Client) error {
 	return err
 }
 
-// createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest.
+// createTickets creates three tickets: one closed, one awaiting a retest, and one that failed its retest. A ticket's
+// severity ranges from 1 (critical) to 4 (low).
 func createTickets(ctx context.Context, c *api.Client) error {
-	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.Opening {
-		return cases.Opening{
+	ticket := func(address string, severity int, title, description, impact string, tasks ...string) cases.OpenRequest {
+		return cases.OpenRequest{
 			Kind:     cases.KindTicket,
 			Source:   "check",
 			Class:    "网络漏洞事件",
@@ -152,10 +167,11 @@ func createTickets(ctx context.Context, c *api.Client) error {
 	return errors.Join(closedErr, waitingErr, failedErr)
 }
 
-// issueWarning issues a warning from the province, which every second site confirms.
+// issueWarning opens an orange-level warning at the province and issues it (发布预警). Every second site then confirms that
+// it has received the warning (确认收到).
 func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error {
 	v, err := openCaseWithEntries(ctx, s.lab.RunningNode(province).Client(),
-		cases.Opening{
+		cases.OpenRequest{
 			Kind:   cases.KindWarning,
 			Colour: "橙",
 			Class:  "漏洞利用事件",
@@ -173,7 +189,10 @@ func (s *scenario) issueWarning(ctx context.Context, sites []trafficSite) error 
 	for i := 0; err == nil && i < len(sites); i += 2 {
 		c := sites[i].node.Client()
 		err = poll(ctx, func() (bool, error) {
-			_, err := casesmod.EnterCase(ctx, c, v.Number, cases.Entry{What: "确认收到"})
+			_, err := casesmod.EnterCase.Call(ctx, c, casesmod.ChangeInput[cases.Entry]{
+				Number: v.Number,
+				Body:   cases.Entry{What: "确认收到"},
+			})
 			if api.CodeOf(err) == api.CodeNotFound { // the warning has not reached this site yet
 				return false, nil
 			}

@@ -19,12 +19,13 @@ import (
 )
 
 const (
-	dayRules = "day" // name of the rule set
+	dayRuleSetName = "day" // name of the rule set
 	// mean time between simulated events: frequent enough to see, rare enough to be cheap
 	trafficInterval = 4 * time.Second
 )
 
-// trafficSite is a site with simulated traffic.
+// trafficSite is a site with simulated traffic. The embedded day.Site generates the packets and log lines (day.Traces)
+// of an ordinary day, and node receives them.
 type trafficSite struct {
 	*day.Site
 	node *Node
@@ -64,11 +65,12 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// Load the demo's sample data in the background.
 	samplesDone := s.startSamples(ctx)
 	commands := readLines(ctx, s.opts.Stdin)
 	tick := time.NewTicker(trafficInterval)
 	defer tick.Stop()
-	for turn := 0; err == nil; turn++ {
+	for iteration := 0; err == nil; iteration++ {
 		select {
 		case <-ctx.Done():
 			err = context.Cause(ctx)
@@ -79,8 +81,10 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 		case line := <-commands:
 			s.printCommandResult(line, s.runCommand(ctx, line))
 		case now := <-tick.C:
+			// Choose a random delay that averages trafficInterval.
 			tick.Reset(trafficInterval/2 + rand.N(trafficInterval))
-			site := sites[turn%len(sites)]
+			// Each site in turn gets one simulated scan or attack (an episode).
+			site := sites[iteration%len(sites)]
 			if err = s.feedTraces(ctx, site.node, site.RandomEpisode(now)); isTransient(err) {
 				err = nil
 			}
@@ -89,19 +93,22 @@ func (s *scenario) runInteractive(ctx context.Context) error {
 	return err
 }
 
-// startDay adds the extra cities, and feeds them and the counties the traffic of the past day.
+// startDay starts the simulated day at the two counties and at the extra cities, which it first adds to the demo. It
+// feeds each site the traffic of the past day, and then feeds the first county a simulated breach.
 func (s *scenario) startDay(ctx context.Context) (sites []trafficSite, err error) {
 	if _, err := s.lab.RunningNode(province).Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: kindRules,
-		Name: dayRules,
+		Name: dayRuleSetName,
 		Body: day.Rules(),
 	}); err != nil {
 		return nil, fmt.Errorf("issue the demo's rules: %w", err)
 	}
-	codes := append([]string{county, siblingCounty}, cities()[1:max(1, s.opts.Cities)]...)
+	extraCities := cities()[1:max(1, s.opts.Cities)] // the first city is already running
+	codes := append([]string{county, siblingCounty}, extraCities...)
 	for i, code := range codes {
 		// The first site is the busiest, with 33 events in its peak hour. Each further site has fewer.
-		site, err := s.startSiteDay(ctx, code, 3+60/float64(i+2))
+		peakEventsPerHour := 3 + 60/float64(i+2)
+		site, err := s.startSiteDay(ctx, code, peakEventsPerHour)
 		if err != nil {
 			return nil, fmt.Errorf("start the simulated day at %s: %w", siteLabel(code), err)
 		}
@@ -118,8 +125,8 @@ func (s *scenario) startSiteDay(ctx context.Context, code string, peakEventsPerH
 			return trafficSite{}, err
 		}
 	}
-	site := trafficSite{day.New(code, siteName(code), peakEventsPerHour), s.lab.Site(code)[0]}
-	if err := site.node.awaitPolicy(ctx, dayRules); err != nil {
+	site := trafficSite{Site: day.New(code, siteName(code), peakEventsPerHour), node: s.lab.Site(code)[0]}
+	if err := site.node.awaitPolicy(ctx, dayRuleSetName); err != nil {
 		return site, err
 	}
 	return site, s.feedTraces(ctx, site.node, site.PastDay(time.Now()))
@@ -139,20 +146,24 @@ func (n *Node) awaitPolicy(ctx context.Context, name string) error {
 	return nil
 }
 
-// feedTraces replays traffic at a node. For the county, it also delivers the logs.
+// feedTraces replays the packets of t at a node. For the first county, it also delivers the log lines of t.
 func (s *scenario) feedTraces(ctx context.Context, n *Node, t *day.Traces) error {
 	pcap := filepath.Join(s.lab.Dir, "day.pcap")
 	if err := os.WriteFile(pcap, t.Pcap(), 0o600); err != nil {
 		return fmt.Errorf("prepare the demo's traffic: %w", err)
 	}
 	// OwnTime dates the alerts by the capture's timestamps instead of the time of the replay.
-	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil || n.Site != county {
+	if _, err := n.replay(ctx, api.ReplayRequest{Path: pcap, OwnTime: true}); err != nil {
 		return err
+	}
+	if n.Site != county {
+		return nil
 	}
 	return errors.Join(appendTo(s.lab.accessLog(), t.Access), n.sendSyslog(ctx, t.Syslog))
 }
 
-// replay runs a capture through the node's detection, and returns when its alerts are in the ledger.
+// replay runs a capture through the node's detection, and returns when its alerts are stored in the ledger (the site's
+// replicated state).
 func (n *Node) replay(ctx context.Context, request api.ReplayRequest) (api.Replay, error) {
 	request.Wait = true
 	r, err := n.Client().StartReplay(ctx, request)
@@ -172,7 +183,7 @@ func (n *Node) sendSyslog(ctx context.Context, lines []byte) error {
 		return in.Type == "syslog" && len(in.Listens) > 0
 	})
 	if i < 0 {
-		return err
+		return err // the error from Status, or nil if the node just has no such input
 	}
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", st.Inputs[i].Listens[0])
 	if err != nil {
@@ -207,6 +218,7 @@ func (s *scenario) runCommand(ctx context.Context, command string) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	verb, site, _ := strings.Cut(command, " ")
+	// Each site below the province reaches its parent through a relay, with which the demo can cut the link.
 	if relay := s.lab.Relays[site]; relay != nil {
 		switch verb {
 		case "cut":
@@ -246,10 +258,15 @@ func (l *Lab) awaitLinkOnBothSides(ctx context.Context, site, want string) error
 	}
 	return poll(ctx, func() (bool, error) {
 		for _, n := range l.Site(site) {
-			// A node is online if it has no disconnection time. Keep polling while any node differs from want.
-			if st, err := n.Client().Status(ctx); err != nil ||
-				st.Parent.DisconnectedSince.IsZero() != (want == "online") {
+			// Keep polling while the link state of any node differs from want.
+			st, err := n.Client().Status(ctx)
+			if err != nil {
 				return false, err
+			}
+			online := st.Parent.DisconnectedSince.IsZero()
+			wantOnline := want == "online"
+			if online != wantOnline {
+				return false, nil
 			}
 		}
 		return true, nil

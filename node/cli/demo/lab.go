@@ -22,28 +22,29 @@ const socketPathMax = 107
 
 // LabConfig configures a Lab.
 type LabConfig struct {
-	Binary  string   // the fengsui binary; "" = this program
-	Environ []string // added to every child's environment
-	Root    string   // parent of the lab's directory; "" = the system's temporary directory
-	Seed    uint64   // random seed of the relays
-	Small   bool     // BuildTree gives every site one node
+	Binary         string   // the fengsui binary; "" = this program
+	Environ        []string // added to every child's environment
+	Root           string   // parent of the lab's directory; "" = the system's temporary directory
+	Seed           uint64   // random seed of the relays
+	OneNodePerSite bool     // BuildTree gives every site one node
 }
 
-// Lab is a set of nodes that run as processes on this machine, and the relays between their sites. Failed signals when
-// one of them exits unexpectedly.
+// Lab is a set of nodes that run as processes on this machine, and the relays between their sites. A relay is a proxy
+// between a site and its parent that can simulate network faults. Failed signals when a node or relay exits
+// unexpectedly.
 type Lab struct {
 	Dir    string // temporary directory, removed by Close
 	Nodes  []*Node
 	Relays map[string]*faultnet.Relay // by site code: the relay between the site and its parent
 
-	binary     string
-	environ    []string
-	seed       uint64
-	lastPort   int // offset of the last port assigned
-	spawner    *spawner
-	wg         sync.WaitGroup
-	small      bool
-	stopRelays []context.CancelFunc
+	binary         string
+	environ        []string
+	seed           uint64
+	lastPortOffset int // the last port assigned, as an offset from portFirst
+	spawner        *spawner
+	wg             sync.WaitGroup
+	oneNodePerSite bool
+	stopRelays     []context.CancelFunc
 
 	failed   chan struct{}
 	failOnce sync.Once
@@ -67,22 +68,23 @@ func NewLab(c LabConfig) (*Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a directory for the demo: %w", err)
 	}
-	// Every node's directory name has the same length as this example.
+	// A node's directory is named after its site code and node name. All such names have the same length as this
+	// example.
 	if longest := filepath.Join(dir, "440106-n1", api.SocketName); len(longest) > socketPathMax {
 		return nil, errors.Join(fmt.Errorf(
 			"make a directory for the demo: %s is too long for a socket; set TMPDIR to a shorter one", dir),
 			os.Remove(dir))
 	}
 	return &Lab{
-		Dir:      dir,
-		Relays:   map[string]*faultnet.Relay{},
-		binary:   c.Binary,
-		environ:  c.Environ,
-		seed:     c.Seed,
-		lastPort: rand.N(portCount),
-		small:    c.Small,
-		spawner:  newSpawner(),
-		failed:   make(chan struct{}),
+		Dir:            dir,
+		Relays:         map[string]*faultnet.Relay{},
+		binary:         c.Binary,
+		environ:        c.Environ,
+		seed:           c.Seed,
+		lastPortOffset: rand.N(portCount),
+		oneNodePerSite: c.OneNodePerSite,
+		spawner:        newSpawner(),
+		failed:         make(chan struct{}),
 	}, nil
 }
 
@@ -118,8 +120,8 @@ const portFirst, portCount = 12000, 20000
 // freePort returns the next loopback address whose UDP port is unused.
 func (l *Lab) freePort() (addr string, err error) {
 	for range portCount {
-		l.lastPort++
-		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPort%portCount)
+		l.lastPortOffset++
+		addr = fmt.Sprintf("127.0.0.1:%d", portFirst+l.lastPortOffset%portCount)
 		var c net.PacketConn
 		c, err = net.ListenPacket("udp", addr)
 		if err == nil {
@@ -129,7 +131,7 @@ func (l *Lab) freePort() (addr string, err error) {
 	return "", err
 }
 
-// Node returns the node with the given full name, or nil.
+// Node returns the node whose ID method returns id, or nil.
 func (l *Lab) Node(id string) *Node {
 	for _, n := range l.Nodes {
 		if n.ID() == id {
@@ -161,7 +163,8 @@ func (l *Lab) startRelay(site string) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	l.Relays[site], l.stopRelays = r, append(l.stopRelays, cancel)
+	l.Relays[site] = r
+	l.stopRelays = append(l.stopRelays, cancel)
 	l.wg.Go(func() {
 		if err := r.Run(ctx); err != nil {
 			l.fail(fmt.Errorf("relay: %w", err))
@@ -170,18 +173,21 @@ func (l *Lab) startRelay(site string) error {
 	return nil
 }
 
-// Init creates a node with `fengsui node init`. invite is a token, or "" for the first node of a root site. Init
-// returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
+// Init creates a node with `fengsui node init`. siteName is the site's display name, and may be empty. invite is a
+// token, or "" for the first node of a root site. Each of settings is passed with --set.
+//
+// Init returns when the node is enrolled, which for a site's first node requires approval. Built-in detection is off,
 // because the scenarios count the alerts of the rules that they issue.
-func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings ...string) error {
+func (l *Lab) Init(ctx context.Context, n *Node, siteName, invite string, settings ...string) error {
 	args := []string{
 		"node", "init", "--json", "--builtin=false", "--data", n.Data,
 		"--site", n.Site, "--node", n.Name, "--listen", n.Addr,
 	}
-	if name != "" {
-		args = append(args, "--name", name)
+	if siteName != "" {
+		args = append(args, "--name", siteName)
 	}
 	if invite != "" {
+		// "-" makes the command read the token from its standard input.
 		args = append(args, "--invite", "-")
 	}
 	for _, s := range settings {
@@ -192,21 +198,21 @@ func (l *Lab) Init(ctx context.Context, n *Node, name, invite string, settings .
 }
 
 // InviteNode asks a running node for an invitation token for another node of its site.
-func (l *Lab) InviteNode(ctx context.Context, at *Node, name string) (string, error) {
-	out, err := l.runBinary(ctx, "", "node", "invite", name, "--data", at.Data)
+func (l *Lab) InviteNode(ctx context.Context, inviter *Node, name string) (string, error) {
+	out, err := l.runBinary(ctx, "" /* stdin */, "node", "invite", name, "--data", inviter.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // InviteSite asks a running node for an invitation token for a child site.
-func (l *Lab) InviteSite(ctx context.Context, at *Node, site, name string) (string, error) {
-	out, err := l.runBinary(ctx, "", "site", "invite", site, "--name", name, "--data", at.Data)
+func (l *Lab) InviteSite(ctx context.Context, inviter *Node, site, name string) (string, error) {
+	out, err := l.runBinary(ctx, "" /* stdin */, "site", "invite", site, "--name", name, "--data", inviter.Data)
 	return strings.TrimSpace(string(out)), err
 }
 
 // Approve waits until site has asked to join, and admits it.
-func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
+func (l *Lab) Approve(ctx context.Context, parent *Node, site string) error {
 	err := poll(ctx, func() (bool, error) {
-		sites, err := at.Client().Sites(ctx)
+		sites, err := parent.Client().Sites(ctx)
 		if err != nil {
 			return false, err
 		}
@@ -220,7 +226,7 @@ func (l *Lab) Approve(ctx context.Context, at *Node, site string) error {
 	if err != nil {
 		return fmt.Errorf("wait for the request of %s: %w", site, err)
 	}
-	_, err = l.runBinary(ctx, "", "site", "approve", site, "--data", at.Data)
+	_, err = l.runBinary(ctx, "" /* stdin */, "site", "approve", site, "--data", parent.Data)
 	return err
 }
 
@@ -230,7 +236,8 @@ const pollInterval = 10 * time.Millisecond
 // poll calls f until it returns true or a permanent error, or ctx ends. It retries transient errors (no quorum, not
 // running yet), and includes the last of them in its error when ctx ends.
 func poll(ctx context.Context, f func() (bool, error)) error {
-	for began := time.Now(); ; {
+	began := time.Now()
+	for {
 		ok, err := f()
 		if ok && err == nil {
 			return nil
@@ -260,9 +267,11 @@ const engineExitTimeout = 10 * time.Second
 func (l *Lab) removeDir() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), engineExitTimeout)
 	defer cancel()
-	if poll(ctx, func() (bool, error) { err = os.RemoveAll(l.Dir); return err == nil, nil }) == nil {
-		return nil
-	}
+	// poll fails only on timeout, and err then holds the error of the last attempt.
+	_ = poll(ctx, func() (bool, error) {
+		err = os.RemoveAll(l.Dir)
+		return err == nil, nil
+	})
 	return err
 }
 
@@ -272,11 +281,11 @@ func (l *Lab) Close() error {
 	l.closeOnce.Do(func() {
 		var errs []error
 		for _, n := range l.Nodes { // kill all at once, or the last nodes would be busy reconnecting to the first
-			_, _ = n.signal(os.Kill, true) // Kill below reports errors
+			_, _ = n.signal(os.Kill, true /* expectExit */) // Kill below reports errors
 		}
 		for _, n := range l.Nodes {
 			errs = append(errs, n.Kill())
-			_ = n.client.Close() // only idle connections
+			_ = n.client.Close() // the error does not matter, because this only closes idle connections
 		}
 		for _, stop := range l.stopRelays {
 			stop()

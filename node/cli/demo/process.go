@@ -26,7 +26,8 @@ const (
 	logTailBytes = 16 << 10         // bytes read from the log's end to find those lines
 )
 
-// Node is one node of the lab: its data directory, and its process while it runs.
+// Node is one node of the lab, the set of local processes that the demo runs. It has a data directory and, while it
+// runs, a process.
 type Node struct {
 	Site, Name string // such as 440106 and n1
 	Data       string // data directory
@@ -36,7 +37,7 @@ type Node struct {
 	spawner *spawner // starts its processes; the lab's, unless the node has a network namespace of its own
 	client  *api.Client
 	logPath string
-	userns  bool // start in a user namespace of its own, for the right to make a network namespace
+	userns  bool // start in a new user namespace, which grants the right to create a network namespace
 
 	mu      sync.Mutex
 	running *nodeProcess // nil while it does not run
@@ -121,6 +122,8 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 }
 
+// exitError describes how a process exited. A clean exit also yields an error, for callers that did not expect any
+// exit.
 func exitError(err error) error {
 	if err == nil {
 		return errors.New("exit code 0")
@@ -175,8 +178,8 @@ func (n *Node) watch(proc *nodeProcess, out io.Reader) {
 	}
 }
 
-// signal sends sig to the process. expectExit marks the process's exit as intended. It returns the signalled process,
-// or nil if none is running.
+// signal sends sig to the process. If expectExit is set, the exit that follows is not reported as a failure. signal
+// returns the signalled process, or nil if none is running.
 func (n *Node) signal(sig os.Signal, expectExit bool) (*nodeProcess, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -245,6 +248,7 @@ func newSpawner() *spawner {
 	return s
 }
 
+// do runs f on the spawner's thread, and returns its error.
 func (s *spawner) do(f func() error) error {
 	result := make(chan error, 1)
 	s.work <- func() { result <- f() }
@@ -266,7 +270,7 @@ func (l *Lab) command(args ...string) *exec.Cmd {
 	}
 	cmd.Env = append(cmd.Env, l.environ...)
 	cmd.Dir = l.Dir
-	cmd.SysProcAttr = processAttributes(false)
+	cmd.SysProcAttr = processAttributes(false /* new user namespace */)
 	return cmd
 }
 
@@ -275,13 +279,13 @@ func (l *Lab) runBinary(ctx context.Context, stdin string, args ...string) ([]by
 	return l.runBinaryOn(ctx, l.spawner, stdin, args...)
 }
 
-func (l *Lab) runBinaryOn(ctx context.Context, host *spawner, stdin string, args ...string) ([]byte, error) {
+func (l *Lab) runBinaryOn(ctx context.Context, spawnerThread *spawner, stdin string, args ...string) ([]byte, error) {
 	cmd := l.command(args...)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdin = strings.NewReader(stdin)
 	cmd.Stdout = &stdout
 	cmd.Stderr = &stderr
-	if err := host.do(cmd.Start); err != nil {
+	if err := spawnerThread.do(cmd.Start); err != nil {
 		return nil, fmt.Errorf("run fengsui %s: %w", strings.Join(args, " "), err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() }) // Wait below reports the failure

@@ -18,13 +18,17 @@ import (
 
 const (
 	queryDeadline = 5 * time.Second
-	idleDuration  = 10 * time.Second         // five heartbeats
-	smallReserve  = "limits.free_disk=16MiB" // the default reserves of 144 sites would take 18 GB of one disk
-	killOneIn     = 12                       // the demo kills one county in this many: ten of 122
+	idleDuration  = 10 * time.Second // the time of five heartbeats
+	// a smaller reserve of free disk, because the default reserves of 144 sites would take 18 GB of one disk
+	smallReserve = "limits.free_disk=16MiB"
+	killOneIn    = 12 // the demo kills one county in this many: ten of 122
 )
 
-// provinceScenario is the scenario for --shape: as many sites as a real province has, each a process with its own
-// ledger. Only the province has an event store.
+// provinceScenario is the scenario for --shape. It runs as many sites as a real province has, each as a process with
+// its own ledger. Only the province has an event store.
+//
+// The scenario's lab holds these processes. The reconciler counts the alerts that the sites raise, and checks that they
+// reach the ledgers of the sites above.
 type provinceScenario struct {
 	*scenario
 	began        time.Time
@@ -36,7 +40,7 @@ type provinceScenario struct {
 
 func (s *scenario) provinceSteps() []step {
 	p := &provinceScenario{scenario: s, began: time.Now(), reconciler: &reconciler{lab: s.lab}}
-	// there are far more processes than CPUs, so spinning threads would only slow the others
+	// There are far more processes than CPUs, so spinning threads in one process would only slow the others.
 	s.lab.environ = append(s.lab.environ, "GOMAXPROCS=1")
 	steps := []step{
 		{"start", p.startSites},
@@ -44,12 +48,15 @@ func (s *scenario) provinceSteps() []step {
 		{"policy", p.issuePolicies},
 		{"alerts", p.attack},
 		{"dark", p.killCounties},
-		{"account", p.reconcile},
+		{"account", p.compareLedgers},
 	}
+	// Wrap each step to give it a timeout and to sample the memory in use.
 	for i, st := range steps {
 		steps[i].run = func(ctx context.Context) error {
-			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*3*time.Second)
+			const extraTimePerCounty = 3 * time.Second
+			ctx, cancel := context.WithTimeout(ctx, stepTimeout+time.Duration(s.opts.Shape.Counties)*extraTimePerCounty)
 			defer cancel()
+			// proportional is the PSS: resident memory, with shared pages counted once across all processes.
 			p.peakMemory = max(p.peakMemory, measureUsage(s.lab.Nodes...).proportional)
 			return st.run(ctx)
 		}
@@ -79,19 +86,21 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		"起", fmt.Sprintf("%d sites start, and earn their place in the tree", 1+shape.Cities+shape.Counties),
 		"建站：邀请、登记、审批、入网")
 	// Start one tier after another: the province, the cities and the counties.
-	for i, codes := range [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]} {
-		before := len(l.Nodes)
+	tierNames := []string{"province", "cities", "counties"}
+	tierCodes := [][]string{{province}, cities()[:shape.Cities], counties(shape.Cities)[:shape.Counties]}
+	for i, codes := range tierCodes {
+		firstOfTier := len(l.Nodes)
 		for _, code := range codes {
 			if _, err := l.ReserveNodes(code, "n1"); err != nil {
 				return err
 			}
 		}
 		p.provinceNode = l.Nodes[0]
-		// The counties are added last, so this ends up as their nodes.
-		p.counties = l.Nodes[before:]
-		err := forEachNode(ctx, l.Nodes[before:], func(ctx context.Context, n *Node) error {
+		// The counties are the last tier, so after the loop p.counties holds their nodes.
+		p.counties = l.Nodes[firstOfTier:]
+		err := forEachNode(ctx, l.Nodes[firstOfTier:], func(ctx context.Context, n *Node) error {
 			if n == p.provinceNode {
-				return l.startFirstNode(ctx, n, nil)
+				return l.startFirstNode(ctx, n, nil /* parent */)
 			}
 			if err := l.enrol(ctx, n, l.RunningNode(parentOf(n.Site)),
 				append(enforcementSettings(n), smallReserve, "store.off=true")...); err != nil {
@@ -102,7 +111,7 @@ func (p *provinceScenario) startSites(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		p.out.row([]string{"province", "cities", "counties"}[i], fmt.Sprintf("%d running", len(codes)),
+		p.out.row(tierNames[i], fmt.Sprintf("%d running", len(codes)),
 			formatDuration(time.Since(p.began)))
 	}
 	if err := p.awaitOnlineSites(ctx, len(l.Nodes)-1); err != nil {
@@ -153,7 +162,7 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 	fields := map[string]any{}
 	for i, name := range []string{"province", "county"} {
 		now := measureUsage(nodes[i])
-		// This is a percentage of one core, with two decimals.
+		// Compute the use of one core in whole hundredths of a percent, and convert that to percent.
 		cpuPercent := float64(10_000*(now.cpu-before[i].cpu)/idleDuration) / 100
 		p.out.row(siteLabel(nodes[i].Site), fmt.Sprintf("%d MB resident, and of a core", now.resident>>20),
 			fmt.Sprintf("%.1f %%", cpuPercent))
@@ -168,18 +177,19 @@ func (p *provinceScenario) measureIdle(ctx context.Context) error {
 // issuePolicies issues rules to every site, and then a block list.
 func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	p.out.beginStep("policy", "令", "The province issues rules and a block list to all", "政令下达：签发、中继、生效")
-	rules, err := p.issue(ctx, kindRules, p.rules, nil, "applied")
+	rules, err := p.issue(ctx, kindRules, p.rules, nil /* all sites */, "applied")
 	if err != nil {
 		return err
 	}
 	p.out.row(rules.label(), fmt.Sprintf("applied by the last of %d sites after", len(rules.states)),
 		formatDuration(rules.maxDelay))
-	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil, "")
+	block, err := p.issue(ctx, kindBlock, sampledata.BlockList(), nil /* all sites */, "" /* any final state */)
 	if err != nil {
 		return err
 	}
 	enforced := 0
 	for _, n := range p.counties {
+		// blockedEntries fails unless the node's kernel is enforcing a block list.
 		if _, err := p.blockedEntries(ctx, n.ID()); err == nil {
 			enforced++
 		}
@@ -195,23 +205,24 @@ func (p *provinceScenario) issuePolicies(ctx context.Context) error {
 	return nil
 }
 
-// attack replays the capture at every county.
+// attack replays the sample capture of attacks at every county, waits until the alerts have reached the province, and
+// then queries the whole tree.
 func (p *provinceScenario) attack(ctx context.Context) error {
 	p.out.beginStep("alerts", "烽", "Every county is attacked", "烽火传警：县区发现，省市即知")
 	if err := forEachNode(ctx, p.counties, p.detect); err != nil {
 		return err
 	}
-	b, err := p.reconciler.reconcile(ctx)
+	totals, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
-	p.out.row(fmt.Sprintf("%d alerts", b.Detected), "found in the traffic, and all at the province after",
+	p.out.row(fmt.Sprintf("%d alerts", totals.Detected), "found in the traffic, and all at the province after",
 		formatDuration(time.Since(p.out.stepStart)))
 	queryTime, err := p.querySubtree(ctx, len(p.lab.Nodes))
 	if err != nil {
 		return err
 	}
-	p.out.endStep(map[string]any{"alerts": b.Detected, "query_ms": ms(queryTime)})
+	p.out.endStep(map[string]any{"alerts": totals.Detected, "query_ms": ms(queryTime)})
 	return nil
 }
 
@@ -232,7 +243,9 @@ func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (t
 		return 0, fmt.Errorf("query the subtree: %w", err)
 	}
 	silent := slices.DeleteFunc(slices.Clone(r.Sites), func(a api.SiteAnswer) bool { return a.Status == "answered" })
-	if len(r.Sites) != len(p.lab.Nodes) || len(r.Sites)-len(silent) != wantAnswers {
+	listsAllSites := len(r.Sites) == len(p.lab.Nodes)
+	answers := len(r.Sites) - len(silent)
+	if !listsAllSites || answers != wantAnswers {
 		return 0, fmt.Errorf(
 			"query the subtree: %d of %d sites live, and the answer names %d, of which %d were silent: %v", wantAnswers,
 			len(p.lab.Nodes), len(r.Sites), len(silent), silent[:min(len(silent), 12)])
@@ -244,8 +257,8 @@ func (p *provinceScenario) querySubtree(ctx context.Context, wantAnswers int) (t
 	return r.Elapsed, nil
 }
 
-// killCounties kills some counties right after they have detected more alerts, queries the tree before they are known
-// to be offline, and restarts them.
+// killCounties kills some counties right after they have detected more alerts. It queries the tree before the province
+// has noticed the failures, waits until they show as offline, and restarts them. The step is named "dark".
 func (p *provinceScenario) killCounties(ctx context.Context) error {
 	dead := p.counties[:max(1, len(p.counties)/killOneIn)]
 	p.out.beginStep("dark",
@@ -281,10 +294,11 @@ func (p *provinceScenario) killCounties(ctx context.Context) error {
 	return nil
 }
 
-// reconcile compares every county's ledger with its city's and the province's, record by record.
-func (p *provinceScenario) reconcile(ctx context.Context) error {
+// compareLedgers compares every county's ledger with its city's and the province's, record by record. The step is named
+// "account".
+func (p *provinceScenario) compareLedgers(ctx context.Context) error {
 	p.out.beginStep("account", "账", "They are back, and the books are closed", "对账：产生 = 已上报")
-	b, err := p.reconciler.reconcile(ctx)
+	totals, err := p.reconciler.reconcile(ctx)
 	if err != nil {
 		return err
 	}
@@ -296,6 +310,7 @@ func (p *provinceScenario) reconcile(ctx context.Context) error {
 		"memory_mb": p.peakMemory >> 20,
 		"total_ms":  ms(time.Since(p.began)),
 	})
-	p.out.printSummary(b, b)
+	// totals is passed twice, as the text summary and as the JSON summary.
+	p.out.printSummary(totals, totals)
 	return nil
 }

@@ -13,14 +13,17 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Options configures Run.
+// Options configures Run. The demo starts a province, a city and counties as local processes. It first runs the
+// scenario, a scripted series of steps. It may then enter interactive mode, in which it simulates an ordinary day and
+// accepts commands.
 type Options struct {
-	Warning string // printed once the files have been read
+	Warning string // a message for Stderr, printed after the capture and the rules have been prepared
 
-	Once    bool     // exit after the scenario, even on a terminal
-	Small   bool     // one node per site; skip the scenario and run interactively until ctx ends
-	Bare    bool     // in interactive mode, add only traffic and cases: no other sample data or role accounts
-	Shape   Shape    // run the scenario for a whole province of this size
+	Once  bool // exit after the scenario, even on a terminal
+	Small bool // one node per site; skip the scenario and run interactively until ctx ends
+	// in interactive mode, create only traffic and cases, and omit the other sample data and the account for each role
+	Bare    bool
+	Shape   Shape    // if not zero, run the scenario for a whole province with this many cities and counties
 	Cities  int      // number of cities in interactive mode; 0 = 1
 	JSON    bool     // print one JSON object per step instead of text
 	Keep    bool     // keep the directory for inspection
@@ -29,12 +32,12 @@ type Options struct {
 	Program string   // program name shown in the suggested commands
 	Binary  string   // the program to start; "" = this one
 	Environ []string // added to every child's environment
-	Seed    uint64   // random seed of the relays
+	Seed    uint64   // random seed of the relays, which simulate the links between the sites
 
 	Stdin          io.Reader // commands in interactive mode, one per line; may be nil
 	Stdout, Stderr io.Writer
 	Getenv         func(string) string
-	OnLab          func(*Lab) // if set, called once with the lab before any node starts; for tests
+	OnLab          func(*Lab) // for tests; called once with the Lab (the set of node processes) before any starts
 }
 
 // StepError reports which step of the scenario failed.
@@ -49,16 +52,18 @@ func (e *StepError) Error() string { return "step " + e.Step + ": " + e.Err.Erro
 // Unwrap returns the cause.
 func (e *StepError) Unwrap() error { return e.Err }
 
-// Summary is the last object of --json.
+// Summary is the last JSON object that the demo prints with --json. The embedded Balance counts the alerts that were
+// detected, delivered, lost and duplicated.
 type Summary struct {
 	Balance
-	// from detection in the county to arrival at the province, without load
+	// UpstreamP50 and UpstreamP99 are percentiles of the milliseconds from detection in the county to arrival at the
+	// province, without load.
 	UpstreamP50 float64 `json:"up_ms_p50"`
 	UpstreamP99 float64 `json:"up_ms_p99"`
-	// from issuing the rule set to its application at the last node
+	// PolicyMS is the time from issuing the rule set to its application at the last node.
 	PolicyMS        float64 `json:"policy_ms"`
 	OfflineDetected int     `json:"offline_detected"` // alerts the county raised while it was cut off
-	// from restoring the link until all those alerts are at the province
+	// CatchUpMS is the time from restoring the link until all those alerts are at the province.
 	CatchUpMS float64      `json:"catch_up_ms"`
 	Query     QuerySummary `json:"query"`
 }
@@ -76,31 +81,33 @@ func Run(ctx context.Context, o Options) (err error) {
 	if o.Cities < 0 || o.Cities > len(cities()) {
 		return fmt.Errorf("the province has 1 to %d cities, not %d", len(cities()), o.Cities)
 	}
-	l, err := NewLab(LabConfig{Small: o.Small, Binary: o.Binary, Environ: o.Environ, Seed: o.Seed})
+	lab, err := NewLab(LabConfig{OneNodePerSite: o.Small, Binary: o.Binary, Environ: o.Environ, Seed: o.Seed})
 	if err != nil {
 		return err
 	}
 	defer func() {
-		l.keepDir = l.keepDir || o.Keep
-		err = errors.Join(err, l.Close())
+		lab.keepDir = lab.keepDir || o.Keep
+		err = errors.Join(err, lab.Close())
 		if o.Keep {
-			fmt.Fprintf(o.Stderr, "kept %s\n", l.Dir)
+			fmt.Fprintf(o.Stderr, "kept %s\n", lab.Dir)
 		}
 	}()
 	if o.OnLab != nil {
-		o.OnLab(l)
+		o.OnLab(lab)
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() { // ends with ctx, which ends with Run
 		select {
-		case <-l.Failed():
-			cancel(l.Failure())
+		case <-lab.Failed():
+			cancel(lab.Failure())
 		case <-ctx.Done():
 		}
 	}()
-	s := &scenario{opts: o, lab: l, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
-	defer s.wg.Wait() // the alert tails end with ctx
+	s := &scenario{opts: o, lab: lab, out: newPrinter(o.Stdout, o.JSON, o.Getenv), watcher: newWatcher()}
+	// Deferred calls run in reverse order, so the second cancel below stops the background goroutines before this waits
+	// for them.
+	defer s.wg.Wait() // s.wg counts the background goroutines, which end with ctx
 	defer cancel(nil)
 	if err := s.prepare(); err != nil {
 		return err
@@ -114,20 +121,22 @@ func Run(ctx context.Context, o Options) (err error) {
 			if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
 				err = cause
 			}
-			return &StepError{step.name, err}
+			return &StepError{Step: step.name, Err: err}
 		}
 	}
 	// Continue interactively only without Once, and then only with Small or on a terminal.
-	if o.Once || !o.Small && !terminal.IsTerminal(o.Stdout) {
+	interactive := !o.Once && (o.Small || terminal.IsTerminal(o.Stdout))
+	if !interactive {
 		return nil
 	}
+	// runInteractive never returns nil. Cancellation is its normal end, and anything else is a failure.
 	err = s.runInteractive(ctx)
 	if cause := context.Cause(ctx); errors.Is(cause, context.Canceled) {
 		return nil
 	} else if cause != nil {
 		err = cause
 	}
-	return &StepError{"after the story", err}
+	return &StepError{Step: "after the story", Err: err}
 }
 
 // prepare puts traffic and rules where the processes can read them.

@@ -16,12 +16,13 @@ import (
 	"fengsui/node/api"
 )
 
-// sampleLoader fills the pages of the province's console that the simulated traffic and cases leave empty. It uses only
-// the API, and every target that is scanned, checked or sent commands is one of the demo's own servers on loopback.
+// sampleLoader loads sample data for those console pages that the simulated traffic and cases leave empty. The demo
+// runs a tree of sites, and the console is that of the province site. The loader uses only the API. Every target that
+// it scans, checks or sends commands to is one of the demo's own servers on loopback.
 type sampleLoader struct {
-	lab            *Lab
-	top, county    *Node
-	closedIncident string // case number of the county's closed incident
+	lab                      *Lab
+	provinceNode, countyNode *Node
+	closedIncident           string // case number of the county's closed incident
 
 	demoCtx context.Context // lifetime of the servers and agents, which outlast the loading
 	running *sync.WaitGroup
@@ -31,16 +32,17 @@ type sampleLoader struct {
 const maxConcurrentSamples = 4
 
 // startSamples loads the sample data in the background, and sends the outcome once on the returned channel. If one part
-// fails, the other parts and the demo continue.
+// fails, the other parts and the demo continue. With the Bare option, no sample data is loaded and nothing is sent on
+// the channel.
 func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	done := make(chan error, 1)
 	if s.opts.Bare {
 		return done
 	}
-	x := &sampleLoader{
+	loader := &sampleLoader{
 		lab:            s.lab,
-		top:            s.lab.Site(province)[0],
-		county:         s.lab.Site(county)[0],
+		provinceNode:   s.lab.Site(province)[0],
+		countyNode:     s.lab.Site(county)[0],
 		closedIncident: s.closedIncident,
 		demoCtx:        demoCtx,
 		running:        &s.wg,
@@ -48,14 +50,14 @@ func (s *scenario) startSamples(demoCtx context.Context) <-chan error {
 	s.wg.Go(func() {
 		ctx, cancel := context.WithTimeout(demoCtx, stepTimeout)
 		defer cancel()
-		done <- x.fill(ctx)
+		done <- loader.fill(ctx)
 	})
 	return done
 }
 
 func (s *sampleLoader) fill(ctx context.Context) error {
 	parts := []step{
-		{"province", s.province},
+		{"province", s.loadProvinceNetwork},
 		{"websites", s.websites},
 		{"honeypots", s.honeypots},
 		{"hosts", s.hosts},

@@ -47,17 +47,18 @@ func servePortals(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// websites starts servePortals and registers its three websites for monitoring. s.top is a node of the province.
+// websites starts servePortals and registers its three websites for monitoring.
 func (s *sampleLoader) websites(ctx context.Context) error {
 	addr, err := s.listen(http.HandlerFunc(servePortals))
 	if err != nil {
 		return err
 	}
-	return websitemod.SaveWebsites(ctx, s.top.Client(),
-		website.Entry{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
-		website.Entry{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
-		website.Entry{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
-	)
+	return websitemod.SaveWebsites.Do(ctx, s.provinceNode.Client(),
+		api.BodyOf(websitemod.WebsiteList{Websites: []website.Entry{
+			{ID: "4400000001", Name: "省政务服务网", Unit: "政务服务中心", URL: "http://" + addr + "/"},
+			{ID: "4400000012", Name: "省教育信息网", Unit: "教育局", URL: "http://" + addr + "/education"},
+			{ID: "4400000035", Name: "省档案信息网", Unit: "档案馆", URL: "http://" + addr + "/archives"},
+		}}))
 }
 
 // scan authorises scanning of loopback, and starts a scan of the one port on which it has started a server.
@@ -67,17 +68,18 @@ func (s *sampleLoader) scan(ctx context.Context) error {
 		return err
 	}
 	host, port, _ := net.SplitHostPort(addr) // the listener's own address is always valid
-	c := s.top.Client()
-	if _, err := assetsmod.Authorise(ctx, c, scanpermit.Permit{
+	c := s.provinceNode.Client()
+	if _, err := assetsmod.Authorise.Call(ctx, c, api.BodyOf(scanpermit.Permit{
 		Reference: "资产探测授权书（演示）",
 		GrantedBy: "唐雅琴",
 		Targets:   []string{host},
 		Purposes:  []string{"inventory"},
 		Until:     time.Now().AddDate(0, 0, 30),
-	}); err != nil {
+	})); err != nil {
 		return err
 	}
-	return errorOnly(assetsmod.SaveScan(ctx, c, assets.Scan{Targets: []string{host}, Ports: asset.Ports(port)}))
+	return errorOnly(assetsmod.SaveScan.Call(ctx, c,
+		api.BodyOf(assets.Scan{Targets: []string{host}, Ports: asset.Ports(port)})))
 }
 
 // honeypots starts a web and a Redis honeypot on loopback, and sends each one a simulated attack.
@@ -89,11 +91,11 @@ func (s *sampleLoader) honeypots(ctx context.Context) error {
 	} {
 		pot := honeypot.Honeypot{Service: h.service, Listen: "127.0.0.1:0"}
 		pot.ID = h.name
-		if err := honeypotmod.SetHoneypot(ctx, s.top.Client(), pot); err != nil {
+		if err := honeypotmod.SetHoneypot.Do(ctx, s.provinceNode.Client(), api.BodyOf(pot)); err != nil {
 			return err
 		}
 		if err := poll(ctx, func() (bool, error) {
-			all, err := honeypotmod.Honeypots(ctx, s.top.Client())
+			all, err := honeypotmod.Honeypots.Call(ctx, s.provinceNode.Client(), api.NoInput{})
 			if i := slices.IndexFunc(all, func(pot honeypot.Honeypot) bool { return pot.ID == h.name }); i >= 0 {
 				pot = all[i]
 			}
@@ -159,26 +161,26 @@ func (s *sampleLoader) response(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	device := response.Device{Text: firewallProfile}
 	device.ID = "边界防火墙"
 	device.Address = "http://" + addr
-	if _, err := responsemod.SetDevice(ctx, c, device); err != nil {
+	if _, err := responsemod.SetDevice.Call(ctx, c, api.BodyOf(device)); err != nil {
 		return err
 	}
 	return errors.Join(
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
-			Act:      "block",
+		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
+			Action:   "block",
 			Target:   "198.51.100.88",
 			Duration: 24 * time.Hour,
 			Reason:   "批量利用政务网站漏洞，按橙色预警封禁",
-		})),
-		errorOnly(responsemod.SubmitOrders(ctx, c, response.Request{
-			Act:      "block",
+		}))),
+		errorOnly(responsemod.SubmitOrders.Call(ctx, c, api.BodyOf(response.Request{
+			Action:   "block",
 			Target:   "198.51.100.230",
 			Duration: 8 * time.Hour,
 			Reason:   "多次尝试通过 Redis 写入 SSH 公钥",
-		})),
+		}))),
 	)
 }
 
@@ -194,53 +196,58 @@ func (s *sampleLoader) files(ctx context.Context) error {
 	if err := errors.Join(err, z.Close()); err != nil {
 		return err
 	}
-	c := s.top.Client()
+	c := s.provinceNode.Client()
 	return errors.Join(
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+		errorOnly(filescanmod.AnalyzeSample.Call(ctx, c, api.BodyOf(filescanmod.SampleUpload{
 			Name:    "网站备份.sh",
 			Content: []byte("#!/bin/sh\ntar czf /srv/backup.tgz /srv/www\n"),
-		})),
-		errorOnly(filescanmod.AnalyzeSample(ctx, c, filescanmod.SampleUpload{
+		}))),
+		errorOnly(filescanmod.AnalyzeSample.Call(ctx, c, api.BodyOf(filescanmod.SampleUpload{
 			Name:    "年终补贴通知.pdf.bat.gz",
 			Content: packed.Bytes(),
-		})),
+		}))),
 	)
 }
 
-// business issues a business system's policy and sends its log. It needs the syslog input that sampleLoader.province
-// adds.
-func (s *sampleLoader) business(ctx context.Context) error {
+// loadBusinessSystem issues the policy that describes a sample business system, and sends that system's log. Both come
+// from package day, which generates a day of simulated activity. The log goes to the syslog input that
+// sampleLoader.province adds.
+func (s *sampleLoader) loadBusinessSystem(ctx context.Context) error {
 	const name = "benefits"
-	if _, err := s.top.Client().IssuePolicy(ctx, api.PolicyRequest{
+	if _, err := s.provinceNode.Client().IssuePolicy(ctx, api.PolicyRequest{
 		Kind: "business",
 		Name: name,
 		Body: []byte(day.Benefits),
 	}); err != nil {
 		return err
 	}
-	if err := s.top.awaitPolicy(ctx, name); err != nil {
+	if err := s.provinceNode.awaitPolicy(ctx, name); err != nil {
 		return err
 	}
-	return s.top.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
+	return s.provinceNode.sendSyslog(ctx, provinceDay().BusinessLog(time.Now()))
 }
 
 // data registers an API as a data source, and replays traffic to it every 15 seconds until a data asset is discovered.
 func (s *sampleLoader) data(ctx context.Context) error {
+	// site generates the province's simulated traffic.
 	site := provinceDay()
 	source := datasec.Source{Kind: "api", Address: site.API().String()}
 	source.ID = "社保查询接口"
-	c := s.top.Client()
-	if err := datasecmod.SaveDataSource(ctx, c, source); err != nil {
+	c := s.provinceNode.Client()
+	if err := datasecmod.SaveDataSource.Do(ctx, c, api.BodyOf(source)); err != nil {
 		return err
 	}
 	// The sensor picks up a new source after a short delay, and reports an endpoint shortly after it has seen it.
 	var replayed time.Time
 	return poll(ctx, func() (bool, error) {
-		if found, err := datasecmod.DataAssets(ctx, c, datasec.Filter{Limit: 1}); err != nil || found.Total > 0 ||
-			time.Since(replayed) < 15*time.Second {
+		found, err := datasecmod.DataAssets.Call(ctx, c, datasec.Filter{Limit: 1})
+		if err != nil || found.Total > 0 {
 			return found.Total > 0, err
 		}
+		if time.Since(replayed) < 15*time.Second {
+			return false, nil
+		}
 		replayed = time.Now()
-		return false, s.replay(ctx, s.top, "api", site.APITraffic(replayed).Pcap())
+		return false, s.replay(ctx, s.provinceNode, "api", site.APITraffic(replayed).Pcap())
 	})
 }

@@ -9,7 +9,8 @@ import (
 	"fengsui/node/api"
 )
 
-// scenario holds the state of one run of the demo.
+// scenario holds the state of one run of the demo. The demo runs a tree of sites with three tiers: a province, a city
+// below it, and counties below the city. A tail is a live subscription to a site's alerts.
 type scenario struct {
 	opts    Options
 	lab     *Lab
@@ -20,11 +21,12 @@ type scenario struct {
 	rules   []byte
 
 	mu            sync.Mutex
-	raised        uint64 // alert records that the replays wrote to the county's ledger
+	raisedAlerts  uint64 // alert records that the replays wrote to the county's ledger
 	alertsPerPass int    // alert records from one replay of the capture
 
-	blocked []string // entries blocked in the county's kernel, as read back
-	// reconciledAlerts is the number of the county's alert records in the latest reconciliation of a site's streams.
+	blocked []string // entries of the county's kernel block list, as read back from it
+	// reconciledAlerts is the number of the county's alert records that the latest reconciliation found. A
+	// reconciliation checks that a site holds all the records that their origin has written.
 	reconciledAlerts uint64
 
 	closedIncident string // case number of the county's closed incident
@@ -37,8 +39,10 @@ type step struct {
 	run  func(context.Context) error
 }
 
-// steps returns the steps that the options select. demoCtx lasts for the whole demo, unlike the context of a step.
+// steps returns the steps that the options select. Each name identifies its step in the output. demoCtx lasts for the
+// whole demo, unlike the context of a step.
 func (s *scenario) steps(demoCtx context.Context) []step {
+	// A non-zero Shape gives a number of cities and counties. It selects a different demo, that of a whole province.
 	if s.opts.Shape != (Shape{}) {
 		return s.provinceSteps()
 	}
@@ -53,17 +57,17 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
 		return []step{
 			{"start", withTimeout(buildTree)},
-			{"policy", withTimeout(s.policy)},
-			{"block", withTimeout(s.block)},
+			{"policy", withTimeout(s.issueRulesStep)},
+			{"block", withTimeout(s.blockAttackersStep)},
 		}
 	}
 	return []step{
 		{"start", withTimeout(s.start)},
 		{"follow", withTimeout(func(ctx context.Context) error { return s.startTails(demoCtx, ctx) })},
-		{"policy", withTimeout(s.policy)},
+		{"policy", withTimeout(s.issueRulesStep)},
 		{"alerts", withTimeout(s.alerts)},
 		{"logs", withTimeout(s.logs)},
-		{"block", withTimeout(s.block)},
+		{"block", withTimeout(s.blockAttackersStep)},
 		{"cut", withTimeout(s.cutLink)},
 		{"heal", withTimeout(s.restoreLink)},
 		{"leader", withTimeout(s.killLeader)},
@@ -72,14 +76,16 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 	}
 }
 
-// start builds the tree of sites through the real registration.
+// start builds the tree of sites. Each site joins as it would in production: it is invited, requests enrolment, and is
+// approved by its parent.
 func (s *scenario) start(ctx context.Context) error {
+	// The arguments are the step's name and its title, each in English and Chinese.
 	s.out.beginStep("start", "起", "Eight nodes start, and earn their place in the tree", "建站：邀请、登记、审批、入网")
 	durations, err := s.lab.BuildTree(ctx)
 	if err != nil {
 		return err
 	}
-	sites := map[string]float64{}
+	millisBySite := map[string]float64{}
 	for _, site := range []struct{ branch, code, what string }{
 		{"", province, "root of trust; three nodes vote"},
 		{"└ ", city, "invited, asked, approved by the province; three nodes vote"},
@@ -87,9 +93,9 @@ func (s *scenario) start(ctx context.Context) error {
 		{"  └ ", siblingCounty, "invited, asked, approved by the city"},
 	} {
 		s.out.row(site.branch+siteLabel(site.code), site.what, formatDuration(durations[site.code]))
-		sites[site.code] = ms(durations[site.code])
+		millisBySite[site.code] = ms(durations[site.code])
 	}
-	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": sites})
+	s.out.endStep(map[string]any{"processes": len(s.lab.Nodes), "dir": s.lab.Dir, "sites_ms": millisBySite})
 	return nil
 }
 
@@ -114,17 +120,18 @@ func (s *scenario) startTails(demoCtx, ctx context.Context) error {
 	return nil
 }
 
-// replay runs the capture through the county's detection passes times, each as a separate job with its own state. It
-// returns when all their alerts are in the county's ledger.
+// replay runs the capture through the county's detection, repeating it passes times. Each pass is a separate job with
+// its own state. replay returns the number of alerts raised, once all of them are in the county's ledger.
 func (s *scenario) replay(ctx context.Context, passes int, speed float64) (int, error) {
 	total := 0
 	for range passes {
+		// Rebase shifts the packet times so that the capture begins now.
 		r, err := s.lab.Site(county)[0].replay(ctx, api.ReplayRequest{Path: s.pcap, Speed: speed, Rebase: true})
 		if err != nil {
 			return total, err
 		}
 		s.mu.Lock()
-		s.raised += r.Alerts
+		s.raisedAlerts += r.Alerts
 		s.mu.Unlock()
 		total += int(r.Alerts)
 	}
@@ -147,14 +154,16 @@ func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, 
 
 // awaitEqualLedgers waits until the county's records are at all three tiers, and compares the ledgers by record ID.
 func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, error) {
-	own, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
+	countyIDs, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
 	if err != nil {
 		return ledgerComparison{}, err
 	}
 	for _, tier := range []int{tierCounty, tierCity, tierProvince} {
-		if err := s.watcher.wait(ctx, tier, len(own)); err != nil {
+		// The watcher collects the alerts that the tails deliver.
+		if err := s.watcher.wait(ctx, tier, len(countyIDs)); err != nil {
 			n, _ := s.watcher.count(tier)
-			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w", len(own),
+			return ledgerComparison{}, fmt.Errorf("wait for the county's %d records at %s, %d are there: %w",
+				len(countyIDs),
 				[]string{county, city, province}[tier], n, err)
 		}
 	}
@@ -166,17 +175,18 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 	if err != nil {
 		return ledgerComparison{}, err
 	}
-	diff := compareLedgers(own, cityIDs, provinceIDs)
+	diff := compareLedgers(countyIDs, cityIDs, provinceIDs)
 	s.mu.Lock()
-	raised := int(s.raised)
+	raised := int(s.raisedAlerts)
 	s.mu.Unlock()
 	// The county's own ledger must hold exactly the alerts that the replays raised.
 	if raised != diff.county {
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)
 	}
-	// An alert that a tail delivered more than once at one tier is a duplicate too.
-	for _, tracked := range s.watcher.since(0) {
+	// An alert that a tail delivered more than once at one tier is a duplicate too. alertsFrom(0) returns all the
+	// alerts that the watcher has tracked, and seenCount has one count for each tier.
+	for _, tracked := range s.watcher.alertsFrom(0) {
 		for _, n := range tracked.seenCount {
 			if n > 1 {
 				diff.duplicated++

@@ -7,53 +7,60 @@ import (
 	"time"
 )
 
-// killLeader kills the province's leader in the middle of a burst of alerts.
+// killLeader kills the leader node of the province in the middle of a burst of alerts. The demo has three tiers of
+// sites: the county raises the alerts, and they travel through the city to the province. killLeader then checks that
+// the ledgers, the sites' replicated databases, all hold the same alerts. Finally it checks that the restarted node
+// catches up.
 func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.beginStep("leader", "折", "The province's leader is killed in the middle of a burst", "折将：省级主节点被杀，不丢不重")
+	// A pass is one replay of the capture file. Use enough passes to raise minBurstAlerts alerts.
 	passes := min(maxBurstPasses, minBurstAlerts/max(1, s.alertsPerPass)+1)
-	before, _ := s.watcher.count(tierProvince)
+	countBefore, _ := s.watcher.count(tierProvince)
 	began := time.Now()
-	burst := make(chan error, 1)
-	go func() { _, err := s.replay(ctx, passes, 0); burst <- err }() // waited for below
+	burstResult := make(chan error, 1)
+	// Replay in the background. Speed 0 means as fast as possible. Every return below waits for the replay to end, by
+	// receiving from burstResult.
+	go func() { _, err := s.replay(ctx, passes, 0); burstResult <- err }()
 	// Let a quarter of the burst arrive before killing the leader.
-	err := s.watcher.wait(ctx, tierProvince, before+max(1, passes*s.alertsPerPass/4))
+	err := s.watcher.wait(ctx, tierProvince, countBefore+max(1, passes*s.alertsPerPass/4))
 	if err != nil {
-		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burst)
+		return errors.Join(fmt.Errorf("wait for the burst to reach the province: %w", err), <-burstResult)
 	}
 	leader, err := s.leaderOf(ctx, province, nil)
 	if err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
 	countAtKill, _ := s.watcher.count(tierProvince)
 	if err := leader.Kill(); err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
 	killed := time.Now()
-	next, err := s.leaderOf(ctx, province, leader)
+	newLeader, err := s.leaderOf(ctx, province, leader)
 	if err != nil {
-		return errors.Join(err, <-burst)
+		return errors.Join(err, <-burstResult)
 	}
-	elected := time.Since(killed)
+	electionTime := time.Since(killed)
 	s.out.row(leader.ID(),
-		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-before), "")
-	s.out.row(next.ID(), "leads after", formatDuration(elected))
+		fmt.Sprintf("killed (-9) with %d of the burst's alerts at the province", countAtKill-countBefore), "")
+	s.out.row(newLeader.ID(), "leads after", formatDuration(electionTime))
 	if err := s.watcher.wait(ctx, tierProvince, countAtKill+1); err != nil {
-		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burst)
+		return errors.Join(fmt.Errorf("wait for records after the election: %w", err), <-burstResult)
 	}
-	if err := <-burst; err != nil {
+	if err := <-burstResult; err != nil {
 		return err
 	}
-	diff, err := s.awaitEqualLedgers(ctx)
+	ledgers, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
 	burstTime := time.Since(began)
-	burstAlerts := diff.province - before
+	burstAlerts := ledgers.province - countBefore
 	s.out.row(fmt.Sprintf("%d alerts", burstAlerts),
 		fmt.Sprintf("raised and carried up two tiers through it: %.0f a second",
 			float64(burstAlerts)/burstTime.Seconds()),
 		formatDuration(burstTime))
-	s.printLedgersEqual(diff)
+	s.printLedgersEqual(ledgers)
+	// A smaller burst is acceptable only if the number of passes was capped.
 	if burstAlerts < minBurstAlerts && passes < maxBurstPasses {
 		return fmt.Errorf("the burst was %d alerts, want %d", burstAlerts, minBurstAlerts)
 	}
@@ -63,7 +70,7 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	}
 	err = poll(ctx, func() (bool, error) {
 		ids, err := s.countyAlertIDs(ctx, leader)
-		return len(ids) == diff.province, err
+		return len(ids) == ledgers.province, err
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s has caught up: %w", leader.ID(), err)
@@ -72,14 +79,14 @@ func (s *scenario) killLeader(ctx context.Context) error {
 	s.out.row(leader.ID(), "started again, and holds everything after", formatDuration(catchUpTime))
 	s.out.endStep(map[string]any{
 		"killed":      leader.ID(),
-		"leads":       next.ID(),
-		"election_ms": ms(elected),
+		"leads":       newLeader.ID(),
+		"election_ms": ms(electionTime),
 		"burst":       burstAlerts,
 		"burst_ms":    ms(burstTime),
 		"rejoin_ms":   ms(catchUpTime),
-		"county":      diff.county,
-		"city":        diff.city,
-		"province":    diff.province,
+		"county":      ledgers.county,
+		"city":        ledgers.city,
+		"province":    ledgers.province,
 	})
 	return nil
 }
@@ -109,10 +116,12 @@ func (s *scenario) leaderOf(ctx context.Context, site string, exclude *Node) (*N
 	return found, nil
 }
 
-// checkReconciliation checks that the ledgers are equal and that the counts of every stream add up.
+// checkReconciliation checks that the ledgers are equal, and that the counts of every stream add up. At the county and
+// at the city, each record that was produced must be either delivered to the parent or pending. It waits until no
+// record is pending.
 func (s *scenario) checkReconciliation(ctx context.Context) error {
 	s.out.beginStep("account", "账", "The books are closed", "对账：产生 = 已上报 + 待上报")
-	diff, err := s.awaitEqualLedgers(ctx)
+	ledgers, err := s.awaitEqualLedgers(ctx)
 	if err != nil {
 		return err
 	}
@@ -125,6 +134,7 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			if err != nil {
 				return false, err
 			}
+			// Discard the results of the previous poll.
 			siteStreams = nil
 			s.reconciledAlerts = 0
 			for _, stream := range b.Streams {
@@ -146,7 +156,8 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 						"delivered": stream.Delivered,
 						"pending":   stream.Pending,
 					})
-					if stream.Class == "alert" || stream.Class == "alarm" { // the other classes are not alerts
+					// Alerts have two record classes: "alarm" for urgent ones, and "alert" for the rest.
+					if stream.Class == "alert" || stream.Class == "alarm" { // other classes are not counted
 						s.reconciledAlerts += stream.Produced
 					}
 				}
@@ -161,12 +172,12 @@ func (s *scenario) checkReconciliation(ctx context.Context) error {
 			fmt.Sprintf("produced %d = delivered %d + pending 0", s.reconciledAlerts, s.reconciledAlerts),
 			"balanced")
 	}
-	s.printLedgersEqual(diff)
-	s.summary.Detected = diff.county
-	s.summary.City = diff.city
-	s.summary.Province = diff.province
-	s.summary.Lost = diff.lost
-	s.summary.Duplicated = diff.duplicated
+	s.printLedgersEqual(ledgers)
+	s.summary.Detected = ledgers.county
+	s.summary.City = ledgers.city
+	s.summary.Province = ledgers.province
+	s.summary.Lost = ledgers.lost
+	s.summary.Duplicated = ledgers.duplicated
 	s.out.endStep(map[string]any{"lanes": streams})
 	s.out.printSummary(s.summary.Balance, s.summary)
 	return nil

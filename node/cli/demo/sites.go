@@ -14,8 +14,9 @@ const (
 	siblingCounty = "440111"
 )
 
-// guangdong has a line for each city with its counties, each as code and name, in the order in which the demo adds
-// them: the first few lie far apart on the map.
+// guangdong has one line for each city: the city, followed by its counties. Each site is written as its code directly
+// followed by its name. The lines are in the order in which the demo adds the cities, and the first few cities lie far
+// apart on the map.
 //
 //go:embed guangdong.txt
 var guangdong string
@@ -30,15 +31,15 @@ func cities() (codes []string) {
 	return codes
 }
 
-// counties returns the county codes of the first ofCities cities: the first county of each city, then the second of
+// counties returns the county codes of the first cityCount cities: the first county of each city, then the second of
 // each, and so on.
-func counties(ofCities int) (codes []string) {
-	lines := strings.Split(guangdong, "\n")[:ofCities]
-	for rank, more := 1, true; more; rank++ {
+func counties(cityCount int) (codes []string) {
+	lines := strings.Split(guangdong, "\n")[:cityCount]
+	for column, more := 1, true; more; column++ {
 		more = false
 		for _, line := range lines {
-			if sites := strings.Fields(line); rank < len(sites) {
-				codes = append(codes, sites[rank][:codeDigits])
+			if sites := strings.Fields(line); column < len(sites) {
+				codes = append(codes, sites[column][:codeDigits])
 				more = true
 			}
 		}

@@ -20,15 +20,17 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Account groups at each site. The duty room holds all roles of its tier, so that one user can act in every role of the
-// emergency plan.
+// These are the two groups of user accounts at each site. They grant no permissions. They only link accounts to units,
+// which are the organizations in the site's directory.
 const (
 	staffGroup = "duty-room"
 	unitGroup  = "service-centre"
 )
 
-// units is a CSV table of organizational units. The placeholder takes the duty room's roles.
-const units = `id,name,roles,group
+// unitsCSVFormat is a CSV table of units. The column "roles" lists a unit's roles in the emergency response plan, which
+// are unrelated to the roles of accounts. The placeholder takes the duty room's roles. The duty room gets all the roles
+// that the site has to fill, so that one user can act in each of them.
+const unitsCSVFormat = `id,name,roles,group
 duty-room,网络安全应急办,%s,` + staffGroup + `
 service-centre,政务服务中心,成员单位;资产管理单位,` + unitGroup + `
 education,教育局,成员单位;资产管理单位,
@@ -38,9 +40,10 @@ archives,档案馆,资产管理单位,
 finance,财政局,成员单位;资产管理单位,
 `
 
-// persons is a CSV table of staff. The two placeholders take the account names of the duty officer and of the unit's
-// responder. The phone numbers begin with 100, which no carrier assigns.
-const persons = `name,unit,title,phone,filed,deputy,account
+// personsCSVFormat is a CSV table of staff. The column "filed" indicates whether a person is registered as the unit's leader
+// or as its responder (the contact for incidents). The two placeholders take the account names of the duty officer and
+// of the unit's responder. The phone numbers begin with 100, which no carrier assigns.
+const personsCSVFormat = `name,unit,title,phone,filed,deputy,account
 罗文斌,duty-room,副主任,10000000101,leader,许静,
 许静,duty-room,科长,10000000102,,罗文斌,
 陈志远,duty-room,值班员,10000000103,responder,江晨,%s
@@ -70,18 +73,21 @@ const persons = `name,unit,title,phone,filed,deputy,account
 func (s *scenario) setUpStaff(ctx context.Context) error {
 	for _, code := range []string{province, city, county, siblingCounty} {
 		c := s.lab.Site(code)[0].Client()
-		err := importDirectory(ctx, c, code, !s.opts.Bare)
+		linkRoleAccounts := !s.opts.Bare // a bare demo has no example accounts for the user roles
+		err := importDirectory(ctx, c, code, linkRoleAccounts)
 		if err == nil {
 			err = setUpRoster(ctx, c)
 		}
 		if err == nil && (code == county || code == siblingCounty) {
-			_, err = vulnmgmtmod.ImportVulnerabilities(ctx, c,
-				vulnmgmt.Upload{Content: day.New(code, siteName(code), 0).Scan()})
+			// Package day simulates a site's network. Only its vulnerability scan report is needed here.
+			scanReport := day.New(code, siteName(code), 0 /* no traffic is generated */).Scan()
+			_, err = vulnmgmtmod.ImportVulnerabilities.Call(ctx, c, api.BodyOf(vulnmgmt.Upload{Content: scanReport}))
 		}
-		if drop := filepath.Join(s.lab.Dir, "notices", code); err == nil {
-			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: drop}}
-			channel.ID = "交换目录"
-			err = errors.Join(os.MkdirAll(drop, 0o700), dispatchmod.SaveChannel(ctx, c, channel))
+		if err == nil {
+			noticeDir := filepath.Join(s.lab.Dir, "notices", code)
+			channel := notify.Channel{Gateway: gateway.Gateway{Kind: gateway.File, Address: noticeDir}}
+			channel.ID = "交换目录" // "exchange directory"
+			err = errors.Join(os.MkdirAll(noticeDir, 0o700), dispatchmod.SaveChannel.Do(ctx, c, api.BodyOf(channel)))
 		}
 		if err != nil {
 			return fmt.Errorf("set up the staff of %s: %w", siteLabel(code), err)
@@ -95,18 +101,19 @@ func addGroups(ctx context.Context, c *api.Client) error {
 		c.SetGroup(ctx, user.Group{Name: unitGroup, Roles: []user.Role{}}))
 }
 
-// importDirectory imports a site's units and persons, and a county's assets. If everyRole is set, the province's
-// persons are linked to the accounts of roleAccounts.
-func importDirectory(ctx context.Context, c *api.Client, code string, everyRole bool) error {
-	directory, err := dispatchmod.Directory(ctx, c, "")
+// importDirectory imports a site's units and persons, and a county's assets. If linkRoleAccounts is set, the province's
+// persons are linked to the demo's example accounts for the user roles (roleAccounts).
+func importDirectory(ctx context.Context, c *api.Client, code string, linkRoleAccounts bool) error {
+	// An empty Site selects the site that c is connected to.
+	directory, err := dispatchmod.Directory.Call(ctx, c, dispatchmod.DirectoryInput{Site: ""})
 	if err = errors.Join(err, addGroups(ctx, c)); err != nil {
 		return err
 	}
-	var roles []string
+	var planRoles []string
 	for _, r := range directory.Roles {
-		// MustFill marks the roles that belong to this site's tier.
+		// MustFill marks the emergency plan's roles that this site has to fill, which are those of its own tier.
 		if r.MustFill {
-			roles = append(roles, r.Role)
+			planRoles = append(planRoles, r.Role)
 		}
 	}
 	officer, responder := "", ""
@@ -124,19 +131,22 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 			return err
 		}
 	}
-	// Each pair is a table's name and its CSV text.
-	tables := [][2]string{
-		{"units", fmt.Sprintf(units, strings.Join(roles, ";"))},
-		{"persons", fmt.Sprintf(persons, officer, responder)},
+	personsCSV := fmt.Sprintf(personsCSVFormat, officer, responder)
+	if code == province && linkRoleAccounts {
+		personsCSV = withAccounts(personsCSV)
 	}
-	if code == province && everyRole {
-		tables[1][1] = withAccounts(tables[1][1])
+	type table struct{ name, csv string }
+	tables := []table{
+		{name: "units", csv: fmt.Sprintf(unitsCSVFormat, strings.Join(planRoles, ";"))},
+		{name: "persons", csv: personsCSV},
 	}
 	if code == county || code == siblingCounty {
-		tables = append(tables, [2]string{"assets", day.New(code, siteName(code), 0).Inventory()})
+		site := day.New(code, siteName(code), 0 /* no traffic is generated */)
+		tables = append(tables, table{name: "assets", csv: site.Inventory()})
 	}
 	for _, t := range tables {
-		result, err := dispatchmod.ImportEntries(ctx, c, t[0], dispatchmod.TableImport{Content: []byte(t[1])})
+		result, err := dispatchmod.ImportEntries(t.name).Call(ctx, c,
+			api.BodyOf(dispatchmod.TableImport{Content: []byte(t.csv)}))
 		if err != nil {
 			return err
 		}
@@ -147,13 +157,15 @@ func importDirectory(ctx context.Context, c *api.Client, code string, everyRole 
 	return nil
 }
 
-// setUpRoster sets a roster that leaves one night a week without an analyst, and puts the demo's officer on duty for
-// the current shift.
+// setUpRoster sets a roster with a day shift and a night shift, which leaves one night a week without an analyst. It
+// then puts the demo's officer on duty for the current shift, and writes two example handover notes.
 func setUpRoster(ctx context.Context, c *api.Client) error {
-	// Each of turns is the comma-separated rotation of persons for one post, in the order of duty.Posts.
-	shift := func(name, start string, turns ...string) duty.Shift {
+	// shift builds a shift from one rotation for each post. The posts are leader, officer, analyst and backup, in that
+	// order. A rotation is a comma-separated list of the persons who take turns. An empty name leaves that turn
+	// unstaffed.
+	shift := func(name, start string, rotations ...string) duty.Shift {
 		s := duty.Shift{Name: name, Start: start}
-		for i, persons := range turns {
+		for i, persons := range rotations {
 			s.Assignments = append(s.Assignments, duty.Assignment{
 				Post:    duty.Posts()[i],
 				Persons: strings.Split(persons, ","),
@@ -162,13 +174,18 @@ func setUpRoster(ctx context.Context, c *api.Client) error {
 		return s
 	}
 	return errors.Join(
-		dispatchmod.SetRoster(ctx, c,
-			duty.Roster{From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly), Shifts: []duty.Shift{
-				shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
-				shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
-			}}),
-		dispatchmod.SwapDuty(ctx, c, duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"}),
-		dispatchmod.WriteDutyNote(ctx, c, dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"}),
+		dispatchmod.SetRoster.Do(ctx, c,
+			api.BodyOf(duty.Roster{
+				From: time.Now().In(duty.Zone).AddDate(0, 0, -14).Format(time.DateOnly),
+				Shifts: []duty.Shift{
+					shift("白班", "08:00", "罗文斌,许静", "陈志远,江晨", "方慧,韩雪", "郑凯"),
+					shift("夜班", "20:00", "罗文斌,许静", "马骏,吴绍华", "苏晴,,苏晴,丁宁,苏晴,丁宁,丁宁", "郑凯"),
+				},
+			})),
+		dispatchmod.SwapDuty.Do(ctx, c, api.BodyOf(duty.Swap{Start: time.Now(), Post: duty.Officer, Person: "陈志远"})),
+		dispatchmod.WriteDutyNote.Do(ctx, c,
+			api.BodyOf(dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "档案馆尚未备案负责人，已催办一次"})),
+		dispatchmod.WriteDutyNote.Do(ctx, c,
+			api.BodyOf(dispatchmod.DutyLine{Kind: duty.KindHandover, Text: "明晚夜班缺一名分析员，请带班领导安排"})),
 	)
 }

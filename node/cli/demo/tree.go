@@ -17,10 +17,12 @@ import (
 	"fengsui/node/config"
 )
 
-// BuildTree builds the scenario's tree through the real registration: a province and a city of three nodes each, and
-// two counties of one node each. Each site reaches its parent through a relay, and the first county may enforce block
-// lists in its own namespace. BuildTree returns when all sites have their voters and all links are online, with the
-// time that each site took.
+// BuildTree builds the demo's tree of sites by the same enrolment steps as a real installation. The tree has a province
+// and a city of three nodes each, and two counties of one node each. Each site reaches its parent through a relay,
+// which forwards the traffic between them. The first county may enforce block lists in its own network namespace.
+//
+// BuildTree returns when all nodes are Raft voters and all links are online. The result gives, by site code, how long
+// it took until all nodes of the site were started.
 func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	for _, site := range []struct {
 		code  string
@@ -31,7 +33,7 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		{county, []string{"n1"}},
 		{siblingCounty, []string{"n1"}},
 	} {
-		if l.small {
+		if l.oneNodePerSite {
 			site.names = site.names[:1]
 		}
 		if _, err := l.ReserveNodes(site.code, site.names...); err != nil {
@@ -44,7 +46,7 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 	began := time.Now()
 	var mu sync.Mutex
 	durations := map[string]time.Duration{}
-	done := func(site string, err error) error {
+	recordStarted := func(site string, err error) error {
 		mu.Lock()
 		defer mu.Unlock()
 		durations[site] = time.Since(began)
@@ -54,19 +56,19 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 		return nil, err
 	}
 	g, groupCtx := errgroup.WithContext(ctx)
-	g.Go(func() error { return done(province, l.startOtherNodes(groupCtx, province)) })
+	g.Go(func() error { return recordStarted(province, l.startOtherNodes(groupCtx, province)) })
 	g.Go(func() error {
 		if err := l.startFirstNode(groupCtx, l.Site(city)[0], l.Site(province)[0]); err != nil {
 			return err
 		}
-		g.Go(func() error { return done(city, l.startOtherNodes(groupCtx, city)) })
+		g.Go(func() error { return recordStarted(city, l.startOtherNodes(groupCtx, city)) })
 		g.Go(func() error {
-			return done(county,
+			return recordStarted(county,
 				l.startFirstNode(groupCtx, l.Site(county)[0], l.Site(city)[0],
 					enforcementSettings(l.Site(county)[0])...))
 		})
 		g.Go(func() error {
-			return done(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
+			return recordStarted(siblingCounty, l.startFirstNode(groupCtx, l.Site(siblingCounty)[0], l.Site(city)[0]))
 		})
 		return nil
 	})
@@ -87,12 +89,14 @@ func (l *Lab) BuildTree(ctx context.Context) (map[string]time.Duration, error) {
 }
 
 // enforcementSettings returns the settings that let a county enforce block lists in its own network namespace. That
-// works as root, or if the kernel allows user namespaces.
+// works as root, or if the kernel allows user namespaces. In the latter case, it also sets n.userns, so that the node
+// starts in a user namespace.
 func enforcementSettings(n *Node) []string {
 	if runtime.GOOS != "linux" {
 		return nil
 	}
 	if os.Geteuid() != 0 {
+		// Test for user namespaces by running the short-lived command `fengsui version` in one.
 		n.userns = userNamespaces(n.lab.command("version"))
 	}
 	return []string{"enforce.mode=nftables", "enforce.namespace=private"}
@@ -111,12 +115,13 @@ func (l *Lab) startFirstNode(ctx context.Context, n, parent *Node, settings ...s
 	settings = append(settings, aggregationWindowSetting, "console.listen=127.0.0.1:0",
 		"console.plain=true", loopbackWebsites)
 	if parent == nil {
+		// The root site needs no invitation token.
 		if err := l.Init(ctx, n, siteName(n.Site), "", settings...); err != nil {
 			return err
 		}
 		return n.Start(ctx)
 	}
-	// Reach the parent through the relay. Fronts returns the relay's own addresses.
+	// Reach the parent through the relay, at the addresses on which the relay listens (Fronts).
 	settings = append(settings, "parent.via="+strings.Join(l.Relays[n.Site].Fronts(), ","))
 	settings = append(settings, "evidence.dir="+filepath.Join(n.Data, "evidence"), "evidence.ring=8MiB")
 	if err := l.enrol(ctx, n, parent, settings...); err != nil {
@@ -158,17 +163,18 @@ func (l *Lab) accessLog() string { return filepath.Join(l.Dir, "access.log") }
 // writeSiteConfig writes a node's zones and assets. For the county, it also configures inputs for the web server's log
 // and for syslog.
 func (l *Lab) writeSiteConfig(n *Node) error {
+	// Only the zones and assets of the simulated site are needed, so its rate of attacks is 0.
 	site := day.New(n.Site, siteName(n.Site), 0)
-	more := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
+	extraConfig := "\nzones_file: zones.txt\nassets_file: assets.txt\n"
 	if n.Site == county {
-		more += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
+		extraConfig += fmt.Sprintf("inputs:\n  - {type: file, name: web, paths: [%q], pack: nginx, every: 50ms}\n",
 			l.accessLog())
-		more += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
+		extraConfig += "  - {type: syslog, name: hosts, listen: '127.0.0.1:0', protocol: tcp}\n"
 	}
 	return errors.Join(
 		appendTo(filepath.Join(n.Data, "zones.txt"), site.Zones()),
 		appendTo(filepath.Join(n.Data, "assets.txt"), site.Assets()),
-		appendTo(filepath.Join(n.Data, config.FileName), []byte(more)),
+		appendTo(filepath.Join(n.Data, config.FileName), []byte(extraConfig)),
 	)
 }
 
@@ -201,7 +207,7 @@ func (l *Lab) startOtherNodes(ctx context.Context, site string) error {
 
 // AwaitHealthy waits until a node is running, sees all nodes of its site alive and voting, and knows a leader.
 func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
-	size := len(l.Site(n.Site))
+	nodeCount := len(l.Site(n.Site))
 	err := poll(ctx, func() (bool, error) {
 		st, err := n.Client().Status(ctx)
 		if err != nil {
@@ -213,7 +219,7 @@ func (l *Lab) AwaitHealthy(ctx context.Context, n *Node) error {
 				voters++
 			}
 		}
-		return st.State == "running" && voters == size && st.Cluster.Leader != "", nil
+		return st.State == "running" && voters == nodeCount && st.Cluster.Leader != "", nil
 	})
 	if err != nil {
 		return fmt.Errorf("wait until %s is a full member of its site: %w", n.ID(), err)
@@ -238,7 +244,8 @@ func (l *Lab) AwaitLink(ctx context.Context, parent, child, want string) error {
 	return nil
 }
 
-// RunningNode returns a running node of a site. It returns the first node only if no other is running.
+// RunningNode returns the last node of a site that is running. If none of the others is running, it returns the site's
+// first node, without checking that one.
 func (l *Lab) RunningNode(site string) *Node {
 	nodes := l.Site(site)
 	for i := len(nodes) - 1; i > 0; i-- {

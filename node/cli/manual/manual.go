@@ -27,11 +27,13 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 		}
 		queue = append(queue, c.Commands()...)
 		name, args, _ := strings.Cut(c.Use, " ")
-		c.Use, c.Short, c.Long = strings.TrimSpace(name+" "+escapeMarkdown(args)), escapeMarkdown(c.Short),
-			helpToMarkdown(c.Long)
+		c.Use = strings.TrimSpace(name + " " + escapeMarkdown(args))
+		c.Short = escapeMarkdown(c.Short)
+		c.Long = helpToMarkdown(c.Long)
 		c.DisableAutoGenTag = true
 		c.DisableFlagsInUseLine = true
-		c.Flags().Bool("help", false, "") // otherwise cobra adds and lists its own
+		// Add a help flag in order to hide it. Otherwise cobra adds and lists its own.
+		c.Flags().Bool("help", false, "")
 		var page bytes.Buffer
 		if err := c.Flags().MarkHidden("help"); err != nil {
 			return nil, err
@@ -40,7 +42,7 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 			return nil, fmt.Errorf("make the man page of %s: %w", c.CommandPath(), err)
 		}
 		text := buildDate.ReplaceAllString(page.String(), `$1""`)
-		text = textLine.ReplaceAllStringFunc(text, minusSigns.Replace)
+		text = textLine.ReplaceAllStringFunc(text, groffEscapes.Replace)
 		if chinese {
 			text = chineseHeadings.Replace(text)
 		}
@@ -52,16 +54,18 @@ func Pages(version string, c *cobra.Command, chinese bool) (map[string]string, e
 var (
 	// matches the date in the title line, which is removed to keep builds reproducible
 	buildDate = regexp.MustCompile(`(?m)^(\.TH "[^"]*" "1" )"[^"]*"`)
-	textLine  = regexp.MustCompile(`(?m)^[^.\n].*$`)
-	// minusSigns escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
-	// commands copied from a page runnable.
-	minusSigns = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
-	markup     = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
-	numbered   = regexp.MustCompile(`(?m)^(\d+)\.`)
+	// textLine matches a line of text, as opposed to a groff request, which starts with a dot.
+	textLine = regexp.MustCompile(`(?m)^[^.\n].*$`)
+	// groffEscapes escapes hyphens and quotes, which groff would otherwise typeset as other characters. This keeps
+	// commands copied from a page runnable. The first two pairs leave existing escapes unchanged.
+	groffEscapes    = strings.NewReplacer(`\\`, `\\`, `\-`, `\-`, "-", `\-`, "'", `\(aq`, "`", `\(ga`)
+	markdownSpecial = regexp.MustCompile("[\\\\`*_\\[\\]<>#|~&+!:-]")
+	listNumber      = regexp.MustCompile(`(?m)^(\d+)\.`)
 )
 
+// escapeMarkdown escapes the characters that Markdown interprets, and the dot of a leading number such as "1.".
 func escapeMarkdown(text string) string {
-	return numbered.ReplaceAllString(markup.ReplaceAllString(text, `\$0`), `$1\.`)
+	return listNumber.ReplaceAllString(markdownSpecial.ReplaceAllString(text, `\$0`), `$1\.`)
 }
 
 // helpToMarkdown converts help text to Markdown. Paragraphs with indented lines, which are examples and tables, keep

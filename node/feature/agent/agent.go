@@ -27,12 +27,13 @@ import (
 
 // Config holds the log inputs and the node to send them to.
 type Config struct {
-	Data   string // directory for read positions
-	Addr   string // of a node, host:port
-	Site   identity.Site
-	Root   gmcrypto.Fingerprint // root certificate by which the node is authenticated
+	Data string // directory for read positions
+	Addr string // of a node, host:port
+	Site identity.Site
+	Root gmcrypto.Fingerprint // root certificate by which the node is authenticated
+	// Token authenticates the agent. The node must have it in its tokens_file.
 	Token  string
-	Rate   int // bytes a second; 0 = no bound
+	Rate   int // bytes per second; 0 means no limit
 	Inputs []collector.Input
 	Logger *slog.Logger
 }
@@ -62,11 +63,13 @@ func Run(ctx context.Context, cfg Config) error {
 	return forwardInputs(ctx, cfg.Inputs, up, cfg.Data, cfg.Logger)
 }
 
-// openLink opens a transport that trusts only the nodes of home, and presents a self-signed certificate for key.
+// openLink opens a transport that presents a self-signed certificate for key. It trusts only the nodes of home, the
+// site to which the agent reports.
 func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logger) (*link.Transport, error) {
+	// Verify the node as a child site verifies its parent: by the site's code and the fingerprint of its root.
 	trust := register.VerifyParent(&cascade.Token{Parent: home.Site.String(), RootFingerprint: home.Root[:]}, time.Now)
 	transport, err := link.Open(link.Config{
-		// a placeholder, because an agent is never dialled
+		// Advertise is only a placeholder, because no node ever dials an agent.
 		Listen: listen, Advertise: "127.0.0.1:1", Key: key, Verify: trust, Logger: log,
 		Chain: func() []*identity.Certificate {
 			cert, err := identity.NewEnrolmentCertificate(key, home.Site, "agent", time.Now().Add(-certBackdating))
@@ -85,7 +88,7 @@ func openLink(listen string, home Home, key *gmcrypto.PrivateKey, log *slog.Logg
 
 // forwardInputs passes the lines that the inputs read to a journal, unparsed. The node parses them.
 func forwardInputs(
-	ctx context.Context, inputs []collector.Input, to collector.Journal, dataDir string, log *slog.Logger,
+	ctx context.Context, inputs []collector.Input, journal collector.Journal, dataDir string, log *slog.Logger,
 ) error {
 	noPacks, err := normalize.Compile(nil)
 	if err != nil {
@@ -93,8 +96,8 @@ func forwardInputs(
 	}
 	return collector.New(collector.Config{
 		Inputs:  inputs,
-		Journal: to,
-		// Packs define how log formats are parsed. The agent has none.
+		Journal: journal,
+		// Packs define how log formats are parsed. The agent has none, because it only forwards the lines.
 		Packs:     normalize.NewPacks(noPacks),
 		Dir:       filepath.Join(dataDir, "positions"),
 		Retention: maxLogAge,
@@ -160,8 +163,8 @@ func (u *uplink) send(ctx context.Context) (err error) {
 	if _, err = conn.Write(u.encodedBatch); err != nil {
 		return err
 	}
-	var answer [1]byte
-	if _, err = io.ReadFull(conn, answer[:]); errors.Is(err, io.EOF) {
+	var ack [1]byte
+	if _, err = io.ReadFull(conn, ack[:]); errors.Is(err, io.EOF) {
 		return errors.New("it has ended the stream: is the token in its tokens_file?")
 	}
 	return err
@@ -178,14 +181,16 @@ func newLimiter(perSecond int) *rate.Limiter {
 	return rate.NewLimiter(rate.Limit(perSecond), burstBytes)
 }
 
-// pace waits until the rate limit has caught up with the earlier batches, and then charges this one. Charging first
-// would leave an open stream idle for the whole time that a large batch costs.
-func pace(ctx context.Context, l *rate.Limiter, size int) error {
-	if d := l.ReserveN(time.Now(), 0).Delay(); d > 0 && !task.Sleep(ctx, d) {
+// pace enforces the rate limit for a batch of size bytes. It first waits until the limiter has recovered from the
+// earlier batches. It then reserves the tokens for this batch without waiting for them, so the next batch bears that
+// delay. Waiting for them now would leave an open stream idle for a long time before a large batch.
+func pace(ctx context.Context, limiter *rate.Limiter, size int) error {
+	// Reserving zero tokens yields the time until the earlier reservations are paid off.
+	if delay := limiter.ReserveN(time.Now(), 0).Delay(); delay > 0 && !task.Sleep(ctx, delay) {
 		return ctx.Err()
 	}
 	for now := time.Now(); size > 0; size -= burstBytes { // a limiter refuses more than its burst at once
-		l.ReserveN(now, min(size, burstBytes))
+		limiter.ReserveN(now, min(size, burstBytes))
 	}
 	return nil
 }
@@ -203,8 +208,9 @@ func (u *uplink) close() {
 	u.closeConnLocked()
 }
 
-// Offer implements collector.Journal. It always refuses, because an agent has no inputs that cannot wait.
+// Offer implements collector.Journal. It is the non-blocking form of Append, for inputs that cannot wait. An agent has
+// no such inputs, so Offer always refuses.
 func (u *uplink) Offer(*event.Batch) bool { return false }
 
-// Commit implements collector.Journal.
+// Commit implements collector.Journal. It has nothing to do, because Append returns only once the batch is on disk.
 func (u *uplink) Commit(context.Context) error { return nil }

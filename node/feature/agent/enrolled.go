@@ -32,9 +32,11 @@ import (
 
 // Options are the settings chosen by the host's owner. The site cannot change them.
 type Options struct {
-	Data           string
-	RootDir        string          // root directory of the host's file system
-	Allow          []string        // permitted kinds of order, and protocol.Samples
+	Data    string
+	RootDir string // root directory of the host's file system
+	// Allow lists the kinds of order (signed command) that the site may send. It may also hold protocol.Samples, which
+	// permits the upload of programs that newly appear on the host.
+	Allow          []string
 	Libraries      string          // directory in which signature libraries are installed
 	Patches        software.Origin // which package files may be installed
 	Watch          []string        // glob patterns of files to monitor
@@ -52,15 +54,15 @@ type Options struct {
 
 // Check validates the options. Its errors refer to the command-line flags.
 func (o *Options) Check() error {
-	for _, word := range o.Allow {
-		if !slices.Contains([]string{
-			protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples,
-		}, word) {
-			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", word)
+	permissions := []string{protocol.DoIsolate, protocol.DoPatch, protocol.DoLibrary, protocol.Samples}
+	for _, permission := range o.Allow {
+		if !slices.Contains(permissions, permission) {
+			return fmt.Errorf("--allow takes isolate, patch, library and samples, not %q", permission)
 		}
 	}
 	for _, path := range append([]string{o.RootDir}, o.Watch...) {
-		if _, err := filepath.Match(path, ""); err != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
+		_, patternErr := filepath.Match(path, "") // only checks the syntax of the pattern
+		if patternErr != nil || !filepath.IsAbs(path) || path != filepath.Clean(path) {
 			return fmt.Errorf("%q is not an absolute path: use a form such as /var/www, without a trailing slash", path)
 		}
 	}
@@ -83,22 +85,24 @@ const (
 	maxCheckInInterval = 5 * time.Minute
 )
 
-// enrolledAgent is a running enrolled agent. One goroutine scans the host, checks in and executes orders, in turn. The
-// others only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
+// enrolledAgent is the running agent of a host that has enrolled at a site. One goroutine does three things in turn: it
+// scans the host, checks in (reports to a node of the site), and executes the orders that it receives. The other
+// goroutines only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
 type enrolledAgent struct {
 	Options
-	state      state
-	key        *gmcrypto.PrivateKey
-	spool      *spool.Spool
-	kernel     activity.Source // nil if kernel activity is not monitored
-	taskErrors map[string]string
-	nodeIndex  int // selects the node to contact; incremented after a failure
-	limiter    *rate.Limiter
-	isolation  *isolationManager
-	outcome    *protocol.Outcome // not yet reported to the site
+	state          state
+	key            *gmcrypto.PrivateKey
+	spool          *spool.Spool
+	kernelSource   activity.Source // nil if kernel activity is not monitored
+	taskErrors     map[string]string
+	nodeIndex      int // selects the node to contact; incremented after a failure
+	limiter        *rate.Limiter
+	isolation      *isolationManager
+	pendingOutcome *protocol.Outcome // result of the last order, until the site has accepted it
 
-	collector      inventory.Collector
-	files          fileState
+	collector inventory.Collector
+	files     fileState
+	// findings is the result of the last scan of the host.
 	findings       protocol.Findings
 	findingsDigest string
 	lastScan       time.Time
@@ -114,10 +118,12 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	}
 	agent.isolation = newIsolationManager(opts)
 	agent.state.Libraries = map[string]string{}
-	if err := loadJSON(agent.path(stateFile),
-		&agent.state); errors.Is(err, os.ErrNotExist) || err == nil && len(agent.state.Nodes) == 0 {
+	err := loadJSON(agent.path(stateFile), &agent.state)
+	hasNoNodes := err == nil && len(agent.state.Nodes) == 0
+	if errors.Is(err, os.ErrNotExist) || hasNoNodes {
 		return fmt.Errorf("%s belongs to no site: run `fengsui agent enrol` first", agent.Data)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 	unlock, err := durable.LockDir(agent.Data)
@@ -125,7 +131,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		return err
 	}
 	defer func() { _ = unlock() }() // the lock is released at process exit anyway
-	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil)
+	agent.key, err = gmcrypto.LoadKey(agent.path(keyFile), nil /* passphrase */)
 	if err != nil {
 		return err
 	}
@@ -137,7 +143,8 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		agent.recordTaskResult("remember files", err)
 	}
 	if agent.ActivitySource != activity.Off {
-		agent.kernel, err = activity.Open(agent.ActivitySource)
+		agent.kernelSource, err = activity.Open(agent.ActivitySource)
+		// If the kernel's activity cannot be monitored, the agent runs without it and reports the error to the site.
 		agent.recordTaskResult("hear the kernel", err)
 	}
 	group, ctx := errgroup.WithContext(ctx)
@@ -145,10 +152,10 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		agent.isolation.run(ctx)
 		return nil
 	})
-	if agent.kernel != nil {
+	if agent.kernelSource != nil {
 		var kernelEvent event.Event
 		group.Go(func() error {
-			return agent.kernel.Run(ctx, func(a activity.Activity) {
+			return agent.kernelSource.Run(ctx, func(a activity.Activity) {
 				a.Event(&kernelEvent, time.Now())
 				agent.spool.Add(&kernelEvent)
 			})
@@ -158,7 +165,7 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 		group.Go(func() error { return forwardInputs(ctx, agent.Inputs, agent.spool, agent.Data, agent.Logger) })
 	}
 	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
-		"hears", agent.condition().ActivitySource,
+		"hears", agent.selfStatus().ActivitySource,
 		"allows", agent.Allow)
 	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
 		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
@@ -197,26 +204,31 @@ func (e *enrolledAgent) checkInLoop(ctx context.Context) {
 			}
 			e.nodeIndex++
 		}
-		// jitter, so that hosts that started together do not check in together
+		// Sleep for between 75% and 125% of the pause, so that hosts that started together do not check in together.
 		task.Sleep(ctx, pause*3/4+random.N(pause/2+1))
 	}
 }
 
+// call connects to the currently selected node of the site, sends hello and runs exchange.
 func (e *enrolledAgent) call(
 	ctx context.Context, hello protocol.Hello, exchange func(net.Conn, protocol.Welcome) error,
 ) error {
+	// Nodes holds the addresses given at enrolment, and AnnouncedNodes those that the site listed most recently.
 	nodes := slices.Concat(e.state.Nodes, e.state.AnnouncedNodes)
 	addr := nodes[e.nodeIndex%len(nodes)]
-	if reachable := e.isolation.current().Nodes; len(reachable) > 0 { // DNS is unreachable while the host is isolated
+	// An isolated host cannot reach DNS, so use the node addresses that were resolved when the isolation began.
+	if reachable := e.isolation.current().Nodes; len(reachable) > 0 {
 		addr = reachable[e.nodeIndex%len(reachable)].String()
 	}
 	hello.Host = e.state.Name
+	// Home identifies the site that the host belongs to, by its code and root certificate.
 	return e.Dial.call(ctx, e.state.Home, e.key, addr, hello, exchange)
 }
 
 // checkIn reports to the site once and acts on its answer. It returns the delay until the next check-in.
 func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	var answer protocol.Answer
+	// An order in the answer must repeat the report's nonce, so that an old order cannot be replayed.
 	nonce := rand.Text()
 	err := e.call(ctx, protocol.Hello{}, func(conn net.Conn, welcome protocol.Welcome) error {
 		if err := protocol.Write(conn, e.buildReport(nonce, welcome)); err != nil {
@@ -238,46 +250,52 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	if answer.Order != nil {
 		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
-	// Check in again at once if there is an outcome to report, a rescan is due, or the key has changed.
-	if e.outcome != nil || e.lastScan.IsZero() || answer.Renewed {
+	// Check in again at once if there is an order's outcome to report, if a rescan was requested by clearing lastScan,
+	// or if the key has changed.
+	if e.pendingOutcome != nil || e.lastScan.IsZero() || answer.Renewed {
 		return minRetryDelay, nil
 	}
 	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
 }
 
-// condition returns the agent's own status, for its report to the site.
-func (e *enrolledAgent) condition() protocol.Condition {
+// selfStatus returns the agent's own status, for its report to the site.
+func (e *enrolledAgent) selfStatus() protocol.Condition {
 	c := protocol.Condition{
 		Version:        e.Version,
 		Allows:         e.Allow,
 		ActivitySource: activity.Off,
 		Watched:        len(e.files.Index.Files),
-		// Left counts the files that the scan left out.
+		// Left counts the files that exceeded the limit of the index.
 		Unwatched: e.files.Index.Left,
 		Dropped:   e.spool.Dropped(),
 		Faults:    slices.Sorted(maps.Values(e.taskErrors)),
 		Isolated:  len(e.isolation.current().Nodes) > 0 && e.Firewall.Isolated(),
 	}
+	// Report the last interruption of the host's isolation, if there was one.
 	gap := e.isolation.describeLastGap()
 	if gap != "" {
 		c.Faults = append(c.Faults, gap)
 	}
-	if e.kernel != nil {
-		c.ActivitySource = e.kernel.Name()
-		c.Dropped = c.Dropped + e.kernel.Lost()
+	if e.kernelSource != nil {
+		c.ActivitySource = e.kernelSource.Name()
+		c.Dropped = c.Dropped + e.kernelSource.Lost()
 	}
 	return c
 }
 
 func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *protocol.Report {
+	// The baseline is the host's copy of the site's own configuration checks; only its digest is sent. e.files.Untold
+	// counts the file changes that did not fit in Changes. A sample is a program that has appeared on the host.
 	r := &protocol.Report{
-		Nonce: nonce, Condition: e.condition(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
-		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.outcome,
+		Nonce: nonce, Condition: e.selfStatus(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
+		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.pendingOutcome,
 	}
-	// Send the findings only if the site's digest of them differs.
+	// welcome.Findings is the digest of the findings that the site has. Send the findings only if it differs.
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {
 		r.Findings = &e.findings
 	}
+	// The host's key is due for renewal. Announce the next key, which useNextKey activates once the site has registered
+	// it.
 	if welcome.Renew {
 		next, err := ensureKey(e.path(nextKeyFile))
 		e.recordTaskResult("make a new key", err)
@@ -293,16 +311,19 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 	var errs []error
 	if a.Accepted {
-		e.outcome = nil
+		e.pendingOutcome = nil
 		errs = append(errs, e.files.markReported(e.path(fileStateFile)))
 	}
+	// Renewed means that the site has registered the new key that the report announced.
 	if a.Renewed {
 		errs = append(errs, e.useNextKey())
 	}
 	if a.Baseline != nil {
 		e.state.Baseline = *a.Baseline
-		e.lastScan = time.Time{}
+		e.lastScan = time.Time{} // force a scan with the new checks
 	}
+	// Root is the fingerprint of the newest root certificate of the tree of sites. Save the state only if the answer
+	// has changed some part of it.
 	if a.Baseline != nil || a.Root != e.state.Root || !slices.Equal(a.Nodes, e.state.AnnouncedNodes) {
 		e.state.Root = a.Root
 		e.state.AnnouncedNodes = a.Nodes
@@ -312,7 +333,7 @@ func (e *enrolledAgent) applyAnswer(a *protocol.Answer) error {
 }
 
 func (e *enrolledAgent) useNextKey() error {
-	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil)
+	next, err := gmcrypto.LoadKey(e.path(nextKeyFile), nil /* passphrase */)
 	if err != nil {
 		return err
 	}

@@ -36,8 +36,8 @@ type Firewall interface {
 // isolation is an active network isolation. Its file is the source of truth: it restores the isolation after a reboot,
 // and removing it ends the isolation.
 type isolation struct {
-	Decided time.Time        `json:"decided"`        // by the site's clock
-	Until   time.Time        `json:"until"`          // by the host's clock
+	Decided time.Time        `json:"decided"`        // when it was ordered, by the site's clock
+	Until   time.Time        `json:"until"`          // when it ends, by the host's wall clock
 	Left    time.Duration    `json:"left,omitempty"` // time remaining when the file was written
 	Nodes   []netip.AddrPort `json:"nodes"`
 	Allow   []netip.Prefix   `json:"allow,omitempty"`
@@ -66,11 +66,11 @@ func (e *enrolledAgent) isolate(ctx context.Context, o *protocol.Order) error {
 func resolveNodes(ctx context.Context, nodes []string) (list []netip.AddrPort) {
 	for _, node := range nodes { // nodes that do not resolve are skipped
 		host, port, _ := net.SplitHostPort(node)
-		number, _ := strconv.ParseUint(port, 10, 16)
+		portNumber, _ := strconv.ParseUint(port, 10, 16)
 		addrs, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 		for _, a := range addrs {
-			if at := netip.AddrPortFrom(a.Unmap(), uint16(number)); !slices.Contains(list, at) {
-				list = append(list, at)
+			if endpoint := netip.AddrPortFrom(a.Unmap(), uint16(portNumber)); !slices.Contains(list, endpoint) {
+				list = append(list, endpoint)
 			}
 		}
 	}
@@ -86,13 +86,13 @@ type isolationManager struct {
 	firewall  Firewall
 	log       *slog.Logger
 	wallClock func() time.Time
-	started   chan struct{} // wakes run
+	activated chan struct{} // wakes run when an isolation becomes active
 
-	mu         sync.Mutex
-	active     isolation
-	deadline   time.Time // monotonic; zero while the host is not to be isolated
-	lastIntact time.Time // zero until this process has seen the isolation in force
-	lastGap    string
+	mu             sync.Mutex
+	active         isolation
+	deadline       time.Time // monotonic; zero while the host is not to be isolated
+	lastIntact     time.Time // zero until this process has seen the isolation in force
+	lastGapMessage string
 }
 
 func newIsolationManager(opts Options) *isolationManager {
@@ -103,18 +103,19 @@ func newIsolationManager(opts Options) *isolationManager {
 		log:      opts.Logger,
 		// Round(0) strips the monotonic clock reading.
 		wallClock: func() time.Time { return time.Now().Round(0) },
-		started:   make(chan struct{}, 1),
+		activated: make(chan struct{}, 1),
 	}
 }
 
-// run reconciles an active isolation every second until ctx ends. Check-ins are too far apart for that, because a patch
-// may take many minutes.
+// run reconciles an active isolation every second until ctx ends. The agent also reconciles at each check-in, its
+// periodic contact with the site. That is not enough, because installing a patch may delay the next check-in by many
+// minutes.
 func (m *isolationManager) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-m.started:
+		case <-m.activated:
 		}
 		for len(m.current().Nodes) > 0 && task.Sleep(ctx, isolationCheckInterval) {
 			_ = m.reconcile() // the next check-in also calls reconcile, and reports a persistent error
@@ -129,11 +130,12 @@ func (m *isolationManager) current() isolation {
 	return m.active
 }
 
-// describeLastGap returns the last interruption of the current isolation as a sentence, or "".
+// describeLastGap returns a message about the last interruption of the current isolation, or "". The agent reports it
+// to the site as a fault, so the message begins with the operation that failed: "keep the isolation".
 func (m *isolationManager) describeLastGap() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.lastGap
+	return m.lastGapMessage
 }
 
 // begin puts a new isolation into force, in place of any other.
@@ -160,6 +162,8 @@ func (m *isolationManager) release() error {
 func (m *isolationManager) reconcile() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	// This process has no active isolation, but an earlier one may have left a file. Without a file there is nothing to
+	// do. If the file is unreadable, the host is released.
 	if m.deadline.IsZero() {
 		err := m.resumeLocked()
 		if errors.Is(err, os.ErrNotExist) {
@@ -182,9 +186,11 @@ func (m *isolationManager) reconcile() error {
 	} else if err := m.restoreLocked(left); err != nil {
 		return err
 	}
+	// drift is how far the actual end of the isolation is from the saved end time. It grows when the host's clock is
+	// set.
 	drift := m.wallClock().Add(time.Until(m.deadline)).Sub(m.active.Until)
 	if drift.Abs() > maxClockDrift {
-		return m.saveLocked() // after a reboot, only the wall clock is available
+		return m.saveLocked() // keep Until accurate, because only the wall clock is available after a reboot
 	}
 	return nil
 }
@@ -198,6 +204,8 @@ func (m *isolationManager) resumeLocked() error {
 	}
 	left := m.firewall.Remaining()
 	if left <= 0 {
+		// The wall clock may have been set back, so allow no more time than was left when the file was written. If the
+		// file does not have that value, the maximum duration is the limit.
 		left = min(iso.Until.Sub(m.wallClock()), cmp.Or(iso.Left, protocol.IsolationMax))
 	}
 	m.setActiveLocked(iso, min(left, protocol.IsolationMax))
@@ -208,7 +216,7 @@ func (m *isolationManager) setActiveLocked(iso isolation, left time.Duration) {
 	m.active = iso
 	m.deadline = time.Now().Add(left)
 	select {
-	case m.started <- struct{}{}:
+	case m.activated <- struct{}{}:
 	default:
 	}
 }
@@ -228,7 +236,7 @@ func (m *isolationManager) restoreLocked(left time.Duration) error {
 		return nil
 	}
 	m.log.Warn("the isolation was changed from outside, and was restored after a gap", "from", from, "until", until)
-	m.lastGap = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
+	m.lastGapMessage = fmt.Sprintf("keep the isolation: it was interrupted between %s and %s, and has been restored",
 		from.Format(time.RFC3339), until.Format(time.RFC3339))
 	return nil
 }
@@ -248,7 +256,7 @@ func (m *isolationManager) releaseLocked() error {
 	m.active = isolation{}
 	m.deadline = time.Time{}
 	m.lastIntact = time.Time{}
-	m.lastGap = ""
+	m.lastGapMessage = ""
 	return Release(m.dataDir, m.firewall)
 }
 

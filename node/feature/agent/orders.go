@@ -20,7 +20,8 @@ import (
 
 const maxCompletedOrders = 64
 
-// completedOrder is an order that was executed or refused, with the signature of its issuer.
+// completedOrder is an order (a signed command from the site) that was executed or refused, with the signature of its
+// issuer.
 type completedOrder struct {
 	protocol.Outcome
 	Proof *protocol.Signed `json:"proof"`
@@ -29,52 +30,62 @@ type completedOrder struct {
 // errRetryLater marks a temporary failure. No outcome is reported, so the site sends the order again.
 var errRetryLater = errors.New("it will be tried again")
 
-// handleOrder verifies an order and executes it at most once. A repeated order gets the outcome of the first execution.
+// handleOrder verifies an order and executes it at most once. It leaves the result in e.pendingOutcome, to be reported
+// to the site. A repeated order gets the outcome of the first execution, which is kept in e.state.Done.
 func (e *enrolledAgent) handleOrder(ctx context.Context, signed *protocol.Signed, nonce string) error {
-	// Open verifies that this host's site signed the order for this host and this check-in.
-	o, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
+	// Open verifies that this host's site signed the order for this host and for the current check-in, which nonce
+	// identifies.
+	order, err := signed.Open(e.state.Root, e.state.Site, e.state.Name, nonce)
 	if err != nil {
 		return fmt.Errorf("it is not trusted: %w", err)
 	}
-	if o.Action == protocol.DoRelease {
-		if o.Decided.Before(e.isolation.current().Decided) { // stale order, from a node that lags behind its site
+	if order.Action == protocol.DoRelease {
+		// the release was decided before the current isolation, so it comes from a node that lags behind its site
+		if order.Decided.Before(e.isolation.current().Decided) {
 			return nil
 		}
 		e.Logger.Info("the site is releasing the host from isolation")
 		return e.isolation.release()
 	}
-	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == o.ID }); i >= 0 {
-		e.outcome = new(e.state.Done[i].Outcome)
+	if i := slices.IndexFunc(e.state.Done, func(c completedOrder) bool { return c.Order == order.ID }); i >= 0 {
+		e.pendingOutcome = new(e.state.Done[i].Outcome)
 		return nil
 	}
-	if err = e.executeOrder(ctx, o); errors.Is(err, errRetryLater) || err != nil && ctx.Err() != nil {
-		return err
+	err = e.executeOrder(ctx, order)
+	interrupted := err != nil && ctx.Err() != nil
+	if errors.Is(err, errRetryLater) || interrupted {
+		return err // no outcome is recorded, so the site sends the order again
 	}
-	e.outcome = &protocol.Outcome{Order: o.ID, At: time.Now()}
+	e.pendingOutcome = &protocol.Outcome{Order: order.ID, At: time.Now()}
 	if err != nil {
-		e.outcome.Error = err.Error()
+		e.pendingOutcome.Error = err.Error()
 	}
-	e.Logger.Info("an order from the site has finished", "order", o.ID, "do", o.Action, "name", o.Name,
-		"version", o.Version, "error", e.outcome.Error)
-	e.state.Done = append(e.state.Done[max(0, len(e.state.Done)-maxCompletedOrders+1):],
-		completedOrder{*e.outcome, signed})
+	e.Logger.Info("an order from the site has finished", "order", order.ID, "do", order.Action, "name", order.Name,
+		"version", order.Version, "error", e.pendingOutcome.Error)
+	e.state.Done = append(e.state.Done, completedOrder{Outcome: *e.pendingOutcome, Proof: signed})
+	if excess := len(e.state.Done) - maxCompletedOrders; excess > 0 {
+		e.state.Done = e.state.Done[excess:]
+	}
 	return saveJSON(e.path(stateFile), e.state)
 }
 
-func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) error {
+// executeOrder isolates the host, installs a software patch, or installs a library, which is a signature file for a
+// scanner on the host. The host's owner lists the permitted actions in e.Allow.
+func (e *enrolledAgent) executeOrder(ctx context.Context, order *protocol.Order) error {
 	switch {
-	case !slices.Contains(e.Allow, o.Action):
-		return fmt.Errorf("the host's owner does not allow %.40q", o.Action)
-	case o.Action == protocol.DoIsolate:
-		return e.isolate(ctx, o)
-	case o.Action != protocol.DoPatch && o.Action != protocol.DoLibrary:
-		return fmt.Errorf("this agent knows no order %.40q", o.Action)
+	case !slices.Contains(e.Allow, order.Action):
+		return fmt.Errorf("the host's owner does not allow %.40q", order.Action)
+	case order.Action == protocol.DoIsolate:
+		return e.isolate(ctx, order)
+	case order.Action != protocol.DoPatch && order.Action != protocol.DoLibrary:
+		return fmt.Errorf("this agent knows no order %.40q", order.Action)
 	}
-	file, err := e.download(ctx, o)
+	file, err := e.download(ctx, order)
 	if errors.Is(err, errRetryLater) {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }() // on failure, the next download removes it
+	// if this removal fails, the next download removes the directory
+	defer func() { _ = os.RemoveAll(e.path(downloadsDir)) }()
 	if err != nil {
 		return err
 	}
@@ -83,27 +94,30 @@ func (e *enrolledAgent) executeOrder(ctx context.Context, o *protocol.Order) err
 		e.collector.InvalidateCache()
 		e.lastScan = time.Time{}
 	}()
-	if o.Action == protocol.DoLibrary {
-		return e.installLibrary(file, o)
+	if order.Action == protocol.DoLibrary {
+		return e.installLibrary(file, order)
 	}
+	// The order is for a patch, which the host's package manager installs. e.Patches says which package files are
+	// acceptable.
 	manager := software.Find(e.RootDir)
-	if err := manager.Verify(ctx, e.Patches, file, o.Name); err != nil {
+	if err := manager.Verify(ctx, e.Patches, file, order.Name); err != nil {
 		return err
 	}
-	// scan first, so that earlier changes are not attributed to the patch
+	// Scan the host first, so that earlier changes are not attributed to the patch.
 	e.recordTaskResult("look at the host", e.scanHost(ctx))
-	return manager.Upgrade(ctx, file, o.Name, o.Version)
+	return manager.Upgrade(ctx, file, order.Name, order.Version)
 }
 
 // download fetches the file of an order, resuming an earlier attempt, and checks it against the signed digest.
-func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string, error) {
+func (e *enrolledAgent) download(ctx context.Context, order *protocol.Order) (string, error) {
 	const chunkBytes = 64 << 10
 	dir := e.path(downloadsDir)
-	path := filepath.Join(dir, o.File.String())
-	// There is no partial download of this file. Discard any other, and start afresh.
+	path := filepath.Join(dir, order.File.String())
+	// If there is no partial download of this file, discard any other and start afresh. Require free space for twice
+	// the file's size.
 	if _, err := os.Stat(path); err != nil {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700),
-			durable.CheckFreeSpace(dir, 2*uint64(o.File.Size))); err != nil {
+			durable.CheckFreeSpace(dir, 2*uint64(order.File.Size))); err != nil {
 			return "", err
 		}
 	}
@@ -113,22 +127,23 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 	}
 	defer f.Close()
 	hash := gmcrypto.NewSM3()
-	have, err := io.Copy(hash, f)
+	downloadedBytes, err := io.Copy(hash, f) // hashes the part that was already downloaded, and moves to its end
 	if err != nil {
 		return "", err
 	}
-	err = e.call(ctx, protocol.Hello{Fetch: o.ID, Offset: have}, func(conn net.Conn, _ protocol.Welcome) (err error) {
-		for left := o.File.Size - have; left > 0 && err == nil; left -= chunkBytes {
-			if err = pace(ctx, e.limiter, chunkBytes); err == nil {
-				_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(left, chunkBytes))
+	err = e.call(ctx, protocol.Hello{Fetch: order.ID, Offset: downloadedBytes},
+		func(conn net.Conn, _ protocol.Welcome) (err error) {
+			for remaining := order.File.Size - downloadedBytes; remaining > 0 && err == nil; remaining -= chunkBytes {
+				if err = pace(ctx, e.limiter, chunkBytes); err == nil {
+					_, err = io.CopyN(io.MultiWriter(f, hash), conn, min(remaining, chunkBytes))
+				}
 			}
-		}
-		return err
-	})
+			return err
+		})
 	if err != nil {
-		return "", fmt.Errorf("fetch %s: %w; %w", o.Name, err, errRetryLater)
+		return "", fmt.Errorf("fetch %s: %w; %w", order.Name, err, errRetryLater)
 	}
-	if [32]byte(hash.Sum(nil)) != o.File.Digest {
+	if [32]byte(hash.Sum(nil)) != order.File.Digest {
 		return "", errors.New("the file is not the one that the order names")
 	}
 	return path, nil
@@ -136,29 +151,31 @@ func (e *enrolledAgent) download(ctx context.Context, o *protocol.Order) (string
 
 // installLibrary atomically installs a signature file where the host's scanner looks for it. The file is never
 // executable.
-func (e *enrolledAgent) installLibrary(file string, o *protocol.Order) error {
-	if o.Name == "" || strings.HasPrefix(o.Name, ".") || strings.Contains(o.Name, "/") {
-		return fmt.Errorf("%.80q is not a plain file name", o.Name)
+func (e *enrolledAgent) installLibrary(file string, order *protocol.Order) error {
+	if order.Name == "" || strings.HasPrefix(order.Name, ".") || strings.Contains(order.Name, "/") {
+		return fmt.Errorf("%.80q is not a plain file name", order.Name)
 	}
-	if installed := e.state.Libraries[o.Name]; software.Deb.Compare(o.Version, installed) < 0 {
-		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", o.Name, installed)
+	// Library versions are ordered like Debian package versions.
+	if installed := e.state.Libraries[order.Name]; software.Deb.Compare(order.Version, installed) < 0 {
+		return fmt.Errorf("%s is installed at version %s, and libraries cannot be downgraded", order.Name, installed)
 	}
-	from, err := os.Open(file)
+	src, err := os.Open(file)
 	if err != nil {
 		return err
 	}
-	defer from.Close()
-	to, err := os.CreateTemp(e.Libraries, ".fengsui-*")
+	defer src.Close()
+	// e.Libraries is the directory of the installed libraries.
+	tmp, err := os.CreateTemp(e.Libraries, ".fengsui-*")
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(to, from)
-	if err = errors.Join(err, to.Chmod(0o644), to.Sync(), to.Close()); err == nil {
-		err = durable.Replace(to.Name(), filepath.Join(e.Libraries, o.Name))
+	_, err = io.Copy(tmp, src)
+	if err = errors.Join(err, tmp.Chmod(0o644), tmp.Sync(), tmp.Close()); err == nil {
+		err = durable.Replace(tmp.Name(), filepath.Join(e.Libraries, order.Name))
 	}
 	if err != nil {
-		return errors.Join(err, os.Remove(to.Name()))
+		return errors.Join(err, os.Remove(tmp.Name()))
 	}
-	e.state.Libraries[o.Name] = o.Version
+	e.state.Libraries[order.Name] = order.Version
 	return nil
 }

@@ -23,28 +23,31 @@ type fileState struct {
 	Index    integrity.Index
 	Versions map[string]string // package versions at that scan
 	Changes  []integrity.Change
-	// Untold counts the changes that did not fit in Changes and that no package upgrade explains.
+	// Untold counts the changes that will not be reported, because Changes was full. It does not count explained
+	// changes, which are those that a package upgrade accounts for. An explained change has its Package set.
 	Untold  uint16
-	Samples []string // paths of files to send as samples
+	Samples []string // paths of changed programs whose content is to be sent to the site
 }
 
-// add queues a change. If the queue is full, changes explained by a package upgrade are dropped first.
+// add queues a change. If the queue is full, an unexplained change replaces an explained one if possible, and is
+// otherwise dropped and counted in Untold.
 func (f *fileState) add(c integrity.Change) {
-	switch explained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool {
-		return change.Package != ""
-	}); {
+	firstExplained := slices.IndexFunc(f.Changes, func(change integrity.Change) bool { return change.Package != "" })
+	switch {
 	case len(f.Changes) < protocol.ListMax:
 		f.Changes = append(f.Changes, c)
 	// The queue is full and this change is explained, so it is dropped.
 	case c.Package != "":
-	case explained >= 0:
-		f.Changes[explained] = c
+		return
+	case firstExplained >= 0:
+		f.Changes[firstExplained] = c
 	case f.Untold < math.MaxUint16:
 		f.Untold++
 	}
 }
 
-// markReported removes the changes and the sample that the last report delivered, and saves the state.
+// markReported removes the changes and the sample that the last report delivered, and saves the state. A report carries
+// all changes, but only the first sample.
 func (f *fileState) markReported(path string) error {
 	if len(f.Changes)+len(f.Samples) == 0 {
 		return nil
@@ -67,6 +70,8 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	}
 	checks, err := baseline.Compile(e.state.Baseline)
 	e.findings = protocol.Findings{Inventory: inv, Results: baseline.Run(checks, e.RootDir, inv.Programs)}
+	// Report the signature files that are present on disk. e.Libraries is their directory, and e.state.Libraries maps
+	// their names to their versions.
 	for _, name := range slices.Sorted(maps.Keys(e.state.Libraries)) {
 		if _, err := os.Stat(filepath.Join(e.Libraries, name)); err == nil {
 			e.findings.Libraries = append(e.findings.Libraries, protocol.SignatureFile{
@@ -83,9 +88,9 @@ func (e *enrolledAgent) scanHost(ctx context.Context) error {
 	return errors.Join(err, e.scanFiles(ctx, versions))
 }
 
-// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. A change
-// to a file of a package whose version has changed is attributed to that package. Other changed programs are queued as
-// samples, if the owner allows it.
+// scanFiles queues the file changes since the last scan. versions maps each package to its installed versions. If a
+// changed file belongs to a package whose version has changed, the change is attributed to that package. Other changed
+// programs are queued as samples, if the agent's Allow list permits samples.
 func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]string) error {
 	saved := &e.files
 	e.recordTaskResult("watch files", integrity.CheckPatternsMatch(e.RootDir, e.Watch))
@@ -93,25 +98,27 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 	if err != nil {
 		return err
 	}
-	upgraded := !maps.Equal(versions, saved.Versions)
-	var owners map[string]string
-	if upgraded {
+	packagesChanged := !maps.Equal(versions, saved.Versions)
+	var packageByPath map[string]string
+	if packagesChanged {
 		var paths []string
 		for _, c := range changes {
 			paths = append(paths, c.Path)
 		}
-		owners, err = software.Find(e.RootDir).Owners(ctx, paths)
+		packageByPath, err = software.Find(e.RootDir).Owners(ctx, paths)
 	}
 	for _, c := range changes {
-		if name := owners[c.Path]; versions[name] != saved.Versions[name] {
+		acceptsSamples := slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax
+		name := packageByPath[c.Path] // "" if no package is known for the file; both versions are then "" too
+		packageUpgraded := versions[name] != saved.Versions[name]
+		if packageUpgraded {
 			c.Package = name
-		} else if slices.Contains(e.Allow, protocol.Samples) && len(saved.Samples) < protocol.ListMax &&
-			isProgram(c.Path, index.Files[c.Path]) {
+		} else if acceptsSamples && isProgram(c.Path, index.Files[c.Path]) {
 			saved.Samples = append(saved.Samples, c.Path)
 		}
 		saved.add(c)
 	}
-	changed := upgraded || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
+	changed := packagesChanged || len(changes) > 0 || !slices.Equal(index.Patterns, saved.Index.Patterns)
 	saved.Index = index
 	saved.Versions = versions
 	if changed {
@@ -122,19 +129,22 @@ func (e *enrolledAgent) scanFiles(ctx context.Context, versions map[string]strin
 
 // isProgram reports whether a file is world-readable and can be executed, by the kernel or by a web server.
 func isProgram(path string, f integrity.File) bool {
-	return f.Mode&0o004 != 0 &&
-		(f.Mode&0o111 != 0 ||
-			slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path)))
+	worldReadable := f.Mode&0o004 != 0
+	executable := f.Mode&0o111 != 0
+	hasCodeExtension := slices.Contains([]string{".php", ".jsp", ".jspx", ".asp", ".aspx", ".so"}, filepath.Ext(path))
+	return worldReadable && (executable || hasCodeExtension)
 }
 
+// nextSample reads the first file that is queued as a sample. It returns nil if there is none, if the agent's Allow
+// list does not permit samples, or if the file is too large or not world-readable.
 func (e *enrolledAgent) nextSample() *protocol.Sample {
 	if len(e.files.Samples) == 0 || !slices.Contains(e.Allow, protocol.Samples) {
 		return nil
 	}
 	var content bytes.Buffer
 	path := e.files.Samples[0]
-	if integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1) != nil ||
-		content.Len() > protocol.SampleMax {
+	err := integrity.CopyPublic(&content, e.RootDir, path, protocol.SampleMax+1)
+	if err != nil || content.Len() > protocol.SampleMax {
 		return nil // the change to the file is still reported
 	}
 	return &protocol.Sample{Path: path, Content: content.Bytes()}

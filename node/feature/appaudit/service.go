@@ -26,22 +26,26 @@ const (
 	// DaysMax is how many days of usage statistics are kept.
 	DaysMax      = 31
 	saveInterval = 5 * time.Minute
-	baselineAAD  = "business actors"
+	// baselineAAD is the additional authenticated data with which the file of baselines is encrypted.
+	baselineAAD = "business actors"
 )
 
 // Config connects a Service to its node.
 type Config struct {
 	business.Site
-	Node            string
-	Observations    *lwwstore.Store
-	File            string // path of the file with the learnt baselines
-	Sealer          *gmcrypto.Sealer
-	InstallDetector func(engine.Detector) // installs the detector, which is nil when no system is described
+	Node         string
+	Observations *lwwstore.Store
+	File         string // path of the file with the learnt baselines
+	Sealer       *gmcrypto.Sealer
+	// installs the detector; called with nil to remove it when no system is described
+	InstallDetector func(engine.Detector)
 	Logger          *slog.Logger
 	OnDamaged       func() // optional; called if File cannot be read
 }
 
-// Service holds the active descriptions of business systems. It is safe for concurrent use.
+// Service audits the use of business systems (an organization's applications). Each system is defined by a description,
+// which gives its name, its servers and so on. Descriptions arrive as policies, and the Service holds the active ones.
+// It is safe for concurrent use.
 type Service struct {
 	// Memory holds the learnt baselines and the usage that has been counted but not yet stored.
 	Memory business.Memory
@@ -50,21 +54,23 @@ type Service struct {
 	byAccount, byRole *lwwstore.Collection[business.Day] // keyed by date/system/node
 	systems           atomic.Pointer[[]*business.System]
 	startOnce         sync.Once
-	started           chan struct{}
+	firstSystemSeen   chan struct{}
 	flushMu           sync.Mutex
 }
 
 // New returns a Service without descriptions.
 func New(cfg Config) *Service {
-	// There is one key per day and system for each of three nodes.
-	const maxKeys, ttl = 3 * (DaysMax + 1) * business.SystemsMax, DaysMax * 24 * time.Hour
+	// There is one key per day, system and node. The limit allows for three nodes.
+	const maxKeys = 3 * (DaysMax + 1) * business.SystemsMax
+	const ttl = DaysMax * 24 * time.Hour
 	return &Service{
-		cfg: cfg, started: make(chan struct{}),
+		cfg: cfg, firstSystemSeen: make(chan struct{}),
 		byAccount: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-accounts",
 			MaxKeysPerOrigin: maxKeys,
 			TTL:              ttl,
 		}),
+		// The statistics by role contain no account names, so only they are replicated to the parent site.
 		byRole: lwwstore.NewCollection[business.Day](cfg.Observations, lwwstore.Options{
 			Name:             "business-roles",
 			ReplicateUp:      true,
@@ -96,13 +102,18 @@ func appendSystems(list []*business.System, name string, body []byte) ([]*busine
 	return list, nil
 }
 
-// Build implements policy.Builder. If two policies describe a system of the same name, that of the higher site wins.
+// Build implements policy.Builder. Its first result is a function that activates the described systems and returns
+// their number. Its second result gives the reason for each document that it refuses. If two policies describe a system
+// of the same name, the policy of the higher site wins.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*business.System
 	refused := map[policy.Key]string{}
-	for _, d := range slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
+	// A document's string form begins with the site code of its issuer. A site's code sorts before those of the sites
+	// below it, so the policies of higher sites come first.
+	sorted := slices.SortedFunc(slices.Values(docs), func(x, y policy.Document) int {
 		return cmp.Compare(x.String(), y.String())
-	}) {
+	})
+	for _, d := range sorted {
 		if longer, err := appendSystems(list, d.Name, d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
@@ -115,6 +126,8 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 	}, refused
 }
 
+// applySystems installs a detector for the given systems, or removes the detector if there are none. The first time
+// that there are systems, it also loads the saved baselines.
 func (svc *Service) applySystems(list []*business.System) {
 	if len(list) == 0 {
 		if svc.systems.Swap(nil) != nil {
@@ -130,7 +143,7 @@ func (svc *Service) applySystems(list []*business.System) {
 				svc.cfg.OnDamaged()
 			}
 		}
-		close(svc.started)
+		close(svc.firstSystemSeen)
 	})
 	svc.systems.Store(&list)
 	svc.cfg.InstallDetector(business.NewDetector(list, svc.cfg.Site, &svc.Memory))
@@ -149,7 +162,10 @@ func (svc *Service) restore() error {
 
 // Systems returns the active descriptions.
 func (svc *Service) Systems() []*business.System {
-	return *cmp.Or(svc.systems.Load(), new([]*business.System))
+	if systems := svc.systems.Load(); systems != nil {
+		return *systems
+	}
+	return nil
 }
 
 // SystemAt returns the name of the first system that has a server at an address, or "" if there is none.
@@ -167,14 +183,15 @@ func (svc *Service) SystemAt(a netip.Addr) string {
 func (svc *Service) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
-	case <-svc.started:
+	case <-svc.firstSystemSeen:
 	}
-	for last := false; !last; {
+	for stopping := false; !stopping; {
 		select {
 		case <-ctx.Done():
-			last = true
+			stopping = true
 		case <-time.After(saveInterval):
 		}
+		// Save returns nil if there are no baselines. The existing file is then left as it is.
 		text, err := svc.Memory.Save()
 		if text != nil {
 			err = durable.WriteFile(svc.cfg.File, svc.cfg.Sealer.Seal(nil, text, []byte(baselineAAD)), 0o600)
@@ -193,7 +210,7 @@ func (svc *Service) flushUsage(now time.Time) error {
 	accounts := map[string]business.Day{}
 	roles := map[string]business.Day{}
 	for _, counted := range svc.Memory.TakeDays() {
-		if counted.Date < dateOf(now, DaysMax) { // too old to be displayed
+		if counted.Date < dateDaysAgo(now, DaysMax) { // too old to be displayed
 			continue
 		}
 		key := counted.Date + "/" + counted.System + "/" + svc.cfg.Node
@@ -210,6 +227,7 @@ func (svc *Service) flushUsage(now time.Time) error {
 	return errors.Join(svc.byAccount.PutAll(accounts), svc.byRole.PutAll(roles))
 }
 
-func dateOf(now time.Time, daysAgo int) string {
+// dateDaysAgo returns the date, in Beijing time, of the day that is daysAgo days before now.
+func dateDaysAgo(now time.Time, daysAgo int) string {
 	return business.Beijing(now).AddDate(0, 0, -daysAgo).Format(time.DateOnly)
 }

@@ -12,11 +12,13 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// ErrUnknown means that a system is neither described here nor reported by a site below.
+// ErrUnknown means that this site has no description (monitoring configuration) of a business system, and that no site
+// below has reported the system.
 var ErrUnknown = errors.New("no such business system")
 
-// System summarises one business system of one site over a number of days. Acts counts the user actions, and Last is
-// the time of the latest, or zero if there was none. Rows counts the data rows read, of which Sensitive were sensitive.
+// System summarises one business system of one site over a number of days. Acts counts the user actions. Last is the
+// time of the latest action, or zero if no event of these days matched the system's configuration. Rows counts the data
+// rows that were read, and Sensitive counts the sensitive rows among them.
 type System struct {
 	Site      identity.Site `json:"site"`
 	Name      string        `json:"name"`
@@ -45,13 +47,15 @@ func (s *System) add(d *business.Day) {
 	}
 }
 
-// Graph shows which accounts or roles read which resources in one system.
+// Graph shows which accounts or roles read which resources in one system. Hours counts the user actions by hour of the
+// day, in Beijing time. Uses holds the counters for each pair of an account or role and a resource, sorted by the
+// number of rows read, largest first.
 type Graph struct {
 	System
-	// Named reports whether Uses names accounts. For a site below, it names only roles.
-	Named bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
-	Hours []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
-	Uses  []business.Use `json:"uses" doc:"most rows first"`
+	// NamesAccounts reports whether Uses names accounts. For a site below, it names only roles.
+	NamesAccounts bool           `json:"named" doc:"uses name accounts; those of a site below name roles only"`
+	Hours         []int64        `json:"hours" doc:"acts by the hour of the day, in Beijing"`
+	Uses          []business.Use `json:"uses" doc:"most rows first"`
 }
 
 // List returns the systems of this site and the sites below, over the given number of days including today. Those with
@@ -59,7 +63,7 @@ type Graph struct {
 func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 	list := []*System{}
 	known := map[[2]string]*System{}
-	find := func(site identity.Site, name string) *System {
+	findOrAdd := func(site identity.Site, name string) *System {
 		key := [2]string{site.String(), name}
 		if known[key] == nil {
 			known[key] = &System{Site: site, Name: name}
@@ -68,10 +72,12 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 		return known[key]
 	}
 	for _, s := range svc.Systems() {
-		find(svc.cfg.Observations.Site(), s.Name).Title = s.Title
+		findOrAdd(svc.cfg.Observations.Site(), s.Name).Title = s.Title
 	}
-	err := svc.eachDay(svc.byRole, "", "", now, days, func(site identity.Site, d *business.Day) {
-		find(site, d.System).add(d)
+	// The daily statistics are kept both by account and by role. Only those by role are available for the sites below.
+	const allSites, allSystems = "", ""
+	err := svc.eachDay(svc.byRole, allSites, allSystems, now, days, func(site identity.Site, d *business.Day) {
+		findOrAdd(site, d.System).add(d)
 	})
 	slices.SortFunc(list, func(x, y *System) int {
 		return cmp.Or(cmp.Compare(y.Alerts, x.Alerts), cmp.Compare(y.Acts, x.Acts), cmp.Compare(x.Site, y.Site),
@@ -82,18 +88,22 @@ func (svc *Service) List(now time.Time, days int) ([]*System, error) {
 
 // Graph returns the usage of one system over the given number of days.
 func (svc *Service) Graph(site identity.Site, name string, now time.Time, days int) (Graph, error) {
-	g := Graph{System: System{Site: site, Name: name}, Named: site == svc.cfg.Observations.Site()}
-	from := svc.byRole
-	if g.Named {
-		from, g.Title = svc.byAccount, cmp.Or(business.Named(svc.Systems(), name), &business.System{}).Title
+	g := Graph{System: System{Site: site, Name: name}, NamesAccounts: site == svc.cfg.Observations.Site()}
+	collection := svc.byRole
+	if g.NamesAccounts {
+		collection = svc.byAccount
+		if configured := business.Named(svc.Systems(), name); configured != nil {
+			g.Title = configured.Title
+		}
 	}
 	all := business.Day{Uses: []business.Use{}}
-	if err := svc.eachDay(from, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
+	if err := svc.eachDay(collection, site, name+"/", now, days, func(_ identity.Site, d *business.Day) {
 		all.Merge(d)
 	}); err != nil {
 		return g, err
 	}
 	g.add(&all)
+	// The title comes from the description or from the statistics, so without one the system is unknown.
 	if g.Title == "" {
 		return g, fmt.Errorf("%w: %q at %s", ErrUnknown, name, site)
 	}
@@ -103,9 +113,13 @@ func (svc *Service) Graph(site identity.Site, name string, now time.Time, days i
 	return g, nil
 }
 
-// eachDay calls do for the statistics of the given number of days. It first flushes this node's current counts.
+// eachDay calls do for each record of daily statistics in collection, over the given number of days including today. It
+// first flushes this node's current counts.
+//
+// site selects the records of one site, or of all sites if it is empty. A record's key is its date and a slash,
+// followed by the name of its system. prefix selects the keys whose part after the date begins with prefix.
 func (svc *Service) eachDay(
-	from *lwwstore.Collection[business.Day],
+	collection *lwwstore.Collection[business.Day],
 	site identity.Site,
 	prefix string,
 	now time.Time,
@@ -114,7 +128,7 @@ func (svc *Service) eachDay(
 ) error {
 	err := svc.flushUsage(now)
 	for ago := 0; ago < days && err == nil; ago++ {
-		err = from.Each(site, dateOf(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
+		err = collection.Each(site, dateDaysAgo(now, ago)+"/"+prefix, func(item lwwstore.Item[business.Day]) bool {
 			do(item.Origin, &item.Value)
 			return true
 		})

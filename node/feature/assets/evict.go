@@ -10,10 +10,11 @@ import (
 )
 
 // evictAtLimits sets up eviction, so that there is space for new machines and addresses however many forged or
-// transient ones appear.
+// transient ones appear. svc.ownMachines holds this site's machines in full. svc.replicated holds the copies that are
+// sent to the parent, and the machines of the sites below.
 func (svc *Service) evictAtLimits() {
 	machines := cmp.Or(svc.cfg.MachinesMax, asset.MachinesMax)
-	svc.own.Evict(machines, svc.machinePriority)
+	svc.ownMachines.Evict(machines, svc.machinePriority)
 	svc.replicated.Evict(machines, svc.machinePriority)
 	svc.externalAddresses.Evict(cmp.Or(svc.cfg.ExternalAddressesMax, externalAddressesMax),
 		func(it lwwstore.Item[SeenPeriod]) lwwstore.Priority {
@@ -21,16 +22,21 @@ func (svc *Service) evictAtLimits() {
 		})
 }
 
-// machinePriority ranks a machine for eviction. Invalid records are evicted first, and registered machines last.
+// machinePriority ranks a machine for eviction. Transient items, which include invalid records, are evicted first, and
+// Established items next. Referenced items are never evicted.
 func (svc *Service) machinePriority(it lwwstore.Item[*asset.Machine]) lwwstore.Priority {
 	m := it.Value
-	if !m.Sound() {
+	// Sound reports whether the record is valid and within the limits on its size.
+	if !m.Valid() {
 		return lwwstore.Transient
 	}
-	if view, err := svc.cfg.Directory.View(); err != nil || svc.entryOf(m, view) != nil {
+	// Keep a machine that is registered in the asset directory. If the directory cannot be read, any machine may be
+	// registered, so keep it too.
+	if view, err := svc.cfg.Directory.View(); err != nil || svc.registrationOf(m, view) != nil {
 		return lwwstore.Referenced
 	}
-	// A machine that a source other than traffic has confirmed need not have been seen for a day.
+	// If a source other than traffic has confirmed the machine, it need not have been observed over a span of more than
+	// a day. Passing a zero first time waives that condition.
 	if slices.ContainsFunc(m.Sources, func(s string) bool { return s != asset.Traffic }) {
 		return priorityByTime(time.Time{}, m.Last, machineRetention)
 	}
@@ -47,7 +53,7 @@ func priorityByTime(first, last time.Time, retention time.Duration) lwwstore.Pri
 
 // MachinesHeld returns the number of this site's machines, and the number that this node has evicted.
 func (svc *Service) MachinesHeld() (held int64, evicted uint64) {
-	return svc.own.Len(), svc.own.Evicted()
+	return svc.ownMachines.Len(), svc.ownMachines.Evicted()
 }
 
 // ExternalAddressesHeld is like MachinesHeld for external addresses.
@@ -55,14 +61,16 @@ func (svc *Service) ExternalAddressesHeld() (held int64, evicted uint64) {
 	return svc.externalAddresses.Len(), svc.externalAddresses.Evicted()
 }
 
+// limitSightings applies two configured limits: on the sightings (observations of a machine in traffic) that wait to be
+// processed, and on the machines that are known from UDP alone.
 func (svc *Service) limitSightings() {
 	svc.Listener.Limit(svc.cfg.SightingsMax)
-	svc.sites[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
+	svc.indexBySite[svc.cfg.Site].LimitUDPOnly(svc.cfg.UDPOnlyMax)
 }
 
 // UDPOnlyHeld returns the number of this site's machines that are known from UDP alone, and the number of sightings of
 // further ones that were refused.
 func (svc *Service) UDPOnlyHeld() (held int64, refused uint64) {
-	svc.read(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
+	svc.withIndex(svc.cfg.Site, func(index *asset.Index) { held = int64(index.UDPOnly()) })
 	return held, svc.refusedUDP.Load()
 }

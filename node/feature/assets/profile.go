@@ -24,7 +24,7 @@ const (
 // SeenPeriod records when this site first and last saw an external address.
 type SeenPeriod struct {
 	First time.Time `json:"first"`
-	// Last is updated at most once a day.
+	// Last is updated at most once a day, so it is accurate only to the day.
 	Last time.Time `json:"last" doc:"to the day"`
 }
 
@@ -39,26 +39,29 @@ func (svc *Service) recordExternalAddresses(addrs map[netip.Addr]time.Time) erro
 	}
 	updates := map[string]SeenPeriod{}
 	for key, at := range seen {
-		switch was, known := stored[key]; {
+		period, known := stored[key]
+		switch {
 		case !known:
-			updates[key] = SeenPeriod{at, at}
-		case at.Before(was.First):
-			updates[key] = SeenPeriod{at, was.Last}
-		case at.Sub(was.Last) > day:
-			updates[key] = SeenPeriod{was.First, at}
+			updates[key] = SeenPeriod{First: at, Last: at}
+		case at.Before(period.First):
+			updates[key] = SeenPeriod{First: at, Last: period.Last}
+		case at.Sub(period.Last) > day:
+			updates[key] = SeenPeriod{First: period.First, Last: at}
 		}
 	}
 	return svc.externalAddresses.PutAll(updates)
 }
 
-// Profile holds the details of an address (LD/T 04-2022 §5.3 c). Vulnerabilities and threat intelligence have their own
-// API calls.
+// Profile holds the details of an address, as the standard LD/T 04-2022 §5.3 c requires. It only summarizes the
+// vulnerabilities of an asset. Their details, and threat intelligence about the address, have their own API calls.
 type Profile struct {
-	IP        netip.Addr      `json:"ip"`
-	Inside    bool            `json:"inside"`
+	IP netip.Addr `json:"ip"`
+	// Inside means that the address is internal: it belongs to an asset, or to this site's networks.
+	Inside bool `json:"inside"`
+	// Row describes the asset at this address. It is nil if none is registered or has been discovered.
 	Row       *Row            `json:"row,omitempty"`
 	Elsewhere []identity.Site `json:"elsewhere,omitempty" doc:"other sites that have an asset with this address"`
-	// Seen records when this site first and last saw an external address.
+	// Seen records when this site first and last saw an external address. Its JSON name is "met", as in "first met".
 	Seen SeenPeriod `json:"met,omitzero" doc:"of an address outside, at this site"`
 	// Alerts holds the most severe alert groups of the last day that involve the address. AlertGroups is the total
 	// number of such groups.
@@ -75,50 +78,58 @@ type Searches struct {
 	Traffic string `json:"traffic" doc:"all events that name the address"`
 	// Logins selects the logins to an internal address, or from an external one. Run it on both the events and the
 	// logs.
-	Logins string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
-	Peers  string `json:"peers" doc:"the connections it has made"`
+	Logins        string `json:"logins" doc:"to it, or from it if it is outside; in events and in logs"`
+	OutgoingFlows string `json:"peers" doc:"the connections it has made"`
 }
 
 func searchesFor(a netip.Addr, inside bool, scope triage.Scope) Searches {
-	is := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
-	loginFilter := is("source.ip")
-	if inside { // a host's own log seldom names the host
-		loginFilter = fmt.Sprintf(`(%s OR destination.ip:"" (%s OR host.ip:%q))`, is("destination.ip"),
-			is("fengsui.sender"),
-			a)
+	fieldEquals := func(field string) string { return fmt.Sprintf("%s:=%q", field, a) }
+	loginFilter := fieldEquals("source.ip")
+	if inside {
+		// A host's own log seldom has a destination, so such logs are matched by their sender or host. In a query, a
+		// space between two filters means AND.
+		inOwnLog := fmt.Sprintf(`destination.ip:"" (%s OR host.ip:%q)`, fieldEquals("fengsui.sender"), a)
+		loginFilter = "(" + fieldEquals("destination.ip") + " OR " + inOwnLog + ")"
 	}
 	return Searches{
 		Scope:   string(scope),
-		Traffic: is("source.ip") + " OR " + is("destination.ip"),
+		Traffic: fieldEquals("source.ip") + " OR " + fieldEquals("destination.ip"),
 		Logins: loginFilter +
 			" (event.category:authentication OR event.dataset:in(ssh,rdp,rfb) OR fengsui.db.operation:=LOGIN OR fengsui.ftp.command:=PASS OR fengsui.smb.ntlmssp.host:*)",
-		Peers: is("source.ip") + " event.dataset:=flow",
+		OutgoingFlows: fieldEquals("source.ip") + " event.dataset:=flow",
 	}
 }
 
-// Profile returns the details of an address within a scope. If several sites have an asset at that address, it
-// describes that of the first.
+// Profile returns the details of an address within a scope, which is a site with or without the sites below it. If
+// several sites have an asset at that address, the profile describes the asset of the site with the lowest code.
+//
+// includeAlertData is for callers with the right to read alerts. Without it, the profile omits the alerts, the summary
+// of vulnerabilities, and the times at which an external address was seen.
 func (svc *Service) Profile(
-	ctx context.Context, scope triage.Scope, a netip.Addr, includeThreats bool,
+	ctx context.Context, scope triage.Scope, a netip.Addr, includeAlertData bool,
 ) (Profile, error) {
 	a = a.Unmap().WithZone("")
 	p := Profile{IP: a, Alerts: []triage.Group{}}
-	views, err := svc.views(scope)
+	directories, err := svc.views(scope)
 	if err != nil {
 		return p, err
 	}
-	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if r := svc.rowAt(site, views[site], a); r != nil && p.Row == nil {
-			p.Row = r
-			// The "!" limits the scope to that site alone.
-			scope = triage.Scope(site + "!")
-		} else if r != nil {
-			p.Elsewhere = append(p.Elsewhere, site)
+	for _, site := range slices.Sorted(maps.Keys(directories)) {
+		row := svc.rowAt(site, directories[site], a)
+		if row == nil {
+			continue
 		}
+		if p.Row != nil {
+			p.Elsewhere = append(p.Elsewhere, site)
+			continue
+		}
+		p.Row = row
+		// From here on, use only the asset's site. The "!" excludes the sites below it.
+		scope = triage.Scope(site + "!")
 	}
-	p.Inside = p.Row != nil || svc.cfg.Inside(a)
+	p.Inside = p.Row != nil || svc.cfg.BelongsToSite(a)
 	p.Searches = searchesFor(a, p.Inside, cmp.Or(scope, triage.Scope(svc.cfg.Site)))
-	if !includeThreats {
+	if !includeAlertData {
 		return p, nil
 	}
 	p.Seen, _, err = svc.externalAddresses.Get(svc.cfg.Site, a.String())
@@ -126,8 +137,10 @@ func (svc *Service) Profile(
 		return p, err
 	}
 	if p.Row != nil {
+		// Add only the vulnerabilities. The nil set of attacked addresses leaves Row.Attacked unchanged.
 		svc.addThreats(p.Row, nil)
 	}
+	// The text search is only a first filter. Keep the groups whose source or target is exactly this address.
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{Scope: scope, Text: a.String(), Limit: 10_000})
 	groups := slices.DeleteFunc(found.Groups, func(g triage.Group) bool {
 		return g.Source != a.String() && g.Target != a.String()
@@ -139,35 +152,45 @@ func (svc *Service) Profile(
 	return p, err
 }
 
+// rowAt describes a site's asset at an address. It combines the machine that was discovered there with the entries that
+// users have registered in the asset directory v. It returns nil if nothing is registered or has been discovered there.
 func (svc *Service) rowAt(site identity.Site, v *directory.View, a netip.Addr) *Row {
 	m := svc.MachineAt(site, a)
-	entries := []*directory.Asset{v.AssetAt(a)}
-	if m != nil {
+	registered := v.AssetAt(a)
+	var entries []*directory.Asset
+	switch {
+	case m != nil:
+		// entriesOf appends the machine's directory entries to its last argument.
 		entries = svc.entriesOf(site, m, v, nil)
-	} else if entries[0] == nil {
+	case registered != nil:
+		entries = []*directory.Asset{registered}
+	default:
 		return nil
 	}
 	r := rowOf(site, m, entries, v, time.Now())
+	// The machine is not registered, so derive its unit (the owning organization) from its address.
 	if r.Asset == nil {
 		r.Unit = v.UnitName(v.UnitAt(a))
 	}
 	return &r
 }
 
-// Claim registers a machine that was discovered at this site in the directory. An empty name or unit in entry defaults
-// to the discovered one.
+// Claim adds a machine that was discovered at this site to the asset directory. If entry has no name or no unit (the
+// organization that owns the asset), the discovered one is used.
 func (svc *Service) Claim(ctx context.Context, entry directory.Asset) (*directory.Asset, error) {
 	view, err := svc.cfg.Directory.View()
 	if err != nil {
 		return nil, err
 	}
 	a, _ := netip.ParseAddr(entry.IP) // a malformed address matches no asset
-	switch r := svc.rowAt(svc.cfg.Site, view, a); {
+	r := svc.rowAt(svc.cfg.Site, view, a)
+	switch {
 	case r == nil:
 		return nil, fmt.Errorf("%w: a machine of this site at %.64q", docstore.ErrUnknown, entry.IP)
 	case r.Asset != nil:
 		return nil, docstore.Invalidf("this machine is registered already, as %s at %s", r.Asset.Name, r.Asset.IP)
 	default:
+		// Clear the ID and the version, so that the entry is saved as a new document.
 		entry.Head = docstore.Head{}
 		entry.Name = cmp.Or(entry.Name, cmp.Or(r.Machine.Names...), entry.IP)
 		entry.Unit = cmp.Or(entry.Unit, r.Unit)

@@ -19,42 +19,48 @@ import (
 )
 
 const (
-	maxBatchAddresses    = 64   // addresses that are probed concurrently
-	maxBatchProbes       = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
-	maxThoroughAddresses = 256  // larger scans skip unknown addresses that do not answer at once
+	maxBatchAddresses = 64   // addresses that are probed concurrently
+	maxBatchProbes    = 8192 // keeps batches with many ports small, because an interrupted batch is repeated
+	// A scan of more addresses than this is brief. It skips an unknown address if neither a ping nor the most common
+	// ports get an answer. An address is unknown if it is in neither the inventory nor the directory of registered
+	// assets.
+	maxThoroughAddresses = 256
 	scanPollInterval     = 15 * time.Second
 )
 
 // errSuperseded aborts a batch that this node should no longer scan.
 var errSuperseded = errors.New("the scan was changed, or the leader has changed")
 
-// run executes scans while this node is the leader. The scans take turns by batch, so that a small one does not wait
-// for a large one.
+// run executes scans while this node is the leader. A round is one run of a scan over all its addresses, and is carried
+// out in batches. The scans take turns by batch, so that a small scan does not wait for a large one.
 func (s *Scans) run(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := s.orders.Watch()
+		changed := s.scanDocs.Watch()
 		list, err := s.List()
 		busy := false
-		for _, p := range list {
-			// A recurring scan that is due starts a new round.
-			if !p.Next.IsZero() && !p.Next.After(time.Now()) {
-				p.Round = Round{ScanVersion: p.Scan.Version, State: Queued}
+		for _, progress := range list {
+			// Next is the time at which a recurring scan is due again, or zero if no further round is scheduled. A scan
+			// that is due starts a new round.
+			if !progress.Next.IsZero() && !progress.Next.After(time.Now()) {
+				progress.Round = Round{ScanVersion: progress.Scan.Version, State: Queued}
 			}
-			if p.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
-				busy = s.advance(ctx, p.Scan, p.Round) || busy
+			if progress.Round.Ended.IsZero() && s.service.cfg.IsLeader() {
+				if hasMore := s.advance(ctx, progress.Scan, progress.Round); hasMore {
+					busy = true
+				}
 			}
 		}
 		if busy {
 			continue
 		}
-		var later <-chan time.Time
+		var pollTimer <-chan time.Time
 		if len(list) > 0 || err != nil {
-			later = time.After(scanPollInterval)
+			pollTimer = time.After(scanPollInterval)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-pollTimer:
 		}
 	}
 }
@@ -63,30 +69,35 @@ func (s *Scans) run(ctx context.Context) {
 func (s *Scans) advance(ctx context.Context, scan *Scan, r Round) bool {
 	before := r
 	if r.State == Queued {
-		all, _ := scan.addresses() // validated when the scan was ordered
+		allAddrs, _ := scan.addresses() // the targets were validated when the scan was created
 		r.State = Running
 		r.Began = time.Now()
-		r.Total = len(all)
+		r.Total = len(allAddrs)
 	} else {
-		switch err := s.scanBatch(ctx, scan, &r); {
+		err := s.scanBatch(ctx, scan, &r)
+		switch {
 		case ctx.Err() != nil:
 			return false
+		// The scan, the leader or an exclusion changed during the batch. Discard the batch, and let run read the new
+		// state.
 		case errors.Is(err, errSuperseded) || errors.Is(err, scanpermit.ErrExcluded):
 			return true
+		// The scan is permitted only at other times, so the round waits.
 		case errors.Is(err, scanpermit.ErrNotNow):
-			r.State, r.Why = Waiting, err.Error()
+			r.State, r.Reason = Waiting, err.Error()
 		case err != nil:
-			r.State, r.Why, r.Ended = Failed, err.Error(), time.Now()
+			r.State, r.Reason, r.Ended = Failed, err.Error(), time.Now()
 			s.alertScanFailed(scan, err)
 		case r.Processed == r.Total:
 			r.State = Done
-			r.Why = ""
+			r.Reason = ""
 			r.Ended = time.Now()
 		default:
 			r.State = Running
-			r.Why = ""
+			r.Reason = ""
 		}
 	}
+	// Nothing needs to be saved, for example because the round is still waiting.
 	if r == before {
 		return false
 	}
@@ -115,21 +126,21 @@ func (s *Scans) alertScanFailed(scan *Scan, cause error) {
 
 // scanBatch probes the next addresses of a round. On error, r is unchanged.
 func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
-	all, errTargets := scan.addresses()
+	allAddrs, errTargets := scan.addresses()
 	ports, errPorts := scan.Ports.List()
 	if err := errors.Join(errTargets, errPorts); err != nil {
 		return err
 	}
 	var addrs []netip.Addr
-	next, rate := *r, math.MaxInt
-	// Collect a batch of authorised addresses of one IP version. It runs at the lowest rate that their authorisations
-	// allow.
-	for ; next.Processed < len(all) &&
-		len(addrs) < min(maxBatchAddresses, 1+maxBatchProbes/len(ports)); next.Processed++ {
-		a := all[next.Processed]
+	updated, rate := *r, math.MaxInt
+	// Collect a batch of addresses of one IP version. Each address needs a permit, which authorises scanning it and
+	// limits the rate of probes. The batch runs at the lowest rate among its permits. Excluded addresses are counted
+	// and skipped.
+	for ; updated.Processed < len(allAddrs) && len(addrs) < batchSize(len(ports)); updated.Processed++ {
+		a := allAddrs[updated.Processed]
 		permit, err := s.permitFor(a)
 		if errors.Is(err, scanpermit.ErrExcluded) {
-			next.Excluded++
+			updated.Excluded++
 			continue
 		}
 		if len(addrs) > 0 && (err != nil || a.Is4() != addrs[0].Is4()) {
@@ -146,28 +157,33 @@ func (s *Scans) scanBatch(ctx context.Context, scan *Scan, r *Round) error {
 		if scan.Nmap && len(addrs) > 0 {
 			sightings, err = portscan.Nmap(ctx, addrs, ports, rate)
 		} else {
-			sightings, err = s.probeAddresses(ctx, addrs, ports, len(all) > maxThoroughAddresses)
+			brief := len(allAddrs) > maxThoroughAddresses
+			sightings, err = s.probeAddresses(ctx, addrs, ports, brief)
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	for i, seen := range sightings {
-		// A sighting is Silent if nothing answered.
+	for i, sighting := range sightings {
+		// A sighting is the result for one address, and is Silent if nothing answered. Record which ports were probed,
+		// and count the addresses that answered and those that are new.
 		sightings[i].Probed = scan.Ports
-		if !seen.Silent {
-			next.Answered++
-			if s.service.MachineAt(s.service.cfg.Site, seen.Addr) == nil {
-				next.New++
+		if !sighting.Silent {
+			updated.Answered++
+			if s.service.MachineAt(s.service.cfg.Site, sighting.Addr) == nil {
+				updated.New++
 			}
 		}
 	}
 	if err = s.service.AddSightings(sightings...); err == nil {
-		*r = next
+		*r = updated
 	}
 	return err
 }
+
+// batchSize returns the number of addresses in a batch that probes the given number of ports on each. It is at least 1.
+func batchSize(ports int) int { return min(maxBatchAddresses, 1+maxBatchProbes/ports) }
 
 func (s *Scans) permitFor(a netip.Addr) (*scanpermit.Permit, error) {
 	return s.service.Permits.Allows(scanpermit.Inventory, a.String(), time.Now())
@@ -184,8 +200,9 @@ func (s *Scans) runWhileAllowed(
 	defer stop(nil)
 	watch.Go(func() {
 		for task.Sleep(ctx, time.Second) {
-			if current, err := s.orders.Get(scan.ID); err != nil || current.Version != scan.Version ||
-				!s.service.cfg.IsLeader() {
+			current, err := s.scanDocs.Get(scan.ID)
+			scanChanged := err != nil || current.Version != scan.Version
+			if scanChanged || !s.service.cfg.IsLeader() {
 				stop(errSuperseded)
 			}
 			for _, a := range addrs {
@@ -220,7 +237,8 @@ func (s *Scans) pace(ctx context.Context, to netip.Addr) error {
 	return err
 }
 
-// probeAddresses probes addrs concurrently. With brief, an unknown address that does not answer at once is skipped.
+// probeAddresses probes addrs concurrently. If brief is set, it skips an unknown address when neither a ping nor the
+// most common ports get an answer.
 func (s *Scans) probeAddresses(
 	ctx context.Context, addrs []netip.Addr, ports []uint16, brief bool,
 ) ([]asset.Sighting, error) {
@@ -274,14 +292,15 @@ func (svc *Service) Rescan(ctx context.Context, a netip.Addr, ports asset.Ports)
 	if err != nil {
 		return nil, err
 	}
-	seen, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, false)
+	const brief = false // probe every port, even if the address does not answer at once
+	sightings, err := svc.Scans.probeAddresses(ctx, []netip.Addr{a.Unmap()}, list, brief)
 	if err != nil {
 		return nil, err
 	}
-	seen[0].Probed = ports
-	if seen[0].Silent {
+	sightings[0].Probed = ports
+	if sightings[0].Silent {
 		return nil, fmt.Errorf("%s does not answer: it is switched off, or out of this node's reach", a)
 	}
-	err = svc.AddSightings(seen...)
+	err = svc.AddSightings(sightings...)
 	return svc.MachineAt(svc.cfg.Site, a), err
 }

@@ -23,7 +23,8 @@ const (
 	addressesMax = 1 << addressBits // per scan
 )
 
-// Scan is an order to scan networks. Each new version of it starts a round at once.
+// Scan is a stored request to scan networks. A round is one pass over all of its targets. Each time the scan is saved
+// it gets a new version, which starts a round at once.
 type Scan struct {
 	docstore.Head
 	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
@@ -46,16 +47,19 @@ const (
 
 // Round is the progress of the latest run of a scan. A new leader resumes from it.
 type Round struct {
-	ScanVersion uint32    `json:"of" doc:"the version of the scan"`
-	State       string    `json:"state" enum:"queued,running,waiting,done,failed"`
-	Why         string    `json:"why,omitempty"`
-	Began       time.Time `json:"began,omitzero"`
-	Ended       time.Time `json:"ended,omitzero"`
-	Total       int       `json:"total" doc:"addresses"`
-	Processed   int       `json:"passed"`
-	Excluded    int       `json:"excluded"`
-	Answered    int       `json:"answered"`
-	New         int       `json:"new" doc:"machines that were not known"`
+	ScanVersion uint32 `json:"of" doc:"the version of the scan"`
+	State       string `json:"state" enum:"queued,running,waiting,done,failed"`
+	// Why is the reason for the state, such as the error of a failed round.
+	Reason string    `json:"why,omitempty"`
+	Began  time.Time `json:"began,omitzero"`
+	Ended  time.Time `json:"ended,omitzero"`
+	Total  int       `json:"total" doc:"addresses"`
+	// Processed counts the addresses, out of Total, that the round has dealt with. Of those, Excluded were skipped
+	// because they are excluded from scanning, and Answered replied to a probe.
+	Processed int `json:"passed"`
+	Excluded  int `json:"excluded"`
+	Answered  int `json:"answered"`
+	New       int `json:"new" doc:"machines that were not known"`
 }
 
 // Progress is a scan with the state of its latest round.
@@ -67,9 +71,9 @@ type Progress struct {
 
 // Scans manages and runs the scans of a site.
 type Scans struct {
-	service *Service
-	orders  *docstore.Collection[*Scan]
-	rounds  *lwwstore.Collection[Round]
+	service  *Service
+	scanDocs *docstore.Collection[*Scan]
+	rounds   *lwwstore.Collection[Round]
 
 	mu        sync.Mutex
 	nextProbe time.Time // earliest time at which this node may send the next probe
@@ -77,9 +81,9 @@ type Scans struct {
 
 func newScans(svc *Service) *Scans {
 	return &Scans{
-		service: svc,
-		orders:  docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
-		rounds:  lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
+		service:  svc,
+		scanDocs: docstore.Open[*Scan](svc.cfg.Docs, "scans", scansMax),
+		rounds:   lwwstore.NewCollection[Round](svc.cfg.Observations, lwwstore.Options{Name: "scan rounds"}),
 	}
 }
 
@@ -91,12 +95,14 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 			return nil, err
 		}
 		hostBits := p.Addr().BitLen() - p.Bits()
-		if hostBits > addressBits || len(list)+1<<hostBits > addressesMax {
+		if hostBits > addressBits || len(list)+(1<<hostBits) > addressesMax {
 			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)
 		}
 		for a := p.Addr(); p.Contains(a); a = a.Next() {
 			// The first and last address are skipped, except in IPv6 and in /31 and /32 networks.
-			if edge := a == p.Addr() || !p.Contains(a.Next()); !edge || a.Is6() || hostBits < 2 {
+			isFirstOrLast := a == p.Addr() || !p.Contains(a.Next())
+			reserved := isFirstOrLast && !a.Is6() && hostBits >= 2
+			if !reserved {
 				list = append(list, a)
 			}
 		}
@@ -108,10 +114,11 @@ func (s *Scan) addresses() (list []netip.Addr, err error) {
 	return slices.Compact(list), nil
 }
 
-// Save orders a scan, or another round of the scan that has the same ID, or the same targets and ports. It is refused
-// unless authorisations on file cover every target.
+// Save stores a scan, which starts a round. If a stored scan has the same ID, or scan has no ID and a stored scan has
+// the same targets and ports, Save updates that scan. It fails unless the stored scan authorisations cover every
+// target.
 func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
-	scans, err := s.orders.All()
+	scans, err := s.scanDocs.All()
 	if err != nil {
 		return nil, err
 	}
@@ -127,25 +134,26 @@ func (s *Scans) Save(ctx context.Context, scan Scan) (*Scan, error) {
 	if _, err := scan.addresses(); err != nil || errPorts != nil {
 		return nil, docstore.Invalidf("%v", cmp.Or(err, errPorts))
 	}
-	// A target that is authorised only at other hours is accepted. Its round waits for them.
+	// A target that is authorised only at other times of day is accepted. The round then waits until the authorised
+	// hours begin.
 	for _, target := range scan.Targets {
-		if _, err := s.service.Permits.Allows(scanpermit.Inventory, target,
-			time.Now()); err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
+		_, err := s.service.Permits.Allows(scanpermit.Inventory, target, time.Now())
+		if err != nil && !errors.Is(err, scanpermit.ErrNotNow) {
 			return nil, err
 		}
 	}
 	description := fmt.Sprintf("ordered: %.300s, ports %s", strings.Join(scan.Targets, " "), scan.Ports)
-	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.orders.Put(&scan)); err != nil {
+	if err := s.service.cfg.Docs.Commit(ctx, "scan "+scan.ID, description, s.scanDocs.Put(&scan)); err != nil {
 		return nil, err
 	}
-	return s.orders.Get(scan.ID)
+	return s.scanDocs.Get(scan.ID)
 }
 
 // Remove deletes a scan, even in the middle of a round. Its results are kept.
 func (s *Scans) Remove(ctx context.Context, id string) error {
-	scan, err := s.orders.Get(id)
+	scan, err := s.scanDocs.Get(id)
 	if err == nil {
-		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.orders.Remove(scan))
+		err = s.service.cfg.Docs.Commit(ctx, "scan "+id, "removed", s.scanDocs.Remove(scan))
 	}
 	if err != nil {
 		return err
@@ -153,24 +161,27 @@ func (s *Scans) Remove(ctx context.Context, id string) error {
 	return s.rounds.Delete(id)
 }
 
-// List returns all scans, the most recently ordered first.
+// List returns all scans, the most recently saved first.
 func (s *Scans) List() ([]Progress, error) {
-	scans, err := s.orders.All()
+	scans, err := s.scanDocs.All()
 	list := []Progress{}
 	for _, scan := range scans {
+		// If no round is recorded, r is the zero Round, whose ScanVersion is 0.
 		r, _, err := s.rounds.Get(s.service.cfg.Site, scan.ID)
 		if err != nil {
 			return nil, err
 		}
 		switch {
 		case r.ScanVersion == 0 && scan.IntervalHours == 0 && s.service.cfg.Docs.Clock.Age(scan.Changed) > day:
-			// backups hold orders but not rounds; old one-off scans must not run again after a restore
+			// This is a one-off scan that is over a day old and has no recorded round. Backups hold scans but not their
+			// rounds, and such a scan must not run again after a restore.
 			r = Round{
 				ScanVersion: scan.Version,
 				State:       Failed,
 				Ended:       scan.Changed,
-				Why:         "nothing is known of its round, as after a restore: order it again if it is still wanted",
+				Reason:      "nothing is known of its round, as after a restore: order it again if it is still wanted",
 			}
+		// No round has started since the scan was last saved.
 		case r.ScanVersion != scan.Version:
 			r = Round{ScanVersion: scan.Version, State: Queued}
 		}
@@ -181,7 +192,8 @@ func (s *Scans) List() ([]Progress, error) {
 			}
 			p.Next = r.Began.Add(every)
 			if time.Until(r.Began) > every {
-				// The last round ran while the clock was ahead.
+				// The last round began more than one interval in the future, so it ran while the clock was ahead. Make
+				// the next round due now, instead of waiting for that date.
 				p.Next = time.Now().Add(-time.Second)
 			}
 		}

@@ -22,7 +22,7 @@ import (
 const (
 	StatusKnown   = "known"   // registered and found
 	StatusUnseen  = "unseen"  // registered, and not found
-	Shadow        = "shadow"  // not registered, and offers services
+	StatusShadow  = "shadow"  // not registered, and offers services
 	StatusUnknown = "unknown" // not registered, and only a client
 )
 
@@ -50,7 +50,8 @@ type VulnerabilitySummary struct {
 	Level int `json:"level" doc:"of the worst: 1 critical to 4 low"`
 }
 
-// Row is one asset.
+// Row is one asset. Asset is its entry in the directory, which is the inventory that people maintain. Machine is the
+// host as it was discovered on the network. One of the two may be nil.
 type Row struct {
 	Site         identity.Site `json:"site"`
 	IP           netip.Addr    `json:"ip"`
@@ -59,23 +60,28 @@ type Row struct {
 	// address.
 	Unit    string `json:"unit,omitempty" doc:"its name; without an entry, whose network it stands in"`
 	Overdue bool   `json:"overdue,omitempty"`
-	// Unapproved means that this site keeps a network admission register, and the machine has no valid record in it.
-	Unapproved      bool                 `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"`
-	Asset           *directory.Asset     `json:"asset,omitempty"`
+	// Unapproved means that this site keeps a list of the machines that are admitted to its network, and that the
+	// machine has no valid record in that list.
+	Unapproved bool             `json:"unapproved,omitempty" doc:"it was found at this site, which keeps the register admission, and has no record in force there"` //nolint:lll // a tag cannot be wrapped
+	Asset      *directory.Asset `json:"asset,omitempty"`
+	// OtherEntries holds any further directory entries that refer to the same machine.
 	OtherEntries    []*directory.Asset   `json:"twins,omitempty" doc:"further entries that are this machine"`
 	Machine         *asset.Machine       `json:"machine,omitempty"`
 	Vulnerabilities VulnerabilitySummary `json:"weak,omitzero"`
-	Attacked        bool                 `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
+	// Attacked means that the asset is the target of unresolved alerts from the last day.
+	Attacked bool `json:"attacked,omitempty" doc:"it is the target of alerts of the last day that are not settled"`
 }
 
 // Listing is a page of rows, with statistics about all rows that match the filter.
 type Listing struct {
-	// Rows lists assets that are both vulnerable and attacked first, and unknown clients last. Within that order it is
-	// sorted by worst vulnerability, site and address.
+	// Rows begins with the assets that are both vulnerable and attacked, and ends with the unknown clients. Within that
+	// order it is sorted by worst vulnerability, site and address.
 	Rows  []Row `json:"rows" doc:"the weak and attacked first, then by the worst weakness, site and address; unknown clients last"`
 	Total int   `json:"total"`
-	// Counts holds the number of rows for each value of Filter.Only, and under "all" the number without it.
-	Counts map[string]int               `json:"counts" doc:"the total for each value of only, and for none (all)"`
+	// Counts holds, for each possible value of Filter.Only, the number of rows that this value would select. The key
+	// "all" holds the number for an empty Only.
+	Counts map[string]int `json:"counts" doc:"the total for each value of only, and for none (all)"`
+	// Groups counts the matching rows by type, place, system, tag and zone. Each list begins with its largest group.
 	Groups map[string][]directory.Group `json:"groups" doc:"by type, place, system, tag and zone, the largest first"`
 }
 
@@ -88,12 +94,12 @@ func (svc *Service) entriesOf(
 			list = append(list, entry)
 		}
 	}
-	// Otherwise use the entry of the latest former address that no other machine has taken.
+	// If no current address has an entry, use the entry of the latest former address that no other machine has taken.
 	for i := len(m.History) - 1; i >= 0 && len(list) == 0; i-- {
-		// What is the kind of a change in the machine's history.
-		if t := &m.History[i]; t.What == asset.Moved {
-			if former, err := netip.ParseAddr(t.From); err == nil && v.AssetAt(former) != nil &&
-				svc.MachineAt(site, former) == nil {
+		// A change of the kind Moved has the machine's former address in From.
+		if change := &m.History[i]; change.What == asset.Moved {
+			former, err := netip.ParseAddr(change.From)
+			if err == nil && v.AssetAt(former) != nil && svc.MachineAt(site, former) == nil {
 				list = append(list, v.AssetAt(former))
 			}
 		}
@@ -113,8 +119,11 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 	if m == nil {
 		r.IP, _ = netip.ParseAddr(r.Asset.IP) // validated when it was registered
 		r.Registration = StatusUnseen
-	} else if r.IP = m.Addr(); r.Asset == nil && len(m.Services) > 0 {
-		r.Registration = Shadow
+		return r
+	}
+	r.IP = m.Addr()
+	if r.Asset == nil && len(m.Services) > 0 {
+		r.Registration = StatusShadow
 	}
 	return r
 }
@@ -123,18 +132,18 @@ func rowOf(site identity.Site, m *asset.Machine, entries []*directory.Asset, v *
 func (svc *Service) eachRow(site identity.Site, v *directory.View, yield func(*Row)) {
 	var row Row
 	var entries []*directory.Asset
-	joined := make(map[*directory.Asset]bool, len(v.Assets))
+	discovered := make(map[*directory.Asset]bool, len(v.Assets))
 	now := time.Now()
 	for _, m := range svc.Machines(site) {
 		entries = svc.entriesOf(site, m, v, entries[:0])
 		for _, e := range entries {
-			joined[e] = true
+			discovered[e] = true
 		}
 		row = rowOf(site, m, entries, v, now)
 		yield(&row)
 	}
 	for i, e := range v.Assets {
-		if !joined[e] {
+		if !discovered[e] {
 			row = rowOf(site, nil, v.Assets[i:i+1], v, now)
 			yield(&row)
 		}
@@ -149,15 +158,16 @@ func (svc *Service) views(scope triage.Scope) (map[identity.Site]*directory.View
 		return nil, err
 	}
 	svc.mu.RLock()
-	for site := range svc.sites {
+	for site := range svc.indexBySite {
 		if views[site] == nil && svc.cfg.Tree.Above(svc.cfg.Site, site) {
 			views[site] = &directory.View{}
 		}
 	}
 	svc.mu.RUnlock()
-	top, siteOnly := scope.Site()
+	root, siteOnly := scope.Site()
 	maps.DeleteFunc(views, func(site identity.Site, _ *directory.View) bool {
-		return top != "" && site != top && (siteOnly || !svc.cfg.Tree.Contains(top, site))
+		inScope := root == "" || site == root || (!siteOnly && svc.cfg.Tree.Contains(root, site))
+		return !inScope
 	})
 	return views, nil
 }
@@ -167,7 +177,8 @@ func (svc *Service) attackedAddresses(
 	ctx context.Context, scope triage.Scope,
 ) (map[identity.Site]map[netip.Addr]bool, error) {
 	found, err := svc.cfg.Alerts(ctx, triage.Filter{
-		Scope:  scope,
+		Scope: scope,
+		// These are the triage states of alerts that have not been resolved.
 		States: []string{"open", "taken", "handed"},
 		Limit:  10_000,
 	})
@@ -197,6 +208,7 @@ func (svc *Service) addThreats(r *Row, targets map[netip.Addr]bool) {
 			continue
 		}
 		if count, level := svc.cfg.Vulnerabilities(r.Site, a); count > 0 {
+			// The worst level is the lowest one. A level of 0 means that none has been recorded yet.
 			r.Vulnerabilities = VulnerabilitySummary{
 				Count: r.Vulnerabilities.Count + count,
 				Level: min(cmp.Or(r.Vulnerabilities.Level, level), level),
@@ -240,10 +252,12 @@ func (svc *Service) Search(ctx context.Context, f Filter, includeThreats bool) (
 	return out, nil
 }
 
-// The keys of Listing.Counts and Listing.Groups. They are read-only.
+// selections are the values of Filter.Only, and the keys of Listing.Counts. groupings are the keys of Listing.Groups.
+// Both are read-only.
 var (
 	selections = [...]string{
-		"all", "exposed", "targeted", "unclaimed", Shadow, StatusUnseen, "important", "cii", "overdue", "unapproved",
+		"all", "exposed", "targeted", "unclaimed", StatusShadow,
+		StatusUnseen, "important", "cii", "overdue", "unapproved",
 	}
 	groupings = [...]string{"type", "place", "system", "zone", "tag"}
 )
@@ -253,23 +267,25 @@ func (r *Row) isTargeted() bool { return r.Attacked && r.Vulnerabilities.Count >
 // rowCollector counts rows, and keeps the most urgent ones that match its filter without sorting them all.
 type rowCollector struct {
 	Filter
-	selection int
-	words     []string
-	text      []byte
-	counts    [len(selections)]int
-	groups    [len(groupings)]map[string]int
-	best      []Row
-	cutoff    *Row // last row of the page, once the page has overflowed
+	// selectionIndex is the index of Filter.Only in selections.
+	selectionIndex int
+	words          []string
+	text           []byte
+	counts         [len(selections)]int
+	groups         [len(groupings)]map[string]int
+	candidates     []Row
+	cutoff         *Row // last row of the page so far; nil until truncate has dropped rows
 }
 
 func newRowCollector(f Filter) *rowCollector {
 	f.Limit = max(f.Limit, 1)
 	c := &rowCollector{
-		Filter:    f,
-		selection: max(slices.Index(selections[:], f.Only), 0),
-		words:     strings.Fields(strings.ToLower(f.Text)),
+		Filter:         f,
+		selectionIndex: max(slices.Index(selections[:], f.Only), 0),
+		words:          strings.Fields(strings.ToLower(f.Text)),
 	}
 	for i := range c.groups {
+		// Each grouping counts the rows by their value of one attribute.
 		c.groups[i] = map[string]int{}
 	}
 	return c
@@ -283,13 +299,16 @@ func (c *rowCollector) add(r *Row) {
 	if m == nil {
 		m = &asset.Machine{}
 	}
-	values := [...]string{a.Type, a.Place, a.System, m.Zone}
+	groupValues := [...]string{a.Type, a.Place, a.System, m.Zone}
 	for i, want := range [...]string{c.Type, c.Place, c.System, c.Zone} {
-		if want != "" && want != values[i] {
+		if want != "" && want != groupValues[i] {
 			return
 		}
 	}
-	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) || len(c.words) > 0 && !c.matchesWords(r) {
+	if c.Tag != "" && !slices.Contains(a.Tags, c.Tag) {
+		return
+	}
+	if len(c.words) > 0 && !c.matchesWords(r) {
 		return
 	}
 	// The conditions are in the order of selections.
@@ -298,7 +317,7 @@ func (c *rowCollector) add(r *Row) {
 		m.Exposed(),
 		r.isTargeted(),
 		r.Unit == "",
-		r.Registration == Shadow,
+		r.Registration == StatusShadow,
 		r.Registration == StatusUnseen,
 		a.Importance != directory.General,
 		a.CII,
@@ -310,21 +329,24 @@ func (c *rowCollector) add(r *Row) {
 			c.counts[i]++
 		}
 	}
-	if !inSelection[c.selection] {
+	if !inSelection[c.selectionIndex] {
 		return
 	}
-	for i, v := range values {
+	for i, v := range groupValues {
 		if v != "" {
 			c.groups[i][v]++
 		}
 	}
 	for _, tag := range a.Tags {
-		// values is in the order of groupings, whose last item is "tag".
-		c.groups[len(values)][tag]++
+		// groupValues covers the first four groupings. The next one is "tag", of which a row can have several.
+		c.groups[len(groupValues)][tag]++
 	}
+	// Keep the row if it may belong on the page. To save work, sort and trim the candidates only when there are about
+	// twice as many as needed.
 	if c.cutoff == nil || byUrgency(r, c.cutoff) < 0 {
-		c.best = append(c.best, *r)
-		if len(c.best)/2 > paging.End(c.Offset, c.Limit) {
+		c.candidates = append(c.candidates, *r)
+		// paging.End is the number of rows up to the end of the requested page.
+		if len(c.candidates)/2 > paging.End(c.Offset, c.Limit) {
 			c.truncate()
 		}
 	}
@@ -385,18 +407,20 @@ func byUrgency(a, b *Row) int {
 
 // truncate sorts the kept rows and drops those beyond the requested page.
 func (c *rowCollector) truncate() {
-	slices.SortFunc(c.best, func(a, b Row) int { return byUrgency(&a, &b) })
-	if end := paging.End(c.Offset, c.Limit); len(c.best) > end {
-		c.best, c.cutoff = c.best[:end], new(c.best[end-1])
+	slices.SortFunc(c.candidates, func(a, b Row) int { return byUrgency(&a, &b) })
+	if end := paging.End(c.Offset, c.Limit); len(c.candidates) > end {
+		lastRow := c.candidates[end-1]
+		c.cutoff = &lastRow
+		c.candidates = c.candidates[:end]
 	}
 }
 
 func (c *rowCollector) listing() Listing {
 	c.truncate()
-	page, _ := paging.Slice(c.best, c.Offset, c.Limit)
+	page, _ := paging.Slice(c.candidates, c.Offset, c.Limit)
 	out := Listing{
 		Rows:   append([]Row{}, page...),
-		Total:  c.counts[c.selection],
+		Total:  c.counts[c.selectionIndex],
 		Counts: map[string]int{},
 		Groups: map[string][]directory.Group{},
 	}

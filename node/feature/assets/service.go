@@ -31,72 +31,83 @@ import (
 const (
 	day              = 24 * time.Hour
 	machineRetention = 90 * day
-	flushDelay       = 2 * time.Second // time to collect sightings for one write
+	flushDelay       = 2 * time.Second // how long sightings are collected for one write
 )
 
 // Config holds the dependencies and limits of a Service.
+//
+// Observations is the store for the machines, and Directory lists the assets that users have registered. BelongsToSite
+// reports whether an address is in the site's own networks. Raise raises an alert. Vulnerabilities returns the number
+// of vulnerabilities at an address, and their worst severity level.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Zones        []zone.Zone // as configured on this node
-	Tree         *topology.Lineage
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Directory    *directory.Service
-	Inside       func(netip.Addr) bool
-	IsLeader     func() bool
-	Logger       *slog.Logger
+	Site          identity.Site
+	Node          string
+	Zones         []zone.Zone // as configured on this node
+	Tree          *topology.Lineage
+	Observations  *lwwstore.Store
+	Docs          *docstore.Store
+	Directory     *directory.Service
+	BelongsToSite func(netip.Addr) bool
+	IsLeader      func() bool
+	Logger        *slog.Logger
 
 	MachinesMax, ExternalAddressesMax int // 0 = the maximum that a site supports
-	SightingsMax, UDPOnlyMax          int // 0: the default
+	SightingsMax, UDPOnlyMax          int // limits on queued sightings and on machines seen only in UDP; 0 = default
 
 	Raise  func(*alert.Alert)
-	Record func(*event.Batch) bool // stores events; it counts those that it drops
+	Record func(*event.Batch) bool // stores events, and itself counts any that it has to drop
 	Alerts func(context.Context, triage.Filter) (triage.Listing, error)
 
 	// These may be nil. SubmitSurvey passes discovered software on for vulnerability matching. InKeyPeriod reports
-	// whether the site is in a period of heightened protection.
+	// whether the site is in a period of heightened protection (重保).
 	SubmitSurvey    vuln.Intake
 	InKeyPeriod     func() bool
 	SystemAt        func(netip.Addr) string // the monitored business system at an address, registered or not
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
-	Registers       RecordStore
+	// Registers gives access to the logbooks of the emergency plan, such as those of network admissions and zone
+	// changes. It may be nil.
+	Registers RecordStore
 }
 
-// Service is the inventory of a site and of those below it.
+// Service keeps the inventory of the machines discovered at a site and at the sites below it. The inventory is built
+// from sightings. A sighting is one observation of an address, for example in traffic or in a scan. Listener collects
+// the sightings from traffic.
 type Service struct {
 	Listener *asset.Listener
 	Permits  *scanpermit.Service
 	Scans    *Scans
 
 	cfg Config
-	// own holds this site's machines in full. replicated holds copies without names, which are replicated upward, and
-	// the machines of the sites below.
-	own               *lwwstore.Collection[*asset.Machine]
+	// ownMachines holds this site's machines in full. replicated holds anonymized copies of them, which are sent to the
+	// sites above. replicated also holds the machines received from the sites below.
+	ownMachines       *lwwstore.Collection[*asset.Machine]
 	replicated        *lwwstore.Collection[*asset.Machine]
 	externalAddresses *lwwstore.Collection[SeenPeriod]
 	load              func() error
 	refused           atomic.Uint64
-	refusedUDP        atomic.Uint64 // the part of refused that is UDP-only
+	refusedUDP        atomic.Uint64 // the part of refused that came from UDP traffic alone
 	leasesIgnored     atomic.Uint64
 
 	writeMu      sync.Mutex // held from evaluating sightings until they are stored
 	changeAlerts alertLimiter
 	leaseAlerts  alertLimiter
 
-	mu        sync.RWMutex
-	sites     map[identity.Site]*asset.Index
-	firstSeen time.Time // when the first machine of this site was seen
+	mu          sync.RWMutex
+	indexBySite map[identity.Site]*asset.Index
+	firstSeen   time.Time // when the first machine of this site was seen
 }
 
 // New returns a Service. It loads its data on first use.
+//
+// Each collection may hold twice the number of items at which eviction starts, because a peer that is catching up
+// receives new items before it learns of the evictions.
 func New(cfg Config) *Service {
 	svc := &Service{
-		cfg:      cfg,
-		Listener: asset.NewListener(cfg.Inside),
-		Permits:  scanpermit.New(cfg.Docs),
-		sites:    map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
-		own: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
+		cfg:         cfg,
+		Listener:    asset.NewListener(cfg.BelongsToSite),
+		Permits:     scanpermit.New(cfg.Docs),
+		indexBySite: map[identity.Site]*asset.Index{cfg.Site: asset.NewIndex()},
+		ownMachines: lwwstore.NewCollection[*asset.Machine](cfg.Observations, lwwstore.Options{
 			Name:             "machines",
 			MaxKeysPerOrigin: 2 * asset.MachinesMax,
 			TTL:              machineRetention,
@@ -117,32 +128,39 @@ func New(cfg Config) *Service {
 	svc.evictAtLimits()
 	svc.limitSightings()
 	svc.load = sync.OnceValue(func() error {
-		return errors.Join(svc.own.Watch(svc.indexUpdater(true)), svc.replicated.Watch(svc.indexUpdater(false)))
+		const thisSite, otherSites = true, false
+		return errors.Join(
+			svc.ownMachines.Watch(svc.indexUpdater(thisSite)),
+			svc.replicated.Watch(svc.indexUpdater(otherSites)),
+		)
 	})
 	return svc
 }
 
-// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If own is set it handles
-// this site's items, and otherwise those of other sites.
-func (svc *Service) indexUpdater(own bool) func(lwwstore.Item[*asset.Machine]) {
+// indexUpdater returns a watcher that keeps the in-memory indexes in step with a collection. If forThisSite is set, the
+// watcher handles only this site's items. Otherwise it handles only those of other sites.
+func (svc *Service) indexUpdater(forThisSite bool) func(lwwstore.Item[*asset.Machine]) {
 	return func(it lwwstore.Item[*asset.Machine]) {
-		if own != (it.Origin == svc.cfg.Site) {
+		fromThisSite := it.Origin == svc.cfg.Site
+		if fromThisSite != forThisSite {
 			return
 		}
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
-		if svc.sites[it.Origin] == nil {
-			svc.sites[it.Origin] = asset.NewIndex()
+		if svc.indexBySite[it.Origin] == nil {
+			svc.indexBySite[it.Origin] = asset.NewIndex()
 		}
-		switch keyAddr, _ := netip.ParseAddr(it.Key); {
+		keyAddr, _ := netip.ParseAddr(it.Key)
+		switch {
 		case it.Deleted:
-			svc.sites[it.Origin].Remove(keyAddr)
-		// Reject a record that exceeds the limits for local ones, or is stored under another address.
-		case !it.Value.Sound() || it.Value.Addr() != keyAddr:
+			svc.indexBySite[it.Origin].Remove(keyAddr)
+		// Reject a record that exceeds the limits that apply to locally created records (Sound checks those). Also
+		// reject a record that is stored under a key other than its own address.
+		case !it.Value.Valid() || it.Value.Addr() != keyAddr:
 			svc.refused.Add(1)
 		default:
-			svc.sites[it.Origin].Set(it.Value)
-			if own && (svc.firstSeen.IsZero() || it.Value.First.Before(svc.firstSeen)) {
+			svc.indexBySite[it.Origin].Set(it.Value)
+			if forThisSite && (svc.firstSeen.IsZero() || it.Value.First.Before(svc.firstSeen)) {
 				svc.firstSeen = it.Value.First
 			}
 		}
@@ -154,46 +172,53 @@ func (svc *Service) Refused() uint64 { return svc.refused.Load() + svc.Listener.
 
 // Machines lists the machines discovered at a site, in no particular order.
 func (svc *Service) Machines(site identity.Site) (list []*asset.Machine) {
-	svc.read(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
+	svc.withIndex(site, func(index *asset.Index) { list = slices.Collect(index.All()) })
 	return list
 }
 
 // MachineAt returns the machine with an address; nil when none was found.
 func (svc *Service) MachineAt(site identity.Site, a netip.Addr) (m *asset.Machine) {
-	svc.read(site, func(index *asset.Index) { m = index.At(a) })
+	svc.withIndex(site, func(index *asset.Index) { m = index.At(a) })
 	return m
 }
 
-func (svc *Service) read(site identity.Site, f func(*asset.Index)) {
+func (svc *Service) withIndex(site identity.Site, f func(*asset.Index)) {
 	_ = svc.load() // AddSightings and Search report the error; here partial data is enough
 	svc.mu.RLock()
 	defer svc.mu.RUnlock()
-	if x := svc.sites[site]; x != nil {
-		f(x)
+	if index := svc.indexBySite[site]; index != nil {
+		f(index)
 	}
 }
 
-// AddSightings records sightings in a single write. A sighting without a time gets the current time.
+// AddSightings records sightings in a single write. A sighting without a time, or with a time in the future, gets the
+// current time.
 func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if err := svc.load(); err != nil {
 		return err
 	}
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	var changes []change
+	var changes []machineUpdate
 	var conflicts []leaseConflict
 	var fullErr error
 	writes := map[netip.Addr]*asset.Machine{}
 	now := time.Now()
 	svc.mu.Lock()
+	// The learning period follows the site's first sighting. Traffic is then still revealing the site's usual machines,
+	// so unregistered machines seen in traffic raise no alert.
 	learning := now.Sub(cmp.Or(svc.firstSeen, now)) < asset.Learning
 	for _, s := range sightings {
 		if s.At.IsZero() || s.At.After(now) {
 			s.At = now
 		}
-		// See applies the sighting to the index. Contested is the server in whose favour a DHCP lease was ignored, Full
-		// means that the index is at its limit, and After is nil if nothing changed.
-		switch effect := svc.sites[svc.cfg.Site].See(s); {
+		// See applies the sighting to the index, and returns its effect.
+		//
+		// If the sighting is a DHCP lease for an address that a server is using, the lease is ignored and
+		// effect.Contested is that server. effect.Full means that the index has no space for another machine.
+		// effect.After is the updated machine, or nil if nothing changed. effect.Writes holds the records to store.
+		effect := svc.indexBySite[svc.cfg.Site].See(s)
+		switch {
 		case effect.Contested != nil:
 			conflicts = append(conflicts, leaseConflict{effect.Contested, s})
 		case effect.Full && s.UDPOnly:
@@ -208,7 +233,7 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 				asset.MachinesMax)
 		case effect.After != nil:
 			maps.Copy(writes, effect.Writes)
-			changes = append(changes, change{Effect: effect, source: s.Source})
+			changes = append(changes, machineUpdate{Effect: effect, source: s.Source})
 		}
 	}
 	svc.mu.Unlock()
@@ -216,12 +241,12 @@ func (svc *Service) AddSightings(sightings ...asset.Sighting) error {
 	if len(changes) == 0 {
 		return errors.Join(fullErr, alertErr)
 	}
-	return errors.Join(fullErr, alertErr, svc.store(writes), svc.reportChanges(changes, learning),
+	return errors.Join(fullErr, alertErr, svc.storeMachines(writes), svc.reportChanges(changes, learning),
 		svc.matchVulnerabilities(changes, writes))
 }
 
-// store writes machines to both collections. A nil machine is deleted.
-func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
+// storeMachines writes machines to both collections. A nil machine is deleted.
+func (svc *Service) storeMachines(writes map[netip.Addr]*asset.Machine) error {
 	own := map[string]*asset.Machine{}
 	replicated := map[string]*asset.Machine{}
 	var deleted []string
@@ -232,34 +257,38 @@ func (svc *Service) store(writes map[netip.Addr]*asset.Machine) error {
 			own[a.String()], replicated[a.String()] = m, m.Anonymous()
 		}
 	}
-	return errors.Join(svc.own.PutAll(own), svc.replicated.PutAll(replicated), svc.own.Delete(deleted...),
+	return errors.Join(svc.ownMachines.PutAll(own), svc.replicated.PutAll(replicated),
+		svc.ownMachines.Delete(deleted...),
 		svc.replicated.Delete(deleted...))
 }
 
-// matchVulnerabilities submits the software of machines for matching against known vulnerabilities, if it has changed
-// or a scan has confirmed it.
-func (svc *Service) matchVulnerabilities(changes []change, writes map[netip.Addr]*asset.Machine) error {
-	s := vuln.Survey{Source: "assets"}
+// matchVulnerabilities submits a survey, a list of the software on some machines, for matching against known
+// vulnerabilities. It includes a machine if its software has changed, or if a scan has confirmed the software.
+func (svc *Service) matchVulnerabilities(changes []machineUpdate, writes map[netip.Addr]*asset.Machine) error {
+	survey := vuln.Survey{Source: "assets"}
 	covered := map[netip.Addr]bool{}
 	for _, c := range changes {
 		a := c.After.Addr()
 		m := writes[a]
 		// Skip a machine that was deleted, is offline or is already included. Also skip one whose software is
 		// unchanged, unless a scan has seen it.
-		if m == nil || m.Offline || covered[a] ||
-			c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
+		if m == nil || m.Offline || covered[a] {
+			continue
+		}
+		if c.source != asset.Scan && slices.Equal(products(c.Before), products(m)) {
 			continue
 		}
 		covered[a] = true
-		s.Covered = append(s.Covered, vuln.Host{Address: a.String()})
-		s.Products = append(s.Products, products(m)...)
+		// For a covered host, earlier findings that this survey does not repeat count as fixed.
+		survey.Covered = append(survey.Covered, vuln.Host{Address: a.String()})
+		survey.Products = append(survey.Products, products(m)...)
 	}
 	if len(covered) == 0 || svc.cfg.SubmitSurvey == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	return svc.cfg.SubmitSurvey(ctx, s)
+	return svc.cfg.SubmitSurvey(ctx, survey)
 }
 
 func products(m *asset.Machine) (list []vuln.Product) {
@@ -289,18 +318,20 @@ func (svc *Service) Forget(a netip.Addr) error {
 	if m == nil {
 		return fmt.Errorf("%w: a machine at %s", docstore.ErrUnknown, a)
 	}
-	return svc.store(map[netip.Addr]*asset.Machine{m.Addr(): nil})
+	return svc.storeMachines(map[netip.Addr]*asset.Machine{m.Addr(): nil})
 }
 
-// Run records the Listener's sightings and executes scans until ctx ends. It sleeps while there is no work.
+// Run records the Listener's sightings and executes scans until ctx ends. It also enters the configured network zones
+// into their logbook once (runZoneLog). It sleeps while there is no work.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	scans := task.Group{Stop: cancel}
-	defer scans.Wait()
+	background := task.Group{Stop: cancel}
+	defer background.Wait()
 	defer cancel()
-	scans.Go(func() { svc.Scans.run(ctx) })
-	scans.Go(func() { svc.runZoneLog(ctx) })
-	for lastWarning := (time.Time{}); ctx.Err() == nil; {
+	background.Go(func() { svc.Scans.run(ctx) })
+	background.Go(func() { svc.runZoneLog(ctx) })
+	var lastWarning time.Time
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
 		case <-svc.Listener.Waiting():

@@ -16,11 +16,13 @@ import (
 )
 
 const (
-	zonePairsMax         = 5_000  // per node and hour
-	alertBucketsMax      = 20_000 // for the alerts of one day
-	valuesMax            = 32     // sources, or targets, per bucket
-	latestMax            = 10
+	zonePairsMax    = 5_000  // per node and hour
+	alertBucketsMax = 20_000 // for the alerts of one day
+	// distinct source addresses, and likewise target addresses, that are counted per bucket
+	addressesMax         = 32
+	latestAlertsMax      = 10
 	trafficFlushInterval = time.Minute
+	secondsPerHour       = 3600
 )
 
 // zonePair is the source and destination zone of a flow or an alert. At least one of them is a VPC, whose zone is named
@@ -42,7 +44,7 @@ func (v *Volume) add(more Volume) {
 	v.Bytes = v.Bytes + more.Bytes
 }
 
-// hourlyTraffic is the traffic that one node saw in one hour.
+// hourlyTraffic is the traffic that one node saw in one hour. Last is the time of the latest write.
 type hourlyTraffic struct {
 	Node      string       `json:"node"`
 	Last      time.Time    `json:"last"`
@@ -57,10 +59,10 @@ type pairVolume struct {
 
 // meter sums flows in memory until they are stored.
 type meter struct {
-	mu        sync.Mutex
-	volumes   map[zonePair]*Volume
-	truncated bool
-	wake      chan struct{}
+	mu         sync.Mutex
+	volumes    map[zonePair]*Volume
+	overflowed bool
+	wake       chan struct{}
 }
 
 // countFlow adds a flow event to the volume of its zone pair, if either zone is a VPC.
@@ -82,6 +84,7 @@ func (m *meter) countFlow(e *event.Event) {
 			flow.Bytes += f.Number()
 		}
 	}
+	// Only the zone of a VPC has a slash in its name.
 	if bytes.IndexByte(from, '/') < 0 && bytes.IndexByte(to, '/') < 0 {
 		return
 	}
@@ -91,23 +94,26 @@ func (m *meter) countFlow(e *event.Event) {
 	case sum != nil:
 		sum.add(flow)
 	case len(m.volumes) == zonePairsMax:
-		m.truncated = true
+		m.overflowed = true
 	default:
 		m.volumes[zonePair{string(from), string(to), string(trafficKind)}] = new(flow)
-		notify(m.wake)
+		signalChange(m.wake)
 	}
 }
 
 // runTrafficWriter stores the first flows after an idle period promptly, and then once a minute.
 func (svc *Service) runTrafficWriter(ctx context.Context) {
-	for last := (time.Time{}); ctx.Err() == nil; last = time.Now() {
+	var lastWrite time.Time
+	// Each round waits until there are flows to store, and then until a minute has passed since the last write, but for
+	// at least a second. When ctx ends, both waits are skipped, so that the remaining flows are still written.
+	for ; ctx.Err() == nil; lastWrite = time.Now() {
 		select {
 		case <-ctx.Done():
-		case <-svc.meter.wake:
+		case <-svc.trafficMeter.wake:
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(max(time.Until(last.Add(trafficFlushInterval)), time.Second)):
+		case <-time.After(max(time.Until(lastWrite.Add(trafficFlushInterval)), time.Second)):
 		}
 		if err := svc.writeTraffic(time.Now()); err != nil {
 			svc.cfg.Logger.Warn("one minute of cloud traffic is missing from the statistics", "error", err)
@@ -117,24 +123,24 @@ func (svc *Service) runTrafficWriter(ctx context.Context) {
 
 // writeTraffic adds the volumes in memory to this node's stored traffic of the current hour.
 func (svc *Service) writeTraffic(now time.Time) error {
-	svc.meter.mu.Lock()
-	volumes := svc.meter.volumes
-	truncated := svc.meter.truncated
-	svc.meter.volumes = map[zonePair]*Volume{}
-	svc.meter.truncated = false
-	svc.meter.mu.Unlock()
+	svc.trafficMeter.mu.Lock()
+	volumes := svc.trafficMeter.volumes
+	truncated := svc.trafficMeter.overflowed
+	svc.trafficMeter.volumes = map[zonePair]*Volume{}
+	svc.trafficMeter.overflowed = false
+	svc.trafficMeter.mu.Unlock()
 	if len(volumes) == 0 {
 		return nil
 	}
-	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/3600)
+	key := fmt.Sprint(svc.cfg.Node, "/", now.Unix()/secondsPerHour)
 	stored, _, err := svc.traffic.Get(svc.cfg.Site, key)
 	if err != nil {
 		return err
 	}
-	for i, c := range stored.Pairs {
-		if more := volumes[c.zonePair]; more != nil {
+	for i, storedPair := range stored.Pairs {
+		if more := volumes[storedPair.zonePair]; more != nil {
 			stored.Pairs[i].add(*more)
-			delete(volumes, c.zonePair)
+			delete(volumes, storedPair.zonePair)
 		}
 	}
 	for pair, v := range volumes {
@@ -166,8 +172,10 @@ type alertBucketKey struct {
 	hour   int64
 }
 
-// alertBucket holds the alerts of one zone pair in one hour.
+// alertBucket summarizes the alerts of one zone pair in one hour. sources and targets count the most frequent addresses
+// (see tally), and latest holds the newest alerts.
 type alertBucket struct {
+	// levels counts the alerts by level, from critical to low.
 	levels           [4]int
 	sources, targets map[string]int
 	latest           []Threat
@@ -182,45 +190,53 @@ type threatCounter struct {
 }
 
 func (tc *threatCounter) dropBefore(before time.Time) {
-	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool { return k.hour < before.Unix()/3600 })
+	maps.DeleteFunc(tc.buckets, func(k alertBucketKey, _ *alertBucket) bool {
+		return k.hour < before.Unix()/secondsPerHour
+	})
 }
 
 // count adds an alert to the bucket of its zone pair and hour. It ignores an alert that involves no VPC or has overlong
 // zone labels. The caller holds mu.
 func (tc *threatCounter) count(t Threat, labels map[string][]string) {
 	label := func(name string) string { return strings.Join(labels[name], " ") }
-	k := alertBucketKey{
-		zonePair{label(zone.LabelSource), label(zone.LabelDestination), label(zone.LabelClass)},
-		t.Origin,
-		t.At.Unix() / 3600,
+	key := alertBucketKey{
+		zonePair: zonePair{
+			From:        label(zone.LabelSource),
+			To:          label(zone.LabelDestination),
+			TrafficKind: label(zone.LabelClass),
+		},
+		origin: t.Origin,
+		hour:   t.At.Unix() / secondsPerHour,
 	}
-	if !strings.Contains(k.From+k.To, "/") || len(k.From+k.To+k.TrafficKind) > 256 {
+	const labelBytesMax = 256
+	involvesVPC := strings.Contains(key.From+key.To, "/")
+	if !involvesVPC || len(key.From+key.To+key.TrafficKind) > labelBytesMax {
 		return
 	}
-	c := tc.buckets[k]
-	if c == nil {
+	bucket := tc.buckets[key]
+	if bucket == nil {
 		if len(tc.buckets) == alertBucketsMax {
 			tc.lastOverflow = time.Now()
 			return
 		}
-		c = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
-		tc.buckets[k] = c
+		bucket = &alertBucket{sources: map[string]int{}, targets: map[string]int{}}
+		tc.buckets[key] = bucket
 	}
 	t.Level = min(max(t.Level, 1), 4)
 	t.Msg = fmt.Sprintf("%.120s", t.Msg)
 	t.TitleZH = fmt.Sprintf("%.60s", label("title_zh"))
-	c.levels[t.Level-1]++
-	c.latest = newest(append(c.latest, t))
-	tally(c.sources, t.Source)
-	tally(c.targets, t.Target)
+	bucket.levels[t.Level-1]++
+	bucket.latest = keepNewestThreats(append(bucket.latest, t))
+	tally(bucket.sources, t.Source)
+	tally(bucket.targets, t.Target)
 }
 
-// tally counts a value with the Misra-Gries algorithm. If counts is full, all other values are decremented instead,
-// which keeps the frequent values no matter when they first appear.
+// tally counts a value with the Misra-Gries algorithm, and ignores an empty value. If the value is new and counts is
+// full, all other values are decremented instead. This keeps the frequent values no matter when they first appear.
 func tally(counts map[string]int, value string) {
 	switch {
 	case value == "":
-	case counts[value] > 0 || len(counts) < valuesMax:
+	case counts[value] > 0 || len(counts) < addressesMax:
 		counts[value]++
 	default:
 		for other := range counts {
@@ -232,7 +248,7 @@ func tally(counts map[string]int, value string) {
 	}
 }
 
-func newest(list []Threat) []Threat {
+func keepNewestThreats(list []Threat) []Threat {
 	slices.SortFunc(list, func(a, b Threat) int { return b.At.Compare(a.At) })
-	return list[:min(len(list), latestMax)]
+	return list[:min(len(list), latestAlertsMax)]
 }

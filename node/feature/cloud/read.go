@@ -29,18 +29,20 @@ const (
 	pollInterval         = 15 * time.Second
 	maxConcurrentTenants = 8
 	failuresBeforeAlert  = 3
-	maxCatchUpWindow     = 6 * time.Hour // of a feed in one sync, after an outage
+	maxCatchUpWindow     = 6 * time.Hour // longest time range that one sync reads after an outage
 	findingAlertsMax     = 500           // per tenant and sync; all findings are also stored as logs
 	// The maximum delays with which clouds list audit events and findings.
 	auditLag    = 30 * time.Minute
 	findingsLag = day
 )
 
-// Reading is the result of the last sync with a tenant's cloud.
+// Reading is the status of the last sync with a tenant's cloud. A tenant is a customer's account in one region of a
+// cloud platform. A sync has three parts, which read the tenant's assets, audit events and security findings. The API
+// documentation calls a sync a "reading".
 type Reading struct {
 	TenantVersion uint32    `json:"of" doc:"the version of the tenant"`
 	At            time.Time `json:"at,omitzero"`
-	// AuditEvents and Findings count the items read in all syncs so far.
+	// AuditEvents and Findings count the items read in all syncs so far. Stored data and JSON call audit events "acts".
 	AuditEvents int `json:"acts" doc:"taken so far"`
 	Findings    int `json:"findings"`
 	// Errors holds the error of each part that failed: "assets", "logs" or "findings".
@@ -64,14 +66,15 @@ func (svc *Service) syncAll(ctx context.Context) {
 		if err := group.Wait(); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Error("data read from a cloud cannot be saved", "error", err)
 		}
-		var later <-chan time.Time
+		// Poll only if there are tenants, or if listing them failed. Otherwise just wait for the tenants to change.
+		var nextPoll <-chan time.Time
 		if len(tenants) > 0 || err != nil {
-			later = time.After(pollInterval)
+			nextPoll = time.After(pollInterval)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-later:
+		case <-nextPoll:
 		}
 	}
 }
@@ -88,30 +91,32 @@ type tenantSyncer struct {
 
 // syncTenant syncs a tenant's cloud if that is due. A failure in one part does not stop the other parts.
 func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (err error) {
-	r := tenantSyncer{Service: svc, tenant: t, now: now}
-	r.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
+	syncer := tenantSyncer{Service: svc, tenant: t, now: now}
+	syncer.status, _, err = svc.syncStatuses.Get(svc.cfg.Site, t.ID)
 	// Only the leader syncs, and only if the tenant has changed or syncInterval has passed.
-	if err != nil || !svc.cfg.IsLeader() ||
-		r.status.TenantVersion == t.Version && now.Sub(r.status.At) < syncInterval {
+	upToDate := syncer.status.TenantVersion == t.Version && now.Sub(syncer.status.At) < syncInterval
+	if err != nil || !svc.cfg.IsLeader() || upToDate {
 		return err
 	}
-	r.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
+	syncer.tenantResources, _, err = svc.resources.Get(svc.cfg.Site, t.ID)
 	if err != nil {
 		return err
 	}
-	failed := map[string]string{}
+	partErrors := map[string]string{}
+	// A tenant without a provider has no API to read. Users describe its VPCs instead.
 	if t.Provider != "" {
-		r.cloud, err = provider.Open(t.Access)
+		syncer.cloud, err = provider.Open(t.Access)
 		if err != nil {
 			return err
 		}
+		// All three parts run while this map is built.
 		for part, err := range map[string]error{
-			"assets":   r.syncAssets(ctx),
-			"logs":     r.syncAuditLogs(ctx),
-			"findings": r.syncFindings(ctx),
+			"assets":   syncer.syncAssets(ctx),
+			"logs":     syncer.syncAuditLogs(ctx),
+			"findings": syncer.syncFindings(ctx),
 		} {
 			if err != nil {
-				failed[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
+				partErrors[part] = strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
 		}
 	}
@@ -119,24 +124,25 @@ func (svc *Service) syncTenant(ctx context.Context, t *Tenant, now time.Time) (e
 	if current, _ := svc.tenants.Get(t.ID); current == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	r.status.TenantVersion = t.Version
-	r.status.At = now
-	r.status.Errors = failed
-	r.status.Failures++
-	if len(failed) == 0 {
-		r.status.Failures = 0
-	} else if r.status.Failures == failuresBeforeAlert {
-		reason := cmp.Or(failed["assets"], failed["logs"], failed["findings"])
-		r.raise(&alert.Alert{
+	syncer.status.TenantVersion = t.Version
+	syncer.status.At = now
+	syncer.status.Errors = partErrors
+	syncer.status.Failures++
+	if len(partErrors) == 0 {
+		syncer.status.Failures = 0
+	} else if syncer.status.Failures == failuresBeforeAlert {
+		reason := cmp.Or(partErrors["assets"], partErrors["logs"], partErrors["findings"])
+		syncer.raise(&alert.Alert{
 			Rule:  "unread",
 			Msg:   "A cloud cannot be read: " + reason,
 			Class: "Log source silent",
 			Grade: alert.Medium,
 		}, "云平台读不到了："+t.Name, "", zone.None)
 	}
-	return errors.Join(svc.summaries.Put(t.ID, r.summarizeTenant()), svc.syncStatuses.Put(t.ID, r.status))
+	return errors.Join(svc.summaries.Put(t.ID, syncer.summarizeTenant()), svc.syncStatuses.Put(t.ID, syncer.status))
 }
 
+// syncAssets stores the tenant's VPCs and instances, and passes the running instances to the asset inventory.
 func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -157,9 +163,14 @@ func (s *tenantSyncer) syncAssets(ctx context.Context) (err error) {
 		if err := s.resources.Put(s.tenant.ID, resources); err != nil {
 			return err
 		}
-		s.tenantResources, err = resources, s.updateZones()
+		err = s.updateZones()
+		s.tenantResources = resources
 	}
-	// The inventory has one machine per address, so it gets only addresses that belong to this VPC alone.
+	// A sighting tells the asset inventory that an address is in use. Its Mark is an identifier that is unique to the
+	// machine.
+	//
+	// The inventory has one machine per address, but VPCs may overlap. It therefore gets only the addresses that belong
+	// to a single VPC, which s.owns checks.
 	var sightings []asset.Sighting
 	for _, in := range resources.Instances {
 		for _, a := range slices.Concat(in.Private, in.Public) {
@@ -187,39 +198,45 @@ func (s *tenantSyncer) plausibleTime(at time.Time) time.Time {
 }
 
 // recordEvents stores items as logs. fill sets an item's fields in the event and returns the item's time.
-func recordEvents[T any](ctx context.Context, r *tenantSyncer, items []T, fill func(*event.Event, T) time.Time) error {
+func recordEvents[T any](
+	ctx context.Context, syncer *tenantSyncer, items []T, fill func(*event.Event, T) time.Time,
+) error {
 	var e event.Event
-	for chunk := range slices.Chunk(items, 500) {
+	const eventsPerBatch = 500
+	for chunk := range slices.Chunk(items, eventsPerBatch) {
 		var batch event.Batch
 		for _, item := range chunk {
-			e.Reset(Detector, r.now)
+			e.Reset(Detector, syncer.now)
 			e.Class = event.ClassLog
-			e.Ingest = r.now.UnixNano()
-			e.Str(event.CloudProvider, r.tenant.Provider)
-			e.Str(event.CloudRegion, r.tenant.Region)
-			e.Str(event.OrganizationName, r.tenant.Name)
-			e.Str(event.Sender, r.tenant.ID)
+			e.Ingest = syncer.now.UnixNano()
+			e.Str(event.CloudProvider, syncer.tenant.Provider)
+			e.Str(event.CloudRegion, syncer.tenant.Region)
+			e.Str(event.OrganizationName, syncer.tenant.Name)
+			e.Str(event.Sender, syncer.tenant.ID)
 			at := fill(&e, item)
-			e.Time = r.plausibleTime(at).UnixNano()
-			if !r.plausibleTime(at).Equal(at) {
+			e.Time = syncer.plausibleTime(at).UnixNano()
+			if !syncer.plausibleTime(at).Equal(at) {
 				e.Str(event.TimeClaimed, at.Format(time.RFC3339))
 			}
 			batch.Add(&e)
 		}
-		if err := r.cfg.Record(ctx, &batch); err != nil {
+		if err := syncer.cfg.Record(ctx, &batch); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// syncAuditLogs stores the cloud's new audit events as logs, and raises an alert for each that stops the audit trail.
 func (s *tenantSyncer) syncAuditLogs(ctx context.Context) error {
+	// A feed reads one list of the cloud's API in overlapping time windows, and passes the new items to its handle
+	// function. Regional and global audit events are separate lists, which are handled alike.
 	regional := feed[provider.AuditEvent]{
-		name: "acts",
-		lag:  auditLag,
-		list: s.cloud.AuditEvents,
-		id:   func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
-		at:   func(a provider.AuditEvent) time.Time { return a.At },
+		name:   "acts",
+		lag:    auditLag,
+		list:   s.cloud.AuditEvents,
+		id:     func(a provider.AuditEvent) string { return fmt.Sprint(a.ID, a.At, a.Name) },
+		timeOf: func(a provider.AuditEvent) time.Time { return a.At },
 	}
 	regional.handle = func(events []provider.AuditEvent) error {
 		if err := recordEvents(ctx, s, events, fillAuditEvent); err != nil {
@@ -271,6 +288,7 @@ func fillAuditEvent(e *event.Event, a provider.AuditEvent) time.Time {
 	return a.At
 }
 
+// syncFindings stores the cloud's new security findings as logs, and raises alerts for up to findingAlertsMax of them.
 func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 	findings := feed[provider.Finding]{
 		name: "findings",
@@ -284,12 +302,12 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 		}
 		s.status.Findings += len(all)
 		level := func(f provider.Finding) alert.Level { return cmp.Or(f.Level, alert.Medium) }
-		// Findings that were already handled in the cloud's console raise no alert. Of the others, the most severe come
-		// first.
+		// Findings that were already handled in the cloud's console (Settled) raise no alert. The others are sorted
+		// with the most severe first, because a lower level is more severe.
 		open := slices.DeleteFunc(all, func(f provider.Finding) bool { return f.Settled })
 		slices.SortStableFunc(open, func(a, b provider.Finding) int { return cmp.Compare(level(a), level(b)) })
 		for _, f := range open[:min(len(open), findingAlertsMax)] {
-			vpc, class := s.locate(f)
+			vpc, trafficKind := s.locate(f)
 			s.raise(&alert.Alert{
 				Time:      s.plausibleTime(f.At),
 				Rule:      f.Kind,
@@ -299,7 +317,7 @@ func (s *tenantSyncer) syncFindings(ctx context.Context) error {
 				Indicator: f.Instance,
 				Src:       netip.AddrPortFrom(f.Source, 0),
 				Dst:       netip.AddrPortFrom(f.Host, 0),
-			}, f.Title, vpc, class)
+			}, f.Title, vpc, trafficKind)
 		}
 		if more := len(open) - findingAlertsMax; more > 0 {
 			s.raise(&alert.Alert{
@@ -326,9 +344,11 @@ func fillFindingEvent(e *event.Event, f provider.Finding) time.Time {
 
 // locate returns the VPC of a finding, if known, and the kind of traffic, which follows from the finding's source
 // address.
-func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kind) {
+func (r *tenantResources) locate(f provider.Finding) (vpc string, trafficKind zone.Kind) {
 	for _, in := range r.Instances {
-		if in.ID == f.Instance || vpc == "" && slices.Contains(in.Private, f.Host) {
+		// A match by instance ID overrides a match by address.
+		firstAddressMatch := vpc == "" && slices.Contains(in.Private, f.Host)
+		if in.ID == f.Instance || firstAddressMatch {
 			vpc = in.VPC
 		}
 	}
@@ -344,14 +364,15 @@ func (r *tenantResources) locate(f provider.Finding) (vpc string, class zone.Kin
 	return vpc, zone.Boundary
 }
 
-// raise labels an alert as a sensor would, and raises it. An alert without a VPC concerns the whole tenant.
-func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, class zone.Kind) {
+// raise adds the tenant and the network zone labels to an alert, as a sensor would, and raises it. titleZH is the
+// alert's Chinese title. An empty vpc means that the alert concerns the whole tenant.
+func (s *tenantSyncer) raise(a *alert.Alert, titleZH, vpc string, trafficKind zone.Kind) {
 	a.Detector = Detector
 	a.Entity = "cloud:" + s.tenant.ID
 	a.Severity = int(a.Grade)
 	a.Metadata = map[string][]string{"title_zh": {titleZH}}
-	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: class}
-	if class == zone.InVPC {
+	path := zone.Path{Dst: &zone.Zone{Name: s.tenant.ID + "/" + vpc}, Class: trafficKind}
+	if trafficKind == zone.InVPC {
 		path.Src = path.Dst
 	}
 	path.Label(a.Metadata)

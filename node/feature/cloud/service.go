@@ -57,29 +57,32 @@ type VPC struct {
 
 // Config configures a Service.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Tree         *topology.Lineage
-	Docs         *docstore.Store
+	Site identity.Site
+	Node string
+	Tree *topology.Lineage
+	Docs *docstore.Store
+	// Observations is the replicated last-write-wins store for data that was observed and can be observed again.
 	Observations *lwwstore.Store
 	Directory    func() (*directory.View, error)
 	Zones        *zone.Table // the configured zones; VPCs are added to them
 	IsLeader     func() bool
 	Logger       *slog.Logger
 
-	SetDetector   func(engine.Detector) // installs a detector that sees all events; nil removes it
+	SetDetector func(engine.Detector) // installs a detector that sees all events; nil removes it
+	// AddSightings reports machines that were seen in a cloud to the asset inventory.
 	AddSightings  func(...asset.Sighting) error
 	KnownMachines func() []*asset.Machine                   // the machines of this site
 	Record        func(context.Context, *event.Batch) error // returns when the events are on disk
 	Raise         func(*alert.Alert)
-	// Alerts passes the next batch of alerts since the given time to take, each alert only once. It reports whether no
-	// more alerts remain.
+	// Alerts reads the next batch of alerts since the given time, and calls take for each. No alert is passed twice.
+	// The result whole is true once all alerts have been read.
 	Alerts func(
 		ctx context.Context, since time.Time, take func(t Threat, labels map[string][]string),
 	) (whole bool, err error)
 }
 
-// Service monitors the clouds of a site and of the sites below it.
+// Service monitors the clouds of a site and of the sites below it. It regularly syncs with each tenant's cloud, and a
+// Reading is the status of the last such sync.
 type Service struct {
 	cfg          Config
 	tenants      *docstore.Collection[*Tenant]
@@ -88,11 +91,13 @@ type Service struct {
 	cursors      *lwwstore.Collection[feedCursor]
 	summaries    *lwwstore.Collection[tenantSummary]
 	traffic      *lwwstore.Collection[hourlyTraffic]
-	meter        meter
+	trafficMeter meter
 	threats      threatCounter
 
-	mu              sync.Mutex
-	owners          prefixOwners
+	mu sync.Mutex
+	// owners maps each network to the VPC that has it.
+	owners prefixOwners
+	// countingTraffic is true while the detector that counts traffic between VPCs is installed.
 	countingTraffic bool
 	zoneErr         error // why the VPCs could not be added to the zones
 }
@@ -102,7 +107,7 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg:          cfg,
 		tenants:      docstore.Open[*Tenant](cfg.Docs, "cloud tenants", tenantsMax),
-		meter:        meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
+		trafficMeter: meter{volumes: map[zonePair]*Volume{}, wake: make(chan struct{}, 1)},
 		threats:      threatCounter{buckets: map[alertBucketKey]*alertBucket{}},
 		syncStatuses: lwwstore.NewCollection[Reading](cfg.Observations, lwwstore.Options{Name: "cloud readings"}),
 		resources: lwwstore.NewCollection[tenantResources](cfg.Observations,
@@ -130,13 +135,15 @@ var (
 	vpcID    = regexp.MustCompile(`^[\w-]{1,39}$`)
 )
 
+// check validates the tenant. A tenant without a cloud provider must list its VPCs, and its access settings are
+// cleared.
 func (t *Tenant) check() error {
 	switch {
 	case !tenantID.MatchString(t.ID):
 		return fmt.Errorf("%.32q is not a valid tenant ID: want up to 24 lower-case letters, digits and hyphens", t.ID)
 	case strings.TrimSpace(t.Name) == "" || strings.TrimSpace(t.Platform) == "":
 		return errors.New("name the customer and the cloud platform")
-	case len(t.VPCs) > vpcsMax || t.Provider == "" && len(t.VPCs) == 0:
+	case len(t.VPCs) > vpcsMax, t.Provider == "" && len(t.VPCs) == 0:
 		return fmt.Errorf("give a provider to read from, or describe 1 to %d VPCs", vpcsMax)
 	}
 	for i, v := range t.VPCs {
@@ -154,6 +161,7 @@ func (t *Tenant) check() error {
 		t.Access = provider.Access{}
 		return nil
 	}
+	// Open only validates the access settings. It makes no network call.
 	_, err := provider.Open(t.Access)
 	return err
 }
@@ -165,8 +173,8 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	if err = errors.Join(errView, err); err != nil {
 		return err
 	}
-	// An omitted secret is kept only if the endpoint and the key are unchanged. A user who lacks the secret must not be
-	// able to redirect signed requests.
+	// If the secret is omitted, the stored secret is kept, but only if the endpoint and the key ID are unchanged.
+	// Otherwise a user who does not know the secret could redirect signed requests to another server.
 	if old := all[t.ID]; old != nil && old.Endpoint == t.Endpoint && old.KeyID == t.KeyID {
 		t.Secret = cmp.Or(t.Secret, old.Secret)
 	}
@@ -178,20 +186,21 @@ func (svc *Service) Save(ctx context.Context, t Tenant) error {
 	} else if t.Unit != "" {
 		return docstore.Invalidf("the directory has no unit %q", t.Unit)
 	}
-	next := map[string]*Tenant{}
-	maps.Copy(next, all)
-	next[t.ID] = &t
-	zones, _, err := svc.buildZones(next)
+	updatedTenants := map[string]*Tenant{}
+	maps.Copy(updatedTenants, all)
+	updatedTenants[t.ID] = &t
+	zones, _, err := svc.buildZones(updatedTenants)
 	if err != nil {
 		return err
 	}
+	// Check that the VPCs of all tenants, including this one, form a valid table together with the configured zones.
 	if _, err := zone.New(append(svc.cfg.Zones.BaseZones(), zones...)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	return svc.cfg.Docs.Commit(ctx, "cloud tenant "+t.ID, "saved; unit: "+cmp.Or(t.Unit, "none"), svc.tenants.Put(&t))
 }
 
-// Remove deletes a tenant and its key. Its logs and alerts are kept.
+// Remove deletes a tenant and its access key. Its logs and alerts are kept.
 func (svc *Service) Remove(ctx context.Context, id string) error {
 	t, err := svc.tenants.Get(id)
 	if err == nil {
@@ -203,7 +212,8 @@ func (svc *Service) Remove(ctx context.Context, id string) error {
 	return errors.Join(svc.syncStatuses.Delete(id), svc.resources.Delete(id), svc.summaries.Delete(id))
 }
 
-// TenantStatus is a tenant without its secret, and the result of its last sync.
+// TenantStatus is a tenant without its secret. Reading is the status of the last sync, in which the tenant's resources
+// and logs were read from its cloud.
 type TenantStatus struct {
 	Tenant  Tenant  `json:"tenant"`
 	Reading Reading `json:"reading"`
@@ -214,13 +224,13 @@ func (svc *Service) Tenants() ([]TenantStatus, error) {
 	all, err := svc.tenants.All()
 	list := []TenantStatus{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
-		c := TenantStatus{Tenant: *all[id]}
-		c.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
+		status := TenantStatus{Tenant: *all[id]}
+		status.Reading, _, err = svc.syncStatuses.Get(svc.cfg.Site, id)
 		if err != nil {
 			return nil, err
 		}
-		c.Tenant.Secret = ""
-		list = append(list, c)
+		status.Tenant.Secret = ""
+		list = append(list, status)
 	}
 	return list, err
 }

@@ -52,7 +52,7 @@ func parsePrefixes(texts []string) (list []netip.Prefix) {
 	return list
 }
 
-// prefixOwners maps a network or an address to the VPC that has it, or to "" if several VPCs do.
+// prefixOwners maps a network or an address to the VPC that has it, as "tenant/vpc", or to "" if several VPCs do.
 type prefixOwners map[netip.Prefix]string
 
 func (o prefixOwners) add(name string, networks ...netip.Prefix) {
@@ -67,9 +67,15 @@ func (o prefixOwners) add(name string, networks ...netip.Prefix) {
 
 func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
 
-// buildZones makes a zone for each VPC. Outside its tunnels, a zone matches only the networks that users have assigned
-// to it, and its public addresses. Private addresses that only the cloud reports are left out: the tenant chooses them,
-// and could use them to see another tenant's alerts.
+// buildZones makes one zone for each VPC. A zone is a named part of the network, by which traffic is classified.
+// buildZones also returns the VPC that owns each network and instance address.
+//
+// Traffic in the VPC's own tunnel, identified by its VXLAN network identifier (VNI), is matched against all of the
+// VPC's networks. Other traffic is matched only against the networks that users have assigned to the VPC, and against
+// its public addresses.
+//
+// Private addresses that only the cloud reports are never matched outside the tunnel. The tenant chooses those
+// addresses, and could otherwise use them to see another tenant's alerts.
 func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, owners prefixOwners, err error) {
 	owners = prefixOwners{}
 	for _, id := range slices.Sorted(maps.Keys(tenants)) {
@@ -77,17 +83,17 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 		if err != nil {
 			return nil, nil, err
 		}
-		// anywhere holds, by VPC, the networks that belong to its zone regardless of tunnel tags.
+		// anywhere holds, by VPC, the networks that belong to its zone whichever VLAN or tunnel the traffic is in.
 		anywhere := map[string][]netip.Prefix{}
 		for _, v := range tenants[id].VPCs {
 			anywhere[v.ID] = parsePrefixes(v.Networks)
 		}
-		for _, in := range resources.Instances {
-			for _, a := range in.Private {
-				owners.add(id+"/"+in.VPC, hostPrefix(a))
+		for _, instance := range resources.Instances {
+			for _, a := range instance.Private {
+				owners.add(id+"/"+instance.VPC, hostPrefix(a))
 			}
-			for _, a := range in.Public {
-				anywhere[in.VPC] = append(anywhere[in.VPC], hostPrefix(a))
+			for _, a := range instance.Public {
+				anywhere[instance.VPC] = append(anywhere[instance.VPC], hostPrefix(a))
 			}
 		}
 		for _, v := range resources.mergeVPCs(tenants[id]) {
@@ -110,17 +116,19 @@ func (svc *Service) buildZones(tenants map[string]*Tenant) (list []zone.Zone, ow
 	return slices.DeleteFunc(list, func(z zone.Zone) bool { return len(z.VNIs)+len(z.Anywhere) == 0 }), owners, nil
 }
 
-// owns reports whether an address belongs to the given VPC alone.
+// owns reports whether an address belongs to the given VPC alone. vpc has the form "tenant/vpc".
 func (svc *Service) owns(vpc string, a netip.Addr) bool {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	// Look the address up without a VLAN or VNI. Only the zones of VPCs have a slash in their name.
+	// Find the address's zone without a VLAN or VNI (the two zeros). That zone must not be another VPC's. Only the
+	// zones of VPCs have a slash in their name.
 	enclosing := svc.cfg.Zones.Find(a, 0, 0)
-	return svc.owners[hostPrefix(a)] == vpc &&
-		(enclosing == nil || enclosing.Name == vpc || !strings.Contains(enclosing.Name, "/"))
+	inOtherVPC := enclosing != nil && enclosing.Name != vpc && strings.Contains(enclosing.Name, "/")
+	return svc.owners[hostPrefix(a)] == vpc && !inOtherVPC
 }
 
-// updateZones adds the VPCs to the zone table, and turns traffic counting on if there are any.
+// updateZones replaces the VPC zones in the zone table. It turns traffic counting on if there are any VPCs, and off
+// otherwise.
 func (svc *Service) updateZones() error {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -128,34 +136,36 @@ func (svc *Service) updateZones() error {
 	zones, owners, err := svc.buildZones(tenants)
 	svc.zoneErr = errors.Join(errTenants, err)
 	if svc.zoneErr == nil {
-		svc.owners, svc.zoneErr = owners, svc.cfg.Zones.Extend(zones)
+		svc.owners = owners
+		// Extend replaces the zones of its previous call, and keeps the configured zones (BaseZones).
+		svc.zoneErr = svc.cfg.Zones.Extend(zones)
 	}
 	// A configured zone named tenant/vpc counts as a VPC too.
-	wanted := len(zones) > 0 ||
+	hasVPCs := len(zones) > 0 ||
 		slices.ContainsFunc(svc.cfg.Zones.BaseZones(), func(z zone.Zone) bool { return strings.Contains(z.Name, "/") })
 	switch {
-	case wanted && !svc.countingTraffic:
-		svc.cfg.SetDetector(engine.Tap(svc.meter.countFlow))
-	case !wanted && svc.countingTraffic:
+	case hasVPCs && !svc.countingTraffic:
+		svc.cfg.SetDetector(engine.Tap(svc.trafficMeter.countFlow))
+	case !hasVPCs && svc.countingTraffic:
 		svc.cfg.SetDetector(nil)
 	}
-	svc.countingTraffic = wanted
+	svc.countingTraffic = hasVPCs
 	return svc.zoneErr
 }
 
-// Run keeps the zones current, stores their traffic, and syncs the clouds while this node is the leader, until ctx
-// ends. It is idle while there are no clouds.
+// Run keeps the zones current and stores their traffic counts until ctx ends. While this node is the leader, it also
+// fetches the clouds' resources. It is idle while there are no clouds.
 func (svc *Service) Run(ctx context.Context) error {
 	resourcesChanged := make(chan struct{}, 1)
-	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { notify(resourcesChanged) }); err != nil {
+	if err := svc.resources.Watch(func(lwwstore.Item[tenantResources]) { signalChange(resourcesChanged) }); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	all.Go(func() { svc.syncAll(ctx) })
-	all.Go(func() { svc.runTrafficWriter(ctx) })
+	tasks.Go(func() { svc.syncAll(ctx) })
+	tasks.Go(func() { svc.runTrafficWriter(ctx) })
 	for ctx.Err() == nil {
 		changed := svc.tenants.Watch()
 		var retry <-chan time.Time
@@ -173,7 +183,7 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-func notify(c chan<- struct{}) {
+func signalChange(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

@@ -18,17 +18,19 @@ import (
 // Detector is this package's name in alerts.
 const Detector = "data"
 
-// Alert types other than API vulnerabilities.
+// These are the alert types other than API vulnerabilities. Leak is personal data in a response. Misplaced is data that
+// is more sensitive than its location allows.
 const (
 	Leak      = "personal-leak"
 	Misplaced = "misplaced"
 )
 
-const criticalLeakPeople = 100 // people in one response to an unauthenticated client
+const criticalLeakPeople = 100 // a leak to an unauthenticated client is critical if it concerns this many people
 
 type bilingual struct{ en, zh string }
 
-// alertTypes gives the severity, title and advice for each alert type. It is read-only.
+// alertTypes gives, for each alert type, its severity, CWE ID (if any), title and advice, in this order. It is
+// read-only.
 var alertTypes = map[string]struct {
 	level         alert.Level
 	cwe           string
@@ -74,9 +76,12 @@ var alertTypes = map[string]struct {
 	},
 }
 
-// raise fills in and raises an alert whose Rule is already set to its type. grade is the sensitivity of the asset,
-// whereas a.Grade is the severity of the alert.
-func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual) {
+// raise fills in and raises an alert whose Rule is already set to its type. asset names the table, file or API endpoint
+// that the alert concerns.
+//
+// A grade in this package is the sensitivity of data, and assetGrade is that of the asset. The field Grade of an alert
+// is unrelated: it holds the alert's severity level. If the caller has not set it, the type's level applies.
+func (c *Catalog) raise(a alert.Alert, asset string, assetGrade int, reason bilingual) {
 	t := alertTypes[a.Rule]
 	a.Detector = Detector
 	a.Msg = t.title.en
@@ -86,25 +91,28 @@ func (c *Catalog) raise(a alert.Alert, asset string, grade int, reason bilingual
 		scenario.LabelWhy:   {reason.en, t.advice.en},
 		scenario.LabelWhyZH: {reason.zh, t.advice.zh},
 	}
-	if err := dataalert.Stamp(&a, asset, grade); err != nil {
+	// Stamp checks that the alert is complete, and records the asset and its grade in it.
+	if err := dataalert.Stamp(&a, asset, assetGrade); err != nil {
 		c.cfg.Logger.Error("an alert was not raised", "error", err)
 		return
 	}
 	c.cfg.Raise(&a)
 }
 
-// raiseCallAlerts raises an alert for every leak, and for a vulnerability when it is first seen. before and after are
-// the endpoint's state before and after the call.
+// raiseCallAlerts raises the alerts for one observed API call: one for a leak, and one for each vulnerability that is
+// seen for the first time. before and after describe the API endpoint, as an Asset, before and after the call.
 func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict, before, after *Asset) {
 	// Flaws holds the vulnerabilities that the call showed, and Leaked the personal data that it exposed.
 	if len(verdict.Flaws) == 0 && verdict.Leaked == nil {
 		return
 	}
-	g := grader{scheme: c.Scheme()}
-	if latest := c.latest.Load(); latest != nil {
-		g.corrections = latest.grader.corrections
+	// Determine the endpoint's sensitivity grade from the classification scheme. Users' manual corrections to grades
+	// are taken from the most recent view of the catalog, if there is one.
+	grading := grader{scheme: c.Scheme()}
+	if latest := c.latestView.Load(); latest != nil {
+		grading.corrections = latest.grader.corrections
 	}
-	graded := g.grade(*after)
+	graded := grading.grade(*after)
 	a := alert.Alert{
 		Time:     call.Time,
 		Proto:    "TCP",
@@ -122,19 +130,21 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 		}
 	}
 	// An endpoint that a user has graded as public cannot leak.
-	if verdict.Leaked == nil || graded.Correction != nil && graded.Grade == dataclass.Public {
+	declaredPublic := graded.Correction != nil && graded.Grade == dataclass.Public
+	if verdict.Leaked == nil || declaredPublic {
 		return
 	}
+	// List each class of personal data that has leaked, with its number of matches.
 	var en, zh []string
-	for _, l := range g.scheme.LabelsOf(verdict.Leaked) {
-		class := g.scheme.Class(l.Class)
-		en, zh = append(en, fmt.Sprintf("%s × %d", class.Name, l.Matched)),
-			append(zh, fmt.Sprintf("%s %d 个", class.NameZH, l.Matched))
+	for _, label := range grading.scheme.LabelsOf(verdict.Leaked) {
+		class := grading.scheme.Class(label.Class)
+		en = append(en, fmt.Sprintf("%s × %d", class.Name, label.Matched))
+		zh = append(zh, fmt.Sprintf("%s %d 个", class.NameZH, label.Matched))
 	}
 	loginState := bilingual{"with a login", "已登录"}
 	a.Rule = Leak
 	if verdict.Anonymous {
-		loginState = (bilingual{"without a login", "未登录"})
+		loginState = bilingual{"without a login", "未登录"}
 		if verdict.Leaked.People() >= criticalLeakPeople {
 			a.Grade = alert.Critical
 		}
@@ -145,37 +155,43 @@ func (c *Catalog) raiseCallAlerts(call *apiwatch.Call, verdict apiwatch.Verdict,
 	})
 }
 
-// checkGradeCeiling raises one alert for all assets whose grade exceeds the source's ceiling. The alert names no file,
-// because alerts are forwarded to the sites above.
+// checkGradeCeiling checks a source, which is a database, share, folder or API that holds data. s.MaxGrade is the
+// highest sensitivity grade that the source may hold, or 0 for no limit.
+//
+// It raises a single alert for all assets whose grade exceeds that ceiling. The alert names no file, because alerts are
+// forwarded to the sites above.
 func (c *Catalog) checkGradeCeiling(s *Source) error {
 	v, err := c.currentView()
-	if err != nil || s.Ceiling == 0 {
+	if err != nil || s.MaxGrade == 0 {
 		return err
 	}
-	count, grade := 0, 0
+	count, highestGrade := 0, 0
 	for _, a := range v.assets {
-		if a.Source == s.ID && a.Grade > s.Ceiling {
-			count = count + 1
-			grade = max(grade, a.Grade)
+		if a.Source == s.ID && a.Grade > s.MaxGrade {
+			count++
+			highestGrade = max(highestGrade, a.Grade)
 		}
 	}
 	if count == 0 {
 		return nil
 	}
 	a := alert.Alert{Rule: Misplaced}
-	// A host name or a folder leaves the address empty.
+	// The source's address may be a host name or a folder. Parsing then fails, and the alert has no destination.
 	a.Dst, _ = netip.ParseAddrPort(s.Address)
-	if grade == dataclass.HighlySensitive { // the highest data grade raises the severity
+	if highestGrade == dataclass.HighlySensitive { // the highest data grade raises the severity
 		a.Grade = alert.High
 	}
-	c.raise(a, s.ID, grade, bilingual{
-		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.Ceiling, count, grade),
-		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.Ceiling, count, grade),
+	c.raise(a, s.ID, highestGrade, bilingual{
+		fmt.Sprintf("%s may hold grade %d; assets above that: %d, up to grade %d", s.ID, s.MaxGrade, count,
+			highestGrade),
+		fmt.Sprintf("%s 最高允许存放 %d 级数据，有 %d 项超出，最高 %d 级", s.ID, s.MaxGrade, count, highestGrade),
 	})
 	return nil
 }
 
-// vulnFindings returns an endpoint's open vulnerabilities, and those that it no longer has as fixed.
+// vulnFindings converts an endpoint's vulnerabilities to findings for the site's vulnerability list. before and after
+// describe the endpoint before and after a call. The vulnerabilities that the call showed are reported as open. Those
+// that are in before but not in after are reported as fixed.
 func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 	server, _ := netip.ParseAddrPort(before.Server) // written by this package, so it is valid
 	method, _, _ := strings.Cut(before.Name, " ")
@@ -187,7 +203,8 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 			Check:   vulnerability.Type,
 			Title:   t.title.en + ": " + where,
 			TitleZH: t.title.zh + "：" + where,
-			// Alert levels count up from critical, and vulnerability severities count down from it.
+			// A more severe alert has a smaller level, but a more severe finding has a larger severity. Convert by the
+			// distance from critical.
 			Severity:  vuln.Critical - vuln.Severity(t.level-alert.Critical),
 			Status:    status,
 			Host:      vuln.Host{Address: server.Addr().String()},
@@ -207,7 +224,8 @@ func vulnFindings(before, after *Asset) (list []vuln.Finding) {
 		}
 	}
 	for _, vulnerability := range after.Vulnerabilities {
-		// Report only those that the latest call has added or refreshed.
+		// Seen is the time of the last observation. If it equals the endpoint's, the latest call has shown this
+		// vulnerability.
 		if vulnerability.Seen.Equal(after.Seen) {
 			add(vulnerability, vuln.Open)
 		}

@@ -20,7 +20,8 @@ const (
 	Endpoint = "endpoint"
 )
 
-// Asset is a table, a file or an endpoint of an API.
+// Asset is a table, a file or an endpoint of an API. Source is the ID of the database, share, folder or API that holds
+// the asset. Fields is left out when assets are listed.
 type Asset struct {
 	ID     string `json:"id"`
 	Source string `json:"source"`
@@ -30,13 +31,14 @@ type Asset struct {
 	// Rows is the row count of a table (an estimate above 500), or the number of people in a file.
 	Rows int64 `json:"rows,omitempty" doc:"of a table, estimated beyond 500; of a file, the people in it"`
 	// UnreadableReason is the reason why the asset could not be read completely. "unlike" means that a table differs
-	// from its listing in the database's catalogue.
+	// from the database's own description of it.
 	UnreadableReason string          `json:"unread,omitempty" enum:"locked,denied,unlike,encrypted,too-large,format,no-tool,damaged,illegible" doc:"why it was not read, or only in part"`
 	Seen             time.Time       `json:"seen"`
 	Fields           []Element       `json:"fields,omitempty" doc:"not in lists"`
 	Vulnerabilities  []Vulnerability `json:"flaws,omitempty"`
 
-	// The fields below are computed, not stored.
+	// The fields below are computed, not stored. Grade is the asset's sensitivity, and Classes names the classes of
+	// data that were found in it. Correction is a user's override of the grade.
 	Grade int `json:"grade" doc:"1 public, 2 internal, 3 sensitive, 4 highly sensitive; 0: nothing was recognised"`
 	// Bulk is set if Grade was raised by one because the asset holds data about many people.
 	Bulk       bool        `json:"bulk,omitempty" doc:"it is a grade higher for the number of people in it"`
@@ -63,7 +65,7 @@ type Vulnerability struct {
 // Title returns the asset's name as used in alerts.
 func (a *Asset) Title() string { return a.Source + "/" + a.Name }
 
-// path returns the URL path of an endpoint.
+// path returns the URL path of an endpoint, whose name consists of the HTTP method followed by the path.
 func (a *Asset) path() string { return a.Name[max(0, strings.IndexByte(a.Name, '/')):] }
 
 // hashID derives an ID from names by hashing, because store keys are not encrypted.
@@ -72,7 +74,7 @@ func hashID(names ...string) string {
 	return fmt.Sprintf("%x", sum[:8])
 }
 
-// gradedView is an immutable snapshot of the catalogue with grades applied.
+// gradedView is an immutable snapshot of the assets in a Catalog, with their grades applied.
 type gradedView struct {
 	inputs  viewInputs
 	grader  grader
@@ -99,9 +101,14 @@ func (c *Catalog) currentView() (*gradedView, error) {
 		return nil, err
 	}
 	c.mu.Lock()
-	inputs := viewInputs{sourcesChange, correctionsChange, c.changes, c.Scheme()}
+	inputs := viewInputs{
+		sources:     sourcesChange,
+		corrections: correctionsChange,
+		assets:      c.assetChanges,
+		scheme:      c.Scheme(),
+	}
 	c.mu.Unlock()
-	if v := c.latest.Load(); v != nil && v.inputs == inputs {
+	if v := c.latestView.Load(); v != nil && v.inputs == inputs {
 		return v, nil
 	}
 	v := &gradedView{
@@ -122,19 +129,22 @@ func (c *Catalog) currentView() (*gradedView, error) {
 	for _, a := range v.assets {
 		if a.Kind == Table {
 			name := strings.ToLower(a.Name)
-			_, short, _ := strings.Cut(name, ".")
-			v.tables[name], v.tables[short] = append(v.tables[name], a), append(v.tables[short], a)
+			_, nameWithoutSchema, _ := strings.Cut(name, ".")
+			// Index the table under its name with the schema and under its name alone.
+			v.tables[name], v.tables[nameWithoutSchema] = append(v.tables[name], a),
+				append(v.tables[nameWithoutSchema], a)
 		}
 	}
-	c.latest.Store(v)
+	c.latestView.Store(v)
 	return v, nil
 }
 
 // Table looks up a table that an SQL statement names, using only the cached view. If several tables match, it returns
 // the one with the highest grade. database may be "".
 func (c *Catalog) Table(database, table string) (asset string, grade int, classes []string) {
-	if v := c.latest.Load(); v != nil {
+	if v := c.latestView.Load(); v != nil {
 		for _, a := range v.tables[strings.ToLower(table)] {
+			// database may name the source's database or the table's schema. The tables are sorted as in v.assets.
 			if database == "" || strings.EqualFold(database, v.sources[a.Source].Database) ||
 				strings.HasPrefix(a.Name, database+".") {
 				return a.Title(), a.Grade, a.Classes
@@ -159,11 +169,29 @@ type Filter struct {
 
 // matches reports whether the asset passes every filter that is set: Only, source, grade, class and text.
 func (f *Filter) matches(a *Asset) bool {
-	return (f.Only == "" || f.Only == a.Kind || f.Only == "weak" && len(a.Vulnerabilities) > 0 ||
-		f.Only == "unread" && a.UnreadableReason != "" || f.Only == "ungraded" && a.Grade == 0) &&
-		(f.Source == "" || f.Source == a.Source) && (f.Grade == 0 || f.Grade == a.Grade) &&
-		(f.Class == "" || slices.Contains(a.Classes, f.Class)) &&
-		(f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text)))
+	switch {
+	case !f.matchesOnly(a),
+		f.Source != "" && f.Source != a.Source,
+		f.Grade != 0 && f.Grade != a.Grade,
+		f.Class != "" && !slices.Contains(a.Classes, f.Class):
+		return false
+	}
+	return f.Text == "" || strings.Contains(strings.ToLower(a.Title()), strings.ToLower(f.Text))
+}
+
+// matchesOnly reports whether the asset is among those that f.Only selects.
+func (f *Filter) matchesOnly(a *Asset) bool {
+	switch f.Only {
+	case "", a.Kind:
+		return true
+	case "weak":
+		return len(a.Vulnerabilities) > 0
+	case "unread":
+		return a.UnreadableReason != ""
+	case "ungraded":
+		return a.Grade == 0
+	}
+	return false
 }
 
 // Listing is a page of assets. Vulnerable ones come first; the rest of the order is by grade and size.
@@ -183,6 +211,7 @@ func (c *Catalog) Assets(f Filter) (Listing, error) {
 		if !f.matches(a) {
 			continue
 		}
+		// At this point out.Total is the asset's index among the matches.
 		if paging.Contains(out.Total, f.Offset, f.Limit) {
 			out.Assets = append(out.Assets, *a)
 		}
@@ -197,7 +226,7 @@ func (c *Catalog) Asset(id string) (Asset, error) {
 	if err != nil {
 		return Asset{}, err
 	}
-	a := c.stored(id)
+	a := c.storedAsset(id)
 	if a == nil {
 		return Asset{}, fmt.Errorf("%w: %.80q among the data assets", docstore.ErrUnknown, id)
 	}

@@ -37,7 +37,7 @@ type Config struct {
 	Tree         *topology.Lineage
 	Mounts       []string // only local folders below these may be scanned
 	IsLeader     func() bool
-	SetDetector  func(engine.Detector) // installs the API tap in the detection engine; nil removes it
+	SetDetector  func(engine.Detector) // installs the detector that observes API traffic; nil removes it
 	Raise        func(*alert.Alert)
 	// SubmitFindings submits findings to vulnerability management.
 	SubmitFindings vuln.Intake
@@ -45,10 +45,12 @@ type Config struct {
 	Logger         *slog.Logger
 }
 
-// Catalog holds the data assets of a site.
+// Catalog holds the data assets of a site: the tables, files and API endpoints that were found in its configured data
+// sources. Sources and users' corrections are documents in the ledger. Assets and scan results are kept in the
+// observation store, a replicated last-write-wins store for data that can be observed again.
 type Catalog struct {
-	Judged, Missed atomic.Uint64 // API calls that were evaluated, and that were missed
-	Unlisted       atomic.Uint64 // calls to endpoints that exceeded the endpoint limit
+	Judged, Missed atomic.Uint64 // API calls that were checked for sensitive data, and not checked in time
+	Unlisted       atomic.Uint64 // calls to endpoints that were not recorded because of EndpointsMax
 	Unread         atomic.Uint64 // unreadable tables and files
 
 	cfg         Config
@@ -56,40 +58,48 @@ type Catalog struct {
 	sources     *docstore.Collection[*Source]
 	corrections *docstore.Collection[*Correction]
 	assets      *lwwstore.Collection[Asset]
-	scans       *lwwstore.Collection[Round]
+	scans       *lwwstore.Collection[ScanStatus]
 	summaries   *lwwstore.Collection[Summary]
 
-	endpoints atomic.Int64 // stored or pending; written by the listener
+	endpoints atomic.Int64 // number of API endpoints, stored or about to be; written by the traffic listener
 
+	// issuedScheme is the classification scheme built from policies. If it is nil, the built-in scheme applies.
 	issuedScheme atomic.Pointer[dataclass.Scheme]
-	latest       atomic.Pointer[gradedView]
-	changed      chan struct{} // signals that the summaries need an update
+	// latestView caches the last snapshot of the assets with sensitivity grades applied.
+	latestView     atomic.Pointer[gradedView]
+	summariesStale chan struct{} // signals that the summaries need an update
 
 	mu         sync.Mutex
 	assetsByID map[string]*Asset // this site's assets from the observation store, by ID
-	changes    uint64
+	// assetChanges counts the changes of assetsByID, so that an outdated latestView can be detected.
+	assetChanges uint64
 }
 
 // New opens the catalogue.
 func New(cfg Config) (*Catalog, error) {
 	c := &Catalog{
-		cfg: cfg, permits: scanpermit.New(cfg.Docs), changed: make(chan struct{}, 1), assetsByID: map[string]*Asset{},
-		sources:     docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
-		corrections: docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
+		cfg:            cfg,
+		permits:        scanpermit.New(cfg.Docs),
+		summariesStale: make(chan struct{}, 1),
+		assetsByID:     map[string]*Asset{},
+		sources:        docstore.Open[*Source](cfg.Docs, "data sources", sourcesMax),
+		corrections:    docstore.Open[*Correction](cfg.Docs, "data corrections", correctionsMax),
 		assets: lwwstore.NewCollection[Asset](cfg.Observations, lwwstore.Options{
 			Name:             "data-assets",
 			MaxKeysPerOrigin: assetsMax,
 		}),
-		scans: lwwstore.NewCollection[Round](cfg.Observations, lwwstore.Options{
+		scans: lwwstore.NewCollection[ScanStatus](cfg.Observations, lwwstore.Options{
 			Name:             "data-rounds",
 			MaxKeysPerOrigin: 2 * sourcesMax,
 		}),
 		summaries: lwwstore.NewCollection[Summary](cfg.Observations, lwwstore.Options{
 			Name:             "data-summaries",
 			MaxKeysPerOrigin: 2 * sourcesMax,
-			ReplicateUp:      true,
+			// Only the summaries are replicated to the sites above.
+			ReplicateUp: true,
 		}),
 	}
+	// Keep assetsByID up to date with this site's assets in the observation store.
 	return c, c.assets.Watch(func(it lwwstore.Item[Asset]) {
 		if it.Origin != cfg.Observations.Site() {
 			return
@@ -100,20 +110,20 @@ func New(cfg Config) (*Catalog, error) {
 		if it.Deleted {
 			delete(c.assetsByID, it.Key)
 		}
-		c.changes++
+		c.assetChanges++
 		c.notifyChanged()
 	})
 }
 
 func (c *Catalog) notifyChanged() {
 	select {
-	case c.changed <- struct{}{}:
+	case c.summariesStale <- struct{}{}:
 	default:
 	}
 }
 
-// stored returns an asset as it was scanned, without grades, or nil.
-func (c *Catalog) stored(id string) *Asset {
+// storedAsset returns an asset as it was scanned, before sensitivity grades are applied, or nil if there is none.
+func (c *Catalog) storedAsset(id string) *Asset {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.assetsByID[id]
@@ -136,7 +146,9 @@ func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	var ids []string
 	var fixed []vuln.Finding
 	for _, a := range c.storedWhere(unwanted) {
-		ids, fixed = append(ids, a.ID), append(fixed, vulnFindings(a, &Asset{})...)
+		ids = append(ids, a.ID)
+		// Compared with an empty asset, every vulnerability counts as fixed.
+		fixed = append(fixed, vulnFindings(a, &Asset{})...)
 	}
 	if len(ids) == 0 {
 		return nil
@@ -144,7 +156,7 @@ func (c *Catalog) drop(ctx context.Context, unwanted func(*Asset) bool) error {
 	return errors.Join(c.assets.Delete(ids...), c.submitFindings(ctx, fixed))
 }
 
-// Scheme returns the classification scheme in force.
+// Scheme returns the classification scheme in force, which defines the classes of data and their sensitivity grades.
 func (c *Catalog) Scheme() *dataclass.Scheme {
 	if s := c.issuedScheme.Load(); s != nil {
 		return s
@@ -152,24 +164,30 @@ func (c *Catalog) Scheme() *dataclass.Scheme {
 	return dataclass.Builtin()
 }
 
-// Build implements policy.Builder. If two policies define a class with the same ID, the higher site's definition wins.
+// Build implements policy.Builder. It builds the classification scheme from policies. If two policies define a class
+// with the same ID, the higher site's definition wins. The returned function installs the scheme and returns its number
+// of classes. The map gives the reason for each refused policy.
 func (c *Catalog) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var scheme *dataclass.Scheme
-	refused, size := map[policy.Key]string{}, 0
+	refused, classCount := map[policy.Key]string{}, 0
+	// Apply the policies from the lowest issuer to the highest, so that a higher site's definitions replace those of
+	// lower sites.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(c.compareIssuers(a.Issuer, b.Issuer), cmp.Compare(a.Name, b.Name))
 	}) {
-		if next, err := cmp.Or(scheme, dataclass.Builtin()).With(d.Body); err != nil {
+		// Each policy extends the scheme built so far, starting from the built-in one.
+		base := cmp.Or(scheme, dataclass.Builtin())
+		if next, err := base.With(d.Body); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
 			scheme = next
-			size = len(next.Classes)
+			classCount = len(next.Classes)
 		}
 	}
 	return func(context.Context) (int, error) {
 		c.issuedScheme.Store(scheme)
 		c.notifyChanged()
-		return size, nil
+		return classCount, nil
 	}, refused
 }
 
@@ -189,6 +207,7 @@ func (c *Catalog) compareIssuers(a, b string) int {
 func (c *Catalog) Run(ctx context.Context) error {
 	for {
 		changed := c.sources.Watch()
+		// change is the number of the latest change to the sources. It is 0 only if none has ever been stored.
 		if _, change, err := c.sources.Read(); change > 0 || err != nil {
 			break
 		}
@@ -202,13 +221,14 @@ func (c *Catalog) Run(ctx context.Context) error {
 	defer stop()
 	workers := task.Group{Stop: stop}
 	workers.Go(func() { c.runPeriodically(ctx, "search the sources", nil, (&scanner{Catalog: c}).scanDue) })
-	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.changed, c.updateSummaries) })
+	workers.Go(func() { c.runPeriodically(ctx, "sum up the sources", c.summariesStale, c.updateSummaries) })
 	workers.Go(func() { (&listener{Catalog: c}).run(ctx) })
 	workers.Wait()
 	return nil
 }
 
-// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires.
+// runPeriodically calls work every pollInterval, and also when sources or corrections change or wake fires. action
+// describes the work in the log message of a failure.
 func (c *Catalog) runPeriodically(
 	ctx context.Context, action string, wake <-chan struct{}, work func(context.Context) error,
 ) {

@@ -13,20 +13,21 @@ import (
 )
 
 const (
-	endpointsMax      = 5000 // default limit; as many again are allowed if they are vulnerable or classified
+	endpointsMax      = 5000 // default limit on the number of endpoints; see handleCall
 	endpointFieldsMax = 100
-	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval
+	refreshInterval   = time.Hour // an unchanged endpoint is written at this interval, to update its Seen time
 	vulnerabilityTTL  = 30 * day  // a vulnerability that an active endpoint has not shown for this long counts as fixed
 	endpointTTL       = 90 * day
 )
 
-// listener turns the calls that this node sees into endpoints, vulnerabilities and alerts.
+// listener turns the API calls that this node sees in traffic into endpoints, vulnerabilities and alerts. It receives
+// the calls from a tap, a detector that queues them. Each Source of kind API names one API to watch.
 type listener struct {
 	*Catalog
-	evaluator apiwatch.Evaluator
-	tap       *apiwatch.Tap
-	targets   []apiwatch.Target
-	watched   map[string]*Source
+	evaluator   apiwatch.Evaluator
+	tap         *apiwatch.Tap
+	targets     []apiwatch.Target
+	sourcesByID map[string]*Source
 
 	pending  map[string]Asset
 	findings []vuln.Finding
@@ -35,21 +36,23 @@ type listener struct {
 func (l *listener) run(ctx context.Context) {
 	defer l.cfg.SetDetector(nil)
 	l.pending = map[string]Asset{}
-	var flush <-chan time.Time
-	for changed := l.updateTap(ctx); ; {
+	var flushTimer <-chan time.Time
+	sourcesChanged := l.updateTap(ctx)
+	for {
 		select {
+		// While no API is watched, tap is nil and this case never fires.
 		case call := <-l.tap.Calls():
 			l.handleCall(call)
-		case <-changed:
-			changed = l.updateTap(ctx)
-		case <-flush:
+		case <-sourcesChanged:
+			sourcesChanged = l.updateTap(ctx)
+		case <-flushTimer:
 			l.logFailure(ctx, "keep the endpoints of APIs", l.flush(ctx))
-			flush = nil
+			flushTimer = nil
 		case <-ctx.Done():
 			return
 		}
-		if flush == nil && len(l.pending) > 0 {
-			flush = time.After(time.Second)
+		if flushTimer == nil && len(l.pending) > 0 {
+			flushTimer = time.After(time.Second)
 		}
 	}
 }
@@ -67,12 +70,13 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 			targets = append(targets, t)
 		}
 	}
-	l.watched = sources
+	l.sourcesByID = sources
 	if slices.Equal(targets, l.targets) {
 		return changed
 	}
 	var tap *apiwatch.Tap
 	if len(targets) > 0 {
+		// Missed counts the calls that do not fit in the tap's queue.
 		tap = apiwatch.NewTap(targets, &l.Missed)
 		l.cfg.SetDetector(tap)
 	} else {
@@ -87,7 +91,8 @@ func (l *listener) updateTap(ctx context.Context) <-chan struct{} {
 	return changed
 }
 
-// Endpoints returns the number of listed endpoints, and the number of calls to endpoints that exceeded the limit.
+// Endpoints returns the number of endpoints in the catalog (listed), and the number of calls to endpoints that were
+// left out because the catalog was at its limit (unlisted).
 func (c *Catalog) Endpoints() (listed int64, unlisted uint64) {
 	return c.endpoints.Load(), c.Unlisted.Load()
 }
@@ -104,12 +109,14 @@ func (l *listener) flush(ctx context.Context) error {
 	return err
 }
 
+// handleCall evaluates one API call and raises its alerts. If the call changes its endpoint, the endpoint is added to
+// l.pending for the next flush.
 func (l *listener) handleCall(call *apiwatch.Call) {
-	// Judged counts the calls that were evaluated.
+	// Judged counts the calls that were evaluated. A call is counted only after it has been handled.
 	defer l.Judged.Add(1)
 	defer l.tap.Done(call)
 	verdict := l.evaluator.Call(l.Scheme(), call)
-	source := l.watched[call.Source]
+	source := l.sourcesByID[call.Source]
 	if source == nil || source.excludes(verdict.Path) {
 		return
 	}
@@ -117,11 +124,13 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	// An endpoint is notable if it is vulnerable (Flaws) or returns classified data (Labels). Notable endpoints may
 	// fill twice the limit.
 	notable := len(verdict.Flaws) > 0 || len(verdict.Labels) > 0
+	// before is the endpoint's state before this call: the version that awaits a flush, or else the stored one.
 	before, known := l.pending[id]
-	if old := l.stored(id); !known && old != nil {
+	if old := l.storedAsset(id); !known && old != nil {
 		before, known = *old, true
 	}
 	if !known {
+		// Do not list an ordinary URL that shows no sign of being an API.
 		if !verdict.IsAPI && !notable {
 			return
 		}
@@ -130,15 +139,19 @@ func (l *listener) handleCall(call *apiwatch.Call) {
 	after, changed := before.applyVerdict(verdict, l.cfg.Docs.Clock.Now())
 	l.raiseCallAlerts(call, verdict, &before, &after)
 	if !known {
-		if n, limit := int(l.endpoints.Load()),
-			cmp.Or(l.cfg.EndpointsMax, endpointsMax); n >= 2*limit || n >= limit && !notable {
+		limit := cmp.Or(l.cfg.EndpointsMax, endpointsMax)
+		if notable {
+			limit *= 2
+		}
+		if int(l.endpoints.Load()) >= limit {
 			l.Unlisted.Add(1)
 			return
 		}
 		l.endpoints.Add(1)
 	}
 	if changed {
-		l.pending[id], l.findings = after, append(l.findings, vulnFindings(&before, &after)...)
+		l.pending[id] = after
+		l.findings = append(l.findings, vulnFindings(&before, &after)...)
 	}
 }
 
@@ -155,16 +168,19 @@ func (a *Asset) findVulnerability(kind string) *Vulnerability {
 // maps each type of vulnerability that the call showed to the affected parameter.
 func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Asset, changed bool) {
 	after = *a
-	after.Seen, after.Fields = now, slices.Clip(a.Fields)
-	// Drop the vulnerabilities that have expired, and a missing login once the endpoint has been seen to require one
-	// (Guarded).
+	after.Seen = now
+	// Clip the slice, so that appending to after.Fields does not write into the array of a.Fields.
+	after.Fields = slices.Clip(a.Fields)
+	// Drop the vulnerabilities that have expired. Also drop the vulnerability NoLogin if this call showed that the
+	// endpoint requires a login (verdict.Guarded).
 	after.Vulnerabilities = slices.DeleteFunc(slices.Clone(a.Vulnerabilities), func(vulnerability Vulnerability) bool {
-		return now.Sub(vulnerability.Seen) > vulnerabilityTTL ||
-			vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
+		expired := now.Sub(vulnerability.Seen) > vulnerabilityTTL
+		nowRequiresLogin := vulnerability.Type == apiwatch.NoLogin && verdict.Guarded
+		return expired || nowRequiresLogin
 	})
 	changed = now.Sub(a.Seen) > refreshInterval || len(after.Vulnerabilities) < len(a.Vulnerabilities)
 	for _, kind := range slices.Sorted(maps.Keys(verdict.Flaws)) {
-		if f := after.findVulnerability(kind); f == nil {
+		if existing := after.findVulnerability(kind); existing == nil {
 			after.Vulnerabilities = append(after.Vulnerabilities, Vulnerability{
 				Type:      kind,
 				Parameter: verdict.Flaws[kind],
@@ -173,8 +189,8 @@ func (a *Asset) applyVerdict(verdict apiwatch.Verdict, now time.Time) (after Ass
 				Seen:      now,
 			})
 			changed = true
-		} else if now.Sub(f.Seen) > refreshInterval {
-			f.Seen = now
+		} else if now.Sub(existing.Seen) > refreshInterval {
+			existing.Seen = now
 			changed = true
 		}
 	}

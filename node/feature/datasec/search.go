@@ -21,7 +21,9 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// States of a source. An API source is never scanned and is always Listening.
+// These are the states of a source. A source is a database, file share, folder or API that is examined for classified
+// data. An API source is never scanned and is always Listening. Unauthorised means that no scan permit, which is an
+// authorisation to scan a host, covers the source.
 const (
 	Waiting      = "waiting"
 	Unauthorised = "unauthorised"
@@ -37,33 +39,39 @@ const (
 	flushInterval = 5 * time.Second
 )
 
-// Round is the state of the latest scan of a source.
-type Round struct {
+// ScanStatus is the state of the latest scan of a source. The tables and files that a scan finds are called assets.
+//
+// Ended is when a scan last completed or failed. Read counts the tables or files that were read. Skipped counts the
+// files that hold no text or have vanished.
+type ScanStatus struct {
 	State   string    `json:"state" enum:"waiting,unauthorised,searching,searched,failed,listening"`
 	Error   string    `json:"error,omitempty"`
 	Ended   time.Time `json:"ended,omitzero"`
 	Read    int       `json:"read,omitempty" doc:"tables or files"`
 	Skipped int       `json:"skipped,omitempty" doc:"files that are no documents"`
-	// SettingsHash is a hash of the source's version and the classification scheme that the scan used.
+	// SettingsHash is a hash of the source's version and of the classification scheme (the definitions of the data
+	// classes) that the scan used.
 	SettingsHash string `json:"basis,omitempty" doc:"changes with the source and with the classes"`
 }
 
-// lastScan returns the latest scan of a source. A scan that was made with other settings or classes does not count.
-func (c *Catalog) lastScan(s *Source) (Round, error) {
+// lastScan returns the status of the latest scan of a source. If the source's settings or the data classes have changed
+// since that scan, the state is Waiting, so that the source is scanned again.
+func (c *Catalog) lastScan(s *Source) (ScanStatus, error) {
 	if s.Kind == API {
-		return Round{State: Listening}, nil
+		return ScanStatus{State: Listening}, nil
 	}
 	r, _, err := c.scans.Get(c.cfg.Observations.Site(), s.ID)
-	if basis := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest); r.SettingsHash != basis {
-		r = Round{State: Waiting, Ended: r.Ended, SettingsHash: basis}
+	settingsHash := hashID(fmt.Sprint(s.Version, s.Changed.UnixNano()), c.Scheme().Digest)
+	if r.SettingsHash != settingsHash {
+		r = ScanStatus{State: Waiting, Ended: r.Ended, SettingsHash: settingsHash}
 	}
 	return r, err
 }
 
-func (r Round) isDue(s *Source) bool {
+func (ss ScanStatus) isDue(s *Source) bool {
 	// Abs keeps a scan that was stamped by a clock running ahead from delaying the next one.
-	age := time.Since(r.Ended).Abs()
-	switch r.State {
+	age := time.Since(ss.Ended).Abs()
+	switch ss.State {
 	case Listening:
 		return false
 	case Scanned:
@@ -71,11 +79,11 @@ func (r Round) isDue(s *Source) bool {
 	case Failed:
 		return age >= retryAfter
 	}
-	return true
+	return true // Waiting, Unauthorised, or Scanning after an interrupted scan
 }
 
-// checkAuthorised checks that a source may be scanned, and returns the pause between two tables or files. A local
-// folder is authorised by being mounted.
+// checkAuthorised checks that a scan permit covers the source now, and returns the pause between two tables or files
+// that the permit's rate requires. A local folder needs no permit, because mounting it authorises the scan.
 func (c *Catalog) checkAuthorised(s *Source) (time.Duration, error) {
 	if s.Kind == Folder {
 		return 0, nil
@@ -93,8 +101,9 @@ type scanner struct {
 	fileCaches map[string]fileCache // by source
 }
 
-// fileCache holds the labels of files, keyed by a digest of their name, size, modification time and the scheme. It
-// avoids reading files again, so that a scan that may run only at night still finishes.
+// fileCache holds the labels (the data classes found) of files. The key is a digest of a file's name, size and
+// modification time, and of the scheme. After an interruption, the next scan need not read the cached files again. A
+// scan that is permitted only at night can therefore finish over several nights.
 type fileCache map[string][]dataclass.Label
 
 var errOutdated = errors.New("the source has changed, or the leader has changed")
@@ -106,21 +115,23 @@ func (s *scanner) scanDue(ctx context.Context) error {
 	}
 	maps.DeleteFunc(s.fileCaches, func(name string, _ fileCache) bool { return sources[name] == nil })
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		last, scanErr := s.lastScan(sources[name])
-		if scanErr == nil && last.isDue(sources[name]) && s.cfg.IsLeader() {
-			scanErr = (&sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: last}).run(ctx)
+		lastScan, scanErr := s.lastScan(sources[name])
+		if scanErr == nil && lastScan.isDue(sources[name]) && s.cfg.IsLeader() {
+			scan := &sourceScan{scanner: s, source: sources[name], scheme: s.Scheme(), progress: lastScan}
+			scanErr = scan.run(ctx)
 		}
 		err = errors.Join(err, scanErr)
 	}
 	return err
 }
 
-// sourceScan is one scan of one source.
+// sourceScan is one scan of one source. pending holds the assets that the next flush will store, and seen holds the IDs
+// of all assets that the scan has found.
 type sourceScan struct {
 	*scanner
 	source       *Source
 	scheme       *dataclass.Scheme
-	progress     Round
+	progress     ScanStatus
 	pending      map[string]Asset
 	seen         map[string]bool
 	unlistedDirs []string // folders that could not be listed; their known files stay in the catalogue
@@ -129,17 +140,19 @@ type sourceScan struct {
 
 func (s *sourceScan) run(ctx context.Context) error {
 	_, err := s.checkAuthorised(s.source)
-	// The same refusal is already recorded.
+	// The scan is not authorised, and the stored status already gives the same reason.
 	if err != nil && s.progress.Error == err.Error() {
 		return nil
 	}
 	if err == nil {
-		s.progress = Round{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
+		s.progress = ScanStatus{State: Scanning, Ended: s.progress.Ended, SettingsHash: s.progress.SettingsHash}
 		s.pending = map[string]Asset{}
 		s.seen = map[string]bool{}
-		// catches panics, because drivers parse data from an untrusted server
-		err = errors.Join(task.Catch(func() error { return s.scanSource(ctx) }), s.flush(),
-			s.checkGradeCeiling(s.source))
+		// Catch panics, because drivers parse data from an untrusted server. Whatever the result, store the assets
+		// found, and raise an alert if any is more sensitive than the source is allowed to hold.
+		scanErr := task.Catch(func() error { return s.scanSource(ctx) })
+		flushErr := s.flush()
+		err = errors.Join(scanErr, flushErr, s.checkGradeCeiling(s.source))
 	}
 	switch {
 	case ctx.Err() != nil || errors.Is(err, errOutdated):
@@ -147,8 +160,11 @@ func (s *sourceScan) run(ctx context.Context) error {
 	case errors.Is(err, scanpermit.ErrRefused):
 		s.progress.State, s.progress.Error = Unauthorised, err.Error()
 	case err != nil:
-		s.progress.State, s.progress.Error, s.progress.Ended = Failed, fmt.Sprintf("%.400s",
-			personal.Redact(strings.Join(strings.Fields(err.Error()), " "))), time.Now()
+		// Store the error on one line, without personal data, and cut to 400 characters.
+		oneLine := strings.Join(strings.Fields(err.Error()), " ")
+		s.progress.State = Failed
+		s.progress.Error = fmt.Sprintf("%.400s", personal.Redact(oneLine))
+		s.progress.Ended = time.Now()
 	default:
 		s.progress.State = Scanned
 		s.progress.Ended = time.Now()
@@ -157,23 +173,28 @@ func (s *sourceScan) run(ctx context.Context) error {
 }
 
 func (s *sourceScan) scanSource(ctx context.Context) error {
-	walk := s.scanTables
+	scanItems := s.scanTables
 	if s.source.Kind == SMB || s.source.Kind == Folder {
-		walk = s.scanFiles
+		scanItems = s.scanFiles
 	}
-	for _, step := range []func(context.Context) error{s.checkAddresses, s.beforeItem, walk} {
-		if err := step(ctx); err != nil {
-			return err
-		}
+	if err := s.checkAddresses(ctx); err != nil {
+		return err
 	}
-	// Drop the assets that this scan did not find again.
+	if err := s.beforeItem(ctx); err != nil {
+		return err
+	}
+	if err := scanItems(ctx); err != nil {
+		return err
+	}
+	// Drop the assets that this scan did not find again, except those in folders that could not be listed.
 	return s.drop(ctx, func(a *Asset) bool {
 		return a.Source == s.source.ID && !s.seen[a.ID] &&
 			!slices.ContainsFunc(s.unlistedDirs, func(dir string) bool { return strings.HasPrefix(a.Name, dir) })
 	})
 }
 
-// checkAddresses refuses an authorised host name that resolves to an excluded address.
+// checkAddresses refuses a source whose host name resolves to an address that the scan permits exclude, even though a
+// permit covers the name.
 func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	if s.source.Kind == Folder {
 		return nil
@@ -187,8 +208,10 @@ func (s *sourceScan) checkAddresses(ctx context.Context) error {
 	return err
 }
 
-// beforeItem is called before each table or file. It checks that the scan may continue, and applies the rate limit.
+// beforeItem is called at the start of a scan and before each table or file. It checks that the scan may continue,
+// flushes if that is due, and applies the rate limit.
 func (s *sourceScan) beforeItem(ctx context.Context) error {
+	// Stop if the source was removed or changed (Head includes its version), or if this node is no longer the leader.
 	if current, err := s.sources.Get(s.source.ID); err != nil || current.Head != s.source.Head || !s.cfg.IsLeader() {
 		return errOutdated
 	}
@@ -214,7 +237,11 @@ func (s *sourceScan) flush() (err error) {
 	return errors.Join(err, s.scans.Put(s.source.ID, s.progress))
 }
 
-// recordAsset queues an asset for storage. An asset that cannot be read keeps its earlier fields.
+// recordAsset queues an asset for storage. Each label becomes one of the asset's Fields: a column of a table, or a
+// class of data found in a file.
+//
+// An unreadable table keeps the fields and row count that were stored earlier. An unreadable file keeps them too,
+// unless a part of it was read and yielded labels.
 func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	a.ID = hashID(s.source.ID, a.Name)
 	a.Source = s.source.ID
@@ -225,7 +252,7 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 	}
 	if a.UnreadableReason != "" {
 		s.Unread.Add(1)
-		if old := s.stored(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
+		if old := s.storedAsset(a.ID); old != nil && (a.Kind == Table || len(labels) == 0) {
 			a.Fields = old.Fields
 			a.Rows = old.Rows
 		}
@@ -241,8 +268,8 @@ func displayName(name string) string {
 	return personal.Redact(decoded)
 }
 
-// unreadReason returns a short reason for an error that affects only one table or file, and "" for any other error.
-func unreadReason(err error) string {
+// unreadableReason returns a short reason for an error that affects only one table or file, and "" for any other error.
+func unreadableReason(err error) string {
 	for _, known := range []struct {
 		err  error
 		word string
@@ -278,7 +305,7 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = db.Close() }() // only read from
+	defer func() { _ = db.Close() }() // the connection was only read from, so an error in closing it does not matter
 	tables, listErr := db.Tables(ctx)
 	if len(tables) == 0 && listErr == nil {
 		return fmt.Errorf("%s sees no table: grant it SELECT", source.User)
@@ -294,20 +321,21 @@ func (s *sourceScan) scanTables(ctx context.Context) error {
 		columns, rows, err := db.Sample(ctx, t)
 		if err == nil {
 			s.progress.Read++
-		} else if unreadReason(err) == "" {
+		} else if unreadableReason(err) == "" {
 			return err
 		}
 		labels := make([]dataclass.Label, len(columns))
 		for i, column := range columns {
 			labels[i] = s.scheme.Classify(column)
 		}
-		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadReason(err)}, labels)
+		s.recordAsset(Asset{Kind: Table, Name: name, Rows: rows, UnreadableReason: unreadableReason(err)}, labels)
 	}
 	return listErr
 }
 
 func (s *sourceScan) openShare(ctx context.Context) (*fileshare.Share, error) {
 	if s.source.Kind == SMB {
+		// For SMB, the field Database holds the name of the share.
 		return fileshare.OpenSMB(ctx, s.source.Address, s.source.Database, s.source.User, s.source.Password)
 	}
 	mount, dir, err := s.source.splitMount(s.cfg.Mounts)
@@ -323,17 +351,18 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = share.Close() }() // only read from
+	defer func() { _ = share.Close() }() // the share was only read from, so an error in closing it does not matter
 	oldCache := s.fileCaches[s.source.ID]
 	newCache := fileCache{}
 	err = share.Walk(s.source.excludes, func(name string, info fs.FileInfo, err error) error {
 		if err != nil {
 			s.unlistedDirs = append(s.unlistedDirs, displayName(name)+"/")
+			// The folder is recorded as an unreadable asset, without labels.
 			return s.recordFile(share, name, nil, err)
 		}
 		key := hashID(name, fmt.Sprint(info.Size(), info.ModTime().UnixNano()), s.scheme.Digest)
-		labels, known := oldCache[key]
-		if !known {
+		labels, cached := oldCache[key]
+		if !cached {
 			if err := s.beforeItem(ctx); err != nil {
 				return err
 			}
@@ -352,7 +381,7 @@ func (s *sourceScan) scanFiles(ctx context.Context) error {
 }
 
 func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Label, readErr error) error {
-	a := Asset{Kind: File, Name: name, UnreadableReason: unreadReason(readErr)}
+	a := Asset{Kind: File, Name: name, UnreadableReason: unreadableReason(readErr)}
 	switch {
 	case readErr == nil:
 		s.progress.Read++
@@ -367,6 +396,7 @@ func (s *sourceScan) recordFile(share fs.FS, name string, labels []dataclass.Lab
 		a.UnreadableReason = "damaged"
 	}
 	for _, l := range labels {
+		// A file has no rows, so Rows holds the highest number of distinct values found for any one class.
 		a.Rows = max(a.Rows, int64(l.Matched))
 	}
 	if len(labels) > 0 || a.UnreadableReason != "" {
@@ -384,7 +414,7 @@ func Examine(
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read from
+	defer func() { _ = f.Close() }() // the file was only read from, so an error in closing it does not matter
 	text := scheme.NewText()
 	err = textextract.Extract(ctx, text, name, f, textextract.Limits{})
 	return text.Labels(), err

@@ -61,7 +61,7 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 		Address:  db.Address,
 		Database: db.Database,
 		User:     "reader",
-		Ceiling:  3,
+		MaxGrade: 3,
 	}))
 	insured := hashID("social", "public.insured")
 
@@ -83,7 +83,8 @@ func TestPostgreSQLIsSearchedAndGraded(t *testing.T) {
 			_, grade, _ := s.Table("postgres", "INSURED")
 			return grade == 3
 		})
-		if kept, _ := json.Marshal(s.stored(insured)); strings.Contains(string(kept), personaltest.Nth(0).Identity) {
+		if kept, _ := json.Marshal(s.storedAsset(insured)); strings.Contains(string(kept),
+			personaltest.Nth(0).Identity) {
 			t.Errorf("a value is kept: %s", kept)
 		}
 	})
@@ -187,11 +188,11 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	check(t, errors.Join(os.Symlink(".", dir+"/loop"), os.Symlink("../outside.txt", dir+"/out"),
 		syscall.Mkfifo(dir+"/pipe", 0o600)))
 	check(t, county.Save(t.Context(), Source{
-		Head:    docstore.Head{ID: "public"},
-		Kind:    Folder,
-		Address: dir,
-		Ceiling: 2,
-		Exclude: []string{"old"},
+		Head:     docstore.Head{ID: "public"},
+		Kind:     Folder,
+		Address:  dir,
+		MaxGrade: 2,
+		Exclude:  []string{"old"},
 	}))
 	county.await(t, Scanned)
 	rest := "cut.docx 0 [] damaged\n低保/440***********" + p.Identity[14:] + ".csv 3 [identity]\n纪要.txt 4 [marked]"
@@ -207,6 +208,6 @@ func TestAFolderIsSearchedAndOnlyCountsClimb(t *testing.T) {
 	}
 	check(t, county.Remove(t.Context(), "public"))
 	until(t, "both to forget it", func() bool {
-		return len(city.posture(t).Sources) == 0 && county.stored(hashID("public", "cut.docx")) == nil
+		return len(city.posture(t).Sources) == 0 && county.storedAsset(hashID("public", "cut.docx")) == nil
 	})
 }

@@ -50,19 +50,20 @@ type Source struct {
 	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
 	// ScanIntervalDays is the interval between scans. The default is 7.
 	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
-	// Ceiling is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
-	Ceiling int      `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	// MaxGrade is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
+	MaxGrade int `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`
+	// Exclude holds glob patterns of the tables, files and paths that are not scanned.
 	Exclude []string `json:"exclude,omitempty" maxItems:"100" doc:"tables, files and paths that are left alone, with * and ?"`
 }
 
-// normalize validates the source and converts its values to their stored form.
+// normalize validates the source and converts its values to their stored form. mounts lists the mount points below
+// which a folder may lie.
 func (s *Source) normalize(mounts []string) error {
 	s.Address = strings.TrimSpace(s.Address)
-	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, 7)
-	if s.ID == "" || len(s.ID) > 64 ||
-		strings.ContainsFunc(s.ID, func(r rune) bool {
-			return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
-		}) {
+	const defaultScanIntervalDays = 7
+	s.ScanIntervalDays = cmp.Or(s.ScanIntervalDays, defaultScanIntervalDays)
+	isForbidden := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_' }
+	if s.ID == "" || len(s.ID) > 64 || strings.ContainsFunc(s.ID, isForbidden) {
 		return errors.New("a source's name is letters, digits, - and _, in up to 64 bytes")
 	}
 	for _, pattern := range s.Exclude {
@@ -82,10 +83,12 @@ func (s *Source) normalize(mounts []string) error {
 	case s.Database == "" && s.Kind != sqltable.MySQL:
 		return errors.New("name the database or share")
 	case s.host() == "":
+		// The address has no port, so add the default one.
 		s.Address = net.JoinHostPort(s.Address, port)
 	}
-	// Drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target that was
-	// not authorised.
+	// CheckReach returns a problem text if the address is not a valid host and port. The other checks are needed
+	// because drivers would interpret some addresses as a list of hosts or a socket path, and then connect to a target
+	// that was not authorised.
 	if logs.CheckReach(s.Address) != "" || s.host() == "" || strings.ContainsAny(s.Address, `,/\@()% `) {
 		return fmt.Errorf("%.80q is not an address: write host or host:port", s.Address)
 	}
@@ -97,8 +100,8 @@ func (s *Source) host() string {
 	return host
 }
 
-// splitMount splits a folder's path into an allowed mount point and the rest. The right to configure sources must not
-// allow scanning the node's own files.
+// splitMount splits a folder's path into one of the allowed mount points and the rest. Folders elsewhere are refused,
+// so that a user who may configure sources cannot scan the node's own files.
 func (s *Source) splitMount(mounts []string) (mount, dir string, err error) {
 	for _, mount := range mounts {
 		if dir, ok := strings.CutPrefix(path.Clean(s.Address), mount+"/"); ok {
@@ -132,21 +135,23 @@ func (c *Catalog) Sources() ([]Source, error) {
 	return list, err
 }
 
-// Save adds a source, or updates the version of it that s names. The source is scanned as soon as that is authorised.
+// Save adds a source or, if s.Version is set, updates that version of an existing source. The source is scanned as soon
+// as a scan permit, the owner's authorisation, allows it.
 func (c *Catalog) Save(ctx context.Context, s Source) error {
 	if err := s.normalize(c.cfg.Mounts); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	switch old, err := c.sources.Get(s.ID); {
-	// This is a new source.
+	// This is a new source, so it is stored as given.
 	case errors.Is(err, docstore.ErrUnknown):
 	case err != nil:
 		return err
 	case s.Version == 0 || old.Kind != s.Kind:
 		return docstore.Invalidf("there is a source %s already, of kind %s: choose another name", s.ID, old.Kind)
-	// There is no stored password to carry over.
+	// A new password was given, or there is no stored one to carry over. Store the source as given.
 	case s.Password != "" || old.Password == "":
-	case old.Address != s.Address || old.User != s.User || old.TLS && !s.TLS:
+	// The stored password would be carried over. Refuse that if it would go to another address or user, or without TLS.
+	case old.Address != s.Address, old.User != s.User, old.TLS && !s.TLS:
 		return docstore.Invalidf(
 			"give the password again: the saved one is not sent to another address or user, or without TLS")
 	default:
@@ -171,7 +176,8 @@ func (c *Catalog) StartScan(ctx context.Context, name string) error {
 	return c.cfg.Docs.Commit(ctx, "data source "+name, "search asked for", c.sources.Put(s))
 }
 
-// Remove deletes a source and its assets. Its corrections are kept for a later source of the same name.
+// Remove deletes a source and the data assets that were found in it. Users' corrections of their classification are
+// kept for a later source of the same name.
 func (c *Catalog) Remove(ctx context.Context, name string) error {
 	s, err := c.sources.Get(name)
 	if err != nil {

@@ -22,11 +22,17 @@ const (
 	backupAgeMax           = 7 * day
 )
 
+// checkDisk checks the free space on the data volume, whose used and free bytes are f.used and f.free.
+//
+// Like every check, it builds a finding. metIf sets the state to met or missing, so metIf(true, ...) always means met.
+// withAdvice adds its advice only if the state is not met. Each of these methods takes a Chinese and an English format
+// string, followed by the arguments of both.
 func checkDisk(f *facts) finding {
 	c := newFinding("disk", "磁盘空间", "Disk space")
 	usedPercent := percent(f.used, f.used+f.free)
 	if f.used+f.free == 0 {
-		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dir).withAdvice("用 df 查看", "look with df")
+		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dataDir).withAdvice("用 df 查看",
+			"look with df")
 	}
 	return c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB",
 		"%.0f%% used, %.1f GB free",
@@ -40,7 +46,7 @@ func checkNTP(f *facts) finding {
 	switch {
 	case !f.ntpKnown:
 		c = c.unknown("无法从内核获知对时状态", "the kernel does not tell whether its clock is kept")
-	case f.synced:
+	case f.clockSynced:
 		c = c.metIf(true, "内核时钟已同步，误差不超过 %v", "the kernel's clock is kept, to within %v",
 			f.clockError.Round(time.Millisecond))
 	default:
@@ -52,13 +58,13 @@ func checkNTP(f *facts) finding {
 
 func checkClockOffset(f *facts) finding {
 	c := newFinding("clock", "时钟偏差", "Clock offset")
-	if jumped, found := f.unhealthy(c, func(name string) bool { return name == "clock jump" }); found {
+	if jumped, found := f.failingHealthChecks(c, func(name string) bool { return name == "clock jump" }); found {
 		return jumped.withAdvice("校正时钟；如果时钟无误，运行 fengsui clock confirm",
 			"correct the clock; if it is right, run fengsui clock confirm")
 	}
 	var offsets []time.Duration
-	// f.nodes[0] is this node.
-	for _, n := range f.nodes[1:] {
+	// f.nodeVitals[0] is this node.
+	for _, n := range f.nodeVitals[1:] {
 		offsets = append(offsets, n.Offset.Abs())
 	}
 	if f.ParentOffset != nil {
@@ -76,10 +82,11 @@ func checkClockOffset(f *facts) finding {
 
 // checkUDPBuffers checks the kernel's limits on receive (rmem) and send (wmem) buffers.
 func checkUDPBuffers(f *facts) finding {
-	c := newFinding("buffers", "UDP 缓冲区", "UDP buffers").metIf(min(f.rmem, f.wmem) >= minUDPBufferBytes,
+	c := newFinding("buffers", "UDP 缓冲区",
+		"UDP buffers").metIf(min(f.receiveBufferMax, f.sendBufferMax) >= minUDPBufferBytes,
 		"接收 %d kB，发送 %d kB",
-		"%d kB to receive, %d kB to send", f.rmem/1000, f.wmem/1000)
-	if f.rmem == 0 {
+		"%d kB to receive, %d kB to send", f.receiveBufferMax/1000, f.sendBufferMax/1000)
+	if f.receiveBufferMax == 0 {
 		c = c.unknown("无法读取内核的上限", "the kernel's limits cannot be read from here")
 	}
 	return c.withAdvice("在宿主机上执行 %s", "on the host: %s",
@@ -89,12 +96,12 @@ func checkUDPBuffers(f *facts) finding {
 func checkPrivileges(f *facts) finding {
 	var lacking []string
 	// The node needs the right to capture if the configuration names an interface, or if an interface cannot be opened.
-	captures := slices.ContainsFunc(f.config.Capture, func(c config.Capture) bool { return c.Interface != "" }) ||
-		// an interface added since the configuration was loaded
-		slices.ContainsFunc(f.Status.Capture, func(c api.CaptureStatus) bool {
-			return c.Kind == "interface" && c.Error != ""
-		})
-	if f.capabilities&capNetRaw == 0 && captures {
+	// The second test covers interfaces that were added after the configuration was loaded.
+	namesInterface := func(c config.Capture) bool { return c.Interface != "" }
+	failedToOpen := func(c api.CaptureStatus) bool { return c.Kind == "interface" && c.Error != "" }
+	needsCapture := slices.ContainsFunc(f.config.Capture, namesInterface) ||
+		slices.ContainsFunc(f.Status.Capture, failedToOpen)
+	if f.capabilities&capNetRaw == 0 && needsCapture {
 		lacking = append(lacking, "CAP_NET_RAW")
 	}
 	if f.capabilities&capNetAdmin == 0 && f.config.Enforce.Mode != config.EnforceOff {
@@ -106,7 +113,7 @@ func checkPrivileges(f *facts) finding {
 		return c.notMet("进程缺少配置所需的 %s", "the configuration needs %s, which the process lacks", names).
 			withAdvice("在 systemd 单元中添加 AmbientCapabilities=%s", "add to the systemd unit: AmbientCapabilities=%s",
 				names)
-	case f.root:
+	case f.runsAsRoot:
 		return c.notMet("以 root 运行", "it runs as root").
 			withAdvice("改用专用账号；抓包需 CAP_NET_RAW，封禁需 CAP_NET_ADMIN",
 				"give it a user of its own, with CAP_NET_RAW to capture and CAP_NET_ADMIN to block")
@@ -126,7 +133,7 @@ func checkFileModes(f *facts) finding {
 func checkVolumeEncryption(f *facts) finding {
 	c := newFinding("volume", "卷加密", "Volume encryption")
 	switch {
-	case f.encrypted:
+	case f.volumeEncrypted:
 		return c.metIf(true, "%s 在 dm-crypt 之上", "%s lies on dm-crypt", f.volume)
 	case f.volume == "":
 		c = c.unknown("未找到数据目录所在的块设备", "no block device is to be seen below the data directory")
@@ -141,10 +148,10 @@ func checkVolumeEncryption(f *facts) finding {
 func checkCertificates(f *facts) finding {
 	earliest := slices.MinFunc(f.Certificates, func(a, b api.Expiry) int { return a.Until.Compare(b.Until) })
 	remaining := earliest.Until.Sub(f.now)
-	zh := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[earliest.Kind]
+	kindZH := map[string]string{"node": "节点", "site": "站点", "root": "根", "console": "登录网站"}[earliest.Kind]
 	c := newFinding("certificates", "证书", "Certificates").
 		metIf(remaining >= minCertificateValidity, "%[1]s证书最先到期，剩余 %[3]d 天",
-			"the %[2]s certificate ends first, in %[3]d days", zh, earliest.Kind, int(remaining/day))
+			"the %[2]s certificate ends first, in %[3]d days", kindZH, earliest.Kind, int(remaining/day))
 	switch earliest.Kind {
 	case "console":
 		return c.withAdvice("更换 console.certificate 指向的文件", "replace the file that console.certificate names")
@@ -157,13 +164,16 @@ func checkCertificates(f *facts) finding {
 
 func checkLinks(f *facts) finding {
 	c := newFinding("links", "级联链路", "Links")
-	// Advice is set if the cause of a missing link is known.
+	// Advice is set if the link to the parent is down for a known reason.
+	//
+	// Error texts are wrapped with errors.New, here and below, because only arguments of type error are translated into
+	// Chinese.
 	if p := f.Status.Parent; p != nil && p.Advice != nil {
 		return c.notMet("与上级 %s 的链路未建立：%s", "no link to the parent %s: %s", p.Site, errors.New(p.Error)).withAdvice(
 			"%[1]s", "%[2]s", p.Advice.ZH, p.Advice.EN)
 	}
 	// Holder is the node of this site that maintains the link to the parent.
-	if p := f.Status.Parent; p != nil && p.Holder == f.Status.Node && !p.Connected {
+	if p := f.Status.Parent; p != nil && p.UplinkNode == f.Status.Node && !p.Connected {
 		return c.notMet("无法连接上级 %s：%s", "the parent %s is not reached: %s", p.Site, errors.New(cmp.Or(p.Error, "–"))).
 			withAdvice("放行到 %s 的 UDP，路径 MTU 不小于 1280；复联前记录留在本地",
 				"let UDP out to %s, with a path MTU of 1280 or more; records wait here meanwhile",
@@ -179,6 +189,7 @@ func checkLinks(f *facts) finding {
 		return c.notMet("下级失联：%s", "children offline: %s", strings.Join(offline, ", ")).withAdvice(
 			"在该站点执行 fengsui node doctor", "run fengsui node doctor there")
 	}
+	// Another node maintains the link to the parent, so this node cannot tell its state.
 	if p := f.Status.Parent; p != nil && !p.Connected {
 		return c.unknown("上联链路由主节点保持", "the site's leader holds the link to the parent").withAdvice("请在主节点上复查",
 			"run the doctor on the leader too")
@@ -192,9 +203,9 @@ func checkQuorum(f *facts) finding {
 	c := newFinding("nodes", "站点节点", "Nodes of the site").metIf(alive == len(nodes), "%d / %d 个节点在线",
 		"%d of %d are online", alive, len(nodes))
 	// The site has lost its quorum if no more than half of the voters are alive.
-	if 2*count(nodes, func(n api.NodeStatus) bool {
-		return n.Voter && n.Alive
-	}) <= count(nodes, func(n api.NodeStatus) bool { return n.Voter }) {
+	voters := count(nodes, func(n api.NodeStatus) bool { return n.Voter })
+	aliveVoters := count(nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
+	if 2*aliveVoters <= voters {
 		return c.withAdvice("已不足多数：启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover",
 			"that is no majority: "+api.QuorumAdvice)
 	}
@@ -202,9 +213,10 @@ func checkQuorum(f *facts) finding {
 		"start those that are missing; for one that is lost: fengsui node replace")
 }
 
-// unhealthy marks c as missing and lists every health check that include selects and that is not ok, so that one
-// problem does not hide another. found reports whether there is any; if not, the result must be ignored.
-func (f *facts) unhealthy(c finding, include func(name string) bool) (_ finding, found bool) {
+// failingHealthChecks looks for failing health checks among those that include selects. If there are any, it returns c
+// with the state missing, and found is true. The evidence lists all of them, so that one problem does not hide another.
+// If found is false, the returned finding must be ignored.
+func (f *facts) failingHealthChecks(c finding, include func(name string) bool) (_ finding, found bool) {
 	var zh, en []string
 	for _, h := range f.Health.Checks {
 		if h.Status != "ok" && include(h.Name) {
@@ -222,17 +234,17 @@ func checkHealth(f *facts) finding {
 	c := newFinding("parts", "运行自检", "Self-monitoring")
 	// These health checks are skipped here, because they have findings of their own.
 	ownFindings := []string{"parent", "disk", "clock", "clock jump", "certificate", "sites", "damage"}
-	if unhealthy, found := f.unhealthy(c, func(name string) bool {
+	if unhealthy, found := f.failingHealthChecks(c, func(name string) bool {
 		return !slices.Contains(ownFindings, name)
 	}); found {
 		return unhealthy
 	}
 	return c.metIf(true, "%d 项自检在运行；处理器 %.0f%%，内存 %.0f%%", "%d checks run; processors %.0f%%, memory %.0f%%",
-		len(f.Health.Checks), f.nodes[0].CPU, f.nodes[0].Memory)
+		len(f.Health.Checks), f.nodeVitals[0].CPU, f.nodeVitals[0].Memory)
 }
 
 func checkBackups(f *facts) finding {
-	last := slices.MaxFunc(f.nodes, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
+	last := slices.MaxFunc(f.nodeVitals, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
 	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.LastBackup) <= backupAgeMax, "上次 %s，由 %s 备份",
 		"the last was at %s, by %s", formatMinute(last.LastBackup), last.Node)
 	if last.LastBackup.IsZero() {
@@ -246,7 +258,8 @@ func checkRedundancy(f *facts) finding {
 	voters := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter })
 	alive := count(f.Status.Cluster.Nodes, func(n api.NodeStatus) bool { return n.Voter && n.Alive })
 	c := newFinding("redundancy", "热冗余", "Hot redundancy")
-	spare := alive - (voters/2 + 1)
+	quorum := voters/2 + 1
+	spare := alive - quorum
 	if spare > 0 {
 		return c.metIf(true, "%d 个节点在线，可容忍 %d 个故障", "%d nodes are online, and %d may fail", alive, spare)
 	}

@@ -5,14 +5,16 @@ import (
 	"fengsui/node/site/sitehealth"
 )
 
-// childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites.
+// childSiteFindings evaluates the health reports of the sites below. It returns nil if there are no such sites. Each
+// text is given in Chinese and then in English.
 func (f *facts) childSiteFindings() []api.Finding {
 	below := sitehealth.SummarizeSubtree(f.Tree)
 	if below.Count == 0 {
 		return nil
 	}
 	// checkSites returns a check that yields result unchanged if no site is affected. Otherwise the finding gets the
-	// given state, and its evidence lists the sites and their problems after the label zh or en.
+	// given state and new evidence. The evidence begins with the label zh or en, and lists the affected sites with the
+	// problems that includeProblem selects.
 	checkSites := func(
 		result finding, affected []api.TopologySite, includeProblem func(api.SiteProblem) bool, state, zh, en string,
 	) check {
@@ -26,6 +28,8 @@ func (f *facts) childSiteFindings() []api.Finding {
 		return func(*facts) finding { return result }
 	}
 	blocking := func(p api.SiteProblem) bool { return p.ID == sitehealth.BlockLists || p.ID == sitehealth.Firewall }
+	// Each finding starts as met, by metIf(true, …), with the evidence to show if no site is affected. The state
+	// api.Missing means that the check has failed.
 	return f.runChecks(
 		checkSites(newFinding("sites-stuck", "下级告警入库", "Ledgers below").metIf(true,
 			"无下级报告阻塞", "no site below reports that it is stuck"),

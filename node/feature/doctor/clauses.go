@@ -7,6 +7,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
+// compliance evaluates the node against three Chinese security standards. f holds the information that was gathered
+// about the node. Each clause of a standard has one or more checks, and each check yields one finding.
 func (f *facts) compliance() api.Compliance {
 	s := f.Status
 	return api.Compliance{
@@ -38,20 +40,22 @@ func (f *facts) compliance() api.Compliance {
 	}
 }
 
-// clause runs the checks of one clause, whose requirement zh and en summarize. The clause takes the state of its worst
-// finding.
+// clause evaluates one clause of a standard by running its checks. zh and en summarize the requirement in Chinese and
+// English. The clause takes the state of its worst finding.
 func (f *facts) clause(number, zh, en string, checks ...check) api.Clause {
 	found := f.runChecks(checks...)
 	worstFirst := []string{api.Missing, api.Unknown, api.Met}
 	slices.SortStableFunc(found, func(a, b api.Finding) int {
 		return slices.Index(worstFirst, a.State) - slices.Index(worstFirst, b.State)
 	})
-	hardware := slices.ContainsFunc(found, func(finding api.Finding) bool { return finding.ID == cryptoModuleID })
+	needsCryptoHardware := slices.ContainsFunc(found, func(finding api.Finding) bool {
+		return finding.ID == cryptoModuleID
+	})
 	return api.Clause{
 		Number:      number,
 		Requirement: api.Wording{ZH: zh, EN: en},
 		State:       found[0].State,
-		Hardware:    hardware,
+		Hardware:    needsCryptoHardware,
 		Findings:    found,
 	}
 }
@@ -64,8 +68,12 @@ var (
 	checkSecurityLabels = notImplemented("安全标记", "security labels")
 )
 
-// mlpsClauses evaluates GB/T 22239-2019: all clauses on the computing environment (8.1.4) and the management centre
-// (8.1.5), and those on networks and borders that apply to a monitoring system.
+// mlpsClauses evaluates GB/T 22239-2019, the Multi-Level Protection Scheme. It covers all clauses on the computing
+// environment (8.1.4) and the management centre (8.1.5), and those on networks and borders that apply to a monitoring
+// system.
+//
+// checkOnSite stands for a requirement that the program cannot verify. Its arguments name the evidence to show to an
+// inspector.
 func (f *facts) mlpsClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("8.1.2.1 e", "关键设备有硬件冗余", "Key equipment is redundant", checkRedundancy),
@@ -74,7 +82,7 @@ func (f *facts) mlpsClauses() []api.Clause {
 		f.clause("8.1.2.2 b", "通信过程中数据的保密性", "Data stays secret in transit", checkChannel, checkConsoleEncryption),
 		f.clause("8.1.3.3 a", "检测、防止外部发起的攻击", "Attacks from outside are detected", checkDetection),
 		f.clause("8.1.3.3 b", "检测、防止内部发起的攻击", "Attacks from inside are detected", checkDetection,
-			onSite("内部镜像点的位置", "where inner traffic is mirrored")),
+			checkOnSite("内部镜像点的位置", "where inner traffic is mirrored")),
 		f.clause("8.1.3.3 c", "分析网络行为，发现新型攻击", "Behaviour is analysed for new attacks", checkBaselines, checkDetection),
 		f.clause("8.1.3.3 d", "记录攻击并报警", "Attacks are recorded and reported", checkAlerts),
 		f.clause("8.1.4.1 a", "身份唯一，口令复杂并定期更换", "Unique names; strong passwords that change", checkPasswordRules,
@@ -95,18 +103,19 @@ func (f *facts) mlpsClauses() []api.Clause {
 		f.clause("8.1.4.3 c", "审计记录受保护，定期备份", "The audit is protected and backed up", checkAuditChain, checkBackups),
 		f.clause("8.1.4.3 d", "审计进程不能被中断", "The audit cannot be interrupted", checkAudit),
 		f.clause("8.1.4.4 a", "最小安装", "Only what is needed is installed",
-			onSite("主机的软件清单", "the host's list of packages")),
+			checkOnSite("主机的软件清单", "the host's list of packages")),
 		f.clause("8.1.4.4 b", "关闭不需要的服务和端口", "Needless services and ports are closed",
-			onSite("主机开放的端口", "the host's open ports")),
+			checkOnSite("主机开放的端口", "the host's open ports")),
 		f.clause("8.1.4.4 c", "限定管理终端的地址范围", "Management comes from set addresses", checkConsoleClients),
-		f.clause("8.1.4.4 d", "检验输入数据的有效性", "Input is validated", onSite("渗透测试报告", "the report of a penetration test")),
+		f.clause("8.1.4.4 d", "检验输入数据的有效性",
+			"Input is validated", checkOnSite("渗透测试报告", "the report of a penetration test")),
 		f.clause("8.1.4.4 e", "发现并修补已知漏洞", "Known vulnerabilities are found and fixed",
-			onSite("漏洞扫描和修补记录", "the records of scans and patches")),
+			checkOnSite("漏洞扫描和修补记录", "the records of scans and patches")),
 		f.clause("8.1.4.4 f", "检测对重要节点的入侵", "Intrusions into key hosts are detected", checkLogCollection, checkAlerts),
 		f.clause("8.1.4.5", "防范恶意代码", "Malicious code is kept off",
-			onSite("主机的防恶意代码软件", "the host's protection from malware")),
+			checkOnSite("主机的防恶意代码软件", "the host's protection from malware")),
 		f.clause("8.1.4.6", "基于可信根的可信验证", "Start-up is verified from a root of trust",
-			onSite("主机的可信启动", "the host's measured boot")),
+			checkOnSite("主机的可信启动", "the host's measured boot")),
 		f.clause("8.1.4.7 a", "重要数据传输的完整性", "Important data: integrity in transit", checkChannel,
 			checkConsoleEncryption),
 		f.clause("8.1.4.7 b", "重要数据存储的完整性", "Important data: integrity at rest", checkHashChains, checkAuditChain),
@@ -117,9 +126,9 @@ func (f *facts) mlpsClauses() []api.Clause {
 		f.clause("8.1.4.9 b", "重要数据异地实时备份", "Data is copied elsewhere at once", checkOffsiteCopy),
 		f.clause("8.1.4.9 c", "重要系统热冗余", "The system has hot redundancy", checkRedundancy),
 		f.clause("8.1.4.10", "存储空间再用前清除剩余信息", "Storage is cleared before it is used again",
-			onSite("介质的清除和销毁记录", "how media are wiped")),
+			checkOnSite("介质的清除和销毁记录", "how media are wiped")),
 		f.clause("8.1.4.11 a", "只采集必需的个人信息", "Only needed personal data is collected",
-			onSite("采集范围的审批", "the approval of what is collected")),
+			checkOnSite("采集范围的审批", "the approval of what is collected")),
 		f.clause("8.1.4.11 b", "禁止未授权访问个人信息", "Personal data is closed to the unauthorised", checkEncryptionAtRest),
 		f.clause("8.1.5.1", "系统管理员经鉴别操作，并受审计", "System administrators are known and audited", checkSystemAdmin,
 			checkSeparationOfDuties, checkAudit),
@@ -127,7 +136,7 @@ func (f *facts) mlpsClauses() []api.Clause {
 		f.clause("8.1.5.3", "安全管理员经鉴别操作，并受审计", "Security administrators are known and audited", checkSecurityAdmin,
 			checkSeparationOfDuties, checkAudit),
 		f.clause("8.1.5.4 a", "划出专门的管理区域", "Management has a zone of its own",
-			onSite("网络拓扑和分区", "the plan of the network")),
+			checkOnSite("网络拓扑和分区", "the plan of the network")),
 		f.clause("8.1.5.4 b", "经安全的路径管理各组件", "Components are managed over a safe path", checkChannel),
 		f.clause("8.1.5.4 c", "集中监测链路和设备", "Links and devices are watched centrally", checkLinks, checkHealth),
 		f.clause("8.1.5.4 d", "集中收集审计数据，留存合规", "Logs are collected and kept as the law asks", checkRetention,
@@ -142,25 +151,25 @@ func (f *facts) cryptoClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("5 a", "密码算法符合国家标准", "Algorithms follow the national standards", checkAlgorithms),
 		f.clause("5 b", "密码技术遵循国家和行业标准", "Techniques follow the standards",
-			onSite("节点间协议的评审意见", "the review of the protocol between nodes")),
+			checkOnSite("节点间协议的评审意见", "the review of the protocol between nodes")),
 		f.clause("5 c", "密码产品和服务合规", "Products and services are approved", checkCryptoModule),
 		f.clause("8.1", "机房门禁和监控记录用密码技术保护", "Rooms: entry and its records are protected",
-			onSite("机房的门禁和视频系统", "the doors and cameras of the machine room")),
+			checkOnSite("机房的门禁和视频系统", "the doors and cameras of the machine room")),
 		f.clause("8.2 a", "通信实体的身份鉴别", "Both ends of a link are authenticated", checkChannel, checkCertificates),
 		f.clause("8.2 b", "通信过程中数据的完整性", "Data keeps its integrity in transit", checkChannel, checkConsoleTLCP),
 		f.clause("8.2 c", "通信过程中重要数据的机密性", "Important data stays secret in transit", checkChannel, checkConsoleTLCP),
 		f.clause("8.2 d", "边界访问控制信息的完整性", "Border access rules keep their integrity",
-			onSite("边界设备的访问控制表", "the access lists of the border devices")),
+			checkOnSite("边界设备的访问控制表", "the access lists of the border devices")),
 		f.clause("8.2 e", "接入设备的认证", "Devices that join are authenticated", checkChannel),
 		f.clause("8.2 f, g", "网络层的密码服务经认证，产品达到二级", "Network: certified services, modules of level 2",
 			checkCryptoModule),
 		f.clause("8.3 a", "登录设备的用户用密码技术鉴别", "Logins to machines use cryptography",
-			onSite("主机或堡垒机的登录方式", "how people log in to the host")),
+			checkOnSite("主机或堡垒机的登录方式", "how people log in to the host")),
 		f.clause("8.3 b", "远程管理走安全通道", "Remote management uses a safe channel", checkConsoleTLCP),
 		f.clause("8.3 c", "系统资源访问控制信息的完整性", "The system's access rules keep their integrity",
-			onSite("主机的完整性保护", "the host's protection of its files")),
+			checkOnSite("主机的完整性保护", "the host's protection of its files")),
 		f.clause("8.3 d", "设备上安全标记的完整性", "Labels on machines keep their integrity",
-			onSite("主机的安全标记", "the host's security labels")),
+			checkOnSite("主机的安全标记", "the host's security labels")),
 		f.clause("8.3 e", "日志记录的完整性", "Logs keep their integrity", checkAuditChain, checkAuditReceipt),
 		f.clause("8.3 f", "可执行程序完整，来源真实", "Programs are intact and authentic",
 			notImplemented("对已安装程序的签名校验，只校验升级包的签名",
@@ -180,7 +189,7 @@ func (f *facts) cryptoClauses() []api.Clause {
 		f.clause("8.4 i, j", "应用层的密码服务经认证，产品达到二级", "Application: certified services, modules of level 2",
 			checkCryptoModule),
 		f.clause("8.5–8.8", "制度、人员、建设运行、应急处置", "Rules, people, operation, emergencies",
-			onSite("密码应用的管理制度", "the written rules for cryptography")),
+			checkOnSite("密码应用的管理制度", "the written rules for cryptography")),
 	}
 }
 
@@ -188,6 +197,7 @@ func (f *facts) cryptoClauses() []api.Clause {
 func (f *facts) dsagClauses() []api.Clause {
 	return []api.Clause{
 		f.clause("5.1", "七个功能模块齐备并正常运行", "The seven modules are there and work", moduleChecks()...),
+		// The standard has a separate clause on probe placement for provinces, cities and counties.
 		f.clause(deploymentClause(f.Status.Site), "探针覆盖本级应监测的各区域", "Probes cover the areas of this tier",
 			checkProbeAreas),
 		f.clause("6.7.1 a", "管理用户和用户组", "Users and groups are managed", checkAccounts,

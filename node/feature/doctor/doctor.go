@@ -23,12 +23,15 @@ const (
 	verificationCacheTTL = 10 * time.Minute // verification reads the entire audit trail
 )
 
-// Node holds the facts that a running node supplies to the doctor.
+// Node holds the facts that a running node supplies to the doctor. Tree is the tree of sites, and Rules are the
+// password and login rules.
 type Node struct {
-	Status            api.Status
-	Health            api.Health
-	Tree              api.TopologySite
-	Reconciliation    api.Balances
+	Status api.Status
+	Health api.Health
+	Tree   api.TopologySite
+	// StreamBalances compares the record counts of each stream, which is the sequence of records from one site.
+	// Receipts are the signed statements of the sites above that they hold this site's records.
+	StreamBalances    api.Balances
 	Receipts          []api.Receipt
 	Policies          []api.Policy
 	Accounts          []user.Account
@@ -36,12 +39,12 @@ type Node struct {
 	Certificates      []api.Expiry
 	ParentOffset      *time.Duration // offset of the parent's clock; nil = not measured on this node
 	CryptoModule      string         // cryptographic module that holds the site's key; "" = software
-	LearningScenarios int            // scenarios in force that learn baselines
+	LearningScenarios int            // number of active detection scenarios that learn a baseline of normal behaviour
 	Assets            int            // assets in the site's directory
 	IncompleteAssets  int            // assets that lack one of the six required attributes
 	AssetsError       error          // why the directory cannot be read
 
-	Areas        map[string][]string // areas that each probe watches
+	Areas        map[string][]string // areas that each probe (traffic sensor) watches
 	IntelSources int
 	IntelFailing []string // names of the intelligence sources that fail or no longer update
 }
@@ -51,12 +54,13 @@ type facts struct {
 	Node
 	machine
 	verifications
-	now    time.Time
-	config *config.Config
-	nodes  []api.Vitals
+	now        time.Time
+	config     *config.Config
+	nodeVitals []api.Vitals
 }
 
-// verifications holds verification results that are too slow to compute for every request.
+// verifications holds results that are too slow to compute for every request. audit is the result of verifying the
+// audit trail, and algorithms holds the results of cross-checking the cryptographic algorithms.
 type verifications struct {
 	verifiedAt time.Time
 	audit      api.AuditProof
@@ -70,7 +74,11 @@ type DataLocation struct {
 	Dirs []string
 }
 
-// Doctor inspects one node. All exported fields are required.
+// Doctor inspects one node, to diagnose operational problems and to check its compliance with security standards. All
+// exported fields are required.
+//
+// The function fields supply data from the rest of the node. Node returns this node's facts, and Peer fetches the
+// vitals of another node of the site. Vitals are the resource use and other basic state of a node's machine.
 type Doctor struct {
 	Clock           *clockguard.Guard
 	Config          *config.Config
@@ -83,7 +91,7 @@ type Doctor struct {
 	VerifyAudit     func(context.Context) (api.AuditProof, error)
 	AddSensorVitals func(*api.Vitals)
 
-	sizes             cached[[]api.Stored]
+	sizesCache        cached[[]api.Stored]
 	verificationCache cached[verifications]
 
 	mu                            sync.Mutex
@@ -115,15 +123,15 @@ func (c *cached[T]) get(ttl time.Duration, compute func() (T, error)) (T, error)
 // Vitals returns the resource use and other basic state of this node's machine. CPU use is averaged since the previous
 // sample or, on the first call, since boot.
 func (d *Doctor) Vitals() api.Vitals {
-	const ticksMin = 100 // fewer ticks are too imprecise
-	system := os.DirFS("/")
-	m := machine{dir: d.Config.Data}
+	const minSampleTicks = 100 // A CPU sample over fewer clock ticks is too imprecise, so the previous result is kept.
+	rootFS := os.DirFS("/")
+	m := machine{dataDir: d.Config.Data}
 	// askKernel fills in the disk usage, among other facts.
 	m.askKernel()
 	v := api.Vitals{
 		Node:              d.Config.Node,
 		Version:           d.Version,
-		Memory:            memoryInUse(system),
+		Memory:            memoryInUse(rootFS),
 		DiskUsed:          m.used,
 		DiskFree:          m.free,
 		CertificateExpiry: d.Expires(),
@@ -135,10 +143,10 @@ func (d *Doctor) Vitals() api.Vitals {
 	d.AddSensorVitals(&v)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if busy, ticks := processorTicks(system); ticks >= d.lastTotalTicks+ticksMin {
-		d.cpuPercent = percent(busy-d.lastBusyTicks, ticks-d.lastTotalTicks)
+	if busy, total := processorTicks(rootFS); total >= d.lastTotalTicks+minSampleTicks {
+		d.cpuPercent = percent(busy-d.lastBusyTicks, total-d.lastTotalTicks)
 		d.lastBusyTicks = busy
-		d.lastTotalTicks = ticks
+		d.lastTotalTicks = total
 	}
 	v.CPU = d.cpuPercent
 	v.Clock = time.Now()
@@ -158,10 +166,12 @@ func (d *Doctor) peerVitals(ctx context.Context, nodes []api.NodeStatus) []api.V
 		group.Go(func() {
 			sentAt := time.Now()
 			if v, err := d.Peer(ctx, n.Name); err == nil {
+				v.Node = n.Name
 				// The peer read its clock between sentAt and now. Only the amount by which the reading lies outside
 				// that interval counts as its offset.
-				v.Node = n.Name
-				v.Offset = min(v.Clock.Sub(sentAt), 0) + max(time.Until(v.Clock), 0)
+				behind := min(v.Clock.Sub(sentAt), 0) // zero or negative
+				ahead := max(time.Until(v.Clock), 0)
+				v.Offset = behind + ahead
 				list[i] = v
 			}
 		})
@@ -181,11 +191,11 @@ func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 		return nil, err
 	}
 	return &facts{
-		Node:    n,
-		machine: readMachine(d.Config.Data),
-		now:     time.Now(),
-		config:  d.Config,
-		nodes:   d.Nodes(ctx, n.Status.Cluster.Nodes),
+		Node:       n,
+		machine:    readMachine(d.Config.Data),
+		now:        time.Now(),
+		config:     d.Config,
+		nodeVitals: d.Nodes(ctx, n.Status.Cluster.Nodes),
 	}, nil
 }
 
@@ -206,13 +216,14 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 			checkClockOffset, checkNTP, checkUDPBuffers, checkPrivileges, checkFileModes, checkVolumeEncryption,
 			checkBackups),
 			f.blindSpotFindings(), f.childSiteFindings()),
-		Nodes:        f.nodes,
+		Nodes:        f.nodeVitals,
 		Certificates: f.Certificates,
 		Backups:      backup.History(d.Config.Data),
-		Modules:      f.runChecks(moduleChecks()...),
+		// The checks of the node's modules are reported apart from the general findings.
+		Modules: f.runChecks(moduleChecks()...),
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
-	out.Storage, err = d.sizes.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
+	out.Storage, err = d.sizesCache.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
 		for _, s := range d.DataLocations {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {
@@ -234,6 +245,7 @@ func (d *Doctor) Compliance(ctx context.Context) (api.Compliance, error) {
 	f.verifications, err = d.verificationCache.get(verificationCacheTTL, func() (verifications, error) {
 		audit, err := d.VerifyAudit(ctx)
 		if err != nil {
+			// A verification that cannot run counts as failed. The result is cached unless ctx has ended.
 			audit = api.AuditProof{Mismatch: err.Error()}
 		}
 		return verifications{time.Now(), audit, crosscheck.Run()}, ctx.Err()

@@ -29,7 +29,8 @@ type report struct {
 	Sections              []section
 }
 
-// section is the table of one standard's clauses. Sum is its one-line summary.
+// section is the table of one standard's clauses. Sum is its one-line summary, from Summarize. Each row is one clause,
+// with the columns of report.Header.
 type section struct {
 	Title, Sum string
 	Rows       [][]string
@@ -66,37 +67,39 @@ func Summarize(s api.Standard) api.Wording {
 }
 
 // reportOf builds the report for one standard, or for all if standard is "".
-func reportOf(c api.Compliance, standard, language string) report {
+func reportOf(compliance api.Compliance, standard, language string) report {
 	r := report{
 		Language: language,
-		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", c.Name, c.Site).In(language),
+		Title:    wordingf("合规自查：%s（%s）", "Self-inspection of %s (%s)", compliance.Name, compliance.Site).In(language),
 		Note: wordingf("节点 %s，版本 %s，北京时间 %s。这是系统的自查，不是测评结论；要求为摘要，以标准原文为准。",
 			"Node %s, version %s, %s Beijing time. This is the system's own view, not an assessment; demands are given in short.",
-			c.Node, c.Version, formatMinute(c.At)).In(language),
+			compliance.Node, compliance.Version, formatMinute(compliance.At)).In(language),
 		Header: strings.Split(wordingf("条款,要求,结论,证据,整改建议,核对时间",
 			"Clause,Requirement,State,Evidence,Remediation,Checked").In(language), ","),
 	}
-	for _, s := range c.Standards {
+	for _, s := range compliance.Standards {
 		if standard != "" && s.ID != standard {
 			continue
 		}
-		part := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
-		for _, c := range s.Clauses {
+		table := section{Title: s.Title.In(language) + " " + s.Number, Sum: Summarize(s).In(language)}
+		for _, clause := range s.Clauses {
+			// A clause has at least one finding. The time of the first is shown as the time of the check.
 			var evidence, advice string
-			for _, f := range c.Findings {
+			for _, f := range clause.Findings {
 				evidence += f.Title.In(language) + ": " + f.Evidence.In(language) + "\n"
 				advice += f.Advice.In(language) + "\n"
 			}
-			part.Rows = append(part.Rows, []string{
-				c.Number, c.Requirement.In(language), Verdict(c.State).In(language),
-				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(c.Findings[0].At),
+			table.Rows = append(table.Rows, []string{
+				clause.Number, clause.Requirement.In(language), Verdict(clause.State).In(language),
+				strings.TrimSpace(evidence), strings.TrimSpace(advice), formatMinute(clause.Findings[0].At),
 			})
 		}
-		r.Sections = append(r.Sections, part)
+		r.Sections = append(r.Sections, table)
 	}
 	return r
 }
 
+// write renders the report as HTML if format is "html", and otherwise as CSV.
 func (r report) write(to *bytes.Buffer, format string) error {
 	if format == "html" {
 		t, err := template.New("report").Parse(reportTemplate)
@@ -109,6 +112,8 @@ func (r report) write(to *bytes.Buffer, format string) error {
 	for _, s := range r.Sections {
 		rows = append(append(rows, []string{s.Title, s.Sum}), s.Rows...)
 	}
+	// Columns becomes the first line of the file. That line holds the title and the note, and the real headings follow
+	// as the first row.
 	return spreadsheet.Write(to, spreadsheet.CSV, spreadsheet.Table{Columns: []string{r.Title, r.Note}, Rows: rows})
 }
 
@@ -157,8 +162,9 @@ func sign(text string, at time.Time, signer journal.Signer) (_ string, err error
 	return text + signaturePrefix + base64.StdEncoding.EncodeToString(b) + signatureSuffix, err
 }
 
-// Signature identifies the signer of a report. It is trustworthy only if Root matches the root fingerprint that the
-// province publishes.
+// Signature identifies the signer of a report. Root is the fingerprint of the root certificate that came with the
+// report. The signature is trustworthy only if Root matches the fingerprint published by the province, the top site of
+// the tree.
 type Signature struct {
 	Site identity.Site        `json:"site"`
 	At   time.Time            `json:"at"`

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,18 +12,21 @@ import (
 
 // machine holds facts from the operating system. Those that are unavailable stay zero.
 type machine struct {
-	dir          string
-	used, free   uint64 // bytes on the volume of dir
-	volume       string // its block device; "" = none found
-	encrypted    bool
-	exposedPath  string // dir, or a key file in it, that other users can access
-	keyEncrypted bool
+	dataDir         string
+	used, free      uint64 // bytes on the volume that holds dataDir
+	volume          string // name of that volume's block device; "" if none was found
+	volumeEncrypted bool
+	exposedPath     string // dataDir, or a key file in it, if other users can access it; otherwise ""
+	keyEncrypted    bool
 
-	ntpKnown, synced bool
-	clockError       time.Duration // upper bound, by the kernel's estimate
+	// ntpKnown is set if the kernel reported the clock's state. Only then are clockSynced and clockError valid.
+	ntpKnown, clockSynced bool
+	clockError            time.Duration // upper bound of the system clock's error, by the kernel's estimate
 
-	rmem, wmem   uint64
-	root         bool
+	// These are the kernel's limits on the size of socket buffers, in bytes.
+	receiveBufferMax, sendBufferMax uint64
+	runsAsRoot                      bool
+	// capabilities is the bit set of the process's effective capabilities.
 	capabilities uint64
 }
 
@@ -34,16 +36,17 @@ const (
 	capNetRaw   = 1 << 13
 )
 
-func readMachine(dir string) machine {
+func readMachine(dataDir string) machine {
 	system := os.DirFS("/")
-	m := machine{dir: dir, root: os.Geteuid() == 0, exposedPath: findExposedPath(dir)}
-	m.rmem, m.wmem = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10),
-		parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
+	m := machine{dataDir: dataDir, runsAsRoot: os.Geteuid() == 0, exposedPath: findExposedPath(dataDir)}
+	m.receiveBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/rmem_max"), 10)
+	m.sendBufferMax = parseUint(readTrimmed(system, "proc/sys/net/core/wmem_max"), 10)
 	m.capabilities = parseUint(wordAfter(readTrimmed(system, "proc/self/status"), "CapEff:"), 16)
-	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	m.keyEncrypted = strings.Contains(readTrimmed(os.DirFS(dataDir), "node.key"), "ENCRYPTED PRIVATE KEY")
+	// askKernel fills in the volume's size and the clock's state. It returns the path of the volume's device in sysfs.
 	if device := m.askKernel(); device != "" {
 		m.volume = wordAfter(readTrimmed(system, device+"/uevent"), "DEVNAME=")
-		m.encrypted = isEncryptedDevice(system, device)
+		m.volumeEncrypted = isEncryptedDevice(system, device)
 	}
 	return m
 }
@@ -51,19 +54,23 @@ func readMachine(dir string) machine {
 // isEncryptedDevice reports whether a block device is dm-crypt or is backed only by dm-crypt devices, like a logical
 // volume on LUKS.
 func isEncryptedDevice(system fs.FS, device string) bool {
-	if uuid := readTrimmed(system,
-		device+"/dm/uuid"); strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
+	uuid := readTrimmed(system, device+"/dm/uuid")
+	if strings.HasPrefix(uuid, "CRYPT-LUKS") || strings.HasPrefix(uuid, "CRYPT-PLAIN") {
 		return true
 	}
-	below, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
-	return len(below) > 0 &&
-		!slices.ContainsFunc(below, func(d fs.DirEntry) bool {
-			return !isEncryptedDevice(system, path.Join(device, "slaves", d.Name()))
-		})
+	backingDevices, _ := fs.ReadDir(system, device+"/slaves") // a physical disk has none
+	for _, d := range backingDevices {
+		if !isEncryptedDevice(system, path.Join(device, "slaves", d.Name())) {
+			return false
+		}
+	}
+	return len(backingDevices) > 0
 }
 
+// findExposedPath returns the first of dir and its key files that grants any permission to the group or to others. It
+// returns "" if there is none.
 func findExposedPath(dir string) string {
-	// errors are ignored, because the directory's own mode matters most
+	// The error is ignored. Without the key files, dir itself is still checked, and its mode matters most.
 	keys, _ := filepath.Glob(filepath.Join(dir, "*.key"))
 	for _, name := range append([]string{dir}, keys...) {
 		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 {
@@ -73,20 +80,22 @@ func findExposedPath(dir string) string {
 	return ""
 }
 
-// processorTicks reads the first line of /proc/stat.
-func processorTicks(system fs.FS) (busy, all uint64) {
+// processorTicks returns the busy and the total CPU time since boot, from the first line of /proc/stat.
+func processorTicks(system fs.FS) (busy, total uint64) {
+	// These are column numbers in that line. Column 0 is the label "cpu". The columns after steal are not counted.
 	const idle, iowait, steal = 4, 5, 8
 	first, _, _ := strings.Cut(readTrimmed(system, "proc/stat"), "\n")
 	columns := strings.Fields(first)
 	for i := 1; i < min(len(columns), steal+1); i++ {
-		all += parseUint(columns[i], 10)
+		total += parseUint(columns[i], 10)
 		if i != idle && i != iowait {
 			busy += parseUint(columns[i], 10)
 		}
 	}
-	return busy, all
+	return busy, total
 }
 
+// memoryInUse returns the percentage of the machine's memory that is not available.
 func memoryInUse(system fs.FS) float64 {
 	info := readTrimmed(system, "proc/meminfo")
 	total := parseUint(wordAfter(info, "MemTotal:"), 10)

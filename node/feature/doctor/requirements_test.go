@@ -36,7 +36,7 @@ func TestTheCompliancePageAgreesWithTheRequirements(t *testing.T) {
 	clauses, onPage := shownClauses(t), map[string]bool{}
 	for _, site := range []string{"440000", "440100", "440106"} {
 		f := sound()
-		f.Status.Site, f.Tree.Site, f.Reconciliation.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
+		f.Status.Site, f.Tree.Site, f.StreamBalances.Streams[0].Origin, f.Receipts[0].Origin = site, site, site, site
 		for _, c := range f.compliance().Standards[2].Clauses {
 			id := "D-" + strings.ReplaceAll(c.Number, " ", "-")
 			if id == "D-5.1" {
@@ -92,7 +92,7 @@ func TestEachOfSevenModulesHasItsOwnState(t *testing.T) {
 
 func TestDetectionCountsTheProbesOfTheWholeSite(t *testing.T) {
 	f := sound()
-	f.nodes[0].Captures = nil
+	f.nodeVitals[0].Captures = nil
 	f.Tree.Children = []api.TopologySite{
 		{Site: "44010001", Probe: true, Link: "online", Health: api.SiteHealth{Reported: true, Captures: 1}},
 	}

@@ -29,7 +29,8 @@ type File struct {
 	Similar      []Summary  `json:"akin,omitempty" doc:"files of this site that resemble it"`
 }
 
-// Sighting is one occurrence of a file.
+// Sighting is one occurrence of a file. Origin says how the file reached the site. Where gives the details, such as the
+// protocol and the addresses of a transfer.
 type Sighting struct {
 	At     time.Time `json:"at"`
 	Name   string    `json:"name"`
@@ -51,7 +52,8 @@ type Summary struct {
 	tlsh string // TLSH hash of the outermost part that has one
 }
 
-// Filter selects files.
+// Filter selects files. Text is searched for in a file's family and SHA-256, and in the Name and Where of its last
+// sighting. A Limit of 0 means 100.
 type Filter struct {
 	Verdict string `query:"verdict" enum:",malicious,suspicious,unknown,clean"`
 	Text    string `query:"text" maxLength:"200" doc:"a part of its name, family, digest or whereabouts"`
@@ -65,13 +67,14 @@ type Page struct {
 	Total int       `json:"total"`
 	// Verdicts counts all files by verdict, regardless of the filter.
 	Verdicts map[string]int `json:"verdicts" doc:"of all files"`
-	// Traffic reports whether this node analyses files from traffic and mail. Missed counts the files that it could not
-	// analyse since it started.
-	Traffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
-	Missed  uint64 `json:"missed" doc:"files that this node could not judge since its start"`
+	// AnalyzesTraffic reports whether this node analyses files from traffic and mail. Missed counts the files that it
+	// could not analyse since it started.
+	AnalyzesTraffic bool   `json:"traffic" doc:"this node judges files of traffic and mail"`
+	Missed          uint64 `json:"missed" doc:"files that this node could not judge since its start"`
 }
 
-// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting.
+// updateIndex stores the summary of a changed file, or removes it if the file has no report or sighting. The Parts of a
+// report are the file itself, followed by the files nested in it.
 func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -96,22 +99,24 @@ func (svc *Service) updateIndex(it lwwstore.Item[File]) {
 	svc.index[it.Key] = s
 }
 
-// keysToEvict returns the keys of a twentieth of the reports if there are too many: those with the lowest scores,
-// oldest first.
+// keysToEvict returns the keys of the reports to delete once the index holds filesMax reports. It selects filesMax/20
+// reports: those with the lowest scores, and among equal scores those seen least recently.
 func (svc *Service) keysToEvict() (keys []string) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
 	if len(svc.index) < filesMax {
 		return nil
 	}
-	for _, s := range slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
+	byEvictionOrder := slices.SortedFunc(maps.Values(svc.index), func(a, b Summary) int {
 		return cmp.Or(a.Score-b.Score, a.Last.At.Compare(b.Last.At))
-	})[:filesMax/20] {
+	})
+	for _, s := range byEvictionOrder[:filesMax/20] {
 		keys = append(keys, s.SHA256)
 	}
 	return keys
 }
 
+// filterSummaries calls keep for every summary, and returns those that it accepts, most recently seen first.
 func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -129,20 +134,25 @@ func (svc *Service) filterSummaries(keep func(*Summary) bool) []Summary {
 
 // List returns the files that match f.
 func (svc *Service) List(f Filter) Page {
-	page := Page{Verdicts: map[string]int{}, Traffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
+	page := Page{Verdicts: map[string]int{}, AnalyzesTraffic: svc.cfg.Traffic, Missed: svc.Missed.Load()}
 	text := strings.ToLower(f.Text)
 	list := svc.filterSummaries(func(s *Summary) bool {
 		page.Verdicts[s.Verdict]++
-		// An empty f.Verdict matches every verdict.
-		return cmp.Or(f.Verdict, s.Verdict) == s.Verdict &&
-			(text == "" ||
-				strings.Contains(strings.ToLower(s.Last.Name+" "+s.Last.Where+" "+s.Family+" "+s.SHA256), text))
+		if f.Verdict != "" && f.Verdict != s.Verdict {
+			return false
+		}
+		if text == "" {
+			return true
+		}
+		searchable := s.Last.Name + " " + s.Last.Where + " " + s.Family + " " + s.SHA256
+		return strings.Contains(strings.ToLower(searchable), text)
 	})
 	page.Files, page.Total = paging.Slice(list, f.Offset, cmp.Or(f.Limit, paging.DefaultLimit))
 	return page
 }
 
-// File returns the report whose digest has the given prefix, with a list of similar files.
+// File returns the report of the one file whose SHA-256 begins with digest, with up to 20 similar files. It returns
+// ErrUnknown if no file or several files match.
 func (svc *Service) File(digest string) (File, error) {
 	found := svc.filterSummaries(func(s *Summary) bool { return strings.HasPrefix(s.SHA256, strings.ToLower(digest)) })
 	if len(found) != 1 {

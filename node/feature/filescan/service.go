@@ -30,7 +30,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Where files come from.
+// These are the values of Sample.Origin. FromPerson is a file that a user has submitted.
 const (
 	FromTraffic = "traffic"
 	FromMail    = "mail"
@@ -41,16 +41,16 @@ const (
 const (
 	queueMax      = 256
 	queueBytesMax = 64 << 20
-	hostQueueMax  = 16 // per host, so that one compromised host cannot fill the queue
-	filesMax      = 20_000
-	sightingsMax  = 10
+	hostQueueMax  = 16     // per host, so that one compromised host cannot fill the queue
+	filesMax      = 20_000 // files whose reports are stored
+	sightingsMax  = 10     // per file; a sighting records when and where the file was seen
 )
 
 // Sample is a file waiting to be analysed.
 type Sample struct {
 	Name     string
 	Origin   string
-	Where    string // the host's name, or the protocol
+	Where    string // the host's name if Origin is FromHost; for captured files, the protocol
 	Src, Dst netip.AddrPort
 	Data     []byte
 	Open     func() (io.ReadCloser, error) // used instead of Data for a file on disk
@@ -69,9 +69,10 @@ type Service struct {
 	// counts of files analysed, and of files missed because the queue was full or the analysis failed
 	Analyzed, Missed atomic.Uint64
 
-	cfg           Config
-	site          identity.Site
-	files         *lwwstore.Collection[File]
+	cfg   Config
+	site  identity.Site
+	files *lwwstore.Collection[File]
+	// traitPolicies holds the texts of the policies in force that define traits. A trait is a detection rule for files.
 	traitPolicies atomic.Pointer[[]string]
 	queue         chan *Sample
 	queuedBytes   atomic.Int64
@@ -100,11 +101,12 @@ func New(cfg Config) (*Service, error) {
 	return svc, svc.files.Watch(svc.updateIndex)
 }
 
-// Build implements policy.Builder for policies of file traits, which are the rules for analysing files. The policies of
-// lower sites come later, and so take precedence.
+// Build implements policy.Builder for the policies that define traits. It returns a function that activates the
+// accepted policies, and the reason for each policy that was refused. Policies are sorted by key, which begins with the
+// issuing site. Those of sites lower in the tree therefore come later, and take precedence.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var texts []string
-	size, refused := 0, map[policy.Key]string{}
+	definitionCount, refused := 0, map[policy.Key]string{}
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Compare(a.Key.String(), b.Key.String())
 	}) {
@@ -112,10 +114,10 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 		if combined, err := specimen.CompileTraits(append(texts, string(d.Body))...); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			texts, size = append(texts, string(d.Body)), combined.Size()
+			texts, definitionCount = append(texts, string(d.Body)), combined.Size()
 		}
 	}
-	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return size, nil }, refused
+	return func(context.Context) (int, error) { svc.traitPolicies.Store(&texts); return definitionCount, nil }, refused
 }
 
 // Offer queues a file and reports whether it fit into the queue. It never blocks.
@@ -150,7 +152,8 @@ func (svc *Service) adjustQueueCounts(s *Sample, n int) bool {
 
 // Run analyses queued files until ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for failing := false; ; {
+	failing := false // only the first of consecutive failures is logged
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -180,41 +183,48 @@ func (svc *Service) Analyze(ctx context.Context, s Sample) (File, error) {
 	if err := s.loadData(); err != nil {
 		return File{}, err
 	}
-	// Describe returns the basic facts of a file, such as its digest, without analysing it.
-	now, traits, part := time.Now(), *svc.traitPolicies.Load(), specimen.Describe(s.Name, s.Data)
-	f, _, err := svc.files.Get(svc.site, part.SHA256)
+	now := time.Now()
+	// Describe returns the basic facts of a file, such as its name and digest, without analysing it.
+	description := specimen.Describe(s.Name, s.Data)
+	traits := *svc.traitPolicies.Load()
+	stored, _, err := svc.files.Get(svc.site, description.SHA256)
 	if err != nil {
-		return f, err
+		return stored, err
 	}
+	// The traits are identified by the first 16 hex digits of the SHA-256 of their texts.
 	traitsDigest := specimen.Describe("", fmt.Append(nil, traits)).SHA256[:16]
-	report := f.Report
-	// Analyse the file if a user submitted it, if it is new or the traits have changed, if its report is more than a
-	// day old, or if its name differs.
-	if s.Origin == FromPerson || f.TraitsDigest != traitsDigest || now.Sub(f.AnalyzedAt) > 24*time.Hour ||
-		path.Base(report.Parts[0].Name) != path.Base(part.Name) {
+	report := stored.Report
+	// A new file has no traits digest, so it has no current report. A report's first part is the file itself.
+	hasCurrentReport := stored.TraitsDigest == traitsDigest && now.Sub(stored.AnalyzedAt) <= 24*time.Hour
+	canReuseReport := s.Origin != FromPerson && hasCurrentReport &&
+		path.Base(report.Parts[0].Name) == path.Base(description.Name)
+	if !canReuseReport {
 		report, err = AnalyzeInSandbox(ctx, s.Name, s.Data, traits)
 		if err != nil {
-			return f, err
+			return stored, err
 		}
 		svc.Analyzed.Add(1)
-		// With unchanged traits, keep the higher score. A harmless file name must not clear a file that was seen under
-		// a deceptive one.
-		if f.TraitsDigest != traitsDigest || report.Score >= f.Report.Score {
-			f.Report = report
-			f.AnalyzedAt = now
-			f.TraitsDigest = traitsDigest
+		// With unchanged traits, store the new report only if its score is at least as high as the stored one. A
+		// harmless file name must not clear a file that was seen under a deceptive name.
+		if stored.TraitsDigest != traitsDigest || report.Score >= stored.Report.Score {
+			stored.Report = report
+			stored.AnalyzedAt = now
+			stored.TraitsDigest = traitsDigest
 		}
 	}
-	f.SHA256 = part.SHA256
-	f.FirstSeen = cmp.Or(f.FirstSeen, now)
-	f.TimesSeen = f.TimesSeen + 1
-	f.Sightings = append([]Sighting{s.sighting(now, part.Name)}, f.Sightings[:min(len(f.Sightings), sightingsMax-1)]...)
+	stored.SHA256 = description.SHA256
+	stored.FirstSeen = cmp.Or(stored.FirstSeen, now)
+	stored.TimesSeen++
+	earlierSightings := stored.Sightings[:min(len(stored.Sightings), sightingsMax-1)]
+	stored.Sightings = append([]Sighting{s.sighting(now, description.Name)}, earlierSightings...)
 	if s.Origin != FromPerson && (report.Verdict == specimen.Malicious || report.Verdict == specimen.Suspicious) {
-		svc.cfg.Raise(s.alert(f.SHA256, &report))
+		svc.cfg.Raise(s.alert(stored.SHA256, &report))
 	}
-	return f, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(f.SHA256, f))
+	return stored, errors.Join(svc.files.Delete(svc.keysToEvict()...), svc.files.Put(stored.SHA256, stored))
 }
 
+// loadData reads a file on disk into s.Data. It reads at most one byte more than BytesMax, the size limit for analysis,
+// so that an oversized file is still recognisable as such.
 func (s *Sample) loadData() error {
 	if s.Open == nil {
 		return nil
@@ -239,11 +249,11 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 	mainReason := r.MainReason()
 	en := "Suspicious file: "
 	zh := "可疑文件："
-	severity := 3
+	severity := int(alert.Medium)
 	if r.Verdict == specimen.Malicious {
 		en = "Malicious file: "
 		zh = "恶意文件："
-		severity = 1
+		severity = int(alert.Critical)
 	}
 	a := &alert.Alert{
 		Detector:  "file",

@@ -20,10 +20,18 @@ import (
 	"fengsui/node/soc/directory"
 )
 
-// A hand-back returns to a restored child site the records that it had sent to its parent. The child sends a request,
-// and the parent replies with frames, each a line of JSON: the chain heads (hashes of a record stream up to some point)
-// that the child has signed, its batches of audit entries and directory filings (changes to its units and assets), and
-// an end frame. Fields may only be added.
+// A hand-back returns to a child site, which was restored from a backup, the records that it had sent to its parent.
+// The child sends a request, and the parent replies with frames, each a line of JSON. The frames carry, in this order:
+//
+// First, the chain heads that the child has signed. The records of one class form a stream, whose batches are chained
+// by hashes. A chain head is the hash of a stream up to some batch.
+//
+// Second, the child's batches of audit entries and of directory filings. A filing is a change to the child's units
+// (monitored organizations) and assets.
+//
+// Last, an end frame with counts.
+//
+// The two sites may run different releases, so fields of these types may be added, but not changed or removed.
 type (
 	request struct {
 		Since time.Time `json:"since"`
@@ -34,20 +42,25 @@ type (
 		End   *end   `json:"end,omitempty"`
 	}
 	batch struct {
-		Epoch  uint32     `json:"epoch"`
-		Class  wire.Class `json:"class"`
-		First  uint64     `json:"first"`
-		Before []byte     `json:"before"`
-		Ingest int64      `json:"ingest"`
-		Packed []byte     `json:"packed"`
+		Epoch uint32     `json:"epoch"`
+		Class wire.Class `json:"class"`
+		// First is the sequence number of the first record, and Before is the chain head before the batch. Ingest is
+		// the time at which the batch was stored, in Unix nanoseconds. Packed holds the encoded records.
+		First  uint64 `json:"first"`
+		Before []byte `json:"before"`
+		Ingest int64  `json:"ingest"`
+		Packed []byte `json:"packed"`
 	}
 	end struct {
-		Alerts map[uint32]uint64 `json:"alerts"`         // number of alerts that the parent holds, by epoch
-		Gaps   int               `json:"gaps,omitempty"` // number of records that were dropped
+		Alerts map[uint32]uint64 `json:"alerts"` // number of alerts that the parent holds, by epoch
+		// number of requested records that the parent has discarded
+		DroppedRecords int `json:"gaps,omitempty"`
 	}
 )
 
 const (
+	// These limits bound the data that is accepted from the peer: the size of one frame, the number of frames, and the
+	// total size of the records that are kept.
 	lineBytesMax     = 2 << 20
 	framesMax        = 500_000
 	maxRetainedBytes = 128 << 20
@@ -55,7 +68,7 @@ const (
 
 var errTooMuchData = errors.New("the peer sent more data than a site accepts in a handback")
 
-// Ledger gives read access to the records of a site.
+// Ledger gives read access to the records of a site. Codec decodes the stored batches, and Sealer decrypts them.
 type Ledger struct {
 	Reader *records.Reader
 	Codec  *journal.Codec
@@ -75,7 +88,9 @@ func readLine(lines *bufio.Scanner, v any) error {
 	return json.Unmarshal(lines.Bytes(), v)
 }
 
-// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded.
+// alertsByEpoch counts the alerts that the streams hold in each epoch, without those that were discarded. An epoch is a
+// period of a site's record streams, and a restore begins a new one. Alerts are in two classes: ClassAlarm holds the
+// high and critical ones, and ClassAlert the others.
 func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	counts := map[uint32]uint64{}
 	for _, stream := range streams {
@@ -87,7 +102,8 @@ func alertsByEpoch(streams []*journal.StreamState) map[uint32]uint64 {
 	return counts
 }
 
-// Serve sends a child its own audit entries and directory filings.
+// Serve is the parent's side of a hand-back. It sends a child the child's own audit entries (ClassAudit) and directory
+// filings (ClassAsset).
 func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var r request
 	if err := readLine(readLines(conn), &r); err != nil {
@@ -98,37 +114,45 @@ func (l Ledger) Serve(ctx context.Context, conn io.ReadWriter, child identity.Si
 		return err
 	}
 	buffered := bufio.NewWriter(conn)
-	out := json.NewEncoder(buffered)
+	encoder := json.NewEncoder(buffered)
 	endFrame := &end{Alerts: alertsByEpoch(streams)}
 	for _, h := range heads {
 		if h.Class == wire.ClassAudit || h.Class == wire.ClassAsset {
-			if err := out.Encode(frame{
-				Head: (&journal.Signed{
-					Statement: h.Statement,
-					Signature: h.Signature,
-					Chain:     h.Chain[:min(len(h.Chain), 1)],
-				}).Encode(),
-			}); err != nil {
+			// Send only the first certificate, because the child verifies the head with its own keys.
+			signed := &journal.Signed{
+				Statement: h.Statement,
+				Signature: h.Signature,
+				Chain:     h.Chain[:min(len(h.Chain), 1)],
+			}
+			if err := encoder.Encode(frame{Head: signed.Encode()}); err != nil {
 				return err
 			}
 		}
 	}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
 		if err := l.Reader.BatchesOf(ctx, child, class, r.Since, func(e *journal.Entry) error {
+			// A gap is a placeholder for records that were discarded.
 			if e.Gap != nil {
-				endFrame.Gaps += e.Records
+				endFrame.DroppedRecords += e.Records
 				return nil
 			}
 			packed, err := l.Codec.Packed(e, l.Sealer)
 			if err != nil {
 				return err
 			}
-			return out.Encode(frame{Batch: &batch{e.Epoch, e.Class, e.First, e.Before[:], e.Ingest, packed}})
+			return encoder.Encode(frame{Batch: &batch{
+				Epoch:  e.Epoch,
+				Class:  e.Class,
+				First:  e.First,
+				Before: e.Before[:],
+				Ingest: e.Ingest,
+				Packed: packed,
+			}})
 		}); err != nil {
 			return err
 		}
 	}
-	if err := out.Encode(frame{End: endFrame}); err != nil {
+	if err := encoder.Encode(frame{End: endFrame}); err != nil {
 		return err
 	}
 	return buffered.Flush()
@@ -142,15 +166,16 @@ type lostRecord struct {
 	signed bool         // covered by a chain head that the site has signed
 }
 
-// lostData is the data that the parent has and this site does not.
+// lostData is the data that the parent has and this site does not. Alerts are not handed back, so alerts is only their
+// number. gaps is the number of records that the parent has discarded too.
 type lostData struct {
 	records []lostRecord // oldest first
 	alerts  uint64
 	gaps    int
 }
 
-// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates, because the parent
-// issues them.
+// ownKeyVerifier verifies signatures against one of the site's own keys. It ignores certificates. The parent issues
+// them, so trusting them would let the parent forge this site's signature.
 type ownKeyVerifier struct {
 	site identity.Site
 	key  *gmcrypto.PublicKey
@@ -167,10 +192,12 @@ type collector struct {
 	codec        *journal.Codec
 	keys         []*gmcrypto.PublicKey
 	localStreams []*journal.StreamState
-	// chain heads of the local batches from since on; keyed by hash, because the restore reused sequence numbers
+	// localBatches holds the chain head after each batch that this site has stored at or after the time since. It
+	// identifies batches by hash, because the restored site has reused sequence numbers.
 	localBatches map[journal.Hash]bool
-	since        time.Time
-	until        time.Time // later records belong to the restored site
+	// The lost period runs from since, the end of the backup, to until, the time of the restore.
+	since time.Time
+	until time.Time // later records were written after the restore
 
 	signedHeads   []journal.Hash
 	previousHead  map[journal.Hash]journal.Hash // chain head after a batch → head before it
@@ -178,6 +205,7 @@ type collector struct {
 	lostData
 }
 
+// read processes the parent's frames up to the end frame.
 func (c *collector) read(r io.Reader) error {
 	c.previousHead = map[journal.Hash]journal.Hash{}
 	lines := readLines(r)
@@ -204,10 +232,11 @@ func (c *collector) read(r io.Reader) error {
 // addHead keeps a chain head if one of this site's own keys has signed it, and ignores it otherwise.
 func (c *collector) addHead(encoded []byte) {
 	h, err := journal.DecodeSigned(encoded)
-	if err == nil && h.Kind == journal.StatementHead &&
-		slices.ContainsFunc(c.keys, func(k *gmcrypto.PublicKey) bool {
-			return h.Verify(ownKeyVerifier{c.site, k}) == nil
-		}) {
+	if err != nil || h.Kind != journal.StatementHead {
+		return
+	}
+	signedBy := func(k *gmcrypto.PublicKey) bool { return h.Verify(ownKeyVerifier{site: c.site, key: k}) == nil }
+	if slices.ContainsFunc(c.keys, signedBy) {
 		c.signedHeads = append(c.signedHeads, h.Head)
 	}
 }
@@ -231,7 +260,8 @@ func (c *collector) addBatch(b *batch) error {
 		return nil
 	}
 	for i, r := range list {
-		if r.Type != audit.Type && r.Type != directory.RecordType || len(r.Parts) == 0 {
+		recoverable := r.Type == audit.Type || r.Type == directory.RecordType
+		if !recoverable || len(r.Parts) == 0 {
 			continue
 		}
 		// Keep only the first part, which is the record's payload.
@@ -253,8 +283,13 @@ func (c *collector) finish(e *end) {
 	signed := map[journal.Hash]bool{}
 	for _, head := range c.signedHeads {
 		// A signed head also covers every earlier batch of its chain.
-		for more := true; more && !signed[head]; head, more = c.previousHead[head] {
+		for !signed[head] {
 			signed[head] = true
+			previous, ok := c.previousHead[head]
+			if !ok {
+				break
+			}
+			head = previous
 		}
 	}
 	for i := range c.records {
@@ -265,9 +300,10 @@ func (c *collector) finish(e *end) {
 	})
 	held := alertsByEpoch(c.localStreams)
 	for epoch, n := range e.Alerts {
-		if int64(epoch) < c.until.Unix() { // an epoch's number is the Unix time of its start
+		// Count only the epochs that began before the restore. An epoch's number is its start in Unix time.
+		if int64(epoch) < c.until.Unix() {
 			c.alerts += n - min(held[epoch], n)
 		}
 	}
-	c.gaps = e.Gaps
+	c.gaps = e.DroppedRecords
 }

@@ -1,12 +1,18 @@
-// Package handback recovers from the parent the data that a site has sent upward and then lost.
+// Package handback recovers from the parent site the data that a site has sent upward and then lost.
 //
-// After a restore, it fetches the site's audit entries and directory filings since the backup. They are trusted only if
-// they are covered by a chain head that the site has signed with a key that it still knows. From the audit entries it
-// disables accounts and revokes sites, platforms, hosts and visitors again, and it lists the other changes. Whenever
-// the observation store's file is new, it fetches the site's own observations.
+// After a restore, the package fetches the audit entries and the directory filings (changes to units and assets) that
+// the site has made since the backup. They are trusted only if the site itself has signed the hash chain that contains
+// them, with a key that it still knows.
 //
-// Alerts stay at the sites above: a ledger accepts no records of its own origin from outside, and under new numbers the
-// parent would store them twice. Cases and triage decisions are recovered by cascade/acts.
+// The audit entries are then replayed in part. Accounts that were disabled after the backup are disabled again.
+// Revocations of sites, third-party platforms and hosts are repeated, as is the end of an admission that let another
+// site's users log in. The other changes are only listed, for an operator to review.
+//
+// Whenever the file of the observation store is new, the package also fetches the site's own observations.
+//
+// Alerts are not recovered, and remain available at the sites above. A ledger accepts no records of its own origin from
+// outside. If the alerts were added again under new sequence numbers, the parent would store them twice. Cases and
+// triage decisions are recovered by cascade/acts.
 //
 // Uplink runs on the leader. Check may be called from any goroutine.
 package handback
@@ -19,6 +25,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,7 +44,8 @@ import (
 	"fengsui/node/storage/restores"
 )
 
-// These are the kinds of data that a child can request from its parent.
+// These are the kinds of data that a child can request from its parent. Records are the audit entries and directory
+// filings. Observations are data that the site could observe again, such as discovered machines.
 const (
 	AskRecords      = "records"
 	AskObservations = "observations"
@@ -48,7 +56,7 @@ const (
 	reviewPeriod = 24 * time.Hour // how long health stays degraded while items need a manual check
 )
 
-// Service is the child's side of a hand-back. All fields are required.
+// Service is the child's side of a hand-back, in which the parent site returns lost data. All fields are required.
 type Service struct {
 	Site         identity.Site
 	Parent       func() string // returns "" at the top site
@@ -71,24 +79,39 @@ type dialFunc = func(context.Context) (net.Conn, error)
 
 // Uplink requests lost data from the parent until ctx ends.
 func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFunc) error {
-	if parent.String() != s.Parent() { // a backup parent has too little of the data
+	// The connection leads to a backup parent, which replaces the real parent only temporarily and has too little of
+	// the data.
+	if parent.String() != s.Parent() {
 		return nil
 	}
 	// Wait until this node has applied all committed changes.
 	s.Docs.WaitApplied(ctx)
 	retry := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
-	for parentHadNone, pause := false, time.Duration(0); task.Sleep(ctx, pause); {
+	parentHadNone := false // the parent has answered that it has no observations of this site
+	var pause time.Duration
+	for task.Sleep(ctx, pause) {
 		err := s.fetchRecords(ctx, open)
-		// Fetch the observations if the store is empty and the parent has not already answered that it has none, or if
-		// the store has content but its hand-back has not completed.
-		if empty := s.Observations.IsEmpty(); empty && !parentHadNone || !empty && !s.Observations.HandedBack() {
+		// Decide whether to fetch the observations. An empty store needs them, unless the parent has already answered
+		// that it has none. A store with content needs them until HandedBack reports that the parent has returned them
+		// all.
+		empty := s.Observations.IsEmpty()
+		needsFetch := !parentHadNone
+		if !empty {
+			needsFetch = !s.Observations.HandedBack()
+		}
+		if needsFetch {
 			fetchErr := s.fetchObservations(ctx, open)
+			// The parent's release cannot send observations back, and no records are outstanding, so there is nothing
+			// left to ask.
 			if errors.Is(fetchErr, backup.ErrNotOffered) && err == nil {
 				return nil
 			}
-			parentHadNone, err = fetchErr == nil && s.Observations.IsEmpty(), errors.Join(err, fetchErr)
-		} else {
-			parentHadNone = parentHadNone && empty
+			parentHadNone = fetchErr == nil && s.Observations.IsEmpty()
+			err = errors.Join(err, fetchErr)
+		} else if !empty {
+			// The store has content now, so the parent's earlier answer is out of date. If the store becomes empty
+			// again, the parent is asked anew.
+			parentHadNone = false
 		}
 		pause = pollInterval
 		if err != nil {
@@ -109,7 +132,7 @@ func askParent(ctx context.Context, open dialFunc, dataKind string, exchange fun
 
 func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 	return askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
-		n, err := s.Observations.FetchOwn(ctx, conn, identity.Site(s.Parent()))
+		n, err := s.Observations.FetchHandBack(ctx, conn, identity.Site(s.Parent()))
 		if n == 0 {
 			return err
 		}
@@ -121,48 +144,61 @@ func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 // pendingRestores returns the restores for which the parent has not answered yet.
 func (s *Service) pendingRestores() (list []*restores.Record, _ error) {
 	all, err := s.Restores.List()
-	for _, r := range all {
-		if r.ParentAnsweredAt.IsZero() {
-			list = append(list, r)
+	for _, restore := range all {
+		if restore.ParentAnsweredAt.IsZero() {
+			list = append(list, restore)
 		}
 	}
 	return list, err
 }
 
+// fetchRecords asks the parent for the records that were lost in the pending restores, and replays them. It then saves
+// the outcome with each of those restores.
 func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	pending, err := s.pendingRestores()
 	if len(pending) == 0 {
 		return err
 	}
 	// The lost period runs from the end of the first pending restore's backup to the time of the last restore.
-	c := &collector{site: s.Site, codec: s.Ledger.Codec, since: pending[0].Through, until: pending[len(pending)-1].At}
-	for _, r := range pending {
-		for _, b := range r.Keys {
+	collected := &collector{
+		site:  s.Site,
+		codec: s.Ledger.Codec,
+		since: pending[0].CompleteThrough,
+		until: pending[len(pending)-1].At,
+	}
+	for _, restore := range pending {
+		// Keys holds the public keys with which this site signed data after the backup. The returned records are
+		// verified with them.
+		for _, b := range restore.Keys {
 			if key, err := gmcrypto.ParsePublicKey(b); err == nil {
-				c.keys = append(c.keys, key)
+				collected.keys = append(collected.keys, key)
 			}
 		}
 	}
-	c.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
+	collected.localStreams, _, err = s.Ledger.Reader.StreamsOf(s.Site)
 	if err != nil {
 		return err
 	}
-	c.localBatches = map[journal.Hash]bool{}
+	// Records are stored in batches, which form a hash chain. Note the batches that this site still has, and so has not
+	// lost. Each is identified by the hash of the chain up to and including that batch.
+	collected.localBatches = map[journal.Hash]bool{}
 	for _, class := range []wire.Class{wire.ClassAudit, wire.ClassAsset} {
-		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, c.since, func(e *journal.Entry) error {
-			c.localBatches[e.After()] = true
+		if err := s.Ledger.Reader.BatchesOf(ctx, s.Site, class, collected.since, func(e *journal.Entry) error {
+			collected.localBatches[e.After()] = true
 			return nil
 		}); err != nil {
 			return err
 		}
 	}
 	var out outcome
-	switch err := askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
-		if err := json.NewEncoder(conn).Encode(request{c.since}); err != nil {
+	err = askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
+		if err := json.NewEncoder(conn).Encode(request{Since: collected.since}); err != nil {
 			return err
 		}
-		return c.read(conn)
-	}); {
+		return collected.read(conn)
+	})
+	switch {
+	// Asking again would not help, so leave the lost changes to the operator.
 	case errors.Is(err, backup.ErrNotOffered), errors.Is(err, errTooMuchData):
 		out.needsReview = []string{
 			fmt.Sprintf("accounts stopped and sites revoked after the backup are let in again, since %s: %v",
@@ -171,7 +207,7 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	case err != nil:
 		return err
 	default:
-		out, err = s.replay(ctx, c.lostData, c.until)
+		out, err = s.replay(ctx, collected.lostData, collected.until)
 		if err != nil {
 			return err
 		}
@@ -182,12 +218,12 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 	return docstore.Retry(func() error {
 		pending, err := s.pendingRestores()
 		var changes []docstore.Change
-		for _, r := range pending {
-			done := *r
-			done.ParentAnsweredAt = time.Now()
-			done.Returned = out.recoveredChanges
-			done.NeedsReview = out.needsReview
-			changes = append(changes, s.Restores.Put(&done))
+		for _, restore := range pending {
+			updated := *restore
+			updated.ParentAnsweredAt = time.Now()
+			updated.Returned = out.recoveredChanges
+			updated.NeedsReview = out.needsReview
+			changes = append(changes, s.Restores.Put(&updated))
 		}
 		return errors.Join(err, s.Docs.Commit(ctx, "site", "has its parent's answer after a restore", changes...))
 	})
@@ -196,36 +232,41 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 // TakeOver reassigns the work of the lost node to the restored one, once for each restore.
 func (s *Service) TakeOver(ctx context.Context, move func(ctx context.Context, from, to string) error) error {
 	all, err := s.Restores.List()
-	for _, r := range all {
-		if done := *r; err == nil && r.From != "" {
-			err = move(ctx, r.From, r.Node)
-			done.From = ""
+	for _, restore := range all {
+		// LostNode is cleared once that node's work has been moved, so that the work is moved only once.
+		if err == nil && restore.LostNode != "" {
+			updated := *restore
+			updated.LostNode = ""
+			err = move(ctx, restore.LostNode, restore.Node)
 			if err == nil {
-				err = s.Docs.Commit(ctx, "site", r.Node+" has taken the place of "+r.From, s.Restores.Put(&done))
+				err = s.Docs.Commit(ctx, "site", restore.Node+" has taken the place of "+restore.LostNode,
+					s.Restores.Put(&updated))
 			}
 		}
 	}
 	return err
 }
 
-// Check is the health check for the last restore.
+// Check is the health check for the last restore. Health is degraded until the parent has answered, because accounts
+// and sites that were disabled after the backup have access again until then. It stays degraded for reviewPeriod
+// afterwards if some changes need a manual check.
 func (s *Service) Check(context.Context) (telemetry.State, string) {
 	all, _ := s.Restores.List() // an unreadable ledger is reported elsewhere
 	if len(all) == 0 || s.Parent() == "" {
 		return telemetry.OK, ""
 	}
-	last := all[len(all)-1]
+	lastRestore := all[len(all)-1]
 	switch {
-	case last.ParentAnsweredAt.IsZero():
+	case lastRestore.ParentAnsweredAt.IsZero():
 		return telemetry.Degraded, fmt.Sprintf(
-			"accounts stopped and sites revoked since %s are let in until %s is reached", beijing.Stamp(last.Through),
+			"accounts stopped and sites revoked since %s are let in until %s is reached",
+			beijing.Stamp(lastRestore.CompleteThrough),
 			s.Parent())
-	case len(last.NeedsReview) > 0 && time.Since(last.ParentAnsweredAt) < reviewPeriod:
+	case len(lastRestore.NeedsReview) > 0 && time.Since(lastRestore.ParentAnsweredAt) < reviewPeriod:
 		return telemetry.Degraded, fmt.Sprintf(
 			"after the restore: %s; at %s see: fengsui audit list --site %s --since %s",
-			strings.Join(append(last.NeedsReview[:len(last.NeedsReview):len(last.NeedsReview)], last.Returned...),
-				"; "),
-			s.Parent(), s.Site, beijing.Stamp(last.Through))
+			strings.Join(slices.Concat(lastRestore.NeedsReview, lastRestore.Returned), "; "),
+			s.Parent(), s.Site, beijing.Stamp(lastRestore.CompleteThrough))
 	}
-	return telemetry.OK, strings.Join(last.Returned, "; ")
+	return telemetry.OK, strings.Join(lastRestore.Returned, "; ")
 }

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Detector is the detector name in this package's alerts.
+// Detector is the detector name in this package's alerts. Alerts and the API call a honeypot a "decoy".
 const Detector = "decoy"
 
 // Connection is the record of one connection to a honeypot.
@@ -40,14 +40,17 @@ type session struct {
 	Connection
 	from, to        netip.AddrPort
 	transcriptBytes int
-	alertedAction   emulator.Action
-	tallied         bool
-	keepTranscript  bool
+	// lastAlertedAction is the action for which the latest alert was raised.
+	lastAlertedAction emulator.Action
+	// counted is set once the connection has been added to the connection counts.
+	counted bool
+	// keepTranscript is set if the transcript is to be stored.
+	keepTranscript bool
 }
 
 func newSession(honeypot *storedHoneypot, from, to netip.AddrPort) *session {
 	now := time.Now()
-	// inverted time, so that the newest sorts first in the store
+	// The ID begins with the inverted time, so that the newest connection sorts first in the store.
 	id := fmt.Sprintf("%016x%s", math.MaxInt64-now.UnixNano(), docstore.NewID()[:4])
 	return &session{
 		Connection: Connection{
@@ -93,6 +96,7 @@ type actionInfo struct {
 	zh, en string
 }
 
+// infoForAction returns the alert level, attack stage and description for an action.
 func infoForAction(action emulator.Action) actionInfo {
 	switch action {
 	case emulator.Login:
@@ -107,8 +111,8 @@ func infoForAction(action emulator.Action) actionInfo {
 	return actionInfo{alert.Medium, correlate.Reconnaissance, "连接探测", "somebody has connected"}
 }
 
-// alert returns the session's alert. It carries the start of the transcript to the sites above, and the ID under which
-// this site stores the full transcript.
+// alert returns the session's alert, which is also sent to the sites above. The alert holds the start of the
+// transcript. Its metadata key "touch" holds the connection ID, under which this site stores the full transcript.
 func (se *session) alert() *alert.Alert {
 	info := infoForAction(se.Action)
 	service := strings.ToUpper(se.Service)
@@ -148,10 +152,8 @@ func (svc *Service) Connections(filter Filter) ([]Connection, error) {
 	err := svc.connections.Each(svc.cfg.Site, "", func(it lwwstore.Item[Connection]) bool {
 		conn := it.Value
 		conn.Lines = nil
-		if strings.Contains(strings.Join([]string{
-			conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary,
-		}, " "),
-			filter.Text) {
+		searchedFields := []string{conn.Source, conn.Honeypot, conn.Service, string(conn.Action), conn.Summary}
+		if strings.Contains(strings.Join(searchedFields, " "), filter.Text) {
 			list = append(list, conn)
 		}
 		return len(list) < cmp.Or(filter.Limit, 100)

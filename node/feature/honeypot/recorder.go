@@ -14,39 +14,44 @@ import (
 const (
 	flushInterval = 500 * time.Millisecond
 	pendingMax    = 2000
-	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict other
-	// sources. A connection with a more severe action than the source's earlier ones is stored anyway.
+	// transcriptsMax limits the transcripts that are stored per source and day, so that a flood cannot evict those of
+	// other sources. A connection is stored anyway if the client attempted a more severe action (such as a command
+	// instead of a login) than in its earlier connections.
 	transcriptsMax = 100
 )
 
-// recorder collects updates of sessions and writes them in batches.
+// recorder collects updates of sessions and writes them in batches. A session is a connection that is still being
+// recorded. The recorder stores a transcript (a Connection) for each connection, and a tally (a Source) for each source
+// address and day. The embedded Service has the two stores, connections and tallies.
 type recorder struct {
 	*Service
-	failing bool
+	lastFlushFailed bool
 
 	mu      sync.Mutex
 	pending map[*session]bool
 }
 
-func (r *recorder) begin(se *session) { r.change(se, func() {}) }
+func (r *recorder) begin(se *session) { r.update(se, func() {}) }
 
-func (r *recorder) add(se *session, l emulator.Line) { r.change(se, func() { se.add(l) }) }
+func (r *recorder) add(se *session, l emulator.Line) { r.update(se, func() { se.add(l) }) }
 
 func (r *recorder) end(se *session) {
 	r.ConnectionCount.Add(1)
-	r.change(se, func() { se.Ended = time.Now() })
+	r.update(se, func() { se.Ended = time.Now() })
 }
 
-// change updates a session under the lock, and marks it for the next flush. If too many sessions are pending, one that
-// is neither pending nor tallied yet is not stored; it only raises its alert when it ends.
-func (r *recorder) change(se *session, change func()) {
+// update applies change to a session under the lock, and marks the session for the next flush.
+//
+// Once pendingMax sessions are pending, new sessions are not stored, and only raise their alert when they end. A
+// session that is already pending, or was counted in a tally by an earlier flush, is still updated.
+func (r *recorder) update(se *session, change func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	change()
 	if r.pending == nil {
 		r.pending = map[*session]bool{}
 	}
-	if len(r.pending) < pendingMax || se.tallied || r.pending[se] {
+	if len(r.pending) < pendingMax || se.counted || r.pending[se] {
 		r.pending[se] = true
 	} else if !se.Ended.IsZero() {
 		r.DroppedCount.Add(1)
@@ -58,6 +63,7 @@ func (r *recorder) change(se *session, change func()) {
 // a more severe action, without waiting for the session to end.
 func (r *recorder) flush() {
 	connections, tallies, alerts := r.takePending()
+	// Every pending session contributes to a tally, so no tallies means that nothing was pending.
 	if len(tallies) == 0 {
 		return
 	}
@@ -65,13 +71,14 @@ func (r *recorder) flush() {
 	if errors.Is(err, lwwstore.ErrFull) {
 		err = errors.Join(r.evictOldest(), r.connections.PutAll(connections))
 	}
-	if err = errors.Join(err, r.tallies.PutAll(tallies)); err != nil {
+	if err = errors.Join(err, r.dailySummaries.PutAll(tallies)); err != nil {
+		// Count each connection that raises an alert below as not stored. Only the first failure of a series is logged.
 		r.DroppedCount.Add(uint64(len(alerts)))
-		if !r.failing {
+		if !r.lastFlushFailed {
 			r.cfg.Logger.Warn("honeypot connections raise alerts, but not all of them are stored", "error", err)
 		}
 	}
-	r.failing = err != nil
+	r.lastFlushFailed = err != nil
 	for _, a := range alerts {
 		r.cfg.Raise(a)
 	}
@@ -84,25 +91,26 @@ func (r *recorder) takePending() (connections map[string]Connection, tallies map
 	connections = map[string]Connection{}
 	tallies = map[string]Source{}
 	for se := range r.pending {
-		// includes the node, so that each key has one writer
+		// A tally counts one source on one day. Its key includes the node, so that each key has one writer.
 		key := dateOf(se.Began) + "/" + r.cfg.Node + "/" + se.Source
 		tally, known := tallies[key]
 		if !known {
-			tally, _, _ = r.tallies.Get(r.cfg.Site, key) // a failing store is reported by the write
+			tally, _, _ = r.dailySummaries.Get(r.cfg.Site, key) // a failing store is reported by the write
 		}
-		se.keepTranscript = se.keepTranscript || tally.Connections < transcriptsMax ||
-			se.Action.Rank() > tally.Action.Rank()
+		if !se.keepTranscript {
+			se.keepTranscript = tally.Connections < transcriptsMax || se.Action.Rank() > tally.Action.Rank()
+		}
 		if se.keepTranscript {
 			connections[se.ID] = se.Connection
-		} else if !se.tallied {
+		} else if !se.counted {
 			r.DroppedCount.Add(1)
 		}
 		tally.merge(se.tally())
 		tallies[key] = tally
-		se.tallied = true
-		if se.alertedAction != se.Action {
+		se.counted = true
+		if se.lastAlertedAction != se.Action {
 			alerts = append(alerts, se.alert())
-			se.alertedAction = se.Action
+			se.lastAlertedAction = se.Action
 		}
 	}
 	clear(r.pending)
@@ -120,7 +128,7 @@ func (se *session) tally() Source {
 		Summary:   se.Summary,
 		Honeypots: []string{se.Honeypot},
 	}
-	if !se.tallied {
+	if !se.counted {
 		s.Connections = 1
 	}
 	for _, l := range se.Lines {
@@ -147,14 +155,16 @@ type Source struct {
 	Address string `json:"address"`
 	Asset   string `json:"asset,omitempty"`
 	// Inside is set if the address belongs to the site, so its host may be compromised.
-	Inside      bool            `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
-	Connections int             `json:"touches"`
-	First       time.Time       `json:"first"`
-	Last        time.Time       `json:"last"`
-	Action      emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
-	Summary     string          `json:"gist,omitempty"`
-	Honeypots   []string        `json:"decoys"`
-	Logins      []string        `json:"logins,omitempty" doc:"some that it has tried"`
+	Inside      bool      `json:"inside,omitempty" doc:"one of the site's own: it may have been taken over"`
+	Connections int       `json:"touches"`
+	First       time.Time `json:"first"`
+	Last        time.Time `json:"last"`
+	// Action is the most severe action that the source has attempted, and Summary describes it.
+	Action    emulator.Action `json:"deed" enum:"connect,login,command,exploit,bridge"`
+	Summary   string          `json:"gist,omitempty"`
+	Honeypots []string        `json:"decoys"`
+	// Logins is a sample of the logins that the source has tried.
+	Logins []string `json:"logins,omitempty" doc:"some that it has tried"`
 }
 
 func (s *Source) merge(other Source) {
@@ -165,12 +175,15 @@ func (s *Source) merge(other Source) {
 	if other.Last.After(s.Last) {
 		s.Last = other.Last
 	}
-	if other.Action.Rank() > s.Action.Rank() || other.Action == s.Action && s.Summary == "" {
+	moreSevere := other.Action.Rank() > s.Action.Rank()
+	fillsSummary := other.Action == s.Action && s.Summary == ""
+	if moreSevere || fillsSummary {
 		s.Action = other.Action
 		s.Summary = other.Summary
 	}
-	s.Connections, s.Honeypots, s.Logins = s.Connections+other.Connections, mergeSamples(s.Honeypots, other.Honeypots),
-		mergeSamples(s.Logins, other.Logins)
+	s.Connections += other.Connections
+	s.Honeypots = mergeSamples(s.Honeypots, other.Honeypots)
+	s.Logins = mergeSamples(s.Logins, other.Logins)
 }
 
 // mergeSamples returns the first five distinct values of a and b, in sorted order.

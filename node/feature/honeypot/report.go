@@ -27,15 +27,18 @@ const Current = "current"
 // Report summarizes the honeypot connections of seven days. Its ID is the date of its first day.
 type Report struct {
 	docstore.Head
-	From      time.Time `json:"from"`
-	To        time.Time `json:"to" doc:"the end of the seventh day"`
-	Honeypots []string  `json:"decoys,omitempty"`
+	From time.Time `json:"from"`
+	To   time.Time `json:"to" doc:"the end of the seventh day"`
+	// Honeypots describes each honeypot that was enabled in the period, by its ID, service and address.
+	Honeypots []string `json:"decoys,omitempty"`
 	// Days holds the number of connections on each of the seven days.
 	Days        []int `json:"days" doc:"touches of each"`
 	Connections int   `json:"touches"`
-	Addresses   int   `json:"addresses"`
-	Inside      int   `json:"inside" doc:"addresses that are the site's own"`
-	// Sources lists the site's own addresses first. Each group is sorted by most severe action.
+	// Addresses is the number of distinct source addresses. Inside is the number of those that belong to the site.
+	Addresses int `json:"addresses"`
+	Inside    int `json:"inside" doc:"addresses that are the site's own"`
+	// Sources lists the site's own addresses first, and then the external ones. Within each group, the sources whose
+	// actions were the most severe come first.
 	Sources []Source `json:"sources,omitempty" doc:"the site's own first, then by how far they went"`
 }
 
@@ -67,47 +70,51 @@ func (svc *Service) Report(id string) (*Report, error) {
 
 // nextReport returns an empty report for the first unreported seven days in which a honeypot was enabled, and the list
 // of finished reports.
-func (svc *Service) nextReport() (r *Report, written []Report, err error) {
+func (svc *Service) nextReport() (r *Report, finished []Report, err error) {
 	honeypots, honeypotsErr := svc.Honeypots()
-	written, err = svc.Reports()
+	finished, err = svc.Reports()
 	var reportedUntil time.Time
-	if len(written) > 0 {
-		reportedUntil = written[0].To
+	if len(finished) > 0 {
+		reportedUntil = finished[0].To
 	}
 	r = &Report{Head: docstore.Head{ID: Current}}
-	first := time.Now()
+	earliestEnabled := time.Now()
 	for _, honeypot := range honeypots {
-		// Skip a honeypot that was switched off before the unreported period began.
+		// Skip a honeypot that was switched off before the unreported period began. For such a honeypot, Changed is
+		// taken as the time when it was switched off.
 		if honeypot.Off && honeypot.Changed.Before(reportedUntil) {
 			continue
 		}
 		r.Honeypots = append(r.Honeypots,
 			fmt.Sprintf("%s (%s, %s)", honeypot.ID, honeypot.Service, cmp.Or(honeypot.State.Address, honeypot.Listen)))
-		if honeypot.Since.Before(first) {
-			first = honeypot.Since
+		if honeypot.Since.Before(earliestEnabled) {
+			earliestEnabled = honeypot.Since
 		}
 	}
-	year, month, date := first.In(duty.Zone).Date()
+	// The period begins at midnight, in the duty roster's time zone, but never overlaps the previous report.
+	year, month, date := earliestEnabled.In(duty.Zone).Date()
 	r.From = time.Date(year, month, date, 0, 0, 0, 0, duty.Zone)
 	if r.From.Before(reportedUntil) {
 		r.From = reportedUntil
 	}
 	r.To = r.From.Add(reportDays * day)
-	return r, written, errors.Join(err, honeypotsErr)
+	return r, finished, errors.Join(err, honeypotsErr)
 }
 
-// fillReport adds the daily counts and the sources of r's period, from the stored tallies.
+// fillReport adds the daily counts and the sources of r's period. It reads them from the stored tallies, each of which
+// sums up the activity of one source address on one day.
 func (svc *Service) fillReport(r *Report) error {
 	sources := map[string]Source{}
 	r.Days = make([]int, reportDays)
 	for i := range r.Days {
-		if err := svc.tallies.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)), func(it lwwstore.Item[Source]) bool {
-			s := sources[it.Value.Address]
-			s.merge(it.Value)
-			sources[s.Address] = s
-			r.Days[i] += it.Value.Connections
-			return true
-		}); err != nil {
+		if err := svc.dailySummaries.Each(svc.cfg.Site, dateOf(r.From.AddDate(0, 0, i)),
+			func(it lwwstore.Item[Source]) bool {
+				s := sources[it.Value.Address]
+				s.merge(it.Value)
+				sources[s.Address] = s
+				r.Days[i] += it.Value.Connections
+				return true
+			}); err != nil {
 			return err
 		}
 		r.Connections += r.Days[i]
@@ -123,11 +130,13 @@ func (svc *Service) fillReport(r *Report) error {
 			outside = append(outside, s)
 		}
 	}
-	r.Addresses, r.Inside, r.Sources = len(sources), len(inside),
-		append(inside, outside...)[:min(len(sources), sourcesMax)]
+	r.Addresses = len(sources)
+	r.Inside = len(inside)
+	r.Sources = append(inside, outside...)[:min(len(sources), sourcesMax)]
 	return nil
 }
 
+// writeReports checks periodically whether a report is due, and writes it if this node is the leader.
 func (svc *Service) writeReports(ctx context.Context) {
 	for task.Sleep(ctx, maxSessionDuration) {
 		if !svc.cfg.IsLeader() {
@@ -141,8 +150,8 @@ func (svc *Service) writeReports(ctx context.Context) {
 
 // writeReport stores the next report once its period is over, and notifies the duty officer.
 func (svc *Service) writeReport(ctx context.Context) error {
-	r, written, err := svc.nextReport()
-	// Wait until the last connection of the period must have ended.
+	r, finished, err := svc.nextReport()
+	// A session that began just before the end of the period may last for maxSessionDuration, so wait that long.
 	if err != nil || svc.cfg.Docs.Clock.Age(r.To) < maxSessionDuration {
 		return err
 	}
@@ -151,8 +160,8 @@ func (svc *Service) writeReport(ctx context.Context) error {
 	}
 	r.ID = dateOf(r.From)
 	changes := []docstore.Change{svc.reports.Put(r)}
-	if len(written) >= reportsMax {
-		changes = append(changes, svc.reports.Remove(&written[len(written)-1]))
+	if len(finished) >= reportsMax {
+		changes = append(changes, svc.reports.Remove(&finished[len(finished)-1]))
 	}
 	if err := svc.cfg.Docs.Commit(ctx, "decoy report "+r.ID, "written", changes...); err != nil {
 		return err

@@ -22,8 +22,8 @@ const (
 	retryDelay           = 5 * time.Second
 )
 
-// Run serves this node's honeypots, and writes reports while the node is the leader, until ctx ends. Any change to the
-// honeypots closes the open connections.
+// Run serves this node's honeypots until ctx ends. While the node is the site's leader, it also writes the weekly
+// honeypot reports. Any change to the honeypots closes the open connections.
 func (svc *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		svc.runUntilChanged(ctx)
@@ -49,11 +49,17 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 		}
 	}
 	if len(honeypots) > 0 {
+		// writeReports runs on every node, but writes only while the node is the leader.
 		tasks.Go(func() { svc.writeReports(ctx) })
 	}
 	if len(local) > 0 {
 		tasks.Go(func() {
-			for err := svc.runProcess(ctx, local); ctx.Err() == nil; err = svc.runProcess(ctx, local) {
+			// Restart the honeypot process whenever it exits.
+			for {
+				err := svc.runProcess(ctx, local)
+				if ctx.Err() != nil {
+					return
+				}
 				for _, honeypot := range local {
 					svc.publishState(honeypot, State{Problem: err.Error()})
 				}
@@ -68,27 +74,33 @@ func (svc *Service) runUntilChanged(ctx context.Context) {
 }
 
 // publishState stores a honeypot's state for the site, if it has changed.
-func (svc *Service) publishState(honeypot *storedHoneypot, s State) {
+func (svc *Service) publishState(honeypot *storedHoneypot, state State) {
 	old, _, _ := svc.states.Get(svc.cfg.Site, honeypot.ID) // on an error, treat the state as changed
-	// ConfigChanged is a time, so compare it with Equal, and all other fields with ==.
-	s.ConfigChanged = old.ConfigChanged
-	if s == old && old.ConfigChanged.Equal(honeypot.Changed) {
+	// A state's ConfigChanged identifies the configuration that the state refers to: it is a copy of honeypot.Changed,
+	// the time of the last edit. Times must be compared with Equal, so copy the old value first to exclude this field
+	// from the == comparison.
+	state.ConfigChanged = old.ConfigChanged
+	if state == old && old.ConfigChanged.Equal(honeypot.Changed) {
 		return
 	}
-	s.ConfigChanged = honeypot.Changed
-	if err := svc.states.Put(honeypot.ID, s); err != nil || s.Problem != "" {
-		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", s.Problem, "error", err)
+	state.ConfigChanged = honeypot.Changed
+	if err := svc.states.Put(honeypot.ID, state); err != nil || state.Problem != "" {
+		svc.cfg.Logger.Warn("a honeypot is unhealthy", "decoy", honeypot.ID, "trouble", state.Problem, "error", err)
 	}
 }
 
-// server is a honeypot process with its listeners and open connections.
+// server is a honeypot process with its listeners and open connections. The honeypot process is a sandboxed child that
+// emulates the services. The node's own process accepts the connections and passes them to the child.
+//
+// The embedded recorder records each connection as a session, through its begin, add and end methods. clientAddrs has
+// one element for each open connection.
 type server struct {
 	*recorder
 	process *child.Process
 	tasks   task.Group
 
-	mu      sync.Mutex
-	clients []netip.Addr
+	mu          sync.Mutex
+	clientAddrs []netip.Addr
 }
 
 // runProcess starts the honeypot process and serves the honeypots until it exits.
@@ -102,7 +114,11 @@ func (svc *Service) runProcess(ctx context.Context, honeypots []*storedHoneypot)
 	srv := &server{recorder: &recorder{Service: svc}, process: process, tasks: task.Group{Stop: cancel}}
 	for _, honeypot := range honeypots {
 		srv.tasks.Go(func() {
-			for err := srv.listen(ctx, honeypot); ctx.Err() == nil; err = srv.listen(ctx, honeypot) {
+			for {
+				err := srv.listen(ctx, honeypot)
+				if ctx.Err() != nil {
+					return
+				}
 				svc.publishState(honeypot, State{Problem: err.Error()})
 				task.Sleep(ctx, retryDelay)
 			}
@@ -124,30 +140,34 @@ func (s *server) listen(ctx context.Context, honeypot *storedHoneypot) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	at, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
-	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
+	listenAddr, _ := netip.ParseAddrPort(honeypot.Listen) // validated by Set
+	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(listenAddr))
 	if err != nil {
 		return fmt.Errorf("%w: choose a free port, on an address that %s has", err, honeypot.Node)
 	}
 	defer func() { _ = listener.Close() }()
+	// When ctx ends, an expired deadline interrupts AcceptTCP.
 	defer context.AfterFunc(ctx, func() { _ = listener.SetDeadline(time.Now()) })()
+	// Namespaces reports whether the child process is confined by Linux namespaces in addition to seccomp.
 	s.publishState(honeypot, State{Address: listener.Addr().String(), Namespaces: s.process.Namespaces})
 	for {
 		conn, err := listener.AcceptTCP()
 		if err != nil {
 			return err
 		}
-		switch se := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr())); {
-		case slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
-			return parseNetwork(text).Contains(se.from.Addr())
-		}):
+		sess := newSession(honeypot, addrPortOf(conn.RemoteAddr()), addrPortOf(conn.LocalAddr()))
+		ignored := slices.ContainsFunc(honeypot.Ignore, func(text string) bool {
+			return parseNetwork(text).Contains(sess.from.Addr())
+		})
+		switch {
+		case ignored:
 			_ = conn.Close()
-		case s.admit(se.from.Addr()):
-			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, se) })
+		case s.admit(sess.from.Addr()):
+			s.tasks.Go(func() { s.serveConn(ctx, conn, honeypot, sess) })
 		default:
 			s.DroppedCount.Add(1)
 			// The connection is over the limit, so record it without serving it.
-			s.end(se)
+			s.end(sess)
 			_ = conn.Close()
 		}
 	}
@@ -162,44 +182,43 @@ func addrPortOf(a net.Addr) netip.AddrPort {
 func (s *server) admit(from netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	same := 0
-	for _, client := range s.clients {
+	fromSameAddr := 0
+	for _, client := range s.clientAddrs {
 		if client == from {
-			same++
+			fromSameAddr++
 		}
 	}
-	if len(s.clients) == sessionsMax || same == sessionsPerSourceMax {
+	if len(s.clientAddrs) == sessionsMax || fromSameAddr == sessionsPerSourceMax {
 		return false
 	}
-	s.clients = append(s.clients, from)
+	s.clientAddrs = append(s.clientAddrs, from)
 	return true
 }
 
 func (s *server) release(from netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	i := slices.Index(s.clients, from)
-	s.clients = slices.Delete(s.clients, i, i+1)
+	i := slices.Index(s.clientAddrs, from)
+	s.clientAddrs = slices.Delete(s.clientAddrs, i, i+1)
 }
 
-func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, se *session) {
+func (s *server) serveConn(ctx context.Context, conn *net.TCPConn, honeypot *storedHoneypot, sess *session) {
 	defer func() { _ = conn.Close() }()
-	defer s.release(se.from.Addr())
+	defer s.release(sess.from.Addr())
 	ctx, cancel := context.WithTimeout(ctx, maxSessionDuration)
 	defer cancel()
 	idle := time.AfterFunc(idleTimeout, cancel)
 	defer idle.Stop()
-	s.begin(se)
-	defer s.end(se)
-	if err := s.process.Serve(ctx, conn, emulator.Role{
-		Service: honeypot.Service,
-		Host:    honeypot.Host,
-		Seed:    honeypot.Seed,
-	},
-		func(l emulator.Line) {
-			idle.Reset(idleTimeout)
-			s.add(se, l)
-		}); err != nil {
+	s.begin(sess)
+	defer s.end(sess)
+	// The role tells the child which service to emulate and which host name to present. Host keys are derived from
+	// Seed.
+	role := emulator.Role{Service: honeypot.Service, Host: honeypot.Host, Seed: honeypot.Seed}
+	recordLine := func(l emulator.Line) {
+		idle.Reset(idleTimeout)
+		s.add(sess, l)
+	}
+	if err := s.process.Serve(ctx, conn, role, recordLine); err != nil {
 		s.DroppedCount.Add(1)
 	}
 }

@@ -26,8 +26,8 @@ import (
 const (
 	honeypotsMax         = 64
 	storedConnectionsMax = 10_000
-	talliesMax           = 100_000
-	reportsMax           = 156 // three years
+	dailySummariesMax    = 100_000
+	reportsMax           = 156 // weekly reports for three years
 	day                  = 24 * time.Hour
 )
 
@@ -49,17 +49,20 @@ type Config struct {
 // Service manages a site's honeypots on one of its nodes.
 type Service struct {
 	ConnectionCount atomic.Uint64
-	DroppedCount    atomic.Uint64 // connections that were not served, or whose transcript or tally could not be stored
+	// connections that were not served, or whose transcript or daily summary could not be stored
+	DroppedCount atomic.Uint64
 
 	cfg         Config
 	honeypots   *docstore.Collection[*storedHoneypot]
 	reports     *docstore.Collection[*Report]
 	states      *lwwstore.Collection[State]
 	connections *lwwstore.Collection[Connection]
-	tallies     *lwwstore.Collection[Source]
+	// dailySummaries holds one summary (a Source) of the activity of each source address on each day.
+	dailySummaries *lwwstore.Collection[Source]
 }
 
-// New returns a Service. Nothing listens before Run.
+// New returns a Service. Nothing listens before Run. The collection of reports has one spare place, because a new
+// report is added before the oldest is removed.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg:       cfg,
@@ -71,15 +74,16 @@ func New(cfg Config) *Service {
 			MaxKeysPerOrigin: storedConnectionsMax,
 			TTL:              190 * day,
 		}),
-		tallies: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
+		dailySummaries: lwwstore.NewCollection[Source](cfg.Observations, lwwstore.Options{
 			Name:             "decoy-tallies",
-			MaxKeysPerOrigin: talliesMax,
+			MaxKeysPerOrigin: dailySummariesMax,
 			TTL:              30 * day,
 		}),
 	}
 }
 
-// Honeypot is the configuration of one emulated service. Its ID is its name.
+// Honeypot is the configuration of one emulated service. Its ID is its name. The embedded Head holds that ID, and the
+// time of the last change (Changed). Host is the host name that the emulated service presents to clients.
 type Honeypot struct {
 	docstore.Head
 	Service string `json:"service" enum:"ssh,web,smb,redis,mysql"`
@@ -95,6 +99,8 @@ type Honeypot struct {
 	State  State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`
 }
 
+// storedHoneypot is a honeypot as it is stored. Its host keys are derived from Seed, which is kept when the
+// configuration changes.
 type storedHoneypot struct {
 	Honeypot
 	Seed []byte `json:"seed"`
@@ -111,7 +117,8 @@ type State struct {
 }
 
 var (
-	// honeypotNamePattern is compiled lazily, because it takes a megabyte that the host agent must not spend.
+	// honeypotNamePattern is compiled lazily, because it takes a megabyte of memory. The host agent also links this
+	// package, and must not spend that memory.
 	honeypotNamePattern = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^[\pL\d][\pL\d_.-]{0,31}$`)
 	})
@@ -146,6 +153,7 @@ func parseNetwork(text string) netip.Prefix {
 // Set adds or updates a honeypot.
 func (svc *Service) Set(ctx context.Context, honeypot Honeypot) error {
 	honeypot.Node = cmp.Or(honeypot.Node, svc.cfg.Node)
+	// By default, the honeypot presents the host name of an ordinary server.
 	honeypot.Host = cmp.Or(honeypot.Host, "app-02")
 	honeypot.State = State{}
 	honeypot.Since = time.Now()
@@ -157,7 +165,7 @@ func (svc *Service) Set(ctx context.Context, honeypot Honeypot) error {
 		return docstore.Invalidf("the site has no node %q: choose one of %s", honeypot.Node,
 			strings.Join(slices.Sorted(maps.Keys(svc.cfg.Nodes())), ", "))
 	}
-	stored := &storedHoneypot{honeypot, []byte(rand.Text())}
+	stored := &storedHoneypot{Honeypot: honeypot, Seed: []byte(rand.Text())}
 	auditText := "set " + honeypot.Service + " at " + honeypot.Listen
 	if old := all[honeypot.ID]; old != nil {
 		stored.Seed = old.Seed
@@ -191,11 +199,14 @@ func (svc *Service) Honeypots() ([]Honeypot, error) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		honeypot := all[name].Honeypot
 		state, _, getErr := svc.states.Get(svc.cfg.Site, name)
-		if err = errors.Join(err, getErr); state.ConfigChanged.Equal(honeypot.Changed) {
+		err = errors.Join(err, getErr)
+		if state.ConfigChanged.Equal(honeypot.Changed) { // the state refers to the current configuration
 			honeypot.State = state
 		}
-		switch alive, member := nodes[honeypot.Node]; { // a dead node cannot update its last reported state
+		// A node that is down or has left the site cannot update its last reported state, so override that state.
+		switch alive, member := nodes[honeypot.Node]; {
 		case alive || honeypot.Off:
+			// The reported state stands.
 		case member:
 			honeypot.State = State{
 				ConfigChanged: honeypot.Changed,

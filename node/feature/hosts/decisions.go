@@ -21,51 +21,55 @@ type OwnChecks struct {
 	Text string `json:"text" maxLength:"65536" doc:"YAML with skip and checks"`
 }
 
-// SetBaseline replaces the site's own checks, provided that their stored version is the one in own. Hosts receive them
-// at their next check-in.
+// SetBaseline replaces the site's own checks. It fails unless own.Version is the version that is currently stored.
+// Hosts receive the new checks at their next check-in.
 func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 	if _, err := baseline.Compile(own.Text); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	own.ID = ownChecksID
-	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.baselines.Put(&own))
+	// The two strings are the object and the action for the audit trail.
+	return svc.cfg.Docs.Commit(ctx, "baseline of hosts", "change", svc.ownChecks.Put(&own))
 }
 
-// policy is a snapshot of the desired state that users have set.
+// policy is a snapshot of the desired state that users have set: the enrolled hosts, the announced updates and the
+// baseline checks.
 type policy struct {
-	clock    *clockguard.Guard
-	members  map[string]*Member
-	updates  map[string]*Update
-	own      *OwnChecks
-	checks   []baseline.Check
-	revision string // changes whenever the updates or checks that hosts are evaluated against change
+	clock     *clockguard.Guard
+	members   map[string]*Member
+	updates   map[string]*Update
+	ownChecks *OwnChecks
+	checks    []baseline.Check
+	revision  string // changes whenever the updates or checks that hosts are evaluated against change
 }
 
-func (svc *Service) decisions() (*policy, error) {
+// currentPolicy reads the policy from the ledger. It compiles the baseline again only when its text has changed.
+func (svc *Service) currentPolicy() (*policy, error) {
 	members, errMembers := svc.members.All()
-	updates, change, errUpdates := svc.updates.Read()
-	own, errOwn := svc.baselines.All()
+	updates, updatesRevision, errUpdates := svc.updates.Read()
+	own, errOwn := svc.ownChecks.All()
 	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
 		return nil, err
 	}
-	d := &policy{members: members, updates: updates, own: cmp.Or(own[ownChecksID], &OwnChecks{})}
-	d.revision = fmt.Sprint(change, d.own.Version)
+	po := &policy{members: members, updates: updates, ownChecks: cmp.Or(own[ownChecksID], &OwnChecks{})}
+	po.revision = fmt.Sprint(updatesRevision, po.ownChecks.Version)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.compiled == nil || svc.compiledText != d.own.Text {
-		checks, err := baseline.Compile(d.own.Text)
+	if svc.compiledChecks == nil || svc.compiledChecksText != po.ownChecks.Text {
+		checks, err := baseline.Compile(po.ownChecks.Text)
 		if err != nil {
 			return nil, fmt.Errorf("read the site's baseline of hosts: %w", err)
 		}
-		svc.compiled = checks
-		svc.compiledText = d.own.Text
+		svc.compiledChecks = checks
+		svc.compiledChecksText = po.ownChecks.Text
 	}
-	d.checks = svc.compiled
-	d.clock = svc.cfg.Docs.Clock
-	return d, nil
+	po.checks = svc.compiledChecks
+	po.clock = svc.cfg.Docs.Clock
+	return po, nil
 }
 
-// orderFor returns the next order for a host, or nil if there is none.
+// orderFor returns the next order for a host, or nil if there is none. An order tells the host to isolate itself, to
+// end its isolation, or to install an update. m is the enrolled host, and s is the status that it last reported.
 func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	switch isolation := m.Isolation; stateOf(m, s) {
 	case Isolating:
@@ -84,7 +88,7 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 		return &protocol.Order{ID: isolation.orderID(), Action: protocol.DoRelease, Decided: isolation.Since}
 	}
 	// Gaps are the updates that the host is missing. Order the first one that is ready for it.
-	for _, gap := range s.Gaps {
+	for _, gap := range s.MissingUpdates {
 		if u := po.updates[gap.Update]; u != nil && u.isReleasedTo(m.ID) && u.stateOn(s) == pending {
 			return &protocol.Order{
 				ID:      u.orderID(),
@@ -98,8 +102,8 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 	return nil
 }
 
-// isCurrentOrder reports whether the site currently gives this order to the host, or would if its update were not
-// halted.
+// isCurrentOrder reports whether order is the ID of the host's isolation, or of an update that has been released to any
+// hosts, even if that update is now halted. An update in the state Announced has not been released yet.
 func (po *policy) isCurrentOrder(m *Member, order string) bool {
 	for _, u := range po.updates {
 		if u.State != Announced && u.orderID() == order {

@@ -19,25 +19,28 @@ import (
 
 const (
 	maxPorts           = 64
-	maxGapPrograms     = 4
-	productsMax        = 500   // products that one host may add to a survey
-	firstEphemeralPort = 32768 // ports from here on change with each start
+	maxListedPrograms  = 4
+	maxSurveyProducts  = 500   // maximum number of products that buildSurvey reports for one host
+	firstEphemeralPort = 32768 // ports from this one up are not listed, because they change each time a program starts
 )
 
-// verdict is the result of evaluating a host's findings.
-type verdict struct {
+// evaluation is the result of evaluating a host's report about itself (protocol.Findings). The report holds the host's
+// inventory and the results of its baseline checks, which test its configuration.
+type evaluation struct {
 	OS             string   `json:"os,omitempty"`
 	ClaimedAddress string   `json:"claims,omitempty"` // the host's first address, as it reports it
 	Ports          []uint16 `json:"ports,omitempty"`
-	Gaps           []Gap    `json:"gaps,omitempty"`
-	Failed         []string `json:"failed,omitempty"`  // IDs of failed checks
-	NotRun         []string `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
+	// Gaps lists the updates that the host is missing.
+	MissingUpdates []MissingUpdate `json:"gaps,omitempty"`
+	Failed         []string        `json:"failed,omitempty"`  // IDs of failed checks
+	NotRun         []string        `json:"not_run,omitempty"` // checks that do not apply, or whose files cannot be read
 	// Penalties holds the points that are deducted from the host's score.
 	Penalties Costs `json:"costs"`
 }
 
-// Gap is an update (a package patch or a signature library) that a host is missing.
-type Gap struct {
+// MissingUpdate is an update that a host is missing. An update is a package patch or a signature library. The field
+// Update holds its ID, and InstalledVersion is the version on the host's disk.
+type MissingUpdate struct {
 	Update           string `json:"update"`
 	InstalledVersion string `json:"has,omitempty" doc:"the version on its disk"`
 	// Programs lists some running programs that still use the vulnerable code, and Ports the ports that they listen on.
@@ -47,42 +50,47 @@ type Gap struct {
 	NeedsRestart bool `json:"restart,omitempty" doc:"the patch is on disk, and the programs have not been started anew"`
 }
 
-func parseSeverity(word string) (s vuln.Severity) {
-	_ = s.UnmarshalText([]byte(word)) // an unknown value stays unrated
+func parseSeverity(text string) (s vuln.Severity) {
+	_ = s.UnmarshalText([]byte(text)) // an unknown value stays unrated
 	return s
 }
 
-// evaluate compares a host's findings with the baseline checks and the announced updates. allowedActions lists the
-// kinds of order that the host's owner permits.
-func (po *policy) evaluate(found *protocol.Findings, allowedActions []string) verdict {
-	inv := &found.Inventory
-	v := verdict{OS: inv.OS}
+// evaluate compares a host's report with the baseline checks and the updates that the site has announced.
+//
+// allowedActions lists the remote actions that the host's owner permits, such as protocol.DoPatch (install a patch) and
+// protocol.DoLibrary (install a signature library). The same two constants are the values of Update.Kind.
+func (po *policy) evaluate(report *protocol.Findings, allowedActions []string) evaluation {
+	inv := &report.Inventory
+	result := evaluation{OS: inv.OS}
 	if len(inv.Addresses) > 0 {
-		v.ClaimedAddress = inv.Addresses[0]
+		result.ClaimedAddress = inv.Addresses[0]
 	}
 	for _, p := range inv.Programs {
 		for _, port := range p.Ports {
-			if port.Number < firstEphemeralPort && len(v.Ports) < maxPorts && !slices.Contains(v.Ports, port.Number) {
-				v.Ports = append(v.Ports, port.Number)
+			if port.Number < firstEphemeralPort && len(result.Ports) < maxPorts &&
+				!slices.Contains(result.Ports, port.Number) {
+				result.Ports = append(result.Ports, port.Number)
 			}
 		}
 	}
 	for _, c := range po.checks {
-		switch resultOf(found, c.ID).State {
+		switch resultOf(report, c.ID).State {
 		case baseline.Failed:
-			v.Failed = append(v.Failed, c.ID)
-			v.Penalties.Baseline += severityWeight(c.Severity)
+			result.Failed = append(result.Failed, c.ID)
+			result.Penalties.Baseline += severityWeight(c.Severity)
 		case baseline.Absent, baseline.Unreadable:
-			v.NotRun = append(v.NotRun, c.ID)
+			result.NotRun = append(result.NotRun, c.ID)
 		}
 	}
 	for _, u := range po.updatesInOrder() {
-		if gap := u.gapIn(found, allowedActions); gap != nil {
-			v.Gaps = append(v.Gaps, *gap)
-			v.Penalties.Updates += severityWeight(u.Severity) * gap.exposure()
+		if missing := u.missingOn(report, allowedActions); missing != nil {
+			result.MissingUpdates = append(result.MissingUpdates, *missing)
+			// exposure is a multiplier: 1 if the old code is only on disk, 2 if it is running, and 3 if it also listens
+			// on a port.
+			result.Penalties.Updates += severityWeight(u.Severity) * missing.exposure()
 		}
 	}
-	return v
+	return result
 }
 
 // updatesInOrder returns the updates in the order of announcement, which is also the order of installation.
@@ -92,9 +100,10 @@ func (po *policy) updatesInOrder() []*Update {
 	})
 }
 
-// resultOf returns the host's result for a check. A check that the host has not run counts as not applicable.
-func resultOf(found *protocol.Findings, check string) baseline.Result {
-	for _, r := range found.Results {
+// resultOf returns the host's result for a check. If the report has no valid result for the check, the state is
+// baseline.Absent, which means that the check does not apply.
+func resultOf(report *protocol.Findings, check string) baseline.Result {
+	for _, r := range report.Results {
 		if r.Check == check &&
 			slices.Contains([]string{baseline.Passed, baseline.Failed, baseline.Unreadable}, r.State) {
 			return r
@@ -103,69 +112,81 @@ func resultOf(found *protocol.Findings, check string) baseline.Result {
 	return baseline.Result{Check: check, State: baseline.Absent}
 }
 
-// gapIn returns the host's Gap for this update, or nil if the host does not need it. It truncates strings from the
-// host, because statuses are written in one batch, and one that is too large for the store would block all the others.
-func (u *Update) gapIn(found *protocol.Findings, allowedActions []string) *Gap {
-	inv := &found.Inventory
-	gap := &Gap{Update: u.ID}
+// missingOn returns the MissingUpdate for u on the host that sent report, or nil if the host does not need u.
+//
+// It truncates the strings that the host reported. The statuses of all hosts are written in one batch, so a status that
+// is too large for the store would block all the others.
+func (u *Update) missingOn(report *protocol.Findings, allowedActions []string) *MissingUpdate {
+	inv := &report.Inventory
+	missing := &MissingUpdate{Update: u.ID}
 	// An update for "debian" also applies to "debian 12", and one for "debian 12" to "debian 12.4".
-	if u.System != "" && inv.System != u.System && !strings.HasPrefix(inv.System, u.System+" ") &&
-		!strings.HasPrefix(inv.System, u.System+".") {
+	systemMatches := u.System == "" || inv.System == u.System ||
+		strings.HasPrefix(inv.System, u.System+" ") || strings.HasPrefix(inv.System, u.System+".")
+	if !systemMatches {
 		return nil
 	}
 	if u.Kind == protocol.DoLibrary {
-		if i := slices.IndexFunc(found.Libraries, func(file protocol.SignatureFile) bool {
-			return file.Name == u.Name
-		}); i >= 0 {
-			gap.InstalledVersion = found.Libraries[i].Version
+		i := slices.IndexFunc(report.Libraries, func(file protocol.SignatureFile) bool { return file.Name == u.Name })
+		if i >= 0 {
+			missing.InstalledVersion = report.Libraries[i].Version
 		}
 		// A host needs a signature library if its version is older, or if it has none and accepts libraries.
-		if gap.InstalledVersion == "" && slices.Contains(allowedActions, protocol.DoLibrary) ||
-			gap.InstalledVersion != "" && software.Deb.Compare(gap.InstalledVersion, u.TargetVersion) < 0 {
-			return gap
+		installed := missing.InstalledVersion != ""
+		outdated := installed && software.Deb.Compare(missing.InstalledVersion, u.TargetVersion) < 0
+		absentButAccepted := !installed && slices.Contains(allowedActions, protocol.DoLibrary)
+		if outdated || absentButAccepted {
+			return missing
 		}
 		return nil
 	}
-	for _, p := range inv.Packages { // the newest comes last
-		if p.Name == u.Name && (u.Arch == "" || u.Arch == p.Arch) && (u.Format == "" || u.Format == inv.Format) {
-			gap.InstalledVersion = p.Version
+	// The update is a package patch. Find the installed version of the package.
+	for _, p := range inv.Packages { // if several versions are installed, the newest comes last and wins
+		archMatches := u.Arch == "" || u.Arch == p.Arch
+		formatMatches := u.Format == "" || u.Format == inv.Format
+		if p.Name == u.Name && archMatches && formatMatches {
+			missing.InstalledVersion = p.Version
 		}
 	}
-	versionCmp := inv.Format.Compare(gap.InstalledVersion, u.TargetVersion)
-	if gap.InstalledVersion == "" || versionCmp > 0 {
+	versionCmp := inv.Format.Compare(missing.InstalledVersion, u.TargetVersion)
+	// The host does not need the patch if the package is not installed, or is newer than the patch.
+	if missing.InstalledVersion == "" || versionCmp > 0 {
 		return nil
 	}
 	for _, p := range inv.Programs {
-		// A program runs the old code if it uses the outdated package, or was started before the package was upgraded
-		// (Stale).
-		if versionCmp < 0 && slices.Contains(p.Packages, u.Name) || slices.Contains(p.Stale, u.Name) {
-			if len(gap.Programs) < maxGapPrograms {
-				gap.Programs = append(gap.Programs, fmt.Sprintf("%.160s", p.Path))
+		// A program runs the old code if it uses the outdated package. It also does so if it was started before the
+		// package was upgraded; p.Stale lists such packages.
+		usesOutdatedPackage := versionCmp < 0 && slices.Contains(p.Packages, u.Name)
+		if usesOutdatedPackage || slices.Contains(p.Stale, u.Name) {
+			if len(missing.Programs) < maxListedPrograms {
+				missing.Programs = append(missing.Programs, fmt.Sprintf("%.160s", p.Path))
 			}
-			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(gap.Ports))] {
-				gap.Ports = append(gap.Ports, inventory.Port{
+			for _, port := range p.Ports[:min(len(p.Ports), maxPorts-len(missing.Ports))] {
+				missing.Ports = append(missing.Ports, inventory.Port{
 					Number:    port.Number,
 					Transport: fmt.Sprintf("%.3s", port.Transport),
 				})
 			}
 		}
 	}
-	// If the new version is installed, the gap remains only while programs still run the old code.
-	gap.NeedsRestart = versionCmp == 0
-	if gap.NeedsRestart && len(gap.Programs) == 0 {
+	// If the new version is installed, the update counts as missing only while programs still run the old code.
+	missing.NeedsRestart = versionCmp == 0
+	if missing.NeedsRestart && len(missing.Programs) == 0 {
 		return nil
 	}
-	return gap
+	return missing
 }
 
-// buildSurvey converts a host's findings for the site's list of vulnerabilities. It includes an address only if it is
-// verified, and its scope is this host alone, so no host can add to another's vulnerabilities or mark them fixed. Of
-// the packages, it includes those that listening programs use.
-func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) vuln.Survey {
+// buildSurvey converts a host's report to a survey, which is one source's input to the site's list of vulnerabilities.
+// The survey's findings are the failed baseline checks and the missing patches. Its products are the packages that
+// listening programs use.
+//
+// The survey covers only this host. s.Address is set only if the host's address is verified. A host therefore cannot
+// add to another host's vulnerabilities or mark them as fixed.
+func (po *policy) buildSurvey(name string, s *Status, report *protocol.Findings) vuln.Survey {
 	host := vuln.Host{Address: s.Address, Name: name, OS: s.OS}
 	out := vuln.Survey{Source: "agent", Scope: name, Covered: []vuln.Host{host}}
 	for _, c := range po.checks {
-		if r := resultOf(found, c.ID); r.State == baseline.Failed {
+		if r := resultOf(report, c.ID); r.State == baseline.Failed {
 			out.Findings = append(out.Findings, vuln.Finding{
 				Tool:     out.Source,
 				Check:    c.ID,
@@ -180,8 +201,8 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 			})
 		}
 	}
-	for _, gap := range s.Gaps {
-		if u := po.updates[gap.Update]; u.Kind == protocol.DoPatch {
+	for _, missing := range s.MissingUpdates {
+		if u := po.updates[missing.Update]; u.Kind == protocol.DoPatch {
 			finding := vuln.Finding{
 				Tool:        out.Source,
 				Check:       u.ID,
@@ -190,27 +211,27 @@ func (po *policy) buildSurvey(name string, s *Status, found *protocol.Findings) 
 				Status:      vuln.Open,
 				Host:        host,
 				Component:   u.Name,
-				Version:     gap.InstalledVersion,
+				Version:     missing.InstalledVersion,
 				FixedIn:     u.TargetVersion,
 				IDs:         slices.Clone(u.Fixes),
 				Description: u.Note,
-				Evidence:    strings.Join(gap.Programs, " "),
+				Evidence:    strings.Join(missing.Programs, " "),
 			}
-			if len(gap.Ports) > 0 {
-				finding.Port = gap.Ports[0].Number
-				finding.Protocol = gap.Ports[0].Transport
+			if len(missing.Ports) > 0 {
+				finding.Port = missing.Ports[0].Number
+				finding.Protocol = missing.Ports[0].Transport
 			}
 			out.Findings = append(out.Findings, finding)
 		}
 	}
-	used := map[string]bool{}
-	for _, p := range found.Inventory.Programs {
+	usedByListener := map[string]bool{}
+	for _, p := range report.Inventory.Programs {
 		for _, name := range p.Packages {
-			used[name] = used[name] || len(p.Ports) > 0
+			usedByListener[name] = usedByListener[name] || len(p.Ports) > 0
 		}
 	}
-	for _, p := range found.Inventory.Packages {
-		if used[p.Name] && len(out.Products) < productsMax {
+	for _, p := range report.Inventory.Packages {
+		if usedByListener[p.Name] && len(out.Products) < maxSurveyProducts {
 			out.Products = append(out.Products, vuln.Product{Host: host, Name: p.Name, Version: p.Version})
 		}
 	}

@@ -13,7 +13,8 @@ import (
 
 const maxAllowedNetworks = 16
 
-// Isolation disconnects a host from everything except its site's nodes and the networks in Allow.
+// Isolation disconnects a host from everything except its site's nodes and the networks in Allow. The host's agent
+// receives the order at its next check-in, which is its periodic call to the site.
 type Isolation struct {
 	Since  time.Time      `json:"since"` // set by the Service
 	Until  time.Time      `json:"until"`
@@ -21,13 +22,16 @@ type Isolation struct {
 	Allow  []netip.Prefix `json:"allow,omitempty" doc:"networks that it may still speak with"`
 }
 
-func (i *Isolation) isActive() bool  { return i != nil && time.Now().Before(i.Until) }
+func (i *Isolation) isActive() bool { return i != nil && time.Now().Before(i.Until) }
+
+// orderID returns the ID under which the agent reports the outcome of this isolation.
 func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
-// Isolate orders a host to be isolated at its next check-in. It replaces any earlier isolation.
+// Isolate orders a host to be isolated at its next check-in, on behalf of a user. It replaces any earlier isolation.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
 	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		// If a response action also holds the host isolated, the two now share the isolation.
+		// m.Hold records whether a response action, such as blocking from an alert, has asked for the isolation; see
+		// responseHold. If such an isolation is active, the user and the action now share it.
 		if m.Hold != holdNone && m.Isolation.isActive() {
 			m.Hold = holdShared
 		} else {
@@ -37,9 +41,9 @@ func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error
 	})
 }
 
-// isolate validates i and checks that the host accepts isolation orders. It then commits the change that set makes to
-// the member.
-func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set func(*Member, *Isolation)) error {
+// isolate validates i and checks that the host accepts isolation orders. It then calls apply to change the host's
+// record (Member), and commits the change.
+func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply func(*Member, *Isolation)) error {
 	i.Since = time.Now()
 	switch {
 	case !i.isActive() || i.Until.Sub(i.Since) > protocol.IsolationMax:
@@ -55,11 +59,12 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 		if m.RevokeReason != "" {
 			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
 		}
+		// Condition is the state that the host's agent last reported. Allows lists the orders that the agent accepts.
 		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
 			return docstore.Invalidf(
 				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
 		}
-		set(m, &i)
+		apply(m, &i)
 		return nil
 	})
 }
@@ -67,24 +72,27 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, set f
 // Release ends a host's isolation at its next check-in.
 func (svc *Service) Release(ctx context.Context, host string) error {
 	return svc.updateMember(ctx, host, "let back", func(m *Member) error {
-		m.release()
+		m.endIsolation()
 		return nil
 	})
 }
 
-func (m *Member) release() {
+func (m *Member) endIsolation() {
 	if m.Isolation.isActive() {
 		ended := *m.Isolation
-		ended.Until, m.Isolation = ended.Since, &ended // in the past by every node's clock
+		ended.Until = ended.Since // in the past by every node's clock
+		m.Isolation = &ended
 	}
 }
 
-// responseHold records whether a response action has requested a host's isolation, either exclusively or in addition to
-// a user's call of Isolate. Response actions need a lesser right than Isolate, so they neither replace nor end an
-// isolation that Isolate ordered.
+// responseHold records whether a response action has requested a host's isolation, either alone or in addition to a
+// user's call of Isolate. A response action requires a weaker permission than Isolate does. It therefore must neither
+// replace nor end an isolation that Isolate ordered.
 type responseHold string
 
 const (
+	// holdNone means that no response action has requested the isolation, holdExclusive that only a response action
+	// has, and holdShared that a user has too.
 	holdNone      responseHold = ""
 	holdExclusive responseHold = "alone"
 	holdShared    responseHold = "shared"
@@ -105,23 +113,25 @@ func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
 
 // ReleaseHold undoes Hold. An isolation ordered with Isolate stays in place.
 func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
+	// "let go by linkage" is the description of the change. "Linkage" is the product's term for response actions.
 	return svc.updateMember(ctx, host, "let go by linkage", func(m *Member) error {
 		if m.Hold == holdExclusive {
-			m.release()
+			m.endIsolation()
 		}
 		m.Hold = holdNone
 		return nil
 	})
 }
 
-// IsHeld reports whether the host was isolated at its last check-in, unless that isolation was ordered with Isolate
-// only.
+// IsHeld reports whether the host was isolated at its last check-in. It returns false if the active isolation was
+// ordered only by Isolate, and not by a response action.
 func (svc *Service) IsHeld(host string) (bool, error) {
 	m, err := svc.findMember(host)
 	if err != nil {
 		return false, err
 	}
-	return svc.statusOf(m).Condition.Isolated && (m.Hold != holdNone || !m.Isolation.isActive()), nil
+	orderedByUserOnly := m.Hold == holdNone && m.Isolation.isActive()
+	return svc.statusOf(m).Condition.Isolated && !orderedByUserOnly, nil
 }
 
 // States of a host.
@@ -141,7 +151,7 @@ func stateOf(m *Member, s *Status) string {
 	switch shouldBeIsolated := m.Isolation.isActive(); {
 	case m.RevokeReason != "":
 		return Revoked
-	case s.Seen.IsZero():
+	case s.LastSeen.IsZero():
 		return Waiting
 	case s.isSilent():
 		return Silent
@@ -152,6 +162,7 @@ func stateOf(m *Member, s *Status) string {
 		return Isolated
 	case shouldBeIsolated:
 		return IsolationLost
+	// The isolation has ended, but the host still reports that it is isolated.
 	case s.Condition.Isolated && m.Isolation != nil:
 		return Releasing
 	}

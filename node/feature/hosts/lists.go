@@ -14,7 +14,9 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// Row is the summary of a host in a list.
+// Row is the summary of a host in a list. The state "loose" means that the host should be isolated, but the isolation
+// failed or was ended on the host. A host's findings are the results of its agent's scan, and the baseline is the set
+// of configuration checks that the agent runs.
 type Row struct {
 	Name  string `json:"name"`
 	Group string `json:"group,omitempty"`
@@ -37,27 +39,32 @@ type Row struct {
 	Trend             []Point `json:"trend,omitempty"`
 }
 
+// rowOf summarizes a host from its enrolment record m and its reported status s. s.MissingUpdates lists the updates
+// that the host is missing.
 func rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,
 		Group:             m.Group,
 		State:             stateOf(m, s),
-		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.From),
+		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.RemoteAddress),
 		OS:                s.OS,
-		Seen:              s.Seen,
+		Seen:              s.LastSeen,
 		Penalties:         s.costs(m),
 		Scored:            len(s.Trend) > 0 && m.RevokeReason == "",
-		MissingUpdates:    len(s.Gaps),
+		MissingUpdates:    len(s.MissingUpdates),
 		FailedChecks:      len(s.Failed),
 		UnreviewedChanges: s.unreviewed(m),
 		Trend:             s.Trend,
 	}
-	for _, gap := range s.Gaps {
-		r.InUse += min(len(gap.Programs), 1)
+	for _, gap := range s.MissingUpdates {
+		if len(gap.Programs) > 0 {
+			r.InUse++
+		}
 	}
+	// A host that has stopped reporting loses points from the time at which it counts as silent.
 	if r.State == Silent {
 		r.Penalties.Silence = silenceCost
-		r.Trend = extendTrend(r.Trend, s.Seen.Add(silentAfter), r.Penalties.score())
+		r.Trend = extendTrend(r.Trend, s.LastSeen.Add(silentAfter), r.Penalties.score())
 	}
 	if r.Scored {
 		r.Score = r.Penalties.score()
@@ -75,6 +82,21 @@ type Filter struct {
 	Limit         int    `query:"limit" minimum:"0" maximum:"20000" doc:"0: 100"`
 }
 
+// matches reports whether the filter selects the host that has the given row and status.
+func (f *Filter) matches(r *Row, s *Status) bool {
+	if f.State != "" && f.State != r.State {
+		return false
+	}
+	if f.MissingUpdate != "" && s.missingUpdate(f.MissingUpdate) == nil {
+		return false
+	}
+	if f.FailedCheck != "" && !slices.Contains(s.Failed, f.FailedCheck) {
+		return false
+	}
+	searchable := strings.ToLower(r.Name + " " + r.Group + " " + r.Address + " " + r.OS)
+	return strings.Contains(searchable, strings.ToLower(f.Text))
+}
+
 // Page is one page of the hosts that match a filter.
 type Page struct {
 	Total int   `json:"total"`
@@ -88,14 +110,11 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 	for _, m := range members {
 		s := svc.statusOf(m)
 		r := rowOf(m, s)
-		if (filter.State == "" || filter.State == r.State) &&
-			(filter.MissingUpdate == "" || s.gap(filter.MissingUpdate) != nil) &&
-			(filter.FailedCheck == "" || slices.Contains(s.Failed, filter.FailedCheck)) &&
-			strings.Contains(strings.ToLower(r.Name+" "+r.Group+" "+r.Address+" "+r.OS), strings.ToLower(filter.Text)) {
+		if filter.matches(&r, s) {
 			rows = append(rows, r)
 		}
 	}
-	rank := func(r Row) int {
+	sortKey := func(r Row) int {
 		if !r.Scored {
 			// Hosts without a score sort after the best score, 100.
 			return 101
@@ -103,13 +122,14 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 		return r.Score
 	}
 	slices.SortFunc(rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a.Name, b.Name))
 	})
 	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
 	return Page{total, page}, err
 }
 
-// Host holds all details of one host.
+// Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
+// reason if the host was revoked. Isolation is set while the host is ordered to be isolated.
 type Host struct {
 	Row
 	From           string                   `json:"from,omitempty" doc:"the address that the site sees"`
@@ -125,8 +145,8 @@ type Host struct {
 	Missing        []Missing                `json:"missing,omitempty"`
 	Checks         []Checked                `json:"checks,omitempty"`
 	Changes        []integrity.Change       `json:"changes,omitempty" doc:"the newest first"`
-	// TotalChanges is the total number of unexplained file changes. A client passes it back to accept the changes that
-	// it has seen.
+	// TotalChanges counts all file changes on the host that no package explains, including those already accepted. To
+	// accept changes, a client sends this number back, so that changes that it has not seen yet stay open.
 	TotalChanges int `json:"counted" doc:"changes ever: who accepts them sends this back"`
 }
 
@@ -134,7 +154,7 @@ type Host struct {
 // package. Both lists are newest first.
 func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	for _, c := range h.Changes {
-		if c.Package == "" && len(open) < h.UnreviewedChanges { // accepted changes are always the oldest
+		if c.Package == "" && len(open) < h.UnreviewedChanges { // the newest unexplained changes are the open ones
 			open = append(open, c)
 		} else {
 			accepted = append(accepted, c)
@@ -143,9 +163,9 @@ func (h *Host) SplitChanges() (open, accepted []integrity.Change) {
 	return open, accepted
 }
 
-// Missing is a Gap together with the description of its update.
+// Missing is an update that a host lacks. MissingUpdate says how the host is affected, and Notice describes the update.
 type Missing struct {
-	Gap
+	MissingUpdate
 	Notice
 }
 
@@ -162,17 +182,17 @@ func (svc *Service) Host(host string) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	d, errDecisions := svc.decisions()
-	found, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
-	changes, _, errChanges := svc.changes.Get(svc.cfg.Site, m.ID)
-	if err := errors.Join(errDecisions, errFindings, errChanges); err != nil {
+	hostPolicy, errPolicy := svc.currentPolicy()
+	findings, _, errFindings := svc.findings.Get(svc.cfg.Site, m.ID)
+	changes, _, errChanges := svc.fileChanges.Get(svc.cfg.Site, m.ID)
+	if err := errors.Join(errPolicy, errFindings, errChanges); err != nil {
 		return nil, err
 	}
 	slices.Reverse(changes)
 	s := svc.statusOf(m)
 	h := &Host{
 		Row:          rowOf(m, s),
-		From:         s.From,
+		From:         s.RemoteAddress,
 		Enrolled:     m.Enrolled,
 		Key:          m.Key.String(),
 		KeyUntil:     m.KeySince.Add(keyExpiryAge),
@@ -182,19 +202,22 @@ func (svc *Service) Host(host string) (*Host, error) {
 		TotalChanges: s.Changes,
 	}
 	if m.Isolation.isActive() {
-		h.Isolation, h.IsolationError = m.Isolation, cmp.Or(s.outcome(m.Isolation.orderID()), &protocol.Outcome{}).Error
+		h.Isolation = m.Isolation
+		if outcome := s.outcome(m.Isolation.orderID()); outcome != nil {
+			h.IsolationError = outcome.Error
+		}
 	}
-	for _, gap := range s.Gaps {
-		if u := d.updates[gap.Update]; u != nil {
+	for _, gap := range s.MissingUpdates {
+		if u := hostPolicy.updates[gap.Update]; u != nil {
 			h.Missing = append(h.Missing, Missing{gap, u.Notice})
 		}
 	}
-	if found != nil {
-		h.Inventory = &found.Inventory
-		h.Libraries = found.Libraries
-		for _, c := range d.checks {
-			r := resultOf(found, c.ID)
-			h.Checks = append(h.Checks, Checked{c, r.State, r.Found})
+	if findings != nil {
+		h.Inventory = &findings.Inventory
+		h.Libraries = findings.Libraries
+		for _, c := range hostPolicy.checks {
+			r := resultOf(findings, c.ID)
+			h.Checks = append(h.Checks, Checked{Check: c, State: r.State, Found: r.Found})
 		}
 	}
 	return h, nil
@@ -203,7 +226,8 @@ func (svc *Service) Host(host string) (*Host, error) {
 // Progress is an update together with its roll-out counts.
 type Progress struct {
 	Update
-	// Pending counts the hosts that need the update and allow it, and Declined those that need it but do not allow it.
+	// Pending counts the hosts that need the update and let the agent install it. Declined counts the hosts that need
+	// it, but whose owners install updates themselves.
 	Pending  int       `json:"pending" doc:"hosts that lack it and would take it"`
 	Declined int       `json:"declines" doc:"that lack it, and whose owners install by themselves"`
 	Done     int       `json:"done"`
@@ -219,48 +243,54 @@ type Failure struct {
 
 // Updates lists the updates with their progress, newest first.
 func (svc *Service) Updates() ([]*Progress, error) {
-	d, err := svc.decisions()
+	hostPolicy, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
 	list := []*Progress{}
-	counted := svc.progressByUpdate(d.members, d.updates)
-	for _, u := range slices.Backward(d.updatesInOrder()) {
-		list = append(list, counted[u.ID])
+	progress := svc.progressByUpdate(hostPolicy.members, hostPolicy.updates)
+	for _, u := range slices.Backward(hostPolicy.updatesInOrder()) {
+		list = append(list, progress[u.ID])
 	}
 	return list, nil
 }
 
 func (svc *Service) progressByUpdate(members map[string]*Member, updates map[string]*Update) map[string]*Progress {
-	counted := map[string]*Progress{}
+	progress := map[string]*Progress{}
 	for id, u := range updates {
-		counted[id] = &Progress{Update: *u}
+		progress[id] = &Progress{Update: *u}
 	}
 	for _, m := range members {
 		s := svc.statusOf(m)
-		for _, p := range counted {
-			switch state := p.stateOn(s); {
-			// Revoked hosts are not counted.
-			case m.RevokeReason != "":
-			case state == pending:
+		for _, p := range progress {
+			state := p.stateOn(s)
+			if m.RevokeReason != "" {
+				continue // revoked hosts are not counted
+			}
+			switch state {
+			case pending:
 				p.Pending++
-			case state == declined:
+			case declined:
 				p.Declined++
-			case state == done:
+			case done:
 				p.Done++
-			case state == failed:
-				p.Failed, p.Failures = p.Failed+1, append(p.Failures, Failure{m.ID, p.failure(s)})
+			case failed:
+				p.Failed++
+				p.Failures = append(p.Failures, Failure{Host: m.ID, Error: p.failure(s)})
 			}
 		}
 	}
-	for _, p := range counted {
+	for _, p := range progress {
 		slices.SortFunc(p.Failures, func(a, b Failure) int { return cmp.Compare(a.Host, b.Host) })
-		p.Failures = p.Failures[:min(len(p.Failures), 20)]
+		const maxFailuresListed = 20
+		p.Failures = p.Failures[:min(len(p.Failures), maxFailuresListed)]
 	}
-	return counted
+	return progress
 }
 
-// Baseline holds the current checks and their results over all hosts.
+// Baseline holds the current checks and their results over all hosts. Own holds the site's changes to the built-in
+// checks. Failing and Checked are keyed by check ID: they count the hosts on which the check failed, and the hosts on
+// which it ran.
 type Baseline struct {
 	Own     OwnChecks        `json:"own"`
 	Checks  []baseline.Check `json:"checks"`
@@ -270,12 +300,17 @@ type Baseline struct {
 
 // Baseline returns the checks, and how many hosts fail each.
 func (svc *Service) Baseline() (*Baseline, error) {
-	d, err := svc.decisions()
+	hostPolicy, err := svc.currentPolicy()
 	if err != nil {
 		return nil, err
 	}
-	b := &Baseline{Own: *d.own, Checks: d.checks, Failing: map[string]int{}, Checked: map[string]int{}}
-	for _, m := range d.members {
+	b := &Baseline{
+		Own:     *hostPolicy.ownChecks,
+		Checks:  hostPolicy.checks,
+		Failing: map[string]int{},
+		Checked: map[string]int{},
+	}
+	for _, m := range hostPolicy.members {
 		if m.RevokeReason != "" {
 			continue
 		}
@@ -283,7 +318,7 @@ func (svc *Service) Baseline() (*Baseline, error) {
 		for _, id := range s.Failed {
 			b.Failing[id]++
 		}
-		for _, c := range d.checks {
+		for _, c := range hostPolicy.checks {
 			// A host has a score trend only once it has reported findings.
 			if len(s.Trend) > 0 && !slices.Contains(s.NotRun, c.ID) {
 				b.Checked[c.ID]++

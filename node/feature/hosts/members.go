@@ -16,11 +16,11 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// These ages mark the stages in the lifetime of a host's key.
+// These ages mark the stages in the lifetime of a host's key. A key is due for renewal at keyRenewalAge.
 const (
 	keyRenewalAge = 60 * day
 	keyExpiryAge  = 90 * day  // an older key is valid only for renewal
-	maxKeyAge     = 455 * day // a year later, the key is not accepted at all
+	maxKeyAge     = 455 * day // a year after keyExpiryAge, the key is not accepted at all
 )
 
 // Member is an enrolled host. Its ID is its name.
@@ -33,9 +33,11 @@ type Member struct {
 	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
 	Isolation    *Isolation           `json:"isolation,omitempty"`
-	// Hold records whether a response action has requested the isolation.
-	Hold     responseHold `json:"hold,omitempty"`
-	Reviewed int          `json:"reviewed,omitempty"` // how many of Status.Changes have been accepted
+	// Hold indicates whether a response action has requested the host's isolation from the network. It is holdNone if not,
+	// holdExclusive if only a response action has, and holdShared if a user has too.
+	Hold responseHold `json:"hold,omitempty"`
+	// Reviewed is the number of the host's reported file changes that a user has accepted.
+	Reviewed int `json:"reviewed,omitempty"`
 }
 
 // Invitation allows hosts to enrol. Its ID is the digest of its secret, which is not stored.
@@ -47,11 +49,14 @@ type Invitation struct {
 	Token    string    `json:"token,omitempty" doc:"shown once"`
 }
 
+// invitationID returns the first 16 bytes of the secret's digest, in hexadecimal.
 func invitationID(secret string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(secret))) }
 
 // Invite creates an enrolment token for the given number of hosts.
-func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid time.Duration) (*Invitation, error) {
-	if hosts < 1 || hosts > hostsMax || valid <= 0 || valid > 30*day {
+func (svc *Service) Invite(
+	ctx context.Context, group string, hostCount int, validFor time.Duration,
+) (*Invitation, error) {
+	if hostCount < 1 || hostCount > hostsMax || validFor <= 0 || validFor > 30*day {
 		return nil, docstore.Invalidf("an invitation is for 1 to %d hosts and at most 30 days", hostsMax)
 	}
 	token := protocol.Token{
@@ -60,36 +65,40 @@ func (svc *Service) Invite(ctx context.Context, group string, hosts int, valid t
 		Nodes:  svc.cfg.Nodes(),
 		Secret: rand.Text(),
 	}
-	in := &Invitation{
+	invitation := &Invitation{
 		Head:     docstore.Head{ID: invitationID(token.Secret)},
 		Group:    group,
-		UsesLeft: hosts,
-		Until:    time.Now().Add(valid),
+		UsesLeft: hostCount,
+		Until:    time.Now().Add(validFor),
 	}
+	// Retry runs the function again if its commit conflicts with another write.
 	err := docstore.Retry(func() error {
 		all, err := svc.invitations.All()
 		if err != nil {
 			return err
 		}
+		// Remove used-up and expired invitations in the same commit.
 		var changes []docstore.Change
 		for _, old := range all {
+			// A positive age means that Until is in the past.
 			if old.UsesLeft <= 0 || svc.cfg.Docs.Clock.Age(old.Until) > 0 {
 				changes = append(changes, svc.invitations.Remove(old))
 			}
 		}
-		return svc.cfg.Docs.Commit(ctx, "invitation "+in.ID, fmt.Sprintf("invite %d hosts", hosts),
-			append(changes, svc.invitations.Put(in))...)
+		return svc.cfg.Docs.Commit(ctx, "invitation "+invitation.ID, fmt.Sprintf("invite %d hosts", hostCount),
+			append(changes, svc.invitations.Put(invitation))...)
 	})
-	in.Token = token.Text()
-	return in, err
+	// The token is set only after the commit, so that the secret is returned but never stored.
+	invitation.Token = token.Text()
+	return invitation, err
 }
 
-func (in *Invitation) isUsedUp() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
+func (in *Invitation) isUsedUpOrExpired() bool { return in.UsesLeft <= 0 || time.Now().After(in.Until) }
 
 // Invitations lists the invitations that can still be used.
 func (svc *Service) Invitations() ([]*Invitation, error) {
 	all, err := svc.invitations.All()
-	list := slices.DeleteFunc(slices.AppendSeq([]*Invitation{}, maps.Values(all)), (*Invitation).isUsedUp)
+	list := slices.DeleteFunc(slices.AppendSeq([]*Invitation{}, maps.Values(all)), (*Invitation).isUsedUpOrExpired)
 	slices.SortFunc(list, func(a, b *Invitation) int { return a.Until.Compare(b.Until) })
 	return list, err
 }
@@ -97,15 +106,16 @@ func (svc *Service) Invitations() ([]*Invitation, error) {
 // RevokeInvitation deletes an invitation. Hosts that have used it stay enrolled.
 func (svc *Service) RevokeInvitation(ctx context.Context, id string) error {
 	return docstore.Retry(func() error {
-		in, err := svc.invitations.Get(id)
+		invitation, err := svc.invitations.Get(id)
 		if err != nil {
 			return err
 		}
-		return svc.cfg.Docs.Commit(ctx, "invitation "+id, "take back", svc.invitations.Remove(in))
+		return svc.cfg.Docs.Commit(ctx, "invitation "+id, "take back", svc.invitations.Remove(invitation))
 	})
 }
 
-// isSimpleName reports whether s has 1 to 64 ASCII letters, digits or, after the first, characters from punctuation.
+// isSimpleName reports whether s has 1 to 64 bytes, begins with an ASCII letter or digit, and contains only ASCII
+// letters, digits and characters from punctuation.
 func isSimpleName(s, punctuation string) bool {
 	const alphanumeric = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 	return s != "" && len(s) <= 64 && strings.Contains(alphanumeric, s[:1]) &&
@@ -114,32 +124,42 @@ func isSimpleName(s, punctuation string) bool {
 
 // enrol adds a host to the site. It is idempotent for the same key.
 func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.Fingerprint) error {
-	if _, err := netip.ParseAddr(hello.Host); err == nil || !isSimpleName(hello.Host, ".-_") ||
-		hello.Host != strings.ToLower(hello.Host) {
+	_, addrErr := netip.ParseAddr(hello.Host)
+	isAddress := addrErr == nil
+	if isAddress || !isSimpleName(hello.Host, ".-_") || hello.Host != strings.ToLower(hello.Host) {
 		return refusal("a host's name is up to 64 small letters, digits, dots, dashes and underscores, and no address: choose one with --name")
 	}
 	svc.enrolMu.Lock()
 	defer svc.enrolMu.Unlock()
 	return docstore.Retry(func() error {
-		known, err := svc.members.Get(hello.Host)
-		if err == nil && known.Key == key && known.RevokeReason == "" &&
-			svc.cfg.Docs.Clock.Age(known.KeySince) < maxKeyAge {
+		existing, err := svc.members.Get(hello.Host)
+		alreadyEnrolled := err == nil && existing.Key == key && existing.RevokeReason == ""
+		if alreadyEnrolled && svc.cfg.Docs.Clock.Age(existing.KeySince) < maxKeyAge {
 			return nil
 		}
-		in, err := svc.invitations.Get(invitationID(hello.Invitation))
+		invitation, err := svc.invitations.Get(invitationID(hello.Invitation))
+		unusable := err == nil && invitation.isUsedUpOrExpired()
 		switch {
-		case errors.Is(err, docstore.ErrUnknown) || err == nil && in.isUsedUp():
+		case errors.Is(err, docstore.ErrUnknown) || unusable:
 			return refusal("the token is unknown, used up or too old: ask the site for another")
 		case err != nil:
 			return err
-		case known != nil:
+		// The name is taken by a host that has another key, is revoked, or has a key that is too old.
+		case existing != nil:
 			return refusal(
 				"the site has a host of that name: choose another with --name, or have the site remove the old one")
 		}
-		used, now := *in, time.Now()
-		used.UsesLeft--
-		m := &Member{Head: docstore.Head{ID: hello.Host}, Group: in.Group, Enrolled: now, Key: key, KeySince: now}
-		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+in.ID, svc.invitations.Put(&used),
+		updated, now := *invitation, time.Now()
+		updated.UsesLeft--
+		m := &Member{
+			Head:     docstore.Head{ID: hello.Host},
+			Group:    invitation.Group,
+			Enrolled: now,
+			Key:      key,
+			KeySince: now,
+		}
+		return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "enrol by invitation "+invitation.ID,
+			svc.invitations.Put(&updated),
 			svc.members.Put(m))
 	})
 }
@@ -147,8 +167,9 @@ func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypt
 // authenticate returns the named member if key belongs to it. The first use of NextKey makes that the current key.
 func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.Fingerprint) (*Member, error) {
 	m, err := svc.members.Get(host)
+	keyMismatch := err == nil && key != m.Key && key != m.NextKey
 	switch {
-	case errors.Is(err, docstore.ErrUnknown) || err == nil && key != m.Key && key != m.NextKey:
+	case errors.Is(err, docstore.ErrUnknown) || keyMismatch:
 		return nil, refusal("no host of that name has that key")
 	case err != nil:
 		return nil, err
@@ -160,6 +181,7 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	case key == m.Key:
 		return m, nil
 	}
+	// The host has used NextKey for the first time.
 	renewed := *m
 	renewed.Key = key
 	renewed.NextKey = gmcrypto.Fingerprint{}
@@ -167,7 +189,9 @@ func (svc *Service) authenticate(ctx context.Context, host string, key gmcrypto.
 	return &renewed, svc.cfg.Docs.Commit(ctx, "host "+host, "renew its key", svc.members.Put(&renewed))
 }
 
-// findMember finds a host by name, or by address if exactly one host both has that address and connects from it.
+// findMember finds a host by name or by IP address. An address must identify exactly one host that is not revoked and
+// has reported recently. It is compared with Status.Address, which is set only if the host connects from that address
+// and also lists the address as its own.
 func (svc *Service) findMember(host string) (*Member, error) {
 	addr, parseErr := netip.ParseAddr(host)
 	if parseErr != nil {
@@ -228,10 +252,10 @@ func (svc *Service) Remove(ctx context.Context, host string) error {
 		return err
 	}
 	svc.mu.Lock()
-	delete(svc.unsaved, host)
+	delete(svc.unsavedStatuses, host)
 	delete(svc.limiters, host)
 	svc.mu.Unlock()
-	return errors.Join(svc.statuses.Delete(host), svc.findings.Delete(host), svc.changes.Delete(host))
+	return errors.Join(svc.statuses.Delete(host), svc.findings.Delete(host), svc.fileChanges.Delete(host))
 }
 
 // AcceptChanges marks the given number of a host's oldest file changes as reviewed, so that they no longer lower its

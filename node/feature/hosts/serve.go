@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	// maxCheckIns limits concurrent check-ins. It is below the link's limit on non-node peers, so that hosts cannot
-	// displace an enrolling node.
+	// maxCheckIns limits concurrent check-ins, the periodic exchanges in which a host's agent reports to a node. The
+	// link (the node's listener) limits the connections of peers that are not yet nodes. maxCheckIns is below that
+	// limit, so that hosts cannot lock out a node that is enrolling.
 	maxCheckIns    = 48
 	downloadsMax   = 8
 	checkInTimeout = time.Minute
@@ -40,10 +41,13 @@ type Client struct {
 
 // hostLimiter limits the rate and concurrency of one host's check-ins.
 type hostLimiter struct {
-	active    chan struct{}
-	paidUntil time.Time // leaky bucket: each check-in advances it by one second
+	checkInSlot   chan struct{}
+	bucketEmptyAt time.Time // when the host's leaky bucket will be empty; each check-in adds one second
 
-	slowUntil atomic.Int64 // Unix nanoseconds; see slowPenalty
+	// When all of the node's check-in slots are in use, a slow check-in may be aborted in favour of a waiting one.
+	// slowUntil is set when that happens to this host. Until this time, in Unix nanoseconds, the host gets a slot only
+	// if one is free.
+	slowUntil atomic.Int64
 }
 
 // Serve handles one check-in of a host.
@@ -71,8 +75,11 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 	if err := protocol.Read(conn, protocol.HelloMax, &hello); err != nil {
 		return err
 	}
+	// A hello with an invitation is a request to enrol. A valid invitation authenticates the client to the link at
+	// once. enrol is called in either case, and decides whether to refuse.
 	if hello.Invitation != "" {
-		if in, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil && !in.isUsedUp() {
+		if invitation, err := svc.invitations.Get(invitationID(hello.Invitation)); err == nil &&
+			!invitation.isUsedUpOrExpired() {
 			client.MarkAuthenticated()
 		}
 		if err := svc.enrol(ctx, hello, client.Key); err != nil {
@@ -80,23 +87,24 @@ func (svc *Service) serve(ctx context.Context, conn net.Conn, client Client) err
 		}
 		return protocol.Write(conn, protocol.Welcome{})
 	}
-	m, err := svc.authenticate(ctx, hello.Host, client.Key)
+	member, err := svc.authenticate(ctx, hello.Host, client.Key)
 	if err != nil {
 		return err
 	}
-	limiter, ok := svc.admit(m.ID)
+	limiter, ok := svc.admit(member.ID)
 	if !ok {
 		return refusal("this host comes too often")
 	}
 	// A check-in needs both the host's own single slot and one of the node's slots.
-	return withSlot(limiter.active, func() error {
-		return svc.slots.run(conn, limiter, func(conn net.Conn) error {
+	return withSlot(limiter.checkInSlot, func() error {
+		return svc.checkInSlots.run(conn, limiter, func(conn net.Conn) error {
 			client.MarkAuthenticated()
-			// Fetch is the ID of an order whose file the host wants to download.
+			// An order is a signed instruction to the host, such as to install an update. Fetch is the ID of an order
+			// whose file the host wants to download.
 			if hello.Fetch != "" {
-				return withSlot(svc.downloads, func() error { return svc.sendFile(ctx, conn, m, hello) })
+				return withSlot(svc.downloadSlots, func() error { return svc.sendFile(ctx, conn, member, hello) })
 			}
-			return svc.exchange(ctx, conn, m, client.From)
+			return svc.regularCheckIn(ctx, conn, member, client.From)
 		})
 	})
 }
@@ -118,12 +126,13 @@ func (svc *Service) admit(host string) (limiter *hostLimiter, ok bool) {
 	defer svc.mu.Unlock()
 	limiter = svc.limiters[host]
 	if limiter == nil {
-		limiter = &hostLimiter{active: make(chan struct{}, 1)}
+		limiter = &hostLimiter{checkInSlot: make(chan struct{}, 1)}
 		svc.limiters[host] = limiter
 	}
-	debt := max(time.Until(limiter.paidUntil), 0)
-	if ok = debt < checkInBurst*time.Second; ok {
-		limiter.paidUntil = time.Now().Add(debt + time.Second)
+	bucketLevel := max(time.Until(limiter.bucketEmptyAt), 0)
+	ok = bucketLevel < checkInBurst*time.Second
+	if ok {
+		limiter.bucketEmptyAt = time.Now().Add(bucketLevel + time.Second)
 	}
 	return limiter, ok
 }
@@ -134,12 +143,13 @@ func CheckInInterval(hosts int) time.Duration {
 	return max(2*time.Second, time.Duration(math.Sqrt(float64(hosts)/5000)*float64(time.Minute)))
 }
 
-// exchange runs a regular check-in: it sends a welcome, reads the host's report, and answers with the next order. If
-// there is no order, the host may then upload events.
-func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from netip.Addr) error {
-	renewalDue := svc.cfg.Docs.Clock.Age(m.KeySince) > keyRenewalAge
+// regularCheckIn runs a check-in that is neither an enrolment nor a download. It sends a welcome, reads the host's
+// report, and answers with the next order. If there is no order, the host may then upload events.
+func (svc *Service) regularCheckIn(ctx context.Context, conn net.Conn, member *Member, from netip.Addr) error {
+	renewalDue := svc.cfg.Docs.Clock.Age(member.KeySince) > keyRenewalAge
 	if err := protocol.Write(conn, protocol.Welcome{
-		Findings: svc.statusOf(m).FindingsDigest,
+		// This is the digest of the host's scan results, as the site has stored them.
+		Findings: svc.statusOf(member).FindingsDigest,
 		Renew:    renewalDue,
 		Events:   svc.acceptsEvents(),
 	}); err != nil {
@@ -150,36 +160,38 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		return err
 	}
 	report.Sanitize()
-	d, err := svc.decisions()
+	sitePolicy, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	m = d.members[m.ID]
-	if m == nil || m.RevokeReason != "" {
+	// Look the host up again, because it may have been revoked while its report was being read.
+	member = sitePolicy.members[member.ID]
+	if member == nil || member.RevokeReason != "" {
 		return errors.New("the host was revoked during its session")
 	}
 	answer := protocol.Answer{
 		// The report is accepted only if the host's key has not expired.
-		Accepted: svc.cfg.Docs.Clock.Age(m.KeySince) <= keyExpiryAge,
-		Next:     CheckInInterval(len(d.members)),
+		Accepted: svc.cfg.Docs.Clock.Age(member.KeySince) <= keyExpiryAge,
+		Next:     CheckInInterval(len(sitePolicy.members)),
 		Root:     svc.cfg.Authority.Root().Fingerprint(),
 		Nodes:    svc.cfg.Nodes(),
 	}
-	if renewalDue && report.NextKey != (gmcrypto.Fingerprint{}) && report.NextKey != m.Key {
-		answer.Renewed = svc.setNextKey(ctx, *m, report.NextKey)
+	if renewalDue && report.NextKey != (gmcrypto.Fingerprint{}) && report.NextKey != member.Key {
+		answer.Renewed = svc.setNextKey(ctx, *member, report.NextKey)
 	}
 	if !answer.Accepted {
 		return protocol.Write(conn, answer)
 	}
-	s, err := svc.processReport(ctx, d, m, &report, from)
+	status, err := svc.processReport(ctx, sitePolicy, member, &report, from)
 	if err != nil {
 		return err
 	}
-	if report.Baseline != protocol.Digest(d.own.Text) {
-		answer.Baseline = &d.own.Text
+	// Send the site's custom baseline checks if the host has a different version of them.
+	if report.Baseline != protocol.Digest(sitePolicy.ownChecks.Text) {
+		answer.Baseline = &sitePolicy.ownChecks.Text
 	}
-	if o := d.orderFor(m, s); o != nil {
-		o.Host = m.ID
+	if o := sitePolicy.orderFor(member, status); o != nil {
+		o.Host = member.ID
 		o.Nonce = report.Nonce
 		answer.Order, err = o.Sign(svc.cfg.Authority.SiteKey(), svc.cfg.Authority.SiteChain())
 		if err != nil {
@@ -187,20 +199,27 @@ func (svc *Service) exchange(ctx context.Context, conn net.Conn, m *Member, from
 		}
 	}
 	svc.checkIns.Add(1)
-	if err := protocol.Write(conn, answer); err != nil || !svc.acceptsEvents() || answer.Order != nil {
+	if err := protocol.Write(conn, answer); err != nil {
 		return err
 	}
-	return svc.receiveEvents(ctx, conn, m.ID)
+	if !svc.acceptsEvents() || answer.Order != nil {
+		return nil
+	}
+	return svc.receiveEvents(ctx, conn, member.ID)
 }
 
 // setNextKey stores a host's next key, and reports whether it is stored. A failure is retried at the next check-in. A
 // pending key is replaced at most once an hour, so that a host cannot flood the ledger.
-func (svc *Service) setNextKey(ctx context.Context, m Member, next gmcrypto.Fingerprint) bool {
-	if m.NextKey == next || m.NextKey != (gmcrypto.Fingerprint{}) && time.Since(m.Changed) < time.Hour {
-		return m.NextKey == next
+func (svc *Service) setNextKey(ctx context.Context, member Member, next gmcrypto.Fingerprint) bool {
+	if member.NextKey == next {
+		return true
 	}
-	m.NextKey = next
-	return svc.cfg.Docs.Commit(ctx, "host "+m.ID, "name its next key", svc.members.Put(&m)) == nil
+	hasPendingKey := member.NextKey != (gmcrypto.Fingerprint{})
+	if hasPendingKey && time.Since(member.Changed) < time.Hour {
+		return false
+	}
+	member.NextKey = next
+	return svc.cfg.Docs.Commit(ctx, "host "+member.ID, "name its next key", svc.members.Put(&member)) == nil
 }
 
 // receiveEvents reads frames of events until the host closes the stream, and acknowledges each with one byte.
@@ -223,12 +242,12 @@ func (svc *Service) receiveEvents(ctx context.Context, conn net.Conn, host strin
 }
 
 // sendFile sends a host the file of its current order. No other blob can be fetched.
-func (svc *Service) sendFile(ctx context.Context, conn net.Conn, m *Member, hello protocol.Hello) error {
-	d, err := svc.decisions()
+func (svc *Service) sendFile(ctx context.Context, conn net.Conn, member *Member, hello protocol.Hello) error {
+	sitePolicy, err := svc.currentPolicy()
 	if err != nil {
 		return err
 	}
-	o := d.orderFor(m, svc.statusOf(m))
+	o := sitePolicy.orderFor(member, svc.statusOf(member))
 	if o == nil || o.ID != hello.Fetch || o.File.Size == 0 || hello.Offset < 0 {
 		return refusal("this host has no such order")
 	}

@@ -42,7 +42,9 @@ type Config struct {
 	Raise        func(*alert.Alert)
 	Logger       *slog.Logger
 
-	// These callbacks receive the data that hosts report. Each may be nil.
+	// These callbacks receive the data that hosts report, and each may be nil. Events receives processes, connections
+	// and logs. AddSurvey receives a host's findings for vulnerability management, and AddSightings its details for the
+	// asset inventory. Sample receives a program that has appeared on a host, for analysis.
 	Events        func(ctx context.Context, host string, batches []byte) error
 	AcceptsEvents func() bool // reports whether Events currently accepts data; nil: always
 	AddSurvey     vuln.Intake
@@ -62,41 +64,45 @@ const (
 	batchDelay        = time.Second     // lets the changes of many hosts share one disk sync
 )
 
-// Service serves the hosts of a site on one node.
+// Service serves the hosts of a site on one node. A host is a machine that runs the agent, and a Member is its
+// enrolment record. In a check-in, a host connects to the node, reports its state and receives its orders, which are
+// commands such as to install an update.
 type Service struct {
 	cfg Config
 
 	members     *docstore.Collection[*Member]
 	invitations *docstore.Collection[*Invitation]
 	updates     *docstore.Collection[*Update]
-	baselines   *docstore.Collection[*OwnChecks]
+	// ownChecks holds the site's changes to the configuration checks that hosts run.
+	ownChecks   *docstore.Collection[*OwnChecks]
 	statuses    *lwwstore.Collection[*Status]
 	findings    *lwwstore.Collection[*protocol.Findings]
-	changes     *lwwstore.Collection[[]integrity.Change]
+	fileChanges *lwwstore.Collection[[]integrity.Change]
 	stats       *lwwstore.Collection[SiteStats]
 
-	slots             slotPool
-	downloads         chan struct{}
+	checkInSlots      slotPool
+	downloadSlots     chan struct{}
 	wakeup            chan struct{}
 	enrolMu           sync.Mutex // avoids repeated write conflicts between hosts that share a token
 	checkIns, refused atomic.Uint64
 
-	mu           sync.Mutex
-	statusCache  map[string]*Status // values are immutable, and are replaced on change
-	unsaved      map[string]*Status
-	limiters     map[string]*hostLimiter
-	compiled     []baseline.Check
-	compiledText string // the source text of compiled
+	mu                 sync.Mutex
+	statusCache        map[string]*Status // values are immutable, and are replaced on change
+	unsavedStatuses    map[string]*Status
+	limiters           map[string]*hostLimiter
+	compiledChecks     []baseline.Check
+	compiledChecksText string // the YAML text from which compiledChecks was compiled
 }
 
 // Open returns a Service, and loads the stored statuses of the hosts.
 func Open(cfg Config) (*Service, error) {
 	svc := &Service{
-		cfg:         cfg,
+		cfg: cfg,
+		// The last argument of docstore.Open is the maximum number of documents.
 		members:     docstore.Open[*Member](cfg.Docs, "hosts", hostsMax),
 		invitations: docstore.Open[*Invitation](cfg.Docs, "host-invitations", 1000),
 		updates:     docstore.Open[*Update](cfg.Docs, "host-updates", 200),
-		baselines:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
+		ownChecks:   docstore.Open[*OwnChecks](cfg.Docs, "host-baselines", 1),
 		statuses: lwwstore.NewCollection[*Status](cfg.Observations, lwwstore.Options{
 			Name:             "hosts",
 			MaxKeysPerOrigin: hostsMax,
@@ -105,7 +111,7 @@ func Open(cfg Config) (*Service, error) {
 			Name:             "host-findings",
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		changes: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
+		fileChanges: lwwstore.NewCollection[[]integrity.Change](cfg.Observations, lwwstore.Options{
 			Name:             "host-changes",
 			MaxKeysPerOrigin: hostsMax,
 		}),
@@ -115,22 +121,24 @@ func Open(cfg Config) (*Service, error) {
 			MaxKeysPerOrigin: 1,
 			TTL:              trendDays * day,
 		}),
-		slots:       slotPool{semaphore: make(chan struct{}, maxCheckIns)},
-		downloads:   make(chan struct{}, downloadsMax),
-		wakeup:      make(chan struct{}, 1),
-		statusCache: map[string]*Status{},
-		unsaved:     map[string]*Status{},
-		limiters:    map[string]*hostLimiter{},
+		checkInSlots:    slotPool{semaphore: make(chan struct{}, maxCheckIns)},
+		downloadSlots:   make(chan struct{}, downloadsMax),
+		wakeup:          make(chan struct{}, 1),
+		statusCache:     map[string]*Status{},
+		unsavedStatuses: map[string]*Status{},
+		limiters:        map[string]*hostLimiter{},
 	}
 	return svc, svc.statuses.Watch(func(item lwwstore.Item[*Status]) {
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
+		// Keep statusCache in step with the stored statuses of this site's hosts.
+		if item.Origin != cfg.Site {
+			return
+		}
 		switch known := svc.statusCache[item.Key]; {
-		// Ignore statuses of other sites.
-		case item.Origin != cfg.Site:
 		case item.Deleted:
 			delete(svc.statusCache, item.Key)
-		case known == nil || item.Value.Seen.After(known.Seen):
+		case known == nil || item.Value.LastSeen.After(known.LastSeen):
 			svc.statusCache[item.Key] = item.Value
 			svc.wake()
 		}
@@ -144,7 +152,7 @@ func (svc *Service) CheckIns() uint64 { return svc.checkIns.Load() }
 func (svc *Service) Refused() uint64 { return svc.refused.Load() }
 
 // Preempted returns the number of check-ins that were aborted because they were slow while another host was waiting.
-func (svc *Service) Preempted() uint64 { return svc.slots.preempted.Load() }
+func (svc *Service) Preempted() uint64 { return svc.checkInSlots.preempted.Load() }
 
 func (svc *Service) wake() {
 	select {
@@ -170,22 +178,24 @@ func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	for {
 		changed := svc.members.Watch()
-		var later <-chan time.Time
-		if all, _ := svc.members.All(); len(all) > 0 { // an unreadable ledger signals a change when it recovers
-			later = time.After(time.Minute)
+		var periodic <-chan time.Time
+		// The periodic timer runs only if there are hosts. The error is ignored, because changed fires when an
+		// unreadable store recovers.
+		if all, _ := svc.members.All(); len(all) > 0 {
+			periodic = time.After(time.Minute)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
 		case <-svc.wakeup:
-		case <-later:
+		case <-periodic:
 		}
 		select {
 		case <-ctx.Done():
-			return svc.save()
+			return svc.saveStatuses()
 		case <-time.After(batchDelay):
 		}
-		err := svc.save()
+		err := svc.saveStatuses()
 		if svc.cfg.IsLeader() {
 			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
@@ -195,9 +205,11 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-func (svc *Service) save() error {
+// saveStatuses stores the unsaved statuses in one batch. A status that is replaced during the write remains unsaved,
+// and is stored by the next call.
+func (svc *Service) saveStatuses() error {
 	svc.mu.Lock()
-	batch := maps.Clone(svc.unsaved)
+	batch := maps.Clone(svc.unsavedStatuses)
 	svc.mu.Unlock()
 	if len(batch) == 0 {
 		return nil
@@ -207,7 +219,7 @@ func (svc *Service) save() error {
 	}
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	maps.DeleteFunc(svc.unsaved, func(host string, s *Status) bool { return batch[host] == s })
+	maps.DeleteFunc(svc.unsavedStatuses, func(host string, s *Status) bool { return batch[host] == s })
 	return nil
 }
 

@@ -9,10 +9,12 @@ import (
 )
 
 const (
-	// the oldest check-ins are never preempted, so that a host on a slow link can finish
+	// protectedSlots is the number of oldest check-ins that are never preempted, so that a host on a slow link can
+	// finish. A check-in is one connection in which a host's agent reports to the node.
 	protectedSlots = maxCheckIns / 3
-	slowThreshold  = 2 * time.Second // total time spent waiting for a host in one check-in
-	slowPenalty    = time.Minute     // after being preempted, a host gets a slot only if one is free
+	slowThreshold  = 2 * time.Second // a check-in is slow once it has waited this long in total for its host
+	// for this long after being preempted, a host is marked slow and gets a slot only if one is free
+	slowPenalty = time.Minute
 )
 
 // slotPool limits the number of concurrent check-ins. When all slots are in use, a slow host is preempted in favour of
@@ -65,12 +67,17 @@ func (s *slotConn) trackWait() (done func()) {
 func (s *slotConn) preemptIfSlow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.preempted || s.waitingSince.IsZero() || !s.slow && s.waited+time.Since(s.waitingSince) < slowThreshold {
+	if s.preempted || s.waitingSince.IsZero() {
+		return false
+	}
+	totalWait := s.waited + time.Since(s.waitingSince)
+	if !s.slow && totalWait < slowThreshold {
 		return false
 	}
 	s.preempted = true
 	s.limiter.slowUntil.Store(time.Now().Add(slowPenalty).UnixNano())
-	_ = s.SetDeadline(time.Unix(1, 0)) // fails only if the connection is already closed
+	// A deadline in the past aborts the read or write. Setting it fails only if the connection is already closed.
+	_ = s.SetDeadline(time.Unix(1, 0))
 	return true
 }
 
@@ -104,7 +111,8 @@ func (p *slotPool) acquire(slow bool) bool {
 		}
 	}
 	p.preemptOneSlow()
-	// try again once recent check-ins could have become slow
+	// Preempt again after slowThreshold, when recent check-ins could have become slow. The deferred Stop cancels that
+	// timer on return.
 	defer time.AfterFunc(slowThreshold, p.preemptOneSlow).Stop()
 	select {
 	case p.semaphore <- struct{}{}:
@@ -114,6 +122,7 @@ func (p *slotPool) acquire(slow bool) bool {
 	}
 }
 
+// preemptOneSlow aborts the newest slow check-in that is not among the protected ones.
 func (p *slotPool) preemptOneSlow() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,17 +9,19 @@ import (
 )
 
 const (
-	statsKey         = "figures"
-	maxSilenceAlerts = 10 // per round; the last alert also counts the remaining hosts
+	siteStatsKey     = "figures"
+	maxSilenceAlerts = 10 // per call of alertSilentHosts; the last alert also counts the remaining hosts
 )
 
-// Tally counts the hosts of a site that are not revoked.
+// Tally counts a site's hosts by state and by security score. Revoked hosts are left out. A host is silent if its agent
+// has stopped reporting.
 type Tally struct {
 	Hosts    int `json:"hosts"`
 	Silent   int `json:"silent"`
 	Isolated int `json:"isolated"`
-	// InUse counts the hosts that run a program with a known vulnerability.
-	InUse int `json:"in_use" doc:"with a weakness in a running program"`
+	// RunningVulnerable counts the hosts that run a program with a known vulnerability.
+	RunningVulnerable int `json:"in_use" doc:"with a weakness in a running program"`
+	// Good, Fair and Poor count the hosts whose score is at least 85, from 60 to 84, and below 60.
 	Good  int `json:"sound" doc:"with a score of 85 or more"`
 	Fair  int `json:"fair"`
 	Poor  int `json:"poor" doc:"below 60"`
@@ -51,10 +53,12 @@ func (svc *Service) Overview() (o Overview, err error) {
 		return o, err
 	}
 	o.CheckInInterval, o.Events = CheckInInterval(o.Here.Hosts), svc.acceptsEvents()
-	err = svc.stats.Each("", statsKey, func(it lwwstore.Item[SiteStats]) bool {
+	// "" selects the stored statistics of all sites.
+	err = svc.stats.Each("", siteStatsKey, func(it lwwstore.Item[SiteStats]) bool {
 		if v := it.Value; it.Origin != svc.cfg.Site && v.Hosts > 0 {
 			v.Site = it.Origin.String()
 			v.At = it.At
+			// Keep only as many of the newest trend points as this site would keep for itself.
 			v.Trend = v.Trend[max(0, len(v.Trend)-trendDays-maxPointsToday):]
 			o.Below = append(o.Below, v)
 		}
@@ -63,17 +67,19 @@ func (svc *Service) Overview() (o Overview, err error) {
 	return o, err
 }
 
+// currentStats computes this site's statistics from its members, the enrolled hosts. It also returns the statistics
+// that were last stored.
 func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	members, err := svc.members.All()
 	if err != nil {
 		return current, stored, err
 	}
-	stored, _, err = svc.stats.Get(svc.cfg.Site, statsKey)
+	stored, _, err = svc.stats.Get(svc.cfg.Site, siteStatsKey)
 	current = SiteStats{Site: svc.cfg.Site.String(), At: time.Now(), Trend: stored.Trend}
 	var scores []int
 	for _, m := range members {
-		r := rowOf(m, svc.statusOf(m))
-		switch r.State {
+		summary := rowOf(m, svc.statusOf(m))
+		switch summary.State {
 		case Revoked:
 			continue
 		case Silent:
@@ -81,10 +87,13 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 		case Isolated:
 			current.Isolated++
 		}
-		current.Hosts = current.Hosts + 1
-		current.InUse = current.InUse + min(r.InUse, 1)
-		if r.Scored {
-			scores = append(scores, r.Score)
+		current.Hosts++
+		// InUse counts the host's missing updates that fix a vulnerability in a running program.
+		if summary.InUse > 0 {
+			current.RunningVulnerable++
+		}
+		if summary.Scored {
+			scores = append(scores, summary.Score)
 		}
 	}
 	if len(scores) > 0 {
@@ -103,10 +112,12 @@ func (t *Tally) setScores(scores []int) {
 	t.Poor = poor
 	t.Fair = belowGood - poor
 	t.Good = len(scores) - belowGood
-	t.Score = (mean(scores) + mean(scores[:(len(scores)+9)/10])) / 2
+	worstTenth := scores[:(len(scores)+9)/10] // rounded up
+	t.Score = (mean(scores) + mean(worstTenth)) / 2
 }
 
-func mean(list []int) (sum int) {
+func mean(list []int) int {
+	sum := 0
 	for _, n := range list {
 		sum += n
 	}
@@ -117,6 +128,7 @@ func mean(list []int) (sum int) {
 type leaderMonitor struct {
 	*Service
 	started time.Time
+	// alerted holds the IDs of the hosts that were silent at the last check, and so need no further alert.
 	alerted map[string]bool
 }
 
@@ -125,22 +137,28 @@ func (l *leaderMonitor) runOnce() error {
 	if err != nil {
 		return err
 	}
-	// After the site itself was down, hosts get time to reconnect.
+	// Hosts look silent after the site itself was down. So ignore a rise in silent hosts until they have had time to
+	// reconnect.
 	if current.Silent > stored.Silent && time.Since(l.started) < silentAfter {
 		return nil
 	}
-	// Store changed statistics at most once per check-in interval (less its 2 s minimum, so that small sites store at
-	// once), and unchanged ones hourly. With many hosts they change constantly, and they are replicated over slow
-	// links.
-	if age := current.At.Sub(stored.At).Abs(); current.Tally != stored.Tally && age >= CheckInInterval(current.Hosts)-CheckInInterval(0) || current.Hosts > 0 && age > time.Hour {
-		if err := l.stats.Put(statsKey, current); err != nil {
+	// Limit how often the statistics are stored. With many hosts they change constantly, and they are replicated over
+	// slow links. Unchanged statistics are stored hourly, and changed ones about once per check-in interval.
+	// CheckInInterval(0), the minimum of 2 s, is subtracted so that a small site stores changes at once.
+	age := current.At.Sub(stored.At).Abs()
+	minAge := CheckInInterval(current.Hosts) - CheckInInterval(0)
+	changeDue := current.Tally != stored.Tally && age >= minAge
+	refreshDue := current.Hosts > 0 && age > time.Hour
+	if changeDue || refreshDue {
+		if err := l.stats.Put(siteStatsKey, current); err != nil {
 			return err
 		}
 	}
 	return l.alertSilentHosts()
 }
 
-// alertSilentHosts raises alerts for hosts that have stopped reporting, once per outage and per start of the node.
+// alertSilentHosts raises alerts for hosts that have stopped reporting. Each outage raises one alert, and another if
+// this node restarts.
 func (l *leaderMonitor) alertSilentHosts() error {
 	members, err := l.members.All()
 	if err != nil {
@@ -158,15 +176,16 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	}
 	l.alerted = silent
 	for i, m := range newlySilent[:min(len(newlySilent), maxSilenceAlerts)] {
-		s := l.statusOf(m)
-		minutes := int(time.Since(s.Seen).Minutes())
-		text := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
+		status := l.statusOf(m)
+		minutes := int(time.Since(status.LastSeen).Minutes())
+		english := fmt.Sprintf("its agent has not reported for %d minutes", minutes)
 		chinese := fmt.Sprintf("代理已有 %d 分钟没有上报", minutes)
 		if i == maxSilenceAlerts-1 && len(newlySilent) > maxSilenceAlerts {
-			text += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
+			english += fmt.Sprintf("; %d more hosts are silent", len(newlySilent)-maxSilenceAlerts)
 			chinese += fmt.Sprintf("；另有 %d 台主机失联", len(newlySilent)-maxSilenceAlerts)
 		}
-		l.raise(m.ID, s, "agent-silent", "", 3, text, chinese)
+		const severity = 3 // 1 is the highest
+		l.raise(m.ID, status, "agent-silent", "" /* subject */, severity, english, chinese)
 	}
 	return nil
 }

@@ -17,34 +17,49 @@ import (
 const (
 	maxStoredChanges       = 300 // per host
 	isolationAnswerTimeout = 3 * time.Minute
+
+	// Severities of alerts; 1 is the highest.
+	severityIsolationLost  = 1
+	severityVulnerablePort = 2
+	severityFileChanged    = 2
 )
 
 // Status is the summary of a host's state. Its times are by the site's clock.
+//
+// The host's agent checks in regularly with a report. A report may include findings: the results of the agent's
+// inventory and checks. In return the agent gets orders, such as to isolate the host, and it reports the outcome of
+// each. Condition is the state of the agent itself.
+//
+// The embedded verdict is the result of evaluating the findings, such as the missing updates and the failed checks.
 type Status struct {
-	Enrolled time.Time `json:"enrolled"`
-	Seen     time.Time `json:"seen"`
-	SavedAt  time.Time `json:"written"`
-	From     string    `json:"from"`
-	// equals From if the host reports that address as its own
+	Enrolled      time.Time `json:"enrolled"`
+	LastSeen      time.Time `json:"seen"`
+	SavedAt       time.Time `json:"written"`
+	RemoteAddress string    `json:"from"`
+	// Address equals RemoteAddress if the host reports that address as its own. It is empty otherwise, as for a host
+	// behind NAT.
 	Address         string             `json:"address,omitempty"`
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
-	UnansweredSince time.Time          `json:"ordered,omitzero"`  // since when an isolation order has gone unanswered
-	Changes         int                `json:"changes,omitempty"` // total file changes that no package explains
-	Trend           []Point            `json:"trend,omitempty"`
+	UnansweredSince time.Time          `json:"ordered,omitzero"` // since when an isolation order has gone unanswered
+	// total file changes that are not due to a software package
+	Changes int     `json:"changes,omitempty"`
+	Trend   []Point `json:"trend,omitempty"`
 
 	FindingsDigest string `json:"findings,omitempty"` // digest of the findings
-	// revision of the site's policy (checks and updates) that the findings were evaluated against
+	// EvaluatedRevision is the revision of the site's policy (checks and updates) that the findings were evaluated
+	// against.
 	EvaluatedRevision string `json:"judged,omitempty"`
-	// digest of the data last passed to Config.AddSurvey and Config.AddSightings
+	// SurveyDigest is the digest of the data that was last passed on to the vulnerability list (Config.AddSurvey) and
+	// the asset inventory (Config.AddSightings).
 	SurveyDigest string `json:"surveyed,omitempty"`
-	verdict
+	evaluation
 }
 
-func (s *Status) isSilent() bool { return time.Since(s.Seen) > silentAfter }
+func (s *Status) isSilent() bool { return time.Since(s.LastSeen) > silentAfter }
 
 func (s *Status) ignoresIsolation() bool {
-	return !s.UnansweredSince.IsZero() && s.Seen.Sub(s.UnansweredSince) > isolationAnswerTimeout
+	return !s.UnansweredSince.IsZero() && s.LastSeen.Sub(s.UnansweredSince) > isolationAnswerTimeout
 }
 
 func (s *Status) outcome(order string) *protocol.Outcome {
@@ -54,106 +69,121 @@ func (s *Status) outcome(order string) *protocol.Outcome {
 	return nil
 }
 
-func (s *Status) gap(update string) *Gap {
-	if i := slices.IndexFunc(s.Gaps, func(g Gap) bool { return g.Update == update }); i >= 0 {
-		return &s.Gaps[i]
+// missingUpdate returns the entry of s.MissingUpdates for the given update, or nil if the host does not lack that
+// update.
+func (s *Status) missingUpdate(update string) *MissingUpdate {
+	if i := slices.IndexFunc(s.MissingUpdates, func(g MissingUpdate) bool { return g.Update == update }); i >= 0 {
+		return &s.MissingUpdates[i]
 	}
 	return nil
 }
 
-// processReport applies a host's report, and returns the host's new status.
+// processReport applies a report from an enrolled host, and returns the host's new status. from is the address that the
+// report came from.
 func (svc *Service) processReport(
-	ctx context.Context, d *policy, m *Member, r *protocol.Report, from netip.Addr,
+	ctx context.Context, hostPolicy *policy, host *Member, r *protocol.Report, from netip.Addr,
 ) (*Status, error) {
-	old, now := svc.statusOf(m), time.Now()
+	old, now := svc.statusOf(host), time.Now()
 	s := new(*old)
-	s.From, s.Condition = from.String(), r.Condition
+	s.RemoteAddress, s.Condition = from.String(), r.Condition
 	// Record a new outcome, and drop the outcomes of orders that no longer apply.
 	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
 		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
 		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
-			return !d.isCurrentOrder(m, o.Order)
+			return !hostPolicy.isCurrentOrder(host, o.Order)
 		})
 	}
-	// Evaluate again if the findings, the site's policy, the host's address or its permitted orders have changed.
-	if r.Findings != nil || s.EvaluatedRevision != d.revision || s.From != old.From ||
+	// Evaluate the findings again if there are new ones, or if any of these has changed: the site's policy, the host's
+	// address, or the actions that the host's owner allows (Condition.Allows).
+	if r.Findings != nil || s.EvaluatedRevision != hostPolicy.revision || s.RemoteAddress != old.RemoteAddress ||
 		!slices.Equal(s.Condition.Allows, old.Condition.Allows) {
-		if err := svc.processFindings(ctx, d, m, s, r, from); err != nil {
+		if err := svc.processFindings(ctx, hostPolicy, host, s, r, from); err != nil {
 			return nil, err
 		}
 	}
-	if err := svc.processChanges(m, s, r, now); err != nil {
+	if err := svc.processChanges(host, s, r, now); err != nil {
 		return nil, err
 	}
+	// A sample is a program that has appeared on the host. Pass it on for analysis.
 	if r.Sample != nil && svc.cfg.Sample != nil && len(r.Sample.Content) <= protocol.SampleMax {
-		svc.cfg.Sample(m.ID, r.Sample)
+		svc.cfg.Sample(host.ID, r.Sample)
 	}
 	if s.FindingsDigest != "" {
-		s.Trend = extendTrend(s.Trend, now, s.costs(m).score())
+		// A host gets a score once it has sent findings. The score is 100 minus the penalties (costs) for its problems.
+		// Trend is the history of that score.
+		s.Trend = extendTrend(s.Trend, now, s.costs(host).score())
 	}
-	s.UnansweredSince = (time.Time{})
-	if m.Isolation.isActive() && s.outcome(m.Isolation.orderID()) == nil {
+	s.UnansweredSince = time.Time{}
+	if host.Isolation.isActive() && s.outcome(host.Isolation.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
-	// Every check-in of a trial host is stored, because the leader, which may be another node, is waiting for it.
-	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval || d.isTrialHost(m.ID)
-	s.Seen = now
-	svc.raiseAlerts(d, m, old, s)
+	// Save the status if it has changed, or has not been saved for a while. A trial host gets an update before the
+	// other hosts do. Save its every check-in, because the site's leader waits for that status and may be another node.
+	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval ||
+		hostPolicy.isTrialHost(host.ID)
+	s.LastSeen = now
+	svc.raiseAlerts(hostPolicy, host, old, s)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	svc.statusCache[m.ID] = s
+	svc.statusCache[host.ID] = s
 	if needsSave {
 		s.SavedAt = now
-		svc.unsaved[m.ID] = s
+		svc.unsavedStatuses[host.ID] = s
 		svc.wake()
 	}
 	return s, nil
 }
 
 // raiseAlerts raises alerts for conditions that have worsened since the previous check-in.
-func (svc *Service) raiseAlerts(d *policy, m *Member, old, s *Status) {
-	if stateOf(m, s) == IsolationLost && stateOf(m, old) != IsolationLost {
-		svc.raise(m.ID, s, "isolation-lost", "", 1,
+func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status) {
+	if stateOf(host, s) == IsolationLost && stateOf(host, old) != IsolationLost {
+		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+
-				cmp.Or(s.outcome(m.Isolation.orderID()).Error, "the isolation was ended at the host"),
+				cmp.Or(s.outcome(host.Isolation.orderID()).Error, "the isolation was ended at the host"),
 			"应被隔离，但隔离未生效或已在本机解除")
 	}
 	if s.ignoresIsolation() && !old.ignoresIsolation() {
-		svc.raise(m.ID, s, "isolation-lost", "", 1,
+		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated, and keeps reporting without an answer to that order", "应被隔离，但持续上报却不回应隔离指令")
 	}
-	for _, gap := range s.Gaps {
-		u, before := d.updates[gap.Update], old.gap(gap.Update)
-		if u != nil && len(gap.Ports) > 0 && parseSeverity(u.Severity) >= vuln.High &&
-			(before == nil || len(before.Ports) == 0) {
-			svc.raise(m.ID, s, "weakness-in-use", u.Name, 2,
-				fmt.Sprintf("%s older than %s serves port %d", u.Name, u.TargetVersion, gap.Ports[0].Number),
-				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", u.TargetVersion, u.Name, gap.Ports[0].Number))
+	// Raise an alert if software that lacks an update of high severity has begun to listen on a port.
+	for _, missing := range s.MissingUpdates {
+		update, wasMissing := hostPolicy.updates[missing.Update], old.missingUpdate(missing.Update)
+		wasListening := wasMissing != nil && len(wasMissing.Ports) > 0
+		startedListening := len(missing.Ports) > 0 && !wasListening
+		if update != nil && startedListening && parseSeverity(update.Severity) >= vuln.High {
+			svc.raise(host.ID, s, "weakness-in-use", update.Name, severityVulnerablePort,
+				fmt.Sprintf("%s older than %s serves port %d", update.Name, update.TargetVersion,
+					missing.Ports[0].Number),
+				fmt.Sprintf("低于 %s 的 %s 正在端口 %d 上提供服务", update.TargetVersion, update.Name, missing.Ports[0].Number))
 		}
 	}
 }
 
 // processFindings evaluates the findings in the report or, if it has none, re-evaluates the stored ones.
 func (svc *Service) processFindings(
-	ctx context.Context, d *policy, m *Member, s *Status, r *protocol.Report, from netip.Addr,
+	ctx context.Context, hostPolicy *policy, host *Member, s *Status, r *protocol.Report, from netip.Addr,
 ) (err error) {
 	found := r.Findings
 	if found != nil {
-		s.FindingsDigest, err = r.Digest, svc.findings.Put(m.ID, found)
+		err = svc.findings.Put(host.ID, found)
+		s.FindingsDigest = r.Digest
 	} else if s.FindingsDigest != "" {
-		found, _, err = svc.findings.Get(svc.cfg.Site, m.ID)
+		found, _, err = svc.findings.Get(svc.cfg.Site, host.ID)
 	}
 	if err != nil || found == nil {
 		s.FindingsDigest = "" // the host will resend them at its next check-in
 		return err
 	}
 	s.Address = ""
-	if slices.Contains(found.Inventory.Addresses, s.From) {
-		s.Address = s.From
+	if slices.Contains(found.Inventory.Addresses, s.RemoteAddress) {
+		s.Address = s.RemoteAddress
 	}
-	s.EvaluatedRevision, s.verdict = d.revision, d.evaluate(found, s.Condition.Allows)
+	s.evaluation = hostPolicy.evaluate(found, s.Condition.Allows)
+	s.EvaluatedRevision = hostPolicy.revision
 
-	survey := d.buildSurvey(m.ID, s, found)
+	survey := hostPolicy.buildSurvey(host.ID, s, found)
+	// Pass the findings on to the vulnerability list and the asset inventory, unless they are unchanged.
 	digest := protocol.Digest([]any{survey, s.Ports})
 	if digest == s.SurveyDigest {
 		return nil
@@ -162,23 +192,24 @@ func (svc *Service) processFindings(
 		err = svc.cfg.AddSurvey(ctx, survey)
 	}
 	if err == nil && svc.cfg.AddSightings != nil && s.Address != "" {
-		err = svc.cfg.AddSightings(buildSighting(m.ID, from, &found.Inventory))
+		err = svc.cfg.AddSightings(buildSighting(host.ID, from, &found.Inventory))
 	}
 	if err != nil { // the host must still get its orders
 		svc.cfg.Logger.Warn("a host's findings were not forwarded; will retry when they change",
-			"host", m.ID, "error", err)
+			"host", host.ID, "error", err)
 	} else {
 		s.SurveyDigest = digest
 	}
 	return nil
 }
 
-// processChanges stores the file changes in a report, and raises an alert for those that no package explains.
-func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now time.Time) error {
+// processChanges stores the file changes in a report. A change is explained if it is due to a software package, which
+// c.Package then names. processChanges raises an alert for the unexplained changes.
+func (svc *Service) processChanges(host *Member, s *Status, r *protocol.Report, now time.Time) error {
 	if len(r.Changes) == 0 {
 		return nil
 	}
-	stored, _, err := svc.changes.Get(svc.cfg.Site, m.ID)
+	stored, _, err := svc.fileChanges.Get(svc.cfg.Site, host.ID)
 	if err != nil {
 		return err
 	}
@@ -186,7 +217,7 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 	for _, c := range r.Changes {
 		c.At = c.At.UTC()
 		// Replace an implausible time from the host's clock.
-		if c.At.After(now.Add(day)) || c.At.Before(m.Enrolled.Add(-day)) {
+		if c.At.After(now.Add(day)) || c.At.Before(host.Enrolled.Add(-day)) {
 			c.At = now.UTC()
 		}
 		if slices.Contains(stored, c) { // resent because the host missed the acknowledgement
@@ -197,21 +228,25 @@ func (svc *Service) processChanges(m *Member, s *Status, r *protocol.Report, now
 			unexplained = append(unexplained, c)
 		}
 	}
-	// drop explained changes first, so that a large upgrade cannot displace unexplained ones
+	// Drop the oldest explained change first, so that a large upgrade cannot displace unexplained ones. If there is
+	// none, drop the oldest change.
 	for len(stored) > maxStoredChanges {
 		i := max(0, slices.IndexFunc(stored, func(c integrity.Change) bool { return c.Package != "" }))
 		stored = slices.Delete(stored, i, i+1)
 	}
-	if err := svc.changes.Put(m.ID, stored); err != nil || len(unexplained) == 0 {
+	if err := svc.fileChanges.Put(host.ID, stored); err != nil || len(unexplained) == 0 {
 		return err
 	}
 	// OmittedChanges counts further changes that the host did not list in the report.
-	count, text := len(unexplained)+
-		int(r.OmittedChanges), fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
+	count := len(unexplained) + int(r.OmittedChanges)
+	text := fmt.Sprintf("%s has changed (%s)", unexplained[0].Path, unexplained[0].What)
 	if count > 1 {
 		text += fmt.Sprintf(", and %d more", count-1)
 	}
-	s.Changes = max(s.Changes, m.Reviewed) + count
-	svc.raise(m.ID, s, "file-changed", "", 2, text, fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
+	// host.Reviewed is the number of changes that a user has accepted, and only the excess of s.Changes over it shows
+	// as unreviewed. Start from at least that number, so that the new changes are all in the excess.
+	s.Changes = max(s.Changes, host.Reviewed) + count
+	svc.raise(host.ID, s, "file-changed", "", severityFileChanged, text,
+		fmt.Sprintf("%d 处文件改动，如 %s", count, unexplained[0].Path))
 	return nil
 }

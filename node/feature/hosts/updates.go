@@ -20,20 +20,27 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// States of an update.
+// States of an update. An update in the state Halted is no longer sent, because it failed or a user stopped it.
 const (
-	Announced = "announced" // hosts are evaluated against it, but it is not sent
-	Trial     = "trial"     // sent to Update.TrialHosts only
-	General   = "general"   // sent to all hosts
-	Halted    = "halted"
+	Announced     = "announced" // hosts that lack it are listed, but it is not sent
+	Trial         = "trial"     // sent to Update.TrialHosts only
+	ReleasedToAll = "general"   // sent to all hosts
+	Halted        = "halted"
 )
 
 const (
-	trialHostCount    = 2
-	minFailuresToHalt = 3 // halting also needs a tenth of all results, so one lying host cannot do it
+	trialHostCount = 2
+	// minFailuresToHalt is the number of failed hosts that it takes to halt an update that is released to all hosts, so
+	// that one lying host cannot halt it. The failures must also be at least a tenth of all results.
+	minFailuresToHalt = 3
 )
 
-// Notice is the description of an update that a user enters.
+// Notice is the description of an update that a user enters. An update is either a patch, which is a .deb or .rpm
+// package, or a library, which is a file of malware signatures such as daily.cvd.
+//
+// Name is the name of the package or of the library's file, and TargetVersion is the version that the update installs.
+// If System or Arch is set, the update applies only to hosts with that operating system, or to packages of that
+// architecture. Fixes lists the IDs of the vulnerabilities that the update fixes.
 type Notice struct {
 	Kind          string   `json:"kind" enum:"patch,library"`
 	Name          string   `json:"name" maxLength:"64" doc:"of the package, or of the library's file"`
@@ -45,7 +52,9 @@ type Notice struct {
 	Note          string   `json:"note,omitempty" maxLength:"500"`
 }
 
-// Update is a patch or a signature library that the site has announced.
+// Update is a patch or a signature library that the site has announced. File is zero if the update was announced
+// without a file, in which case it cannot be pushed to hosts. HaltReason says why the roll-out was halted
+// automatically.
 type Update struct {
 	docstore.Head
 	Notice
@@ -62,14 +71,17 @@ type Update struct {
 	Soak time.Duration `json:"soak_ns,omitempty" doc:"how long those must be well with it"`
 }
 
+// orderID returns the ID of the order, the command that tells a host to install the update, for the current attempt.
 func (u *Update) orderID() string     { return u.ID + "/" + strconv.Itoa(u.Attempt) }
 func (u *Update) auditObject() string { return u.Kind + " " + u.Name + " " + u.TargetVersion }
 
 func (u *Update) isReleasedTo(host string) bool {
 	_, isTrialHost := u.TrialHosts[host]
-	return u.State == General || u.State == Trial && isTrialHost
+	return u.State == ReleasedToAll || (u.State == Trial && isTrialHost)
 }
 
+// isTrialHost reports whether a host takes part in the trial of any update. A policy is a snapshot of the enrolled
+// hosts, the announced updates and the configuration checks.
 func (po *policy) isTrialHost(host string) bool {
 	for _, u := range po.updates {
 		if u.State == Trial && u.isReleasedTo(host) {
@@ -85,7 +97,7 @@ type updateState int
 const (
 	notAffected updateState = iota
 	pending
-	declined
+	declined // the host does not allow this kind of update
 	done
 	failed
 )
@@ -93,14 +105,17 @@ const (
 // stateOn returns the update's state on a host. It trusts the inventory over the reported outcome: a host that reports
 // success but still has the old version has failed.
 func (u *Update) stateOn(s *Status) updateState {
-	gap := s.gap(u.ID)
+	// missing is nil unless the host needs the update. NeedsRestart means that the update is installed, but running
+	// programs still use the old code. outcome is nil until the host has reported the result of the order.
+	missing := s.missingUpdate(u.ID)
 	outcome := s.outcome(u.orderID())
-	switch lacks := gap != nil && !gap.NeedsRestart; {
-	case outcome != nil && (lacks || outcome.Error != ""):
+	hasOldVersion := missing != nil && !missing.NeedsRestart
+	switch {
+	case outcome != nil && (hasOldVersion || outcome.Error != ""):
 		return failed
 	case outcome != nil:
 		return done
-	case !lacks:
+	case !hasOldVersion:
 		return notAffected
 	case !slices.Contains(s.Condition.Allows, u.Kind):
 		return declined
@@ -108,16 +123,19 @@ func (u *Update) stateOn(s *Status) updateState {
 	return pending
 }
 
+// failure returns the reason why the update failed on a host.
 func (u *Update) failure(s *Status) string {
 	return cmp.Or(s.outcome(u.orderID()).Error, "it has answered that all went well, and does not have the new version")
 }
 
-// Announce registers an update. If file is nil, hosts are only evaluated against it. A library replaces its older
-// versions.
+// Announce registers an update. If file is nil, the update cannot be pushed, and serves only to list the hosts that
+// lack it. A library replaces its older versions.
 func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Update, error) {
+	knownKind := n.Kind == protocol.DoPatch || n.Kind == protocol.DoLibrary
 	switch {
-	case n.Kind != protocol.DoPatch && n.Kind != protocol.DoLibrary || parseSeverity(n.Severity) < vuln.Low:
+	case !knownKind || parseSeverity(n.Severity) < vuln.Low:
 		return nil, docstore.Invalidf("an update is a patch or a library, of low, medium, high or critical severity")
+	// The second argument of isSimpleName lists the punctuation that is allowed.
 	case !isSimpleName(n.Name, ".-_+") || !isSimpleName(n.TargetVersion, ".-_+:~^") ||
 		slices.ContainsFunc(n.Fixes, func(id string) bool { return !isSimpleName(id, "-:") }):
 		return nil, docstore.Invalidf(
@@ -133,9 +151,11 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 	}
 	if file != nil {
 		content := bufio.NewReader(file)
-		head, _ := content.Peek(32) // a file may be shorter
-		u.Format = software.FormatOf(head)
-		if len(head) == 0 || n.Kind == protocol.DoPatch && u.Format == "" {
+		// The first bytes identify the package format. The error is ignored, because a file may be shorter.
+		magic, _ := content.Peek(32)
+		u.Format = software.FormatOf(magic)
+		unknownPatchFormat := n.Kind == protocol.DoPatch && u.Format == ""
+		if len(magic) == 0 || unknownPatchFormat {
 			return nil, docstore.Invalidf("the file is empty or, for a patch, neither a .deb nor an .rpm")
 		}
 		u.File, err = svc.cfg.Blobs.Put(content)
@@ -150,11 +170,11 @@ func (svc *Service) Announce(ctx context.Context, n Notice, file io.Reader) (*Up
 		if old.Kind != n.Kind || old.Name != n.Name || old.System != n.System || old.Arch != n.Arch {
 			continue
 		}
-		switch order := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
-		case order > 0 && n.Kind == protocol.DoLibrary:
+		switch comparison := software.Deb.Compare(old.TargetVersion, n.TargetVersion); {
+		case comparison > 0 && n.Kind == protocol.DoLibrary:
 			return nil, docstore.Invalidf("%s is announced at version %s, and libraries cannot be downgraded", n.Name,
 				old.TargetVersion)
-		case order == 0 || n.Kind == protocol.DoLibrary:
+		case comparison == 0 || n.Kind == protocol.DoLibrary:
 			changes = append(changes, svc.updates.Remove(old))
 		}
 	}
@@ -186,12 +206,13 @@ func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []strin
 	}
 	// The named hosts must all qualify. After them, fill up from all members in name order.
 	for i, host := range slices.Concat(namedTrialHosts, slices.Sorted(maps.Keys(members))) {
-		if i >= len(namedTrialHosts) && len(u.TrialHosts) >= trialHostCount {
+		named := i < len(namedTrialHosts)
+		if !named && len(u.TrialHosts) >= trialHostCount {
 			break
 		}
 		if m := members[host]; m != nil && svc.canBeTrialHost(&u, m) {
 			u.TrialHosts[host] = append([]uint16{}, svc.statusOf(m).Ports...)
-		} else if i < len(namedTrialHosts) {
+		} else if named {
 			return docstore.Invalidf(
 				"%.64q cannot be among the first hosts: it must be online, lack the update and allow it", host)
 		}
@@ -202,19 +223,20 @@ func (svc *Service) Push(ctx context.Context, id string, namedTrialHosts []strin
 	return svc.cfg.Docs.Commit(ctx, u.auditObject(), "push "+u.File.String(), svc.updates.Put(&u))
 }
 
-// canBeTrialHost reports whether a host is online, allows the update and needs it. It checks the stored findings rather
-// than the status, because the host may not have checked in since the announcement.
+// canBeTrialHost reports whether a host is online, allows the update and needs it. It decides the need from the host's
+// last stored inventory. The host's status may not reflect the update yet, because the host may not have checked in
+// since the announcement.
 func (svc *Service) canBeTrialHost(u *Update, m *Member) bool {
 	s := svc.statusOf(m)
 	if m.RevokeReason != "" || s.isSilent() || !slices.Contains(s.Condition.Allows, u.Kind) {
 		return false
 	}
-	found, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
+	findings, ok, _ := svc.findings.Get(svc.cfg.Site, m.ID)
 	if !ok {
 		return false
 	}
-	gap := u.gapIn(found, s.Condition.Allows)
-	return gap != nil && !gap.NeedsRestart
+	missing := u.missingOn(findings, s.Condition.Allows)
+	return missing != nil && !missing.NeedsRestart
 }
 
 // Halt stops sending an update to hosts. Push restarts the roll-out.
@@ -253,22 +275,26 @@ func (svc *Service) advanceRollouts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	counted := svc.progressByUpdate(members, updates)
+	progress := svc.progressByUpdate(members, updates)
 	for _, u := range updates {
 		var failure *Failure
 		var passed bool
-		switch p := counted[u.ID]; {
+		switch p := progress[u.ID]; {
 		case u.State == Trial:
 			passed, failure = svc.checkTrial(u, members)
-		case u.State == General && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
+		// Too many hosts have failed. The first of them is named as the reason.
+		case u.State == ReleasedToAll && p.Failed >= max(minFailuresToHalt, (p.Done+p.Failed)/10):
 			failure = &p.Failures[0]
 		}
 		if failure != nil {
-			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, 3,
+			const severity = 3 // 1 is the highest
+			// The status is empty, so the alert has no host address. "update-halted" is the alert's rule, u.Name is its
+			// subject, and the last two arguments are its text in English and Chinese.
+			svc.raise(failure.Host, &Status{}, "update-halted", u.Name, severity,
 				u.auditObject()+" is halted: "+failure.Error, u.Name+" "+u.TargetVersion+" 的下发因该主机异常而停止")
 			err = errors.Join(err, svc.setUpdateState(ctx, *u, Halted, failure.Host+": "+failure.Error))
 		} else if passed {
-			err = errors.Join(err, svc.setUpdateState(ctx, *u, General, ""))
+			err = errors.Join(err, svc.setUpdateState(ctx, *u, ReleasedToAll, ""))
 		}
 	}
 	return err
@@ -289,9 +315,11 @@ func (svc *Service) checkTrial(u *Update, members map[string]*Member) (passed bo
 			return false, &Failure{host, u.failure(s)}
 		case s.isSilent():
 			return false, &Failure{host, "it has fallen silent"}
-		case state != done || s.Seen.Sub(s.outcome(u.orderID()).At) < u.Soak:
+		// Keep waiting until the host has installed the update and has checked in a full soak time later.
+		case state != done || s.LastSeen.Sub(s.outcome(u.orderID()).At) < u.Soak:
 			passed = false
 		default:
+			// The soak time is over. The host must still serve every port that it served before the update.
 			if i := slices.IndexFunc(ports, func(p uint16) bool { return !slices.Contains(s.Ports, p) }); i >= 0 {
 				return false, &Failure{host, fmt.Sprintf("it no longer serves port %d", ports[i])}
 			}

@@ -8,65 +8,72 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// These are the roles of approvals that no plan names. They have no holders, so any other staff member can give the
-// approval. The variables are read-only.
+// An order is a request to block or isolate an address on one device. It may have to wait for approvals, each from a
+// named role. Most of these roles come from the site's emergency plan, but the two below are built in. They are not
+// assigned to anyone, so any staff member other than the requester can give the approval. The variables are read-only.
 var (
 	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
 )
 
-// operator is the account name of calls over the local socket. Two-person approval exempts them everywhere.
+// operator is the account name of calls over the node's local socket. Such calls never need two-person approval.
 const operator = "(operator)"
 
-// manualRule returns the plan's rule for manual orders of this kind on this device, or nil.
+// manualRule returns the rule of the emergency plan that limits manual orders with o's action on o's device, or nil.
+// Linkage is the plan's list of response rules. A rule's field Do and an order's field Action both name the action:
+// block or isolate.
 func (s *Service) manualRule(o *Order) *plan.Act {
 	rules := s.cfg.Plan().Linkage
-	if i := slices.IndexFunc(rules, func(a plan.Act) bool {
-		return a.ByHand && a.Do == o.Act && a.AppliesTo(o.Device)
-	}); i >= 0 {
-		return &rules[i]
+	for i := range rules {
+		if rule := &rules[i]; rule.ByHand && rule.Do == o.Action && rule.AppliesTo(o.Device) {
+			return rule
+		}
 	}
 	return nil
 }
 
-// requireApproval makes a new order also wait for the approval of a role.
+// requireApproval makes a new order also wait for the approval of a role, and updates the order's state. A dry run
+// needs no approval.
 func (o *Order) requireApproval(role cases.Word) {
 	if !o.DryRun && !slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Role.EN == role.EN }) {
 		o.Approvals = append(o.Approvals, Approval{Role: role})
-		o.advance()
+		o.updateApprovalState()
 	}
 }
 
-// requireSecondApprover prevents one person from bypassing the two-person approval of `host isolate` through an agent
-// device.
+// requireSecondApprover makes an order wait for a second person if its device acts through host agents and the site
+// requires two-person approval. The command `host isolate` needs that approval, and one person could otherwise bypass
+// it by ordering the same isolation through such a device.
 func (s *Service) requireSecondApprover(o *Order) error {
-	// an order cannot be approved by its requester, so any approval is a second person's
+	// An order cannot be approved by its requester, so any approval that it already needs is that of a second person.
 	if len(o.Approvals) > 0 || o.By.Name == operator || !s.cfg.NeedsTwoPersons() {
 		return nil
 	}
-	v, err := s.devices.Get(o.Device)
+	device, err := s.devices.Get(o.Device)
 	if err != nil {
 		return err
 	}
-	device, err := s.driverOf(v)
+	deviceDriver, err := s.driverOf(device)
 	if err != nil {
 		return err
 	}
-	if device.UsesAgents() {
+	if deviceDriver.UsesAgents() {
 		o.requireApproval(secondApprover)
 	}
 	return nil
 }
 
-// restrict adds the approvals and limits that their cause requires to the orders of a rule or a step. A person
-// completes a step, so a step is restricted like a manual order.
-func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orders []*Order) error {
-	unconfirmed := f.needsConfirmation(ctx, act, c)
+// applyRestrictions adds approvals and duration limits to new orders. trigger is the rule of the emergency plan that
+// created them. Their cause c is either an alert that matched that rule, or a completed step of an incident's
+// procedure. A step is completed by a person, so its orders get the same restrictions as manual orders.
+func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
+	unconfirmed := f.needsConfirmation(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
 			o.requireApproval(logConfirmer)
 		}
-		// A cause without a case is an alert, not a step.
+		// The remaining restrictions apply only to steps. c.Case names the incident of a step, and is empty for an
+		// alert.
 		if c.Case == "" {
 			continue
 		}
@@ -75,7 +82,8 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 			for _, role := range rule.Approve {
 				o.requireApproval(cases.Word(role))
 			}
-			o.advance()
+			// Recompute the order's end from its new duration, even if no approval was added.
+			o.updateApprovalState()
 		}
 		if err := f.requireSecondApprover(o); err != nil {
 			return err
@@ -84,36 +92,44 @@ func (f *planFollower) restrict(ctx context.Context, act plan.Act, c cause, orde
 	return nil
 }
 
-// needsConfirmation reports whether a person must confirm an alert before a rule without approvals acts on it. Anyone
-// who can send a log line can put any address in it. Unless the rule says otherwise, only the site's own addresses need
-// confirmation.
-func (f *planFollower) needsConfirmation(ctx context.Context, a plan.Act, c cause) bool {
-	if c.group == nil || len(a.Approve) > 0 || a.Logs == plan.TrustLogs {
+// needsConfirmation reports whether a person must confirm an alert before the rule acts on it. Alerts from logs are not
+// trusted, because anyone who can send a log line can put any address in it.
+//
+// By default, such an alert needs confirmation only if the address to act on is inside the site's own networks. The
+// rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule with approvers of its
+// own needs no confirmation. Neither does a procedure step, for which c.group, the alert group, is nil.
+func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
+	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
 	}
-	return (a.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())) && f.cfg.FromLogs(ctx, c.group)
+	confirmIfFromLogs := rule.Logs == plan.ConfirmLogs || f.cfg.Inside(parsePrefix(c.Target).Addr())
+	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
 }
 
-// isUnconfirmed reports whether an order is based on logs alone and still awaits a decision.
+// isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs, and has not been
+// lifted (cancelled).
 func (o *Order) isUnconfirmed() bool {
 	next := o.nextApproval()
 	return next != nil && next.Role == logConfirmer && o.Lifted == nil
 }
 
-// hasOrder reports whether one of the given orders already covers a cause. An unconfirmed order does not cover an alert
-// from packets, because a forged log line would then protect its address for a day.
-func (f *planFollower) hasOrder(ctx context.Context, a plan.Act, c cause, given []*Order) bool {
-	if slices.ContainsFunc(given, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
+// hasCoveringOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
+//
+// An unconfirmed order does not suffice for an alert from captured packets, because it blocks nothing and can wait for
+// a day. If it did suffice, an attacker could avoid being blocked by forging a log line with their own address.
+func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c cause, existing []*Order) bool {
+	if slices.ContainsFunc(existing, func(o *Order) bool { return c.isCoveredBy(o) && !o.isUnconfirmed() }) {
 		return true
 	}
-	return slices.ContainsFunc(given, c.isCoveredBy) && f.needsConfirmation(ctx, a, c)
+	// Only unconfirmed orders can still cover the cause. They suffice only if a new order would need confirmation too.
+	return slices.ContainsFunc(existing, c.isCoveredBy) && f.needsConfirmation(ctx, rule, c)
 }
 
-// countHeld counts the new orders that wait for an approval that no plan names.
-func (s *Service) countHeld(orders []*Order) {
+// countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the two built-in roles.
+func (s *Service) countExtraApprovals(orders []*Order) {
 	for _, o := range orders {
 		if next := o.nextApproval(); next != nil && (next.Role == logConfirmer || next.Role == secondApprover) {
-			s.Held.Add(1)
+			s.HeldOrders.Add(1)
 		}
 	}
 }

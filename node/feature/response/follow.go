@@ -20,19 +20,22 @@ const (
 	groupsMax   = 10_000
 )
 
-// planFollower gives the orders (to block or isolate an address on a device) that the site's emergency plan requires.
-// It reads its earlier orders from the ledger, so any leader can take over.
+// planFollower applies the response rules of the site's emergency plan. A response rule (plan.Act) is triggered by an
+// alert or by a completed step of an incident's procedure. It results in orders, each of which tells a device to block
+// or isolate an address (Order.Target). The planFollower reads its earlier orders from the ledger, so any leader can
+// take over.
 type planFollower struct {
 	*Service
 	lastAlert       string
 	nextListAt      time.Time            // alerts are not listed again before this time
-	incidentChanged map[string]time.Time // last change of each open incident when it was last followed
+	incidentChanged map[string]time.Time // for each open incident, the time of its last change that has been processed
 	lastLimitAlert  map[string]time.Time // time of the last limit alert, by rule
 }
 
 func systemCaller() cases.Caller { return cases.Caller{Staff: true} }
 
-// cause is the alert or step that triggers a rule.
+// cause is an alert, or a completed step of an incident's procedure, that triggers a response rule. Its Order is the
+// template for the resulting orders.
 type cause struct {
 	Order
 	at    time.Time
@@ -42,12 +45,15 @@ type cause struct {
 // followAlerts applies the plan's alert rules to this site's recent alert groups. The scope suffix "!" excludes the
 // sites below.
 func (f *planFollower) followAlerts(ctx context.Context) error {
-	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), Whom selects the
-	// attacker or the target, For is the duration, and Most is the maximum number of addresses per hour.
-	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(a plan.Act) bool { return a.Alert == nil })
-	last, err := f.cfg.LastAlert()
+	// Linkage holds the plan's response rules. In a rule, Do is the action (block or isolate), and For is its duration.
+	// Whom selects the attacker or the attacked host (plan.Target). Most is the maximum number of addresses per hour.
+	// Keep only the rules that alerts trigger.
+	rules := slices.DeleteFunc(slices.Clone(f.cfg.Plan().Linkage), func(rule plan.Act) bool {
+		return rule.Alert == nil
+	})
+	latestAlert, err := f.cfg.LastAlert()
 	// There is nothing to do without rules, without a new alert, or too soon after the last listing.
-	if err != nil || len(rules) == 0 || last == f.lastAlert || time.Now().Before(f.nextListAt) {
+	if err != nil || len(rules) == 0 || latestAlert == f.lastAlert || time.Now().Before(f.nextListAt) {
 		return err
 	}
 	f.nextListAt = time.Now().Add(pollInterval)
@@ -56,33 +62,36 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 		From:  time.Now().Add(-maxAlertAge),
 		Limit: groupsMax,
 	})
-	for _, a := range rules {
+	for _, rule := range rules {
 		var causes []cause
 		for _, g := range slices.Backward(list.Groups) {
-			target := targetOf(a, &g)
-			// A group triggers the rule if it is neither a false positive nor done, matches the rule, and yields an
-			// address that the rule may act on.
-			if target != "" && g.State != triage.StateFalsePositive && g.State != triage.StateDone &&
-				a.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.isAllowedTarget(a, target) {
+			address := addressForGroup(rule, &g)
+			if address == "" || g.State == triage.StateFalsePositive || g.State == triage.StateDone {
+				continue
+			}
+			if rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) && f.mayActOn(rule, address) {
 				causes = append(causes, cause{
-					Order{Target: target, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
-					cmp.Or(g.Received, g.Last),
-					&g,
+					Order: Order{Target: address, Group: string(g.ID), Reason: cmp.Or(g.TitleZH, g.Msg)},
+					at:    cmp.Or(g.Received, g.Last),
+					group: &g,
 				})
 			}
 		}
-		err = errors.Join(err, f.fire(ctx, a, causes))
+		err = errors.Join(err, f.issueOrders(ctx, rule, causes))
 	}
 	if err == nil {
-		f.lastAlert = last
+		f.lastAlert = latestAlert
 	}
 	return err
 }
 
-// targetOf returns the address that a rule applies to: the attacker for a block, and the victim for an isolation. A
-// rule that names the opposite side, such as "isolate the source", means that end of the packets. The site's own victim
-// is never blocked.
-func targetOf(rule plan.Act, g *triage.Group) string {
+// addressForGroup returns the address that a rule acts on for an alert group, or "" if there is none.
+//
+// The usual rules, "block the attacker" and "isolate the target", select the attacker and the victim. The other two
+// combinations go by the direction of the packets, regardless of who attacks. "Isolate the attacker" selects their
+// source (g.Source), and "block the target" selects their destination (g.Target). That destination is not blocked if it
+// is a victim inside the site's own networks.
+func addressForGroup(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
 	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
@@ -97,17 +106,18 @@ func targetOf(rule plan.Act, g *triage.Group) string {
 	return g.Target
 }
 
-// isAllowedTarget reports whether a rule may act on an address. A block applies to the site's own addresses only if the
-// rule allows it, and an isolation applies only to them.
-func (f *planFollower) isAllowedTarget(a plan.Act, target string) bool {
-	inside := f.cfg.Inside(parsePrefix(target).Addr())
-	if a.Do == plan.Isolate {
+// mayActOn reports whether a rule may act on an address. An isolation applies only to the site's own addresses. A block
+// applies to all outside addresses, and to the site's own only if the rule sets Inside.
+func (f *planFollower) mayActOn(rule plan.Act, address string) bool {
+	inside := f.cfg.Inside(parsePrefix(address).Addr())
+	if rule.Do == plan.Isolate {
 		return inside
 	}
-	return !inside || a.Inside
+	return !inside || rule.Inside
 }
 
-// followIncidents lifts the orders of incidents that have closed, and follows each open incident that has changed.
+// followIncidents lifts the orders of incidents that have closed, and calls followIncident for each open incident that
+// has changed.
 func (f *planFollower) followIncidents(ctx context.Context) error {
 	open := map[string]time.Time{}
 	if err := f.cfg.Incidents.Each(ctx, systemCaller(), cases.Filter{
@@ -120,14 +130,18 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	err := f.liftAll(ctx, "事件已结束", func(o *Order) bool { _, isOpen := open[o.Case]; return o.Case != "" && !isOpen })
+	const incidentEnded = "事件已结束"
+	err := f.liftAll(ctx, incidentEnded, func(o *Order) bool {
+		_, isOpen := open[o.Case]
+		return o.Case != "" && !isOpen
+	})
 	for number, changed := range open {
 		if f.incidentChanged[number].Equal(changed) {
 			continue
 		}
 		if orderErr := f.followIncident(ctx, number); orderErr != nil {
 			err = errors.Join(err, orderErr)
-			// Leave it out of f.changed, so that it is tried again.
+			// Leave the incident out of f.incidentChanged, so that it is tried again.
 			delete(open, number)
 		}
 	}
@@ -135,50 +149,54 @@ func (f *planFollower) followIncidents(ctx context.Context) error {
 	return err
 }
 
-// followIncident acts on the completed steps of an incident. The case has already checked who may complete which step,
-// and when.
+// followIncident applies the response rules of an incident's completed steps. It checks no permissions, because package
+// cases has already checked who may complete which step, and when.
 func (f *planFollower) followIncident(ctx context.Context, number string) error {
-	v, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
-	for _, step := range v.Tasks {
-		a := step.ResponseAction
+	incident, err := f.cfg.Incidents.View(ctx, systemCaller(), number)
+	for _, step := range incident.Tasks {
+		rule := step.ResponseAction
+		if rule == nil || step.Done.IsZero() {
+			continue // the step has no response rule, or is not completed yet
+		}
 		switch {
-		// The step has no response action, or is not completed yet.
-		case a == nil || step.Done.IsZero():
-		case a.Until > 0 && !v.Tasks[a.Until-1].Done.IsZero():
-			// Until is the 1-based number of the step that ends the action. Steps come first among the tasks.
-			err = errors.Join(err, f.liftAll(ctx, v.Tasks[a.Until-1].Description.ZH, func(o *Order) bool {
-				return o.Case == number && o.Rule == a.ID
-			}))
-		// The action's duration, counted from the completion of the step, has not passed yet.
-		case time.Since(step.Done) < a.For:
+		// A rule may name a later step that ends it. Once that step is completed, lift the rule's orders. Until is the
+		// 1-based number of the step. It also indexes Tasks, because the steps come first in that list.
+		case rule.Until > 0 && !incident.Tasks[rule.Until-1].Done.IsZero():
+			endingStep := incident.Tasks[rule.Until-1]
+			fromThisAction := func(o *Order) bool { return o.Case == number && o.Rule == rule.ID }
+			err = errors.Join(err, f.liftAll(ctx, endingStep.Description.ZH, fromThisAction))
+		// The rule's duration, counted from the completion of the step, has not passed yet.
+		case time.Since(step.Done) < rule.For:
 			var causes []cause
-			for _, target := range f.targets(*a, &v) {
+			for _, address := range f.addressesForStep(*rule, &incident) {
 				causes = append(causes, cause{
-					Order{Target: target, Case: number, Reason: step.Description.ZH, By: step.Who}, step.Done, nil,
+					Order: Order{Target: address, Case: number, Reason: step.Description.ZH, By: step.Who},
+					at:    step.Done,
 				})
 			}
-			err = errors.Join(err, f.fire(ctx, *a, causes))
+			err = errors.Join(err, f.issueOrders(ctx, *rule, causes))
 		}
 	}
 	return err
 }
 
-// targets returns the addresses that a step acts on: the incident's own address, or else the sources on its attack
-// path.
-func (f *planFollower) targets(a plan.Act, v *cases.View) (list []string) {
-	if a.Whom == plan.Target {
-		return []string{v.Address}
+// addressesForStep returns the addresses that a step's rule acts on. If the rule selects the attacked host, that is the
+// incident's own address. Otherwise they are the sources on the incident's attack path.
+func (f *planFollower) addressesForStep(rule plan.Act, incident *cases.View) (list []string) {
+	if rule.Whom == plan.Target {
+		return []string{incident.Address}
 	}
-	for _, hop := range v.Path {
-		if hop.Source != v.Address && f.isAllowedTarget(a, hop.Source) {
+	for _, hop := range incident.Path {
+		if hop.Source != incident.Address && f.mayActOn(rule, hop.Source) {
 			list = append(list, hop.Source)
 		}
 	}
 	return list
 }
 
+// liftAll ends the matching open orders early. It skips those that have expired or were already lifted (mustEnd).
 func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !f.isDue(o) && matches(o) })
+	open, err := f.openOrders(func(o *Order) bool { return !f.mustEnd(o) && matches(o) })
 	for _, o := range open {
 		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
 		err = errors.Join(err, orderErr)
@@ -186,47 +204,51 @@ func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(
 	return err
 }
 
-// fire gives a rule's orders. A step acts only once per address. An alert acts again only after the full duration of
-// the last order, so that an order that a person lifted or declined does not return with the next packet.
-func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) error {
+// issueOrders issues a rule's orders for the given causes. A step causes only one set of orders per address. An alert
+// causes new orders for an address only after the full duration of the last order. This keeps an order that a person
+// lifted or declined from returning with the next packet.
+func (f *planFollower) issueOrders(ctx context.Context, rule plan.Act, causes []cause) error {
 	all, err := f.orders.All()
 	if err != nil {
 		return err
 	}
-	ordersByTarget := map[string][]*Order{}
-	targetsThisHour := map[string]bool{}
+	ordersByAddress := map[string][]*Order{}
+	addressesThisHour := map[string]bool{}
 	for _, o := range all {
 		if o.Rule == rule.ID {
-			ordersByTarget[o.Target] = append(ordersByTarget[o.Target], o)
+			ordersByAddress[o.Target] = append(ordersByAddress[o.Target], o)
 			if time.Since(o.Requested) < time.Hour {
-				targetsThisHour[o.Target] = true
+				addressesThisHour[o.Target] = true
 			}
 		}
 	}
 	for _, c := range causes {
-		target := parsePrefix(c.Target).Addr().String()
-		if f.hasOrder(ctx, rule, c, ordersByTarget[target]) {
+		address := parsePrefix(c.Target).Addr().String()
+		if f.hasCoveringOrder(ctx, rule, c, ordersByAddress[address]) {
 			continue
 		}
 		orders, err := f.draftOrders(ctx, rule, c.Order, c.at)
 		switch {
 		case errors.Is(err, docstore.ErrInvalid): // the address is exempt, or no device applies
 			continue
-		case err == nil && len(targetsThisHour) >= rule.Most && !targetsThisHour[target]:
+		case err == nil && len(addressesThisHour) >= rule.Most && !addressesThisHour[address]:
 			err = fmt.Errorf("%w: the rule has acted on %d addresses within an hour", docstore.ErrFull, rule.Most)
 		case err == nil:
-			if err = f.restrict(ctx, rule, c, orders); err == nil {
+			// restrict adds the approvals and duration limits that the orders need.
+			if err = f.applyRestrictions(ctx, rule, c, orders); err == nil {
 				err = f.commitOrders(ctx, orders)
 			}
 		}
+		// ErrFull means that the rule's hourly limit, or the limit on stored orders, is reached. Raise an alert, and
+		// skip the remaining causes.
 		if errors.Is(err, docstore.ErrFull) {
-			f.alarmLimitReached(rule, err)
+			f.alertLimitReached(rule, err)
 			return nil
 		} else if err != nil {
 			return err
 		}
-		ordersByTarget[target] = orders
-		targetsThisHour[target] = true
+		ordersByAddress[address] = orders
+		addressesThisHour[address] = true
 	}
 	return nil
 }
@@ -235,16 +257,24 @@ func (f *planFollower) fire(ctx context.Context, rule plan.Act, causes []cause) 
 // of the same case does. For an alert, the order must be open, or the alert must date from before the order's end or
 // from within its full duration.
 func (c *cause) isCoveredBy(o *Order) bool {
-	return o.Case == c.Case &&
-		(c.Case != "" || o.isOpen() || !c.at.After(o.Ended) || c.at.Before(o.Requested.Add(o.Duration)))
+	if o.Case != c.Case {
+		return false
+	}
+	if isStep := c.Case != ""; isStep || o.isOpen() {
+		return true
+	}
+	beforeOrderEnded := !c.at.After(o.Ended)
+	withinFullDuration := c.at.Before(o.Requested.Add(o.Duration))
+	return beforeOrderEnded || withinFullDuration
 }
 
-func (f *planFollower) alarmLimitReached(a plan.Act, reason error) {
-	if time.Since(f.lastLimitAlert[a.ID]) >= time.Hour {
-		f.lastLimitAlert[a.ID] = time.Now()
-		f.raiseAlert("held-back", "rule:"+a.ID, notify.Text{
-			ZH: "联动规则达到上限，暂不处置新的地址：" + a.ID,
-			EN: "A rule of linkage has reached its limit: " + a.ID,
+// alertLimitReached raises an alert that a rule has reached a limit, at most once an hour for each rule.
+func (f *planFollower) alertLimitReached(rule plan.Act, reason error) {
+	if time.Since(f.lastLimitAlert[rule.ID]) >= time.Hour {
+		f.lastLimitAlert[rule.ID] = time.Now()
+		f.raiseAlert("held-back", "rule:"+rule.ID, notify.Text{
+			ZH: "联动规则达到上限，暂不处置新的地址：" + rule.ID,
+			EN: "A rule of linkage has reached its limit: " + rule.ID,
 		}, reason.Error())
 	}
 }

@@ -51,7 +51,7 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 				whom := map[string]string{plan.Block: plan.Attacker, plan.Isolate: plan.Target}[c.do]
 				s.withRules(plan.Act{
 					ID:    "r",
-					Alert: &plan.Alerts{Level: 2},
+					Alert: &plan.AlertSelector{Level: 2},
 					Do:    c.do,
 					Whom:  whom,
 					For:   time.Hour,
@@ -66,8 +66,8 @@ func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
 					s.wasTold(1, "notice to ")
 					must(s.Approve(t.Context(), officer, s.reaches("", Waiting).ID))
 				}
-				if s.after(2*time.Second, c.want); (s.Service.Held.Load() == 1) != c.waits {
-					t.Errorf("%d orders were held", s.Service.Held.Load())
+				if s.after(2*time.Second, c.want); (s.Service.HeldOrders.Load() == 1) != c.waits {
+					t.Errorf("%d orders were held", s.Service.HeldOrders.Load())
 				}
 			})
 		})
@@ -78,7 +78,7 @@ func TestAnUnconfirmedOrderProtectsNoAttacker(t *testing.T) {
 	withFirewall(t, func(_ *testing.T, s *site) {
 		s.withRules(plan.Act{
 			ID:    "r",
-			Alert: &plan.Alerts{Level: 2},
+			Alert: &plan.AlertSelector{Level: 2},
 			Do:    plan.Block,
 			Whom:  plan.Attacker,
 			For:   time.Hour,
@@ -130,7 +130,7 @@ func TestAnAgentDeviceNeedsTwoPersonsWhereTheSiteDoes(t *testing.T) {
 		s.reaches("", Waiting)
 
 		must(s.Submit(ctx, cases.Caller{Person: cases.Person{Name: operator}}, Request{
-			Act:      plan.Isolate,
+			Action:   plan.Isolate,
 			Target:   server,
 			Duration: time.Hour,
 		}))
@@ -167,7 +167,8 @@ func TestADeviceEnteredByNameIsNotBlocked(t *testing.T) {
 		refused(t, errors.New(s.reaches(id, Failed).LastError), "within reach")
 
 		for range 2 { // also while the name does not resolve
-			refused(t, second(s.Submit(ctx, officer, Request{Act: plan.Block, Target: attacker, Duration: time.Hour})),
+			refused(t,
+				second(s.Submit(ctx, officer, Request{Action: plan.Block, Target: attacker, Duration: time.Hour})),
 				"within reach")
 			resolves()
 			s.after(2*resolveEvery, "")

@@ -22,7 +22,9 @@ import (
 // State is the progress of an order.
 type State string
 
-// These are the states of an order. The last four are final; Tried is the end of a dry run.
+// These are the states of an order. It normally passes through the first six in turn. Ordered means approved but not
+// yet sent to the device, and Active means in force on the device. The last four states are final. Tried is the end of
+// a dry run.
 const (
 	Waiting  State = "waiting" // for an approval
 	Ordered  State = "ordered"
@@ -35,11 +37,15 @@ const (
 	Tried    State = "tried"
 )
 
-// Order is one action on one device: to block or isolate an address. By is empty if the emergency plan gave the order,
-// and Rule names the plan's rule that applies to it. The API and the audit trail call this feature "linkage".
+// Order is one action on one device, such as a firewall: to block or isolate an address. The API and the audit trail
+// call this feature "linkage".
+//
+// An order comes from the person named in By. If By is empty, it comes from the site's emergency plan, which holds the
+// site's rules for handling incidents. Rule names the plan's rule that applies to the order. Group and Case identify
+// the alert group or the case that caused the order, if any.
 type Order struct {
 	docstore.Head
-	Act      string        `json:"act" enum:"block,isolate"`
+	Action   string        `json:"act" enum:"block,isolate"`
 	Target   string        `json:"target"`
 	Device   string        `json:"device"`
 	Duration time.Duration `json:"for_ns"`
@@ -51,7 +57,8 @@ type Order struct {
 	Group     string       `json:"group,omitempty" doc:"of alerts"`
 	Case      string       `json:"case,omitempty"`
 	Approvals []Approval   `json:"approvals,omitempty"`
-	Lifted    *Lifting     `json:"lifted,omitempty"`
+	// Lifted is set once somebody has asked to end the order early, or has declined it.
+	Lifted *Lifting `json:"lifted,omitempty"`
 
 	State     State     `json:"state" enum:"waiting,ordered,doing,active,undoing,ended,failed,declined,tried"`
 	Requested time.Time `json:"asked"`
@@ -63,11 +70,14 @@ type Order struct {
 	Ended time.Time `json:"ended,omitzero"`
 
 	LastError string `json:"trouble,omitempty"`
-	Warning   string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
+	// Warning explains why the action may not be fully effective.
+	Warning string `json:"warning,omitempty" doc:"why the act may not do all that it should"`
 	// Preexisting means that the device already had an equivalent rule from somebody else, which is never undone.
-	Preexisting bool              `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
-	SavedValues driver.Values     `json:"kept,omitempty" doc:"what undoing needs to know"`
-	Exchanges   []driver.Exchange `json:"said,omitempty"`
+	Preexisting bool `json:"theirs,omitempty" doc:"the device did it already, for somebody else: it is left as it is"`
+	// SavedValues holds the values that the device's driver needs to undo the action.
+	SavedValues driver.Values `json:"kept,omitempty" doc:"what undoing needs to know"`
+	// Exchanges records the requests to the device and its responses.
+	Exchanges []driver.Exchange `json:"said,omitempty"`
 }
 
 // Approval is the approval of one role, given or pending.
@@ -87,16 +97,17 @@ type Lifting struct {
 
 func (o *Order) isOpen() bool { return o.Ended.IsZero() }
 
-// isDue reports whether an order has expired or was lifted. A jump of the system clock does not end an earlier order.
-func (s *Service) isDue(o *Order) bool {
+// mustEnd reports whether an order must end, because it has expired or was lifted. Clock.HasPassed needs the time at
+// which the deadline was set, so that a later jump of the system clock does not make the order expire.
+func (s *Service) mustEnd(o *Order) bool {
 	if o.Lifted != nil {
 		return true
 	}
-	begun := o.Decided
-	if begun.IsZero() {
-		begun = o.Requested
+	deadlineSetAt := o.Decided
+	if deadlineSetAt.IsZero() {
+		deadlineSetAt = o.Requested
 	}
-	return s.cfg.Docs.Clock.HasPassed(begun, o.Until)
+	return s.cfg.Docs.Clock.HasPassed(deadlineSetAt, o.Until)
 }
 
 func (o *Order) end(s State) {
@@ -104,10 +115,10 @@ func (o *Order) end(s State) {
 	o.Ended = time.Now()
 }
 
-func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Act, o.Target, o.Device) }
+func (o *Order) String() string { return fmt.Sprintf("%s %s on %s", o.Action, o.Target, o.Device) }
 
 func (o *Order) stringZH() string {
-	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Act],
+	return fmt.Sprintf("在 %s 上%s %s", o.Device, map[string]string{plan.Block: "封禁", plan.Isolate: "隔离"}[o.Action],
 		o.Target)
 }
 
@@ -122,8 +133,8 @@ func (o *Order) nextApproval() *Approval {
 // approvalTimeout is how long an order waits for its approvals.
 const approvalTimeout = 24 * time.Hour
 
-// advance updates the order's state, and starts its duration once all approvals are given.
-func (o *Order) advance() {
+// updateApprovalState updates the order's state, and starts its duration once all approvals are given.
+func (o *Order) updateApprovalState() {
 	o.State = Waiting
 	o.Until = o.Requested.Add(approvalTimeout)
 	if o.nextApproval() == nil {
@@ -135,8 +146,9 @@ func (o *Order) advance() {
 
 // Request is a person's request to block or isolate an address.
 type Request struct {
-	Act      string        `json:"act" enum:"block,isolate"`
-	Target   string        `json:"target" maxLength:"64" doc:"one address"`
+	Action string `json:"act" enum:"block,isolate"`
+	Target string `json:"target" maxLength:"64" doc:"one address"`
+	// Devices names the devices to use. The default is every device that can carry out the action.
 	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
 	Duration time.Duration `json:"for_ns"`
 	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`
@@ -153,7 +165,7 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 			return nil, err
 		}
 	}
-	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Act, For: r.Duration, On: r.Devices},
+	orders, err := s.draftOrders(ctx, plan.Act{Do: r.Action, For: r.Duration, On: r.Devices},
 		Order{Target: r.Target, Reason: r.Reason, By: who.Person, DryRun: r.DryRun}, time.Now())
 	if err != nil {
 		return nil, err
@@ -165,6 +177,8 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 				return nil, docstore.Invalidf("the plan's rule %s allows %v at most", o.Rule, rule.For)
 			}
 		}
+		// checkAuthorised fails, with ErrInvalid, if the order affects a customer who has not authorised such actions.
+		// requireSecondApprover adds an approval by a second person where the site demands one.
 		if err := cmp.Or(s.checkAuthorised(ctx, o, docstore.ErrInvalid), s.requireSecondApprover(o)); err != nil {
 			return nil, err
 		}
@@ -173,20 +187,22 @@ func (s *Service) Submit(ctx context.Context, who cases.Caller, r Request) ([]*O
 }
 
 // applyRule puts a new order under a rule of the plan. A dry run needs no approval.
-func (o *Order) applyRule(a plan.Act) {
-	o.Rule = a.ID
-	o.DryRun = o.DryRun || a.Dry
+func (o *Order) applyRule(rule plan.Act) {
+	o.Rule = rule.ID
+	o.DryRun = o.DryRun || rule.Dry
 	if !o.DryRun {
-		for _, role := range a.Approve {
+		for _, role := range rule.Approve {
 			o.Approvals = append(o.Approvals, Approval{Role: cases.Word(role)})
 		}
 	}
-	o.advance()
+	o.updateApprovalState()
 }
 
-// draftOrders returns an order for each device that can carry it out and already existed at causedAt.
+// draftOrders returns a copy of template for each device that can carry out the rule's action. The rule gives the
+// action (Do), its duration (For) and the devices (On). causedAt is the time of the request or event that caused the
+// orders. Devices that were added after that time get no order.
 func (s *Service) draftOrders(
-	ctx context.Context, a plan.Act, template Order, causedAt time.Time,
+	ctx context.Context, rule plan.Act, template Order, causedAt time.Time,
 ) (orders []*Order, err error) {
 	target, err := netip.ParseAddr(template.Target)
 	target = target.Unmap()
@@ -200,32 +216,36 @@ func (s *Service) draftOrders(
 	if err != nil {
 		return nil, err
 	}
+	// Never block one of the devices themselves. The empty argument means that no cached host name is resolved again.
 	if name := s.deviceAt(ctx, devices, target, ""); name != "" {
 		return nil, docstore.Invalidf("%s is the device %s, which must stay within reach", target, name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(devices)) {
-		switch device := devices[name]; {
-		// Skip a device that the rule does not name, that lacks the action, that is newer than the cause, or that
-		// exempts the target.
-		case !a.AppliesTo(name) || !slices.Contains(device.Acts, a.Do) || causedAt.Before(device.Since) ||
-			containsAddr(device.Exempt, target):
+		device := devices[name]
+		if !rule.AppliesTo(name) || !slices.Contains(device.Actions, rule.Do) {
+			continue
+		}
+		addedAfterCause := causedAt.Before(device.Since)
+		if addedAfterCause || containsAddr(device.Exempt, target) {
+			continue
+		}
 		// A device blocks any address, but isolates only hosts in its networks, if it lists any.
-		case a.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target):
+		if rule.Do == plan.Block || len(device.Networks) == 0 || containsAddr(device.Networks, target) {
 			o := template
 			o.ID = docstore.NewID()
-			o.Act = a.Do
+			o.Action = rule.Do
 			o.Target = target.String()
 			o.Device = name
-			o.Duration = a.For
-			o.DryRun = o.DryRun || device.Dry
+			o.Duration = rule.For
+			o.DryRun = o.DryRun || device.DryRun
 			o.Requested = time.Now()
-			o.applyRule(a)
+			o.applyRule(rule)
 			orders = append(orders, &o)
 		}
 	}
 	if len(orders) == 0 {
 		return nil, docstore.Invalidf("no device can %s %s: check their actions, networks and allowlists",
-			a.Do, target)
+			rule.Do, target)
 	}
 	return orders, nil
 }
@@ -236,19 +256,21 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	if err != nil {
 		return err
 	}
-	if len(open)+len(orders) > openMax {
+	if len(open)+len(orders) > maxOpenOrders {
 		return fmt.Errorf("%w: %d orders are open; lift some, or issue a block list", docstore.ErrFull, len(open))
 	}
 	var changes []docstore.Change
 	var lines []string
 	for _, o := range orders {
-		changes, lines = append(changes, s.orders.Put(o)), append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
+		changes = append(changes, s.orders.Put(o))
+		lines = append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
 	}
 	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
 		changes...); err != nil {
 		return err
 	}
-	s.countHeld(orders)
+	// Count the orders that wait for an approval beyond those that the plan requires.
+	s.countExtraApprovals(orders)
 	for _, o := range orders {
 		s.notifyApprover(ctx, o)
 	}
@@ -283,7 +305,8 @@ func (s *Service) Order(id string) (*Order, error) { return s.orders.Get(id) }
 // errOrderEnded refuses any change to an order that has ended.
 var errOrderEnded = docstore.Invalidf("the order is over")
 
-// amend changes the newest version of an open order.
+// amend applies change to a copy of the newest version of an open order, and stores the result. If change returns an
+// error, nothing is stored.
 func (s *Service) amend(ctx context.Context, id, auditAction string, change func(*Order) error) (*Order, error) {
 	var o Order
 	err := docstore.Retry(func() error {
@@ -307,14 +330,18 @@ func (s *Service) amend(ctx context.Context, id, auditAction string, change func
 // checkApprover fails unless the caller may give the next approval. As in package cases, any staff member may act for a
 // role that has no holder.
 func (s *Service) checkApprover(who cases.Caller, o *Order) error {
-	if o.State != Waiting || s.isDue(o) {
+	if o.State != Waiting || s.mustEnd(o) {
 		return docstore.Invalidf("the order is not awaiting approval")
 	}
-	if role := o.nextApproval().Role; !slices.Contains(who.Roles, role.EN) && (s.cfg.HasHolder(role.EN) || !who.Staff) {
-		return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
+	role := o.nextApproval().Role
+	if !slices.Contains(who.Roles, role.EN) {
+		mayStandIn := !s.cfg.HasHolder(role.EN) && who.Staff
+		if !mayStandIn {
+			return fmt.Errorf("%w: the plan leaves this to %s (%s)", ErrNotAllowed, role.ZH, role.EN)
+		}
 	}
-	if who.Name == o.By.Name ||
-		slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name }) {
+	hasApproved := slices.ContainsFunc(o.Approvals, func(a Approval) bool { return a.Who.Name == who.Name })
+	if who.Name == o.By.Name || hasApproved {
 		return fmt.Errorf("%w: this requires someone who has neither requested nor approved it", ErrNotAllowed)
 	}
 	return nil
@@ -329,7 +356,7 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 		next := o.nextApproval()
 		next.Who = who.Person
 		next.At = time.Now()
-		o.advance()
+		o.updateApprovalState()
 		return nil
 	})
 	if err == nil {
@@ -338,7 +365,7 @@ func (s *Service) Approve(ctx context.Context, who cases.Caller, id string) (*Or
 	return o, err
 }
 
-// Decline refuses an order that is waiting for approval.
+// Decline refuses an order that is waiting for approval. If the caller may not do so, amend discards the changes.
 func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason string) (*Order, error) {
 	return s.amend(ctx, id, "declined", func(o *Order) error {
 		err := s.checkApprover(who, o)
@@ -363,6 +390,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 			o.end(Failed)
 		case o.State == Waiting:
 			o.end(Declined)
+		// Make the order due now. The worker then undoes it on the device.
 		case time.Now().Before(o.Until):
 			o.Until = time.Now()
 		}
@@ -370,7 +398,8 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 	})
 }
 
-// prune deletes the oldest orders, except those that still keep their rule from firing again.
+// prune deletes the oldest ended orders once there are more than ordersRetained. It keeps recent automatic orders,
+// because their presence prevents the plan's rule from firing again.
 func (s *Service) prune(ctx context.Context) error {
 	const batchSize = 100
 	all, err := s.orders.All()
@@ -379,9 +408,12 @@ func (s *Service) prune(ctx context.Context) error {
 	}
 	var removals []docstore.Change
 	for _, o := range sortedByAge(all) {
+		if o.isOpen() || len(removals) >= batchSize {
+			continue
+		}
 		// An ended order can go if no case or alert group caused it, or if its duration passed more than an hour ago.
-		if !o.isOpen() && len(removals) < batchSize &&
-			(cmp.Or(o.Case, o.Group) == "" || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour) {
+		isManual := o.Case == "" && o.Group == ""
+		if isManual || s.cfg.Docs.Clock.Age(o.Requested) > o.Duration+time.Hour {
 			removals = append(removals, s.orders.Remove(o))
 		}
 	}

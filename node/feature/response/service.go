@@ -21,18 +21,20 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// ErrNotAllowed means that the caller is not the one who may take an action. All other refusals are errors of package
+// ErrNotAllowed means that the caller lacks the authority for an action. All other refusals are errors of package
 // docstore.
 var ErrNotAllowed = errors.New("not allowed")
 
 const (
-	devicesMax     = 64
-	openMax        = 1000 // orders that have not ended
-	ordersRetained = 2000 // beyond this the oldest are deleted; the audit trail keeps them
-	ordersMax      = 5000
+	devicesMax       = 64
+	maxOpenOrders    = 1000 // orders that have not ended; an order is one action on one device, such as a block
+	ordersRetained   = 2000 // beyond this the oldest are deleted; the audit trail keeps them
+	ordersMax        = 5000 // hard limit on the stored orders
+	defaultListLimit = 200  // orders in an Overview if the filter sets no limit
 )
 
-// Incidents gives a Service access to the site's cases.
+// Incidents gives a Service access to the site's incident cases. Each lists cases, View reads one, and Enter records an
+// event in one.
 type Incidents interface {
 	Each(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 	View(ctx context.Context, who cases.Caller, number string) (cases.View, error)
@@ -50,8 +52,10 @@ type Config struct {
 	Docs     *docstore.Store
 	IsLeader func() bool
 	Logger   *slog.Logger
-	Agents   driver.Agents
+	// Agents executes a command on the site's own hosts.
+	Agents driver.Agents
 
+	// Plan returns the site's emergency plan, which holds the rules for responding to alerts.
 	Plan      func() *plan.Plan
 	Incidents Incidents
 	Alerts    Alerts
@@ -60,14 +64,16 @@ type Config struct {
 	// HasHolder reports whether anyone holds a role of the emergency plan.
 	HasHolder func(role string) bool
 	Inside    func(netip.Addr) bool  // reports whether the address belongs to a network that the site protects
-	Blockable func(netip.Addr) error // refuses addresses that the site depends on
+	Blockable func(netip.Addr) error // returns an error for an address that the site depends on
 
+	// Records returns the records of a register, which is a list that the emergency plan requires the site to keep.
 	Records func(ctx context.Context, register string) ([]cases.Record, error)
 	UnitAt  func(address string) string // returns the ID of the unit that owns the address
 
-	// reports whether isolating a host needs two people
+	// NeedsTwoPersons reports whether isolating a host needs the approval of a second person.
 	NeedsTwoPersons func() bool
-	// reports whether the group's newest alert may come from a log line
+	// FromLogs reports whether the group's newest alert may come from a log line. An order for such an alert waits
+	// until a staff member confirms it.
 	FromLogs func(context.Context, *triage.Group) bool
 	Resolve  func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
 
@@ -78,8 +84,10 @@ type Config struct {
 
 // Service manages the devices and orders of a site on one of its nodes.
 type Service struct {
-	// These count the confirmed actions, the alerts raised, and the orders held for an approval that no plan names.
-	Done, Failures, Held atomic.Uint64
+	// Done counts the actions that a device has shown to be in force. Failures counts the alerts that this service has
+	// raised. HeldOrders counts the orders that had to wait for an approval beyond those of the emergency plan, because
+	// their alert came from logs or because they need a second person.
+	Done, Failures, HeldOrders atomic.Uint64
 
 	cfg     Config
 	devices *docstore.Collection[*Device]
@@ -97,7 +105,7 @@ func New(cfg Config) *Service {
 	}
 }
 
-// Filter selects orders.
+// Filter selects the orders that contain Text in their target address, device, rule, case or reason.
 type Filter struct {
 	Text  string `query:"q" maxLength:"200" doc:"in address, device, rule, case or reason"`
 	Limit int    `query:"limit" minimum:"0" maximum:"5000" doc:"default 200"`
@@ -106,12 +114,14 @@ type Filter struct {
 // Overview lists the devices, rules and orders.
 type Overview struct {
 	Devices []Device `json:"devices"`
-	Rules   []Rule   `json:"rules" doc:"of the plan in force"`
-	// Orders omits the exchanges with the devices.
-	Orders []Order       `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	// Rules lists the response rules of the current emergency plan.
+	Rules []Rule `json:"rules" doc:"of the plan in force"`
+	// Orders lists the open orders and then the ended ones, each newest first. It omits the exchanges with the devices.
+	Orders []Order `json:"orders" doc:"open ones first, then the newest; without what was said"`
+	// States counts all orders by state, regardless of the filter.
 	States map[State]int `json:"states" doc:"of all orders"`
-	// Troubled counts the open orders whose last attempt failed.
-	Troubled int `json:"troubled" doc:"open orders that a device does not follow"`
+	// Failing counts the open orders whose last attempt failed.
+	Failing int `json:"troubled" doc:"open orders that a device does not follow"`
 }
 
 // Overview returns the devices, the rules, and the orders that match f.
@@ -126,24 +136,26 @@ func (s *Service) Overview(f Filter) (Overview, error) {
 	for _, o := range slices.Backward(sortedByAge(orders)) {
 		overview.States[o.State]++
 		if o.isOpen() && o.LastError != "" {
-			overview.Troubled++
+			overview.Failing++
+		}
+		searchable := strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " ")
+		if !strings.Contains(searchable, f.Text) {
+			continue
 		}
 		row := *o
 		row.Exchanges = nil
-		switch {
-		// The order does not match the search text.
-		case !strings.Contains(strings.Join([]string{o.Target, o.Device, o.Rule, o.Case, o.Reason}, " "), f.Text):
-		case o.isOpen():
+		if o.isOpen() {
 			overview.Orders = append(overview.Orders, row)
-		default:
+		} else {
 			ended = append(ended, row)
 		}
 	}
 	overview.Orders = append(overview.Orders, ended...)
-	overview.Orders = overview.Orders[:min(len(overview.Orders), cmp.Or(f.Limit, 200))]
+	overview.Orders = overview.Orders[:min(len(overview.Orders), cmp.Or(f.Limit, defaultListLimit))]
 	return overview, errors.Join(errDevices, err)
 }
 
+// sortedByAge returns the orders, the oldest first.
 func sortedByAge(orders map[string]*Order) []*Order {
 	return slices.SortedFunc(maps.Values(orders), func(a, b *Order) int {
 		return cmp.Or(a.Requested.Compare(b.Requested), cmp.Compare(a.ID, b.ID))
@@ -162,7 +174,7 @@ func (s *Service) openOrders(matches func(*Order) bool) ([]*Order, error) {
 	return sortedByAge(found), err
 }
 
-// Detector is the detector name in the alerts of this package.
+// Detector is the detector name in the alerts of this package. The API and the audit trail call this feature "linkage".
 const Detector = "linkage"
 
 // raiseAlert raises an alert of high severity, so that the staff on duty are called.

@@ -112,7 +112,13 @@ func newSite(t testing.TB) *site {
 		Mask:        strings.Clone,
 		Tree:        func() (cases.Tree, error) { return cases.Tree{Sites: []identity.Site{county}}, nil },
 		Alerts: func(_ context.Context, group string) (cases.Hop, identity.Site, error) {
-			return cases.Hop{At: time.Now(), Source: attacker, Target: server, How: "attack", Group: group}, county, nil
+			return cases.Hop{
+				At:          time.Now(),
+				Source:      attacker,
+				Target:      server,
+				Description: "attack",
+				Group:       group,
+			}, county, nil
 		},
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
@@ -237,7 +243,7 @@ func (s *site) wasTold(times int, text string) {
 
 func (s *site) ask(act, target string, d time.Duration) string {
 	return must(s.Submit(s.t.Context(), officer, Request{
-		Act:      act,
+		Action:   act,
 		Target:   target,
 		Duration: d,
 		Reason:   "a test",

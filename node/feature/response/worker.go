@@ -17,36 +17,43 @@ import (
 )
 
 const (
+	// These are the states for which driver.Session.Await can wait.
+	wantInForce = true
+	wantUndone  = false
+
 	minRetryDelay = time.Second
 	maxRetryDelay = time.Minute
 	checkInterval = 5 * time.Minute // how often to check that an action is still in force
-	exchangesMax  = 24              // exchanges stored per order, the first and the last; the audit trail has the rest
+	// exchangesMax limits the exchanges that are stored with an order. An exchange is a request to the device and its
+	// answer. The earliest and the latest ones are kept, and the audit trail has the rest.
+	exchangesMax = 24
 )
 
-// worker reconciles one device with its orders, one order at a time.
+// worker reconciles one device with its orders (requests to block or isolate an address), one order at a time. An order
+// must end once it has expired or a user has lifted (cancelled) it.
 type worker struct {
 	*Service
-	name string
-	busy atomic.Bool
+	deviceName string
+	busy       atomic.Bool
 
-	device    *Device
-	driver    *driver.Device
-	session   *driver.Session
-	loginErr  error    // error of the last failed login
-	redial    schedule // login backoff, because devices lock an account after too many attempts
-	schedules map[string]schedule
-	exchanges []driver.Exchange // since the current order was last saved
+	device       *Device
+	driver       *driver.Device
+	session      *driver.Session
+	loginErr     error    // error of the last failed login
+	loginBackoff schedule // login backoff, because devices lock an account after too many attempts
+	schedules    map[string]schedule
+	exchanges    []driver.Exchange // since the current order was last saved
 }
 
 // schedule holds the time of the next attempt, and the backoff state.
 type schedule struct {
-	next  time.Time
-	retry task.Backoff
-	due   bool // the order had expired at the last attempt
+	next     time.Time
+	retry    task.Backoff
+	hadToEnd bool // the result of mustEnd for the order at the last attempt
 }
 
 func (s schedule) afterFailure() schedule {
-	// schedules start as zero values
+	// Set the limits here, because a schedule starts as a zero value.
 	s.retry.First = minRetryDelay
 	s.retry.Max = maxRetryDelay
 	s.next = time.Now().Add(s.retry.Next())
@@ -58,31 +65,38 @@ func (w *worker) work(ctx context.Context) {
 	defer w.busy.Store(false)
 	defer w.disconnect(ctx)
 	for ctx.Err() == nil {
-		// its settings may have been fixed; if it was removed, connect reports that
-		if device, _ := w.devices.Get(w.name); device != w.device {
+		// Start afresh if the device's document has changed, because its settings may have been fixed. If the device
+		// was removed, connect reports that.
+		if device, _ := w.devices.Get(w.deviceName); device != w.device {
 			w.disconnect(ctx)
 			w.device = device
 			w.driver = nil
-			w.redial = schedule{}
+			w.loginBackoff = schedule{}
 			clear(w.schedules)
 		}
 		o := w.mostUrgent()
 		if o == nil {
 			return
 		}
-		sched := w.schedules[o.ID]
-		sched.due = w.isDue(o)
+		attempt := w.schedules[o.ID]
+		attempt.hadToEnd = w.mustEnd(o)
 		w.exchanges = nil
 		switch err := w.serve(ctx, o); {
 		case err != nil:
 			w.disconnect(ctx)
-			w.schedules[o.ID] = sched.afterFailure()
+			w.schedules[o.ID] = attempt.afterFailure()
 			w.recordFailure(ctx, o.ID, err)
 		case w.driver != nil:
-			// Check again after a third of the lease, and at least every checkInterval.
-			w.schedules[o.ID] = schedule{
-				next: time.Now().Add(min(cmp.Or(w.act(o).Lease/3, checkInterval), checkInterval)),
+			// The step succeeded. w.driver is nil only if the worker has never connected, as when the order ended
+			// without reaching the device.
+			//
+			// Some devices keep an action only for a limited time, its lease. Check the order again after a third of
+			// the lease, and at least every checkInterval.
+			wait := checkInterval
+			if thirdOfLease := w.actionSpec(o).Lease / 3; thirdOfLease != 0 {
+				wait = min(wait, thirdOfLease)
 			}
+			w.schedules[o.ID] = schedule{next: time.Now().Add(wait)}
 		}
 	}
 }
@@ -90,17 +104,19 @@ func (w *worker) work(ctx context.Context) {
 // mostUrgent returns the next order to serve, or nil. Orders that end come first, then those that begin, and routine
 // checks last.
 func (w *worker) mostUrgent() *Order {
-	// runAsLeader reports an unreadable ledger
-	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.name })
+	// The error is ignored, because runAsLeader reports an unreadable ledger.
+	open, _ := w.openOrders(func(o *Order) bool { return o.Device == w.deviceName })
 	var ending, beginning, routine *Order
 	schedules := make(map[string]schedule, len(open))
 	for _, o := range open {
-		sched := w.schedules[o.ID]
-		schedules[o.ID] = sched
-		switch {
+		attempt := w.schedules[o.ID]
+		schedules[o.ID] = attempt
 		// The order waits for its next attempt, unless it has expired or been lifted since the last one.
-		case sched.due == w.isDue(o) && time.Now().Before(sched.next):
-		case w.isDue(o) || o.State == Undoing:
+		if attempt.hadToEnd == w.mustEnd(o) && time.Now().Before(attempt.next) {
+			continue
+		}
+		switch {
+		case w.mustEnd(o) || o.State == Undoing:
 			ending = cmp.Or(ending, o)
 		case o.State == Active:
 			routine = cmp.Or(routine, o)
@@ -112,16 +128,18 @@ func (w *worker) mostUrgent() *Order {
 	return cmp.Or(ending, beginning, routine)
 }
 
-// serve takes the next step for an order. An order is due when it has expired or was lifted.
+// serve takes the next step for an order. An order normally passes through the states Waiting (for approval), Ordered,
+// Doing, Active, Undoing and Ended. From Doing on, the device may have changed.
 func (w *worker) serve(ctx context.Context, o *Order) error {
 	switch {
 	// The order expired before the device carried it out.
-	case w.isDue(o) && o.State == Ordered && o.Lifted == nil:
+	case w.mustEnd(o) && o.State == Ordered && o.Lifted == nil:
 		return w.fail(ctx, o, errors.New(cmp.Or(o.LastError, "its time was over before it could be carried out")))
-	// The order was lifted or lapsed before the device changed, so there is nothing to undo.
-	case w.isDue(o) && (o.State == Waiting || o.State == Ordered):
+	// The order was lifted, or its approval did not come in time. The device has not changed, so there is nothing to
+	// undo.
+	case w.mustEnd(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
-	case w.isDue(o) || o.State == Undoing:
+	case w.mustEnd(o) || o.State == Undoing:
 		return w.undo(ctx, o)
 	case o.State == Active:
 		return w.maintain(ctx, o)
@@ -133,21 +151,27 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 
 // begin inspects the device, and stores the data needed for undoing before it changes anything.
 func (w *worker) begin(ctx context.Context, o *Order) error {
-	job, equivalentOrder := w.job(o)
+	job, equivalentOrder := w.jobFor(o)
 	preexisting, warning := false, ""
-	// checked again, because the plan also gives orders and an authorisation may end while one waits
+	// Check that the customer has authorised the action. This is done here as well as when a user requests it, for two
+	// reasons: the emergency plan also gives orders automatically, and an authorisation may end while an order waits.
 	err := w.checkAuthorised(ctx, o, driver.ErrRefused)
 	if err == nil {
 		err = w.connectFor(ctx, job.Target)
 	}
 	switch {
 	case err != nil:
-	case equivalentOrder != nil && !o.DryRun: // the device would show our own earlier change
+		// The error is handled below.
+	case equivalentOrder != nil && !o.DryRun:
+		// Another order has the same effect, so reuse the values that it saved. Reading the device again would mistake
+		// that order's change for a preexisting rule, one that someone else has made.
 		job.SavedValues = equivalentOrder.SavedValues
 		preexisting = equivalentOrder.Preexisting
 	default:
 		job.SavedValues, err = w.session.Find(ctx, job)
 		if err == nil {
+			// Find has read the values needed to apply and undo the action. If the action is already in force, the rule
+			// is preexisting, and is neither made nor undone here.
 			preexisting, err = w.session.IsInForce(ctx, job)
 		}
 	}
@@ -161,7 +185,11 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	case o.DryRun:
 		w.session.DryRun(job)
-		return w.save(ctx, o, func(o *Order) { o.Warning = warning; o.end(Tried) })
+		return w.save(ctx, o, func(o *Order) {
+			o.Warning = warning
+			// Tried is the final state of a dry run.
+			o.end(Tried)
+		})
 	}
 	if err := w.save(ctx, o, func(o *Order) {
 		o.State = Doing
@@ -173,7 +201,8 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 		return err
 	}
 	// Skip the action if it is already in force, unless the device must be told the new duration.
-	if !preexisting && (equivalentOrder == nil || equivalentOrder.State != Active || w.act(o).TakesDuration()) {
+	doneByOtherOrder := equivalentOrder != nil && equivalentOrder.State == Active
+	if !preexisting && (!doneByOtherOrder || w.actionSpec(o).TakesDuration()) {
 		err = w.session.Do(ctx, job)
 	}
 	return w.confirm(ctx, o, job, err)
@@ -182,7 +211,7 @@ func (w *worker) begin(ctx context.Context, o *Order) error {
 // resume continues an action that was interrupted when a node stopped. It undoes the partial action first, because the
 // device may refuse a repeated step.
 func (w *worker) resume(ctx context.Context, o *Order) error {
-	job, _ := w.job(o)
+	job, _ := w.jobFor(o)
 	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
@@ -196,17 +225,19 @@ func (w *worker) resume(ctx context.Context, o *Order) error {
 }
 
 // confirm checks the action over a second connection. If the action has locked us out, the first connection is still
-// open to undo it.
-func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err error) error {
-	if err == nil {
+// open to undo it. The error argument is the result of performing the action. If the action or the check has failed,
+// confirm undoes the action.
+func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr error) error {
+	if stepErr == nil {
 		var second *driver.Session
-		second, err = w.driver.Open(ctx, w.record)
-		if err == nil {
-			err = second.Await(ctx, job, true)
+		second, stepErr = w.driver.Open(ctx, w.recordExchange)
+		if stepErr == nil {
+			stepErr = second.Await(ctx, job, wantInForce)
 			second.Close(ctx)
 		}
 	}
-	if err == nil {
+	if stepErr == nil {
+		// Done counts the actions that have been carried out.
 		w.Done.Add(1)
 		return w.save(ctx, o, func(o *Order) {
 			o.State = Active
@@ -214,23 +245,24 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, err erro
 			o.LastError = ""
 		})
 	}
-	if errors.Is(err, driver.ErrBusy) { // resume continues the action
+	// the order stays in the state Doing, so resume continues it at the next attempt
+	if errors.Is(stepErr, driver.ErrBusy) {
+		return stepErr
+	}
+	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, stepErr.Error() }); err != nil {
 		return err
 	}
-	if err := w.save(ctx, o, func(o *Order) { o.State, o.LastError = Undoing, err.Error() }); err != nil {
-		return err
-	}
-	o, err = w.orders.Get(o.ID)
-	if err != nil {
-		return err
+	o, stepErr = w.orders.Get(o.ID)
+	if stepErr != nil {
+		return stepErr
 	}
 	return w.undo(ctx, o)
 }
 
-// maintain renews a lease, repeats an action that the device has lost, and detects a quarantine group that has been
-// opened up.
+// maintain checks an active order. It renews the action's lease, and repeats the action if the device has lost it. For
+// an isolation, Session.Verify also checks that the quarantine security group still lets no traffic pass.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
-	job, _ := w.job(o)
+	job, _ := w.jobFor(o)
 	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
 		return err
@@ -245,19 +277,24 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 		}
 	}
 	// Repeat the action if the device has lost it, or if it is our own and has a lease to renew.
-	if err == nil && (!inForce || !o.Preexisting && w.act(o).Lease > 0) {
+	hasLeaseToRenew := !o.Preexisting && w.actionSpec(o).Lease > 0
+	if err == nil && (!inForce || hasLeaseToRenew) {
 		err = w.session.Do(ctx, job)
 	}
 	if err == nil && !inForce {
-		err = w.session.Await(ctx, job, true)
+		err = w.session.Await(ctx, job, wantInForce)
 	}
 	if err != nil {
 		return err
 	}
 	warning, err := w.session.Verify(ctx, job)
-	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
-	if err != nil || inForce && o.LastError == "" && (warning == "") == (o.Warning == "") {
+	if err != nil {
 		return err
+	}
+	// Save only if something has changed. Only the presence of a warning is compared, because its text has request IDs.
+	hasWarning, hadWarning := warning != "", o.Warning != ""
+	if inForce && o.LastError == "" && hasWarning == hadWarning {
+		return nil
 	}
 	return w.save(ctx, o, func(o *Order) {
 		o.LastError = ""
@@ -267,38 +304,42 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 
 // undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
-	job, equivalentOrder := w.job(o)
-	// the last of several equivalent orders undoes the action
-	if !o.Preexisting && (equivalentOrder == nil || equivalentOrder.Preexisting) {
+	job, equivalentOrder := w.jobFor(o)
+	// Leave the device alone if the rule is somebody else's, or if an equivalent order still needs our change. The last
+	// of those orders undoes it.
+	stillNeeded := equivalentOrder != nil && !equivalentOrder.Preexisting
+	if !o.Preexisting && !stillNeeded {
 		if err := w.connect(ctx); err != nil {
 			return err
 		}
 		if err := w.session.Undo(ctx, job); err != nil {
 			return err
 		}
-		if err := w.session.Await(ctx, job, false); err != nil {
+		if err := w.session.Await(ctx, job, wantUndone); err != nil {
 			return err
 		}
 	}
 	return w.save(ctx, o, func(o *Order) {
-		o.end(Failed)
-		if !o.Began.IsZero() {
-			o.State = Ended
-			o.LastError = ""
+		if o.Began.IsZero() {
+			o.end(Failed)
+			return
 		}
+		o.end(Ended)
+		o.LastError = ""
 	})
 }
 
-// job returns the driver job for an order, and another order with the same effect on the device, if any. The job lasts
-// as long as the longest of these orders.
-func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
-	job = driver.Job{Act: o.Act, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
+// jobFor returns the driver job for an order, and another order with the same effect on the device, if any. The job
+// lasts as long as the longest of these orders.
+func (w *worker) jobFor(o *Order) (job driver.Job, equivalentOrder *Order) {
+	job = driver.Job{Act: o.Action, Target: parsePrefix(o.Target).Addr(), Until: o.Until, SavedValues: o.SavedValues}
 	equivalent, _ := w.openOrders(func(order *Order) bool {
-		return order.ID != o.ID && order.Device == o.Device && order.Act == o.Act && order.Target == o.Target &&
-			order.State != Waiting &&
-			order.State != Ordered
+		sameEffect := order.Device == o.Device && order.Action == o.Action && order.Target == o.Target
+		reachedDevice := order.State != Waiting && order.State != Ordered
+		return order.ID != o.ID && sameEffect && reachedDevice
 	})
 	for _, p := range equivalent {
+		// Prefer an order that changed the device itself to one that found a preexisting rule.
 		if equivalentOrder == nil || equivalentOrder.Preexisting {
 			equivalentOrder = p
 		}
@@ -309,7 +350,7 @@ func (w *worker) job(o *Order) (job driver.Job, equivalentOrder *Order) {
 	return job, equivalentOrder
 }
 
-func (w *worker) act(o *Order) driver.Act { return w.driver.Profile.Acts[o.Act] }
+func (w *worker) actionSpec(o *Order) driver.Act { return w.driver.Profile.Acts[o.Action] }
 
 func (w *worker) isInForce(ctx context.Context, job driver.Job) (bool, error) {
 	if err := w.connect(ctx); err != nil {
@@ -323,17 +364,19 @@ func (w *worker) connect(ctx context.Context) (err error) {
 	case w.session != nil:
 		return nil
 	case w.device == nil:
-		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.name)
-	case time.Now().Before(w.redial.next):
+		return fmt.Errorf("%w: there is no device %s any more", driver.ErrRefused, w.deviceName)
+	case time.Now().Before(w.loginBackoff.next):
 		return w.loginErr
 	}
 	w.driver, err = w.driverOf(w.device)
 	if err == nil {
-		w.session, err = w.driver.Open(ctx, w.record)
+		w.session, err = w.driver.Open(ctx, w.recordExchange)
 	}
-	w.loginErr, w.redial = err, w.redial.afterFailure()
-	if err == nil {
-		w.redial = schedule{}
+	w.loginErr = err
+	if err != nil {
+		w.loginBackoff = w.loginBackoff.afterFailure()
+	} else {
+		w.loginBackoff = schedule{}
 	}
 	return err
 }
@@ -345,8 +388,8 @@ func (w *worker) disconnect(ctx context.Context) {
 	}
 }
 
-func (w *worker) record(e driver.Exchange) {
-	// keep only the last of repeated polls
+func (w *worker) recordExchange(e driver.Exchange) {
+	// Of repeated identical requests, such as polls, keep only the last.
 	if n := len(w.exchanges); n > 0 && w.exchanges[n-1].Phase == e.Phase && w.exchanges[n-1].Sent == e.Sent {
 		w.exchanges = w.exchanges[:n-1]
 	}
@@ -357,14 +400,15 @@ func (w *worker) fail(ctx context.Context, o *Order, cause error) error {
 	return w.save(ctx, o, func(o *Order) { o.LastError = cause.Error(); o.end(Failed) })
 }
 
-// recordFailure records that an order is stuck. It does so once, and once more when the order should have ended.
+// recordFailure records that an order is stuck. It saves only the first failure, and one more if the order must end
+// while it is stuck. In that case it also moves the order to Undoing.
 func (w *worker) recordFailure(ctx context.Context, id string, cause error) {
 	o, err := w.orders.Get(id)
 	if err != nil || !o.isOpen() || ctx.Err() != nil {
 		return
 	}
 	state := o.State
-	if w.isDue(o) && (state == Doing || state == Active) {
+	if w.mustEnd(o) && (state == Doing || state == Active) {
 		state = Undoing
 	}
 	if o.LastError != "" && state == o.State {
@@ -384,6 +428,7 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		return err
 	}
 	var before Order
+	// "carried on" is the action that the audit trail shows for this commit.
 	o, err := w.amend(ctx, o.ID, "carried on", func(o *Order) error {
 		before = *o
 		change(o)
@@ -393,29 +438,35 @@ func (w *worker) save(ctx context.Context, o *Order, change func(*Order)) error 
 		}
 		return nil
 	})
-	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges)) // audit the exchanges even if the commit failed
+	// audit the exchanges even if the commit failed; "linkage" is the audit trail's name for this feature
+	w.cfg.Audit(ctx, "linkage "+o.Target, auditText(o, w.exchanges))
 	w.exchanges = nil
 	if err != nil {
 		return err
 	}
-	// Raise an alert at a real order's first error, and again if the order enters Undoing with an error.
-	if o.LastError != "" && !o.DryRun && (before.LastError == "" || o.State == Undoing && before.State != Undoing) {
+	// Unless this is a dry run, raise an alert at the order's first error, and again if the order enters Undoing with
+	// an error.
+	isFirstError := before.LastError == ""
+	beganUndoing := o.State == Undoing && before.State != Undoing
+	if o.LastError != "" && !o.DryRun && (isFirstError || beganUndoing) {
 		rule := "not-done"
 		title := notify.Text{ZH: "联动未生效：" + o.stringZH(), EN: "Not carried out: " + o.String()}
-		if o.State == Undoing && w.isDue(o) {
+		if o.State == Undoing && w.mustEnd(o) {
 			rule = "not-undone"
 			title = notify.Text{ZH: "联动撤销失败：" + o.stringZH(), EN: "Not undone: " + o.String()}
 		}
 		w.raiseAlert(rule, "device:"+o.Device, title, o.LastError)
 	}
-	// Raise an alert when an order is first both active and has a warning.
+	// Raise an alert the first time that the order is active with a warning.
 	if o.State == Active && o.Warning != "" && (before.State != Active || before.Warning == "") {
 		w.raiseAlert("not-verified", "device:"+o.Device,
 			notify.Text{ZH: "联动效果未能核实：" + o.stringZH(), EN: "Not verified: " + o.String()}, o.Warning)
 	}
+	// Note the main changes of state in the incident that caused the order. The texts mean in force, lifted, failed and
+	// dry run completed.
 	stateText := map[State]string{Active: "已生效", Ended: "已解除", Failed: "失败", Tried: "已试运行"}[o.State]
 	if o.Case != "" && stateText != "" && o.State != before.State {
-		// fails if the case is closed
+		// The error is ignored, because the entry fails if the case is closed.
 		_, _ = w.cfg.Incidents.Enter(ctx, systemCaller(), o.Case, cases.Entry{
 			What: cases.Noted,
 			Text: "联动" + stateText + "：" + o.stringZH(),

@@ -23,18 +23,19 @@ var (
 
 const permitsMax = 1000
 
-// Service manages a site's authorisations.
+// Service manages a site's authorisations. An authorisation (Permit) is an owner's permission to probe certain networks
+// or hosts.
 type Service struct {
 	store   *docstore.Store
 	permits *docstore.Collection[*Permit]
 
-	mu         sync.Mutex
-	grants     []grant
-	lastChange uint64
+	mu            sync.Mutex
+	parsedPermits []parsedPermit
+	lastChange    uint64
 }
 
-// grant is an authorisation with its targets parsed.
-type grant struct {
+// parsedPermit is an authorisation with its targets parsed.
+type parsedPermit struct {
 	*Permit
 	targets, exclude []target
 }
@@ -50,9 +51,9 @@ func (s *Service) Save(ctx context.Context, p Permit) (*Permit, error) {
 		return nil, err
 	}
 	p.ID = cmp.Or(p.ID, docstore.NewID())
-	what := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
+	auditText := fmt.Sprintf("filed for %s until %s: %.300s", strings.Join(p.Purposes, ", "),
 		beijing.Format(p.Until, time.DateOnly), strings.Join(p.Targets, " "))
-	if err := s.store.Commit(ctx, "authorisation "+p.ID, what, s.permits.Put(&p)); err != nil {
+	if err := s.store.Commit(ctx, "authorisation "+p.ID, auditText, s.permits.Put(&p)); err != nil {
 		return nil, err
 	}
 	return s.permits.Get(p.ID)
@@ -67,30 +68,34 @@ func (s *Service) Withdraw(ctx context.Context, id string) error {
 	return s.store.Commit(ctx, "authorisation "+id, "withdrawn", s.permits.Remove(p))
 }
 
-// List returns all authorisations, ordered by latest end first.
+// List returns all authorisations, the one that ends last first.
 func (s *Service) List() ([]*Permit, error) {
-	grants, err := s.read()
-	list := make([]*Permit, len(grants))
-	for i, g := range grants {
+	parsed, err := s.loadParsedPermits()
+	list := make([]*Permit, len(parsed))
+	for i, g := range parsed {
 		list[i] = g.Permit
 	}
 	return list, err
 }
 
-func (s *Service) read() ([]grant, error) {
+// loadParsedPermits returns the parsed authorisations, the one that ends last first. It parses them again only if the
+// store has changed.
+func (s *Service) loadParsedPermits() ([]parsedPermit, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	docs, change, err := s.permits.Read()
 	if err != nil || change == s.lastChange {
-		return s.grants, err
+		return s.parsedPermits, err
 	}
-	s.grants = nil
+	s.parsedPermits = nil
 	s.lastChange = change
 	for _, p := range docs {
-		s.grants = append(s.grants, grant{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
+		s.parsedPermits = append(s.parsedPermits, parsedPermit{p, parseTargets(p.Targets), parseTargets(p.Exclude)})
 	}
-	slices.SortFunc(s.grants, func(a, b grant) int { return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID)) })
-	return s.grants, nil
+	slices.SortFunc(s.parsedPermits, func(a, b parsedPermit) int {
+		return cmp.Or(b.Until.Compare(a.Until), cmp.Compare(a.ID, b.ID))
+	})
+	return s.parsedPermits, nil
 }
 
 func parseTargets(list []string) []target {
@@ -101,44 +106,47 @@ func parseTargets(list []string) []target {
 	return out
 }
 
-// Allows returns the authorisation under which an address, a whole network or a host name (without a port) may be
-// probed at the given time. If several apply, it returns the one with the lowest rate. A network is allowed even if
-// parts of it are excluded, so callers must also check each address. A caller that resolves a name must check the
-// address too, and stop at ErrExcluded.
+// Allows returns the authorisation under which a target may be probed for a purpose at the given time. The target is an
+// address, a whole network, or a host name without a port. If several authorisations apply, Allows returns the one with
+// the lowest limit on the rate of probes.
+//
+// A network is allowed even if parts of it are excluded, so callers must also check each address. A caller that
+// resolves a name must check the address too, and stop at ErrExcluded.
 func (s *Service) Allows(purpose, targetText string, at time.Time) (*Permit, error) {
 	t, err := parseTarget(targetText)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	grants, err := s.read()
+	parsed, err := s.loadParsedPermits()
 	if err != nil {
 		return nil, err
 	}
-	covers := func(outer target) bool { return outer.covers(t) }
-	var allowed, notYetValid, ended *Permit
-	for _, g := range grants {
+	coversTarget := func(outer target) bool { return outer.covers(t) }
+	var allowed, allowedLater, ended *Permit
+	for _, permit := range parsed {
 		switch {
-		case slices.ContainsFunc(g.exclude, covers):
+		case slices.ContainsFunc(permit.exclude, coversTarget):
 			// An exclusion applies even after its authorisation has ended, because a fragile device stays fragile.
-			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, g.Reference)
-		// This authorisation is for another purpose or for other targets.
-		case !slices.Contains(g.Purposes, purpose) || !slices.ContainsFunc(g.targets, covers):
-		case !at.Before(g.Until):
-			ended = cmp.Or(ended, g.Permit)
-		case at.Before(g.From) || !g.inHours(at):
-			notYetValid = g.Permit
-		case allowed == nil || g.Rate < allowed.Rate:
-			allowed = g.Permit
+			return nil, fmt.Errorf("%w: %s, by %s", ErrExcluded, t, permit.Reference)
+		case !slices.Contains(permit.Purposes, purpose) || !slices.ContainsFunc(permit.targets, coversTarget):
+			continue // this authorisation is for another purpose or for other targets
+		case !at.Before(permit.Until):
+			ended = cmp.Or(ended, permit.Permit)
+		// The authorisation has not begun yet, or the time is outside its daily hours.
+		case at.Before(permit.From) || !permit.inHours(at):
+			allowedLater = permit.Permit
+		case allowed == nil || permit.Rate < allowed.Rate:
+			allowed = permit.Permit
 		}
 	}
 	switch {
 	case allowed != nil:
 		return allowed, nil
-	case notYetValid != nil && at.Before(notYetValid.From):
-		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, notYetValid.Reference, t,
-			beijing.Format(notYetValid.From, time.DateOnly))
-	case notYetValid != nil:
-		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, notYetValid.Reference, t, notYetValid.Hours)
+	case allowedLater != nil && at.Before(allowedLater.From):
+		return nil, fmt.Errorf("%w: %s allows %s from %s", ErrNotNow, allowedLater.Reference, t,
+			beijing.Format(allowedLater.From, time.DateOnly))
+	case allowedLater != nil:
+		return nil, fmt.Errorf("%w: %s allows %s during %s", ErrNotNow, allowedLater.Reference, t, allowedLater.Hours)
 	case ended != nil:
 		return nil, fmt.Errorf("%w: %s for %s ended on %s: have it renewed", ErrRefused, ended.Reference, t,
 			beijing.Format(ended.Until, time.DateOnly))

@@ -14,29 +14,35 @@ import (
 	"fengsui/node/config"
 )
 
-// countWindow is how far back events are counted. Counting half a year of them would take minutes at a province.
+// countWindow is how far back events are counted. Counting half a year of events would take minutes at a site that
+// serves a whole province.
 const countWindow = 24 * time.Hour
 
 var errNodeNotAnswering = errors.New("a node of the site does not answer")
 
 // StoredClass is one class of data at a site.
 type StoredClass struct {
-	Class     string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
-	Store     string `json:"store" enum:"events,logs,files,ledger,observations"`
+	Class string `json:"class" enum:"traffic,logs,telemetry,device_alerts,packets,alerts,incidents,knowledge,intel,assets,vulnerabilities"`
+	Store string `json:"store" enum:"events,logs,files,ledger,observations"`
+	// Placement says where the records are kept. With "sharded", each node keeps the records that it received. With
+	// "cluster", they are in an external event store. With "replicated", every node has all of them.
 	Placement string `json:"placement" enum:"sharded,cluster,replicated" doc:"sharded: each node keeps what it took. cluster: in an external event store. replicated: every node has all"`
 	// Days is the retention. It is zero for a class that is not deleted by age.
 	Days  int    `json:"days,omitempty" doc:"it is kept; absent: not by age"`
 	Count uint64 `json:"count"`
-	// Counted says which records Count includes.
-	Counted string      `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
-	Nodes   []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
+	// Counted says which records Count includes: those of the last 24 hours ("day"), those that are not closed
+	// ("open"), or "all".
+	Counted string `json:"counted" enum:"day,open,all" doc:"day: the last 24 hours. open: those that are not closed"`
+	// Nodes holds the count of each node, and these add up to Count. For a replicated class, it lists only this node.
+	Nodes []NodeCount `json:"nodes" doc:"unless it is replicated, they add up to the count"`
 	// Query is the search expression that selects the class in its store.
 	Query   string `json:"query,omitempty" doc:"finds it in that store"`
 	Partial bool   `json:"partial,omitempty" doc:"a node or a store did not answer"`
 	Error   string `json:"error,omitempty"`
 }
 
-// NodeCount is the count at one node. In a cluster it counts the records that the node has written there.
+// NodeCount is the number of records at one node. With an external event store (placement "cluster"), it is the number
+// of records that the node has written to that store.
 type NodeCount struct {
 	Node  string `json:"node"`
 	Count uint64 `json:"count"`
@@ -45,11 +51,13 @@ type NodeCount struct {
 // Counter counts one class.
 type Counter func(context.Context) (int, error)
 
-// Catalog queries the stores. All fields are required.
+// Catalog queries the stores. All fields are required. Nodes returns the statistics of the site's nodes that answered,
+// and whether all of them did.
 type Catalog struct {
 	Config *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
-	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error) // counted by node
+	// Events counts the events that match expr. The Top field of its result has one count for each node.
+	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error)
 
 	Alerts, Incidents, Knowledge, Intel, Assets, Vulnerabilities Counter
 }
@@ -81,17 +89,22 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		class.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
 		return class.withError(err)
 	}
-	s := c.Config.Store
+	storeConfig := c.Config.Store
 	return []StoredClass{
-		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: s.EventDays, Query: "*"}),
+		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: storeConfig.EventDays, Query: "*"}),
 		c.countEvents(ctx, StoredClass{
 			Class: "logs",
 			Store: "logs",
-			Days:  s.LogDays,
+			Days:  storeConfig.LogDays,
 			Query: "NOT " + telemetry + " NOT " + deviceAlerts,
 		}),
-		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: s.LogDays, Query: telemetry}),
-		c.countEvents(ctx, StoredClass{Class: "device_alerts", Store: "logs", Days: s.LogDays, Query: deviceAlerts}),
+		c.countEvents(ctx, StoredClass{Class: "telemetry", Store: "logs", Days: storeConfig.LogDays, Query: telemetry}),
+		c.countEvents(ctx, StoredClass{
+			Class: "device_alerts",
+			Store: "logs",
+			Days:  storeConfig.LogDays,
+			Query: deviceAlerts,
+		}),
 		packets,
 		replicated(StoredClass{
 			Class:   "alerts",
@@ -114,15 +127,16 @@ func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClas
 	if c.Config.Store.IsExternal() {
 		class.Placement = "cluster"
 	}
-	r, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
-	for _, v := range r.Top {
+	result, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))
+	for _, v := range result.Top {
+		// v.Value has the form "site/node".
 		class.Nodes = append(class.Nodes, NodeCount{path.Base(v.Value), v.Count})
 		class.Count = class.Count + v.Count
 	}
 	sortNodes(class.Nodes)
-	class.Partial = !r.Complete
-	if class.Partial && len(r.Sites) > 0 {
-		class.Error = r.Sites[0].Reason
+	class.Partial = !result.Complete
+	if class.Partial && len(result.Sites) > 0 {
+		class.Error = result.Sites[0].Reason
 	}
 	return class.withError(err)
 }

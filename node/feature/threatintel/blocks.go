@@ -41,17 +41,20 @@ func parseNetwork(text string) netip.Prefix {
 	return p.Masked()
 }
 
+// loadBlockLines returns the lines of all block lists, indexed by network. Of each list it reads Versions[0], the
+// preferred version among those that may be in force.
 func (svc *Service) loadBlockLines() (blockLines, error) {
-	svc.blocks.mu.Lock()
-	defer svc.blocks.mu.Unlock()
+	svc.blockListCache.mu.Lock()
+	defer svc.blockListCache.mu.Unlock()
 	lists, err := svc.policyStates(policy.KindBlocklist)
-	if err != nil || versionKeyOf(lists) == svc.blocks.version {
-		return svc.blocks.lines, err
+	if err != nil || versionKeyOf(lists) == svc.blockListCache.version {
+		return svc.blockListCache.lines, err
 	}
 	lines := blockLines{}
 	for _, list := range lists {
+		// Include lists that target only sites below, because most blocks apply to a single county.
 		list, err = svc.includeVersionsForBelow(list)
-		if err != nil { // most blocks apply to a single county below
+		if err != nil {
 			return nil, err
 		}
 		if len(list.Versions) == 0 {
@@ -61,17 +64,23 @@ func (svc *Service) loadBlockLines() (blockLines, error) {
 		head := list.Versions[0].GetHeader()
 		for line := range strings.Lines(text) {
 			line, _, _ = strings.Cut(line, "#")
-			words := append(strings.Fields(line), "", "", "") // ADDRESS [at SITE]
-			if p := parseNetwork(words[0]); p.IsValid() && len(lines) < blockLinesMax {
+			// A line has the form "ADDRESS [at SITE]". The padding makes missing words read as empty.
+			words := append(strings.Fields(line), "", "", "")
+			network, site := words[0], words[2]
+			if p := parseNetwork(network); p.IsValid() && len(lines) < blockLinesMax {
 				lines[p] = append(lines[p], Block{
-					head.GetIssuer(), head.GetName(), head.GetVersion(),
-					time.Unix(0, head.GetCreated()), words[0], words[2],
+					Issuer:  head.GetIssuer(),
+					List:    head.GetName(),
+					Version: head.GetVersion(),
+					Issued:  time.Unix(0, head.GetCreated()),
+					Network: network,
+					Site:    site,
 				})
 			}
 		}
 	}
-	svc.blocks.version = versionKeyOf(lists)
-	svc.blocks.lines = lines
+	svc.blockListCache.version = versionKeyOf(lists)
+	svc.blockListCache.lines = lines
 	return lines, nil
 }
 

@@ -24,22 +24,26 @@ const (
 	DocumentName = "intel"
 )
 
-// catalogueSource is a source as it is distributed to the sites below, without its URL and credentials. A catalogue is
-// a gzipped JSON list of these. Own lists the names and networks that are never indicators.
+// catalogueSource is a source of intelligence as it is distributed to the sites below, without its URL and credentials.
+// A catalogue is a gzipped JSON list of these. A source consists of claims, each of which is a statement about one
+// value, such as an address or a domain.
 type catalogueSource struct {
-	Name       string    `json:"name"`
-	Kind       string    `json:"kind"`
+	Name string `json:"name"`
+	Kind string `json:"kind"`
+	// Trust is the source's reliability in percent.
 	Trust      int       `json:"trust"`
 	LastUpdate time.Time `json:"heard,omitzero"`
 	// Parts lists the files that hold the source's claims.
-	Parts []part   `json:"parts,omitempty"`
-	Own   []string `json:"own,omitempty"`
-	// claims stored in the catalogue itself, such as manual entries; oldest first
+	Parts []part `json:"parts,omitempty"`
+	// ProtectedValues lists the organization's own names and networks, which are never treated as indicators.
+	ProtectedValues []string `json:"own,omitempty"`
+	// InlineClaims are the claims that are stored in the catalogue itself, such as manual entries, oldest first.
 	InlineClaims []datedClaim `json:"notes,omitempty"`
 
-	// AlertOnly carries the InlineClaims of SourceUnconfirmed. Older releases, which would let those claims trigger a
-	// block, do not read this field.
-	AlertOnly []datedClaim `json:"alert_only,omitempty"`
+	// UnconfirmedClaims replaces InlineClaims in the serialized form of SourceUnconfirmed, the source for indicators
+	// that only one site has reported. Such claims may raise alerts, but must not trigger a block. Older releases do
+	// not know that rule. They do not read this field either, so they never see the claims.
+	UnconfirmedClaims []datedClaim `json:"alert_only,omitempty"`
 
 	// A private source is left out of the catalogue.
 	private bool
@@ -66,13 +70,13 @@ func ownCatalogueSources(
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		s := sources[name]
 		list = append(list, catalogueSource{
-			Name:       name,
-			Kind:       s.Kind,
-			Trust:      s.Trust,
-			LastUpdate: s.LastUpdate,
-			Parts:      s.Parts,
-			Own:        s.Own,
-			private:    s.Private || s.isCloud(),
+			Name:            name,
+			Kind:            s.Kind,
+			Trust:           s.Trust,
+			LastUpdate:      s.LastUpdate,
+			Parts:           s.Parts,
+			ProtectedValues: s.Own,
+			private:         s.Private || s.isCloud(),
 		})
 	}
 	return list
@@ -88,15 +92,16 @@ func (svc *Service) policyText(d *wire.StoredDocument) (string, error) {
 
 // policyStates returns the state at this site of every policy of the given kind.
 func (svc *Service) policyStates(kind string) ([]issue.Standing, error) {
-	// A Place is the site and time for which policies are evaluated. Runs gives the version in force, which is not
-	// tracked here.
-	here := issue.Place{
+	// An issue.Place is the site and time for which the conditions of policies are evaluated. Its Runs function returns
+	// the version of a policy that is in force. This service does not track those versions, so the function always
+	// returns 0.
+	thisSite := issue.Place{
 		Site: svc.cfg.Site,
 		Tree: svc.cfg.Tree,
 		Now:  svc.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	return svc.cfg.Documents.EvaluateTerms(here, func(other string) bool { return other == kind })
+	return svc.cfg.Documents.EvaluateTerms(thisSite, func(other string) bool { return other == kind })
 }
 
 func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSource, err error) {
@@ -107,36 +112,40 @@ func (svc *Service) parseCatalogue(d *wire.StoredDocument) (list []catalogueSour
 	if err != nil {
 		return nil, fmt.Errorf("read the catalogue: %w", err)
 	}
-	// The three extra sources are the manual entries, SourceAdopted and SourceUnconfirmed.
-	if len(list) > sourcesMax+3 ||
-		slices.ContainsFunc(list, func(s catalogueSource) bool {
-			return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax
-		}) {
+	// In addition to the configured sources, a catalogue may have the manual entries and two sources for indicators
+	// reported by the sites below: SourceAdopted and SourceUnconfirmed.
+	const extraSources = 3
+	isInvalid := func(s catalogueSource) bool { return s.Trust < 0 || s.Trust > 100 || len(s.Parts) > partsMax }
+	if len(list) > sourcesMax+extraSources || slices.ContainsFunc(list, isInvalid) {
 		return nil, errors.New("the catalogue has too many sources or parts, or a trust that is not 0 to 100")
 	}
 	for i := range list {
+		// Move the unconfirmed claims back from their serialized form.
 		if s := &list[i]; s.Name == SourceUnconfirmed {
-			s.InlineClaims = s.AlertOnly
-			s.AlertOnly = nil
+			s.InlineClaims = s.UnconfirmedClaims
+			s.UnconfirmedClaims = nil
 		}
 	}
 	return list, nil
 }
 
-// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed.
+// publishCatalogue signs the catalogue if this node is the leader and the catalogue has changed. It is a
+// backgroundTask, and returns a delay of 0 because it needs no timed rerun.
 func (svc *Service) publishCatalogue(ctx context.Context, _ *view) (time.Duration, error) {
 	if !svc.cfg.IsLeader() {
 		return 0, nil
 	}
-	return 0, svc.signCatalogue(ctx, false)
+	return 0, svc.signCatalogue(ctx, false /* force */)
 }
 
 // Republish signs the catalogue even if it has not changed: after a restore, sites below may hold a version that this
 // site has forgotten.
 func (svc *Service) Republish(ctx context.Context) error { return svc.signCatalogue(ctx, true) }
 
+// signCatalogue builds the catalogue and issues it as a new version of the policy. Unless force is set, it does nothing
+// if the catalogue is unchanged.
 func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
-	signed, err := svc.cfg.Documents.DocumentInfo(issue.Key{
+	issued, err := svc.cfg.Documents.DocumentInfo(issue.Key{
 		Issuer: svc.cfg.Site,
 		Kind:   DocumentKind,
 		Name:   DocumentName,
@@ -144,20 +153,25 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
-	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(signed.Versions) == 0}
+	// First says that no version exists yet, and Replaces names the newest one. Either makes Issue fail if another
+	// version has been issued in the meantime.
+	draft := issue.Draft{Kind: DocumentKind, Name: DocumentName, First: len(issued.Versions) == 0}
 	previousText := "[]"
 	if !draft.First {
-		draft.Replaces = signed.Newest().GetVersion()
-		previousText, _ = svc.policyText(signed.Versions[0]) // an unreadable catalogue is replaced
+		draft.Replaces = issued.Newest().GetVersion()
+		previousText, _ = svc.policyText(issued.Versions[0]) // an unreadable catalogue is replaced
 	}
-	// read after the catalogue, or stale sources could replace a newer catalogue
+	// Read the sources only after the issued catalogue. In the opposite order, stale sources could replace a newer
+	// catalogue.
 	sources, sourcesErr := svc.sources.All()
 	manualEntries, entriesErr := svc.manualEntries.All()
+	// Adopted indicators are those that this site has accepted from the sites below.
 	adopted, _, adoptedErr := svc.adopted()
 	shared := []catalogueSource{}
 	for _, s := range append(ownCatalogueSources(sources, manualEntries), adoptedCatalogueSources(adopted)...) {
 		if s.Name == SourceUnconfirmed {
-			s.InlineClaims, s.AlertOnly = nil, s.InlineClaims
+			// Hide these claims from older releases; see UnconfirmedClaims.
+			s.InlineClaims, s.UnconfirmedClaims = nil, s.InlineClaims
 		}
 		// Claims marked TLP:RED never leave the site.
 		s.InlineClaims = slices.DeleteFunc(s.InlineClaims, func(d datedClaim) bool {
@@ -168,10 +182,11 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 		}
 	}
 	text, err := json.MarshalIndent(shared, "", " ")
-	// Stop on an error or, unless forced, if the catalogue is unchanged.
-	if err = errors.Join(err, sourcesErr, entriesErr,
-		adoptedErr); err != nil || string(text) == previousText && !force {
+	if err = errors.Join(err, sourcesErr, entriesErr, adoptedErr); err != nil {
 		return err
+	}
+	if string(text) == previousText && !force {
+		return nil
 	}
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
@@ -183,11 +198,13 @@ func (svc *Service) signCatalogue(ctx context.Context, force bool) error {
 	return err
 }
 
-// newReportTask returns a task that reports to the issuers the state of their catalogues on this node.
+// newReportTask returns a task that tells each higher site whether this node has applied that site's catalogue. The
+// task takes the reports from the view, the current snapshot of the intelligence store. A report is sent again only if
+// it has changed.
 func (svc *Service) newReportTask() backgroundTask {
 	reported := map[issue.Key]issue.Report{}
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		for _, r := range v.reports {
+		for _, r := range v.catalogueReports {
 			if reported[r.Key] == r {
 				continue
 			}

@@ -29,39 +29,53 @@ const (
 // ErrFeed means that pulling a feed failed.
 var ErrFeed = errors.New("the feed returned no data")
 
-// isSilent reports whether a feed has delivered nothing for a day (T/DSAG 003 §6.6.2), or a file source has not been
-// updated for a month (LD/T 04 §10).
+// isSilent reports whether a feed has delivered nothing for a day, or a file source has not been updated for a month.
+// These limits come from the standards T/DSAG 003 §6.6.2 and LD/T 04 §10. A feed is a source that is pulled from a URL,
+// whereas a file source is imported by a user.
 func (d *sourceDoc) isSilent(clock *clockguard.Guard) bool {
-	quiet := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
-	return quiet >= claim.Day && (d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind)) ||
-		quiet >= month && d.Kind == KindFile
+	sinceUpdate := clock.Age(cmp.Or(d.LastUpdate, d.CreatedAt))
+	// isPulled requires a URL. A source of one of these kinds counts as a feed here even without a URL.
+	if d.isPulled() || slices.Contains([]string{KindURL, KindTAXII, KindMISP}, d.Kind) {
+		return sinceUpdate >= claim.Day
+	}
+	return d.Kind == KindFile && sinceUpdate >= month
 }
 
 // pullDueFeeds pulls the feeds that are due, and raises alerts for silent sources: daily for a feed, and once for a
-// file.
+// file. It is a background task, and returns the delay until its next run. A delay of 0 means that it runs again only
+// when the intelligence store or the leader changes.
 func (svc *Service) pullDueFeeds(ctx context.Context, _ *view) (time.Duration, error) {
 	sources, errs := svc.sources.All()
 	if len(sources) == 0 || !svc.cfg.IsLeader() {
 		return 0, errs
 	}
 	for name, doc := range sources {
-		interval := time.Duration(doc.Hours) * time.Hour
-		_, loaded := svc.view.Load().source(svc.cfg.Site, name)
-		// by now, the parts would have arrived if another node had them
-		partsLost := loaded.waiting && time.Since(doc.LastUpdate) >= pullRetryDelay
-		if doc.Error != "" || doc.More || partsLost {
+		interval := time.Duration(doc.PullHours) * time.Hour
+		_, loaded := svc.view.Load().findSource(svc.cfg.Site, name)
+		// A source's claims (its statements about addresses, domains and other values) are stored in files called
+		// parts. A part that is missing here may still arrive from another node. It counts as lost once pullRetryDelay
+		// has passed since the source's last update.
+		partsLost := loaded.partsMissing && time.Since(doc.LastUpdate) >= pullRetryDelay
+		// Pull sooner if the last pull failed, if it stopped before the end of the feed, or if parts are lost.
+		if doc.Error != "" || doc.HasMorePages || partsLost {
 			interval = pullRetryDelay
 		}
 		// With Abs, a timestamp from a clock that ran ahead does not delay the next attempt.
-		switch {
-		case doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval:
+		if doc.isPulled() && time.Since(doc.LastAttempt).Abs() >= interval {
+			// ErrFeed is the feed's failure rather than this task's. Pull has already recorded it in the source's
+			// document.
 			if _, err := svc.Pull(ctx, name); !errors.Is(err, ErrFeed) {
 				errs = errors.Join(errs, err)
 			}
+			continue
+		}
 		// Alert if the source is silent, or has lost parts that cannot be pulled again. Do so once since its last
 		// update, and then daily if it is a feed.
-		case (doc.isSilent(svc.cfg.Docs.Clock) || partsLost && !doc.isPulled()) &&
-			(!doc.LastAlert.After(doc.LastUpdate) || doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day):
+		lostForGood := partsLost && !doc.isPulled()
+		needsAttention := doc.isSilent(svc.cfg.Docs.Clock) || lostForGood
+		notYetAlerted := !doc.LastAlert.After(doc.LastUpdate)
+		reminderDue := doc.isPulled() && time.Since(doc.LastAlert).Abs() >= claim.Day
+		if needsAttention && (notYetAlerted || reminderDue) {
 			errs = errors.Join(errs, svc.raiseSilentAlert(ctx, *doc, partsLost))
 		}
 	}
@@ -77,6 +91,7 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		Detector: alert.Collection,
 		Rule:     "intel-source-silent",
 		Class:    "Intelligence source silent",
+		// A lower number is more severe.
 		Severity: 3,
 		Entity:   "source:" + doc.Name,
 	}
@@ -87,7 +102,8 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 		a.Severity = 2
 		a.Metadata["error"] = []string{doc.Error}
 	} else if partsLost {
-		a.Severity, a.Msg = 2, fmt.Sprintf(
+		a.Severity = 2
+		a.Msg = fmt.Sprintf(
 			"intelligence from %s is missing, as after a restore: import its file again with --replace", doc.Name)
 		a.Metadata["title_zh"] = []string{"情报来源 " + doc.Name + " 的内容已丢失，请重新导入"}
 	}
@@ -107,12 +123,15 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 		return u, docstore.Invalidf("%s is not a feed", name)
 	}
 	doc := *old
-	// parts are missing, as after a restore, so pull everything again
-	if _, s := svc.view.Load().source(svc.cfg.Site, name); s.waiting {
+	// Cursor is the position at which the last pull stopped. If parts are missing, as after a restore, clear it to pull
+	// everything again.
+	if _, s := svc.view.Load().findSource(svc.cfg.Site, name); s.partsMissing {
 		doc.Cursor = ""
 	}
-	// The delivery replaces the source's claims if it is a whole list, or a feed that is read again from the start.
-	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || doc.Cursor == "" && len(doc.Parts) > 0}
+	// A delivery collects the data of one pull. It replaces the source's claims if the feed is a plain list at a URL,
+	// which is always fetched whole, or if the feed is read again from the start. Otherwise it adds to them.
+	readsFromStartAgain := doc.Cursor == "" && len(doc.Parts) > 0
+	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || readsFromStartAgain}
 	if err = d.pull(ctx, &doc); err == nil {
 		svc.writeMu.Lock()
 		defer svc.writeMu.Unlock()
@@ -121,7 +140,8 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 			return u, err
 		}
 	}
-	// The pull failed or its content was refused. Record only the attempt and the error.
+	// The pull failed or its content was refused. Discard the changes to doc, and record only the attempt and the
+	// error.
 	doc = *old
 	doc.LastAttempt, doc.Error = time.Now(), fmt.Sprintf("%.300s", err)
 	return u, cmp.Or(svc.commit(ctx, "intelligence source "+name, "has not delivered", svc.sources.Put(&doc)),
@@ -132,33 +152,36 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 func (d *delivery) pull(ctx context.Context, doc *sourceDoc) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, pullTimeout)
 	defer cancel()
-	// Open a session with the byte limit for untrusted files.
+	// Open an HTTP client for the source. Its byte budget is the size limit for untrusted files.
 	client := doc.Open(document.UntrustedLimits().Bytes)
 	defer client.Close()
+	// A warning list names values that are likely false positives. It is fetched whole and is not parsed here.
 	if doc.Kind == KindWarnings {
-		d.list, _, err = client.Get(ctx, doc.URL, "")
+		d.warningList, _, err = client.Get(ctx, doc.URL, "")
 		return err
 	}
-	doc.More = false
-	return d.read(func(all *threat.Collection) (summary feed.Reading, err error) {
-		handle := func(body []byte) (enough bool, err error) {
+	doc.HasMorePages = false
+	// d.parse provides an empty collection, and takes over the objects that the callback reads into it.
+	return d.parse(func(all *threat.Collection) (summary feed.Reading, err error) {
+		// handlePage parses one response of the feed. If it returns true for enough, no further page is requested.
+		handlePage := func(body []byte) (enough bool, err error) {
 			reading, err := feed.Read(bytes.NewReader(body), all)
 			d.losses.Merge(reading.Losses)
 			summary.Format = reading.Format
 			// A feed that can resume stops after enough objects, or once half of its byte or time budget is spent.
-			doc.More = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
-			return doc.More, err
+			doc.HasMorePages = doc.Kind != KindURL && (len(all.Objects) >= maxObjectsPerPull || client.HalfSpent(ctx))
+			return doc.HasMorePages, err
 		}
 		var body []byte
 		switch doc.Kind {
 		case KindTAXII:
-			doc.Cursor, err = taxii.Poll(ctx, client, doc.URL, doc.Cursor, handle)
+			doc.Cursor, err = taxii.Poll(ctx, client, doc.URL, doc.Cursor, handlePage)
 		case KindMISP:
-			err = d.pollMISP(ctx, client, doc, handle)
+			err = d.pollMISP(ctx, client, doc, handlePage)
 		default:
 			body, _, err = client.Get(ctx, doc.URL, "")
 			if err == nil {
-				_, err = handle(body)
+				_, err = handlePage(body)
 			}
 		}
 		summary.Format = cmp.Or(summary.Format, doc.Kind)

@@ -22,69 +22,84 @@ const (
 	maxAlertsPerHunt    = 100
 )
 
-// huntProgress holds, for each source, the time of the newest claim that a node has searched its stored events for.
+// huntProgress records how far a node's hunts have come. A hunt is a search of stored events for newly added claims. A
+// claim is a source's statement that a value is an indicator. The map holds, for each source, the time of the newest
+// claim that has been searched for.
 type huntProgress map[string]time.Time
 
-// newHuntTask returns a task that searches stored events for new claims: for manual entries if manual is set, and
-// otherwise for those in parts. The two are separate tasks, so that a manual entry never waits for a full scan.
+// newHuntTask returns a background task that searches stored events for new claims. If manual is set, the task handles
+// the claims that users entered. Otherwise it handles the claims of all other sources, which are stored in files called
+// parts. There are two separate tasks so that a manual entry never waits for a full scan.
+//
+// Each run of the task gets a view, which is a snapshot of the intelligence store. It returns the delay after which it
+// should run again, or 0 to wait for the next change.
 func (svc *Service) newHuntTask(manual bool) backgroundTask {
-	name := svc.cfg.Node + map[bool]string{true: "/hand", false: "/parts"}[manual]
+	// Each task stores its progress under its own key. "hand" stands for claims entered by hand.
+	progressKey := svc.cfg.Node + "/parts"
+	if manual {
+		progressKey = svc.cfg.Node + "/hand"
+	}
 	var lastFullScan time.Time
+	// recheck holds recent claims that have been searched for once, and are due for a second search.
 	var recheck huntTargets
 	return func(ctx context.Context, v *view) (time.Duration, error) {
-		done, _, err := svc.hunts.Get(svc.cfg.Site, name)
+		savedProgress, _, err := svc.hunts.Get(svc.cfg.Site, progressKey)
 		if err != nil || svc.cfg.Events == nil {
 			return 0, err
 		}
-		targets, err := svc.newHuntTargets(v, manual, done)
+		targets, err := svc.newHuntTargets(v, manual, savedProgress)
 		switch {
 		case err != nil:
 			return 0, err
-		// No claim is new. Search for the most recent ones a second time, once recheckDelay has passed.
-		case maps.EqualFunc(targets.progress, done, time.Time.Equal):
+		// No claim is new. Once recheckDelay has passed, repeat the search for the most recent claims, to catch events
+		// that were not yet stored during the first search. If recheck is empty, the search finds nothing.
+		case maps.EqualFunc(targets.progress, savedProgress, time.Time.Equal):
 			if wait := recheckDelay - time.Since(recheck.knownAt); wait > 0 {
 				return wait, nil
 			}
-			targets, recheck = recheck, huntTargets{}
-			return 0, svc.hunt(ctx, v, targets)
-		// The claims are few enough to name in a query. Keep the newest for the second search.
+			repeated := recheck
+			recheck = huntTargets{}
+			return 0, svc.hunt(ctx, v, repeated)
+		// The claims are few enough to be named in a query, so the search below runs at once. Also add them to recheck
+		// for the repeated search, dropping its oldest claims if it gets too long.
 		case len(targets.claims) <= hunt.MaxFilterValues:
-			recheck = huntTargets{
-				claims: append(recheck.claims[max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues):],
-					targets.claims...),
-				knownAt: targets.knownAt,
-			}
-		// So many claims need a full scan, and the last one was too recent.
+			excess := max(0, len(recheck.claims)+len(targets.claims)-hunt.MaxFilterValues)
+			recheck = huntTargets{claims: append(recheck.claims[excess:], targets.claims...), knownAt: targets.knownAt}
+		// There are too many claims for a query, so a full scan is needed. If the last full scan was too recent, wait.
+		// Otherwise no case matches, and the search below is a full scan.
 		case time.Since(lastFullScan) < minFullScanInterval:
 			return minFullScanInterval - time.Since(lastFullScan), nil
 		}
+		err = svc.hunt(ctx, v, targets)
 		// A full scan counts against the interval even if it fails, unless the event store was down.
-		if err = svc.hunt(ctx, v,
-			targets); len(targets.claims) > hunt.MaxFilterValues && !errors.Is(err, victorialogs.ErrDown) {
+		wasFullScan := len(targets.claims) > hunt.MaxFilterValues
+		if wasFullScan && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
 		if err != nil {
 			return 0, err
 		}
-		return recheckDelay, svc.hunts.Put(name, targets.progress)
+		return recheckDelay, svc.hunts.Put(progressKey, targets.progress)
 	}
 }
 
 // huntTargets holds the claims for one search. progress is stored once the search succeeds.
 type huntTargets struct {
 	claims   []claim.Claim // more than hunt.MaxFilterValues claims mean a full scan for all claims
-	knownAt  time.Time     // later events were matched against the claims on arrival
+	knownAt  time.Time     // events after this time were already matched against the claims on arrival
 	progress huntProgress
 }
 
-func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (huntTargets, error) {
+// newHuntTargets collects the searchable claims that were added since savedProgress. It stops reading a source once
+// there are too many claims for a query, because a full scan needs no list of claims.
+func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgress) (huntTargets, error) {
 	targets := huntTargets{knownAt: time.Now(), progress: huntProgress{}}
 	for i, s := range v.sources {
 		if (s.Kind == claim.ManualSource) != manual {
 			continue
 		}
-		targets.progress[s.id()] = s.newest()
-		if err := svc.reader(v).eachClaimSince(i, done[s.id()], func(d datedClaim) bool {
+		targets.progress[s.id()] = s.lastAddedAt()
+		if err := svc.newValueReader(v).eachClaimSince(i, savedProgress[s.id()], func(d datedClaim) bool {
 			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
 				targets.claims = append(targets.claims, d.Claim)
 			}
@@ -96,8 +111,8 @@ func (svc *Service) newHuntTargets(v *view, manual bool, done huntProgress) (hun
 	return targets, nil
 }
 
-// hunt searches stored events for the targets and records the sightings. It raises an alert for each value that the
-// site saw before it was known as an indicator.
+// hunt searches stored events for the targets, and records a sighting (a summary of the occurrences) for each value
+// that it finds. It raises an alert for each value that the site saw before the value was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
 	entries := map[string]*Entry{}
 	found := map[string]Sighting{}
@@ -106,11 +121,16 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
 		func(g *hunt.Group) {
 			matched = matched[:0]
-			// Look up the group's value, which appends its entries to matched.
+			// g is a group of events with the same value in the field g.Place. seeker.At looks that value up, and the
+			// seeker's callback appends each intelligence entry for it to matched.
 			seeker.At(g.Place, &g.Event)
 			for _, e := range matched {
-				// Count only entries in force, and add no further values beyond sightingsMax.
-				if sighting := found[e.Key]; e.InForce() && (sighting.Stored > 0 || len(found) < sightingsMax) {
+				// An entry combines all claims about one value. Count only entries in force, which are those that are
+				// matched against traffic and logs. Add no further values beyond sightingsMax. A sighting's Stored
+				// counts the stored events that a hunt found, whereas its Hits counts live matches.
+				sighting := found[e.Key]
+				alreadyFound := sighting.Stored > 0
+				if e.InForce() && (alreadyFound || len(found) < sightingsMax) {
 					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
 					entries[e.Key] = e
 					found[e.Key] = sighting
@@ -123,20 +143,25 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
 		return b.Confidence - a.Confidence
 	}) {
-		sighting, before := found[e.Key], svc.sightings.bySite(e.Key, svc.scopeFilter(svc.cfg.Site.String()+"!"))
+		sighting := found[e.Key]
+		// The suffix "!" excludes the sites below.
+		onlyThisSite := svc.scopeFilter(svc.cfg.Site.String() + "!")
+		earlier := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
-		isNew := len(before) == 0 || before[0].First.Sub(sighting.First) > time.Minute
-		if isNew || before[0].Hits == 0 {
-			// otherwise the value was already known, and these events were counted as hits
+		isNew := len(earlier) == 0 || earlier[0].First.Sub(sighting.First) > time.Minute
+		// If the sighting is not new and the value already has live hits, the stored events were counted on arrival.
+		// Recording them would count them twice.
+		if isNew || earlier[0].Hits == 0 {
 			svc.sightings.record(e, sighting)
 		}
+		// An entry in force is either Active or only Watched. A watched entry raises no alert here.
 		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
 			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
 			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
 			a.Rule = "intel-retro-hunt"
 			a.Msg = "Met before it was known: " + a.Msg
-			a.Metadata["first_seen"], a.Metadata["stored_events"] = []string{sighting.First.Format(time.RFC3339)},
-				[]string{fmt.Sprint(sighting.Stored)}
+			a.Metadata["first_seen"] = []string{sighting.First.Format(time.RFC3339)}
+			a.Metadata["stored_events"] = []string{fmt.Sprint(sighting.Stored)}
 			svc.cfg.Raise(a)
 			raised++
 		}
@@ -145,17 +170,19 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	return nil
 }
 
-// huntedSites lists the sites at which a node has searched its stored events for a value.
+// huntedSites lists the sites at which a node has searched its stored events for the value of c. It considers only the
+// sites that within accepts.
 func (svc *Service) huntedSites(
 	v *view, c *claim.Claim, within func(identity.Site) bool,
 ) (sites []string, err error) {
-	places := v.places(c)
+	claimLocations := v.placesOf(c)
 	err = svc.hunts.Each("", "", func(it lwwstore.Item[huntProgress]) bool {
-		for _, at := range places {
+		for _, location := range claimLocations {
 			// The node has searched for the value if its progress in the source has reached the time when the claim was
 			// added.
-			if s := v.sources[at.Source]; within(it.Origin) && hunt.IsSearchable(c.Kind) &&
-				!it.Value[s.id()].Before(s.added(at)) {
+			s := v.sources[location.Source]
+			searchedUpTo := it.Value[s.id()]
+			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.addedAt(location)) {
 				sites = append(sites, it.Origin.String())
 			}
 		}
@@ -167,8 +194,11 @@ func (svc *Service) huntedSites(
 // scopeFilter returns a predicate for the sites in a scope. "CODE" selects a site and all sites below it, "CODE!" only
 // that site, and "" every site.
 func (svc *Service) scopeFilter(scope string) func(identity.Site) bool {
-	top, alone := strings.CutSuffix(scope, "!")
+	top, excludeSubtree := strings.CutSuffix(scope, "!")
 	return func(s identity.Site) bool {
-		return top == "" || s.String() == top || !alone && svc.cfg.Tree.Contains(identity.Site(top), s)
+		if top == "" || s.String() == top {
+			return true
+		}
+		return !excludeSubtree && svc.cfg.Tree.Contains(identity.Site(top), s)
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// IssuedFilter selects among the indicators of policies.
+// IssuedFilter selects among the indicators that were issued in policies. A policy is a signed document that a site
+// distributes to itself and the sites below. Text must occur in the indicator's line, ignoring case.
 type IssuedFilter struct {
 	Text string `query:"q" maxLength:"4096" doc:"a piece of the line"`
 	Skip int    `query:"skip" minimum:"0" maximum:"100000"`
@@ -38,47 +39,58 @@ type IssuedPage struct {
 	Rows    []IssuedIndicator `json:"rows"`
 }
 
-// issuedLists caches the texts of the indicator policies until they change.
-type issuedLists struct {
-	mu      sync.Mutex
-	version string
-	lists   []issuedList
+// issuedListCache caches the texts of the indicator policies. versionKey changes whenever a policy does, and the lists
+// are then loaded again.
+type issuedListCache struct {
+	mu         sync.Mutex
+	versionKey string
+	lists      []issuedList
 }
 
+// issuedList is one indicator policy. Its text has one indicator per line.
 type issuedList struct {
 	issuer, name, text string
-	total              int
+	indicatorCount     int
 }
 
-var indicatorName = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
+var indicatorNamePattern = regexp.MustCompile(`\sname=(?:"([^"]*)"|(\S+))`)
 
-func isEntry(line string) bool {
+func isIndicatorLine(line string) bool {
 	line = strings.TrimSpace(line)
 	return line != "" && line[0] != '#'
 }
 
-// includeVersionsForBelow fills in the versions of a policy that targets only sites below this one, and so has none in
-// force here.
-func (svc *Service) includeVersionsForBelow(standing issue.Standing) (issue.Standing, error) {
-	// Leave out a policy that is withdrawn or has expired. NotAfter is its expiry, and Next is the next time at which
-	// its state changes, or zero if none is left.
-	if terms := issue.TermsOf(standing.Newest); !issue.AppliesTo(svc.cfg.Tree, standing.Newest, svc.cfg.Site) &&
-		!terms.Withdrawn && (terms.NotAfter == 0 || !standing.Next.IsZero()) {
-		below, err := svc.cfg.Documents.DocumentInfo(standing.Key)
+// includeVersionsForBelow makes sure that the indicators of a policy are listed even if it targets only sites below
+// this one.
+//
+// state describes the policy at this site, and state.Versions holds the versions that may be enforced here. For a
+// policy that targets only lower sites, that list is empty. includeVersionsForBelow then fills it with the policy's
+// stored versions, unless the policy is withdrawn or has expired.
+func (svc *Service) includeVersionsForBelow(state issue.Standing) (issue.Standing, error) {
+	// The terms are the issuer's conditions on where and when a version is in force.
+	terms := issue.TermsOf(state.Newest)
+	appliesHere := issue.AppliesTo(svc.cfg.Tree, state.Newest, svc.cfg.Site)
+	// NotAfter is the policy's expiry time, or zero if it has none. state.Next is the next time at which the state will
+	// change, or zero for never. So a policy that has an expiry time but no future change has already expired.
+	expired := terms.NotAfter != 0 && state.Next.IsZero()
+	if !appliesHere && !terms.Withdrawn && !expired {
+		stored, err := svc.cfg.Documents.DocumentInfo(state.Key)
 		if err != nil {
-			return standing, err
+			return state, err
 		}
-		standing.Versions = below.Versions
+		state.Versions = stored.Versions
 	}
-	return standing, nil
+	return state, nil
 }
 
-func (svc *Service) issuedLists() ([]issuedList, error) {
-	svc.issued.mu.Lock()
-	defer svc.issued.mu.Unlock()
+// loadIssuedLists returns the indicator policies that are in force here or at a site below. It uses the cache if no
+// policy has changed.
+func (svc *Service) loadIssuedLists() ([]issuedList, error) {
+	svc.issuedListCache.mu.Lock()
+	defer svc.issuedListCache.mu.Unlock()
 	all, err := svc.policyStates(policy.KindIndicators)
-	if err != nil || versionKeyOf(all) == svc.issued.version {
-		return svc.issued.lists, err
+	if err != nil || versionKeyOf(all) == svc.issuedListCache.versionKey {
+		return svc.issuedListCache.lists, err
 	}
 	var lists []issuedList
 	for _, s := range all {
@@ -90,58 +102,61 @@ func (svc *Service) issuedLists() ([]issuedList, error) {
 			continue
 		}
 		list := issuedList{issuer: s.Issuer.String(), name: s.Name}
-		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy matches nothing
+		list.text, _ = svc.policyText(s.Versions[0]) // an unreadable policy counts as empty
 		for line := range strings.Lines(list.text) {
-			if isEntry(line) {
-				list.total++
+			if isIndicatorLine(line) {
+				list.indicatorCount++
 			}
 		}
 		lists = append(lists, list)
 	}
-	svc.issued.version = versionKeyOf(all)
-	svc.issued.lists = lists
+	svc.issuedListCache.versionKey = versionKeyOf(all)
+	svc.issuedListCache.lists = lists
 	return lists, nil
 }
 
 // Issued lists the indicators that policies have put into force.
 func (svc *Service) Issued(ctx context.Context, f IssuedFilter) (IssuedPage, error) {
-	lists, err := svc.issuedLists()
+	lists, err := svc.loadIssuedLists()
 	if err != nil {
 		return IssuedPage{}, err
 	}
 	p := IssuedPage{Rows: []IssuedIndicator{}}
-	sought := strings.ToLower(strings.TrimSpace(f.Text))
+	searchText := strings.ToLower(strings.TrimSpace(f.Text))
 	limit := cmp.Or(f.Limit, paging.DefaultLimit)
 	for _, list := range lists {
-		p.Total += list.total
-		number := 0
+		p.Total += list.indicatorCount
+		lineNumber := 0
 		for line := range strings.Lines(list.text) {
-			// Without a search text every entry matches, so there is no need to count beyond the page.
-			if sought == "" && len(p.Rows) == limit {
+			// Without a search text, stop as soon as the page is full. Every indicator matches then, so Matched is set
+			// to Total below.
+			if searchText == "" && len(p.Rows) == limit {
 				break
 			}
-			number++
-			if !isEntry(line) || !strings.Contains(strings.ToLower(line), sought) {
+			lineNumber++
+			if !isIndicatorLine(line) || !strings.Contains(strings.ToLower(line), searchText) {
 				continue
 			}
 			p.Matched++
 			if paging.Contains(p.Matched-1, f.Skip, limit) {
+				// A line begins with a kind and a value. The padding makes a missing value read as empty.
 				words := append(strings.Fields(line), "")
 				row := IssuedIndicator{
 					Issuer: list.issuer,
 					Policy: list.name,
-					Line:   number,
+					Line:   lineNumber,
 					Kind:   strings.ToLower(words[0]),
 					Value:  words[1],
 				}
-				if m := indicatorName.FindStringSubmatch(line); m != nil {
+				if m := indicatorNamePattern.FindStringSubmatch(line); m != nil {
+					// The name is either quoted or bare, so one of the two groups is empty.
 					row.Name = m[1] + m[2]
 				}
 				p.Rows = append(p.Rows, row)
 			}
 		}
 	}
-	if sought == "" {
+	if searchText == "" {
 		p.Matched = p.Total
 	}
 	return p, ctx.Err()

@@ -21,16 +21,23 @@ const (
 	maxSightedRows   = 20_000 // the most recently seen are listed
 )
 
-// Census holds counts of the entries. Counting does not read the values, so entries that a guard has held back since
-// their import count as in force.
+// Census holds counts of the entries in the threat intelligence store. An entry is one value, such as an address, with
+// the claims that sources make about it. An entry is in force if it is matched against traffic and logs.
+//
+// Counting does not read the values from disk. It therefore cannot check them against the warning lists (lists of known
+// harmless values) or the site's own assets. An entry that those checks have suppressed since its import still counts
+// as in force.
 type Census struct {
-	InForce     int         `json:"in_force"`
-	Expiring    int         `json:"expiring" doc:"within seven days"`
-	Disputed    int         `json:"disputed"`
-	Types       []TypeCount `json:"types"`
-	Unevaluated int         `json:"unevaluated,omitempty" doc:"patterns beyond the thousand that are evaluated"`
+	InForce  int `json:"in_force"`
+	Expiring int `json:"expiring" doc:"within seven days"`
+	// Disputed counts the entries that one source calls harmless and another does not.
+	Disputed int         `json:"disputed"`
+	Types    []TypeCount `json:"types"`
+	// Unevaluated counts the patterns that are not evaluated because the store has more than match.PatternsMax.
+	Unevaluated int `json:"unevaluated,omitempty" doc:"patterns beyond the thousand that are evaluated"`
 
-	at       time.Time
+	at time.Time
+	// bySource counts the unexpired claims of each source, by the source's ID.
 	bySource map[string]int
 }
 
@@ -41,28 +48,33 @@ type TypeCount struct {
 	Sources []string `json:"sources,omitempty"`
 }
 
-func isExpiring(s claim.Standing, now time.Time) bool {
-	return s.InForce() && !s.Expires.IsZero() && s.Expires.Sub(now) < expiringWindow
+// isExpiring reports whether an entry is in force and expires within expiringWindow. A Standing is the combined result
+// of all claims about a value: its state, its expiry and whether it is disputed.
+func isExpiring(standing claim.Standing, now time.Time) bool {
+	return standing.InForce() && !standing.Expires.IsZero() && standing.Expires.Sub(now) < expiringWindow
 }
 
-// cachedCounts returns the counts of v. For a large store it returns the most recently computed counts.
-func (svc *Service) cachedCounts(v *view) *Census {
+// cachedCounts returns the counts of a snapshot of the store, which has the type view. For a large store it returns the
+// most recently computed counts, which may be those of an earlier snapshot.
+func (svc *Service) cachedCounts(snapshot *view) *Census {
 	c := svc.census.Load()
-	if c == nil || v.rows < largeStoreClaims {
-		c = v.computeCounts()
+	if c == nil || snapshot.claimCount < largeStoreClaims {
+		c = snapshot.computeCounts()
 		svc.census.Store(c)
 	}
 	return c
 }
 
-// recount keeps the cached counts of a large store current, once they have been requested.
-func (svc *Service) recount(_ context.Context, v *view) (time.Duration, error) {
-	if v.rows >= largeStoreClaims && svc.census.Load() != nil {
-		svc.census.Store(v.computeCounts())
+// recount is a background task that keeps the cached counts of a large store current, once they have been requested. It
+// returns the delay until its next run.
+func (svc *Service) recount(_ context.Context, snapshot *view) (time.Duration, error) {
+	if snapshot.claimCount >= largeStoreClaims && svc.census.Load() != nil {
+		svc.census.Store(snapshot.computeCounts())
 	}
 	return time.Hour, nil
 }
 
+// computeCounts counts the entries of the snapshot. It reuses its last result for countsTTL.
 func (v *view) computeCounts() *Census {
 	v.countMu.Lock()
 	defer v.countMu.Unlock()
@@ -70,49 +82,56 @@ func (v *view) computeCounts() *Census {
 	if v.census != nil && now.Sub(v.census.at).Abs() < countsTTL {
 		return v.census
 	}
-	c, types := &Census{at: now, Unevaluated: v.unevaluated, bySource: map[string]int{}}, claim.Types()
+	counts, types := &Census{at: now, Unevaluated: v.skippedPatterns, bySource: map[string]int{}}, claim.Types()
 	unexpired := make([]int, len(v.sources))
 	for _, name := range types {
-		c.Types = append(c.Types, TypeCount{Type: name})
+		counts.Types = append(counts.Types, TypeCount{Type: name})
 	}
-	var voices []claim.WeightedClaim
-	for places := range v.index.All() {
-		for _, at := range places {
-			if stored := v.sources[at.Source].claim(at); stored.Freshness(c.at) > 0 {
-				unexpired[at.Source]++
+	var weighted []claim.WeightedClaim
+	for locations := range v.index.All() {
+		// Each location holds one source's claim about the same value. A claim's freshness is 0 once it has expired or
+		// been revoked.
+		for _, location := range locations {
+			if stored := v.sources[location.Source].claimAt(location); stored.Freshness(counts.at) > 0 {
+				unexpired[location.Source]++
 			}
 		}
-		voices = v.voices(voices[:0], places)
-		_, standing := claim.Weigh(voices, c.at)
+		weighted = v.appendWeighted(weighted[:0], locations)
+		// Weigh combines the claims into the value's standing: its state, its expiry and whether it is disputed.
+		_, standing := claim.Weigh(weighted, counts.at)
 		if standing.Disputed {
-			c.Disputed++
+			counts.Disputed++
 		}
-		if isExpiring(standing, c.at) {
-			c.Expiring++
+		if isExpiring(standing, counts.at) {
+			counts.Expiring++
 		}
 		if !standing.InForce() {
 			continue
 		}
-		// an unknown type counts as the last type
-		t := &c.Types[(slices.Index(types, claim.TypeOf(voices))+len(types))%len(types)]
-		c.InForce = c.InForce + 1
-		t.Count = t.Count + 1
-		for i := range voices {
-			if !slices.Contains(t.Sources, voices[i].Source) {
-				t.Sources = append(t.Sources, voices[i].Source)
+		typeIndex := slices.Index(types, claim.TypeOf(weighted))
+		if typeIndex < 0 { // an unknown type counts as "other", which is the last type
+			typeIndex = len(types) - 1
+		}
+		typeCount := &counts.Types[typeIndex]
+		counts.InForce++
+		typeCount.Count++
+		for i := range weighted {
+			if !slices.Contains(typeCount.Sources, weighted[i].Source) {
+				typeCount.Sources = append(typeCount.Sources, weighted[i].Source)
 			}
 		}
 	}
-	for i, s := range v.sources {
-		c.bySource[s.id()] = unexpired[i]
+	for i, standing := range v.sources {
+		counts.bySource[standing.id()] = unexpired[i]
 	}
-	v.census = c
-	return c
+	v.census = counts
+	return counts
 }
 
 // Filter selects entries.
 type Filter struct {
-	// View selects a subset. "met" means sighted at any time, and "today" sighted today.
+	// View selects a subset of the entries. "met" means sighted at any time, and "today" sighted today. A sighting is
+	// an observation of the value at a site.
 	View   string `query:"view" enum:",all,today,met,blocked,expiring,disputed" doc:"today and met: by sightings"`
 	Text   string `query:"q" maxLength:"4096" doc:"a value, or a piece of a value, name, family, actor, description or tag"`
 	Type   string `query:"type" maxLength:"16"`
@@ -137,24 +156,26 @@ type Row struct {
 type Page struct {
 	Census
 	// Today and Sighted count the values that were sighted today and at any time.
-	Today   int   `json:"today" doc:"values met today"`
-	Sighted int   `json:"met" doc:"values met at any time"`
+	Today   int `json:"today" doc:"values met today"`
+	Sighted int `json:"met" doc:"values met at any time"`
+	// Blocked counts the values that are on a block list, and the sighted values that lie in a blocked network.
 	Blocked int   `json:"blocked" doc:"values that a block list names, or that were met and lie in a blocked network"`
 	Rows    []Row `json:"rows"`
 	More    bool  `json:"more,omitempty"`
-	// Cut is set if the search ran out of time before it covered the whole store.
+	// Cut is set if the search ran out of time before it covered the whole store, so that matching rows may be missing.
 	Cut bool `json:"cut,omitempty" doc:"the time was over before the whole library was searched"`
 
 	matched int // rows that passed the filter so far
 }
 
-// sightedRows lists the entries that the sites of a scope have seen, highest confidence first.
-func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
+// sightedRows lists the entries that the sites of a scope have seen, highest confidence first. It keeps only the
+// maxSightedRows most recently seen.
+func (svc *Service) sightedRows(snapshot *view, scope string) (rows []Row) {
 	sums := svc.sightings.totals(svc.scopeFilter(scope))
 	now := svc.cfg.Docs.Clock.Now()
 	keys := slices.SortedFunc(maps.Keys(sums), func(a, b string) int { return sums[b].Last.Compare(sums[a].Last) })
 	for _, key := range keys[:min(len(keys), maxSightedRows)] {
-		if e := v.byKey(key, now); e != nil {
+		if e := snapshot.entryByKey(key, now); e != nil {
 			rows = append(rows, Row{Entry: *e, Seen: new(sums[key])})
 		}
 	}
@@ -164,75 +185,91 @@ func (svc *Service) sightedRows(v *view, scope string) (rows []Row) {
 
 // List returns a page of entries. Sighted and blocked entries come first, then the rest by source, newest first.
 func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
+	// blocked holds the entries of the block lists, by network.
 	blocked, err := svc.loadBlockLines()
 	if err != nil {
 		return Page{}, err
 	}
-	v := svc.view.Load()
+	snapshot := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	// First list the entries whose keys are known without a scan: those that are sighted, blocked or equal to the
-	// search text.
-	p, known, listed := Page{Census: *svc.cachedCounts(v), Rows: []Row{}}, svc.sightedRows(v, f.Scope),
-		map[string]bool{}
-	p.Sighted = len(known)
-	for _, n := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
-		if e := cmp.Or(v.byKey("cidr:"+n.String(), now), v.byKey("ip:"+n.Addr().String(), now)); e != nil {
-			known = append(known, Row{Entry: *e})
+	// First list the entries whose keys are known without a scan: those that are sighted (seen at a site), blocked or
+	// equal to the search text.
+	page := Page{Census: *svc.cachedCounts(snapshot), Rows: []Row{}}
+	candidates := svc.sightedRows(snapshot, f.Scope)
+	handled := map[string]bool{}
+	page.Sighted = len(candidates)
+	for _, network := range slices.SortedFunc(maps.Keys(blocked), netip.Prefix.Compare) {
+		if e := cmp.Or(snapshot.entryByKey("cidr:"+network.String(), now),
+			snapshot.entryByKey("ip:"+network.Addr().String(), now)); e != nil {
+			candidates = append(candidates, Row{Entry: *e})
 		}
 	}
 	lookupKeys := map[string]bool{} // entries that match f.Text as a value
 	for _, e := range svc.Lookup(f.Text) {
-		known = append(known, Row{Entry: e})
+		candidates = append(candidates, Row{Entry: e})
 		lookupKeys[e.Key] = true
 	}
 	f.Text = strings.ToLower(strings.TrimSpace(f.Text))
-	for _, r := range known {
-		if listed[r.Key] {
+	for _, row := range candidates {
+		if handled[row.Key] {
 			continue
 		}
-		listed[r.Key], r.Blocked = true, blocked.matching(&r.Entry) != nil
-		today := r.Seen != nil && r.Seen.Today > 0
+		handled[row.Key] = true
+		row.Blocked = blocked.matching(&row.Entry) != nil
+		today := row.Seen != nil && row.Seen.Today > 0
 		if today {
-			p.Today++
+			page.Today++
 		}
-		if r.Blocked {
-			p.Blocked++
+		if row.Blocked {
+			page.Blocked++
 		}
-		inView := (f.View != "today" || today) && (f.View != "met" || r.Seen != nil) &&
-			(f.View != "blocked" || r.Blocked)
-		if inView && f.matchesMetadata(r.Voices, now) && (lookupKeys[r.Key] || f.matchesText(r.Value, r.Voices)) {
-			p.add(&f, r)
+		inView := true
+		switch f.View {
+		case "today":
+			inView = today
+		case "met":
+			inView = row.Seen != nil
+		case "blocked":
+			inView = row.Blocked
+		}
+		if !inView || !f.matchesMetadata(row.WeightedClaims, now) {
+			continue
+		}
+		if lookupKeys[row.Key] || f.matchesText(row.Value, row.WeightedClaims) {
+			page.add(&f, row)
 		}
 	}
-	// These views, and a search text that matched as a value, need no scan.
+	// These values of f.View select only entries that were listed above, and so does a search text that matched as a
+	// value. No scan is needed for them.
 	if slices.Contains([]string{"today", "met", "blocked"}, f.View) || len(lookupKeys) > 0 {
-		return p, nil
+		return page, nil
 	}
-	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a value.
+	// Then scan the rest of the store, which reads values from disk. A WeightedClaim is one source's claim about a
+	// value.
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	r := svc.reader(v)
-	var voices []claim.WeightedClaim
-	for places := range v.index.All() {
-		p.Cut = ctx.Err() != nil
-		if p.Cut || p.More || r.err != nil {
+	valueReader := svc.newValueReader(snapshot)
+	var weighted []claim.WeightedClaim
+	for locations := range snapshot.index.All() {
+		page.Cut = ctx.Err() != nil
+		if page.Cut || page.More || valueReader.err != nil {
 			break
 		}
-		voices = v.voices(voices[:0], places)
-		if !f.matchesMetadata(voices, now) {
+		weighted = snapshot.appendWeighted(weighted[:0], locations)
+		if !f.matchesMetadata(weighted, now) {
 			continue
 		}
-		if c := (claim.Claim{
-			Value:   r.value(places[0]),
-			Profile: voices[0].Profile,
-		}); f.matchesText(c.Value, voices) && !listed[c.Key()] {
-			e := v.entry(c.Key(), places, now)
-			p.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
+		// All locations hold the same value, so read only the first. The Claim is built to compute the entry's key.
+		c := claim.Claim{Value: valueReader.valueAt(locations[0]), Profile: weighted[0].Profile}
+		if f.matchesText(c.Value, weighted) && !handled[c.Key()] {
+			e := snapshot.buildEntry(c.Key(), locations, now)
+			page.add(&f, Row{Entry: *e, Blocked: blocked.matching(e) != nil})
 		}
 	}
-	return p, r.err
+	return page, valueReader.err
 }
 
+// add counts a matching row, and appends it if it falls on the requested page. A row beyond the page sets More.
 func (p *Page) add(f *Filter, r Row) {
 	if paging.Contains(p.matched, f.Skip, cmp.Or(f.Limit, paging.DefaultLimit)) {
 		p.Rows = append(p.Rows, r)
@@ -243,22 +280,30 @@ func (p *Page) add(f *Filter, r Row) {
 }
 
 // matchesMetadata applies the parts of the filter that do not need the entry's value.
-func (f *Filter) matchesMetadata(voices []claim.WeightedClaim, now time.Time) bool {
+func (f *Filter) matchesMetadata(weighted []claim.WeightedClaim, now time.Time) bool {
 	// Weigh combines the sources' claims into the value's standing: its state, its expiry and whether it is disputed.
-	_, s := claim.Weigh(voices, now)
-	return (f.View != "expiring" || isExpiring(s, now)) && (f.View != "disputed" || s.Disputed) &&
-		(f.Type == "" || claim.TypeOf(voices) == f.Type) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
-			return f.Source == "" || v.Source == f.Source
-		}) &&
-		slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
-			return f.Tag == "" || slices.Contains(v.Tags, f.Tag)
-		})
+	_, standing := claim.Weigh(weighted, now)
+	switch {
+	case f.View == "expiring" && !isExpiring(standing, now):
+		return false
+	case f.View == "disputed" && !standing.Disputed:
+		return false
+	case f.Type != "" && claim.TypeOf(weighted) != f.Type:
+		return false
+	}
+	matchesSource := func(sourceClaim claim.WeightedClaim) bool {
+		return f.Source == "" || sourceClaim.Source == f.Source
+	}
+	matchesTag := func(sourceClaim claim.WeightedClaim) bool {
+		return f.Tag == "" || slices.Contains(sourceClaim.Tags, f.Tag)
+	}
+	return slices.ContainsFunc(weighted, matchesSource) && slices.ContainsFunc(weighted, matchesTag)
 }
 
-func (f *Filter) matchesText(value string, voices []claim.WeightedClaim) bool {
+func (f *Filter) matchesText(value string, weighted []claim.WeightedClaim) bool {
 	has := func(text string) bool { return strings.Contains(strings.ToLower(text), f.Text) }
-	return has(value) || slices.ContainsFunc(voices, func(v claim.WeightedClaim) bool {
-		return has(v.Name) || has(v.Family) || has(v.Actor) || has(v.Description) || slices.ContainsFunc(v.Tags, has)
+	return has(value) || slices.ContainsFunc(weighted, func(sourceClaim claim.WeightedClaim) bool {
+		return has(sourceClaim.Name) || has(sourceClaim.Family) || has(sourceClaim.Actor) ||
+			has(sourceClaim.Description) || slices.ContainsFunc(sourceClaim.Tags, has)
 	})
 }

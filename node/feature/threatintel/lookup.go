@@ -21,7 +21,9 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Finding is the answer to one look-up.
+// Finding is the result of looking up one value. Value is the value as the caller gave it. Entries are the matching
+// indicators in the intelligence store, including those for a network or domain that contains the value. Candidates are
+// indicators for the value that the sites below have reported.
 type Finding struct {
 	Value   string  `json:"value" doc:"as it was asked"`
 	Entries []Entry `json:"entries" doc:"of the value, and of the networks and domains around it"`
@@ -31,22 +33,25 @@ type Finding struct {
 	Candidates []Candidate `json:"candidates,omitempty" doc:"what sites below have reported of it"`
 }
 
-// Lookup returns the entries that match a value, in any state. It does not read from disk.
+// Lookup returns the entries that match a value, whether or not they are in force. It does not read from disk.
 func (svc *Service) Lookup(value string) []Entry { return svc.LookupAll([]string{value})[0].Entries }
 
-// LookupAll looks up several values, and returns the results in the same order.
+// LookupAll looks up several values, and returns the results in the same order. Instead of a plain value, the caller
+// may give an entry's key, which has the form kind:value.
 func (svc *Service) LookupAll(values []string) []Finding {
 	findings := make([]Finding, len(values))
+	// svc.view is the current snapshot of the store. The seeker searches it, and adds each match to f, the finding that
+	// the loop is working on.
 	var f *Finding
 	seeker := svc.view.Load().seekerForAll(func(e *Entry) { f.Entries = append(f.Entries, *e) })
 	for i, value := range values {
 		f = &findings[i]
 		f.Value = value
 		f.Entries = []Entry{}
-		if c, err := parseValueOrKey("", value); err != nil {
+		if c, err := parseValueOrKey("" /* any kind */, value); err != nil {
 			f.Error = err.Error()
 		} else {
-			lookFor(seeker, &c)
+			seekMatches(seeker, &c)
 		}
 	}
 	return findings
@@ -55,10 +60,14 @@ func (svc *Service) LookupAll(values []string) []Finding {
 // sameFormatKinds lists the kinds whose values cannot be distinguished from another kind by their format.
 var sameFormatKinds = map[match.Kind][]match.Kind{match.MD5: {match.JA3, match.HASSH}, match.SHA256: {match.SM3}}
 
-// lookFor looks up a value as live matching would, so that the enclosing domains and networks of its host match too.
-func lookFor(seeker *match.Seeker, c *claim.Claim) {
+// seekMatches looks up an indicator. Of the claim c (a statement about an indicator), only the kind and the value are
+// used. The value is looked up in the same way as a value seen in live traffic, so that the domains and networks that
+// enclose its host match too. The seeker passes each match to its callback.
+func seekMatches(seeker *match.Seeker, c *claim.Claim) {
 	kind, _ := match.KindOf(c.Kind)
 	host := c.Observable().Host()
+	// A network, or a value without a host such as a hash, is looked up directly in the seeker's store (seeker.In).
+	// That store calls the callback for each match, so the result of Find is not needed.
 	if host == "" || kind == match.CIDR {
 		for _, k := range append([]match.Kind{kind}, sameFormatKinds[kind]...) {
 			seeker.In.Find(k, []byte(c.Value))
@@ -70,32 +79,34 @@ func lookFor(seeker *match.Seeker, c *claim.Claim) {
 	if kind == match.URL && err == nil {
 		port = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 	}
-	number, _ := strconv.ParseUint(port, 10, 16)
+	portNumber, _ := strconv.ParseUint(port, 10, 16)
 	if kind == match.URL && err == nil {
-		seeker.Request([]byte(host), uint16(number), []byte(u.RequestURI()))
+		seeker.Request([]byte(host), uint16(portNumber), []byte(u.RequestURI()))
 	} else {
-		seeker.Name([]byte(host), uint16(number))
+		seeker.Name([]byte(host), uint16(portNumber))
 	}
 	if a, err := netip.ParseAddr(host); err == nil {
-		seeker.Addr(a, uint16(number))
+		seeker.Addr(a, uint16(portNumber))
 	}
 }
 
-// Details is an entry with its sightings, blocks and related entries.
+// Details is an entry with its sightings (matches in the sites' events), the blocks that cover it, and related entries.
 type Details struct {
 	Entry
 	// Sightings has one item per site, the earliest first.
-	Sightings []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
-	Hunted    []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
-	Blocks    []Block    `json:"blocks,omitempty"`
-	Search    string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
-	// Related lists the keys of other sighted entries with the same malware family, actor or /24 network.
+	Sightings     []Sighting `json:"sightings,omitempty" doc:"by site, the first first"`
+	SearchedSites []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
+	Blocks        []Block    `json:"blocks,omitempty"`
+	Search        string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
+	// Related lists the keys of other entries that have the same malware family, actor or /24 network. Only entries
+	// that some site has sighted are included.
 	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
 }
 
 const maxRelated = 12
 
-// Details returns the details of the entry for a key or a value, with the sightings in a scope.
+// Details returns the details of an entry. key is the entry's key or its value. scope selects the sites whose sightings
+// are included.
 func (svc *Service) Details(key, scope string) (d Details, err error) {
 	parsed, err := parseValueOrKey("", key)
 	if err != nil {
@@ -103,8 +114,8 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	}
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	within := svc.scopeFilter(scope)
-	e := v.byKey(parsed.Key(), now)
+	inScope := svc.scopeFilter(scope)
+	e := v.entryByKey(parsed.Key(), now)
 	if e == nil {
 		return d, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, parsed.Key())
 	}
@@ -114,25 +125,27 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 	}
 	d = Details{
 		Entry:     *e,
-		Sightings: svc.sightings.bySite(e.Key, within),
+		Sightings: svc.sightings.bySite(e.Key, inScope),
 		Blocks:    blocked.matching(e),
 		Search:    hunt.Query(parsed),
 	}
 	address, _ := netip.ParseAddr(e.Value)
 	for _, other := range svc.sightedRows(v, scope) {
 		neighbour, _ := netip.ParseAddr(other.Value)
-		related := e.Family != "" && other.Family == e.Family || e.Actor != "" && other.Actor == e.Actor ||
-			address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		sameFamily := e.Family != "" && other.Family == e.Family
+		sameActor := e.Actor != "" && other.Actor == e.Actor
+		sameNetwork := address.Is4() && netip.PrefixFrom(address, 24).Contains(neighbour)
+		related := sameFamily || sameActor || sameNetwork
 		if related && other.Key != e.Key && len(d.Related) < maxRelated {
 			d.Related = append(d.Related, other.Key)
 		}
 	}
-	d.Hunted, err = svc.huntedSites(v, &parsed, within)
+	d.SearchedSites, err = svc.huntedSites(v, &parsed, inScope)
 	return d, err
 }
 
-// QueryCloud looks up a value at the cloud services among the sources. This reveals what the site is investigating, so
-// the site's own assets are never sent.
+// QueryCloud looks up a value at every intelligence source that is a cloud reputation service. A query reveals the
+// value to that service, so the site's own assets are never sent.
 func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.Answer, error) {
 	parsed, err := parseValueOrKey("", value)
 	if err != nil {
@@ -143,10 +156,14 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 	if host := observable.Host(); host != "" {
 		observable, _ = threat.ParseObservable("", host)
 	}
-	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup.
+	// Each guard returns the reason why the value is protected, or "". Any reason prevents the lookup. The guards
+	// protect, in order: this site's hosts, the hosts of the sites below, and the names and networks that users have
+	// declared as the site's own. The last, a zero Guard, rejects private addresses and other values that can never be
+	// indicators.
 	reason := cmp.Or(svc.ownAssetsGuard().Check(observable), svc.ownedBelowGuard().Check(observable),
 		v.manualGuard.Check(observable),
 		new(guard.Guard).Check(observable))
+	// Values marked TLP:RED or TLP:AMBER+STRICT must not be disclosed to outsiders.
 	if slices.ContainsFunc(svc.Lookup(value), func(e Entry) bool {
 		return e.TLP == claim.Red || e.TLP == claim.Strict
 	}) {
@@ -160,23 +177,27 @@ func (svc *Service) QueryCloud(ctx context.Context, value string) ([]reputation.
 		return !sources[name].isCloud()
 	})
 	answers := make([]reputation.Answer, len(names))
-	var asking task.Group
+	var queries task.Group
 	for i, name := range names {
-		asking.Go(func() {
+		queries.Go(func() {
 			answers[i] = reputation.Ask(ctx, name, sources[name].Kind, sources[name].Endpoint, observable)
 		})
 	}
-	asking.Wait()
+	queries.Wait()
 	return answers, err
 }
 
 // ownAssetsGuard returns a guard for the hosts that the site is known to have, even if no source lists them.
-func (svc *Service) ownAssetsGuard() *guard.Guard { return guardOf(svc.cfg.OwnHosts()) }
+func (svc *Service) ownAssetsGuard() *guard.Guard { return newHostGuard(svc.cfg.OwnHosts()) }
 
-func guardOf(hosts []string) *guard.Guard {
+// newHostGuard returns a guard that protects the given hosts. It has no effect on private addresses: setting Private
+// makes a guard let them pass.
+func newHostGuard(hosts []string) *guard.Guard {
 	g := &guard.Guard{Private: true}
 	for _, value := range hosts {
-		if !parseNetwork(value).Addr().IsPrivate() { // private addresses, the majority, are held back anyway
+		// Most hosts have private addresses. They need no entry, because another guard in QueryCloud rejects all
+		// private addresses.
+		if !parseNetwork(value).Addr().IsPrivate() {
 			g.ProtectHost(value)
 		}
 	}

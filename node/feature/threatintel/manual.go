@@ -20,8 +20,11 @@ const (
 	defaultManualConfidence = 90 // used when the user gives none
 )
 
-// manualEntry is the site's own claim about one value, entered by a user. A withdrawn entry stays as a tombstone until
-// its slot is needed, so that TAXII clients learn of the withdrawal.
+// manualEntry is a claim that a user of this site has entered. A claim is one source's statement about one value, such
+// as that an address is malicious.
+//
+// A withdrawn entry stays as a tombstone, so that TAXII clients learn of the withdrawal. It is evicted only when a new
+// entry would exceed maxManualEntries.
 type manualEntry struct {
 	docstore.Head
 	OwnClaim datedClaim `json:"said"`
@@ -36,7 +39,8 @@ const (
 	Withdraw = "withdraw" // undoes any earlier decision of this site
 )
 
-// Decision is a user's decision about one value. It applies to this site and the sites below.
+// Decision is a user's decision about one value. It applies to this site and the sites below. With the action Add,
+// Share also reports the value to the sites above.
 type Decision struct {
 	Act string `json:"act" enum:"add,tag,dismiss,withdraw"`
 	claim.Claim
@@ -46,14 +50,15 @@ type Decision struct {
 // hashKey returns a hash of an indicator's key, for use where names are stored unencrypted.
 func hashKey(key string) string { return fmt.Sprintf("%.16x", gmcrypto.SM3([]byte(key))) }
 
-// packClaims encodes claims as one part, and reports whether they all fit.
+// packClaims encodes claims as one part, which is a file of claims with a limited size. It reports whether they all
+// fit.
 func packClaims(dated []datedClaim) (body []byte, complete bool) {
 	claims := make([]claim.Claim, len(dated))
 	for i := range dated {
 		claims[i] = dated[i].Claim
 	}
-	body, taken := index.Pack(claims)
-	return body, taken == len(dated)
+	body, packedCount := index.Pack(claims)
+	return body, packedCount == len(dated)
 }
 
 // Decide stores a decision, and returns the key of its entry.
@@ -72,7 +77,11 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 		if err != nil {
 			return err
 		}
-		entry := *cmp.Or(entries[hashKey(d.Key())], &manualEntry{Head: docstore.Head{ID: hashKey(d.Key())}})
+		id := hashKey(d.Key())
+		entry := manualEntry{Head: docstore.Head{ID: id}}
+		if existing := entries[id]; existing != nil {
+			entry = *existing
+		}
 		entry.OwnClaim.Claim, err = svc.applyDecision(d, entry.OwnClaim.Claim)
 		if err != nil {
 			return err
@@ -81,85 +90,97 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 			return err
 		}
 		entry.OwnClaim.Added = d.Seen
-		// Make Added later than that of every other entry, because it serves as a read cursor. Also find an expired
-		// entry to evict if the collection is full.
+		// Added is the time at which the entry was stored. Readers use it as a cursor, so make it later than that of
+		// every other entry.
+		//
+		// The same loop finds the oldest expired entry, which is evicted if the collection is full. Freshness is 0 for
+		// an expired or withdrawn claim.
 		var oldestExpired *manualEntry
 		for _, other := range entries {
 			if !other.OwnClaim.Added.Before(entry.OwnClaim.Added) {
 				entry.OwnClaim.Added = other.OwnClaim.Added.Add(time.Microsecond)
 			}
-			if other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0 &&
-				(oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)) {
+			expired := other.OwnClaim.Freshness(svc.cfg.Docs.Clock.Now()) == 0
+			isOldest := oldestExpired == nil || other.OwnClaim.Added.Before(oldestExpired.OwnClaim.Added)
+			if expired && isOldest {
 				oldestExpired = other
 			}
 		}
 		var changes []docstore.Change
-		if len(entries) == maxManualEntries && entry.Version == 0 && oldestExpired != nil {
+		isNew := entry.Version == 0
+		if len(entries) == maxManualEntries && isNew && oldestExpired != nil {
 			changes = append(changes, svc.manualEntries.Remove(oldestExpired))
 		}
-		object := fmt.Sprintf("indicator %.200s", d.Key())
-		// the audit log is unencrypted, and is replicated upward
+		auditObject := fmt.Sprintf("indicator %.200s", d.Key())
+		// Name a sensitive value only by its hash, because the audit log is unencrypted and is replicated upward.
 		if entry.OwnClaim.EffectiveTLP() == claim.Red || d.Kind == "email" {
-			object = "indicator #" + entry.ID[:8]
+			auditObject = "indicator #" + entry.ID[:8]
 		}
-		action := map[string]string{
+		auditAction := map[string]string{
 			Add:      "added",
 			Tag:      "tagged",
 			Dismiss:  "dismissed as harmless",
 			Withdraw: "withdrawn",
 		}[d.Act]
 		if d.Share {
-			action = "added and shared"
+			auditAction = "added and shared"
 		}
-		return svc.commit(ctx, object, action, append(changes, svc.manualEntries.Put(&entry))...)
+		return svc.commit(ctx, auditObject, auditAction, append(changes, svc.manualEntries.Put(&entry))...)
 	})
 }
 
-// applyDecision validates a decision, and returns the site's resulting claim.
-func (svc *Service) applyDecision(d Decision, before claim.Claim) (none claim.Claim, err error) {
-	v := svc.view.Load()
-	exists := before.Value != "" && !before.Revoked
-	_, manual := v.source(svc.cfg.Site, claim.ManualSource)
-	// All manual entries, including the new one, must fit into one part (one file of claims).
-	_, fits := packClaims(append(slices.Clip(manual.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
-	d.TLP = cmp.Or(d.TLP, before.TLP)
-	switch reason := v.manualGuard.Check(d.Observable()); {
+// applyDecision validates a decision, and returns the site's resulting claim. previous is the site's earlier claim
+// about the value, or the zero value. d.Seen is the time of the decision.
+func (svc *Service) applyDecision(d Decision, previous claim.Claim) (claim.Claim, error) {
+	intel := svc.view.Load()
+	exists := previous.Value != "" && !previous.Revoked
+	_, manualSource := intel.findSource(svc.cfg.Site, claim.ManualSource)
+	// The site's manual claims are published together as one part, a file of limited size. Check that the existing
+	// claims and the new one fit. An extra, empty claim is packed last, so that the check fails if the new claim would
+	// fill the part.
+	_, fits := packClaims(append(slices.Clip(manualSource.InlineClaims), datedClaim{Claim: d.Claim}, datedClaim{}))
+	d.TLP = cmp.Or(d.TLP, previous.TLP)
+	// The guard lists values that must never become indicators. guardReason is empty unless this is such a value.
+	guardReason := intel.manualGuard.Check(d.Observable())
+	isInvalidTag := func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }
+	switch {
+	// The tombstone keeps only the value, its kind, its time and the stricter TLP marking.
 	case d.Act == Withdraw && exists:
 		return claim.Claim{
 			Value:   d.Value,
-			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, before.EffectiveTLP()), Revoked: true},
-			Seen:    before.Seen,
+			Profile: claim.Profile{Kind: d.Kind, TLP: threat.Stricter(d.TLP, previous.EffectiveTLP()), Revoked: true},
+			Seen:    previous.Seen,
 		}, nil
 	case d.Act == Withdraw:
-		return none, fmt.Errorf(
+		return claim.Claim{}, fmt.Errorf(
 			"%w: nobody at this site has entered %.200s; an indicator from a source can be dismissed",
 			docstore.ErrUnknown, d.Key())
 	case !fits:
-		return none, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
+		return claim.Claim{}, fmt.Errorf("%w: withdraw some of what was entered by hand, or import it as a file",
 			docstore.ErrFull)
-	case len(d.Tags) > 16 ||
-		slices.ContainsFunc(d.Tags, func(tag string) bool { return strings.TrimSpace(tag) == "" || len(tag) > 100 }):
-		return none, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
+	case len(d.Tags) > 16 || slices.ContainsFunc(d.Tags, isInvalidTag):
+		return claim.Claim{}, docstore.Invalidf("there are up to 16 tags, of 1 to 100 bytes each")
 	case !d.Until.IsZero() && !d.Until.After(d.Seen):
-		return none, docstore.Invalidf("the expiry time is in the past")
+		return claim.Claim{}, docstore.Invalidf("the expiry time is in the past")
 	case d.Act == Tag && exists:
-		before.Tags = d.Tags
-		return before, nil
-	case d.Act == Tag && v.byKey(d.Key(), d.Seen) == nil:
-		return none, fmt.Errorf("%w: the intelligence store does not have %.200s", docstore.ErrUnknown, d.Key())
+		previous.Tags = d.Tags
+		return previous, nil
+	case d.Act == Tag && intel.entryByKey(d.Key(), d.Seen) == nil:
+		return claim.Claim{}, fmt.Errorf("%w: the intelligence store does not have %.200s",
+			docstore.ErrUnknown, d.Key())
 	// The site has no entry of its own yet. The new one carries only the tags, so it adds no confidence.
 	case d.Act == Tag:
 		d.Confidence = 0
 	case d.Act == Dismiss && strings.TrimSpace(d.Description) == "":
-		return none, docstore.Invalidf("say why it is harmless")
+		return claim.Claim{}, docstore.Invalidf("say why it is harmless")
 	case d.Act == Dismiss:
 		d.Confidence = 100
-	// Only Add reaches this point. The guard protects the value, so it cannot become an indicator.
-	case reason != "":
-		return none, docstore.Invalidf("%.200s is %s", d.Value, reason)
+	// Only Add reaches this point.
+	case guardReason != "":
+		return claim.Claim{}, docstore.Invalidf("%.200s is %s", d.Value, guardReason)
 	default:
-		d.Confidence, d.Type = cmp.Or(d.Confidence,
-			defaultManualConfidence), cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
+		d.Confidence = cmp.Or(d.Confidence, defaultManualConfidence)
+		d.Type = cmp.Or(d.Type, claim.Classify(d.Family, strings.Join(d.Tags, " "), d.Name))
 	}
 	return d.Claim, nil
 }

@@ -19,7 +19,9 @@ const (
 	sharedBytesMax = 1024 // maximum length of a shared value
 )
 
-// Marked is an indicator of this site that is marked for sharing with the sites above.
+// Marked is an indicator of this site that is marked for sharing with the sites above. It is either a manual entry,
+// which a user has typed in, or comes from an imported source, which is a file of indicators. Its Claim is the
+// statement that one source makes about one value.
 type Marked struct {
 	claim.Claim
 	Source string    // claim.ManualSource, or the name of an imported source
@@ -43,8 +45,11 @@ func Shareable(c *claim.Claim) error {
 	return nil
 }
 
-// updateSharing updates the sharing mark of a manual entry after a decision. An edit keeps the mark, as long as the
-// entry is still shareable.
+// updateSharing updates the sharing mark of a manual entry after a user has added or edited the entry. The mark is
+// e.Shared, which holds the time of marking, or zero if the entry is not shared.
+//
+// d is the user's request, and d.Seen becomes the time of marking. An edit keeps an existing mark, as long as the entry
+// is still shareable.
 func (e *manualEntry) updateSharing(d Decision) error {
 	switch err := Shareable(&e.OwnClaim.Claim); {
 	case err != nil && d.Share:
@@ -58,15 +63,15 @@ func (e *manualEntry) updateSharing(d Decision) error {
 }
 
 // markShared marks a source with the given number of claims as shared, if that is allowed.
-func (d *sourceDoc) markShared(claims int) error {
+func (d *sourceDoc) markShared(claimCount int) error {
 	switch {
 	case d.Kind != KindFile:
 		return docstore.Invalidf("%s is a source of the kind %s: only imported indicators are shared", d.Name, d.Kind)
 	case d.Private:
 		return docstore.Invalidf("%s is a private source, and stays at this site", d.Name)
-	case claims > MarkedMax:
+	case claimCount > MarkedMax:
 		return fmt.Errorf("%w: a site shares %d manual and imported indicators, and %s has %d", docstore.ErrFull,
-			MarkedMax, d.Name, claims)
+			MarkedMax, d.Name, claimCount)
 	}
 	d.Shared = true
 	return nil
@@ -82,7 +87,9 @@ func (svc *Service) Mark(ctx context.Context, key string, shared bool) error {
 		}
 		old := entries[hashKey(key)]
 		// There is nothing to change if the entry is missing or expired, or if an entry to be unmarked has no mark.
-		if old == nil || old.OwnClaim.Freshness(time.Now()) == 0 || !shared && old.Shared.IsZero() {
+		absent := old == nil || old.OwnClaim.Freshness(time.Now()) == 0
+		noMarkToRemove := !absent && !shared && old.Shared.IsZero()
+		if absent || noMarkToRemove {
 			return fmt.Errorf("%w: nobody at this site has entered %.200s", docstore.ErrUnknown, key)
 		}
 		entry, action := *old, "no longer shared"
@@ -109,7 +116,9 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 		doc.Shared = false
 		if shared {
 			action = "shared"
-			err = doc.markShared(svc.cachedCounts(svc.view.Load()).bySource[svc.cfg.Site.String()+"/"+name])
+			counts := svc.cachedCounts(svc.view.Load())
+			claimCount := counts.bySource[svc.cfg.Site.String()+"/"+name]
+			err = doc.markShared(claimCount)
 		}
 		if err != nil {
 			return err
@@ -118,8 +127,9 @@ func (svc *Service) MarkSource(ctx context.Context, name string, shared bool) er
 	})
 }
 
-// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1.
-// unreadable lists the marked sources that this node cannot currently read.
+// Marked lists the indicators that are marked and shareable, manual entries first. It stops after MarkedMax+1
+// indicators, so a list longer than MarkedMax means that the limit is exceeded. unreadable lists the marked sources
+// that this node cannot currently read.
 func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	err = svc.refresh()
 	entries, entriesErr := svc.manualEntries.All()
@@ -127,40 +137,55 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 	if err = errors.Join(err, entriesErr, sourcesErr); err != nil {
 		return nil, nil, err
 	}
-	v := svc.view.Load()
+	snapshot := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
 	listed := map[string]bool{}
+	// add lists m if it is new, shareable and not expired. It reports whether the list can take more.
 	add := func(m Marked) bool {
-		if key := m.Key(); len(list) <= MarkedMax && !listed[key] && Shareable(&m.Claim) == nil &&
-			m.Freshness(now) > 0 {
-			listed[key], list = true, append(list, m)
+		if len(list) > MarkedMax {
+			return false
+		}
+		if key := m.Key(); !listed[key] && Shareable(&m.Claim) == nil && m.Freshness(now) > 0 {
+			listed[key] = true
+			list = append(list, m)
 		}
 		return len(list) <= MarkedMax
 	}
-	marked := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(entry *manualEntry) bool {
+	markedEntries := slices.DeleteFunc(slices.Collect(maps.Values(entries)), func(entry *manualEntry) bool {
 		return entry.Shared.IsZero()
 	})
-	slices.SortFunc(marked, func(a, b *manualEntry) int {
+	slices.SortFunc(markedEntries, func(a, b *manualEntry) int {
 		return cmp.Or(a.Shared.Compare(b.Shared), cmp.Compare(a.ID, b.ID))
 	})
-	for _, n := range marked {
-		add(Marked{n.OwnClaim.Claim, claim.ManualSource, n.Shared})
+	for _, entry := range markedEntries {
+		add(Marked{Claim: entry.OwnClaim.Claim, Source: claim.ManualSource, Since: entry.Shared})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
-		c := sources[name]
-		if !c.Shared || c.Private {
+		doc := sources[name]
+		if !doc.Shared || doc.Private {
 			continue
 		}
-		i, s := v.source(svc.cfg.Site, name)
-		// A source is unreadable if this node has not loaded its current parts, or if reading them fails.
-		if !sameParts(s.Parts, c.Parts) || svc.reader(v).eachClaimSince(i, time.Time{}, func(d datedClaim) bool {
-			if e := v.byKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(v, e) {
+		sourceIndex, loadedSource := snapshot.findSource(svc.cfg.Site, name)
+		// Parts are the files that hold a source's claims. A source is unreadable if this node has not loaded the
+		// current files, or if reading them fails.
+		if !sameParts(loadedSource.Parts, doc.Parts) {
+			unreadable = append(unreadable, name)
+			continue
+		}
+		// The zero time selects all claims of the source.
+		readErr := svc.newValueReader(snapshot).eachClaimSince(sourceIndex, time.Time{}, func(d datedClaim) bool {
+			// The entry combines the claims of all sources about this value. Skip the claim, and continue with the
+			// next, if the entry is not in force or is private.
+			if e := snapshot.entryByKey(d.Key(), now); !e.inForce() || svc.isPrivateEntry(snapshot, e) {
 				return true
 			}
-			d.Seen = cmp.Or(d.Seen, s.LastUpdate).Truncate(claim.Day)
-			d.Confidence = d.Confidence * s.Trust / 100
+			// A claim without a time gets that of the source's last update. Only the day is kept.
+			d.Seen = cmp.Or(d.Seen, loadedSource.LastUpdate).Truncate(claim.Day)
+			// Trust is the source's reliability in percent.
+			d.Confidence = d.Confidence * loadedSource.Trust / 100
 			return add(Marked{Claim: d.Claim, Source: name})
-		}) != nil {
+		})
+		if readErr != nil {
 			unreadable = append(unreadable, name)
 		}
 	}
@@ -170,14 +195,18 @@ func (svc *Service) Marked() (list []Marked, unreadable []string, err error) {
 // IsPrivate reports whether a value must stay at this site, because it is TLP:RED here or is listed by a private
 // source.
 func (svc *Service) IsPrivate(key string) bool {
-	v := svc.view.Load()
-	return svc.isPrivateEntry(v, v.byKey(key, svc.cfg.Docs.Clock.Now()))
+	snapshot := svc.view.Load()
+	return svc.isPrivateEntry(snapshot, snapshot.entryByKey(key, svc.cfg.Docs.Clock.Now()))
 }
 
-// isPrivateEntry reports whether e is private itself, or has a claim (a WeightedClaim) from a private source of this site.
-func (svc *Service) isPrivateEntry(v *view, e *Entry) bool {
-	return e != nil && (e.isPrivate() || slices.ContainsFunc(e.Voices, func(voice claim.WeightedClaim) bool {
-		_, s := v.source(svc.cfg.Site, voice.Source)
-		return s.private && voice.Site == svc.cfg.Site.String()
-	}))
+// isPrivateEntry reports whether e is private itself, or has a claim from a private source of this site.
+func (svc *Service) isPrivateEntry(snapshot *view, e *Entry) bool {
+	if e == nil {
+		return false
+	}
+	fromPrivateSource := func(weighted claim.WeightedClaim) bool {
+		_, s := snapshot.findSource(svc.cfg.Site, weighted.Source)
+		return s.private && weighted.Site == svc.cfg.Site.String()
+	}
+	return e.isPrivate() || slices.ContainsFunc(e.WeightedClaims, fromPrivateSource)
 }

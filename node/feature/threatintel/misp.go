@@ -17,22 +17,25 @@ import (
 )
 
 const (
-	mispEventsMax   = 20_000 // tracked individually; takes 210 KiB of the source's document
+	// events that are tracked individually; their digests take 210 KiB in the feed's stored state (sourceDoc)
+	mispEventsMax   = 20_000
 	mispDigestBytes = 8
 )
 
-// mispEvents records which events of a MISP feed have been read. A high-water mark is not enough, because publishing an
-// event does not change its timestamp.
+// mispEvents records which events of a MISP feed have been read. Remembering only the newest timestamp is not enough:
+// publishing an event does not change its timestamp, so an event may appear in the feed after newer ones.
 type mispEvents struct {
 	Digests []byte `json:"digests,omitempty"` // concatenated digests of each event's UUID and timestamp
-	// in a feed of more than mispEventsMax events, all up to this sortKey count as read
+	// Floor bounds the size of Digests in a feed of more than mispEventsMax events. Only the newest events keep a
+	// digest. All events whose sortKey is at or below Floor count as read.
 	Floor string `json:"floor,omitempty"`
 }
 
-// mispEvent is an entry of a manifest.
+// mispEvent is an entry of a manifest. The manifest is the index file of a MISP feed, which lists the ID and timestamp
+// of each event.
 type mispEvent struct {
 	id      string
-	sortKey string // timestamp and id; the source's cursor is such a key
+	sortKey string // the zero-padded timestamp followed by the ID, so that text order is time order
 	read    bool
 }
 
@@ -56,8 +59,8 @@ func parseManifest(body []byte) ([]*mispEvent, error) {
 	return events, nil
 }
 
-// unread sets the read flag of each event, and returns the unread ones.
-func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
+// markReadAndListUnread sets the read flag of each event, and returns the unread ones.
+func (m mispEvents) markReadAndListUnread(events []*mispEvent) (list []*mispEvent) {
 	known := map[string]bool{}
 	for digest := range slices.Chunk(m.Digests, mispDigestBytes) {
 		known[string(digest)] = true
@@ -75,20 +78,25 @@ func (m mispEvents) unread(events []*mispEvent) (list []*mispEvent) {
 func (m mispEvents) updated(events []*mispEvent) mispEvents {
 	next := mispEvents{Floor: m.Floor}
 	for _, e := range slices.Backward(events) {
-		switch {
-		// The event needs no digest: it is unread, or Floor covers it.
-		case !e.read || e.sortKey <= next.Floor:
-		case len(next.Digests) == mispEventsMax*mispDigestBytes:
+		coveredByFloor := e.sortKey <= next.Floor
+		if !e.read || coveredByFloor {
+			continue
+		}
+		if len(next.Digests) == mispEventsMax*mispDigestBytes {
+			// Digests is full. The loop runs from newest to oldest, so this Floor covers all remaining events.
 			next.Floor = e.sortKey
-		default:
+		} else {
 			next.Digests = append(next.Digests, e.digest()...)
 		}
 	}
 	return next
 }
 
-// pollMISP fetches the events that are new or changed. A missing or broken event does not stop the others, and is
-// retried at the next pull.
+// pollMISP fetches the events that are new or changed, and passes each to handle. handle returns true to end this poll
+// early, because enough has been fetched. A missing or broken event does not stop the others, and is retried at the
+// next poll.
+//
+// doc is the feed's stored state, which pollMISP updates. Its Cursor is the highest sortKey that has been tried.
 func (d *delivery) pollMISP(
 	ctx context.Context, session *client.Client, doc *sourceDoc, handle func([]byte) (bool, error),
 ) error {
@@ -98,16 +106,24 @@ func (d *delivery) pollMISP(
 	if err = cmp.Or(err, errManifest); err != nil {
 		return fmt.Errorf("read the manifest: %w", err)
 	}
+	// Without a cursor, the feed is read from the beginning.
 	if doc.Cursor == "" {
 		doc.Events = mispEvents{}
 	}
-	// The "~" makes now sort after the key of every event up to the current second.
-	unread, cursor, now := doc.Events.unread(events), doc.Cursor, fmt.Sprintf("%012d~", time.Now().Unix())
-	// Events after the cursor come first, so that broken ones cannot use up every pull.
+	unread := doc.Events.markReadAndListUnread(events)
+	cursor := doc.Cursor
+	// The "~" makes this key sort after that of every event up to the current second.
+	nowKey := fmt.Sprintf("%012d~", time.Now().Unix())
+	// Fetch the events after the cursor first. The unread events before it may be broken, and retrying them first could
+	// use up every poll.
+	//
+	// The cursor with a zero byte appended is the smallest string greater than the cursor. The search therefore finds
+	// the first event strictly after it.
 	firstAfterCursor, _ := slices.BinarySearchFunc(unread, cursor, func(e *mispEvent, cursor string) int {
 		return cmp.Compare(e.sortKey, cursor+"\x00")
 	})
-	// an older release stored only the cursor; reread everything in order, to get the events that it missed
+	// Older releases of this program stored the cursor but no digests. With such a state, read everything again in
+	// order, to get the events that the older release missed.
 	if doc.Events.Digests == nil {
 		firstAfterCursor = 0
 	}
@@ -123,9 +139,13 @@ func (d *delivery) pollMISP(
 		if !e.read {
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 		}
-		// late records that an event was read after newer ones, so that its claims do not overwrite theirs.
-		d.outOfOrder = d.outOfOrder || e.read && e.sortKey <= cursor
-		if e.sortKey < now { // in an older release, a cursor in the future would hide all earlier events
+		// Record that an event was read after newer events, so that its indicators do not overwrite theirs.
+		if e.read && e.sortKey <= cursor {
+			d.outOfOrder = true
+		}
+		// Never move the cursor into the future. Older releases of this program go by the cursor alone, and would skip
+		// every event before it.
+		if e.sortKey < nowKey {
 			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}
 		if enough {

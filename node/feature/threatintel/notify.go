@@ -17,10 +17,12 @@ const (
 	productsMax       = 100 // per round of notifications
 )
 
-// genericPlatforms are too common to identify the affected units.
+// genericPlatforms are product names that are too common to identify the affected units.
 var genericPlatforms = strings.Fields("windows linux macos android ios unix all any network")
 
-// notifyAffectedUnits notifies only the units that run a product named in new intelligence, once per product and day.
+// notifyAffectedUnits notifies the units (supervised organizations) that run a product named in new intelligence, once
+// per product and day. It is a backgroundTask, and always returns a delay of 0, which means that it needs no timed
+// rerun.
 func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Duration, error) {
 	products := v.affectedProducts()
 	if len(products) == 0 || !svc.cfg.IsLeader() {
@@ -31,16 +33,16 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 		return 0, err
 	}
 	type concern struct{ unit, product string }
-	assets := map[concern][]string{}
+	assetNames := map[concern][]string{}
 	for _, a := range dir.Assets {
 		assetText := strings.ToLower(strings.Join(append([]string{a.Name, a.Type, a.System}, a.Tags...), "\n"))
 		for product := range products {
 			if c := (concern{a.Unit, product}); a.Unit != "" && strings.Contains(assetText, product) {
-				assets[c] = append(assets[c], a.Name)
+				assetNames[c] = append(assetNames[c], a.Name)
 			}
 		}
 	}
-	for c, names := range assets {
+	for c, names := range assetNames {
 		slices.Sort(names)
 		assetList := fmt.Sprintf("%.500s", strings.Join(names, ", "))
 		if err := svc.cfg.Notify(ctx, notify.Message{
@@ -57,7 +59,7 @@ func (svc *Service) notifyAffectedUnits(ctx context.Context, v *view) (time.Dura
 }
 
 // affectedProducts returns the products named in recent claims, in lower case, each with the time of the latest such
-// claim.
+// claim. A claim is one source's statement about one indicator value. Only the productsMax newest products are kept.
 func (v *view) affectedProducts() map[string]time.Time {
 	products := map[string]time.Time{}
 	addProducts := func(platform string, at time.Time) {
@@ -65,12 +67,13 @@ func (v *view) affectedProducts() map[string]time.Time {
 			return strings.ContainsRune(",，、;", r)
 		}) {
 			product = strings.TrimSpace(product)
-			if len(product) >= 3 && !slices.Contains(genericPlatforms, product) && time.Since(at) < recentClaimWindow &&
-				at.After(products[product]) {
+			isSpecific := len(product) >= 3 && !slices.Contains(genericPlatforms, product)
+			if isSpecific && time.Since(at) < recentClaimWindow && at.After(products[product]) {
 				products[product] = at
 			}
 		}
 	}
+	// A source holds claims inline, or in files (Parts). Each file has one entry in s.tables.
 	for _, s := range v.sources {
 		for _, d := range s.InlineClaims {
 			addProducts(d.Platform, d.Seen)

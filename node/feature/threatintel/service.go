@@ -27,49 +27,64 @@ import (
 
 // Config configures a Service. Of its functions, only SetDetector is called before Run.
 type Config struct {
-	Site         identity.Site
-	Node         string
-	Tree         *topology.Lineage
-	Dir          string // directory of the parts (the files that hold claims); created for the first one
-	Docs         *docstore.Store
+	Site identity.Site
+	Node string
+	Tree *topology.Lineage
+	Dir  string // directory of the parts (see Service); created on first use
+	// Docs stores the sources and the manual entries.
+	Docs *docstore.Store
+	// Observations stores data that nodes record, such as the progress of hunts.
 	Observations *lwwstore.Store
-	Documents    issue.Store
-	Events       hunt.Store // nil if this node stores no events
-	Adoptions    Adoptions  // may be nil
-	BytesMax     int        // memory limit for all claims; 0 means the maximum, 800 MiB
-	Logger       *slog.Logger
+	// Documents holds the signed policy documents that sites issue to the sites below.
+	Documents issue.Store
+	Events    hunt.Store // nil if this node stores no events
+	Adoptions Adoptions  // supplies the indicators adopted from the sites below; may be nil
+	BytesMax  int        // memory limit for all claims; 0 means the maximum, 800 MiB
+	Logger    *slog.Logger
 
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	Issue         func(context.Context, issue.Draft) (*wire.Document, error)
-	Report        func(context.Context, ...issue.Report) error
-	Fetch         func(context.Context, blob.Ref) ([]byte, error)
-	SetDetector   func(engine.Detector) // installs the detector; nil removes it
-	Raise         func(*alert.Alert)
-	OwnHosts      func() []string // addresses and names that the site is known to have
-	HostsBelow    func() []string // addresses and names that the sites below claim as theirs; may be nil
-	Directory     func() (*directory.View, error)
-	Notify        func(context.Context, ...notify.Message) error
+	// Issue signs a document and issues it to the sites below.
+	Issue func(context.Context, issue.Draft) (*wire.Document, error)
+	// Report sends this node's status for a document to the document's issuer.
+	Report      func(context.Context, ...issue.Report) error
+	Fetch       func(context.Context, blob.Ref) ([]byte, error)
+	SetDetector func(engine.Detector) // installs the detector; nil removes it
+	Raise       func(*alert.Alert)
+	OwnHosts    func() []string // addresses and names that the site is known to have
+	HostsBelow  func() []string // addresses and names that the sites below claim as theirs; may be nil
+	// Directory returns the directory of units (supervised organizations), persons and assets.
+	Directory func() (*directory.View, error)
+	Notify    func(context.Context, ...notify.Message) error
 }
 
-// Service is the threat intelligence store of one node.
+// Service is the threat intelligence store of one node. It uses these terms:
+//
+// A claim is one source's statement about one value, such as an address. A part is a file that holds some of a source's
+// claims. A manual entry is an indicator that a user has entered.
+//
+// A view is an immutable snapshot of all claims, against which traffic is matched. A sighting records a match. A hunt
+// searches past events for matches with newly added claims.
+//
+// The catalogue is the signed list of sources and manual entries that is sent to the sites below.
 type Service struct {
-	cfg           Config
-	sources       *docstore.Collection[*sourceDoc]
-	manualEntries *docstore.Collection[*manualEntry]
-	parts         partStore
-	sightings     *sightings
-	hunts         *lwwstore.Collection[huntProgress]
-	blocks        blockCache
-	issued        issuedLists
-	seed          maphash.Seed
+	cfg             Config
+	sources         *docstore.Collection[*sourceDoc]
+	manualEntries   *docstore.Collection[*manualEntry]
+	parts           partStore
+	sightings       *sightings
+	hunts           *lwwstore.Collection[huntProgress]
+	blockListCache  blockCache
+	issuedListCache issuedListCache
+	seed            maphash.Seed
 
-	view      atomic.Pointer[view]
+	view atomic.Pointer[view]
+	// census holds the counts of entries, such as how many are in force.
 	census    atomic.Pointer[Census]
 	overLimit atomic.Uint64 // updates and sources that exceeded the memory limit
 	loadMu    sync.Mutex    // held while the next view is built
 	writeMu   sync.Mutex    // one import at a time: each may take a gigabyte
-	pullMu    sync.Mutex    // one pull at a time, for the same reason; locked before writeMu
+	pullMu    sync.Mutex    // one feed download at a time, also to save memory; locked before writeMu
 }
 
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
@@ -104,14 +119,15 @@ func (svc *Service) Run(ctx context.Context) error {
 	defer workers.Wait()
 	defer cancel()
 	startWorkers := sync.OnceFunc(func() {
+		// The keys name the tasks in log messages.
 		for name, work := range map[string]backgroundTask{
 			"fetch parts":           svc.fetchMissingParts,
 			"sign the catalogue":    svc.publishCatalogue,
 			"report":                svc.newReportTask(),
 			"pull feeds":            svc.pullDueFeeds,
 			"tell who is concerned": svc.notifyAffectedUnits,
-			"hunt for entries":      svc.newHuntTask(true),
-			"hunt for parts":        svc.newHuntTask(false),
+			"hunt for entries":      svc.newHuntTask(true /* manual */),
+			"hunt for parts":        svc.newHuntTask(false /* manual */),
 			"count":                 svc.recount,
 		} {
 			workers.Go(func() { svc.runTask(ctx, name, work) })
@@ -119,69 +135,75 @@ func (svc *Service) Run(ctx context.Context) error {
 		workers.Go(func() { svc.sightings.run(ctx) })
 	})
 	for ctx.Err() == nil {
-		sources := svc.sources.Watch()
-		manualEntries := svc.manualEntries.Watch()
-		documents := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
+		// Start watching before refresh rebuilds the view, so that no change is missed.
+		sourcesChanged := svc.sources.Watch()
+		manualEntriesChanged := svc.manualEntries.Watch()
+		documentsChanged := svc.cfg.Documents.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := svc.cfg.Tree.Changed()
-		adopted := svc.watchAdopted()
-		var later <-chan time.Time
+		adoptedChanged := svc.watchAdopted()
+		var retryTimer <-chan time.Time
 		if err := svc.refresh(); err != nil {
 			svc.cfg.Logger.Warn("the intelligence store could not be refreshed and is unchanged", "error", err)
-			later = time.After(maxRetryDelay)
+			retryTimer = time.After(maxRetryDelay)
 		}
-		if v := svc.view.Load(); len(v.sources)+len(v.reports) > 0 {
+		// The workers are needed once there is a source, or a catalogue from a higher site whose status must be
+		// reported to that site.
+		if v := svc.view.Load(); len(v.sources)+len(v.catalogueReports) > 0 {
 			startWorkers()
 		}
 		select {
 		case <-ctx.Done():
-		case <-sources:
-		case <-manualEntries:
-		case <-adopted:
-		case <-documents:
+		case <-sourcesChanged:
+		case <-manualEntriesChanged:
+		case <-adoptedChanged:
+		case <-documentsChanged:
 		case <-treeChanged:
-		case <-later:
+		case <-retryTimer:
 		}
 	}
 	return nil
 }
 
-// backgroundTask runs for each new view and each change of leader. It also runs again after the delay that it returns,
-// if that is positive.
+// backgroundTask is a function that runTask calls for each new view and each change of leader. If it returns a positive
+// delay, it is also called again after that delay.
 type backgroundTask func(context.Context, *view) (again time.Duration, err error)
 
 const maxRetryDelay = time.Minute
 
 func (svc *Service) runTask(ctx context.Context, name string, work backgroundTask) {
-	// a second is subtracted from each delay: 1, 3, 7 s and so on
+	// The backoff yields 2, 4, 8 s and so on. The loop subtracts one second from each, so retries wait 1, 3, 7 s and so
+	// on, up to maxRetryDelay.
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay + time.Second}
-	for failing := false; ctx.Err() == nil; {
+	failing := false // only the first failure of a series is logged
+	for ctx.Err() == nil {
 		v := svc.view.Load()
 		leaderChanged := svc.cfg.LeaderChanged()
-		again, err := work(ctx, v)
+		rerunDelay, err := work(ctx, v)
 		if err != nil && !failing && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("a threat intelligence background task failed and will be retried", "chore", name,
 				"error", err)
 		}
 		failing = err != nil
 		if failing {
-			again = retry.Next() - time.Second
+			rerunDelay = retry.Next() - time.Second
 		} else {
 			retry.Reset()
 		}
-		var later <-chan time.Time
-		if again > 0 {
-			later = time.After(again)
+		var rerunTimer <-chan time.Time
+		if rerunDelay > 0 {
+			rerunTimer = time.After(rerunDelay)
 		}
 		select {
 		case <-ctx.Done():
 		case <-v.replaced:
 		case <-leaderChanged:
-		case <-later:
+		case <-rerunTimer:
 		}
 	}
 }
 
-// commit returns when the change is in force on this node.
+// commit stores changes in the document store and rebuilds the view, so that they are in force on this node when it
+// returns.
 func (svc *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
 	if err := svc.cfg.Docs.Commit(ctx, object, action, changes...); err != nil {
 		return err
@@ -198,10 +220,10 @@ func (svc *Service) Memory() (used int64, overLimit uint64) {
 }
 
 // Claims returns the number of claims in memory, whether in force or not.
-func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().rows) }
+func (svc *Service) Claims() uint64 { return uint64(svc.view.Load().claimCount) }
 
 // Unrecorded returns the number of sightings that could not be stored.
-func (svc *Service) Unrecorded() uint64 { return svc.sightings.lost.Load() }
+func (svc *Service) Unrecorded() uint64 { return svc.sightings.dropped.Load() }
 
 // Skipped returns how often an expensive pattern was skipped for an event.
 func (svc *Service) Skipped() uint64 { return svc.view.Load().patterns.Skipped() }

@@ -19,7 +19,9 @@ const exportMax = 100_000
 
 func (s *source) collectionID() string { return threat.UUID(threat.ID("collection", s.id())) }
 
-// Collections implements taxii.Store. Each source with claims is one collection.
+// Collections implements taxii.Store. Each source of intelligence that has claims is one collection. A claim is a
+// source's statement that a value, such as an address, is malicious or benign. Private sources are omitted, and so is
+// SourceUnconfirmed, which holds indicators that only one site has reported.
 func (svc *Service) Collections() (list []taxii.Collection) {
 	for _, s := range svc.view.Load().sources {
 		if !s.private && len(s.tables) > 0 && s.Name != SourceUnconfirmed {
@@ -29,8 +31,9 @@ func (svc *Service) Collections() (list []taxii.Collection) {
 	return list
 }
 
-// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree, and those
-// that the site holds back or has dismissed.
+// Objects implements taxii.Store. It omits the claims whose TLP marking forbids sharing outside the tree of sites. It
+// also omits claims that a value is malicious if this site suppresses the value as a likely false positive (Held) or
+// considers it harmless (Dismissed).
 func (svc *Service) Objects(
 	ctx context.Context,
 	collection string,
@@ -39,19 +42,23 @@ func (svc *Service) Objects(
 ) error {
 	v := svc.view.Load()
 	now := svc.cfg.Docs.Clock.Now()
-	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
-	return cmp.Or(svc.reader(v).eachClaimSince(i, after, func(d datedClaim) bool {
-		e := v.byKey(d.Key(), now)
+	sourceIndex := slices.IndexFunc(v.sources, func(s *source) bool { return s.collectionID() == collection })
+	return cmp.Or(svc.newValueReader(v).eachClaimSince(sourceIndex, after, func(d datedClaim) bool {
+		// The entry is this site's combined view of the claimed value. It may be nil.
+		entry := v.entryByKey(d.Key(), now)
 		tlp := d.EffectiveTLP()
-		if e != nil && !d.Revoked { // a stricter marking from a user or another source also applies
-			tlp = threat.Stricter(tlp, e.TLP)
+		if entry != nil && !d.Revoked { // a stricter marking from a user or another source also applies
+			tlp = threat.Stricter(tlp, entry.TLP)
 		}
-		if v.sources[i].Name == SourceUnconfirmed || tlp == claim.Red || tlp == claim.Strict ||
-			e != nil && !d.Benign && !d.Revoked && (e.State == claim.Held || e.State == claim.Dismissed) {
-			return ctx.Err() == nil
+		restricted := tlp == claim.Red || tlp == claim.Strict
+		claimsMalicious := !d.Benign && !d.Revoked
+		rejectedHere := entry != nil && (entry.State == claim.Held || entry.State == claim.Dismissed)
+		overruled := claimsMalicious && rejectedHere
+		if v.sources[sourceIndex].Name == SourceUnconfirmed || restricted || overruled {
+			return ctx.Err() == nil // skip this claim
 		}
-		d.Seen = cmp.Or(d.Seen, v.sources[i].LastUpdate)
-		return ctx.Err() == nil && yield(d.Object(v.sources[i].id(), d.Added), d.Added)
+		d.Seen = cmp.Or(d.Seen, v.sources[sourceIndex].LastUpdate)
+		return ctx.Err() == nil && yield(d.Object(v.sources[sourceIndex].id(), d.Added), d.Added)
 	}), ctx.Err())
 }
 
@@ -75,7 +82,8 @@ func (svc *Service) Export(ctx context.Context, export Export) (out Exported, er
 	known := export.Source == ""
 	var losses document.Losses
 	for _, s := range svc.view.Load().sources {
-		if s.Name == export.Source || export.Source == "" && !s.private {
+		includedByDefault := export.Source == "" && !s.private
+		if s.Name == export.Source || includedByDefault {
 			known = true
 			err = cmp.Or(err, svc.Objects(ctx, s.collectionID(), time.Time{}, func(o threat.Object, _ time.Time) bool {
 				if !o.Bool("revoked") {

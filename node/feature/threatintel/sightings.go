@@ -21,7 +21,8 @@ const (
 	flushInterval = 2 * time.Second
 )
 
-// Sighting summarises the occurrences of a value at one site.
+// Sighting summarises how often and when an indicator's value, such as an address or a domain, has occurred at one
+// site.
 type Sighting struct {
 	Site  string    `json:"site,omitempty"`
 	First time.Time `json:"first"`
@@ -29,7 +30,8 @@ type Sighting struct {
 	// Hits counts the live matches since the value became an indicator, and Today those of today in Beijing time.
 	Hits  uint32 `json:"hits" doc:"since it is known"`
 	Today uint32 `json:"today" doc:"of those, by Beijing time"`
-	// Stored counts the earlier events that a search of the event store has found.
+	// Stored counts the matching events from before the value became an indicator. A search of the event store finds
+	// them.
 	Stored uint32 `json:"stored" doc:"events from before"`
 }
 
@@ -46,7 +48,11 @@ func (s *Sighting) add(sighting Sighting) {
 	s.Stored = s.Stored + sighting.Stored
 }
 
-// nodeSighting is the stored sighting of one node. It does not record which hosts or users were involved.
+// nodeSighting is the sighting that one node has recorded. Key identifies the indicator. No sighting records which
+// hosts or users were involved.
+//
+// A private sighting is not replicated to the sites above. Sightings of TLP:RED indicators and of mail addresses are
+// private.
 type nodeSighting struct {
 	Sighting
 	Key string `json:"key"`
@@ -55,8 +61,10 @@ type nodeSighting struct {
 	private bool
 }
 
+// today returns the number of days since 1970, in Beijing time. claim.Day is 24 hours.
 func today() int64 { return time.Now().Add(chinatime.Offset).Unix() / int64(claim.Day.Seconds()) }
 
+// current returns the sighting, with Today cleared if it refers to another day.
 func (s nodeSighting) current() Sighting {
 	if s.Day != today() {
 		s.Today = 0
@@ -64,40 +72,40 @@ func (s nodeSighting) current() Sighting {
 	return s.Sighting
 }
 
-// sightingKey identifies a stored sighting. name is its key in the collection: the hash of the indicator's key, a slash
-// and the node.
-type sightingKey struct {
+// sightingID identifies a sighting in the observation store. origin is the site that recorded it. name is its name in
+// the collection, which consists of the hash of the indicator's key, a slash and the node's name.
+type sightingID struct {
 	origin  identity.Site
 	name    string
 	private bool
 }
 
-// sightings buffers hits in memory and writes them to the observation store. It also indexes the sightings of the sites
-// below.
+// sightings buffers hits in memory and writes them to the observation store, a replicated last-write-wins store. It
+// also keeps an index of all stored sightings, including those that the sites below have replicated to this one.
 type sightings struct {
 	cfg         Config
-	collections map[bool]*lwwstore.Collection[nodeSighting] // the key is true for private sightings
-	lost        atomic.Uint64
+	collections map[bool]*lwwstore.Collection[nodeSighting] // by whether the sightings are private
+	dropped     atomic.Uint64
 	wake        chan struct{}
 	flushMu     sync.Mutex
 
 	pendingMu sync.Mutex // taken on the packet path, so readers never hold it
 	pending   map[string]nodeSighting
 
-	mu    sync.Mutex
-	byKey map[string]map[sightingKey]nodeSighting
-	// keys maps each stored sighting to its indicator's key, by which byKey is indexed.
-	keys map[sightingKey]string
+	mu          sync.Mutex
+	byIndicator map[string]map[sightingID]nodeSighting
+	// indicatorKeys maps each sighting in byIndicator to the key of its indicator.
+	indicatorKeys map[sightingID]string
 }
 
 func openSightings(cfg Config) (s *sightings, err error) {
 	s = &sightings{
-		cfg:         cfg,
-		collections: map[bool]*lwwstore.Collection[nodeSighting]{},
-		wake:        make(chan struct{}, 1),
-		pending:     map[string]nodeSighting{},
-		byKey:       map[string]map[sightingKey]nodeSighting{},
-		keys:        map[sightingKey]string{},
+		cfg:           cfg,
+		collections:   map[bool]*lwwstore.Collection[nodeSighting]{},
+		wake:          make(chan struct{}, 1),
+		pending:       map[string]nodeSighting{},
+		byIndicator:   map[string]map[sightingID]nodeSighting{},
+		indicatorKeys: map[sightingID]string{},
 	}
 	for private, name := range map[bool]string{false: "intel-sightings", true: "intel-private-sightings"} {
 		s.collections[private] = lwwstore.NewCollection[nodeSighting](cfg.Observations, lwwstore.Options{
@@ -107,46 +115,51 @@ func openSightings(cfg Config) (s *sightings, err error) {
 			TTL:              180 * claim.Day,
 		})
 		err = errors.Join(err, s.collections[private].Watch(func(it lwwstore.Item[nodeSighting]) {
-			s.updateIndex(sightingKey{it.Origin, it.Key, private}, it.Value)
+			s.updateIndex(sightingID{it.Origin, it.Key, private}, it.Value)
 		}))
 	}
 	return s, err
 }
 
 // updateIndex applies a change from the observation store. An empty sighting means that the item was deleted.
-func (s *sightings) updateIndex(at sightingKey, sighting nodeSighting) {
+func (s *sightings) updateIndex(id sightingID, sighting nodeSighting) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.byKey[s.keys[at]], at)
-	if len(s.byKey[s.keys[at]]) == 0 {
-		delete(s.byKey, s.keys[at])
+	// Remove the previous version of the sighting, if any, from both maps.
+	delete(s.byIndicator[s.indicatorKeys[id]], id)
+	if len(s.byIndicator[s.indicatorKeys[id]]) == 0 {
+		delete(s.byIndicator, s.indicatorKeys[id])
 	}
-	delete(s.keys, at)
-	if sighting.Key == "" || len(sighting.Key) > 5000 {
+	delete(s.indicatorKeys, id)
+	const maxKeyBytes = 5000
+	if sighting.Key == "" || len(sighting.Key) > maxKeyBytes {
 		return
 	}
-	if s.byKey[sighting.Key] == nil {
-		s.byKey[sighting.Key] = map[sightingKey]nodeSighting{}
+	if s.byIndicator[sighting.Key] == nil {
+		s.byIndicator[sighting.Key] = map[sightingID]nodeSighting{}
 	}
-	sighting.Site = at.origin.String()
-	s.byKey[sighting.Key][at] = sighting
-	s.keys[at] = sighting.Key
+	sighting.Site = id.origin.String()
+	s.byIndicator[sighting.Key][id] = sighting
+	s.indicatorKeys[id] = sighting.Key
 }
 
 func (s *sightings) hit(e *Entry, at time.Time) {
 	s.record(e, Sighting{First: at, Last: at, Hits: 1, Today: 1})
 }
 
+// record adds seen to the pending sighting of the indicator e, for the next flush. If too many indicators are pending,
+// the sighting is dropped and only counted.
 func (s *sightings) record(e *Entry, seen Sighting) {
 	s.pendingMu.Lock()
 	defer s.pendingMu.Unlock()
 	sighting, known := s.pending[e.Key]
 	if !known && len(s.pending) == sightingsMax {
-		s.lost.Add(1)
+		s.dropped.Add(1)
 		return
 	}
 	sighting.add(seen)
-	sighting.Key, sighting.private = e.Key, e.isPrivate() || e.Kind == "email"
+	sighting.Key = e.Key
+	sighting.private = e.isPrivate() || e.Kind == "email"
 	s.pending[e.Key] = sighting
 	select {
 	case s.wake <- struct{}{}:
@@ -154,6 +167,7 @@ func (s *sightings) record(e *Entry, seen Sighting) {
 	}
 }
 
+// run flushes the pending sightings, at most once per flushInterval, until ctx ends.
 func (s *sightings) run(ctx context.Context) {
 	defer s.flush()
 	for ctx.Err() == nil {
@@ -169,6 +183,7 @@ func (s *sightings) run(ctx context.Context) {
 	}
 }
 
+// flush adds the pending sightings to this node's earlier totals, and writes the sums to the observation store.
 func (s *sightings) flush() {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
@@ -176,15 +191,18 @@ func (s *sightings) flush() {
 	pending := s.pending
 	s.pending = map[string]nodeSighting{}
 	s.pendingMu.Unlock()
+	// There is one batch for the private sightings and one for the others.
 	batches := map[bool]map[string]nodeSighting{false: {}, true: {}}
 	s.mu.Lock()
-	for key, sighting := range pending {
-		name := hashKey(key) + "/" + s.cfg.Node
-		sum := s.byKey[key][sightingKey{s.cfg.Site, name, sighting.private}].current()
-		stored := max(sum.Stored, sighting.Stored) // a second hunt finds the same events, so do not add them
+	for indicatorKey, sighting := range pending {
+		name := hashKey(indicatorKey) + "/" + s.cfg.Node
+		ownID := sightingID{origin: s.cfg.Site, name: name, private: sighting.private}
+		sum := s.byIndicator[indicatorKey][ownID].current()
+		// Take the maximum instead of the sum, because a repeated search of the event store finds the same events.
+		stored := max(sum.Stored, sighting.Stored)
 		sum.add(sighting.Sighting)
 		sum.Stored = stored
-		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: key, Day: today()}
+		batches[sighting.private][name] = nodeSighting{Sighting: sum, Key: indicatorKey, Day: today()}
 	}
 	s.mu.Unlock()
 	for private, batch := range batches {
@@ -194,41 +212,46 @@ func (s *sightings) flush() {
 		err := s.collections[private].PutAll(batch)
 		// Evict enough of the oldest sightings for this batch, plus a twentieth of the limit, and try again.
 		if errors.Is(err, lwwstore.ErrFull) {
-			err = cmp.Or(s.collections[private].Delete(s.oldest(private, len(batch)+sightingsMax/20)...),
-				s.collections[private].PutAll(batch))
+			evicted := s.oldest(private, len(batch)+sightingsMax/20)
+			deleteErr := s.collections[private].Delete(evicted...)
+			putErr := s.collections[private].PutAll(batch)
+			err = cmp.Or(deleteErr, putErr)
 		}
-		// Log only the first loss.
-		if err != nil && s.lost.Add(uint64(len(batch))) == uint64(len(batch)) {
+		if err == nil {
+			continue
+		}
+		totalLost := s.dropped.Add(uint64(len(batch)))
+		if isFirstLoss := totalLost == uint64(len(batch)); isFirstLoss {
 			s.cfg.Logger.Warn("sightings are not recorded; further ones are only counted", "error", err)
 		}
 	}
 }
 
-// oldest returns the names of up to limit of this site's least recently seen sightings, for eviction. Internet scanners
-// would otherwise fill any collection.
+// oldest returns the names of up to limit of this site's least recently seen sightings, for eviction. Without eviction,
+// sightings of Internet scanners would fill the collection, however large it is.
 func (s *sightings) oldest(private bool, limit int) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	last := map[string]time.Time{}
-	for at, key := range s.keys {
-		if at.origin == s.cfg.Site && at.private == private {
-			last[at.name] = s.byKey[key][at].Last
+	lastSeen := map[string]time.Time{}
+	for id, indicatorKey := range s.indicatorKeys {
+		if id.origin == s.cfg.Site && id.private == private {
+			lastSeen[id.name] = s.byIndicator[indicatorKey][id].Last
 		}
 	}
-	return slices.SortedFunc(maps.Keys(last), func(a, b string) int {
-		return last[a].Compare(last[b])
-	})[:min(limit, len(last))]
+	names = slices.SortedFunc(maps.Keys(lastSeen), func(a, b string) int { return lastSeen[a].Compare(lastSeen[b]) })
+	return names[:min(limit, len(names))]
 }
 
-// bySite lists the sites that have seen a value, ordered by first sighting.
-func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighting {
+// bySite returns one sighting for each site that has seen the indicator with the given key, ordered by first sighting.
+// It includes only the sites for which within returns true.
+func (s *sightings) bySite(indicatorKey string, within func(identity.Site) bool) []Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sites := map[identity.Site]Sighting{}
-	for at, sighting := range s.byKey[key] {
-		if sum := sites[at.origin]; within(at.origin) {
+	for id, sighting := range s.byIndicator[indicatorKey] {
+		if sum := sites[id.origin]; within(id.origin) {
 			sum.add(sighting.current())
-			sites[at.origin] = sum
+			sites[id.origin] = sum
 		}
 	}
 	return slices.SortedFunc(maps.Values(sites), func(a, b Sighting) int {
@@ -236,15 +259,16 @@ func (s *sightings) bySite(key string, within func(identity.Site) bool) []Sighti
 	})
 }
 
-// totals returns, for each value, the sum of the sightings of all sites. Its Site is the site that saw the value last.
+// totals returns, for each indicator key, the sum of the sightings of the sites for which within returns true. The Site
+// of a sum is the site that saw the indicator last.
 func (s *sightings) totals(within func(identity.Site) bool) map[string]Sighting {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	sums := map[string]Sighting{}
-	for at, key := range s.keys {
-		if sum := sums[key]; within(at.origin) {
-			sum.add(s.byKey[key][at].current())
-			sums[key] = sum
+	for id, indicatorKey := range s.indicatorKeys {
+		if sum := sums[indicatorKey]; within(id.origin) {
+			sum.add(s.byIndicator[indicatorKey][id].current())
+			sums[indicatorKey] = sum
 		}
 	}
 	return sums

@@ -27,21 +27,24 @@ const (
 	KindFile     = "file"        // imported by users
 	KindURL      = "url"         // one file with the complete list
 	KindTAXII    = "taxii"       // a TAXII collection
-	KindMISP     = "misp-feed"   // a manifest and its events
-	KindWarnings = "warninglist" // imported, or at a URL
+	KindMISP     = "misp-feed"   // a MISP feed: a manifest and its events
+	KindWarnings = "warninglist" // a list of known harmless values, imported or at a URL
 	KindOwn      = "own"         // names and networks that are never indicators
 )
 
-// Source is the configuration of an intelligence source.
+// Source is the configuration of an intelligence source. A source supplies claims, which are statements about values
+// such as addresses and names.
 type Source struct {
 	Name string `json:"name" maxLength:"48"`
 	Kind string `json:"kind,omitempty" enum:",file,url,taxii,misp-feed,warninglist,own,threatbook,virustotal,hand"`
 	// Trust is the source's reliability in percent. It defaults to 90.
-	Trust   int  `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	Trust int `json:"trust,omitempty" minimum:"0" maximum:"100" doc:"how often it is right, of 100; none: 90"`
+	// Private keeps the source's claims at this site. They are neither sent to other sites nor served over TAXII.
 	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
-	// Hours is the interval between pulls. It defaults to 6.
-	Hours int      `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
-	Own   []string `json:"own,omitempty" maxItems:"2000"`
+	// PullHours is the interval between two downloads of the source, in hours. It defaults to 6.
+	PullHours int `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	// Own lists the site's own names and networks. Only a source of KindOwn has them.
+	Own []string `json:"own,omitempty" maxItems:"2000"`
 	client.Endpoint
 }
 
@@ -49,19 +52,19 @@ func (s *Source) isCloud() bool { return reputation.DefaultURL(s.Kind) != "" }
 
 func (s *Source) isPulled() bool { return s.URL != "" && !s.isCloud() }
 
-// sourceDoc is the stored form of a source: its configuration, its pull state and its parts (the files that hold its
-// claims).
+// sourceDoc is the stored form of a source: its configuration, the state of its downloads (pulls), and its parts. A
+// part is one of the files that hold the source's claims.
 type sourceDoc struct {
 	docstore.Head
 	Source
-	CreatedAt   time.Time `json:"since"` // when the source was created
-	LastUpdate  time.Time `json:"heard,omitzero"`
-	LastAttempt time.Time `json:"tried,omitzero"`
-	LastAlert   time.Time `json:"alarmed,omitzero"`
-	Error       string    `json:"error,omitempty"`
-	Cursor      string    `json:"cursor,omitempty"` // how far the feed was read
-	More        bool      `json:"more,omitempty"`   // the feed has more after Cursor
-	// events of a MISP feed that were read; ignored if Cursor is empty
+	CreatedAt    time.Time `json:"since"` // when the source was created
+	LastUpdate   time.Time `json:"heard,omitzero"`
+	LastAttempt  time.Time `json:"tried,omitzero"`
+	LastAlert    time.Time `json:"alarmed,omitzero"`
+	Error        string    `json:"error,omitempty"`
+	Cursor       string    `json:"cursor,omitempty"` // how far the feed was read
+	HasMorePages bool      `json:"more,omitempty"`   // the feed has more after Cursor
+	// Events records which events of a MISP feed were read. It is ignored if Cursor is empty.
 	Events        mispEvents `json:"events,omitzero"`
 	Parts         []part     `json:"parts,omitempty"`
 	PreviousParts []part     `json:"before,omitempty"` // Parts before the last update that changed anything
@@ -69,12 +72,15 @@ type sourceDoc struct {
 	Shared        bool       `json:"shared,omitempty"` // shared with the sites above
 }
 
-// compiled lazily, so that an agent does not spend a megabyte on it
+// sourceName matches a valid name of a source. It is compiled lazily, because the compiled pattern takes a megabyte.
+// The host agent links this package, but never uses the pattern.
 var sourceName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL\pN][\pL\pN._-]{0,47}$`) })
 
-// sourceDocOrNew returns a copy of a source's document, or a new one without a kind.
+// sourceDocOrNew validates a source's name, and returns a copy of its stored document. If there is none, it returns a
+// new document, whose Kind is empty.
 func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
-	if !sourceName().MatchString(name) || len(name) > 96 || name == claim.ManualSource {
+	const nameBytesMax = 96 // the pattern limits only the number of characters
+	if !sourceName().MatchString(name) || len(name) > nameBytesMax || name == claim.ManualSource {
 		return sourceDoc{}, docstore.Invalidf(
 			"a source cannot be called %.60q: take up to 48 letters, digits, dots and dashes, and not %q", name,
 			claim.ManualSource)
@@ -87,8 +93,10 @@ func (svc *Service) sourceDocOrNew(name string) (sourceDoc, error) {
 	}), err
 }
 
-// SetSource creates or changes a source. Without a URL, the endpoint stays unchanged. A secret is only ever sent to the
-// endpoint that it was given for. Only the operator may point a source at the node's own machine.
+// SetSource creates or changes a source. If s has no URL, the stored endpoint is kept, and only its secret can be
+// replaced. If s has a URL, the whole endpoint is replaced, so a stored secret is never sent to a new address.
+//
+// operator is true for the node's operator, who alone may point a source at the node's own machine.
 func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) error {
 	if s.Local && !operator {
 		return docstore.Invalidf("only the node's operator may point a source at the node's own machine")
@@ -98,10 +106,11 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 		if err != nil {
 			return err
 		}
+		// Work on a copy, because Retry may call this function again.
 		s := s
 		s.Kind = cmp.Or(s.Kind, doc.Kind)
 		s.Trust = cmp.Or(s.Trust, doc.Trust)
-		s.Hours = cmp.Or(s.Hours, doc.Hours, defaultPullHours)
+		s.PullHours = cmp.Or(s.PullHours, doc.PullHours, defaultPullHours)
 		if s.URL == "" && doc.URL != "" {
 			doc.Secret = cmp.Or(s.Secret, doc.Secret)
 			s.Endpoint = doc.Endpoint
@@ -117,6 +126,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 			return docstore.Invalidf("%v", err)
 		}
 		doc.Source = s
+		// Clearing LastAttempt makes the next pull due at once.
 		doc.LastAttempt = time.Time{}
 		return svc.commit(ctx, "intelligence source "+s.Name, fmt.Sprintf("set: %s, trust %d", s.Kind, s.Trust),
 			svc.sources.Put(&doc))
@@ -125,6 +135,7 @@ func (svc *Service) SetSource(ctx context.Context, s Source, operator bool) erro
 
 func (s *Source) check() error {
 	for _, value := range s.Own {
+		// The temporary Guard only checks that the value is an address, a network or a domain.
 		if err := new(guard.Guard).Protect(value); err != nil {
 			return err
 		}
@@ -135,6 +146,7 @@ func (s *Source) check() error {
 	case s.URL == "" && slices.Contains([]string{KindFile, KindWarnings, KindOwn}, s.Kind):
 		return nil
 	case s.isCloud() || slices.Contains([]string{KindURL, KindTAXII, KindMISP, KindWarnings}, s.Kind):
+		// Check belongs to the embedded Endpoint, and validates the connection settings.
 		return s.Check()
 	}
 	return fmt.Errorf("the kind is %q: want url, taxii, misp-feed, warninglist, threatbook or virustotal; without a URL also file or own",
@@ -164,13 +176,16 @@ func (svc *Service) Undo(ctx context.Context, name string) error {
 // SourceState is a source without its secrets, and with its status.
 type SourceState struct {
 	Source
-	Site       string    `json:"site"`
-	Mine       bool      `json:"mine,omitempty" doc:"of this site"`
+	Site string `json:"site"`
+	// Mine is true for a source of this site, and false for one of a site above.
+	Mine bool `json:"mine,omitempty" doc:"of this site"`
+	// Claims is the number of the source's claims that have not expired.
 	Claims     int       `json:"claims" doc:"that have not expired"`
 	Parts      int       `json:"parts"`
 	Bytes      int64     `json:"bytes"`
 	LastUpdate time.Time `json:"heard,omitzero" doc:"its last update"`
-	// Silent is set if a feed has delivered nothing for 24 hours, or a file source for a month.
+	// Silent is set if a source that is pulled from a URL has delivered nothing for 24 hours, or if an imported file
+	// has not been updated for a month.
 	Silent     bool    `json:"silent,omitempty" doc:"a feed for 24 hours, a file for a month"`
 	Error      string  `json:"error,omitempty"`
 	LastResult *Update `json:"last,omitempty"`
@@ -180,10 +195,12 @@ type SourceState struct {
 // Sources lists the sources of this site, followed by those of the sites above.
 func (svc *Service) Sources() ([]SourceState, error) {
 	docs, err := svc.sources.All()
-	v, list := svc.view.Load(), []SourceState{}
-	for _, s := range v.sources {
+	view, list := svc.view.Load(), []SourceState{}
+	for _, s := range view.sources {
+		// Only this site's own sources have a stored document. Build a substitute for the others. Its CreatedAt is now,
+		// so that a source that has had no update yet does not count as silent.
 		doc := &sourceDoc{
-			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.Own},
+			Source:     Source{Name: s.Name, Kind: s.Kind, Trust: s.Trust, Own: s.ProtectedValues},
 			LastUpdate: s.LastUpdate,
 			CreatedAt:  time.Now(),
 		}
@@ -194,16 +211,17 @@ func (svc *Service) Sources() ([]SourceState, error) {
 			Source:     doc.Source,
 			Site:       s.site.String(),
 			Mine:       s.site == svc.cfg.Site,
-			Claims:     svc.cachedCounts(v).bySource[s.id()],
-			Parts:      len(s.wanted),
-			LastUpdate: cmp.Or(doc.LastUpdate, s.newest()),
+			Claims:     svc.cachedCounts(view).bySource[s.id()],
+			Parts:      len(s.wantedParts), // all parts, whether or not they could be loaded
+			LastUpdate: cmp.Or(doc.LastUpdate, s.lastAddedAt()),
 			Silent:     doc.isSilent(svc.cfg.Docs.Clock),
 			Error:      cmp.Or(s.loadError, doc.Error),
 			LastResult: doc.LastResult,
 			Shared:     doc.Shared && !doc.Private,
 		}
 		state.Endpoint = doc.Redacted()
-		for _, p := range s.wanted {
+		// wantedParts lists all parts that the source should have, including those that could not be loaded.
+		for _, p := range s.wantedParts {
 			state.Bytes += p.Ref.Size
 		}
 		list = append(list, state)

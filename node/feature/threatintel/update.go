@@ -21,9 +21,9 @@ import (
 )
 
 const (
-	partsMax        = 1024 // per source
-	maxSmallParts   = 64   // small parts at the end of a source before they are merged
-	maxStoredLosses = 20   // in the source's document
+	partsMax        = 1024 // the maximum number of parts per source
+	maxSmallParts   = 64   // a source's trailing small parts are merged once there are this many
+	maxStoredLosses = 20   // the maximum number of entries of Update.Losses that are stored with a source
 )
 
 func (svc *Service) storeFullError() error {
@@ -32,25 +32,38 @@ func (svc *Service) storeFullError() error {
 		svc.cfg.BytesMax>>20, partsMax)
 }
 
-// Import is a file to import into a source. The source is created if it does not exist.
+// Import is a request to import a file into a source. The source is created if it does not exist.
+//
+// A source is a named supplier of threat intelligence. It makes claims, each of which is a statement about one value,
+// such as that an address is malicious. A source's claims are stored in files called parts.
+//
+// File is the file's name. Content may be in any supported format, and may be compressed with gzip. As says how to read
+// the content: "" as indicators, "warninglist" as a list of known harmless values, and "sample" as a malicious file
+// from which indicators are derived. DryRun reports the result without storing anything. Share makes this site report
+// the source's indicators to the sites above from now on.
 type Import struct {
 	Source  string `json:"source" maxLength:"48"`
 	File    string `json:"file,omitempty" maxLength:"255" doc:"its name"`
 	Content []byte `json:"body" doc:"in any format that is read, also packed with gzip"`
 	As      string `json:"as,omitempty" enum:",warninglist,sample" doc:"sample: a malicious file, of which indicators are made"`
-	// Replace revokes the source's claims that the file does not repeat.
+	// Replace revokes the source's earlier claims that the file does not repeat.
 	Replace bool `json:"replace,omitempty" doc:"what the source has said and the file does not is taken back"`
 	DryRun  bool `json:"trial,omitempty" doc:"only say what would become of it"`
 	Share   bool `json:"share,omitempty" doc:"from now on, report the source's indicators to the sites above"`
 
 	// Columns maps a table's headings to fields. An empty field skips the column.
 	Columns table.Mapping `json:"columns,omitempty" doc:"of a table: the field for a heading; an empty field leaves the column out"`
-	// Feed marks a file that users here cannot correct. If it cannot be read completely, Replace removes nothing
-	// instead of failing.
+	// Feed marks a file that comes from a third party, so that users here cannot correct it. If such a file cannot be
+	// read completely, an import with Replace succeeds but removes nothing. For any other file, that import fails.
 	Feed bool `json:"-"`
 }
 
-// Update is the result of an import or a pull.
+// Update is the result of an import, or of a pull (a download from the source's feed). The four counts refer to claims.
+// Losses lists the entries of the input that were left out, with the reasons. The embedded Account counts the rows that
+// were read and skipped.
+//
+// Incomplete means that a section of the input that may hold indicators was not read, so no claim was removed for being
+// absent. Table describes the input if it is a table.
 type Update struct {
 	Format    string `json:"format"`
 	New       int    `json:"new"`
@@ -63,85 +76,92 @@ type Update struct {
 	flat.Account
 	Incomplete bool           `json:"incomplete,omitempty" doc:"a part that may hold indicators was not read, so nothing is removed"`
 	Table      *table.Summary `json:"table,omitempty"`
-	// Refusal is set in a dry run of a table, and says why the import would be refused.
+	// Refusal is set only by a dry run with a table as its input. It says why the real import would be refused.
 	Refusal string `json:"refusal,omitempty" doc:"of a trial with a table: why the import would be refused"`
 }
 
-// delivery is the content of one import or pull.
+// delivery is the content of one import or pull, before it is compared with the stored claims. Its reading field is the
+// parser's report on the input.
 type delivery struct {
 	format      string
 	claims      []claim.Claim
-	list        []byte // the content of a warning list, instead of claims
+	warningList []byte // the content of a warning list (harmless values), instead of claims
 	replacesAll bool   // the source's full content, which replaces its earlier claims
-	outOfOrder  bool   // contains events older than some that were read before
+	outOfOrder  bool   // contains feed events that are older than some that were read earlier
 	dryRun      bool
 	losses      document.Losses
 
 	reading    feed.Reading
 	incomplete bool          // not read completely, so missing claims may still be valid
-	withheld   []claim.Claim // values that are marked TLP:RED, as revoked claims
+	withheld   []claim.Claim // revocations of the values marked TLP:RED, which must not be stored
 }
 
-// Import imports a file. Importing confirms its content as of today, so its claims age from now, regardless of their
-// own dates.
-func (svc *Service) Import(ctx context.Context, in Import) (Update, error) {
+// Import imports a file. Importing confirms the file's content as of today, so its claims age from now, regardless of
+// their own dates.
+func (svc *Service) Import(ctx context.Context, request Import) (Update, error) {
 	svc.writeMu.Lock()
 	defer svc.writeMu.Unlock()
-	doc, err := svc.sourceDocOrNew(in.Source)
+	doc, err := svc.sourceDocOrNew(request.Source)
 	if err != nil {
 		return Update{}, err
 	}
-	d := &delivery{format: in.As, replacesAll: in.Replace, dryRun: in.DryRun}
+	content := &delivery{format: request.As, replacesAll: request.Replace, dryRun: request.DryRun}
 	kind := KindFile
-	switch in.As {
+	switch request.As {
 	case KindWarnings:
-		d.list = in.Content
+		content.warningList = request.Content
 		kind = KindWarnings
 	case "":
-		err = d.read(func(all *threat.Collection) (feed.Reading, error) {
-			return feed.ReadFile(bytes.NewReader(in.Content), all, in.Columns)
+		err = content.parse(func(all *threat.Collection) (feed.Reading, error) {
+			return feed.ReadFile(bytes.NewReader(request.Content), all, request.Columns)
 		})
-		if err == nil && in.Replace && d.incomplete && !in.Feed {
+		if err == nil && request.Replace && content.incomplete && !request.Feed {
 			err = fmt.Errorf(
 				"it was not read completely, so it replaces nothing: %s; correct it, or import it without --replace",
-				d.reading.FirstFault())
+				content.reading.FirstFault())
 		}
 	default:
-		d.claims = claim.Extract(in.File, in.Content, &d.losses)
+		// The file is a malware sample. Derive claims from its digests and from the values that it contains.
+		content.claims = claim.Extract(request.File, request.Content, &content.losses)
 	}
-	if err != nil && in.DryRun && d.reading.Table != nil { // a preview shows the columns, so that they can be mapped
-		u := d.newUpdate()
-		u.Losses = d.losses.List()
+	// A dry run with a table returns a result despite the error. The result shows the table's columns, so that the user
+	// can correct their mapping.
+	if err != nil && request.DryRun && content.reading.Table != nil {
+		u := content.newUpdate()
+		u.Losses = content.losses.List()
 		u.Refusal = err.Error()
 		return u, nil
 	}
 	if err != nil {
-		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(in.File, "the file"), err)
+		return Update{}, docstore.Invalidf("%s: %v", cmp.Or(request.File, "the file"), err)
 	}
 	doc.Kind = cmp.Or(doc.Kind, kind)
 	if doc.Kind != kind {
 		return Update{}, docstore.Invalidf("%s is a source of the kind %s: choose another name", doc.Name, doc.Kind)
 	}
-	if in.Share {
-		if err := doc.markShared(len(d.claims)); err != nil {
+	if request.Share {
+		if err := doc.markShared(len(content.claims)); err != nil {
 			return Update{}, err
 		}
 	}
-	for i := range d.claims {
-		d.claims[i].Seen = time.Time{}
+	for i := range content.claims {
+		// Discard the claim's own date, so that it ages from this import.
+		content.claims[i].Seen = time.Time{}
 	}
-	return svc.update(ctx, doc, d)
+	return svc.update(ctx, doc, content)
 }
 
-func (d *delivery) read(into func(*threat.Collection) (feed.Reading, error)) error {
+// parse calls readInto to read the input into a new collection, and adds the claims from that collection to d.
+func (d *delivery) parse(readInto func(*threat.Collection) (feed.Reading, error)) error {
 	all := threat.NewCollection(time.Now())
-	reading, err := into(all)
+	reading, err := readInto(all)
 	d.losses.Merge(reading.Losses)
 	d.reading = reading
 	if err == nil {
-		d.format, d.claims, d.withheld = reading.Format, append(d.claims, claim.Read(all, &d.losses)...),
-			claim.Withheld(all)
-			// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
+		d.format = reading.Format
+		d.claims = append(d.claims, claim.Read(all, &d.losses)...)
+		d.withheld = claim.Withheld(all)
+		// The reading is incomplete if a part of the input was skipped, or an event of a MISP feed was unreadable.
 		d.incomplete = all.Skipped() > 0 ||
 			slices.ContainsFunc(d.losses.List(), func(l document.Loss) bool { return l.What == "event" })
 	}
@@ -152,28 +172,35 @@ func (d *delivery) newUpdate() Update {
 	return Update{Format: d.format, Account: d.reading.Account, Incomplete: d.incomplete, Table: d.reading.Table}
 }
 
-// update writes the changes in a delivery as new parts, and commits the source's document that lists them.
+// update writes the changes in a delivery as new parts. It then commits doc, the stored record of the source, with its
+// new list of parts.
 func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Update, error) {
 	if err := svc.refresh(); err != nil {
 		return Update{}, err
 	}
-	d.incomplete = d.incomplete || doc.More // the rest comes with the next pull
+	d.incomplete = d.incomplete || doc.HasMorePages // a feed with more to deliver sends the rest in the next pull
 	w := &writer{
-		svc:      svc,
-		reader:   svc.reader(svc.view.Load()),
-		delivery: d,
-		update:   d.newUpdate(),
-		now:      time.Now().UTC().Truncate(time.Microsecond),
+		svc:         svc,
+		valueReader: svc.newValueReader(svc.view.Load()),
+		delivery:    d,
+		update:      d.newUpdate(),
+		now:         time.Now().UTC().Truncate(time.Microsecond),
 	}
-	w.sourceIndex, w.old = w.source(svc.cfg.Site, doc.Name)
-	// New claims count as added now, or just after the source's newest claim if that is later.
-	w.freeBytes, w.nextAdded = svc.cfg.BytesMax-w.bytes, slices.MaxFunc([]time.Time{
-		w.now, w.old.newest().Add(time.Microsecond),
-	}, time.Time.Compare)
+	// w.old is the source as it is currently loaded in memory.
+	w.sourceIndex, w.old = w.findSource(svc.cfg.Site, doc.Name)
+	// w.bytes is the memory that the intelligence store already uses.
+	w.freeBytes = svc.cfg.BytesMax - w.bytes
+	// Every claim has a unique time of addition, which readers use as a cursor. The new claims begin now, or one
+	// microsecond after the source's newest claim if that is later.
+	w.nextAdded = w.now
+	if afterNewest := w.old.lastAddedAt().Add(time.Microsecond); afterNewest.After(w.now) {
+		w.nextAdded = afterNewest
+	}
 	var err error
 	switch {
 	case doc.Kind == KindWarnings:
 		err = w.writeList(doc.Name)
+	// This node has loaded all stored parts, so the delivery can be compared with them.
 	case sameParts(w.old.Parts, doc.Parts):
 		err = w.writeClaims()
 	case d.replacesAll:
@@ -192,83 +219,94 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	if err != nil || d.dryRun {
 		return u, err
 	}
-	if !sameParts(doc.Parts, w.written) {
-		doc.Parts, doc.PreviousParts = w.written, doc.Parts
+	if !sameParts(doc.Parts, w.newParts) {
+		doc.Parts, doc.PreviousParts = w.newParts, doc.Parts
 	}
-	brief := u
-	brief.Faults = nil
-	brief.Table = nil
-	brief.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
-	doc.LastUpdate, doc.LastAttempt, doc.Error, doc.LastResult = w.now, w.now, "", &brief
+	storedResult := u
+	storedResult.Faults = nil
+	storedResult.Table = nil
+	storedResult.Losses = u.Losses[:min(len(u.Losses), maxStoredLosses)]
+	doc.LastUpdate = w.now
+	doc.LastAttempt = w.now
+	doc.Error = ""
+	doc.LastResult = &storedResult
 	return u, svc.commit(ctx, "intelligence source "+doc.Name,
 		fmt.Sprintf("%d new, %d changed, %d removed", u.New, u.Changed, u.Removed), svc.sources.Put(&doc))
 }
 
-// writer writes the next parts of one source.
+// writer writes the next parts of one source. Through the embedded reader, it has the current view (an in-memory
+// snapshot of all sources) and can read stored claims. newParts is the source's list of parts after the update.
 type writer struct {
-	*reader
+	*valueReader
 	*delivery
 	svc         *Service
 	old         *source
-	sourceIndex int // index of old in the view's sources
+	sourceIndex int // index of old in the view's sources; -1 if there is none
 	now         time.Time
 
 	nextAdded time.Time // the time at which the next claim counts as added
 	freeBytes int
-	written   []part
+	newParts  []part
 	update    Update
 
 	suppressed      int    // claims that warning lists have held back
 	suppressingList string // one of those lists
 }
 
+// writeList validates the delivery's warning list, and stores it as the source's only part.
 func (w *writer) writeList(name string) error {
-	if len(w.list) == 0 || len(w.list) > index.PartBytes {
+	if len(w.warningList) == 0 || len(w.warningList) > index.PartBytes {
 		return docstore.Invalidf("a warning list has 1 byte to %d MiB, and may be packed with gzip",
 			index.PartBytes>>20)
 	}
 	var g guard.Guard
-	if err := g.Read(name, bytes.NewReader(w.list)); err != nil {
+	if err := g.Read(name, bytes.NewReader(w.warningList)); err != nil {
 		return docstore.Invalidf("%v", err)
 	}
 	if err := w.checkWarningList(&g); err != nil {
 		return err
 	}
-	return w.put(w.list)
+	return w.storePart(w.warningList)
 }
 
 // writeClaims writes the difference between the delivery and the source's stored claims as new parts. With replacesAll,
 // it also revokes the claims that the delivery omits.
 func (w *writer) writeClaims() error {
-	latest := w.filterClaims()
+	accepted := w.filterClaims()
 	if w.err != nil {
 		return w.err
 	}
-	if w.replacesAll && len(latest) == 0 {
+	if w.replacesAll && len(accepted) == 0 {
 		return docstore.Invalidf("it has no indicator that could be used, and would empty the source")
 	}
-	difference := w.withdrawRed(latest)
+	difference := w.withdrawRed(accepted)
 	for i := range w.claims {
-		if c := &w.claims[i]; latest[c.Key()] == c && w.recordChange(c) {
+		c := &w.claims[i]
+		if accepted[c.Key()] != c {
+			continue // it was dropped, or another claim about the same value was preferred
+		}
+		if mustWrite := w.recordChange(c); mustWrite {
 			difference = append(difference, *c)
 		}
 	}
 	if w.replacesAll {
-		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(d datedClaim) bool {
+		if err := w.eachClaimSince(w.sourceIndex, time.Time{}, func(stored datedClaim) bool {
 			switch {
-			// The claim is already revoked, or the delivery still has it.
-			case d.Revoked || latest[d.Key()] != nil:
+			// Nothing needs to be written if the stored claim is already revoked, or if the delivery still has it.
+			case stored.Revoked || accepted[stored.Key()] != nil:
 			case w.incomplete:
-				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", d.Value)
-				if d.Seen.IsZero() { // otherwise it would stay fresh as long as the feed has one bad line
-					d.Seen = cmp.Or(w.old.LastUpdate, w.now)
-					difference = append(difference, d.Claim)
+				w.losses.Add("indicator", "is missing, and kept because the reading was incomplete", stored.Value)
+				// An undated claim ages from the source's last update, so every incomplete reading would refresh it. It
+				// would then never expire while the feed has one bad line. Give it a fixed time instead.
+				if stored.Seen.IsZero() {
+					stored.Seen = cmp.Or(w.old.LastUpdate, w.now)
+					difference = append(difference, stored.Claim)
 				}
 			default:
 				w.update.Removed++
 				difference = append(difference, claim.Claim{
-					Value:   d.Value,
-					Profile: claim.Profile{Kind: d.Kind, TLP: d.EffectiveTLP(), Revoked: true},
+					Value:   stored.Value,
+					Profile: claim.Profile{Kind: stored.Kind, TLP: stored.EffectiveTLP(), Revoked: true},
 				})
 			}
 			return true
@@ -276,7 +314,7 @@ func (w *writer) writeClaims() error {
 			return err
 		}
 	}
-	w.written = slices.Clone(w.old.Parts)
+	w.newParts = slices.Clone(w.old.Parts)
 	if len(difference) == 0 {
 		return nil
 	}
@@ -286,15 +324,16 @@ func (w *writer) writeClaims() error {
 	return w.writeParts(difference)
 }
 
-// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It returns revocations for those that the
+// withdrawRed excludes the values that the delivery marks TLP:RED anywhere. It replaces their entries in accepted, so
+// that the caller does not write the delivery's claims about them. It returns revocations for the values that the
 // source had supplied earlier without the marking.
-func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Claim) {
+func (w *writer) withdrawRed(accepted map[string]*claim.Claim) (revoked []claim.Claim) {
 	for i := range w.withheld {
 		c := &w.withheld[i]
-		if other := latest[c.Key()]; other != nil && other.Revoked {
+		if other := accepted[c.Key()]; other != nil && other.Revoked {
 			continue
 		}
-		latest[c.Key()] = c
+		accepted[c.Key()] = c
 		if !w.previousClaim(c).Revoked {
 			w.update.Removed++
 			revoked = append(revoked, *c)
@@ -306,40 +345,42 @@ func (w *writer) withdrawRed(latest map[string]*claim.Claim) (revoked []claim.Cl
 // previousClaim returns the source's latest stored claim about the value of c, or a revoked claim if there is none.
 func (w *writer) previousClaim(c *claim.Claim) claim.Claim {
 	before := claim.Claim{Profile: claim.Profile{Revoked: true}}
-	for _, at := range w.places(c) {
-		if at.Source == w.sourceIndex {
-			before = w.old.tables[at.Part].Claim(at.Row)
+	for _, location := range w.placesOf(c) {
+		if location.Source == w.sourceIndex {
+			before = w.old.tables[location.Part].Claim(location.Row)
 		}
 	}
 	return before
 }
 
-// filterClaims returns, by key, the claims that pass the guards. Of two claims about one value, the one with the higher
-// effective confidence is kept.
+// filterClaims returns, by key, the claims that pass the guards. A guard rejects indicators that would match harmless
+// traffic, such as the site's own hosts or the entries of a warning list. Of two claims about one value, the one with
+// the higher effective confidence is kept.
 func (w *writer) filterClaims() map[string]*claim.Claim {
 	own := w.svc.ownAssetsGuard()
-	latest := make(map[string]*claim.Claim, len(w.claims))
+	accepted := make(map[string]*claim.Claim, len(w.claims))
 	for i := range w.claims {
 		c := &w.claims[i]
-		if reason := cmp.Or(guardReason(own, c), guardReason(&w.guard, c)); reason != "" && !c.Benign && !c.Revoked {
+		if reason := cmp.Or(guardReason(own, c),
+			guardReason(&w.feedGuard, c)); reason != "" && !c.Benign && !c.Revoked {
 			w.losses.Add(c.Kind, "held back: "+reason, c.Value)
-			if list, ok := w.guard.FindList(reason); ok {
+			if list, ok := w.feedGuard.FindList(reason); ok {
 				w.suppressed++
 				w.suppressingList = cmp.Or(w.suppressingList, list)
 			}
 			continue
 		}
-		other := latest[c.Key()]
+		other := accepted[c.Key()]
 		if other != nil {
 			w.losses.Add(c.Kind, "stands more than once; the surest is kept", c.Value)
 		}
 		if other == nil || w.effectiveConfidence(*c) > w.effectiveConfidence(*other) {
-			latest[c.Key()] = c
+			accepted[c.Key()] = c
 		}
 	}
-	w.dropExcessNetworks(latest)
-	w.dropBroadPatterns(latest)
-	return latest
+	w.dropExcessNetworks(accepted)
+	w.dropBroadPatterns(accepted)
+	return accepted
 }
 
 func guardReason(g *guard.Guard, c *claim.Claim) string {
@@ -350,8 +391,8 @@ func guardReason(g *guard.Guard, c *claim.Claim) string {
 	return cmp.Or(g.Check(c.Observable()), g.CheckPattern(e))
 }
 
-// effectiveConfidence weights a claim's confidence by its freshness. Adding 1 keeps a fresh claim with no confidence
-// above 0.
+// effectiveConfidence weights a claim's confidence by its freshness. The result is 0 only for an expired or revoked
+// claim: 1 is added to the confidence, so that a valid claim with a confidence of 0 still has a positive result.
 func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 	c.Seen = cmp.Or(c.Seen, w.now)
 	return float64(c.Confidence+1) * c.Freshness(w.svc.cfg.Docs.Clock.Now())
@@ -361,7 +402,8 @@ func (w *writer) effectiveConfidence(c claim.Claim) float64 {
 // sets Seen on a claim that needs it.
 func (w *writer) recordChange(c *claim.Claim) bool {
 	before := w.previousClaim(c)
-	// An undated claim keeps its stored time for up to a day, so that repeating it does not rewrite it every time.
+	// An undated claim keeps the time of its stored version, unless that time is more than a day old. A source that
+	// repeats the claim therefore causes at most one rewrite a day.
 	if c.Seen.IsZero() && !w.replacesAll {
 		c.Seen = before.Seen
 		if w.now.Sub(c.Seen) > claim.Day {
@@ -369,9 +411,12 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 		}
 	}
 	switch {
+	// before.Revoked also covers a value without a stored claim. An expired or revoked claim about such a value is not
+	// worth storing.
 	case before.Revoked && w.effectiveConfidence(*c) == 0:
 		w.losses.Add("indicator", "expired or revoked", c.Value)
 		return false
+	// An older statement that arrives late must not replace a newer one.
 	case w.outOfOrder && !c.Seen.IsZero() && c.Seen.Before(before.Seen):
 		w.update.Unchanged++
 		return false
@@ -388,8 +433,8 @@ func (w *writer) recordChange(c *claim.Claim) bool {
 	return true
 }
 
-// compact rewrites a source when most of its claims are superseded or expired. Otherwise it merges the source's last
-// parts if there are too many small ones.
+// compact reduces the number of a source's parts, if necessary. If most of the claims are superseded or expired, it
+// rewrites all parts. Otherwise, it merges the small parts at the end of the list once there are too many.
 func (w *writer) compact() error {
 	obsolete := 0
 	rows := 0
@@ -401,40 +446,43 @@ func (w *writer) compact() error {
 			keptParts = p + 1
 		}
 		for row := range t.Len() {
-			if at := (index.Place{
-				Source: w.sourceIndex,
-				Part:   p,
-				Row:    row,
-			}); w.index.Superseded(at) || w.effectiveConfidence(t.Claim(row)) == 0 {
+			location := index.Place{Source: w.sourceIndex, Part: p, Row: row}
+			if w.index.Superseded(location) || w.effectiveConfidence(t.Claim(row)) == 0 {
 				obsolete++
 			}
 		}
 	}
-	rewriteAll := obsolete > 1000 && obsolete > rows/2
+	const obsoleteThreshold = 1000
+	rewriteAll := obsolete > obsoleteThreshold && obsolete > rows/2
 	if rewriteAll {
 		keptParts = 0
-	} else if len(w.written)-keptParts < maxSmallParts {
+	} else if len(w.newParts)-keptParts < maxSmallParts {
 		return nil
 	}
 	for _, t := range w.old.tables[keptParts:] {
 		w.freeBytes += t.Bytes
 	}
-	w.written = w.written[:keptParts]
+	w.newParts = w.newParts[:keptParts]
 	var live []claim.Claim
 	var packErr error
-	err := w.eachClaimSince(w.sourceIndex, w.old.Parts[keptParts].Added.Add(-time.Microsecond),
-		func(d datedClaim) bool {
-			if !rewriteAll || w.effectiveConfidence(d.Claim) > 0 {
-				live = append(live, d.Claim)
+	// Read from the first claim of the first part that is not kept, and write the claims out one full part at a time.
+	beforeFirstClaim := w.old.Parts[keptParts].Added.Add(-time.Microsecond)
+	err := w.eachClaimSince(w.sourceIndex, beforeFirstClaim,
+		func(stored datedClaim) bool {
+			if !rewriteAll || w.effectiveConfidence(stored.Claim) > 0 {
+				live = append(live, stored.Claim)
 			}
 			if len(live) == index.PartClaims {
-				live, packErr = live[:0], w.writeParts(live)
+				packErr = w.writeParts(live)
+				live = live[:0]
 			}
 			return packErr == nil
 		})
 	return cmp.Or(err, packErr, w.writeParts(live))
 }
 
+// writeParts packs claims into as many parts as needed, and stores them. It loads each part first, to charge its size
+// in memory against the store's limit.
 func (w *writer) writeParts(claims []claim.Claim) error {
 	for len(claims) > 0 {
 		body, taken := index.Pack(claims)
@@ -443,13 +491,13 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 			return err
 		}
 		w.freeBytes -= t.Bytes
-		if w.freeBytes < 0 || len(w.written) == partsMax {
+		if w.freeBytes < 0 || len(w.newParts) == partsMax {
 			if w.freeBytes < 0 {
 				w.svc.overLimit.Add(1)
 			}
 			return w.svc.storeFullError()
 		}
-		if err := w.put(body); err != nil {
+		if err := w.storePart(body); err != nil {
 			return err
 		}
 		claims = claims[taken:]
@@ -458,12 +506,13 @@ func (w *writer) writeParts(claims []claim.Claim) error {
 	return nil
 }
 
-func (w *writer) put(body []byte) (err error) {
+// storePart appends a part to newParts. A dry run counts the part without storing its body.
+func (w *writer) storePart(body []byte) (err error) {
 	p := part{Added: w.nextAdded}
 	if !w.dryRun {
 		p.Ref, err = w.parts.put(body)
 	}
-	w.written = append(w.written, p)
+	w.newParts = append(w.newParts, p)
 	w.update.Bytes = w.update.Bytes + int64(len(body))
 	return err
 }

@@ -16,81 +16,97 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Entry combines all claims about one value. Voices holds the claim of each source.
+// Entry combines all claims about one value, such as an address or a domain. A claim is one source's statement about
+// the value. Key has the form kind:value, and is the name by which alerts refer to the entry. Profile holds the value's
+// attributes, and Standing holds its state. WeightedClaims lists the individual claims. A claim's weight is the product
+// of its confidence, its source's trust and its freshness.
 type Entry struct {
 	Key   string `json:"key" doc:"as alerts name it"`
 	Value string `json:"value"`
 	claim.Profile
 	claim.Standing
-	// HoldReason says why a guard holds the entry back as a likely false positive.
-	HoldReason string                `json:"why,omitempty" doc:"it is held"`
-	Voices     []claim.WeightedClaim `json:"voices"`
+	// HoldReason is set if the entry would probably match harmless traffic, and says why. Such an entry is not in
+	// force.
+	HoldReason     string                `json:"why,omitempty" doc:"it is held"`
+	WeightedClaims []claim.WeightedClaim `json:"voices"`
 
+	// AlertOnly means that the entry is based only on the report of one other site. Its alerts trigger no automatic
+	// response.
 	AlertOnly bool `json:"alert_only,omitempty" doc:"it rests on the report of one other site: its alerts trigger no automatic response"`
 }
 
 func (e *Entry) inForce() bool { return e != nil && e.InForce() }
 
-// view is an immutable snapshot of the intelligence store.
+// view is an immutable snapshot of the intelligence store. A guard.Guard recognizes values that would match harmless
+// traffic, such as the site's own addresses and the entries of warning lists (lists of known harmless values).
 type view struct {
+	// clock supplies the current time. It is unrelated to the two guards below.
 	clock      *clockguard.Guard
 	versionKey string        // identifies the inputs from which the view was built
-	replaced   chan struct{} // closed when there is a newer one
+	replaced   chan struct{} // closed when a newer view replaces this one
 	sources    []*source     // the site's own sources come first
-	undoParts  []part        // parts that Undo would need
-	reports    []issue.Report
+	undoParts  []part        // the files from before each source's last update, kept for Service.Undo
+	// catalogueReports holds the state of each received catalogue (a higher site's list of sources), to be reported to
+	// its issuer.
+	catalogueReports []issue.Report
 
-	index       *index.Index
-	rows, bytes int
-	patterns    *match.Patterns
-	unevaluated int
-	guard       guard.Guard
-	manualGuard guard.Guard // for manual entries, which may name a private address or a value on a warning list
+	index             *index.Index
+	claimCount, bytes int
+	patterns          *match.Patterns
+	// skippedPatterns is the number of patterns that are not evaluated because they exceed match.PatternsMax.
+	skippedPatterns int
+	feedGuard       guard.Guard
+	// replaces feedGuard for manual entries, which may name a private address or a value on a warning list
+	manualGuard guard.Guard
 
+	// countMu guards census, the cached counts of the entries.
 	countMu sync.Mutex
 	census  *Census
 }
 
-// source is a catalogueSource that is loaded in memory.
+// source is a source of intelligence that is loaded in memory, such as a feed. Its claims are stored in files called
+// parts. The exception is the manual source, which holds the claims that users enter in InlineClaims.
 type source struct {
 	catalogueSource
-	site   identity.Site
-	tables []*index.Table // one for each of Parts
-	list   *guard.Guard
+	site        identity.Site
+	tables      []*index.Table // the in-memory form of each of Parts
+	warningList *guard.Guard
 
-	wanted    []part // the parts that the source should have; differs from Parts after a loadError
-	loadError string
-	waiting   bool // some wanted parts have not arrived
+	wantedParts  []part // the parts that the source should have; differs from Parts after a loadError
+	loadError    string
+	partsMissing bool // some wanted parts have not arrived
 }
 
 func (s *source) id() string { return s.site.String() + "/" + s.Name }
 
-// claim returns a claim without its Value, which is on disk. A claim without a time stays fresh as long as its source
-// keeps listing it.
-func (s *source) claim(at index.Place) claim.Claim {
-	c := s.tables[at.Part].Claim(at.Row)
+// claimAt returns the claim at a place (a source, a part and a row). The claim's Value is left out, because it is
+// stored only on disk. A claim without a time of its own gets the time of the source's last update, so it does not age
+// while the source keeps listing it.
+func (s *source) claimAt(place index.Place) claim.Claim {
+	c := s.tables[place.Part].Claim(place.Row)
 	c.Seen = cmp.Or(c.Seen, s.LastUpdate)
 	return c
 }
 
-// added returns when a claim was added. The rows of a part count as added one microsecond apart.
-func (s *source) added(at index.Place) time.Time {
+// addedAt returns when a claim was added. The rows of a part count as added one microsecond apart, so that a time can
+// serve as a read cursor.
+func (s *source) addedAt(place index.Place) time.Time {
 	if s.Kind == claim.ManualSource {
-		return s.InlineClaims[at.Row].Added
+		return s.InlineClaims[place.Row].Added
 	}
-	return s.Parts[at.Part].Added.Add(time.Duration(at.Row) * time.Microsecond)
+	return s.Parts[place.Part].Added.Add(time.Duration(place.Row) * time.Microsecond)
 }
 
-// newest returns the time when the last claim was added.
-func (s *source) newest() time.Time {
+// lastAddedAt returns the time when the last claim was added.
+func (s *source) lastAddedAt() time.Time {
 	if last := len(s.tables) - 1; last >= 0 && s.tables[last].Len() > 0 {
-		return s.added(index.Place{Part: last, Row: s.tables[last].Len() - 1})
+		return s.addedAt(index.Place{Part: last, Row: s.tables[last].Len() - 1})
 	}
 	return time.Time{}
 }
 
-// source returns a source and its index, or -1 and an empty source if there is none.
-func (v *view) source(site identity.Site, name string) (int, *source) {
+// findSource returns the index of a source and the source itself, or -1 and an empty source if there is none.
+func (v *view) findSource(site identity.Site, name string) (int, *source) {
 	i := slices.IndexFunc(v.sources, func(s *source) bool { return s.site == site && s.Name == name })
 	if i < 0 {
 		return i, &source{}
@@ -98,19 +114,20 @@ func (v *view) source(site identity.Site, name string) (int, *source) {
 	return i, v.sources[i]
 }
 
-// voices appends to dst the claims at places that are not revoked, each with its source and that source's trust.
-func (v *view) voices(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
-	for _, at := range places {
-		s := v.sources[at.Source]
-		if c := s.claim(at); !c.Revoked {
+// appendWeighted appends to dst the claims at places that are not revoked, each with its source and that source's
+// trust.
+func (v *view) appendWeighted(dst []claim.WeightedClaim, places []index.Place) []claim.WeightedClaim {
+	for _, place := range places {
+		s := v.sources[place.Source]
+		if c := s.claimAt(place); !c.Revoked {
 			dst = append(dst, claim.WeightedClaim{Claim: c, Site: s.site.String(), Source: s.Name, Trust: s.Trust})
 		}
 	}
 	return dst
 }
 
-// places returns the locations (source, part and row) of the stored claims about the value of c.
-func (v *view) places(c *claim.Claim) []index.Place {
+// placesOf returns the locations (source, part and row) of the stored claims about the value of c.
+func (v *view) placesOf(c *claim.Claim) []index.Place {
 	kind, known := match.KindOf(c.Kind)
 	if !known {
 		return nil
@@ -118,26 +135,34 @@ func (v *view) places(c *claim.Claim) []index.Place {
 	return v.index.Find(nil, kind, []byte(c.LookupValue()))
 }
 
-// byKey returns the entry for a key, or nil if no source has a claim about it.
-func (v *view) byKey(key string, now time.Time) *Entry {
+// entryByKey returns the entry for a key, or nil if no source has a claim about it.
+func (v *view) entryByKey(key string, now time.Time) *Entry {
 	parsed := claim.FromKey(key)
-	return v.entry(key, v.places(&parsed), now)
+	return v.buildEntry(key, v.placesOf(&parsed), now)
 }
 
-// entry combines the claims at places into one entry, and applies the guard against false positives. It returns nil if
-// no unrevoked claim remains.
-func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
-	voices := v.voices(nil, places)
-	if voices == nil {
+// buildEntry combines the claims at places into one entry, and applies the guard against false positives. It returns
+// nil if no unrevoked claim remains.
+func (v *view) buildEntry(key string, places []index.Place, now time.Time) *Entry {
+	weighted := v.appendWeighted(nil, places)
+	if weighted == nil {
 		return nil
 	}
 	parsed := claim.FromKey(key)
-	confidence, standing := claim.Weigh(voices, now)
-	e := &Entry{Key: key, Value: parsed.LookupValue(), Profile: claim.Join(voices), Standing: standing, Voices: voices}
+	confidence, standing := claim.Weigh(weighted, now)
+	e := &Entry{
+		Key:            key,
+		Value:          parsed.LookupValue(),
+		Profile:        claim.Join(weighted),
+		Standing:       standing,
+		WeightedClaims: weighted,
+	}
 	e.Confidence = confidence
-	e.weighUnconfirmed(now)
-	g := &v.guard
-	if slices.ContainsFunc(voices, func(c claim.WeightedClaim) bool {
+	// An unconfirmed report from a single site must not trigger an automatic response.
+	e.discountUnconfirmed(now)
+	// An entry with a manual claim that still has weight is checked with the more permissive guard.
+	g := &v.feedGuard
+	if slices.ContainsFunc(weighted, func(c claim.WeightedClaim) bool {
 		return c.Source == claim.ManualSource && c.Weight > 0
 	}) {
 		g = &v.manualGuard
@@ -151,19 +176,19 @@ func (v *view) entry(key string, places []index.Place, now time.Time) *Entry {
 
 // finder implements match.Finder. It does not allocate for a value that is not found.
 type finder struct {
-	view  func() *view
-	found func(*Entry) *match.Indicator
+	currentView func() *view
+	toIndicator func(*Entry) *match.Indicator
 }
 
 // Count implements match.Finder.
-func (f finder) Count(k match.Kind) int { return f.view().index.Count(k) }
+func (f finder) Count(k match.Kind) int { return f.currentView().index.Count(k) }
 
 // Find implements match.Finder.
 func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
-	v := f.view()
+	v := f.currentView()
 	if places := v.index.Find(nil, k, value); places != nil {
-		if e := v.entry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
-			return f.found(e)
+		if e := v.buildEntry(k.String()+":"+string(value), places, v.clock.Now()); e != nil {
+			return f.toIndicator(e)
 		}
 	}
 	return nil
@@ -173,81 +198,90 @@ func (f finder) Find(k match.Kind, value []byte) *match.Indicator {
 func (f finder) FindAddr(a netip.Addr) *match.Indicator {
 	var text [64]byte
 	var best *match.Indicator
-	idx := f.view().index
+	idx := f.currentView().index
 	a = a.Unmap()
 	if idx.HasAddr(a) {
 		best = f.Find(match.IP, a.AppendTo(text[:0]))
 	}
-	// Try the enclosing networks until there is a match that is active and confirmed. Weak marks an entry that is not
-	// active, and such a network never replaces an active match.
+	// Try the enclosing networks, the narrowest first, until there is a match that is both active and confirmed. A Weak
+	// match is an entry that is not active, and it never replaces an active match. A match from SourceUnconfirmed rests
+	// on the report of a single site.
 	for _, bits := range idx.PrefixLengths(a) {
 		if best != nil && !best.Weak && best.Source != SourceUnconfirmed {
 			break
 		}
-		if wider := f.Find(match.CIDR,
-			netip.PrefixFrom(a,
-				int(bits)).Masked().AppendTo(text[:0])); wider != nil && (best == nil || best.Weak || !wider.Weak) {
+		network := netip.PrefixFrom(a, int(bits)).Masked()
+		wider := f.Find(match.CIDR, network.AppendTo(text[:0]))
+		if wider == nil {
+			continue
+		}
+		hasActiveMatch := best != nil && !best.Weak
+		if !hasActiveMatch || !wider.Weak {
 			best = wider
 		}
 	}
 	return best
 }
 
-// seekerForAll returns a seeker that calls yield for every matching entry, in any state.
+// seekerForAll returns a seeker that calls yield for every matching entry, in any state. A seeker looks up an observed
+// value under each form in which it may be listed.
 func (v *view) seekerForAll(yield func(*Entry)) *match.Seeker {
-	return &match.Seeker{
-		In: finder{func() *view { return v }, func(e *Entry) *match.Indicator { yield(e); return nil }},
+	// Returning no indicator makes the seeker go on to the other candidates.
+	found := func(e *Entry) *match.Indicator {
+		yield(e)
+		return nil
 	}
+	return &match.Seeker{In: finder{currentView: func() *view { return v }, toIndicator: found}}
 }
 
-// reader reads the values of claims from the parts on disk. It caches the part that it read last.
-type reader struct {
+// valueReader reads the values of claims from the parts on disk. It caches the part that it read last.
+type valueReader struct {
 	*view
 	parts partStore
 
-	table  *index.Table
-	values []string
-	err    error
+	cachedTable  *index.Table
+	cachedValues []string
+	err          error
 }
 
-func (r *reader) value(at index.Place) string {
-	s := r.sources[at.Source]
+// valueAt returns the value of the claim at a place. If its part cannot be read, valueAt sets r.err and returns "".
+func (r *valueReader) valueAt(place index.Place) string {
+	s := r.sources[place.Source]
 	if s.Kind == claim.ManualSource {
-		return s.InlineClaims[at.Row].Value
+		return s.InlineClaims[place.Row].Value
 	}
-	if t := s.tables[at.Part]; t != r.table && r.err == nil {
+	if t := s.tables[place.Part]; t != r.cachedTable && r.err == nil {
 		var body []byte
-		body, r.err = r.parts.get(s.Parts[at.Part].Ref)
+		body, r.err = r.parts.get(s.Parts[place.Part].Ref)
 		if r.err == nil {
-			r.table = t
-			r.values, r.err = index.Values(body)
+			r.cachedTable = t
+			r.cachedValues, r.err = index.Values(body)
 		}
 	}
 	if r.err != nil {
 		return ""
 	}
-	return r.values[at.Row]
+	return r.cachedValues[place.Row]
 }
 
-// eachClaimSince calls yield for each claim of a source that was added after the given time and is not superseded.
-// Claims come oldest first and exactly as stored. It stops when yield returns false.
-func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedClaim) bool) error {
-	if source < 0 {
+// eachClaimSince calls yield for each claim of a source that was added after the given time, unless the source has a
+// later claim about the same value. sourceIndex is an index into the view's sources, or -1 for none. Claims come oldest
+// first and exactly as stored. Iteration stops when yield returns false.
+func (r *valueReader) eachClaimSince(sourceIndex int, after time.Time, yield func(datedClaim) bool) error {
+	if sourceIndex < 0 {
 		return nil
 	}
-	s := r.sources[source]
+	s := r.sources[sourceIndex]
 	for p, t := range s.tables {
-		if t.Len() == 0 || !s.added(index.Place{Part: p, Row: t.Len() - 1}).After(after) {
+		// Skip a part in which even the last claim is too old.
+		if t.Len() == 0 || !s.addedAt(index.Place{Part: p, Row: t.Len() - 1}).After(after) {
 			continue
 		}
 		for row := range t.Len() {
-			if at := (index.Place{
-				Source: source,
-				Part:   p,
-				Row:    row,
-			}); s.added(at).After(after) && !r.index.Superseded(at) {
-				d := datedClaim{t.Claim(row), s.added(at)}
-				d.Value = r.value(at)
+			place := index.Place{Source: sourceIndex, Part: p, Row: row}
+			if s.addedAt(place).After(after) && !r.index.Superseded(place) {
+				d := datedClaim{Claim: t.Claim(row), Added: s.addedAt(place)}
+				d.Value = r.valueAt(place)
 				if r.err != nil || !yield(d) {
 					return r.err
 				}
@@ -257,4 +291,6 @@ func (r *reader) eachClaimSince(source int, after time.Time, yield func(datedCla
 	return nil
 }
 
-func (svc *Service) reader(v *view) *reader { return &reader{view: v, parts: svc.parts} }
+func (svc *Service) newValueReader(v *view) *valueReader {
+	return &valueReader{view: v, parts: svc.parts}
+}

@@ -32,12 +32,16 @@ func (f failure) Error() string { return f.err.Error() }
 
 func failf(kind, format string, args ...any) error { return failure{kind, fmt.Errorf(format, args...)} }
 
-// update is one file of a source while it is being applied. The embedded source describes the previous update, and
-// result describes this one.
+// update is one file of a source while it is being applied. A source is a feed of rules or data that the site
+// subscribes to. The embedded source holds its settings and the outcome of the previous update, and result describes
+// this update.
+//
+// offline is set if the file came in an offline package, and scheduled if the schedule rather than a user started the
+// update. allowShrink accepts a file that has lost many entries.
 type update struct {
 	source
 	content                         []byte
-	fetchedAt                       time.Time // when it was downloaded, here or for a package
+	fetchedAt                       time.Time // when it was downloaded, or when its offline package was created
 	offline, scheduled, allowShrink bool
 	result                          UpdateResult
 }
@@ -52,7 +56,8 @@ func parseContent(kind, name string, content []byte) (body []byte, entries int, 
 		return nil, 0, failf(failDamaged, "the file is a web page: a proxy or a login may stand in the way")
 	}
 	body, err = rulefile.Join(kind, []rulefile.Input{{File: rulefile.File{Name: name, Content: content}}})
-	if errors.Is(err, rulefile.ErrEmpty) || err == nil && policy.Empty(body) {
+	onlyComments := err == nil && policy.Empty(body)
+	if errors.Is(err, rulefile.ErrEmpty) || onlyComments {
 		return nil, 0, failure{failEmpty, cmp.Or(err, errors.New("the file holds nothing but comments"))}
 	}
 	if err == nil {
@@ -89,6 +94,8 @@ func countEntries(kind string, body []byte) (n int, err error) {
 	return edit.CountEntries(kind, body), nil
 }
 
+// apply validates the update's content, and then imports it as indicators or issues it as a policy. It records the
+// outcome in u.result.
 func (s *Service) apply(ctx context.Context, u *update) error {
 	body, entries, err := parseContent(u.Kind, u.ID, u.content)
 	if err != nil {
@@ -98,6 +105,7 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 	if u.Kind == policy.KindIndicators {
 		return s.importIndicators(ctx, u, body)
 	}
+	// Remove the rules that this node would refuse, so that the rest can be issued. A catalog has no rules.
 	if u.Kind != policy.KindCatalog {
 		body, u.result.Skipped, err = s.cfg.Policies.SkipRefused(ctx, u.Kind, u.ID, body)
 		if err != nil {
@@ -116,14 +124,15 @@ func (s *Service) apply(ctx context.Context, u *update) error {
 	return s.issue(ctx, u, body)
 }
 
-// checkSize rejects an update that has lost more than a quarter of its entries. Indicator lists are more volatile, so
-// they may lose half, and short ones all but one.
+// checkSize rejects an update that has lost more than a quarter of its entries. An indicator list is more volatile, so
+// it may lose half of its entries. A short indicator list needs to keep only one.
 func (u *update) checkSize() error {
 	// u.Entries is the count of the previous update.
 	minEntries := u.Entries - u.Entries/4
 	if u.Kind == policy.KindIndicators {
+		const shortListEntries = 20
 		minEntries = u.Entries / 2
-		if u.Entries < 20 {
+		if u.Entries < shortListEntries {
 			minEntries = 1
 		}
 	}
@@ -153,9 +162,10 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	// Losses lists the entries that the import left out.
 	for _, l := range imported.Losses {
 		skipped.Count += l.Count
-		if len(skipped.Reasons) < 20 {
-			skipped.Reasons = append(skipped.Reasons,
-				fmt.Sprintf("%.300s", fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)))
+		const maxReasons = 20
+		if len(skipped.Reasons) < maxReasons {
+			reason := fmt.Sprintf("%d × %s: %s (%s)", l.Count, l.What, l.Why, l.Example)
+			skipped.Reasons = append(skipped.Reasons, fmt.Sprintf("%.300s", reason))
 		}
 	}
 	if skipped.Count > 0 {
@@ -164,7 +174,9 @@ func (s *Service) importIndicators(ctx context.Context, u *update, body []byte) 
 	return err
 }
 
-// issue issues body as the next version of the source's policy, with the targets and terms of the previous version.
+// issue publishes body as the next version of the source's policy, the signed document that distributes it to sites.
+// The new version keeps the previous version's target sites and terms (the conditions on where and when it is in
+// force).
 func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	newest, err := s.cfg.Policies.Newest(ctx, u.Kind, u.ID)
 	if err != nil {
@@ -179,15 +191,20 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 	switch {
 	case rolloutState == "paused":
 		return failf(failPaused, "the roll-out of version %d is paused: resume it or roll it back", newest.Version)
-	// The content equals the newest version, or the version that this source issued last.
+	// The content is unchanged if it equals the newest version. In a scheduled update, it also counts as unchanged if
+	// it equals the content that this source issued last (u.Digest). That keeps content that was rolled back from being
+	// issued again.
 	case digest == newest.Digest, digest == u.Digest && u.scheduled:
-		// a scheduled update does not reissue content that was rolled back
+		// Nothing is issued.
 		u.result.State = stateUnchanged
 		u.Digest = digest
 		return nil
+	// The schedule must not bring back a withdrawn policy. A policy with a roll-out is exempt, because a withdrawal is
+	// also one way in which a roll-out is rolled back.
 	case newest.Withdrawn && u.scheduled && newest.Rollout == nil:
 		return failf(failRefused,
 			"the policy %s %s was withdrawn: turn the source off, or update it by hand to bring it back", u.Kind, u.ID)
+	// Let the running roll-out finish first.
 	case rolloutState == "running" && u.scheduled:
 		u.result.State = stateWaiting
 		return nil
@@ -202,9 +219,9 @@ func (s *Service) issue(ctx context.Context, u *update, body []byte) error {
 		Shrink:   u.allowShrink,
 		Rollout:  u.Rollout,
 	}
-	if below, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
+	if hasSitesBelow, err := s.cfg.Policies.HasSitesBelow(ctx); err != nil {
 		return err
-	} else if below && r.Rollout == nil {
+	} else if hasSitesBelow && r.Rollout == nil {
 		// By default, roll out to 25% of the sites first.
 		r.Rollout = &api.RolloutPlan{Shares: []int{25}}
 	}

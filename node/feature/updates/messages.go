@@ -10,7 +10,8 @@ import (
 // UpdatePackageBytesMax bounds an offline package.
 const UpdatePackageBytesMax = 64 << 20
 
-// Updates lists a site's update sources and the keys trusted for offline packages.
+// Updates lists the sources from which a site fetches rules and threat data. It also lists the keys that are trusted to
+// sign offline packages, which deliver the same content as a file.
 type Updates struct {
 	Sources []UpdateSource `json:"sources"`
 	Keys    []UpdateKey    `json:"keys" doc:"that may sign offline packages"`
@@ -31,10 +32,10 @@ type UpdateSource struct {
 	OwnURL bool   `json:"own_url,omitempty"`
 	Proxy  string `json:"proxy,omitempty"`
 
-	Enabled bool             `json:"enabled" doc:"it is fetched on a schedule"`
-	Hours   int              `json:"hours"`
-	AtOnce  bool             `json:"at_once,omitempty" doc:"updates go everywhere without waves"`
-	Rollout *api.RolloutPlan `json:"rollout,omitempty" doc:"absent: a quarter of the sites, then all"`
+	Enabled       bool             `json:"enabled" doc:"it is fetched on a schedule"`
+	IntervalHours int              `json:"hours"`
+	SkipRollout   bool             `json:"at_once,omitempty" doc:"updates go everywhere without waves"`
+	Rollout       *api.RolloutPlan `json:"rollout,omitempty" doc:"absent: a quarter of the sites, then all"`
 
 	Entries int `json:"entries" doc:"of the last update that was taken"`
 	// Updated is when the last applied update was fetched, or when its package was created.
@@ -50,29 +51,32 @@ type UpdateResult struct {
 	At      time.Time `json:"at"`
 	Offline bool      `json:"offline,omitempty" doc:"from a package"`
 	// The state "waiting" means that the previous update is still being rolled out.
-	State   string            `json:"state" enum:"updated,unchanged,waiting,failed" doc:"waiting: for the roll-out of the update before"`
-	Failure string            `json:"failure,omitempty" enum:",unreachable,empty,damaged,shrunk,refused,paused,older"`
-	Error   string            `json:"error,omitempty"`
-	Entries int               `json:"entries"`
-	Version uint64            `json:"version,omitempty" doc:"of the policy that was issued"`
+	State string `json:"state" enum:"updated,unchanged,waiting,failed" doc:"waiting: for the roll-out of the update before"`
+	// Failure classifies a failed update. "shrunk" means that the content is much smaller than before. "paused" means
+	// that the previous rollout is paused. "older" means that the package predates the content in force.
+	Failure string `json:"failure,omitempty" enum:",unreachable,empty,damaged,shrunk,refused,paused,older"`
+	Error   string `json:"error,omitempty"`
+	Entries int    `json:"entries"`
+	Version uint64 `json:"version,omitempty" doc:"of the policy that was issued"`
+	// Staged means that the update reaches the sites in several waves.
 	Staged  bool              `json:"staged,omitempty" doc:"it goes out in waves"`
 	Skipped *api.SkippedRules `json:"skipped,omitempty"`
 }
 
 // UpdateSettings changes or adds a source. Omitted fields keep their values.
 type UpdateSettings struct {
-	Enabled    *bool            `json:"enabled,omitempty"`
-	Kind       string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
-	Hours      int              `json:"hours,omitempty" minimum:"0" maximum:"720"`
-	AtOnce     *bool            `json:"at_once,omitempty"`
-	Rollout    *api.RolloutPlan `json:"rollout,omitempty"`
-	DefaultURL bool             `json:"default_url,omitempty" doc:"go back to the publisher's address, without a proxy"`
+	Enabled       *bool            `json:"enabled,omitempty"`
+	Kind          string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
+	IntervalHours int              `json:"hours,omitempty" minimum:"0" maximum:"720"`
+	SkipRollout   *bool            `json:"at_once,omitempty"`
+	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
+	DefaultURL    bool             `json:"default_url,omitempty" doc:"go back to the publisher's address, without a proxy"`
 	client.Endpoint
 }
 
 // UpdatePull is a request to fetch a source immediately.
 type UpdatePull struct {
-	Shrink bool `json:"shrink,omitempty" doc:"take it though it is much smaller than before"`
+	AllowShrink bool `json:"shrink,omitempty" doc:"take it though it is much smaller than before"`
 }
 
 // UpdateKey is a key that may sign offline packages.
@@ -83,6 +87,6 @@ type UpdateKey struct {
 
 // UpdatePackage is an offline package.
 type UpdatePackage struct {
-	Content []byte `json:"body"`
-	Shrink  bool   `json:"shrink,omitempty" doc:"take its sources though they are much smaller than before"`
+	Content     []byte `json:"body"`
+	AllowShrink bool   `json:"shrink,omitempty" doc:"take its sources though they are much smaller than before"`
 }

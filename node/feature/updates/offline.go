@@ -44,11 +44,11 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 	}
 	k.Fingerprint = fingerprint.String()
 	return docstore.Retry(func() error {
-		p, err := s.loadPackageState()
+		state, err := s.loadPackageState()
 		if err != nil {
 			return err
 		}
-		keys := slices.DeleteFunc(slices.Clone(p.Keys), func(other UpdateKey) bool {
+		keys := slices.DeleteFunc(slices.Clone(state.Keys), func(other UpdateKey) bool {
 			return other.Fingerprint == k.Fingerprint
 		})
 		auditText := "no longer trusted"
@@ -58,16 +58,17 @@ func (s *Service) Trust(ctx context.Context, k UpdateKey, trusted bool) error {
 		case trusted:
 			keys = append(keys, k)
 			auditText = "trusted"
-		case len(keys) == len(p.Keys):
+		case len(keys) == len(state.Keys):
 			return fmt.Errorf("%w: the key %s", docstore.ErrUnknown, k.Fingerprint)
 		}
-		p.Keys = keys
-		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&p))
+		state.Keys = keys
+		return s.cfg.Docs.Commit(ctx, "update key "+k.Fingerprint, auditText, s.packageStates.Put(&state))
 	})
 }
 
-// Import applies an offline package one source at a time; a failed source does not stop the others. The sources need
-// not be enabled, and Import does not enable them.
+// Import applies an offline package. A package holds the content of several sources, which are the feeds of rules and
+// data that a connected site would download. Import applies one source at a time; a failed source does not stop the
+// others. The sources need not be enabled, and Import does not enable them.
 func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
@@ -81,6 +82,8 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 	for _, u := range updates {
 		s.running.Store(u.ID, true)
 		var applyErr error
+		// u.Updated is when the content now in force was fetched, and u.fetchedAt is when the package was made. Refuse
+		// to replace newer content with older content.
 		if u.Updated.After(u.fetchedAt) {
 			applyErr = failf(failOlder, "what is in force was fetched at %s, after the package was made",
 				beijing.Stamp(u.Updated))
@@ -94,29 +97,30 @@ func (s *Service) Import(ctx context.Context, in UpdatePackage) (results []Updat
 		}
 		results = append(results, r)
 	}
-	// If every source failed, the package is not recorded as applied.
+	// If every source failed, the package is not recorded as applied. Otherwise its creation time is stored, so that
+	// older packages are refused from now on.
 	if !slices.ContainsFunc(results, func(r UpdateResult) bool { return r.State != stateFailed }) {
 		return results, nil
 	}
 	return results, docstore.Retry(func() error {
-		p, err := s.loadPackageState()
-		if err != nil || !opened.Created.After(p.Created) {
+		state, err := s.loadPackageState()
+		if err != nil || !opened.Created.After(state.Created) {
 			return err
 		}
-		p.Created = opened.Created
-		return s.cfg.Docs.Commit(ctx, "update package of "+p.Created.Format(time.RFC3339),
-			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&p))
+		state.Created = opened.Created
+		return s.cfg.Docs.Commit(ctx, "update package of "+state.Created.Format(time.RFC3339),
+			"applied; signed by "+opened.Signer.String(), s.packageStates.Put(&state))
 	})
 }
 
 // openPackage verifies a package's signature, date and source names, and returns its updates.
 func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates []*update, err error) {
-	p, err := s.loadPackageState()
+	state, err := s.loadPackageState()
 	if err != nil {
 		return nil, nil, err
 	}
 	var trusted []string
-	for _, k := range p.Keys {
+	for _, k := range state.Keys {
 		trusted = append(trusted, k.Fingerprint)
 	}
 	opened, err = bundle.OpenUpdate(in.Content, trusted)
@@ -127,10 +131,10 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			"%v", err)
 	case err != nil:
 		return nil, nil, api.Problemf(api.CodeBadRequest, "copy it again", "%v", err)
-	case opened.Created.Before(p.Created):
+	case opened.Created.Before(state.Created):
 		return nil, nil, api.Problemf(api.CodeConflict, "to go back: fengsui policy rollback",
 			"the package is older than the one applied: made at %s, that one at %s",
-			beijing.Stamp(opened.Created), beijing.Stamp(p.Created))
+			beijing.Stamp(opened.Created), beijing.Stamp(state.Created))
 	case time.Until(opened.Created) > maxFutureSkew:
 		return nil, nil, api.Problemf(api.CodeRefused, "set the clock of the machine that made it",
 			"the package is dated in the future: %s", beijing.Stamp(opened.Created))
@@ -141,6 +145,7 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 		if err != nil {
 			return nil, nil, err
 		}
+		// A source that is new to this site has no kind yet, and takes the kind that the package gives.
 		src.Kind = cmp.Or(src.Kind, kind)
 		if src.Kind != kind {
 			return nil, nil, docstore.Invalidf("the package has %s as %.40s, this site as %s", name, kind, src.Kind)
@@ -149,11 +154,12 @@ func (s *Service) openPackage(in UpdatePackage) (opened *bundle.Update, updates 
 			return nil, nil, docstore.Invalidf("%v", err)
 		}
 		updates = append(updates, &update{
-			source:      src,
-			content:     f.Content,
-			fetchedAt:   opened.Created,
-			offline:     true,
-			allowShrink: in.Shrink,
+			source:    src,
+			content:   f.Content,
+			fetchedAt: opened.Created,
+			offline:   true,
+			// allowShrink accepts content that has far fewer entries than the content it replaces.
+			allowShrink: in.AllowShrink,
 		})
 	}
 	return opened, updates, nil
@@ -181,6 +187,7 @@ func Pack(
 	var locations []string
 	for _, arg := range sources {
 		name, location, _ := strings.Cut(arg, "=")
+		// A source that the program knows by name has a default kind and URL.
 		kind := lookupKnown(name).Kind
 		if k, n, given := strings.Cut(name, ":"); given {
 			kind, name = k, n

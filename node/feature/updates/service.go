@@ -21,31 +21,40 @@ const (
 	fetchTimeout        = 20 * time.Minute
 	fetchBytesMax       = 128 << 20
 	retryAfter          = time.Hour
-	alertRepeatInterval = 24 * time.Hour // while a source keeps failing in the same way
+	alertRepeatInterval = 24 * time.Hour // how often the alert is repeated while a source keeps failing in the same way
 	pollInterval        = time.Minute
 )
 
-// The states of a result, and the kinds of failure.
+// These are the states of an UpdateResult, and the kinds of failure.
 const (
 	stateUpdated   = "updated"
 	stateUnchanged = "unchanged"
-	stateWaiting   = "waiting"
-	stateFailed    = "failed"
+	// stateWaiting means that a scheduled update is postponed, because the previous version is still being rolled out.
+	stateWaiting = "waiting"
+	stateFailed  = "failed"
 
 	failUnreachable = "unreachable"
 	failEmpty       = "empty"
 	failDamaged     = "damaged"
-	failShrunk      = "shrunk"
-	failRefused     = "refused"
-	failPaused      = "paused"
-	failOlder       = "older"
+	// failShrunk means that the file has far fewer entries than the previous one.
+	failShrunk  = "shrunk"
+	failRefused = "refused"
+	// failPaused means that the roll-out of the previous version is paused, which blocks new versions.
+	failPaused = "paused"
+	// failOlder means that an offline package, which delivers the files of sources without a download, is older than
+	// the content in force.
+	failOlder = "older"
 )
 
-// Policies gives access to the policies that this site issues.
+// Policies gives access to the policies that this site issues. Fetched rules are issued as the next version of the
+// policy that has the source's name.
 type Policies interface {
 	// Newest returns the newest version of a policy, with Version 0 if there is none.
 	Newest(ctx context.Context, kind, name string) (api.Policy, error)
+	// SkipRefused returns body without the rules that this node rejects, and a list of those rules.
 	SkipRefused(ctx context.Context, kind, name string, body []byte) ([]byte, *api.SkippedRules, error)
+	// CheckPlan returns an error if plan cannot currently be carried out. A roll-out plan issues a version to the sites
+	// below in stages, called waves.
 	CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error
 	HasSitesBelow(ctx context.Context) (bool, error)
 	Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, error)
@@ -61,10 +70,13 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// Service updates the sources of one site.
+// Service fetches updates for one site. A source is a named feed of rules, vulnerability catalogues or indicators. To
+// pull a source is to fetch its file, apply the content and record the result.
 type Service struct {
-	cfg           Config
-	sources       *docstore.Collection[*source]
+	cfg     Config
+	sources *docstore.Collection[*source]
+	// packageStates holds a single document: the keys trusted to sign offline packages, and the creation time of the
+	// last package applied.
 	packageStates *docstore.Collection[*packageState]
 	updateLock    chan struct{} // held during an update
 	running       sync.Map      // names of the sources being updated
@@ -73,8 +85,9 @@ type Service struct {
 // New returns a Service. Nothing is fetched on a schedule before Run.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg:           cfg,
-		updateLock:    make(chan struct{}, 1),
+		cfg:        cfg,
+		updateLock: make(chan struct{}, 1),
+		// The last argument of Open is the maximum number of documents.
 		sources:       docstore.Open[*source](cfg.Docs, "update sources", sourcesMax),
 		packageStates: docstore.Open[*packageState](cfg.Docs, "update packages", 1),
 	}
@@ -85,6 +98,7 @@ func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		changed := s.sources.Watch()
 		all, err := s.sources.All()
+		// While no source is enabled, timer stays nil, so the loop waits only for a change to the sources.
 		var timer <-chan time.Time
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			if all[name].Enabled {
@@ -94,6 +108,7 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("rule updates wait for the ledger", "error", err)
+			// After an error, ignore changes to the sources and wait for the timer.
 			changed = nil
 			timer = time.After(retryAfter / 4)
 		}
@@ -129,9 +144,9 @@ func (s *Service) pullIfDue(ctx context.Context, name string) error {
 	return err
 }
 
-// Pull updates a source immediately. A failure of the source is reported in the result, and the error is for failures
-// of the site itself.
-func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero UpdateResult, err error) {
+// Pull updates a source immediately. allowShrink accepts an update that has far fewer entries than the previous one. A
+// failure of the source is reported in the result, and the error is for failures of the site itself.
+func (s *Service) Pull(ctx context.Context, name string, allowShrink bool) (zero UpdateResult, err error) {
 	unlock, err := s.lock(ctx)
 	if err != nil {
 		return zero, err
@@ -148,7 +163,7 @@ func (s *Service) Pull(ctx context.Context, name string, shrink bool) (zero Upda
 		return zero, api.Problemf(api.CodeRefused, "fengsui updates enable "+name,
 			"%s is turned off, and nothing is fetched from it", name)
 	}
-	return s.pull(ctx, &update{source: src, allowShrink: shrink})
+	return s.pull(ctx, &update{source: src, allowShrink: allowShrink})
 }
 
 func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
@@ -167,9 +182,9 @@ func (s *Service) pull(ctx context.Context, u *update) (UpdateResult, error) {
 func Fetch(ctx context.Context, from client.Endpoint) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	client := from.Open(fetchBytesMax)
-	defer client.Close()
-	content, _, err := client.Get(ctx, from.URL, "")
+	downloader := from.Open(fetchBytesMax)
+	defer downloader.Close()
+	content, _, err := downloader.Get(ctx, from.URL, "")
 	return content, err
 }
 
@@ -183,25 +198,29 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 	r.At = time.Now()
 	r.Offline = u.offline
 	if updateErr != nil {
-		// An error that carries no kind of failure counts as failRefused.
+		// errors.As overwrites f if updateErr carries a kind of failure. Any other error counts as failRefused.
 		f := failure{failRefused, updateErr}
 		errors.As(updateErr, &f)
 		r.State, r.Failure, r.Error = stateFailed, f.kind, fmt.Sprintf("%.900s", f.err)
 	}
-	var raise bool
+	var shouldAlert bool
 	err := docstore.Retry(func() error {
 		src, err := s.loadSource(u.ID)
-		if err != nil || src.Version == 0 && u.Version != 0 { // it was removed meanwhile
+		// A document that is not stored has version 0. Do not recreate a source that was removed during the update.
+		removedMeanwhile := src.Version == 0 && u.Version != 0
+		if err != nil || removedMeanwhile {
 			return err
 		}
 		// Raise an alert for a new kind of failure, and repeat it every alertRepeatInterval.
-		raise = updateErr != nil &&
-			(src.LastResult == nil || src.LastResult.Failure != r.Failure ||
-				time.Since(src.LastAlerted) >= alertRepeatInterval)
+		newKindOfFailure := src.LastResult == nil || src.LastResult.Failure != r.Failure
+		repeatDue := time.Since(src.LastAlerted) >= alertRepeatInterval
+		shouldAlert = updateErr != nil && (newKindOfFailure || repeatDue)
 		src.Kind, src.LastResult = u.Kind, &r
-		if raise {
+		if shouldAlert {
 			src.LastAlerted = r.At
 		}
+		// Offline packages do not count as a fetch. Nor does a fetch during which the source's address was changed,
+		// because the new address has not been tried yet.
 		if !u.offline && src.Endpoint == u.Endpoint {
 			src.LastFetched = r.At
 		}
@@ -216,14 +235,14 @@ func (s *Service) record(ctx context.Context, u *update, updateErr error) (Updat
 		}
 		return s.cfg.Docs.Commit(ctx, "update source "+u.ID, auditText, s.sources.Put(&src))
 	})
-	if raise && err == nil {
+	if shouldAlert && err == nil {
 		s.cfg.Raise(alertOf(r))
 	}
 	return r, err
 }
 
 func alertOf(r UpdateResult) *alert.Alert {
-	words := map[string][2]string{
+	reasons := map[string][2]string{
 		failUnreachable: {"it cannot be downloaded", "无法下载"},
 		failEmpty:       {"it is empty", "内容为空"},
 		failDamaged:     {"it is cut off or damaged", "文件不完整或已损坏"},
@@ -232,15 +251,16 @@ func alertOf(r UpdateResult) *alert.Alert {
 		failPaused:      {"the roll-out of the last update is paused", "上一次更新的下发已暂停"},
 		failOlder:       {"the package is older than what is in force", "离线包旧于现行版本"},
 	}[r.Failure]
+	english, chinese := reasons[0], reasons[1]
 	return &alert.Alert{
 		Detector: alert.Collection,
 		Rule:     "update-failed",
 		Class:    "Rule update failed",
 		Severity: 2,
 		Entity:   "source:" + r.Source,
-		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, words[0]),
+		Msg:      fmt.Sprintf("update of %s failed: %s; the last version stays in force", r.Source, english),
 		Metadata: map[string][]string{
-			"title_zh": {"更新源 " + r.Source + " 更新失败：" + words[1] + "，现行版本不变"},
+			"title_zh": {"更新源 " + r.Source + " 更新失败：" + chinese + "，现行版本不变"},
 			"error":    {r.Error},
 		},
 	}

@@ -21,10 +21,10 @@ const (
 	hoursDefault = 24
 )
 
-// KnownSource is a built-in source.
+// KnownSource is a built-in source of updates, such as a public feed of rules or indicators.
 type KnownSource struct {
 	Name, Kind, Title, Licence, URL string
-	Hours                           int
+	Hours                           int // default interval between two fetches
 }
 
 // KnownSources lists the built-in sources.
@@ -135,19 +135,22 @@ func checkNameAndKind(name, kind string) error {
 // source is the stored document of one source. Its ID is the source's name.
 type source struct {
 	docstore.Head
-	Kind          string           `json:"kind"`
-	Enabled       bool             `json:"enabled,omitempty"`
-	IntervalHours int              `json:"hours,omitempty"`
-	Endpoint      client.Endpoint  `json:"endpoint"` // an empty URL means the publisher's
-	SkipRollout   bool             `json:"at_once,omitempty"`
-	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
+	Kind          string          `json:"kind"`
+	Enabled       bool            `json:"enabled,omitempty"`
+	IntervalHours int             `json:"hours,omitempty"`
+	Endpoint      client.Endpoint `json:"endpoint"` // an empty URL selects the built-in source's URL
+	// SkipRollout sends updates to all sites below at once. Otherwise they are sent in stages, according to Rollout or,
+	// if that is nil, to the default plan.
+	SkipRollout bool             `json:"at_once,omitempty"`
+	Rollout     *api.RolloutPlan `json:"rollout,omitempty"`
 
 	LastFetched time.Time     `json:"tried,omitzero"` // time of the last fetch; zero: a fetch is due
 	LastResult  *UpdateResult `json:"last,omitempty"`
-	Updated     time.Time     `json:"updated,omitzero"`
-	Entries     int           `json:"entries,omitempty"`
-	Digest      string        `json:"digest,omitempty"` // digest of the policy last issued
-	LastAlerted time.Time     `json:"alerted,omitzero"`
+	// Updated is when the content now in force was fetched, and Entries is its number of entries.
+	Updated     time.Time `json:"updated,omitzero"`
+	Entries     int       `json:"entries,omitempty"`
+	Digest      string    `json:"digest,omitempty"` // digest of the policy last issued
+	LastAlerted time.Time `json:"alerted,omitzero"`
 }
 
 func (s *source) endpoint() client.Endpoint {
@@ -162,7 +165,8 @@ func (s *source) hours() int { return cmp.Or(s.IntervalHours, lookupKnown(s.ID).
 func (s *source) nextFetch() time.Time {
 	interval := time.Duration(s.hours()) * time.Hour
 	switch {
-	case s.LastFetched.IsZero() || s.LastFetched.After(time.Now()): // the clock was set back
+	case s.LastFetched.IsZero() || s.LastFetched.After(time.Now()):
+		// The source has not been fetched yet, or the clock was set back.
 		return time.Now()
 	case s.LastResult != nil && (s.LastResult.State == stateFailed || s.LastResult.State == stateWaiting):
 		interval = min(interval, retryAfter)
@@ -176,7 +180,9 @@ func (s *Service) loadSource(name string) (source, error) {
 	return *cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: lookupKnown(name).Kind}), err
 }
 
-// List returns the built-in sources, followed by those that the site has added.
+// List returns the built-in sources, followed by those that the site has added. The result also describes the offline
+// packages, which deliver updates without a download: it has the keys that are trusted to sign them, and the creation
+// time of the last package applied.
 func (s *Service) List() (out Updates, err error) {
 	all, err := s.sources.All()
 	if err != nil {
@@ -194,23 +200,23 @@ func (s *Service) List() (out Updates, err error) {
 	for _, name := range names {
 		k := lookupKnown(name)
 		src := cmp.Or(all[name], &source{Head: docstore.Head{ID: name}, Kind: k.Kind})
-		shown := src.Endpoint.Redacted()
+		redacted := src.Endpoint.Redacted()
 		row := UpdateSource{
-			Name:    name,
-			Kind:    src.Kind,
-			Title:   k.Title,
-			Licence: k.Licence,
-			Custom:  k.Name == "",
-			URL:     cmp.Or(shown.URL, k.URL),
-			OwnURL:  shown.URL != "",
-			Proxy:   shown.Proxy,
-			Enabled: src.Enabled,
-			Hours:   src.hours(),
-			AtOnce:  src.SkipRollout,
-			Rollout: src.Rollout,
-			Entries: src.Entries,
-			Updated: src.Updated,
-			Last:    src.LastResult,
+			Name:          name,
+			Kind:          src.Kind,
+			Title:         k.Title,
+			Licence:       k.Licence,
+			Custom:        k.Name == "",
+			URL:           cmp.Or(redacted.URL, k.URL),
+			OwnURL:        redacted.URL != "",
+			Proxy:         redacted.Proxy,
+			Enabled:       src.Enabled,
+			IntervalHours: src.hours(),
+			SkipRollout:   src.SkipRollout,
+			Rollout:       src.Rollout,
+			Entries:       src.Entries,
+			Updated:       src.Updated,
+			Last:          src.LastResult,
 		}
 		_, row.Running = s.running.Load(name)
 		if src.Enabled {
@@ -218,9 +224,9 @@ func (s *Service) List() (out Updates, err error) {
 		}
 		out.Sources = append(out.Sources, row)
 	}
-	p, err := s.loadPackageState()
-	out.Keys = append([]UpdateKey{}, p.Keys...)
-	out.Package = p.Created
+	packages, err := s.loadPackageState()
+	out.Keys = append([]UpdateKey{}, packages.Keys...)
+	out.Package = packages.Created
 	return out, err
 }
 
@@ -254,6 +260,7 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 				return err
 			}
 		}
+		// Make a fetch due at once if the endpoint has changed or the source was disabled.
 		if src.Endpoint != before.Endpoint || !before.Enabled {
 			src.LastFetched = time.Time{}
 		}
@@ -265,41 +272,43 @@ func (s *Service) Set(ctx context.Context, name string, settings UpdateSettings,
 
 // apply merges the settings into the source. Fields that are not set keep their values.
 func (s *source) apply(settings UpdateSettings) {
-	s.IntervalHours = cmp.Or(settings.Hours, s.IntervalHours)
+	s.IntervalHours = cmp.Or(settings.IntervalHours, s.IntervalHours)
 	if settings.Enabled != nil {
 		s.Enabled = *settings.Enabled
 	}
-	if settings.AtOnce != nil {
-		s.SkipRollout = *settings.AtOnce
+	if settings.SkipRollout != nil {
+		s.SkipRollout = *settings.SkipRollout
 	}
 	if settings.Rollout != nil {
 		s.Rollout = settings.Rollout
 		s.SkipRollout = false
 	}
-	old := s.Endpoint
+	// kept holds the parts of the current endpoint that stay, unless settings replaces them.
+	kept := s.Endpoint
 	if settings.DefaultURL {
-		old = client.Endpoint{}
+		kept = client.Endpoint{}
 	}
 	// With a new URL, proxy or root certificates, a different party could read the request, so drop the credentials.
-	if settings.URL != "" || settings.Proxy != "" && settings.Proxy != old.Proxy || settings.Roots != "" {
-		old = client.Endpoint{URL: old.URL, Proxy: old.Proxy, Roots: old.Roots}
+	proxyChanged := settings.Proxy != "" && settings.Proxy != kept.Proxy
+	if settings.URL != "" || proxyChanged || settings.Roots != "" {
+		kept = client.Endpoint{URL: kept.URL, Proxy: kept.Proxy, Roots: kept.Roots}
 	}
 	s.Endpoint = client.Endpoint{
-		URL:    cmp.Or(settings.URL, old.URL),
-		Proxy:  cmp.Or(settings.Proxy, old.Proxy),
-		Roots:  cmp.Or(settings.Roots, old.Roots),
-		Local:  settings.Local || old.Local,
-		User:   cmp.Or(settings.User, old.User),
-		Header: cmp.Or(settings.Header, old.Header),
-		Secret: cmp.Or(settings.Secret, old.Secret),
+		URL:    cmp.Or(settings.URL, kept.URL),
+		Proxy:  cmp.Or(settings.Proxy, kept.Proxy),
+		Roots:  cmp.Or(settings.Roots, kept.Roots),
+		Local:  settings.Local || kept.Local,
+		User:   cmp.Or(settings.User, kept.User),
+		Header: cmp.Or(settings.Header, kept.Header),
+		Secret: cmp.Or(settings.Secret, kept.Secret),
 	}
 }
 
 // Remove deletes a source's settings and results. Content already applied stays in force.
 func (s *Service) Remove(ctx context.Context, name string) error {
-	c, err := s.sources.Get(name)
+	src, err := s.sources.Get(name)
 	if err != nil {
 		return err
 	}
-	return s.cfg.Docs.Commit(ctx, "update source "+name, "removed", s.sources.Remove(c))
+	return s.cfg.Docs.Commit(ctx, "update source "+name, "removed", s.sources.Remove(src))
 }

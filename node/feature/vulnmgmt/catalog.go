@@ -12,13 +12,13 @@ import (
 // activeCatalog merges the policies of kind "catalog" that are in force.
 type activeCatalog struct {
 	*catalog.Catalog
-	edition    uint64 // identifies the catalogue's content; 0 until the node has applied its policies
-	entryCount int
-	packages   []Package
+	edition        uint64 // identifies the catalogue's content; 0 until the node has applied its policies
+	entryCount     int
+	issuedPackages []Package
 }
 
-// Package is a set of catalogue entries distributed with a security warning, with the issuer and name of the policy
-// that carried it.
+// Package is a set of catalogue entries that was distributed with a security warning. Issuer and Name identify the
+// policy that carried it.
 type Package struct {
 	Issuer string `json:"issuer"`
 	Name   string `json:"name"`
@@ -26,10 +26,13 @@ type Package struct {
 }
 
 // Packages lists the packages in force.
-func (svc *Service) Packages() []Package { return svc.catalog.Load().packages }
+func (svc *Service) Packages() []Package { return svc.catalog.Load().issuedPackages }
 
-// Build implements policy.Builder. It returns a function that activates the merged catalogue and returns its entry
-// count, and the reason for each policy that could not be read. Where policies disagree, that of the higher site wins.
+// Build implements policy.Builder. It merges the policies in docs into one catalogue. Where policies disagree, the
+// policy of the higher site wins.
+//
+// The first result is a function that activates the catalogue and returns its entry count. The second holds the error
+// text for each policy that could not be read.
 func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	next := &activeCatalog{Catalog: catalog.New()}
 	refused := map[policy.Key]string{}
@@ -40,8 +43,9 @@ func (svc *Service) Build(docs []policy.Document) (func(context.Context) (int, e
 		if _, err := next.Read(bytes.NewReader(d.Body)); err != nil {
 			refused[d.Key] = err.Error()
 		}
-		for _, p := range next.Packages[len(next.packages):] {
-			next.packages = append(next.packages, Package{d.Issuer, d.Name, p})
+		// Read has appended this policy's packages to the catalogue. Record where they came from.
+		for _, p := range next.Catalog.Packages[len(next.issuedPackages):] {
+			next.issuedPackages = append(next.issuedPackages, Package{Issuer: d.Issuer, Name: d.Name, Package: p})
 		}
 	}
 	return func(context.Context) (int, error) {

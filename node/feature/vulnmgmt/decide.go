@@ -42,8 +42,8 @@ func (d *Decision) apply(t *tracking) {
 // markFixed records a user's statement that the vulnerability was fixed at the given time, unless it has been seen
 // since.
 func (t *tracking) markFixed(at time.Time) {
-	if t.Fixed == 0 && t.LastSeen <= at.UnixMilli() {
-		t.Fixed = at.UnixMilli()
+	if t.FixedAt == 0 && t.LastSeen <= at.UnixMilli() {
+		t.FixedAt = at.UnixMilli()
 	}
 }
 
@@ -63,7 +63,8 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}
 	if err := docstore.Retry(func() error {
 		all, err := svc.decisions.All()
-		if err != nil || all[id] == nil && v.State == Open {
+		nothingToRevoke := v.State == Open && all[id] == nil
+		if err != nil || nothingToRevoke {
 			return err
 		}
 		d := &Decision{Head: docstore.Head{ID: id}, Verdict: v, Who: who}
@@ -78,10 +79,13 @@ func (svc *Service) Decide(ctx context.Context, who, id string, v Verdict) (Row,
 	}); err != nil {
 		return row, err
 	}
+	// Recompute the state of the host's vulnerabilities, so that the decision takes effect.
 	if err := svc.rebuild(func(t *tracking) {
-		// a source still reports it, so any verdict but Fixed reopens it
-		if t.ID == id && v.State != Fixed && t.Fixed != 0 && t.LastSeen != 0 {
-			t.Fixed = 0
+		// LastSeen is nonzero as long as a source reports the vulnerability. If such a vulnerability was marked as
+		// fixed, any verdict other than Fixed reopens it.
+		markedFixedButReported := t.FixedAt != 0 && t.LastSeen != 0
+		if t.ID == id && v.State != Fixed && markedFixedButReported {
+			t.FixedAt = 0
 			t.Ticket = ""
 		}
 	}, row.Host); err != nil {

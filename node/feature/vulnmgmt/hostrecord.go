@@ -15,7 +15,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// hostRecord holds the merged vulnerabilities of one host.
+// hostRecord holds the merged vulnerabilities of one host. Each source, such as a scanner, stores its own report about
+// a host. The record is rebuilt from all of those reports whenever one changes.
 type hostRecord struct {
 	Name string `json:"name,omitempty"`
 	Zone string `json:"zone,omitempty"`
@@ -24,10 +25,12 @@ type hostRecord struct {
 	Entries     []entry `json:"lines,omitempty"`
 }
 
+// entry is one vulnerability of one host.
 type entry struct {
 	Definition
 	tracking
-	// if it was inferred only from a product version: a digest of that product and version
+	// ProductDigest is set if the vulnerability was inferred only from a product version. It is a digest of that
+	// product and version.
 	ProductDigest string `json:"basis,omitempty"`
 }
 
@@ -38,7 +41,8 @@ const (
 	KindPassword      = vuln.TagPassword
 )
 
-// Definition is the part of a vulnerability that is shared by all hosts that have it.
+// Definition is the part of a vulnerability that is shared by all hosts that have it. Number is its public identifier,
+// if it has one. Local means that it gives an attacker no access over the network; see givesNoFoothold.
 type Definition struct {
 	Number    string        `json:"number,omitempty" doc:"CVE, CNVD or CNNVD"`
 	Title     string        `json:"title"`
@@ -58,27 +62,32 @@ type Definition struct {
 	Local   bool `json:"local,omitempty" doc:"it gives no foothold over the network"`
 }
 
-// tracking is the per-host state of a vulnerability. Times are Unix milliseconds.
+// tracking is the per-host state of a vulnerability. Times are Unix milliseconds. FixedAt is 0 while the vulnerability
+// is not fixed.
+//
+// An entry can be marked as fixed while an older report still lists it. LastSeen is reset to 0 only once no source
+// lists the entry any more.
 type tracking struct {
 	ID            string `json:"id"`
 	FirstSeen     int64  `json:"first"`
-	LastSeen      int64  `json:"seen"` // 0: no source reports it any more; any new report reopens it
-	Fixed         int64  `json:"mended,omitempty"`
-	AcceptedUntil int64  `json:"accepted,omitempty"` // accepted until this time
+	LastSeen      int64  `json:"seen"` // time of the newest finding, or 0; see above
+	FixedAt       int64  `json:"mended,omitempty"`
+	AcceptedUntil int64  `json:"accepted,omitempty"` // the risk is accepted until this time
 	FalsePositive bool   `json:"false,omitempty"`
 	Ticket        string `json:"ticket,omitempty"`
 }
 
-// An ID has idPrefixLetters letters for the site, host and definition, and portLetters for the port. It has no digits,
-// which masking might mistake for personal data.
+// An entry's ID consists of idPrefixLetters letters that hash the site, host and vulnerability, followed by portLetters
+// letters that encode the port. It has no digits, because the masking of personal data might mistake them for a phone
+// or ID number.
 const (
 	idPrefixLetters = 12
 	portLetters     = 4
 )
 
 // hashLetters hashes the strings to n lower-case letters.
-func hashLetters(n int, of ...string) string {
-	sum := gmcrypto.SM3([]byte(strings.Join(of, "\x00")))
+func hashLetters(n int, parts ...string) string {
+	sum := gmcrypto.SM3([]byte(strings.Join(parts, "\x00")))
 	for i := range n {
 		sum[i] = 'a' + sum[i]%26
 	}
@@ -87,20 +96,23 @@ func hashLetters(n int, of ...string) string {
 
 // portPart encodes a port and its protocol as the last four letters of an ID, in base 26.
 func portPart(port uint16, protocol string) string {
-	n := int(port) + (1+slices.Index([]string{"tcp", "udp", "sctp"}, protocol))<<16
+	protocolNumber := 1 + slices.Index([]string{"tcp", "udp", "sctp"}, protocol) // 0 for any other protocol
+	n := protocolNumber<<16 + int(port)
 	return string([]byte{'a' + byte(n%26), 'a' + byte(n/26%26), 'a' + byte(n/26/26%26), 'a' + byte(n/26/26/26)})
 }
 
-// sourceAssets is the source of findings from service banners. Like traffic, it is passive.
+// sourceAssets is the source name of findings that asset discovery derives from service banners. It is a passive
+// source: it observes traffic and does not scan.
 const sourceAssets = "assets"
 
-// mergedReports is all source reports about a host, matched against the catalogue.
+// mergedReports is the combination of all sources' reports about one host. Its findings include those that the
+// vulnerability catalogue lists for the host's products.
 type mergedReports struct {
-	hostRecord // built without regard to the previous record
-	findings   []vuln.Finding
-	members    [][]int // indexes of each entry's findings
-	products   []vuln.Product
-	sources    map[string]bool
+	hostRecord     // built without regard to the previous record
+	findings       []vuln.Finding
+	findingIndexes [][]int // indexes of each entry's findings
+	products       []vuln.Product
+	sources        map[string]bool
 }
 
 func productDigest(p vuln.Product) string {
@@ -116,7 +128,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 	}
 	merged := &mergedReports{sources: map[string]bool{}}
 	if addr, err := netip.ParseAddr(host); err == nil {
-		merged.Zone = svc.cfg.Zone(addr)
+		merged.Zone = svc.cfg.ZoneOf(addr)
 	}
 	for _, it := range reports {
 		report := it.Value
@@ -124,16 +136,20 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		if !isPassive(report.Source) {
 			merged.LastScanned = max(merged.LastScanned, report.At.UnixMilli())
 		}
-		merged.Name, merged.findings, merged.products = cmp.Or(merged.Name, report.Name),
-			append(merged.findings, report.Findings...),
-			append(merged.products, report.Products...)
+		merged.Name = cmp.Or(merged.Name, report.Name)
+		merged.findings = append(merged.findings, report.Findings...)
+		merged.products = append(merged.products, report.Products...)
 		for _, p := range report.Products {
 			for _, f := range cat.Affecting(p) {
-				// For a finding from the catalogue, Check holds the digest of the affected product.
-				f.Title, f.Check, f.Seen, f.Evidence = f.IDs[0], productDigest(p), report.At,
-					report.Source+": "+f.Evidence
+				// A finding's Check normally names the scanner's test. A finding from the catalogue has no test, so its
+				// Check carries the digest of the affected product to entryOf.
+				f.Check = productDigest(p)
+				f.Title = f.IDs[0]
+				f.Seen = report.At
+				f.Evidence = report.Source + ": " + f.Evidence
 				merged.findings = append(merged.findings, f)
 			}
+			// Bound the work for one host. The limit is generous, because several findings may merge into one entry.
 			if len(merged.findings) > 10*perHostMax {
 				svc.dropped.Add(1)
 				break
@@ -141,6 +157,7 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 		}
 	}
 	for _, f := range merged.findings {
+		// One vulnerability may have several public IDs. Use the canonical one, so that its findings merge.
 		for i, id := range f.IDs {
 			f.IDs[i] = cat.Canonical(id)
 		}
@@ -154,7 +171,8 @@ func (svc *Service) mergeReports(host string, cat *activeCatalog) (*mergedReport
 			e.TitleZH = svc.cfg.Mask(e.TitleZH)
 			e.Component = svc.cfg.Mask(e.Component)
 		}
-		merged.Entries, merged.members = append(merged.Entries, e), append(merged.members, vulnerability.Findings)
+		merged.Entries = append(merged.Entries, e)
+		merged.findingIndexes = append(merged.findingIndexes, vulnerability.Findings)
 	}
 	return merged, nil
 }
@@ -186,6 +204,7 @@ func entryOf(vulnerability vuln.Vulnerability, findings []vuln.Finding) entry {
 				e.Kind = kind
 			}
 		}
+		// Only the catalogue reports this vulnerability, so Check holds the product's digest (see mergeReports).
 		if e.Tools == catalog.Tool {
 			e.ProductDigest = f.Check
 		}
@@ -199,8 +218,8 @@ func givesNoFoothold(vector string) bool {
 		strings.Contains(vector, "/C:N/I:N") || strings.Contains(vector, "/VC:N/VI:N")
 }
 
-// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. A vulnerability
-// thus keeps its identity when a second tool adds its port.
+// reuseIDs gives each entry that continues an old entry the old ID, and returns the old entries by ID. An ID includes
+// the port, so it would otherwise change when a second tool reports a port that was unknown before.
 func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	byID := make(map[string]entry, len(old))
 	orphans := map[string]entry{}
@@ -217,8 +236,10 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 	for i, e := range r.Entries {
 		// An orphan is an old entry whose ID no longer occurs. A new entry continues it if they share the ID prefix,
 		// and their ports are equal or one is unknown.
-		if orphan, ok := orphans[e.ID[:idPrefixLetters]]; ok && byID[e.ID].ID == "" &&
-			(orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port) {
+		orphan, hasOrphan := orphans[e.ID[:idPrefixLetters]]
+		isNew := byID[e.ID].ID == ""
+		portsMatch := orphan.Port == 0 || e.Port == 0 || orphan.Port == e.Port
+		if hasOrphan && isNew && portsMatch {
 			r.Entries[i].ID = orphan.ID
 			delete(orphans, e.ID[:idPrefixLetters])
 		}
@@ -229,15 +250,20 @@ func (r *mergedReports) reuseIDs(old []entry) map[string]entry {
 // carryOver copies the tracking state from the old entries, and decides the outcome of those that no source reports any
 // more.
 func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time, out *Outcome) {
+	// unmatched begins with all old entries. Each entry that is still reported is removed from it.
 	unmatched := r.reuseIDs(old)
 	for i := range r.Entries {
 		e := &r.Entries[i]
 		prev, known := unmatched[e.ID]
 		delete(unmatched, e.ID)
 		// The old state continues, unless the vulnerability was fixed and has reappeared since. It then counts as new.
-		if known && (prev.Fixed == 0 || e.LastSeen <= prev.Fixed && prev.LastSeen != 0) {
+		wasFixed := prev.FixedAt != 0
+		seenAfterFix := e.LastSeen > prev.FixedAt
+		wasUnreported := prev.LastSeen == 0
+		reappeared := wasFixed && (seenAfterFix || wasUnreported)
+		if known && !reappeared {
 			e.FirstSeen = min(prev.FirstSeen, e.FirstSeen)
-			e.Fixed = prev.Fixed
+			e.FixedAt = prev.FixedAt
 			e.Ticket = prev.Ticket
 		} else {
 			out.New++
@@ -247,7 +273,7 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 	// host still has.
 	var installed map[string]bool
 	for _, prev := range old {
-		if _, missing := unmatched[prev.ID]; !missing {
+		if _, isUnreported := unmatched[prev.ID]; !isUnreported {
 			continue
 		}
 		if prev.ProductDigest != "" && installed == nil {
@@ -256,29 +282,44 @@ func (r *mergedReports) carryOver(old []entry, cat *activeCatalog, now time.Time
 				installed[productDigest(p)] = true
 			}
 		}
-		switch {
-		case prev.Fixed != 0 && now.Sub(time.UnixMilli(prev.Fixed)) > fixedRetention:
-			continue
-		case prev.Fixed != 0:
-			prev.LastSeen = 0
-		case r.wasEvicted(prev):
-			continue
-		// The catalogue is not loaded yet and the product is still there, so the entry is kept unchanged.
-		case cat.edition == 0 && installed[prev.ProductDigest]:
-		case installed[prev.ProductDigest], cat.Canonical(prev.Number) != prev.Number:
-			// the catalogue has dropped or renumbered it, so it does not count as fixed
-			continue
-		default:
-			prev.Fixed = now.UnixMilli()
-			prev.LastSeen = 0
-			out.Fixed++
+		if keep := r.updateUnreported(&prev, installed[prev.ProductDigest], cat, now, out); keep {
+			r.Entries = append(r.Entries, prev)
 		}
-		r.Entries = append(r.Entries, prev)
 	}
 }
 
+// updateUnreported updates an old entry that no source reports any more, and reports whether it stays in the record.
+// productInstalled indicates whether the host still has the product version from which the entry was inferred.
+func (r *mergedReports) updateUnreported(
+	e *entry, productInstalled bool, cat *activeCatalog, now time.Time, out *Outcome,
+) (keep bool) {
+	// An entry that is already fixed is kept for fixedRetention.
+	if e.FixedAt != 0 {
+		e.LastSeen = 0
+		return now.Sub(time.UnixMilli(e.FixedAt)) <= fixedRetention
+	}
+	// If the store has evicted the report that the entry came from, nothing shows that it was fixed.
+	if r.wasEvicted(*e) {
+		return false
+	}
+	// If the product is still installed, the entry is absent because of the catalogue. Either the catalogue is not
+	// loaded yet, and the entry must stay, or the catalogue no longer lists the vulnerability.
+	if productInstalled {
+		catalogLoaded := cat.edition != 0
+		return !catalogLoaded
+	}
+	// If the catalogue has renumbered the vulnerability, it was not fixed either.
+	if cat.Canonical(e.Number) != e.Number {
+		return false
+	}
+	e.FixedAt = now.UnixMilli()
+	e.LastSeen = 0
+	out.Fixed++
+	return true
+}
+
 // rebuildLocked rebuilds the records of hosts, calls edit on each entry if edit is not nil, and writes the records that
-// changed. The caller holds the writing mutex.
+// changed. It adds the numbers of new, fixed and dropped entries to out. The caller holds hostRecordMu.
 func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Outcome) error {
 	decisions, err := svc.decisions.All()
 	if err != nil {
@@ -288,7 +329,7 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	now := time.Now()
 	changed := map[string]hostRecord{}
 	for _, host := range hosts {
-		old, had, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
+		old, existed, errOld := svc.hostRecords.Get(svc.cfg.Site, host)
 		merged, err := svc.mergeReports(host, cat)
 		if err := cmp.Or(errOld, err); err != nil {
 			return fmt.Errorf("read what is known of %s: %w", host, err)
@@ -298,19 +339,22 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 		}
 		merged.carryOver(old.Entries, cat, now, out)
 		for i := range merged.Entries {
-			c := &merged.Entries[i].tracking
-			decisions[c.ID].apply(c)
+			tracked := &merged.Entries[i].tracking
+			// Apply a user's decision about this entry, such as accepting its risk. Without a decision, apply clears
+			// FalsePositive and AcceptedUntil.
+			decisions[tracked.ID].apply(tracked)
 			if edit != nil {
-				edit(c)
+				edit(tracked)
 			}
 		}
 		out.Dropped += merged.trimToFit()
-		if !had || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
+		if !existed || merged.Name != old.Name || merged.Zone != old.Zone || merged.LastScanned != old.LastScanned ||
 			!slices.Equal(merged.Entries, old.Entries) {
 			changed[host] = merged.hostRecord
 		}
 	}
 	if cat.edition == 0 {
+		// The catalogue is not loaded yet, so these records must be rebuilt once it is.
 		svc.writtenWithoutCatalog.Store(true)
 	}
 	if len(changed) == 0 {
@@ -319,18 +363,19 @@ func (svc *Service) rebuildLocked(hosts []string, edit func(*tracking), out *Out
 	return svc.hostRecords.PutAll(changed)
 }
 
-// rebuild takes the writing mutex and calls rebuildLocked, for callers that store no source reports.
+// rebuild takes hostRecordMu and calls rebuildLocked, for callers that store no source reports.
 func (svc *Service) rebuild(edit func(*tracking), hosts ...string) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
 	return svc.rebuildLocked(hosts, edit, &Outcome{})
 }
 
 // trimToFit sorts the entries, unfixed and most severe first, and drops those beyond the count and size limits.
 func (r *hostRecord) trimToFit() (dropped int) {
 	slices.SortFunc(r.Entries, func(a, b entry) int {
-		return cmp.Or(cmp.Compare(min(a.Fixed, 1), min(b.Fixed, 1)), cmp.Compare(b.Severity, a.Severity),
-			cmp.Compare(a.ID, b.ID))
+		// FixedAt is a time, or 0. Capping it at 1 compares only whether the entries are fixed.
+		unfixedFirst := cmp.Compare(min(a.FixedAt, 1), min(b.FixedAt, 1))
+		return cmp.Or(unfixedFirst, cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.ID, b.ID))
 	})
 	// This many entries always fit, so their size need not be measured.
 	const surelyFit = 300
@@ -339,5 +384,7 @@ func (r *hostRecord) trimToFit() (dropped int) {
 	}
 	dropped = max(0, len(r.Entries)-perHostMax)
 	r.Entries = r.Entries[:len(r.Entries)-dropped]
+	// shrink drops entries from the end until their JSON fits. Leave an eighth of the store's size limit for the rest
+	// of the record.
 	return dropped + shrink(&r.Entries, lwwstore.ValueMax*7/8)
 }

@@ -16,14 +16,16 @@ import (
 
 // Host is the in-memory form of a host record.
 type Host struct {
-	Site        identity.Site
+	Site identity.Site
+	// Host is the key of the record: the host's address, or its name if no address is known.
 	Host        string
 	Addr        netip.Addr // invalid if the host is known only by name
 	Zone        string
 	LastScanned time.Time // when the host was last scanned for vulnerabilities
 
-	name  string
-	items []item
+	// hostname is the name that the record gives for the host, if any.
+	hostname string
+	items    []item
 }
 
 // IsBlank reports whether the host has no vulnerabilities and has never been scanned.
@@ -53,11 +55,12 @@ func (s State) NeedsFix() bool { return s == Open || s == Ticketed }
 // Exists reports whether an attacker can still use the vulnerability, which includes an accepted one.
 func (s State) Exists() bool { return s != FalsePositive && s != Fixed }
 
+// state returns the state at the time now, in Unix milliseconds.
 func (t *tracking) state(now int64) State {
 	switch {
 	case t.FalsePositive:
 		return FalsePositive
-	case t.Fixed != 0:
+	case t.FixedAt != 0:
 		return Fixed
 	case t.AcceptedUntil > now:
 		return Accepted
@@ -76,25 +79,29 @@ func timeFromMillis(milliseconds int64) time.Time {
 
 // areValidTimes reports whether all timestamps are in the range that can be formatted.
 func areValidTimes(milliseconds ...int64) bool {
-	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < 1<<47
+	const limit = 1 << 47 // in the 65th century, so the year has four digits
+	return slices.Min(milliseconds) >= 0 && slices.Max(milliseconds) < limit
 }
 
 // isValid reports whether the entry is within the bounds of those that this program writes.
 func (e *entry) isValid() bool {
 	textBytes := len(e.Number) + len(e.Title) + len(e.TitleZH) + len(e.Protocol) + len(e.Component) + len(e.FixedIn) +
 		len(e.Tools) + len(e.Ticket)
-	return len(e.ID) == idPrefixLetters+portLetters && textBytes <= 1200 && slices.Contains(kinds, e.Kind) &&
-		areValidTimes(e.FirstSeen, e.LastSeen, e.Fixed, e.AcceptedUntil)
+	const maxTextBytes = 1200
+	// An ID is a prefix followed by letters that encode the port.
+	const idLength = idPrefixLetters + portLetters
+	return len(e.ID) == idLength && textBytes <= maxTextBytes && slices.Contains(kinds, e.Kind) &&
+		areValidTimes(e.FirstSeen, e.LastSeen, e.FixedAt, e.AcceptedUntil)
 }
 
 // index holds the host records of this site and of the sites below in memory.
 type index struct {
 	site identity.Site
 
-	mu         sync.RWMutex
-	hosts      []*Host // sorted by site and host
-	own, below int     // vulnerability counts of this site and of the sites below
-	bySite     map[identity.Site]int
+	mu                   sync.RWMutex
+	hosts                []*Host // sorted by site and host
+	ownCount, belowCount int     // vulnerability counts of this site and of the sites below
+	countBySite          map[identity.Site]int
 }
 
 func (i *index) search(site identity.Site, host string) (int, bool) {
@@ -103,47 +110,52 @@ func (i *index) search(site identity.Site, host string) (int, bool) {
 	})
 }
 
-// put applies a change in the observation store to the index, and returns the number of entries dropped.
+// put updates the index from a host record that has changed in the observation store, where the records are persisted.
+// It returns the number of the record's vulnerabilities that were dropped because they are invalid or exceed a limit.
 func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	count := &i.below
+	// vulnerabilitiesMax applies once to this site, and once to all sites below together.
+	groupCount := &i.belowCount
 	if it.Origin == i.site {
-		count = &i.own
+		groupCount = &i.ownCount
 	}
-	at, had := i.search(it.Origin, it.Key)
-	if had {
-		*count -= len(i.hosts[at].items)
-		i.bySite[it.Origin] -= len(i.hosts[at].items)
+	at, exists := i.search(it.Origin, it.Key)
+	if exists {
+		*groupCount -= len(i.hosts[at].items)
+		i.countBySite[it.Origin] -= len(i.hosts[at].items)
 	}
 	record := it.Value
 	if it.Deleted || !isValidName(it.Key) || !areValidTimes(record.LastScanned) {
-		if had {
+		if exists {
 			i.hosts = slices.Delete(i.hosts, at, at+1)
 		}
 		return len(record.Entries)
 	}
-	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*count)
-	if it.Origin != i.site { // a site below may use no more capacity than it leaves free
-		limit = max(0, min(limit, (vulnerabilitiesMax-i.below-i.bySite[it.Origin])/2))
+	limit := min(len(record.Entries), perHostMax, vulnerabilitiesMax-*groupCount)
+	if it.Origin != i.site {
+		// The sites below share one limit. So that one site cannot use it up, a site may hold no more than the space
+		// that remains free afterwards. Each added item raises the site's count and lowers the free space by one,
+		// hence the division by 2.
+		limit = max(0, min(limit, (vulnerabilitiesMax-i.belowCount-i.countBySite[it.Origin])/2))
 	}
 	h := &Host{
 		Site:        it.Origin,
 		Host:        it.Key,
 		Zone:        truncate(record.Zone, 200),
 		LastScanned: timeFromMillis(record.LastScanned),
-		name:        truncate(record.Name, 255),
+		hostname:    truncate(record.Name, 255),
 		items:       make([]item, 0, limit),
 	}
 	h.Addr, _ = netip.ParseAddr(it.Key) // fails for a host name, leaving Addr invalid
 	for _, e := range record.Entries[:limit] {
 		if e.isValid() {
-			h.items = append(h.items, item{unique.Make(e.Definition), e.tracking})
+			h.items = append(h.items, item{definition: unique.Make(e.Definition), tracking: e.tracking})
 		}
 	}
-	i.bySite[it.Origin] += len(h.items)
-	*count += len(h.items)
-	if had {
+	i.countBySite[it.Origin] += len(h.items)
+	*groupCount += len(h.items)
+	if exists {
 		i.hosts[at] = h
 	} else {
 		i.hosts = slices.Insert(i.hosts, at, h)
@@ -151,10 +163,10 @@ func (i *index) put(it lwwstore.Item[hostRecord]) (dropped int) {
 	return len(record.Entries) - len(h.items)
 }
 
-func (i *index) full() bool {
+func (i *index) isFull() bool {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
-	return i.own >= vulnerabilitiesMax
+	return i.ownCount >= vulnerabilitiesMax
 }
 
 // get returns a host, or nil if it has no host record.
@@ -173,7 +185,7 @@ func (i *index) hostsOf(wanted func(identity.Site) bool) (hosts []*Host) {
 	defer i.mu.RUnlock()
 	for from := 0; from < len(i.hosts); {
 		site := i.hosts[from].Site
-		// Appending a zero byte finds the first host of the next site.
+		// site+"\x00" sorts directly after site, so this search finds the first host of the next site.
 		to, _ := i.search(site+"\x00", "")
 		if wanted(site) {
 			hosts = append(hosts, i.hosts[from:to]...)
@@ -187,32 +199,37 @@ func (i *index) localHosts() []*Host {
 	return i.hostsOf(func(s identity.Site) bool { return s == i.site })
 }
 
-// resolver returns a function that maps a host name to the key of its host record. That is the name itself, unless it
-// has no record and exactly one address has that name.
+// resolver returns a function that maps a host name to the key of its host record. If the name has no record of its own
+// and exactly one local host has that name, the key is that host's address. Otherwise the key is the name itself.
 func (i *index) resolver() func(string) string {
 	addresses := sync.OnceValue(func() map[string][]string {
 		byName := map[string][]string{}
 		for _, h := range i.localHosts() {
-			if h.name != "" {
-				byName[h.name] = append(byName[h.name], h.Host)
+			if h.hostname != "" {
+				byName[h.hostname] = append(byName[h.hostname], h.Host)
 			}
 		}
 		return byName
 	})
 	return func(host string) string {
-		if _, err := netip.ParseAddr(host); err != nil && i.get(i.site, host) == nil && len(addresses()[host]) == 1 {
-			return addresses()[host][0]
+		_, err := netip.ParseAddr(host)
+		if isAddress := err == nil; isAddress || i.get(i.site, host) != nil {
+			return host
+		}
+		if matches := addresses()[host]; len(matches) == 1 {
+			return matches[0]
 		}
 		return host
 	}
 }
 
-// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low).
+// Level converts a severity to the scale of alerts and tickets, from 1 (critical) to 4 (low). Severities rise in the
+// opposite direction, and those below Low count as Low.
 func Level(s vuln.Severity) int { return 1 + int(vuln.Critical-max(s, vuln.Low)) }
 
-// Worst returns the number of vulnerabilities that need a fix at an address, and the level of the most severe, or 0 if
-// there is none.
-func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int) {
+// CountAndWorstLevel returns the number of vulnerabilities that need a fix at an address, and the level of the most
+// severe, or 0 if there is none.
+func (svc *Service) CountAndWorstLevel(site identity.Site, addr netip.Addr) (count, level int) {
 	h := svc.index.get(site, addr.Unmap().String())
 	now := time.Now().UnixMilli()
 	if h == nil {
@@ -220,8 +237,10 @@ func (svc *Service) Worst(site identity.Site, addr netip.Addr) (count, level int
 	}
 	for i := range h.items {
 		if it := &h.items[i]; it.state(now).NeedsFix() {
-			count = count + 1
-			level = min(cmp.Or(level, 4), Level(it.definition.Value().Severity))
+			count++
+			if l := Level(it.definition.Value().Severity); level == 0 || l < level {
+				level = l
+			}
 		}
 	}
 	return count, level

@@ -12,21 +12,24 @@ import (
 	"fengsui/node/infra/paging"
 )
 
-// NoGroup is the zone or system of hosts that have none.
+// NoGroup stands for the network zone or business system of a host that has none.
 const NoGroup = "-"
 
 // Filter selects vulnerabilities. Empty fields do not filter.
 type Filter struct {
+	// Scope is a site code. It selects that site and all below it or, if followed by "!", that site alone.
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur in number, title, component, tool, host, asset, system or unit"`
 	Host   string `query:"host" maxLength:"255" doc:"an address, a network or a name"`
 	Zone   string `query:"zone" maxLength:"256" doc:"- for none"`
 	System string `query:"system" maxLength:"256" doc:"- for none"`
-	// State defaults to the vulnerabilities that need a fix: open or ticketed. "mended" means fixed.
+	// State defaults to the vulnerabilities that need a fix: open or ticketed. "false" means a false positive, and
+	// "mended" means fixed.
 	State string `query:"state" enum:"open,ticketed,accepted,false,mended,all" doc:"without it, those that wait: open or ticketed"`
 	// Only selects one severity, one kind, or the vulnerabilities that are exploited, exposed or on an important asset.
 	Only string `query:"only" enum:"critical,high,medium,low,exploited,exposed,important,flaw,configuration,password"`
-	By   string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
+	// By requests Listing.Groups, which counts the vulnerabilities by asset, zone or system.
+	By string `query:"by" enum:"asset,zone,system" doc:"also count them by this"`
 	// To get beyond the maximum offset, narrow the filter or export the table.
 	Offset int `query:"offset" minimum:"0" maximum:"10000" doc:"who wants more narrows the filter, or takes the table"`
 	Limit  int `query:"limit" default:"100" minimum:"1" maximum:"1000"`
@@ -41,24 +44,28 @@ type Listing struct {
 	Counts map[string]int `json:"counts" doc:"the total for each value of state and of only, under the other filters"`
 	// Groups is ordered by severity, the most severe first.
 	Groups []Group `json:"groups,omitempty" doc:"the gravest first; they add up to the total"`
-	// Catalog reports whether a vulnerability catalogue is in force.
+	// Catalog reports whether a vulnerability catalogue is in force. Without one, no vulnerability is known to be
+	// exploited, and software versions are not matched against known vulnerabilities.
 	Catalog bool `json:"catalog" doc:"one is in force; without it nothing is known to be exploited, and no version is matched"`
 }
 
-// Group counts the vulnerabilities of an asset, a zone or a system.
+// Group counts the vulnerabilities of an asset, a zone or a system. Value is the asset's host, or the name of the zone
+// or system. It is empty in the final group that sums up all groups beyond groupsMax. Site and Name are set only for an
+// asset.
 type Group struct {
-	Value  string        `json:"value" doc:"empty: all beyond the first 200 groups"`
-	Site   identity.Site `json:"site,omitempty" doc:"of an asset"`
-	Name   string        `json:"name,omitempty" doc:"of an asset"`
-	Hosts  int           `json:"hosts"`
-	Levels [4]int        `json:"levels" doc:"critical first"`
+	Value string        `json:"value" doc:"empty: all beyond the first 200 groups"`
+	Site  identity.Site `json:"site,omitempty" doc:"of an asset"`
+	Name  string        `json:"name,omitempty" doc:"of an asset"`
+	Hosts int           `json:"hosts"`
+	// Levels counts the vulnerabilities by severity: critical, high, medium and low.
+	Levels [4]int `json:"levels" doc:"critical first"`
 }
 
 const groupsMax = 200
 
 var (
 	kinds = []string{KindSoftware, KindConfiguration, KindPassword}
-	// facets are the values of Filter.State and Filter.Only, in the order of their bits.
+	// facets are the values of Filter.State and Filter.Only. In a facet mask, bit i stands for facets[i].
 	facets = slices.Concat([]string{
 		"open", "ticketed", "accepted", "false", "mended", "critical",
 		"high", "medium", "low", "exploited", "exposed", "important",
@@ -88,17 +95,25 @@ func (r *Ranked) facetMask() uint16 {
 	if r.State != Open {
 		state = facetBit(string(r.State))
 	}
-	// Multiplying by a boolean converted to 0 or 1 includes a facet only if it applies.
-	return state | r.facets | facetExposed*boolToInt(r.Exposed) | facetImportant*boolToInt(r.important)
+	// r.facetBits holds the facets that do not depend on the host, such as severity and kind.
+	mask := state | r.facetBits
+	if r.Exposed {
+		mask |= facetExposed
+	}
+	if r.important {
+		mask |= facetImportant
+	}
+	return mask
 }
 
-// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in its
-// host.
+// wordMask has a bit for each word of a search. A vulnerability matches if each word occurs in its definition or in the
+// names of its host. The definition is the description that all hosts with this vulnerability share.
 type wordMask uint32
 
 const (
 	wordsMax = 16
-	// unsearched marks a definition whose missing words have not been computed yet.
+	// unsearched is the initial mask of a definition. It means that missingWords has not been called for the definition
+	// yet.
 	unsearched wordMask = 1 << wordsMax
 )
 
@@ -118,12 +133,18 @@ func newSearch(f Filter) *search {
 		// Every vulnerability has a state bit, so without an Only filter this mask matches all of them.
 		onlyMask: cmp.Or(facetBit(f.Only), allStatesMask),
 	}
-	s.words, s.Host = s.words[:min(len(s.words), wordsMax)], normalizeHost(f.Host)
+	s.words = s.words[:min(len(s.words), wordsMax)]
+	s.Host = normalizeHost(f.Host)
 	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
 	if f.State == "all" {
 		s.stateMask = allStatesMask
 	}
 	return s
+}
+
+// matchesHost reports whether h passes the Host filter, by its address, its name or its network.
+func (s *search) matchesHost(h *Host) bool {
+	return s.Host == "" || s.Host == h.Host || s.Host == h.hostname || s.network.Contains(h.Addr)
 }
 
 // missingWords returns the bits of the search words that occur in none of the texts.
@@ -138,7 +159,8 @@ func (s *search) missingWords(texts ...string) (bits wordMask) {
 	return bits
 }
 
-// List returns a page of vulnerabilities. It makes a single pass over them and does not sort them.
+// List returns a page of vulnerabilities, the most urgent first. It makes a single pass over them, and keeps the most
+// urgent ones in buckets by priority instead of sorting them all.
 func (svc *Service) List(f Filter) (Listing, error) {
 	ranking, err := svc.Ranking(f.Scope)
 	if err != nil {
@@ -146,41 +168,45 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	}
 	out := Listing{Rows: []Row{}, Catalog: ranking.catalog.entryCount > 0}
 	s := newSearch(f)
-	top := topRanked{want: paging.End(f.Offset, f.Limit)}
+	top := topRanked{wanted: paging.End(f.Offset, f.Limit)}
+	// byFacetMask counts the vulnerabilities that have each combination of facets.
 	byFacetMask := make([]int, 1<<len(facets))
-	groups := grouper{by: f.By, named: map[string]int{}}
+	groups := grouper{by: f.By, indexByName: map[string]int{}}
 	var asset lookup.Asset
 	for _, h := range ranking.Hosts {
-		// Skip hosts without vulnerabilities, and those that match the Host filter by neither address, name nor
-		// network.
-		if len(h.items) == 0 || s.Host != "" && s.Host != h.Host && s.Host != h.name && !s.network.Contains(h.Addr) {
+		if len(h.items) == 0 || !s.matchesHost(h) {
 			continue
 		}
 		asset = ranking.Assets.At(h.Site, h.Addr)
 		label := asset.Label()
 		zone := cmp.Or(zoneOf(h, &asset), NoGroup)
 		system := cmp.Or(label.System, NoGroup)
-		// An empty filter field matches every host.
-		if cmp.Or(f.Zone, zone) != zone || cmp.Or(f.System, system) != system {
+		zoneMatches := f.Zone == "" || f.Zone == zone
+		systemMatches := f.System == "" || f.System == system
+		if !zoneMatches || !systemMatches {
 			continue
 		}
-		hostMissing := s.missingWords(h.Host, h.name, label.Name, label.System, label.Unit)
+		missingFromHost := s.missingWords(h.Host, h.hostname, label.Name, label.System, label.Unit)
 		hostGroup := Group{Value: h.Host, Site: h.Site, Name: label.Name}
 		for ranked := range ranking.VulnerabilitiesOf(h, &asset) {
+			// ranked embeds a pointer to its definition, which this ranking shares between hosts. The assignment
+			// therefore caches the result, and each definition is searched only once.
 			if ranked.missingWords == unsearched {
 				ranked.missingWords = s.missingWords(ranked.Number, ranked.Alias, ranked.Title, ranked.TitleZH,
 					ranked.Component, ranked.Tools)
 			}
 			// Some search word occurs in neither the definition nor the host.
-			if ranked.missingWords&hostMissing != 0 {
+			if ranked.missingWords&missingFromHost != 0 {
 				continue
 			}
 			mask := ranked.facetMask()
 			byFacetMask[mask]++
 			if mask&s.stateMask != 0 && mask&s.onlyMask != 0 {
-				out.Total = out.Total + 1
+				out.Total++
+				// The host counts once, however many of its vulnerabilities match. level runs from 1 (critical) to 4
+				// (low).
 				hostGroup.Hosts = 1
-				hostGroup.Levels[ranked.level-1]++
+				hostGroup.Levels[ranked.alertLevel-1]++
 				top.offer(&ranked)
 			}
 		}
@@ -190,14 +216,15 @@ func (svc *Service) List(f Filter) (Listing, error) {
 	for _, ranked := range top.page(f.Offset, f.Limit) {
 		out.Rows = append(out.Rows, ranking.Row(ranked))
 	}
-	out.Counts = s.count(byFacetMask)
+	out.Counts = s.countByFacet(byFacetMask)
 	out.Groups = groups.mostSevere()
 	return out, nil
 }
 
-// count returns the total for each facet, given the number of vulnerabilities with each combination of facets. A state
-// is counted under the Only filter, and any other facet under the State filter.
-func (s *search) count(byFacetMask []int) map[string]int {
+// countByFacet returns the total for each facet, given the number of vulnerabilities with each combination of facets.
+// The total of a state includes only the vulnerabilities that pass the Only filter. The total of any other facet
+// includes only those that pass the State filter.
+func (s *search) countByFacet(byFacetMask []int) map[string]int {
 	counts := map[string]int{}
 	for i, name := range facets {
 		otherFilter, sum := s.stateMask, 0
@@ -214,33 +241,41 @@ func (s *search) count(byFacetMask []int) map[string]int {
 	return counts
 }
 
-// topRanked keeps the most urgent of the vulnerabilities offered to it. Equal priorities stay in the order offered.
+// topRanked collects the most urgent of the vulnerabilities offered to it, and keeps at least wanted of them. Equal
+// priorities stay in the order offered. count is the number that it holds. Priorities below minPriority have been
+// discarded.
 type topRanked struct {
-	want, held, minPriority int
-	byPriority              [vuln.PriorityMax + 1][]Ranked
+	wanted, count, minPriority int
+	byPriority                 [vuln.PriorityMax + 1][]Ranked
 }
 
 func (r *topRanked) offer(ranked *Ranked) {
 	priority := ranked.Priority
-	if r.held >= r.want && priority <= r.minPriority {
+	if r.count >= r.wanted && priority <= r.minPriority {
 		return
 	}
 	r.byPriority[priority] = append(r.byPriority[priority], *ranked)
-	r.held = r.held + 1
+	r.count++
 	// Discard the lowest priority for as long as the higher ones alone hold enough vulnerabilities.
-	for ; r.minPriority < vuln.PriorityMax && r.held-len(r.byPriority[r.minPriority]) >= r.want; r.minPriority++ {
-		r.held, r.byPriority[r.minPriority] = r.held-len(r.byPriority[r.minPriority]), nil
+	for r.minPriority < vuln.PriorityMax {
+		heldAbove := r.count - len(r.byPriority[r.minPriority])
+		if heldAbove < r.wanted {
+			break
+		}
+		r.count = heldAbove
+		r.byPriority[r.minPriority] = nil
+		r.minPriority++
 	}
 }
 
 func (r *topRanked) page(offset, limit int) (page []Ranked) {
-	place := 0
+	position := 0
 	for _, samePriority := range slices.Backward(r.byPriority[:]) {
 		for i := range samePriority {
-			if paging.Contains(place, offset, limit) {
+			if paging.Contains(position, offset, limit) {
 				page = append(page, samePriority[i])
 			}
-			place++
+			position++
 		}
 	}
 	return page
@@ -249,12 +284,15 @@ func (r *topRanked) page(offset, limit int) (page []Ranked) {
 // grouper sums the counts of hosts by asset, zone or system. Groups beyond the groupsMax most severe are merged into
 // rest.
 type grouper struct {
-	by     string
-	groups []Group
-	rest   Group
-	named  map[string]int
+	by          string
+	groups      []Group
+	rest        Group
+	indexByName map[string]int
 }
 
+// add adds the counts of one host to its group. Grouping by asset gives each host its own group, so the list is trimmed
+// whenever it reaches twice groupsMax. Severity is compared by Levels: first the critical count, then the high count,
+// and so on.
 func (g *grouper) add(host Group, zone, system string) {
 	name := zone
 	switch {
@@ -273,10 +311,11 @@ func (g *grouper) add(host Group, zone, system string) {
 	case g.by == "system":
 		name = system
 	}
-	if _, ok := g.named[name]; !ok {
-		g.named[name], g.groups = len(g.groups), append(g.groups, Group{Value: name})
+	if _, ok := g.indexByName[name]; !ok {
+		g.indexByName[name] = len(g.groups)
+		g.groups = append(g.groups, Group{Value: name})
 	}
-	g.groups[g.named[name]].add(&host)
+	g.groups[g.indexByName[name]].add(&host)
 }
 
 func (g *Group) add(more *Group) {
@@ -289,8 +328,10 @@ func (g *Group) add(more *Group) {
 // trim merges all but the groupsMax most severe groups into g.rest.
 func (g *grouper) trim() {
 	slices.SortStableFunc(g.groups, func(a, b Group) int { return slices.Compare(b.Levels[:], a.Levels[:]) })
-	for ; len(g.groups) > groupsMax; g.groups = g.groups[:len(g.groups)-1] {
-		g.rest.add(&g.groups[len(g.groups)-1])
+	for len(g.groups) > groupsMax {
+		last := len(g.groups) - 1
+		g.rest.add(&g.groups[last])
+		g.groups = g.groups[:last]
 	}
 }
 

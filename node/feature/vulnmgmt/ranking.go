@@ -11,7 +11,8 @@ import (
 	"fengsui/node/feature/assets/lookup"
 )
 
-// Ranking is a snapshot of the vulnerabilities of a scope. It is not safe for concurrent use.
+// Ranking is a snapshot of the vulnerabilities at a selection of sites, called a scope. It computes the priority of
+// each vulnerability, so that callers can rank them. It is not safe for concurrent use.
 type Ranking struct {
 	Hosts  []*Host // sorted by site
 	Assets lookup.View
@@ -24,7 +25,7 @@ type Ranking struct {
 // Ranking returns a snapshot for querying a scope.
 func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	view, err := svc.cfg.View()
-	if err := cmp.Or(err, svc.load()); err != nil {
+	if err := cmp.Or(err, svc.loadIndex()); err != nil {
 		return nil, err
 	}
 	return &Ranking{
@@ -36,34 +37,42 @@ func (svc *Service) Ranking(scope string) (*Ranking, error) {
 	}, nil
 }
 
-// EnrichedDefinition is a Definition with additional data from the catalogue.
+// EnrichedDefinition is a Definition, the part of a vulnerability that all affected hosts share, with additional data
+// from the catalogue of known vulnerabilities. Alias is the number of the CVE in a Chinese national database. Exploited
+// means that the vulnerability has been exploited in the wild.
 type EnrichedDefinition struct {
 	Definition
 	Alias     string  `json:"alias,omitempty" doc:"the national number of a CVE"`
 	Exploited bool    `json:"exploited,omitempty" doc:"attacks on it have been seen in the world"`
 	EPSS      float64 `json:"epss,omitempty"`
 
-	priorities   [2][2]uint8 // indexed by [exposed][on an important asset]
-	level        uint8
-	facets       uint16
-	missingWords wordMask // search words that the definition does not contain
+	priorities [2][2]uint8 // indexed by [exposed][on an important asset]
+	alertLevel uint8       // severity on the scale of alerts and tickets
+	facetBits  uint16      // one bit for each listing filter that the definition matches
+	// missingWords has a bit for each word of a text search that the definition does not contain. It holds the
+	// special value unsearched until the search has examined this definition.
+	missingWords wordMask
 }
 
+// points returns the terms whose sum is the priority. exposed and important describe the affected asset.
 func (d *EnrichedDefinition) points(exposed, important bool) vuln.Points {
-	w := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
+	v := vuln.Vulnerability{Severity: d.Severity, Exploit: d.Exploit}
+	// Potential means that the vulnerability was inferred from a product version, and not confirmed by a test.
 	if d.Potential {
-		w.Status = vuln.Potential
+		v.Status = vuln.Potential
 	}
-	return w.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
+	return v.Points(vuln.Circumstances{Exploited: d.Exploited, EPSS: d.EPSS, Exposed: exposed, Important: important})
 }
 
 // IsSevere reports whether the severity is high or critical.
 func (d *EnrichedDefinition) IsSevere() bool { return d.Severity >= vuln.High }
 
-// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. For a
-// package not known to listen on a port, that is assumed only if it has been exploited in the wild.
+// GivesRemoteAccess reports whether the vulnerability lets an attacker take over a machine over the network. It must
+// not be limited to local access. It must also either be severe and affect a listening port, or have been exploited in
+// the wild.
 func (d *EnrichedDefinition) GivesRemoteAccess() bool {
-	return !d.Local && (d.Exploited || d.IsSevere() && d.Port != 0)
+	severeOnOpenPort := d.IsSevere() && d.Port != 0
+	return !d.Local && (d.Exploited || severeOnOpenPort)
 }
 
 // enrich adds the catalogue's data to a definition, and caches the result.
@@ -78,24 +87,34 @@ func (r *Ranking) enrich(handle unique.Handle[Definition]) *EnrichedDefinition {
 	def.Exploited = catalogEntry.Exploited
 	def.EPSS = catalogEntry.EPSS
 	def.TitleZH = cmp.Or(def.TitleZH, catalogEntry.TitleZH)
-	def.Severity, def.Local = cmp.Or(def.Severity, catalogEntry.Severity),
-		def.Local || givesNoFoothold(catalogEntry.Vector)
+	def.Severity = cmp.Or(def.Severity, catalogEntry.Severity)
+	def.Local = def.Local || givesNoFoothold(catalogEntry.Vector)
+	// Number is a CVE, CNVD or CNNVD identifier. Replace a title that only repeats it.
 	if def.Title == def.Number {
 		def.Title = cmp.Or(catalogEntry.Title, truncate(catalogEntry.Description, 120), def.Title)
 	}
 	// Precompute the priority for each combination of exposed and important.
-	for i := range 4 {
-		def.priorities[i/2][i%2] = uint8(def.points(i/2 == 1, i%2 == 1).Sum())
+	for _, exposed := range []bool{false, true} {
+		for _, important := range []bool{false, true} {
+			def.priorities[boolToInt(exposed)][boolToInt(important)] = uint8(def.points(exposed, important).Sum())
+		}
 	}
-	def.level = uint8(Level(def.Severity))
-	def.facets = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind) |
-		facetBit("exploited")*boolToInt(def.Exploited)
+	// alertLevel runs from 1 (critical) to 4 (low).
+	def.alertLevel = uint8(Level(def.Severity))
+	// A listing can be filtered by a facet: a severity, a kind, or "exploited". A severity below low counts as low.
+	def.facetBits = facetBit(max(def.Severity, vuln.Low).String()) | facetBit(def.Kind)
+	if def.Exploited {
+		def.facetBits |= facetBit("exploited")
+	}
 	r.enriched[handle] = def
 	return def
 }
 
-// Ranked is one vulnerability with its priority in the context of its asset. A listing creates a million of them, so it
-// is small and stays off the heap.
+// Ranked is one vulnerability of one host, with its priority. The priority depends on whether the affected port is
+// exposed to the Internet, and on whether the host is an important asset. tracking holds the ID, times and ticket of
+// the vulnerability on that host.
+//
+// A listing may create a million Ranked values, so the type is kept small and is passed by value to stay off the heap.
 type Ranked struct {
 	*EnrichedDefinition
 	State              State
@@ -109,9 +128,9 @@ type Ranked struct {
 // ID returns the vulnerability's ID, which is the same at every site.
 func (r *Ranked) ID() string { return r.tracking.ID }
 
-// Span returns when the vulnerability was first seen, and when it was fixed.
-func (r *Ranked) Span() (first, fixed time.Time) {
-	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.Fixed)
+// FirstSeenAndFixed returns when the vulnerability was first seen, and when it was fixed.
+func (r *Ranked) FirstSeenAndFixed() (first, fixed time.Time) {
+	return timeFromMillis(r.tracking.FirstSeen), timeFromMillis(r.tracking.FixedAt)
 }
 
 // VulnerabilitiesOf yields the vulnerabilities of host h, ranked in the context of its asset a.
@@ -165,7 +184,8 @@ func (r *Ranking) HostsWith(wanted func(*EnrichedDefinition) bool) map[*Host]boo
 	return hosts
 }
 
-// Row is a vulnerability in a list.
+// Row is a vulnerability in a list. Priority, from 0 to 100, is the sum of Points. First and Seen are the times at
+// which the vulnerability was first and last seen. In State, "false" means a false positive and "mended" means fixed.
 type Row struct {
 	ID    string        `json:"id"`
 	Site  identity.Site `json:"site"`
@@ -201,7 +221,7 @@ func (r *Ranking) Row(ranked Ranked) Row {
 		Ticket:             track.Ticket,
 		First:              timeFromMillis(track.FirstSeen),
 		Seen:               timeFromMillis(track.LastSeen),
-		Fixed:              timeFromMillis(track.Fixed),
+		Fixed:              timeFromMillis(track.FixedAt),
 		Until:              timeFromMillis(track.AcceptedUntil),
 	}
 }

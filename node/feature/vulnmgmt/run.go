@@ -14,18 +14,23 @@ const (
 	debounceDelay = 500 * time.Millisecond
 	// leaderPollInterval is how soon a node with vulnerabilities notices that it has become the leader.
 	leaderPollInterval = time.Minute
-	// expireInterval is how often the leader looks for expired vulnerabilities.
+	// expireInterval is how often the leader removes vanished hosts: hosts that are not known assets, and that no
+	// source has reported for a long time.
 	expireInterval = 6 * time.Hour
 )
 
-// Cycle is the interval at which host records are rebuilt and the posture is recorded.
+// Cycle is the interval at which host records are rebuilt and the site's security posture is recorded. A host record
+// merges the findings of all sources, such as scanners, for one host.
+//
+// The interval is shorter during a key period (重保), which is a declared time of heightened protection, or an exercise.
+// Period and Title then hold the case number and title under which it was declared.
 type Cycle struct {
 	Every  time.Duration `json:"every_ns"`
 	Period string        `json:"period,omitempty" doc:"the number of the key period (重保) or exercise that is in force"`
 	Title  string        `json:"title,omitempty"`
 }
 
-// Cycle returns the current cycle: a day, or an hour during a key period (a declared time of heightened protection).
+// Cycle returns the current cycle: a day, or an hour during a key period or exercise.
 func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 	c := Cycle{Every: 24 * time.Hour}
 	err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
@@ -35,30 +40,34 @@ func (svc *Service) Cycle(ctx context.Context) (Cycle, error) {
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Active {
-			c = Cycle{time.Hour, row.Number, row.Title}
+			c = Cycle{Every: time.Hour, Period: row.Number, Title: row.Title}
 		}
+		// Returning false ends the iteration at the first period that is in force.
 		return !row.Active
 	})
 	return c, err
 }
 
-// Run stores the findings from traffic until ctx ends. On the leader it also follows changes to the catalogue and to
-// tickets. It sleeps while the site has no hosts.
+// Run stores the vulnerabilities found in network traffic until ctx ends. On the leader it also follows changes to
+// tickets and to the catalogue of known vulnerabilities. While the site has no hosts, it sleeps until svc.wake is
+// signalled.
 func (svc *Service) Run(ctx context.Context) error {
-	if err := svc.load(); err != nil {
+	if err := svc.loadIndex(); err != nil {
 		svc.cfg.Logger.Error("the vulnerabilities of this node cannot be read", "error", err)
 	}
 	tickets := map[string]*ticketState{}
-	lastExpiry := time.Now() // delay the first expiry, because the machines may not be loaded yet
+	lastExpiry := time.Now() // delay the first expiry, because the site's list of machines may not be loaded yet
 	for {
 		var errs []error
 		if s := svc.Traffic.Collect(); len(s.Findings) > 0 {
 			_, err := svc.Ingest(ctx, s)
 			errs = append(errs, err)
 		}
+		// Without hosts, both channels stay nil, so that the select below ignores them.
 		var changed <-chan struct{}
 		var poll <-chan time.Time
 		if len(svc.index.localHosts()) > 0 {
+			// Tickets are stored in this ledger, so wake up when it changes.
 			changed = svc.cfg.Cases.Log.Ledger.Watch()
 			poll = time.After(leaderPollInterval)
 			errs = append(errs, svc.rebuildIfDue(ctx))
@@ -87,18 +96,22 @@ func (svc *Service) Run(ctx context.Context) error {
 	}
 }
 
-// rebuildRecord records when all host records were last rebuilt, and with which catalogue edition.
-type rebuildRecord struct {
+// rebuildStamp holds when all host records were last rebuilt, and with which catalogue edition.
+type rebuildStamp struct {
 	At      time.Time `json:"at"`
 	Edition uint64    `json:"edition"`
 }
 
-// rebuildIfDue rebuilds all host records when the catalogue has changed. It also does so once per cycle, because two
-// nodes that wrote the same record concurrently may each have missed a source report.
+// rebuildIfDue rebuilds all host records when the catalogue has changed. It also rebuilds them once per cycle. That
+// repairs a record that two nodes wrote concurrently, each without the findings that the other had just stored.
 func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	const key = "last"
-	current := rebuildRecord{time.Now(), svc.catalog.Load().edition}
-	if current.Edition == 0 || !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
+	current := rebuildStamp{At: time.Now(), Edition: svc.catalog.Load().edition}
+	if current.Edition == 0 {
+		return nil // the catalogue is not in force yet
+	}
+	// A follower rebuilds only if it wrote a record before the catalogue was in force.
+	if !svc.cfg.IsLeader() && !svc.writtenWithoutCatalog.Load() {
 		return nil
 	}
 	cycle, errCycle := svc.Cycle(ctx)
@@ -106,8 +119,9 @@ func (svc *Service) rebuildIfDue(ctx context.Context) error {
 	if err := errors.Join(errCycle, err); err != nil {
 		return err
 	}
-	if !svc.writtenWithoutCatalog.Swap(false) && last.Edition == current.Edition &&
-		current.At.Sub(last.At).Abs() < cycle.Every {
+	writtenWithoutCatalog := svc.writtenWithoutCatalog.Swap(false)
+	upToDate := last.Edition == current.Edition && current.At.Sub(last.At).Abs() < cycle.Every
+	if upToDate && !writtenWithoutCatalog {
 		return nil
 	}
 	for hosts := range slices.Chunk(svc.index.localHosts(), hostsPerBatch) {
@@ -115,7 +129,7 @@ func (svc *Service) rebuildIfDue(ctx context.Context) error {
 		for i, h := range hosts {
 			names[i] = h.Host
 		}
-		if err := errors.Join(svc.rebuild(nil, names...), ctx.Err()); err != nil {
+		if err := errors.Join(svc.rebuild(nil /* edit */, names...), ctx.Err()); err != nil {
 			return err
 		}
 	}

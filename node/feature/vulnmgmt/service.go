@@ -21,20 +21,22 @@ import (
 const (
 	hostsMax           = 200_000   // per site
 	vulnerabilitiesMax = 2_000_000 // for this site; the sites below share a second limit of this size
-	sourceReportsMax   = 5 * hostsMax
-	perHostMax         = 5000
-	decisionsMax       = 50_000
-	fixedRetention     = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
+	// A source report holds the findings of one source, such as a scanner, about one host.
+	sourceReportsMax = 5 * hostsMax
+	perHostMax       = 5000
+	decisionsMax     = 50_000
+	fixedRetention   = 90 * 24 * time.Hour // how long fixed vulnerabilities stay listed
 )
 
 // Config configures a Service.
 type Config struct {
 	*lookup.Context
-	Observations *lwwstore.Store
-	Docs         *docstore.Store
-	Cases        *cases.Engine
-	Inside       func(netip.Addr) bool
-	Zone         func(netip.Addr) string
+	// Observations stores the findings, and Docs stores the users' decisions about them.
+	Observations  *lwwstore.Store
+	Docs          *docstore.Store
+	Cases         *cases.Engine
+	IsSiteAddress func(netip.Addr) bool
+	ZoneOf        func(netip.Addr) string
 	// Mask masks personal data in text that is replicated upward.
 	Mask func(string) string
 	// Rescan scans ports of an address, and returns once the findings are stored. It is nil if the node has no scanner.
@@ -45,28 +47,30 @@ type Config struct {
 
 // Service manages the vulnerabilities known to a node.
 type Service struct {
-	Traffic *traffic.Watch // must be given every event
+	Traffic *traffic.Watch // finds vulnerabilities in traffic; the caller must pass it every event
 
-	cfg                   Config
-	sourceReports         *lwwstore.Collection[sourceReport]
-	hostRecords           *lwwstore.Collection[hostRecord]
-	rebuilds              *lwwstore.Collection[rebuildRecord]
+	cfg           Config
+	sourceReports *lwwstore.Collection[sourceReport]
+	// hostRecords holds the vulnerabilities of each host, merged from its source reports.
+	hostRecords *lwwstore.Collection[hostRecord]
+	// rebuilds records when all host records were last rebuilt.
+	rebuilds              *lwwstore.Collection[rebuildStamp]
 	decisions             *docstore.Collection[*Decision]
 	index                 index
-	load                  func() error
+	loadIndex             func() error
 	catalog               atomic.Pointer[activeCatalog]
-	writtenWithoutCatalog atomic.Bool // a host record was written before the catalogue was in force
+	writtenWithoutCatalog atomic.Bool // a host record was written before the vulnerability catalogue was in force
 	dropped               atomic.Uint64
 	wake                  chan struct{}
 
-	writing   sync.Mutex // held from reading a host record to writing it
-	ticketing sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
+	hostRecordMu sync.Mutex // held from reading a host record to writing it
+	ticketMu     sync.Mutex // held from checking that a vulnerability has no ticket to recording its new one
 }
 
 // New returns a Service. It loads no data until Run or the first query.
 func New(cfg Config) *Service {
 	svc := &Service{
-		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, bySite: map[identity.Site]int{}},
+		cfg: cfg, wake: make(chan struct{}, 1), index: index{site: cfg.Site, countBySite: map[identity.Site]int{}},
 		sourceReports: lwwstore.NewCollection[sourceReport](cfg.Observations, lwwstore.Options{
 			Name:             "surveys",
 			MaxKeysPerOrigin: sourceReportsMax,
@@ -76,16 +80,17 @@ func New(cfg Config) *Service {
 			ReplicateUp:      true,
 			MaxKeysPerOrigin: hostsMax,
 		}),
-		rebuilds: lwwstore.NewCollection[rebuildRecord](cfg.Observations, lwwstore.Options{
+		rebuilds: lwwstore.NewCollection[rebuildStamp](cfg.Observations, lwwstore.Options{
 			Name:             "weakness-review",
 			MaxKeysPerOrigin: 1,
 		}),
 		decisions: docstore.Open[*Decision](cfg.Docs, "decisions on weaknesses", decisionsMax),
 	}
 	svc.enableEviction()
-	svc.Traffic = traffic.New(cfg.Inside, svc.wakeRun)
+	svc.Traffic = traffic.New(cfg.IsSiteAddress, svc.wakeRun)
 	svc.catalog.Store(&activeCatalog{Catalog: catalog.New()})
-	svc.load = sync.OnceValue(func() error {
+	// The first call fills the index from the host records, and subscribes it to their later changes.
+	svc.loadIndex = sync.OnceValue(func() error {
 		return svc.hostRecords.Watch(func(it lwwstore.Item[hostRecord]) {
 			svc.dropped.Add(uint64(svc.index.put(it)))
 			if it.Origin == cfg.Site {
@@ -96,8 +101,8 @@ func New(cfg Config) *Service {
 	return svc
 }
 
-// Dropped returns the number of findings and vulnerabilities dropped because of a limit, or because a site below sent
-// them malformed.
+// Dropped returns the number of findings and vulnerabilities that were dropped, either because of a limit or because a
+// site below sent them in a malformed record.
 func (svc *Service) Dropped() uint64 { return svc.dropped.Load() + svc.Traffic.Missed.Load() }
 
 func (svc *Service) wakeRun() {

@@ -41,6 +41,7 @@ func (svc *Service) find(id string) (Row, error) {
 			if !slices.ContainsFunc(h.items, func(it item) bool { return it.ID == id }) {
 				continue
 			}
+			// The second argument points to the asset that is registered at the host's address.
 			for ranked := range ranking.VulnerabilitiesOf(h, new(ranking.Assets.At(h.Site, h.Addr))) {
 				if ranked.ID() == id {
 					return ranking.Row(ranked), nil
@@ -56,30 +57,40 @@ func (svc *Service) find(id string) (Row, error) {
 func (svc *Service) Show(id string, withEvidence bool) (Detail, error) {
 	row, err := svc.find(id)
 	cat := svc.catalog.Load()
-	e := cat.Entry(row.Number)
+	// Number is the vulnerability's public identifier: its CVE, CNVD or CNNVD number.
+	catalogEntry := cat.Entry(row.Number)
 	d := Detail{
 		Row:           row,
 		Here:          row.Site == svc.cfg.Site,
-		Description:   e.Description,
-		DescriptionZH: e.DescriptionZH,
-		Solution:      e.Solution,
+		Description:   catalogEntry.Description,
+		DescriptionZH: catalogEntry.DescriptionZH,
+		Solution:      catalogEntry.Solution,
 	}
+	// Return now if find failed, or if the vulnerability belongs to another site. Only that site has the findings and
+	// the decision.
 	if err != nil || !d.Here {
 		return d, err
 	}
 	decisions, errDecisions := svc.decisions.All()
-	all, err := svc.mergeReports(row.Host, cat)
-	if err := cmp.Or(errDecisions, err); err != nil || all == nil {
+	// Each entry of the merged reports combines the findings of several tools about one vulnerability. The result is
+	// nil if the host has no reports.
+	reports, err := svc.mergeReports(row.Host, cat)
+	if err := cmp.Or(errDecisions, err); err != nil || reports == nil {
 		return d, err
 	}
 	d.Decision = decisions[id]
-	for i, merged := range all.Entries {
-		if merged.ID[:idPrefixLetters] != id[:idPrefixLetters] || merged.Port != row.Port {
+	for i, entry := range reports.Entries {
+		// The prefix of an ID stands for the site, the host and the vulnerability. The port is compared separately.
+		if entry.ID[:idPrefixLetters] != id[:idPrefixLetters] || entry.Port != row.Port {
 			continue
 		}
-		for _, member := range all.members[i][:min(len(all.members[i]), 20)] {
-			f := all.findings[member]
+		const maxFindings = 20
+		indexes := reports.findingIndexes[i]
+		for _, findingIndex := range indexes[:min(len(indexes), maxFindings)] {
+			f := reports.findings[findingIndex]
 			f.Evidence = svc.cfg.Mask(f.Evidence)
+			// Only a scanner's evidence is withheld. Findings that were inferred from a software version (catalog.Tool)
+			// or observed in traffic (traffic.Source) keep theirs.
 			if !withEvidence && f.Tool != catalog.Tool && f.Tool != traffic.Source {
 				f.Evidence = ""
 			}
@@ -103,8 +114,11 @@ var (
 func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 	f.Offset = 0
 	f.Limit = exportMax
+	// The export needs no counts by asset, zone or system.
 	f.By = ""
 	list, err := svc.List(f)
+	// The columns are priority, site, host, port, asset, business system, unit, number, title, severity, component,
+	// advice, tools, state, ticket and first seen.
 	t := spreadsheet.Table{
 		Name:    "漏洞清单",
 		Columns: strings.Fields("优先级 站点 主机 端口 资产 业务系统 单位 编号 名称 等级 组件 修复建议 发现者 状态 工单 首次发现"),
@@ -134,6 +148,7 @@ func (svc *Service) Table(f Filter) (spreadsheet.Table, error) {
 // Advice returns one line of remediation advice, based on the solution from a tool or the catalogue.
 func (d *Definition) Advice(solution string) string {
 	if solution == "" && d.FixedIn != "" {
+		// The text means "upgrade to VERSION or later".
 		return "升级到 " + d.FixedIn + " 或更高版本"
 	}
 	return truncate(strings.Join(strings.Fields(solution), " "), 200)

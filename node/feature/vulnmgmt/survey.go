@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// sourceReport holds one source's findings for one host. Its key is the host, source and scope, separated by newlines.
+// sourceReport holds the findings of one source, such as a scanner, for one host. Its key is the host, the source and a
+// hash of the scan's scope, separated by newlines.
 type sourceReport struct {
 	Source       string         `json:"source"`
 	Name         string         `json:"name,omitempty"` // the host's name
@@ -28,15 +29,19 @@ type sourceReport struct {
 }
 
 // Outcome counts the changes made by a survey, which is a set of findings from one source.
+//
+// Informational counts the findings that are not vulnerabilities, such as open ports. Stale counts the findings that
+// were ignored because the source has since reported a newer full scan. Dropped counts the findings that have no valid
+// host, or that exceed the size limit of a host's report.
 type Outcome struct {
 	Hosts    int `json:"hosts"`
 	Findings int `json:"findings"`
 	// New counts new and reopened vulnerabilities.
-	New         int `json:"new" doc:"weaknesses, also those that are back"`
-	Fixed       int `json:"mended"`
-	Information int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
-	Stale       int `json:"stale" doc:"findings that are older than the last retest by the same tool"`
-	Dropped     int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
+	New           int `json:"new" doc:"weaknesses, also those that are back"`
+	Fixed         int `json:"mended"`
+	Informational int `json:"information" doc:"findings that are no weakness, such as an open port: only their products are kept"`
+	Stale         int `json:"stale" doc:"findings that are older than the last retest by the same tool"`
+	Dropped       int `json:"dropped" doc:"findings without a host, or beyond what one host may have"`
 }
 
 // hostsPerBatch is how many hosts are written with one disk flush.
@@ -47,12 +52,13 @@ func (svc *Service) Ingest(ctx context.Context, s vuln.Survey) (Outcome, error) 
 	return svc.ingest(ctx, s, nil)
 }
 
-// ingest is like Ingest. partlyScanned lists further hosts that were scanned, but not completely.
+// ingest is like Ingest. partlyScanned lists hosts whose scan was incomplete. Each gets a source report even if it has
+// no findings, but does not count as fully scanned.
 func (svc *Service) ingest(ctx context.Context, s vuln.Survey, partlyScanned []vuln.Host) (out Outcome, err error) {
 	if !isValidName(s.Source) {
 		return out, docstore.Invalidf("a scan result requires the name of its source")
 	}
-	if err := svc.load(); err != nil {
+	if err := svc.loadIndex(); err != nil {
 		return out, err
 	}
 	defer func() { svc.dropped.Add(uint64(out.Dropped)) }()
@@ -82,29 +88,38 @@ func normalizeHost(s string) string {
 	return strings.ToLower(s)
 }
 
-// splitSurvey splits a survey into source reports, indexed by host and key.
+// splitSurvey splits a survey into source reports. The outer map is indexed by the key of the host record, and the
+// inner map by the key of the source report.
 func (svc *Service) splitSurvey(
 	s vuln.Survey, partlyScanned []vuln.Host, out *Outcome,
 ) map[string]map[string]*sourceReport {
 	reports := map[string]map[string]*sourceReport{}
 	at := clampTime(s.At, time.Now())
+	// resolve maps a host name to the key of its host record, which may be the host's address.
 	resolve := svc.index.resolver()
+	// reportFor returns the report for a host, and creates it if necessary. For an invalid host it returns a report
+	// that is not stored.
 	reportFor := func(h vuln.Host) *sourceReport {
-		name := normalizeHost(h.String())
-		if !isValidName(name) {
+		reportedHost := normalizeHost(h.String())
+		if !isValidName(reportedHost) {
 			out.Dropped++
 			return &sourceReport{}
 		}
-		host := resolve(name)
-		// two websites on one machine get separate reports
-		key := host + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, name)
-		if reports[host] == nil {
-			reports[host] = map[string]*sourceReport{}
+		hostKey := resolve(reportedHost)
+		// The key ends in a 12-letter hash of the survey's scope and the host as reported. The scope says which part of
+		// the host was scanned, so two websites on one machine get separate reports.
+		reportKey := hostKey + "\n" + s.Source + "\n" + hashLetters(12, s.Scope, reportedHost)
+		if reports[hostKey] == nil {
+			reports[hostKey] = map[string]*sourceReport{}
 		}
-		if reports[host][key] == nil {
-			reports[host][key] = &sourceReport{Source: s.Source, Name: truncate(normalizeHost(h.Name), 255), At: at}
+		if reports[hostKey][reportKey] == nil {
+			reports[hostKey][reportKey] = &sourceReport{
+				Source: s.Source,
+				Name:   truncate(normalizeHost(h.Name), 255),
+				At:     at,
+			}
 		}
-		return reports[host][key]
+		return reports[hostKey][reportKey]
 	}
 	for _, h := range partlyScanned {
 		reportFor(h)
@@ -115,20 +130,23 @@ func (svc *Service) splitSurvey(
 	}
 	products := slices.Clip(s.Products)
 	for _, f := range s.Findings {
-		f.Tool, f.Status, f.Seen = cmp.Or(f.Tool, s.Source), cmp.Or(f.Status, vuln.Open), clampTime(f.Seen, at)
+		f.Tool = cmp.Or(f.Tool, s.Source)
+		f.Status = cmp.Or(f.Status, vuln.Open)
+		f.Seen = clampTime(f.Seen, at)
 		products = append(products, f.Products()...)
-		// NeedsFix reports whether the finding's status means that it is still present.
+		// A finding that is only informational, such as an open port, contributes nothing but its products. NeedsFix
+		// reports whether the finding's status means that it is still present.
 		if f.Severity == vuln.Info && len(f.IDs) == 0 && f.Status.NeedsFix() {
-			out.Information++
+			out.Informational++
 			continue
 		}
 		report := reportFor(f.Host)
 		report.Findings = append(report.Findings, trimFinding(f))
 	}
-	listed := map[vuln.Product]bool{}
+	seenProducts := map[vuln.Product]bool{}
 	for _, p := range products {
-		if report := reportFor(p.Host); !listed[p] {
-			listed[p] = true
+		if report := reportFor(p.Host); !seenProducts[p] {
+			seenProducts[p] = true
 			report.Products = append(report.Products, vuln.Product{
 				Port:     p.Port,
 				Protocol: normalizeProtocol(p.Port, p.Protocol),
@@ -163,6 +181,8 @@ func truncate(s string, bytes int) string {
 	return strings.ToValidUTF8(s[:bytes], "") + "…"
 }
 
+// trimFinding prepares a finding for storage, and limits the size of its texts and lists. It clears the host and the
+// CPEs, which the source report holds in its key and its products.
 func trimFinding(f vuln.Finding) vuln.Finding {
 	f.Host = vuln.Host{}
 	f.CPEs = nil
@@ -179,10 +199,10 @@ func trimFinding(f vuln.Finding) vuln.Finding {
 
 // storeReports writes the source reports of hosts, and then rebuilds their host records.
 func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*sourceReport, out *Outcome) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
-	all := map[string]sourceReport{}
-	grows := false
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
+	merged := map[string]sourceReport{}
+	addsFindings := false
 	for _, host := range hosts {
 		for key, update := range reports[host] {
 			report, _, err := svc.sourceReports.Get(svc.cfg.Site, key)
@@ -191,24 +211,27 @@ func (svc *Service) storeReports(hosts []string, reports map[string]map[string]*
 			}
 			before := len(report.Findings)
 			report.merge(update, out)
-			all[key] = report
-			grows = grows || len(report.Findings) > before
+			merged[key] = report
+			addsFindings = addsFindings || len(report.Findings) > before
 		}
 	}
-	if grows && svc.index.full() {
+	// When the site has reached its limit of vulnerabilities, accept only updates that add no findings.
+	if addsFindings && svc.index.isFull() {
 		return fmt.Errorf("%w: a site keeps %d vulnerabilities; forget hosts that are gone", docstore.ErrFull,
 			vulnerabilitiesMax)
 	}
-	if err := svc.sourceReports.PutAll(all); err != nil {
+	if err := svc.sourceReports.PutAll(merged); err != nil {
 		return err
 	}
-	return svc.rebuildLocked(hosts, nil, out)
+	return svc.rebuildLocked(hosts, nil /* edit */, out)
 }
 
 // merge merges a new report from the same source. Reports may arrive in any order, and an older one neither fixes nor
 // reopens a vulnerability.
 func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
-	if time.Until(st.At) > 0 { // written with a clock that was ahead, which must not block all later reports
+	// A stored time in the future came from a clock that was ahead. Reset the stored times, or all updates would look
+	// stale.
+	if time.Until(st.At) > 0 {
 		st.At = update.At
 		st.LastFullScan = time.Time{}
 		for i := range st.Findings {
@@ -220,32 +243,35 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 		return
 	}
 	fullScan := !update.LastFullScan.IsZero()
-	repeated := map[string]bool{}
-	newer := map[string]bool{}
+	findingInUpdate := map[string]bool{}
+	storedIsNewer := map[string]bool{}
 	for i := range update.Findings {
-		repeated[findingKey(&update.Findings[i])] = true
+		findingInUpdate[findingKey(&update.Findings[i])] = true
 	}
-	// Keep the stored findings that are newer than the update. Of the others, a full scan replaces all, and a partial
-	// scan only those that it repeats.
+	// Keep the stored findings that are newer than the update. A full scan replaces all the other findings. A partial
+	// scan replaces only the findings that it reports again.
 	st.Findings = slices.DeleteFunc(st.Findings, func(f vuln.Finding) bool {
 		if f.Seen.After(update.At) {
-			newer[findingKey(&f)] = true
+			storedIsNewer[findingKey(&f)] = true
 			return false
 		}
-		return fullScan || repeated[findingKey(&f)]
+		return fullScan || findingInUpdate[findingKey(&f)]
 	})
 	for _, f := range update.Findings {
 		// Add the findings that are still present, unless a newer one is already stored.
-		if f.Status.NeedsFix() && (len(newer) == 0 || !newer[findingKey(&f)]) {
+		if f.Status.NeedsFix() && (len(storedIsNewer) == 0 || !storedIsNewer[findingKey(&f)]) {
 			st.Findings = append(st.Findings, f)
 		}
 	}
+	// An update that is older than the stored report leaves the products unchanged. Otherwise a full scan replaces all
+	// products, and a partial scan replaces only the products that it reports again.
 	if !update.At.Before(st.At) {
+		productInUpdate := map[string]bool{}
 		for _, p := range update.Products {
-			repeated[productKey(p)] = true
+			productInUpdate[productKey(p)] = true
 		}
 		st.Products = append(slices.DeleteFunc(st.Products, func(p vuln.Product) bool {
-			return fullScan || repeated[productKey(p)]
+			return fullScan || productInUpdate[productKey(p)]
 		}), update.Products...)
 		st.At = update.At
 	}
@@ -255,6 +281,7 @@ func (st *sourceReport) merge(update *sourceReport, out *Outcome) {
 	out.Dropped += st.trimToFit()
 }
 
+// findingKey identifies a finding among those of one source report.
 func findingKey(f *vuln.Finding) string {
 	return fmt.Sprintln(f.Port, f.Protocol, f.Check, f.Title, f.IDs, f.Path, f.URLs[:min(len(f.URLs), 1)], f.Component)
 }
@@ -274,9 +301,13 @@ func (st *sourceReport) trimToFit() (dropped int) {
 	}
 	for i := range st.Findings {
 		f := &st.Findings[i]
-		f.Description, f.Evidence, f.References, f.Solution = "", "", nil, truncate(f.Solution, 200)
+		f.Description = ""
+		f.Evidence = ""
+		f.References = nil
+		f.Solution = truncate(f.Solution, 200)
 	}
 	slices.SortStableFunc(st.Findings, func(a, b vuln.Finding) int { return cmp.Compare(b.Severity, a.Severity) })
+	// Findings may take five eighths of the limit and products a quarter, which leaves an eighth for the other fields.
 	return shrink(&st.Findings, lwwstore.ValueMax*5/8) + shrink(&st.Products, lwwstore.ValueMax/4)
 }
 
@@ -303,8 +334,8 @@ func later(a, b time.Time) time.Time {
 
 // Forget removes all data about a host of this site, such as one that was decommissioned.
 func (svc *Service) Forget(host string) error {
-	svc.writing.Lock()
-	defer svc.writing.Unlock()
+	svc.hostRecordMu.Lock()
+	defer svc.hostRecordMu.Unlock()
 	host = normalizeHost(host)
 	reports, err := svc.reportsOf(host)
 	if err != nil {
@@ -313,7 +344,9 @@ func (svc *Service) Forget(host string) error {
 	if !isValidName(host) {
 		return fmt.Errorf("%w: %.80q is not a host", docstore.ErrUnknown, host)
 	}
-	if len(reports) == 0 { // mistyped, or lost in a restore
+	// No source has reported the host. Either the name is mistyped, or the reports were lost when this site was
+	// restored from a backup. Delete the host record anyway, so that the sites above drop their copies.
+	if len(reports) == 0 {
 		if err := svc.hostRecords.ForceDelete(host); err != nil {
 			return err
 		}

@@ -17,35 +17,38 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// TicketRequest is a request to create a ticket.
+// TicketRequest is a request to create a ticket. A ticket asks a unit (the organization that owns a host) to fix
+// vulnerabilities. IDs must name vulnerabilities of one host. Unit defaults to the owner of the host's address.
 type TicketRequest struct {
 	IDs  []string `json:"ids" minItems:"1" maxItems:"20" doc:"weaknesses of one host"`
 	Unit string   `json:"unit,omitempty" maxLength:"100" doc:"default: the owner of the address"`
 }
 
-// These terms must match those of the emergency plan, which defines the forms and steps of tickets.
+// These names must match those in the site's emergency plan, which defines the forms and steps of tickets. ticketClass
+// means "network vulnerability incident", and impactField means "degree of impact".
 const (
-	ticketSource = "weakness"
-	ticketClass  = "网络漏洞事件"
-	impactField  = "影响程度"
-	retestAsked  = "retest asked for"
-	retested     = "retested"
+	ticketSource         = "weakness"
+	ticketClass          = "网络漏洞事件"
+	impactField          = "影响程度"
+	retestRequestedEvent = "retest asked for"
+	retestedEvent        = "retested"
 )
 
-// A ticket names each of its vulnerabilities at the end of a task. The link is thus stored in the ledger with the
-// ticket, and reaches a county when a city creates the ticket.
+// taskVulnIDPattern matches the vulnerability ID in brackets at the end of a task's text. A ticket has one task for
+// each vulnerability. Because the IDs are part of the ticket's text, they are replicated with it, and reach a
+// subordinate site when its parent creates the ticket.
 var taskVulnIDPattern = regexp.MustCompile(`\[([a-z]{16})\]$`)
 
 // systemCaller is the caller for actions that the program takes on its own.
 var systemCaller = cases.Caller{Staff: true}
 
 // CreateTicket creates a ticket for vulnerabilities, addressed to the unit that owns their host, at this site or below.
-func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o TicketRequest) (cases.Row, error) {
-	svc.ticketing.Lock()
-	defer svc.ticketing.Unlock()
+func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, request TicketRequest) (cases.Row, error) {
+	svc.ticketMu.Lock()
+	defer svc.ticketMu.Unlock()
 	var list []Detail
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(o.IDs))) {
-		d, err := svc.Show(id, false)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(request.IDs))) {
+		d, err := svc.Show(id, false /* withEvidence */)
 		list = append(list, d)
 		switch {
 		case err != nil:
@@ -61,35 +64,42 @@ func (svc *Service) CreateTicket(ctx context.Context, caller cases.Caller, o Tic
 	if len(list) == 0 {
 		return cases.Row{}, docstore.Invalidf("a ticket requires a vulnerability")
 	}
-	in := svc.draftTicket(list)
-	in.Unit = cmp.Or(o.Unit, svc.cfg.Cases.Directory.Asset(in.Site, in.Address).Unit)
-	if in.Unit == "" {
-		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit", in.Address)
+	draft := svc.draftTicket(list)
+	draft.Unit = cmp.Or(request.Unit, svc.cfg.Cases.Directory.Asset(draft.Site, draft.Address).Unit)
+	if draft.Unit == "" {
+		return cases.Row{}, docstore.Invalidf("no unit owns %s: enter it in the directory, or name a unit",
+			draft.Address)
 	}
-	v, err := svc.cfg.Cases.Open(ctx, caller, in)
+	v, err := svc.cfg.Cases.Open(ctx, caller, draft)
+	// Here means that the vulnerabilities belong to this site. If they belong to a site below, that site links them to
+	// the ticket itself, in updateTicket.
 	if err == nil && list[0].Here {
-		err = svc.linkTicket(v.Number, in.Address, o.IDs)
+		err = svc.linkTicket(v.Number, draft.Address, request.IDs)
 	}
 	return v.Row, err
 }
 
-// draftTicket composes a ticket's text. Official documents are in Chinese.
-func (svc *Service) draftTicket(list []Detail) cases.Opening {
+// draftTicket composes the request that opens a ticket. Its text is in Chinese, like all official documents. The ticket
+// is named after the vulnerability with the highest priority. It takes the severity of the most severe vulnerability,
+// which is the lowest level number.
+func (svc *Service) draftTicket(list []Detail) cases.OpenRequest {
 	slices.SortStableFunc(list, func(a, b Detail) int { return b.Priority - a.Priority })
-	worst := list[0]
-	opening := cases.Opening{
+	topPriority := list[0]
+	request := cases.OpenRequest{
 		Kind:     cases.KindTicket,
 		Source:   ticketSource,
-		Site:     worst.Site,
-		Address:  worst.Host,
-		Severity: Level(worst.Severity),
+		Site:     topPriority.Site,
+		Address:  topPriority.Host,
+		Severity: Level(topPriority.Severity),
 	}
-	opening.Title = cmp.Or(worst.Asset.Name, worst.Host) + "：" + cmp.Or(worst.TitleZH, worst.Title)
+	request.Title = cmp.Or(topPriority.Asset.Name, topPriority.Host) +
+		"：" + cmp.Or(topPriority.TitleZH, topPriority.Title)
 	if len(list) > 1 {
-		opening.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
+		request.Title += fmt.Sprintf(" 等 %d 个漏洞", len(list))
 	}
 	var lines []string
 	for _, d := range list {
+		// A vulnerability's Number is its CVE, CNVD or CNNVD number, if it has one.
 		name := cmp.Or(d.Number, truncate(cmp.Or(d.TitleZH, d.Title), 90))
 		where := d.Host
 		if d.Port != 0 {
@@ -97,27 +107,29 @@ func (svc *Service) draftTicket(list []Detail) cases.Opening {
 		}
 		lines = append(lines, fmt.Sprintf("%s：%s，%s（%s）。", where, strings.TrimSpace(d.Component+" "+name),
 			severitiesZH[d.Severity], d.Tools))
-		opening.Tasks = append(opening.Tasks,
+		request.Tasks = append(request.Tasks,
 			fmt.Sprintf("%s：%s [%s]", name, cmp.Or(d.Advice(d.Solution), "按厂商公告修复"), d.ID))
-		opening.Severity = min(opening.Severity, Level(d.Severity))
+		request.Severity = min(request.Severity, Level(d.Severity))
 	}
-	opening.Text = strings.Join(lines, "\n")
+	request.Text = strings.Join(lines, "\n")
 
 	// A site's own plan may lack this class and this field. The ticket then waits for a user to complete it.
 	plan := svc.cfg.Cases.Plans.InForce()
 	if _, ok := plan.Class(ticketClass); ok {
-		opening.Class = ticketClass
+		request.Class = ticketClass
 	}
 	for _, form := range plan.Forms {
 		for _, field := range form.Fields {
 			if form.EN == "incident notice" && field.Name == impactField {
-				opening.Fields = map[string]string{impactField: impact(worst.Row)}
+				request.Fields = map[string]string{impactField: impact(topPriority.Row)}
 			}
 		}
 	}
-	return opening
+	return request
 }
 
+// impact describes a vulnerability's impact in Chinese: its severity, and whether it is exploited in the wild,
+// reachable from the Internet, or on an important asset.
 func impact(row Row) string {
 	text := severitiesZH[row.Severity]
 	if row.Exploited {
@@ -132,10 +144,12 @@ func impact(row Row) string {
 	return text
 }
 
+// linkTicket records the ticket number in those of a host's vulnerabilities that ids lists, unless they already have a
+// ticket. svc.rebuild applies the function to each of the host's vulnerabilities, and stores the result.
 func (svc *Service) linkTicket(number, host string, ids []string) error {
-	return svc.rebuild(func(t *tracking) {
-		if slices.Contains(ids, t.ID) {
-			t.Ticket = cmp.Or(t.Ticket, number)
+	return svc.rebuild(func(vulnerability *tracking) {
+		if slices.Contains(ids, vulnerability.ID) {
+			vulnerability.Ticket = cmp.Or(vulnerability.Ticket, number)
 		}
 	}, host)
 }
@@ -163,33 +177,36 @@ func (svc *Service) Retest(ctx context.Context, id string) (Row, error) {
 	return svc.find(id)
 }
 
+// canRescan reports whether this node can retest a vulnerability. It must be on a TCP port, and must have been found
+// only by matching the service's banner against the catalog.
 func (svc *Service) canRescan(h *Host, def Definition) bool {
 	return svc.cfg.Rescan != nil && h != nil && h.Addr.IsValid() && def.Tools == catalog.Tool && def.Protocol == "tcp"
 }
 
-// ticketState is the leader's cached view of an open ticket.
+// ticketState is a cached view of an open ticket. It is kept on the site's leader node.
 type ticketState struct {
 	row             cases.Row
-	ids             []string
+	vulnIDs         []string
 	retestRequested time.Time // when the pending retest was requested; zero if there is none
 	retestPassed    bool
-	scanned         bool
+	rescanStarted   bool
 }
 
 func newTicketState(v cases.View) *ticketState {
 	t := &ticketState{row: v.Row}
 	for _, task := range v.Tasks {
-		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) { // skip tasks that a user added later
+		// only the ticket's original tasks have the IDs 1, 2, 3 …; skip tasks that a user added later
+		if n, err := strconv.Atoi(task.ID); err == nil && n <= len(v.Tasks) {
 			if m := taskVulnIDPattern.FindStringSubmatch(task.Description.ZH); m != nil {
-				t.ids = append(t.ids, m[1])
+				t.vulnIDs = append(t.vulnIDs, m[1])
 			}
 		}
 	}
 	for _, event := range v.Timeline {
 		switch event.What.EN {
-		case retestAsked:
+		case retestRequestedEvent:
 			t.retestRequested = event.Entered
-		case retested:
+		case retestedEvent:
 			t.retestRequested = time.Time{}
 			t.retestPassed = event.Attrs["result"].EN == "passed"
 		}
@@ -204,6 +221,7 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	if err := svc.cfg.Cases.Each(ctx, systemCaller, cases.Filter{
 		Kind:  cases.KindTicket,
 		State: "open",
+		// The suffix "!" excludes the sites below this one.
 		Scope: svc.cfg.Site.String() + "!",
 	}, func(row *cases.Row) bool {
 		if row.Source == ticketSource {
@@ -229,11 +247,15 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 		}
 		errs = append(errs, svc.updateTicket(ctx, tickets[number]))
 	}
+	// Find the tickets that are no longer open but still have unfixed vulnerabilities. The map gives each ticket's
+	// host. A vulnerability's Fixed is the time of its fix, or 0 if it is unfixed.
 	closedTickets := map[string]string{}
 	for _, h := range svc.index.localHosts() {
 		for i := range h.items {
-			if it := &h.items[i]; it.Ticket != "" && it.Fixed == 0 && open[it.Ticket].Number == "" {
-				closedTickets[it.Ticket] = h.Host
+			vulnerability := &h.items[i]
+			awaitsTicket := vulnerability.Ticket != "" && vulnerability.FixedAt == 0
+			if awaitsTicket && open[vulnerability.Ticket].Number == "" {
+				closedTickets[vulnerability.Ticket] = h.Host
 			}
 		}
 	}
@@ -243,49 +265,51 @@ func (svc *Service) syncTickets(ctx context.Context, tickets map[string]*ticketS
 	return errors.Join(errs...)
 }
 
-// updateTicket records a passed retest and closes the ticket once all its vulnerabilities are fixed. It records a
-// failed retest if one was seen after the unit requested the retest.
+// updateTicket advances a ticket according to the state of its vulnerabilities. Once all are fixed, it records a passed
+// retest, and on the next call it closes the ticket. If one was seen again after the unit requested a retest, it
+// records a failed retest. Otherwise, while a retest is pending, it rescans their ports once where that is possible.
 func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 	h := svc.index.get(svc.cfg.Site, t.row.Address)
-	if h == nil || len(t.ids) == 0 {
+	if h == nil || len(t.vulnIDs) == 0 {
 		return nil
 	}
 	var fixed, unfixed []string
 	var ports []uint16
-	for _, it := range h.items {
-		if !slices.Contains(t.ids, it.ID) {
+	for _, vulnerability := range h.items {
+		if !slices.Contains(t.vulnIDs, vulnerability.ID) {
 			continue
 		}
-		def := it.definition.Value()
+		def := vulnerability.definition.Value()
 		switch name := cmp.Or(def.Number, truncate(cmp.Or(def.TitleZH, def.Title), 90)); {
-		case it.Ticket == "":
-			return svc.linkTicket(t.row.Number, h.Host, t.ids)
-		case it.Fixed != 0:
+		case vulnerability.Ticket == "":
+			// The vulnerabilities are not linked to the ticket yet. Link them, and leave the rest to the next call.
+			return svc.linkTicket(t.row.Number, h.Host, t.vulnIDs)
+		case vulnerability.FixedAt != 0:
 			fixed = append(fixed, name)
-		// There is nothing to retest if no retest is pending or the vulnerability needs no fix.
-		case t.retestRequested.IsZero() || !it.state(time.Now().UnixMilli()).NeedsFix():
-		case it.LastSeen > t.retestRequested.UnixMilli():
+		case t.retestRequested.IsZero() || !vulnerability.state(time.Now().UnixMilli()).NeedsFix():
+			continue // no retest is pending, or the vulnerability needs no fix
+		case vulnerability.LastSeen > t.retestRequested.UnixMilli():
 			unfixed = append(unfixed, name)
 		case svc.canRescan(h, def):
 			ports = append(ports, def.Port)
 		}
 	}
-	result := func(outcome, text string, names []string) cases.Entry {
+	retestEntry := func(outcome, text string, names []string) cases.Entry {
 		return cases.Entry{
-			What:  retested,
+			What:  retestedEvent,
 			Attrs: map[string]string{"result": outcome},
 			Text:  text + strings.Join(names, "、"),
 		}
 	}
 	switch {
-	case len(fixed) == len(t.ids) && t.retestPassed:
+	case len(fixed) == len(t.vulnIDs) && t.retestPassed:
 		return svc.addEntry(ctx, t, cases.Entry{What: "closed"})
-	case len(fixed) == len(t.ids):
-		return svc.addEntry(ctx, t, result("passed", "复测未再发现：", fixed))
+	case len(fixed) == len(t.vulnIDs):
+		return svc.addEntry(ctx, t, retestEntry("passed", "复测未再发现：", fixed))
 	case len(unfixed) > 0:
-		return svc.addEntry(ctx, t, result("failed", "复测仍然发现：", unfixed))
-	case len(ports) > 0 && !t.scanned:
-		t.scanned = true
+		return svc.addEntry(ctx, t, retestEntry("failed", "复测仍然发现：", unfixed))
+	case len(ports) > 0 && !t.rescanStarted:
+		t.rescanStarted = true
 		if err := svc.cfg.Rescan(ctx, h.Addr, ports); err != nil {
 			svc.cfg.Logger.Info("a retest must be done manually because the host was not scanned",
 				"ticket", t.row.Number,
@@ -298,7 +322,9 @@ func (svc *Service) updateTicket(ctx context.Context, t *ticketState) error {
 func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry) error {
 	v, err := svc.cfg.Cases.Enter(ctx, systemCaller, t.row.Number, e)
 	if _, refused := errors.AsType[*cases.Refusal](err); refused {
-		t.ids = nil // the plan requires a user to do this; do not retry until the ticket changes
+		// The emergency plan allows only a user to make this entry. Clearing the IDs makes updateTicket skip the ticket
+		// until the ticket changes.
+		t.vulnIDs = nil
 	}
 	if err != nil {
 		return fmt.Errorf("enter %q into ticket %s: %w", e.What, t.row.Number, err)
@@ -311,17 +337,24 @@ func (svc *Service) addEntry(ctx context.Context, t *ticketState, e cases.Entry)
 // Otherwise they are reopened.
 func (svc *Service) unlinkTicket(ctx context.Context, number, host string) error {
 	v, err := svc.cfg.Cases.View(ctx, systemCaller, number)
-	if !errors.Is(err, cases.ErrUnknown) && (err != nil || v.Closed.IsZero()) {
-		return err
-	}
-	// The vulnerabilities count as fixed only if the ticket was closed without a special outcome and its retest passed.
-	passed := v.Outcome == "" && newTicketState(v).retestPassed
-	return svc.rebuild(func(t *tracking) {
-		if t.Ticket == number && passed {
-			t.markFixed(v.Closed)
+	// A ticket that no longer exists is treated as closed.
+	if !errors.Is(err, cases.ErrUnknown) {
+		if err != nil {
+			return err
 		}
-		if t.Ticket == number && t.Fixed == 0 {
-			t.Ticket = ""
+		if v.Closed.IsZero() {
+			return nil
+		}
+	}
+	// Outcome is set if the ticket was dismissed, for example as a false alarm. The vulnerabilities count as fixed only
+	// if the ticket was closed normally and its retest passed.
+	passed := v.Outcome == "" && newTicketState(v).retestPassed
+	return svc.rebuild(func(vulnerability *tracking) {
+		if vulnerability.Ticket == number && passed {
+			vulnerability.markFixed(v.Closed)
+		}
+		if vulnerability.Ticket == number && vulnerability.FixedAt == 0 {
+			vulnerability.Ticket = ""
 		}
 	}, host)
 }

@@ -16,12 +16,15 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kinds that no single check returns.
+// These kinds of alert are derived by this package itself, in addition to those that the checks return. A probe site is
+// a Fengsui site from which a website is checked.
 const (
 	kindVulnerability webpage.Kind = "weakness"
 	kindDownHere      webpage.Kind = "down-here" // down from one of several probe sites
 )
 
+// alertKind describes the alert for one kind of finding: its level, its English and Chinese titles, and its attack
+// stage and MITRE ATT&CK technique, if it has any.
 type alertKind struct {
 	kind      webpage.Kind
 	level     alert.Level
@@ -50,12 +53,16 @@ func alertKinds() []alertKind {
 	}
 }
 
-// updateFindings replaces the findings of one check type with the given signs, the suspicious observations of that
-// check. It reports whether the findings changed. saveEvidence, if not nil, stores evidence and returns its ID.
+// updateFindings replaces the findings of one check type with the given signs. A sign is one suspicious observation by
+// a check. A finding is a sign that is tracked with an ID and a start time.
+//
+// updateFindings reports whether it raised an alert or changed the number of findings. saveEvidence, if not nil, stores
+// evidence and returns its ID. It is called at most once, and only if an alert is raised.
 func (mo *monitor) updateFindings(
 	checkType CheckType, signs []webpage.Sign, saveEvidence func([]webpage.Sign) string,
 ) (changed bool) {
 	const maxPerKind = 10
+	// Redact personal numbers in the signs, and keep only the most suspicious signs of each kind.
 	signs = webpage.MostSuspicious(checks.Mask(signs), maxPerKind)
 	before := mo.Findings
 	newSigns := map[webpage.Kind][]webpage.Sign{}
@@ -78,48 +85,54 @@ func (mo *monitor) updateFindings(
 	alerted := mo.updateEpisodes(newSigns, evidence)
 	changed = alerted || len(before) != len(mo.Findings)
 	if changed || len(newSigns) > 0 {
-		// A zero time makes runJob store the sighting.
+		// Clearing publishedAt makes the monitor publish its Sighting, this site's view of the website, when the
+		// current job ends.
 		mo.publishedAt = time.Time{}
 	}
 	return changed
 }
 
-// updateEpisodes begins and ends episodes, the periods during which there are findings of one kind. Each episode begins
-// with an alert. Further signs of the same kind, such as spam that changes with every request, begin at most one new
-// episode an hour.
+// updateEpisodes begins and ends episodes. An episode is a span of time during which there are findings of one kind,
+// and it begins with an alert. New signs of a kind end its open episode and begin another, but only once the open one
+// is an hour old. That limits the alerts for spam that changes with every request.
 func (mo *monitor) updateEpisodes(newSigns map[webpage.Kind][]webpage.Sign, evidence func() string) (alerted bool) {
 	const maxEpisodes = 20
 	now := time.Now()
 	mo.Episodes = slices.Clone(mo.Episodes)
 	for _, spec := range alertKinds() {
-		// i is the open episode of this kind, if any. It ends when a new one begins, or when no finding of the kind
-		// remains.
-		i := slices.IndexFunc(mo.Episodes, func(e Episode) bool { return e.Kind == spec.kind && e.Until.IsZero() })
+		// openIndex is the index of the open episode of this kind, or -1 if there is none. That episode ends when a new
+		// one begins, or when the monitor has no finding of the kind left.
+		openIndex := slices.IndexFunc(mo.Episodes, func(e Episode) bool {
+			return e.Kind == spec.kind && e.Until.IsZero()
+		})
 		signs := newSigns[spec.kind]
-		begins := len(signs) > 0 && (i < 0 || now.Sub(mo.Episodes[i].Since) >= time.Hour)
-		if i >= 0 && (begins || !mo.has(spec.kind)) {
-			mo.Episodes[i].Until = now
+		begins := len(signs) > 0 && (openIndex < 0 || now.Sub(mo.Episodes[openIndex].Since) >= time.Hour)
+		if openIndex >= 0 && (begins || !mo.has(spec.kind)) {
+			mo.Episodes[openIndex].Until = now
 		}
 		if !begins {
 			continue
 		}
 		mo.Episodes = slices.Insert(mo.Episodes, 0, Episode{Kind: spec.kind, Since: now, Evidence: evidence()})
 		alerted = true
-		// With several probe sites, this site knows only that the website is down from here.
+		// With several probe sites, this site knows only that the website is down from here, so it raises the milder
+		// alert. spec is a copy, and the episode keeps the kind Down.
 		if spec.kind == checks.Down && len(mo.Entry.ProbeFrom) > 1 {
 			spec.kind = kindDownHere
 		}
 		mo.watcher.Raise(alertOf(mo.key, &mo.Sighting, spec.kind, signs, evidence()))
 	}
 	// Keep the newest maxEpisodes episodes, and any that are still open.
-	n := 0
+	position := 0
 	mo.Episodes = slices.DeleteFunc(mo.Episodes, func(e Episode) bool {
-		n++
-		return n > maxEpisodes && !e.Until.IsZero()
+		position++
+		return position > maxEpisodes && !e.Until.IsZero()
 	})
 	return alerted
 }
 
+// alertOf builds the alert of the given kind for the website that key identifies and s describes. evidence is the ID of
+// the stored evidence, or "".
 func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evidence string) *alert.Alert {
 	spec := alertKinds()[slices.IndexFunc(alertKinds(), func(spec alertKind) bool { return spec.kind == kind })]
 	name := cmp.Or(s.Entry.Name, key.ID)
@@ -136,7 +149,7 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		Metadata: map[string][]string{},
 	}
 	a.Dst, _ = netip.ParseAddrPort(s.Address) // empty if the website has never answered
-	label := func(name, value string) {
+	addLabel := func(name, value string) {
 		if value != "" {
 			a.Metadata[name] = append(a.Metadata[name], value)
 		}
@@ -152,17 +165,18 @@ func alertOf(key Key, s *Sighting, kind webpage.Kind, signs []webpage.Sign, evid
 		correlate.LabelStage:     string(spec.stage),
 		correlate.LabelTechnique: spec.technique,
 	} {
-		label(name, value)
+		addLabel(name, value)
 	}
-	for _, sign := range signs[:min(len(signs), 3)] {
-		label("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
-		label("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
+	const maxReasons = 3
+	for _, sign := range signs[:min(len(signs), maxReasons)] {
+		addLabel("why", strings.TrimSuffix(sign.Why+": "+sign.Subject, ": "))
+		addLabel("why_zh", strings.TrimSuffix(sign.WhyZH+"："+sign.Subject, "："))
 	}
 	return a
 }
 
 // alertIfDownEverywhere raises an alert when none of a website's several probe sites can reach it. Only the site that
-// owns the entry can detect that.
+// has configured the website's monitoring (key.Owner) can detect that.
 func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 	down := map[Key]bool{}
 	for key, e := range policies.entries {
@@ -172,14 +186,15 @@ func (s *schedule) alertIfDownEverywhere(policies *policySet, now time.Time) {
 		probes := s.probeSites(key, e, now)
 		down[key] = reachOf(probes) == Down
 		if down[key] && !s.downEverywhere[key] {
-			var from []string
-			for _, v := range probes {
-				if v.Reach == Down {
-					from = append(from, string(v.Site))
+			var failingSites []string
+			for _, probe := range probes {
+				if probe.Reach == Down {
+					failingSites = append(failingSites, string(probe.Site))
 				}
 			}
+			// webpage.Sure marks the sign as conclusive.
 			sign := webpage.NewSign(checks.Down, webpage.Sure, "no vantage reaches it", "所有监测点均无法访问",
-				strings.Join(from, ", "))
+				strings.Join(failingSites, ", "))
 			s.Raise(alertOf(key, &Sighting{Entry: *e}, checks.Down, []webpage.Sign{sign}, ""))
 		}
 	}

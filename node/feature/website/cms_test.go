@@ -198,7 +198,7 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 		c.save(t, append(page, serial)...)
 		var more []job
 		if n%every == 0 || n == edits {
-			more = []job{(*monitor).checkSurroundings, (*monitor).render}
+			more = []job{(*monitor).checkSurroundings, (*monitor).runBrowserCheck}
 		}
 		if kinds := s.look(more...); kinds != "" {
 			alarms += len(strings.Fields(kinds))
@@ -207,7 +207,8 @@ func (c *cms) edit(t *testing.T, s *station, edits, every int) (page []string, a
 			check(t, s.Accept(t.Context(), portalID, row.AcceptableFindings()))
 			s.look(more...)
 		}
-		if m, _, _ := s.baselineStore.Get(east, s.post.key.String()); !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.Browser.Outline == nil && more != nil {
+		m, _, _ := s.baselineStore.Get(east, s.post.key.String())
+		if !strings.Contains(fmt.Sprint(m.Page.Outline), serial) || m.BrowserPage.Outline == nil && more != nil {
 			t.Fatalf("edit %d has not reached the baselines: %+v", n, m.Page.Outline)
 		}
 	}
@@ -230,7 +231,7 @@ func (c *cms) suffer(t *testing.T, s *station, attack string, page []string) boo
 		s.post.Sighting = was
 		check(t, s.baselineStore.Put(key, m))
 	}()
-	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).render}},
+	return slices.ContainsFunc([][]job{nil, {(*monitor).checkSurroundings}, {(*monitor).runBrowserCheck}},
 		func(more []job) bool {
 			return s.look(more...) != "" && slices.ContainsFunc(s.post.Findings, Finding.isAboutContent)
 		})

@@ -20,23 +20,37 @@ import (
 	"fengsui/node/feature/website/vulnscan"
 )
 
-// republishInterval is how often an unchanged sighting (this site's view of a website) is stored, and thereby
-// replicated upward.
+// republishInterval is how often an unchanged sighting is stored, and thereby replicated to the sites above. A sighting
+// holds the results of one Fengsui site's checks of one website.
 const republishInterval = 30 * time.Minute
 
-// baselines describes a website in its healthy state. It is not replicated beyond the probe site. Page, Around and
-// Browser belong to the basic check, the surroundings check (cloaking, files and links) and the browser check.
-// Addresses holds the addresses that the name is known to resolve to.
+// baselines describes a website in its healthy state. It stays at the Fengsui site that runs the checks, and is not
+// replicated.
+//
+// Page, SurroundingsPage and BrowserPage hold the page as seen by three checks: the basic check, the surroundings check
+// and the browser check. The surroundings check covers the page's files and links, and cloaking (serving different
+// content to different clients). Surroundings holds the state of those files and links. Addresses holds the addresses
+// that the host name is known to resolve to.
 type baselines struct {
-	URL          string                `json:"url"`
-	Page         webpage.Baseline      `json:"page"`
-	Around       webpage.Baseline      `json:"around"`
-	Browser      webpage.Baseline      `json:"browser"`
-	Surroundings checks.Surroundings   `json:"surroundings"`
-	Addresses    checks.KnownAddresses `json:"whereabouts"`
+	URL              string                `json:"url"`
+	Page             webpage.Baseline      `json:"page"`
+	SurroundingsPage webpage.Baseline      `json:"around"`
+	BrowserPage      webpage.Baseline      `json:"browser"`
+	Surroundings     checks.PageResources  `json:"surroundings"`
+	Addresses        checks.KnownAddresses `json:"whereabouts"`
 }
 
 // monitor is this node's monitoring state for one website.
+//
+// A round is one run of the basic check. The expensive checks (surroundings and browser) and the vulnerability scan run
+// less often. Each of these four is a job. The methods whose names end in Due return when the corresponding job should
+// run next, or the zero time if it should not run.
+//
+// The embedded Sighting holds the results. Its At is the time of the last round. Its SurroundingsPass and BrowserPass
+// each describe the last run of an expensive check: its time, and the page's digest at that time.
+//
+// A check yields signs, each of which is one indication of a problem. A sign that raises an alarm becomes a finding,
+// which stays open for as long as the sign is seen.
 type monitor struct {
 	Sighting
 	watcher   *Watcher
@@ -44,7 +58,7 @@ type monitor struct {
 	policies  *policySet
 	baselines *baselines // set only during a job
 
-	digest           uint32             // digest of the page in the last round; 0: no page was received
+	pageDigest       uint32             // digest of the page in the last round; 0: no page was received
 	urgent           map[CheckType]bool // checks that run without waiting for their interval
 	scanConsideredAt time.Time          // when it was last decided whether a vulnerability scan is due and allowed
 	evidenceTimes    []time.Time        // when evidence was stored during the last day
@@ -62,13 +76,14 @@ func (w *Watcher) newMonitor(key Key) *monitor {
 	}
 }
 
-// applyPolicies updates the monitor's entry from the policies in force.
+// applyPolicies updates the monitor's Entry, the website's configuration, from the policies in force.
 func (mo *monitor) applyPolicies(policies *policySet) {
 	if mo.policies == policies {
 		return
 	}
 	e := *policies.entries[mo.key]
 	mo.policies = policies
+	// A change of the policy's name alone is not a change of the entry.
 	e.policyName = ""
 	if reflect.DeepEqual(e, mo.Entry) {
 		return
@@ -77,27 +92,38 @@ func (mo *monitor) applyPolicies(policies *policySet) {
 	// vulnerability scan.
 	if e.URL != mo.Entry.URL {
 		mo.Sighting = Sighting{}
-		mo.digest = 0
-	} else if mo.markUrgent(); e.RecheckCount != mo.Entry.RecheckCount {
-		mo.NextScan = time.Time{}
-		mo.scanConsideredAt = time.Time{}
+		mo.pageDigest = 0
+	} else {
+		mo.markExpensiveChecksUrgent()
+		if e.RecheckCount != mo.Entry.RecheckCount {
+			mo.NextScan = time.Time{}
+			mo.scanConsideredAt = time.Time{}
+		}
 	}
 	mo.Entry = e
 	mo.urgent[checkPage] = true
-	mo.publishedAt = time.Time{}
+	mo.markUnpublished()
 }
 
-func (mo *monitor) markUrgent() {
+// markUnpublished makes runJob store the sighting after the current or next job, without waiting for
+// republishInterval.
+func (mo *monitor) markUnpublished() { mo.publishedAt = time.Time{} }
+
+// awaitsRound reports whether the other jobs must wait for a round of the basic check. They wait if the last round
+// received no page, or if an urgent round is pending.
+func (mo *monitor) awaitsRound() bool { return mo.pageDigest == 0 || mo.urgent[checkPage] }
+
+func (mo *monitor) markExpensiveChecksUrgent() {
 	mo.urgent[checkSurroundingsType] = true
 	mo.urgent[checkBrowser] = true
 }
 
 func (mo *monitor) checker() checks.Checker {
-	site, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
+	websiteURL, _ := fetch.ParseURL(mo.Entry.URL) // the entry has been validated
 	return checks.Checker{
-		Client:  fetch.Client{Network: &mo.watcher.Network, Site: site, Inside: mo.Entry.Inside},
+		Client:  fetch.Client{Network: &mo.watcher.Network, Website: websiteURL, Inside: mo.Entry.Internal},
 		Lexicon: mo.policies.lexicon().With(webpage.Lexicon{Trusted: mo.Entry.Trusted}),
-		Listed:  mo.watcher.Listed,
+		Listed:  mo.watcher.IsListed,
 		Parsers: mo.watcher.Parsers,
 	}
 }
@@ -120,19 +146,21 @@ func (mo *monitor) runJob(ctx context.Context, job func(*monitor, context.Contex
 		err = errors.Join(err, mo.watcher.baselineStore.Put(mo.key.String(), base))
 	}
 	if time.Since(mo.publishedAt) >= republishInterval {
-		mo.publishedAt, err = time.Now(), errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
+		mo.publishedAt = time.Now()
+		err = errors.Join(err, mo.watcher.sightings.Put(mo.key.String(), mo.Sighting))
 	}
 	mo.watcher.setSighting(mo.key, mo.watcher.Site, new(mo.Sighting))
 	return err
 }
 
-// applyAccepted adds the findings that a user has accepted as harmless to every baseline.
+// applyAccepted closes the findings that a user has accepted as harmless, and adds their signs to every baseline so
+// that they raise no further alarm.
 func (mo *monitor) applyAccepted() {
 	base := mo.baselines
 	mo.Findings = slices.DeleteFunc(slices.Clone(mo.Findings), func(f Finding) bool {
 		accepted := f.isAboutContent() && slices.Contains(mo.Entry.Accepted, f.ID)
 		if accepted {
-			for _, b := range []*webpage.Baseline{&base.Page, &base.Around, &base.Browser} {
+			for _, b := range []*webpage.Baseline{&base.Page, &base.SurroundingsPage, &base.BrowserPage} {
 				b.Accept(f.Sign)
 			}
 		}
@@ -141,75 +169,88 @@ func (mo *monitor) applyAccepted() {
 }
 
 func (mo *monitor) roundDue(now time.Time) time.Time {
-	if mo.urgent[checkPage] || mo.At.After(now) { // the clock was set back
+	if mo.urgent[checkPage] || mo.At.After(now) { // a last round in the future means that the clock was set back
 		return dueImmediately()
 	}
 	return mo.At.Add(mo.Entry.interval())
 }
 
-// dueImmediately returns a due time that sorts before all others.
+// dueImmediately returns a due time that sorts before all others. It is one nanosecond after the zero time, which means
+// "not due".
 func dueImmediately() time.Time { return time.Time{}.Add(1) }
 
-// round runs the basic check, which uses plain HTTP and DNS.
-func (mo *monitor) round(ctx context.Context) error {
+// runRound runs the basic check, which uses plain HTTP and DNS.
+func (mo *monitor) runRound(ctx context.Context) error {
+	// A round is late if it begins more than one interval after it was due. The first round after a start or a change
+	// of the entry is not counted; publishedAt is still zero then.
 	if !mo.publishedAt.IsZero() && time.Since(mo.At) > 2*mo.Entry.interval() {
 		mo.watcher.Late.Add(1)
 	}
 	mo.At = time.Now()
 	mo.urgent[checkPage] = false
-	mo.digest = 0
+	mo.pageDigest = 0
 	if mo.Entry.Paused {
 		return nil
 	}
-	check := mo.checker()
-	response := check.Get(ctx)
-	if !response.OK() && !mo.has(checks.Down) && !mo.has(checks.ProbeRefused) { // a single failure is not an outage
+	checker := mo.checker()
+	response := checker.Get(ctx)
+	// A single failure is not an outage, so retry once, unless an open finding already records the failure.
+	alreadyFailing := mo.has(checks.Down) || mo.has(checks.ProbeRefused)
+	if !response.OK() && !alreadyFailing {
 		select {
 		case <-ctx.Done():
 		case <-time.After(mo.watcher.retryDelay):
-			response = check.Get(ctx)
+			response = checker.Get(ctx)
 		}
 	}
-	v := check.Read(ctx, response)
+	view := checker.Read(ctx, response)
 	addresses := &mo.baselines.Addresses
-	original := v
-	notice, placeholder := mo.detectPlaceholder(check, &mo.baselines.Page, &v)
-	addresses.Page = cmp.Or(mo.baselines.Page.Outline, v.Outline)
-	addresses.Declared, _ = mo.Entry.networks() // the entry has been validated
-	names, signs := check.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
+	original := view // kept as evidence, because detectPlaceholder may modify the view
+	notice, isPlaceholder := mo.detectPlaceholder(checker, &mo.baselines.Page, &view)
+	// An outline holds the features by which versions of a page are compared. The DNS check uses it to recognise the
+	// website at a new address.
+	addresses.Page = cmp.Or(mo.baselines.Page.Outline, view.Outline)
+	addresses.Declared, _ = mo.Entry.parseNetworks() // the entry has been validated
+	resolutions, signs := checker.CheckDNS(ctx, mo.Entry.Resolvers, addresses)
 	if ctx.Err() != nil {
 		return nil
 	}
-	mo.Status, mo.Phases, mo.Certificate, mo.Names = response.Status, response.Phases, response.Certificate, names
+	mo.Status = response.Status
+	mo.Phases = response.Phases
+	mo.Certificate = response.Certificate
+	mo.Resolutions = resolutions
 	if response.Address.IsValid() {
 		mo.Address = response.Address.String()
 	}
-	// A sign is one indication of a problem. The website counts as down if it shows a placeholder, or lacks the
-	// expected text.
+	// The website counts as down if it shows a placeholder (a maintenance or closure notice), or lacks the text in
+	// Entry.Expect. Both signs have the highest weight, Sure.
 	var saveEvidence func([]webpage.Sign) string
-	if placeholder {
+	if isPlaceholder {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "a notice stands in for the website", "网站被维护或停用公告代替", notice))
 		saveEvidence = func(signs []webpage.Sign) string {
 			return mo.saveEvidence(signs, mo.baselines.Page.Outline, original)
 		}
-	} else if response.OK() && !strings.Contains(v.Source, mo.Entry.Expect) &&
-		!strings.Contains(strings.Join(v.Page.Lines, " "), mo.Entry.Expect) {
+	} else if response.OK() && !strings.Contains(view.Source, mo.Entry.Expect) &&
+		!strings.Contains(strings.Join(view.Page.Lines, " "), mo.Entry.Expect) {
 		signs = append(signs,
 			webpage.NewSign(checks.Down, webpage.Sure, "the page lacks the words", "页面缺少应有内容", mo.Entry.Expect))
 	}
-	mo.updateFindings(checkReach, append(signs, checks.Reach(response, mo.At)...), saveEvidence)
+	// checks.ReachabilitySigns adds the signs about the response's connection, status, speed and certificate.
+	mo.updateFindings(checkReach, append(signs, checks.ReachabilitySigns(response, mo.At)...), saveEvidence)
 	mo.countRound(mo.has(checks.Down))
 	mo.watcher.Rounds.Add(1)
 	if mo.has(checks.Down) {
 		mo.watcher.Failed.Add(1)
 	}
-	if response.OK() || mo.has(checks.ProbeRefused) { // a browser may still be admitted
+	// ProbeRefused: the server refuses this client, but may still admit a browser
+	if response.OK() || mo.has(checks.ProbeRefused) {
 		// The low bit is set because 0 means that no page was received.
-		mo.digest = v.Page.Digest() | 1
+		mo.pageDigest = view.Page.Digest() | 1
 	}
-	if mo.evaluate(checkPage, &mo.baselines.Page, v, response.OK() && !placeholder) {
-		mo.markUrgent()
+	complete := response.OK() && !isPlaceholder
+	if changed := mo.evaluate(checkPage, &mo.baselines.Page, view, complete); changed {
+		mo.markExpensiveChecksUrgent()
 	}
 	return nil
 }
@@ -222,12 +263,13 @@ func (mo *monitor) detectPlaceholder(
 	if v.Outline == nil {
 		return "", false
 	}
-	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Site, v.Page)
+	notice, ok = b.DetectPlaceholder(check.Lexicon, check.Client.Website, v.Page)
 	if ok {
 		// Signs of weight Common also occur on legitimate pages, and are dropped.
-		v.Outline, v.Signs = nil, slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
+		v.Signs = slices.DeleteFunc(slices.Clone(v.Signs), func(s webpage.Sign) bool {
 			return s.Weight == webpage.Common
 		})
+		v.Outline = nil // marks the view as incomplete
 	}
 	return notice, ok
 }
@@ -236,13 +278,17 @@ func (mo *monitor) detectPlaceholder(
 // findings and does not update the baseline.
 func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.View, complete bool) bool {
 	if !complete {
+		// Work on a copy, so that the baseline stays unchanged. Marks holds the keys of the known signs.
 		b = &webpage.Baseline{Seen: b.Seen, Outline: b.Outline, Marks: slices.Clone(b.Marks)}
-		// error pages often come from third parties
+		// Ignore unknown scripts, because error pages often come from third parties.
 		v.Signs = slices.DeleteFunc(v.Signs, func(s webpage.Sign) bool { return s.Kind == webpage.Injected })
 	}
 	previous := b.Outline
+	// Mask redacts personal numbers in the signs. Evaluate returns the signs that raise an alarm, and adds the others
+	// to the baseline.
 	alarms := b.Evaluate(v.Outline, checks.Mask(v.Signs))
 	for _, f := range mo.Findings {
+		// Repeat the signs of the open findings, so that an incomplete view does not close them.
 		if !complete && f.Check == checkType {
 			alarms = append(alarms, f.Sign)
 		}
@@ -252,16 +298,16 @@ func (mo *monitor) evaluate(checkType CheckType, b *webpage.Baseline, v checks.V
 	})
 }
 
-// passDue returns when an expensive check is due: after its period or, if the page has changed or the check has open
-// findings, sooner but at most every third round. It returns the zero time, which means not due, while no page has been
-// received or a basic round is pending.
-func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration) time.Time {
+// expensiveCheckDue returns when an expensive check should run next, given its last run. That is normally one period
+// later. If the page has changed or the check has open findings, the period is shortened to at most three intervals of
+// the basic check. The result is the zero time, which means not due, while the monitor awaits a round.
+func (mo *monitor) expensiveCheckDue(checkType CheckType, last Pass, period time.Duration) time.Time {
 	switch {
-	case mo.digest == 0 || mo.urgent[checkPage]:
+	case mo.awaitsRound():
 		return time.Time{}
 	case mo.urgent[checkType]:
 		return dueImmediately()
-	case last.Digest != mo.digest ||
+	case last.Digest != mo.pageDigest ||
 		slices.ContainsFunc(mo.Findings, func(f Finding) bool { return f.Check == checkType }):
 		period = min(period, 3*mo.Entry.interval())
 	}
@@ -269,92 +315,102 @@ func (mo *monitor) passDue(checkType CheckType, last Pass, period time.Duration)
 }
 
 func (mo *monitor) surroundingsDue(time.Time) time.Time {
-	return mo.passDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
+	return mo.expensiveCheckDue(checkSurroundingsType, mo.SurroundingsPass, time.Hour)
 }
 
 // checkSurroundings checks the page for cloaking, and checks its files and links.
 func (mo *monitor) checkSurroundings(ctx context.Context) error {
-	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.digest}
+	mo.SurroundingsPass = Pass{At: time.Now(), Digest: mo.pageDigest}
 	mo.urgent[checkSurroundingsType] = false
-	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute) // leaves the first attachment its full time limit
+	// Attachments get their own deadline. It is later than that of the other steps below, so that the first attachment
+	// still gets its full time limit after them.
+	attachmentCtx, stop := context.WithTimeout(ctx, 5*time.Minute)
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	check := mo.checker()
-	known := &mo.baselines.Surroundings
-	usual := check.Read(ctx, check.Get(ctx))
-	mo.detectPlaceholder(check, &mo.baselines.Page, &usual)
-	if usual.Outline == nil {
+	checker := mo.checker()
+	resources := &mo.baselines.Surroundings
+	ordinaryView := checker.Read(ctx, checker.Get(ctx))
+	mo.detectPlaceholder(checker, &mo.baselines.Page, &ordinaryView)
+	if ordinaryView.Outline == nil {
 		return nil
 	}
-	v := check.CheckCloaking(ctx, usual)
-	filesDigest := known.Digest
-	v.Signs = slices.Concat(v.Signs, check.Files(ctx, usual.Page, known), check.Links(ctx, usual.Page, known))
+	cloakedView := checker.CheckCloaking(ctx, ordinaryView)
+	filesDigest := resources.Digest
+	cloakedView.Signs = slices.Concat(cloakedView.Signs, checker.Files(ctx, ordinaryView.Page, resources),
+		checker.CheckLinks(ctx, ordinaryView.Page, resources))
 	complete := ctx.Err() == nil
-	v.Signs = append(v.Signs, check.Attachments(attachmentCtx, known)...)
-	mo.recordUnreadAttachments(known)
-	// The page's files have changed, so schedule the browser check as if the page had.
-	if mo.baselines.Around.Seen && filesDigest != known.Digest {
-		mo.Browser.Digest = 0
+	cloakedView.Signs = append(cloakedView.Signs, checker.Attachments(attachmentCtx, resources)...)
+	mo.recordUnreadAttachments(resources)
+	// If the page's files have changed, clear the digest of the last browser check. The page then counts as changed
+	// since that check, which brings the next one forward. Seen is false until a baseline has been recorded.
+	if mo.baselines.SurroundingsPage.Seen && filesDigest != resources.Digest {
+		mo.BrowserPass.Digest = 0
 	}
-	if mo.evaluate(checkSurroundingsType, &mo.baselines.Around, v, complete) {
+	if mo.evaluate(checkSurroundingsType, &mo.baselines.SurroundingsPage, cloakedView, complete) {
 		mo.urgent[checkBrowser] = true
 	}
 	return nil
 }
 
-// recordUnreadAttachments records the attachments that could not be read in the sighting. While some are still queued,
-// the next pass is scheduled as if the page had changed.
-func (mo *monitor) recordUnreadAttachments(known *checks.Surroundings) {
+// recordUnreadAttachments lists in the sighting the attachments that could not be read. While some attachments are
+// still queued, it brings the next surroundings check forward, as if the page had changed.
+func (mo *monitor) recordUnreadAttachments(resources *checks.PageResources) {
 	const shown = 20
-	all := known.UnreadAttachments()
-	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.Unread) {
-		mo.Unread = list
+	all := resources.UnreadAttachments()
+	if list := all[:min(len(all), shown)]; len(all) != mo.UnreadCount || !slices.Equal(list, mo.UnreadAttachments) {
+		mo.UnreadAttachments = list
 		mo.UnreadCount = len(all)
-		mo.publishedAt = time.Time{}
+		mo.markUnpublished()
 	}
-	if known.HasQueuedAttachments() {
+	if resources.HasQueuedAttachments() {
 		mo.SurroundingsPass.Digest = 0
 	}
 }
 
-func (mo *monitor) renderDue(time.Time) time.Time {
-	if mo.Browser.Error != "" {
-		return mo.passDue(checkBrowser, mo.Browser, time.Hour)
+func (mo *monitor) browserCheckDue(time.Time) time.Time {
+	// A failed browser check is retried after an hour instead of a day.
+	if mo.BrowserPass.Error != "" {
+		return mo.expensiveCheckDue(checkBrowser, mo.BrowserPass, time.Hour)
 	}
-	return mo.passDue(checkBrowser, mo.Browser, day)
+	return mo.expensiveCheckDue(checkBrowser, mo.BrowserPass, day)
 }
 
-func (mo *monitor) render(ctx context.Context) error {
-	if mo.Browser.At.IsZero() || mo.urgent[checkBrowser] {
-		mo.publishedAt = time.Time{}
+// runBrowserCheck loads the page in a browser, compares it with the browser's baseline, and saves the screenshot.
+func (mo *monitor) runBrowserCheck(ctx context.Context) error {
+	// The result of the first check, or of an urgent one, is stored at once.
+	if mo.BrowserPass.At.IsZero() || mo.urgent[checkBrowser] {
+		mo.markUnpublished()
 	}
-	mo.Browser = Pass{At: time.Now(), Digest: mo.digest}
+	mo.BrowserPass = Pass{At: time.Now(), Digest: mo.pageDigest}
 	mo.urgent[checkBrowser] = false
-	check := mo.checker()
-	check.Browser = mo.watcher.Browser()
-	v, err := check.Render(ctx)
+	checker := mo.checker()
+	checker.Browser = mo.watcher.Browser()
+	v, err := checker.Render(ctx)
 	if err != nil {
-		mo.Browser.Error = webpage.Clip(err.Error())
+		mo.BrowserPass.Error = webpage.Clip(err.Error())
 	}
-	if check.Browser == "" || ctx.Err() != nil {
+	if checker.Browser == "" || ctx.Err() != nil {
 		return nil
 	}
-	// Content that the basic rounds consider bad must not become the browser's baseline.
-	b := mo.baselines.Browser
-	mo.detectPlaceholder(check, &webpage.Baseline{
-		Outline: cmp.Or(b.Outline, mo.baselines.Page.Outline),
-		Marks:   slices.Concat(b.Marks, mo.baselines.Page.Marks),
+	// Work on a copy of the browser's baseline, and keep the copy only if the website is not defaced. To detect a
+	// placeholder, combine the browser's baseline with that of the basic check. Together these steps keep content that
+	// the basic check rejects out of the browser's baseline.
+	baseline := mo.baselines.BrowserPage
+	mo.detectPlaceholder(checker, &webpage.Baseline{
+		Outline: cmp.Or(baseline.Outline, mo.baselines.Page.Outline),
+		Marks:   slices.Concat(baseline.Marks, mo.baselines.Page.Marks),
 	}, &v)
-	mo.evaluate(checkBrowser, &b, v, v.Outline != nil)
+	complete := v.Outline != nil
+	mo.evaluate(checkBrowser, &baseline, v, complete)
 	if !mo.has(webpage.Defaced) {
-		mo.baselines.Browser = b
+		mo.baselines.BrowserPage = baseline
 	}
 	return errors.Join(err, mo.saveScreenshot(v))
 }
 
 func (mo *monitor) scanDue(time.Time) time.Time {
-	if mo.digest == 0 || mo.urgent[checkPage] {
+	if mo.awaitsRound() {
 		return time.Time{}
 	}
 	return mo.scanConsideredAt.Add(mo.Entry.interval())
@@ -364,21 +420,21 @@ func (mo *monitor) scanDue(time.Time) time.Time {
 // protection), and only under a recorded authorisation.
 func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	now, period := time.Now(), 7*day
-	if mo.watcher.KeyPeriod() {
+	if mo.watcher.InHeightenedProtection() {
 		period = day
 	}
 	mo.scanConsideredAt = now
-	// The time of the next scan is set only after a scan, so the list of scans is not empty. The second test applies a
-	// period that has become shorter since.
+	// Wait until NextScan, unless the period has become shorter since the last scan and has already passed. NextScan is
+	// set only after a scan, so Scans[0] exists.
 	if now.Before(mo.NextScan) && now.Sub(mo.Scans[0].At).Abs() < period {
 		return nil
 	}
 	client := mo.checker().Client
-	permit, err := mo.watcher.Allows(scanpermit.Vulnerabilities, client.Site.Hostname(), now)
+	permit, err := mo.watcher.FindPermit(scanpermit.Vulnerabilities, client.Website.Hostname(), now)
 	// The host name must be authorised, and the server's address must not be excluded.
 	if at, parseErr := netip.ParseAddrPort(mo.Address); err == nil && parseErr == nil {
-		if _, addrErr := mo.watcher.Allows(scanpermit.Vulnerabilities, at.Addr().String(),
-			now); errors.Is(addrErr, scanpermit.ErrExcluded) {
+		_, addrErr := mo.watcher.FindPermit(scanpermit.Vulnerabilities, at.Addr().String(), now)
+		if errors.Is(addrErr, scanpermit.ErrExcluded) {
 			err = addrErr
 		}
 	}
@@ -391,21 +447,25 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(4*time.Minute, permit.Until.Sub(now)))
 	defer cancel()
-	// The last argument is the pause between requests, which keeps to the authorised rate.
-	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures,
-		max(mo.watcher.retryDelay/4, time.Second/time.Duration(max(permit.Rate, 1))))
+	// The pause between requests keeps the scan within the authorised rate.
+	minPause := mo.watcher.retryDelay / 4
+	pause := max(minPause, time.Second/time.Duration(max(permit.Rate, 1)))
+	result, survey := vulnscan.Run(ctx, client, mo.policies.exposures, pause)
 	result.Permit = permit.Reference
+	// Keep this scan and the previous one.
 	mo.Scans = append([]vulnscan.Result{result}, mo.Scans[:min(len(mo.Scans), 1)]...)
 	mo.NextScan = now.Add(period)
 	mo.ScanBlockedReason = ""
-	mo.publishedAt = time.Time{}
+	mo.markUnpublished()
 	var severe []webpage.Sign
-	for _, w := range result.Vulnerabilities {
-		if w.Grade() >= vuln.High {
+	for _, vulnerability := range result.Vulnerabilities {
+		if vulnerability.Grade() >= vuln.High {
 			severe = append(severe,
-				webpage.NewSign(kindVulnerability, webpage.Sure, w.Title, w.TitleZH, fmt.Sprint(w.ID, " ", w.Path)))
+				webpage.NewSign(kindVulnerability, webpage.Sure, vulnerability.Title, vulnerability.TitleZH,
+					fmt.Sprint(vulnerability.ID, " ", vulnerability.Path)))
 		}
 	}
+	// A failed scan is retried after a day. Its results are used only if it found something severe.
 	if result.Error != "" {
 		mo.NextScan = now.Add(day)
 		if len(severe) == 0 {
@@ -413,5 +473,6 @@ func (mo *monitor) scanVulnerabilities(ctx context.Context) error {
 		}
 	}
 	mo.updateFindings(checkVulnerabilities, severe, nil)
-	return mo.watcher.Survey(context.WithoutCancel(ctx), survey)
+	// Pass the scan's findings on to vulnerability management.
+	return mo.watcher.ScanResults(context.WithoutCancel(ctx), survey)
 }

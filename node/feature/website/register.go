@@ -10,14 +10,17 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Register is the name of the policy that new websites are added to.
-const Register = "register"
+// DefaultPolicyName is the name of the policy that new websites are added to. A policy of the kind "websites" is a
+// versioned document that lists websites to monitor. In this package, a site is an installation of the product, and
+// never a website.
+const DefaultPolicyName = "register"
 
 // Documents gives access to the policies of kind websites that this site has issued.
 type Documents interface {
-	// Read returns the newest version of a policy. version is 0 if there is none.
+	// Read returns the newest version of a policy. version is 0 if the policy does not exist.
 	Read(name string) (body []byte, version uint64, err error)
-	// Write issues the next version, or returns docstore.ErrChanged.
+	// Write issues the next version of a policy. It returns docstore.ErrChanged if replaces is no longer the newest
+	// version.
 	Write(ctx context.Context, name string, body []byte, replaces uint64) error
 }
 
@@ -30,21 +33,23 @@ func (w *Watcher) Save(ctx context.Context, entries []Entry) error {
 	if err != nil {
 		return err
 	}
-	name := w.policyOf(entries[0].ID)
+	policyName := w.policyOf(entries[0].ID)
 	for _, e := range entries {
-		if other := w.policyOf(e.ID); other != name {
-			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately", name,
+		if other := w.policyOf(e.ID); other != policyName {
+			return docstore.Invalidf("these websites belong to two documents, %s and %s: enter them separately",
+				policyName,
 				other)
 		}
-		for _, from := range e.ProbeFrom {
-			if !slices.Contains(sites, from) {
-				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", from,
+		for _, probeSite := range e.ProbeFrom {
+			if !slices.Contains(sites, probeSite) {
+				return docstore.Invalidf("%.20q cannot monitor %.64q: it is neither this site nor one below", probeSite,
 					e.ID)
 			}
 		}
 	}
-	return w.edit(ctx, name, func(d *document) error {
+	return w.edit(ctx, policyName, func(d *document) error {
 		for _, e := range entries {
+			// The caller cannot set RecheckCount and Accepted. Only Recheck and Accept change them.
 			if i := d.index(e.ID); i >= 0 {
 				e.RecheckCount = d.Websites[i].RecheckCount
 				e.Accepted = d.Websites[i].Accepted
@@ -64,35 +69,39 @@ func (w *Watcher) Remove(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites = slices.Delete(d.Websites, i, i+1) })
 }
 
-// Recheck makes every probe site run all checks at once.
+// Recheck makes every probe site (a site that monitors the website) run all checks at once. The probe sites notice that
+// RecheckCount has changed.
 func (w *Watcher) Recheck(ctx context.Context, id string) error {
 	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].RecheckCount++ })
 }
 
-// Accept marks findings as harmless, so that they become part of the baseline. The findings are named explicitly, so
-// that none that appeared after the user's review is accepted.
+// Accept marks findings about a website's content as harmless, so that they become part of the baseline, the content
+// that is considered normal. The new list replaces the entry's previous Accepted list. The caller names each finding by
+// ID, so that a finding that appeared after the user's review is not accepted unseen.
 func (w *Watcher) Accept(ctx context.Context, id string, findings []string) error {
 	row, err := w.Website(Key{w.Site, id})
 	if err != nil {
 		return err
 	}
-	open := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool { return !slices.Contains(findings, f) })
-	if len(open) == 0 {
+	accepted := slices.DeleteFunc(row.AcceptableFindings(), func(f string) bool {
+		return !slices.Contains(findings, f)
+	})
+	if len(accepted) == 0 {
 		return docstore.Invalidf("%s has no such finding about its content: there is nothing to accept", id)
 	}
-	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = open })
+	return w.editEntry(ctx, id, func(d *document, i int) { d.Websites[i].Accepted = accepted })
 }
 
 func (d document) index(id string) int {
 	return slices.IndexFunc(d.Websites, func(e Entry) bool { return e.ID == id })
 }
 
-// policyOf returns the name of the policy that holds a website of this site, or Register for a new website.
+// policyOf returns the name of the policy that holds a website of this site, or DefaultPolicyName for a new website.
 func (w *Watcher) policyOf(id string) string {
 	if e := w.policies.Load().entries[Key{w.Site, id}]; e != nil {
 		return e.policyName
 	}
-	return Register
+	return DefaultPolicyName
 }
 
 func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *document, i int)) error {
@@ -106,6 +115,8 @@ func (w *Watcher) editEntry(ctx context.Context, id string, change func(d *docum
 	})
 }
 
+// edit applies change to the newest version of the named policy and issues the result. It retries after a concurrent
+// change.
 func (w *Watcher) edit(ctx context.Context, name string, change func(*document) error) error {
 	before := w.policies.Load()
 	err := docstore.Retry(func() error {
@@ -121,12 +132,13 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 			return err
 		}
 		body = d.marshal()
+		// Validate the changed policy by parsing it again.
 		if _, err := readDocument(body); err != nil {
 			return docstore.Invalidf("%v", err)
 		}
 		return w.Documents.Write(ctx, name, body, version)
 	})
-	if err == nil { // wait until the change is in force, so that the next read sees it
+	if err == nil { // wait briefly until the loaded policies have been replaced, so that the next read sees the change
 		select {
 		case <-before.replaced:
 		case <-ctx.Done():
@@ -136,11 +148,12 @@ func (w *Watcher) edit(ctx context.Context, name string, change func(*document) 
 	return err
 }
 
-// marshal writes one line per website, so that versions can be compared. JSON is valid YAML.
+// marshal encodes the policy as YAML, with one line per website so that versions are easy to compare. Each value is
+// written as JSON, which is valid YAML.
 func (d document) marshal() (out []byte) {
-	line := func(lead string, v any) {
+	line := func(prefix string, v any) {
 		text, _ := json.Marshal(v) // only strings and numbers, so it cannot fail
-		out = fmt.Appendf(out, "%s %s\n", lead, text)
+		out = fmt.Appendf(out, "%s %s\n", prefix, text)
 	}
 	line("lexicon:", d.Lexicon)
 	line("exposures:", d.Exposures)

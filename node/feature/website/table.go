@@ -22,12 +22,18 @@ import (
 
 var (
 	// yamlKey recognizes a policy in YAML or JSON by a top-level key, or by a list item that begins with id or url.
-	yamlKey     = regexp.MustCompile(`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
-	hostPattern = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
-	notInID     = regexp.MustCompile(`[^\w.-]+`)
+	yamlKey = regexp.MustCompile(
+		`(?m)^[\s"{]*(?:websites|lexicon|exposures)"? *[:：]|^ *- +\{? *"?(?:id|url)"? *:`)
+	hostPattern    = regexp.MustCompile(`^(?:[\pL\d-]+\.)+\pL[\pL\d-]+$`)
+	invalidIDChars = regexp.MustCompile(`[^\w.-]+`)
 )
 
 // Format returns the import format that reads websites from tables and from lists of URLs.
+//
+// Among the columns, "unit" is the responsible organisation, and "from" lists the sites that probe the website. "every"
+// is the interval between checks, and "expect" is a text that the page must show. "addresses" lists the networks that
+// the name may resolve to, and "trusted" the other domains that belong with the website. "inside" marks a website in an
+// internal network.
 func Format() listfile.Format {
 	return listfile.Format{
 		RowsMax: entriesMax, Template: []string{"id", "url", "name", "unit", "from", "every", "expect"},
@@ -55,21 +61,25 @@ func Format() listfile.Format {
 			{Name: "inside", ZH: "内网", Aliases: []string{"是否内网"}},
 			{Name: "paused", ZH: "暂停", Aliases: []string{"是否暂停", "暂停监测"}},
 		},
-		// A YAML document is passed on unchanged, and Watcher.Build reports its errors.
+		// Canonical reports whether an input needs no conversion. A YAML document is passed on unchanged, and
+		// Watcher.Build reports its errors.
 		Canonical: func(body []byte) bool { return yamlKey.Match(body) || policy.Empty(body) },
 		Convert:   convert,
 	}
 }
 
-// importer gathers the websites of several files.
+// importer gathers the websites of several files into one document, the body of a policy. The embedded Reading collects
+// the counts, notes and errors of the import.
 type importer struct {
 	*listfile.Reading
 	document
-	places map[string]string // position in the input, by ID
+	locationByID map[string]string // where each website was found in the input, for messages
 }
 
+// convert reads the input files, each a YAML policy, a table or a list of URLs, and returns the body of one policy.
 func convert(r *listfile.Reading) []byte {
-	im := &importer{Reading: r, places: map[string]string{}}
+	im := &importer{Reading: r, locationByID: map[string]string{}}
+	// For a file without a known heading, Table returns no table, but the file's text as lines.
 	for s := range r.Files {
 		if yamlKey.Match(s.Text) {
 			im.importYAML(s.Text)
@@ -79,7 +89,8 @@ func convert(r *listfile.Reading) []byte {
 			im.importLines(lines)
 		}
 	}
-	if bytes.Equal(im.marshal(), document{}.marshal()) { // only headings: an empty policy must be requested explicitly
+	// Return nil if nothing was imported, because an empty policy must be requested explicitly.
+	if bytes.Equal(im.marshal(), document{}.marshal()) {
 		return nil
 	}
 	return im.marshal()
@@ -91,7 +102,10 @@ func (im *importer) importYAML(body []byte) {
 		im.AddError("", "%v", err)
 		return
 	}
-	im.Lexicon, im.Exposures = im.Lexicon.With(d.Lexicon), append(im.Exposures, d.Exposures...)
+	// Besides websites, a policy may hold words for the analysis of pages (Lexicon), and paths to probe for
+	// vulnerabilities (Exposures).
+	im.Lexicon = im.Lexicon.With(d.Lexicon)
+	im.Exposures = append(im.Exposures, d.Exposures...)
 	for _, e := range d.Websites {
 		im.CountRow()
 		im.add("website "+e.ID, e)
@@ -116,11 +130,13 @@ func (im *importer) importTable(t *table.Table) {
 // importLines reads one URL per line, and takes any other words on the line as the name.
 func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
+		// Normalize the text, which may come from an office document.
 		line = office.Fold(line)
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
 		im.CountRow()
+		// Give up after too many errors.
 		if im.Stopped() {
 			return
 		}
@@ -138,14 +154,16 @@ func (im *importer) importLines(body []byte) {
 				words = append(words, word)
 			}
 		}
-		// A line without a URL before the first website is taken as a title, and skipped.
-		switch place := listfile.Line(number); {
+		// A line without a URL is taken as a title, and skipped, if it precedes the first website. A dot or a slash
+		// suggests a mistyped URL instead, which is an error.
+		switch location := listfile.Line(number); {
 		case len(urls) == 1:
-			im.addWithDefaults(place, Entry{URL: urls[0], Name: strings.Join(words, " ")})
+			im.addWithDefaults(location, Entry{URL: urls[0], Name: strings.Join(words, " ")})
 		case len(urls) == 0 && len(im.Websites) == 0 && !strings.ContainsAny(line, "./"):
-			im.Skip(place, "%.40q has no URL", line)
+			im.Skip(location, "%.40q has no URL", line)
 		default:
-			im.AddError(place, "%.60q does not have one URL: write one a line, or a table with the heading url", line)
+			im.AddError(location, "%.60q does not have one URL: write one a line, or a table with the heading url",
+				line)
 		}
 	}
 }
@@ -155,35 +173,41 @@ func splitItems(cell string) []string {
 }
 
 func entryOf(row table.Row) (e Entry, err error) {
-	cell := func(field string) string {
+	cellText := func(field string) string {
 		if s := listfile.Cell(row, field); !listfile.Blank(s) {
 			return s
 		}
 		return ""
 	}
-	name := func(field string) string {
+	// A name is read from the raw cell, because names have a normalization of their own.
+	nameCell := func(field string) string {
 		s, _ := row.Cell(field)
-		if cell(field) == "" {
+		if cellText(field) == "" {
 			return ""
 		}
 		return office.FoldName(strings.Join(strings.Fields(s), " "))
 	}
-	e = Entry{ID: cell("id"), URL: cmp.Or(cell("url"), cell("domain")), Name: name("name"), Unit: name("unit")}
-	e.Expect, _ = row.Cell("expect") // matched against the page as it is
+	e = Entry{
+		ID:   cellText("id"),
+		URL:  cmp.Or(cellText("url"), cellText("domain")),
+		Name: nameCell("name"),
+		Unit: nameCell("unit"),
+	}
+	e.Expect, _ = row.Cell("expect") // not normalized, because it must match the page exactly
 	e.Expect = strings.TrimSpace(e.Expect)
-	if cell("expect") == "" {
+	if cellText("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses = splitItems(cell("addresses"))
-	e.Resolvers = splitItems(cell("resolvers"))
-	e.Trusted = splitItems(cell("trusted"))
-	for _, site := range splitItems(cell("from")) {
+	e.Addresses = splitItems(cellText("addresses"))
+	e.Resolvers = splitItems(cellText("resolvers"))
+	e.Trusted = splitItems(cellText("trusted"))
+	for _, site := range splitItems(cellText("from")) {
 		e.ProbeFrom = append(e.ProbeFrom, identity.Site(site))
 	}
 	var errEvery, errInside, errPaused error
-	e.IntervalSeconds, errEvery = parseSeconds(cell("every"))
-	e.Inside, errInside = parseYesNo(cell("inside"))
-	e.Paused, errPaused = parseYesNo(cell("paused"))
+	e.IntervalSeconds, errEvery = parseSeconds(cellText("every"))
+	e.Internal, errInside = parseYesNo(cellText("inside"))
+	e.Paused, errPaused = parseYesNo(cellText("paused"))
 	return e, cmp.Or(errEvery, errInside, errPaused)
 }
 
@@ -192,8 +216,13 @@ func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
-	d, err := time.ParseDuration(strings.NewReplacer("每", "", " ", "", "分钟", "m", "分", "m", "min", "m", "小时", "h", "秒",
-		"s").Replace(cell))
+	toGoUnits := strings.NewReplacer(
+		"每", "", " ", "", // "every", and spaces
+		"分钟", "m", "分", "m", "min", "m",
+		"小时", "h",
+		"秒", "s",
+	)
+	d, err := time.ParseDuration(toGoUnits.Replace(cell))
 	if err != nil || d < time.Second {
 		return 0, fmt.Errorf("%.20q is not an interval: write seconds, or 5m", cell)
 	}
@@ -210,7 +239,8 @@ func parseYesNo(cell string) (bool, error) {
 	return false, fmt.Errorf("%.20q is neither yes (是) nor no (否)", cell)
 }
 
-// pageURL completes a URL as a browser does, and refuses one with a remark or a second URL in it.
+// pageURL adds "http://" to a URL without a scheme, as a browser does. It refuses a URL that is followed by a remark or
+// by a second URL.
 func pageURL(s string) (string, error) {
 	s = strings.TrimRight(s, "。;, ")
 	if !strings.Contains(s, "://") {
@@ -221,36 +251,41 @@ func pageURL(s string) (string, error) {
 		return "", err
 	}
 	_, addrErr := netip.ParseAddr(u.Hostname())
-	if strings.ContainsAny(s, " \n、(") || strings.Count(strings.Split(s, "?")[0], "://") > 1 ||
-		addrErr != nil && !hostPattern.MatchString(u.Hostname()) {
+	validHost := addrErr == nil || hostPattern.MatchString(u.Hostname())
+	hasRemark := strings.ContainsAny(s, " \n、(")
+	beforeQuery, _, _ := strings.Cut(s, "?")
+	hasSecondURL := strings.Count(beforeQuery, "://") > 1
+	if hasRemark || hasSecondURL || !validHost {
 		return "", fmt.Errorf("%.80q is not one URL: write it as https://www.example.gov.cn/, without a remark", s)
 	}
 	return s, nil
 }
 
 // addWithDefaults adds an entry, filling in the URL scheme and the ID if they are missing.
-func (im *importer) addWithDefaults(place string, e Entry) {
+func (im *importer) addWithDefaults(location string, e Entry) {
 	full, err := pageURL(e.URL)
 	if err != nil {
-		im.AddError(place, "%v", err)
+		im.AddError(location, "%v", err)
 		return
 	}
 	if !strings.Contains(e.URL, "://") {
-		im.Note(place, "%.60q is taken as %.70s", e.URL, full)
+		im.Note(location, "%.60q is taken as %.70s", e.URL, full)
 	}
 	e.URL = full
-	if e.ID == "" { // not the row number: the ID must stay the same when rows are added
+	if e.ID == "" { // derived from the URL, so that it stays the same when rows are added
 		u, _ := fetch.ParseURL(full) // checked above
-		e.ID = fmt.Sprintf("%.64s", strings.Trim(notInID.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-"), "-"))
+		slug := invalidIDChars.ReplaceAllString(strings.ToLower(u.Host)+u.Path, "-")
+		e.ID = fmt.Sprintf("%.64s", strings.Trim(slug, "-")) // an ID has at most 64 characters
 	}
-	im.add(place, e)
+	im.add(location, e)
 }
 
-func (im *importer) add(place string, e Entry) {
+// add validates an entry and adds it to the policy. An entry with the ID and URL of an earlier one is skipped.
+func (im *importer) add(location string, e Entry) {
 	err := e.check()
-	if other, duplicate := im.places[e.ID]; duplicate && err == nil {
+	if other, duplicate := im.locationByID[e.ID]; duplicate && err == nil {
 		if slices.ContainsFunc(im.Websites, func(known Entry) bool { return known.ID == e.ID && known.URL == e.URL }) {
-			im.Skip(place, "%s stands in %s already", e.ID, other)
+			im.Skip(location, "%s stands in %s already", e.ID, other)
 			return
 		}
 		err = errors.New("the ID " + e.ID + " is that of another URL, in " + other)
@@ -259,9 +294,9 @@ func (im *importer) add(place string, e Entry) {
 		err = fmt.Errorf("a policy has at most %d websites", entriesMax)
 	}
 	if err != nil {
-		im.AddError(place, "%v", err)
+		im.AddError(location, "%v", err)
 		return
 	}
 	im.Websites = append(im.Websites, e)
-	im.places[e.ID] = place
+	im.locationByID[e.ID] = location
 }

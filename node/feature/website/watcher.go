@@ -21,7 +21,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Config configures a Watcher. All fields are required.
+// Config configures a Watcher. All fields are required. In this package, a site is an installation of this platform,
+// not a website.
 type Config struct {
 	Site         identity.Site
 	Tree         *topology.Lineage
@@ -31,30 +32,34 @@ type Config struct {
 	Observations *lwwstore.Store
 	Network      fetch.Network
 	Browser      func() string         // path of the browser, or ""
-	Listed       func(url string) bool // whether threat intelligence lists the URL
-	// Allows returns the authorisation under which a target may be scanned.
-	Allows func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
-	// KeyPeriod reports whether the site is in a period of heightened protection.
-	KeyPeriod func() bool
-	// Survey receives the results of vulnerability scans.
-	Survey vuln.Intake
-	Raise  func(*alert.Alert)
-	Logger *slog.Logger
+	IsListed     func(url string) bool // reports whether threat intelligence lists the URL
+	// FindPermit returns the authorisation under which a target may be scanned.
+	FindPermit func(purpose, target string, now time.Time) (*scanpermit.Permit, error)
+	// InHeightenedProtection reports whether the site is in a period of heightened protection.
+	InHeightenedProtection func() bool
+	// ScanResults receives the results of vulnerability scans.
+	ScanResults vuln.Intake
+	Raise       func(*alert.Alert)
+	Logger      *slog.Logger
 }
 
 // Watcher runs a site's website checks, and collects the results of the sites below.
 type Watcher struct {
 	Config
-	// These count the basic rounds, those that found a website down, those that started late, and internal errors.
+	// A round is one run of the basic HTTP and DNS check. Rounds counts all rounds, Failed those that found a website
+	// down, and Late those that started late. Faults counts internal errors, after which a check was not completed or
+	// not saved.
 	Rounds, Failed, Late, Faults atomic.Uint64
 	Parsers                      *checks.Parsers
 
-	policies      atomic.Pointer[policySet]
+	policies atomic.Pointer[policySet]
+	// sightings holds each site's latest observations of each website.
 	sightings     *lwwstore.Collection[Sighting]
 	baselineStore *lwwstore.Collection[baselines]
 	screenshots   *lwwstore.Collection[[]byte]
 	evidence      *lwwstore.Collection[Evidence]
-	urlCheckSlot  chan struct{}
+	// urlCheckSlot is a semaphore that allows one on-demand check of a URL at a time.
+	urlCheckSlot chan struct{}
 	// retryDelay is the wait before a failure is confirmed. A quarter of it is the minimum pause between the requests
 	// of a vulnerability scan.
 	retryDelay time.Duration
@@ -63,7 +68,7 @@ type Watcher struct {
 	sightingCache map[Key]map[identity.Site]*Sighting
 }
 
-// New returns a Watcher, loaded with the stored sightings.
+// New returns a Watcher, loaded with the stored sightings. A sighting is one site's view of one website.
 func New(c Config) (*Watcher, error) {
 	w := &Watcher{
 		Config:        c,
@@ -100,16 +105,18 @@ func New(c Config) (*Watcher, error) {
 type jobKind struct {
 	freeWorkers int
 	due         func(*monitor, time.Time) time.Time // zero: not due
-	do          func(*monitor, context.Context) error
+	run         func(*monitor, context.Context) error
 }
 
 // jobKinds returns the kinds of job, each with its number of workers, its due time and its action.
 func jobKinds() []*jobKind {
 	return []*jobKind{
-		{64, (*monitor).roundDue, (*monitor).round},
-		{1, (*monitor).renderDue, (*monitor).render},
-		{8, (*monitor).surroundingsDue, (*monitor).checkSurroundings},
-		{2, (*monitor).scanDue, (*monitor).scanVulnerabilities},
+		{freeWorkers: 64, due: (*monitor).roundDue, run: (*monitor).runRound},
+		{freeWorkers: 1, due: (*monitor).browserCheckDue, run: (*monitor).runBrowserCheck},
+		// The surroundings check examines the page's files and links. It also looks for cloaking, in which a page shows
+		// different content to different clients.
+		{freeWorkers: 8, due: (*monitor).surroundingsDue, run: (*monitor).checkSurroundings},
+		{freeWorkers: 2, due: (*monitor).scanDue, run: (*monitor).scanVulnerabilities},
 	}
 }
 
@@ -127,7 +134,9 @@ func (w *Watcher) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var tick <-chan time.Time
-	for policies := w.policies.Load(); ; {
+	policies := w.policies.Load()
+	for {
+		// Plan once a second, but only while there is something to monitor or to clean up.
 		if tick == nil && len(policies.entries)+len(s.monitors) > 0 {
 			tick = time.After(time.Second)
 		}
@@ -151,7 +160,8 @@ func (w *Watcher) Run(ctx context.Context) error {
 // schedule is the state of Run, and is used only by its goroutine.
 type schedule struct {
 	*Watcher
-	kinds          []*jobKind
+	kinds []*jobKind
+	// monitors holds the checking state of each website that this site probes.
 	monitors       map[Key]*monitor
 	queues         map[*jobKind][]*monitor
 	busy           map[*monitor]*jobKind
@@ -196,10 +206,12 @@ func (s *schedule) plan(policies *policySet) {
 	}
 }
 
+// dispatch starts queued jobs while their kind has free workers. A monitor runs one job at a time.
 func (s *schedule) dispatch(ctx context.Context) {
 	for _, kind := range s.kinds {
-		for ; kind.freeWorkers > 0 && len(s.queues[kind]) > 0; s.queues[kind] = s.queues[kind][1:] {
+		for kind.freeWorkers > 0 && len(s.queues[kind]) > 0 {
 			mo := s.queues[kind][0]
+			s.queues[kind] = s.queues[kind][1:]
 			if s.busy[mo] != nil {
 				continue
 			}
@@ -207,7 +219,7 @@ func (s *schedule) dispatch(ctx context.Context) {
 			kind.freeWorkers--
 			s.jobs.Go(func() {
 				// A page that causes a panic must not stop the monitoring of the others.
-				if err := task.Catch(func() error { return mo.runJob(ctx, kind.do) }); ctx.Err() == nil {
+				if err := task.Catch(func() error { return mo.runJob(ctx, kind.run) }); ctx.Err() == nil {
 					s.reportError(mo.key, err)
 				}
 				select {
@@ -223,14 +235,16 @@ func (s *schedule) dispatch(ctx context.Context) {
 func (w *Watcher) deleteUnmonitored(isProbedHere func(Key) bool) {
 	var deleted []string
 	w.mu.Lock()
-	for key, from := range w.sightingCache {
-		if from[w.Site] != nil && !isProbedHere(key) {
+	// bySite holds a website's sightings, by the site that made them.
+	for key, bySite := range w.sightingCache {
+		if bySite[w.Site] != nil && !isProbedHere(key) {
 			deleted = append(deleted, key.String())
-			delete(from, w.Site)
+			delete(bySite, w.Site)
 		}
 	}
 	w.mu.Unlock()
 	if len(deleted) > 0 {
+		// The key is empty, because the error does not concern one particular website.
 		w.reportError(Key{}, errors.Join(w.baselineStore.Delete(deleted...), w.screenshots.Delete(deleted...),
 			w.sightings.Delete(deleted...)))
 	}

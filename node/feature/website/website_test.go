@@ -64,7 +64,7 @@ func TestCertificate(t *testing.T) {
 	if s.expect("a known one", ""); s.post.has(checks.Certificate) || s.post.Phases.TLS == 0 {
 		t.Errorf("%+v", s.post.Sighting)
 	}
-	if signs := checks.Reach(s.post.checker().Get(t.Context()),
+	if signs := checks.ReachabilitySigns(s.post.checker().Get(t.Context()),
 		secure.Certificate().NotAfter.Add(-day)); !strings.Contains(fmt.Sprint(signs), "ends soon") {
 		t.Errorf("a day before its end: %v", signs)
 	}
@@ -202,7 +202,7 @@ func TestCheckups(t *testing.T) {
 	echo(html.EscapeString)
 	p.show("/.git/HEAD", home("页面不存在"))
 	s, permits := watching(t, Entry{URL: p.url}), scanpermit.New(docstoretest.New(t))
-	s.Allows = permits.Allows
+	s.FindPermit = permits.Allows
 	s.expect("at first", "")
 	quiet := func(when string) {
 		t.Helper()
@@ -226,7 +226,7 @@ func TestCheckups(t *testing.T) {
 	p.show("/.git/HEAD", "ref: refs/heads/main\n")
 	s.post.Scans[0].At = time.Now().Add(-2 * day)
 	quiet("after two days")
-	s.KeyPeriod = func() bool { return true }
+	s.InHeightenedProtection = func() bool { return true }
 	s.expect("after two days of a key period", "weakness", (*monitor).scanVulnerabilities)
 	if len(s.post.Scans) != 2 || len(s.surveys) != 2 {
 		t.Fatalf("results: %v", s.post.Scans)
@@ -276,12 +276,12 @@ func TestTheBrowserComesAfterAChangeAndOnceADay(t *testing.T) {
 	p := newPortal(t)
 	p.show("/", home("<p>访问量 1041"))
 	s := watching(t, Entry{URL: p.url})
-	s.expect("at first", "", (*monitor).render)
-	s.post.Browser.Error = ""
+	s.expect("at first", "", (*monitor).runBrowserCheck)
+	s.post.BrowserPass.Error = ""
 	for more, want := range map[string]time.Duration{"<p>访问量 1042": day, "<p>停水通知": 15 * time.Minute} {
 		p.show("/", home(more))
-		if s.expect(more, ""); s.post.renderDue(time.Now()).Sub(s.post.Browser.At) != want {
-			t.Errorf("after %s it is due at %v, want in %v", more, s.post.renderDue(time.Now()), want)
+		if s.expect(more, ""); s.post.browserCheckDue(time.Now()).Sub(s.post.BrowserPass.At) != want {
+			t.Errorf("after %s it is due at %v, want in %v", more, s.post.browserCheckDue(time.Now()), want)
 		}
 	}
 }
@@ -324,7 +324,7 @@ func TestJudgeInTheBrowser(t *testing.T) {
 		"trojan " + p.url[len("http://"):] + "update",
 	} {
 		if !slices.Contains(marks, want) {
-			t.Errorf("%q is not among %q; %s %v", want, marks, j.Partial, j.Trace)
+			t.Errorf("%q is not among %q; %s %v", want, marks, j.IncompleteReason, j.Trace)
 		}
 	}
 	if j.Verdict != "harmful" || reached.Load() > 0 || webpage.GridOf(j.Screenshot) == nil ||
@@ -360,7 +360,7 @@ func TestBadEntriesAndDocuments(t *testing.T) {
 		"websites: [{id: a, url: 'http://a.example'}, {id: a, url: 'http://b.example'}]": "twice",
 		"websites: [{id: 0100000001, url: 'http://a.example'}]":                          "quotes",
 	} {
-		if err := s.Write(t.Context(), Register, []byte(text), 0); !strings.Contains(fmt.Sprint(err), want) {
+		if err := s.Write(t.Context(), DefaultPolicyName, []byte(text), 0); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", text, err, want)
 		}
 	}
@@ -371,7 +371,7 @@ func TestKnowledgeDescends(t *testing.T) {
 	s := watching(t, Entry{URL: p.url})
 	p.show("/", home("<p>夜枭小队路过"))
 	s.expect("an unknown name", "")
-	check(t, s.Write(t.Context(), Register,
+	check(t, s.Write(t.Context(), DefaultPolicyName,
 		fmt.Appendf(nil, "lexicon: {boasts: [夜枭小队]}\nwebsites: [{id: %s, url: '%s?a&b', from: [440106]}]", portalID,
 			p.url),
 		0))

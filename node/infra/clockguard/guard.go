@@ -12,12 +12,13 @@ const (
 	// MaxDowntime is the longest gap after a reboot that is accepted without confirmation. The length of a shutdown
 	// cannot be measured.
 	MaxDowntime = 12 * time.Hour
-	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. That keeps many
-	// small steps of the clock from adding up to a jump unnoticed, and still follows its ordinary drift.
+	// anchorLifetime is how long the anchor (the last trusted reading) is kept before it is renewed. Keeping the anchor
+	// that long prevents many small steps of the clock from adding up to an unnoticed jump. Renewing it lets the guard
+	// follow the clock's ordinary drift.
 	anchorLifetime = 24 * time.Hour
 )
 
-// reading is a time together with the value of the monotonic clock at that moment.
+// reading is a wall-clock time together with the value of the monotonic clock (Uptime) at the same instant.
 type reading struct {
 	Time   time.Time     `json:"time"`
 	Uptime time.Duration `json:"uptime"`
@@ -28,14 +29,16 @@ func (r reading) advanceTo(uptime time.Duration) time.Time {
 	return r.Time.Add(uptime - r.Uptime)
 }
 
-// jump is a step of the system clock that is neither corrected nor confirmed.
+// jump is a step of the system clock that has been neither corrected nor confirmed by an operator (see Guard.Confirm).
+// Offset is the system time minus the expected time.
 type jump struct {
 	// DetectedAt is the system time at which the jump was detected.
 	DetectedAt time.Time     `json:"found"`
 	Offset     time.Duration `json:"offset"`
 }
 
-// Guard watches the system clock of one process. It is safe for concurrent use.
+// Guard watches the system clock of one process. It is safe for concurrent use. Now, HasPassed, Age, SpanAge and
+// Trusted also work on a nil Guard, which trusts the system clock.
 type Guard struct {
 	file   string
 	log    *slog.Logger
@@ -58,19 +61,21 @@ func (g *Guard) Now() time.Time {
 	return g.deadlineTime(g.observe())
 }
 
-// HasPassed reports whether a deadline that was set at the time created is over. A deadline that was set after a jump
-// follows the clock that set it.
+// HasPassed reports whether deadline is over. created is the time at which the deadline was set. A deadline that was
+// set after a jump of the system clock was computed from the jumped clock, so it is compared with that clock. Any other
+// deadline is compared with the time that Now returns.
 func (g *Guard) HasPassed(created, deadline time.Time) bool {
 	if g == nil {
 		return !time.Now().Before(deadline)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	now := g.observe()
-	if g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance)) {
-		return !now.Time.Before(deadline)
+	current := g.observe()
+	createdAfterJump := g.state.Jump != nil && !created.Before(g.state.Jump.DetectedAt.Add(-Tolerance))
+	if createdAfterJump {
+		return !current.Time.Before(deadline)
 	}
-	return !g.deadlineTime(now).Before(deadline)
+	return !g.deadlineTime(current).Before(deadline)
 }
 
 // Age returns a lower bound for the age of data with this timestamp.
@@ -78,7 +83,9 @@ func (g *Guard) Age(stamp time.Time) time.Duration {
 	return g.SpanAge(stamp, stamp)
 }
 
-// SpanAge returns a lower bound for the age of all data with timestamps between first and last.
+// SpanAge returns a lower bound for the age of all data with timestamps between first and last. Data that was stamped
+// while the clock was behind is younger than its timestamp suggests. The age therefore counts from the latest time at
+// which the data may really have been written.
 func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	if g == nil {
 		return time.Since(last)
@@ -88,7 +95,8 @@ func (g *Guard) SpanAge(first, last time.Time) time.Duration {
 	return g.deletionTime(g.observe()).Sub(g.state.latestTrueTime(first, last))
 }
 
-// UnconfirmedSpanAge returns the value that SpanAge would return if the system clock were confirmed.
+// UnconfirmedSpanAge is like SpanAge, but takes the system clock at face value. It returns the age that would result if
+// an operator confirmed the clock.
 func (g *Guard) UnconfirmedSpanAge(first, last time.Time) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -100,6 +108,7 @@ func (g *Guard) Trusted() bool {
 	return g == nil || g.Status().Trusted
 }
 
+// deadlineTime returns the system time or, if the system clock has jumped ahead, the time expected from the anchor.
 func (g *Guard) deadlineTime(now reading) time.Time {
 	if g.state.Jump != nil && g.state.Jump.Offset > 0 {
 		return g.state.Anchor.advanceTo(now.Uptime)
@@ -107,16 +116,17 @@ func (g *Guard) deadlineTime(now reading) time.Time {
 	return now.Time
 }
 
-// deletionTime returns the time by which data ages: deadlineTime, or the parent's time if this clock is ahead of it.
+// deletionTime returns the time from which the age of data is computed for deletion. It is deadlineTime, or the parent
+// site's time if this node's clock is ahead of the parent's.
 func (g *Guard) deletionTime(now reading) time.Time {
-	latest := g.deadlineTime(now)
+	localTime := g.deadlineTime(now)
 	if !g.isAheadOfParent(now) {
-		return latest
+		return localTime
 	}
-	if parentTime := g.parent.advanceTo(now.Uptime); parentTime.Before(latest) {
+	if parentTime := g.parent.advanceTo(now.Uptime); parentTime.Before(localTime) {
 		return parentTime
 	}
-	return latest
+	return localTime
 }
 
 // observe reads the clocks and updates the state. Every method calls it first, so no caller can act on a jump that is
@@ -126,6 +136,7 @@ func (g *Guard) observe() reading {
 	expected := g.state.Anchor.advanceTo(now.Uptime)
 	offset := now.Time.Sub(expected)
 	maxOffset := Tolerance
+	// After a reboot, the clock may be ahead of the anchor by the time for which the machine was off.
 	if g.state.DowntimeUnknown {
 		maxOffset = MaxDowntime
 	}
@@ -154,12 +165,13 @@ func (g *Guard) noteJump(system, expected time.Time) {
 		g.state.Jump = &jump{DetectedAt: system, Offset: offset}
 		g.unsaved = true
 	}
+	// The clock went backward, so new data gets timestamps that are too old. Record that for the computation of ages.
 	if offset < 0 {
 		g.state.noteBackdated(system, expected, isNew)
 	}
 }
 
-// accept makes the system clock the expected time.
+// accept trusts the system clock: it makes now the new anchor, and clears any jump.
 func (g *Guard) accept(now reading) {
 	g.unsaved = g.unsaved || g.state.Jump != nil
 	g.state.Anchor = now

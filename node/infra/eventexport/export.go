@@ -65,7 +65,10 @@ func (l *jsonLinesWriter) Write(page []map[string]string) error {
 			if i > 0 {
 				l.line = append(l.line, ',')
 			}
-			l.line = jsontext.Text(append(jsontext.Text(l.line, name), ':'), e[name])
+			// jsontext.Text appends a JSON string.
+			l.line = jsontext.Text(l.line, name)
+			l.line = append(l.line, ':')
+			l.line = jsontext.Text(l.line, e[name])
 		}
 		if _, err := l.w.WriteString(document.EscapeControls(string(l.line)) + "}\n"); err != nil {
 			return fmt.Errorf("write events: %w", err)
@@ -97,13 +100,15 @@ func (t *tableWriter) Write(page []map[string]string) error {
 		return nil
 	}
 	if t.columns == nil {
-		// The fields of the first page become the columns.
+		// The fields of the first page become the columns. columnIndex first only collects their names, and receives
+		// the indexes once the names are sorted.
 		t.columnIndex = map[string]int{}
 		for _, e := range page {
 			for name := range e {
 				t.columnIndex[name] = 0
 			}
 		}
+		// An event field that is itself named "other" gets no column of its own.
 		delete(t.columnIndex, otherColumn)
 		t.columns = append(slices.Sorted(maps.Keys(t.columnIndex)), otherColumn)
 		for i, name := range t.columns {
@@ -138,19 +143,20 @@ func (t *tableWriter) Close() error {
 	return t.out.end()
 }
 
-// timestampField is not escaped although it begins like a formula. It is harmless, and programs look for the column by
-// this name.
+// timestampField is the name of the event time field. Spreadsheets treat a leading "@" as the start of a formula, but
+// EscapeCells leaves this one text unescaped: it is harmless, and programs look for the column by this name.
 const timestampField = "@timestamp"
 
 type csvRows struct{ w *csv.Writer }
 
-// begin escapes the column names like any row, because log senders control them too.
+// begin escapes the column names like any row, because log senders control them too. It passes a copy, because escaping
+// modifies the slice.
 func (c *csvRows) begin(columns []string) error { return c.row(slices.Clone(columns)) }
 
 func (c *csvRows) row(cells []string) error { return c.w.Write(EscapeCells(cells)) }
 
 // EscapeCells puts an apostrophe before each cell that a spreadsheet would run as a formula, and escapes control
-// characters.
+// characters. It modifies cells in place and returns it.
 func EscapeCells(cells []string) []string {
 	for i, s := range cells {
 		if s != timestampField {
@@ -165,13 +171,14 @@ func (c *csvRows) end() error {
 	return c.w.Error()
 }
 
+// excelRows writes the CSV of NewForExcel.
 type excelRows struct {
-	w     io.Writer
-	out   *spreadsheet.CSVWriter
-	times []int // indexes of the columns that hold times
+	w           io.Writer
+	out         *spreadsheet.CSVWriter
+	timeColumns []int // indexes of the columns that hold times
 }
 
-func isTime(field string) bool {
+func isTimeField(field string) bool {
 	if name, known := event.Lookup(field); known {
 		if kind, _ := name.Type(); kind == event.TypeTime {
 			return true
@@ -182,8 +189,8 @@ func isTime(field string) bool {
 
 func (r *excelRows) begin(columns []string) (err error) {
 	for i, name := range columns {
-		if isTime(name) {
-			r.times = append(r.times, i)
+		if isTimeField(name) {
+			r.timeColumns = append(r.timeColumns, i)
 		}
 	}
 	r.out, err = spreadsheet.NewCSVWriter(r.w)
@@ -194,7 +201,7 @@ func (r *excelRows) begin(columns []string) (err error) {
 }
 
 func (r *excelRows) row(cells []string) error {
-	for _, i := range r.times {
+	for _, i := range r.timeColumns {
 		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
 			cells[i] = spreadsheet.Timestamp(t)
 		}
@@ -206,9 +213,9 @@ func (r *excelRows) end() error { return r.out.Flush() }
 
 // parquetRows writes every column as an optional string. A field that an event lacks is null.
 type parquetRows struct {
-	w      io.Writer
-	out    *parquet.GenericWriter[any]
-	leaves []int // index of each column in the schema, which has its own order
+	w             io.Writer
+	out           *parquet.GenericWriter[any]
+	schemaIndexes []int // index of each column in the schema, which has its own order
 }
 
 func (p *parquetRows) begin(columns []string) error {
@@ -223,7 +230,7 @@ func (p *parquetRows) begin(columns []string) error {
 		if !ok {
 			return errors.New("no column for " + name)
 		}
-		p.leaves = append(p.leaves, leaf.ColumnIndex)
+		p.schemaIndexes = append(p.schemaIndexes, leaf.ColumnIndex)
 	}
 	p.out = parquet.NewGenericWriter[any](p.w, schema)
 	return nil
@@ -232,7 +239,7 @@ func (p *parquetRows) begin(columns []string) error {
 func (p *parquetRows) row(cells []string) error {
 	row := make(parquet.Row, len(cells))
 	for i, s := range cells {
-		at := p.leaves[i]
+		at := p.schemaIndexes[i]
 		// Level takes the repetition level, the definition level (0 for null, 1 for a value) and the column.
 		if s == "" {
 			row[at] = parquet.NullValue().Level(0, 0, at)

@@ -37,8 +37,11 @@ func (a Adaptive) Install() { (&gcSentinel{pace: a}).afterCollection() }
 func (s *gcSentinel) afterCollection() {
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
-	next := &gcSentinel{s.pace, time.Now(), heap[1].Value.Uint64()}
-	debug.SetGCPercent(s.pace.percent(heap[0].Value.Uint64(), next.allocated-s.allocated, next.began.Sub(s.began)))
+	liveBytes, totalAllocated := heap[0].Value.Uint64(), heap[1].Value.Uint64()
+	next := &gcSentinel{pace: s.pace, began: time.Now(), allocated: totalAllocated}
+	cycleAllocated := next.allocated - s.allocated
+	cycleDuration := next.began.Sub(s.began)
+	debug.SetGCPercent(s.pace.percent(liveBytes, cycleAllocated, cycleDuration))
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
 }
 
@@ -52,6 +55,7 @@ func (p Pace) percent(live uint64) int {
 
 // percent returns the GOGC value after a cycle with the given duration and allocated bytes.
 func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
+	// Scale the cycle's allocations to the bytes that the process would allocate in targetInterval.
 	wanted := Pace{Bytes: uint64(float64(allocated) * float64(targetInterval) / float64(max(took, time.Millisecond)))}
 	return min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
 }

@@ -2,6 +2,7 @@ package i18n
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -10,9 +11,9 @@ import (
 )
 
 const (
-	messageBytesMax = 4096 // longer texts are not translated
-	depthMax        = 12   // nesting of wrapped messages
-	lettersMin      = 3    // a format with less fixed text would match anything
+	messageBytesMax   = 4096 // longer texts are not translated
+	depthMax          = 12   // nesting of wrapped messages
+	minLiteralLetters = 3    // a format with fewer letters outside its verbs would match almost anything
 )
 
 // Parsed is a message split into its format and parameters.
@@ -21,9 +22,10 @@ type Parsed struct {
 	Params []string // the text of each argument
 }
 
-// Match finds the catalogue's format from which a message was made.
+// Match finds the format from which a message was made. It searches the catalogue, which maps English formats to their
+// Chinese translations.
 func Match(text string) (Parsed, bool) {
-	c := chinese()
+	c := chineseIndex()
 	if _, ok := c.exact[key{id: text}]; ok {
 		return Parsed{ID: text}, true
 	}
@@ -33,25 +35,45 @@ func Match(text string) (Parsed, bool) {
 	return Parsed{}, false
 }
 
+// Identify is like [Match], for a caller that has the format and its arguments. It formats each argument as fmt.Sprintf
+// would, so no pattern matching is needed. It reports false if the catalogue does not have the format.
+func Identify(format string, args ...any) (Parsed, bool) {
+	if _, ok := chineseIndex().exact[key{id: format}]; !ok {
+		return Parsed{}, false
+	}
+	_, verbs := splitFormat(format)
+	parsed := Parsed{ID: format}
+	if len(args) > 0 {
+		parsed.Params = make([]string, len(args))
+	}
+	for _, v := range verbs {
+		if v.arg < len(args) {
+			parsed.Params[v.arg] = fmt.Sprintf(v.directive, args[v.arg])
+		}
+	}
+	return parsed, true
+}
+
+// key identifies a catalogue entry by its gettext context, which may be empty, and its English text.
 type key struct{ context, id string }
 
 // index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
 type index struct {
 	exact     map[key]string
-	templates map[string][]*template // by context, longest fixed text first
+	templates map[string][]*template // by context, longest literal text first
 }
 
 // template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
 type template struct {
 	id, translation string
-	fixed           []string // the literal text around the verbs
-	fixedLen        int      // total length of the fixed text
+	literals        []string // the literal text around the verbs
+	literalLen      int      // total length of the literal text
 	typedVerbs      int      // number of verbs with an entry in verbRegexps
 	argIndexes      []int    // the argument index of each verb
 	pattern         func() *regexp.Regexp
 }
 
-var chinese = sync.OnceValue(func() *index {
+var chineseIndex = sync.OnceValue(func() *index {
 	entries, _ := Entries() // cannot fail: the files are embedded, and a test parses them
 	return newIndex(entries)
 })
@@ -66,7 +88,7 @@ func newIndex(entries []Entry) *index {
 	}
 	for _, list := range c.templates {
 		slices.SortStableFunc(list, func(a, b *template) int {
-			return cmp.Or(b.fixedLen-a.fixedLen, b.typedVerbs-a.typedVerbs)
+			return cmp.Or(b.literalLen-a.literalLen, b.typedVerbs-a.typedVerbs)
 		})
 	}
 	return c
@@ -74,56 +96,62 @@ func newIndex(entries []Entry) *index {
 
 // verb is one directive of a format.
 type verb struct {
-	arg    int
-	letter byte
+	arg       int
+	letter    byte
+	directive string // the whole directive without an argument index, such as "%.1f"
 }
 
 var verbPattern = regexp.MustCompile(`%[-+# 0-9.]*(?:\[(\d{1,2})\])?[a-zA-Z%]`)
 
-// splitFormat returns a format's verbs and the fixed text around them. fixed has one more element than verbs.
-func splitFormat(format string) (fixed []string, verbs []verb) {
-	fixed = []string{""}
-	end, next := 0, 0
+// splitFormat returns a format's verbs and the literal text around them. literals has one more element than verbs.
+func splitFormat(format string) (literals []string, verbs []verb) {
+	literals = []string{""}
+	end, nextArg := 0, 0
 	for _, m := range verbPattern.FindAllStringSubmatchIndex(format, -1) {
-		fixed[len(fixed)-1] += format[end:m[0]]
+		literals[len(literals)-1] += format[end:m[0]]
 		end = m[1]
 		if format[end-1] == '%' {
-			fixed[len(fixed)-1] += "%"
+			literals[len(literals)-1] += "%"
 			continue
 		}
-		// The verb has an explicit argument index, as in %[2]s.
+		directive := format[m[0]:end]
+		// The verb has an explicit argument index, as in %[2]s. m[2] and m[3] delimit its digits. Remove them and their
+		// brackets from the directive.
 		if m[2] >= 0 {
+			directive = format[m[0]:m[2]-1] + format[m[3]+1:end]
 			n, _ := strconv.Atoi(format[m[2]:m[3]]) // at most two digits, so it cannot fail
-			next = max(0, n-1)
+			nextArg = max(0, n-1)
 		}
-		fixed = append(fixed, "")
-		verbs = append(verbs, verb{next, format[end-1]})
-		next++
+		literals = append(literals, "")
+		verbs = append(verbs, verb{arg: nextArg, letter: format[end-1], directive: directive})
+		nextArg++
 	}
-	fixed[len(fixed)-1] += format[end:]
-	return fixed, verbs
+	literals[len(literals)-1] += format[end:]
+	return literals, verbs
 }
 
 // newTemplate compiles an entry for matching. It returns nil if the entry cannot be recognised in a formatted message.
 func newTemplate(e Entry) *template {
 	fixed, verbs := splitFormat(e.ID)
-	all := strings.Join(fixed, "")
+	literalText := strings.Join(fixed, "")
 	letters := 0
-	for _, r := range strings.ToLower(all) {
+	for _, r := range strings.ToLower(literalText) {
 		if 'a' <= r && r <= 'z' {
 			letters++
 		}
 	}
-	if len(verbs) == 0 || e.Context == "" && letters < lettersMin {
+	tooUnspecific := e.Context == "" && letters < minLiteralLetters
+	if len(verbs) == 0 || tooUnspecific {
 		return nil
 	}
-	t := &template{id: e.ID, translation: e.Text, fixed: fixed, fixedLen: len(all)}
+	t := &template{id: e.ID, translation: e.Text, literals: fixed, literalLen: len(literalText)}
 	for _, v := range verbs {
 		t.argIndexes = append(t.argIndexes, v.arg)
 		if verbRegexps[v.letter] != "" {
 			t.typedVerbs++
 		}
 	}
+	// The regular expression is compiled on first use. It has one group for each verb.
 	t.pattern = sync.OnceValue(func() *regexp.Regexp {
 		expr := "(?s)^"
 		for i, v := range verbs {
@@ -142,17 +170,18 @@ var verbRegexps = map[byte]string{
 	'q': `("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)+'|\[.*?\])`,
 }
 
-// match returns the matching template with the longest fixed text, and its parameters.
+// match returns the matching template with the longest literal text, and its parameters.
 func (in *index) match(context, text string) (*template, []string) {
 	if len(text) > messageBytesMax {
 		return nil, nil
 	}
-	absent := func(fixed string) bool { return !strings.Contains(text, fixed) }
+	isAbsent := func(fixed string) bool { return !strings.Contains(text, fixed) }
 	var fallback *template
 	var fallbackParams []string
 	for _, t := range in.templates[context] {
-		if !strings.HasPrefix(text, t.fixed[0]) || !strings.HasSuffix(text, t.fixed[len(t.fixed)-1]) ||
-			slices.ContainsFunc(t.fixed, absent) {
+		// Rule most templates out by their literal text, before compiling and running the regular expression.
+		if !strings.HasPrefix(text, t.literals[0]) || !strings.HasSuffix(text, t.literals[len(t.literals)-1]) ||
+			slices.ContainsFunc(t.literals, isAbsent) {
 			continue
 		}
 		found := t.pattern().FindStringSubmatch(text)
@@ -163,6 +192,7 @@ func (in *index) match(context, text string) (*template, []string) {
 		for i, arg := range t.argIndexes {
 			params[arg] = found[i+1]
 		}
+		// Prefer a template that covers a single message. One that spans several is only the fallback.
 		if !t.spansMessages(params) {
 			return t, params
 		}
@@ -173,15 +203,16 @@ func (in *index) match(context, text string) (*template, []string) {
 	return fallback, fallbackParams
 }
 
-// spansMessages reports whether the format begins with a verb whose parameter has absorbed preceding, joined messages.
-// Those must be split off and translated first.
+// spansMessages reports whether the match seems to cover several messages that were joined into one text. That happens
+// when the format begins with a verb, whose parameter then absorbs all the earlier messages. Those messages must be
+// split off and translated separately.
 func (t *template) spansMessages(params []string) bool {
-	return t.fixed[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
+	return t.literals[0] == "" && len(splitPoints(params[t.argIndexes[0]])) > 0
 }
 
-// fill formats the translation with params. Parameters that it prints with %w or %v are passed through inner, and the
-// others are used unchanged.
-func (t *template) fill(params []string, inner func(letter byte, param string) string) string {
+// fill formats the translation with params. A parameter that is printed with %w or %v may itself be a message, so it is
+// passed through the callback. The other parameters are used unchanged.
+func (t *template) fill(params []string, translateNested func(letter byte, param string) string) string {
 	fixed, verbs := splitFormat(t.translation)
 	var b strings.Builder
 	for i, v := range verbs {
@@ -190,7 +221,7 @@ func (t *template) fill(params []string, inner func(letter byte, param string) s
 			continue
 		}
 		if v.letter == 'w' || v.letter == 'v' {
-			b.WriteString(inner(v.letter, params[v.arg]))
+			b.WriteString(translateNested(v.letter, params[v.arg]))
 		} else {
 			b.WriteString(params[v.arg])
 		}

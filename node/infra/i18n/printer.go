@@ -39,7 +39,7 @@ func (p Printer) T(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	c := chinese()
+	c := chineseIndex()
 	for _, k := range []key{{p.Context, text}, {"", text}} {
 		if translated, ok := c.exact[k]; ok {
 			return translated
@@ -56,8 +56,8 @@ func (p Printer) Sprintf(format string, args ...any) string {
 	return fmt.Sprintf(p.T(format), p.Arguments(args)...)
 }
 
-// Arguments translates the arguments that are errors or durations, for a format that needs no translation. The
-// catalogue is loaded only if there is an error.
+// Arguments translates the arguments that are errors or durations, for a format that needs no translation. It loads the
+// translation catalogue only if one of the arguments is an error.
 func (p Printer) Arguments(args []any) []any {
 	if p.Language != Chinese {
 		return args
@@ -98,17 +98,17 @@ func (p Printer) Message(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	if translated, ok := chinese().exact[key{p.Context, text}]; ok {
+	if translated, ok := chineseIndex().exact[key{p.Context, text}]; ok {
 		return translated
 	}
-	return chinese().translate(text, 0)
+	return chineseIndex().translate(text, 0 /* depth */)
 }
 
-// Phrase translates an already formatted text using only the entries of the printer's context. Unlike Message it does
-// not split an unknown text, so the text may end in user input.
+// Phrase translates an already formatted text, using only the catalogue entries whose msgctxt is p.Context. Message
+// splits an unknown text and translates the pieces. Phrase does not, so its text may end in user input.
 func (p Printer) Phrase(text string) string {
 	if p.Language != Chinese {
 		return text
 	}
-	return chinese().phrase(p.Context, text, 0)
+	return chineseIndex().phrase(p.Context, text, 0 /* depth */)
 }

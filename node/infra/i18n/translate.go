@@ -8,7 +8,8 @@ import (
 
 const maxSplitPoints = 8 // per message
 
-// translate translates a message, those that it wraps, and those that are joined to it.
+// translate translates a message, together with the messages that it wraps or is joined to. It looks for an exact
+// catalogue entry first, and then for a template, which is an entry with format verbs. depth is the recursion depth.
 func (in *index) translate(text string, depth int) string {
 	if translated, ok := in.exact[key{id: text}]; ok {
 		return translated
@@ -16,8 +17,10 @@ func (in *index) translate(text string, depth int) string {
 	if depth > depthMax || len(text) > messageBytesMax {
 		return text
 	}
+	// Ordinary messages have the empty context; see phrase for the others.
 	t, params := in.match("", text)
-	// errors.Join separates messages with newlines
+	// errors.Join separates messages with newlines, so translate line by line, unless the matching template has a
+	// newline itself.
 	if strings.Contains(text, "\n") && (t == nil || !strings.Contains(t.id, "\n")) {
 		lines := strings.Split(text, "\n")
 		for i, line := range lines {
@@ -38,25 +41,31 @@ func (in *index) translate(text string, depth int) string {
 	return t.fill(params, func(_ byte, param string) string { return in.translate(param, depth+1) })
 }
 
-// findSplit returns the offset at which text splits into two messages. t is the template that matches the whole text,
-// or nil.
-func (in *index) findSplit(text string, t *template, params []string) (at int, ok bool) {
+// findSplit returns the offset at which text splits into two messages. wholeTemplate is the template that matches the
+// whole text, or nil, and params are its parameters.
+func (in *index) findSplit(text string, wholeTemplate *template, params []string) (at int, ok bool) {
 	points := splitPoints(text)
-	if t != nil && !t.spansMessages(params) {
-		// A parameter may have swallowed the next message of a list. Then the part before the semicolon fits the same
-		// template.
+	// A template that begins with a parameter can match several joined messages, because that parameter absorbs the
+	// earlier ones. spansMessages detects this. Any other match is normally right, and the text is not split.
+	if wholeTemplate != nil && !wholeTemplate.spansMessages(params) {
+		// The exception is a list of similar messages joined by semicolons, where a parameter may have absorbed the
+		// next message. In that case, the part before the semicolon matches the same template.
 		for _, at := range points {
-			if text[at] == ';' && !in.isInLastParam(params, text[at:]) {
-				if first, _ := in.match("", text[:at]); first == t {
+			if text[at] == ';' && !in.isInsideNestedMessage(params, text[at:]) {
+				if first, _ := in.match("", text[:at]); first == wholeTemplate {
 					return at, true
 				}
 			}
 		}
 		return 0, false
 	}
-	for _, at := range slices.Backward(points) { // a known message may have colons of its own
+	// Split after the longest known message, because it may have colons of its own. If there is none, split at the
+	// first point.
+	for _, at := range slices.Backward(points) {
 		_, exact := in.exact[key{id: text[:at]}]
-		if first, params := in.match("", text[:at]); exact || first != nil && !first.spansMessages(params) {
+		first, firstParams := in.match("", text[:at])
+		matchesOneMessage := first != nil && !first.spansMessages(firstParams)
+		if exact || matchesOneMessage {
 			return at, true
 		}
 	}
@@ -66,9 +75,10 @@ func (in *index) findSplit(text string, t *template, params []string) (at int, o
 	return points[0], true
 }
 
-// isInLastParam reports whether the semicolon at the start of tail belongs to the fixed text of a known message that is
-// the last parameter.
-func (in *index) isInLastParam(params []string, tail string) bool {
+// isInsideNestedMessage reports whether a semicolon belongs to a nested message, so that the text must not be split
+// there. tail is the text from that semicolon on. The result is true if the semicolon lies in the last of params, that
+// parameter is itself a known message, and the semicolon is part of that message's fixed text.
+func (in *index) isInsideNestedMessage(params []string, tail string) bool {
 	last := params[len(params)-1]
 	if !strings.HasSuffix(last, tail) {
 		return false
@@ -84,7 +94,7 @@ func (in *index) isInLastParam(params []string, tail string) bool {
 // translation.
 func (in *index) translateJoined(text string, at, depth int) string {
 	head := text[:at]
-	tail := text[at+2:]
+	tail := text[at+2:] // each of the separators ": ", "; " and " (" has two bytes
 	separator := "；"
 	end := ""
 	switch text[at] {
@@ -96,43 +106,45 @@ func (in *index) translateJoined(text string, at, depth int) string {
 		separator = "（"
 		end = "）"
 	}
-	first := head
-	rest := in.translate(tail, depth)
+	translatedHead := head
+	translatedTail := in.translate(tail, depth)
 	// A single word before a colon is left untranslated, because it names a file, a key or a user. The exception is
-	// "invalid".
-	if separator != "：" || strings.Contains(head, " ") || head == "invalid" {
-		first = in.translate(head, depth)
+	// "invalid", which is a message of its own.
+	headIsName := separator == "：" && !strings.Contains(head, " ") && head != "invalid"
+	if !headIsName {
+		translatedHead = in.translate(head, depth)
 	}
-	if first == head && rest == tail {
+	if translatedHead == head && translatedTail == tail {
 		return text
 	}
-	return first + separator + rest + end
+	return translatedHead + separator + translatedTail + end
 }
 
 // splitPoints returns the offsets at which messages may have been joined: at ": " and "; ", and before a final part in
 // brackets. It ignores separators inside quotes and brackets.
 func splitPoints(text string) (at []int) {
 	quoted := false
-	brackets := 0
-	opened := 0
+	bracketDepth := 0
+	openedAt := 0
 	for i := 0; i < len(text) && len(at) < maxSplitPoints; i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
 			i++
 		case c == '"':
 			quoted = !quoted
-		case quoted:
+		case quoted: // ignore everything inside quotes
 		case c == '(':
-			brackets++
-			if brackets == 1 {
-				opened = i
+			bracketDepth++
+			if bracketDepth == 1 {
+				openedAt = i
 			}
-		case c == ')' && brackets > 0:
-			brackets--
-			if brackets == 0 && i == len(text)-1 && opened > 1 && text[opened-1] == ' ' {
-				at = append(at, opened-1)
+		case c == ')' && bracketDepth > 0:
+			bracketDepth--
+			closesFinalPart := bracketDepth == 0 && i == len(text)-1
+			if closesFinalPart && openedAt > 1 && text[openedAt-1] == ' ' {
+				at = append(at, openedAt-1)
 			}
-		case brackets == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):
+		case bracketDepth == 0 && (c == ':' || c == ';') && strings.HasPrefix(text[i+1:], " "):
 			at = append(at, i)
 		}
 	}
@@ -141,8 +153,8 @@ func splitPoints(text string) (at []int) {
 
 var listSeparator = regexp.MustCompile(`, | and `)
 
-// phrase translates text with the entries of one context. In those entries, %v is a phrase of the same context or a
-// list of such phrases, and %w is a message.
+// phrase translates text with the entries of one context, which is a named group of catalogue entries (msgctxt in
+// gettext). In those entries, %v is a phrase of the same context or a list of such phrases, and %w is a message.
 func (in *index) phrase(context, text string, depth int) string {
 	if translated, ok := in.exact[key{context, text}]; ok {
 		return translated
@@ -158,6 +170,7 @@ func (in *index) phrase(context, text string, depth int) string {
 		if whole := in.phrase(context, param, depth+1); whole != param {
 			return whole
 		}
+		// The parameter is not a known phrase, so try it as a list of phrases.
 		items := listSeparator.Split(param, -1)
 		known := false
 		for i, item := range items {

@@ -21,7 +21,8 @@ type Service struct {
 	Name  string
 	Order int    // services start in ascending order and stop in reverse
 	Why   string // the reason for this Order
-	// timeout for Drain, and again for Run to return; Stop then reports it and continues
+	// Budget is the timeout for Drain. The same timeout then applies again while waiting for Run to return. If Run
+	// takes longer, Stop reports an error and continues with the next service.
 	Budget  time.Duration
 	Drain   func(ctx context.Context) error // finishes accepted work; optional
 	Run     func(ctx context.Context) error // blocks until ctx ends; optional
@@ -41,11 +42,11 @@ type Runner struct {
 	closers []func() error
 
 	mu     sync.Mutex
-	panics map[string]Restart
+	panics map[string]PanicRecord
 }
 
-// Restart counts the panics of one service.
-type Restart struct {
+// PanicRecord counts the panics of one service, and describes the most recent one.
+type PanicRecord struct {
 	Count     uint64
 	Last      time.Time
 	LastError string
@@ -59,13 +60,13 @@ type runningService struct {
 
 // New returns a runner without services.
 func New(log *slog.Logger) *Runner {
-	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]Restart{}}
+	return &Runner{log: log, Failed: make(chan error, 1), panics: map[string]PanicRecord{}}
 }
 
 // Add registers services for StartAll.
 func (r *Runner) Add(services ...Service) {
 	r.added = append(r.added, services...)
-	slices.SortStableFunc(r.added, func(svc, b Service) int { return cmp.Compare(svc.Order, b.Order) })
+	slices.SortStableFunc(r.added, func(a, b Service) int { return cmp.Compare(a.Order, b.Order) })
 }
 
 // Added lists the services that StartAll would start, in that order.
@@ -99,6 +100,8 @@ func (r *Runner) Start(s Service) {
 		} else {
 			err = r.Catch(s.Name, func() error { return s.Run(ctx) })
 		}
+		// The service ended without being stopped. Report that on Failed, unless an earlier failure is still waiting
+		// there.
 		if ctx.Err() == nil {
 			if err == nil {
 				err = errors.New("exited on its own")
@@ -117,7 +120,9 @@ func (r *Runner) Supervise(ctx context.Context, name string, run func(context.Co
 	retry := task.Backoff{First: time.Second, Max: time.Minute}
 	for {
 		err := r.Catch(name, func() error { return run(ctx) })
-		if p := (*task.Panic)(nil); !errors.As(err, &p) || ctx.Err() != nil {
+		var p *task.Panic
+		panicked := errors.As(err, &p)
+		if !panicked || ctx.Err() != nil {
 			return err
 		}
 		if !retry.Wait(ctx) {
@@ -137,12 +142,12 @@ func (r *Runner) Catch(name string, run func() error) error {
 		"panic", fmt.Sprint(p.Value), "stack", string(p.Stack))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.panics[name] = Restart{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
+	r.panics[name] = PanicRecord{Count: r.panics[name].Count + 1, Last: time.Now(), LastError: p.Error()}
 	return err
 }
 
 // Restarts returns the panic counts of the services that have panicked, by name.
-func (r *Runner) Restarts() map[string]Restart {
+func (r *Runner) Restarts() map[string]PanicRecord {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.panics)
@@ -160,7 +165,7 @@ func (r *Runner) Stop() error {
 		r.log.Debug("stopped", "part", svc.Name, "because", svc.Why, "took", time.Since(began).Round(time.Millisecond))
 	}
 	if errors.Is(errors.Join(errs...), errStopTimeout) {
-		r.closers = nil // leave resources such as the data directory's lock to be freed at process exit
+		r.closers = nil // a service may still run, so leave shared resources to be freed at process exit
 	}
 	// Services that were added but never started still hold resources.
 	for _, s := range slices.Backward(r.added) {

@@ -2,7 +2,14 @@ package limits
 
 import "slices"
 
-// Others returns the limits that have keys of their own, and the constants.
+// Others returns the limits that are not part of a Set, the group of limits that a node configures together. Each of
+// them either has a configuration key of its own or is a constant.
+//
+// In these tables, Value is the default, in bytes if Bytes is set and otherwise as a count. Default describes a default
+// that is not a single number. Source names the Go constant that Value duplicates, and a test compares the two. Files
+// lists the files and folders of the data directory that the limit bounds. Each Text is documentation for users, in
+// English and in Chinese. In those texts, "health" means the node's health checks, and "the ledger" is the site's
+// replicated state.
 func Others() []Limit { return slices.Concat(withOwnKeys(), fixedFiles(), fixedTables(), replicated()) }
 
 // withOwnKeys returns the limits that are set by their own configuration key, rather than through a Set.
@@ -137,7 +144,10 @@ func fixedFiles() []Limit {
 		Description: Text{"copies of logs", "日志副本"},
 		WhenReached: Text{"New logs have one copy, and health warns.", "新日志只有一份，健康检查告警。"},
 	}, {
-		Value: 64, Source: "node/storage/datadir.asideMax", Metric: "fengsui_damaged_files", Files: []string{"damaged"},
+		Value:       64,
+		Source:      "node/storage/datadir.maxDamagedFiles",
+		Metric:      "fengsui_damaged_files",
+		Files:       []string{"damaged"},
 		Description: Text{"damaged files that were put aside", "已隔离的损坏文件"},
 		WhenReached: Text{"The oldest are deleted.", "删除最旧的文件。"},
 	}, {
@@ -191,9 +201,9 @@ func fixedTables() []Limit {
 
 // replicated returns the constant limits on data that the site's nodes share.
 func replicated() []Limit {
-	const rows = "fengsui_observation_items"
-	refused := Text{"Further ones are refused.", "拒绝新增。"}
-	oldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
+	const observationsMetric = "fengsui_observation_items"
+	refusesNew := Text{"Further ones are refused.", "拒绝新增。"}
+	deletesOldest := Text{"The oldest are deleted.", "删除最旧的记录。"}
 	list := []Limit{{
 		Bytes:       true,
 		Value:       256 << 20,
@@ -202,7 +212,7 @@ func replicated() []Limit {
 		Description: Text{"observations of one site below", "一个下级站点的观测数据"},
 		WhenReached: Text{"Further ones are refused, and health warns.", "拒绝新增，健康检查告警。"},
 	}, {
-		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: rows,
+		Value: 200_000, Source: "node/feature/vulnmgmt.hostsMax", Metric: observationsMetric,
 		Description: Text{"hosts with known software or vulnerabilities", "已知软件或漏洞的主机"},
 		WhenReached: Text{
 			"Further ones are refused. From half of it, or after 90 days, what only traffic and banners showed of a dropped machine is deleted. " +
@@ -214,30 +224,30 @@ func replicated() []Limit {
 		Source:      "node/feature/vulnmgmt.vulnerabilitiesMax",
 		Metric:      "fengsui_weaknesses_dropped_total",
 		Description: Text{"vulnerabilities", "漏洞"},
-		WhenReached: refused,
+		WhenReached: refusesNew,
 	}, {
-		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: rows,
-		Description: Text{"data assets", "数据资产"}, WhenReached: refused,
+		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: observationsMetric,
+		Description: Text{"data assets", "数据资产"}, WhenReached: refusesNew,
 	}, {
-		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: rows,
-		Description: Text{"hosts with an agent", "装有代理的主机"}, WhenReached: refused,
+		Value: 20_000, Source: "node/feature/hosts.hostsMax", Metric: observationsMetric,
+		Description: Text{"hosts with an agent", "装有代理的主机"}, WhenReached: refusesNew,
 	}, {
-		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: rows,
-		Description: Text{"monitored websites", "监测的网站"}, WhenReached: refused,
+		Value: 10_000, Source: "node/feature/website.websitesMax", Metric: observationsMetric,
+		Description: Text{"monitored websites", "监测的网站"}, WhenReached: refusesNew,
 	}, {
-		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: rows,
+		Value: 20_000, Source: "node/feature/threatintel.sightingsMax", Metric: observationsMetric,
 		Description: Text{"indicators with hits in 180 days", "180 天内有命中的情报指标"},
 		WhenReached: Text{"Those without a hit for longest lose their count.", "最久没有命中的指标丢失计数。"},
 	}, {
-		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: rows,
-		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: oldest,
+		Value: 10_000, Source: "node/feature/honeypot.storedConnectionsMax", Metric: observationsMetric,
+		Description: Text{"honeypot visits in 190 days", "190 天内的蜜罐访问记录"}, WhenReached: deletesOldest,
 	}, {
-		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: rows,
+		Value: 20_000, Source: "node/feature/filescan.filesMax", Metric: observationsMetric,
 		Description: Text{"reports on files in 180 days", "180 天内的文件分析报告"},
 		WhenReached: Text{"Those with the lowest score are deleted, oldest first.", "删除评分最低的报告，先删最旧的。"},
 	}, {
 		Value: 50_000, Source: "node/soc/directory.assetsMax", Metric: "fengsui_registered_assets",
-		Description: Text{"registered assets", "已登记的资产"}, WhenReached: refused,
+		Description: Text{"registered assets", "已登记的资产"}, WhenReached: refusesNew,
 	}, {
 		Value: 10_000, Source: "node/auth/user.accountsMax", Metric: "fengsui_account_numbers_used",
 		Description: Text{"user accounts", "用户账号"},
@@ -247,7 +257,7 @@ func replicated() []Limit {
 		},
 	}, {
 		Value: 20_000, Source: "node/soc/notify.noticesMax", Metric: "fengsui_notices",
-		Description: Text{"notifications", "通知"}, WhenReached: oldest,
+		Description: Text{"notifications", "通知"}, WhenReached: deletesOldest,
 	}}
 	for i := range list {
 		list[i].Shared = true

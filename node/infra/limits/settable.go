@@ -1,11 +1,13 @@
 package limits
 
-// ID identifies a settable limit. A new one needs a row here, lines in the two example configurations, and calls of
-// Set.Value and Set.Watch in its module.
+// ID identifies a limit that the configuration can set. A new limit needs an entry in settable, lines in the two
+// example configurations, and calls of Set.Value and Set.Watch in the module that enforces it.
 type ID int
 
 // The settable limits.
 const (
+	// Observations are data that a site has observed and could observe again, such as discovered machines.
+	// ObservationsBelow limits the copies of such data from the sites below.
 	Observations ID = iota
 	ObservationsBelow
 	Machines
@@ -35,6 +37,15 @@ const (
 // Settable returns the limits that a Set holds, by ID.
 func Settable() [Count]Limit { return settable }
 
+// settable defines the limits.
+//
+// Value is the default on a large machine. On a smaller machine the default shrinks with the memory or, if
+// VolumeDivisor is set, is the size of the disk volume divided by that number. With FixedDefault, Value is the default
+// on every machine.
+//
+// Bytes means that the limit is a size rather than a count. Source names the Go constant that Value copies, and a test
+// compares the two. Files lists the files and folders of the data directory that the limit bounds. Cache marks a cache,
+// for which being full is normal. WhenReached tells the operator the effect of reaching the limit.
 var settable = [Count]Limit{
 	Observations: {
 		Key:           "limits.observations",
@@ -154,39 +165,44 @@ var settable = [Count]Limit{
 		},
 	},
 	Flows: {
-		Key: "limits.flows", Value: 200_000, Constant: true, Source: "capture/flow.FlowsMax", Min: 1000, Max: 1 << 24,
-		Description: Text{"open flows", "未结束的流"},
+		Key:          "limits.flows",
+		Value:        200_000,
+		FixedDefault: true,
+		Source:       "capture/flow.FlowsMax",
+		Min:          1000,
+		Max:          1 << 24,
+		Description:  Text{"open flows", "未结束的流"},
 		WhenReached: Text{
 			"Workers have equal shares. A full one ends an idle flow, unestablished ones first. Its later packets count as a new flow.",
 			"各工作协程平分。占满时结束一条空闲的流，先结束未建立连接的。其后续报文算作新的流。",
 		},
 	},
 	BlobCache: {
-		Key:         "limits.blob_cache",
-		Bytes:       true,
-		Value:       2 << 30,
-		Constant:    true,
-		Cache:       true,
-		Source:      "cascade/blob.defaultMaxBytes",
-		Min:         1 << 30,
-		Max:         1 << 40,
-		Files:       []string{"blobs"}, // the largest blob must fit
-		Description: Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
+		Key:          "limits.blob_cache",
+		Bytes:        true,
+		Value:        2 << 30,
+		FixedDefault: true,
+		Cache:        true,
+		Source:       "cascade/blob.defaultMaxBytes",
+		Min:          1 << 30, // the largest blob must fit
+		Max:          1 << 40,
+		Files:        []string{"blobs"},
+		Description:  Text{"cache of large files from other nodes", "来自其他节点的大文件缓存"},
 		WhenReached: Text{
 			"Those unused for longest are deleted, and fetched again when needed. This is normal, so the status does not list it.",
 			"删除最久未用的文件，需要时重新获取。这属于正常情况，因此状态中不列出。",
 		},
 	},
 	IntelMemory: {
-		Key:         "limits.intel_memory",
-		Bytes:       true,
-		Value:       800 << 20,
-		Constant:    true,
-		Source:      "node/feature/threatintel.bytesMax",
-		Min:         16 << 20,
-		Max:         800 << 20,
-		Files:       []string{"intel"},
-		Description: Text{"threat intelligence in memory", "内存中的威胁情报"},
+		Key:          "limits.intel_memory",
+		Bytes:        true,
+		Value:        800 << 20,
+		FixedDefault: true,
+		Source:       "node/feature/threatintel.bytesMax",
+		Min:          16 << 20,
+		Max:          800 << 20,
+		Files:        []string{"intel"},
+		Description:  Text{"threat intelligence in memory", "内存中的威胁情报"},
 		WhenReached: Text{
 			"An update that does not fit is refused. A source that does not fit shows the error, and keeps its earlier content if that fits. " +
 				"A node with a lower limit than the others can lack sources that they match.",
@@ -194,53 +210,53 @@ var settable = [Count]Limit{
 		},
 	},
 	APIEndpoints: {
-		Key:         "limits.api_endpoints",
-		Value:       5000,
-		Constant:    true,
-		Source:      "node/feature/datasec.endpointsMax",
-		Min:         100,
-		Max:         20_000,
-		Description: Text{"API endpoints of the site", "本站点的 API 接口"},
+		Key:          "limits.api_endpoints",
+		Value:        5000,
+		FixedDefault: true,
+		Source:       "node/feature/datasec.endpointsMax",
+		Min:          100,
+		Max:          20_000,
+		Description:  Text{"API endpoints of the site", "本站点的 API 接口"},
 		WhenReached: Text{
 			"Further ones are analysed but not listed. Those that are weak or carry sensitive data are listed up to twice the limit.",
 			"更多接口照常分析，但不再列出。有弱点或含敏感数据的接口最多可列到上限的两倍。",
 		},
 	},
 	FoldedAlerts: {
-		Key:         "limits.folded_alerts",
-		Value:       1 << 16,
-		Constant:    true,
-		Source:      "analyze/alert.defaultMaxWindows",
-		Min:         100,
-		Max:         1 << 22,
-		Description: Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
+		Key:          "limits.folded_alerts",
+		Value:        1 << 16,
+		FixedDefault: true,
+		Source:       "analyze/alert.defaultMaxWindows",
+		Min:          100,
+		Max:          1 << 22,
+		Description:  Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
 		WhenReached: Text{
 			"Each repeat of a further alert becomes an alert of its own. Logs count as one source.",
 			"更多告警的每次重复都单独成为一条告警。全部日志算作一个来源。",
 		},
 	},
 	InputSenders: {
-		Key:         "limits.input_senders",
-		Value:       16384,
-		Constant:    true,
-		Source:      "node/siem/collector.sendersMax",
-		Min:         100,
-		Max:         1 << 20,
-		Description: Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
+		Key:          "limits.input_senders",
+		Value:        16384,
+		FixedDefault: true,
+		Source:       "node/siem/collector.sendersMax",
+		Min:          100,
+		Max:          1 << 20,
+		Description:  Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
 		WhenReached: Text{
 			"Further ones are counted together, and their silence raises no alert. Their logs are kept.",
 			"其余发送方合并统计，停止发送时不会告警。其日志照常保存。",
 		},
 	},
 	TrafficVulnerabilities: {
-		Key:         "limits.traffic_vulnerabilities",
-		Value:       20_000,
-		Constant:    true,
-		Source:      "analyze/vuln/traffic.defaultLimit",
-		Min:         100,
-		Max:         1 << 20,
-		Description: Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
-		WhenReached: Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
+		Key:          "limits.traffic_vulnerabilities",
+		Value:        20_000,
+		FixedDefault: true,
+		Source:       "analyze/vuln/traffic.defaultLimit",
+		Min:          100,
+		Max:          1 << 20,
+		Description:  Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
+		WhenReached:  Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
 	},
 	PendingSightings: {
 		Key:    "limits.pending_sightings",
@@ -266,39 +282,39 @@ var settable = [Count]Limit{
 		},
 	},
 	PendingWebAttacks: {
-		Key:         "limits.pending_web_attacks",
-		Value:       4096,
-		Constant:    true,
-		Source:      "analyze/webattack.waitingMax",
-		Min:         100,
-		Max:         1 << 18,
-		Description: Text{"web attacks that wait for their response, for each worker", "每个工作协程中等待响应的 Web 攻击"},
+		Key:          "limits.pending_web_attacks",
+		Value:        4096,
+		FixedDefault: true,
+		Source:       "analyze/webattack.waitingMax",
+		Min:          100,
+		Max:          1 << 18,
+		Description:  Text{"web attacks that wait for their response, for each worker", "每个工作协程中等待响应的 Web 攻击"},
 		WhenReached: Text{
 			"Further ones are reported at once, without the outcome that the response would show.",
 			"更多攻击立即告警，告警中没有根据响应判断的攻击结果。",
 		},
 	},
 	MultilineLogs: {
-		Key:         "limits.multiline_logs",
-		Value:       4096,
-		Constant:    true,
-		Source:      "capture/logread.pendingMax",
-		Min:         100,
-		Max:         1 << 18,
-		Description: Text{"log records that wait for their further lines", "等待后续行的多行日志"},
+		Key:          "limits.multiline_logs",
+		Value:        4096,
+		FixedDefault: true,
+		Source:       "capture/logread.pendingMax",
+		Min:          100,
+		Max:          1 << 18,
+		Description:  Text{"log records that wait for their further lines", "等待后续行的多行日志"},
 		WhenReached: Text{
 			"Lines are stored without being joined, also beyond 32 MiB. From half of either, the oldest records stop waiting.",
 			"各行分别保存，不再合并；超过 32 MiB 时同样如此。任一项达到一半起，最旧的日志不再等待。",
 		},
 	},
 	TriageBacklog: {
-		Key:         "limits.triage_backlog",
-		Value:       300_000,
-		Constant:    true,
-		Source:      "node/soc/triage/feed.backlogMax",
-		Min:         1000,
-		Max:         3_000_000,
-		Description: Text{"alerts that are grouped at once after a flood", "告警激增后一次分组的告警"},
+		Key:          "limits.triage_backlog",
+		Value:        300_000,
+		FixedDefault: true,
+		Source:       "node/soc/triage/feed.backlogMax",
+		Min:          1000,
+		Max:          3_000_000,
+		Description:  Text{"alerts that are grouped at once after a flood", "告警激增后一次分组的告警"},
 		WhenReached: Text{
 			"The older alerts of the busiest sites are read from the event store instead.",
 			"告警最多的站点中较早的告警改从事件存储读取。",

@@ -14,8 +14,8 @@ import (
 	"fengsui/node/infra/ooxml"
 )
 
-// docxRenderer renders a document as WordprocessingML. The word processor breaks lines and pages, using the fonts that
-// the standard names.
+// docxRenderer renders a document as WordprocessingML. The word processor breaks lines and pages. The fonts are those
+// that GB/T 9704-2012, the layout standard for official documents, prescribes.
 type docxRenderer struct {
 	body   strings.Builder
 	images []ooxml.File
@@ -25,12 +25,14 @@ type docxRenderer struct {
 // twips converts points to twentieths of a point, the length unit of WordprocessingML.
 func twips(points float64) int { return int(math.Round(points * 20)) }
 
-func wordPart(name, kind, element, content string) ooxml.File {
+// wordPart returns one XML file of the document's archive, with content inside the given root element. partType is the
+// file's type in the OOXML standard, such as "footer".
+func wordPart(name, partType, rootElement, content string) ooxml.File {
 	const namespaces = `xmlns:w="` + ooxml.Schemas + `wordprocessingml/2006/main" xmlns:r="` + ooxml.Relations + `"`
 	return ooxml.File{
 		Name:    name,
-		Kind:    kind,
-		Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", element, namespaces, content),
+		Kind:    partType,
+		Content: fmt.Sprintf("<w:%s %s>%s</w:%[1]s>", rootElement, namespaces, content),
 	}
 }
 
@@ -47,20 +49,24 @@ func writeDOCX(d *Document) ([]byte, error) {
 		wordPart("document.xml", "document.main", "document", "<w:body>"+w.body.String()+"</w:body>"),
 		wordPart("settings.xml", "settings", "settings", "<w:evenAndOddHeaders/>"),
 	}
-	marks := ""
-	mark := style{size: 14, leading: 18, hei: true, align: right, colour: red}
+	// The page header labels the document in red if it belongs to a drill or is a draft. The style's hei field selects
+	// the Hei (sans-serif) face.
+	headerText := ""
+	headerStyle := style{size: 14, leading: 18, hei: true, align: right, colour: red}
 	if d.Drill {
-		marks += drillMark
+		headerText += drillMark
 	}
 	if d.Draft {
-		marks += draftMark
+		headerText += draftMark
 	}
 	// Odd and even pages have their own header and footer, so that the page number is at the outer edge.
-	for i, outside := range []align{right, left} {
-		s := style{size: 14, leading: 18, align: outside}
+	for i, outerEdge := range []align{right, left} {
+		s := style{size: 14, leading: 18, align: outerEdge}
+		// The word processor replaces the placeholder "1" in the PAGE field with the page's number.
 		number := s.runXML("　— ") + `<w:fldSimple w:instr="PAGE">` + s.runXML("1") + "</w:fldSimple>" + s.runXML(" —　")
 		parts = append(parts,
-			wordPart(fmt.Sprintf("header%d.xml", i+1), "header", "hdr", mark.paragraphXML(mark.runXML(marks))),
+			wordPart(fmt.Sprintf("header%d.xml", i+1), "header",
+				"hdr", headerStyle.paragraphXML(headerStyle.runXML(headerText))),
 			wordPart(fmt.Sprintf("footer%d.xml", i+1), "footer", "ftr", s.paragraphXML(number)))
 	}
 	var out bytes.Buffer
@@ -94,7 +100,8 @@ func (r *docxRenderer) paragraph(text string, s style) {
 	r.body.WriteString(s.paragraphXML(s.runXML(text)))
 }
 
-// borders returns the border elements for the given sides. weight is in points; the format counts eighths of a point.
+// borders returns the border elements for the given sides. Colour 0 is black. weight is in points; the format counts
+// eighths of a point.
 func borders(colour uint32, weight float64, sides ...string) (out string) {
 	for _, side := range sides {
 		out += fmt.Sprintf(`<w:%s w:val="single" w:sz="%.0f" w:color="%06X"/>`, side, 8*weight, colour)
@@ -102,18 +109,22 @@ func borders(colour uint32, weight float64, sides ...string) (out string) {
 	return out
 }
 
-// thinParagraph is an empty paragraph of minimal height.
+// thinParagraph is the format of an empty paragraph of minimal height. Its %s takes additional paragraph properties,
+// such as a border.
 const thinParagraph = `<w:p><w:pPr>%s<w:spacing w:after="0" w:line="20" w:lineRule="exact"/></w:pPr></w:p>`
 
-func (r *docxRenderer) rule(colour uint32, weight float64) {
+// rule draws a horizontal line, as the bottom border of an empty paragraph.
+func (r *docxRenderer) horizontalRule(colour uint32, weight float64) {
 	fmt.Fprintf(&r.body, thinParagraph, "<w:pBdr>"+borders(colour, weight, "bottom")+"</w:pBdr>")
 }
 
+// grid writes g as a table.
 func (r *docxRenderer) grid(g *grid) {
 	frame := ""
+	// A boxed grid has a frame around every cell. Any other grid with a header row has a line above and below it.
 	if g.boxed {
 		frame = borders(0, 0.5, "top", "left", "bottom", "right", "insideH", "insideV")
-	} else if g.head != nil {
+	} else if g.headings != nil {
 		frame = borders(0, 1, "top", "bottom")
 	}
 	fmt.Fprintf(&r.body,
@@ -127,8 +138,8 @@ func (r *docxRenderer) grid(g *grid) {
 		fmt.Fprintf(&r.body, `<w:gridCol w:w="%d"/>`, twips(width))
 	}
 	r.body.WriteString("</w:tblGrid>")
-	if g.head != nil {
-		r.row(g, g.head, true)
+	if g.headings != nil {
+		r.row(g, g.headings, true)
 	}
 	for _, row := range g.rows {
 		r.row(g, row, false)
@@ -136,17 +147,18 @@ func (r *docxRenderer) grid(g *grid) {
 	fmt.Fprintf(&r.body, "</w:tbl>"+thinParagraph, "") // without a paragraph between them, adjacent tables would merge
 }
 
-func (r *docxRenderer) row(g *grid, cells []string, head bool) {
+// row writes one row of a grid. A header row is repeated on every page and has a line below it.
+func (r *docxRenderer) row(g *grid, cells []string, isHeader bool) {
 	r.body.WriteString("<w:tr>")
 	bottomBorder := ""
-	if head {
+	if isHeader {
 		r.body.WriteString("<w:trPr><w:tblHeader/></w:trPr>")
 		bottomBorder = "<w:tcBorders>" + borders(0, 0.5, "bottom") + "</w:tcBorders>"
 	}
 	for i, text := range cells {
 		fmt.Fprintf(&r.body, `<w:tc><w:tcPr><w:tcW w:w="%d" w:type="dxa"/>%s<w:vAlign w:val="center"/></w:tcPr>`,
 			twips(g.widths[i]), bottomBorder)
-		r.paragraph(text, g.style(i, head))
+		r.paragraph(text, g.style(i, isHeader))
 		r.body.WriteString("</w:tc>")
 	}
 	r.body.WriteString("</w:tr>")
@@ -154,6 +166,8 @@ func (r *docxRenderer) row(g *grid, cells []string, head bool) {
 
 // chart renders the bars as an image with their labels as text below, which looks the same in every word processor.
 func (r *docxRenderer) chart(c *Chart) {
+	// The arguments of this format are the size, the image's number, its file name, its description, and the namespace
+	// of images.
 	const drawing = `<w:r><w:drawing><wp:inline xmlns:wp="` + ooxml.Schemas +
 		`drawingml/2006/wordprocessingDrawing"><wp:extent %[1]s/>` +
 		`<wp:docPr id="%[2]d" name="%[3]s" descr="%[4]s"/><a:graphic xmlns:a="` + ooxml.Schemas +
@@ -161,7 +175,7 @@ func (r *docxRenderer) chart(c *Chart) {
 		`<a:graphicData uri="%[5]s"><p:pic xmlns:p="%[5]s"><p:nvPicPr><p:cNvPr id="0" name="%[3]s"/><p:cNvPicPr/></p:nvPicPr>` +
 		`<p:blipFill><a:blip r:embed="%[3]s"/><a:stretch><a:fillRect/></a:stretch></p:blipFill>` +
 		`<p:spPr><a:xfrm><a:off x="0" y="0"/><a:ext %[1]s/></a:xfrm><a:prstGeom prst="rect"/></p:spPr></p:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>`
-	const emusPerTwip = 635
+	const emusPerTwip = 635 // drawings are measured in English Metric Units
 	var file strings.Builder
 	r.err = errors.Join(r.err, png.Encode(&file, c.image()))
 	name := fmt.Sprintf("chart%d.png", len(r.images)+1)
@@ -171,12 +185,15 @@ func (r *docxRenderer) chart(c *Chart) {
 		ooxml.Schemas+"drawingml/2006/picture")
 	r.body.WriteString(style{spaceBefore: 8, keepWithNext: true}.paragraphXML(drawingXML))
 	peak, _ := c.peak()
+	// Below the image, print the first label, the highest bar (最高) and the last label. They are spread over one line,
+	// in 9-point type.
 	r.grid(spreadGrid([]string{c.Bars[0].Label, "最高 " + c.Bars[peak].String(), c.Bars[len(c.Bars)-1].Label}, 9))
 }
 
 // image draws the bars at three pixels per point, above a baseline of two pixels.
 func (c *Chart) image() image.Image {
-	const width, height = 1326, 3 * chartHeight
+	const width = 1326 // areaWidth at three pixels per point
+	const height = 3 * chartHeight
 	rgba := func(c uint32) color.Color {
 		return color.RGBA{R: uint8(c >> 16), G: uint8(c >> 8), B: uint8(c), A: 0xFF}
 	}
@@ -186,6 +203,7 @@ func (c *Chart) image() image.Image {
 	fill := func(r image.Rectangle, c uint32) {
 		draw.Draw(out, r, image.NewUniform(rgba(c)), image.Point{}, draw.Src)
 	}
+	// peak is the index of the highest bar, and top is the value that fills the image's height.
 	peak, top := c.peak()
 	for i, b := range c.Bars {
 		colour := uint32(grey)
@@ -194,9 +212,10 @@ func (c *Chart) image() image.Image {
 			colour = red
 		}
 		// A bar fills the middle six eighths of its slot.
-		fill(image.Rect((8*i+1)*width/eighths, height-int(height*float64(max(b.Value, 0))/top), (8*i+7)*width/eighths,
-			height),
-			colour)
+		leftEdge := (8*i + 1) * width / eighths
+		rightEdge := (8*i + 7) * width / eighths
+		barHeight := int(height * float64(max(b.Value, 0)) / top)
+		fill(image.Rect(leftEdge, height-barHeight, rightEdge, height), colour)
 	}
 	fill(image.Rect(0, height, width, height+2), 0)
 	return out

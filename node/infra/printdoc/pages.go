@@ -6,7 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area.
+// pdfRenderer lays out a document for a PDF. Coordinates are in points from the top left corner of the type area, the
+// part of the page inside the margins. In a style, leading is the line height, and hei selects the Chinese sans-serif
+// typeface Hei.
 type pdfRenderer struct {
 	doc   *Document
 	pages []*bytes.Buffer
@@ -26,20 +28,25 @@ func (p *pdfRenderer) newPage() {
 	// Move the origin to the top left corner of the type area.
 	p.draw("1 0 0 1 %.2f %.2f cm", areaLeft, pageHeight-areaTop)
 	if p.doc.Draft {
-		// Rotate the watermark. Q restores the coordinates.
+		// Draw the draft watermark diagonally. q saves the coordinate system, cm rotates and moves it, and Q restores
+		// it.
 		p.draw("q .8 .6 -.6 .8 60 -350 cm")
 		p.line(draftMark, 0, 0, 0, style{size: 150, leading: 150, hei: true, colour: 0xEDEDED})
 		p.draw("Q")
 	}
+	// A document from an exercise carries the word "drill" above the type area of every page.
 	if p.doc.Drill {
 		p.line(drillMark, 0, -40, areaWidth, style{size: 14, leading: 14, hei: true, align: right, colour: red})
 	}
 	// The page number is below the type area, at the right on odd pages and at the left on even ones.
-	number := style{size: 14, leading: 14}
+	numberStyle := style{size: 14, leading: 14}
 	if len(p.pages)%2 == 1 {
-		number.align = right
+		numberStyle.align = right
 	}
-	p.line(fmt.Sprintf("— %d —", len(p.pages)), 14, areaHeight+7*mm-7, areaWidth-28, number)
+	// It is inset by one character, and its middle is 7 mm below the type area.
+	inset := numberStyle.size
+	y := areaHeight + 7*mm - 7 // 7 points are half of the line's height
+	p.line(fmt.Sprintf("— %d —", len(p.pages)), inset, y, areaWidth-2*inset, numberStyle)
 }
 
 // remainingHeight returns the height left on the page. The small tolerance keeps a rounding error from moving the last
@@ -52,17 +59,20 @@ func (p *pdfRenderer) ensureSpace(height float64) {
 	}
 }
 
+// rgb converts 0xRRGGBB to PDF's three colour components, each from 0 to 1.
 func rgb(colour uint32) string {
 	return fmt.Sprintf("%.2f %.2f %.2f", float64(colour>>16)/255, float64(colour>>8&0xFF)/255, float64(colour&0xFF)/255)
 }
 
+// box fills a rectangle whose top left corner is at x and y.
 func (p *pdfRenderer) box(x, y, width, height float64, colour uint32) {
 	p.draw("%s rg %.2f %.2f %.2f %.2f re f", rgb(colour), x, -y-height, width, height)
 }
 
-// line draws text on one line, without wrapping.
+// line draws text on one line, without wrapping. x and y are the top left corner of a box of the given width, in which
+// the text is aligned.
 func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
-	spare, tracking := width-s.width(text), 0.0
+	spare, charSpacing := width-s.width(text), 0.0
 	switch s.align {
 	case centre:
 		x += spare / 2
@@ -70,22 +80,25 @@ func (p *pdfRenderer) line(text string, x, y, width float64, s style) {
 		x += spare
 	case justified:
 		if spare < 5*s.size { // do not stretch a line that is short because a long URL follows
-			tracking = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
+			charSpacing = spare / float64(max(utf8.RuneCountInString(text)-1, 1))
 		}
 	}
 	// Bold is simulated by also stroking the outline of the glyphs (text rendering mode 2).
-	weight := "0 Tr"
+	renderMode := "0 Tr"
 	if s.bold {
-		weight = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
+		renderMode = fmt.Sprintf("2 Tr 1 j %.2f w %s RG", s.size/32, rgb(s.colour))
 	}
+	// Place the baseline so that the characters are centred vertically in the line.
 	baseline := y + s.leading/2 + s.size*0.375
-	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), weight, tracking, x, -baseline,
+	// Between BT and ET, which enclose the text, rg sets the colour, Tc the character spacing, and Td the position.
+	p.draw("BT %s rg %s %.3f Tc %.2f %.2f Td %s ET", rgb(s.colour), renderMode, charSpacing, x, -baseline,
 		p.fonts.show(text, s))
 }
 
 func (p *pdfRenderer) paragraph(text string, s style) {
 	p.y += s.spaceBefore
 	if s.keepWithNext {
+		// Leave space for a few lines of the next paragraph.
 		p.ensureSpace(4 * s.leading)
 	}
 	lines := s.wrap(text, areaWidth)
@@ -96,30 +109,32 @@ func (p *pdfRenderer) paragraph(text string, s style) {
 		p.ensureSpace(s.leading)
 		p.line(line, s.indent, p.y, areaWidth-s.indent, s)
 		p.y = p.y + s.leading
+		// Only the first line is indented.
 		s.indent = 0
 	}
 }
 
-// rule draws a horizontal line across the type area, weight points thick. Colour 0 is black.
-func (p *pdfRenderer) rule(colour uint32, weight float64) {
-	p.box(0, p.y-weight/2, areaWidth, weight, colour)
+// horizontalRule draws a line across the type area, thickness points thick. Colour 0 is black.
+func (p *pdfRenderer) horizontalRule(colour uint32, thickness float64) {
+	p.box(0, p.y-thickness/2, areaWidth, thickness, colour)
 }
 
 func (p *pdfRenderer) grid(g *grid) {
 	const maxUnsplitLines = 8 // a row with more lines may be split across pages
-	leading := g.style(0, false).leading
+	// leading is the line height of a body cell.
+	leading := g.style(0, false /* isHeader */).leading
 	linesThatFit := func() int { return int((p.remainingHeight() - 2*padding) / leading) }
 	p.tableHeader(g)
 	for _, row := range g.rows {
-		cells, count := g.wrap(row, false)
-		for from := 0; from < count; {
-			if linesThatFit() < min(count-from, maxUnsplitLines) {
+		cells, lineCount := g.wrap(row, false /* isHeader */)
+		for from := 0; from < lineCount; {
+			if linesThatFit() < min(lineCount-from, maxUnsplitLines) {
 				p.tableFooter(g)
 				p.newPage()
 				p.tableHeader(g)
 			}
-			to := min(count, from+max(linesThatFit(), 1))
-			p.row(g, cells, from, to, false)
+			to := min(lineCount, from+max(linesThatFit(), 1))
+			p.row(g, cells, from, to, false /* isHeader */)
 			from = to
 		}
 	}
@@ -127,43 +142,48 @@ func (p *pdfRenderer) grid(g *grid) {
 }
 
 // wrap returns the lines of each cell of a row, and how many the longest has.
-func (g *grid) wrap(row []string, head bool) (cells [][]string, count int) {
+func (g *grid) wrap(row []string, isHeader bool) (cells [][]string, lineCount int) {
 	for i, text := range row {
-		cells = append(cells, g.style(i, head).wrap(text, g.widths[i]-2*padding))
-		count = max(count, len(cells[i]), 1)
+		cells = append(cells, g.style(i, isHeader).wrap(text, g.widths[i]-2*padding))
+		lineCount = max(lineCount, len(cells[i]), 1)
 	}
-	return cells, count
+	return cells, lineCount
 }
 
+// tableHeader draws a table's header row between a thick and a thin black rule. It does nothing for a grid without a
+// header.
 func (p *pdfRenderer) tableHeader(g *grid) {
-	if g.head != nil {
-		cells, count := g.wrap(g.head, true)
+	if g.headings != nil {
+		const black, thick, thin = 0, 1, 0.5
+		cells, lineCount := g.wrap(g.headings, true /* isHeader */)
 		p.ensureSpace(2 * textLine)
-		p.rule(0, 1)
-		p.row(g, cells, 0, count, true)
-		p.rule(0, 0.5)
+		p.horizontalRule(black, thick)
+		p.row(g, cells, 0, lineCount, true /* isHeader */)
+		p.horizontalRule(black, thin)
 	}
 }
 
+// tableFooter closes a table with a thick black rule. It does nothing for a grid without a header.
 func (p *pdfRenderer) tableFooter(g *grid) {
-	if g.head != nil {
-		p.rule(0, 1)
+	if g.headings != nil {
+		p.horizontalRule(0, 1)
 		p.y += padding
 	}
 }
 
 // row draws the lines in the range [from, to) of a row's cells.
-func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, head bool) {
+func (p *pdfRenderer) row(g *grid, cells [][]string, from, to int, isHeader bool) {
 	x := 0.0
-	height := float64(to-from)*g.style(0, head).leading + 2*padding
+	height := float64(to-from)*g.style(0, isHeader).leading + 2*padding
 	for i, lines := range cells {
-		s := g.style(i, head)
+		s := g.style(i, isHeader)
 		lines := lines[min(from, len(lines)):min(to, len(lines))]
 		y := p.y + (height-float64(len(lines))*s.leading)/2
 		for _, line := range lines {
 			p.line(line, x+padding, y, g.widths[i]-2*padding, s)
 			y += s.leading
 		}
+		// Stroke a thin black border around the cell.
 		if g.boxed {
 			p.draw("0 G .5 w %.2f %.2f %.2f %.2f re S", x, -p.y-height, g.widths[i], height)
 		}
@@ -178,15 +198,19 @@ const chartHeight = 72
 func (p *pdfRenderer) chart(c *Chart) {
 	labelStyle := style{size: 9, leading: 16, hei: true}
 	p.ensureSpace(chartHeight + 2*labelStyle.leading + textLine)
-	peak, top := c.peak()
-	step := areaWidth / float64(len(c.Bars))
+	// peak is the index of the highest bar, and fullScale is the value that is drawn at full height.
+	peak, fullScale := c.peak()
+	slotWidth := areaWidth / float64(len(c.Bars))
 	baseline := p.y + labelStyle.leading + chartHeight
 	label := func(text string, bar int, y float64) {
 		width := labelStyle.width(text)
-		p.line(text, max(0, min((float64(bar)+0.5)*step-width/2, areaWidth-width)), y, width, labelStyle)
+		// Centre the label on its bar, but keep it within the type area.
+		barCentre := (float64(bar) + 0.5) * slotWidth
+		x := max(0, min(barCentre-width/2, areaWidth-width))
+		p.line(text, x, y, width, labelStyle)
 	}
 	for i, b := range c.Bars {
-		height := chartHeight * float64(max(b.Value, 0)) / top
+		height := chartHeight * float64(max(b.Value, 0)) / fullScale
 		colour := uint32(grey)
 		if height == 0 {
 			continue
@@ -196,8 +220,9 @@ func (p *pdfRenderer) chart(c *Chart) {
 			label(b.String(), i, p.y)
 		}
 		// A bar fills the middle three quarters of its slot.
-		p.box((float64(i)+0.125)*step, baseline-height, 0.75*step, height, colour)
+		p.box((float64(i)+0.125)*slotWidth, baseline-height, 0.75*slotWidth, height, colour)
 	}
+	// Draw the axis as a thin black line.
 	p.box(0, baseline, areaWidth, 0.5, 0)
 	for _, i := range c.ticks() {
 		label(sanitize(c.Bars[i].Label), i, baseline)

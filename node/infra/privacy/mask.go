@@ -13,8 +13,8 @@ const placeholder = "***"
 
 func hide(dst, _ []byte) []byte { return append(dst, placeholder...) }
 
-// maskFor returns the transform that masks a kind. It leaves enough to distinguish a few people, but too little to
-// identify them.
+// maskFor returns the transform that masks a kind of personal data. The masked value still tells a few people apart,
+// but is too short to identify them.
 func maskFor(k Kind) Transform {
 	switch k {
 	case Phone:
@@ -35,22 +35,26 @@ func keepFirstChar(dst, value []byte) []byte {
 	return append(append(dst, value[:n]...), placeholder...)
 }
 
-// keepEnds masks all but some bytes at each end. If too few would be masked, it falls back to keepFirstChar.
-func keepEnds(before, after int) Transform {
+// keepEnds returns a transform that masks all but the first prefixLen and the last suffixLen bytes. If too few bytes
+// would be masked, it falls back to keepFirstChar.
+func keepEnds(prefixLen, suffixLen int) Transform {
 	return func(dst, value []byte) []byte {
-		// The masked part may be at most three bytes shorter than the visible part, as in an 11-digit phone number.
-		if len(value) < 2*(before+after)-3 {
+		// The masked part may be at most three bytes shorter than the visible part. An 11-digit phone number, with 7
+		// visible and 4 masked digits, just meets this limit.
+		visibleLen := prefixLen + suffixLen
+		maskedLen := len(value) - visibleLen
+		if maskedLen < visibleLen-3 {
 			return keepFirstChar(dst, value)
 		}
-		dst = append(dst, value[:before]...)
-		for range len(value) - before - after {
+		dst = append(dst, value[:prefixLen]...)
+		for range len(value) - prefixLen - suffixLen {
 			dst = append(dst, '*')
 		}
-		return append(dst, value[len(value)-after:]...)
+		return append(dst, value[len(value)-suffixLen:]...)
 	}
 }
 
-// parseList parses a list in the form that rows use, a JSON array of strings.
+// parseList parses a field value that holds a list. Stored event rows encode a list as a JSON array of strings.
 func parseList(text string) (list []string, ok bool) {
 	if !strings.HasPrefix(text, `["`) || !strings.HasSuffix(text, `"]`) {
 		return nil, false

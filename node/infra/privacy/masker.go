@@ -12,14 +12,15 @@ import (
 // Transform appends to dst the replacement for a sensitive value.
 type Transform func(dst, value []byte) []byte
 
-// Transforms holds the Transform for each kind and field. A nil Transform leaves a value unchanged.
+// Transforms holds the Transform for each kind of sensitive data, such as credentials, and for individual fields. A nil
+// Transform leaves a value unchanged. active is false if there is no Transform at all.
 type Transforms struct {
-	kinds     [numKinds]Transform
-	fields    map[event.Name]Transform // take precedence over kinds
-	drop      map[event.Name]bool      // fields that are omitted
-	dropKinds [numKinds]bool           // kinds whose fields are omitted
-	active    bool
-	forged    Transform // for input that imitates a sealed (encrypted) value
+	kinds              [numKinds]Transform
+	fields             map[event.Name]Transform // take precedence over kinds
+	drop               map[event.Name]bool      // fields that are omitted
+	dropKinds          [numKinds]bool           // kinds whose fields are omitted
+	active             bool
+	imitationTransform Transform // encrypts input that only looks like one of the store's ciphertexts
 }
 
 // forField returns the transform for a whole field.
@@ -40,7 +41,8 @@ func (t *Transforms) Drops(n event.Name) bool {
 	return t.dropKinds[kindOf(n)]
 }
 
-// DropsAny reports whether any field whose name has the given prefix is omitted.
+// DropsAny reports whether any field whose name has the given prefix is omitted. An event.Name is the number of a field
+// in the event dictionary, counted from 1.
 func (t *Transforms) DropsAny(prefix string) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
 		if strings.HasPrefix(n.String(), prefix) && t.Drops(n) {
@@ -50,11 +52,17 @@ func (t *Transforms) DropsAny(prefix string) bool {
 	return false
 }
 
-// DropsPlain reports whether the site's rules omit a field that the store holds unencrypted. The log line from which
-// that field was parsed must then be omitted too.
-func (t *Transforms) DropsPlain(s *Seals) bool {
+// DropsPlain reports whether t omits a field that the event store holds unencrypted. The original log line contains
+// that field's value, so the caller must then omit the line too.
+//
+// seals describes which fields the store encrypts, and may be nil. Fields whose kind is raw (credentials and excerpts
+// of content) are not considered.
+func (t *Transforms) DropsPlain(seals *Seals) bool {
 	for n := event.Name(1); int(n) < event.Names(); n++ {
-		if t.Drops(n) && !kindOf(n).isRaw() && (s == nil || !s.Sealed(n)) {
+		if !t.Drops(n) || kindOf(n).isRaw() {
+			continue
+		}
+		if storedEncrypted := seals != nil && seals.Sealed(n); !storedEncrypted {
 			return true
 		}
 	}
@@ -71,17 +79,18 @@ func (t *Transforms) Hidden() (list []Kind) {
 	return list
 }
 
-// Changes reports whether a whole field is changed or omitted.
+// Changes reports whether a Transform applies to the whole value of a field.
 func (t *Transforms) Changes(n event.Name) bool { return t != nil && t.active && t.forField(n) != nil }
 
-// knownValue locates, in Masker.text, a sensitive field's value (from:to) and its replacement (to:end).
+// knownValue is the value of one of the current event's sensitive fields. It is masked wherever else it occurs in the
+// event. In Masker.knownBytes, the value is at from:to and its replacement at to:end.
 type knownValue struct{ from, to, end int }
 
 // minValueChars is how many characters a value must have to be replaced in other texts.
 const minValueChars = 2
 
-// Each known value is searched for in each text. If an event has more than knownMax values, its texts longer than
-// overflowTextMin are replaced entirely instead.
+// Each known value is searched for in each text of the event, so their number is limited to knownMax. If an event has
+// more, its texts longer than overflowTextMin bytes are replaced entirely instead.
 const (
 	knownMax        = 128
 	overflowTextMin = 64
@@ -89,13 +98,13 @@ const (
 
 // Masker applies Transforms to the texts of one event at a time.
 type Masker struct {
-	transforms *Transforms
-	text       []byte       // the known values, each followed by its replacement
-	known      []knownValue // positions in text, longest value first
-	overflow   Transform    // transform of a value that did not fit into known
-	value      []byte
-	matches    []match
-	spans      []span
+	transforms        *Transforms
+	knownBytes        []byte       // the known values, each followed by its replacement
+	known             []knownValue // positions in knownBytes, longest value first
+	overflowTransform Transform    // set once a value has exceeded knownMax; replaces long texts
+	scratch           []byte
+	matches           []match
+	spans             []span
 }
 
 // span is a range of a text, with its replacement or the transform that computes it.
@@ -110,9 +119,9 @@ func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: tran
 
 // reset forgets the values of the previous event.
 func (m *Masker) reset() {
-	m.text = m.text[:0]
+	m.knownBytes = m.knownBytes[:0]
 	m.known = m.known[:0]
-	m.overflow = nil
+	m.overflowTransform = nil
 }
 
 // Start begins an event by collecting the values of its sensitive fields. Call it before passing the event's values to
@@ -127,14 +136,14 @@ func (m *Masker) Start(e *event.Event) {
 			transform = m.transformFor(f.Name(), e.NameOf(f))
 		}
 		if transform != nil {
-			m.value = e.AppendValue(m.value[:0], f)
-			m.addField(f.Name(), m.value, transform)
+			m.scratch = e.AppendValue(m.scratch[:0], f)
+			m.addField(f.Name(), m.scratch, transform)
 		}
 	}
 }
 
-// transformFor returns the transform for a field's value. A field that is not in the event dictionary counts as a
-// credential if it is named like one.
+// transformFor returns the transform for a field's value. A custom field is one that is not in the event dictionary, so
+// that n.Known is false. It counts as a credential if it is named like one.
 func (m *Masker) transformFor(n event.Name, name string) Transform {
 	if !n.Known() && isSecretField(name) {
 		return m.transforms.kinds[Credential]
@@ -144,96 +153,109 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 
 // addField records a sensitive field's value. All fields must be added before the first call of Text.
 func (m *Masker) addField(n event.Name, value []byte, transform Transform) {
-	if len(value) == 0 || !n.Known() && !mayBeSecret(value) {
+	if len(value) == 0 {
+		return
+	}
+	// A custom field is sensitive only because of its name, so skip values that cannot be secrets.
+	if !n.Known() && !mayBeSecret(value) {
 		return
 	}
 	m.addKnownValue(value, transform)
 	if bytes.ContainsAny(value, "\"\\") { // also the escaped form, as it appears in a raw JSON line
-		m.addKnownValue(bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`)), []byte(`"`),
-			[]byte(`\"`)), transform)
+		escaped := bytes.ReplaceAll(value, []byte(`\`), []byte(`\\`))
+		escaped = bytes.ReplaceAll(escaped, []byte(`"`), []byte(`\"`))
+		m.addKnownValue(escaped, transform)
 	}
 }
 
 func (m *Masker) addKnownValue(value []byte, transform Transform) {
 	for _, k := range m.known {
-		if bytes.Equal(m.text[k.from:k.to], value) {
+		if bytes.Equal(m.knownBytes[k.from:k.to], value) {
 			return
 		}
 	}
 	if len(m.known) == knownMax {
-		m.overflow = transform
+		m.overflowTransform = transform
 		return
 	}
-	k := knownValue{from: len(m.text)}
-	m.text = append(m.text, value...)
-	k.to = len(m.text)
-	m.text = transform(m.text, value)
-	k.end = len(m.text)
-	at, _ := slices.BinarySearchFunc(m.known, k, func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) })
+	k := knownValue{from: len(m.knownBytes)}
+	m.knownBytes = append(m.knownBytes, value...)
+	k.to = len(m.knownBytes)
+	m.knownBytes = transform(m.knownBytes, value)
+	k.end = len(m.knownBytes)
+	longestFirst := func(a, b knownValue) int { return (b.to - b.from) - (a.to - a.from) }
+	at, _ := slices.BinarySearchFunc(m.known, k, longestFirst)
 	m.known = slices.Insert(m.known, at, k)
 }
 
-// Text appends to dst a field's value with its sensitive parts replaced.
-func (m *Masker) Text(dst []byte, n event.Name, value []byte) []byte {
-	if transform := m.transforms.forField(n); transform != nil && len(value) > 0 {
-		return transform(dst, value)
+// Text appends to dst the text of field n, with its sensitive parts replaced. A sensitive field is transformed as a
+// whole. In any other field, Text replaces the event's known values, and the sensitive data that it finds by pattern.
+func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
+	if transform := m.transforms.forField(n); transform != nil && len(text) > 0 {
+		return transform(dst, text)
 	}
-	if m.overflow != nil && len(value) > overflowTextMin {
-		return m.overflow(dst, value)
+	if m.overflowTransform != nil && len(text) > overflowTextMin {
+		return m.overflowTransform(dst, text)
 	}
 	m.spans = m.spans[:0]
 	for _, k := range m.known {
-		if utf8.RuneCount(m.text[k.from:k.to]) >= minValueChars {
-			m.findValue(value, m.text[k.from:k.to], m.text[k.to:k.end])
+		if utf8.RuneCount(m.knownBytes[k.from:k.to]) >= minValueChars {
+			m.findValue(text, m.knownBytes[k.from:k.to], m.knownBytes[k.to:k.end])
 		}
 	}
-	m.matches = findMatches(m.matches[:0], value)
+	m.matches = findMatches(m.matches[:0], text)
 	for _, found := range m.matches {
 		transform := m.transforms.kinds[found.kind]
+		// A match without a kind is input that looks like one of the store's ciphertexts. It is encrypted too, so that
+		// decryption restores it instead of mistaking it for ciphertext.
 		if found.kind == None {
-			transform = m.transforms.forged
+			transform = m.transforms.imitationTransform
 		}
 		if transform != nil {
-			m.addSpan(span{found.from, found.to, nil, transform})
+			m.addSpan(span{from: found.from, to: found.to, transform: transform})
 		}
 	}
 	at := 0
 	for _, s := range m.spans {
-		dst = append(dst, value[at:s.from]...)
+		dst = append(dst, text[at:s.from]...)
 		if s.transform != nil {
-			dst = s.transform(dst, value[s.from:s.to])
+			dst = s.transform(dst, text[s.from:s.to])
 		} else {
 			dst = append(dst, s.replacement...)
 		}
 		at = s.to
 	}
-	return append(dst, value[at:]...)
+	return append(dst, text[at:]...)
 }
 
 // addSpan inserts a span in order, unless it overlaps an earlier one.
 func (m *Masker) addSpan(s span) {
 	at, _ := slices.BinarySearchFunc(m.spans, s.from, func(s span, from int) int { return s.from - from })
-	if at > 0 && m.spans[at-1].to > s.from || at < len(m.spans) && m.spans[at].from < s.to {
+	overlapsPrevious := at > 0 && m.spans[at-1].to > s.from
+	overlapsNext := at < len(m.spans) && m.spans[at].from < s.to
+	if overlapsPrevious || overlapsNext {
 		return
 	}
 	m.spans = slices.Insert(m.spans, at, s)
 }
 
-// findValue adds a span for each occurrence of value as a whole word, so "root" does not match in "rootkit". In scripts
-// without spaces, such as Chinese, every occurrence matches.
-func (m *Masker) findValue(text, value, replacement []byte) {
-	for from := 0; ; {
-		i := bytes.Index(text[from:], value)
+// findValue adds a span for each occurrence of knownText in text as a whole word, so "root" does not match in
+// "rootkit". In scripts without spaces, such as Chinese, every occurrence matches.
+func (m *Masker) findValue(text, knownText, replacement []byte) {
+	from := 0
+	for {
+		i := bytes.Index(text[from:], knownText)
 		if i < 0 {
 			return
 		}
-		begin, end := from+i, from+i+len(value)
-		if begin > 0 && isSameWord(text[begin-1], value[0]) ||
-			end < len(text) && isSameWord(value[len(value)-1], text[end]) {
+		begin, end := from+i, from+i+len(knownText)
+		beginsInsideWord := begin > 0 && isSameWord(text[begin-1], knownText[0])
+		endsInsideWord := end < len(text) && isSameWord(knownText[len(knownText)-1], text[end])
+		if beginsInsideWord || endsInsideWord {
 			from = begin + 1
 			continue
 		}
-		m.addSpan(span{begin, end, replacement, nil})
+		m.addSpan(span{from: begin, to: end, replacement: replacement})
 		from = end
 	}
 }
@@ -257,7 +279,7 @@ func (m *Masker) Event(e *event.Event) {
 	for i := 0; i < len(fields); {
 		name, end := fields[i].Name(), e.End(i)
 		fieldChange := change{name: name}
-		same := true
+		unchanged := true
 		for j := i; j < end; j++ {
 			old := e.Raw(&fields[j])
 			// Format a non-text value as text if it has a transform or is in a custom field.
@@ -268,21 +290,22 @@ func (m *Masker) Event(e *event.Event) {
 				break
 			}
 			replaced := m.Text(nil, name, old)
-			same = same && bytes.Equal(old, replaced)
+			unchanged = unchanged && bytes.Equal(old, replaced)
 			fieldChange.values = append(fieldChange.values, string(replaced))
 		}
-		if !same || m.transforms.Drops(name) {
+		if !unchanged || m.transforms.Drops(name) {
 			changes = append(changes, fieldChange)
 		}
 		i = end
 	}
 	for _, ch := range changes {
 		e.Remove(ch.name)
-		switch {
-		case m.transforms.Drops(ch.name):
-		case len(ch.values) == 1:
+		if m.transforms.Drops(ch.name) {
+			continue
+		}
+		if len(ch.values) == 1 {
 			e.Str(ch.name, ch.values[0])
-		default:
+		} else {
 			e.Strs(ch.name, ch.values)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// Destination is a destination of data that leaves the site.
+// Destination is one of the ways in which data leaves the site.
 type Destination uint8
 
 // The destinations.
@@ -48,7 +48,8 @@ var actionNames = [...]string{"keep", "mask", "hide", "seal"}
 
 // Rule is one line of the rules.
 type Rule struct {
-	Kind  Kind // None = the rule applies to Field
+	// Kind is the kind of personal data, such as phone numbers. If it is None, the rule applies to Field instead.
+	Kind  Kind
 	Field event.Name
 	How   Action
 	// Where is true for each destination to which the rule applies.
@@ -73,6 +74,9 @@ account    keep
 
 // rulesMax bounds the rules of a site.
 const rulesMax = 10_000
+
+// newestKey is the key number that selects the site's newest key.
+const newestKey = 0
 
 // Parse reads rules, one per line: a kind or field, an action, and optional destinations (all by default). An error
 // names the file, line and column.
@@ -105,18 +109,18 @@ func Parse(file, text string) (Rules, error) {
 		if len(words) == 1 {
 			return nil, errorAt(words[0], "say what becomes of %s: %s", words[0], strings.Join(actionNames[:], ", "))
 		}
-		how := slices.Index(actionNames[:], words[1])
-		if how < 0 {
+		action := slices.Index(actionNames[:], words[1])
+		if action < 0 {
 			return nil, errorAt(words[1], "%q: want %s", words[1], strings.Join(actionNames[:], ", "))
 		}
-		r.How = Action(how)
+		r.How = Action(action)
 		for _, word := range words[2:] {
-			w, ok := ParseDestination(word)
+			dest, ok := ParseDestination(word)
 			if !ok {
 				return nil, errorAt(word, "%q: want %s, or nothing for all of them", word,
 					strings.Join(destinationNames[:], ", "))
 			}
-			r.Where[w] = true
+			r.Where[dest] = true
 		}
 		if len(words) == 2 {
 			r.Where = [numDestinations]bool{true, true, true}
@@ -129,24 +133,27 @@ func Parse(file, text string) (Rules, error) {
 	return out, nil
 }
 
-// OverriddenBy returns r followed by nearer, the rules of a site that is nearer in the tree. If nearer protects a kind,
-// no rule in r can expose a field of that kind.
-func (r Rules) OverriddenBy(nearer Rules) Rules {
-	var nearerAction [numKinds][numDestinations]Action
-	for _, n := range nearer {
-		for w, applies := range n.Where {
-			if applies && n.Kind != None {
-				nearerAction[n.Kind][w] = n.How
+// OverriddenBy returns r followed by overrides, so that the rules of overrides win. r holds the defaults or the rules
+// of sites higher in the tree. overrides holds the rules of this site or of a site closer to it. If overrides protects
+// a kind, no rule in r can expose a field of that kind.
+func (r Rules) OverriddenBy(overrides Rules) Rules {
+	// Record the overriding action for each kind and destination. Without a rule it stays Keep, the zero value.
+	var overrideAction [numKinds][numDestinations]Action
+	for _, override := range overrides {
+		for dest, applies := range override.Where {
+			if applies && override.Kind != None {
+				overrideAction[override.Kind][dest] = override.How
 			}
 		}
 	}
-	all := slices.Concat(r, nearer)
-	for i, far := range r {
-		for w := range numDestinations {
-			// A field rule would take precedence over the nearer site's rule for its kind, so it is disabled unless it
-			// hides the field.
-			if far.Kind == None && far.How != Hide && nearerAction[kindOf(far.Field)][w] != Keep {
-				all[i].Where[w] = false
+	all := slices.Concat(r, overrides)
+	for i, base := range r {
+		for dest := range numDestinations {
+			// A field rule in r would take precedence over an override that protects the field's kind. The field rule
+			// is therefore disabled, unless it hides the field.
+			isFieldRule := base.Kind == None
+			if isFieldRule && base.How != Hide && overrideAction[kindOf(base.Field)][dest] != Keep {
+				all[i].Where[dest] = false
 			}
 		}
 	}
@@ -155,7 +162,7 @@ func (r Rules) OverriddenBy(nearer Rules) Rules {
 
 // Transforms compiles the rules for one destination. seals encrypts with the site's own keys; if it is nil, values that
 // would be encrypted are hidden instead.
-func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
+func (r Rules) Transforms(dest Destination, seals *Seals) *Transforms {
 	out := &Transforms{fields: map[event.Name]Transform{}, drop: map[event.Name]bool{}}
 	transformFor := func(h Action, k Kind) Transform {
 		switch h {
@@ -167,29 +174,34 @@ func (r Rules) Transforms(where Destination, seals *Seals) *Transforms {
 			if seals == nil {
 				return hide
 			}
-			return seals.transformForKey(0)(k)
+			sealForKind := seals.transformForKey(newestKey)
+			return sealForKind(k)
 		}
-		return nil
+		return nil // Keep needs no transform
 	}
 	for _, rule := range r {
 		switch {
-		case !rule.Where[where]:
+		case !rule.Where[dest]:
+			continue
 		case rule.Kind != None:
-			out.kinds[rule.Kind], out.dropKinds[rule.Kind] = transformFor(rule.How, rule.Kind), rule.How == Hide
+			out.kinds[rule.Kind] = transformFor(rule.How, rule.Kind)
+			out.dropKinds[rule.Kind] = rule.How == Hide
 		default:
 			out.fields[rule.Field] = transformFor(rule.How, kindOf(rule.Field))
 			out.drop[rule.Field] = rule.How == Hide
 		}
 	}
-	// an alert's attacker and victim fields repeat these addresses
+	// An alert's attacker and victim fields repeat the source and destination addresses, so a rule for either address
+	// applies to them too.
 	for _, address := range [...]event.Name{event.SourceIP, event.DestinationIP} {
 		for _, role := range [...]event.Name{event.AlertAttacker, event.AlertVictim} {
-			if transformFor := out.fields[address]; transformFor != nil && !out.drop[role] {
-				out.fields[role] = transformFor
+			if transform := out.fields[address]; transform != nil && !out.drop[role] {
+				out.fields[role] = transform
 				out.drop[role] = out.drop[address]
 			}
 		}
 	}
+	// The result is active if it changes any field or kind.
 	for _, f := range out.fields {
 		out.active = out.active || f != nil
 	}

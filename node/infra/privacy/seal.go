@@ -21,28 +21,33 @@ func lowerBase32() *base32.Encoding {
 	return base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 }
 
-// Seals encrypts values deterministically, so that equal values have equal ciphertexts.
+// Seals encrypts and decrypts sensitive values for the event store. Encryption is deterministic, so that equal values
+// have equal ciphertexts and can be searched for. A Kind is a category of sensitive data, such as phone numbers, and
+// only the configured kinds are encrypted.
 type Seals struct {
-	sealer   *gmcrypto.Sealer
-	kinds    [numKinds]bool
-	encoding *base32.Encoding
-	noRaw    bool // see WithoutRaw
+	sealer      *gmcrypto.Sealer
+	sealedKinds [numKinds]bool
+	encoding    *base32.Encoding
+	hideRaw     bool // see WithoutRaw
 }
 
 // NewSeals returns Seals that encrypt the given kinds with a site's data key.
-func NewSeals(s *gmcrypto.Sealer, which []Kind) *Seals {
+func NewSeals(s *gmcrypto.Sealer, kinds []Kind) *Seals {
 	out := &Seals{sealer: s, encoding: lowerBase32()}
-	for _, k := range which {
-		out.kinds[k] = true
+	for _, k := range kinds {
+		out.sealedKinds[k] = true
 	}
 	return out
 }
 
-// Sealed reports whether the store encrypts a field as a whole.
-func (s *Seals) Sealed(n event.Name) bool { return s.kinds[kindOf(n)] }
+// Sealed reports whether the event store encrypts the whole value of field n.
+func (s *Seals) Sealed(n event.Name) bool { return s.sealedKinds[kindOf(n)] }
 
-// The first byte of the encrypted plaintext is the value's access class. So a password cannot be decrypted or guessed
-// as if it were a name, whichever field it appears in.
+// These are the access classes. classRaw is for passwords and excerpts of transferred content, which only users with
+// the right to see raw data may read. classPersonal is for all other kinds.
+//
+// The class is prepended to a value before it is encrypted. Whichever field a password appears in, a user who may only
+// see names can therefore neither decrypt it nor confirm a guess of it.
 const (
 	classPersonal byte = iota
 	classRaw
@@ -55,26 +60,29 @@ func accessClass(k Kind) byte {
 	return classPersonal
 }
 
-// transformForKey returns, for each kind, the transform that encrypts with one of the site's keys. Key number 0 means
-// the newest.
+// transformForKey returns a function that gives the encrypting transform for a kind. The transform uses the site's key
+// with the given number. Keys are numbered from 1, and the constant newestKey selects the latest.
 func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 	return func(k Kind) Transform {
 		return func(dst, value []byte) []byte {
 			sealed := append([]byte{accessClass(k)}, value...)
-			if keyNumber == 0 {
+			if keyNumber == newestKey {
 				sealed = s.sealer.SealDeterministic(nil, sealed)
 			} else {
 				sealed = s.sealer.SealDeterministicWithKey(keyNumber, nil, sealed)
 			}
-			return append(s.encoding.AppendEncode(append(dst, sealedPrefix...), sealed), sealedSuffix...)
+			dst = append(dst, sealedPrefix...)
+			dst = s.encoding.AppendEncode(dst, sealed)
+			return append(dst, sealedSuffix...)
 		}
 	}
 }
 
-// transforms returns Transforms that apply seal to every encrypted kind.
+// transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that merely imitates a
+// sealed value, so that Open later returns that input as it was. Such input belongs to no kind, hence None.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
-	out := &Transforms{active: true, forged: seal(None)}
-	for k, sealed := range s.kinds {
+	out := &Transforms{active: true, imitationTransform: seal(None)}
+	for k, sealed := range s.sealedKinds {
 		if sealed {
 			out.kinds[k] = seal(Kind(k))
 		}
@@ -85,16 +93,20 @@ func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 // SealText encrypts the sensitive values that it finds in text by pattern, so that the text can be stored where others
 // may read it.
 func (s *Seals) SealText(text []byte) []byte {
-	return NewMasker(s.transforms(s.transformForKey(0))).Text(nil, 0, text)
+	const noField event.Name = 0
+	masker := NewMasker(s.transforms(s.transformForKey(newestKey)))
+	return masker.Text(nil, noField, text)
 }
 
-// Limits of a Sealing's cache. An organisation has a few thousand names.
+// These constants limit the cache of a Sealing. The cache is sized for the few thousand personal and account names of
+// an organisation.
 const (
 	maxCacheEntries     = 4096
 	maxCachedValueBytes = 64
 )
 
-// Sealing encrypts the sensitive values of events for the store. It is not safe for concurrent use.
+// Sealing applies a Seals to the sensitive values of whole events, and caches the ciphertexts by access class. It is
+// not safe for concurrent use.
 type Sealing struct {
 	*Masker
 	seals    *Seals
@@ -109,14 +121,14 @@ func (s *Seals) Sealing() *Sealing {
 	return out
 }
 
-// cachedTransform returns the encrypting transform for k with a cache of short values, because the same few thousand
-// recur.
+// cachedTransform returns the encrypting transform for k. The transform caches the ciphertexts of short values, because
+// the same few thousand values recur.
 func (s *Sealing) cachedTransform(k Kind) Transform {
-	seal := s.seals.transformForKey(0)(k)
+	seal := s.seals.transformForKey(newestKey)(k)
 	cache := s.cache[accessClass(k)]
 	return func(dst, value []byte) []byte {
-		if done, ok := cache[string(value)]; ok {
-			return append(dst, done...)
+		if ciphertext, ok := cache[string(value)]; ok {
+			return append(dst, ciphertext...)
 		}
 		at := len(dst)
 		dst = seal(dst, value)
@@ -144,7 +156,7 @@ func (s *Sealing) Start(e *event.Event) {
 // WithoutRaw returns Seals for a user who may not see raw data. Its Open hides passwords and excerpts.
 func (s *Seals) WithoutRaw() *Seals {
 	out := *s
-	out.noRaw = true
+	out.hideRaw = true
 	return &out
 }
 
@@ -168,24 +180,27 @@ func (s *Seals) Open(text string) string {
 		if err == nil {
 			value, err = s.sealer.OpenDeterministic(nil, sealed)
 		}
+		consumed := end + len(sealedSuffix)
+		// The first byte of a decrypted value is its access class.
 		switch {
 		case err != nil || len(value) == 0:
-			// This is not a value of ours. Copy the prefix, and set end so that the scan resumes right after it.
-			end = len(sealedPrefix) - len(sealedSuffix)
+			// This site did not seal the value. Copy only the prefix, and resume the scan right after it.
+			consumed = len(sealedPrefix)
 			out.WriteString(sealedPrefix)
-		case value[0] == classRaw && s.noRaw:
+		case value[0] == classRaw && s.hideRaw:
 			out.WriteString(placeholder)
 		default:
 			out.Write(value[1:])
 		}
-		text = text[end+len(sealedSuffix):]
+		text = text[consumed:]
 		at = strings.Index(text, sealedPrefix)
 	}
 	out.WriteString(text)
 	return out.String()
 }
 
-// OpenValue is like Open for a value of a row, in which lists are JSON. The result for a list is valid JSON again.
+// OpenValue is like Open, for a field value in a search result. Such a value may be a JSON list, in which case the
+// result is a valid JSON list too.
 func (s *Seals) OpenValue(text string) string {
 	if !strings.Contains(text, sealedPrefix) {
 		return text
@@ -214,12 +229,13 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 	}
 	seals := *e.Seals
 	for _, k := range e.ForbiddenKinds {
-		seals.kinds[k] = false
+		seals.sealedKinds[k] = false
 	}
 	n, known := event.Lookup(name)
-	// Only text is encrypted, and never the event's header fields or the engine's own.
-	if typ, _ := n.Type(); typ != event.TypeText ||
-		!known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_")) {
+	// Only text is encrypted. The event's header fields ("event.") and the storage engine's own fields ("_") never are.
+	typ, _ := n.Type()
+	isHeaderOrEngineField := !known && (strings.HasPrefix(name, "event.") || strings.HasPrefix(name, "_"))
+	if typ != event.TypeText || isHeaderOrEngineField {
 		return nil
 	}
 	fieldKinds := []Kind{kindOf(n)}
@@ -232,13 +248,18 @@ func (e SearchExpander) Forms(name, text string) (list []string) {
 		}
 	}
 	for keyNumber := seals.sealer.Keys(); keyNumber > 0; keyNumber-- {
+		transformForKind := seals.transformForKey(keyNumber)
+		// The text may have been encrypted as a whole.
 		for _, k := range fieldKinds {
-			if seals.kinds[k] {
-				add(seals.transformForKey(keyNumber)(k)(nil, []byte(text)))
+			if seals.sealedKinds[k] {
+				encrypt := transformForKind(k)
+				add(encrypt(nil, []byte(text)))
 			}
 		}
+		// If the field is not encrypted as a whole, parts of the text may still have been encrypted, such as a phone
+		// number.
 		if !seals.Sealed(n) {
-			masker := NewMasker(seals.transforms(seals.transformForKey(keyNumber)))
+			masker := NewMasker(seals.transforms(transformForKind))
 			add(masker.Text(nil, n, []byte(text)))
 		}
 	}

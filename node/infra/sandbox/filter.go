@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// offsets in seccomp_data; all supported architectures are little-endian
+// These are offsets in the kernel's seccomp_data, in which each argument takes 8 bytes. All supported architectures are
+// little-endian, so loading 32 bits at an argument's offset gives its lower half.
 const offsetSyscall, offsetArch, offsetArg0 = 0, 4, 16
 
 func load(offset uint32) unix.SockFilter {
@@ -40,20 +41,23 @@ func filterPrologue() (code []unix.SockFilter, allow, deny unix.SockFilter) {
 
 func installFilter(code []unix.SockFilter) error {
 	program := unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	if thread, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
-		uintptr(unsafe.Pointer(&program))); thread != 0 {
+	// TSYNC applies the filter to all threads. On failure the call returns -1, or the ID of a thread that did not get
+	// it.
+	result, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_TSYNC,
+		uintptr(unsafe.Pointer(&program)))
+	if result != 0 {
 		return fmt.Errorf("restrict system calls: %w", errno)
 	}
 	return nil
 }
 
-// denyListFilter is the seccomp filter of Command, for programs with unknown needs. It denies the usual attack surface
-// of the kernel, and the calls that no namespace isolates.
+// denyListFilter returns the seccomp filter that Command installs for external programs, whose needs are unknown. It
+// denies the system calls that are commonly used to attack the kernel, and those that no namespace isolates.
 func denyListFilter() []unix.SockFilter {
 	const x32 = 1 << 30 // the x32 ABI has the same calls under other numbers
 	code, allow, deny := filterPrologue()
 	for _, n := range []uint32{
-		// a filter cannot read clone3's flags; libraries fall back on clone
+		// clone3 is denied because a filter cannot read its flags. Libraries then fall back on clone.
 		unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_CLONE3,
 		unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY, unix.SYS_SYSLOG,
 		unix.SYS_BPF, unix.SYS_PERF_EVENT_OPEN, unix.SYS_USERFAULTFD, unix.SYS_IO_URING_SETUP,
@@ -63,12 +67,20 @@ func denyListFilter() []unix.SockFilter {
 	return append(code,
 		// Deny x32 calls, and clone if it creates a user namespace.
 		jumpIf(unix.BPF_JSET, x32, 0, 1), deny,
-		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
-		deny, allow,
-		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace.
-		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6), load(offsetArg0),
-		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0), jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
-		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0), jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0), deny,
+		jumpIf(unix.BPF_JEQ, unix.SYS_CLONE, 0, 4), // any other system call skips the next four instructions
+		load(offsetArg0),
+		jumpIf(unix.BPF_JSET, unix.CLONE_NEWUSER, 0, 1),
+		deny,
+		allow,
+		// Allow sockets of four families only. AF_VSOCK, for example, reaches the hypervisor from any namespace. A call
+		// other than socket jumps to the final allow, and so does a socket call with one of the four families.
+		jumpIf(unix.BPF_JEQ, unix.SYS_SOCKET, 0, 6),
+		load(offsetArg0),
+		jumpIf(unix.BPF_JEQ, unix.AF_UNIX, 4, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_INET, 3, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_INET6, 2, 0),
+		jumpIf(unix.BPF_JEQ, unix.AF_NETLINK, 1, 0),
+		deny,
 		allow,
 	)
 }
@@ -100,8 +112,11 @@ func allowListFilter() []unix.SockFilter {
 		jumpIf(unix.BPF_JEQ, unix.SYS_TGKILL, 0, 4), load(offsetArg0), jumpIf(unix.BPF_JEQ, uint32(os.Getpid()), 0, 1),
 		allow, deny,
 		// Allow fcntl only for flags and duplicates, by its second argument. F_SETOWN could signal other processes.
-		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), load(offsetArg0+8),
-		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0), jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), allow,
+		jumpIf(unix.BPF_JEQ, unix.SYS_FCNTL, 0, 4), // any other system call jumps to the final deny
+		load(offsetArg0+8),
+		jumpIf(unix.BPF_JEQ, unix.F_DUPFD_CLOEXEC, 1, 0),
+		jumpIf(unix.BPF_JGT, unix.F_SETFL, 1, 0), // the commands up to F_SETFL only duplicate or handle flags
+		allow,
 		deny,
 	)
 }

@@ -14,11 +14,11 @@ import (
 	"strings"
 )
 
-// Limits on the parts of a workbook.
+// Limits on the parts of a workbook. A part is an XML file in the ZIP archive.
 const (
-	bytesMax         = 32 << 20 // uncompressed
+	partBytesMax     = 32 << 20 // uncompressed
 	columnsMax       = 128
-	depthMax         = 32
+	xmlDepthMax      = 32
 	tokenBytesMax    = 256 << 10
 	maxSharedStrings = 1 << 20
 )
@@ -37,8 +37,12 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	book := workbook{files: files}
 	sharedStringsPart := ""
 	sheets := map[string]bool{}
+	// The workbook's relationships name the files of its sheets and of its shared strings. There cannot be more sheets
+	// than files.
 	err := book.walk("_rels/workbook.xml.rels", func(e, _ *element) error {
-		switch kind, target := path.Base(e.attr("Type")), strings.TrimPrefix(e.attr("Target"), "/xl/"); {
+		kind := path.Base(e.attr("Type"))
+		target := strings.TrimPrefix(e.attr("Target"), "/xl/")
+		switch {
 		case kind == "worksheet" && len(sheets) < len(files.File):
 			sheets[target] = true
 		case kind == "sharedStrings":
@@ -46,6 +50,7 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 		}
 		return nil
 	})
+	// An error does not stop the remaining parts from being read. The first error is returned.
 	err = cmp.Or(err, book.readSharedStrings(sharedStringsPart))
 	for _, sheet := range slices.Sorted(maps.Keys(sheets)) {
 		err = cmp.Or(err, book.readRows(sheet, row))
@@ -53,8 +58,8 @@ func EachRow(files *zip.Reader, row func(cells []string) error) error {
 	return err
 }
 
-// element is a complete XML element with its value: the text of its v or t children, including those in runs, but not
-// of formulas or phonetic guides.
+// element is a complete XML element with its value. The value is the text of its "v" (value) or "t" (text) children,
+// including those inside runs of formatted text. It excludes formulas and phonetic guides.
 type element struct {
 	xml.StartElement
 	value []byte
@@ -71,8 +76,8 @@ func (e *element) attr(name string) string {
 	return ""
 }
 
-// walk calls onElementEnd for each element of a part (an XML file in the archive) as the element ends, and retains
-// none. An empty name means a part without elements.
+// walk calls onElementEnd for each element of the named part as the element ends. It does not keep the elements in
+// memory. If name is empty, walk does nothing.
 func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error) error {
 	if name == "" {
 		return nil
@@ -81,8 +86,8 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 	if i < 0 {
 		return errFormat
 	}
-	if w.files.File[i].UncompressedSize64 > bytesMax { // package zip enforces the declared size
-		return fmt.Errorf("unpacked it has more than %d MiB: split it", bytesMax>>20)
+	if w.files.File[i].UncompressedSize64 > partBytesMax { // package zip enforces the declared size
+		return fmt.Errorf("unpacked it has more than %d MiB: split it", partBytesMax>>20)
 	}
 	file, err := w.files.File[i].Open()
 	if err != nil {
@@ -91,15 +96,17 @@ func (w *workbook) walk(name string, onElementEnd func(e, parent *element) error
 	defer func() { _ = file.Close() }() // read-only
 	limited := &io.LimitedReader{R: file}
 	in := xml.NewDecoder(limited)
+	// The stack holds the open elements. It starts with an empty element, which is the parent of the root.
 	stack := []element{{}}
 	for {
 		// Reset the read limit for each token.
 		limited.N = tokenBytesMax
 		token, err := in.Token()
 		e := &stack[len(stack)-1]
+		tokenTooLong := limited.N == 0
+		valueTooLong := len(e.value) > tokenBytesMax
 		switch {
-		case limited.N == 0 || len(stack) > depthMax || len(e.value) > tokenBytesMax ||
-			len(w.sharedStrings) > maxSharedStrings:
+		case tokenTooLong, valueTooLong, len(stack) > xmlDepthMax, len(w.sharedStrings) > maxSharedStrings:
 			return fmt.Errorf("%.60q is too large for a table", name)
 		case errors.Is(err, io.EOF):
 			return nil
@@ -164,6 +171,7 @@ func (w *workbook) readRows(part string, add func(cells []string) error) error {
 
 // columnOf returns the 1-based column of a cell reference, such as 28 for AB7, or fallback if it names none.
 func columnOf(reference string, fallback int) (n int) {
+	// The letters are a number in base 26. Reading at most four of them keeps n from overflowing.
 	for i := 0; i < min(len(reference), 4) && 'A' <= reference[i] && reference[i] <= 'Z'; i++ {
 		n = 26*n + int(reference[i]-'A') + 1
 	}

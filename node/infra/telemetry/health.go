@@ -69,8 +69,8 @@ func (h *Health) Add(name string, c Check) {
 	slices.SortStableFunc(h.checks, func(a, b *registeredCheck) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// SetBlindSpots registers the function that lists the blind spots shown on the health page. They do not affect the
-// page's status.
+// SetBlindSpots registers the function that lists the blind spots, which are the reasons why the node may miss attacks.
+// They are shown on the health page, but do not affect its status.
 func (h *Health) SetBlindSpots(list func(context.Context) any) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -110,6 +110,7 @@ type Report struct {
 // Report runs all checks concurrently and returns when all have finished or the timeout has passed. Concurrent callers
 // share one run, so that a check that is busy for another caller is not reported as stuck.
 func (h *Health) Report(ctx context.Context) Report {
+	// All reports share the empty key. The run is detached from ctx, because other callers may be waiting for it.
 	shared, _, _ := h.inFlight.Do("", func() (any, error) { return h.report(context.WithoutCancel(ctx)), nil })
 	r, _ := shared.(Report)
 	r.Findings = slices.Clone(r.Findings)
@@ -121,11 +122,11 @@ func (h *Health) report(ctx context.Context) Report {
 	defer cancel()
 	h.mu.Lock()
 	checks := append([]*registeredCheck(nil), h.checks...)
-	answers := make([]chan Finding, len(checks))
+	results := make([]chan Finding, len(checks))
 	for i, c := range checks {
-		answers[i] = make(chan Finding, 1)
+		results[i] = make(chan Finding, 1)
 		if c.busy {
-			answers[i] <- Finding{c.name, Failing, "the previous check has not returned"}
+			results[i] <- Finding{c.name, Failing, "the previous check has not returned"}
 			continue
 		}
 		c.busy = true
@@ -134,7 +135,7 @@ func (h *Health) report(ctx context.Context) Report {
 			h.mu.Lock()
 			c.busy = false
 			h.mu.Unlock()
-			answers[i] <- f
+			results[i] <- f
 		}()
 	}
 	h.mu.Unlock()
@@ -142,10 +143,10 @@ func (h *Health) report(ctx context.Context) Report {
 	for i, c := range checks {
 		f := Finding{c.name, Failing, fmt.Sprintf("no answer in %s", h.timeout)}
 		select {
-		case f = <-answers[i]:
+		case f = <-results[i]:
 		case <-ctx.Done():
 			select { // prefer an answer that has already arrived
-			case f = <-answers[i]:
+			case f = <-results[i]:
 			default:
 			}
 		}

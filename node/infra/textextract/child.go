@@ -45,7 +45,7 @@ type childResult struct {
 // childErrors lists the errors that the child can report, which are sent as their text.
 func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
 
-func (r childResult) knownError() error {
+func (r childResult) faultError() error {
 	for _, known := range childErrors() {
 		if r.Fault == known.Error() {
 			return known
@@ -72,12 +72,15 @@ func childErrorText(err error) string {
 	return errDamaged.Error()
 }
 
-// runInChild runs a job in a sandboxed copy of this program, and passes its results to each until each returns an
-// error.
-func runInChild(ctx context.Context, job string, data []byte, each func(childResult) error) error {
-	running, stop := context.WithCancel(ctx)
+// runInChild runs a job in a sandboxed copy of this program, and calls onResult for every result. It stops at the first
+// error that onResult returns.
+//
+// It returns ErrNoTool if the child cannot be started or sandboxed. A child that fails later is assumed to have
+// exceeded its memory or time limit.
+func runInChild(ctx context.Context, job string, data []byte, onResult func(childResult) error) error {
+	childCtx, stop := context.WithCancel(ctx)
 	defer stop()
-	cmd := sandbox.SelfCommand(running, childArg, job)
+	cmd := sandbox.SelfCommand(childCtx, childArg, job)
 	cmd.Stdin = bytes.NewReader(data)
 	out, err := cmd.StdoutPipe()
 	if err == nil {
@@ -86,23 +89,23 @@ func runInChild(ctx context.Context, job string, data []byte, each func(childRes
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
-	answers := json.NewDecoder(out)
+	messages := json.NewDecoder(out)
 	// The first, empty message confirms that the child is sandboxed.
-	if answers.Decode(&childResult{}) != nil {
+	if messages.Decode(&childResult{}) != nil {
 		err = ErrNoTool
 	}
 	for err == nil {
 		var result childResult
-		if answers.Decode(&result) != nil {
+		if messages.Decode(&result) != nil {
 			break
 		}
-		err = each(result)
+		err = onResult(result)
 	}
 	if err != nil {
 		stop()
 	}
 	if cmd.Wait() != nil && err == nil {
-		err = errExhausted
+		err = errResourceLimit
 	}
 	return cmp.Or(context.Cause(ctx), err)
 }
@@ -152,8 +155,9 @@ func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	})
 }
 
-// unpack calls member for each file in a compound file, 7z or RAR archive, or for the content of an xz or zstd stream.
-func unpack(data []byte, member func(name string, r io.Reader, err error)) error {
+// unpack calls onMember for each file in a compound file (the container of older Office documents), a 7z archive or a
+// RAR archive. For an xz or zstd stream, it calls onMember once, with an empty name.
+func unpack(data []byte, onMember func(name string, r io.Reader, err error)) error {
 	const dictionaryMax = 256 << 20
 	in := bytes.NewReader(data)
 	switch {
@@ -165,7 +169,7 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		// The first entry is the root storage.
 		for _, f := range c.File[1:] {
 			if !f.FileInfo().IsDir() {
-				member(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
+				onMember(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
 			}
 		}
 	case hasPrefix(data, "7z"):
@@ -173,50 +177,56 @@ func unpack(data []byte, member func(name string, r io.Reader, err error)) error
 		if err != nil {
 			return err
 		}
-		// Look for the ID of the AES coder in the 7z header. The header is at the end of the file, at 32 plus the
-		// 64-bit offset that is stored at byte 12. If the header is compressed, the library detects the encryption
-		// itself.
+		// Look for the ID of the AES coder in the 7z header. If the header is compressed, the library detects the
+		// encryption itself.
+		//
+		// The header is at the end of the file. Its offset, counted from byte 32, is stored as a 64-bit number at byte
+		// 12. Only the low 32 bits are read here, so the high 32 bits, at byte 16, must be zero.
 		const aes = "\x24\x06\xf1\x07\x01"
 		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
 		for _, f := range z.File {
 			r, err := f.Open()
 			if encrypted {
-				member(f.Name, nil, ErrEncrypted)
+				onMember(f.Name, nil, ErrEncrypted)
 			} else {
-				member(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
+				onMember(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
 			}
 			if err == nil {
 				_ = r.Close() // opened read-only
 			}
 		}
 	case hasPrefix(data, "Rar!"):
-		return unpackRAR(in, dictionaryMax, member)
+		return unpackRAR(in, dictionaryMax, onMember)
 	case hasPrefix(data, "\xfd7zXZ"):
 		r, err := xz.NewReader(in)
-		member("", r, err)
+		onMember("", r, err)
 	default:
 		r, err := zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(dictionaryMax))
-		member("", r, err)
+		onMember("", r, err)
 	}
 	return nil
 }
 
-func unpackRAR(in *bytes.Reader, dictionaryMax int64, member func(string, io.Reader, error)) error {
+func unpackRAR(in *bytes.Reader, dictionaryMax int64, onMember func(string, io.Reader, error)) error {
 	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
-	for members := 0; err == nil; members++ {
-		var h *rardecode.FileHeader
-		h, err = r.Next()
-		if err == nil {
-			member(h.Name, r, nil)
-		} else if errors.Is(err, io.EOF) && members > 0 {
+	if err != nil {
+		return err
+	}
+	for members := 0; ; members++ {
+		h, err := r.Next()
+		// An archive that ends before its first member is an error.
+		if errors.Is(err, io.EOF) && members > 0 {
 			return nil
 		}
+		if err != nil {
+			return err
+		}
+		onMember(h.Name, r, nil)
 	}
-	return err
 }
 
 // crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but
-// uncompressed member would otherwise look like an ordinary binary file.
+// uncompressed member would otherwise look like an ordinary binary file. If want is zero, nothing is verified.
 type crcReader struct {
 	io.Reader
 	want, sum uint32

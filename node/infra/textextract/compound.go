@@ -18,30 +18,36 @@ import (
 type storage map[string][]byte
 
 // readCompound reads an OLE compound file, the container of DOC, XLS, PPT and the WPS formats. Each embedded object is
-// a separate storage.
+// a separate storage. depth is the number of archives or documents that enclose the file.
+//
+// The container is unpacked in a sandboxed child process, which passes back each stream together with any error in
+// reading it. trimStart removes white space and a byte order mark before the file's signature.
 func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
 	storages := map[string]storage{".": {}}
 	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
 		dir := path.Dir(stream.Name)
-		firstErr = cmp.Or(firstErr, stream.knownError())
+		firstErr = cmp.Or(firstErr, stream.faultError())
 		if storages[dir] == nil {
 			storages[dir] = storage{}
 		}
 		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
-		// charge deducts bytes from the budget for unpacked data, and fails when that is exhausted.
+		// charge deducts bytes from the budget for unpacked data, and fails when the budget is exhausted. memberCost is
+		// the fixed overhead charged for a file in an archive; a stream is charged a sixteenth of it.
 		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
 	})
 	firstErr = cmp.Or(firstErr, err)
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
 		known, err := e.readStorage(ctx, storages[dir], depth)
+		// An embedded OLE object has a CompObj stream, which names its class.
 		_, hasCompObj := storages[dir]["compobj"]
 		// Unknown content is an error in the root storage, and in an object that is embedded in a Word (ObjectPool) or
 		// Excel (MBD) file.
-		if embedded := strings.HasPrefix(dir, "ObjectPool/") ||
-			strings.HasPrefix(dir, "MBD"); !known && (dir == "." || embedded && hasCompObj) {
+		isRoot := dir == "."
+		isEmbeddedObject := hasCompObj && (strings.HasPrefix(dir, "ObjectPool/") || strings.HasPrefix(dir, "MBD"))
+		if !known && (isRoot || isEmbeddedObject) {
 			err = ErrFormat
 		}
-		if dir != "." {
+		if !isRoot {
 			err = memberError(dir, err)
 		}
 		firstErr = cmp.Or(firstErr, err)
@@ -78,41 +84,47 @@ func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (kno
 	return true, err
 }
 
-// unwrapNativeFile extracts a file that was embedded in a document. The stream holds its name, its path, a temporary
-// path and the content. The last two are length-prefixed.
+// unwrapNativeFile extracts a file that was embedded in a document. The stream begins with a 4-byte size and a 2-byte
+// marker with the value 2. The file's name and path follow, each ending with a zero byte. After 4 more bytes come a
+// temporary path and the content, each prefixed with its 4-byte length.
 func unwrapNativeFile(stream []byte) (name string, file []byte) {
 	fields := bytes.SplitN(sliceFrom(stream, 6), []byte{0}, 3)
 	if len(fields) == 3 && u16(stream, 4) == 2 {
-		at := 8 + u32(fields[2], 4)
-		if file, complete := sliceAt(fields[2], at+4, u32(fields[2], at)); complete {
+		rest := fields[2]
+		tempPathLength := u32(rest, 4)
+		contentLengthAt := 8 + tempPathLength
+		if file, complete := sliceAt(rest, contentLengthAt+4, u32(rest, contentLengthAt)); complete {
 			return string(fields[0]), file
 		}
 	}
-	return "object.doc", sliceFrom(stream, 4) // so that unknown content is reported
+	return "object.doc", sliceFrom(stream, 4) // unknown layout: the .doc name makes unrecognized content an error
 }
 
-// readPPT reads the text atoms of a presentation ([MS-PPT] 2.3.1). Containers hold their records inline, so it steps
-// into them.
+// readPPT reads the text records and embedded objects of a presentation ([MS-PPT] 2.3.1). A container is a record whose
+// body consists of further records, which are read too.
 func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
-	const container, wideText, narrowText, object = 0xf, 0x0fa0, 0x0fa8, 0x1011
+	const container, wideText, narrowText, embeddedObject = 0xf, 0x0fa0, 0x0fa8, 0x1011
 	var text textBuilder
 	// Each record has an 8-byte header: version and instance (2 bytes), type (2) and length (4). Version 0xf marks a
 	// container.
 	for at := 0; at+8 <= len(stream); at += 8 {
-		if u16(stream, at)&container == container {
-			continue
+		const versionMask = 0xf
+		if u16(stream, at)&versionMask == container {
+			continue // skip only the header, so that the container's first record comes next
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
-		switch kind := u16(stream, at+2); {
+		kind := u16(stream, at+2)
+		instance := u16(stream, at) >> 4
+		switch {
 		case !complete:
 			firstErr = errDamaged
 		case kind == wideText, kind == narrowText:
 			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
 		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
-		case kind == object && u16(stream, at)>>4 == 1:
+		case kind == embeddedObject && instance == 1:
 			firstErr = cmp.Or(firstErr,
 				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
-		case kind == object:
+		case kind == embeddedObject:
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "", bytes.NewReader(body), depth))
 		}
 		at += len(body)
@@ -136,6 +148,19 @@ func decodeOfficeText(data []byte, wide bool) string {
 // metafileMin is the size from which a vector image may hold a table rather than an icon.
 const metafileMin = 4 << 10
 
+// imageRecordKind identifies the format of an image record by the low byte of its type, and by its instance without the
+// lowest bit.
+type imageRecordKind struct{ recordType, instance int }
+
+var (
+	// readableImageKinds are JPEG, PNG and TIFF.
+	readableImageKinds = []imageRecordKind{
+		{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4},
+	}
+	// unsupportedImageKinds are EMF, WMF, PICT and DIB. They are reported as unsupported if they are large.
+	unsupportedImageKinds = []imageRecordKind{{0x1a, 0x3d4}, {0x1b, 0x216}, {0x1c, 0x542}, {0x1f, 0x7a8}}
+)
+
 // readDrawings reads the images in a stream. It searches for their headers ([MS-ODRAW] 2.2.23), because the surrounding
 // structures differ between formats.
 func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int) (firstErr error) {
@@ -146,25 +171,25 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		}
 		body, complete := sliceAt(stream, at+8, u32(stream, at+4))
 		instance := u16(stream, at) >> 4
-		data := sliceFrom(body, 16+16*(instance&1)) // after one or two hashes
-		// kind is the low byte of the record type and the instance. The first list is JPEG, PNG and TIFF, which are
-		// read. The second is EMF, WMF, PICT and DIB, which are reported as unsupported if they are large.
-		switch kind := [2]int{int(stream[at+2]), instance &^ 1}; {
+		// The body begins with a 16-byte hash, or with two if the lowest bit of the instance is set.
+		data := sliceFrom(body, 16+16*(instance&1))
+		kind := imageRecordKind{recordType: int(stream[at+2]), instance: instance &^ 1}
+		switch {
 		case !complete:
-			continue
-		case slices.Contains([][2]int{
-			{0x1d, 0x46a}, {0x1d, 0x6e2}, {0x2a, 0x46a}, {0x2a, 0x6e2}, {0x1e, 0x6e0}, {0x29, 0x6e4},
-		}, kind):
+			continue // not a valid record, so search on from the next byte
+		case slices.Contains(readableImageKinds, kind):
+			// A one-byte tag precedes the image. The same placeholder name is used for all of these formats.
 			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
-		case slices.Contains([][2]int{{0x1a, 0x3d4}, {0x1b, 0x216}, {0x1c, 0x542}, {0x1f, 0x7a8}}, kind):
+		case slices.Contains(unsupportedImageKinds, kind):
+			// The image may be compressed, so also consider the size that its header declares.
 			if max(u32(data, 0), len(data)) >= metafileMin {
 				firstErr = cmp.Or(firstErr, errUnsupportedImage)
 			}
 		default:
-			continue
+			continue // not an image record, so search on from the next byte
 		}
 		// Skip the 8-byte header and the body. The loop adds the last byte.
 		at += 7 + len(body)
 	}
-	return cmp.Or(firstErr, e.charge(ctx, 0))
+	return cmp.Or(firstErr, e.charge(ctx, 0)) // charging nothing checks that budget and time remain
 }

@@ -16,7 +16,7 @@ type format int
 const (
 	unknown     format = iota
 	nonDocument        // a program, a font, sound or video
-	unsupported
+	unreadable         // may hold text, but this package cannot extract it
 	encrypted
 	plainText
 	utf16Text
@@ -25,8 +25,8 @@ const (
 	mailFile
 	rtfFile
 	pdfFile
-	compoundFile
-	bareWorkbook
+	oleCompoundFile
+	bareExcelStream
 	imageFile
 	zipFile
 	tarFile
@@ -54,6 +54,7 @@ func sliceFrom(data []byte, at int) []byte {
 const compoundMagic = "\xd0\xcf\x11\xe0"
 
 var (
+	// mailHeader matches any number of header lines, followed by a MIME-Version or Received header.
 	mailHeader = regexp.MustCompile(`(?i)\A(?:[a-z-]+:.*\n(?:[ \t].*\n)*)*(?:mime-version: *1|received: from )`)
 	pdfHeader  = regexp.MustCompile(`(?m)^\s*%PDF-\d\.\d\s`)
 )
@@ -74,27 +75,32 @@ func formatOf(head []byte) format {
 	case hasPrefix(head, "Rar!\x1a", "7z\xbc\xaf", "\xfd7zXZ", "\x28\xb5\x2f\xfd"):
 		return otherArchive
 	case hasPrefix(text, compoundMagic):
-		return compoundFile
-	// An Excel stream that is not inside a compound file.
+		return oleCompoundFile
+	// An Excel stream that is not inside an OLE compound file, the container of the older Office formats.
 	case hasPrefix(head, "\x09\x08\x08\x00", "\x09\x08\x10\x00"):
-		return bareWorkbook
+		return bareExcelStream
+	// A PDF header may also follow other data within the first 1024 bytes.
 	case hasPrefix(text, "%PDF-"),
 		containsAny(head, "%PDF-") && pdfHeader.Match(head[:min(len(head), 1024)]) && containsAny(head, " 0 obj"):
 		return pdfFile
 	case hasPrefix(text, `{\rtf`):
 		return rtfFile
+	// PNG, JPEG, TIFF, GIF, BMP and WebP.
 	case hasPrefix(head, "\x89PNG", "\xff\xd8\xff", "II*\x00", "MM\x00*", "GIF87a", "GIF89a"),
 		hasPrefix(head, "BM") && isBinary(head),
 		hasPrefix(head, "RIFF") && hasPrefix(sliceFrom(head, 8), "WEBP"):
 		return imageFile
 	case hasPrefix(head, "Salted__", "age-encryption.org/", "-----BEGIN PGP MESSAGE", "LUKS\xba\xbe"):
 		return encrypted
-	// Databases, mailboxes, archives and images that may hold personal data but cannot be read.
+	// Formats that may hold personal data, but whose text this package cannot extract: SQLite, PostgreSQL dumps,
+	// Access, Outlook PST, Parquet, CAB, split ZIP, LZ4, compress, WMF, JPEG 2000, JBIG2, DjVu, EMF, HEIF and AVIF.
 	case hasPrefix(head, "SQLite format", "PGDMP", "\x00\x01\x00\x00Standard ", "!BDN", "PAR1", "MSCF\x00",
 		"PK\x07\x08", "\x04\x22\x4d\x18", "\x1f\x9d", "\xd7\xcd\xc6\x9a",
-		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"), hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
+		"\x00\x00\x00\x0cjP  ", "\x97JB2", "AT&TFORM"),
+		hasPrefix(sliceFrom(head, 40), " EMF") && head[0] == 1,
 		hasPrefix(sliceFrom(head, 4), "ftyphei", "ftypmif1", "ftypavif"):
-		return unsupported
+		return unreadable
+	// These are byte order marks.
 	case hasPrefix(head, "\xff\xfe", "\xfe\xff"):
 		return utf16Text
 	case !isBinary(head):
@@ -104,16 +110,17 @@ func formatOf(head []byte) format {
 		"wOF", "OTTO", "ttcf", "\x00\x01\x00\x00", "\x00\x00\x01\x00"),
 		hasPrefix(sliceFrom(head, 4), "ftyp"):
 		return nonDocument
-		// More sound and video formats, and also CAD, Office's second copy of a photo, and git packs. A "G" every 188
-		// bytes is an MPEG transport stream.
+		// More sound and video formats, and also CAD drawings, JPEG XR (in which Office stores a second copy of a
+		// photo) and git packs. A "G" every 188 bytes is an MPEG transport stream.
 	case hasPrefix(head, "\xff\xfb", "\xff\xf3", "\xff\xf1", "\x00\x00\x01\xba", ".RMF", "CWS", "#!AMR", "AC10",
 		"II\xbc", "PACK\x00"),
 		hasPrefix(head, "G") && hasPrefix(sliceFrom(head, 188), "G") && hasPrefix(sliceFrom(head, 376), "G"):
 		return nonDocument
 	case isUTF16(head):
 		return utf16Text
+	// Compressed or encrypted data may hold anything, so it is reported as unreadable instead of unknown.
 	case isRandom(head):
-		return unsupported
+		return unreadable
 	}
 	return unknown
 }
@@ -131,6 +138,7 @@ func textFormat(text []byte) format {
 	return plainText
 }
 
+// trimStart removes leading white space and a UTF-8 byte order mark.
 func trimStart(data []byte) []byte {
 	return bytes.TrimLeft(bytes.TrimPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("\ufeff")), " \t\r\n")
 }
@@ -143,18 +151,20 @@ func isBinary(head []byte) bool {
 	head = head[:min(len(head), 512)]
 	controls := 0
 	for _, c := range head {
-		if c >= 2 && c < 8 || c >= 14 && c < 26 {
+		// Count the control characters that text does not use. Tabs, line breaks and escape are outside these ranges.
+		if (2 <= c && c < 8) || (14 <= c && c < 26) {
 			controls++
 		}
 	}
-	return bytes.IndexByte(head, 0) >= 0 || controls*32 > len(head)
+	manyControls := controls*32 > len(head) // more than one byte in 32
+	return bytes.IndexByte(head, 0) >= 0 || manyControls
 }
 
 // isRandom reports whether head looks compressed or encrypted in an unknown format, such as a later volume of an
 // archive. Such a file could contain anything.
 func isRandom(head []byte) bool {
 	var counts [256]int
-	equalPairs := 0 // pairs of equal bytes: one in 256 for random data
+	equalPairs := 0 // number of pairs of positions with equal bytes; in random data, one pair in 256 is equal
 	for _, c := range head {
 		equalPairs += counts[c]
 		counts[c]++
@@ -171,13 +181,15 @@ func isUTF16(head []byte) bool {
 		switch c := u16(head, i); {
 		case c >= ' ' && c < 0x7f, c == '\t', c == '\r', c == '\n':
 			ascii++
-		// Chinese characters, punctuation and full-width forms count as neither.
+		// Chinese characters, punctuation and full-width forms are acceptable, so they are counted in neither ascii nor
+		// other.
 		case c >= 0x4e00 && c < 0xa000, c>>8 == 0x30, c>>8 == 0x20, c>>8 == 0xff:
 		default:
 			other++
 		}
 	}
-	// Require at least 11 ASCII characters, and allow 2 % of other characters.
+	// Require at least 11 ASCII characters, and allow 2 % of other characters. Each character has two bytes, so that is
+	// 1 % of len(head).
 	return ascii >= 11 && other*100 <= len(head)
 }
 

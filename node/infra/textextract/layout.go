@@ -18,8 +18,10 @@ type word struct {
 }
 
 func (w *word) height() float64 { return w.bottom - w.top }
-func (w *word) middle() float64 { return (w.top + w.bottom) / 2 }
-func (w *word) centre() float64 { return (w.left + w.right) / 2 }
+
+// centreY and centreX return the vertical and the horizontal centre of the word.
+func (w *word) centreY() float64 { return (w.top + w.bottom) / 2 }
+func (w *word) centreX() float64 { return (w.left + w.right) / 2 }
 
 // pageText assembles the positioned words of a PDF, OFD or scanned page into lines, and joins numbers that wrap within
 // a cell or at the end of a line. misread counts the words that look like an identity card number but fail its check
@@ -36,7 +38,7 @@ func pageText(words []word) (text string, misread int) {
 		for i, w := range line {
 			if i > 0 {
 				out = append(out, ' ')
-			} else if head := trailingDigits(string(out[max(0, len(out)-20):max(0, len(out)-1)])); head != "" {
+			} else if head := digitsBeforeNewline(out); head != "" {
 				// If an identity card number wraps in running text, remove the line break.
 				if more := leadingDigits(w.text); more != "" && personal.IsIdentity([]byte(head+more)) {
 					out = out[:len(out)-1]
@@ -54,13 +56,20 @@ func pageText(words []word) (text string, misread int) {
 	return string(out), misread
 }
 
+// digitsBeforeNewline returns up to 19 digits that precede the newline at the end of text.
+func digitsBeforeNewline(text []byte) string {
+	const digitsMax = 19
+	end := max(0, len(text)-1)
+	return trailingDigits(string(text[max(0, end-digitsMax):end]))
+}
+
 // resemblesIdentity reports whether s has about 18 digits, with a birth date where an identity card number has one.
 func resemblesIdentity(s string) bool {
 	if len(s) < 17 || len(s) > 20 || len(leadingDigits(s)) < 14 {
 		return false
 	}
-	return s[6:10] >= "1900" && s[6:10] < "2040" && s[10:12] >= "01" && s[10:12] <= "12" && s[12:14] >= "01" &&
-		s[12:14] <= "31"
+	year, month, day := s[6:10], s[10:12], s[12:14]
+	return "1900" <= year && year < "2040" && "01" <= month && month <= "12" && "01" <= day && day <= "31"
 }
 
 // linesOf sorts words into lines, and merges adjacent ones, because some programs position every character separately.
@@ -68,15 +77,18 @@ func linesOf(words []word) (lines [][]*word) {
 	sorted := make([]*word, 0, len(words))
 	for i := range words {
 		if w := &words[i]; strings.TrimSpace(w.text) != "" && w.height() > 0 {
+			// Convert full-width characters to ASCII. "×" is taken as the X that may end an identity card number.
 			w.text = strings.ReplaceAll(width.Fold.String(w.text), "×", "X")
 			sorted = append(sorted, w)
 		}
 	}
-	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.middle(), b.middle()) })
+	slices.SortStableFunc(sorted, func(a, b *word) int { return cmp.Compare(a.centreY(), b.centreY()) })
 	for len(sorted) > 0 {
+		// A word joins the line if its vertical distance from the line's first word is less than 35 % of a word's
+		// height.
 		n := 1
 		for n < len(sorted) &&
-			sorted[n].middle()-sorted[0].middle() < 0.35*min(sorted[0].height(), sorted[n].height()) {
+			sorted[n].centreY()-sorted[0].centreY() < 0.35*min(sorted[0].height(), sorted[n].height()) {
 			n++
 		}
 		lines = append(lines, mergeTouching(sorted[:n:n]))
@@ -92,9 +104,10 @@ func mergeTouching(line []*word) (merged []*word) {
 	for _, w := range line {
 		if n := len(merged); n > 0 && len(merged[n-1].text) < wordMax {
 			last := merged[n-1]
+			gap := (w.left - last.right) / w.height()
+			touching := -0.4 < gap && gap < 0.15
 			// A complete number may overflow its cell, and must not be merged with its neighbour.
-			if gap := (w.left - last.right) / w.height(); gap < 0.15 && gap > -0.4 && !isIdentityNumber(last.text) &&
-				!isPersonalNumber(w.text) {
+			if touching && !isIdentityNumber(last.text) && !isPersonalNumber(w.text) {
 				last.text = last.text + w.text
 				last.right = w.right
 				continue
@@ -109,17 +122,21 @@ func mergeTouching(line []*word) (merged []*word) {
 // shorter forms may be prefixes of longer ones.
 func isIdentityNumber(text string) bool { return personal.IsIdentity([]byte(text)) }
 
-// wrappedNumber is a number whose parts are stacked on several lines.
+// wrappedNumber is a number that wraps within a table cell, so that its parts are stacked on several lines. The
+// variables named wraps hold lists of these.
 type wrappedNumber struct {
 	parts       []*word
-	first, last int // line indexes
+	first, last int // indexes of the lines that hold the first and the last part
 	number      string
 }
 
-// wordBelow returns the word that continues a cell, and its line. Lines of other columns may come between them.
+// wordBelow returns the word directly below w that continues w's table cell, and the index of its line. line is the
+// index of w's own line. Lines of other columns may come between the two. If no word is close enough, it returns nil
+// and 0.
 func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	const linesBetween = 6
 	for i := line + 1; i < min(len(lines), line+linesBetween); i++ {
+		// Find the first word of this line that overlaps w horizontally.
 		j := sort.Search(len(lines[i]), func(j int) bool { return lines[i][j].right > w.left })
 		if j == len(lines[i]) || lines[i][j].left >= w.right {
 			continue
@@ -132,21 +149,24 @@ func wordBelow(lines [][]*word, w *word, line int) (*word, int) {
 	return nil, 0
 }
 
-// findWraps returns the stacks of digits that have the form of a personal number, such as an identity card, phone or
-// bank card number.
+// findWraps returns the wrapped numbers of a page. It joins the digits of words that are stacked vertically, and keeps
+// the result if it has the form of a personal number, such as an identity card, phone or bank card number.
 func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 	used := map[*word]bool{}
 	for i, line := range lines {
-		for _, w := range line {
-			number := trailingDigits(w.text)
-			if len(number) < 3 || used[w] || personal.IsIdentity([]byte(number)) {
+		for _, top := range line {
+			number := trailingDigits(top.text)
+			if len(number) < 3 || used[top] || personal.IsIdentity([]byte(number)) {
 				continue
 			}
-			var best wrappedNumber
-			// all lines but the last fill the cell; not required of an identity card number, which may be broken by
-			// hand
+			var longest wrappedNumber
+			// linesFillCell records whether the parts have the lengths of text that wraps in a cell. No part may be
+			// much longer than the first, and only the last may be much shorter. A valid identity card number need not
+			// meet this condition, because it may have been broken by hand.
 			linesFillCell := true
-			for next, lastLine, parts := w, i, []*word{w}; len(parts) < wrapLinesMax; {
+			next, lastLine := top, i
+			parts := []*word{top}
+			for len(parts) < wrapLinesMax {
 				next, lastLine = wordBelow(lines, next, lastLine)
 				if next == nil || used[next] || leadingDigits(next.text) == "" {
 					break
@@ -154,23 +174,27 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 				nextDigits := leadingDigits(next.text)
 				number = number + nextDigits
 				parts = append(parts, next)
-				linesFillCell = linesFillCell && len(nextDigits) <= len(w.text)+1
-				// Remember the longest stack so far that is a valid identity card number, or that fills its cell and is
-				// another personal number or resembles an identity card number.
-				if linesFillCell && (isPersonalNumber(number) || len(number)%2 == 0 && resemblesIdentity(number)) ||
-					isIdentityNumber(number) {
-					best = wrappedNumber{slices.Clone(parts), i, lastLine, number}
+				linesFillCell = linesFillCell && len(nextDigits) <= len(top.text)+1
+				// Remember the longest stack so far that is plausible. A valid identity card number is always
+				// plausible. If the parts fill their cell, any other personal number is plausible too. So is a number
+				// that resembles an identity card number and has 18 or 20 digits, because OCR may have misread it.
+				maybeMisreadIdentity := len(number)%2 == 0 && resemblesIdentity(number)
+				plausibleWrap := linesFillCell && (isPersonalNumber(number) || maybeMisreadIdentity)
+				if plausibleWrap || isIdentityNumber(number) {
+					longest = wrappedNumber{parts: slices.Clone(parts), first: i, last: lastLine, number: number}
 				}
-				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(w.text))-1
+				// If this part is much shorter than the first, it must be the last one. This check therefore affects
+				// only the next iterations.
+				linesFillCell = linesFillCell && len(nextDigits) >= len(trailingDigits(top.text))-1
 				// The number cannot continue below a word that has more than digits.
 				if nextDigits != next.text {
 					break
 				}
 			}
-			if best.number != "" {
-				wraps = append(wraps, best)
+			if longest.number != "" {
+				wraps = append(wraps, longest)
 			}
-			for _, p := range best.parts {
+			for _, p := range longest.parts {
 				used[p] = true
 			}
 		}
@@ -179,22 +203,21 @@ func findWraps(lines [][]*word) (wraps []wrappedNumber) {
 }
 
 // keepLikely removes accidental matches: two amounts, one above the other, can look like a phone or bank card number.
-// Such numbers are kept only if most digits of their column join in the same way. An identity card number is always
-// kept, because its birth date is sufficient evidence.
+// Such a number is kept only if at least two thirds of the possible fragments in its column are also parts of wrapped
+// numbers. An identity card number is always kept, because its birth date is sufficient evidence.
 func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 	var fragmentCentres, joinedCentres []float64
 	for _, line := range lines {
 		for _, w := range line {
 			// Collect the numbers that could be part of a wrapped one.
-			if len(w.text) < 11 && leadingDigits(w.text) == w.text ||
-				len(w.text) < 19 && trailingDigits(w.text) == w.text && !isPersonalNumber(w.text) {
-				fragmentCentres = append(fragmentCentres, w.centre())
+			if mayBeFragment(w.text) {
+				fragmentCentres = append(fragmentCentres, w.centreX())
 			}
 		}
 	}
 	for _, w := range wraps {
 		for _, p := range w.parts {
-			joinedCentres = append(joinedCentres, p.centre())
+			joinedCentres = append(joinedCentres, p.centreX())
 		}
 	}
 	slices.Sort(fragmentCentres)
@@ -204,14 +227,28 @@ func keepLikely(lines [][]*word, wraps []wrappedNumber) []wrappedNumber {
 		count := func(centres []float64) int {
 			return sort.SearchFloat64s(centres, w.parts[0].right) - sort.SearchFloat64s(centres, w.parts[0].left)
 		}
-		return !resemblesIdentity(w.number) && count(joinedCentres)*3 < count(fragmentCentres)*2
+		underTwoThirdsJoin := count(joinedCentres)*3 < count(fragmentCentres)*2
+		return !resemblesIdentity(w.number) && underTwoThirdsJoin
 	})
 }
 
-// joinCentred joins the two lines of a cell that are above and below the line of its row, so that a heading such as
-// 订单/号 is aligned with its column.
+// mayBeFragment reports whether text is a number that could be part of a longer, wrapped one. That holds if it is
+// shorter than a phone number. It also holds if it is shorter than the longest bank card number and is not a personal
+// number by itself.
+func mayBeFragment(text string) bool {
+	const phoneLength, bankCardLengthMax = 11, 19
+	if len(text) < phoneLength && leadingDigits(text) == text {
+		return true
+	}
+	return len(text) < bankCardLengthMax && trailingDigits(text) == text && !isPersonalNumber(text)
+}
+
+// joinCentred repairs table rows whose cells are vertically centred. A two-line cell in such a row has one line above
+// and one line below the line of the other cells. joinCentred joins the two and moves them to the line in between, so
+// that a heading such as 订单/号 is aligned with its column. It handles only non-ASCII text, and leaves the parts of
+// wrapped numbers alone.
 func joinCentred(lines [][]*word, wraps []wrappedNumber) {
-	joined := map[int][]*word{}
+	mergedByLine := map[int][]*word{}
 	taken := map[*word]bool{}
 	for _, w := range wraps {
 		for _, p := range w.parts {
@@ -223,23 +260,29 @@ func joinCentred(lines [][]*word, wraps []wrappedNumber) {
 			if w.text == "" || isASCII(w.text[0]) || taken[w] {
 				continue
 			}
-			if next, at := wordBelow(lines, w, i); at == i+2 && next.text != "" && !taken[next] &&
-				next.top-w.bottom < 0.8*w.height() {
+			// The second line of the cell must be two lines down, and close below the first. If next is nil, nextLine
+			// is 0, so the first condition already skips the word.
+			next, nextLine := wordBelow(lines, w, i)
+			if nextLine != i+2 || next.text == "" || taken[next] {
+				continue
+			}
+			if next.top-w.bottom < 0.8*w.height() {
 				merged := *w
 				merged.text = w.text + next.text
 				w.text = ""
 				next.text = ""
-				joined[i+1] = append(joined[i+1], &merged)
+				mergedByLine[i+1] = append(mergedByLine[i+1], &merged)
 			}
 		}
 	}
-	for i, words := range joined {
+	for i, words := range mergedByLine {
 		lines[i] = append(lines[i], words...)
 	}
 }
 
-// joinWraps puts each number on the line that holds most of its row. That is its first line if cells are top-aligned,
-// and a later one if they are centred.
+// joinWraps replaces the parts of each wrapped number with a single word. Among the lines that the number spans, it
+// puts that word on the line with the most other words, which is the line of the number's table row. That is the first
+// line if cells are top-aligned, and a later one if they are centred.
 func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	joined := make([]word, len(wraps))
 	for i, w := range wraps {
@@ -253,7 +296,9 @@ func joinWraps(lines [][]*word, wraps []wrappedNumber) {
 	wordCounts := make([]int, len(lines))
 	for i, line := range lines {
 		for _, w := range line {
-			wordCounts[i] += min(1, len(w.text))
+			if w.text != "" {
+				wordCounts[i]++
+			}
 		}
 	}
 	for i, w := range wraps {

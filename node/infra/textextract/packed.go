@@ -18,10 +18,15 @@ import (
 	"fengsui/node/infra/spreadsheet"
 )
 
-const memberCost = 16 << 10 // bytes charged for each member of an archive, even an empty one
+// memberCost is the number of bytes deducted from the extraction's budget for each member of an archive, even an empty
+// one. The budget limits the total bytes that one file may unpack to, and extraction.charge deducts from it.
+const memberCost = 16 << 10
 
 // memberError adds the name of an archive member to an error. The name is redacted, because files are often named after
-// a personal number.
+// a person's ID or phone number.
+//
+// A bare io.ErrUnexpectedEOF means that the member is truncated, and becomes errDamaged. A wrapped one already carries
+// its own explanation, and is kept.
 func memberError(name string, err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		err = errDamaged
@@ -51,8 +56,9 @@ func (e *extraction) readMember(ctx context.Context, name string, r io.Reader, d
 }
 
 func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (firstErr error) {
-	// A charge of zero bytes only checks that budget and time remain.
-	for in := tar.NewReader(r); e.charge(ctx, 0) == nil; {
+	// The loop charges zero bytes, which only checks that budget and time remain.
+	in := tar.NewReader(r)
+	for e.charge(ctx, 0) == nil {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {
 			return firstErr
@@ -64,23 +70,26 @@ func (e *extraction) readTar(ctx context.Context, r io.Reader, depth int) (first
 	return e.charge(ctx, 0)
 }
 
-// readArchive reads the archive formats that the child unpacks.
+// readArchive reads an archive that is unpacked by a child process, a sandboxed copy of this program. It continues
+// after a member fails, and returns the first error.
 func (e *extraction) readArchive(ctx context.Context, data []byte, depth int) (firstErr error) {
 	err := runInChild(ctx, unpackJob, data, func(member childResult) error {
+		// Fault is the text of the error that the child had with this member. Any data that it did unpack is still
+		// read.
 		if member.Fault != "" {
-			firstErr = cmp.Or(firstErr, memberError(member.Name, member.knownError()))
+			firstErr = cmp.Or(firstErr, memberError(member.Name, member.faultError()))
 		}
 		before := e.bytesLeft
 		firstErr = cmp.Or(firstErr, e.readMember(ctx, member.Name, bytes.NewReader(member.Data), depth))
-		// charge for it even if it was not read, because the child has unpacked it
+		// The child process has unpacked the whole member, so deduct its full size even if readMember read less.
 		e.bytesLeft = min(e.bytesLeft, before-int64(len(member.Data)))
 		return e.charge(ctx, 0)
 	})
 	return cmp.Or(firstErr, err)
 }
 
-// readZip reads a ZIP file. The names of its members show whether it is an OFD, OpenDocument or Office document, or a
-// plain archive.
+// readZip reads a ZIP file. The names of its members show whether it is a plain archive or a document: OFD (the Chinese
+// fixed-layout format), OpenDocument or Office.
 func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (firstErr error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
@@ -88,41 +97,47 @@ func (e *extraction) readZip(ctx context.Context, data []byte, depth int) (first
 	}
 	// ZIP method 12 is bzip2.
 	archive.RegisterDecompressor(12, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
-	has := func(names ...string) bool {
+	hasAnyMember := func(names ...string) bool {
 		return slices.ContainsFunc(archive.File, func(f *zip.File) bool { return slices.Contains(names, f.Name) })
 	}
+	// readXML reads the XML parts of a document. It is set to nil for a plain archive.
 	readXML := e.readXML
-	skip := func(string) bool { return false }
+	alreadyRead := func(string) bool { return false }
 	switch {
-	case has("Encryptions.xml") && has("OFD.xml"):
+	case hasAnyMember("Encryptions.xml") && hasAnyMember("OFD.xml"):
 		return ErrEncrypted
-	case has("OFD.xml"):
+	case hasAnyMember("OFD.xml"):
 		readXML = e.readOFD
-	case has("META-INF/manifest.xml") && odfEncrypted(archive):
+	case hasAnyMember("META-INF/manifest.xml") && odfEncrypted(archive):
 		return ErrEncrypted
-	case has("xl/workbook.bin"), has("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"), has("Index/Document.iwa"):
-		// XLSB, XPS, iWork
+	case hasAnyMember("xl/workbook.bin"), hasAnyMember("FixedDocumentSequence.fdseq", "FixedDocSeq.fdseq"),
+		hasAnyMember("Index/Document.iwa"):
+		// These are XLSB, XPS and iWork files, which are not supported.
 		return ErrFormat
-	case has("xl/workbook.xml"):
+	case hasAnyMember("xl/workbook.xml"):
 		firstErr = e.readXLSX(ctx, archive)
-		skip = func(name string) bool { return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml" }
+		alreadyRead = func(name string) bool {
+			return path.Dir(name) == "xl/worksheets" || name == "xl/sharedStrings.xml"
+		}
 	// This is a plain archive, not a document, so its XML files are ordinary members.
-	case !has("[Content_Types].xml", "META-INF/manifest.xml"):
+	case !hasAnyMember("[Content_Types].xml", "META-INF/manifest.xml"):
 		readXML = nil
 	}
 	for _, f := range archive.File {
 		if err := e.charge(ctx, 0); err != nil {
 			return cmp.Or(firstErr, err)
 		}
-		if !skip(f.Name) && (readXML == nil || !isLayout(f.Name)) {
-			firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
+		isDocument := readXML != nil
+		if alreadyRead(f.Name) || (isDocument && isNonContentPart(f.Name)) {
+			continue
 		}
+		firstErr = cmp.Or(firstErr, e.readZipMember(ctx, f, readXML, depth))
 	}
 	return firstErr
 }
 
-// isLayout reports whether a part of a document has no content of its own.
-func isLayout(name string) bool {
+// isNonContentPart reports whether a part of a document has no content of its own.
+func isNonContentPart(name string) bool {
 	return strings.HasSuffix(name, ".rels") || strings.HasSuffix(name, "/") ||
 		hasPrefix([]byte(name), "docProps/thumbnail.", "Thumbnails/", "ObjectReplacements/") ||
 		path.Base(name) == "vbaProject.bin"
@@ -159,6 +174,8 @@ func (e *extraction) readZipMember(ctx context.Context, f *zip.File, readXML for
 	return memberError(f.Name, cmp.Or(err, readXML(ctx, data, depth)))
 }
 
+// readXLSX reads the cells of a workbook. It first deducts the declared sizes of the XML parts from the budget, because
+// package spreadsheet reads them directly from the archive.
 func (e *extraction) readXLSX(ctx context.Context, archive *zip.Reader) error {
 	for _, f := range archive.File {
 		if strings.HasSuffix(f.Name, ".xml") {

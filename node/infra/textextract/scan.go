@@ -20,40 +20,53 @@ type ocrResult struct {
 	text                  string
 	characters, confident int // all characters, and those recognised with confidence
 	misread               int // identity card numbers whose check digit fails
-	lines                 int // lines of text that the page seems to have
+	expectedLines         int // number of text lines that the page seems to have, estimated before OCR
 }
 
 // isLegible reports whether OCR succeeded: it has at least one confident character for each expected line, and at least
-// half of all characters are confident. The second condition is waived for a photograph, which yields almost no
-// characters.
+// half of all characters are confident. The second condition is waived if OCR found fewer than minTextCharacters
+// characters, as it does in a photograph.
 func (r ocrResult) isLegible() bool {
-	const noise = 30
-	return r.confident >= r.lines && (r.characters < noise || r.confident*2 >= r.characters)
+	return r.confident >= r.expectedLines && (r.characters < minTextCharacters || r.confident*2 >= r.characters)
 }
 
-// readImage runs OCR on an image. An illegible page is retried sideways and upside down.
+// minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
+const minTextCharacters = 30
+
+// readImage runs OCR on an image, which may have several pages, and writes the text. An illegible page is retried
+// sideways and upside down. readImage returns ErrIllegible if a page stays illegible or has a misread identity card
+// number. Each page counts once against e.scansLeft, the number of pages that this extraction may still scan.
+//
+// The last parameter is the nesting depth that every formatReader receives. An image has no nested files, so it is
+// unused.
 func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
+	// An image that occurs more than once is read only the first time.
 	sum := sha256.Sum256(data)
 	if e.scanned[sum] {
 		return nil
 	}
 	e.scanned[sum] = true
-	var best []ocrResult // by page
-	for _, turns := range []int{0, 1, 3, 2} {
+	var bestByPage []ocrResult // the best result so far for each page
+	// Try the image upright, then turned to either side, and finally upside down.
+	for _, quarterTurns := range []int{0, 1, 3, 2} {
+		isRetry := quarterTurns > 0
 		page := -1
-		err := runInChild(ctx, strconv.Itoa(turns), data, func(result childResult) error {
+		// A sandboxed child process decodes the image, rotates it by this many quarter turns, and sends back each page
+		// prepared for OCR.
+		err := runInChild(ctx, strconv.Itoa(quarterTurns), data, func(result childResult) error {
+			// Fault is the text of an error in the child process.
 			if result.Fault != "" {
-				return result.knownError()
+				return result.faultError()
 			}
 			page++
-			if turns == 0 {
-				best = append(best, ocrResult{})
+			if quarterTurns == 0 {
+				bestByPage = append(bestByPage, ocrResult{})
 			}
 			// Skip an empty page, a page that the first pass did not have, and a page that is already legible.
-			if result.Page.Image == nil || page >= len(best) || turns > 0 && best[page].isLegible() {
+			if result.Page.Image == nil || page >= len(bestByPage) || (isRetry && bestByPage[page].isLegible()) {
 				return nil
 			}
-			if turns == 0 {
+			if quarterTurns == 0 {
 				e.scansLeft--
 				if e.scansLeft < 0 {
 					return errTooManyScans
@@ -62,27 +75,34 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			r, err := recognise(ctx, result.Page)
 			// A rotation wins if it has more confident characters, unless it is legible only because it found almost
 			// nothing.
-			if turns == 0 || r.confident > best[page].confident && (r.characters >= 30 || !r.isLegible()) {
-				best[page] = r
+			moreConfident := r.confident > bestByPage[page].confident
+			triviallyLegible := r.characters < minTextCharacters && r.isLegible()
+			if !isRetry || (moreConfident && !triviallyLegible) {
+				bestByPage[page] = r
 			}
 			return err
 		})
-		if errors.Is(err, ErrFormat) && len(best) == 0 { // tesseract decodes more variants
+		// the child process cannot decode the image, but tesseract may
+		if errors.Is(err, ErrFormat) && len(bestByPage) == 0 {
 			e.scansLeft--
 			if e.scansLeft < 0 {
 				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
-			best = []ocrResult{r}
+			bestByPage = []ocrResult{r}
 			firstErr = err
 			break
 		}
-		firstErr = err
-		if err != nil || !slices.ContainsFunc(best, func(r ocrResult) bool { return !r.isLegible() }) {
+		if err != nil {
+			firstErr = err
+			break
+		}
+		anyIllegible := slices.ContainsFunc(bestByPage, func(r ocrResult) bool { return !r.isLegible() })
+		if !anyIllegible {
 			break
 		}
 	}
-	for _, r := range best {
+	for _, r := range bestByPage {
 		firstErr = cmp.Or(firstErr, e.write(r.text))
 		if !r.isLegible() || r.misread > 0 {
 			firstErr = cmp.Or(firstErr, ErrIllegible)
@@ -91,6 +111,11 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 	return firstErr
 }
 
+// recognise runs tesseract on one page, and assembles the words that it finds into text. A word counts as confident if
+// tesseract rates it highly, or if it has the form of a personal number, such as an identity card number.
+//
+// A page with a ruled table has already been cut into lines of text, which are stacked in a single column in page.Image
+// and listed in page.Lines. For any other page, page.Lines is empty, and page.Rows counts the rows that look like text.
 func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	const minConfidence = 70
 	mode := "3" // automatic layout analysis
@@ -98,12 +123,12 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		// The image is already a single column of lines.
 		mode = "6"
 	}
-	table, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
+	tsv, err := runTool(ctx, page.Image, "tesseract", "stdin", "stdout", "-l", "chi_sim", "--psm", mode, "-c",
 		"tessedit_create_tsv=1", "-c", "tessedit_do_invert=0")
-	r := ocrResult{lines: max(len(page.Lines), page.Rows)}
+	r := ocrResult{expectedLines: max(len(page.Lines), page.Rows)}
 	var words []word
-	var lastLine string
-	for row := range strings.Lines(string(table)) {
+	var lastLineKey string
+	for row := range strings.Lines(string(tsv)) {
 		// The columns are: level page block paragraph line word left top width height confidence text. Level 5 is a
 		// word.
 		columns := strings.Split(strings.TrimRight(row, "\r\n"), "\t")
@@ -114,38 +139,28 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 		number := func(i int) float64 { v, _ := strconv.ParseFloat(columns[i], 64); return v }
 		// Offset each page vertically, so that the lines of different pages do not mix.
 		const pageHeight = 1 << 16
+		const pageColumn, leftColumn, topColumn, widthColumn, heightColumn = 1, 6, 7, 8, 9
+		const confidenceColumn, textColumn = 10, 11
+		pageOffset := (number(pageColumn) - 1) * pageHeight
 		w := word{
-			columns[11],
-			number(6),
-			number(7) + (number(1)-1)*pageHeight,
-			number(6) + number(8),
-			number(7) + number(9) + (number(1)-1)*pageHeight,
+			text:   columns[textColumn],
+			left:   number(leftColumn),
+			top:    number(topColumn) + pageOffset,
+			right:  number(leftColumn) + number(widthColumn),
+			bottom: number(topColumn) + number(heightColumn) + pageOffset,
 		}
-		size := utf8.RuneCountInString(w.text)
-		r.characters += size
-		if number(10) >= minConfidence || isPersonalNumber(w.text) {
-			r.confident += size
+		runeCount := utf8.RuneCountInString(w.text)
+		r.characters += runeCount
+		if number(confidenceColumn) >= minConfidence || isPersonalNumber(w.text) {
+			r.confident += runeCount
 		}
-		line := strings.Join(columns[1:5], " ")
-		// Join the word to the previous one on its line if they are close, or always if the page was cut into lines.
-		// Keep a space across a wide gap or within a cell.
-		if last := len(words) - 1; line == lastLine &&
-			(len(page.Lines) > 0 || w.left-words[last].right < 0.4*max(w.height(), words[last].height())) {
-			if w.left-words[last].right > 0.6*max(w.height(), words[last].height()) ||
-				len(page.Lines) > 0 && page.Lines[lineAt(page.Lines, w)].Cell {
-				w.text = " " + w.text
-			}
-			words[last] = word{
-				words[last].text + w.text,
-				words[last].left,
-				min(w.top, words[last].top),
-				w.right,
-				max(w.bottom, words[last].bottom),
-			}
+		lineKey := strings.Join(columns[1:5], " ") // page, block, paragraph and line together identify the line
+		if lineKey == lastLineKey {
+			words = appendOnSameLine(words, w, page.Lines)
 		} else {
 			words = append(words, w)
 		}
-		lastLine = line
+		lastLineKey = lineKey
 	}
 	for i := range words {
 		words[i].text = fixDigits(words[i].text)
@@ -157,44 +172,83 @@ func recognise(ctx context.Context, page scanpage.Page) (ocrResult, error) {
 	return r, err
 }
 
-// lineAt returns the index of the line in which tesseract saw w.
+// appendOnSameLine adds w, which is on the same line as the last of words. If the page was cut into lines, the two
+// words are always joined. Otherwise they are joined only if they are close. Joined words are separated by a space if
+// the gap is wide, or if the line holds the content of a table cell.
+func appendOnSameLine(words []word, w word, lines []scanpage.Line) []word {
+	const closeGap, wideGap = 0.4, 0.6 // in word heights
+	previous := &words[len(words)-1]
+	gap := w.left - previous.right
+	height := max(w.height(), previous.height())
+	cutIntoLines := len(lines) > 0
+	isClose := gap < closeGap*height
+	if !cutIntoLines && !isClose {
+		return append(words, w)
+	}
+	inCell := cutIntoLines && lines[lineAt(lines, w)].Cell
+	if gap > wideGap*height || inCell {
+		previous.text += " "
+	}
+	previous.text += w.text
+	previous.top = min(w.top, previous.top)
+	previous.right = w.right
+	previous.bottom = max(w.bottom, previous.bottom)
+	return words
+}
+
+// lineAt returns the index of the line in which tesseract saw w. A line's Shown field is its position in the image that
+// tesseract was given, and its Place field is its position on the original page.
 func lineAt(lines []scanpage.Line, w word) int {
 	return min(len(lines)-1,
-		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.middle() }))
+		sort.Search(len(lines), func(i int) bool { return float64(lines[i].Shown.Max.Y) >= w.centreY() }))
 }
 
 // mapToPage maps words from the column of lines that tesseract was given back to their positions on the page. A line
 // that tesseract skipped becomes "?", so that the other cells of the row stay under their headings.
 func mapToPage(words []word, lines []scanpage.Line) (placed []word) {
-	read := make([]bool, len(lines))
-	at := func(text string, r image.Rectangle) word {
-		return word{text, float64(r.Min.X), float64(r.Min.Y), float64(r.Max.X), float64(r.Max.Y)}
+	hasWord := make([]bool, len(lines))
+	wordAt := func(text string, r image.Rectangle) word {
+		return word{
+			text:   text,
+			left:   float64(r.Min.X),
+			top:    float64(r.Min.Y),
+			right:  float64(r.Max.X),
+			bottom: float64(r.Max.Y),
+		}
 	}
 	for _, w := range words {
 		i := lineAt(lines, w)
-		shown := at("", lines[i].Shown)
-		p := at(w.text, lines[i].Place)
-		if scale := p.height() / shown.height(); lines[i].Cell {
-			p.text = cellText(p.text)
-		} else if w.height()*2 < shown.height() { // several lines that touch
-			p.top, p.bottom = p.top+scale*(w.top-shown.top), p.top+scale*(w.bottom-shown.top)
+		// inColumn and onPage are the bounds of the word's whole line, in the column and on the page.
+		inColumn := wordAt("", lines[i].Shown)
+		onPage := wordAt(w.text, lines[i].Place)
+		if lines[i].Cell {
+			onPage.text = cellText(onPage.text)
+		} else if w.height()*2 < inColumn.height() {
+			// The word is less than half as high as its line, so several touching lines were cut out as one. Give the
+			// word its own vertical position, scaled from the column to the page.
+			scale := onPage.height() / inColumn.height()
+			lineTop := onPage.top
+			onPage.top = lineTop + scale*(w.top-inColumn.top)
+			onPage.bottom = lineTop + scale*(w.bottom-inColumn.top)
 		}
-		placed = append(placed, p)
-		read[i] = true
+		placed = append(placed, onPage)
+		hasWord[i] = true
 	}
 	for i, line := range lines {
-		if !read[i] {
-			placed = append(placed, at("?", line.Place))
+		if !hasWord[i] {
+			placed = append(placed, wordAt("?", line.Place))
 		}
 	}
 	return placed
 }
 
+// lookalikes replaces the characters that OCR confuses with digits or with an X, and removes stray punctuation.
 var lookalikes = strings.NewReplacer("O", "0", "o", "0", "l", "1", "I", "1", "S", "5", "B", "8", "×", "X", "义",
 	"X", "%", "X", " ", "", "|", "", ".", "", ",", "", "'", "", "_", "")
 
-// fixDigits corrects OCR errors in a word that is nearly all digits, if the result is a personal number. Otherwise it
-// only trims the remains of table lines.
+// fixDigits corrects OCR errors in a word that is nearly all digits. It uses the result if that has the form of a
+// personal number (isPersonalNumber), or is close to an identity card number without being a valid one
+// (resemblesIdentity). Otherwise it only trims the remains of table lines.
 func fixDigits(text string) string {
 	digits := 0
 	for _, r := range text {

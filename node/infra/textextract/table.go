@@ -12,8 +12,8 @@ import (
 // wrapLinesMax is the number of lines of a cell over which a number may wrap.
 const wrapLinesMax = 5
 
-// cellText puts a cell's text on one line. A number that a line break has split is joined, but two separate numbers are
-// not.
+// cellText puts a cell's text on one line. A personal number, such as an identity card number, is joined again if line
+// breaks have split it. Two separate numbers stay separate.
 func cellText(text string) string {
 	if !strings.ContainsAny(text, " \t\r\n\v") {
 		return text
@@ -21,25 +21,35 @@ func cellText(text string) string {
 	words := strings.Fields(text)
 	var out strings.Builder
 	for i := 0; i < len(words); i++ {
-		// Keep a space between ASCII words, and between all words of a long text.
-		if out.Len() > 0 && isASCII(words[i][0]) && isASCII(words[i-1][len(words[i-1])-1]) ||
-			i > 0 && len(words) > 2*wrapLinesMax {
-			out.WriteByte(' ') // Chinese wraps without a space, as in the heading 身份/证号
+		// Chinese text wraps without a space: the heading 身份证号 (identity card number) may wrap after 身份. Words are
+		// therefore joined without a space, with two exceptions. The space stays between ASCII words. It also stays
+		// between all words of a text that is too long to be one wrapped heading or value.
+		if i > 0 {
+			previous := words[i-1]
+			betweenASCII := isASCII(previous[len(previous)-1]) && isASCII(words[i][0])
+			longText := len(words) > 2*wrapLinesMax
+			if betweenASCII || longText {
+				out.WriteByte(' ')
+			}
 		}
 		out.WriteString(words[i])
-		last := i // last word of the longest number that begins here
-		for n, number := 1, trailingDigits(words[i]); number != "" && n < wrapLinesMax && i+n < len(words); n++ {
+		// Extend the word's trailing digits with the leading digits of the next words. lastJoined is the index of the
+		// final word of the longest personal number found in this way, or i if there is none.
+		lastJoined := i
+		number := trailingDigits(words[i])
+		for n := 1; number != "" && n < wrapLinesMax && i+n < len(words); n++ {
 			nextDigits := leadingDigits(words[i+n])
 			number += nextDigits
 			if nextDigits != "" && isPersonalNumber(number) {
-				last = i + n
+				lastJoined = i + n
 			}
+			// The number cannot continue past a word that has other characters after its digits.
 			if nextDigits != words[i+n] {
 				break
 			}
 		}
-		out.WriteString(strings.Join(words[i+1:last+1], ""))
-		i = last
+		out.WriteString(strings.Join(words[i+1:lastJoined+1], ""))
+		i = lastJoined
 	}
 	return out.String()
 }
@@ -52,19 +62,21 @@ func trailingDigits(s string) string { return s[len(strings.TrimRight(s, "012345
 // follow it in a disability card number.
 func leadingDigits(s string) string {
 	n := len(s) - len(strings.TrimLeft(s, "0123456789"))
-	if n < len(s) && s[n]|0x20 == 'x' {
+	if n < len(s) && (s[n] == 'x' || s[n] == 'X') {
 		n = len(s) - len(strings.TrimLeft(s[n+1:], "0123456789"))
 	}
 	return s[:n]
 }
 
-// isPersonalNumber reports whether digits have the form of a personal number. It includes forms that count only under a
-// matching heading, such as old identity card numbers, because that is decided after they are joined.
+// isPersonalNumber reports whether digits have the form of a personal number. Some forms, such as old identity card
+// numbers, count as personal data only under a matching column heading. They are accepted here too, because the heading
+// is checked later, after the digits are joined.
 func isPersonalNumber(digits string) bool {
 	kind, _ := personal.Form(digits)
 	return kind != ""
 }
 
+// brokenCell matches the start of a table cell that holds groups of digits separated by spaces.
 var brokenCell = regexp.MustCompile(`(?m)(?:^|\t) *\d{4,17}(?: +[\dXx]{1,14}){1,4} *`)
 
 // joinInCells joins split numbers in the tables of flattened HTML, as cellText does.
@@ -111,11 +123,13 @@ type sheetWriter struct {
 	width int // rows are padded to this many cells, so that they match their heading
 }
 
+// writeRow writes one row as a line of tab-separated cells. It calls charge to deduct the row's size from the
+// extraction's budget of bytes, and fails if that budget is exhausted.
 func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 	s.width = max(s.width, len(cells))
 	var row strings.Builder
 	for i, cell := range cells {
-		if err := s.charge(ctx, len(cell)); err != nil { // one shared string may appear in every cell
+		if err := s.charge(ctx, len(cell)); err != nil { // count each use, since a shared string may fill every cell
 			return err
 		}
 		if i > 0 {
@@ -123,6 +137,7 @@ func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
 		}
 		row.WriteString(cellText(cell))
 	}
+	// The tabs also count against the extraction's budget of bytes.
 	if err := s.charge(ctx, s.width); err != nil {
 		return err
 	}

@@ -37,15 +37,15 @@ var (
 var (
 	errDamaged          = errors.New("it is damaged or truncated")
 	errTooManyScans     = fmt.Errorf("%w: it has too many scanned pages and images", ErrTooLarge)
-	errExhausted        = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
+	errResourceLimit    = fmt.Errorf("%w: it exceeds the memory or time limit for a file", ErrTooLarge)
 	errUnsupportedImage = fmt.Errorf("%w: it contains a vector image or an embedded object", ErrFormat)
 )
 
 const (
 	chunkSize   = 1 << 20
-	inMemoryMax = 64 << 20 // size of a file that must be held in memory
-	streamedMax = 4 << 30  // size of a file that is streamed
-	depthMax    = 5
+	inMemoryMax = 64 << 20 // maximum size of a file that must be held in memory
+	streamedMax = 4 << 30  // maximum size of a file that is streamed
+	depthMax    = 5        // maximum nesting of archives, compression and encodings
 )
 
 // Limits bounds the resources spent on one file. A zero field selects the default.
@@ -55,11 +55,11 @@ type Limits struct {
 	Time     time.Duration // default five minutes
 }
 
-// Extract writes the text of a file to w. On error, w has received the part that could be read. The name never selects
-// the format. It only decides the error for unknown content: ErrFormat if the name is that of a document, and otherwise
-// ErrNoText.
+// Extract writes the text of a file to w. On error, w has received the part that could be read. The file's name never
+// selects the format. The name only decides the error for unknown content: ErrFormat if it is the name of a document,
+// and otherwise ErrNoText.
 func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Limits) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errExhausted)
+	ctx, cancel := context.WithTimeoutCause(ctx, cmp.Or(l.Time, 5*time.Minute), errResourceLimit)
 	defer cancel()
 	x := extraction{
 		out:       w,
@@ -67,8 +67,10 @@ func Extract(ctx context.Context, w io.Writer, name string, file io.Reader, l Li
 		scansLeft: cmp.Or(l.Scans, 20),
 		scanned:   map[[32]byte]bool{},
 	}
-	size := int64(streamedMax)
-	err := x.readFile(ctx, name, budgetReader{file, &size}, 0)
+	inputBytesLeft := int64(streamedMax)
+	err := x.readFile(ctx, name, budgetReader{file, &inputBytesLeft}, 0)
+	// Replace a bare "unexpected EOF" with a message that users understand. A wrapped one is kept, because it carries
+	// more detail.
 	if errors.Is(err, io.ErrUnexpectedEOF) && errors.Unwrap(err) == nil {
 		return errDamaged
 	}
@@ -109,13 +111,15 @@ func (r budgetReader) Read(p []byte) (int, error) {
 }
 
 func readAllLimited(r io.Reader) ([]byte, error) {
-	size := int64(inMemoryMax)
-	return io.ReadAll(budgetReader{r, &size})
+	bytesLeft := int64(inMemoryMax)
+	return io.ReadAll(budgetReader{r, &bytesLeft})
 }
 
 // formatReader reads a format that must be held in memory.
 type formatReader func(ctx context.Context, data []byte, depth int) error
 
+// readFile detects the format of a file from its first bytes, and extracts its text. depth counts the layers that
+// enclose the file.
 func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, depth int) error {
 	in := bufio.NewReaderSize(r, headSize)
 	head, err := in.Peek(headSize)
@@ -145,7 +149,7 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		return e.readHTML(ctx, in, depth)
 	case encrypted:
 		return ErrEncrypted
-	case unsupported:
+	case unreadable:
 		return ErrFormat
 	case unknown, nonDocument:
 		if IsDocumentName(name) {
@@ -153,47 +157,55 @@ func (e *extraction) readFile(ctx context.Context, name string, r io.Reader, dep
 		}
 		return ErrNoText
 	}
+	// The remaining formats cannot be streamed.
 	data, err := readAllLimited(in)
 	if err != nil {
 		return err
 	}
 	return map[format]formatReader{
-		zipFile:      e.readZip,
-		otherArchive: e.readArchive,
-		pdfFile:      e.readPDF,
-		compoundFile: e.readCompound,
-		bareWorkbook: e.readXLS,
-		rtfFile:      e.readRTF,
-		officeXML:    e.readXML,
-		mailFile:     e.readMail,
-		imageFile:    e.readImage,
+		zipFile:         e.readZip,
+		otherArchive:    e.readArchive,
+		pdfFile:         e.readPDF,
+		oleCompoundFile: e.readCompound,
+		bareExcelStream: e.readXLS,
+		rtfFile:         e.readRTF,
+		officeXML:       e.readXML,
+		mailFile:        e.readMail,
+		imageFile:       e.readImage,
 	}[kind](ctx, data, depth)
 }
 
-// readText decodes text in chunks, because a dump may have its first Chinese word after megabytes.
+// readText decodes text in chunks, and detects the encoding of each chunk separately. One detection at the start would
+// not do, because a data dump may have its first Chinese word only after megabytes of ASCII.
 func (e *extraction) readText(ctx context.Context, r io.Reader) error {
-	pieces := bufio.NewScanner(r)
-	pieces.Buffer(nil, chunkSize)
-	pieces.Split(func(data []byte, last bool) (int, []byte, error) {
-		if len(data) == 0 || len(data) < chunkSize && !last {
+	chunks := bufio.NewScanner(r)
+	chunks.Buffer(nil, chunkSize)
+	chunks.Split(func(data []byte, atEOF bool) (int, []byte, error) {
+		needsMoreData := len(data) < chunkSize && !atEOF
+		if len(data) == 0 || needsMoreData {
 			return 0, nil, nil
 		}
-		for _, mark := range []string{"<tr", "\n", ",", " "} { // none of these can begin inside a GB 18030 character
-			if i := bytes.LastIndex(data, []byte(mark)); i > chunkSize/2 && !last {
+		// End the chunk at a separator in its second half, so that no character is split: none of these separators can
+		// begin inside a GB 18030 character. They are tried in order of preference, starting with the beginning of an
+		// HTML table row.
+		for _, separator := range []string{"<tr", "\n", ",", " "} {
+			if i := bytes.LastIndex(data, []byte(separator)); i > chunkSize/2 && !atEOF {
 				return i, data[:i], nil
 			}
 		}
 		return len(data), data, nil
 	})
-	for ctx.Err() == nil && pieces.Scan() {
-		if _, err := e.out.Write(Plain(pieces.Bytes())); err != nil {
+	for ctx.Err() == nil && chunks.Scan() {
+		if _, err := e.out.Write(Plain(chunks.Bytes())); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(context.Cause(ctx), pieces.Err(), e.write("\n"))
+	return cmp.Or(context.Cause(ctx), chunks.Err(), e.write("\n"))
 }
 
-// Plain returns the plain text of a piece of text or HTML. It may return body itself.
+// Plain returns the plain text of a piece of text or HTML. personal.Plain decodes the character encoding and strips the
+// markup. In HTML tables, joinInCells then rejoins numbers that are written in groups of digits. Plain may return body
+// itself.
 func Plain(body []byte) []byte {
 	if isMarkup(body) {
 		return joinInCells(personal.Plain(body))
@@ -201,9 +213,10 @@ func Plain(body []byte) []byte {
 	return personal.Plain(body)
 }
 
-// write outputs text that a parser has decoded, folding full-width digits. The added dot keeps Plain from treating a
-// leading "<" as markup.
+// write outputs text that a parser has already decoded.
 func (e *extraction) write(text string) error {
+	// personal.Plain converts full-width digits to ASCII; a single byte needs no conversion. It would treat a leading
+	// "<" as markup, so a dot is prepended for the call and removed afterwards.
 	if len(text) > 1 {
 		text = string(personal.Plain([]byte("." + text))[1:])
 	}

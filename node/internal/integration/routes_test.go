@@ -53,7 +53,7 @@ func (f *fake) Backup(_ context.Context, r api.BackupRequest) (api.Backup, error
 	return api.Backup{ManifestPath: r.To + "/1.backup"}, f.err
 }
 
-func (f *fake) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
+func (f *fake) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimit, error) {
 	f.last = u
 	return u, f.err
 }
@@ -303,7 +303,7 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("query", q.ID, "q", err)
 	ok("query defaults", f.last, api.QueryRequest{
 		Expr:     "event.severity:高危",
-		Deadline: api.QueryDeadline,
+		Deadline: api.DefaultQueryTimeout,
 		Limit:    api.DefaultPageSize,
 	}, nil)
 	r, err := c.StartReplay(ctx, api.ReplayRequest{Path: "/x.pcap"})
@@ -316,7 +316,8 @@ func TestEveryRouteAnswersItsClientCall(t *testing.T) {
 	ok("replay of id", r.ID+r.State, "r9done", err)
 	r, err = c.CancelReplay(ctx, "r9")
 	ok("cancel", r.State, "cancelled", err)
-	lane, err := recordsmod.Resume(ctx, c, recordsmod.ResumeRequest{Stream: "440106/1/alert", Reason: "looked at"})
+	lane, err := recordsmod.Resume.Call(ctx, c,
+		api.BodyOf(recordsmod.ResumeRequest{Stream: "440106/1/alert", Reason: "looked at"}))
 	ok("resume", lane.Origin, "440106", err)
 	var packets strings.Builder
 	err = sensormod.Evidence(ctx, c, sensormod.EvidenceRequest{Name: "a.pcapng", Why: "incident 7"}, &packets)

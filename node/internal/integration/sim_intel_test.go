@@ -87,8 +87,8 @@ func (n *simNode) intelGroup(detector, source string) (found triage.Group) {
 	return found
 }
 
-// intelMeets lets a node see a connection from an address, and reports whether a rule that blocks on any alert would act
-// on the hit.
+// intelMeets lets a node see a connection from an address, and reports whether a rule that blocks on any alert would
+// act on the hit.
 func (n *simNode) intelMeets(address string) (blocks bool) {
 	c, path := packettest.NewCapture(), filepath.Join(n.s.dir, "meet.pcap")
 	c.Now = time.Now()
@@ -97,7 +97,7 @@ func (n *simNode) intelMeets(address string) (blocks bool) {
 	sure(n.node.sensor.Service.Wait(n.s.t.Context(),
 		sure(n.node.sensor.Service.Start(n.s.t.Context(), api.ReplayRequest{Path: path})).ID))
 	g := n.intelGroup(alert.Intel, address)
-	return (&plan.Alerts{Level: 4}).Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category)
+	return (&plan.AlertSelector{Level: 4}).Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category)
 }
 
 func (s *sim) intelWithin(limit time.Duration, what string, began time.Time) {
@@ -160,7 +160,7 @@ func TestIntelGoesUpIsAdoptedAndGoesDown(t *testing.T) {
 		far.intelKnows(x, "")
 
 		// A relay passes a county's record off as its own.
-		sure(city.node.records.Reader.OfType(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1,
+		sure(city.node.records.Reader.TypeReader(wire.ClassIntel, sharing.RecordType)(ctx, 1, 1,
 			func(_ identity.Site, body []byte) {
 				r := journal.Record{
 					ID:    city.node.Intake.NewID(),
@@ -203,7 +203,7 @@ func intelLessons(province, county, far *simNode) {
 	above, here := province.operatorDesk(), county.operatorDesk()
 	above.call("", "PUT /intel/sharing", sharing.SharingRules{}, nil)
 	lesson := sharing.Lesson{
-		Case:   county.openCase(cases.Opening{Kind: cases.KindIncident, Title: "web shell"}),
+		Case:   county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"}),
 		Advice: "电话 13812345678",
 	}
 	here.call(api.CodeBadRequest, "POST /lessons", lesson, nil)

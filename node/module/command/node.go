@@ -16,19 +16,23 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// AtNode completes cmd as a command that calls a node. declare adds its flags. want describes its single argument, or
-// is "" if it takes none.
-func AtNode(cmd Command, want string, declare func(f *Flags) Action) Command {
+// AtNode completes cmd as a command that calls a node. It is a variant of the function ForNode, for a command that
+// takes no argument or exactly one. argUsage describes that argument, or is "" if there is none. declare adds the
+// command's flags and returns its action.
+func AtNode(cmd Command, argUsage string, declare func(f *Flags) Action) Command {
 	cmd.Help += NodeFlagsHelp
 	cmd.Run = func(ctx context.Context, e Env, args []string) error {
 		f := NewFlags(e).ForNode()
-		argCount := min(len(want), 1)
-		do := declare(f)
-		c, err := f.ParseAndDial(args, argCount, argCount, want)
+		argCount := 0
+		if argUsage != "" {
+			argCount = 1
+		}
+		action := declare(f)
+		c, err := f.ParseAndDial(args, argCount, argCount, argUsage)
 		if err != nil {
 			return err
 		}
-		return do(ctx, c)
+		return action(ctx, c)
 	}
 	return cmd
 }
@@ -78,12 +82,14 @@ func ConfigEnviron(e Env) []string {
 	return out
 }
 
-// ConfigPath returns the path of the target node's configuration file.
+// ConfigPath returns the path of the target node's configuration file. The --config flag comes first. If neither
+// --config nor --data is given, the path in the environment is used. The default is the file in the data directory.
 func (f *Flags) ConfigPath() (string, error) {
 	path := *f.Config
 	if path == "" && *f.dataDir == "" {
 		path = f.Env.Getenv(config.EnvConfig)
 	}
+	// With --server there is no local file, so continue to DataDir, which returns the usage error.
 	if path != "" && *f.server == "" {
 		return path, nil
 	}
@@ -99,8 +105,9 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 	}
 	overrides := config.Overrides{Environ: ConfigEnviron(f.Env), Flags: flags.Values}
 	cfg, err := config.Load(path, overrides)
-	// The file may have keys of a newer release. If the data directory's format check fails too, its error is the more
-	// useful one.
+	// Loading may have failed because a newer release wrote the file, with keys that this release does not know.
+	// format.Check then rejects the data directory as too new, which is the more useful error. Peek finds that
+	// directory even if the file is invalid.
 	if err != nil {
 		if dir := config.Peek(path, overrides).Data; dir != "" {
 			return nil, cmp.Or(format.Check(dir), err)
@@ -112,22 +119,23 @@ func (f *Flags) LoadConfig(flags ConfigFlags) (*config.Config, error) {
 // Action is the body of a command. It runs once the flags are parsed and the target node is selected.
 type Action func(ctx context.Context, c *api.Client) error
 
-// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. declare adds its flags.
+// ForNode returns a command that calls a node and takes minArgs to maxArgs arguments. The command gets the flags that
+// select the node from the method Flags.ForNode. declare adds the command's own flags and returns its action.
 func ForNode(name, argsUsage string, minArgs, maxArgs int, summary, help string, declare func(*Flags) Action) Command {
 	return Command{
 		Name:    name,
 		Args:    argsUsage,
 		Summary: summary,
 		Help:    help + NodeFlagsHelp,
-		Run: func(ctx context.Context, e Env, given []string) error {
+		Run: func(ctx context.Context, e Env, args []string) error {
 			f := NewFlags(e).ForNode()
-			do := declare(f)
+			action := declare(f)
 			// The usage error names only the required arguments, which come before the first " [".
-			c, err := f.ParseAndDial(given, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
+			c, err := f.ParseAndDial(args, minArgs, maxArgs, strings.Split(argsUsage, " [")[0])
 			if err != nil {
 				return err
 			}
-			return do(ctx, c)
+			return action(ctx, c)
 		},
 	}
 }
@@ -153,6 +161,7 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("read FENGSUI_CLIENT_ROOT: %w", err)
 		}
+		// PlainText converts a file that was saved in another text encoding to UTF-8.
 		r.Roots = document.PlainText(r.Roots)
 	}
 	token, err := ReadSecretFile(e, "FENGSUI_CLIENT_TOKEN_FILE")
@@ -160,7 +169,9 @@ func remoteClient(e Env, url string) (_ *api.Client, err error) {
 		return nil, err
 	}
 	r.Token = cmp.Or(strings.TrimSpace(string(document.PlainText(token))), e.Getenv("FENGSUI_CLIENT_TOKEN"))
-	switch certificate, key := e.Getenv("FENGSUI_CLIENT_CERTIFICATE"), e.Getenv("FENGSUI_CLIENT_KEY"); {
+	certificate := e.Getenv("FENGSUI_CLIENT_CERTIFICATE")
+	key := e.Getenv("FENGSUI_CLIENT_KEY")
+	switch {
 	case certificate != "" && key != "":
 		passphrase, err := ReadSecretFile(e, "FENGSUI_CLIENT_PASSPHRASE_FILE")
 		if err != nil {
@@ -183,8 +194,8 @@ func ReadSecretFile(e Env, variable string) ([]byte, error) {
 }
 
 // ParseAndDial calls ParseArgs and then Client.
-func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
-	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
+func (f *Flags) ParseAndDial(args []string, minArgs, maxArgs int, argsUsage string) (*api.Client, error) {
+	if err := f.ParseArgs(args, minArgs, maxArgs, argsUsage); err != nil {
 		return nil, err
 	}
 	return f.Client()

@@ -20,20 +20,21 @@ import (
 
 // session is the state shared by all copies of one command's Env. Parsing the flags modifies it.
 type session struct {
-	done <-chan struct{}
+	done <-chan struct{} // closed when the command's context ends
 	// noun is the first word of the command's name. It selects the context for translations.
-	noun       string
-	language   i18n.Language
-	json       bool             // --json, or a machine-readable -o format
-	converter  *formatConverter // converts --json output to the -o format; nil without a machine-readable one
-	shape      outputShape
-	wrote      atomic.Bool // something was written to standard output
-	showsTime  atomic.Bool // the output has a time without a zone
-	customZone atomic.Bool // the user chose a time zone
-	empty      atomic.Bool // a table had no rows
-	writeErr   error       // write error from Printf
+	noun          string
+	language      i18n.Language
+	json          bool             // --json, or a machine-readable -o format
+	converter     *formatConverter // converts --json output to the -o format; nil without a machine-readable one
+	shape         outputShape
+	wroteStdout   atomic.Bool // something was written to standard output
+	showsTime     atomic.Bool // the output has a time without a zone
+	customZone    atomic.Bool // the user chose a time zone
+	hadEmptyTable atomic.Bool // a table had no rows
+	writeErr      error       // write error from Printf
 
-	stdout, stderr *escapingWriter // stdout is nil unless it is a terminal, because a pipe may carry binary data
+	// escape control characters; stdout is nil unless it is a terminal, as a pipe may carry binary data
+	stdout, stderr *escapingWriter
 }
 
 // Begin returns the Env in which to run a command. name is the command's name as help lists it, such as "alert list".
@@ -59,7 +60,7 @@ func (e Env) Begin(ctx context.Context, name string) Env {
 		w:        e.Stderr,
 		escaped:  s.stderr,
 		session:  s,
-		terminal: e.Terminal || terminal.IsTerminal(e.Stderr),
+		terminal: e.stderrIsTerminal(),
 	}
 	return e
 }
@@ -71,17 +72,18 @@ func (e Env) End(err error) error {
 		err = cmp.Or(err, s.converter.close(err != nil))
 	}
 	// If the only output was an empty table, tell a user at a terminal that there were no results.
-	if err == nil && s.empty.Load() && !s.wrote.Load() && terminal.IsTerminal(e.Stdout) &&
-		terminal.IsTerminal(e.Stderr) {
+	onlyEmptyTable := s.hadEmptyTable.Load() && !s.wroteStdout.Load()
+	if err == nil && onlyEmptyTable && terminal.IsTerminal(e.Stdout) && terminal.IsTerminal(e.Stderr) {
 		e.Notef("no results\n")
 	}
 	// If times were printed without a zone, the user chose none, and this machine is not on Beijing time, tell a user
 	// at a terminal which zone they are in.
-	if err == nil && s.showsTime.Load() && !s.customZone.Load() && (e.Terminal || terminal.IsTerminal(e.Stderr)) &&
-		beijing.DiffersFromZoneOf(time.Now()) {
+	showedBeijingTime := s.showsTime.Load() && !s.customZone.Load()
+	if err == nil && showedBeijingTime && e.stderrIsTerminal() && beijing.DiffersFromZoneOf(time.Now()) {
 		e.Notef("times are Beijing time (UTC+8), not this machine's\n")
 	}
 	_ = s.stderr.flush() // there is nowhere to report this error
+	// flush does nothing if s.stdout is nil.
 	return cmp.Or(err, s.writeErr, s.stdout.flush())
 }
 
@@ -116,7 +118,7 @@ func (s *session) printer() i18n.Printer {
 // Printer returns a printer for the user's language, or for English if the output is machine-readable.
 func (e Env) Printer() i18n.Printer { return e.session.printer() }
 
-// Lang is "zh" or "en", for api.Wording.In.
+// Lang returns the code of the output language, "zh" or "en", in the form that api.Wording.In takes.
 func (e Env) Lang() string { return string(e.Printer().Language) }
 
 // T translates a fixed text.
@@ -153,8 +155,8 @@ func (e Env) Notef(format string, args ...any) {
 // Progress returns a progress indicator on standard error.
 func (e Env) Progress() *terminal.Progress { return terminal.NewProgress(e.Stderr) }
 
-// TranslatingWriter wraps a buffer, so that tables and PrintPairs output written to it are translated as they are on
-// Stdout.
+// TranslatingWriter wraps w, typically a buffer. Tables and PrintPairs translate the output that they write to the
+// result, as they do for Stdout.
 func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 	if e.session == nil {
 		return w
@@ -164,9 +166,14 @@ func (e Env) TranslatingWriter(w io.Writer) io.Writer {
 
 // Interactive reports whether a user can see a prompt and answer it.
 func (e Env) Interactive() bool {
-	in, ok := e.Stdin.(*os.File)
-	return e.Terminal || ok && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
+	if e.Terminal {
+		return true
+	}
+	in, isFile := e.Stdin.(*os.File)
+	return isFile && terminal.IsTerminal(in) && terminal.IsTerminal(e.Stderr)
 }
+
+func (e Env) stderrIsTerminal() bool { return e.Terminal || terminal.IsTerminal(e.Stderr) }
 
 // T is Env.T.
 func (f *Flags) T(text string) string { return f.Env.T(text) }
@@ -183,7 +190,8 @@ func (f *Flags) Notef(format string, args ...any) { f.Env.Notef(format, args...)
 // Word is a fixed text of the program, as opposed to data. Tables, PrintPairs and Sprintf translate it.
 type Word = terminal.Word
 
-// stream implements terminal.Stream.
+// stream wraps a command's standard output or standard error. It records in the session which kind of output was
+// written, and converts or escapes that output. It implements terminal.Stream.
 type stream struct {
 	w        io.Writer
 	escaped  *escapingWriter // writes to w; nil if bytes pass unchanged
@@ -194,11 +202,14 @@ type stream struct {
 
 func (s *stream) Write(p []byte) (int, error) {
 	if s.isStdout && len(p) > 0 {
-		s.session.wrote.Store(true)
+		s.session.wroteStdout.Store(true)
 		if s.session.converter != nil {
 			return s.session.converter.Write(p)
 		}
-		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(p[:min(len(p), 1024)]) {
+		// Look for a time without a zone, so that End can tell the user which zone it is in.
+		const searchedBytes = 1024
+		start := p[:min(len(p), searchedBytes)]
+		if !s.session.json && !s.session.showsTime.Load() && zonelessTime.Match(start) {
 			s.session.showsTime.Store(true)
 		}
 	}
@@ -211,4 +222,4 @@ func (s *stream) Write(p []byte) (int, error) {
 func (s *stream) Unwrap() io.Writer     { return s.w }
 func (s *stream) IsTerminal() bool      { return s.terminal }
 func (s *stream) Printer() i18n.Printer { return s.session.printer() }
-func (s *stream) EmptyTable()           { s.session.empty.Store(true) }
+func (s *stream) EmptyTable()           { s.session.hadEmptyTable.Store(true) }

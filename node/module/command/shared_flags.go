@@ -15,18 +15,19 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// declareCommon adds the flags common to all commands, except those that this command has declared itself.
+// declareCommon adds the flags common to all commands, except those that this command has declared itself. It marks
+// them in skipInVisit, so that Visit reports only the command's own flags.
 func (f *Flags) declareCommon() {
-	add := func(name string, declare func()) {
+	addIfMissing := func(name string, declare func()) {
 		if f.Lookup(name) == nil {
 			declare()
 			f.skipInVisit[name] = true
 		}
 	}
-	add("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
-	add("yes", func() { f.BoolVar(&f.yes, "yes", false, "do not ask for confirmation") })
+	addIfMissing("lang", func() { f.Func("lang", "zh or en", f.Env.setLanguage) })
+	addIfMissing("yes", func() { f.BoolVar(&f.yes, "yes", false, "do not ask for confirmation") })
 	for _, name := range []string{"output", "o"} {
-		add(name, func() { f.Func(name, "table, json, jsonl or csv", f.setFormat) })
+		addIfMissing(name, func() { f.Func(name, "table, json, jsonl or csv", f.setFormat) })
 	}
 }
 
@@ -47,7 +48,8 @@ func (f *Flags) setFormat(name string) error {
 	return nil
 }
 
-// applyFormat sets up the output format. -o takes precedence over --json.
+// applyFormat sets up the output format. -o takes precedence over --json. Commands print only tables or JSON, so a
+// converter turns their JSON into the format that -o names.
 func (f *Flags) applyFormat() {
 	s := f.Env.session
 	if f.format != "" {
@@ -57,10 +59,11 @@ func (f *Flags) applyFormat() {
 	s.converter = nil
 	if s.json && f.format != "" {
 		s.converter = &formatConverter{
-			out:      terminal.Unwrap(f.Env.Stdout),
-			format:   f.format,
-			shape:    &s.shape,
-			terminal: terminal.IsTerminal(f.Env.Stdout),
+			out:    terminal.Unwrap(f.Env.Stdout),
+			format: f.format,
+			// The shape indicates whether the output is a list or a stream, and which JSON member holds the rows.
+			shape:      &s.shape,
+			toTerminal: terminal.IsTerminal(f.Env.Stdout),
 		}
 		if s.stdout != nil {
 			s.converter.out = s.stdout
@@ -68,11 +71,14 @@ func (f *Flags) applyFormat() {
 	}
 }
 
-// checkStream marks the output as a stream if a flag named in Stream was given, and rejects CSV for a stream.
-func (f *Flags) checkStream() error {
+// detectStreaming marks the output as a stream, which continues until the command is interrupted, if the user gave one
+// of the flags that the command passed to [Flags.Stream]. It rejects CSV for a stream.
+func (f *Flags) detectStreaming() error {
 	shape := &f.Env.session.shape
 	f.Visit(func(given *flag.Flag) {
-		shape.stream = shape.stream || slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false"
+		if slices.Contains(f.streamFlags, given.Name) && given.Value.String() != "false" {
+			shape.stream = true
+		}
 	})
 	if shape.stream && f.format == FormatCSV {
 		return Usagef("-o csv cannot be used with streaming output: use -o jsonl")
@@ -94,8 +100,9 @@ func IsBoolFlag(f *flag.Flag) bool {
 	return ok && b.IsBoolFlag()
 }
 
-// preprocessArgs applies --lang and -o early, so that they also affect an error in an earlier flag. It also rewrites a
-// --wait without a duration to --wait=true, and converts days in --duration to hours.
+// preprocessArgs runs before the flags are parsed. It applies --lang and -o at once, so that they also govern the
+// message for an error in an earlier flag. It also rewrites a --wait without a duration to --wait=true, and converts
+// days in --duration to hours.
 func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
@@ -108,26 +115,32 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			value = args[i+1]
 		}
 		// A --wait that has no "=value" and is not followed by a duration stands alone.
-		if _, err := time.ParseDuration(value); name == "wait" && f.waitValueOptional && !hasValue && err != nil {
+		if name == "wait" && f.waitValueOptional && !hasValue && !isDuration(value) {
 			args[i] = "--wait=true"
 			continue
 		}
-		switch { // Parse reports invalid values
+		switch { // errors are ignored here, because parsing reports them later
 		case name == "duration" && hasValue:
 			args[i] = "--duration=" + daysInHours(value)
 		case name == "duration" && i+1 < len(args):
 			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
-		// skipInVisit shows that this is the common flag, and not the command's own flag of that name.
+		// Apply -o only if it is the common flag, which declareCommon marks in skipInVisit. A command's own flag of
+		// that name is left alone.
 		case (name == "o" || name == "output") && f.skipInVisit[name]:
 			_ = f.setFormat(value)
 		}
 		if !hasValue {
-			i++
+			i++ // the next argument was this flag's value
 		}
 	}
 	return args
+}
+
+func isDuration(value string) bool {
+	_, err := time.ParseDuration(value)
+	return err == nil
 }
 
 // daysInHours converts a value such as 30d to 720h, because Go durations have no unit for days.
@@ -145,10 +158,11 @@ func (f *Flags) flagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
 		return HelpRequest{Flags: f}
 	}
-	name, unknown := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
-	if !unknown {
+	name, isUnknownFlag := strings.CutPrefix(err.Error(), "flag provided but not defined: -")
+	if !isUnknownFlag {
 		return Usagef("%s", err)
 	}
+	// Suggest a similar flag. Hidden and one-letter flags are not suggested, and very short input gets no suggestion.
 	var names []string
 	f.VisitAll(func(known *flag.Flag) {
 		if !f.Hidden(known.Name) && len(known.Name) > 1 {
@@ -167,41 +181,47 @@ func (f *Flags) flagError(err error) error {
 func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	var common, rest []string
 	for i := 0; i < len(args); i++ {
-		switch name, _, hasValue := SplitFlag(args[i]); {
-		case args[i] == "--":
+		if args[i] == "--" {
 			rest = append(rest, args[i:]...)
-			i = len(args)
+			break
+		}
+		name, _, hasValue := SplitFlag(args[i])
+		switch {
 		case name == "json":
 			common = append(common, args[i])
 		case name != "lang" && name != "o" && name != "output":
 			rest = append(rest, args[i])
+		// The value is attached with "=", or is missing, which parsing reports below.
 		case hasValue || i+1 == len(args):
 			common = append(common, args[i])
 		default:
+			// The flag's value is the next argument.
 			common = append(common, args[i], args[i+1])
-			i = i + 1
+			i++
 		}
 	}
 	f := NewFlags(e)
-	f.Rows("")
+	f.Rows("") // each printed object is one row
 	if streaming {
 		f.Stream()
 	}
-	err := f.ParseArgs(common, 0, 0, "")
+	err := f.ParseArgs(common, 0, 0, "") // no positional arguments
 	if *f.JSON {
 		rest = append([]string{"--json"}, rest...)
 	}
 	return rest, err
 }
 
-// Alias gives a flag a listed name and older names, which keep working but are hidden. One of the names must already be
-// declared. Visit and ApplyGivenFlags see the flag under that name, whichever name was typed.
-func (f *Flags) Alias(listed string, older ...string) {
-	names := append([]string{listed}, older...)
+// Alias gives one flag several names. Users are shown preferred. The older names keep working, but are hidden. One of
+// the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name, whichever name
+// was typed.
+func (f *Flags) Alias(preferred string, older ...string) {
+	names := append([]string{preferred}, older...)
 	// The target is the first of the names that is already declared.
-	target := f.Lookup(names[slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })])
+	declaredIndex := slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })
+	target := f.Lookup(names[declaredIndex])
 	for _, name := range names {
-		f.hidden[name] = name != listed
+		f.hidden[name] = name != preferred
 		if name == target.Name {
 			continue
 		}
@@ -248,13 +268,15 @@ func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
 	f.waitValueOptional = true
 	f.Func("timeout", "how long to wait", setLimit)
 	f.Func("wait", "wait for the result", func(v string) error {
-		switch {
-		case v != "true" && v != "false":
-			return setLimit(v)
-		case v == "false":
+		switch v {
+		case "true": // a bare --wait, as rewritten by preprocessArgs
+			if !durationGiven {
+				limit = ifBare
+			}
+		case "false":
 			limit = ifUnset
-		case !durationGiven:
-			limit = ifBare
+		default:
+			return setLimit(v)
 		}
 		return nil
 	})

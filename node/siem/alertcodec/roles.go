@@ -11,13 +11,15 @@ import (
 	"fengsui/node/api"
 )
 
-// These are the metadata keys under which the origin site records an alert's roles: its attacker, victim and outcome.
-// Values name a side, src_ip or dest_ip, and never repeat an address, so omitting the addresses leaves none in the
-// metadata.
+// These are the metadata keys (labels) under which an alert's origin, the site that raised it, records the alert's
+// roles: its attacker, victim and outcome.
+//
+// A side is one end of the alert's flow, and is written as src_ip or dest_ip. The values name sides and never contain
+// addresses. Removing the addresses from an alert therefore leaves none behind in its metadata.
 const (
 	labelVictim   = "fengsui_victim" // a side or "unknown"; older nodes omit it
 	labelAttacker = "fengsui_attacker"
-	labelInside   = "fengsui_inside" // the ends that belong to the origin
+	labelInside   = "fengsui_inside" // the sides whose addresses belong to the origin
 	labelStatus   = "fengsui_http_status"
 	// LabelOutcome holds the outcome.
 	LabelOutcome = "fengsui_outcome"
@@ -32,7 +34,8 @@ func RoleLabels() []string {
 	return []string{labelVictim, labelAttacker, labelInside, labelStatus, LabelOutcome, labelAttackerAsset}
 }
 
-// labelRoles writes roles into metadata, replacing any values that a rule has put under these keys.
+// labelRoles writes roles into metadata, replacing any values that a rule has put under these keys. k holds the site's
+// information about its own addresses: its assets, zones and home network.
 func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correlate.Roles) {
 	for _, key := range RoleLabels() {
 		delete(metadata, key)
@@ -42,9 +45,12 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			metadata[key] = append(metadata[key], value)
 		}
 	}
-	put(labelVictim, r.Victim.String())
+	// The victim is always recorded, because readRoles takes a missing victim to mean an older node. An unknown
+	// attacker is not recorded: its side has an empty name, which put skips.
 	if r.Victim == alert.SideUnknown {
 		put(labelVictim, unknownSide)
+	} else {
+		put(labelVictim, r.Victim.String())
 	}
 	put(labelAttacker, r.Attacker.String())
 	put(LabelOutcome, string(r.Outcome))
@@ -78,8 +84,8 @@ func firstOf(metadata map[string][]string, key string) string {
 	return ""
 }
 
-// readRoles returns the roles that the origin recorded, and which ends belong to the origin. For an alert from an older
-// node or a third-party platform, it infers them.
+// readRoles returns the roles that the origin recorded, and a function that reports whether the address on a side
+// belongs to the origin. For an alert from an older node or a third-party platform, it infers both.
 func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool) {
 	m := a.Metadata
 	if victimSide := firstOf(m, labelVictim); victimSide != "" {
@@ -92,8 +98,9 @@ func readRoles(a *alert.Alert) (r correlate.Roles, inside func(alert.Side) bool)
 	}
 	// An address counts as inside if it is private, or if the origin labelled its end of the flow with a zone.
 	guessInside := func(at netip.Addr) bool {
-		return correlate.Private(at) || at == a.Src.Addr() && len(m[zone.LabelSource]) > 0 ||
-			at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
+		sourceInZone := at == a.Src.Addr() && len(m[zone.LabelSource]) > 0
+		destinationInZone := at == a.Dst.Addr() && len(m[zone.LabelDestination]) > 0
+		return correlate.Private(at) || sourceInZone || destinationInZone
 	}
 	return correlate.RolesOf(a, guessInside), func(s alert.Side) bool { return guessInside(a.End(s).Addr()) }
 }
@@ -113,6 +120,7 @@ func SetRoles(out *api.Alert) {
 		Src:       netip.AddrPortFrom(src, out.SrcPort),
 		Dst:       netip.AddrPortFrom(dst, out.DestPort),
 	})
+	// The element for alert.SideUnknown is "".
 	addrBySide := [...]string{alert.SideSource: out.SrcIP, alert.SideDestination: out.DestIP}
 	out.Attacker = addrBySide[r.Attacker]
 	if out.Attacker != "" {
@@ -122,12 +130,16 @@ func SetRoles(out *api.Alert) {
 	if out.Victim != "" {
 		out.VictimInside = inside(r.Victim)
 	}
-	// An older node labelled the destination's asset, or else the source's. If both ends are inside, the name is
-	// therefore not certain to be the source's.
-	if fromOlderNode := len(out.Metadata[labelVictim]) == 0; out.VictimInside &&
-		(!fromOlderNode || r.Victim == alert.SideDestination || !inside(alert.SideDestination)) {
+	// out.Asset normally names the victim's asset. An older node instead named the destination's asset, or the source's
+	// if the destination had none. So if the victim is the source and the destination is inside too, the name may be
+	// that of the wrong end.
+	fromOlderNode := len(out.Metadata[labelVictim]) == 0
+	mayNameOtherEnd := fromOlderNode && r.Victim != alert.SideDestination && inside(alert.SideDestination)
+	if out.VictimInside && !mayNameOtherEnd {
 		out.VictimAsset = out.Asset
 	}
-	out.Outcome, out.SourceInside, out.TargetInside = r.Outcome, inside(alert.SideSource), inside(alert.SideDestination)
+	out.Outcome = r.Outcome
+	out.SourceInside = inside(alert.SideSource)
+	out.TargetInside = inside(alert.SideDestination)
 	out.HTTPStatus, _ = strconv.Atoi(firstOf(out.Metadata, labelStatus)) // 0 if absent
 }

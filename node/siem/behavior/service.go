@@ -34,19 +34,23 @@ type Service struct {
 	HomeNet         string              // the site's addresses, in rule syntax
 	Vars            map[string]string   // variables that HomeNet may refer to
 	Values          map[string][]string // values of placeholders
-	Places          *place.Table        // may be nil
-	File            string              // stores the baselines
+	Places          *place.Table        // maps addresses to geographic locations; may be nil
+	File            string              // stores the baselines, the normal behaviour that scenarios have learnt
 	Sealer          *gmcrypto.Sealer
 	InstallDetector func(engine.Detector) // installs the detector; called with nil when no scenario is on
 
 	memory scenario.Memory
 
-	mu      sync.Mutex
-	issued  []*scenario.Scenario // includes those that are off, because they replace built-in ones of the same name
+	mu sync.Mutex
+	// issued holds the scenarios from policy documents. It includes the disabled ones, because they too replace
+	// built-in scenarios of the same name.
+	issued  []*scenario.Scenario
 	builtin []*scenario.Scenario
 	model   *dnswatch.Model // nil means the built-in model
 	running []*scenario.Scenario
-	loaded  bool // the issued scenarios have been built; an earlier detector would discard their baselines
+	// No detector is built before the issued scenarios are known, because a detector without them would discard their
+	// baselines.
+	issuedLoaded bool // Scenarios.Build has set issued
 }
 
 // SetHomeNet changes HomeNet for the scenarios that are built from now on.
@@ -79,11 +83,11 @@ func Read(
 	list []*scenario.Scenario, files []sigma.File, options rule.Options,
 ) (_ []*scenario.Scenario, refused []string) {
 	for _, f := range files {
-		read, errs := scenario.Read(f.Name, f.Text, options)
+		parsed, errs := scenario.Read(f.Name, f.Text, options)
 		for _, err := range errs {
 			refused = append(refused, err.Error())
 		}
-		for _, s := range read {
+		for _, s := range parsed {
 			switch {
 			case len(list) == scenario.Max:
 				return list, append(refused,
@@ -99,30 +103,34 @@ func Read(
 	return list, refused
 }
 
-// Scenarios builds the documents of the kind "scenario".
+// Scenarios is the policy.Builder for policy documents of the kind "scenario".
 type Scenarios struct{ *Service }
 
-// Build implements policy.Builder. If two documents have a scenario of the same name, the higher site's wins.
+// Build implements policy.Builder. It returns a function that installs the scenarios and returns how many are enabled,
+// and the reason for each document that is refused. If two documents have a scenario of the same name, the higher
+// site's wins. An invalid home network causes every document to be refused.
 func (s Scenarios) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var list []*scenario.Scenario
 	refused := map[policy.Key]string{}
-	_, err := HomeNetMatcher(s.homeNet(), s.Vars)
+	_, homeNetErr := HomeNetMatcher(s.homeNet(), s.Vars)
 	for _, d := range sortHighestFirst(docs) {
 		var reasons []string
 		list, reasons = Read(list, sigma.Unbundle(d.Name, d.Body), rule.Options{Values: s.Values})
-		if err != nil {
-			reasons = append(reasons, err.Error())
+		if homeNetErr != nil {
+			reasons = append(reasons, homeNetErr.Error())
 		}
 		if len(reasons) > 0 {
 			refused[d.Key] = policy.JoinReasons(reasons)
 		}
 	}
-	return func(context.Context) (int, error) {
-		return len(scenario.Enabled(list)), s.rebuild(func() {
+	install := func(context.Context) (int, error) {
+		enabled := len(scenario.Enabled(list))
+		return enabled, s.rebuild(func() {
 			s.issued = list
-			s.loaded = true
+			s.issuedLoaded = true
 		})
-	}, refused
+	}
+	return install, refused
 }
 
 // SetBuiltin puts built-in scenarios into force beside the issued ones.
@@ -149,7 +157,7 @@ func (svc *Service) Learning() (n int) {
 	return n
 }
 
-// Models builds the documents of the kind "model".
+// Models is the policy.Builder for policy documents of the kind "model", which hold domain name models.
 type Models struct{ *Service }
 
 // Build implements policy.Builder. A node uses only the model of the highest site.
@@ -160,14 +168,17 @@ func (mo Models) Build(docs []policy.Document) (func(context.Context) (int, erro
 	for _, d := range sortHighestFirst(docs) {
 		if model != nil {
 			refused[d.Key] = fmt.Sprintf("a node has one model, and that is %s", chosen)
-		} else if m, err := dnswatch.ReadModel(d.Body); err != nil {
-			refused[d.Key] = err.Error()
+		} else if m, homeNetErr := dnswatch.ReadModel(d.Body); homeNetErr != nil {
+			refused[d.Key] = homeNetErr.Error()
 		} else {
 			model = m
 			chosen = d.Key
 		}
 	}
-	return func(context.Context) (int, error) { return len(docs), mo.rebuild(func() { mo.model = model }) }, refused
+	install := func(context.Context) (int, error) {
+		return len(docs), mo.rebuild(func() { mo.model = model })
+	}
+	return install, refused
 }
 
 // sortHighestFirst orders documents by key. A key begins with the issuer's site code, so higher sites come first.
@@ -177,12 +188,13 @@ func sortHighestFirst(docs []policy.Document) []policy.Document {
 	})
 }
 
-// rebuild calls set and then rebuilds the detector. Without scenarios, no model is unpacked and no event is examined.
-func (svc *Service) rebuild(set func()) (err error) {
+// rebuild calls update while holding the lock, and then rebuilds the detector. If no scenario is enabled, it removes
+// the detector instead, so that no model is unpacked and no event is examined.
+func (svc *Service) rebuild(update func()) (err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	set()
-	if !svc.loaded {
+	update()
+	if !svc.issuedLoaded {
 		return nil
 	}
 	replaced := func(s *scenario.Scenario) bool {
@@ -213,10 +225,12 @@ func (svc *Service) rebuild(set func()) (err error) {
 	return nil
 }
 
-// EvictedKeys returns the number of keys that scenarios have dropped for lack of capacity.
+// EvictedKeys returns the number of keys (tracked entities, such as hosts) that scenarios have dropped for lack of
+// capacity.
 func (svc *Service) EvictedKeys() uint64 { return svc.memory.Evicted() }
 
-// Backdated returns the number of log events that scenarios counted separately because of their date.
+// Backdated returns how often scenarios counted a log event separately, because it was dated long before the newest
+// event of its key.
 func (svc *Service) Backdated() uint64 { return svc.memory.Backdated() }
 
 // Restore loads the baselines of an earlier run. Call it before the first document is built.
@@ -236,12 +250,13 @@ func (svc *Service) Restore() error {
 
 // Run saves the baselines periodically, and once more when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for last := false; !last; {
+	for stopping := false; !stopping; {
 		select {
 		case <-ctx.Done():
-			last = true
+			stopping = true
 		case <-time.After(saveInterval):
 		}
+		// text is nil if there are no baselines to save.
 		text, err := svc.memory.Save()
 		if text != nil {
 			err = durable.WriteFile(svc.File, svc.Sealer.Seal(nil, text, []byte(sealContext)), 0o600)

@@ -23,11 +23,12 @@ import (
 	files "fengsui/node/siem/offline/sigma"
 )
 
-// findingsMax bounds the findings of one trial run.
+// findingsMax bounds the findings of one trial run, which is a call of Try.
 const findingsMax = 100_000
 
 // Play sends the events of a capture, a log or a folder of logs to sink, and the packets of a capture to inspectors.
 func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pipeline.Inspector) error {
+	// A path that is not a valid capture is read as logs, unless its extension says that it should be a capture.
 	if err := source.CheckPcapFile(path); err != nil {
 		if strings.HasSuffix(path, ".pcap") || strings.HasSuffix(path, ".pcapng") {
 			return err
@@ -39,7 +40,8 @@ func Play(ctx context.Context, path string, sink pipeline.Sink, inspectors ...pi
 	return p.Run(ctx, source.PcapFile(path, source.FileOptions{}))
 }
 
-// PlayAsNode is like Play, but passes JSON lines of application logs through the mapping packs, as a node does.
+// PlayAsNode is like Play, but treats application logs as a node does. It passes their JSON lines through the mapping
+// packs, which convert a product's log fields to event fields.
 func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	if source.CheckPcapFile(path) == nil || strings.Contains(filepath.Ext(path), "pcap") {
 		return Play(ctx, path, sink)
@@ -47,7 +49,8 @@ func PlayAsNode(ctx context.Context, path string, sink pipeline.Sink) error {
 	return files.ReadLogsAsNode(path, sink.Event)
 }
 
-// Load reads scenarios from files and folders. Without paths it returns the built-in ones.
+// Load reads scenarios, which are rules about behaviour over time, from files and folders. Without paths it returns the
+// built-in scenarios.
 func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err error) {
 	texts := []sigma.File{{Name: "shipped", Text: []byte(scenario.Shipped)}}
 	if len(paths) > 0 {
@@ -56,6 +59,7 @@ func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err 
 			return nil, err
 		}
 	}
+	// Read appends to a list, which starts empty here. refused holds the reasons why scenarios were rejected.
 	list, refused := Read(nil, texts, options)
 	if len(refused) > 0 {
 		return nil, errors.New(strings.Join(refused, "\n"))
@@ -63,7 +67,8 @@ func Load(paths []string, options rule.Options) (list []*scenario.Scenario, err 
 	return list, nil
 }
 
-// LoadModel reads a model from a file, or returns the built-in one if path is "".
+// LoadModel reads the model that recognises algorithmically generated domain names from a file. It returns the built-in
+// model if path is "".
 func LoadModel(path string) (*dnswatch.Model, error) {
 	if path == "" {
 		return dnswatch.Shipped()
@@ -97,10 +102,12 @@ func (c *countingSink) Event(e *event.Event) {
 	c.Sink.Event(e)
 }
 
-// Try runs files through scenarios, one after the other.
+// Try plays the files at paths one after the other, and evaluates the scenarios in list on their events. It returns the
+// findings and the number of events.
 func Try(
 	ctx context.Context, list []*scenario.Scenario, homeNet string, paths []string,
 ) (found []Finding, events int, err error) {
+	// inside reports whether an address belongs to the home network. A trial run has no address variables.
 	inside, err := HomeNetMatcher(homeNet, nil)
 	if err != nil {
 		return nil, 0, err
@@ -109,14 +116,14 @@ func Try(
 	if err != nil {
 		return nil, 0, err
 	}
-	sink := countingSink{
-		Sink: scenario.NewDetector(list, scenario.Site{Inside: inside}, model,
-			&scenario.Memory{}).NewJudge(func(a *alert.Alert) {
-			if len(found) < findingsMax {
-				found = append(found, FindingOf(a))
-			}
-		}),
+	collectFinding := func(a *alert.Alert) {
+		if len(found) < findingsMax {
+			found = append(found, FindingOf(a))
+		}
 	}
+	detector := scenario.NewDetector(list, scenario.Site{Inside: inside}, model, &scenario.Memory{})
+	// NewJudge returns an evaluator that receives the events, and calls collectFinding for each alert.
+	sink := countingSink{Sink: detector.NewJudge(collectFinding)}
 	for _, path := range paths {
 		if err := cmp.Or(Play(ctx, path, &sink), ctx.Err()); err != nil {
 			return nil, 0, err
@@ -154,9 +161,10 @@ type Verdict struct {
 	Reasons   []string `json:"reasons,omitempty"`
 }
 
-// ScoreNames scores the domain name in the first column of each line. With batches, every dnswatch.Batch consecutive
-// names are scored together, like those of one host, and leftOver is the number of names in the incomplete last batch.
-func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (leftOver int, err error) {
+// ScoreNames scores the domain name in the first column of each line, and passes each verdict to show. If batches is
+// true, every dnswatch.Batch consecutive names get one verdict with their mean score, as if one host had looked them
+// up. ScoreNames returns the number of names in the incomplete last batch, which gets no verdict.
+func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict) error) (namesInBatch int, err error) {
 	if !utf8.Valid(text) {
 		return 0, errors.New("names are text in UTF-8, one a line: unpack or convert the file")
 	}
@@ -176,8 +184,8 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		name := dnswatch.Split(columns[0])
 		v.Name = cmp.Or(v.Name, columns[0])
 		v.Score = v.Score + m.ScoreName(name)/float64(batchSize)
-		leftOver = leftOver + 1
-		if leftOver < batchSize {
+		namesInBatch = namesInBatch + 1
+		if namesInBatch < batchSize {
 			continue
 		}
 		v.Generated = v.Score > threshold
@@ -190,7 +198,7 @@ func ScoreNames(m *dnswatch.Model, text []byte, batches bool, show func(Verdict)
 		if err := show(v); err != nil {
 			return 0, err
 		}
-		v, leftOver = Verdict{}, 0
+		v, namesInBatch = Verdict{}, 0
 	}
-	return leftOver, nil
+	return namesInBatch, nil
 }

@@ -11,14 +11,16 @@ import (
 
 // List counts all detections by category, and describes those that f selects.
 func (s *Service) List(f api.BuiltinFilter) (api.Builtin, error) {
-	chosen, err := parseSelectors(true, strings.Fields(f.Select))
+	// The switches only select detections here, so it does not matter whether they are on or off.
+	selection, err := parseSelectors(true, strings.Fields(f.Select))
 	if err != nil {
 		return api.Builtin{}, err
 	}
-	return s.list(chosen), nil
+	return s.list(selection), nil
 }
 
-// parseSelectors parses the selectors that a user typed.
+// parseSelectors parses the selectors that a user typed. It returns one switch per selector, which turns the selected
+// detections on if on is true, and otherwise off.
 func parseSelectors(on bool, selectors []string) (list builtin.Switches, err error) {
 	for _, word := range selectors {
 		list = append(list, builtin.Switch{On: on, Selector: builtin.Selector(strings.ToLower(word))})
@@ -26,19 +28,20 @@ func parseSelectors(on bool, selectors []string) (list builtin.Switches, err err
 	return list, badRequest(list.Check(catalog.Detections()))
 }
 
-func (s *Service) list(chosen builtin.Switches) api.Builtin {
-	docs, _ := s.inForce()
+func (s *Service) list(selection builtin.Switches) api.Builtin {
+	policies, _ := s.inForce()
 	out := api.Builtin{
-		State:      state(docs),
+		State:      state(policies),
 		Version:    s.cfg.Version,
 		Digest:     catalog.Digest(),
 		Detections: []api.BuiltinDetection{},
 	}
 	for _, d := range catalog.Detections() {
-		described := describe(docs, &d)
-		if _, selected := chosen.Lookup(&d); selected {
+		described := describe(policies, &d)
+		if _, selected := selection.Lookup(&d); selected {
 			out.Detections = append(out.Detections, described)
 		}
+		// Count the detection in the group for its category and its part, which identifies the engine that runs it.
 		i := slices.IndexFunc(out.Groups, func(g api.BuiltinGroup) bool {
 			return g.Part == described.Part && g.Category == described.Category
 		})
@@ -61,16 +64,17 @@ func (s *Service) Detection(id string) (api.BuiltinDetection, error) {
 		return api.BuiltinDetection{}, api.Problemf(api.CodeNotFound, "see: fengsui builtin list all",
 			"no built-in detection has the id %.60q", id)
 	}
-	docs, _ := s.inForce()
-	return describe(docs, &d), nil
+	policies, _ := s.inForce()
+	return describe(policies, &d), nil
 }
 
 // describe converts a detection to its API form, with its state under the policies in force.
-func describe(docs []document, d *builtin.Detection) api.BuiltinDetection {
+func describe(policies []activePolicy, d *builtin.Detection) api.BuiltinDetection {
 	out := api.BuiltinDetection{
 		ID: d.ID, Part: string(d.Part), Category: d.Category, Level: int(d.Level), Techniques: d.Techniques,
 		Title: api.BuiltinText(d.Title), Meaning: api.BuiltinText(d.Meaning), Advice: api.BuiltinText(d.Advice),
 	}
-	out.On, out.OffBy = decide(docs, d)
+	// OffBy names the policy that switches the detection off, if any.
+	out.On, out.OffBy = decide(policies, d)
 	return out
 }

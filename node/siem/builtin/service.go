@@ -1,8 +1,9 @@
 // Package builtin enables the program's built-in detections according to the policies of the kind "builtin".
 //
 // A detection runs if some policy switches it on and none switches it off, so a site and every site above it each have
-// a veto. A new site issues "on all" for itself at its first start. An upgraded site has no such policy, so built-in
-// detection is only offered there, and nothing runs.
+// a veto. At its first start, a new site issues itself the policy "on all", which switches every detection on. A site
+// that was upgraded from an earlier release has no such policy. No detection runs there, and the state is "offered"
+// until an operator decides.
 package builtin
 
 import (
@@ -19,7 +20,8 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// These are the names of the policies that Switch writes. NameSite applies only at its issuer, wherever it is sent.
+// These are the names of the policies that Service.Switch writes. A policy named NameSite applies only at the site that
+// issued it. Other sites ignore it even if they receive it.
 const (
 	NameSite    = "site"
 	NameSubtree = "subtree"
@@ -40,22 +42,23 @@ type Config struct {
 type Service struct {
 	cfg Config
 
-	mu        sync.Mutex
-	isNew     bool // the site is new, and its own policy is not in the ledger yet
-	documents []document
-	installed chan struct{} // closed at the next change of documents
+	mu              sync.Mutex
+	isNew           bool // the site is new, and its own policy is not in the ledger yet
+	policies        []activePolicy
+	policiesChanged chan struct{} // closed and replaced each time that policies is set
 }
 
-// document is a policy in force.
-type document struct {
+// activePolicy is a parsed policy document that is in force.
+type activePolicy struct {
 	policy.Key
 	version  uint64
 	switches builtin.Switches
 }
 
-// New returns a Service. Nothing is in force before the first documents are built.
+// New returns a Service. No detection runs until the result of the first Build has been installed. The site counts as
+// new if this node founded it and the data directory still holds the marker file of a new site.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), installed: make(chan struct{})}
+	return &Service{cfg: cfg, isNew: cfg.Founder && isMarkedNew(cfg.Data), policiesChanged: make(chan struct{})}
 }
 
 func (s *Service) key(name string) policy.Key {
@@ -83,34 +86,42 @@ func badRequest(err error) error {
 	return api.Problemf(api.CodeBadRequest, "see: fengsui builtin list", "%v", err)
 }
 
-// Build implements policy.Builder.
+// Build implements policy.Builder. It parses the policy documents. It returns a function that puts them into force, and
+// the reason for each document that it refuses.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
-	var parsed []document
+	var parsed []activePolicy
 	refused := map[policy.Key]string{}
 	for _, d := range docs {
 		list, err := builtin.ParseSwitches(string(d.Body))
 		if err != nil {
 			refused[d.Key] = err.Error()
-			// The "site" policies of other issuers are ignored.
-		} else if d.Name != NameSite || d.Key == s.key(NameSite) {
-			parsed = append(parsed, document{d.Key, d.Version, list})
+			continue
+		}
+		// The "site" policies of other issuers are ignored.
+		if d.Name != NameSite || d.Key == s.key(NameSite) {
+			parsed = append(parsed, activePolicy{Key: d.Key, version: d.Version, switches: list})
 		}
 	}
 	return func(context.Context) (int, error) { return s.install(parsed) }, refused
 }
 
-func (s *Service) install(docs []document) (running int, err error) {
+// install puts the policies into force, and returns the number of detections that now run.
+func (s *Service) install(policies []activePolicy) (running int, err error) {
 	s.mu.Lock()
-	s.isNew = s.isNew && !slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(NameSite) })
-	if s.isNew { // the first packet must not wait for the ledger
-		docs = append(docs, document{Key: s.key(NameSite), switches: allOn()})
+	hasOwnPolicy := slices.ContainsFunc(policies, func(d activePolicy) bool { return d.Key == s.key(NameSite) })
+	if hasOwnPolicy {
+		s.isNew = false
+	}
+	// A new site acts as if it had already issued "on all", because the first packet must not wait for the ledger.
+	if s.isNew {
+		policies = append(policies, activePolicy{Key: s.key(NameSite), switches: allOn()})
 	}
 	s.mu.Unlock()
 
 	var set catalog.Set
-	if len(docs) > 0 { // a site that has not switched it on avoids the cost of loading the catalog
+	if len(policies) > 0 { // without any policy nothing runs, so the cost of loading the catalog is avoided
 		set = catalog.Select(func(d *builtin.Detection) bool {
-			on, _ := decide(docs, d)
+			on, _ := decide(policies, d)
 			if on {
 				running++
 			}
@@ -123,19 +134,19 @@ func (s *Service) install(docs []document) (running int, err error) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	close(s.installed)
-	s.documents = docs
-	s.installed = make(chan struct{})
+	close(s.policiesChanged)
+	s.policies = policies
+	s.policiesChanged = make(chan struct{})
 	return running, nil
 }
 
 func allOn() builtin.Switches { return builtin.Switches{{On: true, Selector: builtin.All}} }
 
 // decide reports whether a detection runs, and returns the policy that switches it off, if any.
-func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
-	for _, doc := range docs {
-		switch wanted, matched := doc.switches.Lookup(d); {
-		case matched && !wanted:
+func decide(policies []activePolicy, d *builtin.Detection) (on bool, offBy string) {
+	for _, doc := range policies {
+		switch switchedOn, matched := doc.switches.Lookup(d); {
+		case matched && !switchedOn:
 			return false, doc.String()
 		case matched:
 			on = true
@@ -144,22 +155,24 @@ func decide(docs []document, d *builtin.Detection) (on bool, offBy string) {
 	return on, ""
 }
 
-func (s *Service) inForce() ([]document, <-chan struct{}) {
+// inForce returns the policies in force, and a channel that is closed when they are replaced.
+func (s *Service) inForce() ([]activePolicy, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.documents, s.installed
+	return s.policies, s.policiesChanged
 }
 
 // State returns api.BuiltinOn, api.BuiltinOff or api.BuiltinOffered.
 func (s *Service) State() string {
-	docs, _ := s.inForce()
-	return state(docs)
+	policies, _ := s.inForce()
+	return state(policies)
 }
 
-// state returns api.BuiltinOffered until some policy has switched a detection on, or all of them off. After that it
-// reports whether any detection runs.
-func state(docs []document) string {
-	decided := slices.ContainsFunc(docs, func(d document) bool {
+// state returns api.BuiltinOffered while no decision has been made. A policy makes the decision by switching some
+// detection on, or all detections off. After that, state returns api.BuiltinOn if any detection runs, and
+// api.BuiltinOff otherwise.
+func state(policies []activePolicy) string {
+	decided := slices.ContainsFunc(policies, func(d activePolicy) bool {
 		return slices.ContainsFunc(d.switches, func(s builtin.Switch) bool { return s.On || s.Selector == builtin.All })
 	})
 	if !decided {
@@ -167,7 +180,7 @@ func state(docs []document) string {
 	}
 	all := catalog.Detections()
 	for i := range all {
-		if on, _ := decide(docs, &all[i]); on {
+		if on, _ := decide(policies, &all[i]); on {
 			return api.BuiltinOn
 		}
 	}

@@ -23,11 +23,12 @@ const (
 	// newSiteMarkerFile exists in a data directory from `node init` until the site's own policy is in the ledger.
 	newSiteMarkerFile = "new-site"
 
-	retryAfter  = 250 * time.Millisecond
-	installWait = 20 * time.Second // a large rule set must be recompiled with the built-in signatures
+	retryInterval = 250 * time.Millisecond
+	installWait   = 20 * time.Second // how long Switch waits; long, because the whole rule set is recompiled
 )
 
-// MarkNewSite makes the node of a data directory switch built-in detection on at its first start, if it founds a site.
+// MarkNewSite writes a marker file into a data directory. If the node of that directory founds a site, the marker makes
+// it switch built-in detection on at its first start.
 func MarkNewSite(dataDir string) error {
 	return durable.WriteFile(filepath.Join(dataDir, newSiteMarkerFile),
 		[]byte("Built-in detection is switched on at the first start.\n"), 0o600)
@@ -38,7 +39,8 @@ func isMarkedNew(dataDir string) bool {
 	return err == nil
 }
 
-// Run issues the policy of a new site, and then waits for ctx to end.
+// Run issues the initial policy if this node has founded a new site, which means that it is the site's first node. It
+// retries until the ledger accepts the policy. It then removes the marker file and waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
 	for s.cfg.Founder && isMarkedNew(s.cfg.Data) {
 		_, err := s.issueSwitches(ctx, NameSite, nil)
@@ -49,7 +51,7 @@ func (s *Service) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(retryAfter):
+		case <-time.After(retryInterval):
 		}
 	}
 	if err := os.Remove(filepath.Join(s.cfg.Data, newSiteMarkerFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -59,14 +61,16 @@ func (s *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// Switch adds to the site's policy, waits until this node runs the new version, and returns the selected detections.
-func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (api.Builtin, error) {
-	chosen, err := parseSelectors(builtinSwitch.On, builtinSwitch.Select)
+// Switch turns the selected built-in detections on or off. It appends switches (lines of the form "on SELECTOR" or "off
+// SELECTOR") to one of two policies: NameSite applies only to this site, and NameSubtree also to the sites below. It
+// then waits until this node runs the new version, and returns the selected detections.
+func (s *Service) Switch(ctx context.Context, req api.BuiltinSwitch) (api.Builtin, error) {
+	chosen, err := parseSelectors(req.On, req.Select)
 	if err != nil {
 		return api.Builtin{}, err
 	}
 	name := NameSite
-	if builtinSwitch.Subtree {
+	if req.Subtree {
 		name = NameSubtree
 	}
 	version, err := s.issueSwitches(ctx, name, chosen)
@@ -76,8 +80,12 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 	ctx, cancel := context.WithTimeout(ctx, installWait)
 	defer cancel()
 	for {
+		// inForce returns the policies that this node runs, and a channel that signals when they change.
 		docs, changed := s.inForce()
-		if slices.ContainsFunc(docs, func(d document) bool { return d.Key == s.key(name) && d.version >= version }) {
+		installed := slices.ContainsFunc(docs, func(d activePolicy) bool {
+			return d.Key == s.key(name) && d.version >= version
+		})
+		if installed {
 			return s.list(chosen), nil
 		}
 		select {
@@ -89,46 +97,49 @@ func (s *Service) Switch(ctx context.Context, builtinSwitch api.BuiltinSwitch) (
 	}
 }
 
-// issueSwitches issues one of the site's policies with more switches, and returns its version. Without switches, it
-// only creates the initial policy of a new site.
+// issueSwitches issues a new version of the named policy with the added switches, and returns the version number. The
+// first version of a new site's own policy starts with everything on, and is issued even if added is empty. In any
+// other case an empty added changes nothing, and the current version is returned.
 func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.Switches) (uint64, error) {
 	policies := s.cfg.Policies()
 	history, err := policies.Store.DocumentInfo(issue.Key{Issuer: s.cfg.Site, Kind: policy.KindBuiltin, Name: name})
 	if err != nil {
 		return 0, err
 	}
-	var list builtin.Switches
+	var switches builtin.Switches
 	newest := history.Newest()
 	switch {
 	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
-		list = allOn()
+		switches = allOn()
 	case len(added) == 0:
 		return newest.GetVersion(), nil
 	case newest != nil:
+		// Start from the switches of the newest version.
 		body, err := policies.Store.Body(history.Version(newest.GetVersion()))
 		if err != nil {
 			return 0, err
 		}
 		text, err := policy.Text(body)
 		if err == nil {
-			list, err = builtin.ParseSwitches(text)
+			switches, err = builtin.ParseSwitches(text)
 		}
 		if err != nil {
 			return 0, api.Problemf(api.CodeConflict, "roll it back: fengsui policy rollback builtin "+name,
 				"the policy builtin %s cannot be read: %v", name, err)
 		}
 	}
-	for _, one := range added {
-		list = list.With(one, catalog.Detections())
+	for _, addedSwitch := range added {
+		switches = switches.With(addedSwitch, catalog.Detections())
 	}
-	if len(list) > builtin.SwitchesMax {
+	if len(switches) > builtin.SwitchesMax {
 		return 0, api.Problemf(api.CodeBadRequest, "switch whole categories",
 			"the policy would have more than %d switches", builtin.SwitchesMax)
 	}
 	draft := issue.Draft{
-		Kind:     policy.KindBuiltin,
-		Name:     name,
-		Body:     []byte(list.String()),
+		Kind: policy.KindBuiltin,
+		Name: name,
+		Body: []byte(switches.String()),
+		// Replaces and First make the issue fail if another version has been issued in the meantime.
 		Replaces: newest.GetVersion(),
 		First:    newest == nil,
 	}
@@ -137,5 +148,6 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 		draft.Terms = &wire.Terms{Sites: []string{s.cfg.Site.String()}}
 	}
 	doc, err := policies.Publisher.Issue(ctx, draft)
+	// Committed waits until this node can read the new version, or converts err for an API caller.
 	return doc.GetVersion(), policies.Committed(ctx, err)
 }

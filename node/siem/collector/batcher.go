@@ -17,29 +17,31 @@ const (
 	batchBytes  = 1 << 20
 )
 
-// worker holds the memory for processing one line, and the batch that receives its event. It has no goroutine of its
-// own: an input's goroutine locks mu to use it.
+// worker holds the memory for processing one line, and the batch that receives its event. A batch is written to the
+// journal, the write-ahead log of events on this node's disk.
+//
+// A worker has no goroutine of its own: an input's goroutine locks mu to use it.
 type worker struct {
 	c        *Collector
 	blocking bool // wait while the journal is full; otherwise drop the batch
 
-	mu        sync.Mutex
-	event     event.Event
-	raw       []byte // the original line of a structured event
-	reader    *logread.Reader
-	held      bool // the last line is a fragment that waits for its remainder
-	evaluator Evaluator
+	mu              sync.Mutex
+	event           event.Event
+	raw             []byte // the original line of a structured event
+	reader          *logread.Reader
+	awaitsRemainder bool // the last line is a fragment that waits for its remainder
+	evaluator       Evaluator
 
-	tally       []tally // scratch space of keepLast
-	batch       event.Batch
-	senders     []*logs.Sender // the sender of each event in the batch
-	batchStart  int64          // when the batch's first event arrived
-	batchCount  uint64         // number of batches flushed so far
-	lostBatches uint64         // number of those that the journal did not accept
+	recentLogsScratch []tally // scratch space of saveRecentLogs, which remembers each input's newest logs for display
+	batch             event.Batch
+	senders           []*logs.Sender // the sender of each event in the batch
+	batchStart        int64          // when the batch's first event arrived
+	batchCount        uint64         // number of batches flushed so far
+	lostBatches       uint64         // number of those that the journal did not accept
 }
 
 func newWorker(c *Collector, blocking bool) *worker {
-	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.memory)}
+	w := &worker{c: c, blocking: blocking, reader: logread.New(c.cfg.Packs, &c.parserMemory)}
 	if c.cfg.NewEvaluator != nil {
 		w.evaluator = c.cfg.NewEvaluator()
 	}
@@ -50,6 +52,7 @@ func newWorker(c *Collector, blocking bool) *worker {
 func (w *worker) processLine(from *logs.Sender, raw []byte) error {
 	now := time.Now()
 	if w.c.cfg.Forward {
+		// An agent does not parse lines. It forwards them to its node, which parses them.
 		w.reader.Forward(from, raw, now, &w.event)
 		return w.countAndAdd(from, len(raw), now)
 	}
@@ -89,10 +92,11 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 		e.Reset(from.Kind, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, raw)
+		// A mapping pack is the definition of a log format. Its parser has panicked, so the reader is replaced too.
 		w.c.recordPanic("a mapping pack", from, e, panicErr)
-		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.parserMemory)
 	}
-	w.held = result == logread.Held
+	w.awaitsRemainder = result == logread.Held
 	if !result.IsEvent() {
 		w.c.countLine(from, len(raw), now.UnixNano())
 		return nil
@@ -100,15 +104,15 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	if result == logread.Unparsed {
 		from.CountUnparsed()
 	}
-	// a flow's time is its start, so it says nothing about the sender's clock
+	// Track the sender's clock, except for flows: a flow's time is its start, so it says nothing about that clock.
 	if e.Time != 0 && e.Class != event.ClassTraffic {
 		from.RecordTimestamp(time.Unix(0, e.Time), now, w.reader.AssumedZone())
 	}
 	return w.countAndAdd(from, len(raw), now)
 }
 
-// addDelayed adds the events that produce makes from fragments that were waiting to be joined. Their lines have already
-// been counted.
+// addDelayed adds events whose lines were held back as fragments of a longer log. produce must build each such event in
+// w.event, and then call emit with the event's sender. The lines have already been counted.
 func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))) error {
 	var errs []error
 	now := time.Now()
@@ -117,7 +121,7 @@ func (w *worker) addDelayed(produce func(now time.Time, emit func(*logs.Sender))
 		return nil
 	})
 	if err != nil {
-		w.reader = logread.New(w.c.cfg.Packs, &w.c.memory)
+		w.reader = logread.New(w.c.cfg.Packs, &w.c.parserMemory)
 	}
 	return errors.Join(append(errs, err)...)
 }
@@ -128,8 +132,10 @@ func (w *worker) countAndAdd(from *logs.Sender, size int, now time.Time) error {
 	return w.add(from, now)
 }
 
-// isPlausible reports whether a log's own timestamp can be kept. It must be at least a day inside the retention period.
-// After a jump of this node's clock, it is also checked against the time that the node expected.
+// isPlausible reports whether a log's own timestamp can be kept. The timestamp must not lie in the future. It must also
+// be recent enough for the log to be retained for at least one more day.
+//
+// If there is evidence that this node's clock is wrong, the test is repeated with the time that the clock should show.
 func (c *Collector) isPlausible(logTime, now time.Time) bool {
 	if logs.Plausible(logTime, now.Add(day-c.cfg.Retention), now) {
 		return true
@@ -145,15 +151,18 @@ func (c *Collector) isPlausible(logTime, now time.Time) bool {
 func (w *worker) add(from *logs.Sender, now time.Time) error {
 	e := &w.event
 	e.Ingest = now.UnixNano()
-	if claimed := time.Unix(0, e.Time); e.Time == 0 {
+	logTime := time.Unix(0, e.Time)
+	if e.Time == 0 {
 		e.Time = e.Ingest
-	} else if !w.c.isPlausible(claimed, now) {
+	} else if !w.c.isPlausible(logTime, now) {
 		// Keep the implausible timestamp in a separate field, and use the arrival time instead.
-		e.At(event.TimeClaimed, claimed)
+		e.At(event.TimeClaimed, logTime)
 		e.Time = e.Ingest
 	}
 	e.Remove(event.Collector)
 	e.Str(event.Collector, from.Input)
+	// Tag a line that came from a file. After a crash, the input reads the tags back, so that it does not store those
+	// lines twice.
 	addTag(e, from)
 	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
@@ -162,6 +171,7 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 		e.Str(event.OrganizationName, from.Unit)
 	}
 	if w.c.cfg.Address != nil {
+		// Enrich the event with information about its addresses.
 		w.c.cfg.Address(e)
 	}
 	if w.batch.Len() == 0 {
@@ -169,8 +179,11 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	}
 	w.batch.Add(e)
 	w.senders = append(w.senders, from)
-	// Flush when the batch is full, or after every line while the journal is failing.
-	if w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes || w.blocking && w.c.journalFailing.Load() {
+	// Flush when the batch is full. While the journal is failing, a blocking worker flushes every line, so that the
+	// caller gets the error for that line.
+	isFull := w.batch.Len() >= batchEvents || w.batch.Size() >= batchBytes
+	flushEachLine := w.blocking && w.c.journalFailing.Load()
+	if isFull || flushEachLine {
 		return w.flushBatch()
 	}
 	return nil
@@ -186,8 +199,11 @@ func (w *worker) flushAndUnlock(cutoff int64) error {
 	return w.flushBatch()
 }
 
-// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes it to
-// detection.
+// flushBatch writes the batch to the journal, which assigns the events their sequence numbers, and then passes the
+// batch to detection.
+//
+// If the journal does not accept the batch, its events count as dropped. A blocking worker then returns the error. A
+// non-blocking worker still runs detection on the batch, and returns nil.
 func (w *worker) flushBatch() error {
 	defer func() {
 		w.batch.Reset()
@@ -196,10 +212,10 @@ func (w *worker) flushBatch() error {
 		w.batchCount++
 	}()
 	// Remember the newest lines of each input for display.
-	w.keepLast()
+	w.saveRecentLogs()
 	err := w.appendToJournal()
 	if w.blocking {
-		// until the journal recovers, each line is flushed alone, so that its caller gets the error
+		// Until the journal recovers, each line is flushed alone, so that its caller gets the error.
 		w.c.journalFailing.Store(err != nil)
 	}
 	if err != nil {
@@ -218,19 +234,20 @@ func (w *worker) flushBatch() error {
 }
 
 // evaluateBatch passes the batch to detection. An event that causes a panic is skipped, and counted against its sender.
+// The outer loop then resumes with the next event.
 func (w *worker) evaluateBatch() {
 	var e event.Event
-	for at := 0; at < w.batch.Len(); {
+	for next := 0; next < w.batch.Len(); {
 		err := task.Catch(func() error {
-			for at < w.batch.Len() {
-				w.batch.Event(at, &e)
-				at++
+			for next < w.batch.Len() {
+				w.batch.Event(next, &e)
+				next++
 				w.evaluator.Event(&e)
 			}
 			return nil
 		})
 		if err != nil {
-			w.c.recordPanic("detection", w.senders[at-1], &e, err)
+			w.c.recordPanic("detection", w.senders[next-1], &e, err)
 			w.evaluator = w.c.cfg.NewEvaluator() // the old evaluator's state may be corrupt
 		}
 	}
@@ -244,11 +261,12 @@ func (w *worker) appendToJournal() error {
 		}
 		return nil
 	}
-	// Try once without waiting, so that the worker counts as waiting only if the journal is full.
+	// blockedWorkers must count only the workers that really wait. So first append with a canceled context, which fails
+	// instead of waiting if the journal is full.
 	if j.Append(w.c.canceledCtx, &w.batch) == nil {
 		return nil
 	}
-	w.c.waiting.Add(1)
-	defer w.c.waiting.Add(-1)
+	w.c.blockedWorkers.Add(1)
+	defer w.c.blockedWorkers.Add(-1)
 	return j.Append(w.c.ctx, &w.batch)
 }

@@ -40,19 +40,21 @@ type Config struct {
 	History      History                     // if nil, a crash can duplicate the last lines of files
 	Packs        *normalize.Packs            // mapping packs that parse lines into fields
 	NewEvaluator func() Evaluator            // called once for each worker; nil disables detection
-	Address      func(e *event.Event)        // enriches an event with information about its addresses; may be nil
+	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
-	Dir          string                      // directory of the read positions
-	Retention    time.Duration               // retention of logs; older timestamps are not trusted
-	Clock        *clockguard.Guard           // optional
-	Logger       *slog.Logger
-	Forward      bool // do not parse lines; an agent leaves that to its node
+	// directory for the read positions, which record how far each input has read
+	Dir       string
+	Retention time.Duration     // retention of logs; older timestamps are not trusted
+	Clock     *clockguard.Guard // optional
+	Logger    *slog.Logger
+	Forward   bool // do not parse lines; an agent leaves that to its node
 
 	SendersMax, MultilineMax int // senders per input, and records that wait for further lines; 0 = the default
 
 	PositionRetention time.Duration // how long the positions of a removed input are kept; 0 = for ever
-	// reports whether an input is configured, even if it cannot be added; may be nil
+	// Configured reports whether an input is in the configuration, even if it could not be added to the collector. It
+	// may be nil.
 	Configured func(input string) bool
 	RemoveFile func(path string) error // deletes a position file; nil = durable.Remove
 }
@@ -62,7 +64,8 @@ type Silence struct {
 	From   *logs.Sender
 	Since  time.Time
 	Others int // further senders that went silent and are not reported individually
-	lines  uint64
+	// lines is the sender's line count. Senders with more lines are reported first.
+	lines uint64
 }
 
 // Input is one configured input.
@@ -70,7 +73,7 @@ type Input struct {
 	Name string
 	Kind string // its transport
 	Unit string // organization its senders belong to
-	Pack string // mapping pack of its lines; "" = found by the line
+	Pack string // mapping pack for its lines; "" = detected from each line
 	Zone *time.Location
 	// Run is the implementation that receives or fetches the logs.
 	Run logs.Input
@@ -80,17 +83,22 @@ type Input struct {
 
 // Collector runs inputs.
 type Collector struct {
-	cfg                              Config
+	cfg Config
+	// While the journal is full, a blocking worker waits and a dropping worker discards its batch.
 	blockingWorkers, droppingWorkers []*worker
-	memory                           logread.Memory
-	layouts                          layoutSaver
-	owners                           owners
-	waiting                          atomic.Int32    // number of workers that are waiting for the journal
-	journalFailing                   atomic.Bool     // the last write of a blocking worker failed
-	lastPanicLog                     atomic.Int64    // when a panic was last logged
-	senderOverflows                  atomic.Uint64   // times that a sender was counted under "(others)"
-	ctx                              context.Context // canceled when workers must stop waiting for the journal
-	canceledCtx                      context.Context
+	// parserMemory holds the parsing state that outlives a line, such as unfinished multi-line records.
+	parserMemory logread.Memory
+	layouts      layoutSaver
+	// owners records which input each saved read position belongs to.
+	owners         owners
+	blockedWorkers atomic.Int32 // number of workers that are waiting for the journal
+	journalFailing atomic.Bool  // the last write of a blocking worker failed
+	lastPanicLog   atomic.Int64 // when a panic was last logged
+	// times that an input had too many senders, so that a new one was counted under the shared name "(others)"
+	senderOverflows atomic.Uint64
+	ctx             context.Context // canceled when workers must stop waiting for the journal
+	// canceledCtx is always canceled. It makes Journal.Append try only once.
+	canceledCtx context.Context
 
 	mu      sync.Mutex
 	inputs  []*input  // copy-on-write
@@ -103,15 +111,15 @@ const workersPerCore = 2
 
 // New prepares a collector.
 func New(cfg Config) *Collector {
-	ended, end := context.WithCancel(context.Background())
-	end()
-	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: ended}
-	c.memory.SetMaxPending(cfg.MultilineMax)
+	canceledCtx, cancel := context.WithCancel(context.Background())
+	cancel()
+	c := &Collector{cfg: cfg, ctx: context.Background(), canceledCtx: canceledCtx}
+	c.parserMemory.SetMaxPending(cfg.MultilineMax)
 	c.loadLayouts()
 	c.loadOwners()
 	for range workersPerCore * runtime.GOMAXPROCS(0) {
-		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true))
-		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false))
+		c.blockingWorkers = append(c.blockingWorkers, newWorker(c, true /* blocking */))
+		c.droppingWorkers = append(c.droppingWorkers, newWorker(c, false /* blocking */))
 	}
 	for _, in := range cfg.Inputs {
 		c.inputs = append(c.inputs, c.newInput(in))
@@ -131,7 +139,8 @@ const (
 func (c *Collector) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// Workers may wait for the journal a little longer than inputs keep reading.
+	// drainCtx outlives ctx by shutdownGracePeriod, so that workers can still wait for the journal after the inputs
+	// have stopped reading.
 	drainCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	c.ctx = drainCtx
@@ -157,33 +166,38 @@ const shutdownGracePeriod = 10 * time.Second
 
 // runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 func (c *Collector) runHousekeeping(ctx context.Context) {
-	batches := time.NewTicker(maxBatchAge)
-	silence := time.NewTicker(silenceCheckInterval)
-	decay := time.NewTicker(day)
-	defer batches.Stop()
-	defer silence.Stop()
-	defer decay.Stop()
+	flushTicker := time.NewTicker(maxBatchAge)
+	silenceTicker := time.NewTicker(silenceCheckInterval)
+	decayTicker := time.NewTicker(day)
+	defer flushTicker.Stop()
+	defer silenceTicker.Stop()
+	defer decayTicker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-batches.C:
-			if err := errors.Join(c.flushFragments(now.Add(-logread.JoinWithin)),
-				c.flushBatches(maxBatchAge)); err != nil && ctx.Err() == nil {
+		case now := <-flushTicker.C:
+			// Fragments are lines that wait to be joined into one record. Stop waiting after JoinWithin.
+			fragmentsErr := c.flushFragments(now.Add(-logread.JoinWithin))
+			batchesErr := c.flushBatches(maxBatchAge)
+			if err := errors.Join(fragmentsErr, batchesErr); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
-		case now := <-silence.C:
+		case now := <-silenceTicker.C:
 			c.checkSilentSenders(now)
-			c.saveLayouts() // covers senders that get no acknowledgements
+			// Also save the column layouts of W3C logs, and the owners of the read positions. Otherwise the layouts
+			// would be saved only before logs are acknowledged.
+			c.saveLayouts()
 			c.saveOwners()
-		case <-decay.C:
+		case <-decayTicker.C:
 			// Halve each sender's longest recorded pause, so that one long gap does not count forever.
 			c.eachSender(func(s *logs.Sender) { s.DecayLongestGap() })
 		}
 	}
 }
 
-// flushBatches writes every batch that is older than age to the journal.
+// flushBatches writes every batch that is older than age to the journal. With an age of 0 it also waits for busy
+// workers, so that no batch is left.
 func (c *Collector) flushBatches(age time.Duration) error {
 	var errs []error
 	now := time.Now().UnixNano()
@@ -202,13 +216,17 @@ func (c *Collector) flushBatches(age time.Duration) error {
 }
 
 // recordPanic counts an event that caused a panic in the named component, and logs at most one such panic a minute.
-func (c *Collector) recordPanic(part string, from *logs.Sender, e *event.Event, err error) {
+func (c *Collector) recordPanic(component string, from *logs.Sender, e *event.Event, err error) {
 	now := time.Now()
-	from.Malformed(part+" panicked", []byte(e.Text(event.EventOriginal)), now)
+	from.Malformed(component+" panicked", []byte(e.Text(event.EventOriginal)), now)
 	var p *task.Panic
-	if last := c.lastPanicLog.Load(); errors.As(err, &p) && now.UnixNano()-last > int64(time.Minute) &&
-		c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
-		c.cfg.Logger.Error(part+" panicked on a log: this is a bug, please report it", "sender", from.Name,
+	last := c.lastPanicLog.Load()
+	if !errors.As(err, &p) || now.UnixNano()-last <= int64(time.Minute) {
+		return
+	}
+	// Of several workers that get here at once, only the one that updates the time logs.
+	if c.lastPanicLog.CompareAndSwap(last, now.UnixNano()) {
+		c.cfg.Logger.Error(component+" panicked on a log: this is a bug, please report it", "sender", from.Name,
 			"panic", p.Value, "stack", string(p.Stack))
 	}
 }
@@ -254,7 +272,8 @@ func (c *Collector) eachSender(f func(*logs.Sender)) {
 	}
 }
 
-// Senders returns the highest number of senders of any input, and how often a sender was counted under "(others)".
+// Senders returns the highest number of senders of any input. overflows is the number of times that an input had too
+// many senders, so that a new one was counted under the shared name "(others)".
 func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	for _, in := range c.list() {
 		in.mu.Lock()
@@ -268,5 +287,6 @@ func (c *Collector) Senders() (maxSenders int64, overflows uint64) {
 	return maxSenders, c.senderOverflows.Load()
 }
 
-// Multiline returns the number of records that are waiting for further lines, and the number that could not wait.
-func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.memory.JoinStats() }
+// Multiline returns the number of records that are waiting for further lines, and the number that were left unjoined
+// for lack of capacity.
+func (c *Collector) Multiline() (waiting int64, unjoined uint64) { return c.parserMemory.JoinStats() }

@@ -23,26 +23,30 @@ import (
 	"fengsui/federation/task"
 )
 
-// input runs one input and implements logs.Intake for it.
+// input runs one configured source of logs, such as a syslog port or a set of files. It implements logs.Intake, through
+// which the source's implementation delivers its lines.
+//
+// A sender is one device or file that delivers lines to the input. A sender that goes silent is forgotten: it is
+// removed, and only its counters are kept, as part of a total.
 type input struct {
 	Input
-	c   *Collector
-	log *slog.Logger
+	collector *Collector
+	log       *slog.Logger
 
-	openCount atomic.Uint32 // spreads goroutines over the workers
-	firstOpen chan error    // result of the first attempt to open
-	last      lastLines
+	openCount   atomic.Uint32 // counts the calls of Open, to spread their callers over the collector's workers
+	firstOpen   chan error    // tells Collector.Add whether the input's first start succeeded
+	recentLines lastLines
 
 	cancel context.CancelFunc // cancel and ended are guarded by the collector's lock; nil before the start
 	ended  chan struct{}
 
-	mu          sync.Mutex
-	senders     map[string]*logs.Sender
-	forgotten   logs.SenderStatus   // totals of the senders that were forgotten
-	silent      []logs.SenderStatus // forgotten senders that were expected to keep sending
-	listenAddrs []string            // addresses that it listens on
-	state       string
-	err         error
+	mu            sync.Mutex
+	senders       map[string]*logs.Sender
+	forgotten     logs.SenderStatus   // totals of the senders that were forgotten
+	silentSenders []logs.SenderStatus // forgotten senders that were expected to keep sending
+	listenAddrs   []string            // addresses that it listens on
+	state         string
+	err           error
 
 	unreadable []logs.UnreadableFile // copy-on-write
 }
@@ -73,9 +77,11 @@ func (in *input) run(ctx context.Context) {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	ctx = logs.WithUnreadable(ctx, in.setUnreadable)
 	in.setState(StateRunning, nil)
-	for { // after a failure the state stays until the input listens or has reached its source
+	for { // after a failure, the state stays StateFailed until the input listens or reaches its source
 		started := time.Now()
-		// a panic only pauses this input
+		// The embedded Input's field Run is the implementation of the input, so in.Run.Run starts it. The receipts in
+		// its context let it find out which lines were stored before a crash. A panic is treated as a failure, so this
+		// input is retried and the others are unaffected.
 		err := task.Catch(func() error { return in.Run.Run(in.withReceipts(ctx), in) })
 		if ctx.Err() != nil {
 			return
@@ -84,6 +90,7 @@ func (in *input) run(ctx context.Context) {
 			in.setState(StateDone, nil)
 			return
 		}
+		// Explain adds a suggested remedy to an error from listening on a port.
 		err = Explain(err)
 		in.setState(StateFailed, err)
 		in.reportOpened(err)
@@ -113,10 +120,11 @@ func (in *input) setUnreadable(files []logs.UnreadableFile) {
 	in.unreadable = files
 }
 
-// Open implements logs.Intake.
+// Open implements logs.Intake. It returns an output for lines. onFull says how to handle lines for which there is no
+// space.
 func (in *input) Open(onFull logs.Full) logs.Out {
 	in.clearFailure()
-	return in.c.open(onFull, int(in.openCount.Add(1)))
+	return in.collector.open(onFull, int(in.openCount.Add(1)))
 }
 
 // clearFailure moves a failed input back to the running state.
@@ -129,7 +137,8 @@ func (in *input) clearFailure() {
 	}
 }
 
-// Standby implements failover.Standby.
+// Standby implements failover.Standby. It is called with true while another node runs the input, and with false when
+// this node takes over.
 func (in *input) Standby(standby bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -142,7 +151,7 @@ func (in *input) Standby(standby bool) {
 			in.forgotten.Add(s.Evict())
 		}
 		clear(in.senders)
-		in.silent = nil
+		in.silentSenders = nil
 	} else if in.state == StateStandby {
 		in.state = StateRunning
 	}
@@ -153,18 +162,19 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s := in.senders[name]
-	if s == nil && len(in.senders) >= cmp.Or(in.c.cfg.SendersMax, sendersMax) {
-		in.c.senderOverflows.Add(1)
+	if s == nil && len(in.senders) >= cmp.Or(in.collector.cfg.SendersMax, sendersMax) {
+		in.collector.senderOverflows.Add(1)
 		name = overflowSender
 		addr = netip.Addr{}
 		s = in.senders[name]
 	}
 	if s == nil {
 		s = &logs.Sender{
-			Input:    in.Name,
-			Kind:     in.Kind,
-			Name:     name,
-			Addr:     addr,
+			Input: in.Name,
+			Kind:  in.Kind,
+			Name:  name,
+			Addr:  addr,
+			// Unit is the organization that the sender belongs to. Pack names the mapping pack that parses its lines.
 			Unit:     in.Unit,
 			Pack:     in.Pack,
 			Zone:     in.Zone,
@@ -172,7 +182,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 		}
 		in.senders[name] = s
 		if name == overflowSender {
-			// The shared overflow sender is never reported as silent.
+			// The shared overflow sender must never be reported as silent. MarkFinite has that effect: it marks a
+			// sender that is expected to end, like a file.
 			s.MarkFinite()
 		}
 	}
@@ -184,12 +195,13 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.silent = slices.DeleteFunc(in.silent, func(s logs.SenderStatus) bool {
+	// Stop listing the senders that have returned, or that have been silent for too long.
+	in.silentSenders = slices.DeleteFunc(in.silentSenders, func(s logs.SenderStatus) bool {
 		return in.senders[s.Name] != nil || now.Sub(s.Last) > silentRetention
 	})
 	for key, s := range in.senders {
-		since, silent := s.Silent(now)
-		if !silent {
+		since, isSilent := s.Silent(now)
+		if !isSilent {
 			continue
 		}
 		expected := s.Expected()
@@ -198,25 +210,26 @@ func (in *input) forgetSilent(now time.Time) (silences []Silence) {
 		in.forgotten.Add(status)
 		if expected {
 			silences = append(silences, Silence{From: s, Since: since, lines: status.Lines})
-			in.silent = append(in.silent, status)
+			in.silentSenders = append(in.silentSenders, status)
 		}
 	}
 	// Keep the busiest senders, so that spoofed addresses cannot displace a real device.
-	slices.SortFunc(in.silent, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
-	in.silent = slices.Clone(in.silent[:min(len(in.silent), silentMax)])
+	slices.SortFunc(in.silentSenders, func(a, b logs.SenderStatus) int { return cmp.Compare(b.Lines, a.Lines) })
+	in.silentSenders = slices.Clone(in.silentSenders[:min(len(in.silentSenders), silentMax)])
 	slices.SortFunc(silences, func(a, b Silence) int {
 		return cmp.Or(cmp.Compare(b.lines, a.lines), cmp.Compare(a.From.Name, b.From.Name))
 	})
 	return silences
 }
 
-// restoreSender re-registers a forgotten sender that is sending again through a retained reference, such as that of a
-// connection.
+// restoreSender registers a forgotten sender again. It is needed when a connection has kept its pointer to the sender,
+// and delivers lines again after a silence.
 func (in *input) restoreSender(s *logs.Sender) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	key := s.Name
-	for in.senders[key] != nil && in.senders[key] != s { // another connection has registered the name in the meantime
+	// If another connection has registered the name in the meantime, append spaces to make the key unique.
+	for in.senders[key] != nil && in.senders[key] != s {
 		key += " "
 	}
 	in.senders[key] = s
@@ -236,7 +249,7 @@ func (in *input) allSenders() []*logs.Sender {
 // of senders.
 func (in *input) positionFile(key string) string {
 	sum := sha256.Sum256([]byte(in.Name + "\x00" + key))
-	return filepath.Join(in.c.cfg.Dir, hex.EncodeToString(sum[:16]))
+	return filepath.Join(in.collector.cfg.Dir, hex.EncodeToString(sum[:16]))
 }
 
 // Position implements logs.Intake. It loads the read position saved under key, or returns nil if there is none.
@@ -248,19 +261,20 @@ func (in *input) Position(key string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
-	in.c.recordOwner(in.Name, in.positionFile(key))
+	// Record which input the file belongs to, so that it can expire after the input is removed.
+	in.collector.recordOwner(in.Name, in.positionFile(key))
 	return b, nil
 }
 
 // Keep implements logs.Intake. It saves a read position under key.
 func (in *input) Keep(key string, position []byte) error {
-	if err := durable.EnsureDir(in.c.cfg.Dir, 0o700); err != nil {
+	if err := durable.EnsureDir(in.collector.cfg.Dir, 0o700); err != nil {
 		return err
 	}
 	if err := durable.WriteFile(in.positionFile(key), position, 0o600); err != nil {
 		return fmt.Errorf("save the position of %s: %w", key, err)
 	}
-	in.c.recordOwner(in.Name, in.positionFile(key))
+	in.collector.recordOwner(in.Name, in.positionFile(key))
 	return nil
 }
 
@@ -275,10 +289,10 @@ func (in *input) Listening(at net.Addr) {
 
 // TLS implements logs.Intake.
 func (in *input) TLS() (*tls.Config, error) {
-	if in.c.cfg.TLS == nil {
+	if in.collector.cfg.TLS == nil {
 		return nil, errors.New("this site has no certificate for TLS")
 	}
-	return in.c.cfg.TLS()
+	return in.collector.cfg.TLS()
 }
 
 // Log implements logs.Intake.
@@ -307,6 +321,7 @@ func (c *Collector) Status() []Status {
 			Err:         in.err,
 			Unreadable:  in.unreadable,
 		}
+		// The totals of the forgotten senders are listed as one sender named Gone.
 		if in.forgotten.Lines > 0 || len(in.forgotten.Faults) > 0 {
 			status := in.forgotten
 			status.Input = in.Name
@@ -315,14 +330,14 @@ func (c *Collector) Status() []Status {
 			status.Faults = slices.Clone(status.Faults)
 			s.Senders = append(s.Senders, status)
 		}
-		for _, status := range in.silent {
+		for _, status := range in.silentSenders {
 			if in.senders[status.Name] == nil {
 				s.Silent = append(s.Silent, status)
 			}
 		}
 		in.mu.Unlock()
-		for _, from := range in.allSenders() {
-			s.Senders = append(s.Senders, from.Status())
+		for _, sender := range in.allSenders() {
+			s.Senders = append(s.Senders, sender.Status())
 		}
 		slices.SortFunc(s.Senders, func(a, b logs.SenderStatus) int {
 			return cmp.Or(cmp.Compare(b.Lines, a.Lines), cmp.Compare(a.Name, b.Name))

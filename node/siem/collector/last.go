@@ -28,33 +28,35 @@ func (l *lastLines) add(e *event.Event) {
 
 // tally counts the events of one input in a batch.
 type tally struct {
-	name      string
-	input     *input // nil if the input was removed
-	remaining int
+	name       string
+	input      *input // nil if the input was removed
+	eventsLeft int
 }
 
-// keepLast copies the last events of each input out of the batch. That is much cheaper than copying every line.
-func (w *worker) keepLast() {
-	w.tally = w.tally[:0]
+// saveRecentLogs copies the last events of each input from the worker's batch to that input's ring buffer. That is much
+// cheaper than copying every line.
+func (w *worker) saveRecentLogs() {
+	w.recentLogsScratch = w.recentLogsScratch[:0]
 	tallyOf := func(name string) *tally {
-		for i := range w.tally {
-			if w.tally[i].name == name {
-				return &w.tally[i]
+		for i := range w.recentLogsScratch {
+			if w.recentLogsScratch[i].name == name {
+				return &w.recentLogsScratch[i]
 			}
 		}
-		w.tally = append(w.tally, tally{name: name, input: w.c.inputByName(name)})
-		return &w.tally[len(w.tally)-1]
+		w.recentLogsScratch = append(w.recentLogsScratch, tally{name: name, input: w.c.inputByName(name)})
+		return &w.recentLogsScratch[len(w.recentLogsScratch)-1]
 	}
 	for _, from := range w.senders {
-		tallyOf(from.Input).remaining++
+		// w.senders has one element for each event in the batch.
+		tallyOf(from.Input).eventsLeft++
 	}
 	var e event.Event
 	for i, from := range w.senders {
 		t := tallyOf(from.Input)
-		t.remaining--
-		if t.remaining < recentLinesMax && t.input != nil {
+		t.eventsLeft--
+		if t.eventsLeft < recentLinesMax && t.input != nil {
 			w.batch.Event(i, &e)
-			t.input.last.add(&e)
+			t.input.recentLines.add(&e)
 		}
 	}
 }
@@ -66,11 +68,11 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 	if in == nil {
 		return nil, false
 	}
-	in.last.mu.Lock()
-	defer in.last.mu.Unlock()
+	in.recentLines.mu.Lock()
+	defer in.recentLines.mu.Unlock()
 	var out []*event.Event
 	for i := range recentLinesMax {
-		kept := &in.last.ring[(in.last.next+i)%recentLinesMax]
+		kept := &in.recentLines.ring[(in.recentLines.next+i)%recentLinesMax]
 		if kept.Len() == 0 {
 			continue
 		}
@@ -82,7 +84,7 @@ func (c *Collector) Last(name string) ([]*event.Event, bool) {
 		detached.Event(0, e)
 		out = append(out, e)
 	}
-	// workers flush in any order
+	// Workers flush their batches in any order, so sort the events by arrival time.
 	slices.SortStableFunc(out, func(a, b *event.Event) int { return cmp.Compare(a.Ingest, b.Ingest) })
 	slices.Reverse(out)
 	return out, true

@@ -15,11 +15,12 @@ import (
 // which agents and shippers do not send a second time.
 const layoutsFile = "w3c-layouts.json"
 
-// layoutSaver tracks how many changes of the layouts are on disk.
+// layoutSaver tracks whether the layouts need saving. The log parser counts the changes to the layouts, and
+// savedChanges is the count that the file on disk reflects.
 type layoutSaver struct {
-	tried atomic.Uint64 // change count at the last write, whether or not it succeeded
-	mu    sync.Mutex
-	saved uint64
+	attemptedChanges atomic.Uint64 // change count at the last write, whether or not it succeeded
+	mu               sync.Mutex
+	savedChanges     uint64
 }
 
 func (c *Collector) loadLayouts() {
@@ -28,20 +29,21 @@ func (c *Collector) loadLayouts() {
 	}
 	text, err := os.ReadFile(filepath.Join(c.cfg.Dir, layoutsFile))
 	if err == nil {
-		err = c.memory.LoadLayouts(text)
+		err = c.parserMemory.LoadLayouts(text)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		c.cfg.Logger.Error("the columns of W3C logs are lost until their senders repeat #Fields", "file", layoutsFile,
 			"error", err)
 	}
-	c.layouts.saved = c.memory.LayoutChanges()
-	c.layouts.tried.Store(c.layouts.saved)
+	c.layouts.savedChanges = c.parserMemory.LayoutChanges()
+	c.layouts.attemptedChanges.Store(c.layouts.savedChanges)
 }
 
-// saveNewLayouts saves changed layouts before an acknowledgement. A failed write is retried by the housekeeping, and
-// does not stop logs from being accepted.
+// saveNewLayouts saves the layouts if they have changed since the last attempt. It is called before received logs are
+// acknowledged to their sender. A failed write does not stop logs from being accepted; the collector's periodic
+// housekeeping retries it.
 func (c *Collector) saveNewLayouts() {
-	if c.memory.LayoutChanges() != c.layouts.tried.Load() {
+	if c.parserMemory.LayoutChanges() != c.layouts.attemptedChanges.Load() {
 		c.saveLayouts()
 	}
 }
@@ -50,12 +52,12 @@ func (c *Collector) saveLayouts() {
 	s := &c.layouts
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	changes := c.memory.LayoutChanges()
-	defer s.tried.Store(changes)
-	if changes == s.saved || c.cfg.Dir == "" {
+	changes := c.parserMemory.LayoutChanges()
+	defer s.attemptedChanges.Store(changes)
+	if changes == s.savedChanges || c.cfg.Dir == "" {
 		return
 	}
-	text, err := c.memory.Layouts()
+	text, err := c.parserMemory.Layouts()
 	if err == nil {
 		err = durable.EnsureDir(c.cfg.Dir, 0o700)
 	}
@@ -66,5 +68,5 @@ func (c *Collector) saveLayouts() {
 		c.cfg.Logger.Error("the columns of W3C logs cannot be saved", "error", err)
 		return
 	}
-	s.saved = changes
+	s.savedChanges = changes
 }

@@ -15,18 +15,20 @@ import (
 	"fengsui/federation/task"
 )
 
-// ownersFile maps inputs to their position files, which record how far an input has read. The names of those files are
-// digests and do not reveal the input. ownersFile is in the same directory. A position that it does not list is never
-// deleted.
+// ownersFile lists the position files of each log input. A position file, or position for short, records how far an
+// input has read. The input is called its owner.
+//
+// ownersFile is needed because the names of position files are digests, which do not reveal the input. It is in the
+// same directory as they are. A position that it does not list is never deleted.
 const ownersFile = "owners.json"
 
-var positionName = regexp.MustCompile(`^[0-9a-f]{32}$`)
+var positionFileName = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// owner lists the position files of one input, and how long ago the input was removed.
+// owner lists the position files of one input. RemovedFor is how long ago the input was removed from the configuration.
 type owner struct {
 	Files      map[string]bool `json:"files"`
 	RemovedFor time.Duration   `json:"removed,omitempty"`
-	// when RemovedFor was last updated; zero while the input is configured
+	// Checked is when RemovedFor was last updated. It is zero while the input is configured.
 	Checked time.Time `json:"checked,omitzero"`
 }
 
@@ -34,7 +36,7 @@ type owner struct {
 type owners struct {
 	mu      sync.Mutex // acquired before the collector's lock
 	byInput map[string]*owner
-	changed bool // changed since it was last saved
+	unsaved bool // byInput has changed since it was last saved
 }
 
 func (c *Collector) positionsExpire() bool { return c.cfg.Dir != "" && c.cfg.PositionRetention > 0 }
@@ -77,7 +79,7 @@ func (c *Collector) recordOwner(input, path string) {
 	}
 	if file := filepath.Base(path); !o.Files[file] {
 		o.Files[file] = true
-		c.owners.changed = true
+		c.owners.unsaved = true
 	}
 }
 
@@ -88,7 +90,7 @@ func (c *Collector) resetPositionExpiry(input string) {
 	if o := c.owners.byInput[input]; o != nil && !o.Checked.IsZero() {
 		o.RemovedFor = 0
 		o.Checked = time.Time{}
-		c.owners.changed = true
+		c.owners.unsaved = true
 		c.saveOwnersLocked()
 	}
 }
@@ -100,14 +102,14 @@ func (c *Collector) saveOwners() {
 }
 
 func (c *Collector) saveOwnersLocked() {
-	if !c.owners.changed {
+	if !c.owners.unsaved {
 		return
 	}
 	text, err := json.Marshal(c.owners.byInput)
 	if err == nil {
 		err = durable.WriteFile(filepath.Join(c.cfg.Dir, ownersFile), text, 0o600)
 	}
-	c.owners.changed = err != nil
+	c.owners.unsaved = err != nil
 	if err != nil {
 		c.cfg.Logger.Error("the owners of positions cannot be saved", "error", err)
 	}
@@ -115,8 +117,11 @@ func (c *Collector) saveOwnersLocked() {
 
 // agePositions expires positions at once and then daily, until ctx ends.
 func (c *Collector) agePositions(ctx context.Context) {
-	for ok := true; ok; ok = task.Sleep(ctx, day) {
+	for {
 		c.expirePositions(time.Now())
+		if !task.Sleep(ctx, day) {
+			return
+		}
 	}
 }
 
@@ -125,17 +130,25 @@ func (c *Collector) expirePositions(now time.Time) {
 	c.owners.mu.Lock()
 	defer c.owners.mu.Unlock()
 	for name, o := range c.owners.byInput {
-		if c.inputByName(name) != nil || c.cfg.Configured != nil && c.cfg.Configured(name) {
-			c.owners.changed = c.owners.changed || !o.Checked.IsZero()
+		inUse := c.inputByName(name) != nil
+		// An input that is configured, but could not be added, still counts as in use.
+		if !inUse && c.cfg.Configured != nil {
+			inUse = c.cfg.Configured(name)
+		}
+		if inUse {
+			if wasRemoved := !o.Checked.IsZero(); wasRemoved {
+				c.owners.unsaved = true
+			}
 			o.RemovedFor = 0
 			o.Checked = time.Time{}
 			continue
 		}
-		if !o.Checked.IsZero() {
+		if wasRemoved := !o.Checked.IsZero(); wasRemoved {
+			// Add the time since the last check.
 			o.RemovedFor += min(max(now.Sub(o.Checked), 0), day) // a clock jump or downtime counts as one day at most
 		}
 		o.Checked = now
-		c.owners.changed = true
+		c.owners.unsaved = true
 		if o.RemovedFor < c.cfg.PositionRetention {
 			continue
 		}
@@ -155,7 +168,7 @@ func (c *Collector) deletePositions(o *owner) error {
 		remove = durable.Remove
 	}
 	for file := range o.Files {
-		if !positionName.MatchString(file) {
+		if !positionFileName.MatchString(file) {
 			continue
 		}
 		if err := remove(filepath.Join(c.cfg.Dir, file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -169,7 +182,7 @@ func (c *Collector) deletePositions(o *owner) error {
 func (c *Collector) Positions() (n uint64) {
 	files, _ := os.ReadDir(c.cfg.Dir) // the directory does not exist before the first position
 	for _, f := range files {
-		if positionName.MatchString(f.Name()) {
+		if positionFileName.MatchString(f.Name()) {
 			n++
 		}
 	}

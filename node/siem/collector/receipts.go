@@ -16,13 +16,14 @@ type History interface {
 	Since(first uint64, visit func(*event.Event)) error
 }
 
-// tagField holds the tag of a line from a file, in base 36. After a crash, an input reads the tags back to learn which
-// of its lines were stored after its last saved position, so that it does not store them twice.
+// tagField is the event field that holds a line's tag, in base 36. A tag is a number that a file input derives from the
+// line's position and content. After a crash, the input reads the tags back to learn which of its lines were stored
+// after its last saved position, so that it does not store them twice.
 const tagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
 	if tag := from.Tag(); tag != 0 {
-		var b [13]byte
+		var b [13]byte // a uint64 has at most 13 digits in base 36
 		e.Bytes(e.Name(tagField), strconv.AppendUint(b[:0], tag, 36))
 	}
 }
@@ -31,19 +32,19 @@ func addTag(e *event.Event, from *logs.Sender) {
 type receipts struct{ in *input }
 
 func (in *input) withReceipts(ctx context.Context) context.Context {
-	if in.c.cfg.History == nil {
+	if in.collector.cfg.History == nil {
 		return ctx
 	}
 	return logs.WithReceipts(ctx, receipts{in})
 }
 
 // Next implements logs.Receipts.
-func (r receipts) Next() uint64 { return r.in.c.cfg.History.Next() }
+func (r receipts) Next() uint64 { return r.in.collector.cfg.History.Next() }
 
 // Since implements logs.Receipts. It returns the tags of this input's events from the sequence number point on.
 func (r receipts) Since(point uint64) (tags []uint64, err error) {
-	c := r.in.c
-	if err := c.flushBatches(0); err != nil { // an input that failed may have left lines in a batch
+	c := r.in.collector
+	if err := c.flushBatches(0); err != nil { // flush batches of any age: a failed input may have left lines in one
 		return nil, err
 	}
 	err = c.cfg.History.Since(point, func(e *event.Event) {

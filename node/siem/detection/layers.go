@@ -10,40 +10,45 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// layeredSet is a rule set that is compiled from issued policies, built-in rules and local overrides. Each of the three
-// layers changes independently.
+// layeredSet is a rule set that is compiled from three layers: the rules in policies that sites have issued, the
+// built-in rules, and local overrides. Each layer changes independently.
 type layeredSet[File, Set any] struct {
 	compile func([]File, []override.Change) (Set, []ruleRefusal)
 	install func(Set) (size int)
 
-	// held from compiling to installing, so that the last set installed has the newest version of every layer
+	// mu is held from compiling to installing, so that the last set installed has the newest version of every layer.
+	// Only build compiles without it, and checks layersVersion before it installs.
 	mu              sync.Mutex
 	issued, builtin []File
 	Overrides       []override.Change
-	changes         int // counts changes of builtin and Overrides
+	layersVersion   int // incremented at each change of builtin or Overrides
 }
 
 // ruleRefusal is a rule that was left out of a set.
 type ruleRefusal struct{ file, reason string }
 
-// build implements the Build method of policy.Builder. A built-in rule that is refused because an issued rule has its
-// ID does not cause any policy to be refused.
+// build implements the Build method of policy.Builder. It compiles the issued files without activating them. It returns
+// a function that installs the set, and the reasons for which policies are refused. policyByFile gives the policy that
+// each issued file came from.
+//
+// Only refusals in issued files count against a policy. A built-in rule that is refused because an issued rule has its
+// ID does not.
 func (l *layeredSet[File, Set]) build(
-	issued []File, documents map[string]policy.Key,
+	issued []File, policyByFile map[string]policy.Key,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
 	l.mu.Lock()
 	builtin := l.builtin
 	overrides := l.Overrides
-	changes := l.changes
+	versionAtCompile := l.layersVersion
 	l.mu.Unlock()
 
 	set, refusals := l.compile(slices.Concat(issued, builtin), overrides)
-	if len(overrides) > 0 { // a policy is validated without overrides, which may be reverted and differ between sites
+	if len(overrides) > 0 { // validate without the overrides, which may be reverted and differ between sites
 		_, refusals = l.compile(slices.Concat(issued, builtin), nil)
 	}
 	reasons := map[policy.Key][]string{}
 	for _, r := range refusals {
-		if key, ok := documents[r.file]; ok {
+		if key, ok := policyByFile[r.file]; ok {
 			reasons[key] = append(reasons[key], r.reason)
 		}
 	}
@@ -51,7 +56,8 @@ func (l *layeredSet[File, Set]) build(
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.issued = issued
-		if l.changes != changes {
+		// Another layer has changed since the compilation above, so set is stale.
+		if l.layersVersion != versionAtCompile {
 			return l.recompile(), nil
 		}
 		return l.install(set), nil
@@ -64,7 +70,7 @@ func (l *layeredSet[File, Set]) SetBuiltin(files []File) {
 	defer l.mu.Unlock()
 	if !reflect.DeepEqual(files, l.builtin) {
 		l.builtin = files
-		l.changes = l.changes + 1
+		l.layersVersion = l.layersVersion + 1
 		l.recompile()
 	}
 }
@@ -75,7 +81,7 @@ func (l *layeredSet[File, Set]) SetOverrides(list []override.Change) {
 	defer l.mu.Unlock()
 	if !slices.EqualFunc(list, l.Overrides, func(a, b override.Change) bool { return a.String() == b.String() }) {
 		l.Overrides = list
-		l.changes = l.changes + 1
+		l.layersVersion = l.layersVersion + 1
 		l.recompile()
 	}
 }
@@ -89,6 +95,7 @@ func (l *layeredSet[File, Set]) Layers() ([]File, []override.Change) {
 
 // recompile compiles and installs the set. The caller must hold mu.
 func (l *layeredSet[File, Set]) recompile() (size int) {
-	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides) // the policies in force were accepted before
+	// refusals are ignored, because these policies were already accepted
+	set, _ := l.compile(slices.Concat(l.issued, l.builtin), l.Overrides)
 	return l.install(set)
 }

@@ -28,28 +28,36 @@ import (
 )
 
 // Rules holds the engine and its detectors. Rules and indicators are compiled separately and swapped in together.
+//
+// SignatureSet and SigmaSet manage the sources of the rules. Each compiles three layers into one set: the rules in
+// policies, the built-in rules and the local overrides.
 type Rules struct {
 	Engine *engine.Engine
 	Opt    signature.Options
 	Shared *signature.Shared   // per-host state of signatures; survives swaps
 	Values map[string][]string // values of placeholders in Sigma rules
 
-	SigmaGroupsMax int // per correlation; 0 = the default. Set it before rules are installed
-	WebAttacksMax  int // attacks per worker that wait for their response; likewise
+	// SigmaGroupsMax limits the groups of each Sigma correlation. A group holds the state for one value of the group-by
+	// fields. 0 means the default. It must be set before rules are installed.
+	SigmaGroupsMax int
+	// WebAttacksMax limits how many detected web attacks each worker holds back until their HTTP response is seen. 0
+	// means the default. It must be set before rules are installed.
+	WebAttacksMax int
 
-	indicators atomic.Pointer[intel.Set] // the indicators in force, for MarkIndicator
-	HomeNet    atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
+	lockFreeIntelSet atomic.Pointer[intel.Set] // same set as intelSet; MarkIndicator reads it without Mu
+	HomeNet          atomic.Pointer[string]    // HOME_NET, once it has been changed at run time
 
-	Mu    sync.Mutex
-	Rules *signature.Set
-	intel *intel.Set
-	sigma *sigma.Detector // reused when other sets are swapped, because it counts over time
+	Mu sync.Mutex
+	// Rules is the compiled set of signatures in force, or nil before the first is installed.
+	Rules    *signature.Set
+	intelSet *intel.Set
+	sigma    *sigma.Detector // reused when other sets are swapped, so that its correlations keep their counts
 
 	sigmaRuleCount   int
 	sigmaEvicted     uint64 // groups that earlier detectors evicted
 	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
-	others map[string]engine.Detector // detectors that other components manage, by name
+	otherDetectors map[string]engine.Detector // detectors that other components manage, by name
 
 	SignatureSet layeredSet[signature.Source, *signature.Set]
 	SigmaSet     layeredSet[sigma.File, *sigma.Set]
@@ -58,7 +66,7 @@ type Rules struct {
 // NewRules returns an engine without rules.
 func NewRules(cfg *config.Config) *Rules {
 	r := &Rules{
-		Engine: engine.New(nil), Shared: &signature.Shared{}, others: map[string]engine.Detector{},
+		Engine: engine.New(nil), Shared: &signature.Shared{}, otherDetectors: map[string]engine.Detector{},
 		Opt: signature.Options{
 			HomeNet:     cfg.HomeNet,
 			ExternalNet: cfg.ExternalNet,
@@ -80,17 +88,17 @@ func (r *Rules) InForce() (signatures, sigmaRules int, web bool) {
 	if r.Rules != nil {
 		signatures = r.Rules.Len()
 	}
-	return signatures, r.sigmaRuleCount, r.others[webDetector] != nil
+	return signatures, r.sigmaRuleCount, r.otherDetectors[webDetector] != nil
 }
 
-// webDetector is the key of the web attack detector in Rules.others.
+// webDetector is the key of the web attack detector in Rules.otherDetectors.
 const webDetector = "web"
 
 // WebStats returns the statistics of the current web attack detector.
 func (r *Rules) WebStats() webattack.Stats {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+	if d, ok := r.otherDetectors[webDetector].(*webattack.Detector); ok {
 		return d.Stats()
 	}
 	return webattack.Stats{}
@@ -110,18 +118,19 @@ func (r *Rules) SetBuiltin(set catalog.Set) {
 	r.Use(webDetector, set.Web)
 }
 
-// WebAttacks returns the highest number of attacks that any worker has waiting for a response, and the number reported
-// without one since the start.
+// WebAttacks returns two counts of detected web attacks. waiting is the highest number that any worker is holding back
+// until their HTTP response is seen. reportedEarly is the number reported without a response since the start.
 func (r *Rules) WebAttacks() (waiting int64, reportedEarly uint64) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d, ok := r.others[webDetector].(*webattack.Detector); ok {
+	if d, ok := r.otherDetectors[webDetector].(*webattack.Detector); ok {
 		// Hurried counts the attacks that were reported without waiting for the response.
 		waiting, reportedEarly = int64(d.Waiting()), d.Stats().Hurried
 	}
 	return waiting, r.webReportedEarly + reportedEarly
 }
 
+// Worker returns an inspector for one packet worker, which passes its alerts to emit.
 func (r *Rules) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return r.Engine.NewWorker(emit)
 }
@@ -135,6 +144,7 @@ func (r *Rules) Options() signature.Options {
 	return opt
 }
 
+// Generation returns the number of times that the engine's rule sets have been swapped.
 func (r *Rules) Generation() uint64 { return r.Engine.Swaps() }
 
 // SigmaOverflows returns the number of events that the current Sigma detector had to test against every rule, because
@@ -154,14 +164,14 @@ func (r *Rules) swapLocked() {
 	if r.Rules != nil && r.Rules.Len() > 0 {
 		rs.Detectors = append(rs.Detectors, signature.NewDetector(r.Rules, r.Shared))
 	}
-	if r.intel != nil && r.intel.Len() > 0 {
-		rs.Detectors = append(rs.Detectors, intel.NewDetector(r.intel))
+	if r.intelSet != nil && r.intelSet.Len() > 0 {
+		rs.Detectors = append(rs.Detectors, intel.NewDetector(r.intelSet))
 	}
 	if r.sigma != nil {
 		rs.Detectors = append(rs.Detectors, r.sigma)
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.others)) {
-		rs.Detectors = append(rs.Detectors, r.others[name])
+	for _, name := range slices.Sorted(maps.Keys(r.otherDetectors)) {
+		rs.Detectors = append(rs.Detectors, r.otherDetectors[name])
 	}
 	r.Engine.Swap(rs)
 }
@@ -170,38 +180,40 @@ func (r *Rules) swapLocked() {
 func (r *Rules) Use(name string, d engine.Detector) {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
-	if d == nil && r.others[name] == nil {
+	if d == nil && r.otherDetectors[name] == nil {
 		return
 	}
-	if old, ok := r.others[name].(*webattack.Detector); ok && r.others[name] != d {
+	// If a web attack detector is being replaced, keep its count of attacks reported early.
+	if old, ok := r.otherDetectors[name].(*webattack.Detector); ok && r.otherDetectors[name] != d {
 		r.webReportedEarly += old.Stats().Hurried
 	}
-	r.others[name] = d
+	r.otherDetectors[name] = d
 	if d == nil {
-		delete(r.others, name)
+		delete(r.otherDetectors, name)
 	}
 	r.swapLocked()
 }
 
-// Signatures returns the policy builder for signature rule sets.
+// Signatures returns the policy builder for signature rule sets. A policy is a signed document that distributes rules
+// to sites, and its builder compiles the documents of one kind.
 func (r *Rules) Signatures() policy.Builder { return signatureBuilder{r} }
 
 type signatureBuilder struct{ *Rules }
 
-// Build compiles all rule sets together, so a rule that is in two of them counts once. A refused rule causes its policy
-// to be refused.
+// Build compiles all rule sets together, so a rule that is in two of them counts once. It returns a function that
+// installs the result, and the reasons for refusing policies. A policy is refused if one of its rules is refused.
 func (b signatureBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	if refused := policy.RefuseExcessRules(docs); len(refused) > 0 {
 		return nil, refused
 	}
-	byName := map[string]policy.Key{}
+	policyBySource := map[string]policy.Key{}
 	var sources []signature.Source
 	for _, d := range docs {
 		name := d.Key.String()
-		byName[name] = d.Key
+		policyBySource[name] = d.Key
 		sources = append(sources, signature.Source{Name: name, Text: string(d.Body)})
 	}
-	return b.SignatureSet.build(sources, byName)
+	return b.SignatureSet.build(sources, policyBySource)
 }
 
 func (r *Rules) compileSignatures(
@@ -239,15 +251,15 @@ type sigmaBuilder struct{ *Rules }
 // Build compiles all documents together, so that correlations and filters may name rules of another one.
 func (b sigmaBuilder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	var files []sigma.File
-	byName := map[string]policy.Key{}
+	policyBySource := map[string]policy.Key{}
 	for _, d := range docs {
 		for _, f := range sigma.Unbundle(d.Name, d.Body) {
 			f.Name = d.Key.String() + ": " + f.Name
-			byName[f.Name] = d.Key
+			policyBySource[f.Name] = d.Key
 			files = append(files, f)
 		}
 	}
-	return b.SigmaSet.build(files, byName)
+	return b.SigmaSet.build(files, policyBySource)
 }
 
 func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*sigma.Set, []ruleRefusal) {
@@ -255,7 +267,8 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 	override.ApplySigma(set, overrides)
 	var list []ruleRefusal
 	for _, e := range refused {
-		_, reason, _ := strings.Cut(e.Error(), ": ") // drop the policy's name, which the verdict already has
+		// drop the policy's name, which is already reported with the refusal
+		_, reason, _ := strings.Cut(e.Error(), ": ")
 		list = append(list, ruleRefusal{e.File, reason})
 	}
 	return set, list
@@ -264,6 +277,7 @@ func (r *Rules) compileSigma(files []sigma.File, overrides []override.Change) (*
 func (r *Rules) installSigma(set *sigma.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
+	// Keep the eviction count of the detector that is being replaced.
 	_, r.sigmaEvicted = r.sigmaGroupsLocked()
 	r.sigma, r.sigmaRuleCount = nil, len(set.Rules())
 	if r.sigmaRuleCount > 0 {
@@ -291,8 +305,8 @@ func (r *Rules) sigmaGroupsLocked() (int64, uint64) {
 	return int64(maxGroups), r.sigmaEvicted + evicted
 }
 
-// CheckSigma returns an error if a policy of Sigma rules should not be signed. It may refer to rules of other policies,
-// so only errors in its own rules count.
+// CheckSigma returns an error if a policy of Sigma rules should not be signed. The policy may refer to rules of other
+// policies, so only errors in its own rules count.
 func CheckSigma(name string, body []byte) error {
 	var reasons []string
 	for _, f := range sigma.Unbundle(name, body) {
@@ -308,8 +322,9 @@ func CheckSigma(name string, body []byte) error {
 		"refused: %s", policy.JoinReasons(reasons))
 }
 
-// CheckIndicators refuses to sign a list with a value that can never match. Lines that cannot be parsed are left to the
-// builder, which --force overrides.
+// CheckIndicators returns an error if an indicator list should not be signed, because one of its values can never
+// match. It ignores lines that cannot be parsed. intelBuilder.Build reports those, and the user can override that
+// refusal with --force.
 func CheckIndicators(name string, body []byte) error {
 	var reasons []string
 	for _, p := range intel.Unmatchable(name, string(body)) {
@@ -343,8 +358,8 @@ func (b intelBuilder) Build(docs []policy.Document) (func(context.Context) (int,
 	return func(context.Context) (int, error) {
 		b.Mu.Lock()
 		defer b.Mu.Unlock()
-		b.intel = joined
-		b.indicators.Store(joined)
+		b.intelSet = joined
+		b.lockFreeIntelSet.Store(joined)
 		b.swapLocked()
 		return joined.Len(), nil
 	}, JoinReasons(reasons)
@@ -371,7 +386,7 @@ func (r *Rules) BuiltinRules() ([]signature.Source, []sigma.File) {
 
 // MarkIndicator annotates a collected event with the first indicator that matches one of its addresses or domains.
 func (r *Rules) MarkIndicator(e *event.Event) {
-	set := r.indicators.Load()
+	set := r.lockFreeIntelSet.Load()
 	if set == nil || e.Find(event.ThreatIndicatorName) != nil {
 		return
 	}

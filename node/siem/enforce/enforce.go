@@ -97,7 +97,7 @@ type kernel interface {
 	close() error
 }
 
-// tableState is the table as read back.
+// tableState is the table as read back from the kernel. dormant is the nftables flag that disables a table.
 type tableState struct {
 	ranges         []addrRange // each with its remaining time
 	fingerprint    string      // of its chains and rules
@@ -109,27 +109,30 @@ type tableState struct {
 var errNoTable = errors.New("table inet " + TableName + " is not there")
 
 // Enforcer applies block lists to the kernel, one list at a time.
+//
+// An outage is damage to the table that has not been repaired yet. inspectLocked reads the table back, and begins an
+// outage if the table is not as it was written.
 type Enforcer struct {
 	cfg  Config
 	open func(namespace string) (kernel, error)
 
-	mu      sync.Mutex
-	kernel  kernel // nil until it could be opened
-	layout  layout
-	written *tableWrite     // nil before the first list
-	pending *[]policy.Block // a newer list that could not be written; Run retries it
-	refusal error           // error of the last Apply
-	since   time.Time
-	closed  bool
+	mu           sync.Mutex
+	kernel       kernel // nil until it could be opened
+	layout       layout
+	lastWrite    *tableWrite     // nil before the first list
+	retryList    *[]policy.Block // a newer list that could not be written; Run retries it
+	lastApplyErr error           // error of the last Apply
+	stateSince   time.Time
+	closed       bool
 
 	generation uint32 // the firewall's generation when the table was last found intact
 	lastIntact time.Time
-	outage     *outage // nil while the table is intact
+	outage     *outage // the current loss of the blocks; nil while the table is intact
 	gaps       []Gap
-	unreported []Gap // for OnGap
+	unreported []Gap // gaps that have not been passed to OnGap yet
 
-	packets, bytes           uint64 // dropped by all tables so far
-	tablePackets, tableBytes uint64 // the counters of the present table when it was last read
+	packets, bytes                 uint64 // dropped by all tables so far
+	lastReadPackets, lastReadBytes uint64 // the counters of the present table when it was last read
 }
 
 // New returns an Enforcer. Missing privileges are not an error here. They are reported by Status and by every Apply.
@@ -158,9 +161,9 @@ func newEnforcer(cfg Config, open func(string) (kernel, error)) (*Enforcer, erro
 	if cfg.Reapply == nil {
 		cfg.Reapply = func() {}
 	}
-	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, since: cfg.Now()}
+	e := &Enforcer{cfg: cfg, open: open, layout: layout{mesh: cfg.Mesh, timeouts: true}, stateSince: cfg.Now()}
 	if err := e.ensureOpenLocked(); err != nil {
-		e.refusal = err
+		e.lastApplyErr = err
 		if cfg.Mode != config.EnforceOff {
 			cfg.Logger.Warn("block lists cannot be enforced here", "err", err)
 		}
@@ -224,11 +227,12 @@ func (e *Enforcer) Apply(ctx context.Context, blocks []policy.Block) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	err := e.applyLocked(blocks)
-	// since marks a newly applied list, or the first refusal in a row. An outage keeps its own start time.
-	if e.outage == nil && (err == nil || e.refusal == nil) {
-		e.since = e.cfg.Now()
+	// Reset stateSince when a list was applied, or at the first of consecutive refusals. During an outage, stateSince
+	// remains the time at which the outage began.
+	if e.outage == nil && (err == nil || e.lastApplyErr == nil) {
+		e.stateSince = e.cfg.Now()
 	}
-	e.refusal = err
+	e.lastApplyErr = err
 	return err
 }
 
@@ -236,7 +240,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if err := e.ensureOpenLocked(); err != nil {
 		return err
 	}
-	e.pending = nil
+	e.retryList = nil
 	prefixes := make([]netip.Prefix, len(blocks))
 	for i, b := range blocks {
 		prefixes[i] = b.Prefix
@@ -244,17 +248,20 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 	if err := checkSafe(prefixes, e.cfg.Namespace == config.NamespaceHost); err != nil {
 		return err
 	}
-	if e.written != nil && e.firewallChangedLocked() {
-		e.inspectLocked() // record a gap even if the new list ends it
+	if e.lastWrite != nil && e.firewallChangedLocked() {
+		// Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
+		e.inspectLocked()
 	}
 	err := e.writeLocked(blocks)
 	if err == nil {
 		return nil
 	}
-	e.pending = &blocks
-	if e.written != nil {
+	// The write has failed. Keep the list for Run to retry, and check whether the previous list is still in force.
+	e.retryList = &blocks
+	if e.lastWrite != nil {
 		e.inspectLocked()
 	}
+	// Without an outage, the previous list is still in force. With one, this write also counts as a failed repair.
 	if e.outage == nil {
 		return err
 	}
@@ -266,33 +273,34 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 func (e *Enforcer) Status() Status {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	s := Status{Mode: e.cfg.Mode, State: StateIdle}
-	if e.kernel != nil && e.written != nil {
-		s.State = StateInForce
-		s.Entries = e.entriesLocked(e.inspectLocked())
+	status := Status{Mode: e.cfg.Mode, State: StateIdle}
+	if e.kernel != nil && e.lastWrite != nil {
+		status.State = StateInForce
+		status.Entries = e.entriesLocked(e.inspectLocked())
 	}
 	switch {
 	case e.cfg.Mode == config.EnforceOff:
-		s.State = StateOff
-		s.Reason = e.refusal.Error()
+		status.State = StateOff
+		status.Reason = e.lastApplyErr.Error()
 	case e.outage != nil:
-		s.State = StateFailed
-		s.Reason = e.outage.cause().Error()
-	case e.refusal != nil:
-		s.State = StateRefused
-		s.Reason = e.refusal.Error()
+		status.State = StateFailed
+		status.Reason = e.outage.cause().Error()
+	case e.lastApplyErr != nil:
+		status.State = StateRefused
+		status.Reason = e.lastApplyErr.Error()
 	}
-	s.Since, s.Packets, s.Bytes, s.Gaps = e.since, e.packets, e.bytes, e.gapsLocked()
-	return s
+	status.Since, status.Packets, status.Bytes, status.Gaps = e.stateSince, e.packets, e.bytes, e.gapsLocked()
+	return status
 }
 
 // entriesLocked lists the prefixes that a table blocks. It returns none if the rules that use the sets are not intact.
-func (e *Enforcer) entriesLocked(got tableState) (entries []netip.Prefix) {
-	if e.compareRules(got) != nil {
+func (e *Enforcer) entriesLocked(table tableState) (entries []netip.Prefix) {
+	if e.compareRules(table) != nil {
 		return nil
 	}
+	// appendRange merges adjoining ranges only if their timeouts are equal, so give them all the same timeout.
 	var joined []addrRange
-	for _, r := range got.ranges {
+	for _, r := range table.ranges {
 		joined = appendRange(joined, addrRange{r.from, r.to, forever})
 	}
 	for _, r := range joined {
@@ -317,11 +325,11 @@ func (e *Enforcer) Remove(ctx context.Context) error {
 	if err := e.kernel.remove(); err != nil {
 		return e.addNodeName(err)
 	}
-	e.written = nil
-	e.pending = nil
+	e.lastWrite = nil
+	e.retryList = nil
 	e.outage = nil
-	e.refusal = nil
-	e.since = e.cfg.Now()
+	e.lastApplyErr = nil
+	e.stateSince = e.cfg.Now()
 	return nil
 }
 

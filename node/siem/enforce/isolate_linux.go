@@ -18,20 +18,21 @@ const (
 	isolationTable = "fengsui_isolation"
 	isolationSet   = "isolated"
 
-	// callersSet holds the host's ports that have sent to a node within callerTimeout. Only these ports may receive
-	// replies.
-	callersSet    = "callers"
-	callerTimeout = 5 * time.Minute
+	// replyPortsSet names the set of the host's ports that have sent a packet to a Fengsui node within
+	// replyPortTimeout. Only these ports may receive packets from a node.
+	replyPortsSet    = "callers"
+	replyPortTimeout = 5 * time.Minute
 )
 
-// Isolator cuts the host off from its network, using a separate table, `inet fengsui_isolation`.
+// Isolator cuts the host off from its network, using a separate nftables table, `inet fengsui_isolation`.
 //
-// The table drops a packet while its address family is in a set whose members time out. So the kernel itself ends an
-// isolation, even if no agent is running.
+// The table has a set that holds the address families IPv4 and IPv6, each with a timeout. It drops a packet as long as
+// the packet's family is in that set. The kernel itself therefore ends an isolation, even if no agent is running.
 type Isolator struct{}
 
 // Isolate drops all traffic for the given duration, including established connections. The exceptions are loopback,
-// DHCP and neighbour discovery, UDP to the nodes and their replies, and traffic with the allowed networks.
+// DHCP and neighbour discovery, and traffic with the allowed networks. UDP to the given Fengsui nodes and their replies
+// also pass, so that the agent stays in contact with them.
 func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration time.Duration) error {
 	conn := &nftables.Conn{}
 	if err := queueDeleteTable(conn, isolationTable); err != nil {
@@ -40,19 +41,19 @@ func (Isolator) Isolate(nodes []netip.AddrPort, allow []netip.Prefix, duration t
 	t := conn.AddTable(inetTable(isolationTable))
 	duration = max(duration, minTimeout)
 	families := &nftables.Set{Table: t, Name: isolationSet, KeyType: nftables.TypeNFProto, HasTimeout: true}
-	callers := &nftables.Set{Table: t, Name: callersSet, KeyType: nftables.TypeInetService, HasTimeout: true}
+	replyPorts := &nftables.Set{Table: t, Name: replyPortsSet, KeyType: nftables.TypeInetService, HasTimeout: true}
 	members := []nftables.SetElement{
 		{Key: []byte{unix.NFPROTO_IPV4}, Timeout: duration},
 		{Key: []byte{unix.NFPROTO_IPV6}, Timeout: duration},
 	}
-	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(callers, nil)); err != nil {
+	if err := errors.Join(conn.AddSet(families, members), conn.AddSet(replyPorts, nil)); err != nil {
 		return fmt.Errorf("isolate the host: %w", err)
 	}
 	queueChains(conn, t, []chain{
 		newChain("input", nftables.ChainHookInput,
-			isolationRules(isolationExceptions(source, nodes, allow, callers), families)),
+			isolationRules(isolationExceptions(source, nodes, allow, replyPorts), families)),
 		newChain("output", nftables.ChainHookOutput,
-			isolationRules(isolationExceptions(destination, nodes, allow, callers), families)),
+			isolationRules(isolationExceptions(destination, nodes, allow, replyPorts), families)),
 		newChain("forward", nftables.ChainHookForward, isolationRules(nil, families)),
 	})
 	if err := conn.Flush(); err != nil {
@@ -79,6 +80,7 @@ func isolationRules(exceptions [][]expr.Any, families *nftables.Set) (rules [][]
 func (Isolator) Isolated() bool {
 	conn := &nftables.Conn{}
 	state, err := readChains(conn, isolationTable)
+	// A dormant table has been switched off. The fingerprint summarizes the table's chains and rules.
 	if err != nil || state.dormant || state.fingerprint == "" {
 		return false
 	}
@@ -112,7 +114,8 @@ func (Isolator) Release() error {
 	return nil
 }
 
-// side selects a packet's source or destination. The values follow the order of these fields in the headers.
+// side selects a packet's source or destination. In the IP and transport headers, the destination field directly
+// follows the source field. A side's value times the field's size is therefore its offset from the source field.
 type side uint32
 
 const (
@@ -123,16 +126,17 @@ const (
 // isolationExceptions returns the matches for traffic that an isolation allows. remote is the side of the packet that
 // belongs to the other machine.
 func isolationExceptions(
-	remote side, nodes []netip.AddrPort, allow []netip.Prefix, callers *nftables.Set,
+	remote side, nodes []netip.AddrPort, allow []netip.Prefix, replyPorts *nftables.Set,
 ) [][]expr.Any {
 	const loopbackIndex = 1
-	// local is the side opposite to remote, because the two values are 0 and 1.
-	local := destination - remote
+	outgoing := remote == destination
+	local := destination
 	device := expr.MetaKeyIIF
-	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
-	if remote == destination {
+	if outgoing {
+		local = source
 		device = expr.MetaKeyOIF
 	}
+	udp := metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP)
 	// Always allow loopback, DHCP (ports 68 and 67), DHCPv6 (546 and 547), and router and neighbour discovery.
 	list := [][]expr.Any{
 		metaIs(device, binaryutil.NativeEndian.PutUint32(loopbackIndex)...),
@@ -141,21 +145,24 @@ func isolationExceptions(
 		icmpv6Types(routerSolicitation, neighbourAdvertisement),
 	}
 	// A node's address and port are easy to forge, so they alone must not give access to the host's other services. An
-	// outgoing packet therefore adds its local port to callers, and an incoming one must be addressed to a port in that
-	// set.
-	caller := []expr.Any{local.loadPort(), &expr.Lookup{SourceRegister: 1, SetName: callers.Name, SetID: callers.ID}}
-	if remote == destination {
-		caller[1] = &expr.Dynset{
+	// incoming packet must therefore be addressed to a port in replyPorts. For an outgoing packet, the lookup is
+	// replaced by an update that adds the packet's local port to that set.
+	replyPortMatch := []expr.Any{
+		local.loadPort(),
+		&expr.Lookup{SourceRegister: 1, SetName: replyPorts.Name, SetID: replyPorts.ID},
+	}
+	if outgoing {
+		replyPortMatch[1] = &expr.Dynset{
 			SrcRegKey: 1,
-			SetName:   callers.Name,
-			SetID:     callers.ID,
+			SetName:   replyPorts.Name,
+			SetID:     replyPorts.ID,
 			Operation: unix.NFT_DYNSET_OP_UPDATE,
-			Timeout:   callerTimeout,
+			Timeout:   replyPortTimeout,
 		}
 	}
 	for _, n := range nodes {
-		list = append(list, slices.Concat(remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen())), udp,
-			remote.matchPort(n.Port()), caller))
+		nodeAddress := remote.matchPrefix(netip.PrefixFrom(n.Addr(), n.Addr().BitLen()))
+		list = append(list, slices.Concat(nodeAddress, udp, remote.matchPort(n.Port()), replyPortMatch))
 	}
 	for _, p := range allow {
 		list = append(list, remote.matchPrefix(p.Masked()))
@@ -195,12 +202,12 @@ func (s side) matchPort(number uint16) []expr.Any {
 
 func (s side) matchPrefix(p netip.Prefix) []expr.Any {
 	family := byte(unix.NFPROTO_IPV6)
-	sourceOffset := uint32(8)
-	size := uint32(16)
+	sourceOffset := uint32(offsetSaddr6)
+	size := uint32(sizeAddr6)
 	if p.Addr().Is4() {
 		family = unix.NFPROTO_IPV4
-		sourceOffset = 12
-		size = 4
+		sourceOffset = offsetSaddr4
+		size = sizeAddr4
 	}
 	return append(metaIs(expr.MetaKeyNFPROTO, family),
 		&expr.Payload{

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	rangesPerMessage = 400             // an attribute holds 64 KiB, a range of IPv6 takes under 100 bytes
-	socketBytes      = 8 << 20         // a whole table is one send
-	requestTimeout   = 2 * time.Minute // a lost reply must not hold the lock forever
+	rangesPerMessage = 400             // a netlink attribute holds 64 KiB, and an IPv6 range takes under 100 bytes
+	socketBytes      = 8 << 20         // socket buffer size; a whole table must fit into one send
+	requestTimeout   = 2 * time.Minute // so that a lost reply cannot block the Enforcer forever
 )
 
 // netfilter implements kernel over netlink. The socket stays in the namespace in which it was opened, whichever thread
@@ -82,6 +82,8 @@ func (n *netfilter) resetSocket() error {
 		return err
 	}
 	err = raw.Control(func(fd uintptr) {
+		// Each read discards one whole message. Stop when the socket is empty, which is reported as an error. ENOBUFS
+		// only means that the buffer overflowed earlier, so more messages may follow.
 		var discard [1]byte
 		for {
 			_, _, err := unix.Recvfrom(int(fd), discard[:], unix.MSG_DONTWAIT)
@@ -93,22 +95,23 @@ func (n *netfilter) resetSocket() error {
 	return errors.Join(err, n.socket.SetDeadline(time.Now().Add(requestTimeout)))
 }
 
+// generation returns the kernel's nftables generation, a number that changes with every transaction on any table.
 func (n *netfilter) generation() (uint32, error) {
 	if err := n.resetSocket(); err != nil {
 		return 0, err
 	}
 	header := []byte{unix.NFPROTO_UNSPEC, unix.NFNETLINK_V0, 0, 0}
-	answers, err := n.socket.Execute(netlink.Message{
+	replies, err := n.socket.Execute(netlink.Message{
 		Header: netlink.Header{Type: unix.NFNL_SUBSYS_NFTABLES<<8 | unix.NFT_MSG_GETGEN, Flags: netlink.Request},
 		Data:   header,
 	})
 	if err != nil {
 		return 0, err
 	}
-	if len(answers) == 0 || len(answers[0].Data) < len(header) {
+	if len(replies) == 0 || len(replies[0].Data) < len(header) {
 		return 0, unix.EBADMSG
 	}
-	attributes, err := netlink.NewAttributeDecoder(answers[0].Data[len(header):])
+	attributes, err := netlink.NewAttributeDecoder(replies[0].Data[len(header):])
 	if err != nil {
 		return 0, err
 	}
@@ -135,7 +138,8 @@ func (n *netfilter) remove() error {
 	return deleteTable(n.conn, TableName)
 }
 
-// sets returns the set of IPv4 ranges and that of IPv6 ranges.
+// sets returns the nftables sets of blocked IPv4 and IPv6 ranges, in that order. A layout holds the settings that
+// determine the table's sets and chains.
 func (l layout) sets() []*nftables.Set {
 	t := inetTable(TableName)
 	return []*nftables.Set{
@@ -158,19 +162,20 @@ func (l layout) sets() []*nftables.Set {
 	}
 }
 
-// replace queues everything and sends it as one transaction.
-func (n *netfilter) replace(ranges []addrRange, l layout, build bool) error {
+// replace makes the table block exactly the given ranges, in one transaction. If recreate is set, the table is missing
+// or was altered, and is created anew. Otherwise only the contents of its sets are replaced.
+func (n *netfilter) replace(ranges []addrRange, l layout, recreate bool) error {
 	if err := n.resetSocket(); err != nil {
 		return err
 	}
 	sets := l.sets()
-	if build {
+	if recreate {
 		if err := n.queueTable(sets, l); err != nil {
 			return err
 		}
 	}
 	for _, s := range sets {
-		if !build {
+		if !recreate {
 			n.conn.FlushSet(s)
 		}
 		if err := n.addElements(s, ranges); err != nil {
@@ -235,8 +240,11 @@ const (
 	offsetSaddr6, offsetDaddr6, sizeAddr6 = 8, 24, 16
 )
 
-// chains returns the chains of the table. A packet is exempt only by its local end, because a blocked host can choose
-// its own port. Forwarded packets never belong to the node, and are never exempt.
+// chains returns the chains of the table. They drop the packets of blocked addresses, except those of the mesh socket,
+// the UDP socket over which this node communicates with other nodes.
+//
+// The exemption matches the local address and port. Matching the remote port would be unsafe, because a blocked host
+// can choose its own port. Forwarded packets never belong to the node, and are never exempt.
 func (l layout) chains(sets []*nftables.Set) []chain {
 	v4, v6 := sets[0], sets[1]
 	dropFrom := [][]expr.Any{
@@ -256,9 +264,9 @@ func (l layout) chains(sets []*nftables.Set) []chain {
 
 func (l layout) fingerprint() string { return fingerprint(l.chains(l.sets())) }
 
-// acceptMesh returns the rules, if any, that accept packets which have the node's own UDP socket (l.mesh) at the given
-// end.
-func (l layout) acceptMesh(own side) [][]expr.Any {
+// acceptMesh returns the rules that accept the packets of the mesh socket (l.mesh), or nil if there is no such socket.
+// localSide indicates whether the socket is the source or the destination of the packets.
+func (l layout) acceptMesh(localSide side) [][]expr.Any {
 	if l.mesh.Port() == 0 {
 		return nil
 	}
@@ -266,11 +274,11 @@ func (l layout) acceptMesh(own side) [][]expr.Any {
 	addr := l.mesh.Addr().Unmap().WithZone("")
 	switch {
 	case !addr.IsUnspecified(): // another program may have the same port on another address
-		address = own.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
-	case addr.Is4(): // only for IPv4: a socket at [::] accepts both families
+		address = localSide.matchPrefix(netip.PrefixFrom(addr, addr.BitLen()))
+	case addr.Is4(): // 0.0.0.0 accepts only IPv4; [::] accepts both families and needs no match
 		address = metaIs(expr.MetaKeyNFPROTO, unix.NFPROTO_IPV4)
 	}
-	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), own.matchPort(l.mesh.Port()))
+	rule := slices.Concat(address, metaIs(expr.MetaKeyL4PROTO, unix.IPPROTO_UDP), localSide.matchPort(l.mesh.Port()))
 	accept := &expr.Verdict{Kind: expr.VerdictAccept}
 	rules := [][]expr.Any{append(rule, accept)}
 	// unlike ARP, neighbour discovery passes through these chains, and peers on the link are unreachable without it
@@ -299,7 +307,7 @@ func (n *netfilter) read() (tableState, error) {
 	}
 	out, err := readChains(n.conn, TableName)
 	if err != nil || out.fingerprint == "" {
-		return out, err // a table with other rules may lack the sets
+		return out, err // an empty fingerprint means that the chains were altered, so the sets may be missing
 	}
 	for _, s := range (layout{}).sets() {
 		name := s.Name
@@ -316,10 +324,11 @@ func (n *netfilter) read() (tableState, error) {
 	return out, nil
 }
 
-// rangesFromElements converts a set's start and end elements, in any order, to ascending ranges. The end of a range
-// that has timed out stays in the set for a while, without its start.
+// rangesFromElements converts a set's start and end elements, in any order, to ascending ranges, each with its
+// remaining time. A start element that has timed out is skipped. The end element of such a range stays in the set for a
+// while, without its start, and is ignored too.
 func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
-	starts := make([]addrRange, 0, len(elements)/2)
+	ranges := make([]addrRange, 0, len(elements)/2)
 	ends := make([]netip.Addr, 0, len(elements)/2)
 	for _, e := range elements {
 		a, ok := netip.AddrFromSlice(e.Key)
@@ -329,27 +338,27 @@ func rangesFromElements(elements []nftables.SetElement) ([]addrRange, error) {
 		case e.IntervalEnd:
 			ends = append(ends, a)
 		case e.Timeout == 0:
-			starts = append(starts, addrRange{a, highestAddr(a), forever})
+			ranges = append(ranges, addrRange{a, highestAddr(a), forever})
 		case e.Expires > 0:
-			starts = append(starts, addrRange{a, highestAddr(a), e.Expires})
+			ranges = append(ranges, addrRange{a, highestAddr(a), e.Expires})
 		}
 	}
-	slices.SortFunc(starts, func(a, b addrRange) int { return a.from.Compare(b.from) })
+	slices.SortFunc(ranges, func(a, b addrRange) int { return a.from.Compare(b.from) })
 	slices.SortFunc(ends, netip.Addr.Compare)
 	// Each range ends before the first end element above its start. Without one, it extends to the highest address.
-	for i := range starts {
-		r := &starts[i]
+	for i := range ranges {
+		r := &ranges[i]
 		for len(ends) > 0 && !r.from.Less(ends[0]) {
 			ends = ends[1:]
 		}
 		if len(ends) > 0 {
 			r.to = ends[0].Prev()
 		}
-		if i+1 < len(starts) && !r.to.Less(starts[i+1].from) {
+		if i+1 < len(ranges) && !r.to.Less(ranges[i+1].from) {
 			return nil, fmt.Errorf("interval from %s has no end", r.from)
 		}
 	}
-	return starts, nil
+	return ranges, nil
 }
 
 func highestAddr(a netip.Addr) netip.Addr { return lastAddr(netip.PrefixFrom(a, 0)) }

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These limits refuse lists that are too long, or that would block large parts of the internet.
+// These limits apply to a list of addresses to block. A list is refused if it is too long, or if it would block large
+// parts of the internet.
 const (
 	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
 	minPrefixBitsV4 = 8       // shorter prefixes are refused
@@ -21,8 +22,8 @@ const (
 	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set for the host's namespace, where this
-// machine's own addresses must not be blocked.
+// checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set if the list is enforced in the host's
+// network namespace, where this machine's own addresses must not be blocked.
 func checkSafe(prefixes []netip.Prefix, checkOwnAddrs bool) error {
 	if len(prefixes) > entriesMax {
 		return &Refusal{
@@ -71,6 +72,7 @@ func unsafeReason(p netip.Prefix, ownAddrs []netip.Addr) string {
 	return ""
 }
 
+// unmappedBits returns the length of p, without the 96 leading bits of an IPv4-mapped IPv6 address.
 func unmappedBits(p netip.Prefix) int {
 	if p.Addr().Is4In6() {
 		return p.Bits() - 96
@@ -95,12 +97,13 @@ func ownAddresses() []netip.Addr {
 	return out
 }
 
-// Timeouts of ranges.
+// These are the limits of the timeout, after which the kernel unblocks a range. The value forever means no timeout.
 const (
 	forever time.Duration = math.MaxInt64
 
 	minTimeout = 20 * time.Millisecond // the kernel rounds down to its ticks, and takes zero for no timeout
-	// some kernels overflow on much longer timeouts, so the node ends such blocks itself
+	// A timeout above maxTimeout is replaced by forever, because some kernels overflow on very long timeouts. The node
+	// then ends the block itself.
 	maxTimeout = 10 * 365 * 24 * time.Hour
 )
 
@@ -110,9 +113,10 @@ type addrRange struct {
 	timeout  time.Duration
 }
 
-// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first.
-// Interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that contain it.
-func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
+// rangesAt converts the blocks that are still active at now to the fewest ranges, ascending and with IPv4 first. The
+// kernel's nftables interval sets do not allow overlaps, so each address gets the longest timeout of the blocks that
+// contain it. If useTimeouts is false, every range gets the timeout forever.
+func rangesAt(blocks []policy.Block, now time.Time, useTimeouts bool) []addrRange {
 	all := make([]addrRange, 0, len(blocks))
 	for _, b := range blocks {
 		timeout := forever
@@ -122,42 +126,48 @@ func rangesAt(blocks []policy.Block, now time.Time, timeouts bool) []addrRange {
 		if timeout <= 0 {
 			continue
 		}
-		if !timeouts || timeout > maxTimeout {
+		if !useTimeouts || timeout > maxTimeout {
 			timeout = forever
 		}
 		p := netip.PrefixFrom(b.Prefix.Addr().Unmap(), unmappedBits(b.Prefix)).Masked()
 		all = append(all, addrRange{p.Addr(), lastAddr(p), max(timeout, minTimeout)})
 	}
+	// Sort by first address. Of ranges that begin together, the larger comes first, as flatten requires.
 	slices.SortFunc(all, func(a, b addrRange) int { return cmp.Or(a.from.Compare(b.from), b.to.Compare(a.to)) })
 	return flatten(all)
 }
 
-// flatten removes the overlaps of sorted prefixes. Two prefixes are either disjoint, or the first contains the second.
+// flatten converts sorted ranges into ranges that do not overlap. The input ranges come from prefixes, so any two are
+// either disjoint, or the earlier contains the later.
 func flatten(sorted []addrRange) []addrRange {
 	var out []addrRange
-	var open []addrRange // a stack: each contains the next, and starts at its first address that is not in out yet
+	// enclosing is a stack of nested ranges, with the innermost on top. The field from of each is the first address
+	// that has not been output yet. When an inner range is finished, the start of the range around it is moved past it.
+	var enclosing []addrRange
 	closeInnermost := func() {
-		inner := open[len(open)-1]
-		open = open[:len(open)-1]
+		inner := enclosing[len(enclosing)-1]
+		enclosing = enclosing[:len(enclosing)-1]
 		out = appendRange(out, inner)
-		if len(open) > 0 {
-			open[len(open)-1].from = inner.to.Next()
+		if len(enclosing) > 0 {
+			enclosing[len(enclosing)-1].from = inner.to.Next()
 		}
 	}
 	for _, r := range sorted {
-		for len(open) > 0 && open[len(open)-1].to.Less(r.from) {
+		for len(enclosing) > 0 && enclosing[len(enclosing)-1].to.Less(r.from) {
 			closeInnermost()
 		}
-		if len(open) > 0 {
-			outer := open[len(open)-1]
+		if len(enclosing) > 0 {
+			outer := enclosing[len(enclosing)-1]
+			// Drop r if the range around it already blocks its addresses for at least as long.
 			if r.timeout <= outer.timeout {
 				continue
 			}
+			// Output the part of the outer range that precedes r.
 			out = appendRange(out, addrRange{outer.from, r.from.Prev(), outer.timeout})
 		}
-		open = append(open, r)
+		enclosing = append(enclosing, r)
 	}
-	for len(open) > 0 {
+	for len(enclosing) > 0 {
 		closeInnermost()
 	}
 	return out
@@ -165,6 +175,7 @@ func flatten(sorted []addrRange) []addrRange {
 
 // appendRange appends r unless it is empty. It extends the last range instead if r adjoins it and has the same timeout.
 func appendRange(list []addrRange, r addrRange) []addrRange {
+	// from is invalid if it was moved past the highest address of its family.
 	if !r.from.IsValid() || r.to.Less(r.from) {
 		return list
 	}
@@ -190,6 +201,7 @@ func lastAddr(p netip.Prefix) netip.Addr {
 func (r addrRange) prefixes() []netip.Prefix {
 	var out []netip.Prefix
 	for from := r.from; from.IsValid() && from.Compare(r.to) <= 0; {
+		// Begin with the largest prefix that starts at from, and halve it until it fits into the range.
 		length := from.BitLen() - trailingZeros(from)
 		p := netip.PrefixFrom(from, length)
 		for lastAddr(p).Compare(r.to) > 0 {

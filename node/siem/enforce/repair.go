@@ -17,19 +17,19 @@ const (
 	maxGaps       = 20              // gaps kept in memory
 )
 
-// Gap is a period in which the kernel did not hold the blocks as they were applied.
+// Gap is a period in which the kernel did not enforce the blocks (the blocked addresses) that Apply had written.
 type Gap struct {
 	From   time.Time // when the blocks were last seen in force
 	Until  time.Time // when they were restored; zero until then
 	Reason string
 }
 
-// outage is damage to the table that has not been repaired yet.
+// outage is damage to the enforcer's nftables table that has not been repaired yet.
 type outage struct {
 	Gap
 	damage    error
 	repairErr error // why the last attempt failed; nil before the first
-	hadBlocks bool  // losing a table without blocks is not a gap
+	hadBlocks bool  // the table held blocks; if it was empty, the outage is not reported as a gap
 }
 
 func (o *outage) cause() error {
@@ -50,55 +50,66 @@ func (e *Enforcer) Run(ctx context.Context) error {
 	return nil
 }
 
-// check repairs the table if necessary, and then calls the callbacks without the lock.
+// check repairs the table if necessary. It then calls OnGap and Reapply, after releasing the lock.
 func (e *Enforcer) check() {
 	e.mu.Lock()
-	stale := e.repairLocked()
+	needsReapply := e.repairLocked()
 	gaps := e.unreported
 	e.unreported = nil
 	e.mu.Unlock()
 	for _, gap := range gaps {
 		e.cfg.OnGap(gap)
 	}
-	if stale {
+	if needsReapply {
 		e.cfg.Reapply()
 	}
 }
 
-// repairLocked rewrites the table if necessary. It reports whether the result of the last Apply is out of date.
-func (e *Enforcer) repairLocked() (stale bool) {
+// repairLocked rewrites the table if necessary. It reports whether the result that the last Apply returned is out of
+// date, in which case check calls Config.Reapply.
+//
+// e.lastWrite is the last successful write to the kernel, or nil if there was none. e.retryList is a newer list of
+// blocks that Apply failed to write, or nil.
+func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
 	}
-	if e.outage == nil && e.written != nil && e.firewallChangedLocked() {
+	if e.outage == nil && e.lastWrite != nil && e.firewallChangedLocked() {
 		e.inspectLocked()
 	}
 	// Retry the newer list that Apply could not write.
-	if e.pending != nil && e.writeLocked(*e.pending) == nil {
-		e.pending, e.refusal, e.since = nil, nil, e.cfg.Now()
-		return true
+	if e.retryList != nil {
+		if err := e.writeLocked(*e.retryList); err == nil {
+			e.retryList = nil
+			e.lastApplyErr = nil
+			e.stateSince = e.cfg.Now()
+			return true
+		}
 	}
-	if e.written == nil {
+	if e.lastWrite == nil {
 		return false
 	}
 	if e.outage != nil {
 		failedBefore := e.outage.repairErr != nil
-		err := e.writeLocked(e.written.blocks)
+		err := e.writeLocked(e.lastWrite.blocks)
 		e.noteFailedRepairLocked(err)
 		// The result is out of date if repairs have just begun to fail, or have just succeeded after failing.
-		return failedBefore != (err != nil)
+		failedNow := err != nil
+		return failedNow != failedBefore
 	}
-	drift := e.written.clockDrift(e.cfg.Now())
+	// The kernel's timeouts were computed from the wall clock, so they are wrong if that clock was adjusted since.
+	drift := e.lastWrite.clockDrift(e.cfg.Now())
 	if drift.Abs() <= maxClockDrift {
 		return false
 	}
 	e.cfg.Logger.Info("the clock was changed, so block expiry times are recomputed", "by", drift.Round(time.Second))
-	e.noteFailedRepairLocked(e.writeLocked(e.written.blocks))
-	return true // lists that had expired by the wrong clock may be valid again
+	e.noteFailedRepairLocked(e.writeLocked(e.lastWrite.blocks))
+	return true // block lists that had expired by the old clock may be valid again
 }
 
-// firewallChangedLocked reports whether any table has changed since ours was last found intact. This costs one netlink
-// message, however long the list is.
+// firewallChangedLocked reports whether any nftables table has changed since the enforcer's table was last found
+// intact. It compares only the kernel's generation counter, which costs one netlink message however many blocks there
+// are.
 func (e *Enforcer) firewallChangedLocked() bool {
 	now := e.cfg.Now()
 	generation, err := e.kernel.generation()
@@ -111,21 +122,21 @@ func (e *Enforcer) firewallChangedLocked() bool {
 
 // inspectLocked reads the table back, and begins an outage if it is not as it was written.
 func (e *Enforcer) inspectLocked() tableState {
-	got, err := e.verifyLocked()
+	table, err := e.verifyLocked()
 	if err == nil || e.outage != nil {
-		return got
+		return table
 	}
 	damage := e.addNodeName(err)
 	e.outage = &outage{
 		Gap:       Gap{From: e.lastIntact, Reason: damage.Error()},
 		damage:    damage,
-		hadBlocks: e.written.hasBlocks(),
+		hadBlocks: e.lastWrite.hasBlocks(),
 	}
-	e.since = e.cfg.Now()
+	e.stateSince = e.cfg.Now()
 	if e.outage.hadBlocks {
 		e.cfg.Logger.Warn("the blocks in the kernel were changed from outside", "error", damage)
 	}
-	return got
+	return table
 }
 
 // noteFailedRepairLocked records why a repair failed. Only the first failure of an outage is reported.
@@ -133,9 +144,9 @@ func (e *Enforcer) noteFailedRepairLocked(err error) {
 	if err == nil || e.outage == nil {
 		return
 	}
-	first := e.outage.repairErr == nil
+	isFirstFailure := e.outage.repairErr == nil
 	e.outage.repairErr = err
-	if first && e.outage.hadBlocks {
+	if isFirstFailure && e.outage.hadBlocks {
 		gap := Gap{From: e.outage.From, Reason: e.outage.cause().Error()}
 		e.cfg.Logger.Error("blocks are not in force and cannot be restored; the node keeps trying", "since", gap.From,
 			"error", gap.Reason)
@@ -152,7 +163,7 @@ func (e *Enforcer) endOutageLocked() {
 	hadBlocks := e.outage.hadBlocks
 	gap.Until = e.cfg.Now()
 	e.outage = nil
-	e.since = gap.Until
+	e.stateSince = gap.Until
 	if !hadBlocks {
 		return
 	}
@@ -177,15 +188,20 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 
 // writeLocked puts blocks into the kernel and reads them back.
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
-	before, err := e.kernel.read()
+	table, err := e.kernel.read()
 	if err == nil {
-		e.addCountersLocked(before)
+		// Add the table's counters of dropped packets to the totals, because a rebuild resets them.
+		e.addCountersLocked(table)
 	}
-	rebuild := err != nil || e.compareRules(before) != nil
+	// Recreate the whole table if it cannot be read or its rules were changed. Otherwise only its address sets are
+	// replaced.
+	rebuild := err != nil || e.compareRules(table) != nil
 	err = e.replaceLocked(blocks, rebuild)
 	if err != nil && !rebuild {
-		err = e.replaceLocked(blocks, true) // the sets may have been replaced by sets of another type
+		// Retry with a rebuild of the table, because the sets may have been replaced by sets of another type.
+		err = e.replaceLocked(blocks, true)
 	}
+	// The kernel may lack timeouts in sets, so try without them.
 	if errors.Is(err, ErrUnsupported) && e.layout.timeouts {
 		err = e.replaceWithoutTimeoutsLocked(blocks)
 	}
@@ -210,16 +226,17 @@ func (e *Enforcer) replaceWithoutTimeoutsLocked(blocks []policy.Block) error {
 	return nil
 }
 
+// replaceLocked writes blocks to the kernel and records the write. If rebuild is set, the whole table is recreated.
 func (e *Enforcer) replaceLocked(blocks []policy.Block, rebuild bool) error {
 	w := newTableWrite(blocks, e.cfg.Now(), e.layout.timeouts)
 	if err := e.kernel.replace(w.ranges, e.layout, rebuild); err != nil {
 		return err
 	}
 	w.ended = time.Now()
-	e.written, e.lastIntact = w, e.cfg.Now()
+	e.lastWrite, e.lastIntact = w, e.cfg.Now()
 	if rebuild {
-		e.tablePackets = 0
-		e.tableBytes = 0
+		e.lastReadPackets = 0
+		e.lastReadBytes = 0
 	}
 	return nil
 }

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	decodedBytesMax = 256 << 20 // limit for a file that must be decoded in memory
-	sniffBytes      = 1 << 20
+	decodedBytesMax    = 256 << 20 // limit for a file that must be decoded in memory
+	encodingProbeBytes = 1 << 20
 )
 
-func decode(r io.Reader) ([]byte, error) {
+func readAsUTF8(r io.Reader) ([]byte, error) {
 	raw, err := io.ReadAll(io.LimitReader(r, decodedBytesMax+1))
 	if err != nil {
 		return nil, err
@@ -34,15 +34,16 @@ func decode(r io.Reader) ([]byte, error) {
 	return text, err
 }
 
-// readLines reads a text file in any common encoding. It passes each line that has non-ASCII characters, commas or
-// semicolons through normalize. Line numbers are preserved.
+// readLines reads a text file in any common encoding. A line that has non-ASCII characters, commas or semicolons may
+// have been typed with other punctuation than the parsers expect, so it is passed through normalize. Line numbers are
+// preserved.
 func readLines(path string, normalize func(string) string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	text, err := decode(file)
+	text, err := readAsUTF8(file)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", path, err)
 	}
@@ -56,11 +57,12 @@ func readLines(path string, normalize func(string) string) (string, error) {
 	return b.String(), nil
 }
 
-// foldAddress converts full-width characters to ASCII, including the Chinese full stop that an input method types for a
-// dot.
-func foldAddress(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
+// addressToASCII converts full-width characters to ASCII, including the Chinese full stop that an input method types
+// for a dot.
+func addressToASCII(s string) string { return strings.ReplaceAll(document.Fold(s), "。", ".") }
 
-// firstWord splits a line after its first word, at any Unicode space.
+// firstWord splits a line after its first word, at any Unicode space. It skips leading spaces and invisible format
+// characters (category Cf), such as a byte order mark.
 func firstWord(line string) (word, rest string) {
 	line = strings.TrimLeftFunc(line, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 	if at := strings.IndexFunc(line, unicode.IsSpace); at >= 0 {
@@ -69,13 +71,15 @@ func firstWord(line string) (word, rest string) {
 	return line, ""
 }
 
-// normalizeZoneLine converts full-width characters to ASCII, except in the zone's name.
+// normalizeZoneLine normalizes a line of the zones file, which holds the name of a network zone followed by its
+// addresses. It converts full-width characters to ASCII, except in the name. A comment line that starts with a
+// full-width "#" becomes empty.
 func normalizeZoneLine(line string) string {
 	name, rest := firstWord(line)
 	if strings.HasPrefix(name, "＃") {
 		return ""
 	}
-	return name + " " + foldAddress(rest)
+	return name + " " + addressToASCII(rest)
 }
 
 var (
@@ -83,40 +87,44 @@ var (
 	assetQuoted = regexp.MustCompile(`=“([^“”"]*)”(\s|$)`)
 )
 
-// normalizeAssetLine converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the
-// punctuation around the values. The values are unchanged.
+// normalizeAssetLine normalizes a line of the assets file, which holds an address followed by key=value pairs. It
+// converts the full-width characters of a Chinese keyboard to ASCII, in the address and in the punctuation around the
+// values. The values are unchanged.
 func normalizeAssetLine(line string) string {
 	address, rest := firstWord(line)
-	return foldAddress(address) +
-		" " + assetQuoted.ReplaceAllString(strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1=")), `="$1"$2`)
+	// Put one space before each key and an ASCII "=" after it, and then straighten the quotes around values.
+	rest = strings.TrimSpace(assetKey.ReplaceAllString(rest, " $1="))
+	rest = assetQuoted.ReplaceAllString(rest, `="$1"$2`)
+	return addressToASCII(address) + " " + rest
 }
 
-// openPlaces reads places_file. It may be very large, so it is decoded in memory only if its beginning is not plain
-// UTF-8.
-func openPlaces(path string) (*place.Table, error) {
+// openGeolocationTable reads the geolocation database that the setting places_file names. The file may be very large,
+// so it is decoded in memory only if it is small or its beginning is not plain UTF-8.
+func openGeolocationTable(path string) (*place.Table, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the geolocation database: %w", err)
 	}
 	defer func() { _ = file.Close() }() // read-only file
-	in := bufio.NewReaderSize(file, sniffBytes)
+	in := bufio.NewReaderSize(file, encodingProbeBytes)
 	// The file may be compressed with gzip.
 	if magic, _ := in.Peek(2); bytes.Equal(magic, []byte{0x1f, 0x8b}) {
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
 			return nil, fmt.Errorf("unpack %s: %w", path, err)
 		}
-		in = bufio.NewReaderSize(unpacked, sniffBytes)
+		in = bufio.NewReaderSize(unpacked, encodingProbeBytes)
 	}
-	head, _ := in.Peek(sniffBytes) // a read error recurs at the next read
-	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16.
-	if len(head) == sniffBytes {
+	head, _ := in.Peek(encodingProbeBytes) // a read error recurs at the next read
+	// Stream a large file if its first complete lines are plain UTF-8. A zero byte would indicate UTF-16. place.Open
+	// opens the file again, and handles gzip itself.
+	if len(head) == encodingProbeBytes {
 		head = head[:bytes.LastIndexByte(head, '\n')+1]
 		if len(head) > 0 && utf8.Valid(head) && bytes.IndexByte(head, 0) < 0 {
 			return place.Open(path)
 		}
 	}
-	text, err := decode(in)
+	text, err := readAsUTF8(in)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

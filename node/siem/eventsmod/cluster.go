@@ -15,7 +15,6 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/telemetry"
@@ -27,7 +26,8 @@ import (
 // RouteStorageNodes lists the storage nodes.
 const RouteStorageNodes = api.Prefix + "/storage-nodes"
 
-// StorageNode is a machine that stores a share of the site's events.
+// StorageNode is a machine that stores a share of the site's events. Size is the size of its disk volume when it last
+// answered.
 type StorageNode struct {
 	Address string `json:"address"`
 	Up      bool   `json:"up"`
@@ -35,14 +35,16 @@ type StorageNode struct {
 	Size    uint64 `json:"size_bytes" doc:"of its volume, when it last answered"`
 	Free    uint64 `json:"free_bytes"`
 
-	// Copy is the replica set that the node belongs to. Each set holds a complete copy of the events.
+	// Copy is 1 if the node is listed in store.nodes, and 2 if it is listed in store.mirror_nodes. The nodes of each
+	// list together hold one complete copy of the events.
 	Copy int `json:"copy" doc:"1 for store.nodes, 2 for store.mirror_nodes"`
-	// Complete reports whether the replica set that the node belongs to can answer queries in full.
+	// Complete reports whether the node's copy of the events can answer queries in full.
 	Complete bool `json:"complete" doc:"its copy gives complete answers"`
 }
 
 func (m *Module) storageNodes() []StorageNode {
 	list := []StorageNode{}
+	// The site has no remote storage nodes.
 	if m.nodes == nil {
 		return list
 	}
@@ -61,8 +63,9 @@ func (m *Module) storageNodes() []StorageNode {
 	return list
 }
 
-// isCopyComplete reports whether, for every event class, a copy's storage nodes are all reachable and the copy is not
-// known to lack events.
+// isCopyComplete reports whether one copy of the events can answer every query in full. For every event class, all of
+// the copy's storage nodes must be reachable, and the copy must not be known to lack events. copyIndex is 0 for
+// store.nodes and 1 for store.mirror_nodes.
 func (m *Module) isCopyComplete(copyIndex int) bool {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
@@ -87,7 +90,8 @@ func (m *Module) checkStorageNodes(context.Context) (telemetry.State, string) {
 	problems = append(problems, m.copyProblems()...)
 	problems = append(problems, m.listClockProblems()...)
 	for _, check := range m.storageChecks() {
-		// a storage node that is down also fails the count, and is already reported
+		// A storage check counts the stored events of one class, to detect lost ones. Report a failed count only if
+		// there is no other problem. A storage node that is down also makes the count fail, and is already listed.
 		if check.Error != "" && len(problems) == 0 {
 			problems = append(problems, fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
@@ -105,6 +109,8 @@ func (m *Module) listClockProblems() (problems []string) {
 		return nil
 	}
 	for _, n := range m.Store.Nodes() {
+		// UntrustedTime is the time that the storage node's clock shows. It is set only while that clock is not
+		// trusted.
 		if n.Err == nil && !n.UntrustedTime.IsZero() {
 			shown := beijing.Format(n.UntrustedTime, time.DateTime)
 			problems = append(problems, fmt.Sprintf(
@@ -116,29 +122,25 @@ func (m *Module) listClockProblems() (problems []string) {
 }
 
 func (m *Module) clusterRoutes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "GET",
-		Path:    RouteStorageNodes,
-		ID:      "storage-nodes",
-		Need:    user.RightSystem,
-		Summary: "The storage nodes, as this node sees them",
-	},
+	api.Handle(r, "node", ListStorageNodes,
 		func(context.Context, *api.NoInput) ([]StorageNode, error) { return m.storageNodes(), nil })
 	m.storageCheckRoutes(r)
 }
 
 func clusterCommands() []command.Command {
+	// 391 is the position of these commands in the help listing.
 	return command.WithOrder(391, storeNodesCommand(), storeKeyCommand(), storeServeCommand())
 }
 
 func storeNodesCommand() command.Command {
+	// The command takes no arguments: its argument usage is empty, and the minimum and maximum counts are 0.
 	return command.ForNode("store nodes", "", 0, 0, "list the storage nodes",
 		`Shows each address of store.nodes (copy 1) and store.mirror_nodes (copy 2) as this node sees it. A copy is complete when all its storage nodes are up
 and it has no events to catch up on.
 
     fengsui store nodes`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := api.Get[[]StorageNode](ctx, c, RouteStorageNodes, nil)
+				all, err := ListStorageNodes.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -203,7 +205,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	listen := f.String("listen", ":7410", "TCP address")
 	keyFile := f.String("key", "", "file from fengsui store key")
 	// These are the retention periods, indexed by event class.
-	days := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
+	retentionDays := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -214,19 +216,23 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 		*keyFile = filepath.Join(*dir, "store.key")
 	}
 	cfg := victorialogs.Config{Node: "storage"}
-	for i, n := range days {
-		cfg.Retention[i] = time.Duration(min(max(*n, 1), 36500)) * 24 * time.Hour
+	for i, n := range retentionDays {
+		const maxRetentionDays = 36500 // 100 years
+		cfg.Retention[i] = time.Duration(min(max(*n, 1), maxRetentionDays)) * 24 * time.Hour
 	}
-	self, selfErr := os.Executable()
+	executable, selfErr := os.Executable()
 	key, keyErr := cluster.LoadKey(*keyFile)
 	cfg.Logger, err = telemetry.NewLogger(e.Stderr, "info", "text")
 	if err := errors.Join(err, selfErr, keyErr); err != nil {
 		return err
 	}
 	cfg.Dir = *dir
-	cfg.Command = []string{self, EngineSubcommand}
+	// The store starts this same program with EngineSubcommand to run its storage engine.
+	cfg.Command = []string{executable, EngineSubcommand}
+	// The guard detects an untrustworthy system clock, in which case deletion by age is paused.
 	cfg.Clock = clockguard.Open(clockguard.Config{
-		Dir:       *dir,
+		Dir: *dir,
+		// If the guard has no saved time, it takes the last known time from the newest of these files.
 		DataFiles: []string{"*/data/partitions/*/datadb"},
 		Logger:    cfg.Logger,
 	})
@@ -248,7 +254,9 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	address := listener.Addr().String()
-	err = command.Present(f, map[string]string{"listen": address}, systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address),
+	// Notify systemd that the node is ready, and then print the address.
+	notifyErr := systemd.Ready(e.Getenv("NOTIFY_SOCKET"), address)
+	err = command.Present(f, map[string]string{"listen": address}, notifyErr,
 		func(map[string]string) string {
 			return f.Sprintf("the storage node listens at %s", address) + "\n"
 		})

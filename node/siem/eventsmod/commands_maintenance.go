@@ -28,18 +28,20 @@ func storeClasses() map[event.Class]string {
 	return map[event.Class]string{event.ClassTraffic: "events", event.ClassLog: "logs", event.ClassAlert: "alerts"}
 }
 
-// classStorage is the storage of one event class, with its engine if that is running.
+// classStorage is the storage of one event class. Its engine is the VictoriaLogs process that serves the directory.
+// engine is nil if that process is not running.
 type classStorage struct {
 	class, dir string
 	engine     maintenance.Engine
 }
 
 // eachStorage calls f for the storage of each event class of a node.
-func eachStorage(data string, f func(s classStorage) error) error {
+func eachStorage(dataDir string, f func(s classStorage) error) error {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		s := classStorage{class: storeClasses()[class]}
-		s.dir = filepath.Join(data, format.StoreDir, s.class)
-		// OpenDays returns nil if the storage's engine is not running.
+		s.dir = filepath.Join(dataDir, format.StoreDir, s.class)
+		// OpenDays returns nil if the storage's engine is not running. A nil pointer must not be stored in the
+		// interface s.engine.
 		engine, err := victorialogs.OpenDays(s.dir)
 		if err != nil {
 			return err
@@ -81,7 +83,9 @@ func loadNodeIdentity(f *command.Flags) (dir string, cfg *config.Config, cred *e
 	return dir, cfg, cred, err
 }
 
-// verifyStore checks the storages, and quarantines damaged parts if repair is set. It also returns lines for display.
+// verifyStore checks the storages against the node's signed manifests. The engine stores each day's events as immutable
+// directories, called parts, and a manifest holds the digests of one day's parts. If repair is set, damaged parts are
+// quarantined. lines holds alternating labels and values for display.
 func verifyStore(
 	ctx context.Context, e command.Env, dir string, key *gmcrypto.PublicKey, repair bool,
 ) (all map[string]maintenance.Findings, lines []any, err error) {
@@ -97,6 +101,7 @@ func verifyStore(
 		lines = append(lines, s.class,
 			e.Sprintf("%d days, %d MB; %d parts are as they were signed, %d are not signed yet", found.Days,
 				found.Bytes>>20, found.Parts, found.Unsigned))
+		// The manifests of these days fail the signature check.
 		for _, day := range found.BadManifests {
 			lines = append(lines, "changed", e.Sprintf("what was signed of %s is not the node's", day))
 		}
@@ -170,6 +175,7 @@ func copyStore(
 ) error {
 	flags := command.NewFlags(e).ForNode()
 	backupRoot := flags.String(flagName, "", "directory of the backup")
+	// The command takes no positional arguments.
 	if err := flags.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -200,11 +206,13 @@ func copyStore(
 		for _, what := range copied.Damaged {
 			damage = errors.Join(damage, fmt.Errorf("%s: the backup has lost %s", s.class, what))
 		}
-		// Archived lists earlier backups of days that were kept, because they may hold events that the store no longer has.
+		// If the earlier backup of a day may hold events that the store no longer has, that backup is kept. Archived
+		// lists these backups.
 		for _, day := range copied.Archived {
 			e.Notef("%s: the earlier copy %s holds what the store has no more, and is kept: fengsui store restore brings it back\n",
 				command.Word(s.class), day)
 		}
+		// Skipped lists the days that were not fully restored, because the store may already have their events.
 		if len(copied.Skipped) > 0 && s.engine != nil {
 			e.Notef("%s: days that the store has begun stay as they are while the node runs; to fill them, stop it and restore again\n",
 				command.Word(s.class))
@@ -276,32 +284,38 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		clusterConfig.Dir = ""
 		clusterConfig.Command = nil
 		clusterConfig.URL = cfg.Store.URL
-	} else { // run alongside the node, with separate engines and outboxes
+	} else {
+		// The cluster consists of storage nodes (store.nodes). This command writes to them while the running node does
+		// too, so it needs its own directory for its engines and outboxes (the queues of events for each storage node).
+		// Purpose lets the storage nodes distinguish the two senders.
 		clusterConfig.Dir = filepath.Join(localConfig.Dir, "move")
-		clusterConfig.Purpose = " move"
+		clusterConfig.SenderSuffix = " move"
 		clusterConfig.KeyFile = cfg.Store.KeyFile
 		clusterConfig.Nodes = func() []string { return cfg.Store.Nodes }
 	}
-	from, err := victorialogs.New(localConfig)
+	localStore, err := victorialogs.New(localConfig)
 	if err != nil {
 		return err
 	}
-	to, err := victorialogs.New(clusterConfig)
+	clusterStore, err := victorialogs.New(clusterConfig)
 	if err != nil {
 		return err
 	}
+	// Run both stores in the background until this function returns.
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	ended := make(chan error, 2)
-	go func() { ended <- from.Run(running) }()
-	go func() { ended <- to.Run(running) }()
+	go func() { ended <- localStore.Run(running) }()
+	go func() { ended <- clusterStore.Run(running) }()
 	defer func() {
 		stop()
 		err = errors.Join(err, <-ended, <-ended)
 	}()
-	if err := errors.Join(to.CheckCluster(ctx), from.Ready(ctx), to.Ready(ctx)); err != nil {
+	if err := errors.Join(clusterStore.CheckCluster(ctx), localStore.Ready(ctx), clusterStore.Ready(ctx)); err != nil {
 		return err
 	}
-	if len(cfg.Store.MirrorNodes) > 0 { // the events go to the first copy, and the node fills the second from there
+	// Mirror nodes keep a second copy of all events, but the move writes only to the primary copy. Mark the mirror as
+	// possibly incomplete, before and after the move, so that the node fills it from the primary copy.
+	if len(cfg.Store.MirrorNodes) > 0 {
 		if err := victorialogs.MarkMirrorSuspect(localConfig.Dir); err != nil {
 			return err
 		}
@@ -310,8 +324,8 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 	m := maintenance.Move{
 		Dir:  localConfig.Dir,
 		Node: localConfig.Node,
-		From: from,
-		To:   to,
+		From: localStore,
+		To:   clusterStore,
 		OnDayDone: func(class string, day time.Time, rows uint64) {
 			e.Notef("%s  %s  %d\n", day.Format(time.DateOnly), command.Word(class), rows)
 		},
@@ -320,17 +334,20 @@ func runStoreMove(ctx context.Context, e command.Env, args []string) (err error)
 		return maintenance.Days(filepath.Join(localConfig.Dir, class))
 	})
 	if err == nil {
-		err = to.Drain(ctx)
+		err = clusterStore.Drain(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	if cfg.Store.URL == "" { // the directory also holds the outboxes for the storage nodes, which must stay
-		localConfig.Dir = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
+	// With storage nodes, the user must remove only the subdirectories, because the store directory also holds the
+	// node's outboxes.
+	pathToRemove := localConfig.Dir
+	if cfg.Store.URL == "" {
+		pathToRemove = filepath.Join(localConfig.Dir, "{events,logs,alerts,move}")
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": localConfig.Dir})
+		return command.PrintJSON(e.Stdout, map[string]any{"moved": rows, "left": pathToRemove})
 	}
-	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, localConfig.Dir)
+	e.Printf("%d events have moved; when you have seen them there, remove %s\n", rows, pathToRemove)
 	return nil
 }

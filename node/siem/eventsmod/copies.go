@@ -17,11 +17,13 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// externalStoreCopyTTL is how long copies of logs are kept when the store is an external cluster. In that case only the
-// logs still waiting in the journal depend on this node's disk.
+// externalStoreCopyTTL is how long copies of logs are kept when the event store is an external cluster. With a local
+// store, the copies are kept as long as the store keeps the logs. An external store needs them only briefly, because a
+// log depends on this node's disk only until it has left the journal.
 const externalStoreCopyTTL = 8 * 24 * time.Hour
 
-// LogJournal is the journal for inputs that acknowledge logs to their senders.
+// LogJournal is the journal (write-ahead log) for inputs that acknowledge logs to their senders. Its Commit also waits
+// for the logs to be copied to a second node, so that an acknowledged log survives the loss of one disk.
 type LogJournal struct {
 	*wal.Journal
 	copies *logcopy.Service // nil if this node stores no events
@@ -38,7 +40,8 @@ func (j LogJournal) Commit(ctx context.Context) error {
 // Logs returns the journal for inputs that acknowledge logs to their senders.
 func (m *Module) Logs() LogJournal { return LogJournal{m.Journal, m.copies} }
 
-// MissingLogs returns the reason why searches lack logs that exist as copies, or "" if none are missing.
+// MissingLogs returns the reason why searches are incomplete: some logs exist as copies but are not in the event store.
+// It returns "" if no logs are missing.
 func (m *Module) MissingLogs() string {
 	if m.copies == nil {
 		return ""
@@ -59,6 +62,7 @@ func (m *Module) openCopies() (err error) {
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindLogCopy)
 		},
+		// origin is the node that first received the logs. It is another node for logs that this one has adopted.
 		Store: func(origin string) logcopy.Store {
 			if origin == m.Config.Node {
 				return m.Store
@@ -66,12 +70,13 @@ func (m *Module) openCopies() (err error) {
 			return m.Store.ForNode(m.Site.String() + "/" + origin)
 		},
 		IsRejected: isRefusal,
-		// Stored counts the journal's logs and alerts that have been handed to the store or skipped.
+		// Stored counts the journal's logs and alerts that have been handed to the store or skipped. That is the number
+		// written to the journal minus the number that still wait there.
 		Stored: func() uint64 {
 			accounts := m.Pump.Accounts()
 			logs := accounts[event.ClassLog]
 			alerts := accounts[event.ClassAlert]
-			return logs.Taken - logs.Waiting + alerts.Taken - alerts.Waiting
+			return logs.Journaled - logs.Waiting + alerts.Journaled - alerts.Waiting
 		},
 		StoreFlushDelay: victorialogs.DurabilityDelay,
 		Retention:       m.Store.Retention(event.ClassLog),
@@ -92,7 +97,9 @@ func (m *Module) openCopies() (err error) {
 		m.copies.Serve(ctx, s.Peer().Node, s)
 	})
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "log copies",
+		Name: "log copies",
+		// Services stop in descending Order. Why gives the reason for this position: the service stops after the
+		// inputs, so that their last logs are copied. Budget is the timeout for stopping it.
 		Order:   175,
 		Budget:  3 * time.Second,
 		Run:     m.copies.Run,
@@ -132,12 +139,15 @@ func (m *Module) otherNodes() (names []string) {
 	return names
 }
 
+// copyStatus returns the status of the log copies, or nil if there is nothing to show.
 func (m *Module) copyStatus() *api.LogCopyStatus {
 	if m.copies == nil {
 		return nil
 	}
 	s := m.copies.Status()
-	if !s.Active || m.Config.Store.CopyOff && s.Bytes == 0 {
+	disabledAndEmpty := m.Config.Store.CopyOff && s.Bytes == 0
+	// Active means that the site has other nodes, or that this node holds copies of logs.
+	if !s.Active || disabledAndEmpty {
 		return nil
 	}
 	return &api.LogCopyStatus{

@@ -19,29 +19,35 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// New events are counted every hour, and all of them every day.
+// The store's events are counted in order to detect losses. New events are counted every hour, and all events again
+// every day.
 const (
 	countInterval        = time.Hour
 	recountInterval      = 24 * time.Hour
 	countRetryDelay      = 5 * time.Minute
-	droppedCheckInterval = time.Minute // how often the engines' warnings are checked
+	droppedCheckInterval = time.Minute // how often the storage engines' warnings about dropped events are checked
 )
 
-// classCounts tracks the event counts of one class's storage, in order to detect lost events.
+// classCounts tracks the event counts of one storage. The event store has one storage for each class of events
+// (traffic, logs and alerts), and each storage is run by its own database engine.
+//
+// record is the count record, which is saved in dir. For each day, it holds how many events the storage acknowledged
+// and how many the last count found. Its map Days is nil before the first count.
 type classCounts struct {
 	class       event.Class
 	name, dir   string
-	engine      counts.Counter
+	counter     counts.Counter
 	dropped     uint64    // events dropped according to the engine's warnings, as last reported
-	lastAttempt time.Time // time of the last count
+	lastAttempt time.Time // time of the last attempt to count
 
 	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
 	droppedAt time.Time
-	err       error
+	countErr  error
 }
 
-// openCounts loads the count records of the embedded storages. It runs before the pump starts.
+// openCounts loads the count records of the embedded storages, which are those that this node runs itself. It runs
+// before the start of the pump, which moves events from the journal into the store.
 func (m *Module) openCounts() {
 	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
@@ -49,12 +55,14 @@ func (m *Module) openCounts() {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		c := &classCounts{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
-		c.engine = embeddedCounter(c.dir)
+		c.counter = embeddedCounter(c.dir)
 		var err error
 		c.record, err = counts.Load(c.dir)
 		if err != nil {
 			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
 		}
+		// If there is no record yet, or it belongs to another node, begin a new one at the current point in the
+		// journal.
 		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
 			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
 		}
@@ -87,22 +95,23 @@ func (m *Module) currentMark(class event.Class) counts.Mark {
 // watchStore runs the background tasks that sign and count the store's content.
 func (m *Module) watchStore(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	tasks := task.Group{Stop: cancel}
+	defer tasks.Wait()
 	defer cancel()
-	all.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
+	tasks.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
+	// refill resends the events that storage nodes have lost. It is nil if the site has no storage nodes.
 	if m.refill != nil {
-		all.Go(func() { m.refill.Run(ctx) })
+		tasks.Go(func() { m.refill.Run(ctx) })
 	}
 	return m.attestStore(ctx)
 }
 
 // watchCounts raises an alert when the store has lost events.
 func (m *Module) watchCounts(
-	ctx context.Context, storages func() []victorialogs.State, mark func(event.Class) counts.Mark,
+	ctx context.Context, storageStates func() []victorialogs.State, markOf func(event.Class) counts.Mark,
 ) {
 	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
-		states := storages()
+		states := storageStates()
 		for _, c := range m.eventCounts {
 			if n := states[c.class].Dropped; n > c.dropped {
 				m.raiseLoss(c, "store-dropped-events", n-c.dropped)
@@ -111,11 +120,12 @@ func (m *Module) watchCounts(
 				c.droppedAt = time.Now()
 				c.mu.Unlock()
 			}
-			// Alerts come from the ledger, which keeps them, and not through the journal.
+			// The storage of alerts is not counted, because alerts come from the ledger, which keeps them, and not
+			// through the journal.
 			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
 				continue
 			}
-			missing, err := c.count(ctx, mark(c.class))
+			missing, err := c.updateRecord(ctx, markOf(c.class))
 			if missing > 0 {
 				m.raiseLoss(c, "store-lost-events", missing)
 			}
@@ -123,15 +133,16 @@ func (m *Module) watchCounts(
 				return
 			}
 			c.mu.Lock()
-			c.err, c.lastAttempt = err, m.Clock.Now()
+			c.countErr, c.lastAttempt = err, m.Clock.Now()
 			c.mu.Unlock()
 		}
 	}
 }
 
-// isDue reports whether a count is due. It uses the stored record, so that a node that restarts often is counted too.
+// isDue reports whether a count is due. It uses the time in the saved record, so that counts also happen on a node that
+// restarts often.
 func (c *classCounts) isDue(now time.Time) bool {
-	if c.err != nil {
+	if c.countErr != nil {
 		return hasElapsed(c.lastAttempt, now, countRetryDelay)
 	}
 	return c.record.Days == nil || hasElapsed(c.record.Mark.At, now, countInterval)
@@ -141,27 +152,33 @@ func (c *classCounts) isDue(now time.Time) bool {
 // waiting for the clock to catch up would suspend the check.
 func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(since).Abs() >= d }
 
-// count advances the record to a mark (a point in the journal), and returns how many more events are missing than
-// before.
-func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64, err error) {
+// updateRecord counts the events that were stored up to a mark (a point in the journal), and saves the record. It
+// returns how many more events are missing than before. A gap is a day for which the storage has fewer events than it
+// acknowledged.
+func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing uint64, err error) {
 	before, r := c.record, c.record
-	if err := r.Advance(ctx, c.engine, to); err != nil { // gives r its own map, so before is unchanged
+	if err := r.Advance(ctx, c.counter, to); err != nil { // gives r its own map, so before is unchanged
 		return 0, err
 	}
 	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
+	// Count all days again if events seem to be missing, if the daily recount is due, or if the engine has dropped
+	// events since the last one.
 	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
-		err = r.Recount(ctx, c.engine, to.At)
+		err = r.Recount(ctx, c.counter, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
-	// a stopping node raises no alert, and a loss saved in the record would never be raised later
+	// Do not save the record if the node is stopping. A stopping node raises no alert. After a restart, the saved loss
+	// would count as already known, so it would never be raised.
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
 	for _, g := range gaps {
 		oldDay := before.Days[g.Day]
 		newDay := r.Days[g.Day]
-		if oldMissing, newMissing := oldDay.Acknowledged-oldDay.Found,
-			newDay.Acknowledged-newDay.Found; newMissing > oldMissing {
+		// Count only the increase in the day's missing events.
+		oldMissing := oldDay.Acknowledged - oldDay.Found
+		newMissing := newDay.Acknowledged - newDay.Found
+		if newMissing > oldMissing {
 			missing += newMissing - oldMissing
 		}
 	}
@@ -171,8 +188,8 @@ func (c *classCounts) count(ctx context.Context, to counts.Mark) (missing uint64
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
-// raiseLoss raises an alert for n lost events. Each of hours, if known, is the start of an hour and the number of
-// events lost in it.
+// raiseLoss raises an alert for n lost events. hours optionally gives the details: each string is the start time of an
+// hour, a space, and the number of events lost in that hour.
 func (m *Module) raiseLoss(c *classCounts, rule string, n uint64, hours ...string) {
 	m.Log.Error("the event store has lost events: run fengsui store verify", "class", c.name, "events", n)
 	if m.Alerts == nil {
@@ -202,7 +219,7 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 		r := c.record
 		dropped := c.dropped
 		droppedAt := c.droppedAt
-		countErr := c.err
+		countErr := c.countErr
 		c.mu.Unlock()
 		// A gap is a day for which the store has fewer events than it acknowledged.
 		gaps, err := r.Gaps(c.dir, m.Clock.Now())
@@ -221,13 +238,13 @@ func (m *Module) checkCounts() (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// verifyCounts compares each storage with its count record. With accept, the missing events are not reported again. It
-// also returns lines for display.
+// verifyCounts compares each storage with its count record. If accept is set (by the flag --mend), the missing events
+// are not reported again. lines holds alternating labels and texts for display.
 func verifyCounts(
-	ctx context.Context, e command.Env, data string, accept bool,
+	ctx context.Context, e command.Env, dataDir string, accept bool,
 ) (missing map[string][]counts.Gap, lines []any, err error) {
 	missing = map[string][]counts.Gap{}
-	err = eachStorage(data, func(s classStorage) error {
+	err = eachStorage(dataDir, func(s classStorage) error {
 		r, err := counts.Load(s.dir)
 		if err != nil {
 			lines = append(lines, "not counted", e.Sprintf("%v; the node writes it anew", err))
@@ -237,9 +254,10 @@ func verifyCounts(
 			return nil
 		}
 		countSource := "as last counted by the node, which is stopped"
-		if engine, runs := s.engine.(counts.Counter); runs {
+		// s.engine is nil unless the node is running, so the assertion succeeds only for a running node.
+		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {
-				// a damaged part can fail the query, and must still be listed
+				// A damaged data file can make the query fail. Continue, so that the damage is still listed.
 				lines = append(lines, "not counted", e.Message(err.Error()))
 				countSource = "as last counted by the node"
 			} else {

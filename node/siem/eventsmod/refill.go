@@ -22,11 +22,12 @@ import (
 // maxAlertHours is the maximum number of hours listed in an alert about lost events. `store verify` lists all of them.
 const maxAlertHours = 48
 
-// AlertIndex keeps the ledger's alerts in every copy of the store. A copy is a complete replica: with storage nodes,
-// store.nodes holds the first and store.mirror_nodes the second.
+// AlertIndex copies the alerts in the ledger (the site's Raft state) into every copy of the event store, where they can
+// be searched. A copy is a complete replica of the store. If the store runs on separate storage nodes, the nodes in
+// store.nodes hold the first copy, and those in store.mirror_nodes hold the second.
 type AlertIndex struct {
-	mirrors []*alertindex.Mirror     // one for each copy
-	nodes   *victorialogs.Replicated // nil without storage nodes
+	copiers      []*alertindex.Mirror     // each one copies the alerts into one copy of the store
+	storageNodes *victorialogs.Replicated // nil without storage nodes
 }
 
 // Run copies alerts until ctx ends.
@@ -34,20 +35,21 @@ func (a *AlertIndex) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all := task.Group{Stop: cancel}
-	for _, mirror := range a.mirrors {
-		all.Go(func() { _ = mirror.Run(ctx) }) // it ends only with ctx
+	for _, copier := range a.copiers {
+		all.Go(func() { _ = copier.Run(ctx) }) // it ends only with ctx
 	}
 	all.Wait()
 	return nil
 }
 
-// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger.
+// IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger. A copy on
+// storage nodes does not qualify while Lacking returns a reason why it may be incomplete.
 func (a *AlertIndex) IsUpToDate(ctx context.Context) bool {
-	for i, mirror := range a.mirrors {
-		if a.nodes != nil && a.nodes.Router(event.ClassAlert).Lacking(i) != nil {
+	for copyIndex, copier := range a.copiers {
+		if a.storageNodes != nil && a.storageNodes.Router(event.ClassAlert).Lacking(copyIndex) != nil {
 			return false
 		}
-		if !mirror.IsUpToDate(ctx) {
+		if !copier.IsUpToDate(ctx) {
 			return false
 		}
 	}
@@ -65,11 +67,11 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	}
 	cfg.KeyFile = m.Config.Store.KeyFile
 	cfg.Nodes = func() []string { return m.Live.Load().Store.Nodes }
-	var mirror func() []string
+	var mirrorNodes func() []string
 	if len(m.Config.Store.MirrorNodes) > 0 {
-		mirror = func() []string { return m.Live.Load().Store.MirrorNodes }
+		mirrorNodes = func() []string { return m.Live.Load().Store.MirrorNodes }
 	}
-	m.nodes, err = victorialogs.NewReplicated(cfg, mirror)
+	m.nodes, err = victorialogs.NewReplicated(cfg, mirrorNodes)
 	if err != nil {
 		return nil, err
 	}
@@ -78,8 +80,9 @@ func (m *Module) openStore(cfg victorialogs.Config) (copies []*victorialogs.Stor
 	return m.nodes.Copies, nil
 }
 
-// forgetStorageNodeCounts deletes the counts kept for storage nodes. Otherwise, events that go to another store would
-// be reported as missing if the node later returned to storage nodes.
+// forgetStorageNodeCounts deletes the counts of the events that were sent to storage nodes. It is called when the node
+// is configured without storage nodes, and so stores its events locally. If storage nodes were configured again later,
+// the old counts would make those local events appear to be missing from the storage nodes.
 func (m *Module) forgetStorageNodeCounts() error {
 	for _, class := range storeClasses() {
 		dir := victorialogs.ClusterDir(filepath.Join(m.Config.Data, format.StoreDir), class)
@@ -93,17 +96,20 @@ func (m *Module) forgetStorageNodeCounts() error {
 // pumpToStorageNodes configures the pump, which moves events from the journal into the store, for one or two copies on
 // storage nodes.
 func (m *Module) pumpToStorageNodes(cfg *eventstore.Config) {
-	// Shared means that the storage nodes may have received events in another way, so the pump checks its whole backlog
-	// against them.
+	// The storage nodes may have received events in another way, for example while they held the second copy. Shared
+	// makes the pump check its whole backlog against them.
 	cfg.Shared = true
-	// Before one copy skips events that the other has, mark it as possibly incomplete.
-	cfg.Skipping = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).Suspect() }
+	// The pump calls BeforeSkip before it lets one copy skip events that the other copy has. Mark the skipping copy as
+	// possibly incomplete.
+	cfg.BeforeSkip = func(copyIndex int, c event.Class) error { return m.nodes.Pool(copyIndex, c).MarkSuspect() }
+	// cfg.Mirror is the second copy. The Ordered wrapper keeps the loss of one storage node from blocking new events.
 	if len(m.nodes.Copies) > 1 {
 		cfg.Mirror = &victorialogs.Ordered{Store: m.nodes.Copies[1]}
 	}
 }
 
-// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again.
+// openRefill opens the service that counts this node's events on the storage nodes, and sends missing ones again. node
+// is this node's name, in the form site/node.
 func (m *Module) openRefill(node string) (err error) {
 	m.refill, err = refill.New(refill.Config{
 		Node:    node,
@@ -122,7 +128,7 @@ func (m *Module) openRefill(node string) (err error) {
 		RefillAlerts: func(ctx context.Context, copyIndex int) error {
 			ctx, cancel := context.WithTimeout(ctx, time.Hour)
 			defer cancel()
-			return m.Index.mirrors[copyIndex].Recheck(ctx)
+			return m.Index.copiers[copyIndex].Recheck(ctx)
 		},
 		OnLoss: func(c event.Class, gaps []counts.Gap) { m.raiseLostHours(node, c, gaps) },
 		Logger: m.Log.With("part", "storage nodes"),
@@ -130,6 +136,8 @@ func (m *Module) openRefill(node string) (err error) {
 	return err
 }
 
+// raiseLostHours raises an alert about events that the storage nodes have lost. Each gap is an hour for which fewer
+// events were found than had been acknowledged. The alert lists each hour with the number of lost events.
 func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Gap) {
 	var hours []string
 	for _, g := range gaps[:min(len(gaps), maxAlertHours)] {
@@ -139,7 +147,8 @@ func (m *Module) raiseLostHours(node string, class event.Class, gaps []counts.Ga
 	m.raiseLoss(lost, "store-lost-events", sumMissing(gaps), hours...)
 }
 
-// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so Gap.Day holds an hour.
+// startOfHour returns the start of a gap. Events on storage nodes are counted by the hour, so the field Day holds an
+// hour despite its name.
 func startOfHour(g counts.Gap) time.Time {
 	start, _ := time.Parse(victorialogs.HourLayout, g.Day) // cannot fail, because the node formatted it
 	return start
@@ -155,13 +164,15 @@ func sumMissing(gaps []counts.Gap) (missing uint64) {
 // hourRange returns the start of the first hour and the end of the last, in Beijing time.
 func hourRange(gaps ...counts.Gap) (from, to string) {
 	const layout = "2006-01-02 15:04"
-	return beijing.Format(startOfHour(gaps[0]),
-		layout), beijing.Format(startOfHour(gaps[len(gaps)-1]).Add(time.Hour), layout)
+	start := startOfHour(gaps[0])
+	end := startOfHour(gaps[len(gaps)-1]).Add(time.Hour)
+	return beijing.Format(start, layout), beijing.Format(end, layout)
 }
 
-// lostEvents returns how many acknowledged events of a class the store has lost. It also describes the losses that no
-// operator has accepted.
+// lostEvents returns how many acknowledged events of a class the store has lost. With storage nodes, problem describes
+// the losses that no operator has accepted yet. It is empty otherwise.
 func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
+	// m.eventCounts holds the counts of a local store, and m.refill those of storage nodes.
 	for _, c := range m.eventCounts {
 		if c.class == class {
 			c.mu.Lock()
@@ -173,7 +184,8 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 		return 0, ""
 	}
 	state := m.refill.States()[class]
-	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now()) // without the list of accepted losses, all are reported
+	// if the list of accepted losses cannot be read, all losses are reported
+	gaps, _ := state.Record.Gaps(state.Dir, m.Clock.Now())
 	if len(gaps) > 0 {
 		from, to := hourRange(gaps...)
 		problem = fmt.Sprintf("the storage nodes have lost %d %s between %s and %s: run fengsui store verify",
@@ -184,13 +196,14 @@ func (m *Module) lostEvents(class event.Class) (lost uint64, problem string) {
 
 // copyProblems lists the copies that would give incomplete results although their storage nodes are up.
 func (m *Module) copyProblems() (problems []string) {
-	for i, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
+	// Each copy is named by the configuration key that lists its storage nodes.
+	for copyIndex, key := range []string{"store.nodes", "store.mirror_nodes"}[:len(m.nodes.Copies)] {
 		var classes []string
 		var cause error
 		for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 			// Lacking returns the reason why a copy may lack events even if all its storage nodes are up.
-			err := m.nodes.Router(class).Lacking(i)
-			if err != nil && m.nodes.Pool(i, class).Unreachable() == nil {
+			err := m.nodes.Router(class).Lacking(copyIndex)
+			if err != nil && m.nodes.Pool(copyIndex, class).Unreachable() == nil {
 				classes = append(classes, storeClasses()[class])
 				cause = err
 			}

@@ -39,12 +39,14 @@ func (m *Module) openEvents() (err error) {
 	}
 	days := func(d int) time.Duration { return time.Duration(d) * 24 * time.Hour }
 	cfg := victorialogs.Config{
-		Node:         m.Site.String() + "/" + m.Config.Node,
-		URL:          m.Config.Store.URL,
-		Quota:        m.Config.Store.Quota,
+		Node:  m.Site.String() + "/" + m.Config.Node,
+		URL:   m.Config.Store.URL,
+		Quota: m.Config.Store.Quota,
+		// Sensitive values are encrypted before they enter the store, if the site is configured for that.
 		NewEncryptor: m.masking.Sealing(),
 		Logger:       log,
 		Retention: victorialogs.RetentionPeriods{
+			// There is one retention period for each class of events: traffic events, logs and alerts.
 			days(m.Config.Store.EventDays), days(m.Config.Store.LogDays), days(m.Config.Store.AlertDays),
 		},
 	}
@@ -54,18 +56,22 @@ func (m *Module) openEvents() (err error) {
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
 	}
+	// A copy is a complete replica of the store. There is one copy, or two if the store is mirrored.
 	copies, err := m.openStore(cfg)
 	if err != nil {
 		return err
 	}
-	m.Index = &AlertIndex{nodes: m.nodes}
+	// The alert index writes the alerts from the ledger, the site's replicated database, into the store. Its field
+	// mirrors holds one writer for each copy. m.nodes is nil unless the store runs on separate storage nodes.
+	m.Index = &AlertIndex{storageNodes: m.nodes}
 	for _, store := range copies {
-		mirror := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
-		mirror.Clock = m.Clock
-		m.Index.mirrors = append(m.Index.mirrors, mirror)
+		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
+		copyIndex.Clock = m.Clock
+		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}
-	// The pump moves events from the journal into the store.
-	pump := eventstore.Config{
+	// The pump moves events from the journal into the store. The engine writes to disk with a delay, so the pump counts
+	// a batch as durable only when the time Hold has passed since its delivery.
+	pumpConfig := eventstore.Config{
 		Journal:   m.Journal,
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
 		IsRefused: isRefusal,
@@ -73,15 +79,17 @@ func (m *Module) openEvents() (err error) {
 		Logger:    log,
 	}
 	if m.nodes != nil {
-		m.pumpToStorageNodes(&pump)
+		m.pumpToStorageNodes(&pumpConfig)
 	}
-	m.Pump, err = eventstore.New(pump)
+	m.Pump, err = eventstore.New(pumpConfig)
 	if err != nil || m.nodes == nil {
 		return err
 	}
+	// The refill service counts this node's events on the storage nodes, and sends missing ones again.
 	return m.openRefill(cfg.Node)
 }
 
+// isRefusal reports whether the engine will never accept the batch, so that a retry is pointless.
 func isRefusal(err error) bool {
 	var refusal *victorialogs.QueryError
 	return errors.As(err, &refusal)
@@ -120,19 +128,22 @@ func (m *Module) attestStore(ctx context.Context) error {
 	}
 }
 
-// EventsStatus accounts for the events that the journal has taken in: for each class, how many are stored, waiting,
-// refused or lost.
+// EventsStatus accounts for the events that the journal has accepted (Taken). For each class, it counts how many are
+// Stored, Waiting for the store, permanently Refused by the store, Missed because the journal was damaged, or Lost by
+// the store. Balanced means that these counts add up to Taken. Shed counts the events that were dropped because the
+// journal was full.
 func (m *Module) EventsStatus() api.EventsStatus {
-	j := m.Journal.Stats()
+	journalStats := m.Journal.Stats()
 	out := api.EventsStatus{
-		Taken:    j.Accepted.Sum(),
-		Bytes:    j.PinnedBytes,
-		BytesMax: j.BytesMax,
-		Shed:     j.Dropped,
+		Taken: journalStats.Accepted.Sum(),
+		// PinnedBytes is the size of the journal segments that the store still needs.
+		Bytes:    journalStats.PinnedBytes,
+		BytesMax: journalStats.BytesMax,
+		Shed:     journalStats.Dropped,
 		Classes:  []api.EventAccount{},
 	}
-	if j.Err != nil {
-		out.Error = j.Err.Error()
+	if journalStats.Err != nil {
+		out.Error = journalStats.Err.Error()
 	}
 	if m.Store == nil {
 		return out
@@ -142,13 +153,15 @@ func (m *Module) EventsStatus() api.EventsStatus {
 	for class, a := range m.Pump.Accounts() {
 		row := api.EventAccount{
 			Class:    a.Class,
-			Taken:    a.Taken,
+			Taken:    a.Journaled,
 			Stored:   a.Delivered,
 			Waiting:  a.Waiting,
 			Refused:  a.Refused,
 			Missed:   a.Missed,
 			Balanced: a.Balanced(),
 		}
+		// Lost counts the events that the store lost after it had accepted them. Loss describes the losses that no
+		// operator has acknowledged.
 		row.Lost, row.Loss = m.lostEvents(event.Class(class))
 		row.Lost = min(row.Lost, row.Stored) // the store may have had events that did not come through this journal
 		row.Stored -= row.Lost
@@ -157,6 +170,7 @@ func (m *Module) EventsStatus() api.EventsStatus {
 		}
 		if i := slices.IndexFunc(states, func(s victorialogs.State) bool { return s.Class == a.Class }); i >= 0 {
 			row.Days = int(states[i].Retention / (24 * time.Hour))
+			// Starts counts how often the store's engine has been started.
 			row.Starts = states[i].Starts
 		}
 		out.Classes = append(out.Classes, row)
@@ -192,6 +206,7 @@ func (m *Module) registerEventMetrics() {
 	}
 	addClassMetric(telemetry.Counter, "fengsui_events_taken_total", "Events taken into the journal since it began.",
 		func(a api.EventAccount) uint64 { return a.Taken })
+	// A counter must never decrease, so this one includes the events that were lost after they had been stored.
 	addClassMetric(telemetry.Counter, "fengsui_events_stored_total", "Events that are safe in the store.",
 		func(a api.EventAccount) uint64 { return a.Stored + a.Lost })
 	addClassMetric(telemetry.Gauge,
@@ -208,11 +223,11 @@ func (m *Module) registerEventMetrics() {
 
 // checkEvents is the health check that events are reaching the store.
 func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
-	s := m.EventsStatus()
-	if s.Error != "" {
-		return telemetry.Degraded, s.Error
+	status := m.EventsStatus()
+	if status.Error != "" {
+		return telemetry.Degraded, status.Error
 	}
-	for _, a := range s.Classes {
+	for _, a := range status.Classes {
 		switch {
 		case !a.Balanced:
 			return telemetry.Degraded, fmt.Sprintf("the counts of %s do not add up: %+v: please report it", a.Class, a)
@@ -223,11 +238,11 @@ func (m *Module) checkEvents(context.Context) (telemetry.State, string) {
 		}
 	}
 	if m.Store != nil {
-		for _, s := range m.Store.States() {
-			if s.Alarm {
+		for _, state := range m.Store.States() {
+			if state.Alarm {
 				return telemetry.Degraded, fmt.Sprintf(
 					"the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
-					100*s.UsedFraction)
+					100*state.UsedFraction)
 			}
 		}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // watchStorageDirectory returns an error once the files of a running storage node are deleted or replaced, and nil when
-// ctx ends. Without it, the engines would keep serving from deleted files.
+// ctx ends. Without this check, the storage engines would keep serving from deleted files.
 func watchStorageDirectory(ctx context.Context, dir string) error {
 	known := map[string]fs.FileInfo{}
 	for {
@@ -21,7 +21,9 @@ func watchStorageDirectory(ctx context.Context, dir string) error {
 			path := filepath.Join(dir, class, "data", "partitions")
 			current, err := os.Stat(path)
 			before := known[class]
-			if before != nil && (errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(before, current)) {
+			deleted := before != nil && errors.Is(err, fs.ErrNotExist)
+			replaced := before != nil && err == nil && !os.SameFile(before, current)
+			if deleted || replaced {
 				return fmt.Errorf("%s was deleted or replaced: start the storage node again, and the site refills it",
 					path)
 			}

@@ -10,7 +10,6 @@ import (
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/config"
 	"fengsui/node/module/command"
 	"fengsui/node/storage/eventstore/counts"
@@ -18,10 +17,12 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// RouteStorageCheck starts and shows a count of this node's events on the storage nodes.
+// RouteStorageCheck starts a storage check, or shows its state. The check counts this node's events on the storage
+// nodes, and compares the result with the number of events that they acknowledged.
 const RouteStorageCheck = RouteStorageNodes + "/check"
 
-// StorageCheck is the state of the count of one class of events on the storage nodes.
+// StorageCheck is the state of the count of one class of events (traffic, logs or alerts) on the storage nodes. Pending
+// is set while a requested count is still running. Lost is the number of acknowledged events that no storage node has.
 type StorageCheck struct {
 	Class   string `json:"class"`
 	Pending bool   `json:"pending" doc:"a count that was asked for has not ended"`
@@ -29,6 +30,8 @@ type StorageCheck struct {
 	Error   string `json:"error,omitempty" doc:"why the last count was not complete"`
 }
 
+// storageChecks returns the state of the check for each event class. m.refill is the service that counts the events and
+// resends lost ones. It is nil if the site has no storage nodes.
 func (m *Module) storageChecks() []StorageCheck {
 	list := []StorageCheck{}
 	if m.refill == nil {
@@ -45,26 +48,11 @@ func (m *Module) storageChecks() []StorageCheck {
 }
 
 func (m *Module) storageCheckRoutes(r *api.Router) {
-	show := api.Operation{
-		Method:  "GET",
-		Path:    RouteStorageCheck,
-		ID:      "storage-check",
-		Need:    user.RightSystem,
-		Summary: "The last count of this node's events on the storage nodes",
-	}
-	api.Handle(r, "node", show, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+	api.Handle(r, "node", GetStorageCheck, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		return m.storageChecks(), nil
 	})
 
-	start := api.Operation{
-		Method:  "POST",
-		Path:    RouteStorageCheck,
-		ID:      "start-storage-check",
-		Need:    user.RightSystem,
-		Summary: "Count this node's events on the storage nodes, and send missing ones again",
-	}
-	start.ReadOnly = true
-	api.Handle(r, "node", start, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
+	api.Handle(r, "node", StartStorageCheck, func(context.Context, *api.NoInput) ([]StorageCheck, error) {
 		if m.refill != nil {
 			m.refill.Request()
 		}
@@ -82,11 +70,11 @@ func storeSettings(dir string) config.Store {
 type externalFindings struct {
 	missing   map[string][]counts.Gap // by class; each gap is an hour
 	unchecked []string                // why some events could not be checked
-	lines     []any                   // lines for display
+	lines     []any                   // alternating labels and texts, for display
 }
 
-// verifyExternal makes the running node count its events on the storage nodes. With accept, the missing events are not
-// reported again.
+// verifyExternal makes the running node count its events on the storage nodes. If accept is set, the missing events are
+// accepted as lost, and later checks do not report them.
 func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool) (externalFindings, error) {
 	found := externalFindings{missing: map[string][]counts.Gap{}}
 	skip := func(reason string) {
@@ -103,13 +91,14 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 	checks, err := runStorageCheck(ctx, dir)
 	if err != nil {
 		skip(fmt.Sprintf("the storage nodes were not checked: %v", err))
+		// A check that could not run is only a finding. The command fails only if it was cancelled.
 		return found, ctx.Err()
 	}
 	for _, check := range checks {
 		if check.Error != "" {
 			skip(fmt.Sprintf("the stored %s could not be counted: %v", check.Class, check.Error))
 		}
-		if err := found.addRecord(e, dir, check, accept); err != nil {
+		if err := found.addClassCounts(e, dir, check, accept); err != nil {
 			return found, err
 		}
 	}
@@ -118,14 +107,16 @@ func verifyExternal(ctx context.Context, e command.Env, dir string, accept bool)
 
 var errExternalUnchecked = errors.New("the events at store.url are not checked: use that cluster's own tools, and --local to check only this node's files")
 
+// runStorageCheck starts a storage check on the running node in dir, and waits for its results.
 func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, err error) {
 	client := api.NewClient(filepath.Join(dir, api.SocketName))
-	defer func() { _ = client.Close() }() // nothing is buffered
-	checks, err = api.Post[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+	defer func() { _ = client.Close() }() // nothing is buffered, so an error from Close does not matter
+	checks, err = StartStorageCheck.Call(ctx, client, api.NoInput{})
 	if err == nil && len(checks) == 0 {
 		return nil, errors.New("the node does not use store.nodes yet: restart it")
 	}
-	// Poll until no class is pending. checks is indexed by class.
+	// Wait for each class in turn, polling while its count is pending. checks is indexed by class, and
+	// event.ClassTraffic is the first class.
 	for class := event.ClassTraffic; err == nil && int(class) < len(checks); {
 		if !checks[class].Pending {
 			class++
@@ -134,22 +125,24 @@ func runStorageCheck(ctx context.Context, dir string) (checks []StorageCheck, er
 		if !task.Sleep(ctx, 250*time.Millisecond) {
 			return nil, context.Cause(ctx)
 		}
-		checks, err = api.Get[[]StorageCheck](ctx, client, RouteStorageCheck, nil)
+		checks, err = GetStorageCheck.Call(ctx, client, api.NoInput{})
 	}
 	return checks, err
 }
 
-// addRecord reads the counts of a class as the node has just written them.
-func (f *externalFindings) addRecord(e command.Env, data string, check StorageCheck, accept bool) error {
-	dir := victorialogs.ClusterDir(filepath.Join(data, format.StoreDir), check.Class)
-	record, err := counts.Load(dir)
+// addClassCounts adds the findings for one event class to f. It reads them from the counts that the node has just saved
+// in its data directory.
+func (f *externalFindings) addClassCounts(e command.Env, dataDir string, check StorageCheck, accept bool) error {
+	countsDir := victorialogs.ClusterDir(filepath.Join(dataDir, format.StoreDir), check.Class)
+	record, err := counts.Load(countsDir)
 	if err != nil {
 		return err
 	}
 	class := command.Word(check.Class)
 	if check.Error == "" {
 		var stored, acknowledged uint64
-		// Events on storage nodes are counted by the hour, so each entry of Days is an hour.
+		// record.Days is keyed by day for a local store. Events on storage nodes are counted by the hour, so here each
+		// entry is an hour.
 		for _, hour := range record.Days {
 			stored += hour.Found
 			acknowledged += hour.Acknowledged
@@ -157,7 +150,9 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 		f.lines = append(f.lines,
 			"counts", e.Sprintf("%d of %d %s are on the storage nodes", stored, acknowledged, class))
 	}
-	gaps, gapsErr := record.Gaps(dir, time.Now())
+	// A gap is an hour that lacks events whose loss has not been accepted. Gaps returns an error if it cannot read the
+	// file of accepted losses, but still returns the gaps. Accept writes that file anew.
+	gaps, acceptFileErr := record.Gaps(countsDir, time.Now())
 	for _, g := range gaps {
 		from, to := hourRange(g)
 		f.missing[check.Class] = append(f.missing[check.Class], g)
@@ -165,12 +160,12 @@ func (f *externalFindings) addRecord(e command.Env, data string, check StorageCh
 			"missing",
 			e.Sprintf("%d of %d %s between %s and %s", g.Acknowledged-g.Found, g.Acknowledged, class, from, to))
 	}
-	if accept && (len(gaps) > 0 || gapsErr != nil) {
+	if accept && (len(gaps) > 0 || acceptFileErr != nil) {
 		f.lines = append(f.lines, "accepted", e.Sprintf("the missing %s are not reported again", class))
-		return record.Accept(dir)
+		return record.Accept(countsDir)
 	}
-	if gapsErr != nil {
-		return fmt.Errorf("%w; --mend regenerates it", gapsErr)
+	if acceptFileErr != nil {
+		return fmt.Errorf("%w; --mend regenerates it", acceptFileErr)
 	}
 	return nil
 }

@@ -30,36 +30,41 @@ type RuleID struct {
 	Detector string `json:"detector"`
 	GID      uint32 `json:"gid,omitempty"`
 	SID      uint32 `json:"sid,omitempty"`
-	Key      string `json:"key,omitempty"` // of a Sigma rule
+	Key      string `json:"key,omitempty"` // identifies a Sigma rule or a scenario, which have no SID
 }
 
 // RuleOf returns the id of an alert's rule.
-func RuleOf(a *api.Alert) RuleID { return RuleID{a.Detector, cmp.Or(a.GID, 1), a.SID, a.Rule} }
+func RuleOf(a *api.Alert) RuleID {
+	const defaultGID = 1
+	return RuleID{Detector: a.Detector, GID: cmp.Or(a.GID, defaultGID), SID: a.SID, Key: a.Rule}
+}
 
 // maxCachedRules limits the cache of rule texts. A user going through a list of alerts sees the same few rules, and
 // reading a rule set means tens of megabytes.
 const maxCachedRules = 1024
 
-// Rules finds rules in the policies of a site.
+// Rules finds rules in the policies of a site. A policy is a versioned document that is issued to sites, such as a set
+// of signatures, of Sigma rules, or of scenarios.
 type Rules struct {
-	// Heads lists the site's policies, each with its versions.
-	Heads   func() ([]policy.Head, error)
-	Options func() signature.Options // the options with which the node compiles rules; nil = the defaults
+	// ListPolicies lists the site's policies. Each element has the versions of one policy, the newest first.
+	ListPolicies func() ([]policy.DocumentVersions, error)
+	Options      func() signature.Options // the options with which the node compiles rules; nil = the defaults
 
 	mu       sync.Mutex
-	versions string // versions of the policies that texts came from
+	versions string // all policy versions at the time that texts was filled; a change empties the cache
 	texts    map[RuleID]string
 }
 
 // Text returns the source text of a rule, or "" if no policy has it.
 func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
-	heads, err := r.Heads()
+	policies, err := r.ListPolicies()
 	if err != nil {
 		return "", err
 	}
+	// The cache is valid only as long as no policy has changed.
 	var versions []byte
-	for _, h := range heads {
-		versions = fmt.Append(versions, h.Key, h.Versions)
+	for _, p := range policies {
+		versions = fmt.Append(versions, p.Key, p.Versions)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -80,6 +85,7 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 			}
 		})
 	case scenario.Name:
+		// Here and in the other cases, cmp.Or keeps the first text that is found, because text is then no longer empty.
 		err = r.eachBody(ctx, policy.KindScenario, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
 	case alert.Sigma:
 		err = r.eachBody(ctx, policy.KindSigma, func(body string) { text = cmp.Or(text, sigmaText(body, id.Key)) })
@@ -90,15 +96,16 @@ func (r *Rules) Text(ctx context.Context, id RuleID) (text string, err error) {
 	return text, err
 }
 
+// eachBody calls each with the text of every policy of a kind, and then with the built-in rules of that kind.
 func (r *Rules) eachBody(ctx context.Context, kind string, each func(string)) error {
-	heads, err := r.Heads()
-	for _, h := range heads {
-		if h.Kind != kind || len(h.Versions) == 0 {
+	policies, err := r.ListPolicies()
+	for _, p := range policies {
+		if p.Kind != kind || len(p.Versions) == 0 {
 			continue
 		}
-		body, err := h.Load(ctx, h.Versions[0])
+		body, err := p.Load(ctx, p.Versions[0])
 		if err != nil {
-			return fmt.Errorf("open %s: %w", h.Key, err)
+			return fmt.Errorf("open %s: %w", p.Key, err)
 		}
 		if text, err := policy.Text(body); err == nil { // otherwise the policy was refused, and raised no alerts
 			each(text)
@@ -114,16 +121,24 @@ func builtinText(kind string) string {
 	case policy.KindScenario:
 		return scenario.Shipped
 	case policy.KindSigma:
+		// Select(nil) selects all built-in detections.
 		return string(sigma.Bundle(catalog.Select(nil).Sigma))
 	}
 	return catalog.Select(nil).Signatures
 }
 
+// eachSignature calls each for every signature in the site's rule sets and among the built-in rules. It ignores lines
+// that do not parse.
 func (r *Rules) eachSignature(ctx context.Context, each func(*rule.Rule)) error {
-	return r.eachBody(ctx, policy.KindRuleset, func(body string) { rule.Read("", body, each, func(*rule.Problem) {}) })
+	return r.eachBody(ctx, policy.KindRuleset, func(body string) {
+		rule.Read("" /* file */, body, each, ignoreProblem)
+	})
 }
 
-// sigmaText returns the YAML document that has key as its id, name or title. Scenarios are bundled the same way.
+func ignoreProblem(*rule.Problem) {}
+
+// sigmaText searches a bundle, which is several YAML files joined into one text. It returns the YAML document that has
+// key as its id, name or title. Scenarios are bundled in the same way, and are identified by their field "scenario".
 func sigmaText(bundle, key string) string {
 	for _, f := range sigma.Unbundle("", []byte(bundle)) {
 		for document := range strings.SplitSeq(string(f.Text), "\n---") {
@@ -142,7 +157,8 @@ func sigmaText(bundle, key string) string {
 // flowbits lists the flowbit names that a rule uses with the given verb, "set" or "isset".
 func flowbits(r *rule.Rule, verb string) (names []string) {
 	for _, o := range r.Options {
-		if action, name, _ := strings.Cut(o.Value, ","); o.Name == "flowbits" && strings.TrimSpace(action) == verb {
+		action, name, _ := strings.Cut(o.Value, ",")
+		if o.Name == "flowbits" && strings.TrimSpace(action) == verb {
 			names = append(names, strings.FieldsFunc(name, func(c rune) bool { return c == '|' || c == ' ' })...)
 		}
 	}
@@ -152,28 +168,28 @@ func flowbits(r *rule.Rule, verb string) (names []string) {
 // withSetters appends to a rule's text the rules that set the flowbits that it tests.
 func (r *Rules) withSetters(ctx context.Context, text string) (string, error) {
 	var testedBits []string
-	rule.Read("", text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, func(*rule.Problem) {})
+	rule.Read("" /* file */, text, func(parsed *rule.Rule) { testedBits = flowbits(parsed, "isset") }, ignoreProblem)
 	if testedBits == nil {
 		return text, nil
 	}
 	all := []string{text}
 	err := r.eachSignature(ctx, func(parsed *rule.Rule) {
-		if parsed.Text != text &&
-			slices.ContainsFunc(flowbits(parsed, "set"), func(name string) bool {
-				return slices.Contains(testedBits, name)
-			}) {
+		isTested := func(name string) bool { return slices.Contains(testedBits, name) }
+		if parsed.Text != text && slices.ContainsFunc(flowbits(parsed, "set"), isTested) {
 			all = append(all, parsed.Text)
 		}
 	})
 	return strings.Join(all, "\n"), err
 }
 
-// replayCapture runs the capture through a pipeline, to count the packets and find where a signature matches them.
-func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvidence) error {
-	inspectors := []pipeline.Inspector{captureCounter{e}}
+// replayCapture runs the packets of an alert's capture (evidence.Capture) through a pipeline, and stores the packet
+// counts in evidence. For a signature, whose text is in evidence.Rule, it also stores the positions at which the rule
+// matches.
+func (r *Rules) replayCapture(ctx context.Context, req *request, evidence *api.AlertEvidence) error {
+	inspectors := []pipeline.Inspector{captureCounter{evidence}}
 	var explainer *signature.Explainer
 	if req.Rule.Detector == alert.Signature {
-		text, err := r.withSetters(ctx, e.Rule)
+		text, err := r.withSetters(ctx, evidence.Rule)
 		if err != nil {
 			return err
 		}
@@ -181,7 +197,8 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		if r.Options != nil {
 			options = r.Options()
 		}
-		options.Names = &signature.Names{} // a fresh registry, because the running engine's holds its data sets
+		// Use a fresh registry of names, so that the replay does not share the data sets of the running engine.
+		options.Names = &signature.Names{}
 		// If the rule no longer exists, the packets are returned without match positions.
 		explainer, err = signature.NewExplainer([]signature.Source{{Name: "rule", Text: text}}, options, req.Rule.GID,
 			req.Rule.SID)
@@ -195,26 +212,28 @@ func (r *Rules) replayCapture(ctx context.Context, req *request, e *api.AlertEvi
 		Repairs:         pipeline.AllRepairs(),
 	}, inspectors, nil)
 	defer p.Close()
-	if err := p.Run(ctx, source.PcapBytes(req.Packets, e.Capture)); err != nil || explainer == nil {
+	if err := p.Run(ctx, source.PcapBytes(req.Packets, evidence.Capture)); err != nil || explainer == nil {
 		return err
 	}
 	hits, _ := explainer.Hits()
 	if len(hits) == 0 {
 		return nil
 	}
+	// The rule may match several times. Use the match that is nearest to the alert's time.
 	nearest := slices.MinFunc(hits, func(a, b signature.Attempt) int {
 		return cmp.Compare(a.At.Sub(req.Time).Abs(), b.At.Sub(req.Time).Abs())
 	})
-	for _, s := range nearest.Steps {
-		// Keep the rule options that matched (Held) and that cover at least one byte. Mark is the matched range.
-		if s.Held && s.Mark[1] > s.Mark[0] {
-			e.Hits = append(e.Hits, api.EvidenceHit{
-				Option: s.What,
-				Buffer: s.Buffer,
-				Data:   s.Data,
-				Offset: s.Offset,
-				From:   s.Mark[0],
-				To:     s.Mark[1],
+	for _, step := range nearest.Steps {
+		// A step is the evaluation of one rule option. Keep the steps that matched (Held) and that cover at least one
+		// byte. Mark is the matched range.
+		if step.Held && step.Mark[1] > step.Mark[0] {
+			evidence.Hits = append(evidence.Hits, api.EvidenceHit{
+				Option: step.What,
+				Buffer: step.Buffer,
+				Data:   step.Data,
+				Offset: step.Offset,
+				From:   step.Mark[0],
+				To:     step.Mark[1],
 			})
 		}
 	}
@@ -228,10 +247,12 @@ func (captureCounter) Packet(*packet.Packet, *flow.Flow, flow.Direction)        
 func (captureCounter) Stream(*packet.Packet, *flow.Flow, flow.Direction, *stream.Chunk)          {}
 func (captureCounter) Transaction(*packet.Packet, *flow.Flow, flow.Direction, proto.Transaction) {}
 
-// FlowEnd keeps the counts of the largest flow. In a tunnel, the same packets belong to two flows.
+// FlowEnd keeps the counts of the largest flow, by direction. It does not add up the flows, because in a tunnel the
+// same packets belong to two flows.
 func (c captureCounter) FlowEnd(f *flow.Flow) {
 	if f.Count[0].Packets+f.Count[1].Packets > c.Packets[0]+c.Packets[1] {
-		c.Packets, c.Bytes, c.Span = [2]uint64{f.Count[0].Packets, f.Count[1].Packets},
-			[2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}, f.Last.Sub(f.First)
+		c.Packets = [2]uint64{f.Count[0].Packets, f.Count[1].Packets}
+		c.Bytes = [2]uint64{f.Count[0].Bytes, f.Count[1].Bytes}
+		c.Span = f.Last.Sub(f.First)
 	}
 }

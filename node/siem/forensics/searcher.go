@@ -22,15 +22,19 @@ import (
 )
 
 const (
-	captureBytesMax = 8 << 20 // fits into one answer as base64, together with the events
+	// the limit for a packet capture, which must fit into one response as base64, together with the events
+	captureBytesMax = 8 << 20
 	// rowBytes is the size of the chunks into which an answer is split.
 	rowBytes = 128 << 10
-	// how far before its alert an event is searched for; longer than any rule's window
+	// eventSearchWindow is how far before its alert an event is searched for. It is longer than any rule's window.
 	eventSearchWindow = 31 * 24 * time.Hour
 )
 
-// Searcher answers queries for the evidence that one node stores, and passes all other queries to Next. Every node of
-// the site searches, because a restored store may be on a node with a different name.
+// Searcher answers queries for the evidence of an alert, that is, its packets, events and rule. It passes all other
+// queries to Next.
+//
+// Every node of the site searches for the evidence, not only the node that raised the alert. After a restore, the
+// evidence may be on a node with a different name.
 type Searcher struct {
 	Site    string
 	Next    query.Searcher
@@ -47,64 +51,75 @@ func (s *Searcher) Search(
 	if q.GetStore() != evidenceStore {
 		return s.Next.Search(ctx, q, found)
 	}
-	var r request
+	var req request
 	// The query's expression is a JSON request. It must come with a reason, a user and an alert id in hexadecimal.
-	if err := json.Unmarshal([]byte(q.GetExpr()),
-		&r); err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(r.Alert) != 2*wire.IDBytes {
+	err := json.Unmarshal([]byte(q.GetExpr()), &req)
+	if err != nil || q.GetWhy() == "" || q.GetUser() == "" || len(req.Alert) != 2*wire.IDBytes {
 		return 0, nil, wire.Refuse(wire.CodeQuery, "evidence is asked for by its alert, with a name and a reason")
 	}
-	e, err := s.collect(ctx, q, &r)
-	if err != nil || e.Capture == nil && e.Events == nil {
+	e, err := s.collect(ctx, q, &req)
+	if err != nil || isEmptyEvidence(&e) {
 		return 0, nil, err
 	}
 	payload, err := json.Marshal(e)
 	if err != nil {
 		return 0, nil, fmt.Errorf("write evidence: %w", err)
 	}
-	// audit the capture that was actually read, whichever alert the request named
-	if e.Capture != nil && !strings.HasPrefix(r.Packets, r.Alert) {
-		r.Alert += " " + r.Packets
+	// The audit entry names the alert. The name of the capture file normally begins with the alert's ID. If it does
+	// not, the entry also names the file, to show which packets were actually read.
+	auditObject := req.Alert
+	if e.Capture != nil && !strings.HasPrefix(req.Packets, req.Alert) {
+		auditObject += " " + req.Packets
 	}
-	if q.GetAsker() != s.Site || !isLocalCaller(ctx) {
-		if err := s.AuditDisclosure(ctx, r.Alert, q.GetUser(), q.GetWhy()); err != nil {
+	// The asker is the site that sent the query.
+	auditedByCaller := q.GetAsker() == s.Site && isLocalCaller(ctx)
+	if !auditedByCaller {
+		if err := s.AuditDisclosure(ctx, auditObject, q.GetUser(), q.GetWhy()); err != nil {
 			return 0, nil, wire.Refuse(wire.CodeUnavailable, "its audit cannot be written now")
 		}
 	}
-	n := uint64(0)
+	rowCount := uint64(0)
 	for piece := range slices.Chunk(payload, rowBytes) {
-		n++
+		rowCount++
 		if !found(&wire.Row{
-			Origin:  s.Site,
-			Type:    evidenceStore,
-			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), n),
+			Origin: s.Site,
+			Type:   evidenceStore,
+			// The row's ID is its number, padded to 16 bytes.
+			Id:      binary.BigEndian.AppendUint64(make([]byte, 8), rowCount),
 			Payload: piece,
 		}) {
 			break
 		}
 	}
-	return n, nil, nil
+	return rowCount, nil, nil
 }
 
-// isLocalCaller reports whether the query comes directly from an API caller of this node. In that case the caller of
-// Fetch writes the audit entry.
+// isLocalCaller reports whether the query comes directly from an API request to this node. The handler of such a
+// request writes the audit entry itself, so Search does not write another.
 func isLocalCaller(ctx context.Context) bool { return api.CallerOf(ctx) != nil }
 
-func (s *Searcher) collect(ctx context.Context, q *wire.Query, r *request) (e api.AlertEvidence, err error) {
-	e.Capture, err = s.readCapture(r.Packets)
+// collect gathers the evidence that this node has: the packets in the capture file req.Packets, and the events. If it
+// finds either, it adds the rule's text. It also replays the packets, to count them and to find the positions at which
+// the rule matches.
+func (s *Searcher) collect(ctx context.Context, q *wire.Query, req *request) (e api.AlertEvidence, err error) {
+	e.Capture, err = s.readCapture(req.Packets)
 	if err != nil {
 		return e, err
 	}
-	e.Events, err = s.findEvents(ctx, q, r)
-	if err != nil || e.Capture == nil && e.Events == nil {
+	e.Events, err = s.findEvents(ctx, q, req)
+	if err != nil || isEmptyEvidence(&e) {
 		return e, err
 	}
-	e.Rule, err = s.Rules.Text(ctx, r.Rule)
+	e.Rule, err = s.Rules.Text(ctx, req.Rule)
 	if err != nil || e.Capture == nil {
 		return e, err
 	}
-	return e, s.Rules.replayCapture(ctx, r, &e)
+	return e, s.Rules.replayCapture(ctx, req, &e)
 }
 
+func isEmptyEvidence(e *api.AlertEvidence) bool { return e.Capture == nil && e.Events == nil }
+
+// readCapture returns the content of the named file of packets, or nil if this node does not have it.
 func (s *Searcher) readCapture(name string) ([]byte, error) {
 	if s.Packets == nil {
 		return nil, nil
@@ -124,14 +139,15 @@ func (s *Searcher) readCapture(name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// findEvents queries the event store on behalf of the requesting site, so that data that must not leave this site is
-// masked as usual.
-func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (list []api.Event, err error) {
+// findEvents returns the events whose sequence numbers are in req.Events. It queries the event store on behalf of the
+// requesting site, so that data that must not leave this site is masked as usual.
+func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, req *request) (list []api.Event, err error) {
 	var numbers []string
-	for _, n := range r.Events[:min(len(r.Events), wire.AlertEventsMax)] {
+	for _, n := range req.Events[:min(len(req.Events), wire.AlertEventsMax)] {
 		numbers = append(numbers, strconv.FormatUint(n, 10))
 	}
-	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+r.Node, strings.Join(numbers, ","))
+	expr := fmt.Sprintf("%s:=%q event.sequence:in(%s)", event.Node, s.Site+"/"+req.Node, strings.Join(numbers, ","))
+	// The events may be in either store. Stop as soon as all have been found.
 	for _, storeName := range []string{search.Logs, search.Events} {
 		if len(list) >= len(numbers) {
 			break
@@ -143,7 +159,7 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (l
 			Store: storeName,
 			Expr:  expr,
 			Limit: wire.AlertEventsMax + 1,
-			Since: r.Time.Add(-eventSearchWindow).UnixNano(),
+			Since: req.Time.Add(-eventSearchWindow).UnixNano(),
 		}
 		if _, _, err := s.Next.Search(ctx, eventQuery, func(row *wire.Row) bool {
 			var e api.Event
@@ -155,6 +171,7 @@ func (s *Searcher) findEvents(ctx context.Context, q *wire.Query, r *request) (l
 			return nil, err
 		}
 	}
+	// Search returns the newest event first, but the evidence lists the oldest first.
 	slices.Reverse(list)
 	return list, nil
 }

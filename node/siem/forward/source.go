@@ -37,8 +37,8 @@ func (s *journalSource) Ack(delivered, refused uint64) error {
 }
 
 func (s *journalSource) Missed() uint64 {
-	_, b := s.from.Reconcile()
-	return b.Missed
+	_, outcomes := s.from.Reconcile()
+	return outcomes.Missed
 }
 
 // Alerts reads the alerts in the site's ledger.
@@ -89,4 +89,6 @@ func (s *ledgerSource) Ack(uint64, uint64) error {
 	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
 }
 
-func (s *ledgerSource) Missed() uint64 { return 0 } // the ledger never deletes such recent alerts
+func (s *ledgerSource) Missed() uint64 {
+	return 0 // the ledger does not delete alerts that are recent enough to await forwarding
+}

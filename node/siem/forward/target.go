@@ -91,7 +91,7 @@ func (t *Target) Stats() Stats {
 
 // Run forwards events from all sources until ctx ends.
 func (t *Target) Run(ctx context.Context) error {
-	var all task.Group // each source recovers from its own panics
+	var all task.Group // forwardBatch recovers from panics, so one source cannot stop the others
 	for _, s := range t.cfg.Sources {
 		all.Go(func() { t.serve(ctx, s) })
 	}
@@ -124,7 +124,8 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		refused, err = t.deliver(ctx, transport, messages)
 		return err
 	})
-	if p := (*task.Panic)(nil); errors.As(err, &p) {
+	var p *task.Panic
+	if errors.As(err, &p) {
 		t.cfg.Logger.Error("sharing panicked on some events, which are left out: this is a bug, please report it",
 			"target", t.cfg.Name, "panic", p.Value, "stack", string(p.Stack))
 		refused = uint64(b.Len())
@@ -139,6 +140,7 @@ func (t *Target) forwardBatch(ctx context.Context, transport Transport, from Sou
 		s.Refused += refused
 		s.Filtered += uint64(b.Len() - len(messages))
 	})
+	// For the source, the events that the filter dropped count as delivered.
 	return from.Ack(uint64(b.Len())-refused, refused)
 }
 
@@ -165,7 +167,7 @@ func (t *Target) encodeBatch(b *event.Batch) (list [][]byte) {
 		if masker != nil {
 			masker.Event(out)
 		}
-		list = append(list, t.cfg.Formatter(nil, out))
+		list = append(list, t.cfg.Formatter(nil /* dst */, out))
 	}
 	return list
 }
@@ -191,13 +193,14 @@ func (t *Target) deliver(ctx context.Context, transport Transport, messages [][]
 			return 1, nil
 		case errors.Is(err, ErrRefused):
 			half := len(messages) / 2
-			first, err := t.deliver(ctx, transport, messages[:half])
+			refusedInFirstHalf, err := t.deliver(ctx, transport, messages[:half])
 			if err != nil {
 				return 0, err
 			}
-			second, err := t.deliver(ctx, transport, messages[half:])
-			return first + second, err
+			refusedInSecondHalf, err := t.deliver(ctx, transport, messages[half:])
+			return refusedInFirstHalf + refusedInSecondHalf, err
 		}
+		// Any other error is temporary, so wait and then resend the undelivered messages.
 		t.recordError(err)
 		if !retry.Wait(ctx) {
 			return 0, fmt.Errorf("send to %s: %w", t.cfg.Name, ctx.Err())
@@ -211,6 +214,7 @@ func (t *Target) updateStats(change func(*Stats)) {
 	change(&t.stats)
 }
 
+// recordError stores err as the current failure. It logs only the first error of a series.
 func (t *Target) recordError(err error) {
 	t.updateStats(func(s *Stats) {
 		if s.Err == nil {

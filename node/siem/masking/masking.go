@@ -23,7 +23,7 @@ import (
 
 // MaskField returns a field's text as masked by transforms.
 func MaskField(transforms *privacy.Transforms, field event.Name, text string) string {
-	return transforms.Map(map[string]string{field.String(): text})[field.String()]
+	return transforms.MaskMap(map[string]string{field.String(): text})[field.String()]
 }
 
 // Service holds this site's rules for personal data: encryption in the store, and masking on each output.
@@ -36,7 +36,7 @@ type Service struct {
 	localRules     privacy.Rules // from the configured masking_file
 	rules          atomic.Pointer[privacy.Rules]
 
-	// Answers and Exports return the current masking for query results and for exported files.
+	// Answers and Exports return the current masking transforms for query results and for exported files, respectively.
 	Answers, Exports func() *privacy.Transforms
 }
 
@@ -75,23 +75,27 @@ func ReadMasking(file string) (privacy.Rules, error) {
 	return privacy.Parse(file, string(document.PlainText(text)))
 }
 
-// Build implements policy.Builder. The policies of the sites above are applied first, so that the nearer site's rules
-// take precedence for its own users' data.
+// Build implements policy.Builder. It combines the masking rules in three layers, each of which overrides the previous
+// one: the built-in rules, the policies of the sites above, and this site's own rules. This site's rules therefore take
+// precedence for its own users' data. They consist of the masking_file and the policies that this site has issued.
+//
+// The returned function installs the result, and returns the number of rules that the policies have added. The map
+// gives the reason for each refused policy.
 func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	refused := map[policy.Key]string{}
-	above, own := s.Builtin, s.localRules
+	inherited, ownRules := s.Builtin, s.localRules
 	for _, d := range docs {
-		more, err := privacy.Parse(d.Name, string(d.Body))
+		parsed, err := privacy.Parse(d.Name, string(d.Body))
 		if err != nil {
-			refused[d.Key] = err.Error()
+			refused[d.Key] = err.Error() // the parsed rules are nil, so the policy adds nothing below
 		}
 		if d.Issuer == s.site {
-			own = slices.Concat(own, more)
+			ownRules = slices.Concat(ownRules, parsed)
 		} else {
-			above = above.OverriddenBy(more)
+			inherited = inherited.OverriddenBy(parsed)
 		}
 	}
-	all := above.OverriddenBy(own)
+	all := inherited.OverriddenBy(ownRules)
 	return func(context.Context) (int, error) {
 		s.rules.Store(&all)
 		return len(all) - len(s.Builtin) - len(s.localRules), nil
@@ -102,36 +106,42 @@ func (s *Service) Build(docs []policy.Document) (func(context.Context) (int, err
 // The extra rules are those of one forwarding target.
 func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rule) func() *privacy.Transforms {
 	type cacheEntry struct {
-		of   *privacy.Rules
-		ways *privacy.Transforms
+		rules      *privacy.Rules
+		transforms *privacy.Transforms
 	}
 	var last atomic.Pointer[cacheEntry]
 	return func() *privacy.Transforms {
 		rules := s.rules.Load()
-		if m := last.Load(); m != nil && m.of == rules {
-			return m.ways
+		if cached := last.Load(); cached != nil && cached.rules == rules {
+			return cached.transforms
 		}
-		m := &cacheEntry{rules, append((*rules)[:len(*rules):len(*rules)], extra...).Transforms(output, s.Seals)}
-		last.Store(m)
-		return m.ways
+		// Clip forces append to copy the rules, which are shared and must not be modified.
+		combined := append(slices.Clip(*rules), extra...)
+		entry := &cacheEntry{rules: rules, transforms: combined.Transforms(output, s.Seals)}
+		last.Store(entry)
+		return entry.transforms
 	}
 }
 
-// MaskAlert masks the event data that an alert quotes, in the same way as query answers. Alerts are replicated upward,
-// and a site above chooses the rules that raise them.
+// MaskAlert masks the event data that an alert quotes, in the same way as query results. Alerts are replicated to the
+// sites above, and those sites choose the detection rules. Without masking, they could write a rule in order to read
+// personal data through its alerts.
 func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	masker := privacy.NewMasker(s.Answers())
 	masker.Start(e)
-	a.Line, a.Entity = string(masker.Text(nil, event.EventOriginal, []byte(a.Line))),
-		string(masker.Text(nil, 0, []byte(a.Entity)))
+	const noField = 0 // the text is not the value of an event field
+	a.Line = string(masker.Text(nil, event.EventOriginal, []byte(a.Line)))
+	a.Entity = string(masker.Text(nil, noField, []byte(a.Entity)))
+	// These labels explain, in English and in Chinese, why the alert was raised, and may quote event data.
 	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
 		for i, text := range reasons {
-			reasons[i] = string(masker.Text(nil, 0, []byte(text)))
+			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
 		}
 	}
 }
 
-// Sealing returns a factory for the encryptor of events that enter the store, or nil if nothing is to be encrypted.
+// Sealing returns a function that creates an encryptor for events that enter the store. It returns nil if nothing is to
+// be encrypted.
 func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	if len(s.encryptedKinds) == 0 {
 		return nil
@@ -139,7 +149,8 @@ func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
-// Quote formats a query for the audit trail, so that personal data in it is readable only at this site.
-func (s *Service) Quote(expr string) string {
+// QuoteForAudit formats a query for the audit trail. It encrypts the personal data in the query, so that this data is
+// readable only at this site.
+func (s *Service) QuoteForAudit(expr string) string {
 	return "“" + string(s.Seals.SealText([]byte(strings.TrimSpace(expr)))) + "”"
 }

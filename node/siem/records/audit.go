@@ -26,20 +26,25 @@ func (r *Reader) SealActor(name string) []byte {
 	return r.cfg.Sealer.Seal(nil, []byte(name), []byte(auditContext))
 }
 
-// maxClockSkew is how far the clock of a site below may be ahead without its records being missed by a search by time.
+// maxClockSkew is how far the clock of a site below may be ahead of this site's. A search by time reads this much
+// further back in the order of arrival, so that it does not miss that site's records.
 const maxClockSkew = 24 * time.Hour
 
-// AuditLines returns the audit entries in order of arrival, newest first. reveal adds details that only this site knows
-// to each entry, before the filter is applied.
+// AuditLines returns the audit entries, starting with the one that arrived last. Entries are stored in batches in the
+// journal, where each has a position. It calls reveal for each entry before it applies the filter, so that reveal can
+// add details that only this site knows.
 func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(*api.AuditLine)) AuditLines {
 	return func(yield func(*api.AuditLine) error) error {
-		// Page backward from f.Before, where 0 means the newest entry. Positions start at 1, so nothing precedes 1.
-		for at, end := f.Before, f.Before == 1; !end; {
-			list, next, last, err := r.page(ctx, wire.ClassAudit, at, true)
+		// Page backward from the position f.Before, where 0 means the newest entry.
+		position := f.Before
+		end := position == 1 // positions start at 1, so nothing precedes it
+		for !end {
+			list, next, reachedEnd, err := r.readPage(ctx, wire.ClassAudit, position, true /* back */)
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
 			for _, e := range list {
+				// This batch arrived too early to match the filter, and so did all the remaining ones.
 				if e.ReceivedTime().Add(maxClockSkew).Before(f.Since) {
 					return nil
 				}
@@ -47,16 +52,19 @@ func (r *Reader) AuditLines(ctx context.Context, f api.AuditFilter, reveal func(
 					return err
 				}
 			}
-			at, end = next, last
+			position, end = next, reachedEnd
 		}
 		return nil
 	}
 }
 
+// auditBatch yields the matching audit entries of one batch of the journal, newest first. If e is a gap, it only stands
+// for discarded records and has no entries.
 func (r *Reader) auditBatch(
 	e *journal.Entry, f *api.AuditFilter, reveal func(*api.AuditLine), yield func(*api.AuditLine) error,
 ) error {
-	if e.Gap != nil || f.Site != "" && f.Site != e.Origin.String() {
+	isOtherSite := f.Site != "" && f.Site != e.Origin.String()
+	if e.Gap != nil || isOtherSite {
 		return nil
 	}
 	records, err := r.cfg.Codec.Records(e, r.cfg.Sealer)
@@ -70,8 +78,12 @@ func (r *Reader) auditBatch(
 	return err
 }
 
+// auditLine converts the record at index i of a batch. The record's first part describes the audited command. Its
+// second part, if there is one, holds the actor's encrypted details.
+//
+// The batches form a hash chain. In the result, Before and After are the chain's hashes before and after this batch.
 func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.AuditLine {
-	after := e.After()
+	hashAfter := e.After()
 	out := api.AuditLine{
 		Site:     e.Origin.String(),
 		Seq:      e.First + i,
@@ -79,27 +91,29 @@ func (r *Reader) auditLine(e *journal.Entry, i uint64, rec *journal.Record) api.
 		At:       time.Unix(0, rec.At),
 		Topics:   []string{},
 		Before:   hex.EncodeToString(e.Before[:]),
-		After:    hex.EncodeToString(after[:]),
+		After:    hex.EncodeToString(hashAfter[:]),
 	}
+	// A part is withheld if a site that relayed it has replaced its content with a hash.
 	if rec.Type != audit.Type || len(rec.Parts) == 0 || rec.Parts[0].Withheld() {
 		return out
 	}
 	decoded, err := audit.Decode(rec.Parts[0].Data)
 	if err != nil { // one bad entry, from any site, must not hide the rest
-		// What is the entry's description of the action.
-		out.What = "unreadable"
+		// List the entry with a placeholder for its action, and mark it as notable for auditors.
+		out.Action = "unreadable"
 		out.Topics = []string{audit.TopicNotable}
 		return out
 	}
 	out.Kind = decoded.Kind
 	out.Object = decoded.Object
-	out.What = decoded.What
+	out.Action = decoded.Action
 	out.Refused = decoded.Text
 	out.Digest = decoded.Digest
 	out.Topics = decoded.Topics()
 	out.Roles = decoded.ActorRoles()
 	out.Actor = decoded.Actor.String()
-	// A user without an account number was not logged in.
+	// A user without an account number was not logged in. The API has a fixed actor name for such a caller. For the
+	// other actors, the number 0 is shown only if the record has details about the actor.
 	if decoded.Actor == ledger.ActorUser && decoded.Number == 0 {
 		out.Actor = "stranger"
 	} else if decoded.Number != 0 || len(rec.Parts) > 1 {
@@ -119,13 +133,17 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	pipeReader, pipeWriter := io.Pipe()
 	written := make(chan error, 1)
 	go func() {
-		own := func(l journal.Stream) bool { return l.Origin == r.cfg.Site && l.Class == wire.ClassAudit }
-		err := r.export(ctx, pipeWriter, own, api.ExportRequest{}, &api.Export{})
+		isOwnAudit := func(stream journal.Stream) bool {
+			return stream.Origin == r.cfg.Site && stream.Class == wire.ClassAudit
+		}
+		err := r.export(ctx, pipeWriter, isOwnAudit, api.ExportRequest{}, &api.Export{})
 		written <- err
 		_ = pipeWriter.CloseWithError(err) // never fails
 	}()
 	report, err := proof.Verify(pipeReader, nil)
 	_ = pipeReader.Close() // never fails; ends the writer if the reader gave up
+	// If the export failed on damaged data, report that as a mismatch. Any other export error is a failure of this
+	// call, unless the verifier caused it by closing the pipe.
 	var fault *proof.Fault
 	var damaged *journal.UnreadableError
 	if writeErr := <-written; errors.As(writeErr, &fault) || errors.As(writeErr, &damaged) {
@@ -137,17 +155,18 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		return api.AuditProof{Mismatch: err.Error()}, nil
 	}
 	p := api.AuditProof{Valid: true, Lines: report.Records, Root: report.Root.String()}
-	// Lanes has one report for each stream, and GivenUp counts its discarded records.
-	for _, l := range report.Lanes {
-		p.GivenUp += l.GivenUp
+	// report.Lanes has one element for each stream of records. GivenUp counts the stream's records that were discarded
+	// and left a gap.
+	for _, stream := range report.Lanes {
+		p.InGaps += stream.GivenUp
 	}
 	return p, nil
 }
 
 // ProveAudit writes the audit entries from the time since on, with their proofs.
 func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since time.Time) error {
-	want := func(l journal.Stream) bool {
-		return l.Class == wire.ClassAudit && (site == "" || site == l.Origin.String())
+	want := func(stream journal.Stream) bool {
+		return stream.Class == wire.ClassAudit && (site == "" || site == stream.Origin.String())
 	}
 	return r.export(ctx, w, want, api.ExportRequest{Since: since}, &api.Export{})
 }
@@ -156,7 +175,8 @@ func (r *Reader) ProveAudit(ctx context.Context, w io.Writer, site string, since
 func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 	balances, balanceErr := r.Balance(isTopSite)
 	receipts, receiptsErr := r.Receipts()
-	// A balance holds the record counts of one stream. Keep that of each site's newest audit stream.
+	// A balance holds the record counts of one stream. A site has one audit stream per epoch (a continuous numbering of
+	// its records). Keep the balance of each site's newest epoch.
 	latest := map[string]api.Balance{r.cfg.Site.String(): {}}
 	for _, balance := range balances.Streams {
 		if balance.Class == wire.ClassAudit.Word() && balance.Epoch >= latest[balance.Origin].Epoch {
@@ -174,9 +194,12 @@ func (r *Reader) AuditChains(isTopSite bool) ([]api.AuditChain, error) {
 			Disputed: balance.Disputed > 0,
 			Top:      isTopSite && site == r.cfg.Site.String(),
 		}
+		// A receipt is a higher site's signed statement that it holds the stream up to some record. Keep the receipt
+		// that covers the most records.
 		for _, receipt := range receipts {
-			if receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch &&
-				(c.Receipt == nil || receipt.Through > c.Receipt.Through) {
+			isForStream := receipt.Origin == site && receipt.Class == balance.Class && receipt.Epoch == balance.Epoch
+			reachesFurther := c.Receipt == nil || receipt.Through > c.Receipt.Through
+			if isForStream && reachesFurther {
 				c.Receipt = &receipt
 			}
 		}

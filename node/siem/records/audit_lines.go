@@ -33,7 +33,7 @@ func (lines AuditLines) First(n int) ([]api.AuditLine, error) {
 	return out, err
 }
 
-// Count counts the entries by topic.
+// Count counts the entries, in total and by topic, and the distinct accounts that were locked.
 func (lines AuditLines) Count() (api.AuditSummary, error) {
 	summary := api.AuditSummary{Topics: map[string]int{}}
 	locked := map[string]bool{}
@@ -42,7 +42,7 @@ func (lines AuditLines) Count() (api.AuditSummary, error) {
 		for _, t := range l.Topics {
 			summary.Topics[t]++
 		}
-		if l.Kind == user.KindLock && strings.HasPrefix(l.What, "locked") {
+		if l.Kind == user.KindLock && strings.HasPrefix(l.Action, "locked") {
 			locked[l.Site+l.Object] = true
 		}
 		return nil
@@ -73,6 +73,7 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 		"at site seq actor name roles from kind object whom what refused chain")); err != nil {
 		return err
 	}
+	// The last column, "chain", is l.After: the head of the audit hash chain after the entry's batch.
 	err = lines(func(l *api.AuditLine) error {
 		return out.Write([]string{
 			spreadsheet.Timestamp(l.At.Truncate(time.Second)),
@@ -82,7 +83,7 @@ func (lines AuditLines) WriteCSV(w io.Writer) error {
 			l.Name,
 			strings.Trim(fmt.Sprint(l.Roles), "[]"),
 			l.From,
-			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.What, l.Refused, l.After,
+			fmt.Sprint(l.Kind), l.Object, l.ObjectName, l.Action, l.Refused, l.After,
 		})
 	})
 	return errors.Join(err, out.Flush())

@@ -21,10 +21,11 @@ func (r *Reader) End() (string, error) {
 // Events adds the alerts after a position to b, as events, and returns the position after them. It blocks until there
 // is at least one.
 func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next string, err error) {
-	from, err := startOf(after)
+	from, err := parseStartCursor(after)
 	if err != nil {
 		return after, err
 	}
+	// The filter "*" matches every alert.
 	all, err := logsql.ParseFilter("*", time.Time{})
 	if err != nil {
 		return after, err
@@ -32,7 +33,9 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 	m := matcherOf(all)
 	for {
 		changed := r.cfg.Ledger.Watch()
-		w := r.walk(from, false)
+		// A walk reads the two alert journals in merged order. One holds the high and critical alerts, and the other
+		// holds the rest.
+		w := r.walk(from, false /* back */)
 		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
@@ -63,17 +66,21 @@ func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next
 // read.
 func (r *Reader) AlarmSequence() uint64 {
 	c, _ := r.endCursor()
-	return c[0]
+	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
-// OfType returns a function that reads the records of one class and type. That function scans at most limit records
-// from a position, yields the origin and payload of those of the type, and returns the position to continue from.
-func (r *Reader) OfType(
+// TypeReader returns a function that reads the records of one class and type. The function scans at most limit records
+// of the class, beginning at the position from. It calls yield with the origin and payload of each record of the type.
+// It returns the position at which to continue.
+func (r *Reader) TypeReader(
 	class wire.Class, recordType string,
 ) func(context.Context, uint64, int, func(identity.Site, []byte)) (uint64, error) {
 	return func(ctx context.Context, from uint64, limit int, yield func(identity.Site, []byte)) (uint64, error) {
-		// A walk merges two journals. Marking the second as ended reads only this class.
-		w := &walk{r: r, journals: [...]journalCursor{{class: class, at: from, nextPage: from}, {end: true}}}
+		// A walk always merges two journals. To read only this class, mark the second journal as ended.
+		w := &walk{
+			r:        r,
+			journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}},
+		}
 		_, err := w.each(ctx, func(*journal.Entry) bool { return true },
 			func(e *journal.Entry, _ uint64, rec *journal.Record) error {
 				if rec.Type == recordType {
@@ -85,6 +92,6 @@ func (r *Reader) OfType(
 				}
 				return nil
 			})
-		return w.journals[0].at, err
+		return w.journals[0].position, err
 	}
 }

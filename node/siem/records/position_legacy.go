@@ -16,11 +16,11 @@ const maxLegacyPositionBytes = 96 << 10
 // and the matcher skips the records already seen.
 func (m *matcher) startOf(after string) (cursor, error) {
 	var isLegacy bool
-	m.seen, isLegacy = parseLegacyPosition(after)
+	m.skipThrough, isLegacy = parseLegacyPosition(after)
 	if isLegacy {
 		after = ""
 	}
-	return startOf(after)
+	return parseStartCursor(after)
 }
 
 // parseLegacyPosition parses a position issued by the first release, so that a program that follows the alerts resumes

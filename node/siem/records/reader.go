@@ -23,11 +23,11 @@ import (
 // Config configures a Reader. Signer, Archive and Logger may be nil.
 type Config struct {
 	Site    identity.Site
-	Ledger  *ledger.Handle // the journal's table
+	Ledger  *ledger.Handle // the replicated table that holds the journals, the site's logs of records
 	Codec   *journal.Codec
 	Sealer  journal.Sealer
 	Signer  journal.Signer   // signs exports; nil: exports are not possible
-	Trust   journal.Verifier // exports omit signatures made under another root; nil: omit none
+	Trust   journal.Verifier // exports omit signatures made under another root certificate; nil: omit none
 	Archive journal.Archive  // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
 }
@@ -56,10 +56,13 @@ func New(cfg Config) (*Reader, error) {
 }
 
 // matcher selects records by a filter. It is not safe for concurrent use.
+//
+// skipThrough is set only if the client resumes from a position in the legacy format. Reading then starts at the
+// beginning of the journals, and the records that the client already has are skipped.
 type matcher struct {
 	filter       *logsql.Filter
-	fields       *fieldquery.Expr          // used instead of filter if set
-	seen         map[journal.Stream]uint64 // records up to these sequence numbers are skipped
+	fieldExpr    *fieldquery.Expr          // a field=value expression; if set, filter matches everything
+	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -83,17 +86,18 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 	return m, nil
 }
 
+// matcherOf returns a matcher for a LogsQL filter. If the filter asks for one record ID, the matcher notes that ID.
 func matcherOf(f *logsql.Filter) matcher {
 	m := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
 	if id, err := journal.ParseID(f.ID()); err == nil {
-		m.id = id // lets batches that cannot hold it be skipped
+		m.id = id // lets batches without that record be skipped
 	}
 	return m
 }
 
 // matchesAll reports whether the expression matches every alert, so that payloads need not be read.
 func (m matcher) matchesAll() bool {
-	return m.fields == nil && (m.filter == nil || m.filter.MatchesAll())
+	return m.fieldExpr == nil && (m.filter == nil || m.filter.MatchesAll())
 }
 
 // fillRow sets the matcher's row from an alert.
@@ -102,13 +106,25 @@ func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
 }
 
-// mayMatchBatch reports whether any record of a batch can match. The batch must not have been seen in its stream
-// (e.Lane), and must fit the origin, the ID and the time range. e.From and e.To are its earliest and latest event
-// times.
+// mayMatchBatch reports whether any record of the batch e can match. A batch is ruled out if the client has already
+// received it, or if it does not fit the origin, the ID or the time range.
+//
+// e.Lane is the batch's stream, a numbered sequence of records from one site. e.First is the sequence number of the
+// batch's first record. e.From and e.To are its earliest and latest event times.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
-	return e.First > m.seen[e.Lane] && (m.origin == "" || m.origin == e.Origin) &&
-		(m.id == journal.ID{} || e.Holds(m.id)) && (m.since.IsZero() || e.To >= m.since.UnixNano()) &&
-		(m.until.IsZero() || e.From < m.until.UnixNano())
+	switch {
+	case e.First <= m.skipThrough[e.Lane]:
+		return false
+	case m.origin != "" && m.origin != e.Origin:
+		return false
+	case m.id != (journal.ID{}) && !e.Holds(m.id):
+		return false
+	case !m.since.IsZero() && e.To < m.since.UnixNano():
+		return false
+	case !m.until.IsZero() && e.From >= m.until.UnixNano():
+		return false
+	}
+	return true
 }
 
 // inTimeRange reports whether the record's event time is within the range.
@@ -128,7 +144,7 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
 		return nil
 	}
-	if m.fields != nil && !m.fields.Match(fieldRow(a, e, rec)) {
+	if m.fieldExpr != nil && !m.fieldExpr.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
 	if !m.matchesAll() {
@@ -140,7 +156,7 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 	return a
 }
 
-// apiAlert converts a decoded alert to the form of the local API, without its position.
+// apiAlert converts a decoded alert to the form of the local API. It leaves Position, the cursor for resuming, empty.
 func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
 	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
@@ -151,9 +167,10 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	return out
 }
 
-// startOf returns the cursor at which a page or a tail begins. A cursor holds one position for each of the two alert
-// journals, and positions start at 1.
-func startOf(after string) (cursor, error) {
+// parseStartCursor returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each
+// class of urgency, and a cursor holds a position in each. Positions start at 1, and an empty after means the start of
+// both journals. The method matcher.startOf wraps this function, and also accepts the legacy format of positions.
+func parseStartCursor(after string) (cursor, error) {
 	if after == "" {
 		return cursor{1, 1}, nil
 	}
@@ -164,13 +181,15 @@ func startOf(after string) (cursor, error) {
 	return c, nil
 }
 
-// Alerts returns one page of the alerts that match f.
+// Alerts returns one page of the alerts that match f. With f.Newest it reads backward from the newest alert, and the
+// result has no positions to resume from. Otherwise it reads forward from f.After.
 func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, error) {
 	page := api.AlertPage{Alerts: []api.Alert{}}
 	m, err := newMatcher(f.Expr, f.Since, f.Until, f.Origin)
 	if err != nil {
 		return page, err
 	}
+	// A backward walk needs no start cursor.
 	from := cursor{}
 	if !f.Newest {
 		from, err = m.startOf(f.After)
@@ -178,12 +197,12 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 			return page, err
 		}
 	}
-	w := r.walk(from, f.Newest)
-	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+	walker := r.walk(from, f.Newest)
+	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(m, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
 			if !f.Newest {
-				out.Position = w.cursor().String()
+				out.Position = walker.cursor().String()
 			}
 			page.Alerts = append(page.Alerts, out)
 		}
@@ -192,9 +211,9 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		}
 		return nil
 	})
-	page.Unreadable = w.unreadable
-	if err == nil && !end && !f.Newest {
-		page.Next = w.cursor().String()
+	page.Unreadable = walker.unreadable
+	if err == nil && !reachedEnd && !f.Newest {
+		page.Next = walker.cursor().String()
 	}
 	return page, err
 }
@@ -210,9 +229,10 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	w := r.walk(from, false)
-	end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-		if m.matchesAll() && m.inTimeRange(rec) || r.decodeMatching(m, e, rec) != nil {
+	walker := r.walk(from, false /* back */)
+	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+		matchesWithoutDecoding := m.matchesAll() && m.inTimeRange(rec)
+		if matchesWithoutDecoding || r.decodeMatching(m, e, rec) != nil {
 			page.IDs = append(page.IDs, api.AlertID{
 				ID:     rec.ID.String(),
 				Origin: e.Origin.String(),
@@ -226,9 +246,9 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 		}
 		return nil
 	})
-	page.Unreadable = w.unreadable
-	if err == nil && !end {
-		page.Next = w.cursor().String()
+	page.Unreadable = walker.unreadable
+	if err == nil && !reachedEnd {
+		page.Next = walker.cursor().String()
 	}
 	return page, err
 }
@@ -247,7 +267,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	case "":
 		from, err = r.endCursor()
 	case api.TailStart:
-		from = cursor{1, 1}
+		from = cursor{1, 1} // the start of both journals
 	default:
 		from, err = m.startOf(req.After)
 	}
@@ -261,31 +281,32 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	for ctx.Err() == nil {
 		changed := r.cfg.Ledger.Watch()
 		var out []api.Alert
-		w := r.walk(from, false)
-		end, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
-			if a := r.decodeMatching(m, e, rec); a != nil {
-				row := apiAlert(a, e, seq, rec)
-				row.Position = w.cursor().String()
-				out = append(out, row)
-			}
-			if len(out) == tailBatchSize {
-				return errStopWalk
-			}
-			return nil
-		})
+		walker := r.walk(from, false /* back */)
+		reachedEnd, err := walker.each(ctx, m.mayMatchBatch,
+			func(e *journal.Entry, seq uint64, rec *journal.Record) error {
+				if a := r.decodeMatching(m, e, rec); a != nil {
+					row := apiAlert(a, e, seq, rec)
+					row.Position = walker.cursor().String()
+					out = append(out, row)
+				}
+				if len(out) == tailBatchSize {
+					return errStopWalk
+				}
+				return nil
+			})
 		if err != nil {
 			if ctx.Err() != nil {
 				break
 			}
 			return err
 		}
-		from = w.cursor()
+		from = walker.cursor()
 		if len(out) > 0 {
 			if err := emit(out); err != nil {
 				return err
 			}
 		}
-		if end {
+		if reachedEnd {
 			select {
 			case <-ctx.Done():
 			case <-changed:
@@ -336,6 +357,7 @@ func (r *Reader) Search(ctx context.Context, q Query, found func(*Found)) (match
 	return r.search(ctx, q, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site }, found)
 }
 
+// search is like Search, but reads the batches for which wanted returns true.
 func (r *Reader) search(
 	ctx context.Context, q Query, wanted func(*journal.Entry) bool, found func(*Found),
 ) (matched uint64, err error) {
@@ -345,25 +367,26 @@ func (r *Reader) search(
 	}
 	m.since = q.Since
 	m.until = q.Until
-	seen := 0
-	w := r.walk(cursor{}, true)
-	_, err = w.each(ctx, func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) },
+	recordsRead := 0
+	walker := r.walk(cursor{}, true /* back */)
+	shouldRead := func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) }
+	_, err = walker.each(ctx, shouldRead,
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			seen++
-			if seen > searchRecordsMax {
+			recordsRead++
+			if recordsRead > searchRecordsMax {
 				return ErrIncomplete
 			}
 			if a := r.decodeMatching(m, e, rec); a != nil {
 				matched++
-				found(&Found{rec.ID, rec.At, rec.Type, rec, e, a, m})
+				found(&Found{ID: rec.ID, At: rec.At, Type: rec.Type, record: rec, entry: e, alert: a, matcher: m})
 			}
 			return nil
 		})
 	switch {
 	case err != nil && ctx.Err() != nil:
 		err = ErrIncomplete
-	case err == nil && w.unreadable > 0:
-		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, w.unreadable)
+	case err == nil && walker.unreadable > 0:
+		err = fmt.Errorf("%w: %d records lie in damaged files", ErrIncomplete, walker.unreadable)
 	}
 	return matched, err
 }

@@ -17,6 +17,10 @@ import (
 )
 
 // Receipts returns the newest receipts from the sites above, for every stream.
+//
+// A stream is the hash chain of the records that one site (the origin) has produced in one class and one epoch. A site
+// begins a new epoch when it is restored, for example. A receipt is a parent's signed statement that it holds a stream
+// up to a sequence number. Head is the hash of the chain up to that number.
 func (r *Reader) Receipts() ([]api.Receipt, error) {
 	out := []api.Receipt{}
 	streams, err := r.streams()
@@ -63,8 +67,11 @@ func (r *Reader) Export(ctx context.Context, request api.ExportRequest) (api.Exp
 	return out, nil
 }
 
-// export writes the wanted streams (journal.Lane identifies one) with their epoch records and signatures, and then
-// their batches. It leaves out batches that arrived after the ends were signed.
+// export writes the wanted streams with their epoch records and signatures, and then their batches of records. It
+// leaves out batches that arrived after it signed the streams.
+//
+// In the journal's types, a field named Lane identifies a stream. A branch is an unbroken range of a stream's records
+// that this site holds, and Ends lists a stream's branches.
 func (r *Reader) export(
 	ctx context.Context,
 	dst io.Writer,
@@ -84,25 +91,28 @@ func (r *Reader) export(
 		}
 		exported := proof.Stream{Lane: stream.Lane, Signed: stream.signed}
 		for _, epoch := range stream.epochs {
-			// Life is the epoch's ID, and Grant is the parent's signed recognition of the epoch.
+			// Life is the epoch's ID, which the export lists in Lives. Grant is the parent's signed recognition of the
+			// epoch.
 			exported.Lives = append(exported.Lives, epoch.Life)
 			if epoch.Grant != nil {
 				exported.Signed = append(exported.Signed, epoch.Grant)
 			}
 		}
-		// A file is verified under one root, so signatures from before the site joined its tree are omitted.
+		// An export is verified against a single root certificate. Signatures from before the site joined its present
+		// tree do not lead to that root, so they are omitted.
 		exported.Signed = slices.DeleteFunc(exported.Signed, func(s *journal.Signed) bool {
 			return r.cfg.Trust != nil && errors.Is(s.Verify(r.cfg.Trust), identity.ErrUntrusted)
 		})
-		// This site signs the end of each branch, which the origin may not have signed yet: with a head for its own
-		// records, and with a receipt for those of other sites.
-		for _, e := range stream.Ends {
+		// The origin may not have signed the newest records yet, so this site signs the end of each branch itself. The
+		// statement is a StatementHead for this site's own records, and a receipt for those of other sites. A branch's
+		// After is the hash of the chain after its last record.
+		for _, branch := range stream.Ends {
 			s := journal.Statement{
 				Kind: journal.StatementReceipt,
 				By:   r.cfg.Site,
 				Lane: stream.Lane,
-				Seq:  e.Last,
-				Head: e.After,
+				Seq:  branch.Last,
+				Head: branch.After,
 				At:   time.Now().UnixNano(),
 			}
 			if stream.Origin == r.cfg.Site {
@@ -123,16 +133,16 @@ func (r *Reader) export(
 	if err != nil {
 		return err
 	}
-	// Ends lists the branches (unbroken ranges) of a stream. Only batches within the branches signed above are
-	// exported.
-	held := map[journal.Stream]journal.Ends{}
+	// Only batches within the branches that were signed above are exported.
+	signedBranches := map[journal.Stream]journal.Ends{}
 	for _, stream := range all {
-		held[stream.Lane] = stream.Ends
+		signedBranches[stream.Lane] = stream.Ends
+	}
+	wantBatch := func(branch *journal.Entry) bool {
+		return want(branch.Lane) && signedBranches[branch.Lane].Spans(branch.Link())
 	}
 	for _, class := range classes {
-		if err := r.exportClass(ctx, w, class,
-			func(e *journal.Entry) bool { return want(e.Lane) && held[e.Lane].Spans(e.Link()) }, request,
-			out); err != nil {
+		if err := r.exportClass(ctx, w, class, wantBatch, request, out); err != nil {
 			return err
 		}
 	}
@@ -140,6 +150,8 @@ func (r *Reader) export(
 	return w.Close()
 }
 
+// exportClass writes the wanted batches and gaps (placeholders for discarded records) of one class, oldest first. It
+// adds the number of written records to out.Records.
 func (r *Reader) exportClass(
 	ctx context.Context,
 	w *proof.Writer,
@@ -148,17 +160,19 @@ func (r *Reader) exportClass(
 	request api.ExportRequest,
 	out *api.Export,
 ) error {
-	for at, end := uint64(1), false; !end; {
+	position := uint64(1) // the first position of a journal
+	reachedEnd := false
+	for !reachedEnd {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		var list []*journal.Entry
+		var entries []*journal.Entry
 		var err error
-		list, at, end, err = r.page(ctx, class, at, false)
+		entries, position, reachedEnd, err = r.readPage(ctx, class, position, false /* back */)
 		if err != nil {
 			return err
 		}
-		for _, e := range list {
+		for _, e := range entries {
 			if e.ReceivedTime().Before(request.Since) || !want(e) {
 				continue
 			}
@@ -172,13 +186,15 @@ func (r *Reader) exportClass(
 			if err != nil {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: "it cannot be read: " + err.Error()}
 			}
-			// Check the batch against its hash here. In the exported file, a change would show only at the next batch.
+			// Check the batch against its stored hash now. Otherwise a verifier of the exported file would notice a
+			// changed record only at the following batch.
 			if journal.RootOf(journal.Leaves(records)) != e.Root {
 				return &proof.Fault{Lane: e.Lane, Seq: e.First, What: changedText(len(records))}
 			}
+			// Withholding a part replaces it with its hash, so the proofs remain valid.
 			if request.Withhold {
 				for i := range records {
-					records[i].Withhold(journal.TagParties)
+					records[i].Withhold(journal.TagParties) // omits the part that names the parties involved
 				}
 			}
 			if err := w.Batch(e, records); err != nil {
@@ -190,6 +206,8 @@ func (r *Reader) exportClass(
 	return nil
 }
 
+// changedText returns the error text for a batch whose hash does not match. records is the size of the batch. In the
+// text, "it" is the batch's first record, which the error names.
 func changedText(records int) string {
 	if records == 1 {
 		return "it was changed"
@@ -200,6 +218,6 @@ func changedText(records int) string {
 // streamInfo is the state of a stream, with its signed statements and epoch records.
 type streamInfo struct {
 	*journal.LaneState                   // the stream's state
-	signed             []*journal.Signed // heads and receipts
+	signed             []*journal.Signed // signed chain hashes (heads) and receipts
 	epochs             []journal.EpochInfo
 }

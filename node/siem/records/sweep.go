@@ -8,17 +8,17 @@ import (
 	"fengsui/node/api"
 )
 
-// Sweep yields every alert once, in portions. It works outward from the end of the ledger at its first call: newer
-// alerts come first, and then older ones from newest to oldest, so that the last hour is available long before the last
-// month. It is not safe for concurrent use.
+// Sweep yields every alert once, in portions. It starts at the position where the ledger ended at its first call. Each
+// call first yields the alerts that arrived after that position, and then continues with the older ones, from newest to
+// oldest. The last hour is thus available long before the last month. A Sweep is not safe for concurrent use.
 type Sweep struct {
 	r       *Reader
-	forward cursor // zero before the first call
+	forward cursor // where the forward walk continues; zero before the first call
 	past    *walk  // the backward walk; nil when it is done
 
 	ownOnly    bool   // alerts of other sites are skipped
 	oldBatches int    // batches in a row that were received too long ago
-	unread     uint64 // records in damaged files
+	unreadable uint64 // records in damaged files
 }
 
 // maxOldBatches is how many batches in a row must be too old for a sweep to end. A few may have been received while the
@@ -32,7 +32,7 @@ func (r *Reader) Sweep() *Sweep { return &Sweep{r: r} }
 func (r *Reader) SweepOwn() *Sweep { return &Sweep{r: r, ownOnly: true} }
 
 // Unread is the number of records that the sweep has skipped because their files are damaged.
-func (s *Sweep) Unread() uint64 { return s.unread }
+func (s *Sweep) Unread() uint64 { return s.unreadable }
 
 // Next yields about limit alerts, and does not go back to alerts received before since. done reports whether there are
 // currently no more.
@@ -42,9 +42,12 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		if err != nil {
 			return false, err
 		}
-		s.forward, s.past = end, s.r.walk(end, true)
+		s.forward = end
+		s.past = s.r.walk(end, true /* back */)
 	}
 	wanted := func(e *journal.Entry) bool { return !s.ownOnly || e.Origin == s.r.cfg.Site }
+	// e is a batch of records in the journal, and rec is the record with sequence number seq in it. The empty matcher
+	// accepts every alert.
 	emit := func(e *journal.Entry, seq uint64, rec *journal.Record) {
 		if a := s.r.decodeMatching(matcher{}, e, rec); a != nil {
 			out := apiAlert(a, e, seq, rec)
@@ -53,7 +56,8 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		limit--
 	}
 
-	w := s.r.walk(s.forward, false)
+	// First yield the alerts that have arrived since the last call.
+	w := s.r.walk(s.forward, false /* back */)
 	done, err = w.each(ctx, wanted, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		emit(e, seq, rec)
 		if limit <= 0 {
@@ -61,16 +65,18 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 		}
 		return nil
 	})
-	s.unread += w.unreadable
+	s.unreadable += w.unreadable
 	s.forward = w.cursor()
 	if !done || s.past == nil {
 		return done, err
 	}
 
+	// Then continue backward. Batches that are too old are skipped. After maxOldBatches of them in a row, one is let
+	// through, so that the record callback below sees it and ends the walk.
 	wantedPast := func(e *journal.Entry) bool {
 		if e.ReceivedTime().Before(since) {
 			s.oldBatches++
-			return s.oldBatches >= maxOldBatches // the callback then ends the walk
+			return s.oldBatches >= maxOldBatches
 		}
 		s.oldBatches = 0
 		return wanted(e)
@@ -82,12 +88,13 @@ func (s *Sweep) Next(ctx context.Context, since time.Time, limit int, yield func
 			return errStopWalk
 		}
 		emit(e, seq, rec)
-		if limit <= 0 && seq == e.First { // a backward walk can pause only between batches
+		// a backward walk can pause only between batches, and reaches a batch's first record last
+		if limit <= 0 && seq == e.First {
 			return errStopWalk
 		}
 		return nil
 	})
-	s.unread += s.past.unreadable
+	s.unreadable += s.past.unreadable
 	s.past.unreadable = 0
 	if done || tooOld {
 		s.past = nil

@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"go.etcd.io/bbolt"
 
@@ -14,51 +15,60 @@ import (
 // pageBytes is the amount read from a journal at once.
 const pageBytes = 256 << 10
 
-// page reads entries of a class from a position on or, if back is set, before it. next is the position to continue
-// from, and end reports whether the end of the journal was reached.
-func (r *Reader) page(
-	ctx context.Context, class wire.Class, at uint64, back bool,
+// readPage reads one page of entries from the journal of a record class. An entry is a batch of records, and a position
+// is the index of a record in the journal, counted from 1.
+//
+// readPage reads forward from position or, if backward is set, backward from the entry before position. next is the
+// position to continue from, and end reports whether there are no more entries in that direction.
+//
+// The loop repeats only to skip ranges that have expired.
+func (r *Reader) readPage(
+	ctx context.Context, class wire.Class, position uint64, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
-	if back {
+	if backward {
 		read = journal.ReadBack
 	}
 	for {
 		var page *journal.Page
 		err := r.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
-			page, err = read(b, class, at, pageBytes)
+			page, err = read(b, class, position, pageBytes)
 			return err
 		})
 		if err != nil || page.Away == nil {
 			return page.Entries, page.Next, page.End, err
 		}
-		// Away is set, so the next entries belong to a run (a range of the journal) that has left the ledger. Skip it
-		// if it has expired, and otherwise read it from the archive.
+		// page.Away is set, so the entries at page.Next have been moved from the ledger to the archive. They belong to
+		// a run, a contiguous range of the journal that is archived as one segment file. Skip the run if it has
+		// expired, and otherwise read it from the archive.
 		run := page.Away
 		switch {
-		case run.Expired && back:
-			at = run.First
+		case run.Expired && backward:
+			position = run.First
 		case run.Expired:
-			at = run.End()
+			position = run.End()
 		case r.cfg.Archive == nil:
-			return nil, at, false, fmt.Errorf("run %d of %s is archived in a segment, and segments cannot be read here",
+			return nil, position, false, fmt.Errorf(
+				"run %d of %s is archived in a segment, and segments cannot be read here",
 				run.Number, class.Word())
-		case back:
-			return r.readArchived(ctx, run, page.Next-1, func(e *journal.Entry) bool { return e.Position < page.Next },
-				back)
+		case backward:
+			startsBefore := func(e *journal.Entry) bool { return e.Position < page.Next }
+			return r.readArchived(ctx, run, page.Next-1, startsBefore, backward)
 		default:
-			return r.readArchived(ctx, run, page.Next,
-				func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }, back)
+			endsAfter := func(e *journal.Entry) bool { return e.Position+uint64(e.Records) > page.Next }
+			return r.readArchived(ctx, run, page.Next, endsAfter, backward)
 		}
-		if at <= 1 && back {
+		// Positions start at 1, so a backward read ends there.
+		if position <= 1 && backward {
 			return nil, 1, true, nil
 		}
 	}
 }
 
-// readArchived reads the entries around a position from an archive segment.
+// readArchived reads the entries around a position from the run's segment file, and returns those that keep accepts. If
+// backward is set, the newest entry comes first. next and end are as in readPage.
 func (r *Reader) readArchived(
-	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, back bool,
+	ctx context.Context, run *journal.Run, position uint64, keep func(*journal.Entry) bool, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	all, err := r.cfg.Archive.Around(ctx, run, position)
 	if err != nil {
@@ -73,18 +83,17 @@ func (r *Reader) readArchived(
 		return nil, 0, false, fmt.Errorf("reading run %d of %s: its segment does not hold position %d", run.Number,
 			run.Class.Word(), position)
 	}
-	if !back {
+	if !backward {
 		last := list[len(list)-1]
 		return list, last.Position + uint64(last.Records), false, nil
 	}
-	for i, j := 0, len(list)-1; i < j; i, j = i+1, j-1 {
-		list[i], list[j] = list[j], list[i]
-	}
+	slices.Reverse(list)
 	next = list[len(list)-1].Position
 	return list, next, next <= 1, nil
 }
 
-// endCursor returns the cursor after the newest records.
+// endCursor returns the cursor after the newest records. A cursor holds one position for each of the journals that
+// contain alerts.
 func (r *Reader) endCursor() (c cursor, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
@@ -99,8 +108,9 @@ func (r *Reader) endCursor() (c cursor, err error) {
 	return c, err
 }
 
-// isDelivered reports whether the parent is known to hold a batch. e.Lane identifies the batch's stream, and Above
-// lists the ranges of it that the parent holds.
+// isDelivered reports whether the parent site is known to hold the batch of records in e. e.Lane identifies the batch's
+// stream (see Reader.streams), and e.Link is the batch's range in that stream. stream.Above lists the ranges that the
+// parent holds.
 func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	_ = r.cfg.Ledger.View(func(b *bbolt.Bucket) error { // on a read error, delivery is not known
 		stream, err := journal.StreamOf(b, e.Lane)
@@ -110,11 +120,17 @@ func (r *Reader) isDelivered(e *journal.Entry) (delivered bool) {
 	return delivered
 }
 
-// streams reads every stream with its signed statements.
+// streams reads the state of every stream. A stream is the hash chain of the records of one class that one site, the
+// origin, produced in one epoch. A site begins a new epoch when it cannot continue its chains, for example because
+// another copy of the site has written to them.
+//
+// Each stream comes with two kinds of signed statement. In a head, the origin signs the hash of the chain up to some
+// record. In a receipt, the parent confirms that it holds the stream up to some record.
 func (r *Reader) streams() (list []streamInfo, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		states, err := journal.Streams(b, 0)
+		states, err := journal.Streams(b, 0 /* all classes */)
 		for _, s := range states {
+			// Package journal also calls a stream a Lane, so LaneState is the stream's state and s.Lane identifies it.
 			stream := streamInfo{LaneState: s}
 			for _, kind := range []byte{journal.StatementHead, journal.StatementReceipt} {
 				signed, err := journal.Statements(b, kind, s.Lane)
@@ -151,23 +167,29 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 			Class:     stream.Class.Word(),
 			Produced:  stream.Produced(),
 			Delivered: stream.Delivered(),
-			Shed:      stream.Shed,
-			Pending:   stream.Pending(),
-			Branches:  len(stream.Ends),
-			Disputed:  stream.Disputed,
-			Halted:    stream.Halted(),
+			// Shed counts the records that were discarded.
+			Shed:    stream.Shed,
+			Pending: stream.Pending(),
+			// Ends has one element for each branch, which is an unbroken range of the stream that is held here.
+			Branches: len(stream.Ends),
+			// Disputed is the sequence number for which the origin signed two conflicting heads, or 0. A disputed
+			// stream is halted, and accepts no entries until an operator resumes it.
+			Disputed: stream.Disputed,
+			Halted:   stream.Halted(),
 		}
 		if isTopSite { // the top site has no parent to deliver to
 			balance.Delivered = stream.Produced() - stream.Shed
 			balance.Pending = 0
 		}
 		for _, s := range stream.signed {
+			// A head covers all records up to its sequence number, so the highest one is the number of signed records.
 			if s.Kind == journal.StatementHead {
 				balance.Signed = max(balance.Signed, s.Seq)
 			}
 		}
 		if stream.Origin == r.cfg.Site {
-			balance.Signed = stream.Ends.Last() // this site signs its own head on demand
+			// This site can sign its own stream at any time, so all of its records count as signed.
+			balance.Signed = stream.Ends.Last()
 		}
 		out.Streams = append(out.Streams, balance)
 		out.Alerts.Add(balance)

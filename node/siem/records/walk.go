@@ -8,109 +8,116 @@ import (
 	"fengsui/cascade/wire"
 )
 
-// journalCursor is the state of a walk in one journal.
-type journalCursor struct {
+// journalState is the state of a walk in one journal. A journal is the log of one class of records. Each of its entries
+// is a batch of records, and a position counts records from 1.
+type journalState struct {
 	class    wire.Class
-	at       uint64 // forward: position of the next record; backward: position before which to continue
+	position uint64 // forward: position of the next record; backward: position before which to continue
+	// buffered holds the entries that have been read but not yet returned.
 	buffered []*journal.Entry
-	nextPage uint64
-	end      bool
+	// nextPage is the position at which the next page of entries is read.
+	nextPage  uint64
+	exhausted bool
 }
 
-// walk iterates over the alert journals, merged by the time of receipt, either forward from a cursor or backward.
+// walk iterates over the journals that hold alerts, one for each class of urgency. It merges them by the time of
+// receipt. It starts at a cursor, which holds one position for each journal, and moves forward or backward.
 type walk struct {
 	r        *Reader
-	back     bool
-	journals [len(alertClasses)]journalCursor
+	backward bool
+	journals [len(alertClasses)]journalState
 
 	unreadable uint64 // records skipped because their file is damaged
 }
 
-func (r *Reader) walk(c cursor, back bool) *walk {
-	w := &walk{r: r, back: back}
+func (r *Reader) walk(c cursor, backward bool) *walk {
+	w := &walk{r: r, backward: backward}
 	for i, class := range alertClasses {
-		w.journals[i] = journalCursor{class: class, at: c[i], nextPage: c[i]}
+		w.journals[i] = journalState{class: class, position: c[i], nextPage: c[i]}
 	}
 	return w
 }
 
-// cursor returns the position to continue from.
+// cursor returns the positions from which a later walk can continue.
 func (w *walk) cursor() (c cursor) {
 	for i := range w.journals {
-		c[i] = w.journals[i].at
+		c[i] = w.journals[i].position
 	}
 	return c
 }
 
-// next returns the next batch of any journal, or nil at the end. Gaps are skipped.
-func (w *walk) next(ctx context.Context) (*journalCursor, *journal.Entry, error) {
+// next returns the next batch of any journal, with that journal's state. It returns nil at the end. It skips gaps,
+// which are placeholders for discarded records.
+func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) {
 	for {
 		if err := ctx.Err(); err != nil {
 			return nil, nil, err
 		}
-		var first *journalCursor
+		// Choose the journal whose next batch comes first in the direction of the walk.
+		var chosen *journalState
 		for i := range w.journals {
-			source := &w.journals[i]
-			for len(source.buffered) == 0 && !source.end {
-				list, next, end, err := w.r.page(ctx, source.class, source.nextPage, w.back)
-				if w.skipUnreadable(source, err) {
+			state := &w.journals[i]
+			for len(state.buffered) == 0 && !state.exhausted {
+				list, next, end, err := w.r.readPage(ctx, state.class, state.nextPage, w.backward)
+				if w.skipUnreadable(state, err) {
 					continue
 				}
 				if err != nil {
 					return nil, nil, err
 				}
-				source.buffered = list
-				source.nextPage = next
-				source.end = end
+				state.buffered = list
+				state.nextPage = next
+				state.exhausted = end
 			}
-			if len(source.buffered) > 0 && (first == nil || w.before(source.buffered[0], first.buffered[0])) {
-				first = source
+			if len(state.buffered) > 0 && (chosen == nil || w.before(state.buffered[0], chosen.buffered[0])) {
+				chosen = state
 			}
 		}
-		if first == nil {
+		if chosen == nil {
 			return nil, nil, nil
 		}
-		e := first.buffered[0]
-		first.buffered = first.buffered[1:]
+		e := chosen.buffered[0]
+		chosen.buffered = chosen.buffered[1:]
 		if e.Gap == nil {
-			return first, e, nil
+			return chosen, e, nil
 		}
-		first.advancePast(e, w.back)
+		chosen.advancePast(e, w.backward)
 	}
 }
 
 // skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
 // counted, so that the caller can report an incomplete result.
-func (w *walk) skipUnreadable(source *journalCursor, err error) bool {
+func (w *walk) skipUnreadable(state *journalState, err error) bool {
 	var unreadable *journal.UnreadableError
 	if !errors.As(err, &unreadable) {
 		return false
 	}
-	source.nextPage = unreadable.End
-	if w.back {
-		source.nextPage = unreadable.First
-		source.end = source.nextPage <= 1
+	state.nextPage = unreadable.End
+	if w.backward {
+		state.nextPage = unreadable.First
+		state.exhausted = state.nextPage <= 1
 	}
-	source.at = source.nextPage
+	state.position = state.nextPage
 	w.unreadable += unreadable.End - unreadable.First
 	w.r.unreadable.Add(unreadable.End - unreadable.First)
-	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", source.class.Word(),
+	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", state.class.Word(),
 		"error", err)
 	return true
 }
 
+// before reports whether a comes before b in the direction of the walk.
 func (w *walk) before(a, b *journal.Entry) bool {
-	if w.back {
+	if w.backward {
 		return a.Received > b.Received
 	}
 	return a.Received < b.Received
 }
 
 // advancePast moves the position past an entry.
-func (c *journalCursor) advancePast(e *journal.Entry, back bool) {
-	c.at = e.Position + uint64(e.Records)
-	if back {
-		c.at = e.Position
+func (s *journalState) advancePast(e *journal.Entry, backward bool) {
+	s.position = e.Position + uint64(e.Records)
+	if backward {
+		s.position = e.Position
 	}
 }
 
@@ -126,12 +133,15 @@ func (w *walk) each(
 	f func(e *journal.Entry, seq uint64, rec *journal.Record) error,
 ) (end bool, err error) {
 	for {
-		source, e, err := w.next(ctx)
-		if err != nil || e == nil {
-			return e == nil && err == nil, err
+		state, e, err := w.next(ctx)
+		if err != nil {
+			return false, err
+		}
+		if e == nil {
+			return true, nil
 		}
 		if !wanted(e) {
-			source.advancePast(e, w.back)
+			state.advancePast(e, w.backward)
 			continue
 		}
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
@@ -139,20 +149,22 @@ func (w *walk) each(
 			// One batch that cannot be read must not hide the rest.
 			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
 				"records", e.Records, "error", err)
-			source.advancePast(e, w.back)
+			state.advancePast(e, w.backward)
 			continue
 		}
-		for i := range records {
-			if w.back {
-				i = len(records) - 1 - i
+		for step := range records {
+			i := step
+			if w.backward {
+				i = len(records) - 1 - step
 			}
-			at := e.Position + uint64(i)
-			if !w.back && at < source.at {
-				continue // seen before
+			position := e.Position + uint64(i)
+			if !w.backward && position < state.position {
+				continue // an earlier walk stopped inside this batch, and has already passed this record
 			}
-			source.at = at
-			if !w.back {
-				source.at++
+			// Move the position past this record.
+			state.position = position
+			if !w.backward {
+				state.position++
 			}
 			if err := f(e, e.First+uint64(i), &records[i]); err != nil {
 				if errors.Is(err, errStopWalk) {

@@ -24,15 +24,17 @@ const (
 	sealedMax   = 2 * bodyMax
 )
 
-// record is a search as stored in the bucket, under its ID.
+// record is a search as stored in the bucket, under its ID. Sealed is the encrypted search. Shared makes it visible to
+// the whole site. Changed is the time of the last change, in Unix nanoseconds.
 type record struct {
-	Owner   uint32 `json:"owner"` // 0: the command line
+	Owner   uint32 `json:"owner"` // user number; 0 if saved from the command line
 	Shared  bool   `json:"shared,omitempty"`
 	Changed int64  `json:"changed"`
 	Sealed  []byte `json:"sealed"`
 }
 
-// command stores a search, or deletes it if Sealed is nil.
+// command stores a search, or deletes it if Sealed is nil. IsNew permits creating the search; without it, an unknown ID
+// is refused.
 type command struct {
 	ID     []byte `json:"id"`
 	IsNew  bool   `json:"fresh,omitempty"`
@@ -46,13 +48,15 @@ const (
 	codeFull
 )
 
-// Table is the ledger table of saved searches. All of its state is in its bucket.
+// Table is the table of saved searches in the ledger, the site's replicated state store. All of its state is in its
+// bucket.
 type Table struct{}
 
 // NewTable returns the table.
 func NewTable() *Table { return &Table{} }
 
-// Apply applies one command. Only its owner may change a search, except that the command line may change any.
+// Apply applies one command. A user may change only their own searches. The command line may change any search, which
+// then keeps its owner.
 func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Kind != KindSaved || c.Version > 1 {
 		return nil, fmt.Errorf("command kind %d, version %d, does not belong to saved searches: upgrade this node",
@@ -65,39 +69,42 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if len(body.ID) != idBytes || len(body.Sealed) > sealedMax {
 		return nil, errors.New("saved search: its id or its size is wrong")
 	}
-	owner := uint32(0)
+	const commandLine uint32 = 0 // stands for every actor that is not a user
+	actor := commandLine
 	if c.Actor.Type == ledger.ActorUser {
-		owner = c.Actor.Number
+		actor = c.Actor.Number
 	}
+	owner := actor
 	b := tx.Bucket()
-	present := b.Get(body.ID)
-	if present != nil {
+	stored := b.Get(body.ID)
+	if stored != nil {
 		var r record
-		if err := json.Unmarshal(present, &r); err != nil {
+		if err := json.Unmarshal(stored, &r); err != nil {
 			return nil, fmt.Errorf("saved search: %w", err)
 		}
-		if owner != 0 && r.Owner != owner {
+		if actor != commandLine && r.Owner != actor {
 			return nil, &ledger.Refusal{Code: codeUnknown, Text: "it is not yours"}
 		}
 		owner = r.Owner
 	}
 	switch {
-	case present == nil && !body.IsNew:
+	case stored == nil && !body.IsNew:
 		return nil, &ledger.Refusal{Code: codeUnknown, Text: "there is none"}
 	case body.Sealed == nil:
 		return nil, b.Delete(body.ID)
-	case present == nil:
-		own, all := 0, 0
+	case stored == nil:
+		// The search is new, so check the limits.
+		ownerCount, siteCount := 0, 0
 		if err := forEachRecord(b, func(_ []byte, r *record) error {
-			all++
+			siteCount++
 			if r.Owner == owner {
-				own++
+				ownerCount++
 			}
 			return nil
 		}); err != nil {
 			return nil, err
 		}
-		if own >= maxPerOwner || all >= maxPerSite {
+		if ownerCount >= maxPerOwner || siteCount >= maxPerSite {
 			return nil, &ledger.Refusal{Code: codeFull, Text: "there are too many"}
 		}
 	}
@@ -119,18 +126,18 @@ func forEachRecord(b *bbolt.Bucket, f func(id []byte, r *record) error) error {
 }
 
 // Describe returns the search that a command concerns and the action taken, for the audit trail.
-func Describe(body []byte) (object, what string) {
+func Describe(body []byte) (object, action string) {
 	var c command
 	if json.Unmarshal(body, &c) != nil {
 		return "", ""
 	}
 	switch {
 	case c.Sealed == nil:
-		what = "forgotten"
+		action = "forgotten"
 	case c.Shared:
-		what = "saved for the whole site"
+		action = "saved for the whole site"
 	default:
-		what = "saved"
+		action = "saved"
 	}
-	return fmt.Sprintf("search %x", c.ID), what
+	return fmt.Sprintf("search %x", c.ID), action
 }

@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strconv"
@@ -23,11 +24,12 @@ const (
 	TypeGroup = "group" // the same form, for a row that a query computed
 )
 
-// searchEvents queries the event store, restricted by the extra filters in only. It returns the number of matches and
-// the aggregation (wire.Figure: a histogram or a top list), if q asks for one.
+// searchEvents queries the event store, restricted by extraFilters. It calls emit for each row of the requested page,
+// until emit returns false. It returns the number of matches. If q.Figure is set, it also returns the aggregation that
+// q.Figure requests: a histogram over time, or the most frequent values of a field.
 func (s *Site) searchEvents(
-	ctx context.Context, c event.Class, q *wire.Query, found func(*wire.Row) bool, only ...string,
-) (n uint64, stats *wire.Aggregates, err error) {
+	ctx context.Context, c event.Class, q *wire.Query, emit func(*wire.Row) bool, extraFilters ...string,
+) (n uint64, aggregates *wire.Aggregates, err error) {
 	if s.Store == nil {
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "it keeps no events")
 	}
@@ -37,8 +39,9 @@ func (s *Site) searchEvents(
 		return 0, nil, expansion.Err
 	}
 	now := time.Now()
-	sealed := s.sealedValues(q, masking)
-	parsed, err := logsql.Parse(expansion.Text, now, sealed)
+	// Some values are stored encrypted. encryptTerm converts a searched value to that form, so that it can be found.
+	encryptTerm := s.encryptedSearchTerms(q, masking)
+	parsed, err := logsql.Parse(expansion.Text, now, encryptTerm)
 	if err == nil {
 		err = s.checkAllowedFields(q, parsed, masking)
 	}
@@ -49,16 +52,20 @@ func (s *Site) searchEvents(
 		Query:        parsed.Text,
 		Start:        timeFromNanos(q.GetSince()),
 		End:          timeFromNanos(q.GetUntil()),
-		ExtraFilters: only,
+		ExtraFilters: extraFilters,
 	}
-	if fast, ok := logsql.Indexed(expansion.Text, now, sealed); ok {
-		storeQuery.Query = fast
+	// Prefer a form of the query that uses the store's word index, if there is one.
+	if indexedQuery, ok := logsql.Indexed(expansion.Text, now, encryptTerm); ok {
+		storeQuery.Query = indexedQuery
 		storeQuery.Indexed = true
 	}
-	if masking == nil { // for other sites, the hidden fields are needed to mask their values in other fields
+	// Hidden fields are those that the caller may not see, and the store normally leaves them out. masking is set only
+	// for a query from another site. In that case the hidden fields are read anyway, so that their values can be masked
+	// where they occur in other fields.
+	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
-	search := eventSearch{s, ctx, c, q, storeQuery, found, masking}
+	search := eventSearch{site: s, ctx: ctx, class: c, q: q, storeQuery: storeQuery, emit: emit, masking: masking}
 	if parsed.Piped {
 		return search.runPiped()
 	}
@@ -67,7 +74,7 @@ func (s *Site) searchEvents(
 		return 0, nil, err
 	}
 	for _, r := range rows {
-		if !found(r) {
+		if !emit(r) {
 			break
 		}
 	}
@@ -75,7 +82,7 @@ func (s *Site) searchEvents(
 	case aggregation.GetStep() > 0:
 		return search.histogram(aggregation)
 	case aggregation != nil:
-		stats, err = search.top(aggregation)
+		aggregates, err = search.top(aggregation)
 		if err != nil {
 			return 0, nil, err
 		}
@@ -84,7 +91,7 @@ func (s *Site) searchEvents(
 		return uint64(len(rows)), nil, nil
 	}
 	n, err = s.Store.Count(ctx, c, search.storeQuery)
-	return n, stats, err
+	return n, aggregates, err
 }
 
 // eventSearch holds the state of one query to the event store.
@@ -94,12 +101,13 @@ type eventSearch struct {
 	class      event.Class
 	q          *wire.Query
 	storeQuery victorialogs.Query
-	found      func(*wire.Row) bool
+	emit       func(*wire.Row) bool
 	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
 }
 
-// runPiped runs a query with pipes, which computes its own result. Such results cannot be merged, so the query is
-// limited to one site.
+// runPiped runs a query with pipes, which computes its own result. The results of several sites cannot be merged, so
+// the query is refused if it comes from another site or covers the sites below. It is also refused if it requests an
+// aggregation or a later page.
 func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	if s.masking != nil || s.q.GetSubtree() || s.q.GetFigure() != nil || s.q.GetAfter() != nil {
 		return 0, nil, wire.Refuse(wire.CodeQuery,
@@ -110,14 +118,15 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 		return n, nil, err
 	}
 	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
-	// Once found has returned false, the remaining rows are only counted.
-	wanted := true
+	// Once emit has returned false, the remaining rows are only counted.
+	wantsMore := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
-		// rowID inverts the sequence number, so inverting it here keeps the rows in their original order.
+		// Rows with equal timestamps are sorted by ID. rowID inverts the bits of the number that it is given, so pass
+		// the inverted row number n. The IDs then ascend, and the rows keep their order.
 		id := rowID("", ^n)
 		n++
-		if wanted {
-			wanted = s.found(&wire.Row{
+		if wantsMore {
+			wantsMore = s.emit(&wire.Row{
 				Origin:  s.site.Records.Site().String(),
 				Id:      id,
 				Type:    TypeGroup,
@@ -129,12 +138,14 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 	return n, nil, err
 }
 
-// withoutStream removes the _stream field, which is not shown. The engine indexes a new stream's name shortly after its
-// rows, and if asked for that field it drops the rows whose stream it cannot name yet.
+// withoutStream is a pipe that removes the _stream field, which is never shown. Requesting that field could lose rows.
+// VictoriaLogs, the store's engine, indexes a new stream's name shortly after its rows, and drops the rows whose stream
+// it cannot name yet.
 const withoutStream = "\n| delete _stream"
 
-// newest returns the requested page. The engine applies its limit arbitrarily among rows with equal timestamps, so the
-// rows with the last timestamp are queried again, in order.
+// newest returns the requested page, newest row first. If the engine's limit falls among rows with equal timestamps,
+// the engine returns an arbitrary selection of them. The rows with the page's oldest timestamp are therefore queried
+// again, sorted by sequence number.
 func (s *eventSearch) newest() ([]*wire.Row, error) {
 	remaining := int(s.q.GetLimit())
 	if remaining == 0 {
@@ -143,13 +154,15 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	var rows []*wire.Row
 	storeQuery := s.storeQuery
 	storeQuery.Query += withoutStream
+	// A later page begins with the remaining rows that have the same timestamp as the last row of the previous page. It
+	// then continues with older rows.
 	if after := s.q.GetAfter(); after != nil {
-		same, err := s.rowsAt(after.GetAt(), after, remaining)
+		sameTime, err := s.rowsAt(after.GetAt(), after, remaining)
 		if err != nil {
 			return nil, err
 		}
-		rows = same
-		remaining = remaining - len(same)
+		rows = sameTime
+		remaining = remaining - len(sameTime)
 		if end := timeFromNanos(after.GetAt()); storeQuery.End.IsZero() || end.Before(storeQuery.End) {
 			storeQuery.End = end
 		}
@@ -160,7 +173,7 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	storeQuery.Limit = remaining
 	p := page{limit: remaining}
 	err := s.site.Store.Newest(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
-		row, err := s.row(r)
+		row, err := s.convertRow(r)
 		if err == nil {
 			p.add(row)
 		}
@@ -169,48 +182,48 @@ func (s *eventSearch) newest() ([]*wire.Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.sort()
+	p.sortAndTrim()
 	if len(p.rows) < remaining {
 		return append(rows, p.rows...), nil
 	}
+	// The page is full, so the engine may have cut the rows with its oldest timestamp. Drop those and query them again.
 	oldest := p.rows[len(p.rows)-1].At
 	for len(p.rows) > 0 && p.rows[len(p.rows)-1].At == oldest {
 		p.rows = p.rows[:len(p.rows)-1]
 	}
-	same, err := s.rowsAt(oldest, nil, remaining-len(p.rows))
-	return append(append(rows, p.rows...), same...), err
+	oldestRows, err := s.rowsAt(oldest, nil, remaining-len(p.rows))
+	return append(append(rows, p.rows...), oldestRows...), err
 }
 
-// rowsAt returns the first rows with the timestamp at that follow the row after.
+// rowsAt returns the first rows that have the timestamp at, in descending order of their sequence numbers. If after is
+// not nil, it returns only rows that follow that row.
 func (s *eventSearch) rowsAt(at int64, after *wire.Row, limit int) ([]*wire.Row, error) {
 	storeQuery := s.storeQuery
 	storeQuery.Start = time.Unix(0, at)
 	storeQuery.End = time.Unix(0, at+1)
-	// sequence numbers of other sites are unrelated to this site's
+	// Filter by sequence number only if the row after came from this site. The sequence numbers of other sites are
+	// unrelated to this site's.
 	if after != nil && after.GetOrigin() == s.site.Records.Site().String() {
 		// The ID begins with the inverted sequence number; see rowID.
-		var sequence uint64
-		for _, b := range after.GetId()[:8] {
-			sequence = sequence<<8 | uint64(b)
-		}
+		sequence := ^binary.BigEndian.Uint64(after.GetId()[:8])
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
-			"event.sequence:<="+strconv.FormatUint(^sequence, 10))
-		limit++ // the row after may itself be among them
+			"event.sequence:<="+strconv.FormatUint(sequence, 10))
+		limit++ // the row after may itself be among the results
 	}
 	storeQuery.Query += fmt.Sprintf("\n| sort by (event.sequence desc) | limit %d", limit) + withoutStream
 	p := page{after: after, limit: limit}
 	err := s.site.Store.Query(s.ctx, s.class, storeQuery, func(r victorialogs.Row) error {
-		row, err := s.row(r)
+		row, err := s.convertRow(r)
 		if err == nil && p.wants(row) {
 			p.add(row)
 		}
 		return err
 	})
-	p.sort()
+	p.sortAndTrim()
 	return p.rows, err
 }
 
-func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
+func (s *eventSearch) convertRow(r victorialogs.Row) (*wire.Row, error) {
 	at, err := time.Parse(time.RFC3339Nano, r.Get("_time"))
 	if err != nil {
 		return nil, fmt.Errorf("read the time of an event: %w", err)
@@ -226,11 +239,12 @@ func (s *eventSearch) row(r victorialogs.Row) (*wire.Row, error) {
 	}, nil
 }
 
-// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large for a link,
-// the longest values are truncated.
+// encodeRow encodes a row as a flat JSON object with this program's field names. If the result is too large to send to
+// another site, the longest values are truncated.
 func encodeRow(r victorialogs.Row) []byte {
 	b := []byte{'{'}
 	for limit := wire.RecordPayloadBytesMax; ; limit /= 2 {
+		// Start again after the opening brace, with half the limit each time, until the result fits.
 		b = appendMembers(b[:1], r, limit)
 		if len(b) < wire.RecordPayloadBytesMax {
 			return append(b, '}')
@@ -238,7 +252,8 @@ func encodeRow(r victorialogs.Row) []byte {
 	}
 }
 
-// appendMembers appends at most limit fields of a row, each truncated to limit bytes.
+// appendMembers appends a row's fields as JSON members. To bound the size of the result, limit serves both as the
+// maximum number of fields and as the maximum length of each value in bytes.
 func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	for _, v := range r[:min(len(r), limit)] {
 		name := v.Name
@@ -264,17 +279,21 @@ func appendMembers(b []byte, r victorialogs.Row, limit int) []byte {
 	return b
 }
 
+// histogram returns the number of matches, and their counts per interval of the aggregation's Step.
 func (s *eventSearch) histogram(aggregation *wire.Figure) (n uint64, _ *wire.Aggregates, err error) {
 	list, err := s.site.Store.Histogram(s.ctx, s.class, s.storeQuery, time.Duration(aggregation.GetStep()),
 		time.Duration(aggregation.GetOffset()))
-	stats := &wire.Aggregates{}
+	aggregates := &wire.Aggregates{}
 	for _, b := range list {
 		n += b.Count
-		stats.Steps = append(stats.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
+		aggregates.Steps = append(aggregates.Steps, &wire.Step{At: b.At.UnixNano(), Count: b.Count})
 	}
-	return n, newestSteps(stats), err
+	// Keep only as many of the newest histogram buckets (steps) as fit in a message.
+	return n, newestSteps(aggregates), err
 }
 
+// top returns the most frequent values of the aggregation's field. If Only is set, it counts just the values listed
+// there.
 func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	field := logsql.Column(aggregation.GetField())
 	storeQuery := s.storeQuery
@@ -286,7 +305,7 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 		storeQuery.ExtraFilters = append(slices.Clip(storeQuery.ExtraFilters),
 			strconv.Quote(field)+":in("+strings.Join(quoted, ",")+")")
 	}
-	list, rest, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
+	list, maxUnlistedCount, err := s.site.Store.Top(s.ctx, s.class, storeQuery, field, query.ValueLimit(aggregation))
 	if err != nil {
 		return nil, err
 	}
@@ -294,10 +313,10 @@ func (s *eventSearch) top(aggregation *wire.Figure) (*wire.Aggregates, error) {
 	for _, m := range list {
 		counts[m.Value] = m.Count
 	}
-	stats := query.AggregateCounts(aggregation, counts)
+	aggregates := query.AggregateCounts(aggregation, counts)
 	if len(aggregation.GetOnly()) == 0 {
-		// Rest accounts for the values that are not listed.
-		stats.Rest = max(stats.Rest, rest)
+		// Rest is an upper bound on the count of any value that is not listed.
+		aggregates.Rest = max(aggregates.Rest, maxUnlistedCount)
 	}
-	return stats, nil
+	return aggregates, nil
 }

@@ -12,7 +12,9 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries.
+// maskingFor returns the masking rules for a query from another site, or nil for this site's own queries. The rules
+// alter or omit sensitive fields in the rows that leave this site. A query's asker is the site at which a user entered
+// it.
 func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	if s.Masking == nil || q.GetAsker() == "" || q.GetAsker() == s.Records.Site().String() {
 		return nil
@@ -20,12 +22,17 @@ func (s *Site) maskingFor(q *wire.Query) *privacy.Transforms {
 	return s.Masking()
 }
 
-// sealedValues returns the mapping from searched values to their encrypted form in the store, or nil if values are
-// stored in clear. Hidden kinds are excluded, so that a caller who may not read a value cannot confirm a guess either.
-func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
+// encryptedSearchTerms returns the mapping from searched values to their encrypted form in the store. s.Seals encrypts
+// the stored values. If s.Seals is nil, values are stored in clear and the result is nil.
+//
+// The mapping excludes the kinds of personal or secret data that the caller may not read. Otherwise the caller could
+// confirm a guessed value by searching for it.
+func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) logsql.Sealed {
 	if s.Seals == nil {
 		return nil
 	}
+	// A query's hidden fields are those that its caller may neither read nor search. The kinds of data in those fields
+	// are forbidden, and so are the kinds that the masking rules omit entirely.
 	forbidden := privacy.KindsOf(q.GetHidden())
 	if masking != nil {
 		forbidden = append(forbidden, masking.Hidden()...)
@@ -33,18 +40,20 @@ func (s *Site) sealedValues(q *wire.Query, masking *privacy.Transforms) logsql.S
 	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
 }
 
-// needsLedgerSearch reports whether an alert query must go to the ledger because it matches parts of values. The event
-// store cannot find a part of an encrypted value.
+// needsLedgerSearch reports whether an alert query must search the ledger (the site's replicated state, which holds the
+// original alerts) instead of the event store. That is so if values are stored encrypted and the query matches
+// substrings, because the event store cannot find a substring of an encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	if s.Seals == nil {
 		return false
 	}
+	// Expand rewrites the user's expression as LogsQL, the event store's query language.
 	parsed, err := logsql.Parse(Expand(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
 	return err == nil && parsed.MatchesSubstring
 }
 
-// checkAllowedFields refuses queries from other sites about fields that may not leave this site, because a count
-// reveals as much as a row.
+// checkAllowedFields refuses a query from another site that filters or aggregates on fields that may not leave this
+// site. Masking the returned rows is not enough, because the number of matches would still reveal the values.
 func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *privacy.Transforms) error {
 	if masking == nil {
 		return nil
@@ -57,20 +66,26 @@ func (s *Site) checkAllowedFields(q *wire.Query, parsed *logsql.Query, masking *
 	for _, name := range parsed.FieldNames {
 		prefix, isWildcard := strings.CutSuffix(name, "*")
 		field, known := event.Lookup(name)
-		if isWildcard && masking.DropsAny(prefix) || known && masking.Drops(field) ||
-			slices.Contains(q.GetHidden(), name) {
+		coversDroppedField := isWildcard && masking.DropsAny(prefix)
+		isDroppedField := known && masking.Drops(field)
+		if coversDroppedField || isDroppedField || slices.Contains(q.GetHidden(), name) {
 			return refuse(name)
 		}
 		readsWholeLines = readsWholeLines || isWildcard || isWholeLine(name)
 	}
+	// DropsPlain reports whether the rules drop a field that is stored unencrypted. A search of whole lines would still
+	// find the values of such a field.
 	if readsWholeLines && masking.DropsPlain(s.Seals) {
 		return wire.Refuse(wire.CodeForbidden,
 			"lines of this site hold fields that do not leave it: name the field to look in, or ask there")
 	}
-	// The Figure is the query's aggregation. A top list would reveal the values of its field.
+	// GetFigure returns the query's aggregation. A list of the most frequent values of a field would reveal those
+	// values unmasked.
 	topField := q.GetFigure().GetField()
-	if field, known := event.Lookup(topField); known && masking.Changes(field) ||
-		slices.Contains(q.GetHidden(), topField) {
+	field, known := event.Lookup(topField)
+	// Changes reports whether the rules alter or omit the field.
+	isMaskedField := known && masking.Changes(field)
+	if isMaskedField || slices.Contains(q.GetHidden(), topField) {
 		return refuse(topField)
 	}
 	if isWholeLine(topField) {
@@ -84,7 +99,7 @@ func isWholeLine(name string) bool {
 	return name == event.EventOriginal.String() || logsql.Column(name) == "_msg"
 }
 
-// columns converts field names to the engine's column names.
+// columns converts field names to the column names of the storage engine, VictoriaLogs.
 func columns(names []string) []string {
 	var list []string
 	for _, n := range names {
@@ -115,13 +130,15 @@ func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
 	}
 	if seals := s.site.Seals; seals != nil {
 		if len(s.q.GetHidden()) > 0 {
+			// A caller with hidden fields may not see raw data either, such as passwords and excerpts.
 			seals = seals.WithoutRaw()
 		}
 		for i := range r {
 			r[i].Text = seals.OpenValue(r[i].Text)
 		}
 	}
-	masked := privacy.NewMasker(s.masking).Row(privacyRow(r))
+	// masked returns the masked text of column i, and false if the column must be left out.
+	masked := privacy.NewMasker(s.masking).MaskRow(privacyRow(r))
 	out := r[:0:0]
 	for i := range r {
 		if text, ok := masked(i); ok && !slices.Contains(s.q.GetHidden(), r[i].Name) {

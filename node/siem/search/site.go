@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -31,46 +32,52 @@ const (
 type Site struct {
 	Records *records.Reader
 	Store   *victorialogs.Store        // nil: this node stores no events
-	Mirror  Mirror                     // nil: the store has no alerts of the ledger
+	Mirror  Mirror                     // nil: alerts are not copied to the event store
 	Node    string                     // site/node, as the store names this node
 	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
 	Backlog func(event.Class) uint64   // number of events that the store has not accepted yet; nil: none
-	// why the copies of some logs cannot be searched; nil or "": all can be
+	// MissingLogsReason returns why the copies of some logs cannot be searched. If it is nil or returns "", all logs
+	// can be searched.
 	MissingLogsReason func() string
 }
 
-// Mirror reports whether the event store has all alerts of the ledger.
+// Mirror reports whether the event store has a copy of every alert in the ledger, the site's replicated primary store.
 type Mirror interface {
 	IsUpToDate(ctx context.Context) bool
 }
 
-// Search implements query.Searcher.
+// Search implements query.Searcher. It passes each row of the result to emit until emit returns false. It returns the
+// number of matches and the aggregation, if the query asks for one.
 func (s *Site) Search(
-	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
+	ctx context.Context, q *wire.Query, emit func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
-	var n uint64
+	var matched uint64
 	var stats *wire.Aggregates
 	var err error
 	switch q.GetStore() {
 	case "", Alerts:
-		// A query for a count or an aggregation alone is faster in the event store than as a scan of the ledger,
-		// provided that the store has all alerts.
-		if q.GetLimit() == 0 && s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) &&
-			s.Mirror.IsUpToDate(ctx) {
+		// A query for only a count or an aggregation is faster in the event store than as a scan of the ledger. The
+		// event store must have all alerts, and cannot answer a field=value query or search for part of an encrypted
+		// value.
+		wantsNoRows := q.GetLimit() == 0
+		storeCanAnswer := wantsNoRows && s.Mirror != nil && !s.needsLedgerSearch(q) &&
+			!records.IsFieldQuery(q.GetExpr())
+		if storeCanAnswer && s.Mirror.IsUpToDate(ctx) {
+			// This LogsQL filter selects the alerts that this site raised, as stored by this node.
 			ownFilter := fmt.Sprintf("{%s=%q} %s:=%q", event.Node, s.Node, event.Site, s.Records.Site())
-			n, stats, err = s.searchEvents(ctx, event.ClassAlert, q, found, ownFilter)
+			matched, stats, err = s.searchEvents(ctx, event.ClassAlert, q, emit, ownFilter)
 		} else {
-			stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
-				n, err = s.Records.Search(ctx, recordQuery, each)
+			stats, err = searchAlerts(q, emit, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+				matched, err = s.Records.Search(ctx, recordQuery, each)
 				return err
 			})
 		}
 	case Events:
-		n, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, found)
+		matched, stats, err = s.searchEvents(ctx, event.ClassTraffic, q, emit)
 		err = cmp.Or(err, s.checkBacklog(event.ClassTraffic))
 	case Logs:
-		n, stats, err = s.searchEvents(ctx, event.ClassLog, q, found)
+		matched, stats, err = s.searchEvents(ctx, event.ClassLog, q, emit)
 		err = cmp.Or(err, s.checkBacklog(event.ClassLog), s.checkMissing())
 	default:
 		return 0, nil, wire.Refuse(wire.CodeQuery, "there is no store %q: ask %s, %s or %s", q.GetStore(), Alerts,
@@ -89,7 +96,7 @@ func (s *Site) Search(
 	case errors.Is(err, victorialogs.ErrDown):
 		return 0, nil, wire.Refuse(wire.CodeUnavailable, "%s", victorialogs.ErrDown.Error())
 	}
-	return n, stats, err
+	return matched, stats, err
 }
 
 // checkBacklog returns an error if the answer lacks events that are still waiting in the journal.
@@ -111,13 +118,14 @@ func timeFromNanos(ns int64) time.Time {
 	return time.Unix(0, ns)
 }
 
-// compareRows defines the order of rows in an answer.
+// compareRows defines the order of rows in an answer: newest first, then by originating site and ID.
 func compareRows(a, b *wire.Row) int {
 	return cmp.Or(cmp.Compare(b.GetAt(), a.GetAt()), cmp.Compare(a.GetOrigin(), b.GetOrigin()),
 		bytes.Compare(a.GetId(), b.GetId()))
 }
 
-// page keeps the first limit rows, in order, of the rows added to it.
+// page keeps the first limit rows, in the order of compareRows, of the rows added to it. after is the last row of the
+// previous page, or nil on the first page.
 type page struct {
 	after *wire.Row
 	limit int
@@ -127,18 +135,25 @@ type page struct {
 
 // wants reports whether a row currently belongs on the page, so that its payload is built only if needed.
 func (p *page) wants(r *wire.Row) bool {
-	return p.limit > 0 && (p.after == nil || compareRows(p.after, r) < 0) &&
-		(p.last == nil || compareRows(r, p.last) < 0)
+	if p.limit <= 0 {
+		return false
+	}
+	onEarlierPage := p.after != nil && compareRows(p.after, r) >= 0
+	if onEarlierPage {
+		return false
+	}
+	return p.last == nil || compareRows(r, p.last) < 0
 }
 
+// add adds a row. Surplus rows are trimmed only once there are twice as many as needed, so that sorting is rare.
 func (p *page) add(r *wire.Row) {
 	p.rows = append(p.rows, r)
 	if len(p.rows) >= 2*p.limit {
-		p.sort()
+		p.sortAndTrim()
 	}
 }
 
-func (p *page) sort() {
+func (p *page) sortAndTrim() {
 	slices.SortFunc(p.rows, compareRows)
 	if len(p.rows) >= p.limit && p.limit > 0 {
 		p.rows = p.rows[:p.limit]
@@ -146,11 +161,12 @@ func (p *page) sort() {
 	}
 }
 
-// SearchCopies implements query.Copies.
+// SearchCopies implements query.Copies. It searches this site's copies of the alerts of other sites. If a site's
+// Holdings are given, they describe the alerts that the site still has itself, and those alerts are skipped.
 func (s *Site) SearchCopies(
-	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, found func(*wire.Row) bool,
+	ctx context.Context, q *wire.Query, sites map[identity.Site]*wire.Holdings, emit func(*wire.Row) bool,
 ) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
-	stats, err = searchAlerts(q, found, func(recordQuery records.Query, each func(*records.Found)) (err error) {
+	stats, err = searchAlerts(q, emit, func(recordQuery records.Query, each func(*records.Found)) (err error) {
 		matched, err = s.Records.SearchCopies(ctx, recordQuery, sites, each)
 		return err
 	})
@@ -159,40 +175,41 @@ func (s *Site) SearchCopies(
 
 // searchAlerts builds rows and statistics from the matches of a ledger search.
 func searchAlerts(
-	q *wire.Query, found func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
+	q *wire.Query, emit func(*wire.Row) bool, search func(records.Query, func(*records.Found)) error,
 ) (*wire.Aggregates, error) {
 	p := page{after: q.GetAfter(), limit: int(q.GetLimit())}
-	// The Figure is the query's aggregation: a histogram if it has a step, and otherwise a top list.
+	// GetFigure returns the query's aggregation, or nil. An aggregation with a step, the time span of one bucket, is a
+	// histogram. Otherwise it lists a field's most frequent values.
 	aggregation := q.GetFigure()
-	counts := map[string]uint64{}
-	steps := map[int64]uint64{}
+	countByValue := map[string]uint64{}
+	countByStep := map[int64]uint64{}
 	recordQuery := records.Query{
 		Expr:  q.GetExpr(),
 		Since: timeFromNanos(q.GetSince()),
 		Until: timeFromNanos(q.GetUntil()),
 	}
-	// In this callback, found is one match. It shadows the parameter, which receives the finished rows below.
-	err := search(recordQuery, func(found *records.Found) {
-		row := &wire.Row{Origin: found.Origin().String(), Id: found.ID[:], Type: found.Type, At: found.At}
+	err := search(recordQuery, func(match *records.Found) {
+		row := &wire.Row{Origin: match.Origin().String(), Id: match.ID[:], Type: match.Type, At: match.At}
 		if p.wants(row) {
-			row.Id, row.Payload = bytes.Clone(row.Id), found.Payload()
+			row.Id = bytes.Clone(row.Id)
+			row.Payload = match.Payload()
 			p.add(row)
 		}
 		switch {
 		case aggregation.GetStep() > 0:
-			steps[stepStart(found.At, aggregation)]++
+			countByStep[stepStart(match.At, aggregation)]++
 		case aggregation != nil:
-			if v := found.Get(aggregation.GetField()); v != "" {
-				counts[v]++
+			if v := match.Get(aggregation.GetField()); v != "" {
+				countByValue[v]++
 			}
 		}
 	})
 	if errors.Is(err, records.ErrIncomplete) {
 		err = errors.Join(query.ErrTruncated, err)
 	}
-	p.sort()
+	p.sortAndTrim()
 	for _, r := range p.rows {
-		if !found(r) {
+		if !emit(r) {
 			break
 		}
 	}
@@ -200,10 +217,10 @@ func searchAlerts(
 	case aggregation == nil:
 		return nil, err
 	case aggregation.GetStep() == 0:
-		return query.AggregateCounts(aggregation, counts), err
+		return query.AggregateCounts(aggregation, countByValue), err
 	}
 	stats := &wire.Aggregates{}
-	for at, count := range steps {
+	for at, count := range countByStep {
 		stats.Steps = append(stats.Steps, &wire.Step{At: at, Count: count})
 	}
 	return newestSteps(stats), err
@@ -218,11 +235,11 @@ func newestSteps(stats *wire.Aggregates) *wire.Aggregates {
 
 // stepStart returns the start of the histogram step that contains at.
 func stepStart(at int64, aggregation *wire.Figure) int64 {
-	into := (at - aggregation.GetOffset()) % aggregation.GetStep()
-	if into < 0 {
-		into += aggregation.GetStep()
+	offsetInStep := (at - aggregation.GetOffset()) % aggregation.GetStep()
+	if offsetInStep < 0 {
+		offsetInStep += aggregation.GetStep()
 	}
-	return at - into
+	return at - offsetInStep
 }
 
 var _ query.Searcher = (*Site)(nil)
@@ -231,9 +248,7 @@ var _ query.Searcher = (*Site)(nil)
 // with equal timestamps are ordered by ID, so the inversion puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
-	for i := range 8 {
-		id[i] = byte(^sequence >> (56 - 8*i))
-	}
+	binary.BigEndian.PutUint64(id, ^sequence)
 	copy(id[8:], nodeName(node))
 	return id
 }

@@ -15,19 +15,20 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// The records of a file that is read at full speed go to the intake in batches, because each single record would cost a
-// commit with its disk flushes.
+// When a capture file is read at full speed, its records go to the intake (the ledger's input queue) in batches.
+// Otherwise each record would cost a commit with its disk flushes.
 const (
 	batchAgeMax     = 200 * time.Millisecond
 	batchRecordsMax = 1024
 )
 
-// alertSink receives the alerts of one source or replay, aggregates (folds) repeats, and passes them to the intake.
+// alertSink receives the alerts of one capture source or replay, aggregates repeats, and passes the results to the
+// intake. An alert.Fold does the aggregation: it collects the repeats of an alert within a time window, and calls emit.
 type alertSink struct {
 	site        identity.Site
 	node        string
 	intake      *ingest.Intake
-	job         *ingest.Job // nil for live traffic
+	job         *ingest.Job // tracks the records until they are committed; nil for live traffic
 	ctx         context.Context
 	log         *slog.Logger
 	addressInfo alertcodec.Known
@@ -37,10 +38,10 @@ type alertSink struct {
 	replayName string // name of a capture that is replayed with its own times; otherwise ""
 	batching   bool   // a file is read at full speed
 
-	raised  atomic.Uint64
-	emitted atomic.Uint64
-	folding atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
-	total   *totals
+	raised      atomic.Uint64
+	emitted     atomic.Uint64
+	openWindows atomic.Int64 // open aggregation windows; atomic because a replay may hold mu for long
+	total       *totals
 
 	mu    sync.Mutex // guards the fields below, which the workers of one source share
 	fold  *alert.Fold
@@ -50,7 +51,7 @@ type alertSink struct {
 
 // totals counts over all sources and replays since the start: the alerts raised, the records emitted after aggregation,
 // and the alerts that bypassed aggregation for lack of capacity.
-type totals struct{ raised, emitted, unfolded atomic.Uint64 }
+type totals struct{ raised, emitted, unaggregated atomic.Uint64 }
 
 func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 	sink := &alertSink{
@@ -64,8 +65,8 @@ func newAlertSink(ctx context.Context, s *Sensor, job *ingest.Job) *alertSink {
 		groupOf: s.cfg.GroupOf,
 	}
 	sink.addressInfo = alertcodec.Known{Assets: s.cfg.Assets, Zones: s.cfg.Zones, Home: s.cfg.Home}
-	sink.fold = alert.NewFold(s.cfg.FoldWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
-	sink.fold.Limit(s.cfg.FoldsMax)
+	sink.fold = alert.NewFold(s.cfg.AggregationWindow, func() [16]byte { return s.cfg.Intake.NewID() }, sink.emit)
+	sink.fold.Limit(s.cfg.AggregatesMax)
 	return sink
 }
 
@@ -83,16 +84,18 @@ func (s *alertSink) addAlert(a raisedAlert) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if a.packets != nil {
+		// Store the alert's packets. A repeat of an earlier alert may reuse the file of that alert.
 		a.packets.attach(a.Alert, s.fold.Previous(a.Alert))
 	}
 	s.raised.Add(1)
 	s.total.raised.Add(1)
+	// Passed counts the alerts that bypassed aggregation because its table was full.
 	bypassedBefore := s.fold.Passed
 	s.fold.Add(a.Alert)
 	if s.fold.Passed > bypassedBefore {
-		s.total.unfolded.Add(1)
+		s.total.unaggregated.Add(1)
 	}
-	s.folding.Store(int64(s.fold.Len()))
+	s.openWindows.Store(int64(s.fold.Len()))
 }
 
 // advance closes expired aggregation windows while no alerts arrive.
@@ -100,7 +103,7 @@ func (s *alertSink) advance(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fold.Advance(now)
-	s.folding.Store(int64(s.fold.Len()))
+	s.openWindows.Store(int64(s.fold.Len()))
 }
 
 // flush closes every aggregation window. It is called when the source has ended.
@@ -108,7 +111,7 @@ func (s *alertSink) flush() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fold.Flush()
-	s.folding.Store(0)
+	s.openWindows.Store(0)
 	s.flushBatch()
 	if s.timer != nil {
 		s.timer.Stop()
@@ -122,10 +125,10 @@ func (s *alertSink) emit(a *alert.Alert) {
 	// Add the asset, unit and zone that this site knows for the alert's addresses.
 	a = s.addressInfo.Label(a)
 	if s.replayName != "" {
-		marked := *a
-		marked.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
-		maps.Copy(marked.Metadata, a.Metadata)
-		a = &marked
+		labelled := *a
+		labelled.Metadata = map[string][]string{api.LabelReplay: {s.replayName}}
+		maps.Copy(labelled.Metadata, a.Metadata)
+		a = &labelled
 	}
 	class, r, err := alertcodec.AlertRecord(a, s.site, s.node, now)
 	if err != nil {
@@ -133,14 +136,18 @@ func (s *alertSink) emit(a *alert.Alert) {
 		return
 	}
 	if s.replayName != "" {
-		r.At = now.UnixNano() // a replayed alert is filed under the time of its detection; see api.Alert.When
+		// store a replayed alert under the time of its detection, not of its packet; see api.Alert.When
+		r.At = now.UnixNano()
 	}
 	s.emitted.Add(1)
 	s.total.emitted.Add(1)
 	s.enqueue(ingest.Record{Class: class, Record: r})
 }
 
-// enqueue passes a record on at once or, if another was just sent, adds it to the batch. The caller holds mu.
+// enqueue passes a record to the intake. The caller holds mu.
+//
+// In batching mode, only the first record is passed at once, and it starts a timer. Records that arrive while the timer
+// runs are collected in the batch. The timer keeps restarting until it finds the batch empty.
 func (s *alertSink) enqueue(r ingest.Record) {
 	if s.timer != nil {
 		s.batch = append(s.batch, r)
@@ -175,11 +182,12 @@ func (s *alertSink) flushBatch() {
 	s.batch = s.batch[:0]
 }
 
+// put hands one record to the intake. With a job, it waits until the intake has space.
 func (s *alertSink) put(r ingest.Record) {
 	if s.job != nil && s.intake.Put(s.ctx, r, s.job) == nil {
 		return
 	}
-	// The source is live, or the job is being cancelled. Alerts found during shutdown are still kept if there is
-	// capacity.
+	// The source is live, or the job is being cancelled. Offer does not wait, and drops the record if the intake is
+	// full. Alerts found during shutdown are thus still kept if there is space.
 	s.intake.Offer(r)
 }

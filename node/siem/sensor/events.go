@@ -7,7 +7,8 @@ import (
 	"fengsui/capture/event"
 )
 
-// Limits of a page. Small ones stay in the processor's cache while they are filled and written.
+// These are the limits of a page, which is a batch of events on its way to the store. Small pages stay in the
+// processor's cache while they are filled and written.
 const (
 	pageEventsMax  = 4096
 	pageBytesMax   = 1 << 20
@@ -17,7 +18,8 @@ const (
 
 // Events stores the events that workers observe.
 type Events interface {
-	// Offer stores a batch, or counts its events as lost. It never blocks for lack of space.
+	// Offer stores a batch, or counts its events as lost. It reports whether the batch was stored. It never blocks for
+	// lack of space.
 	Offer(b *event.Batch) bool
 	// CountDropped counts events that were lost before they could be offered.
 	CountDropped(kind string, n uint64)
@@ -38,36 +40,39 @@ type page struct {
 // observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
 // that the worker never waits for a disk.
 type observer struct {
-	store     Events
-	evaluator Evaluator // sees stored events, on the writer's goroutine; may be nil
-	source    string    // name of the packet source
-	blocking  bool      // wait for a free page; set for files, since live traffic cannot wait
-	arrived   int64     // for a file: when the current page's events were read
-	replayed  bool      // events are stored under the arrival time, with their own time as a field
-	enrich    func(e *event.Event)
+	store      Events
+	evaluator  Evaluator // sees stored events, on the writer's goroutine; may be nil
+	sourceName string    // name of the packet source
+	blocking   bool      // wait for a free page; set for files, since live traffic cannot wait
+	// the Unix time in nanoseconds at which the open page was acquired; 0 for live traffic, which needs no arrival time
+	arrivalTime int64
+	// replayed is set for a replayed capture file. Each event then gets its own time as the field TimeClaimed, which
+	// makes the store file the event under its arrival time.
+	replayed bool
+	enrich   func(e *event.Event)
 
-	open *page
-	lost map[string]uint64
-	free chan *page
-	full chan *page
-	due  atomic.Bool // the open page has exceeded pageAgeMax
-	done chan struct{}
+	openPage  *page
+	lost      map[string]uint64
+	freePages chan *page
+	fullPages chan *page
+	flushDue  atomic.Bool // the open page has exceeded pageAgeMax
+	done      chan struct{}
 }
 
 // newObserver returns an observer and starts its writer. close stops the writer.
 func newObserver(store Events, evaluator Evaluator, source string, fromFile bool) *observer {
 	o := &observer{
-		store:     store,
-		evaluator: evaluator,
-		source:    source,
-		blocking:  fromFile,
-		lost:      map[string]uint64{},
-		free:      make(chan *page, pagesPerWorker),
-		full:      make(chan *page, pagesPerWorker),
-		done:      make(chan struct{}),
+		store:      store,
+		evaluator:  evaluator,
+		sourceName: source,
+		blocking:   fromFile,
+		lost:       map[string]uint64{},
+		freePages:  make(chan *page, pagesPerWorker),
+		fullPages:  make(chan *page, pagesPerWorker),
+		done:       make(chan struct{}),
 	}
 	for range pagesPerWorker {
-		o.free <- &page{lost: map[string]uint64{}}
+		o.freePages <- &page{lost: map[string]uint64{}}
 	}
 	go o.runWriter() // close waits for it
 	return o
@@ -75,21 +80,21 @@ func newObserver(store Events, evaluator Evaluator, source string, fromFile bool
 
 // Event implements pipeline.Sink.
 func (o *observer) Event(e *event.Event) {
-	if o.open == nil && !o.acquirePage() {
+	if o.openPage == nil && !o.acquirePage() {
 		o.lost[e.Kind]++
 		return
 	}
 	// Set the arrival time and the name of the source. A replayed event also keeps its own time in a field.
-	e.Ingest = o.arrived
-	e.Str(event.Collector, o.source)
+	e.Ingest = o.arrivalTime
+	e.Str(event.Collector, o.sourceName)
 	if o.replayed {
 		e.At(event.TimeClaimed, e.When())
 	}
 	if o.enrich != nil {
 		o.enrich(e)
 	}
-	o.open.events.Add(e)
-	if o.open.events.Len() >= pageEventsMax || o.open.events.Size() >= pageBytesMax {
+	o.openPage.events.Add(e)
+	if o.openPage.events.Len() >= pageEventsMax || o.openPage.events.Size() >= pageBytesMax {
 		o.handOffPage()
 	}
 }
@@ -97,33 +102,35 @@ func (o *observer) Event(e *event.Event) {
 // acquirePage takes a free page, and attaches the counts of events that were lost for lack of one.
 func (o *observer) acquirePage() bool {
 	select {
-	case o.open = <-o.free:
+	case o.openPage = <-o.freePages:
 	default:
 		if !o.blocking {
 			return false
 		}
-		o.open = <-o.free
+		o.openPage = <-o.freePages
 	}
-	o.open.lost, o.lost = o.lost, o.open.lost
+	// Move the counts to the page. The page's own map is empty, and takes the future counts.
+	o.openPage.lost, o.lost = o.lost, o.openPage.lost
+	// Only the observer of a file blocks, and only its events need an arrival time.
 	if o.blocking {
-		o.arrived = time.Now().UnixNano()
+		o.arrivalTime = time.Now().UnixNano()
 	}
 	return true
 }
 
-// tick is called between two frames.
+// tick hands off the open page if the writer has marked it as due. The worker calls it between two frames.
 func (o *observer) tick() {
-	if o.due.Load() {
-		o.due.Store(false)
+	if o.flushDue.Load() {
+		o.flushDue.Store(false)
 		o.handOffPage()
 	}
 }
 
-// handOffPage passes the open page to the writer. It never blocks, because full has capacity for all pages.
+// handOffPage passes the open page to the writer. It never blocks, because fullPages has capacity for all pages.
 func (o *observer) handOffPage() {
-	if o.open != nil {
-		o.full <- o.open
-		o.open = nil
+	if o.openPage != nil {
+		o.fullPages <- o.openPage
+		o.openPage = nil
 	}
 }
 
@@ -133,14 +140,14 @@ func (o *observer) runWriter() {
 	defer age.Stop()
 	for {
 		select {
-		case p, more := <-o.full:
+		case p, more := <-o.fullPages:
 			if !more {
 				return
 			}
 			o.writePage(p)
-			o.free <- p
+			o.freePages <- p
 		case <-age.C:
-			o.due.Store(true)
+			o.flushDue.Store(true)
 		}
 	}
 }
@@ -160,7 +167,8 @@ func (o *observer) writePage(p *page) {
 // close passes on the remaining events, and returns when they have been written.
 func (o *observer) close() {
 	o.handOffPage()
-	close(o.full)
+	close(o.fullPages)
 	<-o.done
+	// Report the last losses, which no page has carried.
 	o.writePage(&page{lost: o.lost})
 }

@@ -12,59 +12,67 @@ import (
 	"fengsui/node/api"
 )
 
-// pendingEvidence refers to the packets of an alert that has not been aggregated yet. Its methods are called on the
-// worker's goroutine.
+// pendingEvidence refers to the packets of an alert that has not yet been aggregated with its repeats. Its methods are
+// called on the goroutine of the packet worker that raised the alert.
 type pendingEvidence struct {
 	rec    *evidence.Recorder
 	sink   *alertSink
 	flowID uint64
-	// set for an alert that waits for a response, because the ring buffer may lose its packets meanwhile
+	// draft is a copy of the packets. It is set for an alert that is delayed until the server's response is seen,
+	// because the recorder's ring buffer may overwrite the packets in the meantime.
 	draft *evidence.Draft
 }
 
-// attach stores the packets and names their file in the alert's metadata. A repeat reuses the previous alert's file,
-// unless that alert has none or is less severe.
-func (e *pendingEvidence) attach(a, previous *alert.Alert) {
-	name := ""
+// attach stores the packets of the current alert, and puts the name of their file into the alert's metadata. If the
+// alert is a repeat, previous is the earlier alert; otherwise it is nil. A repeat reuses the file of previous, unless
+// previous has no file or is less severe.
+func (e *pendingEvidence) attach(current, previous *alert.Alert) {
+	fileName := ""
+	previousHasFile := previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0
 	switch {
-	case previous != nil && len(previous.Metadata[api.LabelEvidence]) > 0 && previous.Level() <= a.Level():
-		name = previous.Metadata[api.LabelEvidence][0]
+	case previousHasFile && previous.Level() <= current.Level(): // a lower level is more severe
+		fileName = previous.Metadata[api.LabelEvidence][0]
 		if e.draft != nil {
 			e.draft.Discard()
 		}
 	case e.draft != nil:
-		name = e.draft.Keep()
+		fileName = e.draft.Keep()
 	default:
-		name = e.rec.Cut(e.request(a))
+		// Cut starts a new file from the packets in the recorder's ring buffer.
+		fileName = e.rec.Cut(e.request(current))
 	}
-	delete(a.Metadata, api.LabelEvidence)
-	if name != "" { // a rule may have a label of that name
-		a.Metadata[api.LabelEvidence] = []string{name}
+	delete(current.Metadata, api.LabelEvidence) // the rule itself may have a label of that name
+	if fileName != "" {
+		current.Metadata[api.LabelEvidence] = []string{fileName}
 	}
 }
 
+// request describes an alert to the recorder. The recorder uses Level, Kind (the rule), Source and Group to divide its
+// disk space among alerts.
 func (e *pendingEvidence) request(a *alert.Alert) evidence.Request {
-	q := evidence.Request{
+	req := evidence.Request{
 		ID:      a.ID,
 		Rule:    ruleHash(a),
 		FlowID:  e.flowID,
 		Time:    a.Time,
 		Comment: captureComment(a),
-		Early:   !e.sink.batching,
-		Level:   evidence.Level(a.Level()),
-		Kind:    fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
+		// Early makes the recorder also write the file one second after the alert, for a user who may be waiting. This
+		// is skipped while a capture file is being read at full speed (batching).
+		Early: !e.sink.batching,
+		Level: evidence.Level(a.Level()),
+		Kind:  fmt.Sprintf("%s %d:%d %s", a.Detector, a.GID, a.SID, a.Rule),
 	}
 	sender := a.Src
-	if a.Client == alert.SideDestination { // replies to a scan are attributed to the scanner
+	if a.Client == alert.SideDestination { // the packet is a reply, so attribute it to the client, such as a scanner
 		sender = a.Dst
 	}
 	if sender.IsValid() {
-		q.Source = sender.Addr().String()
+		req.Source = sender.Addr().String()
 	}
 	if e.sink.groupOf != nil {
-		q.Group = e.sink.groupOf(e.sink.groupFields(a))
+		req.Group = e.sink.groupOf(e.sink.groupFields(a))
 	}
-	return q
+	return req
 }
 
 // groupFields returns the fields of an alert's record that determine its group.
@@ -97,7 +105,7 @@ func (s *alertSink) groupFields(a *alert.Alert) *api.Alert {
 func ruleHash(a *alert.Alert) uint64 {
 	h := fnv.New64a()
 	_, _ = fmt.Fprint(h, a.Detector, a.GID, a.SID, a.Rule, a.Indicator) // writing to a hash never fails
-	// The low bit is set so that the hash is never 0.
+	// The low bit is set because the recorder never shares a file among alerts whose hash is 0.
 	return h.Sum64() | 1
 }
 

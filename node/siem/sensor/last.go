@@ -14,23 +14,24 @@ import (
 )
 
 const (
-	packetsKept = 20  // per source; a worker adds at most this many per second
-	headBytes   = 160 // of a frame: enough for its headers
+	packetsKept = 20  // per capture source; a worker adds at most this many per second
+	prefixBytes = 160 // bytes kept of each frame; enough for its headers
 )
 
 // lastPackets holds the first bytes of some of a source's newest frames, to show that the source works.
 type lastPackets struct {
 	mu   sync.Mutex
-	ring [packetsKept]frameHead
+	ring [packetsKept]framePrefix
 	next int
 }
 
-// frameHead is the start of a frame. size is the number of bytes kept in data, and length the frame's original length.
-type frameHead struct {
-	at           time.Time
-	link         packet.LinkType
-	size, length int
-	data         [headBytes]byte
+// framePrefix is the start of a frame. keptBytes is the number of valid bytes in data; it is 0 in an unused slot of the
+// ring.
+type framePrefix struct {
+	at                        time.Time
+	link                      packet.LinkType
+	keptBytes, originalLength int
+	data                      [prefixBytes]byte
 }
 
 // offer records a frame without blocking. It skips the frame if another worker or a reader holds the lock.
@@ -39,33 +40,39 @@ func (l *lastPackets) offer(f *source.Frame) {
 		return
 	}
 	h := &l.ring[l.next]
-	h.at, h.link, h.length, h.size = f.Time, f.Link, f.OrigLen, copy(h.data[:], f.Data)
+	h.at = f.Time
+	h.link = f.Link
+	h.originalLength = f.OrigLen
+	h.keptBytes = copy(h.data[:], f.Data)
 	l.next = (l.next + 1) % packetsKept
 	l.mu.Unlock()
 }
 
-// samplingSource wraps a source to report when it has opened, and to copy some of its frames to its owner.
+// samplingSource wraps a capture source. It tells its owner when the source has opened, and copies some of the frames
+// to the owner's lastPackets.
 type samplingSource struct {
 	source.Source
 	owner *supervisedSource
 }
 
-// Run implements source.Source.
+// Run implements source.Source. It samples the first packetsKept frames of each second.
 func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error) error {
-	second := int64(0)
-	left := packetsKept
+	currentSecond := int64(0)
+	samplesLeft := packetsKept
 	opened := false
 	return s.Source.Run(ctx, func(f *source.Frame) error {
-		if now := f.Time.Unix(); now != second {
-			second, left = now, packetsKept
+		if now := f.Time.Unix(); now != currentSecond {
+			currentSecond, samplesLeft = now, packetsKept
+			// The first frame shows that the source has opened without an error.
 			if !opened {
 				opened = true
 				s.owner.reportOpened(nil)
 			}
 		}
-		if left > 0 && len(f.Data) > 0 {
-			left--
-			s.owner.last.offer(f)
+		// A frame without data only advances the clock, and is not sampled.
+		if samplesLeft > 0 && len(f.Data) > 0 {
+			samplesLeft--
+			s.owner.lastFrames.offer(f)
 		}
 		return emit(f)
 	})
@@ -74,28 +81,30 @@ func (s samplingSource) Run(ctx context.Context, emit func(*source.Frame) error)
 // Last returns the headers of some of a source's newest packets, newest first. It returns false if there is no such
 // source.
 func (s *Sensor) Last(name string) ([]api.LastPacket, bool) {
-	w := s.findSource(name)
-	if w == nil {
+	src := s.findSource(name)
+	if src == nil {
 		return nil, false
 	}
-	w.last.mu.Lock()
-	heads := slices.Concat(w.last.ring[w.last.next:], w.last.ring[:w.last.next])
-	w.last.mu.Unlock()
+	src.lastFrames.mu.Lock()
+	oldestFirst := slices.Concat(src.lastFrames.ring[src.lastFrames.next:], src.lastFrames.ring[:src.lastFrames.next])
+	src.lastFrames.mu.Unlock()
 	out := []api.LastPacket{}
-	for _, h := range slices.Backward(heads) {
-		if h.size > 0 {
+	for _, h := range slices.Backward(oldestFirst) {
+		if h.keptBytes > 0 {
 			out = append(out, h.toLastPacket())
 		}
 	}
 	return out, true
 }
 
-func (h *frameHead) toLastPacket() api.LastPacket {
+func (f *framePrefix) toLastPacket() api.LastPacket {
 	var p packet.Packet
-	frame := make([]byte, max(h.size, min(h.length, 1<<18))) // the bytes that were not kept are zero
-	copy(frame, h.data[:h.size])
-	p.Decode(h.at, frame, len(frame), h.link)
-	out := api.LastPacket{Time: h.at, Length: h.length, Protocol: "other"}
+	// Rebuild the frame at its original length, up to a limit. The bytes that were not kept are zero.
+	const maxFrameBytes = 1 << 18
+	frame := make([]byte, max(f.keptBytes, min(f.originalLength, maxFrameBytes)))
+	copy(frame, f.data[:f.keptBytes])
+	p.Decode(f.at, frame, len(frame), f.link)
+	out := api.LastPacket{Time: f.at, Length: f.originalLength, Protocol: "other"}
 	if p.VLANs > 0 {
 		out.VLAN = p.VLAN[p.VLANs-1]
 	}

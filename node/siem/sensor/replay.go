@@ -20,46 +20,47 @@ import (
 const (
 	maxConcurrentReplays = 8
 	maxRetainedReplays   = 256
-	repeatMax            = 1_000_000
+	maxRepeats           = 1_000_000
 )
 
-// replay is one replay job.
+// replay is one job that runs a capture file through the node's detection. Its alerts are queued for the ledger, the
+// site's replicated database. queuedAlerts tracks whether they have been committed there.
 type replay struct {
 	id      string
 	path    string
 	started time.Time
 	cancel  context.CancelFunc
-	done    chan struct{} // closed when the job has ended and its records are no longer pending
+	done    chan struct{} // closed when the job has ended and no longer waits for its alerts to be committed
 
-	job *ingest.Job
+	queuedAlerts *ingest.Job
 
 	mu sync.Mutex
 	// src, worker and sink are released when the job ends, because a worker holds memory for flows and evidence.
-	src    source.Source
-	worker *worker
-	sink   *alertSink
-	final  api.Replay // their final counters
-	state  string
-	err    error
-	ended  time.Time
+	src           source.Source
+	worker        *worker
+	sink          *alertSink
+	finalCounters api.Replay // the counters of src, worker and sink at the time of their release
+	state         string
+	err           error
+	ended         time.Time
 }
 
 // Start begins a replay, which continues after the call returns.
-func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) {
-	if r.Repeat == 0 {
-		r.Repeat = 1
+func (s *Sensor) Start(ctx context.Context, req api.ReplayRequest) (api.Replay, error) {
+	if req.Repeat == 0 {
+		req.Repeat = 1
 	}
-	if r.Repeat > repeatMax {
-		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", r.Repeat, repeatMax)
+	if req.Repeat > maxRepeats {
+		return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "repeat is %d, at most %d", req.Repeat, maxRepeats)
 	}
-	if err := checkReadable(r.Path); err != nil {
+	if err := checkReadable(req.Path); err != nil {
 		return api.Replay{}, err
 	}
-	src, err := s.cfg.OpenFile(Source{Path: r.Path, Speed: r.Speed, Repeat: r.Repeat}, r.Rebase)
+	src, err := s.cfg.OpenFile(Source{Path: req.Path, Speed: req.Speed, Repeat: req.Repeat}, req.Rebase)
 	if err != nil {
 		return api.Replay{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
-	j, err := s.startReplay(ctx, r, src)
+	j, err := s.startReplay(ctx, req, src)
 	if err != nil {
 		return api.Replay{}, err
 	}
@@ -67,7 +68,7 @@ func (s *Sensor) Start(ctx context.Context, r api.ReplayRequest) (api.Replay, er
 }
 
 // startReplay starts a job for an opened capture.
-func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src source.Source) (*replay, error) {
+func (s *Sensor) startReplay(ctx context.Context, req api.ReplayRequest, src source.Source) (*replay, error) {
 	select { // a node reports ready once its services are started, which may be before Run begins
 	case <-s.started:
 	case <-ctx.Done():
@@ -78,7 +79,7 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 		return nil, api.Problemf(api.CodeUnavailable, "", "the node is not ready to read captures")
 	}
 	running := 0
-	for _, j := range s.jobs {
+	for _, j := range s.replays {
 		if st := j.status(); st.State == "running" {
 			running++
 		}
@@ -89,29 +90,32 @@ func (s *Sensor) startReplay(ctx context.Context, r api.ReplayRequest, src sourc
 	s.lastReplayNumber++
 	ctx, cancel := context.WithCancel(s.runCtx)
 	j := &replay{
-		id:      "r" + strconv.FormatUint(s.lastReplayNumber, 10),
-		path:    r.Path,
-		started: time.Now(),
-		cancel:  cancel,
-		done:    make(chan struct{}),
-		src:     src,
-		job:     &ingest.Job{},
-		state:   "running",
+		id:           "r" + strconv.FormatUint(s.lastReplayNumber, 10),
+		path:         req.Path,
+		started:      time.Now(),
+		cancel:       cancel,
+		done:         make(chan struct{}),
+		src:          src,
+		queuedAlerts: &ingest.Job{},
+		state:        "running",
 	}
-	j.sink = newAlertSink(ctx, s, j.job)
-	j.sink.batching = r.Speed <= 0
-	// Unless the request says how to treat the capture's times, its alerts are labelled as replayed and filed under the
-	// current time.
-	if !r.Rebase && !r.OwnTime {
-		j.sink.replayName = filepath.Base(r.Path)
+	j.sink = newAlertSink(ctx, s, j.queuedAlerts)
+	// Speed 0 means as fast as possible, in which case alerts are sent in batches.
+	j.sink.batching = req.Speed <= 0
+	// Setting replayName labels the alerts as replayed, and lists them under the current time. That is the default, but
+	// two options turn it off. Rebase shifts the packet times to the present. OwnTime lists the alerts under the
+	// capture's own times.
+	if !req.Rebase && !req.OwnTime {
+		j.sink.replayName = filepath.Base(req.Path)
 	}
 	j.worker = s.newWorker("replay "+j.id, j.sink)
-	s.jobs = append([]*replay{j}, s.jobs...)
-	for _, old := range s.jobs[min(len(s.jobs), maxRetainedReplays):] {
-		s.droppedJobPackets += old.status().Packets
+	// Keep only the newest jobs. The packets of the dropped jobs still count in ReplayTotals.
+	s.replays = append([]*replay{j}, s.replays...)
+	for _, old := range s.replays[min(len(s.replays), maxRetainedReplays):] {
+		s.forgottenReplayPackets += old.status().Packets
 	}
-	s.jobs = s.jobs[:min(len(s.jobs), maxRetainedReplays)]
-	s.wg.Go(func() { s.runReplay(ctx, j) })
+	s.replays = s.replays[:min(len(s.replays), maxRetainedReplays)]
+	s.replaysRunning.Go(func() { s.runReplay(ctx, j) })
 	return j, nil
 }
 
@@ -131,12 +135,13 @@ func checkReadable(path string) error {
 
 func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	defer r.cancel()
-	// Only this goroutine changes these fields, so it reads them without the lock.
+	// Only this goroutine changes r.src, r.worker and r.sink, so it reads them without the lock. timingSource records
+	// the times of the first and the last packet.
 	src := &timingSource{Source: r.src}
-	work := r.worker
-	out := r.sink
-	err := s.pump(ctx, src, work, out)
-	out.flush()
+	replayWorker := r.worker
+	sink := r.sink
+	err := s.processFrames(ctx, src, replayWorker, sink)
+	sink.flush()
 	state := "done"
 	switch {
 	case ctx.Err() != nil:
@@ -145,21 +150,22 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 		state = "failed"
 	}
 	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
-	if waitErr := r.job.Wait(ctx); waitErr != nil && state == "done" {
+	if waitErr := r.queuedAlerts.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
 	}
+	// Tell the user about faults of the capture that may have hidden attacks, such as one-sided sessions.
 	var hints []api.BlindSpot
-	if stats := work.pipe.Stats(); s.cfg.Hints != nil {
-		hints = s.cfg.Hints(s.cfg.Pipeline.Faults(&stats))
+	if stats := replayWorker.pipe.Stats(); s.cfg.DescribeFaults != nil {
+		hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
 	}
 	r.mu.Lock()
 	r.state = state
 	r.err = err
 	r.ended = time.Now()
-	r.final = r.counters()
-	r.final.First = src.first
-	r.final.Last = src.last
-	r.final.Hints = hints
+	r.finalCounters = r.counters()
+	r.finalCounters.First = src.first
+	r.finalCounters.Last = src.last
+	r.finalCounters.Hints = hints
 	r.src = nil
 	r.worker = nil
 	r.sink = nil
@@ -173,7 +179,7 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 func (r *replay) status() api.Replay {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	st := r.final
+	st := r.finalCounters
 	if r.worker != nil {
 		st = r.counters()
 	}
@@ -182,15 +188,15 @@ func (r *replay) status() api.Replay {
 	st.State = r.state
 	st.Started = r.started
 	st.Ended = r.ended
-	_, st.Committed = r.job.Counts()
+	_, st.Committed = r.queuedAlerts.Counts()
 	if r.err != nil {
 		st.Error = r.err.Error()
 	}
 	return st
 }
 
-// counters returns the counters of the job's source, worker and sink. The caller holds mu, and they must not have been
-// released.
+// counters returns the counters of the job's source, worker and sink. Raised counts the alerts before aggregation, and
+// Alerts counts them after it. The caller must hold mu, and the job must not have released its worker yet.
 func (r *replay) counters() api.Replay {
 	c := r.src.Counters()
 	return api.Replay{
@@ -206,7 +212,7 @@ func (r *replay) counters() api.Replay {
 func (s *Sensor) findReplay(id string) (*replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, j := range s.jobs {
+	for _, j := range s.replays {
 		if j.id == id {
 			return j, nil
 		}
@@ -214,7 +220,8 @@ func (s *Sensor) findReplay(id string) (*replay, error) {
 	return nil, api.Problemf(api.CodeNotFound, "", "no replay %q", id)
 }
 
-// Wait returns the job once it has ended and its alerts are no longer pending, or ctx's error.
+// Wait blocks until a job has ended and no longer waits for its alerts to be committed. It returns the job's status,
+// together with ctx's error if ctx ends first.
 func (s *Sensor) Wait(ctx context.Context, id string) (api.Replay, error) {
 	j, err := s.findReplay(id)
 	if err != nil {
@@ -241,8 +248,8 @@ func (s *Sensor) Replay(_ context.Context, id string) (api.Replay, error) {
 func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list := make([]api.Replay, 0, len(s.jobs))
-	for _, j := range s.jobs {
+	list := make([]api.Replay, 0, len(s.replays))
+	for _, j := range s.replays {
 		list = append(list, j.status())
 	}
 	return list, nil
@@ -253,11 +260,11 @@ func (s *Sensor) Replays(context.Context) ([]api.Replay, error) {
 func (s *Sensor) ReplayTotals() []api.CaptureStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.jobs) == 0 {
+	if len(s.replays) == 0 {
 		return nil
 	}
-	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.droppedJobPackets}
-	for _, j := range s.jobs {
+	all := api.CaptureStatus{Name: "replays", Kind: "pcap", State: "done", Packets: s.forgottenReplayPackets}
+	for _, j := range s.replays {
 		st := j.status()
 		all.Packets += st.Packets
 		if st.State == "running" {

@@ -36,8 +36,8 @@ const (
 type Source struct {
 	Name      string
 	Path      string
-	Speed     float64
-	Repeat    int
+	Speed     float64 // playback speed of a file; 0: as fast as possible
+	Repeat    int     // number of passes over a file
 	Interface string
 	Filter    string // tcpdump expression, "" passes everything
 
@@ -52,72 +52,79 @@ type Task func(ctx context.Context) error
 
 // Config configures a Sensor.
 type Config struct {
-	Site       identity.Site
-	Node       string
-	Intake     *ingest.Intake
-	FoldWindow time.Duration
-	FoldsMax   int // alerts per source whose repeats are aggregated at once; 0: the default
-	Pipeline   pipeline.Config
-	Sources    []Source
+	Site              identity.Site
+	Node              string
+	Intake            *ingest.Intake
+	AggregationWindow time.Duration
+	AggregatesMax     int // alerts per source whose repeats are aggregated at once; 0: the default
+	Pipeline          pipeline.Config
+	Sources           []Source
 	// Inspector creates the detector of one pipeline. The detector calls emit from the pipeline's goroutine.
 	Inspector func(emit func(*alert.Alert)) pipeline.Inspector
-	// Hints describes the faults of a replayed capture. If it is nil, they are not reported.
-	Hints func([]pipeline.Fault) []api.BlindSpot
+	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
+	// for the user. If it is nil, the faults are not reported.
+	DescribeFaults func([]pipeline.Fault) []api.BlindSpot
 	// NewEvaluator creates the detector for events. If it is nil, events are not evaluated.
 	NewEvaluator func(emit func(*alert.Alert)) Evaluator
-	// OpenFile and OpenInterface open sources; an interface may give several, each of which gets a pipeline of its own.
-	// Repeat counts passes; rebase moves packet times so that the first packet happens now.
+	// OpenFile opens a capture file. If rebase is set, packet times are shifted so that the first packet happens now.
 	OpenFile func(s Source, rebase bool) (source.Source, error)
-	// notice is called when the interface goes away, and with nil when it returns
+	// OpenInterface opens a network interface. It may return several readers, each of which gets a pipeline of its own.
+	// The notice function is called with the cause when the interface goes away, and with nil when the interface
+	// returns.
 	OpenInterface func(s Source, notice func(cause error)) ([]source.Source, error)
 	Zones         *zone.Table // nil: alerts get no zone labels
-	// nil: alerts do not name the affected asset
+	// Assets is the asset directory. If it is nil, alerts do not name the affected asset.
 	Assets asset.Directory
-	// the home network; nil: the private addresses
+	// Home reports whether an address is in the home network. If it is nil, the private addresses are.
 	Home func(netip.Addr) bool
-	// adds known data about an event's addresses; may be nil
+	// Enrich adds known data about an event's addresses. It may be nil.
 	Enrich func(e *event.Event)
-	// nil: no packets are kept; closed when Run ends
+	// Evidence stores the packets behind alerts, and is closed when Run ends. If it is nil, no packets are kept.
 	Evidence *evidence.Store
-	// no packets are kept until KeepEvidence turns it on
+	// EvidenceOff means that no packets are kept until KeepEvidence turns that on.
 	EvidenceOff bool
-	// names an alert's group, which protects its evidence; nil: not known
+	// GroupOf returns the ID of an alert's group. The evidence store uses the group to protect the alert's packets from
+	// eviction. If GroupOf is nil, the group is not known.
 	GroupOf func(*api.Alert) string
-	// nil: flows, transactions, files and anomalies are not kept
+	// Events stores flows, transactions, files and anomalies. If it is nil, they are not kept.
 	Events   Events
-	Governor *governor.Governor // nil: nothing is shed; run by Run
-	// run by Run for as long as a worker may need them
+	Governor *governor.Governor // sheds load, and is run by Run; nil: nothing is shed
+	// Background lists tasks that Run runs for as long as a worker may need them.
 	Background []Task
 	Logger     *slog.Logger
 }
 
-// Sensor runs sources and replays.
+// Sensor runs detection on the configured capture sources, and on replays: capture files that a user submits.
+//
+// Each Source is opened as one or more readers (source.Source). Each reader feeds a worker, which is a packet pipeline
+// with its detector. The workers of a source pass their alerts to one alertSink, which aggregates repeats and hands the
+// alerts to the intake.
 type Sensor struct {
 	cfg         Config
 	total       totals
 	eventAlerts *alertSink // for alerts from events that other components collect
 
-	recording atomic.Bool // new workers keep evidence
+	recording atomic.Bool // whether new workers keep evidence
 
 	sourcesMu sync.Mutex
 	sources   []*supervisedSource // replaced, never modified
 	running   *runState           // nil while no source may start
 
-	sample  recent.Sample
-	started chan struct{} // closed by Run
-	health  healthTracker
+	recentTraffic recent.Sample
+	started       chan struct{} // closed by Run
+	health        healthTracker
 
 	workersMu sync.Mutex
 	workers   map[*worker]bool   // running workers
-	shed      pipeline.ShedStats // by workers that have ended
+	shed      pipeline.ShedStats // load shed by workers that have ended
 	evicted   uint64             // flows evicted by workers that have ended
 
-	mu                sync.Mutex
-	runCtx            context.Context // of Run; nil before it and after it has ended
-	wg                sync.WaitGroup  // replays
-	jobs              []*replay       // newest first
-	lastReplayNumber  uint64
-	droppedJobPackets uint64 // packets of replays that are no longer in jobs
+	mu                     sync.Mutex
+	runCtx                 context.Context // of Run; nil before it and after it has ended
+	replaysRunning         sync.WaitGroup  // counts the replays in progress
+	replays                []*replay       // running and recent replays, newest first
+	lastReplayNumber       uint64
+	forgottenReplayPackets uint64 // packets of replays that are no longer in the list
 }
 
 // New returns a Sensor. Nothing runs before Run.
@@ -147,41 +154,43 @@ func (s *Sensor) Run(ctx context.Context) error {
 	s.runCtx = ctx
 	s.mu.Unlock()
 	close(s.started)
-	var sources, background sync.WaitGroup
+	var sourceTasks, backgroundTasks sync.WaitGroup
 	backgroundCtx, stopBackground := context.WithCancel(context.WithoutCancel(ctx)) // it outlives the workers
 	defer stopBackground()
 	for _, run := range s.cfg.Background {
-		background.Go(func() {
+		backgroundTasks.Go(func() {
 			if err := run(backgroundCtx); err != nil && backgroundCtx.Err() == nil {
 				s.cfg.Logger.Error("a sensor background task has stopped", "error", err)
 			}
 		})
 	}
-	s.setRunning(&runState{ctx, &sources})
+	s.setRunning(&runState{ctx: ctx, supervisors: &sourceTasks})
 	if s.cfg.Governor != nil {
-		sources.Go(func() {
+		sourceTasks.Go(func() {
 			if err := s.cfg.Governor.Run(ctx); err != nil {
 				s.cfg.Logger.Error("the governor has ended", "error", err)
 			}
 		})
 	}
-	for tick := time.NewTicker(time.Second); ctx.Err() == nil; {
+	tick := time.NewTicker(time.Second)
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			tick.Stop()
 		case now := <-tick.C:
+			// Close the aggregation windows that have expired.
 			s.eventAlerts.advance(now)
 			s.watchHealth(now)
 		}
 	}
+	tick.Stop()
 	s.setRunning(nil)
-	sources.Wait()
+	sourceTasks.Wait()
 	s.mu.Lock()
 	s.runCtx = nil // no more replays can start
 	s.mu.Unlock()
-	s.wg.Wait()
+	s.replaysRunning.Wait()
 	stopBackground()
-	background.Wait()
+	backgroundTasks.Wait()
 	if s.cfg.Evidence != nil { // every worker has ended, so closing writes all their evidence
 		if err := s.cfg.Evidence.Close(); err != nil {
 			s.cfg.Logger.Error("evidence is missing on disk", "error", err)
@@ -194,13 +203,13 @@ func (s *Sensor) Run(ctx context.Context) error {
 // like all others. It returns nil if events are not evaluated.
 func (s *Sensor) NewEvaluator() Evaluator { return s.newEvaluator(s.eventAlerts) }
 
-func (s *Sensor) newEvaluator(out *alertSink) Evaluator {
+func (s *Sensor) newEvaluator(sink *alertSink) Evaluator {
 	if s.cfg.NewEvaluator == nil {
 		return nil
 	}
 	return s.cfg.NewEvaluator(func(a *alert.Alert) {
 		a.ID = s.cfg.Intake.NewID()
-		out.raise(a)
+		sink.raise(a)
 	})
 }
 
@@ -216,8 +225,9 @@ func (s *Sensor) Flush() { s.eventAlerts.flush() }
 // supervisedSource is a configured source and its state.
 type supervisedSource struct {
 	Source
-	last      lastPackets
-	firstOpen chan error // result of the first attempt to open it
+	// lastFrames holds the start of a few recent frames, to show the user that the source works.
+	lastFrames lastPackets
+	firstOpen  chan error // result of the first attempt to open it
 
 	cancel context.CancelFunc // cancel and ended are guarded by sourcesMu; nil before the start
 	ended  chan struct{}
@@ -225,22 +235,23 @@ type supervisedSource struct {
 	mu            sync.Mutex
 	state         string
 	err           error
-	runs          []source.Source // currently being read
-	endedCounters source.Counters // counters of runs that have ended
-	out           *alertSink
+	readers       []source.Source // the readers that are open; an interface may have several
+	endedCounters source.Counters // counters of the readers that have ended
+	sink          *alertSink
 }
 
-// set changes the source's state and its current runs, and keeps the counters of the previous runs.
-func (s *supervisedSource) set(state string, err error, out *alertSink, runs []source.Source) {
+// setState changes the source's state, error, alert sink and readers. It adds the counters of the previous readers to
+// endedCounters. A source that is not running has neither a sink nor readers.
+func (s *supervisedSource) setState(state string, err error, sink *alertSink, readers []source.Source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, r := range s.runs {
+	for _, r := range s.readers {
 		s.endedCounters = addCounters(s.endedCounters, r.Counters())
 	}
 	s.state = state
 	s.err = err
-	s.out = out
-	s.runs = runs
+	s.sink = sink
+	s.readers = readers
 }
 
 func addCounters(a, b source.Counters) source.Counters {
@@ -260,25 +271,27 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 	for {
 		began := time.Now()
 		err := s.runSource(ctx, src)
+		// If the source could not be opened, pass the error to the caller that waits on firstOpen.
 		src.reportOpened(err)
 		switch {
 		case ctx.Err() != nil:
-			src.set("stopped", nil, nil, nil)
+			src.setState("stopped", nil, nil, nil)
 			return
 		case err == nil && src.Path != "":
-			src.set("done", nil, nil, nil)
+			src.setState("done", nil, nil, nil)
 			s.cfg.Logger.Info("capture file has been read", "source", src.Name)
 			return
 		case src.Path != "":
-			src.set("failed", err, nil, nil)
+			src.setState("failed", err, nil, nil)
 			s.cfg.Logger.Error("capture file cannot be read", "source", src.Name, "error", err)
 			return
 		}
+		// An interface that has worked for a while starts again with the shortest delay.
 		if time.Since(began) > time.Minute {
 			retry.Reset()
 		}
 		wait := retry.Next()
-		src.set("retrying", err, nil, nil)
+		src.setState("retrying", err, nil, nil)
 		s.cfg.Logger.Error("capture has ended: trying again", "source", src.Name, "error", err, "in", wait)
 		if !task.Sleep(ctx, wait) {
 			return
@@ -286,43 +299,48 @@ func (s *Sensor) supervise(ctx context.Context, src *supervisedSource) {
 	}
 }
 
+// runSource opens a source and runs one worker for each of its readers. It returns when all of them have ended.
 func (s *Sensor) runSource(ctx context.Context, supervised *supervisedSource) error {
-	var runs []source.Source
+	var readers []source.Source
+	// job tracks the outcome of a file's alerts in the intake. It stays nil for live traffic.
 	var job *ingest.Job
 	if supervised.Path != "" {
 		// A file that is played at a set speed has its packet times shifted to the present.
-		src, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
+		reader, err := s.cfg.OpenFile(supervised.Source, supervised.Speed > 0)
 		if err != nil {
 			return err
 		}
-		runs = []source.Source{src}
+		readers = []source.Source{reader}
 		job = &ingest.Job{}
 	} else {
 		var err error
-		runs, err = s.cfg.OpenInterface(supervised.Source, func(cause error) { s.onInterfaceChange(supervised, cause) })
+		readers, err = s.cfg.OpenInterface(supervised.Source, func(cause error) {
+			s.onInterfaceChange(supervised, cause)
+		})
 		if err != nil {
 			return err
 		}
 	}
-	out := newAlertSink(ctx, s, job)
+	sink := newAlertSink(ctx, s, job)
+	// A file that is read at full speed keeps its own packet times, and its alerts are sent in batches.
 	if supervised.Path != "" && supervised.Speed <= 0 {
-		out.replayName = supervised.Name
-		out.batching = true
+		sink.replayName = supervised.Name
+		sink.batching = true
 	}
-	supervised.set("running", nil, out, runs)
-	defer out.flush()
+	supervised.setState("running", nil, sink, readers)
+	defer sink.flush()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	errs := make(chan error, len(runs))
-	for _, src := range runs {
+	errs := make(chan error, len(readers))
+	for _, reader := range readers {
 		go func() { // waited for below
-			err := s.pump(ctx, samplingSource{src, supervised}, s.newWorker(supervised.Name, out), out)
+			err := s.processFrames(ctx, samplingSource{reader, supervised}, s.newWorker(supervised.Name, sink), sink)
 			cancel() // the workers of an interface share its traffic, so they end together
 			errs <- err
 		}()
 	}
 	var runErrs []error
-	for range runs {
+	for range readers {
 		runErrs = append(runErrs, <-errs)
 	}
 	return errors.Join(runErrs...)
@@ -343,8 +361,8 @@ func (s *Sensor) onInterfaceChange(src *supervisedSource, cause error) {
 	s.cfg.Logger.Info("the interface is captured again", "source", src.Name)
 }
 
-// pump feeds frames from src to w until the source or ctx ends, and then ends all flows.
-func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *alertSink) (err error) {
+// processFrames feeds frames from reader to w until the reader or ctx ends, and then ends all flows.
+func (s *Sensor) processFrames(ctx context.Context, reader source.Source, w *worker, sink *alertSink) (err error) {
 	defer func() {
 		// A packet that causes a panic must stop only its source, not the node. The panic is logged.
 		if r := recover(); r != nil {
@@ -353,11 +371,11 @@ func (s *Sensor) pump(ctx context.Context, src source.Source, w *worker, out *al
 		}
 		s.retire(w)
 	}()
-	err = src.Run(ctx, func(f *source.Frame) error {
+	err = reader.Run(ctx, func(f *source.Frame) error {
 		w.frame(f)
 		// An empty frame carries no packet and only advances the time.
 		if len(f.Data) == 0 && f.OrigLen == 0 {
-			out.advance(f.Time)
+			sink.advance(f.Time)
 		}
 		return nil
 	})
@@ -376,7 +394,7 @@ func (s *Sensor) Sources() []api.CaptureStatus {
 	for _, src := range s.currentSources() {
 		src.mu.Lock()
 		c := src.endedCounters
-		for _, r := range src.runs {
+		for _, r := range src.readers {
 			c = addCounters(c, r.Counters())
 		}
 		st := api.CaptureStatus{

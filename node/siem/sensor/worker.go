@@ -16,42 +16,56 @@ import (
 	"fengsui/node/siem/sensor/governor"
 )
 
-// worker is one pipeline with its helpers: the evidence recorder in front of it, and the annotator between the pipeline
-// and its detector.
+// worker inspects the packets of one capture source or replay. It consists of a pipeline and its helpers. The recorder
+// sees each frame before the pipeline does, and keeps packets as evidence for alerts. The annotator sits between the
+// pipeline and its detector. The observer turns the pipeline's output into events.
 type worker struct {
 	source string
 
 	pipe      *pipeline.Pipeline
 	tap       *recent.Tap
 	annotator *annotator
-	rec       *evidence.Recorder // nil: no evidence is kept
+	recorder  *evidence.Recorder // nil: no evidence is kept
 	observer  *observer          // nil: no events are kept
 }
 
-// newWorker creates a worker for the named source or replay. retire ends it.
+// newWorker creates a worker for the named capture source or replay. The caller must pass the worker to retire when it
+// has ended.
 func (s *Sensor) newWorker(name string, out *alertSink) *worker {
-	w := &worker{tap: s.sample.NewTap()}
+	// The tap contributes this worker's frames to the sample that Recent returns.
+	w := &worker{tap: s.recentTraffic.NewTap()}
 	var inspectors []pipeline.Inspector
 	if s.recording.Load() {
-		w.rec = s.cfg.Evidence.NewRecorder()
-		// first, so that a frame is assigned to its flow before an alert requests it
-		inspectors = append(inspectors, w.rec)
+		w.recorder = s.cfg.Evidence.NewRecorder()
+		// The recorder comes first, so that a frame is assigned to its flow before an alert requests it.
+		inspectors = append(inspectors, w.recorder)
 	}
-	an := &annotator{zones: s.cfg.Zones, rec: w.rec, newID: s.cfg.Intake.NewID, out: out, raise: out.addAlert}
+	an := &annotator{
+		zones:    s.cfg.Zones,
+		recorder: w.recorder,
+		newID:    s.cfg.Intake.NewID,
+		sink:     out,
+		raise:    out.addAlert,
+	}
 	an.detector = s.cfg.Inspector(an.onAlert)
 	w.annotator = an
 	cfg := s.cfg.Pipeline
+	// The governor watches the process's resource usage. Under overload it makes the pipeline shed traffic, that is,
+	// leave some of it uninspected.
 	if s.cfg.Governor != nil {
 		cfg.Load = s.cfg.Governor
 	}
 	var sink pipeline.Sink
 	if s.cfg.Events != nil {
-		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, out.job != nil)
+		// Only a replay has a job, which tracks its alerts until they are committed.
+		fromFile := out.job != nil
+		w.observer = newObserver(s.cfg.Events, s.newEvaluator(out), name, fromFile)
 		w.observer.enrich = s.cfg.Enrich
 		w.observer.replayed = out.replayName != ""
 		sink = zone.NewSink(s.cfg.Zones, w.observer)
 	}
-	w.source, w.pipe = name, pipeline.New(cfg, append(inspectors, an), sink)
+	w.source = name
+	w.pipe = pipeline.New(cfg, append(inspectors, an), sink)
 	s.workersMu.Lock()
 	s.workers[w] = true
 	s.workersMu.Unlock()
@@ -59,8 +73,8 @@ func (s *Sensor) newWorker(name string, out *alertSink) *worker {
 }
 
 func (w *worker) frame(f *source.Frame) {
-	if w.rec != nil {
-		w.rec.Frame(f)
+	if w.recorder != nil {
+		w.recorder.Frame(f)
 	}
 	w.tap.Frame(f)
 	w.pipe.Frame(f)
@@ -72,14 +86,15 @@ func (w *worker) frame(f *source.Frame) {
 
 // retire unregisters a worker that has ended, and keeps its counters.
 func (s *Sensor) retire(w *worker) {
-	// Forward all alerts that are still waiting for a response.
+	// The annotator holds some alerts while it waits for a server's response. No response can arrive now, so forward
+	// them all.
 	w.annotator.release(func(*alert.Alert) bool { return true })
 	w.tap.Flush()
 	if w.observer != nil {
 		w.observer.close()
 	}
-	if w.rec != nil {
-		s.cfg.Evidence.Release(w.rec)
+	if w.recorder != nil {
+		s.cfg.Evidence.Release(w.recorder)
 	}
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
@@ -88,12 +103,13 @@ func (s *Sensor) retire(w *worker) {
 		w.pipe.Close()
 		s.health.addEndedWorker(w)
 		s.evicted += w.pipe.Stats().Flows.Evicted
-		st := w.pipe.Stats().Shed
-		// Keep only the cumulative counters. The level and the memory in use no longer apply.
-		st.Level = 0
-		st.Budget.Most = 0
-		st.Budget.Held = [budget.Uses]int64{}
-		s.shed = addShed(s.shed, st)
+		shed := w.pipe.Stats().Shed
+		// Keep only the cumulative counters of shed traffic. Clear the values that describe the present: the load
+		// level, the memory limit (Most) and the memory in use (Held).
+		shed.Level = 0
+		shed.Budget.Most = 0
+		shed.Budget.Held = [budget.Uses]int64{}
+		s.shed = sumShedStats(s.shed, shed)
 	}
 }
 
@@ -110,20 +126,21 @@ func (s *Sensor) Flows() (open int64, evicted uint64) {
 	return open, evicted
 }
 
-// Folds returns the largest number of alerts that one source is aggregating, and how many alerts bypassed aggregation
-// for lack of capacity since the start.
-func (s *Sensor) Folds() (largest int64, unfolded uint64) {
+// AggregationUsage returns the largest number of aggregation windows that any one source has open. Such a window merges
+// repeats of an alert, which is also called folding. AggregationUsage also returns how many alerts have bypassed
+// aggregation for lack of capacity since the start.
+func (s *Sensor) AggregationUsage() (largest int64, bypassed uint64) {
 	s.workersMu.Lock()
 	defer s.workersMu.Unlock()
-	largest = s.eventAlerts.folding.Load()
+	largest = s.eventAlerts.openWindows.Load()
 	for w := range s.workers {
-		largest = max(largest, w.annotator.out.folding.Load())
+		largest = max(largest, w.annotator.sink.openWindows.Load())
 	}
-	return largest, s.total.unfolded.Load()
+	return largest, s.total.unaggregated.Load()
 }
 
 // Recent returns a sample of the latest traffic.
-func (s *Sensor) Recent() recent.Traffic { return s.sample.Traffic() }
+func (s *Sensor) Recent() recent.Traffic { return s.recentTraffic.Traffic() }
 
 // IsReading reports whether packets are being read.
 func (s *Sensor) IsReading() bool {
@@ -138,7 +155,7 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	s.workersMu.Lock()
 	shed := s.shed
 	for w := range s.workers {
-		shed = addShed(shed, w.pipe.Stats().Shed)
+		shed = sumShedStats(shed, w.pipe.Stats().Shed)
 	}
 	s.workersMu.Unlock()
 	if s.cfg.Governor == nil {
@@ -147,9 +164,9 @@ func (s *Sensor) Load() (governor.Status, pipeline.ShedStats) {
 	return s.cfg.Governor.Status(), shed
 }
 
-func addShed(a, b pipeline.ShedStats) pipeline.ShedStats {
+func sumShedStats(a, b pipeline.ShedStats) pipeline.ShedStats {
 	a.Level = max(a.Level, b.Level)
-	// Cuts counts the flow directions whose payload was no longer matched.
+	// Cuts counts the flow directions in which payload inspection was stopped to save work.
 	a.Cuts += b.Cuts
 	a.CutBytes += b.CutBytes
 	a.Flows += b.Flows
@@ -167,14 +184,15 @@ func (s *Sensor) Evidence() (evidence.Stats, bool) {
 	return s.cfg.Evidence.Stats(), true
 }
 
-// annotator wraps a pipeline's detector, and adds the flow's zones and the name of the evidence to its alerts. It is
-// used only by the worker's goroutine.
+// annotator wraps a pipeline's detector, and adds the flow's network zones and the name of the evidence to its alerts.
+// It holds an alert about an HTTP request until the server responds, because the status shows whether the attack may
+// have worked. It is used only by the worker's goroutine.
 type annotator struct {
 	detector pipeline.Inspector
 	zones    *zone.Table
-	rec      *evidence.Recorder
+	recorder *evidence.Recorder
 	newID    func() journal.ID // generates the id of the alert's record, which also names its evidence
-	out      *alertSink
+	sink     *alertSink
 	raise    func(raisedAlert)
 
 	flow   *flow.Flow // the flow of the current call
@@ -230,11 +248,12 @@ func (an *annotator) onAlert(a *alert.Alert) {
 			a.Client = alert.SideDestination
 		}
 	}
-	if an.zones.Empty() && an.rec == nil {
+	if an.zones.Empty() && an.recorder == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	metadata := make(map[string][]string, len(a.Metadata)+5) // the rule's own map is shared by all its alerts
+	// Copy the metadata, with space for the labels added below, because the rule's map is shared by all its alerts.
+	metadata := make(map[string][]string, len(a.Metadata)+5)
 	for k, v := range a.Metadata {
 		metadata[k] = v
 	}
@@ -243,12 +262,13 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
 	}
 	a.Metadata = metadata
-	if an.rec == nil {
+	if an.recorder == nil {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
-	pending := &pendingEvidence{rec: an.rec, sink: an.out, flowID: a.FlowID}
-	if pending.flowID == 0 && an.flow != nil { // a delayed alert may be raised during another flow's packet
+	pending := &pendingEvidence{rec: an.recorder, sink: an.sink, flowID: a.FlowID}
+	// The current flow is only a fallback, because a delayed alert may be raised during another flow's packet.
+	if pending.flowID == 0 && an.flow != nil {
 		pending.flowID = an.flow.ID
 	}
 	an.forwardOrHold(raisedAlert{a, pending})

@@ -19,54 +19,59 @@ import (
 // confinable is an input that tails local files, and can be restricted to some paths.
 type confinable interface{ Confine(tail.Scope) }
 
-// remoteScope returns the paths that an input created over the network may read.
-func remoteScope(file *config.Config) tail.Scope {
-	c := file.Console
+// remoteScope returns the paths that an input created over the network, as from the console, may read. These are the
+// configured log directories, without the node's data, configuration and key files.
+func remoteScope(cfg *config.Config) tail.Scope {
+	console := cfg.Console
 	secret := []string{
-		file.Data, file.Path, file.PassphraseFile, c.Key,
-		c.Certificate, c.PassphraseFile, c.TLCP.SigningKey, c.TLCP.EncryptionKey,
+		cfg.Data, cfg.Path, cfg.PassphraseFile, console.Key,
+		console.Certificate, console.PassphraseFile, console.TLCP.SigningKey, console.TLCP.EncryptionKey,
 	}
 	return tail.Scope{
-		Within: c.LogDirectories,
+		Within: console.LogDirectories,
 		Except: slices.DeleteFunc(secret, func(path string) bool { return path == "" }),
 	}
 }
 
-// remoteTypes lists the input types that may be created over the network. The others connect to an address of the
-// caller's choice, and send it the content of a file.
+// remoteTypes lists the input types that may be created over the network. The other types make outgoing connections. A
+// caller could use them to send the content of a local file to an address of the caller's choice.
 func remoteTypes() []string {
 	return []string{"syslog", "http", "file", "journald", "suricata", "zeek", "netflow", "snmptrap", "wef", "agent"}
 }
 
 // checkRemoteInput refuses an input that would let a console user read files that only the node's operator may read.
-func checkRemoteInput(current *state, c api.CollectorChange, in config.Input) error {
-	const operator = "the node's operator can do that: fengsui input add"
+// The operator is the person with access to the node's command line. change is the user's request, and in is the input
+// that it describes.
+func checkRemoteInput(current *state, change api.CollectorChange, in config.Input) error {
+	const operatorHint = "the node's operator can do that: fengsui input add"
 	if !slices.Contains(remoteTypes(), in.Type) {
-		return api.Problemf(api.CodeNotAllowed, operator,
+		return api.Problemf(api.CodeNotAllowed, operatorHint,
 			"an input of type %s connects to other machines, and cannot be set from the console", in.Type)
 	}
-	var before map[string]string
-	for _, it := range current.inputs {
-		if it.origin == api.OriginAPI && it.name == c.Name && it.input.Type == in.Type {
-			before = it.input.Files()
+	// If the request changes an input that was created through the API, find the files that the input names so far.
+	var previousFiles map[string]string
+	for _, existing := range current.inputs {
+		if existing.origin == api.OriginAPI && existing.name == change.Name && existing.input.Type == in.Type {
+			previousFiles = existing.input.Files()
 		}
 	}
 	for key, path := range in.Files() {
-		// A setting may refer to a file only if the request carries the file's text, or the input already used that
-		// path.
-		if _, sent := c.Files[key]; path != "" && !sent && path != before[key] {
+		// Some settings name a file. Such a setting is accepted only if the request carries the file's text, or if the
+		// input already used that path.
+		if _, sent := change.Files[key]; path != "" && !sent && path != previousFiles[key] {
 			return api.Problemf(api.CodeNotAllowed,
 				"send its text under files; to name a file, ask the node's operator",
 				"%s cannot name a file of the machine from the console", key)
 		}
 	}
-	s := remoteScope(current.file)
+	scope := remoteScope(current.file)
 	for _, pattern := range localPatterns(in) {
-		if slices.Contains(strings.Split(pattern, "/"), "..") || !s.Allows(existingPrefix(pattern)) {
+		hasDotDot := slices.Contains(strings.Split(pattern, "/"), "..")
+		if hasDotDot || !scope.Allows(existingPrefix(pattern)) {
 			return api.Problemf(api.CodeNotAllowed,
 				"the node's operator names such directories in console.log_directories",
 				"%s is outside the directories whose logs may be read from the console: %s", pattern,
-				strings.Join(s.Within, ", "))
+				strings.Join(scope.Within, ", "))
 		}
 	}
 	return nil
@@ -100,17 +105,19 @@ func existingPrefix(pattern string) string {
 }
 
 // checkReadable detects mistakes that would let a file input run without reading anything. A file that does not exist
-// yet is not an error.
-func checkReadable(file *config.Config, in config.Input, confined bool) error {
+// yet is not an error. confined means that the input is created over the network, so files outside remoteScope are
+// ignored.
+func checkReadable(cfg *config.Config, in config.Input, confined bool) error {
 	if _, local := in.Run.(confinable); !local {
 		return nil
 	}
-	s := remoteScope(file)
+	scope := remoteScope(cfg)
 	for _, pattern := range localPatterns(in) {
 		dir := filepath.Dir(pattern)
 		for strings.ContainsAny(dir, wildcards) {
 			dir = filepath.Dir(dir)
 		}
+		// dir is the deepest directory of the pattern that has no wildcard.
 		if err := checkCanOpen(dir); err != nil {
 			return err
 		}
@@ -120,23 +127,28 @@ func checkReadable(file *config.Config, in config.Input, confined bool) error {
 		}
 		names, _ := filepath.Glob(pattern) // the pattern is already validated
 		// One readable file is enough. Report an error only if none of the eligible files can be opened.
-		var refused error
+		var openErr error
 		for _, name := range names {
-			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || confined && !s.Allows(name) {
+			if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
 				continue
 			}
-			refused = checkCanOpen(name)
-			if refused == nil {
+			if confined && !scope.Allows(name) {
+				continue
+			}
+			openErr = checkCanOpen(name)
+			if openErr == nil {
 				break
 			}
 		}
-		if refused != nil {
-			return refused
+		if openErr != nil {
+			return openErr
 		}
 	}
 	return nil
 }
 
+// checkCanOpen returns an error if path does not exist, or is a directory or regular file that the node cannot open.
+// Other types of file pass without being opened.
 func checkCanOpen(path string) error {
 	info, err := os.Stat(path)
 	if err == nil && (info.IsDir() || info.Mode().IsRegular()) { // opening a named pipe would block

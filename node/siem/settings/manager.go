@@ -13,8 +13,9 @@ import (
 	"fengsui/node/config"
 )
 
-// Hooks apply settings to the sensor and the log collector. A source or input whose Add fails is still added, and is
-// retried until its Remove.
+// Hooks apply settings to the sensor and the log collector. A source captures packets, and an input receives logs. If
+// AddSource or AddInput returns an error, the item is added nevertheless, and opening it is retried until it is
+// removed.
 type Hooks struct {
 	AddSource    func(context.Context, config.Capture) error
 	RemoveSource func(config.Capture)
@@ -25,11 +26,13 @@ type Hooks struct {
 	RemoveInput func(name string)
 	Inputs      func() []api.InputStatus
 
-	SetHomeNet   func(rule string) // in the syntax of signature rules
+	SetHomeNet   func(rule string) // rule is the value of HOME_NET, in the syntax of signature rules
 	KeepEvidence func(keep bool)
 }
 
-// Manager holds the settings of one node.
+// Manager holds the settings of one node. They have two origins: the configuration file, and the stored settings, which
+// are made through the API. A state combines both. Its items are the sources and inputs. A stored item that is invalid
+// stays listed but does not run, and its disabledErr says why.
 type Manager struct {
 	dir     string
 	log     *slog.Logger
@@ -39,7 +42,8 @@ type Manager struct {
 	changeMu sync.Mutex
 }
 
-// Open reads the settings in the data directory of a configuration.
+// Open reads the stored settings, those made through the API, from the data directory that the configuration file
+// names.
 func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 	s, err := readStored(file.Data)
 	if err != nil {
@@ -51,9 +55,10 @@ func Open(file *config.Config, log *slog.Logger) (*Manager, error) {
 }
 
 // Attach passes all sources and inputs to the hooks. The components behind the hooks must not be running yet, and must
-// have been created with the values of HomeNet and Evidence. An error concerns only the configuration file.
-func (m *Manager) Attach(hooks Hooks) error {
-	m.hooks = hooks
+// have been created with the values of HomeNet and KeepsEvidence. Attach fails only if an input in the configuration
+// file is invalid. An invalid stored source or input is logged and not used.
+func (m *Manager) Attach(newHooks Hooks) error {
+	m.hooks = newHooks
 	previous := m.current.Load()
 	if err := m.checkInputs(previous.file); err != nil {
 		return err
@@ -64,7 +69,7 @@ func (m *Manager) Attach(hooks Hooks) error {
 	empty.sources = nil
 	empty.inputs = nil
 	m.current.Store(&empty)
-	m.apply(context.Background(), next, "")
+	m.apply(context.Background(), next, "" /* exclusiveLabel */)
 	for _, it := range slices.Concat(next.sources, next.inputs) {
 		if it.disabledErr != nil {
 			m.log.Error("a stored source or input is not used", "name", it.name, "error", it.disabledErr)
@@ -106,18 +111,21 @@ func (m *Manager) Reload(ctx context.Context, file *config.Config) (failed []str
 }
 
 // apply makes next the current state, and restarts only the sources and inputs that changed. It returns the errors of
-// those that could not be opened, by label. The input whose label is exclusive must not share its port.
-func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[string]error {
+// those that could not be opened, keyed by label (an item's kind and name).
+//
+// The input that exclusiveLabel names, if any, fails if its UDP port is already in use. Other inputs are not checked,
+// and may share a port.
+func (m *Manager) apply(ctx context.Context, next *state, exclusiveLabel string) map[string]error {
 	previous := m.current.Swap(next)
-	before := previous.running()
-	after := next.running()
+	before := previous.enabledItems()
+	after := next.enabledItems()
 	for _, it := range before {
-		switch {
-		// The item is unchanged and keeps running.
-		case slices.ContainsFunc(after, it.sameConfig):
-		case it.isSource():
+		if slices.ContainsFunc(after, it.sameConfig) {
+			continue // the item is unchanged and keeps running
+		}
+		if it.isSource() {
 			m.hooks.RemoveSource(it.source)
-		default:
+		} else {
 			m.hooks.RemoveInput(it.name)
 		}
 	}
@@ -136,7 +144,7 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 		if it.isSource() {
 			err = m.hooks.AddSource(ctx, it.source)
 		} else {
-			if it.label() == exclusive {
+			if it.label() == exclusiveLabel {
 				err = checkPortFree(it.input)
 			}
 			if err == nil {
@@ -151,31 +159,33 @@ func (m *Manager) apply(ctx context.Context, next *state, exclusive string) map[
 }
 
 // change edits the stored settings, applies them and saves them. edit returns the label of the source or input that
-// must open successfully, or "".
+// must open successfully, or "" if there is none. If that item fails to open, or the settings cannot be saved, change
+// restores the original state.
 func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stored) (label string, err error)) error {
 	m.changeMu.Lock()
 	defer m.changeMu.Unlock()
 	defer func() { m.current.Load().stored.removeUnusedFiles(m.dir) }()
 	ctx = context.WithoutCancel(ctx) // a change is always completed or rolled back; each wait has its own timeout
-	was := m.current.Load()
-	s := was.stored
-	label, err := edit(was, &s)
+	original := m.current.Load()
+	s := original.stored
+	label, err := edit(original, &s)
 	if err != nil {
 		return err
 	}
-	next := m.buildState(was.file, s)
+	next := m.buildState(original.file, s)
 	for _, it := range slices.Concat(next.sources, next.inputs) {
 		if it.label() == label && it.origin == api.OriginAPI && it.disabledErr != nil {
 			return api.Problemf(api.CodeRefused, "", "%s: %v", label, it.disabledErr)
 		}
 	}
-	if err = m.apply(ctx, next, label)[label]; err != nil {
+	errByLabel := m.apply(ctx, next, label)
+	if err = errByLabel[label]; err != nil {
 		err = api.Problemf(api.CodeRefused, "nothing was changed", "%v", err)
 	} else {
 		err = s.write(m.dir)
 	}
 	if err != nil {
-		m.apply(ctx, was, "")
+		m.apply(ctx, original, "")
 	}
 	return err
 }
@@ -183,8 +193,8 @@ func (m *Manager) change(ctx context.Context, edit func(previous *state, s *stor
 // HomeNet returns the value of HOME_NET that is in force.
 func (m *Manager) HomeNet() string { return m.current.Load().homeNet() }
 
-// Evidence reports whether the packets behind alerts are to be stored.
-func (m *Manager) Evidence() bool { return m.current.Load().evidence().Keep }
+// KeepsEvidence reports whether the packets behind alerts are to be stored.
+func (m *Manager) KeepsEvidence() bool { return m.current.Load().evidence().Keep }
 
 // Settings returns the current settings, with the state of each source and input.
 func (m *Manager) Settings() api.Settings {
@@ -200,28 +210,29 @@ func (m *Manager) Settings() api.Settings {
 	sources := m.hooks.Sources()
 	inputs := m.hooks.Inputs()
 	for _, it := range current.sources {
-		c := it.toAPI()
+		entry := it.toAPI()
 		if i := slices.IndexFunc(sources, func(s api.CaptureStatus) bool {
 			return s.Name == it.name
 		}); i >= 0 && it.disabledErr == nil {
-			c.State = sources[i].State
-			c.Error = sources[i].Error
-			c.Count = sources[i].Packets
-			sources = slices.Delete(sources, i, i+1) // the file may give two sources one name
+			entry.State = sources[i].State
+			entry.Error = sources[i].Error
+			entry.Count = sources[i].Packets
+			// use each status only once, because the configuration file may give two sources the same name
+			sources = slices.Delete(sources, i, i+1)
 		}
-		out.Sources = append(out.Sources, c)
+		out.Sources = append(out.Sources, entry)
 	}
 	for _, it := range current.inputs {
-		c := it.toAPI()
+		entry := it.toAPI()
 		if i := slices.IndexFunc(inputs, func(s api.InputStatus) bool {
 			return s.Name == it.name
 		}); i >= 0 && it.disabledErr == nil {
-			c.State = inputs[i].State
-			c.Error = inputs[i].Error
-			c.Count = inputs[i].Lines
-			c.Listens = inputs[i].Listens
+			entry.State = inputs[i].State
+			entry.Error = inputs[i].Error
+			entry.Count = inputs[i].Lines
+			entry.Listens = inputs[i].Listens
 		}
-		out.Inputs = append(out.Inputs, c)
+		out.Inputs = append(out.Inputs, entry)
 	}
 	return out
 }
@@ -275,7 +286,7 @@ const (
 // alerts notify anyone.
 func (m *Manager) Setup(hasAccounts, hasNotifications bool) api.Setup {
 	current := m.current.Load()
-	used := func(it item) bool { return it.disabledErr == nil }
+	enabled := func(it item) bool { return it.disabledErr == nil }
 	out := api.Setup{Complete: true}
 	for _, step := range []struct {
 		id   string
@@ -283,20 +294,20 @@ func (m *Manager) Setup(hasAccounts, hasNotifications bool) api.Setup {
 	}{
 		{stepAccount, hasAccounts},
 		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
-		{stepInterface, slices.ContainsFunc(current.sources, used)},
-		{stepInputs, slices.ContainsFunc(current.inputs, used)},
+		{stepInterface, slices.ContainsFunc(current.sources, enabled)},
+		{stepInputs, slices.ContainsFunc(current.inputs, enabled)},
 		{stepEvidence, current.evidence().Origin != api.OriginDefault},
 		{stepNotification, hasNotifications},
 	} {
-		state := "done"
+		stepState := "done"
 		if !step.done {
-			state = "skipped"
+			stepState = "skipped"
 			if !slices.Contains(current.stored.Skipped, step.id) {
-				state = "open"
+				stepState = "open"
 				out.Complete = false
 			}
 		}
-		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: state})
+		out.Steps = append(out.Steps, api.SetupStep{ID: step.id, State: stepState})
 	}
 	return out
 }

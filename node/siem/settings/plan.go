@@ -11,8 +11,8 @@ import (
 	"fengsui/node/config"
 )
 
-// state holds the configuration file, the stored settings, and the sources and inputs derived from both. It is
-// immutable.
+// state holds the configuration file, the settings that were stored through the API, and the sources and inputs derived
+// from both. It is immutable.
 type state struct {
 	file            *config.Config
 	stored          stored
@@ -25,7 +25,9 @@ const (
 	kindInput  = "input"
 )
 
-// item is a source or an input.
+// item is a source, which captures packets, or an input, which receives logs. origin indicates whether it was defined in the
+// configuration file or through the API. values holds its settings as keys and values. Their parsed form is in source
+// or in input, depending on kind.
 type item struct {
 	kind, name, origin string
 	values             config.Values
@@ -42,6 +44,8 @@ func (it item) sameConfig(other item) bool {
 	return it.kind == other.kind && it.fingerprint == other.fingerprint
 }
 
+// toAPI converts the item for the API. The state of an enabled item is "starting" until the caller replaces it with the
+// live status.
 func (it item) toAPI() api.CollectorItem {
 	c := api.CollectorItem{Name: it.name, Origin: it.origin, Settings: it.values, State: "starting"}
 	if it.disabledErr != nil {
@@ -51,7 +55,7 @@ func (it item) toAPI() api.CollectorItem {
 	return c
 }
 
-func (s *state) running() []item {
+func (s *state) enabledItems() []item {
 	return slices.DeleteFunc(slices.Concat(s.sources, s.inputs), func(it item) bool { return it.disabledErr != nil })
 }
 
@@ -68,7 +72,8 @@ func sourceItem(origin string, c config.Capture) item {
 
 func inputItem(origin string, in config.Input) item {
 	it := item{kind: kindInput, name: in.Name, origin: origin, values: in.Values(), input: in}
-	modTimes := map[string]int64{} // new tokens or certificates are a change too
+	// The fingerprint includes modification times, so that a new token or certificate file reopens the input.
+	modTimes := map[string]int64{}
 	for key, path := range in.Files() {
 		if info, err := os.Stat(path); err == nil {
 			modTimes[key] = info.ModTime().UnixNano()
@@ -78,7 +83,8 @@ func inputItem(origin string, in config.Input) item {
 	return it
 }
 
-// buildState merges the configuration file with the stored settings.
+// buildState merges the configuration file with the stored settings. The items of the file come first, so a stored item
+// that conflicts with one of them is disabled.
 func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
 	for _, c := range file.Capture {
@@ -104,20 +110,25 @@ func (m *Manager) buildState(file *config.Config, s stored) *state {
 }
 
 // storedInput builds the item for an input that was set through the API. The item is disabled if it is invalid or
-// conflicts with one in before.
-func (m *Manager) storedInput(file *config.Config, e entry, before []item) item {
+// conflicts with an item in earlier.
+func (m *Manager) storedInput(file *config.Config, e entry, earlier []item) item {
 	in, err := config.ParseInput(e.Settings, m.dir)
 	if err != nil {
 		return item{kind: kindInput, name: e.Name, origin: api.OriginAPI, values: e.Settings, disabledErr: err}
 	}
 	it := inputItem(api.OriginAPI, in)
+	// Confined marks an input that was created over the network. If such an input reads local files (it is confinable),
+	// restrict it to the paths that the configuration file allows for remote users. Those paths join the fingerprint,
+	// so that changing them reopens the input.
 	if files, ok := in.Run.(confinable); ok && e.Confined {
 		files.Confine(remoteScope(file))
 		it.fingerprint += fmt.Sprint(remoteScope(file))
 	}
-	it.disabledErr = checkConflict(before, it)
+	it.disabledErr = checkConflict(earlier, it)
+	if it.disabledErr != nil {
+		return it
+	}
 	switch {
-	case it.disabledErr != nil:
 	case file.Store.Off:
 		it.disabledErr = errors.New("this node keeps no logs: store.off is set in the configuration file")
 	case m.hooks.CheckInput != nil:
@@ -126,15 +137,17 @@ func (m *Manager) storedInput(file *config.Config, e entry, before []item) item 
 	return it
 }
 
-// checkConflict returns an error if an item conflicts with one of those before it.
-func checkConflict(before []item, it item) error {
-	for _, other := range before {
+// checkConflict returns an error if the item conflicts with an enabled item in earlier.
+func checkConflict(earlier []item, it item) error {
+	for _, other := range earlier {
+		if other.disabledErr != nil {
+			continue
+		}
 		where := other.label()
 		if other.origin == api.OriginFile {
 			where += " of the configuration file"
 		}
 		switch {
-		case other.disabledErr != nil:
 		case it.isSource() && other.source.Interface == it.source.Interface:
 			return fmt.Errorf("interface %s is already captured by %s", it.source.Interface, where)
 		case other.name == it.name:
@@ -146,6 +159,7 @@ func checkConflict(before []item, it item) error {
 	return nil
 }
 
+// homeNet returns the home networks in the syntax of the rule variable HOME_NET.
 func (s *state) homeNet() string {
 	if s.homeNetworks().Origin == api.OriginAPI {
 		return "[" + strings.Join(s.stored.HomeNetworks, ",") + "]"
@@ -164,8 +178,11 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	if inner := strings.TrimSuffix(strings.TrimPrefix(text, "["), "]"); !strings.ContainsAny(inner, "[]") {
 		out.Networks = strings.Split(inner, ",")
 	}
+	// The file can set the home networks as the rule variable HOME_NET or as capture.home_net. Any value other than
+	// the default also counts as set there.
+	setInFile := setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet
 	switch {
-	case setAsVariable || s.file.IsSet("capture.home_net") || text != config.Default().HomeNet:
+	case setInFile:
 		out.Origin = api.OriginFile
 	case len(s.stored.HomeNetworks) > 0:
 		out.Networks = s.stored.HomeNetworks
@@ -174,6 +191,8 @@ func (s *state) homeNetworks() api.HomeNetworks {
 	return out
 }
 
+// evidence returns whether the packets around alerts are kept, and the origin of that setting. The configuration file
+// takes precedence over the API.
 func (s *state) evidence() api.EvidenceSetting {
 	switch {
 	case s.file.Evidence.Dir != "":

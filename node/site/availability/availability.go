@@ -1,9 +1,9 @@
 // Package availability computes how much of each month a site was in service.
 //
 // A site is in service while at least one of its nodes runs and reaches a leader with a quorum. Each node records the
-// spans in which it did so, in the observation store, which the other nodes copy. Any time that no span covers is
-// downtime, so a node does not need to record its own failure. Downtime counts as planned if it falls inside a
-// maintenance window that was announced in advance.
+// spans of time in which it did so. It writes them to the observation store, a key-value store that is copied to the
+// other nodes and needs no quorum. Any time that no span covers is downtime, so a node does not need to record its own
+// failure. Downtime counts as planned if it falls inside a maintenance window that was announced in advance.
 package availability
 
 import (
@@ -30,9 +30,9 @@ const (
 	saveInterval = time.Minute // a crash adds at most this to the downtime
 	spansMax     = 1000        // per node and month; beyond that, the shortest spans count as downtime
 	// monthsMax is how many months are kept and reported.
-	monthsMax   = 36
-	windowsMax  = 1000
-	monthLayout = "2006-01"
+	monthsMax      = 36
+	maxWindowCount = 1000
+	monthLayout    = "2006-01"
 )
 
 // Config configures a Service.
@@ -48,7 +48,9 @@ type Config struct {
 // span is a start and an end time, in Unix seconds.
 type span [2]int64
 
-func (s span) length() int64 { return s[1] - s[0] }
+func (s span) start() int64  { return s[0] }
+func (s span) end() int64    { return s[1] }
+func (s span) length() int64 { return s.end() - s.start() }
 
 // Service records uptime and reports availability.
 type Service struct {
@@ -63,7 +65,7 @@ type Service struct {
 // New returns the service. Call it before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", windowsMax),
+		cfg: cfg, windows: docstore.Open[*MaintenanceWindow](cfg.Docs, "maintenance windows", maxWindowCount),
 		uptime: lwwstore.NewCollection[[]span](cfg.Observations, lwwstore.Options{
 			Name: "uptime",
 			TTL:  (monthsMax + 1) * 31 * 24 * time.Hour,
@@ -73,7 +75,7 @@ func New(cfg Config) *Service {
 
 // Run samples until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
-	var saved time.Time
+	var lastSave time.Time
 	for {
 		began := time.Now()
 		checkCtx, cancel := context.WithTimeout(ctx, sampleInterval)
@@ -82,12 +84,14 @@ func (s *Service) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break
 		}
-		// Save a span as soon as it ends, and the open span once per saveInterval.
+		// Save a span as soon as it ends, and the current span once per saveInterval. If no span has ended, sample
+		// returns the zero span, which save ignores.
 		s.save(s.sample(serving))
-		if time.Since(saved) >= saveInterval && serving {
+		if time.Since(lastSave) >= saveInterval && serving {
 			s.save(s.currentSpan())
-			saved = time.Now()
+			lastSave = time.Now()
 		}
+		// Sample more often while the node is out of service, so that its recovery is recorded promptly.
 		pause := sampleInterval
 		if !serving {
 			pause = time.Second
@@ -97,11 +101,13 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 	}
 	s.save(s.currentSpan())
-	s.sample(false)
+	s.sample(false) // a node that stops is no longer in service, so end the span
 	return nil
 }
 
-// sample extends the current span, or returns it if it has ended.
+// sample records whether this node is in service now. If the service has been continuous, it extends the current span
+// and returns the zero span. Otherwise it returns the current span as ended and, if the node is in service, begins a
+// new one.
 func (s *Service) sample(serving bool) (ended span) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,8 +124,10 @@ func (s *Service) sample(serving bool) (ended span) {
 	return ended
 }
 
+// continuesSpan reports whether now follows the end of the current span by at most gapMax.
 func (s *Service) continuesSpan(now int64) bool {
-	return now >= s.current[1] && now-s.current[1] <= int64(gapMax/time.Second)
+	gap := now - s.current.end()
+	return gap >= 0 && gap <= int64(gapMax/time.Second)
 }
 
 // currentSpan returns the current span, extended to the present.
@@ -127,19 +135,20 @@ func (s *Service) currentSpan() span {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now := time.Now().Unix(); s.continuesSpan(now) {
-		return span{s.current[0], now}
+		return span{s.current.start(), now}
 	}
 	return s.current
 }
 
-// save writes a span into the month of its end and the month before. Earlier months already have their part.
-func (s *Service) save(up span) {
-	if up == (span{}) {
+// save stores a span in this node's lists for two months: the month in which the span ends, and the month before. Each
+// list gets the part of the span that lies in its month. Any parts in earlier months were stored by earlier calls.
+func (s *Service) save(served span) {
+	if served == (span{}) {
 		return
 	}
-	last := monthOf(time.Unix(up[1], 0))
-	for _, month := range []time.Time{last.AddDate(0, -1, 0), last} {
-		part := span{max(up[0], month.Unix()), min(up[1], month.AddDate(0, 1, 0).Unix())}
+	endMonth := monthOf(time.Unix(served.end(), 0))
+	for _, month := range []time.Time{endMonth.AddDate(0, -1, 0), endMonth} {
+		part := span{max(served.start(), month.Unix()), min(served.end(), month.AddDate(0, 1, 0).Unix())}
 		if part.length() < 0 {
 			continue
 		}
@@ -148,8 +157,9 @@ func (s *Service) save(up span) {
 		list := union(append(slices.Clone(stored), part))
 		// Drop the shortest span other than the first and the last.
 		if len(list) > spansMax {
-			i := slices.Index(list,
-				slices.MinFunc(list[1:len(list)-1], func(a, b span) int { return cmp.Compare(a.length(), b.length()) }))
+			byLength := func(a, b span) int { return cmp.Compare(a.length(), b.length()) }
+			shortest := slices.MinFunc(list[1:len(list)-1], byLength)
+			i := slices.Index(list, shortest)
 			list = slices.Delete(list, i, i+1)
 		}
 		if err == nil && !slices.Equal(list, stored) {
@@ -163,8 +173,8 @@ func (s *Service) save(up span) {
 
 // spans returns the periods in which any node was in service.
 func (s *Service) spans() (all []span, err error) {
-	if up := s.currentSpan(); up != (span{}) {
-		all = append(all, up)
+	if current := s.currentSpan(); current != (span{}) {
+		all = append(all, current)
 	}
 	err = s.uptime.Each(s.cfg.Site, "", func(it lwwstore.Item[[]span]) bool {
 		all = append(all, it.Value...)
@@ -181,10 +191,11 @@ func monthOf(t time.Time) time.Time {
 
 // union sorts spans and merges those that overlap or touch.
 func union(list []span) (out []span) {
-	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a[0], b[0]) })
+	slices.SortFunc(list, func(a, b span) int { return cmp.Compare(a.start(), b.start()) })
 	for _, s := range list {
-		if n := len(out); n > 0 && s[0] <= out[n-1][1] {
-			out[n-1][1] = max(out[n-1][1], s[1])
+		if n := len(out); n > 0 && s.start() <= out[n-1].end() {
+			previous := out[n-1]
+			out[n-1] = span{previous.start(), max(previous.end(), s.end())}
 		} else {
 			out = append(out, s)
 		}
@@ -200,8 +211,8 @@ type MaintenanceWindow struct {
 	Reason string    `json:"reason" minLength:"1" maxLength:"200"`
 }
 
-// windowMax is the longest maintenance window.
-const windowMax = 7 * 24 * time.Hour
+// maxWindowDuration is the length of the longest maintenance window.
+const maxWindowDuration = 7 * 24 * time.Hour
 
 // Announce adds a maintenance window. A window cannot start in the past, so an outage cannot be declared planned
 // afterwards.
@@ -210,10 +221,11 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	switch {
 	case w.From.Before(now.Add(-time.Minute)):
 		return w, docstore.Invalidf("maintenance must be announced before it begins")
-	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > windowMax:
+	case !w.To.After(w.From) || !w.To.After(now) || w.To.Sub(w.From) > maxWindowDuration:
 		return w, docstore.Invalidf("maintenance must end after it begins, and within 7 days")
 	case strings.TrimSpace(w.Reason) == "":
 		return w, docstore.Invalidf("maintenance needs a reason")
+	// A start within the last minute is tolerated, and moved to the present.
 	case w.From.Before(now):
 		w.From = now
 	}
@@ -224,8 +236,10 @@ func (s *Service) Announce(ctx context.Context, w MaintenanceWindow) (Maintenanc
 	w.Head = docstore.Head{ID: docstore.NewID()}
 	// The same commit removes a few windows that are too old to appear in any report.
 	changes := []docstore.Change{s.windows.Put(&w)}
+	const maxChanges = 10
 	for _, old := range all {
-		if old.To.Before(monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)) && len(changes) < 10 {
+		oldestMonth := monthOf(s.cfg.Docs.Clock.Now()).AddDate(0, -monthsMax, 0)
+		if old.To.Before(oldestMonth) && len(changes) < maxChanges {
 			changes = append(changes, s.windows.Remove(old))
 		}
 	}

@@ -15,17 +15,20 @@ const outagesMax = 100
 // AvailabilityPeriod is the availability in a month, or in several.
 type AvailabilityPeriod struct {
 	Month string `json:"month,omitempty" doc:"such as 2026-12, in Beijing time"`
-	// Observed is the part of the period that lies between the first record and now.
+	// Observed is the length of the part of the period that lies between the site's first recorded time in service and
+	// now. Like Planned and Unplanned, it is in seconds.
 	Observed  int64 `json:"observed_seconds" doc:"from the first record on, and up to now"`
 	Planned   int64 `json:"planned_seconds" doc:"downtime inside maintenance windows"`
 	Unplanned int64 `json:"unplanned_seconds"`
-	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals.
+	// Percent counts both planned and unplanned downtime, and is rounded down to three decimals. WithoutPlanned is
+	// computed as if the planned downtime were not part of the period. Met is set if Percent reaches Target.
 	Percent        float64 `json:"percent" doc:"all downtime counts; rounded down"`
 	WithoutPlanned float64 `json:"percent_without_planned"`
 	Met            bool    `json:"met" doc:"percent reaches the target"`
 }
 
-// SiteOutage is a time in which no node was in service.
+// SiteOutage is a time in which no node was in service. Planned is the number of its seconds that lie within
+// maintenance windows.
 type SiteOutage struct {
 	From    time.Time `json:"from"`
 	To      time.Time `json:"to"`
@@ -62,27 +65,34 @@ func (s *Service) Report() (AvailabilityReport, error) {
 		}
 	}
 	slices.SortFunc(r.Windows, func(a, b MaintenanceWindow) int { return a.From.Compare(b.From) })
-	up, err := s.spans()
-	if err != nil || len(up) == 0 {
+	// A span is a start and an end time in Unix seconds. These are the spans in which any node was in service.
+	inService, err := s.spans()
+	if err != nil || len(inService) == 0 {
 		return r, err
 	}
 	planned = union(planned)
-	down := gaps(up, now.Unix())
-	for i := len(down) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
+	outages := gaps(inService, now.Unix())
+	for i := len(outages) - 1; i >= 0 && len(r.Outages) < outagesMax; i-- {
 		r.Outages = append(r.Outages, SiteOutage{
-			From:    time.Unix(down[i][0], 0),
-			To:      time.Unix(down[i][1], 0),
-			Planned: overlap(down[i], planned),
+			From:    time.Unix(outages[i].start(), 0),
+			To:      time.Unix(outages[i].end(), 0),
+			Planned: overlap(outages[i], planned),
 		})
 	}
-	for month := monthOf(now); len(r.Months) < monthsMax &&
-		month.AddDate(0, 1, 0).Unix() > up[0][0]; month = month.AddDate(0, -1, 0) {
-		observed := span{max(month.Unix(), up[0][0]), min(month.AddDate(0, 1, 0).Unix(), now.Unix())}
-		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
-		for _, d := range down {
-			p.Planned += overlap(span{max(d[0], observed[0]), min(d[1], observed[1])}, planned)
+	// Go back month by month, as far as the month in which the site was first in service.
+	firstInService := inService[0].start()
+	for month := monthOf(now); len(r.Months) < monthsMax; month = month.AddDate(0, -1, 0) {
+		monthEnd := month.AddDate(0, 1, 0).Unix()
+		if monthEnd <= firstInService {
+			break
 		}
-		p.Unplanned = overlap(observed, down) - p.Planned
+		observed := span{max(month.Unix(), firstInService), min(monthEnd, now.Unix())}
+		p := AvailabilityPeriod{Month: month.Format(monthLayout), Observed: max(0, observed.length())}
+		for _, d := range outages {
+			downThisMonth := span{max(d.start(), observed.start()), min(d.end(), observed.end())}
+			p.Planned += overlap(downThisMonth, planned)
+		}
+		p.Unplanned = overlap(observed, outages) - p.Planned
 		r.Months = append(r.Months, p.withPercentages())
 		if len(r.Months) <= 12 {
 			r.Year.Observed = r.Year.Observed + p.Observed
@@ -99,6 +109,7 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 		if total == 0 {
 			return 100
 		}
+		// Round the percentage down to three decimals.
 		return math.Floor(float64(total-down)*1e5/float64(total)) / 1e3
 	}
 	p.Percent = percent(p.Planned+p.Unplanned, p.Observed)
@@ -107,23 +118,25 @@ func (p AvailabilityPeriod) withPercentages() AvailabilityPeriod {
 	return p
 }
 
-// gaps returns the periods between sorted spans and after the last one, up to now.
-func gaps(up []span, now int64) (down []span) {
-	for i, s := range up {
-		gap := span{s[1], now}
-		if i+1 < len(up) {
-			gap[1] = min(now, up[i+1][0])
+// gaps returns the periods between the sorted spans in service, and from the last span up to now.
+func gaps(inService []span, now int64) (outages []span) {
+	for i, s := range inService {
+		gapEnd := now
+		if i+1 < len(inService) {
+			gapEnd = min(now, inService[i+1].start())
 		}
+		gap := span{s.end(), gapEnd}
 		if gap.length() > 0 {
-			down = append(down, gap)
+			outages = append(outages, gap)
 		}
 	}
-	return down
+	return outages
 }
 
+// overlap returns how many seconds of s lie within the spans of list.
 func overlap(s span, list []span) (seconds int64) {
 	for _, other := range list {
-		seconds += max(0, min(s[1], other[1])-max(s[0], other[0]))
+		seconds += max(0, min(s.end(), other.end())-max(s.start(), other.start()))
 	}
 	return seconds
 }

@@ -13,8 +13,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Contents lists the data in a backup other than the ledger. It is stored as JSON in one chunk, which the manifest
-// names. Fields may only be added.
+// Contents lists the data in a backup other than the ledger (the site's replicated database). The data consists of
+// named items, and each item is split into chunks that backups share. Contents is itself stored as JSON in one chunk,
+// which the manifest names. Fields may only be added.
 type Contents struct {
 	Items    map[string][]string `json:"items"` // the chunks of each item, by the item's name
 	Metadata json.RawMessage     `json:"facts"` // metadata from the writer of the items
@@ -31,10 +32,10 @@ type Writer struct {
 
 // Add stores the output of write as an item with the given name. An item that fails is omitted.
 func (w *Writer) Add(name string, write func(io.Writer) error) error {
-	names := []string{}
+	chunks := []string{}
 	c := &chunker{emit: func(plain []byte) error {
 		chunk, isNew, err := w.contents.store.put(plain)
-		names = append(names, chunk)
+		chunks = append(chunks, chunk)
 		if isNew {
 			w.newChunks++
 		}
@@ -47,23 +48,23 @@ func (w *Writer) Add(name string, write func(io.Writer) error) error {
 	if err != nil {
 		return fmt.Errorf("copying %s: %w", name, err)
 	}
-	w.contents.Items[name] = names
+	w.contents.Items[name] = chunks
 	return nil
 }
 
-// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns all chunks of
-// that data, and how many of the items' chunks were new.
+// writeContents stores the site's data outside the ledger, and records it in the manifest. It returns the names of all
+// chunks of that data, and how many of the items' chunks were new.
 func (s *Site) writeContents(
 	ctx context.Context, dir string, manifest *Manifest,
-) (names []string, newChunks int, err error) {
-	if s.Contents == nil {
+) (chunks []string, newChunks int, err error) {
+	if s.AddContents == nil {
 		return nil, 0, nil
 	}
 	w := &Writer{
 		ctx:      ctx,
 		contents: Contents{Items: map[string][]string{}, store: chunkStore{dir, s.Credentials.Sealer}},
 	}
-	metadata, err := s.Contents(w)
+	metadata, err := s.AddContents(w)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -71,34 +72,34 @@ func (s *Site) writeContents(
 	if err != nil {
 		return nil, 0, err
 	}
-	list, err := json.Marshal(w.contents)
+	encoded, err := json.Marshal(w.contents)
 	if err != nil {
 		return nil, 0, err
 	}
-	if len(list) > listBytesMax {
-		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(list)>>20,
+	if len(encoded) > listBytesMax {
+		return nil, 0, fmt.Errorf("the list of the backup's files has %d MiB, at most %d", len(encoded)>>20,
 			listBytesMax>>20)
 	}
-	manifest.Contents, _, err = w.contents.store.put(list)
+	manifest.ContentsChunk, _, err = w.contents.store.put(encoded)
 	if err != nil {
 		return nil, 0, err
 	}
-	for _, item := range w.contents.Items {
-		names = append(names, item...)
+	for _, itemChunks := range w.contents.Items {
+		chunks = append(chunks, itemChunks...)
 	}
-	return append(names, manifest.Contents), w.newChunks, nil
+	return append(chunks, manifest.ContentsChunk), w.newChunks, nil
 }
 
-// OpenContents reads the list of contents of a backup that Verify has checked. It returns nil for a backup of release
-// e345e9c0, which holds only the ledger.
+// OpenContents reads the Contents of the backup c, which Verify must have checked. It returns nil, without an error, if
+// the backup holds only the ledger. The early release at commit e345e9c0 wrote such backups.
 func (c *Copy) OpenContents(sealer *gmcrypto.Sealer) (*Contents, error) {
-	if c.Contents == "" {
+	if c.ContentsChunk == "" {
 		return nil, nil
 	}
 	out := &Contents{store: chunkStore{c.dir, sealer}}
-	list, err := out.store.get(c.Contents)
+	encoded, err := out.store.get(c.ContentsChunk)
 	if err == nil {
-		err = json.Unmarshal(list, out)
+		err = json.Unmarshal(encoded, out)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the list of its files: %w", err)
@@ -111,20 +112,20 @@ func (c *Contents) Open(name string) io.Reader {
 	return &chunkReader{chunkStore: c.store, names: c.Items[name]}
 }
 
-// verifyContents reads back the list and the first chunk of some items. Each chunk was already compared with its source
-// when the backup was written.
+// verifyContents reads back the backup's Contents, and the first chunk of up to sampleMax arbitrary items. A sample
+// suffices, because each chunk was compared with its source when the backup was written.
 func (s *Site) verifyContents(c *Copy) error {
 	contents, err := c.OpenContents(s.Credentials.Sealer)
 	if contents == nil {
 		return err
 	}
 	tried := 0
-	for name, item := range contents.Items {
+	for name, chunks := range contents.Items {
 		tried++
-		if tried > sampleMax || len(item) == 0 {
+		if tried > sampleMax || len(chunks) == 0 {
 			continue
 		}
-		if _, err := contents.store.get(item[0]); err != nil {
+		if _, err := contents.store.get(chunks[0]); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 	}
@@ -134,19 +135,22 @@ func (s *Site) verifyContents(c *Copy) error {
 // sweepChunks removes the chunks that no backup in the directory refers to. If any backup cannot be read, it removes
 // none.
 func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
-	names, err := listManifests(dir)
+	manifests, err := listManifests(dir)
 	if err != nil {
 		return err
 	}
 	referenced := map[string]bool{}
-	for _, name := range names {
+	for _, name := range manifests {
 		if !addReferencedChunks(referenced, filepath.Join(dir, name), sealer) {
 			return nil
 		}
 	}
 	err = filepath.WalkDir(filepath.Join(dir, chunksDir), func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() || referenced[e.Name()] {
+		if err != nil {
 			return err
+		}
+		if e.IsDir() || referenced[e.Name()] {
+			return nil
 		}
 		return durable.Remove(path)
 	})
@@ -156,6 +160,8 @@ func sweepChunks(dir string, sealer *gmcrypto.Sealer) error {
 	return err
 }
 
+// addReferencedChunks adds the names of one backup's content chunks to referenced, and reports whether the backup could
+// be read. A backup that holds only the ledger adds nothing.
 func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer *gmcrypto.Sealer) (readable bool) {
 	c, err := readManifest(manifestPath)
 	if err != nil {
@@ -165,9 +171,9 @@ func addReferencedChunks(referenced map[string]bool, manifestPath string, sealer
 	if contents == nil {
 		return err == nil
 	}
-	referenced[c.Contents] = true
-	for _, item := range contents.Items {
-		for _, chunk := range item {
+	referenced[c.ContentsChunk] = true
+	for _, chunks := range contents.Items {
+		for _, chunk := range chunks {
 			referenced[chunk] = true
 		}
 	}

@@ -26,31 +26,35 @@ const (
 	segmentsDir      = "segments"
 	maxManifestBytes = 1 << 20
 	nameLayout       = "20060102T150405Z"
-	// maxRetainedBackups is how many states a directory holds; the oldest is deleted first. All backups share the
-	// segments.
+	// maxRetainedBackups is how many backups a directory holds. The oldest is deleted first. Each backup has its own
+	// manifest and state file, but all share the segments.
 	maxRetainedBackups = 7
 
 	manifestLabel gmcrypto.Label = "fengsui backup v1"
 )
 
-// Manifest describes one backup.
+// Manifest describes one backup. The "state" is a snapshot of the site's replicated ledger. Segments are the archive
+// files that the state refers to. Chunks hold the data that a node keeps outside the ledger.
+//
+// Digest is the SM3 hash of the state's file. Keys holds the site's certificates, and its secrets encrypted to the
+// recovery key.
 type Manifest struct {
-	Format   int                `json:"format"`
-	Data     int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
-	At       time.Time          `json:"at"`
-	Node     string             `json:"node"` // the node that made the backup
-	Version  string             `json:"version"`
-	Index    uint64             `json:"index"` // index of the last entry in the state
-	State    string             `json:"state"` // name of the state's file
-	Bytes    int64              `json:"bytes"` // size of the state
-	Digest   []byte             `json:"digest"`
-	Segments int                `json:"segments"`
-	Contents string             `json:"contents,omitempty"` // the chunk that lists the data outside the ledger
-	Keys     *enrol.Recoverable `json:"keys"`
+	Format        int                `json:"format"`
+	Data          int                `json:"data_format,omitempty"` // format of the state and segments; 2 if absent
+	At            time.Time          `json:"at"`
+	Node          string             `json:"node"` // the node that made the backup
+	Version       string             `json:"version"`
+	Index         uint64             `json:"index"` // index of the last entry in the state
+	State         string             `json:"state"` // name of the state's file
+	Bytes         int64              `json:"bytes"` // size of the state
+	Digest        []byte             `json:"digest"`
+	Segments      int                `json:"segments"`
+	ContentsChunk string             `json:"contents,omitempty"` // the chunk that lists the data outside the ledger
+	Keys          *enrol.Recoverable `json:"keys"`
 }
 
-// Copy is one backup in a directory. It consists of a signed manifest, a snapshot of the ledger (the "state"), and the
-// archive segments and chunks that those refer to.
+// Copy is one backup in a directory. It consists of a signed manifest, the state, and the segments and chunks that
+// those refer to. raw holds the manifest's JSON as it was signed.
 type Copy struct {
 	Manifest
 	dir       string
@@ -146,7 +150,8 @@ func parseManifest(b []byte, dir string) (*Copy, error) {
 	if err != nil {
 		return nil, fmt.Errorf("its signature: %w", err)
 	}
-	if c.Keys == nil || c.State != filepath.Base(c.State) || !strings.HasSuffix(c.State, stateSuffix) {
+	stateIsPlainFileName := c.State == filepath.Base(c.State) && strings.HasSuffix(c.State, stateSuffix)
+	if c.Keys == nil || !stateIsPlainFileName {
 		return nil, errors.New("its manifest lacks keys or state")
 	}
 	if _, err := identity.ParseSite(c.Keys.Site.String()); err != nil {

@@ -19,7 +19,8 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// Directories below the data directory.
+// Directories below the data directory. outgoingDir holds a backup while it is sent to the parent site, and trialDir
+// holds the trial restore that verifies a backup.
 const (
 	outgoingDir = "backup-outgoing"
 	trialDir    = "backup-trial"
@@ -32,7 +33,8 @@ const (
 	maxRetryDelay = time.Hour
 )
 
-// Plan is the schedule and destination of this node's automatic backups.
+// Plan is the schedule and destination of this node's automatic backups. They go to the local directory Dir if it is
+// set, and otherwise to the parent site.
 type Plan struct {
 	Every  time.Duration // 0 = never
 	Dir    string
@@ -56,15 +58,16 @@ type Manager struct {
 	lastErr atomic.Pointer[error] // error of the last scheduled backup
 }
 
-// Take makes a backup in dir or, if dir is empty, at the plan's destination.
+// Take makes a backup in dir or, if dir is empty, at the plan's destination. A backup to the plan's destination counts
+// as scheduled, even if a user asked for it.
 func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
 	m.takeMu.Lock()
 	defer m.takeMu.Unlock()
 	switch plan := m.Plan(); {
 	case dir != "":
-		made, _, err = m.take(ctx, m.Site, dir)
+		made, _, err = m.writeBackup(ctx, m.Site, dir)
 	case plan.Dir != "":
-		made, _, err = m.take(ctx, m.Site, plan.Dir)
+		made, _, err = m.writeBackup(ctx, m.Site, plan.Dir)
 	case plan.Parent != "":
 		made, err = m.sendToParent(ctx, plan.Parent)
 	default:
@@ -84,35 +87,38 @@ func (m *Manager) keyFingerprint() string {
 	return m.Site.Credentials.SiteKey().Public().Fingerprint().String()
 }
 
-// take makes a backup in dir, and also returns the names of its chunks.
-func (m *Manager) take(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
+// writeBackup makes a backup in dir with the package-level function Take. It also returns the names of the backup's
+// chunks, which are the files that hold the data from outside the ledger.
+func (m *Manager) writeBackup(ctx context.Context, s Site, dir string) (api.Backup, []string, error) {
 	key := m.keyFingerprint()
-	s.Scratch = filepath.Join(m.Data, trialDir)
-	t, err := Take(ctx, s, dir)
+	s.ScratchDir = filepath.Join(m.Data, trialDir)
+	result, err := Take(ctx, s, dir)
 	if err != nil {
 		return api.Backup{}, nil, err
 	}
 	return api.Backup{
-		ManifestPath:     t.ManifestPath,
-		At:               t.At,
-		Index:            t.Index,
-		StateBytes:       t.State,
-		Segments:         t.Segments,
-		Copied:           t.Copied,
+		ManifestPath:     result.ManifestPath,
+		At:               result.At,
+		Index:            result.Index,
+		StateBytes:       result.State,
+		Segments:         result.Segments,
+		Copied:           result.Copied,
 		Key:              key,
-		UnverifiedReason: t.UnverifiedReason,
-	}, t.chunks, nil
+		UnverifiedReason: result.UnverifiedReason,
+	}, result.chunks, nil
 }
 
-// sendToParent makes a backup and sends it to the parent. Segments are sent straight from the archive, because the
-// machine may have no space for a second copy.
+// sendToParent makes a backup and sends it to the parent. Segments (archive files of old ledger records) are sent
+// straight from the archive, because the machine may have no space for a second copy.
 func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Backup, err error) {
 	dir := filepath.Join(m.Data, outgoingDir)
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	site := m.Site
+	// Without a SegmentSource, writeBackup only counts the segments and does not copy them.
 	site.SegmentSource = nil
-	site.previous = lastBackupName(History(m.Data))
-	made, chunks, err := m.take(ctx, site, dir)
+	// The earlier backups are not in dir. Name the last one, so that the new backup gets a later name.
+	site.previousBackupName = lastBackupName(History(m.Data))
+	made, chunks, err := m.writeBackup(ctx, site, dir)
 	if err != nil {
 		return made, err
 	}
@@ -120,7 +126,8 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	if err != nil {
 		return made, err
 	}
-	// The manifest is sent last.
+	// Send the state file, the segments, the chunks and finally the manifest. The manifest is last because its arrival
+	// marks the backup as complete.
 	paths := []string{stateFileOf(made.ManifestPath)}
 	for _, d := range segments {
 		if err := m.EnsureSegment(ctx, d); err != nil {
@@ -143,16 +150,21 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 
 // isDue reports whether a scheduled backup is due. After the site's key has changed, one is due at once, because the
 // other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
-// and when this node started.
+// and when this node started. history lists the backups, newest first.
 func isDue(every time.Duration, history []api.Backup, keyAtStart, key string, uptime time.Duration) bool {
-	i := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
+	lastScheduled := slices.IndexFunc(history, func(b api.Backup) bool { return b.Scheduled })
+	lastKey := keyAtStart
+	if lastScheduled >= 0 {
+		lastKey = history[lastScheduled].Key
+	}
 	switch {
-	case i >= 0 && history[i].Key != key, i < 0 && keyAtStart != key:
+	case lastKey != key:
 		return true
 	case uptime < min(startupDelay, every):
 		return false
 	}
-	return i < 0 || time.Since(history[i].At).Abs() >= every
+	// Abs keeps a backup that is dated far in the future from postponing the next one until then.
+	return lastScheduled < 0 || time.Since(history[lastScheduled].At).Abs() >= every
 }
 
 // Run follows the plan until ctx ends.
@@ -163,8 +175,9 @@ func (m *Manager) Run(ctx context.Context) error {
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval
-		if plan := m.Plan(); !plan.active() ||
-			!isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began)) {
+		plan := m.Plan()
+		due := plan.active() && isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began))
+		if !due {
 			retry.Reset()
 			continue
 		}
@@ -187,11 +200,14 @@ func (m *Manager) Check(context.Context) (telemetry.State, string) {
 	if err := m.lastErr.Load(); err != nil && m.Plan().active() {
 		return telemetry.Degraded, "the planned backup has failed: " + (*err).Error()
 	}
-	switch history := History(m.Data); {
-	case len(history) == 0:
-	case history[0].UnverifiedReason != "":
-		return telemetry.Degraded, "the last backup was not restored on trial: " + history[0].UnverifiedReason
-	case history[0].Key != "" && history[0].Key != m.keyFingerprint():
+	history := History(m.Data)
+	if len(history) == 0 {
+		return telemetry.OK, ""
+	}
+	switch latest := history[0]; {
+	case latest.UnverifiedReason != "":
+		return telemetry.Degraded, "the last backup was not restored on trial: " + latest.UnverifiedReason
+	case latest.Key != "" && latest.Key != m.keyFingerprint():
 		return telemetry.Degraded, "the site's key has changed since this node's last backup: take another (fengsui node backup)"
 	}
 	return telemetry.OK, ""

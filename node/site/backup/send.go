@@ -15,22 +15,29 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// A backup is sent to the parent file by file: the state, the segments, the chunks, and the manifest. For each file:
+// A child site sends a backup to its parent site file by file. The files are the state snapshot, the segments (archive
+// files of old ledger records), the chunks (pieces of the data outside the ledger), and the manifest. For each file,
+// the two sides exchange these messages:
 //
-//	child    offer
-//	parent   answer: the file is already stored, or how many bytes of it are
-//	child    the remaining bytes, and the SM3 of the whole file
-//	parent   answer: the file is stored
+// 1. The child sends an offer.
+//
+// 2. The parent sends an answer. If the parent already has the whole file, the answer gives its location, and the
+// exchange ends. Otherwise the answer says how many of the file's bytes the parent has.
+//
+// 3. The child sends the remaining bytes, and the SM3 of the whole file.
+//
+// 4. The parent sends an answer that says where the file is stored.
 type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		Chunk bool   `json:"chunk,omitempty"` // release e345e9c0 stores a chunk as a segment
+		// the file is a chunk; a parent of an older release (e345e9c0) ignores this, and stores it as a segment
+		Chunk bool `json:"chunk,omitempty"`
 	}
 	answer struct {
-		Have     int64  `json:"have,omitempty"`
-		Location string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
-		Refusal  string `json:"refusal,omitempty"`
+		BytesStored int64  `json:"have,omitempty"`
+		Location    string `json:"kept,omitempty"` // where the file is stored; "" = not stored yet
+		Refusal     string `json:"refusal,omitempty"`
 	}
 )
 
@@ -56,7 +63,8 @@ type session struct {
 	out io.Writer
 }
 
-func newSession(ctx context.Context, conn net.Conn) (s session, end func()) {
+// newSession starts a session on conn. The connection is closed when ctx ends or closeSession is called.
+func newSession(ctx context.Context, conn net.Conn) (s session, closeSession func()) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	return session{bufio.NewReader(idleTimeoutConn{conn}), idleTimeoutConn{conn}}, func() { stop(); _ = conn.Close() }
 }
@@ -71,30 +79,33 @@ func (s session) readMessage(v any) error {
 	return json.Unmarshal(line, v)
 }
 
-func (s session) readAnswer() (a answer, err error) {
-	if err = s.readMessage(&a); err == nil && a.Refusal != "" {
-		err = errors.New(a.Refusal)
+func (s session) readAnswer() (reply answer, err error) {
+	if err = s.readMessage(&reply); err == nil && reply.Refusal != "" {
+		err = errors.New(reply.Refusal)
 	}
-	return a, err
+	return reply, err
 }
 
 // send transfers files and closes conn. It returns where the last file is stored, and how many segments were new.
-func send(ctx context.Context, conn net.Conn, paths []string) (location string, copied int, err error) {
-	s, end := newSession(ctx, conn)
-	defer end()
+func send(ctx context.Context, conn net.Conn, paths []string) (location string, newSegments int, err error) {
+	s, closeSession := newSession(ctx, conn)
+	defer closeSession()
 	for _, path := range paths {
 		var sent bool
 		location, sent, err = s.sendFile(path)
 		if err != nil {
-			return "", copied, fmt.Errorf("%s: %w", filepath.Base(path), err)
+			return "", newSegments, fmt.Errorf("%s: %w", filepath.Base(path), err)
 		}
+		// Segments and chunks are both named by their digest, so the name alone does not identify a segment.
 		if sent && segmentName.MatchString(filepath.Base(path)) && !isChunk(path) {
-			copied++
+			newSegments++
 		}
 	}
-	return location, copied, nil
+	return location, newSegments, nil
 }
 
+// sendFile transfers one file, and returns its location at the parent. sent is false if the parent already had the
+// file.
 func (s session) sendFile(path string) (location string, sent bool, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -108,20 +119,21 @@ func (s session) sendFile(path string) (location string, sent bool, err error) {
 	if err := s.writeMessage(offer{info.Name(), info.Size(), isChunk(path)}); err != nil {
 		return "", false, err
 	}
-	a, err := s.readAnswer()
-	if err != nil || a.Location != "" {
-		return a.Location, false, err
+	reply, err := s.readAnswer()
+	if err != nil || reply.Location != "" {
+		return reply.Location, false, err
 	}
-	sum := gmcrypto.NewSM3()
-	if _, err := io.CopyN(sum, f, a.Have); err != nil {
+	// Hash the bytes that the parent already has, without sending them. Then hash and send the rest.
+	hash := gmcrypto.NewSM3()
+	if _, err := io.CopyN(hash, f, reply.BytesStored); err != nil {
 		return "", false, err
 	}
-	if _, err := io.Copy(io.MultiWriter(s.out, sum), f); err != nil {
+	if _, err := io.Copy(io.MultiWriter(s.out, hash), f); err != nil {
 		return "", false, err
 	}
-	if _, err := s.out.Write(sum.Sum(nil)); err != nil {
+	if _, err := s.out.Write(hash.Sum(nil)); err != nil {
 		return "", false, err
 	}
-	a, err = s.readAnswer()
-	return a.Location, true, err
+	reply, err = s.readAnswer()
+	return reply.Location, true, err
 }

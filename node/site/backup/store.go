@@ -22,15 +22,20 @@ import (
 )
 
 const (
+	// partSuffix marks a file that has not been received completely.
 	partSuffix         = ".part"
 	maxBackupsPerChild = 3
-	fileBytesMin       = 64 << 10 // quota charged for any file, which bounds the number of files
+	fileBytesMin       = 64 << 10 // minimum quota charged per file, which bounds the number of files
 	minFreeBytes       = 1 << 30  // space that backups leave free on a node's own disk
 )
 
 var (
+	// segmentName matches the file name of an archive segment or of a chunk, which in both cases is the file's digest.
+	// A segment holds old records of the ledger, the site's replicated state. A chunk is a piece of the data that is
+	// kept outside the ledger.
 	segmentName = regexp.MustCompile(`^[0-9a-f]{64}$`)
-	datedName   = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
+	// datedName matches the file name of a backup's manifest or of its state, which is a snapshot of the ledger.
+	datedName = regexp.MustCompile(`^\d{8}T\d{6}Z\.(state|backup)$`)
 )
 
 // segmentPath returns a segment's path in the layout of federation/archive.
@@ -71,7 +76,7 @@ func (st *Store) Used() map[string]int64 {
 
 // quotaUsage counts the used bytes as pruneBackups does, but removes nothing.
 func quotaUsage(dir string) (used int64) {
-	// the next backup reports unreadable files
+	// Errors are ignored here, because the next backup reports unreadable files.
 	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
 		if err == nil && !e.IsDir() {
 			if info, err := e.Info(); err == nil {
@@ -83,24 +88,26 @@ func quotaUsage(dir string) (used int64) {
 	return used
 }
 
-// Serve receives one backup from a child, or answers one request, and closes conn.
+// Serve receives one backup from a child site, and closes conn. Other modules use the same connections for their own
+// requests; in that case Serve answers one request with its handler instead.
 func (st *Store) Serve(ctx context.Context, conn net.Conn, child identity.Peer) error {
-	s, end := newSession(ctx, conn)
-	defer end()
-	// the next read returns any error again
-	if start, _ := s.in.Peek(len(requestStart)); string(start) == requestStart {
+	s, closeSession := newSession(ctx, conn)
+	defer closeSession()
+	// A request, unlike a backup, begins with requestPrefix. An error from Peek is ignored, because the next read
+	// returns it again.
+	if start, _ := s.in.Peek(len(requestPrefix)); string(start) == requestPrefix {
 		return st.answerRequest(ctx, s, child.Site)
 	}
-	err := st.serve(s, filepath.Join(st.Dir, child.Site.String()))
+	err := st.receiveBackup(s, filepath.Join(st.Dir, child.Site.String()))
 	if err != nil {
 		_ = s.writeMessage(answer{Refusal: err.Error()}) // the connection itself may have failed
 	}
 	return err
 }
 
-// serve receives the files that a child offers, one at a time, into dir. The manifest comes last and completes the
-// backup.
-func (st *Store) serve(s session, dir string) error {
+// receiveBackup receives the files that a child offers, one at a time, into dir. It confirms each file with an answer
+// that gives the file's location. The manifest comes last and completes the backup.
+func (st *Store) receiveBackup(s session, dir string) error {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
 	}
@@ -114,44 +121,52 @@ func (st *Store) serve(s session, dir string) error {
 	if err != nil {
 		return err
 	}
+	// Every file of this backup gets arrival as its modification time. pruneBackups uses that time to tell which files
+	// are still needed.
 	arrival, err := chooseArrivalTime(dir)
 	if err != nil {
 		return err
 	}
 	for {
-		var o offer
-		if err := s.readMessage(&o); err != nil {
+		var offered offer
+		if err := s.readMessage(&offered); err != nil {
 			return err
 		}
-		path := filepath.Join(dir, o.Name)
-		isSegmentOrChunk := segmentName.MatchString(o.Name)
-		if o.Bytes < 0 || !isSegmentOrChunk && !datedName.MatchString(o.Name) {
-			return fmt.Errorf("%.80q %s", o.Name, notInBackupText)
+		path := filepath.Join(dir, offered.Name)
+		isSegmentOrChunk := segmentName.MatchString(offered.Name)
+		validName := isSegmentOrChunk || datedName.MatchString(offered.Name)
+		if offered.Bytes < 0 || !validName {
+			return fmt.Errorf("%.80q %s", offered.Name, unknownRequestSuffix)
 		}
-		if isSegmentOrChunk && o.Chunk {
-			path = chunkStore{dir: dir}.path(o.Name)
+		if isSegmentOrChunk && offered.Chunk {
+			path = chunkStore{dir: dir}.path(offered.Name)
 		} else if isSegmentOrChunk {
-			path = segmentPath(filepath.Join(dir, segmentsDir), o.Name)
+			path = segmentPath(filepath.Join(dir, segmentsDir), offered.Name)
 		}
 		// Touching succeeds only if the file exists, in which case it need not be sent again.
-		if alreadyStored := isSegmentOrChunk && touch(path, arrival) == nil; !alreadyStored {
-			size := max(o.Bytes, fileBytesMin)
+		alreadyStored := false
+		if isSegmentOrChunk {
+			alreadyStored = touch(path, arrival) == nil
+		}
+		if !alreadyStored {
+			size := max(offered.Bytes, fileBytesMin)
 			if free := st.Quota() - used; size > free {
-				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name,
-					uint64(size-free-1)>>20+1)
+				const mib = 1 << 20
+				missingMiB := uint64(size-free-1)/mib + 1 // rounded up
+				return fmt.Errorf("backup.quota of %s is too small by at least %d MiB", st.Name, missingMiB)
 			}
 			used += size
-			if err := s.receive(path, o.Bytes, arrival); err != nil {
+			if err := s.receive(path, offered.Bytes, arrival); err != nil {
 				return err
 			}
 		}
-		last := strings.HasSuffix(o.Name, manifestSuffix)
-		if last {
+		isManifest := strings.HasSuffix(offered.Name, manifestSuffix)
+		if isManifest {
 			if _, err := pruneBackups(dir); err != nil {
 				return err
 			}
 		}
-		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || last {
+		if err := s.writeMessage(answer{Location: st.Name + ":" + path}); err != nil || isManifest {
 			return err
 		}
 	}
@@ -160,7 +175,8 @@ func (st *Store) serve(s session, dir string) error {
 // touch marks a file as needed by the incoming backup.
 func touch(path string, arrival time.Time) error { return os.Chtimes(path, time.Time{}, arrival) }
 
-// receive receives one file, resuming where an earlier session was interrupted.
+// receive receives one file, followed by its digest. It first tells the child how many bytes an interrupted session has
+// already delivered, so that the child sends only the rest.
 func (s session) receive(path string, size int64, arrival time.Time) error {
 	if err := durable.EnsureDir(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -174,14 +190,15 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	}
 	defer func() { _ = f.Close() }() // Sync below reports write errors
 	sum := gmcrypto.NewSM3()
-	have, err := io.Copy(sum, io.LimitReader(f, size))
+	// Hash the bytes that are already there. This also moves the file offset to where writing continues.
+	resumeAt, err := io.Copy(sum, io.LimitReader(f, size))
 	if err != nil {
 		return err
 	}
-	if err := s.writeMessage(answer{Have: have}); err != nil {
+	if err := s.writeMessage(answer{BytesStored: resumeAt}); err != nil {
 		return err
 	}
-	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-have); err != nil {
+	if _, err := io.CopyN(io.MultiWriter(f, sum), s.in, size-resumeAt); err != nil {
 		return err
 	}
 	want := make([]byte, sum.Size())
@@ -197,24 +214,27 @@ func (s session) receive(path string, size int64, arrival time.Time) error {
 	return durable.Replace(f.Name(), path)
 }
 
-// pruneBackups keeps only the most recently received backups and the segments offered since the oldest of those. It
-// returns the quota that they use.
+// pruneBackups deletes all but the most recently received backups. It keeps a segment or chunk only if the child has
+// offered it since the oldest retained backup arrived. It returns the quota that the remaining files use.
 func pruneBackups(dir string) (used int64, err error) {
-	names, err := listManifests(dir)
+	manifests, err := listManifests(dir)
 	if err != nil {
 		return 0, err
 	}
+	// A backup's arrival time is the modification time of its state file.
 	arrivalTime := func(manifest string) (at time.Time) {
 		if info, err := os.Stat(filepath.Join(dir, stateFileOf(manifest))); err == nil {
 			at = info.ModTime()
 		}
 		return at
 	}
-	slices.SortFunc(names, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
+	slices.SortFunc(manifests, func(a, b string) int { return arrivalTime(b).Compare(arrivalTime(a)) })
 	retained := map[string]bool{}
 	oldestArrival := time.Time{}
-	for _, manifest := range names[:min(len(names), maxBackupsPerChild)] {
-		retained[manifest], retained[stateFileOf(manifest)], oldestArrival = true, true, arrivalTime(manifest)
+	for _, manifest := range manifests[:min(len(manifests), maxBackupsPerChild)] {
+		retained[manifest] = true
+		retained[stateFileOf(manifest)] = true
+		oldestArrival = arrivalTime(manifest) // manifests is sorted newest first
 	}
 	err = filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
@@ -227,8 +247,9 @@ func pruneBackups(dir string) (used int64, err error) {
 		name := strings.TrimSuffix(e.Name(), partSuffix)
 		// Remove the manifests and states of backups that are not retained, and the segments and chunks that no
 		// retained backup has touched.
-		if datedName.MatchString(name) && !retained[e.Name()] ||
-			segmentName.MatchString(name) && info.ModTime().Before(oldestArrival) {
+		isOldBackup := datedName.MatchString(name) && !retained[e.Name()]
+		isUnusedData := segmentName.MatchString(name) && info.ModTime().Before(oldestArrival)
+		if isOldBackup || isUnusedData {
 			return durable.Remove(path)
 		}
 		used += max(info.Size(), fileBytesMin)

@@ -23,25 +23,28 @@ import (
 type Site struct {
 	Node, Version string
 	Credentials   *enrol.Credentials
-	// State writes a snapshot of the ledger's state and returns the index of its last entry.
+	// State writes a snapshot of the site's replicated ledger, and returns the index of its last entry. In a backup,
+	// this snapshot is called the state.
 	State func(w io.Writer) (index uint64, err error)
-	// ListSegments lists the segments that the state currently refers to, newest first. Nil means that there are none.
+	// ListSegments lists the segments (archive files of older records) that the state currently refers to, newest
+	// first. If the function is nil, there are none.
 	ListSegments func() ([]archive.Digest, error)
 	// SegmentSource provides the segments, from this node or another. If it is nil, the segments are only counted, and
 	// the caller copies them.
 	SegmentSource archive.Source
-	// Contents adds the data outside the ledger, and returns metadata about it that is stored as JSON. Nil means that
-	// there is no such data.
-	Contents func(*Writer) (facts any, err error)
-	// Scratch is the directory for the trial restore of the state, with Tables as its tables. If it is empty, there is
-	// no trial.
-	Scratch string
-	Tables  func() []fsm.Spec
+	// AddContents adds the data outside the ledger, which is stored in files called chunks. It returns metadata about
+	// that data, to be stored as JSON. If the function is nil, there is no such data.
+	AddContents func(*Writer) (facts any, err error)
+	// ScratchDir is the directory in which the state is restored as a test, and Tables returns the tables for that
+	// restore. If ScratchDir is empty, there is no trial restore.
+	ScratchDir string
+	Tables     func() []fsm.Spec
 
-	previous string // name of the previous backup, if that is in another directory
+	previousBackupName string // name of the previous backup, if that is in another directory
 }
 
-// Result describes a backup that Take has written.
+// Result describes a backup that Take has written. State is the size of the ledger's snapshot in bytes, and Index is
+// the index of its last entry.
 type Result struct {
 	ManifestPath     string    `json:"note"` // path of the manifest
 	At               time.Time `json:"at"`
@@ -51,13 +54,14 @@ type Result struct {
 	Copied           int       `json:"copied"`            // segments copied by this backup
 	UnverifiedReason string    `json:"untried,omitempty"` // why there was no trial restore
 
-	chunks    []string // the chunks of its contents
+	chunks    []string // the chunks that hold the data outside the ledger
 	newChunks int      // chunks that were not there before
 }
 
 // Take writes a backup into dir, which it creates if needed. It does not copy again the data that earlier backups have
 // copied.
 func Take(ctx context.Context, s Site, dir string) (*Result, error) {
+	// These are the site's certificates, and its secrets encrypted to the recovery key.
 	keys, err := s.Credentials.Recoverable()
 	if err != nil {
 		return nil, err
@@ -74,10 +78,14 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 		return nil, err
 	}
 	at := time.Now().UTC().Truncate(time.Second)
-	nameTime, err := chooseNameTime(dir, s.previous, at)
+	// Backups are ordered by the time in their names, so that time must increase even if the clock was set back.
+	// nameTime may therefore be later than at.
+	nameTime, err := chooseNameTime(dir, s.previousBackupName, at)
 	if err != nil {
 		return nil, err
 	}
+	// Format is the version of the manifest's format, and Data is that of the state and segments. State is the name of
+	// the state's file.
 	manifest := Manifest{
 		Format:  manifestFormat,
 		Data:    format.Current,
@@ -102,7 +110,7 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 	if err := s.writeManifest(path, &manifest); err != nil {
 		return nil, err
 	}
-	t := &Result{
+	result := &Result{
 		ManifestPath: path,
 		At:           at,
 		Index:        manifest.Index,
@@ -112,19 +120,19 @@ func Take(ctx context.Context, s Site, dir string) (*Result, error) {
 		chunks:       chunks,
 		newChunks:    newChunks,
 	}
-	// If there is no space for a trial restore, keep the backup anyway. It matters all the more when a disk is filling
-	// up.
+	// If the trial restore has no directory or no space, keep the backup unverified. A backup matters all the more when
+	// a disk is filling up.
 	if err := s.prepareTrial(manifest.Bytes); err != nil {
-		t.UnverifiedReason = err.Error()
+		result.UnverifiedReason = err.Error()
 	} else if err := s.trialRestore(ctx, path); err != nil {
 		// remove the failed backup, so that it does not displace good ones
 		return nil, fmt.Errorf("its trial restore failed: %w",
 			errors.Join(err, durable.Remove(path), durable.Remove(stateFileOf(path))))
 	}
-	return t, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
+	return result, errors.Join(removeOldBackups(dir), sweepChunks(dir, s.Credentials.Sealer))
 }
 
-// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's states.
+// checkSameSite keeps two sites from sharing a directory, where the second would delete the first one's backups.
 func checkSameSite(dir string, keys *enrol.Recoverable) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) == 0 {
@@ -196,6 +204,7 @@ func (s *Site) copySegments(
 			}
 			copied++
 		}
+		// Set the segment's modification time, which tells sweepSegments that this backup needs it.
 		if err := target.TouchAt(d, nameTime); err != nil {
 			return copied, fmt.Errorf("going through the backup's segments: %w", err)
 		}
@@ -212,22 +221,25 @@ func (s *Site) writeManifest(path string, manifest *Manifest) error {
 	if err != nil {
 		return fmt.Errorf("signing the backup: %w", err)
 	}
-	return durable.WriteFile(path, append(append(raw, '\n'), base64.StdEncoding.EncodeToString(signature)+"\n"...),
-		0o600)
+	text := string(raw) + "\n" + base64.StdEncoding.EncodeToString(signature) + "\n"
+	return durable.WriteFile(path, []byte(text), 0o600)
 }
 
-// sweepSegments removes the segments that no retained state refers to. It goes by modification time, because each
-// backup touches the segments of its state.
+// sweepSegments removes the segments that no retained backup needs. Each backup sets the modification time of its
+// segments to the time in its name, so a segment that is older than the oldest retained backup is unused.
 func sweepSegments(dir string, target *archive.Archive) error {
 	names, err := listManifests(dir)
 	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
-	oldest, err := time.Parse(nameLayout+manifestSuffix, names[len(names)-maxRetainedBackups+1])
+	// The backup that is being written has no manifest yet, so one fewer of the listed backups is retained.
+	oldestRetained := names[len(names)-(maxRetainedBackups-1)]
+	oldest, err := time.Parse(nameLayout+manifestSuffix, oldestRetained)
 	if err != nil {
 		return nil // not a generated name; a user has put the file here
 	}
-	_, err = target.Sweep(oldest, func(archive.Digest) bool { return false })
+	noneReferenced := func(archive.Digest) bool { return false } // the modification time alone decides
+	_, err = target.Sweep(oldest, noneReferenced)
 	return err
 }
 
@@ -247,8 +259,8 @@ func removeOldBackups(dir string) error {
 	return nil
 }
 
-// CopySegments copies the backup's segments into a node's archive. It returns those that are damaged; all others are
-// intact.
+// CopySegments copies the segments of the stored backup c into the node's archive in the directory to. It returns the
+// segments that are damaged or missing; all others are intact.
 func (c *Copy) CopySegments(
 	ctx context.Context, to string, sealer archive.Sealer,
 ) (copied int, damaged []archive.Digest, err error) {
@@ -261,6 +273,8 @@ func (c *Copy) CopySegments(
 		return 0, nil, err
 	}
 	err = from.Files(func(f archive.File) error {
+		// If a parent site of an older release has stored the backup, its chunks are in the same directory as the
+		// segments. They do not belong in the archive.
 		if isChunk(segmentPath(filepath.Join(c.dir, segmentsDir), f.Digest.String())) {
 			return nil
 		}

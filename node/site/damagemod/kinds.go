@@ -21,7 +21,13 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// These are the names of the kinds of loss. lossTexts describes the cost of each.
+// These are the names of the kinds of file whose loss or damage is reported. lossTexts describes the consequences of
+// losing each kind. The less obvious kinds are:
+//
+// The ledger is the site's replicated database, and the spool holds alerts that wait to enter it. The journal holds
+// events that wait for the event store, and a manifest is the signature that proves events unchanged. A position
+// records how far a log input or a forwarder has read. Observations are discovered assets, vulnerabilities, and the
+// states of hosts and websites. Evidence is the packets kept for an alert.
 const (
 	kindKeys          = "keys"
 	kindSettings      = "settings"
@@ -51,8 +57,19 @@ func configKind() datadir.Kind {
 	return datadir.Kind{Name: kindSettings, Patterns: []string{config.FileName}, Form: datadir.Copied, UserEdited: true}
 }
 
-// kinds lists every file that a node writes into its data directory. A new file needs a line here, or the test that
+// kinds lists every file that a node writes into its data directory. A new file needs an entry here, or the test that
 // damages each file fails.
+//
+// In each entry, Form says how the files change in normal use; for example, a Copied file is replaced as a whole and
+// has a spare copy. Permanent files are not expected to disappear, and the files of a Queue are removed in name order.
+// Essential files are needed to start, and Harmless ones can be lost without losing data. Bulk files are checked only
+// once a minute. WrittenUnlocked files are also written while the node is stopped.
+//
+// Valid checks a file's content. DetectsDamage means that Valid notices every truncation. For a database, it instead
+// means that the code that opens the file moves it aside if it is unreadable.
+//
+// A damaged file is normally moved aside at once. An InUse file is moved only at the next start. A KeepInPlace file is
+// not moved, so that its package can salvage it. MoveAside replaces the default way of moving a file.
 func kinds(cfg *config.Config) []datadir.Kind {
 	raft := filepath.Join(cfg.Data, format.RaftDir)
 	dropLog := func(string) (string, error) { return cluster.DropLog(raft) }
@@ -128,21 +145,21 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			InUse:     true,
 			MoveAside: dropLog,
 		},
-		{Name: kindLedger, Patterns: globs("raft/log/*.wal"), Queue: true, InUse: true, MoveAside: dropLog},
+		{Name: kindLedger, Patterns: globs("raft/log/*.wal"), RemovedInOrder: true, InUse: true, MoveAside: dropLog},
 		{
-			Name:      kindLedger,
-			Patterns:  globs("raft/snapshots/*/*"),
-			Form:      immutable,
-			Bulk:      true,
-			InUse:     true,
-			MoveAside: dropSnapshot,
+			Name:          kindLedger,
+			Patterns:      globs("raft/snapshots/*/*"),
+			Form:          immutable,
+			CheckedRarely: true,
+			InUse:         true,
+			MoveAside:     dropSnapshot,
 		},
 		{Name: kindSpool, Patterns: globs("spool/*.seg"), Form: datadir.Appended, KeepInPlace: true},
-		{Name: kindSpool, Patterns: globs("spool-format1/*"), KeepInPlace: true, Bulk: true},
-		{Name: kindArchive, Patterns: globs("archive/??/*"), Form: immutable, Bulk: true, KeepInPlace: true},
+		{Name: kindSpool, Patterns: globs("spool-format1/*"), KeepInPlace: true, CheckedRarely: true},
+		{Name: kindArchive, Patterns: globs("archive/??/*"), Form: immutable, CheckedRarely: true, KeepInPlace: true},
 
 		{Name: kindObservations, Patterns: globs("shelves.db"), Form: database, Permanent: true, InUse: true},
-		{Name: kindIntel, Patterns: globs("intel/*"), Form: immutable, Bulk: true},
+		{Name: kindIntel, Patterns: globs("intel/*"), Form: immutable, CheckedRarely: true},
 		{
 			Name:      kindBaseline,
 			Patterns:  globs("addresses"),
@@ -156,19 +173,25 @@ func kinds(cfg *config.Config) []datadir.Kind {
 // eventKinds lists the files of events, evidence, backups and releases.
 func eventKinds(cfg *config.Config) []datadir.Kind {
 	return []datadir.Kind{
-		{Name: kindJournal, Patterns: globs("events/*.events"), Queue: true, Bulk: true, KeepInPlace: true},
 		{
-			Name:        kindManifest,
-			Patterns:    globs("events/*.manifest", "store/*/manifests/*"),
-			Bulk:        true,
-			KeepInPlace: true,
+			Name:           kindJournal,
+			Patterns:       globs("events/*.events"),
+			RemovedInOrder: true,
+			CheckedRarely:  true,
+			KeepInPlace:    true,
+		},
+		{
+			Name:          kindManifest,
+			Patterns:      globs("events/*.manifest", "store/*/manifests/*"),
+			CheckedRarely: true,
+			KeepInPlace:   true,
 		},
 		{
 			Name:          kindPosition,
 			Patterns:      globs("events/*.position"),
 			Form:          datadir.Copied,
 			Permanent:     true,
-			Bulk:          true,
+			CheckedRarely: true,
 			Valid:         json.Valid,
 			DetectsDamage: true,
 		},
@@ -177,33 +200,39 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			Patterns:      globs("events/*.alerts"),
 			Form:          datadir.Copied,
 			Permanent:     true,
-			Bulk:          true,
+			CheckedRarely: true,
 			Valid:         isTextLine,
 			DetectsDamage: true,
 		},
-		{Name: kindPosition, Patterns: globs("positions/*"), Permanent: true, Bulk: true, Valid: isValidPosition},
 		{
-			Name:     kindStore,
-			Patterns: globs("store/*/data/partitions/????????"),
-			Form:     datadir.Folder,
-			Bulk:     true,
-			Expired:  func(name string) bool { return dayExpired(cfg, name) },
+			Name:          kindPosition,
+			Patterns:      globs("positions/*"),
+			Permanent:     true,
+			CheckedRarely: true,
+			Valid:         isValidPosition,
+		},
+		{
+			Name:          kindStore,
+			Patterns:      globs("store/*/data/partitions/????????"),
+			Form:          datadir.Folder,
+			CheckedRarely: true,
+			Expired:       func(name string) bool { return dayExpired(cfg, name) },
 		},
 
 		{
-			Name:        kindEvidence,
-			Patterns:    globs("evidence/*.pcapng", "evidence/*.sealed"),
-			Form:        datadir.Immutable,
-			MaxFiles:    10000,
-			Bulk:        true,
-			KeepInPlace: true,
+			Name:          kindEvidence,
+			Patterns:      globs("evidence/*.pcapng", "evidence/*.sealed"),
+			Form:          datadir.Immutable,
+			MaxFiles:      10000,
+			CheckedRarely: true,
+			KeepInPlace:   true,
 		},
-		{Name: kindEvidenceIndex, Patterns: globs("evidence/index"), Bulk: true, KeepInPlace: true},
+		{Name: kindEvidenceIndex, Patterns: globs("evidence/index"), CheckedRarely: true, KeepInPlace: true},
 		{
-			Name:     kindBackups,
-			Patterns: globs("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
-			Form:     datadir.Immutable,
-			Bulk:     true,
+			Name:          kindBackups,
+			Patterns:      globs("backups/*/*.backup", "backups/*/*.state", "backups/*/segments/??/*"),
+			Form:          datadir.Immutable,
+			CheckedRarely: true,
 		},
 		{Name: kindRelease, Patterns: globs(releasesFile), WrittenUnlocked: true, Valid: json.Valid},
 		{
@@ -213,17 +242,24 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			WrittenUnlocked: true,
 			Valid:           json.Valid,
 		},
-		{Name: kindRelease, Patterns: globs("releases/fengsui-*"), Form: datadir.Immutable, Bulk: true, InUse: true},
+		{
+			Name:          kindRelease,
+			Patterns:      globs("releases/fengsui-*"),
+			Form:          datadir.Immutable,
+			CheckedRarely: true,
+			InUse:         true,
+		},
 	}
 }
 
-// cacheKinds lists the files whose loss loses no data.
+// cacheKinds lists the files that can be lost without losing any data.
 func cacheKinds() []datadir.Kind {
 	return []datadir.Kind{
 		{Name: kindCache, Patterns: globs("cases.db"), Form: datadir.Database, Harmless: true, InUse: true},
-		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, Bulk: true, Harmless: true},
-		// the nodes compare these files themselves
-		{Name: kindCache, Patterns: globs("copies/*/*"), Bulk: true, Harmless: true, KeepInPlace: true},
+		{Name: kindCache, Patterns: globs("blobs/*"), Form: datadir.Immutable, CheckedRarely: true, Harmless: true},
+		// These are compressed copies of the logs of the site's nodes. The nodes compare these files with each other,
+		// so they need no check here.
+		{Name: kindCache, Patterns: globs("copies/*/*"), CheckedRarely: true, Harmless: true, KeepInPlace: true},
 		{Name: kindCache, Patterns: globs("known-addresses"), Harmless: true, Valid: isText},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
 		{Name: kindCache, Patterns: globs("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
@@ -236,6 +272,7 @@ func isText(b []byte) bool { return bytes.IndexByte(b, 0) < 0 }
 func isTextLine(b []byte) bool { return isText(b) && bytes.HasSuffix(b, []byte("\n")) }
 
 func isNumber(b []byte) bool {
+	// A byte order mark and white space around the number are tolerated.
 	_, err := strconv.ParseUint(strings.TrimSpace(strings.TrimPrefix(string(b), "\ufeff")), 10, 64)
 	return err == nil
 }
@@ -245,10 +282,12 @@ func isValidPosition(b []byte) bool {
 	if bytes.HasPrefix(b, []byte(`{"`)) {
 		return json.Valid(b)
 	}
-	// A longer file that holds only zeros is damaged.
+	// Other formats cannot be validated, so only a file that has been overwritten with zeros is rejected. Up to eight
+	// zero bytes are accepted as a position.
 	return len(b) <= 8 || bytes.Count(b, []byte{0}) < len(b)
 }
 
+// isCompletePEM reports whether b is text with at least one PEM block, and every block that begins can be decoded.
 func isCompletePEM(b []byte) bool {
 	blocks, rest := 0, b
 	for {
@@ -268,13 +307,17 @@ func dayExpired(cfg *config.Config, name string) bool {
 	class, day := parts[1], parts[len(parts)-1]
 	began, err := time.Parse("20060102", day)
 	_, quarantineErr := os.Stat(filepath.Join(cfg.Data, format.StoreDir, class, "quarantine", day))
-	const legalDays = 184 // retained regardless of the configuration
+	const legalDays = 184 // the legally required retention, which applies regardless of the configuration
 	days := max(legalDays,
 		map[string]int{"events": cfg.Store.EventDays, "logs": cfg.Store.LogDays, "alerts": cfg.Store.AlertDays}[class])
-	// The day may be missing if its name is not a date, it is in quarantine, this node stores no events, or it is
-	// within a day of the end of its retention.
-	return err != nil || quarantineErr == nil || cfg.Store.Off || cfg.Store.IsExternal() ||
-		time.Since(began) > time.Duration(days-1)*24*time.Hour
+	notADate := err != nil
+	quarantined := quarantineErr == nil
+	noLocalStore := cfg.Store.Off || cfg.Store.IsExternal()
+	if notADate || quarantined || noLocalStore {
+		return true
+	}
+	// The day may be removed once it is within a day of the end of its retention.
+	return time.Since(began) > time.Duration(days-1)*24*time.Hour
 }
 
 // globs lists the patterns of a kind.

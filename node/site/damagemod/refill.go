@@ -18,8 +18,10 @@ import (
 
 const segmentRetryDelay = 30 * time.Second // after no source had the segment
 
-// refill marks the losses whose content has been restored. Most files are fetched by their owners.
-func (m *Module) refill(ctx context.Context) {
+// markRestoredLosses goes through the losses, which are the records of damaged data files, and marks those whose
+// content is back. It fetches only archive segments itself; the other files are fetched by the components that own
+// them.
+func (m *Module) markRestoredLosses(ctx context.Context) {
 	maps.DeleteFunc(m.segmentRequestedAt, func(_ string, at time.Time) bool {
 		return time.Since(at) > segmentRetryDelay
 	})
@@ -29,21 +31,25 @@ func (m *Module) refill(ctx context.Context) {
 		return m.Cluster.Catchup(ctx) == nil
 	})
 	for _, l := range m.Inventory.Losses() {
-		// Skip losses that are already restored, that need a restart, or that stand for several files.
-		if !l.Restored.IsZero() || l.Restart || l.More > 0 || ctx.Err() != nil {
+		// Skip losses that are already restored, that only a restart can repair, or that stand for several files
+		// (More).
+		if !l.Restored.IsZero() || l.NeedsRestart || l.UnlistedCount > 0 || ctx.Err() != nil {
 			continue
 		}
 		restored := false
 		switch l.Kind {
 		case kindLedger:
 			restored = caughtUp()
-		case kindObservations: // another node has sent everything up to the loss, or has stopped sending
-			was := m.copied
-			m.copied = m.Observations.LastPeerChange()
-			restored = m.copied >= uint64(l.Found.UnixNano()) ||
-				m.copied > 0 && m.copied == was && len(m.mesh.LivePeers()) > 0
+		case kindObservations: // the site's other nodes send the observations again
+			// LastPeerChange is the time, in nanoseconds, of the newest change received from another node.
+			previousChange := m.lastPeerChange
+			m.lastPeerChange = m.Observations.LastPeerChange()
+			receivedUpToLoss := m.lastPeerChange >= uint64(l.Found.UnixNano())
+			// If changes have stopped arriving although a peer is alive, that peer has nothing more to send.
+			changesStopped := m.lastPeerChange > 0 && m.lastPeerChange == previousChange
+			restored = receivedUpToLoss || (changesStopped && len(m.mesh.LivePeers()) > 0)
 		case kindArchive:
-			restored = m.refillSegment(ctx, l.File)
+			restored = m.restoreSegment(ctx, l.File)
 		case kindBackups:
 			restored = m.backedUpSince(l)
 		case kindIntel, kindKeys, kindCache, kindRelease:
@@ -56,36 +62,40 @@ func (m *Module) refill(ctx context.Context) {
 	}
 }
 
-// refillSegment repairs an archive segment from the other nodes, or else from the site's backup.
-func (m *Module) refillSegment(ctx context.Context, name string) bool {
-	d, err := archive.ParseDigest(path.Base(name))
+// restoreSegment repairs an archive segment from the other nodes, or else from the site's backup. It reports whether
+// the segment is now intact.
+func (m *Module) restoreSegment(ctx context.Context, name string) bool {
+	digest, err := archive.ParseDigest(path.Base(name))
 	if _, triedRecently := m.segmentRequestedAt[name]; err != nil || triedRecently {
 		return false
 	}
 	m.segmentRequestedAt[name] = time.Now()
 	repair := func() bool {
-		_ = m.storage.Archive.Check(ctx, d, 0) // makes the archive notice that the file is damaged
-		return m.storage.Archive.Ensure(ctx, d) == nil && m.storage.Archive.Check(ctx, d, 0) == nil
+		// marks a damaged file so that Ensure repairs it; 0 means no pause between blocks
+		_ = m.storage.Archive.Check(ctx, digest, 0)
+		return m.storage.Archive.Ensure(ctx, digest) == nil && m.storage.Archive.Check(ctx, digest, 0) == nil
 	}
 	if repair() {
 		return true
 	}
-	dir := m.Live.Load().Backup.Dir
-	if dir == "" || ctx.Err() != nil {
+	backupDir := m.Live.Load().Backup.Dir
+	if backupDir == "" || ctx.Err() != nil {
 		return false
 	}
-	to := filepath.Join(m.Config.Data, name)
-	b, err := os.ReadFile(filepath.Join(dir, "segments", d.String()[:2], d.String()))
+	// Copy the segment from the backup, and then verify it. In the backup, its directory is named after the first two
+	// characters of its digest.
+	segmentPath := filepath.Join(m.Config.Data, name)
+	b, err := os.ReadFile(filepath.Join(backupDir, "segments", digest.String()[:2], digest.String()))
 	if err == nil {
-		err = durable.EnsureDir(filepath.Dir(to), 0o700)
+		err = durable.EnsureDir(filepath.Dir(segmentPath), 0o700)
 	}
-	return err == nil && durable.WriteFile(to, b, 0o600) == nil && repair()
+	return err == nil && durable.WriteFile(segmentPath, b, 0o600) == nil && repair()
 }
 
-// backedUpSince reports whether the child has sent a complete backup since a file of an earlier one, backups/SITE/…,
-// was lost.
+// backedUpSince reports whether a child site has sent a complete backup since the loss l was found. The lost file
+// belongs to an earlier backup of that child, and its path has the form backups/SITE/….
 func (m *Module) backedUpSince(l datadir.Loss) bool {
-	// on error there is no backup
+	// List the directory backups/SITE. If it cannot be read, there is no backup.
 	entries, _ := os.ReadDir(filepath.Join(m.Config.Data, filepath.Join(strings.Split(l.File, "/")[:2]...)))
 	return slices.ContainsFunc(entries, func(e os.DirEntry) bool {
 		info, err := e.Info()

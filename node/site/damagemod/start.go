@@ -21,7 +21,9 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// RestoreConfig restores a destroyed configuration file that is inside a data directory.
+// RestoreConfig restores a damaged configuration file from its spare copy. A data directory keeps spare copies of its
+// essential files in the subdirectory datadir.SpareDir. RestoreConfig does nothing unless path has the standard name of
+// the configuration file in a data directory.
 func RestoreConfig(path string) error {
 	if filepath.Base(path) != config.FileName {
 		return nil
@@ -32,31 +34,36 @@ func RestoreConfig(path string) error {
 	return nil
 }
 
-// CheckRelease falls back to the installed program if the program from an upgrade bundle, or the file that names it, is
-// damaged.
-func CheckRelease(data string) error {
-	state, err := upgrade.In(data).State()
+// CheckRelease checks the program that an upgrade bundle has placed in the data directory, and the state file that
+// names this program. If either is damaged, CheckRelease discards the upgrade, so that the originally installed program
+// runs instead.
+func CheckRelease(dataDir string) error {
+	state, err := upgrade.In(dataDir).State()
 	if errors.As(err, new(*json.SyntaxError)) {
-		return datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable)
+		return datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable)
 	}
-	if err != nil || state.Current == nil || state.Trial != nil { // the supervisor deals with these
+	// Without state.Current there is no upgrade to check. Other read errors, and an upgrade that is still on trial, are
+	// left to the supervisor, the process that starts the node and rolls back failed upgrades.
+	if err != nil || state.Current == nil || state.Trial != nil {
 		return nil
 	}
 	name := "releases/" + filepath.Base(state.Current.File)
-	if problem := datadir.Verify(data, name); problem != "" {
-		return errors.Join(datadir.Discard(data, kindRelease, name, problem),
-			datadir.Discard(data, kindRelease, releasesFile, datadir.Unreadable))
+	if problem := datadir.Verify(dataDir, name); problem != "" {
+		// Move aside both the damaged program and the state file, which would otherwise still name that program.
+		return errors.Join(datadir.Discard(dataDir, kindRelease, name, problem),
+			datadir.Discard(dataDir, kindRelease, releasesFile, datadir.Unreadable))
 	}
 	return nil
 }
 
-// CheckFormat refuses the directory of a newer release, and writes nothing. A damaged format file is left to Inspect if
-// it has a spare copy.
-func CheckFormat(data string) error {
-	err := format.Check(data)
+// CheckFormat returns an error if the data directory was written by a newer release, or if its format file is damaged.
+// It accepts a damaged file whose spare copy declares the current format, because Inspect handles that damage later. It
+// writes nothing.
+func CheckFormat(dataDir string) error {
+	err := format.Check(dataDir)
 	if err != nil && !errors.As(err, new(*format.NewerError)) {
-		if declared, spareErr := format.Of(filepath.Join(data,
-			datadir.SpareDir)); spareErr == nil && declared == format.Current {
+		spareFormat, spareErr := format.Of(filepath.Join(dataDir, datadir.SpareDir))
+		if spareErr == nil && spareFormat == format.Current {
 			return nil
 		}
 	}
@@ -71,18 +78,23 @@ func Lock(cfg *config.Config, log *slog.Logger) (*datadir.Inventory, error) {
 	}
 	return datadir.Lock(datadir.Config{
 		Dir: cfg.Data, Kinds: kinds(cfg), Logger: log.With("part", "files"),
+		// Starts returns how often the node has started in this directory, or 0 if the counter file is unreadable.
 		Starts: func() uint64 {
 			n, _ := strconv.ParseUint(strings.TrimSpace(string(read(mesh.StartsFile))), 10, 64)
 			return n
 		},
-		// The directory counts as replaced if it awaits migration under the same node key, or if it has a different key
-		// that loads.
+		// IsReplaced reports whether another program has replaced the directory's contents, which makes the spare
+		// copies obsolete.
 		IsReplaced: func() bool {
-			if spare := read(datadir.SpareDir, "node.key"); !isCompletePEM(spare) {
-				return false
-			} else if bytes.Equal(spare, read("node.key")) {
+			spareKey := read(datadir.SpareDir, "node.key")
+			if !isCompletePEM(spareKey) {
+				return false // there is nothing to compare with
+			}
+			if bytes.Equal(spareKey, read("node.key")) {
+				// This is the same node. Its contents were replaced if they are now in an earlier format.
 				return migrate.NeededFor(cfg)
 			}
+			// The key has changed. Keys that load belong to another node. Keys that do not load are only damaged.
 			return canLoadKeys(cfg, cfg.Data)
 		},
 	})
@@ -110,9 +122,12 @@ func Inspect(inv *datadir.Inventory) error {
 // restored from its spare copy.
 func Credentials(inv *datadir.Inventory, cfg *config.Config, passphrase []byte) (*enrol.Credentials, error) {
 	cred, err := enrol.Load(cfg.Data, passphrase)
+	// If the spare copies load, Revert restores the one file that differs from its copy, and reports whether it did.
 	if err != nil && canLoadKeys(cfg, filepath.Join(cfg.Data, datadir.SpareDir)) && inv.Revert() {
 		cred, err = enrol.Load(cfg.Data, passphrase)
 	}
+	// A node that is not enrolled, or a bad passphrase, is not damage. For any other error, add the remedy to its first
+	// line.
 	if err != nil && !errors.Is(err, enrol.ErrNotEnrolled) && !errors.Is(err, gmcrypto.ErrPassphrase) {
 		reason, _, _ := strings.Cut(err.Error(), "\n")
 		return nil, fmt.Errorf("%s; if it is lost or damaged, %s", reason, lostKeysRemedy)

@@ -20,12 +20,13 @@ import (
 
 // Config configures a Manager. All fields are required.
 type Config struct {
-	Credentials   *enrol.Credentials
+	Credentials *enrol.Credentials
+	// Register records the site's nodes and their shared keys in the ledger, the site's replicated store.
 	Register      *register.Server
 	NodeKeys      func() (enrol.NodeKeys, error)
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{} // closed when the result of IsLeader may have changed
-	// Open opens a renewal stream to the parent. It is not called at the top site.
+	// Open opens a stream on which this site asks its parent for a certificate. It is not called at the top site.
 	Open func(ctx context.Context) (net.Conn, error)
 	// OnRenewed is called after the site's key, and with it this node's certificate, has changed.
 	OnRenewed func()
@@ -47,16 +48,18 @@ type Roots interface {
 	// Changed returns a channel that is closed when the result of Announced may have changed.
 	Changed() <-chan struct{}
 	// Announce sends the roots to every site. It is called at the top site.
-	Announce(ctx context.Context, line []*identity.Certificate) error
+	Announce(ctx context.Context, roots []*identity.Certificate) error
 }
 
-// Manager keeps the keys of one node up to date and, while that node leads, those of its site.
+// Manager keeps the keys of one node up to date and, while that node is the leader, those of its site. The nodes of a
+// site share a set of secrets that includes the site key. Each change of these secrets is a new generation. The ledger
+// holds one wrapped copy for each node, encrypted to that node's key.
 type Manager struct {
 	cfg Config
 
 	mu         sync.Mutex           // serializes changes
 	adopted    uint64               // generation number of the keys that this node adopted last
-	siteKey    *gmcrypto.PrivateKey // the site key among them, which may not be certified yet
+	siteKey    *gmcrypto.PrivateKey // the site key of that generation, which may not be certified yet
 	lastNotDue time.Time            // when this node started, or last found the root not due for renewal
 
 	lastError atomic.Pointer[string] // why the keys are not up to date; nil if they are
@@ -92,6 +95,8 @@ func (m *Manager) Run(ctx context.Context) error {
 		m.lastError.Store(nil)
 		if err != nil && ctx.Err() == nil {
 			reason := err.Error()
+			// A certificate that is expired or not yet valid may mean that this machine's clock is wrong, or else the
+			// parent's.
 			if hint := enrol.ClockHint(err, time.Now()); hint != "" {
 				reason += " (" + hint + "; else the parent's clock is)"
 			}
@@ -115,7 +120,11 @@ func (m *Manager) Run(ctx context.Context) error {
 	return nil
 }
 
-// step adopts the current keys and takes the next required step. more reports whether it did anything.
+// step adopts the site's current keys and, on the leader, performs the first maintenance task that is due. more reports
+// whether it performed one.
+//
+// The keys come from the register. In its record, Number is the generation of the keys, and Chain is the certificate
+// chain of the site key. Chain is empty until that key is certified.
 func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -140,7 +149,8 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	}
 	isTop, now := cred.IsTop(), time.Now()
 	switch {
-	// A node was revoked after the current keys were generated.
+	// A node has left the site: it was revoked after the current keys were generated. That node knows the keys, so they
+	// must be replaced.
 	case shared.Left:
 		m.cfg.Logger.Info("a node has left: generating new keys for the others")
 		nodeKeys, err := m.cfg.NodeKeys()
@@ -155,6 +165,7 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 		// Drawn is the time at which the keys were generated.
 		shared.Drawn = now
 		if isTop {
+			// The top site has no parent to certify the new key, so that key becomes the next root.
 			shared.Chain, err = cred.SuccessorRoots(secrets.SiteKey.Public(), now)
 			if err != nil {
 				return false, err
@@ -173,16 +184,22 @@ func (m *Manager) step(ctx context.Context) (more bool, err error) {
 	case shared.Number > 0 && len(shared.Missing) > 0:
 		return true, m.commit(ctx, shared, m.currentSecrets())
 	// The site's certificate is due for renewal, or its issuer has a newer certificate or is no longer above this site.
-	case !isTop &&
-		(!now.Before(renewAt(cred.SiteCertificate())) || m.hasNewerIssuer(cred.SiteChain()) ||
-			m.issuerNoLongerAbove(cred.SiteChain())):
+	case !isTop && m.needsNewCertificate(now):
 		return true, m.certify(ctx, shared)
 	}
 	return m.cfg.ReSign(ctx)
 }
 
+// needsNewCertificate reports whether a site below the top must ask its parent for a new certificate.
+func (m *Manager) needsNewCertificate(now time.Time) bool {
+	cred := m.cfg.Credentials
+	isDue := !now.Before(renewAt(cred.SiteCertificate()))
+	return isDue || m.hasNewerIssuer(cred.SiteChain()) || m.issuerNoLongerAbove(cred.SiteChain())
+}
+
 // hasNewerIssuer reports whether the parent has a newer certificate than the one that issued the site's own, with
-// another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time.
+// another key or another root. A change at the top of the tree thus reaches its leaves one tier at a time. chain[0] is
+// the site's certificate, and chain[1] is that of its issuer.
 func (m *Manager) hasNewerIssuer(chain []*identity.Certificate) bool {
 	for _, cert := range m.cfg.ParentChain() { // after a move, the issuer is further up in the new parent's chain
 		if cert.Site() == chain[1].Site() {
@@ -270,6 +287,7 @@ func renewAt(c *identity.Certificate) time.Time {
 // currentSecrets returns the secrets that the site's nodes share now, including a site key that may still await its
 // certificate.
 func (m *Manager) currentSecrets() enrol.Secrets {
+	// The nil argument leaves out the list of the site's nodes and their keys.
 	s := m.cfg.Credentials.Secrets(nil)
 	s.SiteKey = m.siteKey
 	return s
@@ -284,7 +302,7 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	if sealed == nil {
 		return nil // the leader will notice, and wrap them for this node
 	}
-	siteKey, renewed, err := m.cfg.Credentials.Adopt(sealed, shared.Chain, time.Now())
+	siteKey, renewed, err := m.cfg.Credentials.AdoptSecrets(sealed, shared.Chain, time.Now())
 	if err != nil {
 		return fmt.Errorf("adopting generation %d of the site's keys: %w", shared.Number, err)
 	}
@@ -298,7 +316,7 @@ func (m *Manager) adopt(shared *register.Shared) error {
 	return nil
 }
 
-// errBehind means that this node leads but lacks the current keys, so another node must do the work.
+// errBehind means that this node lacks the current keys, so another node must do the work.
 var errBehind = errors.New("this node has not got the site's present keys")
 
 // errParentBehind means that the parent's node that answered has not yet adopted the certificate that another of its

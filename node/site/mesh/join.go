@@ -45,13 +45,19 @@ func (m *Mesh) IsMember() bool {
 // ErrOldCopy stops a node whose disk is older than the state that its site has seen from it.
 var ErrOldCopy = errors.New("this data directory is an old copy of the node's disk")
 
-// confirmDisk asks the site's other voters how often they have seen this node start, until they form a majority
-// together with this node. An old copy of a disk has forgotten its votes and acknowledgements, and must not vote again.
+// confirmDisk returns ErrOldCopy if this node runs on an old copy of its disk. Such a copy has forgotten its Raft votes
+// and acknowledgements, and must not vote again.
+//
+// confirmDisk asks the site's other voters how often they have seen this node start, and compares that with the count
+// on disk. It keeps asking until the voters that have answered form a majority together with this node.
 func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
-	if m.diskConfirmed { // the log is being reopened after a failure, so no other process can have used this disk
+	// confirmDisk is called again when the Raft log is reopened after a failure. The first result still holds, because
+	// this process has been running ever since, and no other process can have used the disk.
+	if m.diskConfirmed {
 		return nil
 	}
 	ownStarts := m.starts
+	// This many other voters, together with this node, are a majority of all voters.
 	needed := (len(others) + 1) / 2
 	answered := map[string]bool{}
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: time.Second}
@@ -67,6 +73,7 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 			case err != nil:
 				m.Log.Debug("querying this node's start count from a peer", "asked", s.Node, "error", err)
 				continue
+			// site.Starts is how often the peer has seen this node start.
 			case site.Starts > ownStarts:
 				return fmt.Errorf("%w: %s has seen it start %d times, the disk counts %d: empty the directory and enrol it anew "+
 					"(fengsui node remove %s at another node, then node invite)",
@@ -84,8 +91,8 @@ func (m *Mesh) confirmDisk(ctx context.Context, others []cluster.Server) error {
 	}
 }
 
-// askSite requests a node's information about the site, and learns the node keys from it. Other nodes may have joined
-// while this one was away, and it would otherwise refuse them.
+// askSite requests a node's information about the site, and learns the keys of the site's nodes from it. Other nodes
+// may have joined while this node was away. Without their keys, this node would refuse them.
 func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, error) {
 	at.Site = m.Cred.Member.Site
 	conn, err := m.Link.OpenStream(ctx, at, link.KindMember)
@@ -97,8 +104,9 @@ func (m *Mesh) askSite(ctx context.Context, at link.Target) (membership.Site, er
 	return site, err
 }
 
-// learnNodeKeys asks the peers from this node's enrolment for the node keys, until one answers. A node that already
-// knows its cluster has asked in confirmDisk.
+// learnNodeKeys asks peers for the keys of the site's nodes, until one answers. It does nothing if this node was
+// enrolled without peers. If this node already belongs to a cluster, confirmDisk learns the keys as well, because it
+// also calls askSite.
 func (m *Mesh) learnNodeKeys(ctx context.Context) {
 	retry := task.Backoff{First: MinJoinRetryDelay, Max: MaxJoinRetryDelay}
 	for ctx.Err() == nil && len(m.Cred.Member.Peers) > 0 {
@@ -132,7 +140,8 @@ func (m *Mesh) joinCluster(ctx context.Context) {
 				m.Log.Info("requesting to join the site", "asked", addr, "error", err)
 			}
 		}
-		if len(m.peers()) == 0 && m.Cluster.IsLeader() { // the only node must update its own address
+		// a site's only node has no peer to ask, so it updates its own address
+		if len(m.peers()) == 0 && m.Cluster.IsLeader() {
 			attemptCtx, cancel := context.WithTimeout(ctx, JoinTimeout)
 			if err := m.Cluster.AddVoter(attemptCtx, m.Cred.Member.Node, m.Link.Advertise()); err != nil {
 				m.Log.Debug("update own address", "error", err)
@@ -161,7 +170,8 @@ func (m *Mesh) runGossip(ctx context.Context) error {
 			if ctx.Err() != nil {
 				break
 			}
-			// one at a time, because each may block for two seconds and cannot be cancelled
+			// Join one address at a time, and check ctx in between, because each attempt may block for two seconds and
+			// cannot be cancelled.
 			if _, err := m.Gossip.Join([]string{addr}); err != nil {
 				m.Log.Debug("gossip found no peers", "at", addr, "error", err)
 			}

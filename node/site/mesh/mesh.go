@@ -31,22 +31,29 @@ import (
 // knownAddressesFile holds the addresses from which nodes connected recently.
 const knownAddressesFile = "known-addresses"
 
-// connect binds the port and opens the files. No connection is accepted until the services run.
-func (m *Mesh) connect() error {
+// openComponents opens the node's replicated state, its link to other nodes, and gossip. It binds the port, but no
+// connection is accepted until the services run.
+func (m *Mesh) openComponents() error {
 	var err error
 	m.State, err = fsm.Open(filepath.Join(m.Config.Data, format.StateDir), m.Tables(m.Site))
 	if err != nil {
 		return err
 	}
+	// The node counts its starts. A count lower than the one that the site has recorded reveals an old copy of the
+	// node's disk.
 	m.starts, err = m.Cred.Starts()
 	if err != nil {
 		return err
 	}
+	// The replica wraps the Raft cluster and reopens it after a failure. Open opens the cluster, and Fetch fetches the
+	// state from another node.
 	m.Cluster = replica.New(replica.Config{
-		State: m.State, Open: m.openRepaired, Fetch: m.refill,
+		State: m.State, Open: m.openRepaired, Fetch: m.refetchState,
 		// Final is the error after which the cluster is not reopened.
 		Logger: m.Log.With("part", "raft"), Final: ErrOldCopy, RetryFirst: m.opt.Retry,
 	})
+	// The ledger's commands pass through two wrappers. The first marks each command that is proposed while this node's
+	// clock is not trusted. The second makes retried changes idempotent.
 	m.Ledger = ledger.New(m.State, clockCheckingProposer{
 		next:  idempotency.Proposer{Next: m.Cluster, PreparatoryKinds: preparatoryKinds()},
 		clock: m.Clock,
@@ -55,12 +62,14 @@ func (m *Mesh) connect() error {
 	if err := m.repairStartCount(); err != nil {
 		return err
 	}
+	// The register is the ledger's table of sites. Load the tree of sites from it into m.Lineage.
 	if err := register.ActivateTopology(m.Ledger.Table(schema.TableRegister), &m.Lineage); err != nil {
 		return err
 	}
 	m.Auth = peerauth.New(m.Site, m.Ledger.Table(schema.TableRegister), &m.Lineage, m.Cred.Member.NodeKeys)
 	m.restoreNodeKeys()
-	m.Link, err = link.Open(m.withFormerAgents(link.Config{
+	// withFormerRootFallback extends the checks to agents that enrolled under a former root certificate of the site.
+	m.Link, err = link.Open(m.withFormerRootFallback(link.Config{
 		Listen:     m.Config.Listen,
 		Advertise:  m.Config.Advertise,
 		Key:        m.Cred.NodeKey,
@@ -100,7 +109,8 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
-	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it.
+	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it. Each
+	// file of the log takes at most a twelfth of the budget.
 	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
 		cfg.SnapshotBytes = size / 3 * 2
 		cfg.TrailingBytes = size / 3
@@ -146,6 +156,7 @@ func (m *Mesh) forward(ctx context.Context, node string) (net.Conn, error) {
 
 // fetchState fetches the ledger's state from any other node of the site into the Raft directory.
 func (m *Mesh) fetchState(ctx context.Context, dir string) error {
+	// This error is returned if there is no live node to ask. Otherwise the last attempt's error replaces it.
 	err := errors.New("this node's ledger is incomplete and no other node of the site can be asked: if it has none, begin it anew from a backup (fengsui node restore)")
 	for _, g := range m.Gossip.Members() {
 		if !g.Alive || g.Name == m.Cred.Member.Node {
@@ -232,8 +243,8 @@ func (m *Mesh) Addrs() []*wire.NodeAddress {
 	return list
 }
 
-// Protected lists the addresses that no block list may contain: those of this site's nodes, and extra, which holds the
-// parent's.
+// Protected lists the addresses that must never be blocked: those of this site's nodes, and those in extra. The caller
+// passes the parent site's addresses as extra.
 func (m *Mesh) Protected(extra []string) []netip.Addr {
 	var list []netip.Addr
 	for _, a := range append(m.peers(), append(extra, m.Link.Advertise())...) {
@@ -244,7 +255,8 @@ func (m *Mesh) Protected(extra []string) []netip.Addr {
 	return list
 }
 
-// runAuthorizer closes the connections and streams that the register no longer allows.
+// runAuthorizer closes connections and streams when the register no longer allows them. Link.Readmit does that by
+// checking every connected peer again.
 func (m *Mesh) runAuthorizer(ctx context.Context) error { return m.Auth.Run(ctx, m.Link.Readmit) }
 
 // NodeKeys returns the key fingerprints of this site's nodes, including this one.
@@ -304,9 +316,11 @@ type Options struct {
 	Socket net.PacketConn        // instead of a UDP socket
 }
 
-// AppendOwn proposes this site's own batches of records to its ledger, in order. They must be of one class. It may
-// first wait for that class's backlog to shrink; see backlog.Limiter.
+// AppendOwn proposes batches of this site's own records to its ledger, in order. All batches must hold the same class
+// of records. It may first wait for that class's backlog to shrink; see backlog.Limiter. If a batch fails after others
+// have succeeded, it returns the answers for those, without an error.
 func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answer, error) {
+	// Decode the first batch only to learn the class of the records.
 	if len(batches) > 0 {
 		if first, err := journal.DecodeFormed(batches[0]); err == nil { // on error the ledger refuses the batch
 			m.backlog.Wait(ctx, first.Class)

@@ -1,13 +1,17 @@
 // Package migrate converts a data directory of format 1 to the current format. No other package knows format 1.
 //
 // The new files are built in migrating/ from copies of the old ones, and checked. Only then do they replace the old
-// files, which move to format1/. A migration that is killed before the check starts again, and one that is killed after
-// it continues moving files.
+// files, which move to format1/. If a migration is killed before the check, the next run starts over. If it is killed
+// after the check, the next run continues moving the files.
 //
-// Each node migrates independently; federation/cluster explains how the replicas of a site become equal. Each old
-// record becomes its own batch, whose hash depends only on the record, so a parent and a child compute the same chain
-// for any part of a stream that they hold. The old spool is delivered to the ledger later, when the site has a quorum;
-// see [Spool].
+// Each node migrates independently; federation/cluster explains how the replicas of a site become equal.
+//
+// The ledger, a site's replicated store, keeps records in hash chains of batches. Each old record becomes its own
+// batch, whose hash depends only on the record. A parent site and a child site therefore compute the same hashes for
+// the records that both hold.
+//
+// The old spool holds the records that format 1 could not confirm as committed. They are delivered to the ledger later,
+// when the site has a quorum; see [Spool].
 package migrate
 
 import (
@@ -65,7 +69,7 @@ type Config struct {
 
 type migration struct {
 	Config
-	work      string
+	workPath  string
 	afterStep func(step string) // lets tests inspect the directory after each step
 }
 
@@ -77,21 +81,22 @@ func run(cfg Config, afterStep func(string)) error {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	m := &migration{Config: cfg, work: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
-	declared, err := format.Of(cfg.Dir)
+	m := &migration{Config: cfg, workPath: filepath.Join(cfg.Dir, workDir), afterStep: afterStep}
+	dirFormat, err := format.Of(cfg.Dir)
 	if err != nil {
 		return err
 	}
-	if exists(filepath.Join(m.work, checkedFile)) {
+	// An earlier run was interrupted after the check, so only the installation remains.
+	if exists(filepath.Join(m.workPath, checkedFile)) {
 		return m.install()
 	}
-	if err := os.RemoveAll(m.work); err != nil {
+	if err := os.RemoveAll(m.workPath); err != nil {
 		return fmt.Errorf("remove an unfinished migration: %w", err)
 	}
 	enrolled := exists(filepath.Join(cfg.Dir, nodeCrtFile))
 	// There is nothing to migrate if the format is current, or if the directory has neither a certificate nor a site
 	// key.
-	if declared == format.Current || !enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile)) {
+	if dirFormat == format.Current || (!enrolled && !exists(filepath.Join(cfg.Dir, siteKeyFile))) {
 		return nil
 	}
 	keys, err := readKeys(cfg.Dir, cfg.Site, cfg.Passphrase)
@@ -99,14 +104,15 @@ func run(cfg Config, afterStep func(string)) error {
 	case err != nil:
 		return err
 	case !keys.isFormat1():
+		// The files are in the current format already. Only record that in the directory.
 		return format.Mark(cfg.Dir)
-	case !enrolled: // it has only its keys, with which it may be waiting for approval
+	case !enrolled: // the directory holds only keys, and the node may be waiting for approval
 		return keys.writeSiteKey(filepath.Join(cfg.Dir, siteKeyFile))
 	}
 	began := time.Now()
 	m.Logger.Info("migrating the data directory", "dir", cfg.Dir, "from", 1, "to", format.Current)
 	if err := m.build(keys); err != nil {
-		err = errors.Join(err, os.RemoveAll(m.work))
+		err = errors.Join(err, os.RemoveAll(m.workPath))
 		return fmt.Errorf(
 			"migrate %s from format 1 to %d (it is unchanged, and the earlier release still runs on it): %w", cfg.Dir,
 			format.Current, err)
@@ -122,33 +128,40 @@ func run(cfg Config, afterStep func(string)) error {
 // Needed reports whether the next start will migrate a data directory, as far as the directory can be read. It writes
 // nothing.
 func Needed(dir string, site identity.Site, passphrase []byte) bool {
-	if declared, err := format.Of(dir); err != nil || declared == format.Current {
+	if dirFormat, err := format.Of(dir); err != nil || dirFormat == format.Current {
 		return false
 	}
 	keys, err := readKeys(dir, site, passphrase)
-	return err == nil && keys.isFormat1() || exists(filepath.Join(dir, workDir, checkedFile))
+	if err == nil && keys.isFormat1() {
+		return true
+	}
+	// An interrupted installation is continued.
+	return exists(filepath.Join(dir, workDir, checkedFile))
 }
 
 // build writes and checks the new files.
 func (m *migration) build(keys *oldKeys) error {
+	// install needs this directory for the old files. os.Remove deletes it only if it is empty, so no earlier backup is
+	// lost.
 	if oldDir := filepath.Join(m.Dir, oldFilesDir); exists(oldDir) {
 		if err := os.Remove(oldDir); err != nil {
 			return fmt.Errorf("%s is in the way, move it elsewhere: %w", oldDir, err)
 		}
 	}
 	for _, name := range []string{nodeKeyFile, nodeCrtFile, dataKeyFile, trustFile, memberFile} {
-		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(m.work, name)); err != nil {
+		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(m.workPath, name)); err != nil {
 			return err
 		}
 	}
-	if err := keys.writeSiteKey(filepath.Join(m.work, siteKeyFile)); err != nil {
+	if err := keys.writeSiteKey(filepath.Join(m.workPath, siteKeyFile)); err != nil {
 		return err
 	}
-	cred, err := enrol.Load(m.work, m.Passphrase)
+	cred, err := enrol.Load(m.workPath, m.Passphrase)
 	if err != nil {
 		return err
 	}
 	m.afterStep("keys")
+	// history describes the end of the old Raft log: its last term and its servers.
 	history, err := m.convertLedger(cred)
 	if err != nil {
 		return err
@@ -157,36 +170,41 @@ func (m *migration) build(keys *oldKeys) error {
 		return err
 	}
 	m.afterStep("membership")
-	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.work, oldSpoolDir), history.Term); err != nil {
+	if err := copySpool(filepath.Join(m.Dir, spoolDir), filepath.Join(m.workPath, oldSpoolDir),
+		history.Term); err != nil {
 		return err
 	}
 	m.afterStep("spool")
-	if err := durable.WriteFile(filepath.Join(m.work, checkedFile), nil, 0o600); err != nil {
+	if err := durable.WriteFile(filepath.Join(m.workPath, checkedFile), nil, 0o600); err != nil {
 		return err
 	}
 	m.afterStep("checked")
 	return nil
 }
 
-// writeMemberFile writes the membership file. Format 1 did not record the key of a site's first node, so until that
-// node has registered itself, the others identify it by its name and certificate.
-func (m *migration) writeMemberFile(member enrol.Member, h cluster.History) error {
+// writeMemberFile writes the membership file and the start count. Format 1 did not record the key of a site's first
+// node, so every node is listed with a zero fingerprint, which means "key not recorded". Until such a node has
+// registered its key, the other nodes identify it by its name and certificate.
+func (m *migration) writeMemberFile(member enrol.Member, history cluster.History) error {
 	member.NodeKeys = enrol.NodeKeys{}
-	for _, s := range h.Servers {
+	for _, s := range history.Servers {
 		member.NodeKeys[s.Node] = gmcrypto.Fingerprint{}
 	}
-	if len(h.Servers) == 0 && !member.First {
+	// This node joined an existing site, but does not know the names of the other nodes yet. AnyNode is a wildcard for
+	// them.
+	if len(history.Servers) == 0 && !member.First {
 		member.NodeKeys[enrol.AnyNode] = gmcrypto.Fingerprint{}
 	}
 	b, err := json.MarshalIndent(member, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", memberFile, err)
 	}
-	// The node's start count begins at 1, to match the converted register.
-	if err := durable.WriteFile(filepath.Join(m.work, startsFile), []byte("1"), 0o600); err != nil {
+	// The starts file counts how often the node has started. The converted register, which is the site's table of
+	// members, records one start for each node, so the file must hold 1 too.
+	if err := durable.WriteFile(filepath.Join(m.workPath, startsFile), []byte("1"), 0o600); err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(m.work, memberFile), append(b, '\n'), 0o600)
+	return durable.WriteFile(filepath.Join(m.workPath, memberFile), append(b, '\n'), 0o600)
 }
 
 // install moves the checked files into place. The site's key is removed first and installed last, so that no earlier
@@ -196,8 +214,9 @@ func (m *migration) install() error {
 	if err := durable.EnsureDir(oldDir, 0o700); err != nil {
 		return err
 	}
+	// Move the old files out of the way.
 	for _, name := range []string{siteKeyFile, memberFile, startsFile, stateDir, raftDir} {
-		if !exists(filepath.Join(m.work, name)) { // the new one is in place already
+		if !exists(filepath.Join(m.workPath, name)) { // the new one is in place already
 			continue
 		}
 		if err := m.move(m.Dir, oldDir, name); err != nil {
@@ -205,13 +224,14 @@ func (m *migration) install() error {
 		}
 	}
 	// While the new site key is not installed, the spool directory is still the old one.
-	if exists(filepath.Join(m.work, siteKeyFile)) {
+	if exists(filepath.Join(m.workPath, siteKeyFile)) {
 		if err := m.move(m.Dir, oldDir, spoolDir); err != nil {
 			return err
 		}
 	}
+	// Move the new files in.
 	for _, name := range []string{oldSpoolDir, raftDir, stateDir, startsFile, memberFile, siteKeyFile} {
-		if err := m.move(m.work, m.Dir, name); err != nil {
+		if err := m.move(m.workPath, m.Dir, name); err != nil {
 			return err
 		}
 	}
@@ -219,11 +239,11 @@ func (m *migration) install() error {
 		return err
 	}
 	m.afterStep("format")
-	if err := durable.Remove(filepath.Join(m.work, checkedFile)); err != nil {
+	if err := durable.Remove(filepath.Join(m.workPath, checkedFile)); err != nil {
 		return err
 	}
 	m.afterStep("installed")
-	return os.RemoveAll(m.work)
+	return os.RemoveAll(m.workPath)
 }
 
 // move moves a file or directory, if it exists.
@@ -298,7 +318,8 @@ func copyFile(from, to string) (err error) {
 func copySparse(out *os.File, in io.Reader) error {
 	block := make([]byte, 64<<10)
 	zeros := make([]byte, 64<<10)
-	for at := int64(0); ; {
+	var at int64
+	for {
 		n, err := io.ReadFull(in, block)
 		if !bytes.Equal(block[:n], zeros[:n]) {
 			if _, err := out.WriteAt(block[:n], at); err != nil {

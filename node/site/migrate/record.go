@@ -11,8 +11,8 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// The results of this file must never change, because sites that migrate with different releases must compute the same
-// hashes.
+// This file converts records from format 1, the old storage format. Its output must never change, because sites that
+// migrate with different releases must compute the same hashes.
 
 // reader reads big-endian fields from a byte slice. After the first read past the end, all fields read as zero.
 type reader struct {
@@ -21,7 +21,7 @@ type reader struct {
 	err error
 }
 
-func (r *reader) bytes(n int) []byte {
+func (r *reader) readBytes(n int) []byte {
 	if r.err == nil && (n < 0 || len(r.b)-r.off < n) {
 		r.err = fmt.Errorf("%d bytes wanted at byte %d of %d", n, r.off, len(r.b))
 	}
@@ -32,25 +32,27 @@ func (r *reader) bytes(n int) []byte {
 	return r.b[r.off-n : r.off : r.off]
 }
 
-func (r *reader) readUint(bytes int) (n uint64) {
-	for _, b := range r.bytes(bytes) {
+func (r *reader) readBigEndian(size int) (n uint64) {
+	for _, b := range r.readBytes(size) {
 		n = n<<8 | uint64(b)
 	}
 	return n
 }
 
-// text reads a string with a one-byte length prefix.
-func (r *reader) text() string { return string(r.bytes(int(r.readUint(1)))) }
+// readText reads a string with a one-byte length prefix.
+func (r *reader) readText() string { return string(r.readBytes(int(r.readBigEndian(1)))) }
 
-func (r *reader) stream() journal.Stream {
+// readStream reads the name of a stream, which is the hash chain of one origin site's records of one class in one
+// epoch. An epoch is a generation of a site's chains; a restored site begins a new one.
+func (r *reader) readStream() journal.Stream {
 	return journal.Stream{
-		Origin: identity.Site(r.text()),
-		Epoch:  uint32(r.readUint(4)),
-		Class:  wire.Class(r.readUint(1)),
+		Origin: identity.Site(r.readText()),
+		Epoch:  uint32(r.readBigEndian(4)),
+		Class:  wire.Class(r.readBigEndian(1)),
 	}
 }
 
-func (r *reader) end() error {
+func (r *reader) checkEnd() error {
 	if r.err == nil && r.off != len(r.b) {
 		r.err = fmt.Errorf("%d bytes left over at byte %d", len(r.b)-r.off, r.off)
 	}
@@ -59,14 +61,18 @@ func (r *reader) end() error {
 
 func appendText(b []byte, s string) []byte { return append(append(b, byte(len(s))), s...) }
 
-// A stored record of format 1 is: version(1)=1 id(16) at(8) ingest(8) received(8) size(4) n(1) type(n) sealed payload.
+// A stored record of format 1 has these fields, with their sizes in bytes:
+//
+// version (1, always the value 1), id (16), at (8), ingest (8), received (8), size (4), length of the type name (1),
+// the type name, and then the encrypted payload.
 const (
 	offsetID       = 1
 	offsetIngest   = offsetID + 16 + 8
 	offsetReceived = offsetIngest + 8
 )
 
-// oldRecord is a record of format 1.
+// oldRecord is a record of format 1. at is the time of the event. ingest is when the origin site stored the record, and
+// received is when it arrived at this site. kind is the record's type name.
 type oldRecord struct {
 	id                   journal.ID
 	at, ingest, received int64
@@ -76,26 +82,31 @@ type oldRecord struct {
 
 func parseStored(b []byte) (o oldRecord, err error) {
 	r := reader{b: b}
-	if v := r.readUint(1); r.err == nil && v != 1 {
+	if v := r.readBigEndian(1); r.err == nil && v != 1 {
 		return o, fmt.Errorf("a stored record of version %d", v)
 	}
-	copy(o.id[:], r.bytes(len(o.id)))
-	o.at, o.ingest, o.received = int64(r.readUint(8)), int64(r.readUint(8)), int64(r.readUint(8))
+	copy(o.id[:], r.readBytes(len(o.id)))
+	o.at = int64(r.readBigEndian(8))
+	o.ingest = int64(r.readBigEndian(8))
+	o.received = int64(r.readBigEndian(8))
 	// Skip the size.
-	r.bytes(4)
-	o.kind = r.text()
-	o.payload = r.bytes(len(b) - r.off)
+	r.readBytes(4)
+	o.kind = r.readText()
+	o.payload = r.readBytes(len(b) - r.off)
 	return o, r.err
 }
 
 // decrypt replaces the encrypted payload with its plaintext.
 func (o *oldRecord) decrypt(s *gmcrypto.Sealer, stream journal.Stream) (err error) {
-	aad := append(append(appendText(nil, string(stream.Origin)), byte(stream.Class)), o.id[:]...)
+	aad := appendText(nil, string(stream.Origin))
+	aad = append(aad, byte(stream.Class))
+	aad = append(aad, o.id[:]...)
 	o.payload, err = s.Open(nil, o.payload, aad)
 	return err
 }
 
-// parseSpooled reads a record as the spool of format 1 encodes it.
+// parseSpooled reads a record from the spool of format 1, the disk queue of records that wait to be stored. The spool
+// encodes a record as a protobuf message, whose field numbers appear below.
 func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	err = eachField(b, func(f field) {
 		switch f.number {
@@ -117,8 +128,9 @@ func parseSpooled(b []byte) (o oldRecord, class wire.Class, err error) {
 	return o, class, err
 }
 
-// convert returns the record in the current format. An alert is split into the detection and the parties involved, so
-// that an export can omit the addresses.
+// convert returns the record in the current format, in which a payload consists of tagged parts. An alert is split into
+// two parts, so that an export can omit the addresses. One part describes the detection, and the other the parties,
+// which are the hosts involved.
 func (o *oldRecord) convert() journal.Record {
 	// The part tagged TagEvent holds the content. For an alert, a second part tagged TagParties holds the parties.
 	r := journal.Record{
@@ -134,31 +146,37 @@ func (o *oldRecord) convert() journal.Record {
 	var level uint8
 	err := eachField(o.payload, func(f field) {
 		switch f.number {
-		case 4, 7, 8, 9, 10, 35: // flow, addresses, ports, indicator
+		case 4, 7, 8, 9, 10, 35: // the protobuf fields for the flow, addresses, ports and indicator
 			parties = append(parties, f.raw...)
 			return
-		case 36: // the level: 1 is the most severe in an alert, but the least severe in a record
+		case 36:
+			// Field 36 is the severity, from 1 (most severe) to 4. A record's level runs the other way. The field also
+			// stays in the detection.
 			if f.value >= 1 && f.value <= 4 {
 				level = uint8(5 - f.value)
 			}
 		}
 		detection = append(detection, f.raw...)
 	})
-	if err != nil { // format 1 relayed payloads without validating them
+	if err != nil { // format 1 did not validate payloads; a malformed one stays in one part
 		return r
 	}
+	// The salt is derived from the payload instead of being random, so that every site computes the same hash.
 	salt := gmcrypto.SM3([]byte("fengsui format 1 salt"), o.payload)
-	r.Level, r.Parts = level, []journal.Part{
-		{Tag: journal.TagEvent, Data: detection}, journal.SaltedPart(journal.TagParties, parties, salt),
+	r.Level = level
+	r.Parts = []journal.Part{
+		{Tag: journal.TagEvent, Data: detection},
+		journal.SaltedPart(journal.TagParties, parties, salt),
 	}
 	return r
 }
 
-// epochID derives an ID for an epoch of format 1, which had only numbers.
+// epochID derives an ID for the epoch of a stream. The current format identifies each epoch by a hash, whereas format 1
+// only numbered them.
 func epochID(stream journal.Stream) journal.Hash {
-	return gmcrypto.SM3(binary.BigEndian.AppendUint32(appendText([]byte("fengsui format 1 life"),
-		string(stream.Origin)),
-		stream.Epoch))
+	input := appendText([]byte("fengsui format 1 life"), string(stream.Origin))
+	input = binary.BigEndian.AppendUint32(input, stream.Epoch)
+	return gmcrypto.SM3(input)
 }
 
 // field is one field of a protobuf message.

@@ -25,16 +25,18 @@ import (
 )
 
 const (
-	termFile   = "term" // in oldSpoolDir; holds the last Raft term of format 1
+	termFile   = "term" // in oldSpoolDir; holds the last Raft term before the migration
 	spoolAAD   = "fengsui intake spool v1"
 	retryAfter = 500 * time.Millisecond
 
-	// A batch number must refer to the same records at every attempt, so this must never change.
+	// spoolBatchRecords is the maximum number of records in a batch. It must never change, because a batch number must
+	// refer to the same records at every attempt.
 	spoolBatchRecords = 256
 )
 
-// segments lists the files of a spool, the oldest first.
-func segments(dir string) (names []string, err error) {
+// listSegments lists the files of a spool, the oldest first. A spool is an on-disk queue of records, and its files are
+// called segments.
+func listSegments(dir string) (names []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -47,9 +49,10 @@ func segments(dir string) (names []string, err error) {
 	return names, err
 }
 
-// copySpool copies the old spool to where Spool finds it.
+// copySpool copies the segments of the old spool to the directory in which [Spool] looks for them, and records the last
+// Raft term there.
 func copySpool(from, to string, term uint64) error {
-	names, err := segments(from)
+	names, err := listSegments(from)
 	if err != nil || len(names) == 0 {
 		return err
 	}
@@ -68,41 +71,46 @@ func copySpool(from, to string, term uint64) error {
 	return durable.WriteFile(filepath.Join(to, termFile), strconv.AppendUint(nil, term, 10), 0o600)
 }
 
-// eachFrame calls f for each frame of a segment: u32 length, u32 CRC-32C, encrypted record. It returns the offset of
-// any damage, or -1. A truncated last frame is a write that was never acknowledged.
-func eachFrame(b []byte, f func(sealed []byte) error) (damage int, err error) {
+// eachFrame calls f with the encrypted record of each frame in the segment b. A frame consists of a 32-bit length, a
+// 32-bit CRC-32C and the record. eachFrame stops at a damaged frame and returns its offset, or -1 if no frame is
+// damaged. A truncated last frame is not damage: it is a write that was never acknowledged, and it is ignored.
+func eachFrame(b []byte, f func(encrypted []byte) error) (damageOffset int, err error) {
 	table := crc32.MakeTable(crc32.Castagnoli)
-	for at := 0; len(b)-at >= 8; {
-		size := int(binary.BigEndian.Uint32(b[at:]))
-		if size <= 0 || size > wire.RecordPayloadBytesMax+4096 {
-			return at, nil
+	const headerBytes = 8                                   // the length and the checksum
+	const maxFrameBytes = wire.RecordPayloadBytesMax + 4096 // the payload, plus an allowance for the rest
+	offset := 0
+	for len(b)-offset >= headerBytes {
+		size := int(binary.BigEndian.Uint32(b[offset:]))
+		if size <= 0 || size > maxFrameBytes {
+			return offset, nil
 		}
-		if size > len(b)-at-8 {
+		if size > len(b)-offset-headerBytes {
 			break
 		}
-		body := b[at+8 : at+8+size]
-		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[at+4:]) {
-			return at, nil
+		body := b[offset+headerBytes : offset+headerBytes+size]
+		if crc32.Checksum(body, table) != binary.BigEndian.Uint32(b[offset+4:]) {
+			return offset, nil
 		}
 		if err := f(body); err != nil {
 			return -1, err
 		}
-		at += 8 + size
+		offset += headerBytes + size
 	}
 	return -1, nil
 }
 
-// Spool delivers the spool of a migrated data directory to the ledger.
+// Spool delivers the spool of a migrated data directory to the ledger, which is the site's replicated state.
 //
-// Format 1 spooled records whose commit was uncertain, and the ledger deduplicated them by id. Whether they were
-// committed is known only after the site has agreed on one node's migrated state, so the spool waits for that.
+// The earlier release (data format 1) wrote a record to its spool if it could not determine whether the record had been
+// committed, and the ledger deduplicated records by id. Each node migrates its own state, and the site then agrees on
+// the state of one node. Only that state shows which records were committed, so delivery waits for the agreement.
 type Spool struct {
 	Dir     string // the data directory
 	Site    identity.Site
 	Sealer  *gmcrypto.Sealer
 	Codec   *journal.Codec
 	Journal *ledger.Handle
-	Applied func() (index, term uint64) // of this node's state
+	Applied func() (index, term uint64) // the last Raft entry applied on this node
 	Append  func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	Logger  *slog.Logger
 
@@ -112,7 +120,7 @@ type Spool struct {
 // Waiting returns the number of waiting records, including those that the ledger may already have.
 func (s *Spool) Waiting() uint64 { return s.waiting.Load() }
 
-// Run delivers the spooled records, and returns nil when ctx ends.
+// Run delivers the spooled records, retrying until it succeeds. It then blocks until ctx ends, and always returns nil.
 func (s *Spool) Run(ctx context.Context) error {
 	retry := task.Backoff{First: retryAfter, Max: 10 * retryAfter}
 	for ctx.Err() == nil {
@@ -130,16 +138,19 @@ func (s *Spool) Run(ctx context.Context) error {
 	return nil
 }
 
+// deliver makes one attempt to deliver the copy of the spool in oldSpoolDir, and removes that copy on success. It reads
+// the copy twice: first to count the records, and then to send them. The original spool stays in oldFilesDir, to which
+// the log messages about unreadable records point.
 func (s *Spool) deliver(ctx context.Context) error {
 	dir := filepath.Join(s.Dir, oldSpoolDir)
-	text, err := os.ReadFile(filepath.Join(dir, termFile))
+	termText, err := os.ReadFile(filepath.Join(dir, termFile))
 	if errors.Is(err, fs.ErrNotExist) { // nothing was spooled, or all is delivered
 		return os.RemoveAll(dir)
 	}
 	if err != nil {
 		return err
 	}
-	term, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	lastOldTerm, err := strconv.ParseUint(strings.TrimSpace(string(termText)), 10, 64)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", filepath.Join(dir, termFile), err)
 	}
@@ -149,11 +160,11 @@ func (s *Spool) deliver(ctx context.Context) error {
 		return err
 	}
 	s.waiting.Store(count)
-	if err := s.waitForNewTerm(ctx, term); err != nil {
+	if err := s.waitForNewTerm(ctx, lastOldTerm); err != nil {
 		return err
 	}
-	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, numbers: map[wire.Class]uint64{}}
-	if _, err := s.forEachRecord(dir, func(sealed []byte) error { return d.add(ctx, sealed) }); err != nil {
+	d := &delivery{Spool: s, seen: map[journal.ID]bool{}, lastBatchNumber: map[wire.Class]uint64{}}
+	if _, err := s.forEachRecord(dir, func(encrypted []byte) error { return d.add(ctx, encrypted) }); err != nil {
 		return err
 	}
 	if err := d.flush(ctx); err != nil {
@@ -168,8 +179,8 @@ func (s *Spool) deliver(ctx context.Context) error {
 	return errors.Join(durable.Remove(filepath.Join(dir, termFile)), os.RemoveAll(dir))
 }
 
-// waitForNewTerm waits until this node has applied an entry of a later term. From then on its state is the site's, not
-// the one that it migrated itself.
+// waitForNewTerm waits until this node has applied an entry of a term later than term. From then on, the node has the
+// state that the site has agreed on, instead of the state that it migrated itself.
 func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	tick := time.NewTicker(retryAfter / 5)
 	defer tick.Stop()
@@ -185,8 +196,10 @@ func (s *Spool) waitForNewTerm(ctx context.Context, term uint64) error {
 	}
 }
 
-func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged []string, err error) {
-	names, err := segments(dir)
+// forEachRecord calls f for each record in the segments of dir. It returns the file name and offset of each damaged
+// frame. The rest of a damaged segment is skipped.
+func (s *Spool) forEachRecord(dir string, f func(encrypted []byte) error) (damaged []string, err error) {
+	names, err := listSegments(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -195,12 +208,12 @@ func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged 
 		if err != nil {
 			return nil, err
 		}
-		at, err := eachFrame(b, f)
+		damageOffset, err := eachFrame(b, f)
 		if err != nil {
 			return nil, err
 		}
-		if at >= 0 {
-			damaged = append(damaged, fmt.Sprintf("%s, byte %d", name, at))
+		if damageOffset >= 0 {
+			damaged = append(damaged, fmt.Sprintf("%s, byte %d", name, damageOffset))
 		}
 	}
 	return damaged, nil
@@ -210,41 +223,52 @@ func (s *Spool) forEachRecord(dir string, f func(sealed []byte) error) (damaged 
 // ledger accepts each only once.
 type delivery struct {
 	*Spool
-	process journal.Process
-	seen    map[journal.ID]bool
-	numbers map[wire.Class]uint64
-	class   wire.Class
-	batch   []journal.Record
-	size    int
+	process         journal.Process
+	seen            map[journal.ID]bool
+	lastBatchNumber map[wire.Class]uint64
+	class           wire.Class
+	batch           []journal.Record
+	batchBytes      int
 }
 
-func (d *delivery) add(ctx context.Context, sealed []byte) error {
+func (d *delivery) add(ctx context.Context, encrypted []byte) error {
+	// The ledger identifies the sender of a batch by a process ID. Derive it from the first record, so that it is the
+	// same at every attempt.
 	if d.process == (journal.Process{}) {
-		sum := gmcrypto.SM3(sealed) // an encrypted record begins with random bytes, so this id is unique to the spool
+		// an encrypted record begins with random bytes, so this id is unique to the spool
+		sum := gmcrypto.SM3(encrypted)
 		copy(d.process[:], sum[:])
 	}
-	r, class, err := d.open(sealed)
+	r, class, err := d.decodeRecord(encrypted)
 	if err != nil {
 		d.Logger.Error("a record spooled by the earlier release cannot be read", "error", err,
 			"kept", filepath.Join(d.Dir, oldFilesDir, spoolDir))
 		return nil
 	}
 	// Skip records that the ledger already has, and duplicates within the spool.
-	if known, err := wasMigrated(d.Journal, r.ID); err != nil || known || d.seen[r.ID] {
+	inLedger, err := wasMigrated(d.Journal, r.ID)
+	if err != nil {
 		return err
 	}
+	if inLedger || d.seen[r.ID] {
+		return nil
+	}
 	d.seen[r.ID] = true
-	if class != d.class || len(d.batch) == spoolBatchRecords || d.size+r.Size() > journal.BatchBytesMax/2 {
+	// A batch holds records of only one class (category, such as alerts).
+	batchFull := len(d.batch) == spoolBatchRecords || d.batchBytes+r.Size() > journal.BatchBytesMax/2
+	if class != d.class || batchFull {
 		if err := d.flush(ctx); err != nil {
 			return err
 		}
 	}
-	d.class, d.batch, d.size = class, append(d.batch, r), d.size+r.Size()
+	d.class = class
+	d.batch = append(d.batch, r)
+	d.batchBytes += r.Size()
 	return nil
 }
 
-func (d *delivery) open(sealed []byte) (r journal.Record, class wire.Class, err error) {
-	plain, err := d.Sealer.Open(nil, sealed, []byte(spoolAAD))
+func (d *delivery) decodeRecord(encrypted []byte) (r journal.Record, class wire.Class, err error) {
+	plain, err := d.Sealer.Open(nil, encrypted, []byte(spoolAAD))
 	if err != nil {
 		return r, 0, err
 	}
@@ -260,17 +284,18 @@ func (d *delivery) flush(ctx context.Context) error {
 	if len(d.batch) == 0 {
 		return nil
 	}
-	// Form encodes the records as one batch. The ledger deduplicates batches by Process and Number.
+	// Form encodes the records as one batch. journal.Formed adds the sender's Process and the batch's Number, by which
+	// the ledger deduplicates batches.
 	b, err := d.Codec.Form(d.batch)
 	if err != nil {
 		return err
 	}
-	d.numbers[d.class]++
+	d.lastBatchNumber[d.class]++
 	formed := journal.Formed{
 		Origin:  d.Site,
 		Class:   d.class,
 		Process: d.process,
-		Number:  d.numbers[d.class],
+		Number:  d.lastBatchNumber[d.class],
 		Outline: b.Outline,
 		Sealed:  b.Seal(d.Sealer, d.class),
 	}
@@ -283,6 +308,6 @@ func (d *delivery) flush(ctx context.Context) error {
 		return fmt.Errorf("the ledger did not accept batch %d", formed.Number)
 	}
 	d.batch = nil
-	d.size = 0
+	d.batchBytes = 0
 	return nil
 }

@@ -21,67 +21,75 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recordsPerTx bounds the memory of a conversion.
+// recordsPerTx is the number of records written in one transaction, which bounds the memory of a conversion.
 const recordsPerTx = 4096
 
-// ownIDsBucket is a bucket inside the journal's that holds the ids of this site's format 1 records. A node's spool is
-// compared with it, however late that node returns.
+// ownIDsBucket is a bucket nested in the journal's bucket. It holds the IDs of this site's records from format 1, the
+// old format of the data directory.
+//
+// A node that was offline may return at any later time with an old spool, which is its queue of records for the ledger.
+// These IDs show which of those records the ledger already has.
 var ownIDsBucket = []byte("format1")
 
-// copiedTables lists the tables whose rows are the same in both formats, except for convertRow.
+// copiedTables lists the tables whose rows are copied to the new format. The rows are unchanged, except as convertRow
+// describes.
 var copiedTables = []string{schema.TableRegister, schema.TableIssue}
 
-// convertLedger converts the state and the Raft log.
-func (m *migration) convertLedger(cred *enrol.Credentials) (h cluster.History, err error) {
-	copies := filepath.Join(m.work, copiesDir)
+// convertLedger converts the ledger, which consists of the replicated state and the Raft log. It works on copies of the
+// old files. It applies the rest of the old log to the old state, converts that state, checks the result, and starts a
+// new log from it. It returns the history of the old Raft group, which includes its servers.
+func (m *migration) convertLedger(cred *enrol.Credentials) (history cluster.History, err error) {
+	copies := filepath.Join(m.workPath, copiesDir)
 	for _, name := range []string{stateDir, raftDir} {
 		if err := copyTree(filepath.Join(m.Dir, name), filepath.Join(copies, name)); err != nil {
-			return h, err
+			return history, err
 		}
 	}
+	// afterStep lets tests inspect the directory after each step.
 	m.afterStep("copies")
-	old, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
+	oldState, err := fsm.Open(filepath.Join(copies, stateDir), []fsm.Spec{
 		{Name: schema.TableRegister, Kinds: register.Kinds(), Table: register.NewTable()},
 		{Name: schema.TableIssue, Kinds: issue.Kinds(), Table: issue.NewTable()},
 		{Name: oldTableName, Kinds: []uint16{kindAppend, kindAccept, kindAcked, kindEpoch}, Table: oldTable{}},
 	})
 	if err != nil {
-		return h, err
+		return history, err
 	}
-	defer func() { _ = old.Close() }() // a second Close; the error of the first is checked
-	h, err = cluster.Replay(m.raft(cred, copies, old), translateEntry)
+	defer func() { _ = oldState.Close() }() // for the error paths; on success, Close is called and checked below
+	history, err = cluster.Replay(m.raftConfig(cred, copies, oldState), translateEntry)
 	if err != nil {
-		return h, err
+		return history, err
 	}
 	m.afterStep("log")
 	codec, err := journal.NewCodec()
 	if err != nil {
-		return h, err
+		return history, err
 	}
-	err = old.View(func(tx *bbolt.Tx) error {
-		c := &converter{from: tx, cred: cred, codec: codec, servers: h.Servers}
-		if err := c.write(filepath.Join(m.work, stateDir)); err != nil {
+	err = oldState.View(func(tx *bbolt.Tx) error {
+		c := &converter{oldState: tx, cred: cred, codec: codec, servers: history.Servers}
+		if err := c.write(filepath.Join(m.workPath, stateDir)); err != nil {
 			return err
 		}
 		m.afterStep("state")
-		next, err := fsm.Open(filepath.Join(m.work, stateDir), m.Tables(cred.Member.Site))
+		newState, err := fsm.Open(filepath.Join(m.workPath, stateDir), m.Tables(cred.Member.Site))
 		if err != nil {
 			return err
 		}
-		if err = next.View(c.check); err == nil {
-			err = cluster.Resume(m.raft(cred, m.work, next), h)
+		if err = newState.View(c.check); err == nil {
+			err = cluster.Resume(m.raftConfig(cred, m.workPath, newState), history)
 		}
-		return errors.Join(err, next.Close())
+		return errors.Join(err, newState.Close())
 	})
-	if err := errors.Join(err, old.Close()); err != nil {
-		return h, err
+	if err := errors.Join(err, oldState.Close()); err != nil {
+		return history, err
 	}
 	m.afterStep("snapshot")
-	return h, os.RemoveAll(copies)
+	return history, os.RemoveAll(copies)
 }
 
-func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
-	// The address is required but unused. The disk reserve is created when the node runs.
+func (m *migration) raftConfig(cred *enrol.Credentials, dir string, f *fsm.FSM) cluster.Config {
+	// raftConfig's result is used only offline. The configuration requires an address, but nothing connects to it.
+	// FreeBytesMin is only nominal, because the real disk reserve is created when the node runs.
 	return cluster.Config{
 		Node:         cred.Member.Node,
 		Dir:          filepath.Join(dir, raftDir),
@@ -93,20 +101,28 @@ func (m *migration) raft(cred *enrol.Credentials, dir string, f *fsm.FSM) cluste
 }
 
 // converter builds the new state from the old one.
+//
+// The state's journal holds records, such as alerts. A stream is the numbered sequence of the records of one origin
+// site, epoch and class. An epoch is a generation of a site's journal. In the types of package journal, the field Lane
+// identifies a stream, and the field Life is the ID of its epoch.
 type converter struct {
-	from  *bbolt.Tx
-	cred  *enrol.Credentials
-	codec *journal.Codec
+	oldState *bbolt.Tx
+	cred     *enrol.Credentials
+	codec    *journal.Codec
 
 	servers []cluster.Server
 }
 
-// convertRow returns the new value of a row of a copied table. Format 1 did not count the starts of nodes, and a voter
-// that has never started is treated as an empty machine and loses its vote. The register, like the starts file,
-// therefore gets one start for each voter.
+// convertRow returns the new value of a row of a copied table. Only the rows of this site's Raft voters in the register
+// table change.
+//
+// The new format counts the starts of each node. It treats a voter that has never started as an empty machine, and
+// takes away its vote. Format 1 did not count starts, so each voter gets a count of one here, as it does in the node's
+// own starts file.
 func (c *converter) convertRow(table string, key, value []byte) []byte {
 	const oneStart = "\x80\x01\x01" // field 16 (starts) of wire.Member with the value 1, in protobuf encoding
-	// The register's key for a node is 'm', the purpose (2), the site, a zero byte and the node's name.
+	// The register's key for a node consists of 'm', the byte 2 (the purpose code of a node), the site, a zero byte and
+	// the node's name.
 	node, isNode := strings.CutPrefix(string(key), "m\x02"+c.cred.Member.Site.String()+"\x00")
 	if table == schema.TableRegister && isNode &&
 		slices.ContainsFunc(c.servers, func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
@@ -115,8 +131,9 @@ func (c *converter) convertRow(table string, key, value []byte) []byte {
 	return value
 }
 
-func (c *converter) records() *bbolt.Bucket { return c.from.Bucket([]byte(oldTableName)) }
+func (c *converter) oldRecords() *bbolt.Bucket { return c.oldState.Bucket([]byte(oldTableName)) }
 
+// write creates the new state in dir.
 func (c *converter) write(dir string) (err error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return err
@@ -125,13 +142,13 @@ func (c *converter) write(dir string) (err error) {
 		NoSync:         true,
 		NoFreelistSync: true,
 		FreelistType:   bbolt.FreelistMapType,
-		PageSize:       c.from.DB().Info().PageSize,
+		PageSize:       c.oldState.DB().Info().PageSize,
 	})
 	if err != nil {
 		return fmt.Errorf("create the new state: %w", err)
 	}
 	defer func() { err = errors.Join(err, db.Sync(), db.Close()) }()
-	streams, err := oldStreams(c.records())
+	streams, err := oldStreams(c.oldRecords())
 	if err != nil {
 		return err
 	}
@@ -139,13 +156,14 @@ func (c *converter) write(dir string) (err error) {
 		return err
 	}
 	// Merge the records of all streams, each from sequence number 1.
-	merged := streamMerger{from: c.records()}
+	merged := streamMerger{from: c.oldRecords()}
 	for _, stream := range streams {
 		if err := merged.push(stream, 1); err != nil {
 			return err
 		}
 	}
-	for len(merged.heads) > 0 {
+	// merged.next holds the next record of each stream that has records left.
+	for len(merged.next) > 0 {
 		if err := db.Update(func(tx *bbolt.Tx) error { return c.addRecords(tx, &merged) }); err != nil {
 			return err
 		}
@@ -156,7 +174,7 @@ func (c *converter) write(dir string) (err error) {
 // writeMetadata writes everything except the records.
 func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	for _, name := range copiedTables {
-		from := c.from.Bucket([]byte(name))
+		from := c.oldState.Bucket([]byte(name))
 		to, err := tx.CreateBucket([]byte(name))
 		if err != nil {
 			return err
@@ -174,7 +192,9 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	if err != nil {
 		return err
 	}
-	cursor := c.records().Cursor()
+	// Copy the IDs of this site's own records, which format 1 stores under keys that begin with 'i'. Only the keys
+	// matter, so the value is a placeholder.
+	cursor := c.oldRecords().Cursor()
 	for k, _ := cursor.Seek([]byte{'i'}); len(k) > 0 && k[0] == 'i'; k, _ = cursor.Next() {
 		if err := ids.Put(k[1:], []byte{1}); err != nil {
 			return err
@@ -188,15 +208,16 @@ func (c *converter) writeMetadata(tx *bbolt.Tx, streams []oldStream) error {
 	return nil
 }
 
-// addEpoch records the epoch of a stream. An epoch of another site gets a grant, a statement signed by this site,
-// because the parent accepts no relayed records without one.
-func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err error) {
-	// Life is the epoch's ID. Here and below, a field named Lane holds a stream.
+// addEpoch records the epoch of a stream. If the stream comes from another site, the epoch also gets a grant, which is
+// this site's signed statement that it recognizes the epoch. The parent accepts no relayed records without a grant.
+func (c *converter) addEpoch(importer journal.Importer, stream journal.Stream) (err error) {
+	// A grant names the epoch by carrying the epoch's ID (Life) in its Head field.
 	epoch := journal.EpochInfo{Origin: stream.Origin, Epoch: stream.Epoch, Life: epochID(stream)}
-	// A grant is verified as of its own time, so use a time at which all of the site's certificates were valid.
-	at := int64(0)
+	// A grant's signature is verified as of the time in the grant. Use the latest start of validity among the site's
+	// certificates, when all of them were valid.
+	grantTime := int64(0)
 	for _, crt := range c.cred.SiteChain() {
-		at = max(at, crt.NotBefore().UnixNano())
+		grantTime = max(grantTime, crt.NotBefore().UnixNano())
 	}
 	if site := c.cred.Member.Site; stream.Origin != site {
 		grant := journal.Statement{
@@ -204,38 +225,40 @@ func (c *converter) addEpoch(to journal.Importer, stream journal.Stream) (err er
 			By:   site,
 			Lane: journal.Stream{Origin: stream.Origin, Epoch: stream.Epoch},
 			Head: epoch.Life,
-			At:   at,
+			At:   grantTime,
 		}
 		epoch.Grant, err = grant.Sign(signer{c.cred})
 		if err != nil {
 			return err
 		}
 	}
-	return to.AddEpoch(epoch, at)
+	return importer.AddEpoch(epoch, grantTime)
 }
 
+// addRecords converts the next recordsPerTx records, each into a batch of its own.
 func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
-	to := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
-	for n := 0; n < recordsPerTx && len(merged.heads) > 0; n++ {
-		h, err := merged.pop()
+	importer := journal.NewImporter(tx.Bucket([]byte(schema.TableJournal)))
+	for n := 0; n < recordsPerTx && len(merged.next) > 0; n++ {
+		next, err := merged.pop()
 		if err != nil {
 			return err
 		}
-		if err := h.decrypt(c.cred.Sealer, h.stream.Lane); err != nil {
-			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
+		if err := next.decrypt(c.cred.Sealer, next.stream.Lane); err != nil {
+			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
-		batch, err := c.codec.Form([]journal.Record{h.convert()})
+		// Form builds a batch from a list of records.
+		batch, err := c.codec.Form([]journal.Record{next.convert()})
 		if err != nil {
-			return fmt.Errorf("record %d of stream %s: %w", h.seq, h.stream.Lane, err)
+			return fmt.Errorf("record %d of stream %s: %w", next.seq, next.stream.Lane, err)
 		}
-		err = to.Add(journal.Imported{
-			Lane:      h.stream.Lane,
-			Life:      epochID(h.stream.Lane),
-			First:     h.seq,
-			Ingest:    h.ingest,
-			Received:  h.received,
+		err = importer.Add(journal.Imported{
+			Lane:      next.stream.Lane,
+			Life:      epochID(next.stream.Lane),
+			First:     next.seq,
+			Ingest:    next.ingest,
+			Received:  next.received,
 			Batch:     batch,
-			Delivered: h.seq <= h.stream.delivered,
+			Delivered: next.seq <= next.stream.lastAcked,
 		}, c.cred.Sealer)
 		if err != nil {
 			return err
@@ -247,9 +270,9 @@ func (c *converter) addRecords(tx *bbolt.Tx, merged *streamMerger) error {
 // check reads the new state as a node would, and compares it with the old one.
 func (c *converter) check(tx *bbolt.Tx) error {
 	for _, name := range copiedTables {
-		to := tx.Bucket([]byte(name))
-		err := c.from.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
-			if !bytes.Equal(to.Get(k), c.convertRow(name, k, v)) {
+		newTable := tx.Bucket([]byte(name))
+		err := c.oldState.Bucket([]byte(name)).ForEach(func(k, v []byte) error {
+			if !bytes.Equal(newTable.Get(k), c.convertRow(name, k, v)) {
 				return fmt.Errorf("row %q of the table %s differs after the conversion", k, name)
 			}
 			return nil
@@ -259,11 +282,11 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		}
 	}
 	b := tx.Bucket([]byte(schema.TableJournal))
-	found, err := c.checkRecords(b)
+	countByStream, err := c.checkRecords(b)
 	if err != nil {
 		return err
 	}
-	streams, err := oldStreams(c.records())
+	streams, err := oldStreams(c.oldRecords())
 	if err != nil {
 		return err
 	}
@@ -272,12 +295,14 @@ func (c *converter) check(tx *bbolt.Tx) error {
 		if err != nil {
 			return err
 		}
-		// high is the old stream's last sequence number, and thus its number of records.
-		if found[stream.Lane] != stream.high || converted.Produced() != stream.high ||
-			converted.Delivered() != stream.delivered {
+		// lastStored is the old stream's last sequence number, and thus its number of records. lastAcked is the number
+		// of records that the parent has acknowledged. Produced and Delivered are the same two counts for the new
+		// stream.
+		if countByStream[stream.Lane] != stream.lastStored || converted.Produced() != stream.lastStored ||
+			converted.Delivered() != stream.lastAcked {
 			return fmt.Errorf(
 				"stream %s had %d records, %d of them delivered; after the conversion %d can be read, %d are delivered",
-				stream.Lane, stream.high, stream.delivered, found[stream.Lane], converted.Delivered())
+				stream.Lane, stream.lastStored, stream.lastAcked, countByStream[stream.Lane], converted.Delivered())
 		}
 	}
 	return nil
@@ -285,14 +310,16 @@ func (c *converter) check(tx *bbolt.Tx) error {
 
 // checkRecords compares every new record with its old one, and counts them by stream.
 func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, error) {
-	found := map[journal.Stream]uint64{}
+	countByStream := map[journal.Stream]uint64{}
 	classes, err := journal.Classes(b)
 	if err != nil {
 		return nil, err
 	}
 	for _, class := range classes {
-		for page := (&journal.Page{}); !page.End; {
-			page, err = journal.Read(b, class, page.Next, 1<<20)
+		const pageBytes = 1 << 20
+		page := &journal.Page{}
+		for !page.End {
+			page, err = journal.Read(b, class, page.Next, pageBytes)
 			if err != nil {
 				return nil, err
 			}
@@ -300,15 +327,15 @@ func (c *converter) checkRecords(b *bbolt.Bucket) (map[journal.Stream]uint64, er
 				if err := c.checkRecord(e); err != nil {
 					return nil, fmt.Errorf("record %d of stream %s after the conversion: %w", e.First, e.Lane, err)
 				}
-				found[e.Lane]++
+				countByStream[e.Lane]++
 			}
 		}
 	}
-	return found, nil
+	return countByStream, nil
 }
 
 func (c *converter) checkRecord(e *journal.Entry) error {
-	old, err := parseStored(c.records().Get(recordKey(e.Lane, e.First)))
+	old, err := parseStored(c.oldRecords().Get(recordKey(e.Lane, e.First)))
 	if err == nil {
 		err = old.decrypt(c.cred.Sealer, e.Lane)
 	}
@@ -319,10 +346,13 @@ func (c *converter) checkRecord(e *journal.Entry) error {
 	if err != nil {
 		return err
 	}
+	// Each converted batch holds exactly one record.
 	want, got := old.convert(), list[0]
-	if got.ID != old.id || got.At != old.at || got.Type != old.kind || e.Received != old.received ||
-		e.Ingest != old.ingest ||
-		len(got.Payload()) != len(old.payload) || !bytes.Equal(got.Payload(), want.Payload()) {
+	sameIdentity := got.ID == old.id && got.Type == old.kind
+	sameTimes := got.At == old.at && e.Received == old.received && e.Ingest == old.ingest
+	// The conversion may reorder the payload's fields, but must not change its length.
+	samePayload := len(got.Payload()) == len(old.payload) && bytes.Equal(got.Payload(), want.Payload())
+	if !sameIdentity || !sameTimes || !samePayload {
 		return errors.New("it differs from the old one")
 	}
 	return nil

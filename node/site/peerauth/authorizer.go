@@ -22,16 +22,19 @@ import (
 // NodeKeys maps the names of a site's nodes to their key fingerprints.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
-// Authorizer authorizes the peers of one node. It consults the register, the replicated table of the site's nodes and
-// children.
+// Authorizer authorizes the peers of one node. Sites form a tree, and a child is a site directly below this one. The
+// Authorizer consults the register, the replicated table of the site's nodes and children.
+//
+// The local copy of the register may not list a node yet. Such a node is admitted by learnedKeys, the keys that this
+// node received at its enrolment or from other nodes of the site.
 type Authorizer struct {
 	site     identity.Site
 	register *ledger.Handle
 	tree     *topology.Lineage
 
-	mu      sync.Mutex
-	learned NodeKeys
-	ready   bool
+	mu          sync.Mutex
+	learnedKeys NodeKeys
+	ready       bool
 	// when an approved child last connected with a key other than its current one
 	lastKeyRefusal map[identity.Site]time.Time
 }
@@ -43,7 +46,7 @@ func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys 
 		site:           site,
 		register:       l,
 		tree:           tree,
-		learned:        NodeKeys{},
+		learnedKeys:    NodeKeys{},
 		lastKeyRefusal: map[identity.Site]time.Time{},
 	}
 	a.Learn(nodeKeys)
@@ -54,11 +57,12 @@ func New(site identity.Site, l *ledger.Handle, tree *topology.Lineage, nodeKeys 
 func (a *Authorizer) Learn(nodeKeys NodeKeys) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	maps.Copy(a.learned, nodeKeys)
+	maps.Copy(a.learnedKeys, nodeKeys)
 }
 
-// SetReady sets whether the local register holds all decisions that the site had made when this node last found its
-// leader.
+// SetReady sets whether the local register is up to date. That is the case once it contains everything that the site
+// had committed when this node last established contact with the site's Raft leader. Until then, Admit refuses the
+// streams for which needsReadyNode is true.
 func (a *Authorizer) SetReady(ready bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -76,7 +80,8 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 	isNode := p.Role == identity.RoleNode
 	// The peer is a node of this site (sameSite), a node of a site whose data passes or once passed through this one
 	// (below), or neither.
-	sameSite, below := isNode && p.Site == a.site, isNode && p.Site != a.site && a.tree.Carried(a.site, p.Site)
+	sameSite := isNode && p.Site == a.site
+	below := isNode && p.Site != a.site && a.tree.EverCarried(a.site, p.Site)
 	forRenewal := slices.Contains([]link.Kind{link.KindLink, link.KindRenew, link.KindTopology}, k)
 	// Lapsed means that the peer's certificate has expired.
 	if p.Lapsed && !sameSite && !forRenewal {
@@ -86,20 +91,23 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 		return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 	}
 	switch k {
-	// KindLink asks whether the peer may connect at all. In every case, a peer that is not admitted reaches the error
-	// at the end.
+	// KindLink stands for the connection itself rather than a stream on it. For this kind and all others, a peer that
+	// matches no branch falls through to the error after the switch.
 	case link.KindLink:
 		switch {
 		case below:
+			// CheckRenewer admits a child that may at least ask for the renewal of its certificate.
 			return a.recordKeyRefusal(p, register.CheckRenewer(a.register, p))
 		case sameSite:
 			return a.admitNode(p)
+		// A node of any other site may connect only if that site is above this one.
 		case isNode && !p.Lapsed:
 			return register.CheckAncestor(a.register, a.tree.Document(), a.site, p)
 		case p.Role == identity.RoleEnrolling:
 			return nil
 		}
 	case link.KindEnrol, link.KindAgent:
+		// These streams come from peers that are not in the register: new peers that enrol, and log agents.
 		return nil
 	case link.KindHost: // node/feature/hosts checks the keys
 		if p.Role == identity.RoleEnrolling {
@@ -134,6 +142,9 @@ func (a *Authorizer) Admit(p identity.Peer, k link.Kind) error {
 
 // needsReadyNode reports whether a stream must wait until this node is ready. The peer is a node of this site
 // (sameSite), a node of a site below, or neither.
+//
+// Enrolment and log agents never wait. A node of a site below waits for every other kind of stream. A node of this site
+// waits only for streams that transfer stored data, so it can still use Raft and the other cluster streams.
 func needsReadyNode(k link.Kind, sameSite, below bool) bool {
 	switch k {
 	case link.KindEnrol, link.KindAgent:
@@ -173,10 +184,12 @@ func (a *Authorizer) admitNode(p identity.Peer) error {
 	defer a.mu.Unlock()
 	// A zero fingerprint marks a node whose key was not recorded when the site was created. Its certificate suffices
 	// until it has registered.
-	if key, ok := a.learned[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
+	if key, ok := a.learnedKeys[p.Node]; ok && (key == p.Key.Fingerprint() || key == gmcrypto.Fingerprint{}) {
 		return nil
 	}
-	if _, ok := a.learned[enrol.AnyNode]; ok { // this node has never heard from its site
+	// The entry enrol.AnyNode means that this node has never received the list of its site's nodes. It then admits any
+	// node of the site, as long as the register lists no nodes.
+	if _, ok := a.learnedKeys[enrol.AnyNode]; ok {
 		if listed, readErr := register.NodeKeys(a.register); readErr == nil && len(listed) == 0 {
 			return nil
 		}
@@ -192,10 +205,10 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	nodeKeys := maps.Clone(a.learned)
+	nodeKeys := maps.Clone(a.learnedKeys)
 	for name, key := range nodeKeys {
-		if known, err := register.NodeKnown(a.register, a.site,
-			name); err != nil || known || key == (gmcrypto.Fingerprint{}) {
+		known, err := register.NodeKnown(a.register, a.site, name)
+		if err != nil || known || key == (gmcrypto.Fingerprint{}) {
 			delete(nodeKeys, name) // the register takes precedence, including for revoked nodes
 		}
 	}
@@ -206,24 +219,26 @@ func (a *Authorizer) NodeKeys() (NodeKeys, error) {
 // The pause between two rounds of re-authorization grows with the duration of the last round. Otherwise rounds would
 // run back to back while many children enrol.
 const (
-	readmitPause       = 100 * time.Millisecond
-	readmitPauseMax    = 2 * time.Second
-	readmitPauseFactor = 10 // multiple of the last round's duration
+	reauthorizePause       = 100 * time.Millisecond
+	reauthorizePauseMax    = 2 * time.Second
+	reauthorizePauseFactor = 10 // multiple of the last round's duration
 )
 
-// Run applies the topology and calls readmit after each change of the register. It returns nil when ctx ends.
-func (a *Authorizer) Run(ctx context.Context, readmit func()) error {
+// Run activates the stored topology and calls reauthorize, at the start and after each change of the register.
+// reauthorize must check the connected peers again. Run returns nil when ctx ends.
+func (a *Authorizer) Run(ctx context.Context, reauthorize func()) error {
 	for {
 		changed := a.register.WatchTopic(register.TopicTrust)
 		if err := register.ActivateTopology(a.register, a.tree); err != nil {
 			return err
 		}
 		began := time.Now()
-		readmit()
+		reauthorize()
+		// Pause first, and then wait for a change. A change during the pause is not missed.
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(min(max(readmitPause, readmitPauseFactor*time.Since(began)), readmitPauseMax)):
+		case <-time.After(min(max(reauthorizePause, reauthorizePauseFactor*time.Since(began)), reauthorizePauseMax)):
 		}
 		select {
 		case <-ctx.Done():

@@ -42,22 +42,23 @@ type Blocklists struct {
 	Protected func() []netip.Addr // addresses that must never be blocked
 	Logger    *slog.Logger
 
-	wanted atomic.Int64
+	requestedCount atomic.Int64
 }
 
 // Wanted returns the number of entries last passed to the enforcer, whether or not it accepted them.
-func (b *Blocklists) Wanted() int { return int(b.wanted.Load()) }
+func (b *Blocklists) Wanted() int { return int(b.requestedCount.Load()) }
 
-// Build merges all block lists.
+// Build merges all block lists. It returns a function that installs the merged list and returns its size. It also
+// returns the reason for each document that it refuses.
 func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	refused := map[Key]string{}
 	var all []Block
 	protected := b.Protected()
 	for _, d := range docs {
-		list, spared, problems := parseBlocklist(d.Body, b.Site, protected)
-		if len(spared) > 0 && b.Logger != nil {
+		list, skippedProtected, problems := parseBlocklist(d.Body, b.Site, protected)
+		if len(skippedProtected) > 0 && b.Logger != nil {
 			b.Logger.Warn("addresses that this site needs are not blocked", "document", d.Key.String(),
-				"addresses", spared)
+				"addresses", skippedProtected)
 		}
 		if len(problems) > 0 {
 			refused[d.Key] = JoinReasons(problems)
@@ -65,15 +66,18 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 		}
 		for _, block := range list {
 			if !d.hasExpiringLines() {
-				block.Until = time.Time{} // in a list that a user wrote, a comment never sets an expiry
+				// Only lists generated from triage decisions (analysts' decisions about alerts) have expiry times in
+				// their comments. In a list that a user wrote, a comment never sets an expiry.
+				block.Until = time.Time{}
 			}
+			// A block ends no later than its document.
 			block.Until = EarlierEnd(block.Until, d.Until)
 			all = append(all, block)
 		}
 	}
-	all = keepLongest(all)
+	all = keepLatestExpiry(all)
 	return func(ctx context.Context) (int, error) {
-		b.wanted.Store(int64(len(all)))
+		b.requestedCount.Store(int64(len(all)))
 		if len(docs) == 0 && len(all) == 0 {
 			// No list was ever issued, or all were withdrawn. Clearing the firewall may fail for lack of privileges,
 			// which is not an error when there is nothing to block.
@@ -89,17 +93,20 @@ func (b *Blocklists) Build(docs []Document) (func(context.Context) (int, error),
 	}, refused
 }
 
-// keepLongest sorts blocks by prefix, and for each prefix keeps the block that ends last.
-func keepLongest(blocks []Block) []Block {
+// keepLatestExpiry sorts blocks by prefix, and for each prefix keeps the block that ends last.
+func keepLatestExpiry(blocks []Block) []Block {
 	slices.SortFunc(blocks, func(a, b Block) int {
-		return cmp.Or(a.Prefix.Compare(b.Prefix), compareEnds(b.Until, a.Until))
+		return cmp.Or(a.Prefix.Compare(b.Prefix), compareExpiries(b.Until, a.Until))
 	})
 	return slices.CompactFunc(blocks, func(a, b Block) bool { return a.Prefix == b.Prefix })
 }
 
-// parseBlocklist parses one address or prefix per line. It also returns the protected addresses that it skipped, and a
-// problem for each invalid line.
-func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Block, spared, problems []string) {
+// parseBlocklist parses one address or prefix per line. A line of the form "ADDRESS at SITE" applies only at that site,
+// and is skipped elsewhere. parseBlocklist also returns the protected addresses that it skipped, and a problem for each
+// invalid line.
+func parseBlocklist(
+	body []byte, site string, protected []netip.Addr,
+) (list []Block, skippedProtected, problems []string) {
 	lineNumber := 0
 	for line := range bytes.Lines(body) {
 		lineNumber++
@@ -119,7 +126,7 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			// Lines for one site ("ADDRESS at SITE") come from the triage decisions of many users, who could not know
 			// that an address is protected. Skip such a line, so that it does not invalidate the others.
 			if a, err := netip.ParseAddr(text); err == nil && slices.Contains(protected, a) {
-				spared = append(spared, text)
+				skippedProtected = append(skippedProtected, text)
 				continue
 			}
 		}
@@ -133,11 +140,12 @@ func parseBlocklist(body []byte, site string, protected []netip.Addr) (list []Bl
 			return nil, nil, []string{fmt.Sprintf("line %d: more than %d entries", lineNumber, PrefixesMax)}
 		}
 	}
-	return list, spared, problems
+	return list, skippedProtected, problems
 }
 
-// ClassifyBlocklistLine reports whether a line has an entry, and whether it is canonical. A site refuses a canonical
-// line only if it covers one of its protected addresses.
+// ClassifyBlocklistLine reports whether a line has an entry, and whether the line is canonical, which means that it is
+// valid at every site. The only remaining reason for a site to refuse a canonical line is that it covers one of the
+// site's protected addresses.
 func ClassifyBlocklistLine(line string) (entry, canonical bool) {
 	text, _, _ := strings.Cut(line, "#")
 	text = strings.TrimSpace(text)

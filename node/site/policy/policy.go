@@ -15,7 +15,8 @@ import (
 	"unicode/utf8"
 )
 
-// Kinds of documents that a node applies.
+// Kinds of documents that a node applies. A document is a versioned policy that a site issues, such as a rule set or a
+// block list. The feature that uses a kind supplies its Builder.
 const (
 	KindRuleset    = "ruleset"
 	KindOverrides  = "overrides"
@@ -71,8 +72,8 @@ type Document struct {
 	Until   time.Time // when it expires; zero: never
 }
 
-// Head lists the available versions of a document, newest first. Load returns the body of a version.
-type Head struct {
+// DocumentVersions lists the available versions of a document, newest first. Load returns the body of a version.
+type DocumentVersions struct {
 	Key
 	Versions []uint64
 	Until    map[uint64]time.Time // when each version expires; zero: never
@@ -96,7 +97,8 @@ func VerdictOn(list []Verdict, key Key) Verdict {
 	return Verdict{}
 }
 
-// ErrNoneInForce marks an error from install after which the previously installed set is not in force either.
+// ErrNoneInForce is wrapped by an install function (see Builder) that has failed and has also lost the previously
+// installed set. After any other error, the previous set remains in force.
 var ErrNoneInForce = errors.New("no version is in force")
 
 // Builder compiles all documents of one kind into one set.
@@ -108,7 +110,8 @@ type Builder interface {
 
 // Applier decides which versions are in force.
 type Applier struct {
-	// Now is the clock by which documents and their lines expire. It may be replaced before the first use.
+	// Now returns the time against which expiry is checked. Whole documents can expire, and so can single lines of some
+	// block lists. Now may be replaced before the first use.
 	Now func() time.Time
 
 	builders map[string]Builder
@@ -119,14 +122,16 @@ type Applier struct {
 	invalidations int               // number of calls of Invalidate
 }
 
+// result is the outcome of applying all documents of one kind.
 type result struct {
 	fingerprint string
 	verdicts    []Verdict
 	size        int
 	mustReapply bool // install failed, or Invalidate was called
 	noneInForce bool // see ErrNoneInForce
-	// window is the period in which the result stays valid, given the expiry times of the documents' lines.
-	window window
+	// expiryWindow is the period in which no further line of the documents expires. Outside it, the documents must be
+	// applied again.
+	expiryWindow window
 }
 
 // Summary describes the documents in force.
@@ -157,11 +162,11 @@ func (a *Applier) Summary() Summary {
 }
 
 // Apply applies the documents, one kind after the other, and returns a verdict on each document of a known kind.
-func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
+func (a *Applier) Apply(ctx context.Context, available []DocumentVersions) ([]Verdict, error) {
 	var all []Verdict
 	var errs []error
 	for _, kind := range Kinds() {
-		list, err := a.ApplyKind(ctx, kind, heads)
+		list, err := a.ApplyKind(ctx, kind, available)
 		if err != nil {
 			errs = append(errs, err)
 		}
@@ -170,36 +175,40 @@ func (a *Applier) Apply(ctx context.Context, heads []Head) ([]Verdict, error) {
 	return all, errors.Join(errs...)
 }
 
-// ApplyKind applies the documents of one kind, and ignores the other heads. Different kinds may be applied
+// ApplyKind applies the documents of one kind, and ignores those of other kinds. Different kinds may be applied
 // concurrently, so that a block list need not wait until rules are compiled. A kind whose documents have not changed
-// since the last call is skipped. An error means that a body could not be loaded; everything else has been applied.
-func (a *Applier) ApplyKind(ctx context.Context, kind string, heads []Head) ([]Verdict, error) {
-	var ofKind []Head
-	for _, h := range heads {
+// since the last call is skipped.
+//
+// It returns an error if a body could not be loaded, and the previous versions then remain in force. A refused document
+// is not an error, and is reported in its verdict.
+func (a *Applier) ApplyKind(ctx context.Context, kind string, available []DocumentVersions) ([]Verdict, error) {
+	var ofKind []DocumentVersions
+	for _, h := range available {
 		if h.Kind == kind && len(h.Versions) > 0 {
 			ofKind = append(ofKind, h)
 		}
 	}
-	slices.SortFunc(ofKind, func(x, y Head) int { return strings.Compare(x.Key.String(), y.Key.String()) })
+	slices.SortFunc(ofKind, func(x, y DocumentVersions) int { return strings.Compare(x.Key.String(), y.Key.String()) })
 	newFingerprint := fingerprint(ofKind)
 	a.mu.Lock()
-	res, known := a.last[kind]
+	previous, known := a.last[kind]
 	invalidations := a.invalidations
 	a.mu.Unlock()
-	if known && res.fingerprint == newFingerprint && !res.mustReapply && res.window.contains(a.Now()) {
-		return res.verdicts, nil
+	if known && previous.fingerprint == newFingerprint && !previous.mustReapply &&
+		previous.expiryWindow.contains(a.Now()) {
+		return previous.verdicts, nil
 	}
-	fresh, err := a.applyKind(ctx, kind, ofKind)
+	applied, err := a.buildAndInstall(ctx, kind, ofKind)
 	if err != nil {
-		return res.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
+		return previous.verdicts, fmt.Errorf("apply %s documents: %w", kind, err)
 	}
-	fresh.fingerprint = newFingerprint
+	applied.fingerprint = newFingerprint
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	// Invalidate was called meanwhile, so the result may be stale
-	fresh.mustReapply = fresh.mustReapply || invalidations != a.invalidations
-	a.last[kind] = fresh
-	return fresh.verdicts, nil
+	// If Invalidate was called while the lock was released, the result may already be stale.
+	applied.mustReapply = applied.mustReapply || invalidations != a.invalidations
+	a.last[kind] = applied
+	return applied.verdicts, nil
 }
 
 // Invalidate makes the next call apply the documents of these kinds, or of all kinds if none is given, even if they
@@ -217,29 +226,31 @@ func (a *Applier) Invalidate(kinds ...string) {
 // Builder returns the builder of a kind, or nil if there is none.
 func (a *Applier) Builder(kind string) Builder { return a.builders[kind] }
 
-func fingerprint(heads []Head) string {
+// fingerprint returns a string that changes whenever the set of documents or the newest version of one changes.
+func fingerprint(available []DocumentVersions) string {
 	var b strings.Builder
-	for _, h := range heads {
+	for _, h := range available {
 		fmt.Fprintf(&b, "%s@%d\n", h.Key, h.Versions[0])
 	}
 	return b.String()
 }
 
-// applyKind tries the newest version of each document, and falls back to older versions of the refused ones until a set
-// can be built.
-func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (result, error) {
+// buildAndInstall builds the set of one kind and installs it. It starts with the newest version of each document.
+// Whenever documents are refused, it tries again with their next older versions. A document is left out once all its
+// versions have been refused.
+func (a *Applier) buildAndInstall(ctx context.Context, kind string, available []DocumentVersions) (result, error) {
 	reasons := map[Key]string{}   // why the newest version is not in force
 	versionIndex := map[Key]int{} // index of the version being tried
 	builder := a.builders[kind]
 	if builder == nil {
-		for _, h := range heads {
+		for _, h := range available {
 			reasons[h.Key] = "this node does not apply documents of kind " + kind
 		}
-		return result{verdicts: verdicts(heads, reasons)}, nil
+		return result{verdicts: verdicts(available, reasons)}, nil
 	}
 	for {
 		var docs []Document
-		for _, h := range heads {
+		for _, h := range available {
 			if versionIndex[h.Key] >= len(h.Versions) {
 				continue
 			}
@@ -258,6 +269,8 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			if err != nil {
 				refused[docs[i].Key] = err.Error()
 			} else if docs[i].hasExpiringLines() {
+				// dropExpired blanks the expired lines, and narrows validWindow to the period in which no other
+				// expires.
 				docs[i].Body = validWindow.dropExpired(docs[i].Body, a.Now())
 			}
 		}
@@ -266,19 +279,19 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 			install, refused = builder.Build(docs)
 		}
 		if len(refused) == 0 {
-			res, err := a.install(ctx, heads, reasons, install)
-			res.window = validWindow
-			// Fill in the active version of each document. If install failed, the earlier versions remain in force,
-			// unless the builder reported that none does.
-			before := a.Summary().Verdicts
+			res, err := a.activate(ctx, available, reasons, install)
+			res.expiryWindow = validWindow
+			// Fill in the active version of each document. mustReapply means here that install failed. The earlier
+			// versions then remain in force, unless the builder reported that none does.
+			previousVerdicts := a.Summary().Verdicts
 			for i, v := range res.verdicts {
 				if res.noneInForce {
 					break
 				}
 				if res.mustReapply {
-					res.verdicts[i].InForce = VerdictOn(before, v.Key).InForce
-				} else if tried := versionIndex[v.Key]; tried < len(heads[i].Versions) {
-					res.verdicts[i].InForce = heads[i].Versions[tried]
+					res.verdicts[i].InForce = VerdictOn(previousVerdicts, v.Key).InForce
+				} else if tried := versionIndex[v.Key]; tried < len(available[i].Versions) {
+					res.verdicts[i].InForce = available[i].Versions[tried]
 				}
 			}
 			return res, err
@@ -295,9 +308,11 @@ func (a *Applier) applyKind(ctx context.Context, kind string, heads []Head) (res
 	}
 }
 
-func (a *Applier) install(
+// activate calls a builder's install function, and returns the verdicts. If that function fails, its error becomes the
+// reason for every document that has none yet.
+func (a *Applier) activate(
 	ctx context.Context,
-	heads []Head,
+	available []DocumentVersions,
 	reasons map[Key]string,
 	install func(context.Context) (int, error),
 ) (result, error) {
@@ -306,24 +321,26 @@ func (a *Applier) install(
 		return result{}, ctx.Err()
 	}
 	if err != nil {
-		for _, h := range heads {
+		for _, h := range available {
 			if _, refused := reasons[h.Key]; !refused {
 				reasons[h.Key] = truncateReason(err.Error())
 			}
 		}
-		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(heads))
+		a.log.Warn("documents could not be put into force: the reason is in their status", "documents", len(available))
 		return result{
-			verdicts:    verdicts(heads, reasons),
+			verdicts:    verdicts(available, reasons),
 			mustReapply: true,
 			noneInForce: errors.Is(err, ErrNoneInForce),
 		}, nil
 	}
-	return result{verdicts: verdicts(heads, reasons), size: size}, nil
+	return result{verdicts: verdicts(available, reasons), size: size}, nil
 }
 
-func verdicts(heads []Head, reasons map[Key]string) []Verdict {
-	list := make([]Verdict, 0, len(heads))
-	for _, h := range heads {
+// verdicts returns a verdict on the newest version of each document. A document counts as applied unless reasons has an
+// entry for it.
+func verdicts(available []DocumentVersions, reasons map[Key]string) []Verdict {
+	list := make([]Verdict, 0, len(available))
+	for _, h := range available {
 		reason, refused := reasons[h.Key]
 		list = append(list, Verdict{Key: h.Key, Version: h.Versions[0], Applied: !refused, Reason: reason})
 	}
@@ -402,25 +419,27 @@ func truncateReason(s string) string {
 // lines, because compiling them could take minutes and gigabytes.
 func RefuseExcessRules(docs []Document) map[Key]string {
 	refused := map[Key]string{}
-	counts, all := map[Key]int{}, 0
+	counts, totalRules := map[Key]int{}, 0
 	for _, d := range docs {
 		for line := range bytes.Lines(d.Body) {
 			if isEntry(line) {
 				counts[d.Key]++
 			}
 		}
-		all += counts[d.Key]
+		totalRules += counts[d.Key]
 	}
-	for all > rulesMax {
+	for totalRules > rulesMax {
 		var largest Key
 		for k, n := range counts {
-			if n > counts[largest] || n == counts[largest] && k.String() < largest.String() {
+			winsTie := n == counts[largest] && k.String() < largest.String()
+			if n > counts[largest] || winsTie {
 				largest = k
 			}
 		}
-		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest], all,
+		refused[largest] = fmt.Sprintf("%d rules, %d in all documents together: a node takes %d", counts[largest],
+			totalRules,
 			rulesMax)
-		all -= counts[largest]
+		totalRules -= counts[largest]
 		delete(counts, largest)
 	}
 	return refused

@@ -25,13 +25,14 @@ type Suppression struct {
 	Until                           time.Time
 }
 
-type setting struct {
+type namedField struct {
 	name  string
 	value *string
 }
 
-func (s *Suppression) settings(until *string) []setting {
-	return []setting{
+// fields returns the name and a pointer for each field of a suppression line. until stands in for s.Until, as text.
+func (s *Suppression) fields(until *string) []namedField {
+	return []namedField{
 		{"site", &s.Site},
 		{"detector", &s.Detector},
 		{"rule", &s.Rule},
@@ -50,9 +51,10 @@ func (s Suppression) String() string {
 		until = s.Until.Format(time.RFC3339)
 	}
 	var words []string
-	for _, f := range s.settings(&until) {
+	for _, f := range s.fields(&until) {
 		value := *f.value
-		// Quote a value that needs escaping or contains a space.
+		// Quote a value that contains a space or needs escaping. It needs escaping if quoting adds more than the two
+		// quotes.
 		if quoted := strconv.Quote(value); len(quoted) > len(value)+2 || strings.Contains(value, " ") {
 			value = quoted
 		}
@@ -66,10 +68,10 @@ func (s Suppression) String() string {
 // parseSuppression parses a line of name=value pairs, whose values may be quoted. A # begins a comment.
 func parseSuppression(line string) (s Suppression, err error) {
 	var until string
-	known := s.settings(&until)
+	known := s.fields(&until)
 	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
 		name, rest, _ := strings.Cut(line, "=")
-		i := slices.IndexFunc(known, func(s setting) bool { return s.name == name })
+		i := slices.IndexFunc(known, func(s namedField) bool { return s.name == name })
 		if i < 0 {
 			return s, fmt.Errorf("%q is none of site, detector, rule, indicator, entity, source, target, until", name)
 		}
@@ -84,7 +86,7 @@ func parseSuppression(line string) (s Suppression, err error) {
 			return s, fmt.Errorf("until is %q, want a time such as 2027-03-12T08:00:00+08:00", until)
 		}
 	}
-	if s.Detector == "" || s.Rule+s.Indicator == "" {
+	if s.Detector == "" || (s.Rule == "" && s.Indicator == "") {
 		return s, errors.New("name the detector, and a rule or an indicator")
 	}
 	return s, nil
@@ -119,15 +121,17 @@ func (s Suppression) key() (k suppressionKey, err error) {
 	return k, err
 }
 
-// Suppressions is the Builder for a site's suppressions, and drops the alerts that they match.
+// Suppressions compiles the suppression documents that a site holds, as a Builder, and drops the alerts that they
+// match.
 type Suppressions struct {
 	Site string
 
-	inForce    atomic.Pointer[map[suppressionKey]time.Time] // expiry time of each
-	suppressed atomic.Uint64
+	expiryByKey atomic.Pointer[map[suppressionKey]time.Time] // the suppressions in force, each with its expiry time
+	suppressed  atomic.Uint64
 }
 
-// Build implements Builder.
+// Build implements Builder. It returns a function that puts the suppressions into force and returns their number. It
+// also returns the documents that it refuses, each with the reason.
 func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
 	all := map[suppressionKey]time.Time{}
 	refused := map[Key]string{}
@@ -137,17 +141,17 @@ func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, erro
 		}
 	}
 	return func(context.Context) (int, error) {
-		su.inForce.Store(&all)
+		su.expiryByKey.Store(&all)
 		return len(all), nil
 	}, refused
 }
 
 func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
 	never := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
-	number := 0
+	lineNumber := 0
 	for line := range strings.Lines(body) {
-		number++
-		if number > suppressionsMax {
+		lineNumber++
+		if lineNumber > suppressionsMax {
 			return fmt.Errorf("more than %d lines", suppressionsMax)
 		}
 		if !isEntry([]byte(line)) {
@@ -159,9 +163,13 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 			k, err = s.key()
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", number, err)
+			return fmt.Errorf("line %d: %w", lineNumber, err)
 		}
-		if until := cmp.Or(s.Until, never); (s.Site == "" || s.Site == su.Site) && until.After(into[k]) {
+		// Keep only the suppressions that apply to this site. Of several with the same key, the one that expires last
+		// wins.
+		appliesHere := s.Site == "" || s.Site == su.Site
+		until := cmp.Or(s.Until, never)
+		if appliesHere && until.After(into[k]) {
 			into[k] = until
 		}
 	}
@@ -183,15 +191,17 @@ func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
 func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
-	all := su.inForce.Load()
+	all := su.expiryByKey.Load()
 	if all == nil || len(*all) == 0 {
 		return false
 	}
 	k := suppressionKey{detector: a.Detector, rule: a.Rule, indicator: a.Indicator}
+	// A signature rule is identified by its numeric ID (SID).
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
-	// Try each field with the alert's value and with the empty value, which matches anything.
+	// Try each field with the alert's value and with the empty value, which matches anything. The loops assign directly
+	// to the fields of k.
 	for _, k.entity = range [...]string{a.Entity, ""} {
 		for _, k.source = range [...]netip.Addr{a.Src.Addr().Unmap(), {}} {
 			for _, k.target = range [...]netip.Addr{a.Dst.Addr().Unmap(), {}} {

@@ -19,9 +19,12 @@ import (
 // addrsMax is the maximum number of addresses listed for one site. A site has at most seven nodes.
 const addrsMax = 7
 
-// draft is the next topology document under construction, together with the reports of the sites. In the document, a
-// Place is a site's ordered position in the tree: its parent, and during a move its next or former parent. A Station
-// holds the addresses and key by which a site is reached.
+// draft is the next topology document (the description of the tree of sites) under construction at the top site,
+// together with the reports of the sites. A report is the state of a site as one parent has it on record. It is Live if
+// the site is connected to that parent.
+//
+// In the document, a Place is the position in the tree that an operator has assigned to a site: its parent, and during
+// a move its next or former parent. A Station holds the addresses and key by which a site is reached.
 type draft struct {
 	topology.Document
 	baseVersion uint64 // version of the current document
@@ -62,7 +65,8 @@ func (d *draft) reportFrom(site, parent identity.Site) register.Report {
 // bestReport returns a report of a site, preferring a live one. It returns the zero value if there is none.
 func (d *draft) bestReport(site identity.Site) (best register.Report) {
 	for _, r := range d.reports[site] {
-		if best.SiteState == nil || r.Live && !best.Live {
+		isFirstLive := r.Live && !best.Live
+		if best.SiteState == nil || isFirstLive {
 			best = r
 		}
 	}
@@ -101,66 +105,70 @@ func (d *draft) checkNoneAhead() error {
 	return nil
 }
 
-// advance performs the steps of moves that the reports allow, and updates site keys to those that their parents have on
-// record. It reports whether any move progressed.
+// advance takes each move of a site to a new parent one step further, if the reports allow it. It also updates site
+// keys to those that their parents have on record. It reports whether any move progressed.
 func (d *draft) advance() (progressed bool) {
 	for _, site := range d.Sites() {
-		p := d.Places[site]
-		// Adopt the key that the parent reports, unless an operator has pinned one. A retired site returns only if its
-		// parent reports a new key.
-		if key := d.reportFrom(site, p.Parent).GetKey(); d.hasCurrentTopology(p.Parent) && !p.Pinned &&
-			!bytes.Equal(key, p.Key) && (len(key) > 0 || !p.Retired) {
-			p.Key = key
-			p.Retired = false
-			d.notef("%s has another key of %s on record, or none", p.Parent, site)
+		place := d.Places[site]
+		// Take over the key that the site's parent reports, unless an operator has fixed the key (Pinned). A retired
+		// site is one whose key is no longer accepted. It becomes active again only if its parent reports a new key.
+		key := d.reportFrom(site, place.Parent).GetKey()
+		keyChanged := d.hasCurrentTopology(place.Parent) && !bytes.Equal(key, place.Key)
+		staysRetired := place.Retired && len(key) == 0
+		if keyChanged && !place.Pinned && !staysRetired {
+			place.Key = key
+			place.Retired = false
+			d.notef("%s has another key of %s on record, or none", place.Parent, site)
 		}
+		canMove := place.Next != "" && len(place.Key) > 0 && d.hasCurrentTopology(place.Next)
+		bothParentsKnowOfMove := place.Former != "" && d.hasCurrentTopology(place.Parent) &&
+			d.hasCurrentTopology(place.Former)
 		switch {
-		// The site has connected to its next parent, so the handover begins.
-		case p.Next != "" && len(p.Key) > 0 && d.hasCurrentTopology(p.Next) && d.reportFrom(site, p.Next).Live:
-			p.Former = p.Parent
+		// The site has connected to its next parent, so the former parent begins to hand over the site's records.
+		case canMove && d.reportFrom(site, place.Next).Live:
+			place.Former = place.Parent
 			progressed = true
-			d.setParent(&p, p.Next)
-			d.notef("%s has moved from %s to %s", site, p.Former, p.Parent)
-		// Both parents know of the move, and the former one has forwarded all of the site's records. Owes lists the
-		// sites whose records it has yet to hand over.
-		case p.Former != "" && d.hasCurrentTopology(p.Parent) && d.hasCurrentTopology(p.Former) &&
-			!slices.Contains(d.bestReport(p.Former).GetOwes(), string(site)):
-			d.notef("%s has handed over all of %s", p.Former, site)
-			p.Former = ""
+			d.setParent(&place, place.Next)
+			d.notef("%s has moved from %s to %s", site, place.Former, place.Parent)
+			// The move ends when the former parent has forwarded all of the site's records. Owes lists the sites whose
+		// records it has yet to hand over.
+		case bothParentsKnowOfMove && !slices.Contains(d.bestReport(place.Former).GetOwes(), string(site)):
+			d.notef("%s has handed over all of %s", place.Former, site)
+			place.Former = ""
 			progressed = true
 		}
-		d.Places[site] = p
+		d.Places[site] = place
 	}
 	return progressed
 }
 
-func (d *draft) setParent(p *topology.Place, parent identity.Site) {
-	p.Parent = parent
-	p.Next = ""
-	p.Pinned = false
-	// Direct lets urgent data fall back to the top site. Like a backup parent, it is pointless once that site is the
-	// parent.
-	p.Direct = p.Direct && parent != d.Top
-	if p.Backup == parent {
-		p.Backup = ""
+func (d *draft) setParent(place *topology.Place, parent identity.Site) {
+	place.Parent = parent
+	place.Next = ""
+	place.Pinned = false
+	// Direct lets the site send urgent data to the top site if no parent answers, so it is pointless if the top site is
+	// the parent. Likewise, the backup parent must differ from the parent.
+	place.Direct = place.Direct && parent != d.Top
+	if place.Backup == parent {
+		place.Backup = ""
 	}
 }
 
-// finish fills in the addresses and keys of all sites that the document directs others to, and returns the document. It
-// returns nil if nothing has changed.
+// finish fills in the Station of every site to which another site may connect, and returns the document. It returns nil
+// if nothing has changed.
 func (d *draft) finish() *topology.Document {
 	stations := map[identity.Site]topology.Station{}
 	for site := range d.Places {
-		// Visit every site to which this one may connect its uplink.
-		for _, route := range d.UplinkTargets(site) {
-			stations[route.Site] = d.station(route.Site)
+		// Add every site to which this one may connect its uplink.
+		for _, target := range d.UplinkTargets(site) {
+			stations[target.Site] = d.station(target.Site)
 		}
 	}
 	if len(d.notes) == 0 && (len(stations) == 0 || reflect.DeepEqual(stations, d.Stations)) {
 		return nil
 	}
-	d.Stations, d.Note = stations, wire.Clip(cmp.Or(strings.Join(d.notes, "; "),
-		"a parent has other addresses, or another certificate"))
+	d.Stations = stations
+	d.Note = wire.Clip(cmp.Or(strings.Join(d.notes, "; "), "a parent has other addresses, or another certificate"))
 	return &d.Document
 }
 

@@ -10,8 +10,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// applyOrder applies an order, an operator's request to change the tree, to the draft. After an error the draft is
-// discarded, so an order about many sites is atomic.
+// applyOrder applies an order to the draft. An order is an operator's request to change the tree of sites, and the
+// draft is the next version of the topology document, which messages call a "chart". d.notef adds to the document's
+// description of the change. After an error the draft is discarded, so an order about many sites is atomic.
 func (d *draft) applyOrder(o topology.Order) error {
 	// BackUp sets a backup parent. With Children, it applies to each child of the site instead of the site itself.
 	if o.Verb == topology.BackUp && o.Children {
@@ -42,7 +43,8 @@ func (d *draft) applyOrder(o topology.Order) error {
 	default:
 		err = wire.Refuse(wire.CodeMalformed, "%.20q is no order", o.Verb)
 	}
-	// Past accumulates every site that has been a carrier, meaning one through which this site's records may travel.
+	// A carrier is a site through which this site's records may travel. Past accumulates all carriers that the site has
+	// ever had, sorted and without duplicates.
 	p.Past = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Past, oldCarriers, p.Carriers()))))
 	p.Since = d.now
 	d.Places[o.Site] = p
@@ -50,7 +52,8 @@ func (d *draft) applyOrder(o topology.Order) error {
 }
 
 func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
-	for _, o.Site = range sites {
+	for _, site := range sites {
+		o.Site = site
 		if err := d.applyOrder(o); err != nil {
 			return err
 		}
@@ -58,7 +61,9 @@ func (d *draft) applyToEach(sites []identity.Site, o topology.Order) error {
 	return nil
 }
 
-// placeFor returns the Place of the site that an order concerns, or a new one if the document has none.
+// placeFor returns the Place (the assigned position in the tree) of the site that an order concerns. If the document
+// has none, it builds one from the site's status report. bestReport returns that report, preferring one from a
+// connected site. Its SiteState is nil if the site is unknown.
 func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	p, r := d.Places[o.Site], d.bestReport(o.Site)
 	switch {
@@ -66,6 +71,7 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 		return p, wire.Refuse(wire.CodeForbidden, "%s is the topmost site: it has no place to change", o.Site)
 	case p.Retired && o.Verb != topology.Retire:
 		return p, wire.Refuse(wire.CodeConflict, "%s is retired", o.Site)
+	// The document already has a Place for the site.
 	case p.Parent != "":
 		return p, nil
 	case r.SiteState == nil && o.Verb == topology.Move && o.Key != "" && o.Force:
@@ -77,28 +83,30 @@ func (d *draft) placeFor(o topology.Order) (topology.Place, error) {
 	return topology.Place{Name: r.Name, Key: r.Key, Parent: identity.Site(r.Parent)}, nil
 }
 
-// checkCanBeParent returns an error if the site to cannot become a parent of site.
-func (d *draft) checkCanBeParent(to, site identity.Site, p *topology.Place) error {
-	switch parentReport, siteReport := d.bestReport(to), d.bestReport(site); {
-	case to == "":
+// checkCanBeParent returns an error if newParent cannot become a parent of site. p is the Place of site.
+func (d *draft) checkCanBeParent(newParent, site identity.Site, p *topology.Place) error {
+	parentReport, siteReport := d.bestReport(newParent), d.bestReport(site)
+	switch {
+	case newParent == "":
 		return wire.Refuse(wire.CodeMalformed, "say where %s is to go: --to SITE", site)
-	case parentReport.SiteState == nil || d.Places[to].Retired:
-		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", to)
-	// The data of the proposed parent may already pass through site.
-	case d.Carries(site, to):
-		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", to, site)
-	case !topology.Outranks(to, site):
-		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", to, site)
-	case d.Places[to].Drained:
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", to, site)
-	// Refuses is the reason why that site accepts no children from other parents.
+	case parentReport.SiteState == nil || d.Places[newParent].Retired:
+		return wire.Refuse(wire.CodeNotFound, "no site %s is known here: see fengsui topology show", newParent)
+	// Carries reports whether the data of the proposed parent may pass through site.
+	case d.Carries(site, newParent):
+		return wire.Refuse(wire.CodeForbidden, "%s is %s or below it: that would be a loop", newParent, site)
+	case !topology.Outranks(newParent, site):
+		return wire.Refuse(wire.CodeForbidden, "%s is not of a higher tier than %s", newParent, site)
+	case d.Places[newParent].Drained:
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: it is drained", newParent, site)
+	// Refuses is set if the proposed parent accepts no children from other parents, and gives the reason.
 	case parentReport.Refuses != "":
-		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", to, site, parentReport.Refuses)
+		return wire.Refuse(wire.CodeForbidden, "%s refuses %s: %s", newParent, site, parentReport.Refuses)
 	case !parentReport.Live:
-		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", to, site)
-	// Certified is zero for a site that has not reported support for topology documents.
+		return wire.Refuse(wire.CodeConflict, "%s cannot be reached now, and would not hear of %s", newParent, site)
+	// Certified is zero for a site that has not reported support for topology documents. Both sites need that support,
+	// except that site is exempt if the operator has supplied its key (Pinned).
 	case parentReport.Certified == 0:
-		return noTopologySupportError(to)
+		return noTopologySupportError(newParent)
 	case !p.Pinned && siteReport.SiteState != nil && siteReport.Certified == 0:
 		return noTopologySupportError(site)
 	case len(p.Key) == 0:
@@ -115,8 +123,11 @@ func noTopologySupportError(site identity.Site) error {
 }
 
 // move starts moving a site to the parent o.To, or completes the move at once if it is forced. An order that names the
-// current parent cancels a pending move. A key in the order is pinned, and overrides the one that the old parent
-// reports.
+// current parent cancels a pending move. A key in the order is pinned: it overrides the key that the old parent reports
+// for the site.
+//
+// During a move, p.Next is the future parent, until the site has connected to it. Afterwards p.Former is the previous
+// parent, for as long as it still forwards the site's data.
 func (d *draft) move(p *topology.Place, o topology.Order) error {
 	if o.Key != "" {
 		key, err := hex.DecodeString(o.Key)
@@ -141,7 +152,10 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 		d.notef("%s stays below %s", o.Site, o.To)
 		p.Next = ""
 		p.Pinned = false
-	case o.To == p.Parent || o.To == p.Next && o.Key == "": // a repeated order
+	case o.To == p.Parent:
+	// Nothing to do: the site is already below that parent.
+	case o.To == p.Next && o.Key == "":
+		// Nothing to do: the same move has already been ordered.
 	case p.Former != "" && p.Former != o.To:
 		return wire.Refuse(wire.CodeConflict, "%s has not handed over all of %s yet: wait, or add --force", p.Former,
 			o.Site)
@@ -155,7 +169,8 @@ func (d *draft) move(p *topology.Place, o topology.Order) error {
 // setBackupParent sets or clears the site that substitutes for an unreachable parent. With o.Direct, urgent data may go
 // to the top site if no parent answers.
 func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
-	if o.To == p.Parent || o.Direct && p.Parent == d.Top {
+	directToOwnParent := o.Direct && p.Parent == d.Top
+	if o.To == p.Parent || directToOwnParent {
 		return wire.Refuse(wire.CodeConflict, "%s is the parent of %s already", p.Parent, o.Site)
 	}
 	if o.To != "" || o.Direct {
@@ -163,6 +178,7 @@ func (d *draft) setBackupParent(p *topology.Place, o topology.Order) error {
 			return err
 		}
 	}
+	// Mention the backup parent unless the order only adds direct reporting.
 	if p.Backup != o.To || !o.Direct {
 		d.notef("the backup parent of %s is %s", o.Site, cmp.Or(o.To, "none"))
 	}
@@ -183,13 +199,15 @@ func (d *draft) drain(p *topology.Place, o topology.Order) error {
 	p.Drained = true
 	d.notef("%s is drained", o.Site)
 	d.removeReferences(o)
-	staying := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
+	toMove := slices.DeleteFunc(d.children(o.Site), func(s identity.Site) bool {
 		return d.Places[s].Next != "" && !o.Force
 	})
-	return d.applyToEach(staying, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
+	return d.applyToEach(toMove, topology.Order{Verb: topology.Move, To: o.To, Force: o.Force})
 }
 
-// removeReferences stops directing other sites to the order's site.
+// removeReferences removes the order's site from the places of all other sites: as their backup parent, and as the
+// target of a pending move. It stays a former parent, which still forwards data, unless the order is forced or retires
+// the site.
 func (d *draft) removeReferences(o topology.Order) {
 	for site, p := range d.Places {
 		if p.Backup == o.Site {
@@ -218,6 +236,7 @@ func (d *draft) retire(p *topology.Place, o topology.Order) error {
 	case len(p.Key) == 0:
 		return wire.Refuse(wire.CodeConflict, "no key of %s is known here: revoke it at %s", o.Site, p.Parent)
 	case o.Force:
+	// A forced order skips the remaining checks.
 	case !p.Drained || !p.NotMoving():
 		return wire.Refuse(wire.CodeConflict, "%s is at work: fengsui topology drain %s", o.Site, o.Site)
 	case !r.Live:

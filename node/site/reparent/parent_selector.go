@@ -14,16 +14,18 @@ import (
 )
 
 const (
-	// unreachableAfter is how long the parent may leave heartbeats unanswered. It is longer than a leader election
-	// there.
+	// unreachableAfter is how long the parent may leave heartbeats unanswered before it counts as unreachable. It is
+	// longer than a leader election among the parent's nodes.
 	unreachableAfter = wire.HeartbeatLost + time.Second
 	probeTimeout     = 4 * time.Second
-	// minBackupStay is how long the uplink stays with a less preferred site before it switches back. Every switch costs
-	// a pass through the journal, and a recovered parent may fail again.
+	// minBackupStay is how long the uplink stays with a less preferred site, such as a backup parent, before it
+	// switches back. The delay avoids needless switches. Each switch requires a scan of this site's journal of records,
+	// and a parent that has just recovered may fail again.
 	minBackupStay = 30 * time.Second
 )
 
-// ParentSelector chooses the site that the uplink connects to. All fields are required.
+// ParentSelector chooses the site that the uplink, this site's connection to a site above, connects to. All exported
+// fields are required.
 type ParentSelector struct {
 	Site           identity.Site
 	Tree           *topology.Lineage
@@ -37,8 +39,8 @@ type ParentSelector struct {
 	moveError string
 }
 
-// targets returns the sites that the uplink may connect to, most preferred first. Without a topology document, that is
-// the parent at which this site enrolled.
+// targets returns the sites that the uplink may connect to, most preferred first. They come from the topology document,
+// which describes the tree of sites. Without that document, the only target is the parent at which this site enrolled.
 func (p *ParentSelector) targets() []topology.UplinkTarget {
 	if targets := p.Tree.Document().UplinkTargets(p.Site); len(targets) > 0 {
 		return targets
@@ -52,19 +54,20 @@ func (p *ParentSelector) Current() (parent topology.UplinkTarget) {
 	targets := p.targets()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, w := range targets {
-		if w.Site == p.chosen {
-			return w
+	for _, target := range targets {
+		if target.Site == p.chosen {
+			return target
 		}
-		if w.Role == topology.Parent {
-			parent = w
+		if target.Role == topology.Parent {
+			parent = target
 		}
 	}
 	p.chosen = ""
 	return parent
 }
 
-// MoveError explains why the site has not switched to its next parent. It is empty if there is no problem.
+// MoveError explains why a planned move has not happened. In a move, the topology document assigns the site a new
+// parent, in the role topology.Next. The result is empty if there is no problem.
 func (p *ParentSelector) MoveError() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -73,20 +76,25 @@ func (p *ParentSelector) MoveError() string {
 
 // Watch blocks until the uplink should move from current to another target, or until ctx ends.
 func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarget) {
-	for began := time.Now(); ; {
+	began := time.Now()
+	for {
 		changed := p.Tree.Changed()
-		unreachable := min(time.Since(began), time.Since(p.LastHeartbeat())) > unreachableAfter
-		p.selectFirstAvailable(ctx,
-			candidates(p.targets(), current.Site, unreachable, time.Since(began) > minBackupStay))
+		// Silence from before this call does not count against the current target.
+		silence := min(time.Since(began), time.Since(p.LastHeartbeat()))
+		unreachable := silence > unreachableAfter
+		stayedLongEnough := time.Since(began) > minBackupStay
+		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, stayedLongEnough))
 		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
 		// goes to the top site.
-		if chosen := p.Current(); chosen.Site != current.Site ||
-			(chosen.Role == topology.Direct) != (current.Role == topology.Direct) {
+		chosen := p.Current()
+		wasDirect, isDirect := current.Role == topology.Direct, chosen.Role == topology.Direct
+		if chosen.Site != current.Site || isDirect != wasDirect {
 			p.Logger.Warn("the uplink has switched to another site", "from", current.Site, "to", chosen.Site,
 				"as", chosen.Role)
 			return
 		}
 		var poll <-chan time.Time
+		// With a single target there is nothing to probe, so wait only for a change of the tree.
 		if len(p.targets()) > 1 {
 			poll = time.After(pollInterval)
 		}
@@ -99,33 +107,37 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 	}
 }
 
-// candidates returns the targets worth probing: all others if the current one is unreachable. Otherwise it returns the
-// more preferred ones once stayedLongEnough is set, and the next parent of a move at any time.
+// candidates returns the targets worth probing. If the current target is unreachable, these are all the others.
+// Otherwise they are the more preferred targets, but only once stayedLongEnough is set. The new parent of a move
+// (topology.Next) is exempt from that wait.
 func candidates(
 	targets []topology.UplinkTarget, current identity.Site, unreachable, stayedLongEnough bool,
 ) (list []topology.UplinkTarget) {
-	at := slices.IndexFunc(targets, func(w topology.UplinkTarget) bool { return w.Site == current })
-	for i, w := range targets {
-		if i != at && unreachable || i < at && (stayedLongEnough || w.Role == topology.Next) {
-			list = append(list, w)
+	currentIndex := slices.IndexFunc(targets, func(target topology.UplinkTarget) bool { return target.Site == current })
+	for i, target := range targets {
+		isFallback := unreachable && i != currentIndex
+		isBetter := i < currentIndex && (stayedLongEnough || target.Role == topology.Next)
+		if isFallback || isBetter {
+			list = append(list, target)
 		}
 	}
 	return list
 }
 
-// selectFirstAvailable chooses the first of the targets that would accept the uplink.
+// selectFirstAvailable chooses the first of the targets that would accept the uplink. If none would, the current target
+// stays chosen. It also updates the result of MoveError.
 func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
 	site, moveError := p.Current().Site, ""
-	for _, w := range targets {
+	for _, target := range targets {
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
-		err := p.Probe(probeCtx, w.Site)
+		err := p.Probe(probeCtx, target.Site)
 		cancel()
 		if err == nil {
-			site = w.Site
+			site = target.Site
 			break
 		}
-		if w.Role == topology.Next {
-			moveError = wire.Clip(fmt.Sprintf("%s does not take the line: %v", w.Site, err))
+		if target.Role == topology.Next {
+			moveError = wire.Clip(fmt.Sprintf("%s does not take the line: %v", target.Site, err))
 		}
 	}
 	p.mu.Lock()

@@ -17,33 +17,40 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Planner creates the topology documents of a tree. Every node has one, but only those at the top site accept orders.
-// All fields are required.
+// Planner creates the topology documents of a tree of sites. A topology document lists where the tree differs from the
+// hierarchy of site codes. An operator changes it by giving an order, such as moving a site to another parent.
+//
+// Every node has a Planner, but only those at the top site accept orders. All exported fields are required.
 type Planner struct {
 	Site, Top identity.Site
-	Ledger    *ledger.Handle // the register's table
-	Register  *register.Server
-	Signer    register.Signer
-	Roots     register.Trust // also trusts earlier roots
-	Self      func() *wire.SiteState
-	IsLeader  func() bool
+	// the table of the register, which holds the enrolled sites, their reports and the topology document
+	Ledger   *ledger.Handle
+	Register *register.Server
+	Signer   register.Signer
+	Roots    register.Trust // the trusted root certificates, including earlier ones
+	// Self returns this site's own status report.
+	Self     func() *wire.SiteState
+	IsLeader func() bool
 	// ChildrenReported reports whether the children have had time to report since this node started.
 	ChildrenReported func() (bool, error)
 	WaitApplied      func(ctx context.Context) // waits until this node has applied committed writes
 	Logger           *slog.Logger
 
-	mu              sync.Mutex // one draft at a time; conflicts between nodes are resolved by version
-	budgetUsedUntil time.Time  // leaky bucket for documents that only refresh keys and addresses
+	// allows one draft of a document at a time; conflicts between nodes are resolved by version
+	mu                   sync.Mutex
+	refreshLimitClearsAt time.Time // rate limit: each refresh-only document adds refreshInterval
 }
 
 // Every topology document costs every site a commit and a restart of its sessions. Documents that only refresh keys or
-// addresses are therefore rate-limited, in case a city keeps reporting new ones.
+// addresses are therefore rate-limited, in case a lower site keeps reporting new ones. After a burst of about
+// refreshBurst such documents, one is allowed per refreshInterval.
 const (
 	refreshBurst    = 10
 	refreshInterval = time.Minute
 )
 
-// pollInterval is how often the Planner reads the reports, and the ParentSelector checks the uplink.
+// pollInterval is how often the Planner reads the reports of the sites below. It is also how often the ParentSelector
+// checks the link to the parent.
 const pollInterval = time.Second
 
 // Document returns this site's topology document, or one of version 0 if there is none yet.
@@ -63,8 +70,9 @@ func (p *Planner) beginDraft() (d *draft, signedByCurrentRoot bool, err error) {
 		return nil, false, err
 	}
 	reports, err := register.Reports(p.Ledger, p.Site)
-	return newDraft(stored, p.Self(), reports,
-		time.Now()), stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0]), err
+	d = newDraft(stored, p.Self(), reports, time.Now())
+	signedByCurrentRoot = stored != nil && bytes.Equal(signed.Chain[0], p.Signer.Chain()[0])
+	return d, signedByCurrentRoot, err
 }
 
 func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
@@ -82,7 +90,8 @@ func (p *Planner) publish(ctx context.Context, doc *topology.Document) error {
 	return err
 }
 
-// ApplyOrder commits an order and returns the resulting topology document. A move has only started at that point.
+// ApplyOrder commits an operator's order and returns the resulting topology document. If the order moves a site, the
+// move has only started at that point, and Run completes it.
 func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
 	if p.Site != p.Top {
 		return topology.Document{}, wire.Refuse(wire.CodeForbidden,
@@ -92,6 +101,8 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	defer p.mu.Unlock()
 	p.WaitApplied(ctx)
 	d, signedByCurrentRoot, err := p.beginDraft()
+	// A document that was signed under an earlier root may come from a restored backup. checkNoneAhead fails if a child
+	// uses a later version of the document than this site.
 	if err == nil && !signedByCurrentRoot && !o.Force {
 		err = d.checkNoneAhead()
 	}
@@ -107,7 +118,8 @@ func (p *Planner) ApplyOrder(ctx context.Context, o topology.Order) (topology.Do
 	return p.Document()
 }
 
-// Check returns an error if the top site cannot continue from the topology document that it holds.
+// Check returns an error if the top site's topology document is out of date: it was signed under an earlier root
+// certificate, and a child uses a later version. This happens after the top site is restored from a backup.
 func (p *Planner) Check() error {
 	if p.Site != p.Top {
 		return nil
@@ -123,6 +135,7 @@ func (p *Planner) Check() error {
 // nil when ctx ends.
 func (p *Planner) Run(ctx context.Context) error {
 	if p.Site != p.Top {
+		// Other sites have nothing to do. Once ctx has ended, the loop below does not run.
 		<-ctx.Done()
 	}
 	for task.Sleep(ctx, pollInterval) {
@@ -134,6 +147,7 @@ func (p *Planner) Run(ctx context.Context) error {
 }
 
 func (p *Planner) step(ctx context.Context) error {
+	// Only the leader acts, and only once a first order has created a document.
 	if doc, err := p.Document(); err != nil || doc.Version == 0 || !p.IsLeader() {
 		return err
 	}
@@ -143,7 +157,10 @@ func (p *Planner) step(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !signedByCurrentRoot { // a document signed under the new root overrides all others, so it must be the newest
+	// The root certificate has changed, so the document must be signed again. A document signed under the new root
+	// overrides all others, so it must be based on the latest version. Wait until the children have reported, and none
+	// of them has a later version. Waiting is not an error, so err is normally nil here.
+	if !signedByCurrentRoot {
 		if reported, err := p.ChildrenReported(); !reported || d.checkNoneAhead() != nil {
 			return err
 		}
@@ -151,17 +168,20 @@ func (p *Planner) step(ctx context.Context) error {
 	}
 	progressed := d.advance()
 	next := d.finish()
+	// next is nil if nothing has changed. A changed document that advances no move only refreshes keys or addresses,
+	// and counts against the rate limit. It is refused while the backlog of earlier such documents exceeds the burst.
 	if next != nil && !progressed {
-		debt := max(time.Until(p.budgetUsedUntil), 0)
-		if debt > refreshBurst*refreshInterval {
+		backlog := max(time.Until(p.refreshLimitClearsAt), 0)
+		if backlog > refreshBurst*refreshInterval {
 			return errors.New("sites tell of other keys or addresses all the time: " + next.Note)
 		}
-		p.budgetUsedUntil = time.Now().Add(debt + refreshInterval)
+		p.refreshLimitClearsAt = time.Now().Add(backlog + refreshInterval)
 	}
 	return p.publish(ctx, next)
 }
 
-// Export returns the signed topology document as text, for manual transfer to a site that has no link.
+// Export returns the signed topology document as text, for manual transfer to a site that has no link. Messages call
+// the document a "chart".
 func (p *Planner) Export() (string, error) {
 	_, signed, err := register.LoadTopology(p.Ledger)
 	if err != nil {
@@ -173,8 +193,9 @@ func (p *Planner) Export() (string, error) {
 	return register.FormatTopology(signed)
 }
 
-// Import installs a document that Export produced at another site. Because an operator requests it, the top site also
-// accepts a document signed under its earlier root, and signs it again.
+// Import installs a document that Export produced at another site. If this is the top site and the document is newer
+// than its own, it publishes the document again as the next version. It does so even if the document was signed under
+// an earlier root certificate, because an operator has requested the import.
 func (p *Planner) Import(ctx context.Context, text string) (topology.Document, error) {
 	signed, err := register.ParseTopology(text)
 	if err != nil {
@@ -187,8 +208,10 @@ func (p *Planner) Import(ctx context.Context, text string) (topology.Document, e
 	stored, err := p.Document()
 	switch {
 	case err != nil:
+	// The error is returned below.
 	case p.Site == p.Top && doc.Version > stored.Version:
-		doc.Version, doc.Note = doc.Version+1, fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		doc.Note = fmt.Sprintf("chart %d is taken back from below", doc.Version)
+		doc.Version++
 		err = p.publish(ctx, doc)
 	default:
 		err = p.Register.CommitTopology(ctx, signed)

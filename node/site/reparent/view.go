@@ -21,26 +21,31 @@ const OffsetMax = 5 * time.Second
 
 // View builds a tree from the reports of the sites. Each site is used once, so a cycle in a child's report cannot cause
 // endless recursion.
+//
+// A site's Link is the state of its link to its parent: "online", "offline", "never" (it has never connected),
+// "unknown", or "self" for the root.
 func View(root string, sites []*wire.SiteState, doc *topology.Document) api.TopologySite {
-	below := map[string][]*wire.SiteState{}
+	childrenOf := map[string][]*wire.SiteState{}
 	self := &wire.SiteState{Site: root}
 	for _, s := range sites {
 		if s.GetSite() == root {
 			self = s
 		} else {
-			below[s.GetParent()] = append(below[s.GetParent()], s)
+			childrenOf[s.GetParent()] = append(childrenOf[s.GetParent()], s)
 		}
 	}
 	used := map[string]bool{root: true}
-	var build func(s *wire.SiteState, above *api.TopologySite) api.TopologySite
-	build = func(s *wire.SiteState, above *api.TopologySite) api.TopologySite {
+	var build func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite
+	build = func(s *wire.SiteState, parent *api.TopologySite) api.TopologySite {
+		// describe sets Link to "offline", which stays if no case below applies. GetSince is the time at which the link
+		// entered its present state, or 0 if there has been no link.
 		out := describe(s, doc)
 		switch {
-		case above == nil:
+		case parent == nil:
 			out.Link = "self"
-		case !above.IsReachable(): // its state is unknown since the link to a site above it was lost
+		case !parent.IsReachable(): // a link above this site is down, so its state has been unknown since then
 			out.Link = "unknown"
-			out.Since = above.Since
+			out.Since = parent.Since
 		case s.GetSince() == 0:
 			out.Link = "never"
 		case s.GetOnline():
@@ -48,7 +53,7 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 		}
 		out.Health = sitehealth.View(register.DecodeHealth(s.GetHealth()), out.IsReachable())
 		out.ClockSkewed = out.IsReachable() && time.Duration(s.GetOffset()).Abs() > OffsetMax
-		for _, c := range below[s.GetSite()] {
+		for _, c := range childrenOf[s.GetSite()] {
 			if !used[c.GetSite()] {
 				used[c.GetSite()] = true
 				out.Children = append(out.Children, build(c, &out))
@@ -61,8 +66,11 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 
 func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
-	p := doc.Place(site)
-	// The wire field Chart is the version of the topology document, and Trouble is why a move has not happened.
+	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
+	// the site.
+	entry := doc.Place(site)
+	// In the site's report, Chart is the version of its topology document. Trouble is the reason why the site has not
+	// moved to the parent that the document assigns to it.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
@@ -80,8 +88,10 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		MoveError:       s.GetTrouble(),
 		TooOld:          register.TooOld(s),
 	}
-	if p.Parent != "" {
-		out.Place, out.Role = &p, doc.RoleOf(identity.Site(s.GetParent()), site)
+	if entry.Parent != "" {
+		out.Place = &entry
+		// Role is the role that the document gives to the site's present parent.
+		out.Role = doc.RoleOf(identity.Site(s.GetParent()), site)
 	}
 	if s.GetSince() != 0 {
 		out.Since = time.Unix(0, s.GetSince())
@@ -95,6 +105,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 			Version: cmp.Or(n.GetVersion(), s.GetVersion()),
 		})
 	}
+	// Counts holds the number of records that the site has produced, by class. The two classes of alerts are always
+	// present: ClassAlarm for the severe alerts, and ClassAlert for the others.
 	out.Counts = map[string]uint64{wire.ClassAlert.Word(): 0, wire.ClassAlarm.Word(): 0}
 	for _, c := range s.GetCounts() {
 		out.Counts[c.GetClass().Word()] = c.GetProduced()
@@ -103,8 +115,8 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	return out
 }
 
-// ClocksOff describes the first few links below a site whose clocks differ too much, and returns the number of all such
-// links.
+// ClocksOff finds the sites below the root of tree whose clock differs from their parent's by more than OffsetMax. It
+// returns a description of the first few, and the number of all such sites.
 func ClocksOff(tree api.TopologySite) (text string, count int) {
 	const namedMax = 5
 	var named []string

@@ -20,11 +20,13 @@ const (
 	pollInterval    = 500 * time.Millisecond
 	maxPollInterval = time.Minute // a site may wait for a dead node for days
 	fetchRetryDelay = 2 * time.Second
-	// an order dated further ahead comes from a wrong clock, or is meant to block all others
+	// maxClockSkew is how far in the future an upgrade order may be dated. An order dated later than that comes from a
+	// wrong clock, or is meant to block all other orders.
 	maxClockSkew = 48 * time.Hour
 )
 
-// Site is the interface to the site that a Follower needs. [Service] implements it.
+// Site is the interface to the site that a Follower needs. [Service] implements it. An order is a request to upgrade,
+// issued by this site or by a site above it.
 type Site interface {
 	// StoredOrder returns the order that applies, or nil if there is none.
 	StoredOrder() (*StoredOrder, error)
@@ -40,8 +42,9 @@ type Site interface {
 	Check(ref blob.Ref, use func(*bundle.Bundle) error) error
 }
 
-// Follower carries out upgrade orders on one node. It runs the new program on trial, and keeps it only if it stays
-// healthy.
+// Follower carries out upgrade orders on one node. It fetches the order's bundle, which is the signed file with the new
+// program. It runs that program on trial, and keeps it only if it stays healthy. It reports its progress as a stage:
+// Fetching, Ready, Trying, and finally Done or Failed.
 type Follower struct {
 	Node, Version string
 	Dir           upgrade.Dir
@@ -56,9 +59,9 @@ type Follower struct {
 
 	installation *upgrade.Installation // nil until it is loaded
 
-	staged    upgrade.Release
-	stagedFor int64 // ID of the order that staged belongs to
-	stagedAt  time.Time
+	unpacked        upgrade.Release
+	unpackedOrderID int64 // ID of the order that unpacked belongs to
+	unpackedAt      time.Time
 }
 
 // Run carries out orders until ctx ends. It returns upgrade.ErrSwitch when another program must be started.
@@ -80,14 +83,14 @@ func (f *Follower) Run(ctx context.Context) error {
 			f.Logger.Debug("the upgrade waits", "error", err)
 			pause = pollInterval
 		}
-		var again <-chan time.Time
+		var pauseEnded <-chan time.Time
 		if pause > 0 {
-			again = time.After(pause)
+			pauseEnded = time.After(pause)
 		}
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-again:
+		case <-pauseEnded:
 		}
 	}
 	return nil
@@ -117,8 +120,8 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if stage, detail := f.finalStage(o, state); stage != "" {
 		return 0, f.Site.ReportStage(ctx, o, stage, detail)
 	}
-	if f.stagedFor != o.ID {
-		return f.stageBundle(ctx, o)
+	if f.unpackedOrderID != o.ID {
+		return f.unpackBundle(ctx, o)
 	}
 	nodes, err := f.Site.Nodes(ctx, o)
 	if err != nil {
@@ -128,27 +131,35 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 	if current, err := f.Site.StoredOrder(); err != nil || current == nil || current.ID != o.ID {
 		return pollInterval, err
 	}
-	// It is not this node's turn. The polling interval grows with the time already spent waiting.
+	// The nodes of a site upgrade one at a time. waitReason returns why this node must still wait, or "" if it is its
+	// turn.
 	if reason := waitReason(f.Node, nodes); reason != "" {
-		return min(max(time.Since(f.stagedAt)/50, pollInterval),
-			maxPollInterval), f.Site.ReportStage(ctx, o, Ready, reason)
+		// Pause for a fiftieth of the time waited so far, within the two bounds.
+		const waitedPerPause = 50
+		pause := min(max(time.Since(f.unpackedAt)/waitedPerPause, pollInterval), maxPollInterval)
+		return pause, f.Site.ReportStage(ctx, o, Ready, reason)
 	}
 	coverage, err := f.Coverage(ctx)
 	if err != nil {
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Ready, "tries again after: "+err.Error())
 	}
-	// The node must stay healthy for at least MinSettle, which gives the supervisor time to compare the two programs'
-	// coverage. Within, the deadline of the trial, is extended by the same amount.
-	extension := max(upgrade.MinSettle-o.HealthyFor, 0)
+	// The node must stay healthy for at least MinHealthyFor. That gives the supervising process time to compare the
+	// coverage (sources and rules) of the old and new programs. If the order asks for less, extend both the healthy
+	// time and the order's deadline for the trial (o.Within).
+	extension := max(upgrade.MinHealthyFor-o.HealthyFor, 0)
 	trial := upgrade.Trial{
-		Release: f.staged, Order: o.ID, HealthyFor: o.HealthyFor + extension, Within: o.Within + extension,
-		HealthBefore: map[string]int{}, Coverage: &coverage,
+		Release:         f.unpacked,
+		RequestID:       o.ID,
+		HealthyFor:      o.HealthyFor + extension,
+		HealthyDeadline: o.Within + extension,
+		HealthBefore:    map[string]int{},
+		Coverage:        &coverage,
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
 	}
-	for _, c := range f.Health(ctx) {
-		trial.HealthBefore[c.Name] = int(c.State)
+	for _, check := range f.Health(ctx) {
+		trial.HealthBefore[check.Name] = int(check.State)
 	}
 	if err := f.Dir.Begin(trial); err != nil {
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
@@ -163,24 +174,28 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	_, hasBundle := o.Bundles[runtime.GOARCH]
 	installed := f.installedVersion(state)
 	direction := release.Compare(o.Version, f.Version)
+	// An order's ID is its time of issue. A later order that was tried here is disregarded in two cases. This order may
+	// override it, as the order of a higher site does. Or it may be dated implausibly far in the future.
+	laterOrderTried := o.ID < state.LastRequestID
+	lastOrderOverridden := state.LastRequestID <= o.maxOverriddenID
+	lastOrderPlausible := time.Until(time.Unix(0, state.LastRequestID)) < maxClockSkew
 	switch {
 	case len(o.Bundles) == 0, direction == release.Same:
 		return Done, runsPrefix + f.Version
 	// This order was carried out here, and another program has been installed since.
-	case o.ID == state.Order && state.Failure == "":
+	case o.ID == state.LastRequestID && state.Failure == "":
 		return Done, overtakenDetail(f.Version)
-	case o.ID == state.Order:
+	case o.ID == state.LastRequestID:
 		return Failed, fmt.Sprintf("back on %s: %s", f.Version, state.Failure)
-	// A later order has been carried out. It does not count if this order overrides it, or if it is dated implausibly
-	// far ahead.
-	case o.ID < state.Order && state.Order > o.outranked && time.Until(time.Unix(0, state.Order)) < maxClockSkew:
+	case laterOrderTried && !lastOrderOverridden && lastOrderPlausible:
 		return Failed, "a later order has been carried out here"
 	case !o.AllowOlder && direction == release.Older:
 		return Done, runsPrefix + f.Version + newerSuffix
 	case !o.AllowOlder && direction == release.Unknown:
-		return Failed, unknownOrderError(o.Version, f.Version, f.Node).Error()
+		return Failed, incomparableVersionsError(o.Version, f.Version, f.Node).Error()
 	case !o.own && release.Compare(o.Version, installed) == release.Older:
-		// otherwise a compromised city could reinstall any vulnerable release that was ever signed
+		// Only this site's own order may go below the installed version. Otherwise a compromised site above could
+		// reinstall any vulnerable release that was ever signed.
 		return Failed, fmt.Sprintf("%s is older than the installed %s: only this site itself can order that",
 			release.Describe(o.Version), release.Describe(installed))
 	case !hasBundle:
@@ -192,9 +207,10 @@ func (f *Follower) finalStage(o *StoredOrder, state upgrade.State) (stage, detai
 	return "", ""
 }
 
-// stageBundle fetches, verifies and unpacks the program. A failure is final until the next order, so that a node does
-// not restart days later, when a disk has space again.
-func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
+// unpackBundle fetches, verifies and unpacks the program. Like step, it returns the delay before the next step. A
+// failed fetch is retried. Any other failure is final until the next order. Otherwise a node could unexpectedly restart
+// days later, for example when its disk has space again.
+func (f *Follower) unpackBundle(ctx context.Context, o *StoredOrder) (time.Duration, error) {
 	nodes, err := f.Site.Nodes(ctx, o)
 	i := slices.IndexFunc(nodes, func(p Progress) bool { return p.Node == f.Node })
 	switch {
@@ -209,7 +225,8 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 	}
 	ref := o.Bundles[runtime.GOARCH]
 	if err := f.Site.Fetch(ctx, ref); err != nil {
-		if nodes[i].Detail != "" { // report only once, because each report costs a commit at every site above
+		// a failure has already been reported, and each report costs a commit at every site above
+		if nodes[i].Detail != "" {
 			return fetchRetryDelay, nil
 		}
 		return fetchRetryDelay, f.Site.ReportStage(ctx, o, Fetching, "tries again after: "+err.Error())
@@ -218,15 +235,15 @@ func (f *Follower) stageBundle(ctx context.Context, o *StoredOrder) (time.Durati
 		if b.Version != o.Version {
 			return fmt.Errorf("the bundle holds %s, not %s", b.Version, o.Version)
 		}
-		f.staged, err = f.Dir.Stage(b)
+		f.unpacked, err = f.Dir.Stage(b)
 		return err
 	})
 	if err != nil {
 		f.Logger.Error("a bundle is refused", "version", o.Version, "error", err)
 		return 0, f.Site.ReportStage(ctx, o, Failed, err.Error())
 	}
-	f.stagedFor = o.ID
-	f.stagedAt = time.Now()
+	f.unpackedOrderID = o.ID
+	f.unpackedAt = time.Now()
 	return pollInterval, nil
 }
 
@@ -235,13 +252,15 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	began := time.Now()
 	healthySince := time.Now()
 	reason := "it was too slow"
-	for time.Since(began) < t.Within {
-		for _, c := range f.Health(ctx) {
-			before, known := t.HealthBefore[c.Name]
+	for time.Since(began) < t.HealthyDeadline {
+		for _, check := range f.Health(ctx) {
+			before, known := t.HealthBefore[check.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
-			if known && int(c.State) > before || !known && c.State == telemetry.Failing {
+			gotWorse := known && int(check.State) > before
+			newAndFailing := !known && check.State == telemetry.Failing
+			if gotWorse || newAndFailing {
 				healthySince = time.Now()
-				reason = c.Name + ": " + c.Detail
+				reason = check.Name + ": " + check.Detail
 				break
 			}
 		}
@@ -260,7 +279,7 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		}
 	}
 	f.Logger.Error("the new version is not healthy: rolling back", "version", t.Version, "why", reason)
-	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.Within, reason)); err != nil {
+	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.HealthyDeadline, reason)); err != nil {
 		return err
 	}
 	return upgrade.ErrSwitch

@@ -7,35 +7,50 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// selectOrder returns the order that applies, given at most one per issuer, or nil if there is none. That is the order
-// of the highest site, unless a lower site issued its own while knowing of it.
-func selectOrder(orders []*StoredOrder) (found *StoredOrder) {
+// selectOrder returns the upgrade order that applies, or nil if there is none. orders holds at most one order per
+// issuing site.
+//
+// The order of the highest site applies, unless a lower site issued its own order while knowing of the higher one. In
+// the result, outranked is set to the highest ID among the lower sites' orders that it overrides.
+func selectOrder(orders []*StoredOrder) (selected *StoredOrder) {
 	// A higher site has a shorter prefix, so it sorts first.
 	slices.SortFunc(orders, func(a, b *StoredOrder) int {
 		return cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix()))
 	})
 	for _, o := range orders {
-		if found == nil || o.supersedes(found) {
-			found = o
+		if selected == nil || o.supersedes(selected) {
+			selected = o
 		} else {
-			found.outranked = max(found.outranked, o.ID)
+			selected.maxOverriddenID = max(selected.maxOverriddenID, o.ID)
 		}
 	}
-	return found
+	return selected
 }
 
-// supersedes reports whether o was issued after the order of a higher site. Earlier releases do not record which orders
-// they knew, so the date of their order is used, capped at the time it was received.
+// supersedes reports whether the issuer of o already knew of higher, the order of a higher site.
+//
+// o.knownHigherOrders lists the orders that the issuer knew. It is nil for an order from an earlier release, and the
+// IDs are then compared instead, because an order's ID is its time of issue in Unix nanoseconds.
 func (o *StoredOrder) supersedes(higher *StoredOrder) bool {
-	if o.after != nil {
-		id, known := o.after[higher.Issuer]
+	if o.knownHigherOrders != nil {
+		id, known := o.knownHigherOrders[higher.Issuer]
 		return known && id == higher.ID
 	}
-	return o.ID == higher.ID+1 || min(o.ID, cmp.Or(o.received, o.ID)) > higher.ID
+	// An issuer raises its order's ID above the IDs of all orders that it knows. An ID exactly one above higher's
+	// therefore shows that the issuer knew of higher.
+	if o.ID == higher.ID+1 {
+		return true
+	}
+	// The issuer's clock may be ahead, but an order cannot have been issued after this site received it.
+	issuedAt := o.ID
+	if o.received != 0 {
+		issuedAt = min(issuedAt, o.received)
+	}
+	return issuedAt > higher.ID
 }
 
-// document is an order as it is issued.
-type document struct {
+// orderDocument is the JSON form in which an order is issued.
+type orderDocument struct {
 	Order
 	After map[string]int64 `json:"after"` // the orders of higher sites that the issuer knew, by issuer
 }

@@ -33,13 +33,13 @@ func TestADateDoesNotOutrankTheProvince(t *testing.T) {
 			},
 		}
 		got := selectOrder([]*StoredOrder{
-			{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, after: c.after}, province,
+			{Issuer: "440100", Order: Order{ID: c.id}, received: c.received, knownHigherOrders: c.after}, province,
 		})
 		if got.Issuer != c.want {
 			t.Errorf("%s: the order of %s counts", name, got.Issuer)
 		}
 		if stage, detail := (&Follower{Version: "2.0.0"}).finalStage(got,
-			upgrade.State{Order: c.id}); got == province && stage != "" {
+			upgrade.State{LastRequestID: c.id}); got == province && stage != "" {
 			t.Errorf("%s: after the city's was carried out: %s", name, detail)
 		}
 	}

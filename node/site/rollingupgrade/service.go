@@ -31,7 +31,8 @@ type Blobs interface {
 	Open(ref blob.Ref) (*blob.File, error)
 }
 
-// Service accepts bundles and orders from operators, and reports the progress of upgrades. All fields are required.
+// Service accepts bundles and orders from operators, and reports the progress of upgrades. A bundle is a signed release
+// archive, and an order instructs nodes to install one. All fields are required.
 type Service struct {
 	Blobs
 	Site          identity.Site
@@ -44,9 +45,11 @@ type Service struct {
 	Sealer    issue.Sealer
 	Publisher *issue.Publisher
 	Reporter  *issue.Reporter
-	Catchup   func(context.Context) error
-	Members   func() []Progress                         // the nodes of this site, without a stage
-	Subtree   func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
+	// Catchup waits until this node has applied everything that the site has committed.
+	Catchup func(context.Context) error
+	// A Progress describes one node, and how far its upgrade has come.
+	Members func() []Progress                         // lists the nodes of this site, without their upgrade stage
+	Subtree func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
 
 	receiving sync.Mutex
 }
@@ -61,7 +64,8 @@ type Piece struct {
 	Last   bool   `json:"last,omitempty"`
 }
 
-// Received is the response to a Piece.
+// Received is the response to a Piece. After the last piece, Bundle is the name by which a Request refers to the
+// bundle.
 type Received struct {
 	Bundle string `json:"bundle,omitempty" doc:"after the last piece: its name in an order"`
 }
@@ -84,8 +88,9 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if err != nil {
 		return Received{}, err
 	}
-	defer func() { _ = f.Close() }() // a lost write makes the verification fail
+	defer func() { _ = f.Close() }() // a failed write is caught when the bundle is verified
 	size := p.Offset + int64(len(p.Data))
+	// The piece must begin exactly where the bytes received so far end.
 	if have, err := f.Seek(0, io.SeekEnd); err != nil || have != p.Offset || size > bundle.BytesMax {
 		return Received{}, refusef(
 			"a piece at %d does not follow the %d bytes that have come, or the bundle is too large", p.Offset, have)
@@ -93,15 +98,15 @@ func (svc *Service) Receive(p Piece) (Received, error) {
 	if _, err := f.Write(p.Data); err != nil || !p.Last {
 		return Received{}, err
 	}
-	defer func() { _ = os.Remove(f.Name()) }() // on failure, the next upload replaces the file
-	if _, err := svc.open(f, size); err != nil {
+	defer func() { _ = os.Remove(f.Name()) }() // if removal fails, the next upload replaces the file
+	if _, err := svc.verifyBundle(f, size); err != nil {
 		return Received{}, refusef("%w", err)
 	}
 	ref, err := svc.Put(io.NewSectionReader(f, 0, size))
 	return Received{ref.String()}, err
 }
 
-func (svc *Service) open(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
+func (svc *Service) verifyBundle(r io.ReaderAt, size int64) (*bundle.Bundle, error) {
 	b, err := bundle.Open(r, size, svc.Keys())
 	if errors.Is(err, bundle.ErrSigner) {
 		err = fmt.Errorf("%w; if that is the key of your releases, list it in upgrade.keys of %s/%s and reload", err,
@@ -118,14 +123,15 @@ func (svc *Service) Check(ref blob.Ref, use func(*bundle.Bundle) error) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // the file is read-only
-	b, err := svc.open(f, ref.Size)
+	b, err := svc.verifyBundle(f, ref.Size)
 	if err != nil {
 		return err
 	}
 	return use(b)
 }
 
-// Request asks for an upgrade.
+// Request asks for an upgrade. Its Terms say where and how the upgrade is carried out. Bundles names one bundle for
+// each processor architecture. If Targets is set, only those sites and the sites below them are upgraded.
 type Request struct {
 	Terms
 	Bundles []string `json:"bundles" doc:"one for each kind of processor"`
@@ -158,7 +164,7 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	if err := svc.checkDirection(o, r.Targets, subtree); err != nil {
+	if err := svc.checkDowngrade(o, r.Targets, subtree); err != nil {
 		return Status{}, err
 	}
 	return svc.publish(ctx, o, r.Targets)
@@ -178,7 +184,8 @@ func (svc *Service) addBundle(o *Order, name string) error {
 	})
 }
 
-// Cancel cancels the upgrades ordered for this site and those below. A node that has begun its trial finishes it.
+// Cancel cancels the upgrades ordered for this site and those below, by issuing an order without a version. A node that
+// has begun its trial run of the new version finishes that trial.
 func (svc *Service) Cancel(ctx context.Context) (Status, error) {
 	return svc.publish(ctx, Order{Terms: Terms{IncludeSubtree: true}}, nil)
 }
@@ -199,17 +206,18 @@ func (svc *Service) publish(ctx context.Context, o Order, targets []string) (Sta
 	if err != nil {
 		return Status{}, err
 	}
-	// The ID is the current time, raised above all known IDs. after records the orders of higher sites that this site
-	// knows, by issuer.
+	// The ID is the current time, raised above the IDs of all known orders. The document also lists the ID of each
+	// known order from a higher site, by issuer. The new order supersedes exactly those orders.
 	o.ID = time.Now().UnixNano()
-	after := map[string]int64{}
-	for _, k := range known {
-		o.ID = max(o.ID, k.ID+1)
-		if !k.own {
-			after[k.Issuer] = k.ID
+	knownOrderIDs := map[string]int64{}
+	for _, order := range known {
+		o.ID = max(o.ID, order.ID+1)
+		// own marks an order that this site has issued.
+		if !order.own {
+			knownOrderIDs[order.Issuer] = order.ID
 		}
 	}
-	draft.Body, err = json.Marshal(document{o, after})
+	draft.Body, err = json.Marshal(orderDocument{o, knownOrderIDs})
 	if err != nil {
 		return Status{}, err
 	}

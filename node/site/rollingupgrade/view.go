@@ -14,46 +14,51 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// These constants identify and limit the document that carries a site's order.
+// An order is a site's instruction to upgrade the program to a given version. It is distributed to the sites below as a
+// signed document. These constants identify that document and limit its size.
 const (
 	documentKind  = "upgrade"
 	documentName  = "program"
 	orderBytesMax = 4 << 10
 )
 
-// StoredOrder is an order as stored in the ledger.
+// StoredOrder is an order as stored in the ledger, the site's replicated state store. An order's ID is its time of
+// issue in Unix nanoseconds, raised if necessary above the IDs of earlier orders.
 type StoredOrder struct {
 	Order
 	Issuer string
 	own    bool // issued by this site
 	header *wire.Document
 
-	// IDs of the higher sites' orders that the issuer knew, by issuer; nil: issued by an earlier release
-	after     map[string]int64
-	received  int64 // when this site received it
-	outranked int64 // highest ID among the lower sites' orders that it overrides
+	// knownHigherOrders holds, by issuer, the IDs of the higher sites' orders that this order's issuer knew of. A lower
+	// site's order overrides a higher site's order only if its issuer already knew of that order. The map is nil in
+	// orders of earlier releases, which did not record it.
+	knownHigherOrders map[string]int64
+	received          int64 // when this site received it
+	maxOverriddenID   int64 // highest ID among the lower sites' orders that it overrides
 }
 
-// concerns reports whether an order applies to site: the document must be addressed to it, and the order must either
-// include the subtree or be the site's own.
-func (svc *Service) concerns(o *StoredOrder, site identity.Site) bool {
+// appliesTo reports whether an order applies to site. The document must be addressed to the site. In addition, the
+// order must either include the issuer's whole subtree or have been issued by that site itself.
+func (svc *Service) appliesTo(o *StoredOrder, site identity.Site) bool {
 	return issue.AppliesTo(svc.Tree, o.header, site) && (o.IncludeSubtree || o.Issuer == site.String())
 }
 
-// effectiveOrder returns the order that applies among those that wanted accepts, or nil if there is none.
-func (svc *Service) effectiveOrder(wanted func(*StoredOrder) bool) (*StoredOrder, error) {
-	list, err := svc.orders(wanted)
+// effectiveOrder returns the order that takes precedence among those that filter accepts, or nil if there is none.
+func (svc *Service) effectiveOrder(filter func(*StoredOrder) bool) (*StoredOrder, error) {
+	list, err := svc.orders(filter)
 	return selectOrder(list), err
 }
 
-// orders lists the orders that wanted accepts. An order of a former parent is ignored entirely, including its date.
-func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder, err error) {
+// orders lists the orders that filter accepts. It considers only the well-formed orders of this site and of the sites
+// now above it. The orders of a former parent are thus skipped, and their IDs have no effect on later orders either.
+func (svc *Service) orders(filter func(*StoredOrder) bool) (found []*StoredOrder, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
 		docs, err := issue.Documents(b)
 		for _, doc := range docs {
 			h := doc.GetHeader()
-			if h.GetKind() != documentKind || h.GetBodySize() > orderBytesMax ||
-				!svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
+			isOrder := h.GetKind() == documentKind && h.GetBodySize() <= orderBytesMax
+			if !isOrder || !svc.Tree.Contains(identity.Site(h.GetIssuer()), svc.Site) {
 				continue
 			}
 			body, err := issue.Body(b, svc.Sealer, doc)
@@ -66,13 +71,14 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 				header:   h,
 				received: doc.GetReceived(),
 			}
-			var decoded document
-			if json.Unmarshal(body, &decoded) != nil {
+			var content orderDocument
+			if json.Unmarshal(body, &content) != nil {
 				continue
 			}
-			o.Order = decoded.Order
-			o.after = decoded.After
-			if wanted(o) {
+			o.Order = content.Order
+			// The document calls them After, because this order was issued after them.
+			o.knownHigherOrders = content.After
+			if filter(o) {
 				found = append(found, o)
 			}
 		}
@@ -83,7 +89,7 @@ func (svc *Service) orders(wanted func(*StoredOrder) bool) (found []*StoredOrder
 
 // StoredOrder returns the order that applies to this site, or nil if there is none.
 func (svc *Service) StoredOrder() (*StoredOrder, error) {
-	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.concerns(o, svc.Site) })
+	return svc.effectiveOrder(func(o *StoredOrder) bool { return svc.appliesTo(o, svc.Site) })
 }
 
 // OrderIDs returns the ID of each order in the ledger, by issuer.
@@ -99,8 +105,9 @@ func (svc *Service) OrderIDs() (map[string]int64, error) {
 // Changed returns a channel that is closed when the next document is committed.
 func (svc *Service) Changed() <-chan struct{} { return svc.Ledger.WatchTopic(issue.TopicDocuments) }
 
-// fillProgress fills in the stages that nodes have reported for an order. A document's state has only three values, so
-// the upgrade stage is stored as a prefix of its reason.
+// fillProgress fills in the stages that nodes have reported for an order. A node's report on a document has a state and
+// a free-text reason. The state can only be received, applied or refused, so the finer upgrade stage is stored in the
+// reason, as "stage: detail".
 func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 	return svc.Ledger.View(func(b *bbolt.Bucket) error {
 		states, err := issue.States(b, svc.Sealer, issue.KeyOf(o.header))
@@ -116,6 +123,7 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 			if !slices.Contains([]string{Fetching, Ready, Trying, Done, Failed}, p.Stage) {
 				p.Stage = Unknown
 			}
+			// A node is overtaken if it is done with the order, yet runs a version other than the ordered one.
 			p.Overtaken = isOvertaken(o, *p)
 		}
 		return err
@@ -124,6 +132,7 @@ func (svc *Service) fillProgress(o *StoredOrder, nodes []Progress) error {
 
 // Nodes returns the progress of this site's nodes.
 func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, error) {
+	// Wait until this node's copy of the ledger is up to date.
 	if err := svc.Catchup(ctx); err != nil {
 		return nil, err
 	}
@@ -135,8 +144,11 @@ func (svc *Service) Nodes(ctx context.Context, o *StoredOrder) ([]Progress, erro
 func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, detail string) error {
 	reason := wire.Clip(stage + ": " + detail)
 	self := []Progress{{Site: svc.Site.String(), Node: svc.Node}}
-	if err := svc.fillProgress(o, self); err != nil || self[0].Stage+": "+self[0].Detail == reason {
+	if err := svc.fillProgress(o, self); err != nil {
 		return err
+	}
+	if storedReason := self[0].Stage + ": " + self[0].Detail; storedReason == reason {
+		return nil
 	}
 	state := wire.StateReceived
 	switch stage {
@@ -154,7 +166,7 @@ func (svc *Service) ReportStage(ctx context.Context, o *StoredOrder, stage, deta
 	})
 }
 
-// Status is the state of an upgrade.
+// Status is the state of an upgrade. Version is empty if no upgrade has been ordered.
 type Status struct {
 	Version string     `json:"version" doc:"empty: none is ordered"`
 	Issuer  string     `json:"issuer,omitempty"`
@@ -164,14 +176,15 @@ type Status struct {
 
 // Ended reports whether every site is done, or has stopped at a failure.
 func (s Status) Ended() bool {
-	halted := map[string]bool{}
+	failedSites := map[string]bool{}
 	for _, p := range s.Nodes {
-		halted[p.Site] = halted[p.Site] || p.Stage == Failed
+		failedSites[p.Site] = failedSites[p.Site] || p.Stage == Failed
 	}
-	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !halted[p.Site] })
+	return !slices.ContainsFunc(s.Nodes, func(p Progress) bool { return p.Stage != Done && !failedSites[p.Site] })
 }
 
-// Status lists every node at and below this site that the newest order concerns.
+// Status returns the progress of every node, at this site and below, to which the effective order applies. It considers
+// this site's own orders, and those of higher sites that include their subtree.
 func (svc *Service) Status(ctx context.Context) (Status, error) {
 	o, err := svc.effectiveOrder(func(o *StoredOrder) bool { return o.IncludeSubtree || o.own })
 	if err != nil || o == nil {
@@ -181,7 +194,7 @@ func (svc *Service) Status(ctx context.Context) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.concerns(o, identity.Site(p.Site)) })
+	nodes = slices.DeleteFunc(nodes, func(p Progress) bool { return !svc.appliesTo(o, identity.Site(p.Site)) })
 	return Status{
 		Version: o.Version,
 		Issuer:  o.Issuer,

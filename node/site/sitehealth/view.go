@@ -11,6 +11,7 @@ import (
 	"fengsui/node/api"
 )
 
+// titles maps the IDs of problems and health checks to their display names.
 var titles = map[string]api.Wording{
 	Ledger:             {ZH: "记录库只读", EN: "read-only"},
 	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
@@ -59,12 +60,16 @@ var titles = map[string]api.Wording{
 // Title returns the display name of a problem or a health check.
 func Title(id string) api.Wording { return cmp.Or(titles[id], api.Wording{ZH: id, EN: id}) }
 
-// View converts a report, which may be nil, to its API form. An unreachable site is unknown, unless its last report
-// said that it is stuck (cannot deliver its alerts). A site that has sent no full report is also unknown, unless it has
-// a problem worse than a warning.
+// View converts a site's health report, which may be nil, to its API form. reached is false if the site is unreachable.
+//
+// The site's state is normally the level of its worst problem. It is unknown in two cases. One is that the site is
+// unreachable, unless its last report said that it is stuck (cannot deliver its alerts). The other is that the site has
+// sent no full report, and has no problem worse than a warning.
 func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 	out := api.SiteHealth{
-		State:       api.SiteOK,
+		State: api.SiteOK,
+		// Only a full report indicates whether block lists are enforced, so that field shows whether the report is a full
+		// one.
 		Reported:    h.GetEnforcement() != "",
 		Stale:       h != nil && !reached,
 		Waiting:     h.GetWaiting(),
@@ -88,10 +93,14 @@ func View(h *wire.SiteHealth, reached bool) api.SiteHealth {
 			Detail: p.Detail,
 		})
 	}
+	// The worst problem comes first. Its level becomes the site's state, except that a mere warning leaves the state
+	// OK.
 	if len(out.Problems) > 0 && out.Problems[0].Level != api.SiteWarning {
 		out.State = out.Problems[0].Level
 	}
-	if !reached && out.State != api.SiteStuck || !out.Reported && out.State == api.SiteOK {
+	outOfDate := !reached && out.State != api.SiteStuck
+	unconfirmed := !out.Reported && out.State == api.SiteOK
+	if outOfDate || unconfirmed {
 		out.State = api.SiteUnknown
 	}
 	return out
@@ -103,15 +112,21 @@ func HasProblem(h api.SiteHealth, ids ...string) bool {
 		slices.ContainsFunc(h.Problems, func(p api.SiteProblem) bool { return slices.Contains(ids, p.ID) })
 }
 
-// Describe returns one line with the problems of a site that wanted accepts, and the number of alerts waiting for its
-// ledger.
+// Describe returns one line that lists a site's problems, limited to those for which wanted returns true. After a
+// problem of the ledger, it adds the number of alerts that are waiting to be committed.
 func Describe(h api.SiteHealth, wanted func(api.SiteProblem) bool) api.Wording {
 	var zh, en []string
 	for _, p := range h.Problems {
 		if !wanted(p) {
 			continue
 		}
-		if detail := cmp.Or(p.Detail, map[string]string{NodeDown: p.Node, NodeSilent: p.Node}[p.ID]); detail != "" {
+		detail := p.Detail
+		if detail == "" && (p.ID == NodeDown || p.ID == NodeSilent) {
+			detail = p.Node
+		}
+		if detail != "" {
+			// Wordingf takes a Chinese and an English format, which share the arguments. It translates arguments that
+			// are errors, so the detail is passed as one.
 			p.Title = api.Wordingf("%[1]s：%[3]s", "%[2]s: %[3]s", p.Title.ZH, p.Title.EN, errors.New(detail))
 		}
 		zh = append(zh, p.Title.ZH)
@@ -140,37 +155,40 @@ type SubtreeHealth struct {
 
 // SummarizeSubtree classifies the sites below the top of a tree. Third-party platforms report no health, and are left
 // out.
-func SummarizeSubtree(tree api.TopologySite) (b SubtreeHealth) {
+func SummarizeSubtree(tree api.TopologySite) (summary SubtreeHealth) {
 	for s := range tree.All() {
 		if s.Site == tree.Site || s.ThirdParty {
 			continue
 		}
 		h := s.Health
-		b.Count++
-		// Each list is paired with the condition under which the site belongs in it.
-		for list, matches := range map[*[]api.TopologySite]bool{
-			&b.Stuck:           h.State == api.SiteStuck,
-			&b.Blind:           !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)),
-			&b.CannotBlock:     HasProblem(h, BlockLists, Firewall),
-			&b.KeysNotReplaced: HasProblem(h, Keys),
-			&b.Unknown:         h.State == api.SiteUnknown,
-		} {
-			if matches {
-				*list = append(*list, s)
-			}
+		summary.Count++
+		if h.State == api.SiteStuck {
+			summary.Stuck = append(summary.Stuck, s)
+		}
+		if !h.Stale && slices.ContainsFunc(h.Problems, AtLevel(api.SiteBlind)) {
+			summary.Blind = append(summary.Blind, s)
+		}
+		if HasProblem(h, BlockLists, Firewall) {
+			summary.CannotBlock = append(summary.CannotBlock, s)
+		}
+		if HasProblem(h, Keys) {
+			summary.KeysNotReplaced = append(summary.KeysNotReplaced, s)
+		}
+		if h.State == api.SiteUnknown {
+			summary.Unknown = append(summary.Unknown, s)
 		}
 		if !h.Stale && h.Captures+h.Inputs > 0 {
-			b.WithDataSource++
+			summary.WithDataSource++
 		}
 		if !h.Stale && h.Enforcement == EnforcementOn {
-			b.Blocking++
+			summary.Blocking++
 		}
 	}
-	return b
+	return summary
 }
 
-// ListSites lists the first few sites, each with the problems that wanted accepts. If wanted is nil, no problems are
-// listed.
+// ListSites returns one line that names the first few sites. Each name is followed by the site's problems for which
+// wanted returns true. If wanted is nil, no problems are listed.
 func ListSites(sites []api.TopologySite, wanted func(api.SiteProblem) bool) api.Wording {
 	const namedMax = 5
 	var zh, en []string

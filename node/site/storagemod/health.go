@@ -13,17 +13,23 @@ import (
 	"fengsui/node/storage/ingest"
 )
 
-// HistoryStatus returns the state of the archive, with each site's share of it. Shed counts the records that were
-// discarded for lack of space.
+// HistoryStatus returns the state of the history. The history is the archive of old records of the ledger, which is the
+// site's replicated state. Records are archived in ranges called runs, each as one segment file.
+//
+// In the result, Waiting counts the closed runs that are still in the ledger, and Missing the segments that this node
+// has yet to fetch. Shed counts the records that were discarded for lack of space.
+//
+// Parts lists each site's usage. Share is the bytes that the site may use when the archive is full, and Waits means
+// that its uploads are paused.
 func (m *Module) HistoryStatus() api.HistoryStatus {
 	s := m.History.Stats()
-	parts := make([]api.HistoryShare, 0, len(s.Usage.Shares))
-	for _, p := range s.Usage.Shares {
-		parts = append(parts, api.HistoryShare{
-			Site:  p.Site.String(),
-			Bytes: p.Bytes,
-			Share: p.FairShare,
-			Waits: p.Throttled,
+	shares := make([]api.HistoryShare, 0, len(s.Usage.Shares))
+	for _, child := range s.Usage.Shares {
+		shares = append(shares, api.HistoryShare{
+			Site:  child.Site.String(),
+			Bytes: child.Bytes,
+			Share: child.FairShare,
+			Waits: child.Throttled,
 		})
 	}
 	return api.HistoryStatus{
@@ -34,10 +40,10 @@ func (m *Module) HistoryStatus() api.HistoryStatus {
 		Waiting:  s.Waiting,
 		Missing:  s.Missing,
 		Damaged:  len(m.Archive.Stats().Damaged),
-		Shed:     s.Usage.Shed,
+		Shed:     s.Usage.EvictedRecords,
 		Alarm:    s.Usage.Alarm,
 		Error:    s.LastError,
-		Parts:    parts,
+		Parts:    shares,
 	}
 }
 
@@ -64,13 +70,16 @@ func diskFull(since time.Time) *ledger.ReadOnly {
 	}
 }
 
-// orLeaderDiskFull returns ro or, if that is nil, a low-disk error that waiting records have encountered. This is how a
-// follower learns that its leader's disk is full.
-func orLeaderDiskFull(ro *ledger.ReadOnly, in ingest.Stats) *ledger.ReadOnly {
-	if ro == nil && in.Waiting && in.Stall != nil && errors.Is(in.Stall.Err, cluster.ErrLowSpace) {
-		return diskFull(in.Stall.Since)
+// orLeaderDiskFull returns readOnly if it is not nil. Otherwise it returns a disk-full reason if the intake is stalled
+// because the ledger is low on space. This is how a follower learns that its leader's disk is full.
+//
+// The intake is the queue that delivers this node's records to the ledger. Its Waiting flag means that the ledger has
+// not answered for a while.
+func orLeaderDiskFull(readOnly *ledger.ReadOnly, intake ingest.Stats) *ledger.ReadOnly {
+	if readOnly == nil && intake.Waiting && intake.Stall != nil && errors.Is(intake.Stall.Err, cluster.ErrLowSpace) {
+		return diskFull(intake.Stall.Since)
 	}
-	return ro
+	return readOnly
 }
 
 // Refusal returns why the ledger accepts no writes from this node, or nil if it does accept them.
@@ -83,20 +92,21 @@ func (m *Module) Refusal() *ledger.ReadOnly {
 
 // DescribeReadOnly explains why the ledger accepts no writes from this node, since when, and what to do. It returns ""
 // if the ledger is writable.
-func DescribeReadOnly(ro *ledger.ReadOnly, in ingest.Stats) string {
-	ro = orLeaderDiskFull(ro, in)
-	if ro == nil {
+func DescribeReadOnly(readOnly *ledger.ReadOnly, intake ingest.Stats) string {
+	readOnly = orLeaderDiskFull(readOnly, intake)
+	if readOnly == nil {
 		return ""
 	}
-	if errors.Is(ro.Err, cluster.ErrNoLeader) {
-		ro = &ledger.ReadOnly{Why: ro.Why + " (" + api.QuorumAdvice + ")", Since: ro.Since}
+	if errors.Is(readOnly.Err, cluster.ErrNoLeader) {
+		readOnly = &ledger.ReadOnly{Why: readOnly.Why + " (" + api.QuorumAdvice + ")", Since: readOnly.Since}
 	}
-	if in.Unspooled > 0 {
+	// Unspooled counts the records that are only in memory, because this node's disk is full or failing.
+	if intake.Unspooled > 0 {
 		return fmt.Sprintf(
-			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", ro,
-			in.Unspooled)
+			"%v; this node's disk takes nothing either: %d records are in memory alone and lost if it stops", readOnly,
+			intake.Unspooled)
 	}
-	return ro.Error()
+	return readOnly.Error()
 }
 
 func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
@@ -107,6 +117,8 @@ func (m *Module) checkLedger(context.Context) (telemetry.State, string) {
 	return telemetry.OK, "led by " + leader
 }
 
+// checkIntake reports records that the intake has dropped or cannot deliver. The spool is the part of its queue that is
+// on disk.
 func (m *Module) checkIntake(context.Context) (telemetry.State, string) {
 	s := m.Intake.Stats()
 	switch {
@@ -148,7 +160,7 @@ func (m *Module) registerMetrics() {
 		return m.History.Stats().Missing
 	})
 	m.Gauge("fengsui_history_shed", "Records given up for room that would still be kept.", func() uint64 {
-		return m.History.Stats().Usage.Shed
+		return m.History.Stats().Usage.EvictedRecords
 	})
 	m.Counter("fengsui_history_damaged_blocks_total", "Damaged blocks found on this node's disk.", func() uint64 {
 		return m.Archive.Stats().BlocksDamaged

@@ -20,16 +20,17 @@ import (
 // Limits of former roots.
 const (
 	formerRootsMax         = 4096 // per site
-	formerPerChildMax      = 128  // per child, including its subtree
+	formerPerChildMax      = 128  // per child, including the sites below it
 	formerBytesMax         = 1 << 20
-	formerExchangeInterval = time.Hour // while nothing changes
+	formerExchangeInterval = time.Hour // between exchanges with the parent while nothing changes
 )
 
 // formerRoots stores the root certificates under which sites signed before they joined this tree, so that those
-// signatures stay verifiable. Child and parent exchange them as one JSON list each way. Each side is trusted for its
-// own site code and those below, for which it could issue certificates anyway.
+// signatures stay verifiable. Child and parent exchange them as one JSON list each way. A peer may report former roots
+// for its own site and the sites below it. This gives the peer no new power, because it can issue certificates for
+// those sites anyway.
 type formerRoots struct {
-	t          *Tree
+	tree       *Tree
 	docs       *docstore.Store
 	collection *docstore.Collection[*formerDocument]
 }
@@ -41,27 +42,28 @@ type formerDocument struct {
 
 func (t *Tree) openFormerRoots() {
 	docs := t.Documents()
-	t.former = &formerRoots{
-		t:          t,
+	t.formerRoots = &formerRoots{
+		tree:       t,
 		docs:       docs,
 		collection: docstore.Open[*formerDocument](docs, "former roots", formerRootsMax),
 	}
-	t.Replicate(link.KindFormer, t.former.serve, t.former.uplink)
-	if err := t.former.load(); err != nil { // run retries
+	// serve handles the streams that children open, and uplink runs on the leader to exchange with the parent.
+	t.Replicate(link.KindFormer, t.formerRoots.serve, t.formerRoots.uplink)
+	if err := t.formerRoots.load(); err != nil { // formerRoots.run loads them again
 		t.Log.Warn("the former roots cannot be read", "error", err)
 	}
 }
 
 // own returns the roots under which this site signed before it joined this tree.
 func (f *formerRoots) own() []enrol.FormerRoots {
-	if joined := f.t.Cred.Member.Joined; joined != nil {
+	if joined := f.tree.Cred.Member.Joined; joined != nil {
 		return joined.Former
 	}
 	return nil
 }
 
-// list returns the former roots in the ledger of the sites for which include returns true.
-func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
+// listStored returns the former roots in the ledger of the sites for which include returns true.
+func (f *formerRoots) listStored(include func(identity.Site) bool) (list []enrol.FormerRoots, _ error) {
 	all, err := f.collection.All()
 	for _, d := range all {
 		if include(d.Site) {
@@ -73,14 +75,14 @@ func (f *formerRoots) list(include func(identity.Site) bool) (list []enrol.Forme
 
 // load makes this node trust all known former roots.
 func (f *formerRoots) load() error {
-	list, err := f.list(func(identity.Site) bool { return true })
+	list, err := f.listStored(func(identity.Site) bool { return true })
 	var parsed []identity.Former
 	for _, r := range append(list, f.own()...) {
 		if p, err := r.Parse(); err == nil { // each was checked before it was stored
 			parsed = append(parsed, p)
 		}
 	}
-	f.t.Cred.Trust.SetFormer(parsed)
+	f.tree.Cred.Trust.SetFormer(parsed)
 	return err
 }
 
@@ -89,7 +91,7 @@ func (f *formerRoots) run(ctx context.Context) error {
 	for {
 		changed := f.collection.Watch()
 		if err := f.load(); err != nil {
-			f.t.Log.Warn("the former roots cannot be read", "error", err)
+			f.tree.Log.Warn("the former roots cannot be read", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -99,8 +101,9 @@ func (f *formerRoots) run(ctx context.Context) error {
 	}
 }
 
-// store commits the new former roots in list. It refuses any that do not belong to reporter or a site below it.
-func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
+// commitNew commits those former roots in list that are not in the ledger yet. reporter is the site that the list came
+// from. It is an error if a root belongs neither to reporter nor to a site below it.
+func (f *formerRoots) commitNew(ctx context.Context, reporter identity.Site, list []enrol.FormerRoots) error {
 	for _, r := range list {
 		if _, err := r.Parse(); err != nil {
 			return err
@@ -108,16 +111,17 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 		if !reporter.Contains(r.Site) {
 			return fmt.Errorf("%s reports the former roots of %s, which is not below it", reporter, r.Site)
 		}
+		// The ID is a hash of the content, so roots that are already stored are skipped.
 		id := gmcrypto.Fingerprint(gmcrypto.SM3([]byte(r.Site), []byte(r.Roots))).String()
 		if _, err := f.collection.Get(id); err == nil {
 			continue
 		}
-		stored, err := f.list(reporter.Contains)
+		stored, err := f.listStored(reporter.Contains)
 		if err != nil {
 			return err
 		}
-		// The limit applies only to what a child reports.
-		if f.t.Site.Above(reporter) && len(stored) >= formerPerChildMax {
+		// formerPerChildMax applies only to what a child reports, not to this site's own roots or the parent's.
+		if f.tree.Site.Above(reporter) && len(stored) >= formerPerChildMax {
 			return fmt.Errorf("%s reports more than %d former roots", reporter, formerPerChildMax)
 		}
 		r.Until = r.Until.UTC()
@@ -135,15 +139,16 @@ func (f *formerRoots) store(ctx context.Context, reporter identity.Site, list []
 func (f *formerRoots) serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	ctx, cancel := context.WithTimeout(ctx, wire.ReceiptTimeout)
 	defer cancel()
-	defer wire.Bind(ctx, conn)()
+	closeConn := wire.Bind(ctx, conn) // Bind also closes conn when ctx ends
+	defer closeConn()
 	var theirs []enrol.FormerRoots
 	if err := json.NewDecoder(io.LimitReader(conn, formerBytesMax)).Decode(&theirs); err != nil {
 		return fmt.Errorf("read former roots: %w", err)
 	}
-	if err := f.store(ctx, peer.Site, theirs); err != nil {
+	if err := f.commitNew(ctx, peer.Site, theirs); err != nil {
 		return err
 	}
-	ours, err := f.list(func(s identity.Site) bool { return s == f.t.Site })
+	ours, err := f.listStored(func(s identity.Site) bool { return s == f.tree.Site })
 	if err != nil {
 		return err
 	}
@@ -159,7 +164,7 @@ func (f *formerRoots) uplink(
 		changed := f.collection.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
 			// This is expected if the parent runs an earlier release.
-			f.t.Log.Debug("the former roots were not exchanged with the parent", "error", err)
+			f.tree.Log.Debug("the former roots were not exchanged with the parent", "error", err)
 			retry.Wait(ctx)
 			continue
 		}
@@ -173,13 +178,15 @@ func (f *formerRoots) uplink(
 	return nil
 }
 
+// exchange performs one exchange with the parent. It sends the former roots of this site and the sites below, and
+// stores those in the reply.
 func (f *formerRoots) exchange(
 	ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error),
 ) error {
-	if err := f.store(ctx, f.t.Site, f.own()); err != nil {
+	if err := f.commitNew(ctx, f.tree.Site, f.own()); err != nil {
 		return err
 	}
-	ours, err := f.list(f.t.Site.Contains)
+	ours, err := f.listStored(f.tree.Site.Contains)
 	if err != nil {
 		return err
 	}
@@ -189,7 +196,8 @@ func (f *formerRoots) exchange(
 	}
 	ctx, cancel := context.WithTimeout(ctx, wire.ReceiptTimeout)
 	defer cancel()
-	defer wire.Bind(ctx, conn)()
+	closeConn := wire.Bind(ctx, conn)
+	defer closeConn()
 	if err := json.NewEncoder(conn).Encode(ours); err != nil {
 		return err
 	}
@@ -197,5 +205,5 @@ func (f *formerRoots) exchange(
 	if err := json.NewDecoder(io.LimitReader(conn, formerBytesMax)).Decode(&theirs); err != nil {
 		return err
 	}
-	return f.store(ctx, parent, theirs)
+	return f.commitNew(ctx, parent, theirs)
 }

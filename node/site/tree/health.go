@@ -22,15 +22,21 @@ import (
 )
 
 const (
-	healthInterval           = 4 * time.Second
-	healthIntervalMax        = time.Minute // when a check is expensive, as with a very long block list
-	healthAgeMax             = 3 * healthIntervalMax
-	healthTimeout            = 2 * time.Second  // for another node, or the parent
-	followerHealthInterval   = 10 * time.Second // a follower gathers the site's health only for its own views
+	healthInterval = 4 * time.Second
+	// healthIntervalMax limits the interval between checks. The interval grows when checks are slow, as with a very
+	// long block list.
+	healthIntervalMax = time.Minute
+	healthAgeMax      = 3 * healthIntervalMax
+	// healthTimeout limits a request to another node. A report to the parent site may take twice as long.
+	healthTimeout = 2 * time.Second
+	// followerHealthInterval is how often a node other than the leader gathers the site's health. Such a node needs the
+	// result only for display.
+	followerHealthInterval   = 10 * time.Second
 	leaderlessReportInterval = 10 * time.Second
 )
 
-// healthSample is an encoded health report with its time.
+// healthSample is an encoded health report with its time. ledgerStuck is set if the report says that the ledger (the
+// site's replicated database) cannot commit.
 type healthSample struct {
 	at          time.Time
 	encoded     []byte
@@ -50,30 +56,36 @@ func (s *healthSample) ifFresh() healthSample {
 
 func sampleOf(h *wire.SiteHealth) *healthSample {
 	stuck := slices.ContainsFunc(h.Problems, func(p *wire.SiteProblem) bool { return p.Id == sitehealth.Ledger })
-	return &healthSample{time.Now(), register.EncodeHealth(h), stuck}
+	return &healthSample{at: time.Now(), encoded: register.EncodeHealth(h), ledgerStuck: stuck}
 }
 
-// watchHealth keeps the reports current until ctx ends. It needs no commit, so it continues while the ledger is
-// read-only.
+// watchHealth keeps the health reports of this node and its site current until ctx ends. It writes nothing to the
+// ledger, so it continues while the ledger is read-only.
 func (t *Tree) watchHealth(ctx context.Context) error {
-	var pacer sitehealth.Pacer
+	var flapDamper sitehealth.Pacer
 	var gatheredAt, reportedAt time.Time
-	for pause := time.Second; task.Sleep(ctx, pause); {
+	pause := time.Second
+	for task.Sleep(ctx, pause) {
 		began := time.Now()
 		own := sitehealth.Merge(t.Hooks.NodeHealth(ctx))
 		t.health.node.Store(sampleOf(own))
 		// Spend at most a twentieth of the time on checks, within the bounds of the interval.
 		pause = min(max(healthInterval, 20*time.Since(began)), healthIntervalMax)
 		leaderless := t.isLeaderless()
-		if !t.Cluster.IsLeader() && !leaderless && time.Since(gatheredAt) < followerHealthInterval {
+		isFollower := !t.Cluster.IsLeader() && !leaderless
+		// A follower checks itself in every round, but asks the other nodes less often.
+		if isFollower && time.Since(gatheredAt) < followerHealthInterval {
 			continue
 		}
 		gatheredAt = time.Now()
-		t.health.site.Store(sampleOf(pacer.Next(gatheredAt,
-			sitehealth.Merge(append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)...))))
+		allNodes := append([]*wire.SiteHealth{own}, t.healthOfOtherNodes(ctx)...)
+		// The damper passes on a new problem at once, and keeps reporting a problem that comes and goes.
+		siteHealth := flapDamper.Next(gatheredAt, sitehealth.Merge(allNodes...))
+		t.health.site.Store(sampleOf(siteHealth))
 		// Without a leader, the live node with the lowest name reports to the parent.
-		if leaderless && time.Since(reportedAt) >= leaderlessReportInterval &&
-			!slices.ContainsFunc(t.aliveNodes(), func(node string) bool { return node < t.Config.Node }) {
+		reportDue := leaderless && time.Since(reportedAt) >= leaderlessReportInterval
+		hasLowerName := func(node string) bool { return node < t.Config.Node }
+		if reportDue && !slices.ContainsFunc(t.aliveNodes(), hasLowerName) {
 			reportedAt = time.Now()
 			if err := t.reportHealth(ctx); err != nil {
 				t.Log.Debug("the parent could not be notified that this site has no leader", "error", err)
@@ -91,14 +103,15 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 	defer cancel()
 	nodes := t.otherNodes()
 	list := make([]*wire.SiteHealth, len(nodes))
-	var asking task.Group
+	var requests task.Group
 	for i, node := range nodes {
 		if !t.mesh.Alive(node) {
 			list[i] = sitehealth.SingleProblem(sitehealth.NodeDown, api.SiteDegraded, node)
 			continue
 		}
+		// The node counts as silent until its answer replaces this entry.
 		list[i] = sitehealth.SingleProblem(sitehealth.NodeSilent, api.SiteUnknown, node)
-		asking.Go(func() {
+		requests.Go(func() {
 			conn, err := t.mesh.OpenNode(ctx, node, link.KindMember)
 			if err != nil {
 				return
@@ -109,11 +122,12 @@ func (t *Tree) healthOfOtherNodes(ctx context.Context) []*wire.SiteHealth {
 			}
 		})
 	}
-	asking.Wait()
+	requests.Wait()
 	return list
 }
 
-// reportHealth sends the site's health to the parent in place of the heartbeat, which only a leader sends.
+// reportHealth sends the site's health to the parent site. The health normally travels in the leader's heartbeat, so
+// this is needed only while there is no leader.
 func (t *Tree) reportHealth(ctx context.Context) error {
 	parent := t.uplinkParent()
 	if parent.Site == "" {
@@ -128,10 +142,10 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 	return register.ReportHealth(ctx, s, t.Site, t.health.site.Load().ifFresh().encoded)
 }
 
-// addHealth adds to a summary the health data that exists only in this node's memory.
+// addHealth adds to a summary of this site's subtree the health data that exists only in this node's memory.
 func (t *Tree) addHealth(summary *wire.Summary) {
-	// A ledger that cannot commit holds only stale reports, so take the children's health from their live heartbeat
-	// sessions.
+	// A ledger that cannot commit holds only stale reports. Refresh replaces them with the latest health from the child
+	// sites' heartbeat sessions on this node.
 	if t.health.node.Load().ifFresh().ledgerStuck {
 		t.Register.Refresh(summary)
 	}
@@ -143,20 +157,25 @@ func (t *Tree) addHealth(summary *wire.Summary) {
 	}
 }
 
-// isKeyRefused reports whether an offline child keeps connecting with a replaced key. In a normal key change, the old
-// key is refused only briefly.
+// isKeyRefused reports whether an offline child site keeps trying to connect with a key that has been replaced. since
+// is when the child went offline. Refusals shortly after that time are ignored, because they also occur in a normal key
+// change.
 func (t *Tree) isKeyRefused(child string, online bool, since time.Time) bool {
 	at := t.mesh.Auth.LastKeyRefusal(identity.Site(child))
-	return !online && time.Since(at) < time.Minute && at.Sub(since) > wire.HeartbeatLost
+	refusedRecently := time.Since(at) < time.Minute
+	refusedLongAfterGoingOffline := at.Sub(since) > wire.HeartbeatLost
+	return !online && refusedRecently && refusedLongAfterGoingOffline
 }
 
-// checkSites is the health check of the sites below. It is degraded if one cannot deliver alerts, enforce blocks or
-// change its key. Sites with gaps in their monitoring ("blind") or of unknown health are only listed.
+// checkSites is the health check of the sites below this one. It is degraded if one of them cannot deliver alerts
+// ("stuck"), cannot enforce blocks, or has not replaced its key. Sites with gaps in their monitoring ("blind") or of
+// unknown health are only listed.
 func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	below := sitehealth.SummarizeSubtree(view)
 	state := telemetry.OK
 	var parts []string
+	// add lists the sites under a label, each with the problems that wanted accepts. A nil wanted lists no problems.
 	add := func(label string, severity telemetry.State, sites []api.TopologySite, wanted func(api.SiteProblem) bool) {
 		if len(sites) > 0 {
 			parts = append(parts, label+": "+sitehealth.ListSites(sites, wanted).EN)
@@ -171,6 +190,7 @@ func (t *Tree) checkSites(context.Context) (telemetry.State, string) {
 	return state, strings.Join(parts, "; ")
 }
 
+// checkKeys is the health check of the site's keys. It is degraded while t.Keys reports an error.
 func (t *Tree) checkKeys(context.Context) (telemetry.State, string) {
 	if reason := t.Keys.LastError(); reason != "" {
 		return telemetry.Degraded, reason

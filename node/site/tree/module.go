@@ -31,6 +31,10 @@ import (
 
 // Tree connects this site to the tree of sites. It serves the children and, on the leader, holds the uplink to the
 // parent.
+//
+// Register enrols children and receives their heartbeats. Blobs transfers large files down the tree. Hub distributes
+// queries, and Publisher issues policies. Keys rotates the site's shared secrets. Up gives access to the current
+// uplink. Signatures signs and verifies the items that sites exchange.
 type Tree struct {
 	*module.Host
 	mesh *mesh.Mesh
@@ -40,19 +44,21 @@ type Tree struct {
 	Hub       *query.Hub
 	Publisher *issue.Publisher
 	Keys      *keyrotation.Manager
-	Planner   *reparent.Planner
-	Up        UplinkState
+	// Planner creates the topology documents, which assign each site its parent.
+	Planner *reparent.Planner
+	Up      UplinkState
 
 	Signatures *attest.Service
-	SignsEarly atomic.Bool // for tests: skips signingDelay
+	SignsEarly atomic.Bool // for tests: other sites may rely on this node's signatures at once, without signingDelay
 
 	Hooks Hooks
 
-	health        healthReports
-	upload        *upload.Server
-	issue         *issue.Server
-	selector      *reparent.ParentSelector
-	former        *formerRoots
+	health   healthReports
+	upload   *upload.Server
+	issue    *issue.Server
+	selector *reparent.ParentSelector
+	// formerRoots stores the root certificates under which sites signed before they joined this tree.
+	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink
 
 	mu      sync.Mutex
@@ -60,20 +66,20 @@ type Tree struct {
 	serving sync.WaitGroup
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules that open after this one.
 type Hooks struct {
 	// thirdpartymod sets this.
 	Platforms *thirdparty.Gateway
 
 	// searchmod sets these.
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
-	Holdings func() *wire.Holdings // see query.HubConfig
+	Holdings func() *wire.Holdings // returns how much of its own alerts this site holds; see query.HubConfig
 
 	// sensormod sets this.
 	Throttle func(context.Context, net.Conn) net.Conn // limits bulk transfers to the parent
 
 	// threatintelmod sets this.
-	KeptBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
+	ModuleBlob func(blob.Ref) []byte // returns a blob that the module holds, or nil
 
 	// doctormod sets these.
 	Role       func() string // returns the role that this node gossips to the others
@@ -85,7 +91,7 @@ type Hooks struct {
 func New(mesh *mesh.Mesh) *Tree {
 	t := &Tree{mesh: mesh}
 	t.moduleUplinks = map[link.Kind]Uplink{}
-	t.Hooks.KeptBlob = func(blob.Ref) []byte { return nil }
+	t.Hooks.ModuleBlob = func(blob.Ref) []byte { return nil }
 	return t
 }
 
@@ -100,15 +106,29 @@ func (t *Tree) open(h *module.Host) error {
 	if err := t.openServers(); err != nil {
 		return err
 	}
-	health := func() []byte { return t.health.node.Load().ifFresh().encoded }
+	// encodedNodeHealth returns this node's latest health report for the site's other nodes, or nil if the report is
+	// stale.
+	encodedNodeHealth := func() []byte { return t.health.node.Load().ifFresh().encoded }
 	t.Serve(link.KindMember,
-		(&membership.Handler{Join: t.admitNode, Site: t.siteStateFor, Vitals: t.Hooks.Vitals, Health: health}).Serve)
+		(&membership.Handler{
+			Join:   t.admitNode,
+			Site:   t.siteStateFor,
+			Vitals: t.Hooks.Vitals,
+			Health: encodedNodeHealth,
+		}).Serve)
+	// Services start in ascending Order and stop in reverse. Budget limits the time for stopping, and Why gives the
+	// reason for the Order.
+	//
+	// The service "cascade" runs the connections to the parent and the children. It stops while the ledger can still
+	// commit their last records. The service "line" gossips the state of those connections to the site's other nodes,
+	// so it starts after "cascade". The service "site health" stops early, so that it does not report the other
+	// services as faulty while they stop.
 	t.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "cascade",
 			Order:  70,
 			Budget: 3 * time.Second,
-			Run:    t.run,
+			Run:    t.loop,
 			Why:    "sessions end while the ledger still takes their last batch",
 		},
 		lifecycle.Service{
@@ -136,11 +156,11 @@ func (t *Tree) open(h *module.Host) error {
 	return nil
 }
 
-// Uplink sends a module's data to the parent, over streams that open makes, until ctx ends.
+// Uplink sends a module's data to the parent until ctx ends. It calls open to get each stream to the parent.
 type Uplink func(ctx context.Context, parent identity.Site, open func(context.Context) (net.Conn, error)) error
 
-// Replicate assigns a kind of stream to a module: serve handles it for children, and up runs on the leader. Call it
-// from Open.
+// Replicate assigns a kind of stream to a module. serve handles the streams of that kind that children open. up runs on
+// the leader, and sends the module's data to the parent. Call Replicate from the module's Open.
 func (t *Tree) Replicate(kind link.Kind, serve func(context.Context, net.Conn, identity.Peer) error, up Uplink) {
 	t.Serve(kind, serve)
 	t.moduleUplinks[kind] = up

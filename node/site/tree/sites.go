@@ -18,7 +18,8 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invite creates a one-time enrolment token.
+// Invite creates a one-time token with which a new node joins this site, or a new child site joins below it. A probe,
+// which is a site of one node that only monitors traffic, can invite neither.
 func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, error) {
 	if t.Config.Probe {
 		return api.Invite{}, api.Problemf(api.CodeRefused, "invite at "+t.Parent().GetSite(),
@@ -46,6 +47,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 		inv.Approved = r.Approve
 		inv.Name = r.Name
 	}
+	// Register is the service that keeps the list of enrolled nodes and child sites, in the site's replicated ledger.
 	token, err := t.Register.Invite(ctx, inv)
 	if err != nil {
 		return api.Invite{}, api.LedgerProblem(err)
@@ -66,7 +68,9 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	return out, nil
 }
 
-func siteOf(m *wire.Member) api.Site {
+// apiSiteOf converts a child site's entry in the register of enrolled members to its API form. In the result, Holder is
+// the node of this site to which the child is connected.
+func apiSiteOf(m *wire.Member) api.Site {
 	stateNames := map[wire.EnrolState]string{
 		wire.EnrolPending:  "pending",
 		wire.EnrolApproved: "approved",
@@ -74,6 +78,7 @@ func siteOf(m *wire.Member) api.Site {
 		wire.EnrolRevoked:  "revoked",
 		wire.EnrolMoved:    "moved",
 	}
+	// A standby child has another parent, but is allowed to connect here.
 	if m.GetStandby() {
 		stateNames[wire.EnrolApproved] = "standby"
 	}
@@ -111,20 +116,21 @@ func (t *Tree) RemoveNode(ctx context.Context, node, reason string) (api.NodeRem
 	case !slices.ContainsFunc(servers, func(s cluster.Server) bool { return s.Node != node && s.Voter }):
 		return out, api.Problemf(api.CodeConflict, "", "%s is the last node of %s with a vote", node, t.Site)
 	}
-	// A node that removes itself must not take the only copy of any history with it. Another node, which may have been
-	// stolen, is removed regardless.
+	// A node that removes itself must not take the only copy of any archived records with it. Records are archived in
+	// runs, and each run is stored as a segment file on some of the nodes. When a different node is removed, this check
+	// is skipped, because that node may have been stolen.
 	if node == t.Config.Node {
 		runs, err := t.mesh.Runs()
 		if err != nil {
 			return out, err
 		}
-		if soleCopies := HeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
+		if soleCopies := CountRunsHeldOnlyBy(node, runs, t.mesh.Voters()); soleCopies > 0 {
 			return out, api.Problemf(api.CodeConflict,
 				"wait until `fengsui node status` of another node shows none to be fetched",
 				"%d history segments are stored only on %s", soleCopies, node)
 		}
 	}
-	if err := t.listUnregistered(ctx, node); err != nil {
+	if err := t.registerIfUnknown(ctx, node); err != nil {
 		return out, api.LedgerProblem(err)
 	}
 	if err := t.Register.Revoke(ctx, register.Decision{
@@ -163,7 +169,8 @@ func (t *Tree) ChildCodes() (list []identity.Site, _ error) {
 	return list, errors.Join(sitesErr, invitesErr)
 }
 
-// checkNoPlatformOverlap refuses a child's site code under which the child could speak for a third-party platform.
+// checkNoPlatformOverlap refuses a child's site code that equals the code of a registered third-party platform, or is
+// above or below it. Such a child could send data in that platform's name.
 func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	all, err := t.Hooks.Platforms.Platforms()
 	for _, p := range all {
@@ -175,9 +182,10 @@ func (t *Tree) checkNoPlatformOverlap(site identity.Site) error {
 	return err
 }
 
-// listUnregistered registers a cluster member that the register does not know, so that it can be revoked. That is the
-// first node of a migrated site, if it has not started since. It is registered under a throwaway key.
-func (t *Tree) listUnregistered(ctx context.Context, node string) error {
+// registerIfUnknown adds a cluster member to the register of enrolled nodes if it is not listed there, because only a
+// listed node can be revoked. This applies to the first node of a site whose data was migrated from an older format, if
+// that node has not started since.
+func (t *Tree) registerIfUnknown(ctx context.Context, node string) error {
 	if known, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node); err != nil || known {
 		return err
 	}
@@ -185,6 +193,7 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	// A site's first node is registered by its first start, so record such a start for it, under a throwaway key.
 	start := register.Start{Node: node, Key: key.Public(), Count: 1, First: true}
 	start.Request, err = identity.NewRequest(key, t.Site, node)
 	if err != nil {
@@ -201,13 +210,14 @@ func (t *Tree) listUnregistered(ctx context.Context, node string) error {
 	return nil
 }
 
-// HeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with a node, because no other
-// node of the site has their segment file.
-func HeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
+// CountRunsHeldOnlyBy counts the runs (archived ranges of the journal) whose records would be lost with node, because
+// no other node in nodes has their segment file.
+func CountRunsHeldOnlyBy(node string, runs []*journal.Run, nodes []string) (count int) {
 	for _, r := range runs {
 		// Dropped means that the run's records have left the ledger and exist only in its segment file.
-		if r.Dropped && !r.Expired &&
-			!slices.ContainsFunc(r.Holders, func(h string) bool { return h != node && slices.Contains(nodes, h) }) {
+		fileIsNeeded := r.Dropped && !r.Expired
+		isOtherNode := func(holder string) bool { return holder != node && slices.Contains(nodes, holder) }
+		if fileIsNeeded && !slices.ContainsFunc(r.Holders, isOtherNode) {
 			count++
 		}
 	}

@@ -14,38 +14,41 @@ import (
 	"fengsui/node/site/reparent"
 )
 
-// ParentStatus describes the link to the parent. It returns nil at the top site.
+// ParentStatus describes the link to the parent site, whose state is in t.Up. It returns nil at the top site, which has
+// no parent. Only the site's leader maintains that link, so the result names the leader as its Holder.
 func (t *Tree) ParentStatus() *api.ParentStatus {
-	p := t.uplinkParent()
-	if p.Site == "" {
+	parent := t.uplinkParent()
+	if parent.Site == "" {
 		return nil
 	}
-	st := t.Up.State()
+	linkState := t.Up.State()
 	leader, _ := t.Cluster.Leader()
 	out := &api.ParentStatus{
-		Site:           p.Site.String(),
-		Connected:      st.Connected,
-		Holder:         leader,
-		Addr:           st.Addr,
-		Since:          st.Since,
-		Addrs:          p.Addrs,
+		Site:           parent.Site.String(),
+		Connected:      linkState.Connected,
+		UplinkNode:     leader,
+		Addr:           linkState.Addr,
+		Since:          linkState.Since,
+		Addrs:          parent.Addrs,
 		BlockedClasses: t.Up.blockedClasses(),
 	}
-	if st.Err != nil {
-		out.Error = st.Err.Error()
+	if linkState.Err != nil {
+		out.Error = linkState.Err.Error()
 	}
-	if errors.Is(st.Err, link.ErrRefused) { // the parent gives no reason, and a wrong clock invalidates certificates
+	if errors.Is(linkState.Err, link.ErrRefused) { // the parent gives no reason, but clock skew is a common cause
 		out.Error += " (this clock says " + time.Now().Format(time.DateTime+" MST") +
 			": a clock that is wrong, here or there, is a common reason)"
 	}
-	// a link on which the parent accepts nothing counts as down
-	if heartbeat := t.Up.heartbeat(); st.Connected && !heartbeat.Connected {
+	// A link that is connected still counts as down while the parent does not accept the heartbeat stream.
+	if heartbeat := t.Up.heartbeat(); linkState.Connected && !heartbeat.Connected {
 		out.Connected = false
 		out.Since = heartbeat.Since
-		out.Error = "it answers at " + st.Addr + " and takes nothing from this site yet"
+		out.Error = "it answers at " + linkState.Addr + " and takes nothing from this site yet"
 		if out.Since.IsZero() {
-			out.Since = st.Since
+			out.Since = linkState.Since
 		}
+		// The parent has no handler for heartbeat streams. Only the product's first release lacks one, so the parent
+		// must be running that release.
 		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
 			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
 				t.Version + ": upgrade it; alerts wait here"
@@ -54,10 +57,11 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		}
 	}
 	if !out.Connected {
-		t.addAdvice(out, st.Err)
+		t.addAdvice(out, linkState.Err)
 	}
 	if leader != t.Config.Node {
-		// The leader gossips, as Cut, the time at which it lost the link. It is "" while the link is up.
+		// Only the leader knows when the link went down. It shares that time with the other nodes in the Cut field of
+		// its gossip metadata. Cut is "" while the link is up, which parses as the zero time.
 		out.DisconnectedSince, _ = time.Parse(time.RFC3339, t.mesh.MetaOf(leader).Cut)
 	} else if !out.Connected {
 		out.DisconnectedSince = out.Since
@@ -65,45 +69,51 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 	return out
 }
 
-// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the site's key is blamed. A key
-// change takes less time.
+// keyRefusalThreshold is how long a reachable parent must refuse heartbeats before the cause is assumed to be this
+// site's key. Refusals during a regular key change end sooner.
 const keyRefusalThreshold = 15 * time.Second
 
-// addAdvice explains why there is no link and how to fix it, if the network is not the cause.
-func (t *Tree) addAdvice(p *api.ParentStatus, err error) {
-	revoked := t.mesh.Link.Revoked()
-	// Heartbeats that are refused for long, although this site's certificate is still valid, point to a refused key.
+// addAdvice explains in status why there is no link and how to fix that. It adds nothing for an ordinary network
+// failure. linkErr is the link's last error.
+func (t *Tree) addAdvice(status *api.ParentStatus, linkErr error) {
+	revocation := t.mesh.Link.Revoked()
+	// ErrKindRefused means that the parent does not allow this site to open a heartbeat stream. If that lasts long
+	// although the site's certificate is still valid, the parent must be refusing the site's key.
 	heartbeatRefused := errors.Is(t.Up.heartbeat().Err, link.ErrKindRefused) &&
 		t.Up.unansweredFor() > keyRefusalThreshold && time.Now().Before(t.Cred.SiteCertificate().NotAfter())
+	revokedByParent := revocation != nil && revocation.By.String() == status.Site
+	connectedButNotAccepted := linkErr == nil && status.Addr != ""
 	switch {
-	case p.Holder == "":
-		p.Error = "this site has no leader, and only the leader holds the link"
+	case status.UplinkNode == "":
+		status.Error = "this site has no leader, and only the leader holds the link"
 		if t.lacksQuorum() {
-			p.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
+			status.Advice = &api.Wording{ZH: "启动缺少的节点；如果它们已无法恢复，停止本节点并执行 fengsui node recover", EN: api.QuorumAdvice}
 		}
-	// Only the leader, which holds the link, knows the cause.
-	case p.Holder != t.Config.Node:
-	case errors.Is(err, link.ErrRevoked) || revoked != nil && revoked.By.String() == p.Site || heartbeatRefused:
-		p.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
-		p.Advice = &api.Wording{
+	// Another node is the leader. Only that node knows the cause, so no advice is added here.
+	case status.UplinkNode != t.Config.Node:
+	case errors.Is(linkErr, link.ErrRevoked) || revokedByParent || heartbeatRefused:
+		status.Error = "it refuses this site's key, which was revoked or has been replaced, as after restoring an older backup"
+		status.Advice = &api.Wording{
 			ZH: fmt.Sprintf("在 %[1]s 执行 fengsui site revoke %[2]s 和 fengsui site invite %[2]s；然后停止本节点，执行 fengsui node init --invite FILE，数据会保留",
-				p.Site, t.Site),
+				status.Site, t.Site),
 			EN: fmt.Sprintf("at %[1]s: fengsui site revoke %[2]s, then fengsui site invite %[2]s; stop this node and run fengsui node init --invite FILE, which keeps the data",
-				p.Site, t.Site),
+				status.Site, t.Site),
 		}
-	case errors.Is(err, link.ErrRefused) || errors.Is(err, link.ErrUntrusted):
-		p.Advice = &api.Wording{
+	// One side does not accept the other's certificate.
+	case errors.Is(linkErr, link.ErrRefused) || errors.Is(linkErr, link.ErrUntrusted):
+		status.Advice = &api.Wording{
 			ZH: "上级有应答，但证书未通过验证：核对两端的时钟，以及 fengsui node status 显示的信任根",
 			EN: "the parent answers, but a certificate is not accepted: compare both clocks, and the roots in fengsui node status",
 		}
-	case err == nil && p.Addr != "" || errors.Is(err, link.ErrNotReady) || errors.Is(err, link.ErrBusy):
-		p.Advice = &api.Wording{
+	case connectedButNotAccepted || errors.Is(linkErr, link.ErrNotReady) || errors.Is(linkErr, link.ErrBusy):
+		status.Advice = &api.Wording{
 			ZH: "上级有应答，但暂不接收：在上级执行 fengsui node doctor",
 			EN: "the parent answers, but takes nothing now: run fengsui node doctor there",
 		}
 	}
 }
 
+// checkParent is the health check of the link to the parent, which its messages call the line.
 func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 	p := t.ParentStatus()
 	switch {
@@ -112,18 +122,19 @@ func (t *Tree) checkParent(context.Context) (telemetry.State, string) {
 	case p.Advice != nil:
 		return telemetry.Degraded, "no line to " + p.Site + ": " + p.Error + "; " + p.Advice.EN
 	case !t.Cluster.IsLeader():
-		return telemetry.OK, "held by " + p.Holder
+		return telemetry.OK, "held by " + p.UplinkNode
 	case !p.Connected:
 		return telemetry.Degraded, "no line to " + p.Site
 	}
 	return telemetry.OK, "connected to " + p.Site
 }
 
+// checkClockOffset is the health check that compares this site's clock with the parent's.
 func (t *Tree) checkClockOffset(context.Context) (telemetry.State, string) {
-	off, known := t.Up.Offset()
-	if known && off.Abs() > reparent.OffsetMax {
+	offset, known := t.Up.Offset()
+	if known && offset.Abs() > reparent.OffsetMax {
 		return telemetry.Degraded, fmt.Sprintf(
-			"this clock and the parent's are %v apart: is NTP running here and there?", off.Abs().Round(time.Second))
+			"this clock and the parent's are %v apart: is NTP running here and there?", offset.Abs().Round(time.Second))
 	}
 	return telemetry.OK, ""
 }
@@ -134,7 +145,7 @@ func (t *Tree) registerMetrics() {
 	})
 	t.Counter("fengsui_upload_duplicates_total",
 		"Batches of children that changed nothing: repeats, rivals, news out of order.", func() uint64 {
-			// Passed counts the batches that were skipped because they changed nothing.
+			// Passed counts the batches that were skipped because they changed nothing, such as those received before.
 			return t.upload.Stats().Passed
 		})
 	t.Counter("fengsui_upload_refused_total", "Batches and sessions of children refused.", func() uint64 {
@@ -157,6 +168,8 @@ func (t *Tree) registerMetrics() {
 	t.Gauge("fengsui_parent_connected", "Whether this node has a line to the parent.", func() uint64 {
 		return module.BoolMetric(t.Up.State().Connected)
 	})
+	// This counts how often a child was told to wait with a batch or a stream of records (a lane), because this site
+	// had no space for more of that child's data.
 	t.Counter("fengsui_upload_waits_total",
 		"Batches and lanes of children that were told to wait, since there is no room for more of theirs.",
 		func() uint64 { return t.upload.Stats().Waits })

@@ -12,18 +12,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Protected lists the addresses no block list may name.
+// Protected lists the addresses that no block list may contain, because blocking them would disconnect this site. They
+// are the addresses of this site's nodes, of its parent (as configured and as recorded at enrolment), and of every
+// other site above to which it may connect.
 func (t *Tree) Protected() []netip.Addr {
 	addrs := slices.Clone(t.Live.Load().Parent.Via)
-	addrs = append(addrs, addresses(t.Enrolment())...)
-	for _, way := range t.Lineage.Document().UplinkTargets(t.Site) {
-		addrs = append(addrs, t.locateAncestor(way.Site).Addrs...)
+	addrs = append(addrs, nodeAddressesOf(t.Enrolment())...)
+	for _, target := range t.Lineage.Document().UplinkTargets(t.Site) {
+		addrs = append(addrs, t.locateAncestor(target.Site).Addrs...)
 	}
 	return t.mesh.Protected(addrs)
 }
 
-// otherEventNodes lists the site's other nodes that have their own event store. It is empty if the nodes share a store,
-// because any of them can then answer.
+// otherEventNodes lists the site's other nodes that have their own event store, and must therefore be searched too. It
+// is empty if the nodes share an external store, because one node can then answer for all.
 func (t *Tree) otherEventNodes() []string {
 	if t.Config.Store.IsExternal() {
 		return nil
@@ -69,16 +71,19 @@ func (t *Tree) forwardQuery(ctx context.Context, node string) (net.Conn, error) 
 	return t.mesh.OpenNode(ctx, node, link.KindQuery)
 }
 
-// lateSearcher delegates to Tree.Searcher, which later modules set.
-type lateSearcher struct{ t *Tree }
+// delegatingSearcher delegates to Tree.Hooks.Searcher. It reads that field at each call, because modules that open
+// after this one set it.
+type delegatingSearcher struct{ t *Tree }
 
 // Search implements query.Searcher.
-func (s lateSearcher) Search(
+func (s delegatingSearcher) Search(
 	ctx context.Context, q *wire.Query, found func(*wire.Row) bool,
 ) (uint64, *wire.Aggregates, error) {
 	return s.t.Hooks.Searcher.Search(ctx, q, found)
 }
 
+// runObservationSync synchronizes the observation store, a last-writer-wins key-value store, with the site's other
+// nodes until ctx ends.
 func (t *Tree) runObservationSync(ctx context.Context) error {
 	return t.Observations.Run(ctx, t.otherNodes, func(ctx context.Context, node string) (net.Conn, error) {
 		return t.mesh.OpenNode(ctx, node, link.KindObservations)

@@ -20,9 +20,12 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openSteering creates the planner, which changes the topology, and the selector, which follows it.
-func (t *Tree) openSteering() {
+// openTopologyControl creates the planner and the parent selector. Sites form a tree, and the topology document says
+// where each site belongs in it. The planner changes that document. The selector follows the document to choose the
+// target of the uplink, which is this site's connection upward.
+func (t *Tree) openTopologyControl() {
 	log := t.Log.With("part", "topology")
+	// Register is the service that enrols child sites and tracks their state. Top is the site at the root of the tree.
 	t.Planner = &reparent.Planner{
 		Site:             t.Site,
 		Top:              t.Cred.Root().Site(),
@@ -37,7 +40,7 @@ func (t *Tree) openSteering() {
 		Logger:           log,
 	}
 	t.selector = &reparent.ParentSelector{
-		Site: t.Site, Tree: &t.Lineage, Probe: t.probeUplink, Logger: log,
+		Site: t.Site, Tree: &t.Lineage, Probe: t.testUplink, Logger: log,
 		EnrolledParent: func() identity.Site { return identity.Site(t.Enrolment().GetSite()) },
 		LastHeartbeat:  func() time.Time { return t.Up.heartbeat().Last },
 	}
@@ -49,9 +52,9 @@ func (t *Tree) openSteering() {
 	})
 }
 
-// probeUplink tests whether the uplink could go to the given site.
-func (t *Tree) probeUplink(ctx context.Context, at identity.Site) error {
-	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(at), link.KindTopology)
+// testUplink checks whether the uplink could go to the given site.
+func (t *Tree) testUplink(ctx context.Context, site identity.Site) error {
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(site), link.KindTopology)
 	if err != nil {
 		return err
 	}
@@ -67,30 +70,35 @@ func (t *Tree) OpenRenewalStream(ctx context.Context) (net.Conn, error) {
 	return s, nil
 }
 
-// locateAncestor returns the addresses of a site above: those in the configuration if there are any, and otherwise
-// those in the ledger.
+// locateAncestor returns the addresses of a site above this one. Addresses in the configuration take precedence. Only
+// if there are none does it use the recorded addresses, without duplicates.
 func (t *Tree) locateAncestor(site identity.Site) uplink.Parent {
-	configured := t.Live.Load().Parent.AddressesOf(site.String())
-	known := t.Lineage.Document().Station(site).Addrs
+	addrs := t.Live.Load().Parent.AddressesOf(site.String())
+	// Lineage holds the topology document. Station returns the document's record of a site's addresses and key.
+	recordedAddrs := t.Lineage.Document().Station(site).Addrs
+	// The parent at which this site enrolled has further addresses. Those in Via are configured, and those from the
+	// enrolment are recorded.
 	if enrolledParent := t.Enrolment(); enrolledParent.GetSite() == site.String() {
-		configured = slices.Concat(t.Live.Load().Parent.Via, configured)
-		known = append(addresses(enrolledParent), known...)
-		if m := t.Cred.Member; m.Joined != nil { // a restored ledger may hold only outdated addresses
-			known = append(known, m.Parent.Addrs...)
+		addrs = slices.Concat(t.Live.Load().Parent.Via, addrs)
+		recordedAddrs = append(nodeAddressesOf(enrolledParent), recordedAddrs...)
+		// If this site existed before it joined its parent, a restored ledger may hold only outdated addresses. Add
+		// those in the node's credentials.
+		if m := t.Cred.Member; m.Joined != nil {
+			recordedAddrs = append(recordedAddrs, m.Parent.Addrs...)
 		}
 	}
-	if len(configured) == 0 {
-		for _, addr := range known {
-			if !slices.Contains(configured, addr) {
-				configured = append(configured, addr)
+	if len(addrs) == 0 {
+		for _, addr := range recordedAddrs {
+			if !slices.Contains(addrs, addr) {
+				addrs = append(addrs, addr)
 			}
 		}
 	}
-	return uplink.Parent{Site: site, Addrs: configured}
+	return uplink.Parent{Site: site, Addrs: addrs}
 }
 
-// restartOnTopologyChange restarts run whenever the topology document changes, because its sessions decide only once
-// which policies apply to the peer.
+// restartOnTopologyChange returns a function that calls run, and restarts it whenever the topology document changes.
+// This is needed because each session that run opens decides only once which policies apply to its peer.
 func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
 		for ctx.Err() == nil && err == nil {
@@ -104,7 +112,8 @@ func (t *Tree) restartOnTopologyChange(run func(context.Context) error) func(con
 	}
 }
 
-// adoptionRefusal returns why this site accepts no children that the top site moves to it, or "".
+// adoptionRefusal returns the reason why this site cannot adopt children, or "" if it can. To adopt is to accept a
+// child that the top site moves here from another parent. A probe is a site of one node that can have no children.
 func (t *Tree) adoptionRefusal() string {
 	switch {
 	case t.Config.Probe:
@@ -115,28 +124,35 @@ func (t *Tree) adoptionRefusal() string {
 	return ""
 }
 
-// addCounts adds to the site's state its backlog of undelivered records, and its own produced, delivered and discarded
-// records by class. Owes lists the former children whose records are still in that backlog.
-func (t *Tree) addCounts(s *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
-	leaving := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
+// addRecordCounts adds record counts to the state that this site reports. Each stream holds the records of one class
+// that come from one site, its origin.
+//
+// Backlog counts the records that the parent has not received yet. Counts has this site's own produced, delivered and
+// discarded (Shed) records, by class. Owes lists the former children whose records this site has yet to forward.
+func (t *Tree) addRecordCounts(state *wire.SiteState, topo *topology.Document, streams []*journal.StreamState) {
+	// A former child has been moved to another parent. Its entry in the document names this site as its previous parent
+	// (Former).
+	formerChildren := slices.DeleteFunc(topo.Sites(), func(site identity.Site) bool {
 		return topo.Place(site).Former != t.Site
 	})
 	for _, stream := range streams {
-		if s.Parent != "" && stream.Pending() > 0 {
-			s.Backlog += stream.Pending()
-			for _, site := range leaving {
-				if topo.Carries(site, stream.Origin) && !slices.Contains(s.Owes, site.String()) {
-					s.Owes = append(s.Owes, site.String())
+		if state.Parent != "" && stream.Pending() > 0 {
+			state.Backlog += stream.Pending()
+			for _, site := range formerChildren {
+				// Carries reports whether the stream's records may have come through the former child.
+				if topo.Carries(site, stream.Origin) && !slices.Contains(state.Owes, site.String()) {
+					state.Owes = append(state.Owes, site.String())
 				}
 			}
 		}
 		if stream.Origin != t.Site {
 			continue
 		}
-		if len(s.Counts) == 0 || s.Counts[len(s.Counts)-1].Class != stream.Class {
-			s.Counts = append(s.Counts, &wire.ClassCount{Class: stream.Class})
+		// Consecutive streams of the same class share one entry.
+		if len(state.Counts) == 0 || state.Counts[len(state.Counts)-1].Class != stream.Class {
+			state.Counts = append(state.Counts, &wire.ClassCount{Class: stream.Class})
 		}
-		c := s.Counts[len(s.Counts)-1]
+		c := state.Counts[len(state.Counts)-1]
 		c.Produced += stream.Produced()
 		c.Delivered += stream.Delivered()
 		c.Shed += stream.Shed
@@ -148,10 +164,12 @@ func (t *Tree) Topology(context.Context) (api.TopologySite, error) { return t.Vi
 
 // View returns this site and all sites below it as a tree.
 func (t *Tree) View() (api.TopologySite, error) {
-	sum, err := t.Subtree()
-	return reparent.View(t.Site.String(), sum.GetSites(), t.Lineage.Document()), err
+	summary, err := t.Subtree()
+	return reparent.View(t.Site.String(), summary.GetSites(), t.Lineage.Document()), err
 }
 
+// skewedClocks finds the sites below whose clock differs too much from their parent's. It returns a description of the
+// first few, and the number of all of them.
 func (t *Tree) skewedClocks() (string, int) {
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
 	return reparent.ClocksOff(view)
@@ -161,7 +179,9 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	if err := t.Planner.Check(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	// Current returns the uplink's current route. These roles mean that it has failed over from the regular parent.
+	// Current returns the uplink's current route. The roles Backup and Direct mean that the regular parent is
+	// unreachable, and that the uplink has failed over to a backup parent or to the top site. The message calls the
+	// uplink "the line".
 	if route := t.selector.Current(); t.Cluster.IsLeader() &&
 		(route.Role == topology.Backup || route.Role == topology.Direct) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
@@ -180,13 +200,15 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 	return telemetry.OK, ""
 }
 
-// Steering changes the shape of the tree.
+// Steering lets the API change the shape of the tree. It wraps the planner, and converts the planner's errors to API
+// errors.
 type Steering struct{ *reparent.Planner }
 
-// Steer commits a topology order.
-func (s Steering) Steer(ctx context.Context, o topology.Order) (topology.Document, error) {
-	c, err := s.Planner.ApplyOrder(ctx, o)
-	return c, api.LedgerProblem(err)
+// IssueOrder commits an operator's request (an Order) to change the tree, such as to move a site below another parent.
+// It returns the resulting topology document.
+func (s Steering) IssueOrder(ctx context.Context, o topology.Order) (topology.Document, error) {
+	document, err := s.Planner.ApplyOrder(ctx, o)
+	return document, api.LedgerProblem(err)
 }
 
 // Export returns the signed topology document.
@@ -197,8 +219,8 @@ func (s Steering) Export() (api.SignedTopology, error) {
 
 // Import commits a signed topology document.
 func (s Steering) Import(ctx context.Context, signed api.SignedTopology) (topology.Document, error) {
-	c, err := s.Planner.Import(ctx, signed.PEM)
-	return c, api.LedgerProblem(err)
+	document, err := s.Planner.Import(ctx, signed.PEM)
+	return document, api.LedgerProblem(err)
 }
 
 // Steering returns the planner, with its errors converted for the API.

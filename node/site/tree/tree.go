@@ -25,21 +25,26 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// openServers creates the servers of the four protocols between sites (register, upload, issue and query), and
-// registers their stream handlers.
+// openServers creates the servers of the four protocols between sites, and registers their stream handlers. The
+// protocols are register (enrolment and heartbeats), upload (records for the sites above), issue (policies for the
+// sites below) and query (searches of the sites below).
+//
+// The servers share three things. t.Table returns a table of the ledger, the site's replicated state. t.Lineage holds
+// the topology document, which assigns each site its parent. The sealer encrypts stored data.
 func (t *Tree) openServers() error {
 	log := t.Log.With("part", "cascade")
 	sealer := t.Cred.Sealer
 	authority := enrol.Authority{Credentials: t.Cred, NodeKeys: t.mesh.NodeKeys, Clock: t.Clock}
 	var err error
 	t.Register, err = register.NewServer(register.ServerConfig{
-		Site:         t.Site,
-		Node:         t.Config.Node,
-		Ledger:       t.Table(schema.TableRegister),
-		Issuer:       authority,
-		Secrets:      authority,
-		Tree:         &t.Lineage,
-		Trust:        enrol.Signatures{Credentials: t.Cred},
+		Site:    t.Site,
+		Node:    t.Config.Node,
+		Ledger:  t.Table(schema.TableRegister),
+		Issuer:  authority,
+		Secrets: authority,
+		Tree:    &t.Lineage,
+		Trust:   enrol.Signatures{Credentials: t.Cred},
+		// Above opens a stream to the parent, for certificates that a higher site must issue.
 		Above:        t.OpenRenewalStream,
 		ClockTrusted: t.Clock.Trusted,
 		Root:         func() gmcrypto.Fingerprint { return t.Cred.Root().Fingerprint() },
@@ -59,11 +64,13 @@ func (t *Tree) openServers() error {
 		Ledger: t.Table(schema.TableJournal),
 		Sealer: sealer,
 		Codec:  t.Codec,
-		// Away holds the records that were archived out of the ledger. Waits gives the reason why a child must hold
-		// back its records for lack of space.
+		// Away gives access to the records that were moved from the ledger to the archive. Waits returns the reason why
+		// a child must pause its uploads, if this site lacks space.
 		Away:   t.History,
 		Waits:  t.History.ThrottleReason,
 		Signer: t.Signer(),
+		// Present restricts the trust to the current root certificates. It excludes the former roots, which are
+		// described below.
 		Trust:  t.Cred.Trust.Present(),
 		Logger: log,
 	})
@@ -86,15 +93,19 @@ func (t *Tree) openServers() error {
 		return err
 	}
 	t.Hub, err = query.NewHub(query.HubConfig{
-		Site:     t.Site,
-		Tree:     &t.Lineage,
-		Known:    t.knownSites,
-		Locate:   t.locateChild,
-		Forward:  t.forwardQuery,
-		Others:   t.otherEventNodes,
-		Logger:   log,
+		Site: t.Site,
+		Tree: &t.Lineage,
+		// Known lists all sites below. Locate names the nodes of this site to which a child may be connected, and
+		// Forward opens a stream to such a node. Others lists the other nodes that store events of their own.
+		Known:   t.knownSites,
+		Locate:  t.locateChild,
+		Forward: t.forwardQuery,
+		Others:  t.otherEventNodes,
+		Logger:  log,
+		// Holdings reports which of its own alerts this site still has, which may be fewer after a restore from backup.
+		// t.Hooks is filled by modules that open later, so it is read only when the function is called.
 		Holdings: func() *wire.Holdings { return t.Hooks.Holdings() },
-		Searcher: lateSearcher{t},
+		Searcher: delegatingSearcher{t},
 		// Living lists the other live nodes. Foreign returns the searcher for a child that is a third-party platform.
 		Living:  t.aliveNodes,
 		Foreign: func(child identity.Site) query.Searcher { return t.Hooks.Platforms.Searcher(child) },
@@ -112,11 +123,12 @@ func (t *Tree) openServers() error {
 		OnRenewed:     t.mesh.Link.Renewed,
 		ParentChain:   t.parentChain,
 		Tree:          &t.Lineage,
-		Roots:         roots{t},
+		Roots:         rootsPolicy{t},
 		ReSign:        t.resignStalePolicy,
 		Logger:        log,
 	})
-	t.openSteering()
+	t.openTopologyControl()
+	// Former roots are the root certificates under which sites signed before they joined this tree.
 	t.openFormerRoots()
 	t.Serve(link.KindEnrol, func(ctx context.Context, c net.Conn, p identity.Peer) error {
 		return t.Register.ServeEnrol(ctx, c, p, c.(*link.Stream).MarkInvitationVerified)
@@ -136,36 +148,39 @@ func (t *Tree) openServers() error {
 		defer cancel()
 		return t.issue.Serve(ctx, c, p)
 	})
+	// Observations are the data, such as statistics, that sites share through a last-writer-wins store.
 	t.Serve(link.KindObservations, t.Observations.Receive)
 	t.Serve(link.KindQuery, t.Hub.Serve)
 	return nil
 }
 
-// Serve registers f as the handler for streams of a kind, while the tree runs.
+// Serve registers f as the handler for streams of a kind. Streams are handled only while Tree.run is running, and f's
+// context is cancelled when it ends.
 func (t *Tree) Serve(kind link.Kind, f func(context.Context, net.Conn, identity.Peer) error) {
 	t.mesh.Link.Handle(kind, func(ctx context.Context, s *link.Stream) {
 		t.mu.Lock()
-		base := t.ctx
-		if base != nil {
+		runCtx := t.ctx
+		if runCtx != nil {
 			t.serving.Add(1)
 		}
 		t.mu.Unlock()
-		if base == nil {
+		if runCtx == nil {
 			return // not running: the peer retries
 		}
 		defer t.serving.Done()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		defer context.AfterFunc(base, cancel)()
+		// Cancel the handler when the tree stops. The deferred call removes that link on return.
+		defer context.AfterFunc(runCtx, cancel)()
 		if err := f(ctx, s, s.Peer()); err != nil && ctx.Err() == nil {
 			t.Log.Info("a session ended", "kind", kind.String(), "peer", s.Peer().String(), "error", err)
 		}
 	})
 }
 
-// run serves the children and, while this node is the leader, holds the uplink. It returns when ctx and all sessions
-// have ended.
-func (t *Tree) run(ctx context.Context) error {
+// loop serves the child sites. While this node is the leader, it also maintains the uplink, the connection to the
+// parent site. It returns when ctx and all sessions have ended.
+func (t *Tree) loop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	t.mu.Lock()
@@ -177,21 +192,22 @@ func (t *Tree) run(ctx context.Context) error {
 			t.Log.Error("watching the children's links has ended", "error", err)
 		}
 	})
-	// The keys name the loops in the log: "chart" is the topology planner, "roll" maintains the cluster's membership,
-	// and "shelves" synchronizes observations.
-	for loopName, run := range map[string]func(context.Context) error{
+	// The map keys name the loops in the log. "former" maintains the former roots, "chart" is the topology planner,
+	// "roll" removes revoked nodes from the cluster, and "shelves" synchronizes observations with the site's other
+	// nodes.
+	for loopName, loop := range map[string]func(context.Context) error{
 		"uplink": func(ctx context.Context) error { t.runUplinkWhileLeader(ctx); return nil },
 		"keys":   t.Keys.Run,
-		"former": t.former.run,
+		"former": t.formerRoots.run,
 		"chart":  t.Planner.Run,
 		"roll":   func(ctx context.Context) error { t.removeRevokedNodes(ctx); return nil },
 
 		"platforms": t.Hooks.Platforms.Run,
 		"shelves":   t.runObservationSync,
 	} {
-		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, run) }) // always nil
+		loops.Go(func() { _ = t.Lifecycle.Supervise(ctx, loopName, loop) }) // the loops return only nil
 	}
-	err := t.announceStart(ctx)
+	err := t.announceStartAndWatch(ctx)
 	if err == nil {
 		<-ctx.Done()
 	}
@@ -207,9 +223,10 @@ func (t *Tree) run(ctx context.Context) error {
 // ErrDiskCopy stops a node when another process has started on a copy of its disk.
 var ErrDiskCopy = errors.New("another process runs on a copy of this disk: empty the data directory of one of them and enrol it anew")
 
-// watchDiskCopy returns nil when ctx ends, or an error when the site records a later start of this node. That start was
-// another process, and one of the two must stop.
-func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
+// watchDiskCopy detects a second process that runs on a copy of this node's disk. thisStart is the number of this
+// process's start. If the ledger records a higher number, the other process must have started later, and watchDiskCopy
+// returns ErrDiskCopy. It returns nil when ctx ends.
+func (t *Tree) watchDiskCopy(ctx context.Context, thisStart uint64) error {
 	ledger := t.Table(schema.TableRegister)
 	self := identity.Peer{Site: t.Site, Node: t.Config.Node, Key: t.Cred.NodeKey.Public()}
 	for {
@@ -218,8 +235,8 @@ func (t *Tree) watchDiskCopy(ctx context.Context, count uint64) error {
 		switch {
 		case err != nil:
 			return err
-		case recorded > count:
-			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, count)
+		case recorded > thisStart:
+			return fmt.Errorf("%w (started %d times, this is the start number %d)", ErrDiskCopy, recorded, thisStart)
 		}
 		select {
 		case <-ctx.Done():
@@ -244,18 +261,21 @@ func (t *Tree) startCount(node identity.Peer) (uint64, error) {
 	return register.Starts(t.Table(schema.TableRegister), node)
 }
 
-// announceStart records this node's start in the ledger, and retries until that succeeds. An error means that the node
-// must stop, for example because another process runs on a copy of its disk.
-func (t *Tree) announceStart(ctx context.Context) error {
+// announceStartAndWatch records this node's start in the ledger, and retries until that succeeds. It then blocks in
+// watchDiskCopy until ctx ends. An error means that the node must stop, for example because another process runs on a
+// copy of its disk.
+func (t *Tree) announceStartAndWatch(ctx context.Context) error {
 	count, err := t.Cred.CountStart()
 	if err != nil {
 		return fmt.Errorf("count this start: %w", err)
 	}
+	// First is set for the site's first node, which never enrols and is registered by its first start instead.
 	start := register.Start{Node: t.Config.Node, Key: t.Cred.NodeKey.Public(), Count: count, First: t.Cred.Member.First}
 	start.Request, err = identity.NewRequest(t.Cred.NodeKey, t.Site, t.Config.Node)
 	if err != nil {
 		return err
 	}
+	// Instance identifies this process, so that the ledger can tell a retry from another process's start.
 	start.Instance, err = module.NewID()
 	if err != nil {
 		return err

@@ -17,22 +17,24 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// The policy with which the top site distributes its roots. Its body is their certificates, newest first.
+// kindRoots and nameRoots identify the policy with which the top site distributes its root certificates. The policy's
+// body holds the certificates, newest first.
 const (
 	kindRoots = "roots"
 	nameRoots = "tree"
 )
 
-// roots implements keyrotation.Roots with a policy.
-type roots struct{ t *Tree }
+// rootsPolicy implements keyrotation.Roots. It distributes the root certificates down the tree as a policy, which is a
+// signed, versioned document.
+type rootsPolicy struct{ t *Tree }
 
 // Changed returns a channel that is closed when the next policy arrives.
-func (r roots) Changed() <-chan struct{} {
+func (r rootsPolicy) Changed() <-chan struct{} {
 	return r.t.Table(schema.TableIssue).WatchTopic(issue.TopicDocuments)
 }
 
 // Announce issues the next version of the policy with the list of roots.
-func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
+func (r rootsPolicy) Announce(ctx context.Context, rootCerts []*identity.Certificate) error {
 	_, err := r.t.Publisher.Issue(ctx, issue.Draft{
 		Kind: kindRoots,
 		Name: nameRoots,
@@ -41,14 +43,16 @@ func (r roots) Announce(ctx context.Context, rootCerts []*identity.Certificate) 
 	return err
 }
 
-// A site knows its children's policy versions childReportDelay after their links are up. It waits at most
-// childReportTimeout for a child that stays offline.
+// These durations decide when a site may assume that its children have reported which policy versions they hold. A
+// child that is online is given childReportDelay after its link comes up. A child that is offline is given
+// childReportTimeout after this node's start.
 const (
 	childReportDelay   = 10 * time.Second
 	childReportTimeout = time.Hour
 )
 
-// RootsStatus returns those of the given roots, newest first, that are currently trusted.
+// RootsStatus returns the status of the root certificates that are currently trusted. certs and the result are ordered
+// newest first.
 func RootsStatus(certs []*identity.Certificate) []api.Root {
 	out := []api.Root{}
 	for i, cert := range certs {
@@ -77,18 +81,25 @@ func (t *Tree) RenewRoot(ctx context.Context) ([]api.Root, error) {
 	return RootsStatus(rootCerts), nil
 }
 
-// watchParentCertificate tracks the parent's current certificate. Sessions last for months, on connections that were
-// made with the certificates of their time. It therefore opens one renewal stream on each new connection, and requests
-// nothing on it. A site whose own certificates have expired may open no other kind of stream.
+// watchParentCertificate tracks the parent's current certificate.
+//
+// A stream shows the certificates that the parent presented when the stream's connection was made. Long-lived sessions
+// can stay on an old connection for months, so they do not show newer certificates. This function therefore opens one
+// stream on each new connection. It closes the stream without a request, and keeps it only for its certificates.
+//
+// The stream is of the kind for certificate renewal, because a site whose own certificates have expired may open no
+// other kind.
 func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
 	for {
+		// A stream is retired once its connection has ended or accepts no new streams.
 		if last := t.Up.parentCertStream.get(); last == nil || last.Retired() {
 			// An error means that the link is down, which is reported elsewhere.
 			if s, err := up.Open(ctx, link.KindRenew); err == nil {
 				_ = s.Close()
 				t.Up.parentCertStream.set(s)
+				// Save the parent's key. nil leaves the parent's stored node addresses unchanged.
 				t.recordParent(ctx, nil)
 			}
 		}
@@ -100,8 +111,8 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 	}
 }
 
-// parentChain returns the chain that watchParentCertificate saw last. It is nil on nodes that do not hold the uplink,
-// and while the uplink goes to another site.
+// parentChain returns the certificate chain that watchParentCertificate saw last. It is nil on nodes other than the one
+// that maintains the site's link to its parent. It is also nil while that link goes to a site other than the parent.
 func (t *Tree) parentChain() []*identity.Certificate {
 	s := t.Up.parentCertStream.get()
 	if s == nil || s.Peer().Site.String() != t.Parent().GetSite() {
@@ -111,23 +122,23 @@ func (t *Tree) parentChain() []*identity.Certificate {
 	return s.Peer().Chain[1:]
 }
 
-// The cluster's membership follows the register: a node that is revoked there loses its vote.
-
-// removeRevokedNodes removes revoked nodes from the cluster while this node is the leader, until ctx ends.
+// removeRevokedNodes keeps the Raft cluster in line with the register, the ledger's table of enrolled nodes and sites.
+// While this node is the leader, it removes each node that is revoked in the register, so that the node loses its vote.
+// It runs until ctx ends.
 func (t *Tree) removeRevokedNodes(ctx context.Context) {
 	c := t.Cluster
 	for ctx.Err() == nil {
 		leaderChanged := c.LeaderWatch()
-		changed := t.Register.Changed()
+		registerChanged := t.Register.Changed()
 		retryAfter := time.Minute
 		if c.IsLeader() {
 			for _, s := range c.Servers() {
-				if revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site,
-					s.Node); err != nil || !revoked || s.Node == t.Config.Node {
+				revoked, err := register.NodeRevoked(t.Table(schema.TableRegister), t.Site, s.Node)
+				if err != nil || !revoked || s.Node == t.Config.Node {
 					continue
 				}
-				rctx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
-				err := c.Remove(rctx, s.Node)
+				removeCtx, cancel := context.WithTimeout(ctx, mesh.JoinTimeout)
+				err = c.Remove(removeCtx, s.Node)
 				cancel()
 				if err != nil {
 					t.Log.Warn("a revoked node is still in the cluster", "node", s.Node, "error", err)
@@ -139,7 +150,7 @@ func (t *Tree) removeRevokedNodes(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-leaderChanged:
-		case <-changed:
+		case <-registerChanged:
 		case <-retryTimer.C:
 		}
 		retryTimer.Stop()
@@ -161,22 +172,28 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 	}
 }
 
-// admitNode adds a node of this site to the cluster, or updates its address. A new machine may reuse a name that still
-// has a vote. Its log is empty, so it starts as a non-voter, like any other new node.
+// admitNode adds a node of this site to the cluster, or updates its address.
+//
+// A new machine may reuse the name of a node that still has a vote. The new machine's Raft log is empty, so admitNode
+// removes the old member first. AddVoter then adds the machine as a non-voter, and gives it a vote once it has caught
+// up.
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
-	starts, err := t.startCount(peer)
+	startCount, err := t.startCount(peer)
 	if err != nil {
 		return err
 	}
-	// The first node of a migrated site is not in the register, but has its Raft log, so it keeps its vote.
-	listed, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
+	// The ledger counts the starts of each node. A node that has never started is a new machine, but only if the
+	// register lists it. The exception covers the first node of a site that was migrated from an older data format.
+	// That node is not listed, but it already has its Raft log, so it keeps its vote.
+	isRegistered, err := register.NodeKnown(t.Table(schema.TableRegister), t.Site, node)
 	if err != nil {
 		return err
 	}
-	if listed && starts == 0 &&
-		slices.ContainsFunc(c.Servers(), func(s cluster.Server) bool { return s.Node == node && s.Voter }) {
+	isNewMachine := isRegistered && startCount == 0
+	hasVote := func(s cluster.Server) bool { return s.Node == node && s.Voter }
+	if isNewMachine && slices.ContainsFunc(c.Servers(), hasVote) {
 		if err := c.Remove(ctx, node); err != nil {
 			return err
 		}

@@ -22,24 +22,25 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds.
+// UplinkState gives access to the current uplink, the connection to the parent that only the leader holds. changedAt is
+// when this node last took over or gave up the uplink.
 type UplinkState struct {
 	mu              sync.Mutex
 	connection      *uplink.Uplink // nil while another node is the leader
 	uploader        *upload.Client
 	heartbeatClient *register.Heartbeat
-	since           time.Time
+	changedAt       time.Time
 
-	parentCertStream lastStream // the latest renewal stream, whose peer presents the parent's current certificates
+	parentCertStream lastStream // latest stream for certificate renewal; its Peer has the parent's certificates
 }
 
-func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, beat *register.Heartbeat) {
+func (u *UplinkState) set(connection *uplink.Uplink, uploader *upload.Client, heartbeatClient *register.Heartbeat) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.connection = connection
 	u.uploader = uploader
-	u.heartbeatClient = beat
-	u.since = time.Now()
+	u.heartbeatClient = heartbeatClient
+	u.changedAt = time.Now()
 }
 
 // Offset returns the parent's clock minus this node's, from the last heartbeat. It returns false without a heartbeat
@@ -52,21 +53,21 @@ func (u *UplinkState) Offset() (time.Duration, bool) {
 // heartbeat returns the state of the heartbeat session with the parent. It is not connected if there is no session.
 func (u *UplinkState) heartbeat() register.HeartbeatState {
 	u.mu.Lock()
-	beat := u.heartbeatClient
+	heartbeatClient := u.heartbeatClient
 	u.mu.Unlock()
-	if beat == nil {
+	if heartbeatClient == nil {
 		return register.HeartbeatState{}
 	}
-	return beat.State()
+	return heartbeatClient.State()
 }
 
-// unansweredFor returns how long this node has held the uplink without a heartbeat reply, over any number of
-// connections.
+// unansweredFor returns how long the parent has not answered a heartbeat, even across reconnections. Time before this
+// node took over the uplink does not count.
 func (u *UplinkState) unansweredFor() time.Duration {
 	last := u.heartbeat().Last
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return min(time.Since(last), time.Since(u.since))
+	return min(time.Since(last), time.Since(u.changedAt))
 }
 
 // openRenew opens a stream to the parent for renewing the site's certificate.
@@ -91,13 +92,14 @@ func (u *UplinkState) Open(ctx context.Context, kind link.Kind) (net.Conn, error
 	return s, nil
 }
 
-// openTimeout is how long Open waits for the link, after which a renewal checks again whether it is still needed.
+// openTimeout is how long Open waits for the link to be connected. Without a limit, a certificate renewal would block
+// while the parent is unreachable, and could not check again whether it is still needed.
 const openTimeout = 5 * time.Second
 
 // State returns the link's state. It is not connected if this node is not the leader.
 func (u *UplinkState) State() uplink.Status {
 	u.mu.Lock()
-	connection, since := u.connection, u.since
+	connection, since := u.connection, u.changedAt
 	u.mu.Unlock()
 	if connection == nil {
 		return uplink.Status{Since: since}
@@ -127,7 +129,7 @@ func (u *UplinkState) blockedClasses() []string {
 // runUplinkWhileLeader holds the uplink while this node is the leader and the site has a parent.
 func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 	for ctx.Err() == nil {
-		changed := t.Cluster.LeaderWatch()
+		leaderChanged := t.Cluster.LeaderWatch()
 		parentChanged := t.Table(schema.TableRegister).Watch()
 		if t.Cluster.IsLeader() && t.Parent() != nil {
 			t.holdUplink(ctx)
@@ -139,7 +141,7 @@ func (t *Tree) runUplinkWhileLeader(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-		case <-changed:
+		case <-leaderChanged:
 		case <-parentChanged:
 		}
 	}
@@ -175,13 +177,13 @@ func (t *Tree) holdUplink(ctx context.Context) {
 		})
 	}
 	for ctx.Err() == nil {
-		changed := t.Cluster.LeaderWatch()
+		leaderChanged := t.Cluster.LeaderWatch()
 		if !t.Cluster.IsLeader() {
 			break
 		}
 		select {
 		case <-ctx.Done():
-		case <-changed:
+		case <-leaderChanged:
 		}
 	}
 	cancel()
@@ -191,7 +193,8 @@ func (t *Tree) holdUplink(ctx context.Context) {
 }
 
 // uplinkLoops creates the loops that run on the leader: the connection, one client for each kind of stream, and the
-// updater of the parent's record. route names the site above to connect to. stop stops them all.
+// updater of the parent's record. route names the site above to connect to. One of the loops calls stop, which cancels
+// them all, when the uplink must move to another site.
 func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(context.Context) error, error) {
 	log := t.Log.With("part", "uplink")
 	connection, err := uplink.New(uplink.Config{
@@ -203,7 +206,8 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		return nil, err
 	}
 	var lastUpload lastStream
-	open := func(kind link.Kind) func(context.Context) (net.Conn, error) {
+	// openerFor returns a function that opens a stream of the given kind to the site above.
+	openerFor := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
 			s, err := connection.Open(ctx, kind)
 			if err != nil {
@@ -227,11 +231,14 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Away:   t.History,
 		Signer: t.Signer(),
 		Trust:  t.Cred.Trust.Present(),
-		Open:   open(link.KindUpload),
+		Open:   openerFor(link.KindUpload),
 		// Fresh waits until everything committed so far is visible in this node's ledger.
 		Fresh: t.Cluster.Catchup,
+		// Child maps a record's origin to the direct child that it came through, so that the children share the link
+		// fairly.
 		Child: t.mesh.ChildOf,
-		// A connection that skips a tier carries only the urgent classes of records.
+		// The role Direct means that the connection bypasses the parent and goes to a higher site. Such a connection
+		// carries only the urgent classes of records.
 		Urgent: route.Role == topology.Direct,
 		Logger: log,
 	})
@@ -243,7 +250,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Ledger: t.Table(schema.TableIssue),
 		Sealer: t.Cred.Sealer,
 		Trust:  enrol.Signatures{Credentials: t.Cred},
-		Open:   open(link.KindIssue),
+		Open:   openerFor(link.KindIssue),
 		Logger: log,
 		Tree:   &t.Lineage,
 		Blobs:  t.Blobs,
@@ -254,15 +261,15 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	queries, err := query.NewClient(query.ClientConfig{
 		Site:   t.Site,
 		Hub:    t.Hub,
-		Open:   open(link.KindQuery),
+		Open:   openerFor(link.KindQuery),
 		Logger: log,
 	})
 	if err != nil {
 		return nil, err
 	}
 	replies := make(chan *wire.HeartbeatReply, 1)
-	beat, err := register.NewHeartbeat(register.HeartbeatConfig{
-		Open:    open(link.KindHeartbeat),
+	heartbeatClient, err := register.NewHeartbeat(register.HeartbeatConfig{
+		Open:    openerFor(link.KindHeartbeat),
 		Summary: t.Subtree,
 		Logger:  log,
 		OnReply: func(r *wire.HeartbeatReply) {
@@ -278,10 +285,10 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 	if err != nil {
 		return nil, err
 	}
-	t.Up.set(connection, uploader, beat)
+	t.Up.set(connection, uploader, heartbeatClient)
 	loops := []func(context.Context) error{
-		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, beat.Run,
-		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, open(link.KindTopology)) },
+		connection.Run, uploader.Run, t.restartOnTopologyChange(policies.Run), queries.Run, heartbeatClient.Run,
+		func(ctx context.Context) error { return t.Register.WatchTopology(ctx, openerFor(link.KindTopology)) },
 		func(ctx context.Context) error {
 			// Watch returns when the uplink must move to another site, or when ctx ends.
 			t.selector.Watch(ctx, route)
@@ -291,18 +298,20 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 			}
 			return nil
 		},
-		func(ctx context.Context) error { return t.Observations.Uplink(ctx, open(link.KindObservations)) },
+		func(ctx context.Context) error { return t.Observations.Uplink(ctx, openerFor(link.KindObservations)) },
 		func(ctx context.Context) error { return t.recordHeartbeatReplies(ctx, replies) },
 		func(ctx context.Context) error { return t.watchParentCertificate(ctx, connection) },
 		func(ctx context.Context) error { return t.watchStuckLink(ctx, connection, uploader, &lastUpload) },
 	}
+	// Other modules have registered loops for their own kinds of stream.
 	for kind, run := range t.moduleUplinks {
-		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, open(kind)) })
+		loops = append(loops, func(ctx context.Context) error { return run(ctx, route.Site, openerFor(kind)) })
 	}
 	return loops, nil
 }
 
-// Intervals for switching from a parent's node that accepts no records to another.
+// These intervals control watchStuckLink, which switches to another node of the parent if the current node accepts no
+// records.
 const (
 	linkCheckInterval = time.Second
 	linkStuckTimeout  = 5 * time.Second
@@ -329,11 +338,11 @@ func (l *lastStream) get() *link.Stream {
 // watchStuckLink moves the link to another node of the parent when the current one answers but accepts no records. That
 // node may be cut off from its own site.
 func (t *Tree) watchStuckLink(
-	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, last *lastStream,
+	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, lastUpload *lastStream,
 ) error {
 	tick := time.NewTicker(linkCheckInterval)
 	defer tick.Stop()
-	before, since := uploader.Stats(), time.Now()
+	baseline, baselineAt := uploader.Stats(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -341,19 +350,22 @@ func (t *Tree) watchStuckLink(
 		case <-tick.C:
 		}
 		current := uploader.Stats()
-		// The link is stuck only if uploads have failed and nothing has been delivered.
-		if current.Delivered != before.Delivered || current.Failures == before.Failures {
-			if current.Delivered != before.Delivered {
-				before = current
-				since = time.Now()
-			}
+		// The link is stuck only if uploads have failed and nothing has been delivered since the baseline. Any delivery
+		// starts a new baseline.
+		if current.Delivered != baseline.Delivered {
+			baseline = current
+			baselineAt = time.Now()
 			continue
 		}
-		if s := last.get(); s != nil && time.Since(since) > linkStuckTimeout && connection.Status().Connected {
+		if current.Failures == baseline.Failures {
+			continue
+		}
+		if s := lastUpload.get(); s != nil && time.Since(baselineAt) > linkStuckTimeout &&
+			connection.Status().Connected {
 			t.Log.Warn("the parent's node is not accepting records: trying another", "peer", s.Peer().String())
 			connection.Avoid(s)
-			before = current
-			since = time.Now()
+			baseline = current
+			baselineAt = time.Now()
 		}
 	}
 }
@@ -361,7 +373,7 @@ func (t *Tree) watchStuckLink(
 // uplinkParent returns the site that the uplink should currently go to, with its addresses.
 func (t *Tree) uplinkParent() uplink.Parent { return t.locateAncestor(t.selector.Current().Site) }
 
-func addresses(p *wire.Parent) []string {
+func nodeAddressesOf(p *wire.Parent) []string {
 	var list []string
 	for _, a := range p.GetNodes() {
 		list = append(list, a.GetAddress())
@@ -369,13 +381,16 @@ func addresses(p *wire.Parent) []string {
 	return list
 }
 
-// recordParent updates the ledger's record of the parent with its reported addresses and its presented key, so that the
-// site finds the parent after any restart and knows its newest key.
+// recordParent updates this site's record of its parent in the ledger. It stores the node addresses that the parent
+// reported, so that the site finds the parent after a restart. It also stores the newest site key that the parent has
+// presented.
 func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
+	// Enrolment returns the stored record of the parent.
 	p := t.Enrolment()
 	if p == nil {
 		return
 	}
+	// After a failover the uplink goes to another site, whose addresses must not be stored as the parent's.
 	if len(nodes) > 0 && t.Up.State().Site.String() == p.Site {
 		p.Nodes = slices.SortedFunc(slices.Values(nodes), func(a, b *wire.NodeAddress) int {
 			return strings.Compare(a.GetNode(), b.GetNode())
@@ -391,6 +406,7 @@ func (t *Tree) recordParent(ctx context.Context, nodes []*wire.NodeAddress) {
 
 // recordHeartbeatReplies records the parent's addresses from heartbeat replies.
 func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.HeartbeatReply) error {
+	// Before the first reply there are no addresses, so this call can record only the parent's key.
 	t.recordParent(ctx, nil)
 	for {
 		select {
@@ -405,9 +421,9 @@ func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.
 // gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
 const gossipInterval = 2 * time.Second
 
-// gossipNodeState keeps this node's gossiped metadata up to date: its role, whether other sites may rely on its
-// signatures, and, on the leader, since when the uplink is down. The other nodes need the last because only the leader
-// holds the uplink, and users may be logged in at any node.
+// gossipNodeState keeps this node's gossiped metadata up to date. The metadata holds the node's role, and whether other
+// sites may rely on its signatures. On the leader it also holds the time at which the uplink went down. Only the leader
+// holds the uplink, but users may view its status at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
 	tick := time.NewTicker(gossipInterval)
 	defer tick.Stop()
@@ -425,8 +441,9 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		}
 		// Gossip only if one of the three values has changed. Cut is the time at which the uplink went down, or ""
 		// while it is up.
-		if meta, role := t.mesh.MetaOf(t.Config.Node),
-			t.Hooks.Role(); meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
+		meta := t.mesh.MetaOf(t.Config.Node)
+		role := t.Hooks.Role()
+		if meta.Cut != disconnectedSince || meta.Role != role || meta.Signs != t.isSigning() {
 			meta.Cut = disconnectedSince
 			meta.Role = role
 			meta.Signs = t.isSigning()

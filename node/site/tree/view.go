@@ -19,26 +19,28 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Invites lists the invites. Their secrets are not stored.
+// Invites lists the invitations with which sites and nodes can enrol here. It cannot return their secrets, which are
+// not stored. Invitations are kept in the register, the table that also lists this site's members: its child sites and
+// its own nodes.
 func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	list := []api.Invite{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		invites, err := register.Invites(b)
-		for _, i := range invites {
+		for _, invite := range invites {
 			out := api.Invite{
-				ID:      hex.EncodeToString(i.GetId()),
+				ID:      hex.EncodeToString(invite.GetId()),
 				Purpose: "site",
-				Site:    i.GetSite(),
-				Expires: time.Unix(0, i.GetExpires()),
+				Site:    invite.GetSite(),
+				Expires: time.Unix(0, invite.GetExpires()),
 				State:   "open",
 			}
-			if i.GetPurpose() == wire.PurposeNode {
+			if invite.GetPurpose() == wire.PurposeNode {
 				out.Purpose = "node"
 			}
 			switch {
-			case len(i.GetUsedBy()) > 0:
+			case len(invite.GetUsedBy()) > 0:
 				out.State = "used"
-			case i.GetWithdrawn(), time.Now().UnixNano() >= i.GetExpires():
+			case invite.GetWithdrawn(), time.Now().UnixNano() >= invite.GetExpires():
 				out.State = "expired"
 			}
 			list = append(list, out)
@@ -48,13 +50,14 @@ func (t *Tree) Invites(context.Context) ([]api.Invite, error) {
 	return list, err
 }
 
-// Sites lists the children.
+// Sites lists the child sites.
 func (t *Tree) Sites(context.Context) ([]api.Site, error) {
 	list := []api.Site{}
 	err := t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
-			s := siteOf(m)
+			s := apiSiteOf(m)
+			// KeyRefused marks an offline child that keeps trying to connect with a replaced key.
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
@@ -86,16 +89,18 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, site, "")
 		if m != nil {
-			out = siteOf(m)
+			out = apiSiteOf(m)
 		}
 		return err
 	})
 	return out, err
 }
 
-// locateChild lists the other nodes of this site that an online child may be connected to, starting with the one that
-// receives its heartbeat. When a child's link moves, its open sessions stay at the old node.
+// locateChild lists the other nodes of this site that an online child may be connected to. The node that receives the
+// child's heartbeat comes first. The remaining nodes are included because the child's open sessions stay at the old
+// node when the child reconnects to another. It returns nil if the child is offline.
 func (t *Tree) locateChild(child identity.Site) []string {
+	// The child may be a third-party platform instead of an enrolled site.
 	node := t.Hooks.Platforms.ConnectedNode(child)
 	_ = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		m, err := register.MemberOf(b, wire.PurposeSite, child, "")
@@ -131,47 +136,54 @@ func (t *Tree) Subtree() (summary *wire.Summary, err error) {
 	return summary, err
 }
 
-// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows. That
-// covers the sites under a revoked child, and nodes that their site no longer lists.
+// Departed returns a function that reports whether a site or node has left the tree, as far as this site knows.
+//
+// A node has left if its site is still in the tree but no longer lists it. A site has left if it is missing from the
+// tree, and is at or below a former child or third-party platform.
 func (t *Tree) Departed() (func(site, node string) bool, error) {
 	summary, err := t.Subtree()
 	if err != nil {
 		return nil, err
 	}
-	nodes := map[string]map[string]bool{}
+	nodesBySite := map[string]map[string]bool{}
 	for _, s := range summary.GetSites() {
 		nodeSet := map[string]bool{}
 		for _, n := range s.GetNodes() {
 			nodeSet[n.GetNode()] = true
 		}
-		nodes[s.GetSite()] = nodeSet
+		nodesBySite[s.GetSite()] = nodeSet
 	}
-	platforms, err := t.Hooks.Platforms.Platforms()
+	thirdPartyPlatforms, err := t.Hooks.Platforms.Platforms()
 	if err != nil {
 		return nil, err
 	}
-	var revoked []identity.Site
-	for _, p := range platforms { // active platforms are already in nodes
-		revoked = append(revoked, p.Site)
+	var departedRoots []identity.Site
+	// departedRoots matters only for sites that are missing from nodesBySite. All third-party platforms can therefore
+	// be added, because the active ones are in nodesBySite.
+	for _, p := range thirdPartyPlatforms {
+		departedRoots = append(departedRoots, p.Site)
 	}
 	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
 		members, err := register.Members(b, wire.PurposeSite)
 		for _, m := range members {
+			// A standby member uses this site only as its backup parent, so it does not count as a child either.
 			if m.GetState() == wire.EnrolRevoked || m.GetState() == wire.EnrolMoved || m.GetStandby() {
-				revoked = append(revoked, identity.Site(m.GetSite()))
+				departedRoots = append(departedRoots, identity.Site(m.GetSite()))
 			}
 		}
 		return err
 	})
 	return func(site, node string) bool {
-		if nodeSet, known := nodes[site]; known {
+		if nodeSet, known := nodesBySite[site]; known {
+			// The site is still in the tree. A node has left only if the site lists its nodes and this one is missing.
 			return node != "" && len(nodeSet) > 0 && !nodeSet[node]
 		}
-		return slices.ContainsFunc(revoked, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
+		return slices.ContainsFunc(departedRoots, func(s identity.Site) bool { return s.Contains(identity.Site(site)) })
 	}, err
 }
 
-// ownState returns this site's report on itself.
+// ownState returns this site's report on itself. Its Since is the time at which the link to the parent last changed
+// state or, without a parent, at which this node started.
 func (t *Tree) ownState() *wire.SiteState {
 	topo := t.Lineage.Document()
 	certificate := t.Cred.SiteCertificate()
@@ -186,10 +198,12 @@ func (t *Tree) ownState() *wire.SiteState {
 		// Chart is the version of the topology document that this site follows.
 		Chart: topo.Number(),
 		Probe: t.Config.Probe,
-		// Refuses says why this site accepts no moved children, and Trouble why it has not moved to its own new parent.
+		// Refuses is the reason why this site does not accept children that are moved to it. Trouble is the reason why
+		// this site has not yet moved to its own new parent.
 		Refuses: t.adoptionRefusal(),
 		Trouble: t.selector.MoveError(),
-		Health:  t.health.site.Load().ifFresh().encoded,
+		// Health is the site's latest health sample, or empty if that sample is stale.
+		Health: t.health.site.Load().ifFresh().encoded,
 	}
 	leader, _ := t.Cluster.Leader()
 	for _, srv := range t.Cluster.Servers() {
@@ -203,6 +217,7 @@ func (t *Tree) ownState() *wire.SiteState {
 			Alive:   t.mesh.Alive(srv.Node),
 			Leader:  srv.Node == leader,
 		}
+		// A node's version is reported only if it differs from the site's.
 		if v := t.mesh.MetaOf(srv.Node).Version; v != s.Version {
 			node.Version = v
 		}
@@ -210,24 +225,27 @@ func (t *Tree) ownState() *wire.SiteState {
 	}
 	s.Parent = t.selector.Current().Site.String()
 	if s.Parent != "" {
-		st := t.Up.State()
-		s.Online = st.Connected
-		s.Since = st.Since.UnixNano()
+		uplink := t.Up.State()
+		s.Online = uplink.Connected
+		s.Since = uplink.Since.UnixNano()
 	}
 	if offset, known := t.Up.Offset(); known {
 		// The report holds this site's clock minus the parent's, so the sign is reversed.
 		s.Offset = new(-offset.Nanoseconds())
 	}
 	_ = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		streams, err := journal.Streams(b, 0)
-		t.addCounts(s, topo, streams)
+		const allClasses = 0
+		streams, err := journal.Streams(b, allClasses)
+		t.addRecordCounts(s, topo, streams)
 		return err
 	})
 	return s
 }
 
-// Announced returns the list of roots from the newest version of the policy that has arrived here.
-func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
+// Announced implements keyrotation.Roots. It returns the root certificates that the top site has announced. They are
+// distributed as a policy, and Announced reads the newest version that has arrived here. Package issue stores policies,
+// and calls them documents.
+func (r rootsPolicy) Announced() (rootCerts []*identity.Certificate, err error) {
 	t := r.t
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) error {
 		doc, err := issue.Newest(b, issue.Key{Issuer: t.Cred.Root().Site(), Kind: kindRoots, Name: nameRoots})
@@ -244,23 +262,26 @@ func (r roots) Announced() (rootCerts []*identity.Certificate, err error) {
 	return rootCerts, err
 }
 
-// resignStalePolicy reissues one policy of this site that is signed with a key that this site or a site above has
-// replaced, or under a former root. It returns false if there is none. Without this, sites that learn of the key change
-// would refuse the policy although it is still valid. If a site below holds a version that this site does not know, as
-// after restoring a backup, the policy is left to an operator, because reissuing the older text would undo the newer
-// one.
+// resignStalePolicy signs one stale policy of this site again, and returns false if there is none. A policy is stale if
+// this site or a site above has replaced a key in its signature chain, or if the root has changed. Sites that learn of
+// the key change would refuse such a policy although it is still in force.
+//
+// A policy is left to an operator if a site below holds a version that this site does not know, as happens after a
+// backup is restored. Reissuing the older text would undo the newer one. To detect that case, resignStalePolicy does
+// nothing until the children have reported their versions.
 func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
-	docs, err := t.PolicyStore().Documents()
-	docs = slices.DeleteFunc(docs, func(d *wire.StoredDocument) bool {
+	stalePolicies, err := t.PolicyStore().Documents()
+	stalePolicies = slices.DeleteFunc(stalePolicies, func(d *wire.StoredDocument) bool {
 		if d.GetHeader().GetIssuer() != t.Site.String() {
 			return true
 		}
+		// Keep only the policies whose signature is no longer trusted.
 		_, err := issue.SignedBy(d.GetHeader(), enrol.Signatures{Credentials: t.Cred}, time.Now())
 		return !errors.Is(err, identity.ErrUntrusted)
 	})
 	// Usually no policy is stale. Return early, because this runs after each enrolment and the code below reads a
 	// record of every child.
-	if err != nil || len(docs) == 0 {
+	if err != nil || len(stalePolicies) == 0 {
 		return false, err
 	}
 	if reported, err := t.childrenReported(); err != nil || !reported {
@@ -269,9 +290,10 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	var stale *wire.StoredDocument
 	var body []byte
 	err = t.Table(schema.TableIssue).View(func(b *bbolt.Bucket) (err error) {
-		for _, d := range docs {
-			if highest, err := issue.Highest(b,
-				issue.KeyOf(d.GetHeader())); err != nil || highest > d.GetHeader().GetVersion() {
+		for _, d := range stalePolicies {
+			// Skip a policy of which a site below holds a later version.
+			highest, highestErr := issue.Highest(b, issue.KeyOf(d.GetHeader()))
+			if highestErr != nil || highest > d.GetHeader().GetVersion() {
 				continue
 			}
 			stale = d
@@ -291,7 +313,8 @@ func (t *Tree) resignStalePolicy(ctx context.Context) (bool, error) {
 	return true, err
 }
 
-// childrenReported reports whether every child has had time to report its policies.
+// childrenReported reports whether every child has had time to report the versions of its policies. Once this node has
+// run for childReportTimeout, it stops waiting for offline children.
 func (t *Tree) childrenReported() (bool, error) {
 	now := time.Now()
 	if now.Sub(t.Started) > childReportTimeout {
@@ -302,9 +325,11 @@ func (t *Tree) childrenReported() (bool, error) {
 		children, err := register.Members(b, wire.PurposeSite)
 		for _, c := range children {
 			l := c.GetLink()
-			// A regular child has not reported yet if it is offline or has only just connected.
-			if c.GetState() == wire.EnrolApproved && !c.GetStandby() &&
-				(!l.GetOnline() || now.Sub(time.Unix(0, l.GetSince())) < childReportDelay) {
+			// A regular child is approved and has this site as its parent. It has not reported yet if it is offline or
+			// has only just connected.
+			isRegular := c.GetState() == wire.EnrolApproved && !c.GetStandby()
+			justConnected := now.Sub(time.Unix(0, l.GetSince())) < childReportDelay
+			if isRegular && (!l.GetOnline() || justConnected) {
 				reported = false
 			}
 		}

@@ -11,42 +11,42 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first, and the site of the first group
-// named. It fails if a group is outside the subtree of within.
+// hopsOfGroups returns one attack step (Hop) for each alert group, the earliest first. It also returns the site that
+// groups[0] came from. It fails if a group is outside the subtree of the site root.
 func (e *Engine) hopsOfGroups(
-	ctx context.Context, within identity.Site, groups []string,
-) (hops []Hop, first identity.Site, err error) {
+	ctx context.Context, root identity.Site, groups []string,
+) (hops []Hop, firstSite identity.Site, err error) {
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
 			return nil, "", err
 		}
-		if !e.Lineage.Contains(within, site) {
-			return nil, "", invalidf("the alerts %s are not of %s or below it", id, within)
+		if !e.Lineage.Contains(root, site) {
+			return nil, "", invalidf("the alerts %s are not of %s or below it", id, root)
 		}
-		// An alert names the asset at its own site's end of the attack. If that end is not the target, the name does
-		// not apply.
+		// hop.Asset must name the target of the attack. The alert, however, names the site's own asset, which may be
+		// the attacker. Drop the name in that case.
 		if e.affectedAddress(site, hop) != hop.Target {
 			hop.Asset = ""
 		}
 		hop.Asset = cmp.Or(e.Directory.Asset(site, hop.Target).Name, hop.Asset)
-		hop.How = e.Mask(hop.How)
+		// How describes the attack. It may leave the site, so personal data in it is masked.
+		hop.Description = e.Mask(hop.Description)
 		hops = append(hops, hop)
-		first = cmp.Or(first, site)
+		firstSite = cmp.Or(firstSite, site)
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })
-	return hops, first, nil
+	return hops, firstSite, nil
 }
 
 // affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,
 // unless only the source is a known asset.
 func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
-	if hop.Own != "" {
-		return hop.Own
+	if hop.OwnAddress != "" {
+		return hop.OwnAddress
 	}
-	if known := func(address string) bool {
-		return e.Directory.Asset(site, address) != Asset{}
-	}; known(hop.Source) && !known(hop.Target) {
+	isKnownAsset := func(address string) bool { return e.Directory.Asset(site, address) != Asset{} }
+	if isKnownAsset(hop.Source) && !isKnownAsset(hop.Target) {
 		return hop.Source
 	}
 	return hop.Target
@@ -57,13 +57,17 @@ func (e *Engine) affectedAddress(site identity.Site, hop Hop) string {
 func (ch *change) addHops(hops []Hop) {
 	for _, hop := range hops {
 		e := &event{
-			What:  AlertsAdded,
-			Hop:   &hop,
-			texts: texts{Text: hop.How, Attrs: map[string]string{"source": hop.Source, "target": hop.Target}},
+			What: AlertsAdded,
+			Hop:  &hop,
+			eventTexts: eventTexts{
+				Text:  hop.Description,
+				Attrs: map[string]string{"source": hop.Source, "target": hop.Target},
+			},
 		}
 		if slices.ContainsFunc(ch.attackPath(), func(h Hop) bool { return h.Group == hop.Group }) {
-			e.Text = fmt.Sprintf("%s ×%d", hop.How, hop.Count)
+			e.Text = fmt.Sprintf("%s ×%d", hop.Description, hop.Count)
 		} else if isPlausibleTime(hop.At) {
+			// A time in the future is not recorded.
 			e.At = ch.zeroIfFuture(hop.At)
 		}
 		ch.add(e)
@@ -79,13 +83,15 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			if r := entry.row; r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero() &&
-				len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
+			r := entry.row
+			isOwnOpenIncident := r != nil && r.Kind == KindIncident && r.Site == e.Log.Site && r.Closed.IsZero()
+			if isOwnOpenIncident && len(r.Groups) > 0 && time.Since(r.Changed) < maxGroupAge {
 				numbers = append(numbers, entry.number)
 			}
 		}
 	})
 	for _, number := range numbers {
+		// Staff may see the cases of all units.
 		c, loadErr := e.load(ctx, Caller{Staff: true}, number)
 		if loadErr != nil {
 			return loadErr
@@ -95,8 +101,9 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site,
-				[]string{known.Group}); hopsErr == nil && current[0].Count >= 2*max(1, known.Count) {
+			current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group})
+			hasDoubled := hopsErr == nil && current[0].Count >= 2*max(1, known.Count)
+			if hasDoubled {
 				ch.addHops(current)
 			}
 		}

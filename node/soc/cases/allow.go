@@ -9,29 +9,44 @@ import (
 )
 
 // refuse returns the reason why an event is not allowed now, or nil. It does not check that the caller holds the
-// event's role. c.here is this site, and c.Site is the site that the case belongs to.
+// event's role.
+//
+// In this file, e.What is the kind of an event and e.By the role that acts. c.localSite is this site, and c.Site is the
+// site that the case belongs to. The plan is the emergency plan under which the case is handled. Grading means deciding
+// an incident's level, and a clock is a deadline. The Needs of a refusal names the event or role that is missing.
+//
+// A broadcast is a case that a site sends to the sites below it, such as a warning. Those sites may add only answers to
+// it, such as confirmations and reports.
 func (c *caseState) refuse(who Caller, e *event) *Refusal {
-	allowedAfterClose := oneOf(e.What, Signed, Receipted, Faulted) ||
-		c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	answersBroadcast := c.Kind.isBroadcast() && oneOf(e.What, confirmed, TaskDone, filed)
+	// A closed case still accepts a late signature, a receipt for a report, and the finding of a site above that a
+	// report was false or withheld.
+	allowedAfterClose := oneOf(e.What, Signed, ReceiptSigned, ReportFaultFound) || answersBroadcast
 	switch {
 	case !c.isPermitted(who, e):
 		return staffOnly()
 	case c.closingEvent() != nil && !allowedAfterClose:
 		return readOnly()
-	case !c.tree.Contains(c.here, c.Site) && !isAnswer(e.What):
+	case !c.tree.Contains(c.localSite, c.Site) && !isReplyToBroadcast(e.What):
 		return refusal("只有发布单位及其上级可以这样做", "that is for the site that issued it, and those above")
-	case e.What == Faulted && !c.tree.Above(c.here, c.Site):
+	case e.What == ReportFaultFound && !c.tree.Above(c.localSite, c.Site):
 		return refusal("谎报、瞒报由上级认定", "a site above finds that")
 	}
-	// The built-in rules come first. Register records, and events that the plan does not evaluate, need no further
-	// checks.
-	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e),
-		c.refuseExcess(e)); r != nil || !c.isEvaluated(e) || e.What == Recorded {
+	// The built-in rules come before those of the plan. They concern the order of events, warnings, authors who approve
+	// their own text, and limits on the number of events.
+	if r := cmp.Or(c.refuseOutOfOrder(e), c.refuseWarning(e), c.refuseAuthor(e), c.refuseExcess(e)); r != nil {
 		return r
+	}
+	// The plan's rules do not apply to bookkeeping events (see isEvaluated), or to new entries in a register, which is
+	// a logbook that the site must keep.
+	if !c.isEvaluated(e) || e.What == RegisterEntryAdded {
+		return nil
 	}
 	if r := eval.Refuse(c.plan, c.calendar, c.evalCase, c.toEvalEvent(e)); r != nil {
 		return c.fromPlanRefusal(r)
 	}
+	// A decision must be entered by one of its signers, the roles that the plan's approval chains name for it. The
+	// refusal names the first of them.
 	if !c.hasValidSigner(e) {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.WrongRole, Needs: c.signers(e.What)[0]})
 	}
@@ -52,12 +67,12 @@ func (c *caseState) isPermitted(who Caller, e *event) bool {
 	case e.Unit == "" || !c.holdsRole(who, e.By):
 		return false
 	case e.What == confirmed:
-		return len(e.To) == 0
+		return len(e.To) == 0 // a unit may not confirm on behalf of others
 	case oneOf(e.What, TaskDone, TaskReopened):
 		return c.Kind != KindIncident
 	}
-	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) ||
-		c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	answersTicket := c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked)
+	return oneOf(e.What, Noted, UsersWarned, fileAdded, FileWithdrawn, reported) || answersTicket
 }
 
 // refuseUntil returns a refusal that names the event that must happen first.
@@ -67,23 +82,29 @@ func (c *caseState) refuseUntil(what string) *Refusal {
 
 func alreadyDone() *Refusal { return refusal("已经做过了", "that has been done") }
 
-// refuseOutOfOrder enforces the ordering rules that apply under every plan.
+// refuseOutOfOrder enforces the ordering rules that apply under every plan. follows(a, b) reports whether event a has
+// happened, and b happened before it or not at all.
 func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	responding := c.isResponding()
+	grading := c.lastLevelDecision() // the event that last decided the level, or nil
+	statedLevel := e.Attrs["level"]
 	switch {
-	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil,
-		e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
-		return alreadyDone() // a repeat would restart its clocks
+	// A repeat of these events would restart their deadlines.
+	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil:
+		return alreadyDone()
+	// The previous request for a retest is still unanswered.
+	case e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
+		return alreadyDone()
 	// A running response may be started again only after the incident has been regraded.
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):
 		return alreadyDone()
-	case e.What == regraded && c.grading() != nil && e.Attrs["level"] == c.grading().Attrs["level"]:
+	case e.What == regraded && grading != nil && statedLevel == grading.Attrs["level"]:
 		return refusal("级别没有变", "it has that level")
-	case c.Kind == KindIncident && (e.What == regraded || c.inChain(e.What)) && c.grading() == nil:
-		return c.refuseUntil(c.gradedBy())
+		// An incident must be graded before it can be regraded, and before any step of an approval chain.
+	case c.Kind == KindIncident && grading == nil && (e.What == regraded || c.inChain(e.What)):
+		return c.refuseUntil(c.firstGradingEvent())
 	// Only a regrading may state a level other than the current one.
-	case e.What != regraded && c.grading() != nil && c.isEvaluated(e) &&
-		!oneOf(e.Attrs["level"], "", c.grading().Attrs["level"]):
+	case e.What != regraded && grading != nil && c.isEvaluated(e) && !oneOf(statedLevel, "", grading.Attrs["level"]):
 		return c.refuseUntil(regraded)
 	case e.What == responseEnded && !responding:
 		return c.refuseUntil(responseStarted)
@@ -103,12 +124,9 @@ func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 		return refusal("没有写转交给谁", "no receiver")
 	case c.Kind == KindTicket && oneOf(e.What, fixed, retestAsked, retested, closed) && c.first(noticeSent) == nil:
 		return c.refuseUntil(noticeSent)
-	case e.What == extended &&
-		!slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
-			return clock.ID == e.Attrs["clock"] && clock.Rule.Extend != nil && !clock.Done()
-		}):
+	case e.What == extended && !c.isExtendable(e.Attrs["clock"]):
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotExtendable})
-	case e.What == UsersWarned && (c.Unit.ID == "" || c.here != c.Site):
+	case e.What == UsersWarned && (c.Unit.ID == "" || c.localSite != c.Site):
 		return refusal("须在事发单位所属站点办理，且事件已指明单位", "that takes an incident of one of this site's units")
 	case e.What == UsersWarned && len(c.all(UsersWarned)) >= userWarningsMax:
 		return refusal("通知次数已到上限", "the users have been warned as often as a case takes")
@@ -118,14 +136,22 @@ func (c *caseState) refuseUnmetPrecondition(e *event) *Refusal {
 	return nil
 }
 
-// gradedBy returns the event by which the plan first grades an incident.
-func (c *caseState) gradedBy() string {
+// isExtendable reports whether a deadline with the given ID is still unmet and its rule allows an extension.
+func (c *caseState) isExtendable(clockID string) bool {
+	return slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
+		return clock.ID == clockID && clock.Rule.Extend != nil && !clock.Done()
+	})
+}
+
+// firstGradingEvent returns the kind of event by which the plan first grades an incident.
+func (c *caseState) firstGradingEvent() string {
 	if matchesEvent(c.plan.Levels.DecidedBy, verified) {
 		return verified
 	}
 	return graded
 }
 
+// retestPassed returns the last retest if it passed, and nil otherwise.
 func (c *caseState) retestPassed() *event {
 	if e := c.last(retested); e != nil && e.Attrs["result"] == "passed" {
 		return e
@@ -133,8 +159,8 @@ func (c *caseState) retestPassed() *event {
 	return nil
 }
 
-// refuseClosing requires all work with a deadline in the plan to be done. Reports that were never made do not block
-// closing; they count as missing.
+// refuseClosing returns a refusal unless all work that has a deadline in the plan is done. Reports that were never made
+// do not block closing; they count as missing.
 func (c *caseState) refuseClosing() *Refusal {
 	if c.Kind == KindTicket && c.retestPassed() == nil {
 		return refusal("复测没有通过", "not retested")
@@ -148,10 +174,9 @@ func (c *caseState) refuseClosing() *Refusal {
 		return c.refuseUntil(Summarised)
 	}
 	for _, deadline := range c.evaluated.Clocks {
-		// Rule.Done lists the events that meet the deadline, and is empty for a report. Optional deadlines and those
-		// without a fixed time do not block closing.
-		if len(deadline.Rule.Done) > 0 && !deadline.Done() && !deadline.Optional &&
-			!deadline.Due.LastInstant().IsZero() {
+		isReport := len(deadline.Rule.Done) == 0 // Rule.Done lists the events that meet the deadline; a report has none
+		hasFixedTime := !deadline.Due.LastInstant().IsZero()
+		if !isReport && !deadline.Done() && !deadline.Optional && hasFixedTime {
 			r := c.refuseUntil(deadline.Rule.Done[0].Event)
 			r.Clause = deadline.Clause
 			return r
@@ -160,6 +185,7 @@ func (c *caseState) refuseClosing() *Refusal {
 	return nil
 }
 
+// refusalTexts holds the Chinese message for each reason. The English message is the reason itself.
 var refusalTexts = map[eval.Reason]string{
 	eval.WrongRole:      "不属于该角色的职责",
 	eval.WrongIssuer:    "无权发布该级别的预警",
@@ -181,18 +207,20 @@ func (c *caseState) fromPlanRefusal(r *eval.Refusal) *Refusal {
 	}
 	// Needs is either a role, or a sentence in the form "Chinese | English".
 	if zh, en, both := strings.Cut(r.Needs, " | "); both {
+		// If the sentence begins with a role, replace that role with the name of the office that holds it.
 		out.Needs = c.renameLeadingOffice(Word{zh, en})
 	}
 	return out
 }
 
-// admit validates an entry and returns its event. If the plan refuses the entry, the event is returned along with the
-// Refusal.
+// admit validates an entry, which is a user's request to add an event, and returns that event. If the plan refuses the
+// entry, the event is returned along with the Refusal.
 func (c *caseState) admit(who Caller, in Entry) (*event, error) {
 	e, err := c.parseEntry(who, in)
 	if err != nil {
 		return nil, err
 	}
+	// An error in the form is reported only if the event is otherwise allowed.
 	formErr := c.fillForm(e, in.Fields)
 	if r := c.refuse(who, e); r != nil {
 		return e, r

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Operator is the name of any user of the node's command line. It is not one person, so its approvals must be signed
-// later.
+// Operator is the name that is recorded for every user of the node's command line. It identifies no individual, so an
+// approval entered under this name must be signed by a person later.
 const Operator = "(operator)"
 
 func selfApprovalRefusal() *Refusal {
@@ -23,39 +23,46 @@ func (c *caseState) refuseAuthor(e *event) *Refusal {
 		approval = c.byID[e.Attrs["event"]]
 	}
 	for _, author := range c.authors(approval, e.What == Signed) {
-		// The approver is the person named in DecidedBy if the approval is recorded on someone's behalf, and otherwise
-		// the user.
-		if e.DecidedBy != "" && oneOf(e.DecidedBy, author.Name, author.FullName) ||
-			e.DecidedBy == "" && author.Name == e.Who.Name {
+		// The approver is the user who enters the event. If the approval is recorded on someone's behalf, it is the
+		// person named in DecidedBy instead.
+		isApprover := author.Name == e.Who.Name
+		if e.DecidedBy != "" {
+			isApprover = oneOf(e.DecidedBy, author.Name, author.FullName)
+		}
+		if isApprover {
 			return selfApprovalRefusal()
 		}
 	}
 	return nil
 }
 
-// authors returns the people of this site who wrote the text that an approval covers. If the approval was already
-// given, later edits are ignored.
+// authors returns the people of this site who wrote the text that an approval covers. The approval is either a
+// PublicCleared event, which approves a text for publication, or a DocumentApproved event. alreadyGiven means that an
+// earlier approval is now being signed, and then edits made after that approval are ignored.
 func (c *caseState) authors(approval *event, alreadyGiven bool) (list []Person) {
-	if draft := c.byID[approval.Attrs["event"]]; approval.What == PublicCleared && draft != nil &&
-		draft.origin() == c.here {
+	// The approval of a public text refers to the event that drafted it.
+	draft := c.byID[approval.Attrs["event"]]
+	if approval.What == PublicCleared && draft != nil && draft.origin() == c.localSite {
 		return []Person{draft.Who}
 	}
 	if approval.What != DocumentApproved {
 		return nil
 	}
 	for _, e := range c.all(drafted, opened) {
-		wrote := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"] ||
-			e.What == opened && c.Kind == KindTicket
-		if wrote && e.origin() == c.here && e.Who.Name != Operator &&
-			(!alreadyGiven || compareEvents(e, approval) < 0) {
+		editedForm := e.What == drafted && e.Attrs["form"] == approval.Attrs["form"]
+		openedTicket := e.What == opened && c.Kind == KindTicket
+		byPersonHere := e.origin() == c.localSite && e.Who.Name != Operator
+		inTime := !alreadyGiven || compareEvents(e, approval) < 0
+		if (editedForm || openedTicket) && byPersonHere && inTime {
 			list = append(list, e.Who)
 		}
 	}
 	return list
 }
 
-// needsApprover reports whether a notice needs the approval of plan.NoticeApprover at a site. It does if the role has a
-// holder there, unless the same text was sent before.
+// needsApprover reports whether a ticket's notice needs the approval of the role plan.NoticeApprover at a site. For a
+// new text, it does if the site is this one and a person holds the role. For a text that was approved or sent before,
+// the earlier result applies.
 func (c *caseState) needsApprover(site identity.Site, text map[string]string) bool {
 	withSameText := slices.DeleteFunc(c.all(DocumentApproved, noticeSent), func(e *event) bool {
 		return e.origin() != site || !maps.Equal(e.Fields, text)
@@ -65,19 +72,25 @@ func (c *caseState) needsApprover(site identity.Site, text map[string]string) bo
 	if len(withSameText) > 0 {
 		return withSameText[0].What == DocumentApproved
 	}
-	return site == c.here && c.directory.HasHolder(plan.NoticeApprover)
+	return site == c.localSite && c.directory.HasHolder(plan.NoticeApprover)
 }
 
-// addVerdict records who verified a ticket or warning when it was opened. If the plan requires a verdict and there is
-// none yet, the plan's gate holds the case back.
-func (ch *change) addVerdict(who Caller, in Opening) {
+// addVerdict records the verification of a ticket or warning that is being opened. The text in the opening request
+// counts as an analyst's verdict, unless it is marked Unverified. If the emergency plan requires a verdict, addVerdict
+// also records that one was requested. A precondition in the plan then keeps the ticket or warning from being sent
+// until the verdict is given.
+func (ch *change) addVerdict(who Caller, in OpenRequest) {
 	hasVerdict := in.Text != "" && !in.Unverified
-	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verdictAsked })
+	needsVerdict := slices.ContainsFunc(ch.plan.Events, func(w plan.Word) bool { return w.EN == verificationRequested })
 	switch {
 	case needsVerdict && oneOf(ch.Kind, KindTicket, KindWarning):
-		ch.add(&event{What: verdictAsked})
+		ch.add(&event{What: verificationRequested})
 		if hasVerdict {
-			ch.add(&event{What: assessed, Who: who.Person, texts: texts{Attrs: map[string]string{"result": "passed"}}})
+			ch.add(&event{
+				What:       assessed,
+				Who:        who.Person,
+				eventTexts: eventTexts{Attrs: map[string]string{"result": "passed"}},
+			})
 		}
 	case ch.Kind == KindWarning && hasVerdict:
 		ch.add(&event{What: assessed, Who: who.Person})

@@ -16,110 +16,135 @@ import (
 )
 
 // caseState is the state of a case, derived from its events, as one site sees it at one time.
+//
+// A case is an incident, a ticket, a warning, a period or a register. A period is a time of heightened protection, or
+// an exercise. A register is a list of records that a site must keep; a RegisterEntryAdded event adds one record.
+// Warnings and periods are broadcast to the sites below. The embedded caseHeader holds the attributes that the case was
+// opened with.
+//
+// A case is handled under an emergency plan, which defines roles, deadlines, approval chains and registers. The plan
+// also defines forms, which are documents to complete and send, and facts, which are the properties from which a case's
+// severity level is decided. An edition is one version of that plan.
+//
+// Each event is stored as an entry (an act) in the log that sites replicate to each other. An event's What is its kind,
+// its By is the role that acted, and its origin is the site that entered it. Its home is the site under which the act
+// is filed.
 type caseState struct {
-	*head
+	*caseHeader
 	number string
-	// here is the local site. The embedded Site is the site that the case belongs to.
-	here             identity.Site
+	// localSite is the site on which this code runs. The embedded Site is the site that the case belongs to.
+	localSite        identity.Site
 	tree             *topology.Lineage
 	now              time.Time
-	guard            *clockguard.Guard
+	clockGuard       *clockguard.Guard
 	edition          *activeplan.Edition
 	plan             *plan.Plan // the edition's plan, with only the registers that concern this case
 	calendar         *plan.Calendar
 	directory        Directory
-	mask             func(string) string
+	maskPersonalData func(string) string
 	verify           func(Document, *Signature) error
 	messenger        Messenger
 	noticeRecipients func(key string) ([]Addressee, error)
 	siteName         func(identity.Site) string
-	installed        time.Time
+	// installed is when the local site was installed.
+	installed time.Time
 
-	allEvents []*event // all events with the case's number
+	allEvents []*event // all events that were stored under the case's number, including those that do not count
 	events    []*event // the events that count, corrected and in order
 	byID      map[string]*event
 	quotaUsed map[quotaKey]int
-	evalCase  eval.Case
+	// evalCase is the case in the form that the plan's evaluator takes as input.
+	evalCase eval.Case
 	// evaluated holds the level, deadlines and approval chains that the plan yields for evalCase.
 	evaluated *eval.View
 
 	deliveryPreview Delivery // set only when the case is shown
 }
 
-// findOpening returns the event that defines the case. Only the site in the case's number can define it.
+// findOpening returns the case's opening, which is the event that defines the case by carrying its header in the field
+// Header. If there are several, the earliest counts. An opening must come from the site whose code begins the case's
+// number.
 func findOpening(number string, events []*event) (first *event) {
 	for _, e := range events {
-		h := e.Head
+		h := e.Header
 		if h == nil || h.Site != e.act.Case.Home || !isPlausibleTime(h.Opened) ||
 			!oneOf(h.Kind, KindIncident, KindTicket, KindWarning, KindPeriod, KindRegister) {
 			continue
 		}
 		opener := e.origin()
-		if h.Kind.isBroadcast() { // a site above may issue a case that was drafted below
+		// the number of a warning or period has the code of the issuing site, although a site below may have drafted it
+		if h.Kind.isBroadcast() {
 			opener = h.Site
 		}
-		if strings.HasPrefix(number, opener.String()+"-") && (first == nil || compareEvents(e, first) < 0) {
+		isEarliest := first == nil || compareEvents(e, first) < 0
+		if strings.HasPrefix(number, opener.String()+"-") && isEarliest {
 			first = e
 		}
 	}
 	return first
 }
 
-// voidBackdatedOpenings voids any opening that another site sent later but dated before the first one. Such an opening
-// could turn an incident into a drill, or select a more lenient plan. events must be in order of arrival.
-func voidBackdatedOpenings(number string, events []*event, here identity.Site) []*event {
+// voidBackdatedOpenings neutralizes any opening from another site that arrived after the first opening, but is dated
+// before it. Such an opening could turn an incident into a drill, or select a more lenient plan.
+//
+// The result has a copy of the event without its header. If the event was only an opening, the copy also has no kind,
+// so isTrusted rejects it. events must be in order of arrival.
+func voidBackdatedOpenings(number string, events []*event, localSite identity.Site) []*event {
 	events = slices.Clone(events)
 	var first *event
 	for i, e := range events {
+		if isOpening := findOpening(number, events[i:i+1]) != nil; !isOpening {
+			continue
+		}
 		switch {
-		// This event is not an opening.
-		case findOpening(number, events[i:i+1]) == nil:
 		case first == nil:
 			first = e
-		case e.origin() != here && compareEvents(e, first) < 0:
-			void := *e
-			void.Head = nil
-			if void.What == opened {
-				void.What = ""
+		case e.origin() != localSite && compareEvents(e, first) < 0:
+			voided := *e
+			voided.Header = nil
+			if voided.What == opened {
+				voided.What = ""
 			}
-			events[i] = &void
+			events[i] = &voided
 		}
 	}
 	return events
 }
 
 // planOf returns the edition's plan without the registers that do not concern the case.
-func (h *head) planOf(edition *activeplan.Edition) *plan.Plan {
+func (h *caseHeader) planOf(edition *activeplan.Edition) *plan.Plan {
 	p := *edition.Plan
 	p.Registers = nil
 	for _, r := range edition.Registers {
-		// Keep the case's own register, and those that are kept during periods of the case's mode.
-		if r.ID == h.Register || r.During != "" && r.During == h.Mode {
+		// Keep the case's own register. If the case is a period, also keep the registers that the plan requires during
+		// that kind of period (Mode), such as an exercise.
+		keptDuringCase := r.During != "" && r.During == h.Mode
+		if r.ID == h.Register || keptDuringCase {
 			p.Registers = append(p.Registers, r)
 		}
 	}
 	return &p
 }
 
-func (e *Engine) newCaseState(number string, h *head, edition *activeplan.Edition, events []*event) *caseState {
+func (e *Engine) newCaseState(number string, h *caseHeader, edition *activeplan.Edition, events []*event) *caseState {
 	c := &caseState{
-		head:             h,
+		caseHeader:       h,
 		number:           number,
-		here:             e.Log.Site,
+		localSite:        e.Log.Site,
 		now:              time.Now().In(edition.Zone),
 		edition:          edition,
 		plan:             h.planOf(edition),
 		calendar:         e.Plans.Calendar(),
 		tree:             e.Lineage,
 		directory:        e.Directory,
-		mask:             e.Mask,
+		maskPersonalData: e.Mask,
 		verify:           e.Verify,
 		allEvents:        slices.Clone(events),
 		messenger:        e.Messenger,
 		noticeRecipients: e.NoticeRecipients,
 		siteName:         e.SiteName,
 		installed:        e.Installed,
-		guard:            e.Clock,
+		clockGuard:       e.Clock,
 	}
 	c.replay()
 	return c
@@ -141,97 +166,123 @@ func (c *caseState) replay() {
 		if c.quotaUsed[quota] > limit {
 			continue
 		}
-		c.events, c.byID[e.id()] = append(c.events, e), e
+		c.events = append(c.events, e)
+		c.byID[e.id()] = e
 	}
 	c.applyCorrections()
 
-	// The evaluator accepts the first event and all its prerequisites without checks, so the first event must not be
-	// one that a user chose.
+	// The plan's evaluator accepts the first event without checks, and assumes that its prerequisites are met. The
+	// first event must therefore not be one that a user chose. A synthetic event of the kind opened is put first
+	// instead.
 	c.evalCase = eval.Case{
 		Facts:  map[string]string{},
 		Events: []eval.Event{{Kind: opened, At: c.Opened.In(c.plan.Zone)}},
 	}
 	maps.Copy(c.evalCase.Facts, c.Facts)
-	until := c.now
+	evaluateUntil := c.now
 	for _, e := range c.events {
 		if !c.isEvaluated(e) {
 			continue
 		}
 		evalEvent := c.toEvalEvent(e)
-		c.evalCase.Events[0].At, until = earliest(c.evalCase.Events[0].At, evalEvent.At), latest(until, evalEvent.At)
+		// Widen the evaluated span of time to cover this event.
+		c.evalCase.Events[0].At = earliest(c.evalCase.Events[0].At, evalEvent.At)
+		evaluateUntil = latest(evaluateUntil, evalEvent.At)
 		c.evalCase.Events = append(c.evalCase.Events, evalEvent)
 		if class := e.Attrs["class"]; class != "" {
 			c.evalCase.Facts["class"] = class
 		}
 	}
+	// Tell the evaluator which kind of period (Mode) is in force, and for how long.
 	if c.Kind == KindPeriod {
 		c.evalCase.Modes = map[string]eval.Span{c.Mode: {From: c.From.In(c.plan.Zone), Until: c.Until.In(c.plan.Zone)}}
 	}
-	// Since is no later than this site's installation. That date is also used for a site below, whose own is not known
-	// here.
+	// Registers have no deadlines before Since. It is the time of the first event or of this site's installation,
+	// whichever is earlier. The local installation time is also used for the cases of sites below, because their
+	// installation times are not known here.
 	c.evalCase.Since = earliest(c.evalCase.Events[0].At, c.installed)
+	// Collect the units (supervised organizations) that must keep the registers. r.From lists the roles that are
+	// responsible for a register.
 	for _, r := range c.plan.Registers {
 		for _, u := range c.directory.Units(c.actingSite(), r.From...) {
 			c.evalCase.Units = append(c.evalCase.Units, u.ID)
 		}
 	}
-	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, until)
+	c.evaluated = eval.Derive(c.plan, c.calendar, c.evalCase, evaluateUntil)
 }
 
 // isTrusted reports whether an event's origin is entitled to enter it. The plan's rules are not checked again, because
 // the origin checked them against the events that it knew.
 func (c *caseState) isTrusted(e *event) bool {
-	// An event filed under another site counts only as a plain answer from below to a warning or period.
-	if home := e.act.Case.Home; home != c.Site &&
-		(!c.Kind.isBroadcast() || !c.wasAbove(c.Site, home) || !isAnswer(e.What) || e.hasForm()) {
-		return false
+	// An event whose home is not the case's site counts only as a reply to a warning or period. It must come from a
+	// site below, and must not send a form.
+	if home := e.act.Case.Home; home != c.Site {
+		isFromBelow := c.Kind.isBroadcast() && c.wasAbove(c.Site, home)
+		if !isFromBelow || !isReplyToBroadcast(e.What) || e.hasForm() {
+			return false
+		}
 	}
 	switch {
-	// Voided and unreadable events have no kind. Drafts and records of sent notices count only at their own site.
-	case e.What == "", oneOf(e.What, drafted, notified) && e.origin() != c.here:
+	// Voided and unreadable events have no kind.
+	case e.What == "":
 		return false
-	// A record needs a register, and built-in events take no form.
-	case e.What == Recorded && len(c.plan.Registers) == 0 && c.Kind != KindRegister,
-		e.hasForm() && builtinEvents[e.What] != "":
+	// Drafts, and events that log a sent notice, count only at their own site.
+	case oneOf(e.What, drafted, notified) && e.origin() != c.localSite:
 		return false
-		// A signature must be the signer's own, on an event that takes one. Its digest is bounded because the next
-		// approval quotes it.
-	case e.Signature != nil &&
-		(e.DecidedBy != "" || !takesSignature(e.What) && e.What != Signed || len(e.Signature.Digest) > attrMax):
+	// A record needs a register to hold it.
+	case e.What == RegisterEntryAdded && len(c.plan.Registers) == 0 && c.Kind != KindRegister:
 		return false
-	case e.What == Faulted:
+	// A built-in event, which the program defines rather than the plan, cannot send a form.
+	case e.hasForm() && builtinEvents[e.What] != "":
+		return false
+	case e.Signature != nil && !e.isSignatureAllowed():
+		return false
+	// Only a site above may find that a report was false or withheld.
+	case e.What == ReportFaultFound:
 		return c.wasAbove(e.origin(), c.Site)
 	case !c.hasValidSigner(e):
 		return false
 	}
-	// The origin must be able to act for the role, unless it only records the decision of the person named in
-	// DecidedBy.
+	// If the event names a role, that role must be held at the event's origin. The exception is an event that records
+	// another person's decision, in which DecidedBy names that person.
 	return e.By == "" || e.DecidedBy != "" || c.isRoleAt(e.By, e.origin())
 }
 
-// wasAbove reports whether a is above b, or was before b was moved.
-func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.Carried(a, b) }
+// isSignatureAllowed reports whether a signed event may carry its signature. The event must be of a kind that can be
+// signed, and must not be entered on another person's behalf. The length of the digest is limited, because the next
+// approval quotes the digest.
+func (e *event) isSignatureAllowed() bool {
+	isSignable := takesSignature(e.What) || e.What == Signed
+	return e.DecidedBy == "" && isSignable && len(e.Signature.Digest) <= attrMax
+}
 
-// isAnswer reports whether the sites below may add this kind of event to a warning or period.
-func isAnswer(what string) bool {
-	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, Recorded, Receipted,
+// wasAbove reports whether site a is above site b, or was above it before b was moved. EverCarried reports whether b's
+// data has ever been allowed to pass through a.
+func (c *caseState) wasAbove(a, b identity.Site) bool { return a != b && c.tree.EverCarried(a, b) }
+
+// isReplyToBroadcast reports whether the sites below may add this kind of event to a warning or period.
+func isReplyToBroadcast(what string) bool {
+	return oneOf(what, confirmed, reported, Noted, Called, TaskDone, TaskReopened, Reminded, RegisterEntryAdded,
+		ReceiptSigned,
 		FileWithdrawn, fileAdded, delivered, notified)
 }
 
 // actingSite returns the site whose duties are shown. In a warning or period, each site below has its own duties.
 func (c *caseState) actingSite() identity.Site {
-	if c.wasAbove(c.Site, c.here) {
-		return c.here
+	if c.wasAbove(c.Site, c.localSite) {
+		return c.localSite
 	}
 	return c.Site
 }
 
-// isEvaluated reports whether the plan's rules apply to an event.
+// isEvaluated reports whether an event is passed to the plan's evaluator. In a warning or period, only the acting
+// site's own reports and register records are passed. In other kinds of case, a register record is passed unless it
+// replaces an earlier one. Built-in and bookkeeping events are never passed.
 func (c *caseState) isEvaluated(e *event) bool {
 	switch {
-	case c.Kind.isBroadcast() && oneOf(e.What, reported, Recorded):
+	case c.Kind.isBroadcast() && oneOf(e.What, reported, RegisterEntryAdded):
 		return e.origin() == c.actingSite()
-	case e.What == Recorded:
+	case e.What == RegisterEntryAdded:
 		return e.Attrs["replaces"] == ""
 	}
 	return !oneOf(e.What, confirmed, opened, drafted, fileAdded, delivered, notified) && builtinEvents[e.What] == ""
@@ -249,7 +300,8 @@ func (c *caseState) toEvalEvent(e *event) eval.Event {
 		To:     e.To,
 		Attrs:  e.Attrs,
 	}
-	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == Recorded {
+	// r.Done lists the events that fulfil the register. A record that was made for a unit counts as that unit's action.
+	if r := registerOf(c.plan, e.Attrs["register"]); r != nil && e.What == RegisterEntryAdded {
 		out.By = cmp.Or(e.Attrs["unit"], e.By)
 		if len(r.Done) > 0 {
 			out.Kind = r.Done[0].Event
@@ -275,23 +327,29 @@ func (c *caseState) applyCorrections() {
 			}
 			if key != "at" {
 				e.setAttr(key, v)
-			} else if at, ok := parseDueTime(v, c.plan.Zone); ok {
-				e.At = at.At
+			} else if due, ok := parseDueTime(v, c.plan.Zone); ok {
+				e.At = due.At
 			}
 		}
-		c.events[slices.Index(c.events, old)], c.byID[e.id()] = &e, &e
+		c.events[slices.Index(c.events, old)] = &e
+		c.byID[e.id()] = &e
 	}
 	if len(corrections) > 0 {
 		slices.SortFunc(c.events, compareEvents)
 	}
 }
 
-// isCorrectable reports whether an attribute of an event may be corrected. Attributes on which the plan's preconditions
-// and approval chains were evaluated may not, and a document is corrected by a new version.
+// isCorrectable reports whether an attribute of an event may be corrected. The correctable attributes are the plan's
+// facts, the time, the class, the person who answered, and a level that the event already states. The plan's
+// preconditions and approval chains were evaluated on the other attributes, so those must not change.
+//
+// A step of an approval chain cannot be corrected at all. An event that sent a form is corrected by a new version of
+// the document instead.
 func (c *caseState) isCorrectable(e *event, key string) bool {
 	_, isFact := c.plan.Fact(key)
-	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) &&
-		(isFact || oneOf(key, "at", "class", "answered") || key == "level" && e.Attrs[key] != "")
+	isStatedLevel := key == "level" && e.Attrs[key] != ""
+	isCorrectableKey := isFact || oneOf(key, "at", "class", "answered") || isStatedLevel
+	return c.isEvaluated(e) && !e.hasForm() && !c.inChain(e.What) && isCorrectableKey
 }
 
 func (c *caseState) all(kinds ...string) (list []*event) {
@@ -323,14 +381,14 @@ func (c *caseState) lastMatching(match func(*event) bool) *event {
 	return nil
 }
 
-// follows reports whether a has happened, and b happened before it or not at all.
+// follows reports whether event a exists and comes after event b. A nil b counts as earlier than any event.
 func follows(a, b *event) bool { return a != nil && (b == nil || compareEvents(a, b) > 0) }
 
 // closingEvent returns the event that closed the case, or nil.
 func (c *caseState) closingEvent() *event { return c.first(closed, Dismissed, warningCleared) }
 
-// grading returns the event that last decided the level, or nil.
-func (c *caseState) grading() *event {
+// lastLevelDecision returns the event that last decided the case's severity level, or nil.
+func (c *caseState) lastLevelDecision() *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Attrs["level"] != "" && matchesEvent(c.plan.Levels.DecidedBy, e.What)
 	})
@@ -353,11 +411,12 @@ func (c *caseState) facts() map[string]string {
 	return facts
 }
 
-func (c *caseState) localize(chapter, name string) Word { return localize(c.plan, chapter, name) }
+// localize returns the Chinese and English forms of a name from the given section of the plan's vocabulary.
+func (c *caseState) localize(section, name string) Word { return localize(c.plan, section, name) }
 
 // earliest returns the earlier of two times, ignoring a zero time.
 func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

@@ -12,7 +12,12 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// clock is a Clock (a deadline) together with the data that it was derived from.
+// clock is one deadline of a case. The embedded Clock is the form in which the deadline is displayed. The other fields
+// hold the data from which it was derived.
+//
+// derived is the deadline as computed from the case's emergency plan. Its From is the role that must act, and its To
+// lists the roles to report to. A role that a government body holds is called an office. A register is a list of
+// records that the plan requires a site to keep.
 type clock struct {
 	Clock
 	derived  eval.Clock
@@ -20,53 +25,75 @@ type clock struct {
 	record   *event // the register record that expires
 }
 
+// isOpen reports whether the obligation can still be met. Past is set once the clock was restarted or its case has
+// ended, which makes State final.
 func (c *Clock) isOpen() bool { return !c.Past && oneOf(c.State, Running, Paused, Overdue) }
 
-// isReport reports whether the clock is met by a report. The rule of such a clock lists no completing events.
+// isReport reports whether the clock is met by a report. Other clocks are met by one of the events that their rule
+// lists in Done, so a rule with an empty Done stands for a report.
 func (c *clock) isReport() bool { return c.derived.Rule != nil && len(c.derived.Rule.Done) == 0 }
 
-// bySoonest orders open clocks first, and among those the ones with a due time, an alarm or a next report time, the
-// earliest first.
+// bySoonest orders clocks by urgency. Open clocks come first. Among those, required clocks precede optional ones,
+// running clocks precede paused ones, and clocks with a time limit precede those without. Clocks of equal rank are
+// ordered by their time limit.
 func bySoonest(a, b *Clock) int {
-	deadline := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
+	timeLimit := func(clock *Clock) time.Time { return cmp.Or(earliest(clock.Due, clock.Alarm), clock.NextReportDue) }
 	rank := func(clock *Clock) int {
-		// The rank is the position of the first true condition: 0 closed, 1 optional, 2 paused, 3 no deadline, 4 all
-		// others. Higher ranks sort first.
-		return slices.Index([]bool{
-			!clock.isOpen(), clock.Optional, clock.State == Paused, deadline(clock).IsZero(), true,
-		}, true)
+		// Higher ranks sort first.
+		switch {
+		case !clock.isOpen():
+			return 0
+		case clock.Optional:
+			return 1
+		case clock.State == Paused:
+			return 2
+		case timeLimit(clock).IsZero():
+			return 3
+		}
+		return 4
 	}
-	return cmp.Or(cmp.Compare(rank(b), rank(a)), deadline(a).Compare(deadline(b)), a.Start.Compare(b.Start))
+	return cmp.Or(cmp.Compare(rank(b), rank(a)), timeLimit(a).Compare(timeLimit(b)), a.Start.Compare(b.Start))
 }
 
-// clocks returns all deadlines that are open or have a verdict, such as on time or late.
-func (c *caseState) clocks() []clock {
-	list, closing := append(c.confirmationClocks(""), c.recordClocks()...), c.closingEvent()
+// allDeadlines returns all deadlines that are open or have a verdict. A verdict is a final state, such as OnTime or
+// Late.
+//
+// The deadlines come from four sources: the duty to confirm an announcement, the records of a register, the evaluation
+// of the emergency plan, and approvals that lack a signature.
+func (c *caseState) allDeadlines() []clock {
+	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
+	closing := c.closingEvent()
+	// The evaluation yields three lists: deadlines that are running or were met (Clocks), deadlines that were restarted
+	// or terminated (Past), and the deadlines for keeping registers (Registers).
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
-		// In a warning, each site shows only the deadlines of roles at its own depth in the tree.
+		// A warning is sent down the tree of sites. Each site shows only the deadlines of the roles at its own depth in
+		// the tree.
 		if c.Kind == KindWarning && c.depthOf(derived.From) != depth(c.actingSite()) {
 			continue
 		}
-		k := c.newClock(derived)
-		// A clock that was still open when it or the case ended is kept as overdue if its deadline had passed, or if a
-		// required report was never made. Otherwise it is dropped. A case dismissed before grading misses nothing.
-		if ended := earliest(derived.Ended, closing.time()); k.isOpen() && !ended.IsZero() {
-			missed := k.State == Overdue && k.Due.Before(ended) &&
-				(closing == nil || closing.What != Dismissed || c.grading() != nil)
-			neverMade := derived.Ended.IsZero() && closing.What == closed && k.isReport() && !k.Optional &&
-				!k.Due.IsZero()
+		deadline := c.newClock(derived)
+		// A clock ends when it is restarted or terminated, or when the case is closed. If it was still open then, it is
+		// normally dropped. It is kept as overdue if its deadline had passed, or if a required report was never made.
+		// No deadline counts as missed in a case that was dismissed before its level was decided.
+		if ended := earliest(derived.Ended, closing.time()); deadline.isOpen() && !ended.IsZero() {
+			dismissedUngraded := closing != nil && closing.What == Dismissed && c.lastLevelDecision() == nil
+			missed := deadline.State == Overdue && deadline.Due.Before(ended) && !dismissedUngraded
+			endedByClosing := derived.Ended.IsZero() && closing.What == closed
+			isRequiredReport := deadline.isReport() && !deadline.Optional && !deadline.Due.IsZero()
+			neverMade := endedByClosing && isRequiredReport
 			if !missed && !neverMade {
 				continue
 			}
-			k.State = Overdue
-			k.Past = true
+			deadline.State = Overdue
+			deadline.Past = true
 		}
-		list = append(list, k)
+		list = append(list, deadline)
 	}
 	for _, e := range c.events {
-		// An unsigned approval gets a deadline for its signature. Offices above the province (depth 1) are exempt,
-		// because they have no key.
-		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.here, c.Site) {
+		// An approval that was entered without a signature gets a deadline for signing it. This applies only to cases
+		// of this site and of the sites below it. Offices above the province (the province is at depth 1) are exempt,
+		// because they have no signing key.
+		if takesSignature(e.What) && e.Signature == nil && c.depthOf(e.By) > 0 && c.tree.Contains(c.localSite, c.Site) {
 			list = append(list, c.signatureClock(e))
 		}
 	}
@@ -74,18 +101,22 @@ func (c *caseState) clocks() []clock {
 	return list
 }
 
-// clocksOf returns the clocks that the caller may see. A unit sees only its own.
+// clocksOf returns the clocks that the caller may see. The site's staff see all of them. A user of a unit (an
+// organisation that the site looks after) sees only the unit's own.
 func (c *caseState) clocksOf(who Caller, all []clock) []clock {
 	if who.Staff {
 		return all
 	}
-	return append(c.confirmationClocks(c.unitOf(who)),
-		slices.DeleteFunc(slices.Clone(all), func(k clock) bool { return !c.isUnitRole(k.derived.From) })...)
+	confirmation := c.confirmationClocks(c.unitOf(who))
+	ofUnitRoles := slices.DeleteFunc(slices.Clone(all), func(deadline clock) bool {
+		return !c.isUnitRole(deadline.derived.From)
+	})
+	return append(confirmation, ofUnitRoles...)
 }
 
 // newClock converts a deadline that the plan's evaluator derived to its displayed form, and sets its state.
 func (c *caseState) newClock(derived eval.Clock) clock {
-	k := clock{derived: derived, Clock: Clock{
+	result := clock{derived: derived, Clock: Clock{
 		ID:          derived.ID,
 		What:        Word(derived.Obligation),
 		From:        c.officeName(derived.From),
@@ -102,55 +133,67 @@ func (c *caseState) newClock(derived eval.Clock) clock {
 	}}
 	var lastReport time.Time
 	if derived.Rule != nil {
-		k.Within = localizeSpan(c.plan, derived.Rule.Within)
-		// Rule.Again is the interval between progress reports.
+		result.Within = localizeSpan(c.plan, derived.Rule.Within)
+		// Rule.Again is the interval between progress reports. The next one is due that long after the last report by
+		// the responsible role, or after the clock's start if that is later.
 		if !derived.Rule.Again.IsZero() && derived.Ended.IsZero() && c.closingEvent() == nil {
 			lastReport = c.lastMatching(func(e *event) bool {
 				return e.What == reported && e.By == derived.From && c.isEvaluated(e)
 			}).time()
-			k.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
+			result.NextReportDue = c.after(latest(derived.Start, lastReport), derived.Rule.Again)
 		}
 	} else if u, ok := findUnit(c.directory.Units(c.actingSite()), derived.From); ok {
-		k.From.ZH = u.Name
+		// A register's deadline has no rule, and its From may be the ID of a unit. Show that unit's name.
+		result.From.ZH = u.Name
 	}
+	// An obligation that is due "at once" has no due time. It gets an alarm after the delay that the plan sets.
 	if derived.Due.Word == plan.AtOnce {
-		k.Alarm = c.after(derived.Start, c.plan.Alarm)
+		result.Alarm = c.after(derived.Start, c.plan.Alarm)
 	}
+	hasTimeLimit := !result.Due.IsZero() || !result.Alarm.IsZero()
+	nextReportIsDue := !result.NextReportDue.IsZero() && !result.NextReportDue.After(c.now)
 	switch {
-	case derived.Done() && cmp.Or(k.Due, k.Alarm).IsZero() && !c.zeroIfFuture(k.NextReportDue).IsZero():
-		// the next report is due, and the first has no verdict to preserve
-		k.State, k.Start = Running, latest(derived.Start, lastReport)
+	// The first report was made, and a progress report is now due, so the clock runs again. No verdict is lost by this,
+	// because the first report had no time limit.
+	case derived.Done() && !hasTimeLimit && nextReportIsDue:
+		result.State = Running
+		result.Start = latest(derived.Start, lastReport)
 	case derived.Done():
-		k.Done = derived.MetAt
-		c.evaluateMet(&k.Clock, c.byID[derived.MetBy])
+		result.Done = derived.MetAt
+		c.evaluateMet(&result.Clock, c.byID[derived.MetBy])
 	case derived.Paused:
-		k.State = Paused
+		result.State = Paused
 	case derived.Late(c.now):
-		k.State = Overdue
+		result.State = Overdue
 	default:
-		k.State = Running
+		result.State = Running
 	}
-	return k
+	return result
 }
 
+// after returns the last instant of a span that starts at t, according to the working calendar.
 func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.calendar.After(t.In(c.plan.Zone), s).LastInstant()
 }
 
-// evaluateMet sets the verdict of a clock that was met. A written report to a site above is proved by that site's
-// receipt, and a call by the name of the person who answered.
+// evaluateMet sets the verdict of a clock whose obligation was met by the event metBy, which may be nil. The verdict is
+// Late if the action itself was late, and Delayed if a report was sent in time but received late. It is Unclear if the
+// action was too close to the deadline to tell.
+//
+// A report also needs proof. A written report to a site above is proved by that site's receipt. A call is proved by the
+// name of the person who answered, or by a receipt.
 func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
-	// The tolerance is the uncertainty of the system clock at the site that entered the event.
+	// metBy.Error is the uncertainty of the system time at the site that entered the event. The tolerance is that
+	// uncertainty, up to the limit clockSlack.
 	var tolerance time.Duration
 	if metBy != nil {
 		tolerance = min(metBy.Error.Abs(), clockSlack)
 	}
 	if metBy != nil && metBy.What == reported {
+		isAboveSender := func(role string) bool { return c.depthOf(role) < depth(metBy.origin()) }
 		if metBy.Attrs["via"] != inWriting {
 			clock.Unproven = metBy.Attrs["answered"] == "" && len(c.receipts(metBy)) == 0
-		} else if slices.ContainsFunc(metBy.To, func(role string) bool {
-			return c.depthOf(role) < depth(metBy.origin())
-		}) {
+		} else if slices.ContainsFunc(metBy.To, isAboveSender) {
 			for _, r := range c.receipts(metBy) {
 				clock.Received = earliest(clock.Received, r.At)
 			}
@@ -175,7 +218,8 @@ func (c *caseState) evaluateMet(clock *Clock, metBy *event) {
 
 // signatureClock returns the deadline for signing an approval afterwards.
 func (c *caseState) signatureClock(approval *event) clock {
-	within := cmp.Or(c.plan.SignWithin, plan.Span{N: 24, Unit: plan.Hours})
+	defaultWithin := plan.Span{N: 24, Unit: plan.Hours}
+	within := cmp.Or(c.plan.SignWithin, defaultWithin)
 	derived := eval.Clock{
 		ID:         "signature." + approval.id(),
 		Obligation: plan.Word{ZH: "补签", EN: "signature"},
@@ -186,17 +230,18 @@ func (c *caseState) signatureClock(approval *event) clock {
 		MetAt:      c.signatureEvent(approval).time(),
 	}
 	if derived.MetAt.IsZero() {
-		// One unnamed outstanding receiver keeps the clock open.
+		// Open lists the recipients that are still outstanding. A signature has no recipient, so add an empty
+		// placeholder to keep the clock open.
 		derived.Open = []string{""}
 	}
-	k := c.newClock(derived)
-	k.Within = localizeSpan(c.plan, within)
-	k.approval = approval
-	return k
+	deadline := c.newClock(derived)
+	deadline.Within = localizeSpan(c.plan, within)
+	deadline.approval = approval
+	return deadline
 }
 
-// receiversOf returns the roles that the next report for a clock goes to: the first if any one suffices, all of them if
-// the clock was met, and otherwise those still outstanding.
+// receiversOf returns the roles that the next report for a clock goes to. If any one recipient suffices, it returns
+// only the first. If the clock was met, it returns all recipients. Otherwise it returns those still outstanding.
 func receiversOf(clock *eval.Clock) []string {
 	switch {
 	case clock.AnyRecipient:
@@ -207,12 +252,14 @@ func receiversOf(clock *eval.Clock) []string {
 	return clock.Open
 }
 
-// showClock returns a clock with the offers (prefilled entries) that meet it and that extend it.
+// showClock returns a clock with two offers, where they apply: one to meet the deadline, and one to extend it. An offer
+// is a prefilled entry that the user can submit.
 func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	switch rule := deadline.derived.Rule; {
 	// Nothing remains to be done, so there is no offer.
 	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
 	case deadline.approval != nil:
+		// The deadline is for a signature. Reuse the offer that is shown with the approval's step.
 		deadline.Offer = c.stepOf(who, deadline.approval).Offer
 	case deadline.ID == confirmClock:
 		deadline.Offer = c.offer(who, Entry{What: confirmed, Attrs: map[string]string{"event": c.announcement().id()}})
@@ -221,7 +268,7 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 		deadline.Offer = &Offer{
 			Name: deadline.What,
 			Entry: Entry{
-				What:   Recorded,
+				What:   RegisterEntryAdded,
 				Attrs:  attrs,
 				Fields: maps.Clone(deadline.record.Fields),
 				Text:   deadline.record.Text,
@@ -231,12 +278,13 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	case rule == nil:
 		attrs := map[string]string{"register": deadline.ID}
 		if deadline.Period != "" {
-			attrs[string(registerOf(c.plan, deadline.ID).Each)] = deadline.Period
+			periodKind := registerOf(c.plan, deadline.ID).Each // day, month or year
+			attrs[string(periodKind)] = deadline.Period
 		}
 		if oneOf(deadline.derived.From, c.evalCase.Units...) {
 			attrs["unit"] = deadline.derived.From
 		}
-		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: Recorded, Attrs: attrs}}
+		deadline.Offer = &Offer{Name: deadline.What, Entry: Entry{What: RegisterEntryAdded, Attrs: attrs}}
 	case deadline.isReport():
 		deadline.Offer = c.offer(who, Entry{
 			What:  reported,
@@ -245,12 +293,12 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 			Attrs: map[string]string{"via": cmp.Or(deadline.derived.Via, byPhone)},
 		})
 	default:
-		in := entryOf(rule.Done[0])
-		in.To = deadline.derived.To
-		if in.What != retested { // the party that made a fix does not retest it
-			in.By = cmp.Or(in.By, deadline.derived.From)
+		entry := entryOf(rule.Done[0])
+		entry.To = deadline.derived.To
+		if entry.What != retested { // the party that made a fix does not retest it
+			entry.By = cmp.Or(entry.By, deadline.derived.From)
 		}
-		deadline.Offer = c.offer(who, in)
+		deadline.Offer = c.offer(who, entry)
 	}
 	if who.Staff && deadline.isReport() {
 		deadline.Receipts = c.acknowledgements(who, &deadline.derived)
@@ -258,8 +306,9 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	if rule := deadline.derived.Rule; rule != nil && deadline.isOpen() {
 		if rule.Extend != nil {
 			deadline.Extend = c.offer(who, Entry{What: extended, Attrs: map[string]string{"clock": deadline.ID}})
-			// Without an extension rule, the deadline can be moved by entering the event that sets it.
 		} else if len(rule.SetBy) > 0 {
+			// Without an extension rule, the deadline can be moved by entering the event that sets it. The offer asks
+			// the user for the attribute "until".
 			deadline.Extend = c.offer(who, entryOf(rule.SetBy[0]), "until")
 		}
 	}
@@ -273,34 +322,38 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 		if (role == "" || c.isUnitRole(role)) && c.Unit.Name != "" {
 			key.Who = Word{c.Unit.Name, c.Unit.Name}
 		}
-		i := slices.IndexFunc(list, func(conduct ReportingStats) bool {
-			return conduct.Site == key.Site && conduct.Who == key.Who
+		i := slices.IndexFunc(list, func(stats ReportingStats) bool {
+			return stats.Site == key.Site && stats.Who == key.Who
 		})
 		if i < 0 {
-			i, list = len(list), append(list, key)
+			i = len(list)
+			list = append(list, key)
 		}
 		return &list[i]
 	}
-	for _, k := range clocks {
-		if !k.isReport() || k.Optional || k.Due.IsZero() {
+	for _, deadline := range clocks {
+		if !deadline.isReport() || deadline.Optional || deadline.Due.IsZero() {
 			continue
 		}
-		switch k.State {
+		switch deadline.State {
 		case OnTime, Unclear:
-			countsFor(k.derived.From).OnTime++
+			countsFor(deadline.derived.From).OnTime++
 		case Delayed:
-			countsFor(k.derived.From).Delayed++
+			countsFor(deadline.derived.From).Delayed++
 		case Late:
-			countsFor(k.derived.From).Late++
+			countsFor(deadline.derived.From).Late++
 		case Overdue:
-			countsFor(k.derived.From).Missing++
+			countsFor(deadline.derived.From).Missing++
 		}
 	}
-	for _, e := range c.all(Faulted) {
-		if who := countsFor(cmp.Or(e.To...)); e.Attrs["finding"] == "false" {
-			who.False++
+	for _, e := range c.all(ReportFaultFound) {
+		// A site above has found that a role made a false report or withheld one. That role is the first non-empty
+		// entry of e.To, which cmp.Or returns. It is "" if there is none.
+		counts := countsFor(cmp.Or(e.To...))
+		if e.Attrs["finding"] == "false" {
+			counts.False++
 		} else {
-			who.Withheld++
+			counts.Withheld++
 		}
 	}
 	return list
@@ -309,6 +362,9 @@ func (c *caseState) reportingStats(clocks []clock) (list []ReportingStats) {
 // ancestor returns the ancestor of s at the given depth. A site code has two digits per level, padded with zeros to six
 // digits.
 func ancestor(s identity.Site, targetDepth int) identity.Site {
-	prefix := s.Prefix()[:2*min(max(targetDepth, 0), depth(s))]
-	return identity.Site(prefix + strings.Repeat("0", max(0, 2*countyDepth-len(prefix))))
+	const digitsPerLevel = 2
+	levels := min(max(targetDepth, 0), depth(s))
+	prefix := s.Prefix()[:digitsPerLevel*levels]
+	padding := max(0, digitsPerLevel*countyDepth-len(prefix))
+	return identity.Site(prefix + strings.Repeat("0", padding))
 }

@@ -18,27 +18,35 @@ type Vulnerability struct {
 
 func (c *caseState) vulnerabilities() (list []Vulnerability) {
 	for _, e := range c.all(VulnerabilityAdded, retested) {
-		name := c.mask(e.Attrs["vulnerability"]) // masked as at other sites, which may retest it too
-		switch i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name }); {
+		// other sites may retest it and see only the masked name, so compare masked names
+		name := c.maskPersonalData(e.Attrs["vulnerability"])
+		i := slices.IndexFunc(list, func(v Vulnerability) bool { return v.Name == name })
+		switch {
 		case name == "":
 		case e.What == VulnerabilityAdded && i < 0:
 			list = append(list, Vulnerability{Name: name})
 		case e.What == retested && i >= 0:
-			list[i] = Vulnerability{name, e.At, e.Attrs["result"] == "passed", c.mask(e.Text)}
+			list[i] = Vulnerability{
+				Name:     name,
+				Retested: e.At,
+				Passed:   e.Attrs["result"] == "passed",
+				Text:     c.maskPersonalData(e.Text),
+			}
 		}
 	}
 	return list
 }
 
-// Limits of a seal, which must fit in one event.
+// A seal is a digest of a case's events, taken when the case is closed. It lets other sites check that they hold the
+// same events. These limits make it fit in the closing event.
 const (
 	sealedMax   = 2000 // only the last events are covered
 	sealedIDLen = 12   // length of each ID prefix
 )
 
-// seal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
+// storedSeal is the digest that a closing event carries of the events before it. Its JSON names are part of the storage
 // format.
-type seal struct {
+type storedSeal struct {
 	Events []string `json:"events"` // ID prefixes
 	SM3    string   `json:"sm3"`
 }
@@ -68,12 +76,15 @@ func sealDigest(events []*event) string {
 
 // computeSeal returns the seal for a closing event. It covers the committed, readable events that the case's site
 // shares with the sites above.
-func (c *caseState) computeSeal() *seal {
+func (c *caseState) computeSeal() *storedSeal {
 	shared := slices.DeleteFunc(slices.Clone(c.allEvents), func(e *event) bool {
-		return e.act.Place == 0 || e.What == "" || e.act.Case.Topic != topicShared || e.act.Case.Home != c.Site
+		isCommitted := e.act.Place != 0 // e.act is the event's entry in the replicated log, and Place is its position
+		isReadable := e.What != ""
+		isShared := e.act.Case.Topic == topicShared && e.act.Case.Home == c.Site
+		return !isCommitted || !isReadable || !isShared
 	})
 	shared = shared[max(0, len(shared)-sealedMax):]
-	s := &seal{SM3: sealDigest(shared)}
+	s := &storedSeal{SM3: sealDigest(shared)}
 	for _, e := range shared {
 		s.Events = append(s.Events, shortID(e))
 	}
@@ -97,5 +108,11 @@ func (c *caseState) checkSeal() Seal {
 			found = append(found, e)
 		}
 	}
-	return Seal{end.origin(), end.Seal.SM3, sealDigest(found), len(end.Seal.Events), len(end.Seal.Events) - len(found)}
+	return Seal{
+		Site:    end.origin(),
+		SM3:     end.Seal.SM3,
+		Here:    sealDigest(found),
+		Events:  len(end.Seal.Events),
+		Missing: len(end.Seal.Events) - len(found),
+	}
 }

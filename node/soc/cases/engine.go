@@ -18,7 +18,8 @@ import (
 	"fengsui/node/soc/cases/archive"
 )
 
-// Directory provides units, assets and the holders of roles. It may be empty.
+// Directory provides units (the organisations that a site looks after), assets, and the holders of the emergency plan's
+// roles. It may be empty.
 type Directory interface {
 	// Units returns the units of this site or one below that have one of the roles, or all units if no role is given.
 	Units(site identity.Site, roles ...string) []Unit
@@ -36,7 +37,8 @@ type Tree struct {
 
 // Notice is a notification for people of this site.
 type Notice struct {
-	Key           string // idempotency key
+	Key string // idempotency key
+	// Case is the case's row, its summary as shown in lists.
 	Case          Row
 	IsDeadline    bool // the notice is about a deadline
 	Title         Word
@@ -55,8 +57,11 @@ type Notice struct {
 
 // Config configures an Engine. All fields except Clock, Lineage, Restored, Messenger, NoticeRecipients, Groups,
 // SiteName, Installed, Sign, Verify and SignReceipt are required.
+//
+// Plans provides the emergency plans under which cases are handled. Vault is the archive of closed cases. Groups lists
+// alert groups.
 type Config struct {
-	Log         *acts.Log // must keep its acts permanently
+	Log         *acts.Log // the replicated log of case events; must keep its entries (acts) permanently
 	Clock       *clockguard.Guard
 	Plans       *activeplan.Service
 	Vault       *archive.Vault
@@ -76,20 +81,25 @@ type Config struct {
 	NoticeRecipients func(key string) ([]Addressee, error) // returns the recipients of a notice
 	Groups           func(context.Context, GroupQuery) ([]Hop, error)
 	SiteName         func(identity.Site) string // returns "" if the name is unknown
-	Installed        time.Time                  // when this site was installed; registers have no deadlines before that
-	Sign             func(ctx context.Context, who Caller, document Document) (Signature, error)
-	Verify           func(Document, *Signature) error
-	SignReceipt      func(receipt []byte) ([]byte, error) // signs on behalf of the site
+	// Installed is when this site was installed. The records that the plan requires a site to keep are never due before
+	// that.
+	Installed   time.Time
+	Sign        func(ctx context.Context, who Caller, document Document) (Signature, error)
+	Verify      func(Document, *Signature) error
+	SignReceipt func(receipt []byte) ([]byte, error) // signs on behalf of the site
 }
 
-// Engine manages the cases of a site on one of its nodes.
+// Engine manages the cases of a site on one of its nodes. A case is an incident, a ticket, a warning or a similar
+// matter. It is stored as a sequence of events, from which its state is computed.
 type Engine struct {
 	Config
-	index    index
-	writeMu  ctxMutex
-	editions editions
-	limiter  jobLimiter
-	ignored  atomic.Uint64
+	// index tracks the cases that are still in the ledger, and when each next needs attention.
+	index index
+	// writeMu serializes the changes that would otherwise conflict and have to be retried.
+	writeMu       ctxMutex
+	editions      editions
+	limiter       jobLimiter
+	ignoredEvents atomic.Uint64
 }
 
 // New returns an Engine. No reminders are sent until Run is called.
@@ -98,7 +108,7 @@ func New(cfg Config) *Engine {
 }
 
 // IgnoredEvents returns the number of events that were unreadable or that their origin was not entitled to enter.
-func (e *Engine) IgnoredEvents() uint64 { return e.ignored.Load() }
+func (e *Engine) IgnoredEvents() uint64 { return e.ignoredEvents.Load() }
 
 // ctxMutex is a mutex whose lock method gives up when the context ends.
 type ctxMutex chan struct{}
@@ -117,20 +127,25 @@ func (m ctxMutex) unlock() { <-m }
 // editionsMax bounds the cache of parsed plans.
 const editionsMax = 256
 
+// editions caches parsed plans by digest. An edition is one version of an emergency plan.
 type editions struct {
 	sync.Mutex
 	byDigest map[string]*activeplan.Edition
 }
 
-// planKey returns the log key under which the plan of a case is replicated.
+// planKey returns the log key under which the plan of a case is replicated. opening is the event that opened the case.
+// It carries the attributes that the case was opened with, including the plan's digest.
 func planKey(opening *event) acts.Case {
-	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Head.Site, Key: opening.Head.Plan}
+	return acts.Case{Topic: opening.act.Case.Topic + planSuffix, Home: opening.Header.Site, Key: opening.Header.Plan}
 }
 
-// edition returns the plan that a case was opened under. A site's own registers use the plan in force instead.
+// edition returns the version of the plan that a case was opened under. The exception is a register, a case that holds
+// records which the plan requires a site to keep. This site's own registers always use the plan in force.
 func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
-	h := opening.Head
-	if inForce := e.Plans.InForce(); inForce.Digest == h.Plan || h.Kind == KindRegister && h.Site == e.Log.Site {
+	h := opening.Header
+	inForce := e.Plans.InForce()
+	isOwnRegister := h.Kind == KindRegister && h.Site == e.Log.Site
+	if inForce.Digest == h.Plan || isOwnRegister {
 		return inForce, nil
 	}
 	e.editions.Lock()
@@ -142,16 +157,20 @@ func (e *Engine) edition(opening *event) (*activeplan.Edition, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Read returns a list of acts for each key, so copies[0] holds the stored copies of the plan. Use the first one
+	// that unpacks. The initial error applies if there is no copy at all.
 	err = errors.New("it did not come with the case")
 	for _, a := range copies[0] {
 		var found *activeplan.Edition
 		found, err = activeplan.Unpack(a.Body, h.Plan)
 		if err == nil {
 			// Create the cache on first use, and clear it when it is full.
-			if len(e.editions.byDigest)%editionsMax == 0 {
+			if cached := len(e.editions.byDigest); cached == 0 || cached == editionsMax {
 				e.editions.byDigest = map[string]*activeplan.Edition{}
 			}
 			e.editions.byDigest[h.Plan] = found
+			// If the case is from a site below, warn if its plan breaks this site's rules for plans. The plan is used
+			// anyway.
 			if e.Lineage.Above(e.Log.Site, h.Site) {
 				if err := e.Plans.Check(found); err != nil {
 					e.Log.Logger.Warn("a case from below is evaluated by a plan that is not allowed here",
@@ -177,16 +196,18 @@ func (e *Engine) replayCase(ctx context.Context, number string, events []*event)
 	if len(archived) > 0 {
 		events = mergeEvents(events, archived)
 	}
+	// Ignore an opening event that another site sent later but dated earlier, because it could select a more lenient
+	// plan.
 	events = voidBackdatedOpenings(number, events, e.Log.Site)
-	first := findOpening(number, events)
-	if first == nil {
+	opening := findOpening(number, events)
+	if opening == nil {
 		return nil, unknownCase(number)
 	}
-	edition, err := e.edition(first)
+	edition, err := e.edition(opening)
 	if err != nil {
 		return nil, err
 	}
-	return e.newCaseState(number, first.Head, edition, events), nil
+	return e.newCaseState(number, opening.Header, edition, events), nil
 }
 
 // load returns the state of a case. A case that the caller may not see is reported as unknown.
@@ -200,10 +221,19 @@ func (e *Engine) load(ctx context.Context, who Caller, number string) (*caseStat
 		return nil, err
 	}
 	c, err := e.replayCase(ctx, number, events)
-	if err == nil && (!c.concerns(c.here) || !who.Staff && !e.canSee(who, new(c.row(nil)))) {
+	if err != nil {
+		return c, err
+	}
+	// The local site may store a case that it does not show.
+	if !c.isShownAt(c.localSite) {
 		return nil, unknownCase(number)
 	}
-	return c, err
+	// The site's own staff see all cases. Other callers see only those of their units, which is decided by the case's
+	// row without its deadlines.
+	if !who.Staff && !e.canSee(who, new(c.row(nil /* clocks */))) {
+		return nil, unknownCase(number)
+	}
+	return c, nil
 }
 
 // similarCasesMax is how many similar closed incidents a view lists.
@@ -216,6 +246,7 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		return View{}, err
 	}
 	var tree Tree
+	// A broadcast case, such as a warning, is addressed to the sites below, so its view needs the list of sites.
 	if who.Staff && c.Kind.isBroadcast() {
 		tree, err = e.Tree()
 		if err != nil {
@@ -223,18 +254,22 @@ func (e *Engine) View(ctx context.Context, who Caller, number string) (View, err
 		}
 	}
 	if who.Staff {
+		// Compute whom a ticket would reach if it were sent now.
 		if err := c.previewDelivery(); err != nil { // the case must be shown anyway
 			e.Log.Logger.Warn("cannot tell whom a ticket would reach", "case", number, "error", err)
 		}
 	}
 	v := c.show(who, tree.Sites)
-	if who.Staff && c.wasAbove(c.here, c.Site) {
+	// For a case from a site below, show whether its plan conflicts with this site's rules for plans.
+	if who.Staff && c.wasAbove(c.localSite, c.Site) {
 		if err := e.Plans.Check(c.edition); err != nil {
 			v.Plan.Conflict = fmt.Sprintf("%.500s", err)
 		}
 	}
 	if who.Staff && c.Kind == KindIncident && v.Closed.IsZero() && v.Class.EN != "" {
-		// Each is not used here, because an incident must be shown even while the archive is being indexed.
+		// List similar closed incidents, leaving out dismissed ones, which have an Outcome. This calls walk rather than
+		// Engine.Each, which would first update the archive's index: an incident must be shown even while the archive
+		// is being indexed.
 		_, _, err = e.walk(ctx, who, Filter{Kind: KindIncident, State: "closed", Class: v.Class.EN},
 			maxArchiveRowsPerPage, func(r *Row) bool {
 				if r.Outcome == "" {
@@ -262,22 +297,26 @@ func (e *Engine) Document(ctx context.Context, who Caller, number, formOrEventID
 		doc.Approvals = []Step{c.stepOf(who, approval)}
 		return doc, nil
 	}
-	for _, f := range v.Forms {
-		if !oneOf(formOrEventID, f.Name.ZH, f.Name.EN) {
+	// Otherwise the argument may name a form, whose current draft is printed.
+	for _, form := range v.Forms {
+		if !oneOf(formOrEventID, form.Name.ZH, form.Name.EN) {
 			continue
 		}
-		text, _ := c.finalText(f.Fields, nil)
+		// finalText returns the fields as they would leave the site, with sensitive data masked.
+		text, _ := c.finalText(form.Fields, nil)
 		doc := c.document(Report{
-			Form:      f.Name,
+			Form:      form.Name,
 			At:        c.now,
-			Site:      c.here,
+			Site:      c.localSite,
 			Who:       who.Person,
 			Fields:    inFormOrder(c.form(formOrEventID), text),
-			Approvals: f.Approvals,
+			Approvals: form.Approvals,
 		})
-		for _, o := range f.Send {
-			doc.By = c.officeName(o.Entry.By)
-			doc.To = append(doc.To, c.officeNames(o.Entry.To)...)
+		// Send holds the prefilled requests with which a user could send the form. They give the draft its sender and
+		// receivers.
+		for _, option := range form.Send {
+			doc.By = c.officeName(option.Entry.By)
+			doc.To = append(doc.To, c.officeNames(option.Entry.To)...)
 		}
 		doc.Draft = true
 		return doc, nil
@@ -313,9 +352,10 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	return advise(c.plan, c.levelTables(), all), err
 }
 
+// loadOrBlank is like load, but for an empty number it returns a blank incident under the plan in force.
 func (e *Engine) loadOrBlank(ctx context.Context, who Caller, number string) (*caseState, error) {
 	if number == "" {
-		return e.newCaseState("", &head{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
+		return e.newCaseState("", &caseHeader{Kind: KindIncident, Site: e.Log.Site}, e.Plans.InForce(), nil), nil
 	}
 	return e.load(ctx, who, number)
 }
@@ -327,13 +367,15 @@ type clockWatch struct {
 	refreshed time.Time
 }
 
-// needsRefresh reports whether all rows must be recomputed. That is so after a clock jump, after its correction or
-// confirmation, and every minute in between, because the deadlines that the guard holds back are not scheduled.
+// needsRefresh reports whether all rows must be recomputed. That is so when the clock guard starts or stops trusting
+// the system clock. While the clock is untrusted, the guard holds deadlines back, and no timer is set for them. The
+// rows are then recomputed every idlePoll.
 func (w *clockWatch) needsRefresh(guard *clockguard.Guard) bool {
 	untrusted := !guard.Trusted()
 	changed := untrusted != w.untrusted
 	w.untrusted = untrusted
-	if changed || untrusted && time.Since(w.refreshed) >= idlePoll {
+	periodicRefreshDue := untrusted && time.Since(w.refreshed) >= idlePoll
+	if changed || periodicRefreshDue {
 		w.refreshed = time.Now()
 		return true
 	}

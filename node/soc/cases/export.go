@@ -13,14 +13,15 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Export holds all inputs of a case's verdicts, as one site held them. Its JSON names are part of the file format.
+// Export holds everything that is needed to recompute a case's deadlines and whether they were met, as one site held
+// it. Its JSON names are part of the file format.
 type Export struct {
 	Number   string          `json:"number"`
 	Site     identity.Site   `json:"site"`
 	At       time.Time       `json:"at"`
 	Events   []archivedEvent `json:"events"`
 	Calendar string          `json:"calendar"`
-	Plan     []byte          `json:"plan"` // packed; the opening event has its digest
+	Plan     []byte          `json:"plan"` // the emergency plan, packed; the case's first event has its digest
 }
 
 // Export returns a case in the form that may leave the site: masked, and without drafts.
@@ -32,10 +33,16 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 	if err != nil {
 		return nil, err
 	}
-	x := &Export{Number: number, Site: c.here, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
+	x := &Export{Number: number, Site: c.localSite, At: c.now, Calendar: c.calendar.Text(), Plan: c.edition.Pack()}
 	for _, ev := range c.allEvents {
-		// Any county can write under this number, and a forged receipt would invalidate the whole file.
-		if a := ev.act; a.Case.Topic != topicLocal && (a.Case.Home == c.Site || c.byID[a.ID] != nil) {
+		// Each event is stored as an act, a replicated record whose Case.Home names the site that it is filed under. An
+		// event filed under another site than the case's own is exported only if the replay of the case accepted it,
+		// which c.byID shows. The reason is that any site below can write under this case number, and one forged
+		// receipt would invalidate the whole file.
+		a := ev.act
+		isAcceptable := a.Case.Home == c.Site || c.byID[a.ID] != nil
+		// topicLocal holds drafts and the notices that this site has sent, which never leave the site.
+		if a.Case.Topic != topicLocal && isAcceptable {
 			archived := archivedEvent{
 				ID:      a.ID,
 				Topic:   a.Case.Topic,
@@ -44,14 +51,15 @@ func (e *Engine) Export(ctx context.Context, who Caller, number string) (*Export
 				Entered: a.At,
 				Event:   *ev,
 			}
-			archived.Event.texts = e.maskTexts(ev.texts)
+			archived.Event.eventTexts = e.maskTexts(ev.eventTexts)
 			x.Events = append(x.Events, archived)
 		}
 	}
 	return x, nil
 }
 
-// Evaluate replays the case as its site did at the time of the export. It uses no other input.
+// Evaluate replays the case as its site did at the time of the export. It uses no other input. It returns the case's
+// summary and its clocks, each of which tracks one deadline.
 func (e *Export) Evaluate() (Row, []Clock, error) {
 	sites := []identity.Site{e.Site}
 	var events []*event
@@ -62,7 +70,8 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 			Origin: archived.Origin,
 			At:     archived.Entered,
 		}
-		events, sites = append(events, &archived.Event), append(sites, archived.Home, archived.Origin)
+		events = append(events, &archived.Event)
+		sites = append(sites, archived.Home, archived.Origin)
 	}
 	if slices.ContainsFunc(sites, func(s identity.Site) bool {
 		_, err := identity.ParseSite(s.String())
@@ -70,32 +79,34 @@ func (e *Export) Evaluate() (Row, []Clock, error) {
 	}) {
 		return Row{}, nil, invalidf("the export names a site that cannot be")
 	}
-	first := findOpening(e.Number, events)
-	if first == nil {
+	// Find the event that opened the case. Its Header holds the attributes that the case was opened with, including the
+	// digest of the plan.
+	opening := findOpening(e.Number, events)
+	if opening == nil {
 		return Row{}, nil, invalidf("the export lacks the opening of its case")
 	}
-	edition, err := activeplan.Unpack(e.Plan, first.Head.Plan)
+	edition, err := activeplan.Unpack(e.Plan, opening.Header.Plan)
 	calendar, errCalendar := plan.ReadCalendar("its calendar", strings.NewReader(e.Calendar))
 	if err := errors.Join(err, errCalendar); err != nil {
 		return Row{}, nil, err
 	}
 	c := &caseState{
-		head:      first.Head,
-		number:    e.Number,
-		here:      e.Site,
-		now:       e.At.In(edition.Zone),
-		edition:   edition,
-		plan:      first.Head.planOf(edition),
-		calendar:  calendar,
-		directory: noDirectory{},
-		mask:      func(text string) string { return text },
-		allEvents: events,
+		caseHeader:       opening.Header,
+		number:           e.Number,
+		localSite:        e.Site,
+		now:              e.At.In(edition.Zone),
+		edition:          edition,
+		plan:             opening.Header.planOf(edition),
+		calendar:         calendar,
+		directory:        noDirectory{},
+		maskPersonalData: func(text string) string { return text },
+		allEvents:        events,
 	}
 	c.replay()
 	var list []Clock
-	clocks := c.clocks()
-	for _, archived := range clocks {
-		list = append(list, archived.Clock)
+	clocks := c.allDeadlines()
+	for _, k := range clocks {
+		list = append(list, k.Clock)
 	}
 	return c.row(clocks), list, nil
 }

@@ -21,7 +21,8 @@ const FileBytesMax = 8 << 20
 
 const (
 	filesMax = 100 // per case, for one site's staff
-	// pieceBytes leaves one byte of each log entry for the piece's number.
+	// pieceBytes is the size of the pieces in which a file is stored. Each piece is one entry (an act) of the case log,
+	// and one byte of that entry is left for the piece's number.
 	pieceBytes = wire.ActBodyBytesMax - 1
 )
 
@@ -38,12 +39,15 @@ var magicNumbers = map[string]string{
 	".gz":   "\x1f\x8b",
 }
 
-func (c *caseState) fileKey(sm3 string) acts.Case {
-	return acts.Case{Topic: topicFile, Home: c.here, Key: fmt.Sprintf("%s/%.32s", c.number, sm3)}
+// contentKey returns the key under which the case log stores a file's content. The key consists of the case number and
+// the first 32 hex digits of the file's digest. Its Home is this site, which owns the content.
+func (c *caseState) contentKey(digest string) acts.Case {
+	return acts.Case{Topic: topicFile, Home: c.localSite, Key: fmt.Sprintf("%s/%.32s", c.number, digest)}
 }
 
 func sm3Of(content []byte) string { return fmt.Sprintf("%x", gmcrypto.SM3(content)) }
 
+// check validates an upload, and returns the description of the file for the case's timeline.
 func (u Upload) check() (*File, error) {
 	// StoredHere means that this site stores the content. Otherwise only the digest and size are recorded.
 	f := &File{SM3: u.SM3, Bytes: u.Bytes, StoredHere: len(u.Content) > 0}
@@ -51,9 +55,10 @@ func (u Upload) check() (*File, error) {
 		f.SM3 = sm3Of(u.Content)
 		f.Bytes = int64(len(u.Content))
 	}
+	isForbiddenInName := func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }
+	requiredPrefix := magicNumbers[strings.ToLower(path.Ext(u.Name))] // empty for other extensions
 	switch {
-	case u.Name == "" ||
-		strings.ContainsFunc(u.Name, func(r rune) bool { return oneOf(r, '/', '\\') || !unicode.IsGraphic(r) }):
+	case u.Name == "" || strings.ContainsFunc(u.Name, isForbiddenInName):
 		return nil, invalidf("%q is no name of a file", u.Name)
 	case len(u.Content) > FileBytesMax:
 		return nil, invalidf(
@@ -61,15 +66,16 @@ func (u Upload) check() (*File, error) {
 			FileBytesMax>>20)
 	case f.SM3 == "":
 		return nil, invalidf("%s is empty: give its content, or its digest", u.Name)
-	case !oneOf(u.SM3, "", f.SM3):
+	case u.SM3 != "" && u.SM3 != f.SM3:
 		return nil, invalidf("%s has the digest %s, not the one given", u.Name, f.SM3)
-	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(magicNumbers[strings.ToLower(path.Ext(u.Name))])):
+	case f.StoredHere && !bytes.HasPrefix(u.Content, []byte(requiredPrefix)):
 		return nil, invalidf("%s is not what its name says: if it is a sample, let the name end in .bin", u.Name)
 	}
 	return f, nil
 }
 
-// Attach adds a file to a case. Its digest is replicated, but its content stays at this site.
+// Attach adds a file to a case. Its digest is replicated, but its content stays at this site. e.amend runs the
+// callback, which collects the writes to the case in ch.
 func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload) (View, error) {
 	f, err := u.check()
 	if err != nil {
@@ -77,51 +83,67 @@ func (e *Engine) Attach(ctx context.Context, who Caller, number string, u Upload
 	}
 	return e.amend(ctx, who, number, fileAdded, func(ch *change) error {
 		ev := &event{
-			What:  fileAdded,
-			Who:   who.Person,
-			Unit:  ch.unitOf(who),
-			File:  f,
-			texts: texts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
+			What:       fileAdded,
+			Who:        who.Person,
+			Unit:       ch.unitOf(who),
+			File:       f,
+			eventTexts: eventTexts{Text: u.Text, Attrs: map[string]string{"name": u.Name, "sm3": f.SM3}},
 		}
+		// refuse returns the reason why the caller may not add this event, or nil.
 		if r := ch.refuse(who, ev); r != nil {
 			return r
 		}
-		fileCount := len(slices.DeleteFunc(ch.ownFiles(), func(e *event) bool { return e.Unit != ev.Unit }))
-		if ch.Kind == KindRegister || fileCount >= filesMax || ev.Unit != "" && fileCount >= unitFilesMax {
+		// Files are counted separately for each unit (an organization that the site serves) and for the site's staff,
+		// whose events have no unit. A register, which is a list of records that the site must keep, takes no files.
+		isFromOtherUnit := func(other *event) bool { return other.Unit != ev.Unit }
+		fileCount := len(slices.DeleteFunc(ch.ownFiles(), isFromOtherUnit))
+		unitLimitReached := ev.Unit != "" && fileCount >= unitFilesMax
+		if ch.Kind == KindRegister || fileCount >= filesMax || unitLimitReached {
 			return invalidf("a site's staff add at most %d files to a case, a unit %d, and nobody any to a register",
 				filesMax, unitFilesMax)
 		}
 		ch.add(ev)
-		alreadyStored, err := e.Log.Holds(ch.fileKey(f.SM3))
-		// The content is stored in pieces, each prefixed with a one-byte sequence number.
-		for piece := range slices.Chunk(u.Content, pieceBytes) {
-			if !alreadyStored {
-				ch.extraActs = append(ch.extraActs, acts.Draft{
-					Case: ch.fileKey(f.SM3),
-					Body: append([]byte{byte(len(ch.extraActs))}, piece...),
-				})
-			}
+		alreadyStored, err := e.Log.Holds(ch.contentKey(f.SM3))
+		if err != nil || alreadyStored {
+			return err
 		}
-		return err
+		// The content is stored in pieces, each prefixed with a one-byte sequence number. ch.extraLogEntries holds the
+		// log entries that are committed together with the event. It starts empty, so its length is the number of the
+		// next piece.
+		for piece := range slices.Chunk(u.Content, pieceBytes) {
+			pieceNumber := byte(len(ch.extraLogEntries))
+			ch.extraLogEntries = append(ch.extraLogEntries, acts.Draft{
+				Case: ch.contentKey(f.SM3),
+				Body: append([]byte{pieceNumber}, piece...),
+			})
+		}
+		return nil
 	})
 }
 
+// ownFiles returns the events that attached files at this site.
 func (c *caseState) ownFiles() []*event {
-	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool { return e.origin() != c.here || e.File == nil })
+	return slices.DeleteFunc(c.all(fileAdded), func(e *event) bool {
+		return e.origin() != c.localSite || e.File == nil
+	})
 }
 
+// fileEvent returns the latest event that attached the file with this digest at this site, or nil.
 func (c *caseState) fileEvent(sm3 string) *event {
 	return c.lastMatching(func(e *event) bool {
-		return e.What == fileAdded && e.origin() == c.here && e.Attrs["sm3"] == sm3
+		return e.What == fileAdded && e.origin() == c.localSite && e.Attrs["sm3"] == sm3
 	})
 }
 
-// files lists the case's files without the withdrawn ones. Those stay on the timeline and can still be fetched.
+// files lists the case's files without the withdrawn ones. A withdrawn file stays on the timeline and can still be
+// fetched.
 func (c *caseState) files(who Caller) (list []File) {
 	for _, e := range c.all(fileAdded, FileWithdrawn) {
 		if !c.canRead(who, e) {
 			continue
 		}
+		// Both kinds of event remove an earlier listing of the same file. Only a fileAdded event has a File, and it
+		// adds the file to the list again.
 		list = slices.DeleteFunc(list, func(f File) bool { return f.Site == e.origin() && f.SM3 == e.Attrs["sm3"] })
 		if f := e.File; f != nil {
 			list = append(list, File{
@@ -132,25 +154,27 @@ func (c *caseState) files(who Caller) (list []File) {
 				At:         e.At,
 				Who:        e.Who,
 				Site:       e.origin(),
-				StoredHere: f.StoredHere && e.origin() == c.here,
+				StoredHere: f.StoredHere && e.origin() == c.localSite,
 			})
 		}
 	}
 	return list
 }
 
-// readFileContent joins the pieces of a file in the ledger. Each piece begins with its number.
+// readFileContent joins the pieces of a file in the ledger. Each piece is one entry (act) of the log, and begins with
+// its number. It also returns those entries, without their bodies.
 func (e *Engine) readFileContent(key acts.Case) (content []byte, pieces []acts.Act, err error) {
 	read, err := e.Log.Read(key)
 	if err != nil {
 		return nil, nil, err
 	}
-	slices.SortFunc(read[0], func(a, b acts.Act) int { return cmp.Compare(a.Body[0], b.Body[0]) })
-	for i, piece := range read[0] {
+	pieces = read[0] // Read returns one list for each key
+	slices.SortFunc(pieces, func(a, b acts.Act) int { return cmp.Compare(a.Body[0], b.Body[0]) })
+	for i, piece := range pieces {
 		content = append(content, piece.Body[1:]...)
-		read[0][i].Body = nil
+		pieces[i].Body = nil
 	}
-	return content, read[0], nil
+	return content, pieces, nil
 }
 
 // File returns a file that was attached at this site.
@@ -163,9 +187,10 @@ func (e *Engine) File(ctx context.Context, who Caller, number, sm3 string) (Uplo
 		if added.File.SM3 != sm3 || !added.File.StoredHere || !c.canRead(who, added) {
 			continue
 		}
-		content, _, err := e.readFileContent(c.fileKey(sm3))
+		content, _, err := e.readFileContent(c.contentKey(sm3))
 		if err == nil && content == nil {
-			content, err = e.Vault.Get(ctx, c.fileKey(sm3).Key)
+			// The content is no longer in the ledger, so read it from Vault, the archive of closed cases.
+			content, err = e.Vault.Get(ctx, c.contentKey(sm3).Key)
 		}
 		if err == nil && sm3Of(content) != sm3 {
 			err = errors.New("its content does not match its digest")

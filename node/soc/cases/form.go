@@ -15,7 +15,12 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// kindOf returns the kind of case that a form is for.
+// kindOf returns the kind of case that a form is for. A form is an official document, such as a report or a notice,
+// whose fields the emergency plan defines. f.For lists the kinds of event with which the form is sent.
+//
+// Throughout this file, an event's What is its kind, and its By is the role that acted. A role is held either by an
+// office (a government body) or by a unit (a monitored organization). Names have a Chinese form (ZH) and an English
+// form (EN).
 func kindOf(f *plan.Form) Kind {
 	switch {
 	case matchesEvent(f.For, warningIssued):
@@ -44,43 +49,54 @@ func (c *caseState) form(name string) *plan.Form {
 	return nil
 }
 
-// formOf returns the form that an event requires, or nil. A call needs none, nor does a report that a unit wrote on its
-// own letterhead.
+// formOf returns the form that an event requires, or nil. A report made by telephone needs none. Neither does a report
+// that a unit (a monitored organization) wrote on its own letterhead.
 func (c *caseState) formOf(e *event) *plan.Form {
-	if e.What == reported && (e.Attrs["via"] != inWriting || c.isUnitRole(e.By) && e.Attrs["form"] == "") {
-		return nil
+	if e.What == reported {
+		isCall := e.Attrs["via"] != inWriting
+		onOwnLetterhead := c.isUnitRole(e.By) && e.Attrs["form"] == ""
+		if isCall || onOwnLetterhead {
+			return nil
+		}
 	}
 	what := e.What
-	if what == warningLowered { // otherwise the text in force would name the old colour
+	// Lowering a warning uses the same form as raising it. Without a new form, the text in force would still name the
+	// warning's old colour, which is its severity.
+	if what == warningLowered {
 		what = warningRaised
 	}
 	for _, f := range c.forms() {
-		if oneOf(e.Attrs["form"], "", f.EN) && (what == DocumentApproved || matchesEvent(f.For, what)) {
+		nameMatches := e.Attrs["form"] == "" || e.Attrs["form"] == f.EN
+		if nameMatches && (what == DocumentApproved || matchesEvent(f.For, what)) {
 			return f
 		}
 	}
 	return nil
 }
 
-// draft returns this site's text of a form, as it would be sent with an event. Values taken from the case are frozen
-// from the first approval until the case is regraded or corrected. Otherwise a task completed elsewhere would
-// invalidate the signatures.
+// draft returns this site's current text of a form, as it would be sent with the event sentWith.
+//
+// Fields that no person has edited are filled in from the case. The first approval freezes those values. Otherwise an
+// unrelated change, such as a task completed at another site, would alter the text and invalidate its approvals. The
+// values are unfrozen when the case is regraded or corrected, or a warning is announced.
 func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 	var frozen map[string]string
 	fields := make([]FormItem, len(f.Fields))
 	for _, e := range c.events {
-		ours := e.origin() == c.here && e.Attrs["form"] == f.EN
+		isThisFormHere := e.origin() == c.localSite && e.Attrs["form"] == f.EN
 		switch {
 		case oneOf(e.What, regraded, Corrected) || isAnnouncement(e.What):
 			frozen = nil
-		case e.What == DocumentApproved && ours:
+		case e.What == DocumentApproved && isThisFormHere:
 			frozen = e.Fields
 		}
 		for i, field := range f.Fields {
-			switch v, ok := e.Fields[field.Name]; {
-			// The event does not set this field of this form.
-			case !ok || e.Attrs["form"] != f.EN:
-			case e.What == drafted:
+			v, setsField := e.Fields[field.Name]
+			if !setsField || e.Attrs["form"] != f.EN {
+				continue
+			}
+			switch {
+			case e.What == drafted: // a person edited the field
 				fields[i] = FormItem{
 					Value:   v,
 					Who:     e.Who,
@@ -89,13 +105,16 @@ func (c *caseState) draft(f *plan.Form, sentWith *event) []FormItem {
 					Merged:  oneOf(field.Name, e.Merged...),
 				}
 			case e.hasForm() && fields[i].Version == 0:
-				// a site that forwards a document starts from the text that it received
+				// The event sent this form, and nobody has edited the field. A site that forwards a document thus
+				// starts from the text that it received.
 				fields[i].Value = v
 			}
 		}
 	}
 	for i, field := range f.Fields {
 		fields[i].Name = field.Name
+		// Version counts a field's edits. An unedited field takes the first of these that is not empty: its frozen
+		// value, its value from the case, and the received text.
 		if fields[i].Version == 0 {
 			fields[i].Value = cmp.Or(frozen[field.Name], c.fieldValue(field.From, sentWith), fields[i].Value)
 			fields[i].Source = field.From
@@ -126,16 +145,16 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	case "资产.业务系统", "资产.受影响":
 		add(c.Asset.System)
 	case "事件.说明":
-		add(c.opening().Text)
+		add(c.openingEvent().Text)
 	case "事件.类别":
 		class, _ := c.plan.Class(c.evalCase.Facts["class"])
 		add(class.Group.ZH, class.ZH)
 		return strings.Join(parts, " / ")
 	case "事件.等级":
-		add(cmp.Or(c.level().printed(), severities[c.Severity]))
+		add(cmp.Or(c.level().officialName(), severities[c.Severity]))
 	case "预警.级别":
 		if colour, ok := c.plan.Colour(cmp.Or(sentWith.Attrs["colour"], c.nextColour().EN)); ok {
-			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).printed())
+			add(colour.ZH + "色，" + levelOf(c.plan, colour.Level).officialName())
 		}
 	case "预警.起始":
 		add(c.formatMinute(earliest(c.first(warningIssued).time(), c.now)))
@@ -150,21 +169,25 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	case "告警.目标":
 		add(c.Address)
 	case "告警.来源":
+		// List the attackers. c.Address is the victim, and hop.Asset names the known asset at a hop's target.
 		for _, hop := range c.attackPath() {
 			if hop.Source != c.Address {
 				add(hop.Source)
-			} else if hop.Asset == "" { // the victim is replying or connecting outward
+			} else if hop.Asset == "" { // the victim is contacting an address that is no known asset
 				add(hop.Target)
 			}
 		}
+		// A case that arose from a vulnerability or a check has no attacker, so the field says 无 (none).
 		if len(parts) == 0 && oneOf(c.Source, "weakness", "check") {
 			add("无")
 		}
 	case "告警", "经过.攻击路径":
 		for _, hop := range c.attackPath() {
-			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.How), " → "))
+			// The arrow is trimmed if the hop has no source.
+			add(strings.TrimPrefix(fmt.Sprintf("%s → %s：%s", hop.Source, hop.Target, hop.Description), " → "))
 		}
 	default:
+		// Any other timeline source names a kind of event. Its value is the time of the first such event.
 		if name, ok := strings.CutPrefix(source, "经过."); ok {
 			add(c.formatMinute(c.first(c.plan.StoredName("event", name)).time()))
 		}
@@ -172,12 +195,13 @@ func (c *caseState) fieldValue(source string, sentWith *event) string {
 	return strings.Join(parts, "；")
 }
 
-// printed returns the level as official documents write it, for example Ⅲ级（较大）.
-func (l Level) printed() string {
+// officialName returns the level as official documents write it, for example Ⅲ级（较大）.
+func (l Level) officialName() string {
 	if l.Rank == 0 {
 		return ""
 	}
-	return cmp.Or(map[string]string{"I": "Ⅰ", "II": "Ⅱ", "III": "Ⅲ", "IV": "Ⅳ"}[l.Key], l.Key) + "级（" + l.Name.ZH + "）"
+	unicodeNumerals := map[string]string{"I": "Ⅰ", "II": "Ⅱ", "III": "Ⅲ", "IV": "Ⅳ"}
+	return cmp.Or(unicodeNumerals[l.Key], l.Key) + "级（" + l.Name.ZH + "）"
 }
 
 func (c *caseState) formatMinute(t time.Time) string {
@@ -187,13 +211,14 @@ func (c *caseState) formatMinute(t time.Time) string {
 	return t.In(c.plan.Zone).Format(minuteLayout)
 }
 
-// finalText returns the masked text that is signed and leaves the site, and the names of the empty fields.
+// finalText returns the text that is signed and leaves the site, with sensitive data masked, and the names of the empty
+// fields. A value in overrides replaces the draft's value.
 func (c *caseState) finalText(
 	draft []FormItem, overrides map[string]string,
 ) (text map[string]string, missing []string) {
 	text = map[string]string{}
 	for _, f := range draft {
-		text[f.Name] = c.mask(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
+		text[f.Name] = c.maskPersonalData(strings.TrimSpace(cmp.Or(overrides[f.Name], f.Value)))
 		if text[f.Name] == "" {
 			missing = append(missing, f.Name)
 		}
@@ -224,9 +249,11 @@ func checkFields(given map[string]string, known []string) error {
 	return nil
 }
 
-// fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval.
+// fillForm attaches the form's text to an event. It refuses a form with empty fields or a missing approval. If the
+// event is itself an approval, fillForm checks that it is the next approval step. An entry in a register (a list of
+// records that the site must keep) has fields but no form, and is handled by fillRecord.
 func (c *caseState) fillForm(e *event, overrides map[string]string) error {
-	if e.What == Recorded {
+	if e.What == RegisterEntryAdded {
 		return c.fillRecord(e, overrides)
 	}
 	f := c.formOf(e)
@@ -240,7 +267,8 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 		return err
 	}
 	e.setAttr("form", f.EN)
-	if e.What == reported && c.isOffice(e.By) { // this program sends the report, so it knows the time
+	// This program sends an office's report itself, so the event's time is now. Passing the zero time asks for that.
+	if e.What == reported && c.isOffice(e.By) {
 		e.At = c.eventTime(time.Time{})
 	}
 	var missing []string
@@ -248,30 +276,37 @@ func (c *caseState) fillForm(e *event, overrides map[string]string) error {
 	if missing != nil {
 		return c.fromPlanRefusal(&eval.Refusal{Reason: eval.FieldMissing, Missing: missing, Clause: f.Clause})
 	}
-	if !oneOf(e.Attrs["digest"], "", digestOf(e.Fields)) {
+	// The digest, if given, identifies the text that the user has read.
+	if readDigest := e.Attrs["digest"]; readDigest != "" && readDigest != digestOf(e.Fields) {
 		return refusal("内容刚被改过，请再看一遍", "the text has changed: read it again")
 	}
-	steps, given := c.approvals(f, c.here, e.Fields)
+	steps, approvals := c.approvals(f, c.localSite, e.Fields)
 	switch {
-	case len(given) == len(steps) && e.What == DocumentApproved:
+	case len(approvals) == len(steps) && e.What == DocumentApproved:
 		return alreadyDone()
 	// The text has all its approvals, or it is a unit's report, which needs none.
-	case len(given) == len(steps), e.What == reported && c.isUnitRole(e.By):
+	case len(approvals) == len(steps), e.What == reported && c.isUnitRole(e.By):
 		return nil
 	}
-	next := steps[len(given)]
-	if e.What == DocumentApproved && oneOf(e.By, "", next.Who) {
+	next := steps[len(approvals)]
+	// An approval that names no role is taken to be the next step.
+	isNextApproval := e.What == DocumentApproved && (e.By == "" || e.By == next.Who)
+	if isNextApproval {
 		e.By = next.Who
-		// An approver who changes the text while approving it would be approving their own words.
-		if unchanged, _ := c.finalText(c.draft(f, e),
-			nil); e.DecidedBy == "" && e.Who.Name != Operator && !maps.Equal(unchanged, e.Fields) {
+		// An approver who changes the text while approving it would be approving their own words, which is refused. The
+		// rule does not apply to a decision recorded on another person's behalf (DecidedBy), or to the command line's
+		// shared Operator account.
+		draftText, _ := c.finalText(c.draft(f, e), nil /* overrides */)
+		approvesInPerson := e.DecidedBy == "" && e.Who.Name != Operator
+		if approvesInPerson && !maps.Equal(draftText, e.Fields) {
 			return selfApprovalRefusal()
 		}
 		return nil
 	}
-	r := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
-	r.Needs.ZH += next.Event.ZH
-	return r
+	notApproved := c.fromPlanRefusal(&eval.Refusal{Reason: eval.NotApproved, Needs: next.Who, Clause: f.Clause})
+	// Needs names the role whose approval is missing. In Chinese, append the action that this role must take.
+	notApproved.Needs.ZH += next.Event.ZH
+	return notApproved
 }
 
 // approvals returns the approval steps that a form needs at a site, and the events of the steps already taken for the
@@ -281,12 +316,16 @@ func (c *caseState) approvals(
 ) (steps []plan.ApprovalStep, taken []*event) {
 	steps = slices.DeleteFunc(slices.Clone(f.Approve), func(s plan.ApprovalStep) bool {
 		// Drop the steps of roles at other sites, and the notice approver's step if this text needs none.
-		return !c.isRoleAt(s.Who, site) || s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
+		if !c.isRoleAt(s.Who, site) {
+			return true
+		}
+		return s.Who == plan.NoticeApprover && !c.needsApprover(site, text)
 	})
 	for _, s := range steps {
 		e := c.lastMatching(func(e *event) bool {
-			return e.What == DocumentApproved && e.origin() == site && e.By == s.Who && maps.Equal(e.Fields, text) &&
-				!oneOf(e, taken...)
+			approvesStep := e.What == DocumentApproved && e.origin() == site && e.By == s.Who
+			// One approval cannot count for two steps.
+			return approvesStep && maps.Equal(e.Fields, text) && !oneOf(e, taken...)
 		})
 		if e == nil {
 			break
@@ -296,22 +335,27 @@ func (c *caseState) approvals(
 	return steps, taken
 }
 
+// approvalSteps returns the approval steps of a form's text for display, each with the approval that completed it, if
+// any.
 func (c *caseState) approvalSteps(who Caller, f *plan.Form, site identity.Site, text map[string]string) (list []Step) {
-	steps, given := c.approvals(f, site, text)
-	given = append(given, make([]*event, len(steps)-len(given))...)
+	steps, taken := c.approvals(f, site, text)
+	// Pad with nil for the steps that have not been taken yet.
+	taken = append(taken, make([]*event, len(steps)-len(taken))...)
 	for i, s := range steps {
-		list = append(list, c.showStep(who, s, given[i]))
+		list = append(list, c.showStep(who, s, taken[i]))
 	}
 	return list
 }
 
-// showForm returns this site's draft of a form, with the offers (prefilled entries) for its next approval and for
-// sending it.
+// showForm returns this site's draft of a form, with offers for its next approval and for sending it. An offer is a
+// prefilled request that the caller can submit. clocks are the case's deadlines.
 func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 	out := Form{Name: Word(f.Word), Clause: f.Clause, Fields: c.draft(f, &event{})}
 	out.Begun = slices.ContainsFunc(out.Fields, func(f FormItem) bool { return f.Version > 0 })
 	text, missing := c.finalText(out.Fields, nil)
-	out.Missing, out.Digest, out.Approvals = missing, digestOf(text), c.approvalSteps(who, f, c.here, text)
+	out.Missing = missing
+	out.Digest = digestOf(text)
+	out.Approvals = c.approvalSteps(who, f, c.localSite, text)
 	if i := slices.IndexFunc(out.Approvals, func(s Step) bool { return s.At.IsZero() }); i >= 0 {
 		next := &out.Approvals[i]
 		next.Offer = c.offer(who, Entry{
@@ -320,37 +364,39 @@ func (c *caseState) showForm(who Caller, f *plan.Form, clocks []Clock) Form {
 			Attrs: map[string]string{"form": f.EN, "digest": out.Digest},
 		})
 	}
-	send := func(in Entry) {
-		if !slices.ContainsFunc(out.Send, func(o Offer) bool {
+	offerToSend := func(in Entry) {
+		alreadyOffered := slices.ContainsFunc(out.Send, func(o Offer) bool {
 			return o.Entry.By == in.By && slices.Equal(o.Entry.To, in.To)
-		}) {
+		})
+		if !alreadyOffered {
 			out.Send = appendOffer(out.Send, c.offer(who, in))
 		}
 	}
-	// f.For lists the events that send the form. A notice or warning has one way to be sent; a report has one for each
-	// deadline.
+	// f.For lists the events that send the form. A notice or a warning gets a single offer to send it. A report gets
+	// one offer for each deadline by which a role at this site must send this form.
 	if what := f.For[0].Event; what != reported {
 		if c.Kind == KindWarning {
 			what = c.nextAnnouncement()
 		}
-		send(Entry{What: what})
+		offerToSend(Entry{What: what})
 		return out
 	}
-	written := map[string]string{"via": inWriting, "form": f.EN}
-	for _, k := range clocks {
-		if k.Offer != nil && k.Offer.Form == f.EN && c.isRoleAt(k.From.EN, c.here) {
-			send(k.Offer.Entry)
+	writtenReportAttrs := map[string]string{"via": inWriting, "form": f.EN}
+	for _, deadline := range clocks {
+		if deadline.Offer != nil && deadline.Offer.Form == f.EN && c.isRoleAt(deadline.From.EN, c.localSite) {
+			offerToSend(deadline.Offer.Entry)
 		}
 	}
 	// Offer to send the new version to the receivers of earlier versions.
 	for _, e := range c.all(reported) {
-		if e.origin() == c.here && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
-			send(Entry{What: reported, By: e.By, To: e.To, Attrs: written})
+		if e.origin() == c.localSite && e.Attrs["form"] == f.EN && !c.wasSent(e.By, text) {
+			offerToSend(Entry{What: reported, By: e.By, To: e.To, Attrs: writtenReportAttrs})
 		}
 	}
 	return out
 }
 
+// wasSent reports whether the role by has already sent a report with exactly this text.
 func (c *caseState) wasSent(by string, text map[string]string) bool {
 	return c.lastMatching(func(e *event) bool {
 		return e.What == reported && e.By == by && maps.Equal(e.Fields, text)
@@ -374,13 +420,13 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		f := c.form(e.Attrs["form"])
 		r := c.report(e)
 		r.Form, r.Fields = Word(f.Word), inFormOrder(f, e.Fields)
-		old := previousByForm[f.EN]
-		r.Version = old.Version
-		r.Changed = old.Changed
-		if !slices.Equal(old.Fields, r.Fields) {
-			r.Version = old.Version + 1
+		previous := previousByForm[f.EN]
+		r.Version = previous.Version
+		r.Changed = previous.Changed
+		if !slices.Equal(previous.Fields, r.Fields) {
+			r.Version = previous.Version + 1
 			r.Changed = nil
-			for i, field := range old.Fields {
+			for i, field := range previous.Fields {
 				if field != r.Fields[i] {
 					r.Changed = append(r.Changed, field.Name)
 				}
@@ -392,12 +438,10 @@ func (c *caseState) reports(who Caller) (list []Report) {
 		}
 		if e.What == reported {
 			r.Receipts = c.receipts(e)
-			// Offer to sign for a report from below until a person at this site has done so.
-			if c.tree.Above(c.here, e.origin()) &&
-				!slices.ContainsFunc(r.Receipts, func(r Receipt) bool {
-					return r.Site == c.here && r.Who != Person{}
-				}) {
-				r.Offer = c.offer(who, Entry{What: Receipted, Attrs: map[string]string{"event": e.id()}})
+			// Offer to acknowledge the receipt of a report from a site below, until a person at this site has done so.
+			byPersonHere := func(receipt Receipt) bool { return receipt.Site == c.localSite && receipt.Who != Person{} }
+			if c.tree.Above(c.localSite, e.origin()) && !slices.ContainsFunc(r.Receipts, byPersonHere) {
+				r.Offer = c.offer(who, Entry{What: ReceiptSigned, Attrs: map[string]string{"event": e.id()}})
 			}
 		}
 		list = append(list, r)
@@ -418,8 +462,10 @@ func (c *caseState) report(e *event) Report {
 	}
 }
 
+// document returns a report with the data needed to print it. The form that finishes a review also gets the attack path
+// and the vulnerabilities.
 func (c *caseState) document(r Report) Document {
-	doc := Document{Report: r, Case: c.row(c.clocks())}
+	doc := Document{Report: r, Case: c.row(c.allDeadlines())}
 	if f := c.form(r.Form.EN); f != nil && matchesEvent(f.For, reviewFinished) {
 		doc.Path = c.attackPath()
 		doc.Vulnerabilities = c.vulnerabilities()
@@ -440,16 +486,17 @@ type basis struct {
 }
 
 func (c *caseState) currentBasis() basis {
-	b := basis{Level: c.level().printed()}
+	b := basis{Level: c.level().officialName()}
 	if e := c.lastMatching(func(e *event) bool { return e.Signature != nil }); e != nil {
 		b.Signature = e.Signature.Digest
 	}
 	return b
 }
 
-// documentToSign returns the document that is signed with an event: its form, or else the decision with the previous
-// signature. The document must not change when the case continues or late events arrive, or the signature would no
-// longer verify.
+// documentToSign returns the document that is signed with an event. If the event has a form, that is the document.
+// Otherwise it is an approval sheet, which states the decision and the digest of the case's previous signature.
+//
+// The document must not change when the case continues or late events arrive, or the signature would no longer verify.
 func (c *caseState) documentToSign(e *event) Document {
 	r := c.report(e)
 	if f := c.form(e.Attrs["form"]); f != nil {
@@ -457,40 +504,44 @@ func (c *caseState) documentToSign(e *event) Document {
 		return c.document(r)
 	}
 	opinion := e.Text
-	if e.origin() == c.here { // events from other sites are already masked
-		opinion = c.mask(opinion)
+	if e.origin() == c.localSite { // events from other sites are already masked
+		opinion = c.maskPersonalData(opinion)
 	}
 	r.Form = Word{"审批单", "approval"}
-	for _, f := range [][2]string{
-		{"编号", c.number},
-		{"事由", c.Title},
-		{"事项", c.localize("subject", e.Attrs["subject"]).ZH},
-		{"级别", e.Basis.Level},
-		// uses the plan's name of the office, because a site can be renamed
-		{"决定", c.localize("role", e.By).ZH + c.localize("event", e.What).ZH},
-		{"意见", opinion},
-		{"前一签名", e.Basis.Signature},
+	// The fields are the case number, the case's title, the subject, the level, the decision, the opinion and the
+	// previous signature. Empty fields are left out.
+	for _, item := range []FormItem{
+		{Name: "编号", Value: c.number},
+		{Name: "事由", Value: c.Title},
+		{Name: "事项", Value: c.localize("subject", e.Attrs["subject"]).ZH},
+		{Name: "级别", Value: e.Basis.Level},
+		// The decision uses the plan's name of the office, because a site can be renamed.
+		{Name: "决定", Value: c.localize("role", e.By).ZH + c.localize("event", e.What).ZH},
+		{Name: "意见", Value: opinion},
+		{Name: "前一签名", Value: e.Basis.Signature},
 	} {
-		if f[1] != "" {
-			r.Fields = append(r.Fields, FormItem{Name: f[0], Value: f[1]})
+		if item.Value != "" {
+			r.Fields = append(r.Fields, item)
 		}
 	}
 	return c.document(r)
 }
 
-// editEvent returns the event for a change to a draft. Text that the writer has not seen is kept above the new text.
+// editEvent returns the event for a change to a draft. If another person has changed a field since the version that the
+// writer edited, both texts are kept, with the other person's first.
 func (c *caseState) editEvent(who Caller, f *plan.Form, in Edit) *event {
 	e := &event{
-		What:  drafted,
-		Who:   who.Person,
-		texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
+		What:       drafted,
+		Who:        who.Person,
+		eventTexts: eventTexts{Attrs: map[string]string{"form": f.EN}, Fields: maps.Clone(in.Fields)},
 	}
 	for _, current := range c.draft(f, e) {
 		v, edited := in.Fields[current.Name]
-		// The edit is based on an older version, and would drop text that another person wrote since.
-		if edited && in.Seen[current.Name] < current.Version && (current.Who != who.Person || current.Merged) &&
-			!strings.Contains(v, current.Value) {
-			e.Fields[current.Name], e.Merged = current.Value+"\n"+v, append(e.Merged, current.Name)
+		basedOnOlderVersion := in.Seen[current.Name] < current.Version
+		hasOthersText := current.Who != who.Person || current.Merged
+		if edited && basedOnOlderVersion && hasOthersText && !strings.Contains(v, current.Value) {
+			e.Fields[current.Name] = current.Value + "\n" + v
+			e.Merged = append(e.Merged, current.Name)
 		}
 	}
 	return e

@@ -9,48 +9,68 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// userWarningsMax is how often a unit may warn all its people in one incident.
+// userWarningsMax is how many security warnings a unit may send to all of its own members during one incident. A unit
+// is an organisation that the site looks after.
 const userWarningsMax = 10
 
-// shouldForward reports whether an event is to be forwarded to the units that it names. A report is forwarded only if
-// the plan requires it, because a unit's user must not be able to write to arbitrary units.
-func (c *caseState) shouldForward(who Caller, e *event) bool {
-	units := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
+// shouldForward reports whether an event of an incident is to be forwarded to the units that it names. Only the site
+// that owns the incident (c.Site) forwards its events.
+//
+// An event's What is its kind, By is the role that acted, and To lists the receiving roles. Roles are defined by the
+// emergency plan, and some of them stand for units.
+//
+// A release of information is forwarded if it has a text and the site's own staff entered it. A report is forwarded
+// only if the plan requires it, because a unit's user must not be able to write to arbitrary units.
+func (c *caseState) shouldForward(caller Caller, e *event) bool {
+	unitRoles := slices.DeleteFunc(slices.Clone(e.To), func(role string) bool { return !c.isUnitRole(role) })
 	switch {
-	case c.Kind != KindIncident || c.here != c.Site || len(units) == 0:
+	case c.Kind != KindIncident || c.localSite != c.Site || len(unitRoles) == 0:
 		return false
 	case e.What == released:
-		return who.Staff && e.Text != ""
+		return caller.Staff && e.Text != ""
 	}
-	// Some deadline of the plan must require this role to report to all of these units. For a unit's user it must still
-	// be open.
-	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, func(clock eval.Clock) bool {
-		return clock.From == e.By && (who.Staff || !clock.Done()) &&
-			!slices.ContainsFunc(units, func(role string) bool { return !oneOf(role, clock.To...) })
-	})
+	// A report is required if one of the plan's deadlines (eval.Clock) obliges the event's role to report to all of
+	// these roles. If the caller is a unit's user and not staff, that deadline must also still be open.
+	requiresReport := func(deadline eval.Clock) bool {
+		if deadline.From != e.By || (!caller.Staff && deadline.Done()) {
+			return false
+		}
+		isNotReceiver := func(role string) bool { return !oneOf(role, deadline.To...) }
+		return !slices.ContainsFunc(unitRoles, isNotReceiver)
+	}
+	return e.What == reported && slices.ContainsFunc(c.evaluated.Clocks, requiresReport)
 }
 
-// forwardJobs returns the notices that forward releases and reports to units, and a unit's warnings to its own people.
-// Drills are not forwarded, because they concern only their participants.
+// forwardJobs returns one job for each notice that has yet to be sent for the events entered at this site. A notice
+// forwards a release of information or a report to units, or passes a unit's security warning to the members of that
+// unit. done holds the keys of the jobs that are complete. Drills are not forwarded, because they concern only their
+// participants.
 func (c *caseState) forwardJobs(done map[string]bool) (list []job) {
 	for _, e := range c.events {
-		if e.origin() != c.here || !e.ForwardToUnits && e.What != UsersWarned || done["forward/"+e.id()] || c.Drill {
+		needsForwarding := e.ForwardToUnits || e.What == UsersWarned
+		if e.origin() != c.localSite || !needsForwarding || done["forward/"+e.id()] || c.Drill {
 			continue
 		}
-		n := &Notice{Title: c.localize("event", e.What), Text: e.Text}
+		notice := &Notice{Title: c.localize("event", e.What), Text: e.Text}
 		switch e.What {
 		case UsersWarned:
-			n.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
-			n.Units = []string{c.Unit.ID}
-			n.ToWholeUnits = true
-			n.Urgent = true
+			notice.Title = Word{c.Unit.Name + "安全提示", "security notice of " + c.Unit.Name}
+			notice.Units = []string{c.Unit.ID}
+			// Notify all members of the unit, not only its contacts.
+			notice.ToWholeUnits = true
+			notice.Urgent = true
 		case reported:
-			n.Text, n.Units = c.number+" "+cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)+"："+c.Title+
-				"\n"+c.mask(e.Text), c.unitsIn(e.To)
+			// The reporter is the incident's unit or, if there is none, the government office that has the event's
+			// role.
+			reporter := cmp.Or(c.Unit.Name, c.officeName(e.By).ZH)
+			notice.Text = c.number + " " + reporter + "：" + c.Title + "\n" + c.maskPersonalData(e.Text)
+			notice.Units = c.unitsIn(e.To)
 		default:
-			n.Text, n.Units = c.mask(e.Text), c.unitsIn(e.To)
+			// The event is a release of information.
+			notice.Text = c.maskPersonalData(e.Text)
+			notice.Units = c.unitsIn(e.To)
 		}
-		list = append(list, job{key: "forward/" + e.id(), notice: n})
+		list = append(list, job{key: "forward/" + e.id(), notice: notice})
 	}
 	return list
 }
@@ -62,15 +82,17 @@ func (c *caseState) unitsIn(roles []string) (ids []string) {
 		return nil
 	}
 	if oneOf(plan.AllUnits, roles...) {
-		roles = nil
+		roles = nil // without roles, the directory returns all units
 	}
-	for _, u := range c.directory.Units(c.here, roles...) {
+	for _, u := range c.directory.Units(c.localSite, roles...) {
 		ids = append(ids, u.ID)
 	}
 	return ids
 }
 
-// Acknowledgement records when one receiver got a report.
+// Acknowledgement records when one receiver got a report, and who acknowledged it. While there is no acknowledgement,
+// At and Who are empty and Offer is set instead. An Offer is a prefilled request that the caller can submit to record
+// the acknowledgement.
 type Acknowledgement struct {
 	To    Word      `json:"to"`
 	At    time.Time `json:"at,omitzero"`
@@ -78,24 +100,29 @@ type Acknowledgement struct {
 	Offer *Offer    `json:"offer,omitempty" doc:"to write down that they have it"`
 }
 
-// acknowledgements lists the acknowledgements of a report if one of its receivers is not a site, and so sends no
-// automatic receipt.
-func (c *caseState) acknowledgements(who Caller, clock *eval.Clock) (list []Acknowledgement) {
-	report := c.byID[clock.MetBy]
+// acknowledgements lists the receivers of the report that met a deadline, each with its acknowledgement if there is
+// one. It returns nil if all receivers are offices, because their sites send automatic receipts. An office is a
+// government body, as opposed to a unit or an outside party.
+func (c *caseState) acknowledgements(caller Caller, deadline *eval.Clock) (list []Acknowledgement) {
+	report := c.byID[deadline.MetBy]
 	if report == nil || !slices.ContainsFunc(report.To, func(role string) bool { return !c.isOffice(role) }) {
 		return nil
 	}
-	for _, to := range report.To {
-		a := Acknowledgement{To: c.officeName(to)}
-		if e := c.lastMatching(func(e *event) bool {
-			return e.What == Receipted && e.Attrs["event"] == report.id() && oneOf(to, e.To...)
-		}); e != nil {
-			a.At = e.At
-			a.Who = cmp.Or(e.Attrs["answered"], e.Who.FullName, e.Who.Name)
+	for _, role := range report.To {
+		a := Acknowledgement{To: c.officeName(role)}
+		receipt := c.lastMatching(func(receipt *event) bool {
+			return receipt.What == ReceiptSigned && receipt.Attrs["event"] == report.id() && oneOf(role, receipt.To...)
+		})
+		if receipt != nil {
+			a.At = receipt.At
+			// The attribute "answered" names the person who took the report. Without it, the user who entered the
+			// receipt is shown.
+			a.Who = cmp.Or(receipt.Attrs["answered"], receipt.Who.FullName, receipt.Who.Name)
 		} else {
-			a.Offer = c.offer(who, Entry{
-				What:  Receipted,
-				To:    []string{to},
+			// The last argument is the attribute that the user is asked to fill in.
+			a.Offer = c.offer(caller, Entry{
+				What:  ReceiptSigned,
+				To:    []string{role},
 				Attrs: map[string]string{"event": report.id()},
 			}, "answered")
 		}

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// InCharge is the body that currently leads an incident.
+// InCharge is the body (a group of roles in the emergency plan) that currently leads an incident. The emergency body
+// leads while an emergency response is under way, and the standing body leads at other times.
 type InCharge struct {
 	Emergency bool      `json:"emergency,omitempty" doc:"a response runs; else it is the standing body"`
 	Roles     []Word    `json:"roles"`
@@ -28,13 +29,18 @@ func (c *caseState) inCharge() InCharge {
 	if c.Kind != KindIncident || len(roles) == 0 {
 		return InCharge{}
 	}
-	return InCharge{c.isResponding(), c.officeNames(roles), c.last(responseStarted, responseEnded).time()}
+	return InCharge{
+		Emergency: c.isResponding(),
+		Roles:     c.officeNames(roles),
+		Since:     c.last(responseStarted, responseEnded).time(),
+	}
 }
 
-// handoverJobs notifies the standing and the emergency body when one takes over from the other. It also notifies the
-// handlers of the tasks that a new level adds.
+// handoverJobs returns the notices for a change of responsibility in an open incident of this site. Both bodies are
+// notified when one takes over from the other. When the incident is graded (assigned a severity level), the roles that
+// gain duties are notified too.
 func (c *caseState) handoverJobs() (list []job) {
-	if c.Kind != KindIncident || c.here != c.Site || c.closingEvent() != nil {
+	if c.Kind != KindIncident || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
 	bodies := c.plan.Notify
@@ -47,7 +53,10 @@ func (c *caseState) handoverJobs() (list []job) {
 		n.Urgent = e.What == responseStarted && len(n.Roles) > 0
 		list = append(list, job{key: "body/" + e.id(), notice: n})
 	}
-	grading := c.grading()
+	// Notify the role that is responsible for each duty that began with the latest grading. The plan names that role at
+	// the start of the duty's Chinese text, where leadingRole finds it. renameLeadingOffice replaces the role there
+	// with the local name of the office.
+	grading := c.lastLevelDecision()
 	for _, d := range c.evaluated.Duties {
 		if role := c.leadingRole(d.ZH); role != "" && grading != nil && d.Since.Equal(grading.At) {
 			n := c.noticeFor(c.renameLeadingOffice(Word{d.ZH, d.EN}), role)
@@ -57,8 +66,9 @@ func (c *caseState) handoverJobs() (list []job) {
 	return list
 }
 
-// fillMemberFromRegister fills in a working group member from the register record that the entry names: an expert, a
-// team, or equipment.
+// fillMemberFromRegister completes an entry that adds a member to an incident's working group. If the entry names a
+// record in a register (a list of experts, teams or equipment that the site keeps), the member's details are copied
+// from that record.
 func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entry) (Entry, error) {
 	if in.What != MemberJoined || in.Attrs["record"] == "" {
 		return in, nil
@@ -76,8 +86,11 @@ func (e *Engine) fillMemberFromRegister(ctx context.Context, who Caller, in Entr
 	delete(attrs, "record")
 	// The record's first field is the name. The Chinese field names mean speciality (专长), contact (联系人), storage place
 	// (存放地点) and telephone (电话).
-	attrs["name"], attrs["duty"] = fields[cmp.Or(r.Fields...)], cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
-	attrs["office"], attrs["phone"] = cmp.Or(fields["联系人"], fields["存放地点"]), fields["电话"]
+	firstField := cmp.Or(r.Fields...)
+	attrs["name"] = fields[firstField]
+	attrs["duty"] = cmp.Or(attrs["duty"], fields["专长"], r.What.ZH)
+	attrs["office"] = cmp.Or(fields["联系人"], fields["存放地点"])
+	attrs["phone"] = fields["电话"]
 	in.Attrs = attrs
 	return in, nil
 }

@@ -11,52 +11,58 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// indexEntry is a node's in-memory state of a case that is in the ledger.
+// indexEntry is a node's in-memory state of a case that is not yet archived. Such a case is in the ledger, the site's
+// replicated store.
+//
+// A case may have jobs. A job is an automatic action, such as sending a notice or archiving the case.
 type indexEntry struct {
 	number        string
 	events        []*event  // only appended to or replaced, never modified
-	row           *Row      // nil if the case is not shown at this site
+	row           *Row      // the case's row in lists; nil if the case is not shown at this site
 	sortKey       string    // sort key of the row
-	next          time.Time // when the case next changes without a new event
+	nextChange    time.Time // when the case next changes without a new event
 	heapIndex     int       // index in the dueHeap; -1 if not in it
 	retryAt       time.Time // its jobs are not retried before this time
 	ignoredEvents int
 }
 
-// index holds the cases in the ledger. It follows the act log, in which each event of a case is one act. Idle cases
-// cost nothing, because only the earliest due time is examined.
+// index holds the cases in the ledger. It follows the act log, the replicated log that stores each event of a case as
+// one record, called an act. Idle cases cost nothing, because only the earliest due time is examined.
 type index struct {
 	mu ctxMutex
-	// how far the log has been read, and how many acts had been removed from it by then
+	// readPosition is how far the act log has been read. releasedCount is how many acts had been moved from it to the
+	// archive by then.
 	readPosition, releasedCount uint64
 	calendar                    *plan.Calendar
-	clock                       clockWatch
+	systemClock                 clockWatch
 	entries                     map[string]*indexEntry
 	stale                       map[*indexEntry]bool // entries whose rows must be recomputed
-	pending                     map[*indexEntry]bool // entries with jobs for the leader
+	pending                     map[*indexEntry]bool // entries with due jobs, which the site's leader node runs
 	queue                       dueHeap
-	highest                     map[string]int          // this site's highest case number in each series
-	unitUsage                   map[string]storageUsage // by unit
+	// this site's highest case number by prefix, such as 440106-2026-
+	highestNumber map[string]int
+	unitUsage     map[string]storageUsage // storage used by each unit (organisation)
 }
 
 func newIndex() index {
 	return index{
-		mu:        make(ctxMutex, 1),
-		entries:   map[string]*indexEntry{},
-		stale:     map[*indexEntry]bool{},
-		pending:   map[*indexEntry]bool{},
-		highest:   map[string]int{},
-		unitUsage: map[string]storageUsage{},
+		mu:            make(ctxMutex, 1),
+		entries:       map[string]*indexEntry{},
+		stale:         map[*indexEntry]bool{},
+		pending:       map[*indexEntry]bool{},
+		highestNumber: map[string]int{},
+		unitUsage:     map[string]storageUsage{},
 	}
 }
 
-// withIndex calls use with the index locked and holding all events that this node has.
+// withIndex locks the index, adds all events that this node has received since the last call, and calls use.
 func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	idx := &e.index
 	if err := idx.mu.lock(ctx); err != nil {
 		return err
 	}
 	defer idx.mu.unlock()
+	// Forget the acts that have been removed from the log, and then read the new ones.
 	idx.releasedCount, err = e.Log.Released(idx.releasedCount, idx.dropArchived)
 	if err != nil {
 		return err
@@ -78,13 +84,17 @@ func (e *Engine) withFreshIndex(ctx context.Context, use func(*index)) error {
 				i.stale[entry] = true
 			}
 		}
-		if i.clock.needsRefresh(e.Clock) {
+		// Recompute all rows when the system clock becomes trusted or untrusted, and periodically while it is
+		// untrusted.
+		if i.systemClock.needsRefresh(e.Clock) {
 			for _, entry := range i.entries {
 				entry.retryAt = time.Time{}
 				i.stale[entry] = true
 			}
 		}
-		for now := time.Now(); len(i.queue) > 0 && !i.queue[0].next.After(now); {
+		// Rows whose due time has come are stale too.
+		now := time.Now()
+		for len(i.queue) > 0 && !i.queue[0].nextChange.After(now) {
 			i.stale[i.queue[0]] = true
 			heap.Pop(&i.queue)
 		}
@@ -110,7 +120,9 @@ func (e *Engine) eventsOf(ctx context.Context, number string) (events []*event, 
 func (e *Engine) indexAct(a acts.Act) {
 	idx, number := &e.index, a.Case.Key
 	ev, err := e.decode(a)
-	if err != nil { // the event is ignored, but the next writer must still have seen it
+	// Keep an unreadable act as an empty event. It has no effect on the case, but a new event must still record that it
+	// comes after this act.
+	if err != nil {
 		a.Body = nil
 		ev = &event{act: a}
 	}
@@ -123,24 +135,28 @@ func (e *Engine) indexAct(a acts.Act) {
 	entry.retryAt = time.Time{}
 	idx.stale[entry] = true
 	idx.addUsage(ev, 1)
-	if series, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
-		idx.highest[series] = max(idx.highest[series], n)
+	// Track the highest number of the cases that this site has opened.
+	if prefix, n := splitNumber(number); a.Origin == e.Log.Site && ev.What == opened {
+		idx.highestNumber[prefix] = max(idx.highestNumber[prefix], n)
 	}
 }
 
-// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the event at a
-// position. If any event of a case has moved, its oldest has.
-func (i *index) dropArchived(held func(place uint64) bool) {
+// dropArchived forgets the events that have moved to the archive. held reports whether the log still has the act at a
+// position (an act's Place). Events are archived oldest first, so a case whose oldest event is still held needs no
+// change.
+func (i *index) dropArchived(held func(position uint64) bool) {
 	for number, entry := range i.entries {
 		if held(entry.events[0].act.Place) {
 			continue
 		}
-		for _, e := range entry.events {
-			if !held(e.act.Place) {
-				i.addUsage(e, -1)
+		for _, ev := range entry.events {
+			if !held(ev.act.Place) {
+				i.addUsage(ev, -1)
 			}
 		}
-		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(e *event) bool { return !held(e.act.Place) })
+		entry.events = slices.DeleteFunc(slices.Clone(entry.events), func(ev *event) bool {
+			return !held(ev.act.Place)
+		})
 		i.stale[entry] = true
 		if len(entry.events) == 0 {
 			i.schedule(entry, time.Time{})
@@ -163,19 +179,21 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 		idx.schedule(entry, time.Now().Add(archiveRetryDelay))
 		return
 	}
+	// c.events holds only the events that take effect. Warn if more events are ignored than at the last refresh.
 	if n := len(c.allEvents) - len(c.events); n > entry.ignoredEvents {
 		e.Log.Logger.Warn(
 			"events of a case are ignored: they cannot be read, or their site was not authorized to record them",
 			"case", entry.number, "events", n)
-		e.ignored.Add(uint64(n - entry.ignoredEvents))
+		e.ignoredEvents.Add(uint64(n - entry.ignoredEvents))
 		entry.ignoredEvents = n
 	}
-	clocks := c.clocks()
-	if c.concerns(c.here) {
-		entry.row = new(c.row(clocks))
+	// The clocks of a case are its deadlines.
+	deadlines := c.allDeadlines()
+	if c.isShownAt(c.localSite) {
+		entry.row = new(c.row(deadlines))
 		entry.sortKey = entry.row.sortKey()
 	}
-	due, next := c.dueJobs(clocks)
+	due, next := c.dueJobs(deadlines)
 	if len(due) > 0 && entry.retryAt.After(c.now) {
 		next = earliest(next, entry.retryAt)
 	} else if len(due) > 0 {
@@ -184,11 +202,12 @@ func (e *Engine) refresh(ctx context.Context, entry *indexEntry) {
 	idx.schedule(entry, next)
 }
 
+// schedule queues entry to be refreshed at the time next. A zero time only removes it from the queue.
 func (i *index) schedule(entry *indexEntry, next time.Time) {
 	if entry.heapIndex >= 0 {
 		heap.Remove(&i.queue, entry.heapIndex)
 	}
-	entry.next = next
+	entry.nextChange = next
 	if !next.IsZero() {
 		heap.Push(&i.queue, entry)
 	}
@@ -198,7 +217,7 @@ func (i *index) schedule(entry *indexEntry, next time.Time) {
 type dueHeap []*indexEntry
 
 func (h dueHeap) Len() int           { return len(h) }
-func (h dueHeap) Less(i, j int) bool { return h[i].next.Before(h[j].next) }
+func (h dueHeap) Less(i, j int) bool { return h[i].nextChange.Before(h[j].nextChange) }
 
 func (h dueHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
@@ -208,13 +227,15 @@ func (h dueHeap) Swap(i, j int) {
 
 func (h *dueHeap) Push(v any) {
 	if entry, ok := v.(*indexEntry); ok {
-		entry.heapIndex, *h = len(*h), append(*h, entry)
+		entry.heapIndex = len(*h)
+		*h = append(*h, entry)
 	}
 }
 
 func (h *dueHeap) Pop() any {
 	last := len(*h) - 1
 	entry := (*h)[last]
-	entry.heapIndex, *h = -1, slices.Delete(*h, last, last+1)
+	entry.heapIndex = -1
+	*h = slices.Delete(*h, last, last+1)
 	return entry
 }

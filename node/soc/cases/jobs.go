@@ -11,32 +11,35 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// job is an automatic action that a site must take for a case. An event of this site with the job's key marks it as
-// done.
+// job is an automatic action that a site must take for a case. A case is a log of events. The job counts as done once
+// that log has an event from this site with the job's key.
 type job struct {
 	key string
 	at  time.Time // zero: immediately
 
 	checkDeliveryOf *event  // if set, check the delivery of this event's notice
-	receipt         *event  // if set, enter this receipt
+	receipt         *event  // if set, add this event, which records that something was received
 	notice          *Notice // if set, send this notice; if all three are nil, archive the case
 }
 
-// isDue reports whether a job's time has come. A jump of the system clock alone makes nothing overdue, but a case that
-// has changed since the jump follows the new time.
+// isDue reports whether a job that is scheduled for the time at should run. A forward jump of the system clock must not
+// make a job due, so c.clockGuard discounts any jump since the case last changed. If the case changed after the jump,
+// the new time applies.
 func (c *caseState) isDue(at time.Time) bool {
 	if at.After(c.now) {
 		return false
 	}
-	var changed time.Time
+	var lastChanged time.Time
 	for _, e := range c.allEvents {
-		changed = latest(changed, e.act.At)
+		lastChanged = latest(lastChanged, e.act.At)
 	}
-	return c.guard.HasPassed(changed, at)
+	return c.clockGuard.HasPassed(lastChanged, at)
 }
 
-// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event.
-func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
+// dueJobs returns the jobs that are due, and the next time at which the case changes without a new event. The type
+// clock describes one deadline of the case. Throughout this file, c.localSite is this site, and c.Site is the site that
+// owns the case.
+func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 	wakeAt := func(t time.Time) {
 		if t.After(c.now) {
 			next = earliest(next, t)
@@ -44,25 +47,28 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	}
 	done := map[string]bool{}
 	for _, e := range c.events {
-		if e.JobKey != "" && e.origin() == c.here {
+		if e.JobKey != "" && e.origin() == c.localSite {
 			done[e.JobKey] = true
 		}
 	}
 	var all []job
-	if c.concerns(c.here) {
-		all = slices.Concat(c.updateJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
-			c.deliveryCheckJobs(done), c.recordJobs(clocks))
-		for _, k := range clocks {
-			all = append(all, c.reminderJobs(k)...)
-			if k.isOpen() && !k.Due.IsZero() {
-				wakeAt(k.Due.Add(time.Nanosecond))
+	if c.isShownAt(c.localSite) {
+		all = slices.Concat(c.newsJobs(), c.handoverJobs(), c.forwardJobs(done), c.deliveryJobs(done),
+			c.deliveryCheckJobs(done), c.recordJobs(deadlines))
+		for _, deadline := range deadlines {
+			all = append(all, c.reminderJobs(deadline)...)
+			if deadline.isOpen() && !deadline.Due.IsZero() {
+				wakeAt(deadline.Due.Add(time.Nanosecond)) // the first instant at which it is overdue
 			}
 		}
 	}
-	if end := c.closingEvent(); end != nil {
-		all = append(all, job{at: end.act.At.Add(archiveAfter)})
+	if closing := c.closingEvent(); closing != nil {
+		all = append(all, job{at: closing.act.At.Add(archiveAfter)}) // a job without an action archives the case
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
-		wakeAt(plan.Midnight(c.now).AddDate(0, 0, 1))
+		// A period (a time of heightened protection, or an exercise) and a register (a list of records that the site
+		// must keep) are evaluated again each day.
+		nextMidnight := plan.Midnight(c.now).AddDate(0, 0, 1)
+		wakeAt(nextMidnight)
 	}
 	for _, j := range all {
 		if done[j.key] {
@@ -76,17 +82,21 @@ func (c *caseState) dueJobs(clocks []clock) (due []job, next time.Time) {
 	return due, next
 }
 
-// noticeFor returns a notice for the holders of the given roles at this site, and for the officer on duty, who stands
-// in for the offices.
+// noticeFor returns a notice for the holders of the given roles of the emergency plan. A role may stand for a unit (a
+// monitored organisation) or for an office (a government body). A unit is notified directly. For any other role, or if
+// no role is given, the notice goes to the officer on duty. For an office at this site, it also goes to the role's
+// holders.
 func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
 	for _, role := range roles {
 		switch {
+		// The role is the ID of one of the case's units.
 		case oneOf(role, c.evalCase.Units...):
 			n.Units = append(n.Units, role)
-		case c.isUnitRole(role) && c.Unit.ID != "" && c.here == c.Site:
+		// The role stands for the unit that the case concerns, which only the owning site notifies.
+		case c.isUnitRole(role) && c.Unit.ID != "" && c.localSite == c.Site:
 			n.Units = []string{c.Unit.ID}
-		case c.isOffice(role) && c.isRoleAt(role, c.here):
+		case c.isOffice(role) && c.isRoleAt(role, c.localSite):
 			n.Roles = append(n.Roles, role)
 			n.ToDutyOfficer = true
 		default:
@@ -96,101 +106,127 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	return n
 }
 
-// reminderJobs returns the reminders for a clock (a deadline). The responsible party is reminded at half time. At the
-// deadline its leader is notified too, and so is the tier above, by its own clock.
-func (c *caseState) reminderJobs(k clock) (list []job) {
-	responsibleDepth := c.depthOf(k.derived.From)
+// reminderJobs returns the reminders for a deadline. deadline.derived is the deadline as computed from the emergency
+// plan, and its From is the role that must act. That role is reminded when half of the time has passed. When the time
+// is over, the leader on duty is notified too. The site one tier above tracks the same deadline, and notifies its own
+// staff if the deadline passes there.
+func (c *caseState) reminderJobs(deadline clock) (list []job) {
+	// A depth is a tier in the tree of sites. Normally the tier of the responsible role must act. In a case of
+	// KindPeriod each site has its own duties, so the site whose duties are shown (actingSite) must act instead.
+	responsibleDepth := c.depthOf(deadline.derived.From)
 	if c.Kind == KindPeriod {
 		responsibleDepth = depth(c.actingSite())
 	}
-	// add schedules a notice and returns it, so that the caller can set further fields.
-	add := func(kind string, at time.Time, zh, en string, roles ...string) *Notice {
-		n := c.noticeFor(Word{
-			k.From.ZH + k.Via.ZH + k.What.ZH + zh,
-			strings.Join(strings.Fields(k.From.EN+" "+k.Via.EN+" "+k.What.EN), " ") + ": " + en,
-		}, roles...)
+	// add schedules a notice and returns it, so that the caller can set further fields. The title names the deadline by
+	// who must act, by which channel and what they must do, and ends with the Chinese or English text.
+	add := func(keyPrefix string, at time.Time, zh, en string, roles ...string) *Notice {
+		subjectZH := deadline.From.ZH + deadline.Via.ZH + deadline.What.ZH
+		// skips empty parts
+		subjectEN := strings.Join(strings.Fields(deadline.From.EN+" "+deadline.Via.EN+" "+deadline.What.EN), " ")
+		n := c.noticeFor(Word{ZH: subjectZH + zh, EN: subjectEN + ": " + en}, roles...)
 		n.IsDeadline = true
 		list = append(list, job{
-			key:    fmt.Sprintf("%s/%s/%s/%d", kind, k.ID, k.derived.From, at.Unix()),
+			key:    fmt.Sprintf("%s/%s/%s/%d", keyPrefix, deadline.ID, deadline.derived.From, at.Unix()),
 			at:     at,
 			notice: n,
 		})
 		return n
 	}
-	responsibleHere := responsibleDepth == depth(c.here)
-	end := cmp.Or(k.Due, k.Alarm)
-	// NextReportDue is set if the rule asks for progress reports, at intervals of Rule.Again.
-	if responsibleHere && !k.NextReportDue.IsZero() {
-		add("again", k.NextReportDue, "：该续报了", "the next one is due", k.derived.From)
+	responsibleHere := responsibleDepth == depth(c.localSite)
+	// An obligation to act "at once" has no due time, and uses its alarm time instead.
+	endsAt := cmp.Or(deadline.Due, deadline.Alarm)
+	// NextReportDue is set if the plan asks for repeated progress reports. Rule.Again is the interval between them. For
+	// an incident, the leader on duty is notified when two reports in a row are missed.
+	if responsibleHere && !deadline.NextReportDue.IsZero() {
+		add("again", deadline.NextReportDue, "：该续报了", "the next one is due", deadline.derived.From)
 		if c.Kind == KindIncident {
-			add("missed", c.after(k.NextReportDue, k.derived.Rule.Again),
-				"：两次没有续报", "two in a row were missed").Leader = true
+			secondReportDue := c.after(deadline.NextReportDue, deadline.derived.Rule.Again)
+			n := add("missed", secondReportDue, "：两次没有续报", "two in a row were missed")
+			n.Leader = true
 		}
 	}
-	// deliveryJobs sends the reminders for confirmClock
-	if !k.isOpen() || k.Optional || k.State == Paused || k.ID == confirmClock {
+	// Skip deadlines that need no reminder. confirmClock is the deadline for confirming an announcement, and its
+	// reminders come from deliveryJobs.
+	if !deadline.isOpen() || deadline.Optional || deadline.State == Paused || deadline.ID == confirmClock {
 		return list
 	}
-	if responsibleHere && len(k.derived.EscalateTo) > 0 {
-		add("tell", cmp.Or(k.Due, k.Start), "：按预案通知", "told as the plan says", k.derived.EscalateTo...).Urgent = true
+	// The plan names further roles to notify when the deadline arrives, or at its start if it has no due time.
+	if responsibleHere && len(deadline.derived.EscalateTo) > 0 {
+		n := add("tell", cmp.Or(deadline.Due, deadline.Start), "：按预案通知",
+			"told as the plan says", deadline.derived.EscalateTo...)
+		n.Urgent = true
 	}
-	if responsibleHere && k.State == Running && !k.Due.IsZero() {
-		half := k.Due.Add(-k.Due.Sub(cmp.Or(k.Start, plan.Midnight(k.Due))) / 2)
-		add("remind", cmp.Or(k.derived.Remind.At, half), "："+c.formatMinute(k.Due)+" 到期", "due "+c.formatMinute(k.Due),
-			k.derived.From).TimeLeft = plan.HalfLeft
+	if responsibleHere && deadline.State == Running && !deadline.Due.IsZero() {
+		start := cmp.Or(deadline.Start, plan.Midnight(deadline.Due))
+		halfway := deadline.Due.Add(-deadline.Due.Sub(start) / 2)
+		dueText := c.formatMinute(deadline.Due)
+		n := add("remind", cmp.Or(deadline.derived.Remind.At, halfway), "："+dueText+" 到期", "due "+dueText,
+			deadline.derived.From)
+		n.TimeLeft = plan.HalfLeft
 	}
-	if responsibleHere && !end.IsZero() {
-		n := add("due", end.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", k.derived.From)
+	if responsibleHere && !endsAt.IsZero() {
+		n := add("due", endsAt.Add(time.Nanosecond), "：时间已到，还没有完成", "the time is over", deadline.derived.From)
 		n.ToDutyOfficer = true
 		n.Leader = true
 		n.Urgent = c.Kind == KindIncident
 		n.TimeLeft = plan.NoneLeft
+		// During an emergency response, also notify the roles that the plan lists for emergencies.
 		if c.isResponding() {
 			n.Roles = append(n.Roles, c.noticeFor(n.Title, c.plan.Notify.Emergency...).Roles...)
 		}
 	}
-	if responsibleDepth == depth(c.here)+1 && !k.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
-		add("below", end.Add(time.Nanosecond), "：下级超时，本级还没有收到",
-			"overdue below, for all that is known here").Urgent = c.Kind == KindIncident
+	responsibleOneTierBelow := responsibleDepth == depth(c.localSite)+1
+	if responsibleOneTierBelow && !deadline.Due.IsZero() && oneOf(c.Kind, KindIncident, KindTicket) {
+		n := add("below", endsAt.Add(time.Nanosecond), "：下级超时，本级还没有收到",
+			"overdue below, for all that is known here")
+		n.Urgent = c.Kind == KindIncident
 	}
 	return list
 }
 
+// receiptFor returns an event which records that e was delivered to the given units, or to this site if units is nil.
 func receiptFor(e *event, units []Unit) *event {
-	return &event{What: delivered, Units: units, texts: texts{Attrs: map[string]string{"event": e.id()}}}
+	return &event{What: delivered, Units: units, eventTexts: eventTexts{Attrs: map[string]string{"event": e.id()}}}
 }
 
-// updateJobs returns the notices to people at this site about the actions of others, and the receipts for those
-// actions.
-func (c *caseState) updateJobs() (list []job) {
-	isOwnCase, open := c.here == c.Site, c.closingEvent() == nil
+// newsJobs returns the notices to people at this site about the actions of others, and the receipts for those actions.
+func (c *caseState) newsJobs() (list []job) {
+	isOwnCase := c.localSite == c.Site
+	isOwnTicket := isOwnCase && c.Kind == KindTicket
+	isOpen := c.closingEvent() == nil
+	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.localSite) }
 	for _, e := range c.events {
 		var n *Notice
-		addressed := e.What == reported && c.tree.Above(c.here, e.origin()) &&
-			slices.ContainsFunc(e.To, func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.here) })
+		byProgram := e.Who == Person{}
+		byStaff := e.Unit == ""
+		byOutsider := !byStaff || e.origin() != c.localSite // a unit or another site
+		reportedToHere := e.What == reported && c.tree.Above(c.localSite, e.origin()) &&
+			slices.ContainsFunc(e.To, isOfficeHere)
 		switch {
-		case addressed && e.Attrs["via"] == inWriting:
+		// A site below has sent a written report to an office at this site.
+		case reportedToHere && e.Attrs["via"] == inWriting:
 			list = append(list, job{key: "receipt/" + e.id(), receipt: receiptFor(e, nil)})
 			n = c.noticeFor(Word{"收到书面报告", "a written report has come"}, e.To...)
-		// The remaining notices apply only to open cases other than warnings and periods.
-		case !open || c.Kind.isBroadcast():
+		// The remaining cases apply only to open cases other than warnings and periods. For any other, this empty case
+		// leaves n nil, so that no notice is sent.
+		case !isOpen || c.Kind.isBroadcast():
 		// The program drafted this ticket from alerts, and it has not been assessed yet.
-		case c.Kind == KindTicket && isOwnCase && e.What == opened && e.Who == Person{} && c.Source == "alert" &&
-			c.first(assessed) == nil:
+		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
 			n = &Notice{
 				Title:         Word{"告警无人认领，已自动起草工单，请核实", "alerts that nobody took have become a ticket: verify it"},
 				ToDutyOfficer: true,
 				ToDutyAnalyst: true,
 			}
 		// The staff have acted on a ticket that was sent, so its unit is notified.
-		case c.Kind == KindTicket && isOwnCase && oneOf(e.What, noticeSent, retested, extended, Noted) &&
-			e.Unit == "" &&
+		case isOwnTicket && byStaff && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			c.first(noticeSent) != nil:
 			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
-		// A unit or another site has acted on this site's case, or a site below has graded a case.
-		case isOwnCase && (e.Unit != "" || e.origin() != c.here) &&
-			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded),
-			c.tree.Above(c.here, e.origin()) && oneOf(e.What, verified, graded, regraded):
+			// A unit or another site has acted on this site's case.
+		case isOwnCase && byOutsider &&
+			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):
+			n = c.noticeFor(c.localize("event", e.What))
+		// A site below has graded a case.
+		case c.tree.Above(c.localSite, e.origin()) && oneOf(e.What, verified, graded, regraded):
 			n = c.noticeFor(c.localize("event", e.What))
 		}
 		if n != nil {
@@ -198,7 +234,7 @@ func (c *caseState) updateJobs() (list []job) {
 			list = append(list, job{key: "news/" + e.id(), notice: n})
 		}
 	}
-	if !open || !c.tree.Contains(c.here, c.Site) {
+	if !isOpen || !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
 	return append(list, c.stepAndTaskJobs()...)
@@ -206,15 +242,22 @@ func (c *caseState) updateJobs() (list []job) {
 
 // stepAndTaskJobs returns the notifications for people at this site whose approval step is next, or whose task is due.
 func (c *caseState) stepAndTaskJobs() (list []job) {
-	isOwnCase := c.here == c.Site
-	for _, ch := range c.chains() {
-		if i := ch.next(); i > 0 && i < len(ch.steps) && ch.taken[0] != nil && c.isRoleAt(ch.steps[i].Who, c.here) {
-			s := ch.steps[i]
-			n := c.noticeFor(Word{ch.subject.ZH + "：等你" + s.Event.ZH, ch.subject.EN + ": it is your turn"}, s.Who)
+	isOwnCase := c.localSite == c.Site
+	for _, approval := range c.chains() {
+		// A chain is a sequence of approval steps. stepEvents holds the event that completed each step, and i is the
+		// index of the next step.
+		i := approval.nextStep()
+		isUnderWay := i > 0 && i < len(approval.steps) && approval.stepEvents[0] != nil
+		if isUnderWay && c.isRoleAt(approval.steps[i].Who, c.localSite) {
+			s := approval.steps[i]
+			n := c.noticeFor(Word{
+				approval.subject.ZH + "：等你" + s.Event.ZH, approval.subject.EN + ": it is your turn",
+			}, s.Who)
 			n.Urgent = true
-			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", ch.taken[0].id(), i), notice: n})
+			list = append(list, job{key: fmt.Sprintf("turn/%s/%d", approval.stepEvents[0].id(), i), notice: n})
 		}
 	}
+	// The empty argument selects no particular unit.
 	for _, t := range c.tasks("") {
 		if isOwnCase && t.Done.IsZero() && !t.Due.IsZero() {
 			list = append(list, job{
@@ -237,10 +280,11 @@ const maxUnitsPerNotice = 100
 // maxClearingReminderDelay is how late a reminder about a cleared warning is still sent.
 const maxClearingReminderDelay = 24 * time.Hour
 
-// deliveryJobs delivers an announcement to this site and its units, and reminds those who have not confirmed it.
+// deliveryJobs returns the jobs that deliver an announcement to this site and its units, and that remind those who have
+// not confirmed it. An announcement is the event that opens a period, or that issues, changes or clears a warning.
 func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	announcement := c.announcement()
-	if announcement == nil || !c.isAddressedTo(c.here) {
+	if announcement == nil || !c.isAddressedTo(c.localSite) {
 		return nil
 	}
 	title := Word{"保障期通知", "a period is announced"}
@@ -252,26 +296,28 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	}
 	if key := "receipt/" + announcement.id(); !done[key] {
 		list = append(list, job{key: key, receipt: receiptFor(announcement, nil)})
-		if len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(site identity.Site) bool { return c.tree.Contains(site, c.here) }) {
-			for units := range slices.Chunk(c.directory.Units(c.here), maxUnitsPerNotice) {
+		// A site that only lies on the path to a target does not deliver to its units.
+		containsHere := func(target identity.Site) bool { return c.tree.Contains(target, c.localSite) }
+		if len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, containsHere) {
+			for units := range slices.Chunk(c.directory.Units(c.localSite), maxUnitsPerNotice) {
 				list = append(list, job{key: key, receipt: receiptFor(announcement, units)})
 			}
 		}
-		return list // the recipients of the notices follow from these receipts
+		return list // a later call adds the notices, whose recipients depend on these receipts
 	}
-	// addNotice schedules a notice. Once it is due, it is addressed to this site's receivers that have not confirmed
-	// and that concerned accepts.
-	addNotice := func(key string, at time.Time, title Word, concerned func(Receiver) bool) *Notice {
+	// addNotice schedules a notice. Once the notice is due, it is addressed to those receivers at this site that have
+	// not confirmed and for which include returns true.
+	addNotice := func(key string, at time.Time, title Word, include func(Receiver) bool) *Notice {
 		n := &Notice{Title: title, Urgent: c.Kind == KindWarning && c.closingEvent() == nil}
 		if !done[key] && !at.After(c.now) {
 			for _, r := range c.receivers(nil) {
-				switch {
-				case r.Site != c.here || !r.Confirmed.IsZero() || !concerned(r):
-				case r.Unit.ID == "":
+				if r.Site != c.localSite || !r.Confirmed.IsZero() || !include(r) {
+					continue
+				}
+				if r.Unit.ID == "" { // the receiver is the site itself
 					n.ToDutyOfficer = true
 					n.Leader = true
-				default:
+				} else {
 					n.Units = append(n.Units, r.Unit.ID)
 				}
 			}
@@ -283,18 +329,22 @@ func (c *caseState) deliveryJobs(done map[string]bool) (list []job) {
 	reminder := Word{"请确认收到。" + title.ZH, "please confirm: " + title.EN}
 	addNotice("news/"+announcement.id(), time.Time{}, title, everybody)
 	// Remind while the case is open, or shortly after the announcement that cleared the warning.
-	if at := c.after(announcement.At, c.plan.Warning.Remind); !at.IsZero() &&
-		(c.closingEvent() == nil || c.closingEvent() == announcement && c.now.Sub(at) < maxClearingReminderDelay) {
+	remindAt := c.after(announcement.At, c.plan.Warning.Remind)
+	justCleared := c.closingEvent() == announcement && c.now.Sub(remindAt) < maxClearingReminderDelay
+	if !remindAt.IsZero() && (c.closingEvent() == nil || justCleared) {
 		key := "remind/" + announcement.id()
-		if n := addNotice(key, at, reminder, everybody); !done[key] && !at.After(c.now) {
+		n := addNotice(key, remindAt, reminder, everybody)
+		if !done[key] && !remindAt.After(c.now) {
 			n.People = c.unconfirmedPeople()
 		}
 	}
 	if c.closingEvent() != nil {
 		return list
 	}
+	// Pass on the reminders that people have entered, if they did so at this site or at a site that is or was above it.
+	// Each reminder goes to the receivers whose list of reminder times includes it.
 	for _, e := range c.all(Reminded) {
-		if c.tree.Carried(e.origin(), c.here) {
+		if c.tree.EverCarried(e.origin(), c.localSite) {
 			addNotice("news/"+e.id(), time.Time{}, reminder, func(r Receiver) bool {
 				return slices.ContainsFunc(r.Reminded, e.At.Equal)
 			})

@@ -27,14 +27,16 @@ func sortKeyAt(t time.Time) string { return fmt.Sprintf("%016x", max(0, t.UnixNa
 
 func (r *Row) sortKey() string { return sortKeyAt(r.Opened) + r.Number }
 
-// tags returns the keys by which the archive finds a row without decoding it.
+// tags returns the keys by which the archive finds a row without decoding it. A Row summarizes one case, such as an
+// incident or a warning. Current cases are in the ledger, the site's replicated state. Closed ones move to the archive,
+// Engine.Vault.
 func (r *Row) tags() []string {
 	tags := []string{
 		"kind " + string(r.Kind),
 		"drill " + strconv.FormatBool(r.Drill),
 		"unit " + r.Unit.ID,
 		"class " + r.Class.EN,
-		"site " + r.Site.String()[:6],
+		"site " + r.Site.String()[:6], // the county's part of the site code
 	}
 	for _, id := range r.Groups {
 		tags = append(tags, "group "+id)
@@ -42,6 +44,8 @@ func (r *Row) tags() []string {
 	return tags
 }
 
+// tags returns the tags that an archived row must have in order to match the filter. A unit is a monitored
+// organisation. A caller who is not staff sees only the cases of the caller's own units.
 func (f *Filter) tags(who Caller) []string {
 	tags := []string{
 		"group " + f.Group,
@@ -50,9 +54,12 @@ func (f *Filter) tags(who Caller) []string {
 		"kind " + string(f.Kind),
 		"drill " + strconv.FormatBool(f.Drill),
 	}
-	if f.Kind != "" && !f.Kind.isBroadcast() { // warnings and periods concern all sites and units below their issuer
-		// A trailing "!" selects one site without its subtree. The site tag is used only for that or for a county,
-		// because the counties of a city may change.
+	// Broadcast cases are warnings and key periods (times of heightened protection, or exercises). They concern all
+	// sites and units below their issuer, so their site and unit tags cannot narrow the search.
+	if f.Kind != "" && !f.Kind.isBroadcast() {
+		// A row's site tag names only its county, the lowest tier, which is the first six digits of a site code. The
+		// tag can therefore narrow the search only if the scope is a county or smaller, or is a single site (a trailing
+		// "!"). A city's counties cannot be listed instead, because they may change.
 		if strings.HasSuffix(f.Scope, "!") || depth(identity.Site(f.Scope)) >= countyDepth {
 			tags = append(tags, fmt.Sprintf("site %.6s", f.Scope))
 		}
@@ -64,25 +71,64 @@ func (f *Filter) tags(who Caller) []string {
 	return slices.DeleteFunc(tags, func(tag string) bool { return strings.HasSuffix(tag, " ") })
 }
 
-// matches reports whether a row passes every filter that is set. oneOf(x, "", y) means that x is unset or equals y.
+// matches reports whether a row passes every filter that is set. The Drill filter always applies, so drills and real
+// cases are never listed together.
 func (f *Filter) matches(r *Row, tree *topology.Lineage) bool {
-	code, alone := strings.CutSuffix(f.Scope, "!")
+	kindMatches := f.Kind == "" || f.Kind == r.Kind
+	unitMatches := f.Unit == "" || f.Unit == r.Unit.ID
+	classMatches := f.Class == "" || f.Class == r.Class.EN
+	if r.Drill != f.Drill || !kindMatches || !unitMatches || !classMatches {
+		return false
+	}
+	isOpen := r.Closed.IsZero()
+	wantsOpen := f.State == "open"
+	stateMatches := f.State == "" || isOpen == wantsOpen
+	if !stateMatches || !f.matchesScope(r, tree) {
+		return false
+	}
+	inTimeRange := !r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To))
+	if !inTimeRange {
+		return false
+	}
+	groupMatches := f.Group == "" || slices.Contains(r.Groups, f.Group)
+	levelMatches := f.Level == 0 || f.Level == r.Level.Rank
+	if !groupMatches || !levelMatches || !f.matchesAttackPath(r) {
+		return false
+	}
+	return f.Text == "" || containsIgnoringCase(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address, f.Text)
+}
+
+// matchesAttackPath reports whether a row passes the filters on the attack's source, target and asset.
+func (f *Filter) matchesAttackPath(r *Row) bool {
+	if !containsAny(f.Source, r.SourceIPs) {
+		return false
+	}
+	targetMatches := containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})
+	if !targetMatches {
+		return false
+	}
+	return f.Asset == "" || f.Asset == r.Address || containsIgnoringCase(strings.Join(r.AssetNames, "\n"), f.Asset)
+}
+
+// matchesScope reports whether a case lies within the filter's scope, which is a site code. An empty scope matches
+// every case. Otherwise the scope matches the cases of that site, the cases of the sites below it, and the broadcast
+// cases of the sites above it. A trailing "!" excludes the cases of the sites below.
+func (f *Filter) matchesScope(r *Row, tree *topology.Lineage) bool {
+	code, withoutSubtree := strings.CutSuffix(f.Scope, "!")
 	scope := identity.Site(code)
-	return r.Drill == f.Drill && oneOf(f.Kind, "", r.Kind) && oneOf(f.Unit, "", r.Unit.ID) &&
-		oneOf(f.Class, "", r.Class.EN) &&
-		(f.State == "" || r.Closed.IsZero() == (f.State == "open")) &&
-		// The scope matches the case's site, a site above it, or a site that a warning or period is sent down to.
-		(oneOf(scope, "", r.Site) || !alone && tree.Carried(scope, r.Site) ||
-			r.Kind.isBroadcast() && tree.Contains(r.Site, scope)) &&
-		!r.Opened.Before(f.From) && (f.To.IsZero() || r.Opened.Before(f.To)) &&
-		(f.Group == "" || oneOf(f.Group, r.Groups...)) && oneOf(f.Level, 0, r.Level.Rank) &&
-		containsAny(f.Source, r.SourceIPs) &&
-		(containsAny(f.Target, r.TargetIPs) || containsAny(f.Target, []string{r.Address})) &&
-		(oneOf(f.Asset, "", r.Address) ||
-			strings.Contains(strings.ToLower(strings.Join(r.AssetNames, "\n")), strings.ToLower(f.Asset))) &&
-		(f.Text == "" ||
-			strings.Contains(strings.ToLower(r.Number+" "+r.Title+" "+r.Unit.Name+" "+r.Address),
-				strings.ToLower(f.Text)))
+	if scope == "" || scope == r.Site {
+		return true
+	}
+	// EverCarried reports whether the data of r.Site may pass through scope on its way up, or once could. Contains,
+	// below, considers only the present hierarchy of sites.
+	if !withoutSubtree && tree.EverCarried(scope, r.Site) {
+		return true
+	}
+	return r.Kind.isBroadcast() && tree.Contains(r.Site, scope)
+}
+
+func containsIgnoringCase(text, part string) bool {
+	return strings.Contains(strings.ToLower(text), strings.ToLower(part))
 }
 
 // addEndpoints adds an attack step's addresses and asset to the row, without duplicates.
@@ -93,8 +139,9 @@ func (r *Row) addEndpoints(hop Hop) {
 		}
 		return append(list, v)
 	}
-	r.SourceIPs, r.TargetIPs, r.AssetNames = add(r.SourceIPs, hop.Source), add(r.TargetIPs, hop.Target),
-		add(r.AssetNames, hop.Asset)
+	r.SourceIPs = add(r.SourceIPs, hop.Source)
+	r.TargetIPs = add(r.TargetIPs, hop.Target)
+	r.AssetNames = add(r.AssetNames, hop.Asset)
 }
 
 // networkOf parses an address or a network. Any other text yields an invalid prefix.
@@ -118,14 +165,17 @@ func containsAny(network string, addresses []string) bool {
 	})
 }
 
-// check refuses a malformed filter, and one that would reveal to a unit an attack path that it may not see.
+// check refuses a malformed filter. It also refuses a filter on the attack path unless the caller is staff of the
+// site's centre. A user of a unit (a monitored organisation) may not see attack paths, and the results would reveal
+// them.
 func (f *Filter) check(who Caller) error {
-	if !who.Staff && f.Source+f.Target+f.Asset != "" {
+	filtersByAttackPath := f.Source != "" || f.Target != "" || f.Asset != ""
+	if !who.Staff && filtersByAttackPath {
 		return staffOnly()
 	}
-	for _, end := range [][2]string{{"source", f.Source}, {"target", f.Target}} {
-		if end[1] != "" && !networkOf(end[1]).IsValid() {
-			return invalidf("%s: %q is no address or network", end[0], end[1])
+	for _, end := range []struct{ name, network string }{{"source", f.Source}, {"target", f.Target}} {
+		if end.network != "" && !networkOf(end.network).IsValid() {
+			return invalidf("%s: %q is no address or network", end.name, end.network)
 		}
 	}
 	return nil
@@ -139,7 +189,8 @@ func (e *Engine) walk(
 	if err := f.check(who); err != nil {
 		return 0, "", err
 	}
-	// "~" sorts after every sort key.
+	// The walk covers the sort keys in [from, before). f.After is the cursor of the previous page, and "~" sorts after
+	// every sort key.
 	from, before := "", cmp.Or(f.After, "~")
 	if !f.From.IsZero() {
 		from = sortKeyAt(f.From)
@@ -151,10 +202,10 @@ func (e *Engine) walk(
 		return r != nil && r.Kind != KindRegister && e.canSee(who, r) && f.matches(r, e.Lineage)
 	}
 	type listed struct {
-		order string
-		row   *Row
+		key string
+		row *Row
 	}
-	var live []listed
+	var ledgerRows []listed
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
 			if !wanted(entry.row) {
@@ -164,19 +215,22 @@ func (e *Engine) walk(
 				open++
 			}
 			if entry.sortKey < before {
-				live = append(live, listed{entry.sortKey, entry.row})
+				ledgerRows = append(ledgerRows, listed{key: entry.sortKey, row: entry.row})
 			}
 		}
 	}); err != nil {
 		return 0, "", err
 	}
-	slices.SortFunc(live, func(a, b listed) int { return cmp.Compare(b.order, a.order) })
-	// Merge the ledger's rows into the archive scan. A case that is in both is listed once, from the ledger.
-	more, lastLiveOrder := true, ""
-	emitLiveDownTo := func(order string) {
-		for ; more && len(live) > 0 && live[0].order >= order; live = live[1:] {
-			more = yield(new(live[0].row.redactFor(who)))
-			lastLiveOrder = live[0].order
+	slices.SortFunc(ledgerRows, func(a, b listed) int { return cmp.Compare(b.key, a.key) })
+	// Merge the ledger's rows into the archive scan, newest first. Before each archived row, emit the ledger's rows
+	// that are at least as new. A case that is in both is listed once, from the ledger.
+	keepGoing := true // false once the walk must stop
+	lastLedgerKey := ""
+	emitLedgerRowsDownTo := func(key string) {
+		for keepGoing && len(ledgerRows) > 0 && ledgerRows[0].key >= key {
+			keepGoing = yield(new(ledgerRows[0].row.redactFor(who)))
+			lastLedgerKey = ledgerRows[0].key
+			ledgerRows = ledgerRows[1:]
 		}
 	}
 	var readErr error
@@ -187,22 +241,24 @@ func (e *Engine) walk(
 			if readErr != nil {
 				return false
 			}
-			order := r.sortKey()
-			emitLiveDownTo(order)
-			if more && order != lastLiveOrder && wanted(&r) {
-				more = yield(new(r.redactFor(who)))
+			key := r.sortKey()
+			emitLedgerRowsDownTo(key)
+			if keepGoing && key != lastLedgerKey && wanted(&r) {
+				keepGoing = yield(new(r.redactFor(who)))
 			}
 			maxArchiveRows--
-			if more && maxArchiveRows == 0 {
-				more, stoppedAt = false, order
+			if keepGoing && maxArchiveRows == 0 {
+				keepGoing, stoppedAt = false, key
 			}
-			return more
+			return keepGoing
 		})
 	}
-	emitLiveDownTo("")
+	// Emit the remaining rows of the ledger.
+	emitLedgerRowsDownTo("")
 	return open, stoppedAt, errors.Join(err, readErr)
 }
 
+// updateArchiveIndex brings the archive's index up to date, unless f selects only open cases, which are never archived.
 func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	if f.State == "open" {
 		return nil
@@ -238,7 +294,8 @@ func (e *Engine) List(ctx context.Context, who Caller, f Filter) (Listing, error
 	return out, err
 }
 
-// WarningsFor returns the newest warnings in force that apply to a site code below this site, as a unit would see them.
+// WarningsFor returns the newest warnings in force that are addressed to site, which is below this site. It reads them
+// as the zero Caller, who is not staff, and so gets the view that a unit would.
 func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int) (list []View, err error) {
 	var numbers []string
 	if err := e.Each(ctx, Caller{}, Filter{Kind: KindWarning, State: "open"}, func(r *Row) bool {
@@ -262,7 +319,7 @@ func (e *Engine) WarningsFor(ctx context.Context, site identity.Site, limit int)
 	return list, nil
 }
 
-// Due returns the open clocks with the earliest deadlines.
+// Due returns the open clocks with the earliest deadlines. A clock tracks the deadline of one obligation in a case.
 func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	if err := f.check(who); err != nil {
 		return nil, err
@@ -270,17 +327,21 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	var rows []*Row
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		for _, entry := range i.entries {
-			if r := entry.row; r != nil && (r.NextDeadline != nil || r.Active) && e.canSee(who, r) &&
-				f.matches(r, e.Lineage) {
+			r := entry.row
+			// Active marks a warning or key period that is in force.
+			mayHaveDeadline := r != nil && (r.NextDeadline != nil || r.Active)
+			if mayHaveDeadline && e.canSee(who, r) && f.matches(r, e.Lineage) {
 				rows = append(rows, r)
 			}
 		}
 	}); err != nil {
 		return nil, err
 	}
-	none := &Clock{} // a unit may still have to confirm although the site has no open clock
+	// A warning or key period that is in force may have no NextDeadline, although a unit still has to confirm it. Such
+	// a row is sorted as if it had an empty clock, which places it after the rows with an open clock.
+	placeholder := &Clock{}
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, none), cmp.Or(b.NextDeadline, none)),
+		return cmp.Or(bySoonest(cmp.Or(a.NextDeadline, placeholder), cmp.Or(b.NextDeadline, placeholder)),
 			cmp.Compare(a.Number, b.Number))
 	})
 	list := []Due{}
@@ -290,9 +351,10 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, k := range c.clocksOf(who, c.clocks()) {
-			if k.isOpen() && !k.Optional {
-				list = append(list, Due{r.redactFor(who), k.Clock})
+		// clocksOf keeps only the clocks that the caller may see.
+		for _, clock := range c.clocksOf(who, c.allDeadlines()) {
+			if clock.isOpen() && !clock.Optional {
+				list = append(list, Due{Case: r.redactFor(who), Clock: clock.Clock})
 			}
 		}
 	}
@@ -300,28 +362,31 @@ func (e *Engine) Due(ctx context.Context, who Caller, f Filter) ([]Due, error) {
 	return list[:min(len(list), limit)], nil
 }
 
+// violations counts the reports that were sent late, were never sent, were false or were concealed. A Delayed report is
+// no violation, because it was sent in time and only arrived late.
 func (s *ReportingStats) violations() int { return s.Late + s.Missing + s.False + s.Withheld }
 
 // ReportingStats summarizes how offices and units have reported the matching incidents, ordered by most violations
 // first.
 func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]ReportingStats, error) {
 	list := []ReportingStats{}
-	indexOf := map[addressee]int{}
+	indexOf := map[receiverKey]int{}
 	f.Kind = KindIncident
 	err := e.Each(ctx, who, f, func(r *Row) bool {
-		for _, c := range r.ReportingStats {
-			key := addressee{c.Site, c.Who.EN}
+		for _, counts := range r.ReportingStats {
+			key := receiverKey{site: counts.Site, unit: counts.Who.EN}
 			if _, ok := indexOf[key]; !ok {
-				indexOf[key], list = len(list), append(list, ReportingStats{Site: c.Site, Who: c.Who})
+				indexOf[key] = len(list)
+				list = append(list, ReportingStats{Site: counts.Site, Who: counts.Who})
 			}
 			sum := &list[indexOf[key]]
-			sum.OnTime = sum.OnTime + c.OnTime
-			sum.Delayed = sum.Delayed + c.Delayed
-			sum.Late = sum.Late + c.Late
-			sum.Missing = sum.Missing + c.Missing
-			sum.False = sum.False + c.False
-			sum.Withheld = sum.Withheld + c.Withheld
-			if c.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
+			sum.OnTime = sum.OnTime + counts.OnTime
+			sum.Delayed = sum.Delayed + counts.Delayed
+			sum.Late = sum.Late + counts.Late
+			sum.Missing = sum.Missing + counts.Missing
+			sum.False = sum.False + counts.False
+			sum.Withheld = sum.Withheld + counts.Withheld
+			if counts.violations() > 0 && len(sum.Cases) < maxCasesWithViolations {
 				sum.Cases = append(sum.Cases, r.Number)
 			}
 		}

@@ -4,25 +4,31 @@ import (
 	"strings"
 )
 
-// officeName returns a role with the Chinese name that it has in this case. A plan is written for one tier, and its
-// "here" is the site of the case: 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the
-// stored one and does not change.
+// officeName returns a role of the emergency plan, with the Chinese name that it has in this case. An office is a role
+// that a government body holds. A plan names its offices for one tier of government (county, city or province), but may
+// be used by a site at another tier. The names are then adapted to the site of the case. For example, the county office
+// 县委网信办 becomes 区委网信办 in a district and 省委网信办 at the province. The English name is the stored one and does not change.
 func (c *caseState) officeName(role string) Word {
 	w := c.localize("role", role)
-	tier, rest := tierOf(w.ZH)
-	if tier == "" || !c.isOffice(role) {
+	planTier, rest := tierOf(w.ZH)
+	if planTier == "" || !c.isOffice(role) {
 		return w
 	}
-	switch own := c.tierName(c.depthOf(role)); own {
-	case "", tier:
+	// Replace the plan's tier with the actual one. The tier may occur again in the rest of the name: after an opening
+	// parenthesis, and in the title of a deputy head such as 副县长.
+	switch actualTier := c.tierName(c.depthOf(role)); actualTier {
+	case "", planTier:
+	// The plan's name is already correct.
 	case "上级":
-		// 上级 means "higher level": above the province the offices have names of their own, which the plan does not give
+		// Above the province the offices have names of their own, which the plan does not give. A generic name is used:
+		// 上级 (higher level), with 党委 (party committee) for 委, and 领导 (leader) for the deputy head.
 		if strings.HasPrefix(rest, "委") {
 			rest = "党" + rest
 		}
-		w.ZH = own + strings.NewReplacer("("+tier, "(", "副"+tier+"长", "领导").Replace(rest)
+		w.ZH = actualTier + strings.NewReplacer("("+planTier, "(", "副"+planTier+"长", "领导").Replace(rest)
 	default:
-		w.ZH = own + strings.NewReplacer("("+tier, "("+own, "副"+tier+"长", "副"+own+"长").Replace(rest)
+		w.ZH = actualTier +
+			strings.NewReplacer("("+planTier, "("+actualTier, "副"+planTier+"长", "副"+actualTier+"长").Replace(rest)
 	}
 	return w
 }
@@ -38,32 +44,36 @@ func (c *caseState) officeNames(roles []string) (words []Word) {
 // In 市场 (market) and 市政工 (municipal works), 市 is not a tier.
 func tierOf(name string) (tier, rest string) {
 	for _, tier := range []string{"县", "市", "省"} {
-		if rest, ok := strings.CutPrefix(name,
-			tier); ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
+		rest, ok := strings.CutPrefix(name, tier)
+		if ok && !strings.HasPrefix(name, "市场") && !strings.HasPrefix(name, "市政工") {
 			return tier, rest
 		}
 	}
 	return "", name
 }
 
-// tierName returns the prefix of office names at a depth, derived from the name of the site there. "" means that the
-// plan's names are kept.
-func (c *caseState) tierName(at int) string {
-	if at < 1 {
+// tierName returns the prefix of office names at a depth in the tree of sites, where a province is at depth 1. The
+// prefix is the ending of the name of the site at that depth, such as 区 for a district. Above the province it is 上级
+// (higher level). Below the county it is "", which means that the plan's names are kept.
+func (c *caseState) tierName(officeDepth int) string {
+	if officeDepth < 1 {
 		return "上级"
 	}
-	if at > countyDepth {
+	if officeDepth > countyDepth {
 		return ""
 	}
 	var name string
-	if c.siteName != nil && at <= depth(c.actingSite()) {
-		name = c.siteName(ancestor(c.actingSite(), at))
+	// The acting site is the one whose duties are shown. A name is available only for that site and its ancestors.
+	if c.siteName != nil && officeDepth <= depth(c.actingSite()) {
+		name = c.siteName(ancestor(c.actingSite(), officeDepth))
 	}
-	if at == countyDepth && strings.HasSuffix(name, "市") { // 市 alone would be mistaken for the city above it
+	// a county-level city keeps its full name, because 市 alone would be mistaken for the city above it
+	if officeDepth == countyDepth && strings.HasSuffix(name, "市") {
 		return name
 	}
 	// The possible endings of a place name for a province, a city and a county. The first of each is the default.
-	endings := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}[at-1]
+	endingsByTier := [][]string{{"省", "自治区", "市"}, {"市", "州", "盟"}, {"县", "区", "旗"}}
+	endings := endingsByTier[officeDepth-1]
 	for _, ending := range endings {
 		if strings.HasSuffix(name, ending) {
 			return ending
@@ -72,9 +82,9 @@ func (c *caseState) tierName(at int) string {
 	return endings[0]
 }
 
-// renameLeadingOffice renames the office with which a Chinese sentence of the plan begins.
+// renameLeadingOffice adapts the office name at the start of a Chinese sentence of the plan, as officeName does.
 func (c *caseState) renameLeadingOffice(w Word) Word {
-	// text that a user typed is the same in both languages
+	// Text that a user typed is the same in both languages, and is left unchanged.
 	if role, ok := c.plan.Role(c.leadingRole(w.ZH)); ok && w.ZH != w.EN {
 		w.ZH = c.officeName(role.EN).ZH + strings.TrimPrefix(w.ZH, role.ZH)
 	}

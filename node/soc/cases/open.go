@@ -16,14 +16,16 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Limits of an opening.
+// Limits on an OpenRequest, the request for a new case.
 const (
-	titleMax  = 200 // characters
-	periodMax = 366 * 24 * time.Hour
+	titleMax  = 200                  // characters
+	periodMax = 366 * 24 * time.Hour // length of a period case, such as an exercise or a time of heightened protection
 )
 
-// Open opens a case under the plan in force. A unit's user may only report an incident of that unit.
-func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error) {
+// Open opens a case under the emergency plan in force. A case is an incident, a ticket (a task for a unit), a warning
+// or a period. A caller who is not on the site's staff belongs to a unit, an organisation that the site looks after.
+// Such a caller may only report an incident of that unit.
+func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, error) {
 	if !who.Staff {
 		report, err := e.unitReport(who, in)
 		if err != nil {
@@ -31,15 +33,19 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		}
 		in = report
 	}
+	// in.Groups names the alert groups that the case is about, and site is where they originated. e.Log.Site is this
+	// site.
 	hops, site, err := e.hopsOfGroups(ctx, cmp.Or(in.Site, e.Log.Site), in.Groups)
 	if err != nil {
 		return View{}, err
 	}
-	// Each hop is an alert group as one step of the attack. The first one supplies the defaults.
+	// A hop describes one alert group as a step of the attack. The first hop supplies the defaults of the request.
 	if len(hops) > 0 {
 		first := hops[0]
-		in.Title, in.Source, in.Occurred = cmp.Or(in.Title, first.How), cmp.Or(in.Source, "alert"),
-			cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		in.Title = cmp.Or(in.Title, first.Description)
+		in.Source = cmp.Or(in.Source, "alert")
+		in.Occurred = cmp.Or(in.Occurred, earliest(first.At, time.Now()))
+		// The broadcast kinds, warnings and periods, are announced to the sites below and concern no single address.
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, e.affectedAddress(site, first))
 			in.Severity = cmp.Or(in.Severity, first.Level)
@@ -50,21 +56,24 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 		}
 	}
 	edition := e.Plans.InForce()
-	h, err := e.headOf(edition, in)
+	header, err := e.buildHeader(edition, in)
 	if err != nil {
 		return View{}, err
 	}
 	var number string
+	// write commits the change that the callback returns, and calls it again after a conflict. opened is the action
+	// that the audit trail shows.
 	if err := e.write(ctx, opened, func() (*change, error) {
-		if err := e.checkUnverified(ctx, who); err != nil {
+		// Refuse a unit that already has too many incidents awaiting verification.
+		if err := e.checkUnverifiedQuota(ctx, who); err != nil {
 			return nil, err
 		}
 		var claim acts.Draft
-		number, claim, err = e.nextNumber(ctx, h.Opened)
+		number, claim, err = e.nextNumber(ctx, header.Opened)
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{caseState: e.newCaseState(number, h, edition, nil), extraActs: []acts.Draft{claim}}
+		ch := &change{caseState: e.newCaseState(number, header, edition, nil), extraLogEntries: []acts.Draft{claim}}
 		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
 		return View{}, err
@@ -72,8 +81,8 @@ func (e *Engine) Open(ctx context.Context, who Caller, in Opening) (View, error)
 	return e.View(ctx, who, number)
 }
 
-// handlingSite returns the lowest site that keeps cases and contains the origin of some alerts. The origin may be a
-// third-party platform or a site that has left.
+// handlingSite returns the site that handles a case about alerts from origin. It is the lowest site that keeps cases
+// and has origin in its subtree. That is not origin itself if origin is a third-party platform or a site that has left.
 func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
 	if !e.Lineage.Above(e.Log.Site, origin) {
 		return origin, nil
@@ -94,20 +103,24 @@ func numberClaim(site identity.Site, number string) acts.Case {
 	return acts.Case{Topic: topicNumber, Home: site, Key: number}
 }
 
-func (e *Engine) nextNumber(ctx context.Context, opened time.Time) (number string, claim acts.Draft, err error) {
-	floor, err := e.numberFloor(opened)
+// nextNumber returns the next free case number, and the record that claims it. The caller must commit the claim
+// together with the case.
+func (e *Engine) nextNumber(ctx context.Context, openedAt time.Time) (number string, claim acts.Draft, err error) {
+	numbersAbove, err := e.numberFloor(openedAt)
 	if err != nil {
 		return "", claim, err
 	}
-	series := fmt.Sprintf("%s-%d-", e.Log.Site, opened.Year())
-	err = e.withIndex(ctx, func(i *index) { number = fmt.Sprintf("%s%04d", series, max(i.highest[series], floor)+1) })
+	series := fmt.Sprintf("%s-%d-", e.Log.Site, openedAt.Year())
+	err = e.withIndex(ctx, func(i *index) {
+		number = fmt.Sprintf("%s%04d", series, max(i.highestNumber[series], numbersAbove)+1)
+	})
 	return number, acts.Draft{Case: numberClaim(e.Log.Site, number)}, err
 }
 
 // splitNumber splits a case number such as 440106-2026-0042 into its series, 440106-2026-, and its sequence number.
 func splitNumber(number string) (series string, n int) {
 	i := strings.LastIndexByte(number, '-') + 1
-	n, _ = strconv.Atoi(number[i:]) // 0 for a register
+	n, _ = strconv.Atoi(number[i:]) // 0 for a register (a list of records stored like a case), whose key has no number
 	return number[:i], n
 }
 
@@ -116,23 +129,26 @@ func findUnit(units []Unit, name string) (Unit, bool) {
 	if i := slices.IndexFunc(units, func(u Unit) bool { return oneOf(name, u.ID, u.Name) }); i >= 0 {
 		return units[i], true
 	}
-	return Unit{name, name}, false
+	return Unit{ID: name, Name: name}, false
 }
 
-// headOf validates an opening and returns the case's fixed attributes, with defaults filled in.
-func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) {
-	h := &head{
-		Kind:       in.Kind,
-		Site:       cmp.Or(in.Site, e.Log.Site),
-		Plan:       edition.Digest,
-		Opened:     time.Now().In(edition.Zone),
-		Title:      fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
-		Address:    in.Address,
+// buildHeader validates the request and returns the header of the case: the attributes that are fixed when the case is
+// opened, with defaults filled in. edition is the version of the emergency plan that applies.
+func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*caseHeader, error) {
+	h := &caseHeader{
+		Kind:    in.Kind,
+		Site:    cmp.Or(in.Site, e.Log.Site),
+		Plan:    edition.Digest,
+		Opened:  time.Now().In(edition.Zone),
+		Title:   fmt.Sprintf("%.*s", titleMax, e.Mask(strings.TrimSpace(in.Title))),
+		Address: in.Address,
+		// Source is how the matter was found. "hand" means that a person entered it.
 		Source:     cmp.Or(in.Source, "hand"),
 		Targets:    in.Targets,
 		Indicators: in.Indicators,
 		Drill:      in.Drill,
 	}
+	// If the case is opened for a site below, its default source is "above", which is how that site sees it.
 	if in.Source == "" && h.Site != e.Log.Site {
 		h.Source = "above"
 	}
@@ -144,15 +160,18 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	}
 	h.Asset = e.Directory.Asset(h.Site, h.Address)
 	units := e.Directory.Units(h.Site)
-	var listed bool
-	h.Unit, listed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
+	var unitIsListed bool
+	h.Unit, unitIsListed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
+	// Facts are the answers to what the plan asks about a case. They are normalized together with the incident's class
+	// and a warning's colour. The class is then stored among the facts, and the colour separately.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
 	facts, err := normalizeAttrs(edition.Plan, attrs)
 	if err != nil {
 		return nil, err
 	}
-	h.Colour, h.Facts = facts["colour"], assetFacts(edition.Plan, h.Asset)
+	h.Colour = facts["colour"]
+	h.Facts = assetFacts(edition.Plan, h.Asset)
 	for key, v := range facts {
 		if _, ok := edition.Fact(key); ok || key == "class" {
 			h.Facts[key] = v
@@ -162,10 +181,12 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	}
 	switch h.Kind {
 	case KindIncident:
+		// An incident has no further requirements.
 	case KindTicket:
-		// The default severity is 3, medium.
-		h.Severity = cmp.Or(in.Severity, 3)
-		if h.Unit.ID == "" || !listed && len(units) > 0 {
+		const severityMedium = 3
+		h.Severity = cmp.Or(in.Severity, severityMedium)
+		isUnknownUnit := !unitIsListed && len(units) > 0 // an empty directory accepts any unit
+		if h.Unit.ID == "" || isUnknownUnit {
 			return nil, invalidf("a ticket goes to a unit of the directory of %s, and %q is none", h.Site, h.Unit.ID)
 		}
 	case KindWarning:
@@ -173,12 +194,13 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 			return nil, invalidf("a warning wants its colour")
 		}
 	case KindPeriod:
-		h.Mode, h.From, h.Until = cmp.Or(edition.StoredName("mode", in.Mode), "key_period"),
-			plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone)), plan.Midnight(in.Until.In(edition.Zone))
+		h.Mode = cmp.Or(edition.StoredName("mode", in.Mode), "key_period")
+		h.From = plan.Midnight(cmp.Or(in.From, h.Opened).In(edition.Zone))
+		h.Until = plan.Midnight(in.Until.In(edition.Zone))
 		if !isPlausibleTime(h.From) || h.Until.Before(h.From) || h.Until.Sub(h.From) > periodMax {
 			return nil, invalidf("a period wants its last day, within a year of its first")
 		}
-		if h.Mode == specialCheck && strings.TrimSpace(in.Text) == "" {
+		if h.Mode == modeSpecialCheck && strings.TrimSpace(in.Text) == "" {
 			return nil, invalidf("a special check wants the notice that has caused it as its text")
 		}
 	default:
@@ -193,12 +215,15 @@ func (e *Engine) headOf(edition *activeplan.Edition, in Opening) (*head, error) 
 	return h, nil
 }
 
-func (e *Engine) checkSites(h *head) error {
+// checkSites checks that the case's site and its targets are this site or sites below it. A warning may also target a
+// third-party platform.
+func (e *Engine) checkSites(h *caseHeader) error {
 	if h.Site == e.Log.Site && len(h.Targets) == 0 {
 		return nil
 	}
-	// At this point the case is either a warning or period of this site, or another kind of case for a site below.
-	if h.Kind.isBroadcast() != (h.Site == e.Log.Site) {
+	// The case must be either a warning or period of this site, or another kind of case for a site below.
+	isOwnCase := h.Site == e.Log.Site
+	if h.Kind.isBroadcast() != isOwnCase {
 		return invalidf("warnings and periods are this site's own and name targets; other cases name their site")
 	}
 	tree, err := e.Tree()
@@ -206,7 +231,8 @@ func (e *Engine) checkSites(h *head) error {
 		return err
 	}
 	for _, site := range append([]identity.Site{h.Site}, h.Targets...) {
-		if !oneOf(site, tree.Sites...) && !(h.Kind == KindWarning && oneOf(site, tree.Platforms...)) {
+		warnsPlatform := h.Kind == KindWarning && oneOf(site, tree.Platforms...)
+		if !oneOf(site, tree.Sites...) && !warnsPlatform {
 			return invalidf("%.20q is not %s or a site below it", site, e.Log.Site)
 		}
 	}
@@ -216,6 +242,9 @@ func (e *Engine) checkSites(h *head) error {
 // assetFacts returns the facts of the plan that follow from an asset's directory entry.
 func assetFacts(p *plan.Plan, a Asset) map[string]string {
 	facts := map[string]string{}
+	// Each fact of the plan lists its possible values. applies holds the values that are true of the asset, and each
+	// fact gets the first of its values that applies. "cii" stands for critical information infrastructure. a.Data
+	// already holds such a value.
 	applies := map[string]bool{
 		"cii":                  a.CII,
 		"especially_important": a.Vital,
@@ -231,7 +260,7 @@ func assetFacts(p *plan.Plan, a Asset) map[string]string {
 }
 
 // addOpeningEvents adds the first events of a case.
-func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
+func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error {
 	began := earliest(in.Occurred, ch.Opened)
 	unit := ch.unitOf(who)
 	if ch.Kind == KindIncident {
@@ -239,22 +268,27 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 	}
 	ch.addHops(hops)
 	if !ch.Kind.isBroadcast() {
+		// An incident without alerts counts as discovered when its case is opened.
 		if ch.Kind == KindIncident && len(hops) == 0 {
 			began = ch.Opened
 		}
 		ch.add(&event{What: discovered, At: began, Who: who.Person, Unit: unit})
 	}
 	ch.add(&event{
-		What:  opened,
-		At:    ch.Opened,
-		Who:   who.Person,
-		Unit:  unit,
-		texts: texts{Text: in.Text, Informant: in.Informant},
+		What:       opened,
+		At:         ch.Opened,
+		Who:        who.Person,
+		Unit:       unit,
+		eventTexts: eventTexts{Text: in.Text, Informant: in.Informant},
 	})
+	// For a ticket or warning, record that verification was requested, and the analyst's verdict if there is one.
 	ch.addVerdict(who, in)
 	if len(in.Fields) > 0 {
 		// The fields belong to the case's first form. Without a form, every field is refused.
-		f := cmp.Or(cmp.Or(ch.forms()...), &plan.Form{})
+		f := &plan.Form{}
+		if forms := ch.forms(); len(forms) > 0 {
+			f = forms[0]
+		}
 		if err := checkFields(in.Fields, fieldNames(f)); err != nil {
 			return err
 		}
@@ -262,32 +296,40 @@ func (ch *change) addOpeningEvents(who Caller, in Opening, hops []Hop) error {
 		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
 		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
-	next := Entry{What: noticeSent}
-	if unit != "" { // informing the centre is the unit's first report
-		next = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
+	// The first message of a case is normally the notice to its recipients.
+	firstMessage := Entry{What: noticeSent}
+	if unit != "" { // for a unit, opening the case is its first report to the site's staff
+		firstMessage = Entry{What: reported, Attrs: map[string]string{"via": inWriting}}
 	}
+	// Recompute the case's state from the new events, so that admit can check the first message against the plan.
 	ch.replay()
-	// Send the notice or first report at once if the plan allows it. Otherwise the view offers the entry and lists the
-	// missing parts.
-	if e, err := ch.admit(who, next); err == nil && !in.Unverified {
+	// Send the first message at once if the plan allows it, unless the request's text still awaits an analyst's verdict
+	// (Unverified). Otherwise the case's view offers that action to the user, and lists the parts that are missing.
+	if e, err := ch.admit(who, firstMessage); err == nil && !in.Unverified {
 		ch.add(e)
 	}
 	return nil
 }
 
-// numberFloor returns the number above which cases opened at the given time are numbered. A site that was restored in
-// that year does not know which numbers it issued after its backup, so it continues from a number derived from the time
-// of the restore. No site opens fifty cases a second, so a later restore starts above all numbers issued after an
-// earlier one.
-func (e *Engine) numberFloor(opened time.Time) (int, error) {
+// numberFloor returns the number above which cases opened at the given time are numbered. It is 0 unless the site was
+// restored from a backup in that year.
+//
+// A restored site does not know which numbers it issued after its backup. It therefore continues from a floor that
+// grows by fifty for each second between New Year and the restore. No site opens fifty cases a second, so a later
+// restore starts above all numbers issued after an earlier one.
+func (e *Engine) numberFloor(openedAt time.Time) (int, error) {
 	if e.Restored == nil {
 		return 0, nil
 	}
 	at, err := e.Restored()
-	at = at.In(opened.Location())
-	if err != nil || at.Year() != opened.Year() {
+	at = at.In(openedAt.Location())
+	if err != nil || at.Year() != openedAt.Year() {
 		return 0, err
 	}
-	const base, step = 1_000_000, time.Second / 50
-	return base + int(at.Sub(time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location()))/step), nil
+	const (
+		floorAtNewYear = 1_000_000
+		timePerNumber  = time.Second / 50
+	)
+	newYear := time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location())
+	return floorAtNewYear + int(at.Sub(newYear)/timePerNumber), nil
 }

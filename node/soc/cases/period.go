@@ -12,13 +12,14 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Modes of periods that end with a summary. A period is a case for a span of days with special duties.
+// A period is a kind of case that covers a span of days with special duties, and its mode says what those days are for.
+// Periods in these two modes, an attack-and-defence exercise and a special inspection, end with a written summary.
 const (
-	exercise     = "exercise"
-	specialCheck = "special_check"
+	modeExercise     = "exercise"
+	modeSpecialCheck = "special_check"
 )
 
-const attackersMax = 200 // addresses and networks
+const attackersMax = 200 // maximum number of addresses and networks of an attacking team
 
 func parseNetworks(text string) (list []netip.Prefix, err error) {
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
@@ -36,7 +37,8 @@ func parseNetworks(text string) (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// attackers returns the networks of the attacking team that were named last.
+// attackers returns the networks of an exercise's attacking team, from the latest entry in the case's history that
+// names them.
 func (c *caseState) attackers() []netip.Prefix {
 	e := c.last(AttackersNamed)
 	if e == nil {
@@ -46,85 +48,103 @@ func (c *caseState) attackers() []netip.Prefix {
 	return list
 }
 
-// markExercises adds the attacking team's alerts to each open exercise of this site, so that those alerts show the
-// exercise among their cases.
-func (e *Engine) markExercises(ctx context.Context) error {
+// linkExerciseAlerts adds the attacking team's alerts to each open exercise of this site. The alerts then list the
+// exercise as one of their cases. Alerts are added in groups of related alerts, and an exercise that already has the
+// maximum of hopsMax groups is skipped.
+func (e *Engine) linkExerciseAlerts(ctx context.Context) error {
 	if e.Groups == nil {
 		return nil
 	}
 	var numbers []string
 	err := e.Each(ctx, systemCaller, Filter{Kind: KindPeriod, State: "open"}, func(r *Row) bool {
-		if r.Mode == exercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
+		if r.Mode == modeExercise && r.Site == e.Log.Site && len(r.Groups) < hopsMax {
 			numbers = append(numbers, r.Number)
 		}
 		return true
 	})
 	for _, number := range numbers {
-		err = errors.Join(err, e.markExercise(ctx, number))
+		err = errors.Join(err, e.linkAlertsToExercise(ctx, number))
 	}
 	return err
 }
 
-func (e *Engine) markExercise(ctx context.Context, number string) error {
+// linkAlertsToExercise adds the new alert groups from the attacking team's networks to one exercise. Each group becomes
+// a hop, which is one step of the exercise's attack path.
+//
+// An alert group can grow for maxGroupAge. The search therefore continues for that long after the end of the exercise,
+// or after the attackers were last named if that is later.
+func (e *Engine) linkAlertsToExercise(ctx context.Context, number string) error {
 	c, err := e.load(ctx, systemCaller, number)
 	if err != nil {
 		return err
 	}
 	attackers := c.attackers()
-	until := c.Until.AddDate(0, 0, 1)
-	ended := c.now.After(until.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
-	if attackers == nil || c.now.Before(c.From) || ended {
+	// Until is the exercise's last day, so the exercise ends one day after it.
+	end := c.Until.AddDate(0, 0, 1)
+	pastCutoff := c.now.After(end.Add(maxGroupAge)) && c.now.After(c.last(AttackersNamed).time().Add(maxGroupAge))
+	if attackers == nil || c.now.Before(c.From) || pastCutoff {
 		return nil
 	}
-	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: until})
+	groups, err := e.Groups(ctx, GroupQuery{From: c.From, To: end})
 	if err != nil {
 		return err
 	}
 	path := c.attackPath()
 	groups = slices.DeleteFunc(groups, func(hop Hop) bool {
 		source, _ := netip.ParseAddr(hop.Source) // an invalid address is in no network
-		return !slices.ContainsFunc(attackers, func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }) ||
-			slices.ContainsFunc(path, func(known Hop) bool { return known.Group == hop.Group })
+		containsSource := func(p netip.Prefix) bool { return p.Contains(source.Unmap()) }
+		isSameGroup := func(known Hop) bool { return known.Group == hop.Group }
+		return !slices.ContainsFunc(attackers, containsSource) || slices.ContainsFunc(path, isSameGroup)
 	})
 	groups = groups[:min(len(groups), hopsMax-len(path))]
 	for i := range groups {
-		groups[i].How = e.Mask(groups[i].How)
+		// How is the description of the attack. Mask any sensitive data in it.
+		groups[i].Description = e.Mask(groups[i].Description)
 	}
 	ch := &change{caseState: c}
 	ch.addHops(groups)
 	return e.commitChanges(ctx, []*change{ch})
 }
 
-// needsSummary reports whether the case is an exercise or special check that lacks a summary. A plan without tasks for
-// these modes, such as an older one, requires none.
+// needsSummary reports whether the case is an exercise or special inspection that still lacks its summary. No summary
+// is required if the emergency plan has no tasks for the mode, as is the case with older plans.
 func (c *caseState) needsSummary() bool {
-	return c.Kind == KindPeriod && oneOf(c.Mode, exercise, specialCheck) && c.first(Summarised) == nil &&
+	return c.Kind == KindPeriod && oneOf(c.Mode, modeExercise, modeSpecialCheck) && c.first(Summarised) == nil &&
 		slices.ContainsFunc(c.plan.Tasks, func(t plan.Task) bool { return t.During == c.Mode })
 }
 
-// summaryOffer drafts a period's summary from its statistics. Documents are in Chinese.
+// summaryOffer returns a prefilled summary entry (an Offer) that the caller can submit for a period. It repeats the
+// last summary if there is one, and otherwise drafts one in Chinese from the period's statistics. It returns nil unless
+// the caller is staff at the period's site or at a site above it.
 func (c *caseState) summaryOffer(who Caller) *Offer {
-	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.here, c.Site) {
+	if c.Kind != KindPeriod || !who.Staff || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
 	if last := c.last(Summarised); last != nil {
 		return c.offer(who, Entry{What: Summarised, Text: last.Text})
 	}
-	var answered, finished int
+	var confirmed, finished int
+	// The receivers are the sites and units (member organizations) to which the period was announced. Each one confirms
+	// the announcement and completes the tasks separately. With nil, receivers lists only those that have reported
+	// back.
 	receivers := c.receivers(nil)
+	// The empty unit selects the tasks of the site itself.
 	tasks := len(c.tasks(""))
 	for _, r := range receivers {
 		if !r.Confirmed.IsZero() {
-			answered++
+			confirmed++
 		}
 		if tasks > 0 && len(r.Done) >= tasks {
 			finished++
 		}
 	}
+	// Feedback is any note from another site or from a unit.
 	feedback := c.count(func(e *event) bool { return e.What == Noted && (e.origin() != c.Site || e.Unit != "") })
-	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), answered, finished,
+	// The text gives the numbers of receivers, of those that confirmed, of those that finished all tasks, and of
+	// feedback notes.
+	text := fmt.Sprintf("%s：送达 %d 家，确认 %d 家，完成全部任务 %d 家，收到反馈 %d 条。", c.Title, len(receivers), confirmed, finished,
 		feedback)
-	if path := c.attackPath(); c.Mode == exercise {
+	if path := c.attackPath(); c.Mode == modeExercise {
 		targets := map[string]bool{}
 		for _, hop := range path {
 			targets[hop.Target] = true

@@ -7,21 +7,22 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Quotas of one county in one case. The county's own site refuses further events, and other sites ignore them. Costly
-// events are those whose processing time is quadratic.
+// These quotas limit the events that the sites of one county (the lowest tier of government) may add to one case.
+// Beyond a quota, the county's own site refuses further events, and other sites ignore them. Costly events are those
+// whose processing time is quadratic in their number.
 const (
 	costlyEventsMax = 500    // per category of costly events
-	eventsMax       = 30_000 // all other events: as many as the log accepts under three topics
+	eventsMax       = 30_000 // all other events; three times what the replicated log holds per case and topic
 )
 
-// Quotas of one unit (an organisation that the site looks after), which leave capacity for the staff and for other
-// units.
+// These quotas limit one unit, which is an organisation that the site looks after. They leave capacity for the site's
+// own staff and for other units. The first three apply per case, and the others to all of the unit's cases together.
 const (
-	unitCostlyEventsMax = 50 // per case; all units together get half of costlyEventsMax
+	unitCostlyEventsMax = 50 // all units together may use half of costlyEventsMax
 	unitEventsMax       = 200
 	unitFilesMax        = 20
-	unitUnverifiedMax   = 10      // incidents, each of which has alerted the officer on duty
-	unitEventBytesMax   = 8 << 20 // in the ledger
+	unitUnverifiedMax   = 10      // incidents that await verification; each has alerted the officer on duty
+	unitEventBytesMax   = 8 << 20 // in the ledger, the site's replicated database
 	unitFileBytesMax    = 128 << 20
 )
 
@@ -34,38 +35,45 @@ type quotaKey struct {
 // quotaOf returns the quota that an event counts against, and its limit. Events whose processing time is quadratic have
 // smaller quotas of their own.
 func (c *caseState) quotaOf(origin identity.Site, e *event) (key quotaKey, limit int) {
-	// The first six digits of a site code identify its county. The category "played" covers the events that the plan
-	// evaluates.
+	// The first six digits of a site code identify its county.
+	//
+	// All events that the rules of the emergency plan evaluate share one category, whose key is "played". The exception
+	// is entries in registers, the lists of records that the plan requires. Each other costly kind of event has a
+	// category of its own. All remaining events share the empty category.
 	switch county := origin[:6]; {
-	case c.isEvaluated(e) && e.What != Recorded:
-		return quotaKey{county, "played"}, costlyEventsMax
+	case c.isEvaluated(e) && e.What != RegisterEntryAdded:
+		return quotaKey{county: county, category: "played"}, costlyEventsMax
 	case oneOf(e.What, DocumentApproved, PublicCleared, Corrected, TaskAdded, MemberJoined, MemberLeft, Reminded,
 		VulnerabilityAdded, AttackersNamed):
-		return quotaKey{county, e.What}, costlyEventsMax
+		return quotaKey{county: county, category: e.What}, costlyEventsMax
 	default:
 		return quotaKey{county: county}, eventsMax
 	}
 }
 
-// refuseExcess refuses an event that exceeds a quota. Confirmations are exempt from the quotas of units, because there
-// is only one per person and announcement.
+// refuseExcess refuses an event that exceeds a quota. A confirmation, by which a person acknowledges an announcement,
+// is exempt from the quotas of units, because there is only one per person and announcement.
 func (c *caseState) refuseExcess(e *event) *Refusal {
-	placed := *e
-	placed.act.Origin = c.here
-	if key, limit := c.quotaOf(c.here, &placed); c.quotaUsed[key] >= limit {
+	// An event's quota depends on the site that it originates from. That origin is set only when the event is stored,
+	// so check a copy of e whose origin is this site.
+	withOrigin := *e
+	withOrigin.act.Origin = c.localSite
+	if key, limit := c.quotaOf(c.localSite, &withOrigin); c.quotaUsed[key] >= limit {
 		return refusal("本级在这件事里的记录已到上限", "this site has entered as many events as a case takes")
 	}
 	if e.Unit == "" || e.What == confirmed {
 		return nil
 	}
-	ofUnits := func(e *event) bool { return e.Unit != "" && e.origin() == c.here }
-	own := func(o *event) bool { return ofUnits(o) && o.Unit == e.Unit }
-	countEvaluated := func(whose func(*event) bool) int {
-		return c.count(func(e *event) bool { return whose(e) && c.isEvaluated(e) })
+	byAnyUnit := func(stored *event) bool { return stored.Unit != "" && stored.origin() == c.localSite }
+	byThisUnit := func(stored *event) bool { return byAnyUnit(stored) && stored.Unit == e.Unit }
+	countEvaluated := func(match func(*event) bool) int {
+		return c.count(func(stored *event) bool { return match(stored) && c.isEvaluated(stored) })
 	}
-	if c.count(own) >= unitEventsMax ||
-		c.isEvaluated(&placed) &&
-			(countEvaluated(own) >= unitCostlyEventsMax || countEvaluated(ofUnits) >= costlyEventsMax/2) {
+	exceeded := c.count(byThisUnit) >= unitEventsMax
+	if !exceeded && c.isEvaluated(&withOrigin) {
+		exceeded = countEvaluated(byThisUnit) >= unitCostlyEventsMax || countEvaluated(byAnyUnit) >= costlyEventsMax/2
+	}
+	if exceeded {
 		return refusal("单位在这件事里的记录已到上限，请电话联系运营中心",
 			"the unit has entered as many events as a case takes: telephone the centre")
 	}
@@ -88,7 +96,9 @@ type storageUsage struct{ events, files int64 }
 func (i *index) addUsage(e *event, sign int64) {
 	if e.usage != (storageUsage{}) {
 		usage := i.unitUsage[e.Unit]
-		i.unitUsage[e.Unit] = storageUsage{usage.events + sign*e.usage.events, usage.files + sign*e.usage.files}
+		usage.events += sign * e.usage.events
+		usage.files += sign * e.usage.files
+		i.unitUsage[e.Unit] = usage
 	}
 }
 
@@ -102,8 +112,8 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 		if err := e.withIndex(ctx, func(i *index) { usage = i.unitUsage[ev.Unit] }); err != nil {
 			return err
 		}
-		if usage.events >= unitEventBytesMax ||
-			ev.File != nil && ev.File.StoredHere && usage.files >= unitFileBytesMax {
+		storesFile := ev.File != nil && ev.File.StoredHere
+		if usage.events >= unitEventBytesMax || (storesFile && usage.files >= unitFileBytesMax) {
 			return refusal("单位的存储份额已用完，办结归档后恢复，请电话联系运营中心",
 				"the unit has used its share until its cases are archived: telephone the centre")
 		}
@@ -111,13 +121,14 @@ func (e *Engine) checkStorageQuota(ctx context.Context, ch *change) error {
 	return nil
 }
 
-// checkUnverified refuses a unit's new incident while too many of its incidents await verification by the staff.
-func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
+// checkUnverifiedQuota refuses a unit's new incident while too many of its incidents await verification by the staff.
+func (e *Engine) checkUnverifiedQuota(ctx context.Context, who Caller) error {
 	if who.Staff {
 		return nil
 	}
 	waiting := 0
 	err := e.Each(ctx, who, Filter{Kind: KindIncident, State: "open"}, func(r *Row) bool {
+		// For an incident that a unit has reported, Answered is the time at which the staff verified it.
 		if r.Source == "unit" && r.Answered.IsZero() {
 			waiting++
 		}
@@ -130,22 +141,28 @@ func (e *Engine) checkUnverified(ctx context.Context, who Caller) error {
 	return err
 }
 
-// A county's cases get a burst of 300 receipts and notices, and then 300 an hour, because these use this site's ledger
-// space and its people's attention.
+// A job is an automatic action for a case, such as recording a receipt or sending a notice. Jobs are limited because
+// they use this site's ledger space and the attention of its staff. The cases of one county may cause one job per
+// jobInterval, which is 300 an hour. Up to jobBurstWindow of that allowance, again 300 jobs, may be used at once.
 const (
 	jobInterval    = 12 * time.Second
 	jobBurstWindow = time.Hour
 )
 
-// jobLimiter rate-limits the jobs of each county below. It holds the time at which the county's allowance is full
-// again. Only Run uses it.
+// jobLimiter rate-limits the jobs of each county below this site. It maps a county to the time at which its allowance
+// is full again. Each job moves that time jobInterval further into the future. Jobs are deferred while the time is more
+// than jobBurstWindow ahead. Only Engine.Run uses the limiter, so it needs no lock.
 type jobLimiter map[identity.Site]time.Time
 
-// wait returns a positive duration while a site's jobs are deferred.
-func (l jobLimiter) wait(site identity.Site) time.Duration {
-	return time.Until(l[site[:6]].Add(-jobBurstWindow))
+// delay returns how long the jobs of a site's county must still wait. A zero or negative result means that they may run
+// now.
+func (l jobLimiter) delay(site identity.Site) time.Duration {
+	county := site[:6]
+	return time.Until(l[county].Add(-jobBurstWindow))
 }
 
+// charge deducts jobs from the allowance of a site's county.
 func (l jobLimiter) charge(site identity.Site, jobs int) {
-	l[site[:6]] = latest(l[site[:6]], time.Now()).Add(time.Duration(jobs) * jobInterval)
+	county := site[:6]
+	l[county] = latest(l[county], time.Now()).Add(time.Duration(jobs) * jobInterval)
 }

@@ -7,7 +7,9 @@ import (
 
 // States of a Delivery.
 const (
-	DeliveryPending = "pending" // no channel has accepted it yet, or the ticket's site has not reported
+	// DeliveryPending means that no channel has accepted the notice yet, or that the ticket's site has not reported a
+	// status.
+	DeliveryPending = "pending"
 	DeliveryReached = "reached"
 	DeliveryNobody  = "nobody" // the unit has no person who is reachable by a channel or the inbox
 	DeliveryFailed  = "failed" // every channel has given up
@@ -15,7 +17,9 @@ const (
 	deliveryUnknown = "unknown" // the notice is no longer on record
 )
 
-// Delivery is the delivery status of a ticket's notice.
+// Delivery is the delivery status of a ticket's notice. A ticket is a kind of case that is addressed to a unit, an
+// organisation that the site supervises. The notice is the message that informs the unit's people. It reaches them
+// through the console's inbox, or through channels such as mail or SMS.
 type Delivery struct {
 	State  string      `json:"state" enum:"pending,reached,nobody,failed" doc:"nobody: the unit has no person with an account or a channel; failed: every channel has given up"`
 	People []Recipient `json:"people,omitempty" doc:"named only at the ticket's own site"`
@@ -24,10 +28,10 @@ type Delivery struct {
 // Recipient is a person of a unit, with the status of each route to that person: inbox, phone, or a kind of channel.
 type Recipient struct {
 	Name string `json:"name"`
-	// Via lists the routes that have accepted the message, and Waiting those that have not yet.
-	Via     []string `json:"via,omitempty" doc:"ways that have taken the message"`
-	Waiting []string `json:"waiting,omitempty" doc:"ways that have yet to"`
-	Failed  []string `json:"failed,omitempty"`
+	// Accepted lists the routes that have accepted the message, and Waiting those that have not yet.
+	Accepted []string `json:"via,omitempty" doc:"ways that have taken the message"`
+	Waiting  []string `json:"waiting,omitempty" doc:"ways that have yet to"`
+	Failed   []string `json:"failed,omitempty"`
 }
 
 // Missed reports whether the notice has reached no person and never will.
@@ -47,23 +51,24 @@ type Outcome struct {
 	Next   time.Time // the next attempt; zero when all deliveries have ended
 }
 
-func (o *Outcome) state() string {
-	some := func(routes func(Recipient) []string) bool {
+func (o *Outcome) deliveryState() string {
+	anyRecipientHas := func(routes func(Recipient) []string) bool {
 		return slices.ContainsFunc(o.People, func(r Recipient) bool { return len(routes(r)) > 0 })
 	}
 	switch {
-	case some(func(r Recipient) []string { return r.Via }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Accepted }):
 		return DeliveryReached
-	case some(func(r Recipient) []string { return r.Waiting }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Waiting }):
 		return DeliveryPending
-	case some(func(r Recipient) []string { return r.Failed }):
+	case anyRecipientHas(func(r Recipient) []string { return r.Failed }):
 		return DeliveryFailed
 	}
 	return DeliveryNobody
 }
 
-// deliveryReport is the delivery status that a ticket's site reports for its notice. It is carried in a receipt, which
-// earlier releases can read too. Its JSON names are part of the storage format.
+// deliveryReport is the delivery status that a ticket's site reports for its notice. It is stored in a receipt, which
+// is an event of the case that acknowledges another event. A receipt is used because earlier releases already know that
+// kind of event. The JSON names are part of the storage format.
 type deliveryReport struct {
 	State string    `json:"state"`
 	Next  time.Time `json:"next,omitzero"` // when to check again
@@ -76,6 +81,8 @@ var deliveryTexts = map[string]Word{
 	DeliveryFailed:  {"未通知到任何人：所有通道均发送失败", "nobody was notified: every channel has failed"},
 }
 
+// lastDeliveryReport returns the latest receipt in which the ticket's site reported on a notice, or nil. sent is the
+// event that sent the notice.
 func (c *caseState) lastDeliveryReport(sent *event) *event {
 	return c.lastMatching(func(e *event) bool {
 		return e.Delivery != nil && e.origin() == c.Site && e.Attrs["event"] == sent.id()
@@ -89,38 +96,50 @@ func (c *caseState) deliveryStatus() Delivery {
 	if sent == nil || c.Kind != KindTicket {
 		return Delivery{}
 	}
-	r := Delivery{State: DeliveryPending}
+	status := Delivery{State: DeliveryPending}
 	report := c.lastDeliveryReport(sent)
 	switch {
 	case report != nil:
-		r = Delivery{report.Delivery.State, report.People}
+		status = Delivery{State: report.Delivery.State, People: report.People}
+	// There is no report yet, but previewDelivery has found that nobody can be reached.
 	case c.deliveryPreview.State == DeliveryNobody:
-		r = c.deliveryPreview
+		status = c.deliveryPreview
 	}
-	if r.State != DeliveryReached {
-		answer := c.lastMatching(func(e *event) bool {
-			return follows(e, sent) && (e.Unit != "" || e.What == Called && e.Attrs["answered"] != "")
+	if status.State != DeliveryReached {
+		response := c.lastMatching(func(e *event) bool {
+			// Unit is set on events that a user of a unit entered. What is the kind of the event.
+			isFromUnit := e.Unit != ""
+			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
+			return follows(e, sent) && (isFromUnit || isAnsweredCall)
 		})
-		switch {
-		case answer == nil:
-		case answer.Unit == "":
-			r = Delivery{DeliveryReached, []Recipient{{Name: answer.Attrs["answered"], Via: []string{byPhone}}}}
-		default:
-			r = Delivery{State: DeliveryReached}
+		if response != nil {
+			status = Delivery{State: DeliveryReached}
+			if isCall := response.Unit == ""; isCall {
+				personCalled := Recipient{Name: response.Attrs["answered"], Accepted: []string{byPhone}}
+				status.People = []Recipient{personCalled}
+			}
 		}
 	}
 	// Show no status if the state is unknown, or is still pending in a closed case.
-	if _, ended := deliveryTexts[r.State]; !ended && (r.State != DeliveryPending || c.closingEvent() != nil) {
+	_, isFinal := deliveryTexts[status.State]
+	isPendingInOpenCase := status.State == DeliveryPending && c.closingEvent() == nil
+	if !isFinal && !isPendingInOpenCase {
 		return Delivery{}
 	}
-	return r
+	return status
 }
 
-// deliveryCheckJobs returns the job by which the ticket's site checks its notice until all deliveries have ended. done
-// holds the keys of completed jobs; "news/" is the job that sends the notice.
+// deliveryCheckJobs returns the job that checks the delivery of the ticket's last notice. It returns nil if there is
+// nothing to check, or once all deliveries have ended. done holds the keys of completed jobs.
 func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	sent := c.last(noticeSent)
-	if sent == nil || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil || !done["news/"+sent.id()] {
+	isOwnTicket := c.localSite == c.Site
+	if sent == nil || c.messenger == nil || !isOwnTicket || c.closingEvent() != nil {
+		return nil
+	}
+	// Wait until the job that sends the notice has run.
+	sendJobKey := "news/" + sent.id()
+	if !done[sendJobKey] {
 		return nil
 	}
 	j := job{key: "reach/" + sent.id(), checkDeliveryOf: sent}
@@ -133,38 +152,41 @@ func (c *caseState) deliveryCheckJobs(done map[string]bool) []job {
 	return []job{j}
 }
 
-// deliveryReceipt returns a receipt with the notice's delivery status. It returns nil while the state is unchanged and
-// deliveries continue.
+// deliveryReceipt returns a new receipt event with the current delivery status of the notice. It returns nil if the
+// state is unchanged since the last receipt and delivery attempts continue.
 func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
-	o, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
+	// A notice's key is the case number followed by the key of the job that sent it.
+	outcome, err := c.messenger.Outcome(c.number + "/news/" + sent.id())
 	if err != nil {
 		return nil, err
 	}
 	e := receiptFor(sent, nil)
-	e.Delivery = (&deliveryReport{State: deliveryUnknown})
-	if o != nil {
-		e.Delivery = &deliveryReport{o.state(), o.Next}
-		e.People = o.People
+	e.Delivery = &deliveryReport{State: deliveryUnknown}
+	if outcome != nil {
+		e.Delivery = &deliveryReport{State: outcome.deliveryState(), Next: outcome.Next}
+		e.People = outcome.People
 	}
-	if before := c.lastDeliveryReport(sent); before != nil && before.Delivery.State == e.Delivery.State &&
-		!e.Delivery.Next.IsZero() {
+	previous := c.lastDeliveryReport(sent)
+	unchanged := previous != nil && previous.Delivery.State == e.Delivery.State
+	if unchanged && !e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
-	e.Text = deliveryTexts[e.Delivery.State].ZH // for earlier releases
+	e.Text = deliveryTexts[e.Delivery.State].ZH // earlier releases do not know Delivery, and show this text
 	return e, nil
 }
 
-// previewDelivery computes which people an open ticket of this site would reach if it were sent now.
+// previewDelivery computes which people an open ticket of this site would reach if it were sent now, and stores the
+// result in c.deliveryPreview.
 func (c *caseState) previewDelivery() error {
-	if c.Kind != KindTicket || c.messenger == nil || c.here != c.Site || c.closingEvent() != nil {
+	if c.Kind != KindTicket || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
-	o, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
+	outcome, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
 	if err != nil {
 		return err
 	}
-	c.deliveryPreview = (Delivery{DeliveryPending, o.People})
-	if o.state() == DeliveryNobody {
+	c.deliveryPreview = Delivery{State: DeliveryPending, People: outcome.People}
+	if outcome.deliveryState() == DeliveryNobody {
 		c.deliveryPreview.State = DeliveryNobody
 	}
 	return nil

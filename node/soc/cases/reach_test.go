@@ -30,13 +30,13 @@ func TestATicketSaysWhenItHasReachedNobody(t *testing.T) {
 func TestATicketFollowsItsDeliveriesToTheirEnd(t *testing.T) {
 	sms := []string{"sms"}
 	for want, end := range map[string]*Outcome{
-		"{reached [{李敏 [sms] [] []}]} reached": {People: []Recipient{{Name: "李敏", Via: sms}}},
+		"{reached [{李敏 [sms] [] []}]} reached": {People: []Recipient{{Name: "李敏", Accepted: sms}}},
 		"{failed [{李敏 [] [] [sms]}]} failed":   {People: []Recipient{{Name: "李敏", Failed: sms}}},
 		"{ []}":                                nil, // forgotten
 	} {
 		inTree(t, func(t *testing.T, above, home *site) {
 			home.delivers(&Outcome{People: []Recipient{{Name: "李敏", Waiting: sms}}, Next: time.Now().Add(time.Hour)})
-			unsent := home.view(home.open(Opening{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"}))
+			unsent := home.view(home.open(OpenRequest{Kind: KindTicket, Title: "not sent yet", Unit: "档案馆"}))
 			is(t, "{ []} {pending [{李敏 [] [sms] []}]}", unsent.Delivery, unsent.DeliveryPreview)
 
 			n := home.open(ticket())

@@ -16,8 +16,8 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// registerOf returns the plan's definition of a register, a list of records that a site must keep. It returns nil if
-// there is none.
+// registerOf returns the emergency plan's definition of a register, or nil if there is none. A register is a list of
+// records that a site must keep. Its records are stored as the events of a case.
 func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	for i := range p.Registers {
 		if p.Registers[i].ID == id {
@@ -27,30 +27,42 @@ func registerOf(p *plan.Plan, id string) *plan.RecordList {
 	return nil
 }
 
-// mayAccess reports whether the caller may read and write a register. A unit's user may if the register has fields for
-// units (Units) and is not tied to a period (During).
-func mayAccess(who Caller, r *plan.RecordList) bool {
-	return who.Staff || len(who.Units) > 0 && len(r.Units) > 0 && r.During == ""
+// mayAccess reports whether the caller may read and write a register. Staff, who work at the site's centre, always may.
+// A user of a unit (a supervised organization) may under two conditions. The register must have fields that units can
+// write, which register.Units lists. It must also not be tied to a period.
+//
+// A period is a case that represents a time of heightened protection or an exercise. register.During names the kind of
+// period in which the register is kept, or is empty.
+func mayAccess(who Caller, register *plan.RecordList) bool {
+	if who.Staff {
+		return true
+	}
+	return len(who.Units) > 0 && len(register.Units) > 0 && register.During == ""
 }
 
-// loadRegister returns the case that holds a site's register. That is either a dedicated case, which begins with the
-// first record, or the period during which the register is kept.
+// loadRegister returns the case that holds a site's register. If the register is tied to a period and such a period is
+// in force, that is the period's case. Otherwise it is a dedicated case, which is first stored together with the
+// register's first record.
 func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Site, id string) (*caseState, error) {
 	edition := e.Plans.InForce()
 	site = cmp.Or(site, e.Log.Site)
 	r := registerOf(edition.Plan, id)
-	switch _, err := identity.ParseSite(site.String()); {
+	_, siteErr := identity.ParseSite(site.String())
+	switch {
 	case !who.Staff && (r == nil || !mayAccess(who, r) || site != e.Log.Site):
 		return nil, staffOnly()
-	case err != nil || !e.Lineage.Contains(e.Log.Site, site):
+	case siteErr != nil || !e.Lineage.Contains(e.Log.Site, site):
 		return nil, invalidf("%q is not %s or a site below it", site, e.Log.Site)
 	case r == nil:
 		return nil, fmt.Errorf("%w: the plan has no register %q", ErrUnknown, id)
 	}
+	// This is the number of the register's dedicated case. It is replaced if a period of the right kind has begun at
+	// the site.
 	number := fmt.Sprintf("%s-register-%s", site, id)
 	if r.During != "" {
 		if err := e.Each(ctx, who, Filter{Kind: KindPeriod, State: "open"}, func(period *Row) bool {
-			if period.Mode == r.During && e.Lineage.Contains(period.Site, site) && !period.From.After(time.Now()) {
+			coversSite := period.Mode == r.During && e.Lineage.Contains(period.Site, site)
+			if coversSite && !period.From.After(time.Now()) {
 				number = period.Number
 			}
 			// Stop at the first matching period.
@@ -59,9 +71,13 @@ func (e *Engine) loadRegister(ctx context.Context, who Caller, site identity.Sit
 			return nil, err
 		}
 	}
-	c, err := e.load(ctx, Caller{Staff: true}, number) // Register and Record restrict a unit to its own records
+	// Load the case with staff rights, whoever the caller is. The methods Register and Record restrict a unit's user
+	// to the unit's own records.
+	c, err := e.load(ctx, Caller{Staff: true}, number)
 	if errors.Is(err, ErrUnknown) {
-		return e.newCaseState(number, &head{
+		// The register has no record yet, so build an empty case under the edition (version) of the plan that is in
+		// force.
+		return e.newCaseState(number, &caseHeader{
 			Kind:     KindRegister,
 			Site:     site,
 			Plan:     edition.Digest,
@@ -85,12 +101,12 @@ func (e *Engine) Registers(ctx context.Context, who Caller, site identity.Site) 
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, c.showRegister(who, cmp.Or(site, c.here), r.ID))
+		list = append(list, c.showRegister(who, cmp.Or(site, c.localSite), r.ID))
 	}
 	return list, nil
 }
 
-var periods = map[plan.Period]Word{
+var cycleNames = map[plan.Period]Word{
 	plan.EachDay:   {"每日", "daily"},
 	plan.EachMonth: {"每月", "monthly"},
 	plan.EachYear:  {"每年", "yearly"},
@@ -103,17 +119,23 @@ func (c *caseState) showRegister(who Caller, site identity.Site, id string) Reco
 		ID:     id,
 		What:   Word(r.What),
 		Fields: r.Fields,
-		Cycle:  periods[r.Each],
+		Cycle:  cycleNames[r.Each],
 		Clause: r.Clause,
 		Count:  len(c.recordsFor(who, site, id)),
 	}
+	// A register is due either once in each calendar day, month or year (r.Each), or at an interval after its last
+	// update (r.Every).
 	if !r.Every.IsZero() {
 		out.Cycle = localizeCycle(c.plan, r.Every)
 	}
-	for _, k := range c.clocks() {
-		if k.isOpen() && c.actingSite() == site &&
-			(who.Staff && k.ID == id || k.record != nil && mayRead(who, k.record)) {
-			out.Clocks = append(out.Clocks, c.showClock(who, k))
+	// A clock tracks one deadline. List the open clocks of the register and of the records that the caller may read. A
+	// case that spans several sites computes the clocks of only one of them, its acting site, so no clocks are listed
+	// for any other site.
+	for _, deadlineClock := range c.allDeadlines() {
+		isRegisterDeadline := who.Staff && deadlineClock.ID == id
+		isRecordDeadline := deadlineClock.record != nil && mayRead(who, deadlineClock.record)
+		if deadlineClock.isOpen() && c.actingSite() == site && (isRegisterDeadline || isRecordDeadline) {
+			out.Clocks = append(out.Clocks, c.showClock(who, deadlineClock))
 		}
 	}
 	return out
@@ -125,7 +147,7 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 	if err != nil {
 		return RecordList{}, err
 	}
-	site = cmp.Or(site, c.here)
+	site = cmp.Or(site, c.localSite)
 	r := cmp.Or(registerOf(c.plan, id), &plan.RecordList{ID: id})
 	units := c.directory.Units(site)
 	out := c.showRegister(who, site, id)
@@ -136,16 +158,17 @@ func (e *Engine) Register(ctx context.Context, who Caller, site identity.Site, i
 			out.Sums = append(out.Sums, summarizeRecords(r, s, out.Records, units))
 		}
 	}
-	if site != c.here {
+	if site != c.localSite {
 		return out, nil
 	}
-	// This register records the filing of emergency plans. Unfiled means that the plan in force is not the newest one
-	// filed.
+	// In this register, each record files (officially submits) the emergency plan. The record's Header is a case header
+	// that holds the digest of that plan. Corrections of earlier records are ignored. Unfiled means that the plan in
+	// force is not the one filed last.
 	if r.FilesPlan {
-		newest := c.lastMatching(func(e *event) bool {
-			return e.What == Recorded && e.Head != nil && e.Attrs["replaces"] == ""
+		newest := c.lastMatching(func(record *event) bool {
+			return record.What == RegisterEntryAdded && record.Header != nil && record.Attrs["replaces"] == ""
 		})
-		out.Unfiled = newest == nil || newest.Head.Plan != c.edition.Digest
+		out.Unfiled = newest == nil || newest.Header.Plan != c.edition.Digest
 	}
 	out.Columns, err = e.columnsOf(ctx, who, r, units)
 	return out, err
@@ -169,28 +192,33 @@ func (c *caseState) showRecords(r *plan.RecordList, site identity.Site, who Call
 	return list
 }
 
-// records returns a site's records that have not been replaced.
+// records returns the current records that belong to a site. A record is corrected by a new one, whose attribute
+// "replaces" names the old one.
 func (c *caseState) records(site identity.Site) []*event {
-	all := c.all(Recorded)
+	all := c.all(RegisterEntryAdded)
 	replaced := map[string]bool{}
 	for _, e := range all {
 		replaced[e.Attrs["replaces"]] = true
 	}
-	return slices.DeleteFunc(all, func(e *event) bool { return e.act.Case.Home != site || replaced[e.id()] })
+	return slices.DeleteFunc(all, func(e *event) bool {
+		belongsToSite := e.act.Case.Home == site
+		return !belongsToSite || replaced[e.id()]
+	})
 }
 
 // Record adds a record to a register of this site.
 func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (RecordList, error) {
 	attrs := map[string]string{}
 	maps.Copy(attrs, in.Attrs)
+	// in.By normally names the role that acted, but may name a unit instead. The record then belongs to that unit.
 	if unit, ok := findUnit(e.Directory.Units(e.Log.Site), in.By); ok {
 		attrs["unit"] = unit.ID
 		in.By = ""
 	}
-	in.What = Recorded
+	in.What = RegisterEntryAdded
 	in.Attrs = attrs
 	attrs["register"] = id
-	if err := e.write(ctx, Recorded, func() (*change, error) {
+	if err := e.write(ctx, RegisterEntryAdded, func() (*change, error) {
 		c, err := e.loadRegister(ctx, who, "", id)
 		if err != nil {
 			return nil, err
@@ -199,18 +227,20 @@ func (e *Engine) Record(ctx context.Context, who Caller, id string, in Entry) (R
 		if err != nil {
 			return nil, err
 		}
-		ch := &change{caseState: c}
+		pending := &change{caseState: c}
+		// The first record also opens the register's case.
 		if len(c.allEvents) == 0 {
-			ch.add(&event{What: opened})
+			pending.add(&event{What: opened})
 		}
-		ch.add(ev)
-		return ch, nil
+		pending.add(ev)
+		return pending, nil
 	}); err != nil {
 		return RecordList{}, err
 	}
 	return e.Register(ctx, who, "", id)
 }
 
+// admitRecord validates a user's request to add a record, and returns the event to store.
 func (e *Engine) admitRecord(ctx context.Context, c *caseState, who Caller, in Entry) (ev *event, err error) {
 	r := cmp.Or(registerOf(c.plan, in.Attrs["register"]), &plan.RecordList{})
 	if who.Staff {
@@ -238,10 +268,11 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 		}
 	case e.hasForm():
 		return invalidf("a record takes no form")
-	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.here):
+	case old != "" && (c.byID[old] == nil || c.byID[old].origin() != c.localSite):
 		return invalidf("this site has made no record %q", old)
 	}
-	// r.Expires names the field that holds the record's expiry date.
+	// r.Expires names the field that holds the record's expiry date. Convert that date, as the user typed it, to its
+	// stored form.
 	if typed := fields[r.Expires]; typed != "" {
 		fields = maps.Clone(fields)
 		fields[r.Expires] = storedDate(strings.TrimSpace(typed), c.plan.Zone)
@@ -249,32 +280,37 @@ func (c *caseState) fillRecord(e *event, fields map[string]string) error {
 	if _, ok := parseDueTime(fields[r.Expires], c.plan.Zone); !ok && fields[r.Expires] != "" {
 		return refusal(r.Expires+"要写成 2027-03-31 的样子，没有就空着", r.Expires+" takes a day such as 2027-03-31, or nothing")
 	}
-	if e.By == "" && c.Kind == KindRegister { // a record without a role would count for every role that must make one
+	// r.From lists the roles that must keep the register, and e.By is the role that made the record. A record without a
+	// role would count for all of them, so attribute it to the first.
+	if e.By == "" && c.Kind == KindRegister {
 		e.By = cmp.Or(r.From...)
 	}
 	if err := checkFields(fields, r.Fields); err != nil {
 		return err
 	}
 	e.Fields = fields
+	// A record that files the plan carries a case header, which identifies the plan in force.
 	if r.FilesPlan && c.Kind == KindRegister {
-		e.Head = c.filingHead()
+		e.Header = c.filingHead()
 		if old := c.byID[e.Attrs["replaces"]]; old != nil { // a correction changes the text, not the filed plan
-			e.Head = old.Head
+			e.Header = old.Header
 		}
 	}
 	return c.applyRules(r, e)
 }
 
-// maxExpiryNotice limits how early people are reminded that a record expires. Half of a certificate's validity would be
-// years too early.
+// maxExpiryNotice limits how early people are reminded that a record expires. A reminder normally comes when half of
+// the time is left, which for a certificate would be years too early.
 const maxExpiryNotice = 30 * 24 * time.Hour
 
-// recordName returns a record's first field.
+// recordName returns a name for a record: the value of its first field, cut to 40 characters.
 func recordName(r *plan.RecordList, e *event) string {
-	return fmt.Sprintf("%.40s", e.Fields[cmp.Or(r.Fields...)])
+	firstField := cmp.Or(r.Fields...)
+	return fmt.Sprintf("%.40s", e.Fields[firstField])
 }
 
-// expiry returns when a record expires, or zero if it does not.
+// expiry returns when a record expires, or zero if it does not. Without an expiry date, a record is valid for r.Lasts
+// after its last change.
 func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	if due, ok := parseDueTime(e.Fields[r.Expires], c.plan.Zone); ok {
 		return due
@@ -282,8 +318,9 @@ func (c *caseState) expiry(r *plan.RecordList, e *event) plan.Due {
 	return c.calendar.After(e.At.In(c.plan.Zone), r.Lasts)
 }
 
-// deadline returns a record's deadline. It counts from the time in the field named d.After, or else from the record's
-// first version, so a correction gains no time.
+// deadline returns the start and due time of one of a record's deadlines. The deadline counts from the time in the
+// field that d.After names. If that field holds no time, it counts from the record's first version, so that correcting
+// the record does not extend the deadline.
 func (c *caseState) deadline(d plan.Deadline, e *event) (start time.Time, due plan.Due) {
 	if from, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok {
 		start = from.At
@@ -300,8 +337,8 @@ func (c *caseState) firstVersion(e *event) *event {
 	return e
 }
 
-// missedDeadline reports whether a record gives a completion time, in the field that a deadline's Fill names, after
-// that deadline.
+// missedDeadline reports whether a record was completed after one of its deadlines. Each deadline's Fill names the
+// field that holds the time of completion.
 func (c *caseState) missedDeadline(r *plan.RecordList, e *event) bool {
 	for _, d := range r.Deadlines {
 		if done, ok := parseDueTime(e.Fields[d.Fill], c.plan.Zone); ok {
@@ -320,29 +357,33 @@ func (c *caseState) recordClocks() (list []clock) {
 	}
 	for _, e := range c.records(c.Site) {
 		r := registerOf(c.plan, e.Attrs["register"])
-		// r.Settled names the field that marks a record as finished.
+		// r.Settled names the field that marks a record as finished. A finished record has no deadlines.
 		if r == nil || e.Fields[r.Settled] != "" {
 			continue
 		}
+		// add appends a clock for this record. suffix distinguishes the IDs of the record's clocks.
 		add := func(suffix, name string, start time.Time, due plan.Due) {
-			k := c.newClock(eval.Clock{
+			noticePeriod := min(maxExpiryNotice, due.At.Sub(start)/2)
+			deadlineClock := c.newClock(eval.Clock{
 				ID:         "record." + e.id() + suffix,
 				Obligation: plan.Word{ZH: r.What.ZH + "（" + name + "）", EN: r.What.EN + " (" + name + ")"},
 				Period:     name,
 				Clause:     r.Clause,
 				Start:      start,
 				Due:        due,
-				Remind:     plan.Due{At: due.At.Add(-min(maxExpiryNotice, due.At.Sub(start)/2))},
-				// One unnamed outstanding receiver keeps the clock open.
+				Remind:     plan.Due{At: due.At.Add(-noticePeriod)},
+				// Open lists the receivers to whom a report is still due, and a clock is open while there are any. A
+				// record's deadline has no receiver, so an empty name keeps its clock open.
 				Open: []string{""},
 			})
-			k.record = e
-			list = append(list, k)
+			deadlineClock.record = e
+			list = append(list, deadlineClock)
 		}
 		if due := c.expiry(r, e); !due.At.IsZero() {
 			add("", recordName(r, e), e.At, due)
 		}
 		for i, d := range r.Deadlines {
+			// A deadline is open until the field that d.Fill names has been filled in.
 			if e.Fields[d.Fill] == "" {
 				start, due := c.deadline(d, e)
 				add("."+strconv.Itoa(i), recordName(r, e)+" "+cmp.Or(d.Fill, d.After), start, due)
@@ -352,16 +393,17 @@ func (c *caseState) recordClocks() (list []clock) {
 	return list
 }
 
-// recordJobs notifies this site's people of records that await approval or came from a unit, and escalates overdue
-// records.
+// recordJobs returns the jobs (automatic actions) for a register of this site. They announce the records that await
+// approval or came from a unit, and escalate overdue records.
 func (c *caseState) recordJobs(clocks []clock) (list []job) {
 	r := registerOf(c.plan, c.Register)
-	if c.Kind != KindRegister || c.Site != c.here || r == nil {
+	if c.Kind != KindRegister || c.Site != c.localSite || r == nil {
 		return nil
 	}
-	for _, e := range c.records(c.here) {
+	for _, e := range c.records(c.localSite) {
 		name := "（" + recordName(r, e) + "）"
-		if r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0 {
+		awaitsApproval := r.Approval && e.Attrs[attrApproves] == "" && len(missingFields(r, e.Fields)) == 0
+		if awaitsApproval {
 			list = append(list, job{
 				key: "approve/" + e.id(),
 				notice: &Notice{
@@ -380,22 +422,27 @@ func (c *caseState) recordJobs(clocks []clock) (list []job) {
 			})
 		}
 	}
-	for _, k := range clocks {
-		if k.record != nil && k.isOpen() {
-			list = append(list, c.escalationJobs(r, k)...)
+	for _, deadlineClock := range clocks {
+		if deadlineClock.record != nil && deadlineClock.isOpen() {
+			list = append(list, c.escalationJobs(r, deadlineClock)...)
 		}
 	}
 	return list
 }
 
-// escalationJobs notifies the holders of each escalation role that the plan defines. The officer on duty is always
-// notified, in order to call the people that the program cannot reach.
-func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
+// escalationJobs returns the jobs that escalate an overdue record. Each of the plan's escalation chains notifies its
+// first role when the deadline passes, and the next role after each further interval. The officer on duty is always
+// notified too, in order to call the people that the program cannot reach.
+func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (list []job) {
 	for i, chain := range r.Escalate {
-		at := k.Due.Add(time.Nanosecond)
+		// The first step is taken at the first instant after the deadline.
+		at := deadlineClock.Due.Add(time.Nanosecond)
 		for step, to := range chain.To {
 			n := &Notice{
-				Title:         Word{k.What.ZH + "：" + chain.Name + "至" + to, k.What.EN + ": escalated to " + to},
+				Title: Word{
+					deadlineClock.What.ZH + "：" + chain.Name + "至" + to,
+					deadlineClock.What.EN + ": escalated to " + to,
+				},
 				ToDutyOfficer: true,
 				IsDeadline:    true,
 			}
@@ -403,7 +450,8 @@ func (c *caseState) escalationJobs(r *plan.RecordList, k clock) (list []job) {
 				n.Roles = []string{role.EN}
 			}
 			list = append(list, job{
-				key:    fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(k.record).id(), k.Due.Unix(), i, step),
+				key: fmt.Sprintf("escalate/%s/%d/%d/%d", c.firstVersion(deadlineClock.record).id(),
+					deadlineClock.Due.Unix(), i, step),
 				at:     at,
 				notice: n,
 			})

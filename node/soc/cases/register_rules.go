@@ -1,7 +1,6 @@
 package cases
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,7 +17,9 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// attrApproves is the attribute by which a record approves the record that it replaces.
+// attrApproves is the attribute by which a record approves the record that it replaces. A record is an event in a
+// register. A register is a list that the emergency plan requires a site to keep, and a plan.RecordList holds its
+// rules. A record is never edited: a correction is a new record whose attribute "replaces" names the earlier one.
 const attrApproves = "approves"
 
 // ParseNetwork reads the value of an address column.
@@ -41,9 +42,10 @@ func storedDate(text string, zone *time.Location) string {
 	if _, ok := parseDueTime(text, zone); ok {
 		return text
 	}
+	// ParseDate would read a bare number as a spreadsheet's serial date, which is not wanted here.
+	looksLikeDate := strings.ContainsAny(text, "-/.年－／．") || len(text) == len("20270331")
 	switch d, err := document.ParseDate(text, zone); {
-	case err != nil || !strings.ContainsAny(text, "-/.年－／．") && len(text) != len("20270331"):
-		// a bare number is not read as a spreadsheet's serial date here
+	case err != nil || !looksLikeDate:
 		return text
 	case d.HasClock:
 		return d.Time.In(zone).Format(minuteLayout)
@@ -56,18 +58,20 @@ func emptyFields(fields map[string]string, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return fields[name] != "" })
 }
 
-// missingFields lists the fields that keep a record from being complete: the empty fields of the checklist and, for
-// each rule whose condition holds, the fields that it requires to be filled or to have a certain value.
+// missingFields lists the fields that keep a record from being complete. These include the empty fields of the
+// register's checklist, and the fields that fail one of the register's requirements, which r.Needs lists.
 func missingFields(r *plan.RecordList, fields map[string]string) []string {
 	missing := emptyFields(fields, r.Checklist)
-	for _, need := range r.Needs {
-		if !need.If.Holds(fields) {
+	for _, requirement := range r.Needs {
+		// A requirement applies only to the records that match its If conditions.
+		if !requirement.If.Holds(fields) {
 			continue
 		}
-		missing = append(missing, emptyFields(fields, need.Filled)...)
-		for _, is := range need.Is {
-			if !is.Holds(fields[is.Key]) {
-				missing = append(missing, is.Key)
+		// The fields in Filled must not be empty, and each condition in Is must hold for its field.
+		missing = append(missing, emptyFields(fields, requirement.Filled)...)
+		for _, cond := range requirement.Is {
+			if !cond.Holds(fields[cond.Key]) {
+				missing = append(missing, cond.Key)
 			}
 		}
 	}
@@ -76,7 +80,7 @@ func missingFields(r *plan.RecordList, fields map[string]string) []string {
 
 // currentRecord returns the first matching record of this site that has not been replaced, or nil.
 func (c *caseState) currentRecord(match func(*event) bool) *event {
-	all := c.records(c.here)
+	all := c.records(c.localSite)
 	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
 	}
@@ -84,63 +88,79 @@ func (c *caseState) currentRecord(match func(*event) bool) *event {
 }
 
 // applyRules converts a new record's values to their stored form, and returns an error if the record breaks a rule.
-func (c *caseState) applyRules(r *plan.RecordList, e *event) error {
-	old := c.currentRecord(func(o *event) bool { return o.id() == e.Attrs["replaces"] })
-	if old == nil && e.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
+func (c *caseState) applyRules(r *plan.RecordList, record *event) error {
+	replaced := c.currentRecord(func(o *event) bool { return o.id() == record.Attrs["replaces"] })
+	// The record to be replaced is no longer current. That is an error in a register with approvals or a key.
+	if replaced == nil && record.Attrs["replaces"] != "" && (r.Approval || len(r.Key) > 0) {
 		return invalidf("the record has been changed meanwhile: read it again")
 	}
 	// An approval copies the record that it approves, so the remaining rules do not apply.
-	if e.Attrs[attrApproves] != "" {
-		return approveRecord(r, old, e)
+	if record.Attrs[attrApproves] != "" {
+		return approveRecord(r, replaced, record)
 	}
-	e.Fields = maps.Clone(e.Fields)
-	for name, v := range e.Fields {
+	record.Fields = maps.Clone(record.Fields)
+	for name, v := range record.Fields {
 		if strings.TrimSpace(v) == "" {
-			delete(e.Fields, name)
+			delete(record.Fields, name)
 		} else if slices.Contains(r.Key, name) {
-			e.Fields[name] = strings.TrimSpace(v)
+			record.Fields[name] = strings.TrimSpace(v)
 		}
 	}
-	if missing := emptyFields(e.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
+	if missing := emptyFields(record.Fields, slices.Concat(r.Key, r.Required)); len(missing) > 0 {
 		return &Refusal{Message: Word{"必填项未填写", "required fields are empty"}, Missing: missing, Clause: r.Clause}
 	}
 	for _, column := range r.Columns {
-		if err := c.storeColumn(column, e); err != nil {
+		if err := c.storeColumn(column, record); err != nil {
 			return err
 		}
 	}
-	// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
-	for _, d := range r.Deadlines { // a mistyped year would postpone the renewal indefinitely
-		if since, ok := parseDueTime(e.Fields[d.After],
-			c.plan.Zone); ok && d.Fill == "" && since.At.After(c.now.Add(clockSlack)) {
-			return invalidf("%s cannot be in the future: %s", d.After, e.Fields[d.After])
+	// A deadline starts at the date in the field that deadline.After names. It normally ends when the field that
+	// deadline.Fill names is filled in. A deadline without Fill is a renewal, which runs until the start date is
+	// replaced by a later one.
+	for _, deadline := range r.Deadlines { // reject a future start date, which would postpone the renewal
+		since, hasDate := parseDueTime(record.Fields[deadline.After], c.plan.Zone)
+		isRenewal := deadline.Fill == ""
+		if hasDate && isRenewal && since.At.After(c.now.Add(clockSlack)) {
+			return invalidf("%s cannot be in the future: %s", deadline.After, record.Fields[deadline.After])
 		}
 	}
 	if len(r.Key) == 0 {
 		return nil
 	}
 	// A new record replaces the existing record with the same key. A correction must not take another record's key.
-	switch same := c.currentRecord(func(o *event) bool { return o.Attrs["register"] == r.ID && sameKey(r, o, e) }); {
-	// No other record has this key.
-	case same == nil || same == old:
-	case old != nil:
+	sameKeyRecord := c.currentRecord(func(o *event) bool {
+		return o.Attrs["register"] == r.ID && sameKey(r, o, record)
+	})
+	switch {
+	// No other record has this key, so there is nothing to change.
+	case sameKeyRecord == nil || sameKeyRecord == replaced:
+	case replaced != nil:
 		return invalidf("another record has the same %s", strings.Join(r.Key, ", "))
 	default:
-		e.setAttr("replaces", same.id())
+		record.setAttr("replaces", sameKeyRecord.id())
 	}
 	return nil
 }
 
-// sameKey reports whether two records have the same key. Units are compared by ID, so a renamed unit keeps its record.
+// sameKey reports whether two records have the same values in the register's key fields. A unit (an organisation that
+// the site looks after) is compared by ID, so a renamed unit keeps its record.
 func sameKey(r *plan.RecordList, a, b *event) bool {
-	return !slices.ContainsFunc(r.Key, func(name string) bool {
-		return a.Fields[name] != b.Fields[name] && (name != r.UnitField() || a.Attrs["unit"] != b.Attrs["unit"])
-	})
+	for _, name := range r.Key {
+		if a.Fields[name] == b.Fields[name] {
+			continue
+		}
+		isSameUnit := name == r.UnitField() && a.Attrs["unit"] == b.Attrs["unit"]
+		if !isSameUnit {
+			return false
+		}
+	}
+	return true
 }
 
-func (c *caseState) storeColumn(column plan.Column, e *event) error {
+// storeColumn validates the value of one column of a record, and converts it to its stored form.
+func (c *caseState) storeColumn(column plan.Column, record *event) error {
 	name := column.Field
-	v := strings.TrimSpace(e.Fields[column.Field])
+	v := strings.TrimSpace(record.Fields[column.Field])
 	if v == "" {
 		return nil
 	}
@@ -169,26 +189,28 @@ func (c *caseState) storeColumn(column plan.Column, e *event) error {
 			v = network.Addr().String()
 		}
 	case plan.ColumnUnit:
-		units := c.directory.Units(c.here)
+		// If the directory has no units at all, any text is accepted. findUnit then returns it as both name and ID.
+		units := c.directory.Units(c.localSite)
 		unit, ok := findUnit(units, v)
 		if !ok && len(units) > 0 {
 			return invalidf("%s takes a unit of the directory, not %.60q", name, v)
 		}
 		v = unit.Name
-		e.setAttr("unit", unit.ID)
+		record.setAttr("unit", unit.ID)
 	}
-	e.Fields[name] = v
+	record.Fields[name] = v
 	return nil
 }
 
-// approveRecord makes e a copy of the record that it approves. An earlier release shows it as a correction.
-func approveRecord(r *plan.RecordList, old, e *event) error {
+// approveRecord makes approval a copy of old, the record that it approves. An earlier release of this program, which
+// knows no approvals, shows such a copy as a correction.
+func approveRecord(r *plan.RecordList, old, approval *event) error {
 	switch {
 	case !r.Approval || old == nil:
 		return invalidf("there is no such record to approve")
 	case old.Attrs[attrApproves] != "":
 		return alreadyDone()
-	case old.Who.Name == e.Who.Name:
+	case old.Who.Name == approval.Who.Name:
 		return refusal("起草人不能自己批准", "who has drafted it cannot approve it")
 	}
 	if missing := missingFields(r, old.Fields); len(missing) > 0 {
@@ -198,17 +220,17 @@ func approveRecord(r *plan.RecordList, old, e *event) error {
 			Clause:  r.Clause,
 		}
 	}
-	e.Fields = old.Fields
-	e.Text = old.Text
-	delete(e.Attrs, "unit")
+	approval.Fields = old.Fields
+	approval.Text = old.Text
+	delete(approval.Attrs, "unit")
 	if old.Attrs["unit"] != "" {
-		e.setAttr("unit", old.Attrs["unit"])
+		approval.setAttr("unit", old.Attrs["unit"])
 	}
 	return nil
 }
 
-// previous returns the version that a record replaces. The result is always an earlier event, even if a site below
-// claims otherwise.
+// previous returns the version that a record replaces. It returns nil if that version is not an earlier event, because
+// a record from a site below could name any event.
 func (c *caseState) previous(e *event) *event {
 	if old := c.byID[e.Attrs["replaces"]]; old != nil && compareEvents(old, e) < 0 {
 		return old
@@ -239,6 +261,7 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 		maps.Copy(fields, old.Fields)
 	}
 	for name, v := range in.Fields {
+		// r.Units names the fields that a unit's user may write. Any other field must keep its value.
 		if slices.Contains(r.Units, name) {
 			fields[name] = v
 		} else if v != fields[name] {
@@ -250,8 +273,10 @@ func (c *caseState) admitUnitRecord(r *plan.RecordList, who Caller, in Entry) (*
 			"the unit has entered as many events as a case takes: telephone the centre")
 	}
 	fields[r.UnitField()] = unit
+	// The restrictions for a unit's user were checked above. Validate the record itself as if the site's staff had
+	// entered it.
 	e, err := c.admit(Caller{Person: who.Person, Staff: true}, Entry{
-		What:   Recorded,
+		What:   RegisterEntryAdded,
 		Text:   in.Text,
 		Fields: fields,
 		Attrs:  map[string]string{"register": r.ID, "replaces": replaces},
@@ -274,9 +299,9 @@ func (e *Engine) referenceValues(ctx context.Context, column plan.Column) (value
 	} else if err != nil {
 		return nil, err
 	}
-	for _, record := range slices.Backward(c.records(c.here)) {
-		if v := strings.TrimSpace(record.Fields[column.Other]); v != "" && len(values) < choicesMax &&
-			!slices.Contains(values, v) {
+	for _, record := range slices.Backward(c.records(c.localSite)) {
+		v := strings.TrimSpace(record.Fields[column.Other])
+		if v != "" && len(values) < choicesMax && !slices.Contains(values, v) {
 			values = append(values, v)
 		}
 	}
@@ -299,20 +324,24 @@ func (e *Engine) checkReferences(ctx context.Context, r *plan.RecordList, record
 	return nil
 }
 
-// kindFiling marks the head of a record that files a plan. It opens no case, but causes the plan to be replicated as an
-// opening does.
+// kindFiling marks a record that files (officially submits) the site's emergency plan to the sites above.
+//
+// The first event of a case carries a caseHeader in its field Header. The header holds the case's fixed attributes and
+// names an edition (a version) of the plan. That edition is replicated along with the event. A filing record carries a
+// header of this kind only to have the plan replicated in the same way. It opens no case.
 const kindFiling Kind = "filing"
 
-func (c *caseState) filingHead() *head {
-	return &head{
+func (c *caseState) filingHead() *caseHeader {
+	return &caseHeader{
 		Kind:  kindFiling,
-		Site:  c.here,
+		Site:  c.localSite,
 		Plan:  c.edition.Digest,
 		Title: fmt.Sprintf("%s（第 %d 版）", c.edition.Name.ZH, c.edition.Version),
 	}
 }
 
-// FiledPlan returns the text of the plan that a record of this site, or of one below, has filed.
+// FiledPlan returns the text of a filed plan. site is this site or one below, id is the ID of the register, and record
+// is the ID of the filing record.
 func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, id, record string) ([]byte, error) {
 	if !who.Staff {
 		return nil, staffOnly()
@@ -321,8 +350,9 @@ func (e *Engine) FiledPlan(ctx context.Context, who Caller, site identity.Site, 
 	if err != nil {
 		return nil, err
 	}
-	filing := cmp.Or(c.byID[record], &event{})
-	if filing.Head == nil || filing.Head.Kind != kindFiling || filing.Head.Site != c.Site {
+	filing := c.byID[record]
+	isFiling := filing != nil && filing.Header != nil && filing.Header.Kind == kindFiling
+	if !isFiling || filing.Header.Site != c.Site {
 		return nil, fmt.Errorf("%w: the record %.60q has filed no plan", ErrUnknown, record)
 	}
 	edition, err := e.edition(filing)

@@ -70,7 +70,7 @@ func TestADeviceIsAssessedAndApprovedBySomebodyElse(t *testing.T) {
 		home.refusesRecord(officer, "admission", approvalOf(r), "cannot approve")
 		home.refusesRecord(archives, "admission", approvalOf(r), "staff")
 		home.refuses(officer, county+"-register-admission",
-			entry(Recorded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"),
+			entry(RegisterEntryAdded, "register", "admission", "replaces", r.Records[0].ID, attrApproves, "true"),
 			"cannot approve")
 		is(t, "1 false 1", r.Count, r.Records[0].InForce(), len(home.told("approve/")))
 
@@ -248,7 +248,7 @@ func TestASiteWithoutCustomersOwesNoDutyOfAProvider(t *testing.T) {
 			c := must(home.loadRegister(t.Context(), officer, "", id))
 			c.now = c.now.AddDate(2, 0, 0)
 			c.replay()
-			is(t, "0", len(c.clocks()))
+			is(t, "0", len(c.allDeadlines()))
 		}
 	})
 }

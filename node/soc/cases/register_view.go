@@ -12,19 +12,20 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// RecordListDetails holds the data derived from a register's rules. It is filled only when a single register is
-// requested.
+// RecordListDetails holds the data derived from the rules of a register, which is a list of records that the emergency
+// plan requires a site to keep. It is filled only when a single register is requested.
 type RecordListDetails struct {
 	Columns []RecordColumn `json:"columns,omitempty" doc:"the fields that the caller may write"`
 	Sums    []RecordSums   `json:"sums,omitempty"`
-	// Approval means that a second person must approve each record, by posting the attributes "replaces" and
-	// "approves".
+	// Approval means that a second person must approve each record. They do so by posting an entry with the attributes
+	// "replaces" and "approves".
 	Approval bool `json:"approval,omitempty" doc:"somebody else approves each record: post said.replaces and said.approves"`
-	// Unfiled means that the register records the filing of plans, and the plan in force is not the newest one filed.
+	// Unfiled applies to a register that records the filing (official submission) of emergency plans. It means that the
+	// plan in force is not the one that was filed last.
 	Unfiled bool `json:"unfiled,omitempty" doc:"the register files plans, and the one in force at this site is not its newest"`
 }
 
-// RecordColumn describes the values that a field accepts.
+// RecordColumn describes the values that a field accepts. An empty Kind means free text.
 type RecordColumn struct {
 	Name     string   `json:"name"`
 	Kind     string   `json:"kind,omitempty" enum:"number,date,address,unit,choice,suggested,reference" doc:"absent: text"`
@@ -32,17 +33,20 @@ type RecordColumn struct {
 	Required bool     `json:"required,omitempty"`
 }
 
-// RecordSums counts the records by the values of a field.
+// RecordSums groups the records by the value of the field named By, and counts them. Of optionally names a numeric
+// field, whose mean and maximum are computed for each group.
 type RecordSums struct {
 	By string `json:"by"`
 	Of string `json:"of,omitempty" doc:"the field of mean and max"`
 	// Above is the threshold that the Max of each row must exceed.
 	Above int `json:"above,omitempty" doc:"what the max of each row must exceed"`
-	// Rows includes the units and choices that have no record.
+	// Rows has one row for each value of the field By. It includes the units (monitored organisations) and choices that
+	// have no record.
 	Rows []RecordSum `json:"rows" doc:"with units and choices that have no record"`
 }
 
-// RecordSum is one row of RecordSums.
+// RecordSum is one row of RecordSums. Incomplete counts the records that have missing fields. NumericCount counts the
+// records with a number in the field Of, from which Mean and Max are computed.
 type RecordSum struct {
 	Value        string  `json:"value"`
 	Count        int     `json:"count"`
@@ -55,6 +59,11 @@ type RecordSum struct {
 }
 
 // RecordDetails holds the data derived for a record from its register's rules and from its earlier versions.
+//
+// Unit is the ID of the unit that the record belongs to. Version counts from 1, and an approval does not increase it.
+// Missing lists the fields that are still empty or fail a requirement of the register. Ages gives, by field, the age in
+// days of each date that must be renewed regularly. Changes covers the last 20 versions, newest first. Plan is the name
+// and version of the emergency plan whose filing the record documents, if any.
 type RecordDetails struct {
 	Unit     string         `json:"unit,omitempty" doc:"the ID of the unit whose record it is"`
 	Version  int            `json:"version,omitempty" doc:"from 1; an approval is no new version"`
@@ -81,58 +90,76 @@ type RecordChange struct {
 
 const versionsShown = 20
 
-func (c *caseState) showRecord(r *plan.RecordList, e *event, units []Unit) Record {
-	unit, _ := findUnit(units, e.Attrs["unit"])
+// showRecord builds the API form of a record of the register r. Each version or approval of a record is an event, and
+// latest is the newest one. In the result, Who is the user who wrote the record, and By is the unit or role for which
+// they acted.
+func (c *caseState) showRecord(r *plan.RecordList, latest *event, units []Unit) Record {
+	unit, _ := findUnit(units, latest.Attrs["unit"])
 	out := Record{
-		ID:     e.id(),
-		At:     e.At,
-		Who:    e.Who,
-		By:     cmp.Or(Word{unit.Name, unit.Name}, c.officeName(e.By)),
-		Text:   e.Text,
-		Fields: e.Fields,
+		ID:     latest.id(),
+		At:     latest.At,
+		Who:    latest.Who,
+		By:     cmp.Or(Word{ZH: unit.Name, EN: unit.Name}, c.officeName(latest.By)),
+		Text:   latest.Text,
+		Fields: latest.Fields,
 	}
-	out.Late = c.evaluated.Verdicts[cmp.Or(e.Attrs["replaces"], e.id())].Late || c.missedDeadline(r, e)
-	out.Unit, out.Missing = e.Attrs["unit"], missingFields(r, e.Fields)
-	if r.Approval && c.isApproved(r, e) {
-		written := c.previous(e)
-		out.Approver, out.Approved, out.Who, out.At = e.Who, e.At, written.Who, written.At
+	// Whether a record was late is evaluated for the original record, so a correction uses the result of the record
+	// that it replaces.
+	evaluatedID := cmp.Or(latest.Attrs["replaces"], latest.id())
+	out.Late = c.evaluated.Verdicts[evaluatedID].Late || c.missedDeadline(r, latest)
+	out.Unit = latest.Attrs["unit"]
+	out.Missing = missingFields(r, latest.Fields)
+	if r.Approval && c.isApproved(r, latest) {
+		// latest is the approval, so the author and time of the record are those of the version before it.
+		written := c.previous(latest)
+		out.Approver, out.Approved = latest.Who, latest.At
+		out.Who, out.At = written.Who, written.At
 	}
 	// r.Settled names the field that marks a record as finished. A finished record does not expire.
-	if due := c.expiry(r, e); !due.At.IsZero() && e.Fields[r.Settled] == "" {
+	if due := c.expiry(r, latest); !due.At.IsZero() && latest.Fields[r.Settled] == "" {
 		out.Expired = c.now.After(due.LastInstant())
 	}
 	for _, d := range r.Deadlines {
-		// A deadline without a Fill field is a renewal, which counts from the date in the field that After names.
-		if since, ok := parseDueTime(e.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
+		// r.Deadlines has two kinds of entries. One with Fill requires that field to be filled in time. One without
+		// Fill requires the date in the field d.After to be renewed regularly, so report that date's age in days.
+		if since, ok := parseDueTime(latest.Fields[d.After], c.plan.Zone); ok && d.Fill == "" {
 			if out.Ages == nil {
 				out.Ages = map[string]int{}
 			}
 			out.Ages[d.After] = int(c.now.Sub(since.At).Hours() / 24)
 		}
 	}
-	if h := e.Head; h != nil && h.Kind == kindFiling {
+	// A record that documents the filing of an emergency plan has a header whose title is the plan's name and
+	// version.
+	if h := latest.Header; h != nil && h.Kind == kindFiling {
 		out.Plan = fmt.Sprintf("%.*s", titleMax, h.Title)
 	}
 	// Walk back through the versions to count them and list their changes. Approvals are not versions.
-	for v := e; v != nil; v = c.previous(v) {
-		if v.Attrs[attrApproves] != "" {
+	for version := latest; version != nil; version = c.previous(version) {
+		if version.Attrs[attrApproves] != "" {
 			continue
 		}
 		out.Version++
-		if c.previous(v) == nil || out.Version > versionsShown {
+		if c.previous(version) == nil || out.Version > versionsShown {
 			continue
 		}
 		for _, name := range r.Fields {
-			if was := c.previous(v).Fields[name]; was != v.Fields[name] {
-				out.Changes = append(out.Changes, RecordChange{v.At, v.Who, name, was, v.Fields[name]})
+			if oldValue := c.previous(version).Fields[name]; oldValue != version.Fields[name] {
+				out.Changes = append(out.Changes, RecordChange{
+					At:    version.At,
+					Who:   version.Who,
+					Field: name,
+					Old:   oldValue,
+					New:   version.Fields[name],
+				})
 			}
 		}
 	}
 	return out
 }
 
-// valuesOf lists the values that a column offers without consulting another register.
-func valuesOf(column plan.Column, units []Unit) (values []string) {
+// offeredValues lists the values that a column offers without consulting another register.
+func offeredValues(column plan.Column, units []Unit) (values []string) {
 	if column.Kind != plan.ColumnUnit {
 		return column.Values
 	}
@@ -146,6 +173,7 @@ func (e *Engine) columnsOf(
 	ctx context.Context, who Caller, r *plan.RecordList, units []Unit,
 ) (list []RecordColumn, err error) {
 	for _, name := range r.Fields {
+		// A caller who is not on the site's staff is a unit's user, and may write only the fields that r.Units lists.
 		if !who.Staff && !slices.Contains(r.Units, name) {
 			continue
 		}
@@ -153,7 +181,7 @@ func (e *Engine) columnsOf(
 		out := RecordColumn{
 			Name:     name,
 			Kind:     column.Kind,
-			Values:   valuesOf(column, units),
+			Values:   offeredValues(column, units),
 			Required: slices.Contains(r.Key, name) || slices.Contains(r.Required, name),
 		}
 		if column.Kind == plan.ColumnReference {
@@ -167,23 +195,26 @@ func (e *Engine) columnsOf(
 	return list, nil
 }
 
-// summarizeRecords groups records by the field s.By, and computes the mean and maximum of the field s.Of in each group.
-func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []Unit) RecordSums {
+// summarizeRecords groups records by the field rule.By, and computes the mean and maximum of the field rule.Of in each
+// group.
+func summarizeRecords(r *plan.RecordList, rule plan.Sum, records []Record, units []Unit) RecordSums {
 	rows := map[string]RecordSum{}
-	column := r.Column(s.By)
-	for _, v := range valuesOf(column, units) {
+	column := r.Column(rule.By)
+	for _, v := range offeredValues(column, units) {
 		rows[v] = RecordSum{}
 	}
 	for _, record := range records {
-		value := record.Fields[s.By]
-		// the unit may have been renamed
+		value := record.Fields[rule.By]
+		// Group by the unit's current name, because the unit may have been renamed.
 		if unit, ok := findUnit(units, record.Unit); ok && column.Kind == plan.ColumnUnit {
 			value = unit.Name
 		}
 		row := rows[value]
-		row.Count = row.Count + 1
-		row.Incomplete = row.Incomplete + min(len(record.Missing), 1)
-		if n, ok := parseNumber(record.Fields[s.Of]); ok {
+		row.Count++
+		if len(record.Missing) > 0 {
+			row.Incomplete++
+		}
+		if n, ok := parseNumber(record.Fields[rule.Of]); ok {
 			row.NumericCount++
 			if row.NumericCount == 1 || n > row.Max {
 				row.Max = n
@@ -192,28 +223,30 @@ func summarizeRecords(r *plan.RecordList, s plan.Sum, records []Record, units []
 		}
 		rows[value] = row
 	}
-	out := RecordSums{By: s.By, Of: s.Of, Above: s.Above, Rows: []RecordSum{}}
+	out := RecordSums{By: rule.By, Of: rule.Of, Above: rule.Above, Rows: []RecordSum{}}
 	for _, value := range slices.Sorted(maps.Keys(rows)) {
 		row := rows[value]
 		row.Value = value
-		row.BelowThreshold = s.Above > 0 && row.Max <= float64(s.Above)
+		row.BelowThreshold = rule.Above > 0 && row.Max <= float64(rule.Above)
 		out.Rows = append(out.Rows, row)
 	}
 	return out
 }
 
 // KeyedRecords returns the records of one of this site's registers, for other packages that act on them. It returns
-// none if the plan has no register with that id, or if the register has no key.
+// none if the plan has no register with that id, or if the register has no key (fields that identify a record).
 func (e *Engine) KeyedRecords(ctx context.Context, id string) ([]Record, error) {
 	r := registerOf(e.Plans.InForce().Plan, id)
 	if r == nil || len(r.Key) == 0 {
 		return nil, nil
 	}
+	// The empty site code selects this site. A register is stored as a case.
 	c, err := e.loadRegister(ctx, Caller{Staff: true}, "", id)
 	if err != nil {
 		return nil, err
 	}
-	return c.showRecords(r, c.here, Caller{Staff: true}, nil), nil
+	// The nil argument is the list of units, which only supplies display names.
+	return c.showRecords(r, c.localSite, Caller{Staff: true}, nil), nil
 }
 
 // Attachment holds the records of a register that are attached to a periodic report.
@@ -230,13 +263,14 @@ const (
 	cellMax     = 200 // characters
 )
 
-// Attachments returns the masked records that this site's registers attach to a kind of report. Records that were
-// settled before from are omitted.
+// Attachments returns the records that this site's registers attach to a kind of report, with personal data masked. It
+// omits records that were marked as finished before the time from.
 func (e *Engine) Attachments(ctx context.Context, report string, from time.Time) (list []Attachment, _ error) {
 	registers := e.Plans.InForce().Registers
 	staff := Caller{Staff: true}
 	for i := range registers {
 		r := &registers[i]
+		// r.Attach lists the rules that select records for reports. Keep the rules for this kind of report.
 		rules := slices.DeleteFunc(slices.Clone(r.Attach), func(a plan.Attachment) bool {
 			return !slices.Contains(a.To, report)
 		})
@@ -250,9 +284,10 @@ func (e *Engine) Attachments(ctx context.Context, report string, from time.Time)
 			return nil, err
 		}
 		a := Attachment{Name: Word(r.What), Columns: r.Fields}
-		for _, record := range c.showRecords(r, c.here, staff, nil) {
-			if record.Fields[r.Settled] != "" && record.At.Before(from) ||
-				!slices.ContainsFunc(rules, func(a plan.Attachment) bool { return a.If.Holds(record.Fields) }) {
+		for _, record := range c.showRecords(r, c.localSite, staff, nil) {
+			settledEarlier := record.Fields[r.Settled] != "" && record.At.Before(from)
+			selectsRecord := func(rule plan.Attachment) bool { return rule.If.Holds(record.Fields) }
+			if settledEarlier || !slices.ContainsFunc(rules, selectsRecord) {
 				continue
 			}
 			a.Count++

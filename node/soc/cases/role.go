@@ -10,14 +10,18 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// countyDepth is the depth of a county's code; a province's is 1.
+// countyDepth is the depth of a county in the tree of sites. A province is at depth 1, and a city at depth 2.
 const countyDepth = 3
 
+// depth returns a site's depth in the tree. The prefix of a site code has two digits for each tier.
 func depth(s identity.Site) int { return len(s.Prefix()) / 2 }
 
-// tiersUp returns how many tiers an office is above the plan's own tier. An office is a government body, whose Tier is
-// "here", "up1", "up2" and so on. office is false for units and outside parties.
-func tiersUp(r plan.Role) (n int, office bool) {
+// tiersUp returns how many tiers of government a role is above the tier for which the emergency plan is written. The
+// plan defines the roles that take part in a case, and the events that each may enter.
+//
+// Only an office, a role held by a government body, has such a position. Its Tier is "here", "up1", "up2" and so on.
+// isOffice is false for units (the monitored organisations) and outside parties.
+func tiersUp(r plan.Role) (n int, isOffice bool) {
 	if r.Tier == "here" {
 		return 0, true
 	}
@@ -25,19 +29,22 @@ func tiersUp(r plan.Role) (n int, office bool) {
 	return n, err == nil
 }
 
-// depthOf returns the depth in the tree at which a role is held. The plan's "here" is the site of the case. A warning
-// comes from above, however, so if the plan has tiers above its own, they are counted from the counties that receive
-// the warning.
+// depthOf returns the depth in the tree of the site that holds a role. It counts up from the plan's tier "here", which
+// is normally the site of the case.
+//
+// The site of a warning, however, is its issuer, which is above the receivers. So for a warning under a plan that has
+// higher tiers, "here" means the counties that receive the warning.
 func (c *caseState) depthOf(role string) int {
 	r, _ := c.plan.Role(role)
-	up, _ := tiersUp(r)
+	tiersAbove, _ := tiersUp(r)
 	if c.Kind == KindWarning && slices.ContainsFunc(c.plan.Roles, func(r plan.Role) bool { return r.Tier == "up1" }) {
-		return countyDepth - up
+		return countyDepth - tiersAbove
 	}
-	return depth(c.Site) - up
+	return depth(c.Site) - tiersAbove
 }
 
-// isRoleAt reports whether a site can act for a role.
+// isRoleAt reports whether a site can act for a role. An office must be at the site's depth. Any site can act for the
+// plan's other roles.
 func (c *caseState) isRoleAt(role string, site identity.Site) bool {
 	_, known := c.plan.Role(role)
 	return known && (!c.isOffice(role) || c.depthOf(role) == depth(site))
@@ -54,29 +61,39 @@ func (c *caseState) isUnitRole(role string) bool {
 	return r.IsUnitKind()
 }
 
-// holdsRole reports whether the caller may act in a role. Staff record the actions of units and outside parties, and
-// stand in for a vacant office of their tier.
-func (c *caseState) holdsRole(who Caller, role string) bool {
+// holdsRole reports whether the caller may act in a role. Anyone may act without a role.
+//
+// A unit's user may act only in unit roles. Staff, the people of the site's operations centre, may act on behalf of
+// units and outside parties. They may also act for an office of their site's tier, if they hold that office or nobody
+// does.
+func (c *caseState) holdsRole(caller Caller, role string) bool {
 	switch {
 	case role == "":
 		return true
-	case !who.Staff:
+	case !caller.Staff:
 		return c.isUnitRole(role)
 	}
-	return c.isRoleAt(role, c.here) && (!c.isOffice(role) || oneOf(role, who.Roles...) || !c.directory.HasHolder(role))
+	if !c.isRoleAt(role, c.localSite) {
+		return false
+	}
+	return !c.isOffice(role) || oneOf(role, caller.Roles...) || !c.directory.HasHolder(role)
 }
 
-// signers returns the roles that may enter this kind of event as a step of some approval chain.
-func (c *caseState) signers(what string) (roles []string) {
-	if oneOf(what, informed, filed) || isAnswer(what) { // the role of such a step is its receiver
+// signers returns the roles that may enter the given kind of event as a step of an approval chain, which is a sequence
+// of sign-offs in the plan. It returns nil for an event that informs another party, files a report with it, or answers
+// it.
+func (c *caseState) signers(kind string) (roles []string) {
+	if oneOf(kind, informed, filed) || isReplyToBroadcast(kind) { // such a step names its receiver, not a signer
 		return nil
 	}
-	if isAnnouncement(what) {
-		what = warningIssued
+	if isAnnouncement(kind) {
+		// Raising, lowering and clearing a warning have the same signers as issuing one.
+		kind = warningIssued
 	}
 	add := func(steps []plan.ApprovalStep) {
 		for _, s := range steps {
-			if s.Event.EN == what {
+			// Events and roles are identified by their English name, EN.
+			if s.Event.EN == kind {
 				roles = append(roles, s.Who)
 			}
 		}
@@ -84,34 +101,43 @@ func (c *caseState) signers(what string) (roles []string) {
 	for _, chains := range [][]plan.Chain{c.plan.Chains, c.plan.Warning.Chains} {
 		for i := range chains {
 			add(chains[i].Steps)
+			// Then lists the events that are allowed once all steps are signed.
 			add(chains[i].Then)
 		}
 	}
 	return roles
 }
 
-func (c *caseState) inChain(what string) bool { return len(c.signers(what)) > 0 }
+func (c *caseState) inChain(kind string) bool { return len(c.signers(kind)) > 0 }
 
-// hasValidSigner reports whether an event's role may take it. A deciding event needs one of its signers. Intermediate
-// steps need only some role, because they count by role anyway.
+// hasValidSigner reports whether the role e.By may enter an event of the kind e.What. Any role may if the kind has no
+// signers.
+//
+// An event that decides something needs one of its signers. An intermediate step of an approval chain needs only a
+// non-empty role. That is harmless, because the event satisfies only the step that is assigned to its role.
 func (c *caseState) hasValidSigner(e *event) bool {
 	signers := c.signers(e.What)
 	decides := isAnnouncement(e.What) || oneOf(e.What, warningProposed, responseStarted, responseEnded)
-	return len(signers) == 0 || oneOf(e.By, signers...) || e.By != "" && !decides
+	if len(signers) == 0 || oneOf(e.By, signers...) {
+		return true
+	}
+	return !decides && e.By != ""
 }
 
-// roleFor chooses the role for an entry that names none. It returns "" if the plan does not care, and otherwise an
-// allowed role, preferring the caller's own.
-func (c *caseState) roleFor(who Caller, e *event) string {
+// roleFor chooses the role for an event that names none. It returns "" if the plan does not restrict the role, and
+// otherwise an allowed role, preferring one that the caller holds.
+func (c *caseState) roleFor(caller Caller, e *event) string {
 	if !c.roleMatters(e) {
 		return ""
 	}
 	var allowed []string
 	evalEvent := c.toEvalEvent(e)
+	// Try each role on the plan's evaluator, and keep the roles that it does not refuse because of the role.
 	for _, r := range c.plan.Roles {
 		evalEvent.By = r.EN
-		if refused := eval.Refuse(c.plan, c.calendar, c.evalCase,
-			evalEvent); refused == nil || !oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer) {
+		refused := eval.Refuse(c.plan, c.calendar, c.evalCase, evalEvent)
+		refusedForRole := refused != nil && oneOf(refused.Reason, eval.WrongRole, eval.WrongIssuer)
+		if !refusedForRole {
 			allowed = append(allowed, r.EN)
 		}
 	}
@@ -122,50 +148,64 @@ func (c *caseState) roleFor(who Caller, e *event) string {
 		if len(allowed) == 0 {
 			return ""
 		}
-	case len(allowed) == 0: // the evaluator will give the reason
+	case len(allowed) == 0:
+		// no role is allowed; return any, so that the evaluator refuses the event and gives the reason
 		return c.plan.Roles[0].EN
 	}
-	// Choose the first allowed role that the caller holds, or else the first allowed role.
-	return allowed[max(0, slices.IndexFunc(allowed, func(role string) bool { return c.holdsRole(who, role) }))]
+	for _, role := range allowed {
+		if c.holdsRole(caller, role) {
+			return role
+		}
+	}
+	return allowed[0]
 }
 
 // roleMatters reports whether any rule could depend on the role that enters an event.
 func (c *caseState) roleMatters(e *event) bool {
-	reserved := func(s plan.Step) bool { return len(s.By) > 0 }
-	// The role matters for an extension, a step of an approval chain, a gate (a precondition in the plan) that names
-	// roles, and a step of a procedure if any step is reserved for certain roles.
-	return e.What == extended || c.inChain(e.What) ||
-		slices.ContainsFunc(c.plan.Gates, func(g plan.Gate) bool {
-			return len(g.By) > 0 && (matchesEvent(g.For, e.What) || e.Attrs["step"] != "")
-		}) ||
-		e.Attrs["step"] != "" &&
-			slices.ContainsFunc(c.plan.Procedures, func(p plan.Procedure) bool {
-				return slices.ContainsFunc(p.Steps, reserved)
-			})
+	// The role always matters for an extension, and for a step of an approval chain.
+	if e.What == extended || c.inChain(e.What) {
+		return true
+	}
+
+	// A gate is a precondition that the plan sets for the events in its For list. It may restrict those events to the
+	// roles in By.
+	isProcedureStep := e.Attrs["step"] != ""
+	for _, g := range c.plan.Gates {
+		if len(g.By) > 0 && (matchesEvent(g.For, e.What) || isProcedureStep) {
+			return true
+		}
+	}
+
+	// For the step of a procedure, the role matters if any step is reserved for certain roles.
+	isReserved := func(s plan.Step) bool { return len(s.By) > 0 }
+	hasReservedStep := func(p plan.Procedure) bool { return slices.ContainsFunc(p.Steps, isReserved) }
+	return isProcedureStep && slices.ContainsFunc(c.plan.Procedures, hasReservedStep)
 }
 
-// canSee reports whether the caller may see a case. A unit's user sees the warnings and periods that were sent to this
-// site, the unit's own incidents, and its tickets once they are sent.
-func (e *Engine) canSee(who Caller, r *Row) bool {
+// canSee reports whether the caller may see a case. A unit's user sees the broadcast cases that were sent to this site:
+// warnings, exercises and periods of heightened protection. The user also sees the unit's own incidents, and its
+// tickets once they are sent.
+func (e *Engine) canSee(caller Caller, r *Row) bool {
 	switch {
-	case who.Staff:
+	case caller.Staff:
 		return true
 	case r.Kind.isBroadcast():
+		// r.Site is the site that issued the case, and e.Log.Site is this site.
 		return !r.Sent.IsZero() && e.Lineage.Contains(r.Site, e.Log.Site)
 	}
-	return r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, who.Units...) &&
-		(r.Kind == KindIncident || !r.Sent.IsZero())
+	isOwnUnit := r.Site == e.Log.Site && r.Unit.ID != "" && oneOf(r.Unit.ID, caller.Units...)
+	return isOwnUnit && (r.Kind == KindIncident || !r.Sent.IsZero())
 }
 
 // unitOf returns the unit for which a unit's user acts in this case.
-func (c *caseState) unitOf(who Caller) string {
+func (c *caseState) unitOf(caller Caller) string {
 	switch {
-	case who.Staff || len(who.Units) == 0:
+	case caller.Staff || len(caller.Units) == 0:
 		return ""
-	case oneOf(c.Unit.ID, who.Units...):
+	case oneOf(c.Unit.ID, caller.Units...):
 		return c.Unit.ID
 	}
-	return who.Units[0]
+	return caller.Units[0]
 }
 
 func staffOnly() *Refusal {

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	maxCasesPerRound  = 100                   // their jobs are committed in one command
+	// a round is one pass over the cases with due jobs; it commits their jobs together
+	maxCasesPerRound  = 100
 	debounceDelay     = 10 * time.Millisecond // between two rounds, so that a burst of events is replayed once
 	leaderPoll        = time.Second           // how soon a new leader takes over pending jobs
 	idlePoll          = time.Minute           // how soon a new calendar or a changed system clock is noticed
@@ -18,18 +19,22 @@ const (
 	archiveRetryDelay = time.Hour             // while a case waits to be archived
 )
 
-// Run keeps this node's rows current until ctx ends. While the node leads its site, it also runs the jobs that fall
-// due.
+// Run keeps this node's rows (the list entries of the cases) current until ctx ends. While the node leads its site, it
+// also runs the jobs that fall due.
+//
+// A job is an automatic action for a case: sending a notice, checking a notice's delivery, adding a receipt, or
+// archiving the case. A receipt is an event of the case that records the delivery of an earlier event to its
+// recipients.
 func (e *Engine) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	background := goroutines.Group{Stop: cancel}
-	closed := make(chan []*caseState, 1)
+	toArchive := make(chan []*caseState, 1)
 	defer background.Wait()
 	defer cancel()
-	background.Go(func() { e.runBackground(ctx, closed) })
+	background.Go(func() { e.runBackground(ctx, toArchive) })
 	for {
 		changed := e.Log.Ledger.Watch()
-		wait, err := e.runRound(ctx, closed)
+		wait, err := e.runRound(ctx, toArchive)
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("receipts or reminders are held up, and will be tried again", "error", err)
 			wait = leaderPoll
@@ -44,15 +49,18 @@ func (e *Engine) Run(ctx context.Context) error {
 	}
 }
 
-// runBackground does the work that reads the journal, so that no reminder waits for an archive segment. It updates the
-// vault's index, archives the cases that it receives on closed, and follows alerts.
-func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) {
-	for list := []*caseState(nil); ; {
+// runBackground does the slow work that reads the journal, so that no reminder has to wait while an archive segment is
+// read. Each pass updates the index of the vault, which is the archive of closed cases. It then archives the cases
+// received on toArchive. If there are none, the leader instead links new alerts to open incidents and exercises, and
+// drafts tickets for unclaimed alerts.
+func (e *Engine) runBackground(ctx context.Context, toArchive <-chan []*caseState) {
+	var casesToArchive []*caseState // the cases to archive in this pass
+	for {
 		err := e.Vault.Update(ctx)
-		if err == nil && len(list) > 0 {
-			err = e.archiveCases(ctx, list)
+		if err == nil && len(casesToArchive) > 0 {
+			err = e.archiveCases(ctx, casesToArchive)
 		} else if e.IsLeader() {
-			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.markExercises(ctx))
+			err = errors.Join(err, e.followAlerts(ctx), e.draftTickets(ctx), e.linkExerciseAlerts(ctx))
 		}
 		if err != nil && ctx.Err() == nil {
 			e.Log.Logger.Warn("the archive or the alerts of cases are not up to date, and will be tried again",
@@ -61,55 +69,64 @@ func (e *Engine) runBackground(ctx context.Context, closed <-chan []*caseState) 
 		select {
 		case <-ctx.Done():
 			return
-		case list = <-closed:
+		case casesToArchive = <-toArchive:
 		case <-time.After(idlePoll):
-			list = nil
+			casesToArchive = nil
 		}
 	}
 }
 
 // runRound runs a batch of due jobs, and returns how long to wait before the next round.
-func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait time.Duration, err error) {
-	wait, isLeader, pending := idlePoll, e.IsLeader(), map[string][]*event{}
+func (e *Engine) runRound(ctx context.Context, toArchive chan<- []*caseState) (wait time.Duration, err error) {
+	wait = idlePoll
+	isLeader := e.IsLeader()
+	selected := map[string][]*event{} // by case number, the events of each case that this round handles
 	if err := e.withFreshIndex(ctx, func(i *index) {
 		if len(i.queue) > 0 {
-			wait = min(wait, time.Until(i.queue[0].next))
+			wait = min(wait, time.Until(i.queue[0].nextChange))
 		}
+		// i.pending holds the cases with due jobs. Only the leader runs these jobs. Another node just shortens its
+		// wait, in case it becomes the leader.
 		for entry := range i.pending {
 			wait = min(wait, leaderPoll)
-			if !isLeader || len(pending) == maxCasesPerRound {
+			if !isLeader || len(selected) == maxCasesPerRound {
 				break
 			}
-			// Schedule a retry in advance. The event of a completed job clears retryAt.
-			pending[entry.number] = entry.events
+			// Select the case, and schedule a retry in advance in case its job fails. The event of a completed job
+			// clears retryAt. The retry is delayed further while the case's site is over its rate limit. Marking the
+			// entry as stale makes the index recompute its row.
+			selected[entry.number] = entry.events
 			entry.retryAt = time.Now().Add(jobRetryDelay)
 			i.stale[entry] = true
-			if entry.row != nil && e.limiter.wait(entry.row.Site) > 0 {
-				entry.retryAt = entry.retryAt.Add(e.limiter.wait(entry.row.Site))
+			if entry.row != nil && e.limiter.delay(entry.row.Site) > 0 {
+				entry.retryAt = entry.retryAt.Add(e.limiter.delay(entry.row.Site))
 			}
 		}
-	}); err != nil || len(pending) == 0 {
+	}); err != nil || len(selected) == 0 {
 		return wait, err
 	}
 	var batch jobBatch
-	for number, events := range pending {
+	for number, events := range selected {
 		c, replayErr := e.replayCase(ctx, number, events)
-		if err = errors.Join(err, replayErr); replayErr != nil || e.limiter.wait(c.Site) > 0 {
+		err = errors.Join(err, replayErr)
+		if replayErr != nil || e.limiter.delay(c.Site) > 0 {
 			continue
 		}
-		// The rate limit applies to the counties below this site. A county is the first six digits of a site code.
-		if jobCount := batch.add(c); c.wasAbove(c.here, c.Site[:6]) {
+		jobCount := batch.add(c)
+		// Charge the rate limit only for cases from the counties that are below this site, or were below it before a
+		// move. A county's code is the first six digits of a site code.
+		if county := c.Site[:6]; c.wasAbove(c.localSite, county) {
 			e.limiter.charge(c.Site, jobCount)
-			if e.limiter.wait(c.Site) > 0 {
+			if e.limiter.delay(c.Site) > 0 {
 				e.Log.Logger.Warn("a site below asks for too many receipts and notices: its next ones wait",
-					"site", c.Site, "wait", e.limiter.wait(c.Site))
+					"site", c.Site, "wait", e.limiter.delay(c.Site))
 			}
 		}
 	}
 	if len(batch.closed) > 0 {
 		select {
-		case closed <- batch.closed:
-		default: // the archiver is busy; they are retried later
+		case toArchive <- batch.closed:
+		default: // the archiver is busy; these cases are retried later
 		}
 	}
 	return 0, errors.Join(err, batch.err, e.runJobs(ctx, &batch))
@@ -117,7 +134,7 @@ func (e *Engine) runRound(ctx context.Context, closed chan<- []*caseState) (wait
 
 // jobBatch holds the jobs of one round.
 type jobBatch struct {
-	// sentRecords holds the events that record notices as sent.
+	// receipts holds the new receipt events of each case. sentRecords holds the events that record notices as sent.
 	receipts, sentRecords []*change
 	notices               []Notice
 	closed                []*caseState
@@ -126,13 +143,14 @@ type jobBatch struct {
 
 // add adds the due jobs of a case, and returns the number of events that they will write.
 func (b *jobBatch) add(c *caseState) int {
-	clocks := c.clocks()
+	// clocks returns the deadlines of the case.
+	clocks := c.allDeadlines()
 	due, _ := c.dueJobs(clocks)
 	receipts := &change{caseState: c}
 	sentRecords := &change{caseState: c}
 	row := c.row(clocks)
 	for _, j := range due {
-		switch n := j.notice; {
+		switch notice := j.notice; {
 		case j.checkDeliveryOf != nil:
 			receipt, err := c.deliveryReceipt(j.checkDeliveryOf)
 			b.err = errors.Join(b.err, err)
@@ -142,23 +160,25 @@ func (b *jobBatch) add(c *caseState) int {
 		case j.receipt != nil:
 			j.receipt.JobKey = j.key
 			receipts.add(j.receipt)
-		case n != nil:
+		case notice != nil:
 			sentRecord := &event{What: notified, JobKey: j.key}
-			if n.IsDeadline {
-				sentRecord.Text = n.Title.ZH
+			if notice.IsDeadline {
+				sentRecord.Text = notice.Title.ZH
 			}
 			sentRecords.add(sentRecord)
-			n.Key = c.number + "/" + j.key
-			n.Case = row
-			if n.ToDutyOfficer || len(n.Units)+len(n.People) > 0 {
-				b.notices = append(b.notices, *n)
+			notice.Key = c.number + "/" + j.key
+			notice.Case = row
+			if notice.ToDutyOfficer || len(notice.Units)+len(notice.People) > 0 {
+				b.notices = append(b.notices, *notice)
 			}
-		// A job without an action archives the case, but only when no other job is due.
+		// A job with none of these three fields set is the job that archives the case. It runs only when no other job
+		// is due.
 		case len(due) == 1:
 			b.closed = append(b.closed, c)
 		}
 	}
-	b.receipts, b.sentRecords = append(b.receipts, receipts), append(b.sentRecords, sentRecords)
+	b.receipts = append(b.receipts, receipts)
+	b.sentRecords = append(b.sentRecords, sentRecords)
 	return len(receipts.added) + len(sentRecords.added)
 }
 
@@ -174,6 +194,8 @@ func (e *Engine) runJobs(ctx context.Context, batch *jobBatch) error {
 	return errors.Join(receiptErr, e.commitChanges(ctx, batch.sentRecords))
 }
 
+// commitChanges appends the events of the changes to the replicated log. Each event becomes one log entry, which is
+// called an act.
 func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	var all []acts.Draft
 	for _, ch := range changes {
@@ -186,8 +208,11 @@ func (e *Engine) commitChanges(ctx context.Context, changes []*change) error {
 	if len(all) == 0 {
 		return nil
 	}
+	// "chores" names the action in the audit trail.
 	_, err := e.Log.Append(ctx, "chores", all...)
-	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 { // one full case must not block the others
+	// ErrFull means that this site has reached its limit of acts for one case. That case must not block the others, so
+	// retry each half of the changes separately.
+	if half := len(changes) / 2; errors.Is(err, acts.ErrFull) && half > 0 {
 		return errors.Join(e.commitChanges(ctx, changes[:half]), e.commitChanges(ctx, changes[half:]))
 	}
 	return err

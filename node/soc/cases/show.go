@@ -10,19 +10,28 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-func (c *caseState) opening() *event { return cmp.Or(c.first(opened), &event{}) }
+// openingEvent returns the event that opened the case, or an empty event if there is none.
+func (c *caseState) openingEvent() *event { return cmp.Or(c.first(opened), &event{}) }
 
+// level returns the case's severity level under its emergency plan. A warning is issued with a colour, such as red or
+// orange, and the plan maps that colour to a level. Any other case has no level until an event has assigned one.
 func (c *caseState) level() Level {
 	switch {
 	case c.Kind == KindWarning:
 		return levelOf(c.plan, c.colour().Level)
-	case c.grading() == nil:
+	case c.lastLevelDecision() == nil:
 		return Level{}
 	}
 	return levelOf(c.plan, c.evaluated.Level)
 }
 
 // row returns the case's entry in a list. clocks are the case's deadlines.
+//
+// A case is an incident, a ticket, a warning or a period. A ticket asks a unit (a monitored organization) to fix a
+// problem. A period is an exercise or a time of heightened protection.
+//
+// A case consists of events, whose kind is in the field What. c.first and c.last return the first and the last event of
+// any of the given kinds, or nil. The time of a nil event is zero.
 func (c *caseState) row(clocks []clock) Row {
 	class, _ := c.plan.Class(c.evalCase.Facts["class"])
 	r := Row{
@@ -50,13 +59,19 @@ func (c *caseState) row(clocks []clock) Row {
 		Delivery:       c.deliveryStatus(),
 	}
 	for _, e := range c.events {
+		// e.act is the log record that stores the event. Events that stay local to this site, such as drafts, do not
+		// count as changes.
 		if e.act.Case.Topic != topicLocal {
 			r.Changed = latest(r.Changed, e.act.At)
 		}
+		// Answered is the time of the first reaction to the case, such as its verification or a fix. In a ticket, any
+		// event that the unit's user has entered counts too.
 		if e.Unit != "" && c.Kind == KindTicket {
 			r.Answered = earliest(r.Answered, e.At)
 		}
 	}
+	// Collect the addresses and assets from the case itself and from each step (hop) of the attack. hop.Group is the ID
+	// of the alert group from which a step was taken, if any.
 	r.addEndpoints(Hop{Target: c.Address, Asset: c.Asset.Name})
 	for _, hop := range c.attackPath() {
 		r.addEndpoints(hop)
@@ -70,15 +85,18 @@ func (c *caseState) row(clocks []clock) Row {
 		r.Active = !r.Sent.IsZero() && r.Closed.IsZero()
 	case KindPeriod:
 		r.Sent = c.Opened
+		// Until is the period's last day, so the period ends one day later.
 		r.Active = r.Closed.IsZero() && !c.now.Before(c.From) && c.now.Before(c.Until.AddDate(0, 0, 1))
 	}
-	for _, s := range c.stages() {
-		if s.Now {
-			r.Stage = s.Name
+	// Now marks the current stage. A closed case has none, and shows how it ended instead.
+	for _, stage := range c.stages() {
+		if stage.Now {
+			r.Stage = stage.Name
 		}
 	}
 	switch end := c.closingEvent(); {
 	case end == nil:
+		// The case is still open, so it keeps its current stage.
 	case end.What == Dismissed:
 		r.Outcome, r.Stage = end.Attrs["outcome"], c.localize("outcome", end.Attrs["outcome"])
 	case end.What == warningCleared:
@@ -86,19 +104,19 @@ func (c *caseState) row(clocks []clock) Row {
 	default:
 		r.Stage = Word{"已办结", "closed"}
 	}
-	for _, k := range clocks {
-		if oneOf(k.State, Late, Overdue) {
+	for _, deadline := range clocks {
+		if oneOf(deadline.State, Late, Overdue) {
 			r.Late++
 		}
-		if r.NextDeadline == nil && k.isOpen() && !k.Optional {
-			r.NextDeadline = new(k.Clock)
+		if r.NextDeadline == nil && deadline.isOpen() && !deadline.Optional {
+			r.NextDeadline = new(deadline.Clock)
 		}
 	}
 	return r
 }
 
-// stages returns the case's stages, which are the same under every plan. The current stage follows the last completed
-// one.
+// stages returns the case's stages, which are the same under every emergency plan. Each stage has the time at which it
+// was completed, if any. The current stage is the one after the last completed stage.
 func (c *caseState) stages() (list []Phase) {
 	add := func(zh, en string, at time.Time) { list = append(list, Phase{Name: Word{zh, en}, At: at}) }
 	switch c.Kind {
@@ -112,15 +130,18 @@ func (c *caseState) stages() (list []Phase) {
 		add("总结", "review", c.last(reviewFinished).time())
 		add("归档", "archive", c.first(closed).time())
 	case KindTicket:
-		repair := c.last(retestAsked)
-		// A failed retest reopens the fix stage.
-		if !follows(repair, c.last(retested)) && c.retestPassed() == nil {
-			repair = nil
+		retestRequest := c.last(retestAsked)
+		// A retest request completes the fix stage, unless a failed retest has followed it.
+		awaitsRetest := follows(retestRequest, c.last(retested))
+		if !awaitsRetest && c.retestPassed() == nil {
+			retestRequest = nil
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
 		add("通知", "notice", c.first(noticeSent).time())
-		list[1].Missed = c.deliveryStatus().Missed()
-		add("整改", "fix", cmp.Or(repair, c.retestPassed()).time())
+		noticeStage := &list[len(list)-1]
+		// Missed means that the notice was sent, but has reached nobody.
+		noticeStage.Missed = c.deliveryStatus().Missed()
+		add("整改", "fix", cmp.Or(retestRequest, c.retestPassed()).time())
 		add("复测", "retest", c.retestPassed().time())
 		add("办结", "closing", c.first(closed).time())
 	case KindWarning:
@@ -132,6 +153,7 @@ func (c *caseState) stages() (list []Phase) {
 		add("进行", "in force", c.zeroIfFuture(c.Until.AddDate(0, 0, 1)))
 		add("总结", "review", c.closingEvent().time())
 	}
+	// Find the stage after the last one that has a time, and mark it as current.
 	current := len(list)
 	for current > 0 && list[current-1].At.IsZero() {
 		current--
@@ -142,7 +164,8 @@ func (c *caseState) stages() (list []Phase) {
 	return list
 }
 
-// firstReport returns when an office first reported the verified incident.
+// firstReport returns when an office (a government body, as opposed to a unit) first reported the incident after it was
+// verified.
 func (c *caseState) firstReport() time.Time {
 	grading := c.first(verified, graded)
 	for _, e := range c.all(reported) {
@@ -167,7 +190,8 @@ const hopsMax = 200
 // with the newer count.
 func (c *caseState) attackPath() (hops []Hop) {
 	for _, e := range c.all(AlertsAdded, HopAdded) {
-		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], How: e.Text}
+		hop := Hop{At: e.At, Source: e.Attrs["source"], Target: e.Attrs["target"], Description: e.Text}
+		// An event that adds an alert group carries a complete step. Other events describe a step in their attributes.
 		if e.Hop != nil {
 			hop = *e.Hop
 			hops = slices.DeleteFunc(hops, func(h Hop) bool { return h.Group == hop.Group })
@@ -180,53 +204,69 @@ func (c *caseState) attackPath() (hops []Hop) {
 	return hops
 }
 
+// members returns the people who have joined the case and have not left it.
 func (c *caseState) members() (list []Member) {
 	for _, e := range c.all(MemberJoined, MemberLeft) {
 		list = slices.DeleteFunc(list, func(m Member) bool { return m.Name == e.Attrs["name"] })
 		if e.What == MemberJoined {
-			list = append(list, Member{e.Attrs["name"], e.Attrs["duty"], e.Attrs["office"], e.Attrs["phone"]})
+			list = append(list, Member{
+				Name:   e.Attrs["name"],
+				Duty:   e.Attrs["duty"],
+				Office: e.Attrs["office"],
+				Phone:  e.Attrs["phone"],
+			})
 		}
 	}
 	return list
 }
 
-// canRead reports whether the caller may read an event. Staff may read all events. A unit's user may read announcements
-// and the unit's own events. In a ticket, the user may also read all other events except records of sent notices and
-// delivery statuses.
+// canRead reports whether the caller may read an event. Staff, who work at the site's security centre, may read all
+// events. A unit's user may read the announcements of a warning and the unit's own events. In a ticket, the user may
+// also read all other events except records of sent notices and delivery statuses.
 func (c *caseState) canRead(who Caller, e *event) bool {
-	return who.Staff || e.What != notified && e.Delivery == nil && c.Kind == KindTicket || isAnnouncement(e.What) ||
-		e.origin() == c.here && e.Unit != "" && oneOf(e.Unit, who.Units...)
+	if who.Staff || isAnnouncement(e.What) {
+		return true
+	}
+	if c.Kind == KindTicket && e.What != notified && e.Delivery == nil {
+		return true
+	}
+	return e.origin() == c.localSite && e.Unit != "" && oneOf(e.Unit, who.Units...)
 }
 
-// objections evaluates each event again against all earlier events, some of which its site may not have known, and
-// returns the refusals by event ID.
+// objections finds the events that the emergency plan would have refused, and returns the refusals by event ID. Each
+// event is checked against all earlier events. Such an event can exist because the site that accepted it had not yet
+// received some of the earlier ones.
 func (c *caseState) objections() map[string]*Refusal {
-	// sites below a warning's issuer do not know its proposals
-	if c.Kind == KindRegister || !c.tree.Contains(c.here, c.Site) {
+	// Registers, which are lists of records that a site must keep, are not checked. Neither is a case of a site above,
+	// such as a warning: this site does not know the proposals that preceded its events.
+	if c.Kind == KindRegister || !c.tree.Contains(c.localSite, c.Site) {
 		return nil
 	}
 	found := map[string]*Refusal{}
-	before := c.evalCase
+	earlierState := c.evalCase
 	for i, e := range c.evalCase.Events {
-		before.Events = c.evalCase.Events[:i]
-		if r := eval.Refuse(c.plan, c.calendar, before, e); r != nil {
+		earlierState.Events = c.evalCase.Events[:i]
+		if r := eval.Refuse(c.plan, c.calendar, earlierState, e); r != nil {
 			found[e.ID] = c.fromPlanRefusal(r)
 		}
 	}
 	return found
 }
 
-// deliveryKey identifies one delivery status of a ticket's notice.
+// deliveryKey identifies one delivery status of a ticket's notice. sent is the ID of the event that sent the notice.
 type deliveryKey struct{ sent, state string }
 
+// timeline returns one line for each event that is shown to the caller. tasks supplies the descriptions of the tasks to
+// which events refer.
 func (c *caseState) timeline(who Caller, tasks []task) []Line {
 	lines := []Line{}
 	objections := c.objections()
 	lastStatus := deliveryKey{}
 	for _, e := range c.events {
+		// In a warning or period, each receiver's confirmations and tasks are shown in the list of receivers instead.
 		shownWithReceivers := c.Kind.isBroadcast() && oneOf(e.What, confirmed, delivered, TaskDone, TaskReopened)
-		if shownWithReceivers || oneOf(e.What, drafted, verdictAsked) || e.What == notified && e.Text == "" ||
-			!c.canRead(who, e) {
+		isBookkeeping := oneOf(e.What, drafted, verificationRequested) || (e.What == notified && e.Text == "")
+		if shownWithReceivers || isBookkeeping || !c.canRead(who, e) {
 			continue
 		}
 		l := Line{
@@ -246,9 +286,10 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 			Objection: objections[e.id()],
 			Unsigned:  e.act.Unsigned,
 		}
-		// A delivery status is shown only if it is final and differs from the previous one.
+		// A delivery status is shown only if it is final and differs from the previous one. deliveryTexts has a text
+		// only for the final states, so l.What is empty for the others.
 		if e.Delivery != nil {
-			status := deliveryKey{e.Attrs["event"], e.Delivery.State}
+			status := deliveryKey{sent: e.Attrs["event"], state: e.Delivery.State}
 			l.What = deliveryTexts[status.state]
 			l.Text = ""
 			if l.What == (Word{}) || status == lastStatus {
@@ -259,10 +300,11 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 		for key, v := range e.Attrs {
 			l.Attrs[key] = localizeValue(c.plan, key, v)
 		}
-		if i := slices.IndexFunc(tasks, func(t task) bool {
-			return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"])
-		}); i >= 0 {
-			// The plan's task text may begin with a generic office, which is replaced with that office's actual name.
+		// An event names its task either by ID, or by the procedure step that the task stands for.
+		isEventsTask := func(t task) bool { return oneOf(t.ID, e.Attrs["task"], stepPrefix+e.Attrs["step"]) }
+		if i := slices.IndexFunc(tasks, isEventsTask); i >= 0 {
+			// A task's text in the plan may begin with a generic term for an office. Replace that term with the
+			// office's actual name.
 			l.Attrs["task"] = c.renameLeadingOffice(tasks[i].Description)
 		}
 		lines = append(lines, l)
@@ -272,13 +314,14 @@ func (c *caseState) timeline(who Caller, tasks []task) []Line {
 
 // show returns the view of the case for the caller. sites lists this site and all below it.
 func (c *caseState) show(who Caller, sites []identity.Site) View {
-	clocks := c.clocks()
+	clocks := c.allDeadlines()
 	tasks := c.tasks(c.unitOf(who))
 	v := View{
-		Row:        c.row(clocks).redactFor(who),
-		Now:        c.now,
-		Asset:      c.Asset,
-		Plan:       nameOf(c.edition),
+		Row:   c.row(clocks).redactFor(who),
+		Now:   c.now,
+		Asset: c.Asset,
+		// c.edition is the version of the emergency plan that applies to the case.
+		Plan:       planNameOf(c.edition),
 		Stages:     c.stages(),
 		Timeline:   c.timeline(who, tasks),
 		Files:      c.files(who),
@@ -286,15 +329,17 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 		// Offers are the prefilled entries that the caller can submit next.
 		Offers: c.offers(who),
 	}
-	for _, k := range c.clocksOf(who, clocks) {
-		v.Clocks = append(v.Clocks, c.showClock(who, k))
+	for _, deadline := range c.clocksOf(who, clocks) {
+		v.Clocks = append(v.Clocks, c.showClock(who, deadline))
 	}
 	if a := c.announcement(); a != nil {
+		// Receivers should confirm a warning before the plan's reminder falls due.
 		v.ConfirmBy = c.after(a.At, c.plan.Warning.Remind)
 	}
-	if c.Kind == KindPeriod || c.canRead(who, c.opening()) {
-		v.Text = c.opening().Text
+	if c.Kind == KindPeriod || c.canRead(who, c.openingEvent()) {
+		v.Text = c.openingEvent().Text
 	}
+	// A unit's user sees nothing further of an incident.
 	if !who.Staff && c.Kind == KindIncident {
 		return v
 	}
@@ -316,27 +361,37 @@ func (c *caseState) show(who Caller, sites []identity.Site) View {
 }
 
 func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) {
-	v.Informant, v.Facts, v.Members, v.Receivers = c.opening().Informant, c.facts(), c.members(), c.receivers(sites)
-	v.InCharge, v.Confirmations, v.Vulnerabilities, v.Seal = c.inCharge(), c.confirmations(), c.vulnerabilities(),
-		c.checkSeal()
+	v.Informant = c.openingEvent().Informant
+	v.Facts = c.facts()
+	v.Members = c.members()
+	v.Receivers = c.receivers(sites)
+	v.InCharge = c.inCharge()
+	v.Confirmations = c.confirmations()
+	v.Vulnerabilities = c.vulnerabilities()
+	// The seal is a digest that the closing site has stored in the closing event. checkSeal compares it with this
+	// site's copy of the case.
+	v.Seal = c.checkSeal()
 	v.Summary = cmp.Or(c.last(Summarised), &event{}).Text
 	for _, network := range c.attackers() {
 		v.Attackers = append(v.Attackers, network.String())
 	}
-	v.Advice, v.DeliveryPreview = advise(c.plan, c.levelTables(), v.Facts), c.deliveryPreview
+	v.Advice = advise(c.plan, c.levelTables(), v.Facts)
+	v.DeliveryPreview = c.deliveryPreview
 	if draft := c.last(PublicDrafted); draft != nil {
-		cleared := c.lastMatching(func(e *event) bool {
+		approval := c.lastMatching(func(e *event) bool {
 			return e.What == PublicCleared && e.Attrs["event"] == draft.id()
 		})
-		// A plan.ApprovalStep is one approval step; here it is the approval of the text for the public.
-		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, cleared)
-		if cleared == nil {
+		// The latest draft of the statement for the public needs one approval (PublicCleared). It is shown like a step
+		// of an approval chain.
+		step := c.showStep(who, plan.ApprovalStep{Event: plan.Word(c.localize("event", PublicCleared))}, approval)
+		if approval == nil {
 			step.Offer = c.offer(who, Entry{What: PublicCleared, Attrs: map[string]string{"event": draft.id()}})
 		}
-		v.Public = Public{draft.Text, draft.Who, &step}
+		v.Public = Public{Text: draft.Text, Who: draft.Who, Approval: &step}
 	}
-	// Approval chains and draft forms are shown only at the case's site and above it.
-	if !c.tree.Contains(c.here, c.Site) {
+	// Approval chains (the approvals that an action needs, in order) and draft forms are shown only at the case's site
+	// and above it.
+	if !c.tree.Contains(c.localSite, c.Site) {
 		return
 	}
 	for _, ch := range c.chains() {
@@ -349,6 +404,7 @@ func (c *caseState) addStaffDetails(who Caller, v *View, sites []identity.Site) 
 	}
 }
 
+// levelTables returns the plan's tables that map the facts of a case to a severity level.
 func (c *caseState) levelTables() []plan.Table {
 	if c.Kind == KindWarning {
 		return c.plan.Warning.Tables
@@ -356,7 +412,9 @@ func (c *caseState) levelTables() []plan.Table {
 	return c.plan.Levels.Tables
 }
 
-// redactFor hides from a unit's user how the offices have performed and whom they have reached.
+// redactFor removes from a row the details that a unit's user may not see. These are the delivery status, the addresses
+// and the asset names. Except in a ticket, they also include the alert groups and the offices' compliance with their
+// deadlines.
 func (r Row) redactFor(who Caller) Row {
 	if !who.Staff {
 		r.Delivery = Delivery{}

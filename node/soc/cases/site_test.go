@@ -118,7 +118,7 @@ func (s *site) Read(_ context.Context, from uint64, each func(uint64, []byte) bo
 // newSite makes a site below some others, the parent first.
 func newSite(t testing.TB, code identity.Site, library *activeplan.Service, above ...*site) *site {
 	s := &site{t: t, units: []Unit{{"archives", "档案馆"}, {"school", "教育局"}}, tree: Tree{Sites: []identity.Site{code}}}
-	s.outcome = &Outcome{People: []Recipient{{Name: "李敏", Via: []string{"inbox"}}}}
+	s.outcome = &Outcome{People: []Recipient{{Name: "李敏", Accepted: []string{"inbox"}}}}
 	sealer := must(gmcrypto.NewSealer(fmt.Appendf(nil, "%16s", code)))
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTable()})
 	s.Engine = New(Config{
@@ -140,19 +140,19 @@ func newSite(t testing.TB, code identity.Site, library *activeplan.Service, abov
 		Tree:        func() (Tree, error) { defer s.locked()(); return s.tree, nil },
 		Alerts: func(_ context.Context, group string) (Hop, identity.Site, error) {
 			return Hop{
-				At:     time.Now().Add(-time.Minute),
-				Source: "198.51.100.88",
-				Target: "10.0.0.8",
-				How:    "网页后门",
-				Count:  s.alerts.Load(),
-				Group:  group,
+				At:          time.Now().Add(-time.Minute),
+				Source:      "198.51.100.88",
+				Target:      "10.0.0.8",
+				Description: "网页后门",
+				Count:       s.alerts.Load(),
+				Group:       group,
 			}, county, nil
 		},
 		NoticeRecipients: func(string) ([]Addressee, error) { defer s.locked()(); return s.people, nil },
 		Groups: func(_ context.Context, q GroupQuery) ([]Hop, error) {
 			defer s.locked()()
 			return slices.DeleteFunc(slices.Clone(s.groups), func(h Hop) bool {
-				return time.Since(h.At) < q.Waiting || q.Severities != nil && !oneOf(h.Level, q.Severities...)
+				return time.Since(h.At) < q.UnclaimedFor || q.Severities != nil && !oneOf(h.Level, q.Severities...)
 			}), nil
 		},
 		Notify: func(_ context.Context, list []Notice) error {
@@ -236,14 +236,14 @@ func (e Entry) by(role string) Entry     { e.By = role; return e }
 func (e Entry) saying(text string) Entry { e.Text = text; return e }
 func (e Entry) stated(name string) Entry { e.DecidedBy = name; return e }
 
-func (s *site) open(in Opening) string {
+func (s *site) open(in OpenRequest) string {
 	defer pass(time.Second)
 	return must(s.Open(s.t.Context(), officer, in)).Number
 }
 
 // incident opens one and grades it III.
 func (s *site) incident() string {
-	number := s.open(Opening{Kind: KindIncident, Groups: []string{"g"}, Class: "后门植入事件"})
+	number := s.open(OpenRequest{Kind: KindIncident, Groups: []string{"g"}, Class: "后门植入事件"})
 	s.enter(officer, number, entry("核实", "系统损失", "较大"))
 	return number
 }

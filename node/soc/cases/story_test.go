@@ -52,7 +52,7 @@ func (s stage) play(line string) {
 	case head == "mend":
 		s.sites["county"].mend()
 	case verb == "opens":
-		s.numbers[name] = at.open(decoded[Opening](rest))
+		s.numbers[name] = at.open(decoded[OpenRequest](rest))
 	case verb == "enters":
 		at.enter(officer, number, decoded[Entry](rest))
 	case verb == "finishes":
@@ -108,6 +108,7 @@ func (s *site) judgesOffline(number string) {
 	for round := range uint64(10) {
 		rand.New(rand.NewPCG(round, 0)).Shuffle(len(c.allEvents), reflect.Swapper(c.allEvents))
 		again := must(s.replayCase(s.t.Context(), number, c.allEvents))
-		is(s.t, string(must(json.Marshal(c.row(c.clocks())))), string(must(json.Marshal(again.row(again.clocks())))))
+		is(s.t, string(must(json.Marshal(c.row(c.allDeadlines())))),
+			string(must(json.Marshal(again.row(again.allDeadlines())))))
 	}
 }

@@ -12,18 +12,23 @@ const stepPrefix = "step."
 // task is a Task with the entry that completes it.
 type task struct {
 	Task
-	entry Entry
-	needs string // prerequisite: an event or another task
+	entry        Entry
+	prerequisite string // prerequisite: an event or another task
 }
 
-// tasks returns the steps of the procedure, the plan's duties, and the tasks that users have added. In a warning or
-// period, each site and each unit completes them separately.
+// tasks returns the tasks of a case: the steps of its procedure and the duties, both from the emergency plan, and the
+// tasks that users have added.
+//
+// Warnings and key periods (times of heightened protection) are broadcast to the sites below, and each site and each
+// unit completes their tasks separately. For those cases, unit selects whose completions are shown.
 func (c *caseState) tasks(unit string) (list []task) {
-	add := func(t Task, needs string) {
-		list = append(list, task{t, Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}, needs})
+	add := func(t Task, prerequisite string) {
+		entry := Entry{What: TaskDone, Attrs: map[string]string{"task": t.ID}}
+		list = append(list, task{Task: t, entry: entry, prerequisite: prerequisite})
 	}
 	if c.Kind == KindIncident && len(c.evaluated.Procedures) > 0 {
-		p := c.evaluated.Procedures[0] // steps are identified by their number alone
+		// only the first procedure is shown, because steps are identified by their number alone
+		p := c.evaluated.Procedures[0]
 		for i, s := range p.Steps {
 			n := strconv.Itoa(i + 1)
 			t := Task{
@@ -32,6 +37,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 				Owner:       c.officeName(cmp.Or(s.By...)).ZH,
 				Clause:      p.Clause,
 			}
+			// A step may trigger a response action on the site's devices, such as blocking, but never in a drill.
 			if s.Act != nil && !c.Drill {
 				t.Act = s.Act.Do
 				t.ResponseAction = s.Act
@@ -59,11 +65,15 @@ func (c *caseState) tasks(unit string) (list []task) {
 			Due:         due.LastInstant(),
 		}, e.Attrs["needs"])
 	}
+	// completions holds the last event that completed or reopened each task.
 	completions := map[string]*event{}
 	for _, e := range c.all(TaskDone, TaskReopened, plan.StepDone) {
 		if e.What == plan.StepDone {
 			completions[stepPrefix+e.Attrs["step"]] = e
-		} else if !c.Kind.isBroadcast() || e.origin() == c.actingSite() && e.Unit == unit {
+			continue
+		}
+		isOwnCompletion := e.origin() == c.actingSite() && e.Unit == unit
+		if !c.Kind.isBroadcast() || isOwnCompletion {
 			completions[e.Attrs["task"]] = e
 		}
 	}
@@ -75,6 +85,7 @@ func (c *caseState) tasks(unit string) (list []task) {
 	return list
 }
 
+// task returns the task with the given ID, or nil. It shows the completions of the site itself, not those of a unit.
 func (c *caseState) task(id string) *task {
 	for _, t := range c.tasks("") {
 		if t.ID == id {
@@ -86,11 +97,12 @@ func (c *caseState) task(id string) *task {
 
 // refuseBlockedTask returns a refusal that names a task's unmet prerequisite, or nil.
 func (c *caseState) refuseBlockedTask(t *task) *Refusal {
-	if t.needs == "" || c.first(t.needs) != nil {
+	// The prerequisite is either a kind of event, which must have occurred, or the ID of a task, which must be done.
+	if t.prerequisite == "" || c.first(t.prerequisite) != nil {
 		return nil
 	}
-	r := c.refuseUntil(t.needs)
-	if other := c.task(t.needs); other != nil {
+	r := c.refuseUntil(t.prerequisite)
+	if other := c.task(t.prerequisite); other != nil {
 		if !other.Done.IsZero() {
 			return nil
 		}

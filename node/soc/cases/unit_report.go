@@ -5,45 +5,46 @@ import (
 	"strings"
 )
 
-// unitReport validates an incident that a unit's user reports, and returns the Opening to use. Values that a unit may
-// not set are refused.
-func (e *Engine) unitReport(who Caller, in Opening) (Opening, error) {
+// unitReport validates an incident that a user of a unit (an organization that the site monitors) reports. An
+// OpenRequest is a request for a new case. unitReport refuses in if it sets a field that only the site's staff may set,
+// and otherwise returns the OpenRequest to use.
+func (e *Engine) unitReport(who Caller, in OpenRequest) (OpenRequest, error) {
 	if in.Kind != KindIncident || len(who.Units) == 0 {
-		return Opening{}, staffOnly()
+		return OpenRequest{}, staffOnly()
 	}
 	fields := e.staffOnlyFields(in)
 	if len(fields) > 0 {
 		r := refusal("单位上报事件时不能填写这些字段", "a unit's report cannot set these fields")
 		r.Missing = fields
-		return Opening{}, r
+		return OpenRequest{}, r
 	}
 	unit := who.Units[0]
 	if in.Unit != "" {
 		named, _ := findUnit(e.Directory.Units(e.Log.Site), in.Unit)
 		if !oneOf(named.ID, who.Units...) {
-			return Opening{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
+			return OpenRequest{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
 		}
 		unit = named.ID
 	}
 	address, err := parseOwnAddress(who, in.Address)
 	if err != nil {
-		return Opening{}, err
+		return OpenRequest{}, err
 	}
-	return Opening{
+	return OpenRequest{
 		Kind: in.Kind, Title: in.Title, Text: in.Text, Occurred: in.Occurred, Informant: in.Informant,
 		Unit: unit, Address: address, Source: "unit",
 	}, nil
 }
 
 // staffOnlyFields returns the JSON names of the fields that are set although only staff may set them.
-func (e *Engine) staffOnlyFields(in Opening) []string {
+func (e *Engine) staffOnlyFields(in OpenRequest) []string {
 	var names []string
 	for _, field := range []struct {
 		name  string
 		isSet bool
 	}{
 		{"site", in.Site != "" && in.Site != e.Log.Site},
-		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" is the default of a form
+		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" means entered manually, and is the form's default
 		{"groups", len(in.Groups) > 0},
 		{"class", in.Class != ""},
 		{"facts", len(in.Facts) > 0},
@@ -66,8 +67,9 @@ func (e *Engine) staffOnlyFields(in Opening) []string {
 	return names
 }
 
-// parseOwnAddress returns the usual spelling of an address that is the caller's own. An empty text stays empty.
-// The refusal is the same for another unit's address and for an unknown one, so it tells nothing about the directory.
+// parseOwnAddress returns the canonical form of an IP address that belongs to the caller's unit. An empty text stays
+// empty. Another unit's address and an unknown address get the same error, so that the caller learns nothing about the
+// asset directory.
 func parseOwnAddress(who Caller, text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if text == "" {

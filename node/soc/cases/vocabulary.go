@@ -11,37 +11,45 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Built-in events, which every plan has in addition to its own. Each comment lists the fields and attributes (attrs) of
-// the Entry.
+// These are the built-in kinds of events in a case, such as an incident or a ticket. The emergency plan, which
+// prescribes how a site handles cases, defines further kinds.
+//
+// A user records an event by submitting an Entry. Each comment lists the data that the Entry carries: capitalized names
+// are its fields, and the names after "attrs:" are keys of its Attrs. The attribute "event" is the ID of an earlier
+// event. A register is a list of records that the plan requires a site to keep, such as a list of experts.
 const (
 	Noted   = "noted"   // Text; also used for a ticket's conversation
 	Decided = "decided" // Text
-	Called  = "called"  // Text; attrs: answered. A call that is not a report
-	// attrs: outcome (false alarm, handed over, withdrawn), reason, receiver. Closes the case
-	Dismissed        = "dismissed"
-	AlertsAdded      = "alerts added"   // Groups
-	HopAdded         = "hop added"      // Text; attrs: source, target
-	MemberJoined     = "member joined"  // attrs: name, duty, office, phone; or register and record
-	MemberLeft       = "member left"    // attrs: name
-	TaskAdded        = "task added"     // Text; attrs: owner, until, needs (an event or another task's ID)
+	Called  = "called"  // Text; attrs: answered. A phone call other than a report
+	// Dismissed closes the case. attrs: outcome (false alarm, handed over, withdrawn), reason, receiver
+	Dismissed   = "dismissed"
+	AlertsAdded = "alerts added" // Groups
+	HopAdded    = "hop added"    // Text; attrs: source, target. A step of the attack path
+	// attrs: name, duty, office, phone; or register and record, from which these are copied
+	MemberJoined = "member joined"
+	MemberLeft   = "member left" // attrs: name
+	// Text; attrs: owner, until, needs (the prerequisite: a kind of event, or another task's ID)
+	TaskAdded        = "task added"
 	TaskDone         = "task done"      // attrs: task
 	TaskReopened     = "task reopened"  // attrs: task
-	FileWithdrawn    = "file withdrawn" // attrs: sm3
+	FileWithdrawn    = "file withdrawn" // attrs: sm3 (the file's digest)
 	DocumentApproved = "paper approved" // attrs: form, digest
-	Signed           = "signed"         // attrs: event. Signs an approval afterwards
-	Receipted        = "receipted"      // attrs: event. A person signs for a report
+	Signed           = "signed"         // attrs: event. Adds a digital signature to an earlier approval
+	ReceiptSigned    = "receipted"      // attrs: event. A person acknowledges receipt of a report
 	Corrected        = "corrected"      // attrs: event, reason, and the corrected values (at, level …)
-	Faulted          = "faulted"        // attrs: finding (false, withheld), reason. Entered by a site above
-	Reminded         = "reminded"       // To; if empty, all who have not confirmed
-	PublicDrafted    = "public drafted" // Text
-	PublicCleared    = "public cleared" // must be entered by a person other than the author
-	Recorded         = "register entry" // Fields; attrs: register, day, month, year, replaces
+	// attrs: finding, reason. A higher site rules that a report was false or withheld
+	ReportFaultFound   = "faulted"
+	Reminded           = "reminded"       // To (whom to remind); if empty, all recipients who have not confirmed
+	PublicDrafted      = "public drafted" // Text: the draft of a public statement
+	PublicCleared      = "public cleared" // approves that draft; must be entered by a person other than its author
+	RegisterEntryAdded = "register entry" // Fields; attrs: register, day, month, year, replaces
 
 	UsersWarned = "users warned" // Text, for all people of the incident's unit
-	// attrs: vulnerability. It must pass its own retest before the incident can close
+	// VulnerabilityAdded adds a vulnerability that must pass its own retest before the incident can close. attrs:
+	// vulnerability
 	VulnerabilityAdded = "vulnerability added"
 	AttackersNamed     = "attackers named" // Text: addresses and networks of an exercise's attacking team
-	Summarised         = "summarised"      // Text: the summary of a period
+	Summarised         = "summarised"      // Text: the summary of an exercise, or of a period of heightened protection
 )
 
 // Events that the program enters by itself.
@@ -53,37 +61,37 @@ const (
 	notified  = "notified"
 )
 
-// Events of the plan to which the program gives a meaning.
+// These kinds of events are defined by the plan, but the program also acts on them.
 const (
-	occurred        = "occurred"
-	discovered      = "discovered"
-	reported        = "reported"
-	verified        = "verified"
-	graded          = "graded"
-	regraded        = "regraded"
-	assessed        = "assessed"
-	reviewed        = "reviewed"
-	approved        = "approved"
-	informed        = "told"
-	filed           = "filed"
-	extended        = "extended"
-	responseStarted = "response started"
-	disposed        = "disposal finished"
-	responseEnded   = "response ended"
-	reviewFinished  = "review finished"
-	noticeSent      = "notice sent"
-	fixed           = "fixed"
-	retestAsked     = "retest asked for"
-	retested        = "retested"
-	closed          = "closed"
-	warningProposed = "warning proposed"
-	warningIssued   = "warning issued"
-	warningRaised   = "warning raised"
-	warningLowered  = "warning lowered"
-	warningCleared  = "warning cleared"
-	confirmed       = "confirmed"
-	verdictAsked    = "verification asked for"
-	released        = "information released"
+	occurred              = "occurred"
+	discovered            = "discovered"
+	reported              = "reported"
+	verified              = "verified"
+	graded                = "graded"
+	regraded              = "regraded"
+	assessed              = "assessed"
+	reviewed              = "reviewed"
+	approved              = "approved"
+	informed              = "told"
+	filed                 = "filed"
+	extended              = "extended"
+	responseStarted       = "response started"
+	disposed              = "disposal finished"
+	responseEnded         = "response ended"
+	reviewFinished        = "review finished"
+	noticeSent            = "notice sent"
+	fixed                 = "fixed"
+	retestAsked           = "retest asked for"
+	retested              = "retested"
+	closed                = "closed"
+	warningProposed       = "warning proposed"
+	warningIssued         = "warning issued"
+	warningRaised         = "warning raised"
+	warningLowered        = "warning lowered"
+	warningCleared        = "warning cleared"
+	confirmed             = "confirmed"
+	verificationRequested = "verification asked for"
+	released              = "information released"
 )
 
 // builtinEvents holds the Chinese names of the built-in events that users may enter.
@@ -92,8 +100,8 @@ var builtinEvents = map[string]string{
 	Dismissed: "排除", AlertsAdded: "关联告警", HopAdded: "补充攻击路径", MemberJoined: "加入工作组",
 	MemberLeft: "退出工作组", TaskAdded: "添加任务", TaskDone: "完成任务",
 	TaskReopened: "重开任务", FileWithdrawn: "撤回文件", DocumentApproved: "签批", Signed: "补签",
-	Receipted: "签收", Corrected: "更正", Faulted: "认定",
-	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", Recorded: "登记",
+	ReceiptSigned: "签收", Corrected: "更正", ReportFaultFound: "认定",
+	Reminded: "催办", PublicDrafted: "起草公开信息", PublicCleared: "批准公开", RegisterEntryAdded: "登记",
 	UsersWarned: "通知本单位用户", VulnerabilityAdded: "登记漏洞", AttackersNamed: "登记攻击队地址", Summarised: "提交总结",
 }
 
@@ -109,7 +117,9 @@ const (
 	inWriting = "written"
 )
 
-// localize returns a stored name from one of the plan's chapters in both languages.
+// localize returns a term as a Word, which holds the Chinese text and then the English text. name is the English name
+// under which the term is stored. chapter is the section of the plan that defines the term. If the plan has no Chinese
+// name for the term, the built-in name is used, or else the English one.
 func localize(p *plan.Plan, chapter, name string) Word {
 	if zh := p.ChineseName(chapter, name); zh != name {
 		return Word{zh, name}
@@ -117,7 +127,8 @@ func localize(p *plan.Plan, chapter, name string) Word {
 	return Word{cmp.Or(builtinEvents[name], builtinTerms[name], name), name}
 }
 
-// localizeValue is like localize, for the value of an event's attribute.
+// localizeValue is like localize, for the value of an event's attribute. The key may name a fact, which is an input
+// that the plan uses to grade an incident.
 func localizeValue(p *plan.Plan, key, value string) Word {
 	if f, ok := p.Fact(key); ok {
 		if f.Kind == plan.FactBool {
@@ -139,8 +150,9 @@ var spanUnits = map[plan.Unit]string{
 	plan.Years:    "年",
 }
 
+// localizeSpan formats a length of time in both languages. In English, one unit loses its plural "s".
 func localizeSpan(p *plan.Plan, s plan.Span) Word {
-	// A span without a number is a term such as "at once".
+	// s.N is 0 for a span without a number. s.Word then holds a term from the plan's chapter "due", such as "at once".
 	switch s.N {
 	case 0:
 		return localize(p, "due", s.Word)
@@ -162,6 +174,7 @@ func localizeCycle(p *plan.Plan, s plan.Span) Word {
 	return Word{"每 " + every.ZH, "every " + every.EN}
 }
 
+// levelOf returns a severity level of the plan with its key and name, or the zero Level if the plan has no such level.
 func levelOf(p *plan.Plan, l plan.Level) Level {
 	if p.LevelKey(l) == "" {
 		return Level{}
@@ -169,12 +182,12 @@ func levelOf(p *plan.Plan, l plan.Level) Level {
 	return Level{int(l), p.LevelKey(l), Word(p.Levels.Names[l-1].Word)}
 }
 
-func nameOf(edition *activeplan.Edition) PlanName {
+func planNameOf(edition *activeplan.Edition) PlanName {
 	return PlanName{ID: edition.ID, Name: Word(edition.Name), Version: edition.Version, Digest: edition.Digest}
 }
 
-// advise returns the level that the tables recommend for the facts, with the answers that decide it and the open facts
-// that could raise it.
+// advise returns the severity level that the plan's grading tables recommend for the given facts. The result also lists
+// the facts that decide the level, and the unanswered facts that could raise it.
 func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	row := eval.Advise(p, tables, facts)
 	if row == nil {
@@ -184,6 +197,7 @@ func advise(p *plan.Plan, tables []plan.Table, facts map[string]string) Advice {
 	for _, key := range eval.Unanswered(p, tables, facts, row.Level) {
 		a.Unanswered = append(a.Unanswered, localize(p, "fact", key))
 	}
+	// row is the row of the grading table that matched, and row.If holds its conditions.
 	for _, c := range row.If {
 		fact := localize(p, "fact", c.Key)
 		answer := localizeValue(p, c.Key, facts[c.Key])
@@ -200,9 +214,10 @@ func wordsOf(list []plan.Word) []Word {
 	return words
 }
 
+// vocabulary lists the terms of a plan from which users can choose. An edition is one version of a plan.
 func vocabulary(edition *activeplan.Edition) Vocabulary {
 	v := Vocabulary{
-		Plan:    nameOf(edition),
+		Plan:    planNameOf(edition),
 		Events:  wordsOf(edition.Events),
 		Classes: []Choice{},
 		Facts:   []Choice{},
@@ -210,9 +225,10 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 		Forms:   []Choice{},
 	}
 	for _, c := range edition.Classes {
-		family := Word(cmp.Or(c.Group, c.Word))
-		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != family {
-			v.Classes = append(v.Classes, Choice{Name: family})
+		// Group consecutive incident classes under their parent class. A class without a parent forms its own group.
+		parentClass := Word(cmp.Or(c.Group, c.Word))
+		if n := len(v.Classes); n == 0 || v.Classes[n-1].Name != parentClass {
+			v.Classes = append(v.Classes, Choice{Name: parentClass})
 		}
 		last := &v.Classes[len(v.Classes)-1]
 		last.Values = append(last.Values, Word(c.Word))
@@ -226,6 +242,7 @@ func vocabulary(edition *activeplan.Edition) Vocabulary {
 	for _, c := range edition.Warning.Colours {
 		v.Colours = append(v.Colours, Word(c.Word))
 	}
+	// For a role, Kind holds its tier: "here" for this site, "up1" for the site above, and so on.
 	for _, r := range edition.Roles {
 		v.Roles = append(v.Roles, Choice{Name: Word(r.Word), Kind: r.Tier})
 	}

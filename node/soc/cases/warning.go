@@ -11,11 +11,16 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
+// isAnnouncement reports whether an event of the given kind issues a warning, changes its colour or clears it. An event
+// is an entry in a case's history, and its What field is its kind. The colour of a warning is its severity.
 func isAnnouncement(what string) bool {
 	return oneOf(what, warningIssued, warningRaised, warningLowered, warningCleared)
 }
 
 // announcement returns the latest event that was announced to the sites below, which they must confirm.
+//
+// Two kinds of case are announced: warnings and periods. A period is a declared span of days, such as a time of
+// heightened protection or an exercise. It is announced only once, when it is opened.
 func (c *caseState) announcement() *event {
 	if c.Kind == KindPeriod {
 		return c.first(opened)
@@ -23,7 +28,8 @@ func (c *caseState) announcement() *event {
 	return c.lastMatching(func(e *event) bool { return isAnnouncement(e.What) })
 }
 
-// proposal returns the proposal that awaits a decision, or nil.
+// proposal returns the proposal to issue, change or clear the warning that awaits a decision, or nil. A proposal is
+// pending if no announcement has been made since.
 func (c *caseState) proposal() *event {
 	if p := c.last(warningProposed); follows(p, c.announcement()) {
 		return p
@@ -34,10 +40,12 @@ func (c *caseState) proposal() *event {
 // colour returns the colour in force or, before the warning is issued, the intended one.
 func (c *caseState) colour() plan.Colour { return c.colourOf(cmp.Or(c.announcement(), c.proposal())) }
 
+// nextColour returns the proposed colour or, without a proposal, the current one.
 func (c *caseState) nextColour() plan.Colour {
 	return c.colourOf(cmp.Or(c.proposal(), c.announcement()))
 }
 
+// colourOf returns the colour that e names. If e is nil, it returns the colour with which the case was opened.
 func (c *caseState) colourOf(e *event) plan.Colour {
 	name := c.Colour
 	if e != nil {
@@ -47,8 +55,8 @@ func (c *caseState) colourOf(e *event) plan.Colour {
 	return colour
 }
 
-// nextAnnouncement returns the announcement that would follow from the proposal. Proposing the colour in force means
-// proposing to clear the warning.
+// nextAnnouncement returns the kind of announcement that would follow from the proposal. Proposing the colour in force
+// means proposing to clear the warning. If an issued warning has no proposal, the result defaults to warningRaised.
 func (c *caseState) nextAnnouncement() string {
 	// A lower Level is more severe.
 	switch current, next := c.colour().Level, c.nextColour().Level; {
@@ -62,21 +70,26 @@ func (c *caseState) nextAnnouncement() string {
 	return warningCleared
 }
 
-// refuseWarning enforces the rules on announcing and confirming a warning or period. A lower Level is more severe.
+// refuseWarning returns a refusal if e breaks a rule on announcing or confirming a warning or period, and otherwise
+// nil. A lower Level is more severe.
+//
+// A confirmation or reminder holds the ID of the announcement that it refers to in Attrs["event"]. A confirmation with
+// a nonempty To is recorded on behalf of those receivers, and its DecidedBy names the person who actually confirmed.
 func (c *caseState) refuseWarning(e *event) *Refusal {
 	if !c.Kind.isBroadcast() {
 		return nil
 	}
-	a := c.announcement()
+	announced := c.announcement()
 	switch {
-	case a == nil && oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
+	case announced == nil &&
+		oneOf(e.What, warningRaised, warningLowered, warningCleared, confirmed, Reminded, TaskAdded):
 		return c.refuseUntil(warningIssued)
-	case a != nil && oneOf(e.What, warningIssued, Dismissed):
+	case announced != nil && oneOf(e.What, warningIssued, Dismissed):
 		return refusal("已经发布了", "it has been issued")
 	case e.What == warningRaised && c.colourOf(e).Level >= c.colour().Level,
 		e.What == warningLowered && c.colourOf(e).Level <= c.colour().Level:
 		return refusal("升级要更高的颜色，降级要更低的", "raising takes a graver colour, lowering a milder one")
-	case e.What == confirmed && e.Attrs["event"] != a.id():
+	case e.What == confirmed && e.Attrs["event"] != announced.id():
 		return refusal("预警刚有变化，请再看一遍", "it has changed: read it again")
 	case e.What == confirmed && len(e.To) > 0 && e.DecidedBy == "":
 		return refusal("代为确认要写明对方是谁", "to confirm for others, state who gave their word")
@@ -86,63 +99,75 @@ func (c *caseState) refuseWarning(e *event) *Refusal {
 	return nil
 }
 
-// confirmation returns the confirmation by a unit of this site, or by the site itself if unit is "".
+// confirmation returns the event that confirms the last announcement for a unit, or nil. A unit is an organisation that
+// this site looks after. If unit is "", the confirmation is that of the site itself.
 func (c *caseState) confirmation(unit string) *event {
 	a := c.announcement()
 	return c.lastMatching(func(e *event) bool {
-		own := e.Unit == unit && e.origin() == c.here && len(e.To) == 0
-		return e.What == confirmed && (own || oneOf(addressee{c.here, unit}, c.addresseesOf(e)...)) &&
-			e.Attrs["event"] == a.id()
+		if e.What != confirmed {
+			return false
+		}
+		// Either the unit or site confirmed by itself, or the confirmation was recorded on its behalf. e.origin is the
+		// site that recorded the event. c.localSite is this site, and c.Site is the site that opened the case.
+		own := e.Unit == unit && e.origin() == c.localSite && len(e.To) == 0
+		applies := own || oneOf(receiverKey{site: c.localSite, unit: unit}, c.addresseesOf(e)...)
+		return applies && e.Attrs["event"] == a.id()
 	})
 }
 
 const confirmClock = "confirm"
 
-// confirmationClocks returns the clock of a unit, or of this site, that has yet to confirm.
+// confirmationClocks returns the clock (deadline) by which a unit must confirm the announcement. If unit is "", the
+// deadline is that of this site. The result is empty if no confirmation is outstanding.
 func (c *caseState) confirmationClocks(unit string) []clock {
 	a := c.announcement()
-	// There is no deadline without an open announcement for this site, for the issuing site itself, or after the
-	// confirmation.
-	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.here) || unit == "" && c.here == c.Site ||
-		c.confirmation(unit) != nil {
+	if a == nil || c.closingEvent() != nil || !c.isAddressedTo(c.localSite) {
+		return nil
+	}
+	isIssuer := unit == "" && c.localSite == c.Site
+	if isIssuer || c.confirmation(unit) != nil {
 		return nil
 	}
 	within := c.plan.Warning.Remind
-	k := c.newClock(eval.Clock{
+	deadline := c.newClock(eval.Clock{
 		ID:         confirmClock,
 		Obligation: plan.Word(c.localize("event", confirmed)),
 		After:      a.What,
 		Start:      a.At,
 		Due:        plan.Due{At: c.after(a.At, within)},
-		// One unnamed outstanding receiver keeps the clock open.
+		// Open lists the receivers for which the deadline is still outstanding. It holds one unnamed receiver, because
+		// a deadline with an empty list would count as met.
 		Open: []string{""},
 	})
-	k.Within = localizeSpan(c.plan, within)
-	return []clock{k}
+	deadline.Within = localizeSpan(c.plan, within)
+	return []clock{deadline}
 }
 
-// warningChains returns the approval chain of the pending change, or else of the last one.
+// warningChains returns the approval chain of the proposed change to the warning. If no change is proposed, it returns
+// the chain of the last announcement. An approval chain is the sequence of approvals that the emergency plan requires.
+// The result has at most one element.
 func (c *caseState) warningChains() []chain {
-	past := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
+	announcements := c.all(warningIssued, warningRaised, warningLowered, warningCleared)
 	what := c.nextAnnouncement()
 	colour := c.nextColour()
-	if n := len(past); n > 0 && c.proposal() == nil {
-		what = past[n-1].What
-		past = past[:n-1]
+	// Without a proposal, show the chain that led to the last announcement. Remove that announcement from the list, so
+	// that the list ends with the one before it.
+	if n := len(announcements); n > 0 && c.proposal() == nil {
+		what = announcements[n-1].What
+		announcements = announcements[:n-1]
 	}
 	// Only steps taken after the previous announcement count. The more severe of the old and new colours selects the
 	// chain.
-	var since *event
+	var previousAnnouncement *event
 	level, facts := colour.Level, c.facts()
-	if n := len(past); n > 0 {
-		since = past[n-1]
-		level = min(level, c.colourOf(since).Level)
+	if n := len(announcements); n > 0 {
+		previousAnnouncement = announcements[n-1]
+		level = min(level, c.colourOf(previousAnnouncement).Level)
 	}
 	for i, rule := range c.plan.Warning.Chains {
-		if !oneOf(level, rule.Levels...) ||
-			slices.ContainsFunc(rule.If, func(cond plan.Cond) bool {
-				return !cond.Holds(cmp.Or(facts[cond.Key], "false"))
-			}) {
+		// Facts are the inputs that the plan asks for about a case. A fact without a value counts as false.
+		isUnmet := func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(facts[cond.Key], "false")) }
+		if !oneOf(level, rule.Levels...) || slices.ContainsFunc(rule.If, isUnmet) {
 			continue
 		}
 		ch := chain{
@@ -151,12 +176,14 @@ func (c *caseState) warningChains() []chain {
 			attrs:   map[string]string{"colour": colour.EN},
 		}
 		for _, s := range rule.Steps {
+			// The plan describes the chain only for issuing a warning. To raise, lower or clear the warning, the
+			// issuing step is replaced by that event.
 			if s.Event.EN == warningIssued {
 				s.Event = plan.Word(ch.subject)
 			}
 			ch.steps = append(ch.steps, s)
-			ch.taken = append(ch.taken,
-				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, since) }))
+			ch.stepEvents = append(ch.stepEvents,
+				c.lastMatching(func(e *event) bool { return e.What == s.Event.EN && follows(e, previousAnnouncement) }))
 		}
 		return []chain{ch}
 	}
@@ -175,92 +202,111 @@ func (c *caseState) issuer() string {
 	return ""
 }
 
-// warningEntries lists the entries that are possible for a warning or period at this site.
+// warningEntries lists the actions that the caller can record on a warning or period at this site. Each action is
+// returned as a prefilled Entry.
 func (c *caseState) warningEntries(who Caller) (list []Entry) {
 	a := c.announcement()
 	if a == nil {
 		if len(c.warningChains()) == 0 {
 			list = append(list, Entry{What: warningIssued})
 		}
-		if c.first(verdictAsked) == nil { // otherwise offers lists it, with its result
+		// Offer the assessment only if no verification was asked for. If one was, caseState.offers already offers the
+		// assessment, with a prompt for its result.
+		if c.first(verificationRequested) == nil {
 			list = append(list, Entry{What: assessed})
 		}
 		return append(list, Entry{What: Dismissed})
 	}
-	if (c.tree.Above(c.Site, c.here) || !who.Staff) && !c.hasConfirmed(who.Person, c.unitOf(who)) {
+	// the caller belongs to a site below the issuer, or to a unit (Staff is false)
+	mustConfirm := c.tree.Above(c.Site, c.localSite) || !who.Staff
+	if mustConfirm && !c.hasConfirmed(who.Person, c.unitOf(who)) {
 		list = append(list, Entry{What: confirmed, Attrs: map[string]string{"event": a.id()}})
 	}
 	if !who.Staff {
 		return list
 	}
 	list = append(list, Entry{What: Reminded})
-	if !c.tree.Contains(c.here, c.Site) {
+	// Only the issuing site and the sites above it may change the warning.
+	if !c.tree.Contains(c.localSite, c.Site) {
 		return list
 	}
 	list = append(list, Entry{What: warningProposed}, Entry{What: warningCleared}, Entry{What: closed})
 	for _, colour := range c.plan.Warning.Colours {
-		// Offer the colours that are one level more severe (-1) or less severe (1) than the current one.
-		if what := map[plan.Level]string{
-			-1: warningRaised,
-			1:  warningLowered,
-		}[colour.Level-c.colour().Level]; what != "" {
-			if c.proposal() != nil && what == c.nextAnnouncement() {
-				colour = c.nextColour()
-			}
-			list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
+		// Offer the colours that are one level more or less severe than the current one.
+		var what string
+		switch current := c.colour().Level; colour.Level {
+		case current - 1:
+			what = warningRaised
+		case current + 1:
+			what = warningLowered
+		default:
+			continue
 		}
+		// A pending proposal in the same direction supplies the colour instead.
+		if c.proposal() != nil && what == c.nextAnnouncement() {
+			colour = c.nextColour()
+		}
+		list = append(list, Entry{What: what, Attrs: map[string]string{"colour": colour.EN}})
 	}
 	return list
 }
 
 // isAddressedTo reports whether a warning or period is for a site. Sites on the path to a target are included.
 func (c *caseState) isAddressedTo(site identity.Site) bool {
-	return c.tree.Contains(c.Site, site) &&
-		(len(c.Targets) == 0 ||
-			slices.ContainsFunc(c.Targets, func(s identity.Site) bool {
-				return c.tree.Contains(s, site) || c.tree.Contains(site, s)
-			}))
+	if !c.tree.Contains(c.Site, site) {
+		return false
+	}
+	isAboveOrBelow := func(target identity.Site) bool {
+		return c.tree.Contains(target, site) || c.tree.Contains(site, target)
+	}
+	return len(c.Targets) == 0 || slices.ContainsFunc(c.Targets, isAboveOrBelow)
 }
 
-// concerns reports whether a site shows the case at all.
-func (c *caseState) concerns(site identity.Site) bool {
-	return c.tree.Carried(site, c.Site) || c.isAddressedTo(site)
+// isShownAt reports whether a site shows the case at all. That is so if the case is addressed to the site. It is also
+// so if the site relays, or once relayed, the data of the site that opened the case.
+func (c *caseState) isShownAt(site identity.Site) bool {
+	return c.tree.EverCarried(site, c.Site) || c.isAddressedTo(site)
 }
 
-// addressee is a site, or a unit of it.
-type addressee struct {
+// receiverKey identifies a site, or a unit of it.
+type receiverKey struct {
 	site identity.Site
 	unit string
 }
 
-// addresseesOf returns the targets of a confirmation or reminder: sites below its origin, and units of its origin.
-func (c *caseState) addresseesOf(e *event) (list []addressee) {
+// addresseesOf returns the receivers that a confirmation or reminder names in e.To. They are sites below the site at
+// which e was recorded, or units of that site.
+func (c *caseState) addresseesOf(e *event) (list []receiverKey) {
 	for _, to := range e.To {
-		list = append(list, addressee{e.origin(), to})
+		// An element of To may be the ID of a unit or the code of a site. It is always listed as a unit, and also as a
+		// site if it names one below.
+		list = append(list, receiverKey{site: e.origin(), unit: to})
 		if c.wasAbove(e.origin(), identity.Site(to)) {
-			list = append(list, addressee{site: identity.Site(to)})
+			list = append(list, receiverKey{site: identity.Site(to)})
 		}
 	}
 	return list
 }
 
-// receivers returns the status of the last announcement at the given sites, and at all sites that have answered.
+// receivers returns the status of the last announcement at the given sites, and at all sites and units that have
+// reported its delivery or answered it.
 func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
-	a := c.announcement()
-	if a == nil {
+	announced := c.announcement()
+	if announced == nil {
 		return nil
 	}
-	all := map[addressee]*Receiver{}
+	byKey := map[receiverKey]*Receiver{}
 	add := func(site identity.Site, u Unit, at time.Time) {
-		if c.isAddressedTo(site) && (site != c.Site || u.ID != "") {
-			all[addressee{site, u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
+		isIssuer := site == c.Site && u.ID == ""
+		if c.isAddressedTo(site) && !isIssuer {
+			byKey[receiverKey{site: site, unit: u.ID}] = &Receiver{Site: site, Unit: u, Delivered: at}
 		}
 	}
 	for _, site := range sites {
 		add(site, Unit{}, time.Time{})
 	}
 	for _, e := range c.all(delivered) {
-		if e.Attrs["event"] == a.id() {
+		if e.Attrs["event"] == announced.id() {
 			add(e.origin(), Unit{}, e.At)
 			for _, u := range e.Units {
 				add(e.origin(), u, e.At)
@@ -269,27 +315,30 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 	}
 	for _, e := range c.all(confirmed, Reminded, TaskDone, TaskReopened) {
 		affected := c.addresseesOf(e)
-		switch own := (addressee{e.origin(), e.Unit}); {
-		case oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != a.id():
+		sender := receiverKey{site: e.origin(), unit: e.Unit}
+		isForOtherAnnouncement := oneOf(e.What, confirmed, Reminded) && e.Attrs["event"] != announced.id()
+		if isForOtherAnnouncement {
 			continue
-		// The event names its targets. Otherwise a reminder applies to all receivers, and any other event to its
-		// sender.
-		case len(affected) > 0:
-		case e.What == Reminded:
-			affected = slices.Collect(maps.Keys(all))
-		default:
-			affected = append(affected, own)
-			if all[own] == nil { // a unit that the directory does not have
-				add(own.site, Unit{own.unit, own.unit}, e.At)
+		}
+		// If the event names no receivers, a reminder applies to all of them, and any other event to its sender.
+		switch namesNoReceivers := len(affected) == 0; {
+		case namesNoReceivers && e.What == Reminded:
+			affected = slices.Collect(maps.Keys(byKey))
+		case namesNoReceivers:
+			affected = append(affected, sender)
+			if byKey[sender] == nil { // a unit that the directory does not have
+				add(sender.site, Unit{ID: sender.unit, Name: sender.unit}, e.At)
 			}
 		}
 		for _, key := range affected {
-			if r := all[key]; r != nil && c.tree.Carried(e.origin(), key.site) {
+			// An event counts only for receivers at the site that recorded it, or at a site that is or once was below
+			// it.
+			if r := byKey[key]; r != nil && c.tree.EverCarried(e.origin(), key.site) {
 				r.apply(e)
 			}
 		}
 	}
-	for _, r := range all {
+	for _, r := range byKey {
 		list = append(list, *r)
 	}
 	slices.SortFunc(list, func(a, b Receiver) int {
@@ -301,6 +350,7 @@ func (c *caseState) receivers(sites []identity.Site) (list []Receiver) {
 // remindersShown bounds the reminders listed per receiver, because a single event can remind thousands.
 const remindersShown = 20
 
+// apply updates the receiver's status with a confirmation, a reminder or a change to a task.
 func (r *Receiver) apply(e *event) {
 	switch {
 	case oneOf(e.What, TaskDone, TaskReopened):
@@ -310,9 +360,11 @@ func (r *Receiver) apply(e *event) {
 		}
 	// Reminders and confirmations after the first confirmation are ignored.
 	case !r.Confirmed.IsZero():
+		return
 	case e.What == Reminded:
-		r.Reminded = append(r.Reminded[max(0, len(r.Reminded)+1-remindersShown):], e.At)
-	// The confirmation was recorded on behalf of another person.
+		dropped := max(0, len(r.Reminded)+1-remindersShown)
+		r.Reminded = append(r.Reminded[dropped:], e.At)
+	// The confirmation was recorded on behalf of another person, whom DecidedBy names.
 	case e.DecidedBy != "":
 		r.Confirmed = e.At
 		r.Who = e.DecidedBy
@@ -333,7 +385,9 @@ type Addressee struct {
 // "@".
 func (a Addressee) code() string { return "@" + cmp.Or(a.ID, a.Account) }
 
-// Confirmation records whether one person has confirmed the last announcement.
+// Confirmation records whether one person has confirmed the last announcement. Unit is the name of the person's unit,
+// or "" for the site's own staff. Via is the means of confirmation, such as the telephone, or "" if the person
+// confirmed on this platform.
 type Confirmation struct {
 	// Code is the value to put in Entry.To when recording this person's confirmation by telephone.
 	Code      string    `json:"code" doc:"for to of a confirmation by telephone"`
@@ -342,14 +396,14 @@ type Confirmation struct {
 	Confirmed time.Time `json:"confirmed,omitzero"`
 	Via       string    `json:"via,omitempty" doc:"absent: on the platform"`
 
-	addressee Addressee
+	person Addressee
 }
 
 // ownConfirmations returns the confirmations of the last announcement that were entered at this site.
 func (c *caseState) ownConfirmations() []*event {
 	id := c.announcement().id()
 	return slices.DeleteFunc(c.all(confirmed), func(e *event) bool {
-		return e.origin() != c.here || e.Attrs["event"] != id
+		return e.origin() != c.localSite || e.Attrs["event"] != id
 	})
 }
 
@@ -358,29 +412,32 @@ func (c *caseState) hasConfirmed(who Person, unit string) bool {
 	id := c.announcement().id()
 	return c.lastMatching(func(e *event) bool {
 		return e.What == confirmed && e.Who.Name == who.Name && e.Unit == unit && len(e.To) == 0 &&
-			e.origin() == c.here && e.Attrs["event"] == id
+			e.origin() == c.localSite && e.Attrs["event"] == id
 	}) != nil
 }
 
 // confirmations lists the people who were notified of the last announcement at this site, and any others who have
 // confirmed it here.
 func (c *caseState) confirmations() (list []Confirmation) {
-	a := c.announcement()
-	if a == nil || c.noticeRecipients == nil {
+	announced := c.announcement()
+	if announced == nil || c.noticeRecipients == nil {
 		return nil
 	}
-	// on error, the people who have confirmed are still shown
-	people, _ := c.noticeRecipients(c.number + "/news/" + a.id())
+	// Notices are keyed by case number, kind and event ID. The announcement was sent in a notice of the kind "news". If
+	// the recipients of that notice cannot be read, the people who have confirmed are still shown.
+	people, _ := c.noticeRecipients(c.number + "/news/" + announced.id())
 	byCode := map[string]int{}
 	byAccount := map[string]int{}
+	// add lists a person unless they are listed already, and returns their index in list. byCode and byAccount hold
+	// these indexes.
 	add := func(addressee Addressee) int {
 		if _, seen := byCode[addressee.code()]; !seen {
 			byCode[addressee.code()] = len(list)
 			list = append(list, Confirmation{
-				Code:      addressee.code(),
-				Name:      addressee.Name,
-				Unit:      addressee.Unit,
-				addressee: addressee,
+				Code:   addressee.code(),
+				Name:   addressee.Name,
+				Unit:   addressee.Unit,
+				person: addressee,
 			})
 		}
 		if addressee.Account != "" {
@@ -397,7 +454,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 			list[i].Via = via
 		}
 	}
-	units := c.directory.Units(c.here)
+	units := c.directory.Units(c.localSite)
 	for _, e := range c.ownConfirmations() {
 		for _, to := range e.To {
 			if i, ok := byCode[to]; ok {
@@ -420,7 +477,7 @@ func (c *caseState) confirmations() (list []Confirmation) {
 func (c *caseState) unconfirmedPeople() (list []Addressee) {
 	for _, p := range c.confirmations() {
 		if p.Confirmed.IsZero() {
-			list = append(list, p.addressee)
+			list = append(list, p.person)
 		}
 	}
 	return list

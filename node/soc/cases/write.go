@@ -14,85 +14,105 @@ import (
 // attemptsMax limits the attempts of a change that conflicts with concurrent writes.
 const attemptsMax = 8
 
-// change holds the events that one call writes atomically.
+// change holds the events that one call writes atomically to a case. Each event is stored as an act, an entry of the
+// log that is replicated between sites. An event's What field is its kind.
 type change struct {
 	*caseState
-	added     []*event
-	extraActs []acts.Draft // for example the content of a file
+	added           []*event
+	extraLogEntries []acts.Draft // acts that are not events, such as the content of a file
 }
 
 // add appends an event to the change, and assigns its time, order and topic.
-func (ch *change) add(e *event) {
-	if e.At.IsZero() {
-		e.At = ch.eventTime(time.Time{})
+func (ch *change) add(ev *event) {
+	if ev.At.IsZero() {
+		ev.At = ch.eventTime(time.Time{})
 	}
-	e.Order = uint32(len(ch.allEvents))
-	for _, seen := range ch.allEvents { // this site may know fewer events than their writers did
-		e.Order = max(e.Order, min(seen.Order, math.MaxUint32-1)+1)
+	// Order sorts events that have the same time, and must place this event after all that are known here. It starts as
+	// the number of known events. A known event can have a higher Order, because its site may have known more events.
+	// Order is therefore also raised above that of each known event, without overflowing.
+	ev.Order = uint32(len(ch.allEvents))
+	for _, known := range ch.allEvents {
+		afterKnown := min(known.Order, math.MaxUint32-1) + 1
+		ev.Order = max(ev.Order, afterKnown)
 	}
-	e.act = acts.Act{
+	ev.act = acts.Act{
 		ID:     strconv.Itoa(len(ch.added)),
-		Origin: ch.here,
+		Origin: ch.localSite,
 		At:     ch.now,
-		Case:   acts.Case{Topic: ch.topicOf(e), Home: ch.actingSite(), Key: ch.number},
+		Case:   acts.Case{Topic: ch.topicOf(ev), Home: ch.actingSite(), Key: ch.number},
 	}
-	if oneOf(e.What, opened, warningIssued) { // the sites below have not seen the draft
-		e.Head = ch.head
+	// Head is the case's header, the attributes that the case was opened with. The opening event carries it. The event
+	// that issues a warning repeats it, because the sites below never receive the opening event.
+	if oneOf(ev.What, opened, warningIssued) {
+		ev.Header = ch.caseHeader
 	}
-	if oneOf(e.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
-		e.Seal = ch.computeSeal()
+	// A closing event carries a seal, a digest of the earlier events, by which other sites can check their copy of the
+	// case. Broadcast cases, which are addressed to the sites below, have none.
+	if oneOf(ev.What, closed, Dismissed) && !ch.Kind.isBroadcast() {
+		ev.Seal = ch.computeSeal()
 	}
-	if takesSignature(e.What) {
-		e.Basis = ch.currentBasis()
+	// A signed decision stores its basis, a snapshot of the case, so that later events cannot change the signed
+	// document.
+	if takesSignature(ev.What) {
+		ev.Basis = ch.currentBasis()
 	}
-	ch.added, ch.allEvents = append(ch.added, e), append(ch.allEvents, e)
+	ch.added = append(ch.added, ev)
+	ch.allEvents = append(ch.allEvents, ev)
 }
 
 // topicOf returns the log topic of an event, which decides whether it stays at this site, goes down the tree, or goes
 // up.
-func (c *caseState) topicOf(e *event) string {
+func (c *caseState) topicOf(ev *event) string {
+	confirmsForOthers := ev.What == confirmed && len(ev.To) > 0
+	concernsReceivers := oneOf(ev.What, TaskAdded, Reminded, Signed, closed) || confirmsForOthers
 	switch {
-	case oneOf(e.What, drafted, notified):
+	case oneOf(ev.What, drafted, notified):
 		return topicLocal
-	case isAnnouncement(e.What), c.Kind == KindPeriod && e.What == opened:
+	// Announcements go down the tree. An announcement issues, raises, lowers or clears a warning. A case of KindPeriod,
+	// which stands for a time of heightened protection or an exercise, is announced by its opening event.
+	case isAnnouncement(ev.What), c.Kind == KindPeriod && ev.What == opened:
 		return topicDown
-	case c.Kind.isBroadcast() && c.announcement() != nil &&
-		(oneOf(e.What, TaskAdded, Reminded, Signed, closed) || e.What == confirmed && len(e.To) > 0):
+	// Once such a broadcast case is announced, the events that concern its receivers go down too.
+	case c.Kind.isBroadcast() && c.announcement() != nil && concernsReceivers:
 		return topicDown
 	}
 	return topicShared
 }
 
-// isCommutative reports whether an event stays valid regardless of concurrent writes, as when a thousand units confirm
-// at once.
+// isCommutative reports whether an event of this kind stays valid regardless of concurrent writes. Such events need no
+// conflict check, so a thousand units (supervised organisations) can confirm a warning at once.
 func isCommutative(what string) bool {
 	return oneOf(what, confirmed, Noted, AlertsAdded, delivered, notified)
 }
 
-// toActs encodes a change as acts, the entries of the replicated log. A plan is written before the first case that
-// refers to it.
+// toActs encodes a change as acts, the entries of the replicated log. An event that carries the case's header is
+// preceded by the version of the emergency plan that the case uses (ch.edition), unless the log already has that
+// version.
+//
+// An act with Unjudged set is exempt from the log's check for conflicting writes.
 func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
-	drafts := ch.extraActs
+	drafts := ch.extraLogEntries
 	for _, ev := range ch.added {
-		if ev.Head != nil {
-			known, err := e.Log.Holds(planKey(ev))
+		if ev.Header != nil {
+			hasPlan, err := e.Log.Holds(planKey(ev))
 			if err != nil {
 				return nil, err
 			}
-			if !known {
+			if !hasPlan {
 				drafts = append(drafts, acts.Draft{Case: planKey(ev), Body: ch.edition.Pack(), Unjudged: true})
 			}
 		}
 		if err := e.signReceipt(ch.caseState, ev); err != nil {
 			return nil, err
 		}
+		// Error is the uncertainty of the event's time: the offset of this site's clock from its parent's.
 		ev.Error = e.ClockOffset().Abs().Round(time.Second)
 		body, err := e.encode(*ev)
 		if err != nil {
 			return nil, err
 		}
-		// Unjudged skips the conflict check. Otherwise Seen lists the committed acts that the writer knew, so that the
-		// log can detect a concurrent write.
+		// For the conflict check, Seen lists the committed acts that the writer knew, so that the log can detect a
+		// concurrent write.
 		d := acts.Draft{Case: ev.act.Case, Body: body, Unjudged: isCommutative(ev.What)}
 		for _, seen := range ch.allEvents {
 			// Place is the position in the log, and is zero for an event that is not committed yet.
@@ -105,10 +125,11 @@ func (e *Engine) toActs(ch *change) ([]acts.Draft, error) {
 	return drafts, nil
 }
 
-// write commits the change that decide returns, and calls decide again if the case changed concurrently. action is for
-// the audit trail.
+// write commits the change that decide returns, and calls decide again if the case changed concurrently. action is the
+// kind of event being written. It is recorded in the audit trail, and decides whether the write takes the lock.
 func (e *Engine) write(ctx context.Context, action string, decide func() (*change, error)) error {
-	// avoids conflicts, which the ledger would resolve by refusing all writers but one each time
+	// Serialize this node's writers to avoid conflicts. Without the lock, only one of the concurrent writers would
+	// succeed at each attempt, and the others would have to retry.
 	if !isCommutative(action) {
 		if err := e.writeMu.lock(ctx); err != nil {
 			return err
@@ -136,7 +157,7 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 	}
 }
 
-// amend writes to an existing case and returns its new view.
+// amend loads an existing case, lets decide add events to it, commits them, and returns the updated view of the case.
 func (e *Engine) amend(
 	ctx context.Context, who Caller, number, action string, decide func(*change) error,
 ) (View, error) {
@@ -153,18 +174,21 @@ func (e *Engine) amend(
 	return e.View(ctx, who, number)
 }
 
-// Enter records an event in a case, if the plan allows it.
+// Enter records an event in a case, if the case's emergency plan allows it.
 func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry) (View, error) {
+	// An entry that adds a member to the working group may refer to a stored list of experts or teams for the details.
 	in, err := e.fillMemberFromRegister(ctx, who, in)
 	if err != nil {
 		return View{}, err
 	}
 	return e.amend(ctx, who, number, in.What, func(ch *change) error {
+		// admit checks the entry against the plan and converts it to an event.
 		ev, err := ch.admit(who, in)
 		if err != nil {
 			return err
 		}
 		if ev.What == AlertsAdded {
+			// Each alert group becomes a hop, one step of the attack.
 			hops, _, err := e.hopsOfGroups(ctx, ch.Site, in.Groups)
 			if err == nil && len(hops) == 0 {
 				err = invalidf("%q wants its groups", ev.What)
@@ -172,11 +196,13 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 			ch.addHops(hops)
 			return err
 		}
-		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 { // the next version starts from these fields
+		// If the event comes with a form, also save the fields as the form's draft. The next version of the form starts
+		// from that draft.
+		if f := ch.formOf(ev); f != nil && len(in.Fields) > 0 {
 			ch.add(&event{
-				What:  drafted,
-				Who:   who.Person,
-				texts: texts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields},
+				What:       drafted,
+				Who:        who.Person,
+				eventTexts: eventTexts{Attrs: map[string]string{"form": f.EN}, Fields: in.Fields},
 			})
 		}
 		ch.add(ev)
@@ -184,7 +210,9 @@ func (e *Engine) Enter(ctx context.Context, who Caller, number string, in Entry)
 	})
 }
 
-// sign adds the caller's signature to the caller's own approval, or to an approval that awaits a signature.
+// sign sets the caller's digital signature on ev. If ev is an approval, the signature covers ev itself. If ev is a
+// Signed event, which adds a signature to an earlier approval, the signature covers that approval. Other events stay
+// unsigned.
 func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) error {
 	approval := ev
 	canSign := who.CanSign && e.Sign != nil
@@ -193,6 +221,7 @@ func (e *Engine) sign(ctx context.Context, who Caller, c *caseState, ev *event) 
 		return refusal("签名要本人登录", "a signature takes a person who has logged in")
 	case ev.What == Signed:
 		approval = c.byID[ev.Attrs["event"]]
+	// DecidedBy is set if the caller only records another person's decision, which the caller must not sign.
 	case !canSign || ev.DecidedBy != "" || !takesSignature(ev.What):
 		return nil
 	}
@@ -209,8 +238,9 @@ func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in E
 			return fmt.Errorf("%w: %s has no form %q", ErrUnknown, number, form)
 		}
 		ev := ch.editEvent(who, f, in)
-		if r := ch.refuse(who, ev); r != nil {
-			return r
+		// refuse returns the reason why the caller may not add the event, or nil.
+		if refused := ch.refuse(who, ev); refused != nil {
+			return refused
 		}
 		ch.add(ev)
 		return checkFields(in.Fields, fieldNames(f))

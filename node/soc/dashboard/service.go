@@ -11,26 +11,31 @@ import (
 )
 
 const (
-	historyDays   = 30
-	originsMax    = 4096 // distinct sites
-	valuesMax     = 2048 // per aspect and minute: a scan from a million addresses must not exhaust the node's memory
+	historyDays = 30
+	originsMax  = 4096 // distinct sites
+	// distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
+	valuesMax     = 2048
 	valueBytesMax = 256
 	alertsPerCall = 100_000 // alerts read while one caller waits; the next call continues
 	maxClockAhead = 10 * time.Minute
+
+	secondsPerMinute = 60
+	secondsPerHour   = 3600
 )
 
 // Source calls onAlert for alerts that it has not delivered before and that are not older than since, and stops after
 // about limit alerts. complete reports that no more remain.
 type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*api.Alert)) (complete bool, err error)
 
-// Service holds the counts.
+// Service keeps running counts of alerts for the dashboard. An alert's origin is the site that raised it, and
+// api.Levels holds one count for each severity level.
 type Service struct {
 	source Source
 
 	mu         sync.Mutex
 	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
 	minutes    map[int64]*minuteCounts         // of the last hour, by minutes since 1970
-	overflowed bool                            // an origin exceeded originsMax
+	overflowed bool                            // alerts were left out because there were more than originsMax origins
 }
 
 // The aspects by which the last hour's alerts are counted.
@@ -47,9 +52,9 @@ const (
 type originValue struct{ origin, text string }
 
 type minuteCounts struct {
-	sites      map[string]api.Levels
+	byOrigin   map[string]api.Levels
 	values     [numAspects]map[originValue]uint64
-	overflowed bool // a value exceeded the limits
+	overflowed bool // a value was left out because of valuesMax or valueBytesMax
 }
 
 // New returns a Service over a site's alerts.
@@ -57,7 +62,8 @@ func New(source Source) *Service {
 	return &Service{source: source, hours: map[string]map[int64]api.Levels{}, minutes: map[int64]*minuteCounts{}}
 }
 
-// Situation counts the alerts that arrived since the last call, and sums up the origins for which include returns true.
+// Situation returns the dashboard's totals for the origins for which include returns true. It first adds the alerts
+// that have arrived since the last call to the running counts.
 func (s *Service) Situation(
 	ctx context.Context, now time.Time, include func(origin string) bool,
 ) (api.Situation, error) {
@@ -65,34 +71,38 @@ func (s *Service) Situation(
 	defer s.mu.Unlock()
 	w := windowAt(now)
 	s.dropExpired(w)
-	complete, err := s.source(ctx, w.month, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
+	complete, err := s.source(ctx, w.monthStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
 	if err != nil {
 		return api.Situation{}, err
 	}
-	// Rough means that a limit was exceeded, so the counts are lower bounds.
-	out := api.Situation{Since: w.hour, Counting: !complete, Rough: s.overflowed}
+	// Counting tells the caller to ask again, because some alerts have not been read yet. LowerBounds means that a
+	// limit was exceeded, so the true counts may be higher.
+	out := api.Situation{Since: w.hourStart, Counting: !complete, LowerBounds: s.overflowed}
 	s.sumHours(&out, w, include)
 	s.sumMinutes(&out, include)
 	return out, nil
 }
 
 // window holds the current time and the starts of the last hour, the last 24 hours and the last historyDays days.
-type window struct{ now, hour, day, month time.Time }
+type window struct{ now, hourStart, dayStart, monthStart time.Time }
 
 func windowAt(now time.Time) window {
+	// Days begin at midnight in China. Truncate works in UTC, so shift the time there and back.
 	midnight := now.Add(chinatime.Offset).Truncate(24 * time.Hour).Add(-chinatime.Offset)
 	return window{
-		now:   now,
-		hour:  now.Truncate(time.Minute).Add(-time.Hour),
-		day:   now.Truncate(time.Hour).Add(-23 * time.Hour),
-		month: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
+		now:        now,
+		hourStart:  now.Truncate(time.Minute).Add(-time.Hour),
+		dayStart:   now.Truncate(time.Hour).Add(-23 * time.Hour),
+		monthStart: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
 	}
 }
 
 func (s *Service) dropExpired(w window) {
-	maps.DeleteFunc(s.minutes, func(at int64, _ *minuteCounts) bool { return at*60 < w.hour.Unix() })
+	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool {
+		return minute*secondsPerMinute < w.hourStart.Unix()
+	})
 	for origin, hours := range s.hours {
-		maps.DeleteFunc(hours, func(at int64, _ api.Levels) bool { return at*3600 < w.month.Unix() })
+		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.monthStart.Unix() })
 		if len(hours) == 0 {
 			delete(s.hours, origin)
 		}
@@ -104,7 +114,7 @@ func (s *Service) count(a *api.Alert, w window) {
 	if at.After(a.Received) { // a sensor whose clock is ahead must not hide its alerts in the future
 		at = a.Received
 	}
-	if at.Before(w.month) || at.After(w.now.Add(maxClockAhead)) {
+	if at.Before(w.monthStart) || at.After(w.now.Add(maxClockAhead)) {
 		return
 	}
 	if s.hours[a.Origin] == nil {
@@ -116,21 +126,24 @@ func (s *Service) count(a *api.Alert, w window) {
 	}
 	// singleAlert counts this alert at its level, which is clamped to the valid range.
 	var singleAlert api.Levels
-	singleAlert[min(max(a.Level, 1), len(singleAlert))-1] = 1
+	level := min(max(a.Level, 1), len(singleAlert))
+	singleAlert[level-1] = 1
 	hours := s.hours[a.Origin]
-	hours[at.Unix()/3600] = addLevels(hours[at.Unix()/3600], singleAlert)
-	if at.Before(w.hour) {
+	hour := at.Unix() / secondsPerHour
+	hours[hour] = addLevels(hours[hour], singleAlert)
+	if at.Before(w.hourStart) {
 		return
 	}
-	m := s.minutes[at.Unix()/60]
+	minute := at.Unix() / secondsPerMinute
+	m := s.minutes[minute]
 	if m == nil {
 		m = &minuteCounts{
-			sites:  map[string]api.Levels{},
-			values: [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
+			byOrigin: map[string]api.Levels{},
+			values:   [numAspects]map[originValue]uint64{{}, {}, {}, {}, {}, {}},
 		}
-		s.minutes[at.Unix()/60] = m
+		s.minutes[minute] = m
 	}
-	m.sites[a.Origin] = addLevels(m.sites[a.Origin], singleAlert)
+	m.byOrigin[a.Origin] = addLevels(m.byOrigin[a.Origin], singleAlert)
 	for aspect, text := range [numAspects]string{
 		byKind:     a.Category,
 		bySource:   a.SrcIP,
@@ -139,13 +152,16 @@ func (s *Service) count(a *api.Alert, w window) {
 		byAttacker: a.Attacker,
 		byVictim:   a.Victim,
 	} {
-		v := originValue{a.Origin, text}
+		v := originValue{origin: a.Origin, text: text}
 		counts := m.values[aspect]
-		switch {
-		case text == "":
-		case len(text) > valueBytesMax, counts[v] == 0 && len(counts) == valuesMax:
+		if text == "" {
+			continue
+		}
+		tooLong := len(text) > valueBytesMax
+		tooManyValues := counts[v] == 0 && len(counts) == valuesMax
+		if tooLong || tooManyValues {
 			m.overflowed = true
-		default:
+		} else {
 			counts[v]++
 		}
 	}

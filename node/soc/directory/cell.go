@@ -20,18 +20,28 @@ var placeholders = []string{
 	"-", "--", "—", "——", "–", "/", "\\", "无", "暂无", "没有", "未知", "不详", "待定", "不涉及", "空", "n/a", "none", "null",
 }
 
-// isPlaceholder reports whether a cell holds only a placeholder.
+// isPlaceholder reports whether an imported cell holds only a placeholder, and so counts as empty. An entry is one
+// record of the directory, such as a unit or an asset. c is the field of the entry into which the cell is being
+// imported, and holds the entry's current value.
 func (c column) isPlaceholder(cell string) bool {
-	// The text counts as a real value in an empty required column other than the name, as "no" in the cii (critical
-	// infrastructure) column, and if it is already stored.
-	if c.required && c.name != "name" && !c.isFilled() || c.name == "cii" && synonyms[document.Fold(cell)] == no ||
-		slices.Contains(c.values(), cell) {
+	// A placeholder text counts as a real value in three cases:
+	//
+	// First, it fills a required column that would otherwise stay empty. This does not apply to the name column.
+	//
+	// Second, it means "no" in the yes/no column cii (critical information infrastructure).
+	//
+	// Third, the entry already stores exactly this text.
+	fillsRequiredColumn := c.required && c.name != "name" && !c.isFilled()
+	meansNo := c.name == "cii" && synonyms[document.Fold(cell)] == no
+	alreadyStored := slices.Contains(c.values(), cell)
+	if fillsRequiredColumn || meansNo || alreadyStored {
 		return false
 	}
 	return slices.Contains(placeholders, strings.ToLower(document.Fold(cell)))
 }
 
-// isFilled reports whether the column holds a value other than its default.
+// isFilled reports whether the entry's value in this column differs from the default. The default is General for the
+// column importance, and otherwise empty or false.
 func (c column) isFilled() bool {
 	switch f := c.field.(type) {
 	case *[]string:
@@ -39,11 +49,13 @@ func (c column) isFilled() bool {
 	case *string:
 		return *f != "" && (c.name != "importance" || *f != General)
 	}
+	// The remaining type is *bool, whose value is written as yes or no.
 	return slices.Contains(c.values(), yes)
 }
 
 // normalizeText removes invisible characters and unusual spaces, and keeps the spaces between words.
 func normalizeText(text string) string {
+	// FoldName is applied to each word separately. A text without spaces is a single word.
 	if !strings.ContainsFunc(text, func(r rune) bool { return r == ' ' || r == '\u00a0' || r == '\u3000' }) {
 		return document.FoldName(text)
 	}
@@ -59,27 +71,34 @@ func normalizeText(text string) string {
 
 var punctuationReplacer = strings.NewReplacer("。", ".", "｡", ".", "．", ".", "—", "-", "–", "-", "‑", "-", "−", "-")
 
-func normalizeCode(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
+// normalizeASCII normalizes text that should be ASCII, such as an address or a number. It converts full-width
+// characters and Chinese punctuation.
+func normalizeASCII(text string) string { return punctuationReplacer.Replace(document.Fold(text)) }
 
-func normalizeMail(text string) string { return strings.TrimPrefix(normalizeCode(text), "mailto:") }
+func normalizeMail(text string) string { return strings.TrimPrefix(normalizeASCII(text), "mailto:") }
 
 var (
 	spacedSeparator = regexp.MustCompile(` *([./~-]) *`)
 	trailingRemark  = regexp.MustCompile(` *\([^0-9():]*\)$`) // such as (内网)
 )
 
-func normalizeNumbers(text string) string {
-	text = normalizeCode(text)
+// normalizeIPText cleans up an address or a network. It removes a trailing remark in parentheses, and the spaces around
+// separators.
+func normalizeIPText(text string) string {
+	text = normalizeASCII(text)
 	if strings.ContainsAny(text, " (") {
-		return spacedSeparator.ReplaceAllString(trailingRemark.ReplaceAllString(text, ""), "$1")
+		text = trailingRemark.ReplaceAllString(text, "")
+		return spacedSeparator.ReplaceAllString(text, "$1")
 	}
 	return text
 }
 
-// normalizeAddress also accepts an address with a prefix length, unless it is the network address itself.
+// normalizeAddress normalizes an IP address. It removes a prefix length, as in 10.1.2.3/24. It leaves a network such as
+// 10.1.2.0/24 unchanged, so that the parser rejects it.
 func normalizeAddress(text string) string {
-	text = normalizeNumbers(text)
+	text = normalizeIPText(text)
 	if strings.Contains(text, "/") {
+		// The text names a host if the prefix covers one address, or if any of its host bits is set.
 		if p, err := netip.ParsePrefix(normalizeNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
 			return p.Addr().String()
 		}
@@ -87,43 +106,51 @@ func normalizeAddress(text string) string {
 	return text
 }
 
-// normalizeNetwork also accepts a dotted mask, 10.1.2.*, and a range that covers exactly one network, or all the hosts
-// of a /24 or wider network.
+// normalizeNetwork converts other notations of an IPv4 network to CIDR notation. It accepts a dotted mask, a wildcard
+// such as 10.1.2.*, and a range of addresses. The range must cover exactly one network, or all the hosts of a /24 or
+// wider network.
 func normalizeNetwork(text string) string {
-	text = normalizeNumbers(text)
-	if stars := strings.Count(text, "*"); stars > 0 && stars < 4 &&
-		strings.HasSuffix(text, strings.Repeat(".*", stars)) {
+	text = normalizeIPText(text)
+	// Each trailing * stands for one byte of the address.
+	stars := strings.Count(text, "*")
+	if stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
 		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
 	}
-	at := strings.IndexAny(text, "/ -~")
-	if at < 0 {
+	// The text is now an address, a separator, and either a dotted mask or the end of a range.
+	separatorAt := strings.IndexAny(text, "/ -~")
+	if separatorAt < 0 {
 		return text
 	}
-	first, err1 := netip.ParseAddr(text[:at])
-	last := text[at+1:]
-	if ranged := text[at] == '-' || text[at] == '~'; ranged && !strings.Contains(last, ".") { // 10.1.2.0-255
-		last = text[:strings.LastIndexByte(text[:at], '.')+1] + last
+	address, err1 := netip.ParseAddr(text[:separatorAt])
+	afterSeparator := text[separatorAt+1:]
+	isRange := text[separatorAt] == '-' || text[separatorAt] == '~'
+	// In a short range such as 10.1.2.0-255, the end shares the first three bytes of the start.
+	if isRange && !strings.Contains(afterSeparator, ".") {
+		afterSeparator = text[:strings.LastIndexByte(text[:separatorAt], '.')+1] + afterSeparator
 	}
-	second, err2 := netip.ParseAddr(last)
-	if err1 != nil || err2 != nil || !first.Is4() || !second.Is4() {
+	maskOrEnd, err2 := netip.ParseAddr(afterSeparator)
+	if err1 != nil || err2 != nil || !address.Is4() || !maskOrEnd.Is4() {
 		return text
 	}
-	mask := net.IPMask(second.AsSlice())
-	if text[at] == '-' || text[at] == '~' {
-		from := binary.BigEndian.Uint32(first.AsSlice())
-		to := binary.BigEndian.Uint32(mask)
+	mask := net.IPMask(maskOrEnd.AsSlice())
+	if isRange {
+		// Derive the mask from the two ends of the range.
+		from := binary.BigEndian.Uint32(address.AsSlice())
+		to := binary.BigEndian.Uint32(maskOrEnd.AsSlice())
 		// Widen a range of hosts, such as .1 to .254, to the whole network.
 		if from&0xff <= 1 && to&0xff >= 254 {
 			from, to = from&^0xff, to|0xff
 		}
 		// The bits in which the two ends differ are the host bits, which must be zero in the first address.
-		if from&(from^to) != 0 {
+		hostBits := from ^ to
+		if from&hostBits != 0 {
 			return text
 		}
-		binary.BigEndian.PutUint32(mask, ^(from ^ to))
+		binary.BigEndian.PutUint32(mask, ^hostBits)
 	}
+	// Size returns 0 for an invalid mask, whose one bits are not contiguous.
 	if bits, _ := mask.Size(); bits > 0 {
-		return netip.PrefixFrom(first, bits).String()
+		return netip.PrefixFrom(address, bits).String()
 	}
 	return text
 }
@@ -141,19 +168,28 @@ var (
 // normalizePhone returns a phone number without spaces. It returns "" for two numbers, for too few digits, and for an
 // extension that could be mistaken for part of the number.
 func normalizePhone(text string) string {
-	text = trailingRemark.ReplaceAllString(strings.Replace(normalizeCode(text), "(+86)", "+86", 1), "")
-	text = extension.ReplaceAllString(areaCode.ReplaceAllString(text, "$1$2-"), "-$1")
+	text = strings.Replace(normalizeASCII(text), "(+86)", "+86", 1)
+	text = trailingRemark.ReplaceAllString(text, "")
+	text = areaCode.ReplaceAllString(text, "$1$2-") // (020) becomes 020-
+	text = extension.ReplaceAllString(text, "-$1")  // ext. 801 becomes -801
+	// phonePattern must match the whole text, so this yields "" unless only digits, hyphens and a leading + remain.
 	text = phonePattern.FindString(strings.ReplaceAll(text, " ", ""))
 	// Accept the text as a whole, or as a number followed by a hyphen and an extension of up to six digits.
-	at := strings.LastIndexByte(text, '-')
-	if dialableNumber.MatchString(strings.ReplaceAll(text, "-", "")) ||
-		at >= 7 && len(text)-at-1 <= 6 && dialableNumber.MatchString(strings.ReplaceAll(text[:at], "-", "")) {
+	const minNumberLength, maxExtensionDigits = 7, 6
+	isDialable := func(number string) bool { return dialableNumber.MatchString(strings.ReplaceAll(number, "-", "")) }
+	if isDialable(text) {
+		return text
+	}
+	hyphen := strings.LastIndexByte(text, '-')
+	mayHaveExtension := hyphen >= minNumberLength && len(text[hyphen+1:]) <= maxExtensionDigits
+	if mayHaveExtension && isDialable(text[:hyphen]) {
 		return text
 	}
 	return ""
 }
 
-// synonyms maps common words to the stored enum values. The levels are those of classified protection (等级保护).
+// synonyms maps common words to the stored enum values. The levels 1 to 5 are the security grades of China's classified
+// protection scheme (等级保护).
 var synonyms = func() map[string]string {
 	all := map[string]string{}
 	for value, words := range map[string]string{
@@ -188,7 +224,8 @@ var synonyms = func() map[string]string {
 // normalizeChoice maps a common word to its stored enum value. The column's parser rejects values that belong to other
 // columns.
 func normalizeChoice(text string) string {
-	word := strings.ReplaceAll(strings.TrimSuffix(matchName(text), "\ufe0f"), " ", "")
+	// U+FE0F may follow a check mark, to display it as an emoji.
+	word := strings.ReplaceAll(strings.TrimSuffix(normalizeName(text), "\ufe0f"), " ", "")
 	if value, ok := synonyms[word]; ok {
 		return value
 	}

@@ -36,14 +36,20 @@ func (faultCodes) Values() []string {
 	}
 }
 
-// Fault is a validation error of an entry.
+// Fault is a validation error of a directory entry, which is a unit (an organisation or office), a person or an asset.
+// Entries can be imported from a table, with one entry in each row.
 type Fault struct {
-	Sheet  string    `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
-	Row    int       `json:"row,omitempty" doc:"as a spreadsheet counts"`
-	Column string    `json:"column" doc:"empty: the row as a whole"`
-	Value  string    `json:"value,omitempty"`
-	Code   FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"`
-	Text   string    `json:"text"`
+	// Sheet names the worksheet. It is set only if the workbook has rows on several sheets.
+	Sheet string `json:"sheet,omitempty" doc:"of a workbook with rows on several"`
+	// Row is the row number as a spreadsheet program shows it.
+	Row int `json:"row,omitempty" doc:"as a spreadsheet counts"`
+	// Column is empty if the error concerns the whole row.
+	Column string `json:"column" doc:"empty: the row as a whole"`
+	Value  string `json:"value,omitempty"`
+	// Code is "conflict" if the row would make an existing entry describe something else. It is "unreadable" if a cell
+	// holds a spreadsheet error value or a stray quote.
+	Code FaultCode `json:"code" doc:"conflict: the row would turn an entry into a different thing; unreadable: an error value or a stray quote"` //nolint:lll // a tag cannot be wrapped
+	Text string    `json:"text"`
 }
 
 func faultf(column, value string, code FaultCode, format string, args ...any) *Fault {
@@ -61,7 +67,7 @@ func (f *Fault) Error() string {
 // Unwrap returns docstore.ErrInvalid.
 func (f *Fault) Unwrap() error { return docstore.ErrInvalid }
 
-// column is one field of one entry.
+// column is one field of one entry. name is its heading in English, and zh in Chinese.
 type column struct {
 	name, zh string
 	field    any // *string, *[]string or *bool
@@ -72,21 +78,24 @@ type column struct {
 type format struct {
 	required    bool
 	isReference bool   // the value names something that must exist
-	want        string // the expected form, for error messages
-	// cleans a table cell before parsing; nil means normalizeText
+	expected    string // the expected form, for error messages
+	// normalize cleans a table cell before it is parsed. If it is nil, normalizeText is used.
 	normalize func(cell string) string
 	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
 	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
 }
 
-// references holds everything that entries may refer to: other entries, plan roles and accounts.
+// references holds everything that entries may refer to: other entries (in View), the roles of the emergency plan, and
+// accounts.
 type references struct {
 	*View
-	plan      *plan.Plan
-	accounts  []string
-	unitNames map[string]string // IDs by matchName; "" for an ambiguous name
+	plan     *plan.Plan
+	accounts []string
+	// maps a normalized name (see normalizeName) to the unit's ID, or to "" if it is ambiguous
+	unitNames map[string]string
 }
 
+// values returns the field's stored values as text. A boolean is yes or no.
 func (c column) values() []string {
 	switch f := c.field.(type) {
 	case *[]string:
@@ -121,9 +130,9 @@ func (c column) set(refs *references, texts []string) *Fault {
 		}
 		switch {
 		case value == "" && c.isReference:
-			return faultf(c.name, text, "unknown", "%q is not %s", text, c.want)
+			return faultf(c.name, text, "unknown", "%q is not %s", text, c.expected)
 		case value == "":
-			return faultf(c.name, text, "malformed", "%q is not %s", text, c.want)
+			return faultf(c.name, text, "malformed", "%q is not %s", text, c.expected)
 		case !slices.Contains(values, value):
 			values = append(values, value)
 		}
@@ -135,6 +144,7 @@ func (c column) set(refs *references, texts []string) *Fault {
 	case *[]string:
 		*f = values
 	case *string:
+		// A string field has at most one value, so the result is that value or "".
 		*f = strings.Join(values, "")
 	case *bool:
 		*f = slices.Contains(values, yes)
@@ -145,27 +155,33 @@ func (c column) set(refs *references, texts []string) *Fault {
 // setFromCell normalizes a table cell, splits it if the field is a list, and calls set.
 func (c column) setFromCell(refs *references, cell string) *Fault {
 	normalize := c.normalize
-	parse := c.parse
+	parseNormalized := c.parse
 	stored := c.values()
 	if normalize == nil {
 		normalize = normalizeText
 	}
+	// c is a copy, so wrapping its parser with the normalization affects only this call.
 	c.parse = func(refs *references, text string) string {
-		if parse == nil && slices.Contains(stored, text) { // re-importing an export changes nothing
-			return text
+		if parseNormalized == nil {
+			// Keep a stored value exactly as it is, so that importing an export changes nothing.
+			if slices.Contains(stored, text) {
+				return text
+			}
+			return normalize(text)
 		}
 		text = normalize(text)
-		if parse == nil || text == "" {
-			return text
+		if text == "" {
+			return ""
 		}
-		return parse(refs, text)
+		return parseNormalized(refs, text)
 	}
-	if _, list := c.field.(*[]string); list {
+	if _, isList := c.field.(*[]string); isList {
 		return c.set(refs, strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(";；,，、\n", r) }))
 	}
-	// A line break is wrapped text in a phone number or in free text. In a name it is not replaced, because two lines
-	// may be two entries.
-	if parse == nil && c.name != "name" || c.name == "phone" {
+	// In a phone number or in free text, a line break is only wrapping, and becomes a space. In a name, two lines may
+	// be two entries, so the line break is kept and set rejects it.
+	isFreeText := parseNormalized == nil && c.name != "name"
+	if isFreeText || c.name == "phone" {
 		cell = strings.ReplaceAll(cell, "\n", " ")
 	}
 	return c.set(refs, []string{cell})
@@ -179,8 +195,9 @@ func (r *references) addEntry(e Entry) {
 	}
 }
 
+// addUnitName lets rows refer to u by its name. If another unit has the same name, it marks the name as ambiguous.
 func (r *references) addUnitName(u *Unit) {
-	name := matchName(u.Name)
+	name := normalizeName(u.Name)
 	if other, taken := r.unitNames[name]; taken && other != u.ID {
 		r.unitNames[name] = ""
 	} else if name != "" {
@@ -202,15 +219,17 @@ func (c column) formatCell(refs *references, zh bool) string {
 // oneOf returns an enum format. The arguments are pairs of a stored value and its Chinese label.
 func oneOf(pairs ...string) format {
 	return format{
-		want: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
+		expected: "one of " + strings.Join(pairs, ", "), normalize: normalizeChoice,
 		parse: func(_ *references, text string) string {
 			if i := slices.Index(pairs, strings.ToLower(text)); i >= 0 {
-				return pairs[i-i%2]
+				return pairs[i-i%2] // the stored value is the first of the pair that matched
 			}
 			return ""
 		},
 		display: func(_ *references, value string, zh bool) string {
-			if i := slices.Index(pairs, value); zh && i%2 == 0 {
+			i := slices.Index(pairs, value)
+			isStoredValue := i >= 0 && i%2 == 0
+			if zh && isStoredValue {
 				return pairs[i+1]
 			}
 			return value
@@ -224,14 +243,14 @@ var (
 
 	freeText = format{}
 	required = format{required: true}
-	// fullName removes spaces, because people pad two-character names to the width of three.
+	// fullName removes spaces, because people pad Chinese names of two characters to the width of three.
 	fullName = format{required: true, normalize: document.FoldName}
 
 	phone = format{
-		want:      "one number that can be called, like 13800138000 or 020-83123456-801",
+		expected:  "one number that can be called, like 13800138000 or 020-83123456-801",
 		normalize: normalizePhone,
 		parse: func(_ *references, text string) string {
-			if phonePattern.MatchString(text) { // the form that earlier releases stored and filed
+			if phonePattern.MatchString(text) { // earlier releases stored this form, so keep it unchanged
 				return text
 			}
 			return normalizePhone(text)
@@ -239,7 +258,7 @@ var (
 	}
 
 	login = format{
-		want:      "a business system and an account, such as benefits:li.na",
+		expected:  "a business system and an account, such as benefits:li.na",
 		normalize: document.Fold,
 		parse: func(_ *references, text string) string {
 			if system, account, _ := strings.Cut(text, ":"); system == "" || account == "" {
@@ -250,7 +269,7 @@ var (
 	}
 
 	mailbox = format{
-		want:      "one mail address",
+		expected:  "one mail address",
 		normalize: normalizeMail,
 		parse: func(_ *references, text string) string {
 			if a, err := mail.ParseAddress(text); err != nil || a.Address != text {
@@ -262,7 +281,7 @@ var (
 
 	address = format{
 		required:  true,
-		want:      "an address like 10.20.6.11",
+		expected:  "an address like 10.20.6.11",
 		normalize: normalizeAddress,
 		parse: func(_ *references, text string) string {
 			if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
@@ -273,7 +292,7 @@ var (
 	}
 
 	network = format{
-		want:      "a network like 10.20.0.0/16",
+		expected:  "a network like 10.20.0.0/16",
 		normalize: normalizeNetwork,
 		parse: func(_ *references, text string) string {
 			if p, err := netip.ParsePrefix(text); err == nil {
@@ -285,7 +304,7 @@ var (
 
 	accountName = format{
 		isReference: true,
-		want:        "an account of this site",
+		expected:    "an account of this site",
 		normalize:   document.Fold,
 		parse: func(refs *references, text string) string {
 			if slices.Contains(refs.accounts, text) {
@@ -296,7 +315,7 @@ var (
 	}
 
 	roleName = format{
-		isReference: true, want: "a role of the plan",
+		isReference: true, expected: "a role of the plan",
 		parse: func(refs *references, text string) string {
 			role, _ := refs.plan.Role(text)
 			return role.EN
@@ -310,25 +329,27 @@ var (
 	}
 
 	unitName = format{
-		isReference: true, want: "a unit of the directory",
+		isReference: true, expected: "a unit of the directory",
 		parse: func(refs *references, text string) string {
 			if u := refs.Unit(text); u != nil {
 				return u.ID
 			}
-			return refs.unitNames[matchName(text)]
+			return refs.unitNames[normalizeName(text)]
 		},
 		display: func(refs *references, id string, _ bool) string { return refs.UnitName(id) },
 	}
 
 	personName = format{
-		isReference: true, want: "one person of the directory (of namesakes, give the id)",
+		isReference: true, expected: "one person of the directory (of namesakes, give the id)",
 		parse: func(refs *references, text string) string {
+			// Person looks up an ID or a name. Try the text as given, and then without spaces.
 			if p := cmp.Or(refs.Person(text), refs.Person(document.FoldName(text))); p != nil {
 				return p.ID
 			}
 			return ""
 		},
 		display: func(refs *references, id string, _ bool) string {
+			// Show the name only if it identifies the person unambiguously.
 			if p := refs.Person(id); p != nil && refs.Person(p.Name) == p {
 				return p.Name
 			}

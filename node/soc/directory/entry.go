@@ -7,31 +7,38 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Unit is an organisation, or an office within one.
+// Unit is an organisation, or an office within one. Entries refer to units and persons by ID.
 type Unit struct {
 	docstore.Head
-	Name   string `json:"name"`
+	Name string `json:"name"`
+	// Parent is the ID of the unit to which this office belongs.
 	Parent string `json:"parent,omitempty" doc:"the unit of which it is an office"`
-	// Roles lists the unit's roles in the site's emergency plan, by their English names. All of its people act in them.
-	Roles    []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
+	// Roles lists the unit's roles in the site's emergency plan, by their English names. Every person in the unit holds
+	// these roles.
+	Roles []string `json:"roles,omitempty" doc:"what it is in the plan, by the English names; all its people act in these"`
+	// Networks lists the address ranges that belong to the unit.
 	Networks []string `json:"networks,omitempty" doc:"addresses that are its own"`
-	Group    string   `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
+	// Group names a group of user accounts. Its members count as people of this unit.
+	Group string `json:"group,omitempty" doc:"a group of accounts whose members belong to it"`
 }
 
 // Person is a contact, with or without an account.
 type Person struct {
 	docstore.Head
-	Name     string   `json:"name"`
-	Unit     string   `json:"unit,omitempty"`
-	Title    string   `json:"title,omitempty"`
-	Phone    string   `json:"phone,omitempty"`
-	Mail     string   `json:"mail,omitempty"`
-	Language string   `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
-	Account  string   `json:"account,omitempty" doc:"the name with which the person logs in"`
-	Logins   []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
+	Name  string `json:"name"`
+	Unit  string `json:"unit,omitempty"`
+	Title string `json:"title,omitempty"`
+	Phone string `json:"phone,omitempty"`
+	Mail  string `json:"mail,omitempty"`
+	// Language is the language of the messages sent to the person. The default is Chinese.
+	Language string `json:"language,omitempty" enum:",zh,en" doc:"of messages; Chinese without it"`
+	Account  string `json:"account,omitempty" doc:"the name with which the person logs in"`
+	// Logins lists the person's accounts in business systems, each in the form system:account.
+	Logins []string `json:"logins,omitempty" doc:"in business systems, each as system:account"`
 	// Roles lists the roles in the emergency plan that the person holds directly, not through the unit.
 	Roles []string `json:"roles,omitempty" doc:"of the plan, held in person"`
-	// FiledRole is the role in which the person is reported to the sites above. A person without one is not reported.
+	// FiledRole is the role under which the person is officially registered (备案) with the sites above. A person without
+	// a FiledRole is not made known to them.
 	FiledRole string `json:"filed,omitempty" enum:",leader,responder" doc:"as what the person is filed with the sites above (备案); others stay unknown there"`
 	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
 	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
@@ -45,21 +52,24 @@ const (
 	FiledResponder = "responder"
 )
 
-// Asset is a machine or a system. Name and address suffice; T/DSAG 003-2025 §6.7.5 asks for the first six attributes.
+// Asset is a machine or a system. Only Name and IP are required. The standard T/DSAG 003-2025 §6.7.5 asks for six
+// attributes: Name, Type, IP, System, Place and Owner.
 type Asset struct {
 	docstore.Head
 	Name   string `json:"name"`
 	Type   string `json:"type" required:"false"`
 	IP     string `json:"ip"`
 	System string `json:"system" required:"false" doc:"the business system"`
-	Place  string `json:"place" required:"false"`
+	// Place is the location where the asset is deployed.
+	Place string `json:"place" required:"false"`
 	// Owner is the person responsible for the asset.
-	Owner      string   `json:"owner" required:"false" doc:"who answers for it"`
-	Unit       string   `json:"unit,omitempty"`
-	Importance string   `json:"importance,omitempty" enum:",general,important,especially_important"`
-	CII        bool     `json:"cii,omitempty" doc:"critical information infrastructure"`
-	Data       []string `json:"data,omitempty" enum:"state_secret,sensitive,key_data" doc:"what it holds"`
-	Tags       []string `json:"tags,omitempty"`
+	Owner      string `json:"owner" required:"false" doc:"who answers for it"`
+	Unit       string `json:"unit,omitempty"`
+	Importance string `json:"importance,omitempty" enum:",general,important,especially_important"`
+	CII        bool   `json:"cii,omitempty" doc:"critical information infrastructure"`
+	// Data lists the kinds of protected data that the asset holds.
+	Data []string `json:"data,omitempty" enum:"state_secret,sensitive,key_data" doc:"what it holds"`
+	Tags []string `json:"tags,omitempty"`
 }
 
 // Grades of importance (LD/T 04-2022 §8.1.2).
@@ -88,21 +98,23 @@ func (a *Asset) IsComplete() bool {
 // Entry is a unit, a person or an asset.
 type Entry interface {
 	docstore.Document
-	// columns lists the fields, for tables and for validation.
+	// columns lists the entry's fields, for import, export and validation. Each column has an English name, a Chinese
+	// heading, a pointer to the field, and the format of its values.
 	columns() []column
-	// keys returns the values that must be unique among entries. A row without an ID is matched to its entry by the
-	// first key.
-	keys() []key
+	// keys returns the values that must be unique among entries. When a table is imported, a row without an ID is
+	// matched to an existing entry by the first key.
+	keys() []uniqueKey
 }
 
-type key struct{ column, value string }
+// uniqueKey is a value that no two entries may have in the named column. An empty value is ignored.
+type uniqueKey struct{ column, value string }
 
-func (u *Unit) keys() []key  { return []key{{"name", u.Name}, {"group", u.Group}} }
-func (a *Asset) keys() []key { return []key{{"ip", a.IP}} }
-func (p *Person) keys() []key {
-	keys := []key{{"name", p.Name + " " + p.Unit}, {"account", p.Account}}
+func (u *Unit) keys() []uniqueKey  { return []uniqueKey{{"name", u.Name}, {"group", u.Group}} }
+func (a *Asset) keys() []uniqueKey { return []uniqueKey{{"ip", a.IP}} }
+func (p *Person) keys() []uniqueKey {
+	keys := []uniqueKey{{"name", p.Name + " " + p.Unit}, {"account", p.Account}}
 	for _, name := range p.Logins {
-		keys = append(keys, key{"logins", name})
+		keys = append(keys, uniqueKey{"logins", name})
 	}
 	return keys
 }
@@ -152,8 +164,8 @@ func (a *Asset) columns() []column {
 // nameOf returns an entry's name, which is always its first column.
 func nameOf(e Entry) string { return e.columns()[0].values()[0] }
 
-// peerRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
-func peerRef(e Entry) *string {
+// sameKindRef returns the field in which an entry refers to another of its own kind, or nil for an asset.
+func sameKindRef(e Entry) *string {
 	switch e := e.(type) {
 	case *Unit:
 		return &e.Parent

@@ -14,15 +14,18 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecordType is the cascade record type of filings, which report directory changes to the sites above.
+// RecordType is the journal record type of filings. The directory lists a site's units (organisations), persons and
+// assets. To file a change of the directory is to report it to the sites above, and a filing is the record that does
+// so.
 const RecordType = "directory"
 
 const (
-	copiesMax      = 500_000 // entries of all sites below
+	copiesMax = 500_000 // maximum number of copied entries, over all sites below
+	// siteCopiesMax is the quota of copied entries for one county; see reserveSlot.
 	siteCopiesMax  = unitsMax + personsMax + assetsMax
 	filingBytesMax = 16 << 10
-	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy of a site that was
-	// restored or has shed records.
+	// fullFilingInterval is how often the whole directory is filed again. This repairs the copy at a site above that
+	// was restored from a backup or has missed discarded records.
 	fullFilingInterval = 7 * 24 * time.Hour
 )
 
@@ -30,15 +33,18 @@ const (
 // reject.
 const emptyAttributePlaceholder = "（未填写）"
 
-// filing is the JSON record that is sent to the sites above: an entry, a removal, or the end of a round (a filing of
-// the whole directory). Fields may only be added.
+// filing is the JSON record that is sent to the sites above. It holds an entry, a removal, or the end of a round. A
+// round begins by sending every entry of the directory, followed by an End record. Later changes carry the same round
+// ID until the next round begins.
+//
+// For compatibility between releases, fields may only be added.
 type filing struct {
 	Round   string  `json:"round"` // random ID, new for each round
 	Unit    *Unit   `json:"unit,omitempty"`
 	Person  *Person `json:"person,omitempty"`
 	Asset   *Asset  `json:"asset,omitempty"`
-	Removed string  `json:"removed,omitempty"` // kind/ID
-	End     bool    `json:"end,omitempty"`     // entries not named in this round are deleted
+	Removed string  `json:"removed,omitempty"` // the removed entry, as kind/ID
+	End     bool    `json:"end,omitempty"`     // the receiver deletes the entries that were not sent in this round
 }
 
 // entryCopy is the local copy of an entry of a site below. Its ID is site/kind/ID.
@@ -48,10 +54,16 @@ type entryCopy struct {
 	Filing filing        `json:"filing"`
 }
 
-// bookmark records how far the site has filed its own changes, or has read the filings from below.
+// bookmark is a stored record of progress. There are two bookmarks, and each uses different fields.
+//
+// The bookmark "filed" tracks what this site has sent. It uses Changes, Parent (the site that the filings were sent
+// to), Round (the ID of the current round) and Began (the start of that round).
+//
+// The bookmark "read" tracks the filings received from below. It uses only Position, the next journal position to read.
 type bookmark struct {
 	docstore.Head
-	// Changes holds the last filed change number of the units, persons and assets.
+	// Changes holds the last filed change number of the units, the persons and the assets, in that order. The store
+	// numbers the changes of each collection consecutively.
 	Changes  [3]uint64 `json:"changes"`
 	Parent   string    `json:"parent,omitempty"`
 	Round    string    `json:"round,omitempty"`
@@ -66,42 +78,50 @@ func (s *Service) bookmark(id string) (bookmark, error) {
 	return *cmp.Or(all[id], &bookmark{Head: docstore.Head{ID: id}}), err
 }
 
-// File calls send with a record for each change since its last successful call, or for every entry if the parent is
-// new. mask masks the name of an asset's owner.
+// File calls send with a record for each change since its last successful call. If the parent is new or
+// fullFilingInterval has passed, it starts a new round and sends every entry. mask masks the name of an asset's owner.
 func (s *Service) File(
 	ctx context.Context,
 	parent string,
 	mask func(string) string,
 	send func(context.Context, [][]byte) error,
 ) error {
-	mark, err := s.bookmark("filed")
+	progress, err := s.bookmark("filed")
 	if err != nil {
 		return err
 	}
-	from := mark.Changes
-	full := parent != mark.Parent || time.Since(mark.Began).Abs() > fullFilingInterval
-	if full {
-		from, mark.Parent, mark.Round, mark.Began = [3]uint64{}, parent, docstore.NewID(), time.Now()
+	previousChanges := progress.Changes
+	newRound := parent != progress.Parent || time.Since(progress.Began).Abs() > fullFilingInterval
+	if newRound {
+		// Start a new round, which files every entry from the first change on.
+		previousChanges = [3]uint64{}
+		progress.Parent = parent
+		progress.Round = docstore.NewID()
+		progress.Began = time.Now()
 	}
-	units, errUnits := s.Units.collection.Since(from[0])
-	persons, errPersons := s.Persons.collection.Since(from[1])
-	assets, errAssets := s.Assets.collection.Since(from[2])
-	mark.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
-	if err := errors.Join(errUnits, errPersons, errAssets); err != nil || mark.Changes == from {
+	units, errUnits := s.Units.collection.Since(previousChanges[0])
+	persons, errPersons := s.Persons.collection.Since(previousChanges[1])
+	assets, errAssets := s.Assets.collection.Since(previousChanges[2])
+	progress.Changes = [3]uint64{units.Change, persons.Change, assets.Change}
+	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return err
+	}
+	if progress.Changes == previousChanges {
+		return nil // there are no changes to send
 	}
 	list := slices.Concat(buildFilings("unit", units, mask), buildFilings("person", persons, mask),
 		buildFilings("asset", assets, mask))
-	if full {
+	if newRound {
 		list = append(list, filing{End: true})
 	} else if units.Full || persons.Full || assets.Full {
-		// the removal history is incomplete, so the next call starts a new round
+		// Since sets Full if the store no longer knows all removals since the last call, so the changes would be
+		// incomplete. Send nothing now, and clear the parent, so that the next call starts a new round.
 		list = nil
-		mark.Parent = ""
+		progress.Parent = ""
 	}
 	records := make([][]byte, len(list))
 	for i, f := range list {
-		f.Round = mark.Round
+		f.Round = progress.Round
 		records[i], err = json.Marshal(f)
 		if err != nil {
 			return fmt.Errorf("file the directory: %w", err)
@@ -110,11 +130,11 @@ func (s *Service) File(
 	if err := send(ctx, records); err != nil {
 		return fmt.Errorf("file the directory: %w", err)
 	}
-	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&mark))
+	return s.cfg.Docs.Commit(ctx, "directory", "filed", s.bookmarks.Put(&progress))
 }
 
-// buildFilings converts changes to filings. It omits data that is private to the site: accounts, and persons who have
-// no filed role.
+// buildFilings converts changes to filings. It omits data that is private to the site: login accounts and account
+// groups, and persons without a FiledRole, the role in which a person is reported to the sites above.
 func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(string) string) (list []filing) {
 	for _, id := range d.Removed {
 		list = append(list, filing{Removed: kind + "/" + id})
@@ -137,8 +157,8 @@ func buildFilings[P Entry](kind string, d docstore.Difference[P], mask func(stri
 			e.Logins = nil
 			if e.FiledRole != "" {
 				list = append(list, filing{Person: e})
-				// An earlier version may have been filed, so the sites above must remove it.
 			} else if e.Version > 1 {
+				// An earlier version may have been filed, so the sites above must remove it.
 				list = append(list, filing{Removed: kind + "/" + e.ID})
 			}
 		}
@@ -164,6 +184,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	case f.Unit != nil:
 		e = f.Unit
 		entryKey = "unit/"
+		// Only one entry is validated, so drop any others that the record holds. The case for assets need not do this,
+		// because it is reached only if there is no unit and no person.
 		f = filing{Round: f.Round, Unit: f.Unit}
 	case f.Person != nil:
 		e = f.Person
@@ -181,6 +203,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	if e == nil || !idPattern.MatchString(e.Heading().ID) {
 		return f, "", errors.New("it names no entry")
 	}
+	// Validate each field by setting it to its own value. References to other entries are not resolved. The parser of a
+	// reference is therefore removed, and set gets nil for the table of references.
 	for _, c := range e.columns() {
 		if c.isReference {
 			c.parse = nil
@@ -193,8 +217,8 @@ func readFiling(record []byte) (f filing, entryKey string, err error) {
 	return f, entryKey + e.Heading().ID, err
 }
 
-// Journal calls show for up to limit filings, starting at position from, each with its origin as established by the
-// cascade. It returns the next position.
+// Journal calls show for up to limit filings, starting at position from. It passes each filing with its origin, the
+// site that the upload protocol has established as its producer. It returns the next position.
 type Journal func(
 	ctx context.Context, from uint64, limit int, show func(origin identity.Site, record []byte),
 ) (next uint64, err error)
@@ -206,8 +230,8 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 		if err != nil {
 			return err
 		}
-		c := &copyBatch{next: map[string]*entryCopy{}}
-		c.stored, err = s.copies.All()
+		batchOfCopies := &copyBatch{pending: map[string]*entryCopy{}}
+		batchOfCopies.stored, err = s.copies.All()
 		if err != nil {
 			return err
 		}
@@ -217,8 +241,8 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 			if origin == s.cfg.Site {
 				return
 			}
-			if err := c.addFiling(origin, record); err != nil {
-				s.refused.Add(1)
+			if err := batchOfCopies.addFiling(origin, record); err != nil {
+				s.refusedFilings.Add(1)
 				lastErr = fmt.Errorf("of %s: %w", origin, err)
 			}
 		})
@@ -228,7 +252,10 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 		if lastErr != nil {
 			s.cfg.Logger.Warn("directory entries submitted by a site below are skipped", "last", lastErr)
 		}
-		for batch := range slices.Chunk(append(c.changes(s.copies), s.bookmarks.Put(&mark)), batchMax+1) {
+		// The bookmark is committed last, so that an interrupted run reads the same filings again. A commit has space
+		// for batchMax entries and the bookmark.
+		changes := append(batchOfCopies.changes(s.copies), s.bookmarks.Put(&mark))
+		for batch := range slices.Chunk(changes, batchMax+1) {
 			if err := s.cfg.Docs.Commit(ctx, "directory", "collected", batch...); err != nil {
 				return err
 			}
@@ -237,13 +264,13 @@ func (s *Service) Collect(ctx context.Context, read Journal) error {
 }
 
 // Refused returns the number of filings from below that this node has rejected.
-func (s *Service) Refused() uint64 { return s.refused.Load() }
+func (s *Service) Refused() uint64 { return s.refusedFilings.Load() }
 
 // copyBatch accumulates filings before they are committed to the collection of copies.
 type copyBatch struct {
-	// stored holds the committed copies and next the changes; a nil value in next is a removal
-	stored, next map[string]*entryCopy
-	counts       map[identity.Site]int
+	// stored holds the committed copies and pending the changes. A nil value in pending is a removal.
+	stored, pending map[string]*entryCopy
+	counts          map[identity.Site]int
 }
 
 func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
@@ -253,8 +280,9 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 	case err != nil:
 		return err
 	case f.End:
-		// The round is complete, so remove the origin's entries that it did not include.
-		all := maps.Clone(c.next)
+		// The round is complete, so remove the origin's entries that it did not include. First overlay the pending
+		// changes on the stored copies, to get the latest state of each entry.
+		all := maps.Clone(c.pending)
 		for id, e := range c.stored {
 			if _, newer := all[id]; !newer && e.Site == origin {
 				all[id] = e
@@ -262,23 +290,23 @@ func (c *copyBatch) addFiling(origin identity.Site, record []byte) error {
 		}
 		for id, e := range all {
 			if e != nil && e.Site == origin && e.Filing.Round != f.Round {
-				c.next[id] = nil
+				c.pending[id] = nil
 			}
 		}
 	case f.Removed != "":
-		c.next[id] = nil
+		c.pending[id] = nil
 	case c.stored[id] != nil:
-		c.next[id] = &entryCopy{Head: c.stored[id].Head, Site: origin, Filing: f}
+		c.pending[id] = &entryCopy{Head: c.stored[id].Head, Site: origin, Filing: f}
 	case c.reserveSlot(origin):
-		c.next[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
+		c.pending[id] = &entryCopy{Head: docstore.Head{ID: id}, Site: origin, Filing: f}
 	default:
 		return docstore.ErrFull
 	}
 	return nil
 }
 
-// reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. The quota also
-// covers any sites that the county invents below itself.
+// reserveSlot counts one entry against the quota of the origin's county, and reports whether it fits. A county shares
+// its quota with all sites below it, so it cannot gain space by inventing sites.
 func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 	// A county's code has six digits, which also begin the codes of the sites below it.
 	county := func(s identity.Site) identity.Site { return s[:min(len(s), len("440106"))] }
@@ -289,15 +317,15 @@ func (c *copyBatch) reserveSlot(origin identity.Site) bool {
 		}
 	}
 	c.counts[county(origin)]++
-	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.next) < copiesMax
+	return c.counts[county(origin)] <= siteCopiesMax && len(c.stored)+len(c.pending) < copiesMax
 }
 
-func (c *copyBatch) changes(d *docstore.Collection[*entryCopy]) (list []docstore.Change) {
-	for _, id := range slices.Sorted(maps.Keys(c.next)) {
-		if e := c.next[id]; e != nil {
-			list = append(list, d.Put(e))
+func (c *copyBatch) changes(collection *docstore.Collection[*entryCopy]) (list []docstore.Change) {
+	for _, id := range slices.Sorted(maps.Keys(c.pending)) {
+		if e := c.pending[id]; e != nil {
+			list = append(list, collection.Put(e))
 		} else if old := c.stored[id]; old != nil {
-			list = append(list, d.Remove(old))
+			list = append(list, collection.Remove(old))
 		}
 	}
 	return list
@@ -313,13 +341,14 @@ func (s *Service) Views() (map[identity.Site]*View, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	copies, at, err := s.copies.Read()
-	if s.below == nil || at != s.belowAt {
-		s.below = viewsOf(copies)
-		s.belowAt = at
+	copies, changeNumber, err := s.copies.Read()
+	if s.viewsBelow == nil || changeNumber != s.belowChangeNumber {
+		s.viewsBelow = viewsOf(copies)
+		s.belowChangeNumber = changeNumber
 	}
-	all := maps.Clone(s.below)
-	// the site has moved away, or its records are only relayed here
+	all := maps.Clone(s.viewsBelow)
+	// Leave out the sites that are not below this one: they have moved elsewhere in the tree, or their records are only
+	// relayed here.
 	maps.DeleteFunc(all, func(site identity.Site, _ *View) bool { return !s.cfg.Tree.Above(s.cfg.Site, site) })
 	all[s.cfg.Site] = own
 	return all, err

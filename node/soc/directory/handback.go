@@ -12,19 +12,25 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// RecoveryResult counts the outcomes of the filings that the parent has returned after a restore.
+// RecoveryResult counts the outcomes of RecoverFilings. A filing is a record in which this site reports a change of its
+// directory (a unit, person or asset) to its parent site. After this site is restored from a backup, the parent returns
+// those records.
 type RecoveryResult struct {
 	Changed  int
-	Masked   int // assets whose owner came back masked
+	Masked   int // assets whose owner's name could be recovered only in masked form
 	Rejected int // entries that are no longer valid or conflict with others
 }
 
-// RecoverFilings applies this site's own filings (directory changes reported to the parent), oldest first, which were
-// lost in a restore at restoredAt. It keeps entries that were changed locally since then, and the fields that filings
-// omit. mask must be the one given to File. It is idempotent.
+// RecoverFilings reapplies the directory changes that were lost when the site was restored at restoredAt. records holds
+// the filings that the parent returned, oldest first.
+//
+// An entry that was changed locally after the restore is left alone. Fields that filings omit keep their stored values.
+// mask must be the function that masked the names of asset owners when Service.File sent the filings. RecoverFilings is
+// idempotent.
 func (s *Service) RecoverFilings(
 	ctx context.Context, records [][]byte, restoredAt time.Time, mask func(string) string,
 ) (out RecoveryResult, err error) {
+	// Collect the last filing of each entry. A nil value stands for a removal.
 	units := map[string]*Unit{}
 	persons := map[string]*Person{}
 	assets := map[string]*Asset{}
@@ -41,16 +47,20 @@ func (s *Service) RecoverFilings(
 			assets[id] = f.Asset
 		}
 	}
-	known, err := s.Persons.collection.All()
+	storedPersons, err := s.Persons.collection.All()
 	if err != nil {
 		return out, err
 	}
 	for id, p := range persons {
-		if old := known[id]; p == nil && old != nil { // a removal may only mean that the person is no longer filed
+		// A removal may only mean that the person is no longer reported to the parent. So keep the person, and clear
+		// FiledRole, the role in which they are reported.
+		if old := storedPersons[id]; p == nil && old != nil {
 			persons[id] = new(*old)
 			persons[id].FiledRole = ""
 		}
 	}
+	// The order follows the references between entries. Units are stored first, because persons and assets belong to
+	// them. Units are removed last, because an entry cannot be removed while another refers to it.
 	err = errors.Join(
 		s.Units.recoverEntries(ctx, units, restoredAt, &out, func(e, old *Unit) { e.Group = old.Group }),
 		s.Persons.recoverEntries(ctx, persons, restoredAt, &out, func(e, old *Person) {
@@ -58,6 +68,8 @@ func (s *Service) RecoverFilings(
 			e.Logins = old.Logins
 		}),
 		s.Assets.recoverEntries(ctx, assets, restoredAt, &out, func(e, old *Asset) {
+			// A filing has only the masked name of the owner, or "***" if masking left nothing. Keep the stored full
+			// name if it is consistent with the masked one.
 			if old.Owner != "" && (e.Owner == mask(old.Owner) || e.Owner == "***") {
 				e.Owner = old.Owner
 			} else if strings.Contains(e.Owner, "*") {
@@ -69,23 +81,24 @@ func (s *Service) RecoverFilings(
 	return out, err
 }
 
-// recoverEntries stores filed entries. complete fills in the fields that an entry's filing omits.
+// recoverEntries stores the entries in filed, which maps IDs to their last filing. It skips removals (nil).
+// copyOmittedFields copies the fields that a filing omits from the stored entry old to the filed entry e.
 func (l *List[E, P]) recoverEntries(
 	ctx context.Context,
 	filed map[string]P,
 	restoredAt time.Time,
 	out *RecoveryResult,
-	complete func(e, old P),
+	copyOmittedFields func(e, old P),
 ) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	present, err := l.collection.All()
+	stored, err := l.collection.All()
 	if err != nil {
 		return err
 	}
 	var waiting []P
 	for _, id := range slices.Sorted(maps.Keys(filed)) {
-		e, old := filed[id], present[id]
+		e, old := filed[id], stored[id]
 		if old == nil {
 			old = P(new(E))
 			old.Heading().ID = id
@@ -93,37 +106,46 @@ func (l *List[E, P]) recoverEntries(
 		if e == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
-		complete(e, old)
+		copyOmittedFields(e, old)
+		// Heading holds the entry's ID, version and time of change. Keep the stored ones, so that only the content is
+		// compared and the write replaces the current version.
 		*e.Heading() = *old.Heading()
 		if !reflect.DeepEqual(e, old) {
 			waiting = append(waiting, e)
 		}
 	}
-	for more := len(waiting) > 0; more; { // an entry may refer to one that comes later
+	// An entry may refer to another entry that is still waiting. So store the valid entries and retry the rest, until a
+	// pass finds no valid entry.
+	for len(waiting) > 0 {
 		refs, err := l.service.loadReferences()
 		if err != nil {
 			return err
 		}
-		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), func(e P) bool {
-			next, named := filed[e.Heading().ID]
-			return named && next == nil // it is about to be removed
-		}))
-		var valid []P
-		waiting = slices.DeleteFunc(waiting, func(e P) bool {
+		// The unique keys of entries that are about to be removed do not count as taken.
+		willBeRemoved := func(e P) bool {
+			filing, isFiled := filed[e.Heading().ID]
+			return isFiled && filing == nil
+		}
+		taken := newKeyIndex(slices.DeleteFunc(slices.Clone(l.entriesOf(refs.View)), willBeRemoved))
+		var valid, invalid []P
+		for _, e := range waiting {
 			if refs.check(e, taken) != nil {
-				return false
+				invalid = append(invalid, e)
+				continue
 			}
 			taken.add(e)
 			valid = append(valid, e)
-			return true
-		})
+		}
+		waiting = invalid
 		for batch := range slices.Chunk(valid, batchMax) {
 			if err := l.put(ctx, batch...); err != nil {
 				return err
 			}
 		}
 		out.Changed = out.Changed + len(valid)
-		more = len(valid) > 0 && len(waiting) > 0
+		if len(valid) == 0 {
+			break
+		}
 	}
 	out.Rejected += len(waiting)
 	return nil
@@ -134,17 +156,24 @@ func (l *List[E, P]) recoverEntries(
 func (l *List[E, P]) replayRemovals(
 	ctx context.Context, filed map[string]P, restoredAt time.Time, out *RecoveryResult,
 ) error {
-	present, err := l.collection.All()
+	stored, err := l.collection.All()
+	if err != nil {
+		return err
+	}
 	for id, e := range filed {
-		if old := present[id]; err != nil || e != nil || old == nil || old.Heading().Changed.After(restoredAt) {
+		isRemoval := e == nil
+		old := stored[id]
+		if !isRemoval || old == nil || old.Heading().Changed.After(restoredAt) {
 			continue
 		}
-		if err = l.Remove(ctx, id); errors.Is(err, docstore.ErrInvalid) {
-			out.Rejected = out.Rejected + 1
-			err = nil
-		} else if err == nil {
+		switch err := l.Remove(ctx, id); {
+		case errors.Is(err, docstore.ErrInvalid):
+			out.Rejected++
+		case err != nil:
+			return err
+		default:
 			out.Changed++
 		}
 	}
-	return err
+	return nil
 }

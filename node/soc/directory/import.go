@@ -15,7 +15,7 @@ import (
 const (
 	// RowsMax is the maximum number of rows in one import.
 	RowsMax   = assetsMax
-	faultsMax = 1000 // faults, and changes, that are listed individually
+	maxListed = 1000 // limit on the faults, and on the changes, that a result lists
 	batchMax  = 500  // entries in one commit, so that alerts do not wait behind an import
 )
 
@@ -23,10 +23,11 @@ const (
 type Upload struct {
 	Content    []byte
 	Columns    table.Mapping
-	Overwrite  bool // rows may turn an entry into a different thing
+	Overwrite  bool // allow changes that suggest a row describes another unit, person or asset
 	ClearEmpty bool // an empty cell clears the stored value
-	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty, is read literally, and
-	// does not evict an import from the undo history.
+	// Manual marks a single entry that a user has typed in. It implies Overwrite and ClearEmpty. Its cells are taken
+	// literally, whereas an import from a file treats some placeholder texts as empty. The entry is not recorded in the
+	// undo history, which is limited in size and is meant for imported files.
 	Manual bool
 }
 
@@ -62,6 +63,7 @@ type Note struct {
 }
 
 const (
+	// These are the values of Note.Code. notesOf gives the meaning of each.
 	noteExample   = "example"
 	noteNumbering = "numbering"
 	noteSheetUnit = "sheet_unit"
@@ -70,6 +72,7 @@ const (
 	noteReference = "reference"
 )
 
+// notesOf returns a Note for each code whose count is positive.
 func notesOf(counts map[string]int) (notes []Note) {
 	for _, n := range []Note{
 		{Code: noteExample, Text: "rows left out as the template's example"},
@@ -96,7 +99,7 @@ func notesOf(counts map[string]int) (notes []Note) {
 func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Imported, error) {
 	out := Imported{Faults: []*Fault{}}
 	rows, summary, err := readRows[P](u, l.fields())
-	// the preview shows the columns, so that they can be mapped
+	// If the headings were not recognized, a dry run still returns the columns, so that the user can map them.
 	if dryRun && errors.Is(err, table.ErrNoHeader) && len(summary.Columns) > 0 {
 		return emptyImportResult(summary, err.Error()), nil
 	} else if err != nil {
@@ -108,6 +111,7 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 	if err != nil {
 		return out, err
 	}
+	// im.rows omits the example rows of the template.
 	if len(im.rows) == 0 && len(rows) > 0 {
 		return emptyImportResult(summary,
 			"the table holds only the template's example: replace it with your own rows"), nil
@@ -115,18 +119,19 @@ func (l *List[E, P]) Import(ctx context.Context, u Upload, dryRun bool) (Importe
 		return emptyImportResult(summary, "no row was read: all were skipped"), nil
 	}
 	im.buildEntries()
-	changes := im.tally(&out)
-	if len(im.present)+out.Added > l.maxEntries {
+	toStore := im.tally(&out)
+	if len(im.stored)+out.Added > l.maxEntries {
 		return out, fmt.Errorf("%w: a site keeps at most %d %ss; it has %d, and the table adds %d", docstore.ErrFull,
-			l.maxEntries, l.kind, len(im.present), out.Added)
+			l.maxEntries, l.kind, len(im.stored), out.Added)
 	}
-	if u.Manual && len(changes) <= 1 {
+	// Store a manual entry directly, without the data needed to undo it.
+	if u.Manual && len(toStore) <= 1 {
 		if dryRun {
 			return out, nil
 		}
-		return out, l.put(ctx, changes...)
+		return out, l.put(ctx, toStore...)
 	}
-	batches, err := batchesOf(changes, im.present)
+	batches, err := batchesOf(toStore, im.stored)
 	if err != nil || dryRun || len(batches) == 0 {
 		return out, err
 	}
@@ -140,11 +145,11 @@ func emptyImportResult(summary *table.Summary, reason string) Imported {
 }
 
 // tally counts the rows by outcome, and returns the entries that must be stored.
-func (im *importer[E, P]) tally(out *Imported) (changes []P) {
+func (im *importer[E, P]) tally(out *Imported) (toStore []P) {
 	for _, row := range im.rows {
 		if row.fault != nil {
 			out.Bad++
-			if out.Bad <= faultsMax {
+			if out.Bad <= maxListed {
 				row.fault.Sheet = row.Sheet
 				row.fault.Row = row.Number
 				out.Faults = append(out.Faults, row.fault)
@@ -155,10 +160,13 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 		if row.sheetUnit != "" {
 			im.notes[noteSheetUnit]++
 		}
-		switch old := im.present[row.id]; {
+		switch old := im.stored[row.id]; {
 		case old == nil:
 			out.Added++
-			if unit := unitRef(row.entry); unit != nil && *unit == "" && len(im.refs.Units) > 0 && !im.Manual {
+			unit := unitRef(row.entry)
+			// unit points to the entry's unit field. It is nil if the entry is itself a unit.
+			lacksUnit := unit != nil && *unit == ""
+			if lacksUnit && len(im.refs.Units) > 0 && !im.Manual {
 				im.notes[noteNoUnit]++
 			}
 		case reflect.DeepEqual(old, row.entry):
@@ -166,21 +174,25 @@ func (im *importer[E, P]) tally(out *Imported) (changes []P) {
 			continue
 		default:
 			out.Changed++
-			if len(out.Changes) < faultsMax {
-				out.Changes = append(out.Changes, im.changes(row, old)...)
+			if len(out.Changes) < maxListed {
+				out.Changes = append(out.Changes, im.listReplacedValues(row, old)...)
 			}
 		}
-		changes = append(changes, row.entry)
+		toStore = append(toStore, row.entry)
 	}
-	out.Changes, out.Notes, out.Table = out.Changes[:min(len(out.Changes), faultsMax)], notesOf(im.notes), im.summary
+	out.Changes = out.Changes[:min(len(out.Changes), maxListed)]
+	out.Notes = notesOf(im.notes)
+	out.Table = im.summary
 	out.Ignored = im.summary.Ignored()
 	if im.Manual {
 		out.Table = nil
 	}
-	return changes
+	return toStore
 }
 
-func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
+// listReplacedValues returns a Change for each column in which the row differs from the stored entry old.
+func (im *importer[E, P]) listReplacedValues(row *row[P], old P) (list []Change) {
+	const inChinese = false
 	before := old.columns()
 	for i, c := range row.entry.columns() {
 		if !slices.Equal(before[i].values(), c.values()) {
@@ -189,25 +201,27 @@ func (im *importer[E, P]) changes(row *row[P], old P) (list []Change) {
 				Row:    row.Number,
 				Name:   nameOf(old),
 				Column: c.name,
-				From:   before[i].formatCell(im.refs, false),
-				To:     c.formatCell(im.refs, false),
+				From:   before[i].formatCell(im.refs, inChinese),
+				To:     c.formatCell(im.refs, inChinese),
 			})
 		}
 	}
 	return list
 }
 
-// importer holds the state of one import.
+// importer holds the state of one import. refs is the view of the directory against which entries are validated. stored
+// holds the existing entries by ID, and notes holds a count for each Note.Code.
 type importer[E any, P Pointer[E]] struct {
 	Upload
 	refs    *references
-	present map[string]P
+	stored  map[string]P
 	summary *table.Summary
 	rows    []*row[P]
 	notes   map[string]int
 }
 
-// row is one row of an imported table.
+// row is one row of an imported table. entry is the entry built from the row, and fault is the reason why the row was
+// rejected, if it was. keptCells counts the empty cells that left a stored value unchanged.
 type row[P Entry] struct {
 	Sheet     string
 	Number    int
@@ -217,7 +231,7 @@ type row[P Entry] struct {
 	example   bool              // the row is marked as an example
 	id        string            // of the entry that the row describes
 	byID      bool              // the row gives the ID itself
-	hasUnit   bool              // in a cell, or by its sheet
+	hasUnit   bool              // the row has a unit, from a cell or from sheetUnit
 	entry     P
 	keptCells int
 	fault     *Fault
@@ -231,7 +245,7 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 	if err != nil {
 		return nil, err
 	}
-	im.present, err = l.collection.All()
+	im.stored, err = l.collection.All()
 	if err != nil {
 		return nil, err
 	}
@@ -239,17 +253,23 @@ func (l *List[E, P]) newImporter(u Upload, rows []*row[P], summary *table.Summar
 	return im, nil
 }
 
-// fill copies a row's values into e, and returns the first fault.
+// fill copies a row's values into e, which holds the stored values if the entry already exists. It returns the first
+// fault.
 func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 	row.keptCells = 0
 	for _, c := range e.columns() {
-		cell, has := row.cells[c.name]
-		switch empty := cell == "" || !im.Manual && c.isPlaceholder(cell); {
+		cell, hasColumn := row.cells[c.name]
+		empty := cell == ""
+		if !empty && !im.Manual {
+			empty = c.isPlaceholder(cell)
+		}
+		switch {
 		case c.name == "unit" && row.sheetUnit != "":
 			*unitRef(e) = row.sheetUnit
 		// The table has no such column, so the stored value stays.
-		case !has:
+		case !hasColumn:
 		case !empty:
+			// Keep only the first fault, but still fill the remaining columns.
 			first = cmp.Or(first, c.setFromCell(im.refs, cell))
 		case im.ClearEmpty:
 			first = cmp.Or(first, c.setFromCell(im.refs, ""))
@@ -263,52 +283,65 @@ func (im *importer[E, P]) fill(e P, row *row[P]) (first *Fault) {
 // buildEntries converts the rows to entries and validates them. All rows get their IDs first, because rows may refer to
 // each other in any order, as two mutual deputies must.
 func (im *importer[E, P]) buildEntries() {
-	im.match()
-	taken := newKeyIndex(mapValues(im.present))
-	rowOf := map[string]*row[P]{}
+	im.assignIDs()
+	// taken maps each unique key, such as a name or an address, to the ID of the entry that has it.
+	taken := newKeyIndex(mapValues(im.stored))
+	acceptedRows := map[string]*row[P]{}
 	for _, row := range im.rows {
 		if row.fault != nil {
 			continue
 		}
 		e := row.entry
-		f := im.fill(e, row)
-		if old := im.present[row.id]; f == nil && old != nil && rowOf[row.id] == nil && !im.Overwrite {
-			f = im.conflict(row, old)
+		fault := im.fill(e, row)
+		old := im.stored[row.id]
+		isFirstUpdate := old != nil && acceptedRows[row.id] == nil
+		if fault == nil && isFirstUpdate && !im.Overwrite {
+			fault = im.conflict(row, old)
 		}
-		if f == nil {
-			f = im.refs.check(e, taken)
+		if fault == nil {
+			fault = im.refs.check(e, taken)
 		}
-		// Report a row that repeats an earlier row of this table, by its first key or by its ID.
-		if key := e.keys()[0]; f == nil || f.Code == "twice" {
-			if earlierRow := rowOf[taken[key]]; earlierRow != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
-			} else if earlierRow := rowOf[row.id]; earlierRow != nil && row.byID {
-				f = im.duplicateFault("id", row.id, earlierRow)
-			} else if earlierRow != nil {
-				f = im.duplicateFault(key.column, im.displayValue(e, key.column), earlierRow)
+		// Check whether the row repeats an earlier row of this table, by its first unique key or by its ID. refs.check
+		// reports a key that is already taken with the code "twice". That fault is replaced here by one that names the
+		// earlier row.
+		if key := e.keys()[0]; fault == nil || fault.Code == "twice" {
+			rowWithSameKey, rowWithSameID := acceptedRows[taken[key]], acceptedRows[row.id]
+			switch {
+			case rowWithSameKey != nil:
+				fault = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameKey)
+			case rowWithSameID != nil && row.byID:
+				fault = im.duplicateFault("id", row.id, rowWithSameID)
+			case rowWithSameID != nil:
+				fault = im.duplicateFault(key.column, im.displayValue(e, key.column), rowWithSameID)
 			}
 		}
-		row.fault = f
-		if f != nil {
-			if _, has := row.cells[f.Column]; f.Code == "missing" && !has && !im.Manual {
-				f.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
-					f.Column
+		row.fault = fault
+		if fault != nil {
+			if _, hasColumn := row.cells[fault.Column]; fault.Code == "missing" && !hasColumn && !im.Manual {
+				fault.Text = "a new entry needs it, and the table has no such column; name one with --column HEADING=" +
+					fault.Column
 			}
 			continue
 		}
-		rowOf[row.id] = row
+		acceptedRows[row.id] = row
 		taken.add(e)
 		im.refs.addEntry(e)
 	}
-	for _, row := range im.rows { // a reference to a bad row keeps its old value until a corrected table is imported
-		if other := peerRef(row.entry); row.fault == nil && other != nil && *other != "" && rowOf[*other] == nil &&
-			im.present[*other] == nil {
+	// An entry may refer to a peer of its own kind: a unit to its parent, and a person to a deputy. If the peer's own
+	// row is invalid, the peer will not exist. Fall back to the stored reference if that is still valid, and otherwise
+	// clear the field.
+	for _, row := range im.rows {
+		peerID := sameKindRef(row.entry)
+		if row.fault != nil || peerID == nil || *peerID == "" {
+			continue
+		}
+		if willExist := acceptedRows[*peerID] != nil || im.stored[*peerID] != nil; !willExist {
 			im.notes[noteReference]++
-			*other = ""
-			if im.present[row.id] != nil {
-				*other = *peerRef(im.present[row.id])
+			*peerID = ""
+			if im.stored[row.id] != nil {
+				*peerID = *sameKindRef(im.stored[row.id])
 				if im.refs.check(row.entry, taken) != nil {
-					*other = ""
+					*peerID = ""
 				}
 			}
 		}
@@ -324,7 +357,7 @@ func (im *importer[E, P]) duplicateFault(column, value string, earlierRow *row[P
 func (im *importer[E, P]) displayValue(e P, name string) string {
 	for _, c := range e.columns() {
 		if c.name == name {
-			return c.formatCell(im.refs, false)
+			return c.formatCell(im.refs, false /* inChinese */)
 		}
 	}
 	return ""

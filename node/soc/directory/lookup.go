@@ -10,20 +10,22 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is a snapshot of a site's directory. Callers must not modify it or its entries.
+// View is a snapshot of a site's directory: its units (organisations or their offices), persons and assets. Callers
+// must not modify it or its entries.
 type View struct {
 	Units   []*Unit   // sorted by name
 	Persons []*Person // sorted by name
 	Assets  []*Asset  // sorted by address
 
-	units    map[string]*Unit   // by ID and name
-	persons  map[string]*Person // by ID and name; nil for an ambiguous name
-	accounts map[string]*Person
-	staff    map[string][]*Person // by unit
-	held     map[string]bool      // by role
-	assets   map[netip.Addr]*Asset
+	units           map[string]*Unit   // by ID and name
+	persons         map[string]*Person // by ID and name; nil for an ambiguous name
+	accounts        map[string]*Person
+	staff           map[string][]*Person // by unit ID
+	rolesWithHolder map[string]bool      // the roles that have a holder; see Held
+	assets          map[netip.Addr]*Asset
 
-	ownership *Ownership // of the units alone, without groups of accounts
+	// maps addresses to units; built without the networks that are assigned to groups of user accounts
+	ownership *Ownership
 }
 
 // index sorts the lists and fills the maps.
@@ -44,11 +46,12 @@ func (v *View) index() *View {
 	}
 	for _, p := range v.Persons {
 		v.indexEntry(p)
-		v.accounts[p.Account], v.staff[p.Unit] = p, append(v.staff[p.Unit], p)
+		v.accounts[p.Account] = p
+		v.staff[p.Unit] = append(v.staff[p.Unit], p)
 	}
 	delete(v.accounts, "")
 	delete(v.staff, "")
-	v.held = v.heldRoles()
+	v.rolesWithHolder = v.heldRoles()
 	addrOf := make(map[*Asset]netip.Addr, len(v.Assets))
 	for _, a := range v.Assets {
 		addrOf[a], _ = netip.ParseAddr(a.IP) // validated when it was stored
@@ -65,6 +68,7 @@ func (v *View) heldRoles() map[string]bool {
 		roles = append(roles, p.Roles...)
 	}
 	for _, u := range v.Units {
+		// u.Group names a group of user accounts whose members belong to the unit.
 		if u.Group != "" || v.staff[u.ID] != nil {
 			roles = append(roles, u.Roles...)
 		}
@@ -76,20 +80,25 @@ func (v *View) heldRoles() map[string]bool {
 	return held
 }
 
-// Held reports whether a role is held by a person, or by a unit that has staff or a group of accounts.
-func (v *View) Held(role string) bool { return v.held[role] }
+// Held reports whether a role of the site's emergency plan has a holder. A holder is a person, or a unit that has staff
+// or is linked to a group of accounts.
+func (v *View) Held(role string) bool { return v.rolesWithHolder[role] }
 
 // indexEntry indexes an entry by ID and name. If one entry's name equals another's ID, the ID wins.
 func (v *View) indexEntry(e Entry) {
 	switch e := e.(type) {
 	case *Unit:
-		if other := v.units[e.Name]; other == nil || other.ID != e.Name {
+		other := v.units[e.Name]
+		nameIsUsedAsID := other != nil && other.ID == e.Name
+		if !nameIsUsedAsID {
 			v.units[e.Name] = e
 		}
 		v.units[e.ID] = e
 	case *Person:
-		// A name that two persons share maps to nil.
-		if other, taken := v.persons[e.Name]; !taken || other != nil && other.ID == e.ID {
+		// A name that two persons share maps to nil. A key that is another person's ID is left as it is.
+		other, taken := v.persons[e.Name]
+		isSamePerson := other != nil && other.ID == e.ID
+		if !taken || isSamePerson {
 			v.persons[e.Name] = e
 		} else if other != nil && other.ID != e.Name {
 			v.persons[e.Name] = nil
@@ -137,7 +146,7 @@ func filterSlice[T any](list []T, keep func(T) bool) []T {
 	return kept
 }
 
-// UnitsOf lists the units that have a role of the plan.
+// UnitsOf lists the units that hold a role of the emergency plan.
 func (v *View) UnitsOf(role string) []*Unit {
 	return filterSlice(v.Units, func(u *Unit) bool { return slices.Contains(u.Roles, role) })
 }
@@ -150,7 +159,8 @@ func (v *View) PersonsOf(role string) []*Person {
 // Staff lists the people of a unit.
 func (v *View) Staff(unit string) []*Person { return v.staff[unit] }
 
-// FiledAs lists the persons of a unit who are filed in the given role, FiledLeader or FiledResponder.
+// FiledAs lists the persons of a unit who are registered as its contacts with the sites above. as is the role of the
+// contact, FiledLeader or FiledResponder.
 func (v *View) FiledAs(unit, as string) []*Person {
 	return filterSlice(v.staff[unit], func(p *Person) bool { return p.FiledRole == as })
 }
@@ -170,11 +180,14 @@ func (v *View) Acting(id string, at time.Time) *Person {
 
 // Member is an account's person, unit and roles in the directory.
 type Member struct {
-	Person, Unit string   // IDs; "" for none
-	Roles        []string // the person's, the unit's, and the direct roles of absent persons whose deputy this is
+	Person, Unit string // IDs; "" for none
+	// Roles holds the person's own roles and those of the unit. It also holds the direct roles of any absent person for
+	// whom this person is the deputy.
+	Roles []string
 }
 
-// Member returns the membership of an account with the given groups at the given time.
+// Member returns the membership of an account at the given time. groups lists the account groups that it belongs to. If
+// the account has no person with a unit, its unit is the first one that is linked to one of those groups.
 func (v *View) Member(account string, groups []string, at time.Time) (m Member) {
 	if p := v.accounts[account]; p != nil {
 		m = Member{Person: p.ID, Unit: p.Unit, Roles: slices.Clone(p.Roles)}
@@ -197,7 +210,11 @@ func (v *View) Member(account string, groups []string, at time.Time) (m Member) 
 	return m
 }
 
-// Holding lists the holders of one role of the plan.
+// Holding lists the holders of one role of the emergency plan. Role is the role's English name, and ZH is its Chinese
+// name.
+//
+// Tier says where the role belongs: "here" (this site), "up1", "up2" and so on (that many levels above), "units" or
+// "outside". Persons holds the IDs of those who hold the role, directly or through their unit.
 type Holding struct {
 	Role     string   `json:"role"`
 	ZH       string   `json:"zh"`
@@ -215,23 +232,28 @@ func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	for _, r := range p.Roles {
 		h := Holding{Role: r.EN, ZH: r.ZH, Tier: r.Tier, MustFill: slices.Contains(tiers, r.Tier), Persons: []string{}}
 		for _, p := range v.Persons {
-			if u := v.units[p.Unit]; slices.Contains(p.Roles, r.EN) || u != nil && slices.Contains(u.Roles, r.EN) {
+			unit := v.units[p.Unit]
+			heldThroughUnit := unit != nil && slices.Contains(unit.Roles, r.EN)
+			if slices.Contains(p.Roles, r.EN) || heldThroughUnit {
 				h.Persons = append(h.Persons, p.ID)
 			}
 		}
 		switch {
-		case h.MustFill && !v.held[r.EN]:
+		case h.MustFill && !v.rolesWithHolder[r.EN]:
 			h.Shortfall = "nobody"
-		case h.MustFill && len(h.Persons) == 1 && v.persons[v.persons[h.Persons[0]].Deputy] == nil:
-			h.Shortfall = "deputy"
+		case h.MustFill && len(h.Persons) == 1:
+			onlyHolder := v.persons[h.Persons[0]]
+			if v.persons[onlyHolder.Deputy] == nil {
+				h.Shortfall = "deputy"
+			}
 		}
 		list = append(list, h)
 	}
 	return list
 }
 
-// UnitAt returns the ID of the unit that owns an address, or "" if none does. Of units that claim the same network, it
-// is the first by name.
+// UnitAt returns the ID of the unit that owns an address, or "" if none does. If several units claim the same network,
+// the one whose name sorts first wins.
 func (v *View) UnitAt(a netip.Addr) string {
 	owners := v.ownership.OwnersOf(a)
 	if len(owners) == 0 {
@@ -260,8 +282,8 @@ func (v *View) Addresses() map[netip.Prefix]asset.Asset {
 		}
 	}
 	for at, a := range v.assets {
-		all[netip.PrefixFrom(at,
-			at.BitLen())] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
+		host := netip.PrefixFrom(at, at.BitLen())
+		all[host] = asset.Asset{Name: a.Name, Unit: v.UnitName(v.UnitAt(at)), Owner: a.Owner}
 	}
 	return all
 }

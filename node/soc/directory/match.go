@@ -12,64 +12,79 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// matchName normalizes a name, so that different spellings of it compare equal.
-func matchName(name string) string { return strings.ToLower(document.Fold(document.FoldName(name))) }
+// normalizeName returns a form of name in which different spellings compare equal.
+func normalizeName(name string) string {
+	return strings.ToLower(document.Fold(document.FoldName(name)))
+}
 
-// match finds the stored entry that each row describes, or generates a new ID for the row.
-func (im *importer[E, P]) match() {
-	exact := newKeyIndex(mapValues(im.present))
-	similar := map[string]string{}
+// assignIDs finds the stored entry that each row of an imported table describes, or generates a new ID for the row. An
+// entry is a unit (an organization), a person or an asset. E is the type of the entries, and P is *E.
+func (im *importer[E, P]) assignIDs() {
+	// Index the stored entries. An entry's primary key is the name of a unit, the name and unit of a person, or the
+	// address of an asset. The exact key is the primary key as written, and the similar key ignores spelling. namesakes
+	// groups the persons by name.
+	idByExactKey := newKeyIndex(mapValues(im.stored))
+	idBySimilarKey := map[string]string{}
 	namesakes := map[string][]*Person{}
-	for _, id := range slices.Sorted(maps.Keys(im.present)) {
-		similar[similarKey(im.present[id])] = id
-		if p, ok := Entry(im.present[id]).(*Person); ok {
-			namesakes[matchName(p.Name)] = append(namesakes[matchName(p.Name)], p)
+	for _, id := range slices.Sorted(maps.Keys(im.stored)) {
+		idBySimilarKey[similarKey(im.stored[id])] = id
+		if p, ok := Entry(im.stored[id]).(*Person); ok {
+			namesakes[normalizeName(p.Name)] = append(namesakes[normalizeName(p.Name)], p)
 		}
 	}
-	// The first pass matches rows by ID, exact key or similar key. The second matches the remaining persons by name
-	// alone, and gives new IDs to the rest.
-	claimed := map[string]bool{}
+	// The first pass matches rows by ID, exact key or similar key. The second pass matches the remaining persons by
+	// name alone, and gives new IDs to the rest.
+	claimedIDs := map[string]bool{}
 	for _, row := range im.rows {
 		row.entry = P(new(E))
-		_ = im.fill(row.entry, row) // buildEntries reports the faults
+		_ = im.fill(row.entry, row) // the error is ignored here, because buildEntries reports it later
 		if unit := unitRef(row.entry); unit != nil {
 			row.hasUnit = *unit != ""
 		}
 		row.id = document.Fold(row.cells["id"])
 		row.byID = row.id != ""
-		row.id = cmp.Or(row.id, exact[row.entry.keys()[0]], similar[similarKey(row.entry)])
-		claimed[row.id] = true
+		primaryKey := row.entry.keys()[0]
+		row.id = cmp.Or(row.id, idByExactKey[primaryKey], idBySimilarKey[similarKey(row.entry)])
+		claimedIDs[row.id] = true
 	}
 	for _, row := range im.rows {
 		e := row.entry
+		// Manual means that a user has typed in a single entry, which is taken literally and never matched by name
+		// alone.
 		if p, ok := Entry(e).(*Person); ok && row.id == "" && row.fault == nil && !im.Manual {
-			row.id, row.fault = matchNamesake(p, namesakes[matchName(p.Name)], claimed)
+			row.id, row.fault = matchNamesake(p, namesakes[normalizeName(p.Name)], claimedIDs)
 		}
-		row.id = cmp.Or(row.id, similar[similarKey(e)], docstore.NewID())
-		if key := similarKey(e); similar[key] == "" && !row.byID { // a second row with this key is the same entry
-			similar[key] = row.id
+		row.id = cmp.Or(row.id, idBySimilarKey[similarKey(e)], docstore.NewID())
+		// Remember the ID, so that a later row with the same key describes the same entry.
+		if key := similarKey(e); idBySimilarKey[key] == "" && !row.byID {
+			idBySimilarKey[key] = row.id
 		}
+		// Heading returns the fields that all entries have, including the ID. If the row matches a stored entry, its
+		// entry is then reset to a copy of the stored one.
 		e.Heading().ID = row.id
-		if im.present[row.id] != nil {
-			*e = *im.present[row.id]
+		if im.stored[row.id] != nil {
+			*e = *im.stored[row.id]
 		}
+		// Register a copy, so that other rows can refer to this entry while it is still being filled in.
 		im.refs.addEntry(P(new(*e)))
 	}
 }
 
-// similarKey returns an entry's identifying key in a form that ignores spelling.
+// similarKey returns an entry's primary key in a form that ignores spelling.
 func similarKey(e Entry) string {
 	switch e := e.(type) {
 	case *Asset:
 		return e.IP
 	case *Person:
-		return matchName(e.Name) + "\n" + e.Unit
+		return normalizeName(e.Name) + "\n" + e.Unit
 	}
-	return matchName(nameOf(e))
+	return normalizeName(nameOf(e))
 }
 
-// matchNamesake matches a row to a stored person of the same name, when either the row or the stored entry has no unit.
-func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id string, f *Fault) {
+// matchNamesake returns the ID of a stored person who has the same name as p, or "" if none fits. stored lists the
+// persons of that name. A person fits only if p or that person has no unit. If p has no unit and there are several
+// namesakes, the phone number must single out one of them, or else a fault is returned.
+func matchNamesake(p *Person, stored []*Person, claimedIDs map[string]bool) (id string, f *Fault) {
 	if p.Unit == "" && len(stored) > 1 {
 		stored = filterSlice(stored, func(other *Person) bool { return p.Phone != "" && other.Phone == p.Phone })
 		if len(stored) != 1 {
@@ -77,10 +92,13 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 		}
 	}
 	for _, other := range stored {
-		// Take a person whom no other row has matched. A row with a unit matches only a stored person without one, and
-		// only if their phone numbers do not differ.
-		if !claimed[other.ID] && (p.Unit == "" || other.Unit == "" && !isReplaced(other.Phone, p.Phone)) {
-			claimed[other.ID] = true
+		if claimedIDs[other.ID] {
+			continue // another row has matched this person
+		}
+		// A row with a unit matches only a stored person without one, and only if their phone numbers do not differ.
+		mayGainUnit := other.Unit == "" && !isReplaced(other.Phone, p.Phone)
+		if p.Unit == "" || mayGainUnit {
+			claimedIDs[other.ID] = true
 			return other.ID, nil
 		}
 	}
@@ -90,14 +108,15 @@ func matchNamesake(p *Person, stored []*Person, claimed map[string]bool) (id str
 // isReplaced reports whether next is a different value from old. Filling in an empty value or changing the spelling
 // does not count.
 func isReplaced(old, next string) bool {
-	return old != "" && next != "" && old != next && matchName(old) != matchName(next)
+	return old != "" && next != "" && old != next && normalizeName(old) != normalizeName(next)
 }
 
-// generatedIDPattern matches the IDs from docstore.NewID. Only an export of this directory has such an ID, whereas two
-// offices may both number their assets ZC-001.
+// generatedIDPattern matches the IDs from docstore.NewID. A table has such IDs only if it was exported from this
+// directory, so they identify entries reliably. Other IDs do not: two organisations may both number their assets ZC-001.
 var generatedIDPattern = regexp.MustCompile(`^[a-z2-7]{12}$`)
 
-// conflict refuses a row that would turn a stored entry into a different thing.
+// conflict returns a fault if the row has been matched to the stored entry old, but seems to describe a different unit,
+// person or asset. Otherwise it returns nil.
 func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 	column := ""
 	switch e := Entry(row.entry).(type) {
@@ -126,11 +145,14 @@ func (im *importer[E, P]) conflict(row *row[P], old P) *Fault {
 		im.describe(old), im.describe(row.entry), advice)
 }
 
+// unitConflict returns the column that shows e to be a different unit from old, or "". byID means that the row gives
+// the unit's ID, in which case the unit may move to another parent.
 func unitConflict(old, e *Unit, byID bool) (column string) {
 	switch {
 	case isReplaced(old.Name, e.Name):
 		return "name"
-	case !byID && isReplaced(old.Parent, e.Parent): // every bureau has a 办公室 (general office)
+	case !byID && isReplaced(old.Parent, e.Parent):
+		// different units may share a name, such as the general office (办公室) of each bureau
 		return "parent"
 	}
 	return ""
@@ -143,6 +165,7 @@ func personConflict(old, e *Person, identified bool) (column string) {
 	case isReplaced(old.Name, e.Name):
 		return "name"
 	case isReplaced(old.Unit, e.Unit) && (phoneChanged || !generatedIDPattern.MatchString(e.ID)):
+		// A person may move to another unit only under a reliable ID, and with the same phone number.
 		return "unit"
 	case phoneChanged && !identified:
 		return "phone"
@@ -151,26 +174,31 @@ func personConflict(old, e *Person, identified bool) (column string) {
 }
 
 // assetConflict returns the column that shows e to be a different asset from old, or "". byID means that the row gives
-// the asset's ID.
+// the asset's ID. Most single changes count as an update of the same asset, whereas several changes together suggest
+// another asset.
 func assetConflict(old, e *Asset, byID bool) (column string) {
-	nameChanged, ipChanged, unitChanged := isReplaced(old.Name, e.Name), old.IP != e.IP, isReplaced(old.Unit, e.Unit)
+	nameChanged := isReplaced(old.Name, e.Name)
+	ipChanged := old.IP != e.IP
+	unitChanged := isReplaced(old.Unit, e.Unit)
 	systemChanged := isReplaced(old.System, e.System)
 	placeChanged := isReplaced(old.Place, e.Place)
 	ownerChanged := isReplaced(old.Owner, e.Owner)
-	switch detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged ||
-		isReplaced(old.Type, e.Type); {
+	detailChanged := unitChanged || systemChanged || placeChanged || ownerChanged || isReplaced(old.Type, e.Type)
+	switch {
 	case nameChanged && ipChanged:
 		return "name"
 	// The row comes from an export of this directory, so its ID is reliable.
 	case byID && generatedIDPattern.MatchString(e.ID):
 		return ""
 	case unitChanged && (!byID || nameChanged || ipChanged):
+		// An asset may move to another unit only if the row gives its ID, and keeps its name and address.
 		return "unit"
 	case nameChanged && detailChanged:
 		return "name"
 	case ipChanged && detailChanged:
 		return "ip"
-	case systemChanged && placeChanged && ownerChanged: // every office has a 服务器 (server) at 192.168.1.10
+	case systemChanged && placeChanged && ownerChanged:
+		// different organisations may each have a 服务器 (server) at 192.168.1.10
 		return "system"
 	}
 	return ""
@@ -180,9 +208,10 @@ func assetConflict(old, e *Asset, byID bool) (column string) {
 func (im *importer[E, P]) describe(e P) string {
 	var traits []string
 	for _, c := range e.columns() {
-		if slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name) &&
-			c.isFilled() {
-			traits = append(traits, c.formatCell(im.refs, false))
+		distinguishes := slices.Contains([]string{"ip", "unit", "parent", "phone", "system", "place", "owner"}, c.name)
+		if distinguishes && c.isFilled() {
+			const inChinese = false
+			traits = append(traits, c.formatCell(im.refs, inChinese))
 		}
 	}
 	if traits == nil {

@@ -13,20 +13,22 @@ import (
 	"fengsui/analyze/document/table"
 )
 
-const typedBytesMax = 32 << 10
+const manualEntryBytesMax = 32 << 10
 
 // readRows returns the rows of a file and a summary of how it was read. The summary is also returned with
 // table.ErrNoHeader.
 func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary *table.Summary, err error) {
 	if u.Manual {
-		return readTyped[P](u.Content, fields)
+		return readManualEntry[P](u.Content, fields)
 	}
 	t, err := readTable(u, fields)
 	if t == nil {
 		return nil, nil, err
 	}
+	// A unit is the organization that an entry belongs to. Below, loneText is the text of a row that fills only one
+	// cell, and so may be a section heading.
 	hasUnits := slices.ContainsFunc(fields, func(f table.Field) bool { return f.Name == "unit" })
-	spare := spareColumns(&t.Summary, u.Columns, fields)
+	supplementary := supplementaryColumns(&t.Summary, u.Columns, fields)
 	for _, in := range t.Rows {
 		row := &row[P]{
 			Sheet:    in.Sheet,
@@ -40,13 +42,15 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 				row.cells[f.Name] = cell
 			}
 		}
-		mergeSpareColumns(row.cells, in, spare)
-		// A bare digit under a heading about classified protection (等保) is a protection level.
-		if level := document.Fold(row.cells["importance"]); len(level) == 1 && level >= "1" && level <= "5" &&
-			strings.Contains(in.Heading("importance"), "保") {
+		mergeSupplementaryColumns(row.cells, in, supplementary)
+		// A bare digit under a heading about classified protection (等保) is a protection level, so append 级 ("level").
+		level := document.Fold(row.cells["importance"])
+		isBareDigit := len(level) == 1 && level >= "1" && level <= "5"
+		if isBareDigit && strings.Contains(in.Heading("importance"), "保") {
 			row.cells["importance"] = level + "级"
 		}
 		if in.Fault != "" {
+			// The fault concerns the whole row, so it names no column and no value.
 			row.fault = faultf("", "", "unreadable", "%s", in.Fault)
 		}
 		rows = append(rows, row)
@@ -55,62 +59,77 @@ func readRows[P Entry](u Upload, fields []table.Field) (rows []*row[P], summary 
 }
 
 var (
+	// These patterns match the Chinese words for "example": as a whole cell, beside a name, and at the start of a
+	// remark.
 	exampleMark   = regexp.MustCompile(`^[(【]?(?:(?:填写|填报|填表)?[示样范]?例|例如|举例)\d?[)】:]?$`)
 	exampleName   = regexp.MustCompile(`^[示样]?例[:：]|[(（][示样]例[)）]`)
 	exampleRemark = regexp.MustCompile(`^(?:[此本]行[为是]?)?(?:填写)?[示样]例(?:行|数据)?(?:$|[,，;；。(（])`)
 )
 
-// isExample reports whether a row is the example in an office's own form. Such a row is marked in place of its row
-// number, beside the name, or in a remark.
+// isExample reports whether a row is the sample row of a form that an office has designed itself. Such a row is marked
+// as an example in place of its row number, beside the name, or in the remarks column (备注).
 func isExample(in table.Row) bool {
 	name, _ := in.Cell("name")
 	if at := slices.Index(in.Headings, "备注"); at >= 0 && at < len(in.Cells) && exampleRemark.MatchString(in.Cells[at]) {
 		return true
 	}
-	return exampleName.MatchString(name) || in.Cells[0] != name && exampleMark.MatchString(matchName(in.Cells[0]))
+	if exampleName.MatchString(name) {
+		return true
+	}
+	firstCell := in.Cells[0] // usually the row number
+	return firstCell != name && exampleMark.MatchString(normalizeName(firstCell))
 }
 
-// spareColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a network.
-func spareColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
-	spare := map[string]string{} // fields by heading
+// supplementaryColumns finds the unmapped columns that supplement a field: a second phone number, and the mask of a
+// network. It returns the field's name for each such heading. chosen is the user's own mapping of headings to fields.
+func supplementaryColumns(s *table.Summary, chosen table.Mapping, fields []table.Field) map[string]string {
+	supplementary := map[string]string{} // fields by heading
 	for _, heading := range s.Ignored() {
 		key := document.Heading(heading)
 		for _, f := range fields {
-			if f.Name == "phone" && slices.Contains(f.Aliases, key) ||
-				f.Name == "networks" && slices.Contains(maskHeadings, key) {
-				spare[key] = f.Name
+			isSecondPhone := f.Name == "phone" && slices.Contains(f.Aliases, key)
+			isMask := f.Name == "networks" && slices.Contains(maskHeadings, key)
+			if isSecondPhone || isMask {
+				supplementary[key] = f.Name
 			}
 		}
 	}
+	// A column that the user has mapped explicitly is never supplementary.
 	for heading := range chosen {
-		delete(spare, document.Heading(heading))
+		delete(supplementary, document.Heading(heading))
 	}
-	return spare
+	return supplementary
 }
 
 var maskHeadings = strings.Fields("掩码 子网掩码 掩码长度 掩码位数 前缀长度 mask netmask")
 
-// mergeSpareColumns uses a second phone number if the first is empty, and appends a mask to a network that has none.
-func mergeSpareColumns(cells map[string]string, in table.Row, spare map[string]string) {
-	if len(spare) == 0 {
+// mergeSupplementaryColumns uses a second phone number if the first is empty, and appends a mask to a network that has
+// none.
+func mergeSupplementaryColumns(cells map[string]string, in table.Row, supplementary map[string]string) {
+	if len(supplementary) == 0 {
 		return
 	}
 	for i, heading := range in.Headings[:min(len(in.Headings), len(in.Cells))] {
-		field, extra := spare[document.Heading(heading)], document.Fold(in.Cells[i])
+		field, extra := supplementary[document.Heading(heading)], document.Fold(in.Cells[i])
 		cell, has := cells[field]
+		hasNoValue := cell == "" || slices.Contains(placeholders, document.Fold(cell))
+		// Skip the column if the table lacks the field, or if the supplementary cell has no value.
+		if !has || extra == "" || slices.Contains(placeholders, extra) {
+			continue
+		}
 		switch {
-		// The table lacks the field, or the spare cell has no value.
-		case !has || extra == "" || slices.Contains(placeholders, extra):
-		case field == "phone" && (cell == "" || slices.Contains(placeholders, document.Fold(cell))) &&
-			normalizePhone(extra) != "":
+		case field == "phone" && hasNoValue && normalizePhone(extra) != "":
 			cells[field] = extra
 		case field == "networks" && cell != "" && !strings.ContainsAny(document.Fold(cell), "/-~*"):
+			// The cell is a plain address: it has no mask ("/"), range ("-" or "~") or wildcard ("*").
 			cells[field] = cell + "/" + strings.TrimPrefix(extra, "/")
 		}
 	}
 }
 
-// readTable reads the table, and reads it again if the heading of an ignored column is one of ambiguousAliases.
+// readTable reads the uploaded table. Some aliases of headings (ambiguousAliases) also occur as cell values, so the
+// first attempt does not use them. If that attempt ignores a column whose heading is such an alias, the table is read
+// again with that alias.
 func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	o := table.Options{Fields: slices.Clone(fields), Mapping: u.Columns, RowsMax: RowsMax}
 	for i, f := range fields {
@@ -122,26 +141,28 @@ func readTable(u Upload, fields []table.Field) (*table.Table, error) {
 	if t == nil {
 		return nil, err
 	}
-	again := false
+	needsReread := false
 	for _, heading := range t.Summary.Ignored() {
 		for i, f := range fields {
-			if alias := document.Heading(heading); slices.Contains(f.Aliases, alias) &&
-				!slices.Contains(o.Fields[i].Aliases, alias) {
+			alias := document.Heading(heading)
+			wasWithheld := slices.Contains(f.Aliases, alias) && !slices.Contains(o.Fields[i].Aliases, alias)
+			if wasWithheld {
 				o.Fields[i].Aliases = append(o.Fields[i].Aliases, alias)
-				again = true
+				needsReread = true
 			}
 		}
 	}
-	if again {
+	if needsReread {
 		return table.Read(u.Content, o)
 	}
 	return t, err
 }
 
-// readTyped reads the headings and one row literally, because a typed name may look like a heading or a total.
-func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
-	if len(content) > typedBytesMax {
-		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", typedBytesMax>>10)
+// readManualEntry reads a single entry that a user has typed in. It takes the headings and the one row literally,
+// because a typed name may look like a heading or a total.
+func readManualEntry[P Entry](content []byte, fields []table.Field) ([]*row[P], *table.Summary, error) {
+	if len(content) > manualEntryBytesMax {
+		return nil, nil, fmt.Errorf("a manual entry may have at most %d KiB", manualEntryBytesMax>>10)
 	}
 	lines, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(content, []byte("\ufeff")))).ReadAll()
 	if err != nil || len(lines) != 2 {
@@ -152,10 +173,10 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	for i, heading := range lines[0] {
 		column := table.Column{Heading: fmt.Sprintf("%.64s", heading)}
 		key := document.Heading(heading)
+		matchesHeading := func(name string) bool { return document.Heading(name) == key }
 		for _, f := range fields {
-			if slices.ContainsFunc(append([]string{f.Name, f.ZH}, f.Aliases...), func(name string) bool {
-				return document.Heading(name) == key
-			}) {
+			names := append([]string{f.Name, f.ZH}, f.Aliases...)
+			if slices.ContainsFunc(names, matchesHeading) {
 				if _, twice := typed.cells[f.Name]; twice {
 					return nil, nil, fmt.Errorf("%s is given twice", f.Name)
 				}
@@ -171,7 +192,8 @@ func readTyped[P Entry](content []byte, fields []table.Field) ([]*row[P], *table
 	return []*row[P]{typed}, summary, nil
 }
 
-// addRows expands shorthand such as ditto marks, and skips example rows.
+// addRows adds rows to the import. It replaces ditto marks (同上, 〃) with the value from the row above, and skips example
+// rows. Manual entries are added unchanged.
 func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	if im.Manual {
 		im.rows = rows
@@ -179,12 +201,13 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 	}
 	var above *row[P]
 	for _, row := range rows {
-		// A row is the template's example if every cell equals its field's example value.
-		example := row.fault == nil
+		// A row is the example from this program's own template if every cell equals its field's example value. In
+		// contrast, row.example marks the sample row of an office's own form.
+		isTemplateExample := row.fault == nil
 		for _, f := range fields {
 			cell, has := row.cells[f.Name]
 			if !has {
-				example = example && !f.Required
+				isTemplateExample = isTemplateExample && !f.Required
 				continue
 			}
 			switch folded := document.Fold(cell); {
@@ -194,25 +217,26 @@ func (im *importer[E, P]) addRows(rows []*row[P], fields []table.Field) {
 				cell = above.cells[f.Name]
 			}
 			row.cells[f.Name] = cell
-			example = example && cell == f.Example
+			isTemplateExample = isTemplateExample && cell == f.Example
 		}
-		if example || row.example {
+		if isTemplateExample || row.example {
 			im.notes[noteExample]++
 		} else {
 			im.rows = append(im.rows, row)
 			above = row
 		}
 	}
+	// Remove section headings, and give each row that names no unit the unit of its section.
 	im.applySections()
 	if im.hasRowNumbersAsIDs(len(fields)) {
 		im.dropRowNumbers()
 	}
 }
 
-var runningNumber = regexp.MustCompile(`^[0-9]{1,11}$`)
+var rowNumberPattern = regexp.MustCompile(`^[0-9]{1,11}$`)
 
-// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers, which every
-// office starts at 1.
+// hasRowNumbersAsIDs reports whether the column mapped to IDs holds only the table's own row numbers. These cannot
+// serve as IDs, because every office's table starts at 1.
 func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	// The IDs are real if the user mapped the column to id, or if its heading is exactly "id".
 	for _, field := range im.Columns {
@@ -225,27 +249,34 @@ func (im *importer[E, P]) hasRowNumbersAsIDs(fieldCount int) bool {
 	}) {
 		return false
 	}
-	key := P(new(E)).keys()[0].column
+	// The first key of the entry type is the column by which rows without an ID are matched to stored entries.
+	keyColumn := P(new(E)).keys()[0].column
 	realIDs := 0
-	numbers := map[string]bool{}
+	rowNumbers := map[string]bool{}
 	for _, row := range im.rows {
 		id := document.Fold(row.cells["id"])
 		if id == "" {
 			continue
 		}
-		// only the ID can match the row, or the table is an export
-		if _, keyed := row.cells[key]; !keyed || len(row.cells) == fieldCount && im.present[id] != nil {
+		// The IDs are also real if the table lacks that column, because its rows could not be matched otherwise. They
+		// are real in an export from this program too, which has every column and IDs that are already stored.
+		_, hasKeyColumn := row.cells[keyColumn]
+		isExport := len(row.cells) == fieldCount && im.stored[id] != nil
+		if !hasKeyColumn || isExport {
 			return false
 		}
-		if runningNumber.MatchString(id) || !idPattern.MatchString(id) {
-			numbers[id] = true
+		// Text that is not a valid ID also counts as a row number.
+		if rowNumberPattern.MatchString(id) || !idPattern.MatchString(id) {
+			rowNumbers[id] = true
 		} else {
 			realIDs++
 		}
 	}
 	// Numbers that other rows refer to are real IDs.
-	refers := func(row *row[P]) bool { return numbers[row.cells["parent"]] || numbers[row.cells["deputy"]] }
-	return len(numbers) > realIDs && !slices.ContainsFunc(im.rows, refers)
+	refersToRowNumber := func(row *row[P]) bool {
+		return rowNumbers[row.cells["parent"]] || rowNumbers[row.cells["deputy"]]
+	}
+	return len(rowNumbers) > realIDs && !slices.ContainsFunc(im.rows, refersToRowNumber)
 }
 
 func (im *importer[E, P]) dropRowNumbers() {

@@ -12,6 +12,11 @@ import (
 )
 
 // Filter selects assets. An empty field matches everything.
+//
+// Scope is a site code, and selects that site and all sites below it. With the suffix "!", it selects that site alone.
+//
+// Only selects one category of assets. "cii" is critical information infrastructure. An "unclaimed" asset belongs to no
+// unit, which is an organization that a site monitors. An "overdue" asset has not been checked for a month.
 type Filter struct {
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur"`
@@ -31,7 +36,7 @@ func OfUnits(site identity.Site, units []string) Filter {
 	return Filter{Scope: site.String() + "!", Limit: 1000, units: append([]string{}, units...)}
 }
 
-// Found is a search result: an asset with its site and unit.
+// Found is a search result: an asset with its site and the name of its unit.
 type Found struct {
 	Site    identity.Site `json:"site"`
 	Unit    string        `json:"unit,omitempty" doc:"its name"`
@@ -39,13 +44,16 @@ type Found struct {
 	Asset   *Asset        `json:"asset"`
 }
 
-// Group is the number of assets that share a value.
+// Group is the number of assets that share a value. In a list of more than 200 groups, a last Group with an empty Value
+// sums up all but the 200 largest.
 type Group struct {
 	Value string `json:"value" doc:"empty: all beyond the 200 largest groups"`
 	Count int    `json:"count"`
 }
 
-// Inventory is a page of assets, with statistics on all assets that match the filter.
+// Inventory is a page of assets, with statistics on all assets that match the filter. Counts ignores Filter.Only: it
+// gives the number of assets in each category that Only can select, and their total under "all". Groups breaks the
+// matching assets down by type, place, system and tag.
 type Inventory struct {
 	Assets []Found            `json:"assets" doc:"by site and address"`
 	Total  int                `json:"total"`
@@ -59,17 +67,23 @@ const groupsMax = 200
 func (s *Service) Search(f Filter, now time.Time) (Inventory, error) {
 	out := Inventory{Assets: []Found{}, Counts: map[string]int{}, Groups: map[string][]Group{}}
 	views, err := s.Views()
-	code, alone := strings.CutSuffix(f.Scope, "!")
+	code, siteOnly := strings.CutSuffix(f.Scope, "!")
 	scope := cmp.Or(identity.Site(code), s.cfg.Site)
 	words := strings.Fields(strings.ToLower(f.Text))
 	groups := map[string]map[string]int{"type": {}, "place": {}, "system": {}, "tag": {}}
 	for _, site := range slices.Sorted(maps.Keys(views)) {
-		if site != scope && (alone || !s.cfg.Tree.Contains(scope, site)) {
+		inScope := site == scope || (!siteOnly && s.cfg.Tree.Contains(scope, site))
+		if !inScope {
 			continue
 		}
 		for _, a := range views[site].Assets {
 			found := Found{Site: site, Unit: views[site].UnitName(a.Unit), Overdue: a.IsOverdue(now), Asset: a}
-			if !f.matches(a) || !found.containsAll(words) || !found.countAndMatch(out.Counts, cmp.Or(f.Only, "all")) {
+			if !f.matches(a) || !found.containsAll(words) {
+				continue
+			}
+			// Count the asset in its categories even if f.Only then excludes it.
+			inChosenCategory := found.countCategories(out.Counts, cmp.Or(f.Only, "all"))
+			if !inChosenCategory {
 				continue
 			}
 			if paging.Contains(out.Total, f.Offset, f.Limit) {
@@ -109,9 +123,9 @@ func (f Found) containsAll(words []string) bool {
 	return !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, w) })
 }
 
-// countAndMatch increments the counter of each category that the asset belongs to, and reports whether chosen is one of
-// them.
-func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
+// countCategories increments the counter of each category that the asset belongs to, and reports whether chosen is one
+// of those categories.
+func (f Found) countCategories(counts map[string]int, chosen string) (inChosen bool) {
 	for _, s := range [...]struct {
 		name string
 		has  bool
@@ -124,10 +138,10 @@ func (f Found) countAndMatch(counts map[string]int, chosen string) (in bool) {
 	} {
 		if s.has {
 			counts[s.name]++
-			in = in || s.name == chosen
+			inChosen = inChosen || s.name == chosen
 		}
 	}
-	return in
+	return inChosen
 }
 
 // Largest lists counts in descending order, and sums those beyond the first 200 into one group.

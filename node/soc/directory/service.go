@@ -33,30 +33,34 @@ type Config struct {
 	Site     identity.Site
 	Tree     *topology.Lineage // nil derives the hierarchy from site codes
 	Docs     *docstore.Store
-	Plan     func() (*plan.Plan, error) // returns the plan in force
+	Plan     func() (*plan.Plan, error) // returns the emergency plan in force, which defines the roles
 	Accounts func() ([]string, error)   // returns the account names
 	Logger   *slog.Logger
 }
 
-// Service manages a site's directory and the copies that the sites below have filed.
+// Service manages a site's directory of units (organisations), persons and assets. It also keeps read-only copies of
+// the entries that the sites below have filed, that is, reported to this site.
 type Service struct {
 	Units   *Units
 	Persons *Persons
 	Assets  *Assets
 
-	cfg       Config
-	copies    *docstore.Collection[*entryCopy]
-	bookmarks *docstore.Collection[*bookmark]
-	refused   atomic.Uint64
+	cfg            Config
+	copies         *docstore.Collection[*entryCopy]
+	bookmarks      *docstore.Collection[*bookmark]
+	refusedFilings atomic.Uint64
 
-	mu      sync.Mutex
-	view    *View
-	viewAt  [3]uint64
-	below   map[identity.Site]*View
-	belowAt uint64
+	mu                sync.Mutex
+	view              *View
+	viewChangeNumbers [3]uint64
+	viewsBelow        map[identity.Site]*View
+	belowChangeNumber uint64
 }
 
 // New returns a Service. Data is loaded on first use.
+//
+// A bookmark is a stored position. There are two of them. One records up to which change this site has filed its
+// entries with its parent. The other records how far this site has read the filings from below.
 func New(cfg Config) *Service {
 	svc := &Service{
 		cfg:       cfg,
@@ -76,19 +80,21 @@ func mapValues[T any](m map[string]T) []T {
 	return slices.AppendSeq(make([]T, 0, len(m)), maps.Values(m))
 }
 
-// View returns the site's own directory: the same View until something changes.
+// View returns a snapshot of the site's own directory. The snapshot is cached until the change number of one of the
+// three collections advances.
 func (s *Service) View() (*View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	units, u, errUnits := s.Units.collection.Read()
-	persons, p, errPersons := s.Persons.collection.Read()
-	assets, a, errAssets := s.Assets.collection.Read()
+	units, unitChange, errUnits := s.Units.collection.Read()
+	persons, personChange, errPersons := s.Persons.collection.Read()
+	assets, assetChange, errAssets := s.Assets.collection.Read()
 	if err := errors.Join(errUnits, errPersons, errAssets); err != nil {
 		return nil, err
 	}
-	if at := [3]uint64{u, p, a}; s.view == nil || at != s.viewAt {
+	changeNumbers := [3]uint64{unitChange, personChange, assetChange}
+	if s.view == nil || changeNumbers != s.viewChangeNumbers {
 		s.view = (&View{Units: mapValues(units), Persons: mapValues(persons), Assets: mapValues(assets)}).index()
-		s.viewAt = at
+		s.viewChangeNumbers = changeNumbers
 	}
 	return s.view, nil
 }
@@ -118,13 +124,14 @@ type Pointer[E any] interface {
 	Entry
 }
 
-// List changes the entries of one kind.
+// List saves and removes the entries of one kind: units, persons or assets. importUndo stores the values that imports
+// have replaced, so that an import can be undone.
 type List[E any, P Pointer[E]] struct {
 	service    *Service
 	kind       string
 	maxEntries int
 	collection *docstore.Collection[P]
-	undo       *docstore.Collection[*undoPart]
+	importUndo *docstore.Collection[*undoPart]
 	entriesOf  func(*View) []P
 	mu         sync.Mutex // held from validating an entry until it is committed
 }
@@ -143,12 +150,12 @@ func newList[E any, P Pointer[E]](svc *Service, kind string, maxEntries int, ent
 		maxEntries: maxEntries,
 		entriesOf:  entriesOf,
 		collection: docstore.Open[P](svc.cfg.Docs, kind+"s", maxEntries),
-		undo:       docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
+		importUndo: docstore.Open[*undoPart](svc.cfg.Docs, kind+" imports", undoPartsMax),
 	}
 }
 
 // keyIndex maps each unique key to the ID of the entry that has it.
-type keyIndex map[key]string
+type keyIndex map[uniqueKey]string
 
 func newKeyIndex[P Entry](list []P) keyIndex {
 	index := keyIndex{}
@@ -166,8 +173,8 @@ func (i keyIndex) add(e Entry) {
 	}
 }
 
-// check converts an entry's values to their stored form, and returns a fault if the entry is invalid or conflicts with
-// others.
+// check validates an entry, and converts its values to their stored form. taken holds the unique keys of the existing
+// entries. check returns a Fault, which describes an invalid value, if the entry is invalid or conflicts with others.
 func (r *references) check(e Entry, taken keyIndex) *Fault {
 	id := e.Heading().ID
 	if !idPattern.MatchString(id) {
@@ -176,6 +183,7 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	if f := checkMissing(e); f != nil {
 		return f
 	}
+	// A column is a field of the entry. Setting it to its own values validates them, and converts names to IDs.
 	for _, c := range e.columns() {
 		if f := c.set(r, c.values()); f != nil {
 			return f
@@ -188,9 +196,12 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	}
 	switch e := e.(type) {
 	case *Unit:
-		for up, depth := r.Unit(e.Parent), 1; up != nil; up, depth = r.Unit(up.Parent), depth+1 {
-			if up.ID == id || depth == depthMax {
-				return faultf("parent", up.Name, "circle", "the unit would lie within itself, or %d deep", depthMax)
+		// Walk up the unit's ancestors, to find a cycle or excessive nesting.
+		for ancestor, depth := r.Unit(e.Parent),
+			1; ancestor != nil; ancestor, depth = r.Unit(ancestor.Parent), depth+1 {
+			if ancestor.ID == id || depth == depthMax {
+				return faultf("parent", ancestor.Name, "circle", "the unit would lie within itself, or %d deep",
+					depthMax)
 			}
 		}
 	case *Person:
@@ -203,7 +214,8 @@ func (r *references) check(e Entry, taken keyIndex) *Fault {
 	return nil
 }
 
-// checkMissing returns one fault that names all empty required columns, if there are several.
+// checkMissing returns one fault that names all empty required columns, if there are several. If only one is empty, it
+// returns nil, and column.set later reports that column.
 func checkMissing(e Entry) *Fault {
 	var names []string
 	for _, c := range e.columns() {
@@ -228,6 +240,7 @@ func (l *List[E, P]) Save(ctx context.Context, entry E) (P, error) {
 	e := P(&entry)
 	head := e.Heading()
 	head.ID = cmp.Or(head.ID, docstore.NewID())
+	// Normalize a person's name. A name with control characters is passed to the check unchanged.
 	if p, ok := Entry(e).(*Person); ok && !strings.ContainsFunc(p.Name, unicode.IsControl) {
 		p.Name = document.FoldName(p.Name)
 	}
@@ -259,8 +272,9 @@ func (l *List[E, P]) putChanges(entries []P) (object, action string, changes []d
 // describePrivileges returns the audit text for the fields of an entry that grant authority.
 func describePrivileges(e Entry) (text string) {
 	for _, c := range e.columns() {
-		if value := strings.Join(c.values(), ", "); value != "" &&
-			slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name) {
+		value := strings.Join(c.values(), ", ")
+		grantsAuthority := slices.Contains([]string{"unit", "roles", "deputy", "group"}, c.name)
+		if value != "" && grantsAuthority {
 			text += "; " + c.name + ": " + value
 		}
 	}

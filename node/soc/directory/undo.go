@@ -12,39 +12,44 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Limits on the undo history of one kind of entry.
+// Limits on the undo history of one kind of entry. An entry is a unit (an organisation), a person or an asset in the
+// directory. An import adds or changes many entries from a table. It is stored in one or more commits, and each commit
+// has an undoPart.
 const (
-	undoImportsMax = 10
-	undoBytesMax   = 32 << 20
-	undoPartsMax   = 2000
-	partBytesMax   = 512 << 10 // half the maximum size of a document
-	undoEntryBytes = 80        // overhead per entry, besides its earlier content
+	undoImportsMax  = 10
+	undoBytesMax    = 32 << 20
+	undoPartsMax    = 2000
+	partBytesMax    = 512 << 10 // half the maximum size of a document
+	undoRecordBytes = 80        // overhead per undoRecord, besides its Before content
 )
 
 // undoPart holds the values that one commit of an import replaced. It is written in that commit as an ordinary
 // document, so nodes of any release can apply it.
 type undoPart struct {
 	docstore.Head
-	Import  string      `json:"import"`
-	Order   uint64      `json:"order"` // the import's position in the undo history
-	Entries []undoEntry `json:"entries"`
+	Import  string       `json:"import"`
+	Order   uint64       `json:"order"` // the import's position in the undo history
+	Entries []undoRecord `json:"entries"`
 }
 
-type undoEntry struct {
-	ID     string          `json:"id"`
-	Before json.RawMessage `json:"before,omitempty"` // absent: the import added it
-	After  uint64          `json:"after"`            // fingerprint of the content that the import stored
+// undoRecord holds the data needed to undo the import of one directory entry.
+type undoRecord struct {
+	ID string `json:"id"`
+	// the entry's content before the import; absent if the import added the entry
+	Before json.RawMessage `json:"before,omitempty"`
+	After  uint64          `json:"after"` // fingerprint of the content that the import stored
 }
 
 func (p *undoPart) bytes() (n int) {
 	for _, e := range p.Entries {
-		n += undoEntryBytes + len(e.Before)
+		n += undoRecordBytes + len(e.Before)
 	}
 	return n
 }
 
-// encodeContent encodes an entry without its ID and version, so that the encoding is the same after a later import has
-// been undone.
+// encodeContent encodes an entry without its ID and version. Undo compares these encodings to detect whether an entry
+// has changed since an import. It cannot compare versions, because undoing a later import brings back the entry's
+// content under a new version.
 func encodeContent[E any, P Pointer[E]](e P) ([]byte, error) {
 	bare := P(new(*e))
 	*bare.Heading() = docstore.Head{}
@@ -64,19 +69,20 @@ type batch[P Entry] struct {
 	bytes   int
 }
 
-// batchesOf splits an import into commits, each with the data needed to undo it.
+// batchesOf splits the changed entries of an import into commits, each with the data needed to undo it. present holds
+// the entries as they are before the import, by ID.
 func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches []*batch[P], err error) {
 	total := 0
 	for _, e := range changes {
 		after, err := encodeContent(e)
-		u := undoEntry{ID: e.Heading().ID, After: fingerprint(after)}
-		if old := present[u.ID]; old != nil && err == nil {
-			u.Before, err = encodeContent(old)
+		record := undoRecord{ID: e.Heading().ID, After: fingerprint(after)}
+		if old := present[record.ID]; old != nil && err == nil {
+			record.Before, err = encodeContent(old)
 		}
 		if err != nil {
 			return nil, docstore.Invalidf("%v", err)
 		}
-		size := undoEntryBytes + len(u.Before)
+		size := undoRecordBytes + len(record.Before)
 		total += size
 		if total > undoBytesMax {
 			return nil, docstore.Invalidf("the table replaces more than %d MiB, too much to be undone: split it",
@@ -87,14 +93,16 @@ func batchesOf[E any, P Pointer[E]](changes []P, present map[string]P) (batches 
 			batches = append(batches, &batch[P]{})
 		}
 		b := batches[len(batches)-1]
-		b.entries, b.part.Entries, b.bytes = append(b.entries, e), append(b.part.Entries, u), b.bytes+size
+		b.entries = append(b.entries, e)
+		b.part.Entries = append(b.part.Entries, record)
+		b.bytes += size
 	}
 	return batches, nil
 }
 
 // imports returns the parts of each import that can be undone, the newest import first.
 func (l *List[E, P]) imports() ([][]*undoPart, error) {
-	all, err := l.undo.All()
+	all, err := l.importUndo.All()
 	byImport := map[string][]*undoPart{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		byImport[all[id].Import] = append(byImport[all[id].Import], all[id])
@@ -107,25 +115,26 @@ func (l *List[E, P]) imports() ([][]*undoPart, error) {
 // commitImport stores the batches of an import, and evicts the oldest imports that exceed the limits of the undo
 // history.
 func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*batch[P]) error {
-	earlier, err := l.imports()
+	history, err := l.imports()
 	if err != nil {
 		return err
 	}
 	var evictions []docstore.Change
 	order := uint64(1)
-	bytes := 0
-	total := 0
-	done := 0
+	historyBytes := 0
+	totalRows := 0
+	committedRows := 0
 	for _, b := range batches {
-		bytes = bytes + b.bytes
-		total = total + len(b.entries)
+		historyBytes = historyBytes + b.bytes
+		totalRows = totalRows + len(b.entries)
 	}
-	for i, parts := range earlier {
+	for i, parts := range history {
 		order = max(order, parts[0].Order+1)
 		for _, p := range parts {
-			bytes += p.bytes()
+			historyBytes += p.bytes()
 		}
-		if i+1 >= undoImportsMax || bytes > undoBytesMax {
+		// The history is sorted newest first, so i+1 imports are newer than this one, including the new import.
+		if i+1 >= undoImportsMax || historyBytes > undoBytesMax {
 			evictions = append(evictions, l.removeUndoParts(parts)...)
 		}
 	}
@@ -135,14 +144,16 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 		b.part.Order = order
 		object, action, changes := l.putChanges(b.entries)
 		if err := l.service.cfg.Docs.Commit(ctx, object, action+"; import "+id,
-			slices.Concat(changes, evictions, []docstore.Change{l.undo.Put(&b.part)})...); err != nil {
-			if done == 0 {
+			slices.Concat(changes, evictions, []docstore.Change{l.importUndo.Put(&b.part)})...); err != nil {
+			if committedRows == 0 {
 				return err
 			}
-			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w", done, total,
+			return fmt.Errorf("after %d of %d rows were entered (import the table again, or undo %s): %w",
+				committedRows, totalRows,
 				id, err)
 		}
-		done = done + len(b.entries)
+		committedRows = committedRows + len(b.entries)
+		// Only the first commit carries the evictions.
 		evictions = nil
 	}
 	return nil
@@ -150,12 +161,13 @@ func (l *List[E, P]) commitImport(ctx context.Context, id string, batches []*bat
 
 func (l *List[E, P]) removeUndoParts(parts []*undoPart) (changes []docstore.Change) {
 	for _, p := range parts {
-		changes = append(changes, l.undo.Remove(p))
+		changes = append(changes, l.importUndo.Remove(p))
 	}
 	return changes
 }
 
-// Undone is the result of undoing an import.
+// Undone is the result of undoing an import. It counts the entries that were removed, restored, or refused. A refused
+// entry is left unchanged. If any entry was refused, the import stays in the history, so that the undo can be repeated.
 type Undone struct {
 	ID       string    `json:"id" doc:"of the import"`
 	Removed  int       `json:"removed" doc:"entries that it had added"`
@@ -168,7 +180,13 @@ type Undone struct {
 type Refusal struct {
 	ID   string `json:"id"`
 	Name string `json:"name"`
-	// Code is "named" if another entry refers to this one, and "unfit" if its earlier content is no longer valid.
+	// Code is one of these values:
+	//
+	// "changed" or "removed": the entry has been changed or removed since the import.
+	//
+	// "named": another entry refers to this entry.
+	//
+	// "unfit": the entry's earlier content is no longer valid.
 	Code string `json:"code" enum:"changed,removed,named,unfit" doc:"changed or removed since the import; named by another entry; its earlier form no longer fits among the others"`
 	Text string `json:"text"`
 }
@@ -178,33 +196,37 @@ type Refusal struct {
 func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, out: Undone{Refusals: []Refusal{}}}
+	u := &undoState[E, P]{restore: map[string]P{}, remove: map[string]bool{}, result: Undone{Refusals: []Refusal{}}}
 	history, err := l.imports()
 	if err != nil {
-		return u.out, err
+		return u.result, err
 	}
 	at := slices.IndexFunc(history, func(parts []*undoPart) bool { return id == "" || parts[0].Import == id })
 	if at < 0 {
-		return u.out, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
+		return u.result, fmt.Errorf("%w: no such import of %ss: it is undone already, or is not among the last %d",
 			docstore.ErrUnknown, l.kind, undoImportsMax)
 	}
-	u.out.ID = history[at][0].Import
+	u.result.ID = history[at][0].Import
 	u.present, err = l.collection.All()
 	if err != nil {
-		return u.out, err
+		return u.result, err
 	}
 	if err := u.plan(history[at]); err != nil {
-		return u.out, err
+		return u.result, err
 	}
-	// repeat until no more entries are refused, because a kept entry may conflict with another
-	for refused := -1; refused != u.out.Refused; {
-		refused = u.out.Refused
+	// Repeat until no more entries are refused, because an entry that is left unchanged may in turn conflict with
+	// another.
+	for {
+		refusedBefore := u.result.Refused
 		refs, err := l.service.loadReferences()
 		if err != nil {
-			return u.out, err
+			return u.result, err
 		}
-		u.keepConflicting(refs)
-		u.keepReferenced(refs.View)
+		u.refuseInvalidRestores(refs)
+		u.refuseReferencedRemovals(refs.View)
+		if u.result.Refused == refusedBefore {
+			break
+		}
 	}
 	var changes []docstore.Change
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
@@ -213,51 +235,54 @@ func (l *List[E, P]) Undo(ctx context.Context, id string) (Undone, error) {
 	for _, id := range slices.Sorted(maps.Keys(u.remove)) {
 		changes = append(changes, l.collection.Remove(u.present[id]))
 	}
-	u.out.Restored = len(u.restore)
-	u.out.Removed = len(u.remove)
-	if u.out.Refused == 0 {
+	u.result.Restored = len(u.restore)
+	u.result.Removed = len(u.remove)
+	if u.result.Refused == 0 {
 		changes = append(changes, l.removeUndoParts(history[at])...)
 	}
-	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.out.ID, u.out.Restored, u.out.Removed)
+	action := fmt.Sprintf("undoing import %s: %d restored, %d removed", u.result.ID, u.result.Restored,
+		u.result.Removed)
 	for chunk := range slices.Chunk(changes, batchMax) {
 		if err := l.service.cfg.Docs.Commit(ctx, l.kind+"s", action, chunk...); err != nil {
-			return u.out, fmt.Errorf("undo import %s (repeat it to finish): %w", u.out.ID, err)
+			return u.result, fmt.Errorf("undo import %s (repeat it to finish): %w", u.result.ID, err)
 		}
 	}
-	return u.out, nil
+	return u.result, nil
 }
 
 // undoState holds the state of one undo.
 type undoState[E any, P Pointer[E]] struct {
-	present, restore map[string]P
-	remove           map[string]bool
-	out              Undone
+	present map[string]P    // all current entries, by ID
+	restore map[string]P    // the earlier content of the entries to restore, by ID
+	remove  map[string]bool // IDs of the entries to remove
+	result  Undone
 }
 
+// refuse cancels any planned restore or removal of e, and records the reason.
 func (u *undoState[E, P]) refuse(e P, code, text string) {
 	id := e.Heading().ID
 	delete(u.restore, id)
 	delete(u.remove, id)
-	u.out.Refused++
-	if u.out.Refused <= faultsMax {
-		u.out.Refusals = append(u.out.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
+	u.result.Refused++
+	if u.result.Refused <= maxListed {
+		u.result.Refusals = append(u.result.Refusals, Refusal{ID: id, Name: nameOf(e), Code: code, Text: text})
 	}
 }
 
 // plan decides for each entry of an import whether to restore it, remove it, or leave it.
 func (u *undoState[E, P]) plan(parts []*undoPart) error {
 	for _, part := range parts {
-		for _, entry := range part.Entries {
-			current := u.present[entry.ID]
+		for _, record := range part.Entries {
+			current := u.present[record.ID]
 			before := P(new(E))
-			if entry.Before != nil {
-				if err := json.Unmarshal(entry.Before, before); err != nil {
+			if record.Before != nil {
+				if err := json.Unmarshal(record.Before, before); err != nil {
 					return fmt.Errorf("read what import %s replaced: %w", part.Import, err)
 				}
 			}
-			before.Heading().ID = entry.ID
+			before.Heading().ID = record.ID
 			if current == nil {
-				if entry.Before != nil {
+				if record.Before != nil {
 					u.refuse(before, "removed", "it has been removed since")
 				}
 				continue
@@ -266,60 +291,68 @@ func (u *undoState[E, P]) plan(parts []*undoPart) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("undo import %s: %w", part.Import, err)
-			case string(stored) == string(entry.Before): // restored by an earlier attempt
-			case fingerprint(stored) != entry.After:
+			case string(stored) == string(record.Before):
+				// An earlier attempt at this undo has already restored the entry, so there is nothing to do.
+			case fingerprint(stored) != record.After:
 				u.refuse(current, "changed", "it has been changed since")
-			case entry.Before == nil:
-				u.remove[entry.ID] = true
+			case record.Before == nil:
+				u.remove[record.ID] = true
 			default:
 				*before.Heading() = *current.Heading()
-				u.restore[entry.ID] = before
+				u.restore[record.ID] = before
 			}
 		}
 	}
 	return nil
 }
 
-// keepConflicting leaves an entry unchanged if its earlier content has another entry's address or name, or refers to a
-// deleted entry.
-func (u *undoState[E, P]) keepConflicting(refs *references) {
-	taken := keyIndex{}
+// refuseInvalidRestores cancels the restore of each entry whose earlier content is no longer valid. That is so if the
+// content has another entry's address or name, or refers to a deleted entry.
+func (u *undoState[E, P]) refuseInvalidRestores(refs *references) {
+	// Let entries refer to the content that will be restored, and collect the unique keys of the entries that stay
+	// unchanged.
+	usedKeys := keyIndex{}
 	for id, e := range u.present {
 		if before := u.restore[id]; before != nil {
 			refs.addEntry(before)
 		} else if !u.remove[id] {
-			taken.add(e)
+			usedKeys.add(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.restore)) {
-		if f := refs.check(P(new(*u.restore[id])), taken); f != nil {
+		// check normalizes the values of its argument, so it gets a copy.
+		if f := refs.check(P(new(*u.restore[id])), usedKeys); f != nil {
 			u.refuse(u.present[id], "unfit", "it cannot be as it was: "+f.Error())
-			taken.add(u.present[id])
+			usedKeys.add(u.present[id])
 		}
 	}
 }
 
-// keepReferenced keeps the added entries to which a remaining entry refers.
-func (u *undoState[E, P]) keepReferenced(v *View) {
-	// keep cancels the removal of an entry that the entry named by refers to, and follows its parent or deputy in turn.
-	keep := func(id, by string) {
+// refuseReferencedRemovals cancels the removal of each imported entry to which a remaining entry refers.
+func (u *undoState[E, P]) refuseReferencedRemovals(v *View) {
+	// cancelRemoval keeps the entry id. referrer is the name of the entry that refers to it. The kept entry may itself
+	// refer to another entry of its kind (sameKindRef: a unit's parent or a person's deputy), so cancelRemoval follows
+	// that chain.
+	cancelRemoval := func(id, referrer string) {
 		for u.remove[id] {
 			e := u.present[id]
-			u.refuse(e, "named", fmt.Sprintf("%q names it", by))
-			id, by = *peerRef(e), nameOf(e)
+			u.refuse(e, "named", fmt.Sprintf("%q names it", referrer))
+			id, referrer = *sameKindRef(e), nameOf(e)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(u.present)) {
-		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && peerRef(e) != nil {
-			keep(*peerRef(e), nameOf(e))
+		if e := cmp.Or(u.restore[id], u.present[id]); !u.remove[id] && sameKindRef(e) != nil {
+			cancelRemoval(*sameKindRef(e), nameOf(e))
 		}
 	}
-	if _, units := Entry(P(new(E))).(*Unit); units {
+	// If the entries are units (organisations), persons and assets may refer to them too.
+	var zeroEntry Entry = P(new(E))
+	if _, undoesUnits := zeroEntry.(*Unit); undoesUnits {
 		for _, p := range v.Persons {
-			keep(p.Unit, p.Name)
+			cancelRemoval(p.Unit, p.Name)
 		}
 		for _, a := range v.Assets {
-			keep(a.Unit, a.Name)
+			cancelRemoval(a.Unit, a.Name)
 		}
 	}
 }

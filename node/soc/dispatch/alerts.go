@@ -20,32 +20,40 @@ import (
 
 const (
 	rateWindow           = 10 * time.Minute // period to which the message cap applies
-	staleGroupAge        = time.Hour        // a group that has been silent this long causes no call
-	pollInterval         = 10 * time.Second // when no new alert arrives
+	staleGroupAge        = time.Hour        // a group without a new alert for this long is not notified
+	pollInterval         = 10 * time.Second // when no new high or critical alert arrives
 	groupsMax            = 10_000
 	maxAttemptsPerWindow = 100 // per class, including failed messages, which may all go out when a gateway recovers
 	maxSummaryTitles     = 10
 
-	critical                = "1"
-	criticalSummaryInterval = time.Minute // minimum gap between summaries while the site has new critical groups
+	// criticalLevel is the severity level of critical alerts. The levels run from "1" to "4" (low).
+	criticalLevel           = "1"
+	noticeLookBack          = 7 * 24 * time.Hour // older notices are ignored when deciding which groups to notify
+	maxAutoConfirmAge       = 24 * time.Hour     // confirmHandledCalls ignores older notices
+	criticalSummaryInterval = time.Minute        // minimum gap between summaries while the site has new critical groups
 )
 
 // alertClass is a class of alerts that share a message cap, so that a flood in one class does not silence the others.
 // Message keys are class/group, or class/more/time for the summary of a flood.
 type alertClass struct {
 	name, level string
-	// below selects the alerts of the sites below instead of this site's own.
-	below bool
-	label notify.Text
+	// fromSitesBelow selects the alerts of the sites below instead of this site's own.
+	fromSitesBelow bool
+	label          notify.Text
 }
 
 func alertClasses() []alertClass {
 	return []alertClass{
-		{"critical", critical, false, notify.Text{ZH: "危急告警", EN: "Critical alert"}},
-		{"high", "2", false, notify.Text{ZH: "高危告警", EN: "High alert"}},
-		{"below", critical, true, notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"}},
-		{"medium", "3", false, notify.Text{ZH: "中危告警", EN: "Medium alert"}},
-		{"low", "4", false, notify.Text{ZH: "低危告警", EN: "Low alert"}},
+		{name: "critical", level: criticalLevel, label: notify.Text{ZH: "危急告警", EN: "Critical alert"}},
+		{name: "high", level: "2", label: notify.Text{ZH: "高危告警", EN: "High alert"}},
+		{
+			name:           "below",
+			level:          criticalLevel,
+			fromSitesBelow: true,
+			label:          notify.Text{ZH: "下级未认领的危急告警", EN: "Critical alert unassigned below"},
+		},
+		{name: "medium", level: "3", label: notify.Text{ZH: "中危告警", EN: "Medium alert"}},
+		{name: "low", level: "4", label: notify.Text{ZH: "低危告警", EN: "Low alert"}},
 	}
 }
 
@@ -57,29 +65,33 @@ func groupOf(n *notify.Notice) triage.ID {
 	return ""
 }
 
-// alertWatcher calls the duty room about unassigned alert groups: immediately for the site's own, and after an
-// escalation delay for those of a site below. A call thus escalates to the next tier without any message from the site
-// below, which may be unable to send one.
+// alertWatcher notifies the duty officer of alert groups that nobody has taken. Such a notice must be confirmed, and is
+// termed a call.
+//
+// The call for one of the site's own groups is made immediately. The call for a group of a site below is made after an
+// escalation delay. A group thus escalates to the next tier of sites without any message from the site below, which may
+// be unable to send one.
 type alertWatcher struct {
 	*Service
-	alarms   uint64
-	lastPoll time.Time
+	lastAlarmCount uint64
+	lastPoll       time.Time
 }
 
 func (w *alertWatcher) poll(ctx context.Context) error {
-	alarms := w.cfg.AlarmCount()
+	// This counter grows with every high or critical alert. If it has changed, poll without waiting for pollInterval.
+	severeAlertCount := w.cfg.AlarmCount()
 	now := time.Now()
-	if alarms == w.alarms && now.Sub(w.lastPoll) < pollInterval {
+	if severeAlertCount == w.lastAlarmCount && now.Sub(w.lastPoll) < pollInterval {
 		return nil
 	}
-	w.alarms = alarms
+	w.lastAlarmCount = severeAlertCount
 	w.lastPoll = now
 	if !w.Notifier.IsDutyRoomReachable() {
 		return nil
 	}
 	rules, errRules := w.Notifier.Rules()
 	sent, err := w.Notifier.Notices(func(n *notify.Notice) bool {
-		return n.Kind == notify.KindAlert && now.Sub(n.At) < 7*24*time.Hour
+		return n.Kind == notify.KindAlert && now.Sub(n.At) < noticeLookBack
 	})
 	if err = errors.Join(err, errRules); err != nil {
 		return err
@@ -104,18 +116,22 @@ func (w *alertWatcher) notifyClass(
 		States: []string{string(triage.StateOpen)},
 		Limit:  groupsMax,
 	}
-	if class.below {
+	if class.fromSitesBelow {
 		f.Scope = ""
-		f.From = f.From.Add(-3 * escalationDelay)
+		// A group from below becomes due one escalation delay later for each tier, so look back further.
+		const maxTiers = 3
+		f.From = f.From.Add(-maxTiers * escalationDelay)
 	}
+	// The query runs on behalf of no particular user.
 	open, err := w.cfg.Alerts().List(ctx, triage.Person{}, f)
 	if err != nil {
 		return err
 	}
 	messages := class.messages(w.cfg.Site, open.Groups, rules, sent, now)
-	planned := w.notifyPlan()
+	notifyPlan := w.notifyPlan()
 	for i := range messages {
-		w.applyPlanRules(&messages[i], planned.MatchingRules(plan.ForAlert, class.severity(), ""))
+		// Adjust the message to the emergency plan's notification rules for alerts of this severity.
+		w.applyPlanRules(&messages[i], notifyPlan.MatchingRules(plan.ForAlert, class.severity(), ""))
 	}
 	return w.Notifier.Send(ctx, messages...)
 }
@@ -124,75 +140,89 @@ func (w *alertWatcher) notifyClass(
 func (c alertClass) messages(
 	site identity.Site, open []triage.Group, rules *notify.Rules, sent []*notify.Notice, now time.Time,
 ) (messages []notify.Message) {
-	// Count this class's recent notices against the cap, and find the groups already notified and the last summary.
-	remaining := rules.IndividualAlertsMax
+	// Go through the notices that this class has already sent. Count the recent ones against the cap, collect the
+	// groups that were notified, and find the time of the last summary.
+	messagesLeft := rules.IndividualAlertsMax
 	attemptsLeft := maxAttemptsPerWindow
 	notified := map[triage.ID]bool{}
 	lastSummary := time.Time{}
 	for _, n := range sent {
-		switch id := groupOf(n); {
-		// Skip the notices of other classes, and all but the first notice of each message.
-		case !strings.HasPrefix(n.Key, c.name+"/"), n.Copy:
-		case id == "":
-			lastSummary = cmp.Or(lastSummary, n.At)
-		default:
-			notified[id] = true
-			if now.Sub(n.At) >= rateWindow {
-				continue
-			}
+		// Skip the notices of other classes. Also skip copies: a message has one notice per addressee, and only the
+		// first counts.
+		if !strings.HasPrefix(n.Key, c.name+"/") || n.Copy {
+			continue
+		}
+		id := groupOf(n)
+		if isSummary := id == ""; isSummary {
+			lastSummary = cmp.Or(lastSummary, n.At) // keep the first one found, which is the newest
+			continue
+		}
+		notified[id] = true
+		if now.Sub(n.At) < rateWindow {
 			attemptsLeft--
 			if !n.Undelivered() {
-				remaining--
+				messagesLeft--
 			}
 		}
 	}
-	var newlyDue, dueEarlier []*triage.Group // groups over the cap: due since the last summary, and due before it
+	// The groups that exceed the cap go into a summary. newlyDue holds those that became due after the last summary,
+	// and dueEarlier those that were due before it but have had alerts since.
+	var newlyDue, dueEarlier []*triage.Group
 	for i := range slices.Backward(open) {
 		g := &open[i]
-		received := cmp.Or(g.Received, g.Last) // the event store does not provide Received
+		// when the group's latest alert arrived; groups from the event store lack Received
+		received := cmp.Or(g.Received, g.Last)
 		// A group from below is due after one escalation delay for each tier between its site and this one. A site code
 		// has two digits per tier.
 		tiers := (len(g.Origin.Prefix()) - len(site.Prefix())) / 2
-		// the origin's clock may be ahead
-		due := slices.MinFunc([]time.Time{g.First, received},
-			time.Time.Compare).Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
+		// Count from the time of receipt if that is earlier, because the origin's clock may be ahead.
+		began := g.First
+		if received.Before(began) {
+			began = received
+		}
+		dueAt := began.Add(time.Duration(tiers*rules.EscalateMinutes) * time.Minute)
+		// The class for the sites below skips this site's groups, and those that are not yet due.
+		notEscalated := c.fromSitesBelow && (g.Origin == site || dueAt.After(now))
+		// The last summary covered the group, and no alert has arrived since.
+		alreadySummarized := !dueAt.After(lastSummary) && !received.After(lastSummary)
+		if notified[g.ID] || notEscalated || alreadySummarized {
+			continue
+		}
 		switch {
-		// Skip groups that were already notified. The class for the sites below also skips this site's groups and those
-		// not yet due.
-		case notified[g.ID] || c.below && (g.Origin == site || due.After(now)):
-		case !due.After(lastSummary) && !received.After(lastSummary): // covered by a summary, and silent since
-		case len(messages) < min(remaining, attemptsLeft):
+		case len(messages) < min(messagesLeft, attemptsLeft):
 			messages = append(messages, c.groupMessage(g))
-		case due.After(lastSummary):
+		case dueAt.After(lastSummary):
 			newlyDue = append(newlyDue, g)
 		default:
 			dueEarlier = append(dueEarlier, g)
 		}
 	}
-	pause := rateWindow
-	if c.level == critical && !c.below && len(newlyDue) > 0 {
-		pause = criticalSummaryInterval
+	summaryInterval := rateWindow
+	if c.level == criticalLevel && !c.fromSitesBelow && len(newlyDue) > 0 {
+		summaryInterval = criticalSummaryInterval
 	}
-	if more := append(newlyDue, dueEarlier...); len(more) > 0 && now.Sub(lastSummary) >= pause {
-		messages = append(messages, c.summaryMessage(more, now))
+	if overCap := append(newlyDue, dueEarlier...); len(overCap) > 0 && now.Sub(lastSummary) >= summaryInterval {
+		messages = append(messages, c.summaryMessage(overCap, now))
 	}
 	return messages
 }
 
 func (c alertClass) message(key, link string, title, body notify.Text) notify.Message {
 	return notify.Message{
-		Key:     c.name + "/" + key,
-		Kind:    notify.KindAlert,
-		To:      []notify.Address{{Post: duty.Officer}},
-		Link:    link,
-		Urgent:  c.isUrgent(),
-		Confirm: true,
-		Title:   notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
-		Body:    body,
+		Key:               c.name + "/" + key,
+		Kind:              notify.KindAlert,
+		To:                []notify.Address{{Post: duty.Officer}},
+		Link:              link,
+		Urgent:            c.isUrgent(),
+		NeedsConfirmation: true,
+		Title:             notify.Text{ZH: c.label.ZH + "：" + title.ZH, EN: c.label.EN + ": " + title.EN},
+		Body:              body,
 	}
 }
 
 func (c alertClass) groupMessage(g *triage.Group) notify.Message {
+	// body builds the text in one language, from the words for "attacker" and "victim" and the outcome in that
+	// language.
 	body := func(attacker, victim, outcome string) string {
 		words := []string{g.First.In(duty.Zone).Format("01-02 15:04"), g.Origin.String()}
 		if g.Attacker != "" {
@@ -205,8 +235,9 @@ func (c alertClass) groupMessage(g *triage.Group) notify.Message {
 		if !g.Known() {
 			words = append(words, strings.Trim(g.Source+" → "+g.Target, " →"))
 		}
-		return strings.Join(slices.DeleteFunc(append(words, g.Asset, outcome), func(w string) bool { return w == "" }),
-			" · ")
+		words = append(words, g.Asset, outcome)
+		words = slices.DeleteFunc(words, func(w string) bool { return w == "" })
+		return strings.Join(words, " · ")
 	}
 	outcome := outcomes[g.Outcome]
 	return c.message(string(g.ID), "/alerts/"+string(g.ID), notify.Text{ZH: cmp.Or(g.TitleZH, g.Msg), EN: g.Msg},
@@ -251,11 +282,13 @@ func (c alertClass) summaryMessage(groups []*triage.Group, now time.Time) notify
 // confirmHandledCalls ends the calls for groups that a user at any tier has taken or closed.
 func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.Notice) error {
 	for _, n := range sent {
-		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > 24*time.Hour {
+		if groupOf(n) == "" || !n.AwaitsConfirmation() || time.Since(n.At) > maxAutoConfirmAge {
 			continue
 		}
 		g, acts, err := w.cfg.Alerts().Group(ctx, groupOf(n))
 		if err == nil && g.State != triage.StateOpen && len(acts) > 0 {
+			// Attribute the confirmation to the user who acted on the group last. The empty account skips the check
+			// that this user received the notice.
 			by := acts[len(acts)-1].By
 			_, err = w.Notifier.Confirm(ctx, n.ID, "", notify.Answer{By: cmp.Or(by.FullName, by.String())})
 		}
@@ -270,6 +303,7 @@ func (w *alertWatcher) confirmHandledCalls(ctx context.Context, sent []*notify.N
 // assigns the group to them, so the tier above is not called.
 func (svc *Service) Confirm(ctx context.Context, id string, a *user.Account) error {
 	n, err := svc.Notifier.Confirm(ctx, id, a.Name, notify.Answer{By: cmp.Or(a.FullName, a.Name)})
+	// n is the notice as it was before this confirmation, so only the first user to confirm takes the group.
 	if err == nil && n.AwaitsConfirmation() && groupOf(n) != "" && a.HasRight(user.RightTriage) {
 		me := triage.Person{Site: svc.cfg.Site, Name: a.Name, FullName: a.FullName}
 		_, err = svc.cfg.Alerts().Decide(ctx, me, triage.Decision{Verb: triage.Take, Groups: []triage.ID{groupOf(n)}})

@@ -15,16 +15,20 @@ import (
 	"fengsui/node/soc/notify"
 )
 
-// viewOf returns a site's directory, or an empty one if it cannot be read, because a case must open anyway. Run logs
-// the error.
-func (svc *Service) viewOf(site identity.Site) *directory.View {
+// directoryOf returns a site's directory, which lists its assets, its people and its units. A unit is an organisation
+// that the site looks after. Below returns this site's own directory, or the copy that a lower site has submitted.
+//
+// If the directory cannot be read, directoryOf returns an empty one, because a case must open anyway. Run logs the
+// error.
+func (svc *Service) directoryOf(site identity.Site) *directory.View {
 	v, _ := svc.Directory.Below(site)
 	return cmp.Or(v, &directory.View{})
 }
 
-// Units implements cases.Directory.
+// Units implements cases.Directory. It lists the site's units that have any of the roles, or all units if no role is
+// given.
 func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Unit) {
-	for _, u := range svc.viewOf(site).Units {
+	for _, u := range svc.directoryOf(site).Units {
 		if len(roles) == 0 || slices.ContainsFunc(u.Roles, func(r string) bool { return slices.Contains(roles, r) }) {
 			list = append(list, cases.Unit{ID: u.ID, Name: u.Name})
 		}
@@ -35,32 +39,35 @@ func (svc *Service) Units(site identity.Site, roles ...string) (list []cases.Uni
 // Asset implements cases.Directory. For an address that is not a registered asset, it may still find the unit by its
 // network.
 func (svc *Service) Asset(site identity.Site, address string) cases.Asset {
-	v := svc.viewOf(site)
-	at, _ := netip.ParseAddr(address) // an invalid address matches nothing
-	a := cmp.Or(v.AssetAt(at), &directory.Asset{})
-	known := cases.Asset{
+	v := svc.directoryOf(site)
+	addr, _ := netip.ParseAddr(address) // an invalid address matches nothing
+	a := cmp.Or(v.AssetAt(addr), &directory.Asset{})
+	result := cases.Asset{
 		Name:   a.Name,
 		System: a.System,
 		Place:  a.Place,
-		Unit:   v.UnitAt(at),
-		CII:    a.CII,
-		Vital:  a.Importance == directory.EspeciallyImportant,
+		Unit:   v.UnitAt(addr),
+		// CII marks critical information infrastructure.
+		CII:   a.CII,
+		Vital: a.Importance == directory.EspeciallyImportant,
 	}
-	known.Important = known.Vital || a.Importance == directory.Important
-	// Map the directory's data marks to the plan's terms. The first match, which is the most sensitive, wins.
-	for _, mark := range [][2]string{
+	result.Important = result.Vital || a.Importance == directory.Important
+	// Translate the directory's data classifications into the terms of the emergency plan. The first match, which is
+	// the most sensitive, wins.
+	for _, mapping := range [][2]string{
 		{"state_secret", "state secret"},
 		{"sensitive", "important sensitive information"},
 		{"key_data", "key data"},
 	} {
-		if slices.Contains(a.Data, mark[0]) {
-			known.Data = cmp.Or(known.Data, mark[1])
+		if slices.Contains(a.Data, mapping[0]) {
+			result.Data = cmp.Or(result.Data, mapping[1])
 		}
 	}
-	return known
+	return result
 }
 
-// HasHolder implements cases.Directory. On error it reports true, because any user may act in a role that is not held.
+// HasHolder implements cases.Directory. It reports whether anyone is assigned to a role of the emergency plan. It
+// returns true if the directory cannot be read, because false would allow any user to act in the role.
 func (svc *Service) HasHolder(role string) bool {
 	v, err := svc.Directory.View()
 	return err != nil || v.Held(role)
@@ -91,12 +98,12 @@ func (svc *Service) Notify(ctx context.Context, notices []cases.Notice) error {
 	return svc.Notifier.Send(ctx, messages...)
 }
 
-// Outcome implements cases.Messenger.
+// Outcome implements cases.Messenger. It returns the delivery result of the notice with the given key.
 func (svc *Service) Outcome(key string) (*cases.Outcome, error) {
 	return outcomeOf(svc.Notifier.Result(caseKeyPrefix + key))
 }
 
-// Preview implements cases.Messenger.
+// Preview implements cases.Messenger. It returns the recipients that a notice would reach, without sending it.
 func (svc *Service) Preview(n cases.Notice) (*cases.Outcome, error) {
 	return outcomeOf(svc.Notifier.Preview(svc.messageOf(&n)))
 }
@@ -117,30 +124,41 @@ const caseKeyPrefix = "case/"
 
 func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	m := notify.Message{
-		Key: caseKeyPrefix + n.Key, Kind: string(n.Case.Kind), Urgent: n.Urgent, Drill: n.Case.Drill,
-		Title: notify.Text{ZH: n.Title.ZH, EN: n.Title.EN}, Body: notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
-		// For all other notices, the case itself follows up with its deadlines and receipts.
-		Confirm: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
+		Key:    caseKeyPrefix + n.Key,
+		Kind:   string(n.Case.Kind),
+		Urgent: n.Urgent,
+		Drill:  n.Case.Drill,
+		Title:  notify.Text{ZH: n.Title.ZH, EN: n.Title.EN},
+		Body:   notify.Text{ZH: n.Case.Number + " " + n.Case.Title},
+		// Confirm asks the recipient to acknowledge the message. This is required only for an urgent notice of an
+		// incident, and only if the notice is not about a deadline and not addressed to roles. For all other notices,
+		// the case itself follows up with its deadlines and receipts.
+		NeedsConfirmation: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
-	// A key period (a time of heightened protection) is notified as a warning.
+	// A case of the kind KindPeriod declares a time of heightened protection. Its notices are sent as warnings.
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)
 	}
+	// Link to the case's page in the console, such as /incidents/NUMBER.
 	m.Link = "/" + m.Kind + "s/" + n.Case.Number
+	// A register is a logbook that the emergency plan requires. All registers share one page.
 	if n.Case.Kind == cases.KindRegister {
 		m.Link = "/reports/registers"
 	}
 	if n.IsDeadline {
-		m.Kind = notify.KindClock
+		// "Clock" is the plan's term for a deadline.
+		m.Kind = notify.KindDeadline
 	}
 	if n.ToDutyOfficer {
+		// A post is a position on the duty roster.
 		m.To = append(m.To, notify.Address{Post: duty.Officer})
 	}
 	if n.Leader {
 		m.To = append(m.To, notify.Address{Post: duty.Leader})
 	}
 	for _, role := range n.Roles {
-		if !n.ToDutyOfficer || svc.HasHolder(role) { // otherwise the duty officer covers the role
+		// The duty officer covers vacant roles, so a vacant role is left out if the officer is notified anyway.
+		if !n.ToDutyOfficer || svc.HasHolder(role) {
 			m.To = append(m.To, notify.Address{Role: role})
 		}
 	}
@@ -156,24 +174,30 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 	for _, p := range n.People {
 		m.To = append(m.To, notify.Address{Person: p.ID, Account: p.Account})
 	}
-	if n.Text != "" { // for units that cannot open the case
+	if n.Text != "" { // The notice carries its own text, for units that cannot open the case.
 		m.Body = notify.Text{ZH: n.Text}
 		m.Link = ""
 		return m
 	}
-	planned := svc.notifyPlan()
-	// The plan may make notices about deadlines urgent, so that they are sent during quiet hours too.
-	m.Urgent = m.Urgent || n.IsDeadline && planned.ClocksBreakQuiet
-	svc.applyPlanRules(&m, planned.MatchingRules(m.Kind, 0, n.TimeLeft))
+	notifyPlan := svc.notifyPlan()
+	// With ClocksBreakQuiet, the plan makes notices about deadlines urgent, so that they are sent during quiet hours
+	// too.
+	if n.IsDeadline && notifyPlan.ClocksBreakQuiet {
+		m.Urgent = true
+	}
+	// Add the recipients and delivery methods of the plan's matching rules. The argument 0 is the severity, which only
+	// alerts have.
+	svc.applyPlanRules(&m, notifyPlan.MatchingRules(m.Kind, 0, n.TimeLeft))
 	return m
 }
 
 // maxUnitRecipients limits the persons, and separately the accounts, in one message to a whole unit.
 const maxUnitRecipients = 500
 
-// unitAddresses returns an address for each person and each account of a unit.
+// unitAddresses returns an address for each person and each account of a unit. The accounts are those in the unit's
+// user group. A unit that is not in the directory is itself taken as the name of a group.
 func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
-	v, group := svc.viewOf(svc.cfg.Site), unit
+	v, group := svc.directoryOf(svc.cfg.Site), unit
 	if u := v.Unit(unit); u != nil {
 		group = u.Group
 	}
@@ -183,6 +207,8 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 		list = append(list, notify.Address{Person: p.ID})
 	}
 	for _, name := range accounts[:min(len(accounts), maxUnitRecipients)] {
+		// Skip an account that belongs to a person with a unit. That person is notified as a member of that unit's
+		// staff instead.
 		if p := v.ByAccount(name); p == nil || p.Unit == "" {
 			list = append(list, notify.Address{Account: name})
 		}
@@ -194,9 +220,10 @@ func (svc *Service) unitAddresses(unit string) (list []notify.Address) {
 func (svc *Service) Notified(key string) (list []cases.Addressee, err error) {
 	notices, err := svc.Notifier.NoticesByKey(caseKeyPrefix + key)
 	for _, n := range notices {
-		for _, r := range n.Rounds {
-			for _, p := range r.People {
-				if !r.At.IsZero() {
+		// A notice escalates in rounds, each with its own recipients. At is zero for a round that has not started.
+		for _, round := range n.Rounds {
+			for _, p := range round.People {
+				if !round.At.IsZero() {
 					list = append(list, cases.Addressee{
 						ID:      p.Person,
 						Account: p.Account,

@@ -20,17 +20,21 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Contacts is a directory without its assets.
+// Contacts is a site's directory without its assets. It holds the units (monitored organizations), their people, and
+// the holders of the emergency plan's roles. A site files its directory by reporting it to the sites above.
 type Contacts struct {
-	Site    identity.Site       `json:"site"`
+	Site identity.Site `json:"site"`
+	// Sites lists this site, and the sites below that have filed a directory.
 	Sites   []identity.Site     `json:"sites" doc:"this one, and those below that have filed theirs"`
 	Units   []*directory.Unit   `json:"units"`
 	Persons []*directory.Person `json:"persons"`
 	Roles   []directory.Holding `json:"roles"`
-	Unfiled []string            `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
+	// UnitsMissingContacts lists the IDs of the units for which no leader or no responder has been filed. Offices
+	// within a unit are not listed.
+	UnitsMissingContacts []string `json:"unfiled" doc:"units, not offices, that lack a filed leader or a filed responder"`
 }
 
-// Contacts returns the contacts of this site, or those that a site below has filed.
+// Contacts returns the contacts of this site, or those that a site below has filed. An empty site means this site.
 func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	site = cmp.Or(site, svc.cfg.Site)
 	all, errAll := svc.Directory.Views()
@@ -39,17 +43,19 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 	if err = errors.Join(err, errAll, errSite); err != nil {
 		return Contacts{}, err
 	}
+	// Holdings reports vacancies only for the roles of this tier. For another site the tier stays empty, because only
+	// some of that site's people are known here.
 	tier := ""
-	if site == svc.cfg.Site { // for other sites, only the filed persons are known
+	if site == svc.cfg.Site { // this site's own directory is complete
 		tier = tierOf(site, p)
 	}
 	c := Contacts{
-		Site:    site,
-		Sites:   slices.Sorted(maps.Keys(all)),
-		Units:   v.Units,
-		Persons: v.Persons,
-		Roles:   v.Holdings(p, tier),
-		Unfiled: []string{},
+		Site:                 site,
+		Sites:                slices.Sorted(maps.Keys(all)),
+		Units:                v.Units,
+		Persons:              v.Persons,
+		Roles:                v.Holdings(p, tier),
+		UnitsMissingContacts: []string{},
 	}
 	for i, h := range c.Roles {
 		// This role is optional, so a vacancy is not reported.
@@ -59,9 +65,13 @@ func (svc *Service) Contacts(site identity.Site) (Contacts, error) {
 		}
 	}
 	for _, u := range v.Units {
-		if u.Parent == "" &&
-			(len(v.FiledAs(u.ID, directory.FiledLeader)) == 0 || len(v.FiledAs(u.ID, directory.FiledResponder)) == 0) {
-			c.Unfiled = append(c.Unfiled, u.ID)
+		if u.Parent != "" {
+			continue // an office within a unit needs no contacts of its own
+		}
+		hasLeader := len(v.FiledAs(u.ID, directory.FiledLeader)) > 0
+		hasResponder := len(v.FiledAs(u.ID, directory.FiledResponder)) > 0
+		if !hasLeader || !hasResponder {
+			c.UnitsMissingContacts = append(c.UnitsMissingContacts, u.ID)
 		}
 	}
 	return c, nil
@@ -76,13 +86,15 @@ func (svc *Service) OwnAssets(a *user.Account) (directory.Inventory, error) {
 	return svc.Directory.Search(directory.OfUnits(svc.cfg.Site, units), time.Now())
 }
 
-// tierOf returns the tier whose plan roles a site must fill. A plan that has tiers above its own is a county's plan.
+// tierOf returns the tier, or administrative level, whose roles the site must fill under the emergency plan. A county's
+// plan calls the county's tier "here", the city's "up1", and the province's "up2". If the plan has no roles for the
+// tier that this site has by that count, the site fills the roles of "here".
 func tierOf(site identity.Site, p *plan.Plan) string {
-	// The tier is named by its distance from the county level, such as "up1" for a city. A county code has six digits,
-	// two per tier.
-	above := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
-	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == above }) {
-		return above
+	// Count the levels between the site and a county. A county's code has six digits, as in 440106, and each level
+	// above has two digits fewer. A county itself yields "up0", which no plan has.
+	siteTier := fmt.Sprint("up", (len("440106")-len(site.Prefix()))/2)
+	if slices.ContainsFunc(p.Roles, func(r plan.Role) bool { return r.Tier == siteTier }) {
+		return siteTier
 	}
 	return "here"
 }
@@ -90,32 +102,36 @@ func tierOf(site identity.Site, p *plan.Plan) string {
 // Overview is the duty room's overview of watches (duty shifts), roster and notes.
 type Overview struct {
 	// Now is the current watch, or nil if no roster is in force.
-	Now     *duty.Watch  `json:"now,omitempty" doc:"none: no roster holds"`
-	Next    *duty.Watch  `json:"next,omitempty"`
-	Monday  time.Time    `json:"monday"`
+	Now    *duty.Watch `json:"now,omitempty" doc:"none: no roster holds"`
+	Next   *duty.Watch `json:"next,omitempty"`
+	Monday time.Time   `json:"monday"`
+	// Watches holds the watches that begin in the week that starts on Monday.
 	Watches []duty.Watch `json:"watches" doc:"that begin in the week"`
 	Roster  *duty.Roster `json:"roster,omitempty" doc:"the latest"`
-	// Notes holds the notes of the week and the day before it, and those still being handed over. Only users who may
-	// read alerts get them.
+	// Notes holds the duty notes from that week and from the day before it. It also holds older notes that each watch
+	// still passes on to the next. Only users who may read alerts get the notes.
 	Notes []*duty.Note `json:"notes" doc:"of the week and the day before it, and all that is still handed on; for who may read alerts"`
 }
 
-// DutyOverview returns the current watch, and the week that contains the given time.
+// DutyOverview returns the current and the next watch, together with the watches and notes of the week that contains
+// within. A zero time selects the current week.
 func (svc *Service) DutyOverview(within time.Time) (overview Overview, err error) {
 	t := cmp.Or(within, time.Now()).In(duty.Zone)
-	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-(int(t.Weekday())+6)%7, 0, 0, 0, 0, duty.Zone)
-	var errs [5]error
-	overview.Now, errs[0] = svc.Duty.At(time.Now())
+	daysSinceMonday := (int(t.Weekday()) + 6) % 7
+	overview.Monday = time.Date(t.Year(), t.Month(), t.Day()-daysSinceMonday, 0, 0, 0, 0, duty.Zone)
+	nextMonday := overview.Monday.AddDate(0, 0, 7)
+	var errNow, errNext, errWatches, errRoster, errNotes error
+	overview.Now, errNow = svc.Duty.At(time.Now())
 	if overview.Now != nil {
-		overview.Next, errs[1] = svc.Duty.At(overview.Now.End)
+		overview.Next, errNext = svc.Duty.At(overview.Now.End)
 	}
-	overview.Watches, errs[2] = svc.Duty.Watches(overview.Monday, overview.Monday.AddDate(0, 0, 7))
+	overview.Watches, errWatches = svc.Duty.Watches(overview.Monday, nextMonday)
 	overview.Watches = slices.DeleteFunc(overview.Watches, func(w duty.Watch) bool {
 		return w.Start.Before(overview.Monday)
 	})
-	overview.Roster, errs[3] = svc.Duty.Latest()
-	overview.Notes, errs[4] = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), overview.Monday.AddDate(0, 0, 7))
-	return overview, errors.Join(errs[:]...)
+	overview.Roster, errRoster = svc.Duty.Latest()
+	overview.Notes, errNotes = svc.Duty.Notes(overview.Monday.AddDate(0, 0, -1), nextMonday)
+	return overview, errors.Join(errNow, errNext, errWatches, errRoster, errNotes)
 }
 
 // notifyRosterGaps notifies the duty leader, once, of each understaffed watch in the next two days.
@@ -123,9 +139,10 @@ func (svc *Service) notifyRosterGaps(ctx context.Context) error {
 	watches, err := svc.Duty.Watches(time.Now(), time.Now().Add(48*time.Hour))
 	var messages []notify.Message
 	for _, w := range watches {
-		vacant := slices.DeleteFunc(w.Holders, func(s duty.Seat) bool { return s.Person != "" })
+		vacant := slices.DeleteFunc(w.Holders, func(s duty.PostHolder) bool { return s.Person != "" })
 		if when := w.Start.Format("01-02 15:04 ") + w.Shift; len(vacant) > 0 {
 			messages = append(messages, notify.Message{
+				// A message is sent only once for each key.
 				Key:  fmt.Sprint("gap/", w.Start.Unix(), vacant),
 				Kind: notify.KindDuty,
 				To:   []notify.Address{{Post: duty.Leader}},
@@ -164,20 +181,26 @@ func (svc *Service) notifyFailingChannels(ctx context.Context) error {
 
 // TestRequest is a request to test whether people can be reached, or whether a channel works.
 type TestRequest struct {
-	To      []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
-	Channel string           `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
+	// To lists the recipients. If it is empty, the test goes to everyone on duty or, for a channel test, to the duty
+	// officer.
+	To []notify.Address `json:"to,omitempty" maxItems:"100" doc:"none: all who are on duty"`
+	// Channel, if set, sends the test only through that channel, and asks for no confirmation.
+	Channel string `json:"channel,omitempty" maxLength:"64" doc:"only through this one, and without asking for a confirmation"`
 }
 
 const (
 	testKeyPrefix = "test/"
-	testsMax      = 20 // in ten minutes
+	testsMax      = 20 // per rateWindow, which is ten minutes
 )
 
-// SendTest sends a message that is marked as a test, and returns its notices.
+// SendTest sends a message that is marked as a test, and returns its notices, which record the deliveries to the
+// recipients. by is the name of the user who runs the test.
 func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*notify.Notice, error) {
 	svc.testMu.Lock()
 	defer svc.testMu.Unlock()
 	channels, errChannels := svc.Notifier.Channels()
+	// A message can have several notices, and Copy is set on all but the first. Skipping the copies counts each test
+	// once.
 	recent, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, testKeyPrefix) && !n.Copy && time.Since(n.At) < rateWindow
 	})
@@ -191,24 +214,25 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 		return nil, fmt.Errorf("%w: the channel %q", docstore.ErrUnknown, t.Channel)
 	}
 	m := notify.Message{
-		Key:         testKeyPrefix + docstore.NewID(),
-		Kind:        notify.KindDuty,
-		To:          t.To,
-		TestChannel: t.Channel,
-		Urgent:      true,
-		Confirm:     t.Channel == "",
-		Title:       notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
+		Key:               testKeyPrefix + docstore.NewID(),
+		Kind:              notify.KindDuty,
+		To:                t.To,
+		TestChannel:       t.Channel,
+		Urgent:            true,
+		NeedsConfirmation: t.Channel == "",
+		Title:             notify.Text{ZH: "试呼：收到请确认", EN: "Test call: please confirm"},
 		Body: notify.Text{
 			ZH: by + " 正在测试通知是否可达，并非真实事件。",
 			EN: by + " is testing notifications. This is not an incident.",
 		},
 	}
-	if !m.Confirm {
+	if !m.NeedsConfirmation {
 		m.Title = notify.Text{ZH: "通道测试：" + t.Channel, EN: "Test of the channel " + t.Channel}
 	}
 	if len(m.To) == 0 {
 		m.To = []notify.Address{{Post: duty.Officer}}
-		if w, _ := svc.Duty.At(time.Now()); w != nil && m.Confirm { // Send returns the same error
+		// an error is ignored here, because Send returns it too
+		if w, _ := svc.Duty.At(time.Now()); w != nil && m.NeedsConfirmation {
 			for _, s := range w.Holders {
 				m.To = append(m.To, notify.Address{Post: s.Post})
 			}
@@ -225,32 +249,39 @@ func (svc *Service) SendTest(ctx context.Context, by string, t TestRequest) ([]*
 
 // Filter selects notices.
 type Filter struct {
-	Only   string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
+	// Only selects the notices that wait for a confirmation ("calling"), those that failed, went unanswered or had no
+	// recipient ("troubled"), or those of tests ("test").
+	Only string `query:"only" enum:"calling,troubled,test" doc:"troubled: a gateway failed, or nobody answered"`
+	// Key selects the notices of one message.
 	Key    string `query:"key" maxLength:"256" doc:"those of one message"`
 	Offset int    `query:"offset" minimum:"0"`
 	Limit  int    `query:"limit" default:"100" minimum:"1" maximum:"1000"`
 }
 
-// Receipts is a page of notices, the newest first.
+// Receipts is a page of notices, the newest first. Each notice serves as the delivery receipt of a message.
 type Receipts struct {
 	Notices []*notify.Notice `json:"notices"`
 	Total   int              `json:"total"`
 }
 
-// ListReceipts returns the delivery status of messages. Unless maySeeAll grants access to alerts and cases, it lists
-// only tests and notices about the roster.
-func (svc *Service) ListReceipts(f Filter, maySeeAll bool) (Receipts, error) {
+// ListReceipts returns the delivery status of messages. maySeeAll is true for a caller who may read alerts and cases.
+// Other callers get only the tests and the notices about the roster.
+func (svc *Service) ListReceipts(filter Filter, maySeeAll bool) (Receipts, error) {
 	list, err := svc.Notifier.Notices(func(n *notify.Notice) bool {
 		switch {
-		case !maySeeAll && n.Kind != notify.KindDuty, f.Key != "" && f.Key != n.Key:
+		case !maySeeAll && n.Kind != notify.KindDuty:
 			return false
-		case f.Only == "calling":
+		case filter.Key != "" && filter.Key != n.Key:
+			return false
+		case filter.Only == "calling":
+			// Such a notice is still waiting for a confirmation.
 			return n.State == notify.Calling
-		case f.Only == "troubled":
+		case filter.Only == "troubled":
 			return n.NeedsAttention()
 		}
-		return f.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
+		// The only remaining value of Only is "test".
+		return filter.Only == "" || strings.HasPrefix(n.Key, testKeyPrefix)
 	})
-	page, total := paging.Slice(list, f.Offset, f.Limit)
+	page, total := paging.Slice(list, filter.Offset, filter.Limit)
 	return Receipts{page, total}, err
 }

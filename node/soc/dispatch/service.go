@@ -21,6 +21,9 @@ import (
 )
 
 // Config holds the dependencies of a Service. All fields are required.
+//
+// Plan returns the emergency plan in force. SetAddresses receives the asset at each address or network whenever the
+// directory changes. MaskOwnerName masks the name of an asset's owner before the name is sent to the parent site.
 type Config struct {
 	Site     identity.Site
 	Name     string // the site's display name
@@ -31,26 +34,30 @@ type Config struct {
 	Accounts func() ([]user.Account, error)
 	Logger   *slog.Logger
 
-	GroupNetworks func() (map[string][]netip.Prefix, error) // by the name of a group of accounts
+	// GroupNetworks returns the networks assigned to each group of accounts, by the group's name.
+	GroupNetworks func() (map[string][]netip.Prefix, error)
 
 	Alerts       func() *triage.Service
-	AlarmCount   func() uint64 // grows with every high or critical alert
+	AlarmCount   func() uint64 // number of high and critical alerts so far
 	SetAddresses func(map[netip.Prefix]asset.Asset)
 
-	Parent      func() string // returns "" if there is none
-	Mask        func(name string) string
+	Parent        func() string // returns the parent site's code, or "" if there is none
+	MaskOwnerName func(name string) string
+	// SendFilings sends filings to the parent site, and ReadFilings reads those of the sites below. A filing is a
+	// record of a directory entry, which a site reports to the sites above it.
 	SendFilings func(context.Context, [][]byte) error
 	ReadFilings directory.Journal
 }
 
-// Service combines a site's directory, duty roster and notifier.
+// Service combines a site's directory, its duty roster, and its notifier. The directory lists units (the organisations
+// that the site looks after), persons and assets.
 type Service struct {
 	Directory *directory.Service
 	Duty      *duty.Service
 	Notifier  *notify.Notifier
 
 	cfg    Config
-	testMu sync.Mutex // held from counting the recent tests until one is sent
+	testMu sync.Mutex // serializes test notifications, from counting the recent ones until the new one is sent
 
 	ownership ownershipCache
 }
@@ -96,6 +103,7 @@ func (svc *Service) accountsByGroup() map[string][]string {
 	members := map[string][]string{}
 	for _, a := range accounts {
 		for _, group := range a.Groups {
+			// Stopped is the reason why an account is disabled, and is empty for an enabled account.
 			if a.Stopped == "" {
 				members[group] = append(members[group], a.Name)
 			}
@@ -106,18 +114,18 @@ func (svc *Service) accountsByGroup() map[string][]string {
 
 const tickInterval = time.Second
 
-// Run keeps this node's address ownership data current, and runs the site's background tasks while the node is leader,
-// until ctx ends.
+// Run runs two loops until ctx ends. The first passes the directory's addresses to Config.SetAddresses whenever the
+// directory changes. The second runs the site's background tasks while this node is the leader.
 func (svc *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	group := task.Group{Stop: cancel}
-	var published *directory.View
+	var lastPublished *directory.View
 	group.Go(func() {
-		svc.repeat(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
+		svc.runPeriodically(ctx, "read whose addresses are", tickInterval, func(context.Context) error {
 			v, err := svc.Directory.View()
-			if err == nil && v != published {
-				published = v
+			if err == nil && v != lastPublished {
+				lastPublished = v
 				svc.cfg.SetAddresses(v.Addresses())
 			}
 			return err
@@ -134,17 +142,20 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
+// runLeaderTasks runs the leader's periodic tasks until this node loses the leadership or ctx ends. The tasks deliver
+// notices, notify the duty officer of unassigned alerts, warn of gaps in the roster and of failing notification
+// channels, and synchronize the directory with other sites.
 func (svc *Service) runLeaderTasks(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	tasks := task.Group{Stop: cancel}
 	defer tasks.Wait()
 	defer cancel()
 	svc.cfg.Docs.WaitApplied(ctx) // avoids resending notices that the previous leader delivered
-	tasks.Go(func() { svc.repeat(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
-	tasks.Go(func() { svc.repeat(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
-	tasks.Go(func() { svc.repeat(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
-	tasks.Go(func() { svc.repeat(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
-	tasks.Go(func() { svc.repeat(ctx, "file the directory", tickInterval, svc.syncFilings) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "deliver notices", tickInterval, svc.Notifier.Run) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "call for alerts", tickInterval, (&alertWatcher{Service: svc}).poll) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "tell of gaps in the roster", time.Minute, svc.notifyRosterGaps) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "tell of channels that fail", time.Minute, svc.notifyFailingChannels) })
+	tasks.Go(func() { svc.runPeriodically(ctx, "file the directory", tickInterval, svc.syncDirectory) })
 	for svc.cfg.IsLeader() {
 		if !task.Sleep(ctx, tickInterval) {
 			return
@@ -152,26 +163,31 @@ func (svc *Service) runLeaderTasks(ctx context.Context) {
 	}
 }
 
-// repeat calls fn periodically until ctx ends, and logs a warning when it begins to fail.
-func (svc *Service) repeat(ctx context.Context, action string, pause time.Duration, fn func(context.Context) error) {
+// runPeriodically calls fn every interval until ctx ends. It logs a warning for the first of consecutive failures.
+// description completes the warning "cannot … now".
+func (svc *Service) runPeriodically(
+	ctx context.Context, description string, interval time.Duration, fn func(context.Context) error,
+) {
 	for failing := false; ; {
 		err := fn(ctx)
 		if err != nil && !failing && ctx.Err() == nil {
-			svc.cfg.Logger.Warn("cannot "+action+" now, and will go on trying", "error", err)
+			svc.cfg.Logger.Warn("cannot "+description+" now, and will go on trying", "error", err)
 		}
 		failing = err != nil
-		if !task.Sleep(ctx, pause) {
+		if !task.Sleep(ctx, interval) {
 			return
 		}
 	}
 }
 
-func (svc *Service) syncFilings(ctx context.Context) error {
+// syncDirectory copies the directory entries that the sites below have reported (Collect), and reports this site's
+// changes to its parent (File).
+func (svc *Service) syncDirectory(ctx context.Context) error {
 	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
 	}
 	if parent := svc.cfg.Parent(); parent != "" {
-		return svc.Directory.File(ctx, parent, svc.cfg.Mask, svc.cfg.SendFilings)
+		return svc.Directory.File(ctx, parent, svc.cfg.MaskOwnerName, svc.cfg.SendFilings)
 	}
 	return nil
 }

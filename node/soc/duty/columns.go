@@ -17,15 +17,17 @@ import (
 const (
 	TableBytesMax = 2 << 20
 	RowsMax       = 10_000
-	daysMax       = 2*400 + 1
-	cellDaysMax   = 200_000 // cells of names, each counted once per day that it applies to
-	rotationMax   = 62      // persons in the rotation of one Assignment
-	shiftsMax     = 6
+	// A roster may reach 400 days before and after today.
+	daysMax     = 2*400 + 1
+	cellDaysMax = 200_000 // limit on the cells with names, where a cell counts once for each day that it applies to
+	rotationMax = 62      // limit on the persons who take turns in one Assignment
+	shiftsMax   = 6
 )
 
 const dayShift, nightShift = "day_shift", "night_shift"
 
-// Fields returns the columns of a roster table. Those with an example form the template.
+// Fields returns the fields to which the columns of a roster table can be mapped. The fields that have an example form
+// the template. A post is a duty role: Leader, Officer, Analyst or Backup.
 func Fields() []table.Field {
 	words := strings.Fields
 	return []table.Field{
@@ -58,14 +60,14 @@ func Template(zh bool) [][]string {
 
 // personColumn is a column of names, with the information from its heading.
 type personColumn struct {
-	post     string // "" means the row's post, or else officer
+	post     string // the post that the heading names; "" means the post in the row's post column, or else Officer
 	hours    shiftHours
 	weekdays weekdays
 	dates    string
 }
 
-// nameHeading means "name". It is not an alias of a field, because it also appears in a second row of headings, below a
-// post.
+// nameHeading means "name". It is not an alias of any field, because it also appears in a second row of headings, below
+// the heading of a post.
 const nameHeading = "姓名"
 
 // postWords maps each word for a post to that post. Generic words such as "persons" map to Officer.
@@ -83,11 +85,7 @@ var postWords = func() map[string]string {
 
 var (
 	// postWord matches the longest word for a post, optionally followed by 姓名 (name) and a numbering such as 2 or (a).
-	postWord = regexp.MustCompile(`(?i)(` +
-		strings.Join(slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
-			return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
-		}),
-			"|") +
+	postWord = regexp.MustCompile(`(?i)(` + strings.Join(postWordsLongestFirst(), "|") +
 		`)(?:姓名)?(?: ?\(?[1-9一二三四ab]\)?$)?`)
 	// shiftWord matches the usual names of shifts, such as day, night or morning.
 	shiftWord = regexp.MustCompile(`^((白|日|早|中|晚|[大小]?夜|全天)班?|上午|下午|晚上|白天|夜间|(day|night)( shift)?)(值班)?$`)
@@ -100,14 +98,25 @@ func cutPost(text string) (post, rest string) {
 	if m == nil {
 		return "", text
 	}
-	return postWords[strings.ToLower(m[1])], strings.TrimSpace(emptyParens.ReplaceAllString(strings.Replace(text, m[0],
-		"", 1), ""))
+	post = postWords[strings.ToLower(m[1])]
+	rest = strings.Replace(text, m[0], "", 1)
+	return post, strings.TrimSpace(emptyParens.ReplaceAllString(rest, ""))
 }
 
-// headingFieldPrefix begins the name of a field that is derived from a heading.
+// postWordsLongestFirst returns the keys of postWords, ordered so that a regular expression prefers the longest match.
+func postWordsLongestFirst() []string {
+	return slices.SortedFunc(maps.Keys(postWords), func(a, b string) int {
+		return cmp.Or(len(b)-len(a), cmp.Compare(a, b))
+	})
+}
+
+// headingFieldPrefix begins the name of a derived field, which is a field that is made up for one column of names. Such
+// a column can have almost any heading, and the table reader maps only one column to each field. Each such column
+// therefore gets its own field, named after its heading.
 const headingFieldPrefix = "persons:"
 
-// parseColumnHeading parses headings such as 值班员2, 夜班带班领导, 白班（8:30-17:30）, 周一 and 1月4日.
+// parseColumnHeading parses the heading of a column of names. The heading may give a post (值班员2), a shift and a post
+// (夜班带班领导), a shift with its hours (白班（8:30-17:30）), a weekday (周一) or a date (1月4日).
 func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	post, rest := cutPost(heading)
 	c = personColumn{post: post, hours: noHours}
@@ -125,12 +134,13 @@ func parseColumnHeading(heading string) (c personColumn, ok bool) {
 	var err error
 	c.hours, err = parseHours(rest)
 	// The heading must name a usual shift, or give hours without mentioning a telephone (电话).
-	return c, err == nil &&
-		(shiftWord.MatchString(c.hours.name) || c.hours.start != unstated && !strings.ContainsAny(c.hours.name, "电话"))
+	namesShift := shiftWord.MatchString(c.hours.name)
+	givesHours := c.hours.start != noTime && !strings.ContainsAny(c.hours.name, "电话")
+	return c, err == nil && (namesShift || givesHours)
 }
 
-// withTwoRowHeadings adds fields for headings of two rows, such as 白班 above 值班员. The table reader joins only the
-// headings that it knows.
+// withTwoRowHeadings adds a derived field for each combination of a shift and a post, such as 白班 (day shift) above 值班员
+// (duty officer). The table reader joins two rows of headings only if the joined text is the alias of a field.
 func withTwoRowHeadings(fields []table.Field) []table.Field {
 	for _, f := range fields {
 		if !slices.Contains(Posts(), f.Name) {
@@ -138,119 +148,134 @@ func withTwoRowHeadings(fields []table.Field) []table.Field {
 		}
 		words := append([]string{f.ZH}, f.Aliases...)
 		for _, shift := range []string{"白班", "夜班", "早班", "中班", "晚班"} {
-			group := table.Field{Name: headingFieldPrefix + shift + f.ZH}
+			combined := table.Field{Name: headingFieldPrefix + shift + f.ZH}
 			for _, word := range words {
-				group.Aliases = append(group.Aliases, shift+word)
+				combined.Aliases = append(combined.Aliases, shift+word)
 			}
-			fields = append(fields, group)
+			fields = append(fields, combined)
 		}
 	}
 	return fields
 }
 
-// scanColumns returns the columns of a file. Errors are left to the real read, because two headings for one field stop
-// being an error once each has its own field.
+// scanColumns returns the columns of a file, and ignores errors. Two headings may still map to one field at this stage,
+// which the table reader reports as an error. readTable resolves that by giving each heading its own field. Its final
+// read reports any error that remains.
 func scanColumns(source *table.Source, o table.Options) []table.Column {
 	summary, _ := source.Scan(table.Scanner{Options: o}, func(table.Row) error { return nil })
 	return summary.Columns
 }
 
-// readTable reads a file and finds its columns of names, keyed by normalized heading.
+// readTable reads a file and finds its columns of names, keyed by normalized heading. mapping holds the fields that the
+// user has chosen for some headings.
 func readTable(content []byte, mapping table.Mapping) (*table.Table, map[string]personColumn, error) {
 	source, err := table.Open(content, RowsMax)
 	if err != nil {
 		return nil, nil, err
 	}
-	o := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
-	chosen := map[string]string{}
-	for heading, field := range mapping {
-		if !strings.HasPrefix(field, headingFieldPrefix) { // a preview sends these back
-			o.Mapping[heading], chosen[document.Heading(heading)] = field, field
+	options := table.Options{Fields: withTwoRowHeadings(Fields()), Mapping: table.Mapping{}, RowsMax: RowsMax}
+	userFields := map[string]string{}
+	for heading, userField := range mapping {
+		// Skip derived fields. They appear in mapping only because a client sends back the result of a preview.
+		if !strings.HasPrefix(userField, headingFieldPrefix) {
+			options.Mapping[heading] = userField
+			userFields[document.Heading(heading)] = userField
 		}
 	}
 	// Scan the headings first, give each column of names a field of its own, and then read the table with those fields.
-	found := scanColumns(source, o)
-	if slices.ContainsFunc(found, func(c table.Column) bool { return c.Field == "shift" }) {
-		// 白班 is a cell here, and must not make its row look like headings.
-		o.Fields = slices.DeleteFunc(o.Fields, func(f table.Field) bool {
+	scannedColumns := scanColumns(source, options)
+	if slices.ContainsFunc(scannedColumns, func(parsed table.Column) bool { return parsed.Field == "shift" }) {
+		// The table has a shift column, so 白班 (day shift) and 夜班 (night shift) are cell values here. Drop them as
+		// fields, so that they do not make their row look like headings.
+		options.Fields = slices.DeleteFunc(options.Fields, func(f table.Field) bool {
 			return f.Name == dayShift || f.Name == nightShift
 		})
-		found = scanColumns(source, o)
+		scannedColumns = scanColumns(source, options)
 	}
 	columns := map[string]personColumn{}
-	displayedField := map[string]string{}
-	for _, column := range found {
-		key := document.Heading(column.Heading)
-		field, isChosen := chosen[key]
-		c, ok := classifyColumn(column.Heading, cmp.Or(column.Field, field), isChosen)
+	// summaryFields holds the field that the summary shows to the user for each column of names, by normalized heading.
+	summaryFields := map[string]string{}
+	for _, column := range scannedColumns {
+		headingKey := document.Heading(column.Heading)
+		userField, userMapped := userFields[headingKey]
+		parsed, ok := classifyColumn(column.Heading, cmp.Or(column.Field, userField), userMapped)
 		if !ok {
 			continue
 		}
-		maps.DeleteFunc(o.Mapping, func(heading, _ string) bool { return document.Heading(heading) == key })
-		// This column repeats the heading of an earlier one.
-		if _, duplicate := columns[key]; duplicate &&
-			slices.ContainsFunc(found, func(other table.Column) bool {
-				return other.Heading == column.Heading && other.Field != column.Field
-			}) {
-			o.Mapping[column.Heading] = "" // the reader maps only one column to a field; rows are read by position
+		// Remove any mapping of this heading, in whatever spelling. It is replaced below.
+		maps.DeleteFunc(options.Mapping, func(heading, _ string) bool {
+			return document.Heading(heading) == headingKey
+		})
+		// Two columns with exactly the same heading would share a derived field, but the table reader maps only one
+		// column to a field.
+		_, seenBefore := columns[headingKey]
+		hasSameHeading := func(other table.Column) bool {
+			return other.Heading == column.Heading && other.Field != column.Field
+		}
+		if seenBefore && slices.ContainsFunc(scannedColumns, hasSameHeading) {
+			// Leave the heading unmapped. The cells of both columns are still read, by their position.
+			options.Mapping[column.Heading] = ""
 			continue
 		}
-		columns[key] = c
-		displayedField[key] = cmp.Or(field, headingFieldPrefix+column.Heading)
-		o.Mapping[column.Heading] = headingFieldPrefix + column.Heading
-		// A heading that names only a post is shown as that post's field.
-		if c.hours == noHours && c.weekdays == 0 && c.dates == "" && !isChosen {
-			displayedField[key] = c.post
+		columns[headingKey] = parsed
+		summaryFields[headingKey] = cmp.Or(userField, headingFieldPrefix+column.Heading)
+		options.Mapping[column.Heading] = headingFieldPrefix + column.Heading
+		// A column whose heading names only a post is shown as that post's field.
+		if parsed.hours == noHours && parsed.weekdays == 0 && parsed.dates == "" && !userMapped {
+			summaryFields[headingKey] = parsed.post
 		}
-		o.Fields = append(o.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
+		options.Fields = append(options.Fields, table.Field{Name: headingFieldPrefix + column.Heading})
 	}
-	t, err := table.Read(content, o)
+	t, err := table.Read(content, options)
 	if err != nil && !errors.Is(err, table.ErrNoHeader) {
-		// Leave the derived fields out of the error message.
+		// The message may list the fields, with the derived ones last. Cut those off, because the user does not know
+		// them.
 		message, _, _ := strings.Cut(err.Error(), ", "+headingFieldPrefix)
 		return nil, nil, errors.New(message)
 	}
 	// A 姓名 (name) column is ambiguous if a row of headings above it was skipped, because that row may have given its
 	// post.
-	if _, named := columns[nameHeading]; named && len(t.Rows) > 0 &&
-		slices.ContainsFunc(t.Summary.Skipped, func(k table.Skip) bool {
-			return k.Code == table.SkipHeading && k.Sheet == t.Rows[0].Sheet && k.Row < t.Rows[0].Number
-		}) {
+	_, hasNameColumn := columns[nameHeading]
+	isHeadingAbove := func(skip table.Skip) bool {
+		return skip.Code == table.SkipHeading && skip.Sheet == t.Rows[0].Sheet && skip.Row < t.Rows[0].Number
+	}
+	if hasNameColumn && len(t.Rows) > 0 && slices.ContainsFunc(t.Summary.Skipped, isHeadingAbove) {
 		return nil, nil, errors.New(
 			"the headings take two rows, so the post of the column 姓名 is not clear: write them in one row")
 	}
 	// Rewrite the summary with the field names that the user knows.
 	t.Summary.Fields = Fields()
-	for i, c := range t.Summary.Columns {
-		field := cmp.Or(displayedField[document.Heading(c.Heading)], c.Field)
-		t.Summary.Columns[i].Field = field
-		if strings.HasPrefix(field, headingFieldPrefix) {
-			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: field, ZH: c.Heading})
+	for i, parsed := range t.Summary.Columns {
+		userField := cmp.Or(summaryFields[document.Heading(parsed.Heading)], parsed.Field)
+		t.Summary.Columns[i].Field = userField
+		if strings.HasPrefix(userField, headingFieldPrefix) {
+			t.Summary.Fields = append(t.Summary.Fields, table.Field{Name: userField, ZH: parsed.Heading})
 		}
 	}
 	return t, columns, err
 }
 
-// classifyColumn determines the post, hours and days of a column of names. A heading that is more specific than its
-// field takes precedence, unless the user has chosen the field.
-func classifyColumn(heading, field string, chosen bool) (personColumn, bool) {
+// classifyColumn reports whether a column holds names, and returns its post, hours and days. field is the field to
+// which the column is mapped, if any. The post or shift in the heading takes precedence over that field, unless the
+// user has chosen the field.
+func classifyColumn(heading, field string, userMapped bool) (personColumn, bool) {
 	c, parsed := parseColumnHeading(heading)
 	if !parsed {
 		c = personColumn{hours: noHours}
 	}
 	switch {
 	case slices.Contains(Posts(), field):
-		if chosen || !parsed {
+		if userMapped || !parsed {
 			c.post = field
 		}
 	case field == dayShift || field == nightShift:
-		if chosen || !parsed {
+		if userMapped || !parsed {
 			c.hours.name = map[string]string{dayShift: "白班", nightShift: "夜班"}[field]
 		}
 	default:
-		// The column has no field for names. It counts only if its heading parses, and neither the user nor the reader
-		// has mapped it to another field.
-		return c, parsed && !chosen && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
+		// The column is not mapped to a post or a shift. It is a column of names only if its heading parses as one, and
+		// neither the user nor the table reader has mapped it to another field.
+		return c, parsed && !userMapped && (field == "" || strings.HasPrefix(field, headingFieldPrefix))
 	}
 	return c, true
 }

@@ -15,7 +15,7 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Posts of a shift.
+// These are the posts, or duty positions, of a shift.
 const (
 	Leader  = "leader"  // 带班领导
 	Officer = "officer" // 值班员
@@ -36,14 +36,15 @@ const (
 	retention  = 400 * day // so that an annual inspection can see who was on duty
 )
 
-// Roster applies from a day on, until a later roster does.
+// Roster is a duty schedule. It applies from the date From until a later roster begins.
 type Roster struct {
 	docstore.Head
 	From   string  `json:"from" format:"date"`
 	Shifts []Shift `json:"shifts" minItems:"1" maxItems:"6"`
 }
 
-// Shift is a daily shift, which lasts until the next one begins.
+// Shift defines a shift that recurs every day. It lasts until the next shift begins. Its occurrence on one particular
+// day is a Watch.
 type Shift struct {
 	Name        string       `json:"name" minLength:"1" maxLength:"32"`
 	Start       string       `json:"start" doc:"08:00, Beijing time"`
@@ -57,7 +58,8 @@ type Assignment struct {
 	Persons []string `json:"persons" maxItems:"62" doc:"one a day from the roster's first day on, then again; an empty one leaves the day open"`
 }
 
-// Swap assigns one post of one shift to another person.
+// Swap assigns one post of one watch to another person. Start may be any time within the watch. An empty Person leaves
+// the post vacant.
 type Swap struct {
 	Start  time.Time `json:"start" doc:"any moment of the watch"`
 	Post   string    `json:"post" enum:"leader,officer,analyst,backup"`
@@ -75,14 +77,14 @@ func swapID(start time.Time, post string) string {
 
 // Watch is one occurrence of a shift, on one day.
 type Watch struct {
-	Shift   string    `json:"shift"`
-	Start   time.Time `json:"start"`
-	End     time.Time `json:"end"`
-	Holders []Seat    `json:"seats"`
+	Shift   string       `json:"shift"`
+	Start   time.Time    `json:"start"`
+	End     time.Time    `json:"end"`
+	Holders []PostHolder `json:"seats"`
 }
 
-// Seat is a post of a Watch with its holder. Without a person it is vacant.
-type Seat struct {
+// PostHolder is a post of a Watch with the person who holds it. Without a person, the post is vacant.
+type PostHolder struct {
 	Post   string `json:"post" enum:"leader,officer,analyst,backup"`
 	Person string `json:"person,omitempty"`
 	Name   string `json:"name,omitempty"`
@@ -93,47 +95,48 @@ type Seat struct {
 // Holder returns the ID of the person who holds a post, or "" if the post is vacant or w is nil.
 func (w *Watch) Holder(post string) string {
 	if w != nil {
-		for _, s := range w.Holders {
-			if s.Post == post {
-				return s.Person
+		for _, holder := range w.Holders {
+			if holder.Post == post {
+				return holder.Person
 			}
 		}
 	}
 	return ""
 }
 
-// Service keeps the rosters and the log of a site.
+// Service stores the rosters and the duty log of a site.
 type Service struct {
-	store   *docstore.Store
-	people  func() (*directory.View, error)
-	rosters *docstore.Collection[*Roster]
-	swaps   *docstore.Collection[*storedSwap]
-	notes   *docstore.Collection[*Note]
+	store         *docstore.Store
+	loadDirectory func() (*directory.View, error)
+	rosters       *docstore.Collection[*Roster]
+	swaps         *docstore.Collection[*storedSwap]
+	notes         *docstore.Collection[*Note]
 }
 
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 	return &Service{
-		s,
-		people,
-		docstore.Open[*Roster](s, "rosters", rostersMax),
-		docstore.Open[*storedSwap](s, "swaps", swapsMax),
-		docstore.Open[*Note](s, "duty notes", notesMax),
+		store:         s,
+		loadDirectory: people,
+		rosters:       docstore.Open[*Roster](s, "rosters", rostersMax),
+		swaps:         docstore.Open[*storedSwap](s, "swaps", swapsMax),
+		notes:         docstore.Open[*Note](s, "duty notes", notesMax),
 	}
 }
 
 func formatDate(t time.Time) string { return t.In(Zone).Format(time.DateOnly) }
 
 // timeAt returns a time of day on a date, or zero if either is invalid.
-func timeAt(date, clock string) time.Time {
-	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+clock, Zone)
+func timeAt(date, timeOfDay string) time.Time {
+	t, _ := time.ParseInLocation("2006-01-02 15:04", date+" "+timeOfDay, Zone)
 	return t
 }
 
 // Latest returns the roster that begins last, or nil if there is none.
 func (svc *Service) Latest() (*Roster, error) {
 	all, err := svc.rosters.All()
-	return inForce(all, "9999-12-31"), err
+	const farFuture = "9999-12-31"
+	return inForce(all, farFuture), err
 }
 
 // inForce returns the last roster that begins on or before date, or nil. all is keyed by start date.
@@ -149,7 +152,7 @@ func inForce(all map[string]*Roster, date string) (r *Roster) {
 // SetRoster puts a roster in force from its day on, replacing all that begin then or later. Persons may be given by
 // name. Only a site's first roster may begin before today.
 func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	all, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople); err != nil {
 		return err
@@ -157,13 +160,20 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 	if err := r.check(v, len(all) == 0); err != nil {
 		return err
 	}
-	if r.ID != r.From { // not an edit of the stored roster of that day
-		r.Head = docstore.Head{ID: r.From, Version: cmp.Or(all[r.From], &Roster{}).Version}
+	if r.ID != r.From { // r is not an edited copy of the roster stored for that day
+		// A roster's ID is its start date. Use the version of the roster stored under that ID, or 0 if there is none,
+		// so that the write passes the store's version check.
+		r.Head = docstore.Head{ID: r.From}
+		if stored := all[r.From]; stored != nil {
+			r.Version = stored.Version
+		}
 	}
 	var changes []docstore.Change
+	// oldest is the roster that applied at the start of the retention period. Earlier rosters are removed.
 	oldest := inForce(all, formatDate(svc.store.Clock.Now().Add(-retention)))
 	for from, other := range all {
-		if from > r.From || oldest != nil && from < oldest.From {
+		pastRetention := oldest != nil && from < oldest.From
+		if from > r.From || pastRetention {
 			changes = append(changes, svc.rosters.Remove(other))
 		}
 	}
@@ -172,26 +182,33 @@ func (svc *Service) SetRoster(ctx context.Context, r Roster) error {
 
 // check validates r. It also sorts the shifts and posts, and replaces the persons' names with their IDs.
 func (r *Roster) check(v *directory.View, firstOfSite bool) error {
-	if first := timeAt(r.From, "00:00"); time.Since(first).Abs() > retention || len(r.Shifts) == 0 {
+	// An invalid date yields the zero time, which is also too far from now.
+	tooFarFromNow := time.Since(timeAt(r.From, "00:00")).Abs() > retention
+	if tooFarFromNow || len(r.Shifts) == 0 {
 		return docstore.Invalidf("a roster has shifts, and begins on a day like 2026-12-01 within a year from now")
 	}
 	if !firstOfSite && r.From < formatDate(time.Now()) {
 		return docstore.Invalidf("shifts before today cannot be changed: start the roster today or later")
 	}
 	slices.SortFunc(r.Shifts, func(a, b Shift) int { return strings.Compare(a.Start, b.Start) })
-	for i, s := range r.Shifts {
-		if timeAt(r.From, s.Start).Format("15:04") != s.Start || i > 0 && r.Shifts[i-1].Start == s.Start {
-			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", s.Name)
+	for i, shift := range r.Shifts {
+		// A valid start time is unchanged by parsing and formatting it.
+		validStart := timeAt(r.From, shift.Start).Format("15:04") == shift.Start
+		duplicateStart := i > 0 && r.Shifts[i-1].Start == shift.Start
+		if !validStart || duplicateStart {
+			return docstore.Invalidf("the shift %q needs a start of its own, like 08:00", shift.Name)
 		}
-		slices.SortFunc(s.Assignments, func(a, b Assignment) int {
+		slices.SortFunc(shift.Assignments, func(a, b Assignment) int {
 			return slices.Index(Posts(), a.Post) - slices.Index(Posts(), b.Post)
 		})
-		for j, t := range s.Assignments {
-			if !slices.Contains(Posts(), t.Post) || j > 0 && s.Assignments[j-1].Post == t.Post {
-				return docstore.Invalidf("the shift %q may have each of %s once", s.Name, strings.Join(Posts(), ", "))
+		for j, assignment := range shift.Assignments {
+			duplicatePost := j > 0 && shift.Assignments[j-1].Post == assignment.Post
+			if !slices.Contains(Posts(), assignment.Post) || duplicatePost {
+				return docstore.Invalidf("the shift %q may have each of %s once", shift.Name,
+					strings.Join(Posts(), ", "))
 			}
-			for k := range t.Persons {
-				if err := resolvePersonID(v, &t.Persons[k]); err != nil {
+			for k := range assignment.Persons {
+				if err := resolvePersonID(v, &assignment.Persons[k]); err != nil {
 					return err
 				}
 			}
@@ -200,7 +217,8 @@ func (r *Roster) check(v *directory.View, firstOfSite bool) error {
 	return nil
 }
 
-// resolvePersonID replaces a person's name with the ID.
+// resolvePersonID replaces a person's name with the ID. It looks up the name as given, and then in normalized form. An
+// empty name stands for a vacancy, and is left unchanged.
 func resolvePersonID(v *directory.View, person *string) error {
 	if p := cmp.Or(v.Person(*person), v.Person(document.FoldName(*person))); p != nil {
 		*person = p.ID
@@ -212,15 +230,15 @@ func resolvePersonID(v *directory.View, person *string) error {
 
 // Swap changes one post of a watch that has not ended.
 func (svc *Service) Swap(ctx context.Context, s Swap) error {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	w, errWatch := svc.At(s.Start)
 	all, err := svc.swaps.All()
 	if err = errors.Join(err, errPeople, errWatch); err != nil {
 		return err
 	}
-	// The watch must exist, must not have ended, must begin within the retention period, and must have the post.
-	if w == nil || !w.End.After(time.Now()) || time.Until(w.Start) > retention ||
-		!slices.ContainsFunc(w.Holders, func(holder Seat) bool { return holder.Post == s.Post }) {
+	isCurrentOrUpcoming := w != nil && w.End.After(time.Now()) && time.Until(w.Start) <= retention
+	isSwappedPost := func(holder PostHolder) bool { return holder.Post == s.Post }
+	if !isCurrentOrUpcoming || !slices.ContainsFunc(w.Holders, isSwappedPost) {
 		return docstore.Invalidf("no shift in the coming year has the post %q at that time", s.Post)
 	}
 	if err := resolvePersonID(v, &s.Person); err != nil {
@@ -233,14 +251,17 @@ func (svc *Service) Swap(ctx context.Context, s Swap) error {
 		}
 	}
 	id := swapID(w.Start, s.Post)
-	doc := &storedSwap{docstore.Head{ID: id, Version: cmp.Or(all[id], &storedSwap{}).Version}, s}
+	doc := &storedSwap{Head: docstore.Head{ID: id}, Swap: s}
+	if existing := all[id]; existing != nil {
+		doc.Version = existing.Version
+	}
 	return svc.store.Commit(ctx, "watch "+id, fmt.Sprintf("given to person %q", s.Person),
 		append(changes, svc.swaps.Put(doc))...)
 }
 
-// Watches lists the shifts that overlap the interval from from to to.
+// Watches lists the watches that overlap the interval between from and to.
 func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
-	v, errPeople := svc.people()
+	v, errPeople := svc.loadDirectory()
 	swaps, errSwaps := svc.swaps.All()
 	rosters, err := svc.rosters.All()
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
@@ -260,9 +281,11 @@ func watchesOf(
 			continue
 		}
 		daysSinceStart := int(at.Sub(timeAt(r.From, "00:00")) / day)
-		for i, s := range r.Shifts {
-			w := Watch{Shift: s.Name, Start: timeAt(formatDate(at), s.Start), Holders: []Seat{}}
-			if next := formatDate(at.Add(day)); i+1 == len(r.Shifts) {
+		for i, shift := range r.Shifts {
+			w := Watch{Shift: shift.Name, Start: timeAt(formatDate(at), shift.Start), Holders: []PostHolder{}}
+			if i+1 == len(r.Shifts) {
+				// The last shift of a day lasts until the first one of the next day, which may have another roster.
+				next := formatDate(at.Add(day))
 				w.End = timeAt(next, cmp.Or(inForce(rosters, next), r).Shifts[0].Start)
 			} else {
 				w.End = timeAt(formatDate(at), r.Shifts[i+1].Start)
@@ -270,8 +293,9 @@ func watchesOf(
 			if !w.End.After(from) || !w.Start.Before(to) {
 				continue
 			}
-			for _, t := range s.Assignments {
-				w.Holders = append(w.Holders, w.holderOf(v, t, daysSinceStart, swaps[swapID(w.Start, t.Post)], now))
+			for _, assignment := range shift.Assignments {
+				w.Holders = append(w.Holders,
+					w.resolveHolder(v, assignment, daysSinceStart, swaps[swapID(w.Start, assignment.Post)], now))
 			}
 			list = append(list, w)
 		}
@@ -279,9 +303,11 @@ func watchesOf(
 	return list
 }
 
-func (w *Watch) holderOf(
+// resolveHolder returns the holder of the assignment's post in w. That is the person whose turn it is, unless a swap or
+// an absence applies.
+func (w *Watch) resolveHolder(
 	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
-) Seat {
+) PostHolder {
 	planned := ""
 	if len(assignment.Persons) > 0 {
 		planned = assignment.Persons[daysSinceStart%len(assignment.Persons)]
@@ -291,17 +317,17 @@ func (w *Watch) holderOf(
 		id = swap.Person
 	}
 	p := v.Person(id)
-	if w.End.After(now) { // current absences do not apply to past shifts
+	if w.End.After(now) { // current absences do not apply to past watches
 		// Acting returns the person, or a deputy if the person is absent.
 		p = v.Acting(id, w.Start)
 	}
 	if p == nil {
-		return Seat{Post: assignment.Post}
+		return PostHolder{Post: assignment.Post}
 	}
-	return Seat{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
+	return PostHolder{Post: assignment.Post, Person: p.ID, Name: p.Name, Substitute: p.ID != planned}
 }
 
-// At returns the shift at time t, or nil if no roster applies then.
+// At returns the watch at time t, or nil if no roster applies then.
 func (svc *Service) At(t time.Time) (*Watch, error) {
 	list, err := svc.Watches(t, t.Add(time.Nanosecond))
 	if len(list) == 0 {

@@ -18,8 +18,9 @@ import (
 
 const (
 	caseSource = "department" // the Source of the cases that platforms report
-	// openTimeout is how long a call may take to open a case. After that, another call takes over.
-	openTimeout = time.Minute
+	// caseOpeningTimeout is how long a call may take to open a case. After that, a repeated call for the same report
+	// assumes that the first one has failed, and opens the case itself.
+	caseOpeningTimeout = time.Minute
 )
 
 // Report holds the fields common to the incidents and warnings that a third-party platform reports. ID is the
@@ -43,14 +44,16 @@ type WarningReport struct {
 	Colour string `json:"colour" enum:"red,orange,yellow,blue"`
 }
 
-// ReportedCase identifies the case that a report has opened.
+// ReportedCase identifies the case that a report has opened. Repeated is set if an earlier call with the same ID had
+// already opened it.
 type ReportedCase struct {
 	Number   string `json:"number"`
 	Repeated bool   `json:"repeated" doc:"the site had it before"`
 }
 
-// receipt makes a report idempotent. It is written before the case is opened and completed afterwards, so a repeated
-// call at any node finds either the receipt or the case.
+// receipt makes a report idempotent. Number is the number of the report's case. The receipt is stored without it before
+// the case is opened, and is completed afterwards. A repeated call at any node of the site therefore finds the receipt,
+// and through it the case. Head.Changed is the time at which the receipt was last stored.
 type receipt struct {
 	docstore.Head
 	Platform      identity.Site `json:"platform"`
@@ -64,7 +67,7 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	if _, err := netip.ParseAddr(r.Address); err != nil && r.Address != "" {
 		return ReportedCase{}, docstore.Invalidf("address: %q is not an IP address", r.Address)
 	}
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{
+	return s.openOnce(ctx, platform, r.ID, cases.OpenRequest{
 		Kind:     cases.KindIncident,
 		Title:    r.Title,
 		Text:     r.Text,
@@ -73,96 +76,107 @@ func (s *Service) ReportIncident(ctx context.Context, platform identity.Site, r 
 	}, "")
 }
 
-// ReportWarning opens the draft of a warning. Its text is a note, because the text of an opening would count as this
-// site's own assessment.
+// ReportWarning opens the draft of a warning. The report's text is added as a note. It is not put in cases.OpenRequest,
+// the request that opens the case, because text there would count as this site's own assessment.
 func (s *Service) ReportWarning(ctx context.Context, platform identity.Site, r WarningReport) (ReportedCase, error) {
-	return s.openOnce(ctx, platform, r.ID, cases.Opening{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
+	return s.openOnce(ctx, platform, r.ID, cases.OpenRequest{Kind: cases.KindWarning, Title: r.Title, Colour: r.Colour},
 		r.Text)
 }
 
 // openOnce opens a case for a report, unless the platform's reference has already opened one. note, if not empty, is
 // added to the case once.
 func (s *Service) openOnce(
-	ctx context.Context, platform identity.Site, reference string, o cases.Opening, note string,
+	ctx context.Context, platform identity.Site, reference string, request cases.OpenRequest, note string,
 ) (ReportedCase, error) {
-	ctx, cancel := context.WithTimeout(ctx, openTimeout/2)
+	// Give up well before a repeated call may take over.
+	ctx, cancel := context.WithTimeout(ctx, caseOpeningTimeout/2)
 	defer cancel()
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, o.Kind, reference))
+	// The receipt's ID is a hash of the values that identify the report.
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%s %s %s", platform, request.Kind, reference))
 	who := platformCaller(platform)
 	id := hex.EncodeToString(sum[:16])
-	o.Source = caseSource
-	o.Informant = who.Name + " " + reference
+	request.Source = caseSource
+	request.Informant = who.Name + " " + reference
 
-	r, err := s.receipts.Get(id)
-	var v cases.View
+	rcpt, err := s.receipts.Get(id)
+	var opened cases.View
 	switch {
 	case errors.Is(err, docstore.ErrUnknown):
-		r = &receipt{Head: docstore.Head{ID: id}, Platform: platform, Reference: reference, FirstReceived: time.Now()}
+		rcpt = &receipt{
+			Head:          docstore.Head{ID: id},
+			Platform:      platform,
+			Reference:     reference,
+			FirstReceived: time.Now(),
+		}
 	case err != nil:
 		return ReportedCase{}, err
-	case r.Number != "":
-		return ReportedCase{r.Number, true}, nil
-	// A receipt without a number belongs to an earlier call that is still running or was interrupted.
+	case rcpt.Number != "":
+		return ReportedCase{Number: rcpt.Number, Repeated: true}, nil
+	// A receipt without a case number belongs to an earlier call that is still running or was interrupted. If that call
+	// opened the case, this call completes its work. If it did not, this call may open the case only after
+	// caseOpeningTimeout.
 	default:
-		v, err = s.findOpenedCase(ctx, who, o, r.FirstReceived)
+		opened, err = s.findOpenedCase(ctx, who, request, rcpt.FirstReceived)
 		if err != nil {
 			return ReportedCase{}, err
 		}
-		if v.Number == "" && time.Since(r.Changed) < openTimeout {
+		if opened.Number == "" && time.Since(rcpt.Changed) < caseOpeningTimeout {
 			return ReportedCase{}, errInProgress
 		}
 	}
-	repeated := v.Number != ""
+	// opened is still the zero value unless an earlier call opened the case.
+	repeated := opened.Number != ""
 	if !repeated {
-		r, err = s.reserve(ctx, r)
+		rcpt, err = s.reserve(ctx, rcpt)
 		if err != nil {
 			return ReportedCase{}, err
 		}
-		v, err = s.cases.Open(ctx, who, o)
-		if errors.Is(err, cases.ErrInvalid) { // nothing was written, so the corrected report need not wait
-			// on error the next call waits for openTimeout
-			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(r))
+		opened, err = s.cases.Open(ctx, who, request)
+		if errors.Is(err, cases.ErrInvalid) {
+			// No case was opened. Remove the receipt, so that a corrected report is accepted at once. If the removal
+			// fails, the corrected report has to wait for caseOpeningTimeout.
+			_ = s.store.Commit(ctx, who.Name, "report refused", s.receipts.Remove(rcpt))
 		}
 		if err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	if note != "" &&
-		!slices.ContainsFunc(v.Timeline, func(l cases.Line) bool {
-			return l.What.EN == cases.Noted && l.Who == who.Person
-		}) {
-		if _, err := s.cases.Enter(ctx, who, v.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
+	// Add the note to the case's timeline, unless an earlier call has done so.
+	isPlatformNote := func(l cases.Line) bool { return l.What.EN == cases.Noted && l.Who == who.Person }
+	if note != "" && !slices.ContainsFunc(opened.Timeline, isPlatformNote) {
+		if _, err := s.cases.Enter(ctx, who, opened.Number, cases.Entry{What: cases.Noted, Text: note}); err != nil {
 			return ReportedCase{}, err
 		}
 	}
-	done := *r
-	done.Number = v.Number
-	return ReportedCase{
-		v.Number, repeated,
-	}, s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", v.Number), s.receipts.Put(&done))
+	completed := *rcpt
+	completed.Number = opened.Number
+	err = s.commit(ctx, who.Name, fmt.Sprintf("report filed as %s", opened.Number), s.receipts.Put(&completed))
+	return ReportedCase{Number: opened.Number, Repeated: repeated}, err
 }
 
 var errInProgress = fmt.Errorf("%w: an earlier call with this id is under way", thirdparty.ErrBusy)
 
-func (s *Service) commit(ctx context.Context, object, what string, changes ...docstore.Change) error {
-	err := s.store.Commit(ctx, object, what, changes...)
+// commit stores changes to receipts. object and action describe them in the audit log. A version conflict means that
+// another call is handling the same report.
+func (s *Service) commit(ctx context.Context, object, action string, changes ...docstore.Change) error {
+	err := s.store.Commit(ctx, object, action, changes...)
 	if errors.Is(err, docstore.ErrChanged) {
 		return errInProgress
 	}
 	return err
 }
 
-// findOpenedCase returns the case of a call that ended before it completed its receipt, or the zero View if that call
-// opened none.
+// findOpenedCase returns the case that an earlier call opened before it could complete its receipt, or the zero View if
+// that call opened none. The case is recognized by its Informant, which contains the platform's reference.
 func (s *Service) findOpenedCase(
-	ctx context.Context, who cases.Caller, o cases.Opening, firstReceived time.Time,
+	ctx context.Context, who cases.Caller, request cases.OpenRequest, firstReceived time.Time,
 ) (cases.View, error) {
 	var numbers []string
 	err := s.cases.Each(ctx, who, cases.Filter{
-		Kind: o.Kind,
+		Kind: request.Kind,
 		// The suffix "!" selects this site without its subtree.
 		Scope: s.cases.Log.Site.String() + "!",
-		From:  firstReceived.Add(-openTimeout),
+		From:  firstReceived.Add(-caseOpeningTimeout),
 	}, func(r *cases.Row) bool {
 		if r.Source == caseSource {
 			numbers = append(numbers, r.Number)
@@ -170,19 +184,20 @@ func (s *Service) findOpenedCase(
 		return true
 	})
 	for _, number := range numbers {
-		if v, err := s.cases.View(ctx, who, number); err != nil || v.Informant == o.Informant {
+		if v, err := s.cases.View(ctx, who, number); err != nil || v.Informant == request.Informant {
 			return v, err
 		}
 	}
 	return cases.View{}, err
 }
 
-// reserve stores a receipt without a number, within the platform's limits, and returns it as stored.
+// reserve stores a receipt without a case number, and returns it as stored. It fails if too many of the platform's
+// reports are still open.
 func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
-	open := map[string]bool{}
+	openCases := map[string]bool{}
 	who := platformCaller(r.Platform)
 	if err := s.cases.Each(ctx, who, cases.Filter{State: "open"}, func(c *cases.Row) bool {
-		open[c.Number] = true
+		openCases[c.Number] = true
 		return true
 	}); err != nil {
 		return nil, err
@@ -193,15 +208,19 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 	}
 	// A receipt is settled unless its case is open or its call may still be running.
 	settled := slices.DeleteFunc(slices.Clone(all), func(r *receipt) bool {
-		return open[r.Number] || r.Number == "" && time.Since(r.Changed) < openTimeout
+		mayBeRunning := r.Number == "" && time.Since(r.Changed) < caseOpeningTimeout
+		return openCases[r.Number] || mayBeRunning
 	})
-	if len(all)-len(settled) >= openMax {
-		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy, openMax)
+	if len(all)-len(settled) >= openCasesPerPlatformMax {
+		return nil, fmt.Errorf("%w: %d of its reports are open at the site", thirdparty.ErrBusy,
+			openCasesPerPlatformMax)
 	}
 	changes := []docstore.Change{s.receipts.Put(r)}
-	// Make room for a new receipt by removing the oldest settled ones.
+	// Version 0 means that the receipt is new. Keep the platform within receiptsPerPlatformMax by removing its oldest
+	// settled receipts.
 	if r.Version == 0 {
-		for _, old := range settled[:min(len(settled), max(0, len(all)+1-receiptMax))] {
+		excess := max(0, len(all)+1-receiptsPerPlatformMax)
+		for _, old := range settled[:min(len(settled), excess)] {
 			changes = append(changes, s.receipts.Remove(old))
 		}
 	}
@@ -209,6 +228,7 @@ func (s *Service) reserve(ctx context.Context, r *receipt) (*receipt, error) {
 		return nil, err
 	}
 	stored := *r
+	// The commit has incremented the stored version.
 	stored.Version++
 	return &stored, nil
 }

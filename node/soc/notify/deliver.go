@@ -23,16 +23,23 @@ const (
 )
 
 // dueDelivery is a delivery that is ready to be attempted.
+//
+// A notice is a message that must reach someone. Until a recipient confirms it, it escalates in rounds, each to a
+// further set of people. A round has one delivery for each channel or recipient. When the notice is confirmed, the
+// deliveries that are still waiting are dropped.
+//
+// A channel may be a chat robot, which posts to a group chat and has a rate limit. A pacer keeps the posts to one robot
+// below that limit.
 type dueDelivery struct {
 	notice *Notice
 	deliveryIndex
 
 	// The remaining fields hold the result of the attempt.
-	ended      time.Time
-	err        error
-	summarized bool      // sent as part of a summary
-	throttled  bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
-	resume     time.Time // end of the cooldown
+	ended       time.Time
+	err         error
+	summarized  bool      // combined with other notices into one summary message
+	throttled   bool      // not attempted, because the chat robot is in the cooldown that follows a rate limit error
+	cooldownEnd time.Time // end of the cooldown
 }
 
 // batch is the next set of deliveries to send on a channel.
@@ -46,29 +53,32 @@ type batch struct {
 type pendingWork struct {
 	escalations []string                 // IDs of notices whose round has timed out
 	deliveries  map[string][]dueDelivery // by channel
-	next        time.Time
+	wakeAt      time.Time
 }
 
 // findPendingWork collects the escalations and deliveries that are due at now.
 func findPendingWork(notices map[string]*Notice, now time.Time) pendingWork {
 	// Check again within a minute at most, because the wall clock may be changed.
-	work := pendingWork{deliveries: map[string][]dueDelivery{}, next: now.Add(time.Minute)}
-	// due reports whether at has passed. If not, it sets work.next to at when that is sooner.
-	due := func(at time.Time) bool {
-		if at.After(now) && at.Before(work.next) {
-			work.next = at
+	work := pendingWork{deliveries: map[string][]dueDelivery{}, wakeAt: now.Add(time.Minute)}
+	// checkDue reports whether the given time has passed. For a time in the future, it also lowers work.wakeAt to that
+	// time if it is sooner.
+	checkDue := func(dueAt time.Time) bool {
+		if dueAt.After(now) && dueAt.Before(work.wakeAt) {
+			work.wakeAt = dueAt
 		}
-		return !at.After(now)
+		return !dueAt.After(now)
 	}
-	for _, n := range notices {
+	for _, notice := range notices {
 		// A Calling notice waits for a confirmation, and NextRoundAt is when it escalates to its next round of people.
-		if n.State == Calling && due(n.NextRoundAt) && len(work.escalations) < batchMax {
-			work.escalations = append(work.escalations, n.ID)
+		if notice.State == Calling && checkDue(notice.NextRoundAt) && len(work.escalations) < noticesPerCommit {
+			work.escalations = append(work.escalations, notice.ID)
 		}
-		for at, d := range n.deliveries {
-			if d.State == Waiting && due(d.At) {
+		for index, d := range notice.deliveries {
+			// At is the time of a waiting delivery's next attempt. Once the delivery has ended, it is the time of that
+			// end.
+			if d.State == Waiting && checkDue(d.At) {
 				work.deliveries[d.Channel] = append(work.deliveries[d.Channel],
-					dueDelivery{notice: n, deliveryIndex: at})
+					dueDelivery{notice: notice, deliveryIndex: index})
 			}
 		}
 	}
@@ -82,16 +92,17 @@ func (n *Notifier) Run(ctx context.Context) error {
 	senders := task.Group{Stop: cancel}
 	defer senders.Wait()
 	defer cancel()
-	busy := map[string]bool{}
+	busyQueues := map[string]bool{}
 	finished := make(chan string)
-	robots := pacers{}
+	robotPacers := pacers{}
 	for {
 		changed := n.notices.Watch()
 		notices, err := n.notices.All()
 		if err != nil {
 			return err
 		}
-		if len(notices) == 0 && len(busy) == 0 { // an idle node need not load its emergency plan and other settings
+		// an idle node need not load its emergency plan and other settings
+		if len(notices) == 0 && len(busyQueues) == 0 {
 			select {
 			case <-ctx.Done():
 				return nil
@@ -99,48 +110,55 @@ func (n *Notifier) Run(ctx context.Context) error {
 				continue
 			}
 		}
-		s, err := n.loadSnapshot()
+		snap, err := n.loadSnapshot()
 		if err != nil {
 			return err
 		}
-		work := findPendingWork(notices, s.now)
-		for channel, deliveries := range work.deliveries {
-			c := s.channel(channel)
-			queue := queueKey(channel, c)
-			if busy[queue] {
+		work := findPendingWork(notices, snap.now)
+		for channelName, deliveries := range work.deliveries {
+			c := snap.channel(channelName)
+			// A queue sends one batch at a time. Each channel has its own queue, except that channels with the same
+			// robot share one.
+			queue := queueKey(channelName, c)
+			if busyQueues[queue] {
 				continue
 			}
-			b := nextBatch(c, deliveries, func() *pacer { return robots.forChannel(c, s, notices) })
+			b := nextBatch(c, deliveries, func() *pacer { return robotPacers.forChannel(c, snap, notices) })
 			if b.deliveries == nil {
-				work.next = slices.MinFunc([]time.Time{work.next, b.retryAt}, time.Time.Compare)
+				if b.retryAt.Before(work.wakeAt) {
+					work.wakeAt = b.retryAt
+				}
 				continue
 			}
-			busy[queue] = true
+			busyQueues[queue] = true
 			senders.Go(func() {
-				n.sendBatch(ctx, s, c, b)
-				n.recordOutcomes(ctx, channel, b.deliveries)
+				n.sendBatch(ctx, snap, c, b)
+				n.recordOutcomes(ctx, channelName, b.deliveries)
 				select {
 				case finished <- queue:
 				case <-ctx.Done():
 				}
 			})
 		}
-		if len(work.escalations) > 0 && n.escalate(ctx, s, work.escalations) != nil {
-			work.next = time.Now().Add(ledgerRetryDelay)
+		if len(work.escalations) > 0 {
+			if err := n.escalate(ctx, snap, work.escalations); err != nil {
+				work.wakeAt = time.Now().Add(ledgerRetryDelay)
+			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case queue := <-finished:
-			delete(busy, queue)
+			delete(busyQueues, queue)
 		case <-changed:
-		case <-time.After(time.Until(work.next)):
+		case <-time.After(time.Until(work.wakeAt)):
 		}
 	}
 }
 
 // escalate starts the next round of each given notice that is still unconfirmed after its deadline.
 func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) error {
+	// The string describes the change, and the callback reports whether it changed the notice.
 	return n.updateNotices(ctx, "called on", ids, func(notice *Notice) bool {
 		if notice.State != Calling || notice.NextRoundAt.After(s.now) {
 			return false
@@ -155,7 +173,16 @@ func (n *Notifier) escalate(ctx context.Context, s *snapshot, ids []string) erro
 
 // priority returns 0 for alerts, 1 for other urgent notices and 2 for the rest, so that a warning to a thousand units
 // does not delay the call to the duty officer.
-func priority(n *Notice) int { return slices.Index([]bool{n.Kind == KindAlert, n.Urgent, true}, true) }
+func priority(notice *Notice) int {
+	switch {
+	case notice.Kind == KindAlert:
+		return 0
+	case notice.Urgent:
+		return 1
+	default:
+		return 2
+	}
+}
 
 func compareByPriority(a, b dueDelivery) int {
 	if d := priority(a.notice) - priority(b.notice); d != 0 {
@@ -164,8 +191,8 @@ func compareByPriority(a, b dueDelivery) int {
 	return cmp.Or(a.deliveryIn(a.notice).At.Compare(b.deliveryIn(b.notice).At), a.notice.At.Compare(b.notice.At))
 }
 
-func (i deliveryIndex) deliveryIn(n *Notice) *Delivery {
-	return &n.Rounds[i.round].Deliveries[i.delivery]
+func (i deliveryIndex) deliveryIn(notice *Notice) *Delivery {
+	return &notice.Rounds[i.round].Deliveries[i.delivery]
 }
 
 // channel returns the named channel, or nil if it has been removed.
@@ -178,18 +205,19 @@ func (s *snapshot) channel(name string) *Channel {
 
 // isClosedTo reports whether the channel is removed or disabled. A test message may use a disabled channel.
 func (c *Channel) isClosedTo(dd dueDelivery) bool {
-	return c == nil || c.Off && dd.notice.TestChannel == ""
+	isTest := dd.notice.TestChannel != ""
+	return c == nil || (c.Off && !isTest)
 }
 
 // nextBatch selects the next batch from the due deliveries of a channel.
-func nextBatch(c *Channel, deliveries []dueDelivery, robot func() *pacer) batch {
+func nextBatch(c *Channel, deliveries []dueDelivery, robotPacer func() *pacer) batch {
 	slices.SortFunc(deliveries, compareByPriority)
 	switch {
 	// Deliveries to a closed channel go first, in batches of their own. They fail without being sent.
 	case slices.ContainsFunc(deliveries, c.isClosedTo):
 		deliveries = slices.DeleteFunc(deliveries, func(dd dueDelivery) bool { return !c.isClosedTo(dd) })
 	case c.IsRobot():
-		return robot().next(deliveries)
+		return robotPacer().next(deliveries)
 	}
 	return batch{deliveries: deliveries[:min(len(deliveries), maxConcurrentDeliveries)]}
 }
@@ -239,6 +267,8 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 		}
 	}
 	for _, dd := range deliveries {
+		// Count the deliveries that have ended. Passing Waiting makes the counters ignore whether a delivery was
+		// dropped in the meantime.
 		switch dd.outcome(Waiting).State {
 		case Accepted:
 			n.Accepted.Add(1)
@@ -249,9 +279,9 @@ func (n *Notifier) recordOutcomes(ctx context.Context, channel string, deliverie
 	}
 }
 
-// outcome returns the delivery as updated by the attempt. state is its current state, because it may have been dropped
-// in the meantime.
-func (dd dueDelivery) outcome(state string) Delivery {
+// outcome returns the delivery as updated by the attempt. currentState is its state in the ledger now. That is Waiting,
+// unless the delivery was dropped during the attempt.
+func (dd dueDelivery) outcome(currentState string) Delivery {
 	d := *dd.deliveryIn(dd.notice)
 	if !dd.throttled {
 		d.Tries++
@@ -259,26 +289,30 @@ func (dd dueDelivery) outcome(state string) Delivery {
 	d.State = Accepted
 	d.At = dd.ended.UTC()
 	d.Error = ""
-	d.Summary = dd.summarized
+	d.Summarized = dd.summarized
 	switch {
 	case dd.err == nil:
 		return d
+	// An SMS gateway responded, but its settings do not define which response means success.
 	case errors.Is(dd.err, gateway.ErrUnchecked):
 		d.State = Unchecked
 		return d
 	}
 	d.State = Failed
 	d.Error = fmt.Sprintf("%.160s", dd.err)
+	dropped := currentState != Waiting
 	switch {
-	// The delivery was never attempted and has been dropped in the meantime, so it keeps that state.
-	case dd.throttled && state != Waiting:
-		d.State = state
+	case dd.throttled && dropped:
+		// The delivery was not attempted, so it has not failed and stays dropped.
+		d.State = currentState
 		d.Error = ""
-	// The delivery stays Failed if it was dropped, has used all its attempts, or got a permanent error.
-	case state != Waiting || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
-	case !dd.resume.IsZero():
+	case dropped || d.Tries >= maxAttempts || errors.Is(dd.err, gateway.ErrRefused):
+		// The failure is final. ErrRefused is a permanent error.
+		return d
+	case !dd.cooldownEnd.IsZero():
+		// The robot's rate limit was hit, so retry when its cooldown ends.
 		d.State = Waiting
-		d.At = dd.resume.UTC()
+		d.At = dd.cooldownEnd.UTC()
 	default:
 		pause := initialRetryDelay
 		for range d.Tries - 1 {
@@ -293,38 +327,42 @@ func (dd dueDelivery) outcome(state string) Delivery {
 // gatewayMessage builds the outgoing message. It looks up phone numbers and addresses on every attempt, so that
 // correcting the directory fixes a failing delivery.
 func (s *snapshot) gatewayMessage(site string, dd dueDelivery) gateway.Message {
-	n := dd.notice
-	person := dd.deliveryIn(dd.notice).Person
+	notice := dd.notice
+	personID := dd.deliveryIn(dd.notice).Person
 	language := ""
 	msg := gateway.Message{
-		ID:     fmt.Sprintf("%s-%d-%d", n.ID, dd.round, dd.delivery),
+		ID:     fmt.Sprintf("%s-%d-%d", notice.ID, dd.round, dd.delivery),
 		Site:   site,
-		Kind:   n.Kind,
-		At:     n.At.In(duty.Zone),
-		Urgent: n.Urgent,
-		Drill:  n.Drill,
+		Kind:   notice.Kind,
+		At:     notice.At.In(duty.Zone),
+		Urgent: notice.Urgent,
+		Drill:  notice.Drill,
 	}
-	for _, r := range n.Rounds[dd.round].People {
-		if p := s.people.Person(r.Person); p != nil && (person == "" || person == p.ID) {
+	for _, r := range notice.Rounds[dd.round].People {
+		// A delivery without a person serves all the recipients of its round, and uses the default language.
+		if p := s.directory.Person(r.Person); p != nil && (personID == "" || personID == p.ID) {
 			msg.To = append(msg.To, gateway.Contact{Name: p.Name, Phone: p.Phone, Mail: p.Mail})
-			if person != "" {
+			if personID != "" {
 				language = p.Language
 			}
 		}
 	}
+	// Console is the base URL of the web console. A notice that needs a confirmation links to the inbox.
 	if s.rules.Console != "" {
-		msg.Link = s.rules.Console + n.Link
-		if n.Confirm {
+		msg.Link = s.rules.Console + notice.Link
+		if notice.NeedsConfirmation {
 			msg.Link = s.rules.Console + "/inbox"
 		}
 	}
+	// A drill's title begins with a prefix that marks it as a drill. In the text, move that prefix in front of the
+	// whole template.
 	drillPrefix := ""
-	msg.Title = n.Title.In(language)
-	if n.Drill {
-		drillPrefix = drillMark.In(language)
+	msg.Title = notice.Title.In(language)
+	if notice.Drill {
+		drillPrefix = drillTitlePrefix.In(language)
 	}
 	fill := strings.NewReplacer("{site}", site, "{title}", strings.TrimPrefix(msg.Title, drillPrefix),
-		"{body}", n.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
+		"{body}", notice.Body.In(language), "{time}", msg.At.Format("01-02 15:04"), "{link}", msg.Link)
 	msg.Text = drillPrefix + strings.TrimSpace(fill.Replace(s.rules.Template.In(language)))
 	return msg
 }

@@ -33,12 +33,12 @@ func (n *Notifier) Inbox(account string) (Inbox, error) {
 	box := Inbox{Items: []Item{}}
 	for _, notice := range list[:min(len(list), inboxMax)] {
 		item := Item{
-			notice.Message,
-			notice.ID,
-			notice.At,
-			!notice.recipient(account).Read.IsZero(),
-			notice.AwaitsConfirmation(),
-			notice.Answer,
+			Message: notice.Message,
+			ID:      notice.ID,
+			At:      notice.At,
+			Read:    !notice.recipient(account).Read.IsZero(),
+			Awaited: notice.AwaitsConfirmation(),
+			Answer:  notice.Answer,
 		}
 		box.Items = append(box.Items, item)
 		if !item.Read {
@@ -65,23 +65,27 @@ func (n *Notice) markReadBy(account string) (changed bool) {
 	return changed
 }
 
-// Confirm stops the escalation of a notice and returns the notice as it was before. An account can confirm only a
-// notice that it has received. With an empty account, the caller attests that the message arrived by other means. Only
-// the first confirmation is recorded.
+// Confirm stops the escalation of a notice, and returns the notice as it was before. An account can confirm only a
+// notice that it has received. If account is empty, that check is skipped: the caller itself attests that the notice
+// reached a recipient by other means. Only the first confirmation is recorded.
 func (n *Notifier) Confirm(ctx context.Context, id, account string, a Answer) (*Notice, error) {
 	all, err := n.notices.All()
 	if err != nil {
 		return nil, err
 	}
-	if all[id] == nil || account != "" && all[id].recipient(account) == nil {
+	mayConfirm := all[id] != nil && (account == "" || all[id].recipient(account) != nil)
+	if !mayConfirm {
 		return nil, fmt.Errorf("%w: the notice %.40q", docstore.ErrUnknown, id)
 	}
 	a.At = time.Now().UTC()
 	return all[id], n.updateNotices(ctx, "confirmed", []string{id}, func(notice *Notice) bool {
-		if read := notice.markReadBy(account); !notice.AwaitsConfirmation() {
-			return read
+		changed := notice.markReadBy(account)
+		if !notice.AwaitsConfirmation() {
+			return changed
 		}
-		notice.State, notice.Answer, notice.NextRoundAt = Confirmed, &a, time.Time{}
+		notice.State = Confirmed
+		notice.Answer = &a
+		notice.NextRoundAt = time.Time{}
 		for _, d := range notice.deliveries {
 			if d.State == Waiting {
 				d.State = Dropped

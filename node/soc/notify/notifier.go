@@ -21,11 +21,11 @@ import (
 )
 
 const (
-	channelsMax = 16
-	noticesMax  = 20_000 // beyond this the oldest are evicted, and their keys are forgotten
-	batchMax    = 250    // notices in one commit
-	titleMax    = 200    // characters
-	bodyMax     = 1000
+	channelsMax      = 16
+	noticesMax       = 20_000 // beyond this the oldest notices are evicted, and no longer prevent duplicates
+	noticesPerCommit = 250    // notices in one commit
+	titleRunesMax    = 200    // characters
+	bodyRunesMax     = 1000
 )
 
 // Config holds the dependencies of a Notifier.
@@ -37,12 +37,16 @@ type Config struct {
 	Members func() map[string][]string // the accounts of each group
 	Logger  *slog.Logger
 
-	Plan func() plan.Notify // from the emergency plan in force; nil means no settings
+	Plan func() plan.Notify // returns the notification settings of the emergency plan in force; nil means no settings
 
-	Post func(*gateway.Gateway, context.Context, gateway.Message) error // nil: Gateway.Send
+	// delivers one message through a gateway; nil means Gateway.Send
+	Post func(*gateway.Gateway, context.Context, gateway.Message) error
 }
 
-// Notifier notifies the people of one site.
+// Notifier notifies the people of one site. It turns each message into notices, one for each party that the message
+// addresses. A party is a responsible addressee: a person, an organisation, or a post on the duty roster.
+//
+// A notice that needs confirmation escalates in rounds. Each round notifies further people.
 type Notifier struct {
 	cfg      Config
 	rules    *docstore.Collection[*Rules]
@@ -50,8 +54,8 @@ type Notifier struct {
 	notices  *docstore.Collection[*Notice]
 	writeMu  sync.Mutex // avoids write conflicts between goroutines of this node
 
-	// These counters start at zero when the node starts: deliveries accepted, deliveries given up, and notices that
-	// went unanswered or had no recipient.
+	// Accepted counts the deliveries that were accepted, and Failed those that were given up. Unreached counts the
+	// notices that went unanswered or had no recipient. All three start at zero when the node starts.
 	Accepted, Failed, Unreached atomic.Uint64
 }
 
@@ -67,7 +71,7 @@ func New(cfg Config) *Notifier {
 		cfg:      cfg,
 		rules:    docstore.Open[*Rules](cfg.Docs, "notification rules", 1),
 		channels: docstore.Open[*Channel](cfg.Docs, "channels", channelsMax),
-		// headroom for nodes that send at the same time
+		// Twice the limit leaves headroom for nodes that send at the same time.
 		notices: docstore.Open[*Notice](cfg.Docs, "notices", 2*noticesMax),
 	}
 }
@@ -80,32 +84,38 @@ func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err
 }
 
+// loadSnapshot reads the current state that decides who is notified and how.
 func (n *Notifier) loadSnapshot() (*snapshot, error) {
-	s := &snapshot{now: time.Now().UTC(), members: sync.OnceValue(n.cfg.Members), escalationPosts: n.cfg.Plan().Then}
+	s := &snapshot{
+		now:             time.Now().UTC(),
+		groupMembers:    sync.OnceValue(n.cfg.Members),
+		escalationPosts: n.cfg.Plan().Then,
+	}
 	var errs [4]error
-	s.people, errs[0] = n.cfg.People()
+	s.directory, errs[0] = n.cfg.People()
 	s.shift, errs[1] = n.cfg.Duty.At(s.now)
 	s.rules, errs[2] = n.Rules()
 	s.channels, errs[3] = n.sortedChannels()
 	return s, errors.Join(errs[:]...)
 }
 
-// IsDutyRoomReachable reports whether a message to the duty room has any destination: a duty shift or a channel.
+// IsDutyRoomReachable reports whether a message to the site's staff on duty has any destination: a current duty shift,
+// or a notification channel.
 func (n *Notifier) IsDutyRoomReachable() bool {
-	// watch is the current duty shift, or nil if there is none.
-	watch, err := n.cfg.Duty.At(time.Now().UTC())
+	// shift is nil if no duty shift covers the current time.
+	shift, err := n.cfg.Duty.At(time.Now().UTC())
 	channels, errChannels := n.channels.All()
-	return err == nil && errChannels == nil && (watch != nil || len(channels) > 0)
+	return err == nil && errChannels == nil && (shift != nil || len(channels) > 0)
 }
 
-// noticeID returns the ID of one of a message's notices. It hashes the key, because a key may name people and IDs are
-// not encrypted.
+// noticeID returns the ID of the notice with the given number, counted from 0, of the message with the given key. It
+// hashes the key, because a key may name people and IDs are not encrypted.
 func (n *Notifier) noticeID(key string, number int) string {
 	return fmt.Sprintf("%.10x-%d", n.cfg.Docs.Sealer.BlindIndex("notice", []byte(key)), number)
 }
 
-// Send accepts messages, deduplicated by key. When it returns, they are in the ledger and in the inboxes. Run delivers
-// them.
+// Send accepts messages, and ignores those whose key it has accepted before. When it returns, the notices are in the
+// site's replicated store and in the recipients' inboxes. Run later delivers them through the channels.
 func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 	n.writeMu.Lock()
 	defer n.writeMu.Unlock()
@@ -122,7 +132,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				continue
 			}
 			seen[m.Key] = true
-			// notice 0 is stored last, so its presence means that all are stored
+			// Store notice 0 last, so that its presence means that all notices of the message are stored.
 			for i, notice := range slices.Backward(s.buildNotices(m)) {
 				notice.ID = n.noticeID(m.Key, i)
 				if stored[notice.ID] == nil {
@@ -130,7 +140,7 @@ func (n *Notifier) Send(ctx context.Context, messages ...Message) error {
 				}
 			}
 		}
-		for batch := range slices.Chunk(newNotices, batchMax) {
+		for batch := range slices.Chunk(newNotices, noticesPerCommit) {
 			if err := n.storeNotices(ctx, batch); err != nil {
 				return err
 			}
@@ -147,8 +157,10 @@ func (n *Notifier) storeNotices(ctx context.Context, newNotices []*Notice) error
 	}
 	var changes []docstore.Change
 	if len(stored)+len(newNotices) > noticesMax {
-		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-batchMax:] {
+		// Keep only the newest notices, so that a full batch of new ones fits.
+		for _, old := range slices.SortedFunc(maps.Values(stored), newestFirst)[noticesMax-noticesPerCommit:] {
 			changes = append(changes, n.notices.Remove(old))
+			// Calling means that the notice was still waiting for a confirmation.
 			if old.State == Calling {
 				n.recordUnreached(old, "a call gave way to newer ones")
 			}
@@ -168,8 +180,8 @@ func (n *Notifier) recordUnreached(notice *Notice, reason string) {
 	n.cfg.Logger.Warn(reason, "notice", notice.ID, "kind", notice.Kind)
 }
 
-// drillMark is the prefix of every message that belongs to a drill.
-var drillMark = Text{ZH: "【演练】", EN: "[DRILL] "}
+// drillTitlePrefix is the prefix of every message that belongs to a drill.
+var drillTitlePrefix = Text{ZH: "【演练】", EN: "[DRILL] "}
 
 func (t Text) truncated(maxRunes int) Text {
 	return Text{ZH: fmt.Sprintf("%.*s", maxRunes, t.In("zh")), EN: fmt.Sprintf("%.*s", maxRunes, t.In("en"))}
@@ -178,26 +190,31 @@ func (t Text) truncated(maxRunes int) Text {
 // buildNotices creates a notice for each party of a message and starts its first round. A person who is addressed twice
 // is notified once.
 func (s *snapshot) buildNotices(m Message) (list []*Notice) {
-	m.Title = m.Title.truncated(titleMax)
-	m.Body = m.Body.truncated(bodyMax)
+	m.Title = m.Title.truncated(titleRunesMax)
+	m.Body = m.Body.truncated(bodyRunesMax)
 	if m.Drill {
 		m.Title = Text{
-			ZH: drillMark.ZH + strings.TrimPrefix(m.Title.ZH, drillMark.ZH),
-			EN: drillMark.EN + strings.TrimPrefix(m.Title.EN, drillMark.EN),
+			ZH: drillTitlePrefix.ZH + strings.TrimPrefix(m.Title.ZH, drillTitlePrefix.ZH),
+			EN: drillTitlePrefix.EN + strings.TrimPrefix(m.Title.EN, drillTitlePrefix.EN),
 		}
 	}
 	notified := map[Recipient]bool{}
+	needsNotice := func(r Recipient) bool { return !notified[r] }
 	for _, a := range m.To {
 		for _, p := range s.parties(a) {
+			// Copy marks every notice of the message but the first, so that shared channels get the message only once.
+			// Calling is the state of a notice that waits for a confirmation.
 			n := &Notice{Message: m, At: s.now, For: p.address, Copy: list != nil, State: Calling, Rounds: p.rounds}
 			switch {
 			case p.rounds == nil:
 				n.State = NoRecipient
+				// The code below needs a first round, even an empty one.
 				n.Rounds = []Round{{}}
 			// Skip a party if earlier notices already reach everyone in its first round.
-			case !slices.ContainsFunc(p.rounds[0].People, func(r Recipient) bool { return !notified[r] }):
+			case !slices.ContainsFunc(p.rounds[0].People, needsNotice):
 				continue
-			case !m.Confirm:
+			// Without confirmation there is no escalation. Keep only the first round, less those already notified.
+			case !m.NeedsConfirmation:
 				n.State = Notified
 				n.Rounds = p.rounds[:1]
 				n.Rounds[0].People = slices.DeleteFunc(n.Rounds[0].People, func(r Recipient) bool {

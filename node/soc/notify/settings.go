@@ -19,21 +19,25 @@ import (
 // Rules holds the notification settings of a site.
 type Rules struct {
 	docstore.Head
+	// ChannelKinds lists, for each kind of message, the kinds of channels (SMS, mail and so on) that deliver it. The
+	// inbox always receives the message too. Messages that are not urgent are held back from QuietFrom to QuietUntil,
+	// which are times of day in Beijing time. If the two are equal, there are no quiet hours.
 	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
 	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
 	QuietUntil   string              `json:"quiet_until"`
-	// Wait is the number of minutes to wait for the confirmation of an urgent notice before the next round starts.
-	// NonUrgentWait is the same for other notices.
+	// Wait is the number of minutes that a recipient has to confirm an urgent notice, before the next recipient is
+	// contacted. NonUrgentWait is the same for other notices.
 	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
 	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
-	// EscalateMinutes is the time that each lower tier of sites has to take a critical alert before this site is
-	// notified.
+	// EscalateMinutes is the time that each tier of sites below has to take responsibility for a critical alert. If no
+	// tier does so in time, this site is notified.
 	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
 	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
 	// combined into one message.
-	IndividualAlertsMax int    `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"`
-	Console             string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
-	Template            Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
+	IndividualAlertsMax int `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"` //nolint:lll // a tag cannot be wrapped
+	// Console is the URL with which links in messages begin. If it is empty, messages have no links.
+	Console  string `json:"console,omitempty" maxLength:"256" doc:"the address that links begin with; none: no links"`
+	Template Text   `json:"template" doc:"with {site}, {title}, {body}, {time} and {link}"`
 }
 
 const rulesID = "rules"
@@ -55,7 +59,8 @@ func defaultRules() *Rules {
 	return r
 }
 
-// Rules returns the site's saved rules, or else the rules derived from its emergency plan.
+// Rules returns the site's saved rules. If none were saved, it derives rules from the site's emergency plan, the
+// document that prescribes how incidents are handled. The result is never nil, even if there is an error.
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
@@ -67,30 +72,32 @@ func (n *Notifier) Rules() (*Rules, error) {
 
 // SetRules validates and replaces the site's rules.
 func (n *Notifier) SetRules(ctx context.Context, r Rules) error {
-	ways := map[string][]string{}
+	// Put each list of channel kinds into the standard order. A list that gets shorter had an unknown or repeated kind.
+	channelKinds := map[string][]string{}
 	for _, kind := range Kinds() {
-		ways[kind] = slices.DeleteFunc(gateway.Kinds(), func(way string) bool {
-			return !slices.Contains(r.ChannelKinds[kind], way)
+		channelKinds[kind] = slices.DeleteFunc(gateway.Kinds(), func(channelKind string) bool {
+			return !slices.Contains(r.ChannelKinds[kind], channelKind)
 		})
-		if len(ways[kind]) == 0 || len(ways[kind]) != len(r.ChannelKinds[kind]) {
+		if len(channelKinds[kind]) == 0 || len(channelKinds[kind]) != len(r.ChannelKinds[kind]) {
 			return docstore.Invalidf(
 				"messages of the kind %s need two delivery methods: the inbox, and at least one of %s", kind,
 				strings.Join(gateway.Kinds(), ", "))
 		}
 	}
 	u, err := url.Parse(r.Console)
+	isWebURL := err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http")
 	switch {
-	case len(r.ChannelKinds) != len(ways):
+	case len(r.ChannelKinds) != len(channelKinds):
 		return docstore.Invalidf("the kinds of messages are %s", strings.Join(Kinds(), ", "))
 	case sinceMidnight(r.QuietFrom) < 0 || sinceMidnight(r.QuietUntil) < 0:
 		return docstore.Invalidf("quiet hours begin and end at a time like 22:00")
-	case r.Console != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http"):
+	case r.Console != "" && !isWebURL:
 		return docstore.Invalidf("the console address must look like https://soc.example.gov.cn")
 	case !strings.Contains(r.Template.ZH, "{title}") || !strings.Contains(r.Template.EN, "{title}"):
 		return docstore.Invalidf("the template must contain {title} in both languages")
 	}
 	r.ID = rulesID
-	r.ChannelKinds = ways
+	r.ChannelKinds = channelKinds
 	r.Console = strings.TrimRight(r.Console, "/")
 	return n.cfg.Docs.Commit(ctx, "rules of notification", "saved", n.rules.Put(&r))
 }
@@ -108,24 +115,30 @@ func sinceMidnight(clock string) time.Duration {
 func (r *Rules) earliestSendTime(m *Message, now time.Time) time.Time {
 	const day = 24 * time.Hour
 	end := sinceMidnight(r.QuietUntil)
-	quietLength, untilEnd := (end-sinceMidnight(r.QuietFrom)+day)%day,
-		(end-sinceMidnight(now.In(duty.Zone).Format("15:04"))+day)%day
-	// Both durations wrap around midnight. It is quiet now only if the end of the quiet hours is nearer than their
-	// length.
+	start := sinceMidnight(r.QuietFrom)
+	timeOfDay := sinceMidnight(now.In(duty.Zone).Format("15:04"))
+	quietLength := (end - start + day) % day
+	untilEnd := (end - timeOfDay + day) % day
+	// quietLength is the length of the quiet hours, and untilEnd is the time from now until they next end. Both wrap
+	// around midnight. If untilEnd is 0, the quiet hours have just ended. If it exceeds quietLength, they have not
+	// begun.
 	if m.Urgent || untilEnd == 0 || untilEnd > quietLength {
 		return now
 	}
 	return now.Truncate(time.Minute).Add(untilEnd)
 }
 
-// uses reports whether the rules send m through c. A test message uses only the channel that it names, even a disabled
-// one.
+// uses reports whether the rules send m through c. A message of a kind that has no rule follows the rule for KindDuty.
+// A test message uses only the channel that it names, even a disabled one.
 func (r *Rules) uses(m *Message, c *Channel) bool {
-	ways, ok := r.ChannelKinds[m.Kind]
+	channelKinds, ok := r.ChannelKinds[m.Kind]
 	if !ok {
-		ways = r.ChannelKinds[KindDuty]
+		channelKinds = r.ChannelKinds[KindDuty]
 	}
-	return m.TestChannel == c.ID || m.TestChannel == "" && !c.Off && slices.Contains(ways, c.Kind)
+	if m.TestChannel == c.ID {
+		return true
+	}
+	return m.TestChannel == "" && !c.Off && slices.Contains(channelKinds, c.Kind)
 }
 
 // Channel is a named gateway. The name is its ID.
@@ -135,7 +148,7 @@ type Channel struct {
 	Off bool `json:"off,omitempty"`
 }
 
-// redactionMark replaces a secret, and the query of a URL, which holds a robot's key.
+// redactionMark is shown in place of a secret, and in place of the query of a URL, which holds a chat robot's key.
 const redactionMark = "••••••"
 
 func (c Channel) redacted() Channel {
@@ -153,10 +166,12 @@ var channelNamePattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[\pL\pN][\pL\pN_-]{0,23}$`)
 })
 
-// SetChannel creates or updates a channel. Redacted values are kept only if nothing else in the gateway changes;
-// otherwise anyone who may edit a channel could have its secret sent to themselves. For a similar reason, only the
-// operator may point a channel at the node's own machine.
-func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) error {
+// SetChannel creates or updates a channel.
+//
+// A caller may send back the redacted secret and address to keep the stored ones, but only if nothing else in the
+// gateway changes. Otherwise anyone who may edit a channel could redirect its secret to their own server. For a similar
+// reason, only the node's operator, at its command line, may point a channel at the node's own machine.
+func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) error {
 	all, err := n.channels.All()
 	old := all[c.ID]
 	switch {
@@ -164,17 +179,21 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, operator bool) err
 		return err
 	case !channelNamePattern().MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
+	// The caller sent back the redacted gateway unchanged, so keep the stored secret and address.
 	case old != nil && old.redacted().Gateway == c.Gateway:
 		c.Gateway = old.Gateway
 	case strings.Contains(c.Secret+c.Address, "•"):
 		return docstore.Invalidf("to change a channel, enter its secret and its whole address again")
-	case c.Local && !operator:
+	// Local allows the gateway's address to be on the node's own machine.
+	case c.Local && !isOperator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
+	// Expect is the text that marks a successful response. It is fixed for MAS, China Mobile's SMS gateway service.
 	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
 		c.Expect = gateway.ExpectMAS
 	}
-	// an invalid gateway stored by an earlier release can still be switched on and off
+	// Validate only a new or changed gateway, so that an invalid one that an earlier release stored can still be
+	// switched on and off.
 	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {
 		return docstore.Invalidf("%v", err)
 	}
@@ -197,7 +216,8 @@ func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
 	return n.cfg.Docs.Commit(ctx, "channel "+name, "removed", n.channels.Remove(c))
 }
 
-// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours.
+// ChannelStatus is a channel without its secrets, with its delivery counts for the last 24 hours. Unchecked counts the
+// SMS messages whose success is unknown, because the channel defines no expected response.
 type ChannelStatus struct {
 	Channel  Channel `json:"channel"`
 	Accepted int     `json:"accepted"`
@@ -218,6 +238,8 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 	list := []ChannelStatus{}
 	for _, c := range channels {
 		counts, lastError := map[string]int{}, ""
+		// recent is sorted newest first. Go through it from the oldest notice, so that lastError ends up as the result
+		// of the newest delivery that was attempted.
 		for _, notice := range slices.Backward(recent) {
 			for _, d := range notice.deliveries {
 				if d.Channel != c.ID {
@@ -230,7 +252,12 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 			}
 		}
 		list = append(list, ChannelStatus{
-			c.redacted(), counts[Accepted], counts[Failed], counts[Waiting], lastError, counts[Unchecked],
+			Channel:   c.redacted(),
+			Accepted:  counts[Accepted],
+			Failed:    counts[Failed],
+			Waiting:   counts[Waiting],
+			Error:     lastError,
+			Unchecked: counts[Unchecked],
 		})
 	}
 	return list, err

@@ -9,7 +9,8 @@ import (
 // maxCombinations bounds how many sets of answers are tried to find a gap in a decision table.
 const maxCombinations = 200_000
 
-// check runs the validations that need the complete plan.
+// check runs the validations that need the complete emergency plan. Each problem is reported at a node of the plan's
+// syntax tree, which the plan's elements keep in their at field.
 func (r *reader) check() {
 	p := r.plan
 	ids := map[string]bool{}
@@ -24,8 +25,9 @@ func (r *reader) check() {
 			r.addProblem(s.at, "%s rests on no text: give its clause, or say product: and why it is there", what)
 		}
 	}
-	// Every rule must cite a clause or a product decision. Clocks are deadline rules, Linkage holds device actions,
-	// Gates are preconditions on events, and Chains are approval chains.
+	// Every rule must cite a clause of a regulation or a product decision. The plan has these kinds of rules: Clocks
+	// set deadlines, and Registers are lists of records that a site must keep. Linkage holds device actions. Gates are
+	// preconditions on events, and Chains say who must approve an event.
 	for _, c := range p.Clocks {
 		requireUniqueID(c.Source, c.ID)
 		requireSource(c.Source, "the clock "+c.ID)
@@ -46,17 +48,18 @@ func (r *reader) check() {
 	}
 	r.checkTables()
 	r.checkCycles()
-	r.checkStart()
+	r.checkResponseChains()
 }
 
-// factDomain holds the values to try for one fact that a decision table uses.
+// factDomain holds the values to try for one fact. A fact is an input that the user answers for each incident. The
+// plan's decision tables map these answers to a severity level.
 type factDomain struct {
 	key    string
 	values []string
 }
 
 // checkTables tries every combination of answers. Each combination must get a level, and each row must decide at least
-// one combination.
+// one combination. The check is skipped if there are more than maxCombinations.
 func (r *reader) checkTables() {
 	var domains []factDomain
 	combinations := 1
@@ -77,24 +80,24 @@ func (r *reader) checkTables() {
 	// level.
 	used := map[*node]bool{}
 	gap := ""
-	given := map[string]string{}
+	answers := map[string]string{}
 	for n := range combinations {
-		for _, a := range domains {
+		for _, domain := range domains {
 			// n is a mixed-radix number with one digit for each fact.
-			given[a.key] = a.values[n%len(a.values)]
-			n /= len(a.values)
+			answers[domain.key] = domain.values[n%len(domain.values)]
+			n /= len(domain.values)
 		}
 		found := false
 		for _, t := range r.plan.Levels.Tables {
-			if row := t.Row(func(c Cond) bool { return c.Holds(given[c.Key]) }); row != nil {
+			if row := t.Row(func(c Cond) bool { return c.Holds(answers[c.Key]) }); row != nil {
 				used[row.at] = true
 				found = true
 			}
 		}
 		if !found && gap == "" {
-			for _, a := range domains {
-				f, _ := r.plan.Fact(a.key)
-				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, given[a.key]))
+			for _, domain := range domains {
+				f, _ := r.plan.Fact(domain.key)
+				gap += fmt.Sprintf(" %s=%s", f.ZH, r.answerLabel(f, answers[domain.key]))
 			}
 		}
 	}
@@ -110,6 +113,7 @@ func (r *reader) checkTables() {
 	}
 }
 
+// answerLabel returns the Chinese label (ZH) of an answer to f. Answers are identified by their English word (EN).
 func (r *reader) answerLabel(f Fact, value string) string {
 	for _, w := range f.Values {
 		if w.EN == value {
@@ -119,7 +123,8 @@ func (r *reader) answerLabel(f Fact, value string) string {
 	return value
 }
 
-// possibleAnswers returns the values to try for a fact. A number is tried only from 0 to 3.
+// possibleAnswers returns the values to try for a fact. A number is tried only from 0 to 3, so a row that needs a
+// larger number counts as never deciding.
 func (r *reader) possibleAnswers(key string) []string {
 	f, _ := r.plan.Fact(key)
 	switch f.Kind {
@@ -128,6 +133,7 @@ func (r *reader) possibleAnswers(key string) []string {
 	case FactNumber:
 		return []string{"0", "1", "2", "3"}
 	}
+	// A fact that lists no values is tried with the empty answer.
 	values := make([]string, max(1, len(f.Values)))
 	for i, w := range f.Values {
 		values[i] = w.EN
@@ -138,14 +144,16 @@ func (r *reader) possibleAnswers(key string) []string {
 // Row returns the first row whose conditions hold.
 func (t Table) Row(holds func(Cond) bool) *Row {
 	for i := range t {
-		if t[i].Else || !slices.ContainsFunc(t[i].If, func(c Cond) bool { return !holds(c) }) {
+		fails := func(c Cond) bool { return !holds(c) }
+		if t[i].Else || !slices.ContainsFunc(t[i].If, fails) {
 			return &t[i]
 		}
 	}
 	return nil
 }
 
-// Holds reports whether any of the given values satisfies the condition.
+// Holds reports whether any of the given values satisfies the condition. A value satisfies it by being in c.In. If c.In
+// is empty, the value must instead be a number that reaches the minimum, c.Least.
 func (c Cond) Holds(given ...string) bool {
 	return slices.ContainsFunc(given, func(v string) bool {
 		if len(c.In) == 0 {
@@ -156,26 +164,29 @@ func (c Cond) Holds(given ...string) bool {
 	})
 }
 
-// checkCycles finds events that depend on themselves through gates.
+// checkCycles finds events that depend on themselves through gates. A gate makes the events in its For field wait for
+// those in its Needs field.
 func (r *reader) checkCycles() {
-	// waits maps each event to the events that must precede it. Only unconditional gates count.
+	// waits maps each event to the events that must precede it. Only unconditional gates count. A gate is conditional
+	// if it applies only to events with certain attributes (Where), or only after another event (After).
 	waits := map[string][]string{}
 	for _, g := range r.plan.Gates {
-		for _, f := range g.For {
-			for _, n := range g.Needs {
-				if n.Event != nil && len(f.Where) == 0 && len(g.After) == 0 {
-					waits[f.Event] = append(waits[f.Event], n.Event.Event)
+		for _, target := range g.For {
+			for _, need := range g.Needs {
+				if need.Event != nil && len(target.Where) == 0 && len(g.After) == 0 {
+					waits[target.Event] = append(waits[target.Event], need.Event.Event)
 				}
 			}
 		}
 	}
 	for _, g := range r.plan.Gates {
-		for _, f := range g.For {
+		for _, target := range g.For {
+			// Follow the prerequisites of the event, breadth first, and see whether they lead back to it.
 			seen := map[string]bool{}
-			for todo := slices.Clone(waits[f.Event]); len(todo) > 0; todo = todo[1:] {
-				if todo[0] == f.Event && len(f.Where) == 0 {
+			for todo := slices.Clone(waits[target.Event]); len(todo) > 0; todo = todo[1:] {
+				if todo[0] == target.Event && len(target.Where) == 0 {
 					r.addProblem(g.at, "%s waits for itself: no step of the circle can ever be taken",
-						r.plan.ChineseName(chapterEvent, f.Event))
+						r.plan.ChineseName(namespaceEvent, target.Event))
 					return
 				}
 				if !seen[todo[0]] {
@@ -187,9 +198,9 @@ func (r *reader) checkCycles() {
 	}
 }
 
-// checkStart finds levels that have no approval chain for starting or ending the response, if the plan has such chains
-// for other levels.
-func (r *reader) checkStart() {
+// checkResponseChains finds levels that have no approval chain for starting or ending the response, if the plan has
+// such chains for other levels.
+func (r *reader) checkResponseChains() {
 	for _, event := range []string{"response started", "response ended"} {
 		var chains []Chain
 		for _, c := range r.plan.Chains {
@@ -199,10 +210,8 @@ func (r *reader) checkStart() {
 		}
 		for i, n := range r.plan.Levels.Names {
 			l := Level(i + 1)
-			if len(chains) > 0 &&
-				!slices.ContainsFunc(chains, func(c Chain) bool {
-					return len(c.Levels) == 0 || slices.Contains(c.Levels, l)
-				}) {
+			coversLevel := func(c Chain) bool { return len(c.Levels) == 0 || slices.Contains(c.Levels, l) }
+			if len(chains) > 0 && !slices.ContainsFunc(chains, coversLevel) {
 				r.addProblem(chains[0].at, "nobody signs for %s at level %s: add a chain", chains[0].Subject.ZH, n.Key)
 			}
 		}

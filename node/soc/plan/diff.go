@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Change is a difference between two plans at one path.
+// Change is a difference between two emergency plans at one path. Old is empty for an added value, and New is empty for
+// a removed one.
 type Change struct {
 	Where    string `json:"where"` // such as clocks/report.first/within
 	Old, New string
@@ -25,62 +26,66 @@ func (c Change) String() string {
 
 // Diff returns the differences between two plans, regardless of formatting. Rules are matched by their ids.
 func Diff(old, changed *Plan) []Change {
-	a := old.flattened()
-	b := changed.flattened()
-	oldValues := a.values()
-	newValues := b.values()
-	var all []Change
-	for _, l := range a {
-		if newValue := newValues[l.where]; newValue != l.value {
-			all = append(all, Change{l.where, l.value, newValue})
+	oldLeaves := old.flattened()
+	newLeaves := changed.flattened()
+	oldValues := oldLeaves.values()
+	newValues := newLeaves.values()
+	var changes []Change
+	for _, leaf := range oldLeaves {
+		if newValue := newValues[leaf.path]; newValue != leaf.value {
+			changes = append(changes, Change{Where: leaf.path, Old: leaf.value, New: newValue})
 		}
 	}
-	for _, l := range b {
-		if oldValues[l.where] == "" {
-			all = append(all, Change{l.where, "", l.value})
+	for _, leaf := range newLeaves {
+		if oldValues[leaf.path] == "" {
+			changes = append(changes, Change{Where: leaf.path, New: leaf.value})
 		}
 	}
-	return all
+	return changes
 }
 
-type pathValue struct{ where, value string }
+type pathValue struct{ path, value string }
 
 type pathValues []pathValue
 
 // values returns the values by path. If a path occurs twice, its first value wins.
 func (v pathValues) values() map[string]string {
-	at := make(map[string]string, len(v))
-	for _, o := range slices.Backward(v) {
-		at[o.where] = o.value
+	byPath := make(map[string]string, len(v))
+	for _, leaf := range slices.Backward(v) {
+		byPath[leaf.path] = leaf.value
 	}
-	return at
+	return byPath
 }
 
-// flattened returns the plan as pairs of path and value.
+// flattened returns the plan as pairs of path and value. It leaves out the keys take, drop and based_on, which only say
+// how the plan inherits from its base plan.
 func (p *Plan) flattened() pathValues {
 	var all pathValues
-	for _, m := range p.root.keys {
-		if !slices.Contains([]string{"take", "drop", "based_on"}, m.key.text) {
-			all = flatten(all, stripEnglishName(m.key.text), m.value)
+	for _, member := range p.root.members {
+		if !slices.Contains([]string{"take", "drop", "based_on"}, member.key.text) {
+			all = flatten(all, stripEnglishName(member.key.text), member.value)
 		}
 	}
 	return all
 }
 
-// stripEnglishName removes the English name from a term, so that the term compares equal with and without it.
+// stripEnglishName removes the English name from a term of the form "Chinese | English", so that the term compares
+// equal with and without it.
 func stripEnglishName(text string) string {
 	zh, _, _ := strings.Cut(text, " | ")
 	return strings.TrimSpace(zh)
 }
 
-// flatten appends the leaves of n, whose path is where, to all. A rule in a list is named by its id, or else by its
-// position. A list of scalars is one leaf.
-func flatten(all pathValues, where string, n *node) pathValues {
+// flatten appends the leaves of the YAML node n to all. path is the path of n. A list of scalars is one leaf.
+//
+// A list of maps holds rules. Each rule is named in the path by its id, or else by its position. A rule with a "rows"
+// key counts as one rule for each row (see expandRows).
+func flatten(all pathValues, path string, n *node) pathValues {
 	switch {
 	case n.isMap:
-		for _, m := range n.keys {
-			if m.key.text != "id" {
-				all = flatten(all, where+"/"+stripEnglishName(m.key.text), m.value)
+		for _, member := range n.members {
+			if member.key.text != "id" {
+				all = flatten(all, path+"/"+stripEnglishName(member.key.text), member.value)
 			}
 		}
 	case n.isList && slices.ContainsFunc(n.list, func(n *node) bool { return n.isMap }):
@@ -89,7 +94,7 @@ func flatten(all pathValues, where string, n *node) pathValues {
 			if id := rule.get("id"); id != nil {
 				name = id.text
 			}
-			all = flatten(all, where+"/"+name, rule)
+			all = flatten(all, path+"/"+name, rule)
 		}
 	default:
 		var values []string
@@ -97,41 +102,51 @@ func flatten(all pathValues, where string, n *node) pathValues {
 			values = append(values, stripEnglishName(i.text))
 		}
 		if len(values) > 0 {
-			all = append(all, pathValue{where, strings.Join(values, ", ")})
+			all = append(all, pathValue{path, strings.Join(values, ", ")})
 		}
 	}
 	return all
 }
 
-// omitsDataKindCondition reports whether a row of a level table omits the fixed condition on the kind of data (受害数据)
-// but keeps the one on the threat (数据威胁). Such a row is stricter, since it reaches its level sooner. Earlier versions
-// of the default plan, and the copies that sites made of them, have such rows.
-func omitsDataKindCondition(mine map[string]string, where string) bool {
-	row, condition, _ := strings.Cut(where, "/if/")
-	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && mine[where] == "" &&
-		mine[row+"/if/数据威胁"] != ""
+// omitsDataKindCondition reports whether the value at path is missing from ownValues, and may be missing although the
+// parent has fixed it.
+//
+// A level table assigns an incident its severity level. Each of its rows lists the conditions for one level under "if".
+// A row may omit the condition on the kind of data (受害数据) if it keeps the condition on the threat (数据威胁). Such a row is
+// stricter, because it reaches its level sooner. Earlier versions of the default plan, and the copies that sites made
+// of them, have such rows.
+func omitsDataKindCondition(ownValues map[string]string, path string) bool {
+	row, condition, _ := strings.Cut(path, "/if/")
+	return strings.HasPrefix(row, "levels/tables/") && condition == "受害数据" && ownValues[path] == "" &&
+		ownValues[row+"/if/数据威胁"] != ""
 }
 
-// CheckAgainst validates p against the parent site's plan. Values that the parent has fixed must be equal, and the time
-// limits that it lists under tighten must not be longer.
+// CheckAgainst validates p against the parent site's plan. The chapters (sections of the plan) that the parent lists
+// under "fixed" must be equal. The deadlines that the parent lists under "tighten" must be present and must not be
+// longer.
 func (p *Plan) CheckAgainst(parent *Plan) error {
 	var problems Problems
-	mine := p.flattened().values()
-	theirs := parent.flattened()
+	ownValues := p.flattened().values()
+	parentLeaves := parent.flattened()
 	for _, chapter := range parent.fixed {
-		where := strings.ReplaceAll(chapter, ".", "/")
-		for _, l := range theirs {
-			if (l.where == where || strings.HasPrefix(l.where, where+"/")) && mine[l.where] != l.value &&
-				!omitsDataKindCondition(mine, l.where) {
+		path := strings.ReplaceAll(chapter, ".", "/")
+		for _, leaf := range parentLeaves {
+			inChapter := leaf.path == path || strings.HasPrefix(leaf.path, path+"/")
+			differs := ownValues[leaf.path] != leaf.value
+			if inChapter && differs && !omitsDataKindCondition(ownValues, leaf.path) {
+				// The value may be absent from p, so report the problem at the position of the plan's id.
 				problems = append(problems, p.root.get("id").problem("%s is fixed by %s: it must be %q, not %q",
-					l.where, parent.ID, l.value, mine[l.where]))
+					leaf.path, parent.ID, leaf.value, ownValues[leaf.path]))
 			}
 		}
 	}
 	for _, parentClock := range parent.Clocks {
-		if !slices.ContainsFunc(parent.tighten, func(prefix string) bool {
+		// A Clock is a deadline rule. An entry of tighten is either the ID of a clock or a prefix of IDs: "report" also
+		// covers "report.first".
+		mayOnlyBeShortened := slices.ContainsFunc(parent.tighten, func(prefix string) bool {
 			return parentClock.ID == prefix || strings.HasPrefix(parentClock.ID, prefix+".")
-		}) {
+		})
+		if !mayOnlyBeShortened {
 			continue
 		}
 		i := slices.IndexFunc(p.Clocks, func(c Clock) bool { return c.ID == parentClock.ID })

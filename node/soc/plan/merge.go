@@ -16,15 +16,15 @@ func expandRows(n *node) []*node {
 		}
 		for _, row := range rows.items() {
 			expanded := &node{
-				file:   row.file,
-				line:   row.line,
-				column: row.column,
-				isMap:  true,
-				keys:   slices.Clone(row.keys),
+				file:    row.file,
+				line:    row.line,
+				column:  row.column,
+				isMap:   true,
+				members: slices.Clone(row.members),
 			}
-			for _, m := range rule.keys {
+			for _, m := range rule.members {
 				if m.key.text != "rows" && row.get(m.key.text) == nil {
-					expanded.keys = append(expanded.keys, m)
+					expanded.members = append(expanded.members, m)
 				}
 			}
 			all = append(all, expanded)
@@ -46,39 +46,45 @@ func withoutRules(n *node, ids []string) *node {
 	return &remaining
 }
 
-// mergeNodes overlays a plan's own terms and rules on those inherited from its base. A rule replaces the one with the
-// same id. The plan's own rules come first, since the first match wins. The values of a fact are not merged: a plan
-// that redefines a fact lists all of them.
-func mergeNodes(base, own *node, chapter string) *node {
+// mergeNodes overlays the YAML node own, from an emergency plan, on the node base, which the plan inherits. section is
+// the plan's top-level key under which both nodes lie.
+//
+// Maps are merged key by key. In a list of rules, an own rule replaces the inherited rule with the same id. The own
+// rules come first, since the first match wins. Lists in the section "facts" (the inputs that the plan asks for) are
+// not merged: a plan that redefines a fact lists all of its values.
+func mergeNodes(base, own *node, section string) *node {
 	merged := *own
 	switch {
 	case base.isMap && own.isMap:
-		merged.keys = nil
-		for _, m := range base.keys {
-			// These settings replace the inherited ones. If they were merged, a plan could add channels and posts but
-			// never remove any.
-			if o := own.get(m.key.text); o != nil && chapter == "notify" && m.key.text != "rules" {
+		merged.members = nil
+		for _, m := range base.members {
+			// In the section "notify", every setting except the rules replaces the inherited one. If the settings were
+			// merged, a plan could add notification channels and duty posts, but never remove any.
+			if o := own.get(m.key.text); o != nil && section == "notify" && m.key.text != "rules" {
 				m.value = o
 			} else if o != nil {
-				m.value = mergeNodes(m.value, o, chapter)
+				m.value = mergeNodes(m.value, o, section)
 			}
-			merged.keys = append(merged.keys, m)
+			merged.members = append(merged.members, m)
 		}
-		for _, m := range own.keys {
+		for _, m := range own.members {
 			if base.get(m.key.text) == nil {
-				merged.keys = append(merged.keys, m)
+				merged.members = append(merged.members, m)
 			}
 		}
-	case base.isList && own.isList && chapter != "facts":
-		mine := expandRows(own)
-		remaining := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
+	case base.isList && own.isList && section != "facts":
+		ownRules := expandRows(own)
+		inheritedRules := slices.DeleteFunc(expandRows(base), func(rule *node) bool {
 			id := rule.get("id")
-			return id != nil &&
-				slices.ContainsFunc(mine, func(n *node) bool { i := n.get("id"); return i != nil && i.text == id.text })
+			hasSameID := func(ownRule *node) bool {
+				ownID := ownRule.get("id")
+				return ownID != nil && ownID.text == id.text
+			}
+			return id != nil && slices.ContainsFunc(ownRules, hasSameID)
 		})
-		merged.list = slices.Concat(mine, remaining)
-		if chapter == "flow" { // in flow, the last match wins
-			merged.list = slices.Concat(remaining, mine)
+		merged.list = slices.Concat(ownRules, inheritedRules)
+		if section == "flow" { // in this section the last match wins, so the own rules go last
+			merged.list = slices.Concat(inheritedRules, ownRules)
 		}
 	}
 	return &merged

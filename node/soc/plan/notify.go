@@ -5,30 +5,33 @@ import (
 	"time"
 )
 
-// Notify defines the recipients and channels of notifications. A post is a position on the duty roster, such as the
-// officer on duty, as opposed to a role of the plan. Empty fields take the program's defaults.
+// Notify is the section ("chapter") of an emergency plan that defines the recipients and channels of notifications. A
+// recipient is a post or a role. A post is a position on the duty roster, such as the officer on duty. A role is
+// defined by the plan. Empty fields take the program's defaults.
 type Notify struct {
 	Channels              []string // for messages without a rule
 	Rules                 []NotifyRule
 	Ring                  time.Duration // how long an urgent call waits for a confirmation
-	Then                  []string      // the posts that are called next, in this order
-	QuietFrom, QuietUntil string        // such as 22:00
-	// ClocksBreakQuiet lets notifications about deadlines through during the quiet hours.
+	Then                  []string      // the posts that are called if nobody confirms, in this order
+	QuietFrom, QuietUntil string        // the quiet hours, such as 22:00
+	// ClocksBreakQuiet lets notifications about deadlines ("clocks" in a plan) through during the quiet hours.
 	ClocksBreakQuiet bool
-	// roles in charge of an incident: Emergency during a response, Standing at other times
+	// Standing and Emergency list the roles in charge of an incident: Emergency during an emergency response, and
+	// Standing at other times.
 	Standing, Emergency []string
 
-	// Problems are the errors in this chapter of the plan's own text. Plans written for releases that ignored the
-	// chapter must still open, so an error discards only the value that contains it.
+	// Problems lists the errors in this chapter, except those in text inherited from another plan. An error discards
+	// only the value that contains it, because plans written for releases that ignored the chapter must still open.
 	Problems Problems
 }
 
 // NotifyRule routes the notifications for alerts of some severities, for a stage of a deadline, or for updates to a
-// kind of case.
+// kind of case. For is the kind of message, and Via lists the channels. Source cites the basis of the rule, such as a
+// clause of a regulation.
 type NotifyRule struct {
 	For        string
 	Severities []int  // 1 critical to 4 low
-	Left       string // HalfLeft, NoneLeft, or empty for both
+	Left       string // time left until the deadline: HalfLeft, NoneLeft, or empty for both
 	Posts      []string
 	Roles      []string
 	Via        []string
@@ -38,19 +41,21 @@ type NotifyRule struct {
 
 // Terms of the notify chapter that the program looks for.
 const (
-	ForAlert = "alert"
-	ForClock = "clock"
-	HalfLeft = "half"
-	NoneLeft = "none"
-	ViaInbox = "inbox"
-	ViaChat  = "instant message"
+	ForAlert    = "alert"
+	ForDeadline = "clock"
+	HalfLeft    = "half"
+	NoneLeft    = "none"
+	ViaInbox    = "inbox"
+	ViaChat     = "instant message"
 
 	postOwner  = "handler"     // always notified
 	postParent = "parent duty" // the site above calls its own duty room
 )
 
 var (
-	notifyKinds    = []Word{{"告警", ForAlert}, {"时限", ForClock}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"}}
+	notifyKinds = []Word{
+		{"告警", ForAlert}, {"时限", ForDeadline}, {"事件", "incident"}, {"预警", "warning"}, {"工单", "ticket"},
+	}
 	notifyChannels = []Word{
 		{"平台", ViaInbox}, {"短信", "sms"}, {"邮件", "mail"}, {"即时通讯", ViaChat}, {"接口", "webhook"}, {"文件", "file"},
 	}
@@ -69,8 +74,10 @@ var (
 // deadline.
 func (n *Notify) MatchingRules(kind string, severity int, left string) []NotifyRule {
 	return slices.DeleteFunc(slices.Clone(n.Rules), func(r NotifyRule) bool {
-		return r.For != kind || r.Severities != nil && !slices.Contains(r.Severities, severity) ||
-			r.Left != "" && r.Left != left
+		severityMatches := r.Severities == nil || slices.Contains(r.Severities, severity)
+		stageMatches := r.Left == "" || r.Left == left
+		matches := r.For == kind && severityMatches && stageMatches
+		return !matches
 	})
 }
 
@@ -87,7 +94,9 @@ func (r *reader) notify(n *node) {
 			}
 		}},
 		{"unanswered", func(n *node) {
-			chapterReader.readMap(n, "unanswered", append(chapterReader.source(n, &Source{}), []handler{
+			// source adds the keys that cite the basis of a rule, such as a clause of a regulation. Their values are
+			// discarded here.
+			chapterReader.readMap(n, "unanswered", append(chapterReader.sourceHandlers(n, &Source{}), []handler{
 				{"ring", func(n *node) { out.Ring = chapterReader.duration(n) }},
 				{"then", func(n *node) { out.Then = dutyPosts(chapterReader.choices(n, notifyPosts)) }},
 			}...))
@@ -97,15 +106,16 @@ func (r *reader) notify(n *node) {
 				{"from", func(n *node) { out.QuietFrom = chapterReader.timeOfDay(n) }},
 				{"until", func(n *node) { out.QuietUntil = chapterReader.timeOfDay(n) }},
 				{"except", func(n *node) {
-					// The two highest severities are valid exceptions too, but only the one for deadlines is recorded.
-					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n,
-						[]Word{severities[0], severities[1], {"时限", ForClock}}), ForClock)
+					// The plan may also list the two highest severities as exceptions. Such alerts are urgent and
+					// always pass the quiet hours, so only the exception for deadlines is recorded.
+					allowed := []Word{severities[0], severities[1], {"时限", ForDeadline}}
+					out.ClocksBreakQuiet = slices.Contains(chapterReader.choices(n, allowed), ForDeadline)
 				}},
 			})
 			chapterReader.requireKeys(n, "quiet", "from", "until")
 		}},
-		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(chapterReader.roleList(n)) }},
-		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(chapterReader.roleList(n)) }},
+		{"standing", func(n *node) { out.Standing = uniqueNonEmpty(chapterReader.readRoleList(n)) }},
+		{"emergency", func(n *node) { out.Emergency = uniqueNonEmpty(chapterReader.readRoleList(n)) }},
 	})
 	// A plan may inherit this chapter without the roles that it names, so problems in inherited text are dropped.
 	out.Problems = slices.DeleteFunc(sortProblems(chapterReader.problems), func(p Problem) bool {
@@ -114,11 +124,12 @@ func (r *reader) notify(n *node) {
 }
 
 func (r *reader) notifyRule(n *node) (rule NotifyRule) {
-	before := len(r.problems)
-	r.readMap(n, "a rule of notify", append(r.source(n, &rule.Source), []handler{
-		{"id", func(*node) {}},
+	problemsBefore := len(r.problems)
+	r.readMap(n, "a rule of notify", append(r.sourceHandlers(n, &rule.Source), []handler{
+		{"id", func(*node) {}}, // allowed, but not stored
 		{"for", func(n *node) { rule.For = r.choice(n, notifyKinds...) }},
 		{"severity", func(n *node) {
+			// A severity's number is its position in the list severities, counted from 1.
 			for _, name := range r.choices(n, severities) {
 				rule.Severities = append(rule.Severities,
 					1+slices.IndexFunc(severities, func(w Word) bool { return w.EN == name }))
@@ -126,13 +137,14 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 		}},
 		{"left", func(n *node) { rule.Left = r.choice(n, Word{"一半", HalfLeft}, Word{"0分钟", NoneLeft}) }},
 		{"to", func(n *node) {
-			for _, i := range n.items() {
+			for _, item := range n.items() {
 				// A name that is both a role and a post means the post.
-				if role, ok := r.plan.Role(i.text); ok &&
-					!slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH }) {
+				role, isRole := r.plan.Role(item.text)
+				isPost := slices.ContainsFunc(notifyPosts, func(w Word) bool { return w.ZH == role.ZH })
+				if isRole && !isPost {
 					rule.Roles = append(rule.Roles, role.EN)
 				} else {
-					rule.Posts = append(rule.Posts, dutyPosts(r.choices(i, notifyPosts))...)
+					rule.Posts = append(rule.Posts, dutyPosts(r.choices(item, notifyPosts))...)
 				}
 			}
 		}},
@@ -141,12 +153,14 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 	}...))
 	r.requireKeys(n, "a rule of notify", "for")
 	// The keys severity and ticket apply only to alerts, left applies only to deadlines, and ticket requires severity.
-	if (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert ||
-		rule.Left != "" && rule.For != ForClock ||
-		rule.Ticket != 0 && rule.Severities == nil {
+	misplacedAlertKey := (rule.Severities != nil || rule.Ticket != 0) && rule.For != ForAlert
+	misplacedDeadlineKey := rule.Left != "" && rule.For != ForDeadline
+	ticketLacksSeverity := rule.Ticket != 0 && rule.Severities == nil
+	if misplacedAlertKey || misplacedDeadlineKey || ticketLacksSeverity {
 		r.addProblem(n, "severity belongs to a rule for 告警, ticket to one with severity, and left to one for 时限")
 	}
-	if len(r.problems) > before { // a partly read rule would match more than intended
+	// a partly read rule would match more than intended, whereas the zero rule matches nothing
+	if len(r.problems) > problemsBefore {
 		return NotifyRule{}
 	}
 	return rule
@@ -154,8 +168,8 @@ func (r *reader) notifyRule(n *node) (rule NotifyRule) {
 
 // choices reads a list of terms, and drops those that are not among words.
 func (r *reader) choices(n *node, words []Word) (all []string) {
-	for _, i := range n.items() {
-		all = append(all, r.choice(i, words...))
+	for _, item := range n.items() {
+		all = append(all, r.choice(item, words...))
 	}
 	return uniqueNonEmpty(all)
 }

@@ -16,7 +16,8 @@ const languageVersion = 1
 // Resolver looks up a base plan by its id.
 type Resolver func(id string) (*Plan, error)
 
-// reader converts a document into a plan, and collects all its problems.
+// reader converts a YAML document into an emergency plan, and collects all its problems. A node is a YAML value with
+// its position.
 type reader struct {
 	plan     *Plan
 	problems Problems
@@ -49,8 +50,8 @@ type handler struct {
 	read func(*node)
 }
 
-// chapters returns the handlers of the top-level keys. They run in this order, regardless of the order in the file,
-// because rules use the terms that the first chapters define.
+// chapters returns the handlers of the chapters, which are the top-level keys of a plan. They run in this order,
+// regardless of the order in the file, because rules use the terms that the first chapters define.
 func (r *reader) chapters() []handler {
 	p := r.plan
 	ignore := func(*node) {}
@@ -62,41 +63,49 @@ func (r *reader) chapters() []handler {
 					languageVersion)
 			}
 		}},
-		{"plan", func(n *node) { p.Name = r.word("plan", n) }},
+		{"plan", func(n *node) { p.Name = r.readTerm("plan", n) }},
 		{"version", func(n *node) { p.Version = r.number(n) }},
-		{"timezone", r.zone},
+		{"timezone", r.readTimezone},
+		// calendar and review are accepted but not interpreted here. inherit has already read based_on, take and drop.
 		{"calendar", ignore},
 		{"review", ignore},
 		{"based_on", ignore},
 		{"take", ignore},
 		{"drop", ignore},
+		// fixed and tighten constrain the plans of child sites. fixed lists the chapters that must stay equal, and
+		// tighten the deadlines that may only be shortened.
 		{"fixed", func(n *node) { p.fixed = r.texts(n) }},
 		{"tighten", func(n *node) { p.tighten = r.texts(n) }},
-		{"roles", r.roles},
-		{"events", r.events},
-		{"words", r.vocabulary},
+		{"roles", r.readRoles},
+		{"events", r.readEvents},
+		{"words", r.readVocabulary},
+		// at_once sets when a deadline that has no number, such as "at once", is shown as overdue.
 		{"at_once", func(n *node) {
 			r.readMap(n, "at_once", []handler{
-				{"alarm_after", func(n *node) { p.Alarm = r.span(n) }}, {"product", ignore},
+				{"alarm_after", func(n *node) { p.Alarm = r.readTimeLimit(n) }}, {"product", ignore},
 			})
 		}},
-		{"sign_within", func(n *node) { p.SignWithin = r.span(n) }},
+		// sign_within is the time allowed for signing an approval that was given by telephone.
+		{"sign_within", func(n *node) { p.SignWithin = r.readTimeLimit(n) }},
 		{"facts", r.facts},
 		{"classes", r.classes},
 		{"levels", r.levels},
-		{"forms", r.forms},
+		{"forms", r.readForms},
+		// The remaining chapters mostly hold rules. clocks set deadlines. linkage lists response actions on devices.
+		// gates are preconditions for events. flow lists the states of a case. chains are sequences of approvals.
+		// registers are lists of records that a site must keep.
 		{"clocks", func(n *node) { p.Clocks = append(p.Clocks, r.clocks(n)...) }},
-		{"procedures", r.procedures},
-		{"linkage", r.responseRules},
-		{"gates", r.gates},
-		{"flow", r.flow},
-		{"chains", r.chains},
-		{"warning", r.warning},
-		{"tasks", r.tasks},
-		{"registers", r.registers},
+		{"procedures", r.readProcedures},
+		{"linkage", r.readResponseRules},
+		{"gates", r.readGates},
+		{"flow", r.readFlow},
+		{"chains", r.readChains},
+		{"warning", r.readWarning},
+		{"tasks", r.readTasks},
+		{"registers", r.readRegisters},
 		{"notify", r.notify},
 		{"texts", func(n *node) {
-			for _, m := range n.keys {
+			for _, m := range n.members {
 				p.Texts = append(p.Texts, Text{m.key.text, r.text(m.value)})
 			}
 		}},
@@ -109,14 +118,14 @@ func (r *reader) addProblem(n *node, format string, args ...any) {
 
 // readMap reads the members of a map, each by its handler in known. what names the map in error messages.
 func (r *reader) readMap(n *node, what string, known []handler) {
-	if n == nil || n.isScalar && n.text == "" {
+	if n == nil || (n.isScalar && n.text == "") {
 		return
 	}
 	if !n.isMap {
 		r.addProblem(n, "%s wants members: %s", what, keysOf(known))
 		return
 	}
-	for _, m := range n.keys {
+	for _, m := range n.members {
 		if !slices.ContainsFunc(known, func(h handler) bool { return h.key == m.key.text }) {
 			r.addProblem(m.key, "%s knows no %q; it has %s", what, m.key.text, keysOf(known))
 		}
@@ -175,7 +184,7 @@ func (r *reader) boolean(n *node) bool {
 	return n.text == "true"
 }
 
-func (r *reader) zone(n *node) {
+func (r *reader) readTimezone(n *node) {
 	at, err := time.Parse("-07:00", r.text(n))
 	_, offset := at.Zone()
 	if err != nil || max(offset, -offset) >= 24*60*60 { // times with such an offset cannot be serialized
@@ -187,83 +196,89 @@ func (r *reader) zone(n *node) {
 	r.plan.Zone = time.FixedZone(n.text, offset)
 }
 
-// word reads a definition, "中文 | English", or just 中文 if the term is already defined.
-func (r *reader) word(chapter string, n *node) Word {
-	zh, en, defines := strings.Cut(r.text(n), "|")
+// readTerm reads a term, which is a name in Chinese and English that the plan defines, such as that of a role or an
+// event. It records the term in the given namespace. A term is written "中文 | English" where it is defined, and may be
+// written as just 中文 after that.
+func (r *reader) readTerm(namespace string, n *node) Word {
+	zh, en, hasEnglish := strings.Cut(r.text(n), "|")
 	w := Word{strings.TrimSpace(zh), strings.TrimSpace(en)}
-	known := r.plan.words[chapter]
+	englishNames := r.plan.words[namespace]
 	switch {
 	case !n.isScalar:
 		return w
-	case w.ZH == "" || defines && w.EN == "":
+	case w.ZH == "", hasEnglish && w.EN == "":
 		r.addProblem(n, "a word and its English name are wanted: 核实 | verified")
-	case !defines && known[w.ZH] != "":
-		w.EN = known[w.ZH]
-	case !defines && isASCII(w.ZH):
+	case !hasEnglish && englishNames[w.ZH] != "":
+		w.EN = englishNames[w.ZH]
+	case !hasEnglish && isASCII(w.ZH):
 		w.EN = w.ZH
-	case !defines:
+	case !hasEnglish:
 		r.addProblem(n, "%s has no English name yet; write \"%s | …\" where it stands first", w.ZH, w.ZH)
 	default:
-		for zh, en := range known {
-			if en == w.EN && zh != w.ZH && slices.Contains(uniqueNameChapters, chapter) {
-				r.addProblem(n, "%q already stands for %s", en, zh)
+		// This is a definition. Check that no other term has the same English name.
+		for otherZH, otherEN := range englishNames {
+			if otherEN == w.EN && otherZH != w.ZH && slices.Contains(uniqueNameNamespaces, namespace) {
+				r.addProblem(n, "%q already stands for %s", otherEN, otherZH)
 			}
 		}
 	}
-	if known == nil {
-		known = map[string]string{}
-		r.plan.words[chapter] = known
+	if englishNames == nil {
+		englishNames = map[string]string{}
+		r.plan.words[namespace] = englishNames
 	}
-	known[w.ZH] = w.EN
+	englishNames[w.ZH] = w.EN
 	return w
 }
 
-// Chapters (namespaces) of terms that other code looks up.
+// These are the namespaces of the terms that other code looks up.
 const (
-	chapterRole  = "role"
-	chapterEvent = "event"
-	chapterFact  = "fact"
-	chapterValue = "value"
-	chapterForm  = "form"
-	chapterClass = "class"
-	chapterMode  = "mode"
-	chapterDue   = "due"
-	chapterClock = "clock"
-	chapterAlias = "alias" // a second English name for a term of any chapter
+	namespaceRole  = "role"
+	namespaceEvent = "event"
+	namespaceFact  = "fact"
+	namespaceValue = "value"
+	namespaceForm  = "form"
+	namespaceClass = "class"
+	namespaceMode  = "mode"
+	namespaceDue   = "due"
+	namespaceClock = "clock"
+	namespaceAlias = "alias" // a second English name for a term of any namespace
 )
 
-// uniqueNameChapters are the chapters in which an English name may belong to only one Chinese term, because events and
-// roles are stored by that name.
-var uniqueNameChapters = []string{
-	chapterRole, chapterEvent, chapterFact, chapterClass, chapterForm, chapterMode, chapterClock, chapterAlias,
+// uniqueNameNamespaces are the namespaces in which an English name may belong to only one Chinese term, because events
+// and roles are stored by that name.
+var uniqueNameNamespaces = []string{
+	namespaceRole, namespaceEvent, namespaceFact, namespaceClass,
+	namespaceForm, namespaceMode, namespaceClock, namespaceAlias,
 }
 
 func isASCII(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r > 126 })
 }
 
-func (r *reader) words(chapter string, n *node) []Word {
+func (r *reader) readTerms(namespace string, n *node) []Word {
 	var all []Word
 	for _, i := range n.items() {
-		all = append(all, r.word(chapter, i))
+		all = append(all, r.readTerm(namespace, i))
 	}
 	return all
 }
 
-func (r *reader) roles(n *node) {
-	for _, m := range n.keys {
+// readRoles reads the roles chapter. Its keys say where a role is held: at this site (here), one to three tiers above
+// it (up1 to up3), at each of the organisations that the site oversees (units), or elsewhere (outside).
+func (r *reader) readRoles(n *node) {
+	for _, m := range n.members {
 		if !slices.Contains([]string{"here", "up1", "up2", "up3", tierUnits, "outside"}, m.key.text) {
 			r.addProblem(m.key, "%q is no place of a role; there are here, up1, up2, up3, units and outside",
 				m.key.text)
 		}
-		for _, w := range r.words(chapterRole, m.value) {
+		for _, w := range r.readTerms(namespaceRole, m.value) {
 			r.plan.Roles = append(r.plan.Roles, Role{w, m.key.text})
 		}
 	}
 }
 
-// roleList reads a list of roles that the plan defines, and returns their English names.
-func (r *reader) roleList(n *node) []string {
+// readRoleList reads a list of roles that the plan defines, and returns their English names.
+func (r *reader) readRoleList(n *node) []string {
 	var all []string
 	for _, i := range n.items() {
 		role, ok := r.plan.Role(r.text(i))
@@ -275,33 +290,37 @@ func (r *reader) roleList(n *node) []string {
 	return all
 }
 
-func (r *reader) events(n *node) {
-	for _, m := range n.keys {
-		r.word("group", m.key)
-		r.plan.Events = append(r.plan.Events, r.words(chapterEvent, m.value)...)
+// readEvents reads the events chapter, which maps the name of each group of events to the events in it.
+func (r *reader) readEvents(n *node) {
+	for _, m := range n.members {
+		r.readTerm("group", m.key)
+		r.plan.Events = append(r.plan.Events, r.readTerms(namespaceEvent, m.value)...)
 	}
 }
 
-// vocabulary reads the words chapter, which defines further terms by namespace.
-func (r *reader) vocabulary(n *node) {
-	for _, m := range n.keys {
-		r.words(m.key.text, m.value)
+// readVocabulary reads the words chapter, which defines further terms by namespace.
+func (r *reader) readVocabulary(n *node) {
+	for _, m := range n.members {
+		r.readTerms(m.key.text, m.value)
 	}
 }
 
-func (r *reader) span(n *node) Span {
+// readTimeLimit reads a time limit: a number with a unit, or a term such as "at once" that the plan has defined.
+func (r *reader) readTimeLimit(n *node) Span {
 	if s, ok := readSpan(r.text(n)); ok {
 		return s
 	}
-	if en := r.plan.words[chapterDue][n.text]; en != "" {
+	if en := r.plan.words[namespaceDue][n.text]; en != "" {
 		return Span{Word: en}
 	}
 	r.addProblem(n, "%q is no span; write 20分钟, 72小时, 30天, 7个工作日, 1个月, 1年, or one of the words under words.due", n.text)
 	return Span{}
 }
 
-// source records the position of rule in s, and returns the handlers for the keys that give the rule's basis.
-func (r *reader) source(rule *node, s *Source) []handler {
+// sourceHandlers records the position of rule in s, and returns the handlers for the keys that say where the rule comes
+// from. The key clause cites a clause of a regulation. The key reading gives an interpretation of an unclear clause.
+// The key product marks a decision of this product that rests on no regulation.
+func (r *reader) sourceHandlers(rule *node, s *Source) []handler {
 	s.at = rule
 	return []handler{
 		{"clause", func(n *node) { s.Clause = r.text(n) }},
@@ -310,7 +329,8 @@ func (r *reader) source(rule *node, s *Source) []handler {
 	}
 }
 
-// inherit merges the chapters that the plan takes from its base plan into its own.
+// inherit merges chapters of the base plan, which based_on names, into the plan's own chapters. The key take lists the
+// chapters to inherit, and drop lists the rules to leave out of them.
 func (r *reader) inherit(resolve Resolver) error {
 	root := r.plan.root
 	from := root.get("based_on")
@@ -325,25 +345,33 @@ func (r *reader) inherit(resolve Resolver) error {
 		return Problems{from.problem("the plan is based on %s: %v", from.text, err)}
 	}
 	r.plan.BasedOn, r.plan.Zone, r.plan.Alarm = base.ID, base.Zone, base.Alarm
-	for chapter, words := range base.words {
-		r.plan.words[chapter] = maps.Clone(words)
+	for namespace, words := range base.words {
+		r.plan.words[namespace] = maps.Clone(words)
 	}
 	take := r.texts(root.get("take").orEmpty())
 	drop := r.texts(root.get("drop").orEmpty())
-	merged := &node{file: root.file, line: root.line, column: root.column, isMap: true, keys: slices.Clone(root.keys)}
+	merged := &node{
+		file:    root.file,
+		line:    root.line,
+		column:  root.column,
+		isMap:   true,
+		members: slices.Clone(root.members),
+	}
 	var errs []error
-	for _, m := range base.root.keys {
+	for _, m := range base.root.members {
 		// A chapter is inherited if take names it, or if take says "all" and the chapter is inheritable.
-		if !slices.Contains(take, m.key.text) &&
-			(!slices.Contains(take, "all") || slices.Contains(nonInheritedChapters, m.key.text)) {
+		takenByName := slices.Contains(take, m.key.text)
+		takenWithAll := slices.Contains(take, "all") && !slices.Contains(nonInheritedChapters, m.key.text)
+		if !takenByName && !takenWithAll {
 			continue
 		}
 		inherited := withoutRules(m.value, drop)
+		// If the plan has this chapter too, merge the two. Otherwise add the inherited chapter.
 		if own := root.get(m.key.text); own != nil {
-			i := slices.IndexFunc(merged.keys, func(o member) bool { return o.key.text == m.key.text })
-			merged.keys[i].value = mergeNodes(inherited, own, m.key.text)
+			i := slices.IndexFunc(merged.members, func(o member) bool { return o.key.text == m.key.text })
+			merged.members[i].value = mergeNodes(inherited, own, m.key.text)
 		} else {
-			merged.keys = append(merged.keys, member{m.key, inherited})
+			merged.members = append(merged.members, member{m.key, inherited})
 		}
 	}
 	for _, name := range take {

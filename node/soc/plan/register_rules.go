@@ -6,21 +6,22 @@ import (
 	"sync"
 )
 
-// RecordRules define the contents of the records in a register (a list that a site must keep), and the deadlines,
-// approvals and summaries derived from them.
+// RecordRules define the contents of the records in a register, and the deadlines, approvals and summaries derived from
+// them. A register is a list of records that the emergency plan requires a site to keep. A unit is an organization that
+// the site serves.
 type RecordRules struct {
 	Key       []string // a new record replaces the one that has the same values in these fields
 	Required  []string
-	Checklist []string // shown as missing while they are empty
+	Checklist []string // fields that are shown as missing while they are empty
 	Columns   []Column
 	Deadlines []Deadline
-	Approval  bool // another user approves each version, once it meets Checklist and Needs
+	Approval  bool // a second user must approve each version, which must meet Checklist and Needs
 	Needs     []Requirement
 	Sums      []Sum
 	Escalate  []Escalation
 	Attach    []Attachment
-	Units     []string // the fields that a unit's user may write, in the unit's own records
-	FilesPlan bool     // each record sends the current plan to the sites above
+	Units     []string // the fields that a unit's user may write in that unit's records
+	FilesPlan bool     // adding a record also files (submits) the current emergency plan with the sites above
 }
 
 // Kinds of columns.
@@ -38,11 +39,13 @@ const (
 type Column struct {
 	Field, Kind     string
 	Values          []string
-	Register, Other string // for ColumnReference: the register and its field
+	Register, Other string // for ColumnReference: the referenced register; Other is the field in it
 }
 
-// Deadline runs from the time in the field After until the field Fill is filled. Without Fill, it runs until After is
-// set to a later time.
+// Deadline is a time limit for a record. After and Fill are names of the record's fields. The limit begins at the date
+// in the After field and lasts for Within. It is met once the Fill field has a value.
+//
+// A deadline without a Fill field is a renewal: it is met by setting the After field to a later date.
 type Deadline struct {
 	After, Fill string
 	Within      Span
@@ -56,27 +59,29 @@ func (m Match) Holds(fields map[string]string) bool {
 	return !slices.ContainsFunc(m, func(c Cond) bool { return !c.Holds(fields[c.Key]) })
 }
 
-// Requirement is a precondition for approving the records that match If: they must match Is, and have the fields in
-// Filled.
+// Requirement is a precondition for approval. It applies to the records that meet the conditions in If. Such a record
+// must also meet the conditions in Is, and have a value in each of the fields in Filled.
 type Requirement struct {
 	If, Is Match
 	Filled []string
 }
 
-// Sum counts records grouped by the field By, with the mean and maximum of the field Of.
+// Sum is a summary of a register. By and Of are field names. The records are grouped by their value in the By field,
+// and each group is counted. The summary also gives each group's mean and maximum of the Of field.
 type Sum struct {
 	By, Of string
-	Above  int // threshold that each group's maximum must exceed; 0 for none
+	Above  int // a group is flagged as falling short if its maximum is at most Above; 0 flags none
 }
 
-// Escalation notifies the first of To when a record is overdue, and the next one after each further interval of Every.
+// Escalation notifies the recipients in To, one after another, of an overdue record. The first is notified when the
+// deadline passes. Each further recipient is notified one interval of Every later.
 type Escalation struct {
 	Name  string
 	Every Span
-	To    []string // roles of the plan, or titles
+	To    []string // roles of the plan, or job titles
 }
 
-// Attachment includes the matching records in some kinds of periodic report.
+// Attachment includes records in periodic reports. If selects the records, and To lists the kinds of report.
 type Attachment struct {
 	To []string
 	If Match
@@ -98,8 +103,8 @@ func (r *RecordRules) UnitField() string {
 	return ""
 }
 
-// rulesReader reads the rules of one register. It collects the field names that they use, so that unknownFields can
-// check them.
+// rulesReader reads the rules of one register from nodes of the plan's YAML. It collects the field names that the rules
+// use, so that unknownFields can check them.
 type rulesReader struct {
 	*reader
 	rules     RecordRules
@@ -126,6 +131,7 @@ func (r *reader) readRules(n *node) *rulesReader {
 		{"attach", rr.attach},
 		{"units", func(n *node) {
 			rules.Units = rr.fields(n)
+			// A register that units write to needs a column of the kind 单位 ("unit"), and must not have a key.
 			if rules.UnitField() == "" || len(rules.Key) > 0 {
 				r.addProblem(n, "a register that units write into wants a column of the kind 单位, and no key")
 			}
@@ -135,6 +141,7 @@ func (r *reader) readRules(n *node) *rulesReader {
 	return rr
 }
 
+// field reads the name of a field, and remembers it for unknownFields.
 func (r *rulesReader) field(n *node) string {
 	r.fieldRefs = append(r.fieldRefs, n)
 	return r.text(n)
@@ -147,7 +154,8 @@ func (r *rulesReader) fields(n *node) (all []string) {
 	return all
 }
 
-// typedField reads the name of a field that must be a column of the given kind.
+// typedField reads the name of a field that must be a column of the given kind. kindName is the Chinese word for that
+// kind, for the error message.
 func (r *rulesReader) typedField(n *node, kind, kindName string) string {
 	if r.rules.Column(n.text).Kind != kind {
 		r.addProblem(n, "%s must stand under columns as %s", n.text, kindName)
@@ -155,16 +163,17 @@ func (r *rulesReader) typedField(n *node, kind, kindName string) string {
 	return r.field(n)
 }
 
+// pairs reads a mapping from field names to values, and calls each for every entry.
 func (r *rulesReader) pairs(n *node, each func(field string, value *node)) {
 	if !n.isMap {
 		r.addProblem(n, "fields with their values are wanted here: {结论: [通过]}")
 	}
-	for _, m := range n.keys {
+	for _, m := range n.members {
 		each(r.field(m.key), m.value)
 	}
 }
 
-func (r *rulesReader) match(n *node) (m Match) {
+func (r *rulesReader) conditions(n *node) (m Match) {
 	r.pairs(n, func(field string, n *node) { m = append(m, Cond{Key: field, In: r.texts(n)}) })
 	return m
 }
@@ -175,10 +184,10 @@ func (r *rulesReader) column(field string, n *node) {
 	if n.isList {
 		c.Kind = ColumnChoice
 		c.Values = r.texts(n)
-	} else if register, other, ok := strings.Cut(n.text, "/"); ok {
+	} else if register, referencedField, ok := strings.Cut(n.text, "/"); ok {
 		c.Kind = ColumnReference
 		c.Register = register
-		c.Other = other
+		c.Other = referencedField
 	} else {
 		c.Kind = r.choice(n, Word{"数", ColumnNumber}, Word{"日期", ColumnDate}, Word{"地址", ColumnAddress},
 			Word{"单位", ColumnUnit})
@@ -186,7 +195,7 @@ func (r *rulesReader) column(field string, n *node) {
 	r.rules.Columns = append(r.rules.Columns, c)
 }
 
-// numericSpan reads a span that must have a number other than zero.
+// numericSpan reads a time limit, which must be a non-zero number of time units rather than a term such as "at once".
 func (r *rulesReader) numericSpan(n *node) Span {
 	s, ok := readSpan(r.text(n))
 	if !ok || s.N == 0 {
@@ -208,6 +217,7 @@ func (r *rulesReader) deadlines(n *node) {
 	}
 }
 
+// approve reads either a boolean that turns approval on or off, or a list of requirements, which turns it on.
 func (r *rulesReader) approve(n *node) {
 	if n.isScalar {
 		r.rules.Approval = r.boolean(n)
@@ -217,8 +227,8 @@ func (r *rulesReader) approve(n *node) {
 	for _, rule := range n.items() {
 		var requirement Requirement
 		r.readMap(rule, "approve", []handler{
-			{"if", func(n *node) { requirement.If = r.match(n) }},
-			{"is", func(n *node) { requirement.Is = r.match(n) }},
+			{"if", func(n *node) { requirement.If = r.conditions(n) }},
+			{"is", func(n *node) { requirement.Is = r.conditions(n) }},
 			{"filled", func(n *node) { requirement.Filled = r.fields(n) }},
 		})
 		r.rules.Needs = append(r.rules.Needs, requirement)
@@ -231,7 +241,10 @@ func (r *rulesReader) sums(n *node) {
 		r.readMap(rule, "sums", []handler{
 			{"by", func(n *node) { s.By = r.field(n) }},
 			{"of", func(n *node) { s.Of = r.typedField(n, ColumnNumber, "数") }},
-			{"above", func(n *node) { s.Above = r.intBetween(n, 1, 1_000_000_000); r.requireKeys(rule, "sums", "of") }},
+			{"above", func(n *node) {
+				s.Above = r.intBetween(n, 1, 1_000_000_000)
+				r.requireKeys(rule, "sums", "of") // the threshold applies to the maximum of that field
+			}},
 		})
 		r.requireKeys(rule, "sums", "by")
 		r.rules.Sums = append(r.rules.Sums, s)
@@ -252,6 +265,8 @@ func (r *rulesReader) escalate(n *node) {
 }
 
 func (r *rulesReader) attach(n *node) {
+	// The kinds of report are daily, weekly, monthly, half-yearly and yearly reports, the special report for a time of
+	// heightened protection ("key"), the first report, and the acceptance report.
 	reports := []Word{
 		{"日报", "daily"},
 		{"周报", "week"},
@@ -270,7 +285,7 @@ func (r *rulesReader) attach(n *node) {
 					a.To = append(a.To, r.choice(i, reports...))
 				}
 			}},
-			{"if", func(n *node) { a.If = r.match(n) }},
+			{"if", func(n *node) { a.If = r.conditions(n) }},
 		})
 		r.requireKeys(rule, "attach", "to")
 		r.rules.Attach = append(r.rules.Attach, a)
@@ -284,9 +299,11 @@ func (r *rulesReader) unknownFields(register *RecordList) []*node {
 	})
 }
 
-// builtinRules returns the rules of the shipped registers, by id. They are kept outside the plan's text, which is sent
-// with each case, because release e345e9c0 rejects a plan with an unknown key, and would lose the cases of every site
-// below it.
+// builtinRules returns the rules of the built-in registers, by register ID.
+//
+// These rules are kept in a file of their own rather than in the plan's text. The plan's text is sent to the sites
+// above with each case, and release 0.2.0 rejects a plan with an unknown key. A site that runs that release would
+// therefore lose the cases of every site below it.
 var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	const file = "plans/register-rules.yml"
 	text, err := files.ReadFile(file)
@@ -299,7 +316,7 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	}
 	r := &reader{}
 	all := map[string]*rulesReader{}
-	for _, m := range root.keys {
+	for _, m := range root.members {
 		all[m.key.text] = r.readRules(m.value)
 	}
 	if len(r.problems) > 0 {
@@ -308,9 +325,11 @@ var builtinRules = sync.OnceValues(func() (map[string]*rulesReader, error) {
 	return all, nil
 })
 
-// recordRules gives a register its own rules, or else the built-in ones of its id if it has their fields.
-func (r *reader) recordRules(rule *node, register *RecordList) {
-	if own := rule.get("rules"); own != nil {
+// assignRecordRules sets the rules of a register. definition is the register's entry in the plan. If that entry has no
+// rules of its own, the built-in rules for the register's ID apply, provided that the register has every field that
+// they use.
+func (r *reader) assignRecordRules(definition *node, register *RecordList) {
+	if own := definition.get("rules"); own != nil {
 		rr := r.readRules(own)
 		for _, n := range rr.unknownFields(register) {
 			r.addProblem(n, "%s is none of the register's fields", n.text)
@@ -320,7 +339,7 @@ func (r *reader) recordRules(rule *node, register *RecordList) {
 	}
 	all, err := builtinRules()
 	if err != nil {
-		r.addProblem(rule, "%v", err)
+		r.addProblem(definition, "%v", err)
 	}
 	if rr := all[register.ID]; rr != nil && len(rr.unknownFields(register)) == 0 {
 		register.RecordRules = rr.rules

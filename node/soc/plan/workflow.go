@@ -6,11 +6,22 @@ import (
 	"strings"
 )
 
-// gates reads the preconditions on events.
-func (r *reader) gates(n *node) {
+// readGates reads the gates of an emergency plan. A gate is a precondition for recording an event in a case. Its keys
+// are:
+//
+// "for" names the events that the gate guards, and "after" and "levels" restrict when it applies. "needs" and
+// "needs_any" name the required events and facts. A required event no longer counts once an event in "since" has
+// followed it. "by" names the permitted roles, "reason" demands a reason, and "say" is the message with which an event
+// is refused.
+//
+// Here and below, r.readTerm reads a term in Chinese and English, and its first argument is the term's namespace.
+// r.patterns reads event patterns, r.conds reads conditions, and r.readTimeLimit reads a time limit.
+func (r *reader) readGates(n *node) {
 	for _, rule := range expandRows(n) {
 		var g Gate
-		r.readMap(rule, "a gate", append(r.source(rule, &g.Source), []handler{
+		// expandRows has turned each row of a table into a rule. r.sourceHandlers adds the handlers for the keys that
+		// cite the rule's basis. An "id" is accepted but not stored.
+		r.readMap(rule, "a gate", append(r.sourceHandlers(rule, &g.Source), []handler{
 			{"id", func(*node) {}},
 			{"for", func(n *node) { g.For = r.patterns(n) }},
 			{"after", func(n *node) { g.After = r.patterns(n) }},
@@ -22,12 +33,13 @@ func (r *reader) gates(n *node) {
 					g.NeedsAny = append(g.NeedsAny, r.needs(i))
 				}
 			}},
-			{"by", func(n *node) { g.By = r.roleList(n) }},
+			{"by", func(n *node) { g.By = r.readRoleList(n) }},
 			{"reason", func(n *node) { g.Reason = r.boolean(n) }},
-			{"say", func(n *node) { g.Say = r.word("say", n) }},
+			{"say", func(n *node) { g.Say = r.readTerm("say", n) }},
 		}...))
 		// A gate needs the events that it applies to, and at least one requirement.
-		if g.For == nil || g.Needs == nil && g.NeedsAny == nil && g.By == nil && !g.Reason {
+		hasRequirement := g.Needs != nil || g.NeedsAny != nil || g.By != nil || g.Reason
+		if g.For == nil || !hasRequirement {
 			r.addProblem(rule, "a gate wants for, and what it waits for: needs, needs_any, by or reason")
 		}
 		r.plan.Gates = append(r.plan.Gates, g)
@@ -47,20 +59,22 @@ func (r *reader) needs(n *node) []Need {
 			continue
 		}
 		for _, p := range r.patterns(i) {
-			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(chapterEvent, p.Event), p.Event}})
+			// A Word is a term in Chinese and English. The pattern holds the event's English name, so look up the
+			// Chinese one.
+			all = append(all, Need{Event: &p, Word: Word{r.plan.ChineseName(namespaceEvent, p.Event), p.Event}})
 		}
 	}
 	return all
 }
 
-// flow reads the states of the case workflow.
-func (r *reader) flow(n *node) {
+// readFlow reads the states of the case workflow. Each state names the events that lead to it ("after").
+func (r *reader) readFlow(n *node) {
 	for _, i := range n.items() {
 		var s State
 		r.readMap(i, "a state", []handler{
 			{"after", func(n *node) { s.After = r.patterns(n) }},
-			{"state", func(n *node) { s.State = r.word("state", n) }},
-			{"next", func(n *node) { s.Next = r.word("next", n) }},
+			{"state", func(n *node) { s.State = r.readTerm("state", n) }},
+			{"next", func(n *node) { s.Next = r.readTerm("next", n) }},
 		})
 		r.plan.Flow = append(r.plan.Flow, s)
 	}
@@ -70,36 +84,40 @@ func (r *reader) flow(n *node) {
 func (r *reader) chainSteps(n *node) []ApprovalStep {
 	var all []ApprovalStep
 	for _, i := range n.items() {
-		for _, m := range i.keys {
+		for _, m := range i.members {
 			event := r.event(m.key)
-			for _, who := range r.roleList(m.value) {
-				all = append(all, ApprovalStep{Word{r.plan.ChineseName(chapterEvent, event), event}, who})
+			for _, who := range r.readRoleList(m.value) {
+				name := Word{ZH: r.plan.ChineseName(namespaceEvent, event), EN: event}
+				all = append(all, ApprovalStep{Event: name, Who: who})
 			}
 		}
 	}
 	return all
 }
 
-// chains reads the approval chains.
-func (r *reader) chains(n *node) {
+// readChains reads the approval chains. A chain lists the approvals ("steps") that its subject requires. "then" lists
+// the events that are allowed once all steps are signed.
+func (r *reader) readChains(n *node) {
 	for _, rule := range expandRows(n) {
 		var c Chain
-		r.readMap(rule, "a chain", append(r.source(rule, &c.Source), []handler{
+		r.readMap(rule, "a chain", append(r.sourceHandlers(rule, &c.Source), []handler{
 			{"id", func(*node) {}},
-			{"subject", func(n *node) { c.Subject = r.word("subject", n) }},
+			{"subject", func(n *node) { c.Subject = r.readTerm("subject", n) }},
 			{"levels", func(n *node) { c.Levels = r.levelList(n) }},
 			{"if", func(n *node) { c.If = r.conds(n) }},
 			{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
 			{"then", func(n *node) { c.Then = r.chainSteps(n) }},
 		}...))
 		r.requireKeys(rule, "a chain", "subject", "steps")
-		// a subject such as 启动响应 is also the event that the chain allows
-		c.Event = r.plan.words[chapterEvent][c.Subject.ZH]
+		// A subject such as 启动响应 (start the response) is also the name of the event that the chain allows.
+		c.Event = r.plan.words[namespaceEvent][c.Subject.ZH]
 		r.plan.Chains = append(r.plan.Chains, c)
 	}
 }
 
-func (r *reader) warning(n *node) {
+// readWarning reads the rules for early warnings: their colours, which stand for severity levels, the tables that
+// choose a level, the reminder interval, and the approval chains.
+func (r *reader) readWarning(n *node) {
 	w := &r.plan.Warning
 	colours := func(n *node) []Level {
 		var all []Level
@@ -114,20 +132,20 @@ func (r *reader) warning(n *node) {
 	}
 	r.readMap(n, "warning", []handler{
 		{"colours", func(n *node) {
-			for _, m := range n.keys {
-				w.Colours = append(w.Colours, Colour{r.word("colour", m.key), r.level(m.value)})
+			for _, m := range n.members {
+				w.Colours = append(w.Colours, Colour{r.readTerm("colour", m.key), r.level(m.value)})
 			}
 		}},
 		{"tables", func(n *node) { w.Tables = r.tables(n, r.level) }},
 		{"confirm", func(n *node) {
 			if t := n.get("remind"); t != nil {
-				w.Remind = r.span(t)
+				w.Remind = r.readTimeLimit(t)
 			}
 		}},
 		{"chains", func(n *node) {
 			for _, rule := range expandRows(n) {
 				var c Chain
-				r.readMap(rule, "a chain of warnings", append(r.source(rule, &c.Source), []handler{
+				r.readMap(rule, "a chain of warnings", append(r.sourceHandlers(rule, &c.Source), []handler{
 					{"colours", func(n *node) { c.Levels = colours(n) }},
 					{"if", func(n *node) { c.If = r.conds(n) }},
 					{"steps", func(n *node) { c.Steps = r.chainSteps(n) }},
@@ -148,30 +166,34 @@ func (p *Plan) Colour(name string) (Colour, bool) {
 	return Colour{}, false
 }
 
-func (r *reader) tasks(n *node) {
+// readTasks reads the duties that become active after an event or during a mode, such as a period of heightened
+// protection.
+func (r *reader) readTasks(n *node) {
 	for _, rule := range expandRows(n) {
 		var t Task
-		r.readMap(rule, "a task", append(r.source(rule, &t.Source), []handler{
+		r.readMap(rule, "a task", append(r.sourceHandlers(rule, &t.Source), []handler{
 			{"id", func(*node) {}},
 			{"after", func(n *node) { t.After = r.patterns(n) }},
 			{"until", func(n *node) { t.Until = r.patterns(n) }},
-			{"during", func(n *node) { t.During = r.word(chapterMode, n).EN }},
+			{"during", func(n *node) { t.During = r.readTerm(namespaceMode, n).EN }},
 			{"levels", func(n *node) { t.Levels = r.levelList(n) }},
-			{"do", func(n *node) { t.Do = r.words("task", n) }},
+			{"do", func(n *node) { t.Do = r.readTerms("task", n) }},
 		}...))
-		if t.After == nil && t.During == "" || t.Do == nil {
+		hasTrigger := t.After != nil || t.During != ""
+		if !hasTrigger || t.Do == nil {
 			r.addProblem(rule, "a task wants after or during, and do")
 		}
 		r.plan.Tasks = append(r.plan.Tasks, t)
 	}
 }
 
-func (r *reader) procedures(n *node) {
+// readProcedures reads the lists of steps for classes of incidents, with their deadlines, which the plan calls clocks.
+func (r *reader) readProcedures(n *node) {
 	for _, rule := range n.items() {
 		var p Procedure
-		r.readMap(rule, "a procedure", append(r.source(rule, &p.Source), []handler{
+		r.readMap(rule, "a procedure", append(r.sourceHandlers(rule, &p.Source), []handler{
 			{"id", func(n *node) { p.ID = r.text(n) }},
-			{"name", func(n *node) { p.Name = r.word("procedure", n) }},
+			{"name", func(n *node) { p.Name = r.readTerm("procedure", n) }},
 			{"if", func(n *node) { p.If = r.conds(n) }},
 			{"order", func(n *node) {
 				p.Numbered = n.text == "numbered"
@@ -196,27 +218,32 @@ func (r *reader) procedures(n *node) {
 	}
 }
 
-// step reads one step of a procedure. Its preconditions become an ordinary gate.
+// step reads one step of a procedure. "do" describes the step, "by" lists the roles that perform it, and "may" marks it
+// as optional. "act" is a response action that is triggered when the step is completed.
+//
+// The preconditions in "needs" become an ordinary gate. That gate guards the completion of this step, and any further
+// events in "for".
 func (r *reader) step(n *node, p *Procedure, number int) Step {
 	var s Step
 	if n.isScalar {
-		s.Do = r.word("step", n)
+		s.Do = r.readTerm("step", n)
 		return s
 	}
+	isThisStep := Cond{Key: "step", In: []string{strconv.Itoa(number)}}
 	g := Gate{
 		Procedure: p.ID,
 		Step:      number,
-		For:       []Pattern{{StepDone, []Cond{{Key: "step", In: []string{strconv.Itoa(number)}}}}},
+		For:       []Pattern{{Event: StepDone, Where: []Cond{isThisStep}}},
 	}
 	g.Clause = StepClause(p.Clause, number)
 	r.readMap(n, "a step", []handler{
-		{"do", func(n *node) { s.Do = r.word("step", n) }},
+		{"do", func(n *node) { s.Do = r.readTerm("step", n) }},
 		{"for", func(n *node) { g.For = append(g.For, r.patterns(n)...) }},
-		{"act", func(n *node) { s.Act = r.stepAct(n, p, number) }},
+		{"act", func(n *node) { s.Act = r.readStepAct(n, p, number) }},
 		{"may", func(n *node) { s.May = r.boolean(n) }},
-		{"by", func(n *node) { s.By = r.roleList(n) }},
+		{"by", func(n *node) { s.By = r.readRoleList(n) }},
 		{"needs", func(n *node) { g.Needs = r.needs(n) }},
-		{"say", func(n *node) { g.Say = r.word("say", n) }},
+		{"say", func(n *node) { g.Say = r.readTerm("say", n) }},
 	})
 	if g.Needs != nil {
 		r.plan.Gates = append(r.plan.Gates, g)
@@ -232,13 +259,14 @@ func StepClause(clause string, number int) string {
 // StepDone is the built-in event 步骤完成.
 const StepDone = "step done"
 
-func (r *reader) forms(n *node) {
-	for _, m := range n.keys {
-		f := Form{Word: r.word(chapterForm, m.key)}
-		r.readMap(m.value, "a form", append(r.source(m.value, &f.Source), []handler{
+// readForms reads the forms, each of which lists the fields that an event must include.
+func (r *reader) readForms(n *node) {
+	for _, m := range n.members {
+		f := Form{Word: r.readTerm(namespaceForm, m.key)}
+		r.readMap(m.value, "a form", append(r.sourceHandlers(m.value, &f.Source), []handler{
 			{"for", func(n *node) { f.For = r.patterns(n) }},
 			{"fields", func(n *node) {
-				for _, field := range n.keys {
+				for _, field := range n.members {
 					f.Fields = append(f.Fields, FormItem{field.key.text, r.text(field.value)})
 				}
 			}},
@@ -254,29 +282,38 @@ func (r *reader) forms(n *node) {
 func (r *reader) approvals(n *node) []ApprovalStep {
 	var all []ApprovalStep
 	for i, item := range n.items() {
-		for _, m := range item.keys {
+		for _, m := range item.members {
+			// A first step that names no known role is the drafter, and is skipped.
 			if _, ok := r.plan.Role(m.value.text); !ok && i == 0 {
 				continue
 			}
-			for _, who := range r.roleList(m.value) {
-				all = append(all, ApprovalStep{r.word("approval", m.key), who})
+			for _, who := range r.readRoleList(m.value) {
+				all = append(all, ApprovalStep{r.readTerm("approval", m.key), who})
 			}
 		}
 	}
 	return all
 }
 
-// registers reads the lists of records that a site must keep, with their deadlines.
-func (r *reader) registers(n *node) {
+// readRegisters reads the registers. A register is a list of records that a site must keep, with a recurring deadline
+// for updating it.
+//
+// "what" names the duty, and "done" lists the events that fulfil it. "every" is the time allowed since it was last
+// fulfilled. "each" makes it due once in each day (日), month (月) or year (年), and "before" gives the due day.
+//
+// A record can also have a deadline of its own. "expires" names the field that holds the record's expiry date, and
+// "lasts" is the validity of a record without such a date. "settled" names the field that ends the deadline once it is
+// filled in.
+func (r *reader) readRegisters(n *node) {
 	for _, rule := range expandRows(n) {
 		var register RecordList
-		r.readMap(rule, "a register", append(r.source(rule, &register.Source), []handler{
+		r.readMap(rule, "a register", append(r.sourceHandlers(rule, &register.Source), []handler{
 			{"id", func(n *node) { register.ID = r.text(n) }},
-			{"what", func(n *node) { register.What = r.word(chapterClock, n) }},
+			{"what", func(n *node) { register.What = r.readTerm(namespaceClock, n) }},
 			{"done", func(n *node) { register.Done = r.patterns(n) }},
-			{"from", func(n *node) { register.From = r.roleList(n) }},
-			{"to", func(n *node) { register.To = r.roleList(n) }},
-			{"every", func(n *node) { register.Every = r.span(n) }},
+			{"from", func(n *node) { register.From = r.readRoleList(n) }},
+			{"to", func(n *node) { register.To = r.readRoleList(n) }},
+			{"every", func(n *node) { register.Every = r.readTimeLimit(n) }},
 			{"each", func(n *node) {
 				register.Each = map[string]Period{"日": EachDay, "月": EachMonth, "年": EachYear}[r.text(n)]
 				if register.Each == "" {
@@ -284,12 +321,12 @@ func (r *reader) registers(n *node) {
 				}
 			}},
 			{"before", func(n *node) { register.Before = r.text(n) }},
-			{"during", func(n *node) { register.During = r.word(chapterMode, n).EN }},
+			{"during", func(n *node) { register.During = r.readTerm(namespaceMode, n).EN }},
 			{"fields", func(n *node) { register.Fields = r.texts(n) }},
 			{"expires", func(n *node) { register.Expires = r.text(n) }},
-			{"lasts", func(n *node) { register.Lasts = r.span(n) }},
+			{"lasts", func(n *node) { register.Lasts = r.readTimeLimit(n) }},
 			{"settled", func(n *node) { register.Settled = r.text(n) }},
-			{"rules", func(*node) {}}, // read below, also when absent
+			{"rules", func(*node) {}}, // read by assignRecordRules below, which also runs if the key is absent
 		}...))
 		r.requireKeys(rule, "a register", "id", "what")
 		for _, name := range []string{register.Expires, register.Settled} {
@@ -297,7 +334,7 @@ func (r *reader) registers(n *node) {
 				r.addProblem(rule, "%s is none of the register's fields", name)
 			}
 		}
-		r.recordRules(rule, &register)
+		r.assignRecordRules(rule, &register)
 		r.plan.Registers = append(r.plan.Registers, register)
 	}
 }

@@ -15,12 +15,16 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Topics in the log of acts, which is the log that sites exchange along the tree. An entry (an act) is filed under a
-// topic, a home site and a key. Here the key is a report's ID. An edition is an issued report as it is sent to other
-// sites.
+// These are the topics under which reports and their receipts are stored in the log of acts. Sites exchange that log
+// along the tree. Each entry of the log (an act) is filed under an acts.Case, which consists of a topic, a home site
+// and a key. Here the key is a report's ID.
+//
+// An edition is an issued report in the form in which it is sent to other sites. A receipt records that a receiver has
+// read the report.
 const (
-	// The home of an edition is the issuing site. Each act's body holds one byte for the part number, one for the
-	// number of parts, and then that part of the packed report.
+	// The home of an edition is the issuing site, and the prefix acts.Down sends it to all sites below. An edition is
+	// split into parts, one for each act. An act's body holds one byte for the part number, one for the number of
+	// parts, and then that part of the packed report.
 	topicEdition = acts.Down + "report"
 	topicReceipt = "report.read" // its home is the site that read the report
 )
@@ -28,21 +32,27 @@ const (
 const (
 	partBytes = 16 << 10
 	partsMax  = 64
-	// editionTTL is how long an edition stays in the log. The issuing site keeps the report in its table permanently.
+	// editionTTL is how long an edition stays in the log. The issuing site also has the report in its own store, where
+	// it is kept permanently.
 	editionTTL = 3 * 365 * 24 * time.Hour
 )
 
+// editionOf returns the topic, home and key under which a report's edition is filed. A report's ID begins with the code
+// of the issuing site.
 func editionOf(id string) acts.Case {
 	site, _, _ := strings.Cut(id, "-")
 	return acts.Case{Topic: topicEdition, Home: identity.Site(site), Key: id}
 }
 
-// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired.
+// isSent reports whether an issued report is in the log of acts, or is so old that its edition has expired. The age is
+// counted from the workflow's first step, the submission.
 func (svc *Service) isSent(w *workflow) bool {
-	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // if the ledger is unreadable, sending reports the error
+	held, _ := svc.ActLog.Holds(editionOf(w.ID)) // an error counts as not sent; the attempt to send then reports it
 	return held || time.Since(w.Steps[0].At) > editionTTL
 }
 
+// send distributes a report that this site has issued to the sites below. It then passes the report's summary (Head) to
+// OnIssued, which records that the report was issued.
 func (svc *Service) send(ctx context.Context, who Caller, id string) error {
 	r, err := svc.loadOwn(id)
 	if err == nil {
@@ -74,6 +84,8 @@ func (svc *Service) postEdition(ctx context.Context, r *report) error {
 	return svc.appendActs(ctx, Send, drafts)
 }
 
+// appendActs appends drafts to the log of acts, and then removes expired editions. action, such as Send or Read, names
+// the operation in the audit trail.
 func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts.Draft) error {
 	if _, err := svc.ActLog.Append(ctx, action, drafts...); err != nil {
 		return err
@@ -90,8 +102,11 @@ func (svc *Service) appendActs(ctx context.Context, action string, drafts []acts
 func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 	const batchSize = 1000
 	var old []acts.Act
+	// Read the log from its start. The first callback selects editions until the batch is full, and the second collects
+	// those that have expired.
 	_, err := svc.ActLog.Follow(0, func(topic string) bool { return topic == topicEdition && len(old) < batchSize },
 		func(a acts.Act) {
+			// Release does not need the body, so do not keep it in memory.
 			a.Body = nil
 			if svc.Clock.Age(a.At) > editionTTL {
 				old = append(old, a)
@@ -106,7 +121,8 @@ func (svc *Service) releaseExpiredEditions(ctx context.Context) error {
 // errForged is treated like a missing report, but is also logged.
 var errForged = fmt.Errorf("%w: the content received under its name is not trusted", ErrUnknown)
 
-// loadReceived returns another site's report, once all its parts have arrived.
+// loadReceived returns another site's report, once all its parts have arrived. Read returns one list of acts for each
+// requested case, so found[0] holds the acts of this edition.
 func (svc *Service) loadReceived(id string) (*report, error) {
 	edition := editionOf(id)
 	found, err := svc.ActLog.Read(edition)
@@ -123,8 +139,8 @@ func (svc *Service) loadReceived(id string) (*report, error) {
 			count = int(a.Body[1])
 		}
 	}
-	if edition.Home == svc.Site || count == 0 ||
-		slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil }) {
+	incomplete := count == 0 || slices.ContainsFunc(parts[:count], func(p []byte) bool { return p == nil })
+	if edition.Home == svc.Site || incomplete {
 		return nil, ErrUnknown
 	}
 	r := &report{}
@@ -144,12 +160,14 @@ type inbox struct {
 	reports     map[string]workflow
 }
 
+// listReceived returns the reports of other sites. It first updates the inbox with the editions that have changed in
+// the log since the last call.
 func (svc *Service) listReceived() (list []workflow, err error) {
-	in := &svc.inbox
+	cache := &svc.inbox
 	changed := map[string]bool{}
-	in.Lock()
-	defer in.Unlock()
-	after, err := svc.ActLog.Changes(in.logPosition, func(c acts.Case, _ identity.Site) {
+	cache.Lock()
+	defer cache.Unlock()
+	newPosition, err := svc.ActLog.Changes(cache.logPosition, func(c acts.Case, _ identity.Site) {
 		if c.Topic == topicEdition {
 			changed[c.Key] = true
 		}
@@ -157,13 +175,13 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.reports == nil {
-		in.reports = map[string]workflow{}
+	if cache.reports == nil {
+		cache.reports = map[string]workflow{}
 	}
 	for id := range changed {
 		switch r, err := svc.loadReceived(id); {
 		case err == nil:
-			in.reports[id] = workflow{
+			cache.reports[id] = workflow{
 				Head:      r.Workflow.Head,
 				Receivers: svc.relevantReceivers(&r.Workflow),
 				Steps:     []Step{{At: r.Workflow.lastStep().At}},
@@ -174,23 +192,25 @@ func (svc *Service) listReceived() (list []workflow, err error) {
 			return nil, err
 		}
 	}
-	in.logPosition = after
-	for id, w := range in.reports {
+	cache.logPosition = newPosition
+	for id, w := range cache.reports {
 		// Forget a report whose edition has left the log.
 		if held, err := svc.ActLog.Holds(editionOf(id)); held || err != nil {
 			list = append(list, w)
 		} else {
-			delete(in.reports, id)
+			delete(cache.reports, id)
 		}
 	}
 	return list, nil
 }
 
-// relevantReceivers returns the receivers whose receipts concern this site: all receivers of its own report, and only
-// itself for another site's.
+// relevantReceivers returns the receivers whose receipts concern this site. For a report that this site issued, these
+// are all receivers. For another site's report, it is only this site itself.
 func (svc *Service) relevantReceivers(w *workflow) (list []Receiver) {
 	for _, r := range w.Receivers {
-		if w.Site == svc.Site || r.Site == svc.Site && r.Unit == "" && list == nil {
+		ownReport := w.Site == svc.Site
+		firstEntryForThisSite := r.Site == svc.Site && r.Unit == "" && list == nil
+		if ownReport || firstEntryForThisSite {
 			list = append(list, Receiver{Site: r.Site, Unit: r.Unit, Name: r.Name})
 		}
 	}
@@ -202,25 +222,27 @@ type receipt struct {
 	Who  string `json:"who"`
 }
 
-// receivers returns the receivers that the caller may see, each with its first receipt. No site can give a receipt in
-// another site's name.
-func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
+// receiversWithReceipts returns the receivers that the caller may see, each with its first receipt. A receipt is
+// matched by the site that created it, so no site can give a receipt in another site's name.
+func (svc *Service) receiversWithReceipts(who Caller, w *workflow) ([]Receiver, error) {
 	list := slices.DeleteFunc(svc.relevantReceivers(w), func(r Receiver) bool {
-		return !who.Staff && !svc.speaksFor(who, r)
+		return !who.Staff && !svc.mayAcknowledgeFor(who, r)
 	})
 	var receiptCases []acts.Case
-	waiting := map[[2]string]*Receiver{}
+	type receiverKey struct{ site, unit string }
+	waiting := map[receiverKey]*Receiver{}
 	for i, r := range list {
 		receiptCases = append(receiptCases, acts.Case{Topic: topicReceipt, Home: r.Site, Key: w.ID})
-		waiting[[2]string{r.Site.String(), r.Unit}] = &list[i]
+		waiting[receiverKey{site: r.Site.String(), unit: r.Unit}] = &list[i]
 	}
+	// The receivers of one site share a case. Compact removes the repeats of a case that are adjacent.
 	found, err := svc.ActLog.Read(slices.Compact(receiptCases)...)
 	for _, a := range slices.Concat(found...) {
 		var rec receipt
 		if json.Unmarshal(a.Body, &rec) != nil {
 			continue
 		}
-		if r := waiting[[2]string{a.Origin.String(), rec.Unit}]; r != nil && r.Read.IsZero() {
+		if r := waiting[receiverKey{site: a.Origin.String(), unit: rec.Unit}]; r != nil && r.Read.IsZero() {
 			r.Read = a.At
 			r.Who = rec.Who
 		}
@@ -228,36 +250,45 @@ func (svc *Service) receivers(who Caller, w *workflow) ([]Receiver, error) {
 	return list, err
 }
 
-// speaksFor reports whether the caller may acknowledge a report for r. Staff do so for the site, and a unit's users for
-// their unit.
-func (svc *Service) speaksFor(who Caller, r Receiver) bool {
-	return r.Site == svc.Site && (r.Unit == "" && who.Staff || r.Unit != "" && slices.Contains(who.Units, r.Unit))
+// mayAcknowledgeFor reports whether the caller may acknowledge a report for r. The site's staff acknowledge for the
+// site. The users of a unit (a supervised organization) acknowledge for their unit.
+func (svc *Service) mayAcknowledgeFor(who Caller, r Receiver) bool {
+	if r.Site != svc.Site {
+		return false
+	}
+	if r.Unit == "" {
+		return who.Staff
+	}
+	return slices.Contains(who.Units, r.Unit)
 }
 
+// owedReceipts returns the receivers that have no receipt yet and for which the caller may give one.
 func (svc *Service) owedReceipts(who Caller, receivers []Receiver) (list []Receiver) {
 	for _, r := range receivers {
-		if r.Read.IsZero() && svc.speaksFor(who, r) {
+		if r.Read.IsZero() && svc.mayAcknowledgeFor(who, r) {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
+// acknowledge records that the caller has read a report. It appends every receipt that the caller still owes.
 func (svc *Service) acknowledge(ctx context.Context, who Caller, w *workflow) error {
-	receivers, err := svc.receivers(who, w)
+	receivers, err := svc.receiversWithReceipts(who, w)
 	if err != nil {
 		return err
 	}
 	var drafts []acts.Draft
 	for _, r := range svc.owedReceipts(who, receivers) {
-		body, err := json.Marshal(receipt{r.Unit, cmp.Or(who.FullName, who.Name)})
+		body, err := json.Marshal(receipt{Unit: r.Unit, Who: cmp.Or(who.FullName, who.Name)})
 		if err != nil {
 			return fmt.Errorf("write a receipt: %w", err)
 		}
 		drafts = append(drafts, acts.Draft{
 			Case: acts.Case{Topic: topicReceipt, Home: svc.Site, Key: w.ID},
 			Body: body,
-			// Append even if other receipts have been added in the meantime.
+			// Normally an append fails if other acts were added to the case in the meantime (optimistic locking).
+			// Unjudged turns that check off.
 			Unjudged: true,
 		})
 	}

@@ -16,36 +16,46 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// document returns the printable form of the report, or the frozen one if it has been submitted.
+// document returns the printable form of the report. Once a report has been submitted, its document is frozen, and that
+// stored copy is returned.
 func (r *report) document(now time.Time) *printdoc.Document {
 	if r.Content.Frozen != nil {
 		return r.Content.Frozen
 	}
-	w, summary := &r.Workflow, &r.Content.Stats
-	_, masthead := titleOf(w.Period)
+	workflow, summary := &r.Workflow, &r.Content.Stats
+	_, masthead := titleOf(workflow.Period)
 	d := &printdoc.Document{
 		Marking:  "内部资料",
 		Masthead: masthead,
-		Issuer:   w.Issuer,
+		Issuer:   workflow.Issuer,
 		Date:     printdoc.Date(now),
-		Title:    w.Title.ZH,
+		Title:    workflow.Title.ZH,
 	}
-	// textIf yields its text only if the count is not zero. The number shows the issue of the period, if any, and the
-	// version of a correction.
-	d.Number = textIf(int64(w.Period.Number), fmt.Sprintf("第 %d 期", w.Period.Number)) +
-		textIf(int64(w.Version-1), fmt.Sprintf("（更正，第 %d 版）", w.Version))
-	tables := 0
+	// The document's number has up to two parts. The first is the number of the week, month or half-year that the
+	// report covers. The second is the version, which appears only on a corrected report.
+	if workflow.Period.Number != 0 {
+		d.Number = fmt.Sprintf("第 %d 期", workflow.Period.Number)
+	}
+	if workflow.Version != 1 {
+		d.Number += fmt.Sprintf("（更正，第 %d 版）", workflow.Version)
+	}
+	tableNumber := 0
 	for i, s := range r.sections() {
-		d.Blocks = append(d.Blocks, printdoc.Block{Heading: string([]rune("一二三四五六七八九十")[i]) + "、" + s.Title.ZH},
-			printdoc.Block{Text: Fill(s.Body, numbers(summary))})
+		// Each section has a numbered heading and a text. Fill replaces the placeholders in the text with the
+		// statistics.
+		chineseNumeral := string([]rune("一二三四五六七八九十")[i])
+		d.Blocks = append(d.Blocks, printdoc.Block{Heading: chineseNumeral + "、" + s.Title.ZH},
+			printdoc.Block{Text: Fill(s.Body, placeholderValues(summary))})
+		// The first section is the overview. It also gets the note on coverage and the chart.
 		if i == 0 {
 			d.Blocks = append(d.Blocks, printdoc.Block{Line: []string{coverageNote(summary)}},
 				printdoc.Block{Chart: dailyChart(summary)})
 		}
-		for _, t := range sections()[i].tablesOf(summary) {
+		// sectionDefinitions has the same order as r.sections. A definition says which tables belong to its section.
+		for _, t := range sectionDefinitions()[i].tablesOf(summary) {
 			if len(t.Rows) > 0 {
-				tables++
-				t.Caption = fmt.Sprintf("表 %d　%s", tables, t.Caption)
+				tableNumber++
+				t.Caption = fmt.Sprintf("表 %d　%s", tableNumber, t.Caption)
 				d.Blocks = append(d.Blocks, printdoc.Block{Table: &t})
 			}
 		}
@@ -56,16 +66,23 @@ func (r *report) document(now time.Time) *printdoc.Document {
 	return d
 }
 
-// coverageNote states the period and the gaps of the statistics. Users cannot edit or remove it.
+// coverageNote returns a note that states the time span of the statistics and any gaps in their data. Users cannot edit
+// or remove the note.
 func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
-	return "注：统计期 " + summary.Period.From.Format(minute) +
-		" 至 " + summary.Until.Add(-1).In(stats.Beijing()).Format(minute) +
-		"，不含演练。" +
-		textIf(int64(len(summary.Missing)), strings.Join(summary.Missing, "、")+"没有完整应答，数据不全。") +
-		textIf(int64(len(summary.RetainedSince)), summary.RetainedSince+" 以前的告警已过保存期限，可能不全。")
+	lastInstant := summary.Until.Add(-time.Nanosecond).In(stats.Beijing()) // Until is exclusive
+	note := "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + lastInstant.Format(minute) + "，不含演练。"
+	if len(summary.Missing) > 0 {
+		note += strings.Join(summary.Missing, "、") + "没有完整应答，数据不全。"
+	}
+	if summary.RetainedSince != "" {
+		note += summary.RetainedSince + " 以前的告警已过保存期限，可能不全。"
+	}
+	return note
 }
 
+// dailyChart returns a bar chart of the alerts of each day whose level is high or above. It returns nil if there are no
+// such alerts, or fewer than two days.
 func dailyChart(summary *stats.Summary) *printdoc.Chart {
 	if summary.Total[stats.High] == 0 || len(summary.Days) < 2 {
 		return nil
@@ -77,20 +94,23 @@ func dailyChart(summary *stats.Summary) *printdoc.Chart {
 	return c
 }
 
-func (s section) tablesOf(summary *stats.Summary) []printdoc.Table {
+func (s sectionDefinition) tablesOf(summary *stats.Summary) []printdoc.Table {
 	if s.tables == nil {
 		return nil
 	}
 	return s.tables(summary)
 }
 
-// columnsMax is how many columns fit on a page. A wider register is printed with a row for each field.
-const columnsMax = 7
+// printedColumnsMax is how many columns fit on a page. An attached table with more columns is printed with one row for
+// each of its cells.
+const printedColumnsMax = 7
 
 func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	t := &printdoc.Table{Caption: fmt.Sprintf("附件 %d　%s", n, a.Name.ZH), Columns: a.Columns, Rows: a.Rows}
-	t.Caption += textIf(int64(a.Count-len(a.Rows)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows)))
-	if len(a.Columns) > columnsMax {
+	if a.Count != len(a.Rows) {
+		t.Caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", a.Count, len(a.Rows))
+	}
+	if len(a.Columns) > printedColumnsMax {
 		t.Columns = []string{"序号", "项目", "内容"}
 		t.Rows = nil
 		for i, row := range a.Rows {
@@ -102,16 +122,20 @@ func attachmentTable(n int, a cases.Attachment) *printdoc.Table {
 	return t
 }
 
+// riskTables returns the table of the most frequent kinds of alerts. If the summary has risk data, it adds the open
+// vulnerabilities by region and by unit (a monitored organization).
 func riskTables(summary *stats.Summary) []printdoc.Table {
 	tables := []printdoc.Table{kindsTable(summary)}
 	if summary.Risk == nil {
 		return tables
 	}
-	table := func(caption, rowHeading string, rows []stats.RiskRow, scored bool) {
+	// addTable adds a table of open vulnerabilities by level, with a row for the total. If withPostureScore is set, the
+	// last column holds the posture score.
+	addTable := func(caption, rowHeading string, rows []stats.RiskRow, withPostureScore bool) {
 		t := printdoc.Table{Caption: caption, Columns: []string{rowHeading, "待修复漏洞", "危急", "高危", "中危", "低危"}}
 		total := summary.Risk.Total
 		total.Name = "合计"
-		if scored {
+		if withPostureScore {
 			t.Columns = append(t.Columns, "态势得分")
 		}
 		for _, r := range append(slices.Clip(rows), total) {
@@ -119,17 +143,22 @@ func riskTables(summary *stats.Summary) []printdoc.Table {
 			for _, n := range r.Levels {
 				cells = append(cells, printdoc.Count(n))
 			}
-			t.Rows = append(t.Rows, append(cells, scoreText(r.Score))[:len(t.Columns)])
+			if withPostureScore {
+				cells = append(cells, scoreText(r.Score))
+			}
+			t.Rows = append(t.Rows, cells)
 		}
 		tables = append(tables, t)
 	}
-	table("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
+	addTable("各地区漏洞和态势（统计时）", "地区", summary.Risk.Regions, true)
 	if len(summary.Risk.Units) > 0 {
-		table("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
+		addTable("各单位漏洞（统计时）", "单位", summary.Risk.Units, false)
 	}
 	return tables
 }
 
+// countsTable returns a table with one column for each measure, one row for each of rows, and a row for the total. A
+// row without a name is labelled "other and unregistered".
 func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printdoc.Table {
 	measures := []string{
 		stats.Alerts, stats.High, stats.Vulnerabilities, stats.Unfixed,
@@ -151,7 +180,7 @@ func countsTable(rowHeading string, rows []stats.Row, total stats.Counts) printd
 
 func kindsTable(summary *stats.Summary) printdoc.Table {
 	t := printdoc.Table{Caption: "较多的告警类型", Columns: []string{"类型", "告警", "占比"}}
-	for _, k := range summary.Kinds {
+	for _, k := range summary.Categories {
 		t.Rows = append(t.Rows, []string{
 			k.Name, printdoc.Count(k.Count), percent(k.Count, summary.Total[stats.Alerts]),
 		})
@@ -165,27 +194,35 @@ func incidentTable(summary *stats.Summary) printdoc.Table {
 	})
 }
 
+// pendingTable lists the tickets that are not closed, and shows whether each is overdue.
 func pendingTable(summary *stats.Summary) printdoc.Table {
-	return itemTable("未办结的工单", summary.Pending, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
+	return itemTable("未办结的工单", summary.OpenTickets, summary.Total[stats.Tickets]-summary.Total[stats.Closed],
 		"时限", func(i stats.Item) string {
-			return cmp.Or(textIf(int64(i.Late), "超期"), "未到")
+			// Late counts the ticket's deadlines that were missed.
+			if i.Late != 0 {
+				return "超期"
+			}
+			return "未到"
 		})
 }
 
-// itemTable lists cases, with one extra column that cell fills. The caption says so if items holds fewer than total.
+// itemTable returns a table of cases. The table has one extra column, whose heading is column and whose values come
+// from cell. If items holds fewer than total cases, the caption says that only the first ones are listed.
 func itemTable(
 	caption string, items []stats.Item, total int64, column string, cell func(stats.Item) string,
 ) printdoc.Table {
-	caption += textIf(total-int64(len(items)), fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items)))
+	if total != int64(len(items)) {
+		caption += fmt.Sprintf("（共 %d 项，列出前 %d 项）", total, len(items))
+	}
 	t := printdoc.Table{Caption: caption, Columns: []string{"编号", "日期", "名称", "单位", column, "进度"}}
-	for _, i := range items {
+	for _, item := range items {
 		t.Rows = append(t.Rows, []string{
-			i.Number,
-			i.Opened.In(stats.Beijing()).Format("01-02"),
-			i.Title,
-			cmp.Or(i.Unit, noValue),
-			cell(i),
-			i.Stage.ZH,
+			item.Number,
+			item.Opened.In(stats.Beijing()).Format("01-02"),
+			item.Title,
+			cmp.Or(item.Unit, noValue),
+			cell(item),
+			item.Stage.ZH,
 		})
 	}
 	return t
@@ -200,16 +237,18 @@ func (r *report) print(format string, now time.Time) ([]byte, error) {
 		return file.Bytes(), err
 	}
 	d.Draft = r.Workflow.State != Issued
+	// A report is signed in two approval steps: its review, and its release (Issue).
+	stepLabels := map[string]string{Review: "审核：", Issue: "签发："}
 	for _, s := range r.Workflow.Signatures {
-		d.Signatures = append(d.Signatures,
-			map[string]string{Review: "审核：", Issue: "签发："}[s.Step]+s.Line(stats.Beijing()))
+		d.Signatures = append(d.Signatures, stepLabels[s.Step]+s.Line(stats.Beijing()))
 	}
 	return d.Print(format)
 }
 
 var groupedNumber = regexp.MustCompile(`^\d{1,3}(,\d{3})+$`)
 
-// sheets returns the tables of a document with numbers that a spreadsheet can add.
+// sheets returns the tables of a document as worksheets. It removes thousands separators, so that a spreadsheet can
+// calculate with the numbers.
 func sheets(d *printdoc.Document) (list []spreadsheet.Table) {
 	for _, b := range d.Blocks {
 		if b.Table == nil {

@@ -1,13 +1,14 @@
-// Package report produces a site's weekly, monthly, half-yearly, yearly and key-period reports, all from one definition
-// (sections.go).
+// Package report produces a site's weekly, monthly, half-yearly and yearly reports, and its reports on key periods
+// (declared times of heightened protection). All come from one definition (sections.go).
 //
 // A draft holds the statistics from package stats and a text for each section, which is generated until a user edits
-// it. Texts refer to numbers by placeholders such as {告警}, so they stay correct when the period is counted again.
-// Submitting counts once more and freezes the document. An approver then reviews it and a leader issues it, each
-// signing its digest. An issued report never changes: a correction is a new version.
+// it. Texts refer to numbers by placeholders such as {告警}, so they stay correct when the statistics are computed again.
+// Submitting computes the statistics once more and freezes the document. An approver then reviews it and a leader (a
+// senior official) issues it, each signing its digest. An issued report never changes: a correction is a new version.
 //
-// A site's own reports are stored encrypted in a table of its ledger. An issued report travels up and down the tree in
-// the log of acts, and so do its receipts (distribute.go).
+// A site's own reports are stored encrypted in a table of its ledger. An issued report and its read receipts travel up
+// and down the tree of sites (distribute.go). They are carried by package acts, which replicates users' actions between
+// sites.
 //
 // A Service is safe for concurrent use, at any node of the site.
 package report
@@ -31,7 +32,9 @@ const (
 	Issued    = "issued"
 )
 
-// Actions on a report.
+// Actions on a report. Recount computes the statistics again, and Discard deletes a draft. Submit, Review and Issue
+// advance the report to the next state. Read acknowledges that a receiver has read it. Correct starts the draft of a
+// new version of an issued report.
 const (
 	Recount = "recount"
 	Discard = "discard"
@@ -50,13 +53,14 @@ var ErrUnknown = errors.New("there is no such report or section")
 
 func refusal(zh, en string) error { return &cases.Refusal{Message: cases.Word{ZH: zh, EN: en}} }
 
-// Caller is the user who makes a request.
+// Caller is the user who makes a request. Package cases, which handles incidents and warnings, provides the types for
+// users, refusals and bilingual text (Word).
 type Caller struct {
 	cases.Caller
-	Leader bool // may issue
+	Leader bool // the user is a senior official, who may issue reports
 }
 
-// Head is a report in a list.
+// Head is the summary of a report, as shown in a list.
 type Head struct {
 	ID      string        `json:"id" example:"440106-2026-12"`
 	Site    identity.Site `json:"site"`
@@ -67,7 +71,8 @@ type Head struct {
 	State   string        `json:"state" enum:"draft,submitted,reviewed,issued"`
 }
 
-// Text is the text of a section.
+// Text is the text of a section. Version is 0 while the text is the generated one. Who and At record the last edit.
+// Merged is set if two users edited the text at the same time, in which case Body holds the paragraphs of both.
 type Text struct {
 	Body    string       `json:"body"`
 	Version int          `json:"version" doc:"0: as the program suggests it"`
@@ -84,7 +89,8 @@ type Step struct {
 	Reason string       `json:"reason,omitempty"`
 }
 
-// Receiver is a site or a unit that must read a report.
+// Receiver is a site, or a unit (an organization that a site monitors), that must read a report. Unit is the unit's ID,
+// or "" if the receiver is the site itself. Read and Who record when the report was read, and by whom.
 type Receiver struct {
 	Site identity.Site `json:"site"`
 	Unit string        `json:"unit,omitempty" doc:"its ID; absent: the site itself"`
@@ -93,17 +99,17 @@ type Receiver struct {
 	Who  string        `json:"who,omitempty"`
 }
 
-// report is the stored form of a report. The statistics are kept separately, because they are large and do not change
-// when a text is edited.
+// report is the stored form of a report. It is stored in the ledger, the site's replicated database. The statistics are
+// kept apart from the workflow, because they are large and do not change when a text is edited.
 type report struct {
 	Workflow workflow `json:"course"`
 	Content  *content `json:"matter"`
 
-	revision uint32 // revision in the table; 0 for a new report or another site's
+	revision uint32 // revision of the stored entry; 0 for a report that is new or belongs to another site
 }
 
-// workflow is the part of a report that changes as it is edited and approved. Returned is the step that made it a draft
-// again.
+// workflow is the part of a report that changes as it is edited and approved. If the report was sent back for revision,
+// Returned is the step that did so.
 type workflow struct {
 	Head
 	Texts      map[string]Text        `json:"texts"` // by section
@@ -114,14 +120,19 @@ type workflow struct {
 	Receivers  []Receiver             `json:"receivers,omitempty"`
 }
 
+// content is the part of a report that does not change when a text is edited.
 type content struct {
 	Stats       stats.Summary      `json:"figures"`
 	Attachments []cases.Attachment `json:"attachments,omitempty"`
-	// as submitted, so that later program versions cannot reword it
+	// Frozen is the document as it was submitted. It is stored so that later program versions cannot reword it.
 	Frozen *printdoc.Document `json:"frozen,omitempty"`
 }
 
 // View is a report as presented to one caller.
+//
+// Attachments are records from the site's registers, the lists that its emergency plan requires it to keep. Numbers are
+// the values of the placeholders in the texts. Returned is the step that turned the report back into a draft, if any.
+// Digest is the SM3 hash of the document, which the approver and the leader sign.
 type View struct {
 	Head
 	Stats       stats.Summary      `json:"figures"`
@@ -145,18 +156,19 @@ type Section struct {
 	Incomplete cases.Word `json:"gap,omitzero" doc:"what keeps the report from being submitted"`
 }
 
-// Edit replaces the text of a section.
+// Edit replaces the text of a section. BaseVersion is the version of the text that the user started from.
 type Edit struct {
 	Body        string `json:"body" maxLength:"8000"`
 	BaseVersion int    `json:"seen" doc:"the version that was edited"`
 }
 
-// Request asks for an action.
+// Request asks for an action. Digest applies to Review and Issue, and is the digest of the document that the user has
+// read. Reason applies to Return and Correct.
 type Request struct {
 	Action string `json:"action" enum:"recount,discard,submit,return,review,issue,send,read,correct"`
 	Digest string `json:"digest,omitempty" maxLength:"64" doc:"to review and issue: of the document that was read"`
 	Reason string `json:"reason,omitempty" maxLength:"500" doc:"to return and correct"`
-	// Issuer applies to Submit. It is the issuing office that is printed under the masthead.
+	// Issuer applies to Submit. It is the issuing authority that is printed under the masthead.
 	Issuer string `json:"issuer,omitempty" maxLength:"40" doc:"to submit: the office under the masthead"`
 	// ToUnits applies to Submit. It adds the site's units as receivers, which lets them see each other's statistics.
 	ToUnits bool `json:"units,omitempty" doc:"to submit: the site's units get it too, and so read of each other"`

@@ -15,86 +15,91 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// section defines one section of every report, following T/DSAG 003-2025 §7.3.4.
-type section struct {
+// sectionDefinition defines one section of every report, following the standard T/DSAG 003-2025 §7.3.4.
+type sectionDefinition struct {
 	id, zh, en string
-	suggest    func(*stats.Summary) string           // nil: a person must write the text
+	suggest    func(*stats.Summary) string           // returns the default text; nil: a person must write the text
 	tables     func(*stats.Summary) []printdoc.Table // nil: the section has no tables
 }
 
-func sections() []section {
-	return []section{
-		{"overview", "总体情况", "Overview", suggestOverview, nil},
-		{"regions", "分地区情况", "By region", suggestRegions, func(summary *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
-		}},
-		{"units", "分单位情况", "By unit", suggestUnits, func(summary *stats.Summary) []printdoc.Table {
-			return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
-		}},
+func sectionDefinitions() []sectionDefinition {
+	return []sectionDefinition{
+		{id: "overview", zh: "总体情况", en: "Overview", suggest: suggestOverview},
 		{
-			"incidents",
-			"安全事件",
-			"Incidents",
-			suggestIncidents,
-			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
+			id: "regions", zh: "分地区情况", en: "By region", suggest: suggestRegions,
+			tables: func(summary *stats.Summary) []printdoc.Table {
+				return []printdoc.Table{countsTable("地区", summary.Regions, summary.Total)}
+			},
 		},
-		{"risks", "风险与短板", "Risks and weak points", suggestRisks, riskTables},
 		{
-			"fixes",
-			"整改跟踪",
-			"Rectification",
-			suggestFixes,
-			func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
+			id: "units", zh: "分单位情况", en: "By unit", suggest: suggestUnits,
+			tables: func(summary *stats.Summary) []printdoc.Table {
+				return []printdoc.Table{countsTable("单位", summary.Units, summary.Total)}
+			},
 		},
-		{"next", "下一步措施", "Next steps", nil, nil},
+		{
+			id: "incidents", zh: "安全事件", en: "Incidents", suggest: suggestIncidents,
+			tables: func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{incidentTable(summary)} },
+		},
+		{id: "risks", zh: "风险与短板", en: "Risks and weak points", suggest: suggestRisks, tables: riskTables},
+		{
+			id: "fixes", zh: "整改跟踪", en: "Rectification", suggest: suggestFixes,
+			tables: func(summary *stats.Summary) []printdoc.Table { return []printdoc.Table{pendingTable(summary)} },
+		},
+		{id: "next", zh: "下一步措施", en: "Next steps"},
 	}
 }
 
-// titleOf returns the title and the masthead of a period's report.
+// titleOf returns the title of a period's report, and its masthead: the name of the publication, such as "weekly
+// report", in Chinese.
 func titleOf(p stats.Period) (title cases.Word, masthead string) {
-	zh := fmt.Sprintf("%d 年", p.Year)
-	en := fmt.Sprint(p.Year)
-	days := p.From.Format("2006 年 1 月 2 日至 ") + p.To.Add(-1).Format("2006 年 1 月 2 日")
-	daysEN := p.From.Format(time.DateOnly) + " to " + p.To.Add(-1).Format(time.DateOnly)
+	periodZH := fmt.Sprintf("%d 年", p.Year)
+	periodEN := fmt.Sprint(p.Year)
+	lastDay := p.To.Add(-time.Nanosecond) // To is exclusive
+	daysZH := p.From.Format("2006 年 1 月 2 日至 ") + lastDay.Format("2006 年 1 月 2 日")
+	daysEN := p.From.Format(time.DateOnly) + " to " + lastDay.Format(time.DateOnly)
+	// Purpose is set only for special reports, and then takes precedence over Kind. The default case is a key period, a
+	// time of heightened protection, whose name is its first and last date joined by "_".
 	switch cmp.Or(p.Purpose, p.Kind) {
 	case stats.FirstAnalysis:
-		return cases.Word{ZH: "首次威胁分析报告（" + days + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
+		return cases.Word{ZH: "首次威胁分析报告（" + daysZH + "）", EN: "First threat analysis, " + daysEN}, "网络安全态势专报"
 	case stats.Acceptance:
-		return cases.Word{ZH: "项目验收报告（" + days + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
+		return cases.Word{ZH: "项目验收报告（" + daysZH + "）", EN: "Acceptance report, " + daysEN}, "网络安全态势专报"
 	case stats.Daily:
-		zh = p.From.Format("2006 年 1 月 2 日")
-		en = p.Name
+		periodZH = p.From.Format("2006 年 1 月 2 日")
+		periodEN = p.Name
 		masthead = "日报"
 	case stats.Week:
-		zh = fmt.Sprintf("%s第 %d 周", zh, p.Number)
-		en = fmt.Sprintf("week %d of %s", p.Number, en)
+		periodZH = fmt.Sprintf("%s第 %d 周", periodZH, p.Number)
+		periodEN = fmt.Sprintf("week %d of %s", p.Number, periodEN)
 		masthead = "周报"
 	case stats.Month:
-		zh = fmt.Sprintf("%s %d 月", zh, p.Number)
-		en = p.From.Format("January 2006")
+		periodZH = fmt.Sprintf("%s %d 月", periodZH, p.Number)
+		periodEN = p.From.Format("January 2006")
 		masthead = "月报"
 	case stats.Half:
-		zh = zh + []string{"上", "下"}[p.Number-1] + "半年"
-		en = []string{"first", "second"}[p.Number-1] + " half of " + en
+		periodZH = periodZH + []string{"上", "下"}[p.Number-1] + "半年"
+		periodEN = []string{"first", "second"}[p.Number-1] + " half of " + periodEN
 		masthead = "半年报"
 	case stats.Year:
-		zh, masthead = zh+"度", "年报"
+		periodZH, masthead = periodZH+"度", "年报"
 	default:
-		zh = p.From.Format("1 月 2 日至 ") + p.To.Add(-1).Format("1 月 2 日重保期")
-		en = "key period " + strings.Replace(p.Name, "_", " to ", 1)
+		periodZH = p.From.Format("1 月 2 日至 ") + lastDay.Format("1 月 2 日重保期")
+		periodEN = "key period " + strings.Replace(p.Name, "_", " to ", 1)
 		masthead = "专报"
 	}
-	return cases.Word{ZH: zh + "总体安全态势报告", EN: "Security report, " + en}, "网络安全态势" + masthead
+	return cases.Word{ZH: periodZH + "总体安全态势报告", EN: "Security report, " + periodEN}, "网络安全态势" + masthead
 }
 
-// Number is a value that a text can refer to as {Name}.
+// Number is a statistic that a section's text can refer to by the placeholder {Name}. Names are in Chinese.
 type Number struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
-	// Measure names the statistic whose details can be opened from this number.
+	// Measure names the statistic whose underlying records a user can open from this number.
 	Measure string `json:"measure,omitempty" doc:"what opens behind it"`
 }
 
+// measureName returns the Chinese name of a statistic, which is also the name of its placeholder.
 func measureName(m string) string {
 	return map[string]string{
 		stats.Alerts:          "告警",
@@ -106,18 +111,19 @@ func measureName(m string) string {
 		stats.Late:            "超期",
 		stats.Incidents:       "事件",
 		stats.Major:           "重大以上",
-		stats.Faulty:          "报告有问题",
+		stats.Misreported:     "报告有问题",
 		stats.Warnings:        "预警",
 	}[m]
 }
 
 const noValue = "–"
 
-// numbers returns the values of all placeholders that a text may use.
-func numbers(summary *stats.Summary) (list []Number) {
+// placeholderValues returns the values of all placeholders that a text may use.
+func placeholderValues(summary *stats.Summary) (list []Number) {
 	for _, m := range stats.Measures() {
-		list = append(list, Number{measureName(m), printdoc.Count(summary.Total[m]), m})
+		list = append(list, Number{Name: measureName(m), Value: printdoc.Count(summary.Total[m]), Measure: m})
 	}
+	// These are the open vulnerabilities, those of them that are high or critical, and the security score.
 	if r := summary.Risk; r != nil {
 		list = append(list, Number{Name: "待修复漏洞", Value: printdoc.Count(r.Total.Open)},
 			Number{
@@ -126,19 +132,22 @@ func numbers(summary *stats.Summary) (list []Number) {
 				Value: printdoc.Count(r.Total.Levels[0] + r.Total.Levels[1]),
 			}, Number{Name: "态势得分", Value: scoreText(r.Total.Score)})
 	}
+	// Describe the change in alerts since the previous period: unchanged, an increase or a decrease.
 	change := "持平"
-	if more := summary.Total[stats.Alerts] - summary.PreviousAlerts; more > 0 {
-		change = "增加 " + percent(more, summary.PreviousAlerts)
-	} else if more < 0 {
-		change = "减少 " + percent(-more, summary.PreviousAlerts)
+	if increase := summary.Total[stats.Alerts] - summary.PreviousAlerts; increase > 0 {
+		change = "增加 " + percent(increase, summary.PreviousAlerts)
+	} else if increase < 0 {
+		change = "减少 " + percent(-increase, summary.PreviousAlerts)
 	}
+	// The remaining placeholders are the share of closed tickets, the previous period's alerts, the change since then,
+	// and the mean times to detect, respond and close.
+	closedShare := percent(summary.Total[stats.Closed], summary.Total[stats.Tickets])
 	return append(list,
-		Number{"办结率", percent(summary.Total[stats.Closed], summary.Total[stats.Tickets]), stats.Closed},
-		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)}, Number{Name: "比上期", Value: change},
-		Number{Name: "平均发现用时", Value: durationText(summary.Detect)}, Number{
-			Name:  "平均响应用时",
-			Value: durationText(summary.Respond),
-		},
+		Number{Name: "办结率", Value: closedShare, Measure: stats.Closed},
+		Number{Name: "上期告警", Value: printdoc.Count(summary.PreviousAlerts)},
+		Number{Name: "比上期", Value: change},
+		Number{Name: "平均发现用时", Value: durationText(summary.TimeToDetect)},
+		Number{Name: "平均响应用时", Value: durationText(summary.TimeToRespond)},
 		Number{Name: "平均办结用时", Value: durationText(summary.Close)},
 	)
 }
@@ -148,7 +157,8 @@ func percent(part, total int64) string {
 	if total == 0 {
 		return noValue
 	}
-	return fmt.Sprintf("%.1f%%", float64(1000*part/total)/10)
+	perMille := 1000 * part / total
+	return fmt.Sprintf("%.1f%%", float64(perMille)/10)
 }
 
 func scoreText(score *int) string {
@@ -158,6 +168,7 @@ func scoreText(score *int) string {
 	return strconv.Itoa(*score)
 }
 
+// durationText formats a mean duration in minutes or, from two hours on, in hours.
 func durationText(m stats.Mean) string {
 	switch {
 	case m.Cases == 0:
@@ -168,7 +179,8 @@ func durationText(m stats.Mean) string {
 	return fmt.Sprintf("%.1f 小时", m.Minutes/60)
 }
 
-// placeholder matches only Chinese names, so that ${jndi} in a text about an attack is not one.
+// placeholder matches a Chinese name in braces. Other names do not match, so that ${jndi} in the description of an
+// attack is not taken for a placeholder.
 var placeholder = regexp.MustCompile(`\{\p{Han}+\}`)
 
 // Fill replaces the placeholders in text with their values.
@@ -184,12 +196,15 @@ func Fill(text string, list []Number) string {
 // sections returns the report's sections with their current texts.
 func (r *report) sections() (list []Section) {
 	summary := &r.Content.Stats
-	for _, def := range sections() {
+	for _, def := range sectionDefinitions() {
 		s := Section{ID: def.id, Title: cases.Word{ZH: def.zh, EN: def.en}, Text: r.Workflow.Texts[def.id]}
+		// Version is 0 until a person edits the text. Until then, a draft shows the suggested text.
 		if s.Version == 0 && def.suggest != nil && r.Workflow.State == Draft {
 			s.Body = def.suggest(summary)
 		}
-		if unknown := placeholder.FindString(Fill(s.Body, numbers(summary))); unknown != "" {
+		// A section is incomplete if it uses an unknown placeholder, or if a person must write it and it is still
+		// empty.
+		if unknown := placeholder.FindString(Fill(s.Body, placeholderValues(summary))); unknown != "" {
 			s.Incomplete = cases.Word{
 				ZH: "“" + def.zh + "”里的 " + unknown + " 不是数据",
 				EN: fmt.Sprintf("%s in %q names no number", unknown, def.en),
@@ -220,7 +235,10 @@ func topRowsSentence(sentence string, rows []stats.Row, measure string) string {
 	for _, r := range rows[:min(len(rows), 3)] {
 		names = append(names, r.Name)
 	}
-	return textIf(int64(len(names)), sentence+strings.Join(names, "、")+"。")
+	if len(names) == 0 {
+		return ""
+	}
+	return sentence + strings.Join(names, "、") + "。"
 }
 
 // suggestOverview, like the other suggest functions, returns the default text of a section. These texts only state the
@@ -232,9 +250,11 @@ func suggestOverview(summary *stats.Summary) string {
 }
 
 func suggestRegions(summary *stats.Summary) string {
-	return textIf(int64(len(summary.Regions)-1),
-		topRowsSentence("告警较多的是", summary.Regions, stats.Alerts)+
-			topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents))
+	if len(summary.Regions) == 1 {
+		return "" // there are no regions to compare
+	}
+	return topRowsSentence("告警较多的是", summary.Regions, stats.Alerts) +
+		topRowsSentence("安全事件较多的是", summary.Regions, stats.Incidents)
 }
 
 func suggestUnits(summary *stats.Summary) string {
@@ -245,24 +265,25 @@ func suggestIncidents(summary *stats.Summary) string {
 	if summary.Total[stats.Incidents] == 0 {
 		return "本期没有登记安全事件。"
 	}
-	return "本期发生安全事件 {事件} 起" + textIf(summary.Detect.Cases, "，从发生到立案平均 {平均发现用时}") +
-		"。" + textIf(summary.Total[stats.Faulty], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+	return "本期发生安全事件 {事件} 起" + textIf(summary.TimeToDetect.Cases, "，从发生到立案平均 {平均发现用时}") +
+		"。" + textIf(summary.Total[stats.Misreported], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
 }
 
 func suggestRisks(summary *stats.Summary) string {
-	now := ""
+	currentState := ""
 	if summary.Risk != nil {
-		now = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
+		currentState = "目前共有待修复漏洞 {待修复漏洞} 个，其中高危以上 {高危以上漏洞} 个。"
 		if summary.Risk.Total.Score != nil {
-			now += "安全态势得分 {态势得分} 分。"
+			currentState += "安全态势得分 {态势得分} 分。"
 		}
 	}
-	return now + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" + topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
+	return currentState + "本期有高危以上告警 {高危以上} 条，通报的漏洞还有 {未修复} 个未修复。" +
+		topRowsSentence("未修复漏洞较多的是", summary.Units, stats.Unfixed) +
 		topRowsSentence("安全事件较多的是", summary.Units, stats.Incidents)
 }
 
 func suggestFixes(summary *stats.Summary) string {
 	return "本期开出工单 {工单} 张" + textIf(summary.Total[stats.Tickets], "，复测通过并办结 {办结} 张，办结率 {办结率}，超期 {超期} 张") +
 		"。" + topRowsSentence("超期较多的是", summary.Units, stats.Late) +
-		textIf(summary.Respond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
+		textIf(summary.TimeToRespond.Cases, "事件和工单平均 {平均响应用时}得到响应"+textIf(summary.Close.Cases, "，{平均办结用时}办结")+"。")
 }

@@ -20,7 +20,12 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// Service manages a site's reports. All exported fields except Restored are required.
+// Service manages a site's reports. A report covers one period, such as a week. It is drafted from statistics, edited,
+// submitted, reviewed and then issued to its receivers. All exported fields except Restored are required.
+//
+// ActLog is the log through which issued reports and their receipts travel between sites. Trust verifies the reports of
+// other sites. Units lists the units, which are the organisations that the site looks after. Registers gives access to
+// the records that the emergency plan requires the site to keep.
 type Service struct {
 	*stats.Counter
 	Name        string // display name of the site
@@ -33,7 +38,7 @@ type Service struct {
 	Mask        func(string) string // masks text by the site's policy for outgoing data
 	Units       func() []cases.Unit
 	Sign        func(context.Context, signature.Statement) (*signature.Signature, error) // signs with the caller's key
-	// called to record an issued report in the plan's register
+	// OnIssued is called to record an issued report in a register, one of the records that the emergency plan requires.
 	OnIssued func(context.Context, Caller, Head)
 
 	Registers RecordStore
@@ -44,7 +49,9 @@ type Service struct {
 	inbox inbox
 }
 
-// Entry is a report in a list, with its receipt counts.
+// Entry is a report in a list, with its receipt counts. Head holds the report's identifying fields. A receiver is a
+// site or unit that must read the report, and its receipt confirms that it has. Unread is true if the caller's site or
+// unit has yet to give its receipt.
 type Entry struct {
 	Head
 	Receivers int  `json:"receivers,omitempty"`
@@ -55,22 +62,28 @@ type Entry struct {
 // listMax limits a list, because a province gets the weekly report of every county.
 const listMax = 300
 
-// List returns the newest reports that the caller may read: the site's own and those from above, or those from below.
-func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
+// List returns the newest reports that the caller may read. If onlyBelow is set, these are the reports of the sites
+// below. Otherwise they are the site's own reports and those from above.
+func (svc *Service) List(who Caller, onlyBelow bool) ([]Entry, error) {
+	// Both lists hold workflows. A workflow is the part of a report that changes as the report is edited and approved.
 	own, err := svc.listOwn()
 	others, errReceived := svc.listReceived()
 	if err := errors.Join(err, errReceived); err != nil {
 		return nil, err
 	}
 	all := slices.DeleteFunc(append(own, others...), func(w workflow) bool {
-		return !svc.canRead(who, &w) || svc.Tree.Above(svc.Site, w.Site) != below
+		if !svc.canRead(who, &w) {
+			return true
+		}
+		fromBelow := svc.Tree.Above(svc.Site, w.Site)
+		return fromBelow != onlyBelow
 	})
 	slices.SortFunc(all, func(a, b workflow) int {
 		return cmp.Or(b.Period.From.Compare(a.Period.From), b.Version-a.Version, cmp.Compare(a.ID, b.ID))
 	})
 	list := []Entry{}
 	for _, w := range all[:min(len(all), listMax)] {
-		receivers, err := svc.receivers(who, &w)
+		receivers, err := svc.receiversWithReceipts(who, &w)
 		if err != nil {
 			return nil, err
 		}
@@ -85,12 +98,15 @@ func (svc *Service) List(who Caller, below bool) ([]Entry, error) {
 	return list, nil
 }
 
-// canRead reports whether the caller may read a report. A unit's user may read only reports that were issued to that
-// unit.
+// canRead reports whether the caller may read a report. The site's own staff may read all reports. A unit's user may
+// read only reports that were issued to that unit.
 func (svc *Service) canRead(who Caller, w *workflow) bool {
-	return who.Staff ||
-		w.State == Issued && w.Site == svc.Site &&
-			slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.speaksFor(who, r) })
+	if who.Staff {
+		return true
+	}
+	issuedHere := w.State == Issued && w.Site == svc.Site
+	return issuedHere &&
+		slices.ContainsFunc(w.Receivers, func(r Receiver) bool { return svc.mayAcknowledgeFor(who, r) })
 }
 
 func (svc *Service) find(who Caller, id string) (*report, error) {
@@ -116,14 +132,14 @@ func (svc *Service) View(who Caller, id string) (View, error) {
 		Stats:       *summary,
 		Attachments: r.Content.Attachments,
 		Sections:    r.sections(),
-		Numbers:     numbers(summary),
+		Numbers:     placeholderValues(summary),
 		Steps:       w.Steps,
 		Returned:    w.Returned,
 	}
 	v.Digest = r.document(time.Now()).Digest().String()
 	v.AllowedActions = slices.DeleteFunc([]string{Recount, Discard, Submit, Return, Review, Issue, Send, Read, Correct},
 		func(a string) bool { return svc.checkAction(who, w, a) != nil })
-	v.Receivers, err = svc.receivers(who, w)
+	v.Receivers, err = svc.receiversWithReceipts(who, w)
 	return v, err
 }
 
@@ -142,11 +158,11 @@ func (svc *Service) Check(ctx context.Context, id string) (stats.Check, error) {
 	if err != nil {
 		return stats.Check{}, err
 	}
-	now, err := svc.Count(ctx, r.Workflow.Period, r.Content.Stats.Until)
+	recounted, err := svc.Count(ctx, r.Workflow.Period, r.Content.Stats.Until)
 	if err != nil {
 		return stats.Check{}, err
 	}
-	return r.Content.Stats.Compare(now), nil
+	return r.Content.Stats.Compare(recounted), nil
 }
 
 // Begin drafts the report of a period, or returns the existing one.
@@ -156,20 +172,27 @@ func (svc *Service) Begin(ctx context.Context, who Caller, period string) (View,
 		return View{}, err
 	}
 	title, _ := titleOf(p)
-	return svc.begin(ctx, who, workflow{
+	return svc.createDraft(ctx, who, workflow{
 		Head:  Head{Site: svc.Site, Issuer: svc.Name, Title: title, Period: p, Version: 1},
 		Texts: map[string]Text{},
 	})
 }
 
-func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, error) {
-	w.State, w.ID = Draft, fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)+
-		textIf(int64(w.Version-1), fmt.Sprint("-v", w.Version))
+// createDraft stores w as a new draft with freshly counted statistics, and returns it. If that report already exists,
+// it returns the existing one instead.
+func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (View, error) {
+	w.State = Draft
+	w.ID = fmt.Sprintf("%s-%s", svc.Site, w.Period.Name)
+	if w.Version != 1 {
+		w.ID += fmt.Sprint("-v", w.Version)
+	}
+	// Starting a draft takes the same permission as Recount, the action that recomputes a draft's statistics.
 	if err := svc.checkAction(who, &w, Recount); err != nil {
 		return View{}, err
 	}
-	// A report of this period may already exist, possibly under an ID that was marked after a restore.
-	id, err := svc.markedID(w.ID)
+	// A report of this period may already exist. If it was submitted after the site was restored from a backup, its ID
+	// has an extra suffix, and submittedID returns that ID.
+	id, err := svc.submittedID(w.ID)
 	if err != nil {
 		return View{}, err
 	}
@@ -180,21 +203,27 @@ func (svc *Service) begin(ctx context.Context, who Caller, w workflow) (View, er
 	if err := svc.recount(ctx, r); err != nil {
 		return View{}, err
 	}
+	// The last argument of commit is the previously stored content. It is nil here, so the new content is written. A
+	// conflict means that another caller has just created the draft, which is then returned instead.
 	if err := svc.commit(ctx, "begin", r, nil); err != nil && !isConflict(err) {
 		return View{}, err
 	}
 	return svc.View(who, w.ID)
 }
 
+// recount recomputes the report's statistics, and collects its attachments from the registers.
 func (svc *Service) recount(ctx context.Context, r *report) error {
 	summary, err := svc.Count(ctx, r.Workflow.Period, time.Now())
 	if err != nil {
 		return err
 	}
-	for i, k := range summary.Kinds {
-		summary.Kinds[i].Name = cmp.Or(categoryNames()[k.Name], k.Name)
+	// Translate the names of the alert categories into Chinese, where a translation exists.
+	for i, kind := range summary.Categories {
+		summary.Categories[i].Name = cmp.Or(categoryNames()[kind.Name], kind.Name)
 	}
 	p := r.Workflow.Period
+	// The attachments depend on the type of the report. That is the period's Purpose, such as "daily", if it has one,
+	// and otherwise its Kind, such as "week".
 	attachments, err := svc.Registers.Attachments(ctx, cmp.Or(p.Purpose, p.Kind), p.From)
 	r.Content = &content{Stats: *summary, Attachments: attachments}
 	return err
@@ -208,42 +237,42 @@ func (svc *Service) update(ctx context.Context, who Caller, id, action string, f
 		if err != nil {
 			return err
 		}
-		loaded := r.Content
+		loadedContent := r.Content
 		if err := svc.checkAction(who, &r.Workflow, action); err != nil {
 			return err
 		}
 		if err := f(r); err != nil {
 			return err
 		}
-		if err := svc.commit(ctx, action, r, loaded); !isConflict(err) || ctx.Err() != nil {
+		if err := svc.commit(ctx, action, r, loadedContent); !isConflict(err) || ctx.Err() != nil {
 			return err
 		}
 	}
 }
 
 const (
-	actionWrite  = "write"
-	textBytesMax = 48 << 10 // two of the longest edits
+	actionWrite         = "write"  // the action of editing a section's text
+	sectionTextBytesMax = 48 << 10 // large enough to merge two edits of the maximum length
 )
 
 // Write replaces the text of a section. If another user has changed it in the meantime, their paragraphs are kept and
 // the new ones are appended.
 func (svc *Service) Write(ctx context.Context, who Caller, id, sectionID string, e Edit) (View, error) {
-	if !slices.ContainsFunc(sections(), func(s section) bool { return s.id == sectionID }) {
+	if !slices.ContainsFunc(sectionDefinitions(), func(s sectionDefinition) bool { return s.id == sectionID }) {
 		return View{}, ErrUnknown
 	}
 	if err := svc.update(ctx, who, id, actionWrite, func(r *report) error {
 		old := r.Workflow.Texts[sectionID]
 		text := Text{Body: e.Body, Version: old.Version + 1, Who: who.Person, At: time.Now()}
 		if e.BaseVersion != old.Version && e.Body != old.Body {
-			theirs := strings.Split(old.Body, "\n")
-			mine := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
-				return slices.Contains(theirs, p)
+			storedParagraphs := strings.Split(old.Body, "\n")
+			addedParagraphs := slices.DeleteFunc(strings.Split(e.Body, "\n"), func(p string) bool {
+				return slices.Contains(storedParagraphs, p)
 			})
-			text.Body = strings.Join(append(theirs, mine...), "\n")
+			text.Body = strings.Join(append(storedParagraphs, addedParagraphs...), "\n")
 			text.Merged = true
 		}
-		if len(text.Body) > textBytesMax {
+		if len(text.Body) > sectionTextBytesMax {
 			return refusal("和别人写的合起来太长，先删减", "together with what others have written it is too long: shorten it")
 		}
 		r.Workflow.Texts[sectionID] = text

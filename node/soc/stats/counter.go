@@ -19,20 +19,25 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Counter computes statistics for a site and all sites below it.
+// Counter computes statistics for a site and all sites below it. Counts are broken down by region (a site with its
+// subtree) and by unit (an organisation that a site oversees).
+//
+// A scope selects the sites to count. It is a site code, and includes the sites below unless it ends in "!". The empty
+// scope means this site and all below it.
 type Counter struct {
 	Site          identity.Site
 	Tree          *topology.Lineage
 	RetentionDays int                    // retention of alerts
 	Sites         func() ([]Site, error) // this site and all below it
-	// Ask runs a query across the tree of sites.
-	Ask   func(context.Context, *wire.Query) (*query.Answer, error)
+	// Query runs a query across the tree of sites.
+	Query func(context.Context, *wire.Query) (*query.Answer, error)
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
-	Workload    func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
-	Findings    func(scope string) (open, fixed int, err error)
-	EachFinding func(eachCase func(site identity.Site, unit string, level int)) error // yields each open vulnerability
-	Score       func(ctx context.Context, scope string) (*int, error)                 // nil: the scope has no assets
+	Workload              func(ctx context.Context, scope string, from, to time.Time) (triage.Workloads, error)
+	CountVulnerabilities  func(scope string) (open, fixed int, err error)
+	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
+	// Score returns the score of a scope, or nil if the scope has no assets.
+	Score func(ctx context.Context, scope string) (*int, error)
 }
 
 // Site is one site of the tree.
@@ -42,11 +47,12 @@ type Site struct {
 }
 
 const (
-	highFilter   = "event.severity:>=3"
-	unitField    = "rule.metadata.fengsui_unit"
-	unitsMax     = 500
-	kindsMax     = 5
-	queryTimeout = 8 * time.Second
+	// highFilter selects high and critical alerts. In queries, a higher severity is more severe, and 4 is critical.
+	highFilter    = "event.severity:>=3"
+	unitField     = "rule.metadata.fengsui_unit"
+	unitsMax      = 500
+	categoriesMax = 5
+	queryTimeout  = 8 * time.Second
 )
 
 // ErrUncounted means that this site could not run its queries.
@@ -55,14 +61,15 @@ var ErrUncounted = errors.New("the alerts cannot be counted now")
 // ErrScope means that a scope is outside the tree.
 var ErrScope = errors.New("no such site here or below")
 
-// tally accumulates the statistics of a period.
+// tally accumulates the statistics of a period in its Summary. topOnly is set if the scope excludes the sites below
+// top. units holds the rows of the units, by name.
 type tally struct {
 	*Counter
 	Summary
-	top     identity.Site // top site of the scope
-	topOnly bool
-	names   map[string]string // of sites, by code
-	units   map[string]*Row
+	top       identity.Site // top site of the scope
+	topOnly   bool
+	siteNames map[string]string // of sites, by code
+	units     map[string]*Row
 }
 
 // Count returns the statistics of a period up to until, for this site and all below it. A report stores this result.
@@ -75,8 +82,8 @@ func (c *Counter) Count(ctx context.Context, p Period, until time.Time) (*Summar
 	return &t.Summary, err
 }
 
-// newTally returns an empty tally with a region row for the top site of a scope and, unless the scope is that site
-// alone, a row for each of its children. A scope is a site code. It includes the sites below unless it ends in "!".
+// newTally returns an empty tally with a region row for the top site of a scope. Unless the scope is that site alone,
+// it also has a row for each of the site's children.
 func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, error) {
 	sites, err := c.Sites()
 	if err != nil {
@@ -85,31 +92,31 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 	if until.After(p.To) {
 		until = p.To
 	}
-	code, alone := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
+	code, topOnly := strings.CutSuffix(cmp.Or(scope, c.Site.String()), "!")
 	t := &tally{
-		Counter: c,
-		top:     identity.Site(code),
-		topOnly: alone,
-		names:   map[string]string{},
-		units:   map[string]*Row{},
+		Counter:   c,
+		top:       identity.Site(code),
+		topOnly:   topOnly,
+		siteNames: map[string]string{},
+		units:     map[string]*Row{},
 	}
-	// browsers query with at most this precision
+	// Until is truncated to milliseconds, because browsers query with at most this precision.
 	t.Summary = Summary{Scope: scope, Period: p, Until: until.Truncate(time.Millisecond), Total: Counts{}}
 	for _, s := range sites {
-		code := s.Code.String()
-		t.names[code] = cmp.Or(s.Name, code)
+		siteCode := s.Code.String()
+		t.siteNames[siteCode] = cmp.Or(s.Name, siteCode)
 		if s.Code == t.top {
-			name := t.names[code]
+			name := t.siteNames[siteCode]
 			if s.Code == c.Site || slices.ContainsFunc(sites, func(child Site) bool { return child.Parent == s.Code }) {
 				// The suffix means "this tier only": the row excludes the sites below.
 				name += "本级"
 			}
-			t.Regions = append(t.Regions, Row{Name: name, Scope: code + "!", Counts: Counts{}})
-		} else if s.Parent == t.top && !alone {
-			t.Regions = append(t.Regions, Row{Name: t.names[code], Scope: code, Counts: Counts{}})
+			t.Regions = append(t.Regions, Row{Name: name, Scope: siteCode + "!", Counts: Counts{}})
+		} else if s.Parent == t.top && !topOnly {
+			t.Regions = append(t.Regions, Row{Name: t.siteNames[siteCode], Scope: siteCode, Counts: Counts{}})
 		}
 	}
-	if scope != "" && t.names[code] == "" {
+	if scope != "" && t.siteNames[code] == "" {
 		return nil, fmt.Errorf("%.20q: %w", code, ErrScope)
 	}
 	return t, nil
@@ -123,7 +130,7 @@ func (c *Counter) count(ctx context.Context, scope string, p Period, until time.
 	if err := t.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	if err := t.countKindsAndPrevious(ctx); err != nil {
+	if err := t.countCategoriesAndPrevious(ctx); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
 	t.sortRows()
@@ -135,14 +142,14 @@ func (t *tally) countTotals(ctx context.Context) error {
 	if err := t.countAlerts(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
-	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.add); err != nil {
+	if err := t.eachCase(ctx, t.Scope, t.Period.From, t.Until, t.addCase); err != nil {
 		return fmt.Errorf("count the cases of %s: %w", t.Period.Name, err)
 	}
 	return nil
 }
 
-// Selector identifies one case count in a Summary: a measure and a time range, optionally limited to the row of one
-// region or unit.
+// Selector identifies one case count in a Summary. It consists of a measure (the name of a count, such as "incidents")
+// and a time range. It may be limited to the row of one region or unit.
 type Selector struct {
 	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
 	From    time.Time `query:"from"`
@@ -151,17 +158,18 @@ type Selector struct {
 	Unit    string    `query:"unit" maxLength:"200" doc:"name of a unit's row"`
 }
 
-// CaseList holds the cases that a number counts.
+// CaseList holds the cases behind one count of a Summary.
 type CaseList struct {
 	Count int64  `json:"count"`
 	Items []Item `json:"items,omitempty" doc:"at most 500"`
 }
 
-// CasesFor lists the cases that the selected number counts.
+// CasesFor lists the cases behind the count that selector identifies.
 func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseList, err error) {
 	err = c.eachCase(ctx, selector.Scope, selector.From, selector.To, func(r *cases.Row, measures []string) {
 		if slices.Contains(measures, selector.Measure) && (selector.Unit == "" || selector.Unit == r.Unit.Name) {
-			list.Count, list.Items = list.Count+1, insertItem(list.Items, r)
+			list.Count++
+			list.Items = insertItem(list.Items, r)
 		}
 	})
 	return list, err
@@ -171,6 +179,7 @@ func (c *Counter) CasesFor(ctx context.Context, selector Selector) (list CaseLis
 func (c *Counter) eachCase(
 	ctx context.Context, scope string, from, to time.Time, f func(r *cases.Row, measures []string),
 ) error {
+	// Read as a member of the site's staff, so that the cases of all units are included.
 	return c.Cases(ctx, cases.Caller{Staff: true}, cases.Filter{From: from, To: to}, func(r *cases.Row) bool {
 		if scope != "" && !c.inScope(scope, r.Site) {
 			return true
@@ -184,12 +193,16 @@ func (c *Counter) eachCase(
 }
 
 func (c *Counter) inScope(scope string, site identity.Site) bool {
-	code, alone := strings.CutSuffix(scope, "!")
-	return code == site.String() || !alone && c.Tree.Contains(identity.Site(code), site)
+	code, siteOnly := strings.CutSuffix(scope, "!")
+	if code == site.String() {
+		return true
+	}
+	return !siteOnly && c.Tree.Contains(identity.Site(code), site)
 }
 
-// region returns the counts that a site contributes to. A site that has left the tree gets a row of its own.
-func (t *tally) region(site identity.Site) Counts {
+// regionCounts returns the counts of the region that a site belongs to. A site that has left the tree gets a row of its
+// own.
+func (t *tally) regionCounts(site identity.Site) Counts {
 	if i := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, site) }); i >= 0 {
 		return t.Regions[i].Counts
 	}
@@ -197,16 +210,16 @@ func (t *tally) region(site identity.Site) Counts {
 	return t.Regions[len(t.Regions)-1].Counts
 }
 
-func (t *tally) unit(name string) *Row {
+func (t *tally) unitRow(name string) *Row {
 	if t.units[name] == nil {
 		t.units[name] = &Row{Name: name, Counts: Counts{}}
 	}
 	return t.units[name]
 }
 
-// add counts a case in the total, its region and its unit, and updates the case lists and the mean times.
-func (t *tally) add(r *cases.Row, measures []string) {
-	for _, counts := range []Counts{t.Total, t.region(r.Site), t.unit(r.Unit.Name).Counts} {
+// addCase counts a case in the total, its region and its unit, and updates the case lists and the mean times.
+func (t *tally) addCase(r *cases.Row, measures []string) {
+	for _, counts := range []Counts{t.Total, t.regionCounts(r.Site), t.unitRow(r.Unit.Name).Counts} {
 		for _, m := range measures {
 			counts[m]++
 		}
@@ -217,11 +230,11 @@ func (t *tally) add(r *cases.Row, measures []string) {
 	case r.Kind == cases.KindIncident:
 		t.Incidents = insertItem(t.Incidents, r)
 		// Detect, Respond and Close are the mean times to detect, to respond and to close.
-		t.Detect.add(r.Occurred, r.Opened)
+		t.TimeToDetect.add(r.Occurred, r.Opened)
 	case r.Closed.IsZero():
-		t.Pending = insertItem(t.Pending, r)
+		t.OpenTickets = insertItem(t.OpenTickets, r)
 	}
-	t.Respond.add(r.Opened, r.Answered)
+	t.TimeToRespond.add(r.Opened, r.Answered)
 	t.Close.add(r.Opened, r.Closed)
 }
 
@@ -231,7 +244,7 @@ func (t *tally) add(r *cases.Row, measures []string) {
 func (t *tally) runQuery(
 	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
 ) (*query.Answer, error) {
-	a, err := t.Ask(ctx, &wire.Query{
+	a, err := t.Query(ctx, &wire.Query{
 		Id:          []byte(rand.Text()[:wire.IDBytes]),
 		Asker:       t.Site.String(),
 		Scope:       t.top.String(),
@@ -247,14 +260,15 @@ func (t *tally) runQuery(
 		return nil, err
 	}
 	for _, s := range a.Sites {
-		if name := cmp.Or(t.names[s.GetSite()],
-			s.GetSite()); s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
+		name := cmp.Or(t.siteNames[s.GetSite()], s.GetSite())
+		if s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
 			t.Missing = append(t.Missing, name)
 		}
 	}
 	return a, nil
 }
 
+// countAlerts counts all alerts and the high ones, in total, by region and by unit, and then the high ones by day.
 func (t *tally) countAlerts(ctx context.Context) error {
 	for measure, filter := range map[string]string{Alerts: "*", High: highFilter} {
 		a, err := t.runQuery(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
@@ -263,13 +277,14 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		}
 		t.Total[measure] = int64(a.Matched)
 		for _, s := range a.Sites {
-			t.region(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
+			t.regionCounts(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
 		}
 		for _, v := range a.Figures.GetValues() {
 			names := []string{v.GetValue()}
-			// labels are JSON lists; any other value is the name itself
+			// The value of unitField may be a JSON list of unit names. Any other value fails to parse, and is used as
+			// the name itself.
 			_ = json.Unmarshal([]byte(v.GetValue()), &names)
-			unit := t.unit(strings.Join(names, "、"))
+			unit := t.unitRow(strings.Join(names, "、"))
 			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
 			unit.Counts[measure] += int64(v.GetCount())
 		}
@@ -285,15 +300,15 @@ func (c *Counter) retentionStart() time.Time {
 	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
 }
 
-// countKindsAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
-func (t *tally) countKindsAndPrevious(ctx context.Context) error {
-	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: kindsMax})
+// countCategoriesAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
+func (t *tally) countCategoriesAndPrevious(ctx context.Context) error {
+	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: categoriesMax})
 	if err != nil {
 		return err
 	}
 	for _, v := range a.Figures.GetValues() {
 		if v.GetValue() != "" {
-			t.Kinds = append(t.Kinds, Value{v.GetValue(), int64(v.GetCount())})
+			t.Categories = append(t.Categories, Value{Name: v.GetValue(), Count: int64(v.GetCount())})
 		}
 	}
 	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an
@@ -310,6 +325,7 @@ func (t *tally) countKindsAndPrevious(ctx context.Context) error {
 
 // countDays counts the high and critical alerts of each day.
 func (t *tally) countDays(ctx context.Context) error {
+	// Shift the one-day buckets so that they start at midnight in the period's time zone.
 	_, utcOffset := t.Period.From.Zone()
 	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
 		Step:   int64(day),
@@ -323,14 +339,14 @@ func (t *tally) countDays(ctx context.Context) error {
 		counts[s.GetAt()] = int64(s.GetCount())
 	}
 	for at := t.Period.From; at.Before(t.Until); at = at.Add(day) {
-		t.Days = append(t.Days, Value{at.Format("01-02"), counts[at.UnixNano()]})
+		t.Days = append(t.Days, Value{Name: at.Format("01-02"), Count: counts[at.UnixNano()]})
 	}
 	return nil
 }
 
 // sortRows sorts the rows, and appends a row for the counts that belong to no listed unit.
 func (t *tally) sortRows() {
-	by := func(measures ...string) func(a, b Row) int {
+	descendingBy := func(measures ...string) func(a, b Row) int {
 		return func(a, b Row) int {
 			for _, m := range measures {
 				if a.Counts[m] != b.Counts[m] {
@@ -345,8 +361,8 @@ func (t *tally) sortRows() {
 		t.Units = append(t.Units, *u)
 	}
 	slices.Sort(t.Missing)
-	slices.SortFunc(t.Regions, by(Alerts))
-	slices.SortFunc(t.Units, by(Unfixed, Incidents, Late, Tickets, Alerts))
+	slices.SortFunc(t.Regions, descendingBy(Alerts))
+	slices.SortFunc(t.Units, descendingBy(Unfixed, Incidents, Late, Tickets, Alerts))
 	t.Units = t.Units[:min(len(t.Units), unitsMax)]
 	if !t.addsUp(t.Units) {
 		t.Units = append(t.Units, Row{Counts: t.remainder(t.Units)})

@@ -16,14 +16,15 @@ func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until 
 	if err != nil {
 		return nil, err
 	}
-	return &t.Summary, t.countFindings()
+	return &t.Summary, t.countVulnerabilities()
 }
 
-// countFindings counts each row's vulnerabilities with the same query as the list of vulnerabilities, so that the two
-// agree.
-func (t *tally) countFindings() error {
+// countVulnerabilities sets the measures Findings (open vulnerabilities) and Fixed for each region and for the total. A
+// tally accumulates the statistics of one period. Its function t.Findings runs the same query as the list of
+// vulnerabilities, so that the two agree.
+func (t *tally) countVulnerabilities() error {
 	count := func(scope string, into Counts) error {
-		open, fixed, err := t.Findings(scope)
+		open, fixed, err := t.CountVulnerabilities(scope)
 		if err != nil {
 			return fmt.Errorf("count the vulnerabilities: %w", err)
 		}
@@ -39,17 +40,27 @@ func (t *tally) countFindings() error {
 	if err := count(t.Scope, t.Total); err != nil {
 		return err
 	}
-	rest := t.remainder(t.Regions) // The remainder comes from sites that have left the tree.
-	// Keep only the two vulnerability measures, and only if they are positive.
-	maps.DeleteFunc(rest, func(m string, n int64) bool { return m != Findings && m != Fixed || n < 0 })
-	if len(rest) > 0 {
-		t.Regions = append(t.Regions, Row{Counts: rest})
+	// The remainder is the total minus the sum of the regions, without zero values. It comes from sites that have left
+	// the tree.
+	unattributed := t.remainder(t.Regions)
+	// Keep only the two vulnerability measures, and only if they are positive. They get a row without a region, so that
+	// the rows add up to the total.
+	maps.DeleteFunc(unattributed, func(measure string, n int64) bool {
+		isVulnerabilityMeasure := measure == Findings || measure == Fixed
+		return !isVulnerabilityMeasure || n < 0
+	})
+	if len(unattributed) > 0 {
+		t.Regions = append(t.Regions, Row{Counts: unattributed})
 	}
 	return nil
 }
 
-// Overview is a period's statistics for managers: compared with the previous period, and with each region's response
-// and posture.
+// Overview holds a period's statistics for managers. It compares them with the previous period, and shows for each
+// region how its alerts were handled and its security posture score.
+//
+// Now is the requested period. Its total and regions include the measures that countWorkload adds. Before covers the
+// same elapsed time of the previous period, and has no units or vulnerabilities. Score is the current posture score of
+// the whole scope, and is nil if the scope has no assets.
 type Overview struct {
 	Now    Summary `json:"now" doc:"total and regions also count groups, unassigned, taken and take_seconds"`
 	Before Summary `json:"before" doc:"as much of the period before as has passed of this one; without units and vulnerabilities"`
@@ -61,39 +72,44 @@ type Overview struct {
 
 // Overview counts a period and the one before it within a scope.
 func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time) (*Overview, error) {
-	now, err := c.count(ctx, scope, p, until)
+	current, err := c.count(ctx, scope, p, until)
 	if err != nil {
 		return nil, err
 	}
-	from, to := p.previousRange(now.Until)
-	earlier := periodAt(p.Kind, from)
+	from, to := p.previousRange(current.Until)
+	previousPeriod := periodAt(p.Kind, from)
 	if p.Kind == DayRange {
-		earlier = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
+		// A range of days is named FIRST_LAST. The previous range ends on the day before p begins.
+		previousPeriod = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
 	}
-	before, err := c.newTally(scope, earlier, to)
+	previous, err := c.newTally(scope, previousPeriod, to)
 	if err != nil {
 		return nil, err
 	}
-	if err := before.countTotals(ctx); err != nil {
+	if err := previous.countTotals(ctx); err != nil {
 		return nil, err
 	}
-	slices.Sort(before.Missing)
+	// Missing lists the sites that did not answer in full.
+	slices.Sort(previous.Missing)
 	o := &Overview{Scores: map[string]int{}}
-	for _, t := range []*tally{now, before} {
+	for _, t := range []*tally{current, previous} {
 		partial, err := t.countWorkload(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
 		}
 		o.Partial = o.Partial || partial
 	}
-	if err := o.addScores(ctx, now); err != nil {
+	if err := o.addScores(ctx, current); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
 	}
-	err = now.countFindings()
-	o.Now, o.Before = now.Summary, before.Summary
+	err = current.countVulnerabilities()
+	o.Now, o.Before = current.Summary, previous.Summary
 	return o, err
 }
 
+// countWorkload adds the measures of alert handling to the total and the regions: all alert groups, the unassigned
+// ones, those that a user has acted on (Taken), and how long those had waited in total (TakeSeconds). partial is true
+// if some groups could not be counted.
 func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	if !t.Until.After(t.Period.From) {
 		return false, nil
@@ -101,10 +117,10 @@ func (t *tally) countWorkload(ctx context.Context) (partial bool, err error) {
 	all, err := t.Workload(ctx, t.Scope, t.Period.From, t.Until)
 	for _, site := range slices.Sorted(maps.Keys(all.Sites)) {
 		w := all.Sites[site]
-		for _, counts := range []Counts{t.Total, t.region(site)} {
+		for _, counts := range []Counts{t.Total, t.regionCounts(site)} {
 			counts[Groups] += int64(w.Groups)
 			counts[Unassigned] += int64(w.Unassigned)
-			counts[Taken] += int64(w.Taken)
+			counts[Taken] += int64(w.ActedOn)
 			counts[TakeSeconds] += w.WaitSeconds
 		}
 	}

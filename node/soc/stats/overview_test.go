@@ -34,7 +34,7 @@ func tree(now time.Time) *Counter {
 		maps.DeleteFunc(some, func(s identity.Site, _ int) bool { return scope != "" && !c.inScope(scope, s) })
 		return some
 	}
-	c.Ask = func(_ context.Context, q *wire.Query) (*query.Answer, error) {
+	c.Query = func(_ context.Context, q *wire.Query) (*query.Answer, error) {
 		a := &query.Answer{}
 		for site, n := range in(q.GetScope() + map[bool]string{false: "!"}[q.GetSubtree()]) {
 			answer := &wire.SiteAnswer{Site: site.String(), Matched: uint64(n), Completeness: wire.Answered}
@@ -73,11 +73,11 @@ func tree(now time.Time) *Counter {
 	c.Workload = func(_ context.Context, scope string, _, _ time.Time) (triage.Workloads, error) {
 		all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
 		for site, n := range in(scope) {
-			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, Taken: n, WaitSeconds: int64(60 * n)}
+			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, ActedOn: n, WaitSeconds: int64(60 * n)}
 		}
 		return all, nil
 	}
-	c.Findings = func(scope string) (open, fixed int, _ error) {
+	c.CountVulnerabilities = func(scope string) (open, fixed int, _ error) {
 		for _, n := range in(scope) {
 			open, fixed = open+n, fixed+2*n
 		}
@@ -130,8 +130,8 @@ func TestAScopeOutsideTheTreeIsRefused(t *testing.T) {
 func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
-	known := c.Findings
-	c.Findings = func(scope string) (int, int, error) {
+	known := c.CountVulnerabilities
+	c.CountVulnerabilities = func(scope string) (int, int, error) {
 		open, fixed, err := known(scope)
 		return open + map[string]int{"": 7}[scope], fixed, err
 	}

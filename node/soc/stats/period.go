@@ -9,23 +9,25 @@ import (
 	"fengsui/internal/chinatime"
 )
 
-// Kinds of periods.
+// These are the kinds of reporting periods. Half is half a year.
 const (
 	Week     = "week"
 	Month    = "month"
 	Half     = "half"
 	Year     = "year"
-	DayRange = "key" // any range of days, such as a key protection period (重保)
+	DayRange = "key" // any range of days, such as an official time of heightened protection (重保)
 )
 
-// Purposes of a report on a range of days.
+// These are the purposes of a report on a range of days. A range without a purpose is a time of heightened protection,
+// which the API calls a key period.
 const (
 	Daily         = "daily"  // one day, named 2026-12-26
-	FirstAnalysis = "first"  // a provider's first analysis of threats, named 2026-10-01_2026-10-07_first
-	Acceptance    = "accept" // the end of a contract, named in the same way
+	FirstAnalysis = "first"  // a service provider's first analysis of threats, named 2026-10-01_2026-10-07_first
+	Acceptance    = "accept" // the acceptance report at the end of a contract, named 2026-10-01_2026-10-07_accept
 )
 
-// Period is a range of whole days in Beijing time.
+// Period is a range of whole days in Beijing time, from From up to but not including To. Purpose is set only for the
+// kind DayRange. Number counts the week, month or half within its year, starting at 1.
 type Period struct {
 	Name    string    `json:"name" example:"2026-12"`
 	Kind    string    `json:"kind" enum:"week,month,half,year,key"`
@@ -36,7 +38,7 @@ type Period struct {
 	To      time.Time `json:"to" doc:"exclusive"`
 }
 
-// Beijing returns the time zone in which days are counted, so that all tiers agree on the bounds of a month.
+// Beijing returns the time zone in which days are counted, so that all sites agree on the bounds of a month.
 func Beijing() *time.Location { return chinatime.Zone() }
 
 const day = 24 * time.Hour
@@ -48,14 +50,16 @@ var ErrPeriod = errors.New("want a period that has begun: 2026-12, 2026-W51, 202
 // kind.
 func ParsePeriod(name string, now time.Time) (Period, error) {
 	p := periodNamed(name, now)
-	if p.Year < 1999 || p.From.After(now) {
+	const earliestYear = 1999 // also rejects the zero Period, which stands for an invalid name
+	if p.Year < earliestYear || p.From.After(now) {
 		return Period{}, fmt.Errorf("%.30q: %w", name, ErrPeriod)
 	}
 	return p, nil
 }
 
-// periodNamed returns the period with the given name, or the zero Period. A name is a single day, a range FIRST_LAST
-// with an optional _PURPOSE, a kind (the current period of that kind), or a name that periodAt produces.
+// periodNamed returns the period with the given name, or the zero Period. A name has one of four forms: a single day; a
+// range FIRST_LAST with an optional _PURPOSE; a kind, which selects the current period of that kind; or a name that
+// periodAt produces, such as 2026-W51.
 func periodNamed(name string, now time.Time) Period {
 	if _, err := time.Parse(time.DateOnly, name); err == nil {
 		p := periodNamed(name+"_"+name, now)
@@ -64,22 +68,27 @@ func periodNamed(name string, now time.Time) Period {
 		return p
 	}
 	if first, last, ok := strings.Cut(name, "_"); ok {
-		last, purpose, marked := strings.Cut(last, "_")
+		last, purpose, hasPurpose := strings.Cut(last, "_")
 		from, err := time.ParseInLocation(time.DateOnly, first, Beijing())
 		to, errLast := time.ParseInLocation(time.DateOnly, last, Beijing())
-		if err != nil || errLast != nil || to.Before(from) || to.Sub(from) > 365*day ||
-			marked && purpose != FirstAnalysis && purpose != Acceptance {
+		if err != nil || errLast != nil {
+			return Period{}
+		}
+		invalidRange := to.Before(from) || to.Sub(from) > 365*day
+		unknownPurpose := hasPurpose && purpose != FirstAnalysis && purpose != Acceptance
+		if invalidRange || unknownPurpose {
 			return Period{}
 		}
 		return Period{Name: name, Kind: DayRange, Purpose: purpose, Year: from.Year(), From: from, To: to.Add(day)}
 	}
-	// An error can be ignored: no period in the search below will match the name.
-	year, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
+	// Two forms remain: a kind, and a name that begins with a year. For the latter, search that year's periods of each
+	// kind for the name. A parse error can be ignored, because no period will then match.
+	yearStart, _ := time.ParseInLocation("2006", fmt.Sprintf("%.4s", name), Beijing())
 	for _, kind := range []string{Week, Month, Half, Year} {
 		if name == kind {
 			return periodAt(kind, now)
 		}
-		for p := periodAt(kind, year); p.Year <= year.Year(); p = periodAt(kind, p.To) {
+		for p := periodAt(kind, yearStart); p.Year <= yearStart.Year(); p = periodAt(kind, p.To) {
 			if p.Name == name {
 				return p
 			}
@@ -92,12 +101,15 @@ func periodNamed(name string, now time.Time) Period {
 func periodAt(kind string, at time.Time) Period {
 	at = at.In(Beijing())
 	p := Period{Kind: kind, Year: at.Year()}
-	date := func(month, day int) time.Time {
-		return time.Date(at.Year(), time.Month(month), day, 0, 0, 0, 0, at.Location())
+	// date returns a midnight in the year of at. Values out of range roll over, so month 13 is the next January.
+	date := func(month, dayOfMonth int) time.Time {
+		return time.Date(at.Year(), time.Month(month), dayOfMonth, 0, 0, 0, 0, at.Location())
 	}
-	switch month := int(at.Month()); kind {
+	month := int(at.Month())
+	switch kind {
 	case Week:
-		monday := at.Day() - int(at.Weekday()+6)%7
+		daysSinceMonday := int(at.Weekday()+6) % 7 // Weekday counts from Sunday
+		monday := at.Day() - daysSinceMonday
 		p.Year, p.Number = at.ISOWeek()
 		p.Name = fmt.Sprintf("%d-W%02d", p.Year, p.Number)
 		p.From = date(month, monday)
@@ -110,8 +122,9 @@ func periodAt(kind string, at time.Time) Period {
 	case Half:
 		p.Number = (month + 5) / 6
 		p.Name = fmt.Sprintf("%d-H%d", p.Year, p.Number)
-		p.From = date(6*p.Number-5, 1)
-		p.To = date(6*p.Number+1, 1)
+		firstMonth := 6*(p.Number-1) + 1 // January or July
+		p.From = date(firstMonth, 1)
+		p.To = date(firstMonth+6, 1)
 	default:
 		p.Name = at.Format("2006")
 		p.From = date(1, 1)
@@ -120,14 +133,18 @@ func periodAt(kind string, at time.Time) Period {
 	return p
 }
 
-// previousRange returns the range that a period is compared with: the previous period or, if p is still running at
-// until, an equally long part of it.
+// previousRange returns the range that p is compared with, when p is counted up to the time until. If p has ended, that
+// is the whole previous period. If p is still running, it is the first part of the previous period, with the same
+// length as the elapsed part of p.
 func (p Period) previousRange(until time.Time) (from, to time.Time) {
+	// A range of days is preceded by a range of equal length. Any other period is preceded by the period of its kind
+	// that contains the day before.
 	from = p.From.Add(-p.To.Sub(p.From))
 	if p.Kind != DayRange {
 		from = periodAt(p.Kind, p.From.Add(-day)).From
 	}
 	to = from.Add(until.Sub(p.From))
+	// Use the whole previous period if p has ended, or if the elapsed part of p is longer than that period.
 	if until.Equal(p.To) || to.After(p.From) {
 		to = p.From
 	}

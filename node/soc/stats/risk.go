@@ -10,14 +10,15 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Risk holds the open vulnerabilities and the posture at the time of counting, regardless of the period and of tickets.
+// Risk holds the counts of open vulnerabilities and the security posture scores. They describe the time of counting,
+// not the period that the other statistics cover, and do not depend on tickets.
 type Risk struct {
 	Total   RiskRow   `json:"total"`
 	Regions []RiskRow `json:"regions"`
 	Units   []RiskRow `json:"units,omitempty" doc:"those with vulnerabilities, the worst first; a last one without a name has the rest"`
 }
 
-// RiskRow is a region or a unit.
+// RiskRow holds the numbers of one region, or of one unit (an organisation that owns assets).
 type RiskRow struct {
 	Name   string   `json:"name"`
 	Open   int64    `json:"open"`
@@ -25,12 +26,15 @@ type RiskRow struct {
 	Score  *int     `json:"score,omitempty" doc:"of the posture; absent for units, and without assets"`
 }
 
+// add counts n open vulnerabilities of a level, from 1 (critical) to 4. A level outside that range counts as the
+// nearest one.
 func (r *RiskRow) add(level int, n int64) {
 	r.Open += n
-	r.Levels[min(max(level, 1), len(r.Levels))-1] += n
+	level = min(max(level, 1), len(r.Levels))
+	r.Levels[level-1] += n
 }
 
-// risk computes the Risk for the tally's regions.
+// risk computes the Risk for the regions in t, the statistics that are being accumulated.
 func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	type findingKey struct {
 		site  identity.Site
@@ -38,29 +42,33 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		level int
 	}
 	found := map[findingKey]int64{}
-	if err := t.EachFinding(func(site identity.Site, unit string, level int) {
-		found[findingKey{site, unit, level}]++
+	if err := t.EachOpenVulnerability(func(site identity.Site, unit string, level int) {
+		found[findingKey{site: site, unit: unit, level: level}]++
 	}); err != nil {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
-	for p := range found {
-		t.region(p.site) // adds a row for a site that has left the tree
+	for key := range found {
+		t.regionCounts(key.site) // adds a row to t.Regions if the site has left the tree of sites and so has none
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}
-	for p, n := range found {
-		if units[p.unit] == nil {
-			units[p.unit] = &RiskRow{Name: p.unit}
+	for key, n := range found {
+		if units[key.unit] == nil {
+			units[key.unit] = &RiskRow{Name: key.unit}
 		}
-		out.Total.add(p.level, n)
-		out.Regions[slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, p.site) })].add(p.level, n)
-		units[p.unit].add(p.level, n)
+		out.Total.add(key.level, n)
+		region := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, key.site) })
+		out.Regions[region].add(key.level, n)
+		units[key.unit].add(key.level, n)
 	}
+	// A final row without a name collects the vulnerabilities that have no unit, and those of the units beyond
+	// unitsMax.
 	rest := cmp.Or(units[""], &RiskRow{})
 	delete(units, "")
-	for i, u := range slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
+	worstFirst := slices.SortedFunc(maps.Values(units), func(a, b *RiskRow) int {
 		return cmp.Or(slices.Compare(b.Levels[:], a.Levels[:]), cmp.Compare(a.Name, b.Name))
-	}) {
+	})
+	for i, u := range worstFirst {
 		if i < unitsMax {
 			out.Units = append(out.Units, *u)
 			continue
@@ -72,6 +80,7 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 	if rest.Open > 0 {
 		out.Units = append(out.Units, *rest)
 	}
+	// This Overview only serves to collect the posture scores.
 	scores := Overview{Scores: map[string]int{}}
 	if err := scores.addScores(ctx, t); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)

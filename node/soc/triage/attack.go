@@ -13,19 +13,24 @@ import (
 
 const (
 	attacksMax = 20
-	stepsMax   = 50 // as many groups as an incident accepts at once
+	// limit on the groups that are listed for one attack; as many groups can be added to an incident at once
+	maxListedGroups = 50
 )
 
-// Attack is a set of groups that are related by their hosts and attack stages. It has no state of its own: actions
-// apply to its groups.
+// Attack is a set of alert groups that are related by their hosts and attack stages. A group aggregates similar alerts.
+// A stage, such as reconnaissance or exfiltration, is how far the attack has advanced. An Attack has no state of its
+// own: analysts' actions apply to its groups.
 type Attack struct {
+	// ID is the ID of the attack's first group.
 	ID ID `json:"id" doc:"that of its first group"`
-	// Level is that of the most severe group (1 is critical, 4 is low). A breach has level 2 or worse, and level 1 once
-	// it has four stages.
-	Level     int  `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	// Level is the level of the most severe group, from 1 (critical) to 4 (low). A breach (see Breached) can be more
+	// severe than its groups: its level is 2 or 1, and always 1 once it spans four stages.
+	Level int `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	// Escalated reports whether Level is more severe than the level of every group.
 	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	// Breached reports whether the attack reached a stage beyond mere attempts.
-	Breached   bool              `json:"breached" doc:"some stage lies beyond trying"`
+	Breached bool `json:"breached" doc:"some stage lies beyond trying"`
+	// Outcome is the most serious outcome among the groups.
 	Outcome    alert.Outcome     `json:"outcome,omitempty" enum:"attempt,failed,likely_succeeded" doc:"the gravest of its groups"`
 	Stages     []correlate.Stage `json:"stages" doc:"in the order in which they were reached"`
 	Attackers  []string          `json:"attackers,omitempty" doc:"the first 32"`
@@ -35,11 +40,16 @@ type Attack struct {
 	Last       time.Time         `json:"last"`
 	Alerts     uint64            `json:"alerts"`
 	Groups     int               `json:"groups"`
-	Open       int               `json:"open" doc:"groups that nobody has"`
-	Steps      []Group           `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
+	// Open counts the groups that no analyst has taken or closed.
+	Open int `json:"open" doc:"groups that nobody has"`
+	// Steps lists the attack's groups in the order of their first alerts. It holds at most maxListedGroups, including
+	// some of every stage.
+	Steps []Group `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
 }
 
-// Attacks lists the attacks of a period, with counts that show how far correlation reduced the alerts.
+// Attacks lists the most urgent attacks in a time range. Total counts all matching attacks, listed or not, and Breaches
+// counts the breaches among them. Groups counts the groups that match the filter, and Alerts counts the alerts in those
+// groups. If Partial is not zero, groups before that time are missing.
 type Attacks struct {
 	Attacks      []Attack  `json:"attacks" doc:"at most 20: breaches first, then by level, then the newest"`
 	Total        int       `json:"total"`
@@ -50,9 +60,11 @@ type Attacks struct {
 	Partial      time.Time `json:"partial,omitzero"`
 }
 
-// Attacks correlates the groups in a filter's scope and period, and returns the attacks in which some group matches the
-// rest of the filter. The rest of the filter does not remove groups from an attack.
+// Attacks correlates all groups within the sites and the time range of f into attacks. The other conditions of f only
+// select among these attacks: an attack is returned, with all its groups, if at least one of them matches. me is the
+// requesting user.
 func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, error) {
+	// After is a cursor for paging, which this list does not support.
 	if f.After != "" {
 		return Attacks{}, errNoPages
 	}
@@ -61,7 +73,7 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
-	groups, period, err := svc.groupsInPeriod(ctx, &f, now)
+	groups, listing, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err
 	}
@@ -69,10 +81,11 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
+	// f.Attack is the ID of a group, and selects the attack that contains that group.
 	if f.Attack != "" {
 		groups = correlated.groupsInSameAttack(f.Attack)
 	}
-	out := Attacks{Attacks: []Attack{}, Partial: period.Partial}
+	out := Attacks{Attacks: []Attack{}, Partial: listing.Partial}
 	attackOf := map[*Group]*correlate.Attack{}
 	matchesFilter := map[*correlate.Attack]bool{}
 	for _, a := range correlated.attacks {
@@ -81,8 +94,8 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 		}
 	}
 	if _, err := svc.filterGroups(m, groups, now, func(g *Group) {
-		out.Groups = out.Groups + 1
-		out.Alerts = out.Alerts + g.Count
+		out.Groups++
+		out.Alerts += g.Count
 		if a := attackOf[g]; a != nil {
 			matchesFilter[a] = true
 		} else {
@@ -98,11 +111,12 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	slices.SortStableFunc(correlated.attacks, func(a, b *correlate.Attack) int {
 		return cmp.Or(cmp.Compare(urgency(a), urgency(b)), b.Last.Compare(a.Last))
 	})
+	limit := min(cmp.Or(f.Limit, attacksMax), attacksMax)
 	for i, a := range correlated.attacks {
 		if a.Breached {
 			out.Breaches++
 		}
-		if i < min(cmp.Or(f.Limit, attacksMax), attacksMax) {
+		if i < limit {
 			out.Attacks = append(out.Attacks, correlated.describe(a, now))
 		}
 	}
@@ -114,10 +128,12 @@ func urgency(a *correlate.Attack) alert.Level {
 	if a.Breached {
 		return a.Level
 	}
+	// Low is the largest level, so adding it places the attack after all breaches.
 	return a.Level + alert.Low
 }
 
-// correlation holds attacks and the rows that their findings index.
+// correlation is the result of joining groups into attacks. rows holds the groups with their status. Package correlate
+// calls a group a finding, so the Findings of each attack are indexes into rows.
 type correlation struct {
 	attacks []*correlate.Attack
 	rows    []row
@@ -131,12 +147,13 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 		return correlated, err
 	}
 	findings := make([]correlate.Finding, 0, len(groups))
-	// ahead holds how far each site's clock is ahead of this one's, so that all findings use the same clock.
-	ahead := svc.clockOffsets()
+	// clockOffsets holds how far each site's clock is ahead of this one's. It is subtracted, so that all findings use
+	// the same clock.
+	clockOffsets := svc.clockOffsets()
 	correlated.rows = make([]row, 0, len(groups))
 	for i, g := range groups {
 		if state := statuses[i].current(now, g).State; state != StateFalsePositive {
-			correlated.rows = append(correlated.rows, row{g, statuses[i], state})
+			correlated.rows = append(correlated.rows, row{group: g, status: statuses[i], state: state})
 			findings = append(findings, correlate.Finding{
 				Site:   string(g.Origin),
 				Source: g.Source,
@@ -145,8 +162,8 @@ func (svc *Service) correlate(groups []*Group, now time.Time) (correlated correl
 				Entity: g.Entity,
 				Stage:  g.Stage,
 				Level:  alert.Level(g.Level),
-				First:  g.First.Add(-ahead[g.Origin]),
-				Last:   g.Last.Add(-ahead[g.Origin]),
+				First:  g.First.Add(-clockOffsets[g.Origin]),
+				Last:   g.Last.Add(-clockOffsets[g.Origin]),
 				ID:     string(g.ID),
 				Roles:  g.correlateRoles(),
 			})
@@ -168,6 +185,8 @@ func (c correlation) groupsInSameAttack(id ID) (groups []*Group) {
 	return groups
 }
 
+// describe converts an attack to its API form. Escalated starts as true, and is cleared if some group is as severe as
+// the attack.
 func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 	first := c.rows[a.Findings[0]].group
 	out := Attack{
@@ -182,15 +201,17 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 		Last:      a.Last,
 		Groups:    len(a.Findings),
 	}
-	shown := map[correlate.Stage]int{}
+	groupsPerStage := map[correlate.Stage]int{}
 	for _, i := range a.Findings {
 		g := *c.rows[i].group
 		g.Status = c.rows[i].status.current(now, &g)
 		if g.State == StateOpen {
 			out.Open++
 		}
-		out.Alerts = out.Alerts + g.Count
-		out.Escalated = out.Escalated && g.Level > out.Level
+		out.Alerts += g.Count
+		if g.Level <= out.Level { // this group is as severe as the whole attack
+			out.Escalated = false
+		}
 		out.Outcome = out.Outcome.Graver(g.Outcome)
 		for technique := range strings.FieldsSeq(g.Techniques) {
 			if len(out.Techniques) < correlate.NamesMax && correlate.IsTechnique(technique) &&
@@ -198,10 +219,11 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 				out.Techniques = append(out.Techniques, technique)
 			}
 		}
-		shown[g.Stage]++
-		// If there are too many groups to list, each stage gets an equal share, so that a wide scan cannot crowd out
-		// the break-in.
-		if out.Groups <= stepsMax || shown[g.Stage] <= stepsMax/(len(a.Stages)+1) {
+		groupsPerStage[g.Stage]++
+		// If there are too many groups to list, each stage gets an equal share of the list. The many groups of a wide
+		// scan then cannot displace the few groups of the intrusion itself. One extra share is for the groups whose
+		// stage is unknown.
+		if out.Groups <= maxListedGroups || groupsPerStage[g.Stage] <= maxListedGroups/(len(a.Stages)+1) {
 			out.Steps = append(out.Steps, g)
 		}
 	}

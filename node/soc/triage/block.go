@@ -13,7 +13,8 @@ import (
 // blocksAddress reports whether the verb blocks the traffic of an address.
 func (v Verb) blocksAddress() bool { return v == Block || v == Isolate }
 
-// maxAuditedAddresses limits the addresses in one audit entry. The limit for groups is the same.
+// maxAuditedAddresses limits the addresses that one audit entry lists. It equals the limit on the alert groups in an
+// entry.
 const maxAuditedAddresses = 20
 
 // auditText returns the audit text: the verb and the affected addresses.
@@ -33,11 +34,13 @@ func auditText(verb Verb, done []Receipt) string {
 	return string(verb) + " " + strings.Join(addresses, " ")
 }
 
-// normalizeAddresses validates the addresses of a decision and converts them to the form that groups use.
+// normalizeAddresses validates the addresses of a decision, and converts them to the canonical text form that alert
+// groups use. Confirm lists the addresses whose blocking the user has explicitly confirmed.
 func (d *Decision) normalizeAddresses() error {
 	if !d.Verb.blocksAddress() && (d.Address != "" || len(d.Confirm) > 0) {
 		return fmt.Errorf("%w: only %q and %q name addresses", ErrInvalid, Block, Isolate)
 	}
+	// The first element is Address, which alone may be empty.
 	list := append([]string{d.Address}, d.Confirm...)
 	for i, text := range list {
 		if i == 0 && text == "" {
@@ -54,12 +57,15 @@ func (d *Decision) normalizeAddresses() error {
 	return nil
 }
 
-// addressOwner returns the asset at one end of a group, and whether the address belongs to the origin site. The origin
-// recorded this when it raised the alert; Config.Owner covers assets registered since, and alerts from older nodes. In
-// doubt, the address counts as the site's own, which only costs a confirmation.
-func (svc *Service) addressOwner(g *Group, address string) (asset string, own bool) {
+// addressOwner returns the name of the asset at address, which is the source or the target of the alert group g. It
+// also reports whether the address belongs to the site that raised the alerts (g.Origin).
+//
+// That site recorded the asset and the ownership in the alerts. Config.Owner is consulted too, to cover assets
+// registered since then and alerts from older releases. In doubt, the address counts as the site's own; the user then
+// merely has to confirm the block.
+func (svc *Service) addressOwner(g *Group, address string) (asset string, belongsToSite bool) {
 	if svc.cfg.Owner != nil {
-		asset, own = svc.cfg.Owner(g.Origin, address)
+		asset, belongsToSite = svc.cfg.Owner(g.Origin, address)
 	}
 	switch {
 	case address == g.Attacker:
@@ -68,14 +74,15 @@ func (svc *Service) addressOwner(g *Group, address string) (asset string, own bo
 		asset = cmp.Or(asset, g.VictimAsset)
 	}
 	a, _ := netip.ParseAddr(address) // an invalid address is not private
-	markedInside := address == g.Source && g.SourceInside || address == g.Target && g.TargetInside
-	// an older node named an asset without saying at which end
+	markedInside := (address == g.Source && g.SourceInside) || (address == g.Target && g.TargetInside)
+	// An older release named an asset without saying whether it is the source or the target.
 	sideUnknown := g.Asset != "" && !g.SourceInside && !g.TargetInside
-	return asset, own || markedInside || sideUnknown || asset != "" || correlate.Private(a)
+	return asset, belongsToSite || markedInside || sideUnknown || asset != "" || correlate.Private(a)
 }
 
 // AddressIn returns the address in g that a block or an isolation applies to, or "" if the group does not determine
-// one.
+// one. An address that the decision names takes precedence. Otherwise a block applies to the attacker, or to the source
+// if the roles are unknown. An isolation applies to the site's own host.
 func (d *Decision) AddressIn(g *Group) string {
 	address, _ := g.Parties()
 	if d.Verb == Isolate {
@@ -84,11 +91,11 @@ func (d *Decision) AddressIn(g *Group) string {
 	return cmp.Or(d.Address, address)
 }
 
-// addressToBlock returns the address that a block or an isolation of a group drops, or the reason for refusing.
-func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) {
-	address := want.AddressIn(g)
+// addressToBlock returns the address whose traffic a block or an isolation of g would drop, or the reason for refusing.
+func (svc *Service) addressToBlock(decision *Decision, g *Group) (string, *Refusal) {
+	address := decision.AddressIn(g)
 	switch {
-	case address == "" && want.Verb == Isolate:
+	case address == "" && decision.Verb == Isolate:
 		return "", refuse("no_victim", "it does not tell which host is the victim: name the address")
 	case address == "":
 		return "", refuse("no_attacker", "it does not tell the attacker's address, so there is nothing to block")
@@ -101,23 +108,26 @@ func (svc *Service) addressToBlock(want *Decision, g *Group) (string, *Refusal) 
 	return address, nil
 }
 
-// checkConfirmation refuses to drop one of the site's own addresses unless the decision lists it in Confirm.
-func (svc *Service) checkConfirmation(want *Decision, g *Group, address string) (r *Refusal) {
-	asset, own := svc.addressOwner(g, address)
-	named := address
+// checkConfirmation refuses an isolation, or a block of one of the site's own addresses, unless the decision lists the
+// address in Confirm. It returns nil if the decision may proceed.
+func (svc *Service) checkConfirmation(decision *Decision, g *Group, address string) (r *Refusal) {
+	asset, belongsToSite := svc.addressOwner(g, address)
+	label := address
 	if asset != "" {
-		named += " (" + asset + ")"
+		label += " (" + asset + ")"
 	}
 	switch {
 	// The site's own victim cannot be blocked even with a confirmation; it must be isolated instead.
-	case want.Verb == Block && own && address == g.Victim && address != g.Attacker:
-		r = refuse("victim", "%s is the victim: to cut it off, isolate it", named)
-	case slices.Contains(want.Confirm, address), want.Verb == Block && !own:
+	case decision.Verb == Block && belongsToSite && address == g.Victim && address != g.Attacker:
+		r = refuse("victim", "%s is the victim: to cut it off, isolate it", label)
+	case slices.Contains(decision.Confirm, address):
 		return nil
-	case want.Verb == Isolate:
-		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", named)
+	case decision.Verb == Block && !belongsToSite:
+		return nil // blocking an outside address needs no confirmation
+	case decision.Verb == Isolate:
+		r = refuse("confirm", "isolating %s cuts the host off the network: confirm its address", label)
 	default:
-		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", named, g.Origin)
+		r = refuse("confirm", "%s is an address of site %s itself: confirm it to block it", label, g.Origin)
 	}
 	r.Address = address
 	r.Asset = asset

@@ -11,7 +11,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Bucket aggregates the groups of one rule, attacker, victim or asset.
+// Bucket aggregates the alert groups of one rule, attacker, victim or asset. An alert group combines similar alerts.
+//
+// ID can be passed as the query parameter "bucket" to list the bucket's groups. Value is the rule, address or name that
+// they share. Site is set if Value is unique only within one site, as an asset, a name or a private address is. Open
+// counts the groups that no analyst has claimed. Level and Outcome are the most severe ones among the groups.
 type Bucket struct {
 	ID      string        `json:"id" doc:"as the parameter bucket, it lists these groups"`
 	Value   string        `json:"value" doc:"the rule, address or name; empty for the groups that have none"`
@@ -27,6 +31,7 @@ type Bucket struct {
 // bucketKey is a value and the scope in which it is unique: a site, a detector, or "" for global.
 type bucketKey struct{ scope, value string }
 
+// groupings maps each value of Query.By to the function that returns a group's bucket key.
 var groupings = map[string]func(*Group) bucketKey{
 	"rule":     func(g *Group) bucketKey { return bucketKey{g.Detector, cmp.Or(g.Rule, g.Indicator, g.Msg)} },
 	"attacker": func(g *Group) bucketKey { return g.keyOfHost(g.Attacker) },
@@ -65,54 +70,66 @@ func bucketPredicate(id string) (func(*Group) bool, error) {
 	}
 	return func(g *Group) bool {
 		k := keyOf(g)
+		// Compare rest with SCOPE:VALUE without building that string.
 		value, ok := strings.CutPrefix(rest, k.scope)
 		return ok && strings.HasPrefix(value, ":") && value[1:] == k.value
 	}, nil
 }
 
-// bucket accumulates a Bucket. It is kept small, because there may be one for every group.
-type bucket struct {
+// bucketTotals accumulates a Bucket. It is kept small, because there may be one for every group.
+type bucketTotals struct {
 	key                 bucketKey
 	groups, open, level int
 	alerts              uint64
 	outcome             alert.Outcome
 	newest              *row
-	at                  int64 // time of the newest group
+	newestAt            int64 // time of the newest group
 }
 
-func (b *bucket) add(r *row, at int64) {
+// add counts a row, which is a group together with its triage status. lastAlertAt is the time of the group's newest
+// alert. Of two groups with the same time, the one with the lower ID counts as the newest.
+func (b *bucketTotals) add(r *row, lastAlertAt int64) {
 	g := r.group
-	if b.newest == nil || at > b.at || at == b.at && g.ID < b.newest.group.ID {
+	if b.newest == nil || lastAlertAt > b.newestAt || (lastAlertAt == b.newestAt && g.ID < b.newest.group.ID) {
 		b.newest = r
-		b.at = at
+		b.newestAt = lastAlertAt
 	}
 	if r.state == StateOpen {
 		b.open++
 	}
-	b.groups, b.alerts, b.level, b.outcome = b.groups+1, b.alerts+g.Count, min(b.level, g.Level),
-		b.outcome.Graver(g.Outcome)
+	b.groups++
+	b.alerts += g.Count
+	// A lower level is more severe.
+	b.level = min(b.level, g.Level)
+	// Graver returns the more severe of two outcomes.
+	b.outcome = b.outcome.Graver(g.Outcome)
 }
 
-// fillBuckets fills the listing with one page of buckets.
+// fillBuckets fills the listing with one page of buckets. It leaves l.Groups empty, and sets l.Rows to the number of
+// buckets on all pages.
 func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 	keyOf := groupings[q.By]
-	byKey := make(map[bucketKey]*bucket, len(rows)/2)
-	var buckets []*bucket // in allocation order, for memory locality
+	byKey := make(map[bucketKey]*bucketTotals, len(rows)/2)
+	var buckets []*bucketTotals // in allocation order, for memory locality
 	for i := range rows {
 		g := rows[i].group
 		key := keyOf(g)
 		b := byKey[key]
 		if b == nil {
-			b = &bucket{key: key, level: g.Level}
-			byKey[key], buckets = b, append(buckets, b)
+			b = &bucketTotals{key: key, level: g.Level}
+			byKey[key] = b
+			buckets = append(buckets, b)
 		}
+		// A group may come from another site. lastAlertTime converts its time to this site's clock.
 		b.add(&rows[i], o.clockOffsets.lastAlertTime(g))
 	}
-	page := newPage[*bucket](o, q.Limit)
+	// Offer every bucket with its sort position. The page keeps those that belong on it.
+	page := newPage[*bucketTotals](o, q.Limit)
 	for _, b := range buckets {
 		page.offer(o.bucketPosition(b), b)
 	}
-	shown, next := page.finish(func(*bucket) int { return 1 })
+	groupsShown := func(*bucketTotals) int { return 1 } // a bucket shows only its newest group
+	shown, next := page.finish(groupsShown)
 	l.Groups = []Group{}
 	l.Next = next
 	l.Rows = len(buckets)
@@ -125,8 +142,9 @@ func (l *Listing) fillBuckets(rows []row, q *Query, o *order, now time.Time) {
 			Alerts:  b.alerts,
 			Level:   b.level,
 			Outcome: b.outcome,
-			Newest:  b.newest.withStatus(now),
+			Newest:  b.newest.groupWithStatus(now),
 		}
+		// The scope of a rule is a detector. Every other scope is a site, or empty.
 		if q.By != "rule" {
 			out.Site = identity.Site(b.key.scope)
 		}

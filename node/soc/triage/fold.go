@@ -14,14 +14,15 @@ import (
 )
 
 const (
-	// requestSpan is the maximum time between the packets of one request. Alerts carry no request ID, so a request is
-	// identified by connection and time.
-	requestSpan = 100 * time.Millisecond
-	// signatureLag is how long after a web attack the signatures of its request may match, because an exploited server
-	// can delay its response.
-	signatureLag = time.Minute
-	// rowMax is the maximum number of groups in a folded row, which is as many as an incident accepts at once.
-	rowMax = 50
+	// maxRequestDuration is the maximum time between the packets of one network request. Alerts carry no request ID, so
+	// a request is identified by connection and time.
+	maxRequestDuration = 100 * time.Millisecond
+	// maxSignatureLag is how long after a web attack alert a signature alert can still belong to the same request. The
+	// signature may match only on the response, which an exploited server can delay.
+	maxSignatureLag = time.Minute
+	// maxFoldedRows is the maximum number of rows that are folded, that is, displayed together as one line. A row is a
+	// group of alerts with its status. The limit equals the number of groups that can be added to an incident at once.
+	maxFoldedRows = 50
 )
 
 // connectionSeed is random, so that an attacker cannot craft hash collisions between connections.
@@ -42,8 +43,8 @@ func (g *Group) isPerRequest() bool {
 	return g.Source != "" && g.Target != "" && (g.Detector == alert.Signature || g.Detector == webattack.Name)
 }
 
-// foldRequests yields all rows, combining those whose newest alerts come from the same network request. Within a
-// combination, the most informative row comes first.
+// foldRequests yields all rows. Rows whose newest alerts come from the same network request are folded: they are
+// yielded in one slice, with the most informative row first. Every other row is yielded alone.
 func foldRequests(rows []row) iter.Seq[[]row] {
 	return func(yield func([]row) bool) {
 		folded := make([]bool, len(rows))
@@ -51,9 +52,9 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			n := countSameRequest(sorted, rows)
 			if n > 1 {
 				requestRows := make([]row, n)
-				for i, t := range sorted[:n] {
-					requestRows[i] = rows[t.index]
-					folded[t.index] = true
+				for i, entry := range sorted[:n] {
+					requestRows[i] = rows[entry.rowIndex]
+					folded[entry.rowIndex] = true
 				}
 				slices.SortFunc(requestRows, mostInformativeFirst)
 				if !yield(requestRows) {
@@ -62,7 +63,7 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 			}
 			sorted = sorted[n:]
 		}
-		for i := range rows { // the unfolded rows come last, in memory order
+		for i := range rows { // The rows that were not folded come last, in their original order.
 			if !folded[i] && !yield(rows[i:i+1]) {
 				return
 			}
@@ -73,9 +74,11 @@ func foldRequests(rows []row) iter.Seq[[]row] {
 // connectionRow is the key for sorting a row by connection and time. It is kept small, because there may be a hundred
 // thousand to sort.
 type connectionRow struct {
-	connection uint64 // hash plus state, so that groups in different states are never folded
-	at         int64
-	index      int
+	// connection is the group's connectionHash plus the index of its triage state. Groups in different states thus get
+	// different values, and are never folded together.
+	connection uint64
+	packetTime int64
+	rowIndex   int
 }
 
 // byConnection returns the rows that may be folded, sorted by connection and then by time.
@@ -84,7 +87,11 @@ func byConnection(rows []row) []connectionRow {
 	for i, r := range rows {
 		if g := r.group; g.isPerRequest() {
 			sorted = append(sorted, connectionRow{
-				g.keys.connection + uint64(slices.Index(stateOrder, r.state)), g.Packet.UnixNano(), i,
+				// g.keys caches connectionHash and specificity. g.Packet is the packet time of the group's newest
+				// alert.
+				connection: g.keys.connection + uint64(slices.Index(stateOrder, r.state)),
+				packetTime: g.Packet.UnixNano(),
+				rowIndex:   i,
 			})
 		}
 	}
@@ -92,33 +99,37 @@ func byConnection(rows []row) []connectionRow {
 		if a.connection != b.connection {
 			return cmp.Compare(a.connection, b.connection)
 		}
-		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(rows[a.index].group.ID, rows[b.index].group.ID))
+		return cmp.Or(cmp.Compare(a.packetTime, b.packetTime),
+			cmp.Compare(rows[a.rowIndex].group.ID, rows[b.rowIndex].group.ID))
 	})
 	return sorted
 }
 
 // countSameRequest returns how many leading elements of sorted belong to one request.
 func countSameRequest(sorted []connectionRow, rows []row) (n int) {
-	began := sorted[0].at
-	for n = 1; n < min(len(sorted), rowMax) && sorted[n].connection == sorted[0].connection; n++ {
-		before := rows[sorted[n-1].index].group
-		g := rows[sorted[n].index].group
-		since := time.Duration(sorted[n].at - began)
-		switch {
-		case since == 0, g.SourcePort != 0 && since <= requestSpan:
-			// The row belongs to the same request. Without ports there is no connection, so only alerts on the same
-			// packet qualify.
-		case before.Detector == webattack.Name && g.Detector == alert.Signature && began == sorted[0].at &&
-			since <= signatureLag:
-			// A signature matched the delayed response to a web attack. Restart the window here, once per request.
-			began = sorted[n].at
-		default:
+	windowStart := sorted[0].packetTime
+	for n = 1; n < min(len(sorted), maxFoldedRows) && sorted[n].connection == sorted[0].connection; n++ {
+		previous := rows[sorted[n-1].rowIndex].group
+		g := rows[sorted[n].rowIndex].group
+		elapsed := time.Duration(sorted[n].packetTime - windowStart)
+		// Without a source port, connections cannot be distinguished, so only the same packet time qualifies.
+		withinWindow := elapsed == 0 || (g.SourcePort != 0 && elapsed <= maxRequestDuration)
+		if withinWindow {
+			continue
+		}
+		// A later row still belongs to the request if it is a signature that matched the delayed response to a web
+		// attack. The window then restarts at this row, but only once per request.
+		followsWebAttack := previous.Detector == webattack.Name && g.Detector == alert.Signature
+		alreadyRestarted := windowStart != sorted[0].packetTime
+		if !followsWebAttack || alreadyRestarted || elapsed > maxSignatureLag {
 			return n
 		}
+		windowStart = sorted[n].packetTime
 	}
 	return n
 }
 
+// mostInformativeFirst orders rows by severity, where a lower Level is more severe, and then by descending specificity.
 func mostInformativeFirst(x, y row) int {
 	a, b := x.group, y.group
 	if c := cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.keys.specificity, a.keys.specificity)); c != 0 {

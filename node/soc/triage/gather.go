@@ -19,7 +19,7 @@ import (
 const (
 	recentSpan       = 7 * day
 	groupsMax        = 120_000 // under a kilobyte each
-	storedMax        = 100_000 // per query of the event store
+	storedPartsMax   = 100_000 // partial groups per query of the event store
 	storeCacheTTL    = time.Minute
 	maxCachedResults = 16
 	textMax          = 256 // bytes per text field of a group; the alert has the full text
@@ -28,8 +28,9 @@ const (
 // ErrNoStore is returned by Alerts.Stored on a node without an event store.
 var ErrNoStore = errors.New("this node keeps no event store")
 
-// addPart merges a partial group, which covers some of a group's alerts, into groups. It returns the group before and
-// after the merge; before is nil for a new group.
+// addPart merges a partial group into groups. A group is a set of related alerts that are triaged together, and a
+// partial group covers some of those alerts. addPart returns the group before and after the merge; before is nil for a
+// new group.
 func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 	part.ID = part.ComputeID()
 	part.activeMinutes.set(part.First)
@@ -54,7 +55,7 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 const truncationMark = "…"
 
 // recentGroups holds the groups of the last days in memory. It reads new alerts from the ledger lazily, when it is
-// queried.
+// queried. Its horizon is the time from which on it is complete. Older alerts have to be read from the event store.
 type recentGroups struct {
 	alerts    Alerts
 	maxGroups int
@@ -65,12 +66,12 @@ type recentGroups struct {
 	mu         sync.Mutex
 	groups     map[ID]*Group
 	list       []*Group  // the same groups in allocation order; iterating in map order is several times slower
-	free       []int     // 1-based indexes of the empty slots in list, the lowest last
+	freeSlots  []int     // 1-based indexes of the empty slots in list, the lowest last
 	since      time.Time // start of the first day held
 	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
 }
 
-// catchUp reads new alerts and returns the horizon: groups may lack alerts older than that.
+// catchUp reads new alerts and returns the horizon. The caller holds mu.
 func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	// The extra hour covers a browser that computes "the last 7 days" with a slower clock.
 	if since := dayOf(time.Now().Add(-recentSpan - time.Hour)); since.After(r.since) {
@@ -84,17 +85,18 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 		r.rebuildFreeList()
 	}
 	missed, err := r.alerts.ReadNew(ctx, r.since, func(part *Group) {
-		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.place is the 1-based
-		// slot index.
+		// Put the merged group in its old slot, or else in a free slot, or else at the end. Group.listIndex is the
+		// 1-based index of the slot.
 		if before, after := addPart(r.groups, part); before != nil {
-			r.list[before.place-1] = after
-			after.place = before.place
-		} else if n := len(r.free); n > 0 {
-			after.place = r.free[n-1]
-			r.free = r.free[:n-1]
-			r.list[after.place-1] = after
+			r.list[before.listIndex-1] = after
+			after.listIndex = before.listIndex
+		} else if n := len(r.freeSlots); n > 0 {
+			after.listIndex = r.freeSlots[n-1]
+			r.freeSlots = r.freeSlots[:n-1]
+			r.list[after.listIndex-1] = after
 		} else {
-			r.list, after.place = append(r.list, after), len(r.list)+1
+			r.list = append(r.list, after)
+			after.listIndex = len(r.list)
 		}
 		if len(r.groups) > r.maxGroups {
 			r.evict()
@@ -106,12 +108,14 @@ func (r *recentGroups) catchUp(ctx context.Context) (time.Time, error) {
 	return later(r.since, r.missedUpTo), err
 }
 
-// rebuildFreeList frees the places of deleted groups. The other groups keep their places, because readers share them.
+// rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
+// Group.listIndex in groups that readers share.
 func (r *recentGroups) rebuildFreeList() {
-	r.free = r.free[:0]
+	r.freeSlots = r.freeSlots[:0]
 	for i, g := range slices.Backward(r.list) {
 		if g == nil || r.groups[g.ID] != g {
-			r.list[i], r.free = nil, append(r.free, i+1)
+			r.list[i] = nil
+			r.freeSlots = append(r.freeSlots, i+1)
 		}
 	}
 }
@@ -123,12 +127,15 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// County returns the county-level code against which a site's quota is counted, so that a county gains no capacity by
-// inventing sites below itself.
-func County(s identity.Site) identity.Site { return s[:min(len(s), 6)] }
+// County returns the first six digits of a site code, which identify its county. Eviction counts groups by county, so
+// that a county gains no capacity by inventing sites below itself.
+func County(s identity.Site) identity.Site {
+	const countyCodeDigits = 6
+	return s[:min(len(s), countyCodeDigits)]
+}
 
-// evict removes a tenth of the groups. Each site keeps its most severe and newest groups, and the sites with the most
-// groups lose first, so that one county's flood cannot hide another's alerts.
+// evict removes a tenth of the groups. Each county keeps its most severe and newest groups, and the counties with the
+// most groups lose first, so that one county's flood cannot hide another's alerts.
 func (r *recentGroups) evict() {
 	all := slices.SortedFunc(maps.Values(r.groups), func(a, b *Group) int {
 		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
@@ -143,6 +150,7 @@ func (r *recentGroups) evict() {
 		}
 		ranks[n] = append(ranks[n], g)
 	}
+	// Order the groups by rank, keep nine tenths of maxGroups, and remove the others.
 	for _, g := range slices.Concat(ranks...)[r.maxGroups*9/10:] {
 		delete(r.groups, g.ID)
 		r.evicted.Add(1)
@@ -169,7 +177,8 @@ func (r *recentGroups) find(ctx context.Context, id ID) (g *Group, horizon time.
 	return r.groups[id], horizon, err
 }
 
-// storeCache queries the event store and caches the results briefly, because facets and paging repeat the same query.
+// storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
+// filter counts and for each page.
 type storeCache struct {
 	alerts Alerts
 
@@ -178,61 +187,65 @@ type storeCache struct {
 }
 
 type cachedResult struct {
-	scope    Scope
-	from, to time.Time
-	at       time.Time
-	groups   map[ID]*Group
-	parts    int
+	scope     Scope
+	from, to  time.Time
+	loadedAt  time.Time
+	groups    map[ID]*Group
+	partCount int
 }
 
-// load returns the groups of the days that the period covers, and whether the result is complete.
+// load returns the groups of the days that the period covers. The result is incomplete if the query has reached
+// storedPartsMax.
 func (c *storeCache) load(
 	ctx context.Context, scope Scope, from, to time.Time,
 ) (groups map[ID]*Group, complete bool, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
+	loaded := cachedResult{scope: scope, from: dayOf(from), to: dayOf(to).Add(day), groups: map[ID]*Group{}}
 	c.results = slices.DeleteFunc(c.results, func(result cachedResult) bool {
-		return time.Since(result.at) > storeCacheTTL
+		return time.Since(result.loadedAt) > storeCacheTTL
 	})
-	held := 0
-	for _, a := range c.results {
-		if a.scope == scope && a.from.Equal(s.from) && a.to.Equal(s.to) {
-			return a.groups, a.parts < storedMax, nil
+	// Look for a cached result, and count the partial groups in the cache so that the oldest results can be dropped.
+	cachedParts := 0
+	for _, cached := range c.results {
+		if cached.scope == scope && cached.from.Equal(loaded.from) && cached.to.Equal(loaded.to) {
+			return cached.groups, cached.partCount < storedPartsMax, nil
 		}
-		held += a.parts
+		cachedParts += cached.partCount
 	}
-	for held > storedMax || len(c.results) >= maxCachedResults {
-		held -= c.results[0].parts
+	for cachedParts > storedPartsMax || len(c.results) >= maxCachedResults {
+		cachedParts -= c.results[0].partCount
 		c.results = slices.Delete(c.results, 0, 1)
 	}
-	if err := c.alerts.Stored(ctx, scope, s.from, s.to, storedMax, func(part *Group) {
-		s.parts++
-		addPart(s.groups, part)
+	if err := c.alerts.Stored(ctx, scope, loaded.from, loaded.to, storedPartsMax, func(part *Group) {
+		loaded.partCount++
+		addPart(loaded.groups, part)
 	}); err != nil {
 		return nil, false, err
 	}
-	s.at = time.Now()
-	c.results = append(c.results, s)
-	return s.groups, s.parts < storedMax, nil
+	loaded.loadedAt = time.Now()
+	c.results = append(c.results, loaded)
+	return loaded.groups, loaded.partCount < storedPartsMax, nil
 }
 
 // mergeWithStored merges the in-memory and stored versions of a group; either may be nil. Memory has the newest alerts,
 // and the store the oldest.
-func mergeWithStored(fresh, stored *Group) *Group {
-	if fresh == nil || stored == nil {
-		return cmp.Or(fresh, stored)
+func mergeWithStored(inMemory, stored *Group) *Group {
+	if inMemory == nil || stored == nil {
+		return cmp.Or(inMemory, stored)
 	}
-	g := mergeGroups(stored, fresh)
-	g.Count = max(fresh.Count, stored.Count)
+	g := mergeGroups(stored, inMemory)
+	// The two versions may cover the same alerts, so their counts must not be added.
+	g.Count = max(inMemory.Count, stored.Count)
 	return g
 }
 
-// gather returns a superset of the groups in a scope and period. If partial is not zero, some groups before that time
+// gather returns a superset of the groups in a scope between the times from and to. It reads the event store only for
+// the time before the horizon of the in-memory groups. If incompleteBefore is not zero, some groups before that time
 // are missing.
 func (svc *Service) gather(
 	ctx context.Context, scope Scope, from, to time.Time,
-) (groups []*Group, partial time.Time, err error) {
+) (groups []*Group, incompleteBefore time.Time, err error) {
 	groups, horizon, err := svc.recent.all(ctx)
 	if err != nil || !from.Before(horizon) {
 		return groups, time.Time{}, err
@@ -245,12 +258,12 @@ func (svc *Service) gather(
 		svc.cfg.Log.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
 	if !complete {
-		partial = horizon
+		incompleteBefore = horizon
 	}
-	rest := maps.Clone(stored)
+	onlyStored := maps.Clone(stored)
 	for i, g := range groups {
-		groups[i] = mergeWithStored(g, rest[g.ID])
-		delete(rest, g.ID)
+		groups[i] = mergeWithStored(g, onlyStored[g.ID])
+		delete(onlyStored, g.ID)
 	}
-	return slices.AppendSeq(groups, maps.Values(rest)), partial, nil
+	return slices.AppendSeq(groups, maps.Values(onlyStored)), incompleteBefore, nil
 }

@@ -16,13 +16,15 @@ import (
 )
 
 const (
+	// topic is the subject under which analyst actions on alert groups are logged.
 	topic = "triage"
 	day   = 24 * time.Hour
 	// DayOffset is the UTC offset at which the days of groups begin. It is Beijing time and not configurable, because
 	// all sites must use the same day boundaries.
 	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
-	// actRetention is how long after its day the acts of a group are kept, long enough for an annual inspection.
+	// actRetention is how long the recorded analyst actions (acts) on a group are kept after the group's day. It is
+	// long enough for an annual inspection.
 	actRetention = 400 * day
 	// hashBytes is large enough that an attacker cannot find an address whose alerts collide with a group marked as a
 	// false positive.
@@ -40,13 +42,16 @@ type GroupKey struct {
 	Target string `json:"target,omitempty"`
 }
 
-// Group aggregates alerts with the same key. Its descriptive fields come from the newest alert.
+// Group aggregates the alerts of one site and one day that have the same key. Its descriptive fields come from the
+// newest alert. A group is built from one of two sources: the alerts in the ledger (the site's replicated state), or
+// the event store (the searchable archive of events), which supplies fewer details.
 type Group struct {
 	ID     ID            `json:"id" doc:"the same at every tier"`
 	Origin identity.Site `json:"origin"`
 	GroupKey
 	Roles
-	// OutcomeFrom is the group between the same attacker and victim that proved this attempt successful.
+	// OutcomeFrom is set if another group, with the same attacker and victim, has shown that this attack succeeded. It
+	// is the ID of that group.
 	OutcomeFrom ID     `json:"outcome_from,omitempty" doc:"the group between the same two that has raised its outcome"`
 	Level       int    `json:"level" doc:"1 critical to 4 low"`
 	Msg         string `json:"msg"`
@@ -60,8 +65,9 @@ type Group struct {
 	Count uint64    `json:"count" doc:"matches, folded repeats included"`
 	First time.Time `json:"first"`
 	Last  time.Time `json:"last"`
-	// when this site committed the newest alert; zero for groups from the event store
-	Received         time.Time     `json:"-"`
+	// Received is when this site committed the newest alert. It is zero for groups from the event store.
+	Received time.Time `json:"-"`
+	// ReplicationDelay is the time from the detection of the newest alert until this site committed it.
 	ReplicationDelay time.Duration `json:"climb_ns,omitempty" doc:"from the detection of the newest to its commit here; absent for groups from the event store"`
 	Status
 
@@ -73,8 +79,8 @@ type Group struct {
 	Family  string `json:"-"` // malware family, if the rule names one
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
-	Packet        time.Time `json:"-"` // the newest alert's own time, even if Last is its detection time
-	place         int       // 1-based index in recentGroups.list; 0 for groups from the event store
+	Packet        time.Time `json:"-"` // timestamp of the newest alert; Last may instead be when it was detected
+	listIndex     int       // 1-based index in recentGroups.list; 0 for groups from the event store
 	activeMinutes minuteBitmap
 	keys          derivedKeys
 }
@@ -82,7 +88,8 @@ type Group struct {
 // ID identifies a group by site, day and a digest of its key, as in 440106-20261225-9f2c41d07be3a6558c10.
 type ID string
 
-// ComputeID returns the ID of the group that g is, or is a part of.
+// ComputeID returns the ID for g's site, day and key. Groups with the same ID are parts of one group, and mergeGroups
+// combines them.
 func (g *Group) ComputeID() ID {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", g.Detector, g.Rule, g.Indicator, g.Entity, g.Source, g.Target))
 	return ID(fmt.Sprintf("%s-%s-%x", g.Origin, g.Last.UTC().Add(DayOffset).Format(dayLayout), sum[:hashBytes]))
@@ -93,6 +100,7 @@ func mergeGroups(a, b *Group) *Group {
 	if a == nil {
 		return b
 	}
+	// Make b the newer part.
 	if b.Last.Before(a.Last) {
 		a, b = b, a
 	}
@@ -101,12 +109,15 @@ func mergeGroups(a, b *Group) *Group {
 		merged.activeMinutes[i] |= word
 	}
 	merged.Count = a.Count + b.Count
+	// A lower level is more severe.
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
-	// Keep the older attacker and victim if the newer part does not identify them.
+	// Known reports whether the attacker and victim, which the field Roles holds, are identified. If the newer part
+	// does not identify them, keep those of the older part.
 	if !b.Known() {
 		merged.Roles = a.Roles
 	}
+	// Keep the more severe outcome, together with the HTTP status that belongs to it.
 	merged.Outcome = b.Outcome.Graver(a.Outcome)
 	if merged.Outcome != b.Outcome {
 		merged.HTTPStatus = a.HTTPStatus
@@ -136,10 +147,11 @@ func (id ID) dayStart() (time.Time, bool) {
 	return t.Add(-DayOffset), err == nil && len(hash) == 2*hashBytes
 }
 
+// dayOf returns the start of t's day in Beijing time.
 func dayOf(t time.Time) time.Time { return t.Add(DayOffset).Truncate(day).Add(-DayOffset).UTC() }
 
-// minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. The event store
-// reports only the first and the last.
+// minuteBitmap has a bit for each minute of the day in which a group is known to have had an alert. For a group from
+// the event store, only the minutes of the first and the last alert are known.
 type minuteBitmap [(24*60 + 63) / 64]uint64
 
 func (m *minuteBitmap) set(t time.Time) {
@@ -147,15 +159,19 @@ func (m *minuteBitmap) set(t time.Time) {
 	m[n/64] |= 1 << (n % 64)
 }
 
-// alertTimes yields the times of a group's alerts, oldest first, in Unix nanoseconds with a resolution of one minute.
+// alertTimes yields the times of a group's alerts in Unix nanoseconds, oldest first. It yields the start of each minute
+// that had an alert, but never a time before g.First, and finally g.Last.
 func (g *Group) alertTimes(yield func(int64) bool) {
 	first := g.First.UnixNano()
 	last := g.Last.UnixNano()
-	// began is the start of the group's day.
-	began := last - (last+int64(DayOffset))%int64(day)
+	// Round last down to midnight in Beijing time.
+	dayStart := last - (last+int64(DayOffset))%int64(day)
 	for i := range g.activeMinutes {
 		for word := g.activeMinutes[i]; word != 0; word &= word - 1 {
-			if !yield(max(began+int64(i*64+bits.TrailingZeros64(word))*int64(time.Minute), first)) {
+			// The lowest set bit is the next minute, and the loop then clears it.
+			minute := i*64 + bits.TrailingZeros64(word)
+			at := dayStart + int64(minute)*int64(time.Minute)
+			if !yield(max(at, first)) {
 				return
 			}
 		}

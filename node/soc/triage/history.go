@@ -10,20 +10,20 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Verb is the type of an act, which is a recorded analyst action on a group of alerts. The values are exchanged between
-// sites and must never change.
+// Verb is the type of an act. An act is one recorded step that an analyst has taken on a group, and a group holds the
+// similar alerts of one site and one day. The values are exchanged between sites and must never change.
 type Verb string
 
 // Verbs.
 const (
 	Take              Verb = "take"
 	HandOver          Verb = "hand"  // hand over to a person or a site
-	MarkFalsePositive Verb = "false" // mark as a false positive; with an order, suppress similar alerts
+	MarkFalsePositive Verb = "false" // mark as a false positive; with Action.Order, also suppress similar alerts
 	Close             Verb = "close"
 	Reopen            Verb = "reopen"
-	Block             Verb = "block" // block the attacker; also takes an unassigned group
-	// Isolate cuts the victim off the network. It appears only in decisions: it is recorded as a Block act with the
-	// Isolate flag, so that older nodes carry it out too.
+	Block             Verb = "block" // block the attacker; also assigns an open group to the analyst
+	// Isolate cuts the victim off the network. It appears only in a user's request (Decision). It is recorded as a
+	// Block act with the Isolate flag, so that older nodes carry it out too.
 	Isolate Verb = "isolate"
 	Note    Verb = "note"
 	Undo    Verb = "undo"
@@ -61,14 +61,18 @@ func (p Person) covers(other Person) bool {
 	return p.Site == other.Site && (p.Name == "" || p.Name == other.Name)
 }
 
-// Order is a block or a suppression, enforced at the group's site. For a block, Source is the address to drop,
-// whichever end of the alerts it was.
+// Order is an instruction to block an address, isolate a host or suppress alerts until a given time. It is enforced at
+// the group's site. For a block, GroupKey.Source is the address to block, even if that address was the destination of
+// the alerts.
 type Order struct {
 	GroupKey
 	Until time.Time `json:"until"`
 }
 
 // Action is the content of an act. It is exchanged between sites as JSON, so fields may only be added.
+//
+// To is the recipient of a HandOver. Override makes a Take succeed even though somebody else has the group. Isolate
+// turns a Block into the isolation of the victim. Undoes is the ID of the act that an Undo reverts.
 type Action struct {
 	Verb     Verb    `json:"verb"`
 	By       Person  `json:"by"`
@@ -78,26 +82,28 @@ type Action struct {
 	Override bool    `json:"over,omitempty" doc:"done in the knowledge that somebody else had the group"`
 	Isolate  bool    `json:"isolate,omitempty" doc:"a block that cuts a host of the site off"`
 	Undoes   string  `json:"undoes,omitempty"`
-	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. Alerts
-	// beyond them reopen it.
+	// UpTo and Count are the time of the newest alert and the number of matches when the group was closed. A later
+	// alert or a higher count reopens the group.
 	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
 	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
 }
 
-// Act is an action as recorded in the history of its group.
+// Act is an Action as recorded in the history of its group, with an ID and a time. Unsigned is set if the act arrived
+// without the signature of its site.
 type Act struct {
 	ID string    `json:"id"`
 	At time.Time `json:"at"`
 	Action
-	Unsigned  bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
-	Undone    bool `json:"undone,omitempty"`
+	Unsigned bool `json:"unsigned,omitempty" doc:"it came without the signature of its site"`
+	Undone   bool `json:"undone,omitempty"`
+	// Preempted marks a Take that had no effect, because somebody else had taken the group first.
 	Preempted bool `json:"late,omitempty" doc:"somebody at another site had taken the group first, and keeps it"`
 }
 
 // Status is the triage status that results from a group's acts.
 type Status struct {
 	State State `json:"state" enum:"open,taken,handed,false,done"`
-	// Holder is the assignee: the person who took the group, was handed it or ended it.
+	// Holder is the assignee: the person who took the group, was handed it, closed it or marked it as a false positive.
 	Holder       *Person   `json:"holder,omitempty" doc:"who has it, was handed it, or ended it"`
 	BlockedUntil time.Time `json:"blocked,omitzero" doc:"until when an address is to be blocked for it"`
 	// BlockedAddress is the blocked address. If there are several, it is the one whose block ends last.
@@ -105,20 +111,20 @@ type Status struct {
 	IsolatedUntil  time.Time `json:"isolated,omitzero" doc:"until when its victim is to be cut off"`
 	// SuppressedUntil is the time until which similar alerts are suppressed.
 	SuppressedUntil time.Time `json:"suppressed,omitzero" doc:"until when its like is to be suppressed"`
-	Acts            int       `json:"acts,omitempty"`
+	ActCount        int       `json:"acts,omitempty"`
 
-	upTo      time.Time
-	upToCount uint64
+	closedLastAlert time.Time
+	closedCount     uint64
 }
 
-// current returns the status at now, given the group's latest alerts: orders expire, and a closed group with new alerts
-// is open again.
+// current returns the status at the time now. It clears the orders that have expired, and reopens a closed group if g
+// has new alerts. A nil status, that of a group without acts, is open.
 func (s *Status) current(now time.Time, g *Group) Status {
 	if s == nil {
 		return Status{State: StateOpen}
 	}
 	out := *s
-	if s.State == StateDone && (g.Last.After(s.upTo) || g.Count > s.upToCount) {
+	if s.State == StateDone && (g.Last.After(s.closedLastAlert) || g.Count > s.closedCount) {
 		out.State = StateOpen
 		out.Holder = nil
 	}
@@ -157,12 +163,14 @@ func deriveHistory(list []acts.Act) (h history) {
 			continue
 		}
 		a.By.Site = raw.Origin // do not trust the site in the body
-		if undone := h.find(a.Undoes); a.Verb == Undo && canUndo(a.By.Site, undone) {
-			undone.Undone = true
+		if a.Verb == Undo {
+			if target := h.find(a.Undoes); canUndo(a.By.Site, target) {
+				target.Undone = true
+			}
 		}
 		h.acts = append(h.acts, a)
 	}
-	h.status = &Status{State: StateOpen, Acts: len(h.acts)}
+	h.status = &Status{State: StateOpen, ActCount: len(h.acts)}
 	for i := range h.acts {
 		if a := &h.acts[i]; !a.Undone {
 			h.status.apply(a)
@@ -178,8 +186,9 @@ func (h history) find(id string) *Act {
 	return nil
 }
 
-// canUndo reports whether a site may undo an act: only one made at its own tier or below, so a county cannot lift the
-// province's block. It compares tiers, so that after a county is moved its new city can undo the acts of the old one.
+// canUndo reports whether a site may undo an act. A site may undo only the acts made at its own tier (province, city or
+// county) or below, so a county cannot lift the province's block. Tiers are compared instead of ancestry, so that after
+// a county is moved, its new city can undo the acts of the old city.
 func canUndo(site identity.Site, a *Act) bool {
 	return a != nil && a.Verb != Undo && !topology.Outranks(a.By.Site, site)
 }
@@ -198,15 +207,18 @@ func (s *Status) apply(a *Act) {
 			s.Holder = a.To
 		}
 	case MarkFalsePositive:
-		s.State, s.Holder, s.SuppressedUntil = StateFalsePositive, &by, a.Order.maxUntil(s.SuppressedUntil)
+		s.State, s.Holder = StateFalsePositive, &by
+		s.SuppressedUntil = a.Order.laterOfEndAnd(s.SuppressedUntil)
 	case Close:
-		s.State, s.Holder, s.upTo, s.upToCount = StateDone, &by, a.UpTo, a.Count
+		s.State, s.Holder = StateDone, &by
+		s.closedLastAlert = a.UpTo
+		s.closedCount = a.Count
 	case Reopen:
 		s.State = StateOpen
 		s.Holder = nil
 	case Block:
 		if a.Isolate {
-			s.IsolatedUntil = a.Order.maxUntil(s.IsolatedUntil)
+			s.IsolatedUntil = a.Order.laterOfEndAnd(s.IsolatedUntil)
 		} else if a.Order != nil && !a.Order.Until.Before(s.BlockedUntil) {
 			s.BlockedUntil = a.Order.Until
 			s.BlockedAddress = a.Order.Source
@@ -217,8 +229,8 @@ func (s *Status) apply(a *Act) {
 	}
 }
 
-// maxUntil returns the later of t and the order's end.
-func (o *Order) maxUntil(t time.Time) time.Time {
+// laterOfEndAnd returns the later of t and the order's end. It returns t for a nil order.
+func (o *Order) laterOfEndAnd(t time.Time) time.Time {
 	if o != nil && o.Until.After(t) {
 		return o.Until
 	}

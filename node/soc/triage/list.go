@@ -25,10 +25,23 @@ func (s Scope) Site() (site identity.Site, alone bool) {
 
 func (s Scope) covers(tree *topology.Lineage, origin identity.Site) bool {
 	site, alone := s.Site()
-	return s == "" || site == origin || !alone && tree.Contains(site, origin)
+	if s == "" || site == origin {
+		return true
+	}
+	return !alone && tree.Contains(site, origin)
 }
 
-// Filter selects groups. A list matches if any of its values does. Empty fields do not filter.
+// Filter selects groups. A group aggregates the alerts that have the same key, and is the unit of triage. A list field
+// matches if any of its values does. Empty fields do not filter.
+//
+// From and To bound the event time. To defaults to now, and From to 24 hours before To. Levels are severities, where 1
+// is critical. Kinds are alert categories, and Sites are the sites at which the alerts were raised. Attack names any
+// one group, and selects all groups of the same attack. Mine selects the groups that the caller has claimed or been
+// assigned. After is the paging cursor from Listing.Next.
+//
+// Bucket selects the groups of one bucket; see SortBy. MinCount is the minimum number of matches in a group. Source and
+// Target are each an address or a network. System is a business system from the site's directory, or "-" for groups
+// that concern none.
 type Filter struct {
 	Scope  Scope     `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	From   time.Time `query:"from" doc:"by event time; without it, 24 hours before the end"`
@@ -45,7 +58,8 @@ type Filter struct {
 	After  string    `query:"after" maxLength:"2048" doc:"\"next\" of the page before"`
 	Limit  int       `query:"limit" default:"100" minimum:"1" maximum:"10000"`
 
-	// Threats, Causes, Devices and Watches match a group's Threat, Cause, Device and Watch categories.
+	// Threats, Causes, Devices and Watches match a group's categories in four classifications: the kind of threat, its
+	// cause, the kind of device concerned, and the kind of monitoring that raised the alert.
 	Threats []string `query:"threat,explode" maxItems:"8" doc:"this and the next three: as a group's fields of these names"`
 	Causes  []string `query:"cause,explode" maxItems:"8"`
 	Devices []string `query:"device,explode" maxItems:"8"`
@@ -60,7 +74,8 @@ type Filter struct {
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 }
 
-// SortBy is a field by which groups or buckets can be sorted.
+// SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
+// victim or asset.
 type SortBy = enum.String[sortByValues]
 
 type sortByValues struct{}
@@ -73,7 +88,9 @@ func (sortByValues) Values() []string {
 	}
 }
 
-// Query is a filter with options for sorting and grouping the result.
+// Query is a filter with options for sorting and grouping the result. Fold displays the groups whose newest alerts come
+// from one network request as a single line. By returns buckets instead of groups, and names the attribute by which
+// they are formed.
 type Query struct {
 	Filter
 	// Sort defaults to time for groups, and to level for buckets. The allowed values are in rowSorts and bucketSorts.
@@ -84,7 +101,15 @@ type Query struct {
 	By    string `query:"by" enum:"rule,attacker,victim,asset" doc:"answer with buckets in place of groups"`
 }
 
-// Listing is a page of groups, with statistics about all groups that match the filter.
+// Listing is a page of groups, with statistics about all groups that match the filter. Next is the cursor of the next
+// page, and Total is the number of matching groups.
+//
+// Facets holds, for each filterable attribute, the number of groups with each value. An attribute is counted with all
+// filters applied except its own. Bars is a histogram of the groups over time. If Partial is set, groups before that
+// time may be missing.
+//
+// With Query.Fold, Groups holds the first group of each line, and Folded holds the others under the first group's ID.
+// With Query.By, Buckets replaces Groups. In both cases, Rows is the number of lines or buckets on all pages together.
 type Listing struct {
 	Groups  []Group            `json:"groups" doc:"in the order asked for; with fold, the first of each row"`
 	Next    string             `json:"next,omitempty"`
@@ -106,7 +131,8 @@ type Tally struct {
 	Count int    `json:"count"`
 }
 
-// Bar is one histogram interval, which lasts until the next one begins.
+// Bar is one histogram interval, which lasts from At until the next bar begins. Levels counts the groups that had
+// alerts in the interval, by severity, critical first.
 type Bar struct {
 	At     time.Time `json:"at"`
 	Levels [4]int    `json:"levels" doc:"critical first"`
@@ -123,11 +149,11 @@ func (svc *Service) List(ctx context.Context, me Person, f Filter) (Listing, err
 	return svc.Search(ctx, me, Query{Filter: f})
 }
 
-// Search returns a page of the groups that match a query for the user me, sorted, folded or put into buckets as the
-// query specifies.
+// Search returns a page of the groups that match a query for the user me, in the query's order. With q.Fold, the groups
+// that come from one network request share a row. With q.By, the page holds buckets instead of groups.
 func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, error) {
 	now := time.Now().UTC()
-	order, err := newOrder(&q, svc.clockOffsets())
+	sortOrder, err := newOrder(&q, svc.clockOffsets())
 	if err != nil {
 		return Listing{}, err
 	}
@@ -136,9 +162,9 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 		return out, err
 	}
 	if q.By != "" {
-		out.fillBuckets(rows, &q, order, now)
+		out.fillBuckets(rows, &q, sortOrder, now)
 	} else {
-		out.fillRows(rows, &q, order, now)
+		out.fillRows(rows, &q, sortOrder, now)
 	}
 	return out, nil
 }
@@ -150,8 +176,8 @@ type row struct {
 	state  State
 }
 
-// withStatus returns a copy of the group with its current status.
-func (r row) withStatus(now time.Time) Group {
+// groupWithStatus returns a copy of the row's group with its current status filled in.
+func (r row) groupWithStatus(now time.Time) Group {
 	g := *r.group
 	g.Status = r.status.current(now, r.group)
 	return g
@@ -159,7 +185,7 @@ func (r row) withStatus(now time.Time) Group {
 
 // selectRows returns the groups that match a filter, and a listing with their statistics.
 func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
-	m, err := newMatcher(me, f)
+	matcher, err := newMatcher(me, f)
 	if err != nil {
 		return nil, Listing{}, err
 	}
@@ -176,49 +202,54 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	}
 	span := out.To.Sub(out.From)
 	step := max(span/histogramBars, time.Second)
+	// Create one bar for each step of the period, rounding up.
 	for i := range min(histogramBars, (span+step-1)/step) {
 		out.Bars = append(out.Bars, Bar{At: out.From.Add(i * step)})
 	}
-	rows, err := svc.filterGroups(m, groups, now, func(g *Group) { out.addToHistogram(g, step) })
-	out.Total, out.Facets = len(rows), m.facets.tallies()
+	// filterGroups also counts the facets, and calls the function to add groups to the histogram.
+	rows, err := svc.filterGroups(matcher, groups, now, func(g *Group) { out.addToHistogram(g, step) })
+	out.Total, out.Facets = len(rows), matcher.facets.tallies()
 	return rows, out, err
 }
 
 // fillRows fills the listing with one page of groups.
-func (l *Listing) fillRows(rows []row, q *Query, o *order, now time.Time) {
-	page := newPage[[]row](o, q.Limit)
-	count := 0
+func (l *Listing) fillRows(rows []row, q *Query, sortOrder *order, now time.Time) {
+	page := newPage[[]row](sortOrder, q.Limit)
+	lineCount := 0
 	// A line is one displayed row: a single group or, with Fold, all groups of one request.
 	lines := slices.Chunk(rows, 1)
 	if q.Fold {
 		lines = foldRequests(rows)
 	}
 	for line := range lines {
-		count++
-		page.offer(o.rowPosition(line), line)
+		lineCount++
+		page.offer(sortOrder.rowPosition(line), line)
 	}
 	var shown [][]row
+	// The callback returns the number of groups in a line, because a page also limits its total number of groups.
 	shown, l.Next = page.finish(func(line []row) int { return len(line) })
 	l.Groups = make([]Group, len(shown))
 	for i, line := range shown {
-		l.Groups[i] = line[0].withStatus(now)
+		l.Groups[i] = line[0].groupWithStatus(now)
 		for _, r := range line[1:] {
 			if l.Folded == nil {
 				l.Folded = map[ID][]Group{}
 			}
-			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.withStatus(now))
+			l.Folded[line[0].group.ID] = append(l.Folded[line[0].group.ID], r.groupWithStatus(now))
 		}
 	}
 	if q.Fold {
-		l.Rows = count
+		l.Rows = lineCount
 	}
 }
 
-// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 acts and then drops the
-// oldest, so one bulk action and its undo use a twentieth of that.
+// MatchesMax limits a bulk action on all groups that match a filter. A site keeps about 200 000 recorded triage actions
+// and then drops the oldest. A bulk action records one for each group, so together with its undo it uses at most a
+// twentieth of that number.
 const MatchesMax = 5000
 
 // Matches lists all groups that match a filter, so that a bulk action applies to exactly the groups that were counted.
+// Groups is empty if Total exceeds Limit. Partial is as in Listing.
 type Matches struct {
 	Groups  []ID      `json:"groups" doc:"none when there are more than the limit"`
 	Total   int       `json:"total"`
@@ -255,8 +286,12 @@ func (svc *Service) groupsInPeriod(
 	}
 	groups, out.Partial, err = svc.gather(ctx, f.Scope, out.From, out.To)
 	if err == nil {
+		// If one group shows that an attack succeeded, mark the attempts between the same attacker and victim
+		// accordingly. The same list supplies both the attempts and the evidence.
 		err = svc.upgradeOutcomes(groups, groups)
 	}
+	// gather returns a superset, so drop the groups outside the period or the scope. This passes f.To rather than
+	// out.To, because hasAlertsIn treats a period without an end differently.
 	return slices.DeleteFunc(groups, func(g *Group) bool {
 		return !g.hasAlertsIn(out.From, f.To) || !f.Scope.covers(svc.cfg.Log.Tree, g.Origin)
 	}), out, err
@@ -264,19 +299,24 @@ func (svc *Service) groupsInPeriod(
 
 // addToHistogram counts a group once in each bar in which it had alerts.
 func (l *Listing) addToHistogram(g *Group, step time.Duration) {
-	last := -1
+	lastBar := -1
 	from := l.From.UnixNano()
 	to := l.To.UnixNano()
-	for at := range g.alertTimes {
-		if i := min(int((at-from)/int64(step)), len(l.Bars)-1); i > last && at >= from && at <= to {
-			l.Bars[i].Levels[g.Level-1]++
-			last = i
+	for alertTime := range g.alertTimes {
+		if alertTime < from || alertTime > to {
+			continue
+		}
+		// The times come in ascending order, so comparing with lastBar counts each bar once.
+		if bar := min(int((alertTime-from)/int64(step)), len(l.Bars)-1); bar > lastBar {
+			l.Bars[bar].Levels[g.Level-1]++
+			lastBar = bar
 		}
 	}
 }
 
-// hasAlertsIn reports whether a group has alerts in a period. An open-ended period also includes alerts that were
-// received during it, from a site that was offline or whose clock is wrong.
+// hasAlertsIn reports whether a group has alerts in a period. If to is zero, the period has no end, and an older alert
+// also counts if it was received during the period. This covers alerts from a site that was offline or whose clock is
+// wrong.
 func (g *Group) hasAlertsIn(from, to time.Time) bool {
 	if to.IsZero() {
 		return !later(g.Last, g.Received).Before(from)

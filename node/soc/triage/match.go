@@ -11,21 +11,23 @@ import (
 	"unicode/utf8"
 )
 
-// matcher applies a filter to groups of alerts, and counts facets as it goes. The caller applies the filter's scope,
-// its time range and its restriction to one correlated attack.
+// matcher applies a filter to groups of alerts, and counts facets as it goes. A facet is a field, such as the level,
+// for whose values the list shows counts. Three conditions of the filter are left to the caller: the scope, the time
+// range and the restriction to one correlated attack.
 type matcher struct {
-	me     Person
+	user   Person
 	filter *Filter
 	terms  []termMatcher
-	bucket func(*Group) bool // selects the groups of one rule, attacker, victim or asset; nil: any
-	source netip.Prefix      // zero: any
-	target netip.Prefix
-	facets *facets
-	text   []byte // buffer reused for each group
+	// reports whether a group is in the filter's bucket: one rule, attacker, victim or asset; nil: any
+	inBucket func(*Group) bool
+	source   netip.Prefix // zero: any
+	target   netip.Prefix
+	facets   *facets
+	text     []byte // the searchable text of a group; reused for each group
 }
 
-func newMatcher(me Person, f *Filter) (m *matcher, err error) {
-	m = &matcher{me: me, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
+func newMatcher(user Person, f *Filter) (m *matcher, err error) {
+	m = &matcher{user: user, filter: f, terms: parseTerms(f.Text), facets: newFacets(f)}
 	m.source, err = parseNetwork("source", f.Source)
 	if err != nil {
 		return m, err
@@ -35,7 +37,7 @@ func newMatcher(me Person, f *Filter) (m *matcher, err error) {
 		return m, err
 	}
 	if f.Bucket != "" {
-		m.bucket, err = bucketPredicate(f.Bucket)
+		m.inBucket, err = bucketPredicate(f.Bucket)
 	}
 	return m, err
 }
@@ -52,6 +54,7 @@ func parseNetwork(name, text string) (netip.Prefix, error) {
 	return network, nil
 }
 
+// inNetwork reports whether address is in network. The zero network matches every address.
 func inNetwork(network netip.Prefix, address string) bool {
 	if !network.IsValid() {
 		return true
@@ -60,17 +63,22 @@ func inNetwork(network netip.Prefix, address string) bool {
 	return err == nil && network.Contains(a)
 }
 
-// filterGroups returns the matching groups, and calls onMatch for each while it is still in the CPU cache. It
-// overwrites groups.
+// filterGroups returns the matching groups. It calls onMatch for each at once, while the group is still in the CPU
+// cache. It reuses the slice groups, so the caller must not use that afterwards.
 func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onMatch func(*Group)) ([]row, error) {
 	f := m.filter
 	systemOf := svc.systemFinder()
 	// First drop the groups that fail a filter that needs no status: count, source, target, IDs, bucket, text or
 	// business system.
 	groups = slices.DeleteFunc(groups, func(g *Group) bool {
-		return g.Count < f.MinCount || !inNetwork(m.source, g.Source) || !inNetwork(m.target, g.Target) ||
-			len(f.IDs) > 0 && !slices.Contains(f.IDs, string(g.ID)) || m.bucket != nil && !m.bucket(g) ||
-			!m.matchesText(g) || f.System != "" && systemOf(g) != f.System
+		keep := g.Count >= f.MinCount &&
+			inNetwork(m.source, g.Source) &&
+			inNetwork(m.target, g.Target) &&
+			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
+			(m.inBucket == nil || m.inBucket(g)) &&
+			m.matchesText(g) &&
+			(f.System == "" || systemOf(g) == f.System)
+		return !keep
 	})
 	statuses, err := svc.statusesOf(groups)
 	if err != nil {
@@ -78,15 +86,21 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 	}
 	rows := make([]row, 0, len(groups))
 	for i, g := range groups {
-		s := statuses[i].current(now, g)
-		if (!f.Mine || s.Holder != nil && s.Holder.covers(m.me)) && m.facets.countAndMatch(g, s.State) {
-			rows = append(rows, row{g, statuses[i], s.State})
+		// Bring the stored triage status up to date. For example, a closed group with new alerts is open again.
+		current := statuses[i].current(now, g)
+		// Mine selects the groups that are assigned to this user, or to everyone at the user's site.
+		if f.Mine && (current.Holder == nil || !current.Holder.covers(m.user)) {
+			continue
+		}
+		if m.facets.countAndMatch(g, current.State) {
+			rows = append(rows, row{group: g, status: statuses[i], state: current.State})
 			onMatch(g)
 		}
 	}
 	return rows, nil
 }
 
+// matchesText reports whether the group matches every search term.
 func (m *matcher) matchesText(g *Group) bool {
 	if len(m.terms) == 0 {
 		return true
@@ -97,7 +111,12 @@ func (m *matcher) matchesText(g *Group) bool {
 	} {
 		m.text = append(appendLower(m.text, s), ' ')
 	}
-	return !slices.ContainsFunc(m.terms, func(has termMatcher) bool { return !has(g, m.text) })
+	for _, matches := range m.terms {
+		if !matches(g, m.text) {
+			return false
+		}
+	}
+	return true
 }
 
 // appendLower appends s in lower case. It needs no temporary string for ASCII, which most texts are.
@@ -120,23 +139,26 @@ func appendLower(b []byte, s string) []byte {
 type facets [10]facet
 
 type facet struct {
-	name     string
+	name string
+	// selected holds the values that the filter accepts. If it is empty, every value is accepted.
 	selected []string
-	common   []Tally // the first few values: most facets have no more, and comparing is faster than hashing
-	counts   map[string]int
+	// firstValues counts the first few distinct values, and counts holds the rest. Few facets have more values, and
+	// comparing is faster than hashing.
+	firstValues []Tally
+	counts      map[string]int
 }
 
-const commonMax = 8
+const firstValuesMax = 8
 
 func (f *facet) add(value string) {
-	for i := range f.common {
-		if f.common[i].Value == value {
-			f.common[i].Count++
+	for i := range f.firstValues {
+		if f.firstValues[i].Value == value {
+			f.firstValues[i].Count++
 			return
 		}
 	}
-	if len(f.common) < commonMax {
-		f.common = append(f.common, Tally{value, 1})
+	if len(f.firstValues) < firstValuesMax {
+		f.firstValues = append(f.firstValues, Tally{Value: value, Count: 1})
 	} else {
 		f.counts[value]++
 	}
@@ -161,37 +183,39 @@ func newFacets(f *Filter) *facets {
 	return all
 }
 
-// countAndMatch reports whether a group matches all facets. It counts the group in each facet for which it matches all
-// the others.
+// countAndMatch reports whether a group matches the selections of all facets. It counts the group in a facet if the
+// group matches all other facets. A facet's counts thus show how many groups each of its values would select.
 func (f *facets) countAndMatch(g *Group, state State) bool {
 	values := [...]string{
 		strconv.Itoa(g.Level), string(state), g.Category, g.Origin.String(), g.Zone,
 		g.Threat, g.Cause, g.Device, g.Watch, string(g.Outcome),
 	}
-	// failed is the index of the only facet that rejects the group, or -1.
-	failed := -1
+	// rejectingFacet is the index of the only facet that rejects the group, or -1. A group that two facets reject is
+	// not counted anywhere.
+	rejectingFacet := -1
 	for i, v := range values {
 		if len(f[i].selected) > 0 && !slices.Contains(f[i].selected, v) {
-			if failed >= 0 {
+			if rejectingFacet >= 0 {
 				return false
 			}
-			failed = i
+			rejectingFacet = i
 		}
 	}
 	for i, v := range values {
-		if v != "" && (failed < 0 || failed == i) {
+		if v != "" && (rejectingFacet < 0 || rejectingFacet == i) {
 			f[i].add(v)
 		}
 	}
-	return failed < 0
+	return rejectingFacet < 0
 }
 
+// tallies returns the most frequent values of each facet with their counts, by the facet's name.
 func (f *facets) tallies() map[string][]Tally {
 	out := map[string][]Tally{}
 	for _, facet := range f {
-		list := append([]Tally{}, facet.common...)
+		list := append([]Tally{}, facet.firstValues...)
 		for value, n := range facet.counts {
-			list = append(list, Tally{value, n})
+			list = append(list, Tally{Value: value, Count: n})
 		}
 		slices.SortFunc(list, func(a, b Tally) int {
 			return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Value, b.Value))

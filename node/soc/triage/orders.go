@@ -14,7 +14,9 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site.
+// DocumentPrefix, followed by a site code, is the name of the policy documents that hold the orders for that site. An
+// order is an instruction that an analyst has given for a group of alerts: either to block an address, or to suppress
+// further alerts. To issue a document is to publish it to the site that enforces it.
 const DocumentPrefix = policy.TriagePrefix
 
 // Document identifies the policy document with the orders of one kind for one site.
@@ -25,45 +27,52 @@ type Document struct {
 
 // Publisher issues the documents of this site.
 type Publisher interface {
-	// Issued returns the bodies of the issued documents. A body is "" if only sites below hold its version, because
-	// this site was restored from a backup.
+	// Issued returns the bodies of the issued documents. After this site was restored from a backup, the sites below
+	// may hold a version of a document that this site no longer has. The body of such a document is "".
 	Issued(ctx context.Context) (map[Document]string, error)
 	Issue(ctx context.Context, d Document, body string) error
 }
 
 // Orders issues the blocks and suppressions that were ordered at this site, and withdraws those that were undone or
-// have expired. The documents are derived from acts (recorded analyst actions), so a user's action is a single commit,
-// and a node that crashes after it leaves nothing half done.
+// have expired.
+//
+// Each action of an analyst is recorded as an act in Log. Orders derives the documents from that log in the background.
+// An action therefore needs only the one commit that records it, and a crash after that commit leaves nothing half
+// done.
 type Orders struct {
 	Log       *acts.Log
 	Publisher Publisher
 	IsLeader  func() bool // only the leader issues documents
 
 	logPosition     uint64
-	stale           map[ID]bool
-	active          map[ID][]Act
+	staleGroups     map[ID]bool  // alert groups whose acts must be read again
+	active          map[ID][]Act // by alert group: the acts whose orders are in force
 	issued          map[Document]string
 	issuedReadAt    time.Time          // when issued was last read; zero means that it is stale
 	lastExpiryCheck int64              // Unix time at which orders were last checked for expiry
-	tree            *topology.Document // the topology with which the active orders were selected
+	tree            *topology.Document // the hierarchy of sites when the active orders were selected
 }
 
 // ordersPollInterval is how often Run checks for expired orders and for leadership, and retries a failed issue.
 const ordersPollInterval = 5 * time.Second
 
-// compareInterval is how often Run checks whether a site below holds different orders than this site has issued.
+// compareInterval is how often Run reads the issued documents again through Publisher.Issued. After this site was
+// restored from a backup, a site below may hold a version that this site no longer has. Reading the documents reveals
+// that, and the document is then issued again.
 const compareInterval = time.Minute
 
-const documentHead = "# Written from what people have decided about alerts. Change it there, not here.\n"
+const documentHeader = "# Written from what people have decided about alerts. Change it there, not here.\n"
 
 // Run keeps the documents current until ctx ends.
 func (o *Orders) Run(ctx context.Context) error {
 	o.logPosition = 0
-	o.stale = map[ID]bool{}
+	o.staleGroups = map[ID]bool{}
 	o.active = map[ID][]Act{}
 	o.issued = map[Document]string{}
 	o.issuedReadAt = time.Time{}
 	for {
+		// The ledger is the site's replicated state, which holds the log. Watch it before reading, so that no change is
+		// missed.
 		changed := o.Log.Ledger.Watch()
 		if !o.IsLeader() {
 			o.issuedReadAt = time.Time{}
@@ -87,32 +96,37 @@ func (o *Orders) publish(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		maps.Copy(o.issued, issued) // merge: documents for a site that has left the tree are known only from o.issued
+		// Merge rather than replace, because Issued omits the documents for a site that has left the tree.
+		maps.Copy(o.issued, issued)
 		o.issuedReadAt = time.Now()
 	}
 	if err := o.refreshActive(); err != nil {
 		return err
 	}
-	lines := map[Document][]string{}
+	linesByDocument := map[Document][]string{}
 	// Start with the documents already issued, so that one whose orders have all ended is reissued empty.
 	for d := range o.issued {
 		if o.tree.Contains(o.Log.Site, d.Site) {
-			lines[d] = nil
+			linesByDocument[d] = nil
 		}
 	}
 	for id, list := range o.active {
 		for _, a := range list {
+			// asCase converts the ID of the alert group to its key in the log. Home is the site that raised the alerts,
+			// where the order is enforced.
 			d, line := lineOf(id.asCase().Home, &a)
+			// A comment on the line names the alert group. For a block it also holds the end time, at which nodes lift
+			// the block.
 			line += " # " + string(id)
 			if d.Kind == policy.KindBlocklist {
 				line += policy.Until(a.Order.Until)
 			}
-			lines[d] = append(lines[d], line+"\n")
+			linesByDocument[d] = append(linesByDocument[d], line+"\n")
 		}
 	}
-	for d, list := range lines {
+	for d, list := range linesByDocument {
 		slices.Sort(list)
-		if body := documentHead + strings.Join(slices.Compact(list), ""); body != o.issued[d] {
+		if body := documentHeader + strings.Join(slices.Compact(list), ""); body != o.issued[d] {
 			if err := o.Publisher.Issue(ctx, d, body); err != nil {
 				return fmt.Errorf("issue %s for %s: %w", d.Kind, d.Site, err)
 			}
@@ -125,40 +139,50 @@ func (o *Orders) publish(ctx context.Context) error {
 // refreshActive updates the set of orders in force.
 func (o *Orders) refreshActive() (err error) {
 	now := time.Now()
-	if now.Unix() < o.lastExpiryCheck { // the clock was ahead, so orders that seemed expired may still be in force
+	// The clock was set back, so orders that seemed expired may still be in force. Read the log again from its start.
+	if now.Unix() < o.lastExpiryCheck {
 		o.logPosition = 0
 	}
+	// The hierarchy has changed, so orders for other sites may apply now. Read the log again from its start.
 	if tree := o.Log.Tree.Document(); tree != o.tree {
 		o.tree = tree
 		o.logPosition = 0
 	}
 	o.lastExpiryCheck = now.Unix()
 	o.logPosition, err = o.Log.Changes(o.logPosition, func(c acts.Case, origin identity.Site) {
-		// sites below neither give nor undo this site's orders
+		// Ignore acts from sites of a lower tier, which can neither give nor undo this site's orders.
 		if c.Topic == topic && !topology.Outranks(o.Log.Site, origin) {
-			o.stale[idOf(c)] = true
+			o.staleGroups[idOf(c)] = true
 		}
 	})
 	if err != nil {
 		return err
 	}
-	// Equal prefix lengths mean the same tier. Comparing tiers rather than sites lets a city keep the orders of the
-	// city from which it took over a county.
+	// An order is inactive once it is undone or has expired. It is also inactive unless the analyst's site is of the
+	// same tier (province, city or county) as this site. The tier is compared rather than the site itself, because a
+	// county can be moved to another city. The new city then keeps the orders that the previous city gave for that
+	// county.
 	isInactive := func(a Act) bool {
-		return a.Order == nil || a.Undone || len(a.By.Site.Prefix()) != len(o.Log.Site.Prefix()) ||
-			!a.Order.Until.After(now)
+		if a.Order == nil || a.Undone {
+			return true
+		}
+		// Prefix is the site code without its trailing pairs of zeros, so its length identifies the tier.
+		sameTier := len(a.By.Site.Prefix()) == len(o.Log.Site.Prefix())
+		return !sameTier || !a.Order.Until.After(now)
 	}
 	for id, list := range o.active {
 		o.active[id] = slices.DeleteFunc(list, isInactive)
 	}
-	for id := range o.stale {
+	for id := range o.staleGroups {
 		read, err := o.Log.Read(id.asCase())
 		if err != nil {
 			return err
 		}
+		// Read returns one list of acts for each case, so read[0] holds the acts of this group.
 		o.active[id] = slices.DeleteFunc(deriveHistory(read[0]).acts, isInactive)
-		delete(o.stale, id)
+		delete(o.staleGroups, id)
 	}
+	// Forget the groups without active orders, and the groups of sites outside this site's subtree.
 	maps.DeleteFunc(o.active, func(id ID, list []Act) bool {
 		return len(list) == 0 || !o.tree.Contains(o.Log.Site, id.asCase().Home)
 	})
@@ -167,18 +191,18 @@ func (o *Orders) refreshActive() (err error) {
 
 // lineOf returns the document that an act's order belongs in, and the order's line in it.
 func lineOf(site identity.Site, a *Act) (Document, string) {
-	o := a.Order
+	order := a.Order
 	if a.Verb == Block {
-		return Document{policy.KindBlocklist, site}, o.Source + " at " + site.String()
+		return Document{Kind: policy.KindBlocklist, Site: site}, order.Source + " at " + site.String()
 	}
-	return Document{policy.KindSuppress, site}, policy.Suppression{
+	return Document{Kind: policy.KindSuppress, Site: site}, policy.Suppression{
 		Site:      site.String(),
-		Detector:  o.Detector,
-		Rule:      o.Rule,
-		Indicator: o.Indicator,
-		Entity:    o.Entity,
-		Source:    o.Source,
-		Target:    o.Target,
-		Until:     o.Until,
+		Detector:  order.Detector,
+		Rule:      order.Rule,
+		Indicator: order.Indicator,
+		Entity:    order.Entity,
+		Source:    order.Source,
+		Target:    order.Target,
+		Until:     order.Until,
 	}.String()
 }

@@ -14,37 +14,46 @@ type topN[T any] struct {
 	compare func(a, b *T) int
 	limit   int
 	items   []T
-	more    bool // some items were dropped, and the first limit items are sorted
+	dropped bool // some items were dropped; items[:limit] is then in sorted order
 }
 
-// offer adds an item, unless it is already known to sort after the first limit items. It trims only when the buffer
-// exceeds twice the limit.
+// offer adds an item, unless it is already known to sort after the first limit items. To keep sorting rare, it trims
+// only when the buffer exceeds twice the limit.
 func (t *topN[T]) offer(item T) {
 	t.items = append(t.items, item)
-	if n := len(t.items) - 1; t.more && t.compare(&t.items[n], &t.items[t.limit-1]) > 0 {
-		t.items = t.items[:n]
-	} else if n >= 2*t.limit {
+	// The item is appended before it is compared, because passing &item to compare would move it to the heap.
+	newIndex := len(t.items) - 1
+	sortsAfterKept := t.dropped && t.compare(&t.items[newIndex], &t.items[t.limit-1]) > 0
+	if sortsAfterKept {
+		t.items = t.items[:newIndex]
+	} else if len(t.items) > 2*t.limit {
 		t.trim()
 	}
 }
 
+// trim sorts the items, and drops those beyond the limit.
 func (t *topN[T]) trim() {
-	var x, y T // one pair for all calls, because the arguments of compare escape to the heap
+	var x, y T // reused for every comparison, because &a and &b would be allocated each time
 	slices.SortFunc(t.items, func(a, b T) int {
 		x, y = a, b
 		return t.compare(&x, &y)
 	})
 	if len(t.items) > t.limit {
 		t.items = t.items[:t.limit]
-		t.more = true
+		t.dropped = true
 	}
 }
 
-// pageGroupsMax limits the groups on a page whose rows hold several groups each.
+// pageGroupsMax limits the total number of alert groups on a page. It matters when each item of the page holds several
+// groups.
 const pageGroupsMax = 10_000
 
-// page collects the rows or buckets that follow a position. It uses keyset pagination, so items that arrive between two
-// pages do not shift the results.
+// page collects the items of one page of a list of alert groups. An alert group combines similar alerts. An item is
+// either a row or a bucket. A row shows one group, or several groups whose newest alerts come from one request. A
+// bucket aggregates the groups of one rule, attacker, victim or asset.
+//
+// The page begins after the position order.after. A position consists of an item's sort key, its time (at) and its ID.
+// With this keyset pagination, items that arrive between two pages do not shift the results.
 type page[T any] struct {
 	order *order
 	top   topN[positioned[T]]
@@ -57,54 +66,60 @@ type positioned[T any] struct {
 
 func newPage[T any](o *order, limit int) *page[T] {
 	return &page[T]{
-		o,
-		topN[positioned[T]]{
+		order: o,
+		top: topN[positioned[T]]{
 			limit:   max(limit, 1),
 			compare: func(a, b *positioned[T]) int { return o.compare(&a.position, &b.position) },
 		},
 	}
 }
 
-func (p *page[T]) offer(at position, item T) {
-	if p.order.after == nil || p.order.compare(&at, p.order.after) > 0 {
-		p.top.offer(positioned[T]{at, item})
+// offer considers an item for the page, unless the item belongs on an earlier page.
+func (p *page[T]) offer(pos position, item T) {
+	if p.order.after == nil || p.order.compare(&pos, p.order.after) > 0 {
+		p.top.offer(positioned[T]{position: pos, item: item})
 	}
 }
 
-// finish returns the page's items and the cursor of the next page, which is "" on the last page. size returns the
-// number of groups in an item.
-func (p *page[T]) finish(size func(T) int) (items []T, next string) {
+// finish returns the page's items and the cursor of the next page, which is "" on the last page. groupCount returns the
+// number of groups in an item. The page ends early if its items hold too many groups.
+func (p *page[T]) finish(groupCount func(T) int) (items []T, next string) {
 	p.top.trim()
 	groups := 0
 	for _, it := range p.top.items {
-		groups += size(it.item)
+		groups += groupCount(it.item)
 		if groups > max(pageGroupsMax, p.top.limit) {
 			break
 		}
 		items = append(items, it.item)
 	}
-	if p.top.more || len(items) < len(p.top.items) {
+	if p.top.dropped || len(items) < len(p.top.items) {
 		next = p.order.cursor(&p.top.items[len(items)-1].position)
 	}
 	return items, next
 }
 
-// defaultOrder is the name of the order of a list without parameters. Its cursors have the form TIME.ID.
+// defaultOrder is the name of the order of a list without parameters: rows, newest first. An order's name has the form
+// BY-COLUMN-DIRECTION, where BY is the attribute that forms buckets, and is empty for rows.
 const defaultOrder = "-time-desc"
 
 // cursor encodes a position as a page token: TIME.ID for the default order, and otherwise the order's name, a dot, and
 // the position in base64.
 func (o *order) cursor(p *position) string {
-	if o.name == defaultOrder {
-		return fmt.Sprintf("%d.%s", p.at, p.id)
+	if o.cursorTag == defaultOrder {
+		return fmt.Sprintf("%d.%s", p.lastAlertAt, p.id)
 	}
-	// a fixed-size value cannot fail
-	b, _ := binary.Append(nil, binary.BigEndian, cursorHead{p.missing, p.high, p.low, p.at, uint16(len(p.text))})
-	return o.name + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
+	header := cursorHeader{Missing: p.missing, High: p.high, Low: p.low, At: p.lastAlertAt, Text: uint16(len(p.text))}
+	b, _ := binary.Append(nil, binary.BigEndian, header) // encoding a fixed-size value cannot fail
+	return o.cursorTag + "." + base64.RawURLEncoding.EncodeToString(append(b, p.text+p.id...))
 }
 
-// cursorHead is the fixed-size start of a cursor. The text and the id follow it.
-type cursorHead struct {
+// cursorHeader is the fixed-size start of an encoded position. It is followed by the sort key's text, and then by the
+// ID. The field Text is the length of that text in bytes.
+//
+// A sort key compares by the numbers High and Low, and then by its text. Missing means that the item has no value in
+// the sorted column. At is the position's time.
+type cursorHeader struct {
 	Missing   bool
 	High, Low uint64
 	At        int64
@@ -113,23 +128,26 @@ type cursorHead struct {
 
 var errCursor = fmt.Errorf("%w: after is not the \"next\" of a page", ErrInvalid)
 
+// readCursor decodes a token that cursor has made for the same order.
 func (o *order) readCursor(cursor string) (*position, error) {
-	head, rest, _ := strings.Cut(cursor, ".")
-	if o.name == defaultOrder {
-		at, err := strconv.ParseInt(head, 10, 64)
+	prefix, rest, _ := strings.Cut(cursor, ".")
+	if o.cursorTag == defaultOrder {
+		at, err := strconv.ParseInt(prefix, 10, 64)
 		if err != nil {
 			return nil, errCursor
 		}
-		return &position{sortKey: numberKey(at), at: at, id: rest}, nil
+		return &position{sortKey: numberKey(at), lastAlertAt: at, id: rest}, nil
 	}
 	b, err := base64.RawURLEncoding.DecodeString(rest)
-	if err != nil || head != o.name {
+	if err != nil || prefix != o.cursorTag {
 		return nil, errCursor
 	}
-	var h cursorHead
-	n, err := binary.Decode(b, binary.BigEndian, &h)
-	if err != nil || n+int(h.Text) > len(b) {
+	var header cursorHeader
+	headerLen, err := binary.Decode(b, binary.BigEndian, &header)
+	if err != nil || headerLen+int(header.Text) > len(b) {
 		return nil, errCursor
 	}
-	return &position{sortKey{h.Missing, h.High, h.Low, string(b[n:][:h.Text])}, h.At, string(b[n+int(h.Text):])}, nil
+	textEnd := headerLen + int(header.Text)
+	key := sortKey{missing: header.Missing, high: header.High, low: header.Low, text: string(b[headerLen:textEnd])}
+	return &position{sortKey: key, lastAlertAt: header.At, id: string(b[textEnd:])}, nil
 }

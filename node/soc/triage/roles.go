@@ -11,7 +11,7 @@ import (
 	"fengsui/node/api/parties"
 )
 
-// Roles holds the attacker, the victim and the outcome of a group.
+// Roles holds the attacker, the victim and the outcome of a group of alerts.
 type Roles = parties.Roles
 
 // Parties returns the attacker and the victim, or the source and the target if neither is known.
@@ -54,8 +54,10 @@ func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 // canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
 // honeypots, which are never compromised.
 func (g *Group) canStillSucceed() bool {
-	return g.Outcome == alert.OutcomeAttempt && g.Attacker != "" && g.Victim != "" &&
-		g.Stage != correlate.Reconnaissance && g.Detector != "decoy"
+	const honeypotDetector = "decoy"
+	hasBothParties := g.Attacker != "" && g.Victim != ""
+	isScanOrHoneypot := g.Stage == correlate.Reconnaissance || g.Detector == honeypotDetector
+	return g.Outcome == alert.OutcomeAttempt && hasBothParties && !isScanOrHoneypot
 }
 
 // provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
@@ -65,46 +67,48 @@ func (g *Group) provesCompromise() bool {
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// withOutcomeFrom returns the group marked as succeeded by the earliest proof that follows it, or g itself if there is
-// none. Groups are shared among readers, so it modifies a copy.
+// withOutcomeFrom returns a copy of g marked as succeeded, if one of proofs follows g within followUpWindow. A proof is
+// a group for which provesCompromise is true; the earliest one is recorded. Without such a proof it returns g itself. g
+// is never modified, because groups are shared among readers.
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
-	var found *Group
+	var earliestProof *Group
 	for _, p := range proofs {
-		if p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow &&
-			(found == nil || p.First.Before(found.First)) {
-			found = p
+		// The proof must not end before the attempt begins, and must begin within followUpWindow of the attempt's end.
+		follows := p.ID != g.ID && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
+		if follows && (earliestProof == nil || p.First.Before(earliestProof.First)) {
+			earliestProof = p
 		}
 	}
-	if found == nil {
+	if earliestProof == nil {
 		return g
 	}
-	raised := *g
-	raised.Outcome = alert.OutcomeSucceeded
-	raised.OutcomeFrom = found.ID
-	return &raised
+	upgraded := *g
+	upgraded.Outcome = alert.OutcomeSucceeded
+	upgraded.OutcomeFrom = earliestProof.ID
+	return &upgraded
 }
 
 // proofsMax limits the proofs that are examined for one pair.
 const proofsMax = 64
 
-// upgradeOutcomes replaces, in groups, each attempt that is followed by a success in among with a copy marked as
-// succeeded. Groups marked as false positives do not count as proof.
-func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
-	var candidates []*Group
-	for _, g := range among {
+// upgradeOutcomes looks in proofCandidates for groups that prove a compromise. Each attempt in groups that is followed
+// by such a proof is replaced with a copy marked as succeeded. Groups marked as false positives do not count as proof.
+func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
+	var compromises []*Group
+	for _, g := range proofCandidates {
 		if g.provesCompromise() {
-			candidates = append(candidates, g)
+			compromises = append(compromises, g)
 		}
 	}
-	if len(candidates) == 0 {
+	if len(compromises) == 0 {
 		return nil
 	}
-	statuses, err := svc.statusesOf(candidates)
+	statuses, err := svc.statusesOf(compromises)
 	if err != nil {
 		return err
 	}
 	proofs := map[pair][]*Group{}
-	for i, g := range candidates {
+	for i, g := range compromises {
 		if s := statuses[i]; (s == nil || s.State != StateFalsePositive) && len(proofs[g.pair()]) < proofsMax {
 			proofs[g.pair()] = append(proofs[g.pair()], g)
 		}
@@ -119,6 +123,8 @@ func (svc *Service) upgradeOutcomes(groups, among []*Group) error {
 
 // possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
+	// Search from the start of the day of g's last alert until followUpWindow after that alert. The suffix "!" limits
+	// the scope to the site itself, without the sites below it.
 	groups, _, err := svc.gather(ctx, Scope(g.Origin+"!"), dayOf(g.Last), g.Last.Add(followUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

@@ -15,32 +15,34 @@ import (
 // ErrUnknown means that this site has no alert of the group.
 var ErrUnknown = errors.New("there is no such group of alerts at this site")
 
-// Alerts provides the alerts of a site and its subtree. Both methods pass partial groups, without ID and status, to a
-// callback, which takes ownership of them.
+// Alerts provides the alerts of a site and its subtree. Both methods pass groups of alerts to a callback, which takes
+// ownership of them. These groups have no ID and no status yet.
 type Alerts interface {
 	// ReadNew reports each alert that was committed after the last call and not before since. If there are too many, it
-	// skips the oldest and returns the time up to which it skipped. If since moves back, it starts over. Calls are
-	// never concurrent.
+	// skips the oldest, and returns in missed the time up to which it skipped. If since is earlier than in the last
+	// call, it starts over. Calls are never concurrent.
 	ReadNew(ctx context.Context, since time.Time, visit func(*Group)) (missed time.Time, err error)
 	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
 	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
 }
 
-// Config holds the dependencies of a Service. A field is required unless its comment explains the zero value.
+// Config holds the dependencies of a Service. Log stores the acts, which are the actions that analysts take on groups
+// of alerts. A field is required unless its comment explains the zero value.
 type Config struct {
 	Log    *acts.Log
 	Alerts Alerts
-	// waits until this node has applied all commits
+	// WaitApplied waits until this node has applied all commits.
 	WaitApplied func(ctx context.Context)
-	// returns an error if the address must not be blocked
+	// Blockable returns an error if the address must not be blocked.
 	Blockable func(at identity.Site, address string) error
-	// looks up the asset at an address and whether the site owns it; nil: unknown
+	// Owner returns the asset at an address, and whether the site owns the address. If it is nil, neither is known.
 	Owner func(at identity.Site, address string) (asset string, own bool)
-	// users at this site to whom a group may be handed
+	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
 	Clocks func() ClockOffsets // nil: all clocks are correct
 
-	// the business systems of a site's addresses; nil: none is known
+	// Systems returns a function that maps a site's addresses to their business systems. If it is nil, no system is
+	// known.
 	Systems func(at identity.Site) func(netip.Addr) string
 
 	GroupsMax int // limit on recent groups in memory; 0: 120 000
@@ -53,10 +55,12 @@ type Service struct {
 	older  storeCache
 	closed closedGroups
 
-	mu          sync.Mutex
-	statuses    map[ID]*Status // cache for groups that were read; nil for those without acts
-	byPlace     []cachedStatus // the same cache indexed by Group.place, so that a full list reads memory in order
-	logPosition uint64         // the caches are valid up to this position in the log
+	mu       sync.Mutex
+	statuses map[ID]*Status // cache for groups that were read; nil for those without acts
+	// statusByIndex holds the same statuses by Group.listIndex, a group's index in the list of recent groups. It is
+	// faster than the map when a full list is read. An entry is valid only if its id matches the group's.
+	statusByIndex []cachedStatus
+	logPosition   uint64 // the caches are valid up to this position in the log
 }
 
 type cachedStatus struct {
@@ -76,28 +80,32 @@ func New(cfg Config) *Service {
 // People lists the users at this site to whom a group may be handed.
 func (svc *Service) People() ([]Person, error) { return svc.cfg.People() }
 
-// Group returns a group and its acts, the oldest first.
+// Group returns a group and its acts (analysts' actions), the oldest first.
 func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	found, err := svc.find(ctx, id)
 	if err != nil {
 		return Group{}, nil, err
 	}
-	// Another group between the same attacker and victim may show that this attempt succeeded.
-	if one := []*Group{found}; found.canStillSucceed() {
-		among, err := svc.possibleProofs(ctx, found)
+	// Another group between the same attacker and victim may show that this attempt succeeded. upgradeOutcomes then
+	// replaces the group with one whose outcome says so.
+	if found.canStillSucceed() {
+		single := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
+		candidates, err := svc.possibleProofs(ctx, found)
 		if err == nil {
-			err = svc.upgradeOutcomes(one, among)
+			err = svc.upgradeOutcomes(single, candidates)
 		}
 		if err != nil {
 			return Group{}, nil, err
 		}
-		found = one[0]
+		found = single[0]
 	}
+	// The log files acts by case, and each group is one case. Read returns one list of acts per requested case.
 	read, err := svc.cfg.Log.Read(id.asCase())
 	if err != nil {
 		return Group{}, nil, err
 	}
 	g, hist := *found, deriveHistory(read[0])
+	// hist.status is nil for a group without acts. current then returns the open state.
 	g.Status = hist.status.current(time.Now(), found)
 	return g, append([]Act{}, hist.acts...), nil
 }
@@ -107,6 +115,9 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	if !ok {
 		return nil, ErrUnknown
 	}
+	// The groups in memory may lack alerts from before horizon. In that case, also query the event store for the
+	// group's day. load covers whole days, so the range (from, from) is that one day. The suffix "!" limits the scope
+	// to the group's home site, without the sites below it.
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
 		var stored map[ID]*Group
@@ -122,8 +133,8 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 	return nil, ErrUnknown
 }
 
-// statusesOf returns the status of each group. It reads the ledger only for groups that are not cached or have a new
-// act.
+// statusesOf returns the status of each group, or nil for a group without acts. It reads the log of acts only for
+// groups that are not cached or have a new act.
 func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -134,8 +145,8 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 	var uncached []int
 	var cases []acts.Case
 	for i, g := range groups {
-		if g.place < len(svc.byPlace) && svc.byPlace[g.place].id == g.ID {
-			list[i] = svc.byPlace[g.place].status
+		if g.listIndex < len(svc.statusByIndex) && svc.statusByIndex[g.listIndex].id == g.ID {
+			list[i] = svc.statusByIndex[g.listIndex].status
 		} else if s, known := svc.statuses[g.ID]; known {
 			list[i] = svc.cacheStatus(g, s)
 		} else {
@@ -155,10 +166,10 @@ func (svc *Service) statusesOf(groups []*Group) (list []*Status, err error) {
 }
 
 func (svc *Service) cacheStatus(g *Group, s *Status) *Status {
-	for len(svc.byPlace) <= g.place {
-		svc.byPlace = append(svc.byPlace, cachedStatus{})
+	for len(svc.statusByIndex) <= g.listIndex {
+		svc.statusByIndex = append(svc.statusByIndex, cachedStatus{})
 	}
-	svc.byPlace[g.place] = cachedStatus{g.ID, s}
+	svc.statusByIndex[g.listIndex] = cachedStatus{g.ID, s}
 	return s
 }
 
@@ -167,7 +178,7 @@ func (svc *Service) invalidateChanged() (err error) {
 	// If the cache is empty or too large, start afresh from the end of the log.
 	if len(svc.statuses) == 0 || len(svc.statuses) > 3*cmp.Or(svc.cfg.GroupsMax, groupsMax) {
 		svc.statuses = map[ID]*Status{}
-		svc.byPlace = nil
+		svc.statusByIndex = nil
 		svc.logPosition, err = svc.cfg.Log.End()
 		return err
 	}
@@ -176,9 +187,12 @@ func (svc *Service) invalidateChanged() (err error) {
 		delete(svc.statuses, idOf(c))
 		changed[idOf(c)] = true
 	})
-	for i := 0; len(changed) > 0 && i < len(svc.byPlace); i++ {
-		if changed[svc.byPlace[i].id] {
-			svc.byPlace[i] = cachedStatus{}
+	if len(changed) == 0 {
+		return err
+	}
+	for i := range svc.statusByIndex {
+		if changed[svc.statusByIndex[i].id] {
+			svc.statusByIndex[i] = cachedStatus{}
 		}
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"math"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -36,7 +37,8 @@ func (c ClockOffsets) lastAlertTime(g *Group) int64 {
 	return at
 }
 
-// sortKey is the value of the sorted column. Keys compare by high, then low, then text.
+// sortKey is the value of the sorted column. Keys compare by high, then low, then text. An unsigned number, such as a
+// count, is stored directly in high. An IP address takes both high and low.
 type sortKey struct {
 	missing   bool // sorts last in both directions
 	high, low uint64
@@ -55,7 +57,7 @@ func addressKey(s string) sortKey {
 	}
 	a, err := netip.ParseAddr(s)
 	if err != nil {
-		return sortKey{high: 1<<64 - 1, text: s}
+		return sortKey{high: math.MaxUint64, text: s}
 	}
 	b := a.As16()
 	return sortKey{high: binary.BigEndian.Uint64(b[:8]), low: binary.BigEndian.Uint64(b[8:])}
@@ -69,20 +71,25 @@ func outcomeKey(o alert.Outcome) sortKey {
 	return sortKey{missing: rank < 0, high: uint64(rank + 1)}
 }
 
-// position is the place of a row or a bucket in an order: by its key, then newest first, then by id.
+// position is the place of a row or a bucket in a sorted list. Positions compare by key, then by the time of the last
+// alert (newest first), then by id.
+//
+// A row shows one alert group, or several groups that are folded together because their newest alerts come from one
+// request. A bucket sums up the groups that share a rule, an attacker, a victim or an asset.
 type position struct {
 	sortKey
-	at int64
-	id string
+	lastAlertAt int64
+	id          string
 }
 
 // order holds the sort order of a query and the position at which its page begins.
 type order struct {
-	name         string
-	by, sort     string
+	cursorTag    string // identifies the order in a paging cursor
+	by           string // the attribute by which groups are put into buckets; "" for a list of rows
+	column       string // the sorted column
 	descending   bool
 	clockOffsets ClockOffsets
-	after        *position // nil: the first page
+	after        *position // the page begins after this position; nil for the first page
 }
 
 var (
@@ -95,25 +102,30 @@ var (
 	stateOrder          = []State{StateOpen, StateHanded, StateTaken, StateDone, StateFalsePositive}
 )
 
-func newOrder(q *Query, ahead ClockOffsets) (o *order, err error) {
-	o = &order{by: q.By, sort: cmp.Or(string(q.Sort), "time"), clockOffsets: ahead}
+// newOrder validates the sorting parameters of a query. q.Sort names the column, and q.Order the direction. q.By asks
+// for buckets instead of rows, and q.Fold for folded rows. q.After is the paging cursor.
+func newOrder(q *Query, offsets ClockOffsets) (o *order, err error) {
+	o = &order{by: q.By, column: cmp.Or(string(q.Sort), "time"), clockOffsets: offsets}
 	sorts := rowSorts
 	if q.By != "" {
 		sorts = bucketSorts
-		o.sort = cmp.Or(string(q.Sort), "level")
+		o.column = cmp.Or(string(q.Sort), "level")
 	}
 	switch {
 	case q.By != "" && groupings[q.By] == nil:
 		return nil, fmt.Errorf("%w: by must be rule, attacker, victim or asset", ErrInvalid)
 	case q.By != "" && q.Fold:
 		return nil, fmt.Errorf("%w: fold and by exclude each other", ErrInvalid)
-	case !slices.Contains(sorts, o.sort):
+	case !slices.Contains(sorts, o.column):
 		return nil, fmt.Errorf("%w: this list sorts by one of %s", ErrInvalid, strings.Join(sorts, ", "))
 	}
-	o.descending = q.Order == "desc" || q.Order == "" && slices.Contains(descendingByDefault, o.sort)
-	o.name = q.By + "-" + o.sort + "-asc"
+	o.descending = q.Order == "desc"
+	if q.Order == "" {
+		o.descending = slices.Contains(descendingByDefault, o.column)
+	}
+	o.cursorTag = q.By + "-" + o.column + "-asc"
 	if o.descending {
-		o.name = q.By + "-" + o.sort + "-desc"
+		o.cursorTag = q.By + "-" + o.column + "-desc"
 	}
 	if q.After != "" {
 		o.after, err = o.readCursor(q.After)
@@ -134,8 +146,8 @@ func (o *order) compare(a, b *position) int {
 		return -c
 	case c != 0:
 		return c
-	case a.at != b.at:
-		return cmp.Compare(b.at, a.at)
+	case a.lastAlertAt != b.lastAlertAt:
+		return cmp.Compare(b.lastAlertAt, a.lastAlertAt)
 	}
 	return strings.Compare(a.id, b.id)
 }
@@ -144,13 +156,14 @@ func (o *order) compare(a, b *position) int {
 // than for each list.
 type derivedKeys struct {
 	title, titleZH string // without the vendor's prefix, as the list shows them, and in lower case
-	specificity    int
-	connection     uint64 // a hash
+	specificity    int    // how informative the title is
+	connection     uint64 // hash of the alert's network connection
 }
 
 func keysOf(g *Group) derivedKeys {
 	name := func(title string) string {
 		_, name := guidance.SplitTitle(title)
+		// Intern the title, because many groups share it.
 		return unique.Make(strings.ToLower(name)).Value()
 	}
 	k := derivedKeys{title: name(g.Msg), specificity: g.specificity(), connection: g.connectionHash()}
@@ -161,54 +174,58 @@ func keysOf(g *Group) derivedKeys {
 	return k
 }
 
-func (g *Group) title(chinese bool) sortKey {
+func (g *Group) titleKey(chinese bool) sortKey {
 	if chinese {
 		return textKey(g.keys.titleZH)
 	}
 	return textKey(g.keys.title)
 }
 
-// rowPosition returns the position of a folded row. It uses the row's first group, but the most severe outcome of all
-// its groups.
-func (o *order) rowPosition(line []row) position {
-	g := line[0].group
-	p := position{at: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
-	switch o.sort {
+// rowPosition returns the position of a row, given the groups that are folded into it. It uses the first group, except
+// that the outcome is the most severe one of all groups.
+func (o *order) rowPosition(foldedGroups []row) position {
+	g := foldedGroups[0].group
+	p := position{lastAlertAt: o.clockOffsets.lastAlertTime(g), id: string(g.ID)}
+	switch o.column {
 	case "time":
-		p.sortKey = numberKey(p.at)
+		p.sortKey = numberKey(p.lastAlertAt)
 	case "level":
 		p.sortKey = levelKey(g.Level)
 	case "count":
 		p.high = g.Count
 	case "outcome":
 		mostSevere := g.Outcome
-		for _, r := range line[1:] {
+		for _, r := range foldedGroups[1:] {
 			mostSevere = mostSevere.Graver(r.group.Outcome)
 		}
 		p.sortKey = outcomeKey(mostSevere)
 	case "title", "title_zh":
-		p.sortKey = g.title(o.sort == "title_zh")
+		p.sortKey = g.titleKey(o.column == "title_zh")
 	case "rule":
 		p.sortKey = ruleKey(g)
 	case "attacker":
-		from, _ := g.Parties()
-		p.sortKey = addressKey(from)
+		// Parties returns the source and the target if the attacker and the victim are unknown. Such rows count as
+		// missing: they sort last, and by that address among themselves.
+		attacker, _ := g.Parties()
+		p.sortKey = addressKey(attacker)
 		p.missing = g.Attacker == ""
 	case "victim":
-		_, to := g.Parties()
-		p.sortKey = addressKey(cmp.Or(to, g.Entity))
+		// Entity is a host or user that is not identified by an address.
+		_, victim := g.Parties()
+		p.sortKey = addressKey(cmp.Or(victim, g.Entity))
 		p.missing = g.victim() == ""
 	case "asset":
 		p.sortKey = textKey(g.Asset)
 	case "site":
 		p.sortKey = textKey(string(g.Origin))
 	case "state":
-		p.high = uint64(slices.Index(stateOrder, line[0].state))
+		p.high = uint64(slices.Index(stateOrder, foldedGroups[0].state))
 	}
 	return p
 }
 
-// ruleKey sorts sids numerically, and named rules after them.
+// ruleKey sorts numeric signature IDs (sids) by value. Named rules come after them, because their high is above every
+// 32-bit sid.
 func ruleKey(g *Group) sortKey {
 	if sid, err := strconv.ParseUint(g.Rule, 10, 32); err == nil {
 		return sortKey{high: sid}
@@ -216,12 +233,12 @@ func ruleKey(g *Group) sortKey {
 	return sortKey{missing: g.Rule == "", high: 1 << 32, text: g.Rule}
 }
 
-func (o *order) bucketPosition(b *bucket) position {
-	p := position{at: b.at, id: b.key.scope + ":" + b.key.value}
-	switch chinese := o.sort == "name_zh"; o.sort {
+func (o *order) bucketPosition(b *bucketTotals) position {
+	p := position{lastAlertAt: b.newestAt, id: b.key.scope + ":" + b.key.value}
+	switch o.column {
 	case "time":
-		p.sortKey = numberKey(b.at)
-	case "level": // within a level, the largest first
+		p.sortKey = numberKey(b.newestAt)
+	case "level": // within a level, sort by the number of groups
 		p.sortKey = levelKey(b.level)
 		p.low = uint64(b.groups)
 	case "count":
@@ -236,7 +253,7 @@ func (o *order) bucketPosition(b *bucket) position {
 		// The sort is "name" or "name_zh".
 		switch o.by {
 		case "rule":
-			p.sortKey = b.newest.group.title(chinese)
+			p.sortKey = b.newest.group.titleKey(o.column == "name_zh")
 		case "asset":
 			p.sortKey = textKey(b.key.value)
 		default:

@@ -9,11 +9,11 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// Workload holds triage statistics for the groups of one site.
+// Workload holds triage statistics for the alert groups of one site.
 type Workload struct {
 	Groups, Unassigned int
-	Taken              int   // groups that have been acted on
-	WaitSeconds        int64 // the sum of their waits, from the first alert to the first act
+	ActedOn            int   // groups that an analyst has taken, closed, blocked or marked as a false positive
+	WaitSeconds        int64 // total time that those groups waited, from first alert to first such action
 }
 
 // Workloads holds the workload of each site that has groups.
@@ -43,19 +43,21 @@ func (svc *Service) Workloads(ctx context.Context, scope string, from, to time.T
 			w.Unassigned++
 		}
 		out.Sites[g.Origin] = w
+		// A group has a status only once an act, a recorded action of an analyst, exists for it. The log stores the
+		// acts of each group as one case.
 		if statuses[i] != nil {
 			actedOn = append(actedOn, g)
 			cases = append(cases, g.ID.asCase())
 		}
 	}
-	read, err := svc.cfg.Log.Read(cases...)
+	actsByCase, err := svc.cfg.Log.Read(cases...)
 	if err != nil {
 		return Workloads{}, err
 	}
 	for i, g := range actedOn {
-		if at, ok := deriveHistory(read[i]).firstResponseTime(); ok {
+		if at, ok := deriveHistory(actsByCase[i]).firstResponseTime(); ok {
 			w := out.Sites[g.Origin]
-			w.Taken = w.Taken + 1
+			w.ActedOn = w.ActedOn + 1
 			w.WaitSeconds = w.WaitSeconds + int64(max(at.Sub(g.First), 0)/time.Second)
 			out.Sites[g.Origin] = w
 		}

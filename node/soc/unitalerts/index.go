@@ -17,30 +17,35 @@ const Days = 30
 const (
 	defaultMaxBytes = 64 << 20
 
-	window = Days * 24 * time.Hour
-	// windowMargin is kept beyond the window, so that a small step back of the clock needs no rebuild.
-	windowMargin = time.Hour
+	listedPeriod = Days * 24 * time.Hour
+	// retentionMargin is how long alerts are kept beyond listedPeriod, so that a small step back of the clock needs no
+	// rebuild.
+	retentionMargin = time.Hour
 
 	alertsPerRead = 4096
-	// batchDelay lets alerts accumulate between two updates that no query waits for.
+	// batchDelay is how long an update is put off after new alerts arrive, so that they accumulate. A waiting query
+	// ends the delay.
 	batchDelay = 100 * time.Millisecond
-	// pollInterval is how soon a change of the directory is noticed without a query or an alert.
+	// pollInterval is the longest time between two updates. It bounds how late a change of the directory is noticed
+	// when no query or alert arrives. The directory records which unit owns each address.
 	pollInterval = 2 * time.Second
 	// maxUpdateWait is how long a query waits for the index to catch up before it returns a partial result. It is
-	// short, because the backlog may be a flood against other units.
+	// short, so that a flood of alerts about other units does not delay the query.
 	maxUpdateWait = 150 * time.Millisecond
 )
 
-// Source reads each of this site's alerts once: first the new ones, then the older ones, newest first.
+// Source reads this site's alerts from the ledger, the site's replicated store. It returns each alert once. Newly
+// arrived alerts take priority; the older ones follow, newest first.
 type Source interface {
-	// Next calls yield with about limit alerts that were received after since. complete reports that there are no more
-	// for now.
+	// Next calls yield for each of the next alerts that were received after since, and stops after about limit alerts.
+	// complete reports that there are no more for now.
 	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
-	// Unread is the number of records that were skipped because their files are damaged.
+	// Unread returns the number of records that were skipped because their files are damaged.
 	Unread() uint64
 }
 
-// Config configures an Index. All fields except MaxBytes are required.
+// Config configures an Index. Ownership returns the directory's current assignment of addresses to units. All fields
+// except MaxBytes are required.
 type Config struct {
 	NewSource func() Source
 	Watch     func() <-chan struct{} // the channel is closed when the ledger has changed
@@ -49,7 +54,7 @@ type Config struct {
 	MaxBytes  int // 0 means 64 MiB
 }
 
-// Index lists alerts by the owners of their addresses.
+// Index lists alerts by the units that own their addresses.
 type Index struct {
 	cfg    Config
 	source Source        // used by Run alone; nil until the first update
@@ -58,7 +63,7 @@ type Index struct {
 	updateMu   sync.Mutex
 	nextUpdate chan struct{} // closed at the end of the first update that begins from now on
 
-	// Only Run changes these, and it may read them without the lock.
+	// mu guards the fields below. Only Run changes them, so Run may read them without the lock.
 	mu         sync.RWMutex
 	store      *store
 	incomplete bool // the last update could not read everything
@@ -79,12 +84,12 @@ func New(cfg Config) *Index {
 func (in *Index) Bytes() uint64 {
 	in.mu.RLock()
 	defer in.mu.RUnlock()
-	return uint64(in.store.bytes)
+	return uint64(in.store.usedBytes)
 }
 
 // Run keeps the index up to date until ctx ends.
 func (in *Index) Run(ctx context.Context) error {
-	in.source = nil // after a panic, nothing that was read is trusted
+	in.source = nil // Run may be restarted after a panic, so rebuild the store from the beginning
 	failing := false
 	for ctx.Err() == nil {
 		changed := in.cfg.Watch()
@@ -133,7 +138,8 @@ func (in *Index) awaitWork(ctx context.Context, ledgerChanged <-chan struct{}) {
 	}
 }
 
-// awaitUpdate reports whether the index has caught up with everything that was committed before the call.
+// awaitUpdate requests an update and waits up to maxUpdateWait for it. It reports whether the index has caught up with
+// everything that was committed before the call.
 func (in *Index) awaitUpdate(ctx context.Context) bool {
 	in.updateMu.Lock()
 	done := in.nextUpdate
@@ -183,19 +189,21 @@ func (in *Index) addEntries(entries []entry) {
 	}
 }
 
-// adjustStore brings the store into line with the directory and the clock. If the store lacks alerts that are needed
-// now, the ledger is read again.
+// adjustStore brings the store into line with the directory and the clock. The store holds the alerts from the time
+// store.since onward. If it lacks alerts that are needed now, it is replaced by an empty store, and a new Source reads
+// the ledger again.
 func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
-	windowStart := now.Add(-window).UnixNano()
-	keepSince := windowStart - int64(windowMargin)
+	listedSince := now.Add(-listedPeriod).UnixNano()
+	keepSince := listedSince - int64(retentionMargin)
 	ownersChanged := !ownership.Equal(in.store.ownership)
-	clockWentBack := windowStart < in.store.since
+	clockWentBack := listedSince < in.store.since
 
 	next := in.store
 	switch {
-	// Start afresh on the first update, after the clock went back, or if the owners changed and either alerts were
-	// evicted or no owner is left.
-	case in.source == nil, clockWentBack, ownersChanged && (in.store.lossy || ownership.IsEmpty()):
+	// Rebuild the store from the ledger on the first update, or after the clock went back. Also rebuild it if the
+	// owners changed and the stored alerts cannot simply be redistributed. That is the case if some alerts were evicted
+	// to save memory, or if no owner is left.
+	case in.source == nil, clockWentBack, ownersChanged && (in.store.hasEvicted || ownership.IsEmpty()):
 		in.source = in.cfg.NewSource()
 		next = newStore(in.cfg.MaxBytes, ownership, keepSince)
 	case ownersChanged:
@@ -206,8 +214,8 @@ func (in *Index) adjustStore(ownership *directory.Ownership, now time.Time) {
 	defer in.mu.Unlock()
 	in.store = next
 	in.store.ownership = ownership
-	// Expiry scans every list, so it runs at most once per windowMargin.
-	if keepSince-in.store.since > int64(windowMargin) {
+	// Expiry scans all stored alerts, so it runs at most once per retentionMargin.
+	if keepSince-in.store.since > int64(retentionMargin) {
 		in.store.expire(keepSince)
 	}
 }

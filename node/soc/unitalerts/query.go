@@ -25,9 +25,11 @@ type Query struct {
 	Limit  int    // at least 1
 }
 
-// Page returns the alerts of the last Days days whose source or target belongs to one of the owners.
+// Page returns the alerts of the last Days days whose source or target belongs to one of the owners. An owner is an
+// organization or a group of accounts, to which the asset directory assigns networks. The index stores each alert as an
+// entry. Entries are ordered by their position, which is their time and ID.
 func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
-	after, err := parsePosition(q.After)
+	cursor, err := parsePosition(q.After)
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
@@ -36,7 +38,7 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 	if err != nil {
 		return api.OwnAlerts{}, err
 	}
-	since := time.Now().Add(-window).UTC()
+	since := time.Now().Add(-listedPeriod).UTC()
 	page := api.OwnAlerts{
 		Networks: listNetworks(ownership, q.Owners),
 		Alerts:   []api.OwnAlert{},
@@ -49,35 +51,42 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 
 	in.mu.RLock()
 	defer in.mu.RUnlock()
-	// If the store has yet to follow a change of the directory, its lists may hold alerts that now belong to others.
+	// The store keeps one list of alerts for each owner. If the directory has changed since the lists were built, a
+	// list may hold alerts that now belong to another owner.
 	outdated := !ownership.Equal(in.store.ownership)
 	page.Partial = !upToDate || outdated || in.incomplete
 
 	search := parseSearch(q.Search)
-	newest := selection{limit: q.Limit + 1} // one more shows whether a page follows
+	newest := newestEntries{limit: q.Limit + 1} // one more shows whether a page follows
 	for i, owner := range q.Owners {
-		l := in.store.lists[owner]
-		if l == nil {
+		list := in.store.lists[owner]
+		if list == nil {
 			continue
 		}
-		// Entries within the period were evicted, so the page is complete only after the newest of them.
-		if l.dropped != nil && l.dropped.nanos >= page.Since.UnixNano() {
+		// If an evicted entry lies in the requested time range, the results are complete only from just after the
+		// newest such entry, so move page.Since there.
+		if list.newestEvicted != nil && list.newestEvicted.nanos >= page.Since.UnixNano() {
 			page.Truncated = true
-			page.Since = time.Unix(0, l.dropped.nanos+1).UTC()
+			page.Since = time.Unix(0, list.newestEvicted.nanos+1).UTC()
 		}
-		for n := range l.entries {
+		for n := range list.entries {
 			if n%entriesPerDeadlineCheck == 0 && ctx.Err() != nil {
 				return api.OwnAlerts{}, ctx.Err()
 			}
-			e := &l.entries[n]
-			switch {
-			// The first three cases skip an entry that is too old, has changed owner, or was already counted.
-			case e.nanos < since.UnixNano():
-			case outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]):
-			case i > 0 && e.belongsToAny(ownership, q.Owners[:i]): // it was counted in an earlier list
-			case search.matches(e):
+			e := &list.entries[n]
+			if e.nanos < since.UnixNano() {
+				continue // too old
+			}
+			if outdated && !e.belongsToAny(ownership, q.Owners[i:i+1]) {
+				continue // it no longer belongs to this owner
+			}
+			if i > 0 && e.belongsToAny(ownership, q.Owners[:i]) {
+				continue // it was counted in an earlier owner's list
+			}
+			// The total covers all pages, but only entries older than the previous page can be on this one.
+			if search.matches(e) {
 				page.Total++
-				if after == nil || e.compare(*after) < 0 {
+				if cursor == nil || e.compare(*cursor) < 0 {
 					newest.offer(e)
 				}
 			}
@@ -149,26 +158,27 @@ func parsePosition(text string) (*position, error) {
 	return &position{nanos, id}, nil
 }
 
-// selection keeps the newest of the entries that it is offered, without sorting them all.
-type selection struct {
+// newestEntries keeps the newest of the entries that it is offered, without sorting them all. Whenever it holds twice
+// its limit, it discards the older half.
+type newestEntries struct {
 	limit   int
 	entries []*entry
 	cutoff  *entry // an entry older than this one cannot be among the newest
 }
 
-func (s *selection) offer(e *entry) {
-	if s.cutoff != nil && e.compare(s.cutoff.position) < 0 {
+func (n *newestEntries) offer(e *entry) {
+	if n.cutoff != nil && e.compare(n.cutoff.position) < 0 {
 		return
 	}
-	s.entries = append(s.entries, e)
-	if len(s.entries) == 2*s.limit {
-		s.entries = s.sorted()
-		s.cutoff = s.entries[s.limit-1]
+	n.entries = append(n.entries, e)
+	if len(n.entries) == 2*n.limit {
+		n.entries = n.sorted()
+		n.cutoff = n.entries[n.limit-1]
 	}
 }
 
 // sorted returns the newest entries, the newest first.
-func (s *selection) sorted() []*entry {
-	slices.SortFunc(s.entries, func(a, b *entry) int { return b.compare(a.position) })
-	return s.entries[:min(len(s.entries), s.limit)]
+func (n *newestEntries) sorted() []*entry {
+	slices.SortFunc(n.entries, func(a, b *entry) int { return b.compare(a.position) })
+	return n.entries[:min(len(n.entries), n.limit)]
 }

@@ -15,7 +15,7 @@ import (
 // Approximate sizes in memory, including the spare capacity of slices and maps.
 const (
 	entryBytes = 100
-	titleBytes = 160 // without its texts
+	titleBytes = 160 // for a title, excluding the bytes of its strings
 )
 
 // position orders alerts by time. It is the same on every node of a site.
@@ -45,15 +45,16 @@ type titleKey struct{ msg, msgZH string }
 type title struct {
 	titleKey
 	lowercase string // both messages, for searching
-	entries   int
+	refCount  int
 }
 
 func (t *title) size() int { return titleBytes + len(t.msg) + len(t.msgZH) + len(t.lowercase) }
 
-// list holds the entries of one owner, in no order.
+// list holds the entries of one owner, in no order. An owner is the party to which the site's asset directory assigns
+// an address.
 type list struct {
-	entries []entry
-	dropped *position // the newest evicted entry; nil if there is none
+	entries       []entry
+	newestEvicted *position // the newest evicted entry; nil if there is none
 }
 
 // noOwner is the key for alerts whose addresses have no owner. They are kept in case the directory changes.
@@ -62,13 +63,13 @@ var noOwner = directory.Owner{}
 // store holds the entries. It is not safe for concurrent use.
 type store struct {
 	maxBytes  int
-	ownership *directory.Ownership // by which the entries were distributed
+	ownership *directory.Ownership // the assignment of addresses to owners by which the entries were put into lists
 	since     int64                // in Unix nanoseconds; older alerts are not kept
 
-	lists  map[directory.Owner]*list
-	titles map[titleKey]*title
-	bytes  int
-	lossy  bool // entries were evicted to stay within maxBytes
+	lists      map[directory.Owner]*list
+	titles     map[titleKey]*title
+	usedBytes  int
+	hasEvicted bool // entries were evicted to stay within maxBytes
 }
 
 func newStore(maxBytes int, ownership *directory.Ownership, since int64) *store {
@@ -98,15 +99,19 @@ func summarize(a *api.Alert) entry {
 
 // add puts an alert into the list of each owner of its addresses.
 func (s *store) add(e entry) {
-	if e.nanos < s.since || !e.source.IsValid() && !e.target.IsValid() {
+	hasAddress := e.source.IsValid() || e.target.IsValid()
+	if e.nanos < s.since || !hasAddress {
 		return
 	}
 	sourceOwners := s.ownership.OwnersOf(e.source)
 	targetOwners := s.ownership.OwnersOf(e.target)
-	// Alerts without an owner are kept only for redistribute, which a lossy store cannot use.
-	if len(sourceOwners)+len(targetOwners) == 0 && !s.lossy {
+	// An alert without an owner is kept only so that redistribute can assign it later. That is no longer possible once
+	// entries have been evicted.
+	if len(sourceOwners)+len(targetOwners) == 0 && !s.hasEvicted {
 		s.addToList(noOwner, e)
 	}
+	// addToList stores a copy of e. Every copy after the first is marked as a duplicate, so that redistribute adds each
+	// alert only once.
 	for _, owner := range targetOwners {
 		s.addToList(owner, e)
 		e.duplicate = true
@@ -117,7 +122,7 @@ func (s *store) add(e entry) {
 			e.duplicate = true
 		}
 	}
-	for s.bytes > s.maxBytes {
+	for s.usedBytes > s.maxBytes {
 		s.evict()
 	}
 }
@@ -128,13 +133,14 @@ func (s *store) addToList(owner directory.Owner, e entry) {
 		l = &list{}
 		s.lists[owner] = l
 	}
-	// A list has no holes: it is complete after its newest dropped entry.
-	if l.dropped != nil && e.compare(*l.dropped) <= 0 {
+	// Ignore an entry that is not newer than the newest evicted one. The list thus holds every alert after that point,
+	// and none before it.
+	if l.newestEvicted != nil && e.compare(*l.newestEvicted) <= 0 {
 		return
 	}
 	e.title = s.shareTitle(e.title.titleKey)
 	l.entries = append(l.entries, e)
-	s.bytes += entryBytes
+	s.usedBytes += entryBytes
 }
 
 func (s *store) shareTitle(key titleKey) *title {
@@ -142,9 +148,9 @@ func (s *store) shareTitle(key titleKey) *title {
 	if t == nil {
 		t = &title{titleKey: key, lowercase: strings.ToLower(key.msg + "\n" + key.msgZH)}
 		s.titles[key] = t
-		s.bytes += t.size()
+		s.usedBytes += t.size()
 	}
-	t.entries++
+	t.refCount++
 	return t
 }
 
@@ -155,11 +161,11 @@ func (s *store) removeThrough(l *list, last position) {
 		if e.compare(last) > 0 {
 			return false
 		}
-		s.bytes -= entryBytes
-		e.title.entries--
-		if e.title.entries == 0 {
+		s.usedBytes -= entryBytes
+		e.title.refCount--
+		if e.title.refCount == 0 {
 			delete(s.titles, e.title.titleKey)
-			s.bytes -= e.title.size()
+			s.usedBytes -= e.title.size()
 		}
 		return true
 	})
@@ -170,7 +176,7 @@ func (s *store) removeThrough(l *list, last position) {
 
 // evict drops all alerts without an owner or, if there are none, the oldest eighth of the longest list.
 func (s *store) evict() {
-	s.lossy = true
+	s.hasEvicted = true
 	victim := s.lists[noOwner]
 	count := 0
 	if victim != nil && len(victim.entries) > 0 {
@@ -181,7 +187,7 @@ func (s *store) evict() {
 	}
 	slices.SortFunc(victim.entries, func(a, b entry) int { return a.compare(b.position) })
 	last := victim.entries[count-1].position
-	victim.dropped = &last
+	victim.newestEvicted = &last
 	s.removeThrough(victim, last)
 }
 
@@ -203,7 +209,7 @@ func (s *store) expire(since int64) {
 	}
 }
 
-// redistribute returns a store with the same alerts under another ownership. s must not be lossy.
+// redistribute returns a store with the same alerts under another ownership. s must not have evicted any entries.
 func (s *store) redistribute(ownership *directory.Ownership) *store {
 	next := newStore(s.maxBytes, ownership, s.since)
 	for _, l := range s.lists {

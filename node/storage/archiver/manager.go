@@ -19,17 +19,21 @@ import (
 )
 
 // Config configures a Manager. All fields are required.
+//
+// The journal holds a site's records, such as alerts, in the replicated Raft state ("the state"). There is one journal
+// for each class (category) of records. A run is a range of a journal that is archived as one file, called a segment.
 type Config struct {
 	Site     identity.Site
 	Node     string
-	Ledger   *ledger.Handle // the journal's table
+	Ledger   *ledger.Handle // the journal's table in the Raft state
 	Archive  *archive.Archive
 	Sealer   journal.Sealer
 	Codec    *journal.Codec
 	IsLeader func() bool     // reports whether this node leads its site
 	Voters   func() []string // returns the site's voting nodes
 	IsTop    func() bool     // reports whether the site has no parent
-	// returns the owner of an origin's records: the child that it is below, or this site
+	// Child returns the site whose quota the records of an origin site count against: the direct child that the origin
+	// is below, or this site.
 	Child       func(identity.Site) identity.Site
 	ReadBarrier func(context.Context) error // blocks until the local state has all earlier commits
 	Retention   Retention
@@ -44,26 +48,28 @@ const (
 	retryDelay     = 5 * time.Second  // after an error
 	proposeTimeout = 10 * time.Second // for one command
 
-	// replaces pollInterval while records arrive faster than they are archived
+	// backlogPollInterval replaces pollInterval while records arrive faster than they are archived.
 	backlogPollInterval = 100 * time.Millisecond
 )
 
-// Thresholds for the number of closed runs still in the state.
+// Thresholds for the number of closed runs whose records are still in the state.
 const (
-	backlogRuns = 2  // above this, freeing the state takes priority over rate limiting
-	stalledRuns = 32 // above this, the other voters are evidently not taking segments, so polling faster would not help
+	backlogRuns = 2  // above this, dropping runs from the state takes priority over other jobs and rate limits
+	stalledRuns = 32 // above this, the other voters evidently store no segments, so polling faster would not help
 )
 
 // Manager moves a node's closed runs (completed ranges of journal records) from the Raft state into segment files.
 type Manager struct {
 	cfg Config
 
-	// runs with lower numbers need no more work; used only by Run
+	// firstUnsettled holds, for each class, the number of the first run that is not yet settled. A run is settled when
+	// it needs no further work. Only Manager.Run uses this map.
 	firstUnsettled map[wire.Class]uint64
 	maintenance    maintenanceState                            // used only by Run
 	usageCache     map[archive.Digest]map[identity.Site]uint64 // bytes per child in each segment; used only by Run
-	trims          map[journal.RunRef]trimResult               // used only by Run
-	countedAt      time.Time                                   // when Stats.Waiting was last computed; used only by Run
+	// trims holds segments that were rewritten without one child's records. Only Run uses it.
+	trims     map[journal.RunRef]trimResult
+	countedAt time.Time // when Stats.Waiting was last computed; used only by Run
 
 	mu    sync.Mutex
 	stats Stats
@@ -104,7 +110,9 @@ func (m *Manager) Run(ctx context.Context) error {
 			wait = 0
 		}
 		minWait := pollInterval
-		if waiting := m.Stats().Waiting; err == nil && waiting > 0 && waiting <= stalledRuns {
+		waitingRuns := m.Stats().Waiting
+		hasBacklog := waitingRuns > 0 && waitingRuns <= stalledRuns
+		if err == nil && hasBacklog {
 			minWait = backlogPollInterval
 		}
 		// The first minWait of the pause is unconditional. A change in the ledger cuts the rest short.
@@ -137,8 +145,8 @@ func (m *Manager) recordError(err error) {
 	m.stats.LastError = text
 }
 
-// step runs the pending jobs, the most urgent first, and returns after about idleInterval so that they are planned
-// again. A failed job does not block the others.
+// step runs the pending jobs, the most urgent first, and reports whether there were any. It returns early after about
+// idleInterval, so that the remaining jobs are planned again. A failed job does not block the others.
 func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	jobs, err := m.planJobs()
 	if err != nil {
@@ -146,12 +154,14 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 	}
 	start := time.Now()
 	dropTried := map[journal.RunRef]bool{}
-	do := func(j job) {
-		// Planning again can yield the same drop job, so try it only once per step.
+	runJob := func(j job) {
+		// Planning again can yield the same job to drop a run's records from the state, so try it only once per step.
 		if dropTried[runRef(j.run)] && j.action == actionDrop {
 			return
 		}
-		dropTried[runRef(j.run)] = j.action == actionDrop
+		// Any other job on the run clears the entry, which permits another attempt to drop the run.
+		isDrop := j.action == actionDrop
+		dropTried[runRef(j.run)] = isDrop
 		if jobErr := j.do(ctx); jobErr != nil {
 			err = fmt.Errorf("%s %s: %w", j.action, runRef(j.run), jobErr)
 		}
@@ -160,14 +170,15 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 		if ctx.Err() != nil || time.Since(start) > idleInterval {
 			return true, err
 		}
-		do(j)
+		runJob(j)
+		// During a backlog, free the state early: before the next job, drop every run that has become ready for it.
 		if j.action == actionDrop || m.Stats().Waiting <= backlogRuns {
 			continue
 		}
-		ready, _ := m.planJobs() // an error is reported by the next step
-		for _, next := range ready {
-			if next.action == actionDrop { // during a backlog, drop runs before starting the next job
-				do(next)
+		replanned, _ := m.planJobs() // an error is reported by the next step
+		for _, next := range replanned {
+			if next.action == actionDrop { // the other jobs wait for their turn
+				runJob(next)
 			}
 		}
 	}
@@ -177,7 +188,8 @@ func (m *Manager) step(ctx context.Context) (worked bool, err error) {
 // actionDrop names the job that removes a run's records from the state once a majority holds its segment.
 const actionDrop = "dropping"
 
-// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it.
+// refreshWaiting keeps Stats.Waiting current during a long job, because rate limiting depends on it. It calls planJobs
+// only for its side effect of recounting the waiting runs.
 func (m *Manager) refreshWaiting() {
 	if time.Since(m.countedAt) >= backlogPollInterval {
 		_, _ = m.planJobs() // an error is reported by the next step
@@ -192,10 +204,11 @@ type job struct {
 }
 
 // planJobs returns the jobs for unsettled runs. Runs whose records are still in the state come first, oldest first.
-// Segments that this node lacks follow, newest first.
+// Segments that this node lacks follow, newest first. planJobs also updates Stats.Waiting, Stats.Missing and
+// firstUnsettled.
 func (m *Manager) planJobs() (jobs []job, err error) {
-	var waiting, missing []job
-	var s Stats
+	var inStateJobs, missingSegmentJobs []job
+	var counts Stats
 	isLeader := m.cfg.IsLeader()
 	m.countedAt = time.Now()
 	if err := m.forEachJournal(m.firstUnsettled, func(state *journal.ClassState, runs []*journal.Run) {
@@ -207,33 +220,39 @@ func (m *Manager) planJobs() (jobs []job, err error) {
 				m.firstUnsettled[state.Class] = run.Number + 1
 			}
 			switch {
+			// This node has nothing to do for the run at present.
 			case j == nil:
 			// The run's records have left the state, so the job concerns only this node's segment file.
 			case run.Dropped:
-				missing = append(missing, *j)
+				missingSegmentJobs = append(missingSegmentJobs, *j)
 			default:
-				waiting = append(waiting, *j)
+				inStateJobs = append(inStateJobs, *j)
 			}
 			if run.Closed && !run.Dropped && !run.Expired {
-				s.Waiting++
+				counts.Waiting++
 			}
 		}
 	}); err != nil {
 		return nil, err
 	}
-	s.Missing = uint64(len(missing))
+	counts.Missing = uint64(len(missingSegmentJobs))
 	m.mu.Lock()
-	m.stats.Waiting = s.Waiting
-	m.stats.Missing = s.Missing
+	m.stats.Waiting = counts.Waiting
+	m.stats.Missing = counts.Missing
 	m.mu.Unlock()
 	// Sort newest first. The time difference is clamped to -1, 0 or 1 so that it fits in an int.
-	slices.SortStableFunc(missing, func(a, b job) int { return int(min(max(b.run.Newest-a.run.Newest, -1), 1)) })
-	return append(waiting, missing...), nil
+	slices.SortStableFunc(missingSegmentJobs, func(a, b job) int {
+		return int(min(max(b.run.Newest-a.run.Newest, -1), 1))
+	})
+	return append(inStateJobs, missingSegmentJobs...), nil
 }
 
-// jobFor returns the next job for a run, if any, and reports whether the run is settled and needs no further work. A
-// run is closed, sealed (the leader writes its segment), held (each node stores and confirms the segment), dropped (its
-// records leave the state) and finally expired, in that order.
+// jobFor returns the next job for a run, if any, and reports whether the run is settled, which means that it needs no
+// further work. A run passes through these stages in order:
+//
+// It is closed to new records. It is sealed when the leader writes its segment. Each node then stores the segment and
+// confirms this, which makes the node a holder. The run is dropped when its records leave the state. Finally it
+// expires, and its segment is removed.
 func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	isHolder := slices.Contains(run.Holders, m.cfg.Node)
 	hasFile := run.Sealed && m.cfg.Archive.Has(run.Segment)
@@ -243,35 +262,36 @@ func (m *Manager) jobFor(run *journal.Run, isLeader bool) (*job, bool) {
 	switch {
 	case !run.Closed:
 		if isLeader && time.Since(time.Unix(0, run.Opened)) > journal.RunTimeMax {
-			return &job{"closing", run, command(journal.KindClose, journal.CloseBody(runRef(run)))}, false
+			closeRun := command(journal.KindClose, journal.CloseBody(runRef(run)))
+			return &job{action: "closing", run: run, do: closeRun}, false
 		}
 		return nil, false
 	case run.Expired:
 		if hasFile {
-			return &job{
-				"removing", run, func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) },
-			}, false
+			remove := func(context.Context) error { return m.cfg.Archive.Remove(run.Segment) }
+			return &job{action: "removing", run: run, do: remove}, false
 		}
 		return nil, true
 	case !run.Sealed:
 		if isLeader {
-			return &job{"sealing", run, func(ctx context.Context) error { return m.seal(ctx, run) }}, false
+			seal := func(ctx context.Context) error { return m.seal(ctx, run) }
+			return &job{action: "sealing", run: run, do: seal}, false
 		}
 		return nil, false
 	case !hasFile || !isHolder:
-		return &job{"holding", run, func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }}, false
+		hold := func(ctx context.Context) error { return m.holdSegment(ctx, run, isLeader) }
+		return &job{action: "holding", run: run, do: hold}, false
 	case !run.Dropped && isLeader && m.hasMajority(run.Holders):
-		return &job{
-			actionDrop, run, command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters()))),
-		}, false
+		drop := command(journal.KindDrop, journal.DropBody(runRef(run), len(m.cfg.Voters())))
+		return &job{action: actionDrop, run: run, do: drop}, false
 	}
 	return nil, run.Dropped
 }
 
 func runRef(r *journal.Run) journal.RunRef { return journal.RunRef{Class: r.Class, Number: r.Number} }
 
-// propose commits a command about segments. All such commands free space or lead to that, so they may use the ledger's
-// reserved space.
+// propose commits a command about segments. Every such command frees space or prepares for doing so. It may therefore
+// use the space that the ledger reserves for when the disk is nearly full.
 func (m *Manager) propose(ctx context.Context, kind uint16, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
@@ -297,5 +317,5 @@ func (m *Manager) holdSegment(ctx context.Context, run *journal.Run, isLeader bo
 			return err
 		}
 	}
-	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true, runRef(run)))
+	return m.propose(ctx, journal.KindHeld, journal.HeldBody(m.cfg.Node, true /* has the segment */, runRef(run)))
 }

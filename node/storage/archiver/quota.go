@@ -14,50 +14,55 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// FairShare is the archive usage of one child together with the sites below it, or of this site itself.
-type FairShare struct {
+// ChildUsage is the archive usage of one child site together with the sites below it. In this file, the site's own
+// records count as those of one more child.
+type ChildUsage struct {
 	Site      identity.Site
 	Bytes     uint64
 	FairShare uint64 // bytes it may use when the archive is full
 	Throttled bool   // its uploads are paused, and its records are evicted next
 }
 
-// segmentUsage returns the bytes of each child in a segment. Segments are immutable, so the result is cached.
-func (m *Manager) segmentUsage(ctx context.Context, d archive.Digest) (map[identity.Site]uint64, error) {
-	if known := m.usageCache[d]; known != nil {
-		return known, nil
+// segmentUsage returns the bytes of each child in a segment, the archive file that holds one run (a range of journal
+// records). Segments are immutable, so the result is cached.
+func (m *Manager) segmentUsage(ctx context.Context, digest archive.Digest) (map[identity.Site]uint64, error) {
+	if cached := m.usageCache[digest]; cached != nil {
+		return cached, nil
 	}
-	segment, err := m.cfg.Archive.Segment(ctx, d)
+	segment, err := m.cfg.Archive.Segment(ctx, digest)
 	if err != nil {
 		return nil, err
 	}
 	bytesByChild := map[identity.Site]uint64{}
-	// Shares gives the bytes of each origin site in the segment.
+	// Shares gives the bytes of each origin, the site that produced the records. cfg.Child maps an origin to the direct
+	// child that it is below, or to this site.
 	for origin, bytes := range segment.Shares() {
 		bytesByChild[m.cfg.Child(identity.Site(origin))] += bytes
 	}
-	m.usageCache[d] = bytesByChild
+	m.usageCache[digest] = bytesByChild
 	return bytesByChild, nil
 }
 
-// computeUsage adds each child's usage to s. A segment that cannot be read counts for no child and is not evicted. If a
-// run has a trimmed replacement segment pending (Next), that one is counted.
+// computeUsage adds each child's usage to the survey s, a periodic snapshot of all runs and the space that they use. A
+// segment that cannot be read counts for no child and is not evicted. If a run's segment is about to be replaced by a
+// smaller one (Next), the replacement is counted.
 func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 	var errs []error
 	s.bytesByRun = map[*journal.Run]map[identity.Site]uint64{}
 	s.bytesByChild = map[identity.Site]uint64{}
-	known := m.usageCache
-	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(known))
+	// Rebuild the cache, so that it forgets the segments that no longer exist.
+	oldCache := m.usageCache
+	m.usageCache = make(map[archive.Digest]map[identity.Site]uint64, len(oldCache))
 	for _, runs := range s.runs {
 		for _, r := range runs {
-			d := archive.Digest(r.Segment)
+			digest := archive.Digest(r.Segment)
 			if r.Next.Exists() {
-				d = archive.Digest(r.Next.Segment)
+				digest = archive.Digest(r.Next.Segment)
 			}
-			if known[d] != nil {
-				m.usageCache[d] = known[d]
+			if oldCache[digest] != nil {
+				m.usageCache[digest] = oldCache[digest]
 			}
-			bytesByChild, err := m.segmentUsage(ctx, d)
+			bytesByChild, err := m.segmentUsage(ctx, digest)
 			if err != nil {
 				errs = append(errs, err)
 				continue
@@ -74,18 +79,19 @@ func (m *Manager) computeUsage(ctx context.Context, s *survey) error {
 // fairShare returns the max-min fair share of one child when the archive is full: an equal part of the space, plus a
 // part of the space that smaller children leave unused.
 func (s *survey) fairShare() (share uint64) {
-	rest := s.usage.Quota / 100 * shedPercent
+	// The archive counts as full at evictPercent of its quota. Eviction begins there.
+	remainingBytes := s.usage.Quota / 100 * evictPercent
 	sizes := make([]uint64, 0, len(s.bytesByChild))
 	for _, n := range s.bytesByChild {
 		sizes = append(sizes, n)
 	}
 	slices.Sort(sizes)
 	for i, n := range sizes {
-		share = rest / uint64(len(sizes)-i)
+		share = remainingBytes / uint64(len(sizes)-i)
 		if n > share {
 			return share
 		}
-		rest -= n
+		remainingBytes -= n
 	}
 	return share
 }
@@ -116,8 +122,8 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 		})
 		for _, protected := range []bool{false, true} {
 			for _, site := range sites {
-				if run := s.leastUrgentRun(now, site, protected); run != nil {
-					return &eviction{run, site, protected}
+				if run := s.firstEvictableRun(now, site, protected); run != nil {
+					return &eviction{run: run, owner: site, protected: protected}
 				}
 			}
 		}
@@ -125,17 +131,21 @@ func (s *survey) nextEviction(now time.Time) *eviction {
 	return nil
 }
 
-// leastUrgentRun returns the run from which to evict a child's records next. Runs are ordered by class, then delivered
-// before undelivered, then oldest first.
-func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected bool) *journal.Run {
-	for _, class := range sheddableClasses() {
+// firstEvictableRun returns the run from which to evict a child's records next. It considers only runs within the legal
+// retention period if protected is set, and only the others if not. Runs are tried in the eviction order of their
+// record classes. Within a class, those that were delivered to the parent come first, and then the oldest.
+func (s *survey) firstEvictableRun(now time.Time, site identity.Site, protected bool) *journal.Run {
+	for _, class := range evictableClasses() {
 		for _, delivered := range []bool{true, false} {
 			i := slices.IndexFunc(s.runs[class], func(r *journal.Run) bool {
+				// The law requires history (log) classes to be retained for at least LegalFloor.
 				isProtected := class.History() && now.Sub(time.Unix(0, r.Newest)) < journal.LegalFloor
-				// The run must exist only as a segment, be under no operator's hold, have no trim pending, and contain
-				// records of the site.
-				return r.Dropped && !r.Expired && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0 &&
-					isProtected == protected && (r.End() <= s.delivered[class]) == delivered
+				// Dropped means that the records have left the ledger, and exist only in the segment. Held means that
+				// an operator has forbidden their deletion. Next is a pending replacement of the segment.
+				onlyInArchive := r.Dropped && !r.Expired
+				evictable := onlyInArchive && !r.Held && !r.Next.Exists() && s.bytesByRun[r][site] > 0
+				isDelivered := r.End() <= s.parentPosition[class]
+				return evictable && isProtected == protected && isDelivered == delivered
 			})
 			if i >= 0 {
 				return s.runs[class][i]
@@ -148,39 +158,47 @@ func (s *survey) leastUrgentRun(now time.Time, site identity.Site, protected boo
 // freeSpace evicts records until the archive is below its limit. A child is throttled first, and its records are
 // evicted only if space is still short at the next survey. Every node computes which children to throttle, but only the
 // leader evicts.
+//
+// The loop therefore plans more evictions than it may carry out. projectedBytes is the size that the archive would have
+// after all the planned evictions.
 func (m *Manager) freeSpace(ctx context.Context, s *survey, now time.Time) (err error) {
 	throttled := map[identity.Site]bool{}
 	start := time.Now()
-	used := s.usage.Bytes
-	for used*100 > s.usage.Quota*shedPercent {
+	projectedBytes := s.usage.Bytes
+	for projectedBytes*100 > s.usage.Quota*evictPercent {
 		next := s.nextEviction(now)
 		// Legally protected records are evicted only above the higher threshold.
-		if next == nil || next.protected && used*100 <= s.usage.Quota*shedProtectedPercent {
+		mayEvictProtected := projectedBytes*100 > s.usage.Quota*evictProtectedPercent
+		if next == nil || (next.protected && !mayEvictProtected) {
 			break
 		}
 		bytes := s.bytesByRun[next.run][next.owner]
 		soleOwner := len(s.bytesByRun[next.run]) == 1
+		// Only children are throttled, never this site itself.
 		throttled[next.owner] = next.owner != m.cfg.Site
 		// This site's own records are evicted at once, and a child's only if it was already throttled at the last
-		// survey. Without an eviction the loop still continues, to find all children to throttle.
-		if err == nil && m.cfg.IsLeader() && (!throttled[next.owner] || m.maintenance.throttled[next.owner]) &&
-			time.Since(start) < idleInterval {
+		// survey. Evictions stop after an error, or once this call has run for idleInterval. The loop still continues
+		// without evicting, to find all children to throttle.
+		mayEvictNow := next.owner == m.cfg.Site || m.maintenance.throttled[next.owner]
+		if err == nil && m.cfg.IsLeader() && mayEvictNow && time.Since(start) < idleInterval {
 			if err = m.evict(ctx, next, soleOwner); err == nil {
 				s.usage.Bytes -= min(bytes, s.usage.Bytes)
 			}
 			if err == nil && soleOwner {
 				next.run.Expired = true
-				s.usage.Shed += next.run.Records
+				s.usage.EvictedRecords += next.run.Records
 			}
 		}
+		// Whether or not the records were evicted, leave them out of the further planning.
 		s.bytesByRun[next.run] = withoutSite(s.bytesByRun[next.run], next.owner)
 		s.bytesByChild[next.owner] -= bytes
-		used -= min(bytes, used)
+		projectedBytes -= min(bytes, projectedBytes)
 	}
 	m.maintenance.throttled = throttled
 	return err
 }
 
+// withoutSite returns a copy of bytesByChild that lacks site. The original is shared with the usage cache.
 func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[identity.Site]uint64 {
 	rest := make(map[identity.Site]uint64, len(bytesByChild))
 	for s, n := range bytesByChild {
@@ -191,8 +209,8 @@ func withoutSite(bytesByChild map[identity.Site]uint64, site identity.Site) map[
 	return rest
 }
 
-// evict discards one owner's records from a run: the whole run if it has no other owner, or else by rewriting its
-// segment without them.
+// evict discards one owner's records from a run. If the run has no other owner, shed discards it as a whole. Otherwise
+// trim rewrites its segment without those records.
 func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (err error) {
 	reason := fmt.Sprintf("the archive of %s is full", m.cfg.Site)
 	if !soleOwner || target.owner != m.cfg.Site {
@@ -202,7 +220,7 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 		reason += "; the law wanted this kept: T/DSAG 003-2025 §6.2 c"
 	}
 	if soleOwner {
-		err = m.shed(ctx, target.run, reason)
+		err = m.evictRun(ctx, target.run, reason)
 	} else {
 		err = m.trim(ctx, target.run, target.owner, reason)
 	}
@@ -215,13 +233,13 @@ func (m *Manager) evict(ctx context.Context, target *eviction, soleOwner bool) (
 	return nil
 }
 
-// shares lists the usage of each child, the largest first.
-func (m *Manager) shares(s *survey) (list []FairShare) {
+// listChildUsage lists the usage of each child, the largest first.
+func (m *Manager) listChildUsage(s *survey) (list []ChildUsage) {
 	limit := s.fairShare()
 	for site, bytes := range s.bytesByChild {
-		list = append(list, FairShare{Site: site, Bytes: bytes, FairShare: limit})
+		list = append(list, ChildUsage{Site: site, Bytes: bytes, FairShare: limit})
 	}
-	slices.SortFunc(list, func(a, b FairShare) int {
+	slices.SortFunc(list, func(a, b ChildUsage) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Site, b.Site))
 	})
 	return list
@@ -230,15 +248,15 @@ func (m *Manager) shares(s *survey) (list []FairShare) {
 // ThrottleReason returns why a child must hold back records of a class, or "" if it may send. Alarms and classes that
 // are never evicted are always accepted.
 func (m *Manager) ThrottleReason(child identity.Site, class wire.Class) string {
-	if class == wire.ClassAlarm || !slices.Contains(sheddableClasses(), class) {
+	if class == wire.ClassAlarm || !slices.Contains(evictableClasses(), class) {
 		return ""
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, share := range m.stats.Usage.Shares {
-		if share.Site == child && share.Throttled {
+	for _, usage := range m.stats.Usage.Shares {
+		if usage.Site == child && usage.Throttled {
 			return fmt.Sprintf("the archive of %s is full: %s has %d MB in it, its share is %d MB. Records wait until room was made, at the cost of older ones of %s",
-				m.cfg.Site, child, share.Bytes>>20, share.FairShare>>20, child)
+				m.cfg.Site, child, usage.Bytes>>20, usage.FairShare>>20, child)
 		}
 	}
 	return ""

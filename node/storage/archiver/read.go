@@ -15,37 +15,46 @@ import (
 // backgroundBlockDelay is the pause after each block that is read in the background.
 const backgroundBlockDelay = 5 * time.Millisecond
 
-// readBlock reads the entries of one block. It computes each entry's head (the hash of its stream's chain before it)
-// from the preceding records of the same stretch (consecutive records of one stream), so the hash chain verifies them.
-func (m *Manager) readBlock(ctx context.Context, s *archive.Segment, i int) ([]*journal.Entry, error) {
-	batches, err := s.Block(ctx, i)
+// readBlock reads the journal entries of block i of a segment (an archive file). Each batch of records in the block
+// becomes one entry.
+//
+// The entries of a stream form a hash chain, and restoring an entry requires the chain's hash before that entry. A
+// segment groups its batches into stretches, each of which holds consecutive records of one stream. The segment stores
+// the hash only for a stretch's first batch in the block (HeadIn). The later hashes are computed from the preceding
+// entries, so the hash chain verifies those entries.
+func (m *Manager) readBlock(ctx context.Context, segment *archive.Segment, i int) ([]*journal.Entry, error) {
+	batches, err := segment.Block(ctx, i)
 	if err != nil {
 		return nil, err
 	}
-	heads := map[int]journal.Hash{}
+	nextHashByStretch := map[int]journal.Hash{}
 	list := make([]*journal.Entry, len(batches))
 	for n, b := range batches {
-		head, ok := heads[b.Stretch]
+		hashBefore, ok := nextHashByStretch[b.Stretch]
 		if !ok {
-			head = journal.Hash(s.HeadIn(b.Stretch, i))
+			hashBefore = journal.Hash(segment.HeadIn(b.Stretch, i))
 		}
-		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(s.Run.Class), b.Lane), b.Position, b.Sequence, head,
+		// b.Lane identifies the batch's stream.
+		e, err := m.cfg.Codec.Restore(journalStream(wire.Class(segment.Run.Class), b.Lane), b.Position, b.Sequence,
+			hashBefore,
 			b.Ingest, b.Body)
 		if err != nil {
-			return nil, fmt.Errorf("segment %s: %w", s.Digest, err)
+			return nil, fmt.Errorf("segment %s: %w", segment.Digest, err)
 		}
 		if uint32(e.Records) != b.Records {
-			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", s.Digest, archive.ErrDamaged,
+			return nil, fmt.Errorf("segment %s: %w: position %d has %d records, not %d", segment.Digest,
+				archive.ErrDamaged,
 				b.Position, e.Records, b.Records)
 		}
-		heads[b.Stretch] = e.After()
+		nextHashByStretch[b.Stretch] = e.After()
 		list[n] = e
 	}
 	return list, nil
 }
 
-func journalStream(class wire.Class, l archive.Stream) journal.Stream {
-	return journal.Stream{Origin: identity.Site(l.Origin), Epoch: l.Epoch, Class: class}
+// journalStream converts the archive's ID of a stream to the journal's, which also includes the class of records.
+func journalStream(class wire.Class, stream archive.Stream) journal.Stream {
+	return journal.Stream{Origin: identity.Site(stream.Origin), Epoch: stream.Epoch, Class: class}
 }
 
 // unreadableError annotates err with the range of affected records, unless ctx has ended.
@@ -56,7 +65,8 @@ func unreadableError(ctx context.Context, first, end uint64, err error) error {
 	return &journal.UnreadableError{First: first, End: end, Err: err}
 }
 
-// Around returns, in order, the entries of the block that contains position in an archived run.
+// Around returns, in order, the entries of the block that contains position. run is a contiguous range of the journal
+// that has been archived as one segment.
 func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64) ([]*journal.Entry, error) {
 	s, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -73,15 +83,19 @@ func (m *Manager) Around(ctx context.Context, run *journal.Run, position uint64)
 	return list, nil
 }
 
-// Holds reports whether a segment contains the given point of a stream's chain: a batch that ends at seq with the given
-// head.
-func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head journal.Hash) (bool, error) {
-	runs, err := m.readRuns(l.Class)
+// Holds reports whether any archived segment contains the given point of a stream's hash chain. The point is a batch
+// whose last record has the sequence number seq, and after which the chain's hash is hashAfter.
+func (m *Manager) Holds(ctx context.Context, stream journal.Stream, seq uint64, hashAfter journal.Hash) (bool, error) {
+	runs, err := m.readRuns(stream.Class)
 	if err != nil {
 		return false, err
 	}
 	var errs []error
-	for i := len(runs) - 1; i >= 0; i-- { // newest first, because that is where two epochs diverge
+	// Search the newest runs first. Callers look for the point at which two epochs (generations of one site's stream)
+	// diverge, and that point is usually recent.
+	for i := len(runs) - 1; i >= 0; i-- {
+		// Search only the runs whose entries were dropped from the journal, and so exist only in their segment. Skip
+		// expired runs, because their segment may have been deleted.
 		if !runs[i].Dropped || runs[i].Expired {
 			continue
 		}
@@ -90,7 +104,7 @@ func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head 
 			errs = append(errs, err)
 			continue
 		}
-		found, err := m.segmentHolds(ctx, s, l, seq, head)
+		found, err := m.segmentHolds(ctx, s, stream, seq, hashAfter)
 		if found {
 			return true, nil
 		}
@@ -100,15 +114,16 @@ func (m *Manager) Holds(ctx context.Context, l journal.Stream, seq uint64, head 
 }
 
 func (m *Manager) segmentHolds(
-	ctx context.Context, s *archive.Segment, l journal.Stream, seq uint64, head journal.Hash,
+	ctx context.Context, s *archive.Segment, stream journal.Stream, seq uint64, hashAfter journal.Hash,
 ) (bool, error) {
-	for _, place := range s.Find(archive.Stream{Origin: string(l.Origin), Epoch: l.Epoch}, seq) {
-		list, err := m.readBlock(ctx, s, place.Block)
+	for _, location := range s.Find(archive.Stream{Origin: string(stream.Origin), Epoch: stream.Epoch}, seq) {
+		list, err := m.readBlock(ctx, s, location.Block)
 		if err != nil {
 			return false, err
 		}
 		for _, e := range list {
-			if e.Lane == l && e.Link().Last == seq && e.After() == head {
+			// e.Lane is the entry's stream, and Link().Last is the sequence number of its last record.
+			if e.Lane == stream && e.Link().Last == seq && e.After() == hashAfter {
 				return true, nil
 			}
 		}

@@ -14,7 +14,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Retention is the retention policy: how long records are kept and how much space they may use.
+// Retention is the retention policy: how long records are kept and how much space they may use. Records are archived in
+// files called segments. A record's class is its kind, such as alert or ticket.
 type Retention struct {
 	Days  int    // for most classes; cases are kept for at least three years
 	Bytes uint64 // for all segments together
@@ -34,14 +35,14 @@ func (r Retention) forClass(class wire.Class) time.Duration {
 
 // Thresholds, in percent of the quota.
 const (
-	warnPercent          = 80 // operators are warned and shown how many days fit
-	shedPercent          = 95 // records without legal protection are evicted
-	shedProtectedPercent = 98 // legally protected records are evicted too
+	warnPercent           = 80 // operators are warned and shown how many days fit
+	evictPercent          = 95 // records without legal protection are evicted
+	evictProtectedPercent = 98 // legally protected records are evicted too
 )
 
-// sheddableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
+// evictableClasses lists the classes that may be evicted to free space, in order of eviction. Other classes are never
 // evicted.
-func sheddableClasses() []wire.Class {
+func evictableClasses() []wire.Class {
 	return []wire.Class{
 		wire.ClassAlertLog, wire.ClassAsset, wire.ClassKnowledge,
 		wire.ClassStatistics, wire.ClassPosture, wire.ClassIntel,
@@ -51,22 +52,25 @@ func sheddableClasses() []wire.Class {
 
 // Usage describes how full the archive is.
 type Usage struct {
-	Segments uint64
-	Bytes    uint64 // of all segments
-	Quota    uint64
-	Days     int         // days that fit at the rate of the last 30 days; -1 if not known yet
-	Shed     uint64      // evicted records that would still be within their retention
-	Shares   []FairShare // usage per child, the largest first
-	Alarm    string      // set while an operator should act
+	Segments       uint64
+	Bytes          uint64 // of all segments
+	Quota          uint64
+	Days           int          // days that fit at the rate of the last 30 days; -1 if not known yet
+	EvictedRecords uint64       // evicted records that would still be within their retention
+	Shares         []ChildUsage // usage per child site, the largest first
+	Alarm          string       // set while an operator should act
 }
 
-// survey is a snapshot of all runs (ranges of journal records, each archived as one segment) and of the space that they
-// use.
+// survey is a snapshot of all runs and of the space that they use.
+//
+// A run is a contiguous range of journal records of one class. It is sealed when it is written to the archive as one
+// segment file. Trimming a run produces a new segment, in which some records are replaced with gaps. A gap is a
+// placeholder for discarded records.
 type survey struct {
-	usage     Usage
-	runs      map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
-	delivered map[wire.Class]uint64         // the parent holds everything before this position
-	obsolete  []archive.Digest              // segments that are no longer needed
+	usage          Usage
+	runs           map[wire.Class][]*journal.Run // runs with an unexpired segment, the oldest first
+	parentPosition map[wire.Class]uint64         // the parent holds everything before this position
+	obsolete       []archive.Digest              // segments that are no longer needed
 	// bytesByRun holds the bytes of each child in each run.
 	bytesByRun   map[*journal.Run]map[identity.Site]uint64
 	bytesByChild map[identity.Site]uint64 // total bytes per child
@@ -74,27 +78,31 @@ type survey struct {
 
 func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 	s := &survey{
-		runs:      map[wire.Class][]*journal.Run{},
-		delivered: map[wire.Class]uint64{},
-		usage:     Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
+		runs:           map[wire.Class][]*journal.Run{},
+		parentPosition: map[wire.Class]uint64{},
+		usage:          Usage{Quota: m.cfg.Retention.Bytes, Days: -1},
 	}
+	// The rate of growth is measured over the runs that received records within growthWindow.
+	const growthWindow = 30 * day
 	recentSince, recentBytes := now, uint64(0)
 	if err := m.forEachJournal(nil, func(state *journal.ClassState, runs []*journal.Run) {
 		class := state.Class
 		// The parent holds all records before the position Above.
-		s.delivered[class] = state.Above
+		s.parentPosition[class] = state.Above
 		for _, r := range runs {
 			newest := time.Unix(0, r.Newest)
 			opened := time.Unix(0, r.Opened)
 			if m.cfg.Clock.Age(newest) < m.cfg.Retention.forClass(class) {
-				// Given counts the records that were trimmed from the run. If the run expired early, the rest are lost
-				// too.
-				s.usage.Shed += r.Given
+				// The run is still within its retention, so any records that it has lost were evicted. Given is the
+				// number of records that trimming has removed. If the run has already expired, its remaining records
+				// count too.
+				s.usage.EvictedRecords += r.Given
 				if r.Expired {
-					s.usage.Shed += r.Records - r.Given
+					s.usage.EvictedRecords += r.Records - r.Given
 				}
 			}
-			// Past is the segment that a trim has replaced.
+			// A segment is obsolete once a trim has replaced it, or once its run has expired. Past is the replaced
+			// segment.
 			if r.Past != (journal.Hash{}) {
 				s.obsolete = append(s.obsolete, archive.Digest(r.Past))
 			}
@@ -112,7 +120,7 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 			s.runs[class] = append(s.runs[class], r)
 			s.usage.Segments++
 			s.usage.Bytes += size
-			if now.Sub(newest) < 30*day {
+			if now.Sub(newest) < growthWindow {
 				recentBytes += size
 				if opened.Before(recentSince) {
 					recentSince = opened
@@ -123,21 +131,24 @@ func (m *Manager) takeSurvey(now time.Time) (*survey, error) {
 		return nil, err
 	}
 	// Estimate how many days fit in the quota from recent growth, up to 100 years.
-	if elapsed := min(now.Sub(recentSince), 30*day); recentBytes > 0 && elapsed >= time.Hour {
+	const maxDays = 100 * 365
+	if elapsed := min(now.Sub(recentSince), growthWindow); recentBytes > 0 && elapsed >= time.Hour {
 		perDay := float64(recentBytes) / (float64(elapsed) / float64(day))
-		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, 36500))
+		s.usage.Days = int(min(float64(s.usage.Quota)/perDay, maxDays))
 	}
 	return s, nil
 }
 
-// expire deletes the runs whose retention has ended. Apply additionally refuses to expire legally protected runs.
+// expire deletes the runs whose retention has ended. The journal makes two more checks when it applies the command. The
+// run must not be legally protected, and the parent must hold its records, unless this is the top site.
 func (m *Manager) expire(ctx context.Context, s *survey) error {
 	for class, runs := range s.runs {
 		for _, r := range runs {
 			if m.cfg.Clock.Age(time.Unix(0, r.Newest)) < m.cfg.Retention.forClass(class) {
 				break // the remaining runs are newer
 			}
-			// Skip runs whose records are still in the Raft state, and runs that an operator has put on hold.
+			// Skip runs whose records are still in the Raft state (not Dropped), and runs that an operator has put on
+			// hold.
 			if !r.Dropped || r.Held {
 				continue
 			}
@@ -150,21 +161,25 @@ func (m *Manager) expire(ctx context.Context, s *survey) error {
 	return nil
 }
 
-// shed evicts a run, and replaces its undelivered records with gaps. A stretch is an unbroken range of one stream, and
-// its Lane identifies that stream.
-func (m *Manager) shed(ctx context.Context, run *journal.Run, reason string) error {
+// evictRun discards a run to free space. The records that the parent has not received yet are replaced with gaps, which
+// mark them as discarded.
+//
+// A run mixes records from several streams. A stream is the hash chain of one origin site's records. The command lists
+// the run's stretches, each of which is an unbroken range of one stream. Lane identifies the stream, and Before and
+// After are its chain hashes at the two ends of the range.
+func (m *Manager) evictRun(ctx context.Context, run *journal.Run, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
 		return err
 	}
-	list := make([]journal.Stretch, len(segment.Stretches))
+	stretches := make([]journal.Stretch, len(segment.Stretches))
 	for i, s := range segment.Stretches {
-		list[i] = journal.Stretch{
+		stretches[i] = journal.Stretch{
 			Lane: journalStream(run.Class, s.Lane),
 			Link: journal.Link{First: s.First, Before: s.Before, Last: s.Last, After: s.After},
 		}
 	}
-	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, list))
+	return m.propose(ctx, journal.KindShed, journal.ShedBody(runRef(run), m.cfg.Site, reason, stretches))
 }
 
 // alarmText returns the warning for operators about the archive's space, or "".
@@ -178,8 +193,9 @@ func (u *Usage) alarmText() string {
 		text += fmt.Sprintf(" and holds %d days at this pace", u.Days)
 	}
 	switch {
-	case u.Shed > 0:
-		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.Shed, text)
+	case u.EvictedRecords > 0:
+		return fmt.Sprintf("%d records were given up for room; %s: make room or raise history.quota", u.EvictedRecords,
+			text)
 	case percent < warnPercent:
 		return ""
 	case u.Days >= 0 && time.Duration(u.Days)*day < journal.LegalFloor:
@@ -205,10 +221,12 @@ type maintenanceState struct {
 	throttled                 map[identity.Site]bool // children that must wait because the archive is full
 }
 
-// maintain runs the maintenance tasks that are due: repair, expiry, eviction, sweeping and scrubbing.
+// maintain runs the maintenance tasks that are due. It repairs damaged segments, expires old runs, evicts records if
+// space is short, removes unreferenced files (sweep) and verifies a segment (scrub).
 func (m *Manager) maintain(ctx context.Context) error {
 	now := time.Now()
 	var errs []error
+	// Ensure repairs a segment by fetching its damaged blocks again.
 	for _, d := range m.cfg.Archive.Stats().Damaged {
 		errs = append(errs, m.cfg.Archive.Ensure(ctx, d))
 	}
@@ -227,8 +245,9 @@ func (m *Manager) maintain(ctx context.Context) error {
 	if m.cfg.IsLeader() {
 		errs = append(errs, m.expire(ctx, s))
 	}
+	// Add the usage of each child site to the survey, and let trimmed segments replace the ones they were made from.
 	errs = append(errs, m.computeUsage(ctx, s), m.replaceTrimmed(ctx, s))
-	s.usage.Shares = m.shares(s)
+	s.usage.Shares = m.listChildUsage(s)
 	errs = append(errs, m.freeSpace(ctx, s, m.cfg.Clock.Now()))
 	for i := range s.usage.Shares {
 		s.usage.Shares[i].Throttled = m.maintenance.throttled[s.usage.Shares[i].Site]
@@ -251,7 +270,7 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	if err := m.cfg.ReadBarrier(ctx); err != nil {
-		return nil // a lagging state may lack references; try again later
+		return nil // this node's state may lag behind the leader's, and lack references; try again later
 	}
 	s, err := m.takeSurvey(now)
 	if err != nil {
@@ -277,13 +296,14 @@ func (m *Manager) sweep(ctx context.Context, now time.Time) error {
 func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	// Go through the segments in digest order: take the one after lastScrubbed, or wrap around to the lowest.
 	var next, lowest *archive.Digest
+	less := func(a, b archive.Digest) bool { return string(a[:]) < string(b[:]) }
 	for _, runs := range s.runs {
 		for _, r := range runs {
 			d := archive.Digest(r.Segment)
-			if lowest == nil || string(d[:]) < string(lowest[:]) {
+			if lowest == nil || less(d, *lowest) {
 				lowest = &d
 			}
-			if string(d[:]) > string(m.maintenance.lastScrubbed[:]) && (next == nil || string(d[:]) < string(next[:])) {
+			if less(m.maintenance.lastScrubbed, d) && (next == nil || less(d, *next)) {
 				next = &d
 			}
 		}
@@ -298,6 +318,7 @@ func (m *Manager) scrub(ctx context.Context, s *survey, now time.Time) error {
 	}
 	m.maintenance.lastScrubbed = *next
 	m.maintenance.scrubbed = now
+	// If the check fails, repair the segment.
 	if err := m.cfg.Archive.Check(ctx, *next, scrubBlockDelay); err != nil {
 		return errors.Join(err, m.cfg.Archive.Ensure(ctx, *next))
 	}

@@ -12,22 +12,26 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// trimResult is a segment that this node, as leader, rewrote without one child's records. stretches lists the ranges of
-// records that were replaced with gap markers.
+// trimResult describes a trimmed segment, which this node, as leader, rewrote without the records of one child site. A
+// segment is the archive file of a run, and a run is a range of the journal's records. stretches lists the ranges of
+// records that were replaced with gaps. A gap is a placeholder that keeps the journal's hash chain unbroken.
 type trimResult struct {
 	segment   journal.Hash
 	stretches []journal.Stretch
 }
 
-// createSegment starts writing the segment of a run, the file that archives one range of journal records.
+// createSegment starts writing the segment of a run.
 func (m *Manager) createSegment(run *journal.Run) (*archive.Build, error) {
 	return m.cfg.Archive.Create(archive.Run{
 		Class: uint8(run.Class), Number: run.Number, First: run.First,
-		Plain: run.Class == wire.ClassAuthentication, // an attacker who tries to log in controls part of these records
+		// Plain disables compression. An attacker who tries to log in controls part of these records, so the compressed
+		// length could leak the other parts.
+		Plain: run.Class == wire.ClassAuthentication,
 	})
 }
 
-// addEntry adds a journal entry to the segment being built. Lane identifies the entry's stream.
+// addEntry adds a journal entry, which is a batch of records, to the segment being built. The field Lane identifies the
+// entry's stream: the hash chain of one site's records.
 func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal.Entry) error {
 	batch := archive.Batch{
 		Lane:     archive.Stream{Origin: string(e.Origin), Epoch: e.Epoch},
@@ -37,7 +41,7 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 		Ingest:   e.Ingest,
 	}
 	var err error
-	// A large batch is copied in its compressed form, if the segment accepts it that way.
+	// A large batch is copied in its compressed form (a frame), if the segment accepts it that way.
 	if e.Size >= archive.FrameBytesMin {
 		var packed []byte
 		batch.Body, packed, err = e.PackedBody(m.cfg.Sealer)
@@ -45,18 +49,18 @@ func (m *Manager) addEntry(ctx context.Context, build *archive.Build, e *journal
 			return err
 		}
 		if build.AcceptsFrame(packed, e.Size) {
-			return build.AddFrame(ctx, batch, outline(e), packed, e.Size)
+			return build.AddFrame(ctx, batch, footerMetadata(e), packed, e.Size)
 		}
 	}
 	batch.Body, err = m.cfg.Codec.Body(e, m.cfg.Sealer)
 	if err != nil {
 		return err
 	}
-	return build.Add(ctx, batch, outline(e))
+	return build.Add(ctx, batch, footerMetadata(e))
 }
 
-// trim rewrites a run's segment with gaps in place of one child's records, and proposes it. The old segment is kept
-// until a majority holds the new one.
+// trim rewrites a run's segment with gaps in place of one child's records, and commits the new segment as the run's
+// pending replacement. The old segment is kept until a majority of the nodes hold the new one.
 func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Site, reason string) error {
 	segment, err := m.cfg.Archive.Segment(ctx, run.Segment)
 	if err != nil {
@@ -69,12 +73,15 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 	var result trimResult
 	now := time.Now().UnixNano()
 	evicted := map[identity.Site]bool{}
+	// Shares has a key for each site whose records are in the segment. Evict the records of the child and of the sites
+	// below it.
 	for origin := range segment.Shares() {
 		evicted[identity.Site(origin)] = m.cfg.Child(identity.Site(origin)) == child
 	}
 	for i := range segment.Blocks {
-		list, err := m.readBlock(ctx, segment, i)
-		for _, e := range list {
+		// After a read error there are no entries, and the error is handled below the inner loop.
+		entries, err := m.readBlock(ctx, segment, i)
+		for _, e := range entries {
 			if e.Gap == nil && evicted[e.Origin] {
 				result.addGap(e)
 				e = &journal.Entry{
@@ -104,6 +111,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 		journal.TrimBody(runRef(run), built.Digest, uint64(built.Bytes))); err != nil {
 		return err
 	}
+	// Remember the gaps until the trim is completed, and announce that this node holds the new segment.
 	result.segment = journal.Hash(built.Digest)
 	m.trims[runRef(run)] = result
 	return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
@@ -112,6 +120,7 @@ func (m *Manager) trim(ctx context.Context, run *journal.Run, child identity.Sit
 // addGap adds an entry to the stretches that become gaps. It extends the last stretch of the entry's stream if the
 // entry directly follows it.
 func (r *trimResult) addGap(e *journal.Entry) {
+	// A link is the entry's range of sequence numbers, with the chain's hashes before and after it.
 	link := e.Link()
 	for i := len(r.stretches) - 1; i >= 0; i-- {
 		if s := &r.stretches[i]; s.Lane == e.Lane {
@@ -125,14 +134,14 @@ func (r *trimResult) addGap(e *journal.Entry) {
 	r.stretches = append(r.stretches, journal.Stretch{Lane: e.Lane, Link: link})
 }
 
-// replaceTrimmed advances pending trims. Each node fetches the trimmed segment, which replaces the old one once a
-// majority holds it.
+// replaceTrimmed advances the pending trims of the runs that the survey s lists. A run has a pending trim if its Next
+// segment exists. Each node fetches that segment, which replaces the old one once a majority holds it.
 func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 	var errs []error
 	for _, runs := range s.runs {
-		for _, r := range runs {
-			if r.Next.Exists() {
-				errs = append(errs, m.replaceTrimmedRun(ctx, r))
+		for _, run := range runs {
+			if run.Next.Exists() {
+				errs = append(errs, m.replaceTrimmedRun(ctx, run))
 			}
 		}
 	}
@@ -140,35 +149,37 @@ func (m *Manager) replaceTrimmed(ctx context.Context, s *survey) error {
 }
 
 // replaceTrimmedRun takes the next step of a run's pending trim. r.Next is the trimmed segment.
-func (m *Manager) replaceTrimmedRun(ctx context.Context, r *journal.Run) error {
-	result, known := m.trims[runRef(r)]
+func (m *Manager) replaceTrimmedRun(ctx context.Context, run *journal.Run) error {
+	result, known := m.trims[runRef(run)]
 	switch {
-	case m.cfg.IsLeader() && (!known || result.segment != r.Next.Segment):
-		// cancel the trim: only the previous leader knew its gaps
-		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(r), journal.Hash{}, 0))
-	case !slices.Contains(r.Next.Holders, m.cfg.Node):
-		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(r.Next.Segment)); err != nil {
+	case m.cfg.IsLeader() && (!known || result.segment != run.Next.Segment):
+		// Only the previous leader knew the gaps of this trim, so it cannot be completed. An empty digest cancels it.
+		return m.propose(ctx, journal.KindTrim, journal.TrimBody(runRef(run), journal.Hash{}, 0))
+	case !slices.Contains(run.Next.Holders, m.cfg.Node):
+		// Fetch the trimmed segment, and record that this node holds it.
+		if err := m.cfg.Archive.Ensure(ctx, archive.Digest(run.Next.Segment)); err != nil {
 			return err
 		}
-		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(r)))
-	case m.cfg.IsLeader() && m.hasMajority(r.Next.Holders):
+		return m.propose(ctx, journal.KindHeld, journal.HeldNextBody(m.cfg.Node, runRef(run)))
+	case m.cfg.IsLeader() && m.hasMajority(run.Next.Holders):
+		// Complete the trim, which makes the trimmed segment replace the old one.
 		voters := len(m.cfg.Voters())
 		if err := m.propose(ctx, journal.KindTrimmed,
-			journal.TrimmedBody(runRef(r), r.Next.Segment, voters, result.stretches)); err != nil {
+			journal.TrimmedBody(runRef(run), run.Next.Segment, voters, result.stretches)); err != nil {
 			return err
 		}
-		delete(m.trims, runRef(r))
+		delete(m.trims, runRef(run))
 	}
 	return nil
 }
 
 // hasMajority reports whether more than half of the voters are among the holders.
 func (m *Manager) hasMajority(holders []string) bool {
-	voters, n := m.cfg.Voters(), 0
+	voters, holdingVoters := m.cfg.Voters(), 0
 	for _, v := range voters {
 		if slices.Contains(holders, v) {
-			n++
+			holdingVoters++
 		}
 	}
-	return n > len(voters)/2
+	return holdingVoters > len(voters)/2
 }

@@ -16,53 +16,62 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// finding is the result of checking one file. problem is "" if the file is undamaged.
+// finding is the result of checking one file. problem is "" if the file is undamaged. checkPhase says how the directory
+// was used since the file's inventory entry was recorded; checkFile lists the values.
 type finding struct {
 	name, problem string
 	kind          *Kind
-	period        period
-	keepInPlace   bool // the rest of the file is still useful
-	intact        bool // the damage affected no data
+	checkPhase    runState
+	keepInPlace   bool // the file is not moved aside, because its undamaged part is still useful
+	dataIntact    bool // the damage affected no data
 }
 
-// comparison holds the recorded and the current entry of one file.
+// comparison holds the recorded and the current inventory entry of one file. known is false if there is no recorded
+// entry.
 type comparison struct {
 	finding
-	inventory *Inventory
-	was, now  entry
-	known     bool
-	budget    *int64 // bytes that may still be read
+	inventory         *Inventory
+	recorded, current entry
+	known             bool
+	budget            *int64 // bytes that may still be read
 }
 
-// checkFile compares a file with its inventory entry, and updates the entry. p says what has happened since the entry
-// was recorded: a clean shutdown (stopped), a crash (crashed), another program (foreign), or only the node's own work
-// (running). The caller must hold mu.
-func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p period, budget *int64) finding {
+// checkFile compares a file with its inventory entry, and updates the entry. The caller must hold mu.
+//
+// phase says how the directory was used since the entry was recorded. At start-up it is stopped (after a clean
+// shutdown), crashed, or foreign (another program, such as an earlier release, has used the directory). For later
+// checks it is running.
+//
+// The file's Kind describes a group of similar files. Its Form says how they change in normal operation. Bulk files are
+// numerous or change often, so they are checked less thoroughly. A file's owner is the package that uses it.
+func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, phase runState, budget *int64) finding {
 	c := comparison{
-		finding:   finding{name: name, kind: k, period: p, keepInPlace: k.KeepInPlace},
+		finding:   finding{name: name, kind: k, checkPhase: phase, keepInPlace: k.KeepInPlace},
 		inventory: in,
 		budget:    budget,
 	}
-	c.was, c.known = in.rec.Files[name]
+	c.recorded, c.known = in.rec.Files[name]
 	info, err := os.Stat(in.path(name))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return c.checkMissing()
-	case err != nil || info.IsDir() != (k.Form == Folder): // the file's owner reports why it cannot be opened
+	case err != nil || info.IsDir() != (k.Form == Folder):
+		// left to the file's owner, which reports why it cannot be opened
 		return c.finding
 	case k.Form != Folder:
-		c.now = entryOf(info)
+		c.current = entryOf(info)
 	}
-	if c.known && c.now.sameSizeAndTime(c.was) {
-		c.now = c.was
+	// The file looks unchanged, so carry over the rest of its entry, such as the checksum.
+	if c.known && c.current.sameSizeAndTime(c.recorded) {
+		c.current = c.recorded
 	}
 	switch {
 	// Damage that was found while the file was in use is reported again at the next start, when it can be repaired.
 	// Until then the file is not checked.
-	case c.now.Problem != "" && p != running:
-		c.problem = c.now.Problem
-		c.now.Problem = ""
-	case c.now.Problem != "":
+	case c.current.Problem != "" && phase != nodeRunning:
+		c.problem = c.current.Problem
+		c.current.Problem = ""
+	case c.current.Problem != "": // already reported; skip the checks
 	case k.Form == Rewritten:
 		c.checkRewritten(ctx)
 	case k.Form == Immutable:
@@ -72,15 +81,18 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 	case k.Form == Database:
 		c.checkDatabase(ctx)
 	}
-	if c.was.Problem == Deleted && p == running { // its owner has created a new one
+	// The file was recorded as deleted, but exists again. Its owner has recreated it, so no restart is needed.
+	if c.recorded.Problem == Deleted && phase == nodeRunning {
 		in.clearRestart(name)
 	}
-	c.now.Bulk = k.Bulk
-	c.was.Bulk = k.Bulk
-	in.rec.Files[name] = c.now
+	// Set Bulk in both entries, so that this field never makes them differ in the comparison below.
+	c.current.Bulk = k.CheckedRarely
+	c.recorded.Bulk = k.CheckedRarely
+	in.rec.Files[name] = c.current
 	// Changes to a known file need saving only if it is Immutable or Appended. For the other forms the recorded state
 	// proves nothing after a crash.
-	if !c.known || c.now != c.was && (k.Form == Immutable || k.Form == Appended) {
+	savesChanges := k.Form == Immutable || k.Form == Appended
+	if !c.known || (savesChanges && c.current != c.recorded) {
 		in.markDirty(k)
 	}
 	return c.finding
@@ -89,30 +101,34 @@ func (in *Inventory) checkFile(ctx context.Context, name string, k *Kind, p peri
 // markDirty notes that the record (the saved inventory) needs saving. Saving may be delayed for changes to Bulk files,
 // which are numerous or change often.
 func (in *Inventory) markDirty(k *Kind) {
-	in.pending = true
-	in.urgent = in.urgent || !k.Bulk
+	in.hasUnsavedChanges = true
+	in.saveUrgently = in.saveUrgently || !k.CheckedRarely
 }
 
 // checkMissing handles a file that does not exist. It reports a loss unless normal operation could have removed the
 // file.
 func (c *comparison) checkMissing() finding {
 	k := c.kind
-	p := c.period
+	phase := c.checkPhase
 	in := c.inventory
-	if !c.known || c.was.Problem == Deleted && p == running {
+	alreadyReported := c.recorded.Problem == Deleted && phase == nodeRunning
+	if !c.known || alreadyReported {
 		return c.finding
 	}
 	// A Permanent file is never removed in normal operation, and no file may disappear after a clean shutdown.
-	lost := k.Permanent || p == stopped
+	lost := k.Permanent || phase == lastRunStopped
 	switch {
+	// A folder may be removed once it has expired, and an Appended file while it is empty. Neither counts as lost if
+	// another program has used the directory.
 	case k.Form == Folder:
-		lost = p != foreign && !k.Expired(c.name)
+		lost = phase != lastRunUnknown && !k.Expired(c.name)
 	case k.Form == Appended:
-		lost = p != foreign && c.was.Size > 0
-	case k.Queue && !lost: // a queue is removed in name order, so the file is lost if an earlier one still exists
+		lost = phase != lastRunUnknown && c.recorded.Size > 0
+	case k.RemovedInOrder && !lost:
+		// a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
-			lost = name < c.name && path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name) &&
-				in.exists(name)
+			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
+			lost = sameQueue && name < c.name && in.exists(name)
 			if lost {
 				break
 			}
@@ -121,8 +137,9 @@ func (c *comparison) checkMissing() finding {
 	delete(in.rec.Files, c.name)
 	if lost {
 		c.problem = Deleted
-		// Keep an entry, so that the next start sees the deletion too.
-		if p == running && k.InUse && k.Permanent {
+		// The running node uses this file, so the loss can be repaired only at the next start. Keep an entry, so that
+		// the next start sees the deletion too.
+		if phase == nodeRunning && k.InUse && k.Permanent {
 			in.rec.Files[c.name] = entry{Problem: Deleted}
 		}
 	}
@@ -138,17 +155,17 @@ func (in *Inventory) exists(name string) bool {
 // markDamaged records the file as truncated or changed.
 func (c *comparison) markDamaged() {
 	c.problem = Changed
-	if c.now.Size < c.was.Size {
+	if c.current.Size < c.recorded.Size {
 		c.problem = Truncated
 	}
 }
 
 // spendBudget deducts the file's size from the read budget, and reports whether the budget sufficed.
 func (c *comparison) spendBudget() bool {
-	if c.now.Size > *c.budget {
+	if c.current.Size > *c.budget {
 		return false
 	}
-	*c.budget -= c.now.Size
+	*c.budget -= c.current.Size
 	return true
 }
 
@@ -156,22 +173,29 @@ func (c *comparison) spendBudget() bool {
 // reading if there is no recorded checksum, if a Bulk or Appended file has the same size and time, or if the read
 // budget does not suffice.
 func (c *comparison) checksumDiffers(ctx context.Context) bool {
-	if !c.was.HasChecksum || c.now.sameSizeAndTime(c.was) && (c.kind.Bulk || c.kind.Form == Appended) ||
-		!c.spendBudget() {
+	assumedUnchanged := c.current.sameSizeAndTime(c.recorded) && (c.kind.CheckedRarely || c.kind.Form == Appended)
+	if !c.recorded.HasChecksum || assumedUnchanged {
 		return false
 	}
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.was, false)
-	return err == nil && got.Checksum != c.was.Checksum
+	if !c.spendBudget() {
+		return false
+	}
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.recorded, false /* countZeros */)
+	return err == nil && got.Checksum != c.recorded.Checksum
 }
 
 // checkRewritten checks a file that may change in any way while the node runs. After a clean shutdown it must be
 // unchanged. Otherwise only the Kind's Valid function can detect damage.
 func (c *comparison) checkRewritten(ctx context.Context) {
 	k := c.kind
+	// WrittenUnlocked files are also written while the node is stopped.
+	mustBeUnchanged := c.known && c.checkPhase == lastRunStopped && !k.WrittenUnlocked
+	mayHaveChanged := !c.current.sameSizeAndTime(c.recorded) || c.checkPhase == lastRunCrashed ||
+		c.checkPhase == lastRunUnknown
 	switch {
-	case c.known && c.period == stopped && !k.WrittenUnlocked && (c.now.Size != c.was.Size || c.checksumDiffers(ctx)):
+	case mustBeUnchanged && (c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)):
 		c.markDamaged()
-	case k.Valid != nil && (!c.now.sameSizeAndTime(c.was) || c.period == crashed || c.period == foreign):
+	case k.Valid != nil && mayHaveChanged:
 		if b, err := os.ReadFile(c.inventory.path(c.name)); err == nil && !k.Valid(b) {
 			c.markDamaged()
 		}
@@ -180,115 +204,138 @@ func (c *comparison) checkRewritten(ctx context.Context) {
 
 // checkAppended checks a file that only grows: it must not shrink, and its checksummed prefix must not change.
 func (c *comparison) checkAppended(ctx context.Context) {
-	if c.known && c.period != foreign && (c.now.Size < c.was.Size || c.checksumDiffers(ctx)) {
+	if c.known && c.checkPhase != lastRunUnknown && (c.current.Size < c.recorded.Size || c.checksumDiffers(ctx)) {
 		c.markDamaged()
-	} else if !c.now.HasChecksum && c.spendBudget() {
-		c.now, _ = checksumFile(ctx, c.inventory.path(c.name), c.now, false) // on error the entry has no checksum
+	} else if !c.current.HasChecksum && c.spendBudget() {
+		// On error the entry has no checksum.
+		c.current, _ = checksumFile(ctx, c.inventory.path(c.name), c.current, false /* countZeros */)
 	}
 }
 
-// checkImmutable checks a file whose content never changes. It compares the size, and reads the file if it was modified
-// and has a recorded checksum, or if a periodic recheck is due. It releases mu while it reads.
+// checkImmutable checks a file whose content never changes. It first compares the size. It then reads the file in two
+// cases: the file was modified and has a recorded checksum, or a periodic recheck is due. It releases mu while it
+// reads.
 func (c *comparison) checkImmutable(ctx context.Context) {
 	// A smaller file is always damaged, but a larger one only after a clean shutdown.
-	if c.known && (c.now.Size < c.was.Size || c.now.Size > c.was.Size && c.period == stopped) {
+	shrank := c.current.Size < c.recorded.Size
+	grewWhileStopped := c.current.Size > c.recorded.Size && c.checkPhase == lastRunStopped
+	if c.known && (shrank || grewWhileStopped) {
 		c.markDamaged()
 		return
 	}
-	modified := !c.now.sameSizeAndTime(c.was)
-	hasSum := c.was.HasChecksum && c.now.Size == c.was.Size
-	due := c.period == running && time.Since(time.Unix(c.now.Checked, 0)) > recheckInterval
-	if !due && (!modified || !hasSum) {
+	modified := !c.current.sameSizeAndTime(c.recorded)
+	hasSum := c.recorded.HasChecksum && c.current.Size == c.recorded.Size
+	due := c.checkPhase == nodeRunning && time.Since(time.Unix(c.current.LastRead, 0)) > recheckInterval
+	needsRead := due || (modified && hasSum)
+	if !needsRead {
 		return
 	}
-	// A background scan (recognized by its cancellable context) may exceed the budget for one file, or a large file
-	// would never be read.
-	if background := c.period == running && *c.budget > 0 && ctx.Done() != nil; !c.spendBudget() {
-		if !background {
-			if hasSum && c.period == stopped { // keep the old checksum for a later scan to compare
-				c.now.HasChecksum = true
-				c.now.Checksum = c.was.Checksum
-				c.now.ZeroRuns = c.was.ZeroRuns
+	// A background scan may exceed the budget for one file, because a large file would otherwise never be read. Such a
+	// scan is recognized by its cancellable context.
+	mayExceedBudget := c.checkPhase == nodeRunning && ctx.Done() != nil && *c.budget > 0
+	if !c.spendBudget() {
+		if !mayExceedBudget {
+			if hasSum && c.checkPhase == lastRunStopped { // keep the old checksum for a later scan to compare
+				c.current.HasChecksum = true
+				c.current.Checksum = c.recorded.Checksum
+				c.current.ZeroRuns = c.recorded.ZeroRuns
 			}
 			return
 		}
 		*c.budget = 0
 	}
-	c.inventory.mu.Unlock() // the spool must not wait for this read
-	got, err := checksumFile(ctx, c.inventory.path(c.name), c.now, true)
+	c.inventory.mu.Unlock() // other users of the inventory, such as the spool, must not wait for this read
+	got, err := checksumFile(ctx, c.inventory.path(c.name), c.current, true /* countZeros */)
 	c.inventory.mu.Lock()
 	// Discard the result if the file changed during the read.
-	if info, statErr := os.Stat(c.inventory.path(c.name)); err != nil || statErr != nil ||
-		!entryOf(info).sameSizeAndTime(c.now) {
+	info, statErr := os.Stat(c.inventory.path(c.name))
+	if err != nil || statErr != nil || !entryOf(info).sameSizeAndTime(c.current) {
 		return
 	}
-	// A file that was fetched again is re-encrypted, so it has a different checksum but no additional runs of zeros.
-	c.now = got
-	if hasSum && got.Checksum != c.was.Checksum && (!modified || c.period == stopped || got.ZeroRuns > c.was.ZeroRuns) {
+	// While the node runs, a file may be replaced with a newly fetched copy. That copy is encrypted anew, so its
+	// checksum differs although it is intact. Unlike a file whose blocks were zeroed, it has no additional runs of
+	// zeros.
+	mayBeRefetched := modified && c.checkPhase != lastRunStopped && got.ZeroRuns <= c.recorded.ZeroRuns
+	c.current = got
+	if hasSum && got.Checksum != c.recorded.Checksum && !mayBeRefetched {
 		c.markDamaged()
 	}
-	c.now.Checked = time.Now().Unix()
+	c.current.LastRead = time.Now().Unix()
 }
 
-// checkDatabase checks a bbolt file. After an unclean shutdown it only detects an emptied file, because the owner
+// checkDatabase checks a bbolt file. Except after a clean shutdown, it only detects an emptied file, because the owner
 // checks the file when opening it.
+//
+// If the Kind has DetectsDamage set, the owner moves a damaged database aside when it opens it. Such a file is
+// therefore kept in place here.
 func (c *comparison) checkDatabase(ctx context.Context) {
-	if c.now.Size == 0 && c.was.Size > 0 {
+	if c.current.Size == 0 && c.recorded.Size > 0 {
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
 		return
 	}
-	if !c.known || c.period != stopped {
+	if !c.known || c.checkPhase != lastRunStopped {
 		return
 	}
 	// The file was modified, but it has no recorded checksum or is too large for the read budget.
-	unverified := !c.now.sameSizeAndTime(c.was) && (!c.was.HasChecksum || c.now.Size > *c.budget)
-	differs := c.now.Size != c.was.Size || c.checksumDiffers(ctx)
+	unverified := !c.current.sameSizeAndTime(c.recorded) && (!c.recorded.HasChecksum || c.current.Size > *c.budget)
+	differs := c.current.Size != c.recorded.Size || c.checksumDiffers(ctx)
 	if !differs && !unverified {
 		return
 	}
-	found, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
+	// db.Tx is the ID of the database's last transaction, and db.Sum is the checksum of its pages in use.
+	db, err := boltfile.Check(c.inventory.path(c.name), boltfile.Options{})
 	switch {
 	case errors.Is(err, boltfile.ErrDamaged):
 		c.markDamaged()
 		c.keepInPlace = c.kind.DetectsDamage
-	case err != nil || !c.was.HasChecksum || found.Tx > c.was.Tx:
-		// Not damage: for example, another program committed a transaction through bbolt.
-	case found.Tx < c.was.Tx: // only the last write is lost
+	case err != nil || !c.recorded.HasChecksum || db.Tx > c.recorded.Tx:
+		// This does not count as damage. Either the file cannot be compared, or another program has committed a newer
+		// transaction through bbolt.
+	case db.Tx < c.recorded.Tx: // only the last write is lost
 		c.markDamaged()
+		// The database is still usable, so it stays, unless its Kind has its own way of disposing of damaged files.
 		c.keepInPlace = c.kind.MoveAside == nil
-	case found.Sum != c.was.PagesChecksum:
+	case db.Sum != c.recorded.PagesChecksum:
 		c.markDamaged()
 	// The file differs, but only outside the pages in use.
 	case differs:
 		c.markDamaged()
 		c.keepInPlace = true
-		c.intact = true
+		c.dataIntact = true
 	}
 }
 
-// checksumAll computes the checksums of a stopped node's files, the Bulk ones last.
+// checksumAll computes the checksums of a stopped node's files, so that the next start can detect changes. The Bulk
+// files come last, and get the rest of the read budget.
 func (in *Inventory) checksumAll() {
 	budget := int64(stopReadBytes)
 	names := slices.Sorted(maps.Keys(in.rec.Files))
-	for _, bulk := range []bool{false, true} {
+	for _, bulkPass := range []bool{false, true} {
 		for _, name := range names {
 			e, k := in.rec.Files[name], in.kindOf(name)
 			// Only undamaged Rewritten and Database files are checksummed here, and Bulk files only if they have no
 			// checksum yet.
-			if k == nil || k.Bulk != bulk || k.Form != Rewritten && k.Form != Database || e.Problem != "" ||
-				e.HasChecksum && bulk {
+			if k == nil || k.CheckedRarely != bulkPass || e.Problem != "" {
+				continue
+			}
+			if k.Form != Rewritten && k.Form != Database {
+				continue
+			}
+			if bulkPass && e.HasChecksum {
 				continue
 			}
 			e.HasChecksum = false
+			// A single file may take at most half of the bytes that the next start reads for checksums.
 			if e.Size <= min(budget, startReadBytes/2) {
 				budget -= e.Size
-				e, _ = checksumFile(context.Background(), in.path(name), e, false) // on error the entry has no checksum
+				// On error the entry has no checksum.
+				e, _ = checksumFile(context.Background(), in.path(name), e, false /* countZeros */)
 			}
 			if e.HasChecksum && k.Form == Database {
-				found, err := boltfile.Check(in.path(name), boltfile.Options{})
-				e.Tx = found.Tx
-				e.PagesChecksum = found.Sum
+				db, err := boltfile.Check(in.path(name), boltfile.Options{})
+				e.Tx = db.Tx
+				e.PagesChecksum = db.Sum
 				e.HasChecksum = err == nil
 				if errors.Is(err, boltfile.ErrDamaged) && e.Size > 0 {
 					e.Problem = Changed
@@ -308,8 +355,10 @@ func checksumFile(ctx context.Context, path string, e entry, countZeros bool) (e
 	}
 	defer func() { _ = f.Close() }() // only read
 	out := e
-	buf := make([]byte, min(e.Size, 256<<10))
-	zeroRun := make([]byte, 32)
+	const readBufferBytes = 256 << 10
+	const zeroRunBytes = 32
+	buf := make([]byte, min(e.Size, readBufferBytes))
+	zeroRun := make([]byte, zeroRunBytes)
 	out.HasChecksum = true
 	out.Checksum = 0
 	out.ZeroRuns = 0

@@ -27,21 +27,22 @@ const (
 	scanReadBytes   = 64 << 20 // per minute
 	recheckInterval = 7 * 24 * time.Hour
 
-	// for changes to Bulk files, a record with more files than this is saved only every bulkSaveInterval
+	// The record is the list of the directory's files, with their sizes and checksums, as saved on disk. Bulk files are
+	// those that are numerous or change often. Once the record lists smallRecordFiles files or more, changes that
+	// affect only Bulk files are saved only every bulkSaveInterval.
 	smallRecordFiles = 2000
 	bulkSaveInterval = 10 * time.Minute // see smallRecordFiles
 )
 
-// period describes what has happened to the directory since the record (the saved inventory) was written, and so how
-// strictly files are compared. It is foreign if another program ran here or nothing is known, crashed if this release
-// was killed, stopped after a clean shutdown, and running while the node runs.
-type period int
+// runState says how the node's last run ended, or that the node is running. It determines how strictly the files are
+// compared with the record.
+type runState int
 
 const (
-	foreign period = iota
-	crashed
-	stopped
-	running
+	lastRunUnknown runState = iota // another program, such as an earlier release, ran here, or nothing is known
+	lastRunCrashed                 // this release was killed
+	lastRunStopped                 // this release shut down cleanly, so every difference is damage
+	nodeRunning                    // the node is running now
 )
 
 // Config configures an Inventory. All fields are required.
@@ -53,22 +54,24 @@ type Config struct {
 	Logger     *slog.Logger
 }
 
-// Inventory tracks the files of one locked data directory. The methods that report or remove files also work on a nil
-// Inventory.
+// Inventory tracks the files of one locked data directory, in order to detect damage to them. Each damaged or missing
+// file is reported as a Loss. The methods that report or remove files also work on a nil Inventory.
 type Inventory struct {
-	cfg         Config
-	unlock      func() error
-	lockContent string // content of the lock file before it was locked
-	since       period
-	// trusted is set by Trust.
-	trusted bool
-	losses  atomic.Pointer[[]Loss]
+	cfg          Config
+	unlock       func() error
+	lockContent  string // content of the lock file before it was locked
+	stateAtStart runState
+	// keysVerified is set by MarkTrusted, once the node's keys have been read from this directory.
+	keysVerified bool
+	losses       atomic.Pointer[[]Loss]
 
-	mu              sync.Mutex
-	rec             *record
-	urgent, pending bool // the record has unsaved changes; only pending is set if they are all in Bulk files
-	saveFailed      bool
-	savedAt         time.Time
+	mu  sync.Mutex
+	rec *record
+	// saveUrgently means that the record has changes that the next Scan must save. hasUnsavedChanges covers changes to
+	// Bulk files, whose saving may be put off.
+	saveUrgently, hasUnsavedChanges bool
+	saveFailed                      bool
+	savedAt                         time.Time
 }
 
 // Lock locks the directory and changes nothing else.
@@ -96,14 +99,17 @@ func (in *Inventory) Inspect() error {
 	if err := in.load(); err != nil {
 		return err
 	}
+	// Add the losses that were found before the directory was locked.
 	in.importEarlyLosses()
 	var found []finding
 	var errs []error
 	budget := int64(startReadBytes)
-	for _, name := range in.fileNames(true) {
+	for _, name := range in.fileNames(true /* includeBulk */) {
 		if k := in.kindOf(name); k.Form == Copied {
-			errs = append(errs, in.syncSpare(name, k, in.since))
-		} else if f := in.checkFile(context.Background(), name, k, in.since, &budget); f.problem != "" {
+			// A file of the form Copied is small, and has a second copy in the folder spare/. syncSpare checks the file
+			// against that copy.
+			errs = append(errs, in.syncSpare(name, k, in.stateAtStart))
+		} else if f := in.checkFile(context.Background(), name, k, in.stateAtStart, &budget); f.problem != "" {
 			found = append(found, f)
 		}
 	}
@@ -111,9 +117,9 @@ func (in *Inventory) Inspect() error {
 		errs = append(errs, in.handleDamage(f))
 	}
 	in.publishLosses()
-	// Number counts the writes of the record, so it is 0 if none was ever saved. In that case, create one only to keep
-	// losses.
-	if in.urgent && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
+	// Save urgent changes now. However, if no record has ever been written, create one only if there are losses to
+	// keep. The record's Number counts its writes.
+	if in.saveUrgently && (len(in.rec.Losses) > 0 || in.rec.Number > 0) {
 		in.save()
 	}
 	for _, err := range errs {
@@ -124,45 +130,59 @@ func (in *Inventory) Inspect() error {
 	return nil
 }
 
-// load reads the record and determines the period since it was written.
+// load reads the record, determines how the last run ended, and reports any damage to the record itself.
 func (in *Inventory) load() error {
 	rec, problems := readRecord(in.cfg.Dir)
 	if rec != nil {
 		in.rec = rec
 		switch {
-		// A clean shutdown leaves the record's token in the lock file, and a crash leaves the process ID.
-		case rec.Token != "" && rec.Token == in.lockContent:
-			in.since = stopped
-		case rec.Token == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
-			in.since = crashed
+		// A clean shutdown leaves the record's token in the lock file. A crash leaves the process ID there instead.
+		//
+		// The count of starts may exceed the recorded count by one. A higher count means that another release may have
+		// run since the crash, so the state then remains lastRunUnknown.
+		case rec.ShutdownToken != "" && rec.ShutdownToken == in.lockContent:
+			in.stateAtStart = lastRunStopped
+		case rec.ShutdownToken == "" && in.lockContent == strconv.Itoa(rec.PID) && in.cfg.Starts() <= rec.Starts+1:
+			in.stateAtStart = lastRunCrashed
 		}
 	}
-	if in.since == foreign && in.cfg.IsReplaced() {
+	// Another program has replaced the node in this directory. The record and the spare copies describe the old one, so
+	// discard them.
+	if in.stateAtStart == lastRunUnknown && in.cfg.IsReplaced() {
 		in.rec = &record{Files: map[string]entry{}}
 		return errors.Join(durable.Remove(in.path(RecordFile)), os.RemoveAll(in.path(SpareDir)))
 	}
+	// A loss with NeedsRestart was waiting for the next start to be repaired. This is that start, so clear the flag.
 	for i := range in.rec.Losses {
-		in.rec.Losses[i].Restart = false
+		in.rec.Losses[i].NeedsRestart = false
 	}
-	spares, _ := os.ReadDir(in.path(SpareDir)) // spare copies are written after the first record
+	spares, _ := os.ReadDir(in.path(SpareDir)) // an unreadable folder counts as empty
+	// Decide whether both copies of the record should exist. A surviving copy says so itself. Without one, a shutdown
+	// token or any spare copy proves that a record was written, because both are written only after the record.
 	hadRecord := strings.HasPrefix(in.lockContent, tokenPrefix) ||
 		slices.ContainsFunc(spares, func(e os.DirEntry) bool { return !IsScratch(e.Name()) })
+	copiesExpected := hadRecord
+	if rec != nil {
+		copiesExpected = rec.BothCopiesWritten
+	}
+	// The record is stored in two copies. problems[i] says what is wrong with copy i, and is empty if that copy is
+	// intact.
 	for i, name := range recordFiles() {
 		switch {
-		// A missing copy of the record is no loss if it may never have been written.
-		case problems[i] == "" ||
-			problems[i] == Deleted && (rec == nil && !hadRecord || rec != nil && !rec.BothCopiesWritten):
+		// Report nothing if the copy is intact, or if it is missing but may never have been written.
+		case problems[i] == "", problems[i] == Deleted && !copiesExpected:
 		case rec != nil:
 			// The other copy survived, so the loss counts as repaired.
 			in.recordLoss(Loss{File: name, Kind: KindCopy, Problem: problems[i], Restored: time.Now()})
 		default:
-			in.recordLoss(Loss{File: name, Kind: KindRecord, Problem: problems[i]})
+			in.recordLoss(Loss{File: name, Kind: KindInventory, Problem: problems[i]})
 		}
 	}
 	return nil
 }
 
-// fileNames lists the recorded and the existing files, sorted and without duplicates.
+// fileNames lists the files to check, sorted and without duplicates: those that exist, those in the record, and those
+// that the node cannot start without (Essential). A recorded spare copy is listed under the name of its original.
 func (in *Inventory) fileNames(includeBulk bool) []string {
 	names := in.listFiles(includeBulk)
 	for name, e := range in.rec.Files {
@@ -170,12 +190,13 @@ func (in *Inventory) fileNames(includeBulk bool) []string {
 			continue
 		}
 		name = strings.TrimPrefix(name, SpareDir+"/")
-		if k := in.kindOf(name); k != nil && (includeBulk || !k.Bulk) {
+		if k := in.kindOf(name); k != nil && (includeBulk || !k.CheckedRarely) {
 			names = append(names, name)
 		}
 	}
 	for _, k := range in.cfg.Kinds {
 		if k.Essential {
+			// The patterns of an essential kind are used as plain file names.
 			names = append(names, k.Patterns...)
 		}
 	}
@@ -183,7 +204,8 @@ func (in *Inventory) fileNames(includeBulk bool) []string {
 	return in.limitWatched(slices.Compact(names))
 }
 
-// limitWatched removes the files beyond their Kind's MaxFiles from names and from the record.
+// limitWatched enforces Kind.MaxFiles. Of each kind it keeps the last files by name, and removes the others from names
+// and from the record. It deletes no files.
 func (in *Inventory) limitWatched(names []string) []string {
 	counts := map[*Kind]int{}
 	for i, name := range slices.Backward(names) {
@@ -198,39 +220,48 @@ func (in *Inventory) limitWatched(names []string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-// Trust declares that the node's keys have been read from this directory. From then on files are copied to spare/, and
-// Close records them.
-func (in *Inventory) Trust() { in.trusted = true }
+// MarkTrusted declares that the node's keys have been read from this directory. From then on files are copied to
+// spare/, and Close records them.
+func (in *Inventory) MarkTrusted() { in.keysVerified = true }
 
 // Begin records the state of the directory after the node has opened it, and marks the node as running.
 func (in *Inventory) Begin() {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // opening the node may have removed files
+	maps.DeleteFunc(in.rec.Files, func(name string, _ entry) bool { // true drops the file from the record
+		// Drop the files of unknown kinds, and the files that were removed while the node was being opened. Entries for
+		// Bulk and Copied files are always kept.
 		k := in.kindOf(strings.TrimPrefix(name, SpareDir+"/"))
-		if k == nil || k.Bulk || k.Form == Copied {
-			return k == nil
+		if k == nil {
+			return true
+		}
+		if k.CheckedRarely || k.Form == Copied {
+			return false
 		}
 		_, err := os.Stat(in.path(name))
 		return errors.Is(err, os.ErrNotExist)
 	})
-	in.rec.Token, in.rec.PID, in.rec.Starts = "", os.Getpid(), in.cfg.Starts()
+	in.rec.ShutdownToken = ""
+	in.rec.PID = os.Getpid()
+	in.rec.Starts = in.cfg.Starts()
+	// Write the first record before the scan writes spare copies, from which load infers that a record existed.
 	if in.rec.Number == 0 {
 		in.save()
 	}
-	in.scanLocked(context.Background(), false, startReadBytes)
+	in.scanLocked(context.Background(), false /* includeBulk */, startReadBytes)
 	in.savedAt = time.Now()
 	in.save()
 }
 
-// Scan compares the directory of the running node with the record, and records any changes. If bulk is set, it includes
-// the Bulk files, which are numerous or change often.
-func (in *Inventory) Scan(ctx context.Context, bulk bool) {
+// Scan compares the directory of the running node with the record, and records any changes. It checks the Bulk files
+// only if includeBulk is set.
+func (in *Inventory) Scan(ctx context.Context, includeBulk bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.scanLocked(ctx, bulk, scanReadBytes)
+	in.scanLocked(ctx, includeBulk, scanReadBytes)
 	in.expireLosses()
-	if in.urgent || in.pending && (len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval) {
+	bulkSaveDue := len(in.rec.Files) < smallRecordFiles || time.Since(in.savedAt) >= bulkSaveInterval
+	if in.saveUrgently || (in.hasUnsavedChanges && bulkSaveDue) {
 		in.savedAt = time.Now()
 		in.save()
 	}
@@ -245,8 +276,8 @@ func (in *Inventory) scanLocked(ctx context.Context, includeBulk bool, budget in
 		}
 		var err error
 		if k := in.kindOf(name); k.Form == Copied {
-			err = in.syncSpare(name, k, running)
-		} else if f := in.checkFile(ctx, name, k, running, &budget); f.problem != "" {
+			err = in.syncSpare(name, k, nodeRunning)
+		} else if f := in.checkFile(ctx, name, k, nodeRunning, &budget); f.problem != "" {
 			err = in.handleDamage(f)
 		}
 		if err != nil && !in.saveFailed {
@@ -266,18 +297,18 @@ func (in *Inventory) Close() error {
 	token := ""
 	// Leave a token in the lock file if the files were recorded now, or if the record of the previous clean shutdown
 	// still applies.
-	if in.trusted {
-		if in.rec.Number == 0 {
+	if in.keysVerified {
+		if in.rec.Number == 0 { // as in Begin, the first record precedes the spare copies
 			in.save()
 		}
-		in.scanLocked(context.Background(), true, stopReadBytes)
+		in.scanLocked(context.Background(), true /* includeBulk */, stopReadBytes)
 		in.checksumAll()
-		in.rec.Token = tokenPrefix + rand.Text()
+		in.rec.ShutdownToken = tokenPrefix + rand.Text()
 		if in.save() {
-			token = in.rec.Token
+			token = in.rec.ShutdownToken
 		}
-	} else if in.since == stopped && !in.saveFailed {
-		token = in.rec.Token
+	} else if in.stateAtStart == lastRunStopped && !in.saveFailed {
+		token = in.rec.ShutdownToken
 	}
 	if err := in.unlock(); err != nil || token == "" {
 		return err

@@ -1,22 +1,26 @@
 // Package datadir tracks the files that a node's data directory should hold, detects damage to them, and maintains a
 // list of losses.
 //
-// The inventory records the size and checksum of every file of a known Kind. How strictly files are compared depends on
-// the period since the record was written:
+// The inventory records the size and checksum of every file of a known Kind. How strictly the files are compared with
+// it depends on what has happened since it was written. There are four cases.
 //
-//	stopped   this release shut down cleanly and the directory was not locked since: every difference is damage
-//	crashed   this release was killed: files may have changed, and those that expire may be gone
-//	foreign   another program ran here (an earlier release, a recovery), or nothing is known: only changes that no program makes are damage
-//	running   like crashed, but open files are left in place until the next start
+// Stopped: this release of the program shut down cleanly, and no process has locked the directory since. Every
+// difference is damage.
 //
-// The lock file distinguishes these cases. Every release empties it when taking the lock, a crash leaves the process id
-// in it, and Close leaves a token.
+// Crashed: this release was killed. Files may have changed, and those that expire may be gone.
 //
-// On disk:
+// Foreign: another program ran here, such as an earlier release or a recovery, or nothing is known. Only a change that
+// no program would make is damage.
 //
-//	inventory   the record, preceded by a line with its checksum
-//	spare/      a second copy of the record, and of small files that are irreplaceable
-//	damaged/    the newest 64 files that were moved aside
+// Running: the node is still running. Files are compared as after a crash, but damaged files that are open stay in
+// place until the next start.
+//
+// The lock file distinguishes these cases. Every release empties it when taking the lock, and a crash leaves the
+// process id in it. Close leaves a random token in it, which the inventory also holds.
+//
+// On disk, the file "inventory" holds the inventory, preceded by a line with its checksum. The folder spare/ holds a
+// second copy of the inventory, and of small files that are irreplaceable. The folder damaged/ holds the newest 64
+// files that were moved aside.
 //
 // The package restores files only from spare/. It ignores files of no Kind, which belong to the operator.
 //
@@ -47,7 +51,7 @@ const (
 )
 
 // Kind describes a group of files that are treated alike. File names are slash-separated and relative to the data
-// directory.
+// directory. To move a file aside is to move it to damaged/, out of the node's way.
 type Kind struct {
 	Name     string
 	Patterns []string // in path.Match syntax
@@ -55,24 +59,28 @@ type Kind struct {
 	MaxFiles int // watch only this many files, the last by name; 0 = all
 
 	Permanent       bool // no release removes it, except through Inventory.Remove
-	Queue           bool // files are removed in name order
-	Bulk            bool // numerous or busy, so checked only once a minute
+	RemovedInOrder  bool // files are removed in name order, so a missing file is a loss if an earlier one still exists
+	CheckedRarely   bool // numerous or busy, so checked only once a minute
 	Essential       bool // the node cannot start without it
 	Harmless        bool // losing it loses no data
 	InUse           bool // used by the running node, so moved aside only at the next start
-	KeepInPlace     bool // its owner salvages the readable parts, so it stays and is hard-linked into damaged/
+	KeepInPlace     bool // if damaged, it stays for its package to salvage, and is hard-linked into damaged/
 	WrittenUnlocked bool // also written while the node is stopped
-	UserEdited      bool // edited by people, so only Restore replaces it
-	DetectsDamage   bool // Valid detects every truncation; for a Database, its owner moves an unreadable file aside
+	UserEdited      bool // edited by people, so it is replaced from spare/ only by an explicit Restore
+	DetectsDamage   bool // the file's own format reveals damage; see below
 
-	Valid   func([]byte) bool      // optional
+	// Valid checks the content of a Copied file, and is optional. With DetectsDamage, Valid is relied on to detect
+	// every truncation. For a Database, DetectsDamage instead means that a damaged file stays in place, because the
+	// code that opens it moves it aside.
+	Valid   func([]byte) bool
 	Expired func(name string) bool // reports whether a Folder may have been removed by now
-	// optional; replaces the move to damaged/, and is also called for a deleted file
+	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It returns the file's new
+	// location, if it has one. It is also called for a deleted file.
 	MoveAside func(name string) (string, error)
 }
 
-// isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted, so it
-// must not be empty or contain 16 consecutive zero bytes.
+// isValid checks the content of a Copied file. If Valid is nil, the content is assumed to be text or encrypted. Neither
+// is empty or has 16 consecutive zero bytes, so these count as damage.
 func (k *Kind) isValid(b []byte) bool {
 	if k.Valid != nil {
 		return k.Valid(b)
@@ -80,8 +88,8 @@ func (k *Kind) isValid(b []byte) bool {
 	return len(b) > 0 && !bytes.Contains(b, make([]byte, 16))
 }
 
-// IsScratch reports whether a file is not watched: locks, unfinished writes, reserved space, files moved aside, and the
-// redo file, which never survives a clean shutdown.
+// IsScratch reports whether a file is exempt from watching: a lock, an unfinished write, reserved space, a file that
+// was moved aside, or the state machine's redo file, which never survives a clean shutdown.
 func IsScratch(name string) bool {
 	for part := range strings.SplitSeq(name, "/") {
 		switch ext := path.Ext(part); {
@@ -93,7 +101,7 @@ func IsScratch(name string) bool {
 	return false
 }
 
-// kindOf returns nil for a file of no Kind.
+// kindOf returns the Kind of a file, or nil if it has none.
 func (in *Inventory) kindOf(name string) *Kind {
 	for i := range in.cfg.Kinds {
 		for _, pattern := range in.cfg.Kinds[i].Patterns {
@@ -106,13 +114,14 @@ func (in *Inventory) kindOf(name string) *Kind {
 }
 
 // listFiles lists the existing files of known Kinds. It reads only the folders that their patterns name.
-func (in *Inventory) listFiles(bulk bool) (names []string) {
+func (in *Inventory) listFiles(includeRarelyChecked bool) (names []string) {
 	for _, k := range in.cfg.Kinds {
-		if k.Bulk && !bulk {
+		if k.CheckedRarely && !includeRarelyChecked {
 			continue
 		}
 		for _, pattern := range k.Patterns {
 			found, _ := fs.Glob(os.DirFS(in.cfg.Dir), pattern) // the patterns are constants
+			// Glob sorts by name, so this keeps the last files.
 			if k.MaxFiles > 0 {
 				found = found[max(len(found)-k.MaxFiles, 0):]
 			}

@@ -15,7 +15,7 @@ import (
 	"fengsui/federation/durable"
 )
 
-// FatalError means that both an Essential file and its spare copy are lost.
+// FatalError means that an Essential file, without which the node cannot start, is lost together with its spare copy.
 type FatalError struct{ Path, Problem string }
 
 // Error names the file.
@@ -36,21 +36,33 @@ func isTruncatedOrZeroed(b, original []byte) bool {
 	return true
 }
 
-// isDamaged reports whether b is damaged, given its earlier content if that is known. A person may delete a file's last
-// lines, but is unlikely to delete half a line.
+// isDamaged reports whether the content b of a file of this kind is damaged. earlier is the file's earlier content, or
+// nil if that is unknown. A file that people edit is not damaged if it was cut between two lines, because that is taken
+// as an edit.
 func (k *Kind) isDamaged(b, earlier []byte) bool {
 	if !k.isValid(b) {
 		return true
 	}
+	// If DetectsDamage is set, isValid would have detected any truncation.
 	if k.DetectsDamage || !isTruncatedOrZeroed(b, earlier) {
 		return false
 	}
 	// b is a truncated or zeroed form of earlier. That is damage, unless people edit the file and it was cut at a line
 	// boundary.
-	return !k.UserEdited || !bytes.HasPrefix(earlier, b) ||
-		!bytes.HasSuffix(b, []byte("\n")) && !bytes.ContainsAny(earlier[len(b):][:1], "\r\n")
+	if !k.UserEdited || !bytes.HasPrefix(earlier, b) {
+		return true
+	}
+	firstRemoved := earlier[len(b)]
+	cutAtLineBoundary := bytes.HasSuffix(b, []byte("\n")) || firstRemoved == '\r' || firstRemoved == '\n'
+	return !cutAtLineBoundary
 }
 
+// existsButUnreadable reports whether reading a file failed for a reason other than its absence.
+func existsButUnreadable(readErr error) bool {
+	return readErr != nil && !errors.Is(readErr, fs.ErrNotExist)
+}
+
+// problemOf classifies the damage to a file, given its content b, its earlier content and the error from reading it.
 func problemOf(b, earlier []byte, err error) string {
 	switch {
 	case err != nil:
@@ -61,71 +73,94 @@ func problemOf(b, earlier []byte, err error) string {
 	return Changed
 }
 
-// isUnmodified reports whether a file has the size and modification time of its entry.
+// isUnmodified reports whether a file still has the size and modification time that are recorded for it in in.rec, the
+// inventory's list of files.
 func (in *Inventory) isUnmodified(name string) bool {
 	info, err := os.Stat(in.path(name))
-	// a recent file may have been written twice in one clock tick
+	// A file that was written in the last second counts as modified: a second write in the same clock tick would not
+	// change its modification time.
 	return err == nil && entryOf(info).sameSizeAndTime(in.rec.Files[name]) &&
 		time.Since(info.ModTime()).Abs() > time.Second
 }
 
-// syncSpare repairs a Copied file (one that has a copy in spare/) from its spare copy, or the spare copy from the file.
-// p says what has happened since the inventory was saved, such as a clean shutdown (stopped). The caller must hold mu.
-func (in *Inventory) syncSpare(name string, k *Kind, p period) error {
+// syncSpare repairs a file from its copy in spare/, or the copy from the file. The caller must hold mu.
+//
+// sinceSave says what has happened since the inventory was saved. The value running means that the node is running now.
+// The value stopped means that it shut down cleanly, after which no file should have changed.
+func (in *Inventory) syncSpare(name string, k *Kind, sinceSave runState) error {
 	spareName := SpareDir + "/" + name
-	if p == running && in.isUnmodified(name) && in.isUnmodified(spareName) {
+	if sinceSave == nodeRunning && in.isUnmodified(name) && in.isUnmodified(spareName) {
 		return nil
 	}
-	// a symbolic link: the file is stored elsewhere
+	// Skip a symbolic link, because the file is stored elsewhere.
 	if info, err := os.Lstat(in.path(name)); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
-	own, ownErr := os.ReadFile(in.path(name))
+	content, contentErr := os.ReadFile(in.path(name))
 	spare, spareErr := os.ReadFile(in.path(spareName))
-	if ownErr != nil && !errors.Is(ownErr, fs.ErrNotExist) || spareErr != nil && !errors.Is(spareErr, fs.ErrNotExist) {
-		return nil // the file's owner reports why it cannot be read
+	if existsButUnreadable(contentErr) || existsButUnreadable(spareErr) {
+		return nil // the component that uses the file reports why it cannot be read
 	}
-	_, known := in.rec.Files[name]
+	_, fileKnown := in.rec.Files[name]
 	spareEntry, spareKnown := in.rec.Files[spareName]
 	spareChanged := spareKnown && crc32.ChecksumIEEE(spare) != spareEntry.Checksum
-	// A spare copy that differs from its recorded checksum is still good if the node may have rewritten it since (there
-	// was no clean shutdown) and it does not look damaged.
-	spareGood := spareErr == nil && k.isValid(spare) && (!spareChanged || p != stopped && !k.isDamaged(spare, own))
+	// The spare copy is good if it is valid and matches its recorded checksum. Without a clean shutdown, the node may
+	// have rewritten the copy after the checksum was recorded. A copy that differs is then still good, unless it looks
+	// damaged.
+	spareGood := spareErr == nil && k.isValid(spare)
+	if spareGood && spareChanged {
+		spareGood = sinceSave != lastRunStopped && !k.isDamaged(spare, content)
+	}
+	// Report a bad copy as a loss, unless there has never been a copy.
 	if !spareGood && (spareKnown || spareErr == nil) {
-		loss := Loss{File: spareName, Kind: KindCopy, Problem: problemOf(spare, own, spareErr), Restored: time.Now()}
-		loss.Aside, _ = putAside(in.cfg.Dir, spareName, false) // on error it is overwritten instead
+		loss := Loss{
+			File:     spareName,
+			Kind:     KindCopy,
+			Problem:  problemOf(spare, content, spareErr),
+			Restored: time.Now(),
+		}
+		// Move the bad copy to damaged/. If that fails, the copy is overwritten instead.
+		loss.MovedTo, _ = moveAside(in.cfg.Dir, spareName, false /* link */)
 		delete(in.rec.Files, spareName)
 		in.recordLoss(loss)
 	}
 	if !spareGood {
 		spare = nil
 	}
+	neverExisted := !fileKnown && !spareGood
+	// The node never removes a Permanent file without updating the inventory. After a clean shutdown, the inventory
+	// reflects every removal.
+	mayHaveBeenRemoved := !k.Permanent && sinceSave != lastRunStopped
 	switch {
-	case ownErr == nil && !k.isDamaged(own, spare):
-		return in.updateSpare(name, k, own, !spareGood || !bytes.Equal(own, spare))
-	// Only Restore replaces a file that people edit.
+	// The file is intact, so bring its copy up to date.
+	case contentErr == nil && !k.isDamaged(content, spare):
+		spareIsStale := !spareGood || !bytes.Equal(content, spare)
+		return in.updateSpare(name, k, content, spareIsStale)
+	// The file is damaged or missing, but people edit it. Only Restore replaces such a file.
 	case k.UserEdited:
 		return nil
-	// The file is missing, but either it never existed or the node may have removed it on purpose.
-	case ownErr != nil && (!known && !spareGood || !k.Permanent && p != stopped):
-		if known {
+	// The file is missing, but either it never existed or the node may have removed it on purpose. Forget the file, and
+	// remove its copy.
+	case contentErr != nil && (neverExisted || mayHaveBeenRemoved):
+		if fileKnown {
 			in.markDirty(k)
 		}
 		delete(in.rec.Files, name)
 		delete(in.rec.Files, spareName)
 		return durable.Remove(in.path(spareName))
 	}
-	return in.restoreFromSpare(name, k, problemOf(own, spare, ownErr), spare)
+	return in.restoreFromSpare(name, k, problemOf(content, spare, contentErr), spare)
 }
 
 // restoreFromSpare moves a damaged file aside and writes spare in its place. spare is nil if there is no good copy.
 func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spare []byte) (err error) {
 	if spare == nil && k.Essential {
 		in.cfg.Logger.Error("a file that the node needs is lost", "file", name, "problem", problem)
-		return &FatalError{in.path(name), problem}
+		return &FatalError{Path: in.path(name), Problem: problem}
 	}
 	loss := Loss{File: name, Kind: k.Name, Problem: problem}
-	loss.Aside, err = putAside(in.cfg.Dir, name, spare != nil)
+	keepByLink := spare != nil // a file that will be replaced is hard-linked into damaged/ instead of moved
+	loss.MovedTo, err = moveAside(in.cfg.Dir, name, keepByLink)
 	if err == nil && spare != nil {
 		if err = in.write(name, spare); err == nil {
 			loss.Restored = time.Now()
@@ -138,9 +173,11 @@ func (in *Inventory) restoreFromSpare(name string, k *Kind, problem string, spar
 	return err
 }
 
-// updateSpare records an undamaged file, and rewrites its spare copy if that is stale.
+// updateSpare records an undamaged file with content b in the inventory, and rewrites its spare copy if that is stale.
+// It does nothing until MarkTrusted has set keysVerified, which means that the node's keys were read from this
+// directory.
 func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) error {
-	if !in.trusted {
+	if !in.keysVerified {
 		return nil
 	}
 	spareName := SpareDir + "/" + name
@@ -157,30 +194,32 @@ func (in *Inventory) updateSpare(name string, k *Kind, b []byte, stale bool) err
 		}
 		e := entryOf(info)
 		e.Checksum = crc32.ChecksumIEEE(b)
-		if e.Size != int64(len(b)) || name != spareName && stale {
-			e.Time = 0 // it may have been replaced since it was read, so the next scan reads it again
+		originalChanged := stale && name != spareName
+		if e.Size != int64(len(b)) || originalChanged {
+			// the file may have been replaced since it was read; a zero time makes the next scan read it again
+			e.Time = 0
 		}
 		in.rec.Files[name] = e
 	}
 	return nil
 }
 
-// Revert restores the one Essential file that differs from its spare copy. The caller must have found that the files
-// are unusable and that the copies are good. If several files differ, the copies are out of date and Revert does
-// nothing.
+// Revert restores an Essential file from its spare copy, provided that it is the only Essential file that differs from
+// its copy. It reports whether it restored the file. The caller must have found that the files are unusable and that
+// the copies are good. If several files differ, the copies are out of date and Revert does nothing.
 func (in *Inventory) Revert() (done bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	var names []string
 	var content []byte
 	for _, k := range in.cfg.Kinds {
+		if !k.Essential {
+			continue
+		}
 		for _, name := range k.Patterns {
-			if !k.Essential {
-				break
-			}
-			own, err := os.ReadFile(in.path(name))
-			if spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name)); err == nil && spareErr == nil &&
-				!bytes.Equal(own, spare) {
+			current, err := os.ReadFile(in.path(name))
+			spare, spareErr := os.ReadFile(in.path(SpareDir + "/" + name))
+			if err == nil && spareErr == nil && !bytes.Equal(current, spare) {
 				names = append(names, name)
 				content = spare
 			}
@@ -206,13 +245,14 @@ func Restore(dir string, k Kind, name string) error {
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return nil
 	}
-	own, err := os.ReadFile(path)
+	content, err := os.ReadFile(path)
 	// Leave the file alone if it is undamaged, or if it exists but cannot be read.
-	if err == nil && !k.isDamaged(own, spare) || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	undamaged := err == nil && !k.isDamaged(content, spare)
+	if undamaged || existsButUnreadable(err) {
 		return nil
 	}
-	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(own, spare, err), Restored: time.Now()}
-	loss.Aside, err = putAside(dir, name, true)
+	loss := Loss{File: name, Kind: k.Name, Problem: problemOf(content, spare, err), Restored: time.Now()}
+	loss.MovedTo, err = moveAside(dir, name, true /* link */)
 	if err != nil {
 		return err
 	}
@@ -221,30 +261,31 @@ func Restore(dir string, k Kind, name string) error {
 
 // Discard moves a file aside before the directory can be locked. The next Inspect reports the loss.
 func Discard(dir, kind, name, problem string) error {
-	aside, err := putAside(dir, name, false)
-	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, Aside: aside}))
+	aside, err := moveAside(dir, name, false /* link */)
+	return errors.Join(err, appendEarlyLoss(dir, Loss{File: name, Kind: kind, Problem: problem, MovedTo: aside}))
 }
 
-// Verify compares an Immutable file with the record, before the directory can be locked. It returns the problem, or ""
-// if none is found.
+// Verify compares a file that should never change with the saved inventory. It can be used before the directory is
+// locked. It returns the problem, or "" if none is found.
 func Verify(dir, name string) string {
 	info, err := os.Stat(filepath.Join(dir, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Deleted
 	}
-	rec, _ := readRecord(dir)
-	if err != nil || rec == nil {
+	saved, _ := readRecord(dir)
+	if err != nil || saved == nil {
 		return ""
 	}
-	was, now := rec.Files[name], entryOf(info)
+	recorded, current := saved.Files[name], entryOf(info)
 	switch {
-	case now.Size < was.Size:
+	case current.Size < recorded.Size:
 		return Truncated
-	case now.sameSizeAndTime(was):
-		return was.Problem
-	case now.Size == was.Size && was.HasChecksum:
-		if got, err := checksumFile(context.Background(), filepath.Join(dir, name), now,
-			false); err == nil && got.Checksum != was.Checksum {
+	// The file is unchanged, so return the problem, if any, that was found while it was in use.
+	case current.sameSizeAndTime(recorded):
+		return recorded.Problem
+	case current.Size == recorded.Size && recorded.HasChecksum:
+		got, err := checksumFile(context.Background(), filepath.Join(dir, name), current, false /* countZeros */)
+		if err == nil && got.Checksum != recorded.Checksum {
 			return Changed
 		}
 	}

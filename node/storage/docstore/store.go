@@ -28,14 +28,15 @@ func Invalidf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInvalid, fmt.Sprintf(format, args...))
 }
 
-// Head is embedded by every document.
+// Head is the header that every document embeds. Version provides optimistic locking: a write is refused with
+// ErrChanged unless it carries the stored version. It is 0 for a new document.
 type Head struct {
 	ID      string    `json:"id,omitempty" maxLength:"64" doc:"never changes"`
 	Version uint32    `json:"version,omitempty" doc:"to change something, send the version you have read; none: it is new"`
 	Changed time.Time `json:"changed,omitzero"`
 }
 
-// Heading implements Document.
+// Heading returns the document's header. It implements Document.
 func (h *Head) Heading() *Head { return h }
 
 // Document is a pointer to a struct that embeds Head. It is stored as JSON, so fields may only be added.
@@ -44,7 +45,7 @@ type Document interface{ Heading() *Head }
 // NewID returns a random document ID.
 func NewID() string { return strings.ToLower(rand.Text()[:12]) }
 
-// Store holds a site's documents.
+// Store holds a site's documents in the ledger, the site's replicated database. Sealer encrypts them.
 type Store struct {
 	Ledger      *ledger.Handle
 	Sealer      *gmcrypto.Sealer
@@ -53,7 +54,8 @@ type Store struct {
 	Clock *clockguard.Guard
 }
 
-// Collection holds the documents of one type.
+// Collection holds the documents of one type. docs caches them by ID, and lastChange is the number of the latest change
+// that the cache includes. mu guards both.
 type Collection[T Document] struct {
 	store   *Store
 	name    string
@@ -79,8 +81,9 @@ type Change struct {
 	doc Document // nil for a removal
 }
 
-// Put returns a change that stores doc, replacing the version in its Head.
+// Put returns a change that stores doc. The change succeeds only if the stored version is still the one in doc's Head.
 func (co *Collection[T]) Put(doc T) Change {
+	// A write differs from a removal only in that it carries the document.
 	c := co.Remove(doc)
 	c.doc = doc
 	return c
@@ -92,21 +95,23 @@ func (co *Collection[T]) Remove(doc T) Change {
 	return Change{write: write{Collection: co.name, MaxDocs: uint64(co.maxDocs), ID: h.ID, FromVersion: h.Version}}
 }
 
+// sealContext returns the additional authenticated data that binds an encrypted document to its collection and ID.
+// keyDoc separates the two, as in the document's storage key. The text is part of the storage format.
 func sealContext(collection, id string) []byte {
 	return []byte("fengsui card v1 " + collection + keyDoc + id)
 }
 
-// Commit applies changes atomically, on behalf of the actor of ctx. object and action go to the audit trail in
-// plaintext.
+// Commit applies changes atomically, on behalf of the user that ctx identifies. object names the thing that is changed,
+// and action says how. Both go to the audit trail in plaintext.
 func (s *Store) Commit(ctx context.Context, object, action string, changes ...Change) error {
 	if len(changes) == 0 {
 		return nil
 	}
-	all, err := s.buildCommand(object, action, changes)
+	cmd, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return err
 	}
-	_, err = s.Ledger.ProposeJSON(ctx, KindChange, all)
+	_, err = s.Ledger.ProposeJSON(ctx, KindChange, cmd)
 	switch {
 	case errors.Is(err, &ledger.Refusal{Code: codeFull}):
 		return fmt.Errorf("%w: %w", ErrFull, err)
@@ -120,30 +125,32 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 }
 
 func (s *Store) buildCommand(object, action string, changes []Change) (command, error) {
-	all := command{Object: object, What: action}
+	cmd := command{Object: object, Action: action}
 	for _, c := range changes {
 		if c.doc != nil {
 			plain, err := json.Marshal(c.doc)
 			if err != nil {
-				return all, Invalidf("%v", err)
+				return cmd, Invalidf("%v", err)
 			}
 			c.Sealed = s.Sealer.Seal(nil, plain, sealContext(c.Collection, c.ID))
 		}
-		all.Writes = append(all.Writes, c.write)
+		cmd.Writes = append(cmd.Writes, c.write)
 	}
-	return all, nil
+	return cmd, nil
 }
 
-// Encode returns changes as the body of a KindChange command, for a site that is not running. It needs only the Sealer.
+// Encode returns changes as the body of a KindChange command, without proposing it to the ledger. It is used while the
+// site is not running, and needs only the Sealer. object and action are as for Commit.
 func (s *Store) Encode(object, action string, changes ...Change) ([]byte, error) {
-	all, err := s.buildCommand(object, action, changes)
+	cmd, err := s.buildCommand(object, action, changes)
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(all)
+	return json.Marshal(cmd)
 }
 
-// Retry runs f, which reads and then commits, again while it fails with ErrChanged, up to 20 times in all.
+// Retry calls f until it returns anything other than ErrChanged, at most 20 times. f must read the documents anew and
+// then commit.
 func Retry(f func() error) (err error) {
 	const tries = 20
 	for range tries {

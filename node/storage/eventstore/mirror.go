@@ -11,11 +11,17 @@ import (
 // errSkip aborts the delivery of a batch that the feeder is about to skip.
 var errSkip = errors.New("the copy is too far behind the other")
 
-// Progress is the delivery progress of one copy for one class of events. A copy is one of the up to two storage engines
-// that each receive every event.
+// Progress is the delivery progress of one copy for one class of events.
+//
+// The Pump delivers events from the journal, a write-ahead log, to one or two storage engines. Each engine receives
+// every event, and is called a copy. A feeder delivers one class to one copy, and its peer delivers the same class to
+// the other copy.
+//
+// An event is settled once it is on the copy's disks. In a wal.Position, TotalsBefore[class] counts the events of that
+// class before the position.
 type Progress struct {
 	Settled   wal.Position // everything before it is on the copy's disks
-	Delivered uint64       // events of the class that it has accepted; some may be only in its memory
+	Delivered uint64       // events of the class that the copy has accepted; some may be only in its memory
 	Behind    bool         // the other copy has events that this one has yet to get from the journal
 }
 
@@ -27,15 +33,19 @@ func (p *Pump) Progress(copyIndex int, c event.Class) Progress {
 	}
 	progress := Progress{Settled: f.reader.SettledAt(), Delivered: f.delivered.Load()}
 	if f.peer != nil {
-		// A healthy copy may briefly trail the other without counting as behind. After a fault it must catch up first.
+		// A healthy copy may briefly trail the other, so it counts as behind only if it lacks events that the other has
+		// settled. After a start or a fault, it also counts as behind until it reaches catchUpTo. That is the number of
+		// events that the other copy had when delivery resumed. Until delivery resumes, catchUpTo is the largest
+		// uint64, so the goal is the other copy's current count.
 		goal := min(f.catchUpTo.Load(), f.peer.delivered.Load())
-		progress.Behind = progress.Delivered < max(goal, f.peer.reader.SettledAt().Before[c])
+		settledByPeer := f.peer.reader.SettledAt().TotalsBefore[c]
+		progress.Behind = progress.Delivered < max(goal, settledByPeer)
 	}
 	return progress
 }
 
-// Offer inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
-func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
+// InsertInto inserts a batch into an engine as the pump does, omitting events that the engine permanently refuses.
+func (p *Pump) InsertInto(ctx context.Context, engine Engine, c event.Class, b *event.Batch) error {
 	f := &feeder{Config: p.cfg, class: c, name: p.primary[c].name}
 	f.Engine = engine
 	_, err := f.insertOrBisect(ctx, b)
@@ -44,13 +54,13 @@ func (p *Pump) Offer(ctx context.Context, engine Engine, c event.Class, b *event
 
 // mostAdvanced returns the feeder of the copy that has more of the class on disk.
 func (f *feeder) mostAdvanced() *feeder {
-	if f.peer != nil && f.peer.reader.SettledAt().Before[f.class] > f.reader.SettledAt().Before[f.class] {
+	if f.peer != nil && f.peer.reader.SettledAt().TotalsBefore[f.class] > f.reader.SettledAt().TotalsBefore[f.class] {
 		return f.peer
 	}
 	return f
 }
 
-// stallError returns the reason why no copy accepts events, or nil while one does.
+// stallError returns this feeder's error if no copy accepts events. It returns nil while either copy does.
 func (f *feeder) stallError() error {
 	if f.peer != nil && f.peer.currentError() == nil {
 		return nil
@@ -66,28 +76,33 @@ func (f *feeder) currentError() error {
 
 // noteDelivery records that the engine has accepted everything before a position.
 func (f *feeder) noteDelivery(at wal.Position) {
-	f.delivered.Store(max(f.delivered.Load(), at.Before[f.class]))
-	if f.peer != nil && f.catchUpTo.Load() == noGoalYet {
+	f.delivered.Store(max(f.delivered.Load(), at.TotalsBefore[f.class]))
+	// The first delivery after a start or a fault sets the goal for catching up: the peer's current count.
+	if f.peer != nil && f.catchUpTo.Load() == catchUpUnset {
 		f.catchUpTo.Store(f.peer.delivered.Load())
 	}
 }
 
-// mustSkip reports whether the feeder should skip its backlog and have it filled from the other copy. That is so when
-// its copy is new, when the journal has dropped the backlog, and before the backlog fills the journal and blocks new
-// events.
+// mustSkip reports whether the feeder should skip its backlog in the journal, so that its copy is filled from the other
+// copy instead. That requires the other copy to have the events, and one of these conditions: this copy is new, the
+// journal has dropped events that this copy needs, or the backlog threatens to fill the journal and block new events.
 func (f *feeder) mustSkip() bool {
 	if f.peer == nil {
 		return false
 	}
 	peerSettled := f.peer.reader.SettledAt()
 	delivered := f.delivered.Load()
-	if peerSettled.Before[f.class] >= delivered && f.reader.SettledAt().Missed > peerSettled.Missed {
+	// Missed counts the events that the journal had lost before a feeder could read them.
+	missedMoreThanPeer := f.reader.SettledAt().Missed > peerSettled.Missed
+	if peerSettled.TotalsBefore[f.class] >= delivered && missedMoreThanPeer {
 		return true // the other copy has events that the journal could not deliver to this one
 	}
-	if peerSettled.Before[f.class] <= delivered {
+	// The other copy has settled nothing that this copy lacks, so there is nothing to fill in from it.
+	if peerSettled.TotalsBefore[f.class] <= delivered {
 		return false
 	}
-	// Nothing was ever sent to this copy, or the journal has dropped its backlog.
+	// InFlightLimit is the sequence number below which events may have been sent, so 0 means that this copy is new.
+	// Overrun means that the journal has dropped events that this copy has not settled.
 	if f.reader.InFlightLimit() == 0 || f.reader.Overrun() {
 		return true
 	}
@@ -98,13 +113,16 @@ func (f *feeder) mustSkip() bool {
 
 // skip jumps to the position that the other copy has settled, and adopts its counts.
 func (f *feeder) skip() error {
-	if err := f.Skipping(f.copyIndex, f.class); err != nil {
+	// Call BeforeSkip first, because the callback must learn of the skip before it happens.
+	if err := f.BeforeSkip(f.copyIndex, f.class); err != nil {
 		return err
 	}
 	at := f.peer.reader.SettledAt()
 	f.unsettled = nil
+	// InFlightLimit is the sequence number below which events may have been sent to this copy. Mark those events as
+	// uncertain, so that the feeder looks them up in the engine before it sends any of them again.
 	f.markUncertain(f.reader.InFlightLimit())
-	f.delivered.Store(at.Before[f.class])
+	f.delivered.Store(at.TotalsBefore[f.class])
 	f.Logger.Info("a copy skips its backlog in the journal, and will be filled from the other copy", "class", f.name,
 		"copy", f.copyIndex+1)
 	return f.reader.SkipTo(at)

@@ -18,9 +18,11 @@ import (
 // Intervals and delays of the pump.
 const (
 	// DefaultHold is how long an engine must have held a batch before the batch counts as being on disk.
-	DefaultHold      = 15 * time.Second
-	groupInterval    = 5 * time.Second // batches within it are released together, with one write of the position
-	livenessInterval = time.Second     // how often to check for the exit of an idle engine
+	DefaultHold = 15 * time.Second
+	// groupInterval is the period whose delivered batches count as durable together. The journal position is then
+	// written once for all of them.
+	groupInterval    = 5 * time.Second
+	livenessInterval = time.Second // how often to check for the exit of an idle engine
 	minRetryDelay    = 100 * time.Millisecond
 	maxRetryDelay    = 5 * time.Second
 )
@@ -48,16 +50,19 @@ type Config struct {
 	Hold      time.Duration    // 0 = DefaultHold
 	Logger    *slog.Logger
 
-	// Mirror is an optional second copy. It reads the journal at its own pace, so neither copy waits for the other.
+	// Mirror is an optional engine that holds a second copy of the events. It reads the journal at its own pace, so
+	// neither copy waits for the other. A copy that is new or too far behind skips its backlog in the journal, and is
+	// filled from the other copy instead.
 	Mirror Engine
-	// Skipping is called before one of two copies skips events that the other has. It is required with a Mirror.
-	Skipping func(copyIndex int, c event.Class) error
-	// Shared means that an engine may have received events in another way, for example as an earlier Mirror. The whole
-	// backlog is then checked against the engine.
+	// BeforeSkip is called before a copy skips its backlog. copyIndex is 0 for Engine and 1 for Mirror. BeforeSkip is
+	// required if Mirror is set.
+	BeforeSkip func(copyIndex int, c event.Class) error
+	// Shared means that an engine may already hold events that this pump did not send to it, for example because the
+	// engine was the Mirror earlier. The pump then asks the engine about every event in the backlog before sending it.
 	Shared bool
 }
 
-// Pump delivers events from the journal to the store.
+// Pump delivers events from the journal, the write-ahead log, to the storage engine of the event store.
 type Pump struct {
 	cfg     Config
 	primary []*feeder // feeders of Config.Engine, by class
@@ -77,23 +82,24 @@ func New(cfg Config) (*Pump, error) {
 	}
 	p := &Pump{cfg: cfg}
 	for class, name := range classNames() {
-		first, err := p.addFeeder(cfg.Engine, event.Class(class), "store-"+name)
+		primary, err := p.addFeeder(cfg.Engine, event.Class(class), "store-"+name)
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		p.primary = append(p.primary, first)
+		p.primary = append(p.primary, primary)
 		if cfg.Mirror == nil {
 			continue
 		}
-		second, err := p.addFeeder(cfg.Mirror, event.Class(class), "mirror-"+name)
+		mirror, err := p.addFeeder(cfg.Mirror, event.Class(class), "mirror-"+name)
 		if err != nil {
 			return nil, errors.Join(err, p.Close())
 		}
-		first.peer = second
-		second.peer = first
-		second.copyIndex = 1
+		primary.peer = mirror
+		mirror.peer = primary
+		mirror.copyIndex = 1
 	}
-	// A new copy adopts the other's counts before they can be read.
+	// A new copy skips to the other copy's position and takes over its event counts. Do that now, before a caller can
+	// read the counts.
 	for _, f := range p.all {
 		if !f.mustSkip() {
 			continue
@@ -106,18 +112,20 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
-	// Pins makes the journal retain the events that this reader has not settled.
-	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, Pins: true})
+	// Pins makes the journal retain events until this reader has acknowledged them.
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, PinsEvents: true})
 	if err != nil {
 		return nil, err
 	}
+	// Events below InFlightLimit may have been sent to the engine before the last shutdown.
 	f := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
 	f.Engine = engine
 	if p.cfg.Shared {
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
-	f.delivered.Store(r.SettledAt().Before[c])
-	f.catchUpTo.Store(noGoalYet)
+	// Start the count at the number of events of this class that are already settled.
+	f.delivered.Store(r.SettledAt().TotalsBefore[c])
+	f.catchUpTo.Store(catchUpUnset)
 	p.all = append(p.all, f)
 	return f, nil
 }
@@ -131,11 +139,11 @@ func classNames() [3]string {
 func (p *Pump) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := task.Group{Stop: cancel}
+	tasks := task.Group{Stop: cancel}
 	for _, f := range p.all {
-		all.Go(func() { f.run(ctx) })
+		tasks.Go(func() { f.run(ctx) })
 	}
-	all.Wait()
+	tasks.Wait()
 	return nil
 }
 
@@ -148,32 +156,35 @@ func (p *Pump) Close() error {
 	return err
 }
 
-// feeder delivers the events of one class to one engine, a batch at a time. A batch is unsettled from when the engine
-// accepts it until the engine has run for Config.Hold, after which it counts as durable and the journal may release it.
+// feeder delivers the events of one class to one engine, a batch at a time. A batch that the engine has accepted is
+// unsettled at first. It is settled once the same engine process has run for Config.Hold after that. It then counts as
+// durable, and the journal may drop it.
 type feeder struct {
 	Config
 	class  event.Class
 	name   string
 	reader *wal.Reader
 
-	generation      uint64 // of the engine that holds the unsettled batches
+	generation      uint64 // the Engine.Generation of the process that holds the unsettled batches
 	unsettled       []batchGroup
 	uncertainBefore uint64    // the engine may already have events before this number, so it is asked first
-	present         []uint64  // the events that the engine has within lookedUp
-	lookedUp        [2]uint64 // first and last sequence number of the latest lookup
-	missing         event.Batch
+	presentInEngine []uint64  // the events that the engine has within lookedUpRange
+	lookedUpRange   [2]uint64 // first and last sequence number of the latest lookup
+	missingBatch    event.Batch
 
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
-	delivered atomic.Uint64 // see Progress
-	catchUpTo atomic.Uint64 // the peer's delivered count when this feeder last recovered from a fault
+	delivered atomic.Uint64 // number of events that count as delivered, as reported by Progress
+	// catchUpTo is the value that delivered must reach for this copy to count as caught up. The first delivery after a
+	// start or a fault sets it to the peer's count.
+	catchUpTo atomic.Uint64
 
 	mu  sync.Mutex
 	err error // why delivery is stalled; nil if it is not
 }
 
-// noGoalYet is the value of feeder.catchUpTo from a start or a fault until the next delivery.
-const noGoalYet = math.MaxUint64
+// catchUpUnset is the value of feeder.catchUpTo from a start or a fault until the next delivery.
+const catchUpUnset = math.MaxUint64
 
 // batchGroup is a sequence of delivered batches that are settled together.
 type batchGroup struct {
@@ -202,7 +213,7 @@ func (f *feeder) run(ctx context.Context) {
 			f.setError(nil)
 		}
 		err := f.settle()
-		// With two copies, one may have to skip events that the other already has.
+		// If this copy is new or too far behind the other, skip its backlog.
 		if err == nil && f.mustSkip() {
 			err = f.skip()
 		}
@@ -221,10 +232,11 @@ func (f *feeder) run(ctx context.Context) {
 		}
 		stored, refused, err := f.deliver(ctx, &b)
 		if err != nil {
-			if errors.Is(err, errSkip) { // if the skip does not happen after all, the batch must be read again
+			// Rewind, so that the batch is read again if the next iteration does not skip after all.
+			if errors.Is(err, errSkip) {
 				f.restart(f.generation)
 			}
-			continue // ctx has ended, or the engine has exited and all unsettled batches are delivered again
+			continue // The next iteration handles the cause: a skip, the end of ctx, or an exit of the engine.
 		}
 		f.setError(nil)
 		f.trackUnsettled(at, stored, refused)
@@ -247,9 +259,9 @@ func (f *feeder) restart(generation uint64) {
 // markUncertain records that the engine may already have events before next.
 func (f *feeder) markUncertain(next uint64) {
 	f.uncertainBefore = max(f.uncertainBefore, next)
-	f.present = nil
+	f.presentInEngine = nil
 	// An empty range forces a new lookup.
-	f.lookedUp = [2]uint64{1, 0}
+	f.lookedUpRange = [2]uint64{1, 0}
 }
 
 // readBatch reads the next batch. While batches are unsettled it times out periodically, because they may have become
@@ -276,8 +288,8 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	group.refused = group.refused + refused
 }
 
-// settle releases the batches that the engine has held for long enough. It checks the generation after reading the
-// clock, which proves that the engine ran for the whole time.
+// settle acknowledges to the journal the batches that the engine has held for long enough. It checks the generation
+// after reading the clock, which proves that the engine ran for the whole time.
 func (f *feeder) settle() error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
@@ -300,6 +312,8 @@ func (f *feeder) deliver(ctx context.Context, b *event.Batch) (stored, refused u
 		if f.Engine.Generation(f.class) != f.generation {
 			return 0, 0, errEngineExited
 		}
+		// Before sending, record durably that these events may reach the engine, so that they are not inserted twice
+		// after a crash.
 		if err = f.reader.MarkInFlight(last + 1); err == nil {
 			refused, err = f.insertMissing(ctx, b)
 		}
@@ -343,7 +357,8 @@ func (f *feeder) insertOrBisect(ctx context.Context, b *event.Batch) (refused ui
 	var halves [2]event.Batch
 	for i := range b.Len() {
 		b.Event(i, &e)
-		halves[2*i/b.Len()].Add(&e)
+		half := 2 * i / b.Len() // 0 for the first half of the events, and 1 for the second
+		halves[half].Add(&e)
 	}
 	for i := range halves {
 		n, err := f.insertOrBisect(ctx, &halves[i])
@@ -363,38 +378,39 @@ func (f *feeder) missingEvents(ctx context.Context, b *event.Batch) (*event.Batc
 	if e.Sequence >= f.uncertainBefore {
 		return b, nil
 	}
-	f.missing.Reset()
+	f.missingBatch.Reset()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		if e.Sequence < f.lookedUp[0] || e.Sequence > f.lookedUp[1] {
+		if e.Sequence < f.lookedUpRange[0] || e.Sequence > f.lookedUpRange[1] {
 			last := e.Sequence + maxLookupRange - 1
 			held, err := f.Engine.Has(ctx, f.class, e.Sequence, last)
 			if err != nil {
 				return nil, fmt.Errorf("ask the store what it has: %w", err)
 			}
-			f.present = held
-			f.lookedUp = [2]uint64{e.Sequence, last}
+			f.presentInEngine = held
+			f.lookedUpRange = [2]uint64{e.Sequence, last}
 		}
-		for len(f.present) > 0 && f.present[0] < e.Sequence {
-			f.present = f.present[1:]
+		for len(f.presentInEngine) > 0 && f.presentInEngine[0] < e.Sequence {
+			f.presentInEngine = f.presentInEngine[1:]
 		}
-		if len(f.present) == 0 || f.present[0] != e.Sequence {
-			f.missing.Add(&e)
+		if len(f.presentInEngine) == 0 || f.presentInEngine[0] != e.Sequence {
+			f.missingBatch.Add(&e)
 		}
 	}
-	return &f.missing, nil
+	return &f.missingBatch, nil
 }
 
 // setError records why delivery is stalled, or nil if it is not.
 func (f *feeder) setError(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	// restart logs an exit if batches were unsettled
+	// Log only the first error of a stall. An exit of the engine is logged by restart instead, if batches were
+	// unsettled.
 	if err != nil && f.err == nil && !errors.Is(err, errEngineExited) {
 		f.Logger.Warn("events wait for the store", "class", f.name, "error", err)
 	}
 	if err != nil {
-		f.catchUpTo.Store(noGoalYet)
+		f.catchUpTo.Store(catchUpUnset)
 	}
 	f.err = err
 }

@@ -28,61 +28,63 @@ const (
 	retryDelay     = 100 * time.Millisecond
 )
 
-// call numbers the commands of one request. Each kind has its own counter, because a second attempt may not propose
-// exactly the same commands of other kinds.
-type call struct {
+// requestState numbers the ledger commands that one request proposes. A command's ID is derived from its number, so a
+// second attempt at the request produces the same IDs, and the ledger recognizes them as duplicates. Each kind of
+// command has its own counter, because the second attempt may not propose exactly the same commands of other kinds.
+type requestState struct {
 	key string
 
 	mu    sync.Mutex
 	count map[uint16]int
 }
 
-type callKey struct{}
+type requestStateKey struct{}
 
-// WithRequestKey returns a context whose proposals take effect once. The request that uses it is a call. key must be
-// unique to the request and the same for every attempt at it.
+// WithRequestKey returns a context for one request, whose proposals take effect only once even if the request is
+// repeated. key must be unique to the request and the same for every attempt at it.
 func WithRequestKey(ctx context.Context, key string) context.Context {
-	return context.WithValue(ctx, callKey{}, &call{key: key, count: map[uint16]int{}})
+	return context.WithValue(ctx, requestStateKey{}, &requestState{key: key, count: map[uint16]int{}})
 }
 
-// next returns the ID and the number of the call's next command of the given kind.
-func (c *call) next(kind uint16) (id [idSize]byte, number int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.count[kind]++
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "fengsui once v1 %d %d %s", kind, c.count[kind], c.key))
-	return [idSize]byte(sum[:idSize]), c.count[kind]
+// next returns the ID and the number of the request's next command of the given kind.
+func (s *requestState) next(kind uint16) (id [idSize]byte, number int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.count[kind]++
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "fengsui once v1 %d %d %s", kind, s.count[kind], s.key))
+	return [idSize]byte(sum[:idSize]), s.count[kind]
 }
 
-// releaseNumber frees the number of a refused command. Another attempt may not be refused, and the successful command
-// must get the same number in both attempts.
-func (c *call) releaseNumber(kind uint16, number int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.count[kind] == number {
-		c.count[kind]--
+// releaseNumber frees the number of a command that the ledger has refused, so that the next command reuses it. In
+// another attempt at the request the refusal may not occur, and the command that succeeds must get the same number in
+// both attempts. The number is freed only if no later one has been handed out.
+func (s *requestState) releaseNumber(kind uint16, number int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.count[kind] == number {
+		s.count[kind]--
 	}
 }
 
-// Proposer retries the commands of a call (see WithRequestKey) across a change of leader, and passes all other commands
-// to Next unchanged.
+// Proposer retries the commands of a request that has a key (see WithRequestKey) across a change of leader. It passes
+// all other commands to Next unchanged.
 type Proposer struct {
 	Next ledger.Proposer
-	// PreparatoryKinds lists the kinds that only prepare for a call's main command. They get random IDs, so that every
-	// attempt at the call runs its own.
+	// PreparatoryKinds lists the kinds of command that only prepare for a request's main command. They get random IDs,
+	// so they are executed again in every attempt at the request.
 	PreparatoryKinds []uint16
 }
 
 // Propose implements ledger.Proposer.
 func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger.Result, error) {
-	state, ok := ctx.Value(callKey{}).(*call)
+	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || len(cmds) != 1 || cmds[0].ID != [idSize]byte{} { // a caller that sets an ID does its own retries
 		return p.Next.Propose(ctx, cmds...)
 	}
 	c := cmds[0]
 	id, number := state.next(c.Kind)
 	c.ID = id
-	c.Flags = c.Flags | flagOnce
+	c.Flags |= flagOnce // makes the ledger refuse a later command with the same ID as a duplicate
 	if slices.Contains(p.PreparatoryKinds, c.Kind) {
 		_, _ = rand.Read(c.ID[:]) // never fails
 	}
@@ -90,19 +92,21 @@ func (p Proposer) Propose(ctx context.Context, cmds ...ledger.Command) ([]ledger
 	if errors.Is(err, cluster.ErrUnknownOutcome) {
 		results, err = p.resolveOutcome(ctx, c)
 	}
-	switch {
-	// The outcome is an error, which is returned below.
-	case err != nil:
-	case isDuplicate(results[0]):
+	if err != nil {
+		return results, err
+	}
+	if isDuplicate(results[0]) {
 		return nil, ErrDone
-	case results[0].Err != nil:
+	}
+	if refused := results[0].Err != nil; refused {
 		state.releaseNumber(c.Kind, number)
 	}
-	return results, err
+	return results, nil
 }
 
-// resolveOutcome proposes a command with an unknown outcome again. If it was already executed, it fetches the stored
-// result.
+// resolveOutcome finds out what happened to a command whose outcome is unknown, by proposing it again. If the ledger
+// refuses it as a duplicate, the first proposal was executed. resolveOutcome then fetches the stored result of that
+// proposal with a KindRecall command.
 func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
@@ -123,8 +127,8 @@ func (p Proposer) resolveOutcome(ctx context.Context, c ledger.Command) ([]ledge
 	return []ledger.Result{{Value: value}}, nil
 }
 
-// proposeWithRetry proposes until a leader answers. It does not return errors that promise "no effect", because that
-// holds only for the last attempt.
+// proposeWithRetry proposes c until a leader answers. If none does, it reports an unknown outcome instead of the last
+// error. That error may say that the command had no effect, but an earlier attempt may have had one.
 func (p Proposer) proposeWithRetry(ctx context.Context, c ledger.Command) ([]ledger.Result, error) {
 	for ctx.Err() == nil {
 		results, err := p.Next.Propose(ctx, c)

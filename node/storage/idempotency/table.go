@@ -15,44 +15,50 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// The table's commands. The numbers are a file format.
+// These are the kinds of command of this package's table. A table is a part of the replicated ledger's state, and
+// applies the commands of certain kinds. The numbers are stored on disk and must not change.
+//
+// The comments give the layout of each command's body, with ‖ for concatenation. ID is the ID of the command whose
+// result is stored, and the fingerprint is a hash of that command's body.
 const (
-	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; a follow-up of the command that it records
+	KindRemember uint16 = 522 // ID ‖ fingerprint ‖ result; applied directly after the command that it records
 	KindRecall   uint16 = 523 // ID; returns the fingerprint and result stored for it
 )
 
-// These values are file formats too.
+// These values are stored on disk too, and must not change.
 const (
 	tableName     = "once"
-	flagOnce      = 1 << 7      // in ledger.Command.Flags
-	codeDuplicate = 0xFFFF_FF00 // not used by any table
+	flagOnce      = 1 << 7      // set in ledger.Command.Flags if the command may take effect only once
+	codeDuplicate = 0xFFFF_FF00 // the refusal code for a repeated command; no other table uses it
 
-	prefixAnswer = 'a' // ID → fingerprint ‖ result
-	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds
+	prefixResult = 'a' // ID → fingerprint ‖ result
+	prefixQueue  = 'q' // sequence → ID ‖ Unix seconds; lists the results by age, for pruning
 	idSize       = 16
 )
 
 // Limits on stored results. A retry normally comes within a minute.
 const (
-	retention       = 24 * time.Hour
-	entriesMax      = 1 << 15
-	answerBytesMax  = 4 << 10
-	prunePerCommand = 4 // old entries pruned per new one: faster than they arrive, but few per command
+	retention      = 24 * time.Hour
+	entriesMax     = 1 << 15
+	resultBytesMax = 4 << 10
+	// old entries pruned per new one; above 1 so that a backlog shrinks, and small so that a command stays cheap
+	prunePerCommand = 4
 )
 
-// Guard wraps the tables so that they refuse a command that was proposed under WithRequestKey and that they have
-// already executed. It appends the table that records those commands.
+// Guard wraps the ledger's tables so that a command proposed under WithRequestKey takes effect only once. A wrapped
+// table refuses such a command if it has already executed it. Guard also appends this package's table, which records
+// the executed commands.
 func Guard(specs []fsm.Spec) []fsm.Spec {
 	specs = slices.Clone(specs)
 	for i, s := range specs {
 		specs[i].Table = guardedTable{s.Table}
 		// Trail builds a command's audit record. A duplicate gets none.
 		if s.Trail != nil {
-			specs[i].Trail = func(c *ledger.Command, answer ledger.Result) *ledger.Command {
-				if isDuplicate(answer) {
+			specs[i].Trail = func(c *ledger.Command, result ledger.Result) *ledger.Command {
+				if isDuplicate(result) {
 					return nil
 				}
-				return s.Trail(c, answer)
+				return s.Trail(c, result)
 			}
 		}
 	}
@@ -61,9 +67,10 @@ func Guard(specs []fsm.Spec) []fsm.Spec {
 
 func isDuplicate(r ledger.Result) bool { return errors.Is(r.Err, &ledger.Refusal{Code: codeDuplicate}) }
 
-func answerKey(id []byte) []byte { return append([]byte{prefixAnswer}, id...) }
+func resultKey(id []byte) []byte { return append([]byte{prefixResult}, id...) }
 
-// bodyFingerprint distinguishes the commands of two attempts at one call, which have the same ID.
+// bodyFingerprint returns a short hash of a command's body. Two attempts at one request propose commands with the same
+// ID, but their bodies may differ. The fingerprint lets a retry check that the stored result belongs to the same body.
 func bodyFingerprint(c *ledger.Command) []byte {
 	sum := gmcrypto.SM3(c.Body)
 	return sum[:16]
@@ -76,19 +83,20 @@ func (g guardedTable) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	if c.Flags&flagOnce == 0 {
 		return g.Table.Apply(tx, c)
 	}
-	if tx.Read(tableName).Get(answerKey(c.ID[:])) != nil {
+	if tx.Read(tableName).Get(resultKey(c.ID[:])) != nil {
 		return nil, &ledger.Refusal{Code: codeDuplicate, Text: "this command was carried out before"}
 	}
 	value, err := g.Table.Apply(tx, c)
 	if err != nil {
-		return nil, err // no effect, so a retry may be evaluated again
+		return nil, err // the command had no effect, so it is not recorded and a retry may run it again
 	}
-	answer := []byte{0} // no fingerprint: executed, but the result is not stored
-	if len(value) <= answerBytesMax {
-		answer = append(bodyFingerprint(c), value...)
+	// If the result is too large to store, a single zero byte records only that the command was executed.
+	stored := []byte{0}
+	if len(value) <= resultBytesMax {
+		stored = append(bodyFingerprint(c), value...)
 	}
-	// Then queues a follow-up command, which records the result in this package's table.
-	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], answer)})
+	// tx.Then queues a follow-up command, which records the result in this package's table.
+	tx.Then(ledger.Command{Kind: KindRemember, Body: slices.Concat(c.ID[:], stored)})
 	return value, nil
 }
 
@@ -102,14 +110,15 @@ func (table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	}
 	b, id := tx.Bucket(), c.Body[:idSize]
 	if c.Kind == KindRecall {
-		return b.Get(answerKey(id)), nil
+		return b.Get(resultKey(id)), nil
 	}
+	// The command is KindRemember. Store the result, add it to the queue, and prune the oldest entries.
 	seq, err := b.NextSequence()
 	if err != nil {
 		return nil, err
 	}
 	return nil, errors.Join(
-		b.Put(answerKey(id), bytes.Clone(c.Body[idSize:])),
+		b.Put(resultKey(id), bytes.Clone(c.Body[idSize:])),
 		b.Put(binary.BigEndian.AppendUint64([]byte{prefixQueue}, seq),
 			binary.BigEndian.AppendUint64(bytes.Clone(id), uint64(c.At.Unix()))),
 		prune(b, c.At),
@@ -125,7 +134,7 @@ func prune(b *bbolt.Bucket, now time.Time) error {
 		if b.Sequence()-seq < entriesMax && now.Sub(at) < retention {
 			return nil
 		}
-		if err := errors.Join(b.Delete(answerKey(v[:idSize])), b.Delete(k)); err != nil {
+		if err := errors.Join(b.Delete(resultKey(v[:idSize])), b.Delete(k)); err != nil {
 			return err
 		}
 	}

@@ -18,12 +18,14 @@ const (
 	QueueDefault  = 8192 // records in memory
 	minRetryDelay = 20 * time.Millisecond
 	maxRetryDelay = time.Second
-	// a proposal unanswered for this long causes all records in memory to be spooled
+	// spoolAfter is how long a proposal may go unanswered before all records in memory are written to the spool, a
+	// queue on disk. A proposal is a request to append batches to the ledger, the site's replicated state.
 	spoolAfter         = 100 * time.Millisecond
 	stalledAfter       = 2 * time.Second // a proposal unanswered for this long sets Stats.Waiting
 	proposalBytesMax   = 640 << 10
 	proposalBatchesMax = 64
-	// larger batches hardly compress better, and each commit rewrites the state's last few batches
+	// Larger batches would hardly compress better. They would also make commits more costly, because each commit
+	// rewrites the last few batches in the ledger's state.
 	batchRecordsMax = 256
 )
 
@@ -41,13 +43,13 @@ type Config struct {
 	Site   identity.Site
 	Codec  *journal.Codec
 	Sealer journal.Sealer // encrypts batches with the site's data key
-	// Append proposes batches of one class, in order, and returns the ledger's answer to each (the value of
-	// journal.KindAppend). It may be called again with the same batches after any error. An error for which IsPermanent
-	// is true means that the first batch will never be accepted.
+	// Append proposes batches of one class, in order, and returns the ledger's answer to each, which is the result of a
+	// journal.KindAppend command. Append may be called again with the same batches after any error. If IsPermanent
+	// returns true for an error, the first batch will never be accepted.
 	Append      func(ctx context.Context, batches [][]byte) ([]journal.Answer, error)
 	IsPermanent func(error) bool
 	Queue       int    // records in memory; 0 = QueueDefault
-	Spool       *Spool // nil = no spool; records that do not fit in memory are shed
+	Spool       *Spool // nil = no spool; records that do not fit in memory are shed (dropped and counted)
 	Logger      *slog.Logger
 }
 
@@ -72,7 +74,7 @@ type Stall struct {
 
 type item struct {
 	Record
-	job *Job // nil for live records
+	job *Job // nil for records that were queued by Offer
 }
 
 // Intake batches records and commits them to the ledger.
@@ -85,17 +87,18 @@ type Intake struct {
 	stopped chan struct{}
 	wake    chan struct{}
 
-	mu    sync.Mutex
-	inbox []item
-	lost  map[wire.Class]uint32 // shed records not yet reported to the ledger
-	ended bool                  // Run has stopped accepting records
+	mu             sync.Mutex
+	inbox          []item
+	unreportedShed map[wire.Class]uint32 // shed records not yet reported to the ledger
+	ended          bool                  // Run has stopped accepting records
 
 	queued                   atomic.Int64
 	committed, shed, refused atomic.Uint64
-	unspooled                atomic.Uint64
-	stalled                  atomic.Bool
-	stall                    atomic.Pointer[Stall]
-	all                      Job // tracks all records in memory
+	unspooledRecords         atomic.Uint64
+	// stalled is set once a proposal has been unanswered for stalledAfter.
+	stallReported atomic.Bool
+	lastStall     atomic.Pointer[Stall]
+	allRecords    Job // tracks all records in memory
 }
 
 // New returns an Intake. Nothing is committed before Run.
@@ -119,7 +122,8 @@ func New(cfg Config) (*Intake, error) {
 // NewID returns an ID for a new record. The IDs of one process are close together, so that a range query finds them.
 func (in *Intake) NewID() journal.ID { return in.ids.Next() }
 
-// Offer queues a live record without blocking. It returns false if the record was shed or is invalid.
+// Offer queues a record without blocking. It returns false if the record is invalid. It also returns false, and sheds
+// the record, if the queue is full or Run has ended.
 func (in *Intake) Offer(r Record) bool {
 	if !in.validate(r) {
 		return false
@@ -134,15 +138,16 @@ func (in *Intake) Offer(r Record) bool {
 	in.shed.Add(1)
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.lost == nil {
-		in.lost = map[wire.Class]uint32{}
+	if in.unreportedShed == nil {
+		in.unreportedShed = map[wire.Class]uint32{}
 	}
-	in.lost[r.Class]++
+	in.unreportedShed[r.Class]++
 	in.wakeRun()
 	return false
 }
 
-// Put queues a record of a job, blocking while the queue is full.
+// Put queues a record, blocking while the queue is full. The job j tracks the records of one piece of work, so that the
+// caller can wait until they are committed.
 func (in *Intake) Put(ctx context.Context, r Record, j *Job) error {
 	if !in.validate(r) {
 		return nil // counted as refused; a retry would not help
@@ -175,7 +180,8 @@ func (in *Intake) validate(r Record) bool {
 	return false
 }
 
-// add puts an item into the inbox. The caller has acquired a slot for it.
+// add puts an item into the inbox, from which Run takes it. The caller has acquired a slot for the item. If Run has
+// ended, add releases that slot and returns false.
 func (in *Intake) add(it item) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -183,7 +189,7 @@ func (in *Intake) add(it item) bool {
 		<-in.slots
 		return false
 	}
-	in.all.add()
+	in.allRecords.add()
 	in.queued.Add(1)
 	in.inbox = append(in.inbox, it)
 	in.wakeRun()
@@ -197,13 +203,14 @@ func (in *Intake) wakeRun() {
 	}
 }
 
-// Drain waits until all records queued so far are in the ledger or on disk, or ctx ends. Without a quorum it returns
-// immediately, and Run spools the rest when its context ends.
+// Drain waits until all records queued so far are in the ledger or on disk, or until ctx ends. If the ledger is not
+// answering, for example for lack of a quorum, Drain returns immediately. Run then spools the remaining records when
+// its own context ends.
 func (in *Intake) Drain(ctx context.Context) error {
-	if in.stalled.Load() {
+	if in.stallReported.Load() {
 		return nil
 	}
-	return in.all.Wait(ctx)
+	return in.allRecords.Wait(ctx)
 }
 
 // Stats returns the counters.
@@ -213,9 +220,9 @@ func (in *Intake) Stats() Stats {
 		Committed: in.committed.Load(),
 		Shed:      in.shed.Load(),
 		Refused:   in.refused.Load(),
-		Waiting:   in.stalled.Load(),
-		Unspooled: in.unspooled.Load(),
-		Stall:     in.stall.Load(),
+		Waiting:   in.stallReported.Load(),
+		Unspooled: in.unspooledRecords.Load(),
+		Stall:     in.lastStall.Load(),
 	}
 	if in.cfg.Spool != nil {
 		s.Spooled, s.Damaged = in.cfg.Spool.Count()

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"fengsui/cascade/journal"
@@ -9,43 +10,52 @@ import (
 	"fengsui/federation/task"
 )
 
-// batch is an encoded batch that the ledger has not answered yet.
+// batch is an encoded batch of records for which the ledger (the site's replicated store) has not yet confirmed the
+// commit. While the ledger is slow, batches wait in the spool, a queue on disk. An "unspooled" batch is only in memory.
+//
+// Batches are numbered consecutively for each class of record and each process (one run of this program).
 type batch struct {
-	body    []byte    // nil while it is only on disk
-	ref     *spoolRef // nil while it is only in memory
-	class   wire.Class
-	process journal.Process
-	number  uint64
-	records int
-	lost    uint32 // number of lost records that it replaces; reconciliation counts them once it is committed
-	// jobs counts the batch's records by the job that waits for them.
+	body     []byte    // nil while it is only on disk
+	spoolRef *spoolRef // nil while it is only in memory
+	class    wire.Class
+	process  journal.Process
+	number   uint64
+	records  int
+	// lost is set only in a placeholder, which is an empty batch that stands for lost records. It is the number of
+	// those records. Once the placeholder is committed, they appear as lost in the site's reconciliation, its account
+	// of all records.
+	lost uint32
+	// jobs counts the batch's records by job. A job is a caller's piece of work that waits for its records to be
+	// committed.
 	jobs        map[*Job]uint64
 	jobsSettled bool // its jobs no longer wait for it
 }
 
 // stream holds the pending records and batches of one class. Only Run accesses it.
 type stream struct {
-	class    wire.Class
-	number   uint64 // number of the last batch formed
-	waiting  []item // not yet in a batch; a slice of buffer
-	buffer   []item
-	lost     uint32 // shed since the last batch was formed
-	batches  []*batch
-	inFlight int       // number of leading batches in the current proposal
-	since    time.Time // when the current proposal was first sent
+	class      wire.Class
+	lastNumber uint64 // number of the last batch formed
+	unbatched  []item // records that are not yet in a batch; a slice of buffer
+	buffer     []item
+	lost       uint32 // records dropped (shed) since the last batch was formed
+	batches    []*batch
+	inFlight   int       // number of leading batches in the current proposal (a request to the ledger to commit them)
+	proposedAt time.Time // when the current proposal was first sent
 }
 
-// push adds a waiting record. It allocates only when the backlog reaches a new maximum.
+// push adds a record to s.unbatched. It allocates only when the backlog reaches a new maximum.
 func (s *stream) push(it item) {
-	// waiting has reached the end of buffer. Move it to the front, of a larger buffer if it fills at least half.
-	if len(s.waiting) == cap(s.waiting) {
-		if len(s.waiting) >= len(s.buffer)/2 {
-			s.buffer = make([]item, max(16, 2*len(s.buffer)))
+	// If unbatched has reached the end of buffer, move it to the front. The buffer is doubled first if unbatched fills
+	// at least half of it.
+	if len(s.unbatched) == cap(s.unbatched) {
+		if len(s.unbatched) >= len(s.buffer)/2 {
+			const minBufferItems = 16
+			s.buffer = make([]item, max(minBufferItems, 2*len(s.buffer)))
 		}
-		s.waiting = s.buffer[:copy(s.buffer, s.waiting)]
-		clear(s.buffer[len(s.waiting):])
+		s.unbatched = s.buffer[:copy(s.buffer, s.unbatched)]
+		clear(s.buffer[len(s.unbatched):])
 	}
-	s.waiting = append(s.waiting, it)
+	s.unbatched = append(s.unbatched, it)
 }
 
 // proposalResult is the outcome of one proposal.
@@ -62,11 +72,13 @@ type runner struct {
 	results           chan proposalResult
 	proposalsInFlight int
 	spoolFailedAt     time.Time // last failed write to the spool; it is retried a second later
-	hasUnspooledList  bool      // the spool's list of batches that are only in memory is not empty
+	// unspooledListSaved is set while the spool holds a non-empty list of unspooled batches. See recordUnspooled.
+	unspooledListSaved bool
 
-	// These are empty, and reused to avoid allocations.
-	spare   []item
-	records []journal.Record
+	// spareInbox and recordsBuffer are empty slices whose memory is reused. collect swaps spareInbox with the inbox,
+	// and formBatch gathers a batch's records in recordsBuffer.
+	spareInbox    []item
+	recordsBuffer []journal.Record
 }
 
 // Run forms and proposes batches until ctx ends. It then spools the unanswered ones and returns nil. Damaged data in
@@ -74,6 +86,7 @@ type runner struct {
 func (in *Intake) Run(ctx context.Context) error {
 	r := &runner{Intake: in, results: make(chan proposalResult)}
 	r.resume()
+	// The initial duration does not matter, because the timer is reset before each use.
 	timer := time.NewTimer(time.Hour)
 	for ctx.Err() == nil {
 		r.collect()
@@ -95,6 +108,7 @@ func (in *Intake) Run(ctx context.Context) error {
 		}
 		timer.Stop()
 	}
+	// Shut down: stop accepting records, wait for the proposals in flight, and spool the rest.
 	close(in.stopped)
 	in.mu.Lock()
 	in.ended = true
@@ -116,7 +130,7 @@ func (r *runner) resume() {
 	}
 	for _, ref := range r.cfg.Spool.takeRecovered() {
 		body, err := r.cfg.Spool.read(ref)
-		// A Formed is an encrypted batch with its number and the ID of the process that created it.
+		// A journal.Formed is an encrypted batch with its number and the ID of the process that created it.
 		var f *journal.Formed
 		if err == nil {
 			f, err = journal.DecodeFormed(body)
@@ -127,7 +141,7 @@ func (r *runner) resume() {
 		}
 		s := r.stream(f.Class)
 		s.batches = append(s.batches, &batch{
-			ref:         &ref,
+			spoolRef:    &ref,
 			class:       f.Class,
 			process:     f.Process,
 			number:      f.Number,
@@ -135,15 +149,15 @@ func (r *runner) resume() {
 			jobsSettled: true,
 		})
 	}
-	// The batches that the process had only in memory are lost. If the ledger did commit one, it recognizes the
-	// placeholder's number as a duplicate.
+	// The batches that the earlier process had only in memory are lost, so each gets a placeholder. If the ledger had
+	// in fact committed such a batch, it recognizes the placeholder's number as a duplicate.
 	for _, e := range r.cfg.Spool.takeUnspooled() {
 		s := r.stream(e.class)
 		s.batches = append(s.batches, r.placeholder(e.class, e.process, e.number, e.records))
 		r.cfg.Logger.Error(
 			"records were only in memory when the node was killed: the loss is recorded for reconciliation",
 			"class", e.class.Word(), "records", e.records)
-		r.hasUnspooledList = true
+		r.unspooledListSaved = true
 	}
 }
 
@@ -171,16 +185,29 @@ func (r *runner) stream(class wire.Class) *stream {
 		}
 	}
 	s := &stream{class: class}
-	r.streams = append(r.streams[:at:at], append([]*stream{s}, r.streams[at:]...)...)
+	r.streams = slices.Concat(r.streams[:at], []*stream{s}, r.streams[at:])
 	return s
+}
+
+// isOwnUnspooledPlaceholder reports whether b is a placeholder of this process that is only in memory.
+func (r *runner) isOwnUnspooledPlaceholder(b *batch) bool {
+	return b.spoolRef == nil && b.lost > 0 && b.process == r.process
+}
+
+// hasUnspooled reports whether the stream has unbatched records, or a newest batch that is only in memory.
+func (s *stream) hasUnspooled() bool {
+	if len(s.unbatched) > 0 {
+		return true
+	}
+	return len(s.batches) > 0 && s.batches[len(s.batches)-1].spoolRef == nil
 }
 
 // collect moves the records in the inbox to their streams.
 func (r *runner) collect() {
 	r.mu.Lock()
-	list, lost := r.inbox, r.lost
-	r.inbox = r.spare
-	r.lost = nil
+	list, lost := r.inbox, r.unreportedShed
+	r.inbox = r.spareInbox
+	r.unreportedShed = nil
 	r.mu.Unlock()
 	for class, n := range lost {
 		r.stream(class).lost += n
@@ -189,58 +216,60 @@ func (r *runner) collect() {
 		r.stream(it.Class).push(it)
 	}
 	clear(list)
-	r.spare = list[:0]
+	r.spareInbox = list[:0]
 }
 
-// formBatch makes a batch from the oldest waiting records.
+// formBatch makes a batch from the oldest unbatched records. If records were shed, it makes a placeholder for them
+// instead.
 func (r *runner) formBatch(s *stream) {
 	if s.lost > 0 { // the placeholder for shed records precedes later records
 		// If the last batch is a placeholder of this process that is neither in flight nor spooled, add the loss to it.
-		if last := len(s.batches) - 1; last >= s.inFlight && s.batches[last].ref == nil && s.batches[last].lost > 0 &&
-			s.batches[last].process == r.process {
+		if last := len(s.batches) - 1; last >= s.inFlight && r.isOwnUnspooledPlaceholder(s.batches[last]) {
 			s.batches[last] = r.placeholder(s.class, r.process, s.batches[last].number, s.batches[last].lost+s.lost)
 		} else {
-			s.number++
-			s.batches = append(s.batches, r.placeholder(s.class, r.process, s.number, s.lost))
+			s.lastNumber++
+			s.batches = append(s.batches, r.placeholder(s.class, r.process, s.lastNumber, s.lost))
 		}
 		s.lost = 0
 		return
 	}
-	n, size := 0, 8
-	for n < len(s.waiting) && n < batchRecordsMax {
-		size += s.waiting[n].Size()
+	const batchOverheadBytes = 8 // allowance for the part of a batch that is not records
+	n, size := 0, batchOverheadBytes
+	for n < len(s.unbatched) && n < batchRecordsMax {
+		size += s.unbatched[n].Size()
 		if n > 0 && size > journal.BatchBytesMax {
 			break
 		}
 		n++
 	}
-	records := r.records
+	records := r.recordsBuffer
 	jobs := map[*Job]uint64{}
-	for _, it := range s.waiting[:n] {
+	for _, it := range s.unbatched[:n] {
 		records = append(records, it.Record.Record)
 		if it.job != nil {
 			jobs[it.job]++
 		}
 	}
-	clear(s.waiting[:n])
-	s.waiting = s.waiting[n:]
+	clear(s.unbatched[:n])
+	s.unbatched = s.unbatched[n:]
 	formed, err := r.cfg.Codec.Form(records)
 	clear(records)
-	r.records = records[:0]
+	r.recordsBuffer = records[:0]
 	if err != nil { // every record was validated, so this is a bug
 		r.cfg.Logger.Error("a batch cannot be formed", "records", n, "error", err)
 		r.refused.Add(uint64(n))
 		b := &batch{records: n, jobs: jobs}
-		r.release(b)
+		r.freeMemory(b)
 		r.settleJobs(b, false)
 		return
 	}
-	s.number++
+	s.lastNumber++
+	// The ledger stores the records encrypted (Sealed), and their metadata (Outline) unencrypted.
 	f := journal.Formed{
 		Origin:  r.cfg.Site,
 		Class:   s.class,
 		Process: r.process,
-		Number:  s.number,
+		Number:  s.lastNumber,
 		Outline: formed.Outline,
 		Sealed:  formed.Seal(r.cfg.Sealer, s.class),
 	}
@@ -248,7 +277,7 @@ func (r *runner) formBatch(s *stream) {
 		body:    f.Encode(),
 		class:   s.class,
 		process: r.process,
-		number:  s.number,
+		number:  s.lastNumber,
 		records: n,
 		jobs:    jobs,
 	})
@@ -259,10 +288,13 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	if s.inFlight > 0 {
 		return
 	}
-	size, bodies := 0, [][]byte(nil)
+	var size int
+	var bodies [][]byte
+	// s.inFlight counts the batches taken so far, so it is also the index of the next batch. When no batch is left,
+	// form another from the unbatched records.
 	for len(bodies) < proposalBatchesMax && size < proposalBytesMax {
 		if s.inFlight == len(s.batches) {
-			if len(s.waiting) == 0 && s.lost == 0 {
+			if len(s.unbatched) == 0 && s.lost == 0 {
 				break
 			}
 			r.formBatch(s)
@@ -272,7 +304,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 		body := b.body
 		if body == nil {
 			var err error
-			body, err = r.cfg.Spool.read(*b.ref)
+			body, err = r.cfg.Spool.read(*b.spoolRef)
 			if err != nil {
 				r.cfg.Logger.Error("a batch on disk cannot be read any more", "records", b.records, "error", err)
 				r.replaceWithPlaceholder(s, b)
@@ -289,7 +321,7 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 	if len(bodies) == 0 {
 		return
 	}
-	s.since = time.Now()
+	s.proposedAt = time.Now()
 	r.proposalsInFlight++
 	go func() { // waited for by Run
 		result := proposalResult{stream: s}
@@ -309,10 +341,10 @@ func (r *runner) propose(ctx context.Context, s *stream) {
 // recordStall stores the ledger's latest error, keeping the time of the first one.
 func (in *Intake) recordStall(err error) {
 	stall := &Stall{Since: time.Now(), Err: err}
-	if before := in.stall.Load(); before != nil {
+	if before := in.lastStall.Load(); before != nil {
 		stall.Since = before.Since
 	}
-	in.stall.Store(stall)
+	in.lastStall.Store(stall)
 }
 
 // handleResult processes the ledger's answers to a proposal.
@@ -321,8 +353,9 @@ func (r *runner) handleResult(result proposalResult) {
 	r.proposalsInFlight--
 	inFlight := s.inFlight
 	s.inFlight = 0
-	s.since = time.Time{}
+	s.proposedAt = time.Time{}
 	if result.err != nil {
+		// Give up only the first batch. The others are proposed again.
 		if r.cfg.IsPermanent(result.err) {
 			r.cfg.Logger.Error("the ledger refused a batch for good", "class", s.class.Word(),
 				"records", s.batches[0].records, "error", result.err)
@@ -330,23 +363,24 @@ func (r *runner) handleResult(result proposalResult) {
 		}
 		return // otherwise the node is stopping
 	}
-	r.stalled.Store(false)
-	r.stall.Store(nil)
-	r.unspooled.Store(0) // records still only in memory are counted again when they are overdue
-	done := 0
-	for ; done < min(inFlight, len(result.answers)); done++ {
+	r.stallReported.Store(false)
+	r.lastStall.Store(nil)
+	r.unspooledRecords.Store(0) // records still only in memory are counted again when they are overdue
+	answered := 0
+	for ; answered < min(inFlight, len(result.answers)); answered++ {
 		// Early means that the ledger still lacks batches with lower numbers.
-		if result.answers[done].Verdict == journal.Early {
+		if result.answers[answered].Verdict == journal.Early {
 			break
 		}
-		r.completeBatch(s.batches[done], true)
+		r.completeBatch(s.batches[answered], true)
 	}
-	s.batches = s.batches[done:]
-	// Even the first batch came too early. First is the number that the ledger expects.
-	if done == 0 {
+	s.batches = s.batches[answered:]
+	// Nothing was committed, because even the first batch came too early. The answer's First is the batch number that
+	// the ledger expects.
+	if answered == 0 {
 		r.fillMissingNumbers(s, result.answers[0].First)
 	}
-	if r.hasUnspooledList && r.proposalsInFlight == 0 {
+	if r.unspooledListSaved && r.proposalsInFlight == 0 {
 		r.recordUnspooled(r.unspooledBatches())
 	}
 }
@@ -355,7 +389,7 @@ func (r *runner) handleResult(result proposalResult) {
 func (r *runner) unspooledBatches() (list []*batch) {
 	for _, s := range r.streams {
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				list = append(list, b)
 			}
 		}
@@ -368,7 +402,7 @@ func (r *runner) unspooledBatches() (list []*batch) {
 func (r *runner) replaceWithPlaceholder(s *stream, b *batch) {
 	r.refused.Add(uint64(b.records))
 	if b.body != nil {
-		r.release(b)
+		r.freeMemory(b)
 	}
 	r.settleJobs(b, false)
 	b.lost = uint32(b.records)
@@ -393,25 +427,26 @@ func (r *runner) fillMissingNumbers(s *stream, expected uint64) {
 func (r *runner) completeBatch(b *batch, committed bool) {
 	r.committed.Add(uint64(b.records))
 	if b.body != nil {
-		r.release(b)
+		r.freeMemory(b)
 	}
 	r.settleJobs(b, committed)
-	if b.ref != nil {
-		if err := r.cfg.Spool.done(*b.ref); err != nil {
+	if b.spoolRef != nil {
+		if err := r.cfg.Spool.done(*b.spoolRef); err != nil {
 			r.cfg.Logger.Error("the spool", "error", err)
 		}
 	}
 }
 
-// release frees a batch's body and queue slots.
-func (r *runner) release(b *batch) {
+// freeMemory frees a batch's body. It also releases the slot that each of its records holds in r.slots, the semaphore
+// that limits the number of records in memory.
+func (r *runner) freeMemory(b *batch) {
 	b.body = nil
 	r.queued.Add(-int64(b.records))
 	for range b.records {
 		<-r.slots
 	}
-	// Drain no longer has to wait for these records.
-	r.all.settle(uint64(b.records), true)
+	// Remove the records from the job that tracks all records in memory, so that Drain no longer waits for them.
+	r.allRecords.settle(uint64(b.records), true)
 }
 
 // settleJobs reports the outcome of a batch to the jobs that own its records.
@@ -425,25 +460,26 @@ func (r *runner) settleJobs(b *batch, committed bool) {
 	}
 }
 
-// deadline returns when to call handleOverdue for an unanswered proposal.
+// deadline returns when to call handleOverdue for an unanswered proposal. ok is false if no call is needed.
 func (r *runner) deadline() (at time.Time, ok bool) {
-	// The deadline counts from the oldest proposal in flight. It is spoolAfter later if records are only in memory, and
-	// otherwise stalledAfter later, unless the stall is already reported.
+	// The deadline counts from the start of the oldest proposal in flight. If some records are only in memory, they are
+	// spooled after the delay spoolAfter. Otherwise the stall is reported, once, after the delay stalledAfter.
 	needsSpool := false
 	for _, s := range r.streams {
-		if s.inFlight > 0 && (!ok || s.since.Before(at)) {
-			at = s.since
+		if s.inFlight > 0 && (!ok || s.proposedAt.Before(at)) {
+			at = s.proposedAt
 			ok = true
 		}
-		needsSpool = needsSpool || len(s.waiting) > 0 || len(s.batches) > 0 && s.batches[len(s.batches)-1].ref == nil
+		needsSpool = needsSpool || s.hasUnspooled()
 	}
 	switch {
 	case needsSpool && r.cfg.Spool != nil:
 		at = at.Add(spoolAfter)
+		// After a failed write to the spool, wait a second before trying again.
 		if at.Before(r.spoolFailedAt.Add(time.Second)) {
 			at = r.spoolFailedAt.Add(time.Second)
 		}
-	case !r.stalled.Load():
+	case !r.stallReported.Load():
 		at = at.Add(stalledAfter)
 	default:
 		return at, false
@@ -455,7 +491,10 @@ func (r *runner) deadline() (at time.Time, ok bool) {
 func (r *runner) handleOverdue(now time.Time) {
 	r.spoolAll()
 	for _, s := range r.streams {
-		if s.inFlight > 0 && now.Sub(s.since) >= stalledAfter && !r.stalled.Swap(true) {
+		if s.inFlight == 0 || now.Sub(s.proposedAt) < stalledAfter {
+			continue
+		}
+		if alreadyReported := r.stallReported.Swap(true); !alreadyReported {
 			r.cfg.Logger.Warn("the ledger is not accepting records: they are kept on disk",
 				"in memory", r.queued.Load())
 		}
@@ -469,30 +508,31 @@ func (r *runner) spoolAll() {
 	}
 	var list []*batch
 	for _, s := range r.streams {
-		for len(s.waiting) > 0 || s.lost > 0 {
+		for len(s.unbatched) > 0 || s.lost > 0 {
 			r.formBatch(s)
 		}
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				list = append(list, b)
 			}
 		}
 	}
 	if len(list) == 0 {
-		r.unspooled.Store(0)
+		r.unspooledRecords.Store(0)
 		r.recordUnspooled(nil)
 		return
 	}
+	// If the write fails part-way, refs covers only the leading batches that reached the disk.
 	refs, err := r.cfg.Spool.write(list)
 	for i := range refs {
-		list[i].ref = &refs[i]
-		r.release(list[i])
+		list[i].spoolRef = &refs[i]
+		r.freeMemory(list[i])
 	}
 	unspooled := uint64(0)
 	for _, b := range list[len(refs):] {
 		unspooled += uint64(b.records)
 	}
-	r.unspooled.Store(unspooled)
+	r.unspooledRecords.Store(unspooled)
 	r.recordUnspooled(list[len(refs):])
 	if err != nil {
 		r.spoolFailedAt = time.Now()
@@ -500,9 +540,10 @@ func (r *runner) spoolAll() {
 	}
 }
 
-// recordUnspooled records which batches are only in memory, in space that was allocated before the disk filled up.
+// recordUnspooled saves the list of batches that are only in memory, so that the next process can report them as lost
+// if this one is killed. The spool keeps the list in preallocated space, so this works even on a full disk.
 func (r *runner) recordUnspooled(list []*batch) {
-	if len(list) == 0 && !r.hasUnspooledList {
+	if len(list) == 0 && !r.unspooledListSaved {
 		return
 	}
 	if err := r.cfg.Spool.recordUnspooled(list); err != nil {
@@ -510,19 +551,19 @@ func (r *runner) recordUnspooled(list []*batch) {
 			"error", err)
 		return
 	}
-	r.hasUnspooledList = len(list) > 0
+	r.unspooledListSaved = len(list) > 0
 }
 
 // shedRemaining counts as shed the records that reached neither the ledger nor the disk before the node stopped.
 func (r *runner) shedRemaining() {
 	for _, s := range r.streams {
-		for len(s.waiting) > 0 {
+		for len(s.unbatched) > 0 {
 			r.formBatch(s)
 		}
 		for _, b := range s.batches {
-			if b.ref == nil {
+			if b.spoolRef == nil {
 				r.shed.Add(uint64(b.records))
-				r.release(b)
+				r.freeMemory(b)
 			}
 			r.settleJobs(b, false)
 		}

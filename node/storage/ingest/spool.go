@@ -21,14 +21,17 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// Limits of the spool.
+// These are the limits of the spool. The spool is a series of numbered files, called segments. A segment is a sequence
+// of frames, each of which holds one batch of records.
 const (
 	SpoolBytesDefault = 1 << 30
 	segmentBytesMax   = 8 << 20
 	frameBytesMax     = journal.PackedBytesMax + 4096
 	frameHeaderBytes  = 8
-	freeBytesMin      = 64 << 20             // left on the disk for everything else
-	segmentAgeMax     = 365 * 24 * time.Hour // the ledger remembers batch numbers for 13 months
+	freeBytesMin      = 64 << 20 // left on the disk for everything else
+	// segmentAgeMax is the age beyond which a segment is no longer delivered. The ledger recognizes a repeated batch by
+	// its number, but remembers those numbers for only 13 months. An older batch could thus be applied twice.
+	segmentAgeMax = 365 * 24 * time.Hour
 )
 
 // ErrSpoolFull means that the spool has reached its size limit, or the disk is nearly full.
@@ -45,14 +48,15 @@ type spoolRef struct {
 	records int
 }
 
-// segment is one file.
+// segment describes one file of the spool. records counts the records in its pending batches.
 type segment struct {
 	size    int64
-	pending int // batches that the ledger has not answered
+	pending int // batches for which the ledger has not yet returned a result
 	records uint64
 }
 
-// Spool stores encoded batches on disk, in the form in which they are proposed. It is safe for concurrent use.
+// Spool stores encoded batches of records on disk until the ledger (the site's replicated log) has returned a result
+// for them. It keeps them in the form in which they are proposed to the ledger. It is safe for concurrent use.
 type Spool struct {
 	// Remove deletes a segment that has been delivered. It may be replaced before the spool is used.
 	Remove func(path string) error
@@ -61,14 +65,16 @@ type Spool struct {
 	bytesMax int64
 	log      *slog.Logger
 
-	mu        sync.Mutex
-	file      *os.File // segment being written; nil between segments
-	number    uint64   // of the newest segment
-	segments  map[uint64]*segment
-	bytes     int64
-	records   uint64
-	damaged   uint64
-	recovered []spoolRef // batches left by an earlier process, in the order written
+	mu              sync.Mutex
+	file            *os.File // segment being written; nil between segments
+	newestSegment   uint64   // number of the newest segment
+	segments        map[uint64]*segment
+	bytes           int64
+	records         uint64
+	damagedSegments uint64
+	recovered       []spoolRef // batches left by an earlier process, in the order written
+	// unspooled is a file that identifies the batches that are not in any segment, because they are held only in
+	// memory.
 	unspooled *unspooledFile
 }
 
@@ -101,7 +107,7 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 		if err := s.load(n, clock); err != nil {
 			return nil, fmt.Errorf("open spool: %w", err)
 		}
-		s.number = n
+		s.newestSegment = n
 	}
 	s.unspooled, err = openUnspooledFile(filepath.Join(dir, unspooledFileName))
 	if err != nil {
@@ -110,75 +116,81 @@ func OpenSpool(dir string, bytesMax int64, clock *clockguard.Guard, log *slog.Lo
 	return s, nil
 }
 
-func (s *Spool) path(n uint64) string { return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", n)) }
+func (s *Spool) path(segmentNumber uint64) string {
+	return filepath.Join(s.dir, fmt.Sprintf("%08d.seg", segmentNumber))
+}
 
-// load lists the batches of a segment. A segment older than segmentAgeMax is quarantined for an operator. The readable
-// part of a damaged segment stays in use.
-func (s *Spool) load(n uint64, clock *clockguard.Guard) error {
-	fi, err := os.Stat(s.path(n))
+// load adds the batches of an existing segment to s.recovered. A segment older than segmentAgeMax is instead moved to
+// the quarantine directory, for an operator to examine. If a segment is damaged, the batches before the damage are
+// still delivered.
+func (s *Spool) load(segmentNumber uint64, clock *clockguard.Guard) error {
+	fi, err := os.Stat(s.path(segmentNumber))
 	if err != nil {
 		return err
 	}
 	if clock.Age(fi.ModTime()) > segmentAgeMax {
-		return s.quarantine(n, errors.New("its batch numbers are older than the range that the ledger retains"))
+		return s.quarantine(segmentNumber,
+			errors.New("its batch numbers are older than the range that the ledger retains"))
 	}
 	seg := &segment{size: fi.Size()}
-	s.segments[n] = seg
-	err = s.forEachFrame(n, func(r spoolRef) {
+	s.segments[segmentNumber] = seg
+	err = s.forEachFrame(segmentNumber, func(r spoolRef) {
 		seg.pending++
 		seg.records += uint64(r.records)
 		s.recovered = append(s.recovered, r)
 	})
 	if errors.Is(err, errDamaged) {
-		s.damaged++
-		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger", "file", s.path(n),
+		s.damagedSegments++
+		s.log.Error("a spool segment is damaged: the batches before the damage go into the ledger",
+			"file", s.path(segmentNumber),
 			"error", err)
-		err = s.linkToQuarantine(n)
+		err = s.linkToQuarantine(segmentNumber)
 	}
 	s.bytes += seg.size
 	s.records += seg.records
 	if err == nil && seg.pending == 0 {
-		err = s.removeLocked(n)
+		err = s.removeLocked(segmentNumber)
 	}
 	return err
 }
 
 // quarantine moves a segment to the quarantine directory.
-func (s *Spool) quarantine(n uint64, reason error) error {
-	s.damaged++
-	to := filepath.Join(s.dir, "quarantine")
-	s.log.Error("a spool segment is set aside", "file", s.path(n), "aside", to, "error", reason)
-	if err := durable.EnsureDir(to, 0o700); err != nil {
+func (s *Spool) quarantine(segmentNumber uint64, reason error) error {
+	s.damagedSegments++
+	quarantineDir := filepath.Join(s.dir, "quarantine")
+	s.log.Error("a spool segment is set aside", "file", s.path(segmentNumber), "aside", quarantineDir, "error", reason)
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return err
 	}
-	return durable.Move(s.path(n), filepath.Join(to, filepath.Base(s.path(n))))
+	return durable.Move(s.path(segmentNumber), filepath.Join(quarantineDir, filepath.Base(s.path(segmentNumber))))
 }
 
 // linkToQuarantine hard-links a damaged segment into the quarantine directory, so that it survives the delivery of its
 // readable part.
-func (s *Spool) linkToQuarantine(n uint64) error {
-	to := filepath.Join(s.dir, "quarantine")
-	if err := durable.EnsureDir(to, 0o700); err != nil {
+func (s *Spool) linkToQuarantine(segmentNumber uint64) error {
+	quarantineDir := filepath.Join(s.dir, "quarantine")
+	if err := durable.EnsureDir(quarantineDir, 0o700); err != nil {
 		return err
 	}
-	if err := os.Link(s.path(n),
-		filepath.Join(to, filepath.Base(s.path(n)))); err != nil && !errors.Is(err, os.ErrExist) {
+	link := filepath.Join(quarantineDir, filepath.Base(s.path(segmentNumber)))
+	if err := os.Link(s.path(segmentNumber), link); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	return durable.SyncDir(to)
+	return durable.SyncDir(quarantineDir)
 }
 
 // forEachFrame calls f for every frame of a segment. A frame is the size of its body (4 bytes), the body's checksum (4
 // bytes) and the body, which is a record count (4 bytes) followed by the batch.
-func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
-	file, err := os.Open(s.path(n))
+func (s *Spool) forEachFrame(segmentNumber uint64, f func(spoolRef)) error {
+	file, err := os.Open(s.path(segmentNumber))
 	if err != nil {
 		return fmt.Errorf("read spool segment: %w", err)
 	}
-	defer func() { _ = file.Close() }() // only read
+	defer func() { _ = file.Close() }() // read-only, so a Close error does not matter
 	r := bufio.NewReaderSize(file, 256<<10)
 	var head [frameHeaderBytes]byte
-	for offset := int64(0); ; {
+	var offset int64
+	for {
 		if _, err := io.ReadFull(r, head[:]); err != nil {
 			return ignoreEOF(err)
 		}
@@ -193,7 +205,12 @@ func (s *Spool) forEachFrame(n uint64, f func(spoolRef)) error {
 		if checksum(body) != binary.BigEndian.Uint32(head[4:]) {
 			return fmt.Errorf("%w: %s: checksum of the frame at %d", errDamaged, file.Name(), offset)
 		}
-		f(spoolRef{segment: n, offset: offset, size: int(size), records: int(binary.BigEndian.Uint32(body))})
+		f(spoolRef{
+			segment: segmentNumber,
+			offset:  offset,
+			size:    int(size),
+			records: int(binary.BigEndian.Uint32(body)),
+		})
 		offset += frameHeaderBytes + int64(size)
 	}
 }
@@ -212,7 +229,7 @@ func checksum(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc32.
 func (s *Spool) Count() (records, damaged uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.records, s.damaged
+	return s.records, s.damagedSegments
 }
 
 // takeRecovered returns the batches left by an earlier process. Later calls return nil.
@@ -224,7 +241,8 @@ func (s *Spool) takeRecovered() []spoolRef {
 	return list
 }
 
-// write appends batches and flushes them to disk. If it writes only some of them, it also returns an error.
+// write appends batches to the current segment and flushes them to disk. It returns a reference for each batch written.
+// If only the first batches fit, it returns their references together with ErrSpoolFull.
 func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -236,21 +254,22 @@ func (s *Spool) write(list []*batch) ([]spoolRef, error) {
 	}
 	var buf []byte
 	var refs []spoolRef
-	seg := s.segments[s.number]
+	seg := s.segments[s.newestSegment]
 	for _, b := range list {
 		// The margin of 64 bytes covers the frame's header and record count.
 		if s.bytes+int64(len(buf)+len(b.body))+64 > s.bytesMax {
 			break
 		}
-		at := len(buf)
-		buf = binary.BigEndian.AppendUint32(append(buf, make([]byte, frameHeaderBytes)...), uint32(b.records))
+		frameStart := len(buf)
+		buf = append(buf, make([]byte, frameHeaderBytes)...) // filled in once the body is known
+		buf = binary.BigEndian.AppendUint32(buf, uint32(b.records))
 		buf = append(buf, b.body...)
-		body := buf[at+frameHeaderBytes:]
-		binary.BigEndian.PutUint32(buf[at:], uint32(len(body)))
-		binary.BigEndian.PutUint32(buf[at+4:], checksum(body))
+		body := buf[frameStart+frameHeaderBytes:]
+		binary.BigEndian.PutUint32(buf[frameStart:], uint32(len(body)))
+		binary.BigEndian.PutUint32(buf[frameStart+4:], checksum(body))
 		refs = append(refs, spoolRef{
-			segment: s.number,
-			offset:  seg.size + int64(at),
+			segment: s.newestSegment,
+			offset:  seg.size + int64(frameStart),
 			size:    len(body),
 			records: b.records,
 		})
@@ -286,16 +305,16 @@ func (s *Spool) openSegmentLocked() error {
 	if s.file != nil {
 		return nil
 	}
-	f, err := os.OpenFile(s.path(s.number+1), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(s.path(s.newestSegment+1), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("start spool segment: %w", err)
 	}
 	if err := durable.SyncDir(s.dir); err != nil {
 		return errors.Join(fmt.Errorf("start spool segment: %w", err), f.Close())
 	}
-	s.number++
+	s.newestSegment++
 	s.file = f
-	s.segments[s.number] = &segment{}
+	s.segments[s.newestSegment] = &segment{}
 	return nil
 }
 
@@ -305,7 +324,7 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read spool: %w", err)
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only, so a Close error does not matter
 	b := make([]byte, frameHeaderBytes+r.size)
 	if _, err := f.ReadAt(b, r.offset); err != nil {
 		return nil, fmt.Errorf("read spool: %s at %d: %w", f.Name(), r.offset, err)
@@ -317,8 +336,8 @@ func (s *Spool) read(r spoolRef) ([]byte, error) {
 	return b[frameHeaderBytes+4:], nil
 }
 
-// done records that the ledger has answered a batch, and deletes its segment once all of that segment's batches are
-// answered.
+// done records that the ledger has returned a result for a batch. It deletes the batch's segment once no batch in it is
+// pending.
 func (s *Spool) done(r spoolRef) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -329,7 +348,7 @@ func (s *Spool) done(r spoolRef) error {
 	if seg.pending > 0 {
 		return nil
 	}
-	if s.file != nil && r.segment == s.number {
+	if s.file != nil && r.segment == s.newestSegment {
 		if err := s.closeSegmentLocked(); err != nil {
 			return err
 		}
@@ -337,10 +356,10 @@ func (s *Spool) done(r spoolRef) error {
 	return s.removeLocked(r.segment)
 }
 
-func (s *Spool) removeLocked(n uint64) error {
-	s.bytes -= s.segments[n].size
-	delete(s.segments, n)
-	if err := s.Remove(s.path(n)); err != nil {
+func (s *Spool) removeLocked(segmentNumber uint64) error {
+	s.bytes -= s.segments[segmentNumber].size
+	delete(s.segments, segmentNumber)
+	if err := s.Remove(s.path(segmentNumber)); err != nil {
 		return fmt.Errorf("delete spool segment: %w", err)
 	}
 	return nil

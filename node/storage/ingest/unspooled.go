@@ -12,19 +12,24 @@ import (
 	"fengsui/federation/durable"
 )
 
-// When the disk is too full for batches, their numbers and sizes are recorded in a preallocated file, whose two halves
-// are overwritten alternately. Reconciliation can then account for records that were only in memory when a process was
-// killed. Each half has a 14-byte header (u32 CRC-32C of the rest, u64 write counter, u16 number of entries), followed
-// by the entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
+// Batches of records are normally spooled to disk until they are committed to the ledger. When the disk is too full for
+// that, they stay in memory, and only their numbers and sizes are recorded in a preallocated file. If the process is
+// killed, the next process can then account for the records that were lost.
+//
+// The file's two halves are overwritten alternately, so that an interrupted write leaves the other half intact. Each
+// half has a 14-byte header (u32 CRC-32C of the rest, u64 write counter, u16 number of entries), followed by the
+// entries (u8 class, 10-byte process ID, u64 batch number, u32 records).
 
 const (
-	unspooledFileName   = "exposed"
-	unspooledHalfBytes  = 16 << 10
-	unspooledEntryBytes = 1 + journal.ProcessBytes + 8 + 4
-	unspooledEntriesMax = (unspooledHalfBytes - 14) / unspooledEntryBytes
+	unspooledFileName    = "exposed"
+	unspooledHalfBytes   = 16 << 10
+	unspooledEntryBytes  = 1 + journal.ProcessBytes + 8 + 4
+	unspooledHeaderBytes = 4 + 8 + 2
+	unspooledEntriesMax  = (unspooledHalfBytes - unspooledHeaderBytes) / unspooledEntryBytes
 )
 
-// unspooledBatch describes a batch that is only in memory.
+// unspooledBatch describes a batch that is only in memory. class is the priority class of its records. process
+// identifies the run of the program that formed the batch, and number is the batch's sequence number.
 type unspooledBatch struct {
 	class   wire.Class
 	process journal.Process
@@ -32,12 +37,13 @@ type unspooledBatch struct {
 	records uint32
 }
 
-// unspooledFile lists the batches that are only in memory. Only Run uses it.
+// unspooledFile lists the batches that are only in memory. It needs no lock, because only the ingest loop (Run) uses
+// it.
 type unspooledFile struct {
 	file   *os.File
 	writes uint64
-	// found is the list that the file held when it was opened.
-	found []unspooledBatch
+	// previousList is the list that the file held when it was opened.
+	previousList []unspooledBatch
 }
 
 func openUnspooledFile(path string) (*unspooledFile, error) {
@@ -51,13 +57,16 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, errors.Join(fmt.Errorf("reading the unspooled records file: %w", err), f.Close())
 	}
+	// Reserve the space of a new or short file.
 	if n < len(b) && durable.Allocate(f, 0, 2*unspooledHalfBytes) != nil {
-		// the file system cannot preallocate; if it is already full, the first write reports that
+		// The file system cannot preallocate, so write the file at full size. If the disk is already full, the first
+		// write of a list reports that.
 		_, _ = f.WriteAt(b, 0)
 	}
+	// The valid half with the higher write counter holds the current list.
 	for _, half := range [][]byte{b[:unspooledHalfBytes], b[unspooledHalfBytes:]} {
 		if list, writes, ok := parseUnspooled(half); ok && writes > u.writes {
-			u.found = list
+			u.previousList = list
 			u.writes = writes
 		}
 	}
@@ -66,13 +75,12 @@ func openUnspooledFile(path string) (*unspooledFile, error) {
 
 // parseUnspooled decodes one half of the file. ok is false if that half was never written, or only partly.
 func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
-	if len(b) < 14 || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
+	if len(b) < unspooledHeaderBytes || binary.BigEndian.Uint32(b) != checksum(b[4:]) {
 		return nil, 0, false
 	}
 	writes = binary.BigEndian.Uint64(b[4:])
-	b = b[12:]
-	n := int(binary.BigEndian.Uint16(b))
-	b = b[2:]
+	n := int(binary.BigEndian.Uint16(b[4+8:]))
+	b = b[unspooledHeaderBytes:]
 	if n*unspooledEntryBytes > len(b) {
 		return nil, 0, false
 	}
@@ -80,7 +88,7 @@ func parseUnspooled(b []byte) (list []unspooledBatch, writes uint64, ok bool) {
 		e := unspooledBatch{
 			class:   wire.Class(b[0]),
 			number:  binary.BigEndian.Uint64(b[1+journal.ProcessBytes:]),
-			records: binary.BigEndian.Uint32(b[9+journal.ProcessBytes:]),
+			records: binary.BigEndian.Uint32(b[1+journal.ProcessBytes+8:]),
 		}
 		copy(e.process[:], b[1:])
 		if e.class.Valid() && e.number > 0 {
@@ -117,16 +125,18 @@ func (f *unspooledFile) close() error {
 
 // takeUnspooled returns the batches that an earlier process had only in memory. Later calls return nil.
 func (s *Spool) takeUnspooled() []unspooledBatch {
-	list := s.unspooled.found
-	s.unspooled.found = nil
+	list := s.unspooled.previousList
+	s.unspooled.previousList = nil
 	return list
 }
 
-// recordUnspooled records the batches that are only in memory. If there are too many, the last entry of each class and
-// process also covers the batches after it.
+// recordUnspooled records the batches that are only in memory. Once the list is full, each further batch is merged into
+// the last entry of the same class and process. That entry takes the batch's number, and adds its record count.
 func (s *Spool) recordUnspooled(batches []*batch) error {
 	var list []unspooledBatch
 	for _, b := range batches {
+		// b.lost is set only in an empty batch that reports records lost earlier. Count those records too, so that the
+		// report survives if the batch itself is lost.
 		e := unspooledBatch{class: b.class, process: b.process, number: b.number, records: uint32(b.records) + b.lost}
 		if len(list) < unspooledEntriesMax {
 			list = append(list, e)

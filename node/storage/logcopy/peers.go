@@ -8,15 +8,16 @@ import (
 	"fengsui/federation/task"
 )
 
-// setPeers updates the peers from the site's membership. They are ordered by name, starting after this node, so that
-// each node holds the copies of one other.
+// setPeers updates the list of peers from the site's membership, and returns it. A peer is another node of the site,
+// which may hold copies of this node's log files. The list is sorted by name, but starts after this node's own name and
+// wraps around. Every node thus has a different first peer, which spreads the copies over the nodes.
 func (s *Service) setPeers() []*peer {
 	names := slices.Sorted(slices.Values(s.cfg.Peers()))
-	after, _ := slices.BinarySearch(names, s.cfg.Node)
+	ownIndex, _ := slices.BinarySearch(names, s.cfg.Node)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var peers []*peer
-	for _, name := range slices.Concat(names[after:], names[:after]) {
+	for _, name := range slices.Concat(names[ownIndex:], names[:ownIndex]) {
 		if i := slices.IndexFunc(s.peers, func(p *peer) bool { return p.name == name }); i >= 0 {
 			peers = append(peers, s.peers[i])
 		} else {
@@ -40,8 +41,8 @@ func (s *Service) setPeers() []*peer {
 // watchPeers runs pollPeer for every other node of the site.
 func (s *Service) watchPeers(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
-	all := task.Group{Stop: cancel}
-	defer all.Wait()
+	pollers := task.Group{Stop: cancel}
+	defer pollers.Wait()
 	defer cancel()
 	running := map[*peer]context.CancelFunc{}
 	for {
@@ -56,7 +57,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 			if running[p] == nil {
 				ctx, stop := context.WithCancel(ctx)
 				running[p] = stop
-				all.Go(func() { s.pollPeer(ctx, p) })
+				pollers.Go(func() { s.pollPeer(ctx, p) })
 			}
 		}
 		if !task.Sleep(ctx, time.Second/4) {
@@ -67,6 +68,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 
 // pollPeer lists the files that a peer holds for this node, every minute and soon after a failed call.
 func (s *Service) pollPeer(ctx context.Context, p *peer) {
+	// Close the connection on return. callLock is a channel that serves as a mutex, and allows one call at a time.
 	defer func() {
 		p.callLock <- struct{}{}
 		if p.conn != nil {
@@ -77,6 +79,7 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 	}()
 	retry := task.Backoff{First: time.Second / 4, Max: 15 * time.Second}
 	for ctx.Err() == nil {
+		// call runs the callback with s.mu held. If the call fails, it marks the peer as down.
 		err := s.call(ctx, p, header{Op: opList, Owner: s.cfg.Node}, nil, func(_ header, body []byte) error {
 			files, err := parseList(body)
 			if err == nil {
@@ -86,9 +89,11 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 			return err
 		})
 		if err == nil {
+			// If the peer's copy of a file is longer than this node's own, mark that file for restoring.
 			s.findMissing(p)
 		}
 		s.mu.Lock()
+		// tried records that the peer has been asked at least once, whether or not it answered.
 		p.tried = true
 		s.mu.Unlock()
 		if err != nil {
@@ -101,9 +106,11 @@ func (s *Service) pollPeer(ctx context.Context, p *peer) {
 		notify(s.wakeRepair)
 		notify(s.wakeRestore)
 		// Wait until the next listing is due, or until a failed call marks the peer as down.
-		for next := time.Now().Add(listInterval); task.Sleep(ctx, retryInterval) && s.isUp(p) &&
-			time.Now().Before(next); {
-			continue
+		nextListing := time.Now().Add(listInterval)
+		for task.Sleep(ctx, retryInterval) {
+			if !s.isUp(p) || !time.Now().Before(nextListing) {
+				break
+			}
 		}
 	}
 }

@@ -12,7 +12,11 @@ import (
 	"time"
 )
 
-// A request and its response are one frame each: header size 4 · body size 4 · header as JSON · body.
+// A request and its response are one frame each. A frame consists of the header's size (4 bytes), the body's size (4
+// bytes), the header as JSON, and the body.
+//
+// Nodes keep copies of each other's log files. Each request concerns the copies of one owner, which is the node that
+// wrote the original files.
 const (
 	opList   = "list"   // the response's body is the owner's files with their sizes, as JSON
 	opAppend = "append" // the response's Size is the file's durable size
@@ -20,13 +24,15 @@ const (
 	opRemove = "remove"
 
 	headerBytesMax = 4 << 10
-	chunkBytes     = 512 << 10
+	maxChunkBytes  = 512 << 10
 	listBytesMax   = 64 << 20
 	callTimeout    = 3 * time.Second
 	listTimeout    = 30 * time.Second
 	idleTimeout    = 5 * listInterval
 )
 
+// header is the header of a frame. A request sets Op, Owner and, as needed, the file's Name and an Offset in it. A
+// response sets Size or Error.
 type header struct {
 	Op     string `json:"op,omitempty"`
 	Owner  string `json:"owner,omitempty"`
@@ -65,13 +71,13 @@ func readFrame(r io.Reader, bodyMax uint32) (h header, body []byte, err error) {
 	return h, frame[headerLen:], err
 }
 
-// Serve handles requests from another node of the site until the connection or ctx ends. The link has already
-// authenticated the name in from.
+// Serve handles requests from another node of the site, until the connection or ctx ends or the connection has been
+// idle for idleTimeout. from is that node's name, which the link has already authenticated.
 func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	for conn.SetDeadline(time.Now().Add(idleTimeout)) == nil {
-		request, body, err := readFrame(conn, chunkBytes)
+		request, body, err := readFrame(conn, maxChunkBytes)
 		if err != nil {
 			return
 		}
@@ -79,6 +85,7 @@ func (s *Service) Serve(ctx context.Context, from string, conn net.Conn) {
 		answer.Size, body, err = s.handleRequest(from, request, body)
 		if err != nil {
 			text := err.Error()
+			// Truncate the message, so that the header stays within its limit even if JSON escapes every byte.
 			answer.Error = text[:min(len(text), headerBytesMax/8)]
 			body = nil
 		}
@@ -92,16 +99,19 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 	if !isNodeName(h.Owner) || h.Owner == s.cfg.Node {
 		return 0, nil, fmt.Errorf("there are no copies for %q here", h.Owner)
 	}
-	if h.Owner != from { // allowed only for adopting the files of a removed node
-		// Refuse to append, and refuse any access while the owner is still a member or the membership list is empty.
-		if peers := s.cfg.Peers(); h.Op == opAppend || len(peers) == 0 || slices.Contains(peers, h.Owner) {
+	if h.Owner != from {
+		// A node may access another owner's files only to take them over after that owner has left the site. It may
+		// never append to them. An empty list of peers does not prove that the owner has left.
+		peers := s.cfg.Peers()
+		ownerHasLeft := len(peers) > 0 && !slices.Contains(peers, h.Owner)
+		if h.Op == opAppend || !ownerHasLeft {
 			return 0, nil, fmt.Errorf("the copies of %s are not accessible to %s", h.Owner, from)
 		}
 	}
 	if _, _, ok := parseName(h.Name); !ok && h.Op != opList {
 		return 0, nil, fmt.Errorf("%q is not the name of a copy", h.Name)
 	}
-	f := s.folder(h.Owner)
+	f := s.folderFor(h.Owner)
 	switch h.Op {
 	case opList:
 		var files fileSizes
@@ -113,7 +123,7 @@ func (s *Service) handleRequest(from string, h header, data []byte) (size int64,
 		size, err = f.append(h.Name, h.Offset, data)
 		s.addOwner(h.Owner)
 	case opRead:
-		body, err = f.read(h.Name, h.Offset, chunkBytes)
+		body, err = f.read(h.Name, h.Offset, maxChunkBytes)
 	case opRemove:
 		err = f.remove(h.Name)
 		notify(s.wakeRepair)
@@ -131,8 +141,8 @@ type peer struct {
 
 	// The fields below are guarded by the service's mutex.
 	files    fileSizes // this node's files on the peer, as last reported
-	up       bool      // it answered a list request and every call since
-	tried    bool      // it was asked at least once
+	up       bool      // it has answered a list request, and every call since then
+	tried    bool      // it has been sent at least one request
 	lastSeen time.Time // when it last answered, or was added
 	err      error
 }
@@ -165,7 +175,8 @@ func (s *Service) call(
 		p.lastSeen = time.Now()
 		return nil
 	}
-	// Any failure marks the peer as down, except a refusal that concerns another node's files.
+	// Any failure marks the peer as down. The exception is a refusal of a request about another owner's files, which
+	// says nothing about this node's copies.
 	if !refused || h.Owner == s.cfg.Node {
 		p.up = false
 		p.err = err
@@ -177,8 +188,8 @@ func (s *Service) exchange(
 	ctx context.Context, p *peer, h header, data []byte,
 ) (answer header, body []byte, err error) {
 	if p.conn == nil {
-		dial, cancel := context.WithTimeout(ctx, callTimeout)
-		conn, err := s.cfg.Dial(dial, p.name)
+		dialCtx, cancel := context.WithTimeout(ctx, callTimeout)
+		conn, err := s.cfg.Dial(dialCtx, p.name)
 		cancel()
 		if err != nil {
 			return answer, nil, err
@@ -204,6 +215,7 @@ func parseList(body []byte) (fileSizes, error) {
 	if err := json.Unmarshal(body, &files); err != nil {
 		return nil, fmt.Errorf("read a list of copies: %w", err)
 	}
+	// The JSON value null sets the map to nil.
 	if files == nil {
 		return fileSizes{}, nil
 	}

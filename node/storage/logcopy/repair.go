@@ -8,18 +8,20 @@ import (
 	"time"
 )
 
-// repair ensures that every file of this node has one complete copy, and removes expired files.
+// repair runs until ctx ends. It ensures that each of this node's log files has a complete copy on one peer, which is
+// another node of the site. It also removes expired files.
 func (s *Service) repair(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeRepair, listInterval) {
 		s.expireOrphans()
-		files, err := s.own.list()
+		files, err := s.ownFolder.list()
 		if err != nil {
 			s.cfg.Logger.Error("the copies of logs cannot be listed", "error", err)
 			continue
 		}
-		s.trim(ctx, files)
-		notify(s.wakeShip) // the node that held the newest file may have lost it
-		for _, name := range s.uncopied(files) {
+		s.removeUnneeded(ctx, files)
+		// Wake the loop that sends new data to a peer, because the peer that held the newest file may have lost it.
+		notify(s.wakeShip)
+		for _, name := range s.listUncopied(files) {
 			err := s.send(ctx, name, files[name])
 			if errors.Is(err, errNoPeer) || ctx.Err() != nil {
 				break
@@ -29,43 +31,48 @@ func (s *Service) repair(ctx context.Context) {
 				continue
 			}
 			s.mu.Lock()
-			s.backlog -= files[name]
+			s.uncopiedBytes -= files[name]
 			s.mu.Unlock()
 		}
 	}
 }
 
-// uncopied lists the files of which no peer has a complete copy, newest first, and sets the backlog to their size. The
-// copies on a peer that is only briefly down still count.
-func (s *Service) uncopied(files fileSizes) (names []string) {
+// listUncopied lists the files of which no peer has a complete copy, newest first. It sets s.uncopiedBytes to their
+// total size. The copies on a peer that is only briefly down still count.
+func (s *Service) listUncopied(files fileSizes) (names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.backlog = 0
+	s.uncopiedBytes = 0
 	if len(s.peers) == 0 {
 		return nil
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(files))) {
 		// A peer that has not been asked yet is assumed to have the file.
-		held := slices.ContainsFunc(s.peers, func(p *peer) bool {
-			return (p.up || time.Since(p.lastSeen) < peerDownGracePeriod) && (p.files[name] >= files[name] || !p.tried)
+		copiedToPeer := slices.ContainsFunc(s.peers, func(p *peer) bool {
+			recentlyUp := p.up || time.Since(p.lastSeen) < peerDownGracePeriod
+			hasFile := p.files[name] >= files[name] || !p.tried
+			return recentlyUp && hasFile
 		})
-		if !held && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
+		if !copiedToPeer && files[name] > 0 && !s.isExpired(name) && !s.isPendingLocked(name) {
 			names = append(names, name)
-			s.backlog = s.backlog + files[name]
+			s.uncopiedBytes = s.uncopiedBytes + files[name]
 		}
 	}
 	return names
 }
 
+// isPendingLocked reports whether a file that was created since the service started is still being written, or awaits
+// its first complete copy.
 func (s *Service) isPendingLocked(name string) bool {
 	return slices.ContainsFunc(s.pending, func(file *pendingFile) bool { return file.name == name })
 }
 
-// trim removes expired files here and on the peers, and the extra copies that were made while a node was down.
-func (s *Service) trim(ctx context.Context, files fileSizes) {
+// removeUnneeded removes this node's expired files, both here and on the peers. It also removes the extra copies that
+// were made while a peer was down.
+func (s *Service) removeUnneeded(ctx context.Context, files fileSizes) {
 	for name := range files {
 		if s.isExpired(name) {
-			if err := s.own.remove(name); err != nil {
+			if err := s.ownFolder.remove(name); err != nil {
 				s.cfg.Logger.Warn("an expired copy of logs cannot be removed", "error", err)
 			}
 		}
@@ -78,33 +85,38 @@ func (s *Service) trim(ctx context.Context, files fileSizes) {
 			if !s.isExpired(name) && !s.isRedundant(p, name, size, files[name]) {
 				continue
 			}
+			// The callback runs on success, with s.mu held.
 			err := s.call(ctx, p, header{Op: opRemove, Owner: s.cfg.Node, Name: name}, nil, func(header, []byte) error {
 				delete(p.files, name)
 				return nil
 			})
 			if err != nil {
-				break // the next listing shows the remaining files
+				break // give up on this peer for now; its remaining files are handled after they are next listed
 			}
 		}
 	}
 }
 
-// isRedundant reports whether p's copy of a finished file can be removed, because both this node and a preferred peer
-// have all of it.
+// isRedundant reports whether p's copy of a finished file can be removed. That requires that both this node and another
+// peer, the one that bestHolder chooses, have all of the file. A file whose logs are still being restored into the
+// event store is never redundant.
 func (s *Service) isRedundant(p *peer, name string, peerSize, ownSize int64) bool {
 	best, size := s.bestHolder(name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return best != nil && best != p && size >= ownSize && ownSize >= peerSize && !s.isPendingLocked(name) &&
-		!s.restoring[name]
+	completeOnOtherPeer := best != nil && best != p && size >= ownSize
+	completeHere := ownSize >= peerSize
+	return completeOnOtherPeer && completeHere && !s.isPendingLocked(name) && !s.restoring[name]
 }
 
-// expireOrphans removes the expired files of removed nodes, and recounts the bytes and owners on this disk. Other
-// owners expire their files themselves, by their own retention.
+// expireOrphans removes the expired files whose owner has been removed from the site. A file's owner is the node that
+// wrote it. Owners that still exist expire their files themselves, by their own retention.
+//
+// expireOrphans also recounts the bytes on this disk, and the other owners that have files here.
 func (s *Service) expireOrphans() {
 	peers := s.cfg.Peers()
 	owners := map[string]bool{}
-	var bytes int64
+	var totalBytes int64
 	for owner, f := range s.foldersOnDisk() {
 		files, err := f.list()
 		for name, size := range files {
@@ -112,7 +124,7 @@ func (s *Service) expireOrphans() {
 				err = errors.Join(err, f.remove(name))
 				continue
 			}
-			bytes += size
+			totalBytes += size
 			if owner != s.cfg.Node {
 				owners[owner] = true
 			}
@@ -124,5 +136,5 @@ func (s *Service) expireOrphans() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.owners = owners
-	s.bytes = bytes
+	s.diskBytes = totalBytes
 }

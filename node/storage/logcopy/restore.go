@@ -21,11 +21,17 @@ const (
 	restoreBatchFiles = 32
 )
 
-// restore fetches the files that this node lacks, and inserts their logs into the store.
+// restore runs until ctx ends. It fetches from peers the log files that this node lacks, and inserts their logs into
+// the event store.
+//
+// A file that still has to be inserted is "marked": it has a marker file next to it on disk, which survives a crash. In
+// memory, s.restoring lists the files whose logs are not all in the store, including files that are still to be
+// fetched.
 func (s *Service) restore(ctx context.Context) {
-	for wait := time.Duration(0); sleepOrWake(ctx, s.wakeRestore, wait); {
+	var wait time.Duration
+	for sleepOrWake(ctx, s.wakeRestore, wait) {
 		err := errors.Join(s.markAll(), s.fetchMissing(ctx), s.adopt(ctx))
-		err = errors.Join(err, s.storeMarked(ctx))
+		err = errors.Join(err, s.insertMarked(ctx))
 		if ctx.Err() != nil {
 			return
 		}
@@ -42,12 +48,12 @@ func (s *Service) restore(ctx context.Context) {
 	}
 }
 
-// StoreLost schedules all files of this node to be inserted into the store again. Call it before the store's engine
-// starts. The markers are on disk when it returns, so the restore survives a crash after which the store no longer
-// looks empty.
+// StoreLost schedules all files of this node to be inserted into the store again. Call it when the store is found
+// empty, before the store's engine starts. The markers are on disk when it returns. If the node crashes later, the
+// store may no longer look empty, but the markers make the restore continue.
 func (s *Service) StoreLost() {
 	s.mu.Lock()
-	s.needsMarking = true
+	s.storeLostPendingRestore = true
 	s.mu.Unlock()
 	if err := s.markAll(); err != nil {
 		s.cfg.Logger.Error("the event store is empty, and its logs cannot be restored yet", "error", err)
@@ -57,15 +63,15 @@ func (s *Service) StoreLost() {
 
 // markAll marks every file for restore, if StoreLost has requested that.
 func (s *Service) markAll() error {
-	s.marking.Lock()
-	defer s.marking.Unlock()
+	s.markAllMu.Lock()
+	defer s.markAllMu.Unlock()
 	s.mu.Lock()
-	wanted := s.needsMarking
+	wanted := s.storeLostPendingRestore
 	s.mu.Unlock()
 	if !wanted {
 		return nil
 	}
-	files, err := s.own.list()
+	files, err := s.ownFolder.list()
 	if err != nil {
 		return err
 	}
@@ -79,18 +85,18 @@ func (s *Service) markAll() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.needsMarking = false
+	s.storeLostPendingRestore = false
 	return nil
 }
 
-// findMissing returns the files that are longer on a peer than on this node, and records them as being restored.
+// findMissing returns the unexpired files that are longer on a peer than on this node, and adds them to s.restoring.
 func (s *Service) findMissing(p *peer) fileSizes {
 	s.mu.Lock()
 	peerFiles := maps.Clone(p.files) // read before the local list, so that the local list is not older
 	s.mu.Unlock()
-	own, err := s.own.list()
+	own, err := s.ownFolder.list()
 	if err != nil {
-		return nil // repair reports it
+		return nil // the repair loop reports this error
 	}
 	maps.DeleteFunc(peerFiles, func(name string, size int64) bool { return size <= own[name] || s.isExpired(name) })
 	s.mu.Lock()
@@ -105,7 +111,8 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	for _, p := range s.peersUp() {
 		for name, size := range s.findMissing(p) {
 			if fetchErr := s.fetch(ctx, p, s.cfg.Node, name, size); fetchErr != nil {
-				if err = fetchErr; !s.isUp(p) {
+				err = fetchErr
+				if !s.isUp(p) {
 					break
 				}
 			}
@@ -114,12 +121,13 @@ func (s *Service) fetchMissing(ctx context.Context) (err error) {
 	return err
 }
 
-// fetch appends the missing part of a file from a peer's copy.
+// fetch extends this node's file to size bytes, by appending the missing part from a peer's copy. owner is the node
+// under whose name the peer stores that copy.
 func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size int64) error {
-	have, err := s.beginRestore(name)
-	for err == nil && have < size {
+	localSize, err := s.beginRestore(name)
+	for err == nil && localSize < size {
 		var data []byte
-		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: have}, nil,
+		err = s.call(ctx, p, header{Op: opRead, Owner: owner, Name: name, Offset: localSize}, nil,
 			func(_ header, body []byte) error {
 				data = body
 				if len(data) == 0 {
@@ -128,31 +136,32 @@ func (s *Service) fetch(ctx context.Context, p *peer, owner, name string, size i
 				return nil
 			})
 		if err == nil {
-			have, err = s.own.append(name, have, data)
+			localSize, err = s.ownFolder.append(name, localSize, data)
 		}
 	}
 	return err
 }
 
-// beginRestore marks a file for restore and returns its local size.
+// beginRestore marks a file for restore and returns its local size. The mark is a marker file on disk, which records
+// that the file's logs must be inserted into the store.
 func (s *Service) beginRestore(name string) (size int64, err error) {
 	s.mu.Lock()
 	s.restoring[name] = true
 	s.mu.Unlock()
-	if info, err := os.Stat(s.own.path(name)); err == nil {
+	if info, err := os.Stat(s.ownFolder.path(name)); err == nil {
 		size = info.Size()
 	}
-	return size, s.own.markForRestore(name)
+	return size, s.ownFolder.markForRestore(name)
 }
 
-// adopt takes ownership of the files of removed nodes. The copies are deleted under the old owner's name, so that a
-// later node of the same name does not restore them again.
+// adopt takes ownership of the files of the removed nodes that cfg.Adopt lists. It deletes the copies that are stored
+// under the old owner's name, so that a later node of the same name does not restore them again.
 func (s *Service) adopt(ctx context.Context) (err error) {
 	for _, owner := range s.cfg.Adopt {
 		if !isNodeName(owner) || owner == s.cfg.Node || slices.Contains(s.cfg.Peers(), owner) {
 			continue
 		}
-		err = errors.Join(err, s.adoptLocal(s.folder(owner)))
+		err = errors.Join(err, s.adoptLocal(s.folderFor(owner)))
 		for _, p := range s.peersUp() {
 			err = errors.Join(err, s.adoptFrom(ctx, p, owner))
 		}
@@ -160,15 +169,17 @@ func (s *Service) adopt(ctx context.Context) (err error) {
 	return err
 }
 
+// adoptLocal takes over the files in f, which is this node's copy of a removed node's folder. Where this node already
+// has a file of the same name, it keeps the longer one.
 func (s *Service) adoptLocal(f *folder) error {
 	files, err := f.list()
 	if err != nil {
 		return err
 	}
 	for name, size := range files {
-		have, err := s.beginRestore(name)
-		if err == nil && have < size {
-			err = durable.Move(f.path(name), s.own.path(name))
+		localSize, err := s.beginRestore(name)
+		if err == nil && localSize < size {
+			err = durable.Move(f.path(name), s.ownFolder.path(name))
 		}
 		if err == nil {
 			err = f.remove(name)
@@ -194,7 +205,8 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 		if err := s.fetch(ctx, p, owner, name, size); err != nil {
 			return err
 		}
-		if err := s.send(ctx, name, size); err != nil { // never fewer than two copies
+		// Copy the file to a peer under this node's name first, so that two copies remain after the removal.
+		if err := s.send(ctx, name, size); err != nil {
 			return err
 		}
 		if err := s.call(ctx, p, header{Op: opRemove, Owner: owner, Name: name}, nil, nil); err != nil {
@@ -204,25 +216,27 @@ func (s *Service) adoptFrom(ctx context.Context, p *peer, owner string) error {
 	return nil
 }
 
-// storeMarked inserts the marked files into the store. A marker is removed once the store's engine has run long enough,
-// without a restart, to have written the logs.
-func (s *Service) storeMarked(ctx context.Context) (err error) {
-	s.marking.Lock()
-	marked, err := s.own.listMarked()
+// insertMarked inserts the marked files into the store. A marker is removed once the store's engine has run long
+// enough, without a restart, to have written the logs.
+func (s *Service) insertMarked(ctx context.Context) (err error) {
+	s.markAllMu.Lock()
+	marked, err := s.ownFolder.listMarked()
 	if err == nil {
 		s.pruneRestoring(marked)
 	}
-	s.marking.Unlock()
+	s.markAllMu.Unlock()
 	if err != nil || len(marked) == 0 {
 		return err
 	}
-	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs, so
-	// wait for it. Data appended to a file after this listing is left to the pump.
-	files, err := s.own.list()
+	// The pump (the reader that moves events from the journal to the store) may still be inserting the same logs. So
+	// list the files' current sizes, and then wait until the pump has handled all logs accepted so far. Data that is
+	// appended to a file after this listing is left to the pump.
+	files, err := s.ownFolder.list()
 	if err != nil {
 		return err
 	}
-	for accepted := s.acceptedLogs(); s.cfg.Stored() < accepted; {
+	accepted := s.acceptedLogCount()
+	for s.cfg.Stored() < accepted {
 		if !task.Sleep(ctx, time.Second) {
 			return ctx.Err()
 		}
@@ -233,37 +247,38 @@ func (s *Service) storeMarked(ctx context.Context) (err error) {
 	}
 	for group := range slices.Chunk(marked, restoreBatchFiles) {
 		before := generations()
-		var done []string
+		var inserted []string
 		for _, name := range group {
-			if storeErr := s.storeFile(ctx, name, files[name]); storeErr != nil {
+			if storeErr := s.insertFile(ctx, name, files[name]); storeErr != nil {
 				err = fmt.Errorf("restore %s: %w", name, storeErr)
 				continue
 			}
-			done = append(done, name)
+			inserted = append(inserted, name)
 			s.setRestoring(false, name)
 		}
-		if len(done) == 0 {
+		if len(inserted) == 0 {
 			continue
 		}
 		if !task.Sleep(ctx, s.cfg.StoreFlushDelay) {
 			return ctx.Err()
 		}
-		// A generation changes when the engine restarts, which may have lost the inserted logs. A generation of 0 is
-		// not relied on either.
+		// A generation counts the starts of the store's engine, and is 0 while the engine is down. If the engine was
+		// down or has restarted, it may have lost the inserted logs, so keep the markers.
 		if slices.Contains(before[:], 0) || generations() != before {
-			s.setRestoring(true, done...)
+			s.setRestoring(true, inserted...)
 			return errors.New("the store's engine has started again")
 		}
-		for _, name := range done {
-			err = errors.Join(err, durable.Remove(s.own.markerPath(name)))
+		for _, name := range inserted {
+			err = errors.Join(err, durable.Remove(s.ownFolder.markerPath(name)))
 		}
 	}
 	return err
 }
 
-// pruneRestoring removes from s.restoring the files that are neither marked nor longer on a peer.
+// pruneRestoring removes from s.restoring the files that need no more work: they have no marker, and no peer has a
+// longer copy of them.
 func (s *Service) pruneRestoring(marked []string) {
-	own, _ := s.own.list() // on an error, every file that a peer has stays in s.restoring
+	own, _ := s.ownFolder.list() // on an error, every file that a peer has stays in s.restoring
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.restoring, func(name string, _ bool) bool {
@@ -276,46 +291,49 @@ func (s *Service) setRestoring(restoring bool, names ...string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
-		s.restoring[name] = true
-		if !restoring {
+		if restoring {
+			s.restoring[name] = true
+		} else {
 			delete(s.restoring, name)
 		}
 	}
 }
 
-// storeFile inserts those logs in the first size bytes of a file that the store lacks.
-func (s *Service) storeFile(ctx context.Context, name string, size int64) error {
-	file, err := os.ReadFile(s.own.path(name))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker is written before its file
+// insertFile reads the first size bytes of a file, and inserts the logs that the store lacks.
+func (s *Service) insertFile(ctx context.Context, name string, size int64) error {
+	file, err := os.ReadFile(s.ownFolder.path(name))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // a marker can exist before its file does
 		return err
 	}
 	bodies, _, damaged := splitRecords(file[:min(size, int64(len(file)))])
 	if damaged > 0 {
 		s.cfg.Logger.Error("a copy of logs is damaged: what can be read is restored", "file", name, "bytes", damaged)
 	}
+	// origin is the node that wrote the file. For an adopted file, that is not this node.
 	_, origin, _ := parseName(name)
 	store := s.cfg.Store(origin)
-	if err := s.storeClass(ctx, store, event.ClassLog, bodies); err != nil {
+	if err := s.insertClass(ctx, store, event.ClassLog, bodies); err != nil {
 		return err
 	}
-	return s.storeClass(ctx, store, event.ClassAlert, bodies)
+	return s.insertClass(ctx, store, event.ClassAlert, bodies)
 }
 
-// storeClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
-func (s *Service) storeClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
-	// the store would put older logs under today's date
-	oldest := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
-	var all, missing event.Batch
+// insertClass inserts the missing logs of one class. It relies on sequence numbers increasing within a file.
+func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
+	// Skip logs that are past the retention period, or within fileAgeMax (one day) of its end. The store would put a
+	// log that is too old under today's date.
+	cutoff := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
+	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64
-	var checkedUpTo uint64 // stored is valid below this sequence number
+	var checkedUpTo uint64 // the store was queried for the sequence numbers below this; stored is the last result
 	for _, body := range bodies {
-		if err := s.codec.decode(body, &all); err != nil {
+		if err := s.codec.decode(body, &decoded); err != nil {
 			return err
 		}
-		for i := range all.Len() {
+		for i := range decoded.Len() {
 			// Event loads the i-th event into e.
-			all.Event(i, &e)
+			decoded.Event(i, &e)
 			if e.Class != class {
 				continue
 			}
@@ -327,7 +345,7 @@ func (s *Service) storeClass(ctx context.Context, store Store, class event.Class
 				}
 			}
 			// Collect the logs that the store lacks and that are recent enough.
-			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > oldest {
+			if _, has := slices.BinarySearch(stored, e.Sequence); !has && max(e.Time, e.Ingest) > cutoff {
 				missing.Add(&e)
 			}
 		}
@@ -359,7 +377,11 @@ func (s *Service) insert(ctx context.Context, store Store, class event.Class, b 
 	var halves [2]event.Batch
 	for i := range b.Len() {
 		b.Event(i, &e)
-		halves[2*i/b.Len()].Add(&e)
+		if 2*i < b.Len() {
+			halves[0].Add(&e)
+		} else {
+			halves[1].Add(&e)
+		}
 	}
 	if err := s.insert(ctx, store, class, &halves[0]); err != nil {
 		return err

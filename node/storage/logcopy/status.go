@@ -10,36 +10,38 @@ import (
 
 // Status describes the state of log replication.
 type Status struct {
-	Active          bool   // there are other nodes, or files
-	Waiting         uint64 // logs of this run without a copy
-	Backlog         int64  // bytes of earlier files without a complete copy
-	Uncopied        uint64 // logs that left the journal before they were read
+	Active          bool   // the site has other nodes, or this node stores files of logs
+	Waiting         uint64 // logs accepted since this process started that have no copy yet
+	Backlog         int64  // bytes in files of earlier processes that have no complete copy
+	Uncopied        uint64 // logs that left the event journal before they could be read for copying
 	Restoring       int    // files being restored
 	Bytes           int64  // on this disk, counted every minute
-	UncopiedCommits uint64 // commits that returned before the copy was made
+	UncopiedCommits uint64 // commits that stopped waiting for their copy and returned without it
 	Problem         string // "" = healthy
 }
 
 // Status returns the current status.
 func (s *Service) Status() Status {
-	taken := s.acceptedLogs()
+	accepted := s.acceptedLogCount()
 	missing := s.Missing()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	st := Status{
-		Active:          len(s.peers) > 0 || s.bytes > 0,
-		Backlog:         s.backlog,
+		Active:          len(s.peers) > 0 || s.diskBytes > 0,
+		Backlog:         s.uncopiedBytes,
 		Restoring:       len(s.restoring),
-		Bytes:           s.bytes,
+		Bytes:           s.diskBytes,
 		UncopiedCommits: s.uncopiedCommits,
 	}
-	if s.reader != nil && len(s.peers) > 0 {
-		_, counts := s.reader.Reconcile()
-		st.Waiting = taken - min(taken, s.copied)
+	if s.lastReader != nil && len(s.peers) > 0 {
+		// Reconcile returns the journal reader's counts, including the logs that it has missed.
+		_, counts := s.lastReader.Reconcile()
+		st.Waiting = accepted - min(accepted, s.copiedLogCount)
 		st.Uncopied = counts.Missed
 	}
 	switch {
-	case (len(s.restoring) > 0 || s.needsMarking) && s.restoreErr != nil:
+	// A restore is under way or has yet to begin, and its last attempt failed.
+	case (len(s.restoring) > 0 || s.storeLostPendingRestore) && s.restoreErr != nil:
 		st.Problem = fmt.Sprintf("%s: %v", missing, s.restoreErr)
 	case len(s.restoring) > 0 || len(s.orphansLocked(s.peerNamesLocked())) > 0:
 		st.Problem = missing
@@ -47,16 +49,17 @@ func (s *Service) Status() Status {
 	case len(s.peers) == 0:
 	case s.writeErr != nil:
 		st.Problem = fmt.Sprintf("%d logs are on this node only: %v", st.Waiting, s.writeErr)
-	case !s.due.IsZero() && !time.Now().Before(s.due):
+	case !s.copyDeadline.IsZero() && !time.Now().Before(s.copyDeadline):
 		st.Problem = fmt.Sprintf("%d logs are on this node only, and senders are acknowledged without a copy%s",
 			st.Waiting, s.peerErrorsLocked())
-	case s.backlog > 0:
+	case s.uncopiedBytes > 0:
 		st.Problem = fmt.Sprintf("%d KiB of earlier logs are on this node only, until they are copied again%s",
-			(s.backlog+1023)>>10, s.peerErrorsLocked())
+			(s.uncopiedBytes+1023)>>10, s.peerErrorsLocked())
 	}
 	return st
 }
 
+// peerErrorsLocked returns the last error of each peer, as a suffix for a problem text.
 func (s *Service) peerErrorsLocked() (text string) {
 	for _, p := range s.peers {
 		if p.err != nil {
@@ -82,19 +85,21 @@ func (s *Service) orphansLocked(peers []string) []string {
 
 // Missing returns the reason why a search on this node would miss logs, or "" if it would not.
 func (s *Service) Missing() string {
-	peers := s.cfg.Peers() // a search must not see an older membership than the requesting node
+	peers := s.cfg.Peers() // not s.peers, which may be older than the membership known to the searching node
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.restoring) > 0 {
 		return fmt.Sprintf("%d files of logs are being restored from their copies", len(s.restoring))
 	}
-	if s.needsMarking {
+	if s.storeLostPendingRestore {
 		return "the event store was lost, and its logs are not yet restored from their copies"
 	}
 	if orphans := s.orphansLocked(peers); len(orphans) > 0 {
 		return fmt.Sprintf("the logs of %s, removed from the site, are in copies only: add a node of that name, or name it in store.adopt on one node",
 			strings.Join(orphans, ", "))
 	}
+	// A node that started without files may have a new disk. It cannot know whether it lacks logs until it has asked
+	// every peer.
 	for _, name := range peers {
 		if s.startedEmpty && !slices.ContainsFunc(s.peers, func(p *peer) bool { return p.name == name && p.tried }) {
 			return "the other nodes have not yet been asked for copies of this node's logs"

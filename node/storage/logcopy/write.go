@@ -20,16 +20,19 @@ const (
 
 var errNoPeer = errors.New("no other node can be reached")
 
-// writer appends the journal's logs to this node's own files.
+// writer reads log events (logs for short) from the node's event journal, and appends them to this node's own files. A
+// file consists of records, each of which is one encoded batch of logs. Service.ship then copies the files to a peer,
+// which is another node of the site.
 type writer struct {
 	*Service
-	source  *wal.Reader
-	file    *pendingFile
-	begun   time.Time
-	at      wal.Position // journal position after the last record written
-	ackedAt time.Time
+	journalReader  *wal.Reader
+	file           *pendingFile
+	fileCreatedAt  time.Time
+	unacknowledged wal.Position // journal position after the last record written; zero once acknowledged
+	ackedAt        time.Time
 }
 
+// write moves logs from the journal into this node's files, while the site has other nodes, until ctx ends.
 func (s *Service) write(ctx context.Context) {
 	if s.cfg.Disabled {
 		return
@@ -74,76 +77,82 @@ func (s *Service) awaitPeers(ctx context.Context) bool {
 	return false
 }
 
-// open creates the journal reader. It does not pin the journal, because a disk too full for copies must not stop the
-// inputs.
+// open creates the journal reader. The reader does not keep the journal from deleting unread logs, because a disk too
+// full for copies must not stop the inputs.
 func (w *writer) open() (err error) {
-	w.source, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
+	w.journalReader, err = w.cfg.Journal.Reader(wal.ReaderConfig{Name: "copies", NoTraffic: true})
 	if err != nil {
 		return err
 	}
-	// Reconcile returns the number of logs that the journal has ever accepted. Waiting of them are not acknowledged
-	// yet.
-	accepted, counts := w.source.Reconcile()
+	// accepted is the number of logs that the journal has ever accepted. Of those, counts.Waiting have not been
+	// acknowledged yet.
+	accepted, counts := w.journalReader.Reconcile()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.reader == nil { // repair handles the files of an earlier run
+	// Service.lastReader keeps the latest journal reader for statistics, so it is nil only on the first open. At that
+	// point, count the acknowledged logs as copied. They are in files that an earlier process wrote, and Service.repair
+	// copies those files.
+	if w.lastReader == nil {
 		w.setCopiedLocked(accepted - counts.Waiting)
 	}
-	w.reader = w.source
+	w.lastReader = w.journalReader
 	return nil
 }
 
 func (w *writer) close() {
-	if w.source == nil {
+	if w.journalReader == nil {
 		return
 	}
-	if err := errors.Join(w.acknowledge(), w.source.Close()); err != nil {
+	if err := errors.Join(w.acknowledge(), w.journalReader.Close()); err != nil {
 		w.cfg.Logger.Warn("some logs will be copied twice, and restored once", "error", err)
 	}
-	w.source = nil
+	w.journalReader = nil
 }
 
 // acknowledge tells the journal that everything written to files has been handled.
 func (w *writer) acknowledge() error {
-	if w.at.Next == 0 {
+	// No record was written since the last acknowledgement.
+	if w.unacknowledged.Next == 0 {
 		return nil
 	}
-	at := w.at
-	w.at = wal.Position{}
+	position := w.unacknowledged
+	w.unacknowledged = wal.Position{}
 	w.ackedAt = time.Now()
-	return w.source.Acknowledge(at, 0, 0)
+	const delivered, refused = 0, 0 // this reader does not count outcomes
+	return w.journalReader.Acknowledge(position, delivered, refused)
 }
 
 // writeRecord waits for logs and writes one record.
 func (w *writer) writeRecord(ctx context.Context) error {
-	if w.source == nil {
+	if w.journalReader == nil {
 		if err := w.open(); err != nil {
 			return err
 		}
 	}
-	var all, more event.Batch
-	at, err := w.source.Next(ctx, &all)
+	var merged, more event.Batch
+	position, err := w.journalReader.Next(ctx, &merged)
 	if err != nil {
 		return err
 	}
 	canceled, cancel := context.WithCancel(ctx)
 	cancel() // makes Next non-blocking
 	var e event.Event
-	for all.Size() < recordBytes {
-		next, err := w.source.Next(canceled, &more)
+	// Merge the batches that are already waiting into the same record.
+	for merged.Size() < recordBytes {
+		next, err := w.journalReader.Next(canceled, &more)
 		if errors.Is(err, context.Canceled) {
 			break
 		}
 		if err != nil {
 			return err
 		}
-		at = next
+		position = next
 		for i := range more.Len() {
 			more.Event(i, &e)
-			all.Add(&e)
+			merged.Add(&e)
 		}
 	}
-	record, err := w.codec.encode(&all)
+	record, err := w.codec.encode(&merged)
 	if err != nil {
 		return err
 	}
@@ -152,51 +161,56 @@ func (w *writer) writeRecord(ctx context.Context) error {
 	if err := w.cfg.Journal.Commit(ctx); err != nil {
 		return err
 	}
-	// at.Before counts the events that the journal accepted before this position.
-	if err := w.append(record, countLogs(at.Before)); err != nil {
+	// TotalsBefore counts, by class, the events that the journal accepted before this position.
+	if err := w.append(record, countLogs(position.TotalsBefore)); err != nil {
 		return err
 	}
-	w.at = at
+	w.unacknowledged = position
 	if time.Since(w.ackedAt) < ackInterval {
 		return nil
 	}
 	return w.acknowledge()
 }
 
-// append adds a record to the current file, or to a new one if that is too large or too old. logs is the number of logs
-// in the journal up to the end of the record.
-func (w *writer) append(record []byte, logs uint64) error {
+// append adds a record to the current file, or to a new one if the current file is too large or too old. totalLogs is
+// the number of logs in the journal up to the end of the record.
+func (w *writer) append(record []byte, totalLogs uint64) error {
 	file := w.file
-	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.begun) >= fileAgeMax {
-		w.begun = time.Now()
-		file = &pendingFile{name: fileName(w.begun, w.cfg.Node)}
+	if file == nil || file.size >= w.cfg.FileBytes || time.Since(w.fileCreatedAt) >= fileAgeMax {
+		w.fileCreatedAt = time.Now()
+		file = &pendingFile{name: fileName(w.fileCreatedAt, w.cfg.Node)}
 	}
-	size, err := w.own.append(file.name, file.size, record)
+	size, err := w.ownFolder.append(file.name, file.size, record)
 	if err == nil && size != file.size+int64(len(record)) {
-		err = fmt.Errorf("%s was changed by somebody else", w.own.path(file.name))
+		err = fmt.Errorf("%s was changed by somebody else", w.ownFolder.path(file.name))
 	}
 	if err != nil {
 		w.file = nil
+		// Do not leave an empty new file behind.
 		if file.size == 0 && size == 0 {
-			err = errors.Join(err, w.own.remove(file.name))
+			err = errors.Join(err, w.ownFolder.remove(file.name))
 		}
 		return err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if file != w.file {
-		w.file, w.pending = file, append(w.pending, file)
+		w.file = file
+		w.pending = append(w.pending, file)
 	}
 	file.size = size
-	file.logs = logs
-	w.startDeadlineLocked(logs)
+	file.logCount = totalLogs
+	// Set the time by which these logs should be on a peer. After that time, Service.Commit stops waiting for copies.
+	w.startDeadlineLocked(totalLogs)
+	// Wake ship, which sends the new record to a peer.
 	notify(w.wakeShip)
 	return nil
 }
 
-// ship sends newly appended data to a peer, in order, and unblocks the commits that wait for it.
+// ship sends newly appended data to a peer, in order. That unblocks the calls of Service.Commit that wait for the copy.
 func (s *Service) ship(ctx context.Context) {
 	for sleepOrWake(ctx, s.wakeShip, listInterval) {
+		// Repeat until nothing more can be sent now.
 		for s.shipOldest(ctx) {
 			continue
 		}
@@ -215,15 +229,17 @@ func (s *Service) shipOldest(ctx context.Context) bool {
 	finished := len(s.pending) > 1
 	s.mu.Unlock()
 	err := s.send(ctx, oldest.name, oldest.size)
-	// After an error the file is retried later, unless it is finished and has been deleted or truncated.
-	if deleted := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF); err != nil && (!deleted || !finished) {
-		return false
-	} else if deleted { // skip it, so that it does not block all later files
+	if err != nil {
+		deletedOrTruncated := errors.Is(err, fs.ErrNotExist) || errors.Is(err, io.EOF)
+		if !finished || !deletedOrTruncated {
+			return false // the file is retried later
+		}
+		// The file can never be sent. Skip it, so that it does not block all later files.
 		s.cfg.Logger.Error("a file of logs was cut or deleted before it was copied", "file", oldest.name, "error", err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.setCopiedLocked(oldest.logs)
+	s.setCopiedLocked(oldest.logCount)
 	if finished {
 		s.pending = s.pending[1:]
 	}
@@ -240,12 +256,13 @@ func (s *Service) send(ctx context.Context, name string, size int64) error {
 		if peerSize >= size {
 			return nil
 		}
-		data, err := s.own.read(name, peerSize, min(size-peerSize, chunkBytes))
+		data, err := s.ownFolder.read(name, peerSize, min(size-peerSize, maxChunkBytes))
 		if err != nil {
 			return err
 		}
 		err = s.call(ctx, p, header{Op: opAppend, Owner: s.cfg.Node, Name: name, Offset: peerSize}, data,
 			func(answer header, _ []byte) error {
+				// The peer answers with the new size of its copy, from which the next round of the loop continues.
 				if answer.Size == peerSize || answer.Size < 0 {
 					return fmt.Errorf("the peer accepted no data for %s", name)
 				}

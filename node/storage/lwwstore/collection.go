@@ -30,7 +30,7 @@ type Options struct {
 	TTL              time.Duration // counted from an item's last write; 0: no expiry
 }
 
-// Item is a value or a tombstone.
+// Item is a value, or a tombstone that marks a deleted value. Its origin is the site that wrote it.
 type Item[T any] struct {
 	Origin  identity.Site
 	Key     string
@@ -45,8 +45,8 @@ type Collection[T any] struct {
 	opts  Options
 }
 
-// NewCollection registers a collection with the store. Call it before the store runs; until then the collection has the
-// default options of an unknown one.
+// NewCollection registers a collection with the store. Call it before the store runs. Until then the store treats the
+// collection as unknown: it replicates the items to the sites above, and expires them after fallbackTTL.
 func NewCollection[T any](s *Store, opts Options) *Collection[T] {
 	s.optionsByName.Store(opts.Name, opts)
 	return &Collection[T]{s, opts}
@@ -55,7 +55,8 @@ func NewCollection[T any](s *Store, opts Options) *Collection[T] {
 // Put writes one value of this site.
 func (c *Collection[T]) Put(key string, v T) error { return c.PutAll(map[string]T{key: v}) }
 
-// PutAll writes values of this site with one disk sync or, in an evicting collection, one sync per 512 values.
+// PutAll writes values of this site with one disk sync or, in a collection that evicts old items (see Evict), one sync
+// per 512 values.
 func (c *Collection[T]) PutAll(values map[string]T) error {
 	list := make([]entry, 0, len(values))
 	for _, key := range slices.Sorted(maps.Keys(values)) {
@@ -69,6 +70,7 @@ func (c *Collection[T]) PutAll(values map[string]T) error {
 		}
 		list = append(list, c.ownEntry(key, s2.Encode(nil, text)))
 	}
+	// The nil argument of write, here and below, means that the entries are local and not from a peer.
 	if ev := c.store.evictor(c.opts.Name); ev != nil {
 		return c.store.writeEvicting(ev, list)
 	}
@@ -88,7 +90,9 @@ func (c *Collection[T]) Delete(keys ...string) error {
 // may still hold an item that was lost with a disk.
 func (c *Collection[T]) ForceDelete(key string) error {
 	// Write a placeholder first, because only the deletion of an existing item is replicated.
-	return c.store.write([]entry{c.ownEntry(key, s2.Encode(nil, []byte("null"))), c.ownEntry(key, nil)}, nil)
+	placeholder := c.ownEntry(key, s2.Encode(nil, []byte("null")))
+	tombstone := c.ownEntry(key, nil)
+	return c.store.write([]entry{placeholder, tombstone}, nil)
 }
 
 // ownEntry returns an entry whose origin is this site. compressed is the compressed JSON value, or nil for a deletion.
@@ -137,7 +141,10 @@ func (c *Collection[T]) GetAll(origin identity.Site, keys []string) (map[string]
 func (c *Collection[T]) Each(origin identity.Site, prefix string, yield func(Item[T]) bool) error {
 	return c.store.each(itemKey{c.opts.Name, origin, prefix}, func(e entry) bool {
 		it := c.decodeItem(e)
-		return it.Deleted || yield(it)
+		if it.Deleted {
+			return true
+		}
+		return yield(it)
 	})
 }
 
@@ -150,16 +157,21 @@ func (c *Collection[T]) Watch(notify func(Item[T])) error {
 	return c.Each("", "", func(it Item[T]) bool { notify(it); return true })
 }
 
-// decodeItem decodes an entry. An entry that does not fit T is counted and treated as deleted, so that a lower site
-// cannot break listings at the sites above.
+// decodeItem decodes an entry. An entry that does not fit T is counted as unreadable and treated as deleted, so that a
+// lower site cannot break listings at the sites above.
 func (c *Collection[T]) decodeItem(e entry) Item[T] {
 	it := Item[T]{Origin: e.origin, Key: e.key, At: time.Unix(0, e.at), Deleted: true}
 	if e.isTombstone() {
 		return it
 	}
+	// v stays nil for the JSON value null, such as the placeholder of ForceDelete. That also counts as deleted.
 	var v *T
-	if text, err := s2.Decode(nil, e.compressed); err != nil || json.Unmarshal(text, &v) != nil ||
-		e.origin != c.store.cfg.Site && !isEncodable(v) {
+	text, err := s2.Decode(nil, e.compressed)
+	if err == nil {
+		err = json.Unmarshal(text, &v)
+	}
+	fromOtherSite := e.origin != c.store.cfg.Site
+	if err != nil || (fromOtherSite && !isEncodable(v)) {
 		c.store.unreadable.Add(1)
 	} else if v != nil {
 		it.Value = *v

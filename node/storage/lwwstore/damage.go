@@ -21,7 +21,7 @@ import (
 type guardedDB struct {
 	db         *boltfile.DB
 	store      *Store
-	retireOnce sync.Once // triggered by damage or by Close
+	retireOnce sync.Once // retires the file, either to replace it after damage or in Close
 }
 
 // View runs a read-only transaction.
@@ -36,12 +36,13 @@ func (g *guardedDB) View(f func(*bbolt.Tx) error) error {
 // Update runs a read-write transaction.
 func (g *guardedDB) Update(f func(*bbolt.Tx) error) error {
 	change := func(tx *bbolt.Tx) error {
-		// While sessions of a replaced file are still running, any cursor that they store is wrong for this file, so
-		// the cursors are deleted.
-		if err := f(tx); err != nil || g.store.inbound.stale.Load() == 0 {
+		// A peer cursor records how far a peer's changes have been received. A replication session that began before
+		// the file was replaced may still store its cursor, although the new file lacks those changes. So while any
+		// such stale session is running, every transaction also deletes the peer cursors.
+		if err := f(tx); err != nil || g.store.inbound.staleCount.Load() == 0 {
 			return err
 		}
-		return deleteCursors(tx)
+		return deletePeerCursors(tx)
 	}
 	err := g.db.Update(change)
 	if next := g.replaceIfDamaged(err); next != nil {
@@ -69,7 +70,7 @@ func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 			s.inbound.cancelAll()
 			replaceErr := s.quarantine(err)
 			if replaceErr == nil {
-				replaceErr = s.create()
+				replaceErr = s.openOrCreate()
 			}
 			if replaceErr != nil {
 				s.cfg.Logger.Error("the damaged observation store could not be replaced", "error", replaceErr)
@@ -78,12 +79,14 @@ func (g *guardedDB) replaceIfDamaged(err error) *boltfile.DB {
 			_ = g.db.Close() // the damaged file is no longer needed
 		})
 	}
+	// The file may also have been replaced by a concurrent transaction, so any error is worth a retry there.
 	if current := s.file.Load().db; err != nil && current != g {
 		return current.db
 	}
 	return nil
 }
 
+// quarantine moves the damaged file out of the way. It leaves that to the hook Config.Damaged, if there is one.
 func (s *Store) quarantine(cause error) error {
 	s.cfg.Logger.Error("the observation store is damaged and begins empty", "file", s.cfg.Path, "error", cause)
 	if s.cfg.Damaged != nil {
@@ -92,12 +95,12 @@ func (s *Store) quarantine(cause error) error {
 	return os.Rename(s.cfg.Path, s.cfg.Path+".damaged")
 }
 
-// deleteCursors deletes all peer cursors, so that every peer resends everything in its next session.
-func deleteCursors(tx *bbolt.Tx) (err error) {
+// deletePeerCursors deletes all peer cursors, so that every peer resends everything in its next session.
+func deletePeerCursors(tx *bbolt.Tx) (err error) {
 	peers := tablesOf(tx).peers
 	var names [][]byte
-	c := peers.Cursor()
-	for k, _ := c.First(); k != nil; k, _ = c.Next() {
+	iterator := peers.Cursor()
+	for k, _ := iterator.First(); k != nil; k, _ = iterator.Next() {
 		// The keys of peer cursors have the form site/node. The bucket's other keys have no slash.
 		if bytes.ContainsRune(k, '/') {
 			names = append(names, bytes.Clone(k))
@@ -109,18 +112,19 @@ func deleteCursors(tx *bbolt.Tx) (err error) {
 	return err
 }
 
-// inboundSessions tracks the sessions in which peers push changes. Their positions refer to the file that was open when
-// they began, so they must end when that file is replaced.
+// inboundSessions tracks the replication sessions in which peers push their changes. A session's cursor is valid only
+// for the file that was open when the session began, so the sessions must end when that file is replaced.
 type inboundSessions struct {
-	mu    sync.Mutex
-	open  map[*context.CancelFunc]bool
-	stale atomic.Int64 // sessions of a replaced file still running; no cursor is stored meanwhile
+	mu         sync.Mutex
+	open       map[*context.CancelFunc]bool
+	staleCount atomic.Int64 // sessions that began before the file was replaced, and are still running
 }
 
+// cancelAll cancels all open sessions, and counts them as stale until they have ended.
 func (s *inboundSessions) cancelAll() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stale.Add(int64(len(s.open)))
+	s.staleCount.Add(int64(len(s.open)))
 	for cancel := range s.open {
 		(*cancel)()
 	}
@@ -142,9 +146,9 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 	defer func() {
 		sessions.mu.Lock()
 		defer sessions.mu.Unlock()
-		// cancelAll has removed this session and counted it as stale.
+		// If the session is no longer listed, cancelAll has removed it and counted it as stale. Undo that count.
 		if !sessions.open[&cancel] {
-			sessions.stale.Add(-1)
+			sessions.staleCount.Add(-1)
 		}
 		delete(sessions.open, &cancel)
 	}()
@@ -156,10 +160,10 @@ func (s *Store) Receive(ctx context.Context, conn net.Conn, peer identity.Peer) 
 func (s *Store) LastPeerChange() (newest uint64) {
 	prefix := []byte(s.cfg.Site.String() + "/")
 	_ = s.view(func(t tables) { // an unreadable store counts as having received nothing
-		c := t.peers.Cursor()
-		for k, v := c.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = c.Next() {
+		iterator := t.peers.Cursor()
+		for k, v := iterator.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = iterator.Next() {
 			// A stored cursor is the peer's file ID followed by the change number.
-			if idLen := len(peerCursor{}.file); len(v) >= idLen+8 {
+			if idLen := len(peerCursor{}.fileID); len(v) >= idLen+8 {
 				newest = max(newest, binary.BigEndian.Uint64(v[idLen:]))
 			}
 		}

@@ -18,14 +18,16 @@ type Priority int
 // An item is evicted only if evicting those of lower priority frees too little space.
 const (
 	Transient   Priority = iota // evicted first, oldest first
-	Established                 // outlasts a flood of transient ones
+	Established                 // evicted only after the transient items, so it outlasts a flood of them
 	Referenced                  // a user's record refers to it; never evicted and never expires
 )
 
-// cutoffCollection is the collection that replicates evictions. An item's key is a collection's name, and its timestamp
-// is the cutoff: the origin's items up to that time are evicted, and are not accepted again. Unlike tombstones, a
-// cutoff needs no space per item. As with any two writes, the later of two cutoffs wins. Earlier releases store and
-// forward cutoffs, but do not evict the items.
+// cutoffCollection is the collection through which evictions are replicated. Each of its items is a cutoff. The key is
+// the name of the collection to evict from, and the timestamp is the cutoff time. Items of the same origin (the site
+// that wrote them) up to that time are evicted, and are not accepted again.
+//
+// Unlike tombstones, a cutoff needs no space per evicted item. As with any two writes, the later of two cutoffs wins.
+// Earlier releases store and forward cutoffs, but do not evict the items.
 const cutoffCollection = "cutoffs"
 
 const (
@@ -40,13 +42,13 @@ type evictor struct {
 	priority func(entry) Priority
 	evicted  atomic.Uint64
 
-	mu      sync.Mutex
-	stuckAt Usage // usage when nothing could be evicted; retried after growth by 1/8 of the limit
+	mu                 sync.Mutex
+	usageAtLastFailure Usage // usage when an attempt last evicted nothing; zero otherwise
 }
 
-// Evict makes the collection drop its oldest items, on all nodes and at the sites above, when this site has limit items
-// or they fill their share of the store. A quarter is evicted at a time. priority is called during writes, outside the
-// store's lock. Call Evict before the store runs.
+// Evict enables eviction for the collection. Eviction starts when this site has limit items in the collection, or when
+// those items fill their share of the store. It drops the oldest quarter, on all nodes and at the sites above. priority
+// is called during writes, outside the store's lock. Call Evict before the store runs.
 //
 // Options.MaxKeysPerOrigin should be twice the limit, because a peer that is catching up receives new items before the
 // cutoff that evicts the old ones.
@@ -76,13 +78,13 @@ func (s *Store) evictor(collection string) *evictor {
 
 // cutoff returns the time up to which the items of key's collection and origin are evicted; 0 if none are.
 func (s *Store) cutoff(t tables, key itemKey) int64 {
-	where := itemKey{cutoffCollection, key.origin, key.collection}
-	at, known := t.cutoffs[where]
+	cutoffKey := itemKey{collection: cutoffCollection, origin: key.origin, key: key.collection}
+	at, known := t.cutoffs[cutoffKey]
 	if !known {
-		if r := row(t.items.Get(s.encryptKey(where))); r.live() {
-			at = r.at()
+		if r := row(t.items.Get(s.encryptKey(cutoffKey))); r.hasValue() {
+			at = r.timestamp()
 		}
-		t.cutoffs[where] = at
+		t.cutoffs[cutoffKey] = at
 	}
 	return at
 }
@@ -92,7 +94,8 @@ func (s *Store) isEvicted(t tables, key itemKey, at int64) bool {
 	return cutoff != 0 && at <= cutoff && key.collection != cutoffCollection
 }
 
-// candidate is a row that may be evicted.
+// candidate is a row that may be evicted. A row is an item as it is stored on disk, and an entry is the same item
+// decoded. at is the item's timestamp.
 type candidate struct {
 	key      []byte
 	at       int64
@@ -102,14 +105,15 @@ type candidate struct {
 
 // oldestFirst lists this site's rows of a collection, including tombstones, oldest first.
 func (s *Store) oldestFirst(collection string) (list []candidate, err error) {
-	err = s.walk(itemKey{collection, s.cfg.Site, ""}.bytes(), func(k []byte, r row) {
+	err = s.walk(itemKey{collection: collection, origin: s.cfg.Site}.bytes(), func(k []byte, r row) {
+		const notComputed = -1 // see priorityOf
 		list = append(list, candidate{
 			key:      bytes.Clone(k),
-			at:       r.at(),
+			at:       r.timestamp(),
 			usage:    usageOf(s.decryptKey(k), r),
-			priority: -1,
+			priority: notComputed,
 		})
-	}, func() bool { return true })
+	}, func() bool { return true } /* continue after each page */)
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(a.at, b.at) })
 	return list, err
 }
@@ -132,10 +136,11 @@ func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 	return c.priority
 }
 
-// writeEvicting writes list in batches, and evicts between them.
+// writeEvicting writes list in batches, and evicts after each batch. If a batch fails with ErrFull, it continues with
+// the next one and returns that error at the end.
 func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
-	for part := range slices.Chunk(list, evictBatchSize) {
-		if err := s.write(part, nil); errors.Is(err, ErrFull) {
+	for batch := range slices.Chunk(list, evictBatchSize) {
+		if err := s.write(batch, nil); errors.Is(err, ErrFull) {
 			fullErr = err
 		} else if err != nil {
 			return err
@@ -147,69 +152,81 @@ func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
 	return fullErr
 }
 
-// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time,
-// moves the timestamps of the items that it spares past the cutoff, and then writes the cutoff, which removes all older
-// items.
+// evict shrinks a collection that has reached its limit to three quarters of that limit. It chooses a cutoff time, and
+// writes a cutoff that removes all items up to that time. Items of high priority are spared: their timestamps are first
+// moved past the cutoff.
 func (s *Store) evict(ev *evictor, now time.Time) error {
 	if !ev.mu.TryLock() { // another writer is already evicting
 		return nil
 	}
 	defer ev.mu.Unlock()
-	used := s.usage(ev.opts.Name)
+	used := s.collectionUsage(ev.opts.Name)
 	limit := Usage{Items: ev.limit, Bytes: cmp.Or(s.cfg.Bytes, ownQuotaBytes) / evictingShareDivisor}
 	if used.Items < limit.Items && used.Bytes < limit.Bytes {
-		ev.stuckAt = Usage{}
+		ev.usageAtLastFailure = Usage{}
 		return nil
 	}
-	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit. After an attempt that could evict
-	// nothing, wait until usage has grown by an eighth.
-	if used.minus(ev.stuckAt).withinEighths(limit, 1) {
+	// If the last attempt could evict nothing, wait until usage has grown by an eighth of the limit since then.
+	// withinEighths(limit, n) reports whether a usage is at most n/8 of limit.
+	if used.minus(ev.usageAtLastFailure).withinEighths(limit, 1) {
 		return nil
 	}
-	list, err := s.oldestFirst(ev.opts.Name)
+	candidates, err := s.oldestFirst(ev.opts.Name)
 	if err != nil {
 		return err
 	}
-	// Items with a priority of minSpared or higher are spared. The first pass evicts only Transient items, and the
-	// second also Established ones.
-	for minSpared := Established; minSpared <= Referenced; minSpared++ {
-		// Take the oldest items until at most 6/8 of the limit remains, and then any with the same timestamp as the
-		// last. list[n-1] is the newest item to evict.
-		remaining, n := used, 0
-		for i := 0; i < len(list) && (!remaining.withinEighths(limit, 6) || n > 0 && list[i].at == list[n-1].at); i++ {
-			if s.priorityOf(ev, &list[i]) < minSpared {
-				remaining = remaining.minus(list[i].usage)
-				n = i + 1
+	// Items with a priority of lowestSpared or higher are spared. The first pass evicts only Transient items. If that
+	// frees too little, the second pass also evicts Established ones.
+	for lowestSpared := Established; lowestSpared <= Referenced; lowestSpared++ {
+		// Choose the oldest items that are not spared, until at most 6/8 of the limit remains. Then add any with the
+		// same timestamp as the last one chosen, because a cutoff cannot separate them. The chosen items are all in
+		// candidates[:prefixLen], mixed with spared ones.
+		remaining, prefixLen := used, 0
+		for i := range candidates {
+			freedEnough := remaining.withinEighths(limit, 6)
+			sameTimeAsLast := prefixLen > 0 && candidates[i].at == candidates[prefixLen-1].at
+			if freedEnough && !sameTimeAsLast {
+				break
+			}
+			if s.priorityOf(ev, &candidates[i]) < lowestSpared {
+				remaining = remaining.minus(candidates[i].usage)
+				prefixLen = i + 1
 			}
 		}
-		// Spared items must be rewritten, which pays off only if an eighth of the limit is freed. A pass is therefore
-		// used if it brings usage down to 7/8 of the limit or, for the last pass, if it frees more than 1/8.
+		// Spared items must be rewritten, which is worth the cost only if an eighth of the limit is freed. A pass is
+		// therefore carried out if it brings usage down to 7/8 of the limit. The last pass is also carried out if it
+		// frees more than 1/8.
 		freed := used.minus(remaining)
-		if n == 0 || !remaining.withinEighths(limit, 7) && (minSpared < Referenced || freed.withinEighths(limit, 1)) {
+		isLastPass := lowestSpared == Referenced
+		freesOverAnEighth := !freed.withinEighths(limit, 1)
+		worthwhile := remaining.withinEighths(limit, 7) || (isLastPass && freesOverAnEighth)
+		if prefixLen == 0 || !worthwhile {
 			continue
 		}
-		cutoff := list[n-1].at
-		for n < len(list) && list[n].at == cutoff {
-			n++
+		// The cutoff removes every item up to its time. Extend the prefix to all those items, and move the spared ones
+		// among them past the cutoff.
+		cutoff := candidates[prefixLen-1].at
+		for prefixLen < len(candidates) && candidates[prefixLen].at == cutoff {
+			prefixLen++
 		}
-		kept := slices.DeleteFunc(list[:n], func(c candidate) bool { return s.priorityOf(ev, &c) < minSpared })
-		if err := s.retimestamp(kept, cutoff+1, now); err != nil {
+		spared := slices.DeleteFunc(candidates[:prefixLen], func(c candidate) bool {
+			return s.priorityOf(ev, &c) < lowestSpared
+		})
+		if err := s.retimestamp(spared, cutoff+1, now); err != nil {
 			return err
 		}
-		ev.stuckAt = Usage{}
+		ev.usageAtLastFailure = Usage{}
 		ev.evicted.Add(uint64(freed.Items))
 		// Only the timestamp of a cutoff matters. Its value merely keeps it from being a tombstone.
-		return s.write([]entry{
-			{
-				itemKey:     itemKey{cutoffCollection, s.cfg.Site, ev.opts.Name},
-				at:          cutoff,
-				replicateUp: ev.opts.ReplicateUp,
-				compressed:  s2.Encode(nil, []byte("true")),
-			},
-		},
-			nil)
+		cutoffEntry := entry{
+			itemKey:     itemKey{collection: cutoffCollection, origin: s.cfg.Site, key: ev.opts.Name},
+			at:          cutoff,
+			replicateUp: ev.opts.ReplicateUp,
+			compressed:  s2.Encode(nil, []byte("true")),
+		}
+		return s.write([]entry{cutoffEntry}, nil)
 	}
-	ev.stuckAt = used
+	ev.usageAtLastFailure = used
 	return nil
 }
 
@@ -220,16 +237,16 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 		err := s.update(func(t tables) (done []entry, _ error) {
 			for i, c := range page {
 				old := row(t.items.Get(c.key))
-				if !old.live() || old.at() != c.at {
+				if !old.hasValue() || old.timestamp() != c.at { // deleted, or rewritten since it was listed
 					continue
 				}
 				e := s.decodeRow(c.key, old)
 				next := t.nextChangeNumber(now)
-				if e.isTombstone() { // unreadable; must not be replicated as a tombstone
+				if e.isTombstone() { // an undecodable row looks like a tombstone, but must not be replicated as one
 					continue
 				}
 				e.at = at + int64(i)
-				e.unchanged = true
+				e.unchanged = true // the value is the same, so watchers are not notified
 				if err := errors.Join(s.replace(t, e.itemKey, c.key, old, s.encodeRow(e, c.key, next, now)),
 					t.log.SetSequence(next)); err != nil {
 					return nil, err
@@ -246,7 +263,8 @@ func (s *Store) retimestamp(list []candidate, at int64, now time.Time) error {
 	return nil
 }
 
-// renewReferenced keeps referenced items from expiring. Items in the last quarter of their TTL are reset to half of it.
+// renewReferenced keeps referenced items from expiring. An item in the last quarter of its TTL gets a newer timestamp,
+// after which it has half of the TTL left.
 func (s *Store) renewReferenced(now time.Time) (err error) {
 	s.evictors.Range(func(_, value any) bool {
 		ev := value.(*evictor)
@@ -254,9 +272,9 @@ func (s *Store) renewReferenced(now time.Time) (err error) {
 			return true
 		}
 		list, listErr := s.oldestFirst(ev.opts.Name)
-		due := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
+		renewUpTo := now.Add(-ev.opts.TTL / 4 * 3).UnixNano()
 		list = slices.DeleteFunc(list, func(c candidate) bool {
-			return c.at > due || s.priorityOf(ev, &c) < Referenced
+			return c.at > renewUpTo || s.priorityOf(ev, &c) < Referenced
 		})
 		err = errors.Join(err, listErr, s.retimestamp(list, now.Add(-ev.opts.TTL/2).UnixNano(), now))
 		return true

@@ -19,6 +19,10 @@ import (
 )
 
 // Buckets of the file.
+//
+// An item is a value that is identified by its collection, its origin (the site that wrote it) and its key. In memory
+// an item is represented by an entry, and on disk by a row. Each write gets a change number, by which peers fetch the
+// changes that they lack. A peer is another node of this site, or a node of a child site.
 const (
 	bucketItems    = "items" // collection, origin and encrypted key, separated by zero bytes → row
 	bucketLog      = "log"   // change number → item key; each item appears once
@@ -32,6 +36,8 @@ const (
 	pageBytes = 256 << 10
 )
 
+// file is the store's open database file. totals holds the estimated size of its rows, separately for this site and for
+// the sites below.
 type file struct {
 	db *guardedDB
 	id [16]byte // random; a peer's cursor is valid only for the same file ID
@@ -39,26 +45,28 @@ type file struct {
 	totals totals
 }
 
-// peerCursor is the position up to which a peer's changes have been received.
+// peerCursor is the position up to which a peer's changes have been received. fileID identifies the peer's database
+// file, and changeNumber is the last change received from that file.
 type peerCursor struct {
-	peer   string
-	child  bool
-	file   [16]byte
-	number uint64
+	peer         string
+	isChildSite  bool
+	fileID       [16]byte
+	changeNumber uint64
 }
 
 // row is an item on disk. Its fields are the change number (8 bytes), the timestamp at the origin (8), the arrival time
-// (8), the replicate-up flag (1), the estimated size in memory (4) and the encrypted value. A tombstone has no value.
+// (8), the flag for replication to the parent site (1), the estimated size in memory (4) and the encrypted value. A
+// tombstone, which records a deletion, has no value.
 type row []byte
 
 const rowHeaderBytes = 29
 
 func (r row) changeNumber() []byte { return r[:8] }
-func (r row) at() int64            { return int64(binary.BigEndian.Uint64(r[8:])) }
+func (r row) timestamp() int64     { return int64(binary.BigEndian.Uint64(r[8:])) }
 func (r row) arrived() time.Time   { return time.Unix(0, int64(binary.BigEndian.Uint64(r[16:]))) }
 func (r row) replicateUp() bool    { return r[24] == 1 }
 func (r row) memorySize() int      { return int(binary.BigEndian.Uint32(r[25:])) }
-func (r row) live() bool           { return len(r) > rowHeaderBytes }
+func (r row) hasValue() bool       { return len(r) > rowHeaderBytes }
 
 func (k itemKey) bytes() []byte {
 	return []byte(k.collection + "\x00" + string(k.origin) + "\x00" + k.key)
@@ -70,32 +78,38 @@ func parseItemKey(k []byte) itemKey {
 	return itemKey{collection, identity.Site(origin), key}
 }
 
-// Keys that are equal up to their first separator are stored together, so that such a prefix can be found without a
+// Keys that are equal up to their first separator form a group. On disk, each encrypted key is preceded by a tag of
+// groupBytes bytes that identifies its group. The keys of a group are therefore adjacent, and can be found without a
 // full scan.
 const (
 	separators = "/\n"
 	groupBytes = 8
 )
 
-// encryptKey returns the on-disk form of an item's key. Keys contain addresses and names, so they are encrypted too.
-// The encryption is deterministic and always uses the site's first key, so that lookups work.
+// encryptKey returns the on-disk form of an item's key. Item keys contain addresses and names, so they are encrypted
+// like the values. Lookups need the same result every time. The encryption is therefore deterministic, and always uses
+// the first generation of the site's encryption key.
 func (s *Store) encryptKey(key itemKey) []byte {
-	group := s.plainGroup()
+	// All keys without a separator share one group tag.
+	group := s.defaultGroupTag()
 	if end := strings.IndexAny(key.key, separators); end >= 0 {
 		group = s.groupTag(key.key[:end+1])
 	}
-	return s.cfg.Sealer.SealDeterministicWithKey(1, append(itemKey{key.collection, key.origin, ""}.bytes(), group...),
-		[]byte(key.key))
+	const firstKeyGeneration = 1
+	prefix := append(itemKey{collection: key.collection, origin: key.origin}.bytes(), group...)
+	return s.cfg.Sealer.SealDeterministicWithKey(firstKeyGeneration, prefix, []byte(key.key))
 }
 
-// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix.
+// groupTag returns the keyed hash that precedes, on disk, all encrypted keys with this prefix. The string passed to
+// BlindIndex is a fixed label for this use of the hash.
 func (s *Store) groupTag(prefix string) []byte {
 	return s.cfg.Sealer.BlindIndex("shelf", []byte(prefix))[:groupBytes]
 }
 
-func (s *Store) decryptKey(k []byte) itemKey {
-	p := parseItemKey(k)
-	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(p.key[min(groupBytes, len(p.key)):]))
+func (s *Store) decryptKey(diskKey []byte) itemKey {
+	p := parseItemKey(diskKey)
+	encrypted := p.key[min(groupBytes, len(p.key)):] // skip the group tag
+	key, err := s.cfg.Sealer.OpenDeterministic(nil, []byte(encrypted))
 	p.key = string(key)
 	if err != nil {
 		s.unreadable.Add(1)
@@ -105,21 +119,21 @@ func (s *Store) decryptKey(k []byte) itemKey {
 
 func encodeUint64(n uint64) []byte { return binary.BigEndian.AppendUint64(nil, n) }
 
-// reopen opens the file if it exists. A file that is no longer a valid database is quarantined, because its content can
-// be observed or replicated again.
-func (s *Store) reopen() error {
+// openIfExists opens the file if it exists. A file that is no longer a valid database is quarantined (moved aside).
+// That is acceptable because its content can be observed or replicated again.
+func (s *Store) openIfExists() error {
 	if _, err := os.Stat(s.cfg.Path); errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	err := s.create()
+	err := s.openOrCreate()
 	if errors.Is(err, boltfile.ErrDamaged) {
 		return s.quarantine(err)
 	}
 	return err
 }
 
-// create opens the file, and creates it with its buckets and a new ID if necessary.
-func (s *Store) create() error {
+// openOrCreate opens the file, and creates it with its buckets and a new ID if necessary.
+func (s *Store) openOrCreate() error {
 	// The last argument says that values are encrypted, so a run of zeros in one counts as damage.
 	db, err := boltfile.Open(s.cfg.Path, &bbolt.Options{Timeout: time.Second, FreelistType: bbolt.FreelistMapType},
 		true)
@@ -165,6 +179,9 @@ func (s *Store) Close() error {
 }
 
 // tables holds the buckets and state of one transaction.
+//
+// A cutoff is the time up to which the items of one collection and origin have been evicted. Items with a timestamp up
+// to the cutoff are not accepted again. Cutoffs are themselves stored and replicated as items of cutoffCollection.
 type tables struct {
 	items, log, counters, peers *bbolt.Bucket
 
@@ -175,10 +192,12 @@ type tables struct {
 func tablesOf(tx *bbolt.Tx) tables {
 	bucket := func(name string) *bbolt.Bucket { return tx.Bucket([]byte(name)) }
 	return tables{
-		bucket(bucketItems), bucket(bucketLog), bucket(bucketCounters),
-		bucket(bucketPeers),
-		map[itemKey]int64{},
-		new([2]int64),
+		items:      bucket(bucketItems),
+		log:        bucket(bucketLog),
+		counters:   bucket(bucketCounters),
+		peers:      bucket(bucketPeers),
+		cutoffs:    map[itemKey]int64{},
+		bytesAdded: new([2]int64),
 	}
 }
 
@@ -205,23 +224,23 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, os.ErrClosed)
 	}
 	if s.file.Load() == nil {
-		if err := s.create(); err != nil {
+		if err := s.openOrCreate(); err != nil {
 			return err
 		}
 	}
-	var done []entry
+	var changed []entry
 	var t tables
 	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) {
 		t = tablesOf(tx)
-		done, err = change(t)
+		changed, err = change(t)
 		return err
 	}); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
-	for side, n := range t.bytesAdded {
-		s.file.Load().totals[side].Add(n)
+	for totalsIndex, n := range t.bytesAdded {
+		s.file.Load().totals[totalsIndex].Add(n)
 	}
-	s.notifyWatchers(done)
+	s.notifyWatchers(changed)
 	return nil
 }
 
@@ -229,39 +248,33 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 // writes, and apply assigns their timestamps. Otherwise they come from a peer, whose cursor is saved in the same
 // transaction.
 func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
-	err = s.update(func(t tables) (done []entry, _ error) {
+	err = s.update(func(t tables) (stored []entry, _ error) {
 		for _, e := range list {
 			diskKey := s.encryptKey(e.itemKey)
 			old := row(t.items.Get(diskKey))
-			inFuture := from != nil && from.child && e.at > now.Add(maxClockSkew).UnixNano()
-			switch {
-			case e.collection == cutoffCollection && inFuture:
-				// Drop the entry. A cutoff is an eviction time, and replacing it with the arrival time would evict
-				// everything.
-				continue
-			case e.collection != cutoffCollection && (from == nil || inFuture):
-				// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
-				e.at = s.assignTimestamp(t, e.itemKey, old, now)
-			// Drop an entry that is already evicted, and a value that has already expired.
-			case s.isEvicted(t, e.itemKey, e.at) || !e.isTombstone() && s.isExpired(e.itemKey, e.at):
+			at, accepted := s.timestampToStore(t, e, old, from, now)
+			if !accepted {
 				continue
 			}
-			// A signed copy of a row that is stored unsigned only adds the proof, and keeps the arrival time.
-			// Otherwise, skip a local deletion of an item that does not exist, and any entry that loses to the stored
-			// row.
+			e.at = at
+			// A proof is the origin's signature of an item. A signed copy of a row that is stored unsigned only adds
+			// the proof, and the row keeps its arrival time.
+			onlyAddsProof := old != nil && s.gainsProof(t, e, diskKey, old)
+			e.unchanged = onlyAddsProof // watchers are not notified of an unchanged value
 			arrived := now
-			e.unchanged = old != nil && s.gainsProof(t, e, diskKey, old)
-			if e.unchanged {
+			if onlyAddsProof {
 				arrived = old.arrived()
-			} else if from == nil && e.isTombstone() && !old.live() || old != nil && !s.isNewer(e, diskKey, old) {
+			} else if !s.changesItem(e, diskKey, old, from) {
 				continue
 			}
 			changeNumber := t.nextChangeNumber(now)
 			r := s.encodeRow(e, diskKey, changeNumber, arrived)
-			// For a row of another site, relay records its proof (the origin's signature) and the child whose quota it
-			// uses.
-			relay, fitsQuota := s.newRelayInfo(t, e, diskKey, r)
-			if !fitsQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
+			// For a row of another site, relay holds the row's proof and names the child site whose quota the row uses.
+			// It is nil for a row of this site.
+			relay, fitsChildQuota := s.newRelayInfo(t, e, diskKey, r)
+			// The row must fit three limits: the child site's quota, the limits of the quota counters that the row is
+			// charged to, and the configured size of the store.
+			if !fitsChildQuota || !s.fitsQuotas(t, e.itemKey, old, r) || !s.withinLimit(t, e.itemKey, old, r, from) {
 				s.refuse(e.itemKey, "has no more room")
 				refused++
 				continue
@@ -270,54 +283,92 @@ func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused in
 				t.log.SetSequence(changeNumber)); err != nil {
 				return nil, err
 			}
-			delete(t.cutoffs, e.itemKey)
-			done = append(done, e)
+			delete(t.cutoffs, e.itemKey) // if e is a cutoff, its cached time is now stale
+			stored = append(stored, e)
 		}
 		if from == nil {
-			return done, nil
+			return stored, nil
 		}
-		return done, t.peers.Put([]byte(from.peer), append(from.file[:], encodeUint64(from.number)...))
+		return stored, t.peers.Put([]byte(from.peer), append(from.fileID[:], encodeUint64(from.changeNumber)...))
 	})
 	return refused, err
 }
 
-// assignTimestamp returns a timestamp for a write that is later than both the row it replaces and the cutoff. In an
-// evicting collection timestamps are unique, so that a cutoff can separate any two items.
+// timestampToStore returns the timestamp under which e is to be stored. accepted is false if e must be dropped. from is
+// nil for a local write.
+func (s *Store) timestampToStore(
+	t tables, e entry, old row, from *peerCursor, now time.Time,
+) (at int64, accepted bool) {
+	isCutoff := e.collection == cutoffCollection
+	inFuture := from != nil && from.isChildSite && e.at > now.Add(maxClockSkew).UnixNano()
+	switch {
+	case isCutoff && inFuture:
+		// Drop a child's cutoff that is dated too far in the future. Giving it the current time, as the next case does
+		// for other entries, would evict all existing items.
+		return 0, false
+	case !isCutoff && (from == nil || inFuture):
+		// A local write, or a child's write that is dated too far in the future, gets its timestamp here.
+		return s.assignTimestamp(t, e.itemKey, old, now), true
+	case s.isEvicted(t, e.itemKey, e.at):
+		return 0, false
+	case !e.isTombstone() && s.isExpired(e.itemKey, e.at):
+		return 0, false
+	}
+	return e.at, true
+}
+
+// changesItem reports whether e should replace old, the stored row, which is nil for a new item. It returns false for
+// a local deletion of an item that does not exist, and for an entry that is not newer than old.
+func (s *Store) changesItem(e entry, diskKey []byte, old row, from *peerCursor) bool {
+	deletesMissingItem := from == nil && e.isTombstone() && !old.hasValue()
+	if deletesMissingItem {
+		return false
+	}
+	return old == nil || s.isNewer(e, diskKey, old)
+}
+
+// assignTimestamp returns the timestamp for a write. The timestamp is later than both the replaced row and the cutoff.
+// In a collection that evicts its oldest items, timestamps are also unique, so that a cutoff can fall between any two
+// items.
 func (s *Store) assignTimestamp(t tables, key itemKey, old row, now time.Time) int64 {
 	at := max(now.UnixNano(), s.cutoff(t, key)+1)
 	if s.evictor(key.collection) != nil {
-		// a larger gap means that the clock was set back
+		// If the clock has not passed the last assigned timestamp, continue from that timestamp. If the clock is behind
+		// by a second or more, however, it was set back, and its time is used as it is.
 		if at <= s.lastTimestamp && s.lastTimestamp-at < int64(time.Second) {
 			at = s.lastTimestamp + 1
 		}
 		s.lastTimestamp = at
 	}
 	if old != nil {
-		at = max(at, old.at()+1)
+		at = max(at, old.timestamp()+1)
 	}
 	return at
 }
 
 // isNewer reports whether e wins over the stored row. It compares timestamps, and breaks ties by the value bytes.
-func (s *Store) isNewer(e entry, k []byte, old row) bool {
-	return e.at > old.at() || e.at == old.at() && bytes.Compare(e.compressed, s.decodeRow(k, old).compressed) > 0
+func (s *Store) isNewer(e entry, diskKey []byte, old row) bool {
+	if e.at != old.timestamp() {
+		return e.at > old.timestamp()
+	}
+	return bytes.Compare(e.compressed, s.decodeRow(diskKey, old).compressed) > 0
 }
 
-func (s *Store) encodeRow(e entry, k []byte, changeNumber uint64, arrived time.Time) row {
+func (s *Store) encodeRow(e entry, diskKey []byte, changeNumber uint64, arrived time.Time) row {
 	r := binary.BigEndian.AppendUint64(encodeUint64(changeNumber), uint64(e.at))
 	r = append(binary.BigEndian.AppendUint64(r, uint64(arrived.UnixNano())), boolByte(e.replicateUp))
 	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.compressed)))
 	if e.isTombstone() {
 		return r
 	}
-	return s.cfg.Sealer.Seal(r, e.compressed, k)
+	return s.cfg.Sealer.Seal(r, e.compressed, diskKey)
 }
 
-func (s *Store) decodeRow(k []byte, r row) entry {
-	e := entry{itemKey: s.decryptKey(k), at: r.at(), replicateUp: r.replicateUp()}
-	if r.live() {
+func (s *Store) decodeRow(diskKey []byte, r row) entry {
+	e := entry{itemKey: s.decryptKey(diskKey), at: r.timestamp(), replicateUp: r.replicateUp()}
+	if r.hasValue() {
 		var err error
-		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], k)
+		e.compressed, err = s.cfg.Sealer.Open(nil, r[rowHeaderBytes:], diskKey)
 		if err != nil {
 			s.unreadable.Add(1) // treated as a tombstone, it loses to any intact copy with the same timestamp
 		}
@@ -364,15 +415,16 @@ func (s *Store) get(key itemKey) (e entry, err error) {
 	return e, err
 }
 
-// walk calls visitRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops
-// if that returns false.
-func (s *Store) walk(prefix []byte, visitRow func(k []byte, r row), afterPage func() bool) error {
-	return s.walkTables(prefix, func(_ tables, k []byte, r row) { visitRow(k, r) }, afterPage)
+// walk calls onRow for each row under prefix. After each page it calls afterPage, outside the transaction, and stops if
+// that returns false.
+func (s *Store) walk(prefix []byte, onRow func(k []byte, r row), afterPage func() bool) error {
+	return s.walkTables(prefix, func(_ tables, k []byte, r row) { onRow(k, r) }, afterPage)
 }
 
-func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r row), afterPage func() bool) error {
-	for from, more := prefix, true; more; more = afterPage() && more {
-		more = false
+func (s *Store) walkTables(prefix []byte, onRow func(t tables, k []byte, r row), afterPage func() bool) error {
+	from := prefix
+	for {
+		more := false
 		err := s.view(func(t tables) {
 			c, rows := t.items.Cursor(), 0
 			for k, r := c.Seek(from); k != nil && bytes.HasPrefix(k, prefix); k, r = c.Next() {
@@ -382,20 +434,23 @@ func (s *Store) walkTables(prefix []byte, visitRow func(t tables, k []byte, r ro
 					more = true
 					return
 				}
-				visitRow(t, k, r)
+				onRow(t, k, r)
 			}
 		})
 		if err != nil {
 			return err
 		}
+		keepGoing := afterPage() // also called after the last page
+		if !keepGoing || !more {
+			return nil
+		}
 	}
-	return nil
 }
 
 // each yields the entries whose keys begin with query.key, in order. An empty query.origin selects all origins. It
 // collects and sorts the keys first, because encrypted keys are not stored in order.
 func (s *Store) each(query itemKey, yield func(entry) bool) error {
-	prefix := itemKey{query.collection, query.origin, ""}.bytes()
+	prefix := itemKey{collection: query.collection, origin: query.origin}.bytes()
 	// Without an origin, scan the whole collection. If the key contains a separator, scan only the keys that share its
 	// group tag.
 	if query.origin == "" {
@@ -405,7 +460,7 @@ func (s *Store) each(query itemKey, yield func(entry) bool) error {
 	}
 	var found []itemKey
 	err := s.walk(prefix, func(k []byte, r row) {
-		if key := s.decryptKey(k); r.live() && strings.HasPrefix(key.key, query.key) {
+		if key := s.decryptKey(k); r.hasValue() && strings.HasPrefix(key.key, query.key) {
 			found = append(found, key)
 		}
 	}, func() bool { return true })
@@ -428,26 +483,28 @@ func (s *Store) changesSince(n uint64, upward bool) (list []entry, last uint64, 
 		c := t.log.Cursor()
 		size := 0
 		memorySize := 0
-		logKey, k := c.Seek(encodeUint64(n + 1))
+		logKey, diskKey := c.Seek(encodeUint64(n + 1))
 		for rows := 0; logKey != nil && rows < pageRows && size < pageBytes && memorySize < ValueMax; rows++ {
 			// The parent gets only rows that are marked for it, from origins whose data may pass through this site.
-			if r := row(t.items.Get(k)); !upward ||
-				r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(k).origin) {
-				list, size, memorySize = append(list, s.decodeRowWithProof(t, k, r)), size+len(k)+len(r),
-					memorySize+r.memorySize()
+			r := row(t.items.Get(diskKey))
+			if !upward || (r.replicateUp() && s.cfg.Tree.Carries(s.cfg.Site, s.decryptKey(diskKey).origin)) {
+				list = append(list, s.decodeRowWithProof(t, diskKey, r))
+				size += len(diskKey) + len(r)
+				memorySize += r.memorySize()
 			}
 			last = binary.BigEndian.Uint64(logKey)
-			logKey, k = c.Next()
+			logKey, diskKey = c.Next()
 		}
 	})
 	return list, last, err
 }
 
-// loadCursor sets cursor.number to the stored position for the peer's file, if there is one.
+// loadCursor sets cursor.changeNumber to the position that is stored for the peer. It leaves the cursor unchanged if no
+// position is stored, or if the stored position belongs to a different file of that peer.
 func (s *Store) loadCursor(cursor *peerCursor) error {
 	return s.view(func(t tables) {
-		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.file[:]); same {
-			cursor.number = binary.BigEndian.Uint64(n)
+		if n, same := bytes.CutPrefix(t.peers.Get([]byte(cursor.peer)), cursor.fileID[:]); same {
+			cursor.changeNumber = binary.BigEndian.Uint64(n)
 		}
 	})
 }

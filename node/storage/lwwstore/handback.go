@@ -14,29 +14,34 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A hand-back restores a site's items from its parent. The child sends the number of its own items and a short digest
-// of each. The parent sends the missing items in pages, with the child's signatures, followed by an empty page.
+// In a hand-back, a parent site returns the items that a child site has lost, for example in a restore. The child sends
+// the number of its own items and a short digest of each. The parent sends the missing items in pages, with the child's
+// signatures, followed by an empty page.
 const (
 	digestsMax     = 1 << 20    // a child with more items receives some duplicates
-	handBackCursor = "handback" // name of the peer cursor whose number is 1 once a hand-back has completed
+	handBackCursor = "handback" // name under which the completion of a hand-back is stored
 )
 
-// walkUpwardItems calls each with the key and digest of every item of origin that replicates upward, including
-// tombstones.
-func (s *Store) walkUpwardItems(origin identity.Site, each func(k []byte, digest uint64)) error {
-	return s.walk(nil, func(k []byte, r row) {
+// walkUpwardItems calls fn with the key and digest of every item that the site origin has created and that is
+// replicated to its parent. This includes tombstones. The digest covers the item's key and the time of its write.
+func (s *Store) walkUpwardItems(origin identity.Site, fn func(k []byte, digest uint64)) error {
+	continueAfterPage := func() bool { return true }
+	return s.walk(nil /* prefix */, func(k []byte, r row) {
 		if r.replicateUp() && parseItemKey(k).origin == origin {
-			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.at())))
-			each(k, binary.BigEndian.Uint64(sum[:]))
+			sum := gmcrypto.SM3(s.decryptKey(k).bytes(), encodeUint64(uint64(r.timestamp())))
+			fn(k, binary.BigEndian.Uint64(sum[:]))
 		}
-	}, func() bool { return true })
+	}, continueAfterPage)
 }
 
-// HandedBack reports whether this file has received its site's items from the parent. It is false for a new or restored
-// file.
+// HandedBack reports whether this store has received its site's items from the parent. It is false if the store's file
+// is new or restored.
+//
+// A peerCursor normally stores the number of the last change received from a peer. The cursor named handBackCursor is
+// used as a flag instead: its number is 1 once a hand-back has completed.
 func (s *Store) HandedBack() bool {
 	cursor := peerCursor{peer: handBackCursor}
-	return s.loadCursor(&cursor) == nil && cursor.number == 1
+	return s.loadCursor(&cursor) == nil && cursor.changeNumber == 1
 }
 
 // IsEmpty reports whether the store has no items.
@@ -46,8 +51,9 @@ func (s *Store) IsEmpty() bool {
 	return empty
 }
 
-// ServeOwn sends a child those of its own items that it lacks.
-func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+// ServeHandBack is the parent's side of a hand-back. It sends the child the items that originated at the child but that
+// the child no longer has.
+func (s *Store) ServeHandBack(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
 	var count uint32
 	if err := binary.Read(conn, binary.BigEndian, &count); err != nil {
 		return err
@@ -72,25 +78,32 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 		var page []entry
 		err := s.view(func(t tables) {
 			// Fill one page, up to its limits on rows, stored bytes and decoded size.
-			for size, memorySize := 0,
-				0; len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax; keys = keys[1:] {
-				r := row(t.items.Get(keys[0]))
-				if r == nil {
-					continue
+			size, memorySize := 0, 0
+			for len(keys) > 0 && len(page) < pageRows && size < pageBytes && memorySize < ValueMax {
+				key := keys[0]
+				r := row(t.items.Get(key))
+				if r != nil {
+					e := s.decodeRowWithProof(t, key, r)
+					// An unreadable value decodes as a tombstone, and must not be sent as one.
+					unreadable := r.hasValue() && e.isTombstone()
+					if !unreadable {
+						page = append(page, e)
+						size += len(key) + len(r)
+						memorySize += r.memorySize()
+					}
 				}
-				// do not send an unreadable row as a tombstone
-				if e := s.decodeRowWithProof(t, keys[0], r); r.live() != e.isTombstone() {
-					page, size, memorySize = append(page, e), size+len(keys[0])+len(r), memorySize+r.memorySize()
-				}
+				keys = keys[1:]
 			}
 		})
-		// chains holds the certificate chains needed to verify the page's signatures.
+		// A proof is the signature of an item's origin. chains holds the certificate chains needed to verify the page's
+		// proofs.
 		var chains [][]byte
 		if err == nil {
 			chains, err = s.sign(ctx, page)
 		}
 		if err == nil {
-			_, err = conn.Write(appendProofs(encodePage(page, 0), chains, page))
+			const noChangeNumber = 0 // a hand-back has no position to resume from
+			_, err = conn.Write(appendProofs(encodePage(page, noChangeNumber), chains, page))
 		}
 		if err != nil || len(page) == 0 {
 			return err
@@ -98,10 +111,10 @@ func (s *Store) ServeOwn(ctx context.Context, conn io.ReadWriter, child identity
 	}
 }
 
-// FetchOwn fetches this site's own items from the parent's ServeOwn, and returns the number received. As usual, the
-// later of two writes of a key wins.
-func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
-	// The first four bytes are reserved for the number of digests.
+// FetchHandBack fetches this site's own items from the parent's ServeHandBack, and returns the number received. As
+// usual, the later of two writes of a key wins.
+func (s *Store) FetchHandBack(ctx context.Context, conn io.ReadWriter, parent identity.Site) (received int, err error) {
+	// The first four bytes are reserved for the number of digests. Each digest takes eight bytes.
 	request := make([]byte, 4)
 	if err := s.walkUpwardItems(s.cfg.Site, func(_ []byte, digest uint64) {
 		if len(request) < 8*digestsMax {
@@ -110,11 +123,13 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 	}); err != nil {
 		return 0, err
 	}
-	binary.BigEndian.PutUint32(request, uint32(len(request)/8))
+	digestCount := (len(request) - 4) / 8
+	binary.BigEndian.PutUint32(request, uint32(digestCount))
 	if _, err := conn.Write(request); err != nil {
 		return 0, err
 	}
-	for in := bufio.NewReader(conn); ; {
+	in := bufio.NewReader(conn)
+	for {
 		page, _, err := readPage(in)
 		if err != nil {
 			return received, err
@@ -126,8 +141,8 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		if len(page) == 0 {
 			break
 		}
-		page, err = s.verify(ctx, parent, chains,
-			slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) }))
+		page = slices.DeleteFunc(page, func(e entry) bool { return !s.acceptsHandBack(e) })
+		page, err = s.verify(ctx, parent, chains, page)
 		if err != nil {
 			return received, err
 		}
@@ -136,8 +151,10 @@ func (s *Store) FetchOwn(ctx context.Context, conn io.ReadWriter, parent identit
 		}
 		received += len(page)
 	}
-	if s.file.Load() != nil { // a site that observes nothing needs no file
-		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, number: 1}, time.Now())
+	// Record that the hand-back is complete, but only if the store already has a file. A site that has never stored an
+	// item needs no file.
+	if s.file.Load() != nil {
+		_, err = s.apply(nil, &peerCursor{peer: handBackCursor, changeNumber: 1}, time.Now())
 	}
 	return received, err
 }

@@ -15,20 +15,26 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// signatureProbe is the number of the empty page with which a sender offers signatures. An earlier release echoes it.
-// This release replies with its position in the sender's signed changes, and from then on each page is followed by its
-// proofs.
+// signatureProbe is a special page number. Stores replicate their entries in numbered pages, and a sender offers
+// signatures by sending an empty page with this number.
+//
+// A receiver that does not support signatures echoes the number. Any other receiver replies with the number of the last
+// change that it has received with signatures. From then on, each page is followed by its proofs. A proof is the
+// signature of an entry's origin, the site that wrote the entry.
 const signatureProbe = math.MaxUint64
 
-// digest hashes the entry as its origin wrote it. It uses the original timestamp, because a site above may have lowered
-// e.at.
+// digest hashes the entry as its origin wrote it, which includes the time of the write, e.at. A site above replaces a
+// time that lies too far in the future with the time of arrival, and keeps the original in e.signedAt. The later of the
+// two times is therefore the one that the origin signed.
 func (e entry) digest() [32]byte {
 	key := e.bytes()
 	return gmcrypto.SM3(encodeUint64(uint64(len(key))), key, encodeUint64(uint64(max(e.at, e.signedAt))),
 		[]byte{boolByte(e.replicateUp)}, e.compressed)
 }
 
-// sign attaches proofs to entries for another site, and returns the certificate chains to send with them.
+// sign attaches proofs to entries for another site, and returns the certificate chains to send with them. It signs this
+// site's own entries. Relayed entries keep their origin's proof. attest.Observations is the kind of data under which
+// this store's entries are signed.
 func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
@@ -44,8 +50,10 @@ func (s *Store) sign(ctx context.Context, list []entry) ([][]byte, error) {
 	return chains, err
 }
 
-// verify returns the entries from another site that may be stored. Unsigned entries that would change nothing are
-// dropped first, because they may predate signatures.
+// verify returns the entries from another site that may be stored.
+//
+// It first drops the unsigned entries that are not newer than the stored row. They would change nothing, and may have
+// been written before signatures were in use, so they are not submitted for verification.
 func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte, list []entry) ([]entry, error) {
 	if err := s.view(func(t tables) {
 		list = slices.DeleteFunc(list, func(e entry) bool {
@@ -80,9 +88,11 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	return accepted, nil
 }
 
-// appendProofs appends the number of chains and then each chain prefixed with its length, both numbers in two bytes.
-// For each entry it then appends the length of its proof in one byte and, if there is a proof, the signed timestamp and
-// the proof.
+// appendProofs appends the certificate chains and proofs that follow a page.
+//
+// The number of chains comes first, in two bytes. Each chain follows, prefixed with its length in two bytes. Then each
+// entry has the length of its proof in one byte. If that length is not 0, the signed timestamp in eight bytes and the
+// proof follow.
 func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(chains)))
 	for _, chain := range chains {
@@ -97,8 +107,10 @@ func appendProofs(b []byte, chains [][]byte, list []entry) []byte {
 	return b
 }
 
-// readProofs fills in the proofs of a page, and returns its chains.
-func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
+// readProofs reads the output of appendProofs. It fills in the proofs of the page's entries, and returns the
+// certificate chains.
+func readProofs(r io.Reader, entries []entry) (chains [][]byte, err error) {
+	// After the first failed read, readBytes keeps the error in err and returns only zeros, which end the loops below.
 	readBytes := func(n int) []byte {
 		b := make([]byte, n)
 		if err == nil {
@@ -108,23 +120,25 @@ func readProofs(r io.Reader, list []entry) (chains [][]byte, err error) {
 	}
 	for range binary.BigEndian.Uint16(readBytes(2)) {
 		size := int(binary.BigEndian.Uint16(readBytes(2)))
-		if len(chains) == len(list) || size > wire.ProofChainBytesMax {
+		moreChainsThanEntries := len(chains) == len(entries)
+		if moreChainsThanEntries || size > wire.ProofChainBytesMax {
 			return nil, fmt.Errorf("chain %d of a page: %w", len(chains)+1, errOversize)
 		}
 		chains = append(chains, readBytes(size))
 	}
-	for i := range list {
+	for i := range entries {
 		if size := int(readBytes(1)[0]); size > 0 {
-			list[i].signedAt = int64(binary.BigEndian.Uint64(readBytes(8)))
-			list[i].proof = readBytes(size)
+			entries[i].signedAt = int64(binary.BigEndian.Uint64(readBytes(8)))
+			entries[i].proof = readBytes(size)
 		}
 	}
 	return chains, err
 }
 
-// gainsProof reports whether e is a signed copy of a row that is stored unsigned.
+// gainsProof reports whether e is a signed copy of a row that is stored unsigned. old is that row, and k is its
+// encrypted key.
 func (s *Store) gainsProof(t tables, e entry, k []byte, old row) bool {
-	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.at() {
+	if e.proof == nil || e.origin == s.cfg.Site || e.at != old.timestamp() {
 		return false
 	}
 	stored := s.decodeRowWithProof(t, k, old)

@@ -18,9 +18,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// In a replication session, the sender sends its file ID, and the receiver replies with the number of the last change
-// that it has from that file. Pages follow, and the receiver acknowledges each with its number once it is on disk. All
-// numbers are big-endian.
+// A store numbers its changes. In a replication session, the sender first sends the ID of its database file. The
+// receiver replies with the number of the last change that it has from that file. Pages of changes follow. Once a page
+// is on disk, the receiver acknowledges it with the number of its last change (pageHeader.Last). All numbers are
+// big-endian.
 type (
 	pageHeader struct {
 		Last    uint64
@@ -34,7 +35,7 @@ type (
 )
 
 const (
-	maxItemKeyBytes  = KeyMax + 128
+	maxItemKeyBytes  = KeyMax + 128 // allows for the collection and the origin in front of the key
 	peerPollInterval = 5 * time.Second
 )
 
@@ -55,22 +56,24 @@ func (s *Store) Run(
 	pushers := task.Group{Stop: cancel}
 	defer pushers.Wait()
 	defer cancel()
-	stops := map[string]context.CancelFunc{}
+	stopByNode := map[string]context.CancelFunc{}
 	sweep := time.Tick(sweepInterval)
 	for {
 		nodes := siteNodes()
-		for node, stop := range stops {
+		for node, stop := range stopByNode {
 			if !slices.Contains(nodes, node) {
 				stop()
-				delete(stops, node)
+				delete(stopByNode, node)
 			}
 		}
 		for _, node := range nodes {
-			if stops[node] == nil {
+			if stopByNode[node] == nil {
 				ctx, stop := context.WithCancel(ctx)
-				stops[node] = stop
+				stopByNode[node] = stop
 				pushers.Go(func() {
-					s.replicateTo(ctx, func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }, false)
+					const upward = false // the peer is a node of this site
+					dialNode := func(ctx context.Context) (net.Conn, error) { return dial(ctx, node) }
+					s.replicateTo(ctx, dialNode, upward)
 				})
 			}
 		}
@@ -89,7 +92,8 @@ func (s *Store) Run(
 // Uplink replicates the collections with ReplicateUp to the parent, until ctx ends.
 func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 	if s.waitForFile(ctx) {
-		s.replicateTo(ctx, dial, true)
+		const upward = true
+		s.replicateTo(ctx, dial, upward)
 	}
 	return nil
 }
@@ -97,7 +101,9 @@ func (s *Store) Uplink(ctx context.Context, dial Dial) error {
 // replicateTo pushes changes to one peer, and reconnects after a failure, until ctx ends. upward means that the peer is
 // the parent site.
 func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
-	// Keep runs one session after another, with backoff.
+	// wire.Keep runs one session after another, with backoff between them. It resets the backoff if the session
+	// function returns true, or if the session ran for a long time. This function always returns false, so only the
+	// second rule applies.
 	wire.Keep(ctx, func(ctx context.Context) (bool, error) {
 		conn, err := dial(ctx)
 		if err != nil {
@@ -110,12 +116,14 @@ func (s *Store) replicateTo(ctx context.Context, dial Dial, upward bool) {
 // push runs the sending side of one replication session.
 func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	ctx, cancel := context.WithCancelCause(ctx)
-	var reader task.Group
-	defer reader.Wait()
+	var ackReader task.Group
+	defer ackReader.Wait()
 	defer cancel(nil)
 	defer wire.Bind(ctx, conn)()
+	// acks delivers the numbers that the peer sends. When the connection fails, ctx is cancelled and acks is closed, so
+	// a receive from it never blocks forever.
 	acks := make(chan uint64)
-	reader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
+	ackReader.Go(func() { // read even while idle, because a reconnecting peer may have lost its disk
 		defer close(acks)
 		for {
 			var n uint64
@@ -133,48 +141,52 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
 		return err
 	}
-	sent := <-acks
-	// Offer signatures. A peer without support echoes the probe, and any other replies with its position in the signed
-	// changes.
+	// The peer's first reply is the number of the last change that it has from this file.
+	sentUpTo := <-acks
+	// Offer to send signatures, with an empty page that has the special number signatureProbe. A peer that does not
+	// support them acknowledges that number as usual. Any other peer replies with the number of the last change that it
+	// has received with signatures.
 	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
 		return err
 	}
 	ack := <-acks
 	signed := ack != signatureProbe
 	if signed {
-		sent = ack
+		sentUpTo = ack
 	}
 	for ctx.Err() == nil {
+		// This channel is closed at the next change. Load it before reading the changes, so that no change is missed.
 		changed := *s.changed.Load()
-		list, last, err := s.changesSince(sent, upward)
+		entries, last, err := s.changesSince(sentUpTo, upward)
 		switch {
 		case err != nil:
 			return err
-		case len(list) > 0:
+		case len(entries) > 0:
 			var chains [][]byte
 			if signed && upward { // nodes of this site have its keys and need no signatures from it
-				chains, err = s.sign(ctx, list)
+				chains, err = s.sign(ctx, entries)
 				if err != nil {
 					return err
 				}
 			}
-			page := encodePage(list, last)
+			page := encodePage(entries, last)
 			if signed {
-				page = appendProofs(page, chains, list)
+				page = appendProofs(page, chains, entries)
 			}
 			if _, err := conn.Write(page); err != nil {
 				return err
 			}
-			<-acks
-		// There are no new changes, so wait for one. If all changes on a page were filtered out, no case applies and
-		// only the position advances.
-		case last == sent:
+			<-acks // wait until the peer has stored the page
+		case last == sentUpTo:
+			// There are no new changes, so wait for one.
 			select {
 			case <-ctx.Done():
 			case <-changed:
 			}
+		default:
+			// There were changes, but none of them is for this peer. Only the position advances.
 		}
-		sent = last
+		sentUpTo = last
 	}
 	return context.Cause(ctx)
 }
@@ -183,39 +195,48 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) error {
 	defer wire.Bind(ctx, conn)()
 	in := bufio.NewReader(conn)
-	from := peerCursor{peer: peer.Site.String() + "/" + peer.Node, child: peer.Site != s.cfg.Site}
-	if from.child {
-		// The exceptions to signature checking are part of the cursor's name, so the child sends its items again when
-		// they change.
-		from.peer += s.Signatures.Exceptions()
+	// The cursor records the number of the last change that was received from the peer's database file. It is stored
+	// under the name cursor.peer, so a different name starts again from the first change.
+	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, isChildSite: peer.Site != s.cfg.Site}
+	if cursor.isChildSite {
+		// Exceptions returns the configured exemptions from signature checking, as text. It is part of the cursor's
+		// name, so a change to the exemptions resets the cursor. The child then sends the items that were refused
+		// again.
+		cursor.peer += s.Signatures.Exceptions()
 	}
-	_, err := io.ReadFull(in, from.file[:])
+	_, err := io.ReadFull(in, cursor.fileID[:])
 	if err == nil {
-		err = s.loadCursor(&from)
+		err = s.loadCursor(&cursor)
 	}
-	for signed := false; err == nil; {
-		if _, err = conn.Write(encodeUint64(from.number)); err != nil {
+	// signed is set once the sender has offered signatures. From then on, each page is followed by certificate chains
+	// and proofs, which are the signatures of the sites that wrote the entries.
+	signed := false
+	for err == nil {
+		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
+		if _, err = conn.Write(encodeUint64(cursor.changeNumber)); err != nil {
 			break
 		}
-		var list []entry
+		var entries []entry
 		var chains [][]byte
-		list, from.number, err = readPage(in)
+		entries, cursor.changeNumber, err = readPage(in)
 		if err == nil && signed {
-			chains, err = readProofs(in, list)
-		} else if err == nil && len(list) == 0 && from.number == signatureProbe {
-			// use a separate cursor, so that items received unsigned are sent again
+			chains, err = readProofs(in, entries)
+		} else if err == nil && len(entries) == 0 && cursor.changeNumber == signatureProbe {
+			// The sender offers signatures. Use a separate cursor for signed changes, so that items received unsigned
+			// are sent again.
 			signed = true
-			from.peer = from.peer + " signed"
-			from.number = 0
-			err = s.loadCursor(&from)
+			cursor.peer = cursor.peer + " signed"
+			cursor.changeNumber = 0
+			err = s.loadCursor(&cursor)
 			continue
 		}
-		list = slices.DeleteFunc(list, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
-		if err == nil && from.child {
-			list, err = s.verify(ctx, peer.Site, chains, list)
+		entries = slices.DeleteFunc(entries, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
+		// Only entries from a child site have their signatures checked.
+		if err == nil && cursor.isChildSite {
+			entries, err = s.verify(ctx, peer.Site, chains, entries)
 		}
 		if err == nil {
-			err = s.write(list, &from)
+			err = s.write(entries, &cursor)
 		}
 	}
 	// Either side closing the stream is a normal end.
@@ -225,26 +246,34 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	return err
 }
 
-// acceptsFrom reports whether a site may send an entry. A child may send only entries that originate in its current
-// subtree, in collections that replicate upward.
+// acceptsFrom reports whether a site may send an entry. A node of this site may send any entry whose origin, the site
+// that wrote it, is a valid site code. A child may send only entries that originate in its current subtree, in
+// collections that replicate upward.
 func (s *Store) acceptsFrom(from identity.Site, e entry) bool {
 	_, err := identity.ParseSite(string(e.origin))
-	if err == nil &&
-		(from == s.cfg.Site ||
-			e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin) && s.optionsOf(e.collection).ReplicateUp) {
-		return true
+	if err == nil {
+		if from == s.cfg.Site {
+			return true
+		}
+		inChildSubtree := e.origin != s.cfg.Site && s.cfg.Tree.Carries(from, e.origin)
+		if inChildSubtree && s.optionsOf(e.collection).ReplicateUp {
+			return true
+		}
 	}
 	s.refuse(e.itemKey, "is not for "+from.String()+" to bring")
 	return false
 }
 
 func encodePage(list []entry, last uint64) []byte {
-	// cannot fail for fixed-size types
-	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{last, uint16(len(list))})
+	// binary.Append cannot fail for fixed-size types.
+	b, _ := binary.Append(nil, binary.BigEndian, pageHeader{Last: last, Entries: uint16(len(list))})
 	for _, e := range list {
 		k := e.bytes()
 		b, _ = binary.Append(b, binary.BigEndian, entryHeader{
-			e.at, e.replicateUp, uint32(len(k)), uint32(len(e.compressed)),
+			At:          e.at,
+			ReplicateUp: e.replicateUp,
+			KeyLen:      uint32(len(k)),
+			ValueLen:    uint32(len(e.compressed)),
 		})
 		b = append(append(b, k...), e.compressed...)
 	}
@@ -258,14 +287,16 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 	if err := binary.Read(r, binary.BigEndian, &page); err != nil {
 		return nil, 0, err
 	}
-	for size, decodedBytes := 0, 0; len(list) < int(page.Entries); {
+	encodedBytes, decodedBytes := 0, 0
+	for len(list) < int(page.Entries) {
 		var h entryHeader
 		if err := binary.Read(r, binary.BigEndian, &h); err != nil {
 			return nil, 0, err
 		}
 		// Reject an entry that follows a full page, or whose key or value is too long.
-		if len(list) == pageRows || size > pageBytes || decodedBytes > ValueMax || h.KeyLen > maxItemKeyBytes ||
-			int(h.ValueLen) > s2.MaxEncodedLen(ValueMax) {
+		pageFull := len(list) == pageRows || encodedBytes > pageBytes || decodedBytes > ValueMax
+		entryTooLong := h.KeyLen > maxItemKeyBytes || int(h.ValueLen) > s2.MaxEncodedLen(ValueMax)
+		if pageFull || entryTooLong {
 			return nil, 0, fmt.Errorf("entry %d of a page: %w", len(list)+1, errOversize)
 		}
 		b := make([]byte, h.KeyLen+h.ValueLen)
@@ -273,13 +304,13 @@ func readPage(r io.Reader) (list []entry, last uint64, err error) {
 			return nil, 0, err
 		}
 		e := entry{itemKey: parseItemKey(b[:h.KeyLen]), at: h.At, replicateUp: h.ReplicateUp, compressed: b[h.KeyLen:]}
-		n, err := s2.DecodedLen(e.compressed)
-		if !e.isTombstone() && (err != nil || n > ValueMax) {
+		decodedLen, err := s2.DecodedLen(e.compressed)
+		if !e.isTombstone() && (err != nil || decodedLen > ValueMax) {
 			return nil, 0, fmt.Errorf("entry %d of a page, unpacked: %w", len(list)+1, errOversize)
 		}
 		list = append(list, e)
-		size = size + len(b)
-		decodedBytes = decodedBytes + n
+		encodedBytes = encodedBytes + len(b)
+		decodedBytes = decodedBytes + decodedLen
 	}
 	return list, page.Last, nil
 }

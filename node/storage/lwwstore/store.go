@@ -17,10 +17,12 @@ import (
 )
 
 const (
-	// maxClockSkew is how far a child's timestamp may be in the future. Beyond that it is replaced by the arrival time,
-	// because valid later writes would otherwise lose to it.
-	maxClockSkew  = 10 * time.Minute
-	fallbackTTL   = 90 * 24 * time.Hour // for tombstones, and for collections that only a newer version knows
+	// maxClockSkew is how far a timestamp from a child site may be in the future. A later timestamp is replaced by the
+	// arrival time. Otherwise the item would win over valid writes that are made afterwards.
+	maxClockSkew = 10 * time.Minute
+	// fallbackTTL is how long tombstones (records of deletions) are kept. It also applies to the items of collections
+	// that this release does not know.
+	fallbackTTL   = 90 * 24 * time.Hour
 	sweepInterval = time.Hour
 )
 
@@ -30,41 +32,49 @@ type Config struct {
 	Path   string
 	Sealer *gmcrypto.Sealer
 	Clock  *clockguard.Guard
-	Tree   *topology.Lineage // nil: use the site codes alone
-	Logger *slog.Logger      // nil: discard
+	Tree   *topology.Lineage // the tree of sites; if nil, the hierarchy is derived from the site codes
+	Logger *slog.Logger      // if nil, logs are discarded
 
-	// Bytes and BytesBelow limit the size of this site's items and of all others, as reported by Own and Below. With 0,
-	// only the fixed per-site quotas apply.
+	// Bytes limits the total size of this site's items (see OwnUsage). BytesBelow limits that of the items of the sites
+	// below (see LowerSitesUsage). If a limit is 0, only the fixed per-site quotas apply.
 	Bytes, BytesBelow int64
 
-	Damaged func() error // moves the damaged file away; nil: it is renamed
+	Damaged func() error // called to move a damaged store file aside; if nil, the store renames the file itself
 }
 
-// Store holds all collections of one node.
+// Store holds all collections of one node. A collection is a set of items of one type. Each item is identified by its
+// origin, the site that wrote it, and by a key. Of two writes of one item, the later wins.
+//
+// A collection may have an evictor, which removes this site's old items to keep the collection within a size limit.
 type Store struct {
 	// Signatures signs items that are replicated upward and verifies items from children. If it is nil, neither is
 	// done. Set it before the store runs.
 	Signatures *attest.Service
 
-	quotaShift    uint // for tests: number of times a child's quota is halved
+	quotaShift    uint // for tests: the quota of a child site is halved this many times
 	cfg           Config
 	optionsByName sync.Map             // collection name → Options
 	evictors      sync.Map             // collection name → *evictor
 	file          atomic.Pointer[file] // nil until something is written
 
-	plainGroup func() []byte // group prefix of keys without a separator
+	// defaultGroupTag returns the group tag of the keys that contain neither "/" nor a newline. Keys that are equal up
+	// to the first such separator form a group. On disk, they are preceded by the group's tag, a keyed hash.
+	defaultGroupTag func() []byte
 
 	writeMu       sync.Mutex // held until watchers have been notified
 	watchers      map[string][]func(entry)
 	closed        bool
-	lastTimestamp int64 // of the last write to an evicting collection
+	lastTimestamp int64 // timestamp of the last write to a collection that has an evictor
 	// changed is closed and replaced at every change.
 	changed atomic.Pointer[chan struct{}]
 
 	refused, unreadable atomic.Uint64
-	overLimit           [2]atomic.Uint64 // the part of refused caused by Config.Bytes and BytesBelow
-	lastRefusal         atomic.Pointer[refusal]
+	// overLimit counts the items refused because of Config.Bytes (at index ownSite) and because of Config.BytesBelow
+	// (at index sitesBelow). They are also counted in refused.
+	overLimit   [2]atomic.Uint64
+	lastRefusal atomic.Pointer[refusal]
 
+	// inbound tracks the sessions in which peers send items to this store.
 	inbound inboundSessions
 }
 
@@ -80,7 +90,10 @@ type itemKey struct {
 	key        string
 }
 
-// entry is an item as stores exchange it.
+// entry is an item in the encoded form in which stores exchange it.
+//
+// at is the time of the write in Unix nanoseconds, and determines which write wins. replicateUp is set if the item is
+// replicated to the sites above.
 type entry struct {
 	itemKey
 	at          int64
@@ -88,8 +101,8 @@ type entry struct {
 	compressed  []byte // compressed JSON; empty for a deletion
 
 	proof     []byte // the origin's signature; nil if unsigned
-	signedAt  int64  // the signed timestamp, if at is earlier
-	unchanged bool   // only the proof or the time is new
+	signedAt  int64  // the timestamp that proof covers; later than at if a site above has lowered at (see maxClockSkew)
+	unchanged bool   // the value is the same and only the proof or the time is new, so watchers are not notified
 }
 
 func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
@@ -98,10 +111,12 @@ func (e entry) isTombstone() bool { return len(e.compressed) == 0 }
 func Open(cfg Config) (*Store, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{cfg: cfg, watchers: map[string][]func(entry){}}
+	// Evictions are replicated through a built-in collection. Each of its items is a cutoff: the time up to which the
+	// items of another collection are evicted.
 	s.optionsByName.Store(cutoffCollection, Options{Name: cutoffCollection, ReplicateUp: true})
 	s.changed.Store(new(make(chan struct{})))
-	s.plainGroup = sync.OnceValue(func() []byte { return s.groupTag("") })
-	return s, s.reopen()
+	s.defaultGroupTag = sync.OnceValue(func() []byte { return s.groupTag("") })
+	return s, s.openIfExists()
 }
 
 // optionsOf returns the options of the named collection. A collection that this version does not know is replicated
@@ -159,16 +174,17 @@ func (s *Store) LastRefusal() string {
 	return ""
 }
 
-// write stores entries from a peer, or local ones if from is nil.
-func (s *Store) write(list []entry, from *peerCursor) error {
+// write stores entries that came from peer, or local entries if peer is nil. If list contains cutoffs (see Open), write
+// then removes the items that they evict. Refused entries cause ErrFull only in a local write.
+func (s *Store) write(list []entry, peer *peerCursor) error {
 	if len(list) == 0 {
 		return nil
 	}
-	refused, err := s.apply(list, from, time.Now())
+	refused, err := s.apply(list, peer, time.Now())
 	if err == nil {
 		err = s.applyCutoffs(list)
 	}
-	if err == nil && refused > 0 && from == nil {
+	if err == nil && refused > 0 && peer == nil {
 		err = fmt.Errorf("store %d of %d %s: %w", refused, len(list), list[0].collection, ErrFull)
 	}
 	return err

@@ -38,7 +38,8 @@ const maxResponseBytes = 64 << 20
 // maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
 const maxPreallocBytes = 16 << 20
 
-// client sends requests to the engine of one class.
+// client sends requests to the engine (the VictoriaLogs process or cluster) that stores one class of events, such as
+// alerts, logs or traffic.
 type client struct {
 	url            string
 	class          classConfig
@@ -52,46 +53,46 @@ type client struct {
 	refusedInserts atomic.Uint64
 }
 
-// newClient returns a client for one class. p is the embedded engine, which is dialled through its Unix socket, or nil
-// for a cluster at baseURL.
+// newClient returns a client for one class. embedded is the embedded engine, which is dialled through its Unix socket.
+// It is nil for a cluster at baseURL.
 func newClient(
 	baseURL, node string,
 	account uint32,
-	cls classConfig,
-	p *process,
+	class classConfig,
+	embedded *process,
 	newEncryptor func() ValueEncryptor,
 ) *client {
 	c := &client{
 		url:     strings.TrimSuffix(baseURL, "/"),
-		class:   cls,
+		class:   class,
 		node:    node,
 		account: account,
-		proc:    p,
+		proc:    embedded,
 		streams: newStreamAssigner(),
 	}
-	if p != nil {
-		c.clock = p.cfg.Clock
+	if embedded != nil {
+		c.clock = embedded.cfg.Clock
 	}
 	c.encoders.New = func() any {
-		r := &rowEncoder{node: node, account: account, streams: c.streams}
+		r := &rowEncoder{node: node, accountID: account, streams: c.streams}
 		if newEncryptor != nil {
 			r.encryptor = newEncryptor()
 		}
 		return r
 	}
-	t := &http.Transport{
+	transport := &http.Transport{
 		MaxIdleConnsPerHost: 16,
 		IdleConnTimeout:     30 * time.Second,
 		DisableCompression:  true,
 		WriteBufferSize:     256 << 10,
 	}
-	if p != nil {
+	if embedded != nil {
 		var dial net.Dialer
-		t.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return dial.DialContext(ctx, "unix", p.address())
+		transport.DialContext = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return dial.DialContext(ctx, "unix", embedded.address())
 		}
 	}
-	c.http = &http.Client{Transport: t}
+	c.http = &http.Client{Transport: transport}
 	return c
 }
 
@@ -114,15 +115,15 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		return nil, fmt.Errorf("ask the event store: %w", err)
 	}
 	r.Header.Set("Content-Type", contentType)
+	// A query names its tenant in a header. An insert does not, because each encoded row contains the tenant.
 	if c.account != 0 && path[:len("/select")] == "/select" {
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
 	}
 	resp, err := c.http.Do(r)
-	switch {
-	case err == nil:
-	case ctx.Err() != nil:
-		return nil, context.Cause(ctx)
-	default:
+	if err != nil {
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
 		return nil, fmt.Errorf("%s: %w (%w)", c.class.name, ErrDown, err)
 	}
 	if resp.StatusCode/100 == 2 {
@@ -137,14 +138,15 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		return nil, fmt.Errorf("%s: %w (status %d: %s)", c.class.name, ErrDown, resp.StatusCode, errorBody)
 	}
 	text := strings.TrimSpace(string(errorBody))
+	// If the engine's message introduces the cause with "err: ", report only the cause.
 	if _, reason, found := strings.Cut(text, "err: "); found {
 		text = reason
 	}
 	return nil, &QueryError{text}
 }
 
-// do is like call, but discards the response.
-func (c *client) do(ctx context.Context, path string, form url.Values, body []byte) error {
+// callAndDiscard is like call, but discards the response.
+func (c *client) callAndDiscard(ctx context.Context, path string, form url.Values, body []byte) error {
 	respBody, err := c.call(ctx, path, form, body)
 	if err != nil {
 		return err
@@ -166,6 +168,8 @@ func (c *client) insertPath() string {
 func (c *client) encode(b *event.Batch) *rowEncoder {
 	encoder := c.encoders.Get().(*rowEncoder)
 	encoder.reset(time.Now(), c.class.retention)
+	// If the system clock may have jumped, also accept event times near the time that it was expected to show. A nil
+	// clock guard counts as trusted.
 	if !c.clock.Trusted() {
 		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
 	}
@@ -179,10 +183,10 @@ func (c *client) encode(b *event.Batch) *rowEncoder {
 	return encoder
 }
 
-// Insert sends a batch to the engine. On success the engine has accepted the whole batch; after an error it may have
-// accepted none of it.
-func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
-	cl := s.clients[c]
+// Insert sends a batch to the engine. On success the engine has accepted the whole batch. After an error, the caller
+// must not assume that any of it was stored.
+func (s *Store) Insert(ctx context.Context, class event.Class, b *event.Batch) error {
+	cl := s.clients[class]
 	if s.quota.isFull() {
 		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
 	}
@@ -192,12 +196,13 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 		return nil
 	}
 	form := url.Values{"version": {protocolVersion}}
-	// Ask the engine to write alerts in order, because after a crash the alert index looks for gaps only near the
-	// newest alert that it finds.
-	if c == event.ClassAlert && cl.proc != nil {
+	// Ask the engine to write alerts in order, so that a crash can lose only the newest ones. The component that copies
+	// alerts into the store relies on this: after a crash, it looks for missing alerts only near the newest stored
+	// alert.
+	if class == event.ClassAlert && cl.proc != nil {
 		form.Set("ordered", "1")
 	}
-	if err := cl.do(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
+	if err := cl.callAndDiscard(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
 		cl.refusedInserts.Add(1)
 		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
@@ -205,18 +210,19 @@ func (s *Store) Insert(ctx context.Context, c event.Class, b *event.Batch) error
 }
 
 // Flush makes all inserted rows visible to queries. Without Flush, that takes a second.
-func (s *Store) Flush(ctx context.Context, c event.Class) error {
-	if err := s.clients[c].do(ctx, "/internal/force_flush", nil, nil); err != nil {
+func (s *Store) Flush(ctx context.Context, class event.Class) error {
+	if err := s.clients[class].callAndDiscard(ctx, "/internal/force_flush", nil, nil); err != nil {
 		return fmt.Errorf("make the store's newest rows visible: %w", err)
 	}
 	return nil
 }
 
-// Has returns, in order, the sequence numbers from first to last of this node's events that a class holds. After the
-// engine has died, the journal uses it to find the events to resend.
-func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	cl := s.clients[c]
-	if err := s.Flush(ctx, c); err != nil {
+// Has returns the sequence numbers of this node's events that are stored in a class, from first to last inclusive and
+// in ascending order. After the engine has died, the journal (the node's buffer of events on disk) uses the result to
+// find the events to resend.
+func (s *Store) Has(ctx context.Context, class event.Class, first, last uint64) ([]uint64, error) {
+	cl := s.clients[class]
+	if err := s.Flush(ctx, class); err != nil {
 		return nil, err
 	}
 	q := Query{
@@ -224,7 +230,7 @@ func (s *Store) Has(ctx context.Context, c event.Class, first, last uint64) ([]u
 			first, last, columnSequence, columnSequence),
 	}
 	var stored []uint64
-	err := s.Query(ctx, c, q, func(r Row) error {
+	err := s.Query(ctx, class, q, func(r Row) error {
 		n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 		if err != nil {
 			return fmt.Errorf("read a sequence number from the store: %w", err)

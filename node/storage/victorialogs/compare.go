@@ -24,9 +24,9 @@ const (
 // Span selects a range of the events that came through one node's event journal, the write-ahead log that numbers them.
 type Span struct {
 	Class       event.Class
-	Node        string    // site/node
+	Node        string    // the node that wrote the journal, as site/node
 	First, Next uint64    // sequence numbers from First to before Next
-	Start, End  time.Time // as in Query
+	Start, End  time.Time // times from Start to before End; zero means unbounded
 }
 
 // InHour narrows the span to an hour in HourLayout.
@@ -36,9 +36,9 @@ func (s Span) InHour(hour string) Span {
 	return s
 }
 
-// journalFilter returns a LogsQL filter that matches only events from the event journal. It excludes the alerts that
-// come from the ledger (the site's replicated state), which have small sequence numbers of their own. The journal's
-// numbers start at the current time in microseconds, far above 1<<40.
+// journalFilter returns a LogsQL filter that matches only events from the event journal. Alerts also reach the store
+// from the ledger (the site's replicated state), with small sequence numbers of their own. The filter excludes those
+// alerts by their numbers. The journal's numbers start at the current time in microseconds, far above 1<<40.
 func journalFilter(c event.Class) string {
 	if c == event.ClassAlert {
 		return fmt.Sprintf(`!(%s:="alert" %s:range[0,%d))`, columnDataset, columnSequence, uint64(1)<<40)
@@ -46,8 +46,9 @@ func journalFilter(c event.Class) string {
 	return "*"
 }
 
-// query returns a query over the span. It uses no stream filter, because a killed engine may have written rows but not
-// their stream.
+// query returns a query over the span, followed by the given LogsQL pipes. It filters on ordinary fields instead of
+// using the storage engine's index of log streams. If the engine was killed, it may have written rows without adding
+// their stream to that index.
 func (s Span) query(pipes string) Query {
 	text := fmt.Sprintf("%s %s:=%q %s:range[%d,%d) | %s", journalFilter(s.Class), event.Node, s.Node, columnSequence,
 		s.First, s.Next, pipes)
@@ -65,7 +66,8 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 		if err != nil {
 			return err
 		}
-		hours[at.UTC().Format(HourLayout)], err = strconv.ParseUint(r.Get("n"), 10, 64)
+		hour := at.UTC().Format(HourLayout)
+		hours[hour], err = strconv.ParseUint(r.Get("n"), 10, 64)
 		return err
 	})
 	return hours, err
@@ -73,8 +75,8 @@ func (s *Store) CountByHour(ctx context.Context, span Span) (map[string]uint64, 
 
 // OtherNodes returns, for each other node with events in the store, the sequence number after its last event.
 func (s *Store) OtherNodes(ctx context.Context, c event.Class) (map[string]uint64, error) {
-	text := fmt.Sprintf("%s !%s:=%q %s:* | stats by (%[2]s) max(%[4]s) last", journalFilter(c), event.Node, s.cfg.Node,
-		columnSequence)
+	filter := fmt.Sprintf("%s !%s:=%q %s:*", journalFilter(c), event.Node, s.cfg.Node, columnSequence)
+	text := fmt.Sprintf("%s | stats by (%s) max(%s) last", filter, event.Node, columnSequence)
 	nodes := map[string]uint64{}
 	err := s.Query(ctx, c, Query{Query: text}, func(r Row) error {
 		last, err := strconv.ParseUint(r.Get("last"), 10, 64)
@@ -104,15 +106,17 @@ func (s *Store) shrinkSpan(ctx context.Context, span Span) (Span, uint64, error)
 			return nil
 		}
 		var last uint64
-		_, err := fmt.Sscan(r.Get("n")+" "+r.Get("low")+" "+r.Get("high"), &count, &span.First, &last)
+		// Join the three numbers, so that one call parses them all.
+		numbers := r.Get("n") + " " + r.Get("low") + " " + r.Get("high")
+		_, err := fmt.Sscan(numbers, &count, &span.First, &last)
 		span.Next = last + 1
 		return err
 	})
 	return span, count, err
 }
 
-// FindMissing calls found for each piece of a span in which target lacks events that s has, with the sequence numbers
-// of those events.
+// FindMissing finds the events of a span that s has and target lacks. It may split the span into pieces. For each piece
+// with missing events, it calls found with their sequence numbers.
 func (s *Store) FindMissing(
 	ctx context.Context,
 	target *Store,
@@ -133,6 +137,7 @@ func (s *Store) FindMissing(
 		}
 		return s.FindMissing(ctx, target, upper, found)
 	}
+	// Start with all of this store's sequence numbers, and remove those that target has.
 	missing, err := s.Sequences(ctx, span)
 	if err != nil {
 		return err
@@ -170,6 +175,8 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 		return nil
 	}
 	err = s.FindMissing(ctx, target, span, func(piece Span, missing map[uint64]bool) error {
+		// The "delete" pipe only omits the two stream columns from the result, because Copy does not need them. The
+		// piece may also hold events that target already has, and those are skipped.
 		return s.Query(ctx, span.Class, piece.query("delete _stream, _stream_id"), func(r Row) error {
 			n, err := strconv.ParseUint(r.Get(columnSequence), 10, 64)
 			if err != nil || !missing[n] {
@@ -192,17 +199,19 @@ func (s *Store) CopyMissing(ctx context.Context, target *Store, span Span) (copi
 	return copied, err
 }
 
-// StoredTime returns the time under which an event of the journal was stored. It reports false if the event is too old
-// to be stored under that time again.
+// StoredTime returns the timestamp under which an event of the journal was stored. That is the event's own time if it
+// was plausible on arrival, and otherwise its arrival time. The second result reports whether the event would get the
+// same timestamp if it were written again now. It is false once the event has become too old for that.
 func (s *Store) StoredTime(c event.Class, e *event.Event, now time.Time) (time.Time, bool) {
-	// The encoder is used only for its choice of a row's time: first as of the event's arrival, and then as of now.
-	var clock rowEncoder
-	at := e.Time
+	// The encoder is used only to choose the timestamp of the event's row. It chooses twice: first with its clock at
+	// the event's arrival time (Ingest), and then with its clock at now.
+	var encoder rowEncoder
+	storedAt := e.Time
 	if e.Ingest != 0 {
-		clock.setClock(time.Unix(0, e.Ingest), s.Retention(c))
-		at, _ = clock.timeOf(e)
+		encoder.setClock(time.Unix(0, e.Ingest), s.Retention(c))
+		storedAt, _ = encoder.timeOf(e)
 	}
-	clock.setClock(now, s.Retention(c))
-	atNow, _ := clock.timeOf(e)
-	return time.Unix(0, at), at == atNow
+	encoder.setClock(now, s.Retention(c))
+	storedAtIfWrittenNow, _ := encoder.timeOf(e)
+	return time.Unix(0, storedAt), storedAt == storedAtIfWrittenNow
 }

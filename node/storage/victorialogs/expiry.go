@@ -14,19 +14,21 @@ import (
 )
 
 const (
-	// engineRetention is the longest retention that VictoriaLogs accepts. The engine would delete both old and future
-	// days by the system clock alone, so this package handles expiry instead.
+	// engineRetention is the longest retention that the engine, the VictoriaLogs child process, accepts. It effectively
+	// turns off the engine's own expiry. That would trust the system clock, and delete days that are too old or lie in
+	// the future. This package handles expiry instead.
 	engineRetention = "36500d"
 
 	expiryInterval = 5 * time.Second
-	// emergencyInterval limits how fast a full store deletes days by an unconfirmed clock. Deleting one day per
-	// interval frees more space than new events use.
+	// emergencyInterval is the minimum time between two emergency deletions (see deleteExpiredDays). Deleting one day
+	// per interval frees more space than new events use.
 	emergencyInterval = 6 * time.Hour
 	// emergencyQuotaPercent is the quota usage at which a store is considered about to refuse events.
 	emergencyQuotaPercent = 98
 
 	dayNameLayout = "20060102"
-	// expiredDir holds a day while its files are removed, so that the engine never opens half a day after a crash.
+	// expiredDir is the directory to which a day is moved before its files are removed. After a crash, the engine
+	// therefore never opens a partly deleted day.
 	expiredDir = "expired"
 )
 
@@ -36,7 +38,8 @@ type storedDay struct {
 	start, end time.Time
 }
 
-// runExpiry deletes expired days until ctx ends.
+// runExpiry deletes expired days until ctx ends. It does nothing if the store has no clock, as in commands that only
+// open a store.
 func (p *process) runExpiry(ctx context.Context) {
 	if p.cfg.Clock == nil {
 		return
@@ -55,9 +58,11 @@ func (p *process) runExpiry(ctx context.Context) {
 	}
 }
 
-// deleteExpiredDays deletes the days that are older than the retention period. A day that has expired only by a system
-// clock that is not yet confirmed is kept, unless the store is nearly full. In that case one such day is deleted per
-// emergencyInterval, and lastEmergency records when.
+// deleteExpiredDays deletes the days that are older than the retention period.
+//
+// A jump of the system clock can make a day look expired. Until the jump is confirmed to be correct, such a day is
+// kept. The exception is an emergency deletion: if the store is nearly full, one such day is deleted per
+// emergencyInterval. lastEmergency holds the time of the latest emergency deletion.
 func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Time) error {
 	if err := os.RemoveAll(filepath.Join(p.dir, expiredDir)); err != nil {
 		return err
@@ -67,13 +72,16 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 		return err
 	}
 	for _, day := range stored {
-		// UnconfirmedSpanAge takes the system clock at face value, whereas SpanAge discounts jumps that are not yet
-		// confirmed.
-		if p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) < p.class.retention {
+		// UnconfirmedSpanAge takes the system clock at face value.
+		looksExpired := p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) >= p.class.retention
+		if !looksExpired {
 			continue
 		}
-		if p.cfg.Clock.SpanAge(day.start, day.end) < p.class.retention {
-			if !p.isAboutToRefuse() || time.Since(*lastEmergency) < emergencyInterval {
+		// SpanAge discounts the jumps of the clock that are not yet confirmed.
+		certainlyExpired := p.cfg.Clock.SpanAge(day.start, day.end) >= p.class.retention
+		if !certainlyExpired {
+			emergencyDue := p.isAboutToRefuse() && time.Since(*lastEmergency) >= emergencyInterval
+			if !emergencyDue {
 				return nil
 			}
 			*lastEmergency = time.Now()
@@ -99,10 +107,12 @@ func (p *process) isAboutToRefuse() bool {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	// volumeFree is 0 until it is first measured. The engine refuses events below MinFree.
 	return p.volumeFree > 0 && p.volumeFree < 2*p.cfg.MinFree
 }
 
 func (p *process) deleteDay(ctx context.Context, name string) error {
+	// OpenDays connects to the running VictoriaLogs engine. It returns nil if the engine is not running.
 	engine, err := OpenDays(p.dir)
 	if err != nil {
 		return err
@@ -112,7 +122,8 @@ func (p *process) deleteDay(ctx context.Context, name string) error {
 	}
 	defer func() { _ = engine.Close() }() // nothing was written through it
 
-	// A day is already detached if an earlier attempt failed after this step. The engine has no error code for that.
+	// Detach makes the engine release the day. The day is already detached if an earlier attempt failed after this
+	// step. The engine has no error code for that case, so match the error's text.
 	if err := engine.Detach(ctx, name); err != nil && !strings.Contains(err.Error(), "isn't attached") {
 		return err
 	}

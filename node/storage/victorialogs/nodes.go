@@ -16,54 +16,62 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// clusterDir is a subdirectory of Config.Dir. It is separate from the storages that remain if the node previously
-// stored its events itself.
+// clusterDir is the subdirectory of Config.Dir that is used when events are kept on storage nodes. It keeps those files
+// apart from any local databases that remain from a time when the node stored its events itself.
 const clusterDir = "cluster"
 
-// newStorageNodeClient returns the client for a class that is stored on storage nodes. Its local engine only merges
-// their responses.
+// newStorageNodeClient returns the client for a class of events that is kept on storage nodes. It also creates a local
+// engine (a VictoriaLogs process), which stores nothing and only merges the storage nodes' search results.
 func (s *Store) newStorageNodeClient(cls classConfig) (*client, error) {
 	key, err := cluster.LoadKey(s.cfg.KeyFile)
 	if err != nil {
 		return nil, err
 	}
-	file, err := filepath.Abs(s.cfg.KeyFile) // the engine runs in its own directory
+	keyPath, err := filepath.Abs(s.cfg.KeyFile) // the engine runs in its own directory
 	if err != nil {
 		return nil, err
 	}
 	cfg := s.cfg
+	// The local engine stores no events, so it needs no repair hook and no share of the store's disk quota.
 	cfg.Repair = nil
-	p := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
-	p.quota = &quota{}
-	p.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	localEngine := newProcess(cfg, cls, ClusterDir(cfg.Dir, cls.name))
+	localEngine.quota = &quota{}
+	localEngine.flags = []string{"-storageNode.tls", "-storageNode.tlsServerName=" + cluster.ServerName}
+	// The one key file serves as CA certificate, certificate and private key.
 	for _, flagPart := range []string{"CA", "Cert", "Key"} {
-		p.flags = append(p.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(file))
+		localEngine.flags = append(localEngine.flags, "-storageNode.tls"+flagPart+"File="+strconv.Quote(keyPath))
 	}
-	c := newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
+	c := newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, localEngine, cfg.NewEncryptor)
+	// The pool sends events to the storage nodes, and queues them in an outbox directory until then. cfg.SenderSuffix
+	// is a suffix that distinguishes this node's mirror store from its main store.
 	pool, err := cluster.New(cluster.Config{
 		Class:         cls.name,
-		Sender:        cfg.Node + cfg.Purpose,
+		Sender:        cfg.Node + cfg.SenderSuffix,
 		Nodes:         cfg.Nodes,
 		Dir:           outboxDir(cfg.Dir, cls.name),
 		TLS:           key,
 		RetentionDays: wholeDays(cls.retention),
-		// Sent batches are kept for this long, until the storage node has written them to disk.
+		// The pool keeps a sent batch for this long, which is the time that a storage node may need to write it to
+		// disk.
 		DurabilityDelay: DurabilityDelay,
 		Version:         protocolVersion,
-		Merger:          waitReadyTransport{c.http.Transport, p},
-		Logger:          p.log,
+		Merger:          waitReadyTransport{next: c.http.Transport, process: localEngine},
+		Logger:          localEngine.log,
 		Clock:           cfg.Clock,
-		// A mirror is the second of two full copies of the events.
-		Second:   cfg.Purpose == mirrorPurpose,
+		// A site may keep two full copies of its events, and the second is called the mirror. Second is true if this
+		// pool serves the mirror. OtherDir is the outbox directory of the other copy.
+		Second:   cfg.SenderSuffix == mirrorPurpose,
 		OtherDir: otherOutboxDir(cfg, cls.name),
 	})
 	if err != nil {
 		return nil, err
 	}
-	// Requests go to the pool of storage nodes, which reaches the local engine through Merger.
+	// Route the client's requests to the pool of storage nodes instead of the local engine. The pool itself calls the
+	// local engine, through Merger, to merge search results.
 	c.proc = nil
 	c.http.Transport = pool
-	s.procs, s.pools = append(s.procs, p), append(s.pools, pool)
+	s.procs = append(s.procs, localEngine)
+	s.pools = append(s.pools, pool)
 	return c, nil
 }
 
@@ -89,7 +97,8 @@ func (s *Store) Nodes() (list []cluster.Node) {
 	for _, pool := range s.pools {
 		for _, n := range pool.Nodes() {
 			if i, seen := indexOf[n.Address]; !seen {
-				indexOf[n.Address], list = len(list), append(list, n)
+				indexOf[n.Address] = len(list)
+				list = append(list, n)
 			} else if list[i].Err == nil {
 				list[i].Err = n.Err
 			}
@@ -128,47 +137,53 @@ func (s *Store) checkNodes(ctx context.Context) (err error) {
 	return err
 }
 
-// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase. Has normally needs all
-// storage nodes to be up. Once they have confirmed that they hold nothing beyond some number, Ordered answers for later
-// numbers itself, so that the loss of one node does not block new events.
+// Ordered wraps a Store for the node's event journal, whose sequence numbers only increase.
+//
+// The journal calls Has to find out which of its sequence numbers are already stored. That query normally needs all
+// storage nodes to be up. Once the storage nodes have confirmed that they hold nothing beyond some number, Ordered
+// remembers that number, and advances it with every insert. It answers Has for later numbers without a query, so that
+// the loss of one storage node does not block new events.
 type Ordered struct {
 	*Store
-	// by class: no storage node has this sequence number or a later one; 0 = not known
+	// firstUnused holds, for each class, a sequence number such that no storage node has that number or a later one. It
+	// is 0 while no such number is known.
 	firstUnused [numClasses]atomic.Uint64
 }
 
-// Insert calls Store.Insert and tracks the highest sequence number sent.
+// Insert calls Store.Insert. If firstUnused is known, Insert advances it past the batch's last event.
 func (o *Ordered) Insert(ctx context.Context, c event.Class, b *event.Batch) error {
 	err := o.Store.Insert(ctx, c, b)
-	// A canceled insert may have been stored too.
-	if next := o.firstUnused[c].Load(); next != 0 && b.Len() > 0 && (err == nil || ctx.Err() != nil) {
+	mayBeStored := err == nil || ctx.Err() != nil // a canceled insert may have been stored too
+	if firstUnused := o.firstUnused[c].Load(); firstUnused != 0 && b.Len() > 0 && mayBeStored {
 		var e event.Event
 		b.Event(b.Len()-1, &e)
-		o.firstUnused[c].Store(max(next, e.Sequence+1))
+		o.firstUnused[c].Store(max(firstUnused, e.Sequence+1))
 	}
 	return err
 }
 
 // Has is like Store.Has, but skips the query for sequence numbers that are known not to be stored.
 func (o *Ordered) Has(ctx context.Context, c event.Class, first, last uint64) ([]uint64, error) {
-	next := o.firstUnused[c].Load()
-	if next != 0 && first >= next {
+	firstUnused := o.firstUnused[c].Load()
+	if firstUnused != 0 && first >= firstUnused {
 		return nil, nil
 	}
 	stored, err := o.Store.Has(ctx, c, first, last)
-	if err != nil || next != 0 || len(o.pools) == 0 {
+	hasStorageNodes := len(o.pools) > 0
+	if err != nil || firstUnused != 0 || !hasStorageNodes {
 		return stored, err
 	}
-	// If no event follows last, remember the first unused number. The query excludes the alerts from the ledger (the
-	// site's replicated state), which have their own sequence numbers.
-	later := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
+	// Ask whether any of this node's events follows last. If none does, the first unused number is known, so remember
+	// it. The query excludes the alerts from the ledger (the site's replicated state), which have their own sequence
+	// numbers.
+	laterEventsQuery := fmt.Sprintf("{%s=%q,%s!=%q} %s:range(%d,%d] | limit 1", event.Node, o.cfg.Node, columnDataset,
 		"alert", columnSequence, last, int64(math.MaxInt64))
-	if n, err := o.Count(ctx, c, Query{Query: later}); err == nil && n == 0 {
-		next = max(first, 1)
+	if n, err := o.Count(ctx, c, Query{Query: laterEventsQuery}); err == nil && n == 0 {
+		firstUnused = max(first, 1) // 0 would mean that the number is not known
 		if len(stored) > 0 {
-			next = stored[len(stored)-1] + 1
+			firstUnused = stored[len(stored)-1] + 1
 		}
-		o.firstUnused[c].Store(next)
+		o.firstUnused[c].Store(firstUnused)
 	}
 	return stored, nil
 }

@@ -8,8 +8,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// The engine sorts the fields of every row by name. Sorting is much cheaper here, where names are numbers, and the
-// engine then only checks the order.
+// The storage engine, VictoriaLogs, sorts the fields of every row by name. This file sorts them before they are sent,
+// which is much cheaper because each name has a precomputed numeric rank. The engine then only has to check the order.
 
 // rankedName is a field name that is known in advance, and its position in the engine's sort order.
 type rankedName struct {
@@ -21,11 +21,12 @@ type rankedName struct {
 type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
-	ranks                                              int // exceeds every rank
+	rankLimit                                          int // exceeds every rank
 }
 
 // knownColumns is read-only after initialization.
 var knownColumns = func() *rankedNames {
+	// event.Names returns the number of names in the event dictionary.
 	names := make([]string, event.Names())
 	for n := range names {
 		names[n] = event.Name(n).String()
@@ -36,20 +37,21 @@ var knownColumns = func() *rankedNames {
 	})
 	slices.Sort(sorted)
 	of := func(name string) rankedName {
-		rank, _ := slices.BinarySearch(sorted, name)
-		if name == columnMessage { // the engine gives it the empty name
-			rank = -1
+		index, _ := slices.BinarySearch(sorted, name)
+		rank := index + 1
+		if name == columnMessage {
+			rank = 0 // the engine gives the message the empty name, which sorts first
 		}
-		return rankedName{string(appendText(nil, name)), uint32(rank + 1)}
+		return rankedName{encoded: string(appendText(nil, name)), rank: uint32(rank)}
 	}
 	c := &rankedNames{
-		part:     of(columnPart),
-		words:    of(logsql.WordsField),
-		dataset:  of(columnDataset),
-		sequence: of(columnSequence),
-		severity: of(columnSeverity),
-		ingested: of(columnIngested),
-		ranks:    len(sorted) + 1,
+		part:      of(columnPart),
+		words:     of(logsql.WordsField),
+		dataset:   of(columnDataset),
+		sequence:  of(columnSequence),
+		severity:  of(columnSeverity),
+		ingested:  of(columnIngested),
+		rankLimit: len(sorted) + 1,
 	}
 	for _, name := range names {
 		c.byName = append(c.byName, of(name))
@@ -57,7 +59,8 @@ var knownColumns = func() *rankedNames {
 	return c
 }()
 
-// fieldSpan holds the offsets of a field of the current row and of its value.
+// fieldSpan locates a field of the current row. start and valueStart are the offsets of the field and of its value in
+// rowEncoder.bytes.
 type fieldSpan struct {
 	rank              uint32
 	start, valueStart int
@@ -74,19 +77,23 @@ func (r *rowEncoder) fieldEnd(i int) int {
 
 // sortFields sorts the fields of the current row by rank. Field names are unique within a row.
 func (r *rowEncoder) sortFields() {
+	// Record each field's rank in the bit set r.presentRanks, and which field has that rank.
 	for i, s := range r.spans {
-		r.present[s.rank/64] |= 1 << (s.rank % 64)
-		r.spanOf[s.rank] = uint16(i)
+		r.presentRanks[s.rank/64] |= 1 << (s.rank % 64)
+		r.spanIndexByRank[s.rank] = uint16(i)
 	}
 	begin := r.spans[0].start
 	r.scratch = append(r.scratch[:0], r.bytes[begin:]...)
 	at := begin
-	// The bit set holds the ranks in the row. Walk its bits in ascending order, and copy each field back from scratch.
-	for word, set := range r.present {
+	// Walk the set bits in ascending order of rank, and copy each field back from scratch. The step set &= set - 1
+	// clears the lowest set bit.
+	for word, set := range r.presentRanks {
 		for ; set != 0; set &= set - 1 {
-			i := int(r.spanOf[word*64+bits.TrailingZeros64(set)])
-			at += copy(r.bytes[at:], r.scratch[r.spans[i].start-begin:r.fieldEnd(i)-begin])
+			rank := word*64 + bits.TrailingZeros64(set)
+			i := int(r.spanIndexByRank[rank])
+			field := r.scratch[r.spans[i].start-begin : r.fieldEnd(i)-begin]
+			at += copy(r.bytes[at:], field)
 		}
 	}
-	clear(r.present)
+	clear(r.presentRanks)
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -19,22 +20,24 @@ import (
 
 const (
 	socketName = "engine.sock"
-	// DurabilityDelay is how long the engine must keep running for an inserted row to reach the disk. The row waits up
-	// to child.BufferAge for its block to fill. The engine then holds it in memory for up to two flush intervals, which
-	// leaves four seconds for writing.
+	// DurabilityDelay is how long the engine (the VictoriaLogs child process) must keep running for an inserted row to
+	// reach the disk. The row first waits up to child.BufferAge for its block to fill. The engine then holds it in
+	// memory for up to two flush intervals. The remaining four seconds are for writing.
 	DurabilityDelay = 15 * time.Second
 	flushInterval   = 3 * time.Second
-	// storageNodeFlushInterval is the flush interval on a storage node, where a row first waits only one second, in the
-	// engine's own buffer.
+	// storageNodeFlushInterval replaces flushInterval on a dedicated storage node, which is a member of a VictoriaLogs
+	// cluster. Rows do not wait there for a block to fill, but only one second in the engine's own buffer. The flush
+	// interval can therefore be longer without exceeding DurabilityDelay.
 	storageNodeFlushInterval = 5 * time.Second
 
-	startTimeout    = 2 * time.Minute  // opening a storage after a crash reads all its parts
+	startTimeout    = 2 * time.Minute  // long, because after a crash the engine reads all data files of its storage
 	stopTimeout     = 20 * time.Second // for the engine to write its buffered rows
 	minRestartDelay = 100 * time.Millisecond
 	maxRestartDelay = 3 * time.Second // so that the engine is back within 5 s of any crash
 )
 
-// process supervises a storage's engine and restarts it whenever it exits.
+// process supervises one engine, and restarts it whenever it exits. The engine serves one storage, which is the
+// directory that holds the events of one class.
 type process struct {
 	class             classConfig
 	dir               string
@@ -52,10 +55,12 @@ type process struct {
 	quota             *quota
 	usedBytes         *atomic.Int64 // this storage's use of the quota
 	upChanged         chan struct{} // closed and replaced when up changes
-	socket            string        // path by which this process dials the engine
-	dirFile           *os.File
+	socket            string        // path by which the node dials the engine
+	// dirFile is set if the socket's real path is too long to dial. socket then refers to the directory through this
+	// file's descriptor, so the file must stay open.
+	dirFile *os.File
 
-	// volumeFree is the free space of the volume in bytes, whatever the quota; 0 before it is first measured.
+	// volumeFree is the free space of the volume in bytes, regardless of the quota. It is 0 until it is first measured.
 	volumeFree  int64
 	droppedRows atomic.Uint64
 }
@@ -96,7 +101,7 @@ func (p *process) fillState(s *State) {
 func (p *process) waitReady(ctx context.Context) error {
 	for {
 		p.mu.Lock()
-		up, change := p.up, p.upChanged
+		up, changed := p.up, p.upChanged
 		p.mu.Unlock()
 		if up {
 			return nil
@@ -104,14 +109,14 @@ func (p *process) waitReady(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-change:
+		case <-changed:
 		}
 	}
 }
 
-// setUp records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty exitReason
-// keeps the previous one.
-func (p *process) setUp(up bool, exitReason string) {
+// recordState records whether the engine is up, and wakes the callers of waitReady if that has changed. An empty
+// exitReason keeps the previous one.
+func (p *process) recordState(up bool, exitReason string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if up {
@@ -127,7 +132,7 @@ func (p *process) setUp(up bool, exitReason string) {
 	}
 }
 
-// address returns the path by which this process dials the engine's socket; see socketPath.
+// address returns the path by which the node dials the engine's socket; see socketPath.
 func (p *process) address() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -143,18 +148,20 @@ func (p *process) run(ctx context.Context) {
 	wg.Go(func() { p.watchDisk(ctx) })
 	wg.Go(func() { p.runExpiry(ctx) })
 	retry := task.Backoff{First: minRestartDelay, Max: maxRestartDelay}
-	for exitReason := ""; ; {
+	exitReason := ""
+	for {
+		// Before each start, let the caller repair the storage, given the reason for the last exit.
 		if p.cfg.Repair != nil {
 			p.cfg.Repair(ctx, p.dir, exitReason)
 		}
 		began := time.Now()
 		err := p.runOnce(ctx)
 		if ctx.Err() != nil {
-			p.setUp(false, "")
+			p.recordState(false, "")
 			return
 		}
 		exitReason = err.Error()
-		p.setUp(false, exitReason)
+		p.recordState(false, exitReason)
 		p.log.Error("the event store's engine exited and is being restarted; unwritten events are replayed from the journal",
 			"error", err)
 		if time.Since(began) > time.Minute {
@@ -171,8 +178,9 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err := p.prepareDir(); err != nil {
 		return err
 	}
-	args := append(append([]string(nil), p.cfg.Command[1:]...), filepath.Join(p.dir, socketName),
+	args := append(slices.Clone(p.cfg.Command[1:]), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
+		// engineRetention is the longest retention that the engine accepts, because runExpiry deletes old data instead.
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
 		"-memory.allowedBytes="+strconv.FormatInt(p.class.memory, 10),
@@ -183,7 +191,8 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-loggerFormat=json",
 	)
 	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)
-	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(p.class.memory*3/2, 10))
+	memoryLimit := p.class.memory * 3 / 2 // the memory allowed for caches, plus 50%
+	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(memoryLimit, 10))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return fmt.Errorf("make a pipe to the engine: %w", err)
@@ -192,8 +201,8 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("make a pipe from the engine: %w", err)
 	}
-	stderr := &engineLog{log: p.log, dropped: &p.droppedRows}
-	cmd.Stderr = stderr
+	errorLog := &engineLog{log: p.log, dropped: &p.droppedRows}
+	cmd.Stderr = errorLog
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the engine: %w", err)
 	}
@@ -201,11 +210,12 @@ func (p *process) runOnce(ctx context.Context) error {
 	exited := make(chan error, 1)
 	ready := make(chan struct{})
 	go func() {
+		// The engine prints "ready" once it has opened its storage and is listening.
 		line, _ := bufio.NewReader(io.LimitReader(stdout, 64)).ReadString('\n')
 		if line == "ready\n" {
 			close(ready)
 		}
-		exited <- stderr.exitError(cmd.Wait())
+		exited <- errorLog.exitError(cmd.Wait())
 	}()
 	startTimer := time.NewTimer(startTimeout)
 	defer startTimer.Stop()
@@ -216,10 +226,10 @@ func (p *process) runOnce(ctx context.Context) error {
 			p.pid = cmd.Process.Pid
 			p.lowPriority = false
 			p.mu.Unlock()
-			p.setUp(true, "")
+			p.recordState(true, "")
 			p.log.Info("the event store's engine answers", "pid", cmd.Process.Pid)
 			startTimer.Stop()
-			ready = nil
+			ready = nil // a nil channel is never selected, so this case runs only once
 		case <-startTimer.C:
 			_ = cmd.Process.Kill() // the exit is reported on the exited channel
 			p.log.Debug("the event store's engine was killed", "ended", <-exited)

@@ -25,36 +25,37 @@ type Query struct {
 	ExtraFilters []string  // filters that every row must also pass; they enforce the caller's permissions
 	HiddenFields []string  // fields that can be neither read nor searched; "x.*" hides all with that prefix
 	Limit        int       // the newest rows only; 0 = all, in any order
-	// the query was rewritten by logsql.Indexed to use the word index column, logsql.WordsField, which is otherwise
-	// hidden
+	// Indexed means that logsql.Indexed has rewritten the query to use logsql.WordsField, the column that holds the
+	// word index. That column is otherwise hidden.
 	Indexed bool
 }
 
 func (q *Query) form() url.Values {
-	f := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
+	params := url.Values{"query": {q.Query}, "extra_filters": q.ExtraFilters}
 	// Set the reference time for relative filters such as "_time:5m". It would otherwise be End.
-	f.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
+	params.Set("time", time.Now().UTC().Format(time.RFC3339Nano))
 	if !q.Start.IsZero() {
-		f.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
+		params.Set("start", q.Start.UTC().Format(time.RFC3339Nano))
 	}
 	if !q.End.IsZero() {
-		f.Set("end", q.End.UTC().Format(time.RFC3339Nano))
+		params.Set("end", q.End.UTC().Format(time.RFC3339Nano))
 	}
 	if q.Limit > 0 {
-		f.Set("limit", strconv.Itoa(q.Limit))
+		params.Set("limit", strconv.Itoa(q.Limit))
 	}
 	hidden := q.HiddenFields
 	if !q.Indexed {
 		hidden = append(slices.Clip(hidden), logsql.WordsField)
 	}
-	if len(hidden) > 0 { // the engine reads only the first value of this parameter
+	if len(hidden) > 0 { // send one JSON array, because the engine reads only the first value of this parameter
 		var list []byte
 		for _, name := range hidden {
+			// Append a comma and the quoted name. The first comma is dropped below.
 			list = jsontext.Text(append(list, ','), name)
 		}
-		f.Set("hidden_fields_filters", "["+string(list[1:])+"]")
+		params.Set("hidden_fields_filters", "["+string(list[1:])+"]")
 	}
-	return f
+	return params
 }
 
 // Value is one column of a row.
@@ -94,7 +95,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 			line = append(overlongLine, line...)
 			overlongLine = overlongLine[:0]
 		}
-		if len(line) > 1 {
+		if len(line) > 1 { // skip empty lines
 			row, parseErr := parseRow(&p, line)
 			if parseErr != nil {
 				return parseErr
@@ -105,6 +106,7 @@ func (s *Store) Query(ctx context.Context, c event.Class, q Query, yield func(Ro
 		}
 		switch {
 		case err == nil:
+			continue
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case errors.Is(err, io.EOF):
@@ -126,7 +128,7 @@ func parseRow(p *fastjson.Parser, line []byte) (Row, error) {
 	}
 	row := make(Row, 0, o.Len())
 	o.Visit(func(name []byte, v *fastjson.Value) {
-		// columnPart is an internal tag that assigns the row to a stream.
+		// Leave out columnPart, an internal tag that assigns the row to one of the engine's log streams.
 		if string(name) != columnPart {
 			row = append(row, Value{string(name), string(v.GetStringBytes())})
 		}
@@ -163,11 +165,11 @@ type Bucket struct {
 
 // Histogram counts rows by time, in steps aligned to the Unix epoch plus offset. It omits steps without rows.
 func (s *Store) Histogram(ctx context.Context, c event.Class, q Query, step, offset time.Duration) ([]Bucket, error) {
-	f := q.form()
-	f.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
-	f.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
-	f.Del("limit")
-	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", f)
+	params := q.form()
+	params.Set("step", strconv.FormatInt(int64(step), 10)+"ns")
+	params.Set("offset", strconv.FormatInt(-int64(offset), 10)+"ns") // the engine shifts the rows, not the steps
+	params.Del("limit")
+	v, err := s.fetchJSON(ctx, c, "/select/logsql/hits", params)
 	if err != nil {
 		return nil, err
 	}
@@ -204,11 +206,11 @@ type ValueCount struct {
 	Count uint64
 }
 
-// Top returns the k most frequent values of a field. If there may be more values, rest is the count of the last one,
-// and so an upper bound for the others.
+// Top returns the k most frequent values of a field. If there may be more values, maxOtherCount is the count of the
+// last one returned, and so an upper bound for the counts of the others. Otherwise it is 0.
 func (s *Store) Top(
 	ctx context.Context, c event.Class, q Query, field string, k int,
-) (list []ValueCount, rest uint64, err error) {
+) (list []ValueCount, maxOtherCount uint64, err error) {
 	name := strconv.Quote(field)
 	q.Query = q.Query + "\n| filter " + name + ":* | top " + strconv.Itoa(k) + " by (" + name + ") hits as n"
 	q.Limit = 0
@@ -221,7 +223,7 @@ func (s *Store) Top(
 		return nil
 	})
 	if err == nil && len(list) == k {
-		rest = list[k-1].Count
+		maxOtherCount = list[k-1].Count
 	}
-	return list, rest, err
+	return list, maxOtherCount, err
 }

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// Rows are sent in the engine's binary format, which costs a third as much as JSON:
+// protocolVersion is the version of the binary insert format of the engine (VictoriaLogs). Rows are sent in that
+// format, because it costs a third as much as JSON. Sizes in parentheses are bytes:
 //
 //	row    = tenant(8) text(stream) time(8) count field…
 //	stream = count (text(name) text(value))…     sorted by name, each also a field
@@ -43,36 +44,40 @@ const (
 
 // rowEncoder encodes events as rows. It is reused for many batches.
 type rowEncoder struct {
-	node             string
-	account          uint32
-	encryptor        ValueEncryptor // nil = no encryption
-	streams          *streamAssigner
-	words            logsql.Words
-	bytes            []byte
-	lastRowWithField []uint32 // by event.Name: the number of the last row that had the field
+	node      string
+	accountID uint32
+	encryptor ValueEncryptor // nil = no encryption
+	streams   *streamAssigner
+	words     logsql.Words
+	bytes     []byte
+	// lastRowWithField detects duplicate fields. It is indexed by event.Name, and holds the rowNumber of the last row
+	// that had the field.
+	lastRowWithField []uint32
 	rowNumber        uint32
-	customNames      []string    // this row's field names that are not in the event dictionary
+	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
 	spans            []fieldSpan // the fields of this row
-	// bit set of this row's fields by rank, which is a known column's position in sort order
-	present        []uint64
-	spanOf         []uint16 // index into spans, by rank
-	scratch        []byte
-	times          timeFormatter
-	truncated      bool // part of this row was omitted
-	oldestAccepted int64
-	newestAccepted int64
-	now            int64
+	// presentRanks is the bit set of this row's predefined fields, by rank. The rank is the position of a field's name
+	// in sort order.
+	presentRanks    []uint64
+	spanIndexByRank []uint16 // index into spans, by rank
+	scratch         []byte
+	times           timeFormatter
+	truncated       bool // part of this row was omitted
+	oldestAccepted  int64
+	newestAccepted  int64
+	now             int64
 }
 
-// reset begins a request body. Event times outside (now-retention+24h, now+1h] are replaced, because such rows would
-// expire at once or fall outside the times that users search.
+// reset begins a request body. A row may be stored under a time up to one hour after now, and no earlier than one day
+// after the start of the retention period. Older rows would expire at once, and newer rows would fall outside the times
+// that users search. timeOf replaces an event's time if it is outside this range.
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
 	if r.lastRowWithField == nil {
 		r.lastRowWithField = make([]uint32, event.Names())
-		r.present = make([]uint64, knownColumns.ranks/64+1)
-		r.spanOf = make([]uint16, knownColumns.ranks)
+		r.presentRanks = make([]uint64, knownColumns.rankLimit/64+1)
+		r.spanIndexByRank = make([]uint16, knownColumns.rankLimit)
 	}
 }
 
@@ -92,19 +97,25 @@ func (r *rowEncoder) setClock(now time.Time, retention time.Duration) {
 // timeOf returns the time under which an event is stored, and reports whether that replaces the event's own time. It
 // chooses the event's time if that is plausible, otherwise the arrival time, otherwise the current time.
 func (r *rowEncoder) timeOf(e *event.Event) (at int64, replaced bool) {
-	// An event from a replayed capture keeps the capture's original time, which detection used. It is stored at its
-	// arrival time.
+	// An event from a replayed capture file has both an arrival time (Ingest) and a TimeClaimed field. Its own time is
+	// the capture's original time, which detection used. It is stored under its arrival time.
 	replayed := e.Ingest != 0 && e.Ingest != e.Time && e.Find(event.TimeClaimed) != nil
-	// The allowed lead is measured from the arrival, so that every copy of the event gets the same time, however late
-	// it is written.
-	inFuture := e.Ingest != 0 && e.Time > e.Ingest+(r.newestAccepted-r.now)
+	// An event's time may be ahead by allowedLead. The lead is measured from the event's arrival instead of from now.
+	// If the event is stored in two copies, both then get the same time, however late the second is written.
+	allowedLead := r.newestAccepted - r.now
+	inFuture := e.Ingest != 0 && e.Time > e.Ingest+allowedLead
 	switch {
-	case !replayed && !inFuture && e.Time > r.oldestAccepted && e.Time <= r.newestAccepted:
+	case !replayed && !inFuture && r.acceptsTime(e.Time):
 		return e.Time, false
-	case e.Ingest > r.oldestAccepted && e.Ingest <= r.newestAccepted:
+	case r.acceptsTime(e.Ingest):
 		return e.Ingest, true
 	}
 	return r.now, true
+}
+
+// acceptsTime reports whether a row may be stored under a time, given in Unix nanoseconds.
+func (r *rowEncoder) acceptsTime(nanos int64) bool {
+	return nanos > r.oldestAccepted && nanos <= r.newestAccepted
 }
 
 // add appends an event as a row.
@@ -114,15 +125,17 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.spans = r.spans[:0]
 	r.truncated = false
 	rowStart := len(r.bytes)
-	b := binary.BigEndian.AppendUint32(r.bytes, r.account)
+	// The tenant consists of the account ID and project ID 0.
+	b := binary.BigEndian.AppendUint32(r.bytes, r.accountID)
 	b = binary.BigEndian.AppendUint32(b, 0)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
-	// The part tag divides the rows of one event kind among streams. partKnown is for rows without custom field names.
+	// The engine groups rows with equal tags into a stream. The tag named "part" divides the rows of one event kind
+	// among several streams. Rows without custom field names have the constant partKnown as its value. That value is
+	// written first, and is overwritten below if the row turns out to have custom names.
 	b = streamTags(b, partKnown, e.Kind, r.node)
-	size := len(b) - streamStart
-	b[streamStart-2] = byte(size) | 0x80
-	b[streamStart-1] = byte(size >> 7)
+	tagsSize := len(b) - streamStart
+	putTwoByteVarint(b[streamStart-2:], tagsSize)
 	at, replaced := r.timeOf(e)
 	b = binary.BigEndian.AppendUint64(b, uint64(at))
 	countOffset := len(b)
@@ -132,6 +145,7 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addText(knownColumns.part, partKnown)
 	r.addText(knownColumns.dataset, e.Kind)
 	r.addText(knownColumns.byName[event.Node], r.node)
+	// Mark the field as written, so that addFields skips a field of the same name in the event.
 	r.lastRowWithField[event.Node] = r.rowNumber
 	r.addUint(knownColumns.sequence, e.Sequence)
 	r.addUint(knownColumns.severity, uint64(e.Severity))
@@ -148,23 +162,31 @@ func (r *rowEncoder) add(e *event.Event) {
 	}
 	r.addFields(e, rowStart)
 	r.addWords()
-	r.bytes[countOffset] = byte(len(r.spans)) | 0x80
-	r.bytes[countOffset+1] = byte(len(r.spans) >> 7)
-	// Only names from the event dictionary have a rank, so only such rows can be sorted here.
+	putTwoByteVarint(r.bytes[countOffset:], len(r.spans))
+	// Only predefined names have a rank, so only rows without custom names can be sorted here.
 	if len(r.customNames) == 0 {
 		r.sortFields()
 		return
 	}
-	// A row with custom names goes to a stream that has room for them. Its part tag overwrites the placeholder
-	// partKnown in both the stream tags and the first field.
+	// A stream takes only a limited number of distinct field names. Choose a value for the tag "part" whose stream can
+	// still take this row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the
+	// first field.
 	fields := r.bytes[countOffset+2:]
-	part := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-	copy(r.bytes[streamStart+1+partOffset:], part)
-	copy(fields[partOffset:], part)
+	partTag := r.streams.part(e.Kind, e.Text(event.Sender), fields)
+	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
+	copy(tags[partOffset:], partTag)
+	copy(fields[partOffset:], partTag)
 }
 
-// addWords adds logsql.WordsField, which lists the mixed-case words of the current row, if there are any. Unlike
-// collectMixedCaseWords, it skips values that cannot contain such a word.
+// putTwoByteVarint fills a two-byte placeholder with n as a varint. n must be below 2^14.
+func putTwoByteVarint(placeholder []byte, n int) {
+	placeholder[0] = byte(n) | 0x80
+	placeholder[1] = byte(n >> 7)
+}
+
+// addWords adds logsql.WordsField, which holds hashes of the current row's mixed-case words, if there are any.
+// Case-insensitive searches need that field. Numbers, addresses and times cannot contain such a word, so they are
+// skipped.
 func (r *rowEncoder) addWords() {
 	r.words.Reset()
 	for _, s := range r.spans {
@@ -198,12 +220,14 @@ func collectMixedCaseWords(words *logsql.Words, fields []byte) bool {
 func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	fields := e.Fields()
 	for i := 0; i < len(fields); {
-		f, end := &fields[i], e.End(i)
+		f := &fields[i]
+		end := e.End(i) // the index after this field, or after the last item if it begins a list
 		if len(r.spans) >= fieldsMax || len(r.customNames) >= fieldsMax {
 			r.truncated = true
 			break
 		}
-		size, count := len(r.bytes), len(r.spans)
+		bytesBefore, spansBefore := len(r.bytes), len(r.spans)
+		// The event's own truncation flag is merged with the row's, and is written once at the end.
 		if f.Name() == event.EventTruncated {
 			r.truncated = r.truncated || string(e.AppendValue(nil, f)) == "true"
 		} else if r.beginFieldOnce(e, f) {
@@ -214,8 +238,8 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 			}
 		}
 		if len(r.bytes)-rowStart > rowBytesMax {
-			r.bytes = r.bytes[:size]
-			r.spans = r.spans[:count]
+			r.bytes = r.bytes[:bytesBefore]
+			r.spans = r.spans[:spansBefore]
 			r.truncated = true
 		}
 		i = end
@@ -237,13 +261,14 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 	}
 	name := e.NameOf(f)
 	if isReservedName(name) {
+		// The prefix keeps the field from colliding with a column of the event's header or of the engine.
 		name = reservedNamePrefix + name
 	}
-	if long := name; len(long) > nameBytesMax {
-		name = clip(long, nameBytesMax)
+	if fullName := name; len(fullName) > nameBytesMax {
+		name = clip(fullName, nameBytesMax)
 		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
 			// The suffix takes 9 bytes: a tilde and 8 hex digits.
-			name = fmt.Sprintf("%s~%08x", clip(long, nameBytesMax-9), crc32.ChecksumIEEE([]byte(long)))
+			name = fmt.Sprintf("%s~%08x", clip(fullName, nameBytesMax-9), crc32.ChecksumIEEE([]byte(fullName)))
 		}
 	}
 	if slices.Contains(r.customNames, name) {
@@ -268,10 +293,12 @@ func isReservedName(name string) bool {
 
 // clip truncates s, which must be longer than maxBytes, at a character boundary.
 func clip(s string, maxBytes int) string {
-	for minBytes := maxBytes - utf8.UTFMax + 1; maxBytes > minBytes && !utf8.RuneStart(s[maxBytes]); {
-		maxBytes--
+	end := maxBytes
+	earliestEnd := maxBytes - utf8.UTFMax + 1 // bounds the search in invalid UTF-8
+	for end > earliestEnd && !utf8.RuneStart(s[end]) {
+		end--
 	}
-	return s[:maxBytes]
+	return s[:end]
 }
 
 // beginField writes a field's name.
@@ -285,9 +312,9 @@ func (r *rowEncoder) beginField(name rankedName) {
 }
 
 // addWordlessValue writes a number, an address or a time, which addWords can skip.
-func (r *rowEncoder) addWordlessValue(add func([]byte) []byte) {
+func (r *rowEncoder) addWordlessValue(appendValue func([]byte) []byte) {
 	r.spans[len(r.spans)-1].noWords = true
-	r.addValue(add)
+	r.addValue(appendValue)
 }
 
 func (r *rowEncoder) addTime(name rankedName, nanos int64) {
@@ -300,6 +327,7 @@ func (r *rowEncoder) addText(name rankedName, v string) {
 	r.bytes = appendText(r.bytes, v)
 }
 
+// addUint writes a numeric field, unless its value is zero.
 func (r *rowEncoder) addUint(name rankedName, v uint64) {
 	if v != 0 {
 		r.beginField(name)
@@ -309,11 +337,13 @@ func (r *rowEncoder) addUint(name rankedName, v uint64) {
 
 // addScalar writes a value that is not a list.
 func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
+	// raw is nil unless the value is text.
 	raw := e.Raw(f)
 	if raw != nil && !utf8.Valid(raw) {
 		raw = escapeInvalidUTF8(nil, raw)
 	}
-	if raw == nil && r.encryptor != nil && !f.Name().Known() { // a number in a custom field may be a phone number
+	// A number in a custom field may be a phone number, so convert it to text and pass it to the encryptor too.
+	if raw == nil && r.encryptor != nil && !f.Name().Known() {
 		raw = e.AppendValue(nil, f)
 	}
 	switch {
@@ -326,20 +356,21 @@ func (r *rowEncoder) addScalar(e *event.Event, f *event.Field) {
 	}
 }
 
-// addValue writes the bytes that add appends, with a length prefix.
-func (r *rowEncoder) addValue(add func([]byte) []byte) {
+// addValue writes the bytes that appendValue appends, with a varint length prefix. It reserves one byte for the prefix,
+// and moves the value if the prefix turns out to be longer.
+func (r *rowEncoder) addValue(appendValue func([]byte) []byte) {
 	at := len(r.bytes)
-	r.bytes = add(append(r.bytes, 0))
+	r.bytes = appendValue(append(r.bytes, 0))
 	size := len(r.bytes) - at - 1
 	if size < 0x80 {
 		r.bytes[at] = byte(size)
 		return
 	}
-	var head [binary.MaxVarintLen64]byte
-	n := binary.PutUvarint(head[:], uint64(size))
-	r.bytes = append(r.bytes, head[:n-1]...) // space for the remaining bytes of the length
+	var prefix [binary.MaxVarintLen64]byte
+	n := binary.PutUvarint(prefix[:], uint64(size))
+	r.bytes = append(r.bytes, prefix[:n-1]...) // space for the remaining bytes of the length
 	copy(r.bytes[at+n:], r.bytes[at+1:at+1+size])
-	copy(r.bytes[at:], head[:n])
+	copy(r.bytes[at:], prefix[:n])
 }
 
 // appendText appends s with a varint length prefix.
@@ -364,10 +395,10 @@ func escapeInvalidUTF8(b, raw []byte) []byte {
 
 // appendList appends the items of a list as a JSON array, the format that the engine's json_array_contains_any expects.
 func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) []byte {
-	begin := len(b)
+	listStart := len(b)
 	b = append(b, '[')
 	for i := range items {
-		size := len(b)
+		lenBeforeItem := len(b)
 		if i > 0 {
 			b = append(b, ',')
 		}
@@ -377,8 +408,8 @@ func (r *rowEncoder) appendList(b []byte, e *event.Event, items []event.Field) [
 		} else {
 			b = e.AppendJSONValue(b, &items[i])
 		}
-		if len(b)-begin > listBytesMax {
-			b = b[:size]
+		if len(b)-listStart > listBytesMax {
+			b = b[:lenBeforeItem]
 			r.truncated = true
 			break
 		}

@@ -22,7 +22,8 @@ type RetentionPeriods [numClasses]time.Duration
 
 const numClasses = int(event.ClassAlert) + 1
 
-// classConfig holds the settings of the storage of one event class.
+// classConfig holds the settings of one storage. A storage is the VictoriaLogs database that holds the events of one
+// class.
 type classConfig struct {
 	name      string
 	retention time.Duration
@@ -32,24 +33,26 @@ type classConfig struct {
 // defaultClasses returns the default settings, indexed by event.Class.
 func defaultClasses() [numClasses]classConfig {
 	return [numClasses]classConfig{
-		event.ClassTraffic: {"events", RetentionMin, 512 << 20},
-		event.ClassLog:     {"logs", RetentionMin, 256 << 20},
-		event.ClassAlert:   {"alerts", 366 * 24 * time.Hour, 64 << 20},
+		event.ClassTraffic: {name: "events", retention: RetentionMin, memory: 512 << 20},
+		event.ClassLog:     {name: "logs", retention: RetentionMin, memory: 256 << 20},
+		event.ClassAlert:   {name: "alerts", retention: 366 * 24 * time.Hour, memory: 64 << 20},
 	}
 }
 
 // Config configures a Store.
 type Config struct {
-	Node      string   // site/node; a column and a stream tag of every row
-	Dir       string   // directory of the storages; embedded engine only
-	Command   []string // starts this program as an engine; the socket and the engine's flags are appended
-	URL       string   // of a VictoriaLogs cluster; "" = embedded
+	Node string // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
+	Dir  string // directory of the storages; embedded engine only
+	// command line that runs this program as an engine (see Store); the socket and flags are appended
+	Command   []string
+	URL       string // URL of an external VictoriaLogs cluster; "" = embedded engines
 	Retention RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
-	// nodes, the embedded engines only merge their responses.
+	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
 	Nodes   func() []string
 	KeyFile string // TLS key for the storage nodes
-	Purpose string // lets storage nodes distinguish a second process of the same node
+	// appended to Node, so that storage nodes can tell apart two stores of one node, such as its mirror
+	SenderSuffix string
 	// MinFree is the free disk space in bytes below which the engine accepts no more rows; 0 = 1 GiB.
 	MinFree int64
 	// Quota is the disk space in bytes that the embedded storages may use together; 0 = unlimited. When it is used up,
@@ -61,7 +64,7 @@ type Config struct {
 	Clock *clockguard.Guard
 	// Repair, if set, is called before each start of an embedded engine, with the storage's directory and the reason
 	// for the engine's last exit, if any.
-	Repair func(ctx context.Context, dir, lastWords string)
+	Repair func(ctx context.Context, dir, exitReason string)
 }
 
 // ValueEncryptor encrypts the values that must not be stored in plain text. It handles one event at a time.
@@ -81,13 +84,16 @@ func (c *Config) Check() error {
 		}
 	}
 	// Exactly one mode must be configured: a URL, or both Command and Dir.
-	if c.Node == "" || c.Logger == nil || (c.URL == "") == (len(c.Command) == 0 || c.Dir == "") {
+	hasURL := c.URL != ""
+	hasEmbeddedEngine := len(c.Command) > 0 && c.Dir != ""
+	if c.Node == "" || c.Logger == nil || hasURL == hasEmbeddedEngine {
 		return errors.New("event store: node, logger, and either a URL or a directory with a command are required")
 	}
 	return nil
 }
 
-// Store holds events, in one storage for each class.
+// Store holds events, in one storage for each class. A storage is served by an engine, which is a VictoriaLogs process.
+// The engines are either embedded (child processes of this one), on storage nodes, or in a cluster at a URL.
 type Store struct {
 	cfg     Config
 	clients [numClasses]*client
@@ -123,8 +129,11 @@ func New(cfg Config) (*Store, error) {
 			continue
 		}
 		p := newProcess(cfg, cls, filepath.Join(cfg.Dir, cls.name))
-		p.quota, p.usedBytes = &s.quota, &s.quota.usedBytes[i]
-		s.procs, s.clients[i] = append(s.procs, p), newClient("http://"+cls.name, cfg.Node, 0, cls, p, cfg.NewEncryptor)
+		p.quota = &s.quota
+		p.usedBytes = &s.quota.usedBytes[i]
+		s.procs = append(s.procs, p)
+		// The host in the URL is only a placeholder, because the client dials the engine's Unix socket.
+		s.clients[i] = newClient("http://"+cls.name, cfg.Node, 0 /* account */, cls, p, cfg.NewEncryptor)
 	}
 	return s, nil
 }
@@ -158,8 +167,9 @@ func (s *Store) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Generation identifies the running instance of a class's engine. If it is the same before an Insert and later, the
-// engine has not died in between. 0 means that no engine is running. A cluster at a URL always has generation 1.
+// Generation identifies the running instance of a class's engine. If it returns the same value before an Insert and at
+// some later time, the engine has not exited in between. 0 means that no engine is running. A cluster at a URL always
+// has generation 1.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Generation()
@@ -184,7 +194,8 @@ type State struct {
 	Free           int64         // free bytes on the volume
 	Alarm          bool          // the volume is fuller than DiskAlarm
 	Refused        uint64        // inserts that the engine did not accept
-	// lower bound on rows that an embedded engine accepted and then dropped, from its warnings
+	// Dropped counts the rows that an embedded engine accepted and then dropped. It is a lower bound, taken from the
+	// engine's logged warnings.
 	Dropped uint64
 }
 

@@ -21,14 +21,15 @@ const (
 	sampleBytes   = 4 << 10
 )
 
-// Decode returns a text file as UTF-8 with LF, and the name of the encoding that it had. Lines keep their numbers.
+// Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. The
+// conversion does not change line numbers.
 func Decode(raw []byte) (text []byte, name string, err error) {
 	if err := CheckIsText(raw); err != nil {
 		return nil, "", err
 	}
-	text, name, bad := Convert(raw)
+	text, name, replaced := Convert(raw)
 	text = NormalizeLineEnds(text)
-	if bad > 0 {
+	if replaced > 0 {
 		line := lineOf(text, bytes.Index(text, []byte(replacement)))
 		return nil, "", fmt.Errorf("line %d has bytes that are not valid %s: save the file as UTF-8", line, name)
 	}
@@ -65,9 +66,12 @@ func CheckIsText(raw []byte) error {
 
 var declaresLatin = regexp.MustCompile(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
 
-// Convert returns UTF-8 without a byte order mark, and counts the characters that it had to replace. It trusts the
-// bytes over a declared encoding, because files are often saved again with the old declaration.
-func Convert(raw []byte) (text []byte, name string, bad int) {
+// Convert converts raw to UTF-8 without a byte order mark. It also returns the name of the original encoding, and the
+// number of invalid characters that it replaced with U+FFFD.
+//
+// It uses an XML declaration of the encoding only if the bytes are neither UTF-16 nor UTF-8, because files are often
+// saved again with the old declaration. If nothing else fits, it assumes GB 18030, the superset of GBK.
+func Convert(raw []byte) (text []byte, name string, replaced int) {
 	var from encoding.Encoding
 	order, isUTF16 := utf16Order(raw)
 	switch valid := utf8.Valid(raw); {
@@ -95,13 +99,14 @@ func Convert(raw []byte) (text []byte, name string, bad int) {
 // utf16Order recognises UTF-16 by its byte order mark, or by ASCII characters whose other byte is zero.
 func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
-		return unicode.LittleEndian, true // the byte order mark overrides this
+		// the decoder follows the byte order mark, so this order is only a placeholder
+		return unicode.LittleEndian, true
 	}
 	sample := raw[:min(len(raw), sampleBytes)]
 	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
 		return order, false
 	}
-	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || b >= ' ' && b < 0x7f }
+	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || (b >= ' ' && b < 0x7f) }
 	little, big := 0, 0
 	for i := 0; i < len(sample); i += 2 {
 		switch a, b := sample[i], sample[i+1]; {
@@ -119,7 +124,9 @@ func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
 		order = unicode.LittleEndian
 	}
 	// At least 5% of the code units must be ASCII in one byte order, and more than twice as many as in the other.
-	return order, 20*max(little, big) >= len(sample)/2 && max(little, big) > 2*min(little, big)+1
+	codeUnits := len(sample) / 2
+	majority, minority := max(little, big), min(little, big)
+	return order, 20*majority >= codeUnits && majority > 2*minority+1
 }
 
 // isGBKValidAsUTF8 recognises the few Chinese characters whose GBK bytes are also valid UTF-8, such as 郑伟. As UTF-8
@@ -132,11 +139,15 @@ func isGBKValidAsUTF8(raw []byte) bool {
 		}
 		r, size := utf8.DecodeRune(raw[i:])
 		i++
+		// i is now at the second byte. A common Chinese character has two bytes in GBK, and the second is at least
+		// 0xa1.
 		if size != 2 || raw[i] < 0xa1 {
 			return false
 		}
 		// These ranges cover mainly phonetic letters, extended Cyrillic, Armenian and Hebrew.
-		rare = rare || r >= 0x220 && r < 0x2c0 || r >= 0x460 && r < 0x600
+		if (r >= 0x220 && r < 0x2c0) || (r >= 0x460 && r < 0x600) {
+			rare = true
+		}
 	}
 	return rare
 }
@@ -144,7 +155,8 @@ func isGBKValidAsUTF8(raw []byte) bool {
 // isDamagedUTF8 reports whether raw is UTF-8 with a few stray bytes, rather than Chinese in GB 18030, where invalid
 // UTF-8 bytes are frequent and adjacent.
 func isDamagedUTF8(raw []byte) bool {
-	// Long valid sequences and isolated bad bytes count for UTF-8. Byte patterns of GB 18030 count twice against it.
+	// score is the evidence for UTF-8. Each valid character of three or more bytes adds 1, and so does each isolated
+	// invalid byte. Each byte pattern that is typical of GB 18030 subtracts 2.
 	score := 0
 	for i := 0; i < len(raw); {
 		r, size := utf8.DecodeRune(raw[i:])
@@ -152,12 +164,16 @@ func isDamagedUTF8(raw []byte) bool {
 		case size >= 3:
 			score++
 		case r != utf8.RuneError:
+			// A valid character of one or two bytes is no evidence either way.
 		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]):
-			// a character of four bytes in GB 18030
-			score, size = score-2, 4
+			// This is a four-byte character of GB 18030.
+			score -= 2
+			size = 4
 		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
+			// The invalid byte is next to another non-ASCII byte.
 			score -= 2
 		default:
+			// The invalid byte stands alone among ASCII bytes.
 			score++
 		}
 		i += size

@@ -28,9 +28,11 @@ type Server struct {
 	DB       *sql.DB // connected to Database as User
 	Log      string  // the file into which the server writes its standard error
 
-	files     testenv.Server
+	// install is the directory into which the server's packages were unpacked.
+	install   testenv.Server
 	dir, port string
-	owner     *syscall.Credential
+	// runAs is the user that runs the server's programs; nil means the current user.
+	runAs *syscall.Credential
 }
 
 // PostgreSQL starts a PostgreSQL server that trusts every known user. Settings have the form "log_statement=all".
@@ -39,6 +41,7 @@ func PostgreSQL(t testing.TB, settings ...string) *Server {
 	s := prepare(t, "postgresql", "postgres", "postgres")
 	s.run(t, "initdb", "-D", "data", "-U", s.User, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
 	s.choosePort(t)
+	// -k sets the directory of the Unix socket, and -F turns off fsync.
 	args := []string{"-D", "data", "-k", s.dir, "-p", s.port, "-h", "127.0.0.1", "-F"}
 	for _, setting := range settings {
 		args = append(args, "-c", setting)
@@ -54,7 +57,7 @@ func MariaDB(t testing.TB, options ...string) *Server {
 	s := prepare(t, "mariadb", "root", "test")
 	commonArgs := []string{
 		"--no-defaults",
-		"--basedir=" + string(s.files) + "/usr",
+		"--basedir=" + string(s.install) + "/usr",
 		"--datadir=" + s.dir + "/data",
 		"--tmpdir=" + s.dir,
 		"--innodb-log-file-size=4M",
@@ -81,44 +84,47 @@ func (s *Server) Exec(t testing.TB, statements ...string) {
 	}
 }
 
-func check(t testing.TB, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
+// prepare finds the unpacked server and creates its working directory, without starting it. It skips the test in short
+// mode, or if the server is missing.
 func prepare(t testing.TB, server, user, database string) *Server {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("databases take their time to start")
 	}
-	files := testenv.Unpacked(t, server)
+	install := testenv.Unpacked(t, server)
 	dir, err := os.MkdirTemp("", "fengsui-sql") // another user cannot enter t.TempDir
-	check(t, err)
+	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), files: files, dir: dir}
+	s := &Server{User: user, Database: database, Log: filepath.Join(dir, "log"), install: install, dir: dir}
 	if os.Getuid() == 0 { // neither server will run as root
 		const nobody = 65534
-		s.files = files.WorldAccessible(t)
-		s.owner = &syscall.Credential{Uid: nobody, Gid: nobody}
-		check(t, os.Chown(dir, nobody, nobody))
+		s.install = install.WorldAccessible(t)
+		s.runAs = &syscall.Credential{Uid: nobody, Gid: nobody}
+		must(t, os.Chown(dir, nobody, nobody))
 	}
 	return s
 }
 
+// choosePort finds a free port by listening on it briefly.
 func (s *Server) choosePort(t testing.TB) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
-	check(t, err)
+	must(t, err)
 	s.Address = l.Addr().String()
 	_, s.port, _ = net.SplitHostPort(s.Address)
-	check(t, l.Close())
+	must(t, l.Close())
 }
 
 func (s *Server) command(program string, args ...string) *exec.Cmd {
-	cmd := s.files.Command(program, args...)
+	cmd := s.install.Command(program, args...)
 	cmd.Dir = s.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.owner}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.runAs}
 	return cmd
 }
 
@@ -129,33 +135,36 @@ func (s *Server) run(t testing.TB, program string, args ...string) {
 	}
 }
 
-// serve starts the server and waits until it answers.
-func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stop os.Signal, driver, dsn string) {
+// serve starts the server, opens s.DB and waits until the server answers. When the test ends, the server is stopped
+// with stopSignal.
+func (s *Server) serve(t testing.TB, cmd *exec.Cmd, stopSignal os.Signal, driver, dsn string) {
 	t.Helper()
 	out, err := os.Create(s.Log)
-	check(t, err)
+	must(t, err)
 	defer out.Close()
 	cmd.Stderr = out
 	s.DB, err = sql.Open(driver, dsn)
-	check(t, err)
-	check(t, cmd.Start())
-	running, ended := context.WithCancel(context.Background())
+	must(t, err)
+	must(t, cmd.Start())
+	// untilExit is cancelled when the server's process exits.
+	untilExit, markExited := context.WithCancel(context.Background())
 	go func() {
-		defer ended()
+		defer markExited()
 		_ = cmd.Wait()
 	}()
 	t.Cleanup(func() {
 		_ = s.DB.Close()
-		_ = cmd.Process.Signal(stop)
-		<-running.Done()
+		_ = cmd.Process.Signal(stopSignal)
+		<-untilExit.Done()
 	})
-	ctx, cancel := context.WithTimeout(running, 3*time.Minute)
+	ctx, cancel := context.WithTimeout(untilExit, 3*time.Minute)
 	defer cancel()
 	for s.DB.PingContext(ctx) != nil {
 		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
 			output, _ := os.ReadFile(s.Log)
+			// Args[0] is a wrapper script, so Args[1] is the server program.
 			t.Fatalf("%s does not answer:\n%s", cmd.Args[1], output)
 		}
 	}

@@ -57,10 +57,11 @@ const (
 	// OutputDefault is the default limit on the decoded size of a body.
 	OutputDefault = 64 << 20
 
-	headBytesMax      = 64 << 10 // of a gzip header
-	maxRawPrefixBytes = 4096     // input kept until the first output, in case it is not encoded at all
+	maxHeaderBytes = 64 << 10 // size limit of a gzip header, and of the output that is withheld in Decoder.tentative
+	// how much input is kept until the first output, in case the body is not encoded at all
+	maxRawPrefixBytes = 4096
 	maxZstdInputBytes = 512 << 10
-	stepBytes         = 8192
+	readBufferBytes   = 8192
 )
 
 // Outcome is the state of decoding.
@@ -68,48 +69,51 @@ type Outcome uint8
 
 // Outcomes.
 const (
-	Fine   Outcome = iota
-	Plain          // the input is not in this coding, and is passed through from the start
-	Failed         // the data is corrupt after some output
-	Bomb           // the output exceeds the ratio or the size limit
-	Enough         // the sink wants no more
+	Fine   Outcome = iota // no problem so far
+	Plain                 // the input is not in this coding, and is passed through from the start
+	Failed                // the data is corrupt after some output
+	Bomb                  // the output exceeds the ratio or the size limit
+	Enough                // the sink wants no more
 )
 
 // Decoder decodes one content coding.
 type Decoder struct {
-	kind        Kind
-	in, out     uint64
-	maxOutput   uint64
-	pool        *Pool
-	outcome     Outcome
+	kind                    Kind
+	inputBytes, outputBytes uint64
+	maxOutput               uint64
+	pool                    *Pool
+	outcome                 Outcome
+	// ended is set once the encoded stream or the input has ended. Further input is ignored.
 	ended       bool
 	rawPrefix   []byte   // input received before the first output
 	passthrough bool     // input is passed through unchanged
 	wrapping    wrapping // how the DEFLATE data is wrapped
 	tentative   []byte   // output withheld until the input proves to be raw DEFLATE
-	head        []byte   // partial gzip or zlib header, or buffered zstd input
+	buffered    []byte   // input that is not decoded yet: a partial gzip or zlib header, or the zstd stream
 	inBody      bool     // the header has been consumed
 	trailerLeft int      // bytes of a gzip trailer still to skip
 
-	inflate     *Inflater
-	brotli      *brotli.Reader
-	window      int // brotli window size
-	feed        feeder
-	sink        Sink
-	limitedSink Sink
+	inflate           *Inflater
+	brotli            *brotli.Reader
+	brotliWindowBytes int // size of the brotli window; 0 until the first byte has arrived
+	brotliInput       feeder
+	sink              Sink // receives the output; set only during Write and Close
+	emitFunc          Sink // the method value d.emit, stored so that it is allocated only once
 }
 
-// Pool is shared by the decoders of one worker. It holds spare inflaters, and the credit that limits excessive output.
+// Pool is shared by the decoders of one worker. It holds spare inflaters. It also holds the credit, a shared allowance
+// of bytes that limits the output of streams that expand unusually far.
 type Pool struct {
 	free  []*Inflater
 	spent int64 // credit used
 }
 
-const poolMax = 16
+const maxSpareInflaters = 16
 
-// Output up to freeRatio times the input, plus freeBytes for each stream, is free; ordinary pages and data stay within
-// that. Further output costs credit, which input partly earns back, so that traffic crafted to expand cannot keep a
-// worker busy for long.
+// These constants keep traffic that is crafted to expand from occupying a worker for long. A stream may always produce
+// freeBytes plus freeRatio times its input; ordinary pages and data stay within that. Further output is charged to the
+// pool's credit of creditBytes, and counts as a bomb once that is used up. Each byte of input restores creditRatio
+// bytes of credit.
 const (
 	freeRatio   = 16
 	freeBytes   = 4 << 10
@@ -136,7 +140,7 @@ func (p *Pool) spend(n int) bool {
 	return true
 }
 
-func (p *Pool) get() *Inflater {
+func (p *Pool) getInflater() *Inflater {
 	if p != nil && len(p.free) > 0 {
 		z := p.free[len(p.free)-1]
 		p.free = p.free[:len(p.free)-1]
@@ -154,22 +158,22 @@ func New(kind Kind, maxOutput uint64, pool *Pool) *Decoder {
 	d := &Decoder{kind: kind, maxOutput: maxOutput, pool: pool}
 	switch kind {
 	case Gzip, Deflate:
-		d.inflate = pool.get()
+		d.inflate = pool.getInflater()
 	case Brotli:
-		d.brotli = brotli.NewReader(&d.feed)
+		d.brotli = brotli.NewReader(&d.brotliInput)
 	}
-	d.limitedSink = d.emit
+	d.emitFunc = d.emit
 	return d
 }
 
 // Release gives the decoder's memory back. The decoder is not used afterwards.
 func (d *Decoder) Release(pool *Pool) {
-	if d.inflate != nil && pool != nil && len(pool.free) < poolMax {
+	if d.inflate != nil && pool != nil && len(pool.free) < maxSpareInflaters {
 		pool.free = append(pool.free, d.inflate)
 	}
 	d.inflate = nil
 	d.brotli = nil
-	d.head = nil
+	d.buffered = nil
 }
 
 // Approximate memory use of decoders, excluding the brotli window.
@@ -180,45 +184,48 @@ const (
 
 // Held returns the number of bytes that the decoder holds.
 func (d *Decoder) Held() int {
-	n := cap(d.head)
+	n := cap(d.buffered)
 	if d.inflate != nil {
 		n += inflateOverheadBytes
 	}
 	if d.brotli != nil {
-		n += brotliOverheadBytes + d.window
+		n += brotliOverheadBytes + d.brotliWindowBytes
 	}
 	return n
 }
 
 // brotliWindow reads the window's size from the first byte of a stream (RFC 7932 9.1).
 func brotliWindow(b byte) int {
-	switch {
-	case b&1 == 0:
+	// The size is encoded in up to three fields, from the lowest bit: one flag bit, and then two fields of three bits.
+	if b&1 == 0 {
 		return 1 << 16
-	case b>>1&7 != 0:
-		return 1 << (17 + b>>1&7)
-	case b>>4&7 != 0:
-		return 1 << (8 + b>>4&7)
+	}
+	if large := (b >> 1) & 7; large != 0 {
+		return 1 << (17 + large)
+	}
+	if small := (b >> 4) & 7; small != 0 {
+		return 1 << (8 + small)
 	}
 	return 1 << 17
 }
 
 // Produced returns the number of bytes decoded.
-func (d *Decoder) Produced() uint64 { return d.out }
+func (d *Decoder) Produced() uint64 { return d.outputBytes }
 
 // emit passes output to the sink and enforces the limits. It reports whether decoding may continue.
 func (d *Decoder) emit(b []byte) bool {
-	allowance := freeBytes + freeRatio*d.in
-	outBefore := d.out
-	d.out += uint64(len(b))
-	if d.out > allowance && !d.pool.spend(len(b)) {
+	allowance := freeBytes + freeRatio*d.inputBytes
+	outBefore := d.outputBytes
+	d.outputBytes += uint64(len(b))
+	if d.outputBytes > allowance && !d.pool.spend(len(b)) {
 		d.outcome = Bomb
-		if outBefore < allowance { // always emit the free allowance
+		if outBefore < allowance { // still deliver the part of b that lies within the free allowance
 			d.sink(b[:allowance-outBefore])
 		}
 		return false
 	}
-	if d.out > d.maxOutput || d.out > BombBytes && d.out > RatioMax*d.in {
+	exceedsRatio := d.outputBytes > BombBytes && d.outputBytes > RatioMax*d.inputBytes
+	if d.outputBytes > d.maxOutput || exceedsRatio {
 		d.outcome = Bomb
 		return false
 	}
@@ -229,12 +236,13 @@ func (d *Decoder) emit(b []byte) bool {
 	return true
 }
 
-// Write decodes the next bytes. After an outcome other than Fine and Plain it does nothing.
+// Write decodes the next bytes, and passes the output to sink. It returns Plain once, from the call that discovers that
+// the input is not encoded. After an outcome other than Fine and Plain, it does nothing.
 func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 	if d.outcome != Fine || d.ended {
 		return d.outcome
 	}
-	d.in += uint64(len(b))
+	d.inputBytes += uint64(len(b))
 	d.pool.earn(len(b))
 	d.sink = sink
 	defer func() { d.sink = nil }()
@@ -242,8 +250,10 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 		d.emit(b)
 		return d.outcome
 	}
+	// Until there is output, keep the start of the input, so that it can be passed through if it proves not to be
+	// encoded.
 	var overflow []byte
-	if d.out == 0 {
+	if d.outputBytes == 0 {
 		n := min(len(b), maxRawPrefixBytes-len(d.rawPrefix))
 		d.rawPrefix = append(d.rawPrefix, b[:n]...)
 		overflow = b[n:]
@@ -254,27 +264,32 @@ func (d *Decoder) Write(b []byte, sink Sink) Outcome {
 // updateOutcome derives the outcome from a decoding error. If decoding failed before any output, it passes the input
 // through instead: first rawPrefix, and then overflow, the part of the latest input that did not fit into rawPrefix.
 func (d *Decoder) updateOutcome(err error, overflow []byte) Outcome {
-	switch {
-	case d.outcome != Fine:
-	case err == nil && d.out > 0:
-		d.rawPrefix = nil
-	// There is no output yet, so rawPrefix is kept.
-	case err == nil:
-	case d.out > 0:
+	if d.outcome != Fine { // emit has already set the outcome
+		return d.outcome
+	}
+	hasOutput := d.outputBytes > 0
+	if err == nil {
+		if hasOutput {
+			d.rawPrefix = nil // the input is known to be encoded
+		}
+		return Fine
+	}
+	if hasOutput {
 		d.outcome = Failed
-	default:
-		prefix := d.rawPrefix
-		d.passthrough = true
-		d.ended = false
-		d.rawPrefix = nil
-		d.head = nil
-		d.tentative = nil
-		if d.emit(prefix) && len(overflow) > 0 {
-			d.emit(overflow)
-		}
-		if d.outcome == Fine {
-			return Plain
-		}
+		return Failed
+	}
+	// The input is not encoded. Switch to passing it through.
+	prefix := d.rawPrefix
+	d.passthrough = true
+	d.ended = false
+	d.rawPrefix = nil
+	d.buffered = nil
+	d.tentative = nil
+	if d.emit(prefix) && len(overflow) > 0 {
+		d.emit(overflow)
+	}
+	if d.outcome == Fine {
+		return Plain
 	}
 	return d.outcome
 }
@@ -286,8 +301,9 @@ func (d *Decoder) decode(b []byte) error {
 	case Brotli:
 		return d.decodeBrotli(b)
 	case Zstd:
-		d.head = append(d.head, b[:min(len(b), maxZstdInputBytes-len(d.head))]...)
-		if len(d.head) >= maxZstdInputBytes {
+		// zstd is not decoded incrementally. Its input is buffered until the limit is reached or the body ends.
+		d.buffered = append(d.buffered, b[:min(len(b), maxZstdInputBytes-len(d.buffered))]...)
+		if len(d.buffered) >= maxZstdInputBytes {
 			return d.decodeZstd()
 		}
 	default:
@@ -309,10 +325,11 @@ func (d *Decoder) Close(sink Sink) Outcome {
 	var err error
 	switch {
 	case d.kind == Zstd:
-		if err = d.decodeZstd(); d.out > 0 {
+		err = d.decodeZstd()
+		if d.outputBytes > 0 { // an error after some output is ignored
 			err = nil
 		}
-	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.head) > 0:
+	case (d.kind == Gzip || d.kind == Deflate) && !d.inBody && len(d.buffered) > 0: // the input ended inside a header
 		err = ErrFormat
 	case d.tentative != nil:
 		d.flushTentative()
@@ -334,12 +351,13 @@ func (f *feeder) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+// decodeBrotli decodes b. It returns ErrFull if emit has stopped the decoding.
 func (d *Decoder) decodeBrotli(b []byte) error {
-	if d.window == 0 && len(b) > 0 {
-		d.window = brotliWindow(b[0])
+	if d.brotliWindowBytes == 0 && len(b) > 0 {
+		d.brotliWindowBytes = brotliWindow(b[0])
 	}
-	d.feed.b = b
-	var buf [stepBytes]byte
+	d.brotliInput.b = b
+	var buf [readBufferBytes]byte
 	for {
 		n, err := d.brotli.Read(buf[:])
 		if n > 0 && !d.emit(buf[:n]) {
@@ -360,14 +378,14 @@ func (d *Decoder) decodeBrotli(b []byte) error {
 // decodeZstd decodes the buffered input.
 func (d *Decoder) decodeZstd() error {
 	d.ended = true
-	r, err := zstd.NewReader(bytes.NewReader(d.head), zstd.WithDecoderConcurrency(1),
+	r, err := zstd.NewReader(bytes.NewReader(d.buffered), zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxMemory(16<<20), zstd.WithDecoderMaxWindow(8<<20))
 	if err != nil {
 		return ErrFormat
 	}
 	defer r.Close()
-	d.head = nil
-	var buf [stepBytes]byte
+	d.buffered = nil
+	var buf [readBufferBytes]byte
 	for {
 		n, err := r.Read(buf[:])
 		if n > 0 && !d.emit(buf[:n]) {
@@ -377,7 +395,7 @@ func (d *Decoder) decodeZstd() error {
 			return nil
 		}
 		if err != nil {
-			if d.out > 0 { // the stream is truncated; keep the output so far
+			if d.outputBytes > 0 { // the stream is truncated; keep the output so far
 				return nil
 			}
 			return ErrFormat

@@ -6,42 +6,67 @@ import "bytes"
 type wrapping uint8
 
 const (
-	formUnknown wrapping = iota
-	formGzip
-	formZlib
-	formRaw
+	wrappingUnknown wrapping = iota
+	wrappingGzip
+	wrappingZlib
+	wrappingRaw
 )
 
-// decodeDeflate decodes gzip, zlib or raw DEFLATE, detected from the bytes, because servers mix up the names and
-// clients detect the format too.
+// Fields of a gzip member's header (RFC 1952 2.3).
+const (
+	gzipID1              = 0x1f
+	gzipID2              = 0x8b
+	methodDeflate        = 8 // zlib uses the same number
+	gzipFixedHeaderBytes = 10
+
+	gzipFlagHeaderCRC = 2
+	gzipFlagExtra     = 4
+	gzipFlagName      = 8
+	gzipFlagComment   = 16
+)
+
+// isZlibHeader reports whether two bytes are a zlib header (RFC 1950) that can be decoded. Such a header has the method
+// DEFLATE, a window of at most 32 KiB, a valid check value, and no preset dictionary.
+func isZlibHeader(methodAndWindow, flags byte) bool {
+	const maxWindowCode, presetDictionary, checkDivisor = 7, 0x20, 31
+	if methodAndWindow&0xf != methodDeflate || methodAndWindow>>4 > maxWindowCode {
+		return false
+	}
+	header := int(methodAndWindow)<<8 | int(flags)
+	return header%checkDivisor == 0 && flags&presetDictionary == 0
+}
+
+// decodeDeflate decodes gzip, zlib or raw DEFLATE. It detects the format from the first bytes instead of trusting the
+// Content-Encoding header, because servers mix up the names and clients detect the format too.
 func (d *Decoder) decodeDeflate(b []byte) error {
-	if d.wrapping == formUnknown {
-		d.head = append(d.head, b...)
-		if len(d.head) < 3 {
+	if d.wrapping == wrappingUnknown {
+		d.buffered = append(d.buffered, b...)
+		// Wait until there are enough bytes to detect the format.
+		if len(d.buffered) < 3 {
 			return nil
 		}
-		b = d.head
-		d.head = nil
+		b = d.buffered
+		d.buffered = nil
 		switch {
-		case b[0] == 0x1f && b[1] == 0x8b:
-			d.wrapping = formGzip
-		// A zlib header (RFC 1950) has method 8, a window of at most 32 KiB, a valid check value, and no preset
-		// dictionary.
-		case b[0]&0xf == 8 && b[0]>>4 <= 7 && (int(b[0])<<8|int(b[1]))%31 == 0 && b[1]&0x20 == 0:
-			d.wrapping = formZlib
+		case b[0] == gzipID1 && b[1] == gzipID2:
+			d.wrapping = wrappingGzip
+		case isZlibHeader(b[0], b[1]):
+			d.wrapping = wrappingZlib
 			d.inBody = true
 			b = b[2:]
 		default:
-			d.wrapping = formRaw
+			d.wrapping = wrappingRaw
 			d.inBody = true
-			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error.
+			// Raw DEFLATE has no signature, so withhold its output until enough input has decoded without error. While
+			// d.tentative is not nil, the output is collected there.
 			d.tentative = []byte{}
 		}
 	}
-	if d.wrapping == formGzip {
+	if d.wrapping == wrappingGzip {
 		return d.decodeGzip(b)
 	}
-	sink := d.limitedSink
+	// d.emitFunc passes output on, up to the decoder's output limit.
+	sink := d.emitFunc
 	if d.tentative != nil {
 		sink = func(p []byte) bool { d.tentative = append(d.tentative, p...); return true }
 	}
@@ -51,11 +76,14 @@ func (d *Decoder) decodeDeflate(b []byte) error {
 	}
 	if d.inflate.Done() {
 		if d.tentative != nil && len(rest) > 0 {
-			return ErrFormat // a text that happens to begin like a stream
+			return ErrFormat // data follows the end of the stream, so this is a text that only begins like DEFLATE
 		}
 		d.ended = true
 	}
-	if d.tentative != nil && (d.ended || d.in >= maxRawPrefixBytes || len(d.tentative) > headBytesMax) {
+	// Accept the input as raw DEFLATE once the stream has ended, or enough input or output has passed without error.
+	// maxHeaderBytes, the limit for a gzip header, also bounds the withheld output.
+	isConfirmed := d.ended || d.inputBytes >= maxRawPrefixBytes || len(d.tentative) > maxHeaderBytes
+	if d.tentative != nil && isConfirmed {
 		d.flushTentative()
 	}
 	return nil
@@ -70,7 +98,8 @@ func (d *Decoder) flushTentative() {
 	}
 }
 
-// decodeGzip decodes consecutive gzip members (RFC 1952). Data after the last one is skipped.
+// decodeGzip decodes consecutive gzip members (RFC 1952). Data after the last one is skipped. Each member has a header,
+// a DEFLATE body and a trailer. d.inBody and d.trailerLeft keep the position within a member between calls.
 func (d *Decoder) decodeGzip(b []byte) error {
 	for len(b) > 0 {
 		if d.trailerLeft > 0 {
@@ -80,30 +109,30 @@ func (d *Decoder) decodeGzip(b []byte) error {
 			continue
 		}
 		if !d.inBody {
-			d.head = append(d.head, b...)
-			n, ok := gzipHeaderLen(d.head)
+			d.buffered = append(d.buffered, b...)
+			n, ok := gzipHeaderLen(d.buffered)
 			switch {
-			case !ok && d.out > 0: // no further member
+			case !ok && d.outputBytes > 0: // an earlier member has produced output, so this is trailing data
 				d.ended = true
 				return nil
-			case !ok || n == 0 && len(d.head) > headBytesMax:
+			case !ok, n == 0 && len(d.buffered) > maxHeaderBytes: // not a header, or one that is too long
 				return ErrFormat
-			case n == 0:
+			case n == 0: // the header is incomplete, so wait for more input
 				return nil
 			}
-			b = d.head[n:]
-			d.head = nil
+			b = d.buffered[n:]
+			d.buffered = nil
 			d.inBody = true
 			d.inflate.Reset()
 		}
-		rest, err := d.inflate.Write(b, d.limitedSink)
+		rest, err := d.inflate.Write(b, d.emitFunc)
 		if err != nil {
 			return err
 		}
 		if !d.inflate.Done() {
 			return nil
 		}
-		// The trailer holds the CRC-32 and the size.
+		// Skip the trailer, which holds the CRC-32 and the size. Neither is checked.
 		d.inBody = false
 		d.trailerLeft = 8
 		b = rest
@@ -114,23 +143,23 @@ func (d *Decoder) decodeGzip(b []byte) error {
 // gzipHeaderLen returns the length of a member's header, or 0 if it is incomplete. ok is false if b is not a gzip
 // header.
 func gzipHeaderLen(b []byte) (n int, ok bool) {
-	for i, c := range []byte{0x1f, 0x8b, 8} {
+	for i, c := range []byte{gzipID1, gzipID2, methodDeflate} {
 		if i < len(b) && b[i] != c {
 			return 0, false
 		}
 	}
-	if len(b) < 10 {
+	if len(b) < gzipFixedHeaderBytes {
 		return 0, true
 	}
-	flags, n := b[3], 10
-	// Flag 4 is FEXTRA. Flag 2, below, is FHCRC.
-	if flags&4 != 0 {
+	flags := b[3]
+	n = gzipFixedHeaderBytes
+	if flags&gzipFlagExtra != 0 { // the extra field begins with its length, in two bytes, little-endian
 		if len(b) < n+2 {
 			return 0, true
 		}
 		n += 2 + int(b[n]) + int(b[n+1])<<8
 	}
-	for _, flag := range [2]byte{8, 16} { // name, comment
+	for _, flag := range [2]byte{gzipFlagName, gzipFlagComment} { // each is a string that ends with NUL
 		if flags&flag == 0 {
 			continue
 		}
@@ -143,7 +172,7 @@ func gzipHeaderLen(b []byte) (n int, ok bool) {
 		}
 		n += i + 1
 	}
-	if flags&2 != 0 {
+	if flags&gzipFlagHeaderCRC != 0 {
 		n += 2
 	}
 	if n > len(b) {

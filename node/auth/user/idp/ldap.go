@@ -22,15 +22,26 @@ type LDAP struct {
 	BindDN   string `json:"reader,omitempty" maxLength:"512" doc:"DN of the account that searches; empty: anybody may"`
 	Password string `json:"password,omitempty" maxLength:"256" doc:"of that account; never shown again"`
 	// Base is the DN under which users are searched.
-	Base      string `json:"base" maxLength:"512" doc:"DN below which people stand"`
+	Base string `json:"base" maxLength:"512" doc:"DN below which people stand"`
+	// Attribute names the LDAP attribute that holds the login name: uid by default, or sAMAccountName in Active
+	// Directory.
 	Attribute string `json:"attribute,omitempty" maxLength:"64" doc:"holds the name to log in with: uid, or sAMAccountName in Active Directory"`
 }
 
 func (l *LDAP) attribute() string { return cmp.Or(l.Attribute, "uid") }
 
+// isLDAPURL reports whether text is an ldap:// or ldaps:// URL with a host and without credentials.
+func isLDAPURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+	knownScheme := u.Scheme == "ldap" || u.Scheme == "ldaps"
+	return knownScheme && u.Hostname() != "" && u.User == nil
+}
+
 func (l *LDAP) check() error {
-	if u, err := url.Parse(l.URL); err != nil || u.Scheme != "ldap" && u.Scheme != "ldaps" || u.Hostname() == "" ||
-		u.User != nil {
+	if !isLDAPURL(l.URL) {
 		return fmt.Errorf("ldap.url is %q, want ldaps://host or ldap://host", l.URL)
 	}
 	if _, err := ldap.ParseDN(l.Base); err != nil || l.Base == "" {
@@ -63,13 +74,15 @@ func (l *LDAP) Login(ctx context.Context, name, password string) (Person, error)
 	} else if err != nil {
 		return Person{}, fmt.Errorf("try a password at %s: %w", l.URL, err)
 	}
-	value := entry.GetEqualFoldAttributeValue
+	attributeValue := entry.GetEqualFoldAttributeValue
 	return Person{
-		Subject: cmp.Or(value("entryUUID"), hex.EncodeToString([]byte(value("objectGUID"))),
+		// Subject identifies the user. The entry's UUID or GUID is preferred, because the DN changes when the entry is
+		// renamed.
+		Subject: cmp.Or(attributeValue("entryUUID"), hex.EncodeToString([]byte(attributeValue("objectGUID"))),
 			strings.ToLower(entry.DN)),
-		Name:     value(l.attribute()),
-		FullName: cmp.Or(value("displayName"), value("cn")),
-		Unit:     cmp.Or(value("department"), value("ou")),
+		Name:     attributeValue(l.attribute()),
+		FullName: cmp.Or(attributeValue("displayName"), attributeValue("cn")),
+		Unit:     cmp.Or(attributeValue("department"), attributeValue("ou")),
 		Groups:   entry.GetEqualFoldAttributeValues("memberOf"),
 	}, nil
 }
@@ -88,7 +101,7 @@ func (l *LDAP) dial(ctx context.Context) (*ldap.Conn, error) {
 		return nil, err
 	}
 	conn.SetTimeout(loginTimeout)
-	context.AfterFunc(ctx, func() { _ = conn.Close() }) // no written data can be lost
+	context.AfterFunc(ctx, func() { _ = conn.Close() }) // the error is ignored, because no written data can be lost
 	// Only a loopback server without configured root certificates is used without TLS.
 	if u.Scheme == "ldap" && (l.RootCAs != "" || !isLoopback(u.Hostname())) {
 		err = conn.StartTLS(tlsConfig)
@@ -103,6 +116,7 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 			return nil, fmt.Errorf("log in at %s as %s: %w", l.URL, l.BindDN, err)
 		}
 	}
+	// A limit of two entries is enough to detect an ambiguous name.
 	found, err := conn.Search(&ldap.SearchRequest{
 		BaseDN:           l.Base,
 		Scope:            ldap.ScopeWholeSubtree,
@@ -116,7 +130,8 @@ func (l *LDAP) find(conn *ldap.Conn, name string) (*ldap.Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("search %s at %s: %w", l.Base, l.URL, err)
 	}
-	// Servers accept many spellings of one name, and each spelling would get its own count of failures.
+	// Require the exact name. Servers accept many spellings of one name, and each spelling would otherwise get its own
+	// count of failed logins.
 	if len(found.Entries) != 1 || !sameName(found.Entries[0].GetEqualFoldAttributeValue(l.attribute()), name) {
 		return nil, ErrDenied
 	}

@@ -1,24 +1,28 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useRoute } from 'vue-router'
-import Frame from './frame/Frame.vue'
-import Locked from './frame/Locked.vue'
+import AppLayout from './frame/AppLayout.vue'
+import LockScreen from './frame/LockScreen.vue'
 import { hasRight, session } from './session'
 
-const Nowhere = defineAsyncComponent(() => import('./pages/NotFound.vue'))
+const NotFound = defineAsyncComponent(() => import('./pages/NotFound.vue'))
 const route = useRoute()
-const bare = computed(() => route.meta.open || !session.me)
-const lacking = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
+/**
+ * The frame is the navigation around a page. It is left out before login, and on pages that need no login
+ * (`meta.open`).
+ */
+const withoutFrame = computed(() => route.meta.open || !session.me)
+const missingRight = computed(() => (route.meta.right && !hasRight(route.meta.right) ? route.meta.right : undefined))
 </script>
 
 <template>
-  <RouterView v-if="bare" />
+  <RouterView v-if="withoutFrame" />
   <template v-else>
-    <RouterView v-if="route.meta.fullScreen && !lacking" :inert="session.locked" />
-    <Frame v-else :inert="session.locked">
-      <Nowhere v-if="lacking" :right="lacking" />
+    <RouterView v-if="route.meta.fullScreen && !missingRight" :inert="session.locked" />
+    <AppLayout v-else :inert="session.locked">
+      <NotFound v-if="missingRight" :right="missingRight" />
       <RouterView v-else />
-    </Frame>
-    <Locked v-if="session.locked" />
+    </AppLayout>
+    <LockScreen v-if="session.locked" />
   </template>
 </template>

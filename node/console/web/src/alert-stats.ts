@@ -5,7 +5,7 @@ import { useLoad } from './load'
 import type { Bar, Series } from './parts/BarChart.vue'
 import { hasRight } from './session'
 import { reconciliationOf, childrenOf, allSites, nameOf, stateOf, type LinkState, type TreeSite } from './tree'
-import { unclaimedGroups } from './watch'
+import { unclaimedGroups } from './polling'
 import { i18n } from './words'
 import { formatAge, toBeijingTime, formatCount } from './words/format'
 
@@ -14,42 +14,57 @@ import { formatAge, toBeijingTime, formatCount } from './words/format'
 export type AlertStats = Schemas['Situation']
 const { t } = i18n.global
 
-/** Polls the alert statistics of the given origins, or of all origins. */
+/** Polls the alert statistics of the given origins (the sites that raised the alerts), or of all sites. */
 export function useAlertStats(origins: () => string[] | undefined) {
   const querySerializer = { array: { style: 'form', explode: false } } as const
-  return useLoad((o) => unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })), {
-    every: 5000,
-    watch: origins,
-  })
+  return useLoad(
+    (o) =>
+      unwrap(client.GET('/api/v1/situation', { ...o, querySerializer, params: { query: { origins: origins() } } })),
+    {
+      every: 5000,
+      watch: origins,
+    },
+  )
 }
 
 export const sum = (numbers: number[]) => numbers.reduce((a, b) => a + b, 0)
-export const tones = ['critical', 'high', 'medium', 'low'] as const
+/** The colour of each alert level, from level 1 (critical) to level 4 (low). */
+export const levelTones = ['critical', 'high', 'medium', 'low'] as const
 
 /** Counts alerts by level for the last hour or 24 hours: all of them, or those of `site` and the sites below it. */
-export function levelsOf(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
+export function countByLevel(stats: AlertStats | undefined, span: 'hour' | 'day', site?: TreeSite): number[] {
   const codes = site ? allSites(site).map((s) => s.site) : Object.keys(stats?.sites ?? {})
-  return tones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
+  return levelTones.map((_, i) => sum(codes.map((code) => stats?.sites[code]?.[span][i] ?? 0)))
 }
 
 /** Returns a link to the filtered list of alerts, if the user may see alerts. */
-export const toAlerts = (query: Record<string, string | string[] | undefined>) => (hasRight('alerts') ? { path: '/alerts', query } : undefined)
+export const alertsLink = (query: Record<string, string | string[] | undefined>) =>
+  hasRight('alerts') ? { path: '/alerts', query } : undefined
 
-/** Builds a chart of the `levels` most severe levels for each hour or day, with the most severe on top. */
-export function chartOf(periods: Schemas['Period'][], step: 'hour' | 'day', levels = 4): { series: Series[]; bars: Bar[] } {
-  const shown = [...Array(levels).keys()].reverse()
-  const severity = levels < 4 ? shown.map((i) => String(i + 1)) : undefined
+/**
+ * Builds a stacked chart with one bar for each hour or day. It shows the `levelCount` most severe levels, with the most
+ * severe on top.
+ */
+export function buildAlertChart(
+  periods: Schemas['Period'][],
+  step: 'hour' | 'day',
+  levelCount = 4,
+): { series: Series[]; bars: Bar[] } {
+  const levelIndexes = [...Array(levelCount).keys()].reverse()
+  const severityFilter = levelCount < 4 ? levelIndexes.map((i) => String(i + 1)) : undefined
+  const timeOfDay = (at: string) => toBeijingTime(at).slice(11, 16)
+  const monthAndDay = (at: string) => toBeijingTime(at).slice(5, 10)
   return {
-    series: shown.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
+    series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
     bars: periods.map((p, k) => ({
-      label: step === 'hour' ? toBeijingTime(p.at).slice(11, 16) : toBeijingTime(p.at).slice(5, 10),
-      values: shown.map((i) => p.levels[i] ?? 0),
-      to: toAlerts({ from: p.at, to: periods[k + 1]?.at, severity }),
+      label: step === 'hour' ? timeOfDay(p.at) : monthAndDay(p.at),
+      values: levelIndexes.map((i) => p.levels[i] ?? 0),
+      to: alertsLink({ from: p.at, to: periods[k + 1]?.at, severity: severityFilter }),
     })),
   }
 }
 
-/** An item that a diagram shows below a site: a child site or a zone. */
+/** An item that a diagram shows below a site: a child site or a network zone. */
 export interface Place {
   key: string
   name: string
@@ -66,41 +81,61 @@ export interface Place {
 /** Counts the unclaimed alert groups of a level, at a site and below it. */
 export function countUnclaimed(site: TreeSite, level: number): number {
   const codes = allSites(site).map((s) => s.site)
-  return sum((unclaimedGroups.value?.sites ?? []).filter((w) => w.level === level && codes.includes(w.site)).map((w) => w.count))
+  const counts = unclaimedGroups.value?.sites ?? []
+  return sum(counts.filter((c) => c.level === level && codes.includes(c.site)).map((c) => c.count))
 }
 
+/**
+ * Describes the problem with a site or with its link to its parent, or returns ''. The state "well" means that the link
+ * is up and has no backlog. `clock_off` means that the site's clock differs too much from its parent's.
+ */
 export function linkProblemOf(site: TreeSite): string {
   const state = stateOf(site)
   if (state === 'well' && site.health.state === 'stuck') return t('site_health.state.stuck')
-  if (state === 'well') return site.clock_off ? t('line.clock') : ''
-  return t(`line.${site.link === 'unknown' ? site.link : state}`, { time: formatAge(site.since), n: formatCount(totalCounts(reconciliationOf(site)).pending) })
+  if (state === 'well') return site.clock_off ? t('link_status.clock_skew') : ''
+  // A link is unknown if the site lies below an offline site.
+  const problem = site.link === 'unknown' ? 'unknown' : state
+  return t(`link_status.${problem}`, {
+    time: formatAge(site.since),
+    n: formatCount(totalCounts(reconciliationOf(site)).pending),
+  })
 }
 
-export function placesBelow(site: TreeSite, stats: AlertStats | undefined, to: (code: string) => RouteLocationRaw): Place[] {
+/** Returns the child sites of a site as places. `linkTo` builds the link for a site code. */
+export function placesBelow(
+  site: TreeSite,
+  stats: AlertStats | undefined,
+  linkTo: (code: string) => RouteLocationRaw,
+): Place[] {
   return childrenOf(site).map((s) => ({
     key: s.site,
     name: nameOf(s.site),
     state: stateOf(s),
     linkProblem: linkProblemOf(s),
-    load: sum(levelsOf(stats, 'hour', s)),
+    load: sum(countByLevel(stats, 'hour', s)),
     critical: countUnclaimed(s, 1),
-    to: to(s.site),
+    to: linkTo(s.site),
   }))
 }
 
-/** Returns the zones of a site without children: those with alerts, and the `known` ones without. */
+/**
+ * Returns the network zones of the site `code` as places, for a site without children. It includes the zones that have
+ * alerts and the `known` zones.
+ */
 export function zonesOf(stats: AlertStats | undefined, code: string | undefined, known: string[] = []): Place[] {
-  const loads = new Map(stats?.zones.map((z) => [z.value, z.count]))
-  // The node sends the zone only for the first few unclaimed groups.
-  const named = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
-  const complete = named.length === (unclaimedGroups.value?.sites.find((w) => w.site === code && w.level === 1)?.count ?? 0)
-  return [...new Set([...known, ...[...loads.keys()].sort()])].map((name) => ({
+  const alertsByZone = new Map(stats?.zones.map((z) => [z.value, z.count]))
+  // The node names the zone only for the first few unclaimed groups (`first`). The critical groups can be counted by
+  // zone only if all of them are among those.
+  const criticalGroups = unclaimedGroups.value?.first.filter((g) => g.origin === code && g.level === 1) ?? []
+  const criticalTotal = unclaimedGroups.value?.sites.find((c) => c.site === code && c.level === 1)?.count ?? 0
+  const allZonesKnown = criticalGroups.length === criticalTotal
+  return [...new Set([...known, ...[...alertsByZone.keys()].sort()])].map((name) => ({
     key: name,
     name,
     state: 'well',
     linkProblem: '',
-    load: loads.get(name) ?? 0,
-    critical: complete ? named.filter((g) => g.zone === name).length : undefined,
-    to: toAlerts({ scope: `${code}!`, zone: name, from: stats?.since }),
+    load: alertsByZone.get(name) ?? 0,
+    critical: allZonesKnown ? criticalGroups.filter((g) => g.zone === name).length : undefined,
+    to: alertsLink({ scope: `${code}!`, zone: name, from: stats?.since }), // "!" excludes the sites below
   }))
 }

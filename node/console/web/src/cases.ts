@@ -10,12 +10,16 @@ import { translateValue } from './words/node'
 import { planWord, readablePlanText } from './plan-labels'
 import { toBeijingTime } from './words/format'
 
-// State and helpers for incidents, warnings and tickets, shared by all pages.
+// State and helpers for cases, shared by all pages.
+//
+// A case is an incident, a warning, a ticket, or a period (a time of heightened protection, or an exercise).
+// The plan is the emergency response plan. It defines the terms and the clocks (deadlines) of cases.
+// A unit is an organization that the site's security centre monitors.
 
-export type Row = Schemas['CaseRow']
+export type CaseRow = Schemas['CaseRow']
 export type Clock = Schemas['CaseClock']
-export type Word = Schemas['CaseWord']
-export type Kind = Schemas['CaseOpening']['kind']
+export type PlanTerm = Schemas['CaseWord']
+export type CaseKind = Schemas['CaseOpening']['kind']
 
 // Each kind is polled separately, so that a hundred overdue tickets cannot push an incident's due phone call out of the result.
 const pollSchedules = [
@@ -24,26 +28,34 @@ const pollSchedules = [
   { kind: 'ticket', every: 15_000 },
   { kind: 'period', every: 60_000 },
 ] as const
-const dueByKind = shallowReactive(new Map<Kind, Schemas['CaseDue'][]>())
+const dueByKind = shallowReactive(new Map<CaseKind, Schemas['CaseDue'][]>())
 
 /** Reports whether a ticket was sent but reached no recipient. */
-export const isUndelivered = (c: Row) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
+export const isUndelivered = (c: CaseRow) => c.reach?.state === 'nobody' || c.reach?.state === 'failed'
 
 /** The open clocks (deadlines) of all cases that the user may see. Within each kind, the soonest is first. */
 export const openClocks = computed(() => [...dueByKind.values()].flat())
 /** The warnings in force, most severe first. */
-export const warningsInForce = shallowRef<Row[]>([])
+export const warningsInForce = shallowRef<CaseRow[]>([])
 
 /** Keeps `openClocks` and `warningsInForce` current. */
 export function watchCases() {
   dueByKind.clear()
   warningsInForce.value = []
   if (!hasRight('cases')) return
-  const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) => watch(lastToast, useLoad(load, { every }).refresh)
+  const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) =>
+    watch(lastToast, useLoad(load, { every }).refresh)
   for (const { kind, every } of pollSchedules)
-    poll(every, async (o) => dueByKind.set(kind, await unwrap(client.GET('/api/v1/cases/due', { ...o, params: { query: { kind, limit: 100 } } }))))
+    poll(every, async (o) =>
+      dueByKind.set(
+        kind,
+        await unwrap(client.GET('/api/v1/cases/due', { ...o, params: { query: { kind, limit: 100 } } })),
+      ),
+    )
   poll(15_000, async (o) => {
-    const { rows } = await unwrap(client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }))
+    const { rows } = await unwrap(
+      client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }),
+    )
     warningsInForce.value = rows.filter((w) => w.active).sort((a, b) => (a.level?.rank ?? 0) - (b.level?.rank ?? 0))
   })
 }
@@ -51,28 +63,42 @@ export function watchCases() {
 /** Reports whether the user works at the site's security centre rather than for one unit. */
 export const isStaff = () => hasRight('alerts')
 
+/** Returns the navigation section that lists the cases of a kind. */
 export const sectionOf = (kind: string) => (kind === 'period' ? 'warnings' : `${kind}s`)
-export const casePath = (c: Pick<Row, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
+export const casePath = (c: Pick<CaseRow, 'kind' | 'number'>) => `/${sectionOf(c.kind)}/${c.number}`
 
-/** Formats a term of the plan for use within a sentence. `terms` formats a list, and `heading` capitalizes a term. */
-export const term = (w?: Word) => (w ? planWord(w) : '')
-export const terms = (words: Word[] = []) => words.map(term).join(i18n.global.t('word.comma'))
+/** Formats a term of the plan for use within a sentence. */
+export const formatTerm = (w?: PlanTerm) => (w ? planWord(w) : '')
+export const formatTerms = (words: PlanTerm[] = []) => words.map(formatTerm).join(i18n.global.t('word.comma'))
 /** Formats the grading answers that determine a level. */
-export const reasons = (words: Word[] = []) => words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
+export const formatGradingReasons = (words: PlanTerm[] = []) =>
+  words.map((w) => readablePlanText(w)).join(i18n.global.t('word.comma'))
 export const capitalize = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
-export const heading = (w?: Word) => capitalize(term(w))
+export const formatTermHeading = (w?: PlanTerm) => capitalize(formatTerm(w))
 export const joinParts = (...parts: unknown[]) => parts.filter(Boolean).join(' · ')
 
-export const levelOf = (l?: Schemas['CaseLevel']) =>
-  l ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') }) : i18n.global.t('flag.none')
-/** Formats the type and the dates of a key period or exercise. */
-export const daysOf = (c: Row) =>
-  c.mode ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}` : ''
+export const formatCaseLevel = (l?: Schemas['CaseLevel']) =>
+  l
+    ? i18n.global.t('cases.level', { key: l.key, name: readablePlanText(l.name, 'level') })
+    : i18n.global.t('level_flag.none')
+/** Formats the type (`mode`) and the dates of a period. */
+export const formatPeriodDates = (c: CaseRow) =>
+  c.mode
+    ? `${translateValue('warnings.mode', c.mode)} ${[c.from, c.until].map((day) => toBeijingTime(day ?? '').slice(5, 10)).join(' – ')}`
+    : ''
 
 /** Formats the action that a clock requires, such as 电话报告 (report by phone). */
-export const obligationOf = (c: Clock) => capitalize(c.via ? i18n.global.t('cases.by_way', { via: term(c.via), what: term(c.what) }) : term(c.what))
-export const partiesOf = (c: Clock) => [heading(c.from), terms(c.to)].filter(Boolean).join(' → ')
+export const formatObligation = (c: Clock) =>
+  capitalize(
+    c.via
+      ? i18n.global.t('cases.action_via', { via: formatTerm(c.via), what: formatTerm(c.what) })
+      : formatTerm(c.what),
+  )
+/** Formats who has to act and towards whom, as "from → to". */
+export const formatClockParties = (c: Clock) =>
+  [formatTermHeading(c.from), formatTerms(c.to)].filter(Boolean).join(' → ')
 
+/** `alarm` is when a clock without a due time turns red. `again` is when the next progress report is expected. */
 export function deadlineTimesOf(c: Clock): DeadlineTimes {
   return { start: c.start ?? '', due: c.due, alarm: c.alarm ?? c.again, done: c.done, paused: c.state === 'paused' }
 }
@@ -81,13 +107,26 @@ const urgentWithinMs = 4 * 3_600_000 // later deadlines are left to the next shi
 
 /** Reports whether a clock needs attention now. */
 export function isUrgent(c: Clock): boolean {
-  const r = deadlineStatus(deadlineTimesOf(c), now.value)
-  return r.red || (r.state === 'running' && r.ms < urgentWithinMs) || (r.state === 'counting' && !!c.alarm)
+  // The state "running" counts down to a due time, with `ms` left. The state "counting" has no due time.
+  const status = deadlineStatus(deadlineTimesOf(c), now.value)
+  return (
+    status.red ||
+    (status.state === 'running' && status.ms < urgentWithinMs) ||
+    (status.state === 'counting' && !!c.alarm)
+  )
 }
 
-/** Counts the cases that wait for the user in a navigation section. A ticket waits for its unit while its clock runs, and for the centre otherwise. */
-export function countWaitingCases(rail: string): number {
-  if (rail === 'tickets' && isStaff() && !hasRight('triage')) return 0
-  const waits = (c: Clock) => (rail !== 'tickets' ? isUrgent(c) : c.state !== (isStaff() ? 'running' : 'paused'))
-  return new Set(openClocks.value.filter((d) => sectionOf(d.case.kind) === rail && waits(d.clock)).map((d) => d.case.number)).size
+/**
+ * Counts the cases that wait for the user in a navigation section. While a ticket's clock runs, the ticket waits for
+ * its unit. While the clock is paused, it waits for the security centre.
+ */
+export function countWaitingCases(section: string): number {
+  if (section === 'tickets' && isStaff() && !hasRight('triage')) return 0
+  const ticketStateOfOtherParty = isStaff() ? 'running' : 'paused'
+  const waitsForUser = (c: Clock) => (section === 'tickets' ? c.state !== ticketStateOfOtherParty : isUrgent(c))
+  return new Set(
+    openClocks.value
+      .filter((d) => sectionOf(d.case.kind) === section && waitsForUser(d.clock))
+      .map((d) => d.case.number),
+  ).size
 }

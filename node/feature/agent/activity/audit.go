@@ -23,9 +23,9 @@ const Rules = `-a always,exit -F arch=b64 -S execve,execveat -k fengsui-exec
 const (
 	// connectKey is the audit rule key that identifies the connect system call. It is needed because other calls carry
 	// addresses too, and call numbers differ by architecture.
-	connectKey = "fengsui-connect"
-	pendingMax = 256 // system calls whose last record has not arrived
-	commandMax = 4096
+	connectKey      = "fengsui-connect"
+	pendingMax      = 256 // system calls whose last record has not arrived
+	maxCommandBytes = 4096
 )
 
 // auditSource reads the kernel's multicast copy of the audit log.
@@ -40,7 +40,7 @@ func openAudit() (Source, error) {
 		return nil, fmt.Errorf("listen to the audit subsystem: %w", err)
 	}
 	socket := os.NewFile(uintptr(fd), "audit")
-	// on failure the buffer is smaller, and more is counted as lost
+	// The error is ignored. With the smaller default buffer, more overflows occur, and they are counted in lost.
 	_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, 1<<20)
 	if err := unix.Bind(fd, &unix.SockaddrNetlink{
 		Family: unix.AF_NETLINK,
@@ -66,13 +66,15 @@ func (s *auditSource) Run(ctx context.Context, handle func(Activity)) error {
 		case ctx.Err() != nil:
 			return nil
 		case errors.Is(err, unix.ENOBUFS):
+			// The socket's buffer has overflowed, and the kernel has dropped records.
 			s.lost.Add(1)
 		case err != nil:
 			return fmt.Errorf("read from the audit subsystem: %w", err)
 		case n > unix.NLMSG_HDRLEN:
 			// The record type is at offset 4 of the netlink header.
-			if act, complete := pending.add(binary.NativeEndian.Uint16(message[4:]),
-				string(message[unix.NLMSG_HDRLEN:n])); complete {
+			kind := binary.NativeEndian.Uint16(message[4:])
+			record := string(message[unix.NLMSG_HDRLEN:n])
+			if act, complete := pending.add(kind, record); complete {
 				handle(act)
 			}
 		}
@@ -88,34 +90,35 @@ type pendingCall struct {
 	isConnect, hasArguments bool
 }
 
-// add processes a record of the form "audit(TIME:SERIAL): pairs". If the record completes an Activity, add returns it.
+// add processes a record of the form "audit(TIME:SERIAL): pairs". The part before the pairs is the stamp, which all
+// records of one system call share. If the record completes an Activity, add returns it.
 func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 	stamp, pairs, _ := strings.Cut(strings.TrimRight(record, "\x00\n"), "):")
 	if kind == unix.AUDIT_SYSCALL {
 		if len(pending) >= pendingMax {
-			clear(pending) // their final records were lost, which Lost has counted
+			clear(pending) // the final records of these calls were lost in overflows that have already been counted
 		}
 		pending[stamp] = &pendingCall{}
 	}
-	c := pending[stamp]
-	if c == nil {
+	call := pending[stamp]
+	if call == nil {
 		return Activity{}, false
 	}
 	for pair := range strings.FieldsSeq(pairs) {
 		switch key, value, _ := strings.Cut(pair, "="); {
 		case kind == unix.AUDIT_SYSCALL:
-			c.setField(key, value)
+			call.setProcessField(key, value)
 		// Arguments arrive as a0, a1 and so on. A long one is split into a1[0], a1[1] and so on, after an a1_len.
 		case kind == unix.AUDIT_EXECVE && key != "argc" && !strings.HasSuffix(key, "_len"):
-			if isContinuation := strings.HasSuffix(key, "]") &&
-				!strings.HasSuffix(key, "[0]"); c.hasArguments && !isContinuation {
-				c.Command += " "
+			isContinuation := strings.HasSuffix(key, "]") && !strings.HasSuffix(key, "[0]")
+			if call.hasArguments && !isContinuation {
+				call.Command += " "
 			}
-			c.Command += unquote(value)
-			c.Command = c.Command[:min(len(c.Command), commandMax)]
-			c.hasArguments = true
-		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && c.isConnect:
-			c.To = socketAddress([]byte(unquote(value)))
+			call.Command += unquote(value)
+			call.Command = call.Command[:min(len(call.Command), maxCommandBytes)]
+			call.hasArguments = true
+		case kind == unix.AUDIT_SOCKADDR && key == "saddr" && call.isConnect:
+			call.To = socketAddress([]byte(unquote(value)))
 		}
 	}
 	// AUDIT_EOE is the last record of a system call.
@@ -123,10 +126,11 @@ func (pending pendingCalls) add(kind uint16, record string) (Activity, bool) {
 		return Activity{}, false
 	}
 	delete(pending, stamp)
-	return c.Activity, c.hasArguments || c.To.IsValid()
+	// Only program starts, which have arguments, and connections, which have a destination, are reported.
+	return call.Activity, call.hasArguments || call.To.IsValid()
 }
 
-func (c *pendingCall) setField(key, value string) {
+func (c *pendingCall) setProcessField(key, value string) {
 	number := func() uint32 {
 		n, _ := strconv.ParseUint(value, 10, 32)
 		return uint32(n)
@@ -156,7 +160,8 @@ func unquote(value string) string {
 	return strings.Trim(value, `"`)
 }
 
-// socketAddress reads a sockaddr_in or sockaddr_in6.
+// socketAddress reads a sockaddr_in or sockaddr_in6. Both have the address family at offset 0 and the port at offset 2.
+// An IPv4 address is at offset 4, and an IPv6 address at offset 8.
 func socketAddress(b []byte) netip.AddrPort {
 	switch {
 	case len(b) >= 8 && binary.NativeEndian.Uint16(b) == unix.AF_INET:

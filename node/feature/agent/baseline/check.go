@@ -14,6 +14,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"fengsui/capture/yamltext"
+	"fengsui/node/infra/bilingual"
 )
 
 //go:embed shipped.yaml
@@ -26,18 +27,16 @@ const (
 	patternMax = 512
 )
 
-// Words is a text in Chinese and English.
-type Words struct {
-	ZH string `json:"zh" yaml:"zh"`
-	EN string `json:"en" yaml:"en"`
-}
+// Text is a text in Chinese and English.
+type Text bilingual.Text
 
-// Check is one requirement on a host's configuration.
+// Check is one requirement on a host's configuration. It has exactly one test: Setting, Has, Lacks, Mode, Running or
+// Closed. Clause is the clause of a standard that it implements.
 type Check struct {
 	ID       string `json:"id" yaml:"id"`
 	Clause   string `json:"clause,omitempty" yaml:"clause"`
 	Severity string `json:"severity" yaml:"severity" enum:"low,medium,high,critical"`
-	Title    Words  `json:"title" yaml:"title"`
+	Title    Text   `json:"title" yaml:"title"`
 	Fix      string `json:"mend,omitempty" yaml:"mend" doc:"the line or command that puts it right"`
 	// Own marks a check that the site has defined, as opposed to a shipped one.
 	Own bool `json:"own,omitempty" yaml:"-"`
@@ -52,15 +51,16 @@ type Check struct {
 	Closed  []uint16 `json:"-" yaml:"closed"`  // ports that must not be listening
 
 	pattern, except *regexp.Regexp
-	mode            uint64
+	allowedPerm     uint64
 }
 
 // Setting describes a "key value" or "key = value" line, and its permitted values.
 type Setting struct {
-	Key     string `yaml:"key"`    // if empty, the whole line is the value
-	First   bool   `yaml:"first"`  // the first occurrence wins, not the last
-	Until   string `yaml:"until"`  // the key at which a file's general part ends
-	Blocks  string `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
+	Key    string `yaml:"key"`    // if empty, the whole line is the value
+	First  bool   `yaml:"first"`  // the first occurrence wins, not the last
+	Until  string `yaml:"until"`  // the key at which a file's general part ends
+	Blocks string `yaml:"blocks"` // the key that starts a block of overrides, whose values must comply too
+	// Default is the value that applies if no file sets the key.
 	Default string `yaml:"default"`
 	// Is lists the permitted values. Alternatively, Between gives an inclusive numeric range.
 	Is      []string `yaml:"is"`
@@ -92,8 +92,8 @@ func Compile(own string) ([]Check, error) {
 		site.Checks[i].Own = true
 		site.Skip = append(site.Skip, site.Checks[i].ID)
 	}
-	return append(slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) }),
-		site.Checks...), nil
+	kept := slices.DeleteFunc(base.Checks, func(c Check) bool { return slices.Contains(site.Skip, c.ID) })
+	return append(kept, site.Checks...), nil
 }
 
 func parse(text string) (d document, err error) {
@@ -115,7 +115,8 @@ func parse(text string) (d document, err error) {
 		}
 	}()
 	if err := yaml.NodeToValue(file.Docs[0].Body, &d, yaml.Strict()); err != nil {
-		return d, errors.New(yaml.FormatError(err, false, false))
+		const colored, includeSource = false, false
+		return d, errors.New(yaml.FormatError(err, colored, includeSource))
 	}
 	if len(d.Checks) > checksMax {
 		return d, fmt.Errorf("a baseline has at most %d checks", checksMax)
@@ -132,32 +133,48 @@ func parse(text string) (d document, err error) {
 	return d, nil
 }
 
+// hasOneConstraint reports whether the setting has either a list of values or a range, but not both.
+func (s *Setting) hasOneConstraint() bool {
+	hasList := len(s.Is) > 0
+	hasRange := len(s.Between) == 2
+	return hasList != hasRange
+}
+
+// compile validates the check, fills in a missing translation of its title, and parses its mode and patterns.
 func (c *Check) compile() (err error) {
-	probes := []bool{c.Setting != nil, c.Has != "", c.Lacks != "", c.Mode != "", len(c.Running) > 0, len(c.Closed) > 0}
-	switch s := c.Setting; {
-	case c.ID == "" || len(c.ID) > 64 || c.Title == Words{}:
+	testsGiven := 0
+	for _, given := range []bool{
+		c.Setting != nil, c.Has != "", c.Lacks != "", c.Mode != "", len(c.Running) > 0, len(c.Closed) > 0,
+	} {
+		if given {
+			testsGiven++
+		}
+	}
+	needsFiles := len(c.Running) == 0 && len(c.Closed) == 0
+	switch {
+	case c.ID == "" || len(c.ID) > 64 || c.Title == Text{}:
 		return errors.New("want an id of at most 64 bytes, and a title")
 	case !slices.Contains([]string{"low", "medium", "high", "critical"}, c.Severity):
 		return errors.New("severity is one of low, medium, high, critical")
-	case len(slices.DeleteFunc(probes, func(given bool) bool { return !given })) != 1:
+	case testsGiven != 1:
 		return errors.New("want exactly one of setting, has, lacks, mode, running, closed")
-	case len(c.Files)+len(c.Running)+len(c.Closed) == 0:
+	case needsFiles && len(c.Files) == 0:
 		return errors.New("want files")
-	// A setting must have exactly one of Is and Between.
-	case s != nil && (len(s.Is) > 0) == (len(s.Between) == 2):
+	case c.Setting != nil && !c.Setting.hasOneConstraint():
 		return errors.New("a setting wants either is, or between with two numbers")
 	case len(c.Has)+len(c.Lacks)+len(c.Except) > patternMax:
 		return fmt.Errorf("its patterns have more than %d bytes", patternMax)
 	}
-	c.Title = Words{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
+	c.Title = Text{ZH: cmp.Or(c.Title.ZH, c.Title.EN), EN: cmp.Or(c.Title.EN, c.Title.ZH)}
 	for _, f := range c.Files {
-		if _, err := path.Match(f, ""); err != nil || f != path.Clean(f) ||
-			!strings.HasPrefix(f, "/etc/") && !strings.HasPrefix(f, "/proc/sys/") {
+		_, patternErr := path.Match(f, "") // only checks the syntax of the pattern
+		inAllowedDir := strings.HasPrefix(f, "/etc/") || strings.HasPrefix(f, "/proc/sys/")
+		if patternErr != nil || f != path.Clean(f) || !inAllowedDir {
 			return fmt.Errorf("%q is not a file pattern under /etc or /proc/sys", f)
 		}
 	}
 	// The leading zero makes an empty Mode parse as 0. Nine bits hold the permissions.
-	c.mode, err = strconv.ParseUint("0"+c.Mode, 8, 9)
+	c.allowedPerm, err = strconv.ParseUint("0"+c.Mode, 8, 9)
 	if err != nil {
 		return fmt.Errorf("mode %q is not like \"640\"", c.Mode)
 	}

@@ -19,7 +19,7 @@ import (
 const (
 	Passed     = "passed"
 	Failed     = "failed"
-	Absent     = "absent" // the host has none of its files
+	Absent     = "absent" // the host has none of the files that the check examines
 	Unreadable = "unreadable"
 )
 
@@ -35,24 +35,25 @@ type Result struct {
 	Found string `json:"found,omitempty" doc:"where, and the value of a setting; never a whole line"`
 }
 
-// Run evaluates the checks against the system under root.
+// Run evaluates configuration checks against the file system under root. programs lists the host's running programs.
 func Run(checks []Check, root string, programs []inventory.Program) []Result {
 	results := make([]Result, len(checks))
 	for i := range checks {
-		check := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
-		for _, pattern := range check.Files {
-			found, _ := filepath.Glob(check.root + pattern) // Compile has validated the pattern
-			check.paths = append(check.paths, found[:min(len(found), filesMax-len(check.paths))]...)
+		run := checkRun{Check: &checks[i], root: strings.TrimSuffix(root, "/")}
+		for _, pattern := range run.Files {
+			matches, _ := filepath.Glob(run.root + pattern) // Compile has validated the pattern
+			remaining := filesMax - len(run.paths)
+			run.paths = append(run.paths, matches[:min(len(matches), remaining)]...)
 		}
-		switch passed, found, err := check.run(programs); {
-		case len(check.Files) > 0 && len(check.paths) == 0:
-			results[i] = Result{check.ID, Absent, ""}
+		switch passed, found, err := run.evaluate(programs); {
+		case len(run.Files) > 0 && len(run.paths) == 0:
+			results[i] = Result{Check: run.ID, State: Absent}
 		case err != nil:
-			results[i] = Result{check.ID, Unreadable, err.Error()}
+			results[i] = Result{Check: run.ID, State: Unreadable, Found: err.Error()}
 		case passed:
-			results[i] = Result{check.ID, Passed, found}
+			results[i] = Result{Check: run.ID, State: Passed, Found: found}
 		default:
-			results[i] = Result{check.ID, Failed, found}
+			results[i] = Result{Check: run.ID, State: Failed, Found: found}
 		}
 	}
 	return results
@@ -65,36 +66,40 @@ type checkRun struct {
 	paths []string
 }
 
-// run evaluates the check according to which of its tests is set. found describes the evidence, such as a file and
-// line.
-func (c *checkRun) run(programs []inventory.Program) (passed bool, found string, err error) {
+// evaluate runs the check's test. A check has exactly one test: the value of a Setting, the Mode of files, programs of
+// which one must be Running, ports that must be Closed, or a pattern that some line must match (Has) or no line may
+// match (Lacks). found describes the evidence, such as a file and line.
+func (c *checkRun) evaluate(programs []inventory.Program) (passed bool, found string, err error) {
 	switch {
 	case c.Setting != nil:
 		return c.checkSetting()
 	case c.Mode != "":
+		// c.allowedPerm is the parsed form of c.Mode. No file may have a permission bit beyond it.
 		for _, path := range c.paths {
-			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.mode != 0 {
+			if info, err := os.Stat(path); err == nil && uint64(info.Mode().Perm())&^c.allowedPerm != 0 {
 				return false, fmt.Sprintf("%s: %o", path[len(c.root):], info.Mode().Perm()), nil
 			}
 		}
 		return true, "", nil
 	case len(c.Running) > 0:
-		if slices.ContainsFunc(programs, func(program inventory.Program) bool {
-			return slices.Contains(c.Running, filepath.Base(program.Path))
-		}) {
-			return true, "", nil
+		for _, program := range programs {
+			if slices.Contains(c.Running, filepath.Base(program.Path)) {
+				return true, "", nil
+			}
 		}
 		return false, fmt.Sprintf("none of these programs runs: %s", strings.Join(c.Running, ", ")), nil
 	case len(c.Closed) > 0:
-		for _, r := range programs {
-			if i := slices.IndexFunc(r.Ports, func(port inventory.Port) bool {
-				return slices.Contains(c.Closed, port.Number)
-			}); i >= 0 {
-				return false, fmt.Sprintf("%s: %d/%s", r.Path, r.Ports[i].Number, r.Ports[i].Transport), nil
+		for _, program := range programs {
+			for _, port := range program.Ports {
+				if slices.Contains(c.Closed, port.Number) {
+					return false, fmt.Sprintf("%s: %d/%s", program.Path, port.Number, port.Transport), nil
+				}
 			}
 		}
 		return true, "", nil
 	}
+	// The remaining tests are Has and Lacks. c.pattern is the compiled form of the one that is set. Find the first
+	// line that matches it.
 	err = c.eachLine(func(where, line string) bool {
 		if found == "" && c.pattern.MatchString(line) {
 			found = where
@@ -105,9 +110,15 @@ func (c *checkRun) run(programs []inventory.Program) (passed bool, found string,
 		return false, fmt.Sprintf("the required line is missing from %s", c.paths[0][len(c.root):]), err
 	}
 	// A Has check passes if a line matched, and a Lacks check passes if none did.
-	return (found != "") == (c.Has != ""), found, err
+	matched := found != ""
+	if c.Has != "" {
+		return matched, found, err
+	}
+	return !matched, found, err
 }
 
+// allows reports whether a value is permitted. A number must lie in the inclusive range s.Between, if the setting has
+// one. Any other value must be listed in s.Is.
 func (s *Setting) allows(value string) bool {
 	if n, err := strconv.ParseInt(value, 10, 64); err == nil && len(s.Between) == 2 {
 		return s.Between[0] <= n && n <= s.Between[1]
@@ -115,10 +126,11 @@ func (s *Setting) allows(value string) bool {
 	return slices.ContainsFunc(s.Is, func(want string) bool { return strings.EqualFold(want, value) })
 }
 
-// assignment is a value, and the file and line that give it.
+// assignment is a value, and the file and line that give it. where is empty if no line has set the value.
 type assignment struct{ value, where string }
 
-// block is the part of a file from one line with Setting.Blocks to the next.
+// block is a block of overrides in a file, such as a Match block in sshd_config. It runs from one line that begins with
+// the keyword Setting.Blocks to the next. The lines outside all blocks are the general part.
 type block struct {
 	file string
 	all  bool // "Match all": overrides the general part for all users
@@ -134,15 +146,18 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	err = c.eachLine(func(where, line string) bool {
 		words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"';", r) })
 		file := where[:strings.LastIndexByte(where, ':')]
-		// Without a key, insert an empty one, so that the line's first word becomes the value.
+		// A setting without a key takes the line's first word as its value. Put an empty word in front, which the
+		// search for the key below then finds.
 		if s.Key == "" {
 			words = slices.Insert(words, 0, "")
 		}
-		begins := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
-		if begins(s.Until) {
+		startsWith := func(key string) bool { return len(words) > 0 && key != "" && strings.EqualFold(words[0], key) }
+		// A line that begins with the keyword in s.Until ends the examined part of a file. A line that begins with the
+		// keyword in s.Blocks starts a block of overrides.
+		if startsWith(s.Until) {
 			return false
 		}
-		if begins(s.Blocks) {
+		if startsWith(s.Blocks) {
 			blocks = append(blocks, block{file: file, all: len(words) == 2 && strings.EqualFold(words[1], "all")})
 			return true
 		}
@@ -153,8 +168,11 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 		}
 		// The key may appear anywhere in the line, such as after "export" or among the arguments of a PAM module.
 		i := slices.IndexFunc(words, func(w string) bool { return strings.EqualFold(w, s.Key) })
-		if i >= 0 && i+1 < len(words) && (target.where == "" || !s.First) {
-			*target = assignment{words[i+1], where}
+		hasValue := i >= 0 && i+1 < len(words)
+		// If s.First is set, the first occurrence of the key applies. Otherwise the last does.
+		earlierValueWins := s.First && target.where != ""
+		if hasValue && !earlierValueWins {
+			*target = assignment{value: words[i+1], where: where}
 		}
 		return true
 	})
@@ -179,16 +197,20 @@ func (c *checkRun) checkSetting() (passed bool, found string, err error) {
 	return s.allows(general.value), found, err
 }
 
-// eachLine calls each for the lines of the files, with comments removed. If each returns false, the rest of that file
-// is skipped.
+// eachLine calls the function each for every line of the files, with comments removed. It skips the lines that match
+// the check's Except pattern. where is the file name and line number. If each returns false, the rest of that file is
+// skipped.
 func (c *checkRun) eachLine(each func(where, line string) bool) error {
 	for _, path := range c.paths {
 		if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
+		// Own marks a check that the site has defined itself. Such a check may read only files that every user can
+		// read.
 		if c.Own && !c.isWorldReadable(path) {
 			return fmt.Errorf("%s is not world-readable, so a site's custom check cannot read it", path[len(c.root):])
 		}
+		// O_NONBLOCK keeps the call from blocking if the file has been replaced by a named pipe since the Stat.
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 		if err != nil {
 			return err
@@ -196,14 +218,17 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 		s := bufio.NewScanner(io.LimitReader(f, fileBytesMax))
 		for n := 1; s.Scan(); n++ {
 			line, _, _ := strings.Cut(strings.TrimSpace(s.Text()), " #")
-			if line == "" || line[0] == '#' || c.except != nil && c.except.MatchString(line) {
+			if line == "" || line[0] == '#' {
+				continue
+			}
+			if c.except != nil && c.except.MatchString(line) {
 				continue
 			}
 			if !each(fmt.Sprintf("%s:%d", path[len(c.root):], n), line) {
 				break
 			}
 		}
-		_ = f.Close() // read-only file
+		_ = f.Close() // the file was only read, so an error from Close does not matter
 		if s.Err() != nil {
 			return fmt.Errorf("read %s: %w", path[len(c.root):], s.Err())
 		}
@@ -214,12 +239,18 @@ func (c *checkRun) eachLine(each func(where, line string) bool) error {
 // isWorldReadable reports whether every user can read a file and traverse the directories above it.
 func (c *checkRun) isWorldReadable(path string) bool {
 	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
 	// The file needs the read bit for others, and each directory above it the execute bit.
-	for need := os.FileMode(0o004); err == nil && path != c.root &&
-		path != "/"; path, need = filepath.Dir(path), 0o001 {
+	const othersRead, othersExecute = 0o004, 0o001
+	need := os.FileMode(othersRead)
+	for path != c.root && path != "/" {
 		if info, err := os.Stat(path); err != nil || info.Mode()&need == 0 {
 			return false
 		}
+		path = filepath.Dir(path)
+		need = othersExecute
 	}
-	return err == nil
+	return true
 }

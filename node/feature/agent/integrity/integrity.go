@@ -19,13 +19,16 @@ import (
 
 const (
 	filesMax = 20_000
-	// The last reservedSlots of the index are only for patterns with at most smallPatternMax files, so that flooding
-	// one directory cannot hide new files elsewhere.
+	// The index holds at most filesMax files, each in one slot. The last reservedSlots free slots are available only to
+	// patterns that cover at most smallPatternMax files. An attacker who floods one directory therefore cannot keep new
+	// files elsewhere out of the index.
 	reservedSlots   = filesMax / 10
 	smallPatternMax = filesMax / 5
 	hashedBytesMax  = 256 << 20 // a larger file is identified by its size and ctime
 
-	// File timestamps are coarse, so a file written just before a scan can be written again with the same ctime.
+	// ctimeSettleTime is how old a ctime must be before it is trusted. File timestamps are coarse, so a file written
+	// just before a scan can be written again without a change of its ctime. A file with a younger ctime is read again
+	// at the next scan.
 	ctimeSettleTime = 2 * time.Second
 )
 
@@ -53,18 +56,19 @@ type File struct {
 type Index struct {
 	Patterns []string
 	Files    map[string]File
-	Left     int // files beyond the limit, which are not monitored
+	Left     int // number of files that were left out because the index is full, and are not monitored
 }
 
-// Change is a difference between two scans. What is "rights" if only the mode or the owner changed. Package names the
-// upgraded package that explains the change, if there is one.
+// Change is a difference in one file between two scans. The field What is "added", "removed", "content" or "rights";
+// "rights" means that only the mode or the owner changed. Before and After describe the file's mode, owner and SM3
+// digest, as File.String formats them.
 type Change struct {
 	Path   string    `json:"path"`
 	What   string    `json:"what" doc:"added, removed, content or rights"`
 	Before string    `json:"before,omitempty" doc:"mode, owner and SM3"`
 	After  string    `json:"after,omitempty"`
 	At     time.Time `json:"at" doc:"when it was noticed"`
-	// Package is the package whose upgrade explains the change.
+	// Package names the software package whose upgrade explains the change, if there is one.
 	Package string `json:"package,omitempty" doc:"whose new version explains it"`
 }
 
@@ -72,23 +76,27 @@ func (f File) String() string {
 	return fmt.Sprintf("%04o %d:%d %x", f.Mode&0o7777, f.UID, f.GID, f.Digest[:])
 }
 
-// Scan indexes the files under root that the patterns match, and returns the differences from old. A file that enters
-// or leaves the index because the patterns changed is not a change.
+// Scan indexes the files under root that the patterns match, and returns the differences from old. Files that enter or
+// leave the index only because the patterns were edited are not reported.
 func Scan(ctx context.Context, root string, patterns []string, old Index) (Index, []Change, error) {
 	root = strings.TrimSuffix(root, "/")
 	now := time.Now()
 	index := Index{Patterns: patterns, Files: make(map[string]File, len(old.Files))}
-	freeSlots := filesMax - len(old.Files) // a flood of new files must not push known ones out
+	// Known files keep their slots, so that a flood of new files cannot push them out.
+	freeSlots := filesMax - len(old.Files)
 	var changes []Change
-	var patternFiles int // files of the current pattern
+	var patternFiles int // number of slots that the files of the current pattern occupy
 	scanEntry := func(path string, d fs.DirEntry, err error) error {
 		name := escapeName(path[len(root):])
+		// Skip files that are already indexed, unreadable entries and directories. The walk goes on unless ctx has
+		// ended.
 		if _, done := index.Files[name]; done || err != nil || d.IsDir() {
 			return ctx.Err()
 		}
 		previous, known := old.Files[name]
 		if !known {
-			if freeSlots <= 0 || freeSlots <= reservedSlots && patternFiles > smallPatternMax {
+			barredFromReserve := freeSlots <= reservedSlots && patternFiles > smallPatternMax
+			if freeSlots <= 0 || barredFromReserve {
 				index.Left++
 				return nil
 			}
@@ -101,6 +109,7 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 		}
 		index.Files[name] = current
 		switch {
+		// An unknown file is new only if the previous scan would have found it.
 		case !known && covers(old.Patterns, name):
 			changes = append(changes, Change{Path: name, What: "added", After: current.String(), At: now})
 		case known && current.Digest != previous.Digest:
@@ -141,8 +150,8 @@ func Scan(ctx context.Context, root string, patterns []string, old Index) (Index
 	return index, changes, nil
 }
 
-// CheckPatternsMatch returns an error that lists the owner's patterns that match nothing to monitor. DefaultPatterns
-// are exempt, because they need not exist on every host.
+// CheckPatternsMatch returns an error that lists the user-supplied patterns that match nothing to monitor.
+// DefaultPatterns are exempt, because they need not exist on every host.
 func CheckPatternsMatch(root string, patterns []string) error {
 	var unmatched []string
 	for _, pattern := range patterns {
@@ -167,9 +176,10 @@ func linksToDirectory(path string) bool {
 	return linkErr == nil && err == nil && info.IsDir()
 }
 
-// count is how many files a pattern covers.
+// count returns the number of indexed files that a pattern covers.
 func (i Index) count(pattern string) (n int) {
-	// The part before the first wildcard is a cheap filter.
+	// The part before the first wildcard is a cheap filter. The appended "*" makes that the whole pattern if it has no
+	// wildcard.
 	literal := pattern[:strings.IndexAny(pattern+"*", `*?[\`)]
 	for name := range i.Files {
 		if strings.HasPrefix(name, literal) && covers([]string{pattern}, name) {
@@ -216,8 +226,13 @@ func inspectFile(path string, previous File, now time.Time) (current File, exist
 		current.Digest = gmcrypto.SM3([]byte(target))
 	case kind == syscall.S_IFREG:
 		sum := gmcrypto.NewSM3()
-		if st.Size > hashedBytesMax ||
-			copyRegularFile(sum, path, hashedBytesMax, func(*os.File) bool { return true }) != nil {
+		contentHashed := false
+		if st.Size <= hashedBytesMax {
+			allowAny := func(*os.File) bool { return true }
+			contentHashed = copyRegularFile(sum, path, hashedBytesMax, allowAny) == nil
+		}
+		// A file that is too large or unreadable is identified by its size and ctime instead.
+		if !contentHashed {
 			_, _ = fmt.Fprint(sum, st.Size, current.Stamp) // writing to a hash never fails
 		}
 		sum.Sum(current.Digest[:0])
@@ -235,22 +250,27 @@ func CopyPublic(to io.Writer, root, name string, maxBytes int64) error {
 		return err
 	}
 	return copyRegularFile(to, filepath.Join(root, name), maxBytes, func(f *os.File) bool {
-		if info, err := f.Stat(); err != nil || info.Mode()&0o004 == 0 {
+		const othersRead, othersExecute = 0o004, 0o001
+		if info, err := f.Stat(); err != nil || info.Mode()&othersRead == 0 {
 			return false
 		}
-		// the real path: a parent directory may have been replaced by a link
+		// Every user must also be able to traverse the directories above the file. Use the real path of the open file,
+		// because a parent directory may have been replaced by a link.
 		path, err := os.Readlink(fmt.Sprint("/proc/self/fd/", f.Fd()))
+		if err != nil {
+			return false
+		}
 		for dir := filepath.Dir(path); dir != root && len(dir) > 1; dir = filepath.Dir(dir) {
-			if info, err := os.Stat(dir); err != nil || info.Mode()&0o001 == 0 {
+			if info, err := os.Stat(dir); err != nil || info.Mode()&othersExecute == 0 {
 				return false
 			}
 		}
-		return err == nil
+		return true
 	})
 }
 
-// copyRegularFile copies at most maxBytes of a file. It guards against the file having been replaced by a link or a
-// pipe.
+// copyRegularFile copies at most maxBytes of a file, if allowed accepts the open file. It guards against the file
+// having been replaced by a link or a pipe.
 func copyRegularFile(to io.Writer, path string, maxBytes int64, allowed func(*os.File) bool) error {
 	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {

@@ -16,20 +16,23 @@ import (
 )
 
 const (
-	deletedSuffix  = " (deleted)"
-	descriptorsMax = 1024  // per process; listening sockets are among the first
-	ephemeralFirst = 32768 // UDP sockets on this port or above are clients
+	// deletedSuffix is appended by the kernel to the name of a file that was removed or replaced while in use.
+	deletedSuffix      = " (deleted)"
+	descriptorsMax     = 1024  // file descriptors read per process; listening sockets are among the first
+	firstEphemeralPort = 32768 // a UDP socket on this port or above is assumed to be a client's
 )
 
 // processes holds the mapped files and the ports of all processes of one executable.
 type processes struct {
-	code  map[string]bool // files mapped as executable; true if since replaced or removed
-	ports map[Port]bool
+	mappedFiles map[string]bool // files mapped as executable; true if since replaced or removed
+	ports       map[Port]bool
 }
 
+// program summarizes the processes as one Program. owners maps each file to its package. A package is stale if one of
+// its mapped files has been replaced, so that the processes still run the old code.
 func (p *processes) program(path string, owners map[string]string) Program {
 	stale := map[string]bool{}
-	for file, replaced := range p.code {
+	for file, replaced := range p.mappedFiles {
 		if name := owners[file]; name != "" {
 			stale[name] = stale[name] || replaced
 		}
@@ -42,8 +45,8 @@ func (p *processes) program(path string, owners map[string]string) Program {
 	return out
 }
 
-// scanProcesses walks /proc, and groups the processes by executable. Entries that cannot be read have exited, or are
-// kernel threads.
+// scanProcesses walks /proc, and groups the processes by executable. It skips executables outside c.Root, the root of
+// the file system being inventoried. Read errors are ignored: such processes have exited, or are kernel threads.
 func (c *Collector) scanProcesses() map[string]*processes {
 	sockets := c.listeningSockets()
 	all := map[string]*processes{}
@@ -56,19 +59,20 @@ func (c *Collector) scanProcesses() map[string]*processes {
 			continue
 		}
 		if all[path] == nil {
-			all[path] = &processes{code: map[string]bool{}, ports: map[Port]bool{}}
+			all[path] = &processes{mappedFiles: map[string]bool{}, ports: map[Port]bool{}}
 		}
 		p := all[path]
 		p.addPorts(filepath.Join(dir, "fd"), sockets)
-		if procRoot, err := os.Stat(filepath.Join(dir,
-			"root")); c.Root == "/" && err == nil && !os.SameFile(root, procRoot) {
+		procRoot, err := os.Stat(filepath.Join(dir, "root"))
+		inContainer := c.Root == "/" && err == nil && !os.SameFile(root, procRoot)
+		if inContainer {
 			continue // a container's files are not those of the host's packages
 		}
 		eachLine(filepath.Join(dir, "maps"), func(line []byte) {
 			// The permissions "xp" mark a private executable mapping. The file's path begins at the first slash.
 			if at := bytes.IndexByte(line, '/'); at > 0 && bytes.Contains(line[:at], []byte("xp ")) {
 				if file, replaced, underRoot := c.pathUnderRoot(string(line[at:])); underRoot {
-					p.code[file] = p.code[file] || replaced
+					p.mappedFiles[file] = p.mappedFiles[file] || replaced
 				}
 			}
 		})
@@ -95,7 +99,8 @@ func (p *processes) addPorts(dir string, sockets map[string]Port) {
 // replaced, and whether it is under Root at all.
 func (c *Collector) pathUnderRoot(name string) (path string, replaced, ok bool) {
 	name, replaced = strings.CutSuffix(name, deletedSuffix)
-	if replaced { // older kernels show the name under which the new file was unpacked
+	// older kernels show the temporary name under which the file was unpacked: NAME.dpkg-new (dpkg) or NAME;ID (rpm)
+	if replaced {
 		name, _, _ = strings.Cut(strings.TrimSuffix(name, ".dpkg-new"), ";")
 	}
 	path, ok = strings.CutPrefix(name, strings.TrimSuffix(c.Root, "/")+"/")
@@ -114,18 +119,21 @@ func (c *Collector) listeningSockets() map[string]Port {
 			if len(fields) < 10 || string(fields[3]) != state {
 				return
 			}
-			local := socketAddress(string(fields[1]))
-			transport := table[:3]
-			if local.IsValid() && !local.Addr().IsLoopback() && (transport == "tcp" || local.Port() < ephemeralFirst) {
-				sockets["socket:["+string(fields[9])+"]"] = Port{local.Port(), transport}
+			local := parseSocketAddress(string(fields[1]))
+			transport := strings.TrimSuffix(table, "6")
+			reachable := local.IsValid() && !local.Addr().IsLoopback()
+			isServer := transport == "tcp" || local.Port() < firstEphemeralPort
+			if reachable && isServer {
+				sockets["socket:["+string(fields[9])+"]"] = Port{Number: local.Port(), Transport: transport}
 			}
 		})
 	}
 	return sockets
 }
 
-// socketAddress parses an address such as 0100007F:0016, whose IP is made of 32-bit words in host byte order.
-func socketAddress(s string) netip.AddrPort {
+// parseSocketAddress parses an address from /proc/net, such as 0100007F:0016 for 127.0.0.1:22. The IP address is
+// printed as 32-bit words in host byte order.
+func parseSocketAddress(s string) netip.AddrPort {
 	host, port, _ := strings.Cut(s, ":")
 	raw, _ := hex.DecodeString(host)
 	for i := 0; i+4 <= len(raw); i += 4 {

@@ -29,7 +29,8 @@ func (o Origin) Check() error {
 	return err
 }
 
-// pins reads the pinned digests. It is called for each patch, so that the owner can add one while the agent runs.
+// pins reads the pinned digests. The file is read again for each package that is verified, so that the owner can add a
+// digest while the agent runs.
 func (o Origin) pins() ([]string, error) {
 	if o.Pins == "" {
 		return nil, nil
@@ -59,7 +60,7 @@ func parsePins(name, text string) (pins []string, err error) {
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") {
 			continue
 		}
-		// sha256sum marks a line whose file name is escaped
+		// sha256sum puts a backslash before the digest if the file name is escaped.
 		sum, err := hex.DecodeString(strings.TrimPrefix(words[0], `\`))
 		if err != nil || len(sum) != sha256.Size {
 			return nil, fmt.Errorf(
@@ -115,12 +116,12 @@ func digestOf(file string) (string, error) {
 // (md5) pgp md5 OK".
 func (m Manager) checkRPMSignature(ctx context.Context, file string) error {
 	signed := false
-	err := runCommand(ctx, m.rpm("--checksig", file), func(line []byte) {
+	err := runCommand(ctx, m.rpmCommand("--checksig", file), func(line []byte) {
 		verdict, isForFile := strings.CutPrefix(string(line), file+": ")
-		words := strings.Fields(verdict)
-		signed = signed ||
-			isForFile &&
-				slices.ContainsFunc(words, func(w string) bool { return w == "signatures" || w == "pgp" || w == "gpg" })
+		namesSignature := func(word string) bool { return word == "signatures" || word == "pgp" || word == "gpg" }
+		if isForFile && slices.ContainsFunc(strings.Fields(verdict), namesSignature) {
+			signed = true
+		}
 	})
 	switch {
 	case err != nil:
@@ -141,6 +142,7 @@ func (m Manager) checkAptLists(ctx context.Context, name, sum string) error {
 		return fmt.Errorf("%.64q is not a valid package name", name)
 	}
 	listed := false
+	// The options point apt at the managed root and its package database, and keep it from using cache files.
 	err := runCommand(ctx, []string{
 		"apt-cache", "-o", "Dir=" + m.root, "-o", "Dir::State::status=" + filepath.Join(m.root, m.database),
 		"-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "show", name,

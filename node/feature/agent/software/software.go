@@ -79,7 +79,7 @@ const (
 	rpmFields = "%{NAME} %|EPOCH?{%{EPOCH}:}:{}|%{VERSION}-%{RELEASE} %{ARCH}"
 )
 
-func (m Manager) rpm(args ...string) []string {
+func (m Manager) rpmCommand(args ...string) []string {
 	return append([]string{"rpm", "--root", m.root, "--dbpath", filepath.Dir(m.database)}, args...)
 }
 
@@ -91,7 +91,7 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 		list, err = queryPackages(ctx, "dpkg-query", "--admindir", filepath.Join(m.root, "var/lib/dpkg"), "--show",
 			"--showformat", debFields+" ${db:Status-Status}\n")
 	case RPM:
-		list, err = queryPackages(ctx, m.rpm("--query", "--all", "--queryformat", rpmFields+"\n")...)
+		list, err = queryPackages(ctx, m.rpmCommand("--query", "--all", "--queryformat", rpmFields+"\n")...)
 	}
 	slices.SortStableFunc(list, func(a, b Package) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), m.Format.Compare(a.Version, b.Version))
@@ -103,17 +103,22 @@ func (m Manager) Installed(ctx context.Context) (list []Package, err error) {
 // status, in the last field, says that they are not installed.
 func queryPackages(ctx context.Context, command ...string) (list []Package, err error) {
 	err = runCommand(ctx, command, func(line []byte) {
-		if f := strings.Fields(string(line)); len(f) >= 3 && f[len(f)-1] != "config-files" &&
-			f[len(f)-1] != "not-installed" {
-			list = append(list, Package{f[0], f[1], f[2]})
+		fields := strings.Fields(string(line))
+		if len(fields) < 3 {
+			return
 		}
+		if status := fields[len(fields)-1]; status == "config-files" || status == "not-installed" {
+			return
+		}
+		list = append(list, Package{Name: fields[0], Version: fields[1], Arch: fields[2]})
 	})
 	return list, err
 }
 
 // Owners returns the package that owns each file, or "" for a file without one.
 func (m Manager) Owners(ctx context.Context, files []string) (map[string]string, error) {
-	// A package may list /lib/x where the kernel says /usr/lib/x.
+	// On systems where /lib is a link to /usr/lib, a package may list /lib/x for a file that the kernel reports as
+	// /usr/lib/x. Paths are therefore compared without the prefix /usr.
 	ownerByPath := map[string]string{}
 	for _, f := range files {
 		ownerByPath[strings.TrimPrefix(f, "/usr")] = ""
@@ -126,11 +131,12 @@ func (m Manager) Owners(ctx context.Context, files []string) (map[string]string,
 	}
 	var err error
 	switch {
+	// Without files to look up, do not list the packages' contents.
 	case len(files) == 0:
 	case m.Format == Deb:
 		err = m.eachDebFile(record)
 	case m.Format == RPM:
-		err = runCommand(ctx, m.rpm("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"),
+		err = runCommand(ctx, m.rpmCommand("--query", "--all", "--queryformat", "[%{=NAME} %{FILENAMES}\n]"),
 			func(line []byte) {
 				name, file, _ := bytes.Cut(line, []byte(" "))
 				record(name, file)
@@ -152,6 +158,7 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 		if err != nil {
 			continue // removed meanwhile
 		}
+		// A list is named PACKAGE.list or PACKAGE:ARCH.list.
 		name, _, _ := bytes.Cut([]byte(strings.TrimSuffix(filepath.Base(list), ".list")), []byte(":"))
 		for lines := bufio.NewScanner(f); lines.Scan(); {
 			record(name, lines.Bytes())
@@ -164,6 +171,8 @@ func (m Manager) eachDebFile(record func(name, file []byte)) error {
 // Upgrade installs a package file, provided that it holds the given name and version, and that an older version is
 // installed.
 func (m Manager) Upgrade(ctx context.Context, file, name, version string) error {
+	// The commands default to dpkg's, and are replaced below for RPM. --force-confold keeps modified configuration
+	// files without asking.
 	describe := []string{"dpkg-deb", "--showformat", debFields + "\n", "--show", file}
 	install := []string{
 		"dpkg",
@@ -177,28 +186,31 @@ func (m Manager) Upgrade(ctx context.Context, file, name, version string) error 
 		file,
 	}
 	if m.Format == RPM {
-		describe = m.rpm("--query", "--package", "--queryformat", rpmFields+"\n", file)
-		install = m.rpm("--upgrade", file)
+		describe = m.rpmCommand("--query", "--package", "--queryformat", rpmFields+"\n", file)
+		install = m.rpmCommand("--upgrade", file)
 	}
-	inside, err := queryPackages(ctx, describe...)
+	packagesInFile, err := queryPackages(ctx, describe...)
 	if err != nil {
 		return err
 	}
-	if len(inside) != 1 || inside[0].Name != name || m.Format.Compare(inside[0].Version, version) != 0 {
-		return fmt.Errorf("the file holds %v, not %s %s: announce it as what it is", inside, name, version)
+	if len(packagesInFile) != 1 || packagesInFile[0].Name != name ||
+		m.Format.Compare(packagesInFile[0].Version, version) != 0 {
+		return fmt.Errorf("the file holds %v, not %s %s: announce it as what it is", packagesInFile, name, version)
 	}
-	all, err := m.Installed(ctx)
+	installed, err := m.Installed(ctx)
 	if err != nil {
 		return err
 	}
-	all = slices.DeleteFunc(all, func(p Package) bool { return p.Name != name })
-	if len(all) == 0 {
+	installed = slices.DeleteFunc(installed, func(p Package) bool { return p.Name != name })
+	if len(installed) == 0 {
 		return fmt.Errorf("%s is not installed, and a patch installs nothing new", name)
 	}
-	if !slices.ContainsFunc(all, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
-		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, all[0].Version, version)
+	if !slices.ContainsFunc(installed, func(p Package) bool { return m.Format.Compare(p.Version, version) < 0 }) {
+		return fmt.Errorf("%s is installed in version %s, which is not older than %s", name, installed[0].Version,
+			version)
 	}
-	// Killing a package manager leaves a half-installed package, so the agent's shutdown waits for it.
+	// Killing a package manager leaves a half-installed package. The installation therefore ignores the cancellation of
+	// ctx, even when the agent shuts down, and has a generous timeout of its own.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 15*time.Minute)
 	defer cancel()
 	return runCommand(ctx, install, func([]byte) {})
@@ -211,21 +223,25 @@ func runCommand(ctx context.Context, command []string, onLine func([]byte)) erro
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DEBIAN_FRONTEND=noninteractive"}
 	cmd.WaitDelay = 10 * time.Second // a service started by the package may keep the pipes open
 	var stderr strings.Builder
-	out, in := io.Pipe()
-	cmd.Stdout = in
+	pipeReader, pipeWriter := io.Pipe()
+	cmd.Stdout = pipeWriter
 	cmd.Stderr = &stderr
 	ended := make(chan error, 1)
 	go func() {
 		ended <- cmd.Run()
-		_ = in.Close() // never fails
+		_ = pipeWriter.Close() // never fails
 	}()
-	for lines := bufio.NewScanner(out); lines.Scan(); {
+	for lines := bufio.NewScanner(pipeReader); lines.Scan(); {
 		onLine(lines.Bytes())
 	}
-	_, _ = io.Copy(io.Discard, out) // drain the rest if a line was too long
-	if err := <-ended; err != nil && (cmd.ProcessState == nil || !cmd.ProcessState.Success()) {
+	_, _ = io.Copy(io.Discard, pipeReader) // drain the rest if a line was too long
+	err := <-ended
+	// Run also fails if the pipes stayed open after a successful exit, which does not count as a failure here.
+	exitedCleanly := cmd.ProcessState != nil && cmd.ProcessState.Success()
+	if err != nil && !exitedCleanly {
+		const maxMessageBytes = 400
 		message := strings.Join(strings.Fields(stderr.String()), " ")
-		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-400):])
+		return fmt.Errorf("%s: %w: %s", command[0], err, message[max(0, len(message)-maxMessageBytes):])
 	}
 	return nil
 }

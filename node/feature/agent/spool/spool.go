@@ -20,19 +20,19 @@ const (
 	batchBytes   = 64 << 10 // single events are batched up to this size
 )
 
-// Spool is a directory of segment files, each a sequence of batches in the agent's wire format. It implements
-// collector.Journal.
+// Spool is the agent's queue on disk, which holds events and logs until they are sent. It is a directory of segment
+// files, each a sequence of batches in the agent's wire format. It implements collector.Journal.
 type Spool struct {
 	dir      string
 	maxBytes int64
 
-	mu              sync.Mutex
-	segments        []segment
-	open            *os.File // the last segment, or nil if it is closed
-	size            int64
-	pending         event.Batch
-	packed, scratch []byte
-	dropped         uint64
+	mu               sync.Mutex
+	segments         []segment
+	openSegment      *os.File // the last segment, or nil if it is closed
+	size             int64
+	pending          event.Batch
+	encoded, scratch []byte
+	dropped          uint64
 }
 
 type segment struct{ number, size int64 }
@@ -47,7 +47,8 @@ func Open(dir string, maxBytes int64) (*Spool, error) {
 	for _, e := range entries {
 		number, parseErr := strconv.ParseInt(e.Name(), 10, 64)
 		if info, err := e.Info(); err == nil && parseErr == nil {
-			s.segments, s.size = append(s.segments, segment{number, info.Size()}), s.size+info.Size()
+			s.segments = append(s.segments, segment{number: number, size: info.Size()})
+			s.size += info.Size()
 		}
 	}
 	return s, err
@@ -67,9 +68,16 @@ func (s *Spool) Add(e *event.Event) {
 	}
 }
 
+// flush writes the pending events. They count as dropped if the spool is full or the write fails.
 func (s *Spool) flush() {
-	if s.pending.Len() > 0 && (s.size >= s.maxBytes || s.write(&s.pending) != nil) {
-		s.dropped += uint64(s.pending.Len())
+	if s.pending.Len() > 0 {
+		written := false
+		if s.size < s.maxBytes {
+			written = s.write(&s.pending) == nil
+		}
+		if !written {
+			s.dropped += uint64(s.pending.Len())
+		}
 	}
 	s.pending.Reset()
 }
@@ -98,31 +106,31 @@ func (s *Spool) Offer(b *event.Batch) bool {
 func (s *Spool) Commit(context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.open == nil {
+	if s.openSegment == nil {
 		return durable.SyncDir(s.dir)
 	}
-	return errors.Join(s.open.Sync(), durable.SyncDir(s.dir))
+	return errors.Join(s.openSegment.Sync(), durable.SyncDir(s.dir))
 }
 
 func (s *Spool) write(b *event.Batch) (err error) {
-	if s.open == nil {
+	if s.openSegment == nil {
 		var next segment
 		if n := len(s.segments); n > 0 {
 			next.number = s.segments[n-1].number + 1
 		}
-		s.open, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		s.openSegment, err = os.OpenFile(s.path(next), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 		if err != nil {
 			return err
 		}
 		s.segments = append(s.segments, next)
 	}
 	last := &s.segments[len(s.segments)-1]
-	s.packed, s.scratch = agent.AppendEvents(s.packed[:0], s.scratch, b)
-	if _, err := s.open.WriteAt(s.packed, last.size); err != nil {
-		return errors.Join(err, s.open.Truncate(last.size))
+	s.encoded, s.scratch = agent.AppendEvents(s.encoded[:0], s.scratch, b)
+	if _, err := s.openSegment.WriteAt(s.encoded, last.size); err != nil {
+		return errors.Join(err, s.openSegment.Truncate(last.size))
 	}
-	last.size = last.size + int64(len(s.packed))
-	s.size = s.size + int64(len(s.packed))
+	last.size = last.size + int64(len(s.encoded))
+	s.size = s.size + int64(len(s.encoded))
 	if last.size >= segmentBytes {
 		return s.closeSegment()
 	}
@@ -130,16 +138,16 @@ func (s *Spool) write(b *event.Batch) (err error) {
 }
 
 func (s *Spool) closeSegment() error {
-	f := s.open
-	s.open = nil
+	f := s.openSegment
+	s.openSegment = nil
 	if f == nil {
 		return nil
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// Oldest returns the oldest segment, or nil if there is none, and whether more segments follow. The segment stays in
-// the spool until RemoveOldest is called.
+// Oldest returns the content of the oldest segment, or nil if there is none, and whether more segments follow. The
+// segment stays in the spool until RemoveOldest is called. If its file is missing, the content is empty but not nil.
 func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,6 +156,7 @@ func (s *Spool) Oldest() (batches []byte, more bool, err error) {
 		return nil, false, nil
 	}
 	more = len(s.segments) > 1
+	// The oldest segment is also the newest. Close it, so that nothing is added to it before RemoveOldest deletes it.
 	if !more {
 		if err := s.closeSegment(); err != nil {
 			return nil, false, err

@@ -40,6 +40,7 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 			f := command.NewFlags(e)
 			var columns trial.Columns
 			f.Var(&columns, "column", "")
+			// At least two arguments are required; -1 means that there is no maximum.
 			if err := f.ParseArgs(args, 2, -1, "a name for the system, and its logs"); err != nil {
 				return err
 			}
@@ -52,7 +53,9 @@ recognised; FIELD is account, role, session, address, method, path, module, acti
 				return err
 			}
 			for _, p := range proposal.Polls {
-				// A poll is a request that clients repeat periodically. Counted means that it stays in the statistics.
+				// A poll is a request that clients repeat periodically. Counted means that the proposed description
+				// still counts these requests. Acts is their number. In this file, an act is one operation that a
+				// person or a program performed in the business system.
 				if p.Counted {
 					e.Notef("%s is polled every %s but may give out data, so it still counts; if it gives out none, describe it with does: nothing\n",
 						terminal.Clean(p.Pattern()), p.Period)
@@ -97,6 +100,7 @@ func businessCheckCommand() command.Command {
 			if err != nil || len(systems) == 0 {
 				return cmp.Or(err, fmt.Errorf("%s describes no system", f.Args[0]))
 			}
+			// The empty name opens the built-in emergency response plan, which supplies the calendar of working days.
 			builtinPlan, err := activeplan.Open("")
 			if err != nil {
 				return err
@@ -110,9 +114,11 @@ func businessCheckCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			// The output is a list, even if it is empty and nothing is printed.
+			// Rows("") declares that the command's output is a list, for machine-readable formats. PrintAll would
+			// declare that too, but it is not called if there are no findings.
 			f.Rows("")
-			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Acts,
+			// The totals are printed last, after any table of findings.
+			defer f.Notef("%d systems, %d events, %d acts, %d alerts\n", len(systems), result.Events, result.Operations,
 				len(result.Findings))
 			if len(result.Findings) == 0 {
 				return nil
@@ -143,7 +149,7 @@ func businessListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := BusinessSystems(ctx, c, *days)
+			list, err := BusinessSystems.Call(ctx, c, BusinessSystemsInput{Days: *days})
 			if err != nil {
 				return err
 			}
@@ -172,7 +178,11 @@ func businessShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			g, err := BusinessGraph(ctx, c, *site, f.Args[0], *days)
+			g, err := BusinessGraph.Call(ctx, c, BusinessGraphInput{
+				BusinessSystemsInput: BusinessSystemsInput{Days: *days},
+				Name:                 f.Args[0],
+				Site:                 *site,
+			})
 			if err != nil {
 				return err
 			}
@@ -196,29 +206,33 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var r TraceEvidenceRequest
-			for name, to := range map[string]*string{
-				"system":  &r.System,
-				"account": &r.Account,
-				"address": &r.Address,
-				"clue":    &r.Clue,
-				"why":     &r.Why,
+			var request TraceEvidenceRequest
+			for name, field := range map[string]*string{
+				"system":  &request.System,
+				"account": &request.Account,
+				"address": &request.Address,
+				"clue":    &request.Clue,
+				"why":     &request.Why,
 			} {
-				f.StringVar(to, name, "", "")
+				f.StringVar(field, name, "", "")
 			}
 			f.Alias("reason", "why")
-			f.BoolVar(&r.Unmasked, "clear", false, "")
+			f.BoolVar(&request.Unmasked, "clear", false, "")
 			last := f.Duration("last", 7*24*time.Hour, "")
 			out := f.String("out", "", "")
 			if err := f.ParseArgs(args, 0, 1, ""); err != nil {
 				return err
 			}
-			r.Alert, r.Since = strings.Join(f.Args, ""), time.Now().Add(-*last)
-			if (r.Alert == "") == (r.System == "") {
+			request.Alert = strings.Join(f.Args, "") // the only argument, or "" if there is none
+			request.Since = time.Now().Add(-*last)
+			// Exactly one of an alert and --system must be given.
+			if (request.Alert == "") == (request.System == "") {
 				return command.Usagef("name an alert, or a --system")
 			}
-			// --out and --reason go together, and --clear needs them.
-			if (*out == "") != (r.Why == "") || r.Unmasked && *out == "" {
+			// --out and --reason must be given together, and --clear, which leaves data unmasked, is valid only with
+			// them.
+			if hasOut, hasReason := *out != "",
+				request.Why != ""; hasOut != hasReason || (request.Unmasked && !hasOut) {
 				return command.Usagef("an evidence package takes both --out and --reason")
 			}
 			c, err := f.Client()
@@ -226,9 +240,9 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				return err
 			}
 			if *out != "" {
-				return saveEvidence(ctx, e, f, c, r, *out)
+				return saveEvidence(ctx, e, f, c, request, *out)
 			}
-			t, err := Trace(ctx, c, r.Query)
+			t, err := Trace.Call(ctx, c, api.BodyOf(request.Query))
 			if err != nil {
 				return err
 			}
@@ -290,20 +304,22 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 	}
 }
 
+// verifyEvidence verifies an evidence package and prints the result. root is the fingerprint of the trusted root
+// certificate. If it is nil, the root in the package is used, and the user is told to compare it.
 func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte, root *gmcrypto.Fingerprint) error {
-	r, err := bag.Verify(archive, root)
+	report, err := bag.Verify(archive, root)
 	if err != nil {
 		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, r)
+		return command.PrintJSON(e.Stdout, report)
 	}
-	trust := f.T("as given")
+	rootOrigin := f.T("as given")
 	if root == nil {
-		trust = f.T("the package's own: compare it with the topmost site's")
+		rootOrigin = f.T("the package's own: compare it with the topmost site's")
 	}
-	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(r.Files)), ", "),
-		"sealed", f.Sprintf("%s at %s", command.FormatTime(r.At), r.Site),
-		"by", terminal.Clean(r.By), "why", terminal.Clean(r.Why), "digest", r.Digest,
-		"root", fmt.Sprintf("%s (%s)", r.Root, trust))
+	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(report.Files)), ", "),
+		"sealed", f.Sprintf("%s at %s", command.FormatTime(report.At), report.Site),
+		"by", terminal.Clean(report.By), "why", terminal.Clean(report.Why), "digest", report.Digest,
+		"root", fmt.Sprintf("%s (%s)", report.Root, rootOrigin))
 }

@@ -11,7 +11,7 @@ import (
 	"fengsui/node/feature/appaudit/trace"
 )
 
-// Routes of business systems.
+// Routes for auditing business systems, which are the applications whose use a site monitors.
 const (
 	RouteBusinessSystems = api.Prefix + "/business/systems"
 	RouteBusinessSystem  = RouteBusinessSystems + "/{name}"
@@ -19,10 +19,11 @@ const (
 	RouteTraceEvidence   = api.Prefix + "/business/evidence"
 )
 
-// TraceEvidenceRequest asks for a trace as a signed package.
+// TraceEvidenceRequest asks for a trace as a signed ZIP archive. A trace follows an alert or a clue, such as a leaked
+// value, to the sessions, people and machines behind it.
 type TraceEvidenceRequest struct {
 	trace.Query
-	// Why is the reason for the export. It is recorded in the package and in the audit log.
+	// Why is the reason for the export. It is recorded in the archive and in the audit log.
 	Why string `json:"why" minLength:"1" maxLength:"500" doc:"stands in the package and in the audit"`
 	// Unmasked leaves names and numbers in clear text. It requires the permission user.RightRaw.
 	Unmasked bool `json:"clear,omitempty" doc:"names and numbers unmasked; takes the right raw"`
@@ -30,47 +31,16 @@ type TraceEvidenceRequest struct {
 
 func businessRoutes(router *api.Router, m *Module) {
 	const tag = "business"
-	type Span struct {
-		// Days is the number of days to cover, including today.
-		Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
-	}
-	type systemParams struct {
-		Span
-		Name string `path:"name" maxLength:"48"`
-		// Site defaults to this site.
-		Site string `query:"site" pattern:"^[0-9]{0,12}$" doc:"this one, without it"`
-	}
-	op := api.Operation{
-		Method:  "GET",
-		Path:    RouteBusinessSystems,
-		ID:      "business-systems",
-		Need:    user.RightAlerts,
-		Summary: "Business systems of this site and those below",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *Span) ([]*appaudit.System, error) {
-		return m.Systems(ctx, in.Days)
-	})
+	api.Handle(router, tag, BusinessSystems,
+		func(ctx context.Context, in *BusinessSystemsInput) ([]*appaudit.System, error) {
+			return m.Systems(ctx, in.Days)
+		})
 
-	op = api.Operation{
-		Method:  "GET",
-		Path:    RouteBusinessSystem,
-		ID:      "business-graph",
-		Need:    user.RightAlerts,
-		Summary: "Who read what in one system",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *systemParams) (appaudit.Graph, error) {
+	api.Handle(router, tag, BusinessGraph, func(ctx context.Context, in *BusinessGraphInput) (appaudit.Graph, error) {
 		return m.Graph(ctx, in.Site, in.Name, in.Days)
 	})
 
-	op = api.Operation{
-		Method:   "POST",
-		Path:     RouteTrace,
-		ID:       "trace",
-		ReadOnly: true,
-		Need:     user.RightAlerts,
-		Summary:  "Follow an alert or a clue to session, person and machine",
-	}
-	api.Handle(router, tag, op, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
+	api.Handle(router, tag, Trace, func(ctx context.Context, in *api.Body[trace.Query]) (*trace.Trace, error) {
 		return m.Trace(ctx, in.Body)
 	})
 
@@ -78,7 +48,7 @@ func businessRoutes(router *api.Router, m *Module) {
 		Type string `header:"Content-Type"`
 		Body []byte
 	}
-	op = api.Operation{
+	op := api.Operation{
 		Method:           "POST",
 		Path:             RouteTraceEvidence,
 		ID:               "trace-evidence",
@@ -89,8 +59,8 @@ func businessRoutes(router *api.Router, m *Module) {
 		Summary:          "A trace with its events as a signed ZIP archive",
 		Description:      "`fengsui business verify` checks it without a node. The audit holds its digest.",
 	}
-	// The site's rules may require an approval for this call. The response is only for the requester, who then repeats
-	// the call once it is approved (RequesterRepeats).
+	// The site's rules may require another user to approve this call. The archive must reach only the requester, so
+	// approval does not run the call. Instead, the requester repeats it after the approval (RequesterRepeats).
 	huma.Register(router.Huma, op.Describe(tag),
 		func(ctx context.Context, in *api.Body[TraceEvidenceRequest]) (*archive, error) {
 			file, err := m.Evidence(ctx, in.Body)

@@ -28,6 +28,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// openBusiness creates the service that audits how business systems (the organization's applications) are used. Its
+// Memory holds the learnt behaviour of each actor, which is a person or program that uses a system.
 func (m *Module) openBusiness() {
 	m.svc = appaudit.New(appaudit.Config{
 		Site: business.Site{
@@ -57,17 +59,21 @@ func (m *Module) openBusiness() {
 	m.BackupFiles = append(m.BackupFiles, m.svc.BackupFiles)
 	m.Counter("fengsui_business_crowded_total",
 		"Accounts and days of business systems that were forgotten for want of room.", m.svc.Memory.Crowded.Load)
+	// Withheld counts the alerts that were suppressed by a check's hourly quota.
 	m.Counter("fengsui_business_withheld_total", "Alerts beyond what one check raises for one system in an hour.",
 		m.svc.Memory.Withheld.Load)
 }
 
-// displayMasker returns a function that prepares a field's value for this site's users. It applies the same masking as
-// a search, and also masks names.
+// displayMasker returns a function that prepares a field's value for display to this site's users. It applies the same
+// masking as a search. If the event store encrypts user names, the function returns a user name in that encrypted form
+// instead.
 func (m *Module) displayMasker() func(event.Name, string) string {
 	// privacy.Answers selects the rules for search results. Seals encrypts and decrypts personal data in fields.
 	masks := m.masking.Builtin.Transforms(privacy.Answers, m.masking.Seals)
 	sealing := m.masking.Seals.Sealing()
 	return func(field event.Name, text string) string {
+		// Sealed reports whether the event store encrypts the field. sealing.Text appends the encrypted value to its
+		// first argument.
 		if field == event.UserName && text != "" && m.masking.Seals.Sealed(field) {
 			return string(sealing.Text(nil, field, []byte(text)))
 		}
@@ -93,9 +99,10 @@ func (m *Module) Graph(_ context.Context, site, name string, days int) (appaudit
 	return g, err
 }
 
-// Trace follows a query to sessions, people and machines, and masks the result.
+// Trace follows an alert, account, address or leaked value to the sessions, people and machines behind it, and masks
+// the result.
 func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error) {
-	t, _, err := m.trace(ctx, q)
+	t, _, err := m.unmaskedTrace(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -103,20 +110,23 @@ func (m *Module) Trace(ctx context.Context, q trace.Query) (*trace.Trace, error)
 	return t, nil
 }
 
-// trace returns an unmasked trace. It is recorded in the audit log like any search of logs.
-func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
-	tracer, err := m.tracer(ctx)
+// unmaskedTrace returns an unmasked trace and, if the query names an alert, that alert. The query is recorded in the
+// audit log like any search of logs.
+func (m *Module) unmaskedTrace(ctx context.Context, q trace.Query) (t *trace.Trace, a *api.PlacedAlert, err error) {
+	tracer, err := m.newTracer(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+	// The audit log records the non-empty parts of the query, separated by spaces.
 	terms := strings.Fields(fmt.Sprintln(q.Alert, q.System, q.Account, q.Address, q.Clue))
 	m.search.AuditSearch(ctx, "traced", &api.QueryRequest{Store: search.Logs, Expr: strings.Join(terms, " ")})
 	if q.Alert == "" {
-		// The account may be given in the encrypted form that displayMasker shows, so decrypt it.
+		// The account may be given in the encrypted form that displayMasker shows, so decrypt it. WithoutRaw keeps Open
+		// from also revealing an encrypted password or excerpt that is passed as the account.
 		q.Account = m.masking.Seals.WithoutRaw().Open(q.Account)
 		t, err = tracer.FromQuery(ctx, q, time.Now())
-	} else if a, err = m.alert(ctx, q.Alert); err == nil {
-		t, err = tracer.FromAlert(ctx, leadOf(&a.Alert))
+	} else if a, err = m.localAlert(ctx, q.Alert); err == nil {
+		t, err = tracer.FromAlert(ctx, alertOrigin(&a.Alert))
 	}
 	if errors.Is(err, trace.ErrNothingToTrace) {
 		err = api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -124,7 +134,8 @@ func (m *Module) trace(ctx context.Context, q trace.Query) (t *trace.Trace, a *a
 	return t, a, err
 }
 
-func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, error) {
+// localAlert returns the alert whose ID is text. It refuses an alert that another site raised.
+func (m *Module) localAlert(ctx context.Context, text string) (*api.PlacedAlert, error) {
 	id, err := journal.ParseID(text)
 	if err != nil {
 		return nil, api.Problemf(api.CodeBadRequest, "`fengsui alert list --json` shows ids", "alert: %v", err)
@@ -142,20 +153,22 @@ func (m *Module) alert(ctx context.Context, text string) (*api.PlacedAlert, erro
 	return a, nil
 }
 
-// leadOf extracts the starting point of a trace from an alert: its system, time, addresses and last event.
-func leadOf(a *api.Alert) trace.AlertOrigin {
-	l := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
-	for i, end := range []string{a.SrcIP, a.DestIP} {
-		l.Addresses[i], _ = netip.ParseAddr(end) // an alert may lack either
+// alertOrigin extracts the starting point of a trace from an alert: its system, time, addresses and last event.
+func alertOrigin(a *api.Alert) trace.AlertOrigin {
+	origin := trace.AlertOrigin{System: strings.Join(a.Metadata[business.LabelSystem], ""), At: a.Time}
+	for i, address := range []string{a.SrcIP, a.DestIP} {
+		origin.Addresses[i], _ = netip.ParseAddr(address) // an alert may lack either
 	}
 	if len(a.Events) > 0 {
-		l.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
+		// An event is identified by its site, its node and its sequence number.
+		origin.Event = fmt.Sprintf("%s/%s/%d", a.Origin, a.Sensor, a.Events[len(a.Events)-1])
 	}
-	return l
+	return origin
 }
 
-// tracer returns a Tracer that reads this site's events and directory with the caller's rights.
-func (m *Module) tracer(ctx context.Context) (*trace.Tracer, error) {
+// newTracer returns a Tracer that reads this site's events with the caller's rights. It looks up names in the
+// directory, which lists the site's people, organizations (units) and assets.
+func (m *Module) newTracer(ctx context.Context) (*trace.Tracer, error) {
 	directory, err := m.dispatch.Service.Directory.View()
 	if err != nil {
 		return nil, err
@@ -204,7 +217,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked evidence requires the permission %q, which none of your roles has", user.RightRaw)
 	}
-	t, sourceAlert, err := m.trace(ctx, r.Query)
+	t, sourceAlert, err := m.unmaskedTrace(ctx, r.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -214,14 +227,16 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	}
 	var mask func(trace.Row) trace.Row
 	maskingState := "in clear"
+	// Exports returns the masking rules for data that is exported.
 	if rules := m.masking.Exports(); !r.Unmasked {
 		maskingState = "masked"
-		mask = rules.Map
+		mask = rules.MaskMap
 		t.MaskFields(func(field event.Name, text string) string { return masking.MaskField(rules, field, text) })
 	}
 	files, err := t.Files(mask)
 	if sourceAlert != nil && err == nil {
-		// Remove the fields that identify the person. The trace identifies them, as far as the export rules allow.
+		// Remove the alert's fields that identify the person. The package then identifies the person only in the trace,
+		// to which the export masking rules have been applied.
 		if !r.Unmasked {
 			sourceAlert.Entity = ""
 			sourceAlert.Line = ""
@@ -233,6 +248,7 @@ func (m *Module) Evidence(ctx context.Context, r TraceEvidenceRequest) ([]byte, 
 	if err != nil {
 		return nil, err
 	}
+	// bag.Seal packs the files into a ZIP archive, and signs it with the site's key.
 	archive, digest, err := bag.Seal(bag.Label{Site: m.Site, At: time.Now(), By: m.ActorName(ctx), Why: r.Why}, files,
 		m.Cred.SiteKey(), m.Cred.SiteChain())
 	if err != nil {

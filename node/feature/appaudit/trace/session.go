@@ -17,33 +17,37 @@ const (
 	stepsMax           = 50
 )
 
-// splitSessions groups the actions of one actor into sessions. It uses the system's own session ID or, where an event
-// has none, the address, logins and pauses.
+// splitSessions groups the actions of one user or program into sessions. An action is one logged operation in a
+// business system, such as a login, a query or an export. Actions are grouped by the session ID that the business
+// system logged. An action without an ID is assigned by its address, by logins and logouts, and by pauses.
 func splitSessions(actions []action) (sessions [][]action) {
 	byID := map[string]int{}
 	byAddress := map[netip.Addr]int{}
 	for _, act := range actions {
-		i, known := byID[act.Session]
+		sessionIndex, hasSession := byID[act.Session]
 		// Without a known session ID, continue the latest session from the same address. A login, a logout, a long
 		// pause or a different ID starts a new one.
-		if lastIndex, seen := byAddress[act.Address]; !known && seen {
+		if lastIndex, seen := byAddress[act.Address]; !hasSession && seen {
 			last := &sessions[lastIndex][len(sessions[lastIndex])-1]
-			startsNew := act.Verb == business.Login && last.Verb != business.Login || last.Verb == business.Logout ||
-				act.At.Sub(last.At) > sessionIdleTimeout
-			i = lastIndex
-			known = !startsNew && (act.Session == "" || last.Session == "")
-			if known {
+			newLogin := act.Verb == business.Login && last.Verb != business.Login
+			timedOut := act.At.Sub(last.At) > sessionIdleTimeout
+			startsNew := newLogin || last.Verb == business.Logout || timedOut
+			sessionIndex = lastIndex
+			// If both actions have an ID here, the IDs differ, because this action's ID has not been seen before.
+			differentID := act.Session != "" && last.Session != ""
+			hasSession = !startsNew && !differentID
+			if hasSession {
 				act.Session = cmp.Or(act.Session, last.Session)
 			}
 		}
-		if !known {
-			i = len(sessions)
+		if !hasSession {
+			sessionIndex = len(sessions)
 			sessions = append(sessions, nil)
 		}
-		sessions[i] = append(sessions[i], act)
-		byAddress[act.Address] = i
+		sessions[sessionIndex] = append(sessions[sessionIndex], act)
+		byAddress[act.Address] = sessionIndex
 		if act.Session != "" {
-			byID[act.Session] = i
+			byID[act.Session] = sessionIndex
 		}
 	}
 	return sessions
@@ -67,21 +71,25 @@ func sessionRank(actions []action) int64 {
 	return rowsRead(actions)
 }
 
-// buildSession summarizes the actions of one session. A seed is an action that the trace started from.
+// buildSession summarizes the actions of one session for the trace, which is the report on who did what. A seed is an
+// action that the trace started from. A seed is either found directly, or inferred by correlating times and row counts.
+// The session is marked as inferred unless it contains a seed that was found directly.
 func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Session {
 	first := actions[0]
 	last := actions[len(actions)-1]
+	hasDirectSeed := slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred })
 	s := &Session{
-		ID:        shortID(last.Session),
-		Account:   first.Account,
-		IsProgram: first.isProgram(),
-		From:      first.At,
-		To:        last.At,
-		Acts:      len(actions),
-		Rows:      rowsRead(actions),
-		Inferred:  !slices.ContainsFunc(actions, func(act action) bool { return act.isSeed && !act.inferred }),
-		Machines:  []*Machine{},
+		ID:          shortID(last.Session),
+		Account:     first.Account,
+		IsProgram:   first.isProgram(),
+		From:        first.At,
+		To:          last.At,
+		ActionCount: len(actions),
+		Rows:        rowsRead(actions),
+		Inferred:    !hasDirectSeed,
+		Machines:    []*Machine{},
 	}
+	// Remember each full ID that was shortened, so that it can also be shortened in exported events.
 	if s.ID != last.Session {
 		t.trace.sessionIDs[last.Session] = true
 	}
@@ -96,24 +104,34 @@ func (t *traceBuilder) buildSession(ctx context.Context, actions []action) *Sess
 		t.addStep(s, act, false)
 		if act.Address.IsValid() &&
 			!slices.ContainsFunc(s.Machines, func(m *Machine) bool { return m.Address == act.Address.String() }) {
-			// The gap Cut marks the trace as truncated.
+			// A gap is a note in the trace about missing information. The gap Cut says that the trace is incomplete,
+			// which it is if the list of machines is full.
 			t.addGapIf(len(s.Machines) == machinesMax, Cut)
 			if len(s.Machines) < machinesMax {
 				s.Machines = append(s.Machines, t.identifyMachine(ctx, act))
 			}
 		}
-		if act.Verb == business.Export && act.Reads() && !act.Database && (export == nil || act.Rows > export.Rows) {
+		// act.Database means that the action is an SQL statement, and not a request to the application.
+		isExport := act.Verb == business.Export && act.Reads() && !act.Database
+		if isExport && (export == nil || act.Rows > export.Rows) {
 			export = &actions[i]
 		}
 	}
-	// Add the database statements that probably served the export: a program's reads at that time that returned as many
-	// rows, or that read a whole table when a row count is unknown.
+	// Add the database statements that probably served the export. Such a statement is a read by a program at the time
+	// of the export, and it returned as many rows as the export. If either row count is unknown (not Counted), a read
+	// of a whole table matches too.
+	//
+	// The search reaches further back than forward, because a request is logged when it ends, and a statement when it
+	// begins.
 	if export != nil {
-		for _, act := range t.find(ctx, "fengsui.db.statement:*", export.At.Add(-requestStatementWindow),
-			export.At.Add(simultaneousWindow)) {
-			if act.Reads() && act.isProgram() &&
-				(act.Rows > 1 && act.Rows == export.Rows || act.Whole && (!act.Counted || !export.Counted)) {
-				t.addStep(s, act, true)
+		since, until := export.At.Add(-requestStatementWindow), export.At.Add(simultaneousWindow)
+		for _, act := range t.find(ctx, "fengsui.db.statement:*", since, until) {
+			sameRowCount := act.Rows > 1 && act.Rows == export.Rows
+			rowCountUnknown := !act.Counted || !export.Counted
+			matchesExport := sameRowCount || (act.Whole && rowCountUnknown)
+			if act.Reads() && act.isProgram() && matchesExport {
+				const inferred = true
+				t.addStep(s, act, inferred)
 			}
 		}
 	}
@@ -130,16 +148,23 @@ func shortID(id string) string {
 	return id
 }
 
-// addStep counts an action in the step with the same verb, resource and outcome, and adds that step if it is new.
-// inferred means that the action was linked to the session only by time and row count.
+// addStep counts an action in a step of the session. A step summarizes all actions with the same verb, resource and
+// outcome, and is created by the first of them. inferred means that the action was linked to the session only by time
+// and row count.
 func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
-	t.trace.rows[idOf(act.row)] = act.row
+	// Keep the stored event that the action comes from, as evidence for the trace.
+	t.trace.eventsByID[idOf(act.row)] = act.row
 	i := slices.IndexFunc(s.Steps, func(step Step) bool {
+		// Both step.Table and act.Database are flags, which mean that the resource is a database table.
 		return step.Verb == act.Verb && step.Resource == act.Resource && step.Table == act.Database &&
 			step.Refused == act.Refused
 	})
-	// Seeds may exceed the limit, up to twice as many steps.
-	if i < 0 && len(s.Steps) >= stepsMax && (!act.isSeed || len(s.Steps) >= 2*stepsMax) {
+	// A session has at most stepsMax steps. A seed may still add a step until there are twice as many.
+	limit := stepsMax
+	if act.isSeed {
+		limit = 2 * stepsMax
+	}
+	if i < 0 && len(s.Steps) >= limit {
 		t.addGapIf(true, Cut)
 		return
 	}
@@ -155,20 +180,20 @@ func (t *traceBuilder) addStep(s *Session, act action, inferred bool) {
 			Refused:  act.Refused,
 		})
 	}
-	x := &s.Steps[i]
-	x.Acts = x.Acts + 1
-	x.Rows = x.Rows + act.Rows
-	x.IsSeed = x.IsSeed || act.isSeed
-	x.Inferred = inferred
+	matched := &s.Steps[i]
+	matched.ActionCount++
+	matched.Rows += act.Rows
+	matched.IsSeed = matched.IsSeed || act.isSeed
+	matched.Inferred = inferred
 }
 
 // identifyMachine identifies the client from the last DHCP lease before the action, because the address may be
 // reassigned later.
 func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine {
 	m := &Machine{
-		Address: act.Address.String(),
-		Host:    act.row["fengsui.db.client_host"],
-		Agent:   cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
+		Address:   act.Address.String(),
+		Host:      act.row["fengsui.db.client_host"],
+		UserAgent: cmp.Or(act.row["user_agent.original"], act.row["fengsui.db.client"]),
 	}
 	m.Asset, m.Place = t.Machine(act.Address)
 	leaseFilter := fmt.Sprintf("fengsui.dhcp.assigned_ip:=%q (event.action:=dhcpack or fengsui.dhcp.dhcp_type:=ack)",
@@ -176,17 +201,23 @@ func (t *traceBuilder) identifyMachine(ctx context.Context, act action) *Machine
 	var lease Row
 	// Take the newest lease of the two weeks before the action, reading one row from each store.
 	for _, store := range []string{logStore, trafficStore} {
-		if rows, _ := t.search(ctx, Search{
-			store, leaseFilter, act.At.Add(-2 * week), act.At.Add(time.Second), 1,
-		}); len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
+		rows, _ := t.search(ctx, Search{
+			Store: store,
+			Expr:  leaseFilter,
+			Since: act.At.Add(-2 * week),
+			Until: act.At.Add(time.Second),
+			Limit: 1,
+		})
+		if len(rows) > 0 && timeOf(rows[0]).After(m.Leased) {
 			lease, m.Leased = rows[0], timeOf(rows[0])
 		}
 	}
 	if lease != nil {
 		m.Host = cmp.Or(lease["fengsui.dhcp.hostname"], m.Host)
 		m.MAC = cmp.Or(lease["fengsui.dhcp.client_mac"], lease["source.mac"])
-		t.trace.rows[idOf(lease)] = lease
+		t.trace.eventsByID[idOf(lease)] = lease
 	}
-	t.addGapIf(m.Host+m.MAC+m.Asset == "" && !act.isProgram(), NoMachine)
+	unidentified := m.Host == "" && m.MAC == "" && m.Asset == ""
+	t.addGapIf(unidentified && !act.isProgram(), NoMachine)
 	return m
 }

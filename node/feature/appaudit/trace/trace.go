@@ -16,11 +16,12 @@ import (
 	"fengsui/node/infra/terminal"
 )
 
-// Row is a stored event: its values by field name.
+// Row is a stored event: its values by field name. It is unrelated to the Rows fields below, which count the rows of
+// business data that were read.
 type Row = map[string]string
 
-// Trace lists the sessions in a business system that lie behind an alert or a query, with their accounts, people and
-// machines.
+// Trace is the result of investigating an alert or a query in one business system. It lists the user sessions that were
+// involved, with their accounts, people and machines.
 type Trace struct {
 	System string `json:"system"`
 	Title  string `json:"title"`
@@ -31,7 +32,7 @@ type Trace struct {
 	// Events is the number of events that the trace is based on.
 	Events int `json:"events" doc:"how many it rests on"`
 
-	rows       map[string]Row  // the supporting events, by ID
+	eventsByID map[string]Row  // the supporting events, by ID
 	sessionIDs map[string]bool // the full IDs of the sessions
 }
 
@@ -54,41 +55,45 @@ var gapMessages = map[Gap]string{
 	NoMachine: "neither a DHCP lease nor the assets say which machine had an address",
 }
 
-// Session is one period of activity of one account.
+// Session is one period of activity of one account. Person and Unit name the account's owner and that person's
+// organization. IsProgram means that the account is used by a program.
 type Session struct {
-	// ID is the beginning of the system's own session ID. If it is empty, the actions were grouped by address and time.
+	// ID is a prefix of the business system's own session ID. If it is empty, the actions were grouped into a session
+	// by address and time.
 	ID        string `json:"id,omitempty" doc:"how the system's own begins; without one, acts were joined by address and time"`
 	Account   string `json:"account,omitempty"`
 	Role      string `json:"role,omitempty"`
 	IsProgram bool   `json:"program,omitempty"`
 	Person    string `json:"person,omitempty"`
 	Unit      string `json:"unit,omitempty"`
-	// Inferred means that only time and row count link the session to the trace's starting point.
-	Inferred bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
-	From     time.Time  `json:"from"`
-	To       time.Time  `json:"to"`
-	Acts     int        `json:"acts"`
-	Rows     int64      `json:"rows" doc:"read"`
-	Machines []*Machine `json:"machines"`
-	Steps    []Step     `json:"steps"`
+	// Inferred means that the session is linked to the traced alert or query only by its time and its row count.
+	Inferred    bool       `json:"inferred,omitempty" doc:"tied to the question by time and amount only"`
+	From        time.Time  `json:"from"`
+	To          time.Time  `json:"to"`
+	ActionCount int        `json:"acts"`
+	Rows        int64      `json:"rows" doc:"read"`
+	Machines    []*Machine `json:"machines"`
+	Steps       []Step     `json:"steps"`
 }
 
-// Machine is a client machine that a session came from.
+// Machine is a client machine that a session came from. Host and MAC come from a DHCP lease, and Leased is the time of
+// that lease. Asset and Place are the name and the location under which the machine is registered.
 type Machine struct {
-	Address string    `json:"address"`
-	Host    string    `json:"host,omitempty"`
-	MAC     string    `json:"mac,omitempty"`
-	Leased  time.Time `json:"leased,omitzero" doc:"the DHCP lease that gave host and MAC"`
-	Asset   string    `json:"asset,omitempty"`
-	Place   string    `json:"place,omitempty"`
-	Agent   string    `json:"agent,omitempty"`
+	Address   string    `json:"address"`
+	Host      string    `json:"host,omitempty"`
+	MAC       string    `json:"mac,omitempty"`
+	Leased    time.Time `json:"leased,omitzero" doc:"the DHCP lease that gave host and MAC"`
+	Asset     string    `json:"asset,omitempty"`
+	Place     string    `json:"place,omitempty"`
+	UserAgent string    `json:"agent,omitempty"`
 }
 
 // Step aggregates the similar actions of a session.
 type Step struct {
 	// At and Event are the time and the event.id of the first action.
-	At       time.Time     `json:"at" doc:"of the first"`
-	Event    string        `json:"event" doc:"its event.id"`
+	At    time.Time `json:"at" doc:"of the first"`
+	Event string    `json:"event" doc:"its event.id"`
+	// Store names the event store that holds that event: "logs" or "events".
 	Store    string        `json:"store"`
 	Verb     business.Verb `json:"verb"`
 	Resource string        `json:"resource"`
@@ -98,9 +103,9 @@ type Step struct {
 	// IsSeed means that the step contains an action that the trace started from.
 	IsSeed bool `json:"asked,omitempty" doc:"the question led here"`
 	// Inferred means that the step is a database statement that was linked to an export only by time and row count.
-	Inferred bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
-	Acts     int   `json:"acts"`
-	Rows     int64 `json:"rows"`
+	Inferred    bool  `json:"inferred,omitempty" doc:"a statement of the application at the time of an export"`
+	ActionCount int   `json:"acts"`
+	Rows        int64 `json:"rows"`
 }
 
 // MaskFields replaces each value that came from an event or the directory with the result of mask, which is given the
@@ -118,7 +123,7 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 			maskField(event.SourceIP, &m.Address)
 			maskField(event.SourceMAC, &m.MAC)
 			maskField(event.DHCPHostname, &m.Host)
-			maskField(event.UserAgentOriginal, &m.Agent)
+			maskField(event.UserAgentOriginal, &m.UserAgent)
 		}
 		for i := range s.Steps {
 			maskField(event.URLPath, &s.Steps[i].Resource)
@@ -126,19 +131,19 @@ func (t *Trace) MaskFields(mask func(field event.Name, text string) string) {
 	}
 }
 
-// Files returns the files of an evidence package. mask is applied to each event, and session IDs are then truncated. If
-// mask is nil, the events are written unmasked.
+// Files returns the files of an evidence package, by name. It applies mask to each event, and then shortens every
+// session ID in the event to a prefix. If mask is nil, the events are written unchanged.
 func (t *Trace) Files(mask func(Row) Row) (map[string][]byte, error) {
-	var pairs []string
-	for key := range t.sessionIDs {
-		pairs = append(pairs, key, shortID(key))
+	var replacements []string
+	for sessionID := range t.sessionIDs {
+		replacements = append(replacements, sessionID, shortID(sessionID))
 	}
-	shorten := strings.NewReplacer(pairs...)
+	shorten := strings.NewReplacer(replacements...)
 	var events bytes.Buffer
 	out := json.NewEncoder(&events)
 	out.SetEscapeHTML(false)
-	for _, id := range slices.Sorted(maps.Keys(t.rows)) {
-		row := t.rows[id]
+	for _, id := range slices.Sorted(maps.Keys(t.eventsByID)) {
+		row := t.eventsByID[id]
 		if mask != nil {
 			row = mask(row)
 			for name, text := range row {
@@ -166,27 +171,29 @@ func (t *Trace) Report(translate func(string) string) string {
 	line := func(name string, parts ...string) {
 		text := strings.Join(slices.DeleteFunc(parts, func(p string) bool { return p == "" }), ", ")
 		quoted := fmt.Sprintf("%q", text) // escaped, so that log content cannot inject lines into the report
+		// Print the label in a column of width 9, and then the escaped text without its quotation marks.
 		fmt.Fprintf(&b, "%s %s\n", terminal.Pad(translate(name), 9), quoted[1:len(quoted)-1])
 	}
-	when := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
+	formatTime := func(at time.Time) string { return beijing.Format(at, time.DateTime) }
 	line("system", t.System, t.Title, fmt.Sprintf(translate("%d events"), t.Events), translate("Beijing time"))
 	for _, s := range t.Sessions {
 		b.WriteByte('\n')
-		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), when(s.From), when(s.To)),
-			fmt.Sprintf(translate("%d acts, %d rows read"), s.Acts, s.Rows),
+		line("session", s.ID, fmt.Sprintf(translate("%s to %s"), formatTime(s.From), formatTime(s.To)),
+			fmt.Sprintf(translate("%d acts, %d rows read"), s.ActionCount, s.Rows),
 			textIf(s.Inferred, translate("inferred from time and amount")))
 		line("account", cmp.Or(s.Account, translate("none")), s.Role, textIf(s.IsProgram, translate("a program")),
 			s.Person, s.Unit)
 		for _, m := range s.Machines {
 			line("machine", m.Address, m.Host, m.MAC,
-				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), when(m.Leased))), m.Asset, m.Place,
-				m.Agent)
+				textIf(!m.Leased.IsZero(), fmt.Sprintf(translate("leased %s"), formatTime(m.Leased))), m.Asset, m.Place,
+				m.UserAgent)
 		}
 		for _, step := range s.Steps {
-			line(beijing.Format(step.At, time.TimeOnly),
-				textIf(step.IsSeed, "▶ ")+translate(string(step.Verb))+" "+textIf(step.Table, translate("table "))+
-					step.Resource,
-				textIf(step.Acts > 1, fmt.Sprintf(translate("%d times"), step.Acts)),
+			seedMarker := textIf(step.IsSeed, "▶ ")
+			verb := translate(string(step.Verb))
+			resource := textIf(step.Table, translate("table ")) + step.Resource
+			line(beijing.Format(step.At, time.TimeOnly), seedMarker+verb+" "+resource,
+				textIf(step.ActionCount > 1, fmt.Sprintf(translate("%d times"), step.ActionCount)),
 				textIf(step.Rows > 0, fmt.Sprintf(translate("%d rows"), step.Rows)),
 				textIf(step.Refused, translate("refused")), textIf(step.Inferred, translate("inferred")))
 		}

@@ -29,27 +29,29 @@ func hasTableExtension(path string) bool {
 		strings.ToLower(filepath.Ext(strings.TrimSuffix(path, ".gz"))))
 }
 
-// playExport replays a file if it is an exported audit log: a table, or a JSON response that holds a list of records.
-// Other files are left to the log reader. headings are the table's headings, even if they were not recognized.
-func (p *player) playExport(path string, emit func(*event.Event)) (played bool, headings []string, err error) {
+// playExport replays a file as events if it is an export: an audit log that a business system has written as a table,
+// or as a JSON response with a list of records. For any other file handled is false, and the caller passes the file to
+// the ordinary log reader. headings are the table's headings, even if they were not recognized.
+func (p *player) playExport(path string, emit func(*event.Event)) (handled bool, headings []string, err error) {
 	data, err := p.readExport(path)
-	if data == nil && err == nil {
+	if notAnExport := data == nil && err == nil; notAnExport {
 		return false, nil, nil
 	}
 	if err == nil {
 		if records := p.findRecordList(data); records != nil {
-			p.playList(path, records, emit)
+			p.playRecordList(path, records, emit)
 			return true, nil, nil
 		}
-		played, headings, err = p.playTable(path, data, emit)
+		handled, headings, err = p.playTable(path, data, emit)
 	}
 	if err != nil {
 		return false, nil, fmt.Errorf("read logs: %s: %w", path, err)
 	}
-	return played, headings, nil
+	return handled, headings, nil
 }
 
-// readExport returns the content of a file, or nil if the beginning of the file shows that it cannot be an export.
+// readExport returns the content of a file that may be an export. It returns nil data and a nil error for a file that
+// is not an export, and that is therefore left to the log reader.
 func (p *player) readExport(path string) ([]byte, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, nil //nolint:nilerr // the reader of logs says what is wrong
@@ -61,34 +63,51 @@ func (p *player) readExport(path string) ([]byte, error) {
 	defer f.Close()
 	var magic [4]byte
 	// These are the signatures of ZIP (.xlsx) and OLE (.xls) files.
-	if n, _ := f.ReadAt(magic[:], 0); string(magic[:n]) == "PK\x03\x04" || string(magic[:n]) == "\xd0\xcf\x11\xe0" {
+	n, _ := f.ReadAt(magic[:], 0)
+	if signature := string(magic[:n]); signature == "PK\x03\x04" || signature == "\xd0\xcf\x11\xe0" {
 		data, err := io.ReadAll(io.NewSectionReader(f, 0, table.BytesMax+1))
-		if err != nil || table.IsWorkbook(data) || hasTableExtension(path) {
-			return data, cmp.Or(err, checkSize(data))
+		if err != nil {
+			return data, err
 		}
+		if table.IsWorkbook(data) || hasTableExtension(path) {
+			return data, checkSize(data)
+		}
+		// Any other ZIP file may be an archive of text files, which is unpacked below.
 	}
+	// Unpack decompresses the file if necessary, and returns its text.
 	text, err := logfile.Unpack(f)
 	if err != nil {
 		return nil, nil //nolint:nilerr // it may be a capture
 	}
-	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // any error recurs below, or in the log reader
-	lines := head
-	if len(head) == headBytes {
-		lines = head[:bytes.LastIndexAny(head, "\r\n")+1]
+	head, _ := io.ReadAll(io.LimitReader(text, headBytes)) // a read error occurs again below, or in the log reader
+	completeLines := head
+	if len(head) == headBytes { // the last line may be incomplete, so drop it
+		completeLines = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	isJSONObject := bytes.HasPrefix(bytes.TrimSpace(head), []byte("{"))
-	// One JSON object per line is a log, not an export. So is other text with neither a table's extension nor its
-	// headings.
-	if isJSONObject && bytes.Contains(head, []byte("\n{")) ||
-		!isJSONObject && !hasTableExtension(path) && !p.isTable(lines) {
+	if isJSONObject {
+		// One JSON object per line is a log, not an export.
+		if bytes.Contains(head, []byte("\n{")) {
+			return nil, nil
+		}
+	} else if !hasTableExtension(path) && !p.isTable(completeLines) {
+		// Text with neither a table's extension nor its headings is a log too.
 		return nil, nil
 	}
 	data, err := io.ReadAll(io.MultiReader(bytes.NewReader(head), io.LimitReader(text, table.BytesMax)))
-	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
-	if err == nil && checkSize(data) != nil && (isJSONObject || !p.isTable(lines)) {
-		return nil, nil
+	if err != nil {
+		return data, err
 	}
-	return data, cmp.Or(err, checkSize(data))
+	sizeErr := checkSize(data)
+	if sizeErr == nil {
+		return data, nil
+	}
+	// An oversized file is an error only if it is certainly a table. Otherwise it is left to the log reader.
+	certainlyTable := !isJSONObject && p.isTable(completeLines)
+	if certainlyTable {
+		return data, sizeErr
+	}
+	return nil, nil
 }
 
 func checkSize(data []byte) error {
@@ -98,11 +117,14 @@ func checkSize(data []byte) error {
 	return nil
 }
 
+// areHeadings reports whether names look like the columns of an audit log for one of the audited business systems.
 func (p *player) areHeadings(names []string) bool {
 	return slices.ContainsFunc(p.systems, func(s *business.System) bool { return s.AreHeadings(names) })
 }
 
+// isTable reports whether the beginning of a file is a table whose headings are those of an audit log.
 func (p *player) isTable(head []byte) bool {
+	// The row limit applies only to workbooks. head is text, so it needs none.
 	source, err := table.Open(head, 0)
 	if err != nil || bytes.HasPrefix(head, []byte("#separator")) { // Zeek logs have their own reader
 		return false
@@ -115,33 +137,36 @@ func (p *player) isTable(head []byte) bool {
 	return found
 }
 
-// skipped counts the rows of a file that are left out, and keeps the reason for the first.
-type skipped struct {
-	count int
-	first error
+// skippedRecords counts the rows of a file that are left out, and keeps the reason for the first.
+type skippedRecords struct {
+	count       int
+	firstReason error
 }
 
-func (s *skipped) add(place string, reason error) {
+func (s *skippedRecords) add(position string, reason error) {
 	s.count++
-	if s.first == nil {
-		s.first = fmt.Errorf("%s: %w", place, reason)
+	if s.firstReason == nil {
+		s.firstReason = fmt.Errorf("%s: %w", position, reason)
 	}
 }
 
-func (p *player) noteSkipped(path string, s skipped) {
+func (p *player) noteSkipped(path string, s skippedRecords) {
 	if s.count > 0 {
-		p.notes = append(p.notes, fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.first))
+		p.warnings = append(p.warnings,
+			fmt.Errorf("%s: %d records are left out, the first at %w", path, s.count, s.firstReason))
 	}
 }
 
-// emitRecord emits an event whose fields are set. It returns an error if the event has no time, or no system recognizes
-// it.
+// emitRecord completes an event that holds the fields of one record, and emits it. It returns an error if the record
+// has no time, or if none of the business systems can interpret it.
 func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	e.Time = 0
 	e.Class = event.ClassLog
-	if err := p.setTime(e, false); err != nil {
+	const hasTime = false // the time must come from the record's own fields
+	if err := p.setTime(e, hasTime); err != nil {
 		return err
 	}
+	// A record is understood if it has the URL path of a request, or else an account and an action.
 	if !p.understands(e) {
 		return errors.New("it has no path, and lacks an account or an action")
 	}
@@ -149,20 +174,25 @@ func (p *player) emitRecord(e *event.Event, emit func(*event.Event)) error {
 	return nil
 }
 
+// playTable replays the rows of a table as events. handled is false if the file is left to the log reader. headings are
+// the table's headings, even if they were not recognized.
 func (p *player) playTable(
 	path string, data []byte, emit func(*event.Event),
-) (played bool, headings []string, err error) {
+) (handled bool, headings []string, err error) {
 	if bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
 		return false, nil, nil
 	}
-	source, err := table.Open(data, sortedMax)
+	// The rows of an export are always sorted by time before they are replayed. They are therefore limited to
+	// sortableMax, the number of records that can be sorted.
+	const rowsMax = sortableMax
+	source, err := table.Open(data, rowsMax)
 	if err != nil {
 		return false, nil, err
 	}
 	var e event.Event
-	var skippedRows skipped
+	var skippedRows skippedRecords
 	summary, err := source.Scan(table.Scanner{
-		Options:  table.Options{RowsMax: sortedMax},
+		Options:  table.Options{RowsMax: rowsMax},
 		IsHeader: p.areHeadings,
 	}, func(r table.Row) error {
 		// Fault is the reason why the row could not be read, and Place describes its position in the file.
@@ -174,7 +204,11 @@ func (p *player) playTable(
 		for i, heading := range r.Headings[:min(len(r.Headings), len(r.Cells))] {
 			// A heading that --column maps to "" is left out.
 			if key, mapped := p.columns[heading]; !mapped || key != "" {
-				e.Str(e.Name(heading), cmp.Or(document.UnescapeFormula(document.Fold(r.Cells[i])), "-"))
+				// Fold converts full-width characters to ASCII. UnescapeFormula removes the apostrophe that exporters
+				// put before a cell that looks like a formula. An empty cell becomes "-", because Str would omit an
+				// empty field.
+				value := document.UnescapeFormula(document.Fold(r.Cells[i]))
+				e.Str(e.Name(heading), cmp.Or(value, "-"))
 			}
 		}
 		if err := p.emitRecord(&e, emit); err != nil {
@@ -187,15 +221,17 @@ func (p *player) playTable(
 	}
 	if errors.Is(err, table.ErrNoHeader) && len(headings) > 0 {
 		if table.IsWorkbook(data) {
-			p.notes = append(p.notes, fmt.Errorf("%s: its headings were not understood", path))
+			// A workbook cannot be a log, so it counts as handled although nothing was replayed.
+			p.warnings = append(p.warnings, fmt.Errorf("%s: its headings were not understood", path))
+			return true, headings, nil
 		}
-		return table.IsWorkbook(data), headings, nil // it may be a database log, which is CSV without headings
+		return false, headings, nil // it may be a database log, which is CSV without headings
 	}
 	if err != nil {
 		return false, nil, err
 	}
 	for _, note := range summary.Notes() {
-		p.notes = append(p.notes, fmt.Errorf("%s: %w", path, errors.New(note)))
+		p.warnings = append(p.warnings, fmt.Errorf("%s: %w", path, errors.New(note)))
 	}
 	p.noteSkipped(path, skippedRows)
 	return true, headings, nil
@@ -211,12 +247,14 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	if err != nil {
 		return nil
 	}
-	var top []string
-	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { top = append(top, string(key)) })
+	var topLevelKeys []string
+	root.GetObject().Visit(func(key []byte, _ *fastjson.Value) { topLevelKeys = append(topLevelKeys, string(key)) })
 	// Known field names at the top level mean that data is a single record.
-	if p.areHeadings(top) || root.Exists("event_type") || root.Exists("@timestamp") {
+	if p.areHeadings(topLevelKeys) || root.Exists("event_type") || root.Exists("@timestamp") {
 		return nil
 	}
+	// search walks the nested objects, and keeps the longest list of objects in records. Its unused first parameter is
+	// the key that Visit passes.
 	var search func(_ []byte, v *fastjson.Value)
 	search = func(_ []byte, v *fastjson.Value) {
 		if items := v.GetArray(); len(items) > len(records) && items[0].Type() == fastjson.TypeObject {
@@ -228,16 +266,17 @@ func (p *player) findRecordList(data []byte) (records []*fastjson.Value) {
 	return records
 }
 
-func (p *player) playList(path string, records []*fastjson.Value, emit func(*event.Event)) {
+func (p *player) playRecordList(path string, records []*fastjson.Value, emit func(*event.Event)) {
 	var e event.Event
-	var skippedRows skipped
+	var skippedRows skippedRecords
 	for i, v := range records {
 		e.Reset(business.KindRecord, time.Time{})
 		e.Class = event.ClassLog
 		e.Bytes(event.EventOriginal, v.MarshalTo(nil))
+		// Remember the field names of the first records, to check --column and to list the fields in error messages.
 		if i < lookaheadMax {
 			for name := range business.Members(&e) {
-				p.seen = addName(p.seen, name)
+				p.fieldNames = addName(p.fieldNames, name)
 			}
 		}
 		if err := p.emitRecord(&e, emit); err != nil {

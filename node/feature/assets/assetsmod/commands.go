@@ -21,6 +21,7 @@ import (
 )
 
 func assetListCommand() command.Command {
+	// The two numbers given to ForNode are the minimum and maximum number of arguments; -1 means no limit.
 	return command.ForNode("asset list",
 		"[WORD…] [--only WHICH] [--zone ZONE] [--site SITE] [--limit N] [--offset N] [--json]", 0, -1,
 		"list registered and discovered assets",
@@ -36,7 +37,7 @@ important, cii, overdue or unapproved.
 			return func(ctx context.Context, c *api.Client) error {
 				// In the JSON output, the list is the member "rows".
 				f.Rows("rows")
-				found, err := Inventory(ctx, c, assets.Filter{
+				found, err := Inventory.Call(ctx, c, assets.Filter{
 					Scope:  triage.Scope(*site),
 					Text:   strings.Join(f.Args, " "),
 					Only:   *only,
@@ -56,18 +57,25 @@ func assetShowCommand() command.Command {
     fengsui asset show 10.106.8.11`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
-				profile, err := AddressProfile(ctx, c, *site, f.Args[0])
+				profile, err := AddressProfile.Call(ctx, c, AddressProfileInput{
+					IP:    f.Args[0],
+					Scope: triage.Scope(*site),
+				})
 				if err != nil {
 					return err
 				}
 				page := assettext.Address{Profile: profile}
-				s := profile.Searches
+				// The profile supplies queries instead of events. The client runs them, so that the user's rights,
+				// masking and audit apply.
+				searches := profile.Searches
+				// query searches the last 24 hours of a store. If top names a field, the result holds the most frequent
+				// values of that field instead of events. A failure only marks the page as incomplete.
 				query := func(store, expr, top string) api.QueryResult {
 					found, err := c.Query(ctx, api.QueryRequest{
 						Expr:  expr,
 						Store: store,
 						Top:   top,
-						Scope: s.Scope,
+						Scope: searches.Scope,
 						Since: time.Now().Add(-24 * time.Hour),
 						Limit: 20,
 					})
@@ -78,8 +86,9 @@ func assetShowCommand() command.Command {
 					}
 					return found
 				}
-				page.Logins = slices.Concat(query("logs", s.Logins, "").Events, query("events", s.Logins, "").Events)
-				page.Peers = query("events", s.Peers, "destination.ip").Top
+				page.Logins = slices.Concat(query("logs", searches.Logins, "").Events,
+					query("events", searches.Logins, "").Events)
+				page.Peers = query("events", searches.OutgoingFlows, "destination.ip").Top
 				return command.Present(f, page, nil, assettext.For(f).Address)
 			}
 		})
@@ -108,8 +117,8 @@ func assetClaimCommand() command.Command {
 			}
 			return func(ctx context.Context, c *api.Client) error {
 				a.IP = f.Args[0]
-				saved, err := Claim(ctx, c, a)
-				return command.Present(f, saved, err, func(a directory.Asset) string {
+				saved, err := Claim.Call(ctx, c, api.BodyOf(a))
+				return command.Present(f, saved, err, func(a *directory.Asset) string {
 					return f.Sprintf("%s is registered as %s\n", a.IP, a.Name)
 				})
 			}
@@ -127,7 +136,7 @@ func assetForgetCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return ForgetMachine(ctx, c, f.Args[0])
+				return ForgetMachine.Do(ctx, c, ForgetMachineInput{IP: f.Args[0]})
 			}
 		})
 }
@@ -151,19 +160,21 @@ rate is probes per second.
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
 			until := f.String("until", "", "its last day")
 			purposes := f.String("for", scanpermit.Inventory, "purposes")
+			// --purpose and --for are two names for the same flag.
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
-				last, err := time.ParseInLocation(time.DateOnly,
+				lastDay, err := time.ParseInLocation(time.DateOnly,
 					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), duty.Zone)
 				if err != nil {
 					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
 				}
-				p.Targets, p.Purposes, p.Until = f.Args, strings.Split(*purposes, ","),
-					last.AddDate(0, 0, 1).Add(-time.Second)
-				p, err = Authorise(ctx, c, p)
-				return command.Present(f, p, err, func(p scanpermit.Permit) string {
-					return assettext.For(f).Authorisations([]scanpermit.Permit{p})
+				p.Until = lastDay.AddDate(0, 0, 1).Add(-time.Second)
+				p.Targets = f.Args
+				p.Purposes = strings.Split(*purposes, ",")
+				saved, err := Authorise.Call(ctx, c, api.BodyOf(p))
+				return command.Present(f, saved, err, func(p *scanpermit.Permit) string {
+					return assettext.For(f).Authorisations([]*scanpermit.Permit{p})
 				})
 			}
 		})
@@ -183,9 +194,9 @@ func assetAuthorisationsCommand() command.Command {
 						*id); err != nil {
 						return err
 					}
-					return WithdrawAuthorisation(ctx, c, *id)
+					return WithdrawAuthorisation.Do(ctx, c, api.PathID{ID: *id})
 				}
-				all, err := Authorisations(ctx, c)
+				all, err := Authorisations.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, assettext.For(f).Authorisations)
 			}
 		})
@@ -203,18 +214,18 @@ another round of the same scan.
 			nmap := f.Bool("nmap", false, "through nmap")
 			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {
-				scan, err := SaveScan(ctx, c, assets.Scan{
+				scan, err := SaveScan.Call(ctx, c, api.BodyOf(assets.Scan{
 					Targets:       f.Args,
 					Ports:         asset.Ports(*ports),
 					IntervalHours: *every,
 					Nmap:          *nmap,
-				})
+				}))
 				if err != nil {
 					return err
 				}
 				p, err := followScan(ctx, f.Env, c, scan.ID, *wait)
 				if err == nil && p.Round.State == assets.Failed {
-					err = fmt.Errorf("the scan has failed: %s", p.Round.Why)
+					err = fmt.Errorf("the scan has failed: %s", p.Round.Reason)
 				}
 				return command.Present(f, p, err, func(p assets.Progress) string {
 					return assettext.For(f).Scans([]assets.Progress{p})
@@ -223,12 +234,13 @@ another round of the same scan.
 		})
 }
 
-// followScan returns the progress of a scan. With wait, it shows the progress until the round has ended.
+// followScan returns the progress of a scan. If wait is set, it displays the progress until the current round (one run
+// of the scan) has ended.
 func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wait bool) (assets.Progress, error) {
 	progress := e.Progress()
 	defer progress.Done()
 	for {
-		all, err := Scans(ctx, c)
+		all, err := Scans.Call(ctx, c, api.NoInput{})
 		i := slices.IndexFunc(all, func(p assets.Progress) bool { return p.Scan.ID == id })
 		if i < 0 {
 			return assets.Progress{}, cmp.Or(err, fmt.Errorf("somebody has removed the scan %s", id))
@@ -236,12 +248,14 @@ func followScan(ctx context.Context, e command.Env, c *api.Client, id string, wa
 		if !wait || !all[i].Round.Ended.IsZero() {
 			return all[i], nil
 		}
-		if r := all[i].Round; r.Why != "" {
-			progress.Show("%s …", e.Message(r.Why))
+		// If an unfinished round is waiting, r.Why gives the reason.
+		if r := all[i].Round; r.Reason != "" {
+			progress.Show("%s …", e.Message(r.Reason))
 		} else {
 			progress.Count("addresses scanned", int64(r.Processed), int64(r.Total))
 		}
 		select {
+		// After cancellation, the next Scans.Call fails, which ends the loop.
 		case <-ctx.Done():
 		case <-time.After(time.Second / 4):
 		}
@@ -256,9 +270,9 @@ func assetScansCommand() command.Command {
 			id := f.String("remove", "", "a scan")
 			return func(ctx context.Context, c *api.Client) error {
 				if *id != "" {
-					return RemoveScan(ctx, c, *id)
+					return RemoveScan.Do(ctx, c, api.PathID{ID: *id})
 				}
-				all, err := Scans(ctx, c)
+				all, err := Scans.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, assettext.For(f).Scans)
 			}
 		})

@@ -41,11 +41,11 @@ type Module struct {
 	Hooks Hooks
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules which are constructed after this one.
 type Hooks struct {
-	// vulnmgmtmod sets these.
-	Survey    vuln.Intake // takes the findings of a scan
-	KeyPeriod func() bool // reports whether the site is in a period of heightened protection
+	// vulnmgmtmod sets the next three hooks.
+	SubmitSurvey vuln.Intake // passes the findings of a scan to vulnerability management
+	InKeyPeriod  func() bool // reports whether the site is in a period of heightened protection
 	// Vulnerabilities returns the count and the worst level of an address's vulnerabilities.
 	Vulnerabilities func(identity.Site, netip.Addr) (count, level int)
 
@@ -67,7 +67,7 @@ func New(
 		cases:     cases,
 	}
 	// The policy module gets the registered assets and the networks of units from this module.
-	policy.Hooks.Registered = m.registered
+	policy.Hooks.RegisteredAssets = m.registered
 	return m
 }
 
@@ -83,32 +83,39 @@ func (m *Module) open(h *module.Host) error {
 		zones = m.enrich.Zones.BaseZones()
 	}
 	m.Service = assets.New(assets.Config{
-		Site:                 m.Site,
-		Tree:                 &m.Lineage,
-		Observations:         m.Observations,
-		Directory:            m.dispatch.Service.Directory,
-		IsLeader:             m.Cluster.IsLeader,
-		Logger:               m.Log.With("part", "assets"),
-		Docs:                 m.Documents(),
+		Site:         m.Site,
+		Tree:         &m.Lineage,
+		Observations: m.Observations,
+		Directory:    m.dispatch.Service.Directory,
+		IsLeader:     m.Cluster.IsLeader,
+		Logger:       m.Log.With("part", "assets"),
+		Docs:         m.Documents(),
+		// Registers are the logbooks that the emergency plan requires, such as that of network admissions. The case
+		// engine stores them.
 		Registers:            m.cases.Engine,
 		Node:                 m.Config.Node,
 		Zones:                zones,
-		Inside:               m.enrich.BelongsToSite,
+		BelongsToSite:        m.enrich.BelongsToSite,
 		MachinesMax:          m.Limits.Value(limits.Machines),
 		ExternalAddressesMax: m.Limits.Value(limits.ExternalAddresses),
 		SightingsMax:         m.Limits.Value(limits.PendingSightings),
 		UDPOnlyMax:           m.Limits.Value(limits.UDPOnlyMachines),
 		Raise:                m.Alerts.Raise,
 		SystemAt:             m.Hooks.SystemAt,
-		Record:               m.events.Journal.Offer,
-		SubmitSurvey:         m.Hooks.Survey,
-		InKeyPeriod:          m.Hooks.KeyPeriod,
-		Vulnerabilities:      m.Hooks.Vulnerabilities,
+		// Record stores the events that the service produces.
+		Record:          m.events.Journal.Offer,
+		SubmitSurvey:    m.Hooks.SubmitSurvey,
+		InKeyPeriod:     m.Hooks.InKeyPeriod,
+		Vulnerabilities: m.Hooks.Vulnerabilities,
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
+			// The query is not made on behalf of a user, so the person is empty.
 			return m.triage.Service.List(ctx, triage.Person{}, f)
 		},
 	})
+	// A tap is a detector that sees every event but raises no alerts. This one produces sightings, which are
+	// observations of machines in the traffic.
 	m.detection.Rules.Use("assets", engine.Tap(m.Service.Listener.Event))
+	// Register the functions that report the current usage of each limit.
 	m.Limits.Watch(limits.Machines, m.Service.MachinesHeld)
 	m.Limits.Watch(limits.ExternalAddresses, m.Service.ExternalAddressesHeld)
 	m.Limits.Watch(limits.PendingSightings, m.Service.Listener.QueueStats)
@@ -117,6 +124,9 @@ func (m *Module) open(h *module.Host) error {
 		"Sightings of machines that found no room, or came from below and made no sense.", m.Service.Refused)
 	m.Counter("fengsui_asset_leases_ignored_total", "DHCP leases that would have taken an address from a server.",
 		m.Service.LeasesIgnored)
+	// Services start in ascending Order and stop in reverse, and Budget is the time allowed for stopping. Why documents
+	// the reason for the Order: machines that appear in the last flows before a shutdown must still enter the
+	// inventory.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "assets",
 		Order:   330,
@@ -130,6 +140,7 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) { inventoryRoutes(r, m.Service) }
 
+// commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command {
 	return command.WithOrder(300, assetListCommand(), assetShowCommand(), assetClaimCommand(), assetForgetCommand(),
 		assetScanCommand(), assetScansCommand(),

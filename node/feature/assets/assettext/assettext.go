@@ -19,7 +19,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// Text writes in the language of a command's user.
+// Text formats output in the language of a command's user. Its methods T, Sprintf and Message, from command.Env,
+// translate the text that they are given. Tables translate values of the type command.Word.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -47,15 +48,18 @@ func FormatTime(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
+// severityWord names a severity level from 1 (critical) to 4 (low). It returns "" for 0.
 func severityWord(n int) command.Word {
 	return [...]command.Word{"", "critical", "high", "medium", "low"}[min(max(n, 0), 4)]
 }
 
+// entryAndMachine returns the two sources of a row: the asset as users have registered it, and the machine as it was
+// discovered on the network. A missing one is returned as an empty value, never as nil.
 func entryAndMachine(r *assets.Row) (*directory.Asset, *asset.Machine) {
 	return cmp.Or(r.Asset, &directory.Asset{}), cmp.Or(r.Machine, &asset.Machine{})
 }
 
-// List formats a page of assets with its statistics.
+// List formats a page of assets with its statistics. A shadow asset is one that offers services but is not registered.
 func (te Text) List(l assets.Listing) string {
 	return Table(te, l.Rows, []string{"site", "ip", "state", "name", "unit", "severity", "seen", "services…"},
 		func(r assets.Row) []any {
@@ -76,10 +80,10 @@ func (te Text) List(l assets.Listing) string {
 			}
 		}) +
 		te.Sprintf("%d of %d; shadow %d, exposed %d, registered and not seen %d\n", len(l.Rows), l.Total,
-			l.Counts[assets.Shadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
+			l.Counts[assets.StatusShadow], l.Counts["exposed"], l.Counts[assets.StatusUnseen])
 }
 
-// Address is the profile of an address with the results of its searches.
+// Address holds what is known about one IP address: its profile, and its logins and connections of the last day.
 type Address struct {
 	assets.Profile
 	Logins           []api.Event      `json:"logins"`
@@ -108,7 +112,9 @@ func translateAll[T ~string](text Text, list []T) string {
 
 func formatList(list any) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
-// Address formats the details of an address.
+// Address formats the details of an address. address.Row is nil unless an asset is known at the address.
+// address.Elsewhere lists the other sites that have an asset with the same address, and address.Inside means that the
+// address is internal.
 func (te Text) Address(address Address) (out string) {
 	switch {
 	case address.Row != nil:
@@ -123,14 +129,14 @@ func (te Text) Address(address Address) (out string) {
 			func(g triage.Group) []any {
 				return []any{FormatTime(g.Last), severityWord(g.Level), g.Count, g.Source, g.Target, g.Msg}
 			})
-	at := func(text string) string {
+	formatTimestamp := func(text string) string {
 		t, _ := time.Parse(time.RFC3339, text) // an invalid time is shown as "-"
 		return FormatTime(t)
 	}
 	out += te.T("\nLogins of the last day\n") +
 		Table(te, address.Logins, []string{"time", "by", "user", "from", "to", "outcome"}, func(e api.Event) []any {
 			return []any{
-				at(e["@timestamp"]),
+				formatTimestamp(e["@timestamp"]),
 				e["event.dataset"],
 				cmp.Or(e["user.name"], e["fengsui.db.user"]),
 				e["source.ip"],
@@ -165,6 +171,7 @@ func (te Text) internalAsset(r *assets.Row) string {
 		Table(te, m.Services, []string{"port", "protocol", "software", "since", "serves…"},
 			func(port asset.OpenPort) []any {
 				serves := formatList(port.Clients)
+				// Exposed is the time at which the port last served a client on the Internet.
 				if !port.Exposed.IsZero() {
 					serves = te.T("the Internet") + " " + serves
 				}
@@ -176,9 +183,9 @@ func (te Text) internalAsset(r *assets.Row) string {
 					serves,
 				}
 			})
-	// An asset.Turn is one change in the machine's history, and What is its kind.
+	// The What field of a history entry is the kind of change, such as port_opened.
 	return out + te.T("\nHistory\n") +
-		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Turn) []any {
+		Table(te, m.History, []string{"time", "what", "port", "from", "to"}, func(t asset.Change) []any {
 			return []any{FormatTime(t.At), command.Word(t.What), t.Port, t.From, t.To}
 		})
 }
@@ -188,6 +195,7 @@ func (te Text) Scans(list []assets.Progress) string {
 	return Table(te, list, []string{
 		"id", "targets", "ports", "state", "addresses", "answered", "new", "excluded", "next", "why…",
 	}, func(p assets.Progress) []any {
+		// Round is the latest run of the scan. Its Why field is the reason for its state, such as why it is waiting.
 		r := p.Round
 		return []any{
 			p.Scan.ID,
@@ -199,16 +207,16 @@ func (te Text) Scans(list []assets.Progress) string {
 			r.New,
 			r.Excluded,
 			FormatTime(p.Next),
-			te.Message(r.Why),
+			te.Message(r.Reason),
 		}
 	})
 }
 
-// Authorisations lists authorisations.
-func (te Text) Authorisations(list []scanpermit.Permit) string {
+// Authorisations lists the authorisations to scan.
+func (te Text) Authorisations(list []*scanpermit.Permit) string {
 	return Table(te, list, []string{
 		"id", "reference", "by", "for", "until", "hours", "rate", "targets", "excluded…",
-	}, func(p scanpermit.Permit) []any {
+	}, func(p *scanpermit.Permit) []any {
 		return []any{
 			p.ID, p.Reference, p.GrantedBy, translateAll(te, p.Purposes),
 			FormatTime(p.Until), p.Hours, p.Rate, formatList(p.Targets), formatList(p.Exclude),

@@ -18,7 +18,9 @@ type MachineIndex interface {
 	MachineAt(identity.Site, netip.Addr) *asset.Machine
 }
 
-// Context gives access to the assets of a site and of the sites below it.
+// Context gives access to the assets of a site and of the sites below it. Assets come from two sources. Each site has a
+// directory, in which users register assets as entries. Machines are discovered on the network, and may or may not be
+// registered.
 type Context struct {
 	Site        identity.Site
 	Tree        *topology.Lineage // if nil, the hierarchy follows from the site codes
@@ -29,9 +31,14 @@ type Context struct {
 // Covers reports whether a site is within a scope. A scope is a site code, which includes the sites below it unless it
 // ends in "!". The empty scope is this site's subtree.
 func (c *Context) Covers(scope string, site identity.Site) bool {
-	code, alone := strings.CutSuffix(scope, "!")
-	return c.Tree.Contains(c.Site, site) &&
-		(code == "" || identity.Site(code) == site || !alone && c.Tree.Contains(identity.Site(code), site))
+	code, siteOnly := strings.CutSuffix(scope, "!")
+	if !c.Tree.Contains(c.Site, site) {
+		return false
+	}
+	if code == "" || identity.Site(code) == site {
+		return true
+	}
+	return !siteOnly && c.Tree.Contains(identity.Site(code), site)
 }
 
 // View is a snapshot of the directories, used while answering one query.
@@ -63,9 +70,15 @@ func (v View) At(site identity.Site, addr netip.Addr) Asset {
 	}
 	// Use the entry at addr, or else at any other address of the machine. Without an entry, the asset is listed under
 	// the machine's main address.
-	if !a.lookUpEntry(addr) && a.Machine != nil && !slices.ContainsFunc(a.Machine.Addresses, a.lookUpEntry) {
-		a.Addr = a.Machine.Addr()
+	if found := a.lookUpEntry(addr); found || a.Machine == nil {
+		return a
 	}
+	for _, other := range a.Machine.Addresses {
+		if a.lookUpEntry(other) {
+			return a
+		}
+	}
+	a.Addr = a.Machine.Addr()
 	return a
 }
 
@@ -77,8 +90,8 @@ func (a *Asset) lookUpEntry(addr netip.Addr) bool {
 	return a.Entry != nil
 }
 
-// All yields each asset of a site once. Unregistered machines are included only if they offer a service; the others are
-// workstations.
+// All yields each asset of a site once. An unregistered machine is included only if it offers a service and is not
+// offline. Machines without a service are taken to be workstations.
 func (v View) All(site identity.Site) iter.Seq[Asset] {
 	return func(yield func(Asset) bool) {
 		if d := v.directories[site]; d != nil {
@@ -92,28 +105,31 @@ func (v View) All(site identity.Site) iter.Seq[Asset] {
 			return
 		}
 		for _, m := range v.discovered.Machines(site) {
-			if a := v.At(site, m.Addr()); a.Entry == nil && len(m.Services) > 0 && !m.Offline && !yield(a) {
+			a := v.At(site, m.Addr())
+			unregisteredServer := a.Entry == nil && len(m.Services) > 0 && !m.Offline
+			if unregisteredServer && !yield(a) {
 				return
 			}
 		}
 	}
 }
 
-// Important reports whether the asset is graded as important, or is critical infrastructure.
+// Important reports whether the asset is graded as important, or is critical information infrastructure (CII).
 func (a *Asset) Important() bool {
 	return a.Entry != nil &&
 		(a.Entry.CII || a.Entry.Importance == directory.Important ||
 			a.Entry.Importance == directory.EspeciallyImportant)
 }
 
-// Exposed reports whether a port, or any port if it is 0, has served the Internet. Where no sensor can observe that, a
-// tag in the directory marks all ports as exposed.
+// Exposed reports whether the port has served clients on the Internet. Port 0 means any port. For assets that no sensor
+// observes, users can add the tag "internet" (互联网) in the directory, which marks all ports as exposed.
 func (a *Asset) Exposed(port uint16) bool {
 	if a.Entry != nil && (slices.Contains(a.Entry.Tags, "internet") || slices.Contains(a.Entry.Tags, "互联网")) {
 		return true
 	}
 	if a.Machine != nil {
 		for i := range a.Machine.Services {
+			// s.Exposed is a time. It is zero if the service has never been seen serving the Internet.
 			if s := &a.Machine.Services[i]; !s.Exposed.IsZero() && (port == 0 || s.Port == port) {
 				return true
 			}
@@ -125,23 +141,27 @@ func (a *Asset) Exposed(port uint16) bool {
 // Value grades confidentiality, integrity and availability from 1 to 5. The grades follow the asset's importance, and
 // are raised by the data that it holds and by its being critical infrastructure.
 func (a *Asset) Value() (confidentiality, integrity, availability int) {
+	const defaultGrade, highestGrade = 2, 5
 	if a.Entry == nil {
-		return 2, 2, 2
+		return defaultGrade, defaultGrade, defaultGrade
 	}
-	base := max(2, map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}[a.Entry.Importance])
+	gradeByImportance := map[string]int{directory.Important: 4, directory.EspeciallyImportant: 5}
+	gradeByData := map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}
+	base := max(defaultGrade, gradeByImportance[a.Entry.Importance])
 	confidentiality = base
 	integrity = base
 	availability = base
 	for _, data := range a.Entry.Data {
-		confidentiality = max(confidentiality, map[string]int{"sensitive": 3, "key_data": 4, "state_secret": 5}[data])
+		confidentiality = max(confidentiality, gradeByData[data])
 	}
 	if a.Entry.CII {
-		availability = 5
+		availability = highestGrade
 	}
 	return confidentiality, integrity, availability
 }
 
-// Label identifies an asset in lists.
+// Label identifies an asset in lists by its name, its information system and its unit (the organisation that owns it).
+// Name is empty if the asset is not registered.
 type Label struct {
 	Name   string `json:"name,omitempty" doc:"absent: it is not registered"`
 	System string `json:"system,omitempty"`

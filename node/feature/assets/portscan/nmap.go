@@ -17,6 +17,8 @@ import (
 // Nmap scans addresses of one IP family with the nmap program, using its lightest version detection and at most rate
 // probes per second. ports must be sorted.
 func Nmap(ctx context.Context, addrs []netip.Addr, ports []uint16, rate int) ([]asset.Sighting, error) {
+	// Write XML to standard output (-oX -), skip DNS (-n) and ping (-Pn), use TCP connects (-sT), and detect versions
+	// (-sV).
 	args := []string{
 		"-oX", "-", "-n", "-Pn", "-sT", "-sV",
 		"--version-light", "--max-retries", "1", "--max-rate", strconv.Itoa(rate), "-p", portRanges(ports),
@@ -72,10 +74,11 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 			Addresses []struct {
 				Addr string `xml:"addr,attr"`
 			} `xml:"address"`
-			Others []nmapState `xml:"ports>extraports"`
-			Ports  []struct {
+			// Summarized holds the states of the ports that nmap only counts and does not list.
+			Summarized []nmapState `xml:"ports>extraports"`
+			Ports      []struct {
 				Number  uint16      `xml:"portid,attr"`
-				Is      nmapState   `xml:"state"`
+				Status  nmapState   `xml:"state"`
 				Service nmapService `xml:"service"`
 			} `xml:"ports>port"`
 		} `xml:"host"`
@@ -91,15 +94,15 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 				s.Addr = addr
 			}
 		}
+		allStates := h.Summarized
 		for _, p := range h.Ports {
-			// Others holds the states of the ports that nmap only summarizes. Add those of the listed ports.
-			h.Others = append(h.Others, p.Is)
-			if p.Is.State == "open" {
+			allStates = append(allStates, p.Status)
+			if p.Status.State == "open" {
 				s.Services = append(s.Services, p.Service.toOpenPort(p.Number))
 				s.OS = cmp.Or(s.OS, p.Service.OS)
 			}
 		}
-		for _, state := range h.Others {
+		for _, state := range allStates {
 			s.Silent = s.Silent && state.State == "filtered"
 		}
 		list = append(list, s)
@@ -110,6 +113,7 @@ func readNmap(report []byte) (list []asset.Sighting, err error) {
 // toOpenPort converts an nmap service, using our own protocol and product names where they exist.
 func (n *nmapService) toOpenPort(port uint16) (s asset.OpenPort) {
 	if n.Method == "probed" && n.Name != "tcpwrapped" { // otherwise nmap guessed the name from the port number
+		// Treat nmap's product and version as a banner of unknown protocol. If it is not recognized, keep nmap's names.
 		s = asset.Recognise("", n.Product+" "+n.Version)
 		if s.Product == "" {
 			s.Product = n.Product

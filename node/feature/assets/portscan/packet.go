@@ -17,18 +17,19 @@ import (
 	"fengsui/federation/task"
 )
 
-// openRawSocket opens a raw socket for one protocol and remote address. It returns nil if raw sockets are disabled or
-// not permitted.
+// openRawSocket opens a raw socket for one protocol and remote address. It returns nil if raw sockets are not
+// permitted, or if p.Connect is set, which forces the use of ordinary connections.
 func (p *Prober) openRawSocket(to netip.Addr, protocol int) *net.IPConn {
 	if p.Connect {
 		return nil
 	}
-	// on error, the caller falls back to ordinary connections
+	// The error is ignored, because on nil the caller falls back to ordinary connections.
 	conn, _ := net.DialIP(fmt.Sprint("ip:", protocol), nil, &net.IPAddr{IP: to.AsSlice()})
 	return conn
 }
 
-// pseudoHeader returns the addresses of the IP header that the kernel will write, which checksums must cover.
+// pseudoHeader returns an IP layer with the source and destination addresses that the kernel will use. TCP and ICMPv6
+// checksums cover these addresses.
 func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 	from := conn.LocalAddr().(*net.IPAddr).IP
 	if to.Is4() {
@@ -40,6 +41,7 @@ func pseudoHeader(conn *net.IPConn, to netip.Addr) gopacket.NetworkLayer {
 func (p *Prober) send(
 	ctx context.Context, conn *net.IPConn, to netip.Addr, packet ...gopacket.SerializableLayer,
 ) error {
+	// Pace blocks until the rate limit allows the next probe.
 	if err := p.Pace(ctx, to); err != nil {
 		return err
 	}
@@ -48,7 +50,7 @@ func (p *Prober) send(
 		packet...); err != nil {
 		return fmt.Errorf("build a probe: %w", err)
 	}
-	// other errors are the network's responses to earlier probes
+	// Only EPERM is a local failure. Other errors are the network's responses to earlier probes, and are ignored.
 	if _, err := conn.Write(out.Bytes()); errors.Is(err, syscall.EPERM) {
 		return fmt.Errorf("this machine's firewall blocks probes: %w", err)
 	}
@@ -78,10 +80,10 @@ func listen(conn *net.IPConn, handle func([]byte)) (stop func()) {
 // ping reports whether an address answers an echo request.
 func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	protocol := syscall.IPPROTO_ICMP
-	reply := byte(layers.ICMPv4TypeEchoReply)
+	echoReplyType := byte(layers.ICMPv4TypeEchoReply)
 	if to.Is6() {
 		protocol = syscall.IPPROTO_ICMPV6
-		reply = layers.ICMPv6TypeEchoReply
+		echoReplyType = layers.ICMPv6TypeEchoReply
 	}
 	conn := p.openRawSocket(to, protocol)
 	if conn == nil {
@@ -89,11 +91,12 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	}
 	replyCtx, gotReply := context.WithCancel(ctx)
 	defer gotReply()
-	defer listen(conn, func(b []byte) {
-		if len(b) > 0 && b[0] == reply {
+	stopListening := listen(conn, func(b []byte) {
+		if len(b) > 0 && b[0] == echoReplyType {
 			gotReply()
 		}
-	})()
+	})
+	defer stopListening()
 	id := uint16(rand.Uint32())
 	request := []gopacket.SerializableLayer{
 		&layers.ICMPv4{TypeCode: layers.CreateICMPv4TypeCode(layers.ICMPv4TypeEchoRequest, 0), Id: id},
@@ -109,6 +112,7 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 		return false, err
 	}
 	select {
+	// Either a reply has arrived, or ctx has ended. In the second case, ctx.Err() is not nil.
 	case <-replyCtx.Done():
 		return true, ctx.Err()
 	case <-time.After(probeTimeout):
@@ -116,55 +120,64 @@ func (p *Prober) ping(ctx context.Context, to netip.Addr) (bool, error) {
 	}
 }
 
-// synScan sends a SYN to each port, and a second one if there is no answer. The kernel does not know these connections,
-// and resets those that are accepted.
+// synScan sends a SYN to each port, and a second SYN to the ports that do not answer. The SYNs bypass the kernel's TCP
+// stack, so the kernel answers each SYN-ACK with a reset, and no connection is left open.
 func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, ports []uint16) (portStates, error) {
 	type reply struct {
 		port uint16
 		open bool
 	}
-	// The source port is above the range that Linux gives to clients.
+	// The source port is above Linux's range of ephemeral ports, so that it does not collide with an ordinary
+	// connection.
 	srcPort := layers.TCPPort(61000 + rand.N(4000))
 	sequence := rand.Uint32()
 	replies := make(chan reply, len(ports))
+	// pending holds the ports that have not replied. Only the listener's goroutine uses it. Each port replies at most
+	// once on the channel, so that sending never blocks.
 	pending := slices.Sorted(slices.Values(ports))
-	defer listen(conn, func(b []byte) {
-		var in layers.TCP
+	handlePacket := func(b []byte) {
+		var segment layers.TCP
 		// Ignore every packet that does not acknowledge one of our SYNs.
-		if in.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil || in.DstPort != srcPort || !in.ACK ||
-			in.Ack != sequence+1 {
+		if segment.DecodeFromBytes(b, gopacket.NilDecodeFeedback) != nil {
 			return
 		}
-		if i, asked := slices.BinarySearch(pending, uint16(in.SrcPort)); asked {
-			pending = slices.Delete(pending, i, i+1)
-			replies <- reply{uint16(in.SrcPort), in.SYN}
+		if segment.DstPort != srcPort || !segment.ACK || segment.Ack != sequence+1 {
+			return
 		}
-	})()
+		if i, isPending := slices.BinarySearch(pending, uint16(segment.SrcPort)); isPending {
+			pending = slices.Delete(pending, i, i+1)
+			replies <- reply{port: uint16(segment.SrcPort), open: segment.SYN}
+		}
+	}
+	stopListening := listen(conn, handlePacket)
+	defer stopListening()
 	// The option announces a maximum segment size of 1460 bytes.
-	out := layers.TCP{
+	syn := layers.TCP{
 		SrcPort: srcPort,
 		Seq:     sequence,
 		SYN:     true,
 		Window:  64240,
 		Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}},
 	}
-	if err := out.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
+	if err := syn.SetNetworkLayerForChecksum(pseudoHeader(conn, to)); err != nil {
 		return nil, err
 	}
 	states := portStates{}
 	for range 2 {
 		for _, port := range states.unanswered(ports) {
-			out.DstPort = layers.TCPPort(port)
-			if err := p.send(ctx, conn, to, &out); err != nil {
+			syn.DstPort = layers.TCPPort(port)
+			if err := p.send(ctx, conn, to, &syn); err != nil {
 				return nil, err
 			}
 		}
-		for timeout := time.After(probeTimeout); timeout != nil && len(states) < len(ports); {
+		timeout := time.After(probeTimeout)
+		timedOut := false
+		for !timedOut && len(states) < len(ports) {
 			select {
 			case r := <-replies:
 				states[r.port] = r.open
 			case <-timeout:
-				timeout = nil
+				timedOut = true
 			case <-ctx.Done():
 				return nil, ctx.Err()
 			}

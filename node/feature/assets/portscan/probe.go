@@ -36,13 +36,14 @@ type Target struct {
 	Addr      netip.Addr
 	Ports     []uint16
 	KnownOpen []uint16 // ports that were open before; retried, so that a lost packet does not mark them closed
-	Brief     bool     // give up if neither the echo request nor the most common ports get an answer
+	Brief     bool     // give up early if neither a ping nor the most common ports get an answer
 }
 
 // portStates maps each port that has answered to whether it is open.
 type portStates map[uint16]bool
 
-// Probe scans one address. The caller must still set the sighting's time and its list of probed ports.
+// Probe scans one address and returns the observations as a sighting. The sighting is Silent if nothing answered. The
+// caller must still set its time and its list of probed ports.
 func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, error) {
 	s := asset.Sighting{Addr: target.Addr, Source: asset.Scan, Silent: true}
 	alive, err := p.ping(ctx, target.Addr)
@@ -54,22 +55,21 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 			return s, err
 		}
 	}
-	portsSeen, err := p.scanPorts(ctx, target.Addr, target.Ports)
+	isOpen, err := p.scanPorts(ctx, target.Addr, target.Ports)
 	if err != nil {
 		return s, err
 	}
 	// Scanned ports that were open before and gave no answer are tried again with ordinary connections.
-	unconfirmed := slices.DeleteFunc(portsSeen.unanswered(target.KnownOpen), func(port uint16) bool {
-		return !slices.Contains(target.Ports, port)
-	})
-	more, err := p.connectScan(ctx, target.Addr, unconfirmed)
+	notScanned := func(port uint16) bool { return !slices.Contains(target.Ports, port) }
+	unconfirmed := slices.DeleteFunc(isOpen.unanswered(target.KnownOpen), notScanned)
+	retried, err := p.connectScan(ctx, target.Addr, unconfirmed)
 	if err != nil {
 		return s, err
 	}
-	maps.Copy(portsSeen, more)
-	s.Silent = !alive && len(portsSeen) == 0
-	for _, port := range slices.Sorted(maps.Keys(portsSeen)) {
-		if !portsSeen[port] || len(s.Services) == asset.ServicesMax {
+	maps.Copy(isOpen, retried)
+	s.Silent = !alive && len(isOpen) == 0
+	for _, port := range slices.Sorted(maps.Keys(isOpen)) {
+		if !isOpen[port] || len(s.Services) == asset.ServicesMax {
 			continue
 		}
 		result, err := p.grabBanner(ctx, netip.AddrPortFrom(target.Addr, port))
@@ -85,6 +85,7 @@ func (p *Prober) Probe(ctx context.Context, target Target) (asset.Sighting, erro
 	return s, ctx.Err()
 }
 
+// unanswered returns those of ports that have no entry in s.
 func (s portStates) unanswered(ports []uint16) []uint16 {
 	return slices.DeleteFunc(slices.Clone(ports), func(port uint16) bool { _, has := s[port]; return has })
 }
@@ -92,13 +93,14 @@ func (s portStates) unanswered(ports []uint16) []uint16 {
 // likeliestPorts returns the few ports that are used to test whether a machine is up.
 func likeliestPorts(ports []uint16) []uint16 {
 	usual := []uint16{22, 80, 443, 445, 3389, 8080}
-	few := min(len(ports), len(usual))
+	count := min(len(ports), len(usual))
 	ranked := slices.Clone(ports)
-	// The usual ports sort first, because all others have the index -1.
+	// Sort by descending index in usual. The usual ports come first, because all others have the index -1.
 	slices.SortStableFunc(ranked, func(a, b uint16) int { return slices.Index(usual, b) - slices.Index(usual, a) })
-	return ranked[:few]
+	return ranked[:count]
 }
 
+// scanPorts runs a SYN scan if a raw socket is available, and otherwise uses ordinary connections.
 func (p *Prober) scanPorts(ctx context.Context, to netip.Addr, ports []uint16) (portStates, error) {
 	conn := p.openRawSocket(to, syscall.IPPROTO_TCP)
 	if conn == nil {
@@ -119,7 +121,7 @@ func (p *Prober) connectScan(ctx context.Context, to netip.Addr, ports []uint16)
 		group.Go(func() error {
 			conn, refused, err := p.dial(groupCtx, netip.AddrPortFrom(to, port))
 			if conn != nil {
-				_ = conn.Close() // nothing was written
+				_ = conn.Close() // nothing was written, so the error does not matter
 			}
 			if conn != nil || refused {
 				mu.Lock()
@@ -140,8 +142,10 @@ func (p *Prober) dial(ctx context.Context, to netip.AddrPort) (conn net.Conn, re
 	}
 	conn, err = (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.String())
 	refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET)
-	if refused || os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
-		errors.Is(err, syscall.EACCES) {
+	unreachable := os.IsTimeout(err) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH) ||
+		errors.Is(err, syscall.EACCES)
+	if refused || unreachable {
+		// This is a result of the scan, so there is no error unless ctx has ended.
 		err = ctx.Err()
 	}
 	return conn, refused, err

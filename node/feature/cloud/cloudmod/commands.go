@@ -12,6 +12,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// cloudSetCommand returns the command "cloud set". Here and below, the two numbers passed to ForNode are the minimum
+// and maximum number of arguments.
 func cloudSetCommand() command.Command {
 	return command.ForNode("cloud set", "FILE", 1, 1, "add or change a cloud tenant",
 		`FILE is JSON, or - for standard input, which keeps the secret off the command line. The provider is alibaba, huawei or tencent; without one, only the
@@ -25,15 +27,16 @@ VPCs are known. The unit's users can see this tenant.
 				if err := command.ReadDocument(f, &t); err != nil {
 					return err
 				}
-				all, err := Tenants(ctx, c)
+				all, err := Tenants.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
-				// If the file gives no version for an existing tenant, it replaces the current one.
+				// An update must name the version that it replaces. If the file gives none for an existing tenant, use
+				// the current version.
 				if i := slices.IndexFunc(all, func(c cloud.TenantStatus) bool { return c.Tenant.ID == t.ID }); i >= 0 {
 					t.Version = cmp.Or(t.Version, all[i].Tenant.Version)
 				}
-				return SaveTenant(ctx, c, t)
+				return SaveTenant.Do(ctx, c, api.BodyOf(t))
 			}
 		})
 }
@@ -45,7 +48,7 @@ func cloudListCommand() command.Command {
 
     fengsui cloud list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Tenants(ctx, c)
+				all, err := Tenants.Call(ctx, c, api.NoInput{})
 				return command.Present(f, all, err, func(all []cloud.TenantStatus) string {
 					return tenantsText(assettext.For(f), all)
 				})
@@ -64,7 +67,7 @@ func cloudRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveTenant(ctx, c, f.Args[0])
+				return RemoveTenant.Do(ctx, c, api.PathID{ID: f.Args[0]})
 			}
 		})
 }
@@ -76,11 +79,13 @@ func cloudPostureCommand() command.Command {
 		`KEY is a platform, a tenant or a VPC, as shown in the first column.
 
     fengsui cloud posture 440106/school --view boundary`, func(f *command.Flags) command.Action {
+			// A view is one of the four kinds of traffic that the usage text lists.
 			view := f.String("view", "", "one of the four")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := CloudPosture(ctx, c, cloud.Filter{
-					Scope:  triage.Scope(*site),
+				p, err := CloudPosture.Call(ctx, c, cloud.Filter{
+					Scope: triage.Scope(*site),
+					// This is the optional argument KEY, or "" if it is absent.
 					Within: cmp.Or(f.Args...),
 					View:   *view,
 				})
@@ -96,21 +101,23 @@ func tenantsText(text assettext.Text, list []cloud.TenantStatus) string {
 	return assettext.Table(text, list, []string{
 		"id", "name", "platform", "provider", "read", "logs", "findings", "trouble…",
 	}, func(c cloud.TenantStatus) []any {
-		t, r := c.Tenant, c.Reading
+		// Reading is the status of the last synchronisation with the tenant's cloud.
+		tenant, lastSync := c.Tenant, c.Reading
 		return []any{
-			t.ID,
-			t.Name,
-			t.Platform,
-			command.Word(t.Provider),
-			assettext.FormatTime(r.At),
-			r.AuditEvents,
-			r.Findings,
-			text.Message(cmp.Or(r.Errors["assets"], r.Errors["logs"], r.Errors["findings"])),
+			tenant.ID,
+			tenant.Name,
+			tenant.Platform,
+			command.Word(tenant.Provider),
+			assettext.FormatTime(lastSync.At),
+			lastSync.AuditEvents,
+			lastSync.Findings,
+			text.Message(cmp.Or(lastSync.Errors["assets"], lastSync.Errors["logs"], lastSync.Errors["findings"])),
 		}
 	})
 }
 
-// postureText formats the statistics of clouds.
+// postureText formats the statistics of clouds: one table each for views (kinds of traffic), platforms, tenants and
+// VPCs. A last table lists the probes, the nodes that have seen traffic of the clouds.
 func postureText(text assettext.Text, p cloud.Posture) string {
 	if len(p.Tenants) == 0 {
 		return text.T("no tenant is known here; enter one with: fengsui cloud set\n")
@@ -132,15 +139,15 @@ func postureText(text assettext.Text, p cloud.Posture) string {
 			}
 		}) + "\n"
 	}
-	// The zone error and the note about incomplete counts share one line of the output.
-	p.ZoneError = text.Message(p.ZoneError)
+	// ZoneError explains why traffic cannot be attributed to the right VPCs.
+	problems := text.Message(p.ZoneError)
 	if p.Incomplete {
-		p.ZoneError += text.T(" not everything is counted")
+		problems += text.T(" not everything is counted")
 	}
 	return statsTable("view", p.Views) + statsTable("platform", p.Platforms) + statsTable("tenant", p.Tenants) +
 		statsTable("vpc", p.VPCs) + text.T("Probes\n") +
-		assettext.Table(text, p.Probes, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
+		assettext.Table(text, p.Sensors, []string{"node", "last", "flows", "bytes"}, func(p *cloud.Probe) []any {
 			return []any{p.Node, assettext.FormatTime(p.Last), p.Flows, p.Bytes}
 		}) +
-		text.Fields("trouble", p.ZoneError)
+		text.Fields("trouble", problems)
 }

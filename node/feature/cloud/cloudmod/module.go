@@ -61,6 +61,8 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
+	// The sweep is a cursor over the stored alerts. Each call of Next continues where the previous one stopped, and
+	// reports whether all alerts have now been read.
 	sweep := m.records.Reader.Sweep()
 	m.svc = cloud.New(cloud.Config{
 		Site:          m.Site,
@@ -77,21 +79,24 @@ func (m *Module) open(h *module.Host) error {
 		Record:        m.recordCloud,
 		Raise:         m.Alerts.Raise,
 		KnownMachines: func() []*asset.Machine { return m.assets.Service.Machines(m.Site) },
-		Alerts: func(ctx context.Context, since time.Time, take func(cloud.Threat, map[string][]string)) (bool, error) {
+		Alerts: func(ctx context.Context, since time.Time, emit func(cloud.Threat, map[string][]string)) (bool, error) {
 			return sweep.Next(ctx, since, alertBatchSize, func(a *api.Alert) {
-				from, to := a.Ends(a.SrcIP, a.DestIP)
-				take(cloud.Threat{
+				// Ends returns the attacker and the victim, or the given addresses if neither is known.
+				attacker, victim := a.Ends(a.SrcIP, a.DestIP)
+				emit(cloud.Threat{
 					ID:     a.ID,
 					Origin: identity.Site(a.Origin),
 					At:     a.Detected,
 					Level:  a.Level,
 					Msg:    a.Msg,
-					Source: from,
-					Target: to,
+					Source: attacker,
+					Target: victim,
 				}, a.Metadata)
 			})
 		},
 	})
+	// Services start in ascending Order and stop in reverse. Budget is the timeout for stopping. Why gives the reason
+	// for the Order: this service must still be running to count the last network flows at shutdown.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "clouds",
 		Order:   350,
@@ -106,6 +111,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { cloudRoutes(r, m.svc, m.dispatch.Service) }
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help.
 	return command.WithOrder(310, cloudSetCommand(), cloudListCommand(), cloudRemoveCommand(), cloudPostureCommand())
 }
 

@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	pageSize         = 50 // the largest that every call accepts
+	pageSize         = 50 // the largest page size that every provider API accepts
 	itemsMax         = 10_000
 	responseBytesMax = 8 << 20
 	textMax          = 128
@@ -29,6 +29,7 @@ const (
 // ErrTooMany is returned, with the first items, for a list that exceeds the limit.
 var ErrTooMany = fmt.Errorf("there are more than %d, and the rest is left out", itemsMax)
 
+// client calls the API of one cloud account in one region. pace spaces its calls out.
 type client struct {
 	Access
 	http *http.Client
@@ -39,8 +40,11 @@ type client struct {
 var tencentAPI = netip.MustParsePrefix("169.254.0.0/24")
 
 func newHTTP(provider string, roots *x509.CertPool) *http.Client {
+	// guard decides which addresses the client may connect to. egress.Service refuses link-local addresses, so
+	// Tencent's API range needs an exception.
 	guard := func(a netip.Addr) error {
-		if provider == "tencent" && tencentAPI.Contains(a) { // egress still refuses the metadata service in this range
+		// package egress still refuses the metadata service in this range
+		if provider == "tencent" && tencentAPI.Contains(a) {
 			return nil
 		}
 		return egress.Service(a)
@@ -62,30 +66,32 @@ func (c *client) withRegion(region string) *client {
 	return &other
 }
 
-// baseURL fills in the service and region of a URL template: the configured endpoint, or else public.
-func (c *client) baseURL(service, public string) string {
+// baseURL returns the URL of a service. It fills the service and the region into the configured endpoint or, if there
+// is none, into the provider's public URL template.
+func (c *client) baseURL(service, publicTemplate string) string {
 	return strings.NewReplacer("{service}", service,
-		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, public), "/"))
+		"{region}", c.Region).Replace(strings.TrimSuffix(cmp.Or(c.Endpoint, publicTemplate), "/"))
 }
 
 // pager fetches a page by its number, counted from 0, or by the token from the previous page. An empty next ends the
 // list.
 type pager func(number int, token string) (items []value, next string, err error)
 
-// nextIfFull returns the next token for numbered pages: non-empty if the page is full.
-func nextIfFull(items []value) string {
+// nextTokenIfFull is for APIs that number their pages instead of using tokens. It returns a dummy token if the page is
+// full, so that the next page is fetched, and "" otherwise.
+func nextTokenIfFull(items []value) string {
 	if len(items) < pageSize {
 		return ""
 	}
 	return "more"
 }
 
-// collect fetches all pages and converts each item with read. On an error it also returns the items read so far.
-func collect[T any](page pager, read func(value) T) (all []T, err error) {
+// collect fetches all pages and converts each item. On an error it also returns the items converted so far.
+func collect[T any](fetchPage pager, convert func(value) T) (all []T, err error) {
 	token := ""
 	for number := range itemsMax / pageSize {
 		var items []value
-		items, token, err = page(number, token)
+		items, token, err = fetchPage(number, token)
 		if err != nil {
 			return all, err
 		}
@@ -93,7 +99,7 @@ func collect[T any](page pager, read func(value) T) (all []T, err error) {
 			if len(all) == itemsMax {
 				return all, ErrTooMany
 			}
-			all = append(all, read(item))
+			all = append(all, convert(item))
 		}
 		if token == "" {
 			return all, nil
@@ -118,7 +124,8 @@ func (v value) at(path string) value {
 	return v
 }
 
-// list returns the items at paths; a single value is a list of one. "a/b" is the b of every item of a.
+// list returns the items at paths. A single value counts as a list of one. A slash descends into a list: "a/b" selects
+// member b of every item of the list a.
 func (v value) list(paths ...string) (items []value) {
 	for _, path := range paths {
 		if outer, inner, nested := strings.Cut(path, "/"); nested {
@@ -127,24 +134,25 @@ func (v value) list(paths ...string) (items []value) {
 			}
 			continue
 		}
-		switch at := v.at(path).v.(type) {
+		switch member := v.at(path).v.(type) {
 		case nil:
+			// A missing member adds no items.
 		case []any:
-			for _, item := range at {
+			for _, item := range member {
 				items = append(items, value{item})
 			}
 		default:
-			items = append(items, value{at})
+			items = append(items, value{member})
 		}
 	}
 	return items
 }
 
-// raw returns the string, number or boolean at path as unmodified text.
+// raw returns the string, number or boolean at path as unmodified text. The empty path selects v itself.
 func (v value) raw(path string) string {
-	switch at := v.at(path).v.(type) {
+	switch member := v.at(path).v.(type) {
 	case string, json.Number, bool:
-		return fmt.Sprint(at)
+		return fmt.Sprint(member)
 	}
 	return ""
 }
@@ -159,7 +167,7 @@ func (v value) embeddedJSON(path string) value {
 	inner := v.at(path)
 	in := json.NewDecoder(strings.NewReader(inner.raw("")))
 	in.UseNumber()
-	_ = in.Decode(&inner.v) // any other value is returned unchanged
+	_ = in.Decode(&inner.v) // on an error, such as for a value that is not a string of JSON, inner stays unchanged
 	return inner
 }
 
@@ -167,20 +175,23 @@ func (v value) embeddedJSON(path string) value {
 func (v value) text(paths ...string) string {
 	for _, path := range paths {
 		if s := v.raw(path); s != "" {
-			return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(s[:min(len(s), textMax)], ""),
-				unicode.IsControl), " ")
+			truncated := strings.ToValidUTF8(s[:min(len(s), textMax)], "")
+			// Replace each inner run of control characters with a space.
+			return strings.Join(strings.FieldsFunc(truncated, unicode.IsControl), " ")
 		}
 	}
 	return ""
 }
 
+// addr returns the first valid address at path, or the zero address.
 func (v value) addr(path string) netip.Addr { return cmp.Or(v.addrs(path)...) }
 
 func (v value) addrs(paths ...string) (list []netip.Addr) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if a, err := netip.ParseAddr(item.raw("")); err == nil && a.Zone() == "" && len(list) < limit &&
-			!slices.Contains(list, a.Unmap()) {
+		a, err := netip.ParseAddr(item.raw(""))
+		valid := err == nil && a.Zone() == ""
+		if valid && len(list) < limit && !slices.Contains(list, a.Unmap()) {
 			list = append(list, a.Unmap())
 		}
 	}
@@ -190,15 +201,16 @@ func (v value) addrs(paths ...string) (list []netip.Addr) {
 func (v value) prefixes(paths ...string) (list []netip.Prefix) {
 	const limit = 16
 	for _, item := range v.list(paths...) {
-		if p, err := netip.ParsePrefix(item.raw("")); err == nil && len(list) < limit &&
-			!slices.Contains(list, p.Masked()) {
+		p, err := netip.ParsePrefix(item.raw(""))
+		if err == nil && len(list) < limit && !slices.Contains(list, p.Masked()) {
 			list = append(list, p.Masked())
 		}
 	}
 	return list
 }
 
-// time reads seconds or milliseconds since 1970, RFC 3339, or a date and time without a zone.
+// time parses the first non-empty value at paths. It accepts seconds or milliseconds since 1970, RFC 3339, or a date
+// and time without a zone, which is taken as China Standard Time.
 func (v value) time(paths ...string) time.Time {
 	text := v.text(paths...)
 	// A number this large is in milliseconds.

@@ -23,7 +23,7 @@ type huawei struct{ *client }
 // get makes a GET request, omitting query parameters that are empty. A response without the top-level field
 // requiredField is an error.
 func (h huawei) get(
-	ctx context.Context, service, version, path, requiredField string, query map[string]string,
+	ctx context.Context, service, apiVersion, path, requiredField string, query map[string]string,
 ) (value, error) {
 	values := url.Values{"limit": {strconv.Itoa(pageSize)}}
 	for name, v := range query {
@@ -32,14 +32,15 @@ func (h huawei) get(
 		}
 	}
 	return h.call(ctx,
-		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+version+"/"+h.Project+"/"+path+
+		h.baseURL(service, "https://{service}.{region}.myhuaweicloud.com")+"/"+apiVersion+"/"+h.Project+"/"+path+
 			"?"+values.Encode(),
 		path, requiredField)
 }
 
-func (h huawei) call(ctx context.Context, address, action, requiredField string) (value, error) {
+// call makes a signed GET request. action is the name of the API operation, and requiredField is as in get.
+func (h huawei) call(ctx context.Context, requestURL, action, requiredField string) (value, error) {
 	return h.do(ctx, action, requiredField, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+		r, err := http.NewRequestWithContext(ctx, http.MethodGet, requestURL, nil)
 		if err != nil {
 			return nil, err
 		}
@@ -55,9 +56,11 @@ func (h huawei) call(ctx context.Context, address, action, requiredField string)
 
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
 
+// Networks lists the VPCs. Here and below, collect takes two functions. The first gets a page's index and token, and
+// returns its items and the next token, which is empty after the last page. The second converts one item.
 func (h huawei) Networks(ctx context.Context) ([]Network, error) {
-	return collect(func(_ int, last string) ([]value, string, error) {
-		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": last})
+	return collect(func(_ int, lastID string) ([]value, string, error) {
+		answer, err := h.get(ctx, "vpc", "v1", "vpcs", "vpcs", map[string]string{"marker": lastID})
 		items := answer.list("vpcs")
 		if len(items) < pageSize {
 			return items, "", err
@@ -69,12 +72,12 @@ func (h huawei) Networks(ctx context.Context) ([]Network, error) {
 }
 
 func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
-	return collect(func(number int, _ string) ([]value, string, error) {
+	return collect(func(pageIndex int, _ string) ([]value, string, error) {
 		// offset counts pages, not items
 		answer, err := h.get(ctx, "ecs", "v1", "cloudservers/detail",
-			"servers", map[string]string{"offset": strconv.Itoa(number + 1)})
+			"servers", map[string]string{"offset": strconv.Itoa(pageIndex + 1)})
 		items := answer.list("servers")
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}, func(v value) Instance {
 		in := Instance{
 			ID:      v.text("id"),
@@ -83,6 +86,7 @@ func (h huawei) Instances(ctx context.Context) ([]Instance, error) {
 			OS:      v.text("metadata.image_name", "metadata.os_type"),
 			Running: v.text("status") == "ACTIVE",
 		}
+		// The addresses are an object with one list for each VPC.
 		byVPC := v.at("addresses")
 		for _, a := range byVPC.list(slices.Sorted(maps.Keys(byVPC.members()))...) {
 			if a.text("OS-EXT-IPS:type") == "floating" {
@@ -99,11 +103,15 @@ func (h huawei) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEve
 	return h.traces(ctx, "", from, to)
 }
 
+// GlobalAuditEvents lists the audit events of IAM, such as logins and permission changes. Huawei records them in one
+// central region instead of the account's region.
 func (h huawei) GlobalAuditEvents(ctx context.Context, from, to time.Time) (events []AuditEvent, err error) {
 	region := cmp.Or(h.CentralRegion, "cn-north-4")
-	// There is nothing to read if the feature is off, if AuditEvents already covers the central region, or if a
-	// dedicated cloud has none configured.
-	if region == "none" || region == h.Region || h.Endpoint != "" && h.CentralRegion+h.CentralProject == "" {
+	// There is nothing to read in three cases. The setting "none" turns these events off. If the central region is the
+	// account's region, AuditEvents already returns them. A dedicated cloud (one with its own endpoint) has no default
+	// central region.
+	dedicatedWithoutCentral := h.Endpoint != "" && h.CentralRegion == "" && h.CentralProject == ""
+	if region == "none" || region == h.Region || dedicatedWithoutCentral {
 		return nil, nil
 	}
 	central := huawei{h.withRegion(region)}
@@ -128,6 +136,7 @@ func (h huawei) findProject(ctx context.Context) (string, error) {
 	answer, err := h.call(ctx, h.baseURL("iam", "https://iam.myhuaweicloud.com")+"/v3/projects?name="+h.Region,
 		"projects", "projects")
 	for _, project := range answer.list("projects") {
+		// The ID becomes part of request URLs, so labelPattern allows only letters, digits and hyphens.
 		if project.raw("name") == h.Region && labelPattern.MatchString(project.raw("id")) {
 			return project.raw("id"), nil
 		}
@@ -147,7 +156,12 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 		})
 		return answer.list("traces"), answer.raw("meta_data.marker"), err
 	}, func(v value) AuditEvent {
-		status, _ := strconv.Atoi(v.raw("code")) // the rating "incident" does not show whether the call succeeded
+		// The field trace_rating is not enough to detect a failed call: "warning" means failure, but "incident" does
+		// not show whether the call succeeded. So also check the field "code", which is the call's HTTP status.
+		status, _ := strconv.Atoi(v.raw("code"))
+		// A tracker is the Cloud Trace Service resource that records audit events.
+		trackerDisabled := v.equalsAny("trace_name", "updateTracker") &&
+			v.embeddedJSON("request").equalsAny("status", "disabled")
 		return AuditEvent{
 			ID:       v.text("trace_id"),
 			At:       v.time("time"),
@@ -159,8 +173,7 @@ func (h huawei) traces(ctx context.Context, service string, from, to time.Time) 
 			Failed: v.text("trace_rating") == "warning" || status >= http.StatusBadRequest ||
 				strings.HasSuffix(strings.ToLower(v.raw("trace_name")), "loginfailed"),
 			// StopsTrail marks an event that turns audit logging off.
-			StopsTrail: v.equalsAny("trace_name", "deleteTracker") ||
-				v.equalsAny("trace_name", "updateTracker") && v.embeddedJSON("request").equalsAny("status", "disabled"),
+			StopsTrail: v.equalsAny("trace_name", "deleteTracker") || trackerDisabled,
 		}
 	})
 }
@@ -172,16 +185,16 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 		"Medium":   alert.Medium,
 		"Low":      alert.Low,
 	}
-	return collect(func(number int, _ string) ([]value, string, error) {
+	return collect(func(pageIndex int, _ string) ([]value, string, error) {
 		answer, err := h.get(ctx, "hss", "v5", "event/events", "total_num", map[string]string{
 			"category":              "host",
 			"enterprise_project_id": "all_granted_eps",
 			"begin_time":            millis(from),
 			"end_time":              millis(to),
-			"offset":                strconv.Itoa(number * pageSize),
+			"offset":                strconv.Itoa(pageIndex * pageSize),
 		})
 		items := answer.list("data_list")
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}, func(v value) Finding {
 		return Finding{
 			ID:       v.text("event_id"),
@@ -191,7 +204,8 @@ func (h huawei) Findings(ctx context.Context, from, to time.Time) ([]Finding, er
 			Level:    levels[v.text("severity")],
 			Instance: v.text("host_id"),
 			Host:     v.addr("private_ip"),
-			// Settled means that the finding needs no more action.
+			// Settled means that the finding needs no more action: it has been handled, or its severity is "Security",
+			// Huawei's term for safe.
 			Settled: v.text("handle_status") == "handled" || v.text("severity") == "Security",
 		}
 	})

@@ -15,11 +15,16 @@ import (
 	"fengsui/node/infra/cloudsign"
 )
 
-// tencent reads VPC, CVM, CloudAudit, and the malware and brute-force findings of Cloud Workload Protection.
+// tencent reads from Tencent Cloud: networks (the service "vpc"), virtual machines ("cvm"), audit events
+// ("cloudaudit"), and the malware and brute-force findings of Cloud Workload Protection ("cwp").
 type tencent struct{ *client }
 
 type object = map[string]any
 
+// call makes one signed API call. A response without the top-level field requiredField is an error.
+//
+// The result is a JSON value that is read by path. In a path, "." selects a member, and "/" selects a member of every
+// item of a list. Given several paths, text returns the first non-empty value, and the list methods return all values.
 func (t tencent) call(
 	ctx context.Context, service, version, action, requiredField string, parameters object,
 ) (value, error) {
@@ -27,13 +32,14 @@ func (t tencent) call(
 	if err != nil {
 		return value{}, err
 	}
-	public := "https://{service}.tencentcloudapi.com"
-	// the finance regions are reached only by their own hosts
+	urlTemplate := "https://{service}.tencentcloudapi.com"
+	// The finance regions, whose names end in -fsi, are reachable only through their regional host names. cwp always
+	// uses the global name.
 	if strings.HasSuffix(t.Region, "-fsi") && service != "cwp" {
-		public = "https://{service}.{region}.tencentcloudapi.com"
+		urlTemplate = "https://{service}.{region}.tencentcloudapi.com"
 	}
 	return t.do(ctx, action, requiredField, func() (*http.Request, error) {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, public)+"/",
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.baseURL(service, urlTemplate)+"/",
 			bytes.NewReader(body))
 		if err != nil {
 			return nil, err
@@ -47,17 +53,19 @@ func (t tencent) call(
 	})
 }
 
+// pages returns a pager for an API action that pages by offset and returns its items in listField. A pager is a
+// function that fetches one page, given its number.
 func (t tencent) pages(ctx context.Context, service, version, action, listField string, parameters object) pager {
 	return func(number int, _ string) ([]value, string, error) {
 		parameters["Offset"] = number * pageSize
 		parameters["Limit"] = pageSize
-		if service == "vpc" { // only this service wants them as strings
+		if service == "vpc" { // only this service wants the offset and limit as strings
 			parameters["Offset"] = strconv.Itoa(number * pageSize)
 			parameters["Limit"] = strconv.Itoa(pageSize)
 		}
 		answer, err := t.call(ctx, service, version, action, listField, parameters)
 		items := answer.list(listField)
-		return items, nextIfFull(items), err
+		return items, nextTokenIfFull(items), err
 	}
 }
 
@@ -86,21 +94,23 @@ func (t tencent) Instances(ctx context.Context) ([]Instance, error) {
 		})
 }
 
-// AuditEvents falls back to Guangzhou if CloudAudit does not serve the tenant's region.
+// AuditEvents returns the write operations in a time range. It falls back to the Guangzhou region if CloudAudit does
+// not serve the tenant's region.
 func (t tencent) AuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	const fallback = "ap-guangzhou"
-	events, err := t.events(ctx, from, to)
+	events, err := t.fetchAuditEvents(ctx, from, to)
 	if failed, ok := errors.AsType[*cloudError](err); ok && failed.code == "UnsupportedRegion" && t.Region != fallback {
-		return tencent{t.withRegion(fallback)}.events(ctx, from, to)
+		return tencent{t.withRegion(fallback)}.fetchAuditEvents(ctx, from, to)
 	}
 	return events, err
 }
 
+// GlobalAuditEvents returns no events: this provider reads all of them in AuditEvents.
 func (tencent) GlobalAuditEvents(context.Context, time.Time, time.Time) ([]AuditEvent, error) {
 	return nil, nil
 }
 
-func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
+func (t tencent) fetchAuditEvents(ctx context.Context, from, to time.Time) ([]AuditEvent, error) {
 	parameters := object{
 		"StartTime":        from.Unix(),
 		"EndTime":          to.Unix(),
@@ -112,13 +122,15 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			parameters["NextToken"] = json.Number(token)
 		}
 		answer, err := t.call(ctx, "cloudaudit", "2019-03-19", "DescribeEvents", "ListOver", parameters)
+		// ListOver marks the last page.
 		if answer.raw("ListOver") == "true" {
 			return answer.list("Events"), "", err
 		}
 		return answer.list("Events"), answer.raw("NextToken"), err
 	}, func(v value) AuditEvent {
 		details := v.embeddedJSON("CloudAuditEvent")
-		switchedOff := v.equalsAny("EventName", "ModifyAuditTrack") &&
+		// A trail, which Tencent calls an audit track, is switched off by setting its Status to 0.
+		disablesTrail := v.equalsAny("EventName", "ModifyAuditTrack") &&
 			details.embeddedJSON("requestParameters").equalsAny("Status", "0")
 		return AuditEvent{
 			ID:       v.text("EventId", "RequestID"),
@@ -128,17 +140,18 @@ func (t tencent) events(ctx context.Context, from, to time.Time) ([]AuditEvent, 
 			Resource: v.text("Resources.ResourceName"),
 			User:     v.text("Username"),
 			From:     v.addr("SourceIPAddress"),
-			// ErrorCode covers only permission errors
+			// ErrorCode covers only permission errors, so apiErrorCode is checked too.
 			Failed: !v.equalsAny("ErrorCode", "", "0") || !details.equalsAny("apiErrorCode", "", "0"),
 			// StopsTrail marks an event that turns audit logging off.
-			StopsTrail: switchedOff || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
+			StopsTrail: disablesTrail || v.equalsAny("EventName", "StopLogging", "DeleteAudit", "DeleteAuditTrack"),
 		}
 	})
 }
 
 func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, error) {
-	const version, pending = "2018-02-28", "4"
+	const version, statusUnresolved = "2018-02-28", "4"
 	levels := map[string]alert.Level{"1": alert.Low, "2": alert.Medium, "3": alert.High, "4": alert.Critical}
+	// timeFilter selects the findings from the time from to end. prefix names the time to filter on: Create or Modify.
 	timeFilter := func(prefix string, end time.Time) object {
 		return object{
 			"Filters": []object{
@@ -158,15 +171,17 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 				Level:    cmp.Or(levels[v.text("Level")], alert.High),
 				Instance: v.text("MachineExtraInfo.InstanceID"),
 				Host:     v.addr("HostIp"),
-				// Settled means that the finding has been resolved at the provider.
-				Settled: cmp.Or(v.text("Status"), pending) != pending,
+				// Settled means that the finding has been resolved at the provider. A missing status counts as
+				// unresolved.
+				Settled: cmp.Or(v.text("Status"), statusUnresolved) != statusUnresolved,
 			}
 		})
 	if err != nil {
 		return malware, err
 	}
-	// Attacks are selected by their last attempt, because a guess may succeed days after the first. The last attempt of
-	// a running attack advances during the query, so the window ends an hour later.
+	// Brute-force attacks are selected by the time of their last attempt, because a password may be guessed days after
+	// the first attempt. For an attack that is still running, that time advances during the query. The window is
+	// therefore extended by an hour.
 	bruteForce, err := collect(t.pages(ctx, "cwp", version, "DescribeBruteAttackList",
 		"BruteAttackList", timeFilter("Modify", to.Add(time.Hour))), func(v value) Finding {
 		f := Finding{
@@ -178,7 +193,8 @@ func (t tencent) Findings(ctx context.Context, from, to time.Time) ([]Finding, e
 			Instance: v.text("InstanceId"),
 			Source:   v.addr("SrcIp"),
 			Host:     v.addr("MachineIp"),
-			Settled:  cmp.Or(v.text("DataStatus"), "0") != "0",
+			// Here the status "0" means unresolved.
+			Settled: cmp.Or(v.text("DataStatus"), "0") != "0",
 		}
 		if v.text("Status") == "SUCCESS" {
 			f.Kind = "password-guessed"

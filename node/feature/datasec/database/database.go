@@ -35,10 +35,10 @@ var (
 const (
 	rowsSampled     = 500
 	sampleBytesMax  = 16 << 20
-	valueMax        = 2048 // bytes, for the 500 characters that are requested
-	nameMax         = 400
+	valueBytesMax   = 2048 // enough for the 500 characters of each value that the query requests
+	nameBytesMax    = 400
 	tableColumnsMax = 1600
-	columnsMax      = 300_000
+	totalColumnsMax = 300_000
 	queryTimeout    = 30 * time.Second
 )
 
@@ -93,7 +93,8 @@ func Open(l Login) (*DB, error) {
 // Close ends the connection.
 func (db *DB) Close() error { return db.pool.Close() }
 
-var errEnough = errors.New("enough rows")
+// errSampleComplete stops forEachRow when a sample has reached its limit of rows or bytes.
+var errSampleComplete = errors.New("enough rows")
 
 // forEachRow runs a query with a timeout and calls row for each row. The session is set up every time, because the
 // previous query may have broken the connection.
@@ -114,7 +115,7 @@ func (db *DB) forEachRow(ctx context.Context, query string, row func(*sql.Rows) 
 	if err != nil {
 		return err
 	}
-	defer func() { _ = rows.Close() }() // only read from
+	defer func() { _ = rows.Close() }() // a Close error does not matter after a read
 	for rows.Next() {
 		if err := row(rows); err != nil {
 			cancel() // otherwise Close would read the remaining rows
@@ -138,20 +139,22 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 		// Each row describes one column. A different table name begins the next table.
 		if n := len(tables); n == 0 || tables[n-1].Schema != t.Schema || tables[n-1].Name != t.Name {
 			if estimate.Float64 > 0 {
-				t.Rows = int64(min(estimate.Float64, 1e12))
+				const maxRowEstimate = 1e12 // keeps the untrusted estimate within an int64
+				t.Rows = int64(min(estimate.Float64, maxRowEstimate))
 			}
 			tables = append(tables, t)
 		}
 		last := &tables[len(tables)-1]
 		columns++
-		if columns > columnsMax || len(last.Columns) == tableColumnsMax ||
-			max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameMax {
-			tables = tables[:len(tables)-1]
+		tooManyColumns := columns > totalColumnsMax || len(last.Columns) == tableColumnsMax
+		nameTooLong := max(len(t.Schema), len(t.Name), len(c.Name), len(c.Type)) > nameBytesMax
+		if tooManyColumns || nameTooLong {
+			tables = tables[:len(tables)-1] // drop the incomplete table
 			return fmt.Errorf(
 				"it lists more than %d columns, or an invalid table: restrict what the account can see",
-				columnsMax)
+				totalColumnsMax)
 		}
-		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameMax)])
+		c.Comment = strings.Clone(comment.String[:min(len(comment.String), nameBytesMax)])
 		last.Columns = append(last.Columns, c)
 		return nil
 	})
@@ -161,41 +164,46 @@ func (db *DB) Tables(ctx context.Context) (tables []Table, err error) {
 	return tables, err
 }
 
-// Sample returns sample values for a table's columns, and its row count, which is exact for a small table. After one of
-// this package's errors the columns lack values, and the next table may be sampled. Any other error means that the
-// database is unreachable.
+// Sample returns sample values for a table's columns, and the table's row count. The count is exact for a small table,
+// and otherwise an estimate.
+//
+// After ErrLocked, ErrDenied or ErrSchemaMismatch, the columns are returned with few or no values, and the caller may
+// continue with the next table. Any other error means that the database is unreachable.
 func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, count int64, err error) {
 	cells := make([]sql.RawBytes, len(t.Columns))
-	into := make([]any, len(t.Columns))
+	scanTargets := make([]any, len(t.Columns))
 	for i, c := range t.Columns {
 		columns = append(columns, dataclass.Column{Name: c.Name, Comment: c.Comment})
-		into[i] = &cells[i]
+		scanTargets[i] = &cells[i]
 	}
-	size := 0
+	sampledBytes := 0
 	addRow := func(rows *sql.Rows) error {
 		count++
-		if count > 2*rowsSampled || size > sampleBytesMax {
-			return errEnough
+		// Each of the two queries below contributes up to rowsSampled rows.
+		if count > 2*rowsSampled || sampledBytes > sampleBytesMax {
+			return errSampleComplete
 		}
-		err := rows.Scan(into...)
+		err := rows.Scan(scanTargets...)
 		for i, cell := range cells {
-			cell = cell[:min(len(cell), valueMax)]
+			cell = cell[:min(len(cell), valueBytesMax)]
+			// Guess the value's character encoding, and convert the value to UTF-8.
 			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
 				columns[i].Values = append(columns[i].Values, string(text))
-				size = size + len(text)
+				sampledBytes += len(text)
 			}
 		}
 		return err
 	}
-	if err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false), addRow); err == nil && count < rowsSampled {
+	err = db.forEachRow(ctx, db.dialect.sampleQuery(t, false /* spread */), addRow)
+	if err == nil && count < rowsSampled { // the whole table was read
 		return columns, count, nil
 	}
-	// The first rows are the oldest and may lack data that was added later, so a large table is also sampled
-	// throughout.
+	// The first rows are the oldest, and may lack data that was added later. So a second query takes rows from all over
+	// a large table, if the database has a clause for such sampling.
 	if err == nil && db.dialect.sampleClause != "" && t.Rows > 2*rowsSampled {
-		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true), addRow)
+		err = db.forEachRow(ctx, db.dialect.sampleQuery(t, true /* spread */), addRow)
 	}
-	if err == nil || errors.Is(err, errEnough) {
+	if err == nil || errors.Is(err, errSampleComplete) {
 		return columns, max(count, t.Rows), nil
 	}
 	return columns, t.Rows, db.classifyError(ctx, err)
@@ -222,6 +230,7 @@ func (db *DB) classifyError(ctx context.Context, err error) error {
 	// These codes mean a lock timeout or a cancelled statement. Those without a prefix are PostgreSQL's.
 	case "55P03", "57014", "mysql 1205", "sqlserver 1222":
 		return ErrLocked
+	// These codes mean that permission on a table or a column was denied.
 	case "42501", "mysql 1142", "mysql 1143", "sqlserver 229", "sqlserver 230":
 		return ErrDenied
 	}

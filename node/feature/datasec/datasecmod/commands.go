@@ -18,8 +18,11 @@ import (
 	"fengsui/node/feature/datasec"
 	"fengsui/node/infra/textextract"
 	"fengsui/node/module/command"
+	"fengsui/node/soc/triage"
 )
 
+// dataSetCommand returns `data set`. Here and below, the two numbers passed to command.ForNode are the minimum and
+// maximum number of positional arguments.
 func dataSetCommand() command.Command {
 	return command.ForNode("data set",
 		"NAME TYPE ADDRESS [DATABASE] [--user U] [--password FILE] [--tls] [--days N] [--ceiling GRADE] [--exclude PATTERN…]",
@@ -40,21 +43,25 @@ The password is read from a file, or with - from standard input. A source of the
 			})
 			f.BoolVar(&s.TLS, "tls", false, "the database speaks TLS")
 			f.IntVar(&s.ScanIntervalDays, "days", 7, "between two searches")
-			f.IntVar(&s.Ceiling, "ceiling", 0, "the highest grade that may lie there")
+			// A grade is a level of sensitivity, from 1 (public) to 4 (highly sensitive). Data above the ceiling raises
+			// an alert.
+			f.IntVar(&s.MaxGrade, "ceiling", 0, "the highest grade that may lie there")
 			f.Var((*command.List)(&s.Exclude), "exclude", "tables, files or paths to leave alone")
 			return func(ctx context.Context, c *api.Client) error {
 				s.ID = f.Args[0]
 				s.Kind = f.Args[1]
 				s.Address = f.Args[2]
+				// DATABASE is optional, so Join yields that one argument or "".
 				s.Database = strings.Join(f.Args[3:], "")
-				known, err := DataSources(ctx, c)
+				known, err := DataSources.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
+				// To replace an existing source, the request must carry its current version, which is in Head.
 				if i := slices.IndexFunc(known, func(old datasec.Source) bool { return old.ID == s.ID }); i >= 0 {
 					s.Head = known[i].Head
 				}
-				return SaveDataSource(ctx, c, s)
+				return SaveDataSource.Do(ctx, c, api.BodyOf(s))
 			}
 		})
 }
@@ -69,7 +76,7 @@ func dataRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveDataSource(ctx, c, f.Args[0])
+				return RemoveDataSource.Do(ctx, c, IDInput{ID: f.Args[0]})
 			}
 		})
 }
@@ -80,21 +87,29 @@ func dataSearchCommand() command.Command {
 
     fengsui data search social`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Start the scan, and then poll until it ends. The node's status supplies the code of this site.
 				status, err := c.Status(ctx)
 				if err == nil {
-					err = ScanDataSource(ctx, c, f.Args[0])
+					err = ScanDataSource.Do(ctx, c, IDInput{ID: f.Args[0]})
 				}
 				progress := f.Env.Progress()
 				began := time.Now()
 				defer progress.Done()
 				for err == nil {
-					var p datasec.Posture
-					// Poll the source's state. The "!" limits the scope to this site.
-					p, err = DataPosture(ctx, c, status.Site+"!", 1)
-					switch matching := slices.DeleteFunc(p.Sources, func(s datasec.Summary) bool {
+					var posture datasec.Posture
+					// Poll the source's state, which is part of the posture (the summary of all data sources and their
+					// alerts). The "!" limits the scope to this site. The posture's alerts are not needed, so request
+					// only one day of them.
+					posture, err = DataPosture.Call(ctx, c, DataPostureInput{
+						Scope: triage.Scope(status.Site + "!"),
+						Days:  1,
+					})
+					matching := slices.DeleteFunc(posture.Sources, func(s datasec.Summary) bool {
 						return s.Name != f.Args[0]
-					}); {
+					})
+					switch {
 					case err != nil:
+						// The error ends the loop, and is returned below.
 					case len(matching) == 0:
 						return fmt.Errorf("%s was removed meanwhile", f.Args[0])
 					case matching[0].Error != "":
@@ -147,7 +162,7 @@ func dataStatusCommand() command.Command {
 			scope := f.String("scope", "", "a site and all below it")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := DataPosture(ctx, c, *scope, 1)
+				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: 1})
 				if err != nil {
 					return err
 				}
@@ -165,7 +180,7 @@ func dataAlertsCommand() command.Command {
 			days := f.Int("days", 7, "how far back")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				p, err := DataPosture(ctx, c, *scope, *days)
+				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: *days})
 				if err != nil {
 					return err
 				}
@@ -202,7 +217,7 @@ func dataListCommand() command.Command {
 			f.IntVar(&filter.Limit, "limit", 100, "how many")
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
-				found, err := DataAssets(ctx, c, filter)
+				found, err := DataAssets.Call(ctx, c, filter)
 				if err != nil {
 					return err
 				}
@@ -217,6 +232,7 @@ func dataListCommand() command.Command {
 func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 	return command.PrintAll(f, assets, []string{"id", "grade", "rows", "classes", "trouble", "asset…"},
 		func(a datasec.Asset) []any {
+			// UnreadableReason is one word or empty, so the list starts with at most one element.
 			problems := strings.Fields(a.UnreadableReason)
 			for _, vulnerability := range a.Vulnerabilities {
 				problems = append(problems, vulnerability.Type)
@@ -231,11 +247,11 @@ func printDataAssets(f *command.Flags, assets ...datasec.Asset) error {
 // findDataAsset looks up a data asset by its ID or as SOURCE/NAME.
 func findDataAsset(ctx context.Context, c *api.Client, name string) (datasec.Asset, error) {
 	if !strings.Contains(name, "/") {
-		return DataAsset(ctx, c, name)
+		return DataAsset.Call(ctx, c, IDInput{ID: name})
 	}
-	found, err := DataAssets(ctx, c, datasec.Filter{Text: name, Limit: 10_000})
+	found, err := DataAssets.Call(ctx, c, datasec.Filter{Text: name, Limit: 10_000})
 	if i := slices.IndexFunc(found.Assets, func(a datasec.Asset) bool { return a.Title() == name }); i >= 0 {
-		return DataAsset(ctx, c, found.Assets[i].ID)
+		return DataAsset.Call(ctx, c, IDInput{ID: found.Assets[i].ID})
 	}
 	return datasec.Asset{}, cmp.Or(err, fmt.Errorf("there is no data asset %q: see fengsui data list", name))
 }
@@ -290,6 +306,7 @@ func dataCorrectCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// Without a FIELD argument, a field with no name stands for the whole asset.
 				field := datasec.Element{Correction: a.Correction}
 				if len(f.Args) > 1 {
 					i := slices.IndexFunc(a.Fields, func(field datasec.Element) bool { return field.Name == f.Args[1] })
@@ -309,14 +326,15 @@ func dataCorrectCommand() command.Command {
 				case *undo && field.Correction == nil:
 					return errors.New("that item has no manual correction")
 				case *undo:
-					return WithdrawDataCorrection(ctx, c, field.Correction.ID)
+					return WithdrawDataCorrection.Do(ctx, c, IDInput{ID: field.Correction.ID})
 				case *everywhere:
+					// A correction that names no asset applies to all columns of that name.
 					correction.Asset = ""
 				}
 				if *class == "none" {
 					correction.Class = ""
 				}
-				return CorrectData(ctx, c, correction)
+				return CorrectData.Do(ctx, c, api.BodyOf(correction))
 			}
 		})
 }
@@ -327,7 +345,7 @@ func dataClassesCommand() command.Command {
 
     fengsui data classes`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				classes, err := DataClasses(ctx, c)
+				classes, err := DataClasses.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -346,6 +364,7 @@ type examinedFile struct {
 	ReadError string            `json:"unread,omitempty"`
 }
 
+// dataFindCommand returns `data find`, which searches local files for sensitive data without contacting a node.
 func dataFindCommand() command.Command {
 	return command.Command{
 		Name:    "data find",
@@ -368,6 +387,8 @@ func dataFindCommand() command.Command {
 			if err := f.ParseArgs(args, 1, -1, "a file or folder"); err != nil {
 				return err
 			}
+			// Declare that the output is a list, even if no file is found. "" means that the rows are not nested in a
+			// JSON object.
 			f.Rows("")
 			var found []examinedFile
 			var examined, skipped int64
@@ -395,22 +416,24 @@ func dataFindCommand() command.Command {
 			if len(found) == 0 {
 				return nil
 			}
+			// Print the files, and then fail: the exit status must show that files need attention.
 			return cmp.Or(command.PrintAll(f, found, []string{"holds", "unread", "file…"},
 				func(file examinedFile) []any {
-					var holds []string
+					var classes []string
 					for _, l := range file.Labels {
-						holds = append(holds, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
+						// Show each class with its number of matches, unless that number is 0.
+						classes = append(classes, strings.TrimSuffix(fmt.Sprint(l.Class, " ", l.Matched), " 0"))
 					}
-					return []any{strings.Join(holds, ", "), e.Message(file.ReadError), file.File}
+					return []any{strings.Join(classes, ", "), e.Message(file.ReadError), file.File}
 				}), fmt.Errorf("files to look at: %d", len(found)))
 		},
 	}
 }
 
-// examineFiles returns the files below root that contain classified data or cannot be read. It calls count for every
-// file.
+// examineFiles returns the files below root that contain classified data or cannot be read. It calls onFile for every
+// file. isDocument is false for a file from which no text can be extracted, such as a program or a link.
 func examineFiles(
-	ctx context.Context, scheme *dataclass.Scheme, root string, count func(isDocument bool),
+	ctx context.Context, scheme *dataclass.Scheme, root string, onFile func(isDocument bool),
 ) (found []examinedFile, err error) {
 	root, err = filepath.EvalSymlinks(root)
 	if err != nil {
@@ -421,9 +444,9 @@ func examineFiles(
 		if err == nil && entry.Type().IsRegular() {
 			file.Labels, err = datasec.Examine(ctx, scheme, func(name string) (fs.File, error) { return os.Open(name) },
 				name)
-			count(!errors.Is(err, textextract.ErrNoText))
+			onFile(!errors.Is(err, textextract.ErrNoText))
 		} else if err == nil && !entry.IsDir() {
-			count(false)
+			onFile(false)
 		}
 		if err != nil && !errors.Is(err, textextract.ErrNoText) {
 			file.ReadError = err.Error()

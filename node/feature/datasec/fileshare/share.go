@@ -37,20 +37,21 @@ type Share struct {
 
 // OpenFolder opens dir, which is relative to mount and cannot escape it.
 func OpenFolder(mount, dir string) (*Share, error) {
-	outer, err := os.OpenRoot(mount)
+	mountRoot, err := os.OpenRoot(mount)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = outer.Close() }() // only read
-	root, err := outer.OpenRoot(dir)
+	defer func() { _ = mountRoot.Close() }() // the folder is only read, so a Close error does not matter
+	root, err := mountRoot.OpenRoot(dir)
 	if err != nil {
 		return nil, err
 	}
 	return &Share{folder{root}, root}, nil
 }
 
-// folder is like os.Root.FS, but it opens names encoded in GB 18030, and does not block on a named pipe that has
-// replaced a file.
+// folder is like os.Root.FS, with two differences. It does not require names to be valid UTF-8, so it can open files
+// whose names are encoded in GB 18030. It also opens files in non-blocking mode, so that it does not hang if a named
+// pipe has replaced a file.
 type folder struct{ root *os.Root }
 
 func (f folder) Open(name string) (fs.File, error) {
@@ -83,26 +84,28 @@ func OpenSMB(ctx context.Context, address, name, user, password string) (*Share,
 	return &Share{share.WithContext(ctx).DirFS(dir), conn}, nil
 }
 
-// deadlineConn extends its deadline on each request, so that a silent server times out. The timeout is longer than the
-// time that processing any one file can delay the next request.
+// deadlineConn extends its deadline on each request, so that a silent server times out.
 type deadlineConn struct{ net.Conn }
 
 func (c deadlineConn) Write(p []byte) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(10 * dialTimeout)); err != nil {
+	// No request is sent while the caller processes a file. The timeout must be longer than such a pause.
+	const idleTimeout = 10 * time.Minute
+	if err := c.SetDeadline(time.Now().Add(idleTimeout)); err != nil {
 		return 0, err
 	}
 	return c.Conn.Write(p)
 }
 
-// Walk calls visit for each file, and with an error for each unreadable folder. It omits the names for which skip
-// returns true, and stops at the first error from visit.
-func (s *Share) Walk(skip func(name string) bool, visit func(name string, info fs.FileInfo, err error) error) error {
-	entries := 0
+// Walk calls handle for each regular file, breadth first. It also calls handle, with an error, for each unreadable
+// folder except the top one, whose error it returns. It omits the names for which skip returns true, and stops at the
+// first error from handle.
+func (s *Share) Walk(skip func(name string) bool, handle func(name string, info fs.FileInfo, err error) error) error {
+	entryCount := 0
 	for folders := []string{"."}; len(folders) > 0; folders = folders[1:] {
 		dir := folders[0]
-		list, err := s.list(dir, entriesMax-entries)
+		list, err := s.listDir(dir, entriesMax-entryCount)
 		if err != nil && dir != "." {
-			err = visit(dir, nil, err)
+			err = handle(dir, nil, err)
 		}
 		if err != nil {
 			return err
@@ -110,25 +113,26 @@ func (s *Share) Walk(skip func(name string) bool, visit func(name string, info f
 		for _, entry := range list {
 			switch name := path.Join(dir, entry.Name()); {
 			case skip(name):
+				continue
 			case entry.IsDir():
 				folders = append(folders, name)
 			case entry.Type().IsRegular():
 				info, err := entry.Info()
-				if err := visit(name, info, err); err != nil {
+				if err := handle(name, info, err); err != nil {
 					return err
 				}
 			}
 		}
-		entries += len(list)
-		if entries > entriesMax {
+		entryCount += len(list)
+		if entryCount > entriesMax {
 			return fmt.Errorf("it holds more than %d files: make a source of each of its folders", entriesMax)
 		}
 	}
 	return nil
 }
 
-// list reads a folder's entries, and stops once it has more than limit.
-func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
+// listDir reads a folder's entries, and stops once it has more than limit.
+func (s *Share) listDir(dir string, limit int) (list []fs.DirEntry, err error) {
 	if strings.Count(dir, "/") >= depthMax {
 		return nil, ErrTooDeep
 	}
@@ -136,15 +140,21 @@ func (s *Share) list(dir string, limit int) (list []fs.DirEntry, err error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
-	entries, ok := f.(fs.ReadDirFile)
-	for ok && len(list) <= limit {
-		more, err := entries.ReadDir(1000)
+	defer func() { _ = f.Close() }() // the folder is only read, so a Close error does not matter
+	dirFile, isDir := f.(fs.ReadDirFile)
+	if !isDir {
+		return nil, nil
+	}
+	const batchSize = 1000
+	for len(list) <= limit {
+		batch, err := dirFile.ReadDir(batchSize)
 		if err != nil && !errors.Is(err, io.EOF) {
 			return list, err
 		}
-		list = append(list, more...)
-		ok = len(more) > 0
+		if len(batch) == 0 {
+			break
+		}
+		list = append(list, batch...)
 	}
 	return list, nil
 }

@@ -9,42 +9,50 @@ import (
 )
 
 const (
-	alarmAfter   = 30 * time.Second // a switch that renegotiates its link is not an outage
-	clearAfter   = 5 * time.Minute  // so that a flapping link counts as one outage
-	dropStepsMin = 3                // one burst may span two sampling steps
+	alarmAfter = 30 * time.Second // a switch that renegotiates its link is not an outage
+	clearAfter = 5 * time.Minute  // so that a flapping link counts as one outage
+	// minIntervalsWithDrops is the number of ten-second intervals with drops, within the last ten minutes, that
+	// warrants an alert. A single burst may span two intervals.
+	minIntervalsWithDrops = 3
 )
 
-// Alarm raises an alert when a source has no traffic or keeps dropping packets, another if the severity rises from
-// warning to blind (the highest), and a last one when the outage ends. It is not safe for concurrent use.
+// Alarm raises alerts about outages of capture sources. A blind spot is a reason why a node may miss attacks. An outage
+// is a blind spot in which a source has no traffic or keeps dropping packets.
+//
+// Alarm raises one alert when an outage has lasted for alarmAfter, another if its severity rises from warning to blind
+// (the highest), and a last one when it ends. It is not safe for concurrent use.
 type Alarm struct {
 	Node    string
-	outages []*outage // at most two for each source
+	outages []*outage // at most two for each source: one for missing traffic and one for drops
 }
 
 type outage struct {
-	spot           api.BlindSpot
-	first, last    time.Time
-	duration       time.Duration // total duration, excluding gaps
-	present        bool          // seen in the last check
-	raisedSeverity string        // severity of the last alert; "" before the first
+	spot            api.BlindSpot
+	first, last     time.Time
+	duration        time.Duration // total duration, excluding gaps
+	seenInLastCheck bool          // if set, the time since that check counts towards duration
+	raisedSeverity  string        // severity of the last alert; "" before the first
 }
 
 // Check updates the outages from f and returns the alerts that are due. Call it every few seconds.
 func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
-	var present []*outage
+	var current []*outage
+	// OfCapture lists the current blind spots of the capture sources.
 	for _, s := range OfCapture(f) {
 		if !f.warrantsAlert(s) {
 			continue
 		}
 		o := a.recordOutage(s, f.Now)
-		present = append(present, o)
+		current = append(current, o)
 		// Alert once per severity, and never again after an alert of the highest severity.
 		if o.duration >= alarmAfter && o.raisedSeverity != s.Severity && o.raisedSeverity != api.SeverityBlind {
-			o.raisedSeverity, due = s.Severity, append(due, a.impairedAlert(o))
+			o.raisedSeverity = s.Severity
+			due = append(due, a.impairedAlert(o))
 		}
 	}
+	// Record which outages this check has seen, and forget those that have been absent for clearAfter.
 	a.outages = slices.DeleteFunc(a.outages, func(o *outage) bool {
-		o.present = slices.Contains(present, o)
+		o.seenInLastCheck = slices.Contains(current, o)
 		over := f.Now.Sub(o.last) >= clearAfter
 		// Announce the recovery only if an alert was raised and the source still exists.
 		if over && o.raisedSeverity != "" &&
@@ -56,15 +64,20 @@ func (a *Alarm) Check(f Facts) (due []*alert.Alert) {
 	return due
 }
 
-// warrantsAlert reports whether s should raise an alert. Full traffic memory, a single burst of drops, and a quiet link
-// in the first minutes of capture appear only in the health check.
+// warrantsAlert reports whether s should raise an alert. Three conditions appear only in the health check: exhausted
+// memory for traffic, a single burst of drops, and a quiet link in the first minutes of capture.
 func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 	h := f.Health[s.Source]
 	switch s.ID {
 	case PacketDrops:
-		return h.LastTenMinutes.DropSteps >= dropStepsMin
+		// DropSteps counts the ten-second intervals in which packets were dropped.
+		return h.LastTenMinutes.DropSteps >= minIntervalsWithDrops
 	case NoTraffic:
-		return f.Now.Sub(h.Since) > silentAfter || slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool {
+		if f.Now.Sub(h.Since) > silentAfter {
+			return true
+		}
+		// In the first minutes of capture, only a source that has failed or is unplugged raises an alert.
+		return slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool {
 			return c.Name == s.Source && (c.Error != "" || f.isUnplugged(c))
 		})
 	}
@@ -74,20 +87,22 @@ func (f *Facts) warrantsAlert(s api.BlindSpot) bool {
 func (a *Alarm) recordOutage(s api.BlindSpot, now time.Time) *outage {
 	i := slices.IndexFunc(a.outages, func(o *outage) bool { return o.spot.ID == s.ID && o.spot.Source == s.Source })
 	if i < 0 {
-		i, a.outages = len(a.outages), append(a.outages, &outage{first: now})
+		i = len(a.outages)
+		a.outages = append(a.outages, &outage{first: now})
 	}
-	t := a.outages[i]
-	if t.present {
-		t.duration += now.Sub(t.last)
+	tracked := a.outages[i]
+	if tracked.seenInLastCheck {
+		tracked.duration += now.Sub(tracked.last)
 	}
-	t.spot = s
-	t.last = now
-	return t
+	tracked.spot = s
+	tracked.last = now
+	return tracked
 }
 
 func (a *Alarm) impairedAlert(o *outage) *alert.Alert {
 	s := o.spot
 	level := alert.Medium
+	// NoTraffic is only a warning if the source still receives packets but no TCP, hence the name of the rule.
 	rule := map[string]string{NoTraffic: "capture-no-tcp", PacketDrops: "capture-drops"}[s.ID]
 	if s.Severity == api.SeverityBlind { // a separate rule, so that the alert is not aggregated with the warning
 		level = alert.High

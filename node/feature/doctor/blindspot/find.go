@@ -25,8 +25,10 @@ const (
 )
 
 const (
+	// firstPacketTimeout is how long a new source may take to deliver its first packet or log line.
 	firstPacketTimeout = 5 * time.Second
-	silentAfter        = 5 * time.Minute
+	// silentAfter is how long a capture source may deliver nothing before it counts as silent.
+	silentAfter = 5 * time.Minute
 )
 
 // Facts is the state of a node from which blind spots are derived.
@@ -39,7 +41,8 @@ type Facts struct {
 	Detection        api.Detection
 	HasChildren      bool // sites below report to this one
 	SiblingHasSource bool // another node of the site has a source
-	// who would be notified of an alert; nil = this node sends no notifications, as at a probe
+	// Notifications describes who would be notified of an alert. It is nil if this node does not send notifications
+	// itself.
 	Notifications *notify.Reach
 }
 
@@ -48,6 +51,7 @@ func HasSource(capture []api.CaptureStatus, inputs []api.InputStatus) bool {
 	return readsPackets(capture) || readsLogs(inputs)
 }
 
+// readsPackets reports whether any capture source is an interface, or a pcap file that is still being read.
 func readsPackets(list []api.CaptureStatus) bool {
 	return slices.ContainsFunc(list, func(c api.CaptureStatus) bool {
 		return c.Kind == "interface" || c.State == "running"
@@ -58,7 +62,8 @@ func readsLogs(list []api.InputStatus) bool {
 	return slices.ContainsFunc(list, func(in api.InputStatus) bool { return in.State != "done" })
 }
 
-// Find lists the blind spots, the worst first.
+// Find lists the blind spots, the worst first. The worst severity is SeverityBlind, followed by SeverityWarning and
+// SeverityNote.
 func Find(f Facts) []api.BlindSpot {
 	list := append([]api.BlindSpot{}, f.sourceSpots()...)
 	list = append(list, f.ruleSpots()...)
@@ -72,13 +77,15 @@ func Find(f Facts) []api.BlindSpot {
 }
 
 func sortBySeverity(list []api.BlindSpot) []api.BlindSpot {
-	order := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
+	worstFirst := []string{api.SeverityBlind, api.SeverityWarning, api.SeverityNote}
 	slices.SortStableFunc(list, func(a, b api.BlindSpot) int {
-		return slices.Index(order, a.Severity) - slices.Index(order, b.Severity)
+		return slices.Index(worstFirst, a.Severity) - slices.Index(worstFirst, b.Severity)
 	})
 	return list
 }
 
+// wordingf formats a message in Chinese and in English. An argument of type error is translated for the Chinese text,
+// which is why callers wrap error strings in errors.New.
 func wordingf(zh, en string, args ...any) api.Wording { return api.Wordingf(zh, en, args...) }
 
 // needsNoSource reports whether the node has no source and needs none, because child sites or other nodes of its site
@@ -120,29 +127,31 @@ func CountRules(d api.Detection) int {
 	return n
 }
 
+// noRules returns the blind spot of a node that has no detection rules at all.
 func noRules(d api.Detection) api.BlindSpot {
+	advice := wordingf("启用内置检测（fengsui builtin on），或下发规则集",
+		"switch on built-in detection (fengsui builtin on), or issue a rule set")
+	if d.Builtin == api.BuiltinOn {
+		advice = wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集",
+			"built-in detection for it is switched off: see fengsui builtin list, or issue a rule set")
+	}
 	return api.BlindSpot{
 		ID: NoRules, Severity: api.SeverityBlind, Title: wordingf("无生效的检测规则", "No detection rules in force"),
 		Detail: wordingf("特征规则、Sigma 规则、行为场景和 Web 攻击检测均未生效",
 			"no signature, Sigma rule or scenario is in force, and the web attack detector is off"),
-		// The advice depends on whether built-in detection is on.
-		Advice: map[bool]api.Wording{
-			false: wordingf("启用内置检测（fengsui builtin on），或下发规则集",
-				"switch on built-in detection (fengsui builtin on), or issue a rule set"),
-			true: wordingf("内置检测的相应部分已关闭：用 fengsui builtin list 查看，或下发规则集",
-				"built-in detection for it is switched off: see fengsui builtin list, or issue a rule set"),
-		}[d.Builtin == api.BuiltinOn],
+		Advice: advice,
 	}
 }
 
 func (f *Facts) ruleSpots() []api.BlindSpot {
-	d, s := f.Detection, noRules(f.Detection)
+	d := f.Detection
+	s := noRules(d) // the warnings below reuse its ID and advice
 	switch {
-	// Having no rules is only a note on a node that merely receives alerts from child sites. On any other node, the
-	// next case keeps the blind spot as noRules made it.
-	case CountRules(d) == 0 && f.needsNoSource() && !f.SiblingHasSource:
-		s.Severity = api.SeverityNote
 	case CountRules(d) == 0:
+		onlyReceivesChildAlerts := f.needsNoSource() && !f.SiblingHasSource
+		if onlyReceivesChildAlerts {
+			s.Severity = api.SeverityNote
+		}
 	case readsPackets(f.Capture) && d.Signatures == 0 && !d.Web:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("缺少流量内容检测规则", "No rules for the content of traffic")
@@ -158,10 +167,10 @@ func (f *Facts) ruleSpots() []api.BlindSpot {
 	return []api.BlindSpot{s}
 }
 
-// trafficSpots finds sources that deliver nothing. An input without logs makes a node blind only if no other source
-// delivers.
+// trafficSpots finds sources that deliver nothing. A log input that delivers nothing has SeverityBlind only if no other
+// source delivers. Otherwise it is a warning.
 func (f *Facts) trafficSpots() (list []api.BlindSpot) {
-	var quiet []api.BlindSpot
+	var silentInputs []api.BlindSpot
 	delivering := false
 	for _, c := range f.Capture {
 		if s, silent := f.silentSource(c); silent {
@@ -172,12 +181,12 @@ func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 	}
 	for _, in := range f.Inputs {
 		if s, silent := f.silentInput(in); silent {
-			quiet = append(quiet, s)
+			silentInputs = append(silentInputs, s)
 		} else {
 			delivering = delivering || in.State != "done"
 		}
 	}
-	for _, s := range quiet {
+	for _, s := range silentInputs {
 		if delivering {
 			s.Severity = api.SeverityWarning
 		}
@@ -190,17 +199,20 @@ func (f *Facts) trafficSpots() (list []api.BlindSpot) {
 // confirm.
 func (f *Facts) isUnplugged(c api.CaptureStatus) bool {
 	return slices.ContainsFunc(f.Interfaces, func(i net.Interface) bool {
-		return i.Name == c.Interface && i.Flags&(net.FlagUp|net.FlagRunning) == net.FlagUp
+		isUp := i.Flags&net.FlagUp != 0
+		hasCarrier := i.Flags&net.FlagRunning != 0
+		return i.Name == c.Interface && isUp && !hasCarrier
 	})
 }
 
 // Links returns the link state of each captured interface.
 func Links(f Facts) (list []api.CaptureLink) {
 	for _, c := range f.Capture {
+		if c.Kind != "interface" {
+			continue
+		}
 		link := api.CaptureLink{Name: c.Name, State: api.LinkUp}
 		switch s, silent := f.silentSource(c); {
-		case c.Kind != "interface":
-			continue
 		case f.isUnplugged(c):
 			link.State = api.LinkUnplugged
 		case c.Error != "":
@@ -213,8 +225,11 @@ func Links(f Facts) (list []api.CaptureLink) {
 	return list
 }
 
+// silentSource reports whether a captured interface delivers no useful traffic. s describes the problem, and is
+// meaningful only if silent is true. Silence is measured from the last packet or, if there was none, from the start of
+// monitoring (Since).
 func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool) {
-	h := f.Health[c.Name]
+	health := f.Health[c.Name]
 	s = api.BlindSpot{
 		ID:       NoTraffic,
 		Severity: api.SeverityBlind,
@@ -233,25 +248,26 @@ func (f *Facts) silentSource(c api.CaptureStatus) (s api.BlindSpot, silent bool)
 		s.Detail = wordingf("无法打开网口：%s", "the interface cannot be captured: %s", errors.New(c.Error))
 		s.Advice = wordingf("检查网口名称、链路状态和抓包权限（CAP_NET_RAW）",
 			"check the interface's name, its link, and the right to capture (CAP_NET_RAW)")
-	case f.Now.Sub(h.Since) < firstPacketTimeout:
+	case f.Now.Sub(health.Since) < firstPacketTimeout:
 		return s, false
 	case c.Packets == 0:
 		s.Detail = wordingf("开始监听以来未收到报文", "no packet has arrived since capture began")
-	case f.Now.Sub(cmp.Or(h.LastPacket, h.Since)) > silentAfter:
+	case f.Now.Sub(cmp.Or(health.LastPacket, health.Since)) > silentAfter:
 		s.Detail = wordingf("已有 %d 分钟未收到报文", "no packet has arrived for %d minutes",
-			int(f.Now.Sub(cmp.Or(h.LastPacket, h.Since)).Minutes()))
-	case f.Now.Sub(cmp.Or(h.LastTCP, h.Since)) > silentAfter:
+			int(f.Now.Sub(cmp.Or(health.LastPacket, health.Since)).Minutes()))
+	case f.Now.Sub(cmp.Or(health.LastTCP, health.Since)) > silentAfter:
 		s.Severity = api.SeverityWarning
 		s.Title = wordingf("%s 无 TCP 流量", "No TCP traffic on %s", c.Name)
 		s.Detail = wordingf("有报文，但已有 %d 分钟无 TCP 流量：未配置镜像的端口只能收到广播",
 			"packets arrive, but no TCP for %d minutes: a port that mirrors nothing receives only broadcasts",
-			int(f.Now.Sub(cmp.Or(h.LastTCP, h.Since)).Minutes()))
+			int(f.Now.Sub(cmp.Or(health.LastTCP, health.Since)).Minutes()))
 	default:
 		return s, false
 	}
 	return s, true
 }
 
+// silentInput is like silentSource, for a log input.
 func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 	s = api.BlindSpot{
 		ID:       NoTraffic,
@@ -279,21 +295,22 @@ func (f *Facts) silentInput(in api.InputStatus) (s api.BlindSpot, silent bool) {
 }
 
 func (f *Facts) notificationSpots() (list []api.BlindSpot) {
-	r := f.Notifications
-	if r == nil {
+	reach := f.Notifications
+	if reach == nil {
 		return nil
 	}
-	if r.Deliveries == 0 {
-		list = append(list, NotNotified(*r))
+	// Deliveries is the number of messages that an alert raised now would cause.
+	if reach.Deliveries == 0 {
+		list = append(list, NotNotified(*reach))
 	}
-	if !r.OnDuty {
+	if !reach.OnDuty {
 		s := api.BlindSpot{
 			ID: NobodyOnDuty, Severity: api.SeverityBlind, Title: wordingf("当前无人值班", "Nobody is on duty"),
 			Detail: wordingf("高危告警无指定人员认领", "high and critical alerts are addressed to nobody"),
 			Advice: wordingf("登记人员并排班（控制台“值班”，或 fengsui duty roster）",
 				"enter persons and a roster (Duty in the console, or fengsui duty roster)"),
 		}
-		if r.Deliveries > 0 { // a chat bot or webhook still receives the alerts
+		if reach.Deliveries > 0 { // a chat bot or webhook still receives the alerts
 			s.Severity = api.SeverityWarning
 		}
 		list = append(list, s)
@@ -310,6 +327,7 @@ func NotNotified(r notify.Reach) api.BlindSpot {
 		Advice: wordingf("添加短信、邮件或群机器人通道（控制台“管理 → 通知”，或 fengsui channel set）",
 			"add a channel for SMS, mail or a chat robot (Admin → Notification in the console, or fengsui channel set)"),
 	}
+	// There are channels, but none of them would deliver a message.
 	if r.Channels > 0 {
 		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱",
 			"the only channels are SMS or mail, and nobody on duty has a number or address for them")

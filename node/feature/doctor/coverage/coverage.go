@@ -1,7 +1,9 @@
-// Package coverage reports whether each area that a tier must watch has a working probe (T/DSAG 003 §5.3.2 to §5.3.4).
+// Package coverage reports whether each network area that a tier must watch has a working probe, as the standard T/DSAG
+// 003 requires (§5.3.2 to §5.3.4). A tier is a level of government: province, city or county.
 //
-// A probe is a captured interface of one of the site's nodes, or a child site that runs as a probe. Operators assign
-// its areas, because they depend on the switch that it is connected to.
+// A probe is either a captured interface of one of the site's nodes, or a probe site: a child site that runs as a
+// probe. Operators assign the areas of a probe by hand, because they depend on the switch that the probe is connected
+// to.
 package coverage
 
 import (
@@ -17,18 +19,19 @@ import (
 // Network areas that probes watch.
 const (
 	WAN   = "wan"   // access area for the links of the tier below
-	MAN   = "man"   // access area for the tier's own units
+	MAN   = "man"   // access area for the tier's own organisations
 	Cloud = "cloud" // the tier's government cloud
 )
 
-// States of a probe, beside those of api.CaptureLink.
+// These are the states of a probe, in addition to the link states of api.CaptureLink, such as up and silent.
 const (
 	Offline = "offline" // its node or site does not answer, or it has been removed
 	Idle    = "idle"    // a probe site that captures nothing
 	Unknown = "unknown" // a probe site of a release that reports no health
 )
 
-// ProbeCoverage lists a site's probes, and the coverage of each region that they watch.
+// ProbeCoverage lists a site's probes, and the coverage of each region that they watch. The site's own region comes
+// first. It is followed by the other regions in which its probe sites are located.
 type ProbeCoverage struct {
 	Regions []RegionCoverage `json:"regions" doc:"this site's own, then those below that have only probes"`
 	Probes  []ProbeState     `json:"probes"`
@@ -40,14 +43,16 @@ type RegionCoverage struct {
 	Areas  []AreaCoverage `json:"areas"`
 }
 
-// AreaCoverage is the coverage of one area. Its state is met while one of its probes is up.
+// AreaCoverage is the coverage of one area. Probes lists the IDs of the probes that are assigned to it. State is met if
+// one of them is up. Otherwise it is unknown if the state of one of them is unknown, and missing if not.
 type AreaCoverage struct {
 	Area   string   `json:"area" enum:"wan,man,cloud"`
 	State  string   `json:"state" enum:"met,unknown,missing"`
 	Probes []string `json:"probes" doc:"their ids"`
 }
 
-// ProbeState describes one probe and its state.
+// ProbeState describes one probe and its state. The ID of a captured interface has the form NODE/SOURCE. The ID of a
+// probe site is its site code, and its Node is empty.
 type ProbeState struct {
 	ID     string   `json:"id" doc:"NODE/SOURCE, or the code of a probe site"`
 	Name   string   `json:"name"`
@@ -57,13 +62,14 @@ type ProbeState struct {
 	Areas  []string `json:"areas" enum:"wan,man,cloud"`
 }
 
-// Tiers.
+// These are the tiers of government, from the top down.
 const (
 	Province = iota
 	City
 	County
 )
 
+// regionOf returns the region code of a site, which is the first six digits of the site's code.
 func regionOf(site string) string { return site[:min(len(site), 6)] }
 
 // TierOf reads a site's tier from its GB/T 2260 code.
@@ -85,24 +91,26 @@ func areasOf(region string) []string {
 	return []string{WAN, MAN, Cloud}
 }
 
-// Evaluate computes the coverage of the site at the root of tree, from the vitals of the nodes that answered and the
-// areas assigned to each probe.
+// Evaluate computes the coverage of the site at the root of tree. nodes holds the health reports of the site's nodes
+// that answered. assigned maps the ID of each probe to its areas.
 func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]string) ProbeCoverage {
-	own := regionOf(tree.Site)
+	ownRegion := regionOf(tree.Site)
 	probes := map[string]ProbeState{}
-	for id := range assigned { // replaced below if the probe still exists
+	// Enter every probe that has assigned areas as offline. The next two loops overwrite the entries of the probes
+	// that they find, so only those that have disappeared stay offline.
+	for id := range assigned {
 		p := ProbeState{ID: id, Name: id, Region: regionOf(id), State: Offline}
-		if node, source, local := strings.Cut(id, "/"); local {
+		if node, source, isInterface := strings.Cut(id, "/"); isInterface {
 			p.Node = node
 			p.Name = source
-			p.Region = own
+			p.Region = ownRegion
 		}
 		probes[id] = p
 	}
 	for _, n := range nodes {
 		for _, c := range n.Captures {
 			id := n.Node + "/" + c.Name
-			probes[id] = ProbeState{ID: id, Name: c.Name, Node: n.Node, Region: own, State: c.State}
+			probes[id] = ProbeState{ID: id, Name: c.Name, Node: n.Node, Region: ownRegion, State: c.State}
 		}
 	}
 	for _, s := range tree.Children {
@@ -116,7 +124,7 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 		}
 	}
 	out := ProbeCoverage{Probes: []ProbeState{}}
-	regions := []string{own}
+	regions := []string{ownRegion}
 	for _, id := range slices.Sorted(maps.Keys(probes)) {
 		p := probes[id]
 		p.Areas = append([]string{}, assigned[id]...)
@@ -135,14 +143,18 @@ func Evaluate(tree api.TopologySite, nodes []api.Vitals, assigned map[string][]s
 	return out
 }
 
+// stateOf returns the state of a child site that runs as a probe. The probe is silent if it reports a lack of traffic
+// at the level SiteBlind, which means that attacks go unnoticed there.
 func stateOf(s api.TopologySite) string {
-	silent := func(p api.SiteProblem) bool { return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind }
+	isBlindWithoutTraffic := func(p api.SiteProblem) bool {
+		return p.ID == blindspot.NoTraffic && p.Level == api.SiteBlind
+	}
 	switch {
 	case !s.IsReachable():
 		return Offline
 	case !s.Health.Reported:
 		return Unknown
-	case slices.ContainsFunc(s.Health.Problems, silent):
+	case slices.ContainsFunc(s.Health.Problems, isBlindWithoutTraffic):
 		return api.LinkSilent
 	case s.Health.Captures == 0:
 		return Idle

@@ -15,11 +15,12 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// roleIdle is the role that a node without a source gossips to the other nodes of its site. Older releases announce no
-// such role, and are assumed to have a source.
+// roleIdle is the role that a node gossips to the other nodes of its site if it has no source of packets or logs. Older
+// releases never announce this role, so their nodes are assumed to have a source.
 const roleIdle = "idle"
 
-// role returns the role that this node gossips: "voter" if it has a source of packets or logs, and roleIdle otherwise.
+// role returns the role that this node gossips: the default role "voter" if it has a source of packets or logs, and
+// roleIdle otherwise.
 func (m *Module) role() string {
 	if blindspot.HasSource(m.sensor.Service.Sources(), m.collector.InputsStatus()) {
 		return "voter"
@@ -27,6 +28,8 @@ func (m *Module) role() string {
 	return roleIdle
 }
 
+// captureFacts returns the current state of packet capture, from which package blindspot derives the reasons why this
+// node may miss attacks.
 func (m *Module) captureFacts() blindspot.Facts {
 	f := blindspot.Facts{
 		Started: m.Started,
@@ -34,8 +37,9 @@ func (m *Module) captureFacts() blindspot.Facts {
 		Health:  m.sensor.Service.Health(),
 		Now:     time.Now(),
 	}
+	// The machine's network interfaces are needed only if some source captures from one.
 	if slices.ContainsFunc(f.Capture, func(c api.CaptureStatus) bool { return c.Interface != "" }) {
-		f.Interfaces, _ = net.Interfaces() // on error, a pulled cable is reported as silence
+		f.Interfaces, _ = net.Interfaces() // on error, an unplugged interface is reported as one without traffic
 	}
 	return f
 }
@@ -54,7 +58,8 @@ func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	return nil
 }
 
-// linksMax keeps a node's vitals within one frame.
+// linksMax is the maximum number of captured interfaces in a node's vitals (its report on its machine), so that the
+// report fits in one protocol frame.
 const linksMax = 32
 
 func (m *Module) addSensorVitals(v *api.Vitals) {
@@ -65,7 +70,7 @@ func (m *Module) addSensorVitals(v *api.Vitals) {
 	}
 }
 
-// BlindSpots returns the reasons why this node may miss attacks.
+// BlindSpots returns the node's blind spots, which are the reasons why it may miss attacks.
 func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f := m.captureFacts()
 	f.Inputs = m.collector.InputsStatus()
@@ -73,21 +78,24 @@ func (m *Module) BlindSpots(ctx context.Context) []api.BlindSpot {
 	f.SiblingHasSource = slices.ContainsFunc(m.mesh.Gossip.Members(), func(member gossip.Member) bool {
 		return member.Name != m.Config.Node && member.Meta.Role != roleIdle && m.mesh.Alive(member.Name)
 	})
-	children, _ := m.tree.Sites(ctx) // an unreadable ledger fails its own health check
+	// on error there are no children; a separate health check reports an unreadable ledger
+	children, _ := m.tree.Sites(ctx)
 	f.HasChildren = slices.ContainsFunc(children, func(s api.Site) bool { return s.State == "approved" })
-	// reach describes who would be notified of an alert.
+	// reach describes who would be notified of an alert. It is left out on a probe, a node that only monitors, because
+	// a probe's users are at the parent site.
 	if reach, err := m.dispatch.Service.Notifier.Reach(); err == nil && !m.Config.Probe {
 		f.Notifications = &reach
 	}
 	return blindspot.Find(f)
 }
 
+// replayHints returns the blind spots that may have hidden attacks in a replayed capture file.
 func (m *Module) replayHints(faults []pipeline.Fault) []api.BlindSpot {
 	return blindspot.OfReplay(faults, m.detection.Status())
 }
 
-// publishBlindSpots adds the blind spots to the health report and the metrics. Only those of capture change the health
-// status, because a problem such as an empty roster is not a failure of the node.
+// publishBlindSpots adds the blind spots to the health report and the metrics. Only blind spots of packet capture
+// change the health status. Others, such as an empty duty roster, are not failures of the node.
 func (m *Module) publishBlindSpots() {
 	m.Health.SetBlindSpots(func(ctx context.Context) any { return m.BlindSpots(ctx) })
 	m.AddFamily(telemetry.Family{
@@ -135,15 +143,16 @@ func (m *Module) publishBlindSpots() {
 	})
 }
 
+// selfTester returns the node's self-test. A probe gets no notifier, because it has no users of its own.
 func (m *Module) selfTester() *selftest.Tester {
 	t := &selftest.Tester{
-		Site:     m.Site,
-		Node:     m.Config.Node,
-		Pipeline: m.sensor.Service.Pipeline(),
-		Intake:   m.Intake,
-		Status:   m.node.Status,
-		Balance:  m.records.Balance,
-		Settle:   m.WaitApplied,
+		Site:        m.Site,
+		Node:        m.Config.Node,
+		Pipeline:    m.sensor.Service.Pipeline(),
+		Intake:      m.Intake,
+		Status:      m.node.Status,
+		Balance:     m.records.Balance,
+		WaitApplied: m.WaitApplied,
 	}
 	if !m.Config.Probe {
 		t.Notifier = m.dispatch.Service.Notifier

@@ -41,6 +41,7 @@ as FILE.html or FILE.csv with the site's signature; --verify checks such a file,
 			export := f.String("export", "", "file for the inspector")
 			verify := f.String("verify", "", "exported file to check")
 			lang := f.String("lang", "", "zh or en")
+			// The command takes no positional arguments.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -73,15 +74,18 @@ type doctorRun struct {
 	lang  string
 }
 
+// diagnose prints the results of the node's checks. If modules is set, it instead prints one result for each of the
+// seven functional modules of the standard T/DSAG 003, such as collection and storage.
 func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) error {
-	d, err := Diagnose(ctx, c)
+	d, err := Diagnose.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		dir, _ := r.flags.DataDir() // a remote node has no local directory
-		// If a local node is merely not running, fall back to the checks of the machine. err is still returned at the
-		// end.
-		if _, statErr := os.Stat(dir); modules || statErr != nil || api.CodeOf(err) != api.CodeNotRunning {
+		_, statErr := os.Stat(dir)
+		isStoppedLocalNode := statErr == nil && api.CodeOf(err) == api.CodeNotRunning
+		if modules || !isStoppedLocalNode {
 			return err
 		}
+		// The node is merely not running, so check the machine without it. err is still returned at the end.
 		if err := format.Check(dir); err != nil {
 			return err
 		}
@@ -94,6 +98,7 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 		}
 	}
 	if *r.flags.JSON {
+		// Declare that the output is a list, whose rows are in the JSON member "findings".
 		r.flags.Rows("findings")
 		if err := command.PrintJSON(r.Stdout, d); err != nil {
 			return err
@@ -104,17 +109,20 @@ func (r doctorRun) diagnose(ctx context.Context, c *api.Client, modules bool) er
 			r.printAdvice(f)
 		}
 	}
+	// api.Missing is the state of a check that has failed.
 	if err == nil && slices.ContainsFunc(d.Findings, func(f api.Finding) bool { return f.State == api.Missing }) {
 		return command.Exit(1)
 	}
 	return err
 }
 
+// compliance prints each clause of the standards with its state. It exits with 1 if any clause is not met.
 func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
-	all, err := Compliance(ctx, c)
+	all, err := Compliance.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
+	// Declare that the output is a list, in which each printed object is one row.
 	r.flags.Rows("")
 	var exitErr error
 	for _, s := range all.Standards {
@@ -142,8 +150,9 @@ func (r doctorRun) compliance(ctx context.Context, c *api.Client) error {
 
 // printLine prints three aligned columns: the verdict for a state, a name, and a text.
 func (r doctorRun) printLine(state, name string, w api.Wording) {
-	verdict := terminal.Pad(doctor.Verdict(state).In(r.lang),
-		max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang))))
+	verdictText := doctor.Verdict(state).In(r.lang)
+	columnWidth := max(8, terminal.Width(doctor.Verdict(api.Unknown).In(r.lang)))
+	verdict := terminal.Pad(verdictText, columnWidth)
 	out := r.Stdout
 	if state == api.Missing {
 		verdict = terminal.NewStyle(out, r.Getenv).Bad(verdict)
@@ -158,12 +167,14 @@ func (r doctorRun) printAdvice(f api.Finding) {
 	}
 }
 
+// export writes the node's signed compliance report to a file. It then verifies the file, which also prints who signed
+// it.
 func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error {
 	format := strings.TrimPrefix(filepath.Ext(name), ".")
 	if format != "html" && format != "csv" {
 		return command.Usagef("--export %s: want a name that ends in .html or .csv", name)
 	}
-	file, err := ExportCompliance(ctx, c, api.ComplianceRequest{Format: format, Language: r.lang})
+	file, err := ExportCompliance.Call(ctx, c, api.BodyOf(api.ComplianceRequest{Format: format, Language: r.lang}))
 	if err != nil {
 		return err
 	}
@@ -173,6 +184,8 @@ func (r doctorRun) export(ctx context.Context, c *api.Client, name string) error
 	return r.verify(name)
 }
 
+// verify checks the signature of an exported report. It prints the signing site, the time, and the root of the site's
+// certificate chain.
 func (r doctorRun) verify(name string) error {
 	file, err := command.ReadInput(r.Env, name, reportBytesMax)
 	if err != nil {

@@ -32,6 +32,7 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	strict := f.Bool("strict", false, "also fail while the node is blind")
 	timeout := f.Duration("timeout", 20*time.Second, "for the whole test, at most 1m")
 	lang := f.String("lang", "", "zh or en")
+	// The command takes no positional arguments.
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
@@ -48,26 +49,27 @@ func runSelfTest(ctx context.Context, e command.Env, args []string) error {
 	}
 	progress := e.Progress()
 	progress.Show("following the test event …")
-	r, err := SelfTest(ctx, c, api.SelfTestRequest{Timeout: *timeout})
+	r, err := SelfTest.Call(ctx, c, api.BodyOf(api.SelfTestRequest{Timeout: *timeout}))
 	progress.Done()
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
+		// Declare that the output is a list, whose rows are in the JSON member "stages".
 		f.Rows("stages")
 		err = command.PrintJSON(e.Stdout, r)
 	} else {
 		printSelfTest(e, r, *lang)
 	}
-	if err == nil &&
-		(!r.Passed ||
-			*strict &&
-				slices.ContainsFunc(r.BlindSpots, func(s api.BlindSpot) bool {
-					return s.Severity == api.SeverityBlind
-				})) {
+	if err != nil {
+		return err
+	}
+	// A blind spot is a gap in the node's monitoring. SeverityBlind is the highest severity.
+	isBlind := func(s api.BlindSpot) bool { return s.Severity == api.SeverityBlind }
+	if !r.Passed || (*strict && slices.ContainsFunc(r.BlindSpots, isBlind)) {
 		return command.Exit(1)
 	}
-	return err
+	return nil
 }
 
 func printSelfTest(e command.Env, test api.SelfTest, lang string) {

@@ -18,6 +18,8 @@ import (
 func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	d := m.detection.Status()
 	intake := m.Intake.Stats()
+	// Waiting counts the records that have not reached the ledger. Spooled records wait on disk, and OldSpool holds
+	// those left by an earlier release.
 	h := &wire.SiteHealth{
 		Waiting:     intake.Spooled + m.storage.OldSpool.Waiting(),
 		Rules:       uint32(d.Signatures + d.Sigma + d.Scenarios),
@@ -25,6 +27,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 		Blocked:     uint32(d.Blocked),
 		Enforcement: sitehealth.EnforcementOn,
 	}
+	// Records that are queued in memory count only while the intake, which commits records to the ledger, is held up.
 	if intake.Waiting { // otherwise the queued records are merely in transit
 		h.Waiting += uint64(intake.Queued)
 	}
@@ -41,7 +44,7 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Inputs++
 		}
 	}
-	add := func(id, level, detail string) {
+	addProblem := func(id, level, detail string) {
 		h.Problems = append(h.Problems, sitehealth.Problem(id, level, m.Config.Node, detail))
 	}
 	// refusal is the reason why the ledger accepts no writes, or nil if it does.
@@ -49,39 +52,44 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 	switch {
 	case refusal == nil:
 	case errors.Is(refusal.Err, cluster.ErrLowSpace):
-		add(sitehealth.Ledger, api.SiteStuck, "disk full")
+		addProblem(sitehealth.Ledger, api.SiteStuck, "disk full")
 	case errors.Is(refusal.Err, cluster.ErrNoLeader):
-		add(sitehealth.Ledger, api.SiteStuck, "no quorum")
+		addProblem(sitehealth.Ledger, api.SiteStuck, "no quorum")
 	default:
-		add(sitehealth.Ledger, api.SiteStuck, refusal.Why)
+		addProblem(sitehealth.Ledger, api.SiteStuck, refusal.Why)
 	}
 	for _, f := range m.Health.Report(ctx).Findings {
-		// the site's summary already covers links, clocks and the sites below
+		// The summary that the site sends along with this report already covers links, clocks and the sites below.
 		inSummary := slices.Contains([]string{"parent", "topology", "sites", "clock"}, f.Name)
-		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded // added in the next loop
-		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot ||
-			refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake") {
+		// the loop over the blind spots adds it
+		reportedAsBlindSpot := f.Name == "capture" && f.State == telemetry.Degraded
+		// Skip healthy checks and those that are reported elsewhere. If the ledger refuses writes, the switch above has
+		// already reported the cause of failed ledger and intake checks.
+		reportedAsRefusal := refusal != nil && (f.Name == sitehealth.Ledger || f.Name == "intake")
+		if f.State == telemetry.OK || inSummary || reportedAsBlindSpot || reportedAsRefusal {
 			continue
 		}
-		add(f.Name, api.SiteDegraded, f.Detail)
+		addProblem(f.Name, api.SiteDegraded, f.Detail)
 		if f.Name == sitehealth.Firewall {
 			h.Enforcement = sitehealth.EnforcementFailing
 		}
 	}
-	impaired := m.sensor.Hooks.Impaired()
+	// A blind spot is a reason why the node may miss attacks, or fail to tell anyone about them. Mere notes are not
+	// reported. impaired lists the blind spots in which a capture source misses packets, which count as degraded.
+	impaired := m.sensor.Hooks.CaptureBlindSpots()
 	for _, s := range m.BlindSpots(ctx) {
 		switch {
 		case s.Severity == api.SeverityNote:
 		case s.Severity == api.SeverityBlind && s.ID != blindspot.NoNotification && s.ID != blindspot.NobodyOnDuty:
-			// Missing notifications or duty officers do not make the site blind, because its alerts still reach the
-			// sites above.
-			add(s.ID, api.SiteBlind, s.Source)
+			// The site is blind: attacks go unnoticed there. The two exceptions, no notification channel and nobody on
+			// duty, do not make it blind, because its alerts still reach the sites above.
+			addProblem(s.ID, api.SiteBlind, s.Source)
 		case slices.ContainsFunc(impaired, func(spot api.BlindSpot) bool {
 			return spot.ID == s.ID && spot.Source == s.Source
 		}):
-			add(s.ID, api.SiteDegraded, s.Source)
+			addProblem(s.ID, api.SiteDegraded, s.Source)
 		default:
-			add(s.ID, api.SiteWarning, s.Source)
+			addProblem(s.ID, api.SiteWarning, s.Source)
 		}
 	}
 	return h

@@ -55,10 +55,10 @@ type Module struct {
 
 	node    api.Node
 	Service *doctor.Doctor
-	// feeds tracks the statistics of capture sources and log inputs.
-	feeds  *inputstats.Watch
-	tester *selftest.Tester
-	areas  *coverage.Assignments
+	// inputStats tracks the statistics of capture sources and log inputs.
+	inputStats *inputstats.Watch
+	tester     *selftest.Tester
+	areas      *coverage.Assignments // the network areas (WAN, MAN, cloud) that each probe is assigned to watch
 }
 
 // New returns the module, not yet open.
@@ -82,12 +82,15 @@ func New(
 		events:    events,
 		node:      node,
 	}
+	// Provide the callbacks through which other modules use this one. m.tree manages the node's links within the
+	// hierarchy of sites. Role is the role that this node announces to the others, and Vitals are its measurements for
+	// diagnosis.
 	m.tree.Hooks.Role = m.role
 	m.tree.Hooks.Vitals = func() api.Vitals { return m.Service.Vitals() }
 	m.tree.Hooks.NodeHealth = m.nodeHealth
-	m.sensor.Hooks.Hints = m.replayHints
-	m.collector.Hooks.Notifies = m.dispatch.CanNotify
-	m.sensor.Hooks.Impaired = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
+	m.sensor.Hooks.ReplayBlindSpots = m.replayHints
+	m.collector.Hooks.CanNotify = m.dispatch.CanNotify
+	m.sensor.Hooks.CaptureBlindSpots = func() []api.BlindSpot { return blindspot.OfCapture(m.captureFacts()) }
 	return m
 }
 
@@ -98,10 +101,10 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	c := m.Config
-	dataPath := func(dir string) string { return filepath.Join(c.Data, dir) }
+	cfg := m.Config
+	dataPath := func(dir string) string { return filepath.Join(cfg.Data, dir) }
 	m.Service = &doctor.Doctor{
-		Config:          c,
+		Config:          cfg,
 		Version:         m.Version,
 		Signer:          m.Signer(),
 		Node:            m.collectNodeFacts,
@@ -110,19 +113,25 @@ func (m *Module) open(h *module.Host) error {
 		AddSensorVitals: m.addSensorVitals,
 		Clock:           m.Clock,
 		Expires:         func() time.Time { return m.Cred.Certificate().NotAfter() },
+		// These are the directories of each kind of data, with its retention in days. "waiting" is data that is still
+		// queued on disk.
 		DataLocations: []doctor.DataLocation{
-			{Kind: "store", Days: min(c.Store.EventDays, c.Store.LogDays), Dirs: []string{dataPath(format.StoreDir)}},
-			{Kind: "archive", Days: c.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
-			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), c.Files.Store}},
+			{
+				Kind: "store",
+				Days: min(cfg.Store.EventDays, cfg.Store.LogDays),
+				Dirs: []string{dataPath(format.StoreDir)},
+			},
+			{Kind: "archive", Days: cfg.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
+			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), cfg.Files.Store}},
 			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
 			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
 		},
 	}
-	zones, err := enrich.ReadZones(c)
+	zones, err := enrich.ReadZones(cfg)
 	if err != nil {
 		return err
 	}
-	m.feeds = &inputstats.Watch{
+	m.inputStats = &inputstats.Watch{
 		Inputs: m.collector.InputsStatus,
 		Assets: m.enrich.Assets,
 		Sources: func() []api.CaptureStatus {
@@ -130,22 +139,26 @@ func (m *Module) open(h *module.Host) error {
 		},
 	}
 	for _, z := range zones {
-		m.feeds.ZoneNames = append(m.feeds.ZoneNames, z.Name)
+		m.inputStats.ZoneNames = append(m.inputStats.ZoneNames, z.Name)
 	}
-	m.feeds.Zones, err = enrich.OpenZones(c)
+	m.inputStats.Zones, err = enrich.OpenZones(cfg)
 	if err != nil {
 		return err
 	}
 	m.tester, m.areas = m.selfTester(), coverage.OpenAssignments(m.Documents())
 	m.publishBlindSpots()
 	m.Lifecycle.Add(lifecycle.Service{
+		// Services start in ascending Order and stop in reverse. Why gives the reason for the order, and Budget is the
+		// time allowed for stopping. The service "feeds" updates inputStats.
 		Name:    "feeds",
 		Order:   500,
 		Budget:  time.Second,
-		Run:     m.feeds.Run,
+		Run:     m.inputStats.Run,
 		Restart: true,
 		Why:     "it reads the counters of capture and logs",
 	})
+	// The capture alarm raises alerts about capture outages. It must stop before capture does, or it would report
+	// the shutdown as an outage.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "capture alarm",
 		Order:   502,
@@ -154,6 +167,8 @@ func (m *Module) open(h *module.Host) error {
 		Restart: true,
 		Why:     "it raises alerts, and capture that is stopping is no outage",
 	})
+	// The disk alarm sends notifications about full volumes. Sending a notification proposes a command to the site's
+	// Raft ledger, so the alarm may run only while the ledger does.
 	alarm := &diskalarm.Alarm{
 		Full:   m.events.FullVolumes,
 		Send:   m.dispatch.Service.Notifier.Send,
@@ -171,11 +186,12 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	inspectionRoutes(r, m.Service, m.feeds.Feeds)
+	inspectionRoutes(r, m.Service, m.inputStats.Feeds)
 	selfTestRoutes(r, m.tester.Run)
 	m.coverageRoutes(r)
 }
 
+// commands returns the module's CLI commands. The numbers are their positions in the help text.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(20, nodeDoctorCommand()),
@@ -185,7 +201,8 @@ func commands() []command.Command {
 
 func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out := doctor.Node{
-		Rules:        m.Users.Rules(),
+		Rules: m.Users.Rules(),
+		// CryptoModule names the cryptographic module that holds the site's key. It is "" for a key in software.
 		CryptoModule: m.Cred.SiteKey().Holder().Module(),
 		Certificates: []api.Expiry{
 			{Kind: "node", Until: m.Cred.Certificate().NotAfter()},
@@ -193,15 +210,16 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 			{Kind: "root", Until: m.Cred.Root().NotAfter()},
 		},
 	}
-	if c := m.Config.Console; c.Listen != "" && !c.Plain {
+	if console := m.Config.Console; console.Listen != "" && !console.Plain {
 		if until, err := m.CA.Expires(); err == nil { // on error, the node's health check reports the cause
 			out.Certificates = append(out.Certificates, api.Expiry{Kind: "console", Until: until})
 		}
 	}
+	// The offset is the parent site's clock minus this node's clock.
 	if offset, known := m.tree.Up.Offset(); known {
 		out.ParentOffset = &offset
 	}
-	// Learning counts the scenarios in force that learn baselines.
+	// Count the active detection scenarios that learn a baseline of normal behaviour.
 	out.LearningScenarios = m.detection.Watch.Learning()
 	if directory, err := m.dispatch.Service.Directory.View(); err == nil {
 		out.Assets = len(directory.Assets)
@@ -213,14 +231,15 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	} else {
 		out.AssetsError = err // not fatal, because the other checks matter most when something is broken
 	}
-	out.Areas, _ = m.areas.All() // also not fatal; no area then counts as covered
+	out.Areas, _ = m.areas.All() // An error is not fatal here either. No area then counts as covered.
 	sources, err := m.intel.Service.Sources()
 	out.IntelSources = len(sources)
 	if err != nil {
 		out.IntelFailing = []string{err.Error()}
 	}
 	for _, s := range sources {
-		// Only the sources that this site manages itself count. A silent source no longer updates.
+		// Only the intelligence sources that this site manages itself count. A silent source is one that no longer
+		// updates.
 		if s.Mine && (s.Error != "" || s.Silent) {
 			out.IntelFailing = append(out.IntelFailing, s.Name)
 		}
@@ -229,7 +248,7 @@ func (m *Module) collectNodeFacts(ctx context.Context) (doctor.Node, error) {
 	out.Status, errs[0] = m.node.Status(ctx)
 	out.Health, errs[1] = m.node.Health(ctx)
 	out.Tree, errs[2] = m.tree.Topology(ctx)
-	out.Reconciliation, errs[3] = m.records.Balance(ctx)
+	out.StreamBalances, errs[3] = m.records.Balance(ctx)
 	out.Receipts, errs[4] = m.records.Receipts(ctx)
 	out.Policies, errs[5] = m.policy.Policies(ctx)
 	out.Accounts, errs[6] = m.Users.Accounts()

@@ -34,6 +34,11 @@ const (
 	maxLinkDownTime      = 30 * time.Second
 )
 
+// internalFailure returns the outcome of a self-test stage that failed unexpectedly. An outcome consists of a state, a
+// detail text and advice.
+//
+// wordingf takes each text in Chinese and in English. For the Chinese text, it translates the arguments of type error.
+// That is why this file wraps some strings in errors.New before passing them.
 func internalFailure(err error) outcome {
 	return outcome{
 		api.StageFailed,
@@ -42,8 +47,8 @@ func internalFailure(err error) outcome {
 	}
 }
 
-// detect returns the record of the test alert, or nil if none was raised. For a node without rules the stage fails, but
-// the test continues.
+// detect is the stage that raises the test alert. It returns the alert's record, or nil if none was raised. On a node
+// without detection rules the stage fails, but it still returns the record, so that the later stages can run.
 func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, outcome) {
 	a, err := t.raiseTestAlert(id)
 	if err != nil {
@@ -53,16 +58,19 @@ func (t *Tester) detect(id journal.ID, status *api.Status) (*journal.Record, out
 	if err != nil {
 		return nil, internalFailure(err)
 	}
+	// Turn the alert record into a self-test record, which has no severity.
 	r.Type = RecordType
 	r.Level = 0
-	if i := slices.IndexFunc(status.BlindSpots, func(s api.BlindSpot) bool {
-		return s.ID == blindspot.NoRules && s.Severity == api.SeverityBlind
-	}); i >= 0 {
-		s := status.BlindSpots[i]
+	// A blind spot is a reported gap in the node's monitoring. Here the gap of interest is that no rules are loaded.
+	hasNoRules := func(blindSpot api.BlindSpot) bool {
+		return blindSpot.ID == blindspot.NoRules && blindSpot.Severity == api.SeverityBlind
+	}
+	if i := slices.IndexFunc(status.BlindSpots, hasNoRules); i >= 0 {
+		blindSpot := status.BlindSpots[i]
 		return &r, outcome{
 			api.StageFailed,
-			api.Wording{ZH: "测试规则命中，但" + s.Detail.ZH, EN: "the test rule matched, but " + s.Detail.EN},
-			s.Advice,
+			api.Wording{ZH: "测试规则命中，但" + blindSpot.Detail.ZH, EN: "the test rule matched, but " + blindSpot.Detail.EN},
+			blindSpot.Advice,
 		}
 	}
 	return &r, outcome{
@@ -80,16 +88,16 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	if len(refused) > 0 {
 		return nil, fmt.Errorf("the test rule was refused: %s", refused[0].Reason)
 	}
-	c := packettest.NewCapture()
-	c.Now = time.Now()
-	c.TCP(netip.MustParseAddrPort("192.0.2.1:40000"), netip.MustParseAddrPort("192.0.2.2:80")).Handshake().
+	traffic := packettest.NewCapture()
+	traffic.Now = time.Now()
+	traffic.TCP(netip.MustParseAddrPort("192.0.2.1:40000"), netip.MustParseAddrPort("192.0.2.2:80")).Handshake().
 		Send(flow.ToServer, []byte("GET /fengsui-selftest/"+id.String()+" HTTP/1.1\r\nHost: selftest.invalid\r\n\r\n")).
 		Send(flow.ToClient, []byte("HTTP/1.1 204 No Content\r\n\r\n")).Close()
 	rules := engine.New(&engine.Ruleset{Detectors: []engine.Detector{signature.NewDetector(set, &signature.Shared{})}})
 	pipe := pipeline.New(t.Pipeline, []pipeline.Inspector{rules.NewWorker(func(a *alert.Alert) { found = a })}, nil)
 	defer pipe.Close()
-	for i := range c.Frames {
-		pipe.Frame(&c.Frames[i])
+	for i := range traffic.Frames {
+		pipe.Frame(&traffic.Frames[i])
 	}
 	pipe.Flush()
 	if found == nil {
@@ -99,14 +107,14 @@ func (t *Tester) raiseTestAlert(id journal.ID) (found *alert.Alert, err error) {
 	return found, nil
 }
 
-// commit is the stage that writes the test record to the site's ledger.
+// commit is the stage that writes the test record to the ledger, the site's replicated state.
 func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 	var job ingest.Job
 	if err := t.Intake.Put(ctx, ingest.Record{Class: wire.ClassAlarm, Record: *r}, &job); err == nil {
 		_ = job.Wait(ctx) // the committed count below shows a failure
 	}
 	if _, committed := job.Counts(); committed == 1 {
-		t.Settle(ctx)
+		t.WaitApplied(ctx)
 		return outcome{
 			state:  api.StagePassed,
 			detail: wordingf("测试记录已写入本站点的记录库", "the site's ledger has the test record"),
@@ -128,21 +136,26 @@ func (t *Tester) commit(ctx context.Context, r *journal.Record) outcome {
 // notify is the stage that sends a test notification the way a real alert would go, and waits until every delivery has
 // been attempted.
 func (t *Tester) notify(ctx context.Context, id string) outcome {
+	// A probe, a node that only captures and detects, has no notifier.
 	if t.Notifier == nil {
 		return outcome{
 			state:  api.StageNotSetUp,
 			detail: wordingf("本节点是探针，由上级站点通知", "this node is a probe: its parent notifies people"),
 		}
 	}
-	// reach counts the channels for alerts, and the deliveries that an alert would cause now.
+	// reach.Channels is the number of notification channels that accept alerts. reach.Deliveries is the number of
+	// deliveries that an alert would cause now.
 	reach, err := t.Notifier.Reach()
 	if err != nil {
 		return internalFailure(err)
 	}
-	if s := blindspot.NotNotified(reach); reach.Channels == 0 {
-		return outcome{api.StageNotSetUp, s.Detail, s.Advice}
-	} else if reach.Deliveries == 0 {
-		return outcome{api.StageFailed, s.Detail, s.Advice}
+	// NotNotified supplies the texts that explain why an alert would reach nobody.
+	explanation := blindspot.NotNotified(reach)
+	if reach.Channels == 0 {
+		return outcome{api.StageNotSetUp, explanation.Detail, explanation.Advice}
+	}
+	if reach.Deliveries == 0 {
+		return outcome{api.StageFailed, explanation.Detail, explanation.Advice}
 	}
 	recent, err := t.Notifier.Notices(func(n *notify.Notice) bool {
 		return strings.HasPrefix(n.Key, keyPrefix) && time.Since(n.At) < 10*time.Minute
@@ -155,22 +168,27 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 			wordingf("十分钟后再试", "try again in ten minutes"),
 		}
 	}
-	m := notify.AlertMessage()
-	m.Key = keyPrefix + id
-	m.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
-	m.Body = notify.Text{
+	if err != nil {
+		return internalFailure(err)
+	}
+	message := notify.AlertMessage()
+	message.Key = keyPrefix + id
+	message.Title = notify.Text{ZH: "【测试】烽燧自测，未发生攻击", EN: "[TEST] Fengsui self-test: no attack"}
+	message.Body = notify.Text{
 		ZH: "真实告警将按相同途径送达。无需处理。编号 " + id,
 		EN: "A real alert would come the same way. There is nothing to do. ID " + id,
 	}
-	if err == nil {
-		err = t.Notifier.Send(ctx, m)
+	if err := t.Notifier.Send(ctx, message); err != nil {
+		return internalFailure(err)
 	}
+	// The notifier tracks the deliveries of the message in one or more notices.
 	var notices []*notify.Notice
 	pollUntil(ctx, func() bool {
-		if err == nil {
-			notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == m.Key })
+		notices, err = t.Notifier.Notices(func(n *notify.Notice) bool { return n.Key == message.Key })
+		if err != nil {
+			return true
 		}
-		return err != nil || len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).HasUnattemptedDelivery)
+		return len(notices) > 0 && !slices.ContainsFunc(notices, (*notify.Notice).HasUnattemptedDelivery)
 	})
 	if err != nil {
 		return internalFailure(err)
@@ -181,10 +199,12 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 func deliveryOutcome(notices []*notify.Notice) outcome {
 	var accepted, failed []string
 	for _, n := range notices {
+		// A round is one step of a notice's escalation. Only the first, which starts at once, is tested.
 		for _, d := range n.Rounds[0].Deliveries {
 			switch {
 			case d.State == notify.Accepted:
 				accepted = append(accepted, d.Channel)
+			// An SMS gateway responded, but the channel does not define which response means success.
 			case d.State == notify.Unchecked:
 				failed = append(failed, d.Channel+": "+gateway.ErrUnchecked.Error())
 			case d.Error != "":
@@ -216,11 +236,12 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 	if parent == nil {
 		return outcome{state: api.StageNotSetUp, detail: wordingf("本站点无上级", "this site has no parent")}
 	}
-	// The target for each stream is the number of records that it had when it was first seen. Later records are not
-	// waited for.
-	targetByEpoch := map[uint32]uint64{}
+	// This site has one stream of urgent alerts for each epoch. (A new epoch begins when a site loses its ledger.) For
+	// each stream, remember how many records it had when this function first saw it. The parent must acknowledge that
+	// many. Later records are not waited for.
+	recordsToAckByEpoch := map[uint32]uint64{}
 	var err error
-	arrived := pollUntil(ctx, func() bool {
+	finished := pollUntil(ctx, func() bool {
 		// A balance gives the number of records that a stream has produced, and how many of them the parent has yet to
 		// acknowledge.
 		var balances api.Balances
@@ -231,26 +252,34 @@ func (t *Tester) forward(ctx context.Context, parent *api.ParentStatus) outcome 
 		allAcked := true
 		for _, stream := range balances.Streams {
 			if stream.Origin == t.Site.String() && stream.Class == wire.ClassAlarm.Word() {
-				if _, ok := targetByEpoch[stream.Epoch]; !ok {
-					targetByEpoch[stream.Epoch] = stream.Produced
+				if _, ok := recordsToAckByEpoch[stream.Epoch]; !ok {
+					recordsToAckByEpoch[stream.Epoch] = stream.Produced
 				}
-				allAcked = allAcked && stream.Produced-stream.Pending >= targetByEpoch[stream.Epoch]
+				acked := stream.Produced - stream.Pending
+				allAcked = allAcked && acked >= recordsToAckByEpoch[stream.Epoch]
 			}
 		}
-		if !allAcked && !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
-			err = errLinkDown
+		if allAcked {
+			// If no stream has been seen yet, nothing was acknowledged, so keep polling.
+			return len(recordsToAckByEpoch) > 0
 		}
-		return err != nil || allAcked && len(targetByEpoch) > 0
+		// Do not wait for a parent that has been unreachable for long.
+		if !parent.DisconnectedSince.IsZero() && time.Since(parent.DisconnectedSince) > maxLinkDownTime {
+			err = errLinkDown
+			return true
+		}
+		return false
 	})
 	if err != nil && !errors.Is(err, errLinkDown) {
 		return internalFailure(err)
 	}
-	if arrived && err == nil {
+	if finished && err == nil {
 		return outcome{
 			state:  api.StagePassed,
 			detail: wordingf("上级 %s 已确认收到测试记录", "the parent %s has acknowledged the test record", parent.Site),
 		}
 	}
+	// The wait has failed. Read the link's current state to explain why, even if ctx has ended.
 	if s, err := t.Status(context.WithoutCancel(ctx)); err == nil && s.Parent != nil {
 		parent = s.Parent
 	}

@@ -26,17 +26,19 @@ func fileAnalyzeCommand() command.Command {
     fengsui file analyse notice.docm` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// Traits are the rules for analysing files.
-			traits := f.String("traits", "", "a file of traits and families")
+			// The --traits file holds detection rules, called traits, and definitions of malware families.
+			traitsFile := f.String("traits", "", "a file of traits and families")
 			submit := f.Bool("submit", false, "analyse on the node")
-			if err := f.ParseArgs(args, 1, -1, "files"); err != nil {
+			const minArgs, noMaxArgs = 1, -1
+			if err := f.ParseArgs(args, minArgs, noMaxArgs, "files"); err != nil {
 				return err
 			}
-			analyze, err := newFileAnalyzer(ctx, e, f, *traits, *submit)
+			analyze, err := newFileAnalyzer(ctx, e, f, *traitsFile, *submit)
 			if err != nil {
 				return err
 			}
 			var exitStatus, fileErrors error
+			// Declare that the output is a list. The argument "" means that each printed report is itself one row.
 			f.Rows("")
 			progress := e.Progress()
 			for i, name := range f.Args {
@@ -47,12 +49,14 @@ func fileAnalyzeCommand() command.Command {
 					r, err = analyze(filepath.Base(name), data)
 					progress.Done()
 				}
+				// The command fails if any file is not clean, or could not be analysed.
 				if r.Verdict != specimen.Clean {
 					exitStatus = command.Exit(command.ExitFailed)
 				}
 				switch {
-				// The command was interrupted. Print nothing, and return err below.
+				// Print the report or the error. After this switch, err is set only if the command must stop.
 				case ctx.Err() != nil:
+					// The command was interrupted, so print nothing and keep err.
 				case err != nil && (e.Format() == command.FormatJSON || e.Format() == command.FormatJSONL):
 					// These formats end with a single error object, so collect the errors until the end.
 					fileErrors = errors.Join(fileErrors, fmt.Errorf("%s: %s", name, command.ErrorText(err)))
@@ -79,30 +83,31 @@ func fileAnalyzeCommand() command.Command {
 func newFileAnalyzer(
 	ctx context.Context, e command.Env, f *command.Flags, traitsFile string, submit bool,
 ) (analyze func(string, []byte) (specimen.Report, error), err error) {
-	var text []byte
+	var traitsText []byte
 	switch {
 	case submit && traitsFile != "":
 		return nil, command.Usagef("the node uses the policies in force: issue yours as a policy of the kind traits")
 	case submit:
 		c, err := f.Client()
 		return func(name string, data []byte) (specimen.Report, error) {
-			file, err := AnalyzeSample(ctx, c, SampleUpload{Name: name, Content: data})
+			file, err := AnalyzeSample.Call(ctx, c, api.BodyOf(SampleUpload{Name: name, Content: data}))
 			return file.Report, err
 		}, err
 	case traitsFile != "":
-		text, err = command.ReadText(e, traitsFile, filescan.BytesMax)
+		traitsText, err = command.ReadText(e, traitsFile, filescan.BytesMax)
 		if err != nil {
 			return nil, err
 		}
-		if _, err := specimen.CompileTraits(string(text)); err != nil {
+		if _, err := specimen.CompileTraits(string(traitsText)); err != nil {
 			return nil, fmt.Errorf("%s: %w", traitsFile, err)
 		}
 	}
 	return func(name string, data []byte) (specimen.Report, error) {
-		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(text)})
+		return filescan.AnalyzeInSandbox(ctx, name, data, []string{string(traitsText)})
 	}, nil
 }
 
+// printReport prints the verdict and then the report's parts: the file itself, followed by the files nested in it.
 func printReport(e command.Env, r *specimen.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s (%d)  %s\n", e.T(r.Verdict), r.Score, r.Parts[0].SHA256)
@@ -114,11 +119,12 @@ func printReport(e command.Env, r *specimen.Report) error {
 			b.WriteString(e.Sprintf("%s  not read to its end: %s\n", indent, e.Message(p.Unread)))
 		}
 		for _, reason := range p.Reasons {
-			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight,
-				strings.Join(append([]string{
-					api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang()),
-				}, reason.Words...), " · "))
+			description := api.Wording{ZH: cmp.Or(reason.ZH, reason.EN), EN: reason.EN}.In(e.Lang())
+			// Words are the strings of the detection rule that were found in the part.
+			details := strings.Join(append([]string{description}, reason.Words...), " · ")
+			fmt.Fprintf(&b, "%s  +%d %s\n", indent, reason.Weight, details)
 		}
+		// TLSH is a similarity hash. Show it for the file itself, and for each part that added to the score.
 		if p.TLSH != "" && (p.Depth == 0 || len(p.Reasons) > 0) {
 			fmt.Fprintf(&b, "%s  %s\n", indent, p.TLSH)
 		}
@@ -147,7 +153,7 @@ func fileListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			page, err := ListSamples(ctx, c, filescan.Filter{
+			page, err := ListSamples.Call(ctx, c, filescan.Filter{
 				Verdict: *verdict,
 				Text:    strings.Join(f.Args, ""),
 				Limit:   *limit,
@@ -185,7 +191,7 @@ func fileShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			file, err := GetSample(ctx, c, f.Args[0])
+			file, err := GetSample.Call(ctx, c, GetSampleInput{Digest: f.Args[0]})
 			if err != nil {
 				return err
 			}

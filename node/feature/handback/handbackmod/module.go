@@ -1,5 +1,5 @@
-// Package handbackmod is the module that recovers this site's lost data from its parent, and serves the same requests
-// from its children.
+// Package handbackmod is the module that recovers this site's lost data from its parent, for example after a restore
+// from a backup. It also returns such data to this site's children when they ask for it.
 package handbackmod
 
 import (
@@ -61,30 +61,41 @@ func (m *Module) open(h *module.Host) error {
 		Observations: m.Observations,
 		Users:        m.Users,
 		Logger:       m.Log.With("part", "hand-back"),
-		// The assets module must take in the observations that were recovered.
-		OnObservations:   m.assets.Service.TakeBack,
+		// Observations are the items that this site has replicated to its parent, such as its list of machines. When
+		// the parent has returned them, Service.TakeBack of the assets module updates the local list of machines from
+		// them.
+		OnObservations: m.assets.Service.TakeBack,
+		// Filings are the changes to the directory of units and assets that this site has reported to its parent.
 		RecoverDirectory: m.dispatch.Service.RecoverFilings,
-		RevokeSite:       m.revokeSite,
-		RevokePlatform:   m.revokePlatform,
-		RevokeHost:       m.revokeHost,
+		// A restore loses the revocations made since the backup. These functions repeat them, and report whether there
+		// was anything to revoke.
+		RevokeSite:     m.revokeSite,
+		RevokePlatform: m.revokePlatform,
+		RevokeHost:     m.revokeHost,
 	}
+	// Requests for lost data share the backup module's connections. Uplink sends this site's requests to the parent,
+	// and the two handlers answer those of children.
 	m.backups.Hooks.Uplink = m.svc.Uplink
 	m.backups.HandleRequest(handback.AskRecords,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
+			// Catch up with the site's leader first, so that the child gets all committed records.
 			m.WaitApplied(ctx)
 			return m.svc.Ledger.Serve(ctx, conn, child)
 		})
 	m.backups.HandleRequest(handback.AskObservations,
 		func(ctx context.Context, conn io.ReadWriter, child identity.Site) error {
-			return m.Observations.ServeOwn(ctx, conn, child)
+			return m.Observations.ServeHandBack(ctx, conn, child)
 		})
-	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // an unreadable ledger is reported elsewhere
+	if last, _ := m.svc.Restores.Last(); !last.IsZero() { // the site has been restored; an error is reported elsewhere
 		m.Health.Add("restore", m.svc.Check)
 		m.Lifecycle.Add(lifecycle.Service{
-			Name:    "restore",
+			Name: "restore",
+			// Order is the service's position in the start sequence. Why gives the reason for that position: this
+			// service proposes commands to the replicated ledger, so it must start after the ledger. Budget is the
+			// timeout for stopping the service.
 			Order:   415,
 			Budget:  time.Second,
-			Run:     m.takeOver,
+			Run:     m.runTakeOver,
 			Restart: true,
 			Why:     "it proposes",
 		})
@@ -92,33 +103,35 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// takeOver moves the lost node's work to the restored node, and retries until that succeeds. It then waits for ctx to
-// end.
-func (m *Module) takeOver(ctx context.Context) error {
-	for retry := (task.Backoff{
-		First: 200 * time.Millisecond,
-		Max:   10 * time.Second,
-	}); m.svc.TakeOver(ctx, m.move) != nil && ctx.Err() == nil; {
-		retry.Wait(ctx)
+// runTakeOver moves the work of the node that was lost to the node that was restored in its place, and retries until
+// that succeeds. It then waits for ctx to end.
+func (m *Module) runTakeOver(ctx context.Context) error {
+	backoff := task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second}
+	for m.svc.TakeOver(ctx, m.reassignWork) != nil && ctx.Err() == nil {
+		backoff.Wait(ctx)
 	}
 	<-ctx.Done()
 	return nil
 }
 
-// move calls every module's hook that reassigns work from one node to another.
-func (m *Module) move(ctx context.Context, from, to string) (err error) {
-	for _, move := range m.TakeOver {
-		err = errors.Join(err, move(ctx, from, to))
+// reassignWork moves work from one node to another. It calls the hooks that the modules have registered for this in
+// Host.TakeOver.
+func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) {
+	for _, hook := range m.TakeOver {
+		err = errors.Join(err, hook(ctx, from, to))
 	}
 	return err
 }
 
-// revokeSite revokes a site again, unless it has re-enrolled since the restore.
-func (m *Module) revokeSite(ctx context.Context, code, reason string, restored time.Time) (bool, error) {
+// revokeSite repeats the revocation of a child site. It does nothing if the site is not active, or has enrolled again
+// since the restore. It reports whether it attempted the revocation.
+func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
 	sites, err := m.tree.Sites(ctx)
-	if err != nil || !slices.ContainsFunc(sites, func(s api.Site) bool {
-		return s.Site == code && (s.State == "approved" || s.State == "standby") && s.Requested.Before(restored)
-	}) {
+	needsRevoking := func(s api.Site) bool {
+		isActive := s.State == "approved" || s.State == "standby"
+		return s.Site == code && isActive && s.Requested.Before(restoredAt)
+	}
+	if err != nil || !slices.ContainsFunc(sites, needsRevoking) {
 		return false, err
 	}
 	_, err = m.tree.Decide(ctx, code, "revoked", reason)

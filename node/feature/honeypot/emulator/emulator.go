@@ -43,7 +43,8 @@ type Line struct {
 	Answer string `json:"answer,omitempty"`
 }
 
-// Clean returns the line truncated, and with characters that could affect a terminal replaced.
+// Clean returns the line truncated, and with characters that could affect a terminal replaced. An unknown action
+// becomes Connect.
 func (l Line) Clean() Line {
 	if l.Action.Rank() < 0 {
 		l.Action = Connect
@@ -70,7 +71,7 @@ func Services() []string { return []string{"ssh", "web", "smb", "redis", "mysql"
 const (
 	sessionBytesMax = 256 << 10
 	messageBytesMax = 64 << 10
-	firstBytesMax   = 200
+	maxFirstBytes   = 200
 )
 
 // session is one client connection.
@@ -91,13 +92,14 @@ type session struct {
 func Serve(conn net.Conn, role Role, emit func(Line)) {
 	s := &session{Conn: conn, Role: role, emit: emit}
 	s.in = bufio.NewReader(s)
-	if serve := map[string]func(*session){
+	servers := map[string]func(*session){
 		"ssh":   serveSSH,
 		"web":   serveWeb,
 		"smb":   serveSMB,
 		"redis": serveRedis,
 		"mysql": serveMySQL,
-	}[role.Service]; serve != nil {
+	}
+	if serve := servers[role.Service]; serve != nil {
 		serve(s)
 	}
 	s.mu.Lock()
@@ -108,11 +110,13 @@ func Serve(conn net.Conn, role Role, emit func(Line)) {
 	}
 }
 
+// Read implements io.Reader. It saves the first bytes of the session, and returns io.EOF once the client has sent more
+// than sessionBytesMax.
 func (s *session) Read(b []byte) (int, error) {
 	n, err := s.Conn.Read(b)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.firstBytes = append(s.firstBytes, b[:min(n, firstBytesMax-len(s.firstBytes))]...)
+	s.firstBytes = append(s.firstBytes, b[:min(n, maxFirstBytes-len(s.firstBytes))]...)
 	s.bytesRead += n
 	if s.bytesRead > sessionBytesMax {
 		return 0, io.EOF
@@ -146,7 +150,9 @@ func (s *session) readN(n int) []byte {
 
 var (
 	commonPassword = regexp.MustCompile(`(?i)^(root|toor|admin|test|user|guest|redis|mysql|oracle|foobared|p[a@]ssw[o0]rd|qwerty|abc|1qaz[2@]wsx)?@?(123|1234|12345|123456|12345678|111111|888888)?$`)
-	secretField    = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
+	// secretField matches a password or token in a query string, JSON, a header or a multipart form. Group 1 is the
+	// name with its separator, and group 2 is the value.
+	secretField = regexp.MustCompile(`(?i)((?:pass|pwd|token|secret)\w*(?:"?\s*[=:]\s*"?|"\r\n\r\n))([^&"\s]+)`)
 )
 
 // maskPassword replaces a password with its length, unless it is a well-known default or dictionary password.

@@ -27,7 +27,10 @@ func serveWeb(s *session) {
 		body, err := io.ReadAll(r.Body)
 		action, status, page := route(r, html.EscapeString(s.Host))
 		text := requestText(r, string(body))
-		if plain, _ := url.QueryUnescape(text); action != Bridge && webExploit.MatchString(text+plain) {
+		// Search for exploits in both the raw and the URL-decoded request. An attempt to use the honeypot as a proxy
+		// keeps its classification, Bridge.
+		unescaped, _ := url.QueryUnescape(text)
+		if action != Bridge && webExploit.MatchString(text+unescaped) {
 			action = Exploit
 		}
 		answer := fmt.Sprint(status, " ", http.StatusText(status))
@@ -51,6 +54,9 @@ func serveWeb(s *session) {
 	}
 }
 
+// route returns the classification of a request for the transcript, and the status and page of the response. Opening
+// the login page or its icon counts as Connect, and asking for any other path as Command. An empty page selects an
+// error page in the style of nginx.
 func route(r *http.Request, host string) (action Action, status int, page string) {
 	switch isLoginPage := r.URL.Path == "/" || r.URL.Path == "/login"; {
 	case r.Method == http.MethodConnect || r.URL.IsAbs():

@@ -16,6 +16,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// honeypotSetCommand returns the command that adds or changes a honeypot. Here and below, the two numbers passed to
+// ForNode are the minimum and maximum number of arguments.
 func honeypotSetCommand() command.Command {
 	return command.ForNode("honeypot set",
 		"NAME [--service ssh|web|smb|redis|mysql] [--listen ADDRESS:PORT] [--on NODE] [--host NAME] [--ignore LIST] [--off]",
@@ -33,6 +35,7 @@ func honeypotSetCommand() command.Command {
 				if err != nil {
 					return err
 				}
+				// Overwrite only the settings whose flags were given.
 				command.ApplyGivenFlags(f, map[string]any{
 					"service": &hp.Service,
 					"listen":  &hp.Listen,
@@ -42,17 +45,20 @@ func honeypotSetCommand() command.Command {
 					"off":     &hp.Off,
 				})
 				hp.ID = f.Args[0]
+				// Clear the old state, so that the loop below waits for a new one.
 				hp.State = (honeypot.State{})
 				if hp.Service == "" || hp.Listen == "" {
 					return command.Usagef("a new honeypot requires --service and --listen")
 				}
-				err = SetHoneypot(ctx, c, hp)
-				// Wait up to 30 seconds for the honeypot's node to report its state.
-				for end := time.Now().Add(30 * time.Second); err == nil && !hp.Off && hp.State.ConfigChanged.IsZero() &&
-					time.Now().Before(end); {
+				err = SetHoneypot.Do(ctx, c, api.BodyOf(hp))
+				// Wait up to 30 seconds for the honeypot's node to report its state. ConfigChanged is zero until then.
+				deadline := time.Now().Add(30 * time.Second)
+				awaitingState := func() bool { return !hp.Off && hp.State.ConfigChanged.IsZero() }
+				for err == nil && awaitingState() && time.Now().Before(deadline) {
 					<-time.After(100 * time.Millisecond)
 					hp, err = findHoneypot(ctx, c, f.Args[0])
 				}
+				// The address is empty if the honeypot is not listening.
 				if err == nil && !hp.Off && hp.State.Address == "" {
 					err = fmt.Errorf("%s is set, but %s", hp.ID, describeState(f, hp))
 				}
@@ -65,7 +71,7 @@ func honeypotSetCommand() command.Command {
 
 // findHoneypot returns the honeypot with the given name, or the zero value if there is none.
 func findHoneypot(ctx context.Context, c *api.Client, name string) (hp honeypot.Honeypot, err error) {
-	all, err := Honeypots(ctx, c)
+	all, err := Honeypots.Call(ctx, c, api.NoInput{})
 	if i := slices.IndexFunc(all, func(hp honeypot.Honeypot) bool { return hp.ID == name }); i >= 0 {
 		hp = all[i]
 	}
@@ -87,20 +93,22 @@ func describeState(f *command.Flags, hp honeypot.Honeypot) string {
 
 // honeypotNames returns the honeypots' names for shell completion.
 func honeypotNames(ctx context.Context, c *api.Client, _ []string) (names []string, err error) {
-	all, err := Honeypots(ctx, c)
+	all, err := Honeypots.Call(ctx, c, api.NoInput{})
 	for _, hp := range all {
 		names = append(names, hp.ID)
 	}
 	return names, err
 }
 
+// honeypotListCommand returns the command that lists the honeypots. In the output of this and the following commands,
+// "decoy" means a honeypot, "touch" a connection, "deed" the client's action, and "gist" its summary.
 func honeypotListCommand() command.Command {
 	return command.ForNode("honeypot list", "", 0, 0, "list the site's honeypots",
 		`A site has no honeypots until you add one.
 
     fengsui honeypot list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Honeypots(ctx, c)
+				all, err := Honeypots.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -122,7 +130,7 @@ func honeypotRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveHoneypot(ctx, c, f.Args[0])
+				return RemoveHoneypot.Do(ctx, c, api.PathName{ID: f.Args[0]})
 			}
 		})
 }
@@ -134,7 +142,8 @@ func honeypotConnectionsCommand() command.Command {
     fengsui honeypot connections exploit`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := HoneypotConnections(ctx, c, honeypot.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				word := cmp.Or(f.Args...) // the optional argument, or ""
+				all, err := HoneypotConnections.Call(ctx, c, honeypot.Filter{Text: word, Limit: *limit})
 				if err != nil {
 					return err
 				}
@@ -155,7 +164,7 @@ func honeypotShowCommand() command.Command {
 
     fengsui honeypot show 670b5d2c9e41a7ffk3f7`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				conn, err := HoneypotConnection(ctx, c, f.Args[0])
+				conn, err := HoneypotConnection.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return command.Present(f, conn, err, func(conn honeypot.Connection) string {
 					s := f.Sprintf("%s at %s (%s), %s\n", conn.Source, conn.Honeypot, conn.Service,
 						command.FormatTime(conn.Began))
@@ -171,6 +180,8 @@ func honeypotShowCommand() command.Command {
 		})
 }
 
+// honeypotReportCommand returns the command that lists the seven-day reports, shows one, or writes one to a file. In a
+// report, "inside" refers to source addresses that belong to the site itself.
 func honeypotReportCommand() command.Command {
 	return command.ForNode("honeypot report", "[current|FIRST-DAY] [--out FILE]", 0, 1,
 		"show or print the seven-day honeypot reports",
@@ -182,6 +193,7 @@ func honeypotReportCommand() command.Command {
 				// The argument is optional, so id may be empty.
 				id := cmp.Or(f.Args...)
 				if *out != "" {
+					// The extension of the output file selects the format.
 					file, err := PrintHoneypotReport(ctx, c, cmp.Or(id, honeypot.Current),
 						strings.TrimPrefix(filepath.Ext(*out), "."))
 					if err != nil {
@@ -190,20 +202,21 @@ func honeypotReportCommand() command.Command {
 					return os.WriteFile(*out, file, 0o600)
 				}
 				if id == "" {
-					all, err := HoneypotReports(ctx, c)
+					all, err := HoneypotReports.Call(ctx, c, api.NoInput{})
 					if err != nil {
 						return err
 					}
 					return command.PrintAll(f, all, []string{"first day", "touches", "addresses", "inside"},
 						func(r honeypot.Report) []any { return []any{r.ID, r.Connections, r.Addresses, r.Inside} })
 				}
-				r, err := HoneypotReport(ctx, c, id)
-				if err = command.Present(f, r, err, func(r honeypot.Report) string {
+				r, err := HoneypotReport.Call(ctx, c, api.PathName{ID: id})
+				if err = command.Present(f, r, err, func(r *honeypot.Report) string {
 					return f.Sprintf("seven days from %s: touches %d, addresses %d, inside %d\n",
 						beijing.Format(r.From, time.DateOnly), r.Connections, r.Addresses, r.Inside)
 				}); err != nil || *f.JSON {
 					return err
 				}
+				// JSON output already includes the sources. Text output gets them as a table.
 				return command.PrintAll(f, r.Sources, []string{"source", "inside", "touches", "last", "deed", "gist…"},
 					func(s honeypot.Source) []any {
 						return []any{

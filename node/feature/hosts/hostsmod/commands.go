@@ -18,21 +18,22 @@ import (
 
 type hostAction = func(context.Context, *api.Client) error
 
-// hostCommand returns a "host" subcommand that calls a node. The words of args before the first flag are its required
-// arguments. declare adds the flags and returns the action.
-func hostCommand(name, args, summary, help string, declare func(*command.Flags) hostAction) command.Command {
-	// Keep the part of args before the first "--" or "[".
-	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(args, "--", "["), "[")
+// hostCommand returns a "host" subcommand that calls a node. The words of usage before the first flag are its required
+// arguments. declareFlags adds the flags and returns the action.
+func hostCommand(name, usage, summary, help string, declareFlags func(*command.Flags) hostAction) command.Command {
+	// A flag begins with "--" or, if it is optional, with "[". Replacing the former with the latter lets one Cut find
+	// either.
+	requiredArgs, _, _ := strings.Cut(strings.ReplaceAll(usage, "--", "["), "[")
 	return command.Command{
 		Name:    "host " + name,
-		Args:    args,
+		Args:    usage,
 		Summary: summary,
 		Help:    help + command.NodeFlagsHelp,
-		Run: func(ctx context.Context, e command.Env, given []string) error {
+		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			requiredCount := len(strings.Fields(requiredArgs))
-			action := declare(f)
-			c, err := f.ParseAndDial(given, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
+			action := declareFlags(f)
+			c, err := f.ParseAndDial(args, requiredCount, requiredCount, strings.TrimSpace(requiredArgs))
 			if err != nil {
 				return err
 			}
@@ -72,7 +73,8 @@ func hostCommands() []command.Command {
 			"The tokens themselves are not stored.\n\n    fengsui host invites", listHostInvitations),
 		hostCommand("uninvite", "ID [--yes]", "revoke an enrolment token",
 			"Hosts that have used it stay enrolled.\n\n    fengsui host uninvite 5d41402abc4b2a76b9719d911017c592",
-			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.", UninviteHosts)),
+			withConfirmedArg("Enrolment token %s will be revoked. No more hosts can enrol with it.",
+				onID(UninviteHosts))),
 		hostCommand("score", "[--json]", "score the hosts of this site and of those below",
 			"100 is best; --json has the trend.\n\n    fengsui host score", scoreHosts),
 		hostCommand("list", "[--find TEXT] [--state STATE] [--lacks UPDATE] [--fails CHECK] [--json]",
@@ -84,20 +86,20 @@ func hostCommands() []command.Command {
 			showHost),
 		hostCommand("accept", "HOST [--yes]", "accept the file changes on a host",
 			"They stop lowering its score.\n\n    fengsui host accept web01",
-			withConfirmedArg("All file changes on host %s will be accepted as harmless.", AcceptHostChanges)),
+			withConfirmedArg("All file changes on host %s will be accepted as harmless.", acceptAllChanges)),
 		hostCommand("isolate", "HOST --reason TEXT [--duration 4h] [--allow NETWORK,…] [--yes]",
 			"isolate a host from the network for a time",
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
 		hostCommand("release", "HOST", "end a host's isolation",
 			"Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01",
-			withArg(ReleaseHost)),
+			withArg(onHost(ReleaseHost))),
 		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment",
 			"Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'",
 			revokeHost),
 		hostCommand("remove", "HOST [--yes]",
 			"remove a revoked host", "Its name can be used again.\n\n    fengsui host remove web01",
-			withConfirmedArg("Host %s will be removed with all that it has reported.", RemoveHost)),
+			withConfirmedArg("Host %s will be removed with all that it has reported.", onHost(RemoveHost))),
 		hostCommand("baseline", "[--set FILE] [--yes] [--json]", "list or change the baseline checks for hosts",
 			"FILE is YAML that skips shipped checks and adds the site's own: docs/en/hosts.md.\n\n    fengsui host baseline --set ours.yaml",
 			hostBaseline),
@@ -115,11 +117,11 @@ func hostCommands() []command.Command {
 				"their ports. Otherwise the roll-out halts.\n\n    fengsui host push k3vq7mzt2xwa --first test01,test02",
 			pushUpdate),
 		hostCommand("halt", "ID", "stop sending an update to hosts",
-			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(HaltHostUpdate)),
+			"host push starts it again.\n\n    fengsui host halt k3vq7mzt2xwa", withArg(onID(HaltHostUpdate))),
 		hostCommand("withdraw", "ID [--yes]", "withdraw an announced update",
 			"Hosts keep what they have installed.\n\n    fengsui host withdraw k3vq7mzt2xwa",
 			withConfirmedArg("Update %s will be withdrawn. Hosts that lack it will not be listed or get it.",
-				WithdrawHostUpdate)),
+				onID(WithdrawHostUpdate))),
 	}
 }
 
@@ -136,39 +138,40 @@ func inviteHosts(f *command.Flags) hostAction {
 	hosts := f.Int("hosts", 1, "")
 	valid := f.Duration("valid", 24*time.Hour, "")
 	group := f.String("group", "", "")
+	// Users see the flag as --duration. The older name --valid still works.
 	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
-		in, err := InviteHosts(ctx, c, HostInvite{Group: *group, Hosts: *hosts, Valid: *valid})
+		invitation, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
 		if err != nil {
 			return err
 		}
-		return printCreated(f, in, in.Token)
+		return printCreated(f, invitation, invitation.Token)
 	}
 }
 
 func listHostInvitations(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		all, err := HostInvitations(ctx, c)
+		all, err := HostInvitations.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
-		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i hosts.Invitation) []any {
+		return command.PrintAll(f, all, []string{"id", "group", "left", "until"}, func(i *hosts.Invitation) []any {
 			return []any{i.ID, i.Group, i.UsesLeft, command.FormatTime(i.Until)}
 		})
 	}
 }
 
-// scoreCell returns the table cell for a score, which is empty if there is no score yet.
-func scoreCell(score int, scored bool) any {
-	if !scored {
+// optionalCell returns the table cell for a number, which is empty if the number is not known yet.
+func optionalCell(n int, known bool) any {
+	if !known {
 		return ""
 	}
-	return score
+	return n
 }
 
 func scoreHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		o, err := HostOverview(ctx, c)
+		o, err := HostOverview.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -177,10 +180,12 @@ func scoreHosts(f *command.Flags) hostAction {
 		}, func(s hosts.SiteStats) []any {
 			return []any{
 				s.Site,
-				scoreCell(s.Score, s.Good+s.Fair+s.Poor > 0),
+				// A site has a score only if at least one of its hosts has been rated.
+				optionalCell(s.Score, s.Good+s.Fair+s.Poor > 0),
 				s.Hosts,
 				s.Poor,
-				s.InUse,
+				// The column "in use" counts the hosts that run a program with a known vulnerability.
+				s.RunningVulnerable,
 				s.Silent,
 				s.Isolated,
 				command.FormatTime(s.At),
@@ -197,7 +202,7 @@ func listHosts(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
 		var rows []hosts.Row
 		for more := true; more; {
-			page, err := Hosts(ctx, c, hosts.Filter{
+			page, err := Hosts.Call(ctx, c, hosts.Filter{
 				Text:          *text,
 				State:         *state,
 				MissingUpdate: *lacks,
@@ -211,11 +216,12 @@ func listHosts(f *command.Flags) hostAction {
 			rows = append(rows, page.Rows...)
 			more = len(rows) < page.Total
 		}
+		// "lacks" counts the missing updates, and "in use" those of them that fix a vulnerability in a running program.
 		return command.PrintAll(f, rows, []string{
 			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
 		}, func(r hosts.Row) []any {
 			return []any{
-				r.Name, r.Address, command.Word(r.State), scoreCell(r.Score, r.Scored),
+				r.Name, r.Address, command.Word(r.State), optionalCell(r.Score, r.Scored),
 				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, r.OS,
 			}
 		})
@@ -224,13 +230,15 @@ func listHosts(f *command.Flags) hostAction {
 
 func showHost(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		h, err := Host(ctx, c, f.Args[0])
+		h, err := Host.Call(ctx, c, HostInput{Host: f.Args[0]})
 		if err != nil {
 			return err
 		}
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
+		// lines alternates labels and values. h.Revoked is the reason for a revocation, if any. "allows" lists the
+		// actions that the host's owner permits. "hears" is the agent's source of process and connection events.
 		lines := []any{
 			"host", h.Name,
 			"address", h.Address,
@@ -255,7 +263,9 @@ func showHost(f *command.Flags) hostAction {
 			addLine("library", "%s %s", l.Name, l.Version)
 		}
 		for _, m := range h.Missing {
-			switch programs := strings.Join(m.Programs, ", "); {
+			// m is a missing update, and programs are the running programs that it affects.
+			programs := strings.Join(m.Programs, ", ")
+			switch {
 			case m.NeedsRestart:
 				addLine("restart", "%s, for %s %s", programs, m.Name, m.TargetVersion)
 			case programs != "":
@@ -267,15 +277,15 @@ func showHost(f *command.Flags) hostAction {
 			}
 		}
 		for _, check := range h.Checks {
-			switch found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) +
-				") " + f.Env.Message(check.Found)); check.State {
+			found := strings.TrimSpace(check.ID + " (" + f.T(check.Severity) + ") " + f.Env.Message(check.Found))
+			switch check.State {
 			case baseline.Failed:
 				addLine("fails", "%s", found)
 			case baseline.Unreadable:
 				addLine("not checked", "%s", found)
 			}
 		}
-		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, &h)...)...)
+		return command.PrintPairs(f.Env.Stdout, append(lines, changeLines(f.Env, h)...)...)
 	}
 }
 
@@ -283,20 +293,25 @@ const maxChangesShown = 10
 
 // changeLines returns name-value pairs for a host's file changes, with the unaccepted ones first.
 func changeLines(e command.Env, h *hosts.Host) (lines []any) {
-	open, accepted := h.SplitChanges()
-	all := slices.Concat(open, accepted)
+	unaccepted, accepted := h.SplitChanges()
+	all := slices.Concat(unaccepted, accepted)
 	for i, c := range all[:min(len(all), maxChangesShown)] {
-		what := strings.TrimSpace(e.T(c.What) + " " + c.Package)
-		if i >= len(open) && c.Package == "" {
-			what = e.Sprintf("%s (accepted)", what)
+		description := strings.TrimSpace(e.T(c.What) + " " + c.Package)
+		// Label an accepted change as such, unless its description already names the package that made it.
+		if i >= len(unaccepted) && c.Package == "" {
+			description = e.Sprintf("%s (accepted)", description)
 		}
-		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, what))
+		lines = append(lines, "file", e.Sprintf("%s %s: %s", command.FormatTime(c.At), c.Path, description))
 	}
-	// includes changes that the site no longer stores
-	unshownOpen := h.UnreviewedChanges - min(len(open), maxChangesShown)
-	if more := max(0, len(all)-maxChangesShown) + h.UnreviewedChanges - len(open); more > 0 {
+	// UnreviewedChanges also counts the unaccepted changes that the site no longer stores, so it may exceed the length
+	// of the list.
+	unacceptedNotShown := h.UnreviewedChanges - min(len(unaccepted), maxChangesShown)
+	storedButNotShown := max(0, len(all)-maxChangesShown)
+	noLongerStored := h.UnreviewedChanges - len(unaccepted)
+	if more := storedButNotShown + noLongerStored; more > 0 {
 		lines = append(lines,
-			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more, unshownOpen,
+			"file", e.Sprintf("%d more changes, %d of them not accepted; --json lists the latest %d", more,
+				unacceptedNotShown,
 				len(all)))
 	}
 	return lines
@@ -305,6 +320,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
 	f.DurationVar(&r.Duration, "for", 4*time.Hour, "")
+	// Users see the flag as --duration. The older name --for still works.
 	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
@@ -313,7 +329,7 @@ func isolateHost(f *command.Flags) hostAction {
 			f.Args[0], r.Duration); err != nil {
 			return err
 		}
-		return IsolateHost(ctx, c, f.Args[0], r)
+		return IsolateHost.Do(ctx, c, hostBodyInput[HostIsolate]{Host: f.Args[0], Body: r})
 	}
 }
 
@@ -325,14 +341,14 @@ func revokeHost(f *command.Flags) hostAction {
 			f.Args[0]); err != nil {
 			return err
 		}
-		return RevokeHost(ctx, c, f.Args[0], *reason)
+		return RevokeHost.Do(ctx, c, hostBodyInput[HostRevoke]{Host: f.Args[0], Body: HostRevoke{*reason}})
 	}
 }
 
 func hostBaseline(f *command.Flags) hostAction {
 	file := f.String("set", "", "")
 	return func(ctx context.Context, c *api.Client) error {
-		b, err := HostBaseline(ctx, c)
+		b, err := HostBaseline.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
@@ -340,7 +356,7 @@ func hostBaseline(f *command.Flags) hostAction {
 			return command.PrintAll(f, b.Checks,
 				[]string{"check", "clause", "severity", "failing", "checked", "what must hold…"},
 				func(c baseline.Check) []any {
-					failing := scoreCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
+					failing := optionalCell(b.Failing[c.ID], b.Checked[c.ID]+b.Failing[c.ID] > 0)
 					return []any{
 						c.ID,
 						c.Clause,
@@ -355,6 +371,7 @@ func hostBaseline(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
+		// b.Own is this site's own baseline, which modifies the shipped checks.
 		if b.Own.Text != "" {
 			if err := f.Confirm("This site's own baseline will be replaced with %s, for all of its hosts.",
 				*file); err != nil {
@@ -362,7 +379,7 @@ func hostBaseline(f *command.Flags) hostAction {
 			}
 		}
 		b.Own.Text = string(text)
-		return SetHostBaseline(ctx, c, b.Own)
+		return SetHostBaseline.Do(ctx, c, api.BodyOf(b.Own))
 	}
 }
 
@@ -387,7 +404,7 @@ func announceUpdate(f *command.Flags) hostAction {
 		if err != nil {
 			return err
 		}
-		u, err := AnnounceHostUpdate(ctx, c, r)
+		u, err := AnnounceHostUpdate.Call(ctx, c, api.BodyOf(r))
 		if err != nil {
 			return err
 		}
@@ -397,13 +414,13 @@ func announceUpdate(f *command.Flags) hostAction {
 
 func listUpdates(f *command.Flags) hostAction {
 	return func(ctx context.Context, c *api.Client) error {
-		all, err := HostUpdates(ctx, c)
+		all, err := HostUpdates.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
 		return command.PrintAll(f, all, []string{
 			"id", "kind", "name", "version", "state", "done", "pending", "declines", "failed", "why…",
-		}, func(p hosts.Progress) []any {
+		}, func(p *hosts.Progress) []any {
 			return []any{
 				p.ID, command.Word(p.Kind), p.Name, p.TargetVersion, command.Word(p.State),
 				p.Done, p.Pending, p.Declined, p.Failed, f.Env.Message(p.HaltReason),
@@ -420,22 +437,47 @@ func pushUpdate(f *command.Flags) hostAction {
 		if err := confirmPush(ctx, f, c, r); err != nil {
 			return err
 		}
-		return PushHostUpdate(ctx, c, f.Args[0], r)
+		return PushHostUpdate.Do(ctx, c, PushHostUpdateInput{ID: f.Args[0], Body: r})
 	}
 }
 
+// confirmPush asks the user to confirm a roll-out. The update goes to the trial hosts first, and to all other hosts
+// after the waiting time push.Soak.
 func confirmPush(ctx context.Context, f *command.Flags, c *api.Client, push HostPush) error {
 	if !f.WillPrompt() {
 		return nil
 	}
-	all, err := HostUpdates(ctx, c)
+	all, err := HostUpdates.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
 	update := f.Args[0]
-	if i := slices.IndexFunc(all, func(p hosts.Progress) bool { return p.ID == update }); i >= 0 {
+	if i := slices.IndexFunc(all, func(p *hosts.Progress) bool { return p.ID == update }); i >= 0 {
 		update = all[i].Name + " " + all[i].TargetVersion
 	}
 	return f.Confirm("%s will be installed on %s and, %s later, on all hosts that lack it. Services may restart, and it cannot be undone from here.",
 		update, cmp.Or(strings.Join(push.TrialHosts, ", "), f.T("two hosts")), push.Soak)
+}
+
+// onHost returns a function that calls the endpoint for the named host.
+func onHost(endpoint api.Endpoint[HostInput, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, host string) error {
+		return endpoint.Do(ctx, c, HostInput{Host: host})
+	}
+}
+
+// onID returns a function that calls the endpoint for the update or enrolment token with the given id.
+func onID(endpoint api.Endpoint[idInput, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, id string) error {
+		return endpoint.Do(ctx, c, idInput{ID: id})
+	}
+}
+
+// acceptAllChanges accepts all file changes that the host has reported so far.
+func acceptAllChanges(ctx context.Context, c *api.Client, name string) error {
+	host, err := Host.Call(ctx, c, HostInput{Host: name})
+	if err != nil {
+		return err
+	}
+	return AcceptHostChanges.Do(ctx, c, hostBodyInput[HostAccept]{Host: name, Body: HostAccept{host.TotalChanges}})
 }

@@ -1,4 +1,5 @@
-// Package hostsmod is the module that enrols host agents and receives their reports.
+// Package hostsmod is the module that enrols host agents and receives their reports. A host agent is the program that
+// runs on a monitored machine.
 package hostsmod
 
 import (
@@ -24,7 +25,8 @@ import (
 	"fengsui/node/site/tree"
 )
 
-// Module implements module.Module.
+// Module implements module.Module. The embedded module.Host is unrelated to monitored hosts: it is the node that runs
+// the module, and provides the node's shared services.
 type Module struct {
 	*module.Host
 	mesh      *mesh.Mesh
@@ -68,24 +70,29 @@ func (m *Module) open(h *module.Host) (err error) {
 		Authority:    m.Cred,
 		IsLeader:     m.Cluster.IsLeader,
 		Raise:        m.Alerts.Raise,
+		// A survey is the result of examining a host for vulnerabilities. A sighting is an observation of a machine,
+		// for the asset inventory.
 		AddSurvey:    m.vulns.Survey,
 		AddSightings: m.assets.Service.AddSightings,
 		Logger:       log,
 		Nodes: func() (list []string) {
-			for _, a := range m.mesh.Addrs() {
-				list = append(list, a.GetAddress())
+			for _, agentInput := range m.mesh.Addrs() {
+				list = append(list, agentInput.GetAddress())
 			}
 			slices.Sort(list) // so that every node returns the same list
 			return list
 		},
+		// Files that agents send are passed on to the file scanner.
 		Sample: func(host string, s *protocol.Sample) {
 			m.files.Service.Offer(filescan.Sample{Name: s.Path, Origin: "host", Where: host, Data: s.Content})
 		},
 	}
+	// The events that agents send go to the collector's input for agents, which is nil if the site has none. Take
+	// stores them.
 	cfg.AcceptsEvents = func() bool { return m.collector.AgentInput() != nil }
 	cfg.Events = func(ctx context.Context, host string, batches []byte) error {
-		if a := m.collector.AgentInput(); a != nil {
-			return a.Take(ctx, host, batches)
+		if agentInput := m.collector.AgentInput(); agentInput != nil {
+			return agentInput.Take(ctx, host, batches)
 		}
 		return collectormod.ErrNoAgents
 	}
@@ -95,17 +102,20 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
-		// for an agent, this is the source address of its packets
+		// The stream's remote address is the source address of the agent's packets.
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
 		if err := m.Service.Serve(ctx, s, hosts.Client{
 			Key:               s.Peer().Key.Fingerprint(),
 			From:              from.Addr().Unmap(),
 			MarkAuthenticated: s.MarkInvitationVerified,
 		}); err != nil {
-			// debug only, because any client can cause it; it is counted, and the host logs it
+			// Any client can cause this error, so it is logged only at debug level. The failure is also counted, and
+			// the agent logs it on its own host.
 			log.Debug("a host session ended with an error", "error", err)
 		}
 	})
+	// This metric counts the check-ins of agents. "slow" counts those that were aborted because they were slow while
+	// another host was waiting.
 	m.AddFamily(telemetry.Family{
 		Name:   "fengsui_host_visits_total",
 		Help:   "Visits of hosts' agents.",
@@ -117,6 +127,8 @@ func (m *Module) open(h *module.Host) (err error) {
 			emit(float64(m.Service.Preempted()), "slow")
 		},
 	})
+	// Services start in ascending Order and stop in reverse. Why documents the reason for the order: this service
+	// proposes commands to the site's Raft ledger, and raises alerts.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:  "hosts",
 		Order: 340,
@@ -131,4 +143,5 @@ func (m *Module) open(h *module.Host) (err error) {
 
 func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service) }
 
+// commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command { return command.WithOrder(380, hostCommands()...) }

@@ -14,18 +14,22 @@ import (
 
 // Access holds the address, credentials and settings of one device.
 type Access struct {
-	Address     string            `json:"address,omitempty" maxLength:"300" doc:"host:port for SSH, a URL for HTTP, the path of a script"`
-	User        string            `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
-	Secret      string            `json:"secret,omitempty" maxLength:"8192" doc:"password, private key or token; never given back"`
-	Fingerprint string            `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"`
-	Settings    map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
+	Address string `json:"address,omitempty" maxLength:"300" doc:"host:port for SSH, a URL for HTTP, the path of a script"`
+	User    string `json:"user,omitempty" maxLength:"200" doc:"an account, or the ID of an access key"`
+	// Secret is a password, private key or token. The API never returns it.
+	Secret      string `json:"secret,omitempty" maxLength:"8192" doc:"password, private key or token; never given back"`
+	Fingerprint string `json:"fingerprint,omitempty" maxLength:"100" doc:"SHA256:… of the SSH host key, or of a certificate that the system does not trust"` //nolint:lll // a tag cannot be wrapped
+	// Settings overrides the default values of the settings that the device's Profile declares.
+	Settings map[string]string `json:"settings,omitempty" maxProperties:"32" doc:"those that the profile names"`
 }
 
-// Device is a device with its profile.
+// Device is a device that carries out response actions, such as a firewall. Its Profile describes that kind of device:
+// how it is reached (Via), its settings, and the steps (commands or requests) to send to it.
 type Device struct {
 	Access
 	Profile *Profile
-	Agents  Agents
+	// Agents is used only if the profile's Via is ViaAgent.
+	Agents Agents
 
 	lastCloudCall time.Time // for rate limiting
 }
@@ -38,7 +42,9 @@ func (d *Device) Check() error {
 		}
 	}
 	for name, defaultValue := range d.Profile.Settings {
-		if value := cmp.Or(d.Settings[name], defaultValue); !safeWord.MatchString(value) || len(value) > keptBytesMax {
+		// A setting is substituted into commands, so it has the same limits as a value extracted from a response.
+		value := cmp.Or(d.Settings[name], defaultValue)
+		if !safeWord.MatchString(value) || len(value) > maxExtractedBytes {
 			return fmt.Errorf("the setting %s wants one word of letters, digits and _.:/+=@-", name)
 		}
 	}
@@ -47,11 +53,11 @@ func (d *Device) Check() error {
 		if _, _, err := net.SplitHostPort(d.Address); err != nil || d.User == "" || d.Secret == "" {
 			return errors.New("SSH wants an address such as 10.0.0.1:22, a user, and a password or private key")
 		}
+		// Check that the secret can be used to log in, for example that a private key can be parsed.
 		_, err := d.credentials()
 		return err
 	case ViaHTTP:
-		if u, err := url.Parse(d.Address); err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Host == "" ||
-			u.User != nil || u.RawQuery != "" {
+		if !isBaseURL(d.Address) {
 			return errors.New("HTTP wants an address such as https://10.0.0.1:8443")
 		}
 	case ViaScript:
@@ -62,13 +68,16 @@ func (d *Device) Check() error {
 	return nil
 }
 
-// Privileged reports whether only the machine's owner may set up the device. A script runs as the node, and plain HTTP
-// can reach services that trust the node's address.
+// Privileged reports whether only the owner of the node's machine may set up the device. That applies to a script,
+// which runs with the node's privileges. It also applies to plain HTTP, which can reach services that trust the node's
+// address.
 func (d *Device) Privileged() bool {
-	return d.Profile.Via == ViaScript || d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
+	isPlainHTTP := d.Profile.Via == ViaHTTP && !strings.HasPrefix(d.Address, "https://")
+	return d.Profile.Via == ViaScript || isPlainHTTP
 }
 
-// UsesAgents reports whether the device represents the agents on the site's own hosts.
+// UsesAgents reports whether the device stands for the Fengsui agents on the site's own hosts, rather than for a
+// separate appliance.
 func (d *Device) UsesAgents() bool { return d.Profile.Via == ViaAgent }
 
 // Host returns the name or address of the device itself.
@@ -76,10 +85,21 @@ func (a *Access) Host() string {
 	if u, err := url.Parse(a.Address); err == nil && u.Host != "" {
 		return u.Hostname()
 	}
-	host, _, _ := net.SplitHostPort(a.Address) // a script has none
+	host, _, _ := net.SplitHostPort(a.Address) // a script has no host, so the result is ""
 	return host
 }
 
+// isBaseURL reports whether address is an HTTP or HTTPS URL with a host, and without credentials or a query.
+func isBaseURL(address string) bool {
+	u, err := url.Parse(address)
+	if err != nil {
+		return false
+	}
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Host != "" && u.User == nil && u.RawQuery == ""
+}
+
+// values returns the device's substitutions for the placeholders in its profile.
 func (d *Device) values() Values {
 	v := Values{"user": {d.User}, "secret": {d.Secret}}
 	for name, defaultValue := range d.Profile.Settings {
@@ -114,6 +134,7 @@ func (d *Device) dial(ctx context.Context) (transport, error) {
 	case ViaScript:
 		return scriptTransport{d}, nil
 	}
+	// The remaining case is ViaAgent.
 	return d.Agents, nil
 }
 

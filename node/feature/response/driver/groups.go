@@ -13,7 +13,8 @@ import (
 var errNoRules = errors.New("the answer has no list of rules")
 
 // alibabaGroup reads the quarantine group, the security group into which isolated machines are moved. That takes two
-// calls, because its type is in the list of groups and its rules are in its attributes.
+// API calls: one lists the group with its type, and the other returns its rules. values holds the variables for the
+// ${name} placeholders in the requests.
 func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	var list struct {
 		SecurityGroups *struct {
@@ -32,17 +33,20 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 	}
 	found := list.SecurityGroups.SecurityGroup
 	// The group must exist and, if the machine's VPC is known, belong to that VPC.
-	if len(found) != 1 || found[0].VPC != cmp.Or(values.scalar("vpc"), found[0].VPC) {
-		return g, fmt.Errorf("%w: there is no group %s in %s", ErrLeaks, values.scalar("quarantine"),
+	machineVPC := values.scalar("vpc")
+	if len(found) != 1 || (machineVPC != "" && found[0].VPC != machineVPC) {
+		return g, fmt.Errorf("%w: there is no group %s in %s", ErrNotIsolating, values.scalar("quarantine"),
 			values.scalar("vpc"))
 	}
+	// Alibaba has two types of group; the basic type allows outbound traffic by default
 	g.openOutbound = found[0].Type != "enterprise"
 
 	step = Step{
 		Send:    "POST /?RegionId=${region}&SecurityGroupId=${quarantine}&MaxResults=500",
 		Headers: map[string]string{"x-acs-action": "DescribeSecurityGroupAttribute"},
 	}
-	for firstPageRequest, n := step.Send, 0; n < pagesMax; n++ {
+	firstPageRequest := step.Send
+	for range pagesMax {
 		var page struct {
 			InnerAccessPolicy, NextToken string
 			Permissions                  *struct{ Permission []alibabaRule }
@@ -50,10 +54,11 @@ func (s *Session) alibabaGroup(ctx context.Context, values Values) (g securityGr
 		if err := s.queryJSON(ctx, step, values, &page); err != nil || page.Permissions == nil {
 			return g, cmp.Or(err, errNoRules)
 		}
-		// this policy takes precedence over all rules
+		// In a basic group, the policy for traffic between members takes precedence over all rules, so it must be
+		// "drop".
 		if g.openOutbound && !strings.EqualFold(page.InnerAccessPolicy, "drop") {
 			return g, fmt.Errorf("%w: %s is a basic group whose members reach each other: use an enterprise group, or set its inner access policy to Drop "+
-				"and drop all outbound traffic", ErrLeaks, values.scalar("quarantine"))
+				"and drop all outbound traffic", ErrNotIsolating, values.scalar("quarantine"))
 		}
 		for _, r := range page.Permissions.Permission {
 			g.rules = append(g.rules, r.rule())
@@ -82,6 +87,8 @@ type alibabaRule struct {
 	DestList                                      string `json:"DestPrefixListId"`
 }
 
+// rule converts the rule to the form that is common to all clouds, in which an empty protocol or port list means "any".
+// emptyIfAny converts the cloud's own spellings of "any" to the empty string.
 func (a alibabaRule) rule() rule {
 	r := rule{
 		outbound: a.Direction == "egress",
@@ -89,19 +96,26 @@ func (a alibabaRule) rule() rule {
 		protocol: emptyIfAny(a.Protocol, "all"),
 	}
 	r.priority, _ = strconv.Atoi(a.Priority.String()) // a missing priority counts as the highest
+	// peer is the remote side of the rule, and machineSide is the side of the isolated machine. They are the source and
+	// the destination of an inbound rule, and the reverse for an outbound rule.
 	peer := cmp.Or(a.Source, a.Source6, a.SourceGroup, a.SourceList)
-	own := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
+	machineSide := cmp.Or(a.Dest, a.Dest6, a.DestGroup, a.DestList)
 	if r.outbound {
-		peer, own = own, peer
+		peer, machineSide = machineSide, peer
 	}
-	// Any restriction on the ports or on the machine's own address is recorded in ports, so that the rule does not
-	// count as applying to all traffic.
+	// The peer is a network, or the ID of a group or of a list of networks.
 	r.peer = peer
-	r.ports = cmp.Or(emptyIfAny(a.PortRange, "-1/-1"), a.PortList, emptyIfAny(a.SourcePortRange, "-1/-1"),
-		emptyIfAny(own, allIPv4, allIPv6))
+	const allPorts = "-1/-1"
+	destinationPorts := cmp.Or(emptyIfAny(a.PortRange, allPorts), a.PortList)
+	sourcePorts := emptyIfAny(a.SourcePortRange, allPorts)
+	machineAddresses := emptyIfAny(machineSide, allIPv4, allIPv6)
+	// An empty r.ports means that the rule applies to all traffic with its peer. So r.ports must hold any further
+	// restriction, even one on the machine's addresses.
+	r.ports = cmp.Or(destinationPorts, sourcePorts, machineAddresses)
 	return r
 }
 
+// tencentGroup reads the quarantine group from Tencent Cloud, which calls the rules policies.
 func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGroup, err error) {
 	type policy struct {
 		PolicyIndex                                      int
@@ -141,7 +155,8 @@ func (s *Session) tencentGroup(ctx context.Context, values Values) (g securityGr
 
 // huaweiGroup reads the quarantine group through version 3 of the API, whose rules have an action and a priority.
 func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGroup, err error) {
-	g.warning, err = s.huaweiPort(ctx, values)
+	// First check that security groups apply to the machine's network interface, which Huawei calls a port.
+	g.warning, err = s.checkHuaweiPort(ctx, values)
 	if err != nil {
 		return g, err
 	}
@@ -157,20 +172,24 @@ func (s *Session) huaweiGroup(ctx context.Context, values Values) (g securityGro
 			} `json:"security_group_rules"`
 		} `json:"security_group"`
 	}
-	if err := s.queryJSON(ctx, Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}, values,
-		&answer); err != nil || answer.Group == nil {
+	step := Step{Send: "GET /v3/${project}/vpc/security-groups/${quarantine}"}
+	if err := s.queryJSON(ctx, step, values, &answer); err != nil || answer.Group == nil {
 		return g, cmp.Or(err, errNoRules)
 	}
 	for _, r := range answer.Group.Rules {
 		if r.Enabled == nil || *r.Enabled {
+			// A rule that names no peer applies to its whole address family.
+			wholeFamily := allIPv4
+			if r.Ethertype == "IPv6" {
+				wholeFamily = allIPv6
+			}
 			g.rules = append(g.rules, rule{
 				outbound: r.Direction == "egress",
 				allow:    r.Action != "deny",
 				priority: r.Priority,
 				protocol: r.Protocol,
 				ports:    r.Multiport,
-				peer: cmp.Or(r.Prefix, r.Group, r.Addresses,
-					map[bool]string{true: allIPv6, false: allIPv4}[r.Ethertype == "IPv6"]),
+				peer:     cmp.Or(r.Prefix, r.Group, r.Addresses, wholeFamily),
 			})
 		}
 	}

@@ -9,12 +9,16 @@ import (
 	"strings"
 )
 
-// Huawei lists ports by subnet, not by VPC. A profile cannot express that lookup, so this file implements it.
+// Huawei Cloud lists ports (network interfaces) by subnet, not by VPC. A profile, the YAML description of the requests
+// for a kind of device, cannot express that lookup, so this file implements it. Here the device is a cloud account.
 
 const (
 	anyVPC          = "any"
 	subnetsPageSize = 200
 )
+
+// namesVPC reports whether the device's settings restrict it to one VPC.
+func (v Values) namesVPC() bool { return emptyIfAny(v.scalar("vpc"), anyVPC) != "" }
 
 type subnet struct {
 	ID      string
@@ -24,13 +28,15 @@ type subnet struct {
 	VPC     string `json:"vpc_id"`
 }
 
-// subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC.
+// subnets lists the subnets of the device's VPC, or of the whole project if the device names no VPC. Each ${name} in a
+// request is replaced from values, and ${name|query} is also escaped for a URL query.
 func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err error) {
 	first := fmt.Sprint("GET /v1/${project}/subnets?limit=", subnetsPageSize)
-	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
+	if values.namesVPC() {
 		first += "&vpc_id=${vpc}"
 	}
-	for step, n := (Step{Send: first}), 0; n < pagesMax; n++ {
+	step := Step{Send: first}
+	for range pagesMax {
 		var page struct{ Subnets []subnet }
 		if err := s.queryJSON(ctx, step, values, &page); err != nil {
 			return nil, err
@@ -45,13 +51,16 @@ func (s *Session) subnets(ctx context.Context, values Values) (all []subnet, err
 	return nil, fmt.Errorf("%w: the list of subnets has too many pages", ErrRefused)
 }
 
-// findSteps returns an action's Find steps. For Huawei, the search for a port is narrowed to the subnet of the device's
-// VPC that contains the address.
+// findSteps returns the Find steps of the job's action (j.Act): the read-only requests that look up the values that the
+// action needs. For a quarantine on Huawei Cloud, the search for the port is narrowed to the subnet of the device's VPC
+// that contains the target address.
 func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, error) {
 	steps := slices.Clone(s.profile.Acts[j.Act].Find)
-	search := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Send, "/ports?fixed_ips=") })
-	if s.profile.cloud() != "huawei" || !s.profile.Quarantines(j.Act) || search < 0 ||
-		emptyIfAny(values.scalar("vpc"), anyVPC) == "" {
+	portSearch := slices.IndexFunc(steps, func(step Step) bool {
+		return strings.Contains(step.Send, "/ports?fixed_ips=")
+	})
+	isHuaweiQuarantine := s.profile.cloud() == "huawei" && s.profile.Quarantines(j.Act)
+	if !isHuaweiQuarantine || portSearch < 0 || !values.namesVPC() {
 		return steps, nil
 	}
 	subnets, err := s.subnets(ctx, values)
@@ -69,13 +78,14 @@ func (s *Session) findSteps(ctx context.Context, j Job, values Values) ([]Step, 
 		return nil, fmt.Errorf("%w: no subnet of %s has the address %s", ErrRefused, values.scalar("vpc"), j.Target)
 	}
 	values["network_id"] = []string{cmp.Or(subnets[i].Network, subnets[i].ID)}
-	steps[search].Send += "&network_id=${network_id|query}"
+	steps[portSearch].Send += "&network_id=${network_id|query}"
 	return steps, nil
 }
 
-// huaweiPort checks that security groups apply to the port that was found, and warns if the port may belong to another
-// VPC.
-func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string, err error) {
+// checkHuaweiPort checks that security groups apply to the port that the Find steps found. If they do not, the
+// quarantine would not isolate the host, and the error is ErrNotIsolating. It returns a warning if the port may belong
+// to another VPC.
+func (s *Session) checkHuaweiPort(ctx context.Context, values Values) (warning string, err error) {
 	if values.scalar("port") == "" {
 		return "", nil
 	}
@@ -88,13 +98,14 @@ func (s *Session) huaweiPort(ctx context.Context, values Values) (warning string
 		return "", err
 	}
 	if len(answer.Ports) == 1 && answer.Ports[0].Filtered != nil && !*answer.Ports[0].Filtered {
-		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrLeaks,
+		return "", fmt.Errorf("%w: port security is off for the port %s, so no group applies to it", ErrNotIsolating,
 			values.scalar("port"))
 	}
-	if emptyIfAny(values.scalar("vpc"), anyVPC) != "" {
+	if values.namesVPC() {
 		return "", nil
 	}
 	subnets, err := s.subnets(ctx, values)
+	// Warn unless all subnets of the project are known to belong to one VPC.
 	if err != nil || slices.ContainsFunc(subnets, func(s subnet) bool { return s.VPC != subnets[0].VPC }) {
 		warning = "the device names no VPC, so the address was looked for in all of the project's: check the machine, and set vpc"
 	}

@@ -10,65 +10,77 @@ import (
 	"strings"
 )
 
-// ErrLeaks means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
-var ErrLeaks = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
+// ErrNotIsolating means that a cloud's quarantine group would not isolate a host. It wraps ErrRefused.
+var ErrNotIsolating = fmt.Errorf("%w: the quarantine group does not isolate", ErrRefused)
 
-// securityGroupPaths holds the JSON path at which each cloud's profile finds a machine's security groups.
+// securityGroupPaths holds, for each cloud, the JSON path of a machine's security groups in the responses of the
+// cloud's API.
 var securityGroupPaths = map[string]string{
 	"alibaba": "$.Instances.Instance.SecurityGroupIds.SecurityGroupId",
 	"huawei":  "$.ports.security_groups",
 	"tencent": "$.Response.InstanceSet.SecurityGroupIds",
 }
 
-// cloud returns the name of the cloud that a profile signs requests for, or "".
+// cloud returns the name of the cloud whose API a profile drives, or "". A profile describes how to drive one kind of
+// device. Its Signing field names the scheme for signing requests, such as "alibaba" or "tencent/SERVICE".
 func (p *Profile) cloud() string {
-	if name, _, _ := strings.Cut(p.Sign, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
+	if name, _, _ := strings.Cut(p.Signing, "/"); p.Via == ViaHTTP && securityGroupPaths[name] != "" {
 		return name
 	}
 	return ""
 }
 
-// Quarantines reports whether an action moves a machine into a cloud's security group. Such a profile is recognised by
-// its content instead of a key, because devices keep the copy that they were set up with, and nodes of earlier releases
-// refuse unknown keys.
+// Quarantines reports whether an action moves a machine into a cloud's quarantine security group. That is the case if
+// the profile has a "quarantine" setting, which names the group, and the action checks its result by reading the
+// machine's security groups.
+//
+// Profiles have no dedicated YAML key for this, for two reasons. Existing devices keep the copy of the profile that
+// they were set up with, which would lack the key. Nodes of earlier releases also refuse unknown keys.
 func (p *Profile) Quarantines(act string) bool {
-	_, has := p.Settings["quarantine"]
-	return has && p.cloud() != "" && p.Acts[act].Check.At == securityGroupPaths[p.cloud()]
+	_, hasGroupSetting := p.Settings["quarantine"]
+	return hasGroupSetting && p.cloud() != "" && p.Acts[act].Check.Selector == securityGroupPaths[p.cloud()]
 }
 
-// Verify reads the quarantine group, and returns ErrLeaks if it lets traffic pass. A failure to read the group is only
-// a warning, because a key without that permission must still be able to isolate. Verify changes nothing, and returns
-// no result for other actions.
+// Verify reads the rules of the quarantine group, and returns ErrNotIsolating if they let traffic pass. It changes
+// nothing, and does nothing for a job that does not quarantine. A Job is one action of the profile, to be applied to a
+// device.
+//
+// A failure to read the rules is only a warning, because an access key that lacks the permission to read them must
+// still be able to isolate a machine.
 func (s *Session) Verify(ctx context.Context, j Job) (warning string, err error) {
 	if !s.profile.Quarantines(j.Act) {
 		return "", nil
 	}
-	_, v := s.actAndValues(j)
-	read := map[string]func(context.Context, Values) (securityGroup, error){
+	// The values fill the placeholders in the profile's requests. values.scalar("quarantine") is the group's name.
+	_, values := s.actAndValues(j)
+	groupReaders := map[string]func(context.Context, Values) (securityGroup, error){
 		"alibaba": s.alibabaGroup,
 		"huawei":  s.huaweiGroup,
 		"tencent": s.tencentGroup,
 	}
-	g, err := read[s.profile.cloud()](ctx, v)
+	group, err := groupReaders[s.profile.cloud()](ctx, values)
 	switch {
-	case errors.Is(err, ErrLeaks), ctx.Err() != nil:
+	case errors.Is(err, ErrNotIsolating), ctx.Err() != nil:
 		return "", cmp.Or(err, ctx.Err())
 	case err != nil:
-		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v", v.scalar("quarantine"),
+		return fmt.Sprintf("the rules of %s cannot be read, so it may let traffic pass: %v",
+			values.scalar("quarantine"),
 			err), nil
 	}
-	if leak := g.findLeak(); leak != "" {
-		return "", fmt.Errorf("%w: %s %s", ErrLeaks, v.scalar("quarantine"), leak)
+	if leak := group.findLeak(); leak != "" {
+		return "", fmt.Errorf("%w: %s %s", ErrNotIsolating, values.scalar("quarantine"), leak)
 	}
-	// Open outbound IPv6 is only a warning, because the VPC may have no IPv6.
-	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
-		g.warning = v.scalar("quarantine") +
+	// Check whether a denial overrides the default, which is written as a rule of the lowest priority. Open outbound
+	// IPv6 is only a warning, because the VPC may have no IPv6.
+	if group.openOutbound && !group.denies(rule{outbound: true, priority: defaultPriority}, allIPv6) {
+		group.warning = values.scalar("quarantine") +
 			" allows outbound IPv6, if the VPC has it: add a rule that drops all traffic to ::/0"
 	}
-	return g.warning, nil
+	return group.warning, nil
 }
 
-// queryJSON sends a read-only step, and decodes its response.
+// queryJSON sends a read-only request (a step), and decodes its response. The exchange is recorded under the phase
+// "find".
 func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) error {
 	answer, err := s.send(ctx, "find", step, v)
 	if err != nil {
@@ -83,7 +95,8 @@ func (s *Session) queryJSON(ctx context.Context, step Step, v Values, into any) 
 const (
 	allIPv4, allIPv6 = "0.0.0.0/0", "::/0"
 	defaultPriority  = 1 << 30 // priority of a group's behaviour when no rule matches
-	pagesMax         = 20
+	// pagesMax limits the pages of one listing, such as a group's rules, that are requested from a cloud's API.
+	pagesMax = 20
 )
 
 // securityGroup is the common form of the three clouds' security groups.
@@ -104,17 +117,21 @@ type rule struct {
 // if a denial overrides it for every address family that its peer can have.
 func (g securityGroup) findLeak() string {
 	for _, r := range g.rules {
+		// The name of a group or list may stand for addresses of both families. A network belongs to one.
 		families := []string{allIPv4, allIPv6}
 		if strings.Contains(r.peer, ":") {
-			families = families[1:]
+			families = []string{allIPv6}
 		} else if strings.Contains(r.peer, ".") {
-			families = families[:1]
+			families = []string{allIPv4}
 		}
-		if r.allow &&
-			slices.ContainsFunc(families, func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }) {
-			direction := map[bool]string{true: "outbound traffic to", false: "inbound traffic from"}[r.outbound]
-			return fmt.Sprintf("allows %s %.100q: remove that rule", direction,
-				strings.Join(strings.Fields(r.peer+" "+r.protocol+" "+r.ports), " "))
+		notOverridden := func(wholeFamily string) bool { return !g.denies(r, wholeFamily) }
+		if r.allow && slices.ContainsFunc(families, notOverridden) {
+			direction := "inbound traffic from"
+			if r.outbound {
+				direction = "outbound traffic to"
+			}
+			nonEmptyParts := strings.Fields(r.peer + " " + r.protocol + " " + r.ports)
+			return fmt.Sprintf("allows %s %.100q: remove that rule", direction, strings.Join(nonEmptyParts, " "))
 		}
 	}
 	if g.openOutbound && !g.denies(rule{outbound: true, priority: defaultPriority}, allIPv4) {
@@ -124,10 +141,11 @@ func (g securityGroup) findLeak() string {
 }
 
 // denies reports whether a rule that takes precedence over r drops all traffic of an address family in r's direction.
+// wholeFamily is allIPv4 or allIPv6.
 func (g securityGroup) denies(r rule, wholeFamily string) bool {
-	return slices.ContainsFunc(g.rules, func(d rule) bool {
-		return !d.allow && d.outbound == r.outbound && d.priority <= r.priority && d.protocol == "" && d.ports == "" &&
-			d.peer == wholeFamily
+	return slices.ContainsFunc(g.rules, func(denial rule) bool {
+		dropsEverything := !denial.allow && denial.protocol == "" && denial.ports == "" && denial.peer == wholeFamily
+		return dropsEverything && denial.outbound == r.outbound && denial.priority <= r.priority
 	})
 }
 

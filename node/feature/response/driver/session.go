@@ -16,14 +16,18 @@ import (
 var ErrRefused = errors.New("refused")
 
 const (
-	stepTimeout      = 10 * time.Second
-	pollInterval     = 500 * time.Millisecond
-	answerBytesMax   = 1 << 20
-	recordedBytesMax = 1000
-	keptBytesMax     = 4096
+	stepTimeout       = 10 * time.Second
+	pollInterval      = 500 * time.Millisecond
+	answerBytesMax    = 1 << 20
+	recordedBytesMax  = 1000
+	maxExtractedBytes = 4096
 )
 
-// Job is an action of a profile, applied to one address.
+// Job is one action, such as a block, applied to one address. Act names the action in the device's profile. The profile
+// describes a kind of device, and lists the steps (commands or requests) that each action sends.
+//
+// An action has four phases. Find looks up values, Do performs the action, Check tests whether it is in force, and Undo
+// reverts it.
 type Job struct {
 	Act         string
 	Target      netip.Addr
@@ -31,7 +35,8 @@ type Job struct {
 	SavedValues Values // the result of Find
 }
 
-// Exchange is a step and its response, truncated and without secrets.
+// Exchange is a step and its response, truncated and without secrets. Shows is set only for a check, and indicates whether
+// the action is present on the device or absent. Dry marks a step of a dry run, which was not sent.
 type Exchange struct {
 	At     time.Time `json:"at"`
 	Phase  string    `json:"phase" enum:"open,find,do,check,undo"`
@@ -53,9 +58,9 @@ type Session struct {
 
 // Open connects and logs in. record is called with every exchange after the login.
 func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, error) {
-	dialing, cancel := context.WithTimeout(ctx, stepTimeout)
+	dialCtx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	conn, err := d.dial(dialing)
+	conn, err := d.dial(dialCtx)
 	if err != nil {
 		return nil, fmt.Errorf("reach %s: %w", d.Address, err)
 	}
@@ -71,6 +76,7 @@ func (d *Device) Open(ctx context.Context, record func(Exchange)) (*Session, err
 		conn.close()
 		return nil, fmt.Errorf("log in to %s: %w", d.Address, err)
 	}
+	// The values that the login has extracted, such as session tokens, are secrets too.
 	for _, list := range tokens {
 		s.secrets = append(s.secrets, list...)
 	}
@@ -85,6 +91,8 @@ func (s *Session) Close(ctx context.Context) {
 	s.transport.close()
 }
 
+// actAndValues returns the job's action, and the values for the ${name} placeholders in its steps. The action's Lease
+// caps the duration that is sent to the device.
 func (s *Session) actAndValues(j Job) (Act, Values) {
 	act := s.profile.Acts[j.Act]
 	return act, s.values.withJob(j, act.Lease)
@@ -97,14 +105,16 @@ func (s *Session) Find(ctx context.Context, j Job) (Values, error) {
 	if err != nil {
 		return nil, err
 	}
-	kept, err := s.runSteps(ctx, "find", steps, v)
+	extracted, err := s.runSteps(ctx, "find", steps, v)
 	if err != nil {
 		return nil, err
 	}
-	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), 0); err != nil {
+	// Check that the placeholders of Do and Undo can be filled.
+	const stepsAllowedToExtract = 0
+	if err := validateSteps(v, slices.Concat(act.Do, act.Undo), stepsAllowedToExtract); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	return kept, nil
+	return extracted, nil
 }
 
 // DryRun records the steps that Do and Undo would send after Find.
@@ -146,28 +156,37 @@ func (s *Session) IsInForce(ctx context.Context, j Job) (bool, error) {
 	answer, err := s.exchange(ctx, &e, act.Check.Step, v)
 	inForce, err := act.Check.evaluate(v, answer, err)
 	if err == nil {
+		// The check was conclusive. A refusal that shows the action to be absent is not recorded as an error.
 		e.Error = ""
-		e.Shows = map[bool]string{true: "present", false: "absent"}[inForce]
+		e.Shows = "absent"
+		if inForce {
+			e.Shows = "present"
+		}
 	}
 	s.record(e)
 	return inForce, err
 }
 
-// evaluate reports whether the response to a check shows the action in force. err is the error of that exchange. If
-// Absent is set, a response that matches neither pattern is an error.
+// evaluate reports whether the response to a check shows that the action is in force. err is the error of that
+// exchange. c.Present is the pattern for an action that is in force, and c.Absent the optional pattern for one that is
+// not. If c.Absent is set, a response that matches neither pattern is an error.
 func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
+	// Hide IPv6 addresses that contain the job's address as a substring, because the patterns would match them too.
 	answer = v.maskLongerIPv6(answer)
 	present, errPresent := v.pattern(c.Present)
 	absent, errAbsent := v.pattern(c.Absent)
 	if err := errors.Join(errPresent, errAbsent); err != nil {
 		return false, err
 	}
-	if c.Absent != "" && absent.MatchString(answer) && (err == nil || errors.Is(err, ErrRefused)) {
+	// The device may refuse the check because the entry does not exist, so c.Absent is matched against a refusal too.
+	deviceAnswered := err == nil || errors.Is(err, ErrRefused)
+	if deviceAnswered && c.Absent != "" && absent.MatchString(answer) {
 		return false, nil
 	}
-	if err == nil && c.At != "" {
+	// If there is a selector, c.Present is matched only against the parts of the response that it selects.
+	if err == nil && c.Selector != "" {
 		var found []string
-		found, err = v.extract(c.At, answer)
+		found, err = v.extract(c.Selector, answer)
 		answer = strings.Join(found, ",")
 	}
 	if err == nil && c.Absent != "" && !present.MatchString(answer) {
@@ -176,13 +195,15 @@ func (c Check) evaluate(v Values, answer string, err error) (bool, error) {
 	return err == nil && present.MatchString(answer), err
 }
 
-// Await polls until the device shows the wanted state, for at most the action's Settle time.
+// Await polls until the device shows the wanted state. It gives up after the action's SettleTime, which is how long a
+// change may take to become visible.
 func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
-	for end := time.Now().Add(s.profile.Acts[j.Act].Settle); ; {
+	deadline := time.Now().Add(s.profile.Acts[j.Act].SettleTime)
+	for {
 		if inForce, err := s.IsInForce(ctx, j); err != nil || inForce == wantInForce {
 			return err
 		}
-		if !time.Now().Before(end) {
+		if !time.Now().Before(deadline) {
 			return fmt.Errorf("%w: asked again, the device shows no change", ErrRefused)
 		}
 		select {
@@ -193,31 +214,34 @@ func (s *Session) Await(ctx context.Context, j Job, wantInForce bool) error {
 	}
 }
 
-// runSteps sends steps and returns the values that they keep, which it also adds to v.
+// runSteps sends steps and returns the values that they extract from the responses, as listed in Step.Keep. It also
+// adds those values to v.
 func (s *Session) runSteps(ctx context.Context, phase string, steps []Step, v Values) (Values, error) {
-	kept := Values{}
+	extracted := Values{}
 	for _, step := range steps {
 		answer, err := s.send(ctx, phase, step, v)
 		if err != nil {
 			return nil, err
 		}
-		for name, where := range step.Keep {
-			found, err := v.extract(where, answer)
+		for name, selector := range step.Keep {
+			found, err := v.extract(selector, answer)
 			switch all := strings.Join(found, ":"); {
 			case err != nil:
 				return nil, fmt.Errorf("%w: %w", ErrRefused, err)
 			case all == "":
 				return nil, fmt.Errorf("%w: the answer names no %s", ErrRefused, name)
-			case len(all) > keptBytesMax || !safeWord.MatchString(all):
+			// The device's response is untrusted, and the extracted values are inserted into later commands.
+			case len(all) > maxExtractedBytes || !safeWord.MatchString(all):
 				return nil, fmt.Errorf("%w: the %s in the response is not safe to use in a command", ErrRefused, name)
 			}
-			kept[name] = found
+			extracted[name] = found
 			v[name] = found
 		}
 	}
-	return kept, nil
+	return extracted, nil
 }
 
+// send sends a step and records the exchange. s.exchange calls exchangeOnce, and repeats it while the device is busy.
 func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (string, error) {
 	e := Exchange{Phase: phase}
 	answer, err := s.exchange(ctx, &e, step, v)
@@ -225,6 +249,8 @@ func (s *Session) send(ctx context.Context, phase string, step Step, v Values) (
 	return answer, err
 }
 
+// exchangeOnce fills the placeholders of a step, sends it, and describes the attempt in e. It returns ErrBusy if the
+// response matches the profile's BusyPattern, and ErrRefused if it matches the profile's Error pattern.
 func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Values) (string, error) {
 	step, err := v.fillStep(step)
 	e.At, e.Sent = time.Now(), s.redact(step.String())
@@ -232,9 +258,11 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		e.Error = err.Error()
 		return "", err
 	}
-	common, _ := v.fillStep(Step{Headers: s.profile.Headers}) // the token is still missing during login
-	maps.Copy(common.Headers, step.Headers)
-	step.Headers = common.Headers
+	// Add the headers that the profile defines for all steps; the step's own headers take precedence. The error is
+	// ignored, because during login the token for the profile's headers is not known yet.
+	profileStep, _ := v.fillStep(Step{Headers: s.profile.Headers})
+	maps.Copy(profileStep.Headers, step.Headers)
+	step.Headers = profileStep.Headers
 
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
@@ -244,9 +272,9 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 		err = fmt.Errorf("the answer is longer than %d bytes", answerBytesMax)
 	case err != nil && ctx.Err() != nil:
 		err = fmt.Errorf("no answer: %w", ctx.Err())
-	case s.profile.Busy != "" && s.profile.busy.MatchString(answer):
+	case s.profile.BusyPattern != "" && s.profile.busyRegexp.MatchString(answer):
 		err = ErrBusy
-	case err == nil && s.profile.Error != "" && s.profile.refusal.MatchString(answer):
+	case err == nil && s.profile.Error != "" && s.profile.refusalRegexp.MatchString(answer):
 		err = ErrRefused
 	}
 	e.Answer = s.redact(answer)
@@ -262,8 +290,10 @@ func (s *Session) exchangeOnce(ctx context.Context, e *Exchange, step Step, v Va
 // redact removes secrets from a text and truncates it for an Exchange.
 func (s *Session) redact(text string) string {
 	for _, secret := range s.secrets {
-		// A secret may appear literally, escaped for a URL, or quoted as JSON.
-		if inJSON, _ := format([]string{secret}, "json", ""); secret != "" {
+		// A secret may appear literally, escaped for a URL, or quoted as JSON. inJSON is the quoted form, with its
+		// quotation marks.
+		inJSON, _ := format([]string{secret}, "json", "")
+		if secret != "" {
 			text = strings.NewReplacer(secret, "***", url.QueryEscape(secret), "***", inJSON, `"***"`).Replace(text)
 		}
 	}

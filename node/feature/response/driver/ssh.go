@@ -24,11 +24,10 @@ func (d *Device) credentials() ([]ssh.AuthMethod, error) {
 		}
 		return []ssh.AuthMethod{ssh.PublicKeys(key)}, nil
 	}
-	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(func(
-		_, _ string, prompts []string, _ []bool,
-	) ([]string, error) {
+	answerWithPassword := func(_, _ string, prompts []string, _ []bool) ([]string, error) {
 		return slices.Repeat([]string{d.Secret}, len(prompts)), nil
-	})}, nil
+	}
+	return []ssh.AuthMethod{ssh.Password(d.Secret), ssh.KeyboardInteractive(answerWithPassword)}, nil
 }
 
 // sshTransport runs each step as a separate SSH command.
@@ -39,6 +38,7 @@ func dialSSH(ctx context.Context, d *Device) (sshTransport, error) {
 	if err != nil {
 		return sshTransport{}, err
 	}
+	// The guard restricts the addresses that may be dialled.
 	conn, err := egress.Dialer{Guard: egress.Service}.DialContext(ctx, "tcp", d.Address)
 	if err != nil {
 		return sshTransport{}, err
@@ -118,9 +118,11 @@ func (s *shellTransport) start() error {
 	if err != nil {
 		return err
 	}
+	// The terminal's height is 0, which means unspecified.
 	if err := errors.Join(session.RequestPty("vt100", 0, terminalColumns, nil), session.Shell()); err != nil {
 		return err
 	}
+	// Wait for the first prompt, which may be on the very first line.
 	if greeting, err := s.read(0); err != nil {
 		return fmt.Errorf("no prompt after %q: %w", greeting[max(0, len(greeting)-100):], err)
 	}
@@ -132,22 +134,25 @@ func (s *shellTransport) send(ctx context.Context, step Step) (string, error) {
 	if _, err := io.WriteString(s.stdin, step.Send+"\n"); err != nil {
 		return "", err
 	}
-	text, err := s.read(1)
-	// The echoed command contains the address, and must not be mistaken for the device's confirmation that it is
-	// blocked.
+	text, err := s.read(1) // the next prompt must follow at least one line break
+	// Remove the echo of the command. The echo contains the IP address to block, and could be mistaken for the device's
+	// confirmation that the address is blocked.
 	return strings.TrimPrefix(strings.TrimSpace(text), step.Send), err
 }
 
-// read returns the output before the next prompt that follows at least minBytes bytes.
-func (s *shellTransport) read(minBytes int) (string, error) {
+// read reads until the device shows its prompt, and returns the output before the prompt's line. It ignores a prompt on
+// a line that starts before the offset minPromptOffset.
+func (s *shellTransport) read(minPromptOffset int) (string, error) {
 	var text []byte
-	for piece := make([]byte, 4096); len(text) <= answerBytesMax; {
-		n, err := s.stdout.Read(piece)
-		text = append(text, piece[:n]...)
+	chunk := make([]byte, 4096)
+	for len(text) <= answerBytesMax {
+		n, err := s.stdout.Read(chunk)
+		text = append(text, chunk[:n]...)
 		lastLineStart := bytes.LastIndexByte(text, '\n') + 1
 		// The prompt is the unfinished last line, which must be shorter than the terminal's width.
-		if lastLineStart >= minBytes && len(text)-lastLineStart < terminalColumns &&
-			s.prompt.Match(terminalControls.ReplaceAll(text[lastLineStart:], nil)) {
+		lastLine := text[lastLineStart:]
+		mayBePrompt := lastLineStart >= minPromptOffset && len(lastLine) < terminalColumns
+		if mayBePrompt && s.prompt.Match(terminalControls.ReplaceAll(lastLine, nil)) {
 			return string(terminalControls.ReplaceAll(text[:lastLineStart], nil)), nil
 		}
 		if err != nil {

@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// Values holds the substitutions for ${name} in a profile.
+// Values holds the substitutions for the placeholders ${name} in a profile. A profile describes how to control one kind
+// of device, such as a firewall. It lists the steps (commands or requests) that each action sends.
 type Values map[string][]string
 
 var (
@@ -23,7 +24,10 @@ var (
 	safeWord      = regexp.MustCompile(`^[\w.:/+=@-]+$`)
 )
 
-// withJob returns a copy of v that also has the job's values.
+// withJob returns a copy of v that also has the values of a job, which is one action applied to one address.
+//
+// The value "seconds" is the time until the job ends, rounded up. If lease is positive, it is an upper bound for that
+// value; the action is then repeated before the lease ends.
 func (v Values) withJob(j Job, lease time.Duration) Values {
 	remaining := max(time.Until(j.Until), 0) + time.Second
 	family := "6"
@@ -106,7 +110,8 @@ func (v Values) fillStep(s Step) (_ Step, err error) {
 // 10.0.0.12.
 func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	text, err := v.fill(text, func(value string) string {
-		if strings.HasSuffix(value, ":") { // as in 2001:db8::
+		// as in 2001:db8::; \b would require a word character after the colon, and \B forbids one
+		if strings.HasSuffix(value, ":") {
 			return `\b` + regexp.QuoteMeta(value) + `\B`
 		}
 		return `\b` + regexp.QuoteMeta(value) + `\b`
@@ -117,14 +122,15 @@ func (v Values) pattern(text string) (*regexp.Regexp, error) {
 	return regexp.Compile("(?m)" + text)
 }
 
-// maskLongerIPv6 replaces the IPv6 addresses in a response that contain the job's address as a substring. A pattern
-// would match them, because each colon is a word boundary.
-func (v Values) maskLongerIPv6(answer string) string {
+// maskLongerIPv6 hides the IPv6 addresses in a response that contain the job's address as a substring. It replaces each
+// with a filler word. A pattern for the job's address would otherwise match inside them, because each colon is a word
+// boundary.
+func (v Values) maskLongerIPv6(response string) string {
 	address := v.scalar("address")
 	if !strings.Contains(address, ":") {
-		return answer
+		return response
 	}
-	return ipv6Candidate.ReplaceAllStringFunc(answer, func(word string) string {
+	return ipv6Candidate.ReplaceAllStringFunc(response, func(word string) string {
 		if _, err := netip.ParseAddr(word); err == nil && word != address && strings.Contains(word, address) {
 			return "another"
 		}
@@ -132,11 +138,13 @@ func (v Values) maskLongerIPv6(answer string) string {
 	})
 }
 
-// extract returns the values at a path of a JSON response, or the matches of a pattern's group.
-func (v Values) extract(selector, answer string) (found []string, err error) {
+// extract returns the values that selector picks from a response. A selector that begins with "$." is a dotted path
+// into a JSON response. Any other selector is a pattern with one group, and yields the text of that group for every
+// match.
+func (v Values) extract(selector, response string) (found []string, err error) {
 	if path, ok := strings.CutPrefix(selector, "$."); ok {
 		var root any
-		decoder := json.NewDecoder(strings.NewReader(answer))
+		decoder := json.NewDecoder(strings.NewReader(response))
 		decoder.UseNumber()
 		if err := decoder.Decode(&root); err != nil {
 			return nil, fmt.Errorf("the response is not JSON: %w", err)
@@ -150,7 +158,7 @@ func (v Values) extract(selector, answer string) (found []string, err error) {
 	if pattern.NumSubexp() != 1 {
 		return nil, fmt.Errorf("%q is neither a path that begins with $. nor a pattern with one group", selector)
 	}
-	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(answer), -1) {
+	for _, m := range pattern.FindAllStringSubmatch(v.maskLongerIPv6(response), -1) {
 		found = append(found, m[1])
 	}
 	return found, nil
@@ -160,6 +168,7 @@ func (v Values) extract(selector, answer string) (found []string, err error) {
 func descend(node any, path []string) (found []string) {
 	switch node := node.(type) {
 	case nil:
+		// A missing key or a JSON null yields no value.
 	case []any:
 		for _, element := range node {
 			found = append(found, descend(element, path)...)

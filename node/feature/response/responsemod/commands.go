@@ -15,7 +15,8 @@ import (
 )
 
 // profilesCommand lists the built-in profiles. A profile describes how one kind of device blocks or isolates an
-// address.
+// address. Its Via is the way in which the device is controlled, and its Acts are the actions that it supports: block,
+// isolate or both.
 func profilesCommand() command.Command {
 	return command.Command{
 		Name: "response profiles", Args: "[NAME] [--json]", Summary: "list the supported kinds of response devices",
@@ -37,7 +38,7 @@ func profilesCommand() command.Command {
 						return []any{
 							p.Name,
 							p.Via,
-							actsText(e, p.Acts),
+							actsText(e, p.Actions),
 							strings.Join(slices.Sorted(maps.Keys(p.Settings)), ","),
 							p.Title.In(e.Lang()),
 						}
@@ -52,6 +53,10 @@ func profilesCommand() command.Command {
 	}
 }
 
+// setCommand returns the command that adds or changes a response device, such as a firewall.
+//
+// Here and below, the two numbers passed to command.ForNode are the minimum and maximum number of arguments. A maximum
+// of -1 means no limit.
 func setCommand() command.Command {
 	return command.ForNode("response set",
 		"NAME [SETTING=VALUE…] [--profile NAME | --described FILE] [--at ADDRESS] [--login USER] [--secret "+
@@ -63,25 +68,28 @@ fingerprint to compare.
 
     fengsui response set border --profile nftables --at 10.0.0.1:22 --login root --secret id_ed25519`,
 		func(f *command.Flags) command.Action {
-			// --at is the device's address, --login its user name, and --spare lists the addresses that it never acts
-			// on.
+			// --at is the device's address, and --login is the user name on the device. --spare lists the addresses
+			// that the device must never block or isolate.
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
-			// --dry makes every new order on the device a dry run.
+			// An order is one action on one device. --dry makes every new order on this device a dry run.
 			f.Bool("dry", false, "on trial")
+			// --described names a file with a custom profile, which replaces the built-in one.
 			profileFile := f.String("described", "", "a profile of your own")
 			secretFile := f.String("secret", "", "a file")
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
+				// The overview lists devices and orders. Only the devices are needed, so the orders are limited to one.
+				deviceOverview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
 				var d response.Device
-				if i := slices.IndexFunc(overview.Devices, func(d response.Device) bool {
+				// Start from the stored device, if there is one, so that omitted settings are kept.
+				if i := slices.IndexFunc(deviceOverview.Devices, func(d response.Device) bool {
 					return d.ID == f.Args[0]
 				}); i >= 0 {
-					d = overview.Devices[i]
+					d = deviceOverview.Devices[i]
 				}
 				command.ApplyGivenFlags(f, map[string]any{
 					"profile":     &d.Profile,
@@ -90,12 +98,13 @@ fingerprint to compare.
 					"fingerprint": &d.Fingerprint,
 					"networks":    &d.Networks,
 					"spare":       &d.Exempt,
-					"dry":         &d.Dry,
+					"dry":         &d.DryRun,
 				})
 				d.ID = f.Args[0]
 				if d.Settings == nil {
 					d.Settings = map[string]string{}
 				}
+				// Apply the SETTING=VALUE arguments. An empty value deletes the setting.
 				for _, pair := range f.Args[1:] {
 					name, value, _ := strings.Cut(pair, "=")
 					d.Settings[name] = value
@@ -106,6 +115,7 @@ fingerprint to compare.
 				if *profileFile != "" {
 					d.Profile = ""
 				}
+				// Read the profile's text and the secret from their files, if those were given.
 				for field, file := range map[*string]string{&d.Text: *profileFile, &d.Secret: *secretFile} {
 					if file == "" {
 						continue
@@ -116,22 +126,25 @@ fingerprint to compare.
 					}
 					*field = strings.TrimRight(string(content), "\r\n")
 				}
-				d, err = SetDevice(ctx, c, d)
+				d, err = SetDevice.Call(ctx, c, api.BodyOf(d))
 				return command.Present(f, d, err, func(d response.Device) string {
 					return f.Sprintf("%s is set; try it with: fengsui response %s ADDRESS --on %[1]s --dry\n", d.ID,
-						d.Acts[0])
+						d.Actions[0])
 				})
 			}
 		})
 }
 
+// devicesCommand returns the command that lists the devices. It needs only the devices of the overview, so it limits
+// the overview's orders to one. The column "lease" indicates whether the device undoes its actions by itself when this site
+// stops renewing them.
 func devicesCommand() command.Command {
 	return command.ForNode("response devices", "[--json]", 0, 0, "list this site's response devices",
 		`A device with a lease undoes its actions by itself when the connection to it is lost.
 
     fengsui response devices`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Limit: 1})
+				overview, err := GetOverview.Call(ctx, c, response.Filter{Limit: 1})
 				if err != nil {
 					return err
 				}
@@ -141,9 +154,9 @@ func devicesCommand() command.Command {
 							d.ID,
 							cmp.Or(d.Profile, f.T("(own)")),
 							d.Address,
-							actsText(f.Env, d.Acts),
+							actsText(f.Env, d.Actions),
 							command.Word(strconv.FormatBool(d.Leased)),
-							command.Word(strconv.FormatBool(d.Dry)),
+							command.Word(strconv.FormatBool(d.DryRun)),
 						}
 					})
 			}
@@ -161,11 +174,12 @@ func removeCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveDevice(ctx, c, f.Args[0])
+				return RemoveDevice.Do(ctx, c, api.PathName{ID: f.Args[0]})
 			}
 		})
 }
 
+// responseActCommand returns the command that gives orders for one action, "block" or "isolate".
 func responseActCommand(act, summary string) command.Command {
 	return command.ForNode("response "+act,
 		"ADDRESS [--reason TEXT] [--duration 1h] [--on DEVICE]… [--dry] [--yes] [--json]", 1, 1, summary,
@@ -173,7 +187,7 @@ func responseActCommand(act, summary string) command.Command {
 
     fengsui response `+act+` 203.0.113.9 --duration 24h --reason 'notice 2026-118'`,
 		func(f *command.Flags) command.Action {
-			r := response.Request{Act: act}
+			r := response.Request{Action: act}
 			f.StringVar(&r.Reason, "reason", "", "why")
 			f.DurationVar(&r.Duration, "for", time.Hour, "how long")
 			f.Alias("duration", "for")
@@ -189,7 +203,7 @@ func responseActCommand(act, summary string) command.Command {
 				if err := confirmAct(f, r); err != nil {
 					return err
 				}
-				orders, err := SubmitOrders(ctx, c, r)
+				orders, err := SubmitOrders.Call(ctx, c, api.BodyOf(r))
 				return followOrders(ctx, f, c, err, orders...)
 			}
 		})
@@ -201,7 +215,7 @@ func confirmAct(f *command.Flags, r response.Request) error {
 	switch {
 	case r.DryRun:
 		return nil
-	case r.Act == "isolate":
+	case r.Action == "isolate":
 		return f.Confirm("Host %s will be isolated from the network for %s, on %s. Its services will be unreachable.",
 			r.Target, r.Duration, devices)
 	}
@@ -219,34 +233,46 @@ func actsText(e command.Env, acts []string) string {
 
 // followOrders prints orders once their devices have answered, waiting up to three minutes. err is the error of the
 // call that returned the orders.
-func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...response.Order) error {
-	// An order is under way while the device has yet to carry it out, or to undo it after a lift.
-	underWay := func(o response.Order) bool {
-		return o.Ended.IsZero() && o.LastError == "" && o.State != response.Waiting &&
-			(o.State != response.Active || o.Lifted != nil)
+func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err error, orders ...*response.Order) error {
+	// An order is under way while the device has yet to carry it out, or to undo it after the order was lifted (ended
+	// early). An order that has failed, or that waits for an approval, is not under way.
+	underWay := func(o *response.Order) bool {
+		if !o.Ended.IsZero() || o.LastError != "" || o.State == response.Waiting {
+			return false
+		}
+		notInForce := o.State != response.Active
+		undoRequested := o.Lifted != nil
+		return notInForce || undoRequested
+	}
+	if err != nil {
+		return err
 	}
 	var printed []string
 	deadline := time.Now().Add(3 * time.Minute)
 	progress := f.Env.Progress()
 	for i := range orders {
-		for err == nil && underWay(orders[i]) && time.Now().Before(deadline) {
+		for underWay(orders[i]) && time.Now().Before(deadline) {
 			progress.Count("devices that have answered", int64(i), int64(len(orders)))
 			<-time.After(100 * time.Millisecond)
-			orders[i], err = GetOrder(ctx, c, orders[i].ID)
+			orders[i], err = GetOrder.Call(ctx, c, api.PathName{ID: orders[i].ID})
+			if err != nil {
+				progress.Done()
+				return err
+			}
 		}
 		printed = append(printed, orderText(f, orders[i]))
 	}
 	progress.Done()
-	err = command.Present(f, orders, err, func([]response.Order) string { return strings.Join(printed, "\n") })
+	err = command.Present(f, orders, err, func([]*response.Order) string { return strings.Join(printed, "\n") })
 	if err == nil &&
-		slices.ContainsFunc(orders, func(o response.Order) bool { return o.LastError != "" || underWay(o) }) {
+		slices.ContainsFunc(orders, func(o *response.Order) bool { return o.LastError != "" || underWay(o) }) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
 }
 
-func orderText(f *command.Flags, o response.Order) string {
-	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Act), o.Target, o.Device, command.Word(o.State))
+func orderText(f *command.Flags, o *response.Order) string {
+	s := f.Sprintf("%s  %s %s on %s: %s", o.ID, command.Word(o.Action), o.Target, o.Device, command.Word(o.State))
 	if o.Ended.IsZero() {
 		s += f.Sprintf(", until %s", command.FormatTime(o.Until))
 	}
@@ -257,6 +283,9 @@ func orderText(f *command.Flags, o response.Order) string {
 		s += command.Labelled(f.T("approval"),
 			api.Wording{ZH: a.Role.ZH, EN: a.Role.EN}.In(f.Env.Lang())+": "+cmp.Or(a.Who.Name, f.T("awaited")))
 	}
+	// Print each request to the device and its response. Phase is the purpose of the request, such as "do", "check" or
+	// "undo". For a check, Shows is "present" if the response shows that the action is in force, and "absent" if it
+	// shows that it is not.
 	for _, e := range o.Exchanges {
 		if e.Dry {
 			e.Phase = "would " + e.Phase
@@ -275,7 +304,8 @@ func listCommand() command.Command {
     fengsui response list 203.0.113.9`, func(f *command.Flags) command.Action {
 			limit := f.Int("limit", 50, "how many")
 			return func(ctx context.Context, c *api.Client) error {
-				overview, err := GetOverview(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
+				// There is at most one argument, so cmp.Or yields that argument or "".
+				overview, err := GetOverview.Call(ctx, c, response.Filter{Text: cmp.Or(f.Args...), Limit: *limit})
 				if err != nil {
 					return err
 				}
@@ -284,10 +314,11 @@ func listCommand() command.Command {
 					func(o response.Order) []any {
 						return []any{
 							o.ID,
-							command.Word(o.Act),
+							command.Word(o.Action),
 							o.Target,
 							o.Device,
 							command.Word(o.State),
+							// The actual end of the order or, while it is open, the planned end.
 							command.FormatTime(cmp.Or(o.Ended, o.Until)),
 							cmp.Or(o.By.Name, o.Rule),
 							cmp.Or(f.Env.Message(o.LastError), o.Reason),
@@ -303,8 +334,8 @@ func showCommand() command.Command {
 
     fengsui response show k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				o, err := GetOrder(ctx, c, f.Args[0])
-				return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+				o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
+				return command.Present(f, o, err, func(o *response.Order) string { return orderText(f, o) })
 			}
 		})
 }
@@ -315,11 +346,12 @@ func approveCommand() command.Command {
 
     fengsui response approve k3f7q2m5xw4a`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Fetch the order only if the user will be asked to confirm, so that the prompt can describe it.
 				if f.WillPrompt() {
-					o, err := GetOrder(ctx, c, f.Args[0])
+					o, err := GetOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 					if err == nil {
 						err = confirmAct(f, response.Request{
-							Act:      o.Act,
+							Action:   o.Action,
 							Target:   o.Target,
 							Devices:  []string{o.Device},
 							Duration: o.Duration,
@@ -330,7 +362,7 @@ func approveCommand() command.Command {
 						return err
 					}
 				}
-				o, err := ApproveOrder(ctx, c, f.Args[0])
+				o, err := ApproveOrder.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return followOrders(ctx, f, c, err, o)
 			}
 		})
@@ -349,9 +381,12 @@ func liftCommand() command.Command {
 						return err
 					}
 				}
-				o, err := LiftOrder(ctx, c, f.Args[0], response.Lifting{Reason: f.Args[1], Abandon: *forget})
+				o, err := LiftOrder.Call(ctx, c, LiftInput{
+					ID:   f.Args[0],
+					Body: response.Lifting{Reason: f.Args[1], Abandon: *forget},
+				})
 				if *forget {
-					return command.Present(f, o, err, func(o response.Order) string { return orderText(f, o) })
+					return command.Present(f, o, err, func(o *response.Order) string { return orderText(f, o) })
 				}
 				return followOrders(ctx, f, c, err, o)
 			}

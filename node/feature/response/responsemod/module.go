@@ -72,16 +72,19 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = response.New(response.Config{
-		Site:            m.Site,
-		Docs:            m.Documents(),
-		IsLeader:        m.Cluster.IsLeader,
-		Logger:          m.Log.With("part", "linkage"),
-		Agents:          response.Agents(m.hosts.Service),
-		Plan:            func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
-		Incidents:       m.cases.Engine,
-		Alerts:          m.triage.Service.Service,
-		LastAlert:       m.records.Reader.End,
-		Inside:          func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		Site:      m.Site,
+		Docs:      m.Documents(),
+		IsLeader:  m.Cluster.IsLeader,
+		Logger:    m.Log.With("part", "linkage"),
+		Agents:    response.Agents(m.hosts.Service),
+		Plan:      func() *plan.Plan { return m.cases.Engine.Plans.InForce().Plan },
+		Incidents: m.cases.Engine,
+		Alerts:    m.triage.Service.Service,
+		// End returns the position after the newest alert, so it changes with every alert.
+		LastAlert: m.records.Reader.End,
+		Inside:    func(a netip.Addr) bool { _, inside := m.dispatch.LookupAddress(a); return inside },
+		// Protected lists the addresses whose blocking would disconnect this site, such as those of its nodes and its
+		// parent.
 		Blockable:       func(a netip.Addr) error { return policy.CheckBlockable(a.String(), m.tree.Protected()) },
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
@@ -91,15 +94,21 @@ func (m *Module) open(h *module.Host) error {
 		Records:   m.cases.Engine.KeyedRecords,
 		UnitAt:    func(address string) string { return m.dispatch.Service.Asset(m.Site, address).Unit },
 		HasHolder: m.dispatch.Service.HasHolder,
-		Audit:     m.auditAct,
+		Audit:     m.auditAction,
 		Raise:     m.Alerts.Raise,
 		Notify:    m.dispatch.Service.Notifier.Send,
 	})
+	// In metric and log names, "linkage" is this module, and an "act" is an action on a device. An order is the request
+	// for one such action.
 	m.Counter("fengsui_linkage_acts_total", "Acts that a device has shown to be in force.", m.svc.Done.Load)
 	m.Counter("fengsui_linkage_troubles_total", "Acts that failed, could not be undone, or were held back.",
 		m.svc.Failures.Load)
 	m.Counter("fengsui_linkage_orders_held_total",
-		"Orders that had to wait because their alert came from logs, or for two-person approval.", m.svc.Held.Load)
+		"Orders that had to wait because their alert came from logs, or for two-person approval.",
+		m.svc.HeldOrders.Load)
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the position: this service
+	// depends on the ledger, to which it proposes commands, and on the incident cases, to which it writes. Budget is
+	// its shutdown timeout.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "linkage",
 		Order:   240,
@@ -111,8 +120,11 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// fromLogs reports whether a group's newest alert may come from a log line. Only the detectors that read events can
-// raise such an alert. Their alerts have a flow ID if they come from packets instead.
+// fromLogs reports whether the newest alert of a group may come from a log line rather than from packets. Orders for
+// such an alert wait until a staff member confirms them.
+//
+// Only the detectors that read events can raise an alert from a log line. An alert of theirs that comes from packets
+// has a flow ID. If the alert cannot be read, fromLogs assumes that it comes from a log line.
 func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	if !slices.Contains([]string{alert.Sigma, alert.Intel, scenario.Name, webattack.Name, business.Name}, g.Detector) {
 		return false
@@ -123,19 +135,20 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 
 func (m *Module) routes(r *api.Router) {
 	registerRoutes(r, m.cases.Port(), m.svc)
-	coverageRoute(r, m.policy.Coverage)
+	registerCoverageRoute(r, m.policy.Coverage)
 }
 
 func commands() []command.Command {
+	// 430 is the position of these commands in the help text.
 	return command.WithOrder(430, profilesCommand(), setCommand(), devicesCommand(), removeCommand(),
 		responseActCommand("block", "have devices block an attacker"),
 		responseActCommand("isolate", "have devices cut a host off"),
 		listCommand(), showCommand(), approveCommand(), liftCommand())
 }
 
-// auditAct writes an audit entry directly to the ledger, bypassing the recorder, which aggregates bursts of entries. It
-// falls back to the recorder if the ledger refuses the entry.
-func (m *Module) auditAct(ctx context.Context, object, action string) {
+// auditAction writes an audit entry directly to the ledger. It bypasses m.Recorder, the usual way to write entries,
+// because that merges bursts of entries into one. It falls back to the recorder if the ledger refuses the entry.
+func (m *Module) auditAction(ctx context.Context, object, action string) {
 	body, err := audit.Event{Object: object, Action: action}.Encode()
 	if err == nil {
 		_, err = m.Table(schema.TableAudit).Propose(ctx, ledger.Command{Kind: audit.KindEvent, Body: body})

@@ -13,7 +13,8 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// These are the routes for response devices and their orders. The API calls this feature "linkage".
+// These are the routes for response devices, such as firewalls, and for the orders that instruct them, such as to block
+// an address. The API calls this feature "linkage".
 const (
 	RouteResponse = api.Prefix + "/linkage"
 	RouteProfiles = RouteResponse + "/profiles"
@@ -24,154 +25,107 @@ const (
 	RouteOrder    = RouteOrders + "/{id}"
 )
 
-// handleAsMember registers a route whose handler receives the caller's roles in the emergency plan. It converts
-// response.ErrNotAllowed into a problem.
-func handleAsMember[I, O any](
+// handleAsMember registers a route whose handler receives a cases.Caller: the user with their roles in the site's
+// emergency plan. It converts response.ErrNotAllowed into the API error CodeNotAllowed.
+func handleAsMember[I, O any, D api.Declaration[I, O]](
 	router *api.Router,
-	engine casesmod.CasesPort,
+	casesPort casesmod.CasesPort,
 	tag string,
-	o api.Operation,
-	f func(context.Context, cases.Caller, *I) (O, error),
+	endpoint D,
+	handler func(context.Context, cases.Caller, *I) (O, error),
 ) {
-	casesmod.HandleAsMember(router, engine, tag, o, func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
-		out, err := f(ctx, caller, in)
-		if errors.Is(err, response.ErrNotAllowed) {
-			err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
-		}
-		return out, err
-	})
+	casesmod.HandleAsMember(router, casesPort, tag, endpoint,
+		func(ctx context.Context, caller cases.Caller, in *I) (O, error) {
+			out, err := handler(ctx, caller, in)
+			if errors.Is(err, response.ErrNotAllowed) {
+				err = api.Problemf(api.CodeNotAllowed, "", "%v", err)
+			}
+			return out, err
+		})
 }
 
-func registerRoutes(router *api.Router, engine casesmod.CasesPort, svc *response.Service) {
+func registerRoutes(router *api.Router, casesPort casesmod.CasesPort, svc *response.Service) {
 	const tag = "linkage"
-	type liftInput struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body response.Lifting
-	}
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteResponse,
-		ID:      "linkage",
-		Need:    user.RightAlerts,
-		Summary: "Devices that act, the plan's rules for them, and their orders",
-	},
+	handleAsMember(router, casesPort, tag, GetOverview,
 		func(_ context.Context, _ cases.Caller, in *response.Filter) (response.Overview, error) {
 			return svc.Overview(*in)
 		})
 	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
+		Method: "GET",
+		// A profile describes one supported kind of device.
 		Path:    RouteProfiles,
 		ID:      "linkage-profiles",
 		Need:    user.RightAlerts,
 		Summary: "Kinds of devices that the program knows",
 	},
 		func(context.Context, *api.NoInput) ([]response.Profile, error) { return response.Profiles() })
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:          "POST",
-		Path:            RouteDevices,
-		ID:              "set-linkage-device",
-		Need:            user.RightIssue,
-		NeedsRecentAuth: true,
-		Summary:         "Add or change a device",
-	},
+	handleAsMember(router, casesPort, tag, SetDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.Body[response.Device]) (response.Device, error) {
-			// A caller without a session uses the local socket, and so owns the machine.
-			return svc.SetDevice(ctx, in.Body, api.CallerOf(ctx).Session == nil)
+			// A caller without a session uses the local socket, and so owns the node's machine. Only that owner may
+			// set up privileged devices, such as those that run scripts.
+			isMachineOwner := api.CallerOf(ctx).Session == nil
+			return svc.SetDevice(ctx, in.Body, isMachineOwner)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDevice,
-		ID:      "remove-linkage-device",
-		Need:    user.RightIssue,
-		Summary: "Forget a device without open orders",
-	},
+	handleAsMember(router, casesPort, tag, RemoveDevice,
 		func(ctx context.Context, _ cases.Caller, in *api.PathName) (struct{}, error) {
 			return struct{}{}, svc.RemoveDevice(ctx, in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "POST",
+	handleAsMember(router, casesPort, tag, api.Operation{
+		Method: "POST",
+		// This route tests one device with a dry run, which shows the commands that would be sent and changes nothing.
 		Path:    RouteDevice + "/trials",
 		ID:      "try-linkage-device",
 		Need:    user.RightIssue,
 		Summary: "Give one device a dry order",
 	},
-		func(ctx context.Context, caller cases.Caller, in *trialInput) ([]*response.Order, error) {
+		func(ctx context.Context, caller cases.Caller, in *dryRunInput) ([]*response.Order, error) {
 			in.Body.DryRun = true
 			in.Body.Devices = []string{in.ID}
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteOrders,
-		ID:      "give-linkage-order",
-		Need:    user.RightTriage,
-		Summary: "Have devices block or isolate an address",
-	},
+	handleAsMember(router, casesPort, tag, SubmitOrders,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
 			return svc.Submit(ctx, caller, in.Body)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteOrder,
-		ID:      "linkage-order",
-		Need:    user.RightAlerts,
-		Summary: "An order, with what the device answered",
-	},
+	handleAsMember(router, casesPort, tag, GetOrder,
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Order(in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:          "POST",
-		Path:            RouteOrder + "/approve",
-		ID:              "approve-linkage-order",
-		Need:            user.RightCases,
-		NeedsRecentAuth: true,
-		Summary:         "Agree to an order",
-	},
+	handleAsMember(router, casesPort, tag, ApproveOrder,
 		func(ctx context.Context, caller cases.Caller, in *api.PathName) (*response.Order, error) {
 			return svc.Approve(ctx, caller, in.ID)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
+	handleAsMember(router, casesPort, tag, api.Operation{
 		Method:  "POST",
 		Path:    RouteOrder + "/decline",
 		ID:      "decline-linkage-order",
 		Need:    user.RightCases,
 		Summary: "Refuse an order",
 	},
-		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
+			// Declining shares its input type with lifting, but uses only the reason.
 			return svc.Decline(ctx, caller, in.ID, in.Body.Reason)
 		})
-	handleAsMember(router, engine, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteOrder + "/lift",
-		ID:      "lift-linkage-order",
-		Need:    user.RightTriage,
-		Summary: "End an order before its time",
-	},
-		func(ctx context.Context, caller cases.Caller, in *liftInput) (*response.Order, error) {
+	// Lifting an order ends it now, which undoes its effect.
+	handleAsMember(router, casesPort, tag, LiftOrder,
+		func(ctx context.Context, caller cases.Caller, in *LiftInput) (*response.Order, error) {
+			// Who records the person who lifts the order. It comes from the caller, never from the request.
 			in.Body.Who = caller.Person
 			return svc.Lift(ctx, in.ID, in.Body)
 		})
 }
 
-// TargetCoverage lists the assets and home networks that an order would cut off.
+// TargetCoverage lists the site's own assets and networks that an order against the target address would cut off.
 type TargetCoverage struct {
+	// Covers is nil if the address is not known to belong to the site.
 	Covers *api.Coverage `json:"covers,omitempty" doc:"absent: the address is not known as the site's own"`
 }
 
-func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
-	type target struct {
-		Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
-	}
-	api.Handle(router, "linkage", api.Operation{
-		Method:  "GET",
-		Path:    RouteCoverage,
-		ID:      "linkage-coverage",
-		Need:    user.RightAlerts,
-		Summary: "The assets and home networks that an order would cut off",
-	},
-		func(_ context.Context, in *target) (out TargetCoverage, err error) {
+func registerCoverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)) {
+	api.Handle(router, "linkage", GetCoverage,
+		func(_ context.Context, in *GetCoverageInput) (out TargetCoverage, err error) {
 			a, err := netip.ParseAddr(in.Target)
+			// An IPv6 zone, as in fe80::1%eth0, is not accepted.
 			if err != nil || a.Zone() != "" {
 				return out, api.Problemf(api.CodeBadRequest, "", "%.64q is not the address of one host", in.Target)
 			}
@@ -184,7 +138,7 @@ func coverageRoute(router *api.Router, loadIndex func() (*coverage.Index, error)
 		})
 }
 
-type trialInput struct {
+type dryRunInput struct {
 	ID   string `path:"id" maxLength:"128"`
 	Body response.Request
 }

@@ -1,4 +1,5 @@
-// Package storecatalogmod lists the site's stores by class of data and by node.
+// Package storecatalogmod serves an overview of the data that the site stores. For each class of data, such as alerts
+// or assets, the overview shows the store that holds it and the number of items, also by node.
 package storecatalogmod
 
 import (
@@ -7,7 +8,6 @@ import (
 	"strings"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/assets"
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/doctor/doctormod"
@@ -32,8 +32,8 @@ type Module struct {
 	catalog storecatalog.Catalog
 }
 
-// New returns the module, not yet open. Most counters request a page of one item, because they need only the totals
-// that come with it.
+// New returns the module, not yet open. It gives the catalog a counting function for each class of data. Most of these
+// functions request a page of one item, because they need only the totals that come with the page.
 func New(
 	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
@@ -41,8 +41,11 @@ func New(
 	return &Module{storecatalog.Catalog{
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {
+			// Balance returns the record counts of every stream in the site's journal.
 			balance, err := records.Balance(ctx)
 			for _, l := range balance.Streams {
+				// l.Class is the priority class of a journal stream, and not a class of data in the catalog. "alarm"
+				// streams hold the alerts of the two most severe levels, and "alert" streams hold the other alerts.
 				if l.Class == "alert" || l.Class == "alarm" {
 					n += int(l.Produced)
 				}
@@ -57,6 +60,7 @@ func New(
 			})
 			return l.Open, err
 		},
+		// The knowledge base consists of the lessons learned from closed incidents.
 		Knowledge: func(context.Context) (int, error) {
 			page, err := intel.Sharing.Lessons(sharing.CandidateFilter{Limit: 1})
 			return page.Total, err
@@ -71,6 +75,7 @@ func New(
 			return l.Total, err
 		},
 		Vulnerabilities: func(context.Context) (int, error) {
+			// Count the vulnerabilities that still need a fix, without restricting the scope to one site.
 			open, _, err := vulns.Findings("")
 			return open, err
 		},
@@ -88,13 +93,8 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
-	api.Handle(r, "node", api.Operation{
-		Method:  "GET",
-		Path:    RouteStores,
-		ID:      "stores",
-		Need:    user.RightViewSite,
-		Summary: "Each class of data: its store, its retention, and its count by node",
-	},
+	// "node" is the operation's API tag.
+	api.Handle(r, "node", ListStores,
 		func(ctx context.Context, _ *api.NoInput) ([]storecatalog.StoredClass, error) {
 			return m.catalog.List(ctx), nil
 		})
@@ -102,10 +102,11 @@ func (m *Module) routes(r *api.Router) {
 
 // Stores returns the classes of data.
 func Stores(ctx context.Context, c *api.Client) ([]storecatalog.StoredClass, error) {
-	return api.Get[[]storecatalog.StoredClass](ctx, c, RouteStores, nil)
+	return ListStores.Call(ctx, c, api.NoInput{})
 }
 
 func commands() []command.Command {
+	// 390 is the position of the command in help.
 	return command.WithOrder(390, command.Command{
 		Name: "store list", Args: "[--json]", Summary: "count each class of data, by store and node",
 		Help: `Traffic, logs, telemetry and devices' alerts are counted over the last 24 hours, incidents and vulnerabilities while they are open.

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// MaxFilterValues is the largest number of values that are named in a query. With more, Search scans all groups.
+// MaxFilterValues is the largest number of indicator values that Search lists in a query. With more values, Search
+// omits the filter and returns every value that the events have.
 const MaxFilterValues = 2000
 
 const (
@@ -41,14 +42,16 @@ type Group struct {
 	First, Last time.Time
 }
 
-// IsSearchable reports whether values of a kind can be found in stored events. Mail addresses are stored encrypted, and
-// a pattern needs complete events in order.
+// IsSearchable reports whether indicators of a kind can be found in stored events. Mail addresses cannot, because they
+// are stored encrypted. SHA-512 digests cannot, because no searched field holds them. STIX patterns cannot either,
+// because they must be evaluated on complete events in their order, whereas Search returns only groups.
 func IsSearchable(kind string) bool {
 	return kind != claim.KindPattern && kind != "email" && kind != "sha512"
 }
 
-// Search calls yield for each group of a node's events, before the given time, that may match the claims. The Group is
-// reused between calls.
+// Search looks for indicators in the events that a node stored before the given time. Each claim is an intelligence
+// source's statement that one value is an indicator. Search calls yield for each group of events that may match a
+// claim, so the caller must check the group. The Group is reused between calls.
 func Search(
 	ctx context.Context,
 	store Store,
@@ -60,26 +63,30 @@ func Search(
 	if len(claims) == 0 {
 		return nil
 	}
+	// Search each class of events, and in it each place: an event field that can hold one kind of indicator.
 	for _, class := range []event.Class{event.ClassTraffic, event.ClassLog} {
 		if err := store.Flush(ctx, class); err != nil {
 			return err
 		}
-		for _, p := range intel.Places() {
+		for _, place := range intel.Places() {
 			q := victorialogs.Query{
-				Query:        filter(p, claims),
+				Query:        filter(place, claims),
 				End:          before,
 				ExtraFilters: []string{fmt.Sprintf("{%s=%q}", event.Node, node)},
 			}
+			// Normally one query covers the whole retention period, with a margin of a week.
 			span := store.Retention(class) + week
 			oldest := before.Add(-span)
-			// The values are too many to name, so read every group, a week at a time.
+			// The values are too many to list in a filter, so read all events that have the field, a week at a time.
 			if len(claims) > MaxFilterValues || len(q.Query) > filterBytesMax {
-				q.Query = p.Field.String() + ":*"
+				q.Query = place.Field.String() + ":*"
 				span = week
 			}
+			// Go back in time by one span for each query. The loop does not run at all if the filter is empty, which
+			// means that no claim can occur in this field.
 			for ; q.Query != "" && q.End.After(oldest); q.End = q.Start {
 				q.Start = q.End.Add(-span)
-				if err := queryGroups(ctx, store, class, q, p, yield); err != nil {
+				if err := queryGroups(ctx, store, class, q, place, yield); err != nil {
 					return err
 				}
 			}
@@ -88,23 +95,27 @@ func Search(
 	return nil
 }
 
+// queryGroups groups the events that match q by the field of place, and calls yield for each group. If the field is
+// matched together with the destination port, or holds only the host of a URL, the port or the rest of the URL is part
+// of the grouping too.
 func queryGroups(
 	ctx context.Context,
 	store Store,
 	class event.Class,
 	q victorialogs.Query,
-	p intel.Place,
+	place intel.Place,
 	yield func(*Group),
 ) error {
-	by := []string{p.Field.String()}
-	if p.Port {
-		by = append(by, event.DestinationPort.String())
+	groupBy := []string{place.Field.String()}
+	if place.Port {
+		groupBy = append(groupBy, event.DestinationPort.String())
 	}
-	if p.Kind == intel.URL {
-		by = append(by, event.URLOriginal.String())
+	if place.Kind == intel.URL {
+		groupBy = append(groupBy, event.URLOriginal.String())
 	}
-	q.Query += " | stats by (" + strings.Join(by, ", ") + ") count() events, min(_time) earliest, max(_time) latest"
-	g := Group{Place: p}
+	q.Query += " | stats by (" + strings.Join(groupBy, ", ") +
+		") count() events, min(_time) earliest, max(_time) latest"
+	g := Group{Place: place}
 	return store.Query(ctx, class, q, func(r victorialogs.Row) error {
 		count, err := strconv.ParseUint(r.Get("events"), 10, 64)
 		first, firstErr := time.Parse(time.RFC3339Nano, r.Get("earliest"))
@@ -116,8 +127,9 @@ func queryGroups(
 		g.First = first
 		g.Last = last
 		g.Event.Reset("", last)
-		for _, name := range by {
-			// Set the field in the group's event.
+		for _, name := range groupBy {
+			// Name converts the name from text to the form that events use, and Str adds the field with the group's
+			// value.
 			g.Event.Str(g.Event.Name(name), r.Get(name))
 		}
 		yield(&g)
@@ -125,38 +137,42 @@ func queryGroups(
 	})
 }
 
-// filter returns a LogsQL filter that matches at least the events that have one of the claims in p's field. It returns
-// "" if none of the claims can occur there.
-func filter(p intel.Place, claims []claim.Claim) string {
+// filter returns a LogsQL filter that matches at least the events that have one of the claims in the field of place. It
+// returns "" if none of the claims can occur there.
+func filter(place intel.Place, claims []claim.Claim) string {
 	var terms []string
 	for _, c := range claims {
 		host := c.Observable().Host()
+		// network is invalid unless the claim is about a network.
 		network, _ := netip.ParsePrefix(c.Value)
+		portComparable := c.Kind == threat.IPPort && place.Port // an ip:port claim, and a field that goes with a port
 		switch {
-		case p.Kind == intel.IP && (c.Kind == threat.IP || c.Kind == threat.IPPort && p.Port):
+		case place.Kind == intel.IP && (c.Kind == threat.IP || portComparable):
 			terms = append(terms, fmt.Sprintf("=%q", host))
-		case p.Kind == intel.IP && network.Addr().Is4():
+		case place.Kind == intel.IP && network.Addr().Is4():
 			terms = append(terms, fmt.Sprintf("ipv4_range(%q)", c.Value))
-		case p.Kind == intel.IP && network.IsValid():
+		case place.Kind == intel.IP && network.IsValid():
 			terms = append(terms, fmt.Sprintf("ipv6_range(%q)", c.Value))
-		case p.Kind == intel.URL && c.Kind == threat.URL,
-			(p.Kind == intel.URL || p.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
+		// URLs and domains are searched by their host, and i(...) matches regardless of case. HasPrefix accepts the
+		// kinds "domain" and "domain:port".
+		case place.Kind == intel.URL && c.Kind == threat.URL,
+			(place.Kind == intel.URL || place.Kind == intel.Domain) && strings.HasPrefix(c.Kind, threat.Domain):
 			terms = append(terms, fmt.Sprintf("i(%q)", host))
-		case p.Kind.String() == c.Kind:
+		case place.Kind.String() == c.Kind:
 			terms = append(terms, fmt.Sprintf("i(%q)", c.Value))
 		}
 	}
 	if terms == nil {
 		return ""
 	}
-	return p.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
+	return place.Field.String() + ":(" + strings.Join(terms, " or ") + ")"
 }
 
 // Query returns a search with which a user can find the events that match a claim, or "" if there is none for its kind.
 func Query(c claim.Claim) string {
 	var terms []string
-	for _, p := range intel.Places() {
-		if term := filter(p, []claim.Claim{c}); term != "" {
+	for _, place := range intel.Places() {
+		if term := filter(place, []claim.Claim{c}); term != "" {
 			// With a single claim, "field:(term)" can be shortened to "field:term".
 			terms = append(terms, strings.TrimSuffix(strings.Replace(term, ":(", ":", 1), ")"))
 		}

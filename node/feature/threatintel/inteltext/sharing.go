@@ -10,10 +10,12 @@ import (
 	"fengsui/node/module/command"
 )
 
-func evidence(e threatintel.Evidence, name string) string {
+// evidenceText returns the title, source and alert of e on one line. name is used if e has no title.
+func evidenceText(e threatintel.Evidence, name string) string {
 	return strings.Join(strings.Fields(cmp.Or(e.Title, name)+" "+e.Source+" "+e.Alert), " ")
 }
 
+// truncationNote returns a line which says that only some rows are shown, or "" if all are.
 func (te Text) truncationNote(shown, total int) string {
 	if shown == total {
 		return ""
@@ -21,29 +23,35 @@ func (te Text) truncationNote(shown, total int) string {
 	return te.Line("… %d of %d: ask more narrowly, or with a higher --limit", shown, total)
 }
 
-// reports formats one line for each report on each candidate.
-func (te Text) reports(list []threatintel.Candidate) string {
+// reportTable formats a table with one row for each report of each candidate. A candidate is an indicator that sites
+// below have reported, and that this site may adopt (put into force). A report's basis is how its site obtained the
+// indicator, such as from an alert or a honeypot.
+func (te Text) reportTable(list []threatintel.Candidate) string {
 	var rows [][]any
 	for _, c := range list {
+		// T translates a text into the user's language, and command.Word marks a table cell for translation.
 		state := te.T(c.State)
 		if c.AlertOnly && c.State == sharing.StateAdopted {
 			state += te.T(" (alert only)")
 		}
 		for _, r := range c.Reports {
+			// Add up the reporting site's live matches (Hits) and its matches in events that were stored earlier
+			// (Stored).
 			var hits uint32
 			for _, s := range c.Sightings {
 				if s.Site == r.Origin.String() {
 					hits += s.Hits + s.Stored
 				}
 			}
-			note := evidence(r.Evidence, cmp.Or(r.Description, c.Name))
+			note := evidenceText(r.Evidence, cmp.Or(r.Description, c.Name))
+			// HoldReason says why a safeguard holds the candidate back as a likely false positive.
 			if c.HoldReason != "" {
 				note = te.Message(c.HoldReason) + "; " + note
 			}
 			rows = append(rows, []any{
 				c.Key,
 				state,
-				c.Independent,
+				c.IndependentReporters,
 				r.Origin.String(),
 				command.Word(r.Basis),
 				r.Confidence,
@@ -53,6 +61,9 @@ func (te Text) reports(list []threatintel.Candidate) string {
 			})
 		}
 	}
+	// The column "independent" counts the independent reporters of the candidate. This site counts as one, and so does
+	// each direct child together with the sites below it. The rows are already lists of cells, so the last argument
+	// returns them unchanged.
 	return table(te, rows, []string{
 		"candidate", "state", "independent", "origin", "basis", "confidence", "sightings", "last", "evidence…",
 	}, func(row []any) []any { return row })
@@ -60,7 +71,7 @@ func (te Text) reports(list []threatintel.Candidate) string {
 
 // Candidates formats the indicators that sites below have reported, and the counts of refused reports.
 func (te Text) Candidates(p sharing.CandidatePage) string {
-	out := te.reports(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
+	out := te.reportTable(p.Rows) + te.truncationNote(len(p.Rows), p.Total) +
 		te.Line("%d new, %d adopted, %d rejected, %d held by a safeguard", p.States[sharing.StateNew],
 			p.States[sharing.StateAdopted], p.States[sharing.StateRejected], p.States[sharing.StateHeld])
 	for _, r := range p.Refused {
@@ -79,9 +90,10 @@ func (te Text) Shared(p sharing.SharedPage) string {
 				command.Word(indicator.Evidence.Basis),
 				indicator.Confidence,
 				te.formatTime(indicator.Evidence.Last, time.DateTime),
-				evidence(indicator.Evidence, indicator.Name),
+				evidenceText(indicator.Evidence, indicator.Name),
 			}
 		}) + te.truncationNote(len(p.Rows), p.Total)
+	// LeftOut counts the indicators that are marked for sharing but cannot be shared.
 	if p.LeftOut > 0 {
 		out += te.Line("at least %d are marked and not shared: over the limit of %d, or a URL with personal data",
 			p.LeftOut, threatintel.MarkedMax)
@@ -92,14 +104,18 @@ func (te Text) Shared(p sharing.SharedPage) string {
 	return out + te.Line("%d shared with %s and the sites above it", p.Total, p.Parent)
 }
 
-// Rules formats the rules for automatic sharing and adoption.
+// Rules formats the rules for automatic sharing and adoption. An indicator is adopted if r.Sites independent sites
+// report it, or if one of the sites in r.Trusted does. r.Withhold lists the kinds of finding that are not shared
+// automatically.
 func (te Text) Rules(r sharing.SharingRules) string {
 	sites := te.T("off")
 	if r.Sites > 0 {
 		sites = te.Sprintf("adopt what %d independent sites report", r.Sites)
 	}
-	return te.pair(9, "sites", sites) + te.pair(9, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), te.T("none"))) +
-		te.pair(9, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
+	const nameWidth = 9
+	return te.pair(nameWidth, "sites", sites) +
+		te.pair(nameWidth, "trusted", cmp.Or(strings.Join(r.Trusted, ", "), te.T("none"))) +
+		te.pair(nameWidth, "withheld", cmp.Or(strings.Join(r.Withhold, ", "), te.T("none")))
 }
 
 func (te Text) lessonState(l sharing.LessonEntry) string {
@@ -137,10 +153,12 @@ func (te Text) Lesson(l sharing.LessonEntry) (out string) {
 		{"handling", l.Handling},
 		{"advice", l.Advice},
 	} {
-		for line := range strings.SplitSeq(cmp.Or(field[1], "-"), "\n") {
-			out = out + te.pair(9, field[0], line)
+		name, value := field[0], field[1]
+		for line := range strings.SplitSeq(cmp.Or(value, "-"), "\n") {
+			const nameWidth = 9
+			out += te.pair(nameWidth, name, line)
 			// Only the first line of a field shows its name.
-			field[0] = ""
+			name = ""
 		}
 	}
 	return out

@@ -14,7 +14,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text formats output in the language of a command's user.
+// Text formats output in the language of a command's user. Its T, Sprintf and Message methods translate a string, and
+// command.Word marks a table cell for translation.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -25,11 +26,13 @@ func (te Text) Line(format string, args ...any) string {
 	return terminal.Clean(te.Sprintf(format, args...)) + "\n"
 }
 
-// pair formats a line with a name and its value.
+// pair formats a line with a translated name, padded to width, and its value.
 func (te Text) pair(width int, name, value string) string {
 	return te.Line("%s %s", terminal.Pad(te.T(name), width), value)
 }
 
+// table formats items as a table, or returns "" if there are none. A column whose header ends in "…" may be cut in a
+// narrow terminal.
 func table[T any](text Text, items []T, header []string, row func(T) []any) string {
 	if len(items) == 0 {
 		return ""
@@ -50,9 +53,10 @@ func (te Text) formatTime(t time.Time, layout string) string {
 	return beijing.Format(t, layout)
 }
 
-// Update formats the result of an import or a pull.
+// Update formats the result of importing a file or of fetching a feed.
 func (te Text) Update(source string, u threatintel.Update, dryRun bool) string {
 	summary := te.Sprintf("%d new, %d changed, %d as they were, %d removed; ", u.New, u.Changed, u.Unchanged, u.Removed)
+	// A warning list holds harmless values instead of indicators, so the counts do not apply.
 	if u.Format == threatintel.KindWarnings {
 		summary = ""
 	}
@@ -74,12 +78,13 @@ func (te Text) Page(p threatintel.Page) string {
 			command.Word(r.Type),
 			r.Confidence,
 			command.Word(r.State),
+			// This is the number of matches today, or 0 if the indicator has never been seen.
 			cmp.Or(r.Seen, &threatintel.Sighting{}).Today,
 			te.formatTime(r.Expires, time.DateOnly),
 			cmp.Or(r.Name, r.Family),
 		}
 	})
-	// Cut means that the search ran out of time.
+	// More means that further rows match, and Cut that the search ran out of time.
 	if p.More || p.Cut {
 		out += te.T("… and maybe more: ask more narrowly, or with a higher --limit\n")
 	}
@@ -94,13 +99,17 @@ func (te Text) Page(p threatintel.Page) string {
 	})
 }
 
-// Findings formats the results of a look-up, with nine fields for each entry that was found.
+// Findings formats the results of a look-up, with one row for each entry that was found and for each invalid value. A
+// second table lists the matching candidates, which are indicators that sites below have reported and that this site
+// may adopt.
 func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out string) {
 	var rows [][]any
 	var candidates []threatintel.Candidate
 	known := 0
 	for _, f := range all {
-		known += min(1, len(f.Entries))
+		if len(f.Entries) > 0 {
+			known++
+		}
 		for _, e := range f.Entries {
 			rows = append(rows, []any{
 				f.Value, e.Key, e.Stage, e.Confidence, command.Word(e.Type),
@@ -117,12 +126,15 @@ func (te Text) Findings(all []threatintel.Finding, took time.Duration) (out stri
 	return table(te, rows, []string{
 		"asked", "indicator", "stage", "confidence", "type", "family", "actor", "platform", "state", "description…",
 	}, func(row []any) []any { return row }) +
-		te.reports(candidates) +
+		te.reportTable(candidates) +
 		te.Line("%d of %d known, in %v", known, len(all), took.Round(100*time.Microsecond))
 }
 
 // Details formats the details of one entry.
 func (te Text) Details(d threatintel.Details) (out string) {
+	const nameWidth = 12
+	// HoldReason is set if the entry is not in force because it would probably match harmless traffic. Grade is the
+	// confidence as a word. "kin" lists other entries with the same malware family, actor or /24 network.
 	for _, field := range [][2]string{
 		{"indicator", d.Key},
 		{"name", d.Name},
@@ -138,31 +150,36 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		{"expires", te.formatTime(d.Expires, time.DateOnly)},
 		{"kin", strings.Join(d.Related, " ")},
 	} {
-		out += te.pair(12, field[0], cmp.Or(field[1], "-"))
+		out += te.pair(nameWidth, field[0], cmp.Or(field[1], "-"))
 	}
 	if d.AlertOnly {
-		out += te.pair(12, "response", te.T("none automatically: only one other site has reported it"))
+		out += te.pair(nameWidth, "response", te.T("none automatically: only one other site has reported it"))
 	}
 	for _, b := range d.Blocks {
-		out += te.pair(12,
-			"blocked",
+		out += te.pair(nameWidth, "blocked",
 			te.Sprintf("%s by %s/%s at %s", b.Network, b.Issuer, b.List, cmp.Or(b.Site, te.T("its targets"))))
 	}
 	out += "\n" +
-		table(te, d.Voices, []string{"source", "says", "trust", "weight", "since"}, func(v claim.WeightedClaim) []any {
-			verdict := fmt.Sprint(v.Confidence)
-			if v.Benign {
-				verdict += te.T(" harmless")
-			}
-			return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
-		})
-	first := te.T("not seen")
+		// WeightedClaims lists each source's statement about the indicator.
+		table(te, d.WeightedClaims, []string{"source", "says", "trust", "weight", "since"},
+			func(v claim.WeightedClaim) []any {
+				verdict := fmt.Sprint(v.Confidence)
+				if v.Benign {
+					verdict += te.T(" harmless")
+				}
+				return []any{v.Site + "/" + v.Source, verdict, v.Trust, v.Weight, te.formatTime(v.Seen, time.DateTime)}
+			})
+	firstSeen := te.T("not seen")
 	if len(d.Sightings) > 0 {
-		first = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
+		firstSeen = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
 	return out +
 		"\n" +
-		te.Line("%s; stored events were searched at: %s", first, cmp.Or(strings.Join(d.Hunted, " "), te.T("no site"))) +
+		// SearchedSites lists the sites that have searched their stored events for the indicator. A sighting sums up
+		// the matches at one site: Stored counts those that such a search found, and Hits those since the indicator
+		// became known.
+		te.Line("%s; stored events were searched at: %s", firstSeen,
+			cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
 			func(s threatintel.Sighting) []any {
 				return []any{
@@ -188,11 +205,14 @@ func (te Text) Cloud(answers []reputation.Answer) (out string) {
 		te.T("no cloud service is among the sources: fengsui intel source set NAME threatbook --secret -\n"))
 }
 
-// Sources formats the list of sources.
+// Sources formats the list of sources. Claims is the number of a source's entries, and Parts is the number of files
+// that hold them. A private source is not passed on to other sites. A shared source is reported to the sites above. A
+// silent source is overdue for an update.
 func (te Text) Sources(list []threatintel.SourceState) string {
 	return cmp.Or(table(te, list, []string{
 		"source", "kind", "trust", "entries", "parts", "bytes", "updated", "note…",
 	}, func(s threatintel.SourceState) []any {
+		// Own lists the site's own names and networks, which are never treated as indicators.
 		note := cmp.Or(te.Message(s.Error), s.URL, strings.Join(s.Own, " "))
 		if s.Private {
 			note = te.T("private ") + note

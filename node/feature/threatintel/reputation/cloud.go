@@ -21,13 +21,14 @@ import (
 const (
 	queryTimeout     = 20 * time.Second
 	maxResponseBytes = 8 << 20
-	valuesMax        = 20 // per topic
+	valuesMax        = 20 // values kept per topic of a Fact
 )
 
 // errIncomplete marks an answer whose facts are valid, although the service has omitted some or is still analysing.
 var errIncomplete = errors.New("incomplete")
 
-// Answer is the result from one service.
+// Answer is the result from one service. State is "unknown" if the service has no data about the value. Why explains
+// the states "partial", "refused" and "offline".
 type Answer struct {
 	Source string `json:"source"`
 	State  string `json:"state" enum:"answered,partial,unknown,refused,offline"`
@@ -35,7 +36,7 @@ type Answer struct {
 	Facts  []Fact `json:"facts,omitempty"`
 }
 
-// Fact holds a service's values for one topic.
+// Fact holds a service's values for one topic, which is a kind of information such as detections or popularity.
 type Fact struct {
 	Topic  string   `json:"topic" enum:"type,detections,popularity,created,updated,expires,osint,samples,pivots,addresses,registration,domains,certificate"`
 	Values []string `json:"values"`
@@ -47,10 +48,11 @@ func DefaultURL(service string) string { return adapters[service].baseURL }
 // Ask queries one service about an observable. service selects the adapter, and source is the name under which the
 // answer is reported.
 func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, observable threat.Observable) Answer {
-	a, keyParam := adapters[service], ""
-	calls := a.calls[observable.Kind]
+	adapter := adapters[service]
+	// The adapter lists the API calls to make for each kind of observable. All file hashes share the calls for "file".
+	calls := adapter.calls[observable.Kind]
 	if slices.Contains([]string{"md5", "sha1", "sha256"}, observable.Kind) {
-		calls = a.calls["file"]
+		calls = adapter.calls["file"]
 	}
 	if calls == nil {
 		return Answer{
@@ -59,9 +61,11 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 			Why:    "it is not asked about values of the kind " + observable.Kind,
 		}
 	}
-	endpoint.Header = a.header
-	if a.parameter != "" {
-		keyParam = "&" + a.parameter + "=" + url.QueryEscape(endpoint.Secret)
+	// The API key goes either into a header or into a query parameter.
+	endpoint.Header = adapter.header
+	keyParam := ""
+	if adapter.parameter != "" {
+		keyParam = "&" + adapter.parameter + "=" + url.QueryEscape(endpoint.Secret)
 		endpoint.Secret = ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
@@ -70,17 +74,18 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	defer conn.Close()
 	answer := Answer{Source: source, State: "answered"}
 	facts := map[string][]string{}
-	for i, c := range calls {
-		body, _, err := conn.Get(ctx,
-			strings.TrimSuffix(endpoint.URL, "/")+strings.Replace(c.path, "{}", url.QueryEscape(observable.Value), 1)+
-				keyParam,
-			"application/json")
+	for i, apiCall := range calls {
+		// In a call's path, {} stands for the value that is looked up.
+		path := strings.Replace(apiCall.path, "{}", url.QueryEscape(observable.Value), 1)
+		body, _, err := conn.Get(ctx, strings.TrimSuffix(endpoint.URL, "/")+path+keyParam, "application/json")
 		if err == nil {
-			err = a.read(c, body, facts)
+			err = adapter.parseResponse(apiCall, body, facts)
+		}
+		if err == nil {
+			continue
 		}
 		switch {
-		case err == nil:
-		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call
+		case i > 0 || errors.Is(err, errIncomplete): // many licences cover only the first call, so later ones may fail
 			answer.State = "partial"
 			answer.Why = cmp.Or(answer.Why, err.Error())
 		case errors.Is(err, client.ErrOffline):
@@ -102,26 +107,31 @@ func Ask(ctx context.Context, source, service string, endpoint client.Endpoint, 
 	return answer
 }
 
-// read adds the values in the response to one call to facts, by topic.
-func (a adapter) read(c call, body []byte, facts map[string][]string) error {
+// parseResponse parses body, the response to apiCall, and adds the values in it to facts, by topic.
+func (a adapter) parseResponse(apiCall call, body []byte, facts map[string][]string) error {
 	var tree any
 	if err := json.Unmarshal(body, &tree); err != nil {
 		return errors.New("the answer is not JSON")
 	}
 	status := strings.Join(valuesAtPath(tree, a.statusPath), "")
 	message := fmt.Sprintf("the service says %s: %s", status, strings.Join(valuesAtPath(tree, a.messagePath), ""))
-	if object, _ := tree.(map[string]any); object == nil || status == "" && object["data"] == nil {
+	object, _ := tree.(map[string]any)
+	hasStatusOrData := status != "" || object["data"] != nil
+	if object == nil || !hasStatusOrData {
 		return errors.New("the response is not in this service's format")
-	} else if strings.HasPrefix(status, "-") {
+	}
+	if strings.HasPrefix(status, "-") { // a negative status is a refusal
 		return errors.New(message)
 	}
-	for topic, paths := range c.topicPaths {
+	// Each topic has a space-separated list of JSON paths, which are relative to the path apiCall.root.
+	for topic, paths := range apiCall.topicPaths {
 		for path := range strings.FieldsSeq(paths) {
-			for _, text := range valuesAtPath(tree, c.root+"."+path) {
+			for _, text := range valuesAtPath(tree, apiCall.root+"."+path) {
+				// A member whose name ends in _date holds a Unix time. Show it as a date.
 				if seconds, err := strconv.ParseInt(text, 10, 64); err == nil && strings.HasSuffix(path, "_date") {
 					text = beijing.Format(time.Unix(seconds, 0), time.DateOnly)
 				}
-				// -1 means that the domain has no rank
+				// Skip empty and duplicate values, and -1, which means that the domain has no rank.
 				if text != "" && text != "-1" && len(facts[topic]) < valuesMax && !slices.Contains(facts[topic], text) {
 					facts[topic] = append(facts[topic], text)
 				}
@@ -143,7 +153,7 @@ func valuesAtPath(tree any, path string) (found []string) {
 	var members []any
 	switch t := tree.(type) {
 	case string:
-		found = []string{threat.Brief(t)}
+		found = []string{threat.Truncate(t)}
 	case float64:
 		found = []string{strconv.FormatFloat(t, 'f', -1, 64)}
 	case []any:
@@ -157,7 +167,8 @@ func valuesAtPath(tree any, path string) (found []string) {
 			}
 		}
 	}
-	// A scalar counts only at the end of the path.
+	// Return a string or number only if the whole path has been consumed. Otherwise discard it and descend into the
+	// selected members.
 	if path == "" {
 		return found
 	}

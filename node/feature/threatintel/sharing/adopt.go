@@ -17,7 +17,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Rules by which a candidate is adopted automatically: enough independent sites report it, or a trusted site does.
+// These name the rules by which a candidate (see SharingRules) is adopted automatically: enough independent sites
+// report it, or a trusted site does.
 const (
 	RuleSites   = "sites"
 	RuleTrusted = "trusted"
@@ -25,11 +26,12 @@ const (
 
 const rejectedMax = 10_000 // beyond this, the oldest rejections are forgotten
 
-// adoptionLimits returns how many items of a kind a site may adopt in total, by rules, and from the trusted sites of
-// one child.
-func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
-	if k == lessons {
-		return 500, 400, 100
+// adoptionLimits returns the limits on a site's adoptions of one kind, indicators or lessons. total limits all
+// adoptions, and byRules limits the automatic ones. byOneChild limits those that come from trusted sites in the subtree
+// of one direct child.
+func (k kind) adoptionLimits() (total, byRules, byOneChild int) {
+	if k == lessonKind {
+		return 500, 400, 100 // total, by rules, by one child
 	}
 	return 5000, 4000, 1000
 }
@@ -39,9 +41,12 @@ func (k kind) adoptionLimits() (all, byRules, byOneChild int) {
 // sites below.
 type SharingRules struct {
 	// Sites is the number of independent sites that must report an indicator before it is adopted. Sites below the same
-	// direct child count as one.
-	Sites    int      `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
-	Trusted  []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"`
+	// direct child count as one. It must be at least 2, or 0 to turn this rule off.
+	Sites int `json:"sites" minimum:"0" maximum:"100" doc:"adopt what so many independent sites report: at least 2, or 0 for never"`
+	// Trusted lists the sites whose report alone is enough for an adoption. Alerts on an indicator that was adopted in
+	// this way trigger no automatic response.
+	Trusted []string `json:"trusted,omitempty" maxItems:"200" doc:"adopt what one of these sites reports; its alerts trigger no automatic response"` //nolint:lll // a tag cannot be wrapped
+	// Withhold lists the kinds of this site's own findings that are not shared automatically.
 	Withhold []string `json:"withhold,omitempty" maxItems:"3" doc:"findings that are not shared automatically: alert, honeypot, file"`
 }
 
@@ -77,7 +82,10 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 		if err != nil {
 			return err
 		}
-		next := &storedRules{cmp.Or(all["rules"], &storedRules{Head: docstore.Head{ID: "rules"}}).Head, r}
+		next := &storedRules{Head: docstore.Head{ID: "rules"}, SharingRules: r}
+		if old := all["rules"]; old != nil {
+			next.Head = old.Head
+		}
 		return s.cfg.Docs.Commit(ctx,
 			"rules of sharing",
 			fmt.Sprintf("set: sites %d, trusted %.300s, withheld %v", r.Sites, fmt.Sprint(r.Trusted), r.Withhold),
@@ -85,18 +93,21 @@ func (s *Service) SetRules(ctx context.Context, r SharingRules) error {
 	})
 }
 
-// decision is the adoption or rejection of a candidate. It is stored under the ID of the candidate's item.
+// decision is the adoption or rejection of a candidate. It is stored under the candidate's ID. By names the user who
+// decided. For an automatic adoption, Rule names the rule instead.
 type decision struct {
 	docstore.Head
-	Rejected  bool          `json:"rejected,omitempty"`
-	By        string        `json:"by,omitempty"`
-	Rule      string        `json:"rule,omitempty"`
-	Via       identity.Site `json:"via,omitempty"`    // the child whose trusted site has reported it
-	Origin    identity.Site `json:"origin,omitempty"` // set for a lesson
+	Rejected bool   `json:"rejected,omitempty"`
+	By       string `json:"by,omitempty"`
+	Rule     string `json:"rule,omitempty"`
+	// for RuleTrusted, the direct child whose subtree has the trusted site
+	Via       identity.Site `json:"via,omitempty"`
+	Origin    identity.Site `json:"origin,omitempty"` // for a lesson, the site that reported it
 	Indicator *claim.Claim  `json:"indicator,omitempty"`
 	Lesson    *Lesson       `json:"lesson,omitempty"`
-	// Added is strictly increasing, because nodes search their stored events only for indicators newer than those that
-	// they know.
+	// Added is the time of the decision, and is strictly increasing across decisions. A node searches its stored events
+	// only for indicators that were added after the newest one that it knows, so it would miss an indicator with an
+	// equal or earlier time.
 	Added time.Time `json:"added"`
 }
 
@@ -111,9 +122,9 @@ func (d *decision) state() string {
 type Decisions struct {
 	all *docstore.Collection[*decision]
 
-	mu      sync.Mutex
-	change  uint64
-	adopted []threatintel.Adopted
+	mu             sync.Mutex
+	cachedRevision uint64
+	adopted        []threatintel.Adopted
 }
 
 // OpenDecisions opens the decisions of a site.
@@ -124,13 +135,14 @@ func OpenDecisions(docs *docstore.Store) *Decisions {
 // Watch implements threatintel.Adoptions.
 func (d *Decisions) Watch() <-chan struct{} { return d.all.Watch() }
 
-// Indicators implements threatintel.Adoptions.
+// Indicators implements threatintel.Adoptions. It returns the adopted indicators, oldest first, and the revision of the
+// decisions. The list is cached until that revision changes.
 func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	all, change, err := d.all.Read()
-	if change != d.change {
-		d.change = change
+	all, revision, err := d.all.Read()
+	if revision != d.cachedRevision {
+		d.cachedRevision = revision
 		d.adopted = nil
 		for _, adoption := range slices.SortedFunc(maps.Values(all), oldestFirst) {
 			if adoption.Indicator != nil {
@@ -142,46 +154,55 @@ func (d *Decisions) Indicators() ([]threatintel.Adopted, uint64, error) {
 			}
 		}
 	}
-	return d.adopted, change, err
+	return d.adopted, revision, err
 }
 
 func oldestFirst(a, b *decision) int {
 	return cmp.Or(a.Added.Compare(b.Added), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeReports merges reports into one claim. Each value is the rank-th best among the branches (a branch is a direct
-// child with all sites below it), so with rank 2 no single branch can raise it.
-func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
-	ranked := func(metric func(*claim.Claim) int64) int64 {
+// mergeReports merges the reports about one indicator into one claim.
+//
+// Reports are grouped by branch, which is a direct child with all sites below it. For each metric, such as the
+// confidence, mergeReports first takes the highest value within each branch. rank then selects among the branches: 1
+// takes the highest value, and 2 the second highest. With rank 2, no single branch can raise the result.
+func (s *snapshot) mergeReports(reports []*report, rank int) *claim.Claim {
+	selectByRank := func(metric func(*claim.Claim) int64) int64 {
 		best := map[identity.Site]int64{}
-		for _, r := range list {
-			if old, known := best[s.branch(r.Origin)]; !known || metric(r.Item.Indicator) > old {
-				best[s.branch(r.Origin)] = metric(r.Item.Indicator)
+		for _, r := range reports {
+			branch, value := s.childOf(r.Origin), metric(r.Item.Indicator)
+			if old, known := best[branch]; !known || value > old {
+				best[branch] = value
 			}
 		}
-		return slices.Sorted(maps.Values(best))[len(best)-rank]
+		ascending := slices.Sorted(maps.Values(best))
+		return ascending[len(ascending)-rank]
 	}
-	c := *list[0].Item.Indicator
-	c.Confidence = int(ranked(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
+	c := *reports[0].Item.Indicator
+	c.Confidence = int(selectByRank(func(c *claim.Claim) int64 { return int64(c.Confidence) }))
 	// A smaller severity is more severe, so rank the negated values. An unset severity counts as 2.
-	c.Severity = int(-ranked(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
-	// Round to whole days, so that an ongoing finding does not change the catalogue every hour.
-	c.Seen = time.Unix(ranked(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
+	c.Severity = int(-selectByRank(func(c *claim.Claim) int64 { return -int64(cmp.Or(c.Severity, 2)) }))
+	// Round to whole days. Otherwise an ongoing finding would change the catalogue, the policy that distributes this
+	// site's indicators, every hour.
+	c.Seen = time.Unix(selectByRank(func(c *claim.Claim) int64 { return c.Seen.Unix() }), 0).UTC().Truncate(claim.Day)
 	c.Until = time.Time{}
 	// MaxInt64 stands for a claim that never expires.
-	if end := ranked(func(c *claim.Claim) int64 {
+	expiry := selectByRank(func(c *claim.Claim) int64 {
 		if c.Expires().IsZero() {
 			return math.MaxInt64
 		}
 		return c.Expires().Unix()
-	}); end != math.MaxInt64 {
-		c.Until = time.Unix(min(end, c.Seen.AddDate(10, 0, 0).Unix()), 0).UTC().Truncate(claim.Day).Add(claim.Day)
+	})
+	if expiry != math.MaxInt64 {
+		// Limit the expiry to ten years after the claim was seen, and move it to the end of its day.
+		expiry = min(expiry, c.Seen.AddDate(10, 0, 0).Unix())
+		c.Until = time.Unix(expiry, 0).UTC().Truncate(claim.Day).Add(claim.Day)
 	}
 	// Combine the TLP labels of all reports, and tag the claim with its first three origins. A claim.WeightedClaim is
 	// one source's claim, and serves here only to pass the labels to claim.Join.
-	labels := make([]claim.WeightedClaim, len(list))
+	labels := make([]claim.WeightedClaim, len(reports))
 	c.Tags = slices.Clone(c.Tags)
-	for i, r := range list {
+	for i, r := range reports {
 		labels[i].TLP = r.Item.Indicator.TLP
 		if i < 3 {
 			c.Tags = append(c.Tags, "from:"+r.Origin.String())
@@ -194,65 +215,78 @@ func (s *snapshot) mergeReports(list []*report, rank int) *claim.Claim {
 // isWideNetwork reports whether c is a network that is too large for a rule to adopt.
 func isWideNetwork(c *claim.Claim) bool {
 	p, err := netip.ParsePrefix(c.Value)
-	return err == nil && (p.Bits() < 24 || p.Addr().Is6() && p.Bits() < 48)
+	if err != nil {
+		return false
+	}
+	if p.Addr().Is6() {
+		return p.Bits() < 48
+	}
+	return p.Bits() < 24
 }
 
-// decideByRules returns the adoption that the rules call for, or nil.
-func (s *snapshot) decideByRules(rules SharingRules, list []*report) *decision {
-	list = slices.DeleteFunc(list, func(r *report) bool {
+// decideByRules returns the adoption that the rules call for, or nil. All reports concern the same candidate. Reports
+// of an indicator with less than medium confidence are ignored.
+func (s *snapshot) decideByRules(rules SharingRules, reports []*report) *decision {
+	reports = slices.DeleteFunc(reports, func(r *report) bool {
 		return r.Item.Indicator != nil && r.Item.Indicator.Confidence < claim.Medium
 	})
-	trustedIndex := slices.IndexFunc(list, func(r *report) bool {
+	trustedIndex := slices.IndexFunc(reports, func(r *report) bool {
 		return slices.Contains(rules.Trusted, r.Origin.String())
 	})
 	var d *decision
 	switch {
 	// Only indicators, not lessons, are adopted by the number of independent reports.
-	case rules.Sites >= 2 && s.countIndependent(list) >= rules.Sites && list[0].Item.Indicator != nil:
-		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(list, 2)}
+	case rules.Sites >= 2 && s.countIndependent(reports) >= rules.Sites && reports[0].Item.Indicator != nil:
+		const secondHighest = 2
+		d = &decision{Rule: RuleSites, Indicator: s.mergeReports(reports, secondHighest)}
 	case trustedIndex < 0:
 		return nil
-	case list[trustedIndex].Item.Lesson != nil:
+	case reports[trustedIndex].Item.Lesson != nil:
 		return &decision{
 			Rule:   RuleTrusted,
-			Via:    s.branch(list[trustedIndex].Origin),
-			Origin: list[trustedIndex].Origin,
-			Lesson: list[trustedIndex].Item.Lesson,
+			Via:    s.childOf(reports[trustedIndex].Origin),
+			Origin: reports[trustedIndex].Origin,
+			Lesson: reports[trustedIndex].Item.Lesson,
 		}
 	default:
 		d = &decision{
 			Rule:      RuleTrusted,
-			Via:       s.branch(list[trustedIndex].Origin),
-			Indicator: s.mergeReports(list[trustedIndex:trustedIndex+1], 1),
+			Via:       s.childOf(reports[trustedIndex].Origin),
+			Indicator: s.mergeReports(reports[trustedIndex:trustedIndex+1], 1),
 		}
 	}
 	// guard returns the reason why an indicator must not be used, for example because it is the site's own address.
 	if isWideNetwork(d.Indicator) || s.guard(d.Indicator) != "" {
 		return nil
 	}
-	d.Indicator.Platform = "" // it would notify every unit that runs the product
+	// Platform lists affected products; it would trigger a notice to every organization that runs one
+	d.Indicator.Platform = ""
 	return d
 }
 
-// quota counts adoptions against their limits.
+// quota counts adoptions against their limits. used holds the counters; see count for their keys. latestAdded is the
+// time after which the next decision is dated.
 type quota struct {
-	used   map[string]int
-	newest time.Time
+	used        map[string]int
+	latestAdded time.Time
 }
 
 func (s *snapshot) quota() *quota {
-	q := &quota{used: map[string]int{}, newest: s.now.Truncate(time.Microsecond)}
+	q := &quota{used: map[string]int{}, latestAdded: s.now.Truncate(time.Microsecond)}
 	for _, d := range s.decisions {
 		q.count(d, 1)
-		if d.Added.After(q.newest) {
-			q.newest = d.Added
+		if d.Added.After(q.latestAdded) {
+			q.latestAdded = d.Added
 		}
 	}
 	return q
 }
 
-// count adds n to the counters of an adoption: those for its kind, for adoptions by rule, and for its child. The first
-// character of an ID is the prefix of its kind.
+// count adds n to the counters of an adoption. It ignores nil and rejections.
+//
+// Each counter's key begins with the prefix of the adoption's kind, which is the first character of its ID. The prefix
+// alone counts all adoptions. With " rules" it counts the automatic ones, and with " via CHILD" the automatic ones from
+// one child.
 func (q *quota) count(d *decision, n int) {
 	if d != nil && !d.Rejected {
 		q.used[d.ID[:1]] += n
@@ -263,21 +297,23 @@ func (q *quota) count(d *decision, n int) {
 	}
 }
 
-// replace timestamps d and counts it instead of old, which may be nil. It returns false if that would exceed a limit.
+// replace counts d instead of old, which may be nil, and sets d.Added. It returns false, and changes nothing, if d
+// would exceed a limit.
 func (q *quota) replace(k kind, old, d *decision) bool {
 	q.count(old, -1)
-	all, byRules, byOneChild := k.adoptionLimits()
+	total, byRules, byOneChild := k.adoptionLimits()
 	// An adoption must fit the total limit and, where they apply, the limits for rules and for one child. A rejection
 	// uses no quota.
-	if !d.Rejected &&
-		(q.used[k.idPrefix] >= all || d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules ||
-			d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild) {
+	totalFull := q.used[k.idPrefix] >= total
+	rulesFull := d.Rule != "" && q.used[k.idPrefix+" rules"] >= byRules
+	childFull := d.Via != "" && q.used[k.idPrefix+" via "+d.Via.String()] >= byOneChild
+	if !d.Rejected && (totalFull || rulesFull || childFull) {
 		q.count(old, 1)
 		return false
 	}
 	q.count(d, 1)
-	q.newest = q.newest.Add(time.Microsecond)
-	d.Added = q.newest
+	q.latestAdded = q.latestAdded.Add(time.Microsecond)
+	d.Added = q.latestAdded
 	return true
 }
 
@@ -292,25 +328,31 @@ func (l *leader) applyRules(ctx context.Context) error {
 	if err != nil || len(snap.byID)+len(snap.decisions) == 0 {
 		return err
 	}
+	// The array holds a value for each input of the rules, and runIfChanged skips the function if none has changed. The
+	// last element changes at regular intervals, so that expired reports are noticed.
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
-		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), currentPeriod(),
+		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
 	}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})
 }
 
-// ruleChanges returns the changes that bring the decisions in line with the rules. It removes adoptions without support
-// and the oldest excess rejections, and then adds or updates adoptions by rule.
+// ruleChanges returns the changes that bring the decisions in line with the rules. It first removes the adoptions that
+// have lost their reports or their rule, and the oldest rejections beyond rejectedMax. It then adds or updates
+// automatic adoptions.
 func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
-	quotas, store := s.quota(), s.s.decisions
+	quotas, store := s.quota(), s.service.decisions
 	var rejected []*decision
 	for id, old := range s.decisions {
 		if old.Rejected {
 			rejected = append(rejected, old)
-			// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
-		} else if reports := s.activeReports(id); reports == nil ||
-			old.Rule != "" && s.decideByRules(rules, reports) == nil {
+			continue
+		}
+		// An adoption ends when it has no reports left or, if a rule made it, when no rule calls for it any more.
+		reports := s.activeReports(id)
+		madeByRule := old.Rule != ""
+		if reports == nil || (madeByRule && s.decideByRules(rules, reports) == nil) {
 			quotas.count(old, -1)
 			changes = append(changes, store.Remove(old))
 		}
@@ -323,10 +365,11 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 		return changes
 	}
 	for _, id := range slices.Sorted(maps.Keys(s.byID)) {
-		old, k := s.decisions[id], indicators
+		old, k := s.decisions[id], indicatorKind
 		d := s.decideByRules(rules, s.activeReports(id))
 		// A decision without a rule was made by a user, and no rule overrides it.
-		if d == nil || old != nil && old.Rule == "" {
+		decidedByUser := old != nil && old.Rule == ""
+		if d == nil || decidedByUser {
 			continue
 		}
 		d.ID = id
@@ -334,13 +377,19 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 			d.Head = old.Head
 			d.Added = old.Added
 		}
-		if lessons.ownsID(id) {
-			k = lessons
+		if lessonKind.ownsID(id) {
+			k = lessonKind
+		}
+		if old != nil && sameJSON(d, old) {
+			continue
+		}
+		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
+		hasSlot := old != nil && old.Rule == d.Rule && old.Via == d.Via
+		if !hasSlot {
+			hasSlot = quotas.replace(k, old, d)
 		}
 		switch {
-		case old != nil && sameJSON(d, old):
-		// An update under the same rule and child keeps its quota slot. Any other needs a new one.
-		case old != nil && old.Rule == d.Rule && old.Via == d.Via, quotas.replace(k, old, d):
+		case hasSlot:
 			changes = append(changes, store.Put(d))
 		case old != nil: // its original rule no longer applies, and the other rule's quota is full
 			quotas.count(old, -1)
@@ -350,14 +399,14 @@ func (s *snapshot) ruleChanges(rules SharingRules) (changes []docstore.Change) {
 	return changes
 }
 
-// Decide records a user's adoption or rejection of a candidate, and returns its key. No rule overrides it. An adoption
-// ends when all its reports do.
+// Decide records a user's adoption or rejection of a candidate, and returns the candidate's key. No rule overrides a
+// user's decision. An adoption ends once none of its reports is active any more.
 func (s *Service) Decide(ctx context.Context, value string, adopt bool, by string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
 		return "", docstore.Invalidf("%v", err)
 	}
-	return c.Key(), s.decide(ctx, indicators, "indicator", c.Key(), adopt, by)
+	return c.Key(), s.decide(ctx, indicatorKind, "indicator", c.Key(), adopt, by)
 }
 
 func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bool, by string) error {
@@ -367,24 +416,25 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			return err
 		}
 		id, action := k.id(key), "rejected"
-		list := snap.activeReports(id)
+		reports := snap.activeReports(id)
 		old := snap.decisions[id]
 		d := &decision{Head: docstore.Head{ID: id}, By: by, Rejected: !adopt}
-		if list == nil {
+		if reports == nil {
 			return fmt.Errorf("%w: no site below reports %.200s", docstore.ErrUnknown, key)
 		}
 		if old != nil {
 			d.Head = old.Head
 		}
 		switch {
-		case !adopt:
-		case k == lessons:
+		case !adopt: // a rejection stores no content
+		case k == lessonKind:
 			action = "adopted"
-			d.Origin = list[0].Origin
-			d.Lesson = list[0].Item.Lesson
+			d.Origin = reports[0].Origin
+			d.Lesson = reports[0].Item.Lesson
 		default:
 			action = "adopted"
-			d.Indicator = snap.mergeReports(list, 1)
+			// Rank 1 takes the highest reported values. A user's adoption also confirms the indicator as of now.
+			d.Indicator = snap.mergeReports(reports, 1)
 			d.Indicator.Confidence = max(d.Indicator.Confidence, claim.High)
 			d.Indicator.Seen = snap.now
 			if reason := snap.guard(d.Indicator); reason != "" {
@@ -392,8 +442,8 @@ func (s *Service) decide(ctx context.Context, k kind, noun, key string, adopt bo
 			}
 		}
 		if !snap.quota().replace(k, old, d) {
-			all, _, _ := k.adoptionLimits()
-			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, all)
+			totalLimit, _, _ := k.adoptionLimits()
+			return fmt.Errorf("%w: a site adopts at most %d of these; reject some", docstore.ErrFull, totalLimit)
 		}
 		return s.cfg.Docs.Commit(ctx, fmt.Sprintf("%s %.200s", noun, key), action, s.decisions.Put(d))
 	})

@@ -17,24 +17,28 @@ import (
 )
 
 // States of a candidate or a lesson. A candidate is an indicator or lesson that sites below have reported, and that
-// this site may adopt.
+// this site may adopt. A lesson is a write-up of the lessons learned from a closed incident.
 const (
 	StateNew      = "new"
 	StateAdopted  = "adopted"
 	StateRejected = "rejected"
-	// held back by a guard, which keeps protected values, such as the site's own, from being marked as malicious
+	// StateHeld means that a guard holds the candidate back. Guards keep protected values, such as the site's own
+	// addresses, from being marked as malicious.
 	StateHeld     = "held"
 	StateOwn      = "own"      // a lesson of this site
 	StateReceived = "received" // a lesson from above
 )
 
-// index groups the reports by the ID of their item, oldest first. The site's own report follows those from below.
+// index groups the reports by the ID of their item (an indicator or a lesson), oldest first. If this site also shares
+// the item, its own report comes last.
 type index struct {
-	changes       [2]uint64 // change numbers of the reports and of the outbox
+	// change counters of the reports and of the outbox (the items that this site shares) when the index was built
+	changes       [2]uint64
 	byID          map[string][]*report
 	prefixLengths []int // prefix lengths of the reported networks
 }
 
+// currentIndex returns the cached index, after rebuilding it if the reports or the outbox have changed.
 func (s *Service) currentIndex() (*index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,19 +56,18 @@ func (s *Service) currentIndex() (*index, error) {
 			continue
 		}
 		idx.byID[r.Item.ID] = append(idx.byID[r.Item.ID], r)
-		if c := r.Item.Indicator; c != nil && c.Kind == threat.Network {
-			if p, _ := netip.ParsePrefix(c.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
+		if indicator := r.Item.Indicator; indicator != nil && indicator.Kind == threat.Network {
+			if p, _ := netip.ParsePrefix(indicator.Value); !slices.Contains(idx.prefixLengths, p.Bits()) {
 				idx.prefixLengths = append(idx.prefixLengths, p.Bits())
 			}
 		}
 	}
 	for id, list := range idx.byID {
-		slices.SortFunc(list, func(reportsChange, outboxChange *report) int {
-			return cmp.Or(reportsChange.Received.Compare(outboxChange.Received),
-				cmp.Compare(reportsChange.Origin, outboxChange.Origin))
+		slices.SortFunc(list, func(a, b *report) int {
+			return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.Origin, b.Origin))
 		})
-		if o := own[id]; o != nil {
-			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: o.Item, Received: o.Since})
+		if ownItem := own[id]; ownItem != nil {
+			idx.byID[id] = append(list, &report{Origin: s.cfg.Site, Item: ownItem.Item, Received: ownItem.Since})
 		}
 	}
 	s.index = idx
@@ -74,26 +77,28 @@ func (s *Service) currentIndex() (*index, error) {
 // snapshot holds the candidates and decisions at one point in time. It is not safe for concurrent use.
 type snapshot struct {
 	*index
-	s               *Service
+	service         *Service
 	now             time.Time
 	decisions       map[string]*decision
-	decisionsChange uint64 // change number of the decisions
+	decisionsChange uint64 // change counter of the decisions
 	children        []identity.Site
-	// branch maps a site to the direct child that is responsible for it, or to "" if the site is not below this one.
+	// childOf maps a site to the direct child that is responsible for it. It maps this site to itself, and a site
+	// outside this site's subtree to "".
+	childOf func(identity.Site) identity.Site
 	// guard returns the reason why an indicator must not be used, or "".
-	branch func(identity.Site) identity.Site
-	guard  func(*claim.Claim) string
+	guard func(*claim.Claim) string
 }
 
 func (s *Service) takeSnapshot() (snap *snapshot, err error) {
-	snap = &snapshot{s: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
+	snap = &snapshot{service: s, now: s.cfg.Docs.Clock.Now().UTC(), guard: s.cfg.Intel.GuardFunc()}
+	// Read the decisions before the reports. Otherwise a candidate that was just adopted could seem to have no reports.
 	snap.decisions, snap.decisionsChange, err = s.decisions.Read()
-	if err != nil { // read before the reports, or a fresh adoption would seem to have none
+	if err != nil {
 		return nil, err
 	}
 	snap.index, err = s.currentIndex()
 	if err == nil && len(snap.byID) > 0 {
-		snap.branch, snap.children, err = s.branches()
+		snap.childOf, snap.children, err = s.responsibleChildren()
 	}
 	return snap, err
 }
@@ -101,9 +106,10 @@ func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 // activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
 func (s *snapshot) activeReports(id string) []*report {
 	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
-		return !r.Item.isLive(s.now) || s.branch(r.Origin) == ""
+		return !r.Item.isLive(s.now) || s.childOf(r.Origin) == ""
 	})
-	if len(list) == 0 || list[0].Origin == s.s.cfg.Site {
+	// This site's own report comes last, so it is the first only if there is no other.
+	if len(list) == 0 || list[0].Origin == s.service.cfg.Site {
 		return nil
 	}
 	return list
@@ -113,26 +119,27 @@ func (s *snapshot) activeReports(id string) []*report {
 func (s *snapshot) countIndependent(list []*report) int {
 	branches := map[identity.Site]bool{}
 	for _, r := range list {
-		branches[s.branch(r.Origin)] = true
+		branches[s.childOf(r.Origin)] = true
 	}
 	return len(branches)
 }
 
+// candidate combines the reports on one indicator, and this site's decision about it, into a Candidate.
 func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 	first := list[0].Item.Indicator
 	c := threatintel.Candidate{
-		Key:         first.Key(),
-		Value:       first.Value,
-		Profile:     first.Profile,
-		State:       StateNew,
-		Independent: s.countIndependent(list),
+		Key:                  first.Key(),
+		Value:                first.Value,
+		Profile:              first.Profile,
+		State:                StateNew,
+		IndependentReporters: s.countIndependent(list),
 	}
 	for _, r := range list {
 		reported := r.Item.Indicator
 		c.Confidence = max(c.Confidence, reported.Confidence)
 		c.Reports = append(c.Reports, threatintel.Report{
 			Origin:      r.Origin,
-			Via:         s.branch(r.Origin),
+			Via:         s.childOf(r.Origin),
 			Confidence:  reported.Confidence,
 			Description: reported.Description,
 			Received:    r.Received,
@@ -143,6 +150,7 @@ func (s *snapshot) candidate(list []*report) threatintel.Candidate {
 		c.State = d.state()
 		c.By = d.By
 		c.Rule = d.Rule
+		// RuleTrusted means that the candidate was adopted automatically because a trusted site reported it.
 		c.AlertOnly = d.Rule == RuleTrusted
 	}
 	if c.State != StateRejected {
@@ -174,8 +182,10 @@ func matches(query string, texts ...string) bool {
 	})
 }
 
-// CandidatePage is a page of candidates. Those with the most independent reports come first; after that the origins
-// take turns, newest first.
+// CandidatePage is a page of candidates. Those with the most independent reports come first. Among candidates with
+// equally many, the reporting sites take turns, each with its newest candidate first.
+//
+// Total counts the candidates that match the filter. States counts all candidates by state, regardless of the filter.
 type CandidatePage struct {
 	Rows    []threatintel.Candidate `json:"rows"`
 	Total   int                     `json:"total" doc:"that fit the filter"`
@@ -192,7 +202,8 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 	}
 	for id := range snap.byID {
 		list := snap.activeReports(id)
-		if list == nil || !indicators.ownsID(id) {
+		// The index also holds lessons. The prefix of an ID shows whether the item is an indicator.
+		if list == nil || !indicatorKind.ownsID(id) {
 			continue
 		}
 		c := snap.candidate(list)
@@ -201,8 +212,8 @@ func (s *Service) Candidates(f CandidateFilter) (CandidatePage, error) {
 			texts = append(texts, r.Origin.String(), r.Description)
 		}
 		p.States[c.State]++
-		// An empty f.State matches every state.
-		if cmp.Or(f.State, c.State) == c.State && matches(f.Text, texts...) {
+		stateMatches := f.State == "" || f.State == c.State
+		if stateMatches && matches(f.Text, texts...) {
 			p.Rows = append(p.Rows, c)
 		}
 	}
@@ -220,33 +231,38 @@ func sortFairly(list []threatintel.Candidate) {
 	slices.SortFunc(list, func(a, b threatintel.Candidate) int {
 		return cmp.Or(b.Reports[0].Received.Compare(a.Reports[0].Received), cmp.Compare(a.Key, b.Key))
 	})
-	// A candidate's turn is its position among those of the same group. Sort round-robin by origin first, and then by
-	// child.
+	// interleaveBy sorts the list round-robin by group, with more independent reports still coming first. A candidate's
+	// turn is its position among those of the same group. The list is interleaved first by the reporting site (Origin),
+	// and then by the direct child that passed the report on (Via).
 	turn := map[string]int{}
-	for _, groupOf := range []func(threatintel.Report) identity.Site{
-		func(r threatintel.Report) identity.Site { return r.Origin },
-		func(r threatintel.Report) identity.Site { return r.Via },
-	} {
-		taken := map[identity.Site]int{}
+	interleaveBy := func(groupOf func(threatintel.Report) identity.Site) {
+		countByGroup := map[identity.Site]int{}
 		for _, c := range list {
-			turn[c.Key] = taken[groupOf(c.Reports[0])]
-			taken[groupOf(c.Reports[0])]++
+			turn[c.Key] = countByGroup[groupOf(c.Reports[0])]
+			countByGroup[groupOf(c.Reports[0])]++
 		}
 		slices.SortStableFunc(list, func(a, b threatintel.Candidate) int {
-			return cmp.Or(b.Independent-a.Independent, turn[a.Key]-turn[b.Key])
+			return cmp.Or(b.IndependentReporters-a.IndependentReporters, turn[a.Key]-turn[b.Key])
 		})
 	}
+	interleaveBy(func(r threatintel.Report) identity.Site { return r.Origin })
+	interleaveBy(func(r threatintel.Report) identity.Site { return r.Via })
 }
 
-// refusals sums the counts of refused reports for each child. They are stored with the bookmarks, which record how far
-// each kind of report has been read.
+// refusals sums, for each child, the counts of its reports that were refused as forged, invalid or over the limit
+// (Full). The counts are stored in the bookmarks, which record how far each kind of report has been read.
 func (s *Service) refusals() ([]RefusedReports, error) {
-	marks, err := s.bookmarks.All()
+	bookmarks, err := s.bookmarks.All()
 	sums := map[identity.Site]RefusedReports{}
-	for _, mark := range marks {
-		for _, r := range mark.Refused {
+	for _, bookmark := range bookmarks {
+		for _, r := range bookmark.Refused {
 			sum := sums[r.Child]
-			sums[r.Child] = RefusedReports{r.Child, sum.Forged + r.Forged, sum.Invalid + r.Invalid, sum.Full + r.Full}
+			sums[r.Child] = RefusedReports{
+				Child:   r.Child,
+				Forged:  sum.Forged + r.Forged,
+				Invalid: sum.Invalid + r.Invalid,
+				Full:    sum.Full + r.Full,
+			}
 		}
 	}
 	return slices.SortedFunc(maps.Values(sums), func(a, b RefusedReports) int {
@@ -263,7 +279,7 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 	}
 	for i := range findings {
 		for _, key := range snap.relatedKeys(findings[i].Value) {
-			if list := snap.activeReports(indicators.id(key)); list != nil {
+			if list := snap.activeReports(indicatorKind.id(key)); list != nil {
 				c := snap.candidate(list)
 				c.Sightings = s.cfg.Intel.Sightings(key)
 				findings[i].Candidates = append(findings[i].Candidates, c)
@@ -276,16 +292,17 @@ func (s *Service) AddCandidates(findings []threatintel.Finding) error {
 // relatedKeys returns the keys under which a value may have been reported: its own, and those of its host and of the
 // networks or parent domains that contain it.
 func (i *index) relatedKeys(value string) (keys []string) {
-	c, err := threatintel.ParseValue(value)
+	parsed, err := threatintel.ParseValue(value)
 	if err != nil {
 		return nil
 	}
-	keys = []string{c.Key()}
+	keys = []string{parsed.Key()}
 	// A bare digest may also be of another kind that has the same length.
-	for _, otherKind := range map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}[c.Kind] {
-		keys = append(keys, otherKind+":"+c.Value)
+	sameLengthKinds := map[string][]string{"md5": {"ja3", "hassh"}, "sha256": {"sm3"}}
+	for _, otherKind := range sameLengthKinds[parsed.Kind] {
+		keys = append(keys, otherKind+":"+parsed.Value)
 	}
-	host := c.Observable().Host()
+	host := parsed.Observable().Host()
 	if a, err := netip.ParseAddr(host); err == nil {
 		keys = append(keys, threat.IP+":"+host)
 		for _, bits := range i.prefixLengths {
@@ -293,9 +310,10 @@ func (i *index) relatedKeys(value string) (keys []string) {
 				keys = append(keys, threat.Network+":"+p.String())
 			}
 		}
-	} else if c.Kind != threat.Network {
-		for ; strings.Contains(host, "."); _, host, _ = strings.Cut(host, ".") {
+	} else if parsed.Kind != threat.Network {
+		for strings.Contains(host, ".") {
 			keys = append(keys, threat.Domain+":"+host)
+			_, host, _ = strings.Cut(host, ".") // continue with the parent domain
 		}
 	}
 	return slices.Compact(keys)

@@ -21,12 +21,14 @@ const RuleForged = "intel-report-forged"
 
 const collectBatchSize = 16 // records read at a time
 
-// report is the newest version of an item from a site below. Its ID is origin/item.
+// report is the newest version of an item that a site below has shared. An item is an indicator, or a lesson from an
+// incident. The report's ID is origin/item, where the origin is the site that shared the item.
 type report struct {
 	docstore.Head
-	Origin   identity.Site `json:"origin"`
-	Item     item          `json:"item"`
-	Received time.Time     `json:"received"` // arrival of its first version since the last withdrawal
+	Origin identity.Site `json:"origin"`
+	Item   item          `json:"item"`
+	// when the item first arrived; reset if it is withdrawn and then shared again
+	Received time.Time `json:"received"`
 }
 
 // RefusedReports counts the refused records and items from one direct child and the sites below it.
@@ -37,39 +39,49 @@ type RefusedReports struct {
 	Full    int           `json:"full" doc:"items over the limit"`
 }
 
-// branches returns the direct children, and a function that maps a site to the child that is responsible for it, or to
-// "" if the site is not below this one. The responsible child is the one whose code allows it to certify the site, even
-// if the site has since moved to another child.
-func (s *Service) branches() (func(identity.Site) identity.Site, []identity.Site, error) {
+// responsibleChildren returns childOf, a function that maps a site to the direct child that is responsible for it. It
+// also returns the list of direct children. childOf maps this site to itself, and a site that the tree does not place
+// below this one to "".
+//
+// Site codes are hierarchical: a site's code begins with the code of its original parent. A child can issue
+// certificates for, and so sign in the name of, any site whose code begins with the child's own. Such a child is
+// therefore responsible for the site, even if the site has since been moved below another child. Otherwise the
+// responsible child is the one that has the site below it in the tree.
+func (s *Service) responsibleChildren() (func(identity.Site) identity.Site, []identity.Site, error) {
 	children, err := s.cfg.Children()
+	// Put shorter code prefixes first. If the codes of several children cover a site, the broadest one is then chosen.
 	slices.SortFunc(children, func(a, b identity.Site) int {
 		return cmp.Or(len(a.Prefix())-len(b.Prefix()), cmp.Compare(a, b))
 	})
-	known := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
+	cache := map[identity.Site]identity.Site{s.cfg.Site: s.cfg.Site}
 	return func(origin identity.Site) identity.Site {
-		branch, ok := known[origin]
-		if ok {
-			return branch
+		responsible, cached := cache[origin]
+		if cached {
+			return responsible
 		}
-		if i := slices.IndexFunc(children, func(site identity.Site) bool {
-			return s.cfg.Tree.Contains(site, origin)
-		}); i >= 0 {
-			if certifier := slices.IndexFunc(children, func(site identity.Site) bool {
-				return site.Contains(origin)
-			}); certifier >= 0 {
-				i = certifier
-			}
-			branch = children[i]
+		isAncestorInTree := func(child identity.Site) bool { return s.cfg.Tree.Contains(child, origin) }
+		isAncestorByCode := func(child identity.Site) bool { return child.Contains(origin) }
+		inTree := slices.IndexFunc(children, isAncestorInTree)
+		byCode := slices.IndexFunc(children, isAncestorByCode)
+		switch {
+		case inTree < 0:
+			responsible = "" // the site is not below this one
+		case byCode >= 0:
+			responsible = children[byCode]
+		default:
+			responsible = children[inTree]
 		}
-		known[origin] = branch
-		return branch
+		cache[origin] = responsible
+		return responsible
 	}, children, err
 }
 
-// collect stores the reports in all new records from the sites below.
+// collect reads the new records from the sites below, and stores the items in them as reports. The records come from
+// the ledger, the site's replicated database. k selects either indicators or lessons.
 func (l *leader) collect(ctx context.Context, k kind) error {
-	for name := "read " + k.class.Word(); ; {
-		mark, err := l.bookmark(name)
+	bookmarkID := "read " + k.class.Word() // Word returns the name of the record class
+	for {
+		progress, err := l.bookmark(bookmarkID)
 		if err != nil {
 			return err
 		}
@@ -78,8 +90,9 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			body   []byte
 		}
 		var records []record
-		// The bookmark holds the committed position. l.positions may be ahead of it, if there was nothing to commit.
-		from := max(mark.Position, l.positions[name], 1)
+		// The bookmark is a stored document that holds the read position as of the last commit. l.positions is kept in
+		// memory. It is further ahead if all records since that commit were this site's own, which need no commit.
+		from := max(progress.Position, l.positions[bookmarkID], 1)
 		next, err := l.cfg.Ledger.Read(ctx, k.class, from, collectBatchSize, func(origin identity.Site, body []byte) {
 			if origin != l.cfg.Site {
 				records = append(records, record{origin, slices.Clone(body)})
@@ -89,35 +102,36 @@ func (l *leader) collect(ctx context.Context, k kind) error {
 			return err
 		}
 		if len(records) > 0 {
-			in, err := l.newIntake(k, mark.Refused)
+			in, err := l.newIntake(k, progress.Refused)
 			if err != nil {
 				return err
 			}
 			for _, r := range records {
 				in.addRecord(r.origin, r.body)
 			}
-			mark.Position = next
-			mark.Refused = in.refused
+			progress.Position = next
+			progress.Refused = in.refused
 			in.raiseForgeryAlerts() // before the commit: a duplicate alert is better than a lost one
-			if err := l.commit(ctx, "reports from below",
-				"collected", append(in.changes(), l.bookmarks.Put(&mark))); err != nil {
+			const auditObject, auditAction = "reports from below", "collected"
+			changes := append(in.changes(), l.bookmarks.Put(&progress))
+			if err := l.commit(ctx, auditObject, auditAction, changes); err != nil {
 				return err
 			}
 		}
-		l.positions[name] = next
+		l.positions[bookmarkID] = next
 	}
 }
 
 // intake accumulates the changes that a batch of records makes to the reports.
 type intake struct {
-	s      *Service
-	k      kind
-	now    time.Time
-	branch func(identity.Site) identity.Site
+	service *Service
+	kind    kind
+	now     time.Time
+	childOf func(identity.Site) identity.Site
 	// stored holds the committed reports and pending the changes to them, both by ID.
 	stored, pending map[string]*report // in pending, nil means removed
 	used            map[quotaKey]int
-	dead            map[quotaKey][]*report // withdrawn or expired, the oldest first
+	evictable       map[quotaKey][]*report // withdrawn or expired, the oldest first
 	refused         []RefusedReports
 	forged          map[identity.Site]string // reason of the last forgery, by child
 }
@@ -127,52 +141,60 @@ type quotaKey struct{ child, county identity.Site }
 
 func (s *Service) newIntake(k kind, refused []RefusedReports) (*intake, error) {
 	in := &intake{
-		s:       s,
-		k:       k,
+		service: s,
+		kind:    k,
 		now:     time.Now().UTC(),
 		pending: map[string]*report{},
 		refused: slices.Clone(refused),
 		forged:  map[identity.Site]string{},
 	}
 	var treeErr, reportsErr error
-	in.branch, _, treeErr = s.branches()
+	in.childOf, _, treeErr = s.responsibleChildren()
 	in.stored, reportsErr = s.reports.All()
 	return in, errors.Join(treeErr, reportsErr)
 }
 
-func (in *intake) quotaKeys(origin identity.Site) (county, child quotaKey) {
-	// A site that only relays through this one is counted under its city, which is the first four digits of its code.
-	child = quotaKey{child: cmp.Or(in.branch(origin), origin[:min(len(origin), 4)]+"00")}
-	return quotaKey{child.child, triage.County(origin)}, child
+// quotaKeys returns the keys of the two quotas that a report from origin counts against.
+func (in *intake) quotaKeys(origin identity.Site) (countyKey, childKey quotaKey) {
+	child := in.childOf(origin)
+	if child == "" {
+		// No child is responsible for the site. That happens if its records are routed through this site although it is
+		// not under this site's authority. Count it under its city, whose code is the first four digits of the site's
+		// code, padded with zeros.
+		const cityDigits = 4
+		child = origin[:min(len(origin), cityDigits)] + "00"
+	}
+	return quotaKey{child: child, county: triage.County(origin)}, quotaKey{child: child}
 }
 
 func (in *intake) refusalsFor(origin identity.Site) *RefusedReports {
 	_, key := in.quotaKeys(origin)
 	i := slices.IndexFunc(in.refused, func(r RefusedReports) bool { return r.Child == key.child })
 	if i < 0 {
-		i, in.refused = len(in.refused), append(in.refused, RefusedReports{Child: key.child})
+		i = len(in.refused)
+		in.refused = append(in.refused, RefusedReports{Child: key.child})
 	}
 	return &in.refused[i]
 }
 
 func (in *intake) addRecord(origin identity.Site, record []byte) {
-	items, err := unpack(origin, in.s.cfg.Trust, record)
+	items, err := unpack(origin, in.service.cfg.Trust, record)
 	if err != nil {
 		refused := in.refusalsFor(origin)
 		refused.Forged++
-		in.s.Forged.Add(1)
+		in.service.Forged.Add(1)
 		in.forged[refused.Child] = fmt.Sprintf("a report in the name of %s was refused: %.300s", origin, err)
 		return
 	}
 	for _, text := range items {
 		var it item
 		switch {
-		case json.Unmarshal(text, &it) != nil || it.check(in.k, origin) != nil:
+		case json.Unmarshal(text, &it) != nil || it.check(in.kind, origin) != nil:
 			in.refusalsFor(origin).Invalid++
-			in.s.Refused.Add(1)
+			in.service.Refused.Add(1)
 		case !in.addItem(origin, it):
 			in.refusalsFor(origin).Full++
-			in.s.Refused.Add(1)
+			in.service.Refused.Add(1)
 		}
 	}
 }
@@ -185,17 +207,21 @@ func (in *intake) addItem(origin identity.Site, it item) bool {
 		old = in.stored[r.ID]
 	}
 	switch {
-	case old != nil && old.Item.Version >= it.Version:
-		return true
-	case old == nil && !in.reserveSlot(origin):
-		return false
-	case old != nil && !old.Item.Withdrawn:
+	case old == nil:
+		// Only a new item needs a slot in the quotas.
+		if !in.reserveSlot(origin) {
+			return false
+		}
+	case old.Item.Version >= it.Version:
+		return true // this version is not newer, so it is ignored
+	case !old.Item.Withdrawn:
 		r.Received = old.Received
 	}
+	// Keep the stored header. The document store accepts an update only if it carries the stored revision.
 	if stored := in.stored[r.ID]; stored != nil {
 		r.Head = stored.Head
 	}
-	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // a time in the future would never age
+	if c := it.Indicator; c != nil && c.Seen.After(in.now) { // with a future time, the indicator would not age
 		c.Seen = in.now
 	}
 	in.pending[r.ID] = r
@@ -209,7 +235,10 @@ func (in *intake) reserveSlot(origin identity.Site) bool {
 		in.countUsage()
 	}
 	county, child := in.quotaKeys(origin)
-	if in.used[county] >= in.k.perCounty && !in.evict(county) || in.used[child] >= in.k.perChild && !in.evict(child) {
+	if !in.ensureSlot(county, in.kind.perCounty) {
+		return false
+	}
+	if !in.ensureSlot(child, in.kind.perChild) {
 		return false
 	}
 	in.used[county]++
@@ -217,21 +246,29 @@ func (in *intake) reserveSlot(origin identity.Site) bool {
 	return true
 }
 
+// ensureSlot reports whether a quota has a free slot. If the quota has reached limit, it tries to evict a report.
+func (in *intake) ensureSlot(key quotaKey, limit int) bool {
+	if in.used[key] < limit {
+		return true
+	}
+	return in.evict(key)
+}
+
 func (in *intake) countUsage() {
 	in.used = map[quotaKey]int{}
-	in.dead = map[quotaKey][]*report{}
+	in.evictable = map[quotaKey][]*report{}
 	for _, r := range in.stored {
-		if !in.k.ownsID(r.Item.ID) {
+		if !in.kind.ownsID(r.Item.ID) {
 			continue
 		}
 		county, child := in.quotaKeys(r.Origin)
 		in.used[county]++
 		in.used[child]++
-		if !r.Item.isLive(in.s.cfg.Docs.Clock.Now()) {
-			in.dead[county], in.dead[child] = append(in.dead[county], r), append(in.dead[child], r)
+		if !r.Item.isLive(in.service.cfg.Docs.Clock.Now()) {
+			in.evictable[county], in.evictable[child] = append(in.evictable[county], r), append(in.evictable[child], r)
 		}
 	}
-	for _, list := range in.dead {
+	for _, list := range in.evictable {
 		slices.SortFunc(list, func(a, b *report) int { return a.Changed.Compare(b.Changed) })
 	}
 }
@@ -239,9 +276,9 @@ func (in *intake) countUsage() {
 // evict removes the oldest withdrawn or expired report under a quota, skipping those that this batch has changed. It
 // reports whether it removed one.
 func (in *intake) evict(key quotaKey) bool {
-	for len(in.dead[key]) > 0 {
-		r := in.dead[key][0]
-		in.dead[key] = in.dead[key][1:]
+	for len(in.evictable[key]) > 0 {
+		r := in.evictable[key][0]
+		in.evictable[key] = in.evictable[key][1:]
 		if _, changed := in.pending[r.ID]; !changed {
 			county, child := in.quotaKeys(r.Origin)
 			in.pending[r.ID] = nil
@@ -256,9 +293,9 @@ func (in *intake) evict(key quotaKey) bool {
 func (in *intake) changes() (list []docstore.Change) {
 	for _, id := range slices.Sorted(maps.Keys(in.pending)) {
 		if r := in.pending[id]; r != nil {
-			list = append(list, in.s.reports.Put(r))
+			list = append(list, in.service.reports.Put(r))
 		} else {
-			list = append(list, in.s.reports.Remove(in.stored[id]))
+			list = append(list, in.service.reports.Remove(in.stored[id]))
 		}
 	}
 	return list
@@ -266,12 +303,12 @@ func (in *intake) changes() (list []docstore.Change) {
 
 func (in *intake) raiseForgeryAlerts() {
 	for child, reason := range in.forged {
-		in.s.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
-		in.s.cfg.Raise(&alert.Alert{
+		in.service.cfg.Logger.Warn("shared intelligence is forged or altered", "child", child, "reason", reason)
+		in.service.cfg.Raise(&alert.Alert{
 			Detector: alert.Collection,
 			Rule:     RuleForged,
 			Class:    "Intelligence report forged",
-			Severity: 1,
+			Severity: 1, // the highest
 			Entity:   "site:" + child.String(),
 			Msg:      "forged or altered intelligence has come through " + child.String(),
 			Metadata: map[string][]string{"title_zh": {"经 " + child.String() + " 上报的情报被伪造或篡改"}, "error": {reason}},

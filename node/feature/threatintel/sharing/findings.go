@@ -17,13 +17,14 @@ import (
 )
 
 const (
-	// findingsMax limits the shared findings from honeypots and file analysis, so that scanners leave space for
-	// findings that users confirm.
+	// findingsMax limits the shared findings from honeypots and file analysis. Without it, the addresses of scanners
+	// could fill the outbox (the items that this site shares with other sites), leaving no space for findings that
+	// users confirm.
 	findingsMax     = 1500
 	maxFindingAge   = 7 * claim.Day  // older alerts and triage actions are not shared
 	addressTTL      = 30 * claim.Day // counted from when an attacker was last seen
 	refreshInterval = time.Hour      // an ongoing finding is reported again after this
-	rereadMax       = 5000           // alerts or triage actions that a new leader reads again
+	rereadMax       = 5000           // maximum number of alerts or triage actions that a new leader reads again
 )
 
 // Finding is an alert from a honeypot or from file analysis, represented as a group of one alert.
@@ -32,8 +33,9 @@ type Finding struct {
 	Family string
 }
 
-// BasisOf returns the basis of a detector's findings, which records how the site obtained them, or "" if they are not
-// shared. Detectors are identified by name, so that a build may leave out either one.
+// BasisOf returns the basis of a detector's findings, or "" if its findings are not shared. The basis tells other sites
+// how a finding was obtained. "decoy" is the name of the honeypot detector. The names are literals rather than imported
+// constants, so that a build may leave out either detector's package.
 func BasisOf(detector string) string {
 	return map[string]string{"decoy": BasisHoneypot, "file": BasisFile}[detector]
 }
@@ -46,15 +48,16 @@ func (f *Finding) indicator() (claim.Claim, error) {
 		return claim.Parse("sha256", f.Indicator)
 	case address == "":
 		return claim.Claim{}, errors.New("the alerts name no attacker")
-	case f.AttackerInside || address == f.Source && f.SourceInside:
+	case f.AttackerInside || (address == f.Source && f.SourceInside):
 		return claim.Claim{}, fmt.Errorf("%s is an address of %s itself", address, f.Origin)
 	}
 	return claim.Parse(threat.IP, address)
 }
 
 // outgoingFromFinding converts a finding to an outbox item. It returns an error if the finding must not leave the site.
+// withholdReason returns the reason why an indicator (a Claim) must not be shared, or "" if it may be.
 func (s *Service) outgoingFromFinding(
-	f *Finding, basis string, guard func(*claim.Claim) string,
+	f *Finding, basis string, withholdReason func(*claim.Claim) string,
 ) (o outgoing, err error) {
 	c, err := f.indicator()
 	if err != nil {
@@ -63,14 +66,15 @@ func (s *Service) outgoingFromFinding(
 	if s.cfg.Intel.IsPrivate(c.Key()) {
 		return o, docstore.Invalidf("it is TLP:RED or in a private source, and stays at this site")
 	}
-	if reason := guard(&c); reason != "" {
+	if reason := withholdReason(&c); reason != "" {
 		return o, docstore.Invalidf("%s is %s", c.Value, reason)
 	}
 	c.Name = cmp.Or(f.TitleZH, f.Msg)
 	c.Family = f.Family
-	c.Severity = min(max(f.Level, 2), 4)
+	c.Severity = min(max(f.Level, 2), 4) // from high (2) to low (4); never critical (1)
 	c.Seen = f.Last
-	c.Confidence = map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}[basis]
+	confidenceByBasis := map[string]int{BasisHoneypot: 80, BasisFile: 85, BasisAlert: 90}
+	c.Confidence = confidenceByBasis[basis]
 	if c.Kind == threat.IP {
 		c.Until = f.Last.Add(addressTTL)
 	}
@@ -85,54 +89,65 @@ func (s *Service) outgoingFromFinding(
 	return outgoing{Item: item{Indicator: &c, Evidence: evidence}, Since: f.Last}, nil
 }
 
-// addFinding adds an automatic finding. It never overrides a user's decision.
+// addFinding adds an automatic finding to the outbox. It never overrides a user's decision. An existing item for the
+// same indicator is live if it is neither withdrawn nor expired. On entry, o.Since is the time of the finding. In a
+// stored item, Since is when the item was first shared.
 func (e *outboxEdit) addFinding(o outgoing) {
-	old := e.get(indicators.id(o.Item.key()))
+	old := e.get(indicatorKind.id(o.Item.key()))
 	basis := o.Item.Evidence.Basis
-	oldEvidence, live := old.Item.Evidence, old.Item.isLive(e.now)
+	oldEvidence, oldIsLive := old.Item.Evidence, old.Item.isLive(e.now)
+	decidedByUser := old.ByUser && (oldIsLive || old.Item.Withdrawn)
+	restsOnUserAction := oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport ||
+		oldEvidence.Basis == BasisAlert
+	reportedRecently := oldIsLive && o.Since.Sub(oldEvidence.Last) < refreshInterval
+	predatesWithdrawal := old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version // Version is a timestamp
 	switch {
-	// Keep an item that a user has shared or withdrawn, and a live one that rests on a user's action.
-	case old.ByUser && (live || old.Item.Withdrawn),
-		live &&
-			(oldEvidence.Basis == BasisManual || oldEvidence.Basis == BasisImport || oldEvidence.Basis == BasisAlert):
+	// Keep the existing item if a user has shared or withdrawn it. Also keep a live item that a user entered, imported
+	// or caused by a block.
+	case decidedByUser, oldIsLive && restsOnUserAction:
 		return
-	// A blocked attacker replaces an automatic finding, and is not subject to findingsMax.
 	case basis == BasisAlert:
-	// Skip a finding that was reported recently, or that is older than its withdrawal. Version is a timestamp.
-	case live && o.Since.Sub(oldEvidence.Last) < refreshInterval,
-		old.Item.Withdrawn && o.Since.UnixNano() <= old.Item.Version:
+		// BasisAlert marks an attacker that a user has blocked. Store the item without further checks: it replaces an
+		// automatic finding, and is not subject to findingsMax.
+	case reportedRecently, predatesWithdrawal:
 		return
-	case live:
+	case oldIsLive:
+		// Refresh the existing item, but keep the times at which it was first shared and first seen.
 		o.Since = old.Since
 		o.Item.Evidence.First = oldEvidence.First
+	// The item is new and there is no space for it. Unshared counts the findings that were dropped over quota.
 	case e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] >= findingsMax:
 		e.s.Unshared.Add(1)
 		return
 	}
-	if e.put(indicators, o) != nil {
+	if e.put(indicatorKind, o) != nil {
 		e.s.Unshared.Add(1)
 	}
 }
 
-// advanceBookmark calls read with the position of a bookmark, and commits the changes of read together with the new
-// position. read receives a function that begins an edit of the outbox on first use, and returns that edit. Without
-// changes, the position is committed only when it has advanced by more than rereadMax/2.
+// advanceBookmark continues reading from the named bookmark, which is a stored position in the alerts or the triage
+// actions. It runs on the site's Raft leader. It calls read with that position, and read returns the next position. To
+// change the outbox, read calls openEdit, which begins an edit on first use.
+//
+// The changes are committed together with the new position. If there are no changes, the position is committed only
+// once it has advanced by more than rereadMax/2. Until then it is kept in memory.
 func (l *leader) advanceBookmark(
 	ctx context.Context,
 	name string,
-	read func(from uint64, e func() (*outboxEdit, error)) (uint64, error),
+	read func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error),
 ) error {
-	mark, err := l.bookmark(name)
+	stored, err := l.bookmark(name)
 	if err != nil {
 		return err
 	}
 	var e *outboxEdit
-	next, err := read(max(mark.Position, l.positions[name]), func() (_ *outboxEdit, err error) {
+	editOnDemand := func() (_ *outboxEdit, err error) {
 		if e == nil {
 			e, err = l.beginEdit()
 		}
 		return e, err
-	})
+	}
+	next, err := read(max(stored.Position, l.positions[name]), editOnDemand)
 	if err != nil {
 		return err
 	}
@@ -140,9 +155,9 @@ func (l *leader) advanceBookmark(
 	if e != nil {
 		changes = e.changes()
 	}
-	if len(changes) > 0 || next > mark.Position+rereadMax/2 {
-		mark.Position = next
-		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&mark)))
+	if len(changes) > 0 || next > stored.Position+rereadMax/2 {
+		stored.Position = next
+		err = l.commit(ctx, "shared intelligence", "updated", append(changes, l.bookmarks.Put(&stored)))
 	}
 	if err == nil {
 		l.positions[name] = next
@@ -156,22 +171,24 @@ func (l *leader) gatherFindings(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.advanceBookmark(ctx, "findings", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "findings", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
 		var editErr error
-		guard := l.cfg.Intel.GuardFunc()
+		withholdReason := l.cfg.Intel.GuardFunc()
+		// A limit of 0 reads all alerts after the position.
 		limit := uint64(0)
-		if from == 0 { // a site that has just been upgraded does not read its whole history
+		if from == 0 { // on the first run, read only the newest alerts instead of the site's whole history
 			limit = rereadMax
 		}
 		next, err := l.cfg.Ledger.Findings(ctx, from, limit, func(f Finding) {
 			basis := BasisOf(f.Detector)
+			// Withhold lists the bases that the site has chosen not to share.
 			if editErr != nil || slices.Contains(rules.Withhold, basis) ||
 				l.cfg.Docs.Clock.Age(f.Last) > maxFindingAge {
 				return
 			}
-			if o, notShareable := l.outgoingFromFinding(&f, basis, guard); notShareable == nil {
+			if o, notShareable := l.outgoingFromFinding(&f, basis, withholdReason); notShareable == nil {
 				var e *outboxEdit
-				e, editErr = outbox()
+				e, editErr = openEdit()
 				if editErr == nil {
 					e.addFinding(o)
 				}
@@ -188,7 +205,7 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return l.advanceBookmark(ctx, "verdicts", func(from uint64, outbox func() (*outboxEdit, error)) (uint64, error) {
+	return l.advanceBookmark(ctx, "verdicts", func(from uint64, openEdit func() (*outboxEdit, error)) (uint64, error) {
 		verdicts, next, err := l.cfg.Triage.Verdicts(from)
 		verdicts = slices.DeleteFunc(verdicts, func(v triage.Verdict) bool {
 			return l.cfg.Docs.Clock.Age(v.At) > maxFindingAge
@@ -196,28 +213,36 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 		if err != nil || len(verdicts) == 0 {
 			return next, err
 		}
-		e, err := outbox()
+		e, err := openEdit()
 		if err != nil {
 			return next, err
 		}
-		// A verdict is users' decision on an alert group. Its Blocked field is the address that is blocked for the
-		// group, or "".
+		// A verdict is the decision of users on an alert group. Its Blocked field is the address that is blocked for
+		// the group, or "".
 		sharedByGroup := map[triage.ID]*outgoing{}
-		guard := l.cfg.Intel.GuardFunc()
+		withholdReason := l.cfg.Intel.GuardFunc()
 		for _, o := range e.stored {
 			sharedByGroup[triage.ID(o.Item.Evidence.Alert)] = o
 		}
 		for _, v := range verdicts {
-			// Withdraw an item if its alert group was marked as a false positive after it was shared, or if it was
-			// shared automatically for a block that has been lifted. Otherwise a false positive may concern an
-			// automatic finding from another group, and a block may be a new finding.
-			if o := sharedByGroup[v.Group]; o != nil &&
-				(v.FalsePositive && !v.At.Before(o.Since) ||
-					v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser) {
-				e.withdraw(o.ID, v.FalsePositive)
-			} else if v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0 ||
-				!v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert) {
-				err = errors.Join(err, e.applyVerdict(ctx, v, guard))
+			// First check the item that was shared for this alert group. Withdraw it if the group was marked as a false
+			// positive after the item was shared. Also withdraw it if it was shared automatically for a block that has
+			// now been lifted.
+			if o := sharedByGroup[v.Group]; o != nil {
+				refuted := v.FalsePositive && !v.At.Before(o.Since)
+				blockLifted := v.Blocked == "" && o.Item.Evidence.Basis == BasisAlert && !o.ByUser
+				if refuted || blockLifted {
+					byUser := v.FalsePositive
+					e.withdraw(o.ID, byUser)
+					continue
+				}
+			}
+			// A false positive may also refute an automatic finding that was shared for another group. A block may be a
+			// new finding. applyVerdict handles both.
+			mayWithdrawFinding := v.FalsePositive && e.liveCounts[BasisHoneypot]+e.liveCounts[BasisFile] > 0
+			mayShareBlock := !v.FalsePositive && v.Blocked != "" && !slices.Contains(rules.Withhold, BasisAlert)
+			if mayWithdrawFinding || mayShareBlock {
+				err = errors.Join(err, e.applyVerdict(ctx, v, withholdReason))
 			}
 		}
 		return next, err
@@ -226,23 +251,31 @@ func (l *leader) gatherVerdicts(ctx context.Context) error {
 
 // applyVerdict loads the alert group of a user's verdict. It withdraws the group's indicator after a false positive,
 // and shares it after a block.
-func (e *outboxEdit) applyVerdict(ctx context.Context, v triage.Verdict, guard func(*claim.Claim) string) error {
+func (e *outboxEdit) applyVerdict(
+	ctx context.Context, v triage.Verdict, withholdReason func(*claim.Claim) string,
+) error {
 	g, _, err := e.s.cfg.Triage.Group(ctx, v.Group)
 	if errors.Is(err, triage.ErrUnknown) {
 		return nil
 	} else if err != nil {
 		return err
 	}
-	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, guard)
+	o, notShareable := e.s.outgoingFromFinding(&Finding{Group: g}, BasisAlert, withholdReason)
+	if notShareable != nil {
+		return nil
+	}
 	switch {
-	case notShareable != nil:
-	case v.FalsePositive: // another group of the same ongoing finding
-		if old := e.get(indicators.id(o.Item.key())); g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) &&
-			old.Item.Evidence.Basis == BasisOf(g.Detector) {
-			e.withdraw(old.ID, true)
+	case v.FalsePositive:
+		// The indicator may have been shared for another alert group of the same ongoing finding.
+		old := e.get(indicatorKind.id(o.Item.key()))
+		sameBasis := old.Item.Evidence.Basis == BasisOf(g.Detector)
+		if g.Origin == e.s.cfg.Site && old.Item.isLive(e.now) && sameBasis {
+			const byUser = true
+			e.withdraw(old.ID, byUser)
 		}
 	case g.Detector != alert.Intel && o.Item.Indicator.Value == v.Blocked:
-		// a hit on an indicator is not independent evidence for it
+		// Share the blocked attacker. Alerts of the intelligence detector are excluded, because a hit on an indicator
+		// is not independent evidence for it.
 		o.Since = v.At
 		e.addFinding(o)
 	}
@@ -275,7 +308,7 @@ func (s *Service) Confirm(ctx context.Context, id triage.ID) (string, error) {
 	return o.Item.key(), docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			err = e.put(indicators, o)
+			err = e.put(indicatorKind, o)
 		}
 		if err != nil {
 			return err

@@ -36,9 +36,12 @@ type Lesson struct {
 	Advice   string `json:"advice" minLength:"1" maxLength:"2000" doc:"what others should do"`
 }
 
-// item is the wire format of one version of an indicator or a lesson. Fields may only be added.
+// item is the wire format of one version of an indicator or a lesson. An indicator is a value that is claimed to be
+// malicious, such as an address, and has the type claim.Claim. Evidence says how the site obtained it. Fields may only
+// be added to this format.
 type item struct {
-	// its kind's prefix and a digest of its key, so that a withdrawal does not repeat the value
+	// ID is the prefix of the item's kind followed by a digest of its key. A withdrawal can therefore identify an
+	// indicator without containing the indicator's value.
 	ID        string               `json:"id"`
 	Version   int64                `json:"version"` // the origin's clock in ns; always higher than the previous version
 	Withdrawn bool                 `json:"withdrawn,omitempty"`
@@ -47,8 +50,9 @@ type item struct {
 	Lesson    *Lesson              `json:"lesson,omitempty"`
 }
 
-// kind describes indicators or lessons, with the quotas that a site above applies. A county's quota covers all sites
-// below its code, and a child's covers its whole branch.
+// kind describes one of the two kinds of items, indicators or lessons, with its quotas. A receiving site applies
+// perCounty to the items of a county and all sites below that county together. It applies perChild to the items of a
+// direct child site and that child's whole subtree.
 type kind struct {
 	idPrefix            string
 	class               wire.Class
@@ -57,8 +61,8 @@ type kind struct {
 }
 
 var (
-	indicators = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
-	lessons    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
+	indicatorKind = kind{idPrefix: "i", class: wire.ClassIntel, maxOwn: 5000, perCounty: 6000, perChild: 60_000}
+	lessonKind    = kind{idPrefix: "l", class: wire.ClassKnowledge, maxOwn: 200, perCounty: 250, perChild: 2500}
 )
 
 // idLength is the length of an item's ID: the kind's prefix and 32 hex digits.
@@ -83,7 +87,11 @@ func (it *item) key() string {
 
 // isLive reports whether the item is neither withdrawn nor expired. Lessons do not expire.
 func (it *item) isLive(now time.Time) bool {
-	return it.Lesson != nil || it.Indicator != nil && it.Indicator.Freshness(now) > 0
+	if it.Lesson != nil {
+		return true
+	}
+	// Freshness declines with an indicator's age, and is 0 once the indicator has expired.
+	return it.Indicator != nil && it.Indicator.Freshness(now) > 0
 }
 
 // sameJSON compares values by their JSON encoding, which suits values that contain times.
@@ -93,52 +101,54 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && bytes.Equal(x, y)
 }
 
-// rewriteTexts passes each text through f, and truncates it to its limit. It first copies the indicator or lesson,
-// which may be shared.
+// rewriteTexts passes each text of the item through f, trims it, and truncates it to its limit in bytes. It keeps at
+// most four tags. It first copies the indicator or lesson, because other values may point to the same one.
 func (it *item) rewriteTexts(f func(string) string) {
-	limit := func(maxBytes int, texts ...*string) {
+	rewrite := func(maxBytes int, texts ...*string) {
 		for _, text := range texts {
 			s := strings.TrimSpace(f(*text))
 			*text = strings.ToValidUTF8(s[:min(len(s), maxBytes)], "")
 		}
 	}
 	if it.Indicator != nil {
-		c, e := *it.Indicator, &it.Evidence
-		it.Indicator = &c
-		c.Tags = slices.Clone(c.Tags[:min(len(c.Tags), 4)])
-		limit(100, &c.Family, &c.Actor, &c.Stage, &c.Platform, &e.Source)
-		limit(200, &c.Name, &e.Title, &e.TitleZH)
-		limit(600, &c.Description)
-		for i := range c.Tags {
-			limit(60, &c.Tags[i])
+		indicator, evidence := *it.Indicator, &it.Evidence
+		it.Indicator = &indicator
+		indicator.Tags = slices.Clone(indicator.Tags[:min(len(indicator.Tags), 4)])
+		rewrite(100, &indicator.Family, &indicator.Actor, &indicator.Stage, &indicator.Platform, &evidence.Source)
+		rewrite(200, &indicator.Name, &evidence.Title, &evidence.TitleZH)
+		rewrite(600, &indicator.Description)
+		for i := range indicator.Tags {
+			rewrite(60, &indicator.Tags[i])
 		}
 	}
 	if it.Lesson != nil {
-		l := *it.Lesson
-		it.Lesson = &l
-		limit(400, &l.Title, &l.Class)
-		limit(6000, &l.Summary, &l.Cause, &l.Handling, &l.Advice)
+		lesson := *it.Lesson
+		it.Lesson = &lesson
+		rewrite(400, &lesson.Title, &lesson.Class)
+		rewrite(6000, &lesson.Summary, &lesson.Cause, &lesson.Handling, &lesson.Advice)
 	}
 }
 
-// check validates an item and normalizes it for storage. Both sender and receiver use it.
+// check validates an item and normalizes it for storage. Both sender and receiver use it. It passes strings.Clone to
+// rewriteTexts in order to trim and truncate the texts without otherwise changing them.
 func (it *item) check(k kind, origin identity.Site) (err error) {
-	if len(it.ID) != idLength || !k.ownsID(it.ID) || strings.Trim(it.ID[1:], "0123456789abcdef") != "" ||
-		it.Version <= 0 {
+	validID := len(it.ID) == idLength && k.ownsID(it.ID) && strings.Trim(it.ID[1:], "0123456789abcdef") == ""
+	if !validID || it.Version <= 0 {
 		return errors.New("it has no valid ID and version")
 	}
 	switch {
 	case it.Withdrawn:
 		*it = item{ID: it.ID, Version: it.Version, Withdrawn: true}
 		return nil
-	case k == indicators && it.Indicator != nil:
+	case k == indicatorKind && it.Indicator != nil:
 		it.Lesson = nil
 		it.rewriteTexts(strings.Clone)
 		err = it.checkIndicator()
-	case k == lessons && it.Lesson != nil:
+	case k == lessonKind && it.Lesson != nil:
 		it.Indicator = nil
 		it.Evidence = threatintel.Evidence{}
 		it.rewriteTexts(strings.Clone)
+		// The number of an incident begins with the code of its site.
 		if !strings.HasPrefix(it.Lesson.Case, origin.String()+"-") || len(it.Lesson.Case) > 100 {
 			err = fmt.Errorf("%.100q is not an incident of %s", it.Lesson.Case, origin)
 		} else if it.Lesson.Advice == "" {
@@ -157,25 +167,28 @@ func (it *item) check(k kind, origin identity.Site) (err error) {
 }
 
 func (it *item) checkIndicator() error {
-	c, e := it.Indicator, &it.Evidence
-	if err := threatintel.Shareable(c); err != nil {
+	indicator, evidence := it.Indicator, &it.Evidence
+	if err := threatintel.Shareable(indicator); err != nil {
 		return err
 	}
-	parsed, err := claim.Parse(c.Kind, c.Value)
+	parsed, err := claim.Parse(indicator.Kind, indicator.Value)
 	switch {
 	case err != nil:
 		return err
-	case parsed.Kind != c.Kind || parsed.Value != c.Value:
-		return fmt.Errorf("%.100q is not in its normal form", c.Value)
-	case c.Confidence > 100 || c.Severity < 0 || c.Severity > 4 || c.Seen.IsZero() || len(e.Alert) > 64:
+	case parsed.Kind != indicator.Kind || parsed.Value != indicator.Value:
+		return fmt.Errorf("%.100q is not in its normal form", indicator.Value)
+	case indicator.Confidence > 100 || indicator.Severity < 0 || indicator.Severity > 4 || indicator.Seen.IsZero() ||
+		len(evidence.Alert) > 64:
 		return errors.New("its confidence, severity, time or alert is out of range")
-	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict}, c.TLP):
-		return fmt.Errorf("%.40q is not a TLP label", c.TLP)
-	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, e.Basis):
-		return fmt.Errorf("%.40q is not a valid basis", e.Basis)
+	case !slices.Contains([]string{"", "tlp:clear", "tlp:white", "tlp:green", "tlp:amber", claim.Strict},
+		indicator.TLP):
+		return fmt.Errorf("%.40q is not a TLP label", indicator.TLP)
+	case !slices.Contains([]string{BasisManual, BasisImport, BasisAlert, BasisHoneypot, BasisFile}, evidence.Basis):
+		return fmt.Errorf("%.40q is not a valid basis", evidence.Basis)
 	}
-	if !slices.Contains(claim.Types(), c.Type) {
-		c.Type = claim.Classify(c.Family, c.Name)
+	// A missing or unknown threat type is not an error. It is derived from the family and the name.
+	if !slices.Contains(claim.Types(), indicator.Type) {
+		indicator.Type = claim.Classify(indicator.Family, indicator.Name)
 	}
 	return nil
 }

@@ -21,7 +21,12 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Kind and name of the policy in which a site passes its own and its adopted lessons to the sites below.
+// Kind and name of the policy in which a site passes lessons to the sites below. A policy is a signed, versioned
+// document that a site issues to its subtree. A lesson records what was learned from a closed incident, and is
+// identified by that incident's number (Lesson.Case).
+//
+// A site submits its own lessons to the sites above, where a person adopts or rejects each of them. The policy holds
+// the site's own lessons, and those that it has adopted.
 const (
 	DocumentKind = "lessons"
 	DocumentName = "adopted"
@@ -34,13 +39,16 @@ type publishedLesson struct {
 	Added  time.Time     `json:"added"`
 }
 
-// lessonDocument is a parsed lessons policy from a site above.
+// lessonDocument is a parsed lessons policy that applies to this site. status tells the policy's issuer whether this
+// node has applied or refused it.
 type lessonDocument struct {
-	report  issue.Report
+	status  issue.Report
 	lessons []publishedLesson
 }
 
-// LessonEntry is a lesson with its state at this site.
+// LessonEntry is a lesson with its state at this site. Origin is the site that wrote the lesson. From is the site above
+// whose policy contains it, if there is one. Revised means that Origin has changed the text since it was adopted. The
+// new text is passed down only after it is adopted again.
 type LessonEntry struct {
 	Lesson
 	Origin  identity.Site `json:"origin"`
@@ -63,7 +71,9 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
 		if err == nil {
-			err = e.put(lessons, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
+			// The argument lessons selects the kind of shared item; the other kind is indicators. put stages the item
+			// for the outbox, the collection of the items that this site shares.
+			err = e.put(lessonKind, outgoing{Item: item{Lesson: &lesson}, Since: e.now, ByUser: true})
 		}
 		if err != nil {
 			return err
@@ -73,13 +83,14 @@ func (s *Service) AddLesson(ctx context.Context, lesson Lesson) error {
 }
 
 // RemoveLesson withdraws one of this site's lessons from the sites above and below.
-func (s *Service) RemoveLesson(ctx context.Context, number string) error {
-	return s.withdraw(ctx, lessons, number, "lesson", false)
+func (s *Service) RemoveLesson(ctx context.Context, incidentNumber string) error {
+	const force = false // fail if the site does not share the lesson
+	return s.withdraw(ctx, lessonKind, incidentNumber, "lesson", force)
 }
 
 // DecideLesson adopts or rejects a lesson from a site below.
-func (s *Service) DecideLesson(ctx context.Context, number string, adopt bool, by string) error {
-	return s.decide(ctx, lessons, "lesson", number, adopt, by)
+func (s *Service) DecideLesson(ctx context.Context, incidentNumber string, adopt bool, by string) error {
+	return s.decide(ctx, lessonKind, "lesson", incidentNumber, adopt, by)
 }
 
 // Lessons searches the lessons of this site and those from below and above.
@@ -87,8 +98,8 @@ func (s *Service) Lessons(f CandidateFilter) (LessonPage, error) {
 	p := LessonPage{Rows: []LessonEntry{}}
 	all, err := s.allLessons()
 	for _, l := range all {
-		if cmp.Or(f.State, l.State) == l.State &&
-			matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
+		stateMatches := f.State == "" || f.State == l.State
+		if stateMatches && matches(f.Text, l.Case, l.Title, l.Class, l.Summary, l.Cause, l.Handling, l.Advice) {
 			p.Rows = append(p.Rows, l)
 		}
 	}
@@ -109,8 +120,8 @@ func (s *Service) Lesson(number string) (LessonEntry, error) {
 	return l, err
 }
 
-// allLessons returns the lessons by incident number. A report from below replaces a lesson from above, and this site's
-// own replaces both.
+// allLessons returns the lessons by incident number. A submission from below replaces a lesson from above, and this
+// site's own lesson replaces both.
 func (s *Service) allLessons() (map[string]LessonEntry, error) {
 	above, documentsErr := s.receivedDocuments()
 	own, outboxErr := s.outbox.All()
@@ -125,27 +136,33 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 				Lesson: l.Lesson,
 				Origin: l.Origin,
 				State:  StateReceived,
-				From:   d.report.Issuer,
+				From:   d.status.Issuer,
 				Added:  l.Added,
 			}
 		}
 	}
+	// snap holds the submissions (reports) of both kinds of items, and this site's decisions on them. Skip indicators,
+	// and lessons without a currently valid submission from below.
 	for id := range snap.byID {
-		if !lessons.ownsID(id) || snap.activeReports(id) == nil {
+		if !lessonKind.ownsID(id) || snap.activeReports(id) == nil {
 			continue
 		}
-		r := snap.activeReports(id)[0]
+		// activeReports lists the submissions from below before this site's own.
+		submission := snap.activeReports(id)[0]
 		l := LessonEntry{
-			Lesson: *r.Item.Lesson,
-			Origin: r.Origin,
+			Lesson: *submission.Item.Lesson,
+			Origin: submission.Origin,
 			State:  StateNew,
-			From:   all[r.Item.key()].From,
-			Added:  r.Received,
+			From:   all[submission.Item.key()].From,
+			Added:  submission.Received,
 		}
 		if d := snap.decisions[id]; d != nil {
+			l.State = d.state()
+			l.By = d.By
 			// A lesson is revised if its origin's text differs from the one that was adopted.
-			l.State, l.By, l.Revised = d.state(), d.By, d.Lesson != nil && *d.Lesson != l.Lesson
+			l.Revised = d.Lesson != nil && *d.Lesson != l.Lesson
 		} else if l.From != "" && all[l.Case].Lesson == l.Lesson {
+			// A site above already passes the same text down, so there is nothing to decide.
 			l.State = StateReceived
 		}
 		all[l.Case] = l
@@ -165,51 +182,59 @@ func (s *Service) allLessons() (map[string]LessonEntry, error) {
 }
 
 // receivedDocuments returns the lessons policies that apply to this site, including its own, with the nearest issuer
-// last.
+// last. It caches them in s.parsedLessons, and parses a policy again only if its version has changed.
 func (s *Service) receivedDocuments() (list []*lessonDocument, err error) {
-	// here is the site and time for which the policies' terms are evaluated. Runs gives the version in force, and 0
-	// means none.
+	// A policy's terms are its issuer's conditions on where and when it is in force. They are evaluated for this site
+	// and the current time.
+	//
+	// Terms may also require another policy to be in force first. Runs returns the version of a policy that is in
+	// force. It returns 0 (none) for every policy here, so such a requirement is never met.
 	here := issue.Place{
 		Site: s.cfg.Site,
 		Tree: s.cfg.Tree,
 		Now:  s.cfg.Docs.Clock.Now(),
 		Runs: func(issue.Key) uint64 { return 0 },
 	}
-	policies, err := s.cfg.Documents.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
+	policies, err := s.cfg.Policies.EvaluateTerms(here, func(kind string) bool { return kind == DocumentKind })
 	if err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	parsed := map[issue.Key]*lessonDocument{}
-	for _, st := range policies {
-		if !issue.AppliesTo(s.cfg.Tree, st.Newest, s.cfg.Site) || len(st.Versions) == 0 {
+	for _, evaluated := range policies {
+		if !issue.AppliesTo(s.cfg.Tree, evaluated.Newest, s.cfg.Site) || len(evaluated.Versions) == 0 {
 			continue
 		}
-		d := s.received[st.Key]
-		if version := st.Versions[0].GetHeader().GetVersion(); d == nil || d.report.Version != version {
+		// Versions lists the versions that the terms allow at this site. The first is the preferred one.
+		d := s.parsedLessons[evaluated.Key]
+		if version := evaluated.Versions[0].GetHeader().GetVersion(); d == nil || d.status.Version != version {
 			d = &lessonDocument{
-				report: issue.Report{Key: st.Key, Version: version, InForce: version, State: wire.StateApplied},
+				status: issue.Report{Key: evaluated.Key, Version: version, InForce: version, State: wire.StateApplied},
 			}
-			d.lessons, err = s.readLessons(st.Versions[0])
+			d.lessons, err = s.readLessons(evaluated.Versions[0])
 			if err != nil {
-				d.report.State, d.report.InForce, d.report.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
+				d.status.State, d.status.InForce, d.status.Reason = wire.StateRefused, 0, fmt.Sprintf("%.300s", err)
 			}
-			if st.Issuer == s.cfg.Site { // the document store has the same lessons, and has them sooner
+			// Ignore the lessons in this site's own policy. allLessons reads them from the outbox and the submissions,
+			// which are more up to date.
+			if evaluated.Issuer == s.cfg.Site {
 				d.lessons = nil
 			}
 		}
-		parsed[st.Key], list = d, append(list, d)
+		parsed[evaluated.Key] = d
+		list = append(list, d)
 	}
-	s.received = parsed
+	s.parsedLessons = parsed
+	// A site lower in the tree has a longer code prefix, so the nearest issuer sorts last.
 	slices.SortFunc(list, func(a, b *lessonDocument) int {
-		return len(a.report.Issuer.Prefix()) - len(b.report.Issuer.Prefix())
+		return len(a.status.Issuer.Prefix()) - len(b.status.Issuer.Prefix())
 	})
 	return list, nil
 }
 
 func (s *Service) documentText(d *wire.StoredDocument) (string, error) {
-	body, err := s.cfg.Documents.Body(d)
+	body, err := s.cfg.Policies.Body(d)
 	if err != nil {
 		return "", err
 	}
@@ -224,84 +249,102 @@ func (s *Service) readLessons(d *wire.StoredDocument) (list []publishedLesson, e
 	if err != nil {
 		return nil, fmt.Errorf("read the lessons: %w", err)
 	}
-	if adopted, _, _ := lessons.adoptionLimits(); len(list) > lessons.maxOwn+adopted {
-		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), lessons.maxOwn+adopted)
+	maxAdopted, _, _ := lessonKind.adoptionLimits()
+	if maxLessons := lessonKind.maxOwn + maxAdopted; len(list) > maxLessons {
+		return nil, fmt.Errorf("it has %d lessons, at most %d", len(list), maxLessons)
 	}
 	for i, l := range list {
-		it := item{ID: lessons.id(l.Case), Version: 1, Lesson: &l.Lesson}
+		// Validate the lesson like an item that was submitted from below. Its time must also be encodable as JSON.
+		it := item{ID: lessonKind.id(l.Case), Version: 1, Lesson: &l.Lesson}
 		_, marshalErr := l.Added.MarshalJSON()
-		if err := errors.Join(it.check(lessons, l.Origin), marshalErr); err != nil {
+		if err := errors.Join(it.check(lessonKind, l.Origin), marshalErr); err != nil {
 			return nil, fmt.Errorf("lesson %d: %w", i+1, err)
 		}
+		// Keep the normalized lesson, whose texts check has trimmed and truncated.
 		list[i].Lesson = *it.Lesson
 	}
 	return list, nil
 }
 
-// acknowledge reports to the issuers whether this node has applied their policies.
-func (s *Service) acknowledge(ctx context.Context, reported map[issue.Key]issue.Report) error {
+// acknowledge tells the issuers whether this node has applied their policies. sent holds the last status that was sent
+// for each policy, so that only changes are sent.
+func (s *Service) acknowledge(ctx context.Context, sent map[issue.Key]issue.Report) error {
 	list, err := s.receivedDocuments()
 	for _, d := range list {
-		if r := d.report; reported[r.Key] != r {
+		if r := d.status; sent[r.Key] != r {
 			r.At = time.Now()
 			if err := s.cfg.Report(ctx, r); err != nil {
 				return err
 			}
-			reported[r.Key] = d.report
+			sent[r.Key] = d.status
 		}
 	}
 	return err
 }
 
-// publish issues the lessons when they have changed. After a restore, sites below may hold later versions of the
-// lessons and of the catalogue, with adoptions that have since ended. In that case both are issued again.
+// publish issues the lessons policy when the lessons have changed. It runs only on the site's Raft leader.
+//
+// It also repairs the effects of a restore from a backup. The sites below may then hold later versions of this site's
+// policies than this site does, and those versions may list adoptions that have since ended. Each such policy is issued
+// again. This applies to the lessons policy and to the catalogue, the policy that lists this site's indicators.
 func (l *leader) publish(ctx context.Context) error {
-	ledgerChanged := l.cfg.Documents.Ledger.Watch()
+	// runIfChanged skips a step if its inputs equal those of its last successful run. ledgerChanged is a channel that
+	// is replaced whenever the stored policies change, so it is only compared, not waited on. decisionsChange and
+	// outboxChange are the numbers of the latest changes to those collections.
+	ledgerChanged := l.cfg.Policies.Ledger.Watch()
 	reports, _, reportsErr := l.reports.Read()
 	_, decisionsChange, decisionsErr := l.decisions.Read()
 	_, outboxChange, outboxErr := l.outbox.Read()
-	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil || len(reports) == 0 && outboxChange == 0 {
+	if err := errors.Join(reportsErr, decisionsErr, outboxErr); err != nil {
 		return err
+	}
+	if len(reports) == 0 && outboxChange == 0 { // Nothing has been submitted from below or shared by this site.
+		return nil
 	}
 	return l.runIfChanged("publish", [...]any{ledgerChanged, decisionsChange, outboxChange, len(reports) > 0},
 		func() error {
-			// isBehind reports whether a site below holds a later version of a policy than this site. The catalogue is
-			// checked first, and then the lessons.
-			needsReissue, err := l.isBehind(issue.Key{
+			// isBehind reports whether a site below holds a later version of a policy than this site.
+			catalogueBehind, catalogueErr := l.isBehind(issue.Key{
 				Issuer: l.cfg.Site,
 				Kind:   threatintel.DocumentKind,
 				Name:   threatintel.DocumentName,
 			})
-			if needsReissue && len(reports) > 0 {
-				err = l.cfg.Intel.Republish(ctx)
+			// The catalogue can list adoptions only if sites below have submitted something.
+			if catalogueBehind && len(reports) > 0 {
+				catalogueErr = l.cfg.Intel.Republish(ctx)
 			}
 			key := issue.Key{Issuer: l.cfg.Site, Kind: DocumentKind, Name: DocumentName}
-			needsReissue, lessonsErr := l.isBehind(key)
-			if needsReissue {
-				return errors.Join(err, l.publishLessons(ctx, key, true))
+			lessonsBehind, lessonsErr := l.isBehind(key)
+			if lessonsBehind {
+				const force = true
+				return errors.Join(catalogueErr, l.publishLessons(ctx, key, force))
 			}
-			return errors.Join(err, lessonsErr,
-				l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
-					return l.publishLessons(ctx, key, false)
-				}))
+			publishErr := l.runIfChanged("lessons", [...]uint64{decisionsChange, outboxChange}, func() error {
+				const force = false
+				return l.publishLessons(ctx, key, force)
+			})
+			return errors.Join(catalogueErr, lessonsErr, publishErr)
 		})
 }
 
 // publishLessons issues this site's own and adopted lessons as a policy, if they differ from its newest version or
 // force is set.
 func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool) error {
-	signed, err := s.cfg.Documents.DocumentInfo(key)
+	stored, err := s.cfg.Policies.DocumentInfo(key)
 	if err != nil {
 		return err
 	}
-	// First means that the policy has no earlier version.
-	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(signed.Versions) == 0}
-	before := "[]"
+	// stored.Versions is sorted newest first. First means that the policy has no earlier version. With First or
+	// Replaces, Issue fails if another version was issued in the meantime.
+	draft := issue.Draft{Kind: key.Kind, Name: key.Name, First: len(stored.Versions) == 0}
+	previousText := "[]"
 	if !draft.First {
-		draft.Replaces = signed.Newest().GetVersion()
-		before, _ = s.documentText(signed.Versions[0]) // an unreadable version is replaced
+		draft.Replaces = stored.Newest().GetVersion()
+		previousText, _ = s.documentText(stored.Versions[0]) // an unreadable version is replaced
 	}
-	own, outboxErr := s.outbox.All() // read after the policy, or an older list could replace a newer one
+	// Read the lessons only after the policy's version. In the opposite order, an outdated list could replace a version
+	// that was issued in between.
+	own, outboxErr := s.outbox.All()
 	decisions, decisionsErr := s.decisions.All()
 	all := map[string]publishedLesson{}
 	for _, d := range decisions {
@@ -316,18 +359,19 @@ func (s *Service) publishLessons(ctx context.Context, key issue.Key, force bool)
 	}
 	list := slices.AppendSeq([]publishedLesson{}, maps.Values(all))
 	slices.SortFunc(list, func(a, b publishedLesson) int { return cmp.Compare(a.Case, b.Case) })
-	var text, packed bytes.Buffer
+	var text, compressed bytes.Buffer
 	enc := json.NewEncoder(&text)
 	enc.SetEscapeHTML(false)
 	err = errors.Join(enc.Encode(list), outboxErr, decisionsErr)
 	body := bytes.TrimSpace(text.Bytes())
-	if err != nil || string(body) == before && !force {
+	unchanged := string(body) == previousText
+	if err != nil || (unchanged && !force) {
 		return err
 	}
-	z := gzip.NewWriter(&packed)
+	z := gzip.NewWriter(&compressed)
 	_, err = z.Write(body)
 	if err = errors.Join(err, z.Close()); err == nil {
-		draft.Body = packed.Bytes()
+		draft.Body = compressed.Bytes()
 		_, err = s.cfg.Issue(ctx, draft)
 	}
 	return err

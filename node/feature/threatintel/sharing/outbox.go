@@ -18,13 +18,15 @@ import (
 )
 
 const (
-	withdrawnMax = 5000 // withdrawn and expired items that a site remembers
+	inactiveMax = 5000 // withdrawn and expired items that a site remembers
 	// resendInterval is how often the whole outbox is sent again, to replace records that a full or damaged archive
 	// lost in transit.
 	resendInterval = 30 * claim.Day
 )
 
-// outgoing is an item in this site's outbox.
+// outgoing is an item in this site's outbox, the collection of intelligence that it shares with the sites above. An
+// item is either an indicator, or a lesson (the write-up of a closed incident). It is live until it is withdrawn or
+// expires.
 type outgoing struct {
 	docstore.Head
 	Item   item      `json:"item"`
@@ -37,7 +39,7 @@ type outboxEdit struct {
 	s               *Service
 	now             time.Time
 	stored, pending map[string]*outgoing
-	liveCounts      map[string]int // live items, by ID prefix of the kind and by basis
+	liveCounts      map[string]int // live items, both by ID prefix and by basis, such as BasisManual
 }
 
 func (s *Service) beginEdit() (*outboxEdit, error) {
@@ -50,12 +52,13 @@ func (s *Service) beginEdit() (*outboxEdit, error) {
 		liveCounts: map[string]int{},
 	}
 	for _, o := range stored {
-		e.count(o, 1)
+		e.adjustLiveCounts(o, 1)
 	}
 	return e, err
 }
 
-func (e *outboxEdit) count(o *outgoing, n int) {
+// adjustLiveCounts adds n to the counts that include o, if o is live. The first character of an ID identifies its kind.
+func (e *outboxEdit) adjustLiveCounts(o *outgoing, n int) {
 	if o.Item.isLive(e.now) {
 		e.liveCounts[o.ID[:1]] += n
 		e.liveCounts[o.Item.Evidence.Basis] += n
@@ -67,19 +70,23 @@ func (e *outboxEdit) get(id string) *outgoing {
 	return cmp.Or(e.pending[id], e.stored[id], &outgoing{Head: docstore.Head{ID: id}})
 }
 
+// set queues o as the next version of old. Versions are timestamps, and always increase.
 func (e *outboxEdit) set(old *outgoing, o outgoing) {
 	o.Head = old.Head
 	o.Item.ID = old.ID
 	o.Item.Version = max(e.now.UnixNano(), old.Item.Version+1)
 	e.pending[o.ID] = &o
-	e.count(old, -1)
-	e.count(&o, 1)
+	e.adjustLiveCounts(old, -1)
+	e.adjustLiveCounts(&o, 1)
 }
 
-// put masks an item and stores it as the next version, unless nothing has changed.
+// put masks the personal data and secrets in an item, and stores the item as its next version, unless nothing has
+// changed.
 func (e *outboxEdit) put(k kind, o outgoing) error {
 	old := e.get(k.id(o.Item.key()))
 	o.Item.ID = old.ID
+	// Use the old version for now, so that an unchanged item compares equal below. check requires a version of at least
+	// 1. set assigns the new version.
 	o.Item.Version = max(old.Item.Version, 1)
 	if c := o.Item.Indicator; c != nil && c.Kind == threat.URL && e.s.cfg.Mask(c.Value) != c.Value {
 		return docstore.Invalidf("the URL holds personal data or a secret, and stays at this site")
@@ -110,27 +117,30 @@ func (e *outboxEdit) changes() (list []docstore.Change) {
 
 // gatherMarked synchronizes the outbox with the indicators that are marked for sharing in the intelligence store.
 func (l *leader) gatherMarked(ctx context.Context) error {
-	_, change, err := l.outbox.Read()
+	_, latestChange, err := l.outbox.Read()
 	if err != nil {
 		return err
 	}
-	// The last input changes once an hour, which forces a periodic run.
-	return l.runIfChanged("marked", [...]any{change, l.cfg.Intel.Changed(), currentPeriod() / 60}, func() error {
-		e, err := l.beginEdit() // read before the intelligence store, because writers change that store first
-		marked, unreadableSources, readErr := l.cfg.Intel.Marked()
-		if err = errors.Join(err, readErr); err != nil {
-			return err
-		}
-		marked = marked[:min(len(marked), threatintel.MarkedMax)]
-		e.withdrawUnmarked(marked, unreadableSources)
-		for _, m := range marked {
-			// A manual entry is always stored. An imported one does not override what a user has shared or withdrawn.
-			if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicators.id(m.Key())).ByUser {
-				_ = e.put(indicators, o) // on error, Shared counts it as left out
+	// Run only if the outbox or the intelligence store has changed, or if a new hour has begun. expiryCheckTick counts
+	// minutes, so the third value changes hourly.
+	return l.runIfChanged("marked", [...]any{latestChange, l.cfg.Intel.Changed(), expiryCheckTick() / 60},
+		func() error {
+			e, err := l.beginEdit() // writers change the intelligence store first, so read the outbox first
+			marked, unreadableSources, readErr := l.cfg.Intel.Marked()
+			if err = errors.Join(err, readErr); err != nil {
+				return err
 			}
-		}
-		return l.commit(ctx, "shared intelligence", "updated", append(e.pruneDead(), e.changes()...))
-	})
+			marked = marked[:min(len(marked), threatintel.MarkedMax)]
+			e.withdrawUnmarked(marked, unreadableSources)
+			for _, m := range marked {
+				// A manual entry is always stored. An imported one does not override what a user has shared or
+				// withdrawn.
+				if o := outgoingOf(m); m.Source == claim.ManualSource || !e.get(indicatorKind.id(m.Key())).ByUser {
+					_ = e.put(indicatorKind, o) // ignored: Service.Shared reports the indicator in LeftOut
+				}
+			}
+			return l.commit(ctx, "shared intelligence", "updated", append(e.pruneInactive(), e.changes()...))
+		})
 }
 
 func outgoingOf(m threatintel.Marked) outgoing {
@@ -141,68 +151,75 @@ func outgoingOf(m threatintel.Marked) outgoing {
 	return outgoing{Item: item{Indicator: &m.Claim, Evidence: evidence}, Since: evidence.Last}
 }
 
-// withdrawUnmarked withdraws the manual and imported indicators that are no longer marked for sharing, and other
-// unmarked ones that have become private or protected by a guard.
+// withdrawUnmarked withdraws the indicators that are no longer marked for sharing. A manual or imported indicator is
+// withdrawn for that reason alone. An indicator with any other basis is withdrawn only if it has also become private,
+// or if sharing its value is forbidden.
 func (e *outboxEdit) withdrawUnmarked(marked []threatintel.Marked, unreadableSources []string) {
-	wanted := map[string]bool{}
+	markedKeys := map[string]bool{}
 	for _, m := range marked {
-		wanted[m.Key()] = true
+		markedKeys[m.Key()] = true
 	}
-	guard := e.s.cfg.Intel.GuardFunc()
+	// forbiddenReason returns the reason why a value must not be shared, or "" if it may be.
+	forbiddenReason := e.s.cfg.Intel.GuardFunc()
 	for id, o := range e.stored {
 		c := o.Item.Indicator
 		basis := o.Item.Evidence.Basis
 		switch {
-		case c == nil || !o.Item.isLive(e.now) || wanted[c.Key()]:
-		// The source could not be read, so the indicator may still be marked.
+		case c == nil || !o.Item.isLive(e.now) || markedKeys[c.Key()]:
+			continue // a lesson, already inactive, or still marked
+		// Keep the indicator. Its source could not be read, so it may still be marked.
 		case basis == BasisImport && slices.Contains(unreadableSources, o.Item.Evidence.Source):
-		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) || guard(c) != "":
+		case basis == BasisManual || basis == BasisImport || e.s.cfg.Intel.IsPrivate(c.Key()) ||
+			forbiddenReason(c) != "":
 			// This withdrawal is automatic, not by a user.
 			e.withdraw(id, false)
 		}
 	}
 }
 
-// pruneDead returns the changes that remove the oldest withdrawn or expired items beyond withdrawnMax.
-func (e *outboxEdit) pruneDead() (list []docstore.Change) {
-	if len(e.stored) <= withdrawnMax {
+// pruneInactive returns the changes that remove the oldest withdrawn or expired items beyond inactiveMax.
+func (e *outboxEdit) pruneInactive() (list []docstore.Change) {
+	if len(e.stored) <= inactiveMax {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
+	inactive := slices.DeleteFunc(slices.Collect(maps.Values(e.stored)), func(o *outgoing) bool {
 		return o.Item.isLive(e.now) || e.pending[o.ID] != nil
 	})
-	slices.SortFunc(dead, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
-	for _, o := range dead[:max(0, len(dead)-withdrawnMax)] {
+	slices.SortFunc(inactive, func(a, b *outgoing) int { return cmp.Compare(a.Item.Version, b.Item.Version) })
+	for _, o := range inactive[:max(0, len(inactive)-inactiveMax)] {
 		list = append(list, e.s.outbox.Remove(o))
 	}
 	return list
 }
 
-// send appends the outbox's changes to the ledger. After a change of parent or key, it sends the whole outbox.
+// send appends the outbox's changes to the ledger, which delivers them to the sites above. The outbox numbers its
+// changes from 1, and a stored bookmark records the number of the last change sent. The whole outbox is sent again
+// after the parent or this site's key has changed, and after resendInterval.
 func (l *leader) send(ctx context.Context) error {
-	mark, err := l.bookmark("sent")
-	_, change, readErr := l.outbox.Read()
-	if err = errors.Join(err, readErr); err != nil || change == 0 {
+	progress, err := l.bookmark("sent")
+	_, latestChange, readErr := l.outbox.Read()
+	if err = errors.Join(err, readErr); err != nil || latestChange == 0 {
 		return err
 	}
 	parent := l.cfg.Parent()
 	if parent == "" {
 		return nil
 	}
+	// route identifies the current parent and this site's certificate chain, so that a change of either is noticed.
 	route := fmt.Sprintf("%s %.8x", parent, gmcrypto.SM3(l.cfg.Signer.Chain()...))
-	if route != mark.Route || time.Since(mark.Began).Abs() > resendInterval {
-		mark.Position = 0
-		mark.Route = route
-		mark.Began = time.Now()
+	if route != progress.Route || time.Since(progress.LastFullSend).Abs() > resendInterval {
+		progress.Position = 0
+		progress.Route = route
+		progress.LastFullSend = time.Now()
 	}
-	if change == mark.Position {
+	if latestChange == progress.Position {
 		return nil
 	}
-	diff, err := l.outbox.Since(mark.Position)
+	diff, err := l.outbox.Since(progress.Position)
 	if err != nil {
 		return err
 	}
-	for _, k := range []kind{indicators, lessons} {
+	for _, k := range []kind{indicatorKind, lessonKind} {
 		var withdrawn, live []item // withdrawals go first, because they free quota at the sites above
 		for _, o := range diff.Put {
 			if k.ownsID(o.ID) && o.Item.Withdrawn {
@@ -219,8 +236,8 @@ func (l *leader) send(ctx context.Context) error {
 			return fmt.Errorf("send shared intelligence: %w", err)
 		}
 	}
-	mark.Position = diff.Change
-	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&mark))
+	progress.Position = diff.Change
+	return l.cfg.Docs.Commit(ctx, "shared intelligence", "sent", l.bookmarks.Put(&progress))
 }
 
 // Share marks a manually added entry for sharing with the sites above, and returns its key.
@@ -235,7 +252,8 @@ func (s *Service) Share(ctx context.Context, value string) (string, error) {
 	return c.Key(), err
 }
 
-// Unshare withdraws an indicator from the sites above, and returns its key. Imports and findings do not bring it back.
+// Unshare withdraws an indicator from the sites above, and returns its key. Later imports and automatic findings do not
+// share the indicator again.
 func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	c, err := threatintel.ParseValue(value)
 	if err != nil {
@@ -245,10 +263,13 @@ func (s *Service) Unshare(ctx context.Context, value string) (string, error) {
 	if err != nil && !errors.Is(err, docstore.ErrUnknown) {
 		return "", err
 	}
-	return c.Key(), s.withdraw(ctx, indicators, c.Key(), "indicator", err == nil)
+	// If the intelligence store has the entry, record the withdrawal even if it has not reached the outbox yet.
+	isInStore := err == nil
+	return c.Key(), s.withdraw(ctx, indicatorKind, c.Key(), "indicator", isInStore)
 }
 
 // withdraw withdraws an item on behalf of a user. With force, it does so even if the outbox does not have the item.
+// noun names the kind of item in the description of the commit.
 func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force bool) error {
 	return docstore.Retry(func() error {
 		e, err := s.beginEdit()
@@ -258,7 +279,7 @@ func (s *Service) withdraw(ctx context.Context, k kind, key, noun string, force 
 		if !force && !e.get(k.id(key)).Item.isLive(e.now) {
 			return fmt.Errorf("%w: this site does not share %.200s", docstore.ErrUnknown, key)
 		}
-		e.withdraw(k.id(key), true)
+		e.withdraw(k.id(key), true /* byUser */)
 		return s.commit(ctx, fmt.Sprintf("%s %.200s", noun, key), "withdrawn from the sites above", e.changes())
 	})
 }
@@ -276,7 +297,8 @@ type SharedPage struct {
 	Total int               `json:"total"`
 	// Parent is empty if the site has no parent. The indicators are then sent once it has one.
 	Parent string `json:"parent,omitempty" doc:"none: they are sent when the site has one"`
-	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared.
+	// LeftOut is a lower bound on the number of indicators that are marked for sharing but not shared. Such an
+	// indicator is over the limit, is a URL with personal data, or has not been processed yet.
 	LeftOut int `json:"left_out,omitempty" doc:"at least so many are marked and not shared: over the limit, a URL with personal data, or not processed yet"`
 }
 
@@ -286,7 +308,7 @@ func (s *Service) Shared(f CandidateFilter) (SharedPage, error) {
 	marked, _, readErr := s.cfg.Intel.Marked()
 	p := SharedPage{Rows: []SharedIndicator{}, Parent: s.cfg.Parent()}
 	for _, m := range marked {
-		if o := e.get(indicators.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
+		if o := e.get(indicatorKind.id(m.Key())); !o.Item.isLive(e.now) && !o.ByUser {
 			p.LeftOut++
 		}
 	}

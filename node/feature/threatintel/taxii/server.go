@@ -20,13 +20,13 @@ import (
 const Discovery = "/taxii2/"
 
 const (
-	root        = Discovery + "intel/"
-	mediaType   = "application/taxii+json;version=2.1"
-	stixType    = "application/stix+json;version=2.1"
-	addedFirst  = "X-TAXII-Date-Added-First"
-	addedLast   = "X-TAXII-Date-Added-Last"
-	pageMax     = 1000
-	pageTimeout = 30 * time.Second
+	apiRoot          = Discovery + "intel/"
+	mediaType        = "application/taxii+json;version=2.1"
+	stixType         = "application/stix+json;version=2.1"
+	headerAddedFirst = "X-TAXII-Date-Added-First"
+	headerAddedLast  = "X-TAXII-Date-Added-Last"
+	pageMax          = 1000
+	pageTimeout      = 30 * time.Second
 )
 
 // Collection identifies a TAXII collection.
@@ -74,12 +74,14 @@ func Handler(store Store, title string) http.Handler {
 		Refuse(w, http.StatusNotFound, "begin at "+Discovery)
 	})
 	mux.HandleFunc(Discovery+"{$}", func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, http.StatusOK, resource{"title": title, "default": root, "api_roots": []string{root}})
+		writeJSON(w, http.StatusOK, resource{"title": title, "default": apiRoot, "api_roots": []string{apiRoot}})
 	})
-	mux.HandleFunc(root+"{$}", func(w http.ResponseWriter, _ *http.Request) {
+	// This is the API root. The standard requires a positive max_content_length, although this server accepts no
+	// uploads.
+	mux.HandleFunc(apiRoot+"{$}", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, resource{"title": title, "versions": []string{mediaType}, "max_content_length": 1})
 	})
-	mux.HandleFunc(root+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
+	mux.HandleFunc(apiRoot+"collections/{$}", func(w http.ResponseWriter, _ *http.Request) {
 		var list []any
 		for _, c := range slices.SortedFunc(slices.Values(store.Collections()), func(a, b Collection) int {
 			return cmp.Compare(a.ID, b.ID)
@@ -88,19 +90,26 @@ func Handler(store Store, title string) http.Handler {
 		}
 		writeJSON(w, http.StatusOK, listResource("collections", list))
 	})
-	objects := listing{store, "objects", func(o threat.Object, _ time.Time) any { return o }}
-	for path, serve := range map[string]func(http.ResponseWriter, *http.Request, Collection){
+	// memberName is the JSON member that holds the list. The standard calls it "objects" in a manifest too.
+	objects := listing{store: store, memberName: "objects", render: func(o threat.Object, _ time.Time) any { return o }}
+	manifest := listing{store: store, memberName: "objects", render: manifestRecord}
+	versions := listing{
+		store:      store,
+		memberName: "versions",
+		render:     func(o threat.Object, _ time.Time) any { return o["modified"] },
+	}
+	// These are the endpoints of one collection, by their path below it.
+	endpoints := map[string]func(http.ResponseWriter, *http.Request, Collection){
 		"": func(w http.ResponseWriter, _ *http.Request, c Collection) {
 			writeJSON(w, http.StatusOK, c.resource())
 		},
-		"manifest/":         listing{store, "objects", manifestRecord}.serve,
-		"objects/":          objects.serve,
-		"objects/{object}/": objects.serve,
-		"objects/{object}/versions/": listing{
-			store, "versions", func(o threat.Object, _ time.Time) any { return o["modified"] },
-		}.serve,
-	} {
-		mux.HandleFunc(root+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
+		"manifest/":                  manifest.serve,
+		"objects/":                   objects.serve,
+		"objects/{object}/":          objects.serve,
+		"objects/{object}/versions/": versions.serve,
+	}
+	for path, serve := range endpoints {
+		mux.HandleFunc(apiRoot+"collections/{id}/"+path+"{$}", func(w http.ResponseWriter, r *http.Request) {
 			all := store.Collections()
 			if i := slices.IndexFunc(all, func(c Collection) bool { return c.ID == r.PathValue("id") }); i >= 0 {
 				serve(w, r, all[i])
@@ -123,8 +132,11 @@ func Handler(store Store, title string) http.Handler {
 
 func isAcceptable(mediaRange string) bool {
 	kind, parameters, _ := mime.ParseMediaType(mediaRange) // a malformed value yields an empty kind
-	return kind == "*/*" || kind == "application/*" ||
-		kind == "application/taxii+json" && cmp.Or(parameters["version"], "2.1") == "2.1"
+	if kind == "application/taxii+json" {
+		version := parameters["version"]
+		return version == "" || version == "2.1"
+	}
+	return kind == "*/*" || kind == "application/*"
 }
 
 func (c Collection) resource() resource {
@@ -156,9 +168,9 @@ func listResource(name string, list []any) resource {
 
 // listing is a paged endpoint that returns one value for each object.
 type listing struct {
-	store  Store
-	name   string
-	render func(threat.Object, time.Time) any
+	store      Store
+	memberName string
+	render     func(threat.Object, time.Time) any
 }
 
 func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
@@ -173,7 +185,8 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 	objectID := r.PathValue("object")
 	more := false
 	err = l.store.Objects(ctx, c.ID, f.after, func(o threat.Object, added time.Time) bool {
-		if objectID != "" && o.ID() != objectID || !f.matches(o) {
+		isOtherObject := objectID != "" && o.ID() != objectID
+		if isOtherObject || !f.matches(o) {
 			return true
 		}
 		more = len(list) == f.limit
@@ -182,13 +195,14 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		}
 		list = append(list, l.render(o, added))
 		if len(list) == 1 {
-			w.Header().Set(addedFirst, formatTimestamp(added))
+			w.Header().Set(headerAddedFirst, formatTimestamp(added))
 		}
-		w.Header().Set(addedLast, formatTimestamp(added))
-		// A request for one object ends at its first match.
+		w.Header().Set(headerAddedLast, formatTimestamp(added))
+		// Returning false ends the iteration. A request for one object ends at its first match.
 		return objectID == ""
 	})
-	switch page := listResource(l.name, list); {
+	page := listResource(l.memberName, list)
+	switch {
 	case err != nil:
 		Refuse(w, http.StatusServiceUnavailable,
 			"the collection could not be read through: try again, with added_after if you can")
@@ -196,12 +210,16 @@ func (l listing) serve(w http.ResponseWriter, r *http.Request, c Collection) {
 		Refuse(w, http.StatusNotFound, "there is no such object")
 	default:
 		if more {
-			page["more"], page["next"] = true, w.Header().Get(addedLast)
+			// The cursor "next" is the time at which the page's last object was added. parseFilter treats it like
+			// added_after.
+			page["more"], page["next"] = true, w.Header().Get(headerAddedLast)
 		}
 		writeJSON(w, http.StatusOK, page)
 	}
 }
 
+// filter holds the query parameters of a request for a listing. It selects at most limit objects that were added later
+// than after.
 type filter struct {
 	url.Values
 	after time.Time
@@ -242,7 +260,11 @@ func (f filter) matches(o threat.Object) bool {
 		}
 	}
 	return slices.ContainsFunc(strings.Split(f.Get("match[version]"), ","), func(version string) bool {
-		at, _ := time.Parse(time.RFC3339Nano, version) // fails for the keywords below
-		return slices.Contains([]string{"", "first", "last", "all"}, version) || at.Equal(o.Time("modified"))
+		if slices.Contains([]string{"", "first", "last", "all"}, version) {
+			return true
+		}
+		// In STIX, an object's version is its modification time. A malformed value yields the zero time.
+		at, _ := time.Parse(time.RFC3339Nano, version)
+		return at.Equal(o.Time("modified"))
 	})
 }

@@ -24,51 +24,60 @@ import (
 	"fengsui/node/module/command"
 )
 
-// importIntoNode sends each file to the node's intelligence store. Unless a source is given, each file goes to a source
-// named after it.
-func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) error {
+// importIntoNode sends each file to the node's intelligence store. A source is a named collection of indicators in that
+// store. Unless options names a source, each file goes to a source named after the file. options.As indicates whether the
+// files are indicators (""), warning lists of harmless values, or malware samples.
+func (f *intelFlags) importIntoNode(ctx context.Context, options threatintel.Import) error {
 	switch {
-	case len(f.own)+len(f.warningLists) > 0 || f.guard.Private:
+	// The flags --own, --warninglist and --private apply only to files that are read without a node.
+	case len(f.ownValues)+len(f.warningLists) > 0 || f.guard.Private:
 		return command.Usagef("a node uses its own allowlists: `intel source set NAME own VALUE…` and `intel import --as warninglist FILE`")
-	case in.Source != "" && len(f.Args) > 1 && (in.Replace || in.As == threatintel.KindWarnings):
+	case options.Source != "" && len(f.Args) > 1 && (options.Replace || options.As == threatintel.KindWarnings):
 		return command.Usagef("each file would replace the one before: name one, or leave --source out")
 	}
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
+	// Rows declares that the output is a list. The argument "" means that each printed object is one row.
 	f.Rows("")
 	progress := f.Env.Progress()
 	defer progress.Done()
 	for i, name := range f.Args {
-		request := in
+		request := options
 		request.File = filepath.Base(name)
+		// The default source name is the file name up to its first dot, with dashes for spaces, cut to 48 characters.
 		stem, _, _ := strings.Cut(strings.ReplaceAll(request.File, " ", "-"), ".")
-		request.Source = cmp.Or(in.Source, fmt.Sprintf("%.48s", stem))
-		if in.Replace && !in.DryRun {
+		request.Source = cmp.Or(options.Source, fmt.Sprintf("%.48s", stem))
+		if options.Replace && !options.DryRun {
 			if err := f.Confirm("The entries of source %s that are not in %s will be removed.", request.Source,
 				name); err != nil {
 				return err
 			}
 		}
 		progress.Show("importing %s (%d of %d) …", name, i+1, len(f.Args))
-		var folder feed.Reading
+		var folderReading feed.Reading
 		// Everything except a sample may be compressed for sending.
-		request.Content, folder, err = intelContent(f.Env, name, in.As != "sample")
+		request.Content, folderReading, err = intelContent(f.Env, name, options.As != "sample")
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		if in.Replace && folder.Incomplete {
-			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name, folder.FirstFault())
+		if options.Replace && folderReading.Incomplete {
+			return fmt.Errorf("%s was not read completely, so it replaces nothing: %s", name,
+				folderReading.FirstFault())
 		}
-		update, err := ImportIntel(ctx, c, request)
+		update, err := ImportIntel.Call(ctx, c, api.BodyOf(request))
 		progress.Done()
-		update.Losses = append(folder.Losses, update.Losses...)
+		// Losses lists the entries that could not be imported. Include those lost here, while reading the folder.
+		update.Losses = append(folderReading.Losses, update.Losses...)
+		// Present returns err if it is set. Otherwise it prints the result as JSON, or as the text that the callback
+		// returns. update.Account counts the rows that were read. update.Refusal is set if a dry run shows that the
+		// import would be refused.
 		if err := command.Present(f.Flags, update, err, func(update threatintel.Update) string {
 			if update.Refusal != "" {
 				return rowSummaryLines(f.Env, update.Account, update.Table)
 			}
-			return inteltext.For(f.Flags).Update(request.Source, update, in.DryRun) +
+			return inteltext.For(f.Flags).Update(request.Source, update, options.DryRun) +
 				rowSummaryLines(f.Env, update.Account, update.Table) +
 				LossLines(f.Env, update.Losses)
 		}); err != nil {
@@ -81,9 +90,9 @@ func (f *intelFlags) importIntoNode(ctx context.Context, in threatintel.Import) 
 	return nil
 }
 
-// intelContent reads a file, or converts a folder into one file. If pack is set, it compresses content that is too
-// large to send.
-func intelContent(e command.Env, name string, pack bool) (content []byte, reading feed.Reading, err error) {
+// intelContent reads a file, or converts a folder into one file. For a folder, reading describes how much of it could
+// be read. If compress is set, it compresses content that is too large to send.
+func intelContent(e command.Env, name string, compress bool) (content []byte, reading feed.Reading, err error) {
 	if command.IsDir(name) {
 		all := threat.NewCollection(time.Now())
 		reading, err = feed.ReadFolder(os.DirFS(name), all)
@@ -93,7 +102,7 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 	} else {
 		content, err = command.ReadInput(e, name, document.UntrustedLimits().Bytes)
 	}
-	if err == nil && pack && len(content) > IntelFileBytesMax {
+	if err == nil && compress && len(content) > IntelFileBytesMax {
 		var packed bytes.Buffer
 		z := gzip.NewWriter(&packed)
 		_, err = z.Write(content)
@@ -106,14 +115,21 @@ func intelContent(e command.Env, name string, pack bool) (content []byte, readin
 	return content, reading, err
 }
 
-// decideIntel returns the action that applies the same decision to each of the values.
-func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values func() []string) command.Action {
+// intelDecisionAction returns the action of a command that adds, withdraws, dismisses or tags indicators; d holds that
+// decision. The action applies d to each indicator that prepare returns, and prints doneWord for each one.
+//
+// The action calls prepare after the flags have been parsed, so prepare may also fill in fields of d from the flags and
+// arguments.
+func intelDecisionAction(
+	f *command.Flags, d *threatintel.Decision, doneWord string, prepare func() []string,
+) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		f.Rows("")
-		for _, d.Value = range values() {
-			key, err := DecideIntel(ctx, c, *d)
+		// Each iteration stores the next value in d.
+		for _, d.Value = range prepare() {
+			key, err := DecideIntel.Call(ctx, c, api.BodyOf(*d))
 			if err := command.Present(f, key, err, func(k IntelKey) string {
-				return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+				return inteltext.For(f).Line("%s %s", command.Word(doneWord), k.Key)
 			}); err != nil {
 				return err
 			}
@@ -123,6 +139,7 @@ func decideIntel(f *command.Flags, d *threatintel.Decision, done string, values 
 }
 
 func intelAddCommand() command.Command {
+	// The two numbers after the usage text are the minimum and maximum number of arguments. -1 means no maximum.
 	return command.ForNode("intel add",
 		"VALUE… [--name TEXT] [--type TYPE] [--tag TAG] [--confidence N] [--duration D] [--share] [--json]", 1, -1,
 		"add indicators by hand",
@@ -161,7 +178,7 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			days := f.Int("days", 0, "")
 			duration := f.Duration("duration", 0, "")
 			f.Hide("days")
-			return decideIntel(f, d, "added", func() []string {
+			return intelDecisionAction(f, d, "added", func() []string {
 				if *duration != 0 {
 					d.Until = time.Now().Add(*duration)
 				} else if *days != 0 {
@@ -178,9 +195,10 @@ func intelRemoveCommand() command.Command {
 		`What sources report about the value is kept; "intel dismiss" overrides them.
 
     fengsui intel remove 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			withdraw := decideIntel(f, &threatintel.Decision{Act: threatintel.Withdraw}, "withdrawn", func() []string {
-				return f.Args
-			})
+			withdraw := intelDecisionAction(f, &threatintel.Decision{Act: threatintel.Withdraw},
+				"withdrawn", func() []string {
+					return f.Args
+				})
 			return func(ctx context.Context, c *api.Client) error {
 				if err := f.Confirm(
 					"What was added, tagged or dismissed by hand for %s will be withdrawn, here and at every site below.",
@@ -201,7 +219,7 @@ func intelDismissCommand() command.Command {
 			d := &threatintel.Decision{Act: threatintel.Dismiss}
 			f.StringVar(&d.Description, "why", "", "")
 			f.Alias("reason", "why")
-			return decideIntel(f, d, "dismissed", func() []string { return f.Args })
+			return intelDecisionAction(f, d, "dismissed", func() []string { return f.Args })
 		})
 }
 
@@ -211,7 +229,11 @@ func intelTagCommand() command.Command {
 
     fengsui intel tag bad.example 护网 已通报`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Tag}
-			return decideIntel(f, d, "tagged", func() []string { d.Tags = f.Args[1:]; return f.Args[:1] })
+			return intelDecisionAction(f, d, "tagged", func() []string {
+				// The first argument is the indicator, and the others are its tags.
+				d.Tags = f.Args[1:]
+				return f.Args[:1]
+			})
 		})
 }
 
@@ -235,8 +257,9 @@ func intelListCommand() command.Command {
 			f.IntVar(&filter.Limit, "limit", 30, "")
 			return func(ctx context.Context, c *api.Client) error {
 				filter.Text = strings.Join(f.Args, "")
+				// Declare that the output is a list, whose rows are in the JSON member "rows".
 				f.Rows("rows")
-				page, err := Intel(ctx, c, filter)
+				page, err := Intel.Call(ctx, c, filter)
 				return command.Present(f, page, err, inteltext.For(f).Page)
 			}
 		})
@@ -251,10 +274,10 @@ func intelShowCommand() command.Command {
 			cloud := f.Bool("cloud", false, "")
 			return func(ctx context.Context, c *api.Client) error {
 				if *cloud {
-					answers, err := AskCloud(ctx, c, f.Args[0])
+					answers, err := AskCloud.Call(ctx, c, api.BodyOf(IntelKey{f.Args[0]}))
 					return command.Present(f, answers, err, inteltext.For(f).Cloud)
 				}
-				d, err := IntelEntry(ctx, c, f.Args[0])
+				d, err := IntelEntry.Call(ctx, c, IntelEntryInput{Key: f.Args[0]})
 				return command.Present(f, d, err, inteltext.For(f).Details)
 			}
 		})
@@ -284,7 +307,7 @@ What sites below have reported is listed as a candidate, with its origin.
 				defer progress.Done()
 				for values := range slices.Chunk(f.Args, IntelValuesMax) {
 					progress.Count("values looked up", int64(len(all)), int64(len(f.Args)))
-					found, err := LookUp(ctx, c, values)
+					found, err := LookUp.Call(ctx, c, api.BodyOf(IntelValues{Values: values}))
 					if err != nil {
 						return err
 					}
@@ -307,7 +330,7 @@ func intelExportCommand() command.Command {
 			to := f.String("to", feed.STIX, "")
 			source := f.String("source", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				x, err := ExportIntel(ctx, c, threatintel.Export{Format: *to, Source: *source})
+				x, err := ExportIntel.Call(ctx, c, api.BodyOf(threatintel.Export{Format: *to, Source: *source}))
 				if err == nil {
 					err = os.WriteFile(f.Args[0], x.Content, 0o640)
 				}
@@ -326,7 +349,7 @@ func intelSourcesCommand() command.Command {
 
     fengsui intel sources`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := IntelSources(ctx, c)
+				list, err := IntelSources.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, inteltext.For(f).Sources)
 			}
 		})
@@ -348,6 +371,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			for name, to := range map[string]*string{"user": &s.User, "header": &s.Header, "proxy": &s.Proxy} {
 				f.StringVar(to, name, "", "")
 			}
+			// These two flags name a file, whose content becomes the setting.
 			for name, to := range map[string]*string{"secret": &s.Secret, "roots": &s.Roots} {
 				f.Func(name, "", func(file string) error {
 					content, err := command.ReadText(f.Env, file, 1<<16)
@@ -356,7 +380,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				})
 			}
 			f.IntVar(&s.Trust, "trust", 0, "")
-			f.IntVar(&s.Hours, "hours", 0, "")
+			f.IntVar(&s.PullHours, "hours", 0, "")
 			f.BoolVar(&s.Private, "private", false, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			return func(ctx context.Context, c *api.Client) error {
@@ -364,12 +388,13 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 				switch {
 				case f.Args[0] == "set":
 					return setIntelSource(ctx, c, f, s)
-				// Only "set" takes further arguments, so fall through to the usage error.
 				case len(f.Args) > 2:
+					// Only "set" takes further arguments.
+					return command.Usagef("want set, pull, undo or remove, and one name")
 				case f.Args[0] == "pull":
 					progress := f.Env.Progress()
 					progress.Show("pulling %s …", s.Name)
-					u, err := PullIntelSource(ctx, c, s.Name)
+					u, err := PullIntelSource.Call(ctx, c, SourceInput{Name: s.Name})
 					progress.Done()
 					return command.Present(f, u, err, func(u threatintel.Update) string {
 						return inteltext.For(f).Update(s.Name, u, false) + LossLines(f.Env, u.Losses)
@@ -378,20 +403,22 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 					if err := f.Confirm("The last update of source %s will be undone.", s.Name); err != nil {
 						return err
 					}
-					return UndoIntelSource(ctx, c, s.Name)
+					return UndoIntelSource.Do(ctx, c, SourceInput{Name: s.Name})
 				case f.Args[0] == "remove":
 					if err := f.Confirm(
 						"Source %s will be removed with its indicators, here and at the sites below that receive it.",
 						s.Name); err != nil {
 						return err
 					}
-					return RemoveIntelSource(ctx, c, s.Name)
+					return RemoveIntelSource.Do(ctx, c, SourceInput{Name: s.Name})
 				}
 				return command.Usagef("want set, pull, undo or remove, and one name")
 			}
 		})
 }
 
+// setIntelSource implements "intel source set NAME [KIND [URL | VALUE…]]". A source of KindOwn lists the site's own
+// addresses and names, so it takes values instead of a URL.
 func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s threatintel.Source) error {
 	if len(f.Args) > 2 {
 		s.Kind = f.Args[2]
@@ -401,17 +428,19 @@ func setIntelSource(ctx context.Context, c *api.Client, f *command.Flags, s thre
 			s.URL = strings.Join(f.Args[3:], " ")
 		}
 	}
-	known, err := IntelSources(ctx, c)
+	known, err := IntelSources.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
-	privateGiven := false // changing another setting, such as trust, must not send a private source to the sites below
+	// privateGiven records whether --private was passed at all. Changing another setting, such as trust, must not send
+	// a private source to the sites below.
+	privateGiven := false
 	f.Visit(func(given *flag.Flag) { privateGiven = privateGiven || given.Name == "private" })
-	// Unless --private was given, an existing private source of this site stays private.
-	s.Private = s.Private ||
-		!privateGiven &&
-			slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
-				return source.Mine && source.Name == s.Name && source.Private
-			})
-	return SetIntelSource(ctx, c, s)
+	if !s.Private && !privateGiven {
+		// An existing private source of this site stays private.
+		s.Private = slices.ContainsFunc(known, func(source threatintel.SourceState) bool {
+			return source.Mine && source.Name == s.Name && source.Private
+		})
+	}
+	return SetIntelSource.Do(ctx, c, api.BodyOf(s))
 }

@@ -39,24 +39,27 @@ Sensors do not get networks as wide as 0.0.0.0/0, reserved and private addresses
 // intelFlags holds the flags of the commands that read intelligence files.
 type intelFlags struct {
 	*command.Flags
-	own, warningLists command.List
-	guard             guard.Guard
-	columns           table.Mapping
+	ownValues, warningLists command.List
+	guard                   guard.Guard
+	columns                 table.Mapping
 }
 
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
-	f.Var(&f.own, "own", "")
+	f.Var(&f.ownValues, "own", "")
 	f.Var(&f.columns, "column", "")
 	f.Var(&f.warningLists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")
 	return f
 }
 
-// read loads the allowlists into the guard, which keeps the user's own and known benign values out of indicator lists.
-// It then reads every file into one collection.
+// read loads the allowlists into the guard, and then reads every file into one collection. It also returns a report
+// (feed.Reading) on each file.
+//
+// The allowlists are the user's own names and networks (--own), and lists of known benign values (--warninglist). The
+// guard keeps these values out of the indicator lists for sensors.
 func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Reading, error) {
-	for _, value := range f.own {
+	for _, value := range f.ownValues {
 		if err := f.guard.Protect(value); err != nil {
 			return nil, nil, command.Usagef("--own: %v", err)
 		}
@@ -87,14 +90,15 @@ func (f *intelFlags) read(ctx context.Context) (*threat.Collection, []feed.Readi
 	return c, readings, nil
 }
 
-func (f *intelFlags) readWarningLists(ctx context.Context, top string) error {
-	names := []string{top}
-	if command.IsDir(top) {
-		here, _ := filepath.Glob(filepath.Join(top, "*.json")) // a bad pattern finds nothing
-		below, _ := filepath.Glob(filepath.Join(top, "*", "list.json"))
-		names = slices.Concat(here, below)
+// readWarningLists loads one warning list, or a folder of them, into the guard.
+func (f *intelFlags) readWarningLists(ctx context.Context, path string) error {
+	names := []string{path}
+	if command.IsDir(path) {
+		topLevel, _ := filepath.Glob(filepath.Join(path, "*.json")) // a bad pattern finds nothing
+		inSubfolders, _ := filepath.Glob(filepath.Join(path, "*", "list.json"))
+		names = slices.Concat(topLevel, inSubfolders)
 		if len(names) == 0 {
-			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", top)
+			return fmt.Errorf("%s holds no warning list: want *.json or */list.json", path)
 		}
 	}
 	for _, name := range names {
@@ -136,34 +140,37 @@ func runIntelImport(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	in.Columns = f.columns
-	// A plain dry run needs no node and is done locally below.
-	if !in.DryRun || in.Source != "" || in.As != "" {
+	// A dry run without --source and --as needs no node, and is done locally below.
+	localPreview := in.DryRun && in.Source == "" && in.As == ""
+	if !localPreview {
 		return f.importIntoNode(ctx, in)
 	}
 	c, readings, err := f.read(ctx)
 	if err != nil {
 		return err
 	}
+	// Build the list for sensors but discard its text, only to count the values that it includes and omits.
 	var omitted document.Losses
-	values, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
+	sensorValueCounts, err := flat.WriteList(io.Discard, c, &f.guard, &omitted)
 	if err != nil {
 		return err
 	}
-	objects := map[string]int{}
+	objectCounts := map[string]int{}
 	for _, o := range c.Objects {
-		objects[o.Type()]++
+		objectCounts[o.Type()]++
 	}
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, map[string]any{
 			"files":           readings,
-			"objects":         objects,
-			"for_sensors":     values,
+			"objects":         objectCounts,
+			"for_sensors":     sensorValueCounts,
 			"not_for_sensors": omitted.List(),
 			"stored":          false,
 		})
 	}
 	e.Printf("%sobjects: %s\nfor sensors: %s\n%sNothing was stored.\n",
-		readingLines(e, readings), CountsByName(e, objects), CountsByName(e, values), LossLines(e, omitted.List()))
+		readingLines(e, readings), CountsByName(e, objectCounts), CountsByName(e, sensorValueCounts),
+		LossLines(e, omitted.List()))
 	return nil
 }
 
@@ -189,12 +196,13 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	switch formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.CSV, feed.List}; {
+	formats := []string{feed.STIX, feed.MISP, feed.MISPFeed, feed.GBT, feed.CSV, feed.List}
+	switch {
 	case !slices.Contains(formats, *to):
 		return command.Usagef("--to wants one of %s", strings.Join(formats, ", "))
 	case *to == feed.MISPFeed && *out == "":
 		return command.Usagef("--to misp-feed wants --out FOLDER")
-	case *to != feed.List && len(f.own)+len(f.warningLists) > 0:
+	case *to != feed.List && len(f.ownValues)+len(f.warningLists) > 0:
 		return command.Usagef(
 			"--own and --warninglist apply to --to list only: the other formats output the source unfiltered")
 	}
@@ -206,6 +214,7 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	// Without --out, the converted data has gone to standard output, so the summary goes to standard error.
 	w := e.Stdout
 	if *out == "" {
 		w = e.Stderr
@@ -217,13 +226,17 @@ func runIntelConvert(ctx context.Context, e command.Env, args []string) error {
 	return err
 }
 
+// write converts c to format and writes it to the path out, or to standard output if out is empty. It returns the data
+// that was lost in the conversion.
 func (f *intelFlags) write(c *threat.Collection, format, out string) ([]document.Loss, error) {
 	if format == feed.MISPFeed {
 		files, losses, err := feed.WriteFolder(c)
 		if err == nil {
 			err = os.MkdirAll(out, 0o750)
 		}
-		for _, name := range slices.Sorted(maps.Keys(files)) { // the manifest sorts after the events that it lists
+		// Write the files until the first error. In sorted order, the feed's manifest comes after the events that it
+		// lists.
+		for _, name := range slices.Sorted(maps.Keys(files)) {
 			if err == nil {
 				err = os.WriteFile(filepath.Join(out, name), files[name], 0o640)
 			}
@@ -250,13 +263,16 @@ func readingLines(e command.Env, readings []feed.Reading) string {
 	return b.String()
 }
 
-// rowSummaryLines reports how many rows were read, from which columns, and which were skipped.
-func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) string {
-	if a.Rows == 0 {
+// rowSummaryLines reports how many rows were read, from which columns, and which were skipped. rows holds the counts,
+// and its Faults are the rows that could not be fully read, each with its position in the file (Place). summary
+// describes the columns, and may be nil.
+func rowSummaryLines(e command.Env, rows flat.Account, summary *table.Summary) string {
+	if rows.Rows == 0 {
 		return ""
 	}
 	lines := []string{
-		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", a.Rows, a.Rows-a.Skipped, a.Skipped),
+		e.Sprintf("rows: %d, read: %d, skipped in whole or in part: %d", rows.Rows, rows.Rows-rows.Skipped,
+			rows.Skipped),
 	}
 	if summary != nil {
 		var headings []string
@@ -270,7 +286,7 @@ func rowSummaryLines(e command.Env, a flat.Account, summary *table.Summary) stri
 			lines = append(lines, e.Message(note))
 		}
 	}
-	for _, f := range a.Faults {
+	for _, f := range rows.Faults {
 		lines = append(lines,
 			fmt.Sprintf("%s: %s: %s", e.Message(f.Place), terminal.Cut(f.Value, 100), e.Message(f.Text)))
 	}

@@ -3,9 +3,7 @@ package threatintelmod
 import (
 	"context"
 	"flag"
-	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"fengsui/node/api"
@@ -14,33 +12,41 @@ import (
 	"fengsui/node/module/command"
 )
 
-// SetSharingRules sets the rules for automatic sharing and adoption.
-func SetSharingRules(ctx context.Context, c *api.Client, r sharing.SharingRules) (sharing.SharingRules, error) {
-	return api.Call[sharing.SharingRules](ctx, c, http.MethodPut, RouteIntelSharing, nil, r)
-}
-
-// listAction returns the action that searches a list for the command's arguments.
-func listAction[T any](f *command.Flags, route string, withStateFlag bool, text func(T) string) command.Action {
+// listAction returns an action that calls the list endpoint, with the command's arguments as the search text. format
+// renders the resulting page for the terminal. withStateFlag adds a --state flag that filters the list.
+func listAction[T any](
+	f *command.Flags, list api.Endpoint[sharing.CandidateFilter, T], withStateFlag bool, format func(T) string,
+) command.Action {
 	state := new(string)
 	limit := f.Int("limit", 50, "")
 	if withStateFlag {
 		f.StringVar(state, "state", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {
+		// In the JSON output, the list is the member "rows".
 		f.Rows("rows")
-		page, err := api.Get[T](ctx, c, route,
-			api.Values("q", strings.Join(f.Args, " "), "state", *state, "limit", strconv.Itoa(*limit)))
-		return command.Present(f, page, err, text)
+		filter := sharing.CandidateFilter{Text: strings.Join(f.Args, " "), State: *state, Limit: *limit}
+		page, err := list.Call(ctx, c, filter)
+		return command.Present(f, page, err, format)
 	}
 }
 
-// postEach sends the requests in sequence, and prints the result of each.
-func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route, done string, requests []T) error {
+// postEach sends the requests in sequence. For each request, it prints statusWord and the key that the endpoint
+// returns.
+func postEach[T any](
+	ctx context.Context,
+	c *api.Client,
+	f *command.Flags,
+	endpoint api.Endpoint[api.Body[T], IntelKey],
+	statusWord string,
+	requests []T,
+) error {
+	// The output is a list, with each printed object as one row.
 	f.Rows("")
 	for _, r := range requests {
-		key, err := api.Post[IntelKey](ctx, c, route, r)
+		key, err := endpoint.Call(ctx, c, api.BodyOf(r))
 		if err := command.Present(f, key, err, func(k IntelKey) string {
-			return inteltext.For(f).Line("%s %s", command.Word(done), k.Key)
+			return inteltext.For(f).Line("%s %s", command.Word(statusWord), k.Key)
 		}); err != nil {
 			return err
 		}
@@ -48,13 +54,14 @@ func postEach[T any](ctx context.Context, c *api.Client, f *command.Flags, route
 	return nil
 }
 
-// shareAction returns the action that shares the named indicators or, if withdraw is set, withdraws them. done is the
-// word printed for each.
-func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
+// shareAction returns the action that shares the named indicators with the sites above or, if withdraw is set,
+// withdraws them. statusWord is printed for each indicator. The flag --source shares all indicators of an imported
+// source. The flag --alert shares the attacker or file of an alert group.
+func shareAction(f *command.Flags, withdraw bool, statusWord string) command.Action {
 	source := f.String("source", "", "")
-	group := new(string)
+	alertGroup := new(string)
 	if !withdraw {
-		f.StringVar(group, "alert", "", "")
+		f.StringVar(alertGroup, "alert", "", "")
 	}
 	return func(ctx context.Context, c *api.Client) error {
 		var requests []IntelShare
@@ -64,36 +71,45 @@ func shareAction(f *command.Flags, withdraw bool, done string) command.Action {
 		if *source != "" {
 			requests = append(requests, IntelShare{Source: *source, Withdraw: withdraw})
 		}
-		if *group != "" {
-			requests = append(requests, IntelShare{Alert: *group})
+		if *alertGroup != "" {
+			requests = append(requests, IntelShare{Alert: *alertGroup})
 		}
 		if requests == nil {
 			return command.Usagef("want a VALUE, or --source NAME")
 		}
-		return postEach(ctx, c, f, RouteIntelShared, done, requests)
+		return postEach(ctx, c, f, ShareIntel, statusWord, requests)
 	}
 }
 
-func decideAction(route, act string) func(*command.Flags) command.Action {
+// decideAction returns the action that adopts or rejects candidates. A candidate is an indicator or a lesson that a
+// site below has reported. A lesson is a write-up of what was learned from a closed incident. verb is "adopt" or
+// "reject".
+func decideAction(
+	endpoint api.Endpoint[api.Body[CandidateDecision], IntelKey], verb string,
+) func(*command.Flags) command.Action {
 	return func(f *command.Flags) command.Action {
 		return func(ctx context.Context, c *api.Client) error {
 			var requests []CandidateDecision
 			for _, key := range f.Args {
-				requests = append(requests, CandidateDecision{Key: key, Act: act})
+				requests = append(requests, CandidateDecision{Key: key, Act: verb})
 			}
-			return postEach(ctx, c, f, route, act+"ed", requests)
+			return postEach(ctx, c, f, endpoint, verb+"ed", requests)
 		}
 	}
 }
 
 func intelShareCommand() command.Command {
+	// Here and below, the arguments of ForNode are the command's name, its usage, the minimum and maximum number of
+	// arguments (-1 means no limit), its summary, its help text, and a function that declares its flags and returns its
+	// action.
 	return command.ForNode("intel share", "[VALUE…] [--source NAME] [--alert GROUP] [--json]", 0, -1,
 		"report indicators to the sites above",
 		`A VALUE must have been added by hand. --source shares an imported source, with its later imports. --alert confirms a group of "triage list", and shares its
 attacker or its file. TLP:RED, private sources, mail addresses and patterns stay at this site.
 
     fengsui intel share 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			return shareAction(f, false, "shared")
+			const withdraw = false
+			return shareAction(f, withdraw, "shared")
 		})
 }
 
@@ -103,7 +119,8 @@ func intelUnshareCommand() command.Command {
 		`They stay in this site's library. An adoption above ends unless other sites report the same. Imports and findings do not share a withdrawn VALUE again.
 
     fengsui intel unshare 203.0.113.150:3333`, func(f *command.Flags) command.Action {
-			return shareAction(f, true, "withdrawn")
+			const withdraw = true
+			return shareAction(f, withdraw, "withdrawn")
 		})
 }
 
@@ -113,7 +130,8 @@ func intelSharedCommand() command.Command {
 		`It covers what users have marked, attackers that they have blocked, attackers of honeypots, and malicious files.
 
     fengsui intel shared`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteIntelShared, false, inteltext.For(f).Shared)
+			const withStateFlag = false
+			return listAction(f, ListShared, withStateFlag, inteltext.For(f).Shared)
 		})
 }
 
@@ -123,7 +141,8 @@ func intelCandidatesCommand() command.Command {
 		`Each report has a row, with its origin and evidence. The column "independent" counts this site and its direct children: a city and all its counties are one.
 
     fengsui intel candidates --state new`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteIntelCandidates, true, inteltext.For(f).Candidates)
+			const withStateFlag = true
+			return listAction(f, ListCandidates, withStateFlag, inteltext.For(f).Candidates)
 		})
 }
 
@@ -132,14 +151,14 @@ func intelAdoptCommand() command.Command {
 		"take candidates into the library, here and at every site below",
 		`Their alerts may trigger automatic responses. The adoption ends when all reports are withdrawn or have expired; to keep a value, use "intel add".
 
-    fengsui intel adopt 203.0.113.150:3333`, decideAction(RouteIntelCandidates, "adopt"))
+    fengsui intel adopt 203.0.113.150:3333`, decideAction(DecideCandidate, "adopt"))
 }
 
 func intelRejectCommand() command.Command {
 	return command.ForNode("intel reject", "VALUE… [--json]", 1, -1, "refuse candidates, or end their adoption",
 		`No rule adopts them afterwards; "intel adopt" still can.
 
-    fengsui intel reject 203.0.113.150:3333`, decideAction(RouteIntelCandidates, "reject"))
+    fengsui intel reject 203.0.113.150:3333`, decideAction(DecideCandidate, "reject"))
 }
 
 func intelSharingCommand() command.Command {
@@ -154,12 +173,14 @@ no automatic response. --withhold names the findings that this site does not sha
 			sites := f.Int("sites", 0, "")
 			f.Var(&trusted, "trust", "")
 			f.Var(&withheld, "withhold", "")
+			// The user writes "none" to set an empty list.
 			withoutNone := func(list []string) []string {
 				return slices.DeleteFunc(list, func(s string) bool { return s == "none" })
 			}
 			return func(ctx context.Context, c *api.Client) error {
-				rules, err := api.Get[sharing.SharingRules](ctx, c, RouteIntelSharing, nil)
+				rules, err := GetSharingRules.Call(ctx, c, api.NoInput{})
 				changed := false
+				// Change only the rules whose flags were given. Without flags, the command just shows the rules.
 				f.Visit(func(given *flag.Flag) {
 					switch given.Name {
 					case "sites":
@@ -174,7 +195,7 @@ no automatic response. --withhold names the findings that this site does not sha
 					}
 				})
 				if err == nil && changed {
-					rules, err = SetSharingRules(ctx, c, rules)
+					rules, err = SetSharingRules.Call(ctx, c, api.BodyOf(rules))
 				}
 				return command.Present(f, rules, err, inteltext.For(f).Rules)
 			}
@@ -187,7 +208,8 @@ func lessonListCommand() command.Command {
 		`Lists this site's own, the candidates from below (new), and those received from above. Every word of TEXT must occur.
 
     fengsui lesson list 勒索 备份`, func(f *command.Flags) command.Action {
-			return listAction(f, RouteLessons, true, inteltext.For(f).Lessons)
+			const withStateFlag = true
+			return listAction(f, ListLessons, withStateFlag, inteltext.For(f).Lessons)
 		})
 }
 
@@ -197,8 +219,8 @@ func lessonShowCommand() command.Command {
 
     fengsui lesson show 440106-2026-0042`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				l, err := api.Get[sharing.LessonEntry](ctx, c, api.FillRoute(RouteLesson, f.Args[0]), nil)
-				return command.Present(f, l, err, inteltext.For(f).Lesson)
+				lesson, err := GetLesson.Call(ctx, c, LessonInput{Case: f.Args[0]})
+				return command.Present(f, lesson, err, inteltext.For(f).Lesson)
 			}
 		})
 }
@@ -211,22 +233,22 @@ func lessonAddCommand() command.Command {
 
     fengsui lesson add 440106-2026-0042 --cause '后台弱口令' --advice '后台限制来源地址，启用双因素认证'`,
 		func(f *command.Flags) command.Action {
-			var l sharing.Lesson
-			for name, to := range map[string]*string{
-				"title":    &l.Title,
-				"summary":  &l.Summary,
-				"cause":    &l.Cause,
-				"handling": &l.Handling,
-				"advice":   &l.Advice,
+			var lesson sharing.Lesson
+			for name, field := range map[string]*string{
+				"title":    &lesson.Title,
+				"summary":  &lesson.Summary,
+				"cause":    &lesson.Cause,
+				"handling": &lesson.Handling,
+				"advice":   &lesson.Advice,
 			} {
-				f.StringVar(to, name, "", "")
+				f.StringVar(field, name, "", "")
 			}
 			return func(ctx context.Context, c *api.Client) error {
-				l.Case = f.Args[0]
-				if l.Advice == "" {
+				lesson.Case = f.Args[0]
+				if lesson.Advice == "" {
 					return command.Usagef("say with --advice what others should do")
 				}
-				added, err := api.Post[sharing.LessonEntry](ctx, c, RouteLessons, l)
+				added, err := AddLesson.Call(ctx, c, api.BodyOf(lesson))
 				return command.Present(f, added, err, inteltext.For(f).Lesson)
 			}
 		})
@@ -242,8 +264,7 @@ func lessonRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				_, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteLesson, f.Args[0]), nil, nil)
-				return err
+				return RemoveLesson.Do(ctx, c, LessonInput{Case: f.Args[0]})
 			}
 		})
 }
@@ -252,7 +273,7 @@ func lessonAdoptCommand() command.Command {
 	return command.ForNode("lesson adopt", "INCIDENT… [--json]", 1, -1, "pass lessons from below to every site below",
 		`The text is adopted as it is now. If its origin revises it, adopt it again.
 
-    fengsui lesson adopt 440106-2026-0042`, decideAction(RouteLessons+"/decisions", "adopt"))
+    fengsui lesson adopt 440106-2026-0042`, decideAction(DecideLesson, "adopt"))
 }
 
 func lessonRejectCommand() command.Command {
@@ -260,5 +281,5 @@ func lessonRejectCommand() command.Command {
 		"refuse lessons from below, or end their adoption",
 		`No rule adopts them afterwards; "lesson adopt" still can.
 
-    fengsui lesson reject 440106-2026-0042`, decideAction(RouteLessons+"/decisions", "reject"))
+    fengsui lesson reject 440106-2026-0042`, decideAction(DecideLesson, "reject"))
 }

@@ -40,9 +40,12 @@ type Module struct {
 	triage    *triagemod.Module
 	cases     *casesmod.Module
 
-	Service         *threatintel.Service
-	Sharing         *sharing.Service
-	OwnValueSources []func(below bool) []string // see registeredValues; later modules add their own
+	Service *threatintel.Service
+	Sharing *sharing.Service
+	// OwnValueSources holds functions that list further addresses and names of this organization. Modules that open
+	// later append their own. With below set, a function lists the hosts that the sites below have registered.
+	// Otherwise it lists the hosts that were not registered by a site below.
+	OwnValueSources []func(below bool) []string
 }
 
 // New returns the module, not yet open.
@@ -62,8 +65,9 @@ func New(
 		triage:    triage,
 		cases:     cases,
 	}
-	// Let other nodes fetch the parts of the intelligence store that this node holds.
-	m.tree.Hooks.KeptBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
+	// Let other nodes fetch the files of the intelligence store, called parts, that this node holds. They are
+	// transferred as blobs.
+	m.tree.Hooks.ModuleBlob = func(ref blob.Ref) []byte { return m.Service.Part(ref) }
 	return m
 }
 
@@ -77,7 +81,10 @@ func (m *Module) open(h *module.Host) (err error) {
 	m.BackupFiles = append(m.BackupFiles, func() ([]string, error) {
 		return []string{filepath.Join(m.Config.Data, "intel")}, nil
 	})
+	// decisions records which of the indicators that other sites share this site has adopted or rejected.
 	rules, decisions := m.detection.Rules, sharing.OpenDecisions(m.Documents())
+	// The service uses three stores. Documents holds the signed policies that sites issue, Docs is this site's general
+	// document store, and Observations holds data that is replicated to the sites above.
 	cfg := threatintel.Config{
 		Site:          m.Site,
 		Node:          m.Config.Node,
@@ -94,15 +101,16 @@ func (m *Module) open(h *module.Host) (err error) {
 		Report:        m.policy.Reporter.Report,
 		Fetch:         m.fetchBlob,
 		Issue:         m.policy.IssueDraft,
-		// Use installs the detector that matches events against the indicators.
+		// The detector matches events against the indicators. Its name is "library", which in this module's strings
+		// means the intelligence store.
 		SetDetector: func(d engine.Detector) { rules.Use("library", d) },
 		Raise:       m.Alerts.Raise,
-		OwnHosts:    m.ownValues,
+		OwnHosts:    m.protectedHosts,
 		Directory:   m.dispatch.Service.Directory.View,
 		Notify:      m.dispatch.Service.Notifier.Send,
 	}
 	// HostsBelow lists the addresses and names that the sites below claim as theirs.
-	cfg.HostsBelow = func() []string { return m.registeredValues(true) }
+	cfg.HostsBelow = func() []string { return m.registeredHosts(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
 	}
@@ -112,11 +120,15 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openSharing(cfg, decisions)
 	m.Limits.Watch(limits.IntelMemory, m.Service.Memory)
+	// A claim is one source's statement about an indicator. A sighting is a match of an indicator in an event.
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)
 	m.Counter("fengsui_intel_sightings_lost_total", "Sightings of indicators that found no room.", m.Service.Unrecorded)
 	m.Counter("fengsui_intel_patterns_skipped_total", "Times that a costly pattern has sat an event out.",
 		m.Service.Skipped)
+	// Order is the service's position in the node's start order, and Budget is the time allowed for stopping it. Why
+	// documents the reason for that position. The service needs the cluster in order to propose writes, and needs the
+	// storage to save its last sightings when it stops.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "library",
 		Order:   300,
@@ -131,11 +143,13 @@ func (m *Module) open(h *module.Host) (err error) {
 func (m *Module) routes(r *api.Router) {
 	intelRoutes(r, m.Service, m.Sharing)
 	sharingRoutes(r, m)
+	// A lesson records what was learned from a closed incident.
 	lessonRoutes(r, m)
 	r.Mux.Handle(api.RouteTAXII, taxiiHandler(r, m.Service))
 }
 
 func commands() []command.Command {
+	// 200 is the position of these commands in the help.
 	return command.WithOrder(200, intelListCommand(), intelShowCommand(), intelLookupCommand(), intelAddCommand(),
 		intelRemoveCommand(), intelDismissCommand(),
 		intelTagCommand(), intelSourcesCommand(), intelSourceCommand(), intelExportCommand(), intelImportCommand(),
@@ -151,24 +165,27 @@ func (m *Module) fetchBlob(ctx context.Context, ref blob.Ref) ([]byte, error) {
 	return m.tree.Blobs.Bytes(ctx, ref)
 }
 
-// ownValues lists the values that no feed may mark as malicious: the neighbouring nodes, and the websites and assets
-// that were not registered by a site below.
-func (m *Module) ownValues() (values []string) {
+// protectedHosts lists the addresses and names that no feed may mark as malicious. They are the addresses of the
+// neighbouring nodes, and the websites and assets that were not registered by a site below.
+func (m *Module) protectedHosts() (values []string) {
 	for _, a := range m.tree.Protected() {
 		values = append(values, a.String())
 	}
-	return append(values, m.registeredValues(false)...)
+	return append(values, m.registeredHosts(false)...)
 }
 
-// registeredValues lists the websites and assets that the sites below have registered or, if below is false, all the
-// others.
-func (m *Module) registeredValues(below bool) (values []string) {
-	for _, source := range m.OwnValueSources {
-		values = append(values, source(below)...)
+// registeredHosts lists the addresses and names of registered websites and assets. If fromSitesBelow is true, it lists
+// those that the sites below have registered. Otherwise it lists those that no site below has registered.
+func (m *Module) registeredHosts(fromSitesBelow bool) (values []string) {
+	for _, listHosts := range m.OwnValueSources {
+		values = append(values, listHosts(fromSitesBelow)...)
 	}
-	views, _ := m.dispatch.Service.Directory.Views() // if the ledger is unreadable, the import itself fails
+	// the error can be ignored: without a readable ledger, the import that needs this list fails anyway
+	views, _ := m.dispatch.Service.Directory.Views()
 	for site, v := range views {
-		if below == (site != m.Site) {
+		// views holds the directory of this site and those of the sites below.
+		isSiteBelow := site != m.Site
+		if isSiteBelow == fromSitesBelow {
 			for _, a := range v.Assets {
 				values = append(values, a.IP)
 			}

@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"fengsui/node/api"
-	"fengsui/node/auth/user"
 	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -13,7 +12,8 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Routes of sharing between sites.
+// Routes for sharing between sites. A candidate is an indicator that sites below have reported, and that this site may
+// adopt. A lesson is a write-up of the lessons learned from a closed incident.
 const (
 	RouteIntelShared     = RouteIntel + "/shared"
 	RouteIntelCandidates = RouteIntel + "/candidates"
@@ -40,117 +40,93 @@ type CandidateDecision struct {
 	Act string `json:"act" enum:"adopt,reject"`
 }
 
-func readOperation(path, id, summary string) api.Operation {
-	return api.Operation{Method: "GET", Path: path, ID: id, Summary: summary, Need: user.RightAlerts}
-}
-
-func changeOperation(method, path, id string, need user.Right, summary string) api.Operation {
-	return api.Operation{
-		Method:   method,
-		Path:     path,
-		ID:       id,
-		Summary:  summary,
-		Need:     need,
-		Approval: user.ApprovePolicies,
-	}
-}
-
+// sharingRoutes registers the routes for sharing indicators. "intel" is their tag in the API description. HandleStored
+// converts errors of the document store into API problems.
 func sharingRoutes(r *api.Router, m *Module) {
-	api.HandleStored(r,
-		"intel",
-		readOperation(RouteIntelShared, "intel-shared", "Indicators that this site reports to the sites above"),
+	api.HandleStored(r, "intel", ListShared,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.SharedPage, error) {
 			return m.Sharing.Shared(*f)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteIntelShared, "share-intel", user.RightTriage,
-			"Share indicators with the sites above, or withdraw them"),
+	api.HandleStored(r, "intel", ShareIntel,
 		func(ctx context.Context, in *api.Body[IntelShare]) (IntelKey, error) {
 			key, err := m.share(ctx, in.Body)
 			return IntelKey{key}, err
 		})
-	api.HandleStored(r,
-		"intel", readOperation(RouteIntelCandidates, "intel-candidates", "Indicators that sites below have reported"),
+	api.HandleStored(r, "intel", ListCandidates,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.CandidatePage, error) {
 			return m.Sharing.Candidates(*f)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteIntelCandidates, "decide-intel-candidate", user.RightTriage,
-			"Adopt or reject a candidate"),
+	api.HandleStored(r, "intel", DecideCandidate,
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
 			key, err := m.Sharing.Decide(ctx, in.Body.Key, in.Body.Act == "adopt", m.ActorName(ctx))
 			return IntelKey{key}, err
 		})
-	api.HandleStored(r,
-		"intel", readOperation(RouteIntelSharing, "intel-sharing", "What is shared and adopted automatically"),
+	api.HandleStored(r, "intel", GetSharingRules,
 		func(context.Context, *api.NoInput) (sharing.SharingRules, error) { return m.Sharing.Rules() })
-	api.HandleStored(r,
-		"intel", changeOperation("PUT", RouteIntelSharing, "set-intel-sharing", user.RightIssue,
-			"Say what is shared and adopted automatically"),
+	api.HandleStored(r, "intel", SetSharingRules,
 		func(ctx context.Context, in *api.Body[sharing.SharingRules]) (sharing.SharingRules, error) {
 			return in.Body, m.Sharing.SetRules(ctx, in.Body)
 		})
 }
 
-func (m *Module) share(ctx context.Context, s IntelShare) (string, error) {
-	switch one := cmp.Or(s.Key, s.Source, s.Alert); {
-	// The first non-empty field equals the concatenation only if exactly one is set.
-	case one == "" || one != s.Key+s.Source+s.Alert:
-		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
-	case s.Source != "":
-		return s.Source, m.Service.MarkSource(ctx, s.Source, !s.Withdraw)
-	case s.Alert != "" && s.Withdraw:
-		return "", docstore.Invalidf("name the indicator that is to be withdrawn")
-	case s.Alert != "":
-		return m.Sharing.Confirm(ctx, triage.ID(s.Alert))
-	case s.Withdraw:
-		return m.Sharing.Unshare(ctx, s.Key)
+// share carries out an IntelShare request, and returns the key of the indicator or the name of the source.
+func (m *Module) share(ctx context.Context, req IntelShare) (string, error) {
+	fieldsSet := 0
+	for _, field := range []string{req.Key, req.Source, req.Alert} {
+		if field != "" {
+			fieldsSet++
+		}
 	}
-	return m.Sharing.Share(ctx, s.Key)
+	switch {
+	case fieldsSet != 1:
+		return "", docstore.Invalidf("name one of an indicator, a source and a group of alerts")
+	case req.Source != "":
+		// Share, or stop sharing, all present and future indicators of the source.
+		return req.Source, m.Service.MarkSource(ctx, req.Source, !req.Withdraw)
+	case req.Alert != "" && req.Withdraw:
+		return "", docstore.Invalidf("name the indicator that is to be withdrawn")
+	case req.Alert != "":
+		// Confirm the alert group's attacker or file as malicious, and share it.
+		return m.Sharing.Confirm(ctx, triage.ID(req.Alert))
+	case req.Withdraw:
+		return m.Sharing.Unshare(ctx, req.Key)
+	}
+	return m.Sharing.Share(ctx, req.Key)
 }
 
 func lessonRoutes(r *api.Router, m *Module) {
-	type lessonInput struct {
-		Case string `path:"case" maxLength:"100"`
-	}
-	api.HandleStored(r,
-		"intel",
-		readOperation(RouteLessons, "lessons", "Lessons from closed incidents: own, from below and from above"),
+	api.HandleStored(r, "intel", ListLessons,
 		func(_ context.Context, f *sharing.CandidateFilter) (sharing.LessonPage, error) {
 			return m.Sharing.Lessons(*f)
 		})
-	api.HandleStored(r, "intel", readOperation(RouteLesson, "lesson", "One lesson"),
-		func(_ context.Context, in *lessonInput) (sharing.LessonEntry, error) {
+	api.HandleStored(r, "intel", GetLesson,
+		func(_ context.Context, in *LessonInput) (sharing.LessonEntry, error) {
 			return m.Sharing.Lesson(in.Case)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteLessons, "add-lesson", user.RightTriage,
-			"Write and share the lesson of a closed incident"),
+	api.HandleStored(r, "intel", AddLesson,
 		func(ctx context.Context, in *api.Body[sharing.Lesson]) (sharing.LessonEntry, error) {
 			return m.addLesson(ctx, in.Body)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("DELETE", RouteLesson, "remove-lesson", user.RightTriage,
-			"Withdraw a lesson of this site"),
-		func(ctx context.Context, in *lessonInput) (struct{}, error) {
+	api.HandleStored(r, "intel", RemoveLesson,
+		func(ctx context.Context, in *LessonInput) (struct{}, error) {
 			return struct{}{}, m.Sharing.RemoveLesson(ctx, in.Case)
 		})
-	api.HandleStored(r,
-		"intel", changeOperation("POST", RouteLessons+"/decisions", "decide-lesson", user.RightTriage,
-			"Adopt or reject a lesson from below"),
+	api.HandleStored(r, "intel", DecideLesson,
 		func(ctx context.Context, in *api.Body[CandidateDecision]) (IntelKey, error) {
 			return IntelKey{in.Body.Key}, m.Sharing.DecideLesson(ctx, in.Body.Key, in.Body.Act == "adopt",
 				m.ActorName(ctx))
 		})
 }
 
-func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.LessonEntry, err error) {
-	port := m.cases.Port()
-	who, err := port.Caller(ctx)
+// addLesson stores the lesson of a closed incident of this site. Its title and class default to those of the incident.
+func (m *Module) addLesson(ctx context.Context, lesson sharing.Lesson) (none sharing.LessonEntry, err error) {
+	// An incident is a kind of case. Port gives access to the cases, and identifies the calling user.
+	caseAccess := m.cases.Port()
+	caller, err := caseAccess.Caller(ctx)
 	if err != nil {
 		return none, err
 	}
-	incident, err := port.View(ctx, who, l.Case)
+	incident, err := caseAccess.View(ctx, caller, lesson.Case)
 	switch {
 	case err != nil:
 		return none, casesmod.CaseProblem(err)
@@ -159,11 +135,11 @@ func (m *Module) addLesson(ctx context.Context, l sharing.Lesson) (none sharing.
 	case incident.Closed.IsZero():
 		return none, docstore.Invalidf("%s is not closed yet", incident.Number)
 	}
-	l.Case = incident.Number
-	l.Title = cmp.Or(l.Title, incident.Title)
-	l.Class = cmp.Or(l.Class, incident.Class.ZH)
-	if err := m.Sharing.AddLesson(ctx, l); err != nil {
+	lesson.Case = incident.Number
+	lesson.Title = cmp.Or(lesson.Title, incident.Title)
+	lesson.Class = cmp.Or(lesson.Class, incident.Class.ZH)
+	if err := m.Sharing.AddLesson(ctx, lesson); err != nil {
 		return none, err
 	}
-	return m.Sharing.Lesson(l.Case)
+	return m.Sharing.Lesson(lesson.Case)
 }

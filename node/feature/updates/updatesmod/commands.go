@@ -18,41 +18,47 @@ import (
 	"fengsui/node/site/policy/policymod"
 )
 
+// updatesListCommand returns the command that lists the update sources. A source is a publisher from which rules or
+// data are fetched.
 func updatesListCommand() command.Command {
+	// The two numbers are the minimum and maximum number of arguments. A maximum of -1, as used below, means no limit.
 	return command.ForNode("updates list", "[--json]", 0, 0,
 		"list the sources of rules and data, and their last results",
 		`Nothing is fetched from a source until it is turned on. --json also has each source's address.
 
     fengsui updates list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Updates(ctx, c)
+				all, err := Updates.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
+				// A heading that ends in ">" is right-aligned. One that ends in "…" may be truncated to fit the
+				// terminal.
 				return command.PrintAll(f, all.Sources, []string{
 					"source", "kind", "schedule", "entries>", "updated", "licence", "last result…",
 				}, func(s updates.UpdateSource) []any {
 					schedule := f.T("off")
 					updated := ""
-					last := ""
+					lastResult := ""
 					if s.Enabled {
-						schedule = f.Sprintf("every %dh", s.Hours)
+						schedule = f.Sprintf("every %dh", s.IntervalHours)
 					}
 					if !s.Updated.IsZero() {
 						updated = command.FormatTime(s.Updated)
 					}
 					if s.Running {
-						last = f.T("updating")
+						lastResult = f.T("updating")
 					} else if s.Last != nil {
-						last = updateText(f, *s.Last)
+						lastResult = describeResult(f, *s.Last)
 					}
-					return []any{s.Name, s.Kind, schedule, s.Entries, updated, s.Licence, last}
+					return []any{s.Name, s.Kind, schedule, s.Entries, updated, s.Licence, lastResult}
 				})
 			}
 		})
 }
 
-func updateText(f *command.Flags, r updates.UpdateResult) string {
+// describeResult returns a translated one-line description of the result of an update.
+func describeResult(f *command.Flags, r updates.UpdateResult) string {
 	switch r.State {
 	case "failed":
 		return f.Sprintf("failed: %s", f.Env.Message(r.Error))
@@ -60,7 +66,8 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 		return f.T("waiting for the roll-out of the last update")
 	}
 	out := f.Sprintf("%s, %d entries", command.Word(r.State), r.Entries)
-	if r.State == "updated" { // the bare word is translated as a column heading
+	// needs its own format string, because the single word "updated" is translated as a column heading
+	if r.State == "updated" {
 		out = f.Sprintf("updated, %d entries", r.Entries)
 	}
 	if r.Skipped != nil {
@@ -69,6 +76,7 @@ func updateText(f *command.Flags, r updates.UpdateResult) string {
 	if r.Version != 0 {
 		out += f.Sprintf(", version %d", r.Version)
 	}
+	// A staged update is rolled out in waves, to one group of sites after another.
 	if r.Staged {
 		out += f.T(", going out in waves")
 	}
@@ -81,6 +89,7 @@ func endpointFlags(f *command.Flags, e *client.Endpoint) {
 	f.Func("roots", "file of certificates to trust instead of the system's", readFileInto(f, &e.Roots))
 }
 
+// readFileInto returns a flag handler that reads the named file, of up to 64 KiB, and stores its trimmed text in *to.
 func readFileInto(f *command.Flags, to *string) func(string) error {
 	return func(file string) error {
 		content, err := command.ReadText(f.Env, file, 1<<16)
@@ -104,43 +113,48 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
     fengsui updates enable cert --kind ruleset --url https://mirror.example.gov.cn/cert.zip --hours 6`,
 		func(f *command.Flags) command.Action {
 			on := true
-			s := updates.UpdateSettings{Enabled: &on}
-			endpointFlags(f, &s.Endpoint)
+			settings := updates.UpdateSettings{Enabled: &on}
+			endpointFlags(f, &settings.Endpoint)
+			// These flags have empty usage strings, because the help text above describes them.
 			for name, to := range map[string]*string{
-				"url":    &s.URL,
-				"kind":   &s.Kind,
-				"user":   &s.User,
-				"header": &s.Header,
+				"url":    &settings.URL,
+				"kind":   &settings.Kind,
+				"user":   &settings.User,
+				"header": &settings.Header,
 			} {
 				f.StringVar(to, name, "", "")
 			}
-			f.Func("secret", "", readFileInto(f, &s.Secret))
-			f.IntVar(&s.Hours, "hours", 0, "")
-			f.BoolVar(&s.Local, "local", false, "")
-			f.BoolVar(&s.DefaultURL, "default-url", false, "")
+			f.Func("secret", "", readFileInto(f, &settings.Secret))
+			f.IntVar(&settings.IntervalHours, "hours", 0, "")
+			f.BoolVar(&settings.Local, "local", false, "")
+			f.BoolVar(&settings.DefaultURL, "default-url", false, "")
 			atOnce := f.Bool("at-once", false, "")
-			plan := policymod.WaveFlags(f)
+			// WaveFlags declares the flags for a roll-out in waves, and returns the plan that they fill.
+			rollout := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
+				// Send the roll-out settings only if their flags were given, so that omitted settings are kept. The
+				// five listed flags are those that fill rollout.
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
-						s.AtOnce = atOnce
+						settings.SkipRollout = atOnce
 					} else if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
-						s.Rollout = plan
+						settings.Rollout = rollout
 					}
 				})
-				if *atOnce && s.Rollout != nil {
+				if *atOnce && settings.Rollout != nil {
 					return command.Usagef("updates go out --at-once or in waves, not both")
 				}
-				return setUpdateSource(ctx, c, f, s)
+				return setUpdateSource(ctx, c, f, settings)
 			}
 		})
 }
 
+// setUpdateSource applies s to the source that the first argument names, and prints the source's new state.
 func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s updates.UpdateSettings) error {
-	if err := SetUpdateSource(ctx, c, f.Args[0], s); err != nil {
+	if err := SetUpdateSource.Do(ctx, c, SetSourceInput{Name: f.Args[0], Body: s}); err != nil {
 		return err
 	}
-	all, err := Updates(ctx, c)
+	all, err := Updates.Call(ctx, c, api.NoInput{})
 	var current updates.UpdateSource
 	if i := slices.IndexFunc(all.Sources, func(s updates.UpdateSource) bool { return s.Name == f.Args[0] }); i >= 0 {
 		current = all.Sources[i]
@@ -150,7 +164,7 @@ func setUpdateSource(ctx context.Context, c *api.Client, f *command.Flags, s upd
 			return f.Sprintf("%s is off; what it has brought stays in force\n", s.Name)
 		}
 		return f.Sprintf("%s is fetched from %s every %d hours; `fengsui updates list` shows the result\n", s.Name,
-			s.URL, s.Hours)
+			s.URL, s.IntervalHours)
 	})
 }
 
@@ -160,6 +174,7 @@ func updatesDisableCommand() command.Command {
 
     fengsui updates disable et-open`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// new(bool) points to false.
 				return setUpdateSource(ctx, c, f, updates.UpdateSettings{Enabled: new(bool)})
 			}
 		})
@@ -176,11 +191,13 @@ func updatesRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveUpdateSource(ctx, c, f.Args[0])
+				return RemoveUpdateSource.Do(ctx, c, SourceInput{Name: f.Args[0]})
 			}
 		})
 }
 
+// updatesPullCommand returns the command that updates sources immediately. Its flag --shrink accepts a source that is
+// much smaller than its previous version.
 func updatesPullCommand() command.Command {
 	return command.ForNode("updates pull", "SOURCE… [--shrink] [--json]", 1, -1, "update sources now",
 		`They must be enabled. A source that cannot be fetched, or is empty, truncated or much smaller than before, changes nothing, and the command fails.
@@ -193,7 +210,10 @@ func updatesPullCommand() command.Command {
 				for i, name := range f.Args {
 					progress := terminal.NewProgress(f.Env.Stderr)
 					progress.Show("updating %s (%d/%d) …", name, i+1, len(f.Args))
-					r, err := PullUpdateSource(ctx, c, name, updates.UpdatePull{Shrink: *shrink})
+					r, err := PullUpdateSource.Call(ctx, c, PullSourceInput{
+						Name: name,
+						Body: updates.UpdatePull{AllowShrink: *shrink},
+					})
 					progress.Done()
 					if err != nil {
 						return errors.Join(printUpdates(f, results), err)
@@ -207,11 +227,12 @@ func updatesPullCommand() command.Command {
 
 // printUpdates prints the results, and returns an error if any update failed.
 func printUpdates(f *command.Flags, results []updates.UpdateResult) error {
+	// Declare that the output is a list, in which each printed JSON object is one row.
 	f.Rows("")
 	var failed []string
 	for _, r := range results {
 		if err := command.Present(f, r, nil, func(r updates.UpdateResult) string {
-			return r.Source + ": " + terminal.Clean(updateText(f, r)) + "\n"
+			return r.Source + ": " + terminal.Clean(describeResult(f, r)) + "\n"
 		}); err != nil {
 			return err
 		}
@@ -239,8 +260,8 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
     fengsui updates pack et-open sigmahq cisa-kev epss --key updates.key --out updates.tar.zst`,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			via := client.Endpoint{Local: true} // the command runs on the caller's own machine
-			endpointFlags(f, &via)
+			endpoint := client.Endpoint{Local: true} // allow sources on this machine, since it is the caller's own
+			endpointFlags(f, &endpoint)
 			keyFile := f.String("key", "", "signing key")
 			passphrase := command.PassphraseFlag(f)
 			out := f.String("out", "", "file to write")
@@ -259,7 +280,7 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 				return err
 			}
 			var packed []updates.Packed
-			data, err := updates.Pack(ctx, f.Args, via, key, func(p updates.Packed) {
+			data, err := updates.Pack(ctx, f.Args, endpoint, key, func(p updates.Packed) {
 				packed = append(packed, p)
 				e.Notef("%s: %d entries, %d bytes\n", p.Name, p.Entries, p.Bytes)
 			})
@@ -267,10 +288,11 @@ KIND:NAME=FILE adds one of your own. If one cannot be read, no package is made.
 				return err
 			}
 			signer := key.Public().Fingerprint()
-			return command.Present(f, map[string]any{"sources": packed, "signer": signer, "bytes": len(data)},
-				durable.WriteFile(*out, data, 0o644), func(map[string]any) string {
-					return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
-				})
+			summary := map[string]any{"sources": packed, "signer": signer, "bytes": len(data)}
+			err = durable.WriteFile(*out, data, 0o644)
+			return command.Present(f, summary, err, func(map[string]any) string {
+				return f.Sprintf("%s: %d bytes, signed by %s\n", *out, len(data), signer)
+			})
 		},
 	}
 }
@@ -289,14 +311,14 @@ func updatesTrustCommand() command.Command {
 				case *remove && len(f.Args) == 0:
 					return command.Usagef("want the fingerprint to remove")
 				case *remove:
-					err = DistrustUpdateKey(ctx, c, f.Args[0])
+					err = DistrustUpdateKey.Do(ctx, c, KeyInput{Fingerprint: f.Args[0]})
 				case len(f.Args) > 0:
-					err = TrustUpdateKey(ctx, c, updates.UpdateKey{Fingerprint: f.Args[0], Note: *note})
+					err = TrustUpdateKey.Do(ctx, c, api.BodyOf(updates.UpdateKey{Fingerprint: f.Args[0], Note: *note}))
 				}
 				if err != nil {
 					return err
 				}
-				all, err := Updates(ctx, c)
+				all, err := Updates.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -320,7 +342,8 @@ func updatesImportCommand() command.Command {
 				}
 				progress := terminal.NewProgress(f.Env.Stderr)
 				progress.Show("applying the package …")
-				results, err := ImportUpdatePackage(ctx, c, updates.UpdatePackage{Content: data, Shrink: *shrink})
+				results, err := ImportUpdatePackage.Call(ctx, c,
+					api.BodyOf(updates.UpdatePackage{Content: data, AllowShrink: *shrink}))
 				progress.Done()
 				if err != nil {
 					return err

@@ -18,13 +18,16 @@ import (
 
 const (
 	entriesMax = 2000
-	// ratingValidity is how long a rating stays current (M-6.2.2).
+	// ratingValidity is how long a rating stays current. Each risk must be rated again weekly (M-6.2.2 in
+	// docs/requirements.md).
 	ratingValidity = 7 * day
 	// reportAssetsMax is how many assets a report lists.
 	reportAssetsMax = 50
 )
 
-// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup.
+// Entry is a risk entered by an assessor, such as a basement that floods or an untested backup. Kind is the category of
+// the vulnerability. Factors holds the grades from which the rating is computed. Plan describes the measures by which
+// the treatment is carried out.
 type Entry struct {
 	docstore.Head
 	Asset         string `json:"asset" minLength:"1" maxLength:"100"`
@@ -39,23 +42,23 @@ type Entry struct {
 	Owner     string       `json:"owner,omitempty" maxLength:"100"`
 }
 
-// Rated is an entry with its risk rating.
+// Rated is an entry with its risk rating. Stale is set if the entry has not been saved within ratingValidity.
 type Rated struct {
 	Entry  *Entry      `json:"entry"`
 	Rating risk.Rating `json:"rating"`
 	Stale  bool        `json:"stale,omitempty" doc:"nobody has rated it anew for 7 days"`
 }
 
-func (e *Entry) rated() Rated {
-	return Rated{e, e.Factors.Rate(), time.Since(e.Changed) > ratingValidity}
+func (e *Entry) withRating() Rated {
+	return Rated{Entry: e, Rating: e.Factors.Rate(), Stale: time.Since(e.Changed) > ratingValidity}
 }
 
 // Entries lists this site's entries, highest risk first.
 func (svc *Service) Entries() ([]Rated, error) {
-	all, err := svc.entries.All()
+	all, err := svc.manualRisks.All()
 	list := []Rated{}
 	for _, e := range all {
-		list = append(list, e.rated())
+		list = append(list, e.withRating())
 	}
 	slices.SortFunc(list, func(a, b Rated) int {
 		return cmp.Or(b.Rating.Risk.Value-a.Rating.Risk.Value, cmp.Compare(a.Entry.ID, b.Entry.ID))
@@ -65,34 +68,39 @@ func (svc *Service) Entries() ([]Rated, error) {
 
 // Save adds a risk, or re-rates an existing one if e has its ID and version.
 func (svc *Service) Save(ctx context.Context, e Entry) (Rated, error) {
+	// Factors.Controls is the number of grades by which the safeguards lower the vulnerability's severity. Such a
+	// reduction must be justified.
 	if e.Factors.Controls > 0 && strings.TrimSpace(e.Controls) == "" {
 		return Rated{}, docstore.Invalidf("name the controls that mitigate the vulnerability")
 	}
+	// Version 0 marks a new entry.
 	if e.Version == 0 {
 		e.ID = docstore.NewID()
-	} else if _, err := svc.entries.Get(e.ID); err != nil {
+	} else if _, err := svc.manualRisks.Get(e.ID); err != nil {
 		return Rated{}, err
 	}
-	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.entries.Put(&e)); err != nil {
+	if err := svc.cfg.Docs.Commit(ctx, "risk "+e.ID, "rated", svc.manualRisks.Put(&e)); err != nil {
 		return Rated{}, err
 	}
-	saved, err := svc.entries.Get(e.ID)
+	saved, err := svc.manualRisks.Get(e.ID)
 	if err != nil {
 		return Rated{}, err
 	}
-	return saved.rated(), nil
+	return saved.withRating(), nil
 }
 
 // Remove deletes an entry.
 func (svc *Service) Remove(ctx context.Context, id string) error {
-	e, err := svc.entries.Get(id)
+	e, err := svc.manualRisks.Get(id)
 	if err != nil {
 		return err
 	}
-	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.entries.Remove(e))
+	return svc.cfg.Docs.Commit(ctx, "risk "+id, "removed", svc.manualRisks.Remove(e))
 }
 
 var (
+	// gradesZH names the risk grades 1 to 5 in Chinese, from very low to very high. wordsZH translates the values of
+	// Entry.Threat, Entry.Kind and Entry.Treatment.
 	gradesZH = [...]string{"很低", "低", "中", "高", "很高"}
 	wordsZH  = map[string]string{
 		"people":      "人为",
@@ -109,18 +117,18 @@ var (
 	}
 )
 
-// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. It includes the entries whose
-// asset contains f.Text, if the scope covers this site.
+// Report builds the risk assessment report (信息安全风险评估报告) for the assets that match f. If f.Scope covers this site, the
+// report also includes the assessors' entries whose asset contains f.Text.
 func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, error) {
 	f.Offset = 0
 	f.Limit = reportAssetsMax
-	entries, errEntries := svc.Entries()
+	manualRisks, errEntries := svc.Entries()
 	assets, err := svc.Assets(ctx, f)
 	if err := errors.Join(errEntries, err); err != nil {
 		return nil, err
 	}
-	// The columns of risks are number, asset, vulnerability, value, threat, severity and risk. Those of plan are
-	// number, treatment, measure and owner.
+	// The columns of the table risks are number, asset, vulnerability, value, threat, severity and risk. The columns of
+	// the table plan are number, treatment, measure and owner.
 	risks := &printdoc.Table{Columns: []string{"序号", "资产", "脆弱性", "价值", "威胁", "严重", "风险"}}
 	plan := &printdoc.Table{Columns: []string{"序号", "方式", "措施", "责任"}}
 	add := func(asset, description string, r risk.Rating, treatment, measure, owner string) {
@@ -138,26 +146,32 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		plan.Rows = append(plan.Rows, []string{n, wordsZH[treatment], cmp.Or(measure, "待定"), cmp.Or(owner, "待定")})
 	}
 	for _, a := range assets.Rows {
+		// Grades start at 1, and an asset with the grade 0 has no rated risk. An asset's risk is always listed as
+		// technical (技术).
 		if a.Rating.Risk.Grade > 0 {
-			description, treatment, measure := a.treatment()
+			description, treatment, measure := a.riskTreatment()
 			add(strings.TrimSpace(a.Name+" "+a.Host), "技术："+description, a.Rating, treatment, measure, a.Unit)
 		}
 	}
-	assetRisks := len(risks.Rows)
-	for _, r := range entries {
+	assetRiskCount := len(risks.Rows)
+	for _, r := range manualRisks {
 		if e := r.Entry; svc.cfg.Covers(f.Scope, svc.cfg.Site) && strings.Contains(e.Asset, f.Text) {
+			// assets.Grades counts the risks of each grade, the lowest first. Include this entry in it.
 			assets.Grades[r.Rating.Risk.Grade-1]++
 			description := fmt.Sprintf("%s：%s（%s威胁；已有措施：%s）", wordsZH[e.Kind], e.Vulnerability, wordsZH[e.Threat],
 				cmp.Or(e.Controls, "无"))
 			add(e.Asset, description, r.Rating, e.Treatment, e.Plan, e.Owner)
 		}
 	}
-	var grades []string
+	var gradeCounts []string
 	for i, n := range slices.Backward(assets.Grades[:]) {
-		grades = append(grades, fmt.Sprintf("%s %d 项", gradesZH[i], n))
+		gradeCounts = append(gradeCounts, fmt.Sprintf("%s %d 项", gradesZH[i], n))
 	}
-	scope := strings.Join(strings.Fields(cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)+" "+f.Text+
-		" "+f.Only), "，")
+	// Describe the scope as the site followed by the filters: the search text (f.Text) and the selected risk flag
+	// (f.Only). A "!" after the site's code excludes the sites below, and is shown as 本级 (this level only).
+	site := cmp.Or(strings.Replace(f.Scope, "!", " 本级", 1), svc.cfg.Name)
+	scope := strings.Join(strings.Fields(site+" "+f.Text+" "+f.Only), "，")
+	// The sections are the scope, the method, the risk analysis and the treatment plan.
 	return &printdoc.Document{
 		Marking: "内部资料",
 		Issuer:  svc.cfg.Name,
@@ -165,13 +179,13 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 		Title:   "信息安全风险评估报告",
 		Blocks: []printdoc.Block{
 			{Heading: "一、评估范围"},
-			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRisks)},
+			{Text: fmt.Sprintf("%s：资产 %d 项，另有评估人员登记的风险 %d 项。", scope, assets.Total, len(risks.Rows)-assetRiskCount)},
 			{Heading: "二、评估方法"},
 			{
 				Text: "采用矩阵法，各项均分五级。资产价值取保密性、完整性、可用性中最高的一项；由威胁频率和脆弱性严重程度得出可能性，由资产价值和严重程度得出损失，再由二者得出风险值。无已知脆弱性的资产不评级，但不代表无风险。",
 			},
 			{Heading: "三、风险分析"},
-			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(grades, "、"), assetRisks)},
+			{Text: fmt.Sprintf("风险等级为%s。下表列出风险最高的 %d 项资产和登记的风险。", strings.Join(gradeCounts, "、"), assetRiskCount)},
 			{Table: risks},
 			{Heading: "四、风险处置计划"},
 			{Table: plan},
@@ -179,10 +193,13 @@ func (svc *Service) Report(ctx context.Context, f Filter) (*printdoc.Document, e
 	}, nil
 }
 
-// treatment returns, for the report, an asset's main risk and the measure to take, both in Chinese, and the kind of
-// treatment. The mark "fallen" means compromised. An asset without a vulnerability is listed because it lies on an
-// attack path.
-func (a *Asset) treatment() (description, treatment, measure string) {
+// riskTreatment returns an asset's main risk, the kind of treatment, and the measure to take. The risk and the measure
+// are in Chinese, for the report.
+//
+// An asset's Marks are its risk flags. The flag "fallen" means that it is compromised, which is handled as an incident.
+// Otherwise the main risk is Worst, the asset's most urgent vulnerability. An asset that is neither compromised nor
+// vulnerable is in the report because it lies on an attack path.
+func (a *Asset) riskTreatment() (description, treatment, measure string) {
 	worst := a.Worst
 	switch {
 	case slices.Contains(a.Marks, "fallen"):
@@ -191,6 +208,8 @@ func (a *Asset) treatment() (description, treatment, measure string) {
 		return "位于攻击路径上", "reduce", "修复路径入口的漏洞，收紧访问控制"
 	}
 	description = cmp.Or(worst.Number, worst.TitleZH, worst.Title)
+	// Without a solution text, Advice recommends upgrading to the fixed version, if that is known. The fallback is
+	// "fix, then retest".
 	measure = cmp.Or(worst.Advice(""), "修复后复测")
 	if worst.State == vulnmgmt.Accepted {
 		return description, "accept", "接受至 " + printdoc.Date(worst.Until)

@@ -14,7 +14,14 @@ import (
 	"fengsui/node/storage/docstore"
 )
 
-// Query selects the vulnerabilities for an exposure report. Those named by its fields are combined.
+// Query selects the vulnerabilities for an exposure report. The report covers every vulnerability that Package, Warning
+// or Text names. Text is searched for CVE, CNVD and CNNVD numbers.
+//
+// A warning is a case that announces a threat to the sites below. Warning is the number of such a case. It selects the
+// vulnerabilities in that warning's packages, and those that the warning's text mentions.
+//
+// Scope is a site code, and selects the assets of that site and all sites below it. With a trailing "!", it selects
+// that site alone.
 type Query struct {
 	Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	// Package names a warning package that is in force: a policy that lists vulnerabilities, and the rules and
@@ -24,7 +31,9 @@ type Query struct {
 	Text    string `query:"q" maxLength:"2000" doc:"any text with numbers of CVE, CNVD or CNNVD"`
 }
 
-// Exposure lists the assets affected by some vulnerabilities, and the history of their states.
+// Exposure lists the assets affected by some vulnerabilities, and the history of their states. Numbers holds the
+// vulnerabilities' public IDs, such as CVE numbers. Total counts all affected assets, and Now counts them by their
+// current state.
 type Exposure struct {
 	Numbers []string  `json:"numbers"`
 	Assets  []Exposed `json:"assets" doc:"the first 500, the greatest risk first"`
@@ -53,7 +62,8 @@ type Timeline struct {
 	Fixed time.Time `json:"mended,omitzero" doc:"the last of the flaws"`
 }
 
-// Hour counts assets by their state at the end of an hour.
+// Hour counts assets by their state at the time At. That is a full hour, or the present for the last entry of a
+// history. Vulnerable excludes the assets that had been fixed by then.
 type Hour struct {
 	At          time.Time `json:"at"`
 	Vulnerable  int       `json:"weak" doc:"and not yet mended"`
@@ -62,21 +72,23 @@ type Hour struct {
 	Fixed       int       `json:"mended"`
 }
 
-const exposedMax = 500
+const maxListedAssets = 500
 
 var publicNumber = regexp.MustCompile(`(CVE|CNVD|CNNVD)-\d{4,6}-\d{3,8}`)
 
-// exposureTarget holds vulnerability numbers, and the rules and indicators that detect attacks on them.
-type exposureTarget struct{ numbers, signatures []string }
+// exposureFilter selects the vulnerabilities and alerts of an exposure report. numbers holds the public IDs of the
+// vulnerabilities. detectors holds the rule IDs and indicators that detect attacks on them.
+type exposureFilter struct{ numbers, detectors []string }
 
-// subjectOf collects the vulnerability numbers and signatures that q refers to, each sorted.
-func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, err error) {
+// filterOf collects the vulnerability numbers, rules and indicators that q refers to. Both lists are sorted.
+func (svc *Service) filterOf(ctx context.Context, q Query) (filter exposureFilter, err error) {
 	texts := []string{q.Text}
-	found := q.Package == ""
+	packageMissing := q.Package != "" // until the named package is found
 	if q.Warning != "" {
+		// staffCaller reads the case with the rights of the site's staff, regardless of which user asked.
 		v, err := svc.cfg.Cases.View(ctx, staffCaller, q.Warning)
 		if err != nil {
-			return s, err
+			return filter, err
 		}
 		texts = append(texts, v.Title, v.Text)
 		for _, report := range v.Reports {
@@ -85,24 +97,27 @@ func (svc *Service) subjectOf(ctx context.Context, q Query) (s exposureTarget, e
 			}
 		}
 	}
-	s.numbers = append([]string{}, publicNumber.FindAllString(strings.ToUpper(strings.Join(texts, " ")), 1000)...)
+	const maxNumbersInTexts = 1000
+	allText := strings.ToUpper(strings.Join(texts, " "))
+	filter.numbers = append([]string{}, publicNumber.FindAllString(allText, maxNumbersInTexts)...)
 	for _, p := range svc.cfg.Vulnerabilities.Packages() {
-		if p.Name == q.Package || q.Warning != "" && p.Warning == q.Warning {
-			found = true
-			s.signatures = slices.Concat(s.signatures, p.Rules, p.Indicators)
+		belongsToWarning := q.Warning != "" && p.Warning == q.Warning
+		if p.Name == q.Package || belongsToWarning {
+			packageMissing = false
+			filter.detectors = slices.Concat(filter.detectors, p.Rules, p.Indicators)
 			// Flaws lists the package's vulnerabilities.
 			for _, f := range p.Flaws {
-				s.numbers = append(s.numbers, f.ID)
+				filter.numbers = append(filter.numbers, f.ID)
 			}
 		}
 	}
-	if !found {
-		return s, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
+	if packageMissing {
+		return filter, fmt.Errorf("%w: no package %q is in force here", docstore.ErrUnknown, q.Package)
 	}
-	slices.Sort(s.numbers)
-	slices.Sort(s.signatures)
-	s.numbers = slices.Compact(s.numbers)
-	return s, nil
+	slices.Sort(filter.numbers)
+	slices.Sort(filter.detectors)
+	filter.numbers = slices.Compact(filter.numbers)
+	return filter, nil
 }
 
 func containsAny(sorted []string, texts ...string) bool {
@@ -112,16 +127,19 @@ func containsAny(sorted []string, texts ...string) bool {
 	})
 }
 
-func (t exposureTarget) matchesAlert(g *triage.Group) bool {
-	return containsAny(t.signatures, g.Rule, g.Indicator, g.Source, g.Target) ||
-		containsAny(t.numbers, publicNumber.FindAllString(g.Msg, 8)...)
+// matchesAlert reports whether an alert group shows an attack on the vulnerabilities. Its rule, indicator or one of its
+// addresses must be among the detectors, or its message must name one of the numbers.
+func (f exposureFilter) matchesAlert(g *triage.Group) bool {
+	const maxNumbersInMessage = 8
+	return containsAny(f.detectors, g.Rule, g.Indicator, g.Source, g.Target) ||
+		containsAny(f.numbers, publicNumber.FindAllString(g.Msg, maxNumbersInMessage)...)
 }
 
 // Exposure matches vulnerabilities against the assets of a scope.
 func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
-	target, err := svc.subjectOf(ctx, q)
-	out := Exposure{Numbers: target.numbers, Assets: []Exposed{}, Hours: []Hour{}}
-	if err != nil || len(target.numbers) == 0 {
+	filter, err := svc.filterOf(ctx, q)
+	out := Exposure{Numbers: filter.numbers, Assets: []Exposed{}, Hours: []Hour{}}
+	if err != nil || len(filter.numbers) == 0 {
 		return out, err
 	}
 	snap, err := svc.getSnapshot(ctx, q.Scope)
@@ -129,35 +147,41 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 		return out, err
 	}
 	var timelines []Timeline
-	began := snap.at.Add(-day)
+	// The history covers at least one day before the time of the snapshot.
+	earliestAffected := snap.at.Add(-day)
 	affected := map[*assetState]bool{}
 	for h := range snap.ranking.HostsWith(func(def *vulnmgmt.EnrichedDefinition) bool {
-		return containsAny(target.numbers, def.Number, def.Alias)
+		return containsAny(filter.numbers, def.Number, def.Alias)
 	}) {
 		affected[snap.find(h.Site, h.Host)] = true
 	}
+	// The assets are sorted by descending risk. All exposed assets are counted, but only the first ones are listed.
 	for _, s := range snap.assets {
 		if !affected[s] && len(s.alerts) == 0 {
 			continue
 		}
-		timeline, worst := snap.timeline(s, target)
+		timeline, worst := snap.timeline(s, filter)
 		if timeline == (Timeline{}) {
 			continue
 		}
 		timelines = append(timelines, timeline)
-		began = earlier(began, earlier(timeline.Vulnerable, timeline.Attacked))
-		if len(timelines) <= exposedMax {
+		earliestAffected = earlier(earliestAffected, earlier(timeline.Vulnerable, timeline.Attacked))
+		if len(timelines) <= maxListedAssets {
 			e := Exposed{AssetRef: s.ref(), Timeline: timeline}
-			if worst.EnrichedDefinition != nil {
+			hasVulnerability := worst.EnrichedDefinition != nil // false if the asset was only attacked
+			if hasVulnerability {
 				e.Vulnerability = new(snap.ranking.Row(worst))
 			}
 			out.Assets = append(out.Assets, e)
 		}
 	}
 	// Count hourly from when the first asset was affected, but no further back than alertWindow.
-	for at := snap.at.Add(-min(snap.at.Sub(began),
-		alertWindow)).Truncate(time.Hour); at.Before(snap.at) && len(timelines) > 0; at = at.Add(time.Hour) {
-		out.Hours = append(out.Hours, countAt(timelines, at))
+	if len(timelines) > 0 {
+		span := min(snap.at.Sub(earliestAffected), alertWindow)
+		firstHour := snap.at.Add(-span).Truncate(time.Hour)
+		for at := firstHour; at.Before(snap.at); at = at.Add(time.Hour) {
+			out.Hours = append(out.Hours, countAt(timelines, at))
+		}
 	}
 	out.Total = len(timelines)
 	out.Now = countAt(timelines, snap.at)
@@ -167,38 +191,45 @@ func (svc *Service) Exposure(ctx context.Context, q Query) (Exposure, error) {
 	return out, nil
 }
 
-// timeline returns an asset's Timeline and its most urgent matching vulnerability. Times are capped at the snapshot's
-// time, in case the clock of a site below is ahead.
-func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeline, worst vulnmgmt.Ranked) {
+// timeline returns an asset's Timeline, and worst, its most urgent matching vulnerability. worst is the zero value if
+// no vulnerability matches.
+func (sn *snapshot) timeline(s *assetState, filter exposureFilter) (times Timeline, worst vulnmgmt.Ranked) {
+	// capped limits a time to that of the snapshot, in case the clock of a site below is ahead.
+	capped := func(t time.Time) time.Time { return earlier(t, sn.at) }
 	for w := range sn.vulnerabilities(s) {
-		if w.State == vulnmgmt.FalsePositive || !containsAny(target.numbers, w.Number, w.Alias) {
+		if w.State == vulnmgmt.FalsePositive || !containsAny(filter.numbers, w.Number, w.Alias) {
 			continue
 		}
-		first, fixed := w.Span()
-		times.Vulnerable = earlier(times.Vulnerable, earlier(first, sn.at))
+		first, fixed := w.FirstSeenAndFixed()
+		times.Vulnerable = earlier(times.Vulnerable, capped(first))
 		if fixed.After(times.Fixed) {
-			times.Fixed = earlier(fixed, sn.at)
+			times.Fixed = capped(fixed)
 		}
 		// Prefer a vulnerability that still exists, and among those the highest priority.
-		if worst.EnrichedDefinition == nil ||
-			w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority) {
+		outranksWorst := w.State.Exists() && (!worst.State.Exists() || w.Priority > worst.Priority)
+		isFirstMatch := worst.EnrichedDefinition == nil
+		if isFirstMatch || outranksWorst {
 			worst = w
 		}
 	}
-	// An unfixed vulnerability takes precedence as worst, so the asset is fixed only if worst is.
+	// The asset counts as fixed only if all its matching vulnerabilities are gone. Checking worst is enough, because
+	// the loop prefers a vulnerability that still exists.
 	if worst.State != vulnmgmt.Fixed {
 		times.Fixed = time.Time{}
 	}
 	for _, g := range s.alerts {
-		if target.matchesAlert(g) {
-			times.Attacked = earlier(times.Attacked, earlier(g.First, sn.at))
+		if filter.matchesAlert(g) {
+			times.Attacked = earlier(times.Attacked, capped(g.First))
 		}
 	}
 	for _, g := range s.alerts {
 		// Any sign of a breach after the first attack counts, whichever rule raised it.
-		if !times.Attacked.IsZero() && !g.First.Before(times.Attacked) &&
-			indicatesBreach(g, sn.find(g.Origin, g.Source) == s) {
-			times.Compromised = earlier(times.Compromised, earlier(g.First, sn.at))
+		if times.Attacked.IsZero() || g.First.Before(times.Attacked) {
+			continue
+		}
+		assetIsSource := sn.find(g.Origin, g.Source) == s
+		if indicatesBreach(g, assetIsSource) {
+			times.Compromised = earlier(times.Compromised, capped(g.First))
 		}
 	}
 	return times, worst
@@ -206,7 +237,7 @@ func (sn *snapshot) timeline(s *assetState, target exposureTarget) (times Timeli
 
 // earlier returns the earlier of two times, treating a zero time as never.
 func earlier(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a
@@ -214,17 +245,19 @@ func earlier(a, b time.Time) time.Time {
 
 func countAt(timelines []Timeline, at time.Time) Hour {
 	h := Hour{At: at}
-	happened := func(t time.Time) int {
-		if t.IsZero() || t.After(at) {
-			return 0
-		}
-		return 1
-	}
+	happened := func(t time.Time) bool { return !t.IsZero() && !t.After(at) }
 	for _, timeline := range timelines {
-		h.Vulnerable = h.Vulnerable + max(0, happened(timeline.Vulnerable)-happened(timeline.Fixed))
-		h.Fixed = h.Fixed + happened(timeline.Fixed)
-		h.Attacked = h.Attacked + happened(timeline.Attacked)
-		h.Compromised = h.Compromised + happened(timeline.Compromised)
+		if happened(timeline.Fixed) {
+			h.Fixed++
+		} else if happened(timeline.Vulnerable) {
+			h.Vulnerable++
+		}
+		if happened(timeline.Attacked) {
+			h.Attacked++
+		}
+		if happened(timeline.Compromised) {
+			h.Compromised++
+		}
 	}
 	return h
 }

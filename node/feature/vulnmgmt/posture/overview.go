@@ -13,7 +13,8 @@ import (
 	"fengsui/node/storage/lwwstore"
 )
 
-// Overview is the posture of a scope.
+// Overview is the security posture of a scope (a site and its subtree): its score, and how the score has developed.
+// Paths counts the attack paths. Cycle is the interval at which the posture is recorded.
 type Overview struct {
 	risk.Posture
 	At        time.Time     `json:"at"`
@@ -21,7 +22,8 @@ type Overview struct {
 	Yesterday *risk.Posture `json:"yesterday,omitempty"`
 	// Trend has one point a day, or one an hour during a key period (a time of heightened protection), and one for now.
 	Trend []Point `json:"trend" doc:"a point a cycle, and now"`
-	// Sites scores each site that has assets, without the sites below it, worst first.
+	// Sites lists the score of each site that has assets, worst first. A site's score does not include the sites below
+	// it.
 	Sites []Site         `json:"sites" doc:"each that has assets, by itself; the worst first"`
 	Paths int            `json:"paths"`
 	Cycle vulnmgmt.Cycle `json:"cycle"`
@@ -50,6 +52,8 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 	if err := errors.Join(errCycle, err); err != nil {
 		return Overview{}, err
 	}
+	// A census counts a site's assets by their states, such as vulnerable or attacked. sum adds up the censuses of the
+	// sites in scope.
 	sum := func(all censuses) risk.Census {
 		total := risk.Census{}
 		for site, c := range all {
@@ -69,20 +73,21 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 		Cycle:   cycle,
 	}
 	for site, c := range snap.censuses {
-		o.Sites = append(o.Sites, Site{site, c.Posture()})
+		o.Sites = append(o.Sites, Site{Site: site, Posture: c.Posture()})
 	}
 	slices.SortFunc(o.Sites, func(a, b Site) int { return cmp.Or(*a.Score-*b.Score, cmp.Compare(a.Site, b.Site)) })
 
-	before, known, err := svc.days.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
+	before, known, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(snap.at.Add(-day)))
 	if known {
 		o.Yesterday = new(sum(before).Posture())
 	}
-	history := svc.days
-	// A key period is in force.
+	history := svc.dailyCensuses
+	// Period names the key period that is in force, if any. The hourly history is then used instead of the daily one.
 	if cycle.Period != "" {
-		history = svc.hours
+		history = svc.hourlyCensuses
 	}
 	err = errors.Join(err, history.Each(svc.cfg.Site, "", func(it lwwstore.Item[censuses]) bool {
+		// Skip today's stored census, because the current one is added below.
 		if it.Key != dayOf(snap.at) {
 			o.addPoint(it.At.UTC(), sum(it.Value))
 		}
@@ -95,8 +100,12 @@ func (svc *Service) Overview(ctx context.Context, scope string) (Overview, error
 func (o *Overview) addPoint(at time.Time, c risk.Census) {
 	if score := c.Posture().Score; score != nil {
 		o.Trend = append(o.Trend, Point{
-			at, *score, c.Count(risk.Vulnerable),
-			c.Count(risk.Attacked), c.Count(risk.Compromised), c.Count(risk.Ticketed),
+			At:          at,
+			Score:       *score,
+			Vulnerable:  c.Count(risk.Vulnerable),
+			Attacked:    c.Count(risk.Attacked),
+			Compromised: c.Count(risk.Compromised),
+			Ticketed:    c.Count(risk.Ticketed),
 		})
 	}
 }

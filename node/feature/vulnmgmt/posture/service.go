@@ -35,24 +35,25 @@ type Config struct {
 
 // Service answers queries about risk.
 type Service struct {
-	cfg         Config
-	days, hours *lwwstore.Collection[censuses]
-	entries     *docstore.Collection[*Entry]
+	cfg                           Config
+	dailyCensuses, hourlyCensuses *lwwstore.Collection[censuses]
+	manualRisks                   *docstore.Collection[*Entry]
 
-	mu   sync.Mutex
-	last *snapshot
+	mu             sync.Mutex
+	cachedSnapshot *snapshot
 }
 
-// censuses holds, for each site, the number of assets with each combination of risk marks.
+// censuses holds a census for each site. A census counts the site's assets by their combination of risk properties,
+// such as exposed, vulnerable or compromised.
 type censuses map[identity.Site]risk.Census
 
 // New returns a Service. It loads no data until the first query.
 func New(cfg Config) *Service {
 	return &Service{
-		cfg: cfg, entries: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
-		days: lwwstore.NewCollection[censuses](cfg.Observations,
+		cfg: cfg, manualRisks: docstore.Open[*Entry](cfg.Docs, "risks", entriesMax),
+		dailyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
 			lwwstore.Options{Name: "posture-days", TTL: 30 * day}),
-		hours: lwwstore.NewCollection[censuses](cfg.Observations,
+		hourlyCensuses: lwwstore.NewCollection[censuses](cfg.Observations,
 			lwwstore.Options{Name: "posture-hours", TTL: 2 * day}),
 	}
 }
@@ -60,7 +61,8 @@ func New(cfg Config) *Service {
 // Run records a census once a day, or every hour during a key period (a time of heightened protection), while the node
 // is its site's leader. It returns when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	for hourly := time.Tick(time.Hour); ; {
+	hourly := time.Tick(time.Hour)
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -69,32 +71,35 @@ func (svc *Service) Run(ctx context.Context) error {
 		if !svc.cfg.IsLeader() {
 			continue
 		}
-		if err := svc.record(ctx); err != nil && ctx.Err() == nil {
+		if err := svc.recordCensus(ctx); err != nil && ctx.Err() == nil {
 			svc.cfg.Logger.Warn("the posture was not saved; will retry in an hour", "error", err)
 		}
 	}
 }
 
-func (svc *Service) record(ctx context.Context) error {
+func (svc *Service) recordCensus(ctx context.Context) error {
 	cycle, err := svc.cfg.Vulnerabilities.Cycle(ctx)
 	if err != nil {
 		return err
 	}
 	now := time.Now()
-	_, done, err := svc.days.Get(svc.cfg.Site, dayOf(now))
-	if err != nil || done && cycle.Period == "" {
+	_, recordedToday, err := svc.dailyCensuses.Get(svc.cfg.Site, dayOf(now))
+	// Period is the number of the key period that is in force, if any.
+	inKeyPeriod := cycle.Period != ""
+	if err != nil || (recordedToday && !inKeyPeriod) {
 		return err
 	}
+	// The empty scope selects this site and all sites below it.
 	snap, err := svc.getSnapshot(ctx, "")
 	if err != nil || len(snap.assets) == 0 {
 		return err
 	}
-	if cycle.Period != "" {
-		if err := svc.hours.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
+	if inKeyPeriod {
+		if err := svc.hourlyCensuses.Put(now.UTC().Format(time.RFC3339), snap.censuses); err != nil {
 			return err
 		}
 	}
-	return svc.days.Put(dayOf(now), snap.censuses)
+	return svc.dailyCensuses.Put(dayOf(now), snap.censuses)
 }
 
 func dayOf(t time.Time) string { return beijing.Format(t, time.DateOnly) }

@@ -19,31 +19,33 @@ import (
 	"fengsui/node/soc/triage"
 )
 
-// These time windows define the risk marks, which are flags on an asset such as attacked or surveyed. They do not
-// change in a key period (a time of heightened protection), so that scores stay comparable.
+// These time windows are used to set the risk marks, which are flags on an asset such as Attacked or Scanned. The
+// windows stay the same even in times of heightened protection, so that risk scores remain comparable.
 const (
-	alertWindow    = 7 * day
-	surveyValidity = 30 * day
-	untendedAfter  = 7 * day
+	alertWindow     = 7 * day
+	scanValidity    = 30 * day
+	unticketedAfter = 7 * day
 )
 
-const groupsMax = 50_000
+const maxAlertGroups = 50_000
 
-// staffCaller reads cases on behalf of any user who may read vulnerabilities.
+// staffCaller is the identity under which this package reads tickets. As a member of the site's staff, it sees the
+// tickets of all units (the monitored organizations). The results are for any user who may read vulnerabilities.
 var staffCaller = cases.Caller{Staff: true}
 
-// assetState is one asset with its vulnerabilities, alerts and risk.
+// assetState is one asset with its vulnerabilities, alerts and risk. Its marks only accumulate: marks.Set adds a mark
+// if the condition is true, and never clears it.
 type assetState struct {
 	lookup.Asset
 	assetKey
-	marks  risk.Marks
-	levels [4]int // vulnerability counts by level, critical first
-	worst  vulnmgmt.Ranked
-	// openings lists the vulnerabilities that give remote access.
-	openings []risk.Opening
-	hosts    []*vulnmgmt.Host
-	alerts   []*triage.Group
-	rating   risk.Rating // zero if no risk is known
+	marks      risk.Marks
+	levels     [4]int // vulnerability counts by level, critical first
+	mostUrgent vulnmgmt.Ranked
+	// remoteAccessVulns lists the vulnerabilities that give remote access. Package risk calls each of them an opening.
+	remoteAccessVulns []risk.Opening
+	hosts             []*vulnmgmt.Host
+	alerts            []*triage.Group
+	rating            risk.Rating // zero if no risk is known
 }
 
 // assetKey identifies an asset by its address, or by its name if it has no address.
@@ -60,20 +62,25 @@ func (k assetKey) host() string {
 	return k.name
 }
 
+// hop is one asset on an attack path, with the step by which an attacker reaches it.
 type hop struct {
 	*assetState
 	risk.Step
 }
 
+// snapshot holds the risk of all assets in a scope at one time.
 type snapshot struct {
 	scope           string
 	at, cachedUntil time.Time
-	partial         bool              // alerts are missing
-	ranking         *vulnmgmt.Ranking // its cache already holds every definition, so it is only read
-	assets          []*assetState     // highest risk first
-	byKey           map[assetKey]*assetState
-	paths           [][]hop
-	censuses        censuses
+	partial         bool // the list of alerts is incomplete
+	// ranking holds the vulnerabilities and the assets of the scope. Its cache already holds every vulnerability
+	// definition, so reading from it modifies nothing.
+	ranking *vulnmgmt.Ranking
+	assets  []*assetState // highest risk first
+	byKey   map[assetKey]*assetState
+	paths   [][]hop
+	// censuses holds, for each site, the number of assets with each combination of marks.
+	censuses censuses
 }
 
 // A snapshot of at least cacheMinAssets assets is slow to build, so it is cached for cacheTTL.
@@ -85,15 +92,15 @@ const (
 func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, error) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if snap := svc.last; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
+	if snap := svc.cachedSnapshot; snap != nil && snap.scope == scope && time.Now().Before(snap.cachedUntil) {
 		return snap, nil
 	}
-	p, err := svc.buildSnapshot(ctx, scope)
-	if err == nil && len(p.assets) >= cacheMinAssets {
-		p.cachedUntil = time.Now().Add(cacheTTL)
-		svc.last = p
+	built, err := svc.buildSnapshot(ctx, scope)
+	if err == nil && len(built.assets) >= cacheMinAssets {
+		built.cachedUntil = time.Now().Add(cacheTTL)
+		svc.cachedSnapshot = built
 	}
-	return p, err
+	return built, err
 }
 
 func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot, error) {
@@ -117,6 +124,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		}
 	}
 	for _, h := range ranking.Hosts {
+		// A blank host has no vulnerabilities and has never been scanned.
 		if !h.IsBlank() {
 			snap.addVulnerabilities(h)
 		}
@@ -128,7 +136,7 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		return nil, err
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
-	// The assets are sorted by site, so each site is evaluated as one run.
+	// The assets are now sorted by site. Evaluate the consecutive assets of each site together.
 	for rest := snap.assets; len(rest) > 0; {
 		n := slices.IndexFunc(rest, func(s *assetState) bool { return s.site != rest[0].site })
 		if n < 0 {
@@ -138,7 +146,8 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 		rest = rest[n:]
 	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int {
-		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value, b.worst.Priority-a.worst.Priority); order != 0 {
+		if order := cmp.Or(b.rating.Risk.Value-a.rating.Risk.Value,
+			b.mostUrgent.Priority-a.mostUrgent.Priority); order != 0 {
 			return order
 		}
 		return a.compare(b.assetKey)
@@ -156,16 +165,19 @@ func (sn *snapshot) addAsset(key assetKey, a lookup.Asset) *assetState {
 	}
 	s := &assetState{Asset: a, assetKey: key}
 	s.marks.Set(risk.Important, a.Important())
-	s.marks.Set(risk.Exposed, a.Exposed(0))
-	// the directory lists only addresses, not names
+	s.marks.Set(risk.Exposed, a.Exposed(0 /* any port */))
+	// Entry is the asset's entry in the directory. The directory lists only addresses, so an asset that is known by
+	// name never counts as unregistered.
 	s.marks.Set(risk.Unregistered, a.Entry == nil && key.addr.IsValid())
 	s.marks.Set(risk.Unowned, a.Entry != nil && a.Entry.Unit == "")
 	s.marks.Set(risk.HoldsData, a.Entry != nil && len(a.Entry.Data) > 0)
-	sn.byKey[key], sn.assets = s, append(sn.assets, s)
+	sn.byKey[key] = s
+	sn.assets = append(sn.assets, s)
 	return s
 }
 
-// find returns the asset at an address or name; nil when there is none.
+// find returns the asset at an address or name, or nil if there is none. A machine with several addresses is listed
+// under one of them, which Assets.At returns for any of them.
 func (sn *snapshot) find(site identity.Site, host string) *assetState {
 	if addr, err := netip.ParseAddr(host); err == nil {
 		return sn.byKey[assetKey{site: site, addr: sn.ranking.Assets.At(site, addr).Addr}]
@@ -181,25 +193,28 @@ func (sn *snapshot) addVulnerabilities(h *vulnmgmt.Host) {
 	}
 	s := sn.addAsset(key, a)
 	s.hosts = append(s.hosts, h)
-	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < surveyValidity)
+	s.marks.Set(risk.Scanned, sn.at.Sub(h.LastScanned) < scanValidity)
 	for vulnerability := range sn.ranking.VulnerabilitiesOf(h, &s.Asset) {
+		// Skip fixed vulnerabilities and false positives.
 		if !vulnerability.State.Exists() {
 			continue
 		}
 		s.levels[vulnmgmt.Level(vulnerability.Severity)-1]++
-		first, _ := vulnerability.Span()
-		// risk.Vulnerable marks a severe vulnerability. Set only adds marks, so one vulnerability is enough.
+		firstSeen, _ := vulnerability.FirstSeenAndFixed()
+		// risk.Vulnerable marks an asset with at least one severe vulnerability.
 		s.marks.Set(risk.Vulnerable, vulnerability.IsSevere())
 		s.marks.Set(risk.Exploitable, vulnerability.Exploited)
 		s.marks.Set(risk.VulnUnticketed,
-			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(first) > untendedAfter)
-		insertAt := len(s.openings)
-		if s.worst.EnrichedDefinition == nil || vulnerability.Priority > s.worst.Priority {
-			s.worst = vulnerability
+			vulnerability.IsSevere() && vulnerability.State == vulnmgmt.Open && sn.at.Sub(firstSeen) > unticketedAfter)
+		// If this is the most urgent vulnerability so far, it goes to the front of remoteAccessVulns.
+		insertAt := len(s.remoteAccessVulns)
+		isFirst := s.mostUrgent.EnrichedDefinition == nil
+		if isFirst || vulnerability.Priority > s.mostUrgent.Priority {
+			s.mostUrgent = vulnerability
 			insertAt = 0
 		}
 		if vulnerability.GivesRemoteAccess() {
-			s.openings = slices.Insert(s.openings, insertAt, risk.Opening{
+			s.remoteAccessVulns = slices.Insert(s.remoteAccessVulns, insertAt, risk.Opening{
 				ID:      vulnerability.ID(),
 				Port:    vulnerability.Port,
 				Exposed: vulnerability.Exposed,
@@ -216,29 +231,32 @@ func (svc *Service) addAlerts(ctx context.Context, snap *snapshot) error {
 		// The levels above are critical to medium. These states select the groups that are open, being handled or
 		// resolved.
 		States: []string{"open", "taken", "handed", "done"},
-		Limit:  groupsMax,
+		Limit:  maxAlertGroups,
 	})
+	// The list is incomplete if it has a further page, or if the search marked it as partial.
 	snap.partial = list.Next != "" || !list.Partial.IsZero()
 	for i := range list.Groups {
 		g := &list.Groups[i]
 		attackerHost, victimHost := g.Parties()
-		s := snap.find(g.Origin, victimHost)
+		affected := snap.find(g.Origin, victimHost)
 		source := snap.find(g.Origin, g.Source)
 		// The alert belongs to its victim. It belongs to the attacker if the victim is not a known asset, or if the
 		// alert shows that the attacking asset is itself compromised.
-		if attacker := snap.find(g.Origin, attackerHost); s == nil ||
-			attacker != nil && attacker == source && sourceIsCompromised(g) {
-			s = attacker
+		attacker := snap.find(g.Origin, attackerHost)
+		attackerIsCompromised := attacker != nil && attacker == source && sourceIsCompromised(g)
+		if affected == nil || attackerIsCompromised {
+			affected = attacker
 		}
 		// Skip alerts about no known asset, and those that do not describe an attack.
-		if s == nil || g.Stage == "" && !slices.Contains(attackDetectors, g.Detector) {
+		isAttack := g.Stage != "" || slices.Contains(attackDetectors, g.Detector)
+		if affected == nil || !isAttack {
 			continue
 		}
-		s.alerts = append(s.alerts, g)
-		s.marks = s.marks | risk.Attacked
-		// Levels 1 and 2 are critical and high. risk.Compromised marks a compromised asset.
-		s.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
-		s.marks.Set(risk.Compromised, indicatesBreach(g, s == source) && g.State != triage.StateDone)
+		affected.alerts = append(affected.alerts, g)
+		affected.marks |= risk.Attacked
+		// Levels 1 and 2 are critical and high.
+		affected.marks.Set(risk.AlertUnclaimed, g.State == triage.StateOpen && g.Level <= 2)
+		affected.marks.Set(risk.Compromised, indicatesBreach(g, affected == source) && g.State != triage.StateDone)
 	}
 	return err
 }
@@ -252,11 +270,17 @@ func sourceIsCompromised(g *triage.Group) bool {
 	return g.Stage == correlate.Control || g.Stage == correlate.Movement || g.Stage == correlate.Exfiltration
 }
 
-// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. source is true if that
-// endpoint is the alert's source. A resolver that is asked for a malicious name is not compromised.
-func indicatesBreach(g *triage.Group, source bool) bool {
-	return g.Level <= 2 &&
-		(g.Stage == correlate.Execution || g.Stage == correlate.Foothold || sourceIsCompromised(g) && source)
+// indicatesBreach reports whether an alert shows that one of its endpoints is compromised. isSource is true if that
+// endpoint is the alert's source. The stages that sourceIsCompromised accepts count only against the source: for
+// example, a DNS resolver that is asked for a malicious name is not itself compromised.
+func indicatesBreach(g *triage.Group, isSource bool) bool {
+	if g.Level > int(alert.High) {
+		return false // larger levels are less severe
+	}
+	if g.Stage == correlate.Execution || g.Stage == correlate.Foothold {
+		return true
+	}
+	return isSource && sourceIsCompromised(g)
 }
 
 func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
@@ -274,13 +298,13 @@ func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
 func (sn *snapshot) evaluateSite(assets []*assetState) {
 	machines := make([]risk.Machine, len(assets))
 	for i, s := range assets {
-		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.openings}
+		machines[i] = risk.Machine{Address: s.addr, Marks: s.marks, Openings: s.remoteAccessVulns}
 		if s.Machine == nil {
 			continue
 		}
-		for _, open := range s.Machine.Services {
-			service := risk.Service{Port: open.Port}
-			for _, client := range open.Clients {
+		for _, openPort := range s.Machine.Services {
+			service := risk.Service{Port: openPort.Port}
+			for _, client := range openPort.Clients {
 				service.Clients = append(service.Clients, sn.ranking.Assets.At(s.site, client).Addr)
 			}
 			machines[i].Services = append(machines[i].Services, service)
@@ -289,7 +313,7 @@ func (sn *snapshot) evaluateSite(assets []*assetState) {
 	for _, steps := range risk.Paths(machines) {
 		path := make([]hop, len(steps))
 		for i, step := range steps {
-			path[i] = hop{assets[step.Machine], step}
+			path[i] = hop{assetState: assets[step.Machine], Step: step}
 			path[i].marks |= risk.Reachable
 		}
 		sn.paths = append(sn.paths, path)

@@ -9,8 +9,8 @@ import (
 	"fengsui/node/feature/vulnmgmt"
 )
 
-// Threats lists the threats that hit a scope's assets in the last 7 days, and potential ones that have not yet (LD/T
-// 04-2022 §5.3 b).
+// Threats lists the threats to the assets of a scope (a site and its subtree), as LD/T 04-2022 §5.3 b requires.
+// Observed threats have hit an asset in the last 7 days. Potential threats have not hit it yet.
 type Threats struct {
 	Observed []Threat `json:"suffered" doc:"by the category of the alerts"`
 	// Potential lists vulnerabilities that are exploited elsewhere but have no alert on the asset, and threat
@@ -27,7 +27,7 @@ type Threat struct {
 	Assets    int    `json:"assets"`
 	Important int    `json:"important"`
 
-	last *assetState
+	lastCounted *assetState
 }
 
 const threatsMax = 20
@@ -39,9 +39,9 @@ func (th threats) add(s *assetState, t Threat) {
 	if th[t.Value] == nil {
 		th[t.Value] = new(t)
 	}
-	if known := th[t.Value]; known.last != s {
-		known.last = s
-		known.Assets = known.Assets + 1
+	if known := th[t.Value]; known.lastCounted != s {
+		known.lastCounted = s
+		known.Assets++
 		if s.marks.Has(risk.Important) {
 			known.Important++
 		}
@@ -65,6 +65,9 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 	if err != nil {
 		return Threats{}, err
 	}
+	// signatures maps a vulnerability's public number, such as a CVE ID, to the sorted rules and indicators that detect
+	// attacks on it. Each vulnerability package names its vulnerabilities in Flaws, together with such rules and
+	// indicators.
 	signatures := map[string][]string{}
 	for _, pack := range svc.cfg.Vulnerabilities.Packages() {
 		for _, f := range pack.Flaws {
@@ -77,23 +80,33 @@ func (svc *Service) Threats(ctx context.Context, scope string) (Threats, error) 
 		for _, g := range s.alerts {
 			observed.add(s, Threat{Kind: "category", Value: g.Category})
 		}
+		// Listed looks up the asset's host in threat intelligence.
 		if name, listed := svc.cfg.Listed(s.host()); listed {
 			potential.add(s, Threat{Kind: "indicator", Value: s.host(), Title: name})
 		}
+		// Skip an asset that has no vulnerability that is known to be exploited.
 		if !s.marks.Has(risk.Exploitable) {
 			continue
 		}
-		for w := range snap.vulnerabilities(s) {
-			if isPotentialThreat(w, s, signatures[w.Number]) {
-				potential.add(s, Threat{Kind: "flaw", Value: w.Number, Title: w.Title, TitleZH: w.TitleZH})
+		for vulnerability := range snap.vulnerabilities(s) {
+			if isPotentialThreat(vulnerability, s, signatures[vulnerability.Number]) {
+				potential.add(s, Threat{
+					Kind:    "flaw",
+					Value:   vulnerability.Number,
+					Title:   vulnerability.Title,
+					TitleZH: vulnerability.TitleZH,
+				})
 			}
 		}
 	}
-	return Threats{observed.top(), potential.top()}, nil
+	return Threats{Observed: observed.top(), Potential: potential.top()}, nil
 }
 
 // isPotentialThreat reports whether an asset has a vulnerability that is known to be exploited, and no alert for it.
-func isPotentialThreat(w vulnmgmt.Ranked, s *assetState, signatures []string) bool {
-	return w.Exploited && w.State.Exists() &&
-		!slices.ContainsFunc(s.alerts, exposureTarget{[]string{w.Number}, signatures}.matchesAlert)
+func isPotentialThreat(vulnerability vulnmgmt.Ranked, s *assetState, signatures []string) bool {
+	if !vulnerability.Exploited || !vulnerability.State.Exists() {
+		return false
+	}
+	target := exposureFilter{numbers: []string{vulnerability.Number}, detectors: signatures}
+	return !slices.ContainsFunc(s.alerts, target.matchesAlert)
 }

@@ -17,7 +17,8 @@ import (
 	"fengsui/node/module/command"
 )
 
-// Text formats output in the language of a command's user.
+// Text formats output in the language of a command's user. Its T and Sprintf methods translate a string, and
+// command.Word marks a table cell or an argument for translation.
 type Text struct{ command.Env }
 
 // For returns the Text of a command.
@@ -45,6 +46,7 @@ func hostPort(host string, port uint16) string {
 	return net.JoinHostPort(host, strconv.Itoa(int(port)))
 }
 
+// joinWords joins strings into one sanitized line, with single spaces between the words.
 func joinWords(list ...string) string {
 	return terminal.Clean(strings.Join(strings.Fields(strings.Join(list, " ")), " "))
 }
@@ -58,7 +60,8 @@ func (te Text) translateAll(list []string) string {
 	return joinWords(all...)
 }
 
-// Reasons lists the terms of a priority, each of the form "+15 exposed".
+// Reasons translates and joins the reasons that add up to a vulnerability's priority. Each reason consists of points
+// and a cause, such as "+15 exposed".
 func (te Text) Reasons(list []string) string {
 	var all []string
 	for _, reason := range list {
@@ -68,6 +71,8 @@ func (te Text) Reasons(list []string) string {
 	return joinWords(all...)
 }
 
+// title returns a vulnerability's public ID (its CVE, CNVD or CNNVD number) and its title. If the title only repeats
+// the ID, the Chinese title or the affected component replaces it.
 func title(row *vulnmgmt.Row) string {
 	switch {
 	case row == nil:
@@ -79,15 +84,19 @@ func title(row *vulnmgmt.Row) string {
 }
 
 // Vulnerabilities formats a listing, or its groups if it has any.
+//
+// In the table headers of this file, a trailing ">" aligns the column to the right, and a trailing "…" lets the column
+// be cut in a narrow terminal.
 func (te Text) Vulnerabilities(l vulnmgmt.Listing) string {
 	t := terminal.NewTable("priority>", "id", "site", "where…", "asset…", "what…", "tools", "state")
-	for _, w := range l.Rows {
-		t.Row(w.Priority, w.ID, w.Site, hostPort(w.Host, w.Port), w.Asset.Name, title(&w), w.Tools,
-			joinWords(te.T(string(w.State)), w.Ticket))
+	for _, row := range l.Rows {
+		t.Row(row.Priority, row.ID, row.Site, hostPort(row.Host, row.Port), row.Asset.Name, title(&row), row.Tools,
+			joinWords(te.T(string(row.State)), row.Ticket))
 	}
 	if l.Groups != nil {
 		t = terminal.NewTable("group…", "hosts>", "critical>", "high>", "medium>", "low>")
 	}
+	// Levels counts a group's vulnerabilities by severity, from critical to low.
 	for _, g := range l.Groups {
 		t.Row(joinWords(g.Site.String(), cmp.Or(g.Value, te.T("(all others)")), g.Name), g.Hosts, g.Levels[0],
 			g.Levels[1], g.Levels[2], g.Levels[3])
@@ -116,6 +125,7 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	line(te.T("what"), title(&d.Row), d.Alias)
 	line(te.T("where"), d.Site.String(), hostPort(d.Host, d.Port), d.Asset.Name, d.Asset.Unit)
 	line(te.T("priority"), strconv.Itoa(d.Priority), "=", te.Reasons(d.Points.Reasons(d.Severity, d.EPSS)))
+	// The time is when the vulnerability was fixed or, for an accepted risk, when the acceptance ends.
 	line(te.T("state"), te.T(string(d.State)), d.Ticket, formatMinute(cmp.Or(d.Fixed, d.Until)))
 	if d.Decision != nil {
 		line(te.T("decided"),
@@ -123,11 +133,11 @@ func (te Text) Vulnerability(d vulnmgmt.Detail) string {
 	}
 	line(te.T("first seen"), formatMinute(d.First))
 	line(te.T("last seen"), formatMinute(d.Seen))
-	about := cmp.Or(d.Description, d.DescriptionZH)
+	description := cmp.Or(d.Description, d.DescriptionZH)
 	if te.Lang() == "zh" {
-		about = cmp.Or(d.DescriptionZH, about)
+		description = cmp.Or(d.DescriptionZH, description)
 	}
-	line(te.T("about"), about)
+	line(te.T("about"), description)
 	line(te.T("fixed in"), d.FixedIn)
 	line(te.T("solution"), d.Solution)
 	for _, f := range d.Findings {
@@ -148,31 +158,35 @@ func (te Text) Posture(o posture.Overview) string {
 	if o.Score == nil {
 		return te.T("No asset is known, so there is no score: fengsui directory import assets FILE\n")
 	}
-	head := te.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
+	heading := te.Sprintf("posture %d of 100, assets: %d, attack paths: %d\n", *o.Score, o.Assets, o.Paths)
+	// A key period is a declared time of heightened protection.
 	if o.Cycle.Period != "" {
-		head += joinWords(te.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
+		heading += joinWords(te.Sprintf("key period %s %s: reviewed every hour", o.Cycle.Period, o.Cycle.Title)) + "\n"
 	}
 	if o.Partial {
-		head += te.T("Some of the week's alerts could not be counted.\n")
+		heading += te.T("Some of the week's alerts could not be counted.\n")
 	}
+	// The score consists of areas (Parts), and each area has several inputs. An input counts the assets that have some
+	// problem: Count out of the Among assets to which it applies. The input is worth Points, of which it has lost Lost.
 	inputs := terminal.NewTable("area", "score>", "input", "assets>", "among>", "lost>", "of>")
-	for _, p := range o.Parts {
-		for _, in := range p.Inputs {
-			inputs.Row(command.Word(p.Name), formatScore(p.Score), command.Word(in.Name), in.Count, in.Among,
+	for _, area := range o.Parts {
+		for _, in := range area.Inputs {
+			inputs.Row(command.Word(area.Name), formatScore(area.Score), command.Word(in.Name), in.Count, in.Among,
 				fmt.Sprintf("%.1f", in.Lost), in.Points)
 		}
 	}
 	sites := terminal.NewTable("site", "assets>", "score>", "threat>", "asset>", "vulnerability>", "data>", "response>")
 	for _, s := range o.Sites {
 		row := []any{s.Site, s.Assets, formatScore(s.Score)}
-		for _, p := range s.Parts {
-			row = append(row, formatScore(p.Score))
+		for _, area := range s.Parts {
+			row = append(row, formatScore(area.Score))
 		}
 		sites.Row(row...)
 	}
-	return head + te.render(inputs) + "\n" + te.render(sites)
+	return heading + te.render(inputs) + "\n" + te.render(sites)
 }
 
+// formatRisk returns a risk value with the name of its grade, or "" if the grade is not between 1 and 5.
 func (te Text) formatRisk(c risk.Cell) string {
 	if c.Grade < 1 || c.Grade > 5 {
 		return ""
@@ -180,7 +194,8 @@ func (te Text) formatRisk(c risk.Cell) string {
 	return fmt.Sprint(c.Value, " ", te.T([]string{"very low", "low", "medium", "high", "very high"}[c.Grade-1]))
 }
 
-// Assets formats the assets ranked by risk.
+// Assets formats the assets ranked by risk. In an asset's Rating, Value is the asset's worth, Threat rates the threats
+// to it, and Weakness rates its vulnerabilities. Its Marks are labels for its risk factors.
 func (te Text) Assets(assets posture.Assets) string {
 	t := terminal.NewTable("risk", "value>", "threat>", "vulnerability>", "site", "asset…", "marks")
 	for _, a := range assets.Rows {
@@ -207,6 +222,7 @@ func (te Text) Threats(all posture.Threats) string {
 func (te Text) Paths(g posture.Graph) string {
 	t := terminal.NewTable("path>", "site", "how", "machine…", "by…", "id")
 	for i, path := range g.Paths {
+		// A step need not involve a vulnerability. Its last two cells are empty then.
 		for _, s := range path {
 			t.Row(i+1, s.Site, command.Word(s.How), joinWords(hostPort(s.Host, s.Port), s.Name),
 				title(s.Vulnerability), cmp.Or(s.Vulnerability, &vulnmgmt.Row{}).ID)
@@ -217,7 +233,9 @@ func (te Text) Paths(g posture.Graph) string {
 			g.Unscanned)
 }
 
-// Exposure formats the assets that a warning affects.
+// Exposure formats the assets that certain vulnerabilities affect. e.Numbers holds the public IDs of those
+// vulnerabilities, and e.Now counts the assets by their current state. In the summary, "fallen" means compromised and
+// "mended" means fixed.
 func (te Text) Exposure(e posture.Exposure) string {
 	if len(e.Numbers) == 0 {
 		return te.T("That names no vulnerability by a CVE, CNVD or CNNVD ID.\n")

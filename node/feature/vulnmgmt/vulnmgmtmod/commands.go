@@ -13,6 +13,8 @@ import (
 	"fengsui/node/soc/cases"
 )
 
+// vulnListCommand returns the command "vulnerability list". Here and below, the two numbers passed to ForNode are the
+// minimum and the maximum number of positional arguments. A maximum of -1 means no limit.
 func vulnListCommand() command.Command {
 	return command.ForNode("vulnerability list",
 		"[WORD…] [--site SITE] [--host HOST] [--zone ZONE] [--system NAME] [--state STATE] [--only WHICH] [--by WHAT] [--limit N] [--offset N] [--out FILE] [--json]",
@@ -41,17 +43,19 @@ func vulnListCommand() command.Command {
 			out := f.String("out", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				q.Text = strings.Join(f.Args, " ")
+				// With --out, save the list as a file instead of printing it.
 				if *out != "" {
 					return fetchAs(*out, func(format string) ([]byte, error) {
 						return VulnerabilityTable(ctx, c, q, format)
 					})
 				}
-				// Rows names the member of the JSON output that holds the list.
+				// Rows names the member of the JSON output that holds the list. With --by, that list is the counts for
+				// each asset, zone or system.
 				f.Rows("rows")
 				if q.By != "" {
 					f.Rows("groups")
 				}
-				list, err := Vulnerabilities(ctx, c, q)
+				list, err := Vulnerabilities.Call(ctx, c, q)
 				return command.Present(f, list, err, risktext.For(f).Vulnerabilities)
 			}
 		})
@@ -64,8 +68,8 @@ func vulnShowCommand() command.Command {
 
     fengsui vulnerability show kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				d, err := Vulnerability(ctx, c, f.Args[0])
-				return command.Present(f, d, err, risktext.For(f).Vulnerability)
+				details, err := Vulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
+				return command.Present(f, details, err, risktext.For(f).Vulnerability)
 			}
 		})
 }
@@ -78,8 +82,11 @@ func vulnTicketCommand() command.Command {
     fengsui vulnerability ticket kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			unit := f.String("unit", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				ticket, err := TicketVulnerabilities(ctx, c, vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit})
+				ticket, err := TicketVulnerabilities.Call(ctx, c,
+					api.BodyOf(vulnmgmt.TicketRequest{IDs: f.Args, Unit: *unit}))
 				return command.Present(f, ticket, err, func(row cases.Row) string {
+					// The site's emergency plan may require further steps before a ticket is sent to its unit, the
+					// organization that owns the host.
 					if row.Sent.IsZero() {
 						return f.Sprintf("ticket %s is opened; the plan requires further steps before it is sent\n",
 							row.Number)
@@ -96,8 +103,8 @@ func vulnRetestCommand() command.Command {
 
     fengsui vulnerability retest kqzmwhtrbdxaplte`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				w, err := RetestVulnerability(ctx, c, f.Args[0])
-				return command.Present(f, w, err, risktext.For(f).State)
+				updated, err := RetestVulnerability.Call(ctx, c, api.PathID{ID: f.Args[0]})
+				return command.Present(f, updated, err, risktext.For(f).State)
 			}
 		})
 }
@@ -113,17 +120,18 @@ func vulnDecideCommand() command.Command {
 			reason := f.String("reason", "", "")
 			days := f.Int("days", 30, "")
 			duration := f.Duration("duration", 0, "")
+			// --days is an older flag that still works but is not suggested. --duration overrides it.
 			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
-				v := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
-				if v.State == vulnmgmt.Accepted {
-					v.Until = time.Now().AddDate(0, 0, *days)
+				verdict := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
+				if verdict.State == vulnmgmt.Accepted {
+					verdict.Until = time.Now().AddDate(0, 0, *days)
 					if *duration != 0 {
-						v.Until = time.Now().Add(*duration)
+						verdict.Until = time.Now().Add(*duration)
 					}
 				}
-				w, err := DecideVulnerability(ctx, c, f.Args[0], v)
-				return command.Present(f, w, err, risktext.For(f).State)
+				updated, err := DecideVulnerability.Call(ctx, c, DecideVulnerabilityInput{ID: f.Args[0], Body: verdict})
+				return command.Present(f, updated, err, risktext.For(f).State)
 			}
 		})
 }
@@ -139,7 +147,7 @@ func vulnForgetCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				err := ForgetVulnerabilities(ctx, c, f.Args[0])
+				err := ForgetVulnerabilities.Do(ctx, c, api.BodyOf(ForgottenHost{f.Args[0]}))
 				return command.Present(f, ForgottenHost{Host: f.Args[0]}, err, func(h ForgottenHost) string {
 					return f.Sprintf("the vulnerabilities of %s are removed\n", h.Host)
 				})

@@ -52,16 +52,19 @@ content, and plain tables of vulnerabilities (CSV, XLSX). A file that cannot be 
 
 // scanFile is the result of reading one report.
 type scanFile struct {
-	File  string `json:"file"`
-	Error string `json:"error,omitempty"`
-	Count int    `json:"findings"`
+	File         string `json:"file"`
+	Error        string `json:"error,omitempty"`
+	FindingCount int    `json:"findings"`
 	*scan.Report
 }
 
+// runVulnImport uploads scanner reports to the node. With --dry-run, it instead reads, merges and ranks them locally,
+// and prints the result.
 func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	dry := f.Bool("dry-run", false, "")
-	all := f.Bool("all", false, "")
+	// The flags have no usage strings, because the command's Help describes them.
+	dryRun := f.Bool("dry-run", false, "")
+	showAll := f.Bool("all", false, "")
 	retest := f.Bool("retest", false, "")
 	tool := f.String("tool", "", "")
 	var hosts, catalogs, exposed, important command.List
@@ -74,12 +77,12 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err
 	}
-	if !*dry && len(catalogs)+len(exposed)+len(important) > 0 {
+	if !*dryRun && len(catalogs)+len(exposed)+len(important) > 0 {
 		return command.Usagef("--catalog, --exposed and --important go with --dry-run: a node knows these by itself")
 	}
-	if !*dry {
+	if !*dryRun {
 		return uploadReports(ctx, f, vulnmgmt.Upload{Retest: *retest, Tool: *tool, Hosts: hosts, Columns: columns},
-			*all)
+			*showAll)
 	}
 	catalog, err := policymod.ReadCatalogs(ctx, e, catalogs)
 	if err != nil {
@@ -98,30 +101,40 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			if err != nil {
 				return err
 			}
-			file.Count, findings = len(file.Findings), append(findings, file.Findings...)
-			// A report of which nothing could be read is dropped. A retest also needs a complete report, because the
-			// absence of a finding must be trustworthy.
-			if err = file.Usable(); err != nil && file.Count == 0 {
-				file.Report = nil
-			} else if err == nil && *retest {
-				err = file.Complete()
+			file.FindingCount = len(file.Findings)
+			findings = append(findings, file.Findings...)
+			// Usable fails if a table's columns were not understood, or if no entry could be read.
+			if err := file.Usable(); err != nil {
+				if file.FindingCount == 0 {
+					file.Report = nil // there is nothing to summarize
+				}
+				return err
 			}
-			return err
+			// In a retest, an earlier finding that is absent now counts as fixed. Complete fails if the report may
+			// lack findings for another reason, such as a failed scan.
+			if *retest {
+				return file.Complete()
+			}
+			return nil
 		})
 		progress.Done()
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err != nil:
-			file.Error, readErrs = err.Error(), append(readErrs, err)
+			file.Error = err.Error()
+			readErrs = append(readErrs, err)
 		}
 	}
+	// Add a finding for each known vulnerability that the catalog lists for the detected products. Then merge duplicate
+	// findings into vulnerabilities, and rank those.
 	matches, err := catalog.Match(findings)
 	if err != nil {
 		return err
 	}
 	findings = append(findings, matches...)
 	vulns := vuln.Merge(findings)
+	// Among returns the set of the findings' hosts that a list of addresses, networks and names covers.
 	isExposed := vuln.Among(exposed, findings)
 	isImportant := vuln.Among(important, findings)
 	vuln.Rank(vulns, func(vulnerability vuln.Vulnerability) vuln.Circumstances {
@@ -133,6 +146,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			Important: isImportant[vulnerability.Host],
 		}
 	})
+	anyFileSucceeded := len(readErrs) < len(files)
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, map[string]any{
 			"files":      files,
@@ -140,18 +154,19 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 			"weaknesses": vulns,
 			"stored":     false,
 		})
-	} else if len(readErrs) < len(files) || len(findings) > 0 {
-		err = printVulnerabilities(e, files, findings, vulns, *all)
+	} else if anyFileSucceeded || len(findings) > 0 {
+		err = printVulnerabilities(e, files, findings, vulns, *showAll)
 	}
 	return errors.Join(append(readErrs, err)...)
 }
 
-// scanLosses describes the parts of a report that were not imported. Unless all is set, the unread fields are merged
-// into one line.
-func scanLosses(e command.Env, list []document.Loss, all bool) string {
+// lossSummary describes the losses, the parts of a report that were not imported. Unless showAll is set, the unread
+// fields are merged into one line.
+func lossSummary(e command.Env, list []document.Loss, showAll bool) string {
 	var losses document.Losses
 	for _, l := range list {
-		if l.Why == document.NotRead && !all {
+		if l.Why == document.NotRead && !showAll {
+			// Merge combines losses with the same What, so give all unread fields the same one.
 			l.What = "values"
 			l.Example = e.T("--all names their fields")
 		}
@@ -168,13 +183,14 @@ func fieldNames() string {
 	return strings.Join(names, ", ")
 }
 
-// tableLines describes how the file was read as a table. It returns "" for other files.
-func tableLines(e command.Env, s *table.Summary) string {
+// tableSummary describes how the file was read as a table. It returns "" for other files.
+func tableSummary(e command.Env, s *table.Summary) string {
 	if s == nil {
 		return ""
 	}
 	lines := e.Sprintf("%7d  rows read\n", s.Rows)
-	// a scanner's own columns are already listed as losses
+	// List the ignored columns only if the columns were mapped to fields. For a table in a scanner's own format, they
+	// are already listed as losses.
 	if ignored := s.Ignored(); len(s.Fields) > 0 && ignored != nil {
 		lines += e.Sprintf("         columns left out (see --column): %s\n",
 			terminal.Clean(strings.Join(ignored, ", ")))
@@ -185,19 +201,21 @@ func tableLines(e command.Env, s *table.Summary) string {
 	return lines
 }
 
-// lines returns the summary of one report for the terminal.
-func (f scanFile) lines(e command.Env, all bool) string {
+// summary returns the summary of one report for the terminal.
+func (f scanFile) summary(e command.Env, showAll bool) string {
 	return e.Sprintf("%s: %s %s, %s, hosts: %d, findings: %d\n%s",
-		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.Count,
-		tableLines(e, f.Table)+scanLosses(e, f.Losses, all))
+		terminal.Clean(f.File), cmp.Or(f.Tool, e.T("empty")), f.Syntax, f.Encoding, len(f.Hosts), f.FindingCount,
+		tableSummary(e, f.Table)+lossSummary(e, f.Losses, showAll))
 }
 
+// printVulnerabilities prints the result of a dry run: a summary of each report, the totals, and the 20 most urgent
+// vulnerabilities, or every one if showAll is set.
 func printVulnerabilities(
-	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, all bool,
+	e command.Env, files []scanFile, findings []vuln.Finding, vulns []vuln.Vulnerability, showAll bool,
 ) error {
 	for _, f := range files {
 		if f.Report != nil {
-			e.Printf("%s", f.lines(e, all))
+			e.Printf("%s", f.summary(e, showAll))
 		}
 	}
 	statuses := map[string]int{}
@@ -205,10 +223,11 @@ func printVulnerabilities(
 	for _, f := range findings {
 		statuses[string(f.Status)]++
 	}
+	// In a heading, ">" aligns the column to the right, and "…" allows it to be shortened.
 	t := terminal.NewTable("priority>", "where…", "id", "title…", "tools", "why")
 	for i, vulnerability := range vulns {
 		severities[vulnerability.Severity.String()]++
-		if all || i < 20 {
+		if showAll || i < 20 {
 			t.Row(vulnerability.Priority, command.Endpoint(vulnerability.Host, vulnerability.Port), vulnerability.ID,
 				terminal.Cut(terminal.Clean(vulnerability.Title), 80),
 				strings.Join(vulnerability.Tools, ","), risktext.Text{Env: e}.Reasons(vulnerability.Reasons))
@@ -223,46 +242,51 @@ func printVulnerabilities(
 	return nil
 }
 
-// compressReport returns a file gzipped for upload. The file is not parsed here, so that the node sees all of its
-// errors.
+// compressReport returns a file gzipped for upload. The file is not parsed here, because the node must read the
+// original to find any errors in it.
 func compressReport(r io.Reader) ([]byte, error) {
 	in := bufio.NewReader(r)
-	limit := document.UntrustedLimits().Bytes
+	maxInputBytes := document.UntrustedLimits().Bytes
 	var out bytes.Buffer
-	var to io.Writer = &out
+	var dst io.Writer = &out
 	gz := gzip.NewWriter(&out)
-	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // a read error recurs below
-		to = gz
+	if magic, _ := in.Peek(2); string(magic) != "\x1f\x8b" { // the gzip magic number; a read error recurs below
+		dst = gz
 	}
 	// Copy 1 MiB at a time until the input ends, or until the input or the output exceeds its limit. Input that is
 	// already gzipped is copied unchanged.
-	for read := int64(0); read <= limit && out.Len() <= ScanBytesMax; {
-		n, err := io.CopyN(to, in, 1<<20)
-		read += n
-		if err == nil {
-			continue
-		}
+	for inputBytes := int64(0); inputBytes <= maxInputBytes && out.Len() <= ScanBytesMax; {
+		n, err := io.CopyN(dst, in, 1<<20)
+		inputBytes += n
 		if errors.Is(err, io.EOF) {
-			if err = nil; to == gz {
-				err = gz.Close()
+			// The input has ended. Close the compressor, if it was used, to complete the output.
+			if dst == gz {
+				if err := gz.Close(); err != nil {
+					return out.Bytes(), err
+				}
 			}
+			if out.Len() > ScanBytesMax {
+				break // the last bytes have pushed the output over its limit
+			}
+			return out.Bytes(), nil
 		}
-		if err != nil || out.Len() <= ScanBytesMax {
+		if err != nil {
 			return out.Bytes(), err
 		}
 	}
-	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", limit>>20,
+	return nil, fmt.Errorf("more than %d MiB, or %d MiB when compressed: export it in parts", maxInputBytes>>20,
 		ScanBytesMax>>20)
 }
 
 // uploadReports sends each file to the node. A refused file does not stop the others.
-func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all bool) error {
+func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, showAll bool) error {
 	c, err := f.Client()
 	if err != nil {
 		return err
 	}
 	var errs []error
-	// The output is a list whose rows are the printed objects themselves.
+	// With --json, each file's result is printed as an object of its own. Rows("") declares that these objects, and not
+	// a list inside them, are the rows of the output.
 	f.Rows("")
 	progress := f.Env.Progress()
 	for i, name := range f.Args {
@@ -273,16 +297,18 @@ func uploadReports(ctx context.Context, f *command.Flags, u vulnmgmt.Upload, all
 			if err != nil {
 				return err
 			}
-			imported, err := ImportVulnerabilities(ctx, c, u)
+			imported, err := ImportVulnerabilities.Call(ctx, c, api.BodyOf(u))
 			progress.Done()
 			if api.CodeOf(err) == api.CodeBadRequest {
-				return errors.New(err.Error()) // a Problem would be printed without the file's name
+				// Convert the API error to a plain one, because WithInput prefixes only plain errors with the file's
+				// name.
+				return errors.New(err.Error())
 			}
 			return command.Present(f, imported, err, func(imported vulnmgmt.Imported) string {
 				return f.Sprintf("%s: %s, hosts: %d, findings: %d (%d information, %d older than the last retest, %d dropped)\n%sweaknesses: %d new, %d mended\n",
-					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Information,
+					terminal.Clean(name), imported.Tool, imported.Hosts, imported.Findings, imported.Informational,
 					imported.Stale, imported.Dropped,
-					tableLines(f.Env, imported.Table)+scanLosses(f.Env, imported.Losses, all), imported.New,
+					tableSummary(f.Env, imported.Table)+lossSummary(f.Env, imported.Losses, showAll), imported.New,
 					imported.Fixed)
 			})
 		}))

@@ -14,6 +14,11 @@ import (
 	"fengsui/node/module/command"
 )
 
+// riskPostureCommand returns the "risk posture" command. In each call of command.ForNode in this file, the two numbers
+// are the minimum and maximum number of positional arguments, where -1 means no limit.
+//
+// The flag --site is an alias of --scope. command.Present returns a call's error, or else prints its result: as JSON
+// with --json, and otherwise as the text that risktext renders.
 func riskPostureCommand() command.Command {
 	return command.ForNode("risk posture", "[--site SITE] [--json]", 0, 0,
 		"score the security posture in five areas, and compare the sites",
@@ -23,7 +28,7 @@ func riskPostureCommand() command.Command {
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				o, err := Posture(ctx, c, *scope)
+				o, err := Posture.Call(ctx, c, ScopeInput{Scope: *scope})
 				return command.Present(f, o, err, risktext.For(f).Posture)
 			}
 		})
@@ -38,6 +43,7 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "")
+			// --only selects assets by a property, such as "exposed", or by an input of the posture score.
 			only := f.String("only", "", "")
 			out := f.String("out", "", "")
 			f.Alias("site", "scope")
@@ -58,13 +64,13 @@ important, exposed or unregistered, or an input of the posture. --out FILE.pdf o
 				}
 				// Rows names the member of the JSON output that holds the list.
 				f.Rows("rows")
-				list, err := RiskAssets(ctx, c, filter)
+				list, err := RiskAssets.Call(ctx, c, filter)
 				return command.Present(f, list, err, risktext.For(f).Assets)
 			}
 		})
 }
 
-// fetchAs downloads and writes a file in the format given by its extension.
+// fetchAs downloads a file and writes it to name. The extension of name selects the format.
 func fetchAs(name string, fetch func(format string) ([]byte, error)) error {
 	content, err := fetch(strings.TrimPrefix(filepath.Ext(name), "."))
 	if err != nil {
@@ -82,8 +88,10 @@ func riskThreatsCommand() command.Command {
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := RiskThreats(ctx, c, *scope)
+				all, err := RiskThreats.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
+					// The output format flag, -o, is set. Its formats need one flat list, and are converted from the
+					// JSON that is printed here.
 					return command.PrintJSON(f.Env.Stdout, threatRows(all))
 				}
 				return command.Present(f, all, err, risktext.For(f).Threats)
@@ -91,7 +99,7 @@ func riskThreatsCommand() command.Command {
 		})
 }
 
-// threatRow is a row of the table of threats, for -o.
+// threatRow is one threat, flattened for the machine-readable formats of the -o flag.
 type threatRow struct {
 	Observed bool `json:"observed"`
 	posture.Threat
@@ -104,7 +112,7 @@ func threatRows(all posture.Threats) (rows []threatRow) {
 	return rows
 }
 
-// stepRow is a row of the table of attack paths, for -o.
+// stepRow is one step of an attack path, flattened for the machine-readable formats of the -o flag.
 type stepRow struct {
 	Path int `json:"path"`
 	posture.Step
@@ -129,7 +137,7 @@ database or a login to which it has access.
 			scope := f.String("scope", "", "")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
-				g, err := AttackPaths(ctx, c, *scope)
+				g, err := AttackPaths.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
 					return command.PrintJSON(f.Env.Stdout, stepRows(g))
 				}
@@ -150,7 +158,7 @@ func riskExposureCommand() command.Command {
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("assets")
-				e, err := Exposure(ctx, c, posture.Query{
+				e, err := Exposure.Call(ctx, c, posture.Query{
 					Scope:   *scope,
 					Package: *pack,
 					Warning: *warning,
@@ -179,12 +187,12 @@ func riskEntriesCommand() command.Command {
 					err = saveRisk(ctx, f.Env, c, *save)
 				}
 				if err == nil && *remove != "" {
-					err = RemoveRisk(ctx, c, *remove)
+					err = RemoveRisk.Do(ctx, c, api.PathID{ID: *remove})
 				}
 				if err != nil {
 					return err
 				}
-				list, err := Risks(ctx, c)
+				list, err := Risks.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, risktext.For(f).Entries)
 			}
 		})
@@ -199,6 +207,6 @@ func saveRisk(ctx context.Context, e command.Env, c *api.Client, name string) er
 	if err := command.DecodeJSON(content, &entry); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	_, err = SaveRisk(ctx, c, entry)
+	_, err = SaveRisk.Call(ctx, c, api.BodyOf(entry))
 	return err
 }

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/vuln/scan"
@@ -19,7 +17,8 @@ import (
 	"fengsui/node/soc/cases/casesmod"
 )
 
-// Routes of vulnerabilities and of risk.
+// These are the routes of vulnerabilities and of risk. Paths and operation IDs use a different word for vulnerabilities
+// than the Go names do.
 const (
 	RouteVulnerabilities = api.Prefix + "/weaknesses"
 	RouteVulnerability   = RouteVulnerabilities + "/{id}"
@@ -29,72 +28,64 @@ const (
 // ScanBytesMax is the size limit of an imported report, as uploaded.
 const ScanBytesMax = 32 << 20
 
-// RiskPort holds a node's vulnerability service and the posture service built on it.
+// RiskPort holds the services behind these routes. The posture service assesses the site's overall security posture and
+// its risks, from the data of the vulnerability service.
 type RiskPort struct {
 	Vulnerabilities *vulnmgmt.Service
 	Posture         *posture.Service
 }
 
-// ForgottenHost names a host that is out of service.
+// ForgottenHost names a host whose vulnerability data is to be removed, for example because it was decommissioned.
 type ForgottenHost struct {
 	Host string `json:"host" minLength:"1" maxLength:"255"`
 }
 
-// handleRisk registers a route, and converts errors from the document store and from cases into problems. By default,
-// reading needs the right to read alerts. Changes need the triage right.
-func handleRisk[I, O any](r *api.Router, o api.Operation, f func(context.Context, *I) (O, error)) {
-	if o.Method != http.MethodGet {
-		o.Need = user.RightTriage
+// handleRisk registers a route whose handler is f. declared is an api.Operation, or a typed endpoint that is declared
+// in another file. handleRisk converts errors from the document store and from cases into API problems.
+//
+// It also sets Need, the right that a caller must have. A GET route needs the right to read alerts, unless it declares
+// another. All other routes need the triage right.
+func handleRisk[I, O any, D api.Declaration[I, O]](
+	r *api.Router, declared D, f func(context.Context, *I) (O, error),
+) {
+	op := api.Operation(declared)
+	if op.Method != http.MethodGet {
+		op.Need = user.RightTriage
 	}
-	o.Need = cmp.Or(o.Need, user.RightAlerts)
-	api.HandleStored(r, "risk", o, func(ctx context.Context, in *I) (O, error) {
+	op.Need = cmp.Or(op.Need, user.RightAlerts)
+	api.HandleStored(r, "risk", op, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, in)
 		return out, casesmod.CaseProblem(err)
 	})
 }
 
-func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
+// vulnerabilityRoutes registers the routes that list, import, export and act on vulnerabilities. casePort identifies
+// the caller. casesmod.HandleFile registers an audited download, whose handler returns the file's name and content.
+func vulnerabilityRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
 	vulns := risk.Vulnerabilities
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteVulnerabilities,
-		ID:      "weaknesses",
-		Summary: "Vulnerabilities of this site and of those below, the most urgent first",
-	},
+	handleRisk(r, Vulnerabilities,
 		func(_ context.Context, in *vulnmgmt.Filter) (vulnmgmt.Listing, error) { return vulns.List(*in) })
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteVulnerability,
-		ID:      "weakness",
-		Summary: "A vulnerability, and what each tool says of it",
-	},
+	handleRisk(r, Vulnerability,
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Detail, error) {
 			// The scanners' raw output is included only for callers with the right to see raw data.
 			return vulns.Show(in.ID, api.CallerOf(ctx).HasRight(user.RightRaw))
 		})
-	handleRisk(r, api.Operation{
-		Method:      "POST",
-		Path:        RouteVulnerabilities + "/import",
-		ID:          "import-weaknesses",
-		Audited:     true,
-		LongRunning: true,
-		// The report is base64-encoded inside JSON.
-		BodyMax: ScanBytesMax*4/3 + 1<<20,
-		Summary: "Keep what a scanner's report says",
-	}, func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
-		return vulns.Import(ctx, in.Body)
-	})
-	type template struct {
+	handleRisk(r, ImportVulnerabilities,
+		func(ctx context.Context, in *api.Body[vulnmgmt.Upload]) (vulnmgmt.Imported, error) {
+			return vulns.Import(ctx, in.Body)
+		})
+	type templateInput struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteVulnerabilities + "/template",
 		ID:      "weakness-template",
 		Need:    user.RightAlerts,
 		Summary: "An example table of vulnerabilities to fill in and import",
 	},
-		func(_ context.Context, _ cases.Caller, in *template) (string, []byte, error) {
+		func(_ context.Context, _ cases.Caller, in *templateInput) (string, []byte, error) {
+			// The second argument selects Chinese. The first row of the result holds the column names.
 			rows := table.Template(scan.TableFields(), in.Language == "zh")
 			t := spreadsheet.Table{
 				Name:    map[string]string{"zh": "漏洞导入模板", "en": "vulnerabilities"}[in.Language],
@@ -105,65 +96,40 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 			err := spreadsheet.Write(&file, in.Format, t)
 			return t.Name + "." + in.Format, file.Bytes(), err
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerabilities + "/forget",
-		ID:      "forget-weaknesses",
-		Audited: true,
-		Summary: "Forget all vulnerabilities of a host",
-	},
+	handleRisk(r, ForgetVulnerabilities,
 		func(_ context.Context, in *api.Body[ForgottenHost]) (struct{}, error) {
 			return struct{}{}, vulns.Forget(in.Body.Host)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerabilities + "/ticket",
-		ID:      "ticket-weaknesses",
-		Summary: "Send vulnerabilities to the unit that owns their host",
-	},
+	handleRisk(r, TicketVulnerabilities,
 		func(ctx context.Context, in *api.Body[vulnmgmt.TicketRequest]) (cases.Row, error) {
-			caller, err := engine.Caller(ctx)
+			caller, err := casePort.Caller(ctx)
 			if err != nil {
 				return cases.Row{}, err
 			}
 			return vulns.CreateTicket(ctx, caller, in.Body)
 		})
-	type verdict struct {
-		ID   string `path:"id" maxLength:"64"`
-		Body vulnmgmt.Verdict
-	}
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerability + "/decision",
-		ID:      "decide-weakness",
-		Summary: "Accept a vulnerability, call it false or fixed, or take that back",
-	},
-		func(ctx context.Context, in *verdict) (vulnmgmt.Row, error) {
-			caller, err := engine.Caller(ctx)
+	handleRisk(r, DecideVulnerability,
+		func(ctx context.Context, in *DecideVulnerabilityInput) (vulnmgmt.Row, error) {
+			caller, err := casePort.Caller(ctx)
 			if err != nil {
 				return vulnmgmt.Row{}, err
 			}
+			// Record the caller's decision on the vulnerability, such as to accept it, under the caller's name.
 			return vulns.Decide(ctx, cmp.Or(caller.FullName, caller.Name), in.ID, in.Body)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteVulnerability + "/retest",
-		ID:      "retest-weakness",
-		Audited: true,
-		Summary: "Scan the port of a vulnerability again, under an authorisation on file",
-	},
+	handleRisk(r, RetestVulnerability,
 		func(ctx context.Context, in *api.PathID) (vulnmgmt.Row, error) { return vulns.Retest(ctx, in.ID) })
-	type export struct {
+	type exportInput struct {
 		vulnmgmt.Filter
 		Format string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteVulnerabilities + "/table",
 		ID:      "export-weaknesses",
 		Need:    user.RightAlerts,
 		Summary: "All vulnerabilities that a filter chooses, as a table",
 	},
-		func(_ context.Context, _ cases.Caller, in *export) (string, []byte, error) {
+		func(_ context.Context, _ cases.Caller, in *exportInput) (string, []byte, error) {
 			var file bytes.Buffer
 			t, err := vulns.Table(in.Filter)
 			if err == nil {
@@ -178,106 +144,62 @@ func vulnerabilityRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort
 		Summary: "The packages of warnings that are in force",
 	},
 		func(context.Context, *api.NoInput) ([]vulnmgmt.Package, error) {
+			// A package is a set of vulnerability definitions that was distributed with a security warning. The copy
+			// makes an empty result [] rather than null in JSON.
 			return append([]vulnmgmt.Package{}, vulns.Packages()...), nil
 		})
 }
 
-func riskRoutes(r *api.Router, engine casesmod.CasesPort, risk RiskPort) {
-	postures := risk.Posture
-	type scoped struct {
-		Scope string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	}
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/posture",
-		ID:      "posture",
-		Need:    user.RightViewSite,
-		Summary: "The posture in five parts, its inputs, its trend, and that of each site",
-	},
-		func(ctx context.Context, in *scoped) (posture.Overview, error) {
-			return postures.Overview(ctx, in.Scope)
+// riskRoutes registers the routes of the risk assessment. Risks, SaveRisk and RemoveRisk manage the risks that
+// assessors enter by hand.
+func riskRoutes(r *api.Router, casePort casesmod.CasesPort, risk RiskPort) {
+	postureSvc := risk.Posture
+	handleRisk(r, Posture,
+		func(ctx context.Context, in *ScopeInput) (posture.Overview, error) {
+			return postureSvc.Overview(ctx, in.Scope)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/assets",
-		ID:      "risk-assets",
-		Summary: "Assets by risk, with their attack surface",
-	},
+	handleRisk(r, RiskAssets,
 		func(ctx context.Context, in *posture.Filter) (posture.Assets, error) {
-			return postures.Assets(ctx, *in)
+			return postureSvc.Assets(ctx, *in)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/threats",
-		ID:      "risk-threats",
-		Summary: "Threats that assets have suffered, and those that they have not yet",
-	},
-		func(ctx context.Context, in *scoped) (posture.Threats, error) { return postures.Threats(ctx, in.Scope) })
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/paths",
-		ID:      "attack-paths",
-		Summary: "Possible paths of attack to important assets",
-	},
-		func(ctx context.Context, in *scoped) (posture.Graph, error) { return postures.Paths(ctx, in.Scope) })
-	handleRisk(r, api.Operation{
-		Method: "GET",
-		Path:   RouteRisk + "/exposure",
-		ID:     "exposure",
-		// The result shows which assets have the vulnerabilities named in a warning, and which were attacked or
-		// compromised.
-		Summary: "Who has the flaws of a warning, who was attacked and who fell, hour by hour",
-	},
+	handleRisk(r, RiskThreats,
+		func(ctx context.Context, in *ScopeInput) (posture.Threats, error) {
+			return postureSvc.Threats(ctx, in.Scope)
+		})
+	handleRisk(r, AttackPaths,
+		func(ctx context.Context, in *ScopeInput) (posture.Graph, error) {
+			return postureSvc.Paths(ctx, in.Scope)
+		})
+	handleRisk(r, Exposure,
 		func(ctx context.Context, in *posture.Query) (posture.Exposure, error) {
-			return postures.Exposure(ctx, *in)
+			return postureSvc.Exposure(ctx, *in)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "GET",
-		Path:    RouteRisk + "/entries",
-		ID:      "risks",
-		Summary: "The risks that assessors have entered",
-	},
-		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postures.Entries() })
-	handleRisk(r, api.Operation{
-		Method:  "POST",
-		Path:    RouteRisk + "/entries",
-		ID:      "save-risk",
-		Summary: "Enter a risk, or with its id and version rate it anew",
-	},
+	handleRisk(r, Risks,
+		func(context.Context, *api.NoInput) ([]posture.Rated, error) { return postureSvc.Entries() })
+	handleRisk(r, SaveRisk,
 		func(ctx context.Context, in *api.Body[posture.Entry]) (posture.Rated, error) {
-			return postures.Save(ctx, in.Body)
+			return postureSvc.Save(ctx, in.Body)
 		})
-	handleRisk(r, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteRisk + "/entries/{id}",
-		ID:      "remove-risk",
-		Summary: "Remove a risk that was entered",
-	},
+	handleRisk(r, RemoveRisk,
 		func(ctx context.Context, in *api.PathID) (struct{}, error) {
-			return struct{}{}, postures.Remove(ctx, in.ID)
+			return struct{}{}, postureSvc.Remove(ctx, in.ID)
 		})
-	type printed struct {
+	type reportInput struct {
 		posture.Filter
 		Format string `query:"format" enum:"pdf,docx" default:"pdf"`
 	}
-	casesmod.HandleFile(r, engine, api.Operation{
+	casesmod.HandleFile(r, casePort, api.Operation{
 		Path:    RouteRisk + "/report",
 		ID:      "risk-report",
 		Need:    user.RightAlerts,
 		Summary: "The risk assessment with its plan of treatment",
 	},
-		func(ctx context.Context, _ cases.Caller, in *printed) (string, []byte, error) {
-			report, err := postures.Report(ctx, in.Filter)
+		func(ctx context.Context, _ cases.Caller, in *reportInput) (string, []byte, error) {
+			report, err := postureSvc.Report(ctx, in.Filter)
 			if err != nil {
 				return "", nil, api.StoreProblem(err)
 			}
 			file, err := report.Print(in.Format)
 			return report.Title + "." + in.Format, file, err
 		})
-}
-
-func filterValues(f vulnmgmt.Filter, format string) url.Values {
-	return api.Values("scope", f.Scope, "q", f.Text, "host", f.Host, "zone", f.Zone, "system", f.System,
-		"state", f.State, "only", f.Only, "by", f.By,
-		"offset", strconv.Itoa(f.Offset), "limit", strconv.Itoa(f.Limit), "format", format)
 }

@@ -32,23 +32,23 @@ import (
 const (
 	pageLoadTimeout    = 2 * time.Minute
 	loadingMax         = 25 * time.Second // after this, the page is captured as it is
-	idleThreshold      = time.Second      // without a request, after which loading counts as finished
+	idleThreshold      = time.Second      // a page that makes no request for this long has finished loading
 	requestsMax        = 300
 	bytesMax           = 48 << 20
 	screenshotBytesMax = 512 << 10
 	concurrentRequests = 6
 )
 
-// Step types in addition to the browser's own, such as image and xhr.
+// These are values of Step.Type. The other values are the browser's own resource types, such as "image" and "xhr".
 const (
 	Navigation = "navigation"
 	Socket     = "websocket"
 )
 
 //go:embed appearance.js
-var appearance string
+var appearanceScript string
 
-// Step is a request that a page made.
+// Step is a request that a page made. The steps of a page load form its trace.
 type Step struct {
 	Type      string `json:"type"`
 	URL       string `json:"url"`
@@ -71,79 +71,82 @@ type PageLoad struct {
 	Dialogs    []string // the messages of its dialogs
 }
 
-// Open loads the client's website in a browser that Find returned. On error, the trace covers the events up to the
-// error.
+// Open loads client.Website in a headless browser. program is the browser's executable, as returned by Find. On error,
+// the trace covers the requests up to the error.
 func Open(ctx context.Context, program string, client fetch.Client) (PageLoad, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) }).Stop()
-	p, err := start(ctx, program)
+	timeout := time.AfterFunc(pageLoadTimeout, func() { cancel(errors.New("it timed out")) })
+	defer timeout.Stop()
+	browserProcess, err := start(ctx, program)
 	if err != nil {
 		return PageLoad{}, err
 	}
-	defer p.stop()
-	allocated, free := chromedp.NewAllocatorContext(ctx, p)
-	defer free()
-	window, closeWindow := chromedp.NewContext(allocated, chromedp.WithRuntimeDisabled())
-	defer closeWindow()
+	defer browserProcess.stop()
+	browserCtx, releaseBrowser := chromedp.NewAllocatorContext(ctx, browserProcess)
+	defer releaseBrowser()
+	tabCtx, closeTab := chromedp.NewContext(browserCtx, chromedp.WithRuntimeDisabled())
+	defer closeTab()
 
 	t := &tab{
 		client:  client,
 		events:  make(chan any, requestsMax),
-		crashed: func() { cancel(errors.New("it took too much memory or processor time")) },
+		onCrash: func() { cancel(errors.New("it took too much memory or processor time")) },
 	}
-	if err := chromedp.Listen(window, t.onEvent); err != nil {
-		p.stop()
-		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, p.stderr)
+	if err := chromedp.Listen(tabCtx, t.onEvent); err != nil {
+		browserProcess.stop()
+		return PageLoad{}, fmt.Errorf("the browser did not start: %w: %s", err, browserProcess.stderr)
 	}
-	t.frame = cdp.FrameID(chromedp.FromContext(window).Target.TargetID)
-	var servers task.Group
+	t.mainFrame = cdp.FrameID(chromedp.FromContext(tabCtx).Target.TargetID)
+	var handlers task.Group
 	for range concurrentRequests {
-		servers.Go(func() { t.serve(window) })
+		handlers.Go(func() { t.handleEvents(tabCtx) })
 	}
-	if err = t.load(window); err == nil {
-		err = t.capture(window)
+	if err = t.load(tabCtx); err == nil {
+		err = t.capture(tabCtx)
 	}
 	if err != nil {
 		err = fmt.Errorf("the browser could not finish the page: %w", cmp.Or(context.Cause(ctx), err))
 	}
 	cancel(nil)
-	servers.Wait()
+	handlers.Wait()
 	return t.result, err
 }
 
+// tab is the browser tab that loads the page. The browser's requests are intercepted and performed by client.
 type tab struct {
-	client  fetch.Client
-	frame   cdp.FrameID
-	events  chan any
-	crashed func()
+	client    fetch.Client
+	mainFrame cdp.FrameID
+	events    chan any
+	onCrash   func()
 
-	received, served, bytes atomic.Int64
-	loading                 atomic.Bool
+	eventsReceived, eventsHandled, bytesFetched atomic.Int64
+	loading                                     atomic.Bool
 
 	mu     sync.Mutex
 	result PageLoad
 }
 
-// onEvent runs in chromedp's reader goroutine, and must not block. Requests beyond the limit stay unanswered.
+// onEvent queues the events that need handling. It runs in chromedp's reader goroutine, and must not block. It
+// therefore queues at most requestsMax events, which is the capacity of the channel. Further requests stay unanswered.
 func (t *tab) onEvent(event any) {
 	switch event.(type) {
 	case *page.EventLoadEventFired:
 		t.loading.Store(false)
 	case *inspector.EventTargetCrashed:
-		t.crashed()
+		t.onCrash()
 	case *intercept.EventRequestPaused, *page.EventJavascriptDialogOpening, *page.EventWindowOpen,
 		*network.EventWebSocketCreated:
-		if t.received.Load() < requestsMax {
-			t.received.Add(1)
+		if t.eventsReceived.Load() < requestsMax {
+			t.eventsReceived.Add(1)
 			t.events <- event
 		}
 	}
 }
 
-// serve handles the tab's events. It ignores errors from its replies, because the browser rejects replies to requests
-// that the page no longer waits for.
-func (t *tab) serve(ctx context.Context) {
+// handleEvents handles the tab's events. It ignores errors from its replies, because the browser rejects replies to
+// requests that the page no longer waits for.
+func (t *tab) handleEvents(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -169,7 +172,7 @@ func (t *tab) serve(ctx context.Context) {
 			case *network.EventWebSocketCreated:
 				t.recordStep(Step{Type: Socket, URL: e.URL}, nil)
 			}
-			t.served.Add(1)
+			t.eventsHandled.Add(1)
 		}
 	}
 }
@@ -181,23 +184,27 @@ func (t *tab) recordStep(s Step, body []byte) {
 	s.Error = webpage.Clip(s.Error)
 	t.result.Trace = append(t.result.Trace, s)
 	// Keep the code of scripts and WebAssembly modules for analysis.
-	if s.Type == "script" || s.Type == "other" && strings.Contains(s.URL, ".js") ||
-		bytes.HasPrefix(body, []byte("\x00asm")) {
+	isScript := s.Type == "script" || (s.Type == "other" && strings.Contains(s.URL, ".js"))
+	isWebAssembly := bytes.HasPrefix(body, []byte("\x00asm"))
+	if isScript || isWebAssembly {
 		t.result.Code = append(t.result.Code, string(body))
 	}
 }
 
-// fetch performs an intercepted request. It returns nil if the browser must not get the response.
+// fetch performs an intercepted request, and returns the reply for the browser. It returns nil if the request is to be
+// aborted instead. That applies to audio and video, to requests after bytesMax is used up, to failed requests, and to
+// programs.
 func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *intercept.FulfillRequestParams {
-	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytes.Load() > bytesMax {
+	if e.Request == nil || e.ResourceType == network.ResourceTypeMedia || t.bytesFetched.Load() > bytesMax {
 		return nil
 	}
-	to, err := webpage.Resolve(t.client.Site, e.Request.URL)
+	requestURL, err := webpage.Resolve(t.client.Website, e.Request.URL)
 	if err != nil {
 		return nil
 	}
-	r := fetch.Request{Method: e.Request.Method, URL: to, Header: http.Header{}}
+	r := fetch.Request{Method: e.Request.Method, URL: requestURL, Header: http.Header{}}
 	for name, value := range e.Request.Headers {
+		// Present the headless browser to the website as an ordinary Chrome.
 		r.Header.Set(name, strings.ReplaceAll(fmt.Sprint(value), "HeadlessChrome", "Google Chrome"))
 	}
 	for _, part := range e.Request.PostDataEntries {
@@ -206,16 +213,16 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		}
 	}
 	response := t.client.Do(ctx, r)
-	t.bytes.Add(int64(len(response.Body)))
+	t.bytesFetched.Add(int64(len(response.Body)))
 	step := Step{
 		Type:             strings.ToLower(string(e.ResourceType)),
-		URL:              to.String(),
+		URL:              requestURL.String(),
 		Status:           response.Status,
 		Bytes:            len(response.Body),
 		RefusedNonPublic: errors.Is(response.Err, fetch.ErrNotPublic),
 		Executable:       IsProgram(response),
 	}
-	step.FromFrame = e.FrameID != t.frame
+	step.FromFrame = e.FrameID != t.mainFrame
 	if e.ResourceType == network.ResourceTypeDocument && !step.FromFrame {
 		step.Type = Navigation
 	}
@@ -233,7 +240,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 		Body:           response.Body,
 	}
 	if len(response.Body) == 0 {
-		reply.Body = []byte{'\n'} // an empty body would mean "ask the network"
+		reply.Body = []byte{'\n'} // without a body, the browser would fetch the URL itself
 	}
 	for name, values := range response.Header {
 		for _, value := range values {
@@ -249,6 +256,7 @@ func (t *tab) fetch(ctx context.Context, e *intercept.EventRequestPaused) *inter
 // IsProgram reports whether a response is an executable, by its first bytes or its download file name.
 func IsProgram(a *fetch.Answer) bool {
 	_, disposition, _ := mime.ParseMediaType(a.Header.Get("Content-Disposition")) // without the header there is no name
+	// A Windows executable begins with "MZ". Requiring a zero byte excludes text that begins with those letters.
 	isPE := bytes.HasPrefix(a.Body, []byte("MZ")) && bytes.IndexByte(a.Body, 0) > 0
 	return isPE || bytes.HasPrefix(a.Body, []byte("\x7fELF")) || webpage.IsProgram(disposition["filename"])
 }
@@ -263,30 +271,34 @@ func (t *tab) load(ctx context.Context) error {
 		return err
 	}
 	t.loading.Store(true)
-	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Site.String()})
+	navigated, err := chromedp.Call(ctx, page.Navigate, page.NavigateParams{URL: t.client.Website.String()})
 	if err != nil {
 		return err
 	}
 	if navigated.ErrorText != "" {
 		return errors.New(webpage.Clip(navigated.ErrorText))
 	}
-	for end := time.After(loadingMax); ; {
-		served := t.served.Load()
+	loadingDeadline := time.After(loadingMax)
+	for {
+		handled := t.eventsHandled.Load()
 		loading := t.loading.Load()
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-end:
+		case <-loadingDeadline:
 			return nil
 		case <-time.After(idleThreshold):
-			// The page is idle if it had loaded, no event was pending, and none has arrived during the wait.
-			if !loading && t.received.Load() == served {
+			// The page is idle if, before the wait, it had loaded and all its events were handled, and no event has
+			// arrived since.
+			if !loading && t.eventsReceived.Load() == handled {
 				return nil
 			}
 		}
 	}
 }
 
+// capture takes a screenshot, and then obtains the rendered HTML by running appearanceScript. The script runs in an
+// isolated world, out of reach of the page's own scripts.
 func (t *tab) capture(ctx context.Context) error {
 	shot, err := chromedp.Call(ctx, page.CaptureScreenshot, page.CaptureScreenshotParams{
 		Format:  page.CaptureScreenshotFormatJpeg,
@@ -298,11 +310,13 @@ func (t *tab) capture(ctx context.Context) error {
 	if len(shot.Data) <= screenshotBytesMax {
 		t.result.Screenshot = shot.Data
 	}
-	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.frame})
+	world, err := chromedp.Call(ctx, page.CreateIsolatedWorld, page.CreateIsolatedWorldParams{FrameID: t.mainFrame})
 	if err != nil {
 		return err
 	}
-	call := fmt.Sprintf("(%s)(%q, %d)", appearance, webpage.Attribute, fetch.BodyMax)
+	// appearanceScript is a JavaScript function. It marks hidden elements with the attribute that its first argument
+	// names, and returns the HTML, cut to the length in its second argument.
+	call := fmt.Sprintf("(%s)(%q, %d)", appearanceScript, webpage.Attribute, fetch.BodyMax)
 	t.result.HTML, err = chromedp.Run(ctx, chromedp.Evaluate[string](call, func(p *runtime.EvaluateParams) {
 		p.ContextID = world.ExecutionContextID
 	}))

@@ -23,29 +23,31 @@ import (
 
 // Limits for attachments.
 const (
-	attachmentsMax = 500      // tracked per website
-	fileMax        = 16 << 20 // bytes of one file, as transferred
-	filesPerPass   = 24       // in one pass
-	recheckBytes   = 8 << 20  // per pass, for files that were read before
+	attachmentsMax  = 500      // tracked per website
+	maxFileBytes    = 16 << 20 // bytes of one file, as transferred
+	filesPerPass    = 24       // files fetched in one pass, that is, one call of Checker.Attachments
+	maxRecheckBytes = 8 << 20  // bytes fetched in one pass for files that were read before
 )
 
 // Reasons why an attachment is not read, besides those of textextract.
 var (
-	errWaiting     = errors.New("it is queued for reading")
+	errQueued      = errors.New("it is queued for reading")
 	errOtherDomain = errors.New("it is on another domain")
 	errFileSize    = errors.New("it is larger than 16 MiB")
 	errTooMany     = errors.New("the number of attachments exceeds the limit")
 )
 
-// Attachment is a file that a page links to, as it was last read.
+// Attachment is a file that a page links to, as it was last read. An attachment "leaks" if it exposes personal data.
 type Attachment struct {
-	URL         string    `json:"url"`
-	Page        string    `json:"page"`
-	Name        string    `json:"name,omitempty"`  // the extension that marks it as a document
-	Unconfirmed bool      `json:"guess,omitempty"` // not yet known to be a file
+	URL  string `json:"url"`
+	Page string `json:"page"`
+	Name string `json:"name,omitempty"` // not the file's name, but the extension that marks it as a document
+	// Unconfirmed means that the link is only a guess: no response has shown yet that it leads to a file.
+	Unconfirmed bool      `json:"guess,omitempty"`
 	LastAttempt time.Time `json:"tried,omitzero"`
-	Sum         []byte    `json:"sum,omitempty"` // hash of content that need not be read again
-	// counts of the personal data (such as ID numbers) found in it; "" if it leaks nothing
+	// hash of the content when it was last read; the same content is not parsed again
+	Sum []byte `json:"sum,omitempty"`
+	// LeakCounts gives the counts of the personal data, such as ID numbers, in the file. It is "" if nothing leaks.
 	LeakCounts string `json:"holds,omitempty"`
 	// UnreadReason says why the file was not read completely, and is "" otherwise.
 	UnreadReason string `json:"unread,omitempty"`
@@ -57,12 +59,13 @@ type UnreadFile struct {
 	Why string `json:"why"`
 }
 
-// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found.
-func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
-	if s.OverflowPage != "" {
-		list = append(list, UnreadFile{personal.Redact(webpage.Clip(s.OverflowPage)), errTooMany.Error()})
+// UnreadAttachments lists the attachments that were not read completely, and so may leak more than was found. If a page
+// had more attachments than can be tracked (OverflowPage), that page is listed too.
+func (r *PageResources) UnreadAttachments() (list []UnreadFile) {
+	if r.OverflowPage != "" {
+		list = append(list, UnreadFile{personal.Redact(webpage.Clip(r.OverflowPage)), errTooMany.Error()})
 	}
-	for _, a := range s.Attachments {
+	for _, a := range r.Attachments {
 		if a.UnreadReason != "" && !a.Unconfirmed {
 			list = append(list, UnreadFile{personal.Redact(webpage.Clip(a.URL)), a.UnreadReason})
 		}
@@ -71,8 +74,8 @@ func (s *Surroundings) UnreadAttachments() (list []UnreadFile) {
 }
 
 // HasQueuedAttachments reports whether an attachment is still queued to be read.
-func (s *Surroundings) HasQueuedAttachments() bool {
-	return slices.ContainsFunc(s.Attachments, func(a Attachment) bool { return a.UnreadReason == errWaiting.Error() })
+func (r *PageResources) HasQueuedAttachments() bool {
+	return slices.ContainsFunc(r.Attachments, func(a Attachment) bool { return a.UnreadReason == errQueued.Error() })
 }
 
 var (
@@ -90,8 +93,10 @@ func documentExtension(r webpage.Ref) string {
 		return ""
 	}
 	query, _ := url.QueryUnescape(r.URL.RawQuery) // a malformed query yields no name
-	for _, ending := range append([]string{path.Ext(r.URL.Path)},
-		extensionPattern.FindAllString(query+" "+r.Text, 8)...) {
+	const maxMatches = 8
+	candidates := []string{path.Ext(r.URL.Path)}
+	candidates = append(candidates, extensionPattern.FindAllString(query+" "+r.Text, maxMatches)...)
+	for _, ending := range candidates {
 		if textextract.IsDocumentName(ending) {
 			return ending
 		}
@@ -106,9 +111,13 @@ func isPageURL(u *url.URL) bool {
 
 // mayBeFile reports whether a link may be a file and is worth a request. Only its content can confirm that.
 func mayBeFile(r webpage.Ref) bool {
-	return documentExtension(r) != "" ||
-		!isPageURL(r.URL) &&
-			(downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text))
+	if documentExtension(r) != "" {
+		return true
+	}
+	if isPageURL(r.URL) {
+		return false
+	}
+	return downloadURLPattern.MatchString(r.URL.RequestURI()) || downloadTextPattern.MatchString(r.Text)
 }
 
 // quotedFile matches the address of a document in a script, which is how several CMSs write their list of attachments.
@@ -122,6 +131,7 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	for i, r := range refs {
 		if file := r.URL.Query().Get("file"); strings.Contains(r.URL.Path, "viewer") && file != "" {
 			if to, err := webpage.Resolve(r.URL, file); err == nil {
+				// Link to the file instead of its viewer. The text makes documentExtension accept the link as a PDF.
 				refs[i] = webpage.Ref{Use: webpage.Link, URL: to, Text: ".pdf"}
 			}
 		}
@@ -136,112 +146,128 @@ func collectRefs(p *webpage.Page) []webpage.Ref {
 	return refs
 }
 
-// discoverAttachments records the attachments of a page, and removes those that it no longer links to. One that leaks
-// data is kept until the server stops serving it. For a linked page, a few links of unknown type that the front page
-// lacks are recorded too, as guesses.
-func (c Checker) discoverAttachments(address string, p *webpage.Page, frontLinks map[string]bool, known *Surroundings) {
+// discoverAttachments records in resources the attachments of the page p at address, and removes those that the page no
+// longer links to. An attachment that leaks data is kept until the server stops serving it.
+//
+// If p is not the front page but a page linked from it, a few links of unknown type are recorded too, as guesses.
+// frontLinks holds the URLs that the front page links to.
+func (c Checker) discoverAttachments(
+	address string, p *webpage.Page, frontLinks map[string]bool, resources *PageResources,
+) {
 	const guessesMax = 8
+	const maxURLBytes = 1000
 	linked := map[string]bool{}
-	isLinkedPage := address != c.Client.Site.String()
+	isLinkedPage := address != c.Client.Website.String()
 	guesses := 0
 	isRosterPage := isLinkedPage && rosterPattern.MatchString(p.Title)
 	for _, r := range collectRefs(p) {
 		target := r.URL.String()
-		sameOwner := webpage.SameOwner(c.Client.Site, r.URL)
-		if len(target) >= 1000 || target == address || linked[target] || !isSafeToFetch(r.URL) ||
-			!strings.HasPrefix(r.URL.Scheme, "http") {
+		sameOwner := webpage.SameOwner(c.Client.Website, r.URL)
+		if target == address || linked[target] {
 			continue
 		}
-		// An image counts as an attachment only if it may be a scanned list of people. OCR of every news photograph
+		if len(target) >= maxURLBytes || !isSafeToFetch(r.URL) || !strings.HasPrefix(r.URL.Scheme, "http") {
+			continue
+		}
+		// An image counts as an attachment only if it may be a scanned list of people. OCR of every press photograph
 		// would cost too much.
 		isScannedRoster := r.Use == webpage.Image && sameOwner && (isRosterPage || rosterPattern.MatchString(r.Text))
-		guess := !isOfferedFile(r, sameOwner) && !isScannedRoster
-		// Guess only at a few same-host links of a linked page, and not at obvious pages or at links that the front
-		// page has too.
-		if guess &&
-			(r.Use != webpage.Link || !isLinkedPage || r.URL.Host != p.URL.Host || isPageURL(r.URL) ||
-				frontLinks[target] ||
-				guesses == guessesMax) {
-			continue
-		}
-		linked[target] = true
-		if guess {
+		isGuess := !isOfferedFile(r, sameOwner) && !isScannedRoster
+		// Record a guess only on a linked page, and only for a link to the same host. Skip URLs that are obviously
+		// pages, and links that the front page has too.
+		if isGuess {
+			isSameHostLink := r.Use == webpage.Link && r.URL.Host == p.URL.Host
+			worthGuessing := isLinkedPage && isSameHostLink && !isPageURL(r.URL) && !frontLinks[target]
+			if !worthGuessing || guesses == guessesMax {
+				continue
+			}
 			guesses++
 		}
-		// Describe an attachment that has not been fetched yet. A guess does not overwrite what another page has
-		// recorded.
-		if a := known.findOrAddAttachment(target,
-			address); a != nil && a.LastAttempt.IsZero() && (!guess || a.Page == address) {
+		linked[target] = true
+		// Fill in the details of an attachment that has not been fetched yet. A guess does not overwrite the details
+		// that another page has recorded. a is nil if the list of attachments is full.
+		a := resources.findOrAddAttachment(target, address)
+		neverFetched := a != nil && a.LastAttempt.IsZero()
+		if neverFetched && (!isGuess || a.Page == address) {
 			a.Name = documentExtension(r)
-			a.Unconfirmed = guess
+			a.Unconfirmed = isGuess
 			if !sameOwner {
 				a.UnreadReason = errOtherDomain.Error()
 			}
 		}
-		if len(linked) > 2*attachmentsMax { // the overflow has been recorded
+		if len(linked) > 2*attachmentsMax { // far more than can be tracked; further links are not examined
 			break
 		}
 	}
-	known.removeAttachments(func(a Attachment) bool { return a.Page == address && a.URL != address && !linked[a.URL] })
+	resources.removeAttachments(func(a Attachment) bool {
+		return a.Page == address && a.URL != address && !linked[a.URL]
+	})
 }
 
-// isOfferedFile reports whether a link or frame seems to lead to a file. At another owner, it must name a document.
+// isOfferedFile reports whether a link or frame seems to lead to a file. sameOwner is true if the link is under the
+// website's registered domain. A link to another domain counts only if it has a document's extension.
 func isOfferedFile(r webpage.Ref, sameOwner bool) bool {
 	isLink := r.Use == webpage.Link || r.Use == webpage.Frame
 	return isLink && mayBeFile(r) && (sameOwner || documentExtension(r) != "")
 }
 
 // removeAttachments removes the matching attachments, except those that leak data.
-func (s *Surroundings) removeAttachments(shouldRemove func(Attachment) bool) {
-	s.Attachments = slices.DeleteFunc(s.Attachments, func(a Attachment) bool {
+func (r *PageResources) removeAttachments(shouldRemove func(Attachment) bool) {
+	r.Attachments = slices.DeleteFunc(r.Attachments, func(a Attachment) bool {
 		return a.LeakCounts == "" && shouldRemove(a)
 	})
 }
 
-// findOrAddAttachment finds or adds an attachment. If the list is full, it evicts one that leaks nothing and was either
-// read completely or is unconfirmed. If there is none, it returns nil.
-func (s *Surroundings) findOrAddAttachment(address, page string) *Attachment {
-	if i := slices.IndexFunc(s.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
-		return &s.Attachments[i]
+// findOrAddAttachment finds or adds an attachment. If the list is full, it first evicts an attachment that leaks
+// nothing and is either completely read or unconfirmed. If no attachment can be evicted, it returns nil.
+func (r *PageResources) findOrAddAttachment(address, page string) *Attachment {
+	if i := slices.IndexFunc(r.Attachments, func(a Attachment) bool { return a.URL == address }); i >= 0 {
+		return &r.Attachments[i]
 	}
-	if len(s.Attachments) >= attachmentsMax {
-		i := slices.IndexFunc(s.Attachments, func(a Attachment) bool {
+	if len(r.Attachments) >= attachmentsMax {
+		i := slices.IndexFunc(r.Attachments, func(a Attachment) bool {
 			return a.LeakCounts == "" && (a.UnreadReason == "" || a.Unconfirmed)
 		})
 		if i < 0 {
-			s.OverflowPage = page
+			r.OverflowPage = page
 			return nil
 		}
-		s.Attachments = slices.Delete(s.Attachments, i, i+1)
+		r.Attachments = slices.Delete(r.Attachments, i, i+1)
 	}
-	s.Attachments = append(s.Attachments, Attachment{URL: address, Page: page, UnreadReason: errWaiting.Error()})
-	return &s.Attachments[len(s.Attachments)-1]
+	r.Attachments = append(r.Attachments, Attachment{URL: address, Page: page, UnreadReason: errQueued.Error()})
+	return &r.Attachments[len(r.Attachments)-1]
 }
 
-// Attachments reads the attachments that Links has found, new ones first, and returns the signs of all that are known
-// to leak.
-func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []webpage.Sign) {
-	var order []*Attachment
-	for i := range known.Attachments {
-		if a := &known.Attachments[i]; a.UnreadReason != errOtherDomain.Error() &&
-			(!a.Unconfirmed || a.LastAttempt.IsZero()) {
-			order = append(order, a)
+// Attachments reads the attachments that Checker.CheckLinks has found, new ones first. It returns a sign (an indication
+// of a problem) for each attachment that is known to leak personal data.
+func (c Checker) Attachments(ctx context.Context, resources *PageResources) (signs []webpage.Sign) {
+	var queue []*Attachment
+	for i := range resources.Attachments {
+		a := &resources.Attachments[i]
+		onOtherDomain := a.UnreadReason == errOtherDomain.Error()
+		failedGuess := a.Unconfirmed && !a.LastAttempt.IsZero()
+		if !onOtherDomain && !failedGuess {
+			queue = append(queue, a)
 		}
 	}
-	priority := func(a *Attachment) int64 { // leaks come first, so that a fixed one closes soon
+	priority := func(a *Attachment) int64 { // lower values are fetched first
 		if a.LeakCounts != "" {
+			// A file that leaks gets a day's head start, so that its finding closes soon after it is fixed.
 			return a.LastAttempt.Add(-24 * time.Hour).UnixMilli()
 		}
 		if a.Unconfirmed {
-			return 0 // after the files that were never read, before the others
+			return 0 // the Unix epoch: later than the zero time of unread files, earlier than any real attempt
 		}
+		// Other files are ordered by their last attempt, so those that were never fetched come first.
 		return a.LastAttempt.UnixMilli()
 	}
-	slices.SortStableFunc(order, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
+	slices.SortStableFunc(queue, func(a, b *Attachment) int { return cmp.Compare(priority(a), priority(b)) })
 	recheckedBytes := 0
-	for _, a := range order[:min(len(order), filesPerPass)] {
+	for _, a := range queue[:min(len(queue), filesPerPass)] {
 		u, err := url.Parse(a.URL)
-		if err != nil || ctx.Err() != nil || recheckedBytes > recheckBytes && a.LeakCounts == "" {
+		// A file that leaks is fetched even when the budget is used up.
+		overBudget := recheckedBytes > maxRecheckBytes && a.LeakCounts == ""
+		if err != nil || ctx.Err() != nil || overBudget {
 			continue
 		}
 		answer := c.getFile(ctx, u)
@@ -250,7 +276,7 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 		}
 		c.readAttachment(ctx, a, answer)
 	}
-	for _, a := range known.Attachments {
+	for _, a := range resources.Attachments {
 		if u, err := url.Parse(a.URL); err == nil && a.LeakCounts != "" {
 			signs = append(signs, leakSign(u, a.LeakCounts))
 		}
@@ -259,9 +285,9 @@ func (c Checker) Attachments(ctx context.Context, known *Surroundings) (signs []
 }
 
 func (c Checker) getFile(ctx context.Context, u *url.URL) *fetch.Answer {
-	c.Client.BodyMax = fileMax
-	// download handlers refuse other referrers
-	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Site.String()}})
+	c.Client.BodyMax = maxFileBytes
+	// Download handlers refuse requests whose referrer is not the website itself.
+	return c.Client.Get(ctx, u, http.Header{"Referer": {c.Client.Website.String()}})
 }
 
 // readAttachment updates a from the response, unless ctx ends meanwhile. Earlier findings are kept while the file
@@ -270,13 +296,17 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 	updated, sum := *a, sha256.Sum256(answer.Body)
 	var err error
 	// A guess is confirmed as a file only by a successful response that is not a page.
-	updated.Unconfirmed = a.Unconfirmed && (answer.Status/100 != 2 || isPage(answer))
+	successStatus := answer.Status/100 == 2
+	updated.Unconfirmed = a.Unconfirmed && (!successStatus || isPage(answer))
+	isGone := answer.Status == http.StatusNotFound || answer.Status == http.StatusGone
 	switch {
-	case updated.Unconfirmed, answer.Status == http.StatusNotFound || answer.Status == http.StatusGone:
+	// There is no file at this URL, so nothing leaks and nothing is left unread.
+	case updated.Unconfirmed || isGone:
 		updated.Sum = nil
 		updated.LeakCounts = ""
 		updated.UnreadReason = ""
-	case answer.Status/100 != 2 && answer.Err == nil:
+	// The server answered with an error status.
+	case !successStatus && answer.Err == nil:
 		updated.Sum = nil
 		updated.LeakCounts = ""
 		err = fmt.Errorf("the server answers with status %d", answer.Status)
@@ -284,12 +314,14 @@ func (c Checker) readAttachment(ctx context.Context, a *Attachment, answer *fetc
 		if answer.Status/100 == 5 || answer.Status == http.StatusTooManyRequests {
 			updated.LeakCounts = a.LeakCounts
 		}
-	case answer.Status/100 != 2:
+	// The request itself failed, so the earlier findings stay.
+	case !successStatus:
 		updated.Sum = nil
 		err = fetchError(answer.Err)
-	// The file is unchanged, so the earlier result stands.
 	case answer.Err == nil && bytes.Equal(a.Sum, sum[:]):
+		// The file is unchanged, so the earlier result stands.
 	default:
+		// The file is new or has changed, or only a part of it arrived.
 		updated.LeakCounts, err = c.readFile(ctx, a.Name, answer)
 		updated.Sum = sum[:]
 		updated.UnreadReason = ""
@@ -317,7 +349,8 @@ func fetchError(err error) error {
 
 var errPageInstead = errors.New("the server answers with a page, such as a login, instead of the file")
 
-// readFile counts the personal numbers in the received part of a file.
+// readFile counts the personal data, such as ID and phone numbers, in the received part of a file. leakCounts is "" if
+// the file has none, or only a few phone numbers.
 func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.Answer) (leakCounts string, err error) {
 	if textextract.IsMedia(answer.Body) {
 		return "", nil
@@ -327,7 +360,7 @@ func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.A
 	}
 	defer c.Parsers.releaseReader()
 	var numbers personal.Counter
-	// Any other download counts as a document, so that content without a parser is reported.
+	// The fixed name makes Extract treat every download as a document, so that it reports content that it cannot parse.
 	err = textextract.Extract(ctx, &numbers, "attachment.doc", bytes.NewReader(answer.Body), textextract.Limits{
 		Unpacked: 128 << 20,
 		Time:     2 * time.Minute,
@@ -351,6 +384,6 @@ func isPage(a *fetch.Answer) bool {
 	if strings.HasPrefix(strings.ToLower(a.Header.Get("Content-Disposition")), "attachment") {
 		return false
 	}
-	return textextract.IsPage(a.Body) ||
-		strings.HasPrefix(a.Header.Get("Content-Type"), "text/html") && textextract.IsText(a.Body)
+	declaredHTML := strings.HasPrefix(a.Header.Get("Content-Type"), "text/html")
+	return textextract.IsPage(a.Body) || (declaredHTML && textextract.IsText(a.Body))
 }

@@ -11,7 +11,8 @@ import (
 	"fengsui/node/infra/textextract"
 )
 
-// Evaluation is the result of checking a URL once, without a baseline.
+// Evaluation is the result of checking a URL once, without a baseline (a known-good version to compare with). Each of
+// its Signs is one indication of a problem.
 type Evaluation struct {
 	URL        string         `json:"url" doc:"where the redirects ended"`
 	Verdict    string         `json:"verdict" enum:"harmful,suspicious,clean,unknown"`
@@ -19,7 +20,8 @@ type Evaluation struct {
 	Signs      []webpage.Sign `json:"signs,omitempty"`
 	Trace      []browser.Step `json:"trace,omitempty"`
 	Screenshot []byte         `json:"picture,omitempty" doc:"JPEG"`
-	Partial    string         `json:"partial,omitempty" doc:"why no browser has finished the page"`
+	// IncompleteReason says why the page could not be rendered, or why the document could not be read.
+	IncompleteReason string `json:"partial,omitempty" doc:"why no browser has finished the page"`
 }
 
 // Evaluate runs every check that needs no baseline.
@@ -28,42 +30,50 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	view := c.Read(ctx, answer)
 	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
 	// A URL that serves a document is checked as an attachment. Otherwise, if a server answered, run the page checks.
-	if answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
-		!textextract.IsMedia(answer.Body) {
+	isDocument := answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
+		!textextract.IsMedia(answer.Body)
+	if isDocument {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))
+		// Read searched the raw bytes for leaked personal data, as if they were a page. Replace that result with the
+		// one from the document's extracted text.
 		view.Signs = slices.DeleteFunc(view.Signs, func(s webpage.Sign) bool {
 			return s.Kind == webpage.Leak
 		})
-		result.Partial = file.UnreadReason
+		result.IncompleteReason = file.UnreadReason
 		if file.LeakCounts != "" {
 			view.Signs = append(view.Signs, leakSign(answer.URL, file.LeakCounts))
 		}
 	} else if answer.Address.IsValid() {
+		// c.Files checks the page's scripts, styles and images. Surroundings holds their state from earlier checks, and
+		// is empty because there were none.
 		view.Signs = slices.Concat(view.Signs, c.CheckCloaking(ctx, view).Signs,
-			c.Files(ctx, view.Page, &Surroundings{}))
+			c.Files(ctx, view.Page, &PageResources{}))
 		rendered, err := c.Render(ctx)
 		if err != nil {
-			result.Partial = err.Error()
+			result.IncompleteReason = err.Error()
 		}
 		view.Signs = append(view.Signs, rendered.Signs...)
 		result.Trace = rendered.Trace
+		// A screenshot would copy any personal data that the page leaks.
 		if !view.Leaks() {
 			result.Screenshot = rendered.Screenshot
 		}
 	}
-	// Keep up to ten signs (indications of a problem) of each kind, the most serious first. The first decides the
-	// verdict.
+	// Keep up to ten signs of each kind, the most suspicious first. The first sign decides the verdict by its weight:
+	// Sure is conclusive, and Odd is suspicious but not conclusive.
 	result.Signs = Mask(webpage.MostSuspicious(view.Signs, 10))
 	switch {
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Sure:
 		result.Verdict = "harmful"
 	case len(result.Signs) > 0 && result.Signs[0].Weight == webpage.Odd:
 		result.Verdict = "suspicious"
-	case !answer.OK() || ctx.Err() != nil || result.Partial != "":
+	case !answer.OK() || ctx.Err() != nil || result.IncompleteReason != "":
 		result.Verdict = "unknown"
 	}
-	result.Signs = append(result.Signs, Reach(answer, time.Now())...)
+	// Problems with the connection, status, speed or certificate are added last, so that they do not affect the
+	// verdict.
+	result.Signs = append(result.Signs, ReachabilitySigns(answer, time.Now())...)
 	return result
 }
 

@@ -16,7 +16,7 @@ import (
 	"fengsui/node/infra/beijing"
 )
 
-// Kinds of signs in addition to those about page content.
+// Kinds of signs (indications of a problem) in addition to those about page content.
 const (
 	Down         webpage.Kind = "down"
 	ProbeRefused webpage.Kind = "turned-away"
@@ -28,28 +28,34 @@ const (
 
 const (
 	slowThreshold    = 10 * time.Second
-	certExpiryNotice = 14 * 24 * time.Hour // before a certificate expires
+	certExpiryNotice = 14 * 24 * time.Hour // how long before its expiry a certificate is reported
 )
 
-// Reach evaluates a response's connection, status, speed and certificate.
-func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
+// ReachabilitySigns returns the problems with a response's connection, status, speed and certificate. Each sign has the
+// weight webpage.Odd, which is suspicious but not conclusive.
+func ReachabilitySigns(response *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	add := func(kind webpage.Kind, why, whyZH string, subject any) {
 		signs = append(signs, webpage.NewSign(kind, webpage.Odd, why, whyZH, fmt.Sprint(subject)))
 	}
-	switch netErr, isNetErr := errors.AsType[*net.OpError](a.Err); {
+	switch netErr, isNetErr := errors.AsType[*net.OpError](response.Err); {
 	case isNetErr:
-		add(Down, "the connection fails", "连接失败", netErr.Err) // omits the local port, which differs each time
-	case a.Err != nil:
-		add(Down, "no whole page comes", "取不到完整页面", a.Err)
-	case slices.Contains([]int{401, 403, 412, 429, 521}, a.Status): // firewalls use the last three to challenge bots
-		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", a.Status)
-	case !a.OK():
-		add(Down, "the server answers with status", "服务器返回状态码", a.Status)
-	case a.Phases.Total() > slowThreshold:
+		// The inner error omits the local port, which differs for each connection.
+		add(Down, "the connection fails", "连接失败", netErr.Err)
+	case response.Err != nil:
+		add(Down, "no whole page comes", "取不到完整页面", response.Err)
+	case slices.Contains([]int{401, 403, 412, 429, 521}, response.Status):
+		// firewalls use the last three to challenge bots
+		add(ProbeRefused, "the probe is refused with status", "探测被拒绝，状态码", response.Status)
+	case !response.OK():
+		add(Down, "the server answers with status", "服务器返回状态码", response.Status)
+	case response.Phases.Total() > slowThreshold:
 		add(Slow, "the page takes longer than", "响应时间超过", slowThreshold)
 	}
-	switch c := a.Certificate; {
-	case c == nil:
+	c := response.Certificate
+	if c == nil {
+		return signs
+	}
+	switch {
 	case c.InvalidReason != "":
 		add(Certificate, "the certificate is not valid", "证书无效", c.InvalidReason)
 	case c.Until.Sub(now) < certExpiryNotice:
@@ -58,7 +64,8 @@ func Reach(a *fetch.Answer, now time.Time) (signs []webpage.Sign) {
 	return signs
 }
 
-// Resolution is one resolver's answer for the website's name.
+// Resolution is one resolver's answer for the website's name. An empty Resolver stands for the node's own resolver.
+// Hijacked means that the addresses do not belong to the website.
 type Resolution struct {
 	Resolver  string   `json:"resolver,omitempty" doc:"none: the node's own"`
 	Addresses []string `json:"addresses,omitempty"`
@@ -66,78 +73,100 @@ type Resolution struct {
 	Hijacked  bool     `json:"wrong,omitempty"`
 }
 
-// KnownAddresses describes the addresses at which a website is legitimate.
+// KnownAddresses describes the addresses at which a website is legitimate. Learned holds the addresses that earlier
+// checks have accepted, oldest first.
 type KnownAddresses struct {
 	Declared []netip.Prefix   `json:"-"` // declared by its owner; if set, no other address is legitimate
-	Page     *webpage.Outline `json:"-"` // used to recognise it at a new address
-	Known    []netip.Addr     `json:"known,omitempty"`
+	Page     *webpage.Outline `json:"-"` // the website's page, used to recognise the website at a new address
+	Learned  []netip.Addr     `json:"known,omitempty"`
 	// HadValidCert means that the website has presented a valid certificate before.
 	HadValidCert bool `json:"proves,omitempty"`
 }
 
 // CheckDNS resolves the website's name with the node's resolver and the given ones. Websites move, and CDNs give each
-// client different answers, so an unknown address is a hijack only if it does not serve the website.
+// client different answers, so an unknown address is a hijack only if it does not serve the website. Each sign has the
+// weight webpage.Sure, which means conclusive. CheckDNS does nothing if the website's name is an IP address.
 func (c Checker) CheckDNS(
 	ctx context.Context, resolvers []string, known *KnownAddresses,
 ) (all []Resolution, signs []webpage.Sign) {
-	name := c.Client.Site.Hostname()
+	name := c.Client.Website.Hostname()
 	if _, err := netip.ParseAddr(name); err == nil {
 		return nil, nil
 	}
-	for _, resolver := range append([]string{""}, resolvers...) {
-		found, err := c.Client.Resolve(ctx, resolver, name)
+	const ownResolver = ""
+	for _, resolver := range append([]string{ownResolver}, resolvers...) {
+		resolved, err := c.Client.Resolve(ctx, resolver, name)
 		if err != nil { // retry: one lost datagram is not a failure
-			found, err = c.Client.Resolve(ctx, resolver, name)
+			resolved, err = c.Client.Resolve(ctx, resolver, name)
 		}
 		r := Resolution{Resolver: resolver}
-		who := cmp.Or(resolver, "local")
-		for _, a := range found {
+		resolverName := cmp.Or(resolver, "local")
+		for _, a := range resolved {
 			r.Addresses = append(r.Addresses, a.String())
 		}
 		if err != nil {
 			r.Error = err.Error()
 			signs = append(signs,
-				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved", "域名无法解析", who+": "+r.Error))
-		} else if r.Hijacked = !c.pointsToWebsite(ctx, found, known); r.Hijacked {
+				webpage.NewSign(DNSFailure, webpage.Sure, "the name is not resolved",
+					"域名无法解析", resolverName+": "+r.Error))
+		} else if !c.pointsToWebsite(ctx, resolved, known) {
+			r.Hijacked = true
 			signs = append(signs, webpage.NewSign(DNSHijack, webpage.Sure, "the name leads elsewhere", "域名被解析到别处",
-				who+" → "+strings.Join(r.Addresses, " ")))
+				resolverName+" → "+strings.Join(r.Addresses, " ")))
 		}
 		all = append(all, r)
 	}
 	return all, signs
 }
 
-// pointsToWebsite reports whether the addresses found belong to the website. If the owner has declared networks, all
-// must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve the website.
-func (c Checker) pointsToWebsite(ctx context.Context, found []netip.Addr, known *KnownAddresses) bool {
-	const knownMax = 256
+// pointsToWebsite reports whether the resolved addresses belong to the website. If the owner has declared networks, all
+// addresses must lie in them. Otherwise it fetches the page from the new addresses, and remembers them if they serve
+// the website.
+func (c Checker) pointsToWebsite(ctx context.Context, resolved []netip.Addr, known *KnownAddresses) bool {
+	const maxLearned = 256
 	if len(known.Declared) > 0 {
-		return !slices.ContainsFunc(found, func(a netip.Addr) bool {
-			return !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) })
-		})
+		for _, a := range resolved {
+			if !slices.ContainsFunc(known.Declared, func(p netip.Prefix) bool { return p.Contains(a) }) {
+				return false
+			}
+		}
+		return true
 	}
-	c.Client.Addresses = slices.DeleteFunc(slices.Clone(found), func(a netip.Addr) bool {
-		return slices.Contains(known.Known, a)
+	// Make this copy of the client connect only to the addresses that are new.
+	c.Client.Addresses = slices.DeleteFunc(slices.Clone(resolved), func(a netip.Addr) bool {
+		return slices.Contains(known.Learned, a)
 	})
 	if len(c.Client.Addresses) == 0 {
 		return true
 	}
-	a := c.Get(ctx)
-	validCert := a.Certificate != nil && a.Certificate.InvalidReason == "" &&
-		!c.Lexicon.IsThirdParty(c.Client.Site, a.URL)
-	switch page := c.Read(ctx, a).Outline; {
-	// Accept the first addresses ever seen, and any server with a valid certificate.
-	case len(known.Known) == 0, validCert:
-	case a.Status == 0:
-		// No answer is tolerated if a known address was found too, because the new one may be in an address family or
-		// network that this node cannot reach.
-		return len(c.Client.Addresses) < len(found)
-	// Reject a server that lacks the valid certificate seen before, serves no page, or differs in at least half of the
-	// text.
-	case known.HadValidCert, known.Page != nil && (page == nil || webpage.Compare(known.Page, page).Text >= 50):
-		return false
+	response := c.Get(ctx)
+	// A certificate does not count if the request was redirected to a third party's domain.
+	validCert := response.Certificate != nil && response.Certificate.InvalidReason == "" &&
+		!c.Lexicon.IsThirdParty(c.Client.Website, response.URL)
+	page := c.Read(ctx, response).Outline
+	// The first addresses ever seen, and any server with a valid certificate, are accepted without further checks.
+	isFirstCheck := len(known.Learned) == 0
+	if !isFirstCheck && !validCert {
+		if response.Status == 0 {
+			// The new addresses did not respond. That is tolerated if the resolver also returned a known address,
+			// because the new ones may be in an address family or network that this node cannot reach.
+			includesKnownAddress := len(c.Client.Addresses) < len(resolved)
+			return includesKnownAddress
+		}
+		// The real website would present a valid certificate again.
+		if known.HadValidCert {
+			return false
+		}
+		// Reject a server that serves no page, or a page in which at least half of the text differs.
+		if known.Page != nil {
+			const maxChangedPercent = 50
+			if page == nil || webpage.Compare(known.Page, page).Text >= maxChangedPercent {
+				return false
+			}
+		}
 	}
-	known.Known = append(known.Known[max(0, len(known.Known)-knownMax):], c.Client.Addresses...)
+	// Remember the new addresses, and forget the oldest ones beyond the limit.
+	known.Learned = append(known.Learned[max(0, len(known.Learned)-maxLearned):], c.Client.Addresses...)
 	known.HadValidCert = known.HadValidCert || validCert
 	return true
 }

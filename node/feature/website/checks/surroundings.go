@@ -15,91 +15,103 @@ import (
 )
 
 // CheckCloaking requests the page as a search engine, and as a phone that comes from a search. It returns the signs
-// (indications of compromise) that only those clients are shown.
-func (c Checker) CheckCloaking(ctx context.Context, usual View) (v View) {
-	shown := map[string]bool{}
+// (indications of compromise) that only those clients are shown. usual is the result of checking the page as an
+// ordinary browser.
+func (c Checker) CheckCloaking(ctx context.Context, usual View) (cloaked View) {
+	usualSigns := map[string]bool{}
 	for _, s := range usual.Signs {
-		shown[s.Key()] = true
+		usualSigns[s.Key()] = true
 	}
 	for _, persona := range []struct {
 		who, whoZH string
 		header     http.Header
 	}{
 		{
-			"search engines",
-			"搜索引擎",
-			http.Header{
+			who:   "search engines",
+			whoZH: "搜索引擎",
+			header: http.Header{
 				"User-Agent": {
 					"Mozilla/5.0 (compatible; Baiduspider/2.0; Googlebot/2.1; +http://www.baidu.com/search/spider.html)",
 				},
 			},
 		},
-		{"phones that come from a search", "经搜索进入的手机", http.Header{
+		{who: "phones that come from a search", whoZH: "经搜索进入的手机", header: http.Header{
 			"User-Agent": {
 				"Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Mobile Safari/537.36",
 			},
 			"Referer": {"https://www.baidu.com/s?wd=google.com"},
 		}},
 	} {
-		a := c.Client.Get(ctx, c.Client.Site, persona.header)
+		response := c.Client.Get(ctx, c.Client.Website, persona.header)
 		// Skip an error from the same host, because firewalls recognize and block a fake crawler.
-		if a.Status >= http.StatusBadRequest && a.URL.Host == usual.Page.URL.Host {
+		if response.Status >= http.StatusBadRequest && response.URL.Host == usual.Page.URL.Host {
 			continue
 		}
-		other := c.Read(ctx, a)
-		if other.Leaks() {
-			other.Source = ""
+		personaView := c.Read(ctx, response)
+		if personaView.Leaks() {
+			// The source of a page that leaks personal data must not be kept.
+			personaView.Source = ""
 		}
-		// Compare links only for the crawler (which sends no Referer), because phones may get a page of their own.
-		if more := c.moreLinks(usual.Page, other.Page); len(more) > 1 && persona.header.Get("Referer") == "" {
-			other.Signs = append(other.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
-				"there are links to other domains", "多出外链", strings.Join(more, " ")))
+		// Compare links only for the crawler, because phones may get a page of their own. A single extra host is
+		// tolerated.
+		extraHosts := c.extraLinkHosts(usual.Page, personaView.Page)
+		isCrawler := persona.header.Get("Referer") == ""
+		if len(extraHosts) > 1 && isCrawler {
+			// A sign's weight is its strength as evidence. Odd means suspicious. Sure, the next and highest weight,
+			// means conclusive.
+			personaView.Signs = append(personaView.Signs, webpage.NewSign(webpage.HiddenLink, webpage.Odd,
+				"there are links to other domains", "多出外链", strings.Join(extraHosts, " ")))
 		}
-		for _, s := range other.Signs {
-			if !shown[s.Key()] {
+		for _, s := range personaView.Signs {
+			if !usualSigns[s.Key()] {
 				// Content that is hidden from ordinary visitors is more suspicious.
 				s.Weight = min(s.Weight+1, webpage.Sure)
 				s.Why = s.Why + ", only for " + persona.who
 				s.WhyZH = s.WhyZH + "，仅对" + persona.whoZH + "显示"
-				v.Signs = append(v.Signs, s)
-				v.Source = other.Source
+				cloaked.Signs = append(cloaked.Signs, s)
+				cloaked.Source = personaView.Source
 			}
 		}
 	}
-	return v
+	return cloaked
 }
 
-// moreLinks returns the foreign hosts that only the other page links to. It returns none if the links rotate between
-// requests, or if scripts build the usual page.
-func (c Checker) moreLinks(usual, other *webpage.Page) []string {
+// extraLinkHosts returns the foreign hosts that only the other page links to. It returns none if the links rotate
+// between requests, or if scripts build the usual page.
+func (c Checker) extraLinkHosts(usual, other *webpage.Page) []string {
 	hosts := func(p *webpage.Page) (list []string) {
 		for _, r := range p.Refs {
-			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Site, r.URL) {
+			if r.Use == webpage.Link && c.Lexicon.IsThirdParty(c.Client.Website, r.URL) {
 				list = append(list, r.URL.Host)
 			}
 		}
 		slices.Sort(list)
 		return slices.Compact(list)
 	}
+	// A page with almost no text is built by scripts. If the usual page links to hosts that the other page lacks, the
+	// links rotate. webpage.Missing(a, b) returns the elements of a that are not in b.
 	if len(usual.Lines) < 2 || len(webpage.Missing(hosts(usual), hosts(other))) > 0 {
 		return nil
 	}
 	return webpage.Missing(hosts(other), hosts(usual))
 }
 
-// Banner identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
+// ImageBaseline identifies the accepted version of one of a page's images, by its checksum and a coarse grid of its
 // brightness.
-type Banner struct {
+type ImageBaseline struct {
 	Sum  uint32       `json:"sum"`
 	Grid webpage.Grid `json:"grid,omitempty"`
 }
 
-// Surroundings is the stored state of a page's files and links.
-type Surroundings struct {
-	Digest  uint32            `json:"digest"` // digest of its scripts, styles and images
-	Banners map[string]Banner `json:"banners,omitempty"`
-	Read    []uint32          `json:"read,omitempty"` // checksums of followed links, least recent first
-	// links with findings, followed in every pass until they are fixed
+// PageResources is the state of a page's scripts, styles, images, links and attachments. It is kept from one check to
+// the next.
+type PageResources struct {
+	Digest uint32                   `json:"digest"` // digest of its scripts, styles and images
+	Images map[string]ImageBaseline `json:"banners,omitempty"`
+	// checksums of the links that were followed, least recent first
+	Read []uint32 `json:"read,omitempty"`
+	// LinksWithFindings holds the links whose pages have findings. CheckLinks follows them every time, until they are
+	// fixed.
 	LinksWithFindings []string `json:"bad,omitempty"`
 
 	Attachments  []Attachment `json:"attachments,omitempty"`
@@ -109,19 +121,23 @@ type Surroundings struct {
 // sameHostURLs returns up to limit URLs of the given use that a page references on its own host.
 func sameHostURLs(p *webpage.Page, use webpage.Use, limit int) (list []*url.URL) {
 	seen := map[string]bool{p.URL.RequestURI(): true}
+	const maxURIBytes = 1000
 	for _, r := range p.Refs {
-		if at := r.URL.RequestURI(); r.Use == use && r.URL.Host == p.URL.Host && !seen[at] && len(at) < 1000 &&
-			len(list) < limit {
-			seen[at], list = true, append(list, r.URL)
+		uri := r.URL.RequestURI()
+		wanted := r.Use == use && r.URL.Host == p.URL.Host
+		if wanted && !seen[uri] && len(uri) < maxURIBytes && len(list) < limit {
+			seen[uri] = true
+			list = append(list, r.URL)
 		}
 	}
 	return list
 }
 
-// Files checks a page's own scripts, styles and first images, which can change while the page does not.
-func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+// Files checks the files that a page loads from its own host: its scripts, styles and first images. These can change
+// while the page does not. Files updates the digest and the images in known.
+func (c Checker) Files(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	known.Digest = 0
-	get := func(u *url.URL) []byte {
+	getAndDigest := func(u *url.URL) []byte {
 		a := c.Client.Get(ctx, u, nil)
 		if !a.OK() {
 			return nil
@@ -129,33 +145,36 @@ func (c Checker) Files(ctx context.Context, p *webpage.Page, known *Surroundings
 		known.Digest += crc32.ChecksumIEEE(a.Body)
 		return a.Body
 	}
-	for _, u := range sameHostURLs(p, webpage.Style, 4) {
-		get(u)
+	const maxStyles, maxScripts, maxImages = 4, 12, 4
+	for _, u := range sameHostURLs(p, webpage.Style, maxStyles) {
+		getAndDigest(u) // styles only contribute to the digest
 	}
-	for _, u := range sameHostURLs(p, webpage.Script, 12) {
-		signs = append(signs,
-			annotateLocation(u, c.Lexicon.Signs(c.Client.Site, &webpage.Page{Code: []string{string(get(u))}}))...)
+	for _, u := range sameHostURLs(p, webpage.Script, maxScripts) {
+		script := &webpage.Page{Code: []string{string(getAndDigest(u))}}
+		signs = append(signs, annotateLocation(u, c.Lexicon.Signs(c.Client.Website, script))...)
 	}
-	banners := map[string]Banner{}
-	for _, u := range sameHostURLs(p, webpage.Image, 4) {
-		file := get(u)
-		stored := known.Banners[u.RequestURI()]
-		if sum := crc32.ChecksumIEEE(file); file != nil && sum != stored.Sum {
+	images := map[string]ImageBaseline{}
+	for _, u := range sameHostURLs(p, webpage.Image, maxImages) {
+		file := getAndDigest(u)
+		accepted := known.Images[u.RequestURI()]
+		if sum := crc32.ChecksumIEEE(file); file != nil && sum != accepted.Sum {
 			// Editors upload a new image under a new name, whereas intruders overwrite it. Accept a change only if less
-			// than half of the picture differs.
-			if now := (Banner{sum, webpage.GridOf(file)}); stored.Grid.Differs(now.Grid) < 50 {
-				stored = now
+			// than half of the image differs.
+			current := ImageBaseline{Sum: sum, Grid: webpage.GridOf(file)}
+			if changedPercent := accepted.Grid.PercentDifferent(current.Grid); changedPercent < 50 {
+				accepted = current
 			} else {
 				signs = append(signs, webpage.NewSign(webpage.Defaced, webpage.Odd, "a picture has been overwritten",
 					"图片被替换", fmt.Sprintf("%s (%08x)", u.Path, sum)))
 			}
 		}
-		banners[u.RequestURI()] = stored
+		images[u.RequestURI()] = accepted
 	}
-	known.Banners = banners
+	known.Images = images
 	return signs
 }
 
+// annotateLocation adds u to the reason of each sign, in place. It skips leaks, which already name their URL.
 func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	for i, s := range signs {
 		if at := webpage.Clip(u.RequestURI()); s.Kind != webpage.Leak {
@@ -166,47 +185,57 @@ func annotateLocation(u *url.URL, signs []webpage.Sign) []webpage.Sign {
 	return signs
 }
 
-// Links follows a few of a page's links, new ones first, and returns the sure signs of those pages. It records the
-// attachments of all these pages, for Attachments.
-func (c Checker) Links(ctx context.Context, p *webpage.Page, known *Surroundings) (signs []webpage.Sign) {
+// CheckLinks follows a few of a page's links, new ones first, and returns the conclusive signs (those of weight
+// webpage.Sure) of the linked pages. It also records the attachments of all these pages in known. Checker.Attachments
+// downloads and inspects them later.
+func (c Checker) CheckLinks(ctx context.Context, p *webpage.Page, known *PageResources) (signs []webpage.Sign) {
 	const linksPerPass, maxRemembered = 8, 500
 	key := func(u *url.URL) uint32 { return crc32.ChecksumIEEE([]byte(u.RequestURI())) }
+	// Treat the pages that p shows in frames as part of p, and begin with their conclusive signs.
 	p, signs = c.withFrames(ctx, p)
 	links := sameHostURLs(p, webpage.Link, maxRemembered)
-	pages := map[string]bool{c.Client.Site.String(): true}
+	// frontLinks holds the URLs whose attachments are tracked: the website's front page, the pages that it links to,
+	// and the pages that still have findings.
+	frontLinks := map[string]bool{c.Client.Website.String(): true}
 	for _, u := range links {
-		pages[u.String()] = true
+		frontLinks[u.String()] = true
 	}
-	for _, bad := range known.LinksWithFindings {
-		pages[bad] = true
+	for _, link := range known.LinksWithFindings {
+		frontLinks[link] = true
 	}
 	// Forget the attachments of pages that are no longer linked, unless they are still queued.
-	known.removeAttachments(func(a Attachment) bool { return !pages[a.Page] && a.UnreadReason != errWaiting.Error() })
+	known.removeAttachments(func(a Attachment) bool {
+		return !frontLinks[a.Page] && a.UnreadReason != errQueued.Error()
+	})
 	if len(known.Attachments) < attachmentsMax {
 		known.OverflowPage = ""
 	}
-	c.discoverAttachments(c.Client.Site.String(), p, pages, known)
+	// p is the front page, so its attachments are recorded under the website's own URL.
+	c.discoverAttachments(c.Client.Website.String(), p, frontLinks, known)
+	// Choose the links to follow. Links with findings are removed here and added back below, so that they do not count
+	// toward linksPerPass. Unsafe links are never followed, and documents are handled as attachments.
 	links = slices.DeleteFunc(links, func(u *url.URL) bool {
 		return slices.Contains(known.LinksWithFindings, u.String()) || !isSafeToFetch(u) ||
 			textextract.IsDocumentName(u.Path)
 	})
-	// Links never followed have the index -1 and come first, and then the least recently followed.
+	// known.Read lists the followed links. Links never followed have the index -1 and come first, and then the least
+	// recently followed.
 	slices.SortStableFunc(links, func(a, b *url.URL) int {
 		return slices.Index(known.Read, key(a)) - slices.Index(known.Read, key(b))
 	})
 	links = links[:min(len(links), linksPerPass)]
-	for _, bad := range known.LinksWithFindings {
-		if u, err := url.Parse(bad); err == nil {
+	for _, link := range known.LinksWithFindings {
+		if u, err := url.Parse(link); err == nil {
 			links = append(links, u)
 		}
 	}
 	known.LinksWithFindings = nil
 	for _, u := range links {
-		// Move the link to the end of the bounded list.
-		known.Read = append(slices.DeleteFunc(known.Read[max(0, len(known.Read)-maxRemembered):], func(k uint32) bool {
-			return k == key(u)
-		}), key(u))
-		found := onlySure(c.checkLinkedPage(ctx, u, pages, known))
+		// Record the link as the most recently followed, and forget the oldest links beyond maxRemembered.
+		recent := known.Read[max(0, len(known.Read)-maxRemembered):]
+		recent = slices.DeleteFunc(recent, func(k uint32) bool { return k == key(u) })
+		known.Read = append(recent, key(u))
+		found := keepCertainSigns(c.checkLinkedPage(ctx, u, frontLinks, known))
 		signs = append(signs, annotateLocation(u, found)...)
 		if len(found) > 0 && len(known.LinksWithFindings) < linksPerPass {
 			known.LinksWithFindings = append(known.LinksWithFindings, u.String())
@@ -225,21 +254,24 @@ func isSafeToFetch(u *url.URL) bool {
 // checkLinkedPage evaluates a linked page and records its attachments. A link that turns out to be a file is recorded
 // as an attachment itself.
 func (c Checker) checkLinkedPage(
-	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *Surroundings,
+	ctx context.Context, u *url.URL, frontLinks map[string]bool, known *PageResources,
 ) []webpage.Sign {
-	a := c.Client.Get(ctx, u, nil)
-	if a.Status/100 == 2 && (!isPage(a) || a.Err != nil) {
+	response := c.Client.Get(ctx, u, nil)
+	// A successful response that is not a page, or that could not be received in full, is treated as a file.
+	if response.Status/100 == 2 && (!isPage(response) || response.Err != nil) {
 		known.findOrAddAttachment(u.String(), u.String())
 		return nil
 	}
-	if !a.OK() {
+	if !response.OK() {
 		return nil
 	}
-	v := c.Read(ctx, a)
-	if v.Outline == nil {
-		return v.Signs
+	view := c.Read(ctx, response)
+	// Read sets Outline, a summary of the page, only if a complete page was received. Otherwise do not look for frames
+	// and attachments.
+	if view.Outline == nil {
+		return view.Signs
 	}
-	combined, framed := c.withFrames(ctx, v.Page)
+	combined, frameSigns := c.withFrames(ctx, view.Page)
 	c.discoverAttachments(u.String(), combined, frontLinks, known)
-	return append(v.Signs, framed...)
+	return append(view.Signs, frameSigns...)
 }

@@ -41,11 +41,13 @@ var (
 	ErrTimeout   = errors.New("the answer did not end in time")
 )
 
-// Client makes requests for the monitoring of one website.
+// Client makes requests for the monitoring of one website. The embedded Network supplies the node's resolver, timeout
+// and trusted roots.
 type Client struct {
 	*Network
-	Site *url.URL
-	// Inside means that the website is registered as internal, so that it may have a private address.
+	Website *url.URL
+	// Inside means that the website is registered as being in an internal network, so that it may have a private
+	// address.
 	Inside    bool
 	Addresses []netip.Addr // addresses of the website's name; empty: use DNS
 
@@ -58,6 +60,7 @@ type Request struct {
 	URL    *url.URL
 	Header http.Header
 	Body   []byte
+	// MaxTLS is the highest TLS version to offer, or 0 for the default.
 	MaxTLS uint16
 }
 
@@ -98,7 +101,9 @@ func (a *Answer) OK() bool { return a.Err == nil && a.Status/100 == 2 }
 // ParseURL parses and validates an HTTP or HTTPS URL entered by a user.
 func ParseURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
-	if err != nil || len(s) > 2000 || u.Hostname() == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" {
+	const urlBytesMax = 2000
+	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isWebURL || len(s) > urlBytesMax || u.Hostname() == "" || u.User != nil {
 		return nil, fmt.Errorf(
 			"%.80q is not a page URL: write it as https://www.example.gov.cn/, without a password", s)
 	}
@@ -141,6 +146,8 @@ func (c Client) Do(ctx context.Context, r Request) *Answer {
 	return a
 }
 
+// roundTrip makes one request and stores its response in a. It replaces the response of an earlier redirect, but adds
+// to a.Phases.
 func (c Client) roundTrip(ctx context.Context, r Request, jar http.CookieJar, a *Answer) {
 	a.URL = r.URL
 	a.Status = 0
@@ -171,10 +178,10 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	host := r.URL.Hostname()
 	port := cmp.Or(r.URL.Port(), defaultPort)
 	// The request goes to the monitored website itself if both host and port match.
-	isOwnSite := strings.EqualFold(host, c.Site.Hostname()) &&
-		(port == c.Site.Port() || port == defaultPort && c.Site.Port() == "")
+	websitePort := cmp.Or(c.Website.Port(), defaultPort)
+	isMonitoredWebsite := strings.EqualFold(host, c.Website.Hostname()) && port == websitePort
 	addresses := c.Addresses
-	if !isOwnSite || len(addresses) == 0 {
+	if !isMonitoredWebsite || len(addresses) == 0 {
 		done := startTimer(&a.Phases.DNS)
 		addresses, err = c.Resolve(ctx, "", host)
 		done()
@@ -182,7 +189,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 			return nil, err
 		}
 	}
-	conn, err = c.dial(ctx, addresses, port, isOwnSite, a)
+	conn, err = c.dial(ctx, addresses, port, isMonitoredWebsite, a)
 	if err != nil || r.URL.Scheme == "http" {
 		return conn, err
 	}
@@ -194,7 +201,7 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 		MinVersion:         tls.VersionTLS10,
 		MaxVersion:         r.MaxTLS,
 	}
-	// a server with old ciphers must not be reported as down
+	// Offer the insecure ciphers too, because a server with old ciphers must not be reported as down.
 	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
 		config.CipherSuites = append(config.CipherSuites, suite.ID)
 	}
@@ -209,18 +216,19 @@ func (c Client) connect(ctx context.Context, r Request, a *Answer) (conn net.Con
 	return secure, nil
 }
 
-// dial tries the addresses in turn, and returns the first one's error when none answers.
+// dial tries the addresses in turn, and returns the first one's error when none answers. Its guard refuses addresses
+// that are not public, unless they belong to the monitored website and are explicitly allowed.
 func (c Client) dial(
-	ctx context.Context, addresses []netip.Addr, port string, isOwnSite bool, a *Answer,
+	ctx context.Context, addresses []netip.Addr, port string, isMonitoredWebsite bool, a *Answer,
 ) (_ net.Conn, firstErr error) {
 	defer startTimer(&a.Phases.Connect)()
 	dialer := egress.Dialer{
-		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isOwnSite, c.Inside) },
+		Guard:   func(to netip.Addr) error { return c.checkAddress(to, isMonitoredWebsite, c.Inside) },
 		Timeout: 6 * time.Second,
 	}
 	for _, address := range addresses {
 		to, err := netip.ParseAddrPort(net.JoinHostPort(address.String(), port))
-		// a refusal is reported as such, not as a failed dial
+		// Check the guard before dialling, so that a refused address is reported as refused and not as a failed dial.
 		if err = cmp.Or(err, dialer.Guard.Check(address)); err != nil {
 			firstErr = cmp.Or(firstErr, err)
 			continue
@@ -246,7 +254,8 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	}
 	_, err := chain[0].Verify(x509.VerifyOptions{DNSName: host, Roots: c.Roots, Intermediates: intermediates})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-		// omit the current time, so that the message is the same in every round
+		// Omit the error's details, which include the current time, so that the message is the same on every check of
+		// the website.
 		err = x509.CertificateInvalidError{Reason: invalid.Reason}
 	}
 	if err != nil {
@@ -255,7 +264,8 @@ func (c Client) verifyCertificate(host string, chain []*x509.Certificate) *Certi
 	return out
 }
 
-// exchange sends one HTTP request over a connection that the guard has allowed. It cannot open any other connection.
+// exchange sends one HTTP request over conn, and stores the response in a. It cannot open any other connection, so it
+// cannot bypass the address guard in dial.
 func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar, maxBodyBytes int, a *Answer) error {
 	request, err := http.NewRequestWithContext(ctx, r.Method, r.URL.String(), bytes.NewReader(r.Body))
 	if err != nil {
@@ -267,13 +277,15 @@ func exchange(ctx context.Context, conn net.Conn, r Request, jar http.CookieJar,
 		"Accept-Language": {"zh-CN,zh;q=0.9"},
 	}
 	maps.Copy(request.Header, r.Header)
-	// lets the transport decompress, so that the limit applies to the decompressed size
+	// Without an Accept-Encoding header from the caller, the transport decompresses the body itself. maxBodyBytes then
+	// applies to the decompressed size.
 	request.Header.Del("Accept-Encoding")
 	done := startTimer(&a.Phases.Wait)
-	response, err := egress.OverConn(conn, jar, 64<<10).Do(request)
+	const maxHeaderBytes = 64 << 10
+	response, err := egress.OverConn(conn, jar, maxHeaderBytes).Do(request)
 	done()
 	if err != nil {
-		return errors.Unwrap(err) // the caller knows the URL
+		return errors.Unwrap(err) // drop the url.Error wrapper, because the caller knows the URL
 	}
 	defer response.Body.Close()
 	defer startTimer(&a.Phases.Transfer)()

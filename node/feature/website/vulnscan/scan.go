@@ -50,11 +50,13 @@ type Exposure struct {
 
 // Check rejects an exposure that is incomplete, whose Path is not a plain path, or whose pattern matches any page.
 func (e Exposure) Check() error {
-	if e.ID == "" || e.Title == "" || e.TitleZH == "" || e.Grade() == vuln.Unrated || !strings.HasPrefix(e.Path, "/") ||
-		strings.Contains(e.Path, "?") {
+	complete := e.ID != "" && e.Title != "" && e.TitleZH != "" && e.Grade() != vuln.Unrated
+	plainPath := strings.HasPrefix(e.Path, "/") && !strings.Contains(e.Path, "?")
+	if !complete || !plainPath {
 		return fmt.Errorf("the exposure %q needs id, title, title_zh, a severity from low to critical, and a path without a query",
 			e.ID)
 	}
+	// A pattern that matches an ordinary error page would report every website.
 	matchesAnyPage, err := regexp.MatchString(e.Pattern, "<html><body>Not found</body></html>")
 	if matchesAnyPage {
 		return fmt.Errorf("the exposure %q: %q matches any page", e.ID, e.Pattern)
@@ -63,60 +65,70 @@ func (e Exposure) Check() error {
 }
 
 //go:embed exposures.yaml
-var builtin string
+var builtinExposures string
 
 // Result is the result of one scan.
 type Result struct {
-	At              time.Time       `json:"at"`
+	At time.Time `json:"at"`
+	// Permit is the reference of the authorisation under which the scan ran. The caller of Run sets it.
 	Permit          string          `json:"permit" doc:"the authorisation under which it ran"`
 	Requests        int             `json:"requests"`
 	Vulnerabilities []Vulnerability `json:"weaknesses,omitempty"`
 	Error           string          `json:"error,omitempty" doc:"why it broke off"`
 }
 
+// scan is the state of a running scan. Once abortErr is set, no further requests are sent.
 type scan struct {
 	Result
-	client fetch.Client
-	pause  time.Duration
-	err    error
+	client   fetch.Client
+	pause    time.Duration
+	abortErr error
 }
 
-// Run scans the client's website, with a pause before each request. It aborts if the server fails to answer or signals
-// overload.
+// Run scans the client's website, with a pause before each request. extra lists exposures to test in addition to the
+// built-in ones. Run aborts if the server fails to answer or signals overload. It returns the result, and the same
+// findings in the form that vulnerability management imports.
 func Run(ctx context.Context, client fetch.Client, extra []Exposure, pause time.Duration) (Result, vuln.Survey) {
 	sc := scan{Result: Result{At: time.Now(), Requests: 1}, client: client, pause: pause}
 	var exposures []Exposure
-	home := client.Get(ctx, client.Site, nil)
-	sc.err = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtin), &exposures))
-	if sc.err == nil && home.URL.Hostname() != client.Site.Hostname() {
-		sc.err = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked", home.URL.Host)
+	// This request for the home page is the one that Requests already counts.
+	home := client.Get(ctx, client.Website, nil)
+	sc.abortErr = cmp.Or(home.Err, yaml.Unmarshal([]byte(builtinExposures), &exposures))
+	// The authorisation covers only the website's own host, so stop if the home page redirects to another.
+	if sc.abortErr == nil && home.URL.Hostname() != client.Website.Hostname() {
+		sc.abortErr = fmt.Errorf("the website leads to %.100s, for which the authorisation was not asked",
+			home.URL.Host)
 	}
-	if sc.err != nil {
-		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.err.Error())}, vuln.Survey{}
+	if sc.abortErr != nil {
+		return Result{At: sc.At, Requests: 1, Error: webpage.Clip(sc.abortErr.Error())}, vuln.Survey{}
 	}
 	sc.checkProtections(ctx, home)
 	for _, e := range append(exposures, extra...) {
-		a := sc.request(ctx, fetch.Request{
-			URL:    home.URL.ResolveReference(&url.URL{Path: e.Path}),
+		response := sc.request(ctx, fetch.Request{
+			URL: home.URL.ResolveReference(&url.URL{Path: e.Path}),
+			// Request only the first 16 KiB of the file.
 			Header: http.Header{"Range": {"bytes=0-16383"}},
 		})
-		// Check has validated the pattern
-		if matched, _ := regexp.Match(e.Pattern, a.Body); matched && a.Status/100 == 2 {
+		// The error is ignored, because Exposure.Check has validated the pattern.
+		if matched, _ := regexp.Match(e.Pattern, response.Body); matched && response.Status/100 == 2 {
 			sc.Vulnerabilities = append(sc.Vulnerabilities, e.Vulnerability)
 		}
 	}
 	sc.checkParameters(ctx, home)
-	if sc.err != nil {
-		sc.Error = webpage.Clip(sc.err.Error())
+	if sc.abortErr != nil {
+		sc.Error = webpage.Clip(sc.abortErr.Error())
 	}
-	slices.SortStableFunc(sc.Vulnerabilities, func(a, b Vulnerability) int { return int(b.Grade() - a.Grade()) })
+	// Put the most severe findings first.
+	slices.SortStableFunc(sc.Vulnerabilities, func(response, b Vulnerability) int {
+		return int(b.Grade() - response.Grade())
+	})
 	return sc.Result, sc.survey(home)
 }
 
 // request sends one request after the pause. Once the scan has been aborted, it sends nothing and returns an empty
 // answer.
 func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
-	if sc.err != nil {
+	if sc.abortErr != nil {
 		return &fetch.Answer{}
 	}
 	select {
@@ -124,13 +136,14 @@ func (sc *scan) request(ctx context.Context, r fetch.Request) *fetch.Answer {
 	case <-time.After(sc.pause):
 	}
 	sc.Requests++
-	a := sc.client.Do(ctx, r)
+	response := sc.client.Do(ctx, r)
 	// A connection that is only reset does not abort the scan, because that is how a firewall blocks a request.
-	if a.Status == http.StatusTooManyRequests || a.Status == http.StatusServiceUnavailable || !a.Address.IsValid() ||
-		errors.Is(a.Err, fetch.ErrTimeout) {
-		sc.err = cmp.Or(a.Err, fmt.Errorf("the server answers with status %d", a.Status))
+	overloaded := response.Status == http.StatusTooManyRequests || response.Status == http.StatusServiceUnavailable
+	connected := response.Address.IsValid()
+	if overloaded || !connected || errors.Is(response.Err, fetch.ErrTimeout) {
+		sc.abortErr = cmp.Or(response.Err, fmt.Errorf("the server answers with status %d", response.Status))
 	}
-	return a
+	return response
 }
 
 func (sc *scan) addIf(found bool, v Vulnerability) {
@@ -148,22 +161,34 @@ func (sc *scan) checkProtections(ctx context.Context, home *fetch.Answer) {
 	sc.addIf(secure && header.Get("Strict-Transport-Security") == "", Vulnerability{
 		"hsts", "", "low", "Browsers are not told to insist on HTTPS", "未设置 HSTS",
 	})
-	sc.addIf(secure && sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11}).Status != 0,
+	acceptsOldTLS := false
+	if secure {
+		answer := sc.request(ctx, fetch.Request{URL: home.URL, MaxTLS: tls.VersionTLS11})
+		// Any HTTP status shows that the handshake with TLS 1.1 or older has succeeded.
+		acceptsOldTLS = answer.Status != 0
+	}
+	sc.addIf(acceptsOldTLS,
 		Vulnerability{"old-tls", "", "medium", "TLS 1.0 or 1.1 is accepted", "仍支持 TLS 1.0 或 1.1"})
-	sc.addIf(header.Get("X-Frame-Options") == "" &&
-		!strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors"),
+	restrictsFraming := header.Get("X-Frame-Options") != "" ||
+		strings.Contains(header.Get("Content-Security-Policy"), "frame-ancestors")
+	sc.addIf(!restrictsFraming,
 		Vulnerability{"framing", "", "low", "Anybody may frame the page", "未防护点击劫持"})
-	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), func(line string) bool {
+	isUnprotectedSessionCookie := func(line string) bool {
 		cookie, err := http.ParseSetCookie(line)
-		return err == nil && strings.Contains(strings.ToLower(cookie.Name), "sess") &&
-			(!cookie.HttpOnly || secure && !cookie.Secure)
-	}), Vulnerability{
+		if err != nil || !strings.Contains(strings.ToLower(cookie.Name), "sess") {
+			return false
+		}
+		lacksSecure := secure && !cookie.Secure
+		return !cookie.HttpOnly || lacksSecure
+	}
+	sc.addIf(slices.ContainsFunc(header.Values("Set-Cookie"), isUnprotectedSessionCookie), Vulnerability{
 		"cookie",
 		"",
 		"low",
 		"The session's cookie lacks HttpOnly or Secure",
 		"会话 Cookie 缺少 HttpOnly 或 Secure",
 	})
+	// Check whether the server grants an unrelated origin access with credentials.
 	const foreignOrigin = "https://fengsui.invalid"
 	header = sc.request(ctx, fetch.Request{URL: home.URL, Header: http.Header{"Origin": {foreignOrigin}}}).Header
 	sc.addIf(header.Get("Access-Control-Allow-Origin") == foreignOrigin &&
@@ -179,7 +204,7 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 	const maxParameters, tag = 10, "<fengsui>"
 	page, err := webpage.Parse(home.URL, webpage.Decode(home.Body, home.Header.Get("Content-Type")))
 	if err != nil {
-		sc.err = err
+		sc.abortErr = err
 		return
 	}
 	tried := map[string]bool{}
@@ -188,26 +213,28 @@ func (sc *scan) checkParameters(ctx context.Context, home *fetch.Answer) {
 			continue
 		}
 		for _, name := range slices.Sorted(maps.Keys(ref.URL.Query())) {
-			where := webpage.Clip(ref.URL.Path + "?" + name)
-			if tried[where] || len(tried) == maxParameters {
+			location := webpage.Clip(ref.URL.Path + "?" + name)
+			if tried[location] || len(tried) == maxParameters {
 				continue
 			}
-			to, query := *ref.URL, ref.URL.Query()
+			probeURL, query := *ref.URL, ref.URL.Query()
 			query.Set(name, query.Get(name)+"'"+tag)
-			tried[where], to.RawQuery = true, query.Encode()
-			a := sc.request(ctx, fetch.Request{URL: &to})
-			sc.addIf(bytes.Contains(a.Body, []byte(tag)) && strings.Contains(a.Header.Get("Content-Type"), "html"),
-				Vulnerability{"xss", where, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
-			sc.addIf(databaseError.Match(a.Body) && !databaseError.Match(home.Body), Vulnerability{
-				"sql", where, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",
+			probeURL.RawQuery = query.Encode()
+			tried[location] = true
+			response := sc.request(ctx, fetch.Request{URL: &probeURL})
+			sc.addIf(bytes.Contains(response.Body, []byte(tag)) &&
+				strings.Contains(response.Header.Get("Content-Type"), "html"),
+				Vulnerability{"xss", location, "high", "A parameter is echoed as HTML", "参数未经转义即输出（跨站脚本）"})
+			sc.addIf(databaseError.Match(response.Body) && !databaseError.Match(home.Body), Vulnerability{
+				"sql", location, "high", "A quote reaches the database", "参数可引发数据库报错（SQL 注入）",
 			})
 		}
 	}
 }
 
 var (
-	generator = regexp.MustCompile(`name="generator" content="[^"]{1,80}`)
-	product   = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
+	generatorPattern      = regexp.MustCompile(`name="generator" content="[^"]{1,80}`)
+	productVersionPattern = regexp.MustCompile(`([A-Za-z][\w-]{1,30})[/ ](\d{1,4}(?:\.\d{1,4}){1,3}[a-z]?)`)
 )
 
 // survey converts the result for vulnerability management, with the software versions that the home page discloses.
@@ -217,8 +244,9 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 	if home.URL.Hostname() != host.Address {
 		host.Name = home.URL.Hostname()
 	}
-	s := vuln.Survey{Source: "websites", Scope: sc.client.Site.String(), At: sc.At}
-	if sc.err == nil {
+	s := vuln.Survey{Source: "websites", Scope: sc.client.Website.String(), At: sc.At}
+	if sc.abortErr == nil {
+		// Covered lists the hosts that were scanned completely, so an aborted scan leaves it empty.
 		s.Covered = []vuln.Host{host}
 	}
 	for _, v := range sc.Vulnerabilities {
@@ -239,8 +267,9 @@ func (sc *scan) survey(home *fetch.Answer) vuln.Survey {
 		})
 	}
 	banners := fmt.Sprintf("%s;%s;%s", home.Header.Get("Server"), home.Header.Get("X-Powered-By"),
-		generator.Find(home.Body))
-	for _, m := range product.FindAllStringSubmatch(banners, 8) {
+		generatorPattern.Find(home.Body))
+	const maxProducts = 8
+	for _, m := range productVersionPattern.FindAllStringSubmatch(banners, maxProducts) {
 		s.Products = append(s.Products, vuln.Product{
 			Host:     host,
 			Port:     port,

@@ -31,8 +31,10 @@ func websiteAddCommand() command.Command {
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// --unit is the responsible organization, --from lists the sites that check the website, --every is the
-			// check interval, and --addresses lists the networks that its name may resolve to.
+			// --unit is the responsible organization. --from lists the sites that check the website, and --every is the
+			// check interval. --addresses lists the networks that its name may resolve to. --resolvers adds DNS servers
+			// to the node's own. --trusted lists other domains that belong with the website. --inside marks an internal
+			// website, which may have a private address.
 			name := f.String("name", "", "what people call it")
 			unit := f.String("unit", "", "who answers for it")
 			expect := f.String("expect", "", "words that it must show")
@@ -43,6 +45,8 @@ func websiteAddCommand() command.Command {
 			trusted := f.String("trusted", "", "domains that are not foreign to it")
 			inside := f.Bool("inside", false, "it lies in an inner network")
 			paused := f.Bool("paused", false, "do not look for now")
+			// The numbers are the minimum and maximum number of arguments, and the text describes them in a usage
+			// error.
 			c, err := f.ParseAndDial(args, 2, 2, "an ID and a URL")
 			if err != nil {
 				return err
@@ -58,26 +62,29 @@ func websiteAddCommand() command.Command {
 				Addresses:       split(addresses),
 				Resolvers:       split(resolvers),
 				Trusted:         split(trusted),
-				Inside:          *inside,
+				Internal:        *inside,
 				Paused:          *paused,
 			}
 			for _, site := range split(from) {
 				entry.ProbeFrom = append(entry.ProbeFrom, identity.Site(site))
 			}
-			return reportDone(f, "is saved", SaveWebsites(ctx, c, entry))
+			return reportDone(f,
+				"is saved", SaveWebsites.Do(ctx, c, api.BodyOf(WebsiteList{Websites: []website.Entry{entry}})))
 		},
 	}
 }
 
-func reportDone(f *command.Flags, status string, err error) error {
+// reportDone prints the website's ID, which is the first argument of the command, and doneMessage if err is nil. It
+// returns err.
+func reportDone(f *command.Flags, doneMessage string, err error) error {
 	if err == nil {
-		f.Notef("%s %s\n", f.Args[0], command.Word(status))
+		f.Notef("%s %s\n", f.Args[0], command.Word(doneMessage))
 	}
 	return err
 }
 
-// websiteActionCommand returns a command that acts on one website. If warning is not empty, it is a format for the
-// website's ID, and the command asks for confirmation with it.
+// websiteActionCommand returns a command that calls do for one website. If warning is not empty, the command first asks
+// for confirmation. warning is then the prompt, with a %s for the website's ID.
 func websiteActionCommand(
 	verb, summary, help, doneMessage, warning string, do func(context.Context, *api.Client, string) error,
 ) command.Command {
@@ -106,13 +113,13 @@ func websiteActionCommand(
 
 func websiteRemoveCommand() command.Command {
 	return websiteActionCommand("remove", "stop monitoring a website", "Its alerts and evidence stay.", "is removed",
-		"Website %s will be removed, and no site will monitor it any more.", RemoveWebsite)
+		"Website %s will be removed, and no site will monitor it any more.", onWebsite(RemoveWebsite))
 }
 
 func websiteCheckCommand() command.Command {
 	return websiteActionCommand("check", "check a website from every probe site now",
 		"If an authorisation is on file, it is also checked for vulnerabilities.",
-		"is being checked: see fengsui website show", "", CheckWebsite)
+		"is being checked: see fengsui website show", "", onWebsite(CheckWebsite))
 }
 
 func websiteAcceptCommand() command.Command {
@@ -120,11 +127,13 @@ func websiteAcceptCommand() command.Command {
 		"Review them first with `fengsui website show`.", "is accepted as it is now",
 		"The current changes of website %s will be accepted as harmless, and will raise no more alerts.",
 		func(ctx context.Context, c *api.Client, id string) error {
-			row, err := Website(ctx, c, "", id)
+			row, err := Website.Call(ctx, c, WebsiteInput{ID: id})
 			if err != nil {
 				return err
 			}
-			return AcceptWebsite(ctx, c, id, append([]string{}, row.AcceptableFindings()...))
+			// The list must not be nil, which would be sent as null.
+			findings := append([]string{}, row.AcceptableFindings()...)
+			return AcceptWebsite.Do(ctx, c, AcceptWebsiteInput{ID: id, Body: WebsiteAcceptance{findings}})
 		})
 }
 
@@ -145,7 +154,7 @@ func websiteListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			overview, err := Websites(ctx, c, website.Filter{
+			overview, err := Websites.Call(ctx, c, website.Filter{
 				Scope: *scope,
 				Only:  *only,
 				Limit: *limit,
@@ -155,13 +164,14 @@ func websiteListCommand() command.Command {
 				return err
 			}
 			defer f.Notef("%d of %d websites\n", len(overview.Rows), overview.All)
+			// "reach" is the reachability, such as up or down. "owner" is the site that added the website.
 			return command.PrintAll(f, overview.Rows, []string{"id", "owner", "reach", "available", "troubles", "url…"},
 				func(r website.Row) []any {
 					var problems []string
 					for _, kind := range r.Problems {
 						problems = append(problems, e.T(string(kind)))
 					}
-					// This counts the attachments that could not be analysed.
+					// UnreadAttachments is the number of attachments that could not be analysed.
 					if r.UnreadAttachments > 0 {
 						problems = append(problems, e.Sprintf("(%d unread)", r.UnreadAttachments))
 					}
@@ -174,7 +184,7 @@ func websiteListCommand() command.Command {
 	}
 }
 
-// availability formats the share of checks that succeeded, rounded down to a hundredth of a percent.
+// availability formats the share of checks (rounds) that succeeded, rounded down to a hundredth of a percent.
 func availability(r website.Row) string {
 	if r.Rounds == 0 {
 		return ""
@@ -195,7 +205,7 @@ func websiteShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			r, err := Website(ctx, c, *owner, f.Args[0])
+			r, err := Website.Call(ctx, c, WebsiteInput{ID: f.Args[0], Owner: *owner})
 			if err != nil {
 				return err
 			}
@@ -219,7 +229,8 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 		lines = append(lines, name, strings.TrimSpace(e.Sprintf(format, args...)))
 	}
 	add("from", "%s: %s", probe.Site, command.Word(probe.Reach))
-	// Print the probe site's latest observation, including its vulnerability scans.
+	// The remaining lines show the probe site's latest observation of the website. In the output, a "round" is a
+	// regular check and a "checkup" is a vulnerability scan.
 	observation := probe.Sighting
 	if observation == nil {
 		return lines
@@ -232,28 +243,31 @@ func probeSiteLines(e command.Env, probe website.ProbeSite) (lines []any) {
 	if c := observation.Certificate; c != nil {
 		add("certificate", "of %s, until %s", c.Issuer, command.FormatTime(c.Until))
 	}
-	for _, r := range observation.Names {
+	for _, r := range observation.Resolutions {
 		add("resolver", "%s: %s%s", cmp.Or(r.Resolver, e.T("local")), strings.Join(r.Addresses, " "),
 			e.Message(r.Error))
 	}
-	add("browser", "%s %s", command.FormatTime(observation.Browser.At), e.Message(observation.Browser.Error))
+	add("browser", "%s %s", command.FormatTime(observation.BrowserPass.At), e.Message(observation.BrowserPass.Error))
 	var signs []webpage.Sign
 	for _, f := range observation.Findings {
 		signs = append(signs, f.Sign)
 	}
+	// Sort the signs by weight and remove duplicates. A limit of len(signs) per kind keeps all others.
 	lines = append(lines, signLines(e, webpage.MostSuspicious(signs, len(signs)))...)
-	for _, file := range observation.Unread {
+	for _, file := range observation.UnreadAttachments {
 		add("unread", "%s: %s", file.URL, e.Message(file.Why))
 	}
-	if more := observation.UnreadCount - len(observation.Unread); more > 0 {
+	if more := observation.UnreadCount - len(observation.UnreadAttachments); more > 0 {
 		add("unread", "%d more attachments", more)
 	}
+	// An episode is a period during which the website had findings of one kind.
 	for _, episode := range observation.Episodes {
 		if episode.Evidence != "" {
 			add("evidence", "%s %s (%s, %s)", probe.Site, episode.Evidence, command.Word(episode.Kind),
 				command.FormatTime(episode.Since))
 		}
 	}
+	// Permit is the reference of the authorisation under which a scan ran.
 	for _, c := range observation.Scans {
 		add("checkup", "%s under %s: %d vulnerabilities in %d requests %s", command.FormatTime(c.At), c.Permit,
 			len(c.Vulnerabilities), c.Requests, e.Message(c.Error))
@@ -286,7 +300,8 @@ func websiteEvidenceCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			evidence, err := WebsiteEvidence(ctx, c, f.Args[0], f.Args[1])
+			evidence, err := WebsiteEvidence.Call(ctx, c, WebsiteEvidenceInput{Site: f.Args[0], ID: f.Args[1]})
+			// With --out, write the non-empty files. err keeps the first error, including that of the call above.
 			for name, data := range map[string][]byte{
 				"source.txt": []byte(evidence.Source),
 				"before.jpg": evidence.Before,
@@ -336,7 +351,7 @@ func websiteEvaluateCommand() command.Command {
 			}
 			progress := e.Progress()
 			progress.Show("opening %s …", f.Args[0])
-			result, err := EvaluateURL(ctx, c, f.Args[0])
+			result, err := EvaluateURL.Call(ctx, c, api.BodyOf(URLQuery{f.Args[0]}))
 			progress.Done()
 			if err != nil {
 				return err
@@ -344,13 +359,17 @@ func websiteEvaluateCommand() command.Command {
 			if *f.JSON {
 				return command.PrintJSON(e.Stdout, result)
 			}
-			if result.Partial != "" {
-				f.Notef("analysed in part: %q\n", e.Message(result.Partial))
+			if result.IncompleteReason != "" {
+				f.Notef("analysed in part: %q\n", e.Message(result.IncompleteReason))
 			}
-			if err := command.PrintPairs(e.Stdout,
-				append([]any{"verdict", command.Word(result.Verdict), "url", result.URL},
-					signLines(e, result.Signs)...)...); err != nil || len(result.Trace) == 0 {
+			lines := []any{"verdict", command.Word(result.Verdict), "url", result.URL}
+			lines = append(lines, signLines(e, result.Signs)...)
+			if err := command.PrintPairs(e.Stdout, lines...); err != nil {
 				return err
+			}
+			// Trace lists the requests that the page made.
+			if len(result.Trace) == 0 {
+				return nil
 			}
 			fmt.Fprintln(e.Stdout)
 			return command.PrintAll(f, result.Trace, []string{"request", "status", "bytes", "url…"},
@@ -358,5 +377,12 @@ func websiteEvaluateCommand() command.Command {
 					return []any{s.Type, s.Status, s.Bytes, strings.TrimSpace(s.URL + " " + s.Error)}
 				})
 		},
+	}
+}
+
+// onWebsite returns a function that calls the endpoint for the website with the given id.
+func onWebsite(endpoint api.Endpoint[api.PathID, struct{}]) func(context.Context, *api.Client, string) error {
+	return func(ctx context.Context, c *api.Client, id string) error {
+		return endpoint.Do(ctx, c, api.PathID{ID: id})
 	}
 }

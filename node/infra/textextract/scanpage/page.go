@@ -22,7 +22,8 @@ import (
 	_ "golang.org/x/image/webp"
 )
 
-// SideMin is the minimum longer side, in pixels, of an image that can show a number.
+// SideMin is the minimum length, in pixels, of an image's longer side. A smaller image is treated as an icon, because
+// it is too small to show a legible number such as an ID number.
 const SideMin = 160
 
 const (
@@ -39,21 +40,22 @@ var (
 
 // Page is the input for OCR.
 type Page struct {
-	Image []byte // PGM; nil for an empty page or an icon
-	Lines []Line // top to bottom, if the page has a ruled table; otherwise Image is the page itself
-	Rows  int    // rows that look like text, on a page without such a table
+	Image []byte // the prepared image, in the PGM format; nil for an empty page or an icon
+	Lines []Line // for a page with a ruled table, the lines stacked in Image, top to bottom; otherwise empty
+	Rows  int    // for a page without a ruled table, the estimated number of text lines
 }
 
 // Line is one line of text.
 type Line struct {
-	Shown, Place image.Rectangle // position in Image, and on the original page
-	Cell         bool            // it holds all lines of a cell, separated by spaces
+	Shown, Place image.Rectangle // the line's position in Page.Image, and on the original page
+	Cell         bool            // the line joins all text lines of one table cell, separated by spaces
 }
 
-// Each prepares each page of an image, rotated clockwise by turns quarter turns, and passes it to page.
-func Each(file []byte, turns int, page func(Page)) error {
+// Each prepares each page of an image file, and passes it to yield. It rotates each page clockwise by the given number
+// of quarter turns. It modifies file if that is a TIFF with several pages.
+func Each(file []byte, turns int, yield func(Page)) error {
 	for range pagesMax {
-		config, kind, err := image.DecodeConfig(bytes.NewReader(file))
+		config, format, err := image.DecodeConfig(bytes.NewReader(file))
 		if err == nil && config.Width*config.Height > pixelsMax {
 			return ErrTooLarge
 		}
@@ -62,23 +64,26 @@ func Each(file []byte, turns int, page func(Page)) error {
 			picture, _, err = image.Decode(bytes.NewReader(file))
 		}
 		if err != nil {
-			if kind == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
-				errors.As(err, new(jpeg.UnsupportedError)) {
+			// Every error in a BMP file is treated as an unsupported encoding, and not as damage.
+			unsupported := format == "bmp" || errors.As(err, new(tiff.UnsupportedError)) ||
+				errors.As(err, new(jpeg.UnsupportedError))
+			if unsupported {
 				return ErrFormat
 			}
 			return err
 		}
-		page(prepare(picture, turns))
-		if kind != "tiff" || !nextDirectory(file) {
+		yield(prepare(picture, turns))
+		if format != "tiff" || !advanceTIFFPage(file) {
 			return nil
 		}
 	}
 	return ErrTooLarge
 }
 
-// nextDirectory modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
-// reports whether there is a next page.
-func nextDirectory(file []byte) bool {
+// advanceTIFFPage modifies a TIFF so that its next page becomes the first, which is the one that the decoder reads. It
+// reports whether there is a next page. Each page has an image file directory (IFD), and bytes 4 to 7 of the file hold
+// the offset of the first one.
+func advanceTIFFPage(file []byte) bool {
 	var order binary.ByteOrder = binary.LittleEndian
 	if file[0] == 'M' {
 		order = binary.BigEndian
@@ -102,6 +107,7 @@ func prepare(picture image.Image, turns int) Page {
 	}
 	g := newWhiteImage(size.X, size.Y)
 	draw.Draw(g, g.Rect, picture, picture.Bounds().Min, draw.Over)
+	// Halve the image until it is small enough, and then rotate it.
 	for max(g.Rect.Dx(), g.Rect.Dy()) > sideMax {
 		g = resample(g, (g.Rect.Dx()+1)/2, (g.Rect.Dy()+1)/2, func(x, y float64) (float64, float64) {
 			return 2*x + 0.5, 2*y + 0.5
@@ -113,7 +119,7 @@ func prepare(picture image.Image, turns int) Page {
 	}
 	whiten(g)
 	slope, ink := estimateSkew(g)
-	if ink < 50 {
+	if ink < 50 { // a blank page
 		return Page{}
 	}
 	if slope != 0 {
@@ -125,17 +131,19 @@ func prepare(picture image.Image, turns int) Page {
 	if column, lines := cutTable(g); column != nil {
 		return Page{Image: encodePGM(column), Lines: lines}
 	}
-	rows := countTextRows(g)
-	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 { // a screenshot, or a coarse scan
+	textLines := countTextLines(g)
+	// enlarge a screenshot or a coarse scan, whose characters are small
+	if w, h := g.Rect.Dx(), g.Rect.Dy(); max(w, h) <= sideMax/2 {
 		g = resample(g, 2*w, 2*h, func(x, y float64) (float64, float64) { return x / 2, y / 2 })
 	}
-	return Page{Image: encodePGM(g), Rows: rows}
+	return Page{Image: encodePGM(g), Rows: textLines}
 }
 
-// countTextRows counts the thin bands of ink between empty rows. A photograph has almost none, so it does not matter if
-// OCR finds nothing in it.
-func countTextRows(g *image.Gray) (rows int) {
-	const minRows = 4
+// countTextLines estimates the number of text lines by counting the thin bands of ink between empty pixel rows. It
+// returns 0 for fewer than minLines bands, as in a photograph. The count lets the caller distinguish a page on which
+// OCR failed from an image without text.
+func countTextLines(g *image.Gray) (lines int) {
+	const minLines = 4
 	w := g.Rect.Dx()
 	h := g.Rect.Dy()
 	bandHeight := 0
@@ -147,21 +155,21 @@ func countTextRows(g *image.Gray) (rows int) {
 				ink++
 			}
 		}
-		// A row belongs to a band if more than 2 % of it is ink.
+		// A pixel row belongs to a band if more than 2 % of it is ink.
 		if ink*50 > w {
 			bandHeight++
 			continue
 		}
 		// A band is text if it is at least 3 pixels high and less than a fifteenth of the page's width.
 		if bandHeight >= 3 && bandHeight*15 < w {
-			rows++
+			lines++
 		}
 		bandHeight = 0
 	}
-	if rows < minRows {
+	if lines < minLines {
 		return 0
 	}
-	return rows
+	return lines
 }
 
 func newWhiteImage(width, height int) *image.Gray {
@@ -230,11 +238,21 @@ func whiten(g *image.Gray) {
 					levels[v]++
 				}
 			}
-			background := 255 // the level that the lightest third reaches
-			for n := levels[background]; n*3 < (right-left)*(bottom-top) && background > 110; n += levels[background] {
+			// the background is the grey level of the darkest pixel in the block's lightest third, but at least
+			// darkestBackground
+			background := 255
+			const darkestBackground = 110
+			pixels := (right - left) * (bottom - top)
+			lighter := levels[background]
+			for lighter*3 < pixels && background > darkestBackground {
 				background--
+				lighter += levels[background]
 			}
-			for y := top; y < bottom && background < 255; y++ {
+			if background == 255 {
+				continue // already white
+			}
+			// Brighten the block, so that its background becomes white.
+			for y := top; y < bottom; y++ {
 				for x := left; x < right; x++ {
 					g.Pix[y*w+x] = uint8(min(255, int(g.Pix[y*w+x])*255/background))
 				}
@@ -256,16 +274,19 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 			}
 		}
 	}
-	rows := make([]int, h+2*w)
+	pointsInRow := make([]int, h+2*w)
+	// Use only every stride-th point, so that at most pointsMax points are projected.
 	stride := 1 + len(points)/pointsMax
 	sharpest := 0
 	// try projects the ink along slope. Sharpness is the number of pairs of points that fall into the same row.
 	try := func(slope float64) {
-		clear(rows)
+		clear(pointsInRow)
 		sharpness := 0
 		for i := 0; i < len(points); i += stride {
-			row := &rows[int(float64(w)+float64(points[i][1])-slope*float64(points[i][0])+0.5)]
-			sharpness, *row = sharpness+*row, *row+1
+			x, y := float64(points[i][0]), float64(points[i][1])
+			row := int(float64(w) + y - slope*x + 0.5) // adding w keeps the index positive
+			sharpness += pointsInRow[row]
+			pointsInRow[row]++
 		}
 		if sharpness > sharpest {
 			best, sharpest = slope, sharpness
@@ -276,9 +297,11 @@ func estimateSkew(g *image.Gray) (best float64, ink int) {
 		try(slope)
 	}
 	// Refine the best slope in smaller steps.
-	for around, step := best, -4.0; step <= 4; step++ {
+	around := best
+	for step := -4.0; step <= 4; step++ {
 		try(around + step*0.0004)
 	}
+	// Ignore a skew of less than one pixel across the page.
 	if math.Abs(best)*float64(w) < 1 {
 		best = 0
 	}

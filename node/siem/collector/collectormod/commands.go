@@ -16,29 +16,31 @@ import (
 
 // collectionKind holds the differences between the commands for capture sources and those for log inputs.
 type collectionKind struct {
-	commandName, route string
-	firstArgKey        string // the key that the first argument of add sets
-	// unit is the heading of the count column: "packets" or "lines".
-	unit string
-	list func(api.Settings) []api.CollectorItem
+	commandName string
+	endpoints   CollectionEndpoints
+	firstArgKey string // the key that the first argument of add sets
+	// countHeading is the heading of the count column: "packets" or "lines".
+	countHeading string
+	list         func(api.Settings) []api.CollectorItem
 }
 
 func collectCommands() []command.Command {
 	sources := collectionKind{
-		"capture",
-		RouteSources,
-		"interface",
-		"packets",
-		func(s api.Settings) []api.CollectorItem { return s.Sources },
+		commandName:  "capture",
+		endpoints:    SourceEndpoints,
+		firstArgKey:  "interface",
+		countHeading: "packets",
+		list:         func(s api.Settings) []api.CollectorItem { return s.Sources },
 	}
 	inputs := collectionKind{
-		"input",
-		RouteInputs,
-		"type",
-		"lines",
-		func(s api.Settings) []api.CollectorItem { return s.Inputs },
+		commandName:  "input",
+		endpoints:    InputEndpoints,
+		firstArgKey:  "type",
+		countHeading: "lines",
+		list:         func(s api.Settings) []api.CollectorItem { return s.Inputs },
 	}
 	const persistenceNote = "It takes effect at once and is kept over a restart."
+	// The two numbers after each help text are the minimum and maximum number of arguments, where -1 means no limit.
 	return []command.Command{
 		nodeCommand("capture interfaces", "[--json]", "list the network interfaces of a node's machine",
 			`A mirror port usually has no address, and receives many packets.
@@ -47,7 +49,7 @@ func collectCommands() []command.Command {
 		nodeCommand("capture list", "[--json]", "list what a node captures",
 			`Shows the sources of the configuration file, and those added since.
 
-    fengsui capture list`, 0, 0, sources.print),
+    fengsui capture list`, 0, 0, sources.printAll),
 		nodeCommand("capture add", "INTERFACE [KEY=VALUE…] [--json]",
 			"capture an interface",
 			persistenceNote+` An interface that cannot be opened is refused. Keys: name, filter, promiscuous,
@@ -78,7 +80,7 @@ workers, snaplen, ring, as under capture.sources in `+"`fengsui help config`"+`.
 		nodeCommand("input list", "[--json]", "list the log inputs of a node",
 			`Shows the inputs of the configuration file, and those added since.
 
-    fengsui input list`, 0, 0, inputs.print),
+    fengsui input list`, 0, 0, inputs.printAll),
 		nodeCommand("input add", "TYPE [KEY=VALUE…] [--json]",
 			"add a log input",
 			persistenceNote+` A port that cannot be opened is refused. Types and keys are those under inputs in
@@ -117,8 +119,9 @@ func nodeCommand(
 		Help:    help + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, rest []string) error {
 			f := command.NewFlags(e).ForNode()
-			want := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
-			c, err := f.ParseAndDial(rest, minArgs, maxArgs, want)
+			// The usage error names only the positional arguments.
+			positionalUsage := strings.TrimSpace(strings.TrimSuffix(strings.TrimSuffix(args, "[--json]"), "[--yes]"))
+			c, err := f.ParseAndDial(rest, minArgs, maxArgs, positionalUsage)
 			if err != nil {
 				return err
 			}
@@ -128,10 +131,11 @@ func nodeCommand(
 }
 
 func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := Interfaces(ctx, c)
+	list, err := Interfaces.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
+	// A heading that ends in ">" aligns its column to the right.
 	return command.PrintAll(f, list, []string{"interface", "state", "addresses", "packets>", "captured as"},
 		func(i api.NetworkInterface) []any {
 			state := "up"
@@ -150,23 +154,25 @@ func listInterfaces(ctx context.Context, f *command.Flags, c *api.Client) error 
 		})
 }
 
-func (k collectionKind) print(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
+func (k collectionKind) printAll(ctx context.Context, f *command.Flags, c *api.Client) error {
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
-	return k.table(f, k.list(s)...)
+	return k.printItems(f, k.list(s)...)
 }
 
-func (k collectionKind) table(f *command.Flags, list ...api.CollectorItem) error {
-	return command.PrintAll(f, list, []string{"name", "set by", "state", k.unit + ">", "settings"},
+func (k collectionKind) printItems(f *command.Flags, list ...api.CollectorItem) error {
+	return command.PrintAll(f, list, []string{"name", "set by", "state", k.countHeading + ">", "settings"},
 		func(c api.CollectorItem) []any {
 			var settings []string
 			for _, key := range slices.Sorted(maps.Keys(c.Settings)) {
 				value := fmt.Sprint(c.Settings[key])
+				// Join the items of a list with commas. Sprintln separates them with spaces, which are then replaced.
 				if items, ok := c.Settings[key].([]any); ok {
 					value = strings.ReplaceAll(strings.TrimSpace(fmt.Sprintln(items...)), " ", ",")
 				}
+				// The name has its own column. Numbers and sizes of zero are left out.
 				if key != "name" && !slices.Contains([]string{"0", "0B"}, value) {
 					settings = append(settings, key+"="+value)
 				}
@@ -174,6 +180,7 @@ func (k collectionKind) table(f *command.Flags, list ...api.CollectorItem) error
 			return []any{
 				c.Name,
 				command.Word(c.Origin),
+				// This column shows the translated state, followed by the error if there is one.
 				strings.TrimSuffix(f.T(c.State)+": "+f.Env.Message(c.Error), ": "),
 				c.Count,
 				strings.Join(settings, " "),
@@ -186,15 +193,15 @@ func (k collectionKind) add(ctx context.Context, f *command.Flags, c *api.Client
 }
 
 func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return err
 	}
 	var found *api.CollectorItem
-	// if it comes from the configuration file, the node explains why it cannot be changed
-	for _, one := range k.list(s) {
-		if one.Name == f.Args[0] {
-			found = &one
+	// An item from the configuration file is not rejected here, because the node explains why it cannot be changed.
+	for _, item := range k.list(s) {
+		if item.Name == f.Args[0] {
+			found = &item
 		}
 	}
 	if found == nil {
@@ -204,6 +211,8 @@ func (k collectionKind) change(ctx context.Context, f *command.Flags, c *api.Cli
 	return k.put(ctx, f, c, found.Name, found.Settings)
 }
 
+// put applies the KEY=VALUE arguments to values, and saves them as the item with the given name. An empty VALUE removes
+// the key, which restores its default. If name is empty, put adds a new item.
 func (k collectionKind) put(
 	ctx context.Context, f *command.Flags, c *api.Client, name string, values config.Values,
 ) error {
@@ -217,26 +226,33 @@ func (k collectionKind) put(
 			delete(values, key)
 		}
 	}
-	saved, err := PutCollected(ctx, c, k.route, name, api.CollectRequest{Settings: values})
+	request := api.CollectRequest{Settings: values}
+	var saved api.CollectorItem
+	var err error
+	if name == "" {
+		saved, err = k.endpoints.Add.Call(ctx, c, api.BodyOf(request))
+	} else {
+		saved, err = k.endpoints.Change.Call(ctx, c, changeInput{Name: name, Body: request})
+	}
 	if err != nil {
 		return err
 	}
-	return k.table(f, saved)
+	return k.printItems(f, saved)
 }
 
 func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
 	prompt := "The node will stop capturing %s, and will not see attacks in that traffic. Its alerts and events stay."
-	if k.route == RouteInputs {
+	if k.endpoints == InputEndpoints {
 		prompt = "The node will stop collecting logs with the input %s. Its stored logs stay."
 	}
 	if err := f.Confirm(prompt, f.Args[0]); err != nil {
 		return err
 	}
-	return RemoveCollected(ctx, c, k.route, f.Args[0])
+	return k.endpoints.Remove.Do(ctx, c, nameInput{Name: f.Args[0]})
 }
 
 func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := LastPackets(ctx, c, f.Args[0])
+	list, err := LastPackets.Call(ctx, c, nameInput{Name: f.Args[0]})
 	if err != nil {
 		return err
 	}
@@ -253,7 +269,7 @@ func lastPackets(ctx context.Context, f *command.Flags, c *api.Client) error {
 }
 
 func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
-	list, err := LastLines(ctx, c, f.Args[0])
+	list, err := LastLines.Call(ctx, c, nameInput{Name: f.Args[0]})
 	if err != nil {
 		return err
 	}
@@ -263,14 +279,14 @@ func lastLines(ctx context.Context, f *command.Flags, c *api.Client) error {
 }
 
 func homeNetworks(ctx context.Context, f *command.Flags, c *api.Client) error {
-	s, err := Settings(ctx, c)
-	switch {
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	// Without arguments, the command only shows the networks.
-	case err != nil || len(f.Args) == 0:
-	case slices.Equal(f.Args, []string{"default"}):
-		s.HomeNetworks, err = SetHomeNetworks(ctx, c, nil)
-	default:
-		s.HomeNetworks, err = SetHomeNetworks(ctx, c, f.Args)
+	if err == nil && len(f.Args) > 0 {
+		networks := []string{} // an empty list restores the default
+		if !slices.Equal(f.Args, []string{"default"}) {
+			networks = append(networks, f.Args...)
+		}
+		s.HomeNetworks, err = SetHomeNetworks.Call(ctx, c, api.BodyOf(HomeNetworksRequest{networks}))
 	}
 	if err != nil {
 		return err
@@ -286,12 +302,12 @@ func keepEvidence(ctx context.Context, f *command.Flags, c *api.Client) error {
 	if len(f.Args) == 1 && f.Args[0] != "on" && f.Args[0] != "off" {
 		return command.Usagef("want on or off, not %q", f.Args[0])
 	}
-	s, err := Settings(ctx, c)
+	s, err := Settings.Call(ctx, c, api.NoInput{})
 	if err == nil && s.Evidence.Keep && slices.Contains(f.Args, "off") {
 		err = f.Confirm("The packets of new alerts will not be kept, so their requests and responses cannot be shown.")
 	}
 	if err == nil && len(f.Args) == 1 {
-		s.Evidence, err = KeepEvidence(ctx, c, f.Args[0] == "on")
+		s.Evidence, err = KeepEvidence.Call(ctx, c, api.BodyOf(KeepEvidenceRequest{Keep: f.Args[0] == "on"}))
 	}
 	if err != nil {
 		return err

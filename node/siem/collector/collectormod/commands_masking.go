@@ -33,14 +33,16 @@ it with masking_file in the configuration, or for sites below: fengsui policy is
 
 func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
-	on := f.String("on", "answers", "which way out")
+	// --on selects the way in which the data leaves the site. Each way has its own masking.
+	destinationName := f.String("on", "answers", "which way out")
+	// Declare that the output is a list, in which each printed JSON object is one row.
 	f.Rows("")
 	if err := f.ParseArgs(args, 0, 1, "at most one file of rules"); err != nil {
 		return err
 	}
-	where, ok := privacy.ParseDestination(*on)
+	destination, ok := privacy.ParseDestination(*destinationName)
 	if !ok {
-		return command.Usagef("--on %s: want answers, sharing or exports", *on)
+		return command.Usagef("--on %s: want answers, sharing or exports", *destinationName)
 	}
 	rules, err := privacy.Parse("built in", privacy.Builtin)
 	if err != nil {
@@ -51,18 +53,21 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if err != nil {
 			return fmt.Errorf("read rules: %w", err)
 		}
-		more, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
+		fileRules, err := privacy.Parse(f.Args[0], string(document.PlainText(content)))
 		if err != nil {
 			return command.Usagef("%v", err)
 		}
-		rules = append(rules, more...)
+		rules = append(rules, fileRules...)
 	}
-	set, err := packSet("")
+	// A pack holds the rules that parse the logs of one kind of device. With no directory given, only the built-in
+	// packs are compiled.
+	packs, err := compilePacks("")
 	if err != nil {
 		return err
 	}
-	reader := normalize.NewReader(normalize.NewPacks(set))
-	masker := privacy.NewMasker(rules.Transforms(where, nil))
+	reader := normalize.NewReader(normalize.NewPacks(packs))
+	// This command passes no encryption keys (nil), so values that a node would encrypt are hidden instead.
+	masker := privacy.NewMasker(rules.Transforms(destination, nil))
 	in := bufio.NewScanner(e.Stdin)
 	in.Buffer(nil, logs.FrameMax)
 	for in.Scan() && ctx.Err() == nil {
@@ -70,18 +75,19 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 		if len(line) == 0 {
 			continue
 		}
-		var h logs.Header
-		h.Read(line, time.Now(), logs.China())
+		var header logs.Header
+		// A timestamp without a time zone is taken to be in China Standard Time.
+		header.Read(line, time.Now(), logs.China())
 		var ev event.Event
 		ev.Reset("", time.Now())
 		ev.Bytes(event.EventOriginal, line)
-		reader.Line(line, &h, normalize.Hints{Received: time.Now()}, &ev)
-		out := ev.Clone()
-		masker.Event(out)
+		reader.Line(line, &header, normalize.Hints{Received: time.Now()}, &ev)
+		masked := ev.Clone()
+		masker.Event(masked)
 		if *f.JSON {
-			_, err = fmt.Fprintf(e.Stdout, "%s\n", out.AppendJSON(nil))
+			_, err = fmt.Fprintf(e.Stdout, "%s\n", masked.AppendJSON(nil))
 		} else {
-			err = showMasked(e, &ev, out)
+			err = showMasked(e, &ev, masked)
 		}
 		if err != nil {
 			return err
@@ -91,12 +97,14 @@ func runMaskingTest(ctx context.Context, e command.Env, args []string) error {
 }
 
 // showMasked prints the masked line, and the fields that masking has changed.
-func showMasked(e command.Env, in, out *event.Event) error {
-	rows := []any{"line", terminal.Clean(out.Text(event.EventOriginal))}
-	fields := in.Fields()
-	for i := 0; i < len(fields); i = in.End(i) {
-		name := in.NameOf(&fields[i])
-		if masked := out.TextOf(name); fields[i].Name() != event.EventOriginal && masked != in.TextOf(name) {
+func showMasked(e command.Env, original, maskedEvent *event.Event) error {
+	rows := []any{"line", terminal.Clean(maskedEvent.Text(event.EventOriginal))}
+	fields := original.Fields()
+	// A list occupies several entries of fields. End returns the index after the whole value.
+	for i := 0; i < len(fields); i = original.End(i) {
+		name := original.NameOf(&fields[i])
+		if masked := maskedEvent.TextOf(name); fields[i].Name() != event.EventOriginal &&
+			masked != original.TextOf(name) {
 			if masked == "" {
 				masked = e.T("(left out)")
 			}

@@ -22,6 +22,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// normalizeTestCommand returns the command that traces how log lines are parsed by mapping packs. A mapping pack maps
+// one product's log format to event fields.
 func normalizeTestCommand() command.Command {
 	return command.Command{
 		Name:    "normalize test",
@@ -66,14 +68,15 @@ func normalizePacksCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			set, err := packSet(*dir)
+			set, err := compilePacks(*dir)
 			if err != nil {
 				return err
 			}
 			return command.PrintAll(f, set.Describe(), []string{"pack", "programs", "markers"},
 				func(about normalize.About) []any {
+					// A marker is a piece of text whose presence in a line selects the pack.
 					markers := joinFirstFew(about.Markers, "  ")
-					// Such a pack is tried when no other pack matches.
+					// A pack with Guesses set is tried when no other pack matches.
 					if markers == "" && about.Guesses {
 						markers = e.T("(guesses)")
 					}
@@ -93,8 +96,8 @@ func joinFirstFew(list []string, sep string) string {
 	return s
 }
 
-// packSet compiles the built-in packs, and those of a directory.
-func packSet(dir string) (*normalize.Set, error) {
+// compilePacks compiles the built-in packs, and those in dir unless dir is empty.
+func compilePacks(dir string) (*normalize.Set, error) {
 	sources := normalize.Builtin()
 	if dir != "" {
 		more, err := normalize.ReadDirectory(dir)
@@ -109,13 +112,16 @@ func packSet(dir string) (*normalize.Set, error) {
 func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dir := f.String("packs", "", "")
-	f.Rows("")
-	from := &logs.Sender{}
-	f.Func("encoding", "", func(name string) (err error) { from.Encoding, err = logs.ParseEncoding(name); return err })
+	f.Rows("") // each printed JSON object is one row
+	sender := &logs.Sender{}
+	f.Func("encoding", "", func(name string) (err error) {
+		sender.Encoding, err = logs.ParseEncoding(name)
+		return err
+	})
 	if err := f.ParseArgs(args, 1, 1, "the name of a pack, or auto"); err != nil {
 		return err
 	}
-	set, err := packSet(*dir)
+	set, err := compilePacks(*dir)
 	if err != nil {
 		return err
 	}
@@ -125,22 +131,25 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 	} else if !set.Has(hints.Pack) {
 		return command.Usagef("there is no pack %q; there are auto, %s", hints.Pack, strings.Join(set.Names(), ", "))
 	}
-	from.Pack = hints.Pack
-	r := logread.New(normalize.NewPacks(set), &logread.Memory{})
-	r.Explain = true
+	sender.Pack = hints.Pack
+	parser := logread.New(normalize.NewPacks(set), &logread.Memory{})
+	parser.Explain = true
 	var ev event.Event
-	var b strings.Builder
-	show := func(*logs.Sender) {
+	var output strings.Builder
+	// showEvent writes ev, the event that was parsed last, to output. It is also the callback of Flush, which passes a
+	// sender.
+	showEvent := func(*logs.Sender) {
 		if ev.Time == 0 { // a node would use the time of arrival
 			ev.Time = time.Now().UnixNano()
 		}
 		if *f.JSON {
-			b.Write(append(ev.AppendJSON(nil), '\n'))
+			output.Write(append(ev.AppendJSON(nil), '\n'))
 			return
 		}
-		t := r.Trace()
+		trace := parser.Trace()
+		// The explanation already shows the original line, so do not repeat it as a field.
 		ev.Remove(event.EventOriginal)
-		printExplanation(e.TranslatingWriter(&b), t.Line, &t.Header, &t.Packs, &ev)
+		printExplanation(e.TranslatingWriter(&output), trace.Line, &trace.Header, &trace.Packs, &ev)
 	}
 	in, err := logfile.NewReader(e.Stdin)
 	for err == nil && ctx.Err() == nil {
@@ -148,16 +157,21 @@ func runNormalizeTest(ctx context.Context, e command.Env, args []string) error {
 		cutoff := time.Time{}
 		line, err = in.Next()
 		if err != nil {
-			// At the end of the input, flush all incomplete entries. Before that, the zero cutoff flushes none.
 			cutoff = time.Now()
-		} else if r.Line(from, line, time.Now(), &ev).IsEvent() || r.Trace().Packs.Fate == normalize.Dropped {
-			show(from)
+		} else {
+			completedEvent := parser.Line(sender, line, time.Now(), &ev).IsEvent()
+			// A line that a pack has deliberately dropped is explained too.
+			if completedEvent || parser.Trace().Packs.Fate == normalize.Dropped {
+				showEvent(sender)
+			}
 		}
-		r.Flush(cutoff, time.Now(), &ev, show)
-		if _, err := fmt.Fprint(e.Stdout, b.String()); err != nil {
+		// A log entry may span several lines. Flush emits the incomplete entries that have been pending since before
+		// cutoff. At the end of the input, that is all of them. Until then, the zero cutoff flushes none.
+		parser.Flush(cutoff, time.Now(), &ev, showEvent)
+		if _, err := fmt.Fprint(e.Stdout, output.String()); err != nil {
 			return err
 		}
-		b.Reset()
+		output.Reset()
 	}
 	if errors.Is(err, io.EOF) {
 		return nil
@@ -170,28 +184,30 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 	localize.Fprintf(w, "line     %s\n", terminal.Clean(string(line)))
 	localize.Fprintf(w, "header   host %s, program %s, pid %s, time %s\n", orDash(h.Host), orDash(h.Program),
 		orDash(h.PID), command.FormatTime(h.Time))
-	// Each try is one mapping pack. Its steps extract slots, the named parts of the line; Fits means that a pack or
-	// step matched.
-	for _, t := range explanation.Tries {
+	// Each attempt tries one mapping pack. A slot is a named part of the line. Each step applies a reader (a parser) to
+	// one slot, and extracts further slots. Fits means that a pack or step matched.
+	for _, attempt := range explanation.Tries {
 		verdict := "does not read it"
-		if t.Fits {
+		if attempt.Fits {
 			verdict = "reads it"
 		}
-		localize.Fprintf(w, "pack     %s %s\n", t.Pack, localize.T(w, verdict))
-		for _, s := range t.Steps {
+		localize.Fprintf(w, "pack     %s %s\n", attempt.Pack, localize.T(w, verdict))
+		for _, step := range attempt.Steps {
 			switch {
-			case s.Fits:
-				localize.Fprintf(w, "  fits   %s\n", terminal.Clean(localize.Sprintf(w, "%s on %s", s.Reader, s.Slot)))
-			case s.Want != "":
+			case step.Fits:
+				localize.Fprintf(w, "  fits   %s\n",
+					terminal.Clean(localize.Sprintf(w, "%s on %s", step.Reader, step.Slot)))
+			case step.Want != "":
 				localize.Fprintf(w, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", s.Reader, s.At+1, s.Want)))
+					terminal.Clean(localize.Sprintf(w, "%s at column %d: expected %q", step.Reader, step.At+1,
+						step.Want)))
 			default:
 				localize.Fprintf(w, "  stops  %s\n",
-					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", s.Reader, s.Slot)))
+					terminal.Clean(localize.Sprintf(w, "%s on %s: nothing found", step.Reader, step.Slot)))
 			}
 		}
-		if t.Fits {
-			printSlots(w, "slot", t.Slots)
+		if attempt.Fits {
+			printSlots(w, "slot", attempt.Slots)
 		}
 	}
 	if explanation.Fate == normalize.Dropped {
@@ -208,15 +224,16 @@ func printExplanation(w io.Writer, line []byte, h *logs.Header, explanation *nor
 		}
 		localize.Fprintf(w, "  %s = %s\n", terminal.Clean(ev.NameOf(&list[i])), terminal.Clean(value))
 	}
+	// If the last pack matched, list the slots that it did not map to any field.
 	if n := len(explanation.Tries); n > 0 && explanation.Tries[n-1].Fits {
 		printSlots(w, "unused", explanation.Tries[n-1].Unused)
 	}
 	fmt.Fprintln(w)
 }
 
-func printSlots(b io.Writer, title string, list []normalize.Slot) {
+func printSlots(w io.Writer, title string, list []normalize.Slot) {
 	for _, s := range list {
-		localize.Fprintf(b, "  %s %s = %s\n", localize.T(b, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
+		localize.Fprintf(w, "  %s %s = %s\n", localize.T(w, title), terminal.Clean(s.Name), terminal.Clean(s.Value))
 	}
 }
 
@@ -234,7 +251,7 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 	if err := f.ParseArgs(args, 1, 1000, "files or directories of samples"); err != nil {
 		return err
 	}
-	set, err := packSet(*dir)
+	set, err := compilePacks(*dir)
 	if err != nil {
 		return err
 	}
@@ -242,7 +259,8 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 	if err != nil {
 		return err
 	}
-	r := normalize.NewReader(normalize.NewPacks(set))
+	parser := normalize.NewReader(normalize.NewPacks(set))
+	// A heading that ends in ">" is right-aligned. The columns are the file's name and its sampleCount.
 	table := terminal.NewTable("file", "lines>", "all fields>", "severity>", "fields>", "expected>")
 	var notes strings.Builder
 	total := sampleCount{}
@@ -251,17 +269,18 @@ func runNormalizeSamples(_ context.Context, e command.Env, args []string) error 
 		if err != nil {
 			return err
 		}
-		c := sampleCount{}
+		fileCount := sampleCount{}
 		for _, l := range lines {
-			res := sample.Check(r, l, time.Now())
-			c.add(&res)
+			res := sample.Check(parser, l, time.Now())
+			fileCount.add(&res)
 			if *all || !res.FieldsCorrect() || !res.SeverityCorrect() {
 				printSampleResult(e.TranslatingWriter(&notes), file, &res)
 			}
 		}
-		table.Row(filepath.Base(file), c.Lines, c.AllFieldsCorrect, c.SeverityCorrect, c.CorrectFields,
-			c.ExpectedFields)
-		total.merge(c)
+		table.Row(filepath.Base(file), fileCount.Lines, fileCount.AllFieldsCorrect, fileCount.SeverityCorrect,
+			fileCount.CorrectFields,
+			fileCount.ExpectedFields)
+		total.merge(fileCount)
 	}
 	if *f.JSON {
 		if err := command.PrintJSON(e.Stdout, total); err != nil {
@@ -289,12 +308,12 @@ type sampleCount struct {
 	Lines            int `json:"lines"`
 	AllFieldsCorrect int `json:"whole"`    // lines with all fields correct
 	SeverityCorrect  int `json:"graded"`   // lines with the correct severity
-	ExpectedFields   int `json:"expected"` // fields
+	ExpectedFields   int `json:"expected"` // fields for which the samples give an expected value
 	CorrectFields    int `json:"right"`
 }
 
 func (c *sampleCount) add(r *sample.Result) {
-	c.merge(sampleCount{1, 0, 0, r.Fields, r.Fields - len(r.Wrong)})
+	c.merge(sampleCount{Lines: 1, ExpectedFields: r.Fields, CorrectFields: r.Fields - len(r.Wrong)})
 	if r.FieldsCorrect() {
 		c.AllFieldsCorrect++
 	}
@@ -312,21 +331,21 @@ func (c *sampleCount) merge(count sampleCount) {
 }
 
 // printSampleResult writes whether a sample line was parsed as expected, and lists the differences.
-func printSampleResult(b io.Writer, file string, r *sample.Result) {
+func printSampleResult(w io.Writer, file string, r *sample.Result) {
 	pack := r.Pack
 	if pack == "" {
-		pack = localize.T(b, "no pack")
+		pack = localize.T(w, "no pack")
 	}
 	verdict := "differs"
 	if r.FieldsCorrect() && r.SeverityCorrect() {
 		verdict = "holds"
 	}
-	localize.Fprintf(b, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(b, verdict), pack)
+	localize.Fprintf(w, "%s:%d: %s, read by %s\n", filepath.Base(file), r.Line.Number, localize.T(w, verdict), pack)
 	for _, d := range r.Wrong {
-		localize.Fprintf(b, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
+		localize.Fprintf(w, "  %s: expected %s, found %s\n", d.Field, terminal.Clean(d.Want), terminal.Clean(d.Got))
 	}
 	if !r.SeverityCorrect() {
-		localize.Fprintf(b, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
+		localize.Fprintf(w, "  severity: expected %s, found %s\n", r.Line.Severity, r.Severity)
 	}
 }
 

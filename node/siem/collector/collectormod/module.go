@@ -38,15 +38,15 @@ type Module struct {
 	Hooks Hooks
 
 	svc      *collector.Collector
-	Packs    *MappingPacks
-	agents   agentRouter
-	failover *failover.Service
+	Packs    *MappingPacks     // the mapping packs, which are the rules that parse log lines into fields
+	agents   agentRouter       // passes the streams of host agents to the agent input
+	failover *failover.Service // runs an input that several nodes have on only one of them at a time
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies on modules that are created after this one.
 type Hooks struct {
-	// doctormod sets this.
-	Notifies func() (bool, error) // reports whether an alert would notify any person
+	// CanNotify is set by package doctormod.
+	CanNotify func() (bool, error) // reports whether an alert would notify any person
 }
 
 // New returns the module, not yet open.
@@ -85,10 +85,12 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.policy.Handle(policy.KindPacks, m.Packs)
-	if err := m.openLogs(); err != nil {
+	if err := m.openCollector(); err != nil {
 		return err
 	}
 	m.openFailover()
+	// Services start in ascending Order and stop in reverse. Budget is the time allowed for stopping. Why describes
+	// what happens when this service stops, which is the reason for its place in the order.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "logs",
 		Order:   370,
@@ -106,8 +108,9 @@ func (m *Module) ready() error {
 	return m.attachSettings() // not earlier, because an input may name a pack that comes from a policy
 }
 
-func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsPort{m.settings.Manager, m}) }
+func (m *Module) routes(r *api.Router) { settingsRoutes(r, settingsHandler{m.settings.Manager, m}) }
 
+// commands returns the module's commands. The numbers set their order in the help.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(270, maskingTestCommand()),

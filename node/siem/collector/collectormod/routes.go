@@ -10,7 +10,8 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// Routes of a node's capture sources, log inputs and setup. They apply to the node that answers, not to its site.
+// These are the routes for a node's capture sources, log inputs and initial setup. They apply only to the node that
+// serves the request, and not to its whole site.
 const (
 	RouteSettings     = api.Prefix + "/settings"
 	RouteInterfaces   = RouteSettings + "/interfaces"
@@ -21,7 +22,8 @@ const (
 	RouteSetup        = api.Prefix + "/setup"
 )
 
-// HomeNetworksRequest replaces the home networks.
+// HomeNetworksRequest replaces the home networks, which are the addresses that the site treats as its own. An empty
+// list restores the default.
 type HomeNetworksRequest struct {
 	Networks []string `json:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
 }
@@ -31,7 +33,7 @@ type KeepEvidenceRequest struct {
 	Keep bool `json:"keep"`
 }
 
-// LastLine is a log, with personal data and passwords masked.
+// LastLine is one of the log lines that an input received most recently, with personal data and passwords masked.
 type LastLine struct {
 	Time   time.Time `json:"time" doc:"when it came"`
 	Sender string    `json:"sender"`
@@ -46,23 +48,25 @@ type SkipRequest struct {
 // auditTextMax is the maximum length of a change's description in the audit trail.
 const auditTextMax = 500
 
-// auditChange records a change of settings in the audit trail, with the request and any refusal, and returns the
-// change's error.
-func auditChange(ctx context.Context, r *api.Router, call, name string, request any, err error) error {
-	object, refused := name, ""
+// auditChange records a change of settings in the audit trail. name is the changed item, or "" if there is none. err is
+// the result of the change. The record includes the request and the code of any error.
+//
+// auditChange returns err converted to an API problem, or nil.
+func auditChange(ctx context.Context, r *api.Router, operationID, name string, request any, err error) error {
+	description, errorCode := name, ""
 	if text, marshalErr := json.Marshal(request); request != nil && marshalErr == nil {
-		object = strings.TrimSpace(name + " " + string(text))
+		description = strings.TrimSpace(name + " " + string(text))
 	}
-	if len(object) > auditTextMax {
-		object = strings.ToValidUTF8(object[:auditTextMax], "") + "…"
+	if len(description) > auditTextMax {
+		description = strings.ToValidUTF8(description[:auditTextMax], "") + "…"
 	}
 	if err != nil {
-		p := r.Problem(ctx, call, err)
+		p := r.Problem(ctx, operationID, err)
 		err = p
-		refused = string(p.Code)
+		errorCode = string(p.Code)
 	}
 	if r.Core.Recorder != nil {
-		r.Core.Recorder.RecordCall(ctx, call, object, refused)
+		r.Core.Recorder.RecordCall(ctx, operationID, description, errorCode)
 	}
 	return err
 }
@@ -71,76 +75,40 @@ type nameInput struct {
 	Name string `path:"name" maxLength:"256"`
 }
 
-func settingsRoutes(r *api.Router, settings settingsPort) {
+func settingsRoutes(r *api.Router, settings settingsHandler) {
 	const tag = "settings"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSettings,
-		ID:      "settings",
-		Need:    user.RightSystem,
-		Summary: "What this node collects, and where each setting comes from",
-	},
+	api.Handle(r, tag, Settings,
 		func(context.Context, *api.NoInput) (api.Settings, error) { return settings.Settings(), nil })
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteInterfaces,
-		ID:      "interfaces",
-		Need:    user.RightSystem,
-		Summary: "The network interfaces of this node's machine",
-	},
+	api.Handle(r, tag, Interfaces,
 		func(context.Context, *api.NoInput) ([]api.NetworkInterface, error) { return settings.Interfaces() })
-	collectRoutes(r, settings, tag, RouteSources, "source", "a capture source", settingsPort.PutSource,
-		settingsPort.RemoveSource)
-	collectRoutes(r, settings, tag, RouteInputs, "input", "a log input", settingsPort.PutInput,
-		settingsPort.RemoveInput)
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSources + "/{name}/packets",
-		ID:      "last-packets",
-		Audited: true,
-		Need:    user.RightAlerts,
-		Summary: "Headers of some of a source's newest packets",
-	},
+	addCollectorRoutes(r, settings, tag, SourceEndpoints, settingsHandler.PutSource,
+		settingsHandler.RemoveSource)
+	addCollectorRoutes(r, settings, tag, InputEndpoints, settingsHandler.PutInput,
+		settingsHandler.RemoveInput)
+	api.Handle(r, tag, LastPackets,
 		func(_ context.Context, in *nameInput) ([]api.LastPacket, error) {
 			return settings.LastPackets(in.Name)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteInputs + "/{name}/lines",
-		ID:      "last-lines",
-		Need:    user.RightAlerts,
-		Summary: "The newest logs of an input, masked",
-	},
+	api.Handle(r, tag, LastLines,
 		func(ctx context.Context, in *nameInput) ([]LastLine, error) {
 			return settings.LastLines(ctx, in.Name)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteHomeNetworks,
-		ID:      "set-home-networks",
-		Need:    user.RightSystem,
-		Summary: "Say which addresses are inside",
-	},
+	api.Handle(r, tag, SetHomeNetworks,
 		func(ctx context.Context, in *api.Body[HomeNetworksRequest]) (api.HomeNetworks, error) {
 			out, err := settings.SetHomeNetworks(ctx, in.Body.Networks)
 			return out, auditChange(ctx, r, "set-home-networks", "", in.Body, err)
 		})
-	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteKeepEvidence,
-		ID:      "keep-evidence",
-		Need:    user.RightSystem,
-		Summary: "Say whether the packets behind alerts are kept",
-	},
+	api.Handle(r, tag, KeepEvidence,
 		func(ctx context.Context, in *api.Body[KeepEvidenceRequest]) (api.EvidenceSetting, error) {
 			out, err := settings.KeepEvidence(ctx, in.Body.Keep)
 			return out, auditChange(ctx, r, "keep-evidence", "", in.Body, err)
 		})
 	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteSetup,
-		ID:      "setup",
-		Need:    user.RightViewSite,
+		Method: "GET",
+		Path:   RouteSetup,
+		ID:     "setup",
+		Need:   user.RightViewSite,
+		// The operation reports the progress of this node's initial setup, step by step.
 		Summary: "How far the first steps at this node are",
 	},
 		func(context.Context, *api.NoInput) (api.Setup, error) { return settings.Setup() })
@@ -149,10 +117,11 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 		Body SkipRequest
 	}
 	api.Handle(r, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteSetup + "/{step}",
-		ID:      "skip-setup-step",
-		Need:    user.RightSystem,
+		Method: "PUT",
+		Path:   RouteSetup + "/{step}",
+		ID:     "skip-setup-step",
+		Need:   user.RightSystem,
+		// The operation marks a setup step as skipped at this node, or removes that mark.
 		Summary: "Say that a step does not apply at this node",
 	},
 		func(ctx context.Context, in *skipInput) (api.Setup, error) {
@@ -164,63 +133,41 @@ func settingsRoutes(r *api.Router, settings settingsPort) {
 		})
 }
 
-// collectRoutes registers the routes that add, change and remove either capture sources or log inputs.
-func collectRoutes(
+// addCollectorRoutes registers the routes that add, change and remove either capture sources or log inputs. put and
+// remove are the methods of settingsHandler for that kind of item.
+func addCollectorRoutes(
 	router *api.Router,
-	settings settingsPort,
-	tag, path, idSuffix, noun string,
-	put func(settingsPort, context.Context, api.CollectorChange) (api.CollectorItem, error),
-	remove func(settingsPort, context.Context, string) error,
+	settings settingsHandler,
+	tag string,
+	endpoints CollectionEndpoints,
+	put func(settingsHandler, context.Context, api.CollectorChange) (api.CollectorItem, error),
+	remove func(settingsHandler, context.Context, string) error,
 ) {
-	const text = "It takes effect at once and is kept over a restart. What cannot be opened is refused, and nothing changes."
-	save := func(ctx context.Context, call, name string, r api.CollectRequest) (api.CollectorItem, error) {
+	save := func(ctx context.Context, operationID, name string, request api.CollectRequest) (api.CollectorItem, error) {
+		// Operator is set for a caller on the local socket, who may name any file on the machine.
 		out, err := put(settings, ctx, api.CollectorChange{
 			Name:           name,
 			Operator:       api.CallerOf(ctx).Local(),
-			CollectRequest: r,
+			CollectRequest: request,
 		})
-		var audited any = r.Settings
-		if api.CodeOf(err) == api.CodeBadRequest { // an unknown key may be a password
+		var audited any = request.Settings
+		// a rejected setting may be a password under an unknown key, so record no settings
+		if api.CodeOf(err) == api.CodeBadRequest {
 			audited = nil
 		}
-		return out, auditChange(ctx, router, call, name, audited, err)
+		return out, auditChange(ctx, router, operationID, name, audited, err)
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:      "POST",
-		Path:        path,
-		ID:          "add-" + idSuffix,
-		Need:        user.RightSystem,
-		Status:      201,
-		Summary:     "Add " + noun,
-		Description: text,
-	},
+	api.Handle(router, tag, endpoints.Add,
 		func(ctx context.Context, in *api.Body[api.CollectRequest]) (api.CollectorItem, error) {
-			return save(ctx, "add-"+idSuffix, "", in.Body)
+			return save(ctx, endpoints.Add.ID, "", in.Body)
 		})
-	type changeInput struct {
-		Name string `path:"name" maxLength:"256"`
-		Body api.CollectRequest
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:      "PUT",
-		Path:        path + "/{name}",
-		ID:          "change-" + idSuffix,
-		Need:        user.RightSystem,
-		Summary:     "Replace the settings of " + noun,
-		Description: text,
-	},
+	api.Handle(router, tag, endpoints.Change,
 		func(ctx context.Context, in *changeInput) (api.CollectorItem, error) {
-			return save(ctx, "change-"+idSuffix, in.Name, in.Body)
+			return save(ctx, endpoints.Change.ID, in.Name, in.Body)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    path + "/{name}",
-		ID:      "remove-" + idSuffix,
-		Need:    user.RightSystem,
-		Summary: "Remove " + noun + "; what it has collected stays",
-	},
+	api.Handle(router, tag, endpoints.Remove,
 		func(ctx context.Context, in *nameInput) (struct{}, error) {
-			return struct{}{}, auditChange(ctx, router, "remove-"+idSuffix, in.Name, nil,
+			return struct{}{}, auditChange(ctx, router, endpoints.Remove.ID, in.Name, nil,
 				remove(settings, ctx, in.Name))
 		})
 }

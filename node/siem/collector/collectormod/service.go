@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	positionsDir       = "positions"
-	maxSendersInStatus = 100   // per input
-	positionDaysMax    = 36500 // more would overflow a duration
+	positionsDir     = "positions"
+	maxStatusListLen = 100   // entries in each list of an input's status
+	positionDaysMax  = 36500 // limit on the retention of read positions; more would overflow a duration
 )
 
 // inputZone parses the time zone of an input. It returns nil if none is set.
@@ -37,8 +37,9 @@ func inputZone(s string) (*time.Location, error) {
 	return config.ParseZone(s)
 }
 
-// openLogs connects the inputs to the mapping packs, the event journal and the ledger.
-func (m *Module) openLogs() error {
+// openCollector creates the log collector. It connects the inputs to the mapping packs, which parse log lines into
+// fields, and to the event journal, which stores the events. It also accepts connections from agents.
+func (m *Module) openCollector() error {
 	cfg := collector.Config{
 		Clock:        m.Clock,
 		Journal:      m.events.Logs(),
@@ -50,13 +51,21 @@ func (m *Module) openLogs() error {
 		Logger:       m.Log.With("part", "logs"),
 		SendersMax:   m.Limits.Value(limits.InputSenders),
 		MultilineMax: m.Limits.Value(limits.MultilineLogs),
+		// Keep the file read positions of a removed input for the longer of the two configured retention periods.
 		PositionRetention: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
 			positionDaysMax)) * 24 * time.Hour,
+		// Configured reports whether an input still exists. RemoveFile deletes an expired position file through the
+		// inventory of the data directory, so that the deletion is not reported as damage.
 		Configured: m.settings.Manager.HasInput,
 		RemoveFile: m.Inventory.Remove,
 	}
+	// The collector reads the journal back after a crash, so that it does not collect the last lines of files twice.
 	cfg.History = m.events.Journal
-	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() } // lazily: it needs the ledger, which has no leader yet
+	// The TLS configuration is fetched only when an input needs it. It depends on the ledger, the site's replicated
+	// state, which has no leader yet at this point.
+	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() }
+	// Address is called for each event. It tags the event with the network zones, locations, assets and threat
+	// indicators of its addresses.
 	cfg.Address = func(e *event.Event) {
 		m.enrich.Zones.Tag(e)
 		m.enrich.Places.Tag(e)
@@ -84,13 +93,15 @@ func (m *Module) checkInput(in config.Input) error {
 }
 
 func (m *Module) addInput(ctx context.Context, in config.Input) error {
+	// in.Run is the implementation of the input. An agent input gets its connections from this module.
 	if a, ok := in.Run.(*agent.Config); ok && a.Streams == nil {
 		a.Streams = m.agents.run
 	}
+	// An input with failover runs only on the node that currently owns it. Share wraps it accordingly.
 	if in.Failover {
 		in.Run = m.failover.Share(in.Name, in.Run)
 	}
-	// compiles the built-in packs now, so that the first lines do not wait for it
+	// The result is not needed. The call compiles the built-in packs now, so that the first lines do not wait for that.
 	m.Packs.Packs.Has(in.Pack)
 	zone, _ := inputZone(in.Zone)                  // validated by checkInput
 	encoding, _ := logs.ParseEncoding(in.Encoding) // validated with the configuration
@@ -113,28 +124,31 @@ func (m *Module) NewLogEvaluator() collector.Evaluator { return m.sensor.Service
 // attacker.
 func (m *Module) senderSilent(s collector.Silence) {
 	now := time.Now()
-	from := s.From
+	sender := s.From
 	since := s.Since
-	who := from.Name
+	senderNames := sender.Name
+	// Others counts further senders of the input that went silent and get no alert of their own.
 	if s.Others > 0 {
-		who = fmt.Sprintf("%s and %d others", who, s.Others)
+		senderNames = fmt.Sprintf("%s and %d others", senderNames, s.Others)
 	}
 	a := &alert.Alert{
 		ID:       m.Intake.NewID(),
 		Time:     now,
 		Detector: alert.Collection,
-		Msg:      fmt.Sprintf("no logs from %s (%s) since %s", who, from.Input, beijing.Format(since, time.DateTime)),
-		Class:    "Log source silent",
+		Msg: fmt.Sprintf("no logs from %s (%s) since %s", senderNames, sender.Input,
+			beijing.Format(since, time.DateTime)),
+		Class: "Log source silent",
+		// Severities run from 1 (critical) to 4 (low). The action "allowed" means that no traffic was blocked.
 		Severity: 2,
 		Action:   "allowed",
-		Src:      netip.AddrPortFrom(from.Addr, 0),
+		Src:      netip.AddrPortFrom(sender.Addr, 0),
 		Count:    1,
 		First:    since,
 		Last:     now,
 	}
 	class, r, err := alertcodec.AlertRecord(a, m.Site, m.Config.Node, now)
 	if err != nil || !m.Intake.Offer(ingest.Record{Class: class, Record: r}) {
-		m.Log.Error("the silence of a sender could not be reported", "input", from.Input, "error", err)
+		m.Log.Error("the silence of a sender could not be reported", "input", sender.Input, "error", err)
 	}
 }
 
@@ -154,41 +168,43 @@ func (m *Module) InputsStatus() []api.InputStatus {
 			s.Error = in.Err.Error()
 		}
 		s.UnreadableCount = len(in.Unreadable)
-		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxSendersInStatus)] {
+		for _, f := range in.Unreadable[:min(len(in.Unreadable), maxStatusListLen)] {
 			s.UnreadableFiles = append(s.UnreadableFiles, api.UnreadableFile(f))
 		}
-		for _, from := range in.Silent {
+		for _, sender := range in.Silent {
 			s.Silent = append(s.Silent, api.SenderStatus{
-				Name:   from.Name,
-				Lines:  from.Lines,
-				Shed:   from.Shed,
-				Unread: from.Unread,
-				Last:   from.Last,
+				Name:     sender.Name,
+				Lines:    sender.Lines,
+				Shed:     sender.Shed,
+				Unparsed: sender.Unread,
+				Last:     sender.Last,
 			})
 		}
-		for _, from := range in.Senders {
-			s.Lines = s.Lines + from.Lines
-			s.Bytes = s.Bytes + from.Bytes
-			// The next three counters are the lines dropped for lack of capacity, those that were too long, and those
-			// that no mapping pack matched.
-			s.Shed = s.Shed + from.Shed
-			s.Cut = s.Cut + from.Cut
-			s.Unparsed = s.Unparsed + from.Unread
+		for _, sender := range in.Senders {
+			s.Lines = s.Lines + sender.Lines
+			s.Bytes = s.Bytes + sender.Bytes
+			// Shed counts the lines dropped for lack of capacity, and Cut those that were too long. A sender's Unread
+			// counts the lines that no mapping pack could parse.
+			s.Shed = s.Shed + sender.Shed
+			s.Cut = s.Cut + sender.Cut
+			s.Unparsed = s.Unparsed + sender.Unread
 			senderStatus := api.SenderStatus{
-				Name:   from.Name,
-				Lines:  from.Lines,
-				Shed:   from.Shed,
-				Unread: from.Unread,
-				Last:   from.Last,
+				Name:     sender.Name,
+				Lines:    sender.Lines,
+				Shed:     sender.Shed,
+				Unparsed: sender.Unread,
+				Last:     sender.Last,
 			}
-			if from.Clock.Hours != 0 && len(s.ClockOffsets) < maxSendersInStatus {
+			// List the senders whose timestamps are off by whole hours.
+			if sender.Clock.Hours != 0 && len(s.ClockOffsets) < maxStatusListLen {
 				s.ClockOffsets = append(s.ClockOffsets, api.SenderClockOffset{
-					Sender:   from.Name,
-					Hours:    from.Clock.Hours,
-					TimeZone: from.Clock.Zone,
+					Sender:   sender.Name,
+					Hours:    sender.Clock.Hours,
+					TimeZone: sender.Clock.Zone,
 				})
 			}
-			for _, f := range from.Faults {
+			// Faults counts, by kind, the received data that was not a valid log.
+			for _, f := range sender.Faults {
 				s.Malformed += f.Count
 				senderStatus.Malformed = append(senderStatus.Malformed, api.Malformed{
 					Kind:   f.Kind,
@@ -197,7 +213,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 					At:     f.At,
 				})
 			}
-			if len(s.Senders) < maxSendersInStatus {
+			if len(s.Senders) < maxStatusListLen {
 				s.Senders = append(s.Senders, senderStatus)
 			}
 		}
@@ -209,7 +225,7 @@ func (m *Module) InputsStatus() []api.InputStatus {
 // registerInputMetrics registers the metrics of the logs that each input has accepted and dropped.
 func (m *Module) registerInputMetrics() {
 	m.Gauge("fengsui_input_positions", "Files with read positions, also of removed inputs.", m.svc.Positions)
-	for _, c := range []struct {
+	for _, counter := range []struct {
 		name, help string
 		read       func(api.InputStatus) uint64
 	}{
@@ -232,13 +248,13 @@ func (m *Module) registerInputMetrics() {
 		},
 	} {
 		m.AddFamily(telemetry.Family{
-			Name:   c.name,
-			Help:   c.help,
+			Name:   counter.name,
+			Help:   counter.help,
 			Kind:   telemetry.Counter,
 			Labels: []string{"input"},
 			Read: func(emit func(float64, ...string)) {
 				for _, s := range m.InputsStatus() {
-					emit(float64(c.read(s)), s.Name)
+					emit(float64(counter.read(s)), s.Name)
 				}
 			},
 		})

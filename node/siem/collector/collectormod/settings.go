@@ -18,7 +18,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// attachSettings gives the sensor and the collector their sources and inputs.
+// attachSettings lets the settings manager add and remove the sensor's packet capture sources and the collector's log
+// inputs. m.svc is the collector.
 func (m *Module) attachSettings() error {
 	return m.settings.Manager.Attach(settings.Hooks{
 		AddSource: func(ctx context.Context, c config.Capture) error {
@@ -31,25 +32,28 @@ func (m *Module) attachSettings() error {
 	})
 }
 
-// setHomeNet updates every component that depends on the home networks. Rules are recompiled in the background.
-func (m *Module) setHomeNet(rule string) {
-	if err := m.enrich.SetHome(rule, m.Config.Vars); err != nil { // it was validated before
+// setHomeNet updates every component that depends on the home networks, which homeNet gives as the value of HOME_NET.
+// Rules are recompiled in the background.
+func (m *Module) setHomeNet(homeNet string) {
+	// homeNet was validated when it was set, so this is not expected
+	if err := m.enrich.SetHome(homeNet, m.Config.Vars); err != nil {
 		m.Log.Error("the home network could not be updated and is unchanged", "error", err)
 		return
 	}
-	m.detection.Rules.HomeNet.Store(&rule)
-	m.detection.Watch.SetHomeNet(rule)
+	m.detection.Rules.HomeNet.Store(&homeNet)
+	m.detection.Watch.SetHomeNet(homeNet)
 	m.policy.Reconciler.Rebuild(policy.KindRuleset, policy.KindScenario)
 }
 
-type settingsPort struct {
+// settingsHandler serves the settings API. It adds to the manager the calls that need the running sensor and collector.
+type settingsHandler struct {
 	*settings.Manager
 	m *Module
 }
 
 // LastPackets returns the headers of a source's newest packets, to show that it works.
-func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
-	list, ok := p.m.sensor.Service.Last(name)
+func (h settingsHandler) LastPackets(name string) ([]api.LastPacket, error) {
+	list, ok := h.m.sensor.Service.Last(name)
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no source %q", name)
 	}
@@ -59,26 +63,30 @@ func (p settingsPort) LastPackets(name string) ([]api.LastPacket, error) {
 // lineRunesMax is the maximum length of a log in the result of LastLines.
 const lineRunesMax = 2000
 
-// LastLines returns the newest logs of an input, to show that it works. They are masked as in alerts, personal data is
-// encrypted as in search results, and the call is audited like a search.
-func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, error) {
-	events, ok := p.m.svc.Last(name)
+// LastLines returns the newest logs of an input, to show that it works. The logs are masked, and their personal data is
+// encrypted as in search results. The call is audited like a search.
+func (h settingsHandler) LastLines(ctx context.Context, name string) ([]LastLine, error) {
+	events, ok := h.m.svc.Last(name)
 	if !ok {
 		return nil, api.Problemf(api.CodeNotFound, "", "this node has no input %q", name)
 	}
-	p.m.Recorder.RecordSearch(ctx, audit.Search{
+	h.m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: search.Logs,
 		What:  "read the last lines of",
-		Query: p.m.masking.Quote(name),
+		Query: h.m.masking.QuoteForAudit(name),
 	})
-	masks := privacy.NewMasker(p.m.masking.Answers())
-	seals := p.m.masking.Seals.Sealing()
+	// Answers returns the masking rules for query results. The encrypter then encrypts the personal data that remains.
+	masker := privacy.NewMasker(h.m.masking.Answers())
+	encrypter := h.m.masking.Seals.Sealing()
 	out := []LastLine{}
 	for _, e := range events {
-		masks.Start(e)
-		seals.Start(e)
+		// Start collects the event's sensitive values, so that Text can also find them inside other text.
+		masker.Start(e)
+		encrypter.Start(e)
 		protect := func(name event.Name, text string) string {
-			return strings.ToValidUTF8(string(seals.Text(nil, name, masks.Text(nil, name, []byte(text)))), "\ufffd")
+			masked := masker.Text(nil, name, []byte(text))
+			encrypted := encrypter.Text(nil, name, masked)
+			return strings.ToValidUTF8(string(encrypted), "\ufffd")
 		}
 		text := protect(event.EventOriginal, e.Text(event.EventOriginal))
 		if text == "" { // a structured event, such as a flow record
@@ -96,6 +104,7 @@ func (p settingsPort) LastLines(ctx context.Context, name string) ([]LastLine, e
 	return out, nil
 }
 
+// flowText describes an event by its source and destination addresses, or by its kind if either is missing.
 func flowText(e *event.Event) string {
 	from := e.Find(event.SourceIP)
 	to := e.Find(event.DestinationIP)
@@ -106,20 +115,22 @@ func flowText(e *event.Event) string {
 }
 
 // Setup returns the progress of the initial setup.
-func (p settingsPort) Setup() (api.Setup, error) {
-	accounts, err := p.m.Users.Accounts()
+func (h settingsHandler) Setup() (api.Setup, error) {
+	accounts, err := h.m.Users.Accounts()
 	if err != nil {
 		return api.Setup{}, err
 	}
-	// The site is staffed if each of these rights is held by some enabled account.
-	staffed := true
+	// The site has the required staff if each of these rights is held by some enabled account. Stopped holds the reason
+	// why an account is disabled, and is empty otherwise.
+	hasRequiredStaff := true
 	for _, right := range []user.Right{user.RightSystem, user.RightIssue, user.RightTriage} {
-		staffed = staffed &&
+		hasRequiredStaff = hasRequiredStaff &&
 			slices.ContainsFunc(accounts, func(a user.Account) bool { return a.Stopped == "" && a.HasRight(right) })
 	}
-	notifies, err := p.m.Hooks.Notifies()
+	// Notifies reports whether an alert would notify any person.
+	canNotify, err := h.m.Hooks.CanNotify()
 	if err != nil {
 		return api.Setup{}, err
 	}
-	return p.Manager.Setup(staffed, notifies), nil
+	return h.Manager.Setup(hasRequiredStaff, canNotify), nil
 }

@@ -1,12 +1,14 @@
 // Package failover runs a log input that is configured on several nodes of a site on only one of them at a time.
 //
-// The owner of an input is recorded in the site's document store, so a change needs a quorum and is audited. The first
-// node to have the input is its home. When the owner has been down for Config.Grace, another node takes over. When the
-// home is back, it requests the input, and the owner stops reading before it hands the input over.
+// The node that runs an input is its owner. The owner is recorded in the site's document store, so a change needs a
+// quorum and is audited. The first node to have the input is its home. When the owner has been down for Config.Grace,
+// another node takes over. When the home is back, it requests the input, and the owner stops reading before it hands
+// the input over.
 //
-// Read positions are kept in the observation store, and reach the other nodes shortly after the logs are on disk. A
-// takeover therefore loses nothing, but may read the last logs of a failed owner again. A handover names the last
-// position, so only a read that it interrupts is repeated.
+// Read positions are kept in the observation store, a replicated last-writer-wins store. They reach the other nodes
+// shortly after the logs are on disk. A takeover therefore loses nothing, but may read the last logs of a failed owner
+// again. In a planned handover, the new owner waits for the old owner's last position, so only a read that the handover
+// interrupted is repeated.
 package failover
 
 import (
@@ -57,11 +59,12 @@ type assignment struct {
 	Home            string `json:"home"`
 	Owner           string `json:"owner"`            // "" = any node that has the input may take it
 	ReturnRequested bool   `json:"wanted,omitempty"` // the home is back and requests the input
-	Serial          uint64 `json:"serial,omitempty"` // serial of the position at the last handover
+	HandoverSerial  uint64 `json:"serial,omitempty"` // positionSet.Serial when the last owner gave up the input
 }
 
-// positions holds all read positions of an input.
-type positions struct {
+// positionSet holds all read positions of an input. A read position says how far the input has read one of its sources,
+// such as a file.
+type positionSet struct {
 	Node string `json:"node"` // the node that wrote them
 	// Serial increases with every write, so that a new owner can recognize the latest positions.
 	Serial uint64            `json:"serial"`
@@ -70,16 +73,16 @@ type positions struct {
 
 // Service coordinates the shared inputs of one node.
 type Service struct {
-	cfg         Config
-	assignments *docstore.Collection[*assignment]
-	positions   *lwwstore.Collection[positions]
+	cfg          Config
+	assignments  *docstore.Collection[*assignment]
+	positionSets *lwwstore.Collection[positionSet]
 }
 
 // New returns the service. It must be called before the observation store starts running.
 func New(cfg Config) *Service {
 	return &Service{
 		cfg: cfg, assignments: docstore.Open[*assignment](cfg.Docs, "input assignments", inputsMax),
-		positions: lwwstore.NewCollection[positions](cfg.Positions, lwwstore.Options{
+		positionSets: lwwstore.NewCollection[positionSet](cfg.Positions, lwwstore.Options{
 			Name:             "input positions",
 			MaxKeysPerOrigin: inputsMax,
 		}),
@@ -88,23 +91,26 @@ func New(cfg Config) *Service {
 
 // Share returns an input that runs only while this node owns its name.
 func (s *Service) Share(name string, in logs.Input) logs.Input {
-	sum := gmcrypto.SM3([]byte(name)) // a name may be longer than an ID
-	return &sharedInput{Input: in, s: s, name: name, id: hex.EncodeToString(sum[:16])}
+	sum := gmcrypto.SM3([]byte(name)) // the ID is a hash, because a name may be too long for an ID
+	return &sharedInput{Input: in, service: s, name: name, id: hex.EncodeToString(sum[:16])}
 }
 
 // Run releases the assignments of inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
 	for task.Sleep(ctx, 5*pollInterval) {
-		all, _ := s.assignments.All() // the inputs report the error
+		all, _ := s.assignments.All() // each sharedInput reports this error when it reads its assignment
 		for _, a := range all {
-			if me := s.cfg.Node; (a.Owner == me || a.Home == me) && !s.has(a.ID) {
+			me := s.cfg.Node
+			assignedHere := a.Owner == me || a.Home == me
+			if assignedHere && !s.hasInput(a.ID) {
 				next := *a
 				if a.Home == me {
 					next.Home = ""
 					next.ReturnRequested = false
 				}
 				if a.Owner == me {
-					next.Owner, next.Serial = "", s.readPositions(a.ID).Serial
+					next.Owner = ""
+					next.HandoverSerial = s.readPositions(a.ID).Serial
 				}
 				_ = s.commit(ctx, &next, "removed from node "+me) // retried in the next round
 			}
@@ -112,17 +118,17 @@ func (s *Service) Run(ctx context.Context) {
 	}
 }
 
-func (s *Service) has(id string) bool {
+func (s *Service) hasInput(id string) bool {
 	for _, in := range s.cfg.Inputs() {
-		if one, ok := in.(*sharedInput); ok && one.id == id {
+		if shared, ok := in.(*sharedInput); ok && shared.id == id {
 			return true
 		}
 	}
 	return false
 }
 
-func (s *Service) readPositions(id string) positions {
-	p, _, _ := s.positions.Get(s.cfg.Site, id) // only the serial is needed; intake.Position reports the error
+func (s *Service) readPositions(id string) positionSet {
+	p, _, _ := s.positionSets.Get(s.cfg.Site, id) // only the serial is needed; sharedIntake.Position reports errors
 	return p
 }
 
@@ -135,17 +141,18 @@ func (s *Service) commit(ctx context.Context, a *assignment, description string)
 // sharedInput implements logs.Input.
 type sharedInput struct {
 	logs.Input
-	s        *Service
+	service  *Service
 	name, id string
 }
 
-// Standby is implemented by intakes that can show whether their input is on standby.
+// Standby is an optional interface of a logs.Intake, the receiver of an input's lines. Its method is called with true
+// while the input waits for ownership, and with false when the input starts to run on this node.
 type Standby interface{ Standby(waits bool) }
 
 // Run implements logs.Input.
-func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) Run(ctx context.Context, localIntake logs.Intake) error {
 	standby := func(bool) {}
-	if s, ok := to.(Standby); ok {
+	if s, ok := localIntake.(Standby); ok {
 		standby = s.Standby
 	}
 	for {
@@ -153,14 +160,14 @@ func (in *sharedInput) Run(ctx context.Context, to logs.Intake) error {
 			return err
 		}
 		standby(false)
-		if err := in.runAsOwner(ctx, to); err != nil || ctx.Err() != nil {
+		if err := in.runAsOwner(ctx, localIntake); err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
 }
 
 func (in *sharedInput) assignment() (assignment, error) {
-	a, err := in.s.assignments.Get(in.id)
+	a, err := in.service.assignments.Get(in.id)
 	if errors.Is(err, docstore.ErrUnknown) {
 		return assignment{Head: docstore.Head{ID: in.id}, Name: in.name}, nil
 	} else if err != nil {
@@ -170,17 +177,16 @@ func (in *sharedInput) assignment() (assignment, error) {
 }
 
 // acquire returns when this node owns the input and has its position, or when ctx ends.
-func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
-	s, me := in.s, in.s.cfg.Node
+func (in *sharedInput) acquire(ctx context.Context, setStandby func(bool)) error {
+	s, me := in.service, in.service.cfg.Node
 	for s.cfg.WaitCurrent(ctx) != nil {
-		standby(true)
+		setStandby(true)
 		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
 	}
-	// when the owner was last seen alive; since when this node is the owner
-	ownerLastSeen := time.Now()
-	ownedSince := time.Time{}
+	ownerLastSeen := time.Now() // when the owner was last seen alive
+	ownedSince := time.Time{}   // when this node first found that it is the owner
 	for {
 		a, err := in.assignment()
 		if err != nil {
@@ -189,37 +195,44 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 		if a.Owner == me || s.cfg.Alive(a.Owner) {
 			ownerLastSeen = time.Now()
 		}
+		// A case that changes the assignment also sets description. The change is committed below if description is
+		// set.
 		description := ""
 		switch {
 		case a.Owner == me && in.shouldReturnHome(a):
-			a.Owner, a.ReturnRequested, a.Serial, description = a.Home, false,
-				max(a.Serial, s.readPositions(in.id).Serial),
-				"handed back to node "+a.Home
+			a.Owner = a.Home
+			a.ReturnRequested = false
+			a.HandoverSerial = max(a.HandoverSerial, s.readPositions(in.id).Serial)
+			description = "handed back to node " + a.Home
 		case a.Owner == me:
 			if ownedSince.IsZero() {
 				ownedSince = time.Now()
 			}
 			// Start once the previous owner's last position has arrived, or after the timeout.
-			if s.readPositions(in.id).Serial >= a.Serial || time.Since(ownedSince) > positionTimeout {
+			if s.readPositions(in.id).Serial >= a.HandoverSerial || time.Since(ownedSince) > positionTimeout {
 				return nil
 			}
-		case a.Owner == "" || !s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace:
+		case a.Owner == "", // the input has no owner
+			!s.cfg.Alive(a.Owner) && time.Since(ownerLastSeen) >= s.cfg.Grace: // its owner has been down too long
 			a.Owner = me
 			a.ReturnRequested = false
 			description = "taken by node " + me
 			if a.Home == "" {
 				a.Home = me
 			}
+		// This node is the home, but another node runs the input. Request it back.
 		case a.Home == me && !a.ReturnRequested:
 			a.ReturnRequested = true
 			description = "wanted back by node " + me
 		}
-		// If the commit fails, another node was first or there is no quorum, so wait and retry.
-		if description != "" && s.commit(ctx, &a, description) == nil {
-			s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
-			continue
+		if description != "" {
+			// If the commit fails, another node was first or there is no quorum, so wait and retry.
+			if err := s.commit(ctx, &a, description); err == nil {
+				s.cfg.Logger.Info("the assignment of an input has changed", "input", in.name, "change", description)
+				continue
+			}
 		}
-		standby(true)
+		setStandby(true)
 		if !task.Sleep(ctx, pollInterval) {
 			return nil
 		}
@@ -227,44 +240,48 @@ func (in *sharedInput) acquire(ctx context.Context, standby func(bool)) error {
 }
 
 func (in *sharedInput) shouldReturnHome(a assignment) bool {
-	return a.ReturnRequested && a.Home != in.s.cfg.Node && in.s.cfg.Alive(a.Home)
+	return a.ReturnRequested && a.Home != in.service.cfg.Node && in.service.cfg.Alive(a.Home)
 }
 
 // runAsOwner runs the input until it fails, or is assigned to another node.
-func (in *sharedInput) runAsOwner(ctx context.Context, to logs.Intake) error {
+func (in *sharedInput) runAsOwner(ctx context.Context, localIntake logs.Intake) error {
 	ctx, cancel := context.WithCancel(ctx)
+	// Poll the assignment in the background, and stop the input once this node should no longer run it.
 	watch := task.Group{Stop: cancel}
 	defer watch.Wait()
 	defer cancel()
 	watch.Go(func() {
 		for task.Sleep(ctx, pollInterval) {
-			if a, err := in.assignment(); err == nil && (a.Owner != in.s.cfg.Node || in.shouldReturnHome(a)) {
+			if a, err := in.assignment(); err == nil && (a.Owner != in.service.cfg.Node || in.shouldReturnHome(a)) {
 				cancel()
 			}
 		}
 	})
-	positions := &intake{Intake: to, in: in}
+	wrapped := &sharedIntake{Intake: localIntake, input: in}
 	runCtx := ctx
-	if own := logs.ReceiptsOf(ctx); own != nil {
-		runCtx = logs.WithReceipts(ctx, receipts{own, positions})
+	if localReceipts := logs.ReceiptsOf(ctx); localReceipts != nil {
+		runCtx = logs.WithReceipts(ctx, receipts{localReceipts, wrapped})
 	}
-	if err := in.Input.Run(runCtx, positions); ctx.Err() == nil {
+	// If the input was stopped through ctx, its error is not a failure.
+	if err := in.Input.Run(runCtx, wrapped); ctx.Err() == nil {
 		return err
 	}
 	return nil
 }
 
-// intake stores positions where all nodes can read them. Its input reads and writes them from one goroutine.
-type intake struct {
+// sharedIntake wraps a logs.Intake to store read positions where all nodes can read them. It needs no lock, because its
+// input reads and writes positions from one goroutine.
+type sharedIntake struct {
 	logs.Intake
-	in            *sharedInput
+	input         *sharedInput
 	fromOtherNode bool // the last position read was written by another node
 }
 
-// Position implements logs.Intake. An input that was not shared before continues from its local position.
-func (i *intake) Position(key string) ([]byte, error) {
-	s := i.in.s
-	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+// Position implements logs.Intake. It returns the shared read position for key. If there is none, as for an input that
+// was not shared before, it returns the local position.
+func (i *sharedIntake) Position(key string) ([]byte, error) {
+	s := i.input.service
+	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
 	if err != nil {
 		return nil, fmt.Errorf("read the position of %s: %w", key, err)
 	}
@@ -275,19 +292,21 @@ func (i *intake) Position(key string) ([]byte, error) {
 	return i.Intake.Position(key)
 }
 
-// Keep implements logs.Intake.
-func (i *intake) Keep(key string, position []byte) error {
-	s := i.in.s
-	p, _, err := s.positions.Get(s.cfg.Site, i.in.id)
+// Keep implements logs.Intake. It saves the read position for key in the shared store, and locally.
+func (i *sharedIntake) Keep(key string, position []byte) error {
+	s := i.input.service
+	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
 	if err == nil {
 		if p.Values == nil {
 			p.Values = map[string][]byte{}
 		}
-		a, _ := i.in.assignment() // the serial of a handover whose position has not arrived
+		// The new serial must also exceed the assignment's HandoverSerial, because the previous owner's last positions
+		// may not have arrived.
+		a, _ := i.input.assignment()
 		p.Node = s.cfg.Node
-		p.Serial = max(p.Serial, a.Serial) + 1
+		p.Serial = max(p.Serial, a.HandoverSerial) + 1
 		p.Values[key] = position
-		err = s.positions.Put(i.in.id, p)
+		err = s.positionSets.Put(i.input.id, p)
 	}
 	if err != nil {
 		return fmt.Errorf("save the position of %s: %w", key, err)
@@ -295,15 +314,17 @@ func (i *intake) Keep(key string, position []byte) error {
 	return i.Intake.Keep(key, position) // also stored locally, in case the input stops being shared
 }
 
-// receipts wraps logs.Receipts to ignore positions in another node's journal, which are meaningless here.
+// receipts wraps logs.Receipts. A read position includes a point in the journal, the node's store of collected events,
+// and Receipts reports which lines were stored after that point. If another node wrote the position, the point refers
+// to that node's journal, so the wrapper reports no lines.
 type receipts struct {
 	logs.Receipts
-	positions *intake
+	intake *sharedIntake
 }
 
 // Since implements logs.Receipts.
 func (r receipts) Since(point uint64) ([]uint64, error) {
-	if r.positions.fromOtherNode {
+	if r.intake.fromOtherNode {
 		return nil, nil
 	}
 	return r.Receipts.Since(point)

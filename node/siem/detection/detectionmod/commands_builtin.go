@@ -13,6 +13,8 @@ import (
 	"fengsui/node/module/command"
 )
 
+// selectorHelp describes selectors, the arguments that choose built-in detections. The detections are divided into four
+// parts by their engine, such as signatures, and each part into categories.
 const selectorHelp = `A SELECTOR is all, a part (signatures, web, scenarios, sigma), PART/CATEGORY, or the id of a detection.`
 
 func builtinListCommand() command.Command {
@@ -23,33 +25,39 @@ func builtinListCommand() command.Command {
     fengsui builtin list signatures/mining` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The numbers are the minimum and maximum count of arguments, and -1 means no limit.
 			c, err := f.ParseAndDial(args, 0, -1, "")
 			if err != nil {
 				return err
 			}
-			b, err := Builtin(ctx, c, strings.Join(f.Args, " "))
+			listing, err := Builtin.Call(ctx, c, api.BuiltinFilter{Select: strings.Join(f.Args, " ")})
 			switch {
 			case err != nil:
 				return err
 			case len(f.Args) > 0:
-				return command.PrintAll(f, b.Detections, []string{"id", "category", "state", "level", "title…"},
+				return command.PrintAll(f, listing.Detections, []string{"id", "category", "state", "level", "title…"},
 					func(d api.BuiltinDetection) []any {
 						return []any{
 							d.ID,
 							d.Part + "/" + d.Category,
 							command.Word(onOff(d.On)),
 							command.Word(alert.Level(d.Level).String()),
+							// Show the Chinese title in both languages, and add the English one in English output.
 							api.Wording{ZH: d.Title.ZH, EN: d.Title.ZH + " · " + d.Title.EN}.In(e.Lang()),
 						}
 					})
 			case *f.JSON:
+				// Without a selector, the result is the counts by category. Output formats that print one row at a time
+				// take them from the JSON member "groups".
 				f.Rows("groups")
-				return command.PrintJSON(e.Stdout, b)
+				return command.PrintJSON(e.Stdout, listing)
 			}
-			e.Printf("built-in detection of %s (%s): %s\n", b.Version, b.Digest, command.Word(BuiltinState(b.State)))
-			return command.PrintAll(f, b.Groups, []string{"category", "on", "all"}, func(g api.BuiltinGroup) []any {
-				return []any{g.Part + "/" + g.Category, g.On, g.Total}
-			})
+			e.Printf("built-in detection of %s (%s): %s\n", listing.Version, listing.Digest,
+				command.Word(BuiltinState(listing.State)))
+			return command.PrintAll(f, listing.Groups, []string{"category", "on", "all"},
+				func(g api.BuiltinGroup) []any {
+					return []any{g.Part + "/" + g.Category, g.On, g.Total}
+				})
 		},
 	}
 }
@@ -61,7 +69,8 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// BuiltinState describes whether built-in detection is on.
+// BuiltinState returns the text for a state of built-in detection. The state "offered" means that detection is
+// available but has not been switched on yet, so its text says how to do that.
 func BuiltinState(state string) string {
 	if state == api.BuiltinOffered {
 		return "not switched on yet; to do so: fengsui builtin on"
@@ -83,7 +92,7 @@ func builtinShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			d, err := BuiltinDetection(ctx, c, f.Args[0])
+			d, err := BuiltinDetection.Call(ctx, c, BuiltinDetectionInput{ID: f.Args[0]})
 			if err != nil {
 				return err
 			}
@@ -94,6 +103,7 @@ func builtinShowCommand() command.Command {
 			if d.OffBy != "" {
 				state += e.Sprintf(", by the policy %s", d.OffBy)
 			}
+			// The Chinese title, meaning and advice are always shown. English output adds their translations.
 			pairs := []any{
 				"id", d.ID,
 				"category", d.Part + "/" + d.Category,
@@ -143,31 +153,33 @@ A detection runs when some policy switches it on and none switches it off.
 			if err != nil {
 				return err
 			}
-			r := api.BuiltinSwitch{On: on, Select: f.Args, Subtree: *subtree}
-			if len(r.Select) == 0 {
-				r.Select = []string{builtin.All}
+			request := api.BuiltinSwitch{On: on, Select: f.Args, Subtree: *subtree}
+			if len(request.Select) == 0 {
+				request.Select = []string{builtin.All}
 			}
-			if !on && (*subtree || slices.ContainsFunc(r.Select, isWholePart)) {
+			// Ask for confirmation before switching off a whole part, or anything at the sites below.
+			if !on && (*subtree || slices.ContainsFunc(request.Select, isWholePart)) {
 				where := "at this site"
 				if *subtree {
 					where = "at this site and at every site below"
 				}
 				if err := f.Confirm("These built-in detections will raise no more alerts %s: %s.", command.Word(where),
-					strings.Join(r.Select, " ")); err != nil {
+					strings.Join(request.Select, " ")); err != nil {
 					return err
 				}
 			}
-			b, err := SwitchBuiltin(ctx, c, r)
+			switched, err := SwitchBuiltin.Call(ctx, c, api.BodyOf(request))
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, b)
+				return command.PrintJSON(e.Stdout, switched)
 			}
-			unchanged := slices.DeleteFunc(slices.Clone(b.Detections), func(d api.BuiltinDetection) bool {
+			unchanged := slices.DeleteFunc(slices.Clone(switched.Detections), func(d api.BuiltinDetection) bool {
 				return d.On == on
 			})
-			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(b.Detections)-len(unchanged))
+			e.Printf("detections switched %s: %d\n", command.Word(onOff(on)), len(switched.Detections)-len(unchanged))
+			// A detection stays off if another policy switches it off.
 			if len(unchanged) > 0 {
 				e.Printf("still off: %d, such as %s by the policy %s\n", len(unchanged), unchanged[0].ID,
 					unchanged[0].OffBy)
@@ -202,6 +214,7 @@ A gap is a time in which another program had removed or changed the blocks. The 
 			if s.Reason != "" {
 				e.Notef("%s\n", terminal.Clean(e.Message(s.Reason)))
 			}
+			// A gap is a time during which another program had removed or changed the blocks.
 			printGaps(e, s.Gaps)
 			for _, entry := range s.Entries {
 				if _, err := fmt.Fprintln(e.Stdout, terminal.Clean(entry)); err != nil {

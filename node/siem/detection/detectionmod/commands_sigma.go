@@ -20,7 +20,8 @@ import (
 	"fengsui/node/siem/offline/sigma"
 )
 
-// repeatListFlags inserts --rules or --logs before each further path that follows that flag, so that shell globs work.
+// repeatListFlags makes shell globs work after --rules and --logs, which take one path each. It repeats the flag before
+// every further path, so that "--logs a b" becomes "--logs a --logs b".
 func repeatListFlags(args []string) []string {
 	var out []string
 	listFlag := ""
@@ -30,7 +31,8 @@ func repeatListFlags(args []string) []string {
 			listFlag = a
 		case strings.HasPrefix(a, "-"):
 			listFlag = ""
-		// The first path after a flag already has it. After --rules, only rule files and directories get the flag.
+		// Insert the flag before a further path of the list. The first path directly follows the flag, so it needs
+		// none. After --rules, only rule files and directories belong to the list.
 		case listFlag == "--logs" && args[i-1] != listFlag,
 			listFlag == "--rules" && args[i-1] != listFlag && (sigma.IsRule(a) || command.IsDir(a)):
 			out = append(out, listFlag)
@@ -67,6 +69,8 @@ Each rule that matched is one line: level, events, files, id, title.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			cfg := sigma.Config{Stdout: e.Stdout, Stderr: e.Stderr}
+			// Rows declares that the command's output is a list. The empty argument means that each printed JSON object
+			// is one row of that list.
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
@@ -77,14 +81,16 @@ Each rule that matched is one line: level, events, files, id, title.
 			f.Var(&rules, "rules", "")
 			f.Var(&files, "logs", "")
 			f.StringVar(&cfg.LogSource, "logsource", "", "")
+			// --values names the file that defines the placeholders in the rules.
 			f.StringVar(&cfg.Values, "values", "", "")
 			f.Func("encoding", "", func(name string) (err error) {
 				cfg.Encoding, err = logs.ParseEncoding(name)
 				return err
 			})
-			f.BoolVar(&cfg.Events, "events", false, "")
+			f.BoolVar(&cfg.ShowEvents, "events", false, "")
 			f.BoolVar(&cfg.Coverage, "coverage", false, "")
 			f.BoolVar(&cfg.Profile, "profile", false, "")
+			// The bounds 0 and -1 allow any number of positional arguments.
 			if err := f.ParseArgs(repeatListFlags(args), 0, -1, ""); err != nil {
 				return err
 			}
@@ -100,6 +106,7 @@ Each rule that matched is one line: level, events, files, id, title.
 			if len(cfg.Rules) == 0 {
 				return command.Usagef("want --rules DIR")
 			}
+			// With --in, the rules run over the data that a node has stored, instead of over files.
 			if len(stores) > 0 {
 				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
 				var err error
@@ -111,8 +118,10 @@ Each rule that matched is one line: level, events, files, id, title.
 				if err != nil {
 					return command.Usagef("--until: %v", err)
 				}
-				if slices.ContainsFunc(stores, func(s string) bool { return s != "logs" && s != "events" }) ||
-					len(cfg.Logs) > 0 {
+				hasUnknownStore := slices.ContainsFunc(stores, func(s string) bool {
+					return s != "logs" && s != "events"
+				})
+				if hasUnknownStore || len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
 				stored.Querier, err = f.Client()
@@ -122,6 +131,7 @@ Each rule that matched is one line: level, events, files, id, title.
 				cfg.Stored = stored
 			}
 			err := sigma.Run(ctx, cfg)
+			// ErrRefused means that some rules are invalid. It becomes a failing exit status.
 			if errors.Is(err, sigma.ErrRefused) {
 				return command.Exit(command.ExitFailed)
 			}
@@ -138,6 +148,7 @@ func scenarioShippedCommand() command.Command {
     fengsui scenario shipped > scenarios.yaml
     fengsui policy issue scenario base scenarios.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
+			// The command takes no positional arguments.
 			if err := command.NewFlags(e).ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -166,6 +177,7 @@ func scenarioTryCommand() command.Command {
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err
 			}
+			// Without files to run over, the scenarios are only checked.
 			options := rule.Options{Check: len(f.Args) == 0}
 			if *values != "" {
 				options.Values, err = sigma.ReadValues(*values)
@@ -173,25 +185,27 @@ func scenarioTryCommand() command.Command {
 					return err
 				}
 			}
-			all, err := behavior.Load(paths, options)
+			scenarios, err := behavior.Load(paths, options)
 			if err != nil {
 				return err
 			}
-			for _, s := range all {
+			for _, s := range scenarios {
 				// Off is the reason why the scenario is disabled.
 				if s.Off != "" {
 					fmt.Fprintln(e.Stderr, terminal.Clean(e.Sprintf("%s is off: %s", s.Name, e.Message(s.Off))))
 				}
 			}
-			found, events, err := behavior.Try(ctx, scenario.Enabled(all), *home, f.Args)
+			// events is the number of events that were read from the files.
+			findings, events, err := behavior.Try(ctx, scenario.Enabled(scenarios), *home, f.Args)
 			if err != nil {
 				return err
 			}
-			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(all)), events, len(found))
-			if len(found) == 0 {
+			defer e.Notef("%d scenarios, %d events, %d alerts\n", len(scenario.Enabled(scenarios)), events,
+				len(findings))
+			if len(findings) == 0 {
 				return nil
 			}
-			return command.PrintAll(f, found, []string{"time", "scenario", "source", "about", "why…"},
+			return command.PrintAll(f, findings, []string{"time", "scenario", "source", "about", "why…"},
 				func(finding behavior.Finding) []any {
 					return []any{
 						command.FormatTime(finding.Time),
@@ -205,8 +219,8 @@ func scenarioTryCommand() command.Command {
 	}
 }
 
-// namesBytesMax limits a file of domain names, to about three million names.
-const namesBytesMax = 64 << 20
+// maxNamesFileBytes limits a file of domain names, to about three million names.
+const maxNamesFileBytes = 64 << 20
 
 func dnsNamesCommand() command.Command {
 	return command.Command{
@@ -229,14 +243,15 @@ func dnsNamesCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			names, err := command.ReadText(e, f.Args[0], namesBytesMax)
+			names, err := command.ReadText(e, f.Args[0], maxNamesFileBytes)
 			if err != nil {
 				return err
 			}
 			out := bufio.NewWriter(e.Stdout)
-			counts := map[bool]int{}
+			countByGenerated := map[bool]int{}
+			// With --batches, leftOver is the number of names at the end that are too few to form a batch.
 			leftOver, err := behavior.ScoreNames(model, names, *batches, func(v behavior.Verdict) error {
-				counts[v.Generated]++
+				countByGenerated[v.Generated]++
 				if *f.JSON {
 					return command.PrintJSON(out, v)
 				}
@@ -248,7 +263,7 @@ func dnsNamesCommand() command.Command {
 			if err := errors.Join(err, out.Flush()); err != nil {
 				return err
 			}
-			e.Notef("%d of %d look generated\n", counts[true], counts[true]+counts[false])
+			e.Notef("%d of %d look generated\n", countByGenerated[true], countByGenerated[true]+countByGenerated[false])
 			if leftOver > 0 {
 				e.Notef("the last %d names are too few for a batch\n", leftOver)
 			}

@@ -20,22 +20,27 @@ import (
 	"fengsui/node/site/policy/dryrun"
 )
 
-// openEngine creates the engine, the behaviour detectors and the firewall.
+// openEngine creates the detection engine, the behaviour detectors and the firewall (enforcer) that applies the block
+// lists.
 func (m *Module) openEngine() error {
 	m.Rules = detection.NewRules(m.Config)
 	m.Suppressions = &policy.Suppressions{Site: m.Config.Site}
 	m.dryRunner = &dryrun.Runner{Options: m.Rules.Opt, HomeNet: m.settings.Manager.HomeNet}
+	// Names holds the flowbit numbers and datasets of the live rules, which a dry run of draft rules must not share.
 	m.dryRunner.Options.Names = nil
-	// A socket that is not UDP leaves the address zero, and then nothing is exempt from the blocks.
-	mesh, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
+	// The socket on which this node talks to other nodes is exempt from the blocks. If it is not a UDP socket, the
+	// address stays zero and nothing is exempt.
+	meshAddr, _ := netip.ParseAddrPort(m.mesh.Link.Addr().String())
 	var err error
+	// The values file defines the values of the placeholders in Sigma rules.
 	if file := m.Config.SigmaValuesFile; file != "" {
 		m.Rules.Values, err = sigma.ReadValues(file)
 		if err != nil {
 			return err
 		}
 	}
-	// Watch is the service that runs the behaviour scenarios.
+	// m.Watch is the behaviour service. It runs scenarios, which are detectors that compare activity with learnt
+	// baselines. Places maps addresses to geographic locations, and Sealer encrypts the file of baselines.
 	m.Watch = &behavior.Service{
 		HomeNet:         m.Config.HomeNet,
 		Vars:            m.Config.Vars,
@@ -46,16 +51,19 @@ func (m *Module) openEngine() error {
 		InstallDetector: func(scenarios engine.Detector) { m.Rules.Use("scenarios", scenarios) },
 	}
 	m.applyLimits()
+	// If the saved baselines cannot be read, quarantine their file and start without them.
 	if err := m.Watch.Restore(); err != nil {
 		m.Log.Warn("baselines have to be learnt again", "error", errors.Join(err, m.Inventory.Quarantine("baselines")))
 	}
 	m.BackupFiles = append(m.BackupFiles, m.Watch.BackupFiles)
+	// ExpiryClock supplies the time against which the expiry of blocks is checked. OnGap is called for a period in
+	// which the kernel did not hold the blocks. Reapply is called when the block lists must be applied again.
 	m.enforcer, err = enforce.New(enforce.Config{
 		Mode:      m.Config.Enforce.Mode,
 		Namespace: m.Config.Enforce.Namespace,
 		Site:      m.Config.Site,
 		Node:      m.Config.Node,
-		Mesh:      mesh,
+		Mesh:      meshAddr,
 		Logger:    m.Log.With("part", "enforce"),
 		Now:       m.policy.ExpiryClock,
 		OnGap:     m.raiseGap,
@@ -68,7 +76,7 @@ func (m *Module) openEngine() error {
 	return nil
 }
 
-// Worker returns the inspector for one packet pipeline.
+// Worker returns the inspector for one packet pipeline. It passes alerts to emit unless they are suppressed.
 func (m *Module) Worker(emit func(*alert.Alert)) pipeline.Inspector {
 	return m.Rules.Worker(m.Suppressions.Gate(emit))
 }
@@ -87,12 +95,16 @@ func (m *Module) close() error {
 // Status returns the detectors and policies that are currently in force.
 func (m *Module) Status() api.Detection {
 	summary := m.policy.Applier.Summary()
+	// Generation counts how often the engine's rule sets have been swapped. Indicators and Blocked are the numbers of
+	// entries in the applied indicator lists and block lists.
 	out := api.Detection{
 		Generation: m.Rules.Generation(), Scenarios: m.Watch.Running(), Builtin: m.Builtin.State(),
 		Indicators: summary.Sizes[policy.KindIndicators],
 		Blocked:    summary.Sizes[policy.KindBlocklist], Documents: []api.AppliedDocument{},
 	}
+	// InForce returns the numbers of signatures and Sigma rules, and whether the web attack detector is running.
 	out.Signatures, out.Sigma, out.Web = m.Rules.InForce()
+	// Each verdict indicates whether one policy document was applied or refused.
 	for _, v := range summary.Verdicts {
 		state := "refused"
 		if v.Applied {
@@ -136,11 +148,14 @@ func (m *Module) Enforcement(context.Context) (api.Enforcement, error) {
 	return m.enforcementStatus(), nil
 }
 
+// openBuiltin creates the service that manages the built-in rules and scenarios. The service calls Install to put a set
+// of them in force.
 func (m *Module) openBuiltin() *builtin.Service {
 	return builtin.New(builtin.Config{
-		Site:     m.Site,
-		Version:  m.Version,
-		Data:     m.Config.Data,
+		Site:    m.Site,
+		Version: m.Version,
+		Data:    m.Config.Data,
+		// Founder is set on the first node of the site.
 		Founder:  m.Cred.Member.First,
 		Policies: m.policy.Rollouts,
 		Logger:   m.Log.With("part", "built-in detection"),

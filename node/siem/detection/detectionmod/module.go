@@ -1,5 +1,5 @@
-// Package detectionmod is the module that runs the detection engine and the firewall, and builds the policies that feed
-// them.
+// Package detectionmod is the module that runs the detection engine and the firewall. It also compiles the policies,
+// such as rule sets and block lists, that configure them.
 package detectionmod
 
 import (
@@ -36,7 +36,8 @@ type Module struct {
 
 	Rules        *detection.Rules
 	Suppressions *policy.Suppressions
-	// Watch runs the behaviour detectors: scenarios and their learnt baselines.
+	// Watch runs the behaviour detectors. These are scenarios (rules about behaviour) and the baselines that they
+	// learn.
 	Watch   *behavior.Service
 	Builtin *builtin.Service
 
@@ -55,8 +56,8 @@ func New(
 	enrich *enrichmod.Module,
 ) *Module {
 	m := &Module{mesh: mesh, tree: tree, policy: policy, settings: settings, enrich: enrich}
-	m.policy.Hooks.Fault = m.enforcementProblem
-	m.policy.Hooks.Runner = m.dryRunnerFor
+	m.policy.Hooks.EnforcementProblem = m.enforcementProblem
+	m.policy.Hooks.NewRunner = m.dryRunnerFor
 	return m
 }
 
@@ -71,11 +72,13 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	m.blocklists = &policy.Blocklists{
-		Site:      m.Config.Site,
-		Enforcer:  m.enforcer,
+		Site:     m.Config.Site,
+		Enforcer: m.enforcer,
+		// Protected lists the addresses that must never be blocked, because that would disconnect this site.
 		Protected: m.tree.Protected,
 		Logger:    m.Log,
 	}
+	// Register the builder that puts each kind of policy into force on this node.
 	for kind, builder := range map[string]policy.Builder{
 		policy.KindBuiltin:    m.Builtin,
 		policy.KindOverrides:  overridesBuilder{m},
@@ -89,12 +92,20 @@ func (m *Module) open(h *module.Host) error {
 	} {
 		m.policy.Handle(kind, builder)
 	}
+	// Register the functions that validate a policy before it is signed.
 	m.policy.Check(policy.KindIndicators, detection.CheckIndicators)
 	m.policy.Check(policy.KindSigma, detection.CheckSigma)
 	m.policy.Check(policy.KindBuiltin, func(_ string, body []byte) error { return builtin.Check(body) })
+	// Give the policy module the runner that tests drafts of rules (Trials), the built-in rules, and the values of the
+	// placeholders in Sigma rules.
 	m.policy.Hooks.Trials = m.dryRunner
 	m.policy.Hooks.BuiltinRules = m.Rules.BuiltinRules
 	m.policy.Hooks.SigmaValues = m.Rules.Values
+	// Services start in ascending Order and stop in reverse. Why gives the reason for the Order, and Budget is the time
+	// allowed for stopping.
+	//
+	// The firewall starts early because policies write to it. Built-in detection follows, and issues the initial policy
+	// of a new site. The baselines start late, so that learning stops early in a shutdown.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:    "firewall",
@@ -133,6 +144,8 @@ func (m *Module) routes(r *api.Router) {
 	EnforcementRoutes(r, m.Enforcement)
 }
 
+// commands returns the module's commands. The numbers set their positions in the help output. builtinSwitchCommand
+// returns `builtin on` for true and `builtin off` for false.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(420, enforceShowCommand(), enforceRemoveCommand()),

@@ -21,23 +21,26 @@ func httpOf(tx proto.Transaction) (t *http.Transaction) {
 	case *http2.Transaction:
 		t = &tx.Transaction
 	}
-	if t == nil || !t.RequestSeen && !t.ResponseSeen {
+	if t == nil || (!t.RequestSeen && !t.ResponseSeen) {
 		return nil
 	}
 	return t
 }
 
-// message is a copy of one side of a transaction. The parser's own data is valid only during a callback.
+// message is a copy of one side of a transaction, because the parser's own data is valid only during a callback. line
+// is the request line or status line. A field is a run of bytes in which matches can be marked.
 type message struct {
 	line, headers, body field
 	contentType         string
 	encoding            string
-	total               uint64
+	bodyBytes           uint64
 	notes               []Note
 	inspectedAt         time.Time // when the rules last saw it, at or before the alert
 }
 
-// exchange is one HTTP transaction that is being collected. sides is indexed by flow.Direction.
+// exchange is one HTTP transaction that is being collected. The embedded Exchange is the form that appears in the
+// transcript, and write completes it. tx is nil if the exchange was dropped because of exchangesMax. sides is indexed
+// by flow.Direction.
 type exchange struct {
 	Exchange
 	tx                *http.Transaction
@@ -45,63 +48,68 @@ type exchange struct {
 	method, url, host []byte // decoded only when shown, because a slow request is updated with every packet
 }
 
-// exchanges keeps the transactions around an alert.
-type exchanges struct {
+// exchangeCollector keeps up to exchangesMax transactions around the time of an alert.
+type exchangeCollector struct {
 	alertTime time.Time
 	list      []*exchange
-	seen      int
+	totalSeen int
 }
 
-// record copies the new data of one side of a transaction.
-func (ex *exchanges) record(t *http.Transaction, dir flow.Direction, now time.Time) {
+// record copies the new data of one side of a transaction. It remembers the transaction's exchange in t.Ext, a field
+// that the parser reserves for its caller.
+func (ex *exchangeCollector) record(t *http.Transaction, dir flow.Direction, now time.Time) {
 	if t.Ext == nil {
-		ex.seen++
-		e := &exchange{Exchange: Exchange{Number: ex.seen}, tx: t}
+		ex.totalSeen++
+		e := &exchange{Exchange: Exchange{Number: ex.totalSeen}, tx: t}
 		t.Ext = e
-		// the alert's transaction may still follow, so drop the oldest
+		// If the list is full and the alert's transaction may still follow, drop the oldest one.
 		if len(ex.list) == exchangesMax && !t.Begun.After(ex.alertTime) {
-			*ex.list[0] = exchange{}
+			*ex.list[0] = exchange{} // releases its data and, by clearing tx, marks it as dropped
 			ex.list = slices.Delete(ex.list, 0, 1)
 		}
 		if len(ex.list) < exchangesMax {
 			ex.list = append(ex.list, e)
 		} else {
-			e.tx = nil
+			e.tx = nil // the list is full, so the new exchange is dropped
 		}
 	}
-	// Ext is the parser's slot for the caller's own data. An exchange whose tx is nil was dropped because of
-	// exchangesMax.
 	e := t.Ext.(*exchange)
-	if e.tx == nil || dir == flow.ToServer && !t.RequestSeen || dir == flow.ToClient && !t.ResponseSeen {
+	dropped := e.tx == nil
+	sideSeen := t.RequestSeen
+	if dir == flow.ToClient {
+		sideSeen = t.ResponseSeen
+	}
+	if dropped || !sideSeen {
 		return
 	}
 	if e.sides[dir] == nil {
 		e.sides[dir] = &message{}
 	}
 	m := e.sides[dir]
-	m.copy(t, dir)
+	m.updateFrom(t, dir)
 	if !now.After(ex.alertTime) {
 		m.inspectedAt = now
 	}
 	if dir == flow.ToServer {
 		r := &t.Request
-		e.method, e.url, e.host = append(e.method[:0], r.Method...), append(e.url[:0], r.RawURI...),
-			append(e.host[:0], r.HostRaw...)
+		e.method = append(e.method[:0], r.Method...)
+		e.url = append(e.url[:0], r.RawURI...)
+		e.host = append(e.host[:0], r.HostRaw...)
 	} else {
 		e.Status = t.Response.Status
 	}
 }
 
-// copy updates m from one side of t, and notes whether the body could not be decompressed, is incomplete or exceeds the
-// limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
-func (m *message) copy(t *http.Transaction, dir flow.Direction) {
+// updateFrom updates m from one side of t. It adds notes if the body could not be decompressed, is incomplete or
+// exceeds the limit. Body.Wire counts the bytes as sent, and Body.Total the bytes after decompression.
+func (m *message) updateFrom(t *http.Transaction, dir flow.Direction) {
 	parsed := t.Side(dir)
 	m.line.data = append(m.line.data[:0], bytes.TrimRight(parsed.Line, "\r\n")...)
 	m.headers.data = append(m.headers.data[:0], bytes.TrimRight(parsed.RawHeaders, "\r\n")...)
-	have := min(len(m.body.data), len(parsed.Body.Data))
-	m.body.data = append(m.body.data[:have], parsed.Body.Data[have:]...)
+	alreadyCopied := min(len(m.body.data), len(parsed.Body.Data))
+	m.body.data = append(m.body.data[:alreadyCopied], parsed.Body.Data[alreadyCopied:]...)
 	m.contentType = string(parsed.Get("content-type"))
-	m.total = parsed.Body.Total
+	m.bodyBytes = parsed.Body.Total
 	m.encoding = ""
 	m.notes = nil
 
@@ -109,30 +117,35 @@ func (m *message) copy(t *http.Transaction, dir flow.Direction) {
 	decodable := true
 	for word := range bytes.SplitSeq(encoding, []byte{','}) {
 		kind, known := coding.Parse(word)
-		decodable = decodable && (len(encoding) == 0 || known && kind != coding.Other)
+		supported := known && kind != coding.Other
+		if len(encoding) > 0 && !supported {
+			decodable = false
+		}
 	}
+	decompressedToNothing := parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax
 	failed := slices.Contains(t.Anomalies, "gzip_decompression_failed") ||
 		slices.Contains(t.Anomalies, "too_many_encoding_layers")
 	switch {
-	case len(encoding) == 0 || parsed.Body.Wire == 0:
+	case len(encoding) == 0 || parsed.Body.Wire == 0: // there was nothing to decompress
 	// The encoding is unsupported, decompression failed, or a body too large to be empty decompressed to nothing.
-	case !decodable || failed || parsed.Body.Total == 0 && parsed.Body.Wire > emptyCompressedBytesMax:
+	case !decodable || failed || decompressedToNothing:
 		m.notes = append(m.notes, Note{Code: "not_unpacked"})
 	case !bytes.EqualFold(encoding, []byte("identity")):
 		m.encoding = strings.ToLower(decodeText(encoding))
 	}
-	limited := parsed.Body.Total > bodyMax || m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	isBomb := m.encoding != "" && slices.Contains(t.Anomalies, "compression_bomb")
+	limited := parsed.Body.Total > bodyMax || isBomb
 	missing := parsed.ContentLength - int64(parsed.Body.Wire)
 	switch {
 	case parsed.Gap:
 		m.notes = append(m.notes, Note{Code: "gap"})
 	case !parsed.Chunked && missing > 0 && expectsBody(t, dir):
-		m.notes = append(m.notes, Note{"incomplete", missing})
+		m.notes = append(m.notes, Note{Code: "incomplete", N: missing})
 	case !t.Complete(dir), parsed.Body.Truncated && !limited:
 		m.notes = append(m.notes, Note{Code: "incomplete"})
 	}
 	if limited {
-		m.notes = append(m.notes, Note{"body_limit", int64(len(m.body.data))})
+		m.notes = append(m.notes, Note{Code: "body_limit", N: int64(len(m.body.data))})
 	}
 }
 
@@ -141,12 +154,17 @@ const emptyCompressedBytesMax = 32
 
 // expectsBody reports whether Content-Length announces a body (RFC 9112 6.3).
 func expectsBody(t *http.Transaction, dir flow.Direction) bool {
-	s := t.Response.Status
-	return dir == flow.ToServer || string(t.Request.Method) != "HEAD" && s >= 200 && s != 204 && s != 304
+	if dir == flow.ToServer {
+		return true
+	}
+	status := t.Response.Status
+	return string(t.Request.Method) != "HEAD" && status >= 200 && status != 204 && status != 304
 }
 
-// fields lists the fields that may contain the named buffer of the rule language.
-func (m *message) fields(buffer string) []*field {
+// fieldsForBuffer lists the fields that may contain a buffer's data. A buffer is the part of a message that a rule
+// inspects, such as http.uri or file.data, and is recognized here by substrings of its name. Other HTTP buffers lie in
+// the headers or the first line. For http.start and for buffers outside HTTP, all fields are listed.
+func (m *message) fieldsForBuffer(buffer string) []*field {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(buffer, w) })
 	}
@@ -165,23 +183,26 @@ func (m *message) fields(buffer string) []*field {
 
 // findAlertExchange returns the transaction that matches the hits (the matches of the rule's options) best, and their
 // locations in it. Ties go to the one that the rules saw last before the alert.
-func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *exchange, locations []location) {
+func (ex *exchangeCollector) findAlertExchange(
+	alertDirection flow.Direction, hits []Hit,
+) (best *exchange, locations []location) {
 	var bestScore int
 	var latest time.Time
 	for _, e := range ex.list {
-		m, score := e.sides[side], 0
+		m, score := e.sides[alertDirection], 0
 		var found []location
 		for _, h := range hits {
-			if p := locate(h, m.fields(h.Buffer)); p.field != nil {
-				found = append(found, p)
-				score = score + p.score
+			if loc := locate(h, m.fieldsForBuffer(h.Buffer)); loc.field != nil {
+				found = append(found, loc)
+				score += loc.score
 			}
 		}
 		var inspectedAt time.Time
 		if m != nil {
 			inspectedAt = m.inspectedAt
 		}
-		if best == nil || score > bestScore || score == bestScore && inspectedAt.After(latest) {
+		winsTie := score == bestScore && inspectedAt.After(latest)
+		if best == nil || score > bestScore || winsTie {
 			best = e
 			locations = found
 			bestScore = score
@@ -192,29 +213,30 @@ func (ex *exchanges) findAlertExchange(side flow.Direction, hits []Hit) (best *e
 }
 
 // write adds the transactions to t, and reports whether it marked a match.
-func (ex *exchanges) write(t *Transcript, side flow.Direction, hits []Hit) bool {
-	alertExchange, locations := ex.findAlertExchange(side, hits)
+func (ex *exchangeCollector) write(t *Transcript, alertDirection flow.Direction, hits []Hit) bool {
+	alertExchange, locations := ex.findAlertExchange(alertDirection, hits)
 	if alertExchange == nil {
 		return false
 	}
-	for _, p := range locations {
-		p.mark()
+	for _, loc := range locations {
+		loc.mark()
 	}
-	remaining := budget(shownMax)
+	remaining := displayBudget(shownMax)
 	// The alert's transaction comes first, so that it has the first claim on the bytes that may be shown.
-	for _, e := range append([]*exchange{alertExchange},
-		slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })...) {
-		e.Request, e.Response = e.sides[flow.ToServer].render(&remaining), e.sides[flow.ToClient].render(&remaining)
+	others := slices.DeleteFunc(ex.list, func(e *exchange) bool { return e == alertExchange })
+	for _, e := range append([]*exchange{alertExchange}, others...) {
+		e.Request = e.sides[flow.ToServer].render(&remaining)
+		e.Response = e.sides[flow.ToClient].render(&remaining)
 		e.URL, e.Host, e.Method = clip(decodeText(e.url)), clip(decodeText(e.host)), clip(decodeText(e.method))
 		t.Exchanges = append(t.Exchanges, e.Exchange)
 	}
-	if ex.seen > exchangesMax {
-		t.note("exchanges_limit", int64(ex.seen-exchangesMax))
+	if ex.totalSeen > exchangesMax {
+		t.addNote("exchanges_limit", int64(ex.totalSeen-exchangesMax))
 	}
 	return len(locations) > 0
 }
 
-func (m *message) render(remaining *budget) *Message {
+func (m *message) render(remaining *displayBudget) *Message {
 	if m == nil {
 		return nil
 	}
@@ -225,7 +247,7 @@ func (m *message) render(remaining *budget) *Message {
 		Encoding: clip(m.encoding),
 		Notes:    m.notes,
 	}
-	out.Body.Bytes = max(out.Body.Bytes, int64(m.total))
+	out.Body.Bytes = max(out.Body.Bytes, int64(m.bodyBytes))
 	return out
 }
 

@@ -14,8 +14,9 @@ type field struct {
 	marks [][2]int
 }
 
-// location is the position of a hit in a field. Its score is the number of bytes that agree, in the match and around
-// it.
+// location is the position of a hit in a field. A [Hit] is the match of a rule option: Data is an excerpt of the buffer
+// that the rule inspected, and Data[From:To] is the match. score is the number of bytes, in the match and around it, on
+// which the field agrees with the excerpt.
 type location struct {
 	field    *field
 	from, to int
@@ -24,10 +25,12 @@ type location struct {
 
 func (l location) mark() { l.field.marks = append(l.field.marks, [2]int{l.from, l.to}) }
 
-// validHits drops hits with invalid bounds. Hits come from another site, so they are untrusted.
+// validHits drops hits with invalid bounds or an overlong excerpt, and keeps at most hitsMax. Hits come from another
+// site, so they are untrusted.
 func validHits(hits []Hit) []Hit {
+	const maxExcerptBytes = 1024
 	hits = slices.DeleteFunc(slices.Clone(hits), func(h Hit) bool {
-		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > 1024
+		return h.From < 0 || h.To <= h.From || h.To > len(h.Data) || len(h.Data) > maxExcerptBytes
 	})
 	return hits[:min(len(hits), hitsMax)]
 }
@@ -35,24 +38,31 @@ func validHits(hits []Hit) []Hit {
 // triesMax bounds the occurrences of a match that are compared in one field.
 const triesMax = 4096
 
-// locate finds a hit in the bytes as they were sent. A rule sees normalised buffers, so its offsets do not apply. The
-// match is searched for by its bytes, and the surrounding bytes distinguish it from other occurrences.
+// locate finds a hit in fields, which hold the bytes as they were sent. It returns the location with the best score, or
+// the zero location if there is none.
+//
+// A rule inspects normalised buffers, so the hit's offsets do not apply to the fields. locate therefore searches for
+// the matched bytes, and uses the rest of the excerpt to choose among several occurrences.
 func locate(h Hit, fields []*field) (best location) {
 	excerpt := lowerASCII(h.Data)
 	match := excerpt[h.From:h.To]
 	for _, f := range fields {
 		for _, v := range views(f.data, h.Buffer) {
-			for at, tries := 0, 0; tries < triesMax; at, tries = at+1, tries+1 {
-				i := bytes.Index(v.data[at:], match)
+			// Score each occurrence of the match. The next search begins one byte after the start of the previous
+			// occurrence.
+			for start, tries := 0, 0; tries < triesMax; start, tries = start+1, tries+1 {
+				i := bytes.Index(v.data[start:], match)
 				if i < 0 {
 					break
 				}
-				at += i
-				end := at + len(match)
-				if score := len(match) + commonSuffix(v.data[:at], excerpt[:h.From]) +
-					commonPrefix(v.data[end:], excerpt[h.To:]); score > best.score {
-					best = location{f, v.wireOffset(at), v.wireOffset(end), score}
+				start += i
+				end := start + len(match)
+				agreeBefore := commonSuffix(v.data[:start], excerpt[:h.From])
+				agreeAfter := commonPrefix(v.data[end:], excerpt[h.To:])
+				if score := agreeBefore + len(match) + agreeAfter; score > best.score {
+					best = location{field: f, from: v.wireOffset(start), to: v.wireOffset(end), score: score}
 				}
+				// The whole excerpt agrees, so no occurrence can score higher.
 				if best.score == len(excerpt) {
 					return best
 				}
@@ -62,7 +72,7 @@ func locate(h Hit, fields []*field) (best location) {
 	return best
 }
 
-// view is bytes as a rule may have seen them, in lower case.
+// view is the data of a field in lower case, in one of the forms in which a rule may have inspected it.
 type view struct {
 	data    []byte
 	escapes []int // positions in data of the bytes that were sent as %XX
@@ -75,14 +85,15 @@ func (v view) wireOffset(at int) int {
 	return at + 2*n
 }
 
-// views returns data unchanged except for case, and in each normalised form that the named rule buffer may have.
+// views returns the forms in which a rule may have inspected data. The first is data itself, and the others are the
+// normalised forms of the named rule buffer. All are in lower case.
 func views(data []byte, buffer string) []view {
 	list := []view{{data: lowerASCII(data)}}
 	switch {
 	case strings.HasPrefix(buffer, "dns"): // on the wire a name has lengths in place of its dots
 		dotted := lowerASCII(data)
 		for i, c := range dotted {
-			if c < '-' {
+			if c < '-' { // All characters of a host name are '-' or above, so a lower byte may be a label length.
 				dotted[i] = '.'
 			}
 		}
@@ -102,7 +113,7 @@ func percentDecodedView(data []byte) (v view) {
 		if c[0] == '%' && i+2 < len(data) {
 			if _, err := hex.Decode(c[:], data[i+1:i+3]); err == nil {
 				v.escapes = append(v.escapes, len(v.data))
-				i = i + 2
+				i += 2
 			}
 		}
 		v.data = append(v.data, c[0])

@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"bytes"
+	"slices"
 	"time"
 
 	"fengsui/capture/flow"
@@ -9,7 +10,8 @@ import (
 	"fengsui/capture/stream"
 )
 
-// chunk is a run of data in one direction. missing is the number of bytes before it that the capture lacks.
+// chunk is a run of data in one direction. The embedded field holds the data and the ranges of it that are marked as
+// matches. missing is the number of bytes before the chunk that the capture lacks.
 type chunk struct {
 	field
 	dir     flow.Direction
@@ -17,18 +19,20 @@ type chunk struct {
 	missing int64
 }
 
-// chunks reassembles a session itself, because the pipeline's stream ends where encryption begins and does not
-// interleave the two directions in order.
-type chunks struct {
+// chunkCollector turns the packets of a session into a list of chunks, in the order of the conversation. It does its
+// own TCP reassembly, because the stream of the detection pipeline ends where encryption begins, and does not keep the
+// order between the two directions.
+type chunkCollector struct {
 	assembler    *stream.Assembler
 	tcp          *stream.Session
 	list         []*chunk
 	segments     []*chunk     // raw payloads in arrival order, for a session that cannot be reassembled
-	pendingSince [2]time.Time // per direction, the time of the first packet with pending bytes
+	pendingSince [2]time.Time // per direction, when the first bytes arrived that are not in list yet
 	missing      [2]int64
 }
 
-func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
+func (c *chunkCollector) packet(p *packet.Packet, dir flow.Direction) {
+	// Keep the raw payload of datagrams, and of TCP segments as long as nothing has been reassembled.
 	if len(p.Payload) > 0 && (p.Kind != packet.KindTCP || len(c.list) == 0) {
 		c.segments = append(c.segments, &chunk{field: field{data: bytes.Clone(p.Payload)}, dir: dir, at: p.Time})
 	}
@@ -36,7 +40,8 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		return
 	}
 	if c.tcp == nil {
-		// Reassemble the whole stream, and tolerate captures that begin midstream or have only one direction.
+		// Reassemble the whole stream (a Depth of -1 means no limit), and tolerate captures that begin midstream or
+		// have only one direction.
 		c.assembler = stream.NewAssembler(stream.Config{
 			Depth:       -1,
 			DirBytesMax: 8 << 20,
@@ -45,16 +50,18 @@ func (c *chunks) packet(p *packet.Packet, dir flow.Direction) {
 		})
 		c.tcp = c.assembler.New()
 	}
-	own := *p // a copy, because the assembler modifies it
-	if c.assembler.Packet(c.tcp, &own, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
+	packetCopy := *p // a copy, because the assembler modifies it
+	// Packet reports whether the assembler accepted the packet as part of the session.
+	if c.assembler.Packet(c.tcp, &packetCopy, dir) && len(p.Payload) > 0 && c.pendingSince[dir].IsZero() {
 		c.pendingSince[dir] = p.Time
 	}
 	c.drain(dir.Other(), p.Time) // data that this packet acknowledges precedes it
 	c.drain(dir, p.Time)
 }
 
-// drain appends the reassembled data that is available for a direction.
-func (c *chunks) drain(dir flow.Direction, now time.Time) {
+// drain appends the reassembled data that is available for a direction. It skips each hole, a range of bytes that will
+// never arrive, and counts it in c.missing until the next chunk is added.
+func (c *chunkCollector) drain(dir flow.Direction, now time.Time) {
 	for {
 		if data := c.tcp.Ready(dir); len(data) > 0 {
 			c.add(dir, data, now)
@@ -71,12 +78,14 @@ func (c *chunks) drain(dir flow.Direction, now time.Time) {
 }
 
 // add appends data to the last chunk. It starts a new chunk if the direction changes or bytes are missing before data.
-func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
+func (c *chunkCollector) add(dir flow.Direction, data []byte, fallbackTime time.Time) {
 	if n := len(c.list); n == 0 || c.list[n-1].dir != dir || c.missing[dir] > 0 {
+		// A chunk has the time at which its first bytes arrived, if that is known.
+		at := fallbackTime
 		if !c.pendingSince[dir].IsZero() {
-			now = c.pendingSince[dir]
+			at = c.pendingSince[dir]
 		}
-		c.list = append(c.list, &chunk{dir: dir, at: now, missing: c.missing[dir]})
+		c.list = append(c.list, &chunk{dir: dir, at: at, missing: c.missing[dir]})
 	}
 	last := c.list[len(c.list)-1]
 	last.data = append(last.data, data...)
@@ -84,15 +93,17 @@ func (c *chunks) add(dir flow.Direction, data []byte, now time.Time) {
 }
 
 // finish adds the data that is still unacknowledged at the end of the capture.
-func (c *chunks) finish(t *Transcript, now time.Time) {
+func (c *chunkCollector) finish(t *Transcript, now time.Time) {
 	if c.tcp != nil {
 		c.tcp.Flush()
+		// Begin with the direction whose pending data arrived first.
 		first := flow.ToServer
 		if c.pendingSince[flow.ToClient].Before(c.pendingSince[flow.ToServer]) {
 			first = flow.ToClient
 		}
 		c.drain(first, now)
 		c.drain(first.Other(), now)
+		// Add an empty chunk for bytes that are missing at the very end.
 		for dir, n := range c.missing {
 			if n > 0 {
 				c.add(flow.Direction(dir), nil, now)
@@ -102,41 +113,48 @@ func (c *chunks) finish(t *Transcript, now time.Time) {
 	if len(c.list) == 0 {
 		c.list = c.segments
 		if c.tcp != nil && len(c.list) > 0 {
-			t.note("not_reassembled", 0)
+			// Tell the reader that these are raw TCP segments. This note has no count.
+			t.addNote("not_reassembled", 0)
 		}
 	}
 }
 
-// write adds the chunks around the alert to t, and reports whether it marked a match.
-func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
+// write adds the chunks around the alert to t. hits are the byte sequences that the rule matched, and side is the
+// direction in which to look for them. write reports whether it found and marked any hit.
+func (c *chunkCollector) write(t *Transcript, alertTime time.Time, side flow.Direction, hits []Hit) (marked bool) {
 	c.finish(t, alertTime)
 	if len(c.list) == 0 {
 		return false
 	}
-	// Order the chunks by distance from the alert, because locate prefers the first of equal matches.
+	// Collect the chunks of the alert's side: first those up to the alert, going backwards, and then those after it.
+	// The order matters, because locate prefers the first of equal matches.
 	var before, after []*field
-	index := map[*field]int{}
-	for i := range c.list {
-		if ch := c.list[len(c.list)-1-i]; ch.dir == side && !ch.at.After(alertTime) {
+	chunkIndexOf := map[*field]int{}
+	for i, ch := range c.list {
+		chunkIndexOf[&ch.field] = i
+		if ch.dir != side {
+			continue
+		}
+		if ch.at.After(alertTime) {
+			after = append(after, &ch.field)
+		} else {
 			before = append(before, &ch.field)
 		}
-		if ch := c.list[i]; ch.dir == side && ch.at.After(alertTime) {
-			after = append(after, &ch.field)
-		}
-		index[&c.list[i].field] = i
 	}
+	slices.Reverse(before)
 	fields := append(before, after...)
+	// The alert's chunk is the one with the best match. Without a match, it is the first of the collected chunks.
 	alertIndex := 0
 	bestScore := 0
 	if len(fields) > 0 {
-		alertIndex = index[fields[0]]
+		alertIndex = chunkIndexOf[fields[0]]
 	}
 	for _, h := range hits {
-		if p := locate(h, fields); p.field != nil {
-			p.mark()
-			if p.score > bestScore {
-				alertIndex = index[p.field]
-				bestScore = p.score
+		if match := locate(h, fields); match.field != nil {
+			match.mark()
+			if match.score > bestScore {
+				alertIndex = chunkIndexOf[match.field]
+				bestScore = match.score
 			}
 		}
 	}
@@ -145,9 +163,11 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 	from := max(min(alertIndex-chunksMax/2, len(c.list)-chunksMax), 0)
 	shown := c.list[from:min(from+chunksMax, len(c.list))]
 	t.Stream = make([]Chunk, len(shown))
-	remaining := budget(shownMax)
+	remaining := displayBudget(shownMax)
 	for n := range shown {
-		i := (alertIndex - from + n) % len(shown) // the alert's chunk and those after it use the budget first
+		// Render the alert's chunk and those after it first, because the budget of shown bytes may run out. The index
+		// then wraps around to the earlier chunks.
+		i := (alertIndex - from + n) % len(shown)
 		ch := shown[i]
 		t.Stream[i] = Chunk{
 			FromClient: ch.dir == flow.ToServer,
@@ -158,7 +178,7 @@ func (c *chunks) write(t *Transcript, alertTime time.Time, side flow.Direction, 
 		}
 	}
 	if len(shown) < len(c.list) {
-		t.note("stream_limit", int64(len(c.list)-len(shown)))
+		t.addNote("stream_limit", int64(len(c.list)-len(shown)))
 	}
 	return bestScore > 0
 }

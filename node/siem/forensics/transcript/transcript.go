@@ -20,18 +20,18 @@ import (
 	"fengsui/node/api/enum"
 )
 
-// Limits. The transcript has a Note when one is reached.
+// These are the limits of a transcript. It has a Note when one is reached.
 const (
-	packetsMax   = 1000      // packets listed
-	exchangesMax = 50        // HTTP transactions
-	chunksMax    = 200       // chunks of the stream
-	bodyMax      = 512 << 10 // bytes of one decompressed body that are searched for the match
-	unpackedMax  = 64 << 20  // bytes of all bodies together; reading stops there
-	textMax      = 128 << 10 // bytes shown of one body or chunk
-	binaryMax    = 4 << 10   // the same, for a hex dump
-	shownMax     = 512 << 10 // bytes shown of all transactions together, and separately of the stream
-	shownMin     = 256       // bytes shown of each body or chunk once shownMax is used up
-	hitsMax      = 32
+	packetsMax      = 1000      // packets listed
+	exchangesMax    = 50        // HTTP transactions
+	chunksMax       = 200       // chunks of the stream
+	bodyMax         = 512 << 10 // bytes of one decompressed body that are searched for the match
+	decompressedMax = 64 << 20  // bytes of all bodies together; reading stops there
+	textMax         = 128 << 10 // bytes shown of one body or chunk
+	binaryMax       = 4 << 10   // the same, for a hex dump
+	shownMax        = 512 << 10 // bytes shown of all transactions together, and separately of the stream
+	shownMin        = 256       // bytes shown of each body or chunk once shownMax is used up
+	hitsMax         = 32        // hits of the alert that are looked for
 )
 
 // Alert identifies the alert to look for in a capture.
@@ -50,8 +50,9 @@ type Hit struct {
 
 // Transcript is the readable form of one session.
 type Transcript struct {
-	Client      string     `json:"client,omitempty"`
-	Server      string     `json:"server,omitempty"`
+	Client string `json:"client,omitempty"`
+	Server string `json:"server,omitempty"`
+	// Protocol is the application protocol, if it was recognised.
 	Protocol    string     `json:"protocol,omitempty" doc:"of the application, where it was recognised"`
 	CommunityID string     `json:"community_id,omitempty"`
 	Exchanges   []Exchange `json:"exchanges,omitempty" doc:"HTTP transactions: the alert's own first, then the others in their order"`
@@ -62,6 +63,7 @@ type Transcript struct {
 
 // Exchange is an HTTP request with its response. Either is absent when the capture lacks it.
 type Exchange struct {
+	// Number is the position of the exchange in the capture, counted from 1.
 	Number   int      `json:"number" doc:"among those in the capture, from 1"`
 	Method   string   `json:"method,omitempty"`
 	URL      string   `json:"url,omitempty" doc:"as sent"`
@@ -84,29 +86,34 @@ type Message struct {
 type Chunk struct {
 	FromClient bool      `json:"from_client"`
 	Time       time.Time `json:"time"`
-	Missing    int64     `json:"missing,omitempty" doc:"bytes in front of it that the capture lacks"`
-	Alert      bool      `json:"alert,omitempty" doc:"it holds the match, or else is the last that the alert's source sent before the alert"`
-	Content    Content   `json:"content"`
+	// Missing is the number of bytes before this chunk that the capture lacks.
+	Missing int64 `json:"missing,omitempty" doc:"bytes in front of it that the capture lacks"`
+	// Alert marks the chunk that contains the rule's match. If no chunk does, it marks the last chunk that the alert's
+	// source sent before the alert.
+	Alert   bool    `json:"alert,omitempty" doc:"it holds the match, or else is the last that the alert's source sent before the alert"`
+	Content Content `json:"content"`
 }
 
 // Content is a sequence of bytes, or a part of it, as text or as hex digits. Bytes is the size of the whole sequence.
 // Offset and Shown are the position and the size of the part that Spans holds.
 type Content struct {
-	Spans   []Span `json:"spans"`
-	Hex     bool   `json:"hex,omitempty"`
+	Spans []Span `json:"spans"`
+	Hex   bool   `json:"hex,omitempty"`
+	// Charset is the character set from which the text was decoded. It is empty for ASCII.
 	Charset string `json:"charset,omitempty" doc:"that the text was read in; absent for ASCII"`
 	Bytes   int64  `json:"bytes" doc:"of the whole"`
 	Offset  int    `json:"offset,omitempty" doc:"of what is shown"`
 	Shown   int    `json:"shown" doc:"bytes"`
 }
 
-// Span is a run of text.
+// Span is a run of text. Match is set if the rule matched this text.
 type Span struct {
 	Text  string `json:"text"`
 	Match bool   `json:"match,omitempty"`
 }
 
-// Packet is one frame of the capture.
+// Packet is one frame of the capture. Flags holds its TCP flags, Bytes is its size on the wire, and Payload is the size
+// of its payload. Alert marks the packet that raised the alert.
 type Packet struct {
 	Time        time.Time `json:"time"`
 	Source      string    `json:"source,omitempty"`
@@ -118,7 +125,10 @@ type Packet struct {
 	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
 }
 
-// NoteCode is the kind of a Note.
+// NoteCode is the kind of a Note. The codes that end in "_limit" name a limit that was reached. "no_start" and "no_end"
+// mean that the capture lacks the opening or the closing of the TCP connection, and "one_sided" that it has only one
+// direction. "snapped" means that frames were truncated when they were captured. "not_unpacked" means that a body could
+// not be decompressed.
 type NoteCode = enum.String[noteCodes]
 
 type noteCodes struct{}
@@ -132,7 +142,8 @@ func (noteCodes) Values() []string {
 	}
 }
 
-// Note describes data that is missing from the capture or omitted from the transcript.
+// Note describes data that is missing from the capture or omitted from the transcript. N is the number of packets,
+// transactions, chunks or bytes concerned, or 0 if the note has no count.
 type Note struct {
 	Code NoteCode `json:"code"`
 	N    int64    `json:"n,omitempty" doc:"how many packets, transactions, chunks or bytes"`
@@ -141,42 +152,47 @@ type Note struct {
 // Build builds the transcript of a capture. For a damaged capture it returns the readable part, with a note. The only
 // error is that of ctx.
 func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
-	// Which end is the client is certain only when its flow has ended, so the capture is read twice.
-	find := newFinder(a)
-	_ = replay(ctx, capture, find) // the second pass gets the same error
-	r := newReader(a, find.best)
-	err := replay(ctx, capture, r)
+	// The capture is read twice, because which end is the client is certain only when its flow has ended. The first
+	// pass finds the flow that best fits the alert. The second pass collects the data of that flow.
+	flowFinder := newFinder(a)
+	_ = replay(ctx, capture, flowFinder) // the second pass gets the same error
+	flowReader := newReader(a, flowFinder.best)
+	err := replay(ctx, capture, flowReader)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	t := &Transcript{Packets: r.packets}
+	t := &Transcript{Packets: flowReader.packets}
 	switch {
-	case errors.Is(err, errUnpackLimit):
-		t.note("unpacked_limit", unpackedMax)
+	case errors.Is(err, errDecompressLimit):
+		t.addNote("unpacked_limit", decompressedMax)
 	case err != nil:
-		t.note("damaged", 0)
+		t.addNote("damaged", 0)
 	}
-	r.describe(t)
+	// Fill in the endpoints and the protocol, and add notes on the parts that the capture lacks.
+	flowReader.describe(t)
 	hits := validHits(a.Hits)
-	inHTTP := r.http.write(t, r.side, hits)
-	if inStream := r.stream.write(t, a.Time, r.side, hits); len(hits) > 0 && !inHTTP && !inStream {
-		t.note("match_not_shown", 0)
+	// Add the HTTP transactions and the stream to t. The hits are looked for in flowReader.side, the direction that
+	// raised the alert.
+	markedInHTTP := flowReader.http.write(t, flowReader.side, hits)
+	markedInStream := flowReader.stream.write(t, a.Time, flowReader.side, hits)
+	if len(hits) > 0 && !markedInHTTP && !markedInStream {
+		t.addNote("match_not_shown", 0)
 	}
 	return t, nil
 }
 
-func (t *Transcript) note(code NoteCode, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
+func (t *Transcript) addNote(code NoteCode, n int64) { t.Notes = append(t.Notes, Note{code, n}) }
 
 var (
-	errUnpackLimit = errors.New("too much was unpacked")
-	errDamaged     = errors.New("the capture is damaged")
+	errDecompressLimit = errors.New("too much was unpacked")
+	errDamaged         = errors.New("the capture is damaged")
 )
 
 // inspector sees each frame before the pipeline does, and counts the bytes of decompressed bodies.
 type inspector interface {
 	pipeline.Inspector
 	frame(*source.Frame)
-	unpacked() uint64
+	decompressedBytes() uint64
 }
 
 // replay runs a capture through a pipeline with the most tolerant settings that a sensor may have.
@@ -189,8 +205,8 @@ func replay(ctx context.Context, capture []byte, in inspector) error {
 	defer p.Flush()
 	src := source.PcapBytes("evidence", capture)
 	err := src.Run(ctx, func(f *source.Frame) error {
-		if in.unpacked() > unpackedMax {
-			return errUnpackLimit
+		if in.decompressedBytes() > decompressedMax {
+			return errDecompressLimit
 		}
 		in.frame(f)
 		p.Frame(f)

@@ -49,8 +49,9 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 			return nil, err
 		}
 	}
-	rules, err := privacy.Parse("share",
-		strings.Join(append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...), "\n"))
+	// Turn the target's lists of data to hide and to mask into privacy rules, one "NAME ACTION" per line.
+	lines := append(ruleLines(c.Hide, " hide"), ruleLines(c.Mask, " mask")...)
+	rules, err := privacy.Parse("share", strings.Join(lines, "\n"))
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +71,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 		"logs":        event.ClassLog,
 		"events":      event.ClassTraffic,
 	}
-	// What names the data to forward. The classes above are read from the event journal, and the site's own alerts from
-	// the ledger.
+	// c.What names the data to forward. The names in classes are read from the event journal. Any other name stands for
+	// the site's own alerts, which are read from the ledger (the site's replicated state).
 	for _, sourceName := range c.What {
 		var s forward.Source
 		if class, ok := classes[sourceName]; ok {
@@ -99,6 +100,8 @@ func ruleLines(names []string, suffix string) (list []string) {
 // that mistakes are found at startup.
 func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
+	// Authorities is a PEM file of trusted CA certificates. document.PlainText converts a file's text encoding to
+	// UTF-8.
 	if c.Authorities != "" {
 		text, err := os.ReadFile(c.Authorities)
 		if err != nil {
@@ -141,11 +144,11 @@ func (m *Module) runTargets(ctx context.Context) error {
 }
 
 // ShareStatus returns the counters and the current error of each forwarding target.
-func (m *Module) ShareStatus() []api.ShareStatus {
-	list := []api.ShareStatus{}
+func (m *Module) ShareStatus() []api.ForwardingStatus {
+	list := []api.ForwardingStatus{}
 	for i, t := range m.targets {
 		c, st := &m.Config.Share[i], t.Stats()
-		s := api.ShareStatus{
+		s := api.ForwardingStatus{
 			Name:     c.Name,
 			Type:     c.Type,
 			Sent:     st.Sent,
@@ -161,26 +164,27 @@ func (m *Module) ShareStatus() []api.ShareStatus {
 	return list
 }
 
-// registerMetrics exports each target's counters.
+// registerMetrics exports three counters for each target: the items that were delivered, those that the target refused
+// permanently, and those that were deleted before they could be forwarded.
 func (m *Module) registerMetrics() {
 	for _, f := range []struct {
 		name, help string
-		read       func(api.ShareStatus) uint64
+		read       func(api.ForwardingStatus) uint64
 	}{
 		{
 			"fengsui_share_sent_total",
 			"Alerts and events that a target has.",
-			func(s api.ShareStatus) uint64 { return s.Sent },
+			func(s api.ForwardingStatus) uint64 { return s.Sent },
 		},
 		{
 			"fengsui_share_refused_total",
 			"Alerts and events that a target refused for good.",
-			func(s api.ShareStatus) uint64 { return s.Refused },
+			func(s api.ForwardingStatus) uint64 { return s.Refused },
 		},
 		{
 			"fengsui_share_missed_total",
 			"Events that were gone before a target was there to take them.",
-			func(s api.ShareStatus) uint64 { return s.Missed },
+			func(s api.ForwardingStatus) uint64 { return s.Missed },
 		},
 	} {
 		m.AddFamily(telemetry.Family{

@@ -16,13 +16,15 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules.
+// loadDetectors loads the detectors besides the signature rules: indicators, the web attack detector and YARA rules. It
+// also selects the file digests that the rules, the indicators and the outputs need.
 func (j *job) loadDetectors() error {
 	wanted := maps.Clone(j.opts.digests) // digests needed by filemd5 and similar keywords
 	if wanted == nil {
 		wanted = map[string]bool{}
 	}
-	if j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo") || j.opts.extract != "" {
+	logsFiles := j.opts.eve != "" && j.opts.eveTypes.Has("fileinfo")
+	if logsFiles || j.opts.extractDir != "" {
 		wanted["md5"] = true
 		wanted["sha256"] = true
 	}

@@ -62,13 +62,15 @@ func (f *files) addFile(name string) error {
 		return fmt.Errorf("rules: %w", err)
 	}
 	if !isArchive {
+		// For a file that is not an archive, Unpack returns exactly one file.
 		return f.add(name, inner[0].Content)
 	}
 	before := len(f.sources)
 	for _, file := range inner {
 		full := name + ":" + file.Name
-		// Anything other than rules or a classification.config is a data file.
-		if !strings.HasSuffix(full, ".rules") && override.ConfKind(file.Name) != override.Class {
+		isClassification := override.ConfKind(file.Name) == override.Class
+		isDataFile := !strings.HasSuffix(full, ".rules") && !isClassification
+		if isDataFile {
 			f.archivedData[full] = file.Content
 			continue
 		}
@@ -83,8 +85,10 @@ func (f *files) addFile(name string) error {
 	return nil
 }
 
+// add records a classification.config as such, and any other file as rules.
 func (f *files) add(name string, content []byte) error {
-	if override.ConfKind(name) != override.Class || strings.HasSuffix(name, ".rules") {
+	isClassification := override.ConfKind(name) == override.Class && !strings.HasSuffix(name, ".rules")
+	if !isClassification {
 		f.sources = append(f.sources, signature.Source{Name: name, Text: string(rulefile.RuleText(content))})
 		return nil
 	}
@@ -96,10 +100,15 @@ func (f *files) add(name string, content []byte) error {
 	return nil
 }
 
+// isRulesOrClassification reports whether a file name is that of a rule file or of a classification.config.
+func isRulesOrClassification(name string) bool {
+	return strings.HasSuffix(name, ".rules") || override.ConfKind(name) == override.Class
+}
+
 func (f *files) addFolder(dir string) error {
 	before := len(f.sources)
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(p, ".rules") && override.ConfKind(p) != override.Class {
+		if err != nil || d.IsDir() || !isRulesOrClassification(p) {
 			return err
 		}
 		return f.addFile(p)
@@ -116,6 +125,7 @@ func (f *files) addFolder(dir string) error {
 // readDataFile reads a file that a rule refers to. The name is relative to the rule's file.
 func (f *files) readDataFile(ruleFile, name string) ([]byte, error) {
 	if archive, ok := f.archives[ruleFile]; ok {
+		// ruleFile has the form archive:path.
 		full := archive + ":" + path.Join(path.Dir(ruleFile[len(archive)+1:]), name)
 		if text, ok := f.archivedData[full]; ok {
 			return document.PlainText(text), nil

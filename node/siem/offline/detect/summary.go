@@ -19,26 +19,27 @@ import (
 // Summary holds the totals of a run.
 type Summary struct {
 	Packets, Bytes, Flows, Alerts uint64
-	Loaded, Refused               int
+	RulesLoaded, RulesRefused     int
 	Elapsed                       time.Duration
 	Invalid, BadChecksum          uint64
 	Truncated                     []string // captures that end inside a packet
 
-	kernelDrops, filtered         uint64
-	evicted, txLost               uint64
-	searchesCut, hostStateEvicted uint64 // rule searches cut short; hosts' counters and bits evicted early
-	budget                        budget.Stats
-	faults                        []pipeline.Fault
-	records                       uint64 // EVE records written
-	eveFile                       string
-	rules                         []ruleCount
-	ruleCount                     int
-	protocols                     []string
-	malformed                     map[string]uint64
-	store                         *file.StoreStats
-	storeDir                      string
-	evidence                      *evidence.Stats
-	evidenceDir                   string
+	kernelDrops, filtered          uint64
+	flowsEvicted, transactionsLost uint64
+	searchesCut                    uint64 // pattern searches of rules that were aborted as too slow
+	hostStateEvicted               uint64 // per-host threshold counters and flags of rules, evicted for lack of space
+	memoryBudget                   budget.Stats
+	faults                         []pipeline.Fault
+	eveRecords                     uint64 // records written in EVE, Suricata's JSON log format
+	eveFile                        string
+	topRules                       []ruleCount
+	alertingRules                  int
+	protocolCounts                 []string
+	malformed                      map[string]uint64
+	extracted                      *file.StoreStats
+	extractDir                     string
+	evidence                       *evidence.Stats
+	evidenceDir                    string
 }
 
 func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elapsed time.Duration) {
@@ -49,28 +50,31 @@ func (s *Summary) addPipelineStats(cfg pipeline.Config, st pipeline.Stats, elaps
 	s.Elapsed = elapsed
 	s.Invalid = st.Invalid
 	s.BadChecksum = st.BadChecksum
-	s.evicted = st.Flows.Evicted
-	s.txLost = st.TxLost
-	s.malformed, s.budget = st.InvalidBy(), st.Shed.Budget
+	s.flowsEvicted = st.Flows.Evicted
+	s.transactionsLost = st.TxLost
+	// InvalidBy counts packet anomalies by name. Shed.Budget tells how often the memory for traffic ran out.
+	s.malformed, s.memoryBudget = st.InvalidBy(), st.Shed.Budget
 	type count struct {
-		name     string
-		flows, n uint64
+		name                string
+		flows, transactions uint64
 	}
 	var list []count
 	for i, n := range st.FlowsByApp {
-		// The first two entries are not protocols: they count flows whose protocol is unknown or was not recognized.
-		if name := appName(i); n > 0 && i > 1 {
-			list = append(list, count{name, n, st.Transactions[i]})
+		// The first two entries count flows whose protocol is unknown or was not recognized.
+		isProtocol := i > 1
+		if name := appName(i); n > 0 && isProtocol {
+			list = append(list, count{name: name, flows: n, transactions: st.Transactions[i]})
 		}
 	}
 	slices.SortFunc(list, func(a, b count) int {
 		return cmp.Or(cmp.Compare(b.flows, a.flows), cmp.Compare(a.name, b.name))
 	})
 	for _, c := range list {
-		if c.n > 0 {
-			s.protocols = append(s.protocols, fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.n))
+		if c.transactions > 0 {
+			s.protocolCounts = append(s.protocolCounts,
+				fmt.Sprintf("%s %d (%d transactions)", c.name, c.flows, c.transactions))
 		} else {
-			s.protocols = append(s.protocols, fmt.Sprintf("%s %d", c.name, c.flows))
+			s.protocolCounts = append(s.protocolCounts, fmt.Sprintf("%s %d", c.name, c.flows))
 		}
 	}
 }
@@ -81,8 +85,8 @@ func (j *job) summary() Summary {
 	var s Summary
 	s.addPipelineStats(j.opts.pipeline(), t.Pipeline, j.elapsed)
 	s.Alerts = t.Alerts
-	s.Loaded = t.RulesLoaded
-	s.Refused = t.RulesRefused
+	s.RulesLoaded = t.RulesLoaded
+	s.RulesRefused = t.RulesRefused
 	s.Truncated = j.truncatedCaptures
 	s.kernelDrops = t.KernelDrops
 	for _, src := range j.sources {
@@ -90,19 +94,19 @@ func (j *job) summary() Summary {
 	}
 	s.searchesCut, s.hostStateEvicted = j.shared.Cut(), j.shared.Evicted()
 	if j.eveOut != nil {
-		s.records = j.eveOut.Lines()
+		s.eveRecords = j.eveOut.Lines()
 		s.eveFile = j.opts.eve
 	}
-	s.rules, s.ruleCount = j.topRules()
+	s.topRules, s.alertingRules = j.topRules()
 	if j.fileStore != nil {
 		st := j.fileStore.Stats()
-		s.store = &st
-		s.storeDir = j.opts.extract
+		s.extracted = &st
+		s.extractDir = j.opts.extractDir
 	}
 	if j.evidence != nil {
 		st := j.evidence.Stats()
 		s.evidence = &st
-		s.evidenceDir = j.opts.evidence
+		s.evidenceDir = j.opts.evidenceDir
 	}
 	return s
 }
@@ -115,35 +119,40 @@ func (s *Summary) print(w io.Writer) {
 		rate = float64(s.Packets) / seconds
 	}
 	var text strings.Builder
+	// Collect the output in text, in the language of w, and write it in one piece at the end.
 	out := localize.WithLanguageOf(w, &text)
 	localize.Fprintf(out, "packets %d, bytes %d, flows %d, alerts %d, rules %d loaded %d refused, %s, %.0f packets/s\n",
-		s.Packets, s.Bytes, s.Flows, s.Alerts, s.Loaded, s.Refused, formatElapsed(s.Elapsed), rate)
-	if len(s.rules) > 0 {
-		localize.Fprintf(out, "rules that alerted: %d", s.ruleCount)
-		if len(s.rules) < s.ruleCount {
-			localize.Fprintf(out, ", the first %d", len(s.rules))
+		s.Packets, s.Bytes, s.Flows, s.Alerts, s.RulesLoaded, s.RulesRefused, formatElapsed(s.Elapsed), rate)
+	if len(s.topRules) > 0 {
+		localize.Fprintf(out, "rules that alerted: %d", s.alertingRules)
+		if len(s.topRules) < s.alertingRules {
+			localize.Fprintf(out, ", the first %d", len(s.topRules))
 		}
 		text.WriteString("\n")
-		for _, r := range s.rules {
+		for _, r := range s.topRules {
 			localize.Fprintf(out, "%8d  [%s] %s\n", r.alerts, r.id, r.msg)
 		}
 	}
-	if len(s.protocols) > 0 {
-		localize.Fprintf(out, "flows by protocol: %s\n",
-			strings.ReplaceAll(strings.Join(s.protocols, ", "), " transactions)", localize.T(out, " transactions)")))
+	if len(s.protocolCounts) > 0 {
+		// The entries were formatted in English, so translate the word "transactions" in them.
+		english := strings.Join(s.protocolCounts, ", ")
+		translated := strings.ReplaceAll(english, " transactions)", localize.T(out, " transactions)"))
+		localize.Fprintf(out, "flows by protocol: %s\n", translated)
 	}
 	if s.eveFile != "" && s.eveFile != "-" {
-		localize.Fprintf(out, "%d EVE records in %s\n", s.records, s.eveFile)
+		localize.Fprintf(out, "%d EVE records in %s\n", s.eveRecords, s.eveFile)
 	}
-	if s.store != nil {
+	if s.extracted != nil {
 		localize.Fprintf(out,
 			"files kept in %s: %d written, %d known already, %d not kept (incomplete, too large, or faster than the disk)\n",
-			s.storeDir, s.store.Written, s.store.Known, s.store.Refused)
-		if s.store.Failed > 0 {
-			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n", s.store.Failed,
-				s.storeDir)
+			s.extractDir, s.extracted.Written, s.extracted.Known, s.extracted.Refused)
+		if s.extracted.Failed > 0 {
+			localize.Fprintf(out, "%d files could not be written to %s: look at its space and rights\n",
+				s.extracted.Failed,
+				s.extractDir)
 		}
 	}
+	// Evidence is the packets that were saved for alerts. Joined counts the alerts that share another alert's file.
 	if s.evidence != nil {
 		localize.Fprintf(out,
 			"evidence in %s: %d files written, %d alerts share another's file, %d could not be kept (too many at once, or the disk)\n",
@@ -178,12 +187,13 @@ func (s *Summary) printLosses(out io.Writer) {
 		}
 		localize.Fprintf(out, "anomalies in packets: %s\n", strings.Join(names, ", "))
 	}
-	if s.evicted > 0 {
-		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.evicted)
+	if s.flowsEvicted > 0 {
+		localize.Fprintf(out, "%d flows were evicted early because the flow table was full\n", s.flowsEvicted)
 	}
-	if s.txLost > 0 {
+	if s.transactionsLost > 0 {
 		localize.Fprintf(out,
-			"%d transactions were dropped early because their flow had too many open or held too much\n", s.txLost)
+			"%d transactions were dropped early because their flow had too many open or held too much\n",
+			s.transactionsLost)
 	}
 	if s.searchesCut > 0 {
 		localize.Fprintf(out,
@@ -194,10 +204,11 @@ func (s *Summary) printLosses(out io.Writer) {
 		localize.Fprintf(out, "%d counts and bits of hosts were forgotten early because there were too many\n",
 			s.hostStateEvicted)
 	}
-	// Times counts how often flows had to release memory, and Most is the memory limit.
-	if s.budget.Times > 0 {
+	// Times counts how often flows had to release memory, and Bytes is the total that they released. Most is the memory
+	// limit. Shifting by 20 converts bytes to megabytes.
+	if s.memoryBudget.Times > 0 {
 		localize.Fprintf(out, "memory for traffic was full (%d MB): flows gave way %d times, with %d MB in all\n",
-			s.budget.Most>>20, s.budget.Times, s.budget.Bytes>>20)
+			s.memoryBudget.Most>>20, s.memoryBudget.Times, s.memoryBudget.Bytes>>20)
 	}
 	if s.BadChecksum > 0 {
 		localize.Fprintf(out,

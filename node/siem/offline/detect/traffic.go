@@ -35,25 +35,26 @@ func (j *job) processTraffic(ctx context.Context) error {
 		err = j.runParallel(ctx, src)
 	}
 	if src.Counters().Truncated > 0 {
+		// The counter does not say which capture was truncated, so all of them are named.
 		j.truncatedCaptures = []string{strings.Join(j.opts.pcaps, ", ")}
 	}
 	return err
 }
 
-// runParallel distributes the captures' packets over several workers. Shared host state (thresholds, marks) is updated
-// in packet order, so the alerts are the same as with one worker, unless --unordered lets the workers run
-// independently.
+// runParallel distributes the captures' packets over several workers. The workers share per-host state, such as
+// thresholds and the bits that rules set. That state is updated in packet order, so the alerts are the same as with one
+// worker. With --unordered, the workers run independently instead.
 func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	jobWorkers := make([]*worker, workerCount(j.opts.workers, j.opts.unordered))
-	workers := make([]spread.Worker, len(jobWorkers))
+	spreadWorkers := make([]spread.Worker, len(jobWorkers))
 	for i := range jobWorkers {
 		jobWorkers[i] = j.newWorker()
 		jobWorkers[i].stop = stop
-		workers[i] = jobWorkers[i]
+		spreadWorkers[i] = jobWorkers[i]
 	}
-	spreader, err := spread.New(workers)
+	spreader, err := spread.New(spreadWorkers)
 	if err != nil {
 		return err
 	}
@@ -73,7 +74,8 @@ func (j *job) runParallel(ctx context.Context, src source.Source) error {
 	return j.outputError()
 }
 
-// workerCount returns the number of workers to use for the given number of threads.
+// workerCount returns the number of workers to use for the given number of threads. In ordered mode, workers must
+// sometimes wait for their turn, so extra workers keep the threads busy.
 func workerCount(threads int, unordered bool) int {
 	if unordered || threads == 1 {
 		return threads
@@ -91,7 +93,7 @@ func (w *worker) FrameAt(number uint64, f *source.Frame) {
 		w.recorder.Frame(f)
 	}
 	w.pipe.FrameAt(number, f)
-	w.now.Store(f.Time.UnixNano())
+	w.lastPacketNanos.Store(f.Time.UnixNano())
 }
 
 // Tick implements spread.Worker.
@@ -107,7 +109,7 @@ func (j *job) setSources(sources ...source.Source) {
 	j.sources = sources
 }
 
-// runLive captures from the interface, with one worker for each ring.
+// runLive captures from the interface. Each source is one of the kernel's packet ring buffers, and gets its own worker.
 func (j *job) runLive(ctx context.Context) error {
 	sources := source.Live(j.opts.iface, j.opts.workers, source.LiveOptions{
 		Filter: j.opts.filter,
@@ -123,7 +125,7 @@ func (j *job) runLive(ctx context.Context) error {
 		group.Go(func() {
 			errs[i] = w.run(ctx, src)
 			if errs[i] != nil {
-				stop() // a failed ring stops the others
+				stop() // a failed source stops the others
 			}
 		})
 	}
@@ -150,7 +152,7 @@ func (w *worker) run(ctx context.Context, src source.Source) error {
 			w.recorder.Frame(f)
 		}
 		w.pipe.Frame(f)
-		w.now.Store(f.Time.UnixNano())
+		w.lastPacketNanos.Store(f.Time.UnixNano())
 		if live && w.log != nil && f.Time.Sub(lastFlush) >= time.Second { // a reader may be following the EVE file
 			lastFlush = f.Time
 			if err := errors.Join(w.log.Flush(), w.job.eveOut.Flush()); err != nil {
@@ -201,13 +203,14 @@ func (j *job) reload() {
 	if err := j.saveState(); err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: %v\n", err)
 	}
+	// Load the rules again, reusing the flowbit names of the current rule set.
 	set, refusals, err := loadNamed(j.opts, j.names)
 	if err != nil {
 		localize.Fprintf(j.stderr, "fengsui detect: rules not reloaded, the old ones stay in force: %v\n", err)
 		return
 	}
 	j.eng.Swap(j.ruleset(set))
-	j.set.Store(set)
+	j.signatures.Store(set)
 	localize.Fprintf(j.stderr, "rules reloaded: %d loaded, %d refused, in %s\n", set.Len(), len(refusals),
 		time.Since(begun).Round(time.Millisecond))
 	printRefusals(j.stderr, refusals, j.opts.listRefused)
@@ -220,7 +223,7 @@ func (j *job) reportStats(ctx context.Context) {
 	}
 	tick := time.NewTicker(j.opts.statsInterval)
 	defer tick.Stop()
-	var before uint64
+	var previousPackets uint64
 	for {
 		select {
 		case <-ctx.Done():
@@ -228,8 +231,8 @@ func (j *job) reportStats(ctx context.Context) {
 		case <-tick.C:
 		}
 		t := j.totals()
-		rate := float64(t.Pipeline.Packets-before) / j.opts.statsInterval.Seconds()
-		before = t.Pipeline.Packets
+		rate := float64(t.Pipeline.Packets-previousPackets) / j.opts.statsInterval.Seconds()
+		previousPackets = t.Pipeline.Packets
 		localize.Fprintf(j.stderr,
 			"stats: %s up, packet time %s, packets %d (%.0f/s), flows %d now, alerts %d, not decoded %d, dropped by kernel %d\n",
 			t.Uptime.Round(time.Second), beijing.Format(t.At, time.DateTime), t.Pipeline.Packets, rate,
@@ -245,7 +248,7 @@ func (j *job) totals() *eve.Totals {
 	t := &eve.Totals{
 		Uptime:       time.Since(j.begun),
 		Alerts:       j.alerts.Load(),
-		RulesLoaded:  j.set.Load().Len(),
+		RulesLoaded:  j.signatures.Load().Len(),
 		RulesRefused: j.refusedRules,
 		At:           j.begun,
 	}
@@ -253,7 +256,9 @@ func (j *job) totals() *eve.Totals {
 	defer j.workersMu.Unlock()
 	for i, w := range j.workers {
 		t.Pipeline = pipeline.Sum(t.Pipeline, w.pipe.Stats())
-		if at := w.now.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
+		// At is the latest packet time of any worker. The first worker's time always replaces the initial value,
+		// because the packets of a capture may be older than the job.
+		if at := w.lastPacketNanos.Load(); at != 0 && (i == 0 || at > t.At.UnixNano()) {
 			t.At = time.Unix(0, at)
 		}
 	}
@@ -265,7 +270,7 @@ func (j *job) totals() *eve.Totals {
 	return t
 }
 
-// appName is the name of an application protocol by its number in the counters.
+// appName returns the name of the application protocol that has index i in the counters.
 func appName(i int) string { return flow.App(i).String() }
 
 // checkFilter validates a filter expression before any traffic is read.

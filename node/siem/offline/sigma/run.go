@@ -20,37 +20,38 @@ import (
 
 // Config selects the rules, the logs and the output of a run.
 type Config struct {
-	Rules     []string // files and folders
-	Logs      []string // files and folders; empty: only check the rules
-	LogSource string   // assigned to events, such as "product=linux,service=auditd"
-	Encoding  string   // of the logs, as logs.ParseEncoding returns it
-	Values    string   // file that defines the rules' placeholders
-	Events    bool     // show each event that matched
-	Coverage  bool     // report coverage by ATT&CK technique
-	Profile   bool     // report the time spent on each rule
-	Stored    *Stored  // instead of files, use the events stored by a node and the sites below
-	JSON      bool
-	Stdout    io.Writer
-	Stderr    io.Writer
+	Rules      []string // files and folders
+	Logs       []string // files and folders; empty: only check the rules
+	LogSource  string   // assigned to events, such as "product=linux,service=auditd"
+	Encoding   string   // of the logs, as logs.ParseEncoding returns it
+	Values     string   // file that defines the rules' placeholders
+	ShowEvents bool     // show each event that matched
+	Coverage   bool     // report coverage by ATT&CK technique
+	Profile    bool     // report the time spent on each rule
+	Stored     *Stored  // instead of files, use the events stored by a node and the sites below
+	JSON       bool
+	Stdout     io.Writer
+	Stderr     io.Writer
 }
 
 // ErrRefused is returned when a check of rules finds invalid ones.
 var ErrRefused = errors.New("some rules are refused")
 
-// run holds the state of one call of Run.
+// run holds the state of one call of Run. A correlation is a rule that counts the matches of other rules within a time
+// window.
 type run struct {
 	Config
 	set             *sigma.Set
 	refused         []*rule.Error
 	evaluator       *sigma.Evaluator
-	counter         *sigma.Counter
-	buffered        event.Batch // events that count for correlations
-	events          uint64
-	files           int
+	correlations    *sigma.Counter
+	buffered        event.Batch // matching events that have not yet been fed to the correlations
+	eventCount      uint64
+	fileCount       int
 	undated         uint64 // events left out of correlations for lack of a timestamp
 	unreadableFiles int    // files that could not be read to their end
-	logs            *reader
-	hits            []ruleHits        // by Rule.Number
+	logReader       *reader
+	hits            []ruleHits        // indexed by Rule.Number
 	file            string            // the file being read, or the node that stored the event
 	bufferedIDs     map[string]bool   // IDs of the stored events already buffered
 	incompleteSites map[string]string // sites that did not answer in full, and why
@@ -58,7 +59,7 @@ type run struct {
 
 // ruleHits counts the matches of one rule.
 type ruleHits struct {
-	events uint64
+	total  uint64
 	byFile map[string]uint64
 }
 
@@ -78,26 +79,27 @@ func Run(ctx context.Context, c Config) error {
 			return err
 		}
 	}
-	files, err := ReadRules(c.Rules)
+	ruleFiles, err := ReadRules(c.Rules)
 	if err != nil {
 		return err
 	}
-	r.set, r.refused = sigma.Compile(files, options)
+	r.set, r.refused = sigma.Compile(ruleFiles, options)
 	if err := r.printRefused(); err != nil {
 		return err
 	}
+	// Without any logs, the run only checks the rules.
 	if len(c.Logs) == 0 && c.Stored == nil {
 		if len(r.refused) > 0 {
 			return ErrRefused
 		}
 		return nil
 	}
-	r.logs, err = newReader(source)
+	r.logReader, err = newReader(source)
 	if err != nil {
 		return err
 	}
-	r.logs.encoding = c.Encoding
-	r.evaluator, r.counter, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
+	r.logReader.encoding = c.Encoding
+	r.evaluator, r.correlations, r.hits = r.set.NewEvaluator(), r.set.NewCounter(), make([]ruleHits, len(r.set.Rules()))
 	if c.Profile {
 		r.evaluator.Measure()
 	}
@@ -112,15 +114,20 @@ func Run(ctx context.Context, c Config) error {
 	if err != nil {
 		return err
 	}
-	r.replay()
-	r.counter.End(r.set, r.recordFinding)
-	if err := r.report(time.Since(start)); err != nil || r.unreadableFiles == 0 {
+	r.correlateBuffered()
+	// Close the time windows that are still open, and record the correlations that match as a result.
+	r.correlations.End(r.set, r.recordFinding)
+	if err := r.report(time.Since(start)); err != nil {
 		return err
 	}
-	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.files)
+	if r.unreadableFiles == 0 {
+		return nil
+	}
+	return fmt.Errorf("%d of %d files could not be read; the result is incomplete", r.unreadableFiles, r.fileCount)
 }
 
-// evaluateFiles evaluates the rules over the log files.
+// evaluateFiles evaluates the rules over the log files. It prints read errors and continues, and returns them only if
+// no file gave any event.
 func (r *run) evaluateFiles(ctx context.Context) error {
 	paths, err := logFiles(r.Logs)
 	if err != nil {
@@ -131,11 +138,11 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 	defer progress.Done()
 	for _, path := range paths {
 		r.file = path
-		if !r.Events { // with Events, findings are printed as they occur, so show no progress
-			progress.Count("reading files", int64(r.files), int64(len(paths)))
+		if !r.ShowEvents { // with ShowEvents, findings are printed as they occur, so show no progress
+			progress.Count("reading files", int64(r.fileCount), int64(len(paths)))
 		}
-		r.files++
-		if err := r.logs.readFile(path, r.evaluateEvent); err != nil {
+		r.fileCount++
+		if err := r.logReader.readFile(path, r.evaluateEvent); err != nil {
 			errs = append(errs, err)
 			progress.Done()
 			localize.Fprintf(r.Stderr, "fengsui sigma: %v\n", err)
@@ -145,7 +152,7 @@ func (r *run) evaluateFiles(ctx context.Context) error {
 		}
 	}
 	r.unreadableFiles = len(errs)
-	if r.unreadableFiles == len(paths) && r.events == 0 {
+	if r.unreadableFiles == len(paths) && r.eventCount == 0 {
 		return errors.Join(errs...)
 	}
 	return nil
@@ -157,7 +164,7 @@ const maxBufferedBytes = 64 << 20
 // evaluateEvent evaluates the rules on one event. An event that counts towards a correlation is buffered and replayed
 // later in time order, because files from several hosts cover the same hours.
 func (r *run) evaluateEvent(e *event.Event) {
-	r.events++
+	r.eventCount++
 	countsForCorrelation := false
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
 		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
@@ -169,16 +176,18 @@ func (r *run) evaluateEvent(e *event.Event) {
 	if countsForCorrelation && e.Time == 0 {
 		r.undated++
 	} else if countsForCorrelation {
-		e.Sequence = r.events
+		// Number the event, because a correlation lists its events by their sequence numbers.
+		e.Sequence = r.eventCount
 		r.buffered.Add(e)
 		if r.buffered.Size() > maxBufferedBytes {
-			r.replay()
+			r.correlateBuffered()
 		}
 	}
 }
 
-// replay feeds the buffered events to the correlations in time order, records their findings, and empties the buffer.
-func (r *run) replay() {
+// correlateBuffered feeds the buffered events to the correlations in time order, records their findings, and empties
+// the buffer.
+func (r *run) correlateBuffered() {
 	order := make([]int, r.buffered.Len())
 	times := make([]int64, r.buffered.Len())
 	var e event.Event
@@ -189,10 +198,12 @@ func (r *run) replay() {
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(times[a], times[b]) })
 	evaluator := r.set.NewEvaluator()
+	// A correlation can span several files, so its findings are attributed to none.
 	r.file = ""
 	for _, i := range order {
 		r.buffered.Event(i, &e)
-		evaluator.Find(&e, r.counter, func(f sigma.Finding) {
+		evaluator.Find(&e, r.correlations, func(f sigma.Finding) {
+			// Match is set only for correlations. evaluateEvent has already recorded the findings of plain rules.
 			if f.Match != nil {
 				r.recordFinding(f)
 			}
@@ -203,14 +214,14 @@ func (r *run) replay() {
 
 func (r *run) recordFinding(f sigma.Finding) {
 	h := &r.hits[f.Rule.Number]
-	h.events++
+	h.total++
 	if r.file != "" {
 		if h.byFile == nil {
 			h.byFile = map[string]uint64{}
 		}
 		h.byFile[r.file]++
 	}
-	if r.Events {
+	if r.ShowEvents {
 		r.printEvent(f)
 	}
 }

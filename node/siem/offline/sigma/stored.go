@@ -22,9 +22,9 @@ type Querier interface {
 // Stored selects the stored events to evaluate.
 type Stored struct {
 	Querier      Querier
-	Stores       []string // logs, events
+	Stores       []string // names of the stores to query: "logs", "events" or both
 	Since, Until time.Time
-	Scope        string // site, subtree, or a site
+	Scope        string // "site" for this site, "subtree" to include those below, or a site code
 	Deadline     time.Duration
 }
 
@@ -38,8 +38,10 @@ const pageRows = 1000
 func (r *run) evaluateStored(ctx context.Context) error {
 	for _, rule := range r.set.Rules() {
 		for _, store := range r.Stored.Stores {
-			filter, ok := rule.Filter(classes[store])
-			if !ok {
+			// Filter translates the rule into a query for the events that it could match. It returns false if the
+			// rule's log source has no events in this store.
+			filter, applies := rule.Filter(classes[store])
+			if !applies {
 				continue
 			}
 			if err := r.queryRule(ctx, rule, store, filter); err != nil {
@@ -71,7 +73,9 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 			}
 		}
 		for _, row := range answer.Events {
-			r.events++
+			r.eventCount++
+			// r.file names the input from which the current event comes, and findings are counted under that name. A
+			// stored event has no file, so the name of the node that stored it is used.
 			r.file = row[event.Node.String()]
 			r.evaluateRow(rule, store, row)
 		}
@@ -85,24 +89,26 @@ func (r *run) queryRule(ctx context.Context, rule *sigma.Rule, store, filter str
 // evaluateRow evaluates a stored event against the rule that it was fetched for. Matches of other rules are ignored,
 // because those rules fetch the event themselves.
 func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
-	e := &r.logs.event
+	e := &r.logReader.event
 	fillEvent(e, row)
 	e.Class = classes[store]
-	r.evaluator.Evaluate(e, func(hit *sigma.Rule) {
-		if hit != rule {
+	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
+		if matched != rule {
 			return
 		}
-		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
+		// Report ordinary rules at once. A rule with a Window is a correlation over time, and a Silent rule only
+		// provides input for correlations. Their findings come later, from the buffered events.
 		if !rule.Silent && rule.Window == nil {
 			r.recordFinding(sigma.Finding{Rule: rule, Event: e})
 		}
-		// Several rules may fetch the same event, so buffer it for correlations only once.
+		// Several rules may fetch the same event, so buffer it for correlations only once. The node's name (in r.file)
+		// and the sequence number identify the event.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
 		if rule.FeedsCorrelation() && !r.bufferedIDs[id] {
 			r.bufferedIDs[id] = true
 			r.buffered.Add(e)
 			if r.buffered.Size() > maxBufferedBytes {
-				r.replay()
+				r.correlateBuffered()
 			}
 		}
 	})

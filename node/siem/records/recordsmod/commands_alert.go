@@ -45,6 +45,7 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	untilText := f.String("until", "", "older than this")
 	limit := f.Int("limit", 100, "how many at most")
 	oldest := f.Bool("oldest", false, "start with the oldest")
+	// Accept any number of arguments. Together they form the expression.
 	if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 		return err
 	}
@@ -75,11 +76,13 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	}
 	var shown int
 	var unreadable uint64
+	// Print one page. With --all, continue for as long as there is a next page.
 	for more := true; more; more = *all && filter.After != "" {
 		page, err := c.Alerts(ctx, filter)
 		if err != nil {
 			return err
 		}
+		// Without --all, a full page may have been cut off by the limit.
 		truncated := !*all && len(page.Alerts) == filter.Limit && hasMore(ctx, c, filter, page.Alerts[filter.Limit-1])
 		if filter.Newest {
 			slices.Reverse(page.Alerts) // print the newest next to the prompt
@@ -111,29 +114,33 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 
 const alertPageMax = 1000
 
-// hasMore reports whether more alerts follow the last one of a page, by checking whether a different alert is at the
-// far end of the list. If that takes more than a second, it assumes that there are more.
+// hasMore reports whether more alerts follow last, the final alert of a page. It fetches one alert in the opposite
+// order, which is the final alert of the whole list, and compares the two. If that fails or takes more than a second,
+// it assumes that there are more.
 func hasMore(ctx context.Context, c *api.Client, filter api.AlertFilter, last api.Alert) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	filter.Newest = !filter.Newest
 	filter.Limit = 1
-	end, err := c.Alerts(ctx, filter)
-	return err != nil || len(end.Alerts) > 0 && end.Alerts[0].ID != last.ID
+	farEnd, err := c.Alerts(ctx, filter)
+	return err != nil || len(farEnd.Alerts) > 0 && farEnd.Alerts[0].ID != last.ID
 }
 
-// AlertRow is a localized command.AlertRow. In Chinese it shows the alert's Chinese title, and its level instead of the
-// rule's priority.
+// AlertRow returns the row of command.AlertRow in the user's language. In Chinese it shows the alert's Chinese title,
+// and the alert's level instead of its severity (the rule's priority).
 func AlertRow(e command.Env, a api.Alert) []any {
 	a.Msg = alertTitle(e, a)
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
 	row := command.AlertRow(a)
 	if e.Lang() == "zh" {
+		// A trailing ">" is part of the column's name in the header.
 		row[slices.Index(command.AlertHeader, "severity>")] = levelWord(e, a)
 	}
 	return row
 }
 
+// alertTitle returns the alert's Chinese title if it has one and the output is in Chinese. Otherwise it returns the
+// rule's message.
 func alertTitle(e command.Env, a api.Alert) string {
 	return cmp.Or(api.Wording{ZH: strings.Join(a.Metadata["title_zh"], " ")}.In(e.Lang()), a.Msg)
 }
@@ -142,6 +149,8 @@ func outcomeWord(e command.Env, o alert.Outcome) string {
 	return localize.T(localize.WithContext(e.Stdout, "alert"), string(o))
 }
 
+// levelWord returns the localized name of the alert's level, such as "critical". Alert.Level derives the level from the
+// detector's own rating (Grade), the rule's metadata, or the rule's priority (Severity).
 func levelWord(e command.Env, a api.Alert) string {
 	level := (&alert.Alert{Grade: alert.Level(a.Level), Severity: a.Severity, Metadata: a.Metadata}).Level()
 	return localize.T(localize.WithContext(e.Stdout, "alert"), level.String())
@@ -152,6 +161,7 @@ func levelWord(e command.Env, a api.Alert) string {
 func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.Warning {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
+	// Expand parses and rewrites the expression as a search would. The callback reports whether a field is unknown.
 	return records.Expand(expr).Warnings(func(name string) bool {
 		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
 		return err == nil && len(page.Alerts) == 0 && page.Unreadable == 0
@@ -227,9 +237,11 @@ func showAlert(e command.Env, a api.Alert) error {
 	add("attacker", command.WithAssetName(a.Attacker, a.AttackerAsset))
 	add("victim", command.WithAssetName(a.Victim, a.VictimAsset))
 	a.Outcome = alert.Outcome(outcomeWord(e, a.Outcome))
+	// Outcome is a field of the embedded Roles, so this prints the word that was localized above.
 	add("outcome", command.OutcomeText(a.Roles))
 	add("about", a.Entity)
 	for _, key := range slices.Sorted(maps.Keys(a.Metadata)) {
+		// Skip the keys that hold the roles (attacker, victim and outcome), which are printed above.
 		if !slices.Contains(alertcodec.RoleLabels(), key) {
 			add(key, strings.Join(a.Metadata[key], ", "))
 		}
@@ -262,6 +274,7 @@ func alertTailCommand() command.Command {
 			if *fromStart {
 				request.After = api.TailStart
 			}
+			// The nil omits the optional callback for the start of the stream.
 			return c.TailAlerts(ctx, request, nil, func(a api.Alert) error {
 				if *f.JSON {
 					return command.PrintJSON(e.Stdout, a)

@@ -1,6 +1,7 @@
 package recordsmod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,9 @@ import (
 	"fengsui/node/module/command"
 	"fengsui/node/storage/schema"
 )
+
+// defaultAuditLimit is the number of entries that are shown if --limit is absent or 0.
+const defaultAuditLimit = 100
 
 func auditListCommand() command.Command {
 	return command.Command{
@@ -32,7 +36,8 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 				"", "only lines with this in a name, an address, the object or what was done")
 			f.StringVar(&filter.Actor, "actor", "", "only by these: a kind, a number or a name")
 			kind := f.String("kind", "", "only commands of this kind")
-			f.IntVar(&filter.Limit, "limit", 100, "lines at most")
+			f.IntVar(&filter.Limit, "limit", defaultAuditLimit, "lines at most")
+			// The command takes no positional arguments.
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
@@ -45,24 +50,26 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 			if err != nil {
 				return err
 			}
-			list, err := Audit(ctx, c, filter)
+			filter.Limit = cmp.Or(filter.Limit, defaultAuditLimit)
+			list, err := Audit.Call(ctx, c, filter)
 			if err != nil {
 				return err
 			}
 			return command.PrintAll(f, list, []string{
 				"at", "site", "actor", "name", "from", "command", "about", "what", "refused",
 			}, func(l api.AuditLine) []any {
-				kind := kindName(l.Kind)
+				commandName := kindName(l.Kind)
 				if e.Lang() == "zh" {
 					l.Name = audit.ChineseName(l.Actor, l.Name)
 					l.Object = audit.ChineseObject(l.Object)
 					l.Refused = audit.ChineseRefusal(l.Refused)
-					if action, detail := audit.ChineseAction(l.Kind, l.What); action != "" {
-						kind = action
-						l.What = detail
+					if action, detail := audit.ChineseAction(l.Kind, l.Action); action != "" {
+						commandName = action
+						l.Action = detail
 					}
-					who, number, _ := strings.Cut(l.Actor, " ")
-					l.Actor = strings.TrimSpace(e.T(who) + " " + number)
+					// An actor is written as its kind and, optionally, a number. Only the kind is translated.
+					actorKind, number, _ := strings.Cut(l.Actor, " ")
+					l.Actor = strings.TrimSpace(e.T(actorKind) + " " + number)
 				}
 				return []any{
 					command.FormatTime(l.At),
@@ -70,9 +77,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 					l.Actor,
 					l.Name,
 					l.From,
-					kind,
+					commandName,
 					strings.TrimSpace(l.Object + " " + l.ObjectName),
-					l.What,
+					l.Action,
 					l.Refused,
 				}
 			})
@@ -80,7 +87,9 @@ A kind is a number or words of its name. Topics: login, rights, policy, data, ex
 	}
 }
 
-// parseKind finds a ledger command kind by its number or by a part of its name.
+// parseKind finds a kind of command by its number or by a part of its name. A command here is an audited change to the
+// ledger, the site's replicated state. The text must match exactly one kind. An empty text gives 0, which selects all
+// kinds.
 func parseKind(text string) (uint16, error) {
 	var found []string
 	var number uint16
@@ -116,21 +125,25 @@ export it: fengsui audit export --format fsx --reason TEXT.
     fengsui audit verify` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// The command takes no positional arguments.
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err
 			}
-			p, err := VerifyAudit(ctx, c)
+			result, err := VerifyAudit.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
-				err = command.PrintJSON(e.Stdout, p)
-			} else if p.Valid {
-				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", p.Lines, p.GivenUp, p.Root)
+				err = command.PrintJSON(e.Stdout, result)
+			} else if result.Valid {
+				// "hold" means that the entries were verified. "given up" counts the entries that are missing because
+				// the log has only a gap record in their place.
+				e.Printf("%d lines hold, %d were given up\nroot of trust: %s\n", result.Lines, result.InGaps,
+					result.Root)
 			}
-			if !p.Valid {
-				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", p.Mismatch))
+			if !result.Valid {
+				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", result.Mismatch))
 			}
 			return err
 		},
@@ -154,6 +167,7 @@ func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string)
 }
 
 func auditExportCommand() command.Command {
+	// AtNode builds a command that calls a node. The empty string means that it takes no positional argument.
 	return command.AtNode(command.Command{
 		Name:    "audit export",
 		Args:    "--reason TEXT [--format csv|jsonl|fsx] [--since TIME] [--until TIME] [--site CODE]",
@@ -167,6 +181,7 @@ is itself audited.
 		addAuditRangeFlags(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
 		f.StringVar(&r.Reason, "why", "", "written into the audit")
+		// --reason is another name for --why.
 		f.Alias("reason", "why")
 		return func(ctx context.Context, c *api.Client) error {
 			if r.Reason == "" {

@@ -24,7 +24,8 @@ type Module struct {
 	Reader *records.Reader
 }
 
-// New returns the module, not yet open.
+// New returns the module, not yet open. It also gives platforms, the module for third-party platforms, the function
+// that encodes their alerts as ledger records.
 func New(tree *tree.Tree, masking *maskingmod.Module, platforms *thirdpartymod.Module) *Module {
 	platforms.Hooks.Record = alertcodec.AlertRecord
 	return &Module{tree: tree, masking: masking}
@@ -46,10 +47,12 @@ func (m *Module) open(h *module.Host) error {
 
 func (m *Module) routes(r *api.Router) {
 	AlertRoutes(r, m.Reader)
+	// The module serves both as the ledger service and as the source of the audit trail.
 	LedgerRoutes(r, m.Balance, m, m)
 }
 
 func commands() []command.Command {
+	// WithOrder gives each group of commands its position in the list of all commands.
 	return slices.Concat(
 		command.WithOrder(210, alertListCommand(), alertShowCommand(), alertTailCommand()),
 		command.WithOrder(400, ledgerBalanceCommand(), ledgerReceiptsCommand(), ledgerExportCommand(),

@@ -22,15 +22,18 @@ func (m *Module) openReaders() (err error) {
 		Sealer:  m.Cred.Sealer,
 		Archive: m.History,
 		Signer:  m.Signer(),
-		Trust:   m.Cred.Trust.Present(),
-		Logger:  m.Log,
+		// Present returns a trust store that accepts only the current root certificates, not former ones.
+		Trust:  m.Cred.Trust.Present(),
+		Logger: m.Log,
 	})
 	return err
 }
 
-// Balance returns the reconciliation counts of all streams.
+// Balance returns the reconciliation counts of all streams: how many records each origin has signed, how many this site
+// holds, and how many the parent has. A stream is the sequence of one class of records from one origin site.
 func (m *Module) Balance(context.Context) (api.Balances, error) {
-	return m.Reader.Balance(m.Parent() == nil)
+	isTopSite := m.Parent() == nil
+	return m.Reader.Balance(isTopSite)
 }
 
 // Receipts returns the signed receipts from the sites above.
@@ -47,15 +50,18 @@ func (m *Module) auditLines(ctx context.Context, f api.AuditFilter) records.Audi
 	nameOf := m.Users.AuditNameResolver()
 	return m.Reader.AuditLines(ctx, f, func(l *api.AuditLine) {
 		if l.Site == m.Site.String() {
-			l.What, l.ObjectName = m.masking.Seals.Open(l.What), nameOf(l.Object)
+			l.Action = m.masking.Seals.Open(l.Action) // decrypts the search values within the text
+			l.ObjectName = nameOf(l.Object)
 		}
 	})
 }
 
-// AuditSummary counts the audit entries, and returns the state of each site's audit chain.
+// AuditSummary counts the audit entries. It also returns, for each site, the state of the hash chain of its audit
+// entries.
 func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.AuditSummary, error) {
 	summary, countErr := m.auditLines(ctx, f).Count()
-	chains, chainsErr := m.Reader.AuditChains(m.Parent() == nil)
+	isTopSite := m.Parent() == nil
+	chains, chainsErr := m.Reader.AuditChains(isTopSite)
 	tree, treeErr := m.tree.Subtree()
 	for _, s := range tree.GetSites() {
 		if i := slices.IndexFunc(chains, func(c api.AuditChain) bool { return c.Site == s.GetSite() }); i >= 0 {
@@ -66,7 +72,8 @@ func (m *Module) AuditSummary(ctx context.Context, f api.AuditFilter) (api.Audit
 	return summary, errors.Join(countErr, chainsErr, treeErr)
 }
 
-// ExportAudit records the export in the audit trail, and returns a function that writes the file.
+// ExportAudit returns a function that writes the audit trail as a file. It first records the export itself in the audit
+// trail, with AuditDisclosure, and fails if that is not possible.
 func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer) error, error) {
 	if err := m.AuditDisclosure(ctx, cmp.Or(r.Site, "all sites"), "exported the audit as "+r.Format,
 		r.Reason); err != nil {
@@ -78,6 +85,7 @@ func (m *Module) ExportAudit(ctx context.Context, r AuditExport) (func(io.Writer
 	case "jsonl":
 		return lines.WriteJSON, nil
 	}
+	// Any other format exports the audit records together with their proofs.
 	return func(w io.Writer) error { return m.Reader.ProveAudit(ctx, w, r.Site, r.Since) }, nil
 }
 
@@ -86,7 +94,8 @@ func (m *Module) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	return m.Reader.VerifyAudit(ctx)
 }
 
-// Resume resumes a halted stream.
+// Resume resumes a halted stream, and returns its reconciliation counts. A stream is halted when its origin has signed
+// a chain hash that differs from the one at this site.
 func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, err error) {
 	stream, err := journal.ParseStream(r.Stream)
 	if err != nil {
@@ -103,22 +112,25 @@ func (m *Module) Resume(ctx context.Context, r ResumeRequest) (out api.Balance, 
 		return out, api.LedgerProblem(err)
 	}
 	m.WaitApplied(ctx)
-	all, err := m.Reader.Balance(m.Parent() == nil)
-	for _, l := range all.Streams {
-		if l.Origin == stream.Origin.String() && l.Epoch == stream.Epoch && l.Class == stream.Class.Word() {
-			out = l
+	isTopSite := m.Parent() == nil
+	all, err := m.Reader.Balance(isTopSite)
+	for _, balance := range all.Streams {
+		if balance.Origin == stream.Origin.String() && balance.Epoch == stream.Epoch &&
+			balance.Class == stream.Class.Word() {
+			out = balance
 		}
 	}
 	return out, err
 }
 
-// Export writes records with their proofs.
+// Export writes records with their proofs to r.To, after recording the export in the audit trail. With r.Withhold, it
+// omits the identifying data: addresses, accounts and excerpts.
 func (m *Module) Export(ctx context.Context, r api.ExportRequest) (api.Export, error) {
-	what := "records with their payloads, written to " + r.To
+	description := "records with their payloads, written to " + r.To
 	if r.Withhold {
-		what = "records without whom they are about, written to " + r.To
+		description = "records without whom they are about, written to " + r.To
 	}
-	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), what, r.Reason); err != nil {
+	if err := m.AuditDisclosure(ctx, cmp.Or(r.Origin, "all sites"), description, r.Reason); err != nil {
 		return api.Export{}, err
 	}
 	return m.Reader.Export(ctx, r)

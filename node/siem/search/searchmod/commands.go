@@ -46,34 +46,37 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 	}
 }
 
-// queryFlags holds the command-line flags of a query.
+// queryFlags holds the command-line flags of a query. deadline is how long to wait for the sites before showing a
+// partial result. deferFor (--defer) keeps the query open for that long, so that offline sites can answer later. step
+// (--each) counts the matches in each interval of that length. reason is recorded in the audit trail.
 type queryFlags struct {
 	*command.Flags
-	in, scope, since, until, top, zone, format *string
-	reason, saved                              *string
-	deadline, each, deferFor                   *time.Duration
-	limit                                      *int
-	count, all, clear, strict, excel           *bool
+	storeName, scope, since, until, top, zone, format *string
+	reason, saved                                     *string
+	deadline, step, deferFor                          *time.Duration
+	limit                                             *int
+	count, all, decrypt, strict, excel                *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
 	f := &queryFlags{Flags: command.NewFlags(e).ForNode()}
-	f.in = f.String("in", "alerts", "alerts, events or logs")
+	f.storeName = f.String("in", "alerts", "alerts, events or logs")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
 	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
 	f.until = f.String("until", "", "older than this")
 	f.deadline = f.Duration("deadline", 5*time.Second, "when to answer with what there is")
 	f.deferFor = f.Duration("defer", 0, "for how long sites that are away may still answer")
+	// The default limit is 100 rows, or 10 values with --top.
 	f.limit = f.Int("limit", 0, "rows at most (100), or values (10)")
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
 	f.top = f.String("top", "", "the most frequent values of this field")
-	f.each = f.Duration("each", 0, "how many match in each step of time")
+	f.step = f.Duration("each", 0, "how many match in each step of time")
 	f.zone = f.String("zone", "", "time zone to show, such as Asia/Shanghai; default: Beijing time")
 	f.format = f.String("format", "", "write rows as csv, jsonl or parquet")
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
-	f.clear = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
+	f.decrypt = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
 	f.reason = f.String("why", "", "why you ask: stands in the audit")
 	f.Alias("reason", "why")
 	f.saved = f.String("saved", "", "run the saved search of this name")
@@ -85,13 +88,13 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 	r = api.QueryRequest{
 		Reason:   *f.reason,
 		Expr:     strings.Join(f.Args, " "),
-		Store:    *f.in,
+		Store:    *f.storeName,
 		Scope:    *f.scope,
 		Deadline: *f.deadline,
 		Limit:    *f.limit,
 		Count:    *f.count,
 		Top:      *f.top,
-		Step:     *f.each,
+		Step:     *f.step,
 	}
 	zone = beijing.Zone()
 	if *f.zone != "" {
@@ -116,7 +119,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--until: %v", err)
 	}
 	_, utcOffset := time.Now().In(zone).Zone()
-	r.Offset = -time.Duration(utcOffset) * time.Second // so that days begin at midnight
+	// Offset shifts the time buckets of --each, so that days begin at midnight in zone.
+	r.Offset = -time.Duration(utcOffset) * time.Second
 	switch {
 	case !slices.Contains([]string{"alerts", "events", "logs"}, r.Store):
 		return r, nil, command.Usagef("--in %s: want alerts, events or logs", r.Store)
@@ -124,15 +128,16 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--excel goes with --format csv")
 	case r.Deadline <= 0 || r.Deadline > time.Minute:
 		return r, nil, command.Usagef("--deadline %s: want more than 0 and at most 1m", r.Deadline)
+	// A step of 0 means that --each was not given.
 	case r.Step < 0 || r.Step > 0 && r.Step < time.Millisecond:
 		return r, nil, command.Usagef("--each %s: want at least 1ms", r.Step)
-	case *f.deferFor != 0 && (*f.format != "" || *f.clear):
+	case *f.deferFor != 0 && (*f.format != "" || *f.decrypt):
 		return r, nil, command.Usagef("--defer goes with neither --format nor --clear")
 	case *f.deferFor != 0 && *f.strict:
 		return r, nil, command.Usagef("--strict does not go with --defer")
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
-	case *f.clear && (*f.reason == "" || r.Store == "alerts"):
+	case *f.decrypt && (*f.reason == "" || r.Store == "alerts"):
 		return r, nil, command.Usagef("--clear goes with --reason and with events or logs")
 	}
 	return r, zone, nil
@@ -140,12 +145,12 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 
 func runQuery(ctx context.Context, e command.Env, args []string) error {
 	f := newQueryFlags(e)
-	const want = "a query; '*' matches all"
-	if err := f.ParseArgs(args, 0, -1, want); err != nil {
+	const wantedArgs = "a query; '*' matches all"
+	if err := f.ParseArgs(args, 0, -1, wantedArgs); err != nil {
 		return err
 	}
 	if len(f.Args) == 0 && *f.saved == "" {
-		return command.Usagef("want %s", want)
+		return command.Usagef("want %s", wantedArgs)
 	}
 	request, zone, err := f.request()
 	if err != nil {
@@ -164,7 +169,7 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		return f.export(ctx, c, request)
 	}
 	if *f.deferFor != 0 {
-		q, err := Defer(ctx, c, DeferRequest{QueryRequest: request, Wait: *f.deferFor})
+		q, err := Defer.Call(ctx, c, api.BodyOf(DeferRequest{QueryRequest: request, Wait: *f.deferFor}))
 		if err != nil {
 			return err
 		}
@@ -176,24 +181,26 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	}
 	progress := e.Progress()
 	progress.Show("asking %s, answer by %s …", request.Scope, request.Deadline)
-	r, err := c.Query(ctx, request)
+	result, err := c.Query(ctx, request)
 	progress.Done()
-	if err == nil && *f.clear {
-		err = unmask(ctx, c, &request, &r)
+	if err == nil && *f.decrypt {
+		err = unmask(ctx, c, &request, &result)
 	}
 	if err != nil {
 		return err
 	}
 	if *f.JSON {
-		err = command.PrintJSON(e.Stdout, r)
-	} else if err = showAnswer(e, &request, &r, zone); err == nil {
-		err = showSites(e, &request, &r)
+		err = command.PrintJSON(e.Stdout, result)
+	} else if err = showAnswer(e, &request, &result, zone); err == nil {
+		err = showSites(e, &request, &result)
 	}
-	if err == nil && e.Format() != "" && !request.Count { // -o prints only the rows, so a partial answer must show here
-		err = showSites(e, &request, &r)
+	// The flag -o FORMAT converts the JSON output and keeps only its rows. Print the status of the sites separately in
+	// that case.
+	if err == nil && e.Format() != "" && !request.Count {
+		err = showSites(e, &request, &result)
 	}
 	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
-		err = incompleteError(&r)
+		err = incompleteError(&result)
 	}
 	return err
 }
@@ -213,30 +220,31 @@ func rowsMember(r *api.QueryRequest) string {
 	return "rows"
 }
 
-// showAnswer prints the requested data as a table.
-func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, zone *time.Location) error {
+// showAnswer prints the requested data as a table. In a table's headings, a trailing ">" aligns the column to the
+// right, and "…" allows it to be truncated.
+func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryResult, zone *time.Location) error {
 	var t *terminal.Table
 	switch {
 	case request.Count:
-		_, err := fmt.Fprintln(env.Stdout, r.Matched)
+		_, err := fmt.Fprintln(env.Stdout, result.Matched)
 		return err
 	case request.Step > 0:
 		t = terminal.NewTable("from", "count>")
-		for _, s := range r.Steps {
+		for _, s := range result.Steps {
 			t.Row(s.At.In(zone).Format(time.DateTime), s.Count)
 		}
 	case request.Top != "":
 		t = terminal.NewTable(request.Top, "count>")
-		for _, v := range r.Top {
+		for _, v := range result.Top {
 			count := fmt.Sprint(v.Count)
-			if v.More > 0 { // some site did not report its count
+			if v.More > 0 { // some sites could not report their count, and More is the most that they may add
 				count = fmt.Sprintf("%d–%d", v.Count, v.Count+v.More)
 			}
 			t.Row(v.Value, count)
 		}
-	case len(r.Events) > 0:
+	case len(result.Events) > 0:
 		t = terminal.NewTable("time", "site", "kind", "event…")
-		for _, e := range r.Events {
+		for _, e := range result.Events {
 			at, err := time.Parse(time.RFC3339Nano, e["@timestamp"])
 			shown := "-"
 			if err == nil {
@@ -246,7 +254,7 @@ func showAnswer(env command.Env, request *api.QueryRequest, r *api.QueryResult, 
 		}
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
-		for _, a := range r.Rows {
+		for _, a := range result.Rows {
 			t.Row(recordsmod.AlertRow(env, a)...)
 		}
 	}
@@ -271,21 +279,21 @@ func eventSummary(e api.Event) string {
 }
 
 // showSites prints how many rows matched, and each site's answer status.
-func showSites(e command.Env, request *api.QueryRequest, r *api.QueryResult) error {
-	for _, warning := range r.Warnings {
+func showSites(e command.Env, request *api.QueryRequest, result *api.QueryResult) error {
+	for _, warning := range result.Warnings {
 		e.Notef("warning: %s\n", e.Message(warning.Text))
 	}
-	e.Notef("%d matched in %s", r.Matched, r.Elapsed.Round(time.Millisecond))
-	if shown := len(r.Rows) + len(r.Events); r.Truncated && shown > 0 {
+	e.Notef("%d matched in %s", result.Matched, result.Elapsed.Round(time.Millisecond))
+	if shown := len(result.Rows) + len(result.Events); result.Truncated && shown > 0 {
 		e.Notef(", the newest %d shown", shown)
 	}
 	e.Notef("\n")
 	t := terminal.NewTable("site", "answer", "rows>", "after", "reason…")
-	for _, s := range r.Sites {
+	for _, s := range result.Sites {
 		t.Row(s.Site, command.Word(s.Status), s.Rows, s.Elapsed.Round(time.Millisecond), e.Message(s.Reason))
 	}
 	err := t.Print(e.Stderr)
-	if timedOut(r) {
+	if timedOut(result) {
 		e.Notef("%s\n", e.T(deadlineAdvice))
 	}
 	return err
@@ -302,7 +310,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		QueryRequest: request,
 		Format:       *f.format,
 		All:          *f.all,
-		Clear:        *f.clear,
+		Unmasked:     *f.decrypt,
 		Excel:        *f.excel,
 		Warn:         warn,
 	}, f.Env.Stdout)
@@ -312,27 +320,30 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 const unmaskBatchSize = 100
 
 // unmask replaces this site's events in the result with their decrypted form.
-func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *api.QueryResult) error {
-	id := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
+func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, result *api.QueryResult) error {
+	idOf := func(e api.Event) string { return e["fengsui.node"] + "/" + e["event.sequence"] }
 	indexByID := map[string]int{}
 	var ids []string
-	for i, e := range r.Events {
-		// Select the events that were received at the site that returned them and that contain an encrypted value.
-		if strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") &&
-			slices.ContainsFunc(slices.Collect(maps.Values(e)), func(s string) bool {
-				return strings.Contains(s, "<sealed_")
-			}) {
-			ids, indexByID[id(e)] = append(ids, id(e)), i
+	for i, e := range result.Events {
+		// Skip an event unless a node of the site that returned it has received it. A node's name is SITE/NODE.
+		if !strings.HasPrefix(e["fengsui.node"], e["fengsui.site"]+"/") {
+			continue
+		}
+		isEncrypted := func(value string) bool { return strings.Contains(value, "<sealed_") }
+		if slices.ContainsFunc(slices.Collect(maps.Values(e)), isEncrypted) {
+			ids = append(ids, idOf(e))
+			indexByID[idOf(e)] = i
 		}
 	}
 	for batch := range slices.Chunk(ids, unmaskBatchSize) {
-		unmasked, err := Unmask(ctx, c, UnmaskRequest{Store: request.Store, Events: batch, Why: request.Reason})
+		unmasked, err := Unmask.Call(ctx, c,
+			api.BodyOf(UnmaskRequest{Store: request.Store, Events: batch, Reason: request.Reason}))
 		if err != nil {
 			return err
 		}
 		for _, e := range unmasked.Events {
-			if i, ok := indexByID[id(e)]; ok {
-				r.Events[i] = e
+			if i, ok := indexByID[idOf(e)]; ok {
+				result.Events[i] = e
 			}
 		}
 	}
@@ -342,6 +353,7 @@ func unmask(ctx context.Context, c *api.Client, request *api.QueryRequest, r *ap
 // shortIDDigits is how many digits of a deferred query's id are shown. They are enough to identify it.
 const shortIDDigits = 8
 
+// showDeferred prints the results that a deferred query has so far, and its state. The output calls it a "question".
 func showDeferred(f *command.Flags, q DeferredQuery, zone *time.Location) error {
 	if *f.JSON {
 		return command.PrintJSON(f.Env.Stdout, q)
@@ -367,7 +379,7 @@ func deferredListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := ListDeferred(ctx, c)
+			list, err := ListDeferred.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -402,8 +414,9 @@ func deferredShowCommand() command.Command {
 				return err
 			}
 			var q DeferredQuery
+			// Poll calls the function once or, with --wait, until it returns no progress text.
 			if err := command.Poll(ctx, e, *wait, func() (awaited string, err error) {
-				q, err = GetDeferred(ctx, c, f.Args[0])
+				q, err = GetDeferred.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if q.State == "open" {
 					awaited = e.Sprintf("%d matched, %d sites missing", q.Result.Matched, len(q.Missing))
 				}
@@ -433,7 +446,7 @@ func deferredCancelCommand() command.Command {
 				f.Args[0]); err != nil {
 				return err
 			}
-			return CancelDeferred(ctx, c, f.Args[0])
+			return CancelDeferred.Do(ctx, c, IDInput{ID: f.Args[0]})
 		},
 	}
 }

@@ -24,11 +24,14 @@ of the site who may search sees it, also in the console.
 			f := newQueryFlags(e)
 			last := f.Duration("last", 0, "how far back to look")
 			shared := f.Bool("shared", false, "for everybody at this site")
+			// The numbers are the minimum and maximum count of positional arguments, and -1 means no maximum. The text
+			// describes the arguments in an error.
 			if err := f.ParseArgs(args, 2, -1, "a name and a query"); err != nil {
 				return err
 			}
 			name := f.Args[0]
 			f.Args = f.Args[1:]
+			// Build a query request from the remaining arguments and the flags.
 			r, _, err := f.request()
 			if err != nil {
 				return err
@@ -38,16 +41,17 @@ of the site who may search sees it, also in the console.
 				return err
 			}
 			s := SavedSearch{
-				Name:   name,
-				Expr:   r.Expr,
-				Store:  r.Store,
-				Scope:  r.Scope,
-				Span:   *last,
-				Top:    r.Top,
-				Step:   r.Step,
-				Shared: *shared,
+				Name:     name,
+				Expr:     r.Expr,
+				Store:    r.Store,
+				Scope:    r.Scope,
+				Span:     *last,
+				TopField: r.Top,
+				Step:     r.Step,
+				Shared:   *shared,
 			}
-			if old, err := findSavedSearch(ctx, c, name, true); err != nil {
+			// Look only among the caller's own searches, and ask before replacing one.
+			if old, err := findSavedSearch(ctx, c, name, true /* ownOnly */); err != nil {
 				return err
 			} else if old != nil {
 				if err := f.Confirm("The saved search %q (%s) will be replaced.", name, old.Expr); err != nil {
@@ -55,7 +59,7 @@ of the site who may search sees it, also in the console.
 				}
 				s.ID = old.ID
 			}
-			s, err = SaveSearch(ctx, c, s)
+			s, err = SaveSearch.Call(ctx, c, api.BodyOf(s))
 			if err != nil {
 				return err
 			}
@@ -80,7 +84,7 @@ func searchListCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			list, err := SavedSearches(ctx, c)
+			list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -119,32 +123,37 @@ func searchRemoveCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			s, err := findSavedSearch(ctx, c, f.Args[0], false)
+			s, err := findSavedSearch(ctx, c, f.Args[0], false /* ownOnly */)
 			if err != nil {
 				return err
 			}
 			if err := f.Confirm("The saved search %q (%s) will be removed.", s.Name, s.Expr); err != nil {
 				return err
 			}
-			return ForgetSearch(ctx, c, s.ID)
+			return ForgetSearch.Do(ctx, c, ForgetSearchInput{ID: s.ID})
 		},
 	}
 }
 
-// findSavedSearch finds a search by name, preferring the caller's own. With ownOrNil, it considers only the caller's
-// own searches and returns nil if none matches.
-func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil bool) (*SavedSearch, error) {
-	list, err := SavedSearches(ctx, c)
+// findSavedSearch finds a search by name, preferring the caller's own. If there is none, it returns an error. With
+// ownOnly, it considers only the caller's own searches, and returns nil without an error if none matches.
+func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOnly bool) (*SavedSearch, error) {
+	list, err := SavedSearches.Call(ctx, c, api.NoInput{})
 	if err != nil {
 		return nil, err
 	}
 	var found *SavedSearch
 	for i := range list {
-		if list[i].Name == name && (list[i].Mine || found == nil && !ownOrNil) {
+		if list[i].Name != name {
+			continue
+		}
+		// The caller's own search always wins. Another user's is taken only if nothing has matched yet.
+		acceptOtherUser := found == nil && !ownOnly
+		if list[i].Mine || acceptOtherUser {
 			found = &list[i]
 		}
 	}
-	if found == nil && !ownOrNil {
+	if found == nil && !ownOnly {
 		return nil, api.Problemf(api.CodeNotFound, "`fengsui search list` shows them", "no search is saved as %q", name)
 	}
 	return found, nil
@@ -152,7 +161,7 @@ func findSavedSearch(ctx context.Context, c *api.Client, name string, ownOrNil b
 
 // applySavedSearch fills in a request from a saved search. A query on the command line narrows it further.
 func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api.QueryRequest) error {
-	s, err := findSavedSearch(ctx, c, *f.saved, false)
+	s, err := findSavedSearch(ctx, c, *f.saved, false /* ownOnly */)
 	if err != nil {
 		return err
 	}
@@ -167,8 +176,10 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	}
 	r.Store = s.Store
 	r.Scope = s.Scope
+	// Use the saved aggregation unless the command line chooses its own kind of output. Top names a field whose most
+	// frequent values are listed, by default ten of them. Step is the bucket width of a histogram.
 	if r.Top == "" && r.Step == 0 && !r.Count && *f.format == "" {
-		r.Top = s.Top
+		r.Top = s.TopField
 		r.Step = s.Step
 		if r.Top != "" && *f.limit == 0 {
 			r.Limit = 10

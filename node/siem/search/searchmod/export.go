@@ -17,8 +17,8 @@ import (
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// AuditSearch records a search of raw logs, or an export of events, in the audit. It does not wait for a ledger that
-// accepts no commands.
+// AuditSearch records a search of raw logs, or an export of events, in the audit trail. If the site's ledger cannot
+// accept writes, the entry is written later, so that the search is not blocked.
 func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryRequest) {
 	where := r.Store
 	if r.Scope != "" && r.Scope != "site" {
@@ -27,7 +27,7 @@ func (m *Module) AuditSearch(ctx context.Context, action string, r *api.QueryReq
 	m.Recorder.RecordSearch(ctx, audit.Search{
 		Where: where,
 		What:  action,
-		Query: m.masking.Quote(r.Expr),
+		Query: m.masking.QuoteForAudit(r.Expr),
 		Why:   r.Reason,
 	})
 }
@@ -40,8 +40,8 @@ func hiddenFields(c *api.Caller) []string {
 	return privacy.RawFields()
 }
 
-// Unmask returns events of this site with their encrypted values in clear. It looks them up first, so that the audit
-// records only events that were shown.
+// Unmask returns events of this site with their encrypted values decrypted. It looks the events up before it writes the
+// audit entry, so that the entry counts only events that were actually found.
 func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) {
 	out := Unmasked{Events: []api.Event{}}
 	var filters []string
@@ -69,7 +69,7 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	}
 	// AuditDisclosure writes the audit entry, before anything is shown.
 	if err := m.AuditDisclosure(ctx, strings.Join(r.Events, " "),
-		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Why); err != nil {
+		fmt.Sprintf("%d events of %s in clear", len(found.Events), r.Store), r.Reason); err != nil {
 		return out, err
 	}
 	for _, e := range found.Events {
@@ -78,9 +78,11 @@ func (m *Module) Unmask(ctx context.Context, r UnmaskRequest) (Unmasked, error) 
 	return out, nil
 }
 
-// Unseal decrypts the encrypted values in an event of this site.
+// Unseal decrypts the encrypted values in an event of this site. seals is the cipher with which sensitive values were
+// encrypted.
 func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
-	// Never decrypt another site's event: any of this site's ciphertext in it was planted to get it decrypted.
+	// Never decrypt another site's event. If such an event contains this site's ciphertext, an attacker has copied it
+	// there to get it decrypted.
 	if site := e["fengsui.site"]; site != "" && site != m.Site.String() {
 		return e
 	}
@@ -94,39 +96,41 @@ func (m *Module) Unseal(e api.Event, seals *privacy.Seals) api.Event {
 // exportPageRows is how many rows of an export are requested at once.
 const exportPageRows = 5000
 
-// ExportEvents checks an export request, and returns a function that writes the query's results as a file.
+// ExportEvents checks an export request, and returns a function that writes the query's results as a file. With r.All,
+// the file has all matching rows, which are fetched page by page. Otherwise it has only the first page.
 func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error) {
 	limits, _ := limitsFor(api.CallerOf(ctx))
 	switch {
 	case r.Count || r.Top != "" || r.Step > 0:
 		return nil, api.Problemf(api.CodeBadRequest, "", "only rows can be exported to a file, not counts")
-	case r.Clear && !api.CallerOf(ctx).HasRight(user.RightRaw):
+	case r.Unmasked && !api.CallerOf(ctx).HasRight(user.RightRaw):
 		return nil, api.Problemf(api.CodeNotAllowed,
 			"", "unmasked events require the permission %q, which none of your roles has", user.RightRaw)
 	}
 	r.Store = cmp.Or(r.Store, search.Alerts)
-	action := "taken as " + r.Format + ":"
-	if r.Clear {
-		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+action+" "+m.masking.Quote(r.Expr),
+	auditAction := "taken as " + r.Format + ":"
+	if r.Unmasked {
+		if err := m.AuditDisclosure(ctx, r.Store, "events in clear, "+auditAction+" "+m.masking.QuoteForAudit(r.Expr),
 			r.Reason); err != nil {
 			return nil, err
 		}
 	} else {
-		m.AuditSearch(ctx, action, &r.QueryRequest)
+		m.AuditSearch(ctx, auditAction, &r.QueryRequest)
 	}
 	if r.All {
 		r.Limit = min(exportPageRows, limits.Rows)
 	}
-	first, err := m.runQuery(ctx, r.QueryRequest) // an error is reported before the file begins
+	// Fetch the first page now, so that an error is reported before any of the file is written.
+	firstPage, err := m.runQuery(ctx, r.QueryRequest)
 	if err != nil {
 		return nil, err
 	}
 	if r.Warn != nil {
-		for _, w := range m.warnings(ctx, &r.QueryRequest, &first) {
+		for _, w := range m.warnings(ctx, &r.QueryRequest, &firstPage) {
 			r.Warn(w.Text)
 		}
 	}
-	return func(w io.Writer) error { return m.writeExport(ctx, w, r, first) }, nil
+	return func(w io.Writer) error { return m.writeExport(ctx, w, r, firstPage) }, nil
 }
 
 func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsRequest, page api.QueryResult) error {
@@ -141,6 +145,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		return m.writeAlerts(ctx, out, r, page)
 	}
 	seals := m.masking.Seals
+	// For a caller who may not see raw data, passwords and excerpts stay hidden when values are decrypted.
 	if !api.CallerOf(ctx).HasRight(user.RightRaw) {
 		seals = seals.WithoutRaw()
 	}
@@ -152,13 +157,14 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		rows := make([]map[string]string, len(page.Events))
 		for i, e := range page.Events {
 			switch {
-			case r.Clear:
+			case r.Unmasked:
 				rows[i] = m.Unseal(e, seals)
 			case parsed.Piped:
-				// masking relies on field names and context, which a piped query controls, so values stay encrypted
-				rows[i] = m.masking.Exports().Map(e)
+				// Values are normally decrypted and then masked. Masking relies on field names and context, which a
+				// query with pipes can change. It could therefore miss decrypted values, so here they stay encrypted.
+				rows[i] = m.masking.Exports().MaskMap(e)
 			default:
-				rows[i] = m.masking.Exports().Map(m.Unseal(e, seals))
+				rows[i] = m.masking.Exports().MaskMap(m.Unseal(e, seals))
 			}
 		}
 		if err := cmp.Or(out.Write(rows), checkComplete(&page)); err != nil {
@@ -175,7 +181,8 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 	}
 }
 
-// NextPage requests the next page. It retries briefly while the caller's other queries use up the concurrency limit.
+// NextPage requests the next page. While the caller's other queries use up the concurrency limit, it retries for about
+// ten seconds.
 func (m *Module) NextPage(ctx context.Context, r api.QueryRequest) (page api.QueryResult, err error) {
 	for range 50 {
 		page, err = m.runQuery(ctx, r)

@@ -13,16 +13,19 @@ import (
 	"fengsui/node/auth/user"
 )
 
-// UnmaskRequest requests events of this site with their encrypted values in clear.
+// UnmaskRequest requests events of this site with their sensitive values decrypted. Searches show such values, for
+// example passwords and names, only in encrypted form.
 type UnmaskRequest struct {
 	Store string `json:"store" enum:"events,logs" doc:"which store they were found in"`
-	// Events holds the IDs of the events, each in the form fengsui.node/event.sequence.
+	// Events holds the IDs of the events. An ID is the event's field fengsui.node, a slash, and its field
+	// event.sequence.
 	Events []string `json:"events" minItems:"1" maxItems:"100" doc:"which: of each its fengsui.node, a slash and its event.sequence, such as 440106/n1/1734422400000001"`
-	// Why is the caller's reason. It is recorded in the audit before anything is shown.
-	Why string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"`
+	// Reason is the caller's justification. It is recorded in the audit trail before anything is shown.
+	Reason string `json:"why" minLength:"1" maxLength:"500" doc:"the reason in the words of whoever asks; it is in the audit before anything is shown"` //nolint:lll // a tag cannot be wrapped
 }
 
-// Unmasked holds events with their encrypted values in clear.
+// Unmasked holds events with their sensitive values decrypted, newest first. Events that are no longer stored are
+// omitted.
 type Unmasked struct {
 	Events []api.Event `json:"events" doc:"in clear, the newest first; those that are no longer kept are missing"`
 }
@@ -31,10 +34,11 @@ type Unmasked struct {
 type ExportEventsRequest struct {
 	api.QueryRequest
 	Format string `json:"format" enum:"csv,jsonl,parquet"`
-	All    bool   `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
-	// Clear exports the values unmasked. It requires the permission "raw" and a reason.
-	Clear bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
-	Excel bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
+	// All exports every matching event. Otherwise only the newest events are exported, up to the query's limit.
+	All bool `json:"all,omitempty" doc:"everything that matches; else the newest rows up to limit"`
+	// Unmasked exports the values unmasked. It requires the permission "raw" and a reason.
+	Unmasked bool `json:"clear,omitempty" doc:"without masks: takes the right raw, and a reason"`
+	Excel    bool `json:"excel,omitempty" doc:"csv only: with a byte order mark and Beijing time, for a spreadsheet"`
 
 	Warn func(text string) `json:"-"` // gets each warning about the query before the file begins; optional
 }
@@ -56,7 +60,7 @@ const exportText = `The answer is the file. Personal data in it is masked as the
 what, and why. A site that does not answer in full ends the file early; the trailer Fengsui-End then says why, and is empty behind a whole file.
 Each warning about the query is a percent-encoded header Fengsui-Warning.`
 
-// QueryService runs queries on the tree.
+// QueryService runs queries on this site and the sites below it.
 type QueryService interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 	// Unmask returns events of this site in clear. The caller and the reason are audited before it returns.
@@ -65,8 +69,8 @@ type QueryService interface {
 	ExportEvents(ctx context.Context, r ExportEventsRequest) (func(io.Writer) error, error)
 }
 
-// QueryRoutes declares the routes of queries, exports and saved searches. Unmasking and exporting may need a second
-// person's approval. RequesterRepeats means that the requester then repeats the call to get the response.
+// QueryRoutes declares the routes of queries, exports, saved searches and deferred queries. A deferred query stays
+// open, so that sites that are offline can answer later. The argument deferred serves those queries.
 func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, saved SavedService) {
 	const tag = "search"
 	api.Handle(router, tag, api.Operation{
@@ -82,23 +86,15 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		}
 		return queries.Query(ctx, in.Body)
 	})
-	api.Handle(router, tag, api.Operation{
-		Method:           "POST",
-		Path:             api.RouteUnmask,
-		ID:               "unmask-events",
-		Approval:         user.ApproveRaw,
-		RequesterRepeats: true,
-		ReadOnly:         true,
-		Need:             user.RightRaw,
-		Summary:          "Events as they came in, for who says why",
-		Description:      unmaskText,
-	}, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
+	api.Handle(router, tag, Unmask, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})
 	exportOp := api.Operation{
-		Method:           "POST",
-		Path:             api.RouteEventExport,
-		ID:               "export-events",
+		Method: "POST",
+		Path:   api.RouteEventExport,
+		ID:     "export-events",
+		// An export may need a second person's approval. RequesterRepeats means that the requester then repeats the
+		// call to get the file.
 		Approval:         user.ApproveRaw,
 		RequesterRepeats: true,
 		Need:             user.RightAlerts,
@@ -106,28 +102,28 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		Summary:          "Events, logs or alerts as a file: CSV, JSON lines or Parquet",
 		Description:      exportText,
 	}
+	// The response is a streamed file rather than JSON, so this route is registered with the Huma framework directly.
 	huma.Register(router.Huma, exportOp.Describe(tag),
 		func(_ context.Context, in *api.Body[ExportEventsRequest]) (*huma.StreamResponse, error) {
 			return &huma.StreamResponse{Body: func(ctx huma.Context) {
 				_, w := humago.Unwrap(ctx)
 				in.Body.Warn = func(text string) { w.Header().Add(headerWarning, url.PathEscape(text)) }
 				err := in.Body.Normalize()
-				var write func(io.Writer) error
+				var writeFile func(io.Writer) error
 				if err == nil {
-					write, err = queries.ExportEvents(ctx.Context(), in.Body)
+					writeFile, err = queries.ExportEvents(ctx.Context(), in.Body)
 				}
 				if err != nil {
 					api.Refuse(w, router.Problem(ctx.Context(), exportOp.ID, err))
 					return
 				}
 				w.Header().Set("Content-Disposition", `attachment; filename="events.`+in.Body.Format+`"`)
-				api.Stream(w,
-					map[string]string{
-						"csv":     "text/csv; charset=utf-8",
-						"jsonl":   "application/x-ndjson",
-						"parquet": "application/vnd.apache.parquet",
-					}[in.Body.Format],
-					func() error { return write(w) })
+				contentTypes := map[string]string{
+					"csv":     "text/csv; charset=utf-8",
+					"jsonl":   "application/x-ndjson",
+					"parquet": "application/vnd.apache.parquet",
+				}
+				api.Stream(w, contentTypes[in.Body.Format], func() error { return writeFile(w) })
 			}}, nil
 		})
 	SavedRoutes(router, saved, tag)
@@ -150,9 +146,10 @@ type DeferRequest struct {
 // DeferredQuery is a deferred query with its results so far.
 type DeferredQuery struct {
 	Request api.QueryRequest `json:"request"`
-	Asked   time.Time        `json:"asked"`
-	Until   time.Time        `json:"until"`
-	State   string           `json:"state" enum:"open,answered,expired"`
+	// Asked is when the query was started. Until is the deadline for answers.
+	Asked time.Time `json:"asked"`
+	Until time.Time `json:"until"`
+	State string    `json:"state" enum:"open,answered,expired"`
 	// Missing lists the sites that have not answered yet.
 	Missing []string `json:"missing,omitempty" doc:"sites"`
 	// Result.ID is the ID of the deferred query. In a list of queries, Result has no rows.
@@ -160,108 +157,66 @@ type DeferredQuery struct {
 }
 
 func deferredRoutes(router *api.Router, deferred *Module, tag string) {
-	type pathID struct {
-		ID string `path:"id" minLength:"8" doc:"or the first 8 digits of it"`
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDeferredQueries,
-		ID:      "defer-question",
-		Need:    user.RightAlerts,
-		Summary: "Ask, and let sites that are away answer later",
-	},
+	api.Handle(router, tag, Defer,
 		func(ctx context.Context, in *api.Body[DeferRequest]) (DeferredQuery, error) {
 			if err := in.Body.Normalize(); err != nil {
 				return DeferredQuery{}, err
 			}
 			return deferred.Defer(ctx, in.Body)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDeferredQueries,
-		ID:      "questions",
-		Need:    user.RightAlerts,
-		Summary: "One's deferred questions",
-	},
+	api.Handle(router, tag, ListDeferred,
 		func(ctx context.Context, _ *api.NoInput) ([]DeferredQuery, error) {
 			return deferred.ListDeferred(ctx)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDeferredQuery,
-		ID:      "question",
-		Need:    user.RightAlerts,
-		Summary: "A deferred question with its answer so far",
-	},
-		func(ctx context.Context, in *pathID) (DeferredQuery, error) {
+	api.Handle(router, tag, GetDeferred,
+		func(ctx context.Context, in *IDInput) (DeferredQuery, error) {
 			return deferred.GetDeferred(ctx, in.ID)
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteDeferredQuery,
-		ID:      "cancel-question",
-		Need:    user.RightAlerts,
-		Summary: "End a deferred question and forget its answer",
-	},
-		func(ctx context.Context, in *pathID) (struct{}, error) {
+	api.Handle(router, tag, CancelDeferred,
+		func(ctx context.Context, in *IDInput) (struct{}, error) {
 			return struct{}{}, deferred.Cancel(ctx, in.ID)
 		})
 }
 
 // SavedSearch is a stored search. It is private to its owner, or shared with the site.
 type SavedSearch struct {
-	// ID is generated by the site.
-	ID      string        `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
-	Name    string        `json:"name" minLength:"1" maxLength:"100"`
-	Expr    string        `json:"expr" maxLength:"16384" doc:"LogsQL"`
-	Store   string        `json:"store,omitempty" enum:",alerts,events,logs"`
-	Scope   string        `json:"scope,omitempty" maxLength:"64" doc:"site, subtree, or the code of a site"`
-	Span    time.Duration `json:"span_ns,omitempty" minimum:"0" doc:"how far back from the moment it is run; 0: all there is"`
-	Top     string        `json:"top,omitempty" maxLength:"128" doc:"show the most frequent values of this field"`
-	Step    time.Duration `json:"step_ns,omitempty" minimum:"0" doc:"show how many there are in each step of time"`
-	Shared  bool          `json:"shared,omitempty" doc:"everybody of the site who may search sees it; only its owner changes it"`
-	Mine    bool          `json:"mine,omitempty" readOnly:"true"`
-	Changed time.Time     `json:"changed,omitzero" readOnly:"true"`
+	// ID consists of 32 hex digits, and is generated by the site.
+	ID    string `json:"id,omitempty" doc:"32 hex digits; the site draws it"`
+	Name  string `json:"name" minLength:"1" maxLength:"100"`
+	Expr  string `json:"expr" maxLength:"16384" doc:"LogsQL"`
+	Store string `json:"store,omitempty" enum:",alerts,events,logs"`
+	Scope string `json:"scope,omitempty" maxLength:"64" doc:"site, subtree, or the code of a site"`
+	// Span is how far back the search looks, counted from the time when it is run. Zero means no limit.
+	Span time.Duration `json:"span_ns,omitempty" minimum:"0" doc:"how far back from the moment it is run; 0: all there is"`
+	// TopField, if set, makes the search show the most frequent values of that field.
+	TopField string `json:"top,omitempty" maxLength:"128" doc:"show the most frequent values of this field"`
+	// Step, if set, makes the search show the number of matches in each interval of that length.
+	Step time.Duration `json:"step_ns,omitempty" minimum:"0" doc:"show how many there are in each step of time"`
+	// Shared makes the search visible to all users of the site who may search. Only its owner can change it.
+	Shared bool `json:"shared,omitempty" doc:"everybody of the site who may search sees it; only its owner changes it"`
+	// Mine is set if the caller owns the search.
+	Mine    bool      `json:"mine,omitempty" readOnly:"true"`
+	Changed time.Time `json:"changed,omitzero" readOnly:"true"`
 }
 
 // SavedService stores searches on behalf of the caller.
 type SavedService interface {
 	Saved(ctx context.Context) ([]SavedSearch, error)
 	// Save saves a new search or, if s has an ID, updates one. It returns the saved search.
-	Save(ctx context.Context, router SavedSearch) (SavedSearch, error)
+	Save(ctx context.Context, s SavedSearch) (SavedSearch, error)
+	// Forget deletes a saved search.
 	Forget(ctx context.Context, id string) error
 }
 
 // SavedRoutes declares the routes of saved searches.
 func SavedRoutes(router *api.Router, saved SavedService, tag string) {
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    api.RouteSavedSearches,
-		ID:      "saved-searches",
-		Need:    user.RightAlerts,
-		Summary: "Searches one has saved, and those shared with the site",
-	}, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
+	api.Handle(router, tag, SavedSearches, func(ctx context.Context, _ *api.NoInput) ([]SavedSearch, error) {
 		return saved.Saved(ctx)
 	})
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    api.RouteSavedSearches,
-		ID:      "save-search",
-		Need:    user.RightAlerts,
-		Summary: "Save a search; with the id of one, change it",
-	}, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
+	api.Handle(router, tag, SaveSearch, func(ctx context.Context, in *api.Body[SavedSearch]) (SavedSearch, error) {
 		return saved.Save(ctx, in.Body)
 	})
-	type pathID struct {
-		ID string `path:"id"`
-	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    api.RouteSavedSearch,
-		ID:      "forget-search",
-		Need:    user.RightAlerts,
-		Summary: "Forget a saved search",
-	}, func(ctx context.Context, in *pathID) (struct{}, error) {
+	api.Handle(router, tag, ForgetSearch, func(ctx context.Context, in *ForgetSearchInput) (struct{}, error) {
 		return struct{}{}, saved.Forget(ctx, in.ID)
 	})
 }

@@ -11,7 +11,11 @@ import (
 )
 
 func (m *Module) savedSearches() *savedsearch.Service {
-	return &savedsearch.Service{Ledger: m.Table(schema.TableSearches), Sealer: m.Cred.Sealer, Settle: m.WaitApplied}
+	return &savedsearch.Service{
+		Ledger:      m.Table(schema.TableSearches),
+		Sealer:      m.Cred.Sealer,
+		WaitApplied: m.WaitApplied,
+	}
 }
 
 // Saved lists the caller's saved searches, and the shared ones.
@@ -48,15 +52,15 @@ func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	}
 	s.ID, err = m.savedSearches().Save(ctx, savedsearch.Search{ID: s.ID, Name: s.Name, Shared: s.Shared, Body: body})
 	s.Mine = true
-	return s, savedProblem(err)
+	return s, toAPIProblem(err)
 }
 
-// Forget removes a search of the caller.
+// Forget removes one of the caller's saved searches.
 func (m *Module) Forget(ctx context.Context, id string) error {
-	return savedProblem(m.savedSearches().Remove(ctx, id))
+	return toAPIProblem(m.savedSearches().Remove(ctx, id))
 }
 
-func savedProblem(err error) error {
+func toAPIProblem(err error) error {
 	switch {
 	case errors.Is(err, savedsearch.ErrUnknown):
 		return api.Problemf(api.CodeNotFound, "", "%v", err)

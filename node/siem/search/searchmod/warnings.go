@@ -13,8 +13,9 @@ import (
 
 const fieldProbeTimeout = time.Second // to find out whether the fields of a query exist
 
-// expandedExpr returns the expanded query that is sent to all sites, so that older releases find the same rows. A query
-// that has an error, or would grow too long, is sent as typed, and each site parses it itself.
+// expandedExpr returns the query text that is sent to all sites. search.Expand rewrites the typed query here, so that
+// sites with older releases find the same rows. A query that has an error, or would grow too long, is sent as typed,
+// and each site parses it itself.
 func expandedExpr(r *api.QueryRequest) string {
 	if expanded := search.Expand(r.Store, r.Expr); len(expanded.Text) <= wire.QueryExprBytesMax {
 		return expanded.Text
@@ -25,12 +26,15 @@ func expandedExpr(r *api.QueryRequest) string {
 // warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
 	until := time.Now().Add(fieldProbeTimeout)
+	// A field is lacking if no returned event has it, and a further query finds it nowhere in the scope.
 	lacks := func(name string) bool {
 		return !slices.ContainsFunc(result.Events, func(e api.Event) bool { return e[name] != "" }) &&
 			m.lacksField(ctx, r, name, time.Until(until))
 	}
 	var list []api.QueryWarning
 	expanded := search.Expand(r.Store, r.Expr)
+	// r.Top names a field whose most frequent values were requested. If there are none, the field may not exist, so
+	// check it like the fields in the query.
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
 		expanded.UnknownFields = append(expanded.UnknownFields,
 			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
@@ -54,6 +58,7 @@ func (m *Module) lacksField(ctx context.Context, r *api.QueryRequest, name strin
 		Count:    true,
 		Deadline: within,
 	}
+	// When only this site's events or logs are searched, stop at the first match.
 	if (r.Scope == "" || r.Scope == "site") && (r.Store == search.Events || r.Store == search.Logs) {
 		probe.Expr += " | limit 1"
 	}

@@ -46,14 +46,16 @@ func (m *Module) Open(ctx context.Context, r EvidenceRequest) (found io.ReadClos
 	return found, nil
 }
 
-// openPackets opens a packet file by its name, or by the ID of an alert that refers to it, since an aggregated alert
-// has no file of its own. It also returns the file's name.
+// openPackets opens a file of packets, and also returns the file's name. name is either a file name or an alert's ID.
+// An ID is accepted because an alert that aggregates repeats has no file of its own, and refers to the file of an
+// earlier alert.
 func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, string, error) {
 	found, err := m.Evidence.Open(name)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return found, name, err
 	}
-	// There is no file of that name. Treat the name as an alert's ID, and try the file that the alert refers to.
+	// There is no file of that name. The store's error gives a cause if the store has dropped or deleted such a file.
+	// If the cause is unknown, the name may be an alert's ID, so look up that alert.
 	id, _, _ := strings.Cut(name, ".")
 	var a *api.PlacedAlert
 	missing := &evidence.MissingError{}
@@ -64,14 +66,17 @@ func (m *Module) openPackets(ctx context.Context, name string) (io.ReadCloser, s
 			return nil, "", api.LedgerProblem(err)
 		}
 	}
+	// Try the file that the alert refers to.
 	if a != nil && len(a.Metadata[api.LabelEvidence]) > 0 {
 		name = a.Metadata[api.LabelEvidence][0]
 		found, err = m.Evidence.Open(name)
 		if !errors.Is(err, fs.ErrNotExist) {
 			return found, name, err
 		}
-		errors.As(err, &missing)
+		errors.As(err, &missing) // update missing with the cause for this second file
 	}
+	// missing now describes the last file that was tried. Prefer the store's own explanation to one inferred from the
+	// alert.
 	if p := explainLoss(id, missing); p != nil {
 		return nil, "", p
 	}
@@ -117,29 +122,38 @@ func explainLoss(id string, e *evidence.MissingError) *api.Problem {
 	}
 }
 
-// explainMissingPackets infers from the alert why its packets are missing. a is nil if the ledger has no alert with
-// that ID.
+// explainMissingPackets infers from the alert a why its packets are missing. a is nil if no alert with that ID is
+// stored.
 func (m *Module) explainMissingPackets(id, name string, a *api.PlacedAlert) *api.Problem {
-	switch hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0; {
+	// The label LabelEvidence names the file of the alert's packets.
+	hasEvidenceName := a != nil && len(a.Metadata[api.LabelEvidence]) > 0
+	raisedHere := a != nil && a.Origin == m.Site.String() && a.Sensor == m.Config.Node
+	switch {
 	case a != nil && a.Proto == "" && !hasEvidenceName:
 		return api.Problemf(api.CodeNotFound, "`fengsui triage evidence ID` shows the events behind an alert",
 			"alert %s was not raised on a packet, so it has none", id)
-	case hasEvidenceName && (a.Origin != m.Site.String() || a.Sensor != m.Config.Node):
+	// The alert has packets, but another site or node raised it.
+	case hasEvidenceName && !raisedHere:
 		return api.Problemf(api.CodeNotFound, "fetch them with `fengsui triage evidence ID`",
 			"alert %s was raised on %s/%s, and its packets stay there", id, a.Origin, a.Sensor)
 	case hasEvidenceName:
-		// A file is created shortly before its first alert is recorded, and one aggregation window before the alert
-		// that counts the repeats.
-		upTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
-		if !a.Detected.After(upTo.Add(m.Config.FoldWindow + time.Minute)) {
+		// Decide whether the file was evicted. The store evicts files separately for each alert level (1 to 4).
+		// removedUpTo is the time up to which it has evicted the files of this alert's level.
+		//
+		// The file's own time is unknown, so estimate it from the alert's. The file is created up to a minute before
+		// its first alert is recorded. An alert that aggregates repeats of the first one is recorded up to FoldWindow
+		// after that.
+		removedUpTo := m.Evidence.Stats().Levels[min(max(a.Level, 1), 4)-1].RemovedUpTo
+		if !a.Detected.After(removedUpTo.Add(m.Config.FoldWindow + time.Minute)) {
 			return api.Problemf(api.CodeNotFound, hintFull,
 				"the packets of %s are gone: evidence was full, and files of its level were deleted up to %s", id,
-				beijing.Stamp(upTo))
+				beijing.Stamp(removedUpTo))
 		}
 		return api.Problemf(api.CodeNotFound, "see this node's log at the time of the alert",
 			"the packets of %s are not on the disk, and were not evicted: evidence storage had no space, their write failed or was interrupted, or the file was removed",
 			id)
-	case !m.settings.Manager.Evidence() && (a == nil || a.Origin == m.Site.String() && a.Sensor == m.Config.Node):
+	// This node stores no packets, and the alert is either unknown or was raised by this node.
+	case !m.settings.Manager.KeepsEvidence() && (a == nil || raisedHere):
 		return api.Problemf(api.CodeNotFound, "to keep them from now on: fengsui capture evidence on",
 			"this node keeps no packets")
 	case a != nil:

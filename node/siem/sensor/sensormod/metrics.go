@@ -7,27 +7,33 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
+// LoadStatus returns the process's resource usage, and the traffic that was shed (not inspected) because of load.
 func (m *Module) LoadStatus() api.LoadStatus {
-	st, shed := m.Service.Load()
+	usage, shed := m.Service.Load()
 	return api.LoadStatus{
-		Level:             st.Level,
-		CPU:               st.CPU,
-		CPULimit:          st.CPULimit,
-		Memory:            st.Memory,
-		MemoryLimit:       st.MemLimit,
-		UploadedBytes:     st.UploadedBytes,
-		UploadWaitSeconds: st.Waited,
+		Level:             usage.Level,
+		CPU:               usage.CPU,
+		CPULimit:          usage.CPULimit,
+		Memory:            usage.Memory,
+		MemoryLimit:       usage.MemLimit,
+		UploadedBytes:     usage.UploadedBytes,
+		UploadWaitSeconds: usage.Waited,
 		ShedPayloadBytes:  shed.CutBytes,
 		ShedFlows:         shed.Flows,
 		ShedFlowBytes:     shed.FlowBytes,
 		TrafficMemory:     shed.Budget.Total(),
-		TrafficMemoryMax:  shed.Budget.Most,
-		Evictions:         shed.Budget.Times,
-		EvictedBytes:      shed.Budget.Bytes,
+		// shed.Budget has the statistics of the memory for buffered traffic. Total (above) is the memory in use, and
+		// Most is its limit. Times counts how often a flow had to release memory, and Bytes is the total that was
+		// released.
+		TrafficMemoryMax: shed.Budget.Most,
+		Evictions:        shed.Budget.Times,
+		EvictedBytes:     shed.Budget.Bytes,
 	}
 }
 
-// registerLoadMetrics registers the metrics of load and load shedding.
+// registerLoadMetrics registers the metrics of load and load shedding. At load level 0 all traffic is inspected, and
+// higher levels shed some of it. In the help texts, "upward" means to the parent site, and a flow that is "let go" is
+// no longer inspected.
 func (m *Module) registerLoadMetrics() {
 	addMetric := func(kind telemetry.Kind, name, help string, read func(api.LoadStatus) float64) {
 		m.AddFamily(telemetry.Family{
@@ -57,7 +63,7 @@ func (m *Module) registerLoadMetrics() {
 		func(l api.LoadStatus) float64 { return float64(l.TrafficMemory) })
 	addMetric(telemetry.Gauge, "fengsui_traffic_memory_limit_bytes",
 		"Bytes that may be held for it (limits.traffic_memory).", func(api.LoadStatus) float64 {
-			return float64(m.Service.Pipeline().Budget.Total())
+			return float64(m.Service.Pipeline().Budget.Total()) // the configured limit for all workers together
 		})
 	addMetric(telemetry.Counter, "fengsui_traffic_memory_given_way_total",
 		"Times a flow had to let go of what it held because that memory was full.", func(l api.LoadStatus) float64 {
@@ -65,6 +71,7 @@ func (m *Module) registerLoadMetrics() {
 		})
 }
 
+// checkCapture is the health check of the packet sources.
 func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 	sources := m.Service.Sources()
 	for _, s := range sources {
@@ -72,27 +79,30 @@ func (m *Module) checkCapture(context.Context) (telemetry.State, string) {
 			return telemetry.Failing, s.Name + ": " + s.Error
 		}
 	}
-	// Report Degraded, not Failing: the rest of the node works, and a load balancer must not remove it because of a
-	// pulled cable.
+	// A source is waiting, as after a pulled cable. Report Degraded, not Failing: the rest of the node works, and a
+	// load balancer must not remove it for that reason.
 	for _, s := range sources {
 		if s.State == "waiting" {
 			return telemetry.Degraded, s.Name + ": " + s.Error
 		}
 	}
-	if spots := m.Hooks.Impaired(); len(spots) > 0 {
-		return telemetry.Degraded, spots[0].Title.EN
+	// A blind spot is a reason why the configured sources miss packets.
+	if blindSpots := m.Hooks.CaptureBlindSpots(); len(blindSpots) > 0 {
+		return telemetry.Degraded, blindSpots[0].Title.EN
 	}
 	return telemetry.OK, ""
 }
 
+// registerAlertMetrics registers the counters of alerts and of captured packets. In their help texts, "folding" is the
+// aggregation of alerts into records.
 func (m *Module) registerAlertMetrics() {
 	m.Counter("fengsui_alerts_raised_total", "Alerts raised by detectors, before folding.", func() uint64 {
-		r, _ := m.Service.Counts()
-		return r
+		raised, _ := m.Service.Counts()
+		return raised
 	})
 	m.Counter("fengsui_alert_records_total", "Alert records made by folding.", func() uint64 {
-		_, e := m.Service.Counts()
-		return e
+		_, records := m.Service.Counts()
+		return records
 	})
 	m.AddFamily(telemetry.Family{
 		Name:   "fengsui_capture_packets_total",

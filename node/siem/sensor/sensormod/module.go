@@ -47,19 +47,22 @@ type Module struct {
 	Hooks Hooks
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds functions that other modules set. Those modules depend on this one, so they cannot be passed to New.
 type Hooks struct {
-	// doctormod sets these.
-	Hints    func([]pipeline.Fault) []api.BlindSpot // why a replay may have missed attacks
-	Impaired func() []api.BlindSpot                 // why the configured sources miss packets
+	// doctormod sets these two. A blind spot is a reason why attacks may go unseen.
+	ReplayBlindSpots  func([]pipeline.Fault) []api.BlindSpot // explains why a replay may have missed attacks
+	CaptureBlindSpots func() []api.BlindSpot                 // explains why the configured sources miss packets
 
 	// filescanmod sets this.
-	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes to stored files
+	ScanFiles func(*file.Config, *file.StoreConfig) // subscribes the file scanner to the files that are stored
 
-	// triagemod sets these. They protect evidence from deletion and explain why it is missing.
+	// triagemod sets the rest. Triage collects related alerts into groups, and the state of a group affects how long
+	// its evidence is kept. GroupOf returns the ID of an alert's group. ClosedGroups returns the closed groups, each
+	// with the time up to which it is resolved. IncidentGroups returns the groups that belong to incidents, whose
+	// packets are deleted last. AlertByID looks up an alert, to explain why its evidence is missing.
 	GroupOf        func(*api.Alert) string
 	ClosedGroups   func() (map[string]time.Time, error)
-	IncidentGroups func(context.Context) ([]string, error) // on behalf of casesmod
+	IncidentGroups func(context.Context) ([]string, error) // set on behalf of casesmod
 	AlertByID      func(context.Context, journal.ID) (*api.PlacedAlert, error)
 }
 
@@ -77,6 +80,7 @@ func New(
 		events:    events,
 		detection: detection,
 	}
+	// The governor's token bucket limits the bandwidth of the link to the parent site.
 	m.tree.Hooks.Throttle = func(ctx context.Context, c net.Conn) net.Conn { return m.Governor.Bucket().Conn(ctx, c) }
 	m.policy.Hooks.Counters = m.counters
 	m.policy.Hooks.Traffic = func() recent.Traffic { return m.Service.Recent() }
@@ -90,7 +94,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.Alerts = m
+	m.Alerts = m // a field of Host, through which the other modules raise their alerts
 	m.Lifecycle.OnClose(func() error {
 		if m.Evidence != nil {
 			_ = m.Evidence.Close() // a sensor that has run has already closed it and reported any error
@@ -100,6 +104,12 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openSensor(); err != nil {
 		return err
 	}
+	// Services start in ascending Order and stop in reverse. Budget is the timeout for stopping, and Why describes the
+	// situation when the service stops, which is the reason for its Order.
+	//
+	// "capture" stops early, so that its flows end and their last alerts are raised. "repeats" stops late, and emits
+	// the counts of repeated alerts that are still being aggregated. By then no more alerts are raised, but the alert
+	// intake still accepts the counts.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name:   "repeats",
@@ -116,6 +126,8 @@ func (m *Module) open(h *module.Host) error {
 			Why:    "no new packets: flows end and their alerts come out",
 		},
 	)
+	// This service lowers the CPU priority of the event store while packets are being read. It needs only the store to
+	// be running.
 	if m.events.Store != nil {
 		m.Lifecycle.Add(lifecycle.Service{
 			Name:   "priority of the store",
@@ -130,7 +142,8 @@ func (m *Module) open(h *module.Host) error {
 	m.registerAlertMetrics()
 	m.registerLoadMetrics()
 	m.Limits.Watch(limits.Flows, m.Service.Flows)
-	m.Limits.Watch(limits.FoldedAlerts, m.Service.Folds)
+	// Folded alerts are repeats that are being aggregated into one alert.
+	m.Limits.Watch(limits.FoldedAlerts, m.Service.AggregationUsage)
 	m.Gauge("fengsui_file_store_bytes", "Disk that the files extracted from traffic take.", func() uint64 {
 		if m.FileStore == nil {
 			return 0
@@ -144,10 +157,12 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) {
 	ReplayRoutes(r, m.Service.Upload, m.Service)
 	EvidenceRoutes(r, m)
+	// This route sets the bandwidth limit of the link to the parent site.
 	upwardRoutes(r, m.SetUpward)
 }
 
 func commands() []command.Command {
+	// The numbers are the positions of the commands in the help.
 	return slices.Concat(
 		command.WithOrder(220, alertPacketsCommand(), alertFileCommand()),
 		command.WithOrder(330, captureReplayCommand()),

@@ -16,13 +16,15 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// EvidenceDir holds the packets behind alerts unless the configuration names another directory.
+// EvidenceDir is the default directory for evidence, which is the captured packets around each alert.
 const EvidenceDir = "evidence"
 
 const (
-	reviewInterval      = time.Minute      // for looking up incidents and logging losses
-	decisionsTimeout    = 3 * time.Second  // how long the evidence writer waits for triage and cases
-	lossWarningDuration = 20 * time.Minute // longer than monitoring waits before it reports a degraded check
+	reviewInterval   = time.Minute     // how often incidents are looked up and losses are logged
+	decisionsTimeout = 3 * time.Second // how long the evidence writer waits for triage and cases
+	// lossWarningDuration is how long the health check stays degraded after evidence was lost. Monitoring reports a
+	// degraded check only after a delay, so this must be longer than that delay.
+	lossWarningDuration = 20 * time.Minute
 )
 
 const noSpaceMessage = "evidence has no room: close alert groups, or raise evidence.bytes"
@@ -41,23 +43,27 @@ func (m *Module) openEvidence() (err error) {
 		FilesMax: cfg.Files,
 		BytesMax: cfg.Bytes,
 		Hooks:    &evidence.Hooks{Decisions: m.decisions, ExpiryNow: m.Clock.Now},
+		// RingBytes is each worker's memory for recent packets. Before and After are the times around an alert for
+		// which packets are kept.
 		Limits: evidence.Limits{
 			RingBytes: int(cfg.RingBytes),
 			Before:    cfg.Before,
 			After:     cfg.After,
-			Bytes:     int(cfg.CutBytes),
+			// CutBytes, the setting evidence.cut, limits the size of one alert's packets.
+			Bytes: int(cfg.CutBytes),
 		},
 	})
 	return err
 }
 
-// defaultEvidenceBytes is a twentieth of the volume, from 1 to 4 GiB, and never more than a tenth.
+// defaultEvidenceBytes returns the default size limit of the evidence store on a volume of the given size. It is a
+// twentieth of the volume, raised to 1 GiB if it is less. It never exceeds 4 GiB, or a tenth of the volume.
 func defaultEvidenceBytes(volume uint64) int64 {
 	return int64(min(max(volume/20, 1<<30), volume/10, 4<<30))
 }
 
-// decisions returns the closed alert groups and the groups that belong to incidents. The store uses them to decide
-// which evidence to delete first.
+// decisions returns the alert groups that analysts have closed, and the groups that belong to incidents. The store uses
+// them to choose which evidence to delete first.
 func (m *Module) decisions() (d evidence.Decisions, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), decisionsTimeout)
 	defer cancel()
@@ -95,22 +101,31 @@ func (m *Module) watchEvidence(ctx context.Context) error {
 	}
 }
 
-// logLosses logs the evidence lost between two readings. NoRoom counts the files for which protected files left no
-// space, Refused those skipped in a flood of alerts, Lost those that a slow disk missed, and Failed those with a disk
-// error. Displaced counts protected files that were evicted.
-func (m *Module) logLosses(previous, st evidence.Stats) {
-	if st.NoRoom > previous.NoRoom {
-		m.Log.Warn(noSpaceMessage, "alerts", st.NoRoom-previous.NoRoom, "bytes_max", st.BytesMax,
-			"files_max", st.FilesMax)
+// logLosses logs the evidence that was lost between two readings of the statistics. Files of open alert groups and of
+// incidents are protected from eviction. The counters mean:
+//
+// NoRoom: not stored, because protected files took up all the space.
+//
+// Refused: skipped in a flood of alerts.
+//
+// Lost: not stored, because the disk was too slow.
+//
+// Failed: not stored, because of a disk error.
+//
+// Displaced: evicted although protected.
+func (m *Module) logLosses(previous, current evidence.Stats) {
+	if current.NoRoom > previous.NoRoom {
+		m.Log.Warn(noSpaceMessage, "alerts", current.NoRoom-previous.NoRoom, "bytes_max", current.BytesMax,
+			"files_max", current.FilesMax)
 	}
-	if countNotStored(st) > countNotStored(previous) {
+	if countNotStored(current) > countNotStored(previous) {
 		m.Log.Warn("the packets of some alerts were not kept",
-			"too_many", st.Refused-previous.Refused, "disk_slow", st.Lost-previous.Lost,
-			"disk_errors", st.Failed-previous.Failed, "error", st.Error)
+			"too_many", current.Refused-previous.Refused, "disk_slow", current.Lost-previous.Lost,
+			"disk_errors", current.Failed-previous.Failed, "error", current.Error)
 	}
-	if st.Displaced > previous.Displaced {
+	if current.Displaced > previous.Displaced {
 		m.Log.Warn("evidence of open alert groups or incidents was deleted: it exceeded evidence.bytes or evidence.files",
-			"files", st.Displaced-previous.Displaced, "bytes_max", st.BytesMax, "files_max", st.FilesMax)
+			"files", current.Displaced-previous.Displaced, "bytes_max", current.BytesMax, "files_max", current.FilesMax)
 	}
 }
 
@@ -121,8 +136,8 @@ func (m *Module) checkEvidence(context.Context) (telemetry.State, string) {
 	return evidenceHealth(m.Evidence.Stats(), time.Now())
 }
 
-// evidenceHealth reports a degraded state if evidence was recently lost. Lack of space is reported unless another kind
-// of failure to store is more recent.
+// evidenceHealth reports a degraded state if evidence was recently lost. If evidence was lost both for lack of space
+// (LastNoRoom) and to a flood or the disk (LastNotKept), it reports the more recent cause.
 func evidenceHealth(st evidence.Stats, now time.Time) (telemetry.State, string) {
 	switch {
 	case now.Sub(st.LastNoRoom) < lossWarningDuration && !st.LastNotKept.After(st.LastNoRoom):
@@ -159,6 +174,7 @@ func (m *Module) EvidenceStatus() *api.EvidenceStatus {
 	if out.Error == "" && time.Since(st.LastNoRoom) < lossWarningDuration {
 		out.Error = noSpaceMessage
 	}
+	// Report how far back the evidence goes for each alert level. Levels are numbered from 1.
 	for i, l := range st.Levels {
 		out.Levels = append(out.Levels, api.EvidenceReach{
 			Level:       alert.Level(i + 1).String(),
@@ -207,6 +223,8 @@ func (m *Module) registerEvidenceMetrics() {
 		Read: func(emit func(float64, ...string)) {
 			if st := m.EvidenceStatus(); st != nil {
 				for _, l := range st.Levels {
+					// The reach is the time for which a level's evidence is complete. It begins at the newest file that
+					// was removed or, if none was removed, at the oldest file.
 					if since := cmp.Or(l.RemovedUpTo, l.Oldest); !since.IsZero() {
 						emit(time.Since(since).Seconds(), l.Level)
 					}

@@ -18,9 +18,9 @@ type EvidenceService interface {
 	Open(ctx context.Context, r EvidenceRequest) (io.ReadCloser, error)
 }
 
-// ReplayService runs capture files.
+// ReplayService runs replay jobs. A replay passes the packets of a capture file through the node's detection.
 type ReplayService interface {
-	Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) // does not wait
+	Start(ctx context.Context, r api.ReplayRequest) (api.Replay, error) // does not wait for the job to end
 	Wait(ctx context.Context, id string) (api.Replay, error)
 	Replay(ctx context.Context, id string) (api.Replay, error)
 	Replays(ctx context.Context) ([]api.Replay, error)
@@ -65,7 +65,8 @@ func EvidenceRoutes(r *api.Router, evidence EvidenceService) {
 		})
 }
 
-// ReplayRoutes declares the routes that replay captures.
+// ReplayRoutes declares the routes that start, list, show and cancel replays. replayUploaded replays a capture that the
+// client uploads, rather than a file on the node.
 func ReplayRoutes(
 	router *api.Router,
 	replayUploaded func(ctx context.Context, name string, capture io.Reader) (api.Replay, error),
@@ -86,7 +87,8 @@ func ReplayRoutes(
 		if err := router.CheckPath(ctx, r.Path); err != nil {
 			return api.Replay{}, err
 		}
-		if r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0) || r.Repeat < 0 {
+		invalidSpeed := r.Speed < 0 || math.IsNaN(r.Speed) || math.IsInf(r.Speed, 0)
+		if invalidSpeed || r.Repeat < 0 {
 			return api.Replay{}, api.Problemf(api.CodeBadRequest, "", "speed and repeat may not be negative")
 		}
 		job, err := replays.Start(ctx, r)
@@ -121,7 +123,8 @@ func ReplayRoutes(
 		}
 		return replays.Replay(ctx, in.ID)
 	})
-	type job struct {
+	// Cancelling a replay keeps the alerts that it has already raised.
+	type cancelParams struct {
 		ID string `path:"id"`
 	}
 	api.Handle(router, tag, api.Operation{
@@ -130,21 +133,22 @@ func ReplayRoutes(
 		ID:      "cancel-replay",
 		Need:    user.RightSystem,
 		Summary: "Stop a replay; what it has raised stays",
-	}, func(ctx context.Context, in *job) (api.Replay, error) {
+	}, func(ctx context.Context, in *cancelParams) (api.Replay, error) {
 		return replays.Cancel(ctx, in.ID)
 	})
 }
 
-// upwardRoutes declares the route that sets the bandwidth limit for uploads to the parent site.
-func upwardRoutes(r *api.Router, setUpward func(context.Context, api.Upward) (api.Upward, error)) {
+// upwardRoutes declares the route that limits how much bandwidth records may use on the link to the parent site.
+// api.UplinkLimit holds that limit, and setUpward applies it.
+func upwardRoutes(r *api.Router, setUpward func(context.Context, api.UplinkLimit) (api.UplinkLimit, error)) {
 	api.Handle(r, "node", api.Operation{
 		Method:  "PUT",
-		Path:    api.RouteUpward,
+		Path:    api.RouteUplinkBandwidth,
 		ID:      "set-upward",
 		Audited: true,
 		Need:    user.RightSystem,
 		Summary: "Change what records may use of the line upward",
-	}, func(ctx context.Context, in *api.Body[api.Upward]) (api.Upward, error) {
+	}, func(ctx context.Context, in *api.Body[api.UplinkLimit]) (api.UplinkLimit, error) {
 		return setUpward(ctx, in.Body)
 	})
 }

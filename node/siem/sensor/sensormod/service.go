@@ -29,7 +29,7 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// flushRepeats emits the repeats that aggregation still holds for alerts from Raise.
+// flushRepeats emits the alerts that were passed to Raise and are still waiting to be aggregated with their repeats.
 func (m *Module) flushRepeats() error {
 	m.Service.Flush()
 	return nil
@@ -48,43 +48,55 @@ func (m *Module) Raise(a *alert.Alert) {
 }
 
 // SetUpward changes the bandwidth limit for records on the link to the parent, until the node restarts.
-func (m *Module) SetUpward(_ context.Context, u api.Upward) (api.Upward, error) {
+func (m *Module) SetUpward(_ context.Context, u api.UplinkLimit) (api.UplinkLimit, error) {
 	m.Governor.Bucket().Set(u.Limit)
 	m.Log.Info("the uplink bandwidth limit for records was changed", "bytes a second", u.Limit)
 	return u, nil
 }
 
-// tuneGC sets the garbage collector's pace, once per process. A busy node with a small heap would otherwise collect ten
-// times a second. A share above 60% saves 4% of the CPU in the packet benchmark, but lets the heap grow by hundreds of
-// MB.
+// tuneGC sets the garbage collector's pace, once per process. Garbage may accumulate up to 60% of the live heap. A
+// higher percentage would save 4% of the CPU in the packet benchmark, but let the heap grow by hundreds of MB.
+//
+// On a busy node, at least 48 MiB of garbage may accumulate. Without that minimum, a busy node with a small heap would
+// collect ten times a second.
 var tuneGC = sync.OnceFunc(gctune.Adaptive{
 	Quiet: gctune.Pace{Percent: 60},
 	Busy:  gctune.Pace{Percent: 60, Bytes: 48 << 20},
 }.Install)
 
-// openSensor connects capture sources and replays to detection and to the ledger's intake.
+// openSensor creates the sensor, which passes the packets of capture sources and replays to detection. The resulting
+// alerts go to the intake, which commits them to the ledger.
 func (m *Module) openSensor() error {
 	log := m.Log.With("part", "capture")
 	files, tasks, err := m.openFiles()
 	if err != nil {
 		return err
 	}
-	g := m.Config.Governor
-	if g.Memory == 0 && os.Getenv("GOGC") == "" {
+	governorConfig := m.Config.Governor
+	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
+	if governorConfig.Memory == 0 && os.Getenv("GOGC") == "" {
 		tuneGC()
 	}
+	// The governor keeps the node within its limits on CPU, memory and bandwidth. Link is the bandwidth of the link to
+	// the parent site, and Upward is the percentage of it that uploads may use.
 	m.Governor = governor.New(governor.Config{
-		Limits: governor.Limits{CPU: g.CPU, Memory: g.Memory, Link: g.Link, UploadPercent: g.Upward},
+		Limits: governor.Limits{
+			CPU:           governorConfig.CPU,
+			Memory:        governorConfig.Memory,
+			Link:          governorConfig.Link,
+			UploadPercent: governorConfig.Upward,
+		},
 		Logger: m.Log.With("part", "governor"),
 		Alarm:  m.raiseOverloadAlert,
 	})
 	cfg := sensor.Config{
-		Site:       m.Site,
-		Node:       m.Config.Node,
-		Intake:     m.Intake,
-		FoldWindow: m.Config.FoldWindow,
-		FoldsMax:   m.Limits.Value(limits.FoldedAlerts),
-		Logger:     log,
+		Site:   m.Site,
+		Node:   m.Config.Node,
+		Intake: m.Intake,
+		// The settings call the aggregation of repeated alerts folding.
+		AggregationWindow: m.Config.FoldWindow,
+		AggregatesMax:     m.Limits.Value(limits.FoldedAlerts),
+		Logger:            log,
 		Pipeline: pipeline.Config{
 			IgnoreChecksums: !m.Config.ChecksumValidation,
 			Repairs:         mirrorRepairs(m.Config.Mirror),
@@ -100,30 +112,32 @@ func (m *Module) openSensor() error {
 			evaluator.Cover = m.masking.MaskAlert
 			return evaluator
 		},
-		Hints:         m.Hooks.Hints,
-		OpenFile:      openFile,
-		OpenInterface: openInterface(m.Config.Limits.Workers),
-		Events:        m.events.Journal,
-		Zones:         m.enrich.Zones,
-		Assets:        m.enrich.Assets,
-		Home:          m.enrich.BelongsToSite,
-		Enrich:        m.enrich.TagTraffic,
-		Governor:      m.Governor,
-		Background:    tasks,
+		DescribeFaults: m.Hooks.ReplayBlindSpots,
+		OpenFile:       openFile,
+		OpenInterface:  openInterface(m.Config.Limits.Workers),
+		Events:         m.events.Journal,
+		Zones:          m.enrich.Zones,
+		Assets:         m.enrich.Assets,
+		Home:           m.enrich.BelongsToSite,
+		Enrich:         m.enrich.TagTraffic,
+		Governor:       m.Governor,
+		Background:     tasks,
 	}
 	if err := m.openEvidence(); err != nil {
 		return err
 	}
 	cfg.Background = append(cfg.Background, m.watchEvidence)
 	cfg.GroupOf = m.Hooks.GroupOf
-	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.Evidence()
+	cfg.Evidence, cfg.EvidenceOff = m.Evidence, !m.settings.Manager.KeepsEvidence()
 	m.Service, err = sensor.New(cfg)
 	return err
 }
 
 // trafficMemory returns the memory budget that all sources and replays share.
 func (m *Module) trafficMemory() *budget.Budget {
-	machine, _ := governor.Self()() // 0 if unknown, which gives the smallest default
+	sampleMachine := governor.Self()
+	// On error the memory size is 0, which gives the smallest default budget.
+	machine, _ := sampleMachine()
 	if percent := m.Config.Governor.Memory; percent > 0 {
 		machine.Memory = uint64(float64(machine.Memory) * percent / 100)
 	}
@@ -131,15 +145,15 @@ func (m *Module) trafficMemory() *budget.Budget {
 }
 
 // mirrorRepairs converts the mirror settings to the pipeline's workarounds for the defects of mirrored traffic.
-func mirrorRepairs(m config.Mirror) pipeline.Repairs {
-	r := pipeline.Repairs{Offload: m.ChecksumAuto, ZeroLength: m.ZeroLength}
-	r.SynAckFirst = m.SynAckFirst
-	r.OneSided = m.AsyncOneside
-	r.Midstream = m.Midstream
+func mirrorRepairs(mirror config.Mirror) pipeline.Repairs {
+	r := pipeline.Repairs{Offload: mirror.ChecksumAuto, ZeroLength: mirror.ZeroLength}
+	r.SynAckFirst = mirror.SynAckFirst
+	r.OneSided = mirror.AsyncOneside
+	r.Midstream = mirror.Midstream
 	switch {
-	case m.VLANAuto:
+	case mirror.VLANAuto:
 		r.VLAN = flow.VLANAuto
-	case !m.VLANTracking:
+	case !mirror.VLANTracking:
 		r.VLAN = flow.VLANIgnore
 	}
 	return r
@@ -180,7 +194,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 		BytesMax: c.StoreBytes,
 		FilesMax: c.StoreFiles,
 	}
-	// Judge enables the scanning of extracted files.
+	// c.Judge is the setting that enables the analysis of extracted files.
 	if c.Judge && m.Hooks.ScanFiles != nil {
 		m.Hooks.ScanFiles(out, &storeConfig)
 	}
@@ -193,13 +207,13 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	return out, []sensor.Task{store.Run}, nil
 }
 
-// blockTimeout is how long packets may wait for a worker. The kernel closes a block after this time however empty it
-// is, so the 32 blocks of a ring cover a stall of 1.6 s. With the default timeout they would cover 0.3 s, regardless of
-// the packet rate.
+// blockTimeout is how long the kernel fills one block of a capture ring before it hands the block over, even if the
+// block is almost empty. A ring has 32 blocks, so it can buffer packets while a worker stalls for 1.6 s. With the
+// default timeout, the ring would be full after 0.3 s, however low the packet rate.
 const blockTimeout = 50 * time.Millisecond
 
-// openInterface returns a function that opens the rings of an interface. Their number is the source's own setting, or
-// else limits.workers, or else one per CPU.
+// openInterface returns a function that opens the capture rings of an interface. The number of rings is the source's
+// Workers setting if that is set, or else workers (the setting limits.workers), or else one per CPU.
 func openInterface(workers int) func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 	return func(s sensor.Source, notice func(error)) ([]source.Source, error) {
 		if err := source.CheckInterface(s.Interface); err != nil {
@@ -228,6 +242,7 @@ func openFile(s sensor.Source, rebase bool) (source.Source, error) {
 	if err := source.CheckPcapFile(s.Path); err != nil {
 		return nil, err
 	}
+	// s.Repeat counts all passes over the file, whereas FileOptions.Repeat counts only those after the first.
 	opts := source.FileOptions{Speed: s.Speed, Repeat: max(s.Repeat, 1) - 1, Filter: s.Filter}
 	if rebase {
 		opts.Rebase = time.Now
@@ -252,24 +267,27 @@ func (m *Module) raiseOverloadAlert(s governor.Status) {
 // priorityCheckInterval is how often the event store's CPU priority is reconsidered.
 const priorityCheckInterval = 2 * time.Second
 
-// prioritizeCapture lowers the event store's CPU priority while packets are being read, because packets cannot wait and
-// events can, in the journal. When the journal is half full, the store has normal priority again until the journal is
-// only a quarter full.
+// prioritizeCapture lowers the event store's CPU priority while packets are being read. Packets cannot wait, whereas
+// events can wait in the journal, a buffer on disk. If the journal becomes half full, the store gets normal priority
+// until the journal is only a quarter full.
 func (m *Module) prioritizeCapture(ctx context.Context) error {
 	tick := time.NewTicker(priorityCheckInterval)
 	defer tick.Stop()
-	full := false
-	for logged := false; ; {
+	backlogged := false
+	errorLogged := false
+	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
 		}
 		st := m.events.Journal.Stats()
-		// PinnedBytes is the part of the journal that the store still needs.
-		full = st.PinnedBytes > st.BytesMax/2 || full && st.PinnedBytes > st.BytesMax/4
-		if err := m.events.Store.SetLowPriority(m.Service.IsReading() && !full); err != nil && !logged {
-			logged = true
+		// PinnedBytes is the part of the journal that the store still needs. backlogged is set when that exceeds half
+		// of the journal, and stays set until it has fallen to a quarter.
+		backlogged = st.PinnedBytes > st.BytesMax/2 || backlogged && st.PinnedBytes > st.BytesMax/4
+		lowPriority := m.Service.IsReading() && !backlogged
+		if err := m.events.Store.SetLowPriority(lowPriority); err != nil && !errorLogged {
+			errorLogged = true
 			m.Log.Info("packet processing and the event store run at the same CPU priority", "reason", err)
 		}
 	}
@@ -283,7 +301,8 @@ func (m *Module) counters() reconciler.Counters {
 		c.Packets = c.Packets + s.Packets
 		c.Dropped = c.Dropped + s.Dropped
 	}
-	if r, err := governor.Self()(); err == nil && r.Processors > 0 {
+	sampleMachine := governor.Self()
+	if r, err := sampleMachine(); err == nil && r.Processors > 0 {
 		c.Busy = time.Duration(float64(r.CPU) / r.Processors)
 	}
 	return c

@@ -3,7 +3,6 @@ package availabilitymod
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"time"
 
 	"fengsui/node/api"
@@ -13,19 +12,22 @@ import (
 )
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help text.
 	return command.WithOrder(395, reportCommand(), announceCommand(), cancelCommand())
 }
 
 func reportCommand() command.Command {
+	// The two numbers are the minimum and maximum count of arguments.
 	return command.ForNode("availability show", "", 0, 0, "show the site's availability by month",
 		`The site is in service while a node runs and reaches a leader with a quorum. The target is 99.9 %, and planned downtime counts against it too.
 
     fengsui availability show`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := api.Get[availability.AvailabilityReport](ctx, c, RouteAvailability, nil)
+				r, err := GetAvailability.Call(ctx, c, api.NoInput{})
 				if err != nil || *f.JSON {
 					return command.Present(f, r, err, nil)
 				}
+				// The total for the year becomes the last row, with a label in place of a month.
 				r.Year.Month = f.T("12 months")
 				if len(r.Months) > 0 {
 					r.Months = append(r.Months, r.Year)
@@ -72,7 +74,7 @@ func announceCommand() command.Command {
 					}
 				}
 				w.To = w.From.Add(*length)
-				w, err = api.Post[availability.MaintenanceWindow](ctx, c, RouteWindows, w)
+				w, err = AnnounceMaintenance.Call(ctx, c, api.BodyOf(w))
 				return command.Present(f, w, err, func(w availability.MaintenanceWindow) string {
 					return describe(f, w)
 				})
@@ -86,8 +88,7 @@ func cancelCommand() command.Command {
 
     fengsui availability cancel 7f3a9c2e`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				done, err := api.Call[struct{}](ctx, c, http.MethodDelete, api.FillRoute(RouteWindow, f.Args[0]), nil,
-					nil)
+				done, err := CancelMaintenance.Call(ctx, c, api.PathName{ID: f.Args[0]})
 				return command.Present(f, done, err, func(struct{}) string {
 					return f.Sprintf("maintenance %s is cancelled", f.Args[0]) + "\n"
 				})

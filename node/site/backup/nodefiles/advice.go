@@ -14,8 +14,9 @@ type TreePosition struct {
 	Address  string   // of the node that made the backup; "" if unknown
 }
 
-// AddMissingSinceBackup adds notes about the changes made after a backup, which are not restored, and about the
-// children that will not find the restored node.
+// AddMissingSinceBackup adds notes for the operator to the result of a restore. They list the changes made after the
+// backup, which are not restored, and the child sites that will not find the node at its new address. Each note has a
+// heading, followed by a format string and its arguments.
 func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 	if p.Parent == "" {
 		r.AddMissing("later changes",
@@ -32,8 +33,8 @@ func (r *Result) AddMissingSinceBackup(p TreePosition, cfg *config.Config) {
 			"the configuration and learnt baselines of %s: a backup holds those of the node that made it",
 			strings.Join(p.Others, ", "))
 	}
-	if now := reachableAddr(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && now != p.Address {
+	if newAddress := reachableAddr(cfg.Listen, cfg.Advertise); len(p.Children) > 0 && newAddress != p.Address {
 		r.AddMissing("children", "%s look for this site where it was: set parent.via to %s there, and reload",
-			strings.Join(p.Children, ", "), now)
+			strings.Join(p.Children, ", "), newAddress)
 	}
 }

@@ -19,38 +19,43 @@ import (
 
 const header = "# Written by `fengsui node restore`. `fengsui help config` shows every key with its meaning and default.\n"
 
-func textOf(list []config.Setting, key string) string {
-	if i := indexOf(list, key); i >= 0 {
+func settingText(list []config.Setting, key string) string {
+	if i := settingIndex(list, key); i >= 0 {
 		return list[i].Text()
 	}
 	return ""
 }
 
-func indexOf(list []config.Setting, key string) int {
+func settingIndex(list []config.Setting, key string) int {
 	return slices.IndexFunc(list, func(s config.Setting) bool { return s.Key == key })
 }
 
 func reachableAddr(listen, advertise string) string { return cmp.Or(advertise, listen) }
 
-// configure writes the configuration file. It takes the backup's settings that suit this machine, and the file's
-// existing settings take precedence.
+// configure writes the configuration file of the restored node. The file gets those settings of the backup (r.Config)
+// that suit this machine. Settings that the file already has take precedence. Each setting that is left out is reported
+// to the operator through r.AddMissing.
 func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
-	path := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
+	configPath := cmp.Or(cfg.Path, filepath.Join(r.dir, config.FileName))
 	// Portable returns the settings as a list of keys and values that can be merged and written as YAML.
 	existing := cfg.Portable()
-	before, err := os.ReadFile(path)
+	previousText, err := os.ReadFile(configPath)
 	if err == nil {
-		existing = config.Peek(path, config.Overrides{}).Portable() // without the environment
+		// cfg includes settings from environment variables, which must not end up in the file. So read the existing
+		// file again, without overrides. Peek does that, and ignores invalid settings.
+		existing = config.Peek(configPath, config.Overrides{}).Portable()
 	}
-	// This value was written as a default for new sites and is not a user's choice, so it must not override the backup.
-	if bytes.Contains(before, []byte(config.NewSiteDefaults)) &&
-		textOf(existing.Keys, "capture.external_net") == "any" {
+	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
+	// so it must not override the backup.
+	hasNewSiteDefaults := bytes.Contains(previousText, []byte(config.NewSiteDefaultsYAML))
+	if hasNewSiteDefaults && settingText(existing.Keys, "capture.external_net") == "any" {
 		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
 			return s.Key == "capture.external_net"
 		})
 	}
+	// Save the backup's own configuration file beside the new one, for reference.
 	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
-		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, originalFile)); err != nil {
+		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, backedUpConfigFile)); err != nil {
 			return nil, err
 		}
 	}
@@ -62,9 +67,10 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	// A setting with File set names a file or a directory.
 	for i, s := range existing.Keys {
 		if s.File {
-			existing.Keys[i].Value = r.quotePath(path, s.Text())
+			existing.Keys[i].Value = r.quotePath(configPath, s.Text())
 		}
 	}
 	// Drop settings from the backup, one at a time, until the configuration is valid.
@@ -76,28 +82,30 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 				Lists: lists,
 				Zones: cmp.Or(existing.Zones, r.Config.Zones),
 			}.YAML()
-		_, err := config.Parse(path, filepath.Dir(path), []byte(text))
+		_, err := config.Parse(configPath, filepath.Dir(configPath), []byte(text))
 		if err == nil {
 			break
 		}
 		var problems config.Problems
 		if !errors.As(err, &problems) || !r.dropSetting(&fromBackup, lists, problems[0]) {
-			r.AddMissing("configuration", "nothing was taken over, see %s: %v", originalFile, err)
+			r.AddMissing("configuration", "nothing was taken over, see %s: %v", backedUpConfigFile, err)
 			return cfg, nil
 		}
 	}
 	r.Settings += len(fromBackup)
 	// Keep a copy of a hand-written file, because it may have comments.
-	if len(before) > 0 && !bytes.HasPrefix(before, []byte("# Written by `fengsui node ")) {
-		if err := durable.WriteFile(filepath.Join(r.dir, previousFile), before, 0o600); err != nil {
+	if len(previousText) > 0 && !bytes.HasPrefix(previousText, []byte("# Written by `fengsui node ")) {
+		if err := durable.WriteFile(filepath.Join(r.dir, replacedConfigFile), previousText, 0o600); err != nil {
 			return nil, err
 		}
 	}
-	if err := durable.WriteFile(path, []byte(text), 0o600); err != nil {
+	if err := durable.WriteFile(configPath, []byte(text), 0o600); err != nil {
 		return nil, err
 	}
+	// Return the caller's configuration, and not that of the new file. Only the passphrase file is taken from the new
+	// file, if cfg names none.
 	merged := *cfg
-	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(path, config.Overrides{}).PassphraseFile)
+	merged.PassphraseFile = cmp.Or(cfg.PassphraseFile, config.Peek(configPath, config.Overrides{}).PassphraseFile)
 	return &merged, nil
 }
 
@@ -105,7 +113,7 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 func (r *restorer) dropSetting(
 	fromBackup *[]config.Setting, lists map[string][][]config.Setting, p config.Problem,
 ) bool {
-	if i := indexOf(*fromBackup, p.Key); i >= 0 {
+	if i := settingIndex(*fromBackup, p.Key); i >= 0 {
 		r.AddMissing(p.Key, "was %s, and %s", (*fromBackup)[i].Value, p.Text)
 		*fromBackup = slices.Delete(*fromBackup, i, i+1)
 		return true
@@ -114,40 +122,45 @@ func (r *restorer) dropSetting(
 	name, rest, _ := strings.Cut(p.Key, "[")
 	index, _, _ := strings.Cut(rest, "]")
 	if i, err := strconv.Atoi(index); err == nil && i < len(lists[name]) {
-		r.AddMissing(name, "%s: %s: %s", textOf(lists[name][i], "name"), p.Key, p.Text)
+		r.AddMissing(name, "%s: %s: %s", settingText(lists[name][i], "name"), p.Key, p.Text)
 		lists[name] = slices.Delete(lists[name], i, i+1)
-		r.Settings = r.Settings - 1
+		r.Settings-- // adaptLists has counted the entry as restored
 		return true
 	}
 	return false
 }
 
-// quotePath returns a path in quotes. A path inside the configuration file's directory is made relative, so that the
-// directory can be moved.
-func (r *restorer) quotePath(file, path string) string {
-	if within, err := filepath.Rel(filepath.Dir(file),
-		path); err == nil && filepath.IsLocal(within) && filepath.Dir(file) == r.dir {
+// quotePath returns path in quotes. If the configuration file is in the data directory, a path inside that directory is
+// made relative, so that the directory can be moved.
+func (r *restorer) quotePath(configFile, path string) string {
+	configDir := filepath.Dir(configFile)
+	within, err := filepath.Rel(configDir, path)
+	if configDir == r.dir && err == nil && filepath.IsLocal(within) {
 		path = within
 	}
 	return strconv.Quote(path)
 }
 
-// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It reports the
-// others in the result.
+// adaptKeys returns the backup's single-valued settings that suit this machine and are not already set. It adds a note
+// to r.Missing or r.Changed for each setting that does not suit.
 func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting, err error) {
 	var certificates []config.Setting
-	complete := true
+	allCertificatesExist := true
 	for _, s := range r.Config.Keys {
 		switch {
 		// The node's identity and location, and settings that the file already has, are never taken from the backup.
-		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key), indexOf(existing.Keys, s.Key) >= 0:
-		case s.Key == "advertise" && r.listen != textOf(r.Config.Keys, "listen"):
+		case slices.Contains([]string{"site", "node", "data", "listen"}, s.Key),
+			settingIndex(existing.Keys, s.Key) >= 0:
+			continue
+		case s.Key == "advertise" && r.listen != settingText(r.Config.Keys, "listen"):
 			r.Changed = append(r.Changed, Note{
-				s.Key, fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
+				Topic: s.Key,
+				Text:  fmt.Sprintf("was %s; left out, since listen is another", s.Text()),
 			})
-		case s.File && strings.HasPrefix(s.Key, "console."): // these are restored together or not at all
-			s.Value = strconv.Quote(r.rebase(s.Text()))
-			certificates, complete = append(certificates, s), complete && exists(s.Text())
+		case s.File && strings.HasPrefix(s.Key, "console."): // certificate and key files: all are restored, or none
+			s.Value = strconv.Quote(r.toNewDataDir(s.Text()))
+			certificates = append(certificates, s)
+			allCertificatesExist = allCertificatesExist && exists(s.Text())
 		default:
 			reason, err := r.adaptSetting(s.Key, &s)
 			if err != nil {
@@ -164,7 +177,7 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 			}
 		}
 	}
-	if complete {
+	if allCertificatesExist {
 		return append(adapted, certificates...), nil
 	}
 	for _, s := range certificates {
@@ -179,11 +192,13 @@ func (r *restorer) adaptKeys(existing config.Portable) (adapted []config.Setting
 func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.Setting, error) {
 	lists := existing.Lists
 	for _, name := range []string{"capture.sources", "inputs", "share"} {
-		own := lists[name]
+		existingEntries := lists[name]
 		for _, entry := range r.Config.Lists[name] {
-			entryName := textOf(entry, "name")
+			entryName := settingText(entry, "name")
 			reason := ""
-			if slices.ContainsFunc(own, func(e []config.Setting) bool { return textOf(e, "name") == entryName }) {
+			if slices.ContainsFunc(existingEntries, func(e []config.Setting) bool {
+				return settingText(e, "name") == entryName
+			}) {
 				continue
 			}
 			for i := 0; i < len(entry) && reason == ""; i++ {
@@ -197,53 +212,59 @@ func (r *restorer) adaptLists(existing config.Portable) (map[string][][]config.S
 				r.AddMissing(name, "%s: %s", entryName, reason)
 				continue
 			}
-			if device := textOf(entry, "interface"); !hasInterface(device) {
+			if device := settingText(entry, "interface"); !hasInterface(device) {
 				r.AddMissing(name,
 					"%s: this machine has no interface %s; the source stays in %s, and is tried again and again",
 					entryName, device, config.FileName)
 			}
 			lists[name] = append(lists[name], entry)
-			r.Settings = r.Settings + 1
+			r.Settings++
 		}
 	}
 	return lists, nil
 }
 
-// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here.
+// adaptSetting adapts a setting to this machine, or returns the reason why it cannot be used here. label names the
+// setting in the notes for the operator.
 func (r *restorer) adaptSetting(label string, s *config.Setting) (reason string, err error) {
 	oldValue := s.Text()
 	switch {
 	case s.File:
-		path := r.rebase(oldValue)
+		path := r.toNewDataDir(oldValue)
+		// A file that the node reads, and that this machine lacks, is taken from the backup.
 		if !isOutput(s.Key) && !exists(path) {
 			path, err = r.restoreReferencedFile(oldValue, path)
 			if path == "" {
 				return oldValue + " is not on this machine, and not in the backup", err
 			}
-			if path != r.rebase(oldValue) {
-				r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, path)})
+			if path != r.toNewDataDir(oldValue) {
+				r.Changed = append(r.Changed, Note{Topic: label, Text: fmt.Sprintf("%s is now %s", oldValue, path)})
 			}
 		}
 		s.Value = strconv.Quote(path)
-	// This machine cannot listen on the address. If it was the old node's own host, the new node's host replaces it.
-	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !isLocal(oldValue):
-		host, port, _ := net.SplitHostPort(oldValue) // isLocal has already parsed it
-		oldHost, _, _ := net.SplitHostPort(reachableAddr(textOf(r.Config.Keys, "listen"),
-			textOf(r.Config.Keys, "advertise")))
+	// This machine does not have the setting's IP address. If that was the old node's own address, it is replaced by
+	// the new node's address. Otherwise the setting is left out.
+	case (s.Key == "listen" || strings.HasSuffix(s.Key, ".listen")) && !mayListenOn(oldValue):
+		host, port, _ := net.SplitHostPort(oldValue) // cannot fail: the case condition has parsed it
+		oldHost, _, _ := net.SplitHostPort(reachableAddr(settingText(r.Config.Keys, "listen"),
+			settingText(r.Config.Keys, "advertise")))
 		newHost, _, _ := net.SplitHostPort(r.listen)
-		if ip, _ := netip.ParseAddr(newHost); host != oldHost || !ip.IsValid() || ip.IsUnspecified() {
+		newIP, _ := netip.ParseAddr(newHost)
+		hasSpecificIP := newIP.IsValid() && !newIP.IsUnspecified()
+		if host != oldHost || !hasSpecificIP {
 			return oldValue + " is no address of this machine", nil
 		}
-		if newHost != host { // otherwise the machine has yet to be given the node's address
+		if newHost != host { // if equal, keep the setting: the machine has yet to be given that address
 			s.Value = strconv.Quote(net.JoinHostPort(newHost, port))
-			r.Changed = append(r.Changed, Note{label, fmt.Sprintf("%s is now %s", oldValue, s.Text())})
+			r.Changed = append(r.Changed, Note{Topic: label, Text: fmt.Sprintf("%s is now %s", oldValue, s.Text())})
 		}
 	}
 	return "", nil
 }
 
-// rebase maps a path inside the old data directory to the new one.
-func (r *restorer) rebase(path string) string {
+// toNewDataDir maps a path inside the old data directory (r.Data) to the new one (r.dir). It returns any other path
+// unchanged.
+func (r *restorer) toNewDataDir(path string) string {
 	if within, err := filepath.Rel(r.Data, path); err == nil && filepath.IsLocal(within) {
 		return filepath.Join(r.dir, within)
 	}
@@ -256,17 +277,18 @@ func (r *restorer) restoreReferencedFile(oldPath, path string) (string, error) {
 	if within, err := filepath.Rel(r.dir, path); err != nil || !filepath.IsLocal(within) {
 		path = filepath.Join(r.dir, referencedDir, filepath.Clean(string(filepath.Separator)+oldPath))
 	}
-	found := ""
+	restoredPath := ""
+	// Restore every item of the backup that is oldPath itself, or a file below it.
 	for item := range r.contents.Items {
-		name, named := strings.CutPrefix(item, prefixReferenced)
-		if within, err := filepath.Rel(oldPath, name); named && err == nil && filepath.IsLocal(within) {
+		name, isReferenced := strings.CutPrefix(item, prefixReferenced)
+		if within, err := filepath.Rel(oldPath, name); isReferenced && err == nil && filepath.IsLocal(within) {
 			if complete, err := r.restoreItem(item, filepath.Join(path, within)); !complete {
 				return "", err
 			}
-			found = path
+			restoredPath = path
 		}
 	}
-	return found, nil
+	return restoredPath, nil
 }
 
 func exists(path string) bool {
@@ -282,15 +304,16 @@ func hasInterface(name string) bool {
 	return err == nil
 }
 
-// isLocal reports false only for an address and port on which this machine cannot listen.
-func isLocal(addr string) bool {
-	at, err := netip.ParseAddrPort(addr)
-	if err != nil || at.Addr().IsUnspecified() || at.Addr().IsLoopback() {
+// mayListenOn reports whether this machine may be able to listen on addr. It returns false only if addr has an IP
+// address that is certain to belong to none of the machine's interfaces.
+func mayListenOn(addr string) bool {
+	addrPort, err := netip.ParseAddrPort(addr)
+	if err != nil || addrPort.Addr().IsUnspecified() || addrPort.Addr().IsLoopback() {
 		return true
 	}
-	own, err := net.InterfaceAddrs()
-	return err != nil || slices.ContainsFunc(own, func(a net.Addr) bool {
+	interfaceAddrs, err := net.InterfaceAddrs()
+	return err != nil || slices.ContainsFunc(interfaceAddrs, func(a net.Addr) bool {
 		p, err := netip.ParsePrefix(a.String())
-		return err == nil && p.Addr() == at.Addr().WithZone("")
+		return err == nil && p.Addr() == addrPort.Addr().WithZone("")
 	})
 }

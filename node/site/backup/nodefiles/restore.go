@@ -21,30 +21,34 @@ import (
 
 // Note is a message for the operator after a restore.
 type Note struct {
-	What string `json:"what"` // a topic, or a key of the configuration
-	Text string `json:"text"`
+	Topic string `json:"what"` // the subject of the note, such as "files", or a key of the configuration
+	Text  string `json:"text"`
 }
 
 // Result lists the items that were restored and those that were not.
 type Result struct {
-	Observations int    `json:"observations"` // of this site
-	Files        int    `json:"files"`
-	Settings     int    `json:"settings"`
-	Changed      []Note `json:"changed,omitempty"` // restored with a different value
-	Missing      []Note `json:"missing,omitempty"`
+	// number of this site's observations, such as discovered assets and vulnerabilities
+	Observations int `json:"observations"`
+	// Files and Settings are the numbers of restored files and configuration settings.
+	Files    int    `json:"files"`
+	Settings int    `json:"settings"`
+	Changed  []Note `json:"changed,omitempty"` // restored with a different value
+	Missing  []Note `json:"missing,omitempty"`
 }
 
 // AddMissing adds a note about an item that was not restored.
-func (r *Result) AddMissing(what, format string, args ...any) {
-	r.Missing = append(r.Missing, Note{what, fmt.Sprintf(format, args...)})
+func (r *Result) AddMissing(topic, format string, args ...any) {
+	r.Missing = append(r.Missing, Note{topic, fmt.Sprintf(format, args...)})
 }
 
+// restorer holds the state of one restore. The embedded Result collects the outcome. The embedded nodeInfo is the
+// backup's description of the old node, including its configuration (Config).
 type restorer struct {
 	*Result
 	nodeInfo
 	contents *backup.Contents
 	dir      string // the new data directory
-	listen   string // of the new node
+	listen   string // listen address of the new node
 }
 
 // openBackup opens the files of a backup. It returns nil without an error if the backup is from a release that stored
@@ -64,7 +68,7 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	known := map[string]string{}
 	if r, err := openBackup(c, sealer); r != nil && err == nil {
 		for _, key := range []string{"listen", "advertise"} {
-			if text := textOf(r.Config.Keys, key); text != "" {
+			if text := settingText(r.Config.Keys, key); text != "" {
 				known[key] = text
 			}
 		}
@@ -72,20 +76,21 @@ func Addresses(c *backup.Copy, sealer *gmcrypto.Sealer) map[string]string {
 	return known
 }
 
-// Restore writes a backup's files into cfg.Data, and adds its settings to the configuration file there, whose existing
-// values take precedence. It returns that configuration. Damage in the backup is noted in out. A returned error
-// concerns the data directory.
+// Restore writes a backup's files into the data directory cfg.Data. It adds the backup's settings to the configuration
+// file there, without overriding existing values, and returns the resulting configuration. Damage in the backup does
+// not fail the restore, and is noted in out. An error means that the data directory could not be written.
 func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *Result) (*config.Config, error) {
-	const lost = "vulnerabilities, found assets, host data, website baselines, intelligence files, learnt baselines and the configuration"
+	const missingData = "vulnerabilities, found assets, host data, website baselines, intelligence files, " +
+		"learnt baselines and the configuration"
 	r, err := openBackup(c, sealer)
 	if err != nil {
-		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", lost, err)
+		out.AddMissing("files", "%s: %v; an older backup may lie beside this one", missingData, err)
 		return cfg, nil
 	} else if r == nil {
 		out.AddMissing("files",
 			"%s: release %s, which made this backup, left them out. Import reports and intelligence files (--replace) again; "+
 				"set enforce.mode, console.listen, passphrase_file, sources and inputs in %s; events need fengsui store restore",
-			lost, c.Version, config.FileName)
+			missingData, c.Version, config.FileName)
 		return cfg, nil
 	}
 	r.dir, err = filepath.Abs(cfg.Data)
@@ -97,9 +102,10 @@ func Restore(c *backup.Copy, sealer *gmcrypto.Sealer, cfg *config.Config, out *R
 	if err := r.restoreObservations(identity.Site(cfg.Site), sealer, cfg); err != nil {
 		return nil, err
 	}
+	// Restore the items whose name is prefixData followed by a path inside the data directory.
 	for _, item := range slices.Sorted(maps.Keys(r.contents.Items)) {
-		if within, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(within) {
-			if _, err := r.restoreItem(item, filepath.Join(r.dir, within)); err != nil {
+		if relativePath, ok := strings.CutPrefix(item, prefixData); ok && filepath.IsLocal(relativePath) {
+			if _, err := r.restoreItem(item, filepath.Join(r.dir, relativePath)); err != nil {
 				return nil, err
 			}
 		}
@@ -124,33 +130,35 @@ func (r *errTrackingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// restoreObservations rebuilds the observation store from the backup. If the backup is damaged, it keeps the
+// observations before the damage and adds a note.
 func (r *restorer) restoreObservations(site identity.Site, sealer *gmcrypto.Sealer, cfg *config.Config) error {
 	path := filepath.Join(r.dir, observationsFile)
-	if err := durable.Remove(path); err != nil { // left by an interrupted restore
+	if err := durable.Remove(path); err != nil { // an interrupted restore may have left this file
 		return err
 	}
 	store, err := lwwstore.Open(lwwstore.Config{Site: site, Path: path, Sealer: sealer})
 	if err != nil {
 		return err
 	}
-	from := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
-	countByCollection, err := store.Import(from)
+	reader := &errTrackingReader{Reader: r.contents.Open(itemObservations)}
+	countByCollection, err := store.Import(reader)
 	for _, n := range countByCollection {
 		r.Observations += n
 	}
-	if from.err != nil {
+	if reader.err != nil {
 		r.AddMissing("observations",
 			"all observations after the first %d: %v; an older backup may lie beside this one", r.Observations,
-			from.err)
+			reader.err)
 		err = nil
 	}
 	// Host agents know the site by its old address, so warn if that has changed.
-	if old := reachableAddr(textOf(r.Config.Keys, "listen"),
-		textOf(r.Config.Keys,
-			"advertise")); countByCollection["hosts"] > 0 && old != reachableAddr(cfg.Listen, cfg.Advertise) {
+	oldAddr := reachableAddr(settingText(r.Config.Keys, "listen"), settingText(r.Config.Keys, "advertise"))
+	addressChanged := oldAddr != reachableAddr(cfg.Listen, cfg.Advertise)
+	if countByCollection["hosts"] > 0 && addressChanged {
 		r.AddMissing("hosts",
 			"the agents of %d hosts look for the site at %s: give this node that address, or enrol each again (fengsui agent enrol)",
-			countByCollection["hosts"], old)
+			countByCollection["hosts"], oldAddr)
 	}
 	return errors.Join(err, store.Close())
 }
@@ -164,12 +172,14 @@ func (r *restorer) restoreItem(item, path string) (complete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	from := &errTrackingReader{Reader: r.contents.Open(item)}
-	_, err = io.Copy(f, from)
-	if err = errors.Join(err, f.Sync(), f.Close()); from.err != nil {
-		r.AddMissing("files", "%s: %v", path, from.err)
+	reader := &errTrackingReader{Reader: r.contents.Open(item)}
+	_, err = io.Copy(f, reader)
+	err = errors.Join(err, f.Sync(), f.Close())
+	if reader.err != nil { // the backup is damaged, which is noted but does not fail the restore
+		r.AddMissing("files", "%s: %v", path, reader.err)
 		return false, durable.Remove(f.Name())
-	} else if err != nil {
+	}
+	if err != nil {
 		return false, err
 	}
 	r.Files++
@@ -197,8 +207,9 @@ func (r *restorer) noteExcluded() {
 	}
 }
 
-// checkSettingsFile adds notes about the sources and inputs, set in the console, that do not suit this machine. They
-// are kept, and the node retries them.
+// checkSettingsFile checks the capture sources and log inputs that were set up in the console. It adds a note for each
+// one whose interface or address this machine lacks. Such sources and inputs stay configured, and the node keeps trying
+// to start them.
 func (r *restorer) checkSettingsFile() {
 	var stored struct {
 		Sources, Inputs []struct {
@@ -206,9 +217,9 @@ func (r *restorer) checkSettingsFile() {
 			Settings config.Values
 		}
 	}
-	if text, err := os.ReadFile(filepath.Join(r.dir,
-		settingsFile)); err != nil || json.Unmarshal(text, &stored) != nil {
-		return // most nodes have none
+	text, err := os.ReadFile(filepath.Join(r.dir, settingsFile))
+	if err != nil || json.Unmarshal(text, &stored) != nil {
+		return // most nodes have no settings file
 	}
 	for _, s := range stored.Sources {
 		if name := s.Settings.Text("interface"); !hasInterface(name) {
@@ -217,7 +228,7 @@ func (r *restorer) checkSettingsFile() {
 		}
 	}
 	for _, in := range stored.Inputs {
-		if addr := in.Settings.Text("listen"); !isLocal(addr) {
+		if addr := in.Settings.Text("listen"); !mayListenOn(addr) {
 			r.AddMissing("inputs", "the input %s: %s is no address of this machine (fengsui input change)", in.Name,
 				addr)
 		}

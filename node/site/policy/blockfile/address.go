@@ -1,6 +1,7 @@
 package blockfile
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/bits"
 	"net/netip"
@@ -9,11 +10,11 @@ import (
 	"strings"
 )
 
-// The widest ranges that are accepted without being exactly one prefix. Two addresses further apart are more likely two
-// machines, such as an attacker and its victim.
+// In general, a range that is not exactly one prefix must lie within one /16 (IPv4) or /64 (IPv6). Two addresses that
+// are further apart are more likely two separate machines, such as an attacker and its victim.
 const (
-	rangeBits4 = 16
-	rangeBits6 = 64
+	widestRangeBits4 = 16
+	widestRangeBits6 = 64
 )
 
 var (
@@ -30,6 +31,7 @@ func addressAt(s string) (a netip.Addr, n int) {
 	if a, err := netip.ParseAddr(strings.TrimRight(s[:n], ".")); err == nil {
 		return a, len(strings.TrimRight(s[:n], "."))
 	}
+	// It is not IPv4, so try IPv6. Trailing dots are punctuation in both cases.
 	n = len(strings.TrimRight(s[:countLeading(s, "0123456789abcdefABCDEF:.")], "."))
 	if a, err := netip.ParseAddr(s[:n]); err == nil && !a.IsUnspecified() {
 		return a.Unmap(), n
@@ -45,40 +47,49 @@ func countLeading(s, set string) (n int) {
 	return n
 }
 
-// parseSuffix parses the text after an address that belongs to it: a prefix length, a mask, the end of a range or a
-// port.
-func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port bool, err error) {
-	alone := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
+// parseSuffix parses the part of s that belongs to the preceding address a: a prefix length, a mask, the end of a range
+// or a port. It returns the prefixes that the entry covers and the remaining text. skippedPort reports whether the
+// suffix was a port, which is not part of the result.
+func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, skippedPort bool, err error) {
+	singleAddress := []netip.Prefix{netip.PrefixFrom(a, a.BitLen())}
 	if s == "" || s[0] == ',' {
-		return alone, s, false, nil
+		return singleAddress, s, false, nil
 	}
 	if m := maskAhead.FindStringSubmatch(s); m != nil && a.Is4() {
 		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
+	// If a dot follows the digits, they are not a prefix length. They may begin a second address, as in
+	// 192.0.2.1/192.0.2.2.
 	if m := bitsAhead.FindStringSubmatch(s); m != nil && !strings.HasPrefix(s[len(m[0]):], ".") {
 		p, err := applyMask(a, m[1])
 		return []netip.Prefix{p}, s[len(m[0]):], false, err
 	}
 	if m := portAhead.FindString(s); m != "" {
-		return alone, s[len(m):], true, nil
+		return singleAddress, s[len(m):], true, nil
 	}
 	dash := dashAhead.FindString(s)
 	if dash == "" {
-		return alone, s, false, nil
+		return singleAddress, s, false, nil
 	}
 	rest = s[len(dash):]
 	last, n := addressAt(rest)
 	if n == 0 {
 		n = countLeading(rest, "0123456789")
 		if n == 0 {
-			return alone, " " + rest, false, nil // a dash before a remark
+			// the dash introduces a remark; replace it with a space, which ends the entry
+			return singleAddress, " " + rest, false, nil
 		}
-		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows, the number may
-		// belong to a remark, so it is accepted only if a space follows it and none precedes the dash.
+		// The range gives only the last octet of its end, as in 192.0.2.1-20. If other text follows the number, the
+		// number may instead begin a remark. In that case it counts as an octet only if there is a space after the
+		// number and no space before the dash.
 		octet, err := strconv.ParseUint(rest[:n], 10, 8)
-		if after := strings.TrimLeft(rest[n:], " "); err != nil || !a.Is4() ||
-			after != "" && !endsEntry(after) && (after == rest[n:] || dash[0] == ' ') {
+		after := strings.TrimLeft(rest[n:], " ")
+		textFollows := after != "" && !endsEntry(after)
+		spaceAfterNumber := after != rest[n:]
+		spaceBeforeDash := dash[0] == ' '
+		mayBeRemark := textFollows && (!spaceAfterNumber || spaceBeforeDash)
+		if err != nil || !a.Is4() || mayBeRemark {
 			return nil, "", false, fmt.Errorf("%.40q is not a range: write its first and last address", a.String()+s)
 		}
 		b := a.As4()
@@ -91,16 +102,17 @@ func parseSuffix(a netip.Addr, s string) (list []netip.Prefix, rest string, port
 
 // applyMask applies a prefix length, a mask (255.255.255.0) or a wildcard mask (0.0.0.255).
 func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
+	// First read mask as a prefix length. If it is in dotted form instead, the next step replaces length and err.
 	length, err := strconv.Atoi(strings.TrimPrefix(mask, "/"))
 	if m, maskErr := netip.ParseAddr(mask); maskErr == nil && m.Is4() && a.Is4() && !m.IsUnspecified() {
 		b := m.As4()
-		value := uint32(b[0])<<24 | uint32(b[1])<<16 | uint32(b[2])<<8 | uint32(b[3])
+		value := binary.BigEndian.Uint32(b[:])
 		// A wildcard mask is the inverse of a netmask.
 		if b[0] == 0 {
 			value = ^value
 		}
 		length = bits.OnesCount32(value)
-		// The mask is valid only if its ones are contiguous.
+		// The mask is valid only if its ones are contiguous. In that case, clear the error from parsing it as a number.
 		if bits.LeadingZeros32(^value) == length {
 			err = nil
 		}
@@ -121,10 +133,12 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 	if first.Is4() != last.Is4() || last.Less(first) {
 		return nil, fmt.Errorf("%s-%s is not a range: it ends before it begins", first, last)
 	}
-	for at := first; at.IsValid() && !last.Less(at); at = lastAddress(list[len(list)-1]).Next() {
-		p := netip.PrefixFrom(at, at.BitLen())
+	// Take the widest prefix that begins at next and does not go beyond last, and continue after that prefix. next
+	// becomes invalid after the highest possible address.
+	for next := first; next.IsValid() && !last.Less(next); next = lastAddress(list[len(list)-1]).Next() {
+		p := netip.PrefixFrom(next, next.BitLen())
 		for p.Bits() > 0 {
-			wider := netip.PrefixFrom(at, p.Bits()-1)
+			wider := netip.PrefixFrom(next, p.Bits()-1)
 			if wider.Masked() != wider || last.Less(lastAddress(wider)) {
 				break
 			}
@@ -132,9 +146,9 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 		}
 		list = append(list, p)
 	}
-	minBits := rangeBits4
+	minBits := widestRangeBits4
 	if first.Is6() {
-		minBits = rangeBits6
+		minBits = widestRangeBits6
 	}
 	// A range from x.x.0.0 (or .1) to x.x.255.255 (or .254) is clearly intended, however wide it is.
 	wholeSlash16s := first.Is4() && first.As4()[2] == 0 && first.As4()[3] <= 1 && last.As4()[2] == 255 &&
@@ -149,8 +163,11 @@ func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
 
 func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
-	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
-		b[i] |= 0xff >> max(8-free, 0)
+	// Set the host bits, starting at the last byte.
+	hostBits := p.Addr().BitLen() - p.Bits()
+	for i := len(b) - 1; hostBits > 0; i-- {
+		b[i] |= 0xff >> max(8-hostBits, 0)
+		hostBits -= 8
 	}
 	if p.Addr().Is4() {
 		return netip.AddrFrom16(b).Unmap()

@@ -1,8 +1,8 @@
-// Package blockfile converts block lists from notices and spreadsheets into the canonical form of one address or prefix
-// per line.
+// Package blockfile converts block lists from official notices and spreadsheets into the canonical form of one address
+// or prefix per line.
 //
-// Blocking the wrong address cuts off a service. So no entry is widened by guessing, and a line that may name a victim
-// is refused.
+// Blocking the wrong address cuts off a service. So no entry is widened by guessing. Notices often list the victims of
+// an attack next to the attackers, so a line that may name a victim is refused.
 //
 // Concurrency: there is no shared state.
 package blockfile
@@ -39,18 +39,19 @@ func Format(now func() time.Time) listfile.Format {
 func isCanonical(text []byte) bool {
 	entries := 0
 	for line := range bytes.Lines(text) {
-		entry, ok := policy.ClassifyBlocklistLine(string(line))
-		if entry {
+		hasEntry, canonical := policy.ClassifyBlocklistLine(string(line))
+		if hasEntry {
 			entries++
 		}
-		if !ok || entries > policy.PrefixesMax {
+		if !canonical || entries > policy.PrefixesMax {
 			return false
 		}
 	}
 	return true
 }
 
-// listBuilder accumulates the canonical block list.
+// listBuilder accumulates the canonical block list in body. The embedded Reading collects errors and notes for the
+// user. full is set once the list has exceeded policy.PrefixesMax entries.
 type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
@@ -66,14 +67,18 @@ func (l *listBuilder) convertFile(s listfile.Source) {
 		return
 	}
 	if s.Text != nil && len(l.Columns) == 0 && beginsWithAddress(s.Text) {
-		l.convertLines(s.Text, false)
+		l.convertLines(s.Text, false /* isSheet */)
 		return
 	}
-	switch t, text := l.Table(s); {
+	isSheet := s.Text == nil
+	// If the file has no known heading, t is nil and text holds the file's lines.
+	t, text := l.Table(s)
+	switch {
 	case t == nil:
-		l.convertLines(text, s.Text == nil)
-	case s.Text != nil && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
-		l.convertLines(s.Text, false) // a list below a title: its commas separate no columns
+		l.convertLines(text, isSheet)
+	case !isSheet && len(t.Summary.Columns) == 1 && len(l.Columns) == 0:
+		// The only heading is the title of a plain list, so the commas below it do not separate columns.
+		l.convertLines(s.Text, isSheet)
 	default:
 		l.convertTable(t)
 	}
@@ -85,7 +90,7 @@ func beginsWithAddress(text []byte) bool {
 		line = normalizeLine(line)
 		if !isComment(line) {
 			e, _ := parseLine(line)
-			return e.count > 0
+			return e.addressCount > 0
 		}
 	}
 	return true
@@ -98,9 +103,9 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 	}
 	entries, others := 0, 0
 	for _, line := range listfile.Lines(text) {
-		if entry, ok := policy.ClassifyBlocklistLine(line); !ok {
+		if hasEntry, canonical := policy.ClassifyBlocklistLine(line); !canonical {
 			others++
-		} else if entry {
+		} else if hasEntry {
 			entries++
 		}
 		if others > rowsMax {
@@ -116,20 +121,24 @@ func (l *listBuilder) withinLimits(text []byte) bool {
 }
 
 // convertLines converts a list that has no known columns. isSheet is true if the text comes from a spreadsheet.
+//
+// A pair is a line with exactly two addresses. A table of pairs is refused, because one of its columns may hold the
+// victims.
 func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	pairs := pairDetector{looksTabular: isSheet}
-	glued := gluedNumbers(text)
+	glued := findGluedListNumbers(text)
 	for number, line := range listfile.Lines(text) {
 		if l.Stopped() || l.full {
 			return
 		}
-		if isComment(line) && pairs.pairLines == 0 { // feeds put their headings in comments
-			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) || targetWords.MatchString(line)
+		if isComment(line) && pairs.pairLines == 0 { // threat feeds put their column headings in comments
+			pairs.looksTabular = pairs.looksTabular || victimWords.MatchString(line) ||
+				destinationWords.MatchString(line)
 		}
-		if entry, ok := policy.ClassifyBlocklistLine(line); ok {
-			if entry {
+		if hasEntry, canonical := policy.ClassifyBlocklistLine(line); canonical {
+			if hasEntry {
 				l.CountRow()
-				l.countEntry()
+				l.admitEntry()
 				pairs.otherLines++
 			}
 			l.body.WriteString(line + "\n")
@@ -141,6 +150,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.body.WriteString("# " + listfile.Remark(strings.TrimLeft(s, "#/; ")) + "\n")
 			continue
 		}
+		// Remove the list number in front of the address.
 		if glued[number] {
 			_, s, _ = strings.Cut(s, ".")
 		}
@@ -151,13 +161,16 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.AddError(place, "%v", err)
 		// The line has no address. If it is short, has several words and precedes all pairs, it may be a table's
 		// heading.
-		case e.count == 0:
-			pairs.looksTabular = pairs.looksTabular ||
-				pairs.pairLines == 0 && len(strings.Fields(strings.ReplaceAll(s, ",", " "))) > 1 && len(s) < 80
-			l.handleTitle(place, s)
+		case e.addressCount == 0:
+			const headingBytesMax = 80
+			words := strings.Fields(strings.ReplaceAll(s, ",", " "))
+			if pairs.pairLines == 0 && len(words) > 1 && len(s) < headingBytesMax {
+				pairs.looksTabular = true
+			}
+			l.handleLineWithoutAddress(place, s)
 		default:
 			pairs.add(number, line, e)
-			l.add(place, e, "")
+			l.addEntries(place, e, "")
 		}
 	}
 	if pairs.ambiguous() {
@@ -166,9 +179,10 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 	}
 }
 
-// gluedNumbers finds lines whose list number is joined to the address, such as 1.192.0.2.7 and 2.192.0.2.9. A single
-// such line may be a mistyped address, but consecutive numbers are not.
-func gluedNumbers(text []byte) map[int]bool {
+// findGluedListNumbers returns the line numbers of lines whose list number is joined to the address, such as
+// 1.192.0.2.7 and 2.192.0.2.9. Such a line has at least four dots. A single such line may be a mistyped address, so at
+// least two are required, numbered consecutively from 1.
+func findGluedListNumbers(text []byte) map[int]bool {
 	lines := map[int]bool{}
 	for number, line := range listfile.Lines(text) {
 		if strings.Count(line, ".")+strings.Count(line, "．") < 4 {
@@ -186,29 +200,34 @@ func gluedNumbers(text []byte) map[int]bool {
 	return lines
 }
 
-// handleTitle skips a line without an address, but refuses one that says that the following addresses are not to be
-// blocked, or that looks like a malformed address.
-func (l *listBuilder) handleTitle(place, s string) {
-	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), targetWords.FindString(s)); {
+// handleLineWithoutAddress skips a line without an address, such as a title. It refuses the line instead if it suggests
+// that the following addresses are not to be blocked, or if it may be a mistyped entry.
+func (l *listBuilder) handleLineWithoutAddress(place, s string) {
+	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
+	isASCII := len(s) == len([]rune(s))
+	followsEntries := len(l.seen) > 0
+	// Among entries, an ASCII line with digits may be a mistyped entry even if it does not resemble an address.
+	mayBeMistypedEntry := followsEntries && isASCII && strings.ContainsAny(s, "0123456789")
+	switch word := cmp.Or(doNotBlockWords.FindString(s), victimWords.FindString(s), destinationWords.FindString(s)); {
 	case word != "":
 		l.AddError(place,
 			"%q announces addresses that may not be meant for blocking: remove them, or name the column to block with --column HEADING=address",
 			word)
-	// The line resembles an address, or it is an ASCII line with digits that follows some entries.
-	case valueLike.MatchString(s) && strings.Count(s, ".") > 2,
-		len(l.seen) > 0 && len(s) == len([]rune(s)) && strings.ContainsAny(s, "0123456789"):
+	case resemblesAddress, mayBeMistypedEntry:
 		l.AddError(place, "%v", notAddressError(s))
 	default:
 		l.Skip(place, "%.40q has no address", s)
 	}
 }
 
-func (l *listBuilder) add(place string, line parsedLine, remark string) {
-	if line.port {
+// addEntries writes each new prefix of a line to the list, with the line's own remark followed by remark. place is the
+// line's location, for messages.
+func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
+	if line.hasPort {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
-	lineRemark := line.remark()
-	if strings.Count(lineRemark, ".") > 2 && valueLike.MatchString(lineRemark) {
+	lineRemark := line.allText()
+	if strings.Count(lineRemark, ".") > 2 && addressLike.MatchString(lineRemark) {
 		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
 	remark = listfile.Remark(lineRemark + " " + remark)
@@ -222,15 +241,15 @@ func (l *listBuilder) add(place string, line parsedLine, remark string) {
 			l.AddError(place, "%v", err)
 		case l.seen[p]:
 			l.Skip(place, "%s is listed already", text)
-		case l.countEntry():
+		case l.admitEntry():
 			l.seen[p] = true
 			l.body.WriteString(text + remark + "\n")
 		}
 	}
 }
 
-// countEntry counts an entry, and reports whether it is within the limit.
-func (l *listBuilder) countEntry() bool {
+// admitEntry counts an entry, and reports whether it is within the limit.
+func (l *listBuilder) admitEntry() bool {
 	if !l.full && l.CountEntry() > policy.PrefixesMax {
 		l.full = true
 		l.AddError("", "more than %d entries", policy.PrefixesMax)
@@ -238,7 +257,9 @@ func (l *listBuilder) countEntry() bool {
 	return !l.full
 }
 
-// pairDetector detects a table of attackers and victims that has no known heading.
+// pairDetector detects a table of attackers and victims that has no known heading. It counts pairs, which are lines
+// with exactly two addresses, and the other lines with addresses. firstLine is the line number of the first pair, and
+// lastSecond is the second address of the latest pair.
 type pairDetector struct {
 	firstLine, pairLines, otherLines int
 	// looksTabular is set if tabs, cells or a heading divide the lines, the second addresses repeat, or only one
@@ -247,18 +268,20 @@ type pairDetector struct {
 	lastSecond   netip.Prefix
 }
 
-func (p *pairDetector) add(number int, line string, l parsedLine) {
-	if l.count != 2 {
+func (p *pairDetector) add(number int, line string, parsed parsedLine) {
+	if parsed.addressCount != 2 {
 		p.otherLines++
 		return
 	}
-	a := l.prefixes[0]
-	b := l.prefixes[len(l.prefixes)-1]
-	p.looksTabular = p.looksTabular || strings.Contains(line, "\t") || b == p.lastSecond ||
-		a.Addr().IsPrivate() != b.Addr().IsPrivate()
+	first := parsed.prefixes[0]
+	second := parsed.prefixes[len(parsed.prefixes)-1]
+	onlyOneIsPrivate := first.Addr().IsPrivate() != second.Addr().IsPrivate()
+	if strings.Contains(line, "\t") || second == p.lastSecond || onlyOneIsPrivate {
+		p.looksTabular = true
+	}
 	p.firstLine = cmp.Or(p.firstLine, number)
-	p.pairLines = p.pairLines + 1
-	p.lastSecond = b
+	p.pairLines++
+	p.lastSecond = second
 }
 
 // ambiguous reports whether the text looks like a table, and most of its entries are pairs of addresses.

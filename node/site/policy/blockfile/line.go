@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -17,37 +18,41 @@ import (
 const separators = " \t,、|\"'“”‘’。"
 
 var (
+	// refang undoes defanging, the practice of writing an address so that it cannot be clicked or used by accident.
 	refang = strings.NewReplacer("[.]", ".", "(.)", ".", "{.}", ".", "[dot]", ".", "(dot)", ".", "[。]", ".", "【.】",
 		".", "[:]", ":", "[/]", "/")
 	// A Chinese input method types 。 for the dot.
-	chineseDots = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
-	bracketed6  = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
-	numbering   = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
-	dateOrTime  = regexp.MustCompile(
+	chineseDots   = regexp.MustCompile(`\d{1,3}[.。]\d{1,3}[.。]\d{1,3}[.。]\d{1,3}`)
+	bracketedIPv6 = regexp.MustCompile(`\[([0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f.]*)\]`)
+	// listMarker matches the number or bullet of a list item, such as "1. ", "(2)" or "- ".
+	listMarker = regexp.MustCompile(`^(?:\(\d{1,6}\)|\[\d{1,6}\]|\d{1,6}(?:\. |[)、]|: )|[-*•·●] ?) *`)
+	dateOrTime = regexp.MustCompile(
 		`^(?:20\d\d[-/.年]\d\d?[-/.月]\d\d?日?T?)?(?:\d\d?:\d\d(?::\d\d)?(?:Z|\+\d\d:?\d\d)?)?$`)
 	// labelPattern matches the labels that may precede an address. Any other words there could change its meaning.
 	labelPattern = regexp.MustCompile(`^(?i)(?:[\d.)]*(?:请|需|建议|立即|新增|永久|临时)*(?:封禁|封堵|阻断|拦截|屏蔽|黑名单|恶意|可疑|攻击者?|来?源|扫描|以下|如下|的|` +
 		`ip(?:v[46])?|地址|网?段|c2|cidr|deny|drop|block|from|attacker|source|src|address|[-_:=为])*)$`)
-	// valueLike matches text that was probably meant as an address, and nameLike text that was probably meant as a
-	// name.
-	valueLike = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
-	nameLike  = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
+	// addressLike matches text that was probably meant as an address, and hostNameLike text that was probably meant as
+	// a host name.
+	addressLike  = regexp.MustCompile(`(?i)\d+\.\d+\.[\dx*]|[0-9a-f]:[0-9a-f]*:[0-9a-f]*:|[0-9a-f]::`)
+	hostNameLike = regexp.MustCompile(`(?i)[a-z0-9]\.[a-z]{2,}|\d\.\d+E\+|^\d{7,}$`)
 	// doNotBlockWords matches words which say that an address is not to be blocked.
 	doNotBlockWords = regexp.MustCompile(`(?i)解封|解禁|解除|白名单|放行|误报|[勿不][要予需用]?[封阻拦]|无需|除外|排除|\b(?:unblock|allow|permit|whitelist|except|false positive)`)
-	victimWords     = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
-	targetWords     = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
+	// victimWords matches words which name the victim of an attack. The next pattern matches words for the destination
+	// of traffic, which may be the victim.
+	victimWords      = regexp.MustCompile(`(?i)受害|受攻击|被攻击|遭攻击|受影响|我方|本单位|victim`)
+	destinationWords = regexp.MustCompile(`(?i)目的|目标|资产|\b(?:dest|dst|target)`)
 	// widerRangeWords matches words that ask for a wider range than the address beside them.
 	widerRangeWords = regexp.MustCompile(`(?i)[abc] ?段|所在网?段|整个|整段|掩码|mask`)
 )
 
-// parsedLine is the content of a line or cell.
+// parsedLine is the content of a line or cell of a block list. A remark is a comment, or text in brackets.
 type parsedLine struct {
 	prefixes        []netip.Prefix
-	count           int      // number of addresses, networks and ranges as written
+	addressCount    int      // number of entries: addresses, networks and ranges as written
 	words           []string // words outside remarks
 	remarks         []string
-	port            bool
-	looksLikeRecord bool // the addresses are accompanied by a date or other words
+	hasPort         bool
+	looksLikeRecord bool // there is a date or other words, as in a log line or table row
 }
 
 // normalizeLine folds full-width characters, and undoes defanging such as 192.0.2[.]7.
@@ -63,7 +68,8 @@ func normalizeLine(line string) string {
 		line = chineseDots.ReplaceAllStringFunc(line, func(s string) string { return strings.ReplaceAll(s, "。", ".") })
 	}
 	if strings.Contains(line, "[") {
-		line = bracketed6.ReplaceAllStringFunc(line, func(s string) string {
+		// Remove the brackets around an IPv6 address, which would otherwise be read as a remark.
+		line = bracketedIPv6.ReplaceAllStringFunc(line, func(s string) string {
 			if _, n := addressAt(s[1:]); n == len(s)-2 {
 				return s[1:len(s)-1] + " "
 			}
@@ -90,51 +96,58 @@ func endsEntry(s string) bool {
 }
 
 // parseLine parses a normalized line. A line that has only words yields no prefix.
-func parseLine(s string) (e parsedLine, err error) {
+func parseLine(s string) (line parsedLine, err error) {
 	if isComment(s) {
-		return e, nil
+		return line, nil
 	}
-	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") { // watching an address is not blocking it
-		return e, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
+	// These prefixes belong to the format of indicator lists. Such a list names addresses to watch, which must not be
+	// blocked by mistake.
+	if strings.HasPrefix(s, "ip ") || strings.HasPrefix(s, "cidr ") {
+		return line, fmt.Errorf("%.60q is a line of an indicator list: to block it, write only the address", s)
 	}
-	s = s[len(numbering.FindString(s)):]
+	s = s[len(listMarker.FindString(s)):]
 	for s != "" {
 		before := s
 		s = strings.TrimLeft(s, separators)
 		if s == "" {
 			break
 		}
-		gap := before[:len(before)-len(s)]
+		precedingSeparators := before[:len(before)-len(s)]
 		first, size := utf8.DecodeRuneInString(s)
+		// addressAt returns the address at the start of s and its length in bytes. The length is 0 if there is no
+		// address.
 		switch a, n := addressAt(s); {
 		case n > 0:
-			s, err = e.readAddress(a, s[n:])
+			s, err = line.readAddress(a, s[n:])
 		case first == ';':
-			s, err = e.readAfterSemicolon(gap, s[1:])
+			s, err = line.readAfterSemicolon(precedingSeparators, s[1:])
 		case isComment(s):
-			e.remarks = append(e.remarks, strings.TrimLeft(s, "#/ "))
+			line.remarks = append(line.remarks, strings.TrimLeft(s, "#/ "))
 			s = ""
+		// All other characters that end a word are opening brackets, which enclose a remark.
 		case endsWord(first):
 			var remark string
 			remark, s, _ = strings.Cut(s[size:], closingBracket(first))
-			e.remarks = append(e.remarks, remark)
+			line.remarks = append(line.remarks, remark)
 		default:
-			s, err = e.readWord(gap, s)
+			s, err = line.readWord(precedingSeparators, s)
 		}
 		if err != nil {
-			return e, err
+			return line, err
 		}
 	}
-	return e, e.check()
+	return line, line.check()
 }
 
+// readAddress adds the entry that begins with the address a. s is the text after a, which may continue with a prefix
+// length, a mask, the end of a range or a port. It returns the text after the entry.
 func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error) {
 	if len(l.words) > 0 {
 		return "", fmt.Errorf("%.40q stands before %s, so it is not clear that this is to be blocked: list only the addresses to "+
 			"block, or give the table headings and name one with --column HEADING=address",
 			strings.Join(l.words, " "), a)
 	}
-	list, rest, port, err := parseSuffix(a, s)
+	list, rest, hasPort, err := parseSuffix(a, s)
 	if err != nil {
 		return "", err
 	}
@@ -146,8 +159,8 @@ func (l *parsedLine) readAddress(a netip.Addr, s string) (rest string, err error
 		rest = rest[1:]
 	}
 	l.prefixes = append(l.prefixes, list...)
-	l.count = l.count + 1
-	l.port = l.port || port
+	l.addressCount++
+	l.hasPort = l.hasPort || hasPort
 	return strings.TrimPrefix(rest, "."), nil
 }
 
@@ -159,17 +172,18 @@ func notAddressError(text string) error {
 	return fmt.Errorf("%.60q is neither an address nor a prefix", text)
 }
 
-// readAfterSemicolon reads the text after a semicolon, which either separates addresses or begins a remark. gap is the
-// separators before the semicolon.
-func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) {
+// readAfterSemicolon reads the text s after a semicolon, which either separates addresses or begins a remark. It
+// returns the text that remains to be parsed.
+func (l *parsedLine) readAfterSemicolon(precedingSeparators, s string) (rest string, err error) {
 	next := strings.TrimLeft(s, separators)
+	resemblesAddress := addressLike.MatchString(next[:countLeading(next, "0123456789.*")])
+	isDate := dateOrTime.MatchString(next[:countLeading(next, "0123456789.")])
 	switch a, n := addressAt(next); {
-	case n > 0 && strings.HasSuffix(gap, " "):
+	case n > 0 && strings.HasSuffix(precedingSeparators, " "):
 		return "", fmt.Errorf(`%s after " ;" may be a comment or a second entry: put # or a comma before it`, a)
-	// The semicolon is a separator if there is no address before it, or if something like an address follows.
-	case n > 0, l.count == 0,
-		valueLike.MatchString(next[:countLeading(next, "0123456789.*")]) &&
-			!dateOrTime.MatchString(next[:countLeading(next, "0123456789.")]):
+	// The semicolon is a separator if no address precedes it, or if an address or something like one follows. Otherwise
+	// the rest of the line is a remark.
+	case n > 0, l.addressCount == 0, resemblesAddress && !isDate:
 		return s, nil
 	case next != "":
 		l.remarks = append(l.remarks, next)
@@ -178,7 +192,7 @@ func (l *parsedLine) readAfterSemicolon(gap, s string) (rest string, err error) 
 }
 
 // readWord reads a word that is not an address, stopping at an address that directly follows it.
-func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
+func (l *parsedLine) readWord(precedingSeparators, s string) (rest string, err error) {
 	end, previous := len(s), ' '
 	for i, r := range s {
 		if endsWord(r) {
@@ -186,7 +200,8 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 			break
 		}
 		// An address may directly follow a non-ASCII character, "=", or the first colon.
-		if previous >= utf8.RuneSelf || previous == '=' || previous == ':' && !strings.Contains(s[:i-1], ":") {
+		afterFirstColon := previous == ':' && !strings.Contains(s[:i-1], ":")
+		if previous >= utf8.RuneSelf || previous == '=' || afterFirstColon {
 			if _, n := addressAt(s[i:]); n > 0 {
 				end = i
 				break
@@ -195,20 +210,29 @@ func (l *parsedLine) readWord(gap, s string) (rest string, err error) {
 		previous = r
 	}
 	word := s[:end]
-	switch isNumber := strings.Trim(word, "0123456789") == ""; {
+	isNumber := strings.Trim(word, "0123456789") == ""
+	startsWithDigit := countLeading(word, "0123456789") > 0
+	afterAddress := l.addressCount > 0
+	isFirstWord := len(l.words) == 0
+	isMalformedAddress := addressLike.MatchString(word) && (!afterAddress || startsWithDigit)
+	isLeadingHostName := !afterAddress && hostNameLike.MatchString(word)
+	isLeadingLabel := !afterAddress && isFirstWord && labelPattern.MatchString(word)
+	isConjunction := afterAddress && isFirstWord && strings.Contains(" 和 及 与 以及 and & ", " "+word+" ")
+	// A bare number after an address may be an abbreviated address, as in "192.0.2.7、8", or a prefix length, as in
+	// "192.0.2.0 24".
+	isAmbiguousNumber := afterAddress && isNumber && isFirstWord &&
+		(strings.Contains(precedingSeparators, "、") || l.endsInZero())
+	// The word "at" may be meant to restrict the entry to a site.
+	mayNameSite := afterAddress && word == "at"
+	switch {
 	case dateOrTime.MatchString(word):
 		l.looksLikeRecord = true
-	// Refuse a word that looks like a malformed address or, before the first address, like a host name.
-	case valueLike.MatchString(word) && (l.count == 0 || countLeading(word, "0123456789") > 0),
-		l.count == 0 && nameLike.MatchString(word):
+	case isMalformedAddress, isLeadingHostName:
 		return "", notAddressError(word)
-	// Skip a known label before the first address and, in the next case, a conjunction between addresses.
-	case l.count == 0 && len(l.words) == 0 && labelPattern.MatchString(word):
-	case l.count > 0 && len(l.words) == 0 && strings.Contains(" 和 及 与 以及 and & ", " "+word+" "):
-	// A bare number after an address may be an abbreviated address or a prefix length, and "at" may restrict the entry
-	// to a site. Neither is guessed.
-	case l.count > 0 && isNumber && len(l.words) == 0 && (strings.Contains(gap, "、") || l.endsInZero()),
-		l.count > 0 && word == "at":
+	case isLeadingLabel, isConjunction:
+	// These words do not change the meaning of the line, so they are skipped.
+	case isAmbiguousNumber, mayNameSite:
+		// Refuse the line rather than guess.
 		return "", fmt.Errorf(
 			"%.20q after %s is not understood: write each address or prefix in full, and comments after #", word,
 			entryText(l.prefixes[len(l.prefixes)-1]))
@@ -225,29 +249,32 @@ func (l *parsedLine) endsInZero() bool {
 	return p.IsSingleIP() && p.Addr().As16()[15] == 0
 }
 
-func (l *parsedLine) remark() string {
-	return strings.Join(append(l.words[:len(l.words):len(l.words)], l.remarks...), " ")
+// allText joins the line's words and remarks.
+func (l *parsedLine) allText() string {
+	return strings.Join(slices.Concat(l.words, l.remarks), " ")
 }
 
 // check refuses a line whose words may mean something other than "block these".
 func (l *parsedLine) check() error {
-	remark := l.remark()
-	if l.count == 0 || remark == "" && !l.looksLikeRecord {
+	text := l.allText()
+	onlyAddresses := text == "" && !l.looksLikeRecord
+	if l.addressCount == 0 || onlyAddresses {
 		return nil
 	}
-	if l.count > 1 && l.looksLikeRecord {
+	if l.addressCount > 1 && l.looksLikeRecord {
 		return errors.New("this looks like a row of a table with several addresses, of which one may be a victim: give the " +
 			"table headings, and name one with --column HEADING=address")
 	}
-	word := doNotBlockWords.FindString(remark)
-	if !valueLike.MatchString(remark) { // otherwise the word refers to the address in the remark
-		word = cmp.Or(word, victimWords.FindString(remark))
+	word := doNotBlockWords.FindString(text)
+	// If the text has an address of its own, a word for "victim" refers to that address, and not to the entry.
+	if !addressLike.MatchString(text) {
+		word = cmp.Or(word, victimWords.FindString(text))
 	}
 	if word != "" {
 		return fmt.Errorf("%s is marked %q: remove the line, or the word if it is to be blocked",
 			entryText(l.prefixes[0]), word)
 	}
-	if word := widerRangeWords.FindString(remark); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
+	if word := widerRangeWords.FindString(text); word != "" && len(l.prefixes) == 1 && l.prefixes[0].IsSingleIP() {
 		return fmt.Errorf("%s is one address, but is marked %q: write a network as a prefix", entryText(l.prefixes[0]),
 			word)
 	}

@@ -17,14 +17,15 @@ import (
 )
 
 const (
-	chooseColumn = "name the column to block with --column HEADING=address"
-	roleBytesMax = 24 // a longer cell is a description, which may well mention the victim
+	chooseColumnHint = "name the column to block with --column HEADING=address"
+	roleCellBytesMax = 24 // longest cell that checkRole reads as a label, such as "victim"; longer ones are prose
 )
 
 // Patterns for the words in a status column.
 var (
 	liftedStatusWords = regexp.MustCompile(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
-	// retractionWords applies to any column, so it omits words for a device's reaction to the attack, such as 放行.
+	// retractionWords matches words that withdraw a block. It is applied to columns other than the status too, so it
+	// omits words that may describe how a device reacted to the attack, such as 放行 ("allowed").
 	retractionWords = regexp.MustCompile(
 		`(?i)(?:^|[^未非不])(?:解[封禁除]|白名单|加白|误报)|(?:勿|不[要予需用]?|无需)(?:封|阻断|拦截)|unblock|whitelist|false positive`)
 	enforcedStatusWords = regexp.MustCompile(`(?i)封|阻断|拦截|屏蔽|拉黑|黑名单|生效|有效|启用|block|deny|drop|active`)
@@ -40,7 +41,8 @@ func addressHeadings(words ...string) (list []string) {
 	return list
 }
 
-// fields lists the columns that a block list table may have, with the headings by which each is recognized.
+// fields lists the fields of a block list table. A field is the meaning of a column, such as "attacker" or "status". A
+// column is mapped to a field if its heading is one of the field's names, or if the user maps it with --column.
 func fields() []table.Field {
 	return []table.Field{
 		{
@@ -96,8 +98,9 @@ func fields() []table.Field {
 	}
 }
 
-// blockedField returns the field of a row that is to be blocked: the one whose heading says so most clearly.
-func blockedField(row table.Row) string {
+// fieldToBlock returns the field of a row that holds the addresses to block, or "" if there is none. The fields are
+// tried from the most explicit heading to the vaguest.
+func fieldToBlock(row table.Row) string {
 	for _, field := range []string{"address", "attacker", "source", "first", "ip"} {
 		if _, has := row.Cell(field); has {
 			return field
@@ -107,10 +110,12 @@ func blockedField(row table.Row) string {
 }
 
 func hasAddress(text string) bool {
-	e, _ := parseLine(normalizeLine(text))
-	return e.count > 0
+	parsed, _ := parseLine(normalizeLine(text))
+	return parsed.addressCount > 0
 }
 
+// convertTable adds the addresses of a table to the block list. It reports an error for each row that might block an
+// address by mistake.
 func (l *listBuilder) convertTable(t *table.Table) {
 	rows := l.ValidRows(t)
 	victims := victimsOf(t)
@@ -119,32 +124,32 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		return
 	}
 	hasExpiry := false
-	unknown := l.unknownColumns(t)
+	unknownHeadings := l.unknownColumns(t)
 	for row := range rows {
 		place := row.Place()
-		field := blockedField(row)
+		field := fieldToBlock(row)
 		// A non-empty row with no address anywhere is treated as a title.
-		if title := strings.Join(row.Cells,
-			""); listfile.Cell(row, field) == "" && !valueLike.MatchString(title) && title != "" {
-			l.handleTitle(place, normalizeLine(title)) // it may be the title of a second table
+		rowText := strings.Join(row.Cells, "")
+		if listfile.Cell(row, field) == "" && !addressLike.MatchString(rowText) && rowText != "" {
+			l.handleLineWithoutAddress(place, normalizeLine(rowText)) // it may be the title of a second table
 			continue
 		}
 		if reason := l.skipReason(row, field); reason != "" {
 			l.Skip(place, "%s", reason)
 			continue
 		}
-		e, err := entriesOf(row, field)
+		parsed, err := entriesOf(row, field)
 		if err == nil {
-			err = cmp.Or(checkNoVictim(row, field, e, victims), checkRole(row, field),
-				checkNotRetracted(row, field, unknown))
+			err = cmp.Or(checkNoVictim(row, field, parsed, victims), checkRole(row, field),
+				checkNotRetracted(row, field, unknownHeadings))
 		}
 		switch {
 		case err != nil:
 			l.AddError(place, "%v", err)
-		case e.count == 0:
-			l.handleTitle(place, listfile.Cell(row, field))
+		case parsed.addressCount == 0:
+			l.handleLineWithoutAddress(place, listfile.Cell(row, field))
 		default:
-			l.add(place, e, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
+			l.addEntries(place, parsed, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
 			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
 		}
 	}
@@ -155,48 +160,58 @@ func (l *listBuilder) convertTable(t *table.Table) {
 
 // checkUnambiguous refuses a table in which it is not clear which addresses are to be blocked.
 func (l *listBuilder) checkUnambiguous(t *table.Table) error {
-	blockedFields := map[string]bool{}
+	fieldsToBlock := map[string]bool{}
 	for _, row := range t.Rows {
-		blockedFields[blockedField(row)] = true
+		fieldsToBlock[fieldToBlock(row)] = true
 	}
-	var chosen, others []string
+	// The empty field name stands for rows that have no column to block.
+	vagueHeading := fieldsToBlock["ip"] || fieldsToBlock[""] || fieldsToBlock["source"]
+	// chosen collects the headings of the columns that would be blocked. competing collects the headings of other
+	// columns of addresses that might have been meant instead.
+	var chosen, competing []string
 	for _, c := range t.Summary.Columns {
+		// l.Columns holds the user's --column options, by heading.
 		_, mappedByUser := l.Columns[c.Heading]
+		isChosen := c.Field != "" && fieldsToBlock[c.Field]
+		namesVictims := victimWords.MatchString(c.Heading)
 		switch {
-		case c.Field != "" && blockedFields[c.Field] && !mappedByUser &&
-			(victimWords.MatchString(c.Heading) || doNotBlockWords.MatchString(c.Heading)):
-			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumn)
-		case c.Field != "" && blockedFields[c.Field]:
+		case isChosen && !mappedByUser && (namesVictims || doNotBlockWords.MatchString(c.Heading)):
+			return fmt.Errorf("the column %q does not seem meant for blocking: %s", c.Heading, chooseColumnHint)
+		case isChosen:
 			chosen = append(chosen, c.Heading)
-		// Ignore a column that the user has mapped, or that holds no addresses.
 		case mappedByUser || !slices.ContainsFunc(c.Examples, hasAddress):
+			// A column that the user has mapped, or that holds no addresses, does not compete with the chosen one.
+			continue
 		// An unrecognized column of addresses competes with the chosen one if the chosen heading is vague, or if its
 		// own heading reads like a label for blocking. A column of victims or targets does not compete.
-		case c.Field == "" &&
-			(blockedFields["ip"] || blockedFields[""] || blockedFields["source"] ||
-				labelPattern.MatchString(normalizeLine(c.Heading))) &&
-			!victimWords.MatchString(c.Heading) && !targetWords.MatchString(c.Heading):
-			others = append(others, c.Heading)
+		case c.Field == "" && !namesVictims && !destinationWords.MatchString(c.Heading):
+			if vagueHeading || labelPattern.MatchString(normalizeLine(c.Heading)) {
+				competing = append(competing, c.Heading)
+			}
 		}
 	}
-	explicit := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
+	userChoseColumn := slices.Contains(slices.Collect(maps.Values(l.Columns)), "address")
 	switch {
 	// Some row has no column that could be blocked.
-	case blockedFields[""]:
-		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumn)
-	case len(others) > 0 && !explicit:
-		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, others...), chooseColumn)
+	case fieldsToBlock[""]:
+		return fmt.Errorf("no heading says which addresses are to be blocked: %s", chooseColumnHint)
+	case len(competing) > 0 && !userChoseColumn:
+		return fmt.Errorf("the columns %.200q all hold addresses: %s", append(chosen, competing...), chooseColumnHint)
 	}
+	// Check the rows that are not part of the table, such as titles above the headings.
 	for _, skip := range t.Summary.Skipped {
 		text := normalizeLine(skip.Text)
-		if e, err := parseLine(text); err == nil && e.count > 0 && len(e.words) == 0 {
+		// A row that holds only addresses is data, not a title, and must not be skipped silently.
+		if parsed, err := parseLine(text); err == nil && parsed.addressCount > 0 && len(parsed.words) == 0 {
+			// Row is 0 if a whole sheet was skipped. The message then names only the sheet.
 			return fmt.Errorf("%s has an address, but no known heading above it",
 				strings.TrimSuffix(table.Place(skip.Sheet, skip.Row), ", row 0"))
 		}
-		if word := cmp.Or(doNotBlockWords.FindString(text),
-			victimWords.FindString(text)); word != "" && blockedFields["ip"] && skip.Row > 0 {
+		// A title that mentions victims or exemptions casts doubt on a column that is headed only "IP".
+		word := cmp.Or(doNotBlockWords.FindString(text), victimWords.FindString(text))
+		if word != "" && fieldsToBlock["ip"] && skip.Row > 0 {
 			return fmt.Errorf("row %d speaks of %q, and the heading does not say whose addresses these are: %s",
-				skip.Row, word, chooseColumn)
+				skip.Row, word, chooseColumnHint)
 		}
 	}
 	return nil
@@ -210,13 +225,13 @@ func checkRole(row table.Row, field string) error {
 	}
 	if status := listfile.Cell(row, "status"); !listfile.Blank(status) && !enforcedStatusWords.MatchString(status) {
 		return fmt.Errorf("the status %.20q does not say whether to block it: write 封禁 or 解封, or %s", status,
-			chooseColumn)
+			chooseColumnHint)
 	}
 	for _, cell := range row.Cells {
-		if len(cell) <= roleBytesMax &&
-			(victimWords.MatchString(cell) || targetWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
+		if len(cell) <= roleCellBytesMax &&
+			(victimWords.MatchString(cell) || destinationWords.MatchString(cell) || doNotBlockWords.MatchString(cell)) {
 			return fmt.Errorf("%.40q is marked %q: remove the row, or %s", listfile.Cell(row, field), cell,
-				chooseColumn)
+				chooseColumnHint)
 		}
 	}
 	return nil
@@ -235,10 +250,10 @@ func (l *listBuilder) unknownColumns(t *table.Table) map[string]bool {
 	return unknown
 }
 
-// checkNotRetracted refuses a row whose block is retracted in an unrecognized column: by a word in the cell, or by a
-// yes under a heading such as 是否解封.
-func checkNotRetracted(row table.Row, field string, unknown map[string]bool) error {
-	if len(unknown) == 0 {
+// checkNotRetracted refuses a row if an unrecognized column withdraws its block. The cell may say so itself, or may
+// answer yes to a heading such as 是否解封 ("unblocked?").
+func checkNotRetracted(row table.Row, field string, unknownHeadings map[string]bool) error {
+	if len(unknownHeadings) == 0 {
 		return nil
 	}
 	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
@@ -247,7 +262,10 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 		if slices.Contains([]string{"是", "√", "y", "yes", "true", "1"}, strings.ToLower(cell)) {
 			text = heading
 		}
-		if len(text) <= 2*roleBytesMax && retractionWords.MatchString(text) && unknown[document.Heading(heading)] {
+		// A longer text is prose, which may mention these words without withdrawing the block.
+		const retractionBytesMax = 2 * roleCellBytesMax
+		retractsBlock := len(text) <= retractionBytesMax && retractionWords.MatchString(text)
+		if retractsBlock && unknownHeadings[document.Heading(heading)] {
 			return fmt.Errorf(
 				"%.40q has %q in the column %.40q: remove the row, or leave that column out with --column HEADING=",
 				listfile.Cell(row, field), cell, heading)
@@ -256,24 +274,27 @@ func checkNotRetracted(row table.Row, field string, unknown map[string]bool) err
 	return nil
 }
 
-// skipReason returns the reason why a row is not blocked, or "" if it is.
+// skipReason returns the reason to leave a row out of the block list. It returns "" if the row is to be blocked.
 func (l *listBuilder) skipReason(row table.Row, field string) string {
 	status := listfile.Cell(row, "status")
 	blocked := strings.ToLower(listfile.Cell(row, "blocked"))
+	sheetOfVictims := field == "ip" && victimWords.MatchString(row.Sheet)
 	switch {
 	case listfile.Blank(listfile.Cell(row, field)):
 		return "it has no address to block"
-	case field != "address" &&
-		(doNotBlockWords.MatchString(row.Sheet) || field == "ip" && victimWords.MatchString(row.Sheet)):
+	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || sheetOfVictims):
 		return "the name of its sheet says that it is not to be blocked"
-	// 未 ("not yet") negates the status.
+	// The status says that the block was lifted. A status with 未 ("not yet"), such as 未解封 ("not yet unblocked"), says
+	// the opposite.
 	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
 	}
-	if until, err := document.ParseDate(listfile.Cell(row, "until"),
-		chinatime.Zone()); err == nil && until.Year() >= 2000 {
+	until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone())
+	// Skip a row whose block has expired. A date before 2000 is ignored, so the row is still blocked. A date without a
+	// time of day lasts to the end of that day.
+	if err == nil && until.Year() >= 2000 {
 		end := until.Time
 		if !until.HasClock {
 			end = end.AddDate(0, 0, 1)
@@ -285,36 +306,39 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 	return ""
 }
 
-// entriesOf parses the cell of a field, together with the row's mask or last address.
-func entriesOf(row table.Row, field string) (all parsedLine, err error) {
+// entriesOf parses the addresses in the cell of a field, which may have several lines. If the cell holds a single
+// address, the row's "last" cell extends it to a range, or else the row's "mask" cell extends it to a network.
+func entriesOf(row table.Row, field string) (combined parsedLine, err error) {
 	cell, _ := row.Cell(field)
 	for line := range strings.Lines(cell) {
-		e, err := parseLine(normalizeLine(line))
+		parsed, err := parseLine(normalizeLine(line))
 		if err != nil {
-			return all, err
+			return combined, err
 		}
-		all.prefixes = append(all.prefixes, e.prefixes...)
-		all.count = all.count + e.count
-		all.port = all.port || e.port
-		if remark := e.remark(); remark != "" {
-			all.remarks = append(all.remarks, remark)
+		combined.prefixes = append(combined.prefixes, parsed.prefixes...)
+		combined.addressCount = combined.addressCount + parsed.addressCount
+		combined.hasPort = combined.hasPort || parsed.hasPort
+		if remark := parsed.allText(); remark != "" {
+			combined.remarks = append(combined.remarks, remark)
 		}
 	}
 	mask := listfile.Cell(row, "mask")
 	last := normalizeLine(listfile.Cell(row, "last"))
-	switch single := len(all.prefixes) == 1 && all.prefixes[0].IsSingleIP(); {
-	// Without an address, or without a mask or last address, there is nothing to combine.
-	case all.count == 0 || listfile.Blank(mask) && listfile.Blank(last):
+	if combined.addressCount == 0 || (listfile.Blank(mask) && listfile.Blank(last)) {
+		return combined, nil // there is nothing to extend, or nothing to extend it with
+	}
+	single := len(combined.prefixes) == 1 && combined.prefixes[0].IsSingleIP()
+	switch {
 	case !listfile.Blank(last):
 		end, n := addressAt(last)
 		if n != len(last) || !single {
-			return all, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
+			return combined, fmt.Errorf("%.40q to %.40q is not a range", cell, last)
 		}
-		all.prefixes, err = rangeToPrefixes(all.prefixes[0].Addr(), end)
+		combined.prefixes, err = rangeToPrefixes(combined.prefixes[0].Addr(), end)
 	case single:
-		all.prefixes[0], err = applyMask(all.prefixes[0].Addr(), mask)
+		combined.prefixes[0], err = applyMask(combined.prefixes[0].Addr(), mask)
 	}
-	return all, err
+	return combined, err
 }
 
 // victimsOf lists the victims' addresses of all rows, sorted.
@@ -331,6 +355,7 @@ func addressesIn(text string) (list []netip.Addr) {
 	for word := range strings.FieldsFuncSeq(normalizeLine(text), func(r rune) bool {
 		return !strings.ContainsRune("0123456789abcdefABCDEF:.", r)
 	}) {
+		// A label such as "IP:" leaves its colon at the start of the word.
 		if a, n := addressAt(strings.TrimPrefix(word, ":")); n > 0 {
 			list = append(list, a)
 		}
@@ -338,16 +363,21 @@ func addressesIn(text string) (list []netip.Addr) {
 	return list
 }
 
-// checkNoVictim refuses a row that would block a victim.
+// checkNoVictim refuses a row that might block a victim. victims must be sorted. A row is refused if its remark or
+// reason advises against a block, or if its addresses include one of the victims. A row is also refused if it names an
+// internal address that connected to a public one, and its heading says only "source" or "IP".
 func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip.Addr) error {
-	if word := cmp.Or(doNotBlockWords.FindString(listfile.Cell(row, "remark")),
-		retractionWords.FindString(listfile.Cell(row, "reason"))); word != "" && line.count > 0 {
+	word := cmp.Or(
+		doNotBlockWords.FindString(listfile.Cell(row, "remark")),
+		retractionWords.FindString(listfile.Cell(row, "reason")),
+	)
+	if word != "" && line.addressCount > 0 {
 		return fmt.Errorf("%s is marked %q: remove the row, or leave that column out with --column HEADING=",
 			entryText(line.prefixes[0]), word)
 	}
 	for _, p := range line.prefixes {
-		if i, _ := slices.BinarySearchFunc(victims, p.Addr(),
-			netip.Addr.Compare); i < len(victims) && p.Contains(victims[i]) {
+		i, _ := slices.BinarySearchFunc(victims, p.Addr(), netip.Addr.Compare)
+		if i < len(victims) && p.Contains(victims[i]) {
 			return fmt.Errorf(
 				"%s would block the victim %s: remove the row, or leave the victims' column out with --column HEADING=",
 				entryText(p), victims[i])
@@ -356,7 +386,7 @@ func checkNoVictim(row table.Row, field string, line parsedLine, victims []netip
 			for _, to := range addressesIn(listfile.Cell(row, "destination")) {
 				if !to.IsPrivate() {
 					return fmt.Errorf("%s is an internal address that connected to %s, so it may be the victim: %s",
-						entryText(p), to, chooseColumn)
+						entryText(p), to, chooseColumnHint)
 				}
 			}
 		}

@@ -1,4 +1,5 @@
-// Package coverage reports which of a site's own networks and registered assets a block would cut off.
+// Package coverage reports which of a site's own networks and registered assets would be cut off by blocking a list of
+// addresses and networks.
 //
 // Concurrency: an Index is immutable after New.
 package coverage
@@ -14,10 +15,11 @@ import (
 // Size limits of a report.
 const (
 	entriesMax       = 100
-	maxNamedPerEntry = 10 // assets, and separately networks
+	maxNamedPerEntry = 10 // maximum number of assets, and also of networks, that are listed for one entry
 )
 
-// Registered is a registered asset or, if Asset is empty, a network of a unit.
+// Registered is a registered asset or, if Asset is empty, the network of a unit (an organisation that the site looks
+// after).
 type Registered struct {
 	Prefix            netip.Prefix
 	Site, Asset, Unit string
@@ -25,8 +27,9 @@ type Registered struct {
 
 // Config lists the known addresses of a site and of the sites below it.
 type Config struct {
-	Site       string
-	HomeNet    string            // in the address syntax of signatures
+	Site string
+	// the site's home network, that is, its own addresses, in the syntax of HOME_NET in signatures
+	HomeNet    string
 	Vars       map[string]string // variables that HomeNet may refer to
 	Registered []Registered
 	// Find looks up a single address in sources that cannot be listed. It may be nil.
@@ -35,17 +38,17 @@ type Config struct {
 
 // Index checks block entries against a site's addresses.
 type Index struct {
-	cfg      Config
-	home     homeNet
-	assets   []Registered // sorted by address
-	networks []Registered // sorted by address
-	byPrefix map[netip.Prefix]Registered
-	lengths  []int // prefix lengths of the networks, longest first
+	cfg           Config
+	home          homeNet
+	assets        []Registered // sorted by address
+	networks      []Registered // sorted by address
+	byPrefix      map[netip.Prefix]Registered
+	prefixLengths []int // prefix lengths of the networks, longest first
 }
 
 // New indexes a Config.
 func New(cfg Config) *Index {
-	x := &Index{cfg: cfg, home: readHome(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
+	x := &Index{cfg: cfg, home: parseHomeNet(cfg.HomeNet, cfg.Vars), byPrefix: map[netip.Prefix]Registered{}}
 	for _, r := range slices.SortedFunc(slices.Values(cfg.Registered), func(a, b Registered) int {
 		return cmp.Or(a.Prefix.Addr().Compare(b.Prefix.Addr()), a.Prefix.Bits()-b.Prefix.Bits(),
 			cmp.Compare(a.Site, b.Site), cmp.Compare(a.Unit, b.Unit))
@@ -58,11 +61,11 @@ func New(cfg Config) *Index {
 		if !x.byPrefix[r.Prefix].Prefix.IsValid() {
 			x.byPrefix[r.Prefix] = r
 		}
-		if !slices.Contains(x.lengths, r.Prefix.Bits()) {
-			x.lengths = append(x.lengths, r.Prefix.Bits())
+		if !slices.Contains(x.prefixLengths, r.Prefix.Bits()) {
+			x.prefixLengths = append(x.prefixLengths, r.Prefix.Bits())
 		}
 	}
-	slices.SortFunc(x.lengths, func(a, b int) int { return b - a })
+	slices.SortFunc(x.prefixLengths, func(a, b int) int { return b - a })
 	return x
 }
 
@@ -71,6 +74,7 @@ func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	from, _ = slices.BinarySearchFunc(list, p.Addr(), func(r Registered, a netip.Addr) int {
 		return r.Prefix.Addr().Compare(a)
 	})
+	// The items inside p come first in list[from:]. The comparison never returns 0, so the search returns their number.
 	n, _ := slices.BinarySearchFunc(list[from:], p, func(r Registered, p netip.Prefix) int {
 		if p.Contains(r.Prefix.Addr()) {
 			return -1
@@ -80,14 +84,15 @@ func indexRangeWithin(list []Registered, p netip.Prefix) (from, to int) {
 	return from, from + n
 }
 
-// networksOf lists the networks of units that p contains, or else the narrowest one that contains p, followed by the
-// home network.
+// networksOf lists the networks that blocking p affects. These are the units' networks that lie within p or, if there
+// are none, the narrowest unit network that contains p. If p overlaps the home network, that is listed last.
 func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 	add := func(r Registered) {
 		list = append(list, api.CoveredNetwork{Kind: "unit", Network: r.Prefix.String(), Site: r.Site, Unit: r.Unit})
 	}
 	from, to := indexRangeWithin(in.networks, p)
 	for _, r := range in.networks[from:to] {
+		// Leave one place for the home network.
 		if len(list) == maxNamedPerEntry-1 {
 			break
 		}
@@ -95,7 +100,9 @@ func (in *Index) networksOf(p netip.Prefix) (list []api.CoveredNetwork) {
 			add(r)
 		}
 	}
-	for _, bits := range in.lengths {
+	// If no network lies within p, add the narrowest network that contains p. The longest prefixes are tried first, and
+	// list is no longer nil after the first match.
+	for _, bits := range in.prefixLengths {
 		if r, found := in.byPrefix[netip.PrefixFrom(p.Addr(), bits).Masked()]; found && bits < p.Bits() && list == nil {
 			add(r)
 		}
@@ -118,18 +125,19 @@ type Entry struct {
 
 // Check reports the entries that cover any of the site's own addresses. It returns nil if none does.
 func (in *Index) Check(entries []Entry) *api.Coverage {
-	out := &api.Coverage{}
+	report := &api.Coverage{}
 	seen := map[netip.Prefix]bool{}
+	// Entries may overlap, so counted ensures that the total includes each asset only once.
 	counted := make([]bool, len(in.assets))
 	for _, e := range entries {
 		if seen[e.Prefix] {
 			continue
 		}
 		from, to := indexRangeWithin(in.assets, e.Prefix)
-		c := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
+		covered := api.CoveredEntry{Line: e.Line, Networks: in.networksOf(e.Prefix), AssetCount: to - from}
 		for i, r := range in.assets[from:to] {
 			if i < maxNamedPerEntry {
-				c.Assets = append(c.Assets, api.CoveredAsset{
+				covered.Assets = append(covered.Assets, api.CoveredAsset{
 					Site:    r.Site,
 					Address: r.Prefix.Addr().String(),
 					Name:    r.Asset,
@@ -138,37 +146,39 @@ func (in *Index) Check(entries []Entry) *api.Coverage {
 			}
 			if !counted[from+i] {
 				counted[from+i] = true
-				out.AssetCount = out.AssetCount + 1
+				report.AssetCount = report.AssetCount + 1
 			}
 		}
-		if c.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
+		// A single address without a registered asset may still be known to cfg.Find.
+		if covered.AssetCount == 0 && e.Prefix.IsSingleIP() && in.cfg.Find != nil {
 			if asset, unit := in.cfg.Find(e.Prefix.Addr()); asset != "" {
-				c.Assets = []api.CoveredAsset{
+				covered.Assets = []api.CoveredAsset{
 					{Site: in.cfg.Site, Address: e.Prefix.Addr().String(), Name: asset, Unit: unit},
 				}
-				c.AssetCount = 1
-				out.AssetCount = out.AssetCount + 1
+				covered.AssetCount = 1
+				report.AssetCount = report.AssetCount + 1
 			}
 		}
-		if c.AssetCount == 0 && c.Networks == nil {
+		if covered.AssetCount == 0 && covered.Networks == nil {
 			continue
 		}
-		c.Entry = e.Prefix.String()
+		covered.Entry = e.Prefix.String()
 		if e.Prefix.IsSingleIP() {
-			c.Entry = e.Prefix.Addr().String()
+			covered.Entry = e.Prefix.Addr().String()
 		}
 		seen[e.Prefix] = true
-		out.EntryCount = out.EntryCount + 1
-		out.Entries = append(out.Entries, c)
-		if len(out.Entries) == 2*entriesMax {
-			out.Entries = mostAffected(out.Entries)
+		report.EntryCount = report.EntryCount + 1
+		report.Entries = append(report.Entries, covered)
+		// Trim the list from time to time, to bound its memory.
+		if len(report.Entries) == 2*entriesMax {
+			report.Entries = mostAffected(report.Entries)
 		}
 	}
-	if out.EntryCount == 0 {
+	if report.EntryCount == 0 {
 		return nil
 	}
-	out.Entries = mostAffected(out.Entries)
-	return out
+	report.Entries = mostAffected(report.Entries)
+	return report
 }
 
 // mostAffected keeps the entriesMax entries that cover the most assets.

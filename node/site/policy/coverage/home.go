@@ -8,7 +8,8 @@ import (
 	"fengsui/analyze/signature/address"
 )
 
-// homeNet is the parsed HOME_NET, with the members that its definition lists.
+// homeNet is the parsed HOME_NET, the rule variable that lists the site's own addresses. set is the resulting address
+// set, and members are the addresses, prefixes and ranges that the definition lists.
 type homeNet struct {
 	set     *address.Set
 	members []member
@@ -20,32 +21,42 @@ type member struct {
 	set   *address.Set
 }
 
-// readHome parses HOME_NET. It returns no members for "any", which is useful in rules but does not say who owns an
-// address.
-func readHome(rule string, vars map[string]string) (h homeNet) {
-	rule = cmp.Or(vars["HOME_NET"], rule)
-	set, err := address.Parse(rule, func(name string) (string, bool) { value, ok := vars[name]; return value, ok })
+// parseHomeNet parses the definition of HOME_NET, which an entry in vars overrides. It returns an empty homeNet if the
+// definition is invalid or is "any", which is recognized by containing 0.0.0.0. "any" is useful in rules, but does not
+// say who owns an address.
+func parseHomeNet(definition string, vars map[string]string) (h homeNet) {
+	definition = cmp.Or(vars["HOME_NET"], definition)
+	set, err := address.Parse(definition, func(name string) (string, bool) {
+		value, ok := vars[name]
+		return value, ok
+	})
 	if err != nil || set.Contains(netip.IPv4Unspecified()) {
 		return h
 	}
 	h.set = set
-	h.read(rule, vars, map[string]bool{})
+	h.collectMembers(definition, vars, map[string]bool{})
 	return h
 }
 
-func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool) {
-	for text := range strings.FieldsFuncSeq(rule, func(r rune) bool { return strings.ContainsRune("[],! \t\r\n", r) }) {
+// collectMembers collects the members that a definition lists, following its variables. It includes negated members.
+// seen prevents duplicates and cycles.
+func (h *homeNet) collectMembers(definition string, vars map[string]string, seen map[string]bool) {
+	for text := range strings.FieldsFuncSeq(definition, func(r rune) bool {
+		return strings.ContainsRune("[],! \t\r\n", r)
+	}) {
 		if seen[text] {
 			continue
 		}
 		seen[text] = true
 		if name, isVar := strings.CutPrefix(text, "$"); isVar {
-			h.read(vars[name], vars, seen)
+			h.collectMembers(vars[name], vars, seen)
 			continue
 		}
-		first, errFirst := netip.ParseAddr(text[:strings.IndexAny(text+"/", "/-")])
+		// A member is an address, a prefix or a range. Its first address ends at a slash or a dash, if there is one.
+		firstEnd := strings.IndexAny(text+"/", "/-")
+		first, errFirst := netip.ParseAddr(text[:firstEnd])
 		if set, err := address.Parse(text, nil); err == nil && errFirst == nil {
-			h.members = append(h.members, member{text, first, set})
+			h.members = append(h.members, member{text: text, first: first, set: set})
 		}
 	}
 }
@@ -53,6 +64,8 @@ func (h *homeNet) read(rule string, vars map[string]string, seen map[string]bool
 // overlappingMember returns a member of the home network that shares an address with p, or "" if there is none.
 func (h *homeNet) overlappingMember(p netip.Prefix) string {
 	for _, m := range h.members {
+		// If p and the member overlap, then an end of p or the member's first address lies in both. The test of h.set
+		// honours the exclusions in HOME_NET.
 		for _, a := range [...]netip.Addr{p.Addr(), lastAddress(p), m.first} {
 			if p.Contains(a) && m.set.Contains(a) && h.set.Contains(a) {
 				return m.text
@@ -64,8 +77,11 @@ func (h *homeNet) overlappingMember(p netip.Prefix) string {
 
 func lastAddress(p netip.Prefix) netip.Addr {
 	b := p.Addr().As16()
-	for i, free := 15, p.Addr().BitLen()-p.Bits(); free > 0; i, free = i-1, free-8 {
-		b[i] |= 0xff >> max(8-free, 0)
+	// Set the host bits, starting at the last byte.
+	hostBits := p.Addr().BitLen() - p.Bits()
+	for i := len(b) - 1; hostBits > 0; i-- {
+		b[i] |= 0xff >> max(8-hostBits, 0)
+		hostBits -= 8
 	}
 	return netip.AddrFrom16(b).Unmap()
 }

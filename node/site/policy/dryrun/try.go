@@ -26,7 +26,8 @@ const (
 	hitsMax         = 200
 )
 
-// Try runs the draft, and the previous version of the rule, over a capture.
+// Try runs a draft of a rule, and the previous version of that rule, over a capture. It returns the packets that each
+// version matched, and the cost of evaluating the draft.
 func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, err error) {
 	if !ru.running.TryLock() {
 		return out, api.Problemf(api.CodeBusy, "try again in a few seconds",
@@ -41,16 +42,17 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	if err != nil {
 		return out, err
 	}
-	set, draft, err := ru.compileWithExplainer(r.Text)
+	set, draftExplainer, err := ru.compileWithExplainer(r.Text)
 	if err != nil {
 		return out, err
 	}
+	// The profiler runs the draft a second time, only to measure its cost. Its alerts are discarded.
 	profiler := signature.NewWorker(set, &signature.Shared{}, func(*alert.Alert) {})
 	profiler.Profile(true)
-	inspectors := []pipeline.Inspector{draft, profiler}
-	_, before, err := ru.compileWithExplainer(r.Before)
+	inspectors := []pipeline.Inspector{draftExplainer, profiler}
+	_, previousExplainer, err := ru.compileWithExplainer(r.Previous)
 	if err == nil { // otherwise there was no previous version, or it was refused, so it matched nothing
-		inspectors = append(inspectors, before)
+		inspectors = append(inspectors, previousExplainer)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, timeMax)
@@ -73,12 +75,12 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 		out.Matches = out.Matches + c.Matches
 		out.Time = out.Time + c.Time
 	})
-	addHits(&out, draft, func(h *api.TrialHit) { h.Draft = true })
+	addHits(&out, draftExplainer, func(h *api.TrialHit) { h.DraftMatched = true })
 	if len(out.Hits) == 0 {
-		out.Miss = missReason(draft.Explain())
+		out.Miss = missReason(draftExplainer.Explain())
 	}
-	if before != nil {
-		addHits(&out, before, func(h *api.TrialHit) { h.Before = true })
+	if previousExplainer != nil {
+		addHits(&out, previousExplainer, func(h *api.TrialHit) { h.PreviousMatched = true })
 	}
 	slices.SortStableFunc(out.Hits, func(a, b api.TrialHit) int { return cmp.Compare(a.Packet, b.Packet) })
 	if len(out.Hits) > hitsMax {
@@ -88,14 +90,17 @@ func (ru *Runner) Try(ctx context.Context, r api.TrialRequest) (out api.Trial, e
 	return out, nil
 }
 
-func (ru *Runner) compileWithExplainer(draft string) (*signature.Set, *signature.Explainer, error) {
+// compileWithExplainer compiles the text of one rule. It also returns an explainer for the rule, an inspector that
+// records where the rule matches and why it fails elsewhere.
+func (ru *Runner) compileWithExplainer(text string) (*signature.Set, *signature.Explainer, error) {
 	var gid, sid uint32
-	set, _ := signature.Compile(sources(draft), ru.CurrentOptions()) // the explainer reports the same errors
+	set, _ := signature.Compile(sources(text), ru.CurrentOptions()) // the explainer reports the same errors
+	// The set has only this one rule. Get its IDs, by which the explainer selects it.
 	set.Rules(func(m *signature.Meta) {
 		gid = m.GID
 		sid = m.SID
 	})
-	e, err := signature.NewExplainer(sources(draft), ru.CurrentOptions(), gid, sid)
+	e, err := signature.NewExplainer(sources(text), ru.CurrentOptions(), gid, sid)
 	return set, e, err
 }
 
@@ -113,33 +118,37 @@ func decompressCapture(capture []byte) ([]byte, error) {
 	return capture, nil
 }
 
-// addHits adds the hits of one version of the rule to t, and calls mark on each. A hit that both versions have stays
-// one row. t.Cut is set if the hits are incomplete.
-func addHits(t *api.Trial, e *signature.Explainer, mark func(*api.TrialHit)) {
+// addHits adds the hits of one version of the rule to t. It calls setVersionFlag on each hit, to record which version
+// matched. A hit that both versions have stays one row. t.Cut is set if the hits are incomplete.
+func addHits(t *api.Trial, e *signature.Explainer, setVersionFlag func(*api.TrialHit)) {
 	hits, complete := e.Hits()
 	t.Cut = t.Cut || !complete
-	for _, a := range hits {
-		h := api.TrialHit{Packet: a.Packet, Src: a.Src.String(), Dest: a.Dst.String()}
+	for _, attempt := range hits {
+		h := api.TrialHit{Packet: attempt.Packet, Src: attempt.Src.String(), Dest: attempt.Dst.String()}
 		i := slices.IndexFunc(t.Hits, func(hit api.TrialHit) bool {
 			return hit.Packet == h.Packet && hit.Src == h.Src && hit.Dest == h.Dest
 		})
 		if i < 0 {
-			for _, s := range a.Steps {
-				// Keep the longest match, which is the most informative. Mark is the matched range of Data, and Lead
-				// and Trail are the bytes before and after it.
-				if from, to := s.Mark[0], min(s.Mark[1], len(s.Data)); to-from > len(h.Matched) {
-					h.Lead, h.Matched, h.Trail = printable(s.Data[:from]), printable(s.Data[from:to]),
-						printable(s.Data[to:])
+			for _, step := range attempt.Steps {
+				// Each step is the evaluation of one keyword, and step.Mark is the range of step.Data that it matched.
+				// Keep the longest match, which is the most informative. Lead and Trail are the bytes before and after
+				// that match.
+				if from, to := step.Mark[0], min(step.Mark[1], len(step.Data)); to-from > len(h.Matched) {
+					h.Lead = printable(step.Data[:from])
+					h.Matched = printable(step.Data[from:to])
+					h.Trail = printable(step.Data[to:])
 				}
 			}
-			i, t.Hits = len(t.Hits), append(t.Hits, h)
+			i = len(t.Hits)
+			t.Hits = append(t.Hits, h)
 		}
-		mark(&t.Hits[i])
+		setVersionFlag(&t.Hits[i])
 	}
 }
 
-// missReason explains why a rule did not match. It returns the last step of the first attempt that has any, or else the
-// first reason why the rule did not apply.
+// missReason explains why a rule did not match. An attempt is one evaluation of the rule on a packet, and the attempts
+// that got furthest come first. missReason returns the step at which the best attempt stopped. If no attempt has steps,
+// it returns the most frequent reason why the rule's header did not match (Misfits).
 func missReason(explanation *signature.Explanation) string {
 	for _, a := range explanation.Attempts {
 		if n := len(a.Steps); n > 0 {

@@ -22,7 +22,8 @@ type line struct {
 	start, end int // byte offsets in the document, including the line break
 }
 
-func (l line) isEntry() bool {
+// isActive reports whether the line is neither blank nor a comment.
+func (l line) isActive() bool {
 	text := strings.TrimSpace(l.text)
 	return text != "" && text[0] != '#'
 }
@@ -30,24 +31,26 @@ func (l line) isEntry() bool {
 // lines yields the logical lines of a document. Only in a rule set does a trailing backslash continue a line.
 func lines(kind, text string) iter.Seq[line] {
 	return func(yield func(line) bool) {
-		l, number := line{number: 1}, 1
+		l, nextNumber := line{number: 1}, 1
 		var parts []string
 		for raw := range strings.Lines(text) {
-			number++
+			nextNumber++
 			l.end = l.end + len(raw)
 			l.text = strings.TrimRight(raw, " \t\r\n")
 			// A backslash continues the line unless it ends the document, or ends a comment that is not itself a
 			// continuation.
-			if head, more := strings.CutSuffix(l.text, `\`); more && kind == policy.KindRuleset && l.end < len(text) &&
-				(parts != nil || l.isEntry()) {
-				parts = append(parts, head)
+			withoutBackslash, hasBackslash := strings.CutSuffix(l.text, `\`)
+			isLastLine := l.end == len(text)
+			canContinue := kind == policy.KindRuleset && hasBackslash && !isLastLine
+			if canContinue && (parts != nil || l.isActive()) {
+				parts = append(parts, withoutBackslash)
 				continue
 			}
 			l.text = strings.Join(parts, "") + l.text
 			if !yield(l) {
 				return
 			}
-			l = line{number: number, start: l.end, end: l.end}
+			l = line{number: nextNumber, start: l.end, end: l.end}
 			parts = nil
 		}
 	}
@@ -55,6 +58,8 @@ func lines(kind, text string) iter.Seq[line] {
 
 // countEntries counts the entries of a document as a user would: rules, packs, or lines other than blanks and comments.
 func countEntries(kind, text string) (n int) {
+	// In these kinds of document, an entry begins with a certain key. For other kinds the prefix is empty, so every
+	// active line counts.
 	entryPrefix := map[string]string{
 		policy.KindSigma:    "title:",
 		policy.KindScenario: "scenario:",
@@ -62,7 +67,7 @@ func countEntries(kind, text string) (n int) {
 		policy.KindPacks:    "pack:",
 	}[kind]
 	for l := range lines(kind, text) {
-		if l.isEntry() && strings.HasPrefix(l.text, entryPrefix) {
+		if l.isActive() && strings.HasPrefix(l.text, entryPrefix) {
 			n++
 		}
 	}
@@ -74,25 +79,27 @@ func shrinks(before, after int) bool { return before > 0 && 2*after <= before }
 
 // sidOf returns the sid of a rule, or 0 if text is not a rule.
 func sidOf(text string) uint32 {
-	var word string
-	rule.Read("", text, func(r *rule.Rule) { word, _ = r.First("sid") }, func(p *rule.Problem) { word = p.SID })
-	sid, err := strconv.ParseUint(strings.TrimSpace(word), 10, 32)
+	var sidText string
+	// Take the sid from the parsed rule or, if the rule is invalid, from the reported problem.
+	rule.Read("", text, func(r *rule.Rule) { sidText, _ = r.First("sid") }, func(p *rule.Problem) { sidText = p.SID })
+	sid, err := strconv.ParseUint(strings.TrimSpace(sidText), 10, 32)
 	if err != nil {
 		return 0
 	}
 	return uint32(sid)
 }
 
-// linesOnlyIn yields the lines of a that are not in b, each with its sid if it is a rule.
+// linesOnlyIn yields the active lines of a that are not in b, each with its sid if it is a rule. Each line of b cancels
+// one equal line of a.
 func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
-	countInB := map[string]int{}
+	unmatchedInB := map[string]int{}
 	for l := range lines(kind, b) {
-		countInB[l.text]++
+		unmatchedInB[l.text]++
 	}
 	return func(yield func(line, uint32) bool) {
 		for l := range lines(kind, a) {
-			if countInB[l.text] > 0 || !l.isEntry() {
-				countInB[l.text]--
+			if unmatchedInB[l.text] > 0 || !l.isActive() {
+				unmatchedInB[l.text]--
 				continue
 			}
 			var sid uint32
@@ -110,12 +117,12 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 // changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
 	out := api.PolicyChanges{
-		Title:   title(kind, after),
-		Before:  countEntries(kind, before),
-		After:   countEntries(kind, after),
-		Changes: []api.PolicyChange{},
+		Title:         title(kind, after),
+		EntriesBefore: countEntries(kind, before),
+		After:         countEntries(kind, after),
+		Changes:       []api.PolicyChange{},
 	}
-	out.Shrinks = shrinks(out.Before, out.After)
+	out.Shrinks = shrinks(out.EntriesBefore, out.After)
 	addChange := func(c api.PolicyChange, count *int) {
 		*count++
 		if len(out.Changes) < changesMax {
@@ -133,7 +140,7 @@ func compare(kind, before, after string) api.PolicyChanges {
 		count := &out.Added
 		if i, was := bySID[sid]; was && sid != 0 {
 			c.Old = removed[i].Old
-			// The rule was changed, so it is no longer listed as removed.
+			// The rule was changed rather than removed. Clearing Old makes the last loop skip it.
 			removed[i].Old = ""
 			count = &out.Changed
 			delete(bySID, sid)
@@ -155,8 +162,9 @@ func title(kind, text string) string {
 	comment, ok := strings.CutPrefix(first, "#")
 	// Scenarios and business descriptions are bundled like Sigma rules. A file name or a commented-out rule is not a
 	// title either.
-	if !ok || kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness ||
-		strings.HasSuffix(comment, ".rules") || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
+	isBundle := kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness
+	isFileName := strings.HasSuffix(comment, ".rules")
+	if !ok || isBundle || isFileName || len([]rune(comment)) > titleMax || sidOf(comment) != 0 {
 		return ""
 	}
 	return strings.Trim(comment, "#*-= \t\r")

@@ -21,34 +21,42 @@ import (
 	"fengsui/node/site/policy/rollout"
 )
 
-// Editor works on the documents of one site. All fields are required.
+// Editor previews, compares and rolls back the policy documents of one site, such as rule sets and block lists. All
+// exported fields are required.
+//
+// A version of a document has content, targets (the sites that get it) and terms (the conditions on where and when it
+// is in force). A roll-out introduces a version gradually, in waves of sites.
 type Editor struct {
 	Rollouts *rollout.Service
 	Runner   *dryrun.Runner
 	Issue    func(context.Context, api.PolicyRequest) (api.Policy, error)
 	// Builtin returns the built-in rules that are in force.
 	Builtin func() ([]signature.Source, []sigma.File)
-	Values  map[string][]string        // values of placeholders in Sigma rules
-	Formats map[string]listfile.Format // for the kinds that may be given as tables
-	// by kind: checks before signing, which force does not override
+	Values  map[string][]string // values of placeholders in Sigma rules
+	// Formats holds the table format of each kind of policy that may be imported from a table.
+	Formats map[string]listfile.Format
+	// Checks holds the validation function of each kind of policy, which runs before signing. A request's force option
+	// does not skip it.
 	Checks map[string]func(name string, body []byte) error
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 
-	mu    sync.Mutex
-	layer *layer // the most recently computed effect of the overrides
+	mu sync.Mutex
+	// cachedOverrides holds the site's overrides (local changes to individual rules) with their most recently computed
+	// effects.
+	cachedOverrides *layer
 }
 
-// text returns the text of a version. It is empty for a body that no node can read, so that such a document has no
-// entries and does not block its replacement.
-func (e *Editor) text(d *wire.StoredDocument) (string, error) {
+// versionText returns the text of a version. If the body cannot be decoded, the text is empty and there is no error.
+// Such a version thus counts as having no entries, and CheckShrink lets it be replaced.
+func (e *Editor) versionText(d *wire.StoredDocument) (string, error) {
 	body, err := e.Rollouts.Store.Body(d)
 	text, _ := policy.Text(body)
 	return text, err
 }
 
-// history lists the retained versions, newest first.
-func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
+// versions lists the retained versions of a document, newest first.
+func (e *Editor) versions(key issue.Key) ([]*wire.StoredDocument, error) {
 	d, err := e.Rollouts.Store.DocumentInfo(key)
 	if err != nil {
 		return nil, err
@@ -58,25 +66,26 @@ func (e *Editor) history(key issue.Key) ([]*wire.StoredDocument, error) {
 
 // newestOwn returns the newest version of one of this site's documents with its text, or nil if there is none.
 func (e *Editor) newestOwn(kind, name string) (*wire.Document, string, error) {
-	list, err := e.history(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
+	list, err := e.versions(issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name})
 	if err != nil || len(list) == 0 {
 		return nil, "", err
 	}
-	text, err := e.text(list[0])
+	text, err := e.versionText(list[0])
 	return list[0].GetHeader(), text, err
 }
 
-// CheckShrink refuses a request that would remove half or more of a document's entries, unless it confirms that.
-// Usually the file was truncated, or is the wrong one.
+// CheckShrink refuses a request that would remove half or more of a document's entries, unless the request confirms the
+// removal. Such a request usually comes from a truncated file or the wrong file.
 func (e *Editor) CheckShrink(r api.PolicyRequest) error {
-	if r.Shrink || r.Empty && policy.Empty(r.Body) {
+	confirmedEmpty := func() bool { return r.Empty && policy.Empty(r.Body) }
+	if r.Shrink || confirmedEmpty() {
 		return nil
 	}
 	_, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return err
 	}
-	text, _ := policy.Text(r.Body) // see Editor.text
+	text, _ := policy.Text(r.Body) // An unreadable body counts as empty; see Editor.versionText.
 	if before, after := countEntries(r.Kind, old), countEntries(r.Kind, text); shrinks(before, after) {
 		return api.Problemf(api.CodeShrinks, `if that is meant, add --shrink (in the API "shrink": true)`,
 			"%s %s would shrink from %d entries to %d", r.Kind, r.Name, before, after)
@@ -90,19 +99,20 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	d, old, err := e.newestOwn(r.Kind, r.Name)
+	newest, old, err := e.newestOwn(r.Kind, r.Name)
 	if err != nil {
 		return out, err
 	}
 	out = compare(r.Kind, old, text)
-	out.From = d.GetVersion()
-	// List the sites that would lose the document. An error in the request's terms (its roll-out conditions) is ignored
-	// here, because checking and issuing report it.
+	out.From = newest.GetVersion()
+	// List the sites that would lose the document. An error in the request's terms is ignored here, because it is
+	// reported when the request is checked or issued.
 	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
 	if r.Kind == policy.KindRuleset {
 		out.Mistakes = e.ruleErrors(out.Changes)
 	}
-	out.Covers, err = e.covers(r.Kind, text)
+	// For a block list, report which of the site's own addresses it would block.
+	out.Covers, err = e.ownAddressesBlocked(r.Kind, text)
 	if err == nil {
 		// Mark the changes that have no effect, because another list covers the same entry.
 		err = e.markCoveredElsewhere(ctx, r, text, out.Changes)
@@ -110,28 +120,31 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	return out, cmp.Or(err, ctx.Err())
 }
 
-// ruleErrors compiles the new rules together, and then checks only the refused ones individually.
+// ruleErrors returns the errors in the new rules. It compiles all of them together to find the refused ones. It then
+// checks each refused rule alone, which gives the detailed errors.
 func (e *Editor) ruleErrors(changes []api.PolicyChange) (list []api.RuleMistake) {
 	var text strings.Builder
 	for _, c := range changes {
+		// Remove any trailing backslash, which would join the next line. Line n of the text is then changes[n-1].
 		text.WriteString(strings.TrimRight(c.New, "\\ \t\f\v\r") + "\n")
 	}
 	_, refusals := signature.Compile([]signature.Source{{Text: text.String()}}, e.Runner.CurrentOptions())
-	for _, f := range refusals {
-		c := changes[f.Line-1]
-		for _, m := range e.Runner.Check(c.New) {
-			m.Line = c.Line
-			list = append(list, m)
+	for _, refusal := range refusals {
+		c := changes[refusal.Line-1]
+		for _, mistake := range e.Runner.Check(c.New) {
+			mistake.Line = c.Line
+			list = append(list, mistake)
 		}
 	}
 	return list
 }
 
-// findVersions finds two versions of a document. If to is 0, the newer one is the newest. If from is 0, the older one
-// is the latest before it that differs, or nil if none does. Identical versions are skipped because a change of keys
-// reissues every document.
+// findVersions returns the versions numbered from and to of a document, as older and newer.
+//
+// If to is 0, newer is the newest version. If from is 0, older is the latest version before newer that differs from it,
+// or nil if none does. Identical versions are skipped because a change of the signing keys reissues every document.
 func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wire.StoredDocument, err error) {
-	list, err := e.history(key)
+	list, err := e.versions(key)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -142,21 +155,24 @@ func (e *Editor) findVersions(key issue.Key, from, to uint64) (older, newer *wir
 	// The list is newest first, so newer is found before older.
 	for _, d := range list {
 		h := d.GetHeader()
-		if h.GetVersion() == from || from == 0 && older == nil && newer != nil && differ(h, newer.GetHeader()) {
+		seekingDefaultOlder := from == 0 && older == nil && newer != nil
+		if h.GetVersion() == from || (seekingDefaultOlder && versionsDiffer(h, newer.GetHeader())) {
 			older = d
 		}
-		if h.GetVersion() == to || to == 0 && newer == nil {
+		seekingDefaultNewer := to == 0 && newer == nil
+		if h.GetVersion() == to || seekingDefaultNewer {
 			newer = d
 		}
 	}
-	if newer == nil || older == nil && from != 0 {
+	namedOlderMissing := from != 0 && older == nil
+	if newer == nil || namedOlderMissing {
 		return nil, nil, versionNotKeptError(list)
 	}
 	return older, newer, nil
 }
 
-// Changes compares two versions. If issuer is empty, it uses the nearest site that has issued a document with that
-// name.
+// Changes compares two versions of a document; see findVersions for from and to. If issuer is empty, it uses the
+// nearest site, this one or one above, that has issued a document with that name.
 func (e *Editor) Changes(
 	_ context.Context, issuer, kind, name string, from, to uint64,
 ) (out api.PolicyChanges, err error) {
@@ -165,6 +181,8 @@ func (e *Editor) Changes(
 		return out, err
 	}
 	key := issue.Key{Issuer: e.Rollouts.Site, Kind: kind, Name: name}
+	// The documents are sorted by the issuer's site code, which puts higher sites first. The last match is therefore
+	// that of the nearest site.
 	for _, d := range all {
 		if k := issue.KeyOf(d.GetHeader()); k.Kind == kind && k.Name == name {
 			key = k
@@ -177,62 +195,69 @@ func (e *Editor) Changes(
 	if err != nil {
 		return out, err
 	}
-	before, err := e.text(older)
+	before, err := e.versionText(older)
 	if err != nil {
 		return out, err
 	}
-	after, err := e.text(newer)
+	after, err := e.versionText(newer)
 	if err != nil {
 		return out, err
 	}
 	out = compare(kind, before, after)
 	out.From = older.GetHeader().GetVersion()
 	out.To = newer.GetHeader().GetVersion()
-	out.Covers, err = e.covers(kind, after)
+	out.Covers, err = e.ownAddressesBlocked(kind, after)
 	return out, err
 }
 
-// differ reports whether two versions differ in content, targets or terms. The waves of the roll-out are ignored.
-func differ(a, b *wire.Document) bool {
+// versionsDiffer reports whether two versions differ in content, targets or terms. It ignores how the roll-out is
+// divided into waves.
+func versionsDiffer(a, b *wire.Document) bool {
 	x := rollout.PolicyOf(a)
 	y := rollout.PolicyOf(b)
 	return x.Digest != y.Digest || !slices.Equal(x.Targets, y.Targets) || !reflect.DeepEqual(x.Terms, y.Terms)
 }
 
-// Rollback issues the content, targets and terms of an earlier version as the next one, because version numbers never
-// decrease. A roll-out in progress is rolled back to the version that the other sites still have. An abandoned version
-// is restored only if the request names it.
-func (e *Editor) Rollback(ctx context.Context, kind, name string, r api.RollbackRequest) (none api.Policy, err error) {
+// Rollback restores an earlier version. Because version numbers never decrease, it issues that version's content,
+// targets and terms as a new version. r.To names the earlier version.
+//
+// If r.To is 0 and a roll-out is in progress, Rollback restores the roll-out's base, which is the version that the
+// remaining sites still have. A version whose roll-out never finished is restored only if r.To names it.
+func (e *Editor) Rollback(
+	ctx context.Context, kind, name string, r api.RollbackRequest,
+) (noPolicy api.Policy, err error) {
+	// OwnPolicy loads this site's document. It fails if r.Replaces names a version that is no longer the newest.
 	d, err := e.Rollouts.OwnPolicy(kind, name, r.Replaces)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	newest := d.Newest()
-	older := d.Version(r.To)
+	target := d.Version(r.To)
 	if r.To == 0 && issue.Unfinished(newest, d.Progress) {
 		return e.Rollouts.Restore(ctx, d, d.Version(issue.TermsOf(newest).Base))
 	}
 	// If no version was named, take the newest one that differs and whose roll-out was finished.
 	for _, v := range d.Versions {
-		if r.To == 0 && older == nil && differ(v.GetHeader(), newest) && !issue.Unfinished(v.GetHeader(), d.Progress) {
-			older = v
+		if r.To == 0 && target == nil && versionsDiffer(v.GetHeader(), newest) &&
+			!issue.Unfinished(v.GetHeader(), d.Progress) {
+			target = v
 		}
 	}
-	if older == nil && r.To != 0 {
-		return none, versionNotKeptError(d.Versions)
+	if target == nil && r.To != 0 {
+		return noPolicy, versionNotKeptError(d.Versions)
 	}
-	if older == nil {
-		return none, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
+	if target == nil {
+		return noPolicy, api.Problemf(api.CodeConflict, "to deactivate it: fengsui policy withdraw",
 			"%s %s has no earlier content", kind, name)
 	}
-	body, err := e.Rollouts.Store.Body(older)
+	body, err := e.Rollouts.Store.Body(target)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if err := e.CheckShrink(api.PolicyRequest{Kind: kind, Name: name, Body: body, Shrink: r.Shrink}); err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	return e.Rollouts.Restore(ctx, d, older)
+	return e.Rollouts.Restore(ctx, d, target)
 }
 
 func versionNotKeptError(list []*wire.StoredDocument) error {

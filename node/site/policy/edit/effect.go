@@ -22,11 +22,14 @@ type listEntry struct {
 	site   string       // the site that the line is restricted to
 }
 
-// isList reports whether the documents of a kind are merged, so that they may have entries in common.
+// isList reports whether a kind of policy is a list. A site enforces the union of all lists of one kind, so several
+// lists may have the same entry.
 func isList(kind string) bool {
 	return kind == policy.KindBlocklist || kind == policy.KindIndicators || kind == policy.KindSuppress
 }
 
+// parseListEntry parses one line of a list. ok is false if the line has no entry. Comments are ignored. An indicator is
+// a type and a value, and is compared in lower case, except for the value of a URL.
 func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	if kind == policy.KindBlocklist {
 		e.prefix, e.site = policy.BlocklistEntry(line)
@@ -45,12 +48,13 @@ func parseListEntry(kind, line string) (e listEntry, ok bool) {
 	return listEntry{text: strings.Join(words, " ")}, len(words) > 0
 }
 
-// covers reports which of the site's own addresses a block list would cut off.
-func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
+// ownAddressesBlocked reports which of the site's own addresses a block list would cut off. It returns nil for other
+// kinds of policy.
+func (e *Editor) ownAddressesBlocked(kind, text string) (*api.Coverage, error) {
 	if kind != policy.KindBlocklist {
 		return nil, nil
 	}
-	own, err := e.Coverage()
+	ownAddresses, err := e.Coverage()
 	if err != nil {
 		return nil, err
 	}
@@ -60,20 +64,25 @@ func (e *Editor) covers(kind, text string) (*api.Coverage, error) {
 			entries = append(entries, coverage.Entry{Prefix: p, Line: l.number})
 		}
 	}
-	return own.Check(entries), nil
+	return ownAddresses.Check(entries), nil
 }
 
-// changeIndex maps a list entry to the changes that it covers: those with the same entry, or with a network inside it.
+// changeIndex maps a list entry to the indexes of the changes that it covers. An entry covers a change to the same
+// entry. A network also covers a change to a network inside it.
 type changeIndex map[listEntry][]int
 
 func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 	index := changeIndex{}
 	for i, c := range changes {
-		entry, ok := parseListEntry(kind, c.Old+c.New) // only changed rules have both Old and New
+		// A change to a list is an addition (New) or a removal (Old), so the concatenation is whichever of the two is
+		// set.
+		entry, ok := parseListEntry(kind, c.Old+c.New)
 		entry.site = ""
 		if ok {
 			index[entry] = append(index[entry], i)
 		}
+		// Index a network under every wider prefix too, because a line with that prefix covers it. For an entry that is
+		// not a network, Bits is -1 and the loop does not run.
 		for bits := entry.prefix.Bits() - 1; bits > 0; bits-- {
 			wider := listEntry{prefix: netip.PrefixFrom(entry.prefix.Addr(), bits).Masked()}
 			index[wider] = append(index[wider], i)
@@ -84,12 +93,13 @@ func newChangeIndex(kind string, changes []api.PolicyChange) changeIndex {
 
 // findIn returns the changes that a list covers, grouped by the site that the covering line is restricted to; "" means
 // all sites.
-func (i changeIndex) findIn(kind, text string) map[string][]int {
+func (index changeIndex) findIn(kind, text string) map[string][]int {
 	found := map[string][]int{}
 	seen := map[listEntry]bool{}
 	for l := range lines(kind, text) {
 		entry, ok := parseListEntry(kind, l.text)
-		if changes := i[listEntry{prefix: entry.prefix, text: entry.text}]; ok && changes != nil && !seen[entry] {
+		changes := index[listEntry{prefix: entry.prefix, text: entry.text}] // the index ignores the site
+		if ok && changes != nil && !seen[entry] {
 			found[entry.site] = append(found[entry.site], changes...)
 			seen[entry] = true
 		}
@@ -98,25 +108,33 @@ func (i changeIndex) findIn(kind, text string) map[string][]int {
 }
 
 // markCoveredElsewhere marks the changes that have no effect at some sites, because another list there covers the same
-// entry. It considers the lists of this site and of the sites above. It sets HeldBy to the covering lists, and HeldAt
-// to the affected sites, or to nil if all sites are affected.
+// entry. r describes the list that is being edited, and text is its draft. The lists of this site and of the sites
+// above are considered.
+//
+// In each such change, HeldBy is set to the covering lists. HeldAt is set to the sites at which the change has no
+// effect, or to nil if that is true at all target sites.
 func (e *Editor) markCoveredElsewhere(
 	ctx context.Context, r api.PolicyRequest, text string, changes []api.PolicyChange,
 ) error {
 	if !isList(r.Kind) || len(changes) == 0 {
 		return nil
 	}
-	sites, _ := e.Rollouts.Sites(ctx, r) // see Preview
-	own, now, index := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}, time.Now(),
-		newChangeIndex(r.Kind, changes)
-	recordCovered := func(site string, by issue.Key, found map[string][]int) {
+	// Sites returns the request's target sites. Its error is ignored here, because it is reported when the policy is
+	// checked or issued.
+	sites, _ := e.Rollouts.Sites(ctx, r)
+	editedKey := issue.Key{Issuer: e.Rollouts.Site, Kind: r.Kind, Name: r.Name}
+	now := time.Now()
+	index := newChangeIndex(r.Kind, changes)
+	// recordCovered finds the changes that coveringList covers at the site, and records the list and the site in each
+	// of them. found is the result of findIn for that list.
+	recordCovered := func(site string, coveringList issue.Key, found map[string][]int) {
 		for _, i := range slices.Concat(found[""], found[site]) {
 			c := &changes[i]
 			// The draft always covers its own additions, so it matters only for removals.
-			if by == own && c.Old == "" {
+			if coveringList == editedKey && c.Old == "" {
 				continue
 			}
-			if name := by.Issuer.String() + "/" + by.Name; !slices.Contains(c.HeldBy, name) {
+			if name := coveringList.Issuer.String() + "/" + coveringList.Name; !slices.Contains(c.HeldBy, name) {
 				c.HeldBy = append(c.HeldBy, name)
 			}
 			if n := len(c.HeldAt); n == 0 || c.HeldAt[n-1] != site {
@@ -128,12 +146,13 @@ func (e *Editor) markCoveredElsewhere(
 		issue.Key
 		number uint64
 	}
-	draft := index.findIn(r.Kind, text)
+	foundInDraft := index.findIn(r.Kind, text)
 	foundByVersion := map[version]map[string][]int{}
 	for _, site := range sites {
-		recordCovered(site, own, draft)
-		// Find the versions of each list of this kind that may be enforced at the site now.
-		all, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
+		recordCovered(site, editedKey, foundInDraft)
+		// Find the lists of this kind that may be enforced at the site now. Each result holds one list's key and its
+		// eligible versions, newest first.
+		otherLists, err := e.Rollouts.Store.EvaluateTerms(issue.Place{
 			Site: identity.Site(site),
 			Tree: e.Rollouts.Tree,
 			Now:  now,
@@ -142,19 +161,19 @@ func (e *Editor) markCoveredElsewhere(
 		if err != nil {
 			return err
 		}
-		for _, s := range all {
-			if s.Key == own || len(s.Versions) == 0 || e.overrides(own, s) {
+		for _, list := range otherLists {
+			if list.Key == editedKey || len(list.Versions) == 0 || e.replacesDefault(editedKey, list) {
 				continue
 			}
-			v := version{s.Key, s.Versions[0].GetHeader().GetVersion()}
+			v := version{list.Key, list.Versions[0].GetHeader().GetVersion()}
 			if foundByVersion[v] == nil {
-				other, err := e.unexpired(s.Versions[0], now)
+				listText, err := e.unexpired(list.Versions[0], now)
 				if err != nil {
 					return err
 				}
-				foundByVersion[v] = index.findIn(r.Kind, other)
+				foundByVersion[v] = index.findIn(r.Kind, listText)
 			}
-			recordCovered(site, s.Key, foundByVersion[v])
+			recordCovered(site, list.Key, foundByVersion[v])
 		}
 	}
 	for i := range changes {
@@ -165,15 +184,16 @@ func (e *Editor) markCoveredElsewhere(
 	return nil
 }
 
-// overrides reports whether this site's document replaces a default from a site above.
-func (e *Editor) overrides(own issue.Key, s issue.Standing) bool {
-	return s.Name == own.Name && e.Rollouts.Tree.Above(s.Issuer, own.Issuer) &&
-		issue.TermsOf(s.Versions[0].GetHeader()).Default
+// replacesDefault reports whether this site's list, own, replaces the other list. That is the case if the other list
+// has the same name, and a site above issued it as a default, which lower sites may override.
+func (e *Editor) replacesDefault(own issue.Key, other issue.Standing) bool {
+	return other.Name == own.Name && e.Rollouts.Tree.Above(other.Issuer, own.Issuer) &&
+		issue.TermsOf(other.Versions[0].GetHeader()).Default
 }
 
 // unexpired returns the text of a version without its expired lines.
 func (e *Editor) unexpired(d *wire.StoredDocument, now time.Time) (string, error) {
-	text, err := e.text(d)
+	text, err := e.versionText(d)
 	key := policy.Key{Kind: d.GetHeader().GetKind(), Name: d.GetHeader().GetName()}
 	return string(policy.Unexpired(key, []byte(text), now)), err
 }

@@ -20,11 +20,16 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// overridesName is the policy that holds a site's overrides, unless another is named.
+// overridesName is the name of the policy that holds a site's overrides, unless a request names another. An override
+// changes detection rules without editing their source, for example by disabling a rule or setting its level. An
+// override policy, also called an override list, has one override per line.
 const overridesName = "local"
 
-// SortOverrides sorts override policies into the order in which they apply, so that the last wins. A nearer site comes
-// after the sites above it. Mandatory policies come after all others, that of the highest site last.
+// SortOverrides sorts override policies into the order in which they apply. In a conflict, the last one wins.
+//
+// The policies of a site come after those of the sites above it, so the nearest site wins. A mandatory policy is
+// binding on the sites below its issuer. Mandatory policies come after all others and in the reverse order, so among
+// them the highest site wins.
 func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lineage) {
 	rank := map[policy.Key]int{}
 	for _, d := range docs {
@@ -36,7 +41,8 @@ func SortOverrides(docs []policy.Document, store issue.Store, tree *topology.Lin
 			}
 		}
 		history, err := store.DocumentInfo(issue.Key{Issuer: issuer, Kind: d.Kind, Name: d.Name})
-		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory { // a draft has no terms yet
+		// A draft has no stored version, and so does not count as mandatory.
+		if err == nil && issue.TermsOf(history.Version(d.Version).GetHeader()).Mandatory {
 			// This moves mandatory policies after all others, and reverses their order.
 			rank[d.Key] = 2*len(docs) - rank[d.Key]
 		}
@@ -60,18 +66,19 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 	}
 	for _, d := range all {
 		if h := d.GetHeader(); h.GetKind() == policy.KindRuleset {
-			text, err := e.text(d)
+			text, err := e.versionText(d)
 			if err != nil {
 				return nil, err
 			}
 			sets = append(sets, ruleSet{
-				signature.Source{Name: issue.KeyOf(h).String(), Text: text},
-				h.GetIssuer(),
-				h.GetName(),
-				h.GetVersion(),
+				Source:  signature.Source{Name: issue.KeyOf(h).String(), Text: text},
+				issuer:  h.GetIssuer(),
+				name:    h.GetName(),
+				version: h.GetVersion(),
 			})
 		}
 	}
+	// Builtin returns the built-in signatures and the built-in Sigma rules.
 	builtin, _ := e.Builtin()
 	for _, s := range builtin {
 		sets = append(sets, ruleSet{Source: s, name: s.Name})
@@ -81,7 +88,8 @@ func (e *Editor) ruleSets() (sets []ruleSet, err error) {
 
 // inForce loads the documents of a kind that apply to this site.
 func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Document, err error) {
-	heads, err := e.Rollouts.Reconciler.Heads()
+	// A head lists the usable versions of one policy, the newest first.
+	heads, err := e.Rollouts.Reconciler.EligibleVersions()
 	if err != nil {
 		return nil, err
 	}
@@ -93,13 +101,14 @@ func (e *Editor) inForce(ctx context.Context, kind string) (docs []policy.Docume
 		if err != nil {
 			return nil, err
 		}
-		text, _ := policy.Text(body) // see Editor.text
+		text, _ := policy.Text(body) // An unreadable body counts as empty; see Editor.versionText.
 		docs = append(docs, policy.Document{Key: h.Key, Version: h.Versions[0], Body: []byte(text)})
 	}
 	return docs, nil
 }
 
-// sigmaFiles lists the built-in Sigma rules and those in force, except for one document.
+// sigmaFiles lists the built-in Sigma rules and those in force, except for the document without. The zero key excludes
+// nothing.
 func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.File, error) {
 	docs, err := e.inForce(ctx, policy.KindSigma)
 	_, files := e.Builtin()
@@ -114,11 +123,12 @@ func (e *Editor) sigmaFiles(ctx context.Context, without policy.Key) ([]sigma.Fi
 	return files, err
 }
 
-// layer holds the site's overrides and their effects on its signatures.
+// layer holds the overrides in force, as a layer on top of the rule sets. changes are the parsed overrides, and effects
+// says how each affected signature was changed. options are the compile options after the overrides.
 type layer struct {
-	cacheKey string // the versions for which it was computed
+	cacheKey string // identifies the versions of the rule sets and overrides from which it was computed
 	changes  []override.Change
-	list     []api.RuleOverride // one for each change
+	list     []api.RuleOverride // the API form of changes, in the same order
 	effects  map[override.Place]override.Effect
 	options  signature.Options
 }
@@ -131,32 +141,35 @@ func (e *Editor) overrideLayer(ctx context.Context, sets []ruleSet) (*layer, err
 		return nil, err
 	}
 	SortOverrides(docs, e.Rollouts.Store, e.Rollouts.Tree)
-	l := &layer{}
+	result := &layer{}
 	var sources []signature.Source
 	for _, s := range sets {
 		sources = append(sources, s.Source)
-		l.cacheKey = l.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
+		result.cacheKey = result.cacheKey + fmt.Sprintln(s.Name, s.version, len(s.Text))
 	}
 	for _, d := range docs {
-		l.cacheKey += fmt.Sprintln(d.Key, d.Version)
+		result.cacheKey += fmt.Sprintln(d.Key, d.Version)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.layer != nil && e.layer.cacheKey == l.cacheKey {
-		return e.layer, nil
+	if e.cachedOverrides != nil && e.cachedOverrides.cacheKey == result.cacheKey {
+		return e.cachedOverrides, nil
 	}
 	for _, d := range docs {
-		changes, _ := override.Parse(string(d.Body)) // the nodes report its errors
+		changes, _ := override.Parse(string(d.Body)) // the nodes report parse errors when they apply the policy
 		for _, c := range changes {
-			l.changes, l.list = append(l.changes, c), append(l.list, toRuleOverride(d.Key, c))
+			result.changes = append(result.changes, c)
+			result.list = append(result.list, toRuleOverride(d.Key, c))
 		}
 	}
-	res := override.Apply(sources, e.Runner.CurrentOptions(), l.changes)
+	res := override.Apply(sources, e.Runner.CurrentOptions(), result.changes)
 	for i, o := range res.Outcomes {
-		setOutcome(&l.list[i], o)
+		setOutcome(&result.list[i], o)
 	}
-	l.effects, l.options, e.layer = res.Effects, res.Options, l
-	return l, nil
+	result.effects = res.Effects
+	result.options = res.Options
+	e.cachedOverrides = result
+	return result, nil
 }
 
 func toRuleOverride(key policy.Key, c override.Change) api.RuleOverride {
@@ -191,6 +204,7 @@ func (e *Editor) Overrides(ctx context.Context) ([]api.RuleOverride, error) {
 		return nil, err
 	}
 	list := append([]api.RuleOverride{}, l.list...)
+	// The layer has counts only for signatures. Overrides of Sigma rules, if there are any, are counted below.
 	if !slices.ContainsFunc(l.changes, override.Change.ForSigma) {
 		return list, nil
 	}
@@ -214,16 +228,18 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if len(added)+len(r.Remove) == 0 {
 		return out, api.Problemf(api.CodeBadRequest, "", "there is no override to add or to remove")
 	}
-	d, text, err := e.newestOwn(policy.KindOverrides, r.Name)
+	// If this site has no such list yet, the document is nil and the text is empty.
+	current, text, err := e.newestOwn(policy.KindOverrides, r.Name)
 	if err != nil {
 		return out, err
 	}
-	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(current)); err != nil {
 		return out, err
-	} else if issue.Unfinished(d, history.Progress) {
-		// a new version would send the unfinished one's changes to all sites at once
+	} else if issue.Unfinished(current, history.Progress) {
+		// Refuse while the current version is still rolling out. A new version would contain its changes, and would
+		// send them to all sites at once.
 		return out, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
-			"version %d of the overrides %s is rolling out", d.GetVersion(), r.Name)
+			"version %d of the overrides %s is rolling out", current.GetVersion(), r.Name)
 	}
 	text, out.Removed, err = editOverrideList(text, added, r.Remove)
 	if err != nil {
@@ -233,9 +249,9 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 		Kind:     policy.KindOverrides,
 		Name:     r.Name,
 		Body:     []byte(text),
-		Targets:  d.GetTargets(),
-		Terms:    rollout.PolicyOf(d).Terms,
-		Replaces: d.GetVersion(),
+		Targets:  current.GetTargets(),
+		Terms:    rollout.PolicyOf(current).Terms,
+		Replaces: current.GetVersion(),
 		// Shrink and Empty confirm that the list may lose half or all of its entries.
 		Shrink: true,
 		Empty:  true,
@@ -247,23 +263,25 @@ func (e *Editor) ChangeOverrides(ctx context.Context, r api.OverrideRequest) (ou
 	if len(added) == 0 {
 		return out, nil
 	}
+	// Report each added override with the number of rules that it selects.
 	all, err := e.Overrides(ctx)
 	key := policy.Key{Issuer: out.Policy.Issuer, Name: r.Name}
-	counted := map[string]api.RuleOverride{}
+	inForceByText := map[string]api.RuleOverride{}
 	for _, o := range all {
 		if o.Issuer == key.Issuer && o.Name == key.Name {
-			counted[o.Text] = o
+			inForceByText[o.Text] = o
 		}
 	}
 	for _, c := range added {
 		// An added override is not in force here if the list is meant for other sites. It is then listed without
 		// counts.
-		out.Added = append(out.Added, cmp.Or(counted[c.String()], toRuleOverride(key, c)))
+		out.Added = append(out.Added, cmp.Or(inForceByText[c.String()], toRuleOverride(key, c)))
 	}
 	return out, err
 }
 
-// parseAdded parses the overrides that a request adds. Of several with the same subject, the last is kept.
+// parseAdded parses the overrides that a request adds. Two overrides have the same subject if the later one completely
+// replaces the earlier one. Only the last override of each subject is kept.
 func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	changes, err := rulefile.Overrides(inputsOf(r.Files))
 	if err != nil {
@@ -280,7 +298,8 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 	var kept []override.Change
 	for _, c := range slices.Backward(changes) {
 		if !seen[c.Subject()] {
-			seen[c.Subject()], kept = true, append(kept, c)
+			seen[c.Subject()] = true
+			kept = append(kept, c)
 		}
 	}
 	slices.Reverse(kept)
@@ -288,16 +307,16 @@ func parseAdded(r api.OverrideRequest) ([]override.Change, error) {
 }
 
 // editOverrideList returns a list without the removed or replaced lines, and with the added ones at its end.
-func editOverrideList(text string, added []override.Change, remove []string) (after string, removed int, err error) {
-	replaced := map[string]bool{}
+func editOverrideList(text string, added []override.Change, remove []string) (edited string, removed int, err error) {
+	replacedSubjects := map[string]bool{}
 	found := make([]bool, len(remove))
 	for _, c := range added {
-		replaced[c.Subject()] = true
+		replacedSubjects[c.Subject()] = true
 	}
 	var matchers []func(override.Change) bool
-	for _, what := range remove {
+	for _, spec := range remove {
 		// MatcherFor returns a predicate for the overrides that the text refers to.
-		matchers = append(matchers, override.MatcherFor(what))
+		matchers = append(matchers, override.MatcherFor(spec))
 	}
 	var b strings.Builder
 	for line := range strings.Lines(text) {
@@ -309,9 +328,10 @@ func editOverrideList(text string, added []override.Change, remove []string) (af
 				isRemoved = true
 			}
 		}
+		isOverride := err == nil // any other line, such as a comment, is kept
 		if isRemoved {
 			removed++
-		} else if err != nil || !replaced[c.Subject()] {
+		} else if !isOverride || !replacedSubjects[c.Subject()] {
 			b.WriteString(strings.TrimRight(line, "\r\n") + "\n")
 		}
 	}

@@ -20,8 +20,8 @@ import (
 
 const maxRulesListed = 200
 
-// rule returns the rule on a line, even if it is commented out. The test is superficial, because sets have tens of
-// thousands of lines.
+// rule returns the rule on a line, even if it is commented out. It only checks that the text looks like a rule, because
+// parsing the tens of thousands of lines of a set would be slow.
 func (l line) rule() (text string, ok bool) {
 	text = strings.TrimLeft(l.text, "# \t")
 	return text, strings.HasSuffix(text, ")") && strings.Contains(text, "sid:")
@@ -32,19 +32,19 @@ func hasSID(text string, sid uint32) bool {
 }
 
 // Rules searches the built-in signatures and the newest version of every rule set that this site holds, with the
-// overrides applied.
+// overrides applied. An override is a policy that enables, disables or modifies rules without editing their rule set.
 func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, error) {
 	out := api.RuleList{Rules: []api.TrafficRule{}}
 	sets, err := e.ruleSets()
 	if err != nil {
 		return out, err
 	}
-	layer, err := e.overrideLayer(ctx, sets)
+	overrides, err := e.overrideLayer(ctx, sets)
 	if err != nil {
 		return out, err
 	}
 	words := strings.Fields(strings.ToLower(f.Words))
-	wanted := func(text string) bool {
+	matchesFilter := func(text string) bool {
 		if f.SID != 0 && !hasSID(text, f.SID) {
 			return false
 		}
@@ -53,38 +53,48 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 	}
 	var toCompile []signature.Source
 	for i, set := range sets {
-		r := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
+		// The same row is reused for all lines of a rule set, so that its Group carries over. It is copied when listed.
+		row := api.TrafficRule{Issuer: set.issuer, Name: set.name, Version: set.version, Builtin: set.issuer == ""}
 		for l := range lines(policy.KindRuleset, set.Text) {
+			// A special comment line names the file that the following rules came from. That file is their group.
 			if file, ok := override.FileOf(l.text); ok {
-				r.Group = strings.TrimSuffix(path.Base(file), ".rules")
+				row.Group = strings.TrimSuffix(path.Base(file), ".rules")
 			}
-			effect, overridden := layer.effects[override.Place{Source: i, Line: l.number}]
+			effect, overridden := overrides.effects[override.Place{Source: i, Line: l.number}]
 			// An override decides whether the rule is on. Without one, a commented-out rule is off.
-			r.Off = overridden && !effect.On || !overridden && !l.isEntry()
-			if !r.Off {
+			if overridden {
+				row.Off = !effect.On
+			} else {
+				row.Off = !l.isActive()
+			}
+			// Total counts all enabled rules. On and Off count only the rules that match the search.
+			if !row.Off {
 				out.Total++
 			}
 			text, ok := l.rule()
-			if !ok || !wanted(text) {
+			if !ok || !matchesFilter(text) {
 				continue
 			}
 			state, count := "on", &out.On
-			if r.Off {
+			if row.Off {
 				state = "off"
 				count = &out.Off
 			}
 			*count++
 			if len(out.Rules) < maxRulesListed && (f.State == "" || f.State == state) {
-				r.SID = sidOf(text)
-				r.Text = text
-				r.Commented = !l.isEntry()
-				r.Silent = effect.Silent
-				r.Overrides = nil
+				row.SID = sidOf(text)
+				row.Text = text
+				row.Commented = !l.isActive()
+				// A silent rule is disabled, but still runs without alerting, because other rules test the flowbits
+				// that it sets.
+				row.Silent = effect.Silent
+				row.Overrides = nil
 				for _, n := range effect.Changes {
-					r.Overrides = append(r.Overrides, layer.list[n])
+					row.Overrides = append(row.Overrides, overrides.list[n])
 				}
-				out.Rules = append(out.Rules, r)
-				// Each listed rule is its own source, named after its index in out.Rules.
+				out.Rules = append(out.Rules, row)
+				// The listed rules are compiled below to obtain their metadata. Each is its own source, named after its
+				// index in out.Rules, so that the compiled rule can be matched to its row.
 				toCompile = append(toCompile, signature.Source{
 					Name: strconv.Itoa(len(toCompile)),
 					Text: cmp.Or(effect.Text, text),
@@ -92,88 +102,96 @@ func (e *Editor) Rules(ctx context.Context, f api.RuleFilter) (api.RuleList, err
 			}
 		}
 	}
-	set, _ := signature.Compile(toCompile, layer.options) // a refused rule is listed without a level
-	set.Rules(func(m *signature.Meta) {
+	// a rule that does not compile is still listed, without a level
+	compiled, _ := signature.Compile(toCompile, overrides.options)
+	compiled.Rules(func(m *signature.Meta) {
 		i, _ := strconv.Atoi(m.File)
-		r := &out.Rules[i]
-		r.Rev, r.Msg, r.Metadata, r.Class = m.Rev, m.Msg, m.Metadata(), m.Class
-		r.Level = int((&alert.Alert{Severity: m.Priority, Metadata: r.Metadata}).Level())
+		row := &out.Rules[i]
+		row.Rev, row.Msg, row.Metadata, row.Class = m.Rev, m.Msg, m.Metadata(), m.Class
+		// The rule's level is that which its alerts would have.
+		sample := &alert.Alert{Severity: m.Priority, Metadata: row.Metadata}
+		row.Level = int(sample.Level())
 	})
 	return out, ctx.Err()
 }
 
 // PutRule issues the next version of one of this site's rule sets, with one rule added or replaced. The rest of the
-// text is unchanged.
-func (e *Editor) PutRule(ctx context.Context, r api.RuleEdit) (none api.Policy, err error) {
-	text := dryrun.OneLine(r.Text)
-	sid := sidOf(text)
-	if !r.Off || sid == 0 { // a rule that is refused can still be switched off
-		if err := e.Runner.Refusal(r.Text); err != nil {
-			return none, err
+// text is unchanged. edit.SID identifies the rule to replace, and is 0 to add one. The new text may have a different
+// sid.
+func (e *Editor) PutRule(ctx context.Context, edit api.RuleEdit) (noPolicy api.Policy, err error) {
+	text := dryrun.OneLine(edit.Text)
+	newSID := sidOf(text)
+	// Check the syntax; Refusal returns the first error. The check is skipped when a rule with a readable sid is
+	// switched off, because that must work for an invalid rule too.
+	if !edit.Off || newSID == 0 {
+		if err := e.Runner.Refusal(edit.Text); err != nil {
+			return noPolicy, err
 		}
 	}
-	if sid != r.SID { // nodes would refuse the whole set for a duplicate sid
-		taken, err := e.Rules(ctx, api.RuleFilter{SID: sid})
+	if newSID != edit.SID { // nodes would refuse the whole set for a duplicate sid
+		taken, err := e.Rules(ctx, api.RuleFilter{SID: newSID})
 		if err != nil {
-			return none, err
+			return noPolicy, err
 		}
 		if len(taken.Rules) > 0 {
-			return none, api.Problemf(api.CodeConflict, "choose another", "sid %d is taken in the rule set %s of %s",
-				sid, taken.Rules[0].Name, taken.Rules[0].Issuer)
+			return noPolicy, api.Problemf(api.CodeConflict,
+				"choose another", "sid %d is taken in the rule set %s of %s",
+				newSID, taken.Rules[0].Name, taken.Rules[0].Issuer)
 		}
 	}
-	d, set, err := e.newestOwn(policy.KindRuleset, r.Name)
+	current, setText, err := e.newestOwn(policy.KindRuleset, edit.Name)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(d)); err != nil {
-		return none, err
-	} else if issue.Unfinished(d, history.Progress) {
-		// a new version would send the unfinished one's changes to all sites at once
-		return none, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
-			"version %d of the rule set %s is rolling out", d.GetVersion(), r.Name)
+	if history, err := e.Rollouts.Store.DocumentInfo(issue.KeyOf(current)); err != nil {
+		return noPolicy, err
+	} else if issue.Unfinished(current, history.Progress) {
+		// A new version would include the changes of the unfinished rollout, and send them to all sites at once.
+		return noPolicy, api.Problemf(api.CodeConflict, "let it finish, or roll it back",
+			"version %d of the rule set %s is rolling out", current.GetVersion(), edit.Name)
 	}
-	if r.Off {
+	if edit.Off {
 		text = "# " + text
 	}
-	set, ok := replaceRule(set, r.SID, text)
+	setText, ok := replaceRule(setText, edit.SID, text)
 	if !ok {
-		return none, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
-			"this site's rule set %s has no rule %d", r.Name, r.SID)
+		return noPolicy, api.Problemf(api.CodeNotFound, "a rule from above is changed by the site that issued it",
+			"this site's rule set %s has no rule %d", edit.Name, edit.SID)
 	}
-	if r.Replaces == 0 {
-		r.Replaces = d.GetVersion()
+	if edit.Replaces == 0 {
+		edit.Replaces = current.GetVersion()
 	}
 	return e.Issue(ctx, api.PolicyRequest{
 		Kind:     policy.KindRuleset,
-		Name:     r.Name,
-		Targets:  d.GetTargets(),
-		Body:     []byte(set),
-		Replaces: r.Replaces,
+		Name:     edit.Name,
+		Targets:  current.GetTargets(),
+		Body:     []byte(setText),
+		Replaces: edit.Replaces,
 		// Shrink and Empty confirm that the set may lose half or all of its entries.
 		Shrink: true,
 		Empty:  true,
-		// Force, below, is set when a rule is switched off, so that a set with two bad rules can be fixed one rule at a
+		Terms:  rollout.PolicyOf(current).Terms,
+		// Switching a rule off skips the check of the set, so that a set with two bad rules can be fixed one rule at a
 		// time.
-		Terms: rollout.PolicyOf(d).Terms,
-		Force: r.Off,
+		Force: edit.Off,
 	})
 }
 
 // replaceRule replaces the rule sid with text, preferring an active rule to a commented-out copy. If sid is 0, it
-// appends text.
-func replaceRule(set string, sid uint32, text string) (string, bool) {
+// appends text. It returns the new text of the rule set, and false if the set has no rule with that sid.
+func replaceRule(setText string, sid uint32, text string) (string, bool) {
 	if sid == 0 {
-		if set != "" && !strings.HasSuffix(set, "\n") {
-			set += "\n"
+		if setText != "" && !strings.HasSuffix(setText, "\n") {
+			setText += "\n"
 		}
-		return set + text + "\n", true
+		return setText + text + "\n", true
 	}
-	var at line
-	for l := range lines(policy.KindRuleset, set) {
-		if old, ok := l.rule(); ok && !at.isEntry() && hasSID(old, sid) {
-			at = l
+	var target line
+	for l := range lines(policy.KindRuleset, setText) {
+		// Once an active rule has been found, no later line replaces it as the target.
+		if old, ok := l.rule(); ok && !target.isActive() && hasSID(old, sid) {
+			target = l
 		}
 	}
-	return set[:at.start] + text + "\n" + set[at.end:], at.number != 0
+	return setText[:target.start] + text + "\n" + setText[target.end:], target.number != 0
 }

@@ -27,8 +27,12 @@ func inputsOf(files []api.PolicyFile) (inputs []rulefile.Input) {
 	return inputs
 }
 
-// Refusal returns the reason why a request would not be signed. It returns "" if it would be, or if its sender only has
-// to confirm that the document shrinks.
+// Refusal returns the reason why this site would refuse to sign and issue the policy in r, or "" if it would accept the
+// policy. A policy is a signed document that distributes rules or settings to sites. r.Force skips the check of whether
+// this node can apply the policy.
+//
+// Refusal does not check whether the new version removes half or more of the entries, because such a version only needs
+// the user's confirmation. CheckShrink does that.
 func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, error) {
 	err := e.Rollouts.CheckEditable(r.Kind, r.Name)
 	if err == nil && !r.Force {
@@ -42,7 +46,8 @@ func (e *Editor) Refusal(ctx context.Context, r api.PolicyRequest) (string, erro
 	return e.CheckBody(r), nil
 }
 
-// CheckBody runs the check of the request's kind, and returns its error message, or "" if the body passes.
+// CheckBody runs the validator for the kind of policy in r. It returns the validator's error message, or "" if the body
+// passes.
 func (e *Editor) CheckBody(r api.PolicyRequest) string {
 	if check := e.Checks[r.Kind]; check != nil {
 		if err := check(r.Name, r.Body); err != nil {
@@ -54,12 +59,13 @@ func (e *Editor) CheckBody(r api.PolicyRequest) string {
 
 // CountEntries counts the rules or other entries of a body.
 func CountEntries(kind string, body []byte) int {
-	text, _ := policy.Text(body) // see Editor.text
+	text, _ := policy.Text(body) // an unreadable body counts as having no entries
 	return countEntries(kind, text)
 }
 
-// SkipRefused removes from a draft the rules for which this node would refuse it, including those whose ID another
-// policy uses. skipped is nil if there are none.
+// SkipRefused removes the rules that this node would refuse from the body of a draft policy, so that the rest can be
+// issued. That includes rules whose ID another policy uses. skipped describes the removed rules, and is nil if there
+// are none.
 func (e *Editor) SkipRefused(
 	ctx context.Context, kind, name string, body []byte,
 ) (kept []byte, skipped *api.SkippedRules, err error) {
@@ -67,7 +73,7 @@ func (e *Editor) SkipRefused(
 		return nil, nil, api.Problemf(api.CodeBadRequest,
 			"", "rules are skipped in the kinds ruleset and sigma, not in %s", kind)
 	}
-	if !utf8.Valid(body) { // the body is gzip, or has invalid lines that are left out below
+	if !utf8.Valid(body) { // decompress the body if it is gzip; any invalid UTF-8 that remains is handled below
 		file, err := bodyFile(body)
 		if err != nil {
 			return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", err)
@@ -93,27 +99,29 @@ func (e *Editor) SkipRefused(
 	return kept, skipped, err
 }
 
-// skipSignatures comments the refused rules out.
+// skipSignatures comments out the signature rules in body that this node would refuse, and calls skip with the reason
+// for each. It fails if body has more rules than a node compiles.
 func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
-	if refused := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(refused) > 0 {
-		return nil, api.Problemf(api.CodeBadRequest, "", "%s", refused[key])
+	if reasonByKey := policy.RefuseExcessRules([]policy.Document{{Key: key, Body: body}}); len(reasonByKey) > 0 {
+		return nil, api.Problemf(api.CodeBadRequest, "", "%s", reasonByKey[key])
 	}
 	docs, err := e.inForce(ctx, policy.KindRuleset)
 	if err != nil {
 		return nil, err
 	}
-	others, _ := e.Builtin()
-	others = slices.Clone(others)
+	// Collect the SIDs that the built-in rules and the other policies already use.
+	otherSources, _ := e.Builtin()
+	otherSources = slices.Clone(otherSources)
 	for _, d := range docs {
 		if d.Key != key {
-			others = append(others, signature.Source{Name: d.Key.String(), Text: string(d.Body)})
+			otherSources = append(otherSources, signature.Source{Name: d.Key.String(), Text: string(d.Body)})
 		}
 	}
-	taken := map[uint32]string{}
-	for _, s := range others {
+	sourceBySID := map[uint32]string{}
+	for _, s := range otherSources {
 		for l := range lines(policy.KindRuleset, s.Text) {
-			if l.isEntry() {
-				taken[sidOf(l.text)] = s.Name
+			if l.isActive() {
+				sourceBySID[sidOf(l.text)] = s.Name
 			}
 		}
 	}
@@ -123,18 +131,20 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	var out bytes.Buffer
 	for l := range lines(policy.KindRuleset, text) {
 		raw, reason := text[l.start:l.end], ""
-		// Consume the refusals for all physical lines of this logical line.
-		for last := l.number +
-			strings.Count(strings.TrimSuffix(raw, "\n"),
-				"\n"); len(refusals) > 0 && refusals[0].Line <= last; refusals = refusals[1:] {
+		// A rule may continue over several lines of text. Consume the refusals for all of those lines.
+		lastLine := l.number + strings.Count(strings.TrimSuffix(raw, "\n"), "\n")
+		for len(refusals) > 0 && refusals[0].Line <= lastLine {
+			// The prefix is trimmed when the refusal names no keyword.
 			reason = strings.TrimPrefix(refusals[0].Keyword+": "+refusals[0].Reason, ": ")
+			refusals = refusals[1:]
 		}
-		if !l.isEntry() {
+		// Blank lines and comments are copied.
+		if !l.isActive() {
 			out.WriteString(strings.ToValidUTF8(raw, "?"))
 			continue
 		}
 		sid := sidOf(l.text)
-		if other, is := taken[sid]; is && sid != 0 {
+		if other, isTaken := sourceBySID[sid]; isTaken && sid != 0 {
 			reason = "it is in " + other + " already"
 		} else if !utf8.ValidString(raw) {
 			reason = "it is not UTF-8: write other bytes as |d6 d0|"
@@ -149,28 +159,30 @@ func (e *Editor) skipSignatures(ctx context.Context, key policy.Key, body []byte
 	return out.Bytes(), ctx.Err()
 }
 
-// skipSigma leaves out the files that have a refused rule, and then the files that depend on them.
+// skipSigma removes from body the Sigma files that have a refused rule, and calls skip with the reason for each.
+// Removing a file can break the files that depend on it, so compilation is repeated until a round removes nothing.
 func (e *Editor) skipSigma(ctx context.Context, key policy.Key, body []byte, skip func(string)) ([]byte, error) {
 	others, err := e.sigmaFiles(ctx, key)
 	if err != nil {
 		return nil, err
 	}
 	files := sigma.Unbundle(key.Name, body)
-	for again := true; again && ctx.Err() == nil; {
+	for removedAny := true; removedAny && ctx.Err() == nil; {
 		_, refused := sigma.Compile(slices.Concat(others, files), sigmarule.Options{Values: e.Values})
+		// reasons holds the first reason for refusal in each file, by file name.
 		reasons := map[string]string{}
 		for _, f := range refused {
 			reasons[f.File] = cmp.Or(reasons[f.File], f.Error())
 		}
-		before := len(files)
+		countBefore := len(files)
 		files = slices.DeleteFunc(files, func(f sigma.File) bool {
-			reason, bad := reasons[f.Name]
-			if bad {
+			reason, isRefused := reasons[f.Name]
+			if isRefused {
 				skip(reason)
 			}
-			return bad
+			return isRefused
 		})
-		again = len(files) < before
+		removedAny = len(files) < countBefore
 	}
 	return sigma.Bundle(files), ctx.Err()
 }

@@ -1,6 +1,6 @@
-// Package listfile converts tables and loosely formatted lists into the canonical text of a policy, which sites of
-// every release can apply. It holds the logic that the kinds share: the choice between canonical text and conversion,
-// the conversion report, and the limits. Each kind supplies a Format.
+// Package listfile converts tables and loosely formatted lists into the body of a policy. The body is canonical text,
+// which sites of every release can apply. Each kind of policy supplies a Format. This package holds the logic that all
+// kinds share: deciding whether a file needs conversion, reporting on the conversion, and enforcing the limits.
 //
 // A policy replaces its previous version completely, so the files are refused if even one row is not understood.
 //
@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	notesMax   = 20
-	errorsMax  = 100 // reading stops at this number of errors
-	remarkMax  = 120 // characters
-	reasonsMax = 3
+	notesMax               = 20
+	errorsMax              = 100 // reading stops at this number of errors
+	remarkMax              = 120 // characters
+	errorsShownWhenStopped = 3
 )
 
 // Format describes how to read the files of one kind of policy.
@@ -49,21 +49,25 @@ type Source struct {
 // Result is a converted body, with a report of the conversion.
 type Result struct {
 	Body   []byte
-	Report *api.PolicyAccount // nil for canonical text
-	Table  *table.Summary     // of the first file that is a table
+	Report *api.PolicyImportReport // nil for canonical text
+	Table  *table.Summary          // summary of the first file that is a table
 }
 
-// Reading is a conversion in progress.
+// Reading holds the state of a conversion in progress, and collects its notes and errors. Columns is the user's mapping
+// from headings to fields, and may be empty.
+//
+// Several methods take a place, which is a position in the current file such as "line 3". It prefixes the message, and
+// may be empty.
 type Reading struct {
 	Format  Format
 	Columns table.Mapping
 
-	files   []Source
-	current string // name of the current file, which prefixes messages if there are several
-	report  api.PolicyAccount
-	summary *table.Summary
-	guessed *table.Summary // the likeliest headings of a file without known ones
-	errs    []string
+	files          []Source
+	currentFile    string // name of the current file, which prefixes messages if there are several
+	report         api.PolicyImportReport
+	summary        *table.Summary
+	guessedSummary *table.Summary // for the first file that has no known headings: a guess at its headings
+	errs           []string
 }
 
 // Read builds the body of a policy. Even on error the result describes the table, so that its columns can be corrected.
@@ -79,6 +83,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 			if len(files) == 1 && f.Canonical(text) {
 				return Result{Body: text}, nil
 			}
+			// Text must not be nil even for an empty file, because nil denotes a workbook.
 			s.Text = append([]byte{}, text...)
 		}
 		r.files = append(r.files, s)
@@ -86,11 +91,11 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	body := f.Convert(r)
 	result := Result{Report: &r.report, Table: r.summary}
 	if r.summary == nil && len(r.errs) > 0 {
-		result.Table = r.guessed
+		result.Table = r.guessedSummary
 	}
 	switch {
 	case r.Stopped():
-		return result, errors.New(policy.JoinReasons(r.errs[:reasonsMax]) + "; and many more")
+		return result, errors.New(policy.JoinReasons(r.errs[:errorsShownWhenStopped]) + "; and many more")
 	case len(r.errs) > 0:
 		return result, errors.New(policy.JoinReasons(r.errs))
 	case r.report.Entries == 0 && r.report.Skipped > 0:
@@ -104,7 +109,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 func (r *Reading) Files(yield func(Source) bool) {
 	for _, s := range r.files {
 		if len(r.files) > 1 {
-			r.current = s.Name
+			r.currentFile = s.Name
 		}
 		if r.Stopped() || !yield(s) {
 			return
@@ -123,9 +128,10 @@ func (r *Reading) Table(s Source) (t *table.Table, lines []byte) {
 	if err == nil {
 		return t, nil
 	}
-	if t != nil && r.guessed == nil {
-		r.guessed = &t.Summary
+	if t != nil && r.guessedSummary == nil {
+		r.guessedSummary = &t.Summary
 	}
+	// A file without known headings is read as plain lines, unless the user has mapped columns and so expects a table.
 	if errors.Is(err, table.ErrNoHeader) && len(r.Columns) == 0 {
 		lines = s.Text
 		err = nil
@@ -153,14 +159,15 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	if sheets > 1 {
 		return nil, errors.New("the workbook has several sheets, and none has a known heading: begin with the template, or name the columns with --column HEADING=FIELD")
 	}
-	// Whole is false if a sheet with rows was left out.
+	// The scan leaves out hidden sheets. Whole is false if one of them has rows.
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
 	}
 	return workbook.Text(), nil
 }
 
-// ValidRows yields the valid rows of a table, and counts all rows.
+// ValidRows yields the valid rows of a table, records an error for each invalid row, and counts all rows. The summary
+// of the first table becomes Result.Table. Of later tables, only the notes are kept.
 func (r *Reading) ValidRows(t *table.Table) func(yield func(table.Row) bool) {
 	if r.summary == nil {
 		r.summary = &t.Summary
@@ -188,6 +195,7 @@ func Lines(text []byte) func(yield func(number int, line string) bool) {
 		for line := range strings.Lines(string(text)) {
 			number++
 			line = strings.TrimSpace(line)
+			// A line of nothing but separators and quotation marks, such as an empty CSV row, is blank too.
 			if strings.Trim(line, ",\t \"") != "" && !yield(number, line) {
 				return
 			}
@@ -251,9 +259,9 @@ func (r *Reading) Stopped() bool { return len(r.errs) >= errorsMax }
 
 func (r *Reading) formatMessage(place, format string, args []any) string {
 	text := fmt.Sprintf(format, args...)
-	for _, before := range []string{place, r.current} {
-		if before != "" {
-			text = before + ": " + text
+	for _, prefix := range []string{place, r.currentFile} {
+		if prefix != "" {
+			text = prefix + ": " + text
 		}
 	}
 	return text

@@ -24,9 +24,9 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// policyBytesMax is the size above which a policy's content is compressed before it is sent. The node enforces the
-// actual limit.
-const policyBytesMax = 32 << 20
+// compressAboveBytes is the size above which a policy's content is compressed before it is sent. It is not a size
+// limit; the node enforces that itself.
+const compressAboveBytes = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
@@ -78,14 +78,17 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 	if err != nil || len(names) == 0 {
 		return err
 	}
-	// Most kinds are joined into one body here. These three may be tables, so their files are sent separately.
+	// Block lists, calendars and website lists may be given as tables, which the node must convert, so their files are
+	// sent separately. The files of every other kind are joined into one body here.
 	if !slices.Contains([]string{policy.KindBlocklist, policy.KindCalendar, policy.KindWebsites}, r.Kind) {
 		r.Body, err = joinBody(e, r.Kind, names, inputs)
 		return err
 	}
 	files, err := rulefile.Files(r.Kind, inputs) // the node converts them, as it does for the console
 	for _, file := range files {
-		if len(file.Content) > policyBytesMax/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
+		// Each file may use an equal share of compressAboveBytes. Compress a larger file, unless it is an office
+		// document, which is already compressed.
+		if len(file.Content) > compressAboveBytes/len(files) && !rulefile.IsOOXMLOrODF(file.Content) {
 			file.Content = Gzip(file.Content)
 		}
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
@@ -99,22 +102,22 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 
 // joinBody joins files into the body of one policy.
 func joinBody(e command.Env, kind string, names []string, inputs []rulefile.Input) ([]byte, error) {
-	// A catalog is compacted if all its inputs are plain files, not folders, archives or standard input.
-	if kind == policy.KindCatalog &&
-		!slices.ContainsFunc(inputs, func(in rulefile.Input) bool {
-			return in.Content == nil || rulefile.IsArchive(in.Content)
-		}) &&
-		!slices.Contains(names, "-") {
+	// A vulnerability catalog is first reduced to the data that nodes use. That is possible only if all its inputs are
+	// plain files, not folders, archives or standard input. Otherwise the inputs are joined like those of any other
+	// kind.
+	isFolderOrArchive := func(in rulefile.Input) bool { return in.Content == nil || rulefile.IsArchive(in.Content) }
+	if kind == policy.KindCatalog && !slices.ContainsFunc(inputs, isFolderOrArchive) && !slices.Contains(names, "-") {
 		return compactCatalogBody(e, names) // compactCatalogBody reports the entries that could not be read
 	}
 	body, err := rulefile.Join(kind, inputs)
 	if kind == policy.KindRuleset {
-		if unknown := override.UndefinedClasses(string(body)); len(unknown) > 0 {
+		if unknown := override.UnknownClassesInText(string(body)); len(unknown) > 0 {
 			e.Notef("warning: these files do not define the classtype %.300s: priority 3 is used, unless another policy does; give a classification.config with the rules\n",
 				strings.Join(unknown, ", "))
 		}
 	}
-	if len(body) > policyBytesMax && kind != policy.KindSigma { // nodes accept gzip
+	// except for Sigma rules, a large body is sent with gzip
+	if len(body) > compressAboveBytes && kind != policy.KindSigma {
 		body = Gzip(body)
 	}
 	return body, err
@@ -162,12 +165,13 @@ func issueWithShrinkPrompt(
 		return command.PrintJSON(e.Stdout, p)
 	}
 	e.Printf("%s %s version %d issued by %s\n", p.Kind, p.Name, p.Version, p.Issuer)
-	printConversionSummary(e, p.Account, p.Table)
+	printConversionSummary(e, p.ImportReport, p.Table)
 	return nil
 }
 
-// printConversionSummary prints how a table or a free-form list was converted to policy entries.
-func printConversionSummary(e command.Env, report *api.PolicyAccount, tableSummary *table.Summary) {
+// printConversionSummary prints how a table or a free-form list was converted to policy entries. report is nil if
+// nothing was converted.
+func printConversionSummary(e command.Env, report *api.PolicyImportReport, tableSummary *table.Summary) {
 	if report == nil {
 		return
 	}
@@ -196,6 +200,7 @@ A roll-out in progress reverts at once to the version that the other sites still
     fengsui policy rollback ruleset base` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
+			// Without --to, the node chooses the last version that differs from the newest.
 			to := f.Uint64("to", 0, "version whose content is wanted")
 			shrink := f.Bool("shrink", false, "losing half of the entries or more is meant")
 			c, err := f.ParseAndDial(args, 2, 2, "a kind and a name")
@@ -213,7 +218,11 @@ A roll-out in progress reverts at once to the version that the other sites still
 				return err
 			}
 			return issueWithShrinkPrompt(e, f, *shrink, func(shrink bool) (api.Policy, error) {
-				return RollbackPolicy(ctx, c, f.Args[0], f.Args[1], api.RollbackRequest{To: *to, Shrink: shrink})
+				return RollbackPolicy.Call(ctx, c, RollbackPolicyInput{
+					Kind: f.Args[0],
+					Name: f.Args[1],
+					Body: api.RollbackRequest{To: *to, Shrink: shrink},
+				})
 			})
 		},
 	}
@@ -236,11 +245,18 @@ func policyDiffCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			d, err := PolicyChanges(ctx, c, *issuer, f.Args[0], f.Args[1], *from, *to)
+			d, err := PolicyChanges.Call(ctx, c, PolicyChangesInput{
+				Kind:   f.Args[0],
+				Name:   f.Args[1],
+				Issuer: *issuer,
+				From:   *from,
+				To:     *to,
+			})
 			if err != nil {
 				return err
 			}
 			if *f.JSON {
+				// Declare that the output is a list, whose rows are in the JSON member "changes".
 				f.Rows("changes")
 				return command.PrintJSON(e.Stdout, d)
 			}
@@ -274,6 +290,8 @@ func policyListCommand() command.Command {
 			if err != nil {
 				return err
 			}
+			// A trailing ">" aligns a column to the right. rollouttext.Terms describes the policy's targets, and
+			// returns "" if it simply applies to all sites below.
 			return command.PrintAll(f, all,
 				[]string{"kind", "name", "version>", "issuer", "created", "targets", "states"},
 				func(p api.Policy) []any {
@@ -373,6 +391,8 @@ func compactCatalogBody(e command.Env, names []string) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	// The files may hold a package instead of a general catalog. A package accompanies one security warning. It lists
+	// vulnerabilities, with the rules and indicators that detect attacks on them.
 	case len(merged.Packages) > 0 && len(names) > 1:
 		return nil, command.Usagef("a warning's package must be issued as a separate document")
 	case len(merged.Packages) > 0:

@@ -13,7 +13,10 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
+// overrideAddCommand returns the "override add" command. An override is a local change to detection rules that survives
+// updates of those rules. It consists of an action, such as "disable", and a selector that picks the rules.
 func overrideAddCommand() command.Command {
+	// The numbers are the minimum and maximum count of arguments, where -1 means no limit.
 	return command.ForNode("override add", "ACTION SELECTOR [VALUE…] [--reason TEXT] [--name NAME] [--json]", 2, -1,
 		"disable or change rules in a way that survives their updates",
 		`The override applies at this site and below, to built-in rules too. In a conflict the later one wins, and a site's own wins over one from above.
@@ -38,6 +41,8 @@ SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "met
 		})
 }
 
+// overridesFlag declares --name, which selects the policy document that holds the overrides. The default is the
+// document named "local".
 func overridesFlag(f *command.Flags) *string {
 	return f.String("name", "", "the policy of overrides; without it, local")
 }
@@ -51,8 +56,8 @@ func overrideRemoveCommand() command.Command {
 			action := f.String("action", "", "only the override with this action")
 			name := overridesFlag(f)
 			return func(ctx context.Context, c *api.Client) error {
-				selector := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
-				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{selector}})
+				actionAndSelector := strings.TrimSpace(*action + " " + strings.Join(f.Args, " "))
+				return changeOverrides(ctx, c, f, api.OverrideRequest{Name: *name, Remove: []string{actionAndSelector}})
 			}
 		})
 }
@@ -71,6 +76,7 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 				if err != nil {
 					return err
 				}
+				// Convert the files into one list of overrides.
 				list, err := rulefile.Join(policy.KindOverrides, inputs)
 				if err != nil {
 					return err
@@ -83,8 +89,9 @@ name holds overrides as "override list" prints them. If a line cannot be read, n
 		})
 }
 
+// changeOverrides sends the request, and prints the effect of each added override and the new version of the policy.
 func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api.OverrideRequest) error {
-	out, err := ChangeOverrides(ctx, c, r)
+	out, err := ChangeOverrides.Call(ctx, c, api.BodyOf(r))
 	return command.Present(f, out, err, func(out api.OverrideResult) string {
 		var b strings.Builder
 		for _, o := range out.Added {
@@ -97,7 +104,8 @@ func changeOverrides(ctx context.Context, c *api.Client, f *command.Flags, r api
 	})
 }
 
-// overrideEffect describes how many rules an override matches, and how many it could not fully apply to.
+// overrideEffect describes how many rules an override matches. It also mentions two groups of matched rules. Kept rules
+// stay active without alerting, because other rules depend on them. Failed rules could not be changed.
 func overrideEffect(f *command.Flags, o api.RuleOverride) string {
 	effect := f.Sprintf("%d rules", o.Matched)
 	switch o.Matched {
@@ -121,7 +129,7 @@ func overrideListCommand() command.Command {
 
     fengsui override list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				all, err := Overrides(ctx, c)
+				all, err := Overrides.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}

@@ -32,20 +32,24 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
 	f.Func("from", "in force from this time", timeFlagParser(&r.Terms.From))
 	f.Func("until", "in force until this time", timeFlagParser(&r.Terms.Until))
+	// --empty and --shrink confirm that an empty or much smaller policy is intended.
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")
+	// A site cannot hold a mandatory policy, that is, stay on an earlier version of it. A default policy gives way to
+	// one of the same name from a lower issuer.
 	mandatory := f.Bool("mandatory", false, "no site may hold it")
 	isDefault := f.Bool("default", false, "a nearer site's own replaces it")
 	plan := WaveFlags(f)
-	const want = "a kind, a name and at least one file"
-	switch err := f.ParseArgs(args, 2, -1, want); {
+	const wantedArgs = "a kind, a name and at least one file"
+	const minArgs, noMaxArgs = 2, -1
+	switch err := f.ParseArgs(args, minArgs, noMaxArgs, wantedArgs); {
 	case err != nil:
 		return r, err
 	case len(f.Args) == 2 && !r.Empty:
-		return r, command.Usagef("want %s", want)
+		return r, command.Usagef("want %s", wantedArgs)
 	case *mandatory && *isDefault:
 		return r, command.Usagef("a document is --mandatory or --default, not both")
 	case *mandatory:
@@ -65,7 +69,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	return r, err
 }
 
-// WaveFlags declares the flags of a roll-out in waves.
+// WaveFlags declares the flags of a roll-out in waves, which puts a policy in force at one group of sites after
+// another. Each wave must pass a health check (the gate) before the next one starts.
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
@@ -129,18 +134,19 @@ site also tries it on a sample of its own recent traffic, beside what it runs no
 			}
 			progress := terminal.NewProgress(e.Stderr)
 			progress.Show("the sites are trying it …")
-			out, err := CheckPolicy(ctx, c, api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun})
+			out, err := CheckPolicy.Call(ctx, c, api.BodyOf(api.PolicyCheckRequest{PolicyRequest: r, DryRun: *dryRun}))
 			progress.Done()
 			if err != nil {
 				return err
 			}
 			PrintSkipped(e, out.Changes.Skipped)
 			if *f.JSON {
+				// Rows names the member of the JSON output that holds the list of rows.
 				f.Rows("sites")
 				return errors.Join(command.PrintJSON(e.Stdout, out), rollouttext.CheckError(out))
 			}
 			err = rollouttext.Check(e.Stdout, out, *dryRun)
-			printConversionSummary(e, out.Changes.Account, out.Table)
+			printConversionSummary(e, out.Changes.ImportReport, out.Table)
 			return errors.Join(err, rollouttext.CheckError(out))
 		},
 	}
@@ -166,12 +172,15 @@ roll-out was stopped, a site has refused, or no site is targeted.
 				return err
 			}
 			var s api.PolicyStatus
+			// With --wait, Poll calls the function again for as long as it returns a description of pending work.
 			if err := command.Poll(ctx, e, *wait, func() (_ string, err error) {
 				s, err = c.PolicyStatus(ctx, *issuer, f.Args[0], f.Args[1])
 				return rollouttext.Pending(s), err
 			}); err != nil {
 				return err
 			}
+			// Rows names the member of the JSON output that holds the list of rows. With --nodes, the second call
+			// overrides the first.
 			f.Rows("sites")
 			if *nodes {
 				f.Rows("nodes")
@@ -202,19 +211,20 @@ func policyResumeCommand() command.Command {
 }
 
 func policyWithdrawCommand() command.Command {
-	c := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
+	cmd := policyActionCommand("withdraw", "withdrawn", "withdraw a policy from all sites",
 		`It is also withdrawn at sites that hold it. "policy rollback" brings it back.`)
-	c.Args = "KIND NAME [--yes] [--json]"
-	return c
+	cmd.Args = "KIND NAME [--yes] [--json]"
+	return cmd
 }
 
 func policyHoldCommand() command.Command {
-	c := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
-	c.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
-	c.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; the issuer sees the reason. A mandatory version ends the hold.
+	cmd := policyActionCommand("hold", "held", "keep this site on its current version of a policy", "")
+	cmd.Args = "KIND NAME --reason TEXT [--version N] [--issuer SITE] [--json]"
+	cmd.Help = `--version pins an earlier one. Later versions are kept and passed on, but not applied here; ` +
+		`the issuer sees the reason. A mandatory version ends the hold.
 
     fengsui policy hold ruleset base --reason "election week"` + command.NodeFlagsHelp
-	return c
+	return cmd
 }
 
 func policyReleaseCommand() command.Command {
@@ -222,7 +232,8 @@ func policyReleaseCommand() command.Command {
 		"The newest version comes into force.")
 }
 
-// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy.
+// policyActionCommand returns the command `policy VERB KIND NAME`, which performs one action on a policy. To hold a
+// policy is to keep this site on one version of it, and to release it ends that hold.
 func policyActionCommand(verb, pastTense, summary, help string) command.Command {
 	return command.Command{
 		Name:    "policy " + verb,
@@ -231,7 +242,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 		Help:    help + "\n\n    fengsui policy " + verb + " ruleset base" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			var request api.PolicyAct
+			var request api.PolicyAction
 			switch verb {
 			case "hold":
 				f.StringVar(&request.Why, "why", "", "the reason")
@@ -251,12 +262,13 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 					return err
 				}
 			}
-			p, err := ActOnPolicy(ctx, c, verb, f.Args[0], f.Args[1], request)
+			p, err := actionEndpoint(verb).Call(ctx, c, ActionInput{Kind: f.Args[0], Name: f.Args[1], Body: request})
 			switch {
 			case err != nil:
 				return err
 			case *f.JSON:
 				return command.PrintJSON(e.Stdout, p)
+			// For a held policy, print the version on which the site stays.
 			case p.Hold != nil:
 				p.Version = p.Hold.Version
 			}
@@ -283,7 +295,7 @@ without it the command fails when anything is untrue or stray.
 			if err != nil {
 				return err
 			}
-			d, err := PolicyDrift(ctx, c)
+			d, err := PolicyDrift.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -299,11 +311,13 @@ without it the command fails when anything is untrue or stray.
 			}
 			var sites []string
 			for _, finding := range d.Findings {
-				// "untrue" means that a node does not run the version that it reported, and "stray" that it runs one
-				// that it should not.
+				// Without --repair, a serious finding makes the command fail. "untrue" means that a node does not run
+				// the version that it reported, and "stray" that it runs a version that it should not.
 				if !*repair && (finding.Finding == "untrue" || finding.Finding == "stray") {
 					return errors.New("not everything is as it was reported: try --repair")
 				}
+				// With --repair, collect the sites to repair. Skip "unknown" findings, which mean that the node did not
+				// answer.
 				if *repair && finding.Finding != "unknown" {
 					sites = append(sites, finding.Site)
 				}
@@ -313,7 +327,7 @@ without it the command fails when anything is untrue or stray.
 				return nil
 			}
 			e.Notef("applying anew at %s\n", strings.Join(sites, " "))
-			return RepairPolicies(ctx, c, api.PolicyRepair{Sites: sites})
+			return RepairPolicies.Do(ctx, c, api.BodyOf(api.PolicyRepair{Sites: sites}))
 		},
 	}
 }
@@ -334,15 +348,17 @@ func policyLabelCommand() command.Command {
 				return err
 			}
 			// --remove takes exactly one argument, and a label without sites needs --remove.
-			if *remove != (len(f.Args) == 1) {
+			hasLabelOnly := len(f.Args) == 1
+			if *remove != hasLabelOnly {
 				return command.Usagef("want a label with its sites, or with --remove")
 			}
 			if len(f.Args) > 0 {
-				if err := LabelSites(ctx, c, api.PolicyLabel{Label: f.Args[0], Sites: f.Args[1:]}); err != nil {
+				if err := LabelSites.Do(ctx, c,
+					api.BodyOf(api.PolicyLabel{Label: f.Args[0], Sites: f.Args[1:]})); err != nil {
 					return err
 				}
 			}
-			labels, err := PolicyLabels(ctx, c)
+			labels, err := PolicyLabels.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}

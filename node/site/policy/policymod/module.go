@@ -1,5 +1,6 @@
-// Package policymod is the module that issues policies. It also applies the policies that target this site, using the
-// builders that other modules register.
+// Package policymod is the module that issues policies, and applies those that target this site. A policy is a signed,
+// versioned document, such as a rule set or a block list. Other modules register one builder for each kind of policy,
+// which compiles all policies of that kind into the form that the node uses.
 package policymod
 
 import (
@@ -35,7 +36,9 @@ type Module struct {
 
 	Reporter *issue.Reporter
 
-	// These fields are set once all modules are open.
+	// These fields are set once all modules are open. Applier runs the builders. Reconciler keeps the site's policies
+	// in force on this node, and reports their state through Reporter. Editor converts and checks policies before they
+	// are issued.
 	Applier    *policy.Applier
 	Reconciler *reconciler.Manager
 	Editor     *edit.Editor
@@ -48,12 +51,13 @@ type Module struct {
 	checks   map[string]func(name string, body []byte) error
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that other modules provide after this one was created.
 type Hooks struct {
 	// detectionmod sets these.
-	Fault        func(kind string) string            // why this node does not enforce policies of a kind, or ""
-	Runner       func(kind string) reconciler.Runner // for dry runs of a kind of policy
-	Trials       *dryrun.Runner                      // tests drafts of rules
+	EnforcementProblem func(kind string) string // why this node does not enforce policies of a kind, or ""
+	// creates the runner that tries a kind of policy without applying it
+	NewRunner    func(kind string) reconciler.Runner
+	Trials       *dryrun.Runner // tests drafts of rules
 	BuiltinRules func() ([]signature.Source, []sigma.File)
 	SigmaValues  map[string][]string // may be nil
 
@@ -65,10 +69,10 @@ type Hooks struct {
 	MaskTraffic func(recent.Traffic) recent.Traffic
 
 	// triagemod sets this.
-	Reserved func(name string) bool // names that users may not issue manually
+	IsReservedName func(name string) bool // names that users may not issue manually
 
 	// assetsmod sets this.
-	Registered func() (coverage.Config, error) // the assets and networks of the directory
+	RegisteredAssets func() (coverage.Config, error) // the assets and networks of the directory
 }
 
 // New returns the module, not yet open.
@@ -108,7 +112,8 @@ func (m *Module) ready() error {
 	log := m.Log.With("part", "documents")
 	m.Applier = policy.New(m.builders, log)
 	m.Applier.Now = m.ExpiryClock
-	// applies the policies in the ledger before the first packet is read
+	// reconciler.New applies the policies that are already in the ledger, the site's replicated database. They are
+	// therefore in force before the first packet is read.
 	m.Reconciler = reconciler.New(context.Background(), reconciler.Config{
 		Site:      m.Site,
 		Node:      m.Config.Node,
@@ -118,14 +123,15 @@ func (m *Module) ready() error {
 		Reporter:  m.Reporter,
 		Logger:    log,
 		Counters:  m.Hooks.Counters,
-		Fault:     m.Hooks.Fault,
-		NewRunner: m.Hooks.Runner,
+		Fault:     m.Hooks.EnforcementProblem,
+		NewRunner: m.Hooks.NewRunner,
 		Traffic:   m.Hooks.Traffic,
-		Blob:      m.tree.Blobs.Bytes,
+		FetchBlob: m.tree.Blobs.Bytes,
 		Mask:      m.Hooks.MaskTraffic,
-		Disclose:  m.AuditDisclosure,
-		Clock:     m.Clock,
-		Failing:   func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
+		// Disclose writes an audit entry.
+		AuditDryRun: m.AuditDisclosure,
+		Clock:       m.Clock,
+		Failing:     func(ctx context.Context) bool { return m.Health.Report(ctx).State == telemetry.Failing },
 	})
 	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
 	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
@@ -140,7 +146,12 @@ func (m *Module) ready() error {
 		Coverage: m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
-	// Why gives the reason for each service's position in the start and stop order.
+	// Services start in ascending Order and stop in reverse, and Why gives the reason for that position. Budget is the
+	// time that a service gets to stop.
+	//
+	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for
+	// failing sites. The reconciler ("documents") must keep the detection rules in force until the last packet is
+	// inspected.
 	m.Lifecycle.Add(
 		lifecycle.Service{
 			Name: "roll-outs", Order: 250, Budget: 3 * time.Second, Run: m.rollouts.Run, Restart: true,
@@ -160,7 +171,7 @@ func (m *Module) ready() error {
 
 // Coverage returns an index of the addresses that currently belong to the site.
 func (m *Module) Coverage() (*coverage.Index, error) {
-	cfg, err := m.Hooks.Registered()
+	cfg, err := m.Hooks.RegisteredAssets()
 	if err != nil {
 		return nil, err
 	}
@@ -171,10 +182,13 @@ func (m *Module) Coverage() (*coverage.Index, error) {
 	return coverage.New(cfg), nil
 }
 
-// ExpiryClock returns the time by which blocks expire: the earlier of this node's guarded clock and its parent's clock,
-// as last measured. A local clock that is hours ahead must not expire new blocks.
+// ExpiryClock returns the time against which the entries of block lists expire. That is normally this node's clock.
+//
+// A local clock that is hours ahead would expire new entries at once. ExpiryClock therefore returns the parent site's
+// time if the parent's clock is behind by more than reparent.OffsetMax. It never returns a time later than this node's
+// clock.
 func (m *Module) ExpiryClock() time.Time {
-	offset, _ := m.tree.Up.Offset() // while the link is down, this is the last measurement
+	offset, _ := m.tree.Up.Offset() // the parent's clock minus the system clock, as last measured
 	now := m.Clock.Now()
 	parentTime := time.Now().Add(offset)
 	if offset < -reparent.OffsetMax && parentTime.Before(now) {
@@ -190,6 +204,7 @@ func (m *Module) routes(r *api.Router) {
 }
 
 func commands() []command.Command {
+	// 150 is the position of these commands in the help text.
 	return command.WithOrder(150, policyIssueCommand(), policyListCommand(), policyStatusCommand(),
 		policyShowCommand(), policyDiffCommand(), policyRollbackCommand(),
 		policyCheckCommand(), policyPauseCommand(), policyResumeCommand(), policyWithdrawCommand(),
@@ -215,6 +230,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 	if err := m.checkEditable(r.Kind, r.Name); err != nil {
 		return api.Policy{}, err
 	}
+	// Unpack produces the request's body, converting any tables and lists.
 	unpacked, err := m.Editor.Unpack(ctx, &r)
 	if err != nil {
 		return api.Policy{}, err
@@ -223,6 +239,7 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, api.Problemf(api.CodeBadRequest, "nothing was signed", "%s %s would be refused: %s",
 			r.Kind, r.Name, unpacked.Refusal)
 	}
+	// r.Empty confirms that a policy without entries is intended.
 	if !r.Empty && policy.Empty(r.Body) {
 		return api.Policy{}, api.Problemf(api.CodeBadRequest,
 			`check the file; to clear the existing content under this name, add --empty (in the API "empty": true)`,
@@ -237,15 +254,16 @@ func (m *Module) Issue(ctx context.Context, r api.PolicyRequest) (api.Policy, er
 		return api.Policy{}, err
 	}
 	issued, err := m.rollouts.Issue(ctx, r)
+	// Tell the caller how the body was produced: the rules that were skipped, and the results of any conversion.
 	issued.Skipped = unpacked.Skipped
-	issued.Account = unpacked.Account
+	issued.ImportReport = unpacked.ImportReport
 	issued.Table = unpacked.Table
 	return issued, err
 }
 
 // checkEditable returns an error for a policy that users may not issue manually.
 func (m *Module) checkEditable(kind, name string) error {
-	if m.Hooks.Reserved(name) {
+	if m.Hooks.IsReservedName(name) {
 		return api.Problemf(api.CodeRefused, "undo the decision at its alert, or choose another name",
 			"%s is generated from alert triage decisions", name)
 	}

@@ -70,8 +70,9 @@ type PolicyService interface {
 // RouteOverrides is the route that lists and changes rule overrides.
 const RouteOverrides = api.Prefix + "/rule-overrides"
 
-// preview builds the policy body of a request, and compares it with the version that it would replace. Files that
-// cannot be converted are not an error here. Instead, the result describes their columns.
+// preview builds the policy body of a request, and compares it with the version that it would replace. Uploaded files
+// that cannot be converted to a policy are not an error here. Instead, the result holds the reason in Refusal and
+// describes the files' columns in Table.
 func preview(
 	ctx context.Context, router *api.Router, editor *edit.Editor, r *api.PolicyRequest,
 ) (api.PolicyChanges, error) {
@@ -81,30 +82,16 @@ func preview(
 		out, err = editor.Preview(ctx, *r)
 	}
 	out.Skipped = unpacked.Skipped
-	out.Account = unpacked.Account
+	out.ImportReport = unpacked.ImportReport
 	out.Table = unpacked.Table
 	return out, err
 }
 
 func overrideRoutes(r *api.Router, editor *edit.Editor) {
 	const tag = "policies"
-	api.Handle(r, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteOverrides,
-		ID:      "rule-overrides",
-		Need:    user.RightPolicies,
-		Summary: "The overrides in force at this site, in the order in which they apply",
-	},
+	api.Handle(r, tag, Overrides,
 		func(ctx context.Context, _ *api.NoInput) ([]api.RuleOverride, error) { return editor.Overrides(ctx) })
-	api.Handle(r, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteOverrides,
-		ID:       "change-rule-overrides",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightIssue,
-		BodyMax:  8 << 20,
-		Summary:  "Add and remove overrides of rules",
-	},
+	api.Handle(r, tag, ChangeOverrides,
 		func(ctx context.Context, in *api.Body[api.OverrideRequest]) (api.OverrideResult, error) {
 			return editor.ChangeOverrides(ctx, in.Body)
 		})

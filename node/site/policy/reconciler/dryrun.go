@@ -19,19 +19,22 @@ import (
 
 const maxHitsListed = 10
 
-// Runner builds policies of one kind separately from those in force.
+// Runner builds policies of one kind, such as rule sets or block lists, for checks and dry runs. It works separately
+// from the policies in force. A dry run replays recent traffic against a draft, which is a policy that has not been
+// issued yet.
 type Runner struct {
 	Builder policy.Builder
-	// Worker inspects traffic with the policies that Builder has installed. If it is nil, nothing is installed, so
-	// Builder may be the node's live builder.
-	Worker func(emit func(*alert.Alert)) pipeline.Inspector
-	Cost   func(context.Context) (uint64, error) // cost of the installed policies; nil if negligible
+	// NewInspector returns an inspector that applies the policies that Builder has installed. If NewInspector is nil, a
+	// check only builds the draft and never installs it. In that case Builder can safely be the node's live builder.
+	NewInspector func(emit func(*alert.Alert)) pipeline.Inspector
+	// Cost returns the matching steps per packet of the installed policies. It is nil if their cost is negligible.
+	Cost func(context.Context) (uint64, error)
 }
 
 // CheckDraft builds a draft together with the other policies in force, as if it had been issued. It changes nothing on
-// the node.
+// the node. If withDryRun is set, it also compares the alerts with and without the draft.
 func (mgr *Manager) CheckDraft(
-	ctx context.Context, key issue.Key, body []byte, dryRun bool,
+	ctx context.Context, key issue.Key, body []byte, withDryRun bool,
 ) (out api.SiteCheck, err error) {
 	refuse := func(reason string) (api.SiteCheck, error) {
 		return api.SiteCheck{State: "refuses", Reason: reason}, nil
@@ -48,6 +51,8 @@ func (mgr *Manager) CheckDraft(
 	if err != nil {
 		return out, err
 	}
+	// Build returns a function that activates the policies in the builder, and a reason for each policy that it
+	// refuses. keyOf converts an issue.Key to the policy.Key that builders use.
 	install, refused := runner.Builder.Build(after)
 	if reason, draftRefused := refused[keyOf(key)]; draftRefused {
 		return refuse(reason)
@@ -58,14 +63,14 @@ func (mgr *Manager) CheckDraft(
 		}
 	}
 	out.State = "accepts"
-	if runner.Worker == nil {
+	if runner.NewInspector == nil {
 		return out, nil
 	}
 	if _, err = install(ctx); err == nil && runner.Cost != nil {
 		out.Cost, err = runner.Cost(ctx)
 	}
-	if err == nil && dryRun {
-		out.DryRun, err = mgr.dryRun(ctx, key, before, runner)
+	if err == nil && withDryRun {
+		out.DryRun, err = mgr.replayTraffic(ctx, key, before, runner)
 	}
 	return out, err
 }
@@ -83,28 +88,31 @@ func (mgr *Manager) AcceptsAlone(key issue.Key, text []byte) bool {
 // policiesBeforeAndAfter lists the policies of a kind that are in force, and those that would be if the draft were
 // issued.
 func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before, after []policy.Document, err error) {
-	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
-		if v.Kind != key.Kind || v.InForce == 0 {
+	// Each verdict describes one policy on this node. InForce is the version in force, or 0 if there is none.
+	for _, status := range mgr.cfg.Applier.Summary().Verdicts {
+		if status.Kind != key.Kind || status.InForce == 0 {
 			continue
 		}
-		other := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		d, err := mgr.cfg.Store.DocumentInfo(other)
+		other := issue.Key{Issuer: identity.Site(status.Issuer), Kind: status.Kind, Name: status.Name}
+		history, err := mgr.cfg.Store.DocumentInfo(other)
 		if err != nil {
 			return nil, nil, err
 		}
-		body, err := mgr.cfg.Store.Body(d.Version(v.InForce))
+		body, err := mgr.cfg.Store.Body(history.Version(status.InForce))
 		if err != nil {
 			return nil, nil, err
 		}
 		text, _ := policy.Text(body) // cannot fail, because the policy is in force
+		// Unexpired removes the lines of the policy that have expired.
 		doc := policy.Document{
-			Key:     v.Key,
-			Version: v.InForce,
-			Body:    policy.Unexpired(v.Key, []byte(text), mgr.cfg.Applier.Now()),
+			Key:     status.Key,
+			Version: status.InForce,
+			Body:    policy.Unexpired(status.Key, []byte(text), mgr.cfg.Applier.Now()),
 		}
-		// The draft replaces a default policy of the same name from a site above.
-		overridden := v.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
-			issue.TermsOf(d.Version(v.InForce).GetHeader()).Default
+		// A site above may issue a policy as a default, which lower sites can override. The draft overrides such a
+		// policy if it has the same name.
+		overridden := status.Name == key.Name && mgr.cfg.Tree.Above(other.Issuer, key.Issuer) &&
+			issue.TermsOf(history.Version(status.InForce).GetHeader()).Default
 		before = append(before, doc)
 		if other != key && !overridden {
 			after = append(after, doc)
@@ -115,11 +123,13 @@ func (mgr *Manager) policiesBeforeAndAfter(key issue.Key, draft []byte) (before,
 	return before, after, nil
 }
 
-// dryRun replays the same recent traffic against the policies in force and against the draft.
-func (mgr *Manager) dryRun(
-	ctx context.Context, key issue.Key, inForce []policy.Document, draft Runner,
+// replayTraffic performs a dry run. It replays the same recent traffic against the policies in force and against the
+// draft. draftRunner must already have the draft installed.
+func (mgr *Manager) replayTraffic(
+	ctx context.Context, key issue.Key, inForce []policy.Document, draftRunner Runner,
 ) (*api.DryRun, error) {
 	traffic := mgr.cfg.Traffic()
+	// A site above has requested this dry run, so mask the personal data in the traffic.
 	if key.Issuer != mgr.cfg.Site {
 		traffic = mgr.cfg.Mask(traffic)
 	}
@@ -128,28 +138,34 @@ func (mgr *Manager) dryRun(
 	if traffic.Kept == 0 {
 		return out, nil
 	}
-	current := mgr.cfg.NewRunner(key.Kind)
-	if install, refused := current.Builder.Build(inForce); len(refused) == 0 {
+	currentRunner := mgr.cfg.NewRunner(key.Kind)
+	// If the policies in force cannot be built, the current runner stays empty.
+	if install, refused := currentRunner.Builder.Build(inForce); len(refused) == 0 {
 		if _, err := install(ctx); err != nil {
 			return nil, err
 		}
 	}
-	frames := map[int][2][]string{} // alerts raised on each frame: [0] currently, [1] with the draft
-	for i, runner := range []Runner{current, draft} {
+	// A hit is an alert, named by the list entry or the rule that raised it. Each pair below has the hits before and
+	// after the draft is applied.
+	const before, after = 0, 1
+	hitsByFrame := map[int][2][]string{}
+	for i, runner := range []Runner{before: currentRunner, after: draftRunner} {
 		record := func(frame int, a *alert.Alert) {
-			raised := frames[frame]
-			raised[i] = append(raised[i],
-				fmt.Sprintf("%.100s", cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))))
-			frames[frame] = raised
+			name := cmp.Or(a.Indicator, fmt.Sprintf("sid %d %s", a.SID, a.Msg))
+			raised := hitsByFrame[frame]
+			raised[i] = append(raised[i], fmt.Sprintf("%.100s", name))
+			hitsByFrame[frame] = raised
 		}
-		if err := dryrun.Replay(ctx, traffic, runner.Worker, record); err != nil {
+		if err := dryrun.Replay(ctx, traffic, runner.NewInspector, record); err != nil {
 			return nil, err
 		}
 	}
+	// counts holds the number of hits of each rule or list entry.
 	counts := map[string][2]uint64{}
-	for _, raised := range frames {
+	for _, raised := range hitsByFrame {
+		// Every kind but a rule set is a list, which reports only its first matching entry.
 		if key.Kind != policy.KindRuleset {
-			attributeToExisting(raised[0], raised[1])
+			attributeToExisting(raised[before], raised[after])
 		}
 		for i, names := range raised {
 			for _, name := range names {
@@ -160,22 +176,23 @@ func (mgr *Manager) dryRun(
 		}
 	}
 	for name, pair := range counts {
-		out.Before = out.Before + pair[0]
-		out.After = out.After + pair[1]
-		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[0], After: pair[1]})
+		out.Before += pair[before]
+		out.After += pair[after]
+		out.Hits = append(out.Hits, api.DryRunHit{RuleOrEntry: name, Before: pair[before], After: pair[after]})
 	}
 	out.Hits = MostChanged(out.Hits)
 	// Extrapolate the draft's hits from the sampled packets to all packets, and to a whole day.
 	if traffic.Span >= time.Minute {
-		perDay := uint64(float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept) * 24 / traffic.Span.Hours())
+		hitsInAllPackets := float64(out.After) * float64(traffic.Seen) / float64(traffic.Kept)
+		perDay := uint64(hitsInAllPackets * 24 / traffic.Span.Hours())
 		out.PerDay = &perDay
 	}
 	return out, nil
 }
 
-// attributeToExisting renames the draft's hits on one frame to the existing entries that already match that frame. A
-// list reports only its first matching entry, so a new entry that precedes an existing one would otherwise seem to
-// remove the existing one's hits.
+// attributeToExisting adjusts the names of the hits on one frame. A list reports only its first matching entry. If the
+// draft adds an entry ahead of an existing one that matches the same frame, the existing entry would seem to lose its
+// hit. Each hit that is only in after is therefore renamed, in place, to a hit that is only in before.
 func attributeToExisting(before, after []string) {
 	unmatched := slices.Clone(before)
 	newHits := []int{}

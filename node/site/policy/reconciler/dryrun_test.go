@@ -29,8 +29,8 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 	bench := func(string) Runner {
 		wall := &dryrun.Firewall{}
 		return Runner{
-			Builder: &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
-			Worker:  wall.Worker,
+			Builder:      &policy.Blocklists{Enforcer: wall, Protected: func() []netip.Addr { return nil }},
+			NewInspector: wall.Worker,
 		}
 	}
 	k := &Manager{
@@ -52,7 +52,7 @@ func TestADryRunShowsOnlyEntriesThatChangeWhatIsDropped(t *testing.T) {
 		if _, err := install(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		run, err := k.dryRun(t.Context(), issue.Key{Kind: policy.KindBlocklist}, lists(present), draft)
+		run, err := k.replayTraffic(t.Context(), issue.Key{Kind: policy.KindBlocklist}, lists(present), draft)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -21,7 +21,7 @@ import (
 
 const (
 	reportRetryDelay   = 500 * time.Millisecond
-	clockCheckInterval = time.Minute // while waiting for a validity period, because the clock may be set meanwhile
+	clockCheckInterval = time.Minute // longest wait for a policy's next timed change, in case the clock is set
 )
 
 // Config configures a Manager. Its functions are not called before Run.
@@ -35,57 +35,66 @@ type Config struct {
 	Reporter *issue.Reporter
 	Logger   *slog.Logger
 
-	Counters  func() Counters
-	Failing   func(context.Context) bool // reports whether a service of the node is failing
-	Fault     func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
+	Counters func() Counters
+	Failing  func(context.Context) bool // reports whether a service of the node is failing
+	Fault    func(kind string) string   // why applied policies of a kind have no effect on this node; "" if they do
+	// NewRunner returns a Runner, which builds drafts separately from the policies in force.
 	NewRunner func(kind string) Runner
-	Traffic   func() recent.Traffic
-	// Mask masks personal data, for a dry run requested by a site above.
-	Mask     func(recent.Traffic) recent.Traffic
-	Disclose func(ctx context.Context, object, what, why string) error // writes an audit entry
-	Blob     func(context.Context, blob.Ref) ([]byte, error)
+	// Traffic returns the recent packets on which dry runs test a draft.
+	Traffic func() recent.Traffic
+	// Mask masks the personal data in traffic before a dry run (a test of a draft policy on recent packets) that a site
+	// above has requested.
+	Mask        func(recent.Traffic) recent.Traffic
+	AuditDryRun func(ctx context.Context, object, what, why string) error // records a dry run in the audit log
+	// FetchBlob fetches the body of a draft that is to be checked.
+	FetchBlob func(context.Context, blob.Ref) ([]byte, error)
 }
 
-// Manager keeps a site's policies in force on one node.
+// Manager keeps a site's policies in force on one node. A policy is a signed document with rules or settings. For each
+// policy, the node writes a report to the ledger, the site's replicated state. The report says which version is in
+// force, or why the newest is not.
 type Manager struct {
 	cfg   Config
 	wakes wakeChannels
-	// repairs also makes a loop read its stored reports again.
-	repairs wakeChannels
-	jobs    chan func() // checks of drafts, run one at a time
+	// repairRequests is signalled when a repair of the policies is requested. Like wakes, it wakes the loop of each
+	// kind. The loop then also reads this node's reports from the ledger again.
+	repairRequests wakeChannels
+	jobs           chan func() // checks of drafts, run one at a time
 
 	mu sync.Mutex
-	// satisfied holds, for each policy, the version that satisfies other policies' dependencies on it. It does not
-	// decrease when a later policy makes the node refuse that version. Otherwise the two policies would put each other
-	// in and out of force forever.
-	satisfied map[issue.Key]uint64
-	// marks records, for each policy, the last change of the version in force.
-	marks           map[issue.Key]versionMark
-	countersAtStart Counters
+	// satisfiedVersions holds, for each policy, the version that counts as in force when another policy depends on it.
+	//
+	// Suppose that policy B depends on A, and that applying B makes the node refuse A. The entry for A then does not
+	// decrease. Otherwise the two policies would put each other in and out of force forever.
+	satisfiedVersions map[issue.Key]uint64
+	// lastVersionChanges holds, for each policy, the node's counters at the time when the current version came into
+	// force.
+	lastVersionChanges map[issue.Key]versionStart
+	countersAtStart    Counters
 }
 
 // New returns a Manager that has applied the policies in the ledger, so that they are in force from the first packet.
 func New(ctx context.Context, cfg Config) *Manager {
 	mgr := &Manager{
-		cfg:       cfg,
-		wakes:     wakeChannels{},
-		repairs:   wakeChannels{},
-		jobs:      make(chan func()),
-		satisfied: map[issue.Key]uint64{},
-		marks:     map[issue.Key]versionMark{},
+		cfg:                cfg,
+		wakes:              wakeChannels{},
+		repairRequests:     wakeChannels{},
+		jobs:               make(chan func()),
+		satisfiedVersions:  map[issue.Key]uint64{},
+		lastVersionChanges: map[issue.Key]versionStart{},
 	}
 	for _, kind := range policy.Kinds() {
 		mgr.wakes[kind] = make(chan struct{}, 1)
-		mgr.repairs[kind] = make(chan struct{}, 1)
+		mgr.repairRequests[kind] = make(chan struct{}, 1)
 	}
 	mgr.wakes.signalAll()
-	for again := true; again; { // repeat until no more dependencies become satisfied
-		again = false
+	for appliedAny := true; appliedAny; { // applying one kind may satisfy a dependency, which wakes all kinds again
+		appliedAny = false
 		for _, kind := range policy.Kinds() {
 			select {
 			case <-mgr.wakes[kind]:
 				mgr.apply(ctx, kind)
-				again = true
+				appliedAny = true
 			default:
 			}
 		}
@@ -138,6 +147,8 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		changed := mgr.cfg.Store.Ledger.WatchTopic(issue.TopicDocuments)
 		treeChanged := mgr.cfg.Tree.Changed()
 		outcomes := mgr.apply(ctx, kind)
+		// Wake up when a policy's state is next due to change (o.Next), or when an entry of a policy expires. If
+		// neither will happen, recheck stays nil and never fires.
 		var recheck <-chan time.Time
 		wait := clockCheckInterval
 		for _, o := range outcomes {
@@ -158,25 +169,26 @@ func (mgr *Manager) reconcileLoop(ctx context.Context, kind string) {
 		case <-changed:
 		case <-treeChanged:
 		case <-mgr.wakes[kind]:
-		case <-mgr.repairs[kind]:
+		case <-mgr.repairRequests[kind]:
 			clear(reported) // the stored report itself may be wrong
 		case <-recheck:
 		}
 	}
 }
 
-// outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site
-// and the versions that may be in force.
+// outcome is the result of applying a policy on this node. The embedded Standing holds the policy's state at this site,
+// its newest version, and the versions that may be in force. inForce is the version that the node runs, or 0.
 type outcome struct {
 	issue.Standing
 	inForce uint64
 }
 
+// apply puts the policies of one kind into force, and returns the outcome for each.
 func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	all, err := mgr.policyStates(func(other string) bool { return other == kind })
 	var verdicts []policy.Verdict
 	if err == nil {
-		verdicts, err = mgr.cfg.Applier.ApplyKind(ctx, kind, mgr.heads(all))
+		verdicts, err = mgr.cfg.Applier.ApplyKind(ctx, kind, mgr.candidateVersions(all))
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -186,19 +198,23 @@ func (mgr *Manager) apply(ctx context.Context, kind string) (list []outcome) {
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-	for _, s := range all {
-		v := policy.VerdictOn(verdicts, keyOf(s.Key))
-		// A zero State means that the policy's terms allow it here, so the outcome depends on whether it could be
-		// built.
-		if s.State == 0 && !v.Applied {
-			s.State = wire.StateRefused
-			s.Reason = v.Reason
+	for _, state := range all {
+		verdict := policy.VerdictOn(verdicts, keyOf(state.Key))
+		// A zero State means that the policy's terms (targets, validity period and dependencies) allow its newest
+		// version here. The outcome then depends on the verdict, which indicates whether the Applier could build that
+		// version.
+		if state.State == 0 && !verdict.Applied {
+			state.State = wire.StateRefused
+			state.Reason = verdict.Reason
 		}
-		s.State = cmp.Or(s.State, wire.StateApplied)
-		list = append(list, outcome{s, v.InForce})
-		// Raise the version to the one in force, but never above the version that the verdict is about.
-		if satisfied := min(max(mgr.satisfied[s.Key], v.InForce), v.Version); satisfied != mgr.satisfied[s.Key] {
-			mgr.satisfied[s.Key] = satisfied
+		state.State = cmp.Or(state.State, wire.StateApplied)
+		list = append(list, outcome{Standing: state, inForce: verdict.InForce})
+		// Raise the satisfied version to the one in force, but never above verdict.Version, the newest version that the
+		// Applier was given.
+		satisfied := max(mgr.satisfiedVersions[state.Key], verdict.InForce)
+		satisfied = min(satisfied, verdict.Version)
+		if satisfied != mgr.satisfiedVersions[state.Key] { // policies that depend on this one must be evaluated again
+			mgr.satisfiedVersions[state.Key] = satisfied
 			mgr.wakes.signalAll()
 		}
 	}
@@ -209,6 +225,8 @@ func keyOf(k issue.Key) policy.Key {
 	return policy.Key{Issuer: k.Issuer.String(), Kind: k.Kind, Name: k.Name}
 }
 
+// policyStates evaluates the terms (targets, validity period and dependencies) of the policies of the wanted kinds for
+// this site.
 func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standing, error) {
 	return mgr.cfg.Store.EvaluateTerms(issue.Place{
 		Site: mgr.cfg.Site,
@@ -218,40 +236,46 @@ func (mgr *Manager) policyStates(wanted func(kind string) bool) ([]issue.Standin
 		Runs: func(key issue.Key) uint64 {
 			mgr.mu.Lock()
 			defer mgr.mu.Unlock()
-			return mgr.satisfied[key]
+			return mgr.satisfiedVersions[key]
 		},
 	}, wanted)
 }
 
-// Heads lists the policies that should be in force, each with the versions that may be used.
-func (mgr *Manager) Heads() ([]policy.Head, error) {
+// EligibleVersions lists the policies that should be in force. Each policy.DocumentVersions names one policy and the
+// versions of it that may be used, newest first.
+func (mgr *Manager) EligibleVersions() ([]policy.DocumentVersions, error) {
 	all, err := mgr.policyStates(policy.Known)
-	return mgr.heads(all), err
+	return mgr.candidateVersions(all), err
 }
 
-func (mgr *Manager) heads(all []issue.Standing) (heads []policy.Head) {
+// candidateVersions converts the states of policies into the Applier's input: each policy's eligible versions, their
+// expiry times, and a function that loads a version's body. Policies without an eligible version are left out.
+func (mgr *Manager) candidateVersions(all []issue.Standing) (candidates []policy.DocumentVersions) {
 	for _, s := range all {
 		history := issue.DocumentInfo{Versions: s.Versions}
-		h := policy.Head{Key: keyOf(s.Key), Load: func(_ context.Context, version uint64) ([]byte, error) {
-			return mgr.cfg.Store.Body(history.Version(version))
-		}}
-		h.Until = map[uint64]time.Time{}
+		candidate := policy.DocumentVersions{
+			Key: keyOf(s.Key),
+			Load: func(_ context.Context, version uint64) ([]byte, error) {
+				return mgr.cfg.Store.Body(history.Version(version))
+			},
+		}
+		candidate.Until = map[uint64]time.Time{}
 		var until time.Time
 		for _, v := range s.Versions {
 			version := v.GetHeader().GetVersion()
 			notAfter := issue.TermsOf(v.GetHeader()).NotAfter
 			if notAfter != 0 {
-				// the expiry of a version also ends all earlier versions
+				// Versions are listed newest first. The expiry of a version also ends all earlier versions.
 				until = policy.EarlierEnd(until, time.Unix(0, notAfter))
 			}
-			h.Versions = append(h.Versions, version)
-			h.Until[version] = until
+			candidate.Versions = append(candidate.Versions, version)
+			candidate.Until[version] = until
 		}
-		if len(h.Versions) > 0 {
-			heads = append(heads, h)
+		if len(candidate.Versions) > 0 {
+			candidates = append(candidates, candidate)
 		}
 	}
-	return heads
+	return candidates
 }
 
 // InForce returns the version of a policy that this node runs, or 0 if there is none.
@@ -280,14 +304,19 @@ func (mgr *Manager) report(ctx context.Context, reported map[issue.Key]issue.Rep
 			State:   o.State,
 			Reason:  wire.Clip(o.Reason),
 			InForce: o.inForce,
-			At:      time.Now().Round(0),
+			At:      time.Now().Round(0), // Round(0) strips the monotonic reading, so wall clock times are compared
 		}
-		// Usual holds the node's baseline rates from before a roll-out.
-		r.Usual = mgr.markVersion(ctx, o, last)
-		if r.Version == last.Version && r.State == last.State && r.Reason == last.Reason && r.InForce == last.InForce {
+		// recordVersionChange updates lastVersionChanges. For a version that is being rolled out, it returns the node's
+		// rates (of alerts, drops and so on) from before the roll-out. The report carries these baseline rates in
+		// Usual.
+		r.Usual = mgr.recordVersionChange(ctx, o, last)
+		sameVersions := r.Version == last.Version && r.InForce == last.InForce
+		sameState := r.State == last.State && r.Reason == last.Reason
+		if sameVersions && sameState {
 			continue
 		}
-		// the later report wins, so keep the order even if the clock was set back
+		// The ledger keeps the report with the later time. Date the new report after the last one, even if the clock
+		// was set back.
 		if !r.At.After(last.At) && r.Version == last.Version {
 			r.At = last.At.Add(time.Nanosecond)
 		}

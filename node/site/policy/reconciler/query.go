@@ -15,8 +15,9 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// These are the values of Query.Ask. They request a node's health under a policy's version, the policies that it runs,
-// a check of a draft, and a repair.
+// These are the values of Query.Ask. AskVitals requests the node's rates under the current version of a policy, with
+// its usual rates for comparison. AskRunning requests the policies in force on the node. AskCheck asks whether the node
+// would accept a draft, which is a policy that has not been issued yet.
 const (
 	AskVitals  = "vitals"
 	AskRunning = "runs"
@@ -24,8 +25,13 @@ const (
 	AskRepair  = "repair" // apply all policies again
 )
 
-// Query is the expression of a query to query.StoreNodes. Query and Reply are sent between sites, so fields may only be
-// added.
+// Query is a request about a node's policies. It travels inside an ordinary search query, as JSON in place of the
+// search expression. That search names the pseudo-store query.StoreNodes, which every live node answers.
+//
+// Draft and DryRun apply to AskCheck. Draft refers to the draft's body. DryRun also tests the draft on the node's
+// recent packets.
+//
+// Query and Reply are sent between sites that may run different releases, so fields may only be added.
 type Query struct {
 	Ask    string   `json:"ask"`
 	Kind   string   `json:"kind,omitempty"` // with Name, identifies a policy
@@ -34,7 +40,7 @@ type Query struct {
 	DryRun bool     `json:"dry_run,omitempty"`
 }
 
-// Reply is one node's row in the answer.
+// Reply is one node's row in the answer. Besides Node, only the field that corresponds to Query.Ask is set.
 type Reply struct {
 	Node   string        `json:"node"`
 	Vitals Vitals        `json:"vitals,omitzero"`
@@ -42,13 +48,13 @@ type Reply struct {
 	Check  api.SiteCheck `json:"check,omitzero"`
 }
 
-// Running describes a policy as it is loaded in the engine or the firewall.
+// Running describes a policy that is in force on a node, for example in its detection engine or firewall.
 type Running struct {
 	Document string `json:"document"`
 	Version  uint64 `json:"version"`
 	Digest   []byte `json:"digest"`
-	// Fault is the reason why policies of this kind have no effect on the node, or "".
-	Fault string `json:"fault,omitempty"`
+	// IneffectiveReason is the reason why policies of this kind have no effect on the node, or "".
+	IneffectiveReason string `json:"fault,omitempty"`
 }
 
 // Searcher answers queries about this node's policies, and passes all other queries to Next.
@@ -93,7 +99,7 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 		r.Check, err = mgr.check(ctx, key, q)
 	case AskRepair:
 		mgr.cfg.Applier.Invalidate()
-		mgr.repairs.signalAll()
+		mgr.repairRequests.signalAll()
 	default:
 		err = wire.Refuse(wire.CodeVersion, "it does not know the question %.40q: upgrade it", q.Ask)
 	}
@@ -102,45 +108,54 @@ func (mgr *Manager) answer(ctx context.Context, asker identity.Site, q Query) (r
 
 // running lists the policies in force that the querying site also has: those issued by it or by a site above it.
 func (mgr *Manager) running(asker identity.Site) (list []Running, err error) {
-	faults := map[string]string{}
+	ineffectiveReasons := map[string]string{}
 	for _, kind := range policy.Kinds() {
-		faults[kind] = mgr.cfg.Fault(kind)
+		// Fault returns why policies of a kind have no effect on this node, or "" if they have.
+		ineffectiveReasons[kind] = mgr.cfg.Fault(kind)
 	}
-	for _, v := range mgr.cfg.Applier.Summary().Verdicts {
-		key := issue.Key{Issuer: identity.Site(v.Issuer), Kind: v.Kind, Name: v.Name}
-		if v.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
+	// A verdict is the result of applying one policy on this node. Its InForce is the version in force, or 0 if there
+	// is none.
+	for _, verdict := range mgr.cfg.Applier.Summary().Verdicts {
+		key := issue.Key{Issuer: identity.Site(verdict.Issuer), Kind: verdict.Kind, Name: verdict.Name}
+		if verdict.InForce == 0 || !mgr.cfg.Tree.Contains(key.Issuer, asker) {
 			continue
 		}
-		d, err := mgr.cfg.Store.DocumentInfo(key)
+		info, err := mgr.cfg.Store.DocumentInfo(key)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, Running{
-			key.String(), v.InForce, d.Version(v.InForce).GetHeader().GetBodyDigest(), faults[v.Kind],
+			Document:          key.String(),
+			Version:           verdict.InForce,
+			Digest:            info.Version(verdict.InForce).GetHeader().GetBodyDigest(),
+			IneffectiveReason: ineffectiveReasons[verdict.Kind],
 		})
 	}
 	return list, nil
 }
 
-// check evaluates a draft. The work runs in Run's goroutine, because compiling cannot be interrupted and the answer
-// must not miss its deadline.
-func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api.SiteCheck, err error) {
+// check reports whether this node would accept a draft. Compiling a draft cannot be interrupted, so check hands that
+// work to the goroutine of Manager.Run. check itself can then return as soon as ctx ends, and the reply does not miss
+// its deadline.
+func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (empty api.SiteCheck, err error) {
 	if q.Draft.Size > wire.DocumentBodyBytesMax {
-		return none, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
+		return empty, wire.Refuse(wire.CodeTooLarge, "a draft of %d bytes", q.Draft.Size)
 	}
-	body, err := mgr.cfg.Blob(ctx, q.Draft)
+	body, err := mgr.cfg.FetchBlob(ctx, q.Draft)
 	if err != nil {
-		return none, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
+		return empty, wire.Refuse(wire.CodeUnavailable, "the draft did not reach it: %w", err)
 	}
-	d, err := mgr.cfg.Store.DocumentInfo(key)
+	info, err := mgr.cfg.Store.DocumentInfo(key)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	if q.DryRun {
+		// A dry run tests the draft on this node's recent packets, and so reveals data to the querying site. Disclose
+		// records that in the audit trail first.
 		reason := fmt.Sprintf("asked by %s for a draft with the SM3 digest %x", key.Issuer, gmcrypto.SM3(body))
-		if err := mgr.cfg.Disclose(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
+		if err := mgr.cfg.AuditDryRun(ctx, fmt.Sprintf("%.120s", key), "dry run on the recent packets of "+mgr.cfg.Node,
 			reason); err != nil {
-			return none, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
+			return empty, wire.Refuse(wire.CodeUnavailable, "the dry run cannot be written to its audit: %w", err)
 		}
 	}
 	var out api.SiteCheck
@@ -148,25 +163,27 @@ func (mgr *Manager) check(ctx context.Context, key issue.Key, q Query) (none api
 	job := func() {
 		var err error
 		out, err = mgr.CheckDraft(ctx, key, body, q.DryRun)
-		if fault := mgr.cfg.Fault(key.Kind); out.Reason == "" && fault != "" {
+		// An empty out.Reason means that CheckDraft found no objection. Two things can still keep the draft from taking
+		// effect: policies of its kind may be ineffective here, or the site may have a hold.
+		if ineffectiveReason := mgr.cfg.Fault(key.Kind); out.Reason == "" && ineffectiveReason != "" {
 			out.State = "refuses"
-			out.Reason = fault
+			out.Reason = ineffectiveReason
+		} else if out.Reason == "" && info.Hold != nil {
 			// A hold pins this site to an earlier version, so the draft would not come into force.
-		} else if out.Reason == "" && d.Hold != nil {
 			out.State = "holds"
-			out.Reason = d.Hold.Why
+			out.Reason = info.Hold.Why
 		}
 		done <- err
 	}
-	// Submit the job once, since a nil channel blocks, and then wait for its result.
-	for jobs := mgr.jobs; ; {
-		select {
-		case jobs <- job:
-			jobs = nil
-		case err := <-done:
-			return out, err
-		case <-ctx.Done():
-			return none, ctx.Err()
-		}
+	select {
+	case mgr.jobs <- job:
+	case <-ctx.Done():
+		return empty, ctx.Err()
+	}
+	select {
+	case err := <-done:
+		return out, err
+	case <-ctx.Done():
+		return empty, ctx.Err()
 	}
 }

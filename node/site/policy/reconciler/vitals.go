@@ -15,15 +15,16 @@ const (
 	minPackets      = 1000
 )
 
-// Counters holds totals since the node started. They are read when a policy changes and on a query, never on a timer.
+// Counters holds totals since the node started. They are read only when a policy changes and when the node's Vitals are
+// queried, never on a timer.
 type Counters struct {
 	At                       time.Time
 	Alerts, Packets, Dropped uint64
 	Busy                     time.Duration // processor time, divided by the number of processors
 }
 
-// ratesSince returns the rates between an earlier reading and this one. wire.Usual holds any set of rates, not only the
-// baseline.
+// ratesSince returns the rates between an earlier reading and this one: alerts per second, and the percentages of
+// dropped packets and of processor time. Despite its name, wire.Usual can hold any such rates, not only the baseline.
 func (c Counters) ratesSince(from Counters) *wire.Usual {
 	// A reopened source restarts its counters, so a decrease counts as zero.
 	increase := func(now, then uint64) float64 { return float64(now - min(now, then)) }
@@ -39,30 +40,36 @@ func (c Counters) ratesSince(from Counters) *wire.Usual {
 	return rates
 }
 
-// versionMark holds the counters at the time when a version came into force.
-type versionMark struct {
+// versionStart holds the counters at the time when a version of a policy came into force.
+type versionStart struct {
 	Counters
 	version  uint64
 	baseline *wire.Usual // the rates before the latest roll-out
 }
 
-// markVersion records a change of the version in force. For a version that is being rolled out, it returns the baseline
-// rates from before the roll-out, which the ledger keeps across restarts.
-func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
+// recordVersionChange records the counters if the policy's version in force has changed. last is this node's previous
+// report on the policy.
+//
+// If the version is part of a roll-out, a staged release to the sites, the result is the baseline: the rates from
+// before the roll-out. Otherwise it is nil. The baseline is stored with the report, so it survives a restart.
+func (mgr *Manager) recordVersionChange(ctx context.Context, o outcome, last issue.Report) *wire.Usual {
 	terms := issue.TermsOf(o.Newest)
 	isRollout := terms.Rollout != nil && o.State == wire.StateApplied
 	mgr.mu.Lock()
-	m, known := mgr.marks[o.Key]
+	m, known := mgr.lastVersionChanges[o.Key]
 	mgr.mu.Unlock()
 	if !known {
-		m = versionMark{mgr.countersAtStart, last.InForce, last.Usual}
+		m = versionStart{Counters: mgr.countersAtStart, version: last.InForce, baseline: last.Usual}
 	}
 	if m.version != o.inForce {
 		now := mgr.cfg.Counters()
-		// The rates under an abandoned version, or in the few minutes after it, are not a valid baseline for its
-		// successor.
-		if isRollout && (m.baseline == nil || m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan) {
+		// The base version is the one that stays in force at the sites that the roll-out has not reached. Replace an
+		// existing baseline only with rates that were measured under that version for long enough. Rates under an
+		// abandoned version, or in the few minutes after it, would be a misleading baseline for the next version.
+		ranBaseLongEnough := m.version == terms.Base && now.At.Sub(m.At) >= minBaselineSpan
+		if isRollout && (m.baseline == nil || ranBaseLongEnough) {
 			m.baseline = now.ratesSince(m.Counters)
+			// Failing reports whether a service of the node is failing.
 			m.baseline.Failing = mgr.cfg.Failing(ctx)
 		}
 		m.Counters = now
@@ -70,7 +77,7 @@ func (mgr *Manager) markVersion(ctx context.Context, o outcome, last issue.Repor
 	}
 	mgr.mu.Lock()
 	defer mgr.mu.Unlock()
-	mgr.marks[o.Key] = m
+	mgr.lastVersionChanges[o.Key] = m
 	if !isRollout {
 		return nil
 	}
@@ -87,7 +94,7 @@ type Vitals struct {
 
 func (mgr *Manager) vitals(ctx context.Context, key issue.Key) Vitals {
 	mgr.mu.Lock()
-	m := mgr.marks[key]
+	m := mgr.lastVersionChanges[key]
 	mgr.mu.Unlock()
 	now := mgr.cfg.Counters()
 	v := Vitals{Version: m.version, For: now.At.Sub(m.At), Now: now.ratesSince(m.Counters), Usual: m.baseline}

@@ -15,9 +15,10 @@ const (
 	minPollInterval      = 500 * time.Millisecond
 	maxPollInterval      = 10 * time.Second
 	unhealthyGracePeriod = time.Minute // how long a site may be unhealthy; a restart or an election takes less
-	maxFinishedIDs       = 16          // more than the number of versions that are kept
+	maxFinishedIDs       = 16          // finished roll-outs to remember; more than the number of versions that are kept
 )
 
+// publishProgress stores p as the progress of a policy's roll-out. history holds the policy's stored versions.
 func (svc *Service) publishProgress(ctx context.Context, history *issue.DocumentInfo, p *wire.Progress) error {
 	p.Changed = time.Now().UnixNano()
 	draft, err := history.Advance(p)
@@ -27,8 +28,13 @@ func (svc *Service) publishProgress(ctx context.Context, history *issue.Document
 	return err
 }
 
-// controller holds the leader's in-memory state between polls. A new leader starts without it, which only restarts the
-// grace periods.
+// controller drives roll-outs. A roll-out delivers a new version of a policy in waves, each of which is a group of
+// sites. A wave is open once its sites may receive the version. It must pass a health check, called the gate, before
+// the next wave opens. The gate yields readings, each of which is the value of one health measure together with its
+// limit.
+//
+// The controller holds the leader's in-memory state between polls. A new leader starts without that state, which only
+// restarts the grace periods.
 type controller struct {
 	*Service
 	unhealthySince map[issue.Key]time.Time // when each roll-out's gate began to fail
@@ -36,10 +42,10 @@ type controller struct {
 
 // Run drives this site's roll-outs while this node is the leader. It returns nil when ctx ends.
 func (svc *Service) Run(ctx context.Context) error {
-	c := controller{svc, map[issue.Key]time.Time{}}
+	c := controller{Service: svc, unhealthySince: map[issue.Key]time.Time{}}
 	for {
 		changed := svc.Store.Ledger.WatchTopic(issue.TopicDocuments)
-		elected := svc.LeaderChanged()
+		leaderChanged := svc.LeaderChanged()
 		var nextPoll <-chan time.Time
 		if !svc.IsLeader() {
 			clear(c.unhealthySince)
@@ -50,7 +56,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-		case <-elected:
+		case <-leaderChanged:
 		case <-nextPoll:
 		}
 	}
@@ -76,26 +82,28 @@ func (c controller) stepAll(ctx context.Context) (waits []time.Duration) {
 				"error", err)
 		}
 		if running || err != nil {
-			// Poll about five times in the period for which a wave is watched.
+			// Watch is how long a wave is observed before it may pass. Poll about five times in that interval.
 			waits = append(waits, min(max(time.Duration(plan.Watch)/5, minPollInterval), maxPollInterval))
 		}
 	}
 	return waits
 }
 
-// step advances one roll-out. It reads the gate, which is the health check that a wave of sites must pass, and then
-// opens the next wave, pauses, or keeps waiting. It reports whether the roll-out needs further steps.
+// step advances one roll-out. It evaluates the gate, and then opens the next wave, pauses the roll-out, or keeps
+// waiting. It reports whether the roll-out needs further steps.
 func (c controller) step(ctx context.Context, key issue.Key) (running bool, err error) {
 	history, err := c.Store.DocumentInfo(key)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return false, err
 	}
+	// The terms say where and when the version applies, and include the plan of its roll-out.
 	terms := issue.TermsOf(history.Newest())
 	progress := history.Current()
 	log := c.Logger.With("document", key.String(), "version", history.Newest().Version, "wave", len(progress.Passed)+1)
 	if progress.Paused { // a failure is first stored as a pause, so that its reason survives a change of leader
 		delete(c.unhealthySince, key)
-		// Roll back if any measure other than measureStalled has failed.
+		// If the roll-out is configured to roll back, do so when any measure has failed. The exception is
+		// measureStalled, which only means that sites took too long. Base is the version from before the roll-out.
 		if terms.Rollout.RollBack && len(failuresExcept(progress.Readings, measureStalled)) > 0 {
 			log.Warn("a roll-out is rolled back", "to", terms.Base)
 			_, err = c.Restore(ctx, history, history.Version(terms.Base))
@@ -109,34 +117,40 @@ func (c controller) step(ctx context.Context, key issue.Key) (running bool, err 
 	if err != nil {
 		return true, err
 	}
-	failed := failuresExcept(readings, "")
-	if len(failed) == 0 {
+	// The empty name excludes no measure, so failed holds all readings that are over their limits.
+	failedReadings := failuresExcept(readings, "")
+	if len(failedReadings) == 0 {
 		delete(c.unhealthySince, key)
 	} else if c.unhealthySince[key].IsZero() {
 		c.unhealthySince[key] = time.Now()
 	}
-	switch {
 	// measureUnhealthy fails the gate only after a grace period. Any other measure fails it at once.
-	case len(failuresExcept(readings, measureUnhealthy)) > 0 ||
-		len(failed) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod:
-		log.Warn("a roll-out has failed its gate", "measure", failed[0].Measure, "value", failed[0].Value,
-			"limit", failed[0].Limit, "sites", failed[0].Sites)
+	failsAtOnce := len(failuresExcept(readings, measureUnhealthy)) > 0
+	gracePeriodOver := len(failedReadings) > 0 && time.Since(c.unhealthySince[key]) >= unhealthyGracePeriod
+	switch {
+	case failsAtOnce || gracePeriodOver:
+		log.Warn("a roll-out has failed its gate", "measure", failedReadings[0].Measure,
+			"value", failedReadings[0].Value,
+			"limit", failedReadings[0].Limit, "sites", failedReadings[0].Sites)
+		// The next step finds the roll-out paused, and rolls it back if that is configured.
 		progress.Paused = true
-	case len(failed) > 0 || !ready:
+	case len(failedReadings) > 0 || !ready:
 		return true, nil
 	default:
 		log.Info("a wave has passed its gate")
 		progress.Passed = append(progress.Passed, time.Now().UnixNano())
 		// The last wave has passed, so add the roll-out to the bounded list of finished ones.
 		if len(progress.Passed) == len(terms.Rollout.Waves) {
-			progress.Finished = append(progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):], progress.Id)
+			recent := progress.Finished[max(len(progress.Finished)-maxFinishedIDs, 0):]
+			progress.Finished = append(recent, progress.Id)
 		}
 	}
 	progress.Readings = readings
 	return true, c.publishProgress(ctx, history, progress)
 }
 
-// readGate queries the health of the sites in the open waves, and evaluates the gate.
+// readGate queries the health of the sites in the open waves, and evaluates the gate. Third-party platforms are left
+// out. While ready is false, the wave may not pass yet, even if no reading has failed.
 func (svc *Service) readGate(
 	ctx context.Context, history *issue.DocumentInfo,
 ) (readings []*wire.Reading, ready bool, err error) {
@@ -144,39 +158,45 @@ func (svc *Service) readGate(
 	if err != nil {
 		return nil, false, err
 	}
-	reader = reader.withSites(slices.DeleteFunc(reader.all, func(site api.TopologySite) bool {
+	reader = reader.withSites(slices.DeleteFunc(reader.sites, func(site api.TopologySite) bool {
 		return site.ThirdParty
 	}))
-	st, err := reader.status(history)
+	status, err := reader.status(history)
 	if err != nil {
 		return nil, false, err
 	}
-	h := history.Newest()
+	newest := history.Newest()
 	g := gate{
-		version:  h.Version,
-		plan:     issue.TermsOf(h).Rollout,
+		version:  newest.Version,
+		plan:     issue.TermsOf(newest).Rollout,
 		progress: history.Current(),
-		nodes:    st.Nodes,
+		nodes:    status.Nodes,
 		now:      time.Now(),
 	}
 	var openSites []string
-	for _, site := range st.Sites {
+	for _, site := range status.Sites {
 		// Waves count from 1. Those that have passed are open, and so is the next one.
 		if site.Wave <= len(g.progress.Passed)+1 {
-			g.sites, openSites = append(g.sites, site), append(openSites, site.Site)
+			g.sites = append(g.sites, site)
+			openSites = append(openSites, site.Site)
 		}
 	}
-	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskVitals, Kind: h.Kind, Name: h.Name},
+	g.replies, _, err = svc.queryNodes(ctx, reconciler.Query{
+		Ask:  reconciler.AskVitals,
+		Kind: newest.Kind,
+		Name: newest.Name,
+	},
 		openSites, queryTimeout)
 	if err != nil {
 		return nil, false, err
 	}
-	readings, ready = g.read()
+	readings, ready = g.computeReadings()
 	return readings, ready, ctx.Err() // after cancellation, missing replies do not mean failed sites
 }
 
 // Gate returns the current gate readings of one of this site's roll-outs.
 func (svc *Service) Gate(ctx context.Context, kind, name string) ([]api.GateReading, error) {
+	// Version 0 accepts whichever version is the newest.
 	history, err := svc.OwnPolicy(kind, name, 0)
 	if err != nil || !issue.Unfinished(history.Newest(), history.Progress) {
 		return []api.GateReading{}, err

@@ -18,15 +18,17 @@ import (
 )
 
 const (
-	defaultWatchPeriod = 5 * time.Minute
-	maxWatchPeriod     = 7 * 24 * time.Hour
-	maxYearsAhead      = 100 // limited because times are stored in nanoseconds
+	defaultObservationPeriod = 5 * time.Minute
+	maxObservationPeriod     = 7 * 24 * time.Hour
+	maxYearsAhead            = 100 // limited because times are stored in nanoseconds
 )
 
-// tiers returns the names of the tiers, which issue.Tier numbers from 1.
+// tiers returns the names of the tiers, which are the levels of the tree of sites. issue.Tier numbers them from 1.
 func tiers() []string { return []string{"province", "city", "county"} }
 
-// buildDraft converts a request to the draft that is signed, and lists its target sites.
+// buildDraft converts a request to the draft that is signed, and lists its target sites. A draft is a new version of a
+// policy, such as a rule set, that this site issues to the sites of its subtree. The draft's terms say where and when
+// the policy applies, and which other policies it depends on (Needs).
 func (svc *Service) buildDraft(
 	ctx context.Context, r api.PolicyRequest,
 ) (draft issue.Draft, sites []api.TopologySite, err error) {
@@ -50,6 +52,7 @@ func (svc *Service) buildDraft(
 	if err != nil {
 		return draft, nil, err
 	}
+	// The header holds the draft's targets and terms, which together select the sites.
 	header, err := draft.Header(svc.Site)
 	if err != nil {
 		return draft, nil, badRequestf("%v", err)
@@ -59,7 +62,8 @@ func (svc *Service) buildDraft(
 		return draft, nil, err
 	}
 	sites = svc.targetSites(header, all)
-	if len(sites) == 0 && (len(r.Terms.Labels)+len(r.Terms.Tiers) > 0 || r.Rollout != nil) {
+	hasFilters := len(r.Terms.Labels)+len(r.Terms.Tiers) > 0
+	if len(sites) == 0 && (hasFilters || r.Rollout != nil) {
 		return draft, nil, badRequestf("no site of the subtree of %s meets all of these targets, tiers and labels",
 			svc.Site)
 	}
@@ -101,8 +105,8 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	if err != nil || history.Newest() == nil {
 		return nil, err
 	}
-	if t := issue.TermsOf(history.Newest()); t.Withdrawn || t.NotAfter != 0 && t.NotAfter <= time.Now().UnixNano() {
-		return nil, nil
+	if issue.TermsOf(history.Newest()).Withdrawn || isExpired(history.Newest()) {
+		return nil, nil // it is already out of force everywhere
 	}
 	next, err := draft.Header(svc.Site)
 	if err != nil {
@@ -117,22 +121,26 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 	return dropped, err
 }
 
-// baseFor returns the version that stays in force while a version with these terms is waiting: the newest one that had
-// been released to all its targets. It returns 0 if the terms involve no waiting.
+// baseFor returns the base version for a new version with the terms t. A new version may have to wait at a site: for
+// the site's turn in a gradual roll-out, for its start time, or for its dependencies. The base is the version that
+// stays in force meanwhile. It is the newest version whose roll-out has finished and whose start time has come. baseFor
+// returns 0 if the terms involve no waiting, or if there is no such version.
 func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
 		return 0
 	}
-	for _, v := range history.Versions {
-		if h := v.GetHeader(); !issue.Unfinished(h, history.Progress) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
+	for _, v := range history.Versions { // newest first
+		h := v.GetHeader()
+		rolledOut := !issue.Unfinished(h, history.Progress)
+		if rolledOut && issue.TermsOf(h).NotBefore <= now.UnixNano() {
 			return h.GetVersion()
 		}
 	}
 	return 0
 }
 
-// buildTerms converts the requested terms, which say where and when a policy applies and which other policies it needs,
-// to their signed form.
+// buildTerms validates the requested terms and converts them to their signed form. labels maps each label to the sites
+// that have it.
 func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[string][]string) (*wire.Terms, error) {
 	t := &wire.Terms{Labels: terms.Labels, Mandatory: terms.Binding == "mandatory", Default: terms.Binding == "default"}
 	for _, name := range terms.Tiers {
@@ -145,7 +153,7 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		if labels[label] == nil {
 			return nil, api.Problemf(api.CodeBadRequest, "see: fengsui policy label", "no site has the label %q", label)
 		}
-		t.Sites = distinct(append(t.Sites, labels[label]...))
+		t.Sites = sortedUnique(append(t.Sites, labels[label]...))
 	}
 	validFrom := time.Now()
 	if horizon := validFrom.AddDate(maxYearsAhead, 0, 0); terms.From.After(horizon) || terms.Until.After(horizon) {
@@ -166,10 +174,10 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		if err := svc.CheckEditable(kind, name); err != nil {
 			return nil, badRequestf("it needs %q, which is no KIND/NAME of a policy", need)
 		}
-		other, err := svc.OwnPolicy(kind, name, 0)
+		other, err := svc.OwnPolicy(kind, name, 0 /* any version */)
 		if err != nil {
 			// This site has issued no such policy, so look for one from another issuer.
-			other, err = svc.find("", kind, name)
+			other, err = svc.find("" /* any issuer */, kind, name)
 			if err != nil {
 				return nil, err
 			}
@@ -180,12 +188,12 @@ func (svc *Service) buildTerms(key issue.Key, terms api.PolicyTerms, labels map[
 		}
 		t.Needs = append(t.Needs, &wire.DocumentVersion{Issuer: h.Issuer, Kind: kind, Name: name, Version: h.Version})
 	}
-	return t, svc.checkNeeds(key, t)
+	return t, svc.checkDependencies(key, t)
 }
 
-// checkNeeds refuses terms that would make some policy wait forever, through a dependency cycle or a dependency on a
-// withdrawn policy.
-func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
+// checkDependencies refuses terms that would make some policy wait forever. That happens if they withdraw a policy that
+// another one needs, or if they create a dependency cycle.
+func (svc *Service) checkDependencies(key issue.Key, t *wire.Terms) error {
 	all, err := svc.Store.Documents()
 	if err != nil {
 		return err
@@ -194,27 +202,26 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	for _, doc := range all {
 		other := issue.KeyOf(doc.GetHeader())
 		needs[other] = issue.TermsOf(doc.GetHeader()).Needs
-		if t.Withdrawn &&
-			slices.ContainsFunc(needs[other], func(version *wire.DocumentVersion) bool {
-				return issue.KeyOf(version) == key
-			}) {
+		isThisPolicy := func(version *wire.DocumentVersion) bool { return issue.KeyOf(version) == key }
+		if t.Withdrawn && slices.ContainsFunc(needs[other], isThisPolicy) {
 			return api.Problemf(api.CodeConflict,
 				"withdraw the dependent policy first, or reissue it without the dependency",
 				"%s %s is needed by %s %s", key.Kind, key.Name, other.Kind, other.Name)
 		}
 	}
 	needs[key] = t.Needs
+	// Follow the dependencies depth first. Reaching key again means a cycle, which path describes.
 	var walk func(from issue.Key, path string) error
 	walk = func(from issue.Key, path string) error {
 		next := needs[from]
 		// Deleting the entry marks the policy as already walked.
 		delete(needs, from)
 		for _, n := range next {
-			longer := path + " needs " + n.Kind + "/" + n.Name
+			extendedPath := path + " needs " + n.Kind + "/" + n.Name
 			if issue.KeyOf(n) == key {
-				return badRequestf("a circle of dependencies: %s", longer)
+				return badRequestf("a circle of dependencies: %s", extendedPath)
 			}
-			if err := walk(issue.KeyOf(n), longer); err != nil {
+			if err := walk(issue.KeyOf(n), extendedPath); err != nil {
 				return err
 			}
 		}
@@ -223,20 +230,23 @@ func (svc *Service) checkNeeds(key issue.Key, t *wire.Terms) error {
 	return walk(key, key.Kind+"/"+key.Name)
 }
 
-// planWaves distributes the sites among the waves of a roll-out.
+// planWaves distributes the sites among the waves of a roll-out. A wave is a group of sites that get the new version
+// together. They are observed for a period (Watch) before the next wave starts. The canary sites, if there are any,
+// form the first wave.
 func (svc *Service) planWaves(
 	r *api.RolloutPlan, sites []api.TopologySite, labels map[string][]string,
 ) (*wire.Rollout, error) {
 	plan := &wire.Rollout{
 		// The low bit keeps the ID from being zero.
 		Id:       rand.Uint64() | 1,
-		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultWatchPeriod)),
+		Watch:    int64(cmp.Or(r.ObservationPeriod, defaultObservationPeriod)),
 		RollBack: r.OnFailure == "rollback",
 		Limits:   defaultLimits(),
 	}
-	if w := time.Duration(plan.Watch); w < time.Second || w > maxWatchPeriod {
-		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxWatchPeriod)
+	if w := time.Duration(plan.Watch); w < time.Second || w > maxObservationPeriod {
+		return nil, badRequestf("a wave is watched for %s: want 1s to %s", w, maxObservationPeriod)
 	}
+	// The limits are thresholds for the measurements that are taken while a wave is observed.
 	for measure, limit := range r.Limits {
 		if _, known := plan.Limits[measure]; !known || limit < 0 {
 			return nil, badRequestf("limit %.20q=%v: want alerts, drops, cpu, refused or ailing, and 0 or more",
@@ -245,46 +255,53 @@ func (svc *Service) planWaves(
 		plan.Limits[measure] = limit
 	}
 	var canaries []string
+	// Each name is a site code or a label, and must select at least one target site.
 	for _, name := range r.Canaries {
-		before := len(canaries)
+		countBefore := len(canaries)
 		for _, s := range sites {
 			if !s.ThirdParty && (s.Site == name || slices.Contains(labels[name], s.Site)) {
 				canaries = append(canaries, s.Site)
 			}
 		}
-		if len(canaries) == before {
+		if len(canaries) == countBefore {
 			return nil, badRequestf(
 				"canary %.40q is no site in the subtree of %s that this document is meant for, and no label of one",
 				name, svc.Site)
 		}
 	}
-	canaries = distinct(canaries)
+	canaries = sortedUnique(canaries)
 	if len(canaries) > 0 {
 		plan.Waves = append(plan.Waves, &wire.Wave{Sites: canaries})
 	}
 	queue := svc.waveOrder(sites, canaries)
-	reached := len(canaries)
-	previousShare := 0
-	for _, share := range r.Shares {
-		if share <= previousShare || share > 100 {
+	assigned := len(canaries)
+	previousPercent := 0
+	for _, percent := range r.Shares {
+		if percent <= previousPercent || percent > 100 {
 			return nil, badRequestf("shares are per cent of all sites, each more than the one before: %v", r.Shares)
 		}
-		// Shares are cumulative, so a wave gets the sites that are still needed to reach its share, rounded up. The
-		// last wave takes the rest.
-		if n := min((len(sites)*share+99)/100-reached, len(queue)); n > 0 && share < 100 {
-			plan.Waves = append(plan.Waves, &wire.Wave{Sites: distinct(queue[:n]), Share: uint32(share)})
+		// Each of r.Shares is a cumulative percentage of all sites. A wave gets the sites that are still needed to
+		// reach its percentage, rounded up.
+		sitesForPercent := (len(sites)*percent + 99) / 100
+		n := min(sitesForPercent-assigned, len(queue))
+		if n > 0 && percent < 100 {
+			plan.Waves = append(plan.Waves, &wire.Wave{Sites: sortedUnique(queue[:n]), Share: uint32(percent)})
 			queue = queue[n:]
-			reached = reached + n
+			assigned += n
 		}
-		previousShare = share
+		previousPercent = percent
 	}
+	// The last wave lists no sites, because every site that no other wave lists belongs to it.
 	plan.Waves = append(plan.Waves, &wire.Wave{Share: 100})
 	return plan, nil
 }
 
-// waveOrder returns the order in which sites are assigned to waves. It is spread across the tree, and is the same for
-// each check. Sites that cannot be monitored are left for the last wave. So is the issuer, which must remain able to
-// roll the version back.
+// waveOrder returns the order in which sites are assigned to waves. Sorting by a hash of the site code spreads each
+// wave across the tree, and gives the same order every time.
+//
+// The result omits the canaries, and the sites that are left for the last wave. These are unreachable sites and
+// third-party platforms, which cannot be monitored, and the issuing site, which must remain able to roll the version
+// back.
 func (svc *Service) waveOrder(sites []api.TopologySite, canaries []string) (queue []string) {
 	for _, s := range sites {
 		if isReachable(s) && !s.ThirdParty && s.Site != svc.Site.String() && !slices.Contains(canaries, s.Site) {

@@ -15,38 +15,41 @@ import (
 	"fengsui/node/site/policy/reconciler"
 )
 
-// Drift asks every node which policies its engine and firewall hold, and compares them with the issued versions and the
-// node's reports.
+// Drift finds the nodes whose policies differ from those they should run. A policy, such as a rule set or a block list,
+// is issued as a versioned document. Drift asks every node which versions its detection engine and firewall hold, and
+// compares them with the issued versions and with the node's own status reports.
 func (svc *Service) Drift(ctx context.Context) (out api.PolicyDrift, err error) {
 	reader, err := svc.statusReader(ctx)
 	if err != nil {
 		return out, err
 	}
-	// Read the reports first, so that a node that applies a version in the meantime does not appear to have
-	// misreported.
+	// Read the nodes' status reports before asking what they run. A node that applies a version in between then does
+	// not appear to have sent a false report.
 	statuses := map[*issue.DocumentInfo]api.PolicyStatus{}
-	if err := reader.eachPolicy(func(history *issue.DocumentInfo, st api.PolicyStatus) {
-		if policy.Known(st.Policy.Kind) {
-			statuses[history] = st
+	if err := reader.eachPolicy(func(doc *issue.DocumentInfo, status api.PolicyStatus) {
+		if policy.Known(status.Policy.Kind) {
+			statuses[doc] = status
 		}
 	}); err != nil {
 		return out, err
 	}
-	replies, missing, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.all, queryTimeout)
+	replies, unreachable, err := svc.querySites(ctx, reconciler.Query{Ask: reconciler.AskRunning}, reader.sites,
+		queryTimeout)
+	// An error from querySites is returned at the end, together with the findings for any replies.
 	out.Findings = []api.DriftFinding{}
-	for site, reason := range missing {
+	for site, reason := range unreachable {
 		out.Findings = append(out.Findings, api.DriftFinding{Site: site, Finding: "unknown", Detail: reason})
 	}
 	for site, nodes := range replies {
 		for _, node := range nodes {
 			out.Nodes++
-			for history, st := range statuses {
+			for doc, status := range statuses {
 				f := api.DriftFinding{
 					Site:     site,
 					Node:     wire.Clip(node.Node),
-					Document: issue.KeyOf(history.Newest()).String(),
+					Document: issue.KeyOf(doc.Newest()).String(),
 				}
-				f.Finding, f.Detail = findDrift(history, st, site, node)
+				f.Finding, f.Detail = findDrift(doc, status, site, node)
 				if f.Finding != "" {
 					out.Findings = append(out.Findings, f)
 				}
@@ -67,34 +70,48 @@ func firstMatch[T any](list []T, matches func(T) bool) (item T) {
 	return item
 }
 
-// findDrift compares one policy on one node with its expected state. The finding is "" if they agree. Otherwise it is
-// "untrue" if the node's report does not match the policy's real effect, "stray" if the node runs a version that it
-// should not have, or "behind" if it lacks the newest version.
+// findDrift compares one policy on one node with its expected state. doc holds the policy's issued versions, status
+// holds the nodes' reports, and reply says what the node really runs.
+//
+// The finding is "" if there is no drift. It is "untrue" if the node's report does not match the policy's real effect.
+// It is "stray" if the node runs a version that it should not have. It is "behind" if the node lacks the newest
+// version.
 func findDrift(
-	history *issue.DocumentInfo, st api.PolicyStatus, site string, node reconciler.Reply,
+	doc *issue.DocumentInfo, status api.PolicyStatus, site string, reply reconciler.Reply,
 ) (finding, detail string) {
-	name := issue.KeyOf(history.Newest()).String()
-	newest := st.Policy.Version
-	runs := firstMatch(node.Runs, func(r reconciler.Running) bool { return r.Document == name })
-	reported := firstMatch(st.Nodes, func(policy api.PolicyState) bool {
-		return policy.Site == site && policy.Node == node.Node && policy.Version == newest
+	name := issue.KeyOf(doc.Newest()).String()
+	newest := status.Policy.Version
+	// running.Version is 0 if the node runs no version. reported.State is "" if the node has not reported on the newest
+	// version.
+	running := firstMatch(reply.Runs, func(r reconciler.Running) bool { return r.Document == name })
+	reported := firstMatch(status.Nodes, func(policy api.PolicyState) bool {
+		return policy.Site == site && policy.Node == reply.Node && policy.Version == newest
 	})
-	targeted := slices.ContainsFunc(st.Sites, func(s api.PolicySite) bool { return s.Site == site })
+	targeted := slices.ContainsFunc(status.Sites, func(s api.PolicySite) bool { return s.Site == site })
 	runsText := "runs no version"
-	if runs.Version > 0 {
-		runsText = fmt.Sprintf("runs version %d", runs.Version)
+	if running.Version > 0 {
+		runsText = fmt.Sprintf("runs version %d", running.Version)
 	}
-	switch issued := history.Version(runs.Version); {
-	case runs.Fault != "":
-		return "untrue", fmt.Sprintf("version %d has no effect: %s", runs.Version, wire.Clip(runs.Fault))
-	case runs.Version > newest || issued != nil && !bytes.Equal(issued.Header.BodyDigest, runs.Digest):
+	issued := doc.Version(running.Version)
+	contentDiffers := issued != nil && !bytes.Equal(issued.Header.BodyDigest, running.Digest)
+	switch {
+	case running.IneffectiveReason != "":
+		return "untrue", fmt.Sprintf("version %d has no effect: %s", running.Version,
+			wire.Clip(running.IneffectiveReason))
+	case running.Version > newest || contentDiffers:
 		return "stray", runsText + ", which is not one that this site knows"
-	case !targeted && runs.Version > 0 && runs.Version != issue.TermsOf(history.Newest()).Base:
+	// A site that the newest version does not target must run no version. The exception is the newest version's Base,
+	// an earlier version that stays in force at the sites that the roll-out has not reached yet.
+	case !targeted && running.Version > 0 && running.Version != issue.TermsOf(doc.Newest()).Base:
 		return "stray", runsText + ", and is no longer meant"
 	case !targeted:
-	case reported.State == "applied" && runs.Version != newest, reported.State == "ended" && runs.Version > 0:
+		// The node runs nothing, or the base version, so there is no drift.
+		return "", ""
+	// The state "ended" means that the node reported the policy as no longer in force.
+	case reported.State == "applied" && running.Version != newest,
+		reported.State == "ended" && running.Version > 0:
 		return "untrue", fmt.Sprintf("reported version %d as %s, and %s", newest, reported.State, runsText)
-	case runs.Version != newest && reported.State != "ended" && reported.State != "waiting":
+	case running.Version != newest && reported.State != "ended" && reported.State != "waiting":
 		return "behind", strings.TrimSuffix(fmt.Sprintf("%s; version %d is %s: %s", runsText, newest,
 			cmp.Or(reported.State, "on its way"), reported.Reason), ": ")
 	}
@@ -108,10 +125,10 @@ func (svc *Service) Repair(ctx context.Context, r api.PolicyRepair) error {
 			return err
 		}
 	}
-	_, missing, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
-	if site := firstMatch(r.Sites, func(s string) bool { return missing[s] != "" }); site != "" {
-		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be notified; %s: %s", len(missing),
-			len(r.Sites), site, missing[site])
+	_, unreachable, err := svc.queryNodes(ctx, reconciler.Query{Ask: reconciler.AskRepair}, r.Sites, queryTimeout)
+	if site := firstMatch(r.Sites, func(s string) bool { return unreachable[s] != "" }); site != "" {
+		return api.Problemf(api.CodeRefused, "", "%d of %d sites could not be notified; %s: %s", len(unreachable),
+			len(r.Sites), site, unreachable[site])
 	}
 	return err
 }

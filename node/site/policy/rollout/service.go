@@ -44,8 +44,8 @@ type Service struct {
 	CheckEditable func(kind, name string) error // returns an error for policies that only the program itself may issue
 	IsLeader      func() bool
 	LeaderChanged func() <-chan struct{}
-	// Committed is called with the result of every proposal. It waits until this node can read the write, or converts
-	// the error for an API caller.
+	// Committed is called with the error of every write to the ledger. If the write succeeded, it waits until this node
+	// can read the result. Otherwise it converts the error for an API caller.
 	Committed func(context.Context, error) error
 }
 
@@ -53,47 +53,50 @@ func badRequestf(format string, args ...any) error {
 	return api.Problemf(api.CodeBadRequest, "", format, args...)
 }
 
-// Issue signs and commits a policy. Unless the request overrides these checks, it fails if the policy would go out of
-// force at some sites, if this node would refuse it, or if it is too expensive.
-func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (none api.Policy, err error) {
+// Issue signs and commits a policy. Unless r.Shrink is set, it fails if the policy would stop applying at some of its
+// current sites. Unless r.Force is set, it fails if this node would refuse the policy or find it too expensive to
+// evaluate.
+func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy api.Policy, err error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if !r.Shrink {
 		switch dropped, err := svc.droppedSites(ctx, draft); {
 		case err != nil:
-			return none, err
+			return noPolicy, err
 		case len(dropped) > 0:
-			return none, api.Problemf(api.CodeShrinks,
+			return noPolicy, api.Problemf(api.CodeShrinks,
 				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
 				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(dropped), dropped[0])
 		}
 	}
 	if !r.Force {
 		if err := svc.CheckLocally(ctx, r); err != nil {
-			return none, err
+			return noPolicy, err
 		}
 	}
 	return svc.publish(ctx, draft)
 }
 
-// CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate.
+// CheckLocally returns an error for a policy that this node would refuse, or that is too expensive to evaluate. The
+// check's Reason is the reason for a refusal, or "" if the node would accept the policy.
 func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error {
-	switch local, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false); {
+	localCheck, err := svc.Reconciler.CheckDraft(ctx, svc.key(r.Kind, r.Name), r.Body, false /* dryRun */)
+	switch {
 	case err != nil:
 		return err
-	case local.Reason != "":
+	case localCheck.Reason != "":
 		hint := "nothing was signed"
 		if svc.mayApplyElsewhere(ctx, r) {
 			hint += `; where other sites differ from this one, add --force (in the API "force": true)`
 		}
 		return api.Problemf(api.CodeBadRequest, hint, "%s %s would be refused: %s%s", r.Kind, r.Name,
-			wire.Clip(local.Reason), widePunctuationHint(r))
-	case local.Cost > dryrun.CostMax:
+			wire.Clip(localCheck.Reason), widePunctuationHint(r))
+	case localCheck.Cost > dryrun.CostMax:
 		return api.Problemf(api.CodeBadRequest,
 			"`fengsui rules profile` names the costly rules; --force signs it all the same",
-			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, local.Cost,
+			"with %s %s the rules would cost %d steps a packet, over the limit of %d", r.Kind, r.Name, localCheck.Cost,
 			dryrun.CostMax)
 	}
 	return nil
@@ -104,15 +107,17 @@ func (svc *Service) CheckLocally(ctx context.Context, r api.PolicyRequest) error
 func (svc *Service) mayApplyElsewhere(ctx context.Context, r api.PolicyRequest) bool {
 	text, textErr := policy.Text(r.Body)
 	_, sites, err := svc.buildDraft(ctx, r)
-	if textErr != nil || err != nil ||
-		!slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() }) {
+	targetsOtherSite := slices.ContainsFunc(sites, func(s api.TopologySite) bool { return s.Site != svc.Site.String() })
+	if textErr != nil || err != nil || !targetsOtherSite {
 		return false
 	}
 	switch r.Kind {
 	case policy.KindBlocklist, policy.KindRuleset, policy.KindSigma:
-		// protected addresses, variables and placeholders differ between sites
+		// Protected addresses, variables and placeholders differ between sites, so another site may accept these kinds.
+		// A mistyped punctuation mark, however, fails everywhere.
 		return widePunctuationHint(r) == ""
 	}
+	// For other kinds, another site may accept the policy if it is valid by itself, without this site's other policies.
 	return svc.Reconciler.AcceptsAlone(svc.key(r.Kind, r.Name), []byte(text))
 }
 
@@ -144,8 +149,8 @@ func (svc *Service) key(kind, name string) issue.Key {
 	return issue.Key{Issuer: svc.Site, Kind: kind, Name: name}
 }
 
-// OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, it must be
-// the newest version.
+// OwnPolicy returns the version history of a policy that this site's users have issued. If version is not 0, OwnPolicy
+// fails unless it is the newest version.
 func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.DocumentInfo, error) {
 	if err := svc.CheckEditable(kind, name); err != nil {
 		return nil, err
@@ -155,7 +160,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	case err != nil:
 		return nil, err
 	case history.Newest() == nil && svc.isKnownOnlyBelow(kind, name):
-		_, err = svc.find(svc.Site.String(), kind, name) // called only for its error message
+		// find explains why the policy is unavailable; it succeeds only if the policy was issued just now
+		_, err = svc.find(svc.Site.String(), kind, name)
 		return nil, cmp.Or(err, badRequestf("%s %s has just been issued: try again", kind, name))
 	case history.Newest() == nil:
 		return nil, api.Problemf(api.CodeNotFound, "see: fengsui policy list; one from above can only be held",
@@ -168,8 +174,8 @@ func (svc *Service) OwnPolicy(kind, name string, version uint64) (*issue.Documen
 	return history, nil
 }
 
-// isKnownOnlyBelow reports whether sites below hold a policy of this site that this site itself has no version of, as
-// after a restore.
+// isKnownOnlyBelow reports whether this site issued a policy that only the sites below still hold. This can happen
+// after this site was restored from a backup.
 func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 	history, err := svc.Store.DocumentInfo(svc.key(kind, name))
 	if err != nil || history.Newest() != nil {
@@ -181,18 +187,21 @@ func (svc *Service) isKnownOnlyBelow(kind, name string) bool {
 
 // Act performs an action on a policy. verb is pause or resume for a roll-out, withdraw, hold (pin this site to a
 // version) or release (end the hold).
-func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.PolicyAct) (none api.Policy, err error) {
+func (svc *Service) Act(
+	ctx context.Context, verb, kind, name string, action api.PolicyAction,
+) (noPolicy api.Policy, err error) {
 	if verb == "hold" || verb == "release" {
-		return svc.setHold(ctx, verb == "hold", kind, name, act)
+		return svc.setHold(ctx, verb == "hold", kind, name, action)
 	}
-	// After a restore, only the sites below may have the policy. It can still be withdrawn.
-	if verb == "withdraw" && act.Version == 0 && svc.CheckEditable(kind, name) == nil &&
-		svc.isKnownOnlyBelow(kind, name) {
+	// After this site was restored from a backup, only the sites below may still have the policy. It can be withdrawn
+	// nevertheless.
+	withdrawsAnyVersion := verb == "withdraw" && action.Version == 0
+	if withdrawsAnyVersion && svc.CheckEditable(kind, name) == nil && svc.isKnownOnlyBelow(kind, name) {
 		return svc.publish(ctx, issue.Draft{Kind: kind, Name: name, Terms: &wire.Terms{Withdrawn: true}})
 	}
-	history, err := svc.OwnPolicy(kind, name, act.Version)
+	history, err := svc.OwnPolicy(kind, name, action.Version)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	if verb == "withdraw" {
 		return svc.Restore(ctx, history, nil)
@@ -200,12 +209,13 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 	progress := history.Current()
 	pause := verb == "pause"
 	if !issue.Unfinished(history.Newest(), progress) {
-		return none, api.Problemf(api.CodeConflict, "see: fengsui policy status",
+		return noPolicy, api.Problemf(api.CodeConflict, "see: fengsui policy status",
 			"%s %s version %d is not rolling out", kind, name, history.Newest().Version)
 	}
 	if progress.Paused != pause {
 		progress.Paused = pause
 		if !pause {
+			// Ignore the failures that stopped the roll-out, so that they do not stop it again.
 			excuseFailures(progress)
 		}
 		err = svc.publishProgress(ctx, history, progress)
@@ -217,15 +227,17 @@ func (svc *Service) Act(ctx context.Context, verb, kind, name string, act api.Po
 // policy.
 func (svc *Service) Restore(
 	ctx context.Context, history *issue.DocumentInfo, earlier *wire.StoredDocument,
-) (none api.Policy, err error) {
+) (noPolicy api.Policy, err error) {
 	newest := history.Newest()
+	// Body returns an empty body if earlier is nil.
 	body, err := svc.Store.Body(earlier)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	var draft issue.Draft
 	if earlier == nil {
 		draft = issue.ReissueDraft(newest, nil)
+		// Terms say where and when a policy applies. A withdrawal keeps only the target sites.
 		draft.Terms = &wire.Terms{
 			Withdrawn: true,
 			Tiers:     draft.Terms.Tiers,
@@ -235,44 +247,48 @@ func (svc *Service) Restore(
 	} else {
 		draft = issue.ReissueDraft(earlier.GetHeader(), body)
 		draft.Terms.Rollout = nil
+		// Base is the version that stays in force while this one waits for its start time or its dependencies.
 		draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	}
-	// rolling back an unfinished roll-out is always allowed
-	if err := svc.checkNeeds(issue.KeyOf(newest),
-		draft.Terms); err != nil && !issue.Unfinished(newest, history.Progress) {
-		return none, err
+	// Refuse terms that would leave some policy waiting forever for a dependency. An unfinished roll-out is exempt, so
+	// that it can always be rolled back.
+	err = svc.checkDependencies(issue.KeyOf(newest), draft.Terms)
+	if err != nil && !issue.Unfinished(newest, history.Progress) {
+		return noPolicy, err
 	}
 	draft.Replaces = newest.Version
 	return svc.publish(ctx, draft)
 }
 
+// setHold pins this site to one version of a policy or, if on is false, ends the pin. Version 0 means the version that
+// is now in force.
 func (svc *Service) setHold(
-	ctx context.Context, on bool, kind, name string, act api.PolicyAct,
-) (none api.Policy, err error) {
+	ctx context.Context, on bool, kind, name string, action api.PolicyAction,
+) (noPolicy api.Policy, err error) {
 	if err := svc.CheckEditable(kind, name); err != nil {
-		return none, err
+		return noPolicy, err
 	}
-	history, err := svc.find(act.Issuer, kind, name)
+	history, err := svc.find(action.Issuer, kind, name)
 	if err != nil {
-		return none, err
+		return noPolicy, err
 	}
 	key := issue.KeyOf(history.Newest())
 	out := PolicyOf(history.Newest())
 	var hold *issue.Hold
 	if on {
-		if strings.TrimSpace(act.Why) == "" {
-			return none, badRequestf("a hold needs its reason: the issuer reads it")
+		if strings.TrimSpace(action.Why) == "" {
+			return noPolicy, badRequestf("a hold needs its reason: the issuer reads it")
 		}
-		hold = (&issue.Hold{Version: act.Version, Why: act.Why})
-		if act.Version == 0 {
+		hold = &issue.Hold{Version: action.Version, Why: action.Why}
+		if action.Version == 0 {
 			hold.Version = svc.Reconciler.InForce(key)
 		}
-		out.Hold = &api.PolicyAct{Version: hold.Version, Why: hold.Why}
+		out.Hold = &api.PolicyAction{Version: hold.Version, Why: hold.Why}
 	}
 	return out, svc.committedOrRefused(ctx, svc.Store.SetHold(ctx, key, hold))
 }
 
-// committedOrRefused is like Committed, for a command that the ledger may refuse.
+// committedOrRefused is like Committed, for a command that the ledger (the site's replicated state) may refuse.
 func (svc *Service) committedOrRefused(ctx context.Context, err error) error {
 	if refusal := new(ledger.Refusal); errors.As(err, &refusal) {
 		return api.Problemf(api.CodeRefused, "", "%s", refusal.Text)
@@ -301,10 +317,10 @@ func (svc *Service) SetLabel(ctx context.Context, l api.PolicyLabel) error {
 			return err
 		}
 	}
-	return svc.committedOrRefused(ctx, svc.Store.SetLabel(ctx, l.Label, distinct(l.Sites)))
+	return svc.committedOrRefused(ctx, svc.Store.SetLabel(ctx, l.Label, sortedUnique(l.Sites)))
 }
 
-func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
+func sortedUnique(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 
 // parseSubtreeSite parses a site code, which must be in this site's subtree.
 func (svc *Service) parseSubtreeSite(fieldName, code string) (identity.Site, error) {

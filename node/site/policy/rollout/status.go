@@ -17,6 +17,7 @@ import (
 	"fengsui/node/site/thirdparty"
 )
 
+// timeOf converts Unix nanoseconds to a time. It returns the zero time for 0.
 func timeOf(ns int64) time.Time {
 	if ns == 0 {
 		return time.Time{}
@@ -26,7 +27,8 @@ func timeOf(ns int64) time.Time {
 
 func stateName(s wire.State) string { return strings.ToLower(strings.TrimPrefix(s.String(), "STATE_")) }
 
-// PolicyOf converts a version of a policy to its API form.
+// PolicyOf converts a version of a policy to its API form. A policy is a document that a site issues to itself and the
+// sites below it. Its terms say where and when it applies.
 func PolicyOf(d *wire.Document) api.Policy {
 	t := issue.TermsOf(d)
 	out := api.Policy{
@@ -41,6 +43,7 @@ func PolicyOf(d *wire.Document) api.Policy {
 		Withdrawn: t.Withdrawn,
 		Terms:     api.PolicyTerms{Labels: t.Labels, From: timeOf(t.NotBefore), Until: timeOf(t.NotAfter)},
 	}
+	// The terms number the tiers (province, city, county) from 1.
 	for i, name := range tiers() {
 		if slices.Contains(t.Tiers, uint32(i+1)) {
 			out.Terms.Tiers = append(out.Terms.Tiers, name)
@@ -85,8 +88,8 @@ func (svc *Service) Online(ctx context.Context) map[string]bool {
 
 func (svc *Service) targetSites(doc *wire.Document, all []api.TopologySite) []api.TopologySite {
 	return slices.DeleteFunc(slices.Clone(all), func(s api.TopologySite) bool {
-		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) ||
-			s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
+		unsupported := s.ThirdParty && !thirdparty.IsSupportedKind(doc.GetKind())
+		return !issue.AppliesTo(svc.Tree, doc, identity.Site(s.Site)) || unsupported
 	})
 }
 
@@ -98,7 +101,8 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 	}
 	docs = slices.DeleteFunc(docs, func(doc *wire.StoredDocument) bool {
 		h := doc.GetHeader()
-		return h.GetKind() != kind || h.GetName() != name || issuer != "" && h.GetIssuer() != issuer
+		otherIssuer := issuer != "" && h.GetIssuer() != issuer
+		return h.GetKind() != kind || h.GetName() != name || otherIssuer
 	})
 	if len(docs) == 1 {
 		return svc.Store.DocumentInfo(issue.KeyOf(docs[0].GetHeader()))
@@ -107,11 +111,9 @@ func (svc *Service) find(issuer, kind, name string) (*issue.DocumentInfo, error)
 		return nil, api.Problemf(api.CodeConflict, "specify the issuer", "%s and %s have both issued %s/%s",
 			docs[0].Header.Issuer, docs[1].Header.Issuer, kind, name)
 	}
-	if v, err := svc.Store.Highest(issue.Key{
-		Issuer: cmp.Or(identity.Site(issuer), svc.Site),
-		Kind:   kind,
-		Name:   name,
-	}); err != nil || v > 0 {
+	// After a restore, other sites may hold versions of a policy that this site no longer has.
+	key := issue.Key{Issuer: cmp.Or(identity.Site(issuer), svc.Site), Kind: kind, Name: name}
+	if v, err := svc.Store.Highest(key); err != nil || v > 0 {
 		return nil, api.Problemf(api.CodeNotFound, "issue it again: those below take the next version",
 			"%s/%s is not at this site, but others hold it up to version %d: it came after the backup this site was restored from",
 			kind, name, v)
@@ -130,14 +132,14 @@ func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error
 }
 
 // Status returns the state of a policy at every site and node.
-func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (none api.PolicyStatus, err error) {
+func (svc *Service) Status(ctx context.Context, issuer, kind, name string) (empty api.PolicyStatus, err error) {
 	history, err := svc.find(issuer, kind, name)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	s, err := svc.statusReader(ctx)
 	if err != nil {
-		return none, err
+		return empty, err
 	}
 	return s.status(history)
 }
@@ -156,53 +158,56 @@ func (svc *Service) Policies(ctx context.Context) ([]api.Policy, error) {
 // statusReader computes the status of policies from a snapshot of the tree of sites.
 type statusReader struct {
 	*Service
-	all        []api.TopologySite
+	sites      []api.TopologySite
 	isDeparted func(site, node string) bool
 
 	// These indexes avoid scanning all sites for each policy, because there may be one policy per site.
-	nonReporting map[string]bool         // sites that cannot currently report policy states
-	below        map[identity.Site][]int // for each code, the indexes in all of the sites that may be below it
+	nonReporting map[string]bool // sites that cannot currently report policy states
+	// For each site code, this holds the indexes (into sites) of that site and of the sites that are or once were below
+	// it.
+	siteIndexesBelow map[identity.Site][]int
 }
 
 func (svc *Service) statusReader(ctx context.Context) (s statusReader, err error) {
 	s.Service = svc
-	all, err := svc.subtreeSites(ctx)
+	sites, err := svc.subtreeSites(ctx)
 	if err == nil {
 		s.isDeparted, err = svc.Departed()
 	}
-	return s.withSites(all), err
+	return s.withSites(sites), err
 }
 
 // withSites returns a copy of s that covers only the given sites.
 func (s statusReader) withSites(sites []api.TopologySite) statusReader {
-	s.all = sites
+	s.sites = sites
 	s.nonReporting = map[string]bool{}
-	s.below = map[identity.Site][]int{}
+	s.siteIndexesBelow = map[identity.Site][]int{}
 	topo := s.Tree.Document()
-	for i, site := range s.all {
+	for i, site := range s.sites {
 		s.nonReporting[site.Site] = !canReportPolicies(site)
 		for _, above := range topo.Ancestors(identity.Site(site.Site)) {
-			s.below[above] = append(s.below[above], i)
+			s.siteIndexesBelow[above] = append(s.siteIndexesBelow[above], i)
 		}
 	}
 	return s
 }
 
-// candidates lists the sites that a policy's targets may include, in the order of s.all.
+// candidates lists the sites that a policy's targets may include, in the order of s.sites. It is a quick preselection,
+// which targetSites narrows down to the exact set.
 func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 	if len(doc.GetTargets()) == 0 {
-		return s.all
+		return s.sites
 	}
 	var positions []int
 	for _, target := range doc.GetTargets() {
 		if identity.Site(target).Prefix() == "" { // the whole country
-			return s.all
+			return s.sites
 		}
-		positions = append(positions, s.below[identity.Site(target)]...)
+		positions = append(positions, s.siteIndexesBelow[identity.Site(target)]...)
 	}
 	slices.Sort(positions)
 	for _, i := range slices.Compact(positions) {
-		list = append(list, s.all[i])
+		list = append(list, s.sites[i])
 	}
 	return list
 }
@@ -210,6 +215,7 @@ func (s statusReader) candidates(doc *wire.Document) (list []api.TopologySite) {
 func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatus)) error {
 	docs, err := s.Store.Documents()
 	for _, doc := range docs {
+		// Skip the documents that only record the progress of a roll-out.
 		if strings.HasPrefix(doc.GetHeader().GetKind(), issue.ProgressPrefix) {
 			continue
 		}
@@ -226,26 +232,31 @@ func (s statusReader) eachPolicy(yield func(*issue.DocumentInfo, api.PolicyStatu
 	return err
 }
 
+// status returns the state of a policy's newest version at every node and site. It also counts the nodes
+// (Policy.States) and the sites (Policy.Sites) in each state.
 func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, error) {
 	newest := history.Newest()
 	out := api.PolicyStatus{Policy: PolicyOf(newest), Nodes: []api.PolicyState{}, Sites: []api.PolicySite{}}
 	out.Policy.States = map[string]int{}
 	out.Policy.Sites = map[string]int{}
 	out.Policy.Rollout = rolloutOf(history)
+	// A hold pins this site to one version of the policy.
 	if h := history.Hold; h != nil {
-		out.Policy.Hold = &api.PolicyAct{Version: h.Version, Why: h.Why}
+		out.Policy.Hold = &api.PolicyAction{Version: h.Version, Why: h.Why}
 	}
 	for _, v := range history.Versions {
 		out.Versions = append(out.Versions, PolicyOf(v.GetHeader()))
 	}
 	states, err := s.Store.States(issue.KeyOf(newest))
-	reports := map[string][]*wire.DocumentState{}
+	reportsBySite := map[string][]*wire.DocumentState{}
 	for _, st := range states {
-		reports[st.Site] = append(reports[st.Site], st)
+		reportsBySite[st.Site] = append(reportsBySite[st.Site], st)
 	}
 	for _, st := range states {
-		// a site-level state says only that the site has received the policy
-		if st.Node == "" && len(reports[st.Site]) > 1 || s.isDeparted(st.Site, st.Node) {
+		// A report without a node name says only that the site has received the policy. It is left out once the site's
+		// nodes have reported. So is the report of a node that has left its site.
+		superseded := st.Node == "" && len(reportsBySite[st.Site]) > 1
+		if superseded || s.isDeparted(st.Site, st.Node) {
 			continue
 		}
 		state := stateName(st.State)
@@ -262,22 +273,30 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 			Reason:  st.Reason,
 			At:      timeOf(st.At),
 		})
-		// the site has moved since, and no longer reports on this policy
+		// A site that has moved in the tree may no longer be subject to this policy. It then stops reporting, so count
+		// its last report as ended.
 		if !issue.AppliesTo(s.Tree, newest, identity.Site(st.Site)) {
 			state = stateName(wire.StateEnded)
 		}
 		// A node counts as "pending" if it reported an older version, as "ahead" if it reported a newer one, and
 		// otherwise under its state.
-		out.Policy.States[[]string{"pending", state, "ahead"}[1+cmp.Compare(st.Version, newest.Version)]]++
+		switch {
+		case st.Version < newest.Version:
+			state = "pending"
+		case st.Version > newest.Version:
+			state = "ahead"
+		}
+		out.Policy.States[state]++
 	}
 	plan := issue.TermsOf(newest).Rollout
 	for _, site := range s.targetSites(newest, s.candidates(newest)) {
 		siteStatus := siteState(site, newest.Version,
-			slices.DeleteFunc(reports[site.Site], func(st *wire.DocumentState) bool {
+			slices.DeleteFunc(reportsBySite[site.Site], func(st *wire.DocumentState) bool {
 				return s.isDeparted(st.Site, st.Node)
 			}))
 		addHealth(&siteStatus, site, newest)
 		if plan != nil {
+			// The API numbers the waves of a roll-out from 1.
 			siteStatus.Wave = issue.WaveOf(plan, identity.Site(site.Site)) + 1
 		}
 		out.Sites = append(out.Sites, siteStatus)
@@ -287,47 +306,63 @@ func (s statusReader) status(history *issue.DocumentInfo) (api.PolicyStatus, err
 	return out, err
 }
 
-// siteState combines the reports of a site's nodes into one state: that of the live node that is furthest behind.
+// siteState combines the reports of a site's nodes on one version into one state: that of the live node that is
+// furthest behind. Without any report the state is "issued", or "received" if only the site's receipt of the version is
+// known.
 func siteState(site api.TopologySite, version uint64, reports []*wire.DocumentState) api.PolicySite {
 	out := api.PolicySite{Site: site.Site, Name: site.Name, State: "issued"}
-	order := []wire.State{
+	// statesWorstFirst lists the states from the furthest behind to the furthest ahead. StateHeld means that the site
+	// has pinned another version.
+	statesWorstFirst := []wire.State{
 		wire.StateRefused, wire.StateHeld, wire.StateWaiting, wire.StateReceived, wire.StateEnded, wire.StateApplied,
+	}
+	isWorse := func(a, b *wire.DocumentState) bool {
+		if a.State == b.State {
+			return a.At > b.At
+		}
+		return slices.Index(statesWorstFirst, a.State) < slices.Index(statesWorstFirst, b.State)
 	}
 	var worst *wire.DocumentState
 	reported := map[string]bool{}
-	for _, s := range reports {
-		if isReachable(site) &&
-			slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool { return n.Name == s.Node && !n.Alive }) {
+	for _, report := range reports {
+		// Ignore the report of a dead node. The list of nodes is used for this only while the site is reachable.
+		isDeadReporter := func(n api.TopologyNode) bool { return n.Name == report.Node && !n.Alive }
+		if isReachable(site) && slices.ContainsFunc(site.Nodes, isDeadReporter) {
 			continue
 		}
-		// The version in force at the site starts as the highest that a node reports.
-		out.VersionInForce = max(out.VersionInForce, s.InForce)
-		if s.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
-			out.VersionInForce = max(out.VersionInForce, s.Version)
+		// Find the highest version that any node has in force. It is the site's version in force, unless the worst
+		// report names one (see below).
+		out.VersionInForce = max(out.VersionInForce, report.InForce)
+		if report.State == wire.StateApplied { // third-party platforms and older releases do not report InForce
+			out.VersionInForce = max(out.VersionInForce, report.Version)
+		}
+		// Ignore reports on other versions, and unknown states.
+		if report.Version != version || !slices.Contains(statesWorstFirst, report.State) {
+			continue
 		}
 		switch {
-		// Ignore reports on other versions, and unknown states.
-		case s.Version != version || !slices.Contains(order, s.State):
-		case s.Node == "" && s.State == wire.StateReceived:
+		// This report is the site's receipt of the version, not the state of a node.
+		case report.Node == "" && report.State == wire.StateReceived:
 			out.State = "received"
-			out.Received = timeOf(s.At)
+			out.Received = timeOf(report.At)
 		default:
-			reported[s.Node] = true
-			// The worst report is the one whose state comes first in order. Among equal states it is the latest.
-			if worst == nil ||
-				cmp.Or(cmp.Compare(slices.Index(order, s.State), slices.Index(order, worst.State)),
-					cmp.Compare(worst.At, s.At)) < 0 {
-				worst = s
+			reported[report.Node] = true
+			// The worst report is the one whose state is furthest behind. Among equal states it is the latest.
+			if worst == nil || isWorse(report, worst) {
+				worst = report
 			}
 		}
 	}
 	out.At = out.Received
 	if worst != nil {
-		out.State, out.Reason, out.At, out.VersionInForce = stateName(worst.State), worst.Reason, timeOf(worst.At),
-			cmp.Or(worst.InForce, out.VersionInForce)
+		out.State = stateName(worst.State)
+		out.Reason = worst.Reason
+		out.At = timeOf(worst.At)
+		out.VersionInForce = cmp.Or(worst.InForce, out.VersionInForce)
 		hasUnreportedNode := slices.ContainsFunc(site.Nodes, func(n api.TopologyNode) bool {
 			return n.Alive && !reported[n.Name]
 		})
+		// The site has not reached a final state while one of its live nodes has yet to report.
 		if hasUnreportedNode && (worst.State == wire.StateApplied || worst.State == wire.StateEnded) {
 			out.State = "received"
 		}
@@ -345,8 +380,8 @@ func isPending(state string) bool {
 	return state == "issued" || state == "received" || state == "waiting"
 }
 
-// aheadNotice returns a notice if other nodes hold versions that this site does not know, or "". They keep those
-// versions until a newer one arrives.
+// aheadNotice returns a notice if other nodes hold newer versions than this site knows, and "" otherwise. Those nodes
+// keep their versions until a still newer one arrives.
 func aheadNotice(s api.PolicyStatus, site string) string {
 	n := s.Policy.States["ahead"]
 	if n == 0 {
@@ -365,12 +400,15 @@ func aheadNotice(s api.PolicyStatus, site string) string {
 }
 
 // rolloutOf returns the roll-out of the newest version, or the roll-out that the newest version interrupted. It returns
-// nil if there is neither.
-func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
-	rolledOut := d
-	if issue.TermsOf(d.Newest()).Rollout == nil {
-		rolledOut = (&issue.DocumentInfo{Versions: d.Versions[1:], Progress: d.Progress})
-		if !issue.Unfinished(rolledOut.Newest(), d.Progress) {
+// nil if there is neither. A roll-out delivers a version in waves of sites, and each wave must pass a health check,
+// called the gate.
+func rolloutOf(history *issue.DocumentInfo) *api.Rollout {
+	// rolledOut is the history whose newest version has the roll-out. If the policy's newest version has none, that is
+	// the history without it (Versions is ordered newest first).
+	rolledOut := history
+	if issue.TermsOf(history.Newest()).Rollout == nil {
+		rolledOut = &issue.DocumentInfo{Versions: history.Versions[1:], Progress: history.Progress}
+		if !issue.Unfinished(rolledOut.Newest(), history.Progress) {
 			return nil
 		}
 	}
@@ -387,7 +425,8 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 	if terms.Rollout.RollBack {
 		out.OnFailure = "rollback"
 	}
-	// Each wave opens when the previous one passes. The zeros pad the times of waves that have not passed.
+	// Each wave opens when the previous one passes, so wave i opens at times[i] and passes at times[i+1]. The trailing
+	// zeros stand for the waves that have not passed.
 	times := slices.Concat([]int64{terms.Rollout.Begins}, progress.Passed, make([]int64, len(terms.Rollout.Waves)))
 	for i, w := range terms.Rollout.Waves {
 		out.Waves = append(out.Waves, api.RolloutWave{
@@ -396,16 +435,17 @@ func rolloutOf(d *issue.DocumentInfo) *api.Rollout {
 			Passed: timeOf(times[i+1]),
 		})
 	}
+	interrupted := rolledOut != history
 	switch {
-	// The newest version interrupted the roll-out. That is a rollback if it withdraws the policy or restores the
-	// content of the base version.
-	case rolledOut != d &&
-		(issue.TermsOf(d.Newest()).Withdrawn ||
-			bytes.Equal(d.Newest().BodyDigest, d.Version(terms.Base).GetHeader().GetBodyDigest())):
+	// An interruption is a rollback if the newest version withdraws the policy, or restores the content of the base
+	// version, which is the version from before the roll-out.
+	case interrupted &&
+		(issue.TermsOf(history.Newest()).Withdrawn ||
+			bytes.Equal(history.Newest().BodyDigest, history.Version(terms.Base).GetHeader().GetBodyDigest())):
 		out.State = "rolled-back"
-	case rolledOut != d:
+	case interrupted:
 		out.State = "replaced"
-	case !issue.Unfinished(d.Newest(), progress):
+	case !issue.Unfinished(history.Newest(), progress):
 		out.State = "finished"
 	case progress.Paused:
 		out.State = "paused"

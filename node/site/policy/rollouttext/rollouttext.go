@@ -33,18 +33,20 @@ func Terms(printer i18n.Printer, p api.Policy) string {
 		return printer.T("withdrawn")
 	}
 	var parts []string
-	add := func(word string, values ...string) {
+	// addTerm omits a term that is not set. Its value is then empty, or "-" for a zero time.
+	addTerm := func(prefix string, values ...string) {
 		if joined := strings.Join(values, " "); joined != "" && joined != "-" {
-			parts = append(parts, printer.T(word)+joined)
+			parts = append(parts, printer.T(prefix)+joined)
 		}
 	}
-	add("", p.Targets...)
-	add("tier ", p.Terms.Tiers...)
-	add("label ", p.Terms.Labels...)
-	add("", printer.T(p.Terms.Binding))
-	add("from ", command.FormatTime(p.Terms.From))
-	add("until ", command.FormatTime(p.Terms.Until))
-	add("needs ", p.Terms.Needs...)
+	addTerm("", p.Targets...)
+	addTerm("tier ", p.Terms.Tiers...)
+	addTerm("label ", p.Terms.Labels...)
+	// Binding is "mandatory", "default" or empty. It limits how lower sites may deviate from the policy.
+	addTerm("", printer.T(p.Terms.Binding))
+	addTerm("from ", command.FormatTime(p.Terms.From))
+	addTerm("until ", command.FormatTime(p.Terms.Until))
+	addTerm("needs ", p.Terms.Needs...)
 	return terminal.Clean(strings.Join(parts, ", "))
 }
 
@@ -69,6 +71,8 @@ func Heading(w io.Writer, s api.PolicyStatus) {
 	}
 }
 
+// describeStage describes the state of a roll-out. A roll-out applies a version to the sites in successive groups,
+// called waves. The current wave is the first one that has not passed its health check.
 func describeStage(r *api.Rollout) string {
 	currentWave := slices.IndexFunc(r.Waves, func(w api.RolloutWave) bool { return w.Passed.IsZero() })
 	if currentWave < 0 {
@@ -77,8 +81,8 @@ func describeStage(r *api.Rollout) string {
 	return fmt.Sprintf("%s in wave %d of %d", strings.ReplaceAll(r.State, "-", " "), currentWave+1, len(r.Waves))
 }
 
-// gateFailures describes the measures that exceed their limits at the gate, the health check that a wave of sites must
-// pass.
+// gateFailures describes each measurement, such as the alert rate, that exceeds its limit at the gate. The gate is the
+// health check that a wave of sites must pass.
 func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	units := map[string]string{"alerts": " times the usual", "drops": " points more", "cpu": " points more"}
 	for _, g := range r.Gate {
@@ -90,7 +94,8 @@ func gateFailures(printer i18n.Printer, r *api.Rollout) (list []string) {
 	return list
 }
 
-// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically.
+// triggersRollback reports whether the gate has failed in a way that rolls the version back automatically. The measure
+// "stalled", which counts the sites for which a wave has waited too long, never causes a rollback.
 func triggersRollback(r *api.Rollout) bool {
 	return r.OnFailure == "rollback" &&
 		slices.ContainsFunc(r.Gate, func(g api.GateReading) bool { return g.Value > g.Limit && g.Measure != "stalled" })
@@ -99,10 +104,11 @@ func triggersRollback(r *api.Rollout) bool {
 // Status prints one line per site or, if nodes is set, per node.
 func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	if nodes {
+		// In a header, ">" aligns the column to the right, and "…" allows it to be truncated.
 		t := terminal.NewTable("site", "node", "version>", "state", "at", "reason…")
 		for _, n := range s.Nodes {
 			t.Row(n.Site, n.Node, n.Version, command.Word(n.State), command.FormatTime(n.At),
-				reason(w, n.State, n.Reason))
+				translateReason(w, n.State, n.Reason))
 		}
 		return t.Print(w)
 	}
@@ -110,22 +116,27 @@ func Status(w io.Writer, s api.PolicyStatus, nodes bool) error {
 	for _, site := range s.Sites {
 		t.Row(site.Site, orDash(site.Wave), orDash(site.VersionInForce), command.Word(site.State),
 			command.FormatTime(site.At),
-			command.Word(site.Health), reason(w, site.State, site.Reason))
+			command.Word(site.Health), translateReason(w, site.State, site.Reason))
 	}
 	return t.Print(w)
 }
 
-// reason translates a reason reported by a node. The reason for a hold is a user's text, and is not translated.
-func reason(w io.Writer, state, text string) string {
+// translateReason translates a reason reported by a node. The states "held" and "holds" mean that a user has pinned the
+// site to an earlier version. The reason is then that user's text, and is not translated.
+func translateReason(w io.Writer, state, text string) string {
 	if state == "held" || state == "holds" {
 		return text
 	}
 	return translator(w).Message(text)
 }
 
-// Pending describes the work that is still in progress, or returns "" if there is none.
+// Pending describes the work that is still in progress, or returns "" if there is none. Policy.Sites counts the sites
+// by state.
 func Pending(s api.PolicyStatus) string {
-	if r := s.Policy.Rollout; r != nil && (r.State == "running" || r.State == "paused" && triggersRollback(r)) {
+	r := s.Policy.Rollout
+	aboutToRollBack := r != nil && r.State == "paused" && triggersRollback(r)
+	running := r != nil && r.State == "running"
+	if running || aboutToRollBack {
 		return fmt.Sprintf("%s, applied at %d of %d sites", describeStage(r), s.Policy.Sites["applied"], len(s.Sites))
 	}
 	if n := s.Policy.Sites["issued"] + s.Policy.Sites["received"]; n > 0 {
@@ -137,7 +148,9 @@ func Pending(s api.PolicyStatus) string {
 // Failure returns an error if a policy has failed to reach its targets.
 func Failure(s api.PolicyStatus) error {
 	r := s.Policy.Rollout
-	if r != nil && (r.State == "paused" || r.State == "rolled-back" && triggersRollback(r)) {
+	paused := r != nil && r.State == "paused"
+	rolledBackByGate := r != nil && r.State == "rolled-back" && triggersRollback(r)
+	if paused || rolledBackByGate {
 		return fmt.Errorf("the roll-out of version %d was %s", r.Version, describeStage(r))
 	}
 	if n := s.Policy.Sites["refused"]; n > 0 {
@@ -149,12 +162,16 @@ func Failure(s api.PolicyStatus) error {
 	return nil
 }
 
-// Check prints the result of checking a draft.
+// Check prints the result of checking a draft policy. The column "cost" is the number of steps per packet that the
+// draft's rules would take.
+//
+// With dryRun, Check also compares the hits on sampled traffic under the policy in force ("now") and under the draft
+// ("then"). The column "a day" scales the draft's hits to all traffic of one day.
 func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	changes, printer := c.Changes, translator(w)
 	if changes.Refusal == "" {
 		fmt.Fprint(w, printer.Sprintf("%d entries, %d before: %d added, %d changed, %d removed\n", changes.After,
-			changes.Before,
+			changes.EntriesBefore,
 			changes.Added, changes.Changed, changes.Removed))
 	}
 	if changes.Shrinks {
@@ -172,14 +189,16 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	for _, s := range c.Sites {
 		row := []any{s.Site, orDash(s.Wave), command.Word(s.State), orDash(s.Cost)}
 		if run := s.DryRun; dryRun && run != nil && run.Packets > 0 {
-			row, hits = append(row, run.Packets, run.Before, run.After, "-"), append(hits, run.Hits...)
+			var perDay any = "-"
 			if run.PerDay != nil {
-				row[len(row)-1] = *run.PerDay
+				perDay = *run.PerDay
 			}
+			row = append(row, run.Packets, run.Before, run.After, perDay)
+			hits = append(hits, run.Hits...)
 		} else if dryRun {
 			row = append(row, "-", "-", "-", "-")
 		}
-		t.Row(append(row, reason(w, s.State, s.Reason))...)
+		t.Row(append(row, translateReason(w, s.State, s.Reason))...)
 	}
 	if err := t.Print(w); err != nil || len(hits) == 0 {
 		return err

@@ -65,7 +65,8 @@ func IsArchive(content []byte) bool {
 		n, _ := io.ReadFull(z, head) // a short read means that it is not an archive
 		return isTar(head[:n])
 	}
-	return isZip(content) && !IsOOXMLOrODF(content) || isTar(content)
+	isPlainZip := isZip(content) && !IsOOXMLOrODF(content)
+	return isPlainZip || isTar(content)
 }
 
 // unpackBudget counts the bytes and files unpacked so far, to enforce the limits.
@@ -132,7 +133,7 @@ func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) 
 		return nil, isArchive, fmt.Errorf("%s %w", f.Name, err)
 	}
 	if isArchive {
-		// macOS adds such a metadata file for every file
+		// Drop the "._" metadata files that macOS adds for every file.
 		files = slices.DeleteFunc(files, func(f File) bool { return strings.HasPrefix(path.Base(f.Name), "._") })
 		slices.SortStableFunc(files, func(x, y File) int { return strings.Compare(x.Name, y.Name) })
 	}
@@ -140,7 +141,8 @@ func (b *unpackBudget) unpack(f File) (files []File, isArchive bool, err error) 
 }
 
 func (b *unpackBudget) untar(r io.Reader) (files []File, err error) {
-	for archive := tar.NewReader(r); ; {
+	archive := tar.NewReader(r)
+	for {
 		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			_, err = b.read(r) // read to the end, where gzip verifies its checksum

@@ -20,7 +20,8 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// ErrEmpty means that an archive or a folder has no file of the wanted kind.
+// ErrEmpty means that an archive or a folder has no file of the wanted kind. Its text is the middle of a sentence, such
+// as "rules.zip holds no *.rules file".
 var ErrEmpty = errors.New("holds no")
 
 // Input is a file or an archive, or a folder with its files.
@@ -29,7 +30,8 @@ type Input struct {
 	Folder []File // named by their paths in the folder; nil for a file
 }
 
-// part is one input file of a policy.
+// part is one input file of a policy. A policy is a document that configures detection, such as a rule set or a list of
+// indicators. Its kind is one of the policy.Kind constants.
 type part struct {
 	File
 	container string // name of the archive or folder
@@ -43,8 +45,8 @@ func IsWanted(kind, name string) bool {
 	ext := strings.ToLower(path.Ext(name))
 	switch kind {
 	case policy.KindRuleset:
-		// ConfKind recognizes configuration files by name, and returns "" for other files. Class stands for
-		// classification.config.
+		// override.ConfKind returns the kind of a Suricata configuration file from its name, or "" for any other file.
+		// A rule set includes only the kind override.Class, which is classification.config.
 		return ext == ".rules" || override.ConfKind(name) == override.Class
 	case policy.KindOverrides:
 		return ext == ".overrides" || override.ConfKind(name) != ""
@@ -55,7 +57,10 @@ func IsWanted(kind, name string) bool {
 	return !strings.HasPrefix(path.Base(name), ".") && !strings.HasPrefix(path.Base(name), "~$")
 }
 
+// collectParts expands the inputs into a list of files. From archives and folders it takes only the files that the kind
+// of policy wants. A file that is given directly is always included.
 func collectParts(kind string, inputs []Input) (all []part, err error) {
+	// All inputs share one limit on the unpacked size.
 	b := &unpackBudget{}
 	for _, in := range inputs {
 		files := in.Folder
@@ -67,6 +72,7 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 			}
 		}
 		if !isContainer {
+			// For a file that is not an archive, unpack returns that file alone, decompressed if necessary.
 			all = append(all, part{File: files[0]})
 			continue
 		}
@@ -88,7 +94,8 @@ func collectParts(kind string, inputs []Input) (all []part, err error) {
 	return all, nil
 }
 
-// Join builds the body of a policy. A single plain file of rules is left unchanged.
+// Join combines input files into the body of a policy of the given kind. A single plain file of rules is left
+// unchanged.
 func Join(kind string, inputs []Input) ([]byte, error) {
 	all, err := collectParts(kind, inputs)
 	if err != nil {
@@ -103,6 +110,7 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 		return joinCatalog(all)
 	}
 	var body []byte
+	// The remaining kinds either concatenate their texts in body, or collect them in files to be bundled.
 	var files []sigma.File
 	for _, p := range all {
 		if kind == policy.KindIndicators {
@@ -117,11 +125,13 @@ func Join(kind string, inputs []Input) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", p.fullName(), err)
 		}
+		// These three kinds use the bundle format of Sigma rules, which keeps the files' names.
 		if kind == policy.KindSigma || kind == policy.KindScenario || kind == policy.KindBusiness {
 			files = append(files, sigma.File{Name: p.Name, Text: []byte(text)})
 			continue
 		}
 		body = endLine(body)
+		// Log mapping packs are YAML documents, which need a separator.
 		if len(body) > 0 && kind == policy.KindPacks {
 			body = append(body, "---\n"...)
 		}
@@ -157,8 +167,8 @@ func Files(kind string, inputs []Input) (files []File, err error) {
 // indicatorLine matches the start of a line such as "ip 203.0.113.7": a type and a value, separated by spaces or a tab.
 var indicatorLine = regexp.MustCompile(`^(?:[\w-]+ +[^\s,]|(?:ip|cidr|domain|url|ja3|ja4)\t\S*[.:\d])`)
 
-// Indicators decodes a list of indicators. It refuses a table, which may carry sharing markings and dates that only an
-// intelligence import honours.
+// Indicators decodes a list of indicators. It refuses a table, because a table may have columns with sharing markings
+// (such as TLP) and dates. A list would lose them, so a table must be imported as threat intelligence instead.
 func Indicators(f File) ([]byte, error) {
 	errTable := fmt.Errorf("%s is a table or a workbook, not a list of lines such as \"ip 203.0.113.7\": load it with `fengsui intel import`",
 		f.Name)
@@ -200,24 +210,28 @@ func ClassLines(f File) (string, error) {
 
 // joinRules concatenates rule files, marking where each begins, and appends the classifications.
 func joinRules(all []part) (body []byte, err error) {
-	var classes [2]string // [0] from archives, [1] from files given directly, which take precedence
+	// Classifications from files that are given directly come last, so that they take precedence.
+	var classesFromContainers, classesGivenDirectly string
 	for _, p := range all {
-		switch kind := override.ConfKind(p.Name); {
-		case kind == override.Class:
+		confKind := override.ConfKind(p.Name)
+		if confKind == override.Class {
 			lines, err := ClassLines(File{p.fullName(), p.Content})
 			if err != nil {
 				return nil, err
 			}
 			if p.container == "" {
-				classes[1] += lines
+				classesGivenDirectly += lines
 			} else {
-				classes[0] += lines
+				classesFromContainers += lines
 			}
 			continue
-		case kind != "" && !strings.HasSuffix(p.Name, ".rules"):
+		}
+		if confKind != "" && !strings.HasSuffix(p.Name, ".rules") {
 			return nil, fmt.Errorf("%s holds overrides, not rules: issue it as a policy of the kind overrides, or run `fengsui override import`",
 				p.Name)
-		case len(all) > 1 || p.container != "":
+		}
+		// A single file that was given directly needs no line that marks its beginning.
+		if len(all) > 1 || p.container != "" {
 			body = append(endLine(body), override.FileLine(p.fullName())...)
 		}
 		text, err := Rules(File{p.fullName(), p.Content})
@@ -226,7 +240,7 @@ func joinRules(all []part) (body []byte, err error) {
 		}
 		body = append(body, text...)
 	}
-	if lines := classes[0] + classes[1]; lines != "" {
+	if lines := classesFromContainers + classesGivenDirectly; lines != "" {
 		body = append(endLine(body), lines...)
 	}
 	return body, nil
@@ -235,6 +249,7 @@ func joinRules(all []part) (body []byte, err error) {
 // Rules is like RuleText, but returns an error for a file that is not text.
 func Rules(f File) ([]byte, error) {
 	text := RuleText(f.Content)
+	// A NUL byte that remains near the start suggests a binary file. Decoding it yields the error to report.
 	if bytes.IndexByte(text[:min(len(text), 512)], 0) >= 0 {
 		if _, err := decode(f.Content); err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -253,6 +268,7 @@ func RuleText(content []byte) []byte {
 			return []byte(text)
 		}
 	}
+	// A file without line feeds may end its lines with carriage returns.
 	if !bytes.Contains(content, []byte("\n")) {
 		content = bytes.ReplaceAll(content, []byte("\r"), []byte("\n"))
 	}
@@ -263,10 +279,12 @@ func RuleText(content []byte) []byte {
 	var out []byte
 	for line := range bytes.Lines(content) {
 		// Convert a line only if it is a comment, or if all its invalid bytes are in text options.
-		if !utf8.Valid(line) &&
-			(bytes.HasPrefix(bytes.TrimSpace(line), []byte("#")) || utf8.Valid(textOptions.ReplaceAll(line, nil))) {
-			if text, err := decode(line); err == nil {
-				line = []byte(text)
+		if !utf8.Valid(line) {
+			isComment := bytes.HasPrefix(bytes.TrimSpace(line), []byte("#"))
+			if isComment || utf8.Valid(textOptions.ReplaceAll(line, nil)) {
+				if text, err := decode(line); err == nil {
+					line = []byte(text)
+				}
 			}
 		}
 		out = append(out, line...)
@@ -278,7 +296,8 @@ func RuleText(content []byte) []byte {
 var textOptions = regexp.MustCompile(
 	`(?:^|[(;])\s*(?:msg|metadata|reference|classtype|iprep|dataset|datarep)\s*:(?:\\;|[^;])*`)
 
-// Overrides reads lists of overrides, suricata-update's files and classification.config, in the order in which
+// Overrides reads changes to rules from three kinds of files: lists of overrides in this program's format,
+// suricata-update's configuration files, and classification.config. It returns the changes in the order in which
 // suricata-update applies them.
 func Overrides(inputs []Input) ([]override.Change, error) {
 	all, err := collectParts(policy.KindOverrides, inputs)
@@ -326,6 +345,9 @@ func joinOverrides(all []part) (body []byte, err error) {
 	return body, err
 }
 
+// joinCatalog merges vulnerability catalogues into one compressed catalogue. A warning package, which lists
+// vulnerabilities with the rules and indicators that detect attacks on them, is not merged. It must be the only input,
+// and is returned as JSON.
 func joinCatalog(all []part) ([]byte, error) {
 	merged := catalog.New()
 	for _, p := range all {

@@ -43,12 +43,14 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	var r rollingupgrade.Request
 	scope := f.String("scope", "site", "site or subtree")
-	show := upgradePrinter(f, true)
+	const isNewOrder = true
+	waitAndPrint := upgradePrinter(f, isNewOrder)
 	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
 	f.Alias("site", "target")
 	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
 	f.BoolVar(&r.AllowOlder, "older", false, "allow an earlier version, or one whose order is unknown")
+	// The numbers are the minimum and maximum count of arguments, where -1 means no limit.
 	if err := f.ParseArgs(args, 1, -1, "a bundle, or status, or cancel"); err != nil {
 		return err
 	}
@@ -78,11 +80,11 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 		r.Bundles = append(r.Bundles, name)
 	}
 	progress.Done()
-	s, err := Upgrade(ctx, c, r)
+	s, err := Upgrade.Call(ctx, c, api.BodyOf(r))
 	if err != nil {
 		return err
 	}
-	return show(ctx, c, s)
+	return waitAndPrint(ctx, c, s)
 }
 
 func confirmUpgrade(f *command.Flags, r rollingupgrade.Request) error {
@@ -120,26 +122,29 @@ func upgradeCancelCommand() command.Command {
 }
 
 func runUpgradeCall(
-	call func(context.Context, *api.Client) (rollingupgrade.Status, error),
+	endpoint api.Endpoint[api.NoInput, rollingupgrade.Status],
 ) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
-		show := upgradePrinter(f, false)
+		const isNewOrder = false
+		waitAndPrint := upgradePrinter(f, isNewOrder)
 		c, err := f.ParseAndDial(args, 0, 0, "")
 		if err != nil {
 			return err
 		}
-		s, err := call(ctx, c)
+		s, err := endpoint.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
-		return show(ctx, c, s)
+		return waitAndPrint(ctx, c, s)
 	}
 }
 
-// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome. A
-// node is overtaken if its program was installed after the order. For a new order that is an error, because the
-// requested upgrade did not happen.
+// upgradePrinter adds the flags for waiting, and returns a function that waits accordingly and prints the outcome.
+//
+// An order is a request to upgrade. A node is "overtaken" if its program was installed after the order was issued, so
+// that it runs another version than the ordered one. If isNewOrder is set, this command has just issued the order. An
+// overtaken node is then an error, because the requested upgrade did not happen.
 func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *api.Client, rollingupgrade.Status) error {
 	wait := f.Bool("wait", false, "follow it to its end")
 	timeout := f.Duration("timeout", time.Hour, "of waiting")
@@ -149,12 +154,12 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 			defer cancel()
 			s = followUpgrade(ctx, f.Env, c, s)
 		}
-		switch err := printUpgrade(f, s); {
-		case err != nil:
+		if err := printUpgrade(f, s); err != nil {
 			return err
-		case slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool {
-			return p.Stage == rollingupgrade.Failed
-		}):
+		}
+		hasFailed := func(p rollingupgrade.Progress) bool { return p.Stage == rollingupgrade.Failed }
+		switch {
+		case slices.ContainsFunc(s.Nodes, hasFailed):
 			return errors.New("it has failed on some nodes; fix the cause and order it again")
 		case isNewOrder && slices.ContainsFunc(s.Nodes, func(p rollingupgrade.Progress) bool { return p.Overtaken }):
 			return errors.New("some nodes were installed after this order, or their clocks are ahead; check the clocks and order it again")
@@ -165,6 +170,8 @@ func upgradePrinter(f *command.Flags, isNewOrder bool) func(context.Context, *ap
 	}
 }
 
+// followUpgrade polls the status until the upgrade or ctx ends, and prints each change in a node's progress. It returns
+// the last status received.
 func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingupgrade.Status) rollingupgrade.Status {
 	for !s.Ended() {
 		select {
@@ -172,14 +179,16 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 			return s
 		case <-time.After(500 * time.Millisecond):
 		}
-		next, err := UpgradeStatus(ctx, c)
+		next, err := UpgradeStatus.Call(ctx, c, api.NoInput{})
 		if err != nil { // the queried node restarts during its own turn
 			continue
 		}
 		for i, p := range next.Nodes {
-			if i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail {
-				fmt.Fprintln(e.Stderr, terminal.Clean(strings.TrimSuffix(e.Sprintf("%s/%s %s: %s", p.Site, p.Node,
-					stageWord(p), e.Message(p.Detail)), ": ")))
+			changed := i >= len(s.Nodes) || p.Stage != s.Nodes[i].Stage || p.Detail != s.Nodes[i].Detail
+			if changed {
+				line := e.Sprintf("%s/%s %s: %s", p.Site, p.Node, stageWord(p), e.Message(p.Detail))
+				line = strings.TrimSuffix(line, ": ") // if there is no detail
+				fmt.Fprintln(e.Stderr, terminal.Clean(line))
 			}
 		}
 		s = next
@@ -190,11 +199,13 @@ func followUpgrade(ctx context.Context, e command.Env, c *api.Client, s rollingu
 func printUpgrade(f *command.Flags, s rollingupgrade.Status) error {
 	switch {
 	case *f.JSON:
+		// Declare that the rows of the output are in the member "nodes" of the JSON object.
 		f.Rows("nodes")
 		return command.PrintJSON(f.Env.Stdout, s)
 	case s.Issuer == "":
 		f.Printf("no upgrade has been ordered\n")
 		return nil
+	// An order without a version is a cancellation.
 	case s.Version == "":
 		f.Printf("called off by %s at %s\n", s.Issuer, command.FormatTime(s.Ordered))
 	default:
@@ -272,11 +283,12 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	out := f.String("out", "", "file to write")
 	program := f.String("program", "", "program to pack")
 	f.StringVar(&c.Version, "version", "", "its version")
-	f.Func("with", "directory of more files", func(dir string) error { c.With = os.DirFS(dir); return nil })
+	f.Func("with", "directory of more files", func(dir string) error { c.ExtraFiles = os.DirFS(dir); return nil })
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}
-	if *keyFile == "" || *out == "" || *program != "" && c.Version == "" {
+	programLacksVersion := *program != "" && c.Version == ""
+	if *keyFile == "" || *out == "" || programLacksVersion {
 		return command.Usagef("want --key FILE --out FILE, and with --program its --version")
 	}
 	pass, err := passphrase()
@@ -303,7 +315,7 @@ func runBundleMake(_ context.Context, e command.Env, args []string) error {
 	if err := durable.WriteFile(*out, data, 0o644); err != nil {
 		return err
 	}
-	return printBundle(f, *out, data, key.Public().Fingerprint().String())
+	return verifyAndPrintBundle(f, *out, data, key.Public().Fingerprint().String())
 }
 
 func bundleVerifyCommand() command.Command {
@@ -325,12 +337,12 @@ func bundleVerifyCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			return printBundle(f, f.Args[0], data, *signer)
+			return verifyAndPrintBundle(f, f.Args[0], data, *signer)
 		},
 	}
 }
 
-func printBundle(f *command.Flags, name string, data []byte, signer string) error {
+func verifyAndPrintBundle(f *command.Flags, name string, data []byte, signer string) error {
 	b, err := bundle.Open(bytes.NewReader(data), int64(len(data)), []string{signer})
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)

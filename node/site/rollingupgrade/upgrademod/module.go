@@ -39,18 +39,29 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	if err := m.openReleases(); err != nil || !m.Standalone {
+	if err := m.openService(); err != nil {
 		return err
 	}
+	// Only a node that is alone in its process (Standalone) carries out upgrades.
+	if !m.Standalone {
+		return nil
+	}
 	releases, err := m.svc.Dir.State()
-	// The redo file is disabled during a trial, because a rollback may start an earlier release that cannot read it.
-	// The follower reports any error.
+	// A new release first runs on trial, and is rolled back if it is not healthy. The earlier release may be unable to
+	// read the redo file, which the state machine uses for crash recovery. That file is therefore disabled during a
+	// trial.
+	//
+	// It is also disabled if the release state cannot be read. That error is not returned here, because the Follower
+	// created below reports it.
 	m.mesh.State.AvoidRedo(err != nil || releases.Trial != nil)
-	// Starts does not include this start yet. It is counted when the node has joined its cluster.
+	// Starts returns the number of earlier starts of this node. The current start is counted only once the node has
+	// joined its cluster.
 	starts, err := m.Cred.Starts()
 	if err != nil {
 		return err
 	}
+	// The follower carries out upgrade orders on this node. It is unrelated to Raft followers. It calls Confirmed when
+	// a release has passed its trial.
 	follower := &rollingupgrade.Follower{
 		Node:       m.Config.Node,
 		Version:    m.Version,
@@ -64,7 +75,9 @@ func (m *Module) open(h *module.Host) error {
 		FirstStart: starts == 0,
 	}
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "upgrade",
+		Name: "upgrade",
+		// Services stop in descending Order, and Budget limits the time for stopping. Why gives the reason for this
+		// Order: the follower must stop early, or it would take the node's shutdown for a failed trial.
 		Order:   470,
 		Budget:  10 * time.Second,
 		Run:     follower.Run,
@@ -77,11 +90,12 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) routes(r *api.Router) { upgradeRoutes(r, m.svc) }
 
 func commands() []command.Command {
+	// The number is the position of these commands in the help.
 	return command.WithOrder(50, upgradeCommand(), upgradeStatusCommand(), upgradeCancelCommand(), bundleKeyCommand(),
 		bundleMakeCommand(), bundleVerifyCommand())
 }
 
-func (m *Module) openReleases() error {
+func (m *Module) openService() error {
 	reporter, err := issue.NewReporter(issue.ReporterConfig{
 		Site:   m.Site,
 		Node:   m.Config.Node,
@@ -123,12 +137,14 @@ func (m *Module) openReleases() error {
 	return err
 }
 
+// nodesToUpgrade lists the nodes of s and of all sites below it, parents first. Third-party platforms are left out.
 func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	if s.ThirdParty {
 		return nil
 	}
 	for _, m := range s.Nodes {
-		version, _, _ := strings.Cut(m.Version, " ") // the first release is shown with a remark
+		// a node of the product's first release has a remark after its version number
+		version, _, _ := strings.Cut(m.Version, " ")
 		list = append(list, rollingupgrade.Progress{
 			Site:    s.Site,
 			Node:    m.Name,
@@ -143,8 +159,8 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 	return list
 }
 
-// trialHealth returns the checks that decide the trial of a new version: it must keep up with its site, and pass the
-// health checks that depend on the program.
+// trialHealth returns the results of the health checks that decide whether a release on trial is kept. The node must
+// keep up with its site's ledger, and must pass the checks that depend on the program.
 func (m *Module) trialHealth(ctx context.Context) []telemetry.Finding {
 	// Leave out the checks that depend on circumstances rather than on the program.
 	checks := slices.DeleteFunc(m.Health.Report(ctx).Findings, func(f telemetry.Finding) bool {

@@ -65,9 +65,9 @@ func siteApproveCommand() command.Command {
 ` + "`fengsui site show CODE`" + ` here and ` + "`fengsui node status`" + ` there must show the same.
 
     fengsui site approve 440106` + command.NodeFlagsHelp,
-		Run: decide(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
+		Run: siteDecisionRunner(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
 			return c.ApproveSite(ctx, site)
-		}, false, nil),
+		}, false /* hasReason */, nil /* confirm */),
 	}
 }
 
@@ -77,7 +77,7 @@ func siteRejectCommand() command.Command {
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RejectSite, true, nil),
+		Run: siteDecisionRunner((*api.Client).RejectSite, true /* hasReason */, nil /* confirm */),
 	}
 }
 
@@ -87,7 +87,7 @@ func siteRevokeCommand() command.Command {
 		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
-		Run: decide((*api.Client).RevokeSite, true, func(f *command.Flags) error {
+		Run: siteDecisionRunner((*api.Client).RevokeSite, true /* hasReason */, func(f *command.Flags) error {
 			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
 				f.Args[0])
 		}),
@@ -123,9 +123,9 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 	}
 }
 
-// decide returns the Run function of approve, reject and revoke. call gets the site code and the reason. hasReason adds
-// the --reason flag, and confirm, if not nil, asks the user first.
-func decide(
+// siteDecisionRunner returns the Run function of approve, reject and revoke. call gets the site code and the reason.
+// hasReason adds the --reason flag, and confirm, if not nil, asks the user first.
+func siteDecisionRunner(
 	call func(*api.Client, context.Context, string, string) (api.Site, error),
 	hasReason bool,
 	confirm func(*command.Flags) error,
@@ -186,6 +186,7 @@ func siteListCommand() command.Command {
 	}
 }
 
+// siteRemark returns the note shown for a site: a warning if its key was refused, or else the reason for its state.
 func siteRemark(e command.Env, s api.Site) string {
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")

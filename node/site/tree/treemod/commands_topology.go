@@ -17,7 +17,9 @@ import (
 	"fengsui/node/site/tree/treeview"
 )
 
-// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited.
+// treePollInterval is how often the tree is fetched while it is watched, or while an order is awaited. An order is an
+// instruction to change the tree, such as moving a site. The top site records it in a new version of the topology
+// document.
 const treePollInterval = 500 * time.Millisecond
 
 func topologyShowCommand() command.Command {
@@ -41,6 +43,7 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
 	all := f.Bool("all", false, "fold nothing")
 	watch := f.Bool("watch", false, "go on until interrupted")
+	// Declare that with --watch the command prints until it is interrupted.
 	f.Stream("watch")
 	health := f.Bool("health", false, "every site's figures and problems")
 	c, err := f.ParseAndDial(args, 0, 1, "one SITE at most")
@@ -54,6 +57,7 @@ func runTopologyShow(ctx context.Context, e command.Env, args []string) error {
 		}
 		if len(f.Args) > 0 {
 			root = root.Find(f.Args[0])
+			// Find returns the zero value if the tree has no such site.
 			if root.Site == "" {
 				return fmt.Errorf("no site %q is known here", f.Args[0])
 			}
@@ -112,12 +116,14 @@ its history and its cases, and its policies replace the old parent's. Moving it 
 
 // moveBlocker returns the reason why a move is not complete, or "" if it is.
 func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
-	switch s := tree.Find(site.String()); {
-	case s.MoveError != "":
-		return s.MoveError
+	s := tree.Find(site.String())
 	// Place is the site's entry in the topology document. Its Next field names the new parent until the site has
 	// arrived there.
-	case s.Parent != to.String() || !s.IsReachable() || s.Place != nil && s.Place.Next != "":
+	isMovePending := s.Place != nil && s.Place.Next != ""
+	switch {
+	case s.MoveError != "":
+		return s.MoveError
+	case s.Parent != to.String() || !s.IsReachable() || isMovePending:
 		return fmt.Sprintf("%s has not been heard at %s yet", site, to)
 	// Former is the old parent, which stays set until it has handed over the site's data.
 	case s.Place != nil && s.Place.Former != "":
@@ -126,6 +132,9 @@ func moveBlocker(tree api.TopologySite, site, to identity.Site) string {
 	return ""
 }
 
+// topologyBackupCommand returns the command that sets where a site sends its data while its parent is down. --to names
+// a backup parent. --direct lets urgent data go straight to the top site if no other parent answers. --none removes
+// both settings.
 func topologyBackupCommand() command.Command {
 	return command.Command{
 		Name:    "topology backup",
@@ -145,12 +154,17 @@ and the most severe alerts straight to the top site when no other answers. It sw
 			if err := o.parseArgs(args); err != nil {
 				return err
 			}
-			// Either --none or at least one of --to and --direct must be given, but not both.
-			if *none == (o.To != "" || o.Direct) {
+			setsBackup := o.To != "" || o.Direct
+			contradictory := *none && setsBackup
+			nothingGiven := !*none && !setsBackup
+			if contradictory || nothingGiven {
 				return command.Usagef("want --to PARENT, --direct or both; or --none")
 			}
 			return o.submit(ctx, "", func(tree api.TopologySite) string {
 				site := tree.Find(o.Site.String())
+				// The order is complete once the site, its children and the backup parent all have the new document.
+				// Sites that are not in the tree (Find returns an empty Site) and other vendors' platforms are not
+				// waited for.
 				for _, s := range append(site.Children, site, tree.Find(o.To.String())) {
 					if s.Site != "" && !s.ThirdParty && s.TopologyVersion < o.result.Version {
 						return s.Site + " has not heard of it yet"
@@ -184,18 +198,27 @@ func topologyDrainCommand() command.Command {
 				return err
 			}
 			if *undo || o.Force {
+				// There is nothing to wait for.
 				return o.submit(ctx, "", func(api.TopologySite) string { return "" })
 			}
 			return o.submit(ctx, o.Sprintf("%s is drained: no children, no backlog", o.Site),
 				func(tree api.TopologySite) string {
 					for s := range tree.All() {
-						// A child is still moving away from the drained site.
-						if p := s.Place; p != nil && !p.NotMoving() && (p.Parent == o.Site || p.Former == o.Site) {
+						p := s.Place
+						if p == nil || p.NotMoving() {
+							continue
+						}
+						// Wait for a child that is still moving away from the drained site. Its destination is Next or,
+						// once it has arrived, Parent.
+						if p.Parent == o.Site || p.Former == o.Site {
 							return moveBlocker(tree, identity.Site(s.Site), cmp.Or(p.Next, p.Parent))
 						}
 					}
-					if s := tree.Find(o.Site.String()); s.TopologyVersion != tree.TopologyVersion ||
-						s.TopologyVersion < o.result.Version || s.Backlog > 0 {
+					// The drained site must have the current document, which includes this order, and must report no
+					// backlog.
+					s := tree.Find(o.Site.String())
+					isUpToDate := s.TopologyVersion == tree.TopologyVersion && s.TopologyVersion >= o.result.Version
+					if !isUpToDate || s.Backlog > 0 {
 						return fmt.Sprintf("%s has yet to say that all is delivered (backlog %d)", o.Site, s.Backlog)
 					}
 					return ""
@@ -226,6 +249,7 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 				return err
 			}
 			return o.submit(ctx, o.Sprintf("%s is retired", o.Site), func(tree api.TopologySite) string {
+				// The order is complete once the site has disappeared from the tree.
 				if s := tree.Find(o.Site.String()); s.Site != "" {
 					return s.Parent + " has not shut it out yet"
 				}
@@ -239,13 +263,14 @@ forwarded. --force retires a site that is not drained or cannot be reached, and 
 type treeOrder struct {
 	*command.Flags
 	topology.Order
-	wait   *time.Duration
-	result topology.Document // the first topology document that contains the order
+	timeout *time.Duration
+	result  topology.Document // the first topology document that contains the order
 }
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
-	o.wait = o.WaitFor(2*time.Minute, 2*time.Minute)
+	// The two arguments are the time to wait by default, and the time to wait if --wait is given without a duration.
+	o.timeout = o.WaitFor(2*time.Minute, 2*time.Minute)
 	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o
@@ -265,20 +290,26 @@ func (o *treeOrder) parseArgs(args []string) (err error) {
 	return nil
 }
 
-// submit issues the order and waits until blocker, which returns the reason why the order is not complete, returns "".
-// It then prints doneMessage or, if that is empty, the topology document's note.
+// submit issues the order and waits until it is complete. blocker inspects the tree, and returns the reason why the
+// order is not complete yet, or "" once it is.
+//
+// submit then prints doneMessage. If that is empty, or if submit did not wait, it prints the topology document's note
+// instead, which describes the change.
 func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func(api.TopologySite) string) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
 	}
-	o.result, err = Steer(ctx, c, o.Order)
+	o.result, err = IssueTopologyOrder.Call(ctx, c, api.BodyOf(o.Order))
 	if err != nil {
 		return err
 	}
 	progress := terminal.NewProgress(o.Env.Stderr)
 	defer progress.Done()
-	for end := time.Now().Add(*o.wait); *o.wait > 0; task.Sleep(ctx, treePollInterval) {
+	// Poll until the order is complete or the deadline has passed. A timeout of zero means not to wait at all.
+	deadline := time.Now().Add(*o.timeout)
+	shouldWait := *o.timeout > 0
+	for shouldWait {
 		tree, err := c.Topology(ctx)
 		if err != nil {
 			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
@@ -287,20 +318,21 @@ func (o *treeOrder) submit(ctx context.Context, doneMessage string, blocker func
 		if reason == "" {
 			break
 		}
-		if time.Now().After(end) {
-			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.wait, reason)
+		if time.Now().After(deadline) {
+			return fmt.Errorf("not done within %v: %s. The order stands: see fengsui topology show", *o.timeout, reason)
 		}
 		progress.Show("%s", o.Env.Message(reason))
+		task.Sleep(ctx, treePollInterval) // if ctx ends, the next request fails
 	}
 	progress.Done()
 	if *o.JSON {
-		topo, err := GetTopologyDocument(ctx, c)
+		topo, err := GetTopologyDocument.Call(ctx, c, api.NoInput{})
 		if err != nil {
 			return err
 		}
 		return command.PrintJSON(o.Env.Stdout, topo)
 	}
-	if doneMessage == "" || *o.wait <= 0 {
+	if doneMessage == "" || !shouldWait {
 		doneMessage = strings.ReplaceAll(terminal.Clean(o.result.Note), "; ", "\n")
 	}
 	_, err = fmt.Fprintln(o.Env.Stdout, doneMessage)
@@ -319,7 +351,7 @@ func topologyExportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			signed, err := ExportTopology(ctx, c)
+			signed, err := ExportTopology.Call(ctx, c, api.NoInput{})
 			if err != nil {
 				return err
 			}
@@ -343,6 +375,7 @@ func topologyImportCommand() command.Command {
 			if err := f.ParseArgs(args, 1, 1, "one FILE"); err != nil {
 				return err
 			}
+			// The limit is twice the size of a document, to allow for the signature and the PEM encoding.
 			pem, err := command.ReadInput(e, f.Args[0], 2*topology.MaxDocumentBytes)
 			if err != nil {
 				return err
@@ -351,7 +384,7 @@ func topologyImportCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			topo, err := ImportTopology(ctx, c, api.SignedTopology{PEM: string(pem)})
+			topo, err := ImportTopology.Call(ctx, c, api.BodyOf(api.SignedTopology{PEM: string(pem)}))
 			if err != nil {
 				return err
 			}

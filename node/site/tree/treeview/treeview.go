@@ -17,15 +17,15 @@ import (
 )
 
 const (
-	collapseAbove    = 40   // sites; more do not fit on a screen
+	collapseAbove    = 40   // a tree with more sites does not fit on a screen, and is collapsed
 	normalBacklogMax = 1000 // records that may be in transit on a healthy link
 )
 
 type printer struct {
 	*terminal.Table
-	tr       i18n.Printer
-	version  string // version of the site at the top
-	collapse bool
+	tr          i18n.Printer
+	rootVersion string // version of the site at the top
+	collapse    bool
 }
 
 // translator returns the printer for the topology commands' terms, in the language of w's reader.
@@ -33,13 +33,15 @@ func translator(w io.Writer) i18n.Printer {
 	return i18n.Printer{Language: cmp.Or(terminal.PrinterOf(w).Language, i18n.English), Context: "topology"}
 }
 
-// Print writes the tree and its summary. Unless all is set, a large tree omits the lowest sites that need no attention.
+// Print writes the tree and its summary. Unless all is set, a large tree is collapsed: it omits those leaf sites that
+// need no attention. The root's own children are always shown.
 func Print(w io.Writer, root api.TopologySite, all bool) error {
 	sites := slices.Collect(root.All())
 	p := printer{
+		// A ">" after a heading aligns the column to the right.
 		Table: terminal.NewTable("site", "name", "link", "since", "offset>", "backlog>", "alerts>", "version", "nodes",
 			"health", "sources>", "blocks", "notes"),
-		tr: translator(w), version: root.Version, collapse: !all && len(sites) > collapseAbove,
+		tr: translator(w), rootVersion: root.Version, collapse: !all && len(sites) > collapseAbove,
 	}
 	p.addSite(root, "", "")
 	if err := p.Print(w); err != nil || len(sites) == 1 {
@@ -53,14 +55,17 @@ func Print(w io.Writer, root api.TopologySite, all bool) error {
 	return err
 }
 
-// addSite adds the rows of a site and its subtree. branch is the tree drawing before the site's own code, and is empty
-// for the root. stem is the drawing that its children's rows begin with.
-func (p *printer) addSite(s api.TopologySite, branch, stem string) {
+// addSite adds the rows of a site and its subtree. rowPrefix holds the tree lines that are drawn before the site's
+// code, and is empty for the root. childPrefix holds the tree lines that the rows of its children begin with.
+func (p *printer) addSite(s api.TopologySite, rowPrefix, childPrefix string) {
 	shown := s.Children
 	notes := notesOf(p.tr, s)
-	if p.collapse && branch != "" {
+	isRoot := rowPrefix == ""
+	if p.collapse && !isRoot {
 		shown = slices.DeleteFunc(slices.Clone(shown), p.isUnremarkable)
 	}
+	// Count the omitted children in this site's notes. If this site is offline, their state has been unknown since it
+	// went offline.
 	if hidden := len(s.Children) - len(shown); hidden > 0 && s.IsReachable() {
 		notes = append(notes, p.tr.Sprintf("+%d online", hidden))
 	} else if hidden > 0 {
@@ -70,29 +75,48 @@ func (p *printer) addSite(s api.TopologySite, branch, stem string) {
 	if !s.Since.IsZero() {
 		since = beijing.Format(s.Since, "01-02 15:04:05")
 	}
-	alerts := s.Counts["alert"] + s.Counts["alarm"] // the most severe alerts have a separate class
-	p.Row(branch+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
+	// The most severe alerts are counted in the separate record class "alarm".
+	alerts := s.Counts["alert"] + s.Counts["alarm"]
+	// The cells follow the headings in Print. terminal.Word marks a cell for translation. "sources" counts the capture
+	// sources and log inputs, and "blocks" shows how the site enforces blocks.
+	p.Row(rowPrefix+s.Site, s.Name, terminal.Word(s.Link), since, formatOffset(s.ClockOffset), s.Backlog, alerts,
 		s.Version,
 		formatNodes(p.tr, s),
 		terminal.Word(s.Health.State), statOrDash(s.Health, s.Health.Captures+s.Health.Inputs),
 		terminal.Word(s.Health.Enforcement), strings.Join(notes, "; "))
 	for i, child := range shown {
 		if i < len(shown)-1 {
-			p.addSite(child, stem+"├ ", stem+"│ ")
+			p.addSite(child, childPrefix+"├ ", childPrefix+"│ ")
 		} else {
-			p.addSite(child, stem+"└ ", stem+"  ")
+			p.addSite(child, childPrefix+"└ ", childPrefix+"  ")
 		}
 	}
 }
 
-// isUnremarkable reports whether a site has no children and is healthy, or is unknown only because a site above it is
-// offline.
+// isUnremarkable reports whether a site's row may be omitted. The site must have no children. It must be connected to
+// its regular parent, and not be moving to another one. It must also be healthy, or in an unknown state only because a
+// site above it is offline.
 func (p *printer) isUnremarkable(s api.TopologySite) bool {
-	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.version }
-	healthy := s.Link == "online" && (s.Health.State == api.SiteOK || s.ThirdParty) && !s.ClockSkewed && !s.TooOld &&
-		s.Backlog < normalBacklogMax && !slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
-	return len(s.Children) == 0 && (healthy || s.Link == "unknown") &&
-		(s.Place == nil || s.Place.NotMoving() && s.Role == topology.Parent)
+	isDownOrOtherVersion := func(n api.TopologyNode) bool { return !n.Alive || n.Version != p.rootVersion }
+	if len(s.Children) > 0 {
+		return false
+	}
+	// The topology document assigns each site its parent. Place is this site's entry in that document, or nil if it has
+	// none. Role names the uplink that the site is using now: topology.Parent for its regular parent, topology.Backup
+	// for its backup parent, or topology.Direct for the top site.
+	staysWithParent := s.Place == nil || (s.Place.NotMoving() && s.Role == topology.Parent)
+	if !staysWithParent {
+		return false
+	}
+	// The link is "unknown" if a site above this one is offline.
+	if s.Link == "unknown" {
+		return true
+	}
+	// A third-party platform counts as healthy.
+	reportsOK := s.Health.State == api.SiteOK || s.ThirdParty
+	hasProblem := s.ClockSkewed || s.TooOld || s.Backlog >= normalBacklogMax ||
+		slices.ContainsFunc(s.Nodes, isDownOrOtherVersion)
+	return s.Link == "online" && reportsOK && !hasProblem
 }
 
 func formatOffset(d *time.Duration) string {
@@ -107,6 +131,8 @@ func formatOffset(d *time.Duration) string {
 	return d.Round(time.Second).String()
 }
 
+// formatNodes lists a site's nodes. It marks the leader with "*", and notes each node that is down or runs another
+// version than the site.
 func formatNodes(tr i18n.Printer, s api.TopologySite) string {
 	var list []string
 	for _, n := range s.Nodes {
@@ -134,6 +160,9 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 	addIf(s.ClockSkewed, "clock is off")
 	addIf(s.Probe, "probe")
 	addIf(s.ThirdParty, "third-party")
+	// During a move, Next is the future parent. Former is the previous parent, which is still forwarding the site's
+	// data ("hands over"). Direct allows the site to send urgent data to the top site when no parent answers. A drained
+	// site accepts no children, and the key of a retired site is no longer accepted.
 	if p := s.Place; p != nil {
 		addIf(s.Role == topology.Backup, "here while %s is offline", p.Parent)
 		addIf(s.Role == topology.Direct, "urgent only, while %s is offline", p.Parent)
@@ -145,6 +174,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 		addIf(p.Drained, "drained")
 		addIf(p.Retired, "retired")
 	}
+	// Add the site's health problems that have one of these states.
 	text := problems(tr, s, api.SiteStuck, api.SiteBlind, api.SiteDegraded, api.SiteUnknown)
 	addIf(text != "", "%s", text)
 	return list

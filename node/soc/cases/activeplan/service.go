@@ -15,12 +15,16 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Service holds the emergency plan and the calendar of a site.
+// Service holds a site's emergency plan, which defines how cases are handled, and its calendar of holidays. Each has a
+// local default. A policy issued by this site or by a site above overrides that default.
+//
+// A plan may be based on other plans. It is therefore held as an Edition, which is the plan together with the texts of
+// those plans. Built-in plans are also called shipped plans.
 type Service struct {
-	configured func() *Edition
-	issued     atomic.Pointer[Edition]
-	holidays   *plan.Calendar
-	calendar   atomic.Pointer[plan.Calendar]
+	configuredPlan  func() *Edition
+	issuedPlan      atomic.Pointer[Edition]
+	builtinCalendar *plan.Calendar
+	issuedCalendar  atomic.Pointer[plan.Calendar]
 }
 
 // Open returns a Service with the given configured plan. name is either a built-in plan ("" for the default one) or the
@@ -30,10 +34,10 @@ func Open(name string) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{holidays: holidays}
+	s := &Service{builtinCalendar: holidays}
 	name = cmp.Or(name, "default")
 	if slices.Contains(plan.Shipped(), name) {
-		s.configured = sync.OnceValue(func() *Edition {
+		s.configuredPlan = sync.OnceValue(func() *Edition {
 			e, _ := shippedEdition(name) // a test verifies that every built-in plan parses
 			return e
 		})
@@ -44,40 +48,45 @@ func Open(name string) (*Service, error) {
 		return nil, fmt.Errorf("read the plan, which is none of %v: %w", plan.Shipped(), err)
 	}
 	e, err := readEdition(name, text, shippedEdition)
-	s.configured = func() *Edition { return e }
+	s.configuredPlan = func() *Edition { return e }
 	return s, err
 }
 
 // InForce returns the plan under which new cases are opened.
 func (s *Service) InForce() *Edition {
-	if e := s.issued.Load(); e != nil {
+	if e := s.issuedPlan.Load(); e != nil {
 		return e
 	}
-	return s.configured()
+	return s.configuredPlan()
 }
 
 // Calendar returns the calendar by which the deadlines of all cases are computed.
-func (s *Service) Calendar() *plan.Calendar { return cmp.Or(s.calendar.Load(), s.holidays) }
-
-// Plans returns the builder for policies of kind policy.KindPlan.
-func (s *Service) Plans() policy.Builder { return nearestIssuerBuilder[Edition]{&s.issued, readIssued} }
-
-// Calendars returns the builder for policies of kind policy.KindCalendar.
-func (s *Service) Calendars() policy.Builder {
-	return nearestIssuerBuilder[plan.Calendar]{&s.calendar, func(
-		d policy.Document, _ []*plan.Calendar,
-	) (*plan.Calendar, error) {
-		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
-	}}
+func (s *Service) Calendar() *plan.Calendar {
+	return cmp.Or(s.issuedCalendar.Load(), s.builtinCalendar)
 }
 
-// readIssued parses an issued plan. above lists the plans accepted so far, highest issuer first. The plan may be based
-// on one of them or on a built-in plan, and must respect the constraints of those from other issuers.
-func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
+// Plans returns the policy.Builder that parses and activates the policies that contain a plan (policy.KindPlan).
+func (s *Service) Plans() policy.Builder {
+	return nearestIssuerBuilder[Edition]{inForce: &s.issuedPlan, read: readIssued}
+}
+
+// Calendars returns the policy.Builder that parses and activates the policies that contain a calendar
+// (policy.KindCalendar).
+func (s *Service) Calendars() policy.Builder {
+	read := func(d policy.Document, _ []*plan.Calendar) (*plan.Calendar, error) {
+		return plan.ReadCalendar(d.Name, bytes.NewReader(d.Body))
+	}
+	return nearestIssuerBuilder[plan.Calendar]{inForce: &s.issuedCalendar, read: read}
+}
+
+// readIssued parses a plan that was issued as a policy. accepted lists the plans accepted so far, starting with the
+// issuer highest in the tree of sites. The new plan may be based on one of those plans or on a built-in plan. It must
+// respect the constraints of every accepted plan from another issuer.
+func readIssued(d policy.Document, accepted []*Edition) (*Edition, error) {
 	e, err := readEdition(d.Name, d.Body, func(id string) (*Edition, error) {
-		for _, a := range slices.Backward(above) {
-			if a.ID == id {
-				return a, nil
+		for _, earlier := range slices.Backward(accepted) {
+			if earlier.ID == id {
+				return earlier, nil
 			}
 		}
 		return shippedEdition(id)
@@ -85,45 +94,53 @@ func readIssued(d policy.Document, above []*Edition) (*Edition, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.Issuer, e.key, e.policyVersion, e.above = d.Issuer, d.Key, d.Version, above
-	for _, a := range above {
-		if err := e.CheckAgainst(a.Plan); err != nil && a.Issuer != d.Issuer {
-			return nil, fmt.Errorf("the plan of %s does not allow it: %w", a.Issuer, err)
+	e.Issuer = d.Issuer
+	e.key = d.Key
+	e.policyVersion = d.Version
+	e.higherPlans = accepted
+	for _, earlier := range accepted {
+		if err := e.CheckAgainst(earlier.Plan); err != nil && earlier.Issuer != d.Issuer {
+			return nil, fmt.Errorf("the plan of %s does not allow it: %w", earlier.Issuer, err)
 		}
 	}
 	return e, nil
 }
 
-// nearestIssuerBuilder activates the policy of the issuer that is lowest in the tree. Among several from one issuer,
-// the last by name wins.
+// nearestIssuerBuilder activates the policy whose issuer is nearest to this site, that is, lowest in the tree of sites.
+// Among several policies from one issuer, the last by name wins. read parses one policy, given the values accepted
+// before it. The winning value is stored in inForce.
 type nearestIssuerBuilder[T any] struct {
 	inForce *atomic.Pointer[T]
 	read    func(d policy.Document, above []*T) (*T, error)
 }
 
+// Build implements policy.Builder. Its first result is a function that activates the last accepted policy, and returns
+// the number of accepted policies. If none was accepted, that function stores nil, so that the local default applies.
+// The second result gives the reason for each refused policy.
 func (n nearestIssuerBuilder[T]) Build(
 	docs []policy.Document,
 ) (func(context.Context) (int, error), map[policy.Key]string) {
-	var all []*T
-	var last *T
+	var accepted []*T
+	var nearest *T
 	refused := map[policy.Key]string{}
 	// Read the policies from the top of the tree down. A shorter code prefix means a higher issuer.
 	for _, d := range slices.SortedFunc(slices.Values(docs), func(a, b policy.Document) int {
 		return cmp.Or(cmp.Compare(len(identity.Site(a.Issuer).Prefix()), len(identity.Site(b.Issuer).Prefix())),
 			cmp.Compare(a.Name, b.Name))
 	}) {
+		// Ignore a policy that has only blank lines and comments.
 		if policy.Empty(d.Body) {
 			continue
 		}
-		if v, err := n.read(d, all); err != nil {
+		if v, err := n.read(d, accepted); err != nil {
 			refused[d.Key] = err.Error()
 		} else {
-			all = append(all, v)
-			last = v
+			accepted = append(accepted, v)
+			nearest = v
 		}
 	}
 	return func(context.Context) (int, error) {
-		n.inForce.Store(last)
-		return len(all), nil
+		n.inForce.Store(nearest)
+		return len(accepted), nil
 	}, refused
 }

@@ -24,23 +24,27 @@ type Reader struct {
 	HasHolder func(role string) bool // reports whether a person in the directory holds the role
 }
 
-// Study returns an outline of an emergency plan and its changes. It compares a draft with the plan in force, or an
-// issued version of that plan with the previous version. A plan that does not parse is reported in Mistakes, and the
-// plan in force is shown instead.
+// Study returns an outline of an emergency plan and its changes, for display. If the query has a draft, the draft is
+// compared with the plan in force. Otherwise the requested version of the plan in force is compared with the version
+// before it. If the plan does not parse, its errors are reported in Mistakes, and the plan in force is shown instead.
 func (r *Reader) Study(q outline.Query) (outline.Study, error) {
+	// An Edition is one parsed version of a plan. Its key names the policy that delivered it, and its field above lists
+	// the plans of higher sites that it must respect.
 	current := r.InForce()
+	// Calendar is the last date whose holidays are known.
 	study := outline.Study{Issuer: current.Issuer, Name: current.key.Name, Calendar: r.Calendar().Last()}
 	versions, bodies, err := r.versionHistory(current.key)
 	if err != nil {
 		return study, err
 	}
-	requested := slices.IndexFunc(versions, func(v outline.Version) bool {
+	requestedIndex := slices.IndexFunc(versions, func(v outline.Version) bool {
 		return v.Version == cmp.Or(q.Version, current.policyVersion)
 	})
-	shown, before := current, current
+	shown, baseline := current, current
 	switch {
 	case q.Draft != "":
-		above := current.above
+		// A draft must respect the plans of higher sites. They include the plan in force, unless this site issued it.
+		above := current.higherPlans
 		if current.Issuer != "" && current.Issuer != r.Site.String() {
 			above = append(slices.Clip(above), current)
 		}
@@ -51,45 +55,48 @@ func (r *Reader) Study(q outline.Query) (outline.Study, error) {
 		if err == nil && len(shown.Notify.Problems) > 0 {
 			err = shown.Notify.Problems
 		}
-	case requested >= 0:
-		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requested]}, current.above)
-		before = r.predecessor(current, bodies[requested+1:])
+	case requestedIndex >= 0:
+		shown, err = readIssued(policy.Document{Key: current.key, Body: bodies[requestedIndex]}, current.higherPlans)
+		baseline = r.predecessor(current, bodies[requestedIndex+1:])
 	}
 	if err != nil {
 		study.Mistakes = outline.Mistakes(err)
 		shown = current
-		before = current
+		baseline = current
 	}
 	study.Versions = versions
 	study.Outline = outline.Of(shown.Plan)
 	study.InForce = shown.Digest == current.Digest
-	if before != shown {
-		study.Before, study.Changes = before.Version, outline.Changes(before.Plan, shown.Plan)
+	if baseline != shown {
+		study.Before, study.Changes = baseline.Version, outline.Changes(baseline.Plan, shown.Plan)
 	}
+	// If the query includes an example case, show how the plan would handle it.
 	if q.Example.Facts != nil {
 		study.Trial = outline.Try(shown.Plan, r.Calendar(), q.Example)
 	}
 	for _, role := range shown.Roles {
-		// List the roles of this site that nobody holds. The notice approver is optional.
+		// List the roles that nobody holds. Only the roles of this site count, which have the tier "here". The notice
+		// approver is optional.
 		if role.Tier == "here" && role.EN != plan.NoticeApprover && !r.HasHolder(role.EN) {
-			study.Vacant = append(study.Vacant, outline.Word(role.Word))
+			study.Vacant = append(study.Vacant, outline.BilingualText(role.Word))
 		}
 	}
 	return study, nil
 }
 
-// predecessor returns the newest earlier version that can be parsed, or else the plan that would be in force without
-// this policy.
+// predecessor returns the newest of the earlier versions that can be parsed. If there is none, it returns the plan that
+// would be in force without this policy: that of the nearest higher site, or else the one from the node's
+// configuration.
 func (r *Reader) predecessor(current *Edition, earlier [][]byte) *Edition {
 	for _, body := range earlier {
-		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.above); err == nil {
+		if e, err := readIssued(policy.Document{Key: current.key, Body: body}, current.higherPlans); err == nil {
 			return e
 		}
 	}
-	if len(current.above) > 0 {
-		return current.above[len(current.above)-1]
+	if len(current.higherPlans) > 0 {
+		return current.higherPlans[len(current.higherPlans)-1]
 	}
-	return r.configured()
+	return r.configuredPlan()
 }
 
 // versionHistory returns the versions of a policy that the ledger retains, newest first.

@@ -36,7 +36,8 @@ type Item struct {
 	Content []byte          `json:"-"`
 }
 
-// pieceHeader precedes each piece of an item's content.
+// pieceHeader precedes each piece of an item's content in a journal record. Digest is the hash of the whole content.
+// Piece is the index of this piece, from 0, and Pieces is their total number.
 type pieceHeader struct {
 	Item
 	Digest []byte `json:"digest"`
@@ -44,16 +45,16 @@ type pieceHeader struct {
 	Pieces int    `json:"pieces"`
 }
 
-// Vault gives one node access to the archive. Items are stored, encrypted, in the journal. The catalogue is this node's
-// index of them.
+// Vault gives one node access to the archive of cases. The archive's items are stored, encrypted, in the site's
+// journal, with one record for each piece of an item. The catalogue is this node's index of the items.
 type Vault struct {
 	journal Journal
 	sealer  *gmcrypto.Sealer
 	catalogue
 
 	// updating is a lock that lets only one Update run at a time.
-	updating chan struct{}
-	next     uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
+	updating     chan struct{}
+	nextPosition uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
 }
 
 // New returns a vault whose catalogue is stored in file. The file is created when there is something to list.
@@ -70,11 +71,12 @@ func (v *Vault) Put(ctx context.Context, items ...Item) error {
 		sum := gmcrypto.SM3(item.Content)
 		pieces := slices.Collect(slices.Chunk(item.Content, pieceBytes))
 		for i, piece := range pieces {
-			head, err := json.Marshal(pieceHeader{item, sum[:], i, len(pieces)})
+			headerJSON, err := json.Marshal(pieceHeader{Item: item, Digest: sum[:], Piece: i, Pieces: len(pieces)})
 			if err != nil {
 				return fmt.Errorf("label %s: %w", item.Name, err)
 			}
-			records = append(records, v.sealer.Seal(nil, slices.Concat(head, []byte("\n"), piece), []byte(sealContext)))
+			records = append(records,
+				v.sealer.Seal(nil, slices.Concat(headerJSON, []byte("\n"), piece), []byte(sealContext)))
 		}
 	}
 	if err := v.journal.Append(ctx, records); err != nil {
@@ -88,18 +90,19 @@ func (v *Vault) decodeRecord(record []byte) (header pieceHeader, piece []byte, e
 	if err != nil {
 		return header, nil, err
 	}
-	head, piece, _ := bytes.Cut(plain, []byte("\n"))
-	err = json.Unmarshal(head, &header)
+	headerJSON, piece, _ := bytes.Cut(plain, []byte("\n"))
+	err = json.Unmarshal(headerJSON, &header)
 	return header, piece, err
 }
 
-// Get returns the content of an item, checked against its digest.
+// Get returns the content of an item. It returns ErrUnknown if the item is not in the archive, or if its pieces do not
+// add up to its digest.
 func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 	positions, err := v.positions(name)
 	if err != nil {
 		return nil, err
 	}
-	var content, want []byte
+	var content, wantDigest []byte
 	for _, position := range positions {
 		record, err := v.recordAt(ctx, position)
 		if err != nil {
@@ -110,17 +113,17 @@ func (v *Vault) Get(ctx context.Context, name string) ([]byte, error) {
 			return nil, fmt.Errorf("read %s in the archive: %w", name, err)
 		}
 		content = append(content, piece...)
-		want = header.Digest
+		wantDigest = header.Digest
 	}
-	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], want) {
+	if sum := gmcrypto.SM3(content); !bytes.Equal(sum[:], wantDigest) {
 		return nil, ErrUnknown
 	}
 	return content, nil
 }
 
-func (v *Vault) recordAt(ctx context.Context, at uint64) (result []byte, err error) {
-	_, err = v.journal.Read(ctx, at, func(position uint64, record []byte) bool {
-		if position == at {
+func (v *Vault) recordAt(ctx context.Context, wanted uint64) (result []byte, err error) {
+	_, err = v.journal.Read(ctx, wanted, func(position uint64, record []byte) bool {
+		if position == wanted {
 			result = bytes.Clone(record)
 		}
 		return false
@@ -142,29 +145,32 @@ func (v *Vault) Update(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if v.next == 0 {
+	if v.nextPosition == 0 {
 		if err := v.resume(ctx); err != nil {
 			return err
 		}
 	}
-	for canRetry := true; ; {
-		if v.broken.Load() {
-			v.next = 1
+	canRetry := true
+	for {
+		// v.isDamaged is set when the catalogue's file is found to be damaged. Discard the file, and index the journal
+		// again from its first position.
+		if v.isDamaged.Load() {
+			v.nextPosition = 1
 			if err := v.discard(); err != nil {
 				return err
 			}
 		}
 		var batch []entry
-		next, err := v.journal.Read(ctx, v.next, func(position uint64, record []byte) bool {
-			// A record that does not decode is from an earlier epoch of the site, whose key is lost. It is skipped.
+		next, err := v.journal.Read(ctx, v.nextPosition, func(position uint64, record []byte) bool {
+			// A record that cannot be decoded is skipped. It was written in an earlier epoch (generation) of the site's
+			// journal, under a key that has been lost.
 			if header, _, err := v.decodeRecord(record); err == nil {
-				// An entry holds the header, the position, the fingerprint, the blinded tags and the encrypted summary.
 				batch = append(batch, entry{
-					header,
-					position,
-					recordFingerprint(record),
-					v.blindTags(header.Tags),
-					v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
+					pieceHeader: header,
+					position:    position,
+					fingerprint: recordFingerprint(record),
+					tags:        v.blindTags(header.Tags),
+					summary:     v.sealer.Seal(nil, header.Summary, []byte(header.Order)),
 				})
 			}
 			return len(batch) < catalogueBatchSize
@@ -173,14 +179,14 @@ func (v *Vault) Update(ctx context.Context) error {
 			err = v.addEntries(batch)
 		}
 		// If the catalogue turns out to be damaged, rebuild it once.
-		if canRetry && v.broken.Load() {
+		if canRetry && v.isDamaged.Load() {
 			canRetry = false
 			continue
 		}
 		if err != nil {
 			return fmt.Errorf("catalogue the archive: %w", err)
 		}
-		v.next = next
+		v.nextPosition = next
 		if len(batch) < catalogueBatchSize {
 			return nil
 		}
@@ -190,8 +196,8 @@ func (v *Vault) Update(ctx context.Context) error {
 // recordFingerprint returns the last 16 bytes of an encrypted record, which identify it uniquely.
 func recordFingerprint(record []byte) []byte { return bytes.Clone(record[max(0, len(record)-16):]) }
 
-// resume continues at the end of the catalogue if the journal has the same record there. Otherwise, as after a restore,
-// it discards the catalogue.
+// resume sets the position from which Update continues. If the journal still has the record that was indexed last, that
+// is the position after it. Otherwise, as after a restore, resume discards the catalogue and starts from the beginning.
 func (v *Vault) resume(ctx context.Context) error {
 	if position, fingerprint := v.lastIndexed(); position > 0 {
 		record, err := v.recordAt(ctx, position)
@@ -199,11 +205,11 @@ func (v *Vault) resume(ctx context.Context) error {
 			return err
 		}
 		if bytes.Equal(recordFingerprint(record), fingerprint) {
-			v.next = position + 1
+			v.nextPosition = position + 1
 			return nil
 		}
 	}
-	v.next = 1
+	v.nextPosition = 1
 	return v.discard()
 }
 
@@ -219,8 +225,9 @@ func (v *Vault) blindTags(tags []string) []byte {
 	return b
 }
 
-// ScanSummaries calls each with the summaries of the items that have from <= Order < before and all the tags, in
-// descending order, until each returns false. Tags are matched by short hashes, so false positives occur rarely.
+// ScanSummaries calls each with the summaries of the items that have all the given tags and an Order in the range
+// [from, before). It goes from the highest Order down, until each returns false. Tags are matched by short hashes, so
+// an item without a tag may match in rare cases.
 func (v *Vault) ScanSummaries(from, before string, tags []string, each func(summary []byte) bool) error {
 	var openErr error
 	err := v.scan([]byte(from), []byte(before), v.blindTags(tags), func(order, sealed []byte) bool {

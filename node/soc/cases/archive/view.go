@@ -14,30 +14,36 @@ import (
 	"fengsui/federation/boltfile"
 )
 
-// The catalogue's single bucket and its key prefixes. "Order" is an item's sort key, "position" is a journal position,
-// and blinded tags are short keyed hashes of an item's tags. Tags are stored separately from summaries, so that a
-// search reads few pages.
+// These are the catalogue's single bucket and its key prefixes. Each comment below has the form "key → value".
+//
+// An archived item is split into pieces, each of which is one record in the journal, an append-only log. "Position" is
+// the place of such a record in the journal. "Digest" is the hash of one version of an item's content. "Order" is an
+// item's sort key.
+//
+// Blinded tags are short keyed hashes of an item's tags. They are stored separately from the summaries, so that a
+// search by tag reads few database pages.
 const (
 	bucket        = "catalogue"
 	prefixName    = "n" // name → digest of the newest complete content
 	prefixPiece   = "p" // name, digest, piece → position
 	prefixTags    = "t" // order → blinded tags
 	prefixSummary = "c" // order → encrypted summary
-	keyLast       = "l" // → position and fingerprint of the last record
+	keyLast       = "l" // the whole key → position and fingerprint of the last indexed record
 )
 
 // catalogue is a local index of the archived items. It can be rebuilt from the journal.
 type catalogue struct {
-	// Damaged, if set before the first use, is called when the file cannot be read. It may move the file away; the
-	// catalogue is then rebuilt.
-	Damaged func()
+	// OnDamaged is called before a damaged file is deleted, and may move the file away to keep it. The catalogue is
+	// then rebuilt. OnDamaged is optional, and must be set before the first use.
+	OnDamaged func()
 
-	file   string
-	db     atomic.Pointer[boltfile.DB] // nil while there is no file
-	broken atomic.Bool                 // the file is damaged; cleared by the next Update
+	file      string
+	db        atomic.Pointer[boltfile.DB] // nil while there is no file
+	isDamaged atomic.Bool                 // the file is damaged; cleared when discard removes it
 }
 
-// entry is the catalogue's data for one journal record.
+// entry is the catalogue's data for one journal record. The fingerprint is the last bytes of the record. It shows later
+// whether the journal still has the same record at that position.
 type entry struct {
 	pieceHeader
 	position                   uint64
@@ -48,15 +54,15 @@ func (c *catalogue) openFile() error {
 	if c.db.Load() != nil {
 		return nil
 	}
-	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true)
+	db, err := boltfile.Open(c.file, &bbolt.Options{Timeout: time.Second}, true /* values are encrypted */)
 	c.db.Store(db)
 	return c.trackDamage(err)
 }
 
-// trackDamage returns err, and marks the catalogue as broken if err reports a damaged file.
+// trackDamage returns err, and sets isDamaged if err reports a damaged file.
 func (c *catalogue) trackDamage(err error) error {
 	if errors.Is(err, boltfile.ErrDamaged) {
-		c.broken.Store(true)
+		c.isDamaged.Store(true)
 	}
 	return err
 }
@@ -69,10 +75,11 @@ func (c *catalogue) Close() error {
 	return nil
 }
 
+// discard closes and deletes the catalogue's file, so that the catalogue is rebuilt from the journal.
 func (c *catalogue) discard() error {
 	err := c.Close()
-	if c.broken.Swap(false) && c.Damaged != nil {
-		c.Damaged()
+	if c.isDamaged.Swap(false) && c.OnDamaged != nil {
+		c.OnDamaged()
 	}
 	return errors.Join(err, os.RemoveAll(c.file))
 }
@@ -97,9 +104,10 @@ func (c *catalogue) lastIndexed() (position uint64, fingerprint []byte) {
 		return 0, nil
 	}
 	_ = c.view(func(b *bbolt.Bucket) { // on error the catalogue is rebuilt
-		if v := b.Get([]byte(keyLast)); len(v) > 8 {
+		const positionBytes = 8
+		if v := b.Get([]byte(keyLast)); len(v) > positionBytes {
 			position = binary.BigEndian.Uint64(v)
-			fingerprint = bytes.Clone(v[8:])
+			fingerprint = bytes.Clone(v[positionBytes:])
 		}
 	})
 	return position, fingerprint
@@ -131,6 +139,7 @@ func (c *catalogue) addEntries(batch []entry) error {
 				continue
 			}
 			put(prefixName+e.Name, e.Digest)
+			// An item without a sort key does not appear in lists.
 			if e.Order != "" {
 				put(prefixTags+e.Order, e.tags)
 				put(prefixSummary+e.Order, e.summary)
@@ -152,20 +161,25 @@ func (c *catalogue) positions(name string) (list []uint64, err error) {
 	return list, err
 }
 
-// scan calls each for the items that have from <= order < before and all the blinded tags, in descending order, until
-// each returns false.
-func (c *catalogue) scan(from, before, tags []byte, each func(order, summary []byte) bool) error {
+// scan calls yield for the items whose sort key satisfies from <= order < before, and that have all of the given
+// blinded tags. It proceeds in descending order, until yield returns false.
+func (c *catalogue) scan(from, before, tags []byte, yield func(order, summary []byte) bool) error {
 	return c.view(func(b *bbolt.Bucket) {
 		cursor := b.Cursor()
-		first := append([]byte(prefixTags), from...)
-		stepBack := cursor.Prev
-		// Start at the last key below before. If no key follows before, that is the last key of the bucket.
+		lowestKey := append([]byte(prefixTags), from...)
+		startCursor := cursor.Prev
+		// Start at the last key that sorts below the upper bound. If no key reaches the bound, that is the last key of
+		// the bucket.
 		if k, _ := cursor.Seek(append([]byte(prefixTags), before...)); k == nil {
-			stepBack = cursor.Last
+			startCursor = cursor.Last
 		}
-		for k, v := stepBack(); bytes.Compare(k, first) >= 0; k, v = cursor.Prev() {
-			if order := k[len(prefixTags):]; hasAll(v, tags) &&
-				!each(order, b.Get(append([]byte(prefixSummary), order...))) {
+		for k, v := startCursor(); bytes.Compare(k, lowestKey) >= 0; k, v = cursor.Prev() {
+			order := k[len(prefixTags):]
+			if !hasAll(v, tags) {
+				continue
+			}
+			summary := b.Get(append([]byte(prefixSummary), order...))
+			if !yield(order, summary) {
 				return
 			}
 		}

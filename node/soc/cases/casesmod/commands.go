@@ -19,8 +19,12 @@ import (
 	"fengsui/node/soc/cases/casetext"
 )
 
-// caseKind builds the commands that incidents, tickets and warnings have in common. These three kinds of case follow
-// the site's emergency response plan ("the plan"), which defines their classes, roles, forms and deadlines.
+// caseKind builds the commands that the three main kinds of case have in common. An incident is a security event that
+// must be handled. A ticket asks a unit (a supervised organization) to fix something. A warning announces a threat to
+// the sites below.
+//
+// All three follow the site's emergency response plan ("the plan"), which defines their classes, roles, forms and
+// deadlines.
 type caseKind cases.Kind
 
 const (
@@ -55,23 +59,29 @@ func (k caseKind) list() command.Command {
 			f.StringVar(&filter.Target, "target", "", "address or network")
 			f.StringVar(&filter.Asset, "asset", "", "in the name of an asset")
 			limit := f.Int("limit", 100, "how many at most")
-			c, err := caseClient(f, args, 0, 1, "at most one word")
+			// The two numbers are the minimum and the maximum number of positional arguments.
+			c, err := parseAndConnect(f, args, 0, 1, "at most one word")
 			if err != nil {
 				return err
 			}
 			filter.Text = strings.Join(f.Args, "")
 			const pageMax = 500
 			var rows []cases.Row
-			for more := true; more && len(rows) < *limit; more = filter.After != "" {
+			// Fetch pages until the limit is reached. After holds the cursor of the next page, or "" if none follows.
+			for len(rows) < *limit {
 				filter.Limit = min(pageMax, *limit-len(rows))
-				page, err := Cases(ctx, c, *filter)
+				page, err := Cases.Call(ctx, c, *filter)
 				if err != nil {
 					return err
 				}
 				rows = append(rows, page.Rows...)
 				filter.After = page.Next
+				if page.Next == "" {
+					break
+				}
 			}
 			if filter.After != "" {
+				// The note is deferred so that it appears below the table.
 				defer e.Notef("there are more: raise --limit\n")
 			} else if len(rows) == 0 {
 				e.Notef("no %s fits\n", command.Word(k))
@@ -81,8 +91,9 @@ func (k caseKind) list() command.Command {
 	}, "--state open")
 }
 
-// lateness returns the command that shows how punctually each office has reported. A delayed report was sent in time
-// but arrived late. False and withheld reports are those that a higher site has found to be so.
+// lateness returns the command that shows how punctually each office (a government body) has sent the reports that the
+// plan requires. A delayed report was sent in time but arrived late. A report counts as false or withheld if a higher
+// site has recorded it as such.
 func (k caseKind) lateness() command.Command {
 	return k.command(command.Command{
 		Name:    "lateness",
@@ -92,11 +103,11 @@ func (k caseKind) lateness() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			filter := k.filterFlags(f)
-			c, err := caseClient(f, args, 0, 0, "")
+			c, err := parseAndConnect(f, args, 0, 0, "")
 			if err != nil {
 				return err
 			}
-			all, err := CasePunctuality(ctx, c, *filter)
+			all, err := CasePunctuality.Call(ctx, c, *filter)
 			if err != nil {
 				return err
 			}
@@ -134,6 +145,7 @@ func (k caseKind) show() command.Command {
 }
 
 func (k caseKind) open() command.Command {
+	// Select the arguments, summary, help and example for this kind of case.
 	text := map[caseKind]struct{ args, summary, help, example string }{
 		incidents: {
 			"[--group ID]… [--site SITE] [--unit UNIT] [--address IP] [--source SOURCE] [--informant TEXT] [--occurred TIME]",
@@ -161,16 +173,18 @@ func (k caseKind) open() command.Command {
 		Help:    text.help,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			opening := k.openingFlags(f)
-			c, err := caseClient(f, args, 0, 1, "one title, in quotes")
+			request := k.openRequestFlags(f)
+			c, err := parseAndConnect(f, args, 0, 1, "one title, in quotes")
 			if err != nil {
 				return err
 			}
-			opening.Title = strings.Join(f.Args, "")
-			v, err := OpenCase(ctx, c, *opening)
+			request.Title = strings.Join(f.Args, "")
+			v, err := OpenCase.Call(ctx, c, api.BodyOf(*request))
 			if err != nil {
 				return err
 			}
+			// A ticket or warning may be opened before it is ready to go to its recipients. If so, add a note below the
+			// output.
 			if k != incidents && v.Sent.IsZero() {
 				defer e.Notef("not sent yet: `fengsui %s show %s` says what it takes\n", k, v.Number)
 			}
@@ -179,38 +193,39 @@ func (k caseKind) open() command.Command {
 	}, text.example)
 }
 
-// openingFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
-// which no statistics count. --field sets a field of the case's form, and --group links an alert group.
-func (k caseKind) openingFlags(f *command.Flags) *cases.Opening {
-	opening := &cases.Opening{Kind: cases.Kind(k), Fields: map[string]string{}}
-	f.StringVar(&opening.Text, "text", "", "what was found")
-	f.StringVar(&opening.Class, "class", "", "one of the plan's")
-	f.BoolVar(&opening.Drill, "drill", false, "it counts nowhere")
-	f.Func("task", "what is to be done", appendFlagValue(&opening.Tasks))
-	f.Func("field", "of its form", func(s string) error { return parseAssignments(opening.Fields, s) })
+// openRequestFlags declares the flags of "open", and returns the request that they fill in. --drill marks an exercise,
+// which is left out of all statistics. --field sets a field of the case's form, and --group links an alert group.
+func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
+	request := &cases.OpenRequest{Kind: cases.Kind(k), Fields: map[string]string{}}
+	f.StringVar(&request.Text, "text", "", "what was found")
+	f.StringVar(&request.Class, "class", "", "one of the plan's")
+	f.BoolVar(&request.Drill, "drill", false, "it counts nowhere")
+	f.Func("task", "what is to be done", appendFlagValue(&request.Tasks))
+	f.Func("field", "of its form", func(s string) error { return parseAssignments(request.Fields, s) })
 	switch k {
 	case warnings:
-		f.StringVar(&opening.Colour, "colour", "", "blue, yellow, orange or red")
-		f.StringVar(&opening.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", appendFlagValue(&opening.Targets))
+		f.StringVar(&request.Colour, "colour", "", "blue, yellow, orange or red")
+		f.StringVar(&request.Indicators, "indicators", "", "name of an issued list")
+		f.Func("target", "a site with all below it", appendFlagValue(&request.Targets))
 		f.Alias("site", "target")
-		return opening
+		return request
 	case tickets:
-		f.IntVar(&opening.Severity, "severity", 0, "1 critical to 4 low")
+		f.IntVar(&request.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
-		f.StringVar(&opening.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", parseTimeFlag(&opening.Occurred))
+		f.StringVar(&request.Informant, "informant", "", "who told of it")
+		f.Func("occurred", "when", parseTimeFlag(&request.Occurred))
 	}
-	f.Func("group", "of alerts", appendFlagValue(&opening.Groups))
-	f.StringVar((*string)(&opening.Site), "site", "", "whose case it is")
-	f.StringVar(&opening.Unit, "unit", "", "ID or name")
-	f.StringVar(&opening.Address, "address", "", "of the asset")
-	f.StringVar(&opening.Source, "source", "", "how it became known")
-	return opening
+	f.Func("group", "of alerts", appendFlagValue(&request.Groups))
+	f.StringVar((*string)(&request.Site), "site", "", "whose case it is")
+	f.StringVar(&request.Unit, "unit", "", "ID or name")
+	f.StringVar(&request.Address, "address", "", "of the asset")
+	f.StringVar(&request.Source, "source", "", "how it became known")
+	return request
 }
 
-// enter returns the command that records an event in a case. --by names the role that acted, and --stated the person in
-// that role's office on whose word the event is entered.
+// enter returns the command that records an event in a case. --by names the role that acted. A caller may record a
+// decision on behalf of a role that the caller does not hold. In that case, --stated must name the person who made the
+// decision.
 func (k caseKind) enter() command.Command {
 	texts := map[caseKind]struct{ events, example string }{
 		incidents: {"verified, reported, approved, closed", `reported via=phone answered=周敏 --by 县政府 --at 3m`},
@@ -242,7 +257,7 @@ in the console.`,
 			if err := parseAssignments(entry.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
-			v, err = EnterCase(ctx, c, v.Number, entry)
+			v, err = EnterCase.Call(ctx, c, ChangeInput[cases.Entry]{Number: v.Number, Body: entry})
 			if err != nil {
 				return err
 			}
@@ -251,6 +266,8 @@ in the console.`,
 	}, exampleCase+" "+texts.example)
 }
 
+// form returns the command that shows or edits a draft form. A form is an official document that the plan defines, such
+// as a report. It is a draft until it is sent.
 func (k caseKind) form() command.Command {
 	return k.command(command.Command{
 		Name:    "form",
@@ -283,6 +300,7 @@ func (k caseKind) form() command.Command {
 func draftOf(v *cases.View, name string) (*cases.Form, error) {
 	var names []string
 	for _, form := range v.Forms {
+		// An empty name matches the first form.
 		if slices.Contains([]string{"", form.Name.ZH, form.Name.EN}, name) {
 			return &form, nil
 		}
@@ -301,11 +319,11 @@ func fillDraft(
 	if err := parseAssignments(edit.Fields, values...); err != nil {
 		return nil, err
 	}
-	// Send the version of each field that the edit is based on.
+	// Seen holds, for each field, the version that the edit is based on. The node uses it to detect concurrent edits.
 	for _, field := range form.Fields {
 		edit.Seen[field.Name] = field.Version
 	}
-	v, err := EditCaseForm(ctx, c, number, form.Name.EN, edit)
+	v, err := EditCaseForm.Call(ctx, c, EditCaseFormInput{Number: number, Form: form.Name.EN, Body: edit})
 	if err != nil {
 		return nil, err
 	}
@@ -331,13 +349,14 @@ func (k caseKind) attach() command.Command {
 				return fmt.Errorf("read the file: %w", err)
 			}
 			u.Text = *note
-			v, err = AddCaseFile(ctx, c, v.Number, u)
+			v, err = AddCaseFile.Call(ctx, c, ChangeInput[cases.Upload]{Number: v.Number, Body: u})
 			if err != nil {
 				return err
 			}
 			if u.Bytes > cases.FileBytesMax {
 				e.Notef("too large to be kept: only digest and size are entered, so keep the original\n")
 			}
+			// Print only the file that was just added.
 			added := slices.DeleteFunc(v.Files, func(file cases.File) bool { return file.SM3 != u.SM3 })
 			// A trailing ">" aligns a column to the right.
 			return command.PrintAll(f, added, []string{"file", "bytes>", "SM3"}, func(file cases.File) []any {
@@ -365,7 +384,9 @@ func readUpload(path string) (cases.Upload, error) {
 	return u, err
 }
 
-func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
+// parseAndConnect parses the command line and returns a client for the selected node. It accepts minArgs to maxArgs
+// positional arguments, or any larger number if maxArgs is -1. want describes them in the usage error.
+func parseAndConnect(f *command.Flags, args []string, minArgs, maxArgs int, want string) (*api.Client, error) {
 	if err := f.ParseArgs(args, minArgs, maxArgs, want); err != nil {
 		return nil, err
 	}
@@ -377,11 +398,11 @@ func caseClient(f *command.Flags, args []string, minArgs, maxArgs int, want stri
 func (k caseKind) load(
 	ctx context.Context, f *command.Flags, args []string, minArgs, maxArgs int, want string,
 ) (*api.Client, cases.View, error) {
-	c, err := caseClient(f, args, minArgs, maxArgs, want)
+	c, err := parseAndConnect(f, args, minArgs, maxArgs, want)
 	if err != nil {
 		return nil, cases.View{}, err
 	}
-	v, err := Case(ctx, c, f.Args[0])
+	v, err := Case.Call(ctx, c, CaseInput{Number: f.Args[0]})
 	if err == nil && caseKind(v.Kind) != k {
 		err = command.Usagef("%s is not a %s: it is the %s %q", v.Number, k, v.Kind, v.Title)
 	}
@@ -397,6 +418,7 @@ func printCase(f *command.Flags, v *cases.View, write func(io.Writer, *cases.Vie
 
 func printRows[T any](f *command.Flags, rows []T, write func(io.Writer, []T) error) error {
 	if *f.JSON {
+		// JSON output needs neither column titles nor a function that formats rows.
 		return command.PrintAll(f, rows, nil, nil)
 	}
 	return write(f.Env.Stdout, rows)

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
@@ -54,19 +55,24 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
-// printRegisters prints one row for each register, a record book that the emergency plan requires. A trailing ">"
+// printRegisters prints one row for each register, a logbook that the emergency plan requires. A trailing ">"
 // aligns a column to the right.
 func printRegisters(f *command.Flags, list ...cases.RecordList) error {
 	return command.PrintAll(f, list, []string{"register", "what", "cycle", "records>", "due", "state", "clause"},
 		func(r cases.RecordList) []any {
-			// Show the first deadline, or a blank one if there is none.
-			next := append(r.Clocks, cases.Clock{})[0]
+			// A Clock is a deadline. Show the register's first deadline, or a blank one if there is none.
+			var next cases.Clock
+			if len(r.Clocks) > 0 {
+				next = r.Clocks[0]
+			}
 			return []any{
 				r.ID, r.What.ZH, r.Cycle.ZH, r.Count, formatMinute(next.Due), command.Word(next.State), r.Clause,
 			}
 		})
 }
 
+// registerListCommand returns the command "register list". Here and below, the two numbers passed to ForNode are the
+// minimum and the maximum number of positional arguments. A maximum of -1 means no limit.
 func registerListCommand() command.Command {
 	return command.ForNode("register list", "[--site SITE] [--json]", 0, 0,
 		"list the plan's registers (台账), and when each is due",
@@ -75,7 +81,7 @@ func registerListCommand() command.Command {
     fengsui register list`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Registers(ctx, c, *site)
+				list, err := Registers.Call(ctx, c, RecordListsInput{Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}
@@ -91,11 +97,12 @@ func registerShowCommand() command.Command {
     fengsui register show training`, func(f *command.Flags) command.Action {
 			site := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Register(ctx, c, *site, f.Args[0])
+				r, err := Register.Call(ctx, c, RecordListInput{ID: f.Args[0], Site: identity.Site(*site)})
 				if err != nil {
 					return err
 				}
 				if *f.JSON {
+					// Rows names the member of the JSON output that holds the list.
 					f.Rows("records")
 					return command.PrintJSON(f.Env.Stdout, r)
 				}
@@ -117,13 +124,15 @@ func registerAddCommand() command.Command {
 		`The fields are the plan's: register show names them. --for says which day, month or year it is for; --replaces corrects a record.
 
     fengsui register add training 内容=钓鱼邮件识别 参加人=42`, func(f *command.Flags) command.Action {
+			// --by is the role in which the user acts. --for is the period that the record covers, and --replaces is
+			// the ID of a record that it supersedes.
 			note := f.String("text", "", "")
 			by := f.String("by", "", "")
 			period := f.String("for", "", "")
 			replaces := f.String("replaces", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				entry := cases.Entry{
-					What:   cases.Recorded,
+					What:   cases.RegisterEntryAdded,
 					Text:   *note,
 					By:     *by,
 					Attrs:  map[string]string{},
@@ -134,7 +143,9 @@ func registerAddCommand() command.Command {
 				}
 				if *period != "" {
 					// The number of dashes selects the key: 2026 is a year, 2026-03 a month and 2026-03-12 a day.
-					entry.Attrs[[]string{"year", "month", "day"}[min(strings.Count(*period, "-"), 2)]] = *period
+					keyByDashes := []string{"year", "month", "day"}
+					dashes := min(strings.Count(*period, "-"), 2)
+					entry.Attrs[keyByDashes[dashes]] = *period
 				}
 				for _, pair := range f.Args[1:] {
 					name, value, ok := strings.Cut(pair, "=")
@@ -143,7 +154,7 @@ func registerAddCommand() command.Command {
 					}
 					entry.Fields[name] = value
 				}
-				r, err := AddRecord(ctx, c, f.Args[0], entry)
+				r, err := AddRecord.Call(ctx, c, AddRecordInput{ID: f.Args[0], Body: entry})
 				if err != nil {
 					return err
 				}
@@ -199,8 +210,10 @@ func planEvaluateCommand() command.Command {
 				return err
 			}
 			export, root, err := casefile.Open(file)
+			// root is the fingerprint of the root certificate under which the file was signed. It must match --root.
 			// Without --root, any root is accepted.
-			if err == nil && cmp.Or(wantRoot, root) != root {
+			rootGiven := wantRoot != gmcrypto.Fingerprint{}
+			if err == nil && rootGiven && wantRoot != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}
 			if err != nil {
@@ -211,7 +224,8 @@ func planEvaluateCommand() command.Command {
 	}
 }
 
-// printEvaluation replays an exported case and prints whether each of its deadlines was met.
+// printEvaluation replays an exported case and prints whether each of its deadlines was met. In a deadline, What is the
+// required action, Via is the channel to use for it, and From is the party that must act.
 func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Fingerprint) error {
 	row, deadlines, err := export.Evaluate()
 	if err != nil {
@@ -227,7 +241,7 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 			if deadline.LateBy > 0 {
 				verdict = f.Sprintf("%s by %s", verdict, deadline.LateBy.Round(time.Second))
 			}
-			// No receipt confirms the time that the sender claims.
+			// Unproven means that no receipt confirms the time at which the sender claims to have acted.
 			if deadline.Unproven {
 				verdict += f.T(", by the sender's word")
 			}

@@ -20,7 +20,8 @@ import (
 	"fengsui/node/soc/plan/outline"
 )
 
-// Routes that print or export cases, and that show the emergency response plan.
+// Routes that print or export cases and registers, and that show the emergency response plan. A register is a list of
+// records that the plan requires a site to keep.
 const (
 	RouteCasePrint     = RouteCaseForm + "/print"
 	RouteCaseExport    = RouteCase + "/export"
@@ -34,12 +35,13 @@ type fileResponse struct {
 	Body        []byte
 }
 
-// HandleFile adds a GET route that returns a file, whose extension determines the media type. Each download is audited.
+// HandleFile adds a GET route that returns the file that makeFile produces. The extension of the file's name determines
+// the media type. Each download is audited.
 func HandleFile[I any](
 	router *api.Router,
 	engine CasesPort,
 	o api.Operation,
-	f func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
+	makeFile func(context.Context, cases.Caller, *I) (name string, content []byte, err error),
 ) {
 	const anyFile = "application/octet-stream"
 	o.Method = http.MethodGet
@@ -52,7 +54,7 @@ func HandleFile[I any](
 		if err != nil {
 			return nil, router.Problem(ctx, o.ID, err)
 		}
-		name, content, err := f(ctx, caller, in)
+		name, content, err := makeFile(ctx, caller, in)
 		if err != nil {
 			return nil, router.Problem(ctx, o.ID, CaseProblem(err))
 		}
@@ -75,6 +77,8 @@ func HandleFile[I any](
 
 func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 	type (
+		// In formInput, Number is the case number. Form is either the name of a form, to print its draft, or the ID of
+		// an existing report or approval.
 		formInput struct {
 			Number string `path:"number" maxLength:"100"`
 			Form   string `path:"form" maxLength:"100" doc:"the name of a form for its draft, or the ID of a report or an approval"`
@@ -99,10 +103,13 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			if err != nil {
 				return "", nil, err
 			}
+			// engine.Document returned the content, and m.Document lays it out for printing.
 			file, err := m.Document(&doc).Print(in.Format)
+			// The file is named after the case number and the form's Chinese name.
 			return in.Number + " " + doc.Form.ZH + "." + in.Format, file, err
 		})
 	HandleFile(router, engine, api.Operation{
+		// The signed export is the input of `fengsui plan evaluate`. The summary calls that command by an alias.
 		Path:    RouteCaseExport,
 		ID:      "export-case",
 		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge",
@@ -126,6 +133,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 			if err == nil {
 				err = spreadsheet.Write(&file, in.Format, render.Register(&r))
 			}
+			// The file is named after the register's Chinese name.
 			return r.What.ZH + "." + in.Format, file.Bytes(), err
 		})
 	api.Handle(router, "cases", api.Operation{

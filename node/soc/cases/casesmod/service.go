@@ -27,17 +27,19 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// catalogueFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
-const catalogueFile = "cases.db"
+// archiveIndexFile is the index of archived cases. It can be rebuilt from the ledger and needs no backup.
+const archiveIndexFile = "cases.db"
 
 // openCases creates the case engine, and connects it to the ledger, the archive and the other modules.
 func (m *Module) openCases() error {
+	// plans tracks the emergency plan and the calendar that are in force at this site.
 	plans, err := activeplan.Open(m.Config.Plan)
 	if err != nil {
 		return err
 	}
-	vault := archive.New(filepath.Join(m.Config.Data, catalogueFile), caseJournal{m}, m.Cred.Sealer)
-	vault.Damaged = func() { _ = m.Inventory.Quarantine(catalogueFile) } // if this fails, the file is deleted
+	caseArchive := archive.New(filepath.Join(m.Config.Data, archiveIndexFile), caseJournal{m}, m.Cred.Sealer)
+	// The archive calls Damaged to set a corrupt index aside. If quarantining fails, the archive deletes the file.
+	caseArchive.OnDamaged = func() { _ = m.Inventory.Quarantine(archiveIndexFile) }
 	m.Engine = cases.New(cases.Config{
 		// The log holds the events of all cases, and is exchanged with other sites. Lasting means that its entries
 		// never expire.
@@ -49,13 +51,15 @@ func (m *Module) openCases() error {
 			Logger:  m.Log.With("part", "cases"),
 			Lasting: true,
 		},
-		Vault:            vault,
-		Clock:            m.Clock,
-		Plans:            plans,
-		Lineage:          &m.Lineage,
-		Tree:             m.caseTree,
-		IsLeader:         m.Cluster.IsLeader,
-		WaitApplied:      m.WaitApplied,
+		// Vault is the engine's name for the archive of cases.
+		Vault:       caseArchive,
+		Clock:       m.Clock,
+		Plans:       plans,
+		Lineage:     &m.Lineage,
+		Tree:        m.caseTree,
+		IsLeader:    m.Cluster.IsLeader,
+		WaitApplied: m.WaitApplied,
+		// Alerts looks up one alert group, and Groups searches for them.
 		Alerts:           m.hopOf,
 		Directory:        m.dispatch.Service,
 		Notify:           m.dispatch.Service.Notify,
@@ -70,7 +74,8 @@ func (m *Module) openCases() error {
 		Verify:      m.verifyDocument,
 		SignReceipt: func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		Mask: func(text string) string {
-			// Mask personal data in the text by the rules for query answers.
+			// Mask personal data by the rules for query answers. The field name 0 means that the text belongs to no
+			// event field.
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
 		},
 		ClockOffset: func() time.Duration {
@@ -86,8 +91,8 @@ func (m *Module) openCases() error {
 	return nil
 }
 
-// caseCaller returns the caller's identity, units and roles. A caller without a session is the operator on the local
-// socket.
+// caseCaller returns the caller's identity, units (organizations) and roles. A caller without a session is the operator
+// on the local socket. A caller who is not Staff sees only the cases of their own units.
 func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	c := api.CallerOf(ctx)
 	if c == nil || c.Session == nil {
@@ -106,8 +111,8 @@ func (m *Module) caseCaller(ctx context.Context) (cases.Caller, error) {
 	}, err
 }
 
-// caseTree returns the sites that cases are exchanged with. Third-party platforms keep no cases, and are listed
-// separately.
+// caseTree returns the sites that cases are exchanged with. Sites is this site and all below it, and Neighbours is its
+// parent and children. Third-party platforms keep no cases, and are listed separately.
 func (m *Module) caseTree() (t cases.Tree, err error) {
 	subtree, err := m.tree.Subtree()
 	if err != nil {
@@ -142,48 +147,50 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	return asHop(g), g.Origin, err
 }
 
-// groupsMax is the number of newest alert groups that are searched for tickets and exercises.
+// groupsMax is the maximum number of alert groups that one call of groups considers. The newest groups are taken.
 const groupsMax = 10_000
 
-// groups returns the alert groups that match q. If q.Waiting is set, it returns only this site's groups that have been
-// open for that long.
+// groups returns the alert groups that match q, as hops. If q.UnclaimedFor is set, it returns only this site's groups
+// that have been open for that long.
 func (m *Module) groups(ctx context.Context, q cases.GroupQuery) (hops []cases.Hop, err error) {
 	f := triage.Filter{From: q.From, To: q.To, Limit: groupsMax}
 	for _, severity := range q.Severities {
 		f.Levels = append(f.Levels, strconv.Itoa(severity))
 	}
-	if q.Waiting > 0 {
+	if q.UnclaimedFor > 0 {
 		// The suffix "!" selects this site without its subtree.
 		f.Scope = triage.Scope(m.Site + "!")
 		f.States = []string{string(triage.StateOpen)}
 	}
 	found, err := m.triage.Service.List(ctx, triage.Person{}, f)
 	for _, g := range found.Groups {
-		// The node must also have been running for that long, because nobody could triage the groups while it was down.
-		if q.Waiting == 0 || time.Since(g.First) >= q.Waiting && time.Since(m.opened) >= q.Waiting {
+		// If q.UnclaimedFor is set, the group must be at least that old. The node must also have been running for that
+		// long, because nobody could triage the groups while it was down.
+		if q.UnclaimedFor == 0 || (time.Since(g.First) >= q.UnclaimedFor && time.Since(m.opened) >= q.UnclaimedFor) {
 			hops = append(hops, asHop(g))
 		}
 	}
 	return hops, err
 }
 
-// asHop converts an alert group to one step of an attack. Own is the site's own address, if the alerts identify it.
+// asHop converts an alert group to one step of an attack. The hop's OwnAddress is the address of the site's own host
+// that is involved, if the alerts identify it.
 func asHop(g triage.Group) cases.Hop {
 	from, to := g.Parties()
 	if g.Victim != "" {
 		g.Asset = g.VictimAsset
 	}
 	return cases.Hop{
-		At:      g.First,
-		Source:  from,
-		Target:  cmp.Or(to, g.Entity),
-		Asset:   g.Asset,
-		How:     cmp.Or(g.TitleZH, g.Msg),
-		Count:   g.Count,
-		Level:   g.Level,
-		Group:   string(g.ID),
-		Outcome: string(g.Outcome),
-		Own:     g.OwnHost(),
+		At:          g.First,
+		Source:      from,
+		Target:      cmp.Or(to, g.Entity),
+		Asset:       g.Asset,
+		Description: cmp.Or(g.TitleZH, g.Msg),
+		Count:       g.Count,
+		Level:       g.Level,
+		Group:       string(g.ID),
+		Outcome:     string(g.Outcome),
+		OwnAddress:  g.OwnHost(),
 	}
 }
 
@@ -209,5 +216,6 @@ func (j caseJournal) Append(ctx context.Context, records [][]byte) error {
 }
 
 func (j caseJournal) Read(ctx context.Context, from uint64, each func(uint64, []byte) bool) (uint64, error) {
+	// Own reads the records that this site itself produced.
 	return j.m.records.Reader.Own(ctx, wire.ClassTicket, archivedCase, from, each)
 }

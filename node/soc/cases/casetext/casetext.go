@@ -18,8 +18,10 @@ import (
 	"fengsui/node/soc/cases"
 )
 
-// List writes a table of cases, each with its next deadline. In column titles, a trailing ">" aligns the column to the
-// right, and a trailing "…" lets it be truncated.
+// List writes a table of cases, each with its next deadline. A case is an incident, a ticket or a warning that is
+// handled according to an emergency plan. A unit is a monitored organisation.
+//
+// In column titles, a trailing ">" aligns the column to the right, and a trailing "…" lets it be truncated.
 func List(w io.Writer, rows []cases.Row) error {
 	p := printerFor(w)
 	t := terminal.NewTable("number", "opened", "level", "stage", "next due", "late>", "unit", "title…")
@@ -33,7 +35,9 @@ func List(w io.Writer, rows []cases.Row) error {
 	return t.Print(p.w)
 }
 
-// Punctuality writes how punctually each office has reported.
+// Punctuality writes a table of how punctually each office or unit has reported its incidents. The columns "false" and
+// "withheld" count reports that a higher site found to be false or concealed. The column "in" lists the newest cases
+// with such faults.
 func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 	p := printerFor(w)
 	t := terminal.NewTable("site", "who", "on time>", "delayed>", "late>", "missing>", "false>", "withheld>", "in…")
@@ -47,17 +51,18 @@ func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 // Brief writes the state of a case and its deadlines.
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.deadlines(v))
+	return p.writeCase(v, p.deadlines(v))
 }
 
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.write(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
+	return p.writeCase(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), files(v), p.timeline(v),
 		p.nextActions(v))
 }
 
-// Fields writes the fields of a form.
+// Fields writes the fields of a form. The column "from" names the person who filled in a field or, failing that, the
+// data from which it was filled automatically.
 func Fields(w io.Writer, fields []cases.FormItem) error {
 	p := printerFor(w)
 	t := terminal.NewTable("field", "from", "value")
@@ -74,21 +79,24 @@ type printer struct {
 }
 
 func printerFor(w io.Writer) printer {
+	// "case" is the translation context (msgctxt).
 	w = localize.WithContext(w, "case")
 	return printer{terminal.PrinterOf(w), w}
 }
 
 // term returns a bilingual term of the emergency plan in the reader's language.
-func (p printer) term(w cases.Word) string {
+func (p printer) term(word cases.Word) string {
 	if p.Language == i18n.Chinese {
-		return cmp.Or(w.ZH, w.EN)
+		return cmp.Or(word.ZH, word.EN)
 	}
-	return w.EN
+	return word.EN
 }
 
-func (p printer) write(v *cases.View, tables ...*terminal.Table) error {
+// writeCase writes a case's headline, any problem with its plan, who was notified, and then the tables.
+func (p printer) writeCase(v *cases.View, tables ...*terminal.Table) error {
 	title := v.Title
 	if v.Drill {
+		// The prefix means "drill".
 		title = "【演练】" + title
 	}
 	if _, err := fmt.Fprintln(p.w, terminal.Clean(joinNonEmpty("  ", v.Number, title, p.level(&v.Row), p.term(v.Class),
@@ -120,7 +128,8 @@ func (p printer) stage(r *cases.Row) string {
 	return p.term(r.Stage)
 }
 
-// notificationSummary describes who was notified of a ticket or, before it is sent, who would be.
+// notificationSummary describes who was notified of a ticket (a case that is sent to a unit). If the ticket has not
+// been sent yet, it describes who would be notified.
 func (p printer) notificationSummary(v *cases.View) string {
 	messages := map[string]string{
 		cases.DeliveryReached: "notified",
@@ -128,19 +137,19 @@ func (p printer) notificationSummary(v *cases.View) string {
 		cases.DeliveryFailed:  "nobody was notified: every channel has failed",
 		cases.DeliveryNobody:  "nobody was notified: the unit has no person with an account or a channel",
 	}
-	// r is the delivery status of the notification.
-	r := v.Delivery
+	// A ticket that has not been sent has only a preview of its delivery.
+	delivery := v.Delivery
 	if v.Sent.IsZero() {
-		r = v.DeliveryPreview
+		delivery = v.DeliveryPreview
 		messages = map[string]string{
 			cases.DeliveryPending: "would notify",
 			cases.DeliveryNobody:  "would notify nobody: the unit has no person with an account or a channel",
 		}
 	}
 	var people []string
-	for _, person := range r.People {
+	for _, person := range delivery.People {
 		var channels []string
-		for _, channel := range person.Via {
+		for _, channel := range person.Accepted {
 			channels = append(channels, p.T(channel))
 		}
 		for _, channel := range person.Waiting {
@@ -151,25 +160,27 @@ func (p printer) notificationSummary(v *cases.View) string {
 		}
 		people = append(people, person.Name+" ("+cmp.Or(joinNonEmpty(", ", channels...), p.T("no channel"))+")")
 	}
-	return joinNonEmpty(": ", p.T(messages[r.State]), joinNonEmpty(", ", people...))
+	return joinNonEmpty(": ", p.T(messages[delivery.State]), joinNonEmpty(", ", people...))
 }
 
 // deadlines lists the deadlines of a case (its clocks): the action that is due, its state, and who owes it to whom.
 func (p printer) deadlines(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("owed", "due", "state", "by whom, to whom…")
-	for _, c := range v.Clocks {
-		state := p.T(c.State)
+	for _, deadline := range v.Clocks {
+		state := p.T(deadline.State)
 		switch {
-		case c.LateBy > 0:
-			state = p.Sprintf("%s by %s", state, c.LateBy.Round(time.Second))
-		case c.State == cases.Running && !c.Due.IsZero():
-			state = p.Sprintf("%s left", c.Due.Sub(v.Now).Round(time.Second))
+		case deadline.LateBy > 0:
+			state = p.Sprintf("%s by %s", state, deadline.LateBy.Round(time.Second))
+		case deadline.State == cases.Running && !deadline.Due.IsZero():
+			state = p.Sprintf("%s left", deadline.Due.Sub(v.Now).Round(time.Second))
 		}
-		if c.Unproven {
+		// Unproven means that the action was reported as done, but no receipt or answered call confirms that yet.
+		if deadline.Unproven {
 			state += p.T(", no receipt")
 		}
-		t.Row(joinNonEmpty(" ", p.term(c.Via), p.term(c.What)), p.due(&c), state,
-			joinNonEmpty(" → ", p.term(c.From), p.terms(c.To)))
+		// The first column is the channel (Via) and the action that is due (What).
+		t.Row(joinNonEmpty(" ", p.term(deadline.Via), p.term(deadline.What)), p.due(&deadline), state,
+			joinNonEmpty(" → ", p.term(deadline.From), p.terms(deadline.To)))
 	}
 	return t
 }
@@ -182,8 +193,8 @@ func (p printer) tasks(v *cases.View) *terminal.Table {
 	return t
 }
 
-// approvals lists the steps of each approval chain. DecidedBy names the approver if another user entered the step for
-// them.
+// approvals lists the steps of each approval chain. The column "who" shows the approver. That is normally the user who
+// entered the step (Who). If that user acted for someone else, it is the person who actually decided (DecidedBy).
 func (p printer) approvals(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("approval", "step", "role", "at", "who")
 	for _, chain := range v.Chains {
@@ -198,6 +209,7 @@ func (p printer) approvals(v *cases.View) *terminal.Table {
 	return t
 }
 
+// receivers lists the sites and units to which a broadcast case, such as a warning, is addressed.
 func receivers(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("receiver", "delivered", "confirmed", "by", "tasks done>")
 	for _, r := range v.Receivers {
@@ -215,23 +227,26 @@ func files(v *cases.View) *terminal.Table {
 	return t
 }
 
+// timeline lists the events of a case. The column "who" reads "user", or "user for decider" if the user acted for
+// someone else. The column "what" reads "action to recipients, key=value, ...: text".
 func (p printer) timeline(v *cases.View) *terminal.Table {
 	t := terminal.NewTable("at", "site", "who", "what")
-	for _, l := range v.Timeline {
-		what := []string{joinNonEmpty(p.T(" to "), p.term(l.What), p.terms(l.To))}
-		for _, key := range slices.Sorted(maps.Keys(l.Attrs)) {
+	for _, line := range v.Timeline {
+		details := []string{joinNonEmpty(p.T(" to "), p.term(line.What), p.terms(line.To))}
+		for _, key := range slices.Sorted(maps.Keys(line.Attrs)) {
 			// IDs and hashes mean nothing to a reader.
 			if !slices.Contains([]string{"event", "digest", "sm3"}, key) {
-				what = append(what, p.T(key)+"="+p.term(l.Attrs[key]))
+				details = append(details, p.T(key)+"="+p.term(line.Attrs[key]))
 			}
 		}
-		t.Row(formatMinute(l.At), l.Site, joinNonEmpty(p.T(" for "), p.name(l.Who), l.DecidedBy),
-			joinNonEmpty(": ", joinNonEmpty(", ", what...), l.Text))
+		t.Row(formatMinute(line.At), line.Site, joinNonEmpty(p.T(" for "), p.name(line.Who), line.DecidedBy),
+			joinNonEmpty(": ", joinNonEmpty(", ", details...), line.Text))
 	}
 	return t
 }
 
-// nextActions lists the actions that the case currently offers to the user, as arguments of the "enter" command.
+// nextActions lists the actions that the user can take next, as arguments of the "enter" command. Each comes from a
+// cases.Offer, which is a prefilled timeline entry that the user can submit.
 func (p printer) nextActions(v *cases.View) *terminal.Table {
 	t := terminal.NewTable(p.Sprintf("next: fengsui %s enter %s", v.Kind, terminal.Clean(v.Number)))
 	seen := map[string]bool{}
@@ -244,9 +259,10 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 			t.Row("  " + line)
 		}
 	}
-	for _, c := range v.Clocks {
-		add(c.Offer)
-		add(c.Extend)
+	for _, deadline := range v.Clocks {
+		// Offer is the action that meets the deadline, and Extend is the action that extends it.
+		add(deadline.Offer)
+		add(deadline.Extend)
 	}
 	for _, task := range v.Tasks {
 		add(task.Offer)
@@ -275,7 +291,8 @@ func (p printer) arguments(o *cases.Offer) string {
 			args = append(args, shellQuote(key)+"="+shellQuote(o.Entry.Attrs[key]))
 		}
 	}
-	// Prompts names the values that the user must supply. The key "facts" is shown as the placeholder FACT.
+	// Prompts names the values that the user must supply. The key "facts" stands for the facts about the incident, so
+	// it is shown as FACT=…, where the user replaces FACT with the name of a fact.
 	for _, key := range o.Prompts {
 		if key == "text" {
 			args = append(args, "--text …")
@@ -289,7 +306,7 @@ func (p printer) arguments(o *cases.Offer) string {
 	for _, to := range o.Entry.To {
 		args = append(args, "--to", shellQuote(to))
 	}
-	// The role is not the user's own, so the user must name the person of that office who made the statement.
+	// The user does not hold the role that this action needs, so --stated must name the holder of the role who decided.
 	if o.OnBehalf {
 		args = append(args, "--stated …")
 	}
@@ -300,7 +317,8 @@ func (p printer) arguments(o *cases.Offer) string {
 	return strings.Join(args, " ")
 }
 
-// shellQuote quotes a word of a plan for the shell. The plan may come from another site, so its words are untrusted.
+// shellQuote quotes a term of an emergency plan for the shell. The plan may come from another site, so its terms are
+// untrusted.
 func shellQuote(word string) string {
 	if !strings.ContainsFunc(word, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.'
@@ -310,6 +328,7 @@ func shellQuote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
+// level returns the severity of a ticket, the colour of a warning, or the level of any other case.
 func (p printer) level(r *cases.Row) string {
 	if r.Kind == cases.KindTicket {
 		return p.T(alert.Level(r.Severity).String())
@@ -317,7 +336,10 @@ func (p printer) level(r *cases.Row) string {
 	return cmp.Or(p.term(r.Colour), r.Level.Key)
 }
 
-func (p printer) due(c *cases.Clock) string { return cmp.Or(formatMinute(c.Due), p.term(c.Within)) }
+// due returns the time of a deadline or, if it has none, the plan's wording, such as "at once".
+func (p printer) due(deadline *cases.Clock) string {
+	return cmp.Or(formatMinute(deadline.Due), p.term(deadline.Within))
+}
 
 func formatMinute(t time.Time) string {
 	if t.IsZero() {
@@ -326,6 +348,7 @@ func formatMinute(t time.Time) string {
 	return beijing.Format(t, "2006-01-02 15:04")
 }
 
+// name returns a person's display name. "(operator)" is a placeholder rather than an account name, so it is translated.
 func (p printer) name(who cases.Person) string {
 	if who.Name == "(operator)" {
 		return p.T(who.Name)
@@ -335,8 +358,8 @@ func (p printer) name(who cases.Person) string {
 
 func (p printer) terms(list []cases.Word) string {
 	names := make([]string, len(list))
-	for i, w := range list {
-		names[i] = p.term(w)
+	for i, word := range list {
+		names[i] = p.term(word)
 	}
 	return joinNonEmpty(p.term(cases.Word{ZH: "、", EN: ", "}), names...)
 }

@@ -15,6 +15,7 @@ const minuteLayout = "2006-01-02 15:04"
 // the case, and are not signed.
 func annex(doc *cases.Document) (blocks []printdoc.Block) {
 	if len(doc.Path) > 0 {
+		// The columns are the step's number, time, source, target and technique.
 		steps := &printdoc.Table{Columns: []string{"序号", "时间", "来源", "目标", "手法"}}
 		for i, hop := range doc.Path {
 			steps.Rows = append(steps.Rows, []string{
@@ -22,21 +23,26 @@ func annex(doc *cases.Document) (blocks []printdoc.Block) {
 				hop.At.In(stats.Beijing()).Format(minuteLayout),
 				hop.Source,
 				strings.TrimSpace(hop.Target + " " + hop.Asset),
-				hop.How,
+				hop.Description,
 			})
 		}
 		blocks = append(blocks, printdoc.Block{Heading: "附件：攻击路径"}, printdoc.Block{Text: formatAttackPath(doc.Path)},
 			printdoc.Block{Table: steps})
 	}
 	if len(doc.Vulnerabilities) > 0 {
+		// The columns are the vulnerability, the time of the retest, its result and a note.
 		retests := &printdoc.Table{Columns: []string{"漏洞", "复测时间", "结果", "说明"}}
 		for _, v := range doc.Vulnerabilities {
-			row := []string{v.Name, "", "未复测", v.Text}
+			retestedAt := ""
+			result := "未复测" // not retested
 			if !v.Retested.IsZero() {
-				row[1], row[2] = v.Retested.In(stats.Beijing()).Format(minuteLayout),
-					map[bool]string{true: "通过", false: "未通过"}[v.Passed]
+				retestedAt = v.Retested.In(stats.Beijing()).Format(minuteLayout)
+				result = "未通过" // failed
+				if v.Passed {
+					result = "通过" // passed
+				}
 			}
-			retests.Rows = append(retests.Rows, row)
+			retests.Rows = append(retests.Rows, []string{v.Name, retestedAt, result, v.Text})
 		}
 		blocks = append(blocks, printdoc.Block{Heading: "附件：漏洞复测"}, printdoc.Block{Table: retests})
 	}

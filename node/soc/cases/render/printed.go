@@ -1,6 +1,6 @@
-// Package render lays out the documents of cases for printing: forms, warnings, notices and approvals from the plan's
-// templates, and registers as tables. It also defines which parts of a document are signed, and verifies a signature
-// before printing it.
+// Package render lays out the documents of cases for printing. Forms, warnings, notices and approvals follow the
+// templates of the site's emergency response plan. Registers, the logbooks that the plan requires, become tables.
+// The package also defines which parts of a document are signed, and verifies a signature before printing it.
 //
 // Concurrency: the package has no state.
 package render
@@ -57,7 +57,8 @@ func Sign(doc *cases.Document, sign func(signature.Statement) (*signature.Signat
 	return cases.Signature{Digest: s.Document.String(), Proof: proof}, err
 }
 
-// Verify checks that a signature was given for this document in the given role, and returns the signer's claim.
+// Verify checks that a signature was given for this document in the given role. It returns the signature's claim, which
+// identifies the signer.
 func Verify(doc *cases.Document, role string, given *cases.Signature, trust assertion.Trust) (*signature.Claim, error) {
 	var s signature.Signature
 	if err := json.Unmarshal(given.Proof, &s); err != nil {
@@ -77,17 +78,30 @@ var (
 // Sender holds the site name and phone number of a document's sender.
 type Sender struct{ Site, Phone string }
 
-// qualifyRole replaces the tier that begins a plan's role name with the site's name: 县政府 becomes 天河区政府.
+// qualifyRole adds the site's name to the name of a role. If the role begins with the word for the site's
+// administrative tier, the site's name replaces that word: 县政府 (county government) becomes 天河区政府 (Tianhe District
+// government).
 func (s Sender) qualifyRole(role string) string {
 	if s.Site != "" && strings.HasPrefix(role, s.Site) {
 		return role
 	}
-	// sameTier maps the tier word of a role (province, city, county and their equivalents) to the characters in which
-	// the name of a site of that tier may end.
-	sameTier := map[string]string{"省": "省", "自治区": "区", "市": "市州盟", "州": "州", "盟": "盟", "县": "县区旗", "区": "区", "旗": "旗"}
-	for tier, endings := range sameTier {
+	// siteEndingsByTier maps the tier word of a role (province, city, county and their equivalents) to the characters
+	// in which the name of a site of that tier may end.
+	siteEndingsByTier := map[string]string{
+		"省":   "省",
+		"自治区": "区",
+		"市":   "市州盟",
+		"州":   "州",
+		"盟":   "盟",
+		"县":   "县区旗",
+		"区":   "区",
+		"旗":   "旗",
+	}
+	for tier, endings := range siteEndingsByTier {
 		// The role must begin with the tier word, and the site's name must end in one of the tier's characters.
-		if rest, ok := strings.CutPrefix(role, tier); ok && strings.TrimRight(s.Site, endings) != s.Site {
+		rest, roleHasTier := strings.CutPrefix(role, tier)
+		siteHasTier := strings.TrimRight(s.Site, endings) != s.Site
+		if roleHasTier && siteHasTier {
 			return s.Site + rest
 		}
 	}
@@ -101,10 +115,12 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		Title: doc.Form.ZH, Number: doc.Case.Number, Drill: doc.Case.Drill, Draft: doc.Draft, Signed: digest(doc),
 		Issuer: from.qualifyRole(doc.By.ZH), Date: printdoc.Date(doc.At),
 	}
+	// For a revised document, add its version and the list of changes to the number.
 	if doc.Version > 1 {
 		printed.Number += fmt.Sprintf("（第 %d 版，改动：%s）", doc.Version, strings.Join(doc.Changed, "、"))
 	}
-	// warnings and notices get the red masthead of official documents
+	// Warnings and notices that have no template get the red masthead of official documents: "cybersecurity" (网络安全) and
+	// the form's name.
 	if doc.Case.Kind != cases.KindIncident && doc.Template == "" {
 		printed.Masthead = "网络安全" + doc.Form.ZH
 		printed.Title = doc.Case.Title
@@ -121,7 +137,8 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 	}
 	for _, step := range doc.Approvals {
 		who, line := describeApproval(doc, step, trust)
-		values["签发人"], printed.Signatures = who, append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
+		values["签发人"] = who // the person of the last step counts as the signer
+		printed.Signatures = append(printed.Signatures, step.What.ZH+"（"+step.Role.ZH+"）："+line)
 	}
 	for _, f := range doc.Fields {
 		values[f.Name] = f.Value
@@ -132,9 +149,11 @@ func Document(doc *cases.Document, from Sender, trust assertion.Trust) *printdoc
 		switch parts := fillLine(line, values); {
 		case line == "[表格]":
 			printed.Blocks = append(printed.Blocks, formBlock(doc))
-		case parts == nil, line == "{发文机关}": // the issuer is printed at the end of every document anyway
+		case parts == nil, line == "{发文机关}":
+			// skip an empty line, and the issuer, which is printed at the end of every document anyway
 		case strings.HasPrefix(line, "# "):
 			printed.Title = strings.TrimPrefix(strings.Join(parts, " "), "# ")
+		// A Line block spreads its parts from the left edge to the right. A Text block is an ordinary paragraph.
 		case columnGap.MatchString(line), doc.Template == "":
 			printed.Blocks = append(printed.Blocks, printdoc.Block{Line: parts})
 		default:
@@ -152,8 +171,10 @@ func fillLine(line string, values map[string]string) (parts []string) {
 			return values[strings.Trim(name, "{}")]
 		})
 		// A part is an empty label if all its placeholders were empty and only text ending in a colon remains.
-		if emptyLabel := text != part && text == placeholder.ReplaceAllString(part, "") &&
-			strings.HasSuffix(text, "："); text != "" && !emptyLabel {
+		hadPlaceholders := text != part
+		allValuesEmpty := text == placeholder.ReplaceAllString(part, "")
+		emptyLabel := hadPlaceholders && allValuesEmpty && strings.HasSuffix(text, "：")
+		if text != "" && !emptyLabel {
 			parts = append(parts, text)
 		}
 	}
@@ -203,8 +224,12 @@ func Register(r *cases.RecordList) spreadsheet.Table {
 		for _, name := range r.Fields {
 			row = append(row, record.Fields[name])
 		}
-		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, cmp.Or(record.Who.FullName, record.Who.Name),
-			map[bool]string{true: "是"}[record.Late]))
+		late := ""
+		if record.Late {
+			late = "是"
+		}
+		author := cmp.Or(record.Who.FullName, record.Who.Name)
+		t.Rows = append(t.Rows, append(row, record.Text, record.By.ZH, author, late))
 	}
 	return t
 }

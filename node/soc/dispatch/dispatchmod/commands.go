@@ -21,6 +21,9 @@ import (
 	"fengsui/node/soc/notify"
 )
 
+// directoryListCommand returns the command that lists entries of the site's directory. An entry is a unit (an
+// organisation), a person or an asset. The two numbers in a command's declaration are its minimum and maximum number of
+// arguments, where -1 means no limit.
 func directoryListCommand() command.Command {
 	return kindCommand("directory list",
 		"KIND [WORD…] [--site SITE] [--only important|cii|unclaimed|overdue] [--limit N] [--json]", 1, -1,
@@ -32,9 +35,10 @@ func directoryListCommand() command.Command {
 			only := f.String("only", "", "which assets")
 			limit := f.Int("limit", 100, "how many assets")
 			return func(ctx context.Context, c *api.Client) error {
+				// Rows declares that the output is a list, and names the member of the JSON output that holds its rows.
 				f.Rows(f.Args[0])
 				if f.Args[0] == "assets" {
-					found, err := Assets(ctx, c, directory.Filter{
+					found, err := Assets.Call(ctx, c, directory.Filter{
 						Scope: *site,
 						Text:  strings.Join(f.Args[1:], " "),
 						Only:  *only,
@@ -45,7 +49,7 @@ func directoryListCommand() command.Command {
 				if len(f.Args) > 1 || *only != "" {
 					return command.Usagef("only assets are searched")
 				}
-				all, err := Directory(ctx, c, *site)
+				all, err := Directory.Call(ctx, c, DirectoryInput{Site: *site})
 				if f.Args[0] == "units" {
 					return command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Units)
 				}
@@ -61,7 +65,7 @@ func directoryRolesCommand() command.Command {
     fengsui directory roles`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("roles")
-				all, err := Directory(ctx, c, "")
+				all, err := Directory.Call(ctx, c, DirectoryInput{Site: ""})
 				if err := command.Present(f, all, err, dispatchtext.For(f.Env.Stdout).Roles); err != nil {
 					return err
 				}
@@ -77,10 +81,12 @@ func directoryRolesCommand() command.Command {
 		})
 }
 
-func importEntries(ctx context.Context, f *command.Flags, c *api.Client, t TableImport) error {
-	result, err := ImportEntries(ctx, c, f.Args[0], t)
+// importEntries imports a table of the kind that the first argument names, and prints the result. It fails if any row
+// is invalid.
+func importEntries(ctx context.Context, f *command.Flags, c *api.Client, request TableImport) error {
+	result, err := ImportEntries(f.Args[0]).Call(ctx, c, api.BodyOf(request))
 	summarize := func(result directory.Imported) string {
-		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, t.Typed)
+		return dispatchtext.For(f.Env.Stdout).Imported(f.Args[0], result, request.Typed)
 	}
 	// Bad counts the invalid rows.
 	if err = command.Present(f, result, err, summarize); err == nil && result.Bad > 0 {
@@ -99,6 +105,7 @@ assets: name type ip system place owner unit importance cii data tags.
     fengsui directory set persons name=李慧 unit=教育局 phone=13800138000 filed=responder`,
 		func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
+				// Build a table with a single row from the arguments, and import it.
 				table := spreadsheet.Table{Rows: [][]string{nil}}
 				for _, pair := range f.Args[1:] {
 					column, value, ok := strings.Cut(pair, "=")
@@ -128,7 +135,7 @@ func directoryRemoveCommand() command.Command {
 					f.Args[1], command.Word(f.Args[0])); err != nil {
 					return err
 				}
-				return RemoveEntry(ctx, c, f.Args[0], f.Args[1])
+				return RemoveEntry(f.Args[0]).Do(ctx, c, api.PathID{ID: f.Args[1]})
 			}
 		})
 }
@@ -141,17 +148,19 @@ func directoryImportCommand() command.Command {
 A row that would turn an entry into a different thing is refused, and a field left empty keeps the stored value. "directory set" lists the fields.
 
     fengsui directory import assets 资产.xlsx --column 保管员=owner --dry-run`, func(f *command.Flags) command.Action {
-			var t TableImport
-			f.BoolVar(&t.DryRun, "dry-run", false, "only say what would become of it")
-			f.BoolVar(&t.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
-			f.BoolVar(&t.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
-			f.Var(&t.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
+			var request TableImport
+			// --dry-run only reports what the import would change. --overwrite allows a row to change an existing entry
+			// so much that it describes something else.
+			f.BoolVar(&request.DryRun, "dry-run", false, "only say what would become of it")
+			f.BoolVar(&request.Overwrite, "overwrite", false, "let rows turn an entry into a different thing")
+			f.BoolVar(&request.ClearEmpty, "clear-empty", false, "let empty cells clear stored values")
+			f.Var(&request.Columns, "column", "HEADING=FIELD: what a column holds; HEADING= leaves it out")
 			return func(ctx context.Context, c *api.Client) (err error) {
-				t.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax)
+				request.Content, err = command.ReadInput(f.Env, f.Args[1], TableBytesMax)
 				if err != nil {
 					return err
 				}
-				return importEntries(ctx, f, c, t)
+				return importEntries(ctx, f, c, request)
 			}
 		})
 }
@@ -164,15 +173,20 @@ Entries that have changed since, or that others name, stay and are listed, and t
 
     fengsui directory undo assets`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				which := cmp.Or(strings.Join(f.Args[1:], ""), f.T("the latest"))
+				importID := ""
+				if len(f.Args) > 1 {
+					importID = f.Args[1]
+				}
+				importName := cmp.Or(importID, f.T("the latest"))
 				if err := f.Confirm(
 					"An import of %s (%s) will be undone: what it added is removed, and what it changed is restored.",
-					command.Word(f.Args[0]), which); err != nil {
+					command.Word(f.Args[0]), importName); err != nil {
 					return err
 				}
-				result, err := UndoImport(ctx, c, f.Args[0], strings.Join(f.Args[1:], ""))
-				if err = command.Present(f, result, err,
-					dispatchtext.For(f.Env.Stdout).Undone); err == nil && result.Refused > 0 {
+				result, err := UndoImport(f.Args[0]).Call(ctx, c, api.BodyOf(ImportUndo{ID: importID}))
+				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).Undone)
+				// Refused counts the entries whose change could not be undone.
+				if err == nil && result.Refused > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -188,7 +202,10 @@ func directoryTemplateCommand() command.Command {
     fengsui directory template assets 资产.xlsx`, func(f *command.Flags) command.Action {
 			language := f.String("language", "zh", "of the headings")
 			return func(ctx context.Context, c *api.Client) error {
-				name := strings.Join(f.Args[1:], "")
+				name := "" // the file to write; "" means standard output
+				if len(f.Args) > 1 {
+					name = f.Args[1]
+				}
 				format := spreadsheet.CSV
 				if name != "" {
 					format = strings.ToLower(strings.TrimPrefix(filepath.Ext(name), "."))
@@ -231,12 +248,12 @@ func directoryExportCommand() command.Command {
 					}
 				}
 				var file bytes.Buffer
-				want := TableExport{
+				request := TableExport{
 					Format:   strings.TrimPrefix(filepath.Ext(f.Args[1]), "."),
 					Site:     *site,
 					Language: *language,
 				}
-				if err := ExportEntries(ctx, c, f.Args[0], want, &file); err != nil {
+				if err := ExportEntries(ctx, c, f.Args[0], request, &file); err != nil {
 					return err
 				}
 				return os.WriteFile(f.Args[1], file.Bytes(), 0o600)
@@ -251,7 +268,9 @@ func parseDutyTime(text string) (time.Time, error) {
 	}
 	const layout = "2006-01-02 15:04"
 	// Append the default time, and cut it off again if text already has a time.
-	t, err := time.ParseInLocation(layout, (text + " 12:00")[:min(len(text)+6, len(layout))], duty.Zone)
+	withTime := text + " 12:00"
+	withTime = withTime[:min(len(withTime), len(layout))]
+	t, err := time.ParseInLocation(layout, withTime, duty.Zone)
 	if err != nil || len(text) > len(layout) {
 		return t, command.Usagef("%q is not now, or a Beijing time like '2026-12-20 20:00'", text)
 	}
@@ -265,11 +284,11 @@ func dutyShowCommand() command.Command {
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
 			week := f.String("week", "now", "a day of the week to show")
 			return func(ctx context.Context, c *api.Client) error {
-				within, err := parseDutyTime(*week)
+				dayInWeek, err := parseDutyTime(*week)
 				if err != nil {
 					return err
 				}
-				overview, err := Duty(ctx, c, within)
+				overview, err := Duty.Call(ctx, c, DutyInput{Within: dayInWeek})
 				return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 			}
 		})
@@ -285,7 +304,7 @@ func dutySwapCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return SwapDuty(ctx, c, duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]})
+				return SwapDuty.Do(ctx, c, api.BodyOf(duty.Swap{Start: at, Post: f.Args[1], Person: f.Args[2]}))
 			}
 		})
 }
@@ -299,10 +318,11 @@ func dutyNoteCommand() command.Command {
 			kind := f.String("kind", duty.KindLog, "of the note")
 			done := f.String("done", "", "the handover that this ends")
 			return func(ctx context.Context, c *api.Client) error {
+				// --done closes the handover note with that ID. The text then says how the matter ended.
 				if *done != "" {
-					return FinishDutyNote(ctx, c, *done, f.Args[0])
+					return FinishDutyNote.Do(ctx, c, remarkInput{ID: *done, Body: DutyRemark{f.Args[0]}})
 				}
-				return WriteDutyNote(ctx, c, DutyLine{Kind: *kind, Text: f.Args[0]})
+				return WriteDutyNote.Do(ctx, c, api.BodyOf(DutyLine{Kind: *kind, Text: f.Args[0]}))
 			}
 		})
 }
@@ -317,6 +337,8 @@ The secret is read from a file, or with - from standard input. --local allows a 
 
     fengsui channel set mail mail smtp://mail.example.gov.cn:587 --from soc@example.gov.cn --user soc --secret -`,
 		func(f *command.Flags) command.Action {
+			// --body is the request that is sent to an SMS gateway, and --expect identifies the gateway's response on
+			// success. --roots names the CA certificates with which to verify the gateway.
 			var ch notify.Channel
 			fromFile := func(to *string) func(string) error {
 				return func(name string) error {
@@ -342,7 +364,7 @@ The secret is read from a file, or with - from standard input. --local allows a 
 				ch.ID = f.Args[0]
 				ch.Kind = f.Args[1]
 				ch.Address = f.Args[2]
-				existing, err := Channels(ctx, c)
+				existing, err := Channels.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
@@ -353,9 +375,10 @@ The secret is read from a file, or with - from standard input. --local allows a 
 						"The channel %s will be replaced whole: its secret and every setting that is not given again are lost.", ch.ID); err != nil {
 						return err
 					}
+					// Replacing a channel requires the version of the stored one.
 					ch.Version = existing[i].Channel.Version
 				}
-				return SaveChannel(ctx, c, ch)
+				return SaveChannel.Do(ctx, c, api.BodyOf(ch))
 			}
 		})
 }
@@ -366,7 +389,7 @@ func channelListCommand() command.Command {
 
     fengsui channel list`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Channels(ctx, c)
+				list, err := Channels.Call(ctx, c, api.NoInput{})
 				return command.Present(f, list, err, dispatchtext.For(f.Env.Stdout).Channels)
 			}
 		})
@@ -383,7 +406,7 @@ func channelRemoveCommand() command.Command {
 					f.Args[0]); err != nil {
 					return err
 				}
-				return RemoveChannel(ctx, c, f.Args[0])
+				return RemoveChannel.Do(ctx, c, api.PathID{ID: f.Args[0]})
 			}
 		})
 }
@@ -394,17 +417,18 @@ func notifyRulesCommand() command.Command {
 
     fengsui notify rules`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				rules, err := NotifyRules(ctx, c)
+				rules, err := NotifyRules.Call(ctx, c, api.NoInput{})
 				if err != nil {
 					return err
 				}
 				if len(f.Args) == 0 {
 					return command.PrintJSON(f.Env.Stdout, rules)
 				}
-				if err := command.ReadDocument(f, &rules); err != nil {
+				// Apply the settings in the named JSON file on top of the current rules.
+				if err := command.ReadDocument(f, rules); err != nil {
 					return err
 				}
-				return SetNotifyRules(ctx, c, rules)
+				return SetNotifyRules.Do(ctx, c, api.BodyOf(*rules))
 			}
 		})
 }
@@ -426,18 +450,20 @@ func notifyTestCommand() command.Command {
 				if to != (notify.Address{}) {
 					test.To = []notify.Address{to}
 				}
-				var r dispatch.Receipts
-				// Send the test once, and then poll until every delivery has been attempted.
-				for r.Notices, err = SendTestNotice(ctx, c, test); err == nil &&
-					slices.ContainsFunc(r.Notices, (*notify.Notice).HasUnattemptedDelivery); {
+				var receipts dispatch.Receipts
+				receipts.Notices, err = SendTestNotice.Call(ctx, c, api.BodyOf(test))
+				// Poll until every delivery has been attempted.
+				for err == nil && slices.ContainsFunc(receipts.Notices, (*notify.Notice).HasUnattemptedDelivery) {
 					time.Sleep(100 * time.Millisecond)
-					r, err = Notices(ctx, c, dispatch.Filter{Key: r.Notices[0].Key, Limit: 1000})
+					receipts, err = Notices.Call(ctx, c, dispatch.Filter{Key: receipts.Notices[0].Key, Limit: 1000})
 				}
-				r.Total = cmp.Or(r.Total, len(r.Notices))
+				// Total is still zero if the loop did not poll.
+				receipts.Total = cmp.Or(receipts.Total, len(receipts.Notices))
 				// The test also fails if a gateway's answer could not be checked for success.
-				failed := slices.ContainsFunc(r.Notices, (*notify.Notice).NeedsAttention) ||
-					slices.ContainsFunc(r.Notices, (*notify.Notice).Unchecked)
-				if err = command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
+				failed := slices.ContainsFunc(receipts.Notices, (*notify.Notice).NeedsAttention) ||
+					slices.ContainsFunc(receipts.Notices, (*notify.Notice).HasUncheckedDelivery)
+				if err = command.Present(f, receipts, err,
+					dispatchtext.For(f.Env.Stdout).Receipts); err == nil && failed {
 					return command.Exit(command.ExitFailed)
 				}
 				return err
@@ -455,8 +481,8 @@ func notifyListCommand() command.Command {
 			limit := f.Int("limit", 20, "how many")
 			f.Rows("notices")
 			return func(ctx context.Context, c *api.Client) error {
-				r, err := Notices(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
-				return command.Present(f, r, err, dispatchtext.For(f.Env.Stdout).Receipts)
+				receipts, err := Notices.Call(ctx, c, dispatch.Filter{Only: *only, Limit: *limit})
+				return command.Present(f, receipts, err, dispatchtext.For(f.Env.Stdout).Receipts)
 			}
 		})
 }
@@ -466,11 +492,15 @@ func notifyConfirmCommand() command.Command {
 		`Use it for a person who was reached another way. HOW is recorded in the receipt.
 
     fengsui notify confirm 9f2c41d07be3a6558c10-0 '电话找到了郑凯'`, func(f *command.Flags) command.Action {
-			return func(ctx context.Context, c *api.Client) error { return ConfirmNotice(ctx, c, f.Args[0], f.Args[1]) }
+			return func(ctx context.Context, c *api.Client) error {
+				return ConfirmNotice.Do(ctx, c, remarkInput{ID: f.Args[0], Body: DutyRemark{f.Args[1]}})
+			}
 		})
 }
 
-// kindCommand returns a command whose first argument selects a list of the directory.
+// kindCommand returns a command whose first argument must be a kind of directory entry: units, persons or assets. The
+// command takes minArgs to maxArgs arguments, and a maxArgs of -1 means no limit. declare adds its flags and returns
+// its action.
 func kindCommand(
 	name, args string,
 	minArgs, maxArgs int,
@@ -478,12 +508,12 @@ func kindCommand(
 	declare func(*command.Flags) command.Action,
 ) command.Command {
 	return command.ForNode(name, args, minArgs, maxArgs, summary, help, func(f *command.Flags) command.Action {
-		do := declare(f)
+		action := declare(f)
 		return func(ctx context.Context, c *api.Client) error {
 			if !slices.Contains([]string{"units", "persons", "assets"}, f.Args[0]) {
 				return command.Usagef("%q is not units, persons or assets", f.Args[0])
 			}
-			return do(ctx, c)
+			return action(ctx, c)
 		}
 	})
 }

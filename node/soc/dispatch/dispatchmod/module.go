@@ -78,15 +78,17 @@ func (m *Module) open(h *module.Host) error {
 		Accounts:      func() ([]user.Account, error) { return m.Users.Accounts() },
 		GroupNetworks: func() (map[string][]netip.Prefix, error) { return m.Users.GroupNetworks() },
 		Alerts:        m.Hooks.Alerts,
-		AlarmCount:    m.records.Reader.AlarmSequence,
-		SetAddresses:  m.enrich.Assets.Set,
-		Parent:        func() string { return m.Parent().GetSite() },
-		Mask: func(name string) string {
+		// AlarmCount grows with every high or critical alert.
+		AlarmCount:   m.records.Reader.AlarmSequence,
+		SetAddresses: m.enrich.Assets.Set,
+		// Parent returns the code of the parent site, or "" at the top site.
+		Parent: func() string { return m.Parent().GetSite() },
+		MaskOwnerName: func(name string) string {
 			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, event.DestinationOwner, []byte(name)))
 		},
 		// Filings are records of directory entries, which a site sends to the sites above it.
 		SendFilings: m.commitDirectory,
-		ReadFilings: m.records.Reader.OfType(wire.ClassAsset, directory.RecordType),
+		ReadFilings: m.records.Reader.TypeReader(wire.ClassAsset, directory.RecordType),
 	})
 	notifier := m.Service.Notifier
 	m.Counter("fengsui_deliveries_accepted_total", "Messages to people that a gateway has taken.",
@@ -99,6 +101,10 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_registered_assets", "Assets in this site's directory.", m.Service.Directory.AssetCount)
 	m.Counter("fengsui_filings_refused_total", "Entries of directories below that were left out.",
 		m.Service.Directory.Refused)
+	// "office" is the dispatch service's name in logs. Order is its position in the start-up sequence, and Budget is
+	// the time that it may take to stop. Why gives the reason for that position. The service proposes commands to the
+	// ledger, the site's replicated database. It also submits filings through m.Intake, which writes records to the
+	// ledger.
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:    "office",
 		Order:   230,
@@ -117,6 +123,7 @@ func (m *Module) routes(r *api.Router) {
 	notifyRoutes(r, m.Service)
 }
 
+// commands returns the module's CLI commands. The numbers give the position of each group in the help output.
 func commands() []command.Command {
 	return slices.Concat(
 		command.WithOrder(290, directoryListCommand(), directorySetCommand(), directoryRemoveCommand(),
@@ -132,12 +139,14 @@ func commands() []command.Command {
 // LookupAddress returns the name of the asset at an address, and reports whether the address belongs to the site.
 func (m *Module) LookupAddress(a netip.Addr) (asset string, inside bool) {
 	known := m.Service.Asset(m.Site, a.String())
-	return known.Name, known.Name != "" || known.Unit != "" || a.IsPrivate() || a.IsLoopback() || m.enrich.InHomeNet(a)
+	inDirectory := known.Name != "" || known.Unit != ""
+	return known.Name, inDirectory || a.IsPrivate() || a.IsLoopback() || m.enrich.InHomeNet(a)
 }
 
 // commitDirectory writes directory records to the ledger and waits for the commit. From there they are replicated
 // upward like any other record.
 func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
+	// job tracks the submitted records until they are committed.
 	var job ingest.Job
 	for _, body := range filings {
 		r := journal.Record{

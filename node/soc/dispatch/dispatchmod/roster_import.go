@@ -27,7 +27,8 @@ const (
 	RouteRosterTemplate = RouteRoster + "/template"
 )
 
-// RosterImport is a file with a roster.
+// RosterImport is a request to import a duty roster from a file. For a table, Columns maps a column heading to the
+// roster field that the column fills. A heading that maps to "" is ignored.
 type RosterImport struct {
 	Content []byte        `json:"content" doc:"CSV or XLSX; or JSON, as for PUT /api/v1/duty/roster"`
 	Columns table.Mapping `json:"columns,omitempty" maxProperties:"128" doc:"the field for a heading; an empty one leaves the column out"`
@@ -35,10 +36,13 @@ type RosterImport struct {
 	DryRun bool `json:"trial,omitempty" doc:"only say what would become of it"`
 }
 
-// rosterJSON decodes a roster file in JSON. It returns nil for any other file, such as a table.
+// rosterJSON decodes a roster file in JSON. If the file gives no start date, the roster applies from today. For any
+// other file, such as a table, rosterJSON returns a nil roster and no error.
 func rosterJSON(content []byte) (*duty.Roster, error) {
-	if start := document.Fold(fmt.Sprintf("%.64s",
-		document.PlainText(content))); !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
+	// The file is JSON if its text begins with a brace or a bracket. Fold converts full-width characters to ASCII, so
+	// that a full-width brace counts too.
+	start := document.Fold(fmt.Sprintf("%.64s", document.PlainText(content)))
+	if !strings.HasPrefix(start, "{") && !strings.HasPrefix(start, "[") {
 		return nil, nil
 	}
 	r := &duty.Roster{From: beijing.Format(time.Now(), time.DateOnly)}
@@ -47,24 +51,17 @@ func rosterJSON(content []byte) (*duty.Roster, error) {
 
 func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	const tag = "duty"
-	HandleWithService(router, disp, tag, api.Operation{
-		Method: "POST",
-		Path:   RouteRosterImport,
-		ID:     "import-roster",
-		Need:   user.RightTriage,
-		// The limit leaves room for base64 encoding and for the other fields.
-		BodyMax: duty.TableBytesMax*4/3 + 64<<10,
-		Summary: "Put a roster table in force, unless a row is bad",
-	}, func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
-		r, err := rosterJSON(in.Body.Content)
-		switch {
-		case err != nil:
-			return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
-		case r != nil:
-			return svc.Duty.ImportRoster(ctx, *r, in.Body.DryRun)
-		}
-		return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
-	})
+	HandleWithService(router, disp, tag, ImportRoster,
+		func(ctx context.Context, svc *dispatch.Service, in *api.Body[RosterImport]) (duty.Imported, error) {
+			jsonRoster, err := rosterJSON(in.Body.Content)
+			switch {
+			case err != nil:
+				return duty.Imported{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
+			case jsonRoster != nil:
+				return svc.Duty.ImportRoster(ctx, *jsonRoster, in.Body.DryRun)
+			}
+			return svc.Duty.Import(ctx, in.Body.Content, in.Body.Columns, in.Body.DryRun)
+		})
 
 	type (
 		templateParams struct {
@@ -77,26 +74,28 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 			Body        []byte
 		}
 	)
-	template := api.Operation{
+	templateOp := api.Operation{
 		Method:  "GET",
 		Path:    RouteRosterTemplate,
 		ID:      "roster-template",
 		Need:    user.RightViewSite,
 		Summary: "A roster table to fill in",
 	}
-	described := template.Describe(tag)
+	// The response is a file download instead of JSON, so the route is described and registered with huma directly.
+	described := templateOp.Describe(tag)
 	described.Responses = map[string]*huma.Response{
 		"200": {Content: map[string]*huma.MediaType{"application/octet-stream": {}}},
 	}
 	huma.Register(router.Huma, described, func(ctx context.Context, in *templateParams) (*file, error) {
 		var out bytes.Buffer
-		rows := duty.Template(in.Language != "en")
+		inChinese := in.Language != "en"
+		rows := duty.Template(inChinese) // the headings, followed by an example row
 		if err := spreadsheet.Write(&out, in.Format, spreadsheet.Table{
 			Name:    "roster",
 			Columns: rows[0],
 			Rows:    rows[1:],
 		}); err != nil {
-			return nil, router.Problem(ctx, template.ID, err)
+			return nil, router.Problem(ctx, templateOp.ID, err)
 		}
 		return &file{
 			spreadsheet.MediaType(in.Format),
@@ -106,11 +105,7 @@ func rosterRoutes(router *api.Router, disp *dispatch.Service) {
 	})
 }
 
-// ImportRoster puts a roster file in force.
-func ImportRoster(ctx context.Context, c *api.Client, r RosterImport) (duty.Imported, error) {
-	return api.Post[duty.Imported](ctx, c, RouteRosterImport, r)
-}
-
+// dutyRosterCommand returns the command that imports a roster. It takes exactly one argument, the file.
 func dutyRosterCommand() command.Command {
 	return command.ForNode("duty roster", "FILE [--dry-run] [--column HEADING=FIELD]… [--yes] [--json]", 1, 1,
 		"apply a duty roster",
@@ -130,13 +125,15 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return err
 				}
-				r, err := rosterJSON(request.Content)
+				jsonRoster, err := rosterJSON(request.Content)
 				if err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
-				// standard input has been consumed, so it cannot hold a confirmation
+				// Ask before replacing an existing roster. That is impossible if the file is "-", because standard
+				// input has then been consumed.
 				if f.WillPrompt() && !request.DryRun && f.Args[0] != "-" {
-					overview, err := Duty(ctx, c, time.Now())
+					// Fetch the current week's overview to find out whether a roster exists.
+					overview, err := Duty.Call(ctx, c, DutyInput{Within: time.Now()})
 					if err == nil && overview.Roster != nil {
 						err = f.Confirm("%s will replace the present duty roster for the days that it covers.",
 							f.Args[0])
@@ -145,12 +142,13 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 						return err
 					}
 				}
-				if r != nil && !request.DryRun { // nodes of earlier releases support this route too
-					return SetRoster(ctx, c, *r)
+				// send a JSON roster through SetRoster, which nodes of earlier releases support too
+				if jsonRoster != nil && !request.DryRun {
+					return SetRoster.Do(ctx, c, api.BodyOf(*jsonRoster))
 				}
-				result, err := ImportRoster(ctx, c, request)
-				if err = command.Present(f, result, err,
-					dispatchtext.For(f.Env.Stdout).RosterImported); err == nil && len(result.Faults) > 0 {
+				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))
+				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).RosterImported)
+				if err == nil && len(result.Faults) > 0 {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

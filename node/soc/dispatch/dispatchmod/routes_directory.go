@@ -16,8 +16,9 @@ import (
 	"fengsui/node/soc/dispatch"
 )
 
-// These are the routes of the directory. RouteDirectory has /units, /persons and /assets below it, each with /{id},
-// /import, /import/undo, /export and /template.
+// These are the routes of the directory, the site's register of its units (member organisations), persons and assets.
+// RouteDirectory has /units, /persons and /assets below it, each with /{id}, /import, /import/undo, /export and
+// /template.
 const (
 	RouteDirectory = api.Prefix + "/directory"
 	RouteAssets    = api.Prefix + "/assets"
@@ -26,7 +27,9 @@ const (
 // TableBytesMax is the size limit of an imported file.
 const TableBytesMax = 12 << 20
 
-// TableImport is a file with entries of the directory.
+// TableImport is a file with entries of the directory. Columns maps the file's headings to fields, and an empty field
+// name ignores that column. Overwrite allows changes which suggest that a row describes another unit, person or asset
+// than the stored entry does.
 type TableImport struct {
 	Content    []byte        `json:"content" doc:"CSV, TSV or XLSX, headings in either language"`
 	Columns    table.Mapping `json:"columns,omitempty" maxProperties:"256" doc:"the field for a heading of the file; empty leaves the column out"`
@@ -53,55 +56,40 @@ type TableExport struct {
 }
 
 // HandleWithService is like api.Handle, but passes the dispatch service to f and converts store errors to API problems.
-func HandleWithService[I, O any](
+func HandleWithService[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *dispatch.Service, *I) (O, error),
 ) {
-	api.Handle(r, tag, o, func(ctx context.Context, in *I) (O, error) {
+	api.Handle(r, tag, declared, func(ctx context.Context, in *I) (O, error) {
 		out, err := f(ctx, disp, in)
 		return out, api.StoreProblem(err)
 	})
 }
 
 // HandleNoContent is like HandleWithService, for a route without a response body.
-func HandleNoContent[I any](
+func HandleNoContent[I any, D api.Declaration[I, struct{}]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag string,
-	o api.Operation,
+	declared D,
 	f func(context.Context, *dispatch.Service, *I) error,
 ) {
-	HandleWithService(r, disp, tag, o, func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
-		return struct{}{}, f(ctx, svc, in)
-	})
+	HandleWithService(r, disp, tag, declared,
+		func(ctx context.Context, svc *dispatch.Service, in *I) (struct{}, error) {
+			return struct{}{}, f(ctx, svc, in)
+		})
 }
 
 func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 	const tag = "directory"
-	type siteParams struct {
-		// Site selects the directory of a site below. It defaults to this site.
-		Site string `query:"site" pattern:"^[0-9]{6,12}$" doc:"one below, instead of this one"`
-	}
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDirectory,
-		ID:      "directory",
-		Need:    user.RightViewSite,
-		Summary: "Units, persons, and who holds which role of the plan",
-	},
-		func(_ context.Context, svc *dispatch.Service, in *siteParams) (dispatch.Contacts, error) {
+	HandleWithService(r, disp, tag, Directory,
+		func(_ context.Context, svc *dispatch.Service, in *DirectoryInput) (dispatch.Contacts, error) {
 			return svc.Contacts(identity.Site(in.Site))
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAssets,
-		ID:      "assets",
-		Need:    user.RightViewSite,
-		Summary: "Assets of this site and of those below",
-	},
+	HandleWithService(r, disp, tag, Assets,
 		func(_ context.Context, svc *dispatch.Service, in *directory.Filter) (directory.Inventory, error) {
 			return svc.Directory.Search(*in, time.Now())
 		})
@@ -116,61 +104,47 @@ func directoryRoutes(r *api.Router, disp *dispatch.Service) {
 		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (directory.Inventory, error) {
 			return svc.OwnAssets(&api.CallerOf(ctx).Session.Account)
 		})
-	// Units and persons determine who may sign and who sees which tickets, so changing them needs the right to manage
-	// accounts.
-	entryRoutes(r, disp, tag, "unit", user.RightUsers, func(svc *dispatch.Service) *directory.Units {
+	entryRoutes(r, disp, tag, "unit", func(svc *dispatch.Service) *directory.Units {
 		return svc.Directory.Units
 	})
-	entryRoutes(r, disp, tag, "person", user.RightUsers, func(svc *dispatch.Service) *directory.Persons {
+	entryRoutes(r, disp, tag, "person", func(svc *dispatch.Service) *directory.Persons {
 		return svc.Directory.Persons
 	})
-	entryRoutes(r, disp, tag, "asset", user.RightTriage, func(svc *dispatch.Service) *directory.Assets {
+	entryRoutes(r, disp, tag, "asset", func(svc *dispatch.Service) *directory.Assets {
 		return svc.Directory.Assets
 	})
 }
 
-// entryRoutes adds the routes that save, remove, import and export one kind of directory entry.
+// entryRoutes adds the routes that save, remove, import and export one kind of directory entry. noun is the singular
+// name of that kind, and listOf returns the service's list of such entries.
 func entryRoutes[E any, P directory.Pointer[E]](
 	r *api.Router,
 	disp *dispatch.Service,
 	tag, noun string,
-	need user.Right,
-	list func(*dispatch.Service) *directory.List[E, P],
+	listOf func(*dispatch.Service) *directory.List[E, P],
 ) {
 	plural := noun + "s"
+	editRight := rightToEdit(plural)
 	path := RouteDirectory + "/" + plural
 	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    path,
-		ID:      "save-" + noun,
-		Need:    need,
+		Method: "POST",
+		Path:   path,
+		ID:     "save-" + noun,
+		Need:   editRight,
+		// Creates an entry, or updates one if the body has its ID and version.
 		Summary: "Enter one of the " + plural + ", or with its id and version change it",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[E]) (P, error) {
-			return list(svc).Save(ctx, in.Body)
+			return listOf(svc).Save(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    path + "/{id}",
-		ID:      "remove-" + noun,
-		Need:    need,
-		Summary: "Remove one of the " + plural,
-	},
+	HandleNoContent(r, disp, tag, RemoveEntry(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
-			return list(svc).Remove(ctx, in.ID)
+			return listOf(svc).Remove(ctx, in.ID)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method: "POST",
-		Path:   path + "/import",
-		ID:     "import-" + plural,
-		Need:   need,
-		// The limit leaves room for base64 encoding and for the other fields.
-		BodyMax: TableBytesMax*4/3 + 1<<16,
-		Summary: "Enter a table of " + plural,
-	},
+	HandleWithService(r, disp, tag, ImportEntries(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[TableImport]) (directory.Imported, error) {
 			t := in.Body
-			return list(svc).Import(ctx, directory.Upload{
+			return listOf(svc).Import(ctx, directory.Upload{
 				Content:    t.Content,
 				Columns:    t.Columns,
 				Overwrite:  t.Overwrite,
@@ -178,43 +152,40 @@ func entryRoutes[E any, P directory.Pointer[E]](
 				Manual:     t.Typed,
 			}, t.DryRun)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    path + "/import/undo",
-		ID:      "undo-import-" + plural,
-		Need:    need,
-		Summary: "Undo an import of " + plural,
-	},
+	HandleWithService(r, disp, tag, UndoImport(plural),
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[ImportUndo]) (directory.Undone, error) {
-			return list(svc).Undo(ctx, in.Body.ID)
+			return listOf(svc).Undo(ctx, in.Body.ID)
 		})
 	type templateParams struct {
 		Format   string `query:"format" enum:"csv,xlsx" default:"xlsx"`
 		Language string `query:"language" enum:"zh,en" default:"zh"`
 	}
 	template := api.Operation{
-		Method:  "GET",
-		Path:    path + "/template",
-		ID:      "template-" + plural,
-		Need:    user.RightViewSite,
+		Method: "GET",
+		Path:   path + "/template",
+		ID:     "template-" + plural,
+		Need:   user.RightViewSite,
+		// Returns a spreadsheet template for an import.
 		Summary: "A table of " + plural + " to fill in",
 	}
 	huma.Register(r.Huma, template.Describe(tag),
 		func(_ context.Context, in *templateParams) (*huma.StreamResponse, error) {
-			return tableResponse(plural, in.Format, list(disp).Template(in.Language != "en")), nil
+			inChinese := in.Language != "en"
+			return tableResponse(plural, in.Format, listOf(disp).Template(inChinese)), nil
 		})
 	export := api.Operation{
 		Method:   "POST",
 		Path:     path + "/export",
 		ID:       "export-" + plural,
-		Need:     need,
+		Need:     editRight,
 		Audited:  true,
 		ReadOnly: true,
 		Summary:  "All " + plural + " as a table",
 	}
 	huma.Register(r.Huma, export.Describe(tag),
 		func(ctx context.Context, in *api.Body[TableExport]) (*huma.StreamResponse, error) {
-			rows, err := list(disp).Export(identity.Site(in.Body.Site), in.Body.Language != "en")
+			inChinese := in.Body.Language != "en"
+			rows, err := listOf(disp).Export(identity.Site(in.Body.Site), inChinese)
 			if err != nil {
 				return nil, r.Problem(ctx, export.ID, err)
 			}

@@ -3,7 +3,6 @@ package dispatchmod
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -13,7 +12,7 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// These are the routes for duty and notification.
+// These are the routes for duty (the shift roster and its log) and for notification.
 const (
 	RouteDuty         = api.Prefix + "/duty"
 	RouteRoster       = RouteDuty + "/roster"
@@ -36,8 +35,8 @@ type DutyLine struct {
 	Text string `json:"text,omitempty" maxLength:"1000"`
 }
 
-// DutyRemark describes how a handover item or a call has ended. A call is a notification that is pursued until somebody
-// confirms it.
+// DutyRemark is the text that a user enters in two situations. One is closing a handover item, which is a task passed
+// on to the next shift. The other is confirming a notice, which is a message that was sent to people.
 type DutyRemark struct {
 	Text string `json:"text" minLength:"1" maxLength:"500"`
 }
@@ -60,20 +59,10 @@ func callerName(ctx context.Context) string {
 	return "(operator)"
 }
 
-func dutyRoutes(r *api.Router, disp *dispatch.Service) {
+func dutyRoutes(r *api.Router, service *dispatch.Service) {
 	const tag = "duty"
-	type week struct {
-		// Within is any moment of the requested week. It defaults to the current week.
-		Within time.Time `query:"week" doc:"any moment of it; without one, this week"`
-	}
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteDuty,
-		ID:      "duty",
-		Need:    user.RightViewSite,
-		Summary: "Who is on duty now and in a week, and the log",
-	},
-		func(ctx context.Context, svc *dispatch.Service, in *week) (dispatch.Overview, error) {
+	HandleWithService(r, service, tag, Duty,
+		func(ctx context.Context, svc *dispatch.Service, in *DutyInput) (dispatch.Overview, error) {
 			overview, err := svc.DutyOverview(in.Within)
 			// Only users with the right to read alerts may see the duty log.
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
@@ -81,140 +70,75 @@ func dutyRoutes(r *api.Router, disp *dispatch.Service) {
 			}
 			return overview, err
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteRoster,
-		ID:      "set-roster",
-		Need:    user.RightTriage,
-		Summary: "Put a roster in force from a day on",
-	},
+	HandleNoContent(r, service, tag, SetRoster,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Roster]) error {
 			return svc.Duty.SetRoster(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteSwaps,
-		ID:      "swap-duty",
-		Need:    user.RightTriage,
-		Summary: "Give one post of one watch to somebody else",
-	},
+	HandleNoContent(r, service, tag, SwapDuty,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[duty.Swap]) error {
 			return svc.Duty.Swap(ctx, in.Body)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDutyNotes,
-		ID:      "write-duty-note",
-		Need:    user.RightTriage,
-		Summary: "Write into the log, hand over, take over",
-	},
+	HandleNoContent(r, service, tag, WriteDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[DutyLine]) error {
 			return svc.Duty.Write(ctx, callerName(ctx), in.Body.Kind, in.Body.Text)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteDutyNoteDone,
-		ID:      "finish-duty-note",
-		Need:    user.RightTriage,
-		Summary: "Say that what was handed over is done",
-	},
+	HandleNoContent(r, service, tag, FinishDutyNote,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
 			return svc.Duty.Finish(ctx, callerName(ctx), in.ID, in.Body.Text)
 		})
 }
 
-func notifyRoutes(r *api.Router, disp *dispatch.Service) {
+func notifyRoutes(r *api.Router, service *dispatch.Service) {
 	const tag = "notification"
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteChannels,
-		ID:      "channels",
-		Need:    user.RightSystem,
-		Summary: "Channels without their secrets, and how they fare",
-	},
+	HandleWithService(r, service, tag, Channels,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) ([]notify.ChannelStatus, error) {
 			return svc.Notifier.Channels()
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteChannels,
-		ID:      "save-channel",
-		Need:    user.RightSystem,
-		Summary: "Enter a channel, or with its version change it",
-	},
+	HandleNoContent(r, service, tag, SaveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Channel]) error {
+			// The address of a file channel is a path on the node, so check that the caller may write there.
 			if in.Body.Kind == gateway.File {
 				if err := r.CheckPath(ctx, in.Body.Address); err != nil {
 					return err
 				}
 			}
-			return svc.Notifier.SetChannel(ctx, in.Body, api.CallerOf(ctx).Local())
+			// Only the operator on the local socket may point a channel at the node's own machine.
+			isOperator := api.CallerOf(ctx).Local()
+			return svc.Notifier.SetChannel(ctx, in.Body, isOperator)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "DELETE",
-		Path:    RouteChannel,
-		ID:      "remove-channel",
-		Need:    user.RightSystem,
-		Summary: "Remove a channel",
-	},
+	HandleNoContent(r, service, tag, RemoveChannel,
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
 			return svc.Notifier.RemoveChannel(ctx, in.ID)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteNotifyRules,
-		ID:      "notify-rules",
-		Need:    user.RightViewSite,
-		Summary: "What goes which way, and when",
-	},
+	HandleWithService(r, service, tag, NotifyRules,
 		func(_ context.Context, svc *dispatch.Service, _ *api.NoInput) (*notify.Rules, error) {
 			return svc.Notifier.Rules()
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "PUT",
-		Path:    RouteNotifyRules,
-		ID:      "set-notify-rules",
-		Need:    user.RightSystem,
-		Summary: "Change what goes which way, and when",
-	},
+	HandleNoContent(r, service, tag, SetNotifyRules,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[notify.Rules]) error {
 			return svc.Notifier.SetRules(ctx, in.Body)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteNotifyTests,
-		ID:      "test-call",
-		Need:    user.RightTriage,
-		OrNeed:  user.RightSystem,
-		Summary: "Try whether people can be reached, or a channel",
-	},
+	HandleWithService(r, service, tag, SendTestNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[dispatch.TestRequest]) ([]*notify.Notice, error) {
 			return svc.SendTest(ctx, callerName(ctx), in.Body)
 		})
-	HandleWithService(r, disp, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteNotices,
-		ID:      "notices",
-		Need:    user.RightViewSite,
-		Summary: "What became of messages; all of them for who may read alerts",
-	},
+	HandleWithService(r, service, tag, Notices,
 		func(ctx context.Context, svc *dispatch.Service, in *dispatch.Filter) (dispatch.Receipts, error) {
 			return svc.ListReceipts(*in, api.CallerOf(ctx).HasRight(user.RightAlerts))
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteNoticeConfirm,
-		ID:      "end-call",
-		Need:    user.RightTriage,
-		Summary: "End a call, and say who was reached how",
-	},
+	HandleNoContent(r, service, tag, ConfirmNotice,
 		func(ctx context.Context, svc *dispatch.Service, in *remarkInput) error {
+			// The empty account name means that the caller need not be a recipient. The caller attests that the message
+			// arrived by other means.
 			_, err := svc.Notifier.Confirm(ctx, in.ID, "", notify.Answer{By: callerName(ctx), Note: in.Body.Text})
 			return err
 		})
 
-	me := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
-	HandleWithService(r, disp, tag, api.Operation{
+	// The remaining routes work on the caller's own inbox. The first lists the notices that were sent to the caller.
+	// The second marks notices as read. The third confirms a notice, which stops its escalation to further people (its
+	// "call").
+	callerAccount := func(ctx context.Context) *user.Account { return &api.CallerOf(ctx).Session.Account }
+	HandleWithService(r, service, tag, api.Operation{
 		Method:         "GET",
 		Path:           RouteInbox,
 		ID:             "inbox",
@@ -223,9 +147,9 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "What one has been told",
 	},
 		func(ctx context.Context, svc *dispatch.Service, _ *api.NoInput) (notify.Inbox, error) {
-			return svc.Notifier.Inbox(me(ctx).Name)
+			return svc.Notifier.Inbox(callerAccount(ctx).Name)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
+	HandleNoContent(r, service, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/read",
 		ID:             "read-inbox",
@@ -234,9 +158,9 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "Mark notices as seen",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.Body[InboxSeen]) error {
-			return svc.Notifier.MarkRead(ctx, me(ctx).Name, in.Body.IDs)
+			return svc.Notifier.MarkRead(ctx, callerAccount(ctx).Name, in.Body.IDs)
 		})
-	HandleNoContent(r, disp, tag, api.Operation{
+	HandleNoContent(r, service, tag, api.Operation{
 		Method:         "POST",
 		Path:           RouteInbox + "/{id}/confirm",
 		ID:             "confirm-notice",
@@ -245,6 +169,6 @@ func notifyRoutes(r *api.Router, disp *dispatch.Service) {
 		Summary:        "Confirm a notice, which ends its call",
 	},
 		func(ctx context.Context, svc *dispatch.Service, in *api.PathID) error {
-			return svc.Confirm(ctx, in.ID, me(ctx))
+			return svc.Confirm(ctx, in.ID, callerAccount(ctx))
 		})
 }

@@ -21,8 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Printer formats text in one reader's language. The directory, duty and notification commands share their
-// translations.
+// Printer formats text in one reader's language. It uses the translation context "dispatch", which the directory, duty
+// and notification commands share.
 type Printer struct {
 	i18n.Printer
 	out io.Writer
@@ -36,7 +36,7 @@ func For(w io.Writer) Printer {
 
 func (p Printer) render(t *terminal.Table) string {
 	if t.Len() == 0 {
-		_ = t.Print(p.out) // prints nothing, but records that the list is empty
+		_ = t.Print(p.out) // prints nothing, but notifies the output stream that the table is empty
 		return ""
 	}
 	var b strings.Builder
@@ -74,7 +74,7 @@ func (p Printer) Units(c dispatch.Contacts) string {
 	for _, u := range c.Units {
 		filing := "whole"
 		// Unfiled lists the units whose registration details are incomplete.
-		if slices.Contains(c.Unfiled, u.ID) {
+		if slices.Contains(c.UnitsMissingContacts, u.ID) {
 			filing = "incomplete"
 		}
 		t.Row(u.ID, u.Version, u.Name, name("unit", u.Parent), terminal.Word(filing), strings.Join(u.Networks, ", "),
@@ -95,8 +95,8 @@ func (p Printer) Persons(c dispatch.Contacts) string {
 	return p.render(t)
 }
 
-// filingRole translates the role under which a person is filed. It uses its own context, because a unit's leader is not
-// the leader of a shift.
+// filingRole translates the role in which a person is filed, that is, reported to the sites above. It uses the
+// translation context "directory", because "leader" is translated differently for a unit than for a shift.
 func (p Printer) filingRole(role string) string {
 	return i18n.Printer{Language: p.Language, Context: "directory"}.T(role)
 }
@@ -106,10 +106,11 @@ func (p Printer) Roles(c dispatch.Contacts) string {
 	t := terminal.NewTable("role", "stored as", "lacks", "held by")
 	name := nameResolver(c)
 	for _, r := range c.Roles {
-		// MustFill means that this site must fill the role. Shortfall is set if a holder or a deputy is missing.
+		// MustFill means that this site must fill the role. Shortfall is "nobody" if the role lacks a holder, and
+		// "deputy" if it lacks a deputy.
 		if r.MustFill || len(r.Persons) > 0 {
-			t.Row(r.ZH, r.Role, map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall],
-				terminal.Cut(name("person", r.Persons...), 60))
+			lacks := map[string]terminal.Word{"nobody": "a holder", "deputy": "a deputy"}[r.Shortfall]
+			t.Row(r.ZH, r.Role, lacks, terminal.Cut(name("person", r.Persons...), 60))
 		}
 	}
 	return p.render(t)
@@ -120,10 +121,12 @@ func (p Printer) Assets(found directory.Inventory) string {
 	t := terminal.NewTable("site", "id", "ip", "name", "type", "system", "place", "unit", "owner", "marks")
 	for _, f := range found.Assets {
 		a := f.Asset
+		// The labels are the asset's importance and kinds of data, both translated, followed by its tags.
 		labels := slices.Concat([]string{p.T(a.Importance)}, a.Data, a.Tags)
 		for i, kind := range a.Data {
 			labels[1+i] = p.T(kind)
 		}
+		// CII is critical information infrastructure.
 		if a.CII {
 			labels = append(labels, p.T("CII"))
 		}
@@ -162,16 +165,18 @@ func (p Printer) weekday(t time.Time) string {
 	return beijing.Format(t, "Mon")
 }
 
-func (p Printer) watchTable(watches []duty.Watch, now *duty.Watch) string {
+func (p Printer) watchTable(watches []duty.Watch, current *duty.Watch) string {
 	week := terminal.NewTable(append([]string{"", "from", "shift"}, duty.Posts()...)...)
 	for _, w := range watches {
-		// A row has a marker for the current shift, the start, the shift's name, and then one column for each post.
+		// A row has a marker for the current shift, the start, the shift's name, and then one column for each of the
+		// four posts: leader, officer, analyst and backup.
 		row := []any{" ", p.weekday(w.Start) + " " + formatMinute(w.Start), w.Shift, "", "", "", ""}
-		if now != nil && w.Start.Equal(now.Start) {
+		if current != nil && w.Start.Equal(current.Start) {
 			row[0] = p.T("now")
 		}
-		for _, s := range w.Holders {
-			row[3+slices.Index(duty.Posts(), s.Post)] = cmp.Or(s.Name, p.T("NOBODY"))
+		for _, holder := range w.Holders {
+			const firstPostColumn = 3
+			row[firstPostColumn+slices.Index(duty.Posts(), holder.Post)] = cmp.Or(holder.Name, p.T("NOBODY"))
 		}
 		week.Row(row...)
 	}
@@ -183,6 +188,7 @@ func (p Printer) Channels(list []notify.ChannelStatus) string {
 	t := terminal.NewTable("name", "way", "address", "on", "accepted", "waiting", "failed", "last error")
 	for _, s := range list {
 		s.Error = p.Message(s.Error)
+		// Unchecked counts the messages that were sent through an SMS gateway whose response is not checked.
 		if s.Error == "" && s.Unchecked > 0 {
 			s.Error = p.Sprintf("%d %v", s.Unchecked, gateway.ErrUnchecked)
 		}
@@ -209,22 +215,26 @@ func (p Printer) Receipts(r dispatch.Receipts) string {
 			title = cmp.Or(n.Title.ZH, title)
 		}
 		line("%s  %s  %s", n.ID, p.T(n.State), title)
+		// A round is one step of the notice's escalation, in which several people are notified at once.
 		for _, round := range n.Rounds {
 			names := map[string]string{}
-			for _, p := range round.People {
-				names[p.Person] = p.Name
-				if !p.Read.IsZero() {
-					deliveryLine(p.Read, p.Name, inbox, "read", "")
-				} else if p.Account != "" && !round.At.IsZero() {
-					deliveryLine(round.At, p.Name, inbox, "unread", "")
+			// A recipient who has an account also gets the notice in the console's inbox.
+			for _, recipient := range round.People {
+				names[recipient.Person] = recipient.Name
+				if !recipient.Read.IsZero() {
+					deliveryLine(recipient.Read, recipient.Name, inbox, "read", "")
+				} else if recipient.Account != "" && !round.At.IsZero() {
+					deliveryLine(round.At, recipient.Name, inbox, "unread", "")
 				}
 			}
+			// A delivery that names no person is shown as addressed to all.
 			names[""] = p.T("all")
 			for _, d := range round.Deliveries {
+				// The last column shows d.Error, so remarks go there too. Summary means that the message was combined
+				// with others.
 				if d.State == notify.Unchecked {
 					d.Error = gateway.ErrUnchecked.Error()
-					// Summary means that the message was combined with others.
-				} else if d.Summary {
+				} else if d.Summarized {
 					d.Error = "in a summary"
 				}
 				deliveryLine(d.At, names[d.Person], d.Channel, d.State, d.Error)

@@ -10,11 +10,12 @@ import (
 	"fengsui/node/soc/duty"
 )
 
-// RosterImported formats the result of importing a roster file.
+// RosterImported formats the result of importing a duty roster: a preview if nothing was applied, then the notes and
+// errors, then a summary line. Each of result.Watches is one occurrence of a shift.
 func (p Printer) RosterImported(result duty.Imported) string {
 	var out strings.Builder
 	if !result.Applied && len(result.Watches) > 0 {
-		out.WriteString(p.watchTable(result.Watches, nil) + "\n")
+		out.WriteString(p.watchTable(result.Watches, nil /* no current shift to mark */) + "\n")
 	}
 	notes, rowsRead := result.Notes, ""
 	if result.Table != nil {
@@ -35,7 +36,9 @@ func (p Printer) RosterImported(result duty.Imported) string {
 		if f.Column != "" {
 			place = append(place, fmt.Sprintf("%s %q", f.Column, f.Value))
 		}
-		notes = append(notes, strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")+p.Message(f.Text))
+		// The prefix is "place: ", or empty if the error has no place.
+		prefix := strings.TrimPrefix(strings.Join(place, ", ")+": ", ": ")
+		notes = append(notes, prefix+p.Message(f.Text))
 	}
 	for _, note := range notes {
 		out.WriteString(terminal.Clean(note) + "\n")

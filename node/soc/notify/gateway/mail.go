@@ -36,24 +36,25 @@ func isMailbox(text string) bool {
 // limitedConn is a connection with a limit on the bytes read, because net/smtp accepts a response of any length.
 type limitedConn struct {
 	net.Conn
-	rest io.Reader
+	limited io.Reader
 }
 
-func (c limitedConn) Read(b []byte) (int, error) { return c.rest.Read(b) }
+func (c limitedConn) Read(b []byte) (int, error) { return c.limited.Read(b) }
 
 func (g *Gateway) sendMail(ctx context.Context, msg Message) error {
 	if len(msg.To) != 1 || !isMailbox(msg.To[0].Mail) {
 		return fmt.Errorf("%w: the directory has no mail address", ErrRefused)
 	}
 	step, err := g.submit(ctx, msg.To[0].Mail, g.compose(msg))
-	answer, answered := errors.AsType[*textproto.Error](err)
+	reply, isServerReply := errors.AsType[*textproto.Error](err)
 	switch {
 	case err == nil:
 		return nil
-	case answered && answer.Code >= 500:
-		return fmt.Errorf("%w: the server answers %s with %d", ErrRefused, step, answer.Code)
-	case answered:
-		return fmt.Errorf("the server answers %s with %d", step, answer.Code)
+	// A 5xx reply is a permanent failure.
+	case isServerReply && reply.Code >= 500:
+		return fmt.Errorf("%w: the server answers %s with %d", ErrRefused, step, reply.Code)
+	case isServerReply:
+		return fmt.Errorf("the server answers %s with %d", step, reply.Code)
 	}
 	return sanitizeError(err)
 }
@@ -64,12 +65,17 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err != nil {
 		return "", err
 	}
+	// The guard refuses loopback, link-local and other addresses of this machine, unless the operator has allowed them
+	// with g.Local.
 	raw, err := egress.Dialer{Guard: egress.Remote(g.Local)}.DialContext(ctx, "tcp", u.Host)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = raw.Close() }()                                         // the exchange is over
-	defer context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })() // fails only if the connection is closed
+	defer func() { _ = raw.Close() }() // the exchange is over, so the error does not matter
+	// When ctx ends, an expired deadline interrupts any blocked read or write. SetDeadline fails only if the connection
+	// is already closed.
+	stopWatching := context.AfterFunc(ctx, func() { _ = raw.SetDeadline(time.Now()) })
+	defer stopWatching()
 	var conn net.Conn = limitedConn{raw, io.LimitReader(raw, maxResponseBytes)}
 	if u.Scheme == "smtps" {
 		conn = tls.Client(conn, g.tlsConfig(u.Hostname()))
@@ -82,13 +88,14 @@ func (g *Gateway) submit(ctx context.Context, to string, message []byte) (step s
 	if err := c.Hello(ehloName(host, g.From, raw.LocalAddr())); err != nil {
 		return "the greeting", err
 	}
+	// The scheme smtp requires STARTTLS. Only schemePlain sends without TLS.
 	if u.Scheme == "smtp" {
 		if err := c.StartTLS(g.tlsConfig(u.Hostname())); err != nil {
 			return "STARTTLS", err
 		}
 	}
 	if g.User != "" {
-		if err := c.Auth(&smtpAuth{answers: []string{g.User, g.Secret}}); err != nil {
+		if err := c.Auth(&smtpAuth{credentials: []string{g.User, g.Secret}}); err != nil {
 			return "the login", err
 		}
 	}
@@ -114,10 +121,12 @@ var qualifiedName = sync.OnceValue(func() *regexp.Regexp {
 // ehloName returns the name for EHLO. RFC 5321 §4.1.1.1 requires a fully qualified name or an address literal, and many
 // servers reject anything else.
 func ehloName(host, from string, local net.Addr) string {
-	for _, name := range []string{host, from[strings.LastIndex(from, "@")+1:]} {
+	senderDomain := from[strings.LastIndex(from, "@")+1:]
+	for _, name := range []string{host, senderDomain} {
 		name = strings.ToLower(name)
-		if qualifiedName().MatchString(name) && !strings.HasPrefix(name, "localhost.") &&
-			!slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name)) {
+		isLocalOnly := strings.HasPrefix(name, "localhost.") ||
+			slices.Contains([]string{".localdomain", ".local", ".novalocal"}, path.Ext(name))
+		if qualifiedName().MatchString(name) && !isLocalOnly {
 			return name
 		}
 	}
@@ -128,33 +137,37 @@ func ehloName(host, from string, local net.Addr) string {
 	return "[" + at.Addr().Unmap().String() + "]"
 }
 
-// smtpAuth implements AUTH PLAIN, or LOGIN for the many servers that support only that.
-type smtpAuth struct{ answers []string }
+// smtpAuth implements AUTH PLAIN, or AUTH LOGIN for the many servers that support only that. credentials holds the user
+// and then the password. With LOGIN, each prompt of the server consumes one of them.
+type smtpAuth struct{ credentials []string }
 
 func (a *smtpAuth) Start(server *smtp.ServerInfo) (string, []byte, error) {
 	if slices.Contains(server.Auth, "PLAIN") {
-		return "PLAIN", []byte("\x00" + strings.Join(a.answers, "\x00")), nil
+		return "PLAIN", []byte("\x00" + strings.Join(a.credentials, "\x00")), nil
 	}
 	return "LOGIN", nil, nil
 }
 
 func (a *smtpAuth) Next(_ []byte, more bool) (answer []byte, err error) {
-	switch {
-	case !more:
-	case len(a.answers) == 0:
-		err = errors.New("the server asks for more than user and password")
-	default:
-		answer = []byte(a.answers[0])
-		a.answers = a.answers[1:]
+	if !more {
+		return nil, nil
 	}
-	return answer, err
+	if len(a.credentials) == 0 {
+		return nil, errors.New("the server asks for more than user and password")
+	}
+	answer = []byte(a.credentials[0])
+	a.credentials = a.credentials[1:]
+	return answer, nil
 }
 
-// encodeSubject encodes a title as a header value. mime.WordEncoder would exceed the 76 characters per line that RFC
-// 2047 §2 allows, and would not encode an ASCII title that looks like an encoded word, which the mail client would then
-// decode.
+// encodeSubject encodes a title as a header value. It does not use mime.WordEncoder, for two reasons. That encoder
+// would exceed the 76 characters per line that RFC 2047 §2 allows. It would also leave unencoded an ASCII title that
+// looks like an encoded word, and the mail client would then decode that title.
 func encodeSubject(title string) string {
-	const plainBytes, wordBytes = 69, 39 // the lengths that fit after "Subject: "
+	// These lengths fit on the line after "Subject: ". plainBytes is the longest title that is sent unencoded, and
+	// wordBytes is the number of title bytes in one base64 encoded word.
+	const plainBytes, wordBytes = 69, 39
+	// Repair invalid UTF-8, collapse white space, and keep at most 200 characters.
 	title = fmt.Sprintf("%.200s", strings.Join(strings.Fields(strings.ToValidUTF8(title, "\uFFFD")), " "))
 	if len(title) <= plainBytes && !strings.Contains(title, "=?") &&
 		!strings.ContainsFunc(title, func(r rune) bool { return r < ' ' || r > '~' }) {
@@ -173,7 +186,7 @@ func encodeSubject(title string) string {
 }
 
 func (g *Gateway) compose(msg Message) []byte {
-	const lineBytes = 57 // 76 in base64
+	const lineBytes = 57 // 57 bytes make a line of 76 characters in base64
 	_, domain, _ := strings.Cut(g.From, "@")
 	var b bytes.Buffer
 	for _, header := range [][2]string{
@@ -191,8 +204,8 @@ func (g *Gateway) compose(msg Message) []byte {
 	}
 	b.WriteString("\r\n")
 	// Convert all line endings to CRLF, and write the text as lines of base64.
-	for line := range slices.Chunk([]byte(strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n",
-		"\r\n").Replace(msg.Text)), lineBytes) {
+	toCRLF := strings.NewReplacer("\r\n", "\r\n", "\r", "\r\n", "\n", "\r\n")
+	for line := range slices.Chunk([]byte(toCRLF.Replace(msg.Text)), lineBytes) {
 		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
 	}
 	return b.Bytes()

@@ -16,21 +16,29 @@ import (
 )
 
 const (
-	// MAS is the protocol of China Mobile's cloud MAS, an SMS gateway service.
+	// MAS is the value of Gateway.Protocol for China Mobile's cloud MAS, an SMS gateway service. A gateway without a
+	// Protocol is a template gateway: its requests are built by filling in the placeholders in Gateway.Body and in the
+	// query of its address.
 	MAS = "mas"
-	// ExpectMAS is stored with a MAS gateway, so that a release without that protocol does not mistake a rejection for
-	// a success.
+	// ExpectMAS is stored as Gateway.Expect of every MAS gateway. Gateway.Expect is the text that only a successful
+	// response contains.
+	//
+	// sendMAS does not read Gateway.Expect. The value is stored for older releases without MAS support, which need it
+	// to distinguish a rejection from a success.
 	ExpectMAS = `"rspcod":"success"`
-	// ExpectStatus is the Expect of a gateway that reports every refusal by its HTTP status.
+	// ExpectStatus is the value of Gateway.Expect for a gateway that reports every rejection by its HTTP status. The
+	// response body is then not checked.
 	ExpectStatus = "HTTP 2xx"
 
 	maxSMSRunes = 300
 )
 
-// ErrUnchecked means that an SMS gateway responded, but its settings define no success response. Check rejects such
-// settings, but settings that are already stored are still used.
+// ErrUnchecked means that an SMS gateway responded, but the response could not be checked because Gateway.Expect is
+// empty. Gateway.Check rejects new settings without Expect, so this happens only with settings that were stored
+// earlier.
 var ErrUnchecked = errors.New("sent, but the gateway's answer is not checked: set expect for this channel")
 
+// checkSMS validates the settings of an SMS gateway. query is the query string of its address.
 func (g *Gateway) checkSMS(query string) error {
 	switch {
 	case g.Protocol == MAS && (g.Company == "" || g.User == "" || g.Secret == "" || g.Sign == ""):
@@ -59,7 +67,7 @@ func plainNumber(phone string) string {
 }
 
 // domesticNumber is like plainNumber, but also drops the country code of a mainland mobile number, because MAS and the
-// robots expect 11 digits.
+// chat bots (see robot.go) expect 11 digits.
 func domesticNumber(phone string) string {
 	number := plainNumber(phone)
 	for _, code := range []string{"+86", "0086", "86"} {
@@ -84,7 +92,7 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if g.Protocol == MAS {
 		return g.sendMAS(ctx, domesticNumber(number), text)
 	}
-	// one pass, so that {secret} in the message text is not expanded
+	// fill replaces the placeholders in a single pass, so that {secret} in the message text is not expanded.
 	fill := func(template string, escape func(string) string) string {
 		return strings.NewReplacer("{phone}", escape(number), "{text}", escape(text), "{id}", escape(msg.ID),
 			"{secret}", escape(g.Secret)).Replace(template)
@@ -96,10 +104,11 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if strings.HasPrefix(body, "<") {
 		mediaType = "text/xml"
 		escape = html.EscapeString
-	} else if strings.IndexAny(body, "{[") == 0 {
+	} else if strings.HasPrefix(body, "{") || strings.HasPrefix(body, "[") {
 		mediaType, escape = jsonType, escapeJSON
 	}
 	header := http.Header{"Content-Type": {mediaType + "; charset=utf-8"}}
+	// Without a user, the secret is sent as a bearer token, unless the template already has a placeholder for it.
 	if g.User != "" {
 		header.Set("Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(g.User+":"+g.Secret)))
 	} else if g.Secret != "" && !strings.Contains(g.Address+body, "{secret}") {
@@ -109,38 +118,44 @@ func (g *Gateway) sendSMS(ctx context.Context, msg Message) error {
 	if baseURL, query, ok := strings.Cut(address, "?"); ok {
 		address = baseURL + "?" + fill(query, url.QueryEscape)
 	}
-	switch answer, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
+	switch response, err := g.call(ctx, address, header, []byte(fill(body, escape))); {
 	case err != nil:
 		return err
 	case strings.TrimSpace(g.Expect) == "":
 		return ErrUnchecked
-	case g.Expect != ExpectStatus && !responseContains(answer, g.Expect):
+	case g.Expect != ExpectStatus && !responseContains(response, g.Expect):
 		return fmt.Errorf("the gateway's response does not contain %q", g.Expect)
 	}
 	return nil
 }
 
 // responseContains reports whether a response contains the expected text, ignoring JSON whitespace.
-func responseContains(answer []byte, expect string) bool {
+func responseContains(response []byte, expect string) bool {
+	if containsWhole(string(response), expect) {
+		return true
+	}
 	var compact bytes.Buffer
-	return containsWhole(string(answer), expect) ||
-		json.Compact(&compact, answer) == nil &&
-			containsWhole(compact.String(), strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect))
+	if json.Compact(&compact, response) != nil {
+		return false
+	}
+	// expect may be only a fragment of JSON, so remove the usual spaces after its colons and commas by hand.
+	compactExpect := strings.NewReplacer(`" : `, `":`, `": `, `":`, `, "`, `,"`).Replace(expect)
+	return containsWhole(compact.String(), compactExpect)
 }
 
 // containsWhole reports whether text contains part, without matching inside a number: the result code 1 matches neither
 // 103 nor -1.
 func containsWhole(text, part string) bool {
-	digit := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
+	isDigitAt := func(s string, i int) bool { return i >= 0 && i < len(s) && '0' <= s[i] && s[i] <= '9' }
 	for at := 0; at < len(text); at++ {
 		skip := strings.Index(text[at:], part)
 		if skip < 0 {
 			break
 		}
 		at += skip
-		continuesBefore := digit(part, 0) && (digit(text, at-1) || strings.HasSuffix(text[:at], "-"))
-		if continuesAfter := digit(part, len(part)-1) &&
-			digit(text, at+len(part)); !continuesBefore && !continuesAfter {
+		continuesBefore := isDigitAt(part, 0) && (isDigitAt(text, at-1) || strings.HasSuffix(text[:at], "-"))
+		continuesAfter := isDigitAt(part, len(part)-1) && isDigitAt(text, at+len(part))
+		if !continuesBefore && !continuesAfter {
 			return true
 		}
 	}
@@ -160,7 +175,8 @@ var masRefusals = map[string]string{
 // sendMAS submits a plain message: JSON in base64, with an MD5 over its fields and the secret. The secret itself is not
 // sent.
 func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
-	text = strings.ToValidUTF8(text, "\uFFFD")                                     // as JSON will carry it
+	// JSON encoding would replace invalid bytes, so do that first to make the MAC match the text sent.
+	text = strings.ToValidUTF8(text, "\uFFFD")
 	mac := md5.Sum([]byte(g.Company + g.User + g.Secret + number + text + g.Sign)) //nolint:gosec // MAS prescribes it
 	request, err := json.Marshal(map[string]string{
 		"ecName":    g.Company,
@@ -176,18 +192,18 @@ func (g *Gateway) sendMAS(ctx context.Context, number, text string) error {
 	}
 	body, err := g.call(ctx, g.Address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}},
 		base64.StdEncoding.AppendEncode(nil, request))
-	var answer struct {
+	var response struct {
 		Rspcod  string
 		Success bool
 	}
 	switch {
 	case err != nil:
 		return err
-	case json.Unmarshal(body, &answer) != nil || answer.Rspcod == "":
+	case json.Unmarshal(body, &response) != nil || response.Rspcod == "":
 		return errors.New("the answer is not that of a MAS gateway")
-	case masRefusals[answer.Rspcod] != "":
-		return fmt.Errorf("%w: MAS answers %s: %s", ErrRefused, answer.Rspcod, masRefusals[answer.Rspcod])
-	case answer.Rspcod != "success" || !answer.Success:
+	case masRefusals[response.Rspcod] != "":
+		return fmt.Errorf("%w: MAS answers %s: %s", ErrRefused, response.Rspcod, masRefusals[response.Rspcod])
+	case response.Rspcod != "success" || !response.Success:
 		return errors.New("MAS has not accepted the message, with an undocumented rspcod")
 	}
 	return nil

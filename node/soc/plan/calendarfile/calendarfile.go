@@ -79,27 +79,33 @@ func Format() listfile.Format {
 	}
 }
 
-// day is one calendar entry. kind is kindOff or kindWork, and position locates it in the input, for error messages.
-type day struct{ kind, occasion, position string }
+// day is one calendar entry. kind is kindOff or kindWork. place is its line or row in the input, for error messages.
+type day struct{ kind, occasion, place string }
 
+// calendar collects the days of one conversion. The embedded Reading collects its errors and skipped rows.
 type calendar struct {
 	*listfile.Reading
 	days map[time.Time]day
 	year int // year named in a title; 0 if none
 }
 
+// convert reads the days in all files of r, and returns them in date order as "date,weekday,kind,occasion" lines. kind
+// is kindOff for a day off, and kindWork for a working day, such as a weekend day that makes up for a holiday.
 func convert(r *listfile.Reading) []byte {
 	c := &calendar{Reading: r, days: map[time.Time]day{}}
-	for s := range r.Files {
-		if bytes.Count(s.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
+	for file := range r.Files {
+		if bytes.Count(file.Text, []byte("\n")) > 2*maxRows { // blank lines may be between the rows
 			r.AddError("", "a calendar has at most %d rows", maxRows)
 			break
 		}
 		c.year = 0
-		// a first row that begins with a date is no header, even if it contains 节假日
-		if beginsWithDate.MatchString(document.Fold(string(s.Text[:min(len(s.Text), 64)]))) {
-			c.readLines(s.Text)
-		} else if t, text := r.Table(s); t != nil {
+		// Text whose first row begins with a date has no header, even if that row contains a heading word such as 节假日
+		// (holiday). Other files are read as a table. If r.Table finds no known heading, it returns the file's text
+		// instead.
+		start := document.Fold(string(file.Text[:min(len(file.Text), 64)]))
+		if beginsWithDate.MatchString(start) {
+			c.readLines(file.Text)
+		} else if t, text := r.Table(file); t != nil {
 			c.readTable(t)
 		} else {
 			c.readLines(text)
@@ -116,8 +122,10 @@ func convert(r *listfile.Reading) []byte {
 // entry.
 func (c *calendar) readTable(t *table.Table) {
 	for _, skip := range t.Summary.Skipped {
-		if words := strings.Fields(document.Fold(skip.Text)); len(words) > 1 && beginsWithDate.MatchString(words[0]) &&
-			slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" }) {
+		words := strings.Fields(document.Fold(skip.Text))
+		startsWithDate := len(words) > 1 && beginsWithDate.MatchString(words[0])
+		saysOffOrWork := slices.ContainsFunc(words, func(w string) bool { return kindOf(w) != "" })
+		if startsWithDate && saysOffOrWork {
 			c.AddError(table.Place(skip.Sheet, skip.Row),
 				"%.40q is a day, but was not read as a row: begin with the template", skip.Text)
 		}
@@ -140,9 +148,11 @@ func (c *calendar) readTable(t *table.Table) {
 		} else if !listfile.Blank(end) {
 			date += "~" + end
 		}
+		if strings.HasPrefix(date, "#") {
+			continue // the row is a comment
+		}
+		// A row may have dates in up to three columns: date, days_off and days_worked.
 		switch {
-		case strings.HasPrefix(date, "#"):
-			continue
 		case listfile.Blank(date) && listfile.Blank(daysOff) && listfile.Blank(daysWorked):
 			c.AddError(place,
 				"it has no date; if the dates are in a column that was not recognised, name it with --column HEADING=date")
@@ -177,6 +187,7 @@ func titleYear(t *table.Table, sheet string) (year int) {
 	return year
 }
 
+// kindOf returns kindOff or kindWork for a Chinese or English word that means either, and "" for any other word.
 func kindOf(word string) string {
 	word = strings.ToLower(strings.ReplaceAll(word, " ", ""))
 	switch word {
@@ -213,13 +224,16 @@ func kindOfRow(row table.Row) (string, error) {
 	if kind := cmp.Or(kindOf(listfile.Cell(row, "remark")), kindOf(listfile.Cell(row, "occasion"))); kind != "" {
 		return kind, nil
 	}
-	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" { // working days have their own column
+	// The table has a separate column for working days and none for days off, so its date column lists the days off.
+	if _, has := row.Cell("days_worked"); has && row.Heading("days_off") == "" {
 		return kindOff, nil
 	}
 	return "", errors.New("no column says whether the day is off or worked: name it with --column HEADING=day, or the dates with --column HEADING=days_off")
 }
 
 var (
+	// hasDate matches text that contains part of a date, such as 1-2 or 1月2, or begins with a date written as digits
+	// only.
 	hasDate        = regexp.MustCompile(`\d[-/.月]\d|^\d{5,8}\b`)
 	beginsWithDate = regexp.MustCompile(`^"?20\d\d[-/.年]\d\d?[-/.月]\d`)
 )
@@ -239,27 +253,30 @@ func (c *calendar) readLines(text []byte) {
 			c.Skip(place, "%.40q has no date", line)
 			continue
 		}
-		var dates, words []string
-		d, weekday := day{position: place}, ""
+		var dates, occasionWords []string
+		d, weekday := day{place: place}, ""
 		for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(`,;" `, r) }) {
 			_, isWeekday := parseWeekday(word)
-			switch kind := kindOf(word); {
+			kind := kindOf(word)
+			isDate := '0' <= word[0] && word[0] <= '9' && d.kind == ""
+			isRangeMark := rangeSeparator.FindString(word) == word
+			switch {
 			case kind != "" && d.kind != "" && kind != d.kind:
 				c.AddError(place, "it says both off and work: write one of them a line")
 			case kind != "":
 				d.kind = kind
 			// A date begins with a digit and comes before "off" or "work". A range mark belongs to the dates too.
-			case word[0] >= '0' && word[0] <= '9' && d.kind == "" || rangeMark.FindString(word) == word:
+			case isDate || isRangeMark:
 				dates = append(dates, word)
 			case isWeekday:
 				weekday = word
 			case hasDate.MatchString(word):
 				c.AddError(place, "%.20q stands behind off or work: write the dates first", word)
 			default:
-				words = append(words, word)
+				occasionWords = append(occasionWords, word)
 			}
 		}
-		d.occasion = strings.Join(words, " ")
+		d.occasion = strings.Join(occasionWords, " ")
 		if d.kind == "" || dates == nil {
 			c.AddError(place, "%.60q is no day of the calendar; write date,weekday,off or work,occasion", line)
 			continue
@@ -268,27 +285,28 @@ func (c *calendar) readLines(text []byte) {
 	}
 }
 
-// add records d for each date in text. If text is a single date, it must fall on weekday. year is the default for dates
-// without one.
-func (c *calendar) add(d day, text, weekday string, year int) {
-	dates, err := parseDates(text, year)
+// add records d for each date in datesText. If that is a single date and weekday is given, the two must agree. year is
+// the default for dates without a year.
+func (c *calendar) add(d day, datesText, weekday string, year int) {
+	dates, err := parseDates(datesText, year)
 	if err == nil && len(dates) == 1 && !listfile.Blank(weekday) {
 		err = checkWeekday(dates[0], weekday)
 	}
 	if err != nil {
-		c.AddError(d.position, "%v", err)
+		c.AddError(d.place, "%v", err)
 		return
 	}
 	d.occasion = strings.ReplaceAll(listfile.Remark(d.occasion), ",", " ")
 	for _, date := range dates {
-		switch other, known := c.days[date]; {
+		other, known := c.days[date]
+		switch {
 		case known && other.kind != d.kind:
-			c.AddError(d.position, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
-				other.position)
+			c.AddError(d.place, "%s is %s here, and %s in %s", date.Format(time.DateOnly), d.kind, other.kind,
+				other.place)
 		case known:
-			c.Skip(d.position, "%s stands in %s already", date.Format(time.DateOnly), other.position)
+			c.Skip(d.place, "%s stands in %s already", date.Format(time.DateOnly), other.place)
 		case c.CountEntry() > maxRows:
-			c.AddError(d.position, "a calendar has at most %d days", maxRows)
+			c.AddError(d.place, "a calendar has at most %d days", maxRows)
 		default:
 			c.days[date] = d
 		}

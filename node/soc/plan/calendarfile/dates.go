@@ -17,10 +17,11 @@ const (
 )
 
 var (
-	// titledYear matches a year that is not the start of a full date.
-	titledYear = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
-	rangeMark  = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
-	// dateAnnotation matches the remarks that holiday notices write next to dates.
+	// yearInTitle matches a year such as 2027, unless it is the start of a full date such as 2027-05-08 or 2027年5月8日.
+	yearInTitle    = regexp.MustCompile(`(?:^|\D)(20\d\d)(?:$|年(?:$|[^\d ])|[^\d年/.-])`)
+	rangeSeparator = regexp.MustCompile(` *(?:~|〜|至|到|—+|–|--|\bto\b) *| +- +|^-$`)
+	// dateAnnotation matches the remarks that holiday notices write next to dates: text in brackets, a number of days,
+	// the words for a day off or a working day, a full stop, and the time 00:00.
 	dateAnnotation = regexp.MustCompile(`\([^()]*\)|共? ?\d+ ?天|放假|调休|上班|补班|。| 0?0:00(?::00)?`)
 	monthDay       = regexp.MustCompile(`^(\d\d?)[月/.-](\d\d?)[日号]?$`)
 	dayAlone       = regexp.MustCompile(`^(\d\d?)[日号]?$`)
@@ -30,7 +31,7 @@ var (
 
 // yearIn finds the year in a title such as 2027年放假安排; 0 if it has none.
 func yearIn(text string) (year int) {
-	if m := titledYear.FindStringSubmatch(text); m != nil {
+	if m := yearInTitle.FindStringSubmatch(text); m != nil {
 		year, _ = strconv.Atoi(m[1]) // four digits
 	}
 	return year
@@ -41,13 +42,18 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	if len(text) > maxCellBytes {
 		return nil, fmt.Errorf("%.40q is too long for dates", text)
 	}
+	// 放假 marks days off. 上班 and 补班 mark working days.
 	if strings.Contains(text, "放假") && (strings.Contains(text, "上班") || strings.Contains(text, "补班")) {
 		return nil, fmt.Errorf("%.40q names days off and working days together: give each their own row or column",
 			text)
 	}
 	var previous time.Time
-	plain := rangeMark.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
-	for item := range strings.FieldsFuncSeq(plain, func(r rune) bool { return strings.ContainsRune("、,; \n和及", r) }) {
+	// Remove the remarks, and write every range with "~". Then split the list at punctuation and at the words for
+	// "and".
+	normalized := rangeSeparator.ReplaceAllString(dateAnnotation.ReplaceAllString(text, ""), "~")
+	for item := range strings.FieldsFuncSeq(normalized, func(r rune) bool {
+		return strings.ContainsRune("、,; \n和及", r)
+	}) {
 		first, last, err := parseRange(item, previous, year)
 		if err != nil {
 			return nil, err
@@ -63,40 +69,48 @@ func parseDates(text string, year int) (list []time.Time, err error) {
 	if len(list) == 0 {
 		return nil, fmt.Errorf("%.40q is not a date; write 2027-05-08", text)
 	}
+	// If a single date is followed by a weekday in brackets, check that the two agree.
 	if m := inBrackets.FindStringSubmatch(text); m != nil && len(list) == 1 {
-		if _, is := parseWeekday(m[1]); is {
+		if _, isWeekday := parseWeekday(m[1]); isWeekday {
 			err = checkWeekday(list[0], m[1])
 		}
 	}
 	return list, err
 }
 
-// parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal.
+// parseRange parses one date, or a range joined by "~" or "-". For a single date, first and last are equal. previous is
+// the preceding date in the cell, or zero. It supplies a missing month or year, as in parseDate.
 func parseRange(item string, previous time.Time, year int) (first, last time.Time, err error) {
-	from, to, isRange := strings.Cut(item, "~")
-	first, err = parseDate(from, previous, year)
+	firstText, lastText, isRange := strings.Cut(item, "~")
+	first, err = parseDate(firstText, previous, year)
 	if !isRange && err == nil {
 		return first, first, nil
 	}
-	for i := range len(item) { // a hyphen joins a range, and also the parts of a date
-		if !isRange && item[i] == '-' {
-			if date, parseErr := parseDate(item[:i], previous,
-				year); parseErr == nil && !dayAlone.MatchString(item[:i]) {
-				first = date
-				to = item[i+1:]
-				isRange = true
-				err = nil
-			}
+	// The item is not a single date. If it has no "~", it may be a range joined by a hyphen. Hyphens also join the
+	// parts of a date, so split at the first hyphen before which the text is a valid date with a month. If there is no
+	// such hyphen, the error from above is returned.
+	for i := 0; i < len(item) && !isRange; i++ {
+		if item[i] != '-' {
+			continue
+		}
+		date, parseErr := parseDate(item[:i], previous, year)
+		if parseErr == nil && !dayAlone.MatchString(item[:i]) {
+			first = date
+			lastText = item[i+1:]
+			isRange = true
+			err = nil
 		}
 	}
 	if err == nil {
-		last, err = parseDate(to, first, year)
+		last, err = parseDate(lastText, first, year)
 	}
 	return first, last, err
 }
 
-// parseDate parses one date. A missing month or year is taken from previous, or else from year.
+// parseDate parses one date. A missing month or year is taken from previous, the preceding date in the cell. If
+// previous is zero, a missing year is taken from year. The returned time is meaningless on an error.
 func parseDate(text string, previous time.Time, year int) (time.Time, error) {
+	// Complete an abbreviated date. Its parse error would describe the completed form, so it gets a simpler message.
 	abbreviated := true
 	if m := dayAlone.FindStringSubmatch(text); m != nil {
 		if previous.IsZero() {
@@ -110,7 +124,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 			year = previous.Year() + 1
 		case !previous.IsZero():
 			year = previous.Year()
-		case year == 0 || month == 12: // New Year's holiday may begin in the year before the title's
+		case year == 0 || month == 12: // a December date could belong to year or to the year before, so do not guess
 			return previous, fmt.Errorf("%q has no year; write 2027-05-08, or save the workbook as XLSX", text)
 		}
 		text = fmt.Sprintf("%d-%d-%s", year, month, m[2])
@@ -129,6 +143,7 @@ func parseDate(text string, previous time.Time, year int) (time.Time, error) {
 	return time.Date(d.Year(), d.Month(), d.Day(), 0, 0, 0, 0, time.UTC), nil
 }
 
+// parseWeekday parses a weekday written in Chinese, as a number, or in English with at least three letters.
 func parseWeekday(word string) (time.Weekday, bool) {
 	word = strings.ToLower(strings.TrimSuffix(word, "."))
 	for _, prefix := range []string{"星期", "礼拜", "周"} {
@@ -137,8 +152,9 @@ func parseWeekday(word string) (time.Weekday, bool) {
 	for w, names := range [][]string{
 		{"日", "天", "7", "0"}, {"一", "1"}, {"二", "2"}, {"三", "3"}, {"四", "4"}, {"五", "5"}, {"六", "6"},
 	} {
-		if slices.Contains(names, word) ||
-			len(word) >= 3 && strings.HasPrefix(strings.ToLower(time.Weekday(w).String()), word) {
+		englishName := strings.ToLower(time.Weekday(w).String())
+		abbreviatesEnglish := len(word) >= 3 && strings.HasPrefix(englishName, word)
+		if slices.Contains(names, word) || abbreviatesEnglish {
 			return time.Weekday(w), true
 		}
 	}
@@ -150,8 +166,8 @@ func checkWeekday(date time.Time, word string) error {
 	if w, ok := parseWeekday(word); ok && w == date.Weekday() {
 		return nil
 	}
-	// a workbook cell may hold the date itself, formatted as a weekday
-	if same, err := parseDate(word, time.Time{}, 0); err == nil && same.Equal(date) {
+	// A workbook cell may hold the date itself, formatted as a weekday. word is then that date.
+	if cellDate, err := parseDate(word, time.Time{}, 0); err == nil && cellDate.Equal(date) {
 		return nil
 	}
 	return fmt.Errorf("%s is a %s, not %.20q", date.Format(time.DateOnly), date.Format("Mon"), word)

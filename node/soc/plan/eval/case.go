@@ -9,7 +9,7 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Built-in events. All others are defined by the plan.
+// These kinds of events are built in. All others are defined by the emergency plan.
 const (
 	reported  = "reported"
 	notified  = "told"
@@ -46,11 +46,14 @@ type Span struct{ From, Until time.Time }
 
 // Case holds the facts and events of one incident, warning or ticket.
 type Case struct {
+	// Facts are the named properties of the case on which the plan's conditions depend, such as its class.
 	Facts  map[string]string // initial facts, by stored name
-	Units  []string          // the units that each have their own obligations
+	Units  []string          // the units (organizations) involved; each must meet its obligations separately
 	Modes  map[string]Span
 	Events []Event
-	Since  time.Time // register deadlines before this are waived; zero means from the period of the first event
+	// Since applies only to registers, which are records that are due periodically. Deadlines before Since are waived.
+	// If Since is zero, the deadlines start with the day, month or year of the first event.
+	Since time.Time
 }
 
 // evaluator holds an emergency plan, a calendar and the events of a case, sorted by time. The plan's terms have an
@@ -60,7 +63,7 @@ type evaluator struct {
 	calendar     *plan.Calendar
 	initialFacts map[string]string
 	units        []string
-	since        time.Time
+	waivedBefore time.Time
 	modes        map[string]Span
 	events       []Event
 	facts        []map[string]string // facts known after each event
@@ -72,19 +75,23 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 		calendar:     calendar,
 		initialFacts: kase.Facts,
 		units:        kase.Units,
-		since:        kase.Since,
+		waivedBefore: kase.Since,
 		modes:        kase.Modes,
 		events:       applyCorrections(kase.Events),
 	}
 	slices.SortStableFunc(ev.events, func(a, b Event) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Number, b.Number))
 	})
-	known := kase.Facts
+	currentFacts := kase.Facts
 	for _, e := range ev.events {
 		// Events share one map of facts, which is copied when an event sets a fact.
-		if slices.ContainsFunc(p.Facts, func(f plan.Fact) bool { _, ok := e.Attrs[f.EN]; return ok }) {
+		isSetByEvent := func(f plan.Fact) bool {
+			_, ok := e.Attrs[f.EN]
+			return ok
+		}
+		if slices.ContainsFunc(p.Facts, isSetByEvent) {
 			next := map[string]string{}
-			for name, v := range known {
+			for name, v := range currentFacts {
 				next[name] = v
 			}
 			for _, f := range p.Facts {
@@ -92,46 +99,48 @@ func newEvaluator(p *plan.Plan, calendar *plan.Calendar, kase Case) *evaluator {
 					next[f.EN] = v
 				}
 			}
-			known = next
+			currentFacts = next
 		}
-		ev.facts = append(ev.facts, known)
+		ev.facts = append(ev.facts, currentFacts)
 	}
 	return ev
 }
 
-// applyCorrections returns a copy of events with each correction applied to the event that it names. Both stay in the
-// timeline, and only the derived results change.
+// applyCorrections returns a copy of events in which each correction is applied to the event that it names. The
+// correction stays in the list too. The stored timeline is not modified.
 func applyCorrections(events []Event) []Event {
-	all := slices.Clone(events)
+	result := slices.Clone(events)
 	for _, correction := range events {
 		if correction.Kind != corrected {
 			continue
 		}
-		i := slices.IndexFunc(all, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
+		i := slices.IndexFunc(result, func(e Event) bool { return e.ID != "" && e.ID == correction.Attrs["event"] })
 		if i < 0 {
 			continue
 		}
 		attrs := map[string]string{}
-		for k, v := range all[i].Attrs {
+		for k, v := range result[i].Attrs {
 			attrs[k] = v
 		}
 		for k, v := range correction.Attrs {
+			// "at" and "by" correct the event's time and actor; an invalid time is ignored. "event" and "reason"
+			// describe the correction itself. Any other key corrects the attribute of that name.
 			switch at, err := parseTime(v, correction.At.Location()); {
 			case k == "at" && err == nil:
-				all[i].At = at
+				result[i].At = at
 			case k == "by":
-				all[i].By = v
+				result[i].By = v
 			case k != "event" && k != "reason" && k != "at":
 				attrs[k] = v
 			}
 		}
-		all[i].Attrs = attrs
+		result[i].Attrs = attrs
 	}
-	return all
+	return result
 }
 
-// last returns the index of the newest event.
-func (ev *evaluator) last() int { return len(ev.events) - 1 }
+// lastEventIndex returns the index of the newest event.
+func (ev *evaluator) lastEventIndex() int { return len(ev.events) - 1 }
 
 // factsAt returns the facts known after event i.
 func (ev *evaluator) factsAt(i int) map[string]string {
@@ -141,19 +150,21 @@ func (ev *evaluator) factsAt(i int) map[string]string {
 	return ev.facts[min(i, len(ev.facts)-1)]
 }
 
-// holds reports whether the case's facts meet conds after event i.
-func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
+// conditionsHold reports whether the case's facts meet conds after event i.
+func (ev *evaluator) conditionsHold(conds []plan.Cond, i int) bool {
 	facts := ev.factsAt(i)
 	for _, c := range conds {
 		given := facts[c.Key]
-		class, ok := ev.Class(facts["class"])
+		// The fact "class" is the class of incident. It may be given in either language, and is compared by its English
+		// name. Each class has a letter code, which is the default for the fact "code".
+		class, hasClass := ev.Class(facts["class"])
 		switch {
-		case c.Key == "class" && ok:
+		case c.Key == "class" && hasClass:
 			given = class.EN
-		case c.Key == "code" && given == "" && ok:
+		case c.Key == "code" && given == "" && hasClass:
 			given = class.Code
 		}
-		if given == "" && slices.Contains(c.In, "false") { // an unanswered fact counts as false
+		if given == "" && slices.Contains(c.In, "false") { // a missing fact counts as "false", so this condition holds
 			continue
 		}
 		if !c.Holds(given) {
@@ -163,8 +174,9 @@ func (ev *evaluator) holds(conds []plan.Cond, i int) bool {
 	return true
 }
 
-// hasRole reports whether the actor called name has the role. If the role is a kind of unit, name may be a unit's own
-// name.
+// hasRole reports whether the actor called name has the role. An actor is normally named by a role, in English or
+// Chinese. Some roles stand for a kind of unit, however. A name that is not itself a role is taken to be a unit's name,
+// and matches every role that stands for a kind of unit.
 func (ev *evaluator) hasRole(name, role string) bool {
 	if name == role {
 		return true
@@ -185,7 +197,8 @@ func (ev *evaluator) hasAnyRole(name string, roles []string) bool {
 func (ev *evaluator) matches(p plan.Pattern, i int) bool {
 	e := &ev.events[i]
 	// Any event that has a step number also counts as a StepDone event.
-	if e.Kind != p.Event && (p.Event != plan.StepDone || e.Attrs["step"] == "") {
+	countsAsStepDone := p.Event == plan.StepDone && e.Attrs["step"] != ""
+	if e.Kind != p.Event && !countsAsStepDone {
 		return false
 	}
 	return !slices.ContainsFunc(p.Where, func(c plan.Cond) bool { return !ev.satisfies(e, c, i) })
@@ -202,25 +215,28 @@ func (ev *evaluator) satisfies(e *Event, c plan.Cond, i int) bool {
 		l, ok := ev.Level(e.Attrs["level"])
 		return ok && c.Holds(ev.LevelKey(l))
 	case "change":
+		// The condition tests whether the event raises or lowers the incident's level.
 		return c.Holds(ev.levelChange(e, i))
 	}
 	if v, ok := e.Attrs[c.Key]; ok {
+		// The condition may list the value as it was entered, or by its English name.
 		return c.Holds(v, ev.StoredName(c.Key, v))
 	}
+	// The event has no such attribute, so test the case's fact of that name.
 	if _, ok := ev.Fact(c.Key); ok {
-		return ev.holds([]plan.Cond{c}, i)
+		return ev.conditionsHold([]plan.Cond{c}, i)
 	}
 	return false
 }
 
-func (ev *evaluator) matchesAny(all []plan.Pattern, i int) bool {
-	return slices.ContainsFunc(all, func(p plan.Pattern) bool { return ev.matches(p, i) })
+func (ev *evaluator) matchesAny(patterns []plan.Pattern, i int) bool {
+	return slices.ContainsFunc(patterns, func(p plan.Pattern) bool { return ev.matches(p, i) })
 }
 
 // latestMatch returns the index of the newest event up to i that matches one of the patterns, or -1.
-func (ev *evaluator) latestMatch(all []plan.Pattern, i int) int {
+func (ev *evaluator) latestMatch(patterns []plan.Pattern, i int) int {
 	for ; i >= 0; i-- {
-		if ev.matchesAny(all, i) {
+		if ev.matchesAny(patterns, i) {
 			return i
 		}
 	}

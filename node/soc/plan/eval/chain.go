@@ -6,11 +6,18 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// isSignature reports whether a step of an approval chain with this event must be taken before the action that the
-// chain allows. Notifying and filing follow the action instead.
-func isSignature(event string) bool { return event != notified && event != filed }
+// isPrerequisite reports whether a step with this event must be taken before the action that its approval chain allows.
+//
+// An approval chain lists the steps (Steps) that lead up to an action, and the events that perform the action (Then).
+// Each step is an event and the role that performs it. Steps that only notify a role, or file a record with it, may
+// also follow the action. All other steps are prerequisites.
+func isPrerequisite(event string) bool { return event != notified && event != filed }
 
-// subjectOf returns the subject that event i requests or approves, such as "start response".
+// subjectOf returns the subject of event i. The subject is the action that the event requests, approves or performs,
+// such as "start response". Subjects and events are identified by their English names (EN).
+//
+// An event that performs the action of a chain has that chain's subject. Any other event names its subject in an
+// attribute, which is translated to English.
 func (ev *evaluator) subjectOf(i int) string {
 	e := &ev.events[i]
 	for _, c := range ev.Chains {
@@ -21,8 +28,9 @@ func (ev *evaluator) subjectOf(i int) string {
 	return ev.StoredName("subject", e.Attrs["subject"])
 }
 
-// requestedLevel returns the level that applies to a subject at event i. During approval the case may have no level
-// yet, and the first signature supplies it.
+// requestedLevel returns the incident level that applies to a subject at event i. A case may have no level yet while an
+// approval is under way. The level is therefore taken from the subject's most recent event that states one. If there is
+// no such event since the case's level was last changed (regraded), the case's own level applies.
 func (ev *evaluator) requestedLevel(subject string, i int) plan.Level {
 	for j := i; j >= 0 && ev.events[j].Kind != regraded; j-- {
 		if l, ok := ev.Level(ev.events[j].Attrs["level"]); ok && ev.subjectOf(j) == subject {
@@ -40,14 +48,17 @@ func (ev *evaluator) chainFor(subject string, i int) *plan.Chain {
 	level := ev.requestedLevel(subject, i)
 	for n := range ev.Chains {
 		c := &ev.Chains[n]
-		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) && ev.holds(c.If, i) {
+		// A chain without levels applies at every level. c.If holds further conditions on the case's facts.
+		if c.Subject.EN == subject && (len(c.Levels) == 0 || slices.Contains(c.Levels, level)) &&
+			ev.conditionsHold(c.If, i) {
 			return c
 		}
 	}
 	return nil
 }
 
-// chainPosition is a step of a chain. The position after the last step is the action that the chain allows.
+// chainPosition is a step of a chain, with the role that must take it. A stepIndex of len(Steps) stands for the action
+// that the chain allows.
 type chainPosition struct {
 	role      string
 	stepIndex int
@@ -59,48 +70,54 @@ func positionsOf(c *plan.Chain, event string) []chainPosition {
 	var all []chainPosition
 	for n, s := range c.Steps {
 		if s.Event.EN == event {
-			all = append(all, chainPosition{s.Who, n})
+			all = append(all, chainPosition{role: s.Who, stepIndex: n})
 		}
 	}
 	for _, s := range c.Then {
 		if s.Event.EN == event {
-			all = append(all, chainPosition{s.Who, len(c.Steps)})
+			all = append(all, chainPosition{role: s.Who, stepIndex: len(c.Steps)})
 		}
 	}
 	return all
 }
 
-// isSigned reports whether a step was taken before event i, for the same level, and since the action that the chain
-// allows last happened. Steps that precede the first event of a case count as taken.
-func (ev *evaluator) isSigned(c *plan.Chain, subject string, step, i int) bool {
-	s, level := c.Steps[step], ev.requestedLevel(subject, min(i, ev.last()))
+// isStepTaken reports whether the step with index stepIndex was taken before event i. The step counts only if it was
+// taken for the same level, and if the action that the chain allows has not happened since. If the case's first event
+// is a later step of the chain, all steps before that one count as taken.
+func (ev *evaluator) isStepTaken(c *plan.Chain, subject string, stepIndex, i int) bool {
+	s := c.Steps[stepIndex]
+	// i may lie past the newest event, whose index is ev.lastEventIndex().
+	level := ev.requestedLevel(subject, min(i, ev.lastEventIndex()))
+	isLaterStep := func(p chainPosition) bool { return p.stepIndex > stepIndex }
 	for j := i - 1; j >= 0; j-- {
 		e := &ev.events[j]
 		if ev.subjectOf(j) != subject {
 			continue
 		}
+		// Steps that were taken for another level do not count. Level 0 means that there was no level yet.
 		if earlierLevel := ev.requestedLevel(subject, j); earlierLevel != 0 && earlierLevel != level {
 			return false
 		}
+		// By is the event's actor, and Who is the role that the step requires. An event without an actor is accepted.
 		if e.Kind == s.Event.EN && (e.By == "" || ev.hasRole(e.By, s.Who)) {
 			return true
 		}
 		// The case began at a later step of the chain.
-		if j == 0 &&
-			slices.ContainsFunc(positionsOf(c, e.Kind), func(p chainPosition) bool { return p.stepIndex > step }) {
+		if j == 0 && slices.ContainsFunc(positionsOf(c, e.Kind), isLaterStep) {
 			return true
 		}
-		// The allowed action has happened, which uses up all earlier signatures.
-		if slices.ContainsFunc(c.Then, func(sign plan.ApprovalStep) bool { return sign.Event.EN == e.Kind }) {
+		// The allowed action has happened, which uses up all steps before it.
+		if slices.ContainsFunc(c.Then, func(action plan.ApprovalStep) bool { return action.Event.EN == e.Kind }) {
 			return false
 		}
 	}
 	return false
 }
 
-// refuseChain checks that the actor of event i may take its step of a chain, and that the earlier steps were taken. It
-// returns the two kinds of refusal separately, because Refuse gives them different priorities.
-func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
+// checkChain checks event i against its approval chain. roleRefusal is set if the actor lacks the role for the step.
+// orderRefusal is set if an earlier step has not been taken. The two are separate results, because the caller, Refuse,
+// gives them different priorities.
+func (ev *evaluator) checkChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	e := &ev.events[i]
 	subject := ev.subjectOf(i)
 	c := ev.chainFor(subject, i)
@@ -111,25 +128,30 @@ func (ev *evaluator) refuseChain(i int) (roleRefusal, orderRefusal *Refusal) {
 	if len(positions) == 0 {
 		return nil, nil
 	}
-	at := slices.IndexFunc(positions, func(p chainPosition) bool {
+	// Find the position that the actor may take. The role is not checked if the event names no actor, or is a
+	// notification.
+	matched := slices.IndexFunc(positions, func(p chainPosition) bool {
 		return e.By == "" || e.Kind == notified || ev.hasRole(e.By, p.role)
 	})
-	if at < 0 {
-		needs := positions[0]
-		if needs.stepIndex == len(c.Steps) { // name the signature that is still missing
+	if matched < 0 {
+		expected := positions[0]
+		// The actor lacks the role. If the event is the chain's final action, the refusal names the first missing
+		// prerequisite. Otherwise, or if none is missing, it names the role that the event needs.
+		if expected.stepIndex == len(c.Steps) {
 			for n, s := range c.Steps {
-				if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+				if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
 					return newRefusal(WrongRole, c.Clause, ev.describeStep(s)), nil
 				}
 			}
 		}
 		return newRefusal(WrongRole, c.Clause,
-			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: needs.role})), nil
+			ev.describeStep(plan.ApprovalStep{Event: plan.Word{EN: e.Kind}, Who: expected.role})), nil
 	}
-	for n, s := range c.Steps[:positions[at].stepIndex] {
-		if isSignature(s.Event.EN) && !ev.isSigned(c, subject, n, i) {
+	// The actor has the role. Check that all prerequisites before this position were taken.
+	for n, s := range c.Steps[:positions[matched].stepIndex] {
+		if isPrerequisite(s.Event.EN) && !ev.isStepTaken(c, subject, n, i) {
 			reason := WrongOrder
-			if positions[at].stepIndex == len(c.Steps) {
+			if positions[matched].stepIndex == len(c.Steps) {
 				reason = NotApproved
 			}
 			return nil, newRefusal(reason, c.Clause, ev.describeStep(s))

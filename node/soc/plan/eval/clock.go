@@ -7,29 +7,34 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// Clock is a current or past deadline of a case.
+// Clock is a current or past deadline of a case. It tracks one obligation of the emergency plan, such as the duty to
+// report to certain recipients in time. The plan's rule that imposes such a deadline is a plan.Clock, which this file
+// calls a deadline rule.
 type Clock struct {
 	ID           string
 	Obligation   plan.Word
-	From         string   // the responsible role or unit
+	From         string   // the responsible role or organization
 	To           []string // required recipients
 	AnyRecipient bool     // one of them is enough
 	Open         []string // recipients still outstanding
-	Via          string
-	Start        time.Time
-	Due          plan.Due
-	Remind       plan.Due
-	Optional     bool      // the action is permitted but not required
-	MetAt        time.Time // when the last part was fulfilled
-	Paused       bool
-	Period       string // such as 2026-03 for a monthly report
-	Clause       string
-	EscalateTo   []string // roles notified when it expires
+	// Via is the required channel, such as "phone"; "" allows any.
+	Via      string
+	Start    time.Time
+	Due      plan.Due
+	Remind   plan.Due
+	Optional bool      // the action is permitted but not required
+	MetAt    time.Time // when the obligation was fulfilled for the latest recipient
+	Paused   bool
+	Period   string // such as 2026-03 for a monthly report
+	// Clause cites the clause of the plan that imposes the obligation.
+	Clause     string
+	EscalateTo []string // roles notified when it expires
 
-	Rule  *plan.Clock // nil for the deadline of a register (a list of records that the site must keep)
-	After string      // the kind of event that started it
-	MetBy string      // ID of the event that fulfilled the last part
-	Ended time.Time   // when it was restarted or permanently ended
+	// the deadline rule; nil for the deadline of a register (a list of records that the site must keep)
+	Rule  *plan.Clock
+	After string    // the kind of event that started it
+	MetBy string    // ID of the event at MetAt
+	Ended time.Time // when it was restarted or permanently ended
 
 	provisional bool // the holidays of the due day's year are not known yet
 }
@@ -43,54 +48,64 @@ func (c *Clock) Late(now time.Time) bool {
 	return !c.Done() && !c.Optional && !c.Paused && !end.IsZero() && now.After(end)
 }
 
-// Provisional reports whether the due day was computed without next year's holidays.
+// Provisional reports whether the due day may still change, because the holidays of its year are not known yet.
 func (c *Clock) Provisional() bool { return c.provisional }
 
-// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted.
+// clockRun is one instance of a deadline. It lasts from the event that starts it until the deadline is restarted. Its
+// indexes refer to the case's events, evaluator.events.
 type clockRun struct {
 	Clock
-	rule       *plan.Clock
-	start      int   // index of the starting event
-	end        int   // index of its last event
-	metIndexes []int // index of the fulfilling event for each recipient, or -1
-	ended      bool  // permanently ended by an Until event
+	rule             *plan.Clock
+	startIndex       int   // index of the starting event
+	endIndex         int   // index of the last event before the restart, or of the case's last event
+	metIndexes       []int // index of the fulfilling event for each recipient, or -1
+	endedPermanently bool  // an event in rule.Until has ended it; Ended holds the time
 }
 
-// clockRuns returns the runs of a deadline rule, for each start and each responsible role. The last start is current,
-// and the others are history.
+// clockRuns returns the runs of a deadline rule: one for each starting event and each responsible role. The runs of the
+// last starting event are current, and the earlier ones are history.
 func (ev *evaluator) clockRuns(rule *plan.Clock) []clockRun {
 	if !ev.procedureApplies(rule.Procedure) {
 		return nil
 	}
 	var starts []int
 	for i := range ev.events {
-		if ev.matchesAny(rule.After, i) && (starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i)) {
+		// rule.After matches the events that start the deadline.
+		if !ev.matchesAny(rule.After, i) {
+			continue
+		}
+		if starts == nil || !ev.isFollowUp(rule, starts[len(starts)-1], i) {
 			starts = append(starts, i)
 		}
 	}
 	var all []clockRun
 	for n, start := range starts {
-		end := ev.last()
+		end := ev.lastEventIndex()
 		if n+1 < len(starts) {
 			end = starts[n+1] - 1
 		}
-		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.holds(rule.If, end) {
+		// The rule applies only if, at the end of the run, the case has one of the rule's severity levels and meets the
+		// rule's conditions. For a run that a warning has started, ruleLevel returns the warning's level instead of the
+		// case's.
+		if !levelMatches(ev.ruleLevel(start, end), rule.Levels) || !ev.conditionsHold(rule.If, end) {
 			continue
 		}
-		for _, from := range owners(rule.From) {
-			all = append(all, ev.newRun(rule, from, start, end))
+		for _, role := range rolesOrAnyone(rule.From) {
+			all = append(all, ev.newRun(rule, role, start, end))
 		}
 	}
 	return all
 }
 
-// isFollowUp reports whether event i only repeats the report that started a numeric deadline, as a written report
-// follows a call. Such an event does not restart the recipient's deadline, unless the level has changed.
+// isFollowUp reports whether event i only repeats the report at index start, as when a written report follows a call. A
+// follow-up does not restart the deadline. An event is a follow-up only if the rule has a numeric time limit, and the
+// case's level has not changed between the two reports.
 func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	if rule.Within.N == 0 || ev.events[start].Kind != reported || ev.events[i].Kind != reported {
 		return false
 	}
 	for j := start + 1; j <= i; j++ {
+		// levelChange returns the direction of the change, or "" if the event does not change the level.
 		if ev.levelChange(&ev.events[j], j) != "" {
 			return false
 		}
@@ -98,21 +113,22 @@ func (ev *evaluator) isFollowUp(rule *plan.Clock, start, i int) bool {
 	return true
 }
 
-// owners returns roles, or a single empty name if there are none, so that a rule without a responsible role still has
-// one run.
-func owners(roles []string) []string {
+// rolesOrAnyone returns roles, or a single empty name if there are none, so that a rule without a responsible role
+// still has one run.
+func rolesOrAnyone(roles []string) []string {
 	if len(roles) == 0 {
 		return []string{""}
 	}
 	return roles
 }
 
-func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clockRun {
+// newRun evaluates a deadline rule for one responsible role, over the events with the indexes start to end.
+func (ev *evaluator) newRun(rule *plan.Clock, role string, start, end int) clockRun {
 	began := ev.events[start].At
-	r := clockRun{rule: rule, start: start, end: end, Clock: Clock{
+	r := clockRun{rule: rule, startIndex: start, endIndex: end, Clock: Clock{
 		ID:           rule.ID,
 		Obligation:   rule.What,
-		From:         from,
+		From:         role,
 		To:           rule.To,
 		AnyRecipient: rule.Any,
 		Via:          rule.Via,
@@ -124,7 +140,7 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 		Rule:         rule,
 		After:        ev.events[start].Kind,
 	}}
-	if end < ev.last() {
+	if end < ev.lastEventIndex() {
 		r.Ended = ev.events[end+1].At
 	}
 	if !rule.Remind.IsZero() {
@@ -132,11 +148,11 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 	}
 	r.provisional = rule.Within.Unit == plan.Workdays && !ev.calendar.Covers(r.Due.At)
 	ev.applyAdjustments(&r)
-	receivers := rule.To
-	if len(receivers) == 0 {
-		receivers = []string{""}
+	recipients := rule.To
+	if len(recipients) == 0 {
+		recipients = []string{""} // an obligation without recipients is tracked as if it had one unnamed recipient
 	}
-	for _, to := range receivers {
+	for _, to := range recipients {
 		met := ev.fulfillingEvent(&r, to)
 		r.metIndexes = append(r.metIndexes, met)
 		if met < 0 {
@@ -146,13 +162,14 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 			r.MetBy = ev.events[met].ID
 		}
 	}
-	if rule.Any && len(r.Open) < len(receivers) {
+	if rule.Any && len(r.Open) < len(recipients) {
 		r.Open = nil
 	}
+	// rule.Until matches the events that end the deadline permanently.
 	if len(rule.Until) > 0 {
-		for i := start + 1; i <= end && !r.ended; i++ {
-			r.ended = ev.matchesAny(rule.Until, i)
-			if r.ended {
+		for i := start + 1; i <= end && !r.endedPermanently; i++ {
+			r.endedPermanently = ev.matchesAny(rule.Until, i)
+			if r.endedPermanently {
 				r.Ended = ev.events[i].At
 			}
 		}
@@ -164,29 +181,32 @@ func (ev *evaluator) newRun(rule *plan.Clock, from string, start, end int) clock
 // pause.
 func (ev *evaluator) applyAdjustments(r *clockRun) {
 	zone := r.Start.Location()
-	var paused time.Time
-	for i := r.start; i <= r.end; i++ {
+	var pausedAt time.Time
+	for i := r.startIndex; i <= r.endIndex; i++ {
 		e := &ev.events[i]
-		until, err := parseTime(e.Attrs["until"], zone)
+		// An event that sets or extends a deadline gives the new due time in its attribute "until". For other events,
+		// parsing fails. A date without a time of day means that the whole day is allowed.
+		until, untilErr := parseTime(e.Attrs["until"], zone)
 		due := plan.Due{At: until, WholeDay: len(e.Attrs["until"]) == len("2006-01-02")}
 		switch {
 		// SetBy matches the events by which a higher authority sets the due time.
-		case err == nil && ev.matchesAny(r.rule.SetBy, i):
+		case untilErr == nil && ev.matchesAny(r.rule.SetBy, i):
 			r.Start = e.At
 			r.Due = due
-		case err == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
+		case untilErr == nil && e.Kind == extended && r.rule.Extend != nil && ev.refersTo(e, r.rule):
 			r.Due = due
-		case paused.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
-			paused = e.At
-		case !paused.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
-			r.Due = ev.extendByPause(r.Due, r.rule.Within, paused, e.At)
-			paused = time.Time{}
+		case pausedAt.IsZero() && ev.matchesAny(r.rule.PauseFrom, i):
+			pausedAt = e.At
+		case !pausedAt.IsZero() && ev.matchesAny(r.rule.PauseTo, i):
+			r.Due = ev.extendByPause(r.Due, r.rule.Within, pausedAt, e.At)
+			pausedAt = time.Time{}
 		}
 	}
-	r.Paused = !paused.IsZero()
+	r.Paused = !pausedAt.IsZero()
 }
 
-// refersTo reports whether an event names this deadline rule, by id or by name. An event that names none refers to all.
+// refersTo reports whether an event names this deadline rule, by its ID or by the name of its obligation. An event that
+// names no rule refers to all. StoredName translates a Chinese name or an alias into the English name.
 func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 	name := e.Attrs["clock"]
 	return name == "" || name == rule.ID || ev.StoredName("clock", name) == rule.What.EN
@@ -194,47 +214,56 @@ func (ev *evaluator) refersTo(e *Event, rule *plan.Clock) bool {
 
 // extendByPause postpones a due time. A deadline in hours moves by the length of the pause, and one in days by the days
 // that were lost.
-func (ev *evaluator) extendByPause(d plan.Due, s plan.Span, from, until time.Time) plan.Due {
+func (ev *evaluator) extendByPause(due plan.Due, limit plan.Span, pausedAt, resumedAt time.Time) plan.Due {
 	// A deadline that is given in words, such as "at once", has no time to move.
-	if d.Word != "" {
-		return d
+	if due.Word != "" {
+		return due
 	}
 	// WholeDay means that the deadline is a whole day rather than an exact time.
-	if !d.WholeDay {
-		d.At = d.At.Add(until.Sub(from))
-		return d
+	if !due.WholeDay {
+		due.At = due.At.Add(resumedAt.Sub(pausedAt))
+		return due
 	}
-	lost := 0
-	for day := plan.Midnight(from).AddDate(0, 0, 1); !day.After(plan.Midnight(until)); day = day.AddDate(0, 0, 1) {
-		if s.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
-			lost++
+	lostDays := 0
+	for day := plan.Midnight(pausedAt).AddDate(0, 0,
+		1); !day.After(plan.Midnight(resumedAt)); day = day.AddDate(0, 0, 1) {
+		if limit.Unit != plan.Workdays || ev.calendar.IsWorkday(day) {
+			lostDays++
 		}
 	}
 	unit := plan.Days
-	if s.Unit == plan.Workdays {
+	if limit.Unit == plan.Workdays {
 		unit = plan.Workdays
 	}
-	return ev.calendar.After(d.At, plan.Span{N: lost, Unit: unit})
+	return ev.calendar.After(due.At, plan.Span{N: lostDays, Unit: unit})
 }
 
-// fulfillingEvent returns the index of the first event that fulfils a run for the recipient to, or -1.
-func (ev *evaluator) fulfillingEvent(r *clockRun, to string) int {
-	for i := range ev.events[:r.end+1] {
+// fulfillingEvent returns the index of the first event that fulfils a run for one recipient, or -1. An empty recipient
+// means that the obligation has no particular recipient.
+func (ev *evaluator) fulfillingEvent(r *clockRun, recipient string) int {
+	for i := range ev.events[:r.endIndex+1] {
 		e := &ev.events[i]
 		// The starting event does not count. An earlier event counts only if it has the same timestamp.
-		if i == r.start || i < r.start && !e.At.Equal(ev.events[r.start].At) {
+		isTooEarly := i < r.startIndex && !e.At.Equal(ev.events[r.startIndex].At)
+		if i == r.startIndex || isTooEarly {
 			continue
 		}
 		// Done lists the events that fulfil the rule. A rule without any is fulfilled by a report.
 		if len(r.rule.Done) > 0 {
-			if ev.matchesAny(r.rule.Done, i) && ev.countsFor(e, r.rule, r.From) &&
-				(to == "" || len(e.To) == 0 || ev.isAddressedTo(e, to)) {
+			if !ev.matchesAny(r.rule.Done, i) || !ev.countsFor(e, r.rule, r.From) {
+				continue
+			}
+			if recipient == "" || len(e.To) == 0 || ev.isAddressedTo(e, recipient) {
 				return i
 			}
 			continue
 		}
-		if e.Kind == reported && (r.From == "" || ev.hasRole(e.By, r.From)) && (to == "" || ev.isAddressedTo(e, to)) &&
-			viaSatisfies(e.Attrs["via"], r.Via) {
+		if e.Kind != reported {
+			continue
+		}
+		senderMatches := r.From == "" || ev.hasRole(e.By, r.From)
+		recipientMatches := recipient == "" || ev.isAddressedTo(e, recipient)
+		if senderMatches && recipientMatches && viaSatisfies(e.Attrs["via"], r.Via) {
 			return i
 		}
 	}
@@ -246,20 +275,24 @@ func (ev *evaluator) isAddressedTo(e *Event, to string) bool {
 }
 
 // viaSatisfies reports whether a reporting channel satisfies the required one. A telephone call counts as oral, but a
-// letter does not count as a call.
+// letter does not count as a call. A report that names no channel satisfies any requirement.
 func viaSatisfies(via, required string) bool {
-	return required == "" || via == "" || via == required || required == "oral" && via == "phone"
+	isOralByPhone := required == "oral" && via == "phone"
+	return required == "" || via == "" || via == required || isOralByPhone
 }
 
-// countsFor reports whether e counts as done by the role from. If two roles have the same obligation, such as to arrive
-// on site, each must fulfil its own. An actor without such an obligation acts on behalf of the responsible role, as in
-// the retest of a fix.
-func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, from string) bool {
-	if from == "" || e.By == "" || ev.hasRole(e.By, from) {
+// countsFor reports whether event e fulfils the obligation of the given role, considering who acted. If two roles have
+// the same obligation, such as to arrive on site, each must fulfil its own. An actor who has no such obligation is
+// taken to act on behalf of the responsible role, as when someone else retests a fix.
+func (ev *evaluator) countsFor(e *Event, rule *plan.Clock, role string) bool {
+	if role == "" || e.By == "" || ev.hasRole(e.By, role) {
 		return true
 	}
-	return !slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
-		return len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure &&
-			ev.hasAnyRole(e.By, c.From)
+	// ev.Clocks holds all deadline rules of the plan. Two rules impose the same obligation if they belong to the same
+	// procedure and are fulfilled by the same kind of event.
+	actorHasOwnObligation := slices.ContainsFunc(ev.Clocks, func(c plan.Clock) bool {
+		isSameObligation := len(c.Done) > 0 && c.Done[0].Event == rule.Done[0].Event && c.Procedure == rule.Procedure
+		return isSameObligation && ev.hasAnyRole(e.By, c.From)
 	})
+	return !actorHasOwnObligation
 }

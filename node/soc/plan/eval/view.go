@@ -7,15 +7,22 @@ import (
 	"fengsui/node/soc/plan"
 )
 
-// View is the state derived from a case at one point in time.
+// View is the state of a case at one point in time, derived from the case's events and the emergency plan. The plan is
+// the set of rules by which incidents are handled, and a clause is a citation from its text.
+//
+// Level is the case's severity. State names the stage that the case has reached, and Next describes the next thing to
+// do. Each is a plan.Word, which is a text in Chinese and English. A Clock is one deadline of the case. Warning is the
+// early warning that is in force or that the plan advises.
 type View struct {
 	Level       plan.Level
-	LevelClause string // clause of the decision table row that matches the facts
-	Code, Sub   string // letter codes from LD/T 04-2022
+	LevelClause string // clause by which the plan advises a level for the case's facts
+	Code, Sub   string // the incident's class and subclass, as letter codes of the standard LD/T 04-2022
 	State       plan.Word
 	Next        plan.Word
 	Clocks      []Clock // the deadlines that are running, and those that were met
-	Past        []Clock // restarted or permanently ended
+	Past        []Clock // the deadlines that were restarted or permanently ended
+	// Registers holds the deadlines for entries in registers. A register is a list of records, such as of meetings,
+	// that the plan requires a site to keep.
 	Registers   []Clock
 	Verdicts    map[string]Verdict // by event ID
 	Escalations []Escalation       // automatic notifications of expired deadlines
@@ -28,11 +35,13 @@ type View struct {
 
 // Verdict records whether an event met its deadline.
 type Verdict struct {
-	Late    bool
-	LateBy  time.Duration // how late
-	Days    int           // days late, for a deadline that ends with a day
-	Unclear bool          // the difference is within the origin's clock error
-	ClockID string
+	Late   bool
+	LateBy time.Duration // how late
+	Days   int           // days late, if the deadline is the end of a day rather than an exact time
+	// Uncertain is set if the event is so close to the deadline that the clock error of its site could change the
+	// outcome. Such an event does not count as late.
+	Uncertain bool
+	ClockID   string
 }
 
 // Escalation is the automatic notification of some roles that a deadline has expired.
@@ -50,34 +59,45 @@ type Duty struct {
 	Clause string
 }
 
-// Procedure is a procedure of the plan, with the steps that were taken.
+// Procedure is a procedure of the plan. Done holds the numbers of the steps that were taken.
 type Procedure struct {
 	*plan.Procedure
 	Done map[int]bool
 }
 
-// Chain is an approval chain, with the steps that were signed.
+// Chain is an approval chain: a sequence of steps in which given roles sign off an action. Signed has one element per
+// step.
 type Chain struct {
 	*plan.Chain
 	Signed []bool
 }
 
 // Derive computes the state of a case at the time now. The result depends only on the arguments.
+//
+// The evaluator refers to events by index. Many of its methods take an index, and answer for the case as it was after
+// that event. ev.lastEventIndex() is the index of the newest event, so it asks for the current state. A method that
+// looks for an event returns -1 if there is none.
 func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View {
 	c.Events = slices.DeleteFunc(slices.Clone(c.Events), func(e Event) bool { return e.At.After(now) })
 	ev := newEvaluator(p, calendar, c)
-	v := &View{Level: ev.level(ev.last()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
-	if row := ev.advisedRow(p.Levels.Tables, ev.last()); row != nil {
+	v := &View{Level: ev.level(ev.lastEventIndex()), Verdicts: map[string]Verdict{}, Warning: ev.warning()}
+	// Facts are the details that users enter about a case. The rows of the plan's decision tables map facts to an
+	// advised level.
+	if row := ev.advisedRow(p.Levels.Tables, ev.lastEventIndex()); row != nil {
 		v.LevelClause = row.Clause
 	}
-	facts := ev.factsAt(ev.last())
+	facts := ev.factsAt(ev.lastEventIndex())
+	// The code of the case's class, if the plan defines that class, takes precedence over a code that is given as a
+	// fact.
 	v.Code = facts["code"]
 	if class, ok := p.Class(facts["class"]); ok {
 		v.Code = class.Code
 		v.Sub = class.Sub
 	}
+	// p.Flow lists the states of a case in order, each with the events (After) that begin it. The case is in the last
+	// state that has begun.
 	for _, s := range p.Flow {
-		if ev.latestMatch(s.After, ev.last()) >= 0 {
+		if ev.latestMatch(s.After, ev.lastEventIndex()) >= 0 {
 			v.State, v.Next = s.State, s.Next
 		}
 	}
@@ -90,30 +110,36 @@ func Derive(p *plan.Plan, calendar *plan.Calendar, c Case, now time.Time) *View 
 		v.updateNextChange(now, r.Clock)
 	}
 	ev.addDuties(v, now)
-	for _, procedure := range ev.procedures(ev.last()) {
-		v.Procedures = append(v.Procedures, Procedure{procedure, ev.stepsDone(ev.last())})
+	for _, procedure := range ev.procedures(ev.lastEventIndex()) {
+		v.Procedures = append(v.Procedures, Procedure{Procedure: procedure, Done: ev.stepsDone(ev.lastEventIndex())})
 	}
 	ev.addChains(v)
 	return v
 }
 
-// addClocks adds the newest run of a deadline for each responsible role to v.Clocks. Earlier runs go to v.Past, and
-// still give verdicts on their events.
+// addClocks adds the runs of one deadline rule to v. A run is one instance of the deadline, from its starting event
+// until the deadline is restarted. The newest run for each responsible role goes to v.Clocks. Earlier and ended runs go
+// to v.Past, and still give verdicts on their events.
 func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	for n := range runs {
 		r := &runs[n]
 		ev.addVerdicts(v, r)
-		if r.end != ev.last() || r.ended {
+		// r.endIndex is the index of the run's last event, so a run that does not reach the newest event has been
+		// restarted. r.endedPermanently means that an event has cancelled the deadline for good.
+		if r.endIndex != ev.lastEventIndex() || r.endedPermanently {
 			v.Past = append(v.Past, r.Clock)
 			continue
 		}
 		// Escalate if the deadline has passed and was not met in time. An "at once" deadline passes when it starts.
-		if end := r.Due.LastInstant(); len(r.EscalateTo) > 0 {
+		if len(r.EscalateTo) > 0 {
+			dueAt := r.Due.LastInstant() // zero if the deadline has no fixed time
 			if r.Due.Word == plan.AtOnce {
-				end = r.Start
+				dueAt = r.Start
 			}
-			if !end.IsZero() && !now.Before(end) && (!r.Done() || r.MetAt.After(end)) {
-				v.Escalations = append(v.Escalations, Escalation{end, r.EscalateTo, r.Clause})
+			hasPassed := !dueAt.IsZero() && !now.Before(dueAt)
+			metInTime := r.Done() && !r.MetAt.After(dueAt)
+			if hasPassed && !metInTime {
+				v.Escalations = append(v.Escalations, Escalation{At: dueAt, To: r.EscalateTo, Clause: r.Clause})
 			}
 		}
 		v.Clocks = append(v.Clocks, r.Clock)
@@ -121,7 +147,7 @@ func (ev *evaluator) addClocks(v *View, runs []clockRun, now time.Time) {
 	}
 }
 
-// updateNextChange moves NextChange forward to c's due or reminder time, if that comes sooner.
+// updateNextChange sets NextChange to c's due or reminder time, if that is in the future and comes sooner.
 func (v *View) updateNextChange(now time.Time, c Clock) {
 	if c.Done() || c.Paused {
 		return
@@ -133,18 +159,21 @@ func (v *View) updateNextChange(now time.Time, c Clock) {
 	}
 }
 
-// addVerdicts adds a verdict for each event that fulfilled the run. A deadline without a number is never late.
+// addVerdicts adds a verdict for each event that fulfilled the run. An event is never late for a deadline that has no
+// fixed time, such as "at once".
 func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
+	// metIndexes holds the index of the fulfilling event for each recipient, or -1 if there is none yet.
 	for _, i := range r.metIndexes {
 		if i < 0 || r.Optional {
 			continue
 		}
 		e := &ev.events[i]
 		verdict := Verdict{ClockID: r.ID}
-		if end := r.Due.LastInstant(); !end.IsZero() {
-			verdict.LateBy = e.At.Sub(end)
-			verdict.Unclear = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
-			verdict.Late = verdict.LateBy > 0 && !verdict.Unclear
+		if dueAt := r.Due.LastInstant(); !dueAt.IsZero() {
+			verdict.LateBy = e.At.Sub(dueAt)
+			// e.Error is how far the clock of the event's site may have been off.
+			verdict.Uncertain = e.Error > 0 && verdict.LateBy.Abs() <= e.Error
+			verdict.Late = verdict.LateBy > 0 && !verdict.Uncertain
 			if verdict.Late && r.Due.WholeDay {
 				verdict.Days = int(plan.Midnight(e.At).Sub(r.Due.At).Hours()) / 24
 			}
@@ -152,12 +181,16 @@ func (ev *evaluator) addVerdicts(v *View, r *clockRun) {
 		if !verdict.Late {
 			verdict.LateBy = 0
 		}
-		if old, ok := v.Verdicts[e.ID]; e.ID != "" && (!ok || verdict.LateBy > old.LateBy) {
+		// An event that fulfils several deadlines keeps the verdict with the longest delay.
+		old, hasVerdict := v.Verdicts[e.ID]
+		if e.ID != "" && (!hasVerdict || verdict.LateBy > old.LateBy) {
 			v.Verdicts[e.ID] = verdict
 		}
 	}
 }
 
+// addDuties adds the duties of the plan's tasks that have begun. A task applies either during a mode, or from one event
+// (t.After) until another (t.Until). A mode is a range of days, such as a period of heightened protection.
 func (ev *evaluator) addDuties(v *View, now time.Time) {
 	for i := range ev.Tasks {
 		t := &ev.Tasks[i]
@@ -167,22 +200,29 @@ func (ev *evaluator) addDuties(v *View, now time.Time) {
 				continue
 			}
 			d.Since = ev.modes[t.During].From
+			// Until is the mode's last day, which is included.
 			d.Ended = now.After(ev.modes[t.During].Until.AddDate(0, 0, 1))
 		} else {
-			at := ev.latestMatch(t.After, ev.last())
-			if at < 0 || !levelMatches(ev.ruleLevel(at, ev.last()), t.Levels) {
+			startIndex := ev.latestMatch(t.After, ev.lastEventIndex())
+			// Skip the task if its starting event has not happened, or if the task is not meant for the level that
+			// applies.
+			if startIndex < 0 || !levelMatches(ev.ruleLevel(startIndex, ev.lastEventIndex()), t.Levels) {
 				continue
 			}
-			d.Since, d.Ended = ev.events[at].At, ev.latestMatch(t.Until, ev.last()) > at
+			d.Since = ev.events[startIndex].At
+			d.Ended = ev.latestMatch(t.Until, ev.lastEventIndex()) > startIndex
 		}
 		// Add a copy of d for each duty of the task.
-		for _, d.Word = range t.Do {
+		for _, description := range t.Do {
+			d.Word = description
 			v.Duties = append(v.Duties, d)
 		}
 	}
 }
 
-// addChains adds the approval chains that apply now: that of the latest warning, and one for each subject.
+// addChains adds the approval chains that apply now: the chain for the latest early warning, and one chain for each
+// subject. A subject is an action that needs approval. Subjects and kinds of events are identified by their English
+// names (EN).
 func (ev *evaluator) addChains(v *View) {
 	seen := map[*plan.Chain]bool{}
 	add := func(c *plan.Chain, signed func(step int) bool) {
@@ -196,8 +236,9 @@ func (ev *evaluator) addChains(v *View) {
 		}
 		v.Chains = append(v.Chains, chain)
 	}
-	if at := ev.latestWarning(ev.last()); at >= 0 {
-		c := ev.warningChain(at)
+	if warningIndex := ev.latestWarning(ev.lastEventIndex()); warningIndex >= 0 {
+		c := ev.warningChain(warningIndex)
+		// A step is signed if a holder of the step's role (Who) has entered the step's event.
 		add(c, func(n int) bool {
 			return slices.ContainsFunc(ev.events, func(e Event) bool {
 				return e.Kind == c.Steps[n].Event.EN && ev.hasRole(e.By, c.Steps[n].Who)
@@ -206,7 +247,8 @@ func (ev *evaluator) addChains(v *View) {
 	}
 	for n := range ev.Plan.Chains {
 		subject := ev.Plan.Chains[n].Subject.EN
-		c := ev.chainFor(subject, ev.last())
-		add(c, func(step int) bool { return ev.isSigned(c, subject, step, len(ev.events)) })
+		c := ev.chainFor(subject, ev.lastEventIndex())
+		// isStepTaken considers the events before the given index, so len(ev.events) includes them all.
+		add(c, func(step int) bool { return ev.isStepTaken(c, subject, step, len(ev.events)) })
 	}
 }

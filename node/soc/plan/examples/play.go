@@ -22,10 +22,12 @@ type Result struct {
 // idleEvent is an event in which only time passes.
 const idleEvent = "now"
 
-// Play enters a scenario's events one after another, as users would.
+// Play enters a scenario's events one after another, as users would. A scenario is a worked example for the emergency
+// plan p: the initial facts of a case, its events, and the expected results.
 func Play(p *plan.Plan, calendar *plan.Calendar, s *Scenario) (*Result, error) {
 	initial, err := initialCase(s.Facts)
 	if err == nil {
+		// Answers converts the facts to the form in which the plan stores them.
 		initial.Facts, err = p.Answers(initial.Facts)
 	}
 	if err != nil {
@@ -72,18 +74,19 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 			diffs = append(diffs, unknownEvents(p, result)...)
 		}
 	}
+	// Each row is a separate example without events: a set of facts and the results expected for them.
 	for n, row := range s.Rows {
 		result, err := Play(p, calendar, &Scenario{File: s.File, Facts: row.Facts})
 		if err != nil {
 			return nil, err
 		}
 		e := &Expect{Steps: row.Steps, Procedure: row.Procedure, Code: row.Code, Warning: row.Warning}
-		// A row's Clause is the clause of its procedure if the row lists steps. Otherwise it is the default for
-		// Because.
+		// A Clause cites a clause of the regulation. If the row lists steps, it is the clause expected for the
+		// procedure. Otherwise it is the default for LevelClause, the clause that is expected to justify the level.
 		if row.Level != "" {
-			e.Level = &Level{Is: row.Level, Because: row.Because}
-			if e.Level.Because == "" && row.Steps == nil {
-				e.Level.Because = row.Clause
+			e.Level = &Level{Is: row.Level, Clause: row.LevelClause}
+			if e.Level.Clause == "" && row.Steps == nil {
+				e.Level.Clause = row.Clause
 			}
 		}
 		if row.Steps != nil && row.Clause != "" && e.Procedure == nil {
@@ -101,8 +104,8 @@ func Check(p *plan.Plan, calendar *plan.Calendar, s *Scenario) ([]string, error)
 func unknownEvents(p *plan.Plan, result *Result) (list []string) {
 	for _, e := range result.Case.Events {
 		known := slices.ContainsFunc(p.Events, func(w plan.Word) bool { return w.EN == e.Kind })
-		if line := fmt.Sprintf("the plan has no event %q, so no rule applies to it",
-			e.Kind); !known && !slices.Contains(list, line) {
+		line := fmt.Sprintf("the plan has no event %q, so no rule applies to it", e.Kind)
+		if !known && !slices.Contains(list, line) {
 			list = append(list, line)
 		}
 	}

@@ -19,11 +19,14 @@ import (
 // sizeMax bounds the text of an example.
 const sizeMax = 1 << 20
 
-// Scenario is one example. Its format is described in docs/en/plan.md.
+// Scenario is one example that tests an emergency plan. It gives the facts and events of a case, and the results that
+// the plan must yield. Its format is described in docs/en/plan.md.
 type Scenario struct {
-	File    string           `yaml:"-"`
-	Title   string           `yaml:"title"`
-	Plan    string           `yaml:"plan"`
+	File  string `yaml:"-"`
+	Title string `yaml:"title"`
+	Plan  string `yaml:"plan"`
+	// Source and Reading are notes for human readers: where the example comes from, and how the plan's official text
+	// was interpreted. They are not checked.
 	Source  []string         `yaml:"source"`
 	Reading []string         `yaml:"reading"`
 	Facts   map[string]any   `yaml:"facts"`
@@ -32,49 +35,58 @@ type Scenario struct {
 	Rows    []Row            `yaml:"rows"`
 }
 
-// Row is one row of a table of examples: facts and their expected results.
+// Row is one row of a table of examples: facts and their expected results. LevelClause is the clause of the plan that
+// must yield Level. Clause is the clause of the procedure if the row lists Steps, and otherwise stands in for
+// LevelClause.
 type Row struct {
-	Facts     map[string]any `yaml:"facts"`
-	Level     string         `yaml:"level"`
-	Because   string         `yaml:"because"`
-	Clause    string         `yaml:"clause"`
-	Steps     []string       `yaml:"steps"`
-	Procedure *Procedure     `yaml:"procedure"`
-	Code      *Code          `yaml:"code"`
-	Warning   *Warning       `yaml:"warning"`
+	Facts       map[string]any `yaml:"facts"`
+	Level       string         `yaml:"level"`
+	LevelClause string         `yaml:"because"`
+	Clause      string         `yaml:"clause"`
+	Steps       []string       `yaml:"steps"`
+	Procedure   *Procedure     `yaml:"procedure"`
+	Code        *Code          `yaml:"code"`
+	Warning     *Warning       `yaml:"warning"`
 }
 
-// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must be complete. For the
-// other fields, only the listed values are checked.
+// Expect holds the expected state after the last event. Refused, Escalations and Unconfirmed must list every item. They
+// are pointers, so that an empty list differs from an omitted one. For the other fields, only the listed values are
+// checked.
 type Expect struct {
-	Level  *Level  `yaml:"level"`
+	Level *Level `yaml:"level"`
+	// Clocks lists the obligations with deadlines that must exist. The plan calls such an obligation a clock.
 	Clocks []Clock `yaml:"clocks"`
 	// Absent lists clocks that must not exist.
 	Absent   []Clock   `yaml:"absent"`
 	Verdicts []Verdict `yaml:"judged"`
-	// Missing lists clocks whose deadline must have been missed, and NotMissing those whose deadline must not.
-	Missing     []Clock       `yaml:"missing"`
-	NotMissing  []Clock       `yaml:"not_missing"`
-	Refused     *[]Refused    `yaml:"refused"`
-	Chain       []Sign        `yaml:"chain"`
-	Escalations *[]Escalation `yaml:"escalations"`
-	Warning     *Warning      `yaml:"warning"`
-	Unconfirmed *[]string     `yaml:"unconfirmed"`
-	Procedure   *Procedure    `yaml:"procedure"`
-	Steps       []string      `yaml:"steps"`
-	Duties      []string      `yaml:"duties"`
-	State       string        `yaml:"state"`
-	Next        string        `yaml:"next"`
-	Code        *Code         `yaml:"code"`
+	// Missed lists the clocks whose deadline must have been missed. NotMissed lists those whose deadline must not have
+	// been missed.
+	Missed      []Clock        `yaml:"missing"`
+	NotMissed   []Clock        `yaml:"not_missing"`
+	Refused     *[]Refused     `yaml:"refused"`
+	Chain       []ApprovalStep `yaml:"chain"`
+	Escalations *[]Escalation  `yaml:"escalations"`
+	Warning     *Warning       `yaml:"warning"`
+	// Unconfirmed lists the recipients that have not confirmed the warning.
+	Unconfirmed *[]string  `yaml:"unconfirmed"`
+	Procedure   *Procedure `yaml:"procedure"`
+	Steps       []string   `yaml:"steps"`
+	// Duties lists the plan's duties that must have begun.
+	Duties []string `yaml:"duties"`
+	// State is the case's state in the plan's workflow, and Next is the step that the plan names for that state.
+	State string `yaml:"state"`
+	Next  string `yaml:"next"`
+	Code  *Code  `yaml:"code"`
 }
 
-// Level is the expected level, and the table row that yields it.
+// Level is the expected severity level (Is), with the clause of the decision table row that yields it.
 type Level struct {
-	Is      string `yaml:"is"`
-	Because string `yaml:"because"`
+	Is     string `yaml:"is"`
+	Clause string `yaml:"because"`
 }
 
-// Clock is an expected obligation with its deadline. Only the fields that are set are compared.
+// Clock is an expected obligation with its deadline. The role From must do What by the time Due. It must reach all of
+// To, or one of ToAny, by the means Via. Only the fields that are set are compared.
 type Clock struct {
 	What     string `yaml:"what"`
 	From     string `yaml:"from"`
@@ -86,19 +98,21 @@ type Clock struct {
 	Remind   string `yaml:"remind"`
 	Clause   string `yaml:"clause"`
 	Optional *bool  `yaml:"optional"`
-	Day      string `yaml:"day"`
-	Month    string `yaml:"month"`
-	Year     string `yaml:"year"`
+	// Day, Month and Year name the period of a recurring obligation. At most one of them is set.
+	Day   string `yaml:"day"`
+	Month string `yaml:"month"`
+	Year  string `yaml:"year"`
 }
 
-// Verdict is the expected timeliness of an event.
+// Verdict is the expected timeliness of an event. Is holds the verdict, and LateBy the delay of a late event.
 type Verdict struct {
 	Event  string `yaml:"event"`
 	Is     string `yaml:"is"`
 	LateBy string `yaml:"late_by"`
 }
 
-// Refused is an event that must be refused. Needs is only for human readers and is not compared.
+// Refused is an event that must be refused, for the reason Why. Missing lists the items that it lacks. Needs is only
+// for human readers and is not compared.
 type Refused struct {
 	Event   string `yaml:"event"`
 	Why     string `yaml:"why"`
@@ -107,20 +121,20 @@ type Refused struct {
 	Clause  string `yaml:"clause"`
 }
 
-// Sign is one step of an approval chain.
-type Sign struct {
+// ApprovalStep is one step of an approval chain.
+type ApprovalStep struct {
 	Who  string `yaml:"who"`
 	Does string `yaml:"does"`
 }
 
 // Escalation is an expected notification after a deadline has passed.
 type Escalation struct {
-	At      string `yaml:"at"`
-	To      names  `yaml:"to"`
-	Because string `yaml:"because"`
+	At     string `yaml:"at"`
+	To     names  `yaml:"to"`
+	Clause string `yaml:"because"`
 }
 
-// Warning is the warning that is expected to be in force or advised.
+// Warning is the expected warning. Is holds its state, such as whether it is in force or only advised.
 type Warning struct {
 	Is     string `yaml:"is"`
 	Colour string `yaml:"colour"`
@@ -133,7 +147,7 @@ type Procedure struct {
 	Steps  int    `yaml:"steps"`
 }
 
-// Code is the expected class of the incident, as letter codes.
+// Code is the expected class and subclass (Sub) of the incident, as letter codes.
 type Code struct {
 	Class string `yaml:"class"`
 	Sub   string `yaml:"sub"`
@@ -171,10 +185,11 @@ func Read(file string, r io.Reader) (*Scenario, error) {
 	}
 	s := &Scenario{File: file}
 	if err := yaml.NewDecoder(bytes.NewReader(text), yaml.Strict()).Decode(s); err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s: %s", file, first)
+		firstLine, _, _ := strings.Cut(err.Error(), "\n")
+		return nil, fmt.Errorf("%s: %s", file, firstLine)
 	}
-	if s.Title == "" || s.Plan == "" || s.Expect == nil && s.Rows == nil {
+	hasExpectations := s.Expect != nil || s.Rows != nil
+	if s.Title == "" || s.Plan == "" || !hasExpectations {
 		return nil, fmt.Errorf("%s: an example has a title, a plan, and expect or rows", file)
 	}
 	return s, nil
@@ -188,8 +203,11 @@ func (s *Scenario) PlanID() string {
 	return s.Plan
 }
 
-// initialCase builds a case from the facts known at the start. A map with the keys "from" and "until" is the period of
-// a mode. The keys of any other map are joined to its name by a dot. A list names the case's units.
+// initialCase builds a case from the facts known at the start. The type of a value decides its meaning.
+//
+// A map with the keys "from" and "until" gives the time span of a mode, such as a period of heightened protection. Any
+// other map holds several facts, each named name.key. A list names the case's units, which are the organisations that
+// each have their own obligations. Any other value is a single fact.
 func initialCase(facts map[string]any) (eval.Case, error) {
 	c := eval.Case{Facts: map[string]string{}, Modes: map[string]eval.Span{}}
 	for name, v := range facts {
@@ -203,8 +221,8 @@ func initialCase(facts map[string]any) (eval.Case, error) {
 				c.Modes[name] = span
 				continue
 			}
-			for sub, w := range v {
-				c.Facts[name+"."+sub] = fmt.Sprint(w)
+			for sub, subValue := range v {
+				c.Facts[name+"."+sub] = fmt.Sprint(subValue)
 			}
 		case []any:
 			for _, unit := range v {
@@ -218,9 +236,9 @@ func initialCase(facts map[string]any) (eval.Case, error) {
 }
 
 func readSpan(from, until string) (eval.Span, error) {
-	a, err := parseTime(from)
-	b, e := parseTime(until)
-	return eval.Span{From: a, Until: b}, errors.Join(err, e)
+	start, fromErr := parseTime(from)
+	end, untilErr := parseTime(until)
+	return eval.Span{From: start, Until: end}, errors.Join(fromErr, untilErr)
 }
 
 func parseTime(text string) (time.Time, error) {
@@ -232,7 +250,7 @@ func parseTime(text string) (time.Time, error) {
 	return time.Time{}, fmt.Errorf(`%q is not a time; write "2026-05-09 14:00"`, text)
 }
 
-// parseEvent parses one event. Terms that the plan defines may be in either language.
+// parseEvent parses one event. Terms that the plan defines may be in Chinese or English.
 func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, error) {
 	e := eval.Event{Number: uint64(number), Attrs: map[string]string{}}
 	var err error
@@ -254,6 +272,8 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 		case "lacks":
 			e.EmptyFields = stringList(v)
 		default:
+			// Any other key is an attribute. Answer checks the value against those that the plan allows, and returns
+			// its stored form.
 			e.Attrs[p.StoredName("fact", key)], err = p.Answer(key, text)
 		}
 		if err != nil {
@@ -266,8 +286,8 @@ func parseEvent(p *plan.Plan, fields map[string]any, number int) (eval.Event, er
 	return e, nil
 }
 
-// roleName returns the stored name of a role. A kind of unit may be given in the plural. Any other name is that of a
-// unit or a person.
+// roleName returns the stored name of a role. A role that stands for a kind of unit may be given in the plural. A name
+// that is no role is that of a unit or a person.
 func roleName(p *plan.Plan, name string) string {
 	name = p.StoredName("role", name)
 	if _, ok := p.Role(name); !ok {
@@ -284,8 +304,8 @@ func stringList(v any) []string {
 		return []string{fmt.Sprint(v)}
 	}
 	var all []string
-	for _, i := range list {
-		all = append(all, fmt.Sprint(i))
+	for _, item := range list {
+		all = append(all, fmt.Sprint(item))
 	}
 	return all
 }

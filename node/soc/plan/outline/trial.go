@@ -9,42 +9,46 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// Example is a hypothetical incident.
+// Example is a hypothetical incident for trying out an emergency plan. Facts holds the answers from which the plan
+// grades an incident.
 type Example struct {
 	Facts    map[string]string `json:"facts" maxProperties:"32" doc:"answers by their English names, and the class"`
 	Occurred time.Time         `json:"occurred"`
 	Verified time.Time         `json:"verified"`
 }
 
-// Trial lists the plan's requirements at the time when an Example is verified.
+// Trial is the result of Try: the severity level of an Example, and the plan's requirements at the time when the
+// incident is verified. Rule is the number of the decision table row that gives the level, and Clause the clause of the
+// plan that it rests on.
 type Trial struct {
 	// Level is 0 if the plan's decision tables yield no level.
-	Level      int          `json:"level" doc:"0: the tables give none"`
-	Rule       int          `json:"rule,omitempty" doc:"of the cell that decided"`
-	Clause     string       `json:"clause,omitempty"`
-	Clocks     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
-	Procedures []string     `json:"procedures,omitempty"`
-	Refused    string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
+	Level         int          `json:"level" doc:"0: the tables give none"`
+	Rule          int          `json:"rule,omitempty" doc:"of the cell that decided"`
+	Clause        string       `json:"clause,omitempty"`
+	Deadlines     []Obligation `json:"clocks,omitempty" doc:"the soonest first"`
+	Procedures    []string     `json:"procedures,omitempty"`
+	InvalidAnswer string       `json:"refused,omitempty" doc:"an answer that the plan does not list; nothing else is given then"`
 }
 
 // Obligation is a deadline that the example would start.
 type Obligation struct {
-	What Word      `json:"what"`
-	From Word      `json:"from"`
-	To   Word      `json:"to"`
-	Due  time.Time `json:"due,omitzero"`
-	// Soon is the plan's wording for a deadline without a fixed time, such as "at once".
-	Soon Word `json:"soon" doc:"what the plan prints in the place of a number"`
+	What BilingualText `json:"what"`
+	From BilingualText `json:"from"`
+	To   BilingualText `json:"to"`
+	Due  time.Time     `json:"due,omitzero"`
+	// DueWording is the plan's wording for a deadline without a fixed time, such as "at once".
+	DueWording BilingualText `json:"soon" doc:"what the plan prints in the place of a number"`
 }
 
-// Try evaluates an example against a plan. It ignores the plan's registers, whose deadlines are periodic.
+// Try evaluates an example against a plan. It ignores the plan's registers, the lists of records that a site must keep,
+// because their deadlines are periodic.
 func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	var err error
 	e.Facts, err = p.Answers(e.Facts)
 	if err != nil {
-		return &Trial{Refused: err.Error()}
+		return &Trial{InvalidAnswer: err.Error()}
 	}
-	p = new(*p)
+	p = new(*p) // a copy, so that the caller's plan keeps its registers
 	p.Registers = nil
 	example := eval.Case{Facts: e.Facts}
 	now := e.Verified.In(p.Zone)
@@ -56,25 +60,27 @@ func Try(p *plan.Plan, calendar *plan.Calendar, e Example) *Trial {
 	}
 	v := eval.Derive(p, calendar, example, now)
 	t := &Trial{Level: int(v.Level), Clause: v.LevelClause}
-	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false". Rule is 0 if
-	// there is no such row.
-	t.Rule = 1 + slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
-		return r.Level == v.Level &&
-			!slices.ContainsFunc(r.If, func(calendar plan.Cond) bool {
-				return !calendar.Holds(cmp.Or(e.Facts[calendar.Key], "false"))
-			})
+	// Find the first row of that level whose conditions all hold. An unanswered fact counts as "false".
+	isUnmet := func(cond plan.Cond) bool { return !cond.Holds(cmp.Or(e.Facts[cond.Key], "false")) }
+	rowIndex := slices.IndexFunc(slices.Concat(p.Levels.Tables...), func(r plan.Row) bool {
+		return r.Level == v.Level && !slices.ContainsFunc(r.If, isUnmet)
 	})
+	t.Rule = rowIndex + 1 // rules are numbered from 1, so 0 means that there is no such row
+	// Clocks are the deadlines that the events have started.
 	for _, x := range v.Clocks {
-		// such a year cannot be shown or encoded as JSON
+		// Skip a deadline whose year cannot be shown or encoded as JSON.
 		if year := x.Due.LastInstant().Year(); year < 1 || year > 9999 {
 			continue
 		}
-		t.Clocks = append(t.Clocks, Obligation{
-			dutyText(p, x.Obligation, x.Via), localize(p, "role", x.From),
-			localize(p, "role", x.To...), x.Due.LastInstant(), localize(p, "due", x.Due.Word),
+		t.Deadlines = append(t.Deadlines, Obligation{
+			What:       dutyText(p, x.Obligation, x.Via),
+			From:       localize(p, "role", x.From),
+			To:         localize(p, "role", x.To...),
+			Due:        x.Due.LastInstant(),
+			DueWording: localize(p, "due", x.Due.Word),
 		})
 	}
-	slices.SortStableFunc(t.Clocks, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
+	slices.SortStableFunc(t.Deadlines, func(a, b Obligation) int { return a.Due.Compare(b.Due) })
 	for _, x := range v.Procedures {
 		t.Procedures = append(t.Procedures, x.ID)
 	}

@@ -35,8 +35,8 @@ func planListCommand() command.Command {
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			// row counts a plan's clocks (deadline rules), gates (preconditions for events) and registers (lists of
-			// records that a site must keep).
+			// row summarises one plan. It counts the plan's clocks (rules that set deadlines), gates (preconditions for
+			// events) and registers (lists of records that a site must keep).
 			type row struct {
 				ID     string `json:"id"`
 				Name   string `json:"name"`
@@ -52,6 +52,7 @@ func planListCommand() command.Command {
 				}
 				all = append(all, row{id, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Registers)})
 			}
+			// A heading that ends in ">" aligns its column to the right.
 			return command.PrintAll(f, all, []string{"id", "plan", "clocks>", "gates>", "registers>"},
 				func(r row) []any { return []any{r.ID, r.Name, r.Clocks, r.Gates, r.Lists} })
 		},
@@ -89,6 +90,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
     fengsui plan check 440106.yaml --above default`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			// --above names the parent site's plan, whose constraints the checked plans must meet.
 			above := f.String("above", "", "")
 			if err := f.ParseArgs(args, 1, 100, "plans"); err != nil {
 				return err
@@ -101,14 +103,15 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 			}
 			for _, name := range f.Args {
 				p, err := plan.Open(name)
+				// Errors in the notification settings do not prevent a plan from opening, so check for them separately.
 				if err == nil && len(p.Notify.Problems) > 0 {
 					err = p.Notify.Problems
 				}
 				if err == nil && *above != "" {
-					var up *plan.Plan
-					up, err = plan.Open(*above)
+					var parentPlan *plan.Plan
+					parentPlan, err = plan.Open(*above)
 					if err == nil {
-						err = p.CheckAgainst(up)
+						err = p.CheckAgainst(parentPlan)
 					}
 				}
 				if err != nil {
@@ -117,6 +120,7 @@ the same, and time limits may only be shorter. Exit code 1 when something is wro
 					}
 					continue
 				}
+				// Chains are sequences of approvals. A plan has them both for incidents and for early warnings.
 				e.Printf("%s: %s is sound: %d clocks, %d gates, %d chains, %d registers\n",
 					name, p.Name.ZH, len(p.Clocks), len(p.Gates), len(p.Chains)+len(p.Warning.Chains), len(p.Registers))
 			}
@@ -155,6 +159,7 @@ func planDiffCommand() command.Command {
     fengsui plan diff default 440106.yaml`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
+			// Declare that the output is a list, in which each printed JSON object is one row.
 			f.Rows("")
 			if err := f.ParseArgs(args, 2, 2, "two plans"); err != nil {
 				return err
@@ -222,6 +227,8 @@ func planTryCommand() command.Command {
 	}
 }
 
+// readScenario reads an example file. An example, or scenario, gives the facts and events of an incident case, and the
+// results that a plan must yield for it.
 func readScenario(file string) (*examples.Scenario, error) {
 	in, err := os.Open(file)
 	if err != nil {
@@ -231,28 +238,31 @@ func readScenario(file string) (*examples.Scenario, error) {
 	return s, errors.Join(err, in.Close())
 }
 
-// planOf returns the plan that an example is played against, and the calendar. cache holds plans that were read before.
-func planOf(s *examples.Scenario, name string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
+// planOf returns the plan to run the example s against, and the holiday calendar. If planName is "", the plan is the
+// one that the example names. cache holds the plans that were read before, and may be nil.
+func planOf(s *examples.Scenario, planName string, cache map[string]*plan.Plan) (*plan.Plan, *plan.Calendar, error) {
 	calendar, err := plan.Holidays()
 	if err != nil {
 		return nil, nil, err
 	}
-	if name == "" {
-		name = s.PlanID()
+	if planName == "" {
+		planName = s.PlanID()
 	}
-	if p := cache[name]; p != nil {
+	if p := cache[planName]; p != nil {
 		return p, calendar, nil
 	}
-	p, err := plan.Open(name)
+	p, err := plan.Open(planName)
 	if err != nil {
 		return nil, nil, planError(err)
 	}
 	if cache != nil {
-		cache[name] = p
+		cache[planName] = p
 	}
 	return p, calendar, nil
 }
 
+// printResult prints the state of an example's case: its level, a table of its clocks (deadlines), and then its late
+// events, refused events, escalations, tasks and procedures. Each clause is a reference to the plan's text.
 func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 	v := result.View
 	level := "-"
@@ -265,6 +275,7 @@ func printResult(e command.Env, p *plan.Plan, result *examples.Result) error {
 		return err
 	}
 	clocks := terminal.NewTable("what", "who", "to", "how", "from", "due", "state", "clause")
+	// v.Registers holds the deadlines for the records that a site must keep.
 	for _, clock := range slices.Concat(v.Clocks, v.Registers) {
 		// Leave out periodic obligations that are already met.
 		if clock.Done() && clock.Period != "" {
@@ -326,6 +337,7 @@ func roleNames(p *plan.Plan, names []string) string {
 
 func dueText(p *plan.Plan, d plan.Due) string {
 	switch {
+	// The plan gives a term such as "at once" instead of a time.
 	case d.Word != "":
 		return p.ChineseName("due", d.Word)
 	case d.WholeDay:
@@ -360,6 +372,7 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
 			name := f.String("plan", "", "")
+			// Declare that the output is a list, in which each printed JSON object is one row.
 			f.Rows("")
 			if err := f.ParseArgs(args, 1, 1000, "examples"); err != nil {
 				return err
@@ -390,12 +403,14 @@ example fails. An unreadable example counts as a failure.` + planNameHelp + `
 	}
 }
 
-func playExample(file, name string, planCache map[string]*plan.Plan) []string {
+// playExample runs an example, and returns how the results differ from the expected ones. An error is returned as a
+// single difference.
+func playExample(file, planName string, planCache map[string]*plan.Plan) []string {
 	s, err := readScenario(file)
 	if err != nil {
 		return []string{err.Error()}
 	}
-	p, calendar, err := planOf(s, name, planCache)
+	p, calendar, err := planOf(s, planName, planCache)
 	if err != nil {
 		return []string{err.Error()}
 	}
@@ -434,8 +449,8 @@ func exampleFiles(args []string) ([]string, error) {
 	var files []string
 	for _, arg := range args {
 		err := filepath.WalkDir(arg, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() &&
-				(path == arg || filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml") {
+			isYAML := filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml"
+			if err == nil && !d.IsDir() && (path == arg || isYAML) {
 				files = append(files, path)
 			}
 			return err

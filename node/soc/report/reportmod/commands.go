@@ -16,6 +16,11 @@ import (
 const periodHelp = `PERIOD is 2026-12, 2026-W51, 2026-H2, 2026, the days of a key period as 2026-10-01_2026-10-07, or week, month, half or year for the present one.
 2026-12-26 is a daily report. _first or _accept after two days makes a first threat analysis or an acceptance report.`
 
+// reportStatsCommand defines `report stats`. It prints one row per region or, with --units, one row per unit (an
+// organisation that the site looks after).
+//
+// In each call of command.ForNode in this file, the two numbers are the minimum and the maximum number of positional
+// arguments. f.T translates a text into the user's language.
 func reportStatsCommand() command.Command {
 	return command.ForNode("report stats", "PERIOD [--units] [--json]", 1, 1,
 		"count a period's alerts, tickets and incidents, by region or unit", periodHelp+`
@@ -23,10 +28,11 @@ func reportStatsCommand() command.Command {
     fengsui report stats month --units`, func(f *command.Flags) command.Action {
 			units := f.Bool("units", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				summary, err := Statistics(ctx, c, f.Args[0])
+				summary, err := Statistics.Call(ctx, c, PeriodInput{Period: f.Args[0]})
 				if err != nil {
 					return err
 				}
+				// f.Rows declares which member of the JSON output holds the rows of the table.
 				f.Rows("regions")
 				if *units {
 					f.Rows("units")
@@ -39,18 +45,22 @@ func reportStatsCommand() command.Command {
 				if *units {
 					rows = summary.Units
 				}
+				// Missing lists the sites that did not answer.
 				if summary.Missing != nil {
 					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 				}
-				return command.PrintAll(f, append(rows, total),
-					// A trailing ">" aligns a column to the right.
-					strings.Fields("name "+strings.Join(stats.Measures(), "> ")+">"), func(r stats.Row) []any {
-						cells := []any{cmp.Or(r.Name, f.T("others"))}
-						for _, m := range stats.Measures() {
-							cells = append(cells, r.Counts[m])
-						}
-						return cells
-					})
+				// Each measure (a quantity that is counted) has a column. A trailing ">" aligns a column to the right.
+				header := []string{"name"}
+				for _, measure := range stats.Measures() {
+					header = append(header, measure+">")
+				}
+				return command.PrintAll(f, append(rows, total), header, func(r stats.Row) []any {
+					cells := []any{cmp.Or(r.Name, f.T("others"))}
+					for _, m := range stats.Measures() {
+						cells = append(cells, r.Counts[m])
+					}
+					return cells
+				})
 			}
 		})
 }
@@ -63,20 +73,22 @@ func reportListCommand() command.Command {
     fengsui report list`, func(f *command.Flags) command.Action {
 			below := f.Bool("below", false, "")
 			return func(ctx context.Context, c *api.Client) error {
-				list, err := Reports(ctx, c, *below)
+				list, err := Reports.Call(ctx, c, ReportsInput{Below: *below})
 				if err != nil {
 					return err
 				}
+				// A trailing "…" lets a column be shortened.
 				return command.PrintAll(f, list, []string{"report", "state", "read>", "title…"},
 					func(e periodic.Entry) []any {
+						// The "read" column shows how many of the report's receivers have read it.
 						return []any{e.ID, command.Word(e.State), fmt.Sprint(e.Receipts, "/", e.Receivers), e.Title.ZH}
 					})
 			}
 		})
 }
 
-// showingReport returns an action that prints the report that call returns.
-func showingReport(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
+// showReportAction returns an action that prints the report that call returns.
+func showReportAction(f *command.Flags, call func(context.Context, *api.Client) (periodic.View, error)) command.Action {
 	return func(ctx context.Context, c *api.Client) error {
 		v, err := call(ctx, c)
 		if err != nil {
@@ -103,10 +115,13 @@ func showingReport(f *command.Flags, call func(context.Context, *api.Client) (pe
 			lines = append(lines, "no answer", strings.Join(v.Stats.Missing, ", "))
 		}
 		for _, s := range v.Sections {
-			lines = append(lines, sectionName(f, &s),
-				cmp.Or(api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang()),
-					strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " "), "-"))
+			name := sectionName(f, &s)
+			// Show why the section is incomplete, or else its text with the report's numbers filled in.
+			incompleteNote := api.Wording{ZH: s.Incomplete.ZH, EN: s.Incomplete.EN}.In(f.Env.Lang())
+			body := strings.ReplaceAll(periodic.Fill(s.Body, v.Numbers), "\n", " ")
+			lines = append(lines, name, cmp.Or(incompleteNote, body, "-"))
 		}
+		// Steps is the report's workflow history.
 		for _, s := range v.Steps {
 			lines = append(lines, s.Action, command.FormatTime(s.At)+"  "+s.Who.Name)
 		}
@@ -128,8 +143,8 @@ func reportNewCommand() command.Command {
 If the period already has a report, that one is shown.
 
     fengsui report new month`, func(f *command.Flags) command.Action {
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				return BeginReport(ctx, c, f.Args[0])
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return BeginReport.Call(ctx, c, api.BodyOf(NewReport{Period: f.Args[0]}))
 			})
 		})
 }
@@ -139,8 +154,8 @@ func reportShowCommand() command.Command {
 		`Its tables are in: report print REPORT tables.xlsx.
 
     fengsui report show 440106-2026-12`, func(f *command.Flags) command.Action {
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				return Report(ctx, c, f.Args[0])
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				return Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 			})
 		})
 }
@@ -153,11 +168,13 @@ replaced; what a person has written stays above the new text, unless you --repla
 
     fengsui report write 440106-2026-12 next '一月底前修复其余 {未修复} 个漏洞。'`, func(f *command.Flags) command.Action {
 			replace := f.Bool("replace", false, "")
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				v, err := Report(ctx, c, f.Args[0])
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				v, err := Report.Call(ctx, c, IDInput{ID: f.Args[0]})
 				if err != nil {
 					return v, err
 				}
+				// The arguments are REPORT, SECTION and TEXT. Without --replace, a text that a person has written is
+				// kept above the new text.
 				edit := periodic.Edit{Body: f.Args[2]}
 				for _, s := range v.Sections {
 					if s.ID == f.Args[1] && *replace {
@@ -165,11 +182,11 @@ replaced; what a person has written stays above the new text, unless you --repla
 							v.ID); err != nil {
 							return v, err
 						}
-						// BaseVersion is the version of the section that this edit replaces.
+						// Naming the section's current version makes the edit replace that text.
 						edit.BaseVersion = s.Version
 					}
 				}
-				return WriteReport(ctx, c, v.ID, f.Args[1], edit)
+				return WriteReport.Call(ctx, c, WriteReportInput{ID: v.ID, Section: f.Args[1], Body: edit})
 			})
 		})
 }
@@ -184,22 +201,23 @@ With submit, --issuer names the office under the masthead and --units sends it t
 			reason := f.String("reason", "", "")
 			issuer := f.String("issuer", "", "")
 			units := f.Bool("units", false, "")
-			return showingReport(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
-				prompt := map[string]string{
+			return showReportAction(f, func(ctx context.Context, c *api.Client) (periodic.View, error) {
+				// Actions that cannot be undone need a confirmation. The arguments are REPORT and ACTION.
+				promptByAction := map[string]string{
 					periodic.Discard: "The draft %s will be deleted, with the texts written for it.",
 					periodic.Send:    "The report %s will be sent to its receivers, and cannot be taken back.",
-				}[f.Args[1]]
-				if prompt != "" {
+				}
+				if prompt := promptByAction[f.Args[1]]; prompt != "" {
 					if err := f.Confirm(prompt, f.Args[0]); err != nil {
 						return periodic.View{}, err
 					}
 				}
-				return ActOnReport(ctx, c, f.Args[0], periodic.Request{
+				return ActOnReport.Call(ctx, c, ActOnReportInput{ID: f.Args[0], Body: periodic.Request{
 					Action:  f.Args[1],
 					Reason:  *reason,
 					Issuer:  *issuer,
 					ToUnits: *units,
-				})
+				}})
 			})
 		})
 }
@@ -210,7 +228,9 @@ func reportCheckCommand() command.Command {
 
     fengsui report check 440106-2026-12`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				check, err := CheckReport(ctx, c, f.Args[0])
+				// The check recounts the report's numbers. It also sets TotalsAgree ("totals tie" in the output) if the
+				// regions and the units each add up to the total.
+				check, err := CheckReport.Call(ctx, c, IDInput{ID: f.Args[0]})
 				switch {
 				case err != nil:
 					return err
@@ -218,17 +238,19 @@ func reportCheckCommand() command.Command {
 					err = command.PrintJSON(f.Env.Stdout, check)
 				default:
 					lines := []any{
-						"equal", f.Sprintf("%d of %d numbers", check.Numbers-len(check.Differ), check.Numbers),
+						"equal", f.Sprintf("%d of %d numbers", check.Compared-len(check.Differences), check.Compared),
 						"totals tie", command.Word(fmt.Sprint(check.TotalsAgree)),
 					}
-					for _, d := range check.Differ {
+					// Differ lists the numbers that have changed. Was is the value in the report, and Is is the value
+					// counted now. An empty Row stands for the total.
+					for _, d := range check.Differences {
 						lines = append(lines, d.Measure,
 							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
 					}
 					err = command.PrintPairs(f.Env.Stdout,
 						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
-				if err == nil && (check.Differ != nil || !check.TotalsAgree) {
+				if err == nil && (check.Differences != nil || !check.TotalsAgree) {
 					return command.Exit(command.ExitFailed)
 				}
 				return err

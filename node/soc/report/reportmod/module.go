@@ -38,16 +38,21 @@ type Module struct {
 	svc *report.Service
 }
 
-// Hooks holds the dependencies that later modules provide.
+// Hooks holds the dependencies that are provided by modules that are created after this one.
 type Hooks struct {
 	// The node sets this to vulnmgmtmod, before the module opens.
 	Risk Risk
 }
 
-// Risk provides the current vulnerabilities and posture score of a scope.
+// Risk provides the current vulnerabilities and security posture score of a scope, which is a site and the sites below
+// it.
 type Risk interface {
+	// Findings counts the vulnerabilities that still need a fix, and those that have been fixed.
 	Findings(scope string) (open, fixed int, err error)
+	// EachFinding calls each for every vulnerability that still needs a fix. unit is the organisation that it belongs
+	// to, and level 1 is critical.
 	EachFinding(each func(site identity.Site, unit string, level int)) error
+	// Score returns nil if the scope has no assets.
 	Score(ctx context.Context, scope string) (*int, error)
 }
 
@@ -77,7 +82,9 @@ func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
 	m.Lifecycle.Add(lifecycle.Service{
-		Name:    "reports",
+		Name: "reports",
+		// Services start in ascending Order and stop in reverse. Why gives the reason for this Order: the service sends
+		// its messages through the notification service. Budget is how long a shutdown waits for Run to return.
 		Order:   210,
 		Budget:  3 * time.Second,
 		Run:     m.runReports,
@@ -88,11 +95,14 @@ func (m *Module) open(h *module.Host) error {
 }
 
 func (m *Module) routes(r *api.Router) {
+	// Port returns the interface through which the routes access the cases, and the caller's roles in the emergency
+	// plan.
 	reportRoutes(r, m.cases.Port(), m.svc)
 	assessmentRoutes(r, m.cases.Port(), m.svc)
 }
 
 func commands() []command.Command {
+	// 130 is the position of these commands in the help.
 	return command.WithOrder(130, reportStatsCommand(), reportListCommand(), reportNewCommand(), reportShowCommand(),
 		reportWriteCommand(), reportCheckCommand(),
 		reportActCommand(), reportPrintCommand())
@@ -101,34 +111,36 @@ func commands() []command.Command {
 func (m *Module) newService() *report.Service {
 	return &report.Service{
 		Counter: &stats.Counter{
-			Site:          m.Site,
-			Tree:          &m.Lineage,
-			RetentionDays: min(m.Config.History.Days, m.Config.Store.AlertDays),
-			Sites:         m.cases.Sites,
-			Cases:         m.cases.Engine.Each,
-			Workload:      m.triage.Service.Workloads,
-			Findings:      m.Hooks.Risk.Findings,
-			EachFinding:   m.Hooks.Risk.EachFinding,
-			Score:         m.Hooks.Risk.Score,
-			Ask: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
+			Site:                  m.Site,
+			Tree:                  &m.Lineage,
+			RetentionDays:         min(m.Config.History.Days, m.Config.Store.AlertDays),
+			Sites:                 m.cases.Sites,
+			Cases:                 m.cases.Engine.Each,
+			Workload:              m.triage.Service.Workloads,
+			CountVulnerabilities:  m.Hooks.Risk.Findings,
+			EachOpenVulnerability: m.Hooks.Risk.EachFinding,
+			Score:                 m.Hooks.Risk.Score,
+			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.tree.Hub.Ask(ctx, q)
 			},
 		},
-		Clock:       m.Clock,
+		Clock: m.Clock,
+		// Restored returns when the site was last restored from a backup.
 		Restored:    restores.Open(m.Documents()).Last,
 		Name:        m.SiteName(),
 		Ledger:      m.Table(schema.TableReports),
 		Sealer:      m.Cred.Sealer,
 		WaitApplied: m.WaitApplied,
-		ActLog:      m.cases.Engine.Log,
-		Trust:       m.Cred.Trust,
-		Mask:        m.cases.Engine.Mask,
-		Units:       func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
-		Sign:        m.cases.Sign,
-		OnIssued:    m.recordInRegister,
-		Registers:   m.cases.Engine,
-		Directory:   m.dispatch.Service.Directory.View,
+		// ActLog is the log of users' actions that sites exchange. Mask hides sensitive data in a text.
+		ActLog:    m.cases.Engine.Log,
+		Trust:     m.Cred.Trust,
+		Mask:      m.cases.Engine.Mask,
+		Units:     func() []cases.Unit { return m.cases.Engine.Directory.Units(m.Site) },
+		Sign:      m.cases.Sign,
+		OnIssued:  m.recordInRegister,
+		Registers: m.cases.Engine,
+		Directory: m.dispatch.Service.Directory.View,
 	}
 }
 
@@ -137,15 +149,16 @@ func (m *Module) runReports(ctx context.Context) error {
 	return m.svc.Run(ctx, m.Cluster.IsLeader, m.dispatch.Service.Notifier.Send)
 }
 
-// recordInRegister records an issued report, which meets the plan's deadline for it, if the plan has a register named
-// after the report's kind of period.
+// recordInRegister enters an issued report in a register, which is a logbook that the site's emergency plan
+// requires. The entry meets the plan's deadline for that report. The register is named after the kind of period that
+// the report covers, such as "month". If the plan has no such register, nothing is recorded.
 func (m *Module) recordInRegister(ctx context.Context, who report.Caller, h report.Head) {
 	entry := cases.Entry{Text: h.Title.ZH}
 	if h.Period.Kind == stats.Month {
 		entry.Attrs = map[string]string{stats.Month: h.Period.Name}
 	}
-	if _, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind,
-		entry); err != nil && !errors.Is(err, cases.ErrUnknown) {
+	_, err := m.cases.Engine.Record(ctx, who.Caller, h.Period.Kind, entry)
+	if err != nil && !errors.Is(err, cases.ErrUnknown) {
 		m.Log.Warn("a report is issued but not in the plan's register: enter it there", "report", h.ID, "error", err)
 	}
 }

@@ -33,12 +33,16 @@ const (
 	RouteReportPrint    = RouteReport + "/print"
 )
 
-// NewReport asks for the report of a period.
+// NewReport asks for the report of a reporting period, such as a week, a month or a year.
 type NewReport struct {
 	Period string `json:"period" maxLength:"30"`
 }
 
 // TransformSchema implements huma.SchemaTransformer. It describes Period, which takes too many words for a doc tag.
+//
+// A period is a month, a week, a half-year, a year, a day or a range of days. The suffix _first requests a first threat
+// analysis instead of a periodic report, and _accept requests an acceptance report. The words week, month, half and
+// year stand for the current period of that length.
 func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Schema {
 	schema.Properties["period"].Description = "2026-12, 2026-W51, 2026-H2, 2026, 2026-12-26, 2026-10-01_2026-10-07, the" +
 		" same with _first or _accept; week, month, half or year for the present " +
@@ -46,15 +50,15 @@ func (NewReport) TransformSchema(_ huma.Registry, schema *huma.Schema) *huma.Sch
 	return schema
 }
 
-// handleReport registers a route whose handler needs to know if the caller has the leader role, which may issue
-// reports.
-func handleReport[I, O any](
+// handleReport registers a route whose handler needs to know whether the caller has the leader role. That role belongs
+// to decision makers, who may issue reports.
+func handleReport[I, O any, D api.Declaration[I, O]](
 	r *api.Router,
 	engine casesmod.CasesPort,
-	o api.Operation,
+	declared D,
 	f func(context.Context, report.Caller, *I) (O, error),
 ) {
-	casesmod.HandleCase(r, engine, o, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
+	casesmod.HandleCase(r, engine, declared, func(ctx context.Context, who cases.Caller, in *I) (O, error) {
 		session := api.CallerOf(ctx).Session
 		out, err := f(ctx, report.Caller{
 			Caller: who,
@@ -76,7 +80,8 @@ func reportProblem(err error) error {
 	return err
 }
 
-// forStaff restricts a handler to the site's staff, so that a unit's user cannot see data about all units.
+// forStaff restricts a handler to the site's staff. The other users each belong to one unit (a monitored organization),
+// and must not see data about all units.
 func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Context, cases.Caller, *I) (O, error) {
 	return func(ctx context.Context, who cases.Caller, in *I) (out O, err error) {
 		if !who.Staff {
@@ -87,17 +92,22 @@ func forStaff[I, O any](f func(context.Context, *I) (O, error)) func(context.Con
 	}
 }
 
+// assessmentRoutes registers the routes for performance assessments: the trend of incidents, the key performance
+// indicators, and the emergency plans that sites have filed.
+//
+// A register is a list of records that a site must keep. The indicators are recorded in the register "kpi". A filed
+// plan is identified by the ID of a register and by a record in it.
 func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
 	type (
-		trend struct {
+		trendInput struct {
 			// The trend covers twelve months, up to the month in which Period ends.
 			Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
 			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 		}
-		sheet struct {
+		indicatorsInput struct {
 			Period string `query:"period" default:"year" maxLength:"30"`
 		}
-		filing struct {
+		filedPlanInput struct {
 			ID     string        `path:"id" maxLength:"64"`
 			Record string        `path:"record" maxLength:"100"`
 			Site   identity.Site `query:"site" maxLength:"12" doc:"default: this one"`
@@ -109,7 +119,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "statistics-trend",
 		Summary: "Incidents, and the times to detect and respond, over twelve months",
 	},
-		forStaff(func(ctx context.Context, in *trend) ([]stats.TrendMonth, error) {
+		forStaff(func(ctx context.Context, in *trendInput) ([]stats.TrendMonth, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -122,7 +132,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "indicators-sheet",
 		Summary: "The computed indicators of a performance assessment",
 	},
-		forStaff(func(ctx context.Context, in *sheet) (report.Indicators, error) {
+		forStaff(func(ctx context.Context, in *indicatorsInput) (report.Indicators, error) {
 			return reports.Indicators(ctx, in.Period)
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
@@ -132,6 +142,7 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		Summary: "Enter the indicators of a period into the register kpi",
 	},
 		func(ctx context.Context, who cases.Caller, in *api.Body[NewReport]) (cases.RecordList, error) {
+			// forStaff is applied inside the handler, because Assess needs the caller, which forStaff does not pass on.
 			return forStaff(func(ctx context.Context, in *NewReport) (cases.RecordList, error) {
 				return reports.Assess(ctx, who, in.Period)
 			})(ctx, who, &in.Body)
@@ -141,46 +152,22 @@ func assessmentRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.
 		ID:      "filed-plan",
 		Summary: "The text of a plan that a site has filed",
 	},
-		func(ctx context.Context, who cases.Caller, in *filing) (string, []byte, error) {
+		func(ctx context.Context, who cases.Caller, in *filedPlanInput) (string, []byte, error) {
 			text, err := engine.FiledPlan(ctx, who, in.Site, in.ID, in.Record)
 			return "plan.yaml", text, err
 		})
 }
 
-func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Service) {
-	svc := reports
+// reportRoutes registers the routes of statistics and reports.
+func reportRoutes(r *api.Router, engine casesmod.CasesPort, svc *report.Service) {
 	type (
-		period struct {
-			Period string `query:"period" default:"month" maxLength:"30"`
-			Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-		}
-		listInput struct {
-			Below bool `query:"below" doc:"those of the sites below, in the place of the site's own and those from above"`
-		}
-		idInput struct {
-			ID string `path:"id" maxLength:"64"`
-		}
-		edit struct {
-			ID      string `path:"id" maxLength:"64"`
-			Section string `path:"section" maxLength:"32"`
-			Body    report.Edit
-		}
-		action struct {
-			ID   string `path:"id" maxLength:"64"`
-			Body report.Request
-		}
-		printing struct {
+		printInput struct {
 			ID     string `path:"id" maxLength:"64"`
 			Format string `query:"format" enum:"pdf,docx,xlsx" default:"pdf"`
 		}
 	)
-	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteStatistics,
-		ID:      "statistics",
-		Summary: "Alerts and cases of a period, by region and unit",
-	},
-		forStaff(func(ctx context.Context, in *period) (*stats.Summary, error) {
+	casesmod.HandleCase(r, engine, Statistics,
+		forStaff(func(ctx context.Context, in *PeriodInput) (*stats.Summary, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -188,12 +175,14 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			return svc.Statistics(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteOverview,
+		Method: "GET",
+		Path:   RouteOverview,
+		// This route compares a period with the previous one, and gives each region's incident response and security
+		// posture.
 		ID:      "statistics-overview",
 		Summary: "A period beside the one before, with the response and posture of each region",
 	},
-		forStaff(func(ctx context.Context, in *period) (*stats.Overview, error) {
+		forStaff(func(ctx context.Context, in *PeriodInput) (*stats.Overview, error) {
 			p, err := stats.ParsePeriod(in.Period, time.Now())
 			if err != nil {
 				return nil, err
@@ -201,64 +190,36 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 			return svc.Overview(ctx, in.Scope, p, time.Now())
 		}))
 	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteStatisticCases,
+		Method: "GET",
+		Path:   RouteStatisticCases,
+		// This route lists the cases that make up one count in the statistics.
 		ID:      "statistic-cases",
 		Summary: "The cases behind a number",
 	},
 		forStaff(func(ctx context.Context, in *stats.Selector) (stats.CaseList, error) {
 			return svc.CasesFor(ctx, *in)
 		}))
-	casesmod.HandleCase(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReportCheck,
-		ID:      "check-report",
-		Summary: "Ask the questions behind a report's numbers again",
-	},
-		forStaff(func(ctx context.Context, in *idInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
-	handleReport(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReports,
-		ID:      "reports",
-		Summary: "The newest 300 periodic reports",
-	},
-		func(_ context.Context, who report.Caller, in *listInput) ([]report.Entry, error) {
+	// CheckReport reruns the queries behind a report and compares the results with the report.
+	casesmod.HandleCase(r, engine, CheckReport,
+		forStaff(func(ctx context.Context, in *IDInput) (stats.Check, error) { return svc.Check(ctx, in.ID) }))
+	handleReport(r, engine, Reports,
+		func(_ context.Context, who report.Caller, in *ReportsInput) ([]report.Entry, error) {
 			return svc.List(who, in.Below)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteReports,
-		ID:      "begin-report",
-		Summary: "Draft the report of a period, unless there is one",
-	},
+	handleReport(r, engine, BeginReport,
 		func(ctx context.Context, who report.Caller, in *api.Body[NewReport]) (report.View, error) {
 			return svc.Begin(ctx, who, in.Body.Period)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "GET",
-		Path:    RouteReport,
-		ID:      "report",
-		Summary: "A periodic report, and what can be done",
-	},
-		func(_ context.Context, who report.Caller, in *idInput) (report.View, error) {
+	handleReport(r, engine, Report,
+		func(_ context.Context, who report.Caller, in *IDInput) (report.View, error) {
 			return svc.View(who, in.ID)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "PUT",
-		Path:    RouteReportSection,
-		ID:      "write-report",
-		Summary: "Write the text of a section",
-	},
-		func(ctx context.Context, who report.Caller, in *edit) (report.View, error) {
+	handleReport(r, engine, WriteReport,
+		func(ctx context.Context, who report.Caller, in *WriteReportInput) (report.View, error) {
 			return svc.Write(ctx, who, in.ID, in.Section, in.Body)
 		})
-	handleReport(r, engine, api.Operation{
-		Method:  "POST",
-		Path:    RouteReportActions,
-		ID:      "act-on-report",
-		Summary: "Submit, sign, return, correct or receipt a report",
-	},
-		func(ctx context.Context, who report.Caller, in *action) (report.View, error) {
+	handleReport(r, engine, ActOnReport,
+		func(ctx context.Context, who report.Caller, in *ActOnReportInput) (report.View, error) {
 			return svc.Act(ctx, who, in.ID, in.Body)
 		})
 	casesmod.HandleFile(r, engine, api.Operation{
@@ -266,7 +227,7 @@ func reportRoutes(r *api.Router, engine casesmod.CasesPort, reports *report.Serv
 		ID:      "print-report",
 		Summary: "A report as an official document, or its tables",
 	},
-		func(_ context.Context, who cases.Caller, in *printing) (string, []byte, error) {
+		func(_ context.Context, who cases.Caller, in *printInput) (string, []byte, error) {
 			file, err := svc.Print(report.Caller{Caller: who}, in.ID, in.Format)
 			return in.ID + "." + in.Format, file, reportProblem(err)
 		})

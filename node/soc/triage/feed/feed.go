@@ -33,14 +33,17 @@ const (
 	// backlogMax is the default limit on alerts read at once, so that the first query after a flood takes seconds
 	// rather than minutes.
 	backlogMax = 300_000
-	// countedMax is how many of the newest alerts in each journal are considered for the backlog.
+	// countedMax limits how many alerts of each journal are examined when the backlog is measured. A journal is an
+	// append-only log of alerts in the ledger, the site's replicated state. Older alerts are skipped unread, and are
+	// not included in the statistics of Backlog.
 	countedMax = 3_000_000
 	// maxDetectionDelay is how far an alert's own time may precede its detection and still be trusted. Beyond that, a
 	// device's clock is wrong or an old capture is being replayed.
 	maxDetectionDelay = 7 * 24 * time.Hour
 )
 
-// Feed implements triage.Alerts.
+// Feed implements triage.Alerts. It supplies triage with new alerts from the ledger, and with older ones from the event
+// store.
 type Feed struct {
 	Tree    *topology.Lineage
 	Records *records.Reader
@@ -50,14 +53,16 @@ type Feed struct {
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 
-	next  records.Position
-	since time.Time
+	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
+	readPosition records.Position
+	lastSince    time.Time
 
-	reading atomic.Int64
-	skipped atomic.Uint64
+	alertsBeingRead atomic.Int64
+	alertsSkipped   atomic.Uint64
 }
 
-// PartialGroup converts one alert to a group.
+// PartialGroup converts one alert to a group that holds only that alert. The caller merges it with the other alerts of
+// the same group.
 func PartialGroup(a *api.Alert) *triage.Group {
 	g := &triage.Group{
 		Origin: identity.Site(a.Origin),
@@ -69,14 +74,15 @@ func PartialGroup(a *api.Alert) *triage.Group {
 			Source:    a.SrcIP,
 			Target:    a.DestIP,
 		},
-		Level:      min(max(a.Level, 1), 4),
-		Msg:        a.Msg,
-		Category:   a.Category,
-		Port:       a.DestPort,
-		Zone:       a.Zone,
-		Asset:      a.Asset,
-		Count:      max(a.Count, 1),
-		TitleZH:    strings.Join(a.Metadata["title_zh"], " "),
+		Level:    min(max(a.Level, 1), 4),
+		Msg:      a.Msg,
+		Category: a.Category,
+		Port:     a.DestPort,
+		Zone:     a.Zone,
+		Asset:    a.Asset,
+		Count:    max(a.Count, 1),
+		TitleZH:  strings.Join(a.Metadata["title_zh"], " "),
+		// Last is the detection time unless it is replaced below. Packet is always the time in the alert itself.
 		Last:       a.Detected,
 		Received:   a.Received,
 		SourcePort: a.SrcPort,
@@ -87,6 +93,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
 		Family:     correlate.FamilyOf(a.Metadata),
 	}
+	// Buckets are the categories under which the alert is classified.
 	g.Buckets = category.Of(category.Signs{
 		Detector:   g.Detector,
 		Class:      g.Category,
@@ -98,7 +105,7 @@ func PartialGroup(a *api.Alert) *triage.Group {
 		g.Rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
 	// Use the alert's own time if it precedes the detection by a plausible delay.
-	if late := a.Detected.Sub(a.When()); late > 0 && late < maxDetectionDelay {
+	if detectionDelay := a.Detected.Sub(a.When()); detectionDelay > 0 && detectionDelay < maxDetectionDelay {
 		g.Last = a.Time
 	}
 	g.First = g.Last
@@ -112,7 +119,8 @@ func PartialGroup(a *api.Alert) *triage.Group {
 // listed address or name as command and control.
 func stageOf(a *api.Alert) correlate.Stage {
 	if a.SrcIP != "" && a.Detector == alert.Intel {
-		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort { // only as a client: a server answers listed scanners all day
+		// The host must be the client, which has the higher port, because a server answers listed scanners all day.
+		if a.Victim == a.SrcIP && a.SrcPort > a.DestPort {
 			return correlate.Control
 		}
 		return ""
@@ -120,17 +128,19 @@ func stageOf(a *api.Alert) correlate.Stage {
 	return correlate.StageOf(a.Category, a.Metadata)
 }
 
-// sender identifies one county's alerts in one journal.
-type sender struct {
+// quotaKey identifies a sender, which gets its own share of the backlog. A sender is one county's alerts in one
+// journal. The county is the administrative region given by the first six digits of a site's code. All sites of a
+// county share the quota, so that a county gains nothing by adding sites.
+type quotaKey struct {
 	county identity.Site
 	class  wire.Class
 }
 
-func senderOf(e *journal.Entry) sender { return sender{triage.County(e.Origin), e.Class} }
+func quotaKeyOf(e *journal.Entry) quotaKey { return quotaKey{triage.County(e.Origin), e.Class} }
 
 // fairShare returns the max-min fair limit per sender at which the total fits into capacity. Capacity that one sender
 // leaves unused goes to the others.
-func fairShare(waiting map[sender]int, capacity int) int {
+func fairShare(waiting map[quotaKey]int, capacity int) int {
 	for i, n := range slices.Sorted(maps.Values(waiting)) {
 		if share := capacity / (len(waiting) - i); n > share {
 			return share
@@ -140,93 +150,106 @@ func fairShare(waiting map[sender]int, capacity int) int {
 	return math.MaxInt
 }
 
-// skipExcess advances the read position until the remaining batches can be counted quickly. It returns the time up to
-// which it skipped alerts, if any.
-func (f *Feed) skipExcess(ctx context.Context, end records.Position) (missed time.Time, err error) {
+// skipExcess advances the read position until at most countedMax alerts remain in each journal. skippedUntil is the
+// arrival time up to which it skipped alerts, or zero if it skipped none.
+func (f *Feed) skipExcess(ctx context.Context, end records.Position) (skippedUntil time.Time, err error) {
+	// A Position holds one position for each of the two journals of alerts. Positions start at 1.
 	for journalIndex := range end {
-		f.next[journalIndex] = max(f.next[journalIndex], 1)
-		if end[journalIndex] <= f.next[journalIndex]+countedMax {
+		f.readPosition[journalIndex] = max(f.readPosition[journalIndex], 1)
+		if end[journalIndex] <= f.readPosition[journalIndex]+countedMax {
 			continue
 		}
 		// An alert's number is its position shifted left by one, with the index of its journal in the lowest bit.
-		first, err := f.Records.ByNumber(ctx, (end[journalIndex]-countedMax)<<1|uint64(journalIndex))
+		position := end[journalIndex] - countedMax
+		first, err := f.Records.ByNumber(ctx, position<<1|uint64(journalIndex))
 		if err != nil {
-			return missed, err
+			return skippedUntil, err
 		}
-		f.next[journalIndex] = end[journalIndex] - countedMax
-		if first != nil && first.Received.After(missed) {
-			missed = first.Received
+		f.readPosition[journalIndex] = position
+		if first != nil && first.Received.After(skippedUntil) {
+			skippedUntil = first.Received
 		}
 	}
-	return missed, nil
+	return skippedUntil, nil
 }
 
-// ReadNew implements triage.Alerts. It counts the backlog before decoding any of it, so that a flood drops only its own
-// sender's oldest alerts.
-func (f *Feed) ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error) {
-	if since.Before(f.since) {
-		f.next = records.Position{}
+// ReadNew implements triage.Alerts. It calls emit for each alert that has arrived after the last call and not before
+// since. If there are too many, it skips some and returns the arrival time up to which it skipped.
+//
+// It counts the backlog before decoding any of it, so that a flood drops only the oldest alerts of the sender that
+// floods.
+func (f *Feed) ReadNew(
+	ctx context.Context, since time.Time, emit func(*triage.Group),
+) (skippedUntil time.Time, err error) {
+	// The caller now wants older alerts too, so start over.
+	if since.Before(f.lastSince) {
+		f.readPosition = records.Position{}
 	}
-	f.since = since
+	f.lastSince = since
 	end, err := f.Records.EndPosition()
-	if err != nil || end == f.next {
-		return missed, err
+	if err != nil || end == f.readPosition {
+		return skippedUntil, err
 	}
-	missed, err = f.skipExcess(ctx, end)
+	skippedUntil, err = f.skipExcess(ctx, end)
 	if err != nil {
-		return missed, err
+		return skippedUntil, err
 	}
 	// The first pass only counts: it declines every batch, so nothing is decoded.
-	waiting := map[sender]int{}
-	if _, err := f.Records.Each(ctx, f.next, func(e *journal.Entry) bool {
+	waiting := map[quotaKey]int{}
+	if _, err := f.Records.Each(ctx, f.readPosition, func(e *journal.Entry) bool {
 		if e.Received >= since.UnixNano() {
-			waiting[senderOf(e)] += e.Records
+			waiting[quotaKeyOf(e)] += e.Records
 		}
 		return false
 	}, nil); err != nil {
-		return missed, err
+		return skippedUntil, err
 	}
 	limit := cmp.Or(f.BacklogMax, backlogMax)
-	all := 0
+	total := 0
 	for _, n := range waiting {
-		all += n
+		total += n
 	}
-	f.reading.Store(int64(min(all, limit)))
-	defer f.reading.Store(0)
+	f.alertsBeingRead.Store(int64(min(total, limit)))
+	defer f.alertsBeingRead.Store(0)
 	share := fairShare(waiting, limit)
-	// The second pass skips a sender's batches until fewer than share of its alerts remain after them.
+	// The second pass skips a batch if the same sender has enough newer alerts to fill its share. After the
+	// subtraction, waiting holds the number of those newer alerts.
 	wanted := func(e *journal.Entry) bool {
 		if e.Received < since.UnixNano() {
 			return false
 		}
-		waiting[senderOf(e)] -= e.Records
-		over := waiting[senderOf(e)] >= share
-		if over {
-			f.skipped.Add(uint64(e.Records))
-			if e.ReceivedTime().After(missed) {
-				missed = e.ReceivedTime().UTC()
+		waiting[quotaKeyOf(e)] -= e.Records
+		exceedsShare := waiting[quotaKeyOf(e)] >= share
+		if exceedsShare {
+			f.alertsSkipped.Add(uint64(e.Records))
+			if e.ReceivedTime().After(skippedUntil) {
+				skippedUntil = e.ReceivedTime().UTC()
 			}
 		}
-		return !over
+		return !exceedsShare
 	}
-	f.next, err = f.Records.Each(ctx, f.next, wanted, func(w *wire.Alert, entry *journal.Entry, number uint64) {
-		a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
-		a.Received = entry.ReceivedTime().UTC()
-		if a.Detected.IsZero() {
-			a.Detected = entry.IngestTime().UTC()
-		}
-		g := PartialGroup(&a)
-		g.Newest = number
-		visit(g)
-	})
-	return missed, err
+	f.readPosition, err = f.Records.Each(ctx, f.readPosition, wanted,
+		func(w *wire.Alert, entry *journal.Entry, number uint64) {
+			a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
+			a.Received = entry.ReceivedTime().UTC()
+			if a.Detected.IsZero() {
+				a.Detected = entry.IngestTime().UTC()
+			}
+			g := PartialGroup(&a)
+			g.Newest = number
+			emit(g)
+		})
+	return skippedUntil, err
 }
 
 // Backlog returns how many alerts ReadNew is reading, and how many it has skipped and left to the event store. It is
 // safe for concurrent use.
-func (f *Feed) Backlog() (reading int64, skipped uint64) { return f.reading.Load(), f.skipped.Load() }
+func (f *Feed) Backlog() (reading int64, skipped uint64) {
+	return f.alertsBeingRead.Load(), f.alertsSkipped.Load()
+}
 
-// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert.
+// groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert. Its
+// arguments are the UTC offset at which days begin, the name of the entity field, and the maximum number of groups.
 const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest,
@@ -235,19 +258,21 @@ const groupingQuery = `| math floor((_time + %s) / 1d) as day
 		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
-// Stored implements triage.Alerts.
+// Stored implements triage.Alerts. It calls emit for up to limit of the newest alert groups that the event store holds
+// for a scope and a period.
 func (f *Feed) Stored(
-	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, visit func(*triage.Group),
+	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, emit func(*triage.Group),
 ) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
 	query := fmt.Sprintf("{event.dataset=%q,%s=%q} ", alertcodec.KindAlert, event.Node, f.Node)
-	if site, alone := scope.Site(); alone {
+	if site, excludesSubtree := scope.Site(); excludesSubtree {
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
-		// Include the sites under this one whose codes lack its prefix.
+		// A site's code normally begins with the code prefix of its ancestors. Also include the sites that are attached
+		// below this one although their codes do not.
 		for _, adopted := range f.Tree.Document().CarriedOutsideCode(site) {
 			query += fmt.Sprintf(" OR %s:=%q*", event.Site, adopted.Prefix())
 		}
@@ -257,6 +282,8 @@ func (f *Feed) Stored(
 	return f.Store.Query(ctx, event.ClassAlert, victorialogs.Query{Query: query, Start: from, End: to},
 		func(r victorialogs.Row) error {
 			row := storedRow{}
+			// The column "newest" holds the fields of the group's newest alert, as JSON. The other columns are merged
+			// over them.
 			if err := json.Unmarshal([]byte(r.Get("newest")), &row); err != nil {
 				return fmt.Errorf("read a group from the event store: %w", err)
 			}
@@ -266,7 +293,7 @@ func (f *Feed) Stored(
 			for name, text := range row {
 				row[name] = f.Unseal(text)
 			}
-			visit(row.partialGroup())
+			emit(row.partialGroup())
 			return nil
 		})
 }
@@ -323,11 +350,12 @@ func (s storedRow) partialGroup() *triage.Group {
 	a.Proto = strings.ToUpper(s["network.transport"])
 	a.AppProto = s["network.protocol"]
 	alertcodec.SetRoles(&a)
-	if a.Detected.IsZero() { // the store omits it when both times are equal
+	if a.Detected.IsZero() { // the store omits the detection time if it equals the alert's own time
 		a.Detected = a.Time
 	}
 	g := PartialGroup(&a)
 	g.Newest, g.TitleZH = s.number("event.sequence"), s.label("title_zh")
+	// If PartialGroup has trusted the newest alert's own time, trust that of the oldest alert too.
 	if g.Last.Equal(a.Time) {
 		g.First = s.time("oldest")
 	}

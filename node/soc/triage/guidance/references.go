@@ -57,15 +57,18 @@ func newReference(kind, value string) Reference {
 	return r
 }
 
-// webAddress returns an http or https URL, or "". Rules omit "http://". A URL with a user name is rejected, because it
-// can disguise the link's host.
+// webAddress returns s as an http or https URL, or "" if it is not one. It adds "http://" if s has no scheme, because
+// rules usually omit it. A URL with a user name is rejected, because it can disguise the link's host.
 func webAddress(s string) string {
 	if !scheme.MatchString(s) {
 		s = "http://" + s
 	}
 	u, err := url.Parse(s)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !strings.Contains(u.Hostname(), ".") ||
-		u.User != nil {
+	if err != nil {
+		return ""
+	}
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	if !isWeb || !strings.Contains(u.Hostname(), ".") || u.User != nil {
 		return ""
 	}
 	return u.String()
@@ -74,8 +77,9 @@ func webAddress(s string) string {
 type references []Reference
 
 func (re *references) add(kind, value string) {
-	if r := newReference(kind, value); r.Name != "" && len(kind)+len(value) <= maxReferenceBytes &&
-		len(*re) < referencesMax && !slices.Contains(*re, r) {
+	r := newReference(kind, value)
+	withinLimits := len(kind)+len(value) <= maxReferenceBytes && len(*re) < referencesMax
+	if r.Name != "" && withinLimits && !slices.Contains(*re, r) {
 		*re = append(*re, r)
 	}
 }
@@ -90,6 +94,7 @@ func referencesFromTitle(title string) references {
 	return list
 }
 
+// signatureReferences returns the CVEs in msg, followed by the "reference" options of the Suricata rule in text.
 func signatureReferences(msg, text string) []Reference {
 	list := referencesFromTitle(msg)
 	rule.Read("", text, func(r *rule.Rule) {

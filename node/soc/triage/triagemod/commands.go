@@ -16,6 +16,8 @@ import (
 	"fengsui/node/soc/triage"
 )
 
+// exampleGroup is the ID of an alert group for the examples in help texts. A group holds the alerts of one rule between
+// one source and one target.
 const exampleGroup = "440106-20261225-9f2c41d07be3a6558c10"
 
 func triageListCommand() command.Command {
@@ -72,7 +74,7 @@ NET is an address or a network. --system takes a business system of the director
 			if err != nil {
 				return err
 			}
-			list, err := AlertGroups(ctx, c, filter)
+			list, err := AlertGroups.Call(ctx, c, triage.Query{Filter: filter})
 			if err != nil {
 				return err
 			}
@@ -115,6 +117,7 @@ func triageAttacksCommand() command.Command {
 			scope := f.String("scope", "", "this site and all below it")
 			since := f.String("since", "", "not older than this")
 			f.Alias("site", "scope")
+			// The rows of the JSON output are in its member "attacks".
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
@@ -127,7 +130,8 @@ func triageAttacksCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			all, err := Attacks(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: from})
+			const maxAttacks = 100
+			all, err := Attacks.Call(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: from, Limit: maxAttacks})
 			if err != nil {
 				return err
 			}
@@ -186,7 +190,7 @@ func triageShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			found, err := GetAlertGroup(ctx, c, f.Args[0])
+			found, err := GetAlertGroup.Call(ctx, c, IDInput{ID: f.Args[0]})
 			if err != nil {
 				return err
 			}
@@ -198,12 +202,13 @@ func triageShowCommand() command.Command {
 				"source", g.Source, "target", cmp.Or(g.Target, g.Entity),
 				"attacker", cmp.Or(command.WithAssetName(g.Attacker, g.AttackerAsset), e.T("unknown")),
 				"victim", cmp.Or(command.WithAssetName(g.Victim, g.VictimAsset), e.T("unknown")),
-				"outcome", cmp.Or(groupOutcome(e, g), e.T("unknown")),
+				"outcome", cmp.Or(describeAttackOutcome(e, g), e.T("unknown")),
 				"matches",
 				e.Sprintf("%d from %s to %s", g.Count, command.FormatTime(g.First), command.FormatTime(g.Last)),
 				"state", formatStatus(e, g.Status)); err != nil {
 				return err
 			}
+			// For a built-in detection, print its meaning and advice. The Chinese text is printed in every language.
 			if d := found.Builtin; d != nil && e.Lang() == "zh" {
 				fmt.Fprintf(e.Stdout, "\n%s\n%s\n", d.Meaning.ZH, d.Advice.ZH)
 			} else if d != nil {
@@ -222,8 +227,8 @@ func triageShowCommand() command.Command {
 	}
 }
 
-// describeAction formats an analyst's action as one line. Its Order, if set, is the block, isolation or suppression
-// that it caused.
+// describeAction formats an analyst's action (an Act) as one line. The action's Order, if set, is the block, isolation
+// or suppression that it caused.
 func describeAction(e command.Env, a *triage.Act) string {
 	s := strings.TrimSpace(e.T(string(a.Verb)) + " " + a.Undoes)
 	switch {
@@ -239,6 +244,7 @@ func describeAction(e command.Env, a *triage.Act) string {
 	switch {
 	case a.Undone:
 		s += e.T(" (undone)")
+	// The analyst tried to claim a group that another analyst had claimed first.
 	case a.Preempted:
 		s += e.T(" (somebody else was first)")
 	}
@@ -254,7 +260,9 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, g *tria
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	// The error is ignored, because a site above the one that ordered the block has no such policy.
+	// A block is distributed as a blocklist policy, which is named after the site that raised the alerts (Origin). The
+	// status is requested for the policy that the analyst's site issued. If this site is above the analyst's site, it
+	// does not know that policy and the call fails. The error is therefore ignored, and no note is shown.
 	st, _ := c.PolicyStatus(ctx, a.By.Site.String(), "blocklist", triage.DocumentPrefix+string(g.Origin))
 	for _, n := range st.Nodes {
 		if n.State == "refused" && n.Site == string(g.Origin) {
@@ -285,6 +293,7 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
+			// --over acts on a group even if it is assigned to another analyst or has already been closed.
 			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
@@ -292,12 +301,14 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err := f.ParseArgs(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err
 			}
-			d.Verb, d.Confirm = triage.Verb(f.Args[0]), strings.FieldsFunc(*confirm, func(r rune) bool {
-				return strings.ContainsRune(",，、 ", r)
-			})
+			d.Verb = triage.Verb(f.Args[0])
+			// --confirm lists the site's own addresses that the user agrees to block. Chinese commas separate them too.
+			isSeparator := func(r rune) bool { return strings.ContainsRune(",，、 ", r) }
+			d.Confirm = strings.FieldsFunc(*confirm, isSeparator)
 			for _, id := range f.Args[1:] {
 				d.Groups = append(d.Groups, triage.ID(id))
 			}
+			// The value of --to is a site code or, failing that, an account name.
 			if site, err := identity.ParseSite(*to); err == nil {
 				d.To = &triage.Person{Site: site}
 			} else if *to != "" {
@@ -310,14 +321,14 @@ else are skipped without --over. On a terminal, a block, an isolation and a supp
 			if err := confirmDecision(ctx, f, c, &d); err != nil {
 				return err
 			}
-			out, err := Triage(ctx, c, d)
+			out, err := Decide(ctx, c, d)
 			if err != nil {
 				return err
 			}
 			if blocked := addressesOf(out.Done); blocked != "" {
 				e.Notef("the block is ordered for %s; a site that does not enforce refuses it, which `fengsui triage show` tells\n", terminal.Clean(blocked))
 			}
-			return printOutcome(e, f, out)
+			return printDecisionResult(e, f, out)
 		},
 	}
 }
@@ -334,18 +345,22 @@ func triageUndoCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			out, err := UndoTriage(ctx, c, triage.Receipt{Group: triage.ID(f.Args[0]), Act: f.Args[1]})
+			out, err := UndoTriage.Call(ctx, c,
+				api.BodyOf(UndoRequest{Acts: []triage.Receipt{{Group: triage.ID(f.Args[0]), Act: f.Args[1]}}}))
 			if err != nil {
 				return err
 			}
-			return printOutcome(e, f, out)
+			return printDecisionResult(e, f, out)
 		},
 	}
 }
 
-func printOutcome(e command.Env, f *command.Flags, out triage.Outcome) error {
+// printDecisionResult prints the actions that were recorded and the groups for which the action was refused. It returns
+// an error if there was a refusal.
+func printDecisionResult(e command.Env, f *command.Flags, out triage.Outcome) error {
 	for _, r := range out.Refused {
 		r.Text = e.Message(r.Text)
+		// Blocking one of the site's own addresses needs confirmation, so show the flag that gives it.
 		if r.Code == "confirm" {
 			r.Text += " (--confirm " + r.Address + ")"
 		}
@@ -388,7 +403,10 @@ The audit logs of both sites record who asked, and why.
 			if err != nil {
 				return err
 			}
-			evidence, err := FetchEvidence(ctx, c, f.Args[0], *reason)
+			evidence, err := FetchEvidence.Call(ctx, c, EvidenceInput{
+				ID:   f.Args[0],
+				Body: EvidenceRequest{Why: *reason},
+			})
 			if err == nil && *outPath != "" && evidence.Capture != nil {
 				out := &command.LazyFile{Path: *outPath}
 				_, err = out.Write(evidence.Capture)
@@ -403,6 +421,7 @@ The audit logs of both sites record who asked, and why.
 			for line := range strings.Lines(evidence.Rule) {
 				fmt.Fprintln(e.Stdout, terminal.Clean(strings.TrimRight(line, "\r\n")))
 			}
+			// Packets holds two counts: packets from the client, and packets from the server.
 			rows := []any{"packets", fmt.Sprint(evidence.Packets[0] + evidence.Packets[1])}
 			for _, h := range evidence.Hits {
 				rows = append(rows,
@@ -418,9 +437,11 @@ The audit logs of both sites record who asked, and why.
 	}
 }
 
-// groupOutcome describes whether the attack succeeded, and names the later activity from which that was inferred, if
-// any.
-func groupOutcome(e command.Env, g triage.Group) string {
+// describeAttackOutcome describes whether the attack succeeded. If the success was inferred from a later alert group
+// (OutcomeFrom), the text names that group.
+func describeAttackOutcome(e command.Env, g triage.Group) string {
+	// Translate the outcome in this copy of the group. It is a field of the embedded g.Roles, so OutcomeText below
+	// prints the translation too.
 	g.Outcome = alert.Outcome(e.T(string(g.Outcome)))
 	if g.OutcomeFrom != "" {
 		return e.Sprintf("%s (followed by %s)", g.Outcome, g.OutcomeFrom)

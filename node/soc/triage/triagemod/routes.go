@@ -3,8 +3,6 @@ package triagemod
 import (
 	"context"
 	"errors"
-	"net/url"
-	"time"
 
 	"fengsui/cascade/acts"
 	"fengsui/node/api"
@@ -14,8 +12,8 @@ import (
 	"fengsui/node/soc/triage/guidance"
 )
 
-// builtinOf returns the built-in detection that raised a group, or nil. A rule from a policy may use the same ID, so
-// the title must match too.
+// builtinOf returns the built-in detection that raised an alert group (a group of similar alerts), or nil. A rule from
+// a policy may use the same ID, so the title must match too.
 func builtinOf(router *api.Router, builtins *builtin.Service, g *triage.Group) *api.BuiltinDetection {
 	d, err := builtins.Detection(g.Rule)
 	if err != nil || d.Title.ZH != g.TitleZH {
@@ -45,47 +43,41 @@ const (
 // AlertGroup is a group of similar alerts, with the actions taken on it.
 type AlertGroup struct {
 	Group triage.Group `json:"group"`
-	// Acts are the analysts' actions on the group at every level of the site tree, oldest first.
+	// Acts are the analysts' triage decisions on the group, from sites at every level of the tree, oldest first.
 	Acts []triage.Act `json:"acts" doc:"of all tiers, the oldest first"`
 	// Alert is the requested alert, or else the group's newest. It is nil if the ledger no longer has it.
 	Alert *api.PlacedAlert `json:"alert,omitempty" doc:"the one that was asked for, or the newest; absent when the ledger keeps it no longer"`
 	// Parent is the code of this site's parent site.
 	Parent string `json:"parent,omitempty" doc:"of this site"`
 
+	// Builtin explains the detection and how to respond to it. It is set only if a built-in detection raised the group.
 	Builtin *api.BuiltinDetection `json:"builtin,omitempty" doc:"what it means and what to do, if a built-in detection has raised it"`
 }
 
 // AlertRule is the current text of the rule that raised an alert.
 type AlertRule struct {
+	// Text is empty if no policy of this site contains the rule.
 	Text string `json:"text" doc:"empty when no policy of this site has it"`
 }
 
-// UndoRequest names the actions to undo.
+// UndoRequest names the triage decisions to undo, by the receipts that were returned when they were recorded.
 type UndoRequest struct {
 	Acts []triage.Receipt `json:"acts" minItems:"1" maxItems:"500"`
 }
 
-func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter) {
+// triageRoutes registers all triage routes. Operations that are passed by name, such as AlertGroups, are declared in
+// endpoints.go.
+func triageRoutes(router *api.Router, builtins *builtin.Service, adapter *Adapter) {
 	const tag = "triage"
-	svc := groups
-	type (
-		scopeParam struct {
-			Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
-		}
-		idParam struct {
-			ID string `path:"id" maxLength:"64" doc:"of a group, or of one of its alerts"`
-		}
-	)
-	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
-		return MapError(svc.Search(ctx, svc.Caller(ctx), *q))
+	// A scope is a site code. It includes the sites below, unless it ends in "!".
+	type scopeParam struct {
+		Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGroups,
-		ID:      "alert-groups",
-		Need:    user.RightAlerts,
-		Summary: "Groups of like alerts, with facets and a histogram",
-	}, list)
+	list := func(ctx context.Context, q *triage.Query) (triage.Listing, error) {
+		return MapError(adapter.Search(ctx, adapter.Caller(ctx), *q))
+	}
+	api.Handle(router, tag, AlertGroups, list)
+	// The export returns the same list as AlertGroups, for the client to save as a file. The call is audited.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertExport,
@@ -94,15 +86,9 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Need:    user.RightAlerts,
 		Summary: "The same groups, to be written into a file",
 	}, list)
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAttacks,
-		ID:      "attacks",
-		Need:    user.RightAlerts,
-		Summary: "Groups joined by entity and stage",
-	},
+	api.Handle(router, tag, Attacks,
 		func(ctx context.Context, f *triage.Filter) (triage.Attacks, error) {
-			return MapError(svc.Attacks(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.Attacks(ctx, adapter.Caller(ctx), *f))
 		})
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
@@ -112,8 +98,9 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "The alerts that pass a filter, by business system",
 	},
 		func(ctx context.Context, f *triage.Filter) (triage.Distribution, error) {
-			return MapError(svc.BySystem(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.BySystem(ctx, adapter.Caller(ctx), *f))
 		})
+	// This route returns the IDs of all matching groups, so that the client can apply one decision to all of them.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertMatches,
@@ -122,20 +109,18 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "The ids of all groups that pass a filter, to act on them",
 	},
 		func(ctx context.Context, f *triage.Filter) (triage.Matches, error) {
-			return MapError(svc.Matches(ctx, svc.Caller(ctx), *f))
+			return MapError(adapter.Matches(ctx, adapter.Caller(ctx), *f))
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGuidance,
-		ID:      "alert-guidance",
-		Need:    user.RightAlerts,
-		Summary: "What a rule from elsewhere means by its class, what to do, and its references",
-	},
-		func(ctx context.Context, in *idParam) (guidance.Guidance, error) {
-			return MapError(svc.guidance(ctx, in.ID, func(g *triage.Group) bool {
+	// Guidance explains the rule that raised a group. It is empty for built-in detections, which have their own texts.
+	// The callback reports whether a group comes from such a detection.
+	api.Handle(router, tag, Guidance,
+		func(ctx context.Context, in *IDInput) (guidance.Guidance, error) {
+			return MapError(adapter.guidance(ctx, in.ID, func(g *triage.Group) bool {
 				return builtinOf(router, builtins, g) != nil
 			}))
 		})
+	// This route summarizes the groups that need attention: urgent ones that are unassigned, and those that were handed
+	// over to the caller or the caller's site.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteWaiting,
@@ -144,27 +129,23 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Summary: "What waits for a person; who may not read alerts gets the numbers",
 	},
 		func(ctx context.Context, in *scopeParam) (triage.Waiting, error) {
-			waiting, err := svc.Waiting(ctx, svc.Caller(ctx), in.Scope)
+			waiting, err := adapter.Waiting(ctx, adapter.Caller(ctx), in.Scope)
 			if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
-				// A caller who may not read alerts gets only the counts, without the listed groups.
+				// A caller who may not read alerts gets only the counts. Clear First, which lists the most urgent
+				// groups.
 				waiting.First = []triage.Group{}
 			}
 			return waiting, err
 		})
-	api.Handle(router, tag, api.Operation{
-		Method:  "GET",
-		Path:    RouteAlertGroup,
-		ID:      "alert-group",
-		Need:    user.RightAlerts,
-		Summary: "One group, and who did what about it",
-	},
-		func(ctx context.Context, in *idParam) (AlertGroup, error) {
-			found, err := MapError(svc.Open(ctx, in.ID))
+	api.Handle(router, tag, GetAlertGroup,
+		func(ctx context.Context, in *IDInput) (AlertGroup, error) {
+			found, err := MapError(adapter.Open(ctx, in.ID))
 			if err == nil {
 				found.Builtin = builtinOf(router, builtins, &found.Group)
 			}
 			return found, err
 		})
+	// This route returns the text of the rule that raised a group.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteAlertRule,
@@ -172,7 +153,8 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Need:    user.RightPolicies,
 		Summary: "The rule that raised it",
 	},
-		func(ctx context.Context, in *idParam) (AlertRule, error) { return MapError(svc.Rule(ctx, in.ID)) })
+		func(ctx context.Context, in *IDInput) (AlertRule, error) { return MapError(adapter.Rule(ctx, in.ID)) })
+	// This route lists the users of this site to whom a group can be assigned.
 	api.Handle(router, tag, api.Operation{
 		Method:  "GET",
 		Path:    RouteColleagues,
@@ -180,48 +162,30 @@ func triageRoutes(router *api.Router, builtins *builtin.Service, groups *Adapter
 		Need:    user.RightTriage,
 		Summary: "Who at this site may be handed a group",
 	},
-		func(context.Context, *api.NoInput) ([]triage.Person, error) { return svc.People() })
-	decisionRoutes(router, svc)
+		func(context.Context, *api.NoInput) ([]triage.Person, error) { return adapter.People() })
+	decisionRoutes(router, adapter)
 }
 
 // decisionRoutes registers the routes that record and undo triage decisions.
-func decisionRoutes(router *api.Router, svc *Adapter) {
+func decisionRoutes(router *api.Router, adapter *Adapter) {
 	const tag = "triage"
-	// decide returns the handler for RouteOrders if wantOrder is set, and otherwise the one for RouteActs. An order is
-	// a block, an isolation or a suppression. Orders have their own route because they may need approval.
+	// An order is a decision that blocks an attacker, isolates a victim or suppresses alerts. Orders may need approval,
+	// so they have their own route, RouteOrders. All other decisions use RouteActs. decide returns the handler for
+	// RouteOrders if wantOrder is set, and otherwise the one for RouteActs.
 	decide := func(wantOrder bool) func(context.Context, *api.Body[triage.Decision]) (triage.Outcome, error) {
 		return func(ctx context.Context, in *api.Body[triage.Decision]) (triage.Outcome, error) {
 			if in.Body.CreatesOrder() != wantOrder {
 				return triage.Outcome{}, api.Problemf(api.CodeBadRequest,
 					"", "blocks, isolations and suppressions go to %s, all else to %s", RouteOrders, RouteActs)
 			}
-			return MapError(svc.Decide(ctx, svc.Caller(ctx), in.Body))
+			return MapError(adapter.Decide(ctx, adapter.Caller(ctx), in.Body))
 		}
 	}
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteActs,
-		ID:      "triage",
-		Need:    user.RightTriage,
-		Summary: "Take groups, mark them false, hand them on, write a note",
-	}, decide(false))
-	api.Handle(router, tag, api.Operation{
-		Method:   "POST",
-		Path:     RouteOrders,
-		ID:       "triage-order",
-		Approval: user.ApprovePolicies,
-		Need:     user.RightTriage,
-		Summary:  "Block the attacker, isolate the victim, or suppress",
-	}, decide(true))
-	api.Handle(router, tag, api.Operation{
-		Method:  "POST",
-		Path:    RouteUndo,
-		ID:      "undo-triage",
-		Need:    user.RightTriage,
-		Summary: "Take acts back",
-	},
+	api.Handle(router, tag, Triage, decide(false))
+	api.Handle(router, tag, OrderTriage, decide(true))
+	api.Handle(router, tag, UndoTriage,
 		func(ctx context.Context, in *api.Body[UndoRequest]) (triage.Outcome, error) {
-			return MapError(svc.Undo(ctx, svc.Caller(ctx), in.Body.Acts))
+			return MapError(adapter.Undo(ctx, adapter.Caller(ctx), in.Body.Acts))
 		})
 }
 
@@ -236,13 +200,4 @@ func MapError[T any](v T, err error) (T, error) {
 		err = api.Problemf(api.CodeConflict, "", "%v", err)
 	}
 	return v, err
-}
-
-func withPeriod(v url.Values, f triage.Filter) url.Values {
-	for name, t := range map[string]time.Time{"from": f.From, "to": f.To} {
-		if !t.IsZero() {
-			v.Set(name, t.Format(time.RFC3339Nano))
-		}
-	}
-	return v
 }

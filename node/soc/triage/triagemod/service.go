@@ -21,14 +21,17 @@ import (
 	"fengsui/node/storage/schema"
 )
 
+// clockOffsets returns the known clock offsets of the sites in the tree.
 func (m *Module) clockOffsets() triage.ClockOffsets {
-	view, _ := m.tree.View() // without a view, no site's clock is known to be ahead
+	view, _ := m.tree.View() // On error the view of the tree is empty, and no offsets are known.
 	return reparent.ClockOffsets(view)
 }
 
-// systemsAt returns a function that looks up the business system of an address in a site's directory. If the directory
-// cannot be read, no system is found; the directory's own service reports that error.
-func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
+// systemLookupFor returns a function that finds the business system of an address in a site's asset directory. If the
+// directory cannot be read, the function finds no system. The error is not reported here, because the directory's own
+// service reports it.
+func (m *Module) systemLookupFor(site identity.Site) func(netip.Addr) string {
+	// Below returns the directory that a lower site has reported, or the local directory for this site.
 	view, err := m.dispatch.Service.Directory.Below(site)
 	return func(a netip.Addr) string {
 		if err == nil {
@@ -43,39 +46,43 @@ func (m *Module) systemsAt(site identity.Site) func(netip.Addr) string {
 // Adapter connects the triage service to this node's accounts, records and evidence.
 type Adapter struct {
 	*triage.Service
-	m     *Module
-	acts  *acts.Log
-	rules *forensics.Rules
+	m      *Module
+	actLog *acts.Log
+	rules  *forensics.Rules
 }
 
+// openTriage creates the triage service, with the log of acts in which it stores its decisions. An act is one recorded
+// action of an analyst, such as closing a group of alerts.
 func (m *Module) openTriage() error {
 	adapter := &Adapter{
 		m: m,
 		rules: &forensics.Rules{
-			Heads:   func() ([]policy.Head, error) { return m.policy.Reconciler.Heads() },
-			Options: m.detection.Rules.Options,
+			// Heads lists the policies that should be in force, with their usable versions.
+			ListPolicies: func() ([]policy.DocumentVersions, error) { return m.policy.Reconciler.EligibleVersions() },
+			Options:      m.detection.Rules.Options,
 		},
 	}
-	adapter.acts = &acts.Log{
+	// m.Lineage is the tree of sites, along which the acts are replicated.
+	adapter.actLog = &acts.Log{
 		Site:   m.Site,
 		Tree:   &m.Lineage,
 		Ledger: m.Table(schema.TableActs),
 		Sealer: m.Cred.Sealer,
 		Logger: m.Log.With("part", "triage"),
 	}
-	adapter.acts.Signatures = m.tree.Signatures
+	adapter.actLog.Signatures = m.tree.Signatures
 	alerts := m.AlertFeed()
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
-		Log:         adapter.acts,
+		Log:         adapter.actLog,
 		Alerts:      alerts,
 		WaitApplied: m.WaitApplied,
 		Blockable:   adapter.checkBlockable,
-		Owner:       adapter.owner,
-		People:      adapter.people,
+		Owner:       adapter.lookUpAsset,
+		People:      adapter.triagePeople,
 		Clocks:      m.clockOffsets,
-		Systems:     m.systemsAt,
+		Systems:     m.systemLookupFor,
 		GroupsMax:   m.Limits.Value(limits.AlertGroups),
 	})
 	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
@@ -83,9 +90,9 @@ func (m *Module) openTriage() error {
 	m.Counter("fengsui_alerts_suppressed_total", "Alerts that a suppression has held back.",
 		m.detection.Suppressions.SuppressedCount)
 	m.Counter("fengsui_acts_refused_total", "Acts and sessions of other sites that were not believed.",
-		adapter.acts.Refused)
+		adapter.actLog.Refused)
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.",
-		adapter.acts.Dropped)
+		adapter.actLog.Dropped)
 	return nil
 }
 
@@ -100,8 +107,8 @@ func (m *Module) AlertFeed() *feed.Feed {
 	}
 }
 
-// evidenceSearcher returns the handler for queries from other sites. It answers those for evidence, and passes on the
-// rest.
+// evidenceSearcher returns the handler for queries from other sites. It answers queries for an alert's evidence itself,
+// and passes all other queries to the tree's searcher.
 func (m *Module) evidenceSearcher() *forensics.Searcher {
 	return &forensics.Searcher{
 		Site: m.Site.String(), Next: m.tree.Hooks.Searcher, Packets: m.sensor.Evidence, Rules: m.Service.rules,
@@ -120,26 +127,30 @@ func (ad *Adapter) Caller(ctx context.Context) triage.Person {
 	return triage.Person{Site: ad.m.Site, Name: "(operator)"}
 }
 
-// people returns the active accounts that may triage alerts.
-func (ad *Adapter) people() ([]triage.Person, error) {
+// triagePeople returns the active accounts that may triage alerts.
+func (ad *Adapter) triagePeople() ([]triage.Person, error) {
 	accounts, err := ad.m.Users.Accounts()
 	list := []triage.Person{}
 	for _, a := range accounts {
-		// Keep the accounts that have the right, are not disabled and have not expired.
-		if a.HasRight(user.RightTriage) && a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now())) {
+		enabled := a.Stopped == "" // Stopped is the reason why an account is disabled
+		unexpired := a.Until.IsZero() || a.Until.After(time.Now())
+		if a.HasRight(user.RightTriage) && enabled && unexpired {
 			list = append(list, triage.Person{Site: ad.m.Site, Name: a.Name, FullName: a.FullName})
 		}
 	}
 	return list, err
 }
 
-// checkBlockable rejects an address that site would refuse to block, because site would then refuse its other blocks
-// too. Such addresses include those of the nodes through which site's data may pass.
+// checkBlockable returns an error if address must not be put on the block list of site. An address is protected if
+// blocking it would disconnect the site. A site rejects a whole block list that names a protected address, so one such
+// address would disable its other blocks too.
 func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	subtree, err := ad.m.tree.Subtree()
 	if err != nil {
 		return err
 	}
+	// Protect the nodes of every site through which the data of site may pass on its way up the tree. Carries(a, b)
+	// reports whether the data of b may pass through a.
 	var nodes []string
 	for _, s := range subtree.GetSites() {
 		for _, node := range s.GetNodes() {
@@ -151,9 +162,9 @@ func (ad *Adapter) checkBlockable(site identity.Site, address string) error {
 	return policy.CheckBlockable(address, append(ad.m.tree.Protected(), ad.m.mesh.Protected(nodes)...))
 }
 
-// owner returns the asset name of an address, and whether the address belongs to site. It consults that site's asset
-// directory and, for the local site, also the home network and the asset file.
-func (ad *Adapter) owner(site identity.Site, address string) (asset string, own bool) {
+// lookUpAsset returns the asset name of an address, and whether the address belongs to site. It consults that site's
+// asset directory and, for the local site, also the home network and the asset file.
+func (ad *Adapter) lookUpAsset(site identity.Site, address string) (asset string, own bool) {
 	registered := ad.m.dispatch.Service.Asset(site, address)
 	asset = registered.Name
 	// The address is the site's own if the directory assigns it to a unit, an organisation that the site looks after.
@@ -166,9 +177,10 @@ func (ad *Adapter) owner(site identity.Site, address string) (asset string, own 
 	return asset, own
 }
 
-// runOrders issues blocks and suppressions until ctx ends.
-func (m *Module) runOrders(ctx context.Context) error {
-	orders := triage.Orders{Log: m.Service.acts, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
+// issueBlocksAndSuppressions runs until ctx ends. It publishes, as policies, the address blocks and alert suppressions
+// that analysts have ordered, and withdraws those that were undone or have expired.
+func (m *Module) issueBlocksAndSuppressions(ctx context.Context) error {
+	orders := triage.Orders{Log: m.Service.actLog, IsLeader: m.Cluster.IsLeader, Publisher: &triage.Policies{
 		Site:      m.Site,
 		Ledger:    m.Table(schema.TableIssue),
 		Sealer:    m.Cred.Sealer,
@@ -178,8 +190,8 @@ func (m *Module) runOrders(ctx context.Context) error {
 	return orders.Run(ctx)
 }
 
-// Open returns a group with one of its alerts: the one that id names, or the newest. id is the ID of a group or of an
-// alert.
+// Open returns a group of alerts together with one of its alerts. If id is the ID of an alert, it returns that alert
+// and its group. If id is the ID of a group, it returns that group and its newest alert.
 func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err error) {
 	out.Parent = ad.m.Parent().GetSite()
 	if record, parseErr := journal.ParseID(id); parseErr == nil {
@@ -188,6 +200,8 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 			return out, err
 		}
 		if out.Alert != nil {
+			// Continue with the ID of the alert's group. PartialGroup builds a group that holds only this alert, and
+			// such a group has the same ID as the complete one.
 			id = string(feed.PartialGroup(&out.Alert.Alert).ComputeID())
 		}
 	}
@@ -196,14 +210,16 @@ func (ad *Adapter) Open(ctx context.Context, id string) (out AlertGroup, err err
 		return out, err
 	}
 	newest, err := ad.m.records.Reader.ByNumber(ctx, out.Group.Newest)
-	// The event store may hold record numbers from an earlier ledger, so check that the alert belongs to this group.
+	// The group comes from the event store, which may hold record numbers from an earlier ledger. Such a number can now
+	// refer to a different alert, so check that the alert belongs to this group.
 	if newest != nil && feed.PartialGroup(&newest.Alert).ComputeID() == out.Group.ID {
 		out.Alert = newest
 	}
 	return out, err
 }
 
-func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
+// alertByID returns the alert with the given ID or, for the ID of a group, the group's newest alert.
+func (ad *Adapter) alertByID(ctx context.Context, id string) (*api.Alert, error) {
 	g, err := ad.Open(ctx, id)
 	if err != nil {
 		return nil, err
@@ -216,7 +232,7 @@ func (ad *Adapter) alert(ctx context.Context, id string) (*api.Alert, error) {
 
 // Rule returns the text of an alert's rule from this site's policies.
 func (ad *Adapter) Rule(ctx context.Context, id string) (out AlertRule, err error) {
-	a, err := ad.alert(ctx, id)
+	a, err := ad.alertByID(ctx, id)
 	if err == nil {
 		out.Text, err = ad.rules.Text(ctx, forensics.RuleOf(a))
 	}

@@ -11,13 +11,14 @@ import (
 
 // These constants set the number of distinct values and the time span of the events.
 const (
-	clients = 4_000
-	servers = 400_000
-	hosts   = 20_000
-	span    = 20 * time.Hour
+	clients       = 4_000
+	servers       = 400_000
+	hosts         = 20_000
+	eventTimeSpan = 20 * time.Hour
 )
 
-// generator produces a deterministic sequence of events.
+// generator produces a deterministic sequence of events. The numbers in its methods shape the synthetic traffic; a
+// value that is repeated in a list is chosen more often.
 type generator struct {
 	r           *rand.Rand
 	client      *rand.Zipf
@@ -33,17 +34,18 @@ type generator struct {
 func newGenerator(rows int, end time.Time, communityID bool) *generator {
 	r := rand.New(rand.NewPCG(1, 2))
 	return &generator{
-		r:           r,
+		r: r,
+		// Zipf distributions make a few clients, servers and host names far more frequent than the rest.
 		client:      rand.NewZipf(r, 1.1, 20, clients-1),
 		server:      rand.NewZipf(r, 1.05, 2000, servers-1),
 		host:        rand.NewZipf(r, 1.1, 10, hosts-1),
-		start:       end.Add(-span),
-		step:        span / time.Duration(rows),
+		start:       end.Add(-eventTimeSpan),
+		step:        eventTimeSpan / time.Duration(rows),
 		communityID: communityID,
 	}
 }
 
-// fill resets b and adds n events to it.
+// fill resets b and adds n events to it: half of them flows, a quarter DNS and a quarter HTTP.
 func (g *generator) fill(b *event.Batch, n int) {
 	b.Reset()
 	first := uint64(g.generated) + 1
@@ -53,11 +55,11 @@ func (g *generator) fill(b *event.Batch, n int) {
 		server := address(100, g.server.Uint64())
 		switch g.generated % 4 {
 		case 0, 2:
-			g.flow(at, client, server)
+			g.makeFlow(at, client, server)
 		case 1:
-			g.dns(at, client)
+			g.makeDNS(at, client)
 		default:
-			g.http(at, client, server)
+			g.makeHTTP(at, client, server)
 		}
 		b.Add(&g.e)
 		g.generated++
@@ -65,6 +67,7 @@ func (g *generator) fill(b *event.Batch, n int) {
 	b.Number(first)
 }
 
+// address returns the nth IPv4 address of the /8 network whose first byte is net.
 func address(net byte, n uint64) netip.Addr {
 	return netip.AddrFrom4([4]byte{net, byte(n >> 16), byte(n >> 8), byte(n)})
 }
@@ -76,7 +79,7 @@ func (g *generator) setEndpoints(client, server netip.Addr, port uint64) {
 	g.e.Uint(event.DestinationPort, port)
 }
 
-func (g *generator) flow(at time.Time, client, server netip.Addr) {
+func (g *generator) makeFlow(at time.Time, client, server netip.Addr) {
 	port := []uint64{443, 443, 443, 80, 53, 22, 3389, 445, 8080, 25}[g.r.IntN(10)]
 	g.e.Reset(event.KindFlow, at)
 	g.setEndpoints(client, server, port)
@@ -100,7 +103,7 @@ func (g *generator) hostName() string {
 	return fmt.Sprintf("host%d.example%d.cn", g.host.Uint64(), g.r.IntN(50))
 }
 
-func (g *generator) dns(at time.Time, client netip.Addr) {
+func (g *generator) makeDNS(at time.Time, client netip.Addr) {
 	g.e.Reset(event.KindDNS, at)
 	g.setEndpoints(client, address(10, 53), 53)
 	g.e.Str(event.DNSType, "answer")
@@ -110,7 +113,7 @@ func (g *generator) dns(at time.Time, client netip.Addr) {
 	g.e.Strs(event.DNSAnswersData, []string{address(100, g.server.Uint64()).String()})
 }
 
-func (g *generator) http(at time.Time, client, server netip.Addr) {
+func (g *generator) makeHTTP(at time.Time, client, server netip.Addr) {
 	g.e.Reset(event.KindHTTP, at)
 	g.setEndpoints(client, server, 80)
 	g.e.Str(event.HTTPRequestMethod, []string{"GET", "GET", "GET", "POST"}[g.r.IntN(4)])

@@ -1,8 +1,13 @@
-// Package counts detects lost events by comparing how many a storage holds with how many it has acknowledged.
+// Package counts detects lost events by comparing how many events a storage holds with how many it has acknowledged. A
+// storage is the data directory of one instance of the event store's database engine.
 //
-// The journal knows only a total, and the store expires whole days. Each range of sequence numbers is therefore counted
-// soon after it was stored: the sum is compared with the journal's, and each day's count is recorded. From then on a
-// day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
+// Events reach the store from the node's journal, which gives each event a sequence number. The journal records only
+// the total number of events that the store has acknowledged. That total cannot be compared with the store's contents,
+// because the store deletes whole days as they expire.
+//
+// The newly stored events, which form a range of sequence numbers, are therefore counted soon after they were stored.
+// Their number is compared with the growth of the journal's total, and the count for each day is recorded. From then on
+// a day must hold at least that many events until it expires. A higher count is not an error, because a restore adds
 // events.
 package counts
 
@@ -26,7 +31,7 @@ const (
 	dayLayout  = "20060102"
 	hourLayout = "2006010215"
 	recordFile = "counts/days.json"     // written by the node
-	acceptFile = "counts/accepted.json" // written by store verify --mend
+	acceptFile = "counts/accepted.json" // written when an operator accepts the losses, with `store verify --mend`
 )
 
 // Counter counts a node's events with sequence numbers in [first, next), by day.
@@ -34,7 +39,8 @@ type Counter interface {
 	Count(ctx context.Context, node string, first, next uint64) (map[string]uint64, error)
 }
 
-// Mark records that the store had acknowledged Stored events before the sequence number Next.
+// Mark is a checkpoint in the journal, taken at time At. Next is a sequence number. Stored is the total number of
+// events before Next that the store has acknowledged.
 type Mark struct {
 	Next   uint64    `json:"next"`
 	Stored uint64    `json:"stored"`
@@ -47,13 +53,14 @@ type Day struct {
 	Found        uint64 `json:"found"`
 }
 
-// Record holds the counts of one storage.
+// Record holds the counts of one storage. Mark is the checkpoint up to which events have been counted, and Recounted is
+// the time of the last Recount.
 type Record struct {
 	Node      string         `json:"node"`
 	Retention time.Duration  `json:"retention"`
 	Mark      Mark           `json:"mark"`
 	Recounted time.Time      `json:"recounted"`
-	Days      map[string]Day `json:"days"` // nil before the first count
+	Days      map[string]Day `json:"days"` // by UTC day (20060102); nil before the first count
 
 	// Hourly means that the keys of Days, and of the Counter's results, are hours (2006010215).
 	Hourly bool `json:"hourly,omitempty"`
@@ -95,13 +102,16 @@ func Load(dir string) (Record, error) {
 // Save writes the record.
 func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, recordFile), r) }
 
-// Advance counts the events stored between the record's mark and to. On error the record is unchanged.
+// Advance counts the events stored between r.Mark and the newer checkpoint to, which then becomes r.Mark. It also drops
+// the expired days. On error the record is unchanged.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	from, days := r.Mark, maps.Clone(r.Days)
-	if to.Next < from.Next || to.Stored < from.Stored { // a new journal restarts its numbering
+	if to.Next < from.Next || to.Stored < from.Stored { // a new journal has restarted the numbering, so start over
 		from, days = to, nil
 	}
-	if days == nil { // events older than the record, such as those of an earlier release, are accepted as found
+	// This is the first count. Events from before the record began, such as those of an earlier release, are taken as
+	// the baseline.
+	if days == nil {
 		days = map[string]Day{}
 		if _, err := r.addCounts(ctx, c, days, 0, from.Next); err != nil {
 			return err
@@ -111,26 +121,31 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if err != nil {
 		return err
 	}
-	// An event with an old timestamp may expire a day after it was stored. A range older than that can therefore be
-	// short without any loss.
+	// An event with an old timestamp may expire one day after it was stored. If the range spans a day or more, missing
+	// events may therefore simply have expired, and are not counted as lost.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
 		current := to.At.UTC().Format(dayLayout)
 		if r.Hourly {
 			current = to.At.UTC().Format(hourLayout)
 		}
-		days[current] = Day{days[current].Acknowledged + want - found, days[current].Found}
+		// The days of the missing events are unknown, so they are attributed to the current one.
+		d := days[current]
+		d.Acknowledged += want - found
+		days[current] = d
 	}
 	r.Mark = to
 	r.Days = days
-	for name, d := range r.Days {
-		if r.Expired(name, to.At) {
+	for dayKey, d := range r.Days {
+		if r.Expired(dayKey, to.At) {
 			r.LostEarlier += d.Acknowledged - d.Found
-			delete(r.Days, name)
+			delete(r.Days, dayKey)
 		}
 	}
 	return nil
 }
 
+// addCounts counts the events with sequence numbers in [first, next), adds them to days as both acknowledged and found,
+// and returns their total.
 func (r *Record) addCounts(
 	ctx context.Context, c Counter, days map[string]Day, first, next uint64,
 ) (sum uint64, err error) {
@@ -138,16 +153,18 @@ func (r *Record) addCounts(
 	if err != nil {
 		return 0, fmt.Errorf("count new events: %w", err)
 	}
-	for name, n := range found {
-		days[name] = Day{days[name].Acknowledged + n, days[name].Found + n}
+	for dayKey, n := range found {
+		days[dayKey] = Day{Acknowledged: days[dayKey].Acknowledged + n, Found: days[dayKey].Found + n}
 		sum += n
 	}
 	return sum, nil
 }
 
-// Expired reports whether the engine has deleted a day or may do so within the next hour.
-func (r *Record) Expired(name string, now time.Time) bool {
-	return name < r.ExpiredBefore || name < now.Add(time.Hour-r.Retention).UTC().Format(dayLayout)
+// Expired reports whether the engine has deleted the day with the given key in Days, or may do so within the next hour.
+// The keys sort chronologically as strings.
+func (r *Record) Expired(dayKey string, now time.Time) bool {
+	oldestRetainedDay := now.Add(time.Hour - r.Retention).UTC().Format(dayLayout)
+	return dayKey < r.ExpiredBefore || dayKey < oldestRetainedDay
 }
 
 // Recount counts all days again, up to the mark.
@@ -159,14 +176,15 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("count stored events: %w", err)
 	}
-	for name, d := range r.Days {
-		if !r.Expired(name, now) {
-			r.Days[name] = Day{d.Acknowledged, found[name]}
+	for dayKey, d := range r.Days {
+		if !r.Expired(dayKey, now) {
+			r.Days[dayKey] = Day{Acknowledged: d.Acknowledged, Found: found[dayKey]}
 		}
 	}
-	for name, n := range found {
-		if n > r.Days[name].Acknowledged {
-			r.Days[name] = Day{n, n}
+	for dayKey, n := range found {
+		// A day with more events than expected, as after a restore, must keep the higher count from now on.
+		if n > r.Days[dayKey].Acknowledged {
+			r.Days[dayKey] = Day{Acknowledged: n, Found: n}
 		}
 	}
 	r.Recounted = now
@@ -175,12 +193,13 @@ func (r *Record) Recount(ctx context.Context, c Counter, now time.Time) error {
 
 // Gaps lists the days that lack events, oldest first, without losses that were accepted.
 func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
+	// accepted holds the number of accepted losses by day.
 	var accepted map[string]uint64
 	err := readJSON(filepath.Join(dir, acceptFile), &accepted)
 	var gaps []Gap
-	for _, name := range slices.Sorted(maps.Keys(r.Days)) {
-		if d := r.Days[name]; d.Found+accepted[name] < d.Acknowledged && !r.Expired(name, now) {
-			gaps = append(gaps, Gap{name, d.Acknowledged - accepted[name], d.Found})
+	for _, dayKey := range slices.Sorted(maps.Keys(r.Days)) {
+		if d := r.Days[dayKey]; d.Found+accepted[dayKey] < d.Acknowledged && !r.Expired(dayKey, now) {
+			gaps = append(gaps, Gap{Day: dayKey, Acknowledged: d.Acknowledged - accepted[dayKey], Found: d.Found})
 		}
 	}
 	return gaps, err
@@ -189,9 +208,9 @@ func (r *Record) Gaps(dir string, now time.Time) ([]Gap, error) {
 // Accept marks the currently missing events as accepted losses. Any further loss is reported again.
 func (r *Record) Accept(dir string) error {
 	accepted := map[string]uint64{}
-	for name, d := range r.Days {
+	for dayKey, d := range r.Days {
 		if d.Found < d.Acknowledged {
-			accepted[name] = d.Acknowledged - d.Found
+			accepted[dayKey] = d.Acknowledged - d.Found
 		}
 	}
 	return writeJSON(filepath.Join(dir, acceptFile), accepted)

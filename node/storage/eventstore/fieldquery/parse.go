@@ -48,6 +48,7 @@ func Parse(source string, now time.Time) (*Expr, error) {
 	if p.tok.kind != tokEnd {
 		return nil, p.errorAt(p.tok.pos, "%s does not belong here", p.tok)
 	}
+	// A nil root matches every row.
 	if _, all := root.(everything); all {
 		root = nil
 	}
@@ -96,7 +97,8 @@ type parser struct {
 	terms int
 	now   time.Time
 
-	hasComparison, hasLogsQLWord bool // see Expr
+	// whether a term compares a field with a value, and whether a bare word looks like LogsQL, the other query language
+	hasComparison, hasLogsQLWord bool
 }
 
 func (p *parser) errorAt(pos int, format string, args ...any) error {
@@ -113,7 +115,7 @@ func (p *parser) next() error {
 		p.tok = token{tokEnd, "", start}
 		return nil
 	}
-	kind, n := tokOp, 1
+	kind, n := tokOp, 1 // n is the token's length in bytes
 	switch c := p.src[start]; c {
 	case '(':
 		kind = tokOpen
@@ -124,6 +126,7 @@ func (p *parser) next() error {
 	case '"':
 		return p.scanQuoted()
 	case '=', '~':
+		// These are operators of one byte, for which kind and n are already set.
 	case '!', '>', '<':
 		if strings.HasPrefix(p.src[start+1:], "=") {
 			n = 2
@@ -182,7 +185,7 @@ func (p *parser) parseOr(depth int) (node, error) {
 
 // parseAnd parses terms joined by "and". The keyword is optional between adjacent terms.
 func (p *parser) parseAnd(depth int) (node, error) {
-	left, err := p.parseNot(depth)
+	left, err := p.parseTerm(depth)
 	for err == nil && p.tok.kind != tokEnd && p.tok.kind != tokClose && !p.tok.is("or") {
 		if p.tok.is("and") {
 			if err = p.next(); err != nil {
@@ -190,7 +193,7 @@ func (p *parser) parseAnd(depth int) (node, error) {
 			}
 		}
 		var right node
-		right, err = p.parseNot(depth)
+		right, err = p.parseTerm(depth)
 		if err == nil {
 			left = andNode{left, right}
 		}
@@ -198,8 +201,8 @@ func (p *parser) parseAnd(depth int) (node, error) {
 	return left, err
 }
 
-// parseNot parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
-func (p *parser) parseNot(depth int) (node, error) {
+// parseTerm parses one term: a negation, an expression in brackets, a comparison, or a bare or quoted word.
+func (p *parser) parseTerm(depth int) (node, error) {
 	if depth > depthMax {
 		return nil, p.errorAt(p.tok.pos, "nested deeper than %d", depthMax)
 	}
@@ -213,7 +216,7 @@ func (p *parser) parseNot(depth int) (node, error) {
 	}
 	switch {
 	case t.is("not"):
-		n, err := p.parseNot(depth + 1)
+		n, err := p.parseTerm(depth + 1)
 		return notNode{n}, err
 	case t.is("and"), t.is("or"):
 		return nil, p.errorAt(t.pos, "%s has nothing on its left", t)
@@ -258,7 +261,7 @@ func (p *parser) parseComparison(name token) (node, error) {
 	if p.tok.kind != tokOpen {
 		return nil, p.errorAt(p.tok.pos, "in wants a list in brackets")
 	}
-	var list anyOf
+	var list inNode
 	for {
 		if err := p.next(); err != nil {
 			return nil, err
@@ -272,11 +275,10 @@ func (p *parser) parseComparison(name token) (node, error) {
 			return nil, err
 		}
 		list = append(list, n)
-		switch p.tok.kind {
-		case tokComma:
-		case tokClose:
+		if p.tok.kind == tokClose {
 			return list, p.next()
-		default:
+		}
+		if p.tok.kind != tokComma {
 			return nil, p.errorAt(p.tok.pos, "a comma or a closing bracket must stand here, not %s", p.tok)
 		}
 	}

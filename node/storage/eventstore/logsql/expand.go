@@ -16,17 +16,21 @@ const typedPrefix = "#typed: "
 
 // Expansion is a user's query translated into plain LogsQL, which Parse understands in every release.
 type Expansion struct {
-	Text            string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
-	Normalized      string   // the input with full-width punctuation replaced by ASCII
-	UnknownFields   []string // non-standard fields that the query names
-	NarrowNegations []string // Chinese words and networks after a negation, which exclude whole words only
-	Err             error    // an *Error, whose column refers to the original input
+	Text          string   // for Parse and ParseFilter; the original input if it needs no change or is invalid
+	Normalized    string   // the input with full-width punctuation replaced by ASCII
+	UnknownFields []string // non-standard fields that the query names
+	// NarrowNegations lists the negated Chinese words and networks. They are not widened (see Expand), so they exclude
+	// whole words only.
+	NarrowNegations []string
+	Err             error // an *Error, whose column refers to the original input
 
 	valid bool // the input is valid LogsQL without changes
 }
 
-// Expand rewrites a query so that it matches as users expect. The result matches at least the events that the original
-// text does: every term stays as one alternative, and negated terms are not widened.
+// Expand rewrites a query so that it matches as users expect. It corrects punctuation and comparisons, and widens
+// search terms: each gets alternatives that also find it inside longer text or in other spellings. The result matches
+// at least the events that the original text does: every term stays as one alternative, and negated terms are not
+// widened.
 func Expand(text string) Expansion {
 	x := Expansion{Text: text, Normalized: text}
 	if strings.HasPrefix(text, typedPrefix) {
@@ -36,36 +40,40 @@ func Expand(text string) Expansion {
 	if len(text) > textMax {
 		return x
 	}
-	valid := x.Err == nil
-	normalized := &rewriter{src: text}
-	if !valid {
-		normalized = normalizePunctuation(text)
-		x.Normalized = normalized.out.String()
-		x.Err = remainingError(x.Normalized, valid, normalized)
+	validAsTyped := x.Err == nil
+	punctuationFix := &rewriter{src: text}
+	if !validAsTyped {
+		punctuationFix = normalizePunctuation(text)
+		x.Normalized = punctuationFix.out.String()
+		x.Err = remainingError(x.Normalized, validAsTyped, punctuationFix)
 	}
 	if x.Err != nil {
 		return x
 	}
-	// The corrected query is valid, so expand it again, this time widening its search terms.
-	e := expand(x.Normalized, valid, true)
-	x.UnknownFields = e.unknown
+	// The corrected query is valid. Run the expander on it with widening turned on.
+	const widen = true
+	e := expand(x.Normalized, validAsTyped, widen)
+	x.UnknownFields = e.unknownFields
 	x.NarrowNegations = e.narrowNegations
-	x.valid = valid
+	x.valid = validAsTyped
 	if plain := e.out.String(); plain != text {
 		x.Text = typedPrefix + strconv.Quote(text) + "\n" + plain
 		if _, err := Parse(x.Text, time.Now(), nil); err != nil { // it has grown too long or too deep
 			x.Text = text
-			if !valid {
-				x.Err = &Error{1, "too long or too deeply nested"}
+			if !validAsTyped {
+				x.Err = &Error{Column: 1, Reason: "too long or too deeply nested"}
 			}
 		}
 	}
 	return x
 }
 
-// remainingError returns the error that a query still has after its punctuation and comparisons are corrected.
-func remainingError(text string, valid bool, normalized *rewriter) error {
-	e := expand(text, valid, false)
+// remainingError returns the error that a query still has after its punctuation and comparisons are corrected. text is
+// the output of punctuationFix, the rewriter that corrected the punctuation. The error's column is mapped back through
+// both corrections to the original input.
+func remainingError(text string, validAsTyped bool, punctuationFix *rewriter) error {
+	const widen = false
+	e := expand(text, validAsTyped, widen)
 	plain := e.out.String()
 	_, err := Parse(plain, time.Now(), nil)
 	var queryErr *Error
@@ -73,8 +81,9 @@ func remainingError(text string, valid bool, normalized *rewriter) error {
 		return err
 	}
 	runes := []rune(plain)
-	at := len(string(runes[:min(queryErr.Column-1, len(runes))]))
-	return &Error{column(normalized.src, normalized.sourceOffset(e.sourceOffset(at))), queryErr.Reason}
+	beforeError := string(runes[:min(queryErr.Column-1, len(runes))])
+	inputOffset := punctuationFix.sourceOffset(e.sourceOffset(len(beforeError)))
+	return &Error{Column: column(punctuationFix.src, inputOffset), Reason: queryErr.Reason}
 }
 
 // OriginalInput returns the user's original input if text is the Text of an Expansion, and otherwise text itself.
@@ -93,41 +102,46 @@ type expander struct {
 	rewriter
 	validSource     bool // the source is already valid LogsQL, so its meaning must be kept
 	widen           bool // if false, only invalid syntax is corrected
-	unknown         []string
+	unknownFields   []string
 	narrowNegations []string
 
 	ipv6Texts int // number of IPv6 networks so far that are also matched inside text
 
-	useIndex bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
-	indexed  bool // at least one such lookup was added
-	// a filter on several fields is not plain text, so it might match the internal column WordsField
+	useIndex       bool // put a bloom filter lookup (see bloomPrefilter) before each case-insensitive word
+	addedPrefilter bool // at least one such lookup was added
+	// mayMatchWordsField is set if a filter might accidentally match WordsField. That is the internal column of word
+	// hashes which the bloom filter lookups use. A match can happen if the filter applies to several fields and is not
+	// plain text.
 	mayMatchWordsField bool
 }
 
 // expand runs an expander over src. valid means that src is already valid LogsQL. With widen, search terms also get the
 // alternatives of widenedFilter; without it, only invalid syntax is corrected.
 func expand(src string, valid, widen bool) *expander {
-	e := &expander{rewriter: rewriter{src: src, tok: tokenize(src)}, validSource: valid, widen: widen}
+	e := &expander{rewriter: rewriter{src: src, tokens: tokenize(src)}, validSource: valid, widen: widen}
 	e.expandFilters()
 	return e
 }
 
 func (e *expander) expandFilters() {
+	// Skip a leading options(…) clause, which holds no filters.
 	if e.current().is("options") && e.peek(1).is("(") {
 		e.pos++
 		e.skipBrackets()
 	}
-	e.expandTerms("", false, "|", ";")
+	const anyField, negated = "", false
+	e.expandTerms(anyField, negated, "|", ";")
 	// Copy the rest of the source to the output.
 	e.replace(len(e.src), len(e.src), "")
 }
 
-// expandTerms expands filters until it reaches one of the tokens in until. name is their field, or "" for any field.
-func (e *expander) expandTerms(name string, negated bool, until ...string) {
-	for e.pos < len(e.tok) && !e.current().is(until...) {
+// expandTerms expands filters until it reaches one of stopTokens. field is the field that they apply to, or "" for any
+// field.
+func (e *expander) expandTerms(field string, negated bool, stopTokens ...string) {
+	for e.pos < len(e.tokens) && !e.current().is(stopTokens...) {
 		before := e.pos
 		if !e.current().is("and", "or", ")") {
-			e.expandTerm(name, negated)
+			e.expandTerm(field, negated)
 		}
 		if e.pos == before {
 			e.pos++
@@ -135,11 +149,11 @@ func (e *expander) expandTerms(name string, negated bool, until ...string) {
 	}
 }
 
-// expandTerm consumes and expands one filter. name is its field, or "" if none has been read yet. negated is true under
-// an odd number of negations.
-func (e *expander) expandTerm(name string, negated bool) {
-	if e.depth >= depthMax { // Parse refuses it
-		e.pos = len(e.tok)
+// expandTerm consumes and expands one filter. field is the field that it applies to, or "" if no field name has been
+// read yet. negated is true under an odd number of negations.
+func (e *expander) expandTerm(field string, negated bool) {
+	if e.depth >= depthMax { // too deeply nested: stop here, and let Parse report the error
+		e.pos = len(e.tokens)
 		return
 	}
 	e.depth++
@@ -147,23 +161,29 @@ func (e *expander) expandTerm(name string, negated bool) {
 	switch first := e.current(); {
 	case first.is("not", "!", "-"):
 		e.pos++
-		e.expandTerm(name, !negated)
+		e.expandTerm(field, !negated)
 	case first.is("{"):
 		e.skipBrackets()
 	case first.is("("):
 		e.pos++
-		e.expandTerms(name, negated, ")")
+		e.expandTerms(field, negated, ")")
 		e.pos++
-	// expandIPv6 and expandFieldFilter do the rewriting themselves, and return true if they consumed the term.
-	case e.expandIPv6(name, negated):
-	case name != "" || !e.expandFieldFilter(negated):
-		e.expandValue(name, negated)
+	default:
+		if consumed := e.expandIPv6(field, negated); consumed {
+			return
+		}
+		if field == "" {
+			if consumed := e.expandFieldFilter(negated); consumed {
+				return
+			}
+		}
+		e.expandValue(field, negated)
 	}
 }
 
 // expandIPv6 rewrites an unquoted IPv6 address or network, which LogsQL would read as a field name or reject. It
 // reports whether it found one.
-func (e *expander) expandIPv6(name string, negated bool) bool {
+func (e *expander) expandIPv6(field string, negated bool) bool {
 	begin, start := e.pos, e.current().start
 	text := e.readAddress()
 	if !isIPv6(text) {
@@ -172,18 +192,22 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 	}
 	filter := strconv.Quote(text)
 	_, isNetwork := networkOf(text)
-	// In a valid query, the unquoted text already has a meaning in LogsQL, which must be kept.
-	switch _, err := Parse(text, time.Time{}, nil); {
+	// The address normally becomes a quoted phrase. But if the whole query is valid, the unquoted text already has a
+	// meaning in LogsQL, which must be kept. A negated term is then left unchanged. After a field name, the text stays
+	// unquoted. Elsewhere, both forms become alternatives, provided that the unquoted text is a valid filter by itself.
+	_, err := Parse(text, time.Time{}, nil)
+	validAlone := err == nil
+	switch {
 	case e.validSource && negated:
 		e.recordNarrowNegation(text)
 		return true
-	case e.validSource && name != "":
+	case e.validSource && field != "":
 		filter = text
-	case e.validSource && err == nil:
+	case e.validSource && validAlone:
 		filter = text + " or " + filter
 	}
 	if e.widen || isNetwork {
-		filter = joinOr(filter, e.widenedFilter(name, text, false))
+		filter = joinOr(filter, e.widenedFilter(field, text, false /* prefix */))
 	}
 	e.replace(start, e.peek(-1).end, filter)
 	return true
@@ -192,28 +216,32 @@ func (e *expander) expandIPv6(name string, negated bool) bool {
 // readAddress consumes and returns a run of words and address punctuation without spaces between them.
 func (e *expander) readAddress() string {
 	begin := e.pos
-	for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) &&
-		(e.current().isWord() || e.current().is(":", ".", "/")) {
-		e.pos++
+	for ; e.pos < len(e.tokens); e.pos++ {
+		t := e.current()
+		afterSpace := e.pos > begin && t.spaceBefore
+		inAddress := t.isWord() || t.is(":", ".", "/")
+		if afterSpace || !inAddress {
+			break
+		}
 	}
 	if e.pos == begin {
 		return ""
 	}
-	return e.src[e.tok[begin].start:e.peek(-1).end]
+	return e.src[e.tokens[begin].start:e.peek(-1).end]
 }
 
 // expandFieldFilter expands a filter that begins with a field name, and reports whether it found one.
 func (e *expander) expandFieldFilter(negated bool) bool {
 	begin := e.pos
-	name := e.readCompound(true)
+	name := e.readCompound(true /* isFieldName */)
 	if e.current().is("*") && (name == "" || !e.current().spaceBefore) {
 		e.pos++
 		name += "*"
 	}
 	operator := e.current()
 	switch {
-	// There is no name.
-	case e.pos == begin:
+	case e.pos == begin: // there is no name
+		return false
 	case operator.is(":"):
 		e.pos++
 		e.recordUnknownField(name)
@@ -221,28 +249,41 @@ func (e *expander) expandFieldFilter(negated bool) bool {
 		if name == "_time" {
 			e.skipTimeRange()
 		} else {
+			// Column returns the name under which the field is stored.
 			e.expandTerm(Column(name), negated)
 		}
 		return true
-	// No comparison follows, or the name has a wildcard.
-	case !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*"):
-	// In an invalid query, "name = value" is a comparison, unless the name is unknown and the operator is attached only
-	// to the value, as in "word =value".
-	case !e.validSource && (!operator.spaceBefore || e.peek(1).spaceBefore || isStandardField(name)),
-		// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
-		// negates a alone.
-		e.validSource && !negated && isStandardField(name) && (begin == 0 || !e.tok[begin-1].is("not", "!", "-")):
-		e.expandComparison(name, e.tok[begin].start)
+	case e.atComparison(name, begin, negated):
+		e.expandComparison(name, e.tokens[begin].start)
 		return true
 	}
 	e.pos = begin
 	return false
 }
 
+// atComparison reports whether the current token is the operator of a comparison such as "name = value". The name has
+// just been read, and nameIndex is the index of its first token.
+func (e *expander) atComparison(name string, nameIndex int, negated bool) bool {
+	operator := e.current()
+	if !operator.is("=", "!=", ">", "<") || strings.HasSuffix(name, "*") {
+		return false
+	}
+	if !e.validSource {
+		// In an invalid query it is a comparison, unless the name is unknown and the operator is attached only to the
+		// value, as in "word =value".
+		attachedOnlyToValue := operator.spaceBefore && !e.peek(1).spaceBefore
+		return !attachedOnlyToValue || isStandardField(name)
+	}
+	// In a valid query, it is a comparison only for a standard field that is not negated. In LogsQL, "not a = b"
+	// negates a alone.
+	followsNegation := nameIndex > 0 && e.tokens[nameIndex-1].is("not", "!", "-")
+	return !negated && !followsNegation && isStandardField(name)
+}
+
 // expandComparison rewrites field=value, field!=value and field>value as LogsQL. start is the offset of the field name.
 func (e *expander) expandComparison(name string, start int) {
 	e.recordUnknownField(name)
-	field, operator := e.src[start:e.peek(-1).end], e.current().text
+	fieldAsTyped, operator := e.src[start:e.peek(-1).end], e.current().text
 	e.pos++
 	if e.current().is("=") && !e.current().spaceBefore {
 		e.pos++
@@ -254,38 +295,44 @@ func (e *expander) expandComparison(name string, start int) {
 	if e.current().isQuoted() {
 		e.pos++
 	} else {
-		for e.pos < len(e.tok) && (e.pos == begin || !e.current().spaceBefore) && !e.current().is("(", ")", "|", ";") &&
-			!e.current().isQuoted() {
-			e.pos++
+		// An unquoted value runs up to the next space, bracket, separator or quote.
+		for ; e.pos < len(e.tokens); e.pos++ {
+			t := e.current()
+			afterSpace := e.pos > begin && t.spaceBefore
+			if afterSpace || t.is("(", ")", "|", ";") || t.isQuoted() {
+				break
+			}
 		}
 	}
 	if e.pos == begin { // no value: Parse reports the error
 		return
 	}
 	end := e.peek(-1).end
-	text, quoted := e.src[e.tok[begin].start:end], e.tok[begin].isQuoted()
+	text, quoted := e.src[e.tokens[begin].start:end], e.tokens[begin].isQuoted()
 	if quoted {
-		text = e.tok[begin].value()
+		text = e.tokens[begin].value()
 	}
 	var filter string
-	inner := strings.Trim(text, "*")
+	withoutStars := strings.Trim(text, "*")
 	switch {
+	// The cases are, in order: an ordering comparison, an exact value, any value (*), a substring (*x*) and a prefix
+	// (x*).
 	case operator != "=" && operator != "!=":
-		filter = operator + e.src[e.tok[begin].start:end]
+		filter = operator + e.src[e.tokens[begin].start:end]
 	case quoted || !strings.HasSuffix(text, "*"):
-		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true))
-	case inner == "":
+		filter = joinOr("="+strconv.Quote(text), e.networkFilter(name, text, true /* wholeValue */))
+	case withoutStars == "":
 		filter = "*"
 	case strings.HasPrefix(text, "*"):
-		filter = "*" + strconv.Quote(inner) + "*"
+		filter = "*" + strconv.Quote(withoutStars) + "*"
 	default:
-		filter = "=" + strconv.Quote(inner) + "*"
+		filter = "=" + strconv.Quote(withoutStars) + "*"
 	}
-	filter = field + ":" + filter
+	filter = fieldAsTyped + ":" + filter
 	if operator == "!=" {
 		filter = "!(" + filter + ")"
 	}
-	if e.validSource { // in LogsQL, "a = b" also means the word a and the value b
+	if e.validSource { // "a = b" is valid LogsQL for the word a and the exact value b, so keep that meaning too
 		e.mayMatchWordsField = true
 		filter = joinOr(e.src[start:end], filter)
 	}
@@ -293,15 +340,17 @@ func (e *expander) expandComparison(name string, start int) {
 }
 
 // expandValue consumes the condition on a field, and widens it if it is a word, a phrase, a prefix or a network.
-func (e *expander) expandValue(name string, negated bool) {
-	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) { // also with a space between them
-		e.mayMatchWordsField = e.mayMatchWordsField || name == ""
+func (e *expander) expandValue(field string, negated bool) {
+	// a filter function such as in(…); a space may precede the bracket
+	if e.peek(1).is("(", "[") && e.current().is(filterFunctions()...) {
+		e.mayMatchWordsField = e.mayMatchWordsField || field == ""
 		e.pos++
 		e.skipBrackets()
 		return
 	}
 	begin, start := e.pos, e.current().start
-	// rewriteValue is used only to find the end of the condition. The condition is then read again from its start.
+	// Find the end of the condition by letting the embedded rewriter consume it. Then read the condition again from its
+	// start.
 	e.rewriteValue()
 	end := e.pos
 	e.pos = begin
@@ -309,37 +358,45 @@ func (e *expander) expandValue(name string, negated bool) {
 	if exact {
 		e.pos++
 	}
-	text := e.readCompound(false)
-	prefix := e.pos == end-1 && e.current().is("*")
-	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition. A filter on
-	// all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
-	isPlainText := e.pos == end || prefix
-	e.mayMatchWordsField = e.mayMatchWordsField ||
-		name == "" && (!isPlainText || strings.TrimSpace(text) == "") && (end != begin+1 || !e.tok[begin].is("*"))
+	text := e.readCompound(false /* isFieldName */)
+	isPrefix := e.pos == end-1 && e.current().is("*")
+	// The value is plain text if the word or phrase, with an optional trailing "*", is the whole condition.
+	isPlainText := e.pos == end || isPrefix
+	if field == "" {
+		// A filter on all fields might match WordsField if it is blank or not plain text, unless it is a bare "*".
+		isBlank := strings.TrimSpace(text) == ""
+		isBareStar := end == begin+1 && e.tokens[begin].is("*")
+		if (isBlank || !isPlainText) && !isBareStar {
+			e.mayMatchWordsField = true
+		}
+	}
 	e.pos = end
 	if !isPlainText || text == "" || !e.widen {
 		return
 	}
-	widened := e.widenedFilter(name, text, prefix)
+	widened := e.widenedFilter(field, text, isPrefix)
+	// An exact match (=) is widened only if it names a network or an address.
 	if exact {
 		widened = ""
-		if !prefix {
-			widened = e.networkFilter(name, text, true)
+		if !isPrefix {
+			widened = e.networkFilter(field, text, true /* wholeValue */)
 		}
 	}
-	switch {
-	case widened == "":
-	case negated:
+	if widened == "" { // the value has no alternatives
+		return
+	}
+	if negated {
 		e.recordNarrowNegation(text)
-	default:
-		if _, isNetwork := networkOf(text); e.useIndex && name == "" && !isNetwork {
-			if prefilter := bloomPrefilter(text, prefix); prefilter != "" {
-				widened = prefilter + " " + widened
-				e.indexed = true
-			}
-		}
-		e.replace(start, e.peek(-1).end, joinOr(e.src[start:e.peek(-1).end], widened))
+		return
 	}
+	if _, isNetwork := networkOf(text); e.useIndex && field == "" && !isNetwork {
+		if prefilter := bloomPrefilter(text, isPrefix); prefilter != "" {
+			widened = prefilter + " " + widened
+			e.addedPrefilter = true
+		}
+	}
+	endOffset := e.peek(-1).end
+	e.replace(start, endOffset, joinOr(e.src[start:endOffset], widened))
 }
 
 // filterFunctions returns the names of the engine's filters that take arguments.
@@ -359,9 +416,10 @@ func (e *expander) recordNarrowNegation(text string) {
 // recordUnknownField records name for Expansion.UnknownFields if stored events may not have that field.
 func (e *expander) recordUnknownField(name string) {
 	// Most logs have no message field, only their original line.
-	if (!isStandardField(name) || name == "message") && !strings.HasSuffix(name, "*") &&
-		!slices.Contains(e.unknown, name) {
-		e.unknown = append(e.unknown, name)
+	mayBeAbsent := !isStandardField(name) || name == "message"
+	isWildcard := strings.HasSuffix(name, "*")
+	if mayBeAbsent && !isWildcard && !slices.Contains(e.unknownFields, name) {
+		e.unknownFields = append(e.unknownFields, name)
 	}
 }
 

@@ -11,47 +11,62 @@ import (
 // indexedWordsMax is the maximum number of words of a phrase that are looked up in the bloom filters.
 const indexedWordsMax = 4
 
-// Indexed rewrites the Text of an Expansion into an engine query that has the same results as that from Parse, but
-// skips the rows that the bloom filters rule out. The query needs WordsField to be visible, so ok is false for a query
-// that could read or match that field.
+// Indexed rewrites an expanded query so that the storage engine can skip rows by its bloom filters. text is the Text of
+// an Expansion: a user's query whose terms Expand has widened to match other spellings too. The returned query finds
+// the same rows as the one that Parse makes from text. sealed supplies the encrypted forms of search terms.
+//
+// The bloom filters index whole words, case-sensitively. A word in mixed case or next to non-ASCII text cannot be
+// looked up there, so each stored row lists hashes of such words in the internal field WordsField.
+//
+// The returned query uses WordsField, which must stay hidden from users. ok is therefore false if the user's query
+// could read or match that field. It is also false if the bloom filters cannot help.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
-	typed := OriginalInput(text)
-	x := Expand(typed)
-	if typed == text || x.Text != text { // nothing was widened, or another release did it differently
+	original := OriginalInput(text)
+	expansion := Expand(original)
+	// Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
+	if original == text || expansion.Text != text {
 		return "", false
 	}
+	// Expand the query's filters again. With useIndex, the expander adds a bloomPrefilter to the terms that allow one.
 	e := &expander{
-		rewriter:    rewriter{src: x.Normalized, tok: tokenize(x.Normalized)},
-		validSource: x.valid,
+		rewriter:    rewriter{src: expansion.Normalized, tokens: tokenize(expansion.Normalized)},
+		validSource: expansion.valid,
 		widen:       true,
 		useIndex:    true,
 	}
 	e.expandFilters()
-	if !e.indexed || e.mayMatchWordsField || slices.ContainsFunc(e.tok, mayAccessWordsField) ||
-		!hasOnlyPlainPipes(e.tok) {
+	if !e.addedPrefilter {
 		return "", false
 	}
-	plain := e.out.String()
-	// the offset in plain at which the filters end and the pipes begin
-	at := len(plain) - len(x.Normalized) + e.current().start
-	q, err := Parse(plain[:at]+"\n| delete "+WordsField+" "+plain[at:], now, sealed)
-	if err != nil { // it has grown too long or too deep
+	mayExposeWordsField := e.mayMatchWordsField ||
+		slices.ContainsFunc(e.tokens, mayAccessWordsField) ||
+		!hasOnlyPlainPipes(e.tokens)
+	if mayExposeWordsField {
+		return "", false
+	}
+	rewritten := e.out.String()
+	// Insert a pipe that deletes WordsField between the filters and the user's pipes, so that the field is not in the
+	// results. The expander has stopped at the token where the user's pipes begin, and they were copied unchanged.
+	// Their start is therefore as far from the end of the rewritten query as from the end of the source.
+	pipesStart := len(rewritten) - len(expansion.Normalized) + e.current().start
+	q, err := Parse(rewritten[:pipesStart]+"\n| delete "+WordsField+" "+rewritten[pipesStart:], now, sealed)
+	if err != nil { // the query has grown too long or too deeply nested
 		return "", false
 	}
 	return q.Text, true
 }
 
 // mayAccessWordsField reports whether t could name WordsField, which begins with "_stream", or match the hashes in it,
-// or set query options.
+// or set query options. The hashes are written with rare Unicode letters, which hasHashLetter detects.
 func mayAccessWordsField(t token) bool {
 	return t.is("options") || strings.Contains(t.value(), "_stream") || hasHashLetter(t.value())
 }
 
 // hasOnlyPlainPipes reports whether every pipe works only on its input rows. Subqueries and some pipes read the store
 // themselves.
-func hasOnlyPlainPipes(list []token) bool {
+func hasOnlyPlainPipes(tokens []token) bool {
 	depth := 0
-	for i, t := range list {
+	for i, t := range tokens {
 		switch {
 		case t.is("(", "["):
 			depth++
@@ -60,10 +75,13 @@ func hasOnlyPlainPipes(list []token) bool {
 		case t.is("join", "union"):
 			return false
 		case t.is("|"):
-			if depth != 0 || i+1 == len(list) ||
-				!list[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename", "limit",
-					"head",
-					"first", "last", "filter", "math", "extract", "format") {
+			inSubquery := depth != 0
+			if inSubquery || i+1 == len(tokens) {
+				return false
+			}
+			isPlainPipe := tokens[i+1].is("stats", "count", "sort", "top", "uniq", "fields", "keep", "delete", "rename",
+				"limit", "head", "first", "last", "filter", "math", "extract", "format")
+			if !isPlainPipe {
 				return false
 			}
 		}
@@ -71,14 +89,17 @@ func hasOnlyPlainPipes(list []token) bool {
 	return true
 }
 
-// bloomPrefilter returns a prefilter that the bloom filters can answer, and that passes every row in which the widened
-// filter finds the text. It returns "" if the text has no whole Latin word.
+// bloomPrefilter returns a cheap filter that the bloom filters can answer. It passes every row in which a
+// case-insensitive search would find text. prefix means that text may be only the beginning of a word. The result is ""
+// if text has no whole Latin word.
 func bloomPrefilter(text string, prefix bool) string {
+	// The Kelvin sign and the long s match k and s when case is ignored, which a word lookup would miss.
 	if strings.ContainsAny(text, kelvin+longS) {
 		return ""
 	}
 	words := strings.FieldsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf || !isWordRune(r) })
-	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) { // the first word may be the end of a longer one
+	// Text with Chinese characters matches as a substring, so its first word may be the end of a longer one.
+	if len(words) > 0 && hasHan(text) && isASCIIWordByte(text[0]) {
 		words = words[1:]
 	}
 	// Likewise, the last word may be only the beginning of a longer one.
@@ -89,16 +110,21 @@ func bloomPrefilter(text string, prefix bool) string {
 	for _, word := range words {
 		// A row has the word either as a hash in WordsField, or in lower case, upper case or capitalised (see
 		// words.go). Words without letters are skipped.
-		if lower, upper := strings.ToLower(word),
-			strings.ToUpper(word); lower != upper && len(lookups) < indexedWordsMax {
-			lookups = append(lookups, fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField,
-				appendHash(nil, wordHash([]byte(word))), lower, upper, upper[:1]+lower[1:]))
+		lower, upper := strings.ToLower(word), strings.ToUpper(word)
+		hasLetters := lower != upper
+		if hasLetters && len(lookups) < indexedWordsMax {
+			hash := appendHash(nil, wordHash([]byte(word)))
+			capitalised := upper[:1] + lower[1:]
+			lookups = append(lookups,
+				fmt.Sprintf(`(%s:"%s" or contains_any(%q,%q,%q))`, WordsField, hash, lower, upper, capitalised))
 		}
 	}
 	if len(lookups) == 0 {
 		return ""
 	}
-	// A row passes if its stream has no word lists, if it is marked for scanning, or if it has all the words.
+	// A row passes in three cases. Its log stream has no word lists, because an earlier release wrote it, which shows
+	// in a PartField that is not PartBytes long. Or its WordsField holds scanMarker, which replaces the list in a row
+	// that must always be scanned. Or it has all the words.
 	return fmt.Sprintf(`(!%s:len_range(%d,%[2]d) or %s:"%s" or %s)`, PartField, PartBytes, WordsField, scanMarker,
 		strings.Join(lookups, " "))
 }

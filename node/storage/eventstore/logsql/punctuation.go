@@ -7,13 +7,17 @@ import (
 )
 
 // normalizePunctuation replaces the full-width punctuation of a Chinese keyboard with that of LogsQL. Quoted text is
-// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes.
+// left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes. The returned rewriter holds the
+// result.
 func normalizePunctuation(src string) *rewriter {
-	rw := &rewriter{src: src, tok: tokenize(src)}
+	rw := &rewriter{src: src, tokens: tokenize(src)}
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
-	for rw.pos < len(rw.tok) {
+	for rw.pos < len(rw.tokens) {
 		t := rw.current()
-		if rw.rewriteCurlyQuotes() || openLists == 0 && rw.quoteSentence() {
+		if rw.rewriteCurlyQuotes() {
+			continue
+		}
+		if openLists == 0 && rw.quoteSentence() {
 			continue
 		}
 		ascii := t.text
@@ -21,28 +25,41 @@ func normalizePunctuation(src string) *rewriter {
 			// The full-width forms have the same order as their ASCII counterparts.
 			ascii = string(r - '！' + '!')
 		} else if i := strings.Index("。【】、", ascii); i >= 0 {
-			// Each of the four Chinese characters takes three bytes in UTF-8.
+			// These four characters map to the ASCII characters at the same positions below. i is a byte offset, and
+			// each of them takes three bytes in UTF-8.
 			ascii = ".[],"[i/3 : i/3+1]
 		}
-		switch {
 		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
 		// or is attached to a function name.
-		case ascii == "[", ascii == "(" && rw.afterRangeName(0):
+		switch ascii {
+		case "[":
 			openLists++
-		case ascii == "(" &&
-			(openLists > 0 ||
-				rw.pos > 0 && !t.spaceBefore && rw.peek(-1).isWord() && !rw.peek(-1).is("not", "and", "or")):
-			openLists++
-		case (ascii == ")" || ascii == "]") && openLists > 0:
-			openLists--
+		case "(":
+			if rw.afterRangeName(0) || openLists > 0 || rw.attachedToFunctionName() {
+				openLists++
+			}
+		case ")", "]":
+			if openLists > 0 {
+				openLists--
+			}
 		}
 		if ascii != t.text {
 			rw.replace(t.start, t.end, ascii)
 		}
 		rw.pos++
 	}
+	// Copy the rest of the source to the output.
 	rw.replace(len(src), len(src), "")
 	return rw
+}
+
+// attachedToFunctionName reports whether the current token directly follows a word other than a logical operator.
+func (r *rewriter) attachedToFunctionName() bool {
+	if r.pos == 0 || r.current().spaceBefore {
+		return false
+	}
+	previous := r.peek(-1)
+	return previous.isWord() && !previous.is("not", "and", "or")
 }
 
 // rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
@@ -53,8 +70,8 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 		if !strings.Contains(pair, open.text) {
 			continue
 		}
-		for i := r.pos + 1; i < len(r.tok); i++ {
-			if t := r.tok[i]; strings.Contains(pair, t.text) {
+		for i := r.pos + 1; i < len(r.tokens); i++ {
+			if t := r.tokens[i]; strings.Contains(pair, t.text) {
 				r.replace(open.start, t.end, strconv.Quote(r.src[open.end:t.start]))
 				r.pos = i + 1
 				return true
@@ -69,52 +86,76 @@ func (r *rewriter) rewriteCurlyQuotes() bool {
 func (r *rewriter) quoteSentence() bool {
 	first := r.current()
 	atTermStart := r.pos == 0 || first.spaceBefore || !r.peek(-1).isWord()
-	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It cannot
-	// begin a range.
-	if !first.isWord() && (!atTermStart || !first.isProsePunctuation() && !r.atProseParenthesis()) || r.opensRange(0) ||
-		r.opensRange(1) {
+	// A sentence begins with a word, or with prose punctuation that is not attached to a preceding word. It is not a
+	// sentence if its first or second token is the opening bracket of a range.
+	beginsSentence := first.isWord()
+	if !beginsSentence && atTermStart {
+		beginsSentence = first.isProsePunctuation() || r.atProseParenthesis()
+	}
+	if !beginsSentence || r.opensRange(0) || r.opensRange(1) {
 		return false
 	}
-	end := r.pos
-	openParens := 0
-	hasPunctuation := false
-	isProse := false
-scan:
-	// Scan up to the next space or LogsQL operator. The text is quoted only if it has Chinese punctuation and reads as
-	// prose.
-	for ; end < len(r.tok) && (end == r.pos || !r.tok[end].spaceBefore); end++ {
-		switch t := r.tok[end]; {
-		case t.isWord() || t.is(".", "-", "/"):
-			isProse = isProse || hasHan(t.text)
-			continue
-		case t.is("（") && (isProse || end == r.pos):
-			openParens++
-		case t.is("）") && openParens > 0:
-			openParens--
-		case t.isProsePunctuation():
-			// between Latin words these may be meant as LogsQL punctuation
-			isProse = isProse || end == r.pos || !t.is("，", "。", "、", "；")
-		// A full-width colon or exclamation mark continues prose. Any other token ends the sentence.
-		case !isProse || !t.is("：", "！"):
-			break scan
-		}
-		hasPunctuation = true
-	}
-	if !hasPunctuation || !isProse {
+	end, isSentence := r.scanSentence()
+	if !isSentence {
 		return false
 	}
-	stop := r.tok[end-1].end
+	stop := r.tokens[end-1].end
 	r.replace(first.start, stop, strconv.Quote(r.src[first.start:stop]))
 	r.pos = end
 	return true
+}
+
+// scanSentence scans from the current token up to the next space or LogsQL operator. It returns the index of the first
+// token after the scanned text. isSentence reports whether that text has Chinese punctuation and is prose. A Chinese
+// character shows that it is prose, and so does punctuation that cannot be meant as LogsQL.
+func (r *rewriter) scanSentence() (end int, isSentence bool) {
+	openParens := 0
+	hasPunctuation := false
+	isProse := false
+	for end = r.pos; end < len(r.tokens); end++ {
+		t := r.tokens[end]
+		isFirst := end == r.pos
+		if !isFirst && t.spaceBefore {
+			break
+		}
+		switch {
+		case t.isWord() || t.is(".", "-", "/"):
+			isProse = isProse || hasHan(t.text)
+		case t.is("（") && (isProse || isFirst):
+			hasPunctuation = true
+			openParens++
+		case t.is("）") && openParens > 0:
+			hasPunctuation = true
+			openParens--
+		case t.isProsePunctuation():
+			hasPunctuation = true
+			// Between Latin words these may be meant as LogsQL punctuation, so they do not prove that this is prose.
+			mayBeLogsQL := !isFirst && t.is("，", "。", "、", "；")
+			if !mayBeLogsQL {
+				isProse = true
+			}
+		case isProse && t.is("：", "！"): // within prose, these are not operators
+			hasPunctuation = true
+		default: // a LogsQL operator
+			return end, hasPunctuation && isProse
+		}
+	}
+	return end, hasPunctuation && isProse
 }
 
 // isProsePunctuation reports whether t is non-ASCII punctuation that is neither a quote nor the full-width form of an
 // operator.
 func (t token) isProsePunctuation() bool {
 	r, _ := utf8.DecodeRuneInString(t.text)
-	return t.is("，", "；", "？") ||
-		r >= utf8.RuneSelf && !t.isWord() && (r < '！' || r > '～') && !t.is("“", "”", "‘", "’", "「", "」")
+	if t.is("，", "；", "？") {
+		return true
+	}
+	if r < utf8.RuneSelf || t.isWord() {
+		return false
+	}
+	isFullWidthForm := r >= '！' && r <= '～'
+	isQuote := t.is("“", "”", "‘", "’", "「", "」")
+	return !isFullWidthForm && !isQuote
 }
 
 // atProseParenthesis reports whether the current token is a full-width bracket that belongs to the text and does not
@@ -138,6 +179,9 @@ func (r *rewriter) opensRange(n int) bool {
 
 // afterRangeName reports whether the n-th token from here follows the name of a range function, or "_time:".
 func (r *rewriter) afterRangeName(n int) bool {
-	return r.pos+n > 0 && r.peek(n-1).is("range", "day_range", "week_range") ||
-		r.pos+n > 1 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
+	tokensBefore := r.pos + n
+	if tokensBefore >= 1 && r.peek(n-1).is("range", "day_range", "week_range") {
+		return true
+	}
+	return tokensBefore >= 2 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
 }

@@ -26,9 +26,9 @@ type Error struct {
 func (e *Error) Error() string { return fmt.Sprintf("query, column %d: %s", e.Column, e.Reason) }
 
 // column converts a byte offset in s to a column, counted in characters from 1.
-func column(s string, at int) int { return utf8.RuneCountInString(s[:at]) + 1 }
+func column(s string, offset int) int { return utf8.RuneCountInString(s[:offset]) + 1 }
 
-// Query is a validated query, rewritten for the engine.
+// Query is a validated LogsQL query, rewritten for the storage engine (VictoriaLogs).
 type Query struct {
 	Text      string // the text to send to the engine
 	Piped     bool   // it has pipes, which compute something from the rows
@@ -40,29 +40,34 @@ type Query struct {
 	MatchesSubstring bool     // it matches substrings or compares order, which cannot work on encrypted values
 }
 
-// Parse validates a query and rewrites it for the engine. Relative times count from now. sealed is nil if the store
-// encrypts no values. The error is an *Error.
-func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
-	w, err := prepare(text, sealed)
+// Parse validates a query and rewrites it for the engine. Relative times count from now. encryptedTerms maps search
+// terms to their encrypted forms, and is nil if the store encrypts no values. The error is an *Error.
+func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
+	rw, err := prepare(text, encryptedTerms)
 	if err != nil {
 		return nil, err
 	}
+	// The rewriter has stopped after the filter, so its current token is the first pipe, if there is one. addChinaZone
+	// gives times without a zone the offset UTC+8.
 	q := &Query{
-		Text:             addChinaZone(w.out.String()),
-		Piped:            w.current().is("|"),
-		Selective:        w.selective,
-		FieldNames:       w.fieldNames,
-		MatchesSubstring: w.matchesSubstring,
+		Text:             addChinaZone(rw.out.String()),
+		Piped:            rw.current().is("|"),
+		Selective:        rw.selective,
+		FieldNames:       rw.fieldNames,
+		MatchesSubstring: rw.matchesSubstring,
 	}
-	q.ReadsOtherFields = w.hasBareWord ||
-		slices.ContainsFunc(w.tok, func(t token) bool {
+	// FieldNames covers only the fields that the filter names directly. A bare word is a search term without a field
+	// name. Pipes ("|") and a leading options(...) can refer to further fields, and the *_field filters compare a field
+	// with a second one.
+	q.ReadsOtherFields = rw.hasBareWord ||
+		slices.ContainsFunc(rw.tokens, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
 		})
 	parsed, err := logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
 	if err != nil {
-		return nil, w.locateError(q.Text, err)
+		return nil, rw.locateError(q.Text, err)
 	}
-	if err := checkTimeRanges(w.src, now); err != nil {
+	if err := checkTimeRanges(rw.src, now); err != nil {
 		return nil, err
 	}
 	q.From, q.To = parsed.GetFilterTimeRange()
@@ -70,33 +75,38 @@ func Parse(text string, now time.Time, sealed Sealed) (*Query, error) {
 }
 
 // prepare rewrites a query. An empty query matches everything.
-func prepare(text string, sealed Sealed) (*rewriter, error) {
+func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 	switch {
 	case len(text) > textMax:
-		return nil, &Error{1, fmt.Sprintf("longer than %d bytes", textMax)}
+		return nil, &Error{Column: 1, Reason: fmt.Sprintf("longer than %d bytes", textMax)}
 	case !utf8.ValidString(text):
-		return nil, &Error{1, "not UTF-8"}
+		return nil, &Error{Column: 1, Reason: "not UTF-8"}
 	case strings.TrimSpace(text) == "":
 		text = "*"
 	}
-	w := rewrite(text, false, sealed)
-	if w.syntaxErr != nil {
-		return nil, w.syntaxErr
+	rw := rewrite(text, false /* splitTimes */, encryptedTerms)
+	if rw.syntaxErr != nil {
+		return nil, rw.syntaxErr
 	}
-	return w, nil
+	return rw, nil
 }
 
 // locateError converts an error of the engine's parser into an *Error with a column. It finds the column from the
 // parser's message, which quotes up to 50 bytes of the text read last.
 func (r *rewriter) locateError(text string, err error) error {
-	if text != r.src { // the message must not quote text that the rewriting added
+	// The query was rewritten. Report the error of the original query if it has one too, so that the message does not
+	// quote text that the rewriting added.
+	if text != r.src {
 		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
 			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
 		}
 	}
+	// The message ends in "; context: [TEXT]", which may be followed by "; tail: [...]". If it has several contexts,
+	// the last one is used.
 	reason := err.Error()
 	message, rest, found := strings.Cut(reason, "; context: [")
 	lastRead := strings.TrimSuffix(rest, "]")
+	// Take lastRead from the last context instead of the first, and cut off the tail.
 	if i := strings.LastIndex(reason, "context: ["); found && i >= 0 {
 		lastRead = reason[i+len("context: ["):]
 		if tail := strings.Index(lastRead, "]; tail: ["); tail >= 0 {
@@ -104,20 +114,22 @@ func (r *rewriter) locateError(text string, err error) error {
 		}
 		lastRead = strings.TrimSuffix(lastRead, "]")
 	}
-	at := len(lastRead)
+	// The parser stopped at the end of lastRead. Find the offset of that point in text.
+	stopOffset := len(lastRead)
 	if i := strings.Index(text, lastRead); i > 0 {
-		at += i
+		stopOffset += i
 	}
 	for _, t := range tokenize(text) { // the offending token is the last one that the parser read
-		if t.end >= at {
-			at = t.start
+		if t.end >= stopOffset {
+			stopOffset = t.start
 			break
 		}
 	}
-	if before, _, long := strings.Cut(message, "; see https://"); long {
+	if before, _, hasLink := strings.Cut(message, "; see https://"); hasLink {
 		message = before
 	}
-	return &Error{column(r.src, r.sourceOffset(min(at, len(text)))), message}
+	sourceOffset := r.sourceOffset(min(stopOffset, len(text)))
+	return &Error{Column: column(r.src, sourceOffset), Reason: message}
 }
 
 // Filter evaluates a query against events in memory.
@@ -134,25 +146,27 @@ var errPiped = errors.New("a filter is wanted here, without \"|\"")
 
 // ParseFilter parses a query without pipes. Relative times count from now. The error is an *Error.
 func ParseFilter(text string, now time.Time) (*Filter, error) {
-	w, err := prepare(text, nil)
+	rw, err := prepare(text, nil)
 	if err != nil {
 		return nil, err
 	}
-	if pipe := w.current(); pipe.is("|") {
-		return nil, &Error{column(w.src, pipe.start), errPiped.Error()}
+	if pipe := rw.current(); pipe.is("|") {
+		return nil, &Error{Column: column(rw.src, pipe.start), Reason: errPiped.Error()}
 	}
-	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(w.out.String()), now.UnixNano())
+	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(rw.out.String()), now.UnixNano())
 	if err != nil {
-		return nil, w.locateError(w.out.String(), err)
+		return nil, rw.locateError(rw.out.String(), err)
 	}
-	if err := checkTimeRanges(w.src, now); err != nil {
+	if err := checkTimeRanges(rw.src, now); err != nil {
 		return nil, err
 	}
-	out := &Filter{source: text, filter: f, hasTime: w.hasTimeFilter, id: w.requiredEventID()}
+	out := &Filter{source: text, filter: f, hasTime: rw.hasTimeFilter, id: rw.requiredEventID()}
 	// Rewrite again, this time with the top-level time filters split off.
-	if split := rewrite(w.src, true, nil); !w.hasTopLevelOr && split.timeFilters != "" {
-		// In the engine the time is not a column, so words never match it. In memory it is one, so the time condition
-		// is evaluated separately.
+	split := rewrite(rw.src, true /* splitTimes */, nil)
+	if !rw.hasTopLevelOr && split.timeFilters != "" {
+		// In the engine, the time is not a column, so a search for a word never matches the time. In a row in memory,
+		// the time is a column like any other. To get the same results, the time condition is evaluated separately, and
+		// the rest of the filter does not see the time.
 		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
 		if err == nil {
 			out.timeFilter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
@@ -167,13 +181,14 @@ func (f *Filter) String() string { return f.source }
 // MatchesAll reports whether the filter matches every event.
 func (f *Filter) MatchesAll() bool { return f.timeFilter == nil && f.filter.String() == "*" }
 
-// ID returns the event.id that every match must have, or "" if there is none. Readers use it to skip data that cannot
-// contain that event.
+// ID returns the event.id that every match must have, or "" if the filter requires no particular ID. Readers use it to
+// skip data that cannot contain that event.
 func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.
 func (f *Filter) Match(r *Row) bool {
-	// r.fields[0] is _time. filter sees that field only if it contains the time condition itself.
+	// r.fields[0] is _time. f.filter is given that field only if it has a time condition that could not be split off
+	// into f.timeFilter.
 	if f.timeFilter == nil && f.hasTime {
 		return f.filter.MatchRow(r.fields)
 	}

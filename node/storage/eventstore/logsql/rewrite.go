@@ -11,11 +11,15 @@ import (
 // depthMax is the maximum nesting depth of brackets.
 const depthMax = 100
 
-// rewriter walks the filters of a query as the engine's parser does, and rewrites them. It copies any text that it does
-// not understand, and leaves the error to that parser.
+// rewriter translates a user's LogsQL query into the query that is sent to the storage engine. It walks the filters as
+// the engine's parser does. It copies any text that it does not understand, and leaves it to the engine's parser to
+// report the error.
+//
+// pos is the index of the current token. The loops over filters skip one token whenever a step has consumed none, so
+// that they always end.
 type rewriter struct {
 	src              string
-	tok              []token
+	tokens           []token
 	pos              int
 	out              strings.Builder
 	copied           int    // bytes of src already written to out
@@ -27,7 +31,7 @@ type rewriter struct {
 	timeFilters      string // the time filters removed by splitTimes
 	hasTimeFilter    bool   // the query has a time filter
 	selective        bool   // the query has a filter other than time and "*"
-	sealed           Sealed // nil if the store encrypts no values
+	encryptedTerms   Sealed // finds the encrypted forms of search terms; nil if the store encrypts no values
 	fieldName        string // field of the current filter; "" for any field
 	fieldNames       []string
 	matchesSubstring bool // a filter matches part of a value, or compares order
@@ -35,24 +39,27 @@ type rewriter struct {
 	syntaxErr        *Error
 }
 
-// edit records that, from an offset in the source on, the output is shifted by that many bytes.
-type edit struct{ source, shift int }
+// edit records one replacement. Text from sourceOffset on appears shift bytes later in the output than in the source.
+type edit struct{ sourceOffset, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
-func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
-	r := &rewriter{src: src, tok: tokenize(src), splitTimes: splitTimes, sealed: sealed}
+func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
+	r := &rewriter{src: src, tokens: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
+	// Skip the query's leading options(...) clause, if it has one.
 	if r.current().is("options") && r.peek(1).is("(") {
 		r.pos++
 		r.skipBrackets()
 	}
-	for r.pos < len(r.tok) && !r.current().is("|", ";") {
-		before := r.pos
-		operator := r.atOperator()
-		r.hasTopLevelOr = r.hasTopLevelOr || operator && r.current().is("or")
-		if !operator && !r.current().is(")") {
-			r.rewriteFilter(false)
+	for r.pos < len(r.tokens) && !r.current().is("|", ";") {
+		posBefore := r.pos
+		isOperator := r.atOperator()
+		if isOperator && r.current().is("or") {
+			r.hasTopLevelOr = true
 		}
-		if r.pos == before {
+		if !isOperator && !r.current().is(")") {
+			r.rewriteFilter(false /* named */)
+		}
+		if r.pos == posBefore {
 			r.pos++
 		}
 	}
@@ -63,21 +70,23 @@ func rewrite(src string, splitTimes bool, sealed Sealed) *rewriter {
 
 // peek returns the token n places from the current one, or an empty token past the end.
 func (r *rewriter) peek(n int) token {
-	if r.pos+n < len(r.tok) {
-		return r.tok[r.pos+n]
+	if r.pos+n < len(r.tokens) {
+		return r.tokens[r.pos+n]
 	}
 	return token{start: len(r.src), end: len(r.src), spaceBefore: true}
 }
 
 func (r *rewriter) current() token { return r.peek(0) }
 
-// atOperator reports whether the next token joins two filters. "and" and "or" can also begin a name, as in or.code:5.
+// atOperator reports whether the current token is an "and" or "or" that joins two filters. Where a filter is expected,
+// these words can instead begin a field name, as in or.code:5.
 func (r *rewriter) atOperator() bool {
 	if !r.current().is("and", "or") {
 		return false
 	}
 	after := r.peek(1)
-	beginsName := after.is(":") || !after.spaceBefore && after.is("+", "-", "/", ".", "$")
+	continuesName := !after.spaceBefore && after.is("+", "-", "/", ".", "$")
+	beginsName := after.is(":") || continuesName
 	expectsFilter := r.pos == 0 || r.peek(-1).is("(", "and", "or")
 	return !beginsName || !expectsFilter
 }
@@ -94,7 +103,7 @@ func (r *rewriter) replace(start, end int, text string) {
 func (r *rewriter) sourceOffset(at int) int {
 	shift := 0
 	for _, e := range r.edits {
-		if at < e.source+e.shift {
+		if at < e.sourceOffset+e.shift {
 			break
 		}
 		shift = e.shift
@@ -104,13 +113,13 @@ func (r *rewriter) sourceOffset(at int) int {
 
 // skipBrackets skips a pair of brackets and their content.
 func (r *rewriter) skipBrackets() {
-	open := 0
-	for ; r.pos < len(r.tok); r.pos++ {
+	openBrackets := 0
+	for ; r.pos < len(r.tokens); r.pos++ {
 		if r.current().is("(", "[", "{") {
-			open++
+			openBrackets++
 		} else if r.current().is(")", "]", "}") {
-			open--
-			if open <= 0 {
+			openBrackets--
+			if openBrackets <= 0 {
 				r.pos++
 				return
 			}
@@ -126,7 +135,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 			Column: column(r.src, r.current().start),
 			Reason: fmt.Sprintf("brackets within more than %d brackets", depthMax),
 		}
-		r.pos = len(r.tok)
+		r.pos = len(r.tokens)
 		return
 	}
 	defer func() { r.depth-- }()
@@ -135,24 +144,25 @@ func (r *rewriter) rewriteFilter(named bool) {
 	case first.is("not", "!", "-"):
 		r.pos++
 		r.rewriteFilter(named)
+	// A filter in braces selects log streams, and is copied unchanged.
 	case first.is("{"):
 		r.skipBrackets()
 		r.selective = true
 	case first.is("("):
 		r.pos++
-		for r.pos < len(r.tok) && !r.current().is(")") {
-			before := r.pos
+		for r.pos < len(r.tokens) && !r.current().is(")") {
+			posBefore := r.pos
 			if !r.atOperator() {
 				r.rewriteFilter(named)
 			}
-			if r.pos == before {
+			if r.pos == posBefore {
 				r.pos++
 			}
 		}
 		r.pos++
 	case named && (r.fieldName != "" || !r.atFieldName()):
-		// The field is known, so a value follows. The exception is an empty field name, after which the engine accepts
-		// another name.
+		// The field is known, so a value follows. There is one exception: if the name before the colon was empty, the
+		// engine accepts another field name here.
 		r.rewriteValue()
 	default:
 		r.rewriteFieldOrWord(first)
@@ -162,7 +172,7 @@ func (r *rewriter) rewriteFilter(named bool) {
 // atFieldName reports whether a name and a colon come next.
 func (r *rewriter) atFieldName() bool {
 	start := r.pos
-	r.readCompound(true)
+	r.readCompound(true /* isFieldName */)
 	found := r.pos > start && r.current().is(":")
 	r.pos = start
 	return found
@@ -170,23 +180,25 @@ func (r *rewriter) atFieldName() bool {
 
 // rewriteFieldOrWord rewrites a filter that has no field yet: it either begins with a field name, or is a bare word.
 func (r *rewriter) rewriteFieldOrWord(first token) {
-	begin := r.pos
-	text := r.readCompound(true)
-	star := r.current().is("*") && (text == "" || !r.current().spaceBefore)
-	if star {
+	firstPos := r.pos
+	text := r.readCompound(true /* isFieldName */)
+	// A "*" may stand alone, or directly follow the text.
+	hasWildcard := r.current().is("*") && (text == "" || !r.current().spaceBefore)
+	if hasWildcard {
 		r.pos++
 	}
-	if r.current().is(":") && r.pos > begin {
+	if r.current().is(":") && r.pos > firstPos {
 		r.pos++
-		if star {
+		if hasWildcard {
 			text += "*"
 		}
 		r.rewriteField(text, first.start)
 		return
 	}
-	r.pos = begin
-	// a bare "*" matches everything
-	if star && text == "" && (r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")) {
+	// No colon follows, so the text was not a field name. Go back and read it as a value.
+	r.pos = firstPos
+	nextTokenEndsFilter := r.peek(1).spaceBefore || r.peek(1).is(")", "|", ";", "")
+	if hasWildcard && text == "" && nextTokenEndsFilter { // a bare "*" matches everything
 		r.pos++
 		return
 	}
@@ -204,15 +216,20 @@ func (r *rewriter) readCompound(isFieldName bool) string {
 		r.pos++
 		return r.peek(-1).value()
 	}
-	begin := r.pos
-	for r.pos < len(r.tok) && (r.pos == begin || !r.current().spaceBefore) &&
-		(r.current().isWord() || r.current().is("+", "-", "/", ".", "$") || !isFieldName && r.current().is(":")) {
-		r.pos++
+	firstPos := r.pos
+	for ; r.pos < len(r.tokens); r.pos++ {
+		t := r.current()
+		afterSpace := r.pos > firstPos && t.spaceBefore
+		isInnerColon := !isFieldName && t.is(":")
+		belongs := t.isWord() || t.is("+", "-", "/", ".", "$") || isInnerColon
+		if afterSpace || !belongs {
+			break
+		}
 	}
-	if r.pos == begin {
+	if r.pos == firstPos {
 		return ""
 	}
-	return r.src[r.tok[begin].start:r.tok[r.pos-1].end]
+	return r.src[r.tokens[firstPos].start:r.tokens[r.pos-1].end]
 }
 
 // rewriteValue rewrites the condition on a field.
@@ -220,13 +237,12 @@ func (r *rewriter) rewriteValue() {
 	start, operator := r.current().start, ""
 	switch t := r.current(); {
 	case t.is("(", "{"):
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 		return
-	case t.is("[", "*"):
-		if t.is("[") {
-			r.skipBrackets()
-			return
-		}
+	case t.is("["):
+		r.skipBrackets()
+		return
+	case t.is("*"):
 		r.pos++
 		if r.current().spaceBefore || r.current().is(")", "|", ";", "") {
 			return
@@ -240,13 +256,13 @@ func (r *rewriter) rewriteValue() {
 			r.pos++
 		}
 	}
-	before := r.pos
-	text := r.readCompound(false)
-	if r.pos == before {
+	posBefore := r.pos
+	text := r.readCompound(false /* isFieldName */)
+	if r.pos == posBefore {
 		return
 	}
 	switch {
-	case r.current().is("(", "[") && !r.current().spaceBefore && r.peek(-1).isWord(): // a function
+	case r.current().is("(", "[") && !r.current().spaceBefore && r.peek(-1).isWord(): // a function call, as in in(a, b)
 		if r.peek(-1).is("in", "contains_any") {
 			r.rewriteValueList()
 			return
@@ -257,6 +273,7 @@ func (r *rewriter) rewriteValue() {
 		r.matchesSubstring = true
 		r.pos++
 	case operator == "" || operator == "=" || operator == "!=":
+		// A whole value is compared, so the filter must also cover the encrypted forms in which it may be stored.
 		r.addEncryptedAlternatives(start, operator, text)
 	default:
 		r.matchesSubstring = true
@@ -266,15 +283,16 @@ func (r *rewriter) rewriteValue() {
 // rewriteField rewrites a filter on a named field, translating our field names to the engine's. start is the offset of
 // the name.
 func (r *rewriter) rewriteField(name string, start int) {
-	outer := r.fieldName
+	outerFieldName := r.fieldName
 	r.fieldName, r.fieldNames = name, append(r.fieldNames, name)
-	defer func() { r.fieldName = outer }()
+	defer func() { r.fieldName = outerFieldName }()
 	value := r.current()
 	if name != "_time" {
 		r.selective = r.selective || !value.is("*")
 	}
-	standardName, _ := event.Lookup(name)
-	_, isList := standardName.Type()
+	// The dictionary of standard fields indicates whether the field holds a list.
+	dictionaryName, _ := event.Lookup(name)
+	_, isList := dictionaryName.Type()
 	switch {
 	case name == "_time":
 		r.hasTimeFilter = true
@@ -286,7 +304,7 @@ func (r *rewriter) rewriteField(name string, start int) {
 		}
 	case name == "message":
 		r.replace(start, value.start, "_msg:")
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 	case name == "event.id":
 		r.rewriteEventID(start)
 	case name == "event.severity":
@@ -294,22 +312,23 @@ func (r *rewriter) rewriteField(name string, start int) {
 	case isList && value.is("=", "in"):
 		r.rewriteListFilter()
 	default:
-		r.rewriteFilter(true)
+		r.rewriteFilter(true /* named */)
 	}
 }
 
 // skipTimeRange skips the value of a time filter. The brackets of a range need not match, as in [a, b).
 func (r *rewriter) skipTimeRange() {
-	// A time is never encrypted and is no substring match, so both settings are restored afterwards.
-	sealed := r.sealed
+	// rewriteValue is used below only to skip the value. A time is never encrypted, so encrypted forms are not looked
+	// up. Comparing times must not count as a substring match, so that flag is restored afterwards.
+	encryptedTerms := r.encryptedTerms
 	matchesSubstring := r.matchesSubstring
-	r.sealed = nil
+	r.encryptedTerms = nil
 	defer func() {
-		r.sealed = sealed
+		r.encryptedTerms = encryptedTerms
 		r.matchesSubstring = matchesSubstring
 	}()
 	if r.current().is("[", "(") {
-		for r.pos < len(r.tok) && !r.current().is("]", ")") {
+		for r.pos < len(r.tokens) && !r.current().is("]", ")") {
 			r.pos++
 		}
 		r.pos++
@@ -318,27 +337,27 @@ func (r *rewriter) skipTimeRange() {
 	}
 	if r.current().is("offset") {
 		r.pos++
-		r.readCompound(false)
+		r.readCompound(false /* isFieldName */)
 	}
 }
 
 // rewriteEventID rewrites a filter on the event.id that users see. An alert stores its ID in a column; any other
 // event's ID consists of its node and sequence number.
 func (r *rewriter) rewriteEventID(start int) {
-	begin := r.pos
+	firstPos := r.pos
 	if r.current().is("=") {
 		r.pos++
 	}
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	slash := strings.LastIndexByte(text, '/')
 	n, err := strconv.ParseUint(text[slash+1:], 10, 64)
 	// Text that does not have the form node/sequence is an alert's ID.
 	if slash < 1 || err != nil {
-		if r.depth == 1 && begin > 0 {
+		if r.depth == 1 { // outside all brackets and negations
 			r.requiredID = text
 		}
-		r.pos = begin
-		r.rewriteFilter(true)
+		r.pos = firstPos
+		r.rewriteFilter(true /* named */)
 		return
 	}
 	r.replace(start, r.peek(-1).end, fmt.Sprintf("(%s:=%q event.sequence:=%d)", event.Node, text[:slash], n))
@@ -354,8 +373,8 @@ func (r *rewriter) requiredEventID() string {
 
 // parseSeverity returns the severity with the given Chinese or English name.
 func parseSeverity(word string) (event.Severity, bool) {
-	// Each row holds a Chinese and an English name, in order of severity from 1. The third slot is unused.
-	for i, names := range [...][3]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
+	// Each row holds a Chinese and an English name, in order of severity from 1.
+	for i, names := range [...][2]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
 		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
 			return event.Severity(i + 1), true
 		}
@@ -365,9 +384,9 @@ func parseSeverity(word string) (event.Severity, bool) {
 
 // rewriteSeverity rewrites a filter on event.severity, replacing severity names with numbers.
 func (r *rewriter) rewriteSeverity() {
-	begin := r.pos
-	r.rewriteFilter(true)
-	for _, t := range r.tok[begin:min(r.pos, len(r.tok))] {
+	firstPos := r.pos
+	r.rewriteFilter(true /* named */)
+	for _, t := range r.tokens[firstPos:min(r.pos, len(r.tokens))] {
 		if severity, ok := parseSeverity(t.value()); ok {
 			r.replace(t.start, t.end, strconv.Itoa(int(severity)))
 		}
@@ -384,8 +403,9 @@ func (r *rewriter) rewriteListFilter() {
 		r.rewriteValueList()
 		return
 	}
-	text := r.readCompound(false)
-	if r.current().is("*") && !r.current().spaceBefore || text == "" { // a prefix match keeps the engine's own meaning
+	text := r.readCompound(false /* isFieldName */)
+	isPrefixMatch := r.current().is("*") && !r.current().spaceBefore
+	if isPrefixMatch || text == "" { // leave a prefix match or an empty value to the engine, unchanged
 		r.matchesSubstring = true
 		r.pos++
 		return

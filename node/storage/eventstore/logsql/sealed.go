@@ -14,10 +14,10 @@ type Sealed interface {
 }
 
 func (r *rewriter) encryptedForms(text string) []string {
-	if r.sealed == nil {
+	if r.encryptedTerms == nil {
 		return nil
 	}
-	return r.sealed.Forms(r.fieldName, text)
+	return r.encryptedTerms.Forms(r.fieldName, text)
 }
 
 // addEncryptedAlternatives extends the condition between start and the current token so that it also covers each
@@ -31,6 +31,8 @@ func (r *rewriter) addEncryptedAlternatives(start int, operator, text string) {
 	if operator == "!=" {
 		or = " and "
 	}
+	// Put the condition and its alternatives in parentheses. Replacing an empty range inserts text, and peek(-1) is the
+	// last token consumed.
 	r.replace(start, start, "(")
 	end := r.peek(-1).end
 	var more strings.Builder
@@ -55,25 +57,29 @@ func (r *rewriter) rewriteValueList() {
 	first := r.pos + 1
 	r.skipBrackets()
 	last := r.pos - 1
-	if r.sealed == nil || last < first || !r.tok[last].is(")") {
+	if r.encryptedTerms == nil || last < first || !r.tokens[last].is(")") {
 		return
 	}
 	var more strings.Builder
+	// Each iteration reads one item, which ends at a comma and may consist of several tokens.
 	for i := first; i < last; i++ {
 		begin := i
-		for i < last && !r.tok[i].is(",") {
-			if r.tok[i].is("|", "(") || i > begin && r.tok[i].spaceBefore {
+		for i < last && !r.tokens[i].is(",") {
+			// A pipe, a bracket or a space within an item shows that this is a subquery.
+			hasInnerSpace := i > begin && r.tokens[i].spaceBefore
+			if r.tokens[i].is("|", "(") || hasInnerSpace {
 				return
 			}
 			i++
 		}
 		switch {
+		// The item is empty.
 		case i == begin:
 		case i == begin+1:
-			more.WriteString(r.encryptedListItems(r.tok[begin].value()))
+			more.WriteString(r.encryptedListItems(r.tokens[begin].value()))
 		default:
-			more.WriteString(r.encryptedListItems(r.src[r.tok[begin].start:r.tok[i-1].end]))
+			more.WriteString(r.encryptedListItems(r.src[r.tokens[begin].start:r.tokens[i-1].end]))
 		}
 	}
-	r.replace(r.tok[last].start, r.tok[last].start, more.String())
+	r.replace(r.tokens[last].start, r.tokens[last].start, more.String())
 }

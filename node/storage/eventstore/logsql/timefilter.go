@@ -17,7 +17,11 @@ var timeWithoutZone = regexp.MustCompile(`^(19|2\d)\d\d(-\d\d(-\d\d(T\d\d(:\d\d(
 // span is a part of a query, in bytes.
 type span struct{ start, end int }
 
-// timeFilter is a filter on _time, before or after a pipe.
+// timeFilter is a filter on the field _time, anywhere in a LogsQL query. Examples are _time:5m, _time:[2026-01-01,
+// 2026-02-01) and _time:day_range[08:00, 18:00].
+//
+// start is the filter's byte offset. end and hasOffset are set only for a range in brackets. end is the position after
+// the closing bracket, and hasOffset reports whether the keyword "offset", which shifts the times, follows there.
 type timeFilter struct {
 	start       int
 	values      []span // one time or duration, or the two ends of a range
@@ -26,29 +30,32 @@ type timeFilter struct {
 	hasOffset   bool
 }
 
-// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the engine's parser reports.
+// findTimeFilters returns the filters on _time in a query. It skips malformed ones, which the parser of the storage
+// engine (VictoriaLogs) reports.
 func findTimeFilters(query string) []timeFilter {
 	if !strings.Contains(query, "_time") {
 		return nil
 	}
 	var filters []timeFilter
-	w := &rewriter{src: query, tok: tokenize(query)}
-	for w.pos < len(w.tok) {
-		name := w.current()
-		startsFilter := w.pos == 0 || name.spaceBefore || w.peek(-1).is("(", ")", "!", "-", "|")
-		w.pos++
-		if name.value() != "_time" || !startsFilter || !w.current().is(":") {
+	// The rewriter serves only as a cursor over the tokens here.
+	r := &rewriter{src: query, tokens: tokenize(query)}
+	for r.pos < len(r.tokens) {
+		name := r.current()
+		startsFilter := r.pos == 0 || name.spaceBefore || r.peek(-1).is("(", ")", "!", "-", "|")
+		r.pos++
+		if name.value() != "_time" || !startsFilter || !r.current().is(":") {
 			continue
 		}
-		w.pos++
-		if filter, ok := w.readTimeFilter(name.start); ok {
+		r.pos++
+		if filter, ok := r.readTimeFilter(name.start); ok {
 			filters = append(filters, filter)
 		}
 	}
 	return filters
 }
 
-// readTimeFilter reads the part of a filter that follows "_time:".
+// readTimeFilter reads the part of a filter that follows "_time:". start is the filter's byte offset. It returns false
+// if the filter is malformed.
 func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	filter := timeFilter{start: start, isRecurring: r.current().is("day_range", "week_range")}
 	if filter.isRecurring {
@@ -59,11 +66,11 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 	}
 	if !r.current().is("[", "(") {
 		filter.values = []span{r.readTimeValue()}
-		return filter, !filter.isRecurring
+		return filter, !filter.isRecurring // a day_range or week_range needs brackets
 	}
 	// Read the two ends of the range: the first is followed by a comma, and the second by a closing bracket.
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
-		r.pos++
+		r.pos++ // skip the opening bracket, or the comma
 		filter.values = append(filter.values, r.readTimeValue())
 		if !r.current().is(separators...) {
 			return filter, false
@@ -77,15 +84,16 @@ func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
 // readTimeValue returns the span of the next value, without its quotes.
 func (r *rewriter) readTimeValue() span {
 	first := r.current()
-	text := r.readCompound(false)
+	text := r.readCompound(false /* isFieldName */)
 	if first.isQuoted() && len(first.text) > 1 {
 		return span{first.start + 1, first.end - 1}
 	}
 	return span{first.start, first.start + len(text)}
 }
 
-// addChinaZone adds UTC+8 to each time filter that names no zone. The engine would use the zone of its machine, so that
-// the nodes of one search could mean different days.
+// addChinaZone adds UTC+8 to each time filter that names no zone. Otherwise each node's engine would use the zone of
+// its own machine, and one date could mean different periods on the nodes of one search. A day_range or week_range
+// takes its zone as an "offset" clause.
 func addChinaZone(query string) string {
 	var out strings.Builder
 	copied := 0
@@ -100,7 +108,8 @@ func addChinaZone(query string) string {
 		}
 		for _, value := range filter.values {
 			if !filter.isRecurring && timeWithoutZone.MatchString(query[value.start:value.end]) {
-				insert(value.end, time.Time{}.In(chinatime.Zone()).Format("-07:00"))
+				zoneSuffix := time.Time{}.In(chinatime.Zone()).Format("-07:00") // "+08:00"
+				insert(value.end, zoneSuffix)
 			}
 		}
 	}
@@ -116,6 +125,7 @@ func checkTimeRanges(query string, now time.Time) error {
 		}
 		start := query[filter.values[0].start:filter.values[0].end]
 		end := query[filter.values[1].start:filter.values[1].end]
+		// Let the engine's parser resolve the two ends to timestamps.
 		closedRange := addChinaZone(fmt.Sprintf("_time:[%q, %q]", start, end))
 		parsed, err := logstorage.ParseQueryAtTimestamp(closedRange, now.UnixNano())
 		if err != nil {

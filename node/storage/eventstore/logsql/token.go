@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// token is a lexical token of a query, split as the engine's lexer does.
+// token is a lexical token of a LogsQL query. Queries are split in the same way as by the storage engine, VictoriaLogs.
 type token struct {
 	text        string // as written
 	start, end  int
@@ -33,6 +33,7 @@ func (t token) isWord() bool {
 
 // value returns the text without quotes.
 func (t token) value() string {
+	// strconv.Unquote accepts only one character in single quotes, so such strings are decoded here.
 	if len(t.text) > 1 && t.text[0] == '\'' {
 		var b strings.Builder
 		for rest := t.text[1 : len(t.text)-1]; rest != ""; {
@@ -51,9 +52,15 @@ func (t token) value() string {
 	return t.text
 }
 
+// isWordRune reports whether r is a letter, a digit or an underscore.
 func isWordRune(r rune) bool {
-	return r == '_' || r < utf8.RuneSelf && (r >= '0' && r <= '9' || r|0x20 >= 'a' && r|0x20 <= 'z') ||
-		r >= utf8.RuneSelf && r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
+	if r < utf8.RuneSelf {
+		isDigit := r >= '0' && r <= '9'
+		isLower := r >= 'a' && r <= 'z'
+		isUpper := r >= 'A' && r <= 'Z'
+		return isLower || isUpper || isDigit || r == '_'
+	}
+	return r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
 // tokenize splits a query into tokens.
@@ -64,7 +71,8 @@ func tokenize(s string) []token {
 		r, size := utf8.DecodeRuneInString(s[i:])
 		switch {
 		case unicode.IsSpace(r):
-			space, i = true, i+size
+			space = true
+			i += size
 			continue
 		case r == '#': // a comment, to the end of the line
 			if n := strings.IndexByte(s[i:], '\n'); n >= 0 {
@@ -75,18 +83,22 @@ func tokenize(s string) []token {
 			continue
 		}
 		n := tokenLen(s[i:], r, size)
-		list = append(list, token{s[i : i+n], i, i + n, space})
-		space, i = false, i+n
+		list = append(list, token{text: s[i : i+n], start: i, end: i + n, spaceBefore: space})
+		space = false
+		i += n
 	}
 	return list
 }
 
 // tokenLen returns the length in bytes of the token at the start of s. r is the first rune of s, and size is its
-// length.
+// length. A token is a word, a quoted string, a two-character operator, or else a single character. A quote that starts
+// no valid string is a single character too.
 func tokenLen(s string, r rune, size int) int {
 	n := 0
-	for c, w := r, size; n < len(s) && isWordRune(c); c, w = utf8.DecodeRuneInString(s[n:]) {
-		n += w
+	next, nextSize := r, size
+	for n < len(s) && isWordRune(next) {
+		n += nextSize
+		next, nextSize = utf8.DecodeRuneInString(s[n:])
 	}
 	if n > 0 {
 		return n
@@ -108,7 +120,7 @@ func tokenLen(s string, r rune, size int) int {
 			rest = tail
 		}
 	case '=', '!':
-		if strings.HasPrefix(s[1:], "~") || r == '!' && strings.HasPrefix(s[1:], "=") {
+		if strings.HasPrefix(s, "=~") || strings.HasPrefix(s, "!~") || strings.HasPrefix(s, "!=") {
 			return 2
 		}
 	}

@@ -18,8 +18,11 @@ type Warning struct {
 // HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. lacks reports whether no stored record has a
-// field; it is nil if the query is for future records.
+// Warnings lists the unknown fields and narrow negations of a query. A narrow negation is a negated Chinese word or
+// network. Such a term is not widened to a substring or an address range, so it excludes only the exact word.
+//
+// lacks reports whether no stored record has a field. It is nil if the query is for future records; the fields are then
+// compared with the standard fields.
 func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 	var list []Warning
 	for _, name := range e.UnknownFields[:min(len(e.UnknownFields), warningsMax)] {
@@ -38,15 +41,15 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		list = append(list, w)
 	}
 	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
-		wide := substring(term)
+		widened := substring(term)
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
-			wide = "ipv4_range(" + strconv.Quote(term) + ")"
+			widened = "ipv4_range(" + strconv.Quote(term) + ")"
 		} else if ok {
-			wide = "ipv6_range(" + strconv.Quote(term) + ")"
+			widened = "ipv6_range(" + strconv.Quote(term) + ")"
 		}
 		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place",
-			term, wide)
-		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: wide, Text: text})
+			term, widened)
+		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: widened, Text: text})
 	}
 	return list
 }

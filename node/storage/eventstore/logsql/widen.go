@@ -11,8 +11,9 @@ import (
 	"fengsui/capture/event"
 )
 
-// maxPrefilterLetters is the number of letters of a word that are searched as a substring, in every combination of
-// cases, before a regular expression reads the row.
+// maxPrefilterLetters limits the letters in a case-insensitive prefilter. A prefilter is a fast substring search that
+// rules out most rows before a slow regular expression runs. It must list every upper- and lower-case spelling of its
+// letters, so each letter doubles its size.
 const maxPrefilterLetters = 3
 
 func hasHan(text string) bool {
@@ -34,28 +35,34 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// widenedFilter returns a filter for the additional matches of a search term, or "" if there are none.
+// widenedFilter returns a LogsQL filter for the matches of a search term that the word search of the storage engine,
+// VictoriaLogs, would miss. It returns "" if there are none. Examples are a word inside Chinese text, and the addresses
+// of a network.
+//
+// name is the field to search, and prefix means that text may be only the start of a word.
 func (e *expander) widenedFilter(name, text string, prefix bool) string {
 	if _, isNetwork := networkOf(text); isNetwork && !prefix {
-		return e.networkFilter(name, text, false)
+		return e.networkFilter(name, text, false /* wholeValue */)
 	}
 	filter := wordInTextFilter(name, text, prefix)
+	// For an IPv6 address in another spelling, also search for its canonical form.
 	if stored := storedIPv6(text); stored != "" && !prefix {
 		if filter != "" {
 			filter += " or "
 		}
-		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false))
+		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false /* prefix */))
 	}
 	return filter
 }
 
 // wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits
-// words only at spaces and punctuation, so it sees one word in 用户admin登录失败. Its substring filter is many times faster
-// than its regular expressions, and therefore comes first.
+// words only at spaces and punctuation, so it sees one word in 用户admin登录失败, and does not find "admin" there. The
+// returned filter uses a regular expression instead. A substring filter precedes it, because that is many times faster.
 func wordInTextFilter(name, text string, prefix bool) string {
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
 		return ""
 	}
+	// Only a search in all fields ignores case.
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
 	pattern := regexp.QuoteMeta(text)
 	prefilter := substring(text)
@@ -70,7 +77,9 @@ func wordInTextFilter(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			pattern += `(?:\W|$)` // not \b: the engine matches the rest after a literal prefix separately
+			// not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see
+			// the literal's last character
+			pattern += `(?:\W|$)`
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
@@ -87,10 +96,11 @@ func caseInsensitivePrefilter(text string) string {
 	// Choose the most selective piece of text with at most maxPrefilterLetters letters, and then list all its
 	// spellings.
 	var best []rune
-	score := 0
+	bestScore := 0
 	for i := range runes {
 		letters, size := 0, 0
-		for j := i; j < len(runes) && j < i+16; j++ {
+		const maxPieceRunes = 16
+		for j := i; j < len(runes) && j < i+maxPieceRunes; j++ {
 			if hasCase(runes[j]) {
 				letters++
 				if letters > maxPrefilterLetters {
@@ -98,25 +108,29 @@ func caseInsensitivePrefilter(text string) string {
 				}
 			}
 			size += len(string(runes[j]))
-			// Five bytes are selective enough. Beyond that, prefer fewer letters, because each spelling costs one pass.
-			if s := min(size, 5)*(maxPrefilterLetters+1) - letters; s > score {
+			// Score a piece by its length in bytes, up to five, which is selective enough. Among pieces of equal
+			// length, prefer fewer letters, because each spelling costs one pass over the data.
+			const selectiveBytes = 5
+			const byteWeight = maxPrefilterLetters + 1 // one more byte outweighs any number of letters
+			if score := min(size, selectiveBytes)*byteWeight - letters; score > bestScore {
 				best = runes[i : j+1]
-				score = s
+				bestScore = score
 			}
 		}
 	}
-	forms := []string{""}
+	spellings := []string{""}
 	for _, r := range best {
 		var longer []string
-		for _, f := range forms {
+		for _, f := range spellings {
 			longer = append(longer, f+string(unicode.ToLower(r)), f+string(unicode.ToUpper(r)))
 		}
-		forms = slices.Compact(longer)
+		// A rune without case yields the same spelling twice, so remove the duplicates.
+		spellings = slices.Compact(longer)
 	}
-	for i, f := range forms {
-		forms[i] = substring(f)
+	for i, f := range spellings {
+		spellings[i] = substring(f)
 	}
-	return "(" + strings.Join(forms, " or ") + ")"
+	return "(" + strings.Join(spellings, " or ") + ")"
 }
 
 func networkOf(text string) (netip.Prefix, bool) {
@@ -156,10 +170,16 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
 	}
 	n, _ := event.Lookup(name)
-	if _, list := n.Type(); !list && (wholeValue || !holdsText(name)) {
+	// The second result of Type reports whether the field is a list. A list is stored as one string, so its addresses
+	// are always inside text.
+	_, isList := n.Type()
+	matchInsideText := !wholeValue && holdsText(name)
+	if !isList && !matchInsideText {
 		return filter
 	}
 	if p.Addr().Is6() {
+		// The pattern for an IPv6 network inside text is large and slow to compile, so a query gets at most
+		// ipv6TextsMax of them. Further networks match only whole values.
 		e.ipv6Texts++
 		if e.ipv6Texts > ipv6TextsMax {
 			return filter
@@ -171,6 +191,8 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	var octets []string
 	literalPrefix := ""
 	for i, b := range p.Addr().As4() {
+		// freeBits is the number of host bits up to the end of this octet. The octet is fixed if there are none, and
+		// arbitrary if there are 8 or more. Otherwise, list its possible values.
 		switch freeBits := 8*(i+1) - p.Bits(); {
 		case freeBits <= 0:
 			octets = append(octets, strconv.Itoa(int(b)))
@@ -200,11 +222,13 @@ func NearestField(name string) string {
 	if n, ok := event.LookupAlias(name); ok {
 		return n.String()
 	}
-	if len(name) > 64 {
+	const maxNameBytes = 64
+	if len(name) > maxNameBytes {
 		return ""
 	}
+	// A name is close if at most a third of its bytes need to be edited.
 	best, minDistance := "", len(name)/3+1
-	for i := 1; i < event.Names(); i++ {
+	for i := 1; i < event.Names(); i++ { // the standard fields are numbered from 1
 		known := event.Name(i).String()
 		if d := editDistance(strings.ToLower(name), known); d < minDistance {
 			best, minDistance = known, d
@@ -223,10 +247,13 @@ func editDistance(a, b string) int {
 		diagonal := row[0]
 		row[0]++
 		for j := range len(b) {
+			substitution := diagonal
 			if a[i] != b[j] {
-				diagonal++
+				substitution++
 			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
+			insertion, deletion := row[j]+1, row[j+1]+1
+			diagonal = row[j+1]
+			row[j+1] = min(substitution, insertion, deletion)
 		}
 	}
 	return row[len(b)]

@@ -6,26 +6,32 @@ import (
 	"unicode/utf8"
 )
 
-// The engine's bloom filters index whole words, case-sensitively. A case-insensitive search can look up the lower-case,
-// upper-case and capitalised spellings. Each stored row lists its other words, those in mixed case or next to non-ASCII
-// text, in WordsField. The following constants are part of the on-disk format.
+// The storage engine, VictoriaLogs, indexes whole words in bloom filters, case-sensitively. A case-insensitive search
+// can look up the lower-case, upper-case and capitalised spellings of a word. Those lookups miss words in mixed case
+// and words next to non-ASCII text, so each stored row lists such words in the extra field WordsField.
+//
+// If a row's words cannot be listed, the row is marked instead. Every case-insensitive search must then scan its text.
+//
+// The following constants are part of the on-disk format.
 const (
 	// WordsField holds a hash of each such word.
 	WordsField = "_stream_words"
-	// PartField is a tag of every stream. It is PartBytes long in the streams whose rows have their words listed;
-	// earlier releases wrote a shorter one, or none.
+	// PartField is a field that every log stream has. Here only the length of its value matters, which serves as a
+	// format version. If the value is PartBytes long, the stream's rows have word lists. Earlier releases, which listed
+	// no words, wrote a shorter value or none.
 	PartField = "_stream_part"
 	PartBytes = 13
 
 	wordsMax = 128 // per row; a row with more is always scanned
 
-	// A hash is written as two of 4 096 Tangut letters. The engine treats them as a word, and a search for ordinary
-	// text in every field cannot match them.
+	// A hash is written as two letters of the Tangut script, out of the 4096 that begin at firstHashLetter. Each letter
+	// encodes hashBits bits. The engine treats the pair as a word, and a search for ordinary text in every field cannot
+	// match it.
 	firstHashLetter = 0x17000
 	hashBits        = 12
 	scanMarker      = string(rune(firstHashLetter)) // replaces the list in a row that must be scanned
 
-	// Case-insensitive regular expressions match these two characters as k and s.
+	// kelvin is the Kelvin sign, and longS is the long s. Case-insensitive regular expressions match them as k and s.
 	kelvin, longS = "\u212a", "\u017f"
 )
 
@@ -49,50 +55,56 @@ const (
 	notASCII
 )
 
-// byteKinds maps each byte to its character classes. It is read-only.
-var byteKinds = func() (kinds [256]uint8) {
-	for c := range kinds {
+// byteClasses maps each byte to its character classes. It is read-only.
+var byteClasses = func() (classes [256]uint8) {
+	for c := range classes {
 		switch {
 		case c >= utf8.RuneSelf:
-			kinds[c] = notASCII
+			classes[c] = notASCII
 		case c >= 'a' && c <= 'z':
-			kinds[c] = inWord | lowerCase
+			classes[c] = inWord | lowerCase
 		case c >= 'A' && c <= 'Z':
-			kinds[c] = inWord | upperCase
+			classes[c] = inWord | upperCase
 		case isASCIIWordByte(byte(c)):
-			kinds[c] = inWord
+			classes[c] = inWord
 		}
 	}
-	return kinds
+	return classes
 }()
 
 // Add collects the words of one of the row's values, which must be in its stored form.
 func (w *Words) Add(value []byte) {
 	var classes uint8
 	for _, c := range value {
-		classes |= byteKinds[c]
+		classes |= byteClasses[c]
 	}
 	// ASCII text in a single case has no words to list.
-	if classes&notASCII == 0 && classes&(lowerCase|upperCase) != lowerCase|upperCase {
+	hasBothCases := classes&lowerCase != 0 && classes&upperCase != 0
+	if classes&notASCII == 0 && !hasBothCases {
 		return
 	}
 	for i := 0; i < len(value) && !w.mustScan; {
-		first := byteKinds[value[i]]
+		first := byteClasses[value[i]]
 		if first&inWord == 0 {
+			// A search for k or s also matches the Kelvin sign or the long s. No word list can express that, so such a
+			// row must be scanned.
 			w.mustScan = first == notASCII && (startsWith(value[i:], kelvin) || startsWith(value[i:], longS))
 			i++
 			continue
 		}
 		// first holds the classes of the word's first byte, and rest those of all its other bytes.
 		begin, rest := i, uint8(0)
-		for i++; i < len(value) && byteKinds[value[i]]&inWord != 0; i++ {
-			rest |= byteKinds[value[i]]
+		for i++; i < len(value) && byteClasses[value[i]]&inWord != 0; i++ {
+			rest |= byteClasses[value[i]]
 		}
 		letters := (first | rest) & (lowerCase | upperCase)
-		nextToNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf || i < len(value) && value[i] >= utf8.RuneSelf
+		afterNonASCII := begin > 0 && value[begin-1] >= utf8.RuneSelf
+		beforeNonASCII := i < len(value) && value[i] >= utf8.RuneSelf
 		// List a word in mixed case, other than a capitalised one, and any word with letters that touches non-ASCII
 		// text.
-		if letters&lowerCase != 0 && rest&upperCase != 0 || nextToNonASCII && letters != 0 {
+		isMixedCase := letters&lowerCase != 0 && rest&upperCase != 0
+		touchesNonASCII := letters != 0 && (afterNonASCII || beforeNonASCII)
+		if isMixedCase || touchesNonASCII {
 			if hash := wordHash(value[begin:i]); !slices.Contains(w.hashes, hash) {
 				w.hashes = append(w.hashes, hash)
 				w.mustScan = len(w.hashes) > wordsMax
@@ -122,16 +134,25 @@ func (w *Words) Append(b []byte) []byte {
 
 // wordHash returns the case-insensitive FNV-1a hash of an ASCII word, folded to the bits of two Tangut letters.
 func wordHash(word []byte) uint32 {
-	hash := uint32(2166136261)
+	const (
+		fnvOffsetBasis = 2166136261
+		fnvPrime       = 16777619
+		lowerCaseBit   = 0x20
+		foldedBits     = 2 * hashBits
+		foldedMask     = 1<<foldedBits - 1
+	)
+	hash := uint32(fnvOffsetBasis)
 	for _, c := range word {
-		hash = (hash ^ uint32(c|0x20)) * 16777619
+		hash = (hash ^ uint32(c|lowerCaseBit)) * fnvPrime
 	}
-	return (hash ^ hash>>(2*hashBits)) & (1<<(2*hashBits) - 1)
+	return (hash ^ (hash >> foldedBits)) & foldedMask
 }
 
+// appendHash appends a hash as two Tangut letters, its high half first.
 func appendHash(b []byte, hash uint32) []byte {
-	return utf8.AppendRune(utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits)),
-		firstHashLetter+rune(hash&(1<<hashBits-1)))
+	const lowMask = 1<<hashBits - 1
+	b = utf8.AppendRune(b, firstHashLetter+rune(hash>>hashBits))
+	return utf8.AppendRune(b, firstHashLetter+rune(hash&lowMask))
 }
 
 func hasHashLetter(text string) bool {

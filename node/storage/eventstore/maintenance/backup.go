@@ -2,7 +2,6 @@ package maintenance
 
 import (
 	"archive/tar"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,16 +41,17 @@ type CopySummary struct {
 	Damaged  []string `json:"damaged,omitempty"` // damaged items in the backup, each with the reason
 }
 
-// Backup copies the days of the storage in dir to the directory to, encrypted. A storage is the data directory of one
-// engine, and engine is nil if that is not running. storageName identifies the storage; the files of one storage cannot
-// be decrypted as those of another.
+// Backup copies the days of the storage in storageDir to backupDir, encrypted. A storage is the data directory of one
+// database engine. engine is nil if that engine is not running.
+//
+// storageName identifies the storage. The files of one storage cannot be decrypted as those of another.
 func Backup(
-	ctx context.Context, dir, to, storageName string, engine Engine, vault sealfile.Vault,
+	ctx context.Context, storageDir, backupDir, storageName string, engine Engine, vault sealfile.Vault,
 ) (out CopySummary, err error) {
-	days, err := Days(dir)
+	days, err := Days(storageDir)
 	for _, day := range days {
 		if err = ctx.Err(); err == nil {
-			err = backupDay(ctx, dir, to, storageName, day, engine, vault, &out)
+			err = backupDay(ctx, storageDir, backupDir, storageName, day, engine, vault, &out)
 		}
 		if err != nil {
 			return out, fmt.Errorf("copy the events of %s: %w", day, err)
@@ -61,62 +61,71 @@ func Backup(
 	return out, err
 }
 
+// backupDay updates the backup of one day, and adds the result to out. The backup consists of one encrypted file for
+// each part, and an index. The index records the day's number of rows, and maps each part's name to the size of its
+// file.
 func backupDay(
-	ctx context.Context, dir, to, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
+	ctx context.Context, storageDir, backupDir, storageName, day string, engine Engine, vault sealfile.Vault, out *CopySummary,
 ) (err error) {
-	from := dayPath(dir, day)
-	target := filepath.Join(to, day)
+	partsDir := dayPath(storageDir, day)
+	dayBackupDir := filepath.Join(backupDir, day)
 	if engine != nil {
-		from, err = engine.Snapshot(ctx, day)
+		partsDir, err = engine.Snapshot(ctx, day)
 		if err != nil {
 			return err
 		}
-		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), from)) }()
+		defer func() { err = errors.Join(err, engine.DeleteSnapshot(context.WithoutCancel(ctx), partsDir)) }()
 	}
-	current, err := newDayIndex(dir, from, day)
+	newIndex, err := newDayIndex(storageDir, partsDir, day)
 	if err != nil {
 		return err
 	}
-	old, err := readDayIndex(target, storageName, day, vault)
+	oldIndex, err := readDayIndex(dayBackupDir, storageName, day, vault)
 	if _, newer := errors.AsType[*format.NewerError](err); newer {
 		return err
 	}
-	// An old backup that is unreadable, or that the current day does not cover, is kept under another name. It may be
-	// the only copy of events that the store has lost.
-	if !errors.Is(err, fs.ErrNotExist) && (err != nil || !current.covers(old)) {
+	// The new index covers the old one if the day has only grown since: it has at least as many rows, and still has the
+	// events of the same storages. An old backup that is unreadable or not covered is kept under another name, because
+	// it may be the only copy of events that the store has lost.
+	hasOldBackup := !errors.Is(err, fs.ErrNotExist)
+	supersedesOld := err == nil && newIndex.covers(oldIndex)
+	if hasOldBackup && !supersedesOld {
 		archivedName := day + "." + strconv.FormatInt(time.Now().UnixNano(), 10)
-		if err := durable.Move(target, filepath.Join(to, archivedName)); err != nil {
+		if err := durable.Move(dayBackupDir, filepath.Join(backupDir, archivedName)); err != nil {
 			return err
 		}
 		out.Archived = append(out.Archived, archivedName)
 	}
-	if err := os.MkdirAll(target, 0o700); err != nil {
+	if err := os.MkdirAll(dayBackupDir, 0o700); err != nil {
 		return err
 	}
 	wantedFiles := []string{dayIndexFile}
-	for p := range current.Parts {
-		file := strings.ReplaceAll(p, "/", "-") + encryptedSuffix
+	for partName := range newIndex.Parts {
+		file := strings.ReplaceAll(partName, "/", "-") + encryptedSuffix
 		wantedFiles = append(wantedFiles, file)
-		// Skip a part whose file exists and has the size that the old index gives, if any. Parts are immutable, and a
+		// Skip a part whose file already exists, unless the old index records a different size for it. recordedSize is
+		// 0 if the old index does not list the part. An existing file can be trusted, because parts are immutable and a
 		// file gets its final name only when it is complete.
-		if info, err := os.Stat(filepath.Join(target,
-			file)); err == nil && info.Size() == cmp.Or(old.Parts[p], info.Size()) {
-			current.Parts[p] = info.Size()
+		info, statErr := os.Stat(filepath.Join(dayBackupDir, file))
+		recordedSize := oldIndex.Parts[partName]
+		if statErr == nil && (recordedSize == 0 || recordedSize == info.Size()) {
+			newIndex.Parts[partName] = info.Size()
 			out.AlreadyPresent++
 			continue
 		}
-		current.Parts[p], err = writeEncrypted(filepath.Join(target, file), vault,
-			encryptionPurpose(storageName, day, p),
-			func(w io.Writer) error { return packPart(w, filepath.Join(from, p)) })
+		newIndex.Parts[partName], err = writeEncrypted(filepath.Join(dayBackupDir, file), vault,
+			encryptionPurpose(storageName, day, partName),
+			func(w io.Writer) error { return packPart(w, filepath.Join(partsDir, partName)) })
 		if err != nil {
 			return err
 		}
 		out.Parts++
-		out.Bytes += current.Parts[p]
+		out.Bytes += newIndex.Parts[partName]
 	}
-	text, err := json.Marshal(current)
+	text, err := json.Marshal(newIndex)
 	if err == nil {
-		_, err = writeEncrypted(filepath.Join(target, dayIndexFile), vault, encryptionPurpose(storageName, day, ""),
+		_, err = writeEncrypted(filepath.Join(dayBackupDir, dayIndexFile), vault,
+			encryptionPurpose(storageName, day, ""),
 			func(w io.Writer) error {
 				_, err := w.Write(text)
 				return err
@@ -125,34 +134,39 @@ func backupDay(
 	if err != nil {
 		return err
 	}
-	entries, err := os.ReadDir(target)
-	for _, e := range entries { // remove parts that were merged since the last backup
+	entries, err := os.ReadDir(dayBackupDir)
+	// Remove the files of parts that no longer exist, because the engine has merged them since the last backup.
+	for _, e := range entries {
 		if !slices.Contains(wantedFiles, e.Name()) {
-			err = errors.Join(err, os.Remove(filepath.Join(target, e.Name())))
+			err = errors.Join(err, os.Remove(filepath.Join(dayBackupDir, e.Name())))
 		}
 	}
 	return err
 }
 
-// newDayIndex returns the backup index of the day whose parts are in from. The file sizes are filled in later.
-func newDayIndex(dir, from, day string) (dayIndex, error) {
+// newDayIndex returns the backup index of the day whose parts are in partsDir. The file sizes are 0 until backupDay
+// fills them in.
+func newDayIndex(storageDir, partsDir, day string) (dayIndex, error) {
 	index := dayIndex{Format: format.Current, Parts: map[string]int64{}}
-	list, err := listParts(from)
+	list, err := listParts(partsDir)
 	if err != nil {
 		return index, err
 	}
 	for _, p := range list {
 		index.Parts[p] = 0
-		// the rows of an unreadable part count as lost
-		if meta, err := readMetadata(filepath.Join(from, p)); err == nil {
+		// If a part's metadata is unreadable, its rows are left out of the total, as if they had been lost.
+		if meta, err := readMetadata(filepath.Join(partsDir, p)); err == nil {
 			index.Rows += meta.RowsCount
 		}
 	}
-	index.Sources, err = sources(dir, day)
+	// Sources lists the storages from which the day's events came: this one, and any whose backups were restored into
+	// it.
+	index.Sources, err = sourcesOfDay(storageDir, day)
 	return index, err
 }
 
-// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part.
+// encryptionPurpose returns the string that binds an encrypted file to its storage, day and part. part is empty for the
+// day's index.
 func encryptionPurpose(storageName, day, part string) string {
 	return "event store " + storageName + " " + day + " " + part
 }
@@ -178,14 +192,15 @@ func writeEncrypted(
 	return size, durable.Replace(path+".new", path)
 }
 
-func packPart(w io.Writer, part string) error {
-	names, err := listFiles(part)
+// packPart writes the files of a part to w as a tar archive.
+func packPart(w io.Writer, partDir string) error {
+	names, err := listFiles(partDir)
 	if err != nil {
 		return err
 	}
 	out := tar.NewWriter(w)
 	for _, fileName := range names {
-		if err := packFile(out, filepath.Join(part, fileName), fileName); err != nil {
+		if err := packFile(out, filepath.Join(partDir, fileName), fileName); err != nil {
 			return err
 		}
 	}

@@ -28,7 +28,7 @@ const (
 // so that none is duplicated.
 type Move struct {
 	Dir       string // directory of the checkpoint file
-	Node      string // site/node
+	Node      string // identifies the node, as site/node
 	From      *victorialogs.Store
 	To        *victorialogs.Store
 	OnDayDone func(class string, moveDay time.Time, rows uint64) // called when a day is done
@@ -41,8 +41,8 @@ type moveCheckpoint struct {
 
 const checkpointFile = "move.json"
 
-// moveFilter returns the query that selects the events of a class to move. It excludes the ledger's alerts, which the
-// node itself copies to whichever store it uses.
+// moveFilter returns the query that selects the events of a class to move. It excludes the alerts that come from the
+// ledger (the site's Raft state). The node itself copies those from the ledger to whichever store it uses.
 func moveFilter(class event.Class) string {
 	if class == event.ClassAlert {
 		return `{event.dataset!="alert"}`
@@ -64,23 +64,25 @@ func (m *Move) Run(
 	}
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		className := classNames[class]
-		list, err := days(className)
+		storedDays, err := days(className)
 		if err != nil {
 			return rows, err
 		}
-		_, dedupe := checkpoint.Done[className] // an earlier run was interrupted, or has finished
-		for _, day := range list {
-			at, err := time.Parse(dayLayout, day)
+		// A checkpoint shows that an earlier run has worked on this class. That run may have been interrupted inside
+		// the next chunk, so that chunk must be deduplicated.
+		_, dedupe := checkpoint.Done[className]
+		for _, day := range storedDays {
+			dayStart, err := time.Parse(dayLayout, day)
 			if err != nil {
 				return rows, err
 			}
-			n, err := m.moveDay(ctx, class, className, at, &checkpoint, &dedupe)
+			n, err := m.moveDay(ctx, class, className, dayStart, &checkpoint, &dedupe)
 			rows += n
 			if err != nil {
-				return rows, fmt.Errorf("move the %s of %s: %w", className, at.Format(time.DateOnly), err)
+				return rows, fmt.Errorf("move the %s of %s: %w", className, dayStart.Format(time.DateOnly), err)
 			}
 			if m.OnDayDone != nil {
-				m.OnDayDone(className, at, n)
+				m.OnDayDone(className, dayStart, n)
 			}
 		}
 	}
@@ -88,7 +90,8 @@ func (m *Move) Run(
 }
 
 // moveDay moves one day in chunks of whole minutes, each with about chunkRows rows, and saves a checkpoint after each.
-// *dedupe applies only to the first chunk, which an earlier run may have moved in part.
+// If *dedupe is true, an earlier run may have moved part of the next chunk. moveDay deduplicates that chunk, and then
+// clears *dedupe for all later chunks and days.
 func (m *Move) moveDay(
 	ctx context.Context, class event.Class, className string, day time.Time, checkpoint *moveCheckpoint, dedupe *bool,
 ) (rows uint64, err error) {
@@ -100,28 +103,30 @@ func (m *Move) moveDay(
 		return 0, nil
 	}
 	minutes, err := m.From.Histogram(ctx, class, victorialogs.Query{Query: moveFilter(class), Start: begin, End: end},
-		time.Minute, 0)
+		time.Minute, 0 /* offset */)
 	if err != nil {
 		return 0, err
 	}
-	for i, count := 0, uint64(0); i < len(minutes); i++ {
-		count += minutes[i].Count
-		next := end
-		if i+1 < len(minutes) {
-			next = minutes[i].At.Add(time.Minute)
-			if count < chunkRows {
-				continue
-			}
+	var count uint64 // rows in the current chunk
+	for i, minute := range minutes {
+		count += minute.Count
+		isLast := i == len(minutes)-1
+		if !isLast && count < chunkRows {
+			continue
 		}
-		n, err := m.moveChunk(ctx, class, begin, next, *dedupe)
+		chunkEnd := minute.At.Add(time.Minute)
+		if isLast {
+			chunkEnd = end
+		}
+		n, err := m.moveChunk(ctx, class, begin, chunkEnd, *dedupe)
 		rows += n
 		if err != nil {
 			return rows, err
 		}
 		*dedupe = false
-		begin = next
+		begin = chunkEnd
 		count = 0
-		if err := m.saveCheckpoint(checkpoint, className, next); err != nil {
+		if err := m.saveCheckpoint(checkpoint, className, chunkEnd); err != nil {
 			return rows, err
 		}
 	}
@@ -142,6 +147,7 @@ func (m *Move) saveCheckpoint(checkpoint *moveCheckpoint, className string, done
 func (m *Move) moveChunk(
 	ctx context.Context, class event.Class, from, to time.Time, dedupe bool,
 ) (rows uint64, err error) {
+	// Leave out the stream columns, which VictoriaLogs adds to every result.
 	q := victorialogs.Query{Query: moveFilter(class) + " | delete _stream, _stream_id", Start: from, End: to}
 	inCluster := map[uint64]bool{}
 	sequenceOf := func(r victorialogs.Row) uint64 {
@@ -149,6 +155,8 @@ func (m *Move) moveChunk(
 		return n
 	}
 	if dedupe {
+		// Collect the sequence numbers of this node's events that the cluster has. Flush makes recent inserts visible
+		// to the query.
 		if err := m.To.Flush(ctx, class); err != nil {
 			return 0, err
 		}
@@ -162,12 +170,12 @@ func (m *Move) moveChunk(
 		}
 	}
 	var batch []victorialogs.Row
-	size := 0
+	pendingBytes := 0
 	send := func() error {
 		err := m.To.Copy(ctx, class, batch)
 		rows += uint64(len(batch))
 		batch = batch[:0]
-		size = 0
+		pendingBytes = 0
 		return err
 	}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {
@@ -176,9 +184,9 @@ func (m *Move) moveChunk(
 		}
 		batch = append(batch, r)
 		for _, v := range r {
-			size += len(v.Name) + len(v.Text)
+			pendingBytes += len(v.Name) + len(v.Text)
 		}
-		if len(batch) >= batchRows || size >= batchBytes {
+		if len(batch) >= batchRows || pendingBytes >= batchBytes {
 			return send()
 		}
 		return nil

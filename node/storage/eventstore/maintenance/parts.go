@@ -16,7 +16,8 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// File names in a storage directory.
+// File names in a storage directory, which is the data directory of one instance of the storage engine (VictoriaLogs).
+// partitionsDir has one directory for each day.
 const (
 	partitionsDir = "data/partitions"
 	partsFile     = "parts.json"
@@ -25,8 +26,8 @@ const (
 	dayLayout     = "20060102"
 )
 
-// partDirs returns the subdirectories of a day that hold parts: the events, and the index of streams. A part is an
-// immutable directory of files that the storage engine has written.
+// partDirs returns the subdirectories of a day's directory that hold parts: "datadb" for the events, and "indexdb" for
+// the index of log streams. A part is an immutable directory of files that the storage engine has written.
 func partDirs() []string { return []string{"datadb", "indexdb"} }
 
 // Days lists the days that a storage has, the oldest first.
@@ -51,8 +52,8 @@ func dayPath(dir, day string) string { return filepath.Join(dir, partitionsDir, 
 
 // listParts lists the parts of a day by their path relative to the day's directory, such as datadb/18A2….
 func listParts(dayDir string) (list []string, err error) {
-	for _, partDir := range partDirs() {
-		text, err := os.ReadFile(filepath.Join(dayDir, partDir, partsFile))
+	for _, subdir := range partDirs() {
+		text, err := os.ReadFile(filepath.Join(dayDir, subdir, partsFile))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the engine was stopped while it was creating the day
 		}
@@ -64,10 +65,11 @@ func listParts(dayDir string) (list []string, err error) {
 			return nil, fmt.Errorf("list the parts of %s: %w", dayDir, err)
 		}
 		for _, n := range names {
+			// A name must not contain a path.
 			if n != filepath.Base(n) {
 				return nil, fmt.Errorf("list the parts of %s: %q is not a valid name", dayDir, n)
 			}
-			list = append(list, partDir+"/"+n)
+			list = append(list, subdir+"/"+n)
 		}
 	}
 	slices.Sort(list)
@@ -75,15 +77,15 @@ func listParts(dayDir string) (list []string, err error) {
 }
 
 // listFiles returns the names of a part's files, sorted.
-func listFiles(part string) ([]string, error) {
-	entries, err := os.ReadDir(part)
+func listFiles(partPath string) ([]string, error) {
+	entries, err := os.ReadDir(partPath)
 	if err != nil {
 		return nil, err
 	}
 	var names []string
 	for _, e := range entries {
 		if !e.Type().IsRegular() {
-			return nil, fmt.Errorf("%s holds %s, which is not a file", part, e.Name())
+			return nil, fmt.Errorf("%s holds %s, which is not a file", partPath, e.Name())
 		}
 		names = append(names, e.Name())
 	}
@@ -91,14 +93,14 @@ func listFiles(part string) ([]string, error) {
 }
 
 // partDigest returns the SM3 digest of the names, lengths and contents of a part's files, and their total size.
-func partDigest(part string) (sum string, size int64, err error) {
-	names, err := listFiles(part)
+func partDigest(partPath string) (sum string, size int64, err error) {
+	names, err := listFiles(partPath)
 	if err != nil {
 		return "", 0, err
 	}
 	h := gmcrypto.NewSM3()
 	for _, name := range names {
-		f, err := os.Open(filepath.Join(part, name))
+		f, err := os.Open(filepath.Join(partPath, name))
 		if err != nil {
 			return "", 0, err
 		}
@@ -122,28 +124,32 @@ type partMetadata struct {
 	MinTimestamp, MaxTimestamp int64
 }
 
-func readMetadata(part string) (meta partMetadata, err error) {
-	text, err := os.ReadFile(filepath.Join(part, metadataFile))
+func readMetadata(partPath string) (meta partMetadata, err error) {
+	text, err := os.ReadFile(filepath.Join(partPath, metadataFile))
 	if err == nil {
 		err = json.Unmarshal(text, &meta)
 	}
 	return meta, err
 }
 
-// holdsEvents reports whether a part holds events, as opposed to the index of streams.
-func holdsEvents(part string) bool { return strings.HasPrefix(part, "datadb/") }
+// holdsEvents reports whether a part holds events, as opposed to the index of streams. relativePath is as returned by
+// listParts.
+func holdsEvents(relativePath string) bool { return strings.HasPrefix(relativePath, "datadb/") }
 
 // checkSize verifies that a part with events has the size that its metadata gives. This is the only check possible
-// before the part is signed.
-func checkSize(part string) error {
-	meta, err := readMetadata(part)
+// until the part's digest has been recorded and signed.
+func checkSize(partPath string) error {
+	meta, err := readMetadata(partPath)
 	if err != nil {
 		return err
 	}
-	names, err := listFiles(part)
+	names, err := listFiles(partPath)
+	if err != nil {
+		return err
+	}
 	var size int64
 	for _, name := range names {
-		info, err := os.Stat(filepath.Join(part, name))
+		info, err := os.Stat(filepath.Join(partPath, name))
 		if err != nil {
 			return err
 		}
@@ -151,28 +157,28 @@ func checkSize(part string) error {
 			size += info.Size()
 		}
 	}
-	if err == nil && size != meta.CompressedSizeBytes {
+	if size != meta.CompressedSizeBytes {
 		return fmt.Errorf("it has %d bytes, and was written with %d", size, meta.CompressedSizeBytes)
 	}
-	return err
+	return nil
 }
 
 // writeParts writes the engine's lists of a day's parts. The index list is written first, because events cannot be
 // found without their stream's index entry.
-func writeParts(dayDir string, list []string) error {
-	for _, partDir := range slices.Backward(partDirs()) {
+func writeParts(dayDir string, parts []string) error {
+	for _, subdir := range slices.Backward(partDirs()) {
 		names := []string{}
-		for _, p := range list {
-			if name, ours := strings.CutPrefix(p, partDir+"/"); ours {
+		for _, p := range parts {
+			if name, inSubdir := strings.CutPrefix(p, subdir+"/"); inSubdir {
 				names = append(names, name)
 			}
 		}
 		text, err := json.Marshal(names)
 		if err == nil {
-			err = os.MkdirAll(filepath.Join(dayDir, partDir), 0o700)
+			err = os.MkdirAll(filepath.Join(dayDir, subdir), 0o700)
 		}
 		if err == nil {
-			err = durable.WriteFile(filepath.Join(dayDir, partDir, partsFile), text, 0o600)
+			err = durable.WriteFile(filepath.Join(dayDir, subdir, partsFile), text, 0o600)
 		}
 		if err != nil {
 			return err

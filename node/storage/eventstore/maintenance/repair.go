@@ -16,7 +16,9 @@ import (
 	"fengsui/federation/durable"
 )
 
-// maxRepairReadBytes limits how much one Repair reads of files that were modified after their part was finished.
+// maxRepairReadBytes limits how many bytes one call of Repair reads to check the content of parts. A part is an
+// immutable directory that the storage engine writes. Each day of events consists of parts that hold events (datadb)
+// and parts that hold an index (indexdb).
 const maxRepairReadBytes = 256 << 20
 
 var (
@@ -28,24 +30,28 @@ var (
 type Repaired struct {
 	Path           string // of the part or the list of parts
 	QuarantinePath string // its path in quarantine; "" if nothing was left of it
-	Why            string
+	Reason         string
 }
 
-// Repair quarantines the parts that would crash the engine at every start or query. It checks sizes and modification
-// times, and reads only files that were modified after their part was finished. crashOutput is the engine's output from
-// its last crash; a part named there also counts as damaged. Repair does nothing while an engine is running.
-func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (done []Repaired, err error) {
-	release, free := lockEngine(filepath.Join(dir, "data", "flock.lock"))
-	if !free {
+// Repair quarantines the parts that would crash the storage engine at every start or query. It checks sizes and
+// modification times, and reads only parts that were modified after they were finished. crashOutput is the engine's
+// output from its last crash; a part named there also counts as damaged. verify checks the signature of a day's
+// manifest, which lists the digests of its parts.
+//
+// Repair does nothing while an engine is running, because the engine then holds the lock on its files.
+func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (repaired []Repaired, err error) {
+	release, lockAcquired := lockEngine(filepath.Join(dir, "data", "flock.lock"))
+	if !lockAcquired {
 		return nil, nil
 	}
 	defer release()
 	days, err := Days(dir)
 	r := &repair{dir: dir, verify: verify, readBudget: maxRepairReadBytes}
 	// A crash for lack of space, memory or permissions does not mean that the named part is damaged.
-	if m := partPathPattern.FindStringSubmatch(crashOutput); m != nil &&
-		!resourceErrorPattern.MatchString(crashOutput) {
-		r.crashPart = m[1] + "/" + m[2]
+	match := partPathPattern.FindStringSubmatch(crashOutput)
+	if match != nil && !resourceErrorPattern.MatchString(crashOutput) {
+		day, part := match[1], match[2]
+		r.crashPart = day + "/" + part
 	}
 	for _, day := range slices.Backward(days) {
 		if ctx.Err() != nil {
@@ -53,15 +59,15 @@ func Repair(ctx context.Context, dir, crashOutput string, verify VerifyFunc) (do
 		}
 		err = errors.Join(err, r.repairDay(ctx, day))
 	}
-	return r.done, err
+	return r.repaired, err
 }
 
 type repair struct {
 	dir        string
 	verify     VerifyFunc
-	crashPart  string // day/part
+	crashPart  string // the part named in the crash output, as day/part
 	readBudget int64
-	done       []Repaired
+	repaired   []Repaired
 }
 
 func (r *repair) repairDay(ctx context.Context, day string) error {
@@ -71,32 +77,34 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 			return err
 		}
 	}
-	list, err := listParts(path)
+	parts, err := listParts(path)
 	if err != nil {
 		return err
 	}
-	for _, part := range slices.Backward(list) { // the index first: without it the whole day is quarantined
-		damageErr := r.check(day, part)
+	// The reverse order puts the index parts first, because damage to one of them quarantines the whole day.
+	for _, part := range slices.Backward(parts) {
+		damageErr := r.findDamage(day, part)
 		if damageErr == nil {
 			continue
 		}
-		found := Repaired{Path: filepath.Join(path, part), Why: damageErr.Error()}
+		found := Repaired{Path: filepath.Join(path, part), Reason: damageErr.Error()}
 		if _, statErr := os.Stat(found.Path); errors.Is(statErr, fs.ErrNotExist) {
 			// Create an empty directory, so that a missing part is quarantined like any other.
 			if err := os.MkdirAll(found.Path, 0o700); err != nil {
 				return err
 			}
 		}
-		if earlier := filepath.Join(r.dir, "quarantine", day); !holdsEvents(part) {
+		if !holdsEvents(part) {
+			previousCopy := filepath.Join(r.dir, "quarantine", day)
 			// A damaged index part moves the whole day to quarantine. Rename any earlier quarantined copy of the day
 			// first; usually there is none, so the error is ignored.
-			_ = os.Rename(earlier, earlier+"-"+time.Now().UTC().Format("20060102T150405"))
+			_ = os.Rename(previousCopy, previousCopy+"-"+time.Now().UTC().Format("20060102T150405"))
 		}
 		found.QuarantinePath, err = Quarantine(ctx, r.dir, nil, Damage{Day: day, Part: part})
 		if err != nil {
 			return err
 		}
-		r.done = append(r.done, found)
+		r.repaired = append(r.repaired, found)
 		if !holdsEvents(part) {
 			break
 		}
@@ -104,52 +112,56 @@ func (r *repair) repairDay(ctx context.Context, day string) error {
 	return nil
 }
 
-// rebuildPartList rewrites a lost list of parts from the intact parts on disk.
+// rebuildPartList rewrites a lost list of parts from the intact parts on disk. The engine keeps one such list in each
+// partDir of a day (datadb and indexdb).
 func (r *repair) rebuildPartList(day, partDir string) error {
 	dir := filepath.Join(dayPath(r.dir, day), partDir)
 	text, err := os.ReadFile(filepath.Join(dir, partsFile))
-	// Return if the list is valid, or cannot be read for another reason. Only a missing or malformed list is rebuilt.
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, new([]string)) == nil {
+	// Only a missing or malformed list is rebuilt.
+	isMissing := errors.Is(err, fs.ErrNotExist)
+	isMalformed := err == nil && json.Unmarshal(text, new([]string)) != nil
+	if !isMissing && !isMalformed {
 		return err
 	}
 	names := []string{}
-	entries, _ := os.ReadDir(dir) // the engine may have been stopped while it was creating the day
+	// the directory may be missing if the engine was stopped while it was creating the day
+	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
-		if e.IsDir() && r.check(day, partDir+"/"+e.Name()) == nil {
+		if e.IsDir() && r.findDamage(day, partDir+"/"+e.Name()) == nil {
 			names = append(names, e.Name())
 		}
 	}
-	// The list is missing, but there are no parts to list.
-	if err != nil && len(names) == 0 {
+	if isMissing && len(names) == 0 {
 		return nil
 	}
 	text, err = json.Marshal(names)
 	if err != nil {
 		return err
 	}
-	r.done = append(r.done, Repaired{
-		Path: filepath.Join(dir, partsFile),
-		Why:  "the list of parts was lost and is made anew",
+	r.repaired = append(r.repaired, Repaired{
+		Path:   filepath.Join(dir, partsFile),
+		Reason: "the list of parts was lost and is made anew",
 	})
 	return durable.WriteFile(filepath.Join(dir, partsFile), text, 0o600)
 }
 
-// check returns an error if a part is damaged. File system errors other than a missing file do not count as damage.
-func (r *repair) check(day, part string) error {
+// findDamage returns an error if a part is damaged. File system errors other than a missing file do not count as
+// damage.
+func (r *repair) findDamage(day, part string) error {
 	if r.crashPart == day+"/"+part {
 		return errors.New("the engine cannot read it")
 	}
-	err := r.inspect(day, part)
+	err := r.inspectFiles(day, part)
 	if errors.As(err, new(*fs.PathError)) && !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
 }
 
-// inspect checks a part's size against its metadata. If the directory or a file was modified more than a second after
-// the metadata, inspect also checks the content, within the read budget. It compares a signed part with its digest, and
-// searches the modified files of an unsigned part for runs of zeros.
-func (r *repair) inspect(day, part string) error {
+// inspectFiles checks a part's size against its metadata. If the directory or a file was modified more than a second
+// after the metadata, it also checks the content, within the read budget. If the day's signed manifest has a digest for
+// the part, the part is compared with that digest. Otherwise its modified files are searched for runs of zeros.
+func (r *repair) inspectFiles(day, part string) error {
 	path := filepath.Join(dayPath(r.dir, day), part)
 	meta, err := readMetadata(path)
 	if err != nil {
@@ -165,7 +177,7 @@ func (r *repair) inspect(day, part string) error {
 	}
 	var size int64
 	var modifiedLater []string
-	for _, name := range append(names, ".") {
+	for _, name := range append(names, ".") { // "." is the part's directory itself
 		info, err := os.Stat(filepath.Join(path, name))
 		if err != nil {
 			return err
@@ -184,16 +196,19 @@ func (r *repair) inspect(day, part string) error {
 		return nil
 	}
 	r.readBudget -= size
-	// without a valid manifest the part counts as unsigned
+	// The error is ignored: without a valid manifest, the part just has no digest.
 	if digests, _ := readManifest(r.dir, day, r.verify); digests[part] != "" {
-		// Only the error is needed, so the counts in Findings are discarded.
+		// Findings.check compares the part with its digest. Only its error is needed, so the counts that it collects
+		// are discarded.
 		return new(Findings).check(path, part, digests[part])
 	}
-	// A file counts as zeroed if it has 512 zero bytes in a row, or if it is shorter, has at least 8 bytes, and is all
-	// zeros.
+	// A file counts as zeroed if it has 512 zero bytes in a row. A shorter file counts as zeroed if it has at least 8
+	// bytes and all of them are zero.
 	for _, name := range modifiedLater {
-		if b, _ := os.ReadFile(filepath.Join(path,
-			name)); len(b) >= 8 && bytes.Contains(b, make([]byte, min(len(b), 512))) {
+		const minFileBytes, zeroRunBytes = 8, 512
+		content, _ := os.ReadFile(filepath.Join(path, name))
+		zeroRun := make([]byte, min(len(content), zeroRunBytes))
+		if len(content) >= minFileBytes && bytes.Contains(content, zeroRun) {
 			return fmt.Errorf("%s is zeroed", name)
 		}
 	}

@@ -20,84 +20,96 @@ import (
 	"fengsui/node/storage/format"
 )
 
-// Restore restores the days of a backup that the storage lacks. If no engine is running, it also adds missing parts to
-// existing days. Damaged items in the backup are reported, and do not prevent the rest from being restored.
+// Restore copies the days of events that the storage at storageDir lacks from the backup in backupDir. The events of a
+// day are stored in parts, which are immutable directories written by the storage engine. If no engine is running
+// (engine is nil), Restore also adds missing parts to existing days.
+//
+// Damaged items in the backup are reported, and do not prevent the rest from being restored.
 func Restore(
-	ctx context.Context, from, dir, storageName string, engine Engine, vault sealfile.Vault,
-) (out CopySummary, err error) {
-	entries, err := os.ReadDir(from)
+	ctx context.Context, backupDir, storageDir, storageName string, engine Engine, vault sealfile.Vault,
+) (summary CopySummary, err error) {
+	entries, err := os.ReadDir(backupDir)
 	if err != nil {
-		return out, fmt.Errorf("read the backup: %w", err)
+		return summary, fmt.Errorf("read the backup: %w", err)
 	}
 	for _, e := range entries {
-		// An earlier backup of a day that Backup kept is named day.timestamp.
+		// Each directory of the backup is named after its day. If Backup has also kept an earlier backup of that day,
+		// its name is day.timestamp.
 		day, _, _ := strings.Cut(e.Name(), ".")
-		index, err := readDayIndex(filepath.Join(from, e.Name()), storageName, day, vault)
+		index, err := readDayIndex(filepath.Join(backupDir, e.Name()), storageName, day, vault)
 		if !e.IsDir() || errors.Is(err, fs.ErrNotExist) {
 			continue // an interrupted backup, or not a day
 		}
+		// A backup in the format of a newer release is not damaged, but this release cannot restore it.
 		if _, newer := errors.AsType[*format.NewerError](err); newer {
-			return out, err
+			return summary, err
 		}
 		if err != nil {
-			out.Damaged = append(out.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
+			summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s: %v", e.Name(), err))
 			continue
 		}
 		// A running engine cannot gain parts for an existing day. The day would have to be detached, and the engine
 		// drops events for a detached day.
-		if _, err := os.Stat(dayPath(dir, day)); err == nil && engine != nil {
-			out.Skipped = append(out.Skipped, day)
+		if _, err := os.Stat(dayPath(storageDir, day)); err == nil && engine != nil {
+			summary.Skipped = append(summary.Skipped, day)
 			continue
 		}
-		stagingDir := filepath.Join(dir, "restored", day)
+		stagingDir := filepath.Join(storageDir, "restored", day)
 		disjoint := false
 		if err = ctx.Err(); err == nil {
-			err = unpackDay(filepath.Join(from, e.Name()), stagingDir, storageName, day, index, vault, &out)
+			err = unpackDay(filepath.Join(backupDir, e.Name()), stagingDir, storageName, day, index, vault, &summary)
 		}
 		if err == nil {
-			// A day's sources are the storages that its events came from. Days with disjoint sources share no event.
-			disjoint, err = addSources(dir, day, index.Sources)
+			// A day's sources are the storages that its events came from. Add the backup's sources to those of the
+			// stored day. disjoint is true if the stored day had none of them, so that it shares no event with the
+			// backup.
+			disjoint, err = addSources(storageDir, day, index.Sources)
 		}
 		if err == nil {
-			err = mergeDay(stagingDir, dayPath(dir, day), disjoint, &out)
+			err = mergeDay(stagingDir, dayPath(storageDir, day), disjoint, &summary)
 		}
 		if err == nil && engine != nil {
 			err = engine.Attach(ctx, day)
 		}
 		if err != nil {
-			return out, fmt.Errorf("restore the events of %s: %w", day, err)
+			return summary, fmt.Errorf("restore the events of %s: %w", day, err)
 		}
 	}
-	return out, nil
+	return summary, nil
 }
 
-// mergeDay moves an unpacked day into the store. The store may already have that day, for example the day of a
-// disaster. It then gains all parts if the sources are disjoint, and otherwise only the parts whose time range overlaps
-// none of its own, so that no event is duplicated.
-func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error {
+// mergeDay moves an unpacked day into the store. The store may already have that day, for example if the node was
+// rebuilt on the day of a disk failure.
+//
+// If the sources are disjoint, the existing day gains all parts. Otherwise it gains only the parts whose time range
+// overlaps none of its own parts, so that no event is duplicated.
+func mergeDay(stagingDir, dayDir string, disjoint bool, summary *CopySummary) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(dayDir); errors.Is(err, fs.ErrNotExist) {
-		out.Days = out.Days + 1
-		out.Parts = out.Parts + len(candidates)
+		summary.Days = summary.Days + 1
+		summary.Parts = summary.Parts + len(candidates)
 		if err := os.MkdirAll(filepath.Dir(dayDir), 0o700); err != nil {
 			return err
 		}
 		return durable.Move(stagingDir, dayDir)
 	}
-	have, err := listParts(dayDir)
+	existingParts, err := listParts(dayDir)
 	if err != nil {
 		return err
 	}
-	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(have, p) })
-	added := slices.DeleteFunc(slices.Clone(candidates), func(p string) bool {
-		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, have)
-	})
-	if len(added) < len(candidates) {
-		out.Skipped = append(out.Skipped, filepath.Base(dayDir))
+	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(existingParts, p) })
+	mayDuplicateEvents := func(p string) bool {
+		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, existingParts)
 	}
+	added := slices.DeleteFunc(slices.Clone(candidates), mayDuplicateEvents)
+	if len(added) < len(candidates) {
+		summary.Skipped = append(summary.Skipped, filepath.Base(dayDir))
+	}
+	// A part holds either events or an index of log streams. Index parts are added only if at least one part with
+	// events is added too.
 	if slices.ContainsFunc(added, holdsEvents) {
 		for _, p := range added {
 			if err := errors.Join(os.RemoveAll(filepath.Join(dayDir, p)),
@@ -105,49 +117,61 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, out *CopySummary) error 
 				return err
 			}
 		}
-		if err := writeParts(dayDir, append(have, added...)); err != nil {
+		if err := writeParts(dayDir, append(existingParts, added...)); err != nil {
 			return err
 		}
-		out.Days = out.Days + 1
-		out.Parts = out.Parts + len(added)
+		summary.Days = summary.Days + 1
+		summary.Parts = summary.Parts + len(added)
 	}
 	return os.RemoveAll(stagingDir)
 }
 
-// overlaps reports whether any of the day's parts in have may hold the same events as part.
-func overlaps(part, dayDir string, have []string) bool {
+// overlaps reports whether any of the day's existing parts may hold the same events as part. That is so if their time
+// ranges overlap, or if either range cannot be read.
+func overlaps(part, dayDir string, existingParts []string) bool {
 	a, err := readMetadata(part)
-	return err != nil || slices.ContainsFunc(have, func(p string) bool {
+	if err != nil {
+		return true
+	}
+	return slices.ContainsFunc(existingParts, func(p string) bool {
 		b, err := readMetadata(filepath.Join(dayDir, p))
-		return holdsEvents(p) && (err != nil || a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp)
+		if !holdsEvents(p) {
+			return false
+		}
+		if err != nil {
+			return true
+		}
+		return a.MinTimestamp <= b.MaxTimestamp && b.MinTimestamp <= a.MaxTimestamp
 	})
 }
 
-// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in out.
+// unpackDay decrypts the parts of a day into stagingDir. It leaves out damaged parts and reports them in summary.
 func unpackDay(
-	from, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, out *CopySummary,
+	dayBackupDir, stagingDir, storageName, day string, index dayIndex, vault sealfile.Vault, summary *CopySummary,
 ) error {
 	if err := os.RemoveAll(stagingDir); err != nil {
 		return err
 	}
 	var intact []string
-	for _, p := range slices.Sorted(maps.Keys(index.Parts)) {
-		partDir, part, ok := strings.Cut(p, "/")
+	for _, partPath := range slices.Sorted(maps.Keys(index.Parts)) {
+		partDir, part, ok := strings.Cut(partPath, "/")
 		if !ok || !slices.Contains(partDirs(), partDir) || part != filepath.Base(part) {
-			return fmt.Errorf("%q is not a part", p)
+			return fmt.Errorf("%q is not a part", partPath)
 		}
-		size, err := unpackPart(filepath.Join(from, partDir+"-"+part+encryptedSuffix), filepath.Join(stagingDir, p),
-			vault, encryptionPurpose(storageName, day, p))
+		size, err := unpackPart(filepath.Join(dayBackupDir, partDir+"-"+part+encryptedSuffix),
+			filepath.Join(stagingDir, partPath),
+			vault, encryptionPurpose(storageName, day, partPath))
 		if err == nil {
-			intact = append(intact, p)
-			out.Bytes = out.Bytes + size
+			intact = append(intact, partPath)
+			summary.Bytes = summary.Bytes + size
 			continue
 		}
 		// A full disk or a failed removal is a local failure, not damage in the backup.
-		if removeErr := os.RemoveAll(filepath.Join(stagingDir, p)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
+		if removeErr := os.RemoveAll(filepath.Join(stagingDir,
+			partPath)); removeErr != nil || errors.Is(err, syscall.ENOSPC) {
 			return errors.Join(err, removeErr)
 		}
-		out.Damaged = append(out.Damaged, fmt.Sprintf("%s %s: %v", day, p, err))
+		summary.Damaged = append(summary.Damaged, fmt.Sprintf("%s %s: %v", day, partPath, err))
 	}
 	return writeParts(stagingDir, intact)
 }
@@ -165,7 +189,9 @@ func readEncrypted(path string, vault sealfile.Vault, purpose string) ([]byte, e
 	return io.ReadAll(r)
 }
 
-func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int64, err error) {
+// unpackPart extracts the encrypted tar archive at path into destDir, and returns the total size of its files. purpose
+// must be the string with which the archive was encrypted. It binds the archive to its storage, day and part.
+func unpackPart(path, destDir string, vault sealfile.Vault, purpose string) (size int64, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return 0, err
@@ -173,15 +199,16 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 	defer f.Close()
 	r, err := vault.Unseal(bufio.NewReaderSize(f, 256<<10), purpose)
 	if err == nil {
-		err = os.MkdirAll(to, 0o700)
+		err = os.MkdirAll(destDir, 0o700)
 	}
 	if err != nil {
 		return 0, err
 	}
-	for in := tar.NewReader(r); ; {
-		h, err := in.Next()
+	archive := tar.NewReader(r)
+	for {
+		h, err := archive.Next()
 		if errors.Is(err, io.EOF) {
-			return size, durable.SyncDir(to)
+			return size, durable.SyncDir(destDir)
 		}
 		if err != nil {
 			return size, err
@@ -189,12 +216,12 @@ func unpackPart(path, to string, vault sealfile.Vault, purpose string) (size int
 		if h.Name != filepath.Base(h.Name) {
 			return size, fmt.Errorf("%q is not a file of a part", h.Name)
 		}
-		out, err := os.OpenFile(filepath.Join(to, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		file, err := os.OpenFile(filepath.Join(destDir, h.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return size, err
 		}
-		n, err := io.Copy(out, in)
-		if err = errors.Join(err, out.Sync(), out.Close()); err != nil {
+		n, err := io.Copy(file, archive)
+		if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 			return size, err
 		}
 		size += n

@@ -18,7 +18,9 @@ import (
 	"fengsui/gmcrypto"
 )
 
-// Label is the signature label of the event store's manifests.
+// Label is the signature label of the event store's manifests. The engine (VictoriaLogs) keeps the events of each day
+// in a directory of its own. A day consists of parts, which are immutable sets of files that the engine merges over
+// time. A day's manifest is a signed list of the digests of its parts.
 const Label gmcrypto.Label = "fengsui event store v1"
 
 // SignFunc signs the manifest of a day, and VerifyFunc checks such a signature.
@@ -29,7 +31,8 @@ type (
 
 var errManifest = errors.New("its manifest is not as the node signed it")
 
-// readManifest verifies the manifest of a day, and returns the digests of its parts by name.
+// readManifest verifies the manifest of a day, and returns the digests of its parts by name. It returns a nil map and
+// no error if the day has no manifest yet.
 func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "manifests", day))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -53,8 +56,8 @@ func readManifest(dir, day string, verify VerifyFunc) (map[string]string, error)
 	return out, nil
 }
 
-// SignDays signs the parts of every finished day. Digests that are already in a manifest are kept, so that a part that
-// has been damaged since is not signed again.
+// SignDays writes a signed manifest for every finished day. A digest that is already in a manifest is kept instead of
+// being computed again. Otherwise a part that was damaged after its signing would be signed as intact.
 func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, verify VerifyFunc) error {
 	days, err := Days(dir)
 	var errs []error
@@ -72,7 +75,8 @@ func SignDays(ctx context.Context, dir string, now time.Time, sign SignFunc, ver
 	return errors.Join(append(errs, err)...)
 }
 
-// isStillWritten reports whether the engine may still be writing to a day.
+// isStillWritten reports whether the engine may still be writing to a day, which is the case until an hour after the
+// day ends in UTC.
 func isStillWritten(day string, now time.Time) bool {
 	return day >= now.UTC().Add(-time.Hour).Format(dayLayout)
 }
@@ -82,21 +86,22 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 	if err != nil {
 		return err
 	}
-	list, err := listParts(dayPath(dir, day))
+	parts, err := listParts(dayPath(dir, day))
 	if err != nil {
 		return err
 	}
 	digests := map[string]string{}
-	for _, p := range list {
-		digests[p] = signedDigests[p]
-		if digests[p] != "" {
+	for _, part := range parts {
+		if signed := signedDigests[part]; signed != "" {
+			digests[part] = signed
 			continue
 		}
-		if holdsEvents(p) && checkSize(filepath.Join(dayPath(dir, day), p)) != nil {
-			delete(digests, p) // a signature would make the damaged part look intact
+		// A part holds either events or the index of log streams. A part with events is damaged if its size differs
+		// from the size in its metadata. Leave it out, because a signature would make it look intact.
+		if holdsEvents(part) && checkSize(filepath.Join(dayPath(dir, day), part)) != nil {
 			continue
 		}
-		digests[p], _, err = partDigest(filepath.Join(dayPath(dir, day), p))
+		digests[part], _, err = partDigest(filepath.Join(dayPath(dir, day), part))
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil // merged in the meantime; the next run signs the resulting part
 		} else if err != nil {
@@ -107,8 +112,8 @@ func signDay(dir, day string, sign SignFunc, verify VerifyFunc) error {
 		return nil
 	}
 	text := []byte(day + "\n")
-	for _, p := range slices.Sorted(maps.Keys(digests)) {
-		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[p], p)
+	for _, part := range slices.Sorted(maps.Keys(digests)) {
+		text = fmt.Appendf(text, "sm3 %s  %s\n", digests[part], part)
 	}
 	signature, err := sign(text)
 	if err != nil {
@@ -131,7 +136,7 @@ type Damage struct {
 	Why  string    `json:"why"`
 }
 
-// Findings is the result of Verify for one storage.
+// Findings is the result of Verify for one storage directory.
 type Findings struct {
 	Days         int      `json:"days"`
 	Parts        int      `json:"parts"`    // parts that match their signed digest
@@ -157,19 +162,19 @@ func Verify(ctx context.Context, dir string, verify VerifyFunc) (out Findings, e
 		if err != nil {
 			return out, fmt.Errorf("verify the events of %s: %w", day, err)
 		}
-		list, err := listParts(dayPath(dir, day))
+		parts, err := listParts(dayPath(dir, day))
 		if err != nil {
 			return out, err
 		}
-		for _, p := range list {
+		for _, part := range parts {
 			if ctx.Err() != nil {
 				return out, ctx.Err()
 			}
-			path := filepath.Join(dayPath(dir, day), p)
-			if err := out.check(path, p, signedDigests[p]); err != nil {
+			path := filepath.Join(dayPath(dir, day), part)
+			if err := out.check(path, part, signedDigests[part]); err != nil {
 				// A part that is no longer listed was merged in the meantime, and is not damaged.
-				if still, _ := listParts(dayPath(dir, day)); slices.Contains(still, p) {
-					out.Damaged = append(out.Damaged, newDamage(day, p, path, err))
+				if currentParts, _ := listParts(dayPath(dir, day)); slices.Contains(currentParts, part) {
+					out.Damaged = append(out.Damaged, newDamage(day, part, path, err))
 				}
 			}
 		}
@@ -210,8 +215,8 @@ func newDamage(day, part, path string, cause error) Damage {
 	return d
 }
 
-// Engine controls the running engine of a storage. Callers pass nil if none is running; days are then neither attached
-// nor detached.
+// Engine controls the running engine of a storage directory. Detach makes the engine release a day's files, and Attach
+// makes it use them again. Callers pass a nil Engine if none is running, in which case these steps are skipped.
 type Engine interface {
 	Detach(ctx context.Context, day string) error
 	Attach(ctx context.Context, day string) error
@@ -220,8 +225,8 @@ type Engine interface {
 	DeleteSnapshot(ctx context.Context, snapshot string) error
 }
 
-// Quarantine moves a damaged part out of its day, which stays usable without it. If the part belongs to the index of
-// streams, without which no event can be found, the whole day is moved.
+// Quarantine moves a damaged part out of its day, which stays usable without it. The exception is a part of the day's
+// index of log streams (indexdb). No event can be found without that index, so the whole day is moved.
 func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (movedTo string, err error) {
 	day := dayPath(dir, d.Day)
 	quarantineDir := filepath.Join(dir, "quarantine")
@@ -238,14 +243,15 @@ func Quarantine(ctx context.Context, dir string, engine Engine, d Damage) (moved
 		}
 	}
 	partDir, name := filepath.Split(d.Part)
+	// The whole day is moved, so nothing remains to attach again.
 	if partDir == "indexdb/" {
 		movedTo = filepath.Join(quarantineDir, d.Day)
 		return movedTo, durable.Move(day, movedTo)
 	}
-	list, err := listParts(day)
+	parts, err := listParts(day)
 	if err == nil {
 		// Update the list before moving the part, because the engine does not start if a listed part is missing.
-		err = writeParts(day, slices.DeleteFunc(list, func(p string) bool { return p == d.Part }))
+		err = writeParts(day, slices.DeleteFunc(parts, func(part string) bool { return part == d.Part }))
 	}
 	if err == nil {
 		movedTo = filepath.Join(quarantineDir, d.Day+"-"+name)

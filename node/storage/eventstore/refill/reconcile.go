@@ -14,15 +14,16 @@ import (
 )
 
 const (
-	// maxCopyPasses limits the passes that copy events between the two replicas. It allows for each replica having
-	// events that the other lacks, and for a last pass that finds nothing to do.
+	// maxCopyPasses limits the passes that copy events between the two replicas of the event store. Two passes are
+	// needed if each replica has events that the other lacks. The third pass confirms that nothing is left to copy.
 	maxCopyPasses = 3
-	// deliveryGrace is the time that another node has to deliver to one replica the events that it has delivered to the
-	// other.
+	// deliveryGrace is how long to wait before comparing the events of other nodes. Such a node may have written an
+	// event to one replica and be about to write it to the other.
 	deliveryGrace = 3 * time.Second
 )
 
-// hourCounts is a number of events for each hour.
+// hourCounts maps an hour to its number of events. An hour is a timestamp in victorialogs.HourLayout, so comparing the
+// strings compares the times.
 type hourCounts map[string]uint64
 
 func (h hourCounts) sum() (total uint64) {
@@ -32,23 +33,30 @@ func (h hourCounts) sum() (total uint64) {
 	return total
 }
 
-// expectation is the expected number of events in a span of sequence numbers. For new events, only the total that the
-// store acknowledged is known. For events that were counted before, hours holds the recorded counts of each hour;
-// counts.Day is used for hours too. The zero value expects nothing.
+// expectation is the expected number of events in a span, which is a range of the sequence numbers that one node's
+// event journal assigns. The zero value expects nothing.
+//
+// For new events, only total is known: the number that the store has acknowledged. For events that were counted before,
+// hours holds two numbers per hour. Acknowledged is the number of events that the store accepted, and Found is the
+// number present at the last count. (Despite its name, counts.Day also serves for hours.)
 type expectation struct {
 	total uint64
 	hours map[string]counts.Day
 }
 
-// lacks reports whether an hour may lack acknowledged events. foundTotal is the sum of found. If it is below the
-// expected total, any hour may be the short one.
+// lacks reports whether a replica with the counts found may lack acknowledged events in an hour. foundTotal is the sum
+// of found. If that sum is below the expected total, events may be missing from any hour.
 func (e expectation) lacks(found hourCounts, foundTotal uint64, hour string) bool {
 	return foundTotal < e.total || found[hour] < e.hours[hour].Acknowledged
 }
 
-// isRetained reports whether an hour is still within the retention period, so that its events should exist.
+// isRetained reports whether an hour is still within the retention period, so that its events should exist. An hour
+// that has expired in either replica is not retained.
+//
+// The receiver, a round, is one check of one class of events in both replicas (r.copies). Its sources are the replicas
+// that are reachable. Its targets are the sources that have caught up with the event journal.
 func (r *round) isRetained(hour string) bool {
-	for _, rep := range r.all {
+	for _, rep := range r.copies {
 		if hour < rep.pool.ExpiredBefore() {
 			return false
 		}
@@ -56,18 +64,18 @@ func (r *round) isRetained(hour string) bool {
 	return !r.state.Record.Expired(hour, r.Clock.Now())
 }
 
-// count makes a replica's newest rows visible, and counts a span there.
-func (r *round) count(ctx context.Context, rep *replica, span victorialogs.Span) (hourCounts, error) {
+// flushAndCount flushes a replica, so that its newest rows are visible, and then counts its events in span by hour.
+func (r *round) flushAndCount(ctx context.Context, rep *storeCopy, span victorialogs.Span) (hourCounts, error) {
 	if err := rep.store.Flush(ctx, r.class); err != nil {
 		return nil, err
 	}
 	return rep.store.CountByHour(ctx, span)
 }
 
-func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*replica]hourCounts, error) {
-	found := map[*replica]hourCounts{}
+func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*storeCopy]hourCounts, error) {
+	found := map[*storeCopy]hourCounts{}
 	for _, source := range r.sources {
-		hours, err := r.count(ctx, source, span)
+		hours, err := r.flushAndCount(ctx, source, span)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +85,7 @@ func (r *round) countSources(ctx context.Context, span victorialogs.Span) (map[*
 }
 
 // highestCounts returns the highest count of each hour.
-func highestCounts(found map[*replica]hourCounts) hourCounts {
+func highestCounts(found map[*storeCopy]hourCounts) hourCounts {
 	highest := hourCounts{}
 	for _, hours := range found {
 		for hour, n := range hours {
@@ -87,16 +95,18 @@ func highestCounts(found map[*replica]hourCounts) hourCounts {
 	return highest
 }
 
-// reconcile refills a span in the suspect targets, and returns the highest resulting count of each hour. Sources are
-// the reachable replicas, and targets are the sources that are not behind the journal. A target with an empty suspicion
-// is trusted and is not refilled.
+// reconcile restores the missing events in a span, and returns the highest resulting count of each hour.
+//
+// It refills only the suspect targets. A target is suspect if it was marked as possibly lacking events before the round
+// began, in which case its suspicion field is not empty. The other targets are trusted. If a trusted target turns out
+// to lack events, it is marked as suspect for the next round.
 func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expectation) (hourCounts, error) {
 	found, err := r.countSources(ctx, span)
 	if err != nil {
 		return nil, err
 	}
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
 		if err := r.refill(ctx, target, span, want, found); err != nil {
@@ -122,41 +132,44 @@ func (r *round) reconcile(ctx context.Context, span victorialogs.Span, want expe
 // refill sends target the acknowledged events that it lacks, first from the other replica and then from the journal.
 func (r *round) refill(
 	ctx context.Context,
-	target *replica,
+	target *storeCopy,
 	span victorialogs.Span,
 	want expectation,
-	found map[*replica]hourCounts,
+	found map[*storeCopy]hourCounts,
 ) error {
 	total := found[target].sum()
-	isShort := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
-	if _, err := r.copyHours(ctx, target, span, found, func(_ *replica, hour string) bool {
-		return isShort(hour)
+	mayLackEvents := func(hour string) bool { return want.lacks(found[target], total, hour) && r.isRetained(hour) }
+	if _, err := r.copyHours(ctx, target, span, found, func(_ *storeCopy, hour string) bool {
+		return mayLackEvents(hour)
 	}); err != nil {
 		return err
 	}
+	// Copying has updated found[target]. The closure above sees the new total too.
 	total = found[target].sum()
-	if total >= want.total && !slices.ContainsFunc(slices.Collect(maps.Keys(want.hours)), isShort) {
+	countedHours := slices.Collect(maps.Keys(want.hours))
+	isComplete := total >= want.total && !slices.ContainsFunc(countedHours, mayLackEvents)
+	if isComplete {
 		return nil
 	}
-	sent, err := r.resendFromJournal(ctx, target, span, isShort)
+	sent, err := r.resendFromJournal(ctx, target, span, mayLackEvents)
 	if err != nil || sent == 0 {
 		return err
 	}
 	r.Logger.Info("events were sent again from the journal", "class", r.state.Class, "copy", target.index+1,
 		"events", sent)
-	found[target], err = r.count(ctx, target, span)
+	found[target], err = r.flushAndCount(ctx, target, span)
 	return err
 }
 
 // equalizeReplicas fills each hour of a suspect target in which the other replica has more events.
 func (r *round) equalizeReplicas(
-	ctx context.Context, span victorialogs.Span, found map[*replica]hourCounts,
+	ctx context.Context, span victorialogs.Span, found map[*storeCopy]hourCounts,
 ) (copied uint64, err error) {
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
-		n, err := r.copyHours(ctx, target, span, found, func(source *replica, hour string) bool {
+		n, err := r.copyHours(ctx, target, span, found, func(source *storeCopy, hour string) bool {
 			return found[target][hour] < found[source][hour] && r.isRetained(hour)
 		})
 		if err != nil {
@@ -167,13 +180,14 @@ func (r *round) equalizeReplicas(
 	return copied, nil
 }
 
-// copyHours copies the events that target lacks in the wanted hours, newest first, and updates its counts.
+// copyHours copies the events that target lacks from the other replica, newest hour first. It copies only the hours for
+// which wanted, given the source replica and the hour, returns true. It then updates the target's counts in found.
 func (r *round) copyHours(
 	ctx context.Context,
-	target *replica,
+	target *storeCopy,
 	span victorialogs.Span,
-	found map[*replica]hourCounts,
-	wanted func(*replica, string) bool,
+	found map[*storeCopy]hourCounts,
+	wanted func(*storeCopy, string) bool,
 ) (copied uint64, err error) {
 	for _, source := range r.sources {
 		for _, hour := range slices.Backward(slices.Sorted(maps.Keys(found[source]))) {
@@ -192,27 +206,30 @@ func (r *round) copyHours(
 	}
 	r.Logger.Info("events were copied from the other copy", "class", r.state.Class, "copy", target.index+1,
 		"node", span.Node, "events", copied)
-	found[target], err = r.count(ctx, target, span)
+	found[target], err = r.flushAndCount(ctx, target, span)
 	return copied, err
 }
 
-// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than it had, or than the other
-// replica has. It then returns errStartOver, and the next round refills the target.
-func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]hourCounts) error {
-	known := highestCounts(found)
+// markShortReplicasSuspect marks each trusted target as suspect if it has fewer events than expected, than it had at
+// the last count, or than the other replica has. If it marks any target, it returns errStartOver, and the next round
+// refills that target.
+func (r *round) markShortReplicasSuspect(want expectation, found map[*storeCopy]hourCounts) error {
+	bestCounts := highestCounts(found)
 	for hour, counted := range want.hours {
-		known[hour] = max(known[hour], counted.Found)
+		bestCounts[hour] = max(bestCounts[hour], counted.Found)
 	}
 	var result error
 	for _, target := range r.targets {
-		short := found[target].sum() < want.total
-		for hour, n := range known {
-			short = short || found[target][hour] < n && r.isRetained(hour)
+		lacksEvents := found[target].sum() < want.total
+		for hour, n := range bestCounts {
+			if !lacksEvents {
+				lacksEvents = found[target][hour] < n && r.isRetained(hour)
+			}
 		}
-		if !short || target.suspicion != "" {
+		if !lacksEvents || target.suspectToken != "" {
 			continue
 		}
-		if err := target.pool.Suspect(); err != nil {
+		if err := target.pool.MarkSuspect(); err != nil {
 			return err
 		}
 		result = errStartOver
@@ -222,14 +239,15 @@ func (r *round) markShortReplicasSuspect(want expectation, found map[*replica]ho
 
 // otherNodes is a snapshot of the next sequence number of each of the site's other nodes.
 type otherNodes struct {
-	next map[string]uint64 // by site/node
-	seen time.Time
+	next    map[string]uint64 // by site/node
+	takenAt time.Time
 }
 
-// findOtherNodes looks for other nodes only in a full round in which both replicas are reachable.
+// findOtherNodes lists the other nodes whose events are in the replicas. The result is empty unless the round is full
+// (it counts all events, not only new ones) and both replicas are reachable.
 func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 	others := otherNodes{next: map[string]uint64{}}
-	if !r.full || len(r.sources) < 2 {
+	if !r.countAll || len(r.sources) < 2 {
 		return others, nil
 	}
 	for _, source := range r.sources {
@@ -237,19 +255,21 @@ func (r *round) findOtherNodes(ctx context.Context) (otherNodes, error) {
 		if err != nil {
 			return others, err
 		}
-		for node, next := range nodes {
-			others.next[node] = max(others.next[node], next)
+		for node, nextSequence := range nodes {
+			others.next[node] = max(others.next[node], nextSequence)
 		}
 	}
-	others.seen = time.Now()
+	others.takenAt = time.Now()
 	return others, nil
 }
 
 // checkOtherNodes compares the replicas for the events that other nodes received, because searches at this node cover
-// those too. One member of the site (see ownsFormerNodes) refills the events of nodes that have left. Any other node
-// refills its own events, so a gap in them is only reported as an error.
+// those too.
+//
+// A current member of the site refills its own events, so a gap in them is only reported as an error here. The events
+// of nodes that have left the site are refilled by one chosen member (see ownsFormerNodes).
 func (r *round) checkOtherNodes(ctx context.Context, others otherNodes) error {
-	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.seen))) {
+	if len(others.next) > 0 && !task.Sleep(ctx, max(0, deliveryGrace-time.Since(others.takenAt))) {
 		return context.Cause(ctx)
 	}
 	var result error
@@ -275,11 +295,12 @@ func (r *round) compareOnly(ctx context.Context, span victorialogs.Span) error {
 	}
 	for _, target := range r.targets {
 		// There are two replicas, and the source is the other one.
-		source := r.all[1-target.index]
+		source := r.copies[1-target.index]
 		for hour, n := range found[source] {
-			if target.suspicion == "" || found[target][hour] >= n || !r.isRetained(hour) {
+			if target.suspectToken == "" || found[target][hour] >= n || !r.isRetained(hour) {
 				continue
 			}
+			// FindMissing calls the function only if the target lacks events, and then returns the function's error.
 			err := source.store.FindMissing(ctx, target.store, span.InHour(hour),
 				func(victorialogs.Span, map[uint64]bool) error {
 					return fmt.Errorf("the storage nodes do not have all events of node %s yet", span.Node)

@@ -16,8 +16,10 @@ import (
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
-// settleTimeout is how long a round waits until the events that a suspect copy has accepted are settled, that is, on
-// its disks. A copy is one replica of the event store, and is suspect while it may lack events.
+// settleTimeout is how long a round waits for the events that a suspect copy has accepted to become settled.
+//
+// The event store is kept in one or two copies. A copy is suspect while it may lack events. A copy first accepts an
+// event into memory. The event is settled once it is on the copy's disks.
 const settleTimeout = 2 * time.Minute
 
 var (
@@ -26,39 +28,43 @@ var (
 	errUnsettled = errors.New("the storage nodes are catching up with the journal")
 )
 
-// replica is a round's view of one copy of the store.
-type replica struct {
-	index     int
-	store     *victorialogs.Store
-	pool      *cluster.Pool
-	suspicion string // token for the pool's suspect state at the start of the round; "" if trusted
+// storeCopy is a round's view of one copy of the store.
+type storeCopy struct {
+	index        int
+	store        *victorialogs.Store
+	pool         *cluster.Pool
+	suspectToken string // pool.SuspectToken at the start of the round; "" if the copy was not suspect
 }
 
-// round is one check of one class.
+// round is one check of one class of events. It counts the events in each copy, and refills suspect copies, that is, it
+// restores their missing events. The journal is the write-ahead log through which this node's events reach the copies.
+//
+// The result of a round is a counts.Record. For each hour, the record holds how many events the store has acknowledged
+// and how many were found.
 type round struct {
 	*checker
-	full bool // all events are counted, not only new ones
+	countAll bool // all events are counted, not only new ones
 
-	all     []*replica
-	sources []*replica // copies whose storage nodes are all up
-	targets []*replica // sources that are not behind the journal
-	// excluded is the reason why a copy is not a target.
-	excluded error
+	copies  []*storeCopy
+	sources []*storeCopy // copies whose storage nodes are all up, so that events can be read from them
+	targets []*storeCopy // sources that have caught up with the journal, so that they can be checked and refilled
+	// exclusionErr is the reason why a copy is not a target. It is nil if all copies are targets.
+	exclusionErr error
 }
 
 func (c *checker) newRound() *round {
 	r := &round{checker: c}
 	for i, store := range c.Store.Copies {
-		rep := &replica{index: i, store: store, pool: c.Store.Pool(i, c.class)}
-		rep.suspicion = rep.pool.Suspicion()
-		r.all = append(r.all, rep)
+		rep := &storeCopy{index: i, store: store, pool: c.Store.Pool(i, c.class)}
+		rep.suspectToken = rep.pool.SuspectToken()
+		r.copies = append(r.copies, rep)
 		if err := rep.pool.Unreachable(); err != nil {
-			r.excluded = err
+			r.exclusionErr = err
 			continue
 		}
 		r.sources = append(r.sources, rep)
 		if c.Pump.Progress(i, c.class).Behind {
-			r.excluded = errUnsettled
+			r.exclusionErr = errUnsettled
 			continue
 		}
 		r.targets = append(r.targets, rep)
@@ -66,26 +72,29 @@ func (c *checker) newRound() *round {
 	return r
 }
 
-// stateKey summarizes the copies and members. When it changes, a failed round is worth retrying.
+// stateKey summarizes the state of the copies and the site's member nodes. That includes which other node, if any, has
+// reported that a copy lacks its events. When the key changes, a failed round is worth retrying.
 func (r *round) stateKey() string {
-	text := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
+	key := fmt.Sprint(len(r.sources), len(r.targets), r.Members())
 	for _, rep := range r.targets {
-		text += rep.suspicion + r.Store.Router(r.class).ReportedBy(rep.index)
+		key += rep.suspectToken + r.Store.Router(r.class).ReportedBy(rep.index)
 	}
-	return text
+	return key
 }
 
 func (r *round) hasSuspect() bool {
-	return slices.ContainsFunc(r.targets, func(rep *replica) bool { return rep.suspicion != "" })
+	return slices.ContainsFunc(r.targets, func(rep *storeCopy) bool { return rep.suspectToken != "" })
 }
 
 // run counts, refills suspect copies, and records the result.
 func (r *round) run(ctx context.Context) error {
 	if len(r.targets) == 0 {
-		return r.excluded
+		return r.exclusionErr
 	}
-	r.full = r.full || r.hasSuspect()
+	r.countAll = r.countAll || r.hasSuspect()
+	// Mark all inserts of this round as replacements for lost events.
 	ctx = cluster.Refilling(ctx)
+	// The store also holds events that other nodes received. Those are checked after this node's own events.
 	others, err := r.findOtherNodes(ctx)
 	if err != nil {
 		return err
@@ -99,12 +108,13 @@ func (r *round) run(ctx context.Context) error {
 			return err
 		}
 	}
+	// The flush above has made the newest events visible to the counts.
 	record, err := r.countOwnEvents(ctx, mark)
 	if err != nil {
 		return err
 	}
 	for _, rep := range r.sources {
-		if rep.pool.Suspicion() != rep.suspicion {
+		if rep.pool.SuspectToken() != rep.suspectToken {
 			return errStartOver
 		}
 	}
@@ -117,33 +127,46 @@ func (r *round) run(ctx context.Context) error {
 	if err := r.clearSuspects(ctx); err != nil {
 		return err
 	}
-	return r.excluded
+	return r.exclusionErr
 }
 
-// awaitSettled returns a mark, a position in the journal, before which the pump (which delivers the journal to the
-// store) sends nothing more to any target, because those events are settled (on the target's disks). The mark covers
-// all events that a suspect copy has accepted, and may have lost.
+// awaitSettled waits until events can be counted, and returns a mark. A mark holds the journal position up to which to
+// count (Next), and the number of earlier events that the store has acknowledged (Stored).
+//
+// All events before the mark are settled in every target. The pump, which delivers the journal to the store, will
+// therefore not send them again. The mark also lies after all events that a suspect copy has accepted and may have
+// lost.
 func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
-	var delivered uint64
+	var acceptedBySuspects uint64
 	for _, target := range r.targets {
-		if target.suspicion != "" {
-			delivered = max(delivered, r.Pump.Progress(target.index, r.class).Delivered)
+		if target.suspectToken != "" {
+			// Progress.Delivered counts the events that the copy has accepted, including those that are not settled.
+			acceptedBySuspects = max(acceptedBySuspects, r.Pump.Progress(target.index, r.class).Delivered)
 		}
 	}
-	last := r.state.Record.Mark
-	_, stored := r.Pump.Settled(r.class)
-	// A count below the recorded one means that the journal was replaced, so the last mark does not apply to it.
-	newJournal := stored < last.Stored
+	lastMark := r.state.Record.Mark
+	_, acknowledged := r.Pump.Settled(r.class)
+	// If the number of acknowledged events has fallen since the last mark, the journal was replaced. The last mark does
+	// not apply to the new journal.
+	newJournal := acknowledged < lastMark.Stored
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errUnsettled)
 	defer cancel()
 	for {
-		at := r.oldestSettled()
+		settled := r.oldestSettled()
 		if newJournal {
-			return counts.Mark{Next: at.Next, Stored: at.Delivered, At: r.Clock.Now()}, nil
+			return counts.Mark{Next: settled.Next, Stored: settled.Delivered, At: r.Clock.Now()}, nil
 		}
 		// Wait until the settled position covers both the events that suspect copies have accepted and the last mark.
-		if at.Before[r.class] >= delivered && at.Delivered >= last.Stored {
-			return counts.Mark{Next: max(at.Next, last.Next), Stored: at.Delivered, At: r.Clock.Now()}, nil
+		// TotalsBefore counts, for each class, the journal's events before that position. settled.Delivered counts
+		// those that the store has acknowledged, as Mark.Stored does.
+		coversAccepted := settled.TotalsBefore[r.class] >= acceptedBySuspects
+		coversLastMark := settled.Delivered >= lastMark.Stored
+		if coversAccepted && coversLastMark {
+			return counts.Mark{
+				Next:   max(settled.Next, lastMark.Next),
+				Stored: settled.Delivered,
+				At:     r.Clock.Now(),
+			}, nil
 		}
 		if !task.Sleep(ctx, pollInterval) {
 			return counts.Mark{}, context.Cause(ctx)
@@ -151,6 +174,7 @@ func (r *round) awaitSettled(ctx context.Context) (counts.Mark, error) {
 	}
 }
 
+// oldestSettled returns the journal position up to which events are settled in every target.
 func (r *round) oldestSettled() wal.Position {
 	oldest := r.Pump.Progress(r.targets[0].index, r.class).Settled
 	for _, target := range r.targets[1:] {
@@ -161,37 +185,42 @@ func (r *round) oldestSettled() wal.Position {
 	return oldest
 }
 
-// counter adapts a function to counts.Counter.
-type counter func(first, next uint64) (map[string]uint64, error)
+// counterFunc adapts a function to counts.Counter. The function counts, for each hour, the events whose sequence
+// numbers are in [first, next).
+type counterFunc func(first, next uint64) (map[string]uint64, error)
 
 // Count implements counts.Counter.
-func (c counter) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
+func (c counterFunc) Count(_ context.Context, _ string, first, next uint64) (map[string]uint64, error) {
 	return c(first, next)
 }
 
-// countOwnEvents counts and refills the events that this node received: those since the last mark and, in a full round,
-// all earlier ones. It returns the updated record.
+// countOwnEvents counts and refills the events that this node received: those since the last mark and, if r.countAll is
+// set, all earlier ones. It returns the updated record.
 func (r *round) countOwnEvents(ctx context.Context, mark counts.Mark) (counts.Record, error) {
 	record := r.state.Record
-	last := record.Mark
-	for _, rep := range r.all {
+	lastMark := record.Mark
+	for _, rep := range r.copies {
 		record.ExpiredBefore = max(record.ExpiredBefore, rep.pool.ExpiredBefore())
 	}
 	span := func(first, next uint64) victorialogs.Span {
 		return victorialogs.Span{Class: r.class, Node: r.Node, First: first, Next: next}
 	}
-	err := record.Advance(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+	// Count the events between the two marks. reconcile refills a span in the suspect copies, and returns its event
+	// count for each hour.
+	err := record.Advance(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		var want expectation
 		// The expected total is known only for the exact span between the two marks.
-		if first == last.Next && next == mark.Next && mark.Stored > last.Stored {
-			want.total = mark.Stored - last.Stored
+		if first == lastMark.Next && next == mark.Next && mark.Stored > lastMark.Stored {
+			want.total = mark.Stored - lastMark.Stored
 		}
 		return r.reconcile(ctx, span(first, next), want)
 	}), mark)
-	if err != nil || !r.full {
+	if err != nil || !r.countAll {
 		return record, err
 	}
-	err = record.Recount(ctx, counter(func(first, next uint64) (map[string]uint64, error) {
+	// Count all earlier events again, and expect the recorded counts. Despite its name, record.Days is keyed by hour
+	// here.
+	err = record.Recount(ctx, counterFunc(func(first, next uint64) (map[string]uint64, error) {
 		return r.reconcile(ctx, span(first, next), expectation{hours: record.Days})
 	}), mark.At)
 	return record, err
@@ -208,6 +237,7 @@ func (r *round) commit(record counts.Record) error {
 		missingBefore := before.Acknowledged - before.Found
 		missingNow := after.Acknowledged - after.Found
 		if missingNow > missingBefore && !record.Expired(hour, record.Mark.At) {
+			// Subtract the events that were already missing, so that the gap shows only the new loss.
 			lost = append(lost, counts.Gap{
 				Day:          hour,
 				Acknowledged: after.Acknowledged - missingBefore,
@@ -216,8 +246,8 @@ func (r *round) commit(record counts.Record) error {
 		}
 	}
 	if len(lost) > 0 {
-		if len(r.sources) < len(r.all) {
-			return r.excluded
+		if len(r.sources) < len(r.copies) {
+			return r.exclusionErr
 		}
 		r.OnLoss(r.class, lost)
 	}
@@ -229,19 +259,20 @@ func (r *round) commit(record counts.Record) error {
 
 // clearSuspects marks the refilled copies as trusted, so that their search results count as complete again.
 func (r *round) clearSuspects(ctx context.Context) error {
-	if len(r.sources) < len(r.all) { // the other copy may have events that this node has never counted
-		return r.excluded
+	if len(r.sources) < len(r.copies) { // the other copy may have events that this node has never counted
+		return r.exclusionErr
 	}
 	for _, target := range r.targets {
-		if target.suspicion == "" {
+		if target.suspectToken == "" {
 			continue
 		}
+		// Alerts are also kept in the site's ledger, from which RefillAlerts sends them to the copy again.
 		if r.class == event.ClassAlert {
 			if err := r.RefillAlerts(ctx, target.index); err != nil {
 				return err
 			}
 		}
-		if err := target.pool.Clear(target.suspicion); err != nil {
+		if err := target.pool.ClearSuspect(target.suspectToken); err != nil {
 			return err
 		}
 		r.Logger.Info("the storage nodes have been checked", "class", r.state.Class, "copy", target.index+1)

@@ -47,21 +47,23 @@ func Follow(
 	}
 }
 
-// follower reads segment files directly, without a Journal. first is the first sequence number of the open segment.
+// follower reads segment files directly, without a Journal. A segment is one file of the write-ahead log. It is a
+// series of records, each a header followed by one batch of events. segmentStart is the first sequence number of the
+// open segment, and offset is the position of the next record in it.
 type follower struct {
 	dir   string
 	emit  func(*event.Batch) error
 	codec batchCodec
 	batch event.Batch
 
-	file   *os.File
-	first  uint64
-	offset int64
+	file         *os.File
+	segmentStart uint64
+	offset       int64
 }
 
 func (f *follower) close() {
 	if f.file != nil {
-		_ = f.file.Close() // read only
+		_ = f.file.Close() // the file is read-only, so an error does not matter
 		f.file = nil
 	}
 }
@@ -73,39 +75,41 @@ func (f *follower) open(s *segment) error {
 	}
 	f.close()
 	f.file = file
-	f.first = s.first
+	f.segmentStart = s.first
 	f.offset = 0
 	return nil
 }
 
-// seekToLast moves to the oldest of the newest batches that together hold the given number of events.
+// seekToLast moves back from the end of the log by whole batches, until at least remaining events follow the position.
+// If the log holds fewer events, it moves to the start.
 func (f *follower) seekToLast(remaining uint64) error {
-	list, err := listSegments(f.dir)
-	for i := len(list) - 1; i >= 0 && err == nil; i-- {
-		if err = f.open(list[i]); err != nil {
+	segments, err := listSegments(f.dir)
+	for i := len(segments) - 1; i >= 0 && err == nil; i-- {
+		if err = f.open(segments[i]); err != nil {
 			return err
 		}
 		var offsets []int64
 		var eventCounts []uint64
-		r := segmentFile{f.file, f.first, list[i].size}
-		for at := int64(0); ; {
-			h, found, err := r.find(at)
+		r := segmentFile{ReaderAt: f.file, segment: f.segmentStart, size: segments[i].size}
+		// List the segment's batches, which leaves f.offset after the last one.
+		var searchFrom int64
+		for {
+			h, headerOffset, err := r.find(searchFrom)
 			if errors.Is(err, io.EOF) {
 				break
 			}
 			if err != nil {
 				return err
 			}
-			at = found + headerBytes + int64(h.size)
-			offsets = append(offsets, found)
+			searchFrom = headerOffset + headerBytes + int64(h.size)
+			offsets = append(offsets, headerOffset)
 			eventCounts = append(eventCounts, h.events.Sum())
-			f.offset = at
+			f.offset = searchFrom
 		}
 		// Step back from the end of the segment, one batch at a time, until enough events follow the offset.
-		for ; len(offsets) > 0 &&
-			remaining > 0; offsets, eventCounts = offsets[:len(offsets)-1], eventCounts[:len(eventCounts)-1] {
-			f.offset = offsets[len(offsets)-1]
-			remaining -= min(remaining, eventCounts[len(eventCounts)-1])
+		for batch := len(offsets) - 1; batch >= 0 && remaining > 0; batch-- {
+			f.offset = offsets[batch]
+			remaining -= min(remaining, eventCounts[batch])
 		}
 		if remaining == 0 {
 			return nil
@@ -117,13 +121,13 @@ func (f *follower) seekToLast(remaining uint64) error {
 // emitNext emits the available batches of the current segment and then opens the next segment. It returns io.EOF when
 // there is nothing more to read yet.
 func (f *follower) emitNext() error {
-	list, err := listSegments(f.dir)
+	segments, err := listSegments(f.dir)
 	if err != nil {
 		return err
 	}
 	var next *segment
-	for _, s := range list {
-		if s.first > f.first {
+	for _, s := range segments {
+		if s.first > f.segmentStart {
 			next = s
 			break
 		}
@@ -133,16 +137,18 @@ func (f *follower) emitNext() error {
 		if err != nil {
 			return err
 		}
-		r := segmentFile{f.file, f.first, info.Size()}
+		r := segmentFile{ReaderAt: f.file, segment: f.segmentStart, size: info.Size()}
+		finished := next != nil // nothing is added to a segment once a newer one exists
+		// Emit records until an error occurs. io.EOF means that the segment has no further record at present.
 		for err == nil {
 			var h header
-			h, f.offset, err = f.find(r, next != nil)
+			h, f.offset, err = f.findHeader(r, finished)
 			if err != nil {
 				break
 			}
 			f.batch.Reset()
 			if err = f.codec.unpack(r, f.offset, &h, &f.batch); errors.Is(err, errDamaged) {
-				if next == nil {
+				if !finished {
 					return io.EOF // the record is still being written
 				}
 				// The segment is finished, so the record is damaged. Look for the next header.
@@ -155,7 +161,8 @@ func (f *follower) emitNext() error {
 				err = f.emit(&f.batch)
 			}
 		}
-		if !errors.Is(err, io.EOF) || next == nil {
+		// Move on to the next segment only at the end of a finished one.
+		if !errors.Is(err, io.EOF) || !finished {
 			return err
 		}
 	}
@@ -165,9 +172,9 @@ func (f *follower) emitNext() error {
 	return f.open(next)
 }
 
-// find returns the next record header. In an unfinished segment it checks only the current offset, because the record
-// may not be written yet.
-func (f *follower) find(file segmentFile, finished bool) (h header, at int64, err error) {
+// findHeader returns the next record header. In an unfinished segment it checks only the current offset, because the
+// record may not be written yet.
+func (f *follower) findHeader(file segmentFile, finished bool) (h header, at int64, err error) {
 	if finished {
 		return file.find(f.offset)
 	}

@@ -19,15 +19,16 @@ import (
 const (
 	BytesDefault   = 4 << 30
 	SegmentDefault = 64 << 20
-	// freeBytesMin is the disk space left free for everything else. The ledger stops accepting writes below 256 MiB.
+	// freeBytesMin is the disk space that the journal leaves free for everything else. It exceeds the 256 MiB below
+	// which the ledger, the site's replicated state store, stops accepting writes.
 	freeBytesMin = 512 << 20
 	// allocStepBytes is how much of a segment is preallocated at a time.
 	allocStepBytes = 4 << 20
 	// restartSequenceGap is how far sequence numbers jump at startup. It exceeds the number of events that a power cut
 	// can lose, so a number that was already visible is never reused.
 	restartSequenceGap = 1 << 24
-	// flushInterval bounds how long uncommitted events can be lost to a power cut. It is also the interval at which a
-	// full disk is checked again.
+	// flushInterval is how often Run flushes the events for which no caller has called Commit. A power cut therefore
+	// loses at most the events of one interval. It is also the interval at which a full disk is checked again.
 	flushInterval   = time.Second
 	droppedKindsMax = 256 // kinds with their own counter of dropped events; the rest are counted as "other"
 )
@@ -39,7 +40,8 @@ var (
 	ErrClosed = errors.New("the event journal is closed")
 )
 
-// Config configures a Journal.
+// Config configures a Journal. The journal consists of files called segments. Each finished segment can have a
+// manifest: a file with the segment's digest and a signature, which reveals tampering.
 type Config struct {
 	Dir          string
 	BytesMax     int64                             // total size of all segments; 0 = BytesDefault
@@ -55,17 +57,17 @@ type Journal struct {
 	cfg    Config
 	codecs sync.Pool // *batchCodec
 
-	mu       sync.Mutex
-	segments []*segment // oldest first; only the last is written to, and only if this process created it
-	next     uint64     // the next event's sequence number
-	total    Totals     // events accepted since the journal was created
-	bytes    int64      // allocated on disk
-	readers  map[*Reader]bool
-	changed  chan struct{} // closed and replaced when there is new data or free space
-	dropped  map[string]uint64
-	fullErr  error // why the last batch was rejected; nil if it was accepted
-	flushErr error // set by a failed flush; no more events are accepted
-	closed   bool
+	mu           sync.Mutex
+	segments     []*segment // oldest first; only the last is written to, and only if this process created it
+	nextSequence uint64     // the next event's sequence number
+	total        Totals     // events accepted since the journal was created
+	bytes        int64      // allocated on disk
+	readers      map[*Reader]bool
+	changed      chan struct{} // closed and replaced when there is new data or free space
+	dropped      map[string]uint64
+	lastWriteErr error // why the last batch was rejected; nil if it was accepted
+	flushErr     error // set by a failed flush; no more events are accepted
+	closed       bool
 
 	flushed   uint64        // all events below this sequence number are on disk
 	flushDone chan struct{} // closed when the current flush ends; nil if none is running
@@ -97,9 +99,10 @@ func Open(cfg Config) (*Journal, error) {
 	if err := j.load(); err != nil {
 		return nil, fmt.Errorf("open event journal: %w", err)
 	}
-	// Sequence numbers start no lower than the current time in microseconds.
-	j.next = max(j.next+restartSequenceGap, uint64(time.Now().UnixMicro()))
-	j.flushed = j.next
+	// Skip ahead so that no sequence number is used twice: by at least restartSequenceGap, and at least to the current
+	// time in microseconds.
+	j.nextSequence = max(j.nextSequence+restartSequenceGap, uint64(time.Now().UnixMicro()))
+	j.flushed = j.nextSequence
 	return j, nil
 }
 
@@ -107,7 +110,7 @@ func Open(cfg Config) (*Journal, error) {
 // first, it returns ctx's error and nothing was written. The caller may reuse the batch afterwards.
 func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 	for {
-		changed, err := j.put(b)
+		changed, err := j.tryAppend(b)
 		if !errors.Is(err, ErrFull) {
 			return err
 		}
@@ -122,7 +125,7 @@ func (j *Journal) Append(ctx context.Context, b *event.Batch) error {
 // Offer is the non-blocking form of Append, and reports whether the batch was written. Otherwise its events are dropped
 // and counted by kind.
 func (j *Journal) Offer(b *event.Batch) bool {
-	_, err := j.put(b)
+	_, err := j.tryAppend(b)
 	if err == nil {
 		return true
 	}
@@ -150,9 +153,9 @@ func (j *Journal) countDroppedLocked(kind string, n uint64) {
 	j.dropped[kind] += n
 }
 
-// put encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, changed is
-// closed when it is worth retrying.
-func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
+// tryAppend encodes a batch without holding the lock, and then writes it under the lock. If the journal is full, it
+// returns ErrFull and a channel that is closed when it is worth retrying.
+func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error) {
 	if b.Len() == 0 {
 		return nil, nil
 	}
@@ -170,18 +173,20 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 	if j.flushErr != nil {
 		return nil, j.flushErr
 	}
-	h.first, h.before = j.next, j.total
-	wasAccepting := j.fullErr == nil
-	j.fullErr = j.write(&h, codec.packed)
-	if j.fullErr != nil {
+	h.first, h.totalsBefore = j.nextSequence, j.total
+	wasAccepting := j.lastWriteErr == nil
+	j.lastWriteErr = j.write(&h, codec.packed)
+	if j.lastWriteErr != nil {
 		if wasAccepting {
-			j.wake() // Run may be idle, and only Run polls for space freed on the disk
+			j.notifyChanged() // wake Run, which may be asleep, so that it starts polling for free disk space
 		}
-		return j.changed, j.fullErr
+		return j.changed, j.lastWriteErr
 	}
+	// Give the batch's events their sequence numbers, starting with h.first. h.next returns the number that follows the
+	// batch.
 	b.Number(h.first)
-	j.next, j.total = h.next(), j.total.plus(h.events)
-	j.wake()
+	j.nextSequence, j.total = h.next(), j.total.plus(h.events)
+	j.notifyChanged()
 	return nil, nil
 }
 
@@ -189,6 +194,8 @@ func (j *Journal) put(b *event.Batch) (changed <-chan struct{}, err error) {
 func (j *Journal) write(h *header, record []byte) error {
 	s, err := j.reserveSpace(h, int64(len(record)))
 	if err == nil {
+		// Encode the header into the start of the record. Its checksum covers the record's location: the segment's
+		// first sequence number, and the offset.
 		h.write(record, s.first, s.size)
 		_, err = s.file.WriteAt(record, s.size)
 	}
@@ -205,14 +212,14 @@ func (j *Journal) write(h *header, record []byte) error {
 	return fmt.Errorf("write to the event journal: %w", err)
 }
 
-// wake notifies all goroutines that wait on j.changed.
-func (j *Journal) wake() {
+// notifyChanged wakes all goroutines that wait on j.changed. The caller holds mu.
+func (j *Journal) notifyChanged() {
 	close(j.changed)
 	j.changed = make(chan struct{})
 }
 
-// Run flushes uncommitted events, writes manifests, and polls for free space while the journal is full, until ctx ends.
-// It sleeps while the journal is idle.
+// Run does the journal's background work until ctx ends. It flushes uncommitted events, writes the manifests of
+// finished segments, and polls for free space while the journal is full. It sleeps while the journal is idle.
 func (j *Journal) Run(ctx context.Context) error {
 	for {
 		if ctx.Err() == nil && j.writeNextManifest() {
@@ -220,7 +227,7 @@ func (j *Journal) Run(ctx context.Context) error {
 		}
 		j.mu.Lock()
 		changed := j.changed
-		idle := j.flushed == j.next && j.fullErr == nil
+		idle := j.flushed == j.nextSequence && j.lastWriteErr == nil
 		j.mu.Unlock()
 		if idle {
 			select {
@@ -237,8 +244,9 @@ func (j *Journal) Run(ctx context.Context) error {
 		}
 		_ = j.Commit(ctx) // Stats reports a failed flush; the node keeps running
 		j.mu.Lock()
-		if j.fullErr != nil {
-			j.wake()
+		if j.lastWriteErr != nil {
+			// Let blocked Append calls retry, because disk space may have been freed in the meantime.
+			j.notifyChanged()
 		}
 		j.mu.Unlock()
 	}
@@ -252,7 +260,7 @@ func (j *Journal) Close() error {
 		return nil
 	}
 	j.closed = true
-	j.wake()
+	j.notifyChanged()
 	j.mu.Unlock()
 	err := j.Commit(context.Background())
 	j.mu.Lock()
@@ -270,9 +278,9 @@ type Stats struct {
 	Accepted    Totals            // events accepted since the journal was created
 	Next        uint64            // sequence number of the next event
 	Bytes       int64             // on disk
-	PinnedBytes int64             // size of the segments that the store still needs
-	BytesMax    int64             //
-	Segments    int               //
+	PinnedBytes int64             // size of the segments that cannot be removed, because a reader still needs them
+	BytesMax    int64             // the configured limit on Bytes
+	Segments    int               // number of segment files
 	Dropped     map[string]uint64 // events dropped since Open, by kind
 	Err         error             // why the journal currently rejects events; nil if it accepts them
 }
@@ -283,7 +291,7 @@ func (j *Journal) Stats() Stats {
 	defer j.mu.Unlock()
 	st := Stats{
 		Accepted: j.total,
-		Next:     j.next,
+		Next:     j.nextSequence,
 		Bytes:    j.bytes,
 		BytesMax: j.cfg.BytesMax,
 		Segments: len(j.segments),
@@ -291,12 +299,13 @@ func (j *Journal) Stats() Stats {
 		Err:      j.flushErr,
 	}
 	if st.Err == nil {
-		st.Err = j.fullErr
+		st.Err = j.lastWriteErr
 	}
-	for i, s := range j.segments { // a reader that needs one segment also needs all later ones
+	for i, s := range j.segments { // a segment is pinned if a reader still needs any event up to the segment's end
+		// The end of a segment is expressed as the counts of all events accepted up to that point.
 		end := j.total
 		if i+1 < len(j.segments) {
-			end = j.segments[i+1].start
+			end = j.segments[i+1].totalsBefore
 		}
 		if j.isPinned(end) {
 			st.PinnedBytes += s.allocated

@@ -16,19 +16,23 @@ import (
 
 const positionSuffix = ".position"
 
-// Position is a point between two batches, with a reader's counts up to that point.
+// Position is a point between two batches of the journal, with a reader's counts up to that point. The reader's
+// selected events are those of the classes that its ReaderConfig chooses. An event is settled once the consumer has
+// passed a later position to [Reader.Acknowledge].
 type Position struct {
-	Next      uint64 `json:"next"`              // sequence number of the first event after it
-	Before    Totals `json:"before"`            // events accepted before it
-	Delivered uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
-	Refused   uint64 `json:"refused,omitempty"` // selected events that the destination rejected
-	Missed    uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
-	// InFlightLimit is the sequence number below which unsettled (unacknowledged) events may have been delivered. Check
-	// for them before resending.
+	Next uint64 `json:"next"` // sequence number of the first event after this point
+	// TotalsBefore counts, by class, the events that the journal accepted before this point.
+	TotalsBefore Totals `json:"before"`
+	Delivered    uint64 `json:"kept"`              // selected events that were delivered to the reader's destination
+	Refused      uint64 `json:"refused,omitempty"` // selected events that the destination rejected
+	Missed       uint64 `json:"missed,omitempty"`  // selected events that could no longer be read
+	// InFlightLimit is a sequence number. Unsettled events below it may already have reached the destination, so the
+	// consumer should look for them there before it sends them again.
 	InFlightLimit uint64 `json:"reached,omitempty"`
 }
 
-// reserveAhead is how far MarkInFlight overshoots, so that it rarely writes to disk.
+// reserveAhead is the number of sequence numbers that MarkInFlight adds to the limit that it saves. Later calls that
+// stay below this limit need no write to disk.
 const reserveAhead = 1 << 20
 
 // ReaderConfig configures a Reader.
@@ -36,7 +40,7 @@ type ReaderConfig struct {
 	Name       string       // names its position file; "" = the position is not saved
 	Class      *event.Class // only events of this class; nil = all
 	NoTraffic  bool         // if Class is nil: only logs and alerts
-	Pins       bool         // unsettled events are never removed; the journal fills up instead
+	PinsEvents bool         // unsettled events are never removed; the journal fills up instead
 	StartAtEnd bool         // without a saved position, start at the next new event instead of the oldest
 }
 
@@ -53,9 +57,9 @@ type Reader struct {
 	offset  int64
 
 	// The fields below are guarded by the journal's mutex.
-	settled  Position
-	current  Position // the next read; Delivered and Refused are only current in settled
-	returned uint64   // current.Next when Next last returned
+	settled      Position
+	current      Position // position of the next read; its Delivered and Refused may be stale, so use those of settled
+	returnedUpTo uint64   // sequence number after the last batch that Next returned
 }
 
 // Reader returns a reader that resumes at the settled position saved under cfg.Name.
@@ -77,7 +81,7 @@ func (j *Journal) Reader(cfg ReaderConfig) (*Reader, error) {
 	if found {
 		return r, nil
 	}
-	return r, r.save(r.settled) // otherwise a restart before the first Acknowledge would start later
+	return r, r.save(r.settled) // without a saved position, a restart before the first Acknowledge could skip events
 }
 
 // register adds the reader to the journal. If no saved position was found, it sets the initial one.
@@ -86,16 +90,17 @@ func (r *Reader) register(found bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !found {
-		r.settled = Position{Next: j.next, Before: j.total}
+		r.settled = Position{Next: j.nextSequence, TotalsBefore: j.total}
 		if !r.cfg.StartAtEnd {
 			if len(j.segments) > 0 {
-				r.settled = Position{Next: j.segments[0].first, Before: j.segments[0].start}
+				r.settled = Position{Next: j.segments[0].first, TotalsBefore: j.segments[0].totalsBefore}
 			}
-			r.settled.Missed = r.countSelected(r.settled.Before) // accepted earlier and not available to this reader
+			// Selected events before the starting point are no longer in the journal, so they count as missed.
+			r.settled.Missed = r.countSelected(r.settled.TotalsBefore)
 		}
 	}
 	r.current = r.settled
-	r.returned = r.settled.Next
+	r.returnedUpTo = r.settled.Next
 	j.readers[r] = true
 }
 
@@ -120,10 +125,11 @@ func readPositions(dir string) ([]Position, error) {
 	return list, err
 }
 
-// isPinned reports whether a pinning reader has unsettled events that were accepted before start. The caller holds mu.
-func (j *Journal) isPinned(start Totals) bool {
+// isPinned reports whether a reader with PinsEvents has unsettled events before a point in the journal, which therefore
+// must not be removed. The point is given as the counts of the events accepted before it. The caller holds mu.
+func (j *Journal) isPinned(totalsBefore Totals) bool {
 	for r := range j.readers {
-		if r.cfg.Pins && r.countSelected(r.settled.Before) < r.countSelected(start) {
+		if r.cfg.PinsEvents && r.countSelected(r.settled.TotalsBefore) < r.countSelected(totalsBefore) {
 			return true
 		}
 	}
@@ -141,8 +147,8 @@ func (r *Reader) countSelected(t Totals) uint64 {
 	return t.Sum()
 }
 
-// selects reports whether the reader delivers events of class c.
-func (r *Reader) selects(c event.Class) bool {
+// selectsClass reports whether the reader delivers events of class c.
+func (r *Reader) selectsClass(c event.Class) bool {
 	var one Totals
 	one[c] = 1
 	return r.countSelected(one) > 0
@@ -153,7 +159,7 @@ func (r *Reader) selects(c event.Class) bool {
 func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 	for {
 		b.Reset()
-		h, changed, err := r.readRecord(b)
+		recordHeader, changed, err := r.readRecord(b)
 		switch {
 		case err != nil:
 			return Position{}, fmt.Errorf("read the event journal: %w", err)
@@ -164,18 +170,22 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 			case <-changed:
 			}
 		case b.Len() > 0:
-			return r.advancePast(h, true), nil
+			return r.advancePast(recordHeader, true), nil
 		}
 	}
 }
 
-// readRecord advances by at most one record. changed is non-nil if there is nothing to read.
+// readRecord reads at most one record, which is one stored batch with its header. There are three outcomes:
+//
+// If the record has selected events, they are added to b and h is its header. If there is nothing to read, changed is a
+// channel to wait on. If all results are nil, the reader has skipped something, and the caller should call again.
 func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{}, err error) {
 	size, changed, err := r.openSegment()
 	if err != nil || changed != nil {
 		return nil, changed, err
 	}
-	file := segmentFile{r.file, r.segment, size}
+	file := segmentFile{ReaderAt: r.file, segment: r.segment, size: size}
+	// find returns the first valid header at or after the offset, and scans past damaged data.
 	record, at, err := file.find(r.offset)
 	if errors.Is(err, io.EOF) {
 		r.offset = size
@@ -186,12 +196,13 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	}
 	r.offset = at + headerBytes + int64(record.size)
 	if record.next() <= r.current.Next {
-		return nil, nil, nil // before the reader's position
+		return nil, nil, nil // skip it: the record lies before the reader's position
 	}
 	if r.countSelected(record.events) == 0 {
 		r.advancePast(&record, false)
 		return nil, nil, nil
 	}
+	// A record that mixes selected and other classes is decoded into scratch space, and filtered into b below.
 	into := b
 	if r.countSelected(record.events) < record.events.Sum() {
 		into = &r.mixed
@@ -202,7 +213,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
 		}
-		r.offset = at + 1 // the size in its header may be damaged too
+		r.offset = at + 1 // the size in the header may be damaged too, so search for the next header from the next byte
 		r.j.cfg.Logger.Error("events in the journal are damaged and skipped", "file", r.file.Name(), "offset", at,
 			"events", record.events.Sum())
 		return nil, nil, nil
@@ -211,7 +222,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		var e event.Event
 		for i := range into.Len() {
 			into.Event(i, &e)
-			if int(e.Class) < classCount && r.selects(e.Class) {
+			if int(e.Class) < classCount && r.selectsClass(e.Class) {
 				b.Add(&e)
 			}
 		}
@@ -219,24 +230,29 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 	return &record, nil, nil
 }
 
-// advancePast moves the reader past a record and counts the events missing before it. returned is true if the record's
-// events go to the consumer, and false if the record is skipped because it has no selected events.
-func (r *Reader) advancePast(h *header, returned bool) Position {
+// advancePast moves the reader past a record. Selected events between the reader's old position and the record could
+// not be read, and are counted as missed. toConsumer is true if the record's events go to the consumer, and false if
+// the record is skipped because it has no selected events.
+func (r *Reader) advancePast(h *header, toConsumer bool) Position {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	if before, was := r.countSelected(h.before), r.countSelected(r.current.Before); before > was {
-		r.current.Missed += before - was
+	selectedBeforeRecord := r.countSelected(h.totalsBefore)
+	selectedAtPosition := r.countSelected(r.current.TotalsBefore)
+	if selectedBeforeRecord > selectedAtPosition {
+		r.current.Missed += selectedBeforeRecord - selectedAtPosition
 	}
-	r.current.Next, r.current.Before = h.next(), h.before.plus(h.events)
+	r.current.Next, r.current.TotalsBefore = h.next(), h.totalsBefore.plus(h.events)
 	switch {
-	case returned:
-		r.returned = r.current.Next
-	case r.settled.Next == r.returned: // nothing is in flight, so settle past other classes' events and do not pin them
+	case toConsumer:
+		r.returnedUpTo = r.current.Next
+	case r.settled.Next == r.returnedUpTo:
+		// The consumer has settled all that it was given. Settle the skipped record too, so that it does not pin the
+		// journal.
 		r.current.Delivered = r.settled.Delivered
 		r.current.Refused = r.settled.Refused
 		r.current.InFlightLimit = r.settled.InFlightLimit
 		r.settled = r.current
-		r.returned = r.current.Next
+		r.returnedUpTo = r.current.Next
 	}
 	return r.current
 }
@@ -247,14 +263,19 @@ func (r *Reader) openSegment() (size int64, changed <-chan struct{}, err error) 
 	r.j.mu.Lock()
 	var next *segment
 	for _, s := range r.j.segments {
-		// With no file open, choose the last segment that starts at or before the reader's position, or else the
-		// oldest. With a file open, choose the first segment after it.
-		if r.file == nil && (next == nil || s.first <= r.current.Next) ||
-			r.file != nil && next == nil && s.first > r.segment {
+		if r.file == nil {
+			// Choose the last segment that starts at or before the reader's position, or else the oldest.
+			if next == nil || s.first <= r.current.Next {
+				next = s
+			}
+			continue
+		}
+		// Choose the first segment after the open one.
+		if next == nil && s.first > r.segment {
 			next = s
 		}
-		// The open segment still has unread records.
-		if r.file != nil && s.first == r.segment && r.offset < s.size {
+		// Stay in the open segment while it has unread records.
+		if s.first == r.segment && r.offset < s.size {
 			size = s.size
 			r.j.mu.Unlock()
 			return size, nil, nil
@@ -290,15 +311,15 @@ func (r *Reader) close() {
 	}
 }
 
-// Acknowledge acknowledges all events before a position: delivered of them were accepted by the destination, and
-// refused were rejected. The position is on disk when Acknowledge returns.
+// Acknowledge settles all events before the position at. Of the newly settled events, delivered is the number that the
+// destination accepted, and refused is the number that it rejected. The position is on disk when Acknowledge returns.
 func (r *Reader) Acknowledge(at Position, delivered, refused uint64) error {
 	r.j.mu.Lock()
 	at.Delivered = r.settled.Delivered + delivered
 	at.Refused = r.settled.Refused + refused
 	at.InFlightLimit = r.settled.InFlightLimit
 	r.settled = at
-	r.j.wake() // segments may have become removable
+	r.j.notifyChanged() // segments may have become removable
 	r.j.mu.Unlock()
 	return r.save(at)
 }
@@ -344,7 +365,7 @@ func (r *Reader) Rewind() {
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
 	r.current = r.settled
-	r.returned = r.settled.Next
+	r.returnedUpTo = r.settled.Next
 }
 
 // Reconciliation counts the outcomes of the events that a reader selects.
@@ -364,7 +385,7 @@ func (r *Reader) Reconcile() (accepted uint64, outcomes Reconciliation) {
 		Delivered: s.Delivered,
 		Refused:   s.Refused,
 		Missed:    s.Missed,
-		Waiting:   accepted - r.countSelected(s.Before),
+		Waiting:   accepted - r.countSelected(s.TotalsBefore),
 	}
 }
 
@@ -374,7 +395,7 @@ func (r *Reader) Close() error {
 	r.j.mu.Lock()
 	delete(r.j.readers, r)
 	at := r.settled
-	r.j.wake()
+	r.j.notifyChanged()
 	r.j.mu.Unlock()
 	return r.save(at)
 }

@@ -13,14 +13,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// A record on disk is a fixed-size header followed by a batch, compressed with s2 and then encrypted. The header is:
+// A record on disk is a fixed-size header followed by a packed batch of events. A packed batch is compressed with s2,
+// and then encrypted if the journal has a key. Each event belongs to one of three classes: traffic, log or alert.
 //
-//	magic 4 · packed size 4 · CRC of the packed batch 4 · sequence number of its first event 8 ·
-//	events by class 3 × 4 · events of each class before it 3 × 8 · CRC of the header 4
+// The header has these fields, in order: the magic (4 bytes), the size of the packed batch (4), the CRC of the packed
+// batch (4), the sequence number of the batch's first event (8), the batch's event count for each class (3 × 4), the
+// count of all earlier events for each class (3 × 8), and the CRC of the header (4). Numbers are little-endian.
 //
-// Numbers are little-endian. The header has its own checksum, so that records can be skipped without reading their
-// batches, and damage to a batch loses only that batch. The checksum also covers the header's segment and offset, so
-// neither event text that looks like a header nor stale disk data from an older file passes as one.
+// The header has its own checksum, so that records can be skipped without reading their batches, and damage to a batch
+// loses only that batch. The checksum also covers the header's segment (the journal file) and its offset there.
+// Therefore neither event text that looks like a header nor stale disk data from an older file passes as a header.
 const (
 	magic       = "FJ1\x9d"
 	headerBytes = 60
@@ -63,12 +65,12 @@ func (t Totals) plus(totals Totals) Totals {
 
 // header precedes each batch on disk.
 type header struct {
-	sealed   bool
-	size     uint32
-	checksum uint32
-	first    uint64
-	events   Totals // in this batch
-	before   Totals // accepted by the journal before this batch
+	encrypted    bool
+	size         uint32
+	checksum     uint32
+	first        uint64
+	events       Totals // in this batch
+	totalsBefore Totals // accepted by the journal before this batch
 }
 
 // next is the sequence number after the batch.
@@ -78,17 +80,17 @@ func castagnoli(b []byte) uint32 { return crc32.Checksum(b, crc32.MakeTable(crc3
 
 // headerChecksum returns the checksum of header bytes b at the given segment and offset.
 func headerChecksum(b []byte, segment uint64, offset int64) uint32 {
-	var place [16]byte
-	binary.LittleEndian.PutUint64(place[:], segment)
-	binary.LittleEndian.PutUint64(place[8:], uint64(offset))
-	return crc32.Update(castagnoli(place[:]), crc32.MakeTable(crc32.Castagnoli), b)
+	var location [16]byte
+	binary.LittleEndian.PutUint64(location[:], segment)
+	binary.LittleEndian.PutUint64(location[8:], uint64(offset))
+	return crc32.Update(castagnoli(location[:]), crc32.MakeTable(crc32.Castagnoli), b)
 }
 
 // write encodes the header into the first bytes of dst.
 func (h *header) write(dst []byte, segment uint64, offset int64) {
 	b := append(dst[:0], magic...)
 	size := h.size
-	if h.sealed {
+	if h.encrypted {
 		size |= encryptedFlag
 	}
 	b = binary.LittleEndian.AppendUint32(b, size)
@@ -97,7 +99,7 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 	for _, n := range h.events {
 		b = binary.LittleEndian.AppendUint32(b, uint32(n))
 	}
-	for _, n := range h.before {
+	for _, n := range h.totalsBefore {
 		b = binary.LittleEndian.AppendUint64(b, n)
 	}
 	// b shares its memory with dst, so the result is not needed.
@@ -106,18 +108,26 @@ func (h *header) write(dst []byte, segment uint64, offset int64) {
 
 // parseHeader decodes a header and reports whether it is valid.
 func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
-	if len(b) < headerBytes || string(b[:4]) != magic ||
-		headerChecksum(b[:headerBytes-4], segment, offset) != binary.LittleEndian.Uint32(b[headerBytes-4:]) {
+	// Offsets of the fields that follow the magic, size, batch checksum and first sequence number.
+	const (
+		eventsAt   = 4 + 4 + 4 + 8
+		totalsAt   = eventsAt + 4*classCount
+		checksumAt = headerBytes - 4
+	)
+	if len(b) < headerBytes || string(b[:len(magic)]) != magic {
+		return h, false
+	}
+	if headerChecksum(b[:checksumAt], segment, offset) != binary.LittleEndian.Uint32(b[checksumAt:]) {
 		return h, false
 	}
 	h.size = binary.LittleEndian.Uint32(b[4:])
 	h.checksum = binary.LittleEndian.Uint32(b[8:])
 	h.first = binary.LittleEndian.Uint64(b[12:])
 	for i := range h.events {
-		h.events[i] = uint64(binary.LittleEndian.Uint32(b[20+4*i:]))
-		h.before[i] = binary.LittleEndian.Uint64(b[20+4*classCount+8*i:])
+		h.events[i] = uint64(binary.LittleEndian.Uint32(b[eventsAt+4*i:]))
+		h.totalsBefore[i] = binary.LittleEndian.Uint64(b[totalsAt+8*i:])
 	}
-	h.sealed = h.size&encryptedFlag != 0
+	h.encrypted = h.size&encryptedFlag != 0
 	h.size = h.size &^ encryptedFlag
 	return h, h.size <= batchBytesMax
 }
@@ -141,8 +151,8 @@ func (f segmentFile) find(offset int64) (h header, at int64, err error) {
 			return h, offset, nil
 		}
 	}
-	// No valid header is at offset, so search for the magic bytes. Windows overlap so that no header is split between
-	// two.
+	// No valid header is at offset, so search for the magic bytes, one window of the file at a time. Consecutive
+	// windows overlap, so that every header lies wholly within one of them.
 	window := make([]byte, 256<<10)
 	for at = offset; at+headerBytes <= f.size; at += int64(len(window)) - headerBytes + 1 {
 		window = window[:min(int64(cap(window)), f.size-at)]
@@ -172,8 +182,8 @@ type batchCodec struct {
 	plain, packed, compressed []byte
 }
 
-// pack encodes a batch as a record. The header fields that depend on the record's position are filled in when it is
-// written.
+// pack encodes a batch as a record in c.packed, leaving space for the header at its start. The header fields that
+// depend on the record's position in the journal are filled in when the record is written.
 func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	var e event.Event
 	for i := range b.Len() {
@@ -183,7 +193,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 		}
 		h.events[e.Class]++
 	}
-	b.Number(0) // stored sequence numbers are relative to the header's
+	b.Number(0) // number the events from 0: stored sequence numbers are relative to header.first
 	c.plain = b.AppendBinary(c.plain[:0])
 	if len(c.plain) > batchBytesMax {
 		return h, fmt.Errorf("append events: a batch of %d bytes is larger than %d: make smaller ones", len(c.plain),
@@ -194,10 +204,14 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 			c.compressed = make([]byte, need)
 		}
 		c.compressed = s2.Encode(c.compressed[:cap(c.compressed)], c.plain)
-		c.packed = c.sealer.Seal(append(c.packed[:0], make([]byte, headerBytes)...), c.compressed, []byte(batchAAD))
-		h.sealed, h.size, h.checksum = true, uint32(len(c.packed)-headerBytes), castagnoli(c.packed[headerBytes:])
+		blankHeader := append(c.packed[:0], make([]byte, headerBytes)...)
+		c.packed = c.sealer.Seal(blankHeader, c.compressed, []byte(batchAAD))
+		h.encrypted = true
+		h.size = uint32(len(c.packed) - headerBytes)
+		h.checksum = castagnoli(c.packed[headerBytes:])
 		return h, nil
 	}
+	// Without encryption, compress straight into the record.
 	if need := headerBytes + s2.MaxEncodedLen(len(c.plain)); cap(c.packed) < need {
 		c.packed = make([]byte, need)
 	}
@@ -209,7 +223,7 @@ func (c *batchCodec) pack(b *event.Batch) (h header, err error) {
 	return h, nil
 }
 
-// load reads the packed batch of the record at offset.
+// load reads the packed batch of the record at offset into c.packed, without the header, and verifies its checksum.
 func (c *batchCodec) load(file segmentFile, offset int64, h *header) error {
 	if offset+headerBytes+int64(h.size) > file.size {
 		return errDamaged
@@ -232,8 +246,8 @@ func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.
 	if err := c.load(file, offset, h); err != nil {
 		return err
 	}
-	packed := c.packed
-	if h.sealed {
+	compressed := c.packed
+	if h.encrypted {
 		if c.sealer == nil {
 			return errors.New("the event journal is encrypted, and there is no key")
 		}
@@ -242,13 +256,13 @@ func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.
 		if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
-		packed = c.compressed
+		compressed = c.compressed
 	}
-	n, err := s2.DecodedLen(packed)
+	n, err := s2.DecodedLen(compressed)
 	if err != nil || n > batchBytesMax {
 		return errDamaged
 	}
-	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], packed)
+	c.plain, err = s2.Decode(c.plain[:cap(c.plain)], compressed)
 	if err != nil {
 		return errDamaged
 	}

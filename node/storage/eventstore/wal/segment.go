@@ -17,14 +17,14 @@ const segmentSuffix = ".events"
 
 // segment is one file of the journal, named after its first event's sequence number.
 type segment struct {
-	path        string
-	first       uint64
-	start       Totals // events accepted before it
-	size        int64  // bytes used by records
-	allocated   int64
-	file        *os.File // nil when it is finished
-	dirSynced   bool     // its directory entry is durable
-	hasManifest bool     // its manifest was written or attempted
+	path         string
+	first        uint64
+	totalsBefore Totals   // counts of the events accepted before it, by class (traffic, log, alert)
+	size         int64    // bytes used by records
+	allocated    int64    // bytes reserved on disk, including those used by records
+	file         *os.File // nil once the segment is closed for writing
+	dirSynced    bool     // its directory entry is durable
+	hasManifest  bool     // its manifest, a file with its signed digest, was written or attempted
 }
 
 func segmentPath(dir string, first uint64) string {
@@ -69,38 +69,41 @@ func (j *Journal) load() error {
 	if err != nil {
 		return err
 	}
-	// Go from newest to oldest, because a crash may have left empty segments, and the journal ends in the one before
-	// them.
+	// Go from newest to oldest. A crash may have left empty segments at the end, which loadSegment removes. The first
+	// segment that is kept is therefore the last one of the journal.
 	for _, s := range slices.Backward(list) {
 		if err := j.loadSegment(s, len(j.segments) == 0); err != nil {
 			return fmt.Errorf("read %s: %w", s.path, err)
 		}
 	}
 	slices.Reverse(j.segments)
+	// Advance the next sequence number and the totals to the readers' saved positions, so that no number is used twice.
 	positions, err := readPositions(j.cfg.Dir)
 	for _, pos := range positions { // a reader may have consumed events that a power cut then erased
-		j.next = max(j.next, pos.Next)
-		for c := range pos.Before {
-			j.total[c] = max(j.total[c], pos.Before[c])
+		j.nextSequence = max(j.nextSequence, pos.Next)
+		for c := range pos.TotalsBefore {
+			j.total[c] = max(j.total[c], pos.TotalsBefore[c])
 		}
 	}
 	return err
 }
 
-// loadSegment adds a segment written by an earlier process. If a crash left the last segment with a partial record, it
-// is truncated.
+// loadSegment adds a segment written by an earlier process, or deletes it if it holds no record. last means that it is
+// the newest segment of the journal. If a crash left a partial record at the end of that segment, the record is cut
+// off.
 func (j *Journal) loadSegment(s *segment, last bool) error {
 	f, err := os.OpenFile(s.path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	r := segmentFile{f, s.first, s.size}
+	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
+	// find returns the first record header at or after an offset, or io.EOF if there is none.
 	h, _, err := r.find(0)
 	if err == nil {
-		s.start = h.before
+		s.totalsBefore = h.totalsBefore
 		if last {
-			s.size, err = j.recover(r)
+			s.size, err = j.recoverTail(r)
 		}
 	}
 	switch {
@@ -124,24 +127,28 @@ func (j *Journal) loadSegment(s *segment, last bool) error {
 	return nil
 }
 
-// recover scans the newest segment and returns the end of its last complete record.
-func (j *Journal) recover(file segmentFile) (end int64, err error) {
+// recoverTail scans the newest segment and returns the end of its last complete record. It also sets j.next and j.total
+// from that record. It returns io.EOF if the segment has no complete record.
+func (j *Journal) recoverTail(file segmentFile) (end int64, err error) {
 	var codec batchCodec
-	for at := int64(0); ; {
+	var offset int64
+	for {
 		var h header
-		h, at, err = file.find(at)
+		h, offset, err = file.find(offset)
 		if err != nil {
 			break
 		}
-		if err = codec.load(file, at, &h); errors.Is(err, errDamaged) {
-			at++
+		if err = codec.load(file, offset, &h); errors.Is(err, errDamaged) {
+			offset++ // resume the search for a header just after the start of the damaged record
 			continue
 		}
 		if err != nil {
 			break
 		}
-		at += headerBytes + int64(h.size)
-		end, j.next, j.total = at, h.next(), h.before.plus(h.events)
+		offset += headerBytes + int64(h.size)
+		end = offset
+		j.nextSequence = h.next()
+		j.total = h.totalsBefore.plus(h.events)
 	}
 	if errors.Is(err, io.EOF) && end > 0 {
 		err = nil
@@ -149,15 +156,18 @@ func (j *Journal) recover(file segmentFile) (end int64, err error) {
 	return end, err
 }
 
-// reserveSpace returns the segment for a record of n bytes, with its blocks allocated. The caller holds mu.
+// reserveSpace returns the segment for a record of n bytes with the header h, and reserves the disk space for the
+// record. The caller holds mu.
 func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	var s *segment
 	if len(j.segments) > 0 {
 		s = j.segments[len(j.segments)-1]
 	}
 	// Start a new segment if none is open for writing, or if the record does not fit into one that already has records.
-	if s == nil || s.file == nil || s.size > 0 && s.size+n > j.cfg.SegmentBytes {
-		if err := j.freeSpace(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
+	writable := s != nil && s.file != nil
+	overflows := writable && s.size > 0 && s.size+n > j.cfg.SegmentBytes
+	if !writable || overflows {
+		if err := j.evictUntilFits(min(allocStepBytes, j.cfg.SegmentBytes)); err != nil {
 			return nil, err
 		}
 		path := segmentPath(j.cfg.Dir, h.first)
@@ -165,34 +175,36 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 		if err != nil {
 			return nil, err
 		}
-		s = &segment{path: path, first: h.first, start: h.before, file: f}
+		s = &segment{path: path, first: h.first, totalsBefore: h.totalsBefore, file: f}
 		j.segments = append(j.segments, s)
 	}
-	if more := s.size + n - s.allocated; more > 0 {
-		more = max(more, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
-		if err := j.freeSpace(more); err != nil {
+	if growth := s.size + n - s.allocated; growth > 0 {
+		// Grow by a whole step at a time. A step ends at the segment's size limit, but the record must fit in any case.
+		growth = max(growth, min(allocStepBytes, j.cfg.SegmentBytes-s.allocated))
+		if err := j.evictUntilFits(growth); err != nil {
 			return nil, err
 		}
-		if err := durable.Allocate(s.file, s.allocated, more); err != nil && !errors.Is(err, errors.ErrUnsupported) {
+		if err := durable.Allocate(s.file, s.allocated, growth); err != nil && !errors.Is(err, errors.ErrUnsupported) {
 			return nil, err
 		}
-		s.allocated += more
-		j.bytes += more
+		s.allocated += growth
+		j.bytes += growth
 	}
 	return s, nil
 }
 
-// freeSpace removes the oldest unpinned segments until n more bytes fit.
-func (j *Journal) freeSpace(n int64) error {
+// evictUntilFits removes the oldest segments until n more bytes fit. It returns ErrFull if they do not fit and the
+// oldest segment must stay.
+func (j *Journal) evictUntilFits(n int64) error {
 	for {
 		free, err := durable.FreeSpace(j.cfg.Dir)
 		diskLow := err == nil && free < j.cfg.FreeMin+uint64(n)
 		if j.bytes+n <= j.cfg.BytesMax && !diskLow {
 			return nil
 		}
-		// The oldest segment must stay if it is the only one, is still open for writing, or is pinned by a reader that
-		// needs its events.
-		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].start) {
+		// The oldest segment must stay if it is the only one, or is still open for writing. It must also stay if it is
+		// pinned, which means that a reader still needs events from before the second segment.
+		if len(j.segments) < 2 || j.segments[0].file != nil || j.isPinned(j.segments[1].totalsBefore) {
 			if diskLow {
 				return fmt.Errorf("%w: only %d MiB are free on the disk of %s, and %d are reserved: free up space, nothing accepted is lost",
 					ErrFull, free>>20, j.cfg.Dir, j.cfg.FreeMin>>20)

@@ -13,7 +13,7 @@ import (
 func (j *Journal) Next() uint64 {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.next
+	return j.nextSequence
 }
 
 // Since passes the journal's current events to emit, starting with the batch that holds sequence number first. It skips
@@ -21,14 +21,16 @@ func (j *Journal) Next() uint64 {
 func (j *Journal) Since(first uint64, emit func(*event.Event)) error {
 	end := j.Next()
 	list, err := listSegments(j.cfg.Dir)
+	// A follower reads the segment files directly.
 	f := &follower{codec: batchCodec{sealer: j.cfg.Sealer}}
 	defer f.close()
 	for i := 0; i < len(list) && err == nil; i++ {
+		// Skip a segment that ends before first.
 		if i+1 < len(list) && list[i+1].first <= first {
 			continue
 		}
 		if err = f.open(list[i]); err == nil {
-			err = f.emitRange(segmentFile{f.file, f.first, list[i].size}, first, end, emit)
+			err = f.emitRange(segmentFile{f.file, f.segmentStart, list[i].size}, first, end, emit)
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) { // removed meanwhile to free space
 			err = nil

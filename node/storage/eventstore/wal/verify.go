@@ -36,9 +36,9 @@ func Verify(
 	if err != nil {
 		return out, fmt.Errorf("verify the event journal: %w", err)
 	}
-	var taken uint64 // events that the journal had accepted up to the read position
+	var acceptedSoFar uint64 // events that the journal had accepted up to the read position
 	for i, s := range list {
-		err := out.verifyFile(ctx, s, &taken, i == 0)
+		err := out.verifyFile(ctx, s, &acceptedSoFar, i == 0)
 		if errors.Is(err, os.ErrNotExist) {
 			continue // removed meanwhile to free space
 		}
@@ -58,9 +58,10 @@ func Verify(
 	return out, nil
 }
 
-// verifyFile verifies one segment. A gap is detected only from the count of earlier events in the next intact batch, so
-// the end of the newest segment, where a node may be writing, is never reported as damage.
-func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, oldest bool) error {
+// verifyFile verifies one segment. Each batch's header counts all earlier events, and missing events are detected only
+// by comparing that count with *acceptedSoFar. Damage is therefore reported only if an intact batch follows it. In
+// particular, the end of the newest segment, where a node may be writing, is never reported.
+func (fi *Findings) verifyFile(ctx context.Context, s *segment, acceptedSoFar *uint64, oldest bool) error {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return err
@@ -69,8 +70,10 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 	fi.Files++
 	fi.Bytes += s.size
 	var codec batchCodec
-	r := segmentFile{f, s.first, s.size}
-	for at, validEnd := int64(0), int64(0); ctx.Err() == nil; {
+	r := segmentFile{ReaderAt: f, segment: s.first, size: s.size}
+	var at int64
+	var validEnd int64 // end of the last intact record
+	for ctx.Err() == nil {
 		var h header
 		h, at, err = r.find(at)
 		if errors.Is(err, io.EOF) {
@@ -80,6 +83,7 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 			err = codec.load(r, at, &h)
 		}
 		if errors.Is(err, errDamaged) {
+			// Search for the next header from the following byte on.
 			at++
 			continue
 		}
@@ -88,16 +92,17 @@ func (fi *Findings) verifyFile(ctx context.Context, s *segment, taken *uint64, o
 		}
 		// Events are missing if the header counts more earlier events than were read. The first batch of the oldest
 		// segment is exempt, because older segments are removed to free space.
-		if before := h.before.Sum(); before > *taken && !(oldest && validEnd == 0 && at == 0) {
+		startOfJournal := oldest && validEnd == 0 && at == 0
+		if before := h.totalsBefore.Sum(); before > *acceptedSoFar && !startOfJournal {
 			fi.Damaged = append(fi.Damaged, Damage{
 				File:   filepath.Base(s.path),
 				Offset: validEnd,
-				Events: before - *taken,
+				Events: before - *acceptedSoFar,
 			})
 		}
 		at += headerBytes + int64(h.size)
 		validEnd = at
-		*taken = h.before.plus(h.events).Sum()
+		*acceptedSoFar = h.totalsBefore.plus(h.events).Sum()
 		fi.Batches++
 		fi.Events += h.events.Sum()
 	}

@@ -10,52 +10,56 @@ import (
 )
 
 const (
-	// blockBytes is the size, as logstorage.EstimatedJSONRowLen counts, from which the engine regards a block as full.
+	// blockBytes is the size at which the engine regards a block as full. Sizes are measured as by
+	// logstorage.EstimatedJSONRowLen.
 	blockBytes = 2 << 20
 	// BufferAge is how long a row waits for its block to fill if no search runs. It counts toward
 	// victorialogs.DurabilityDelay.
 	BufferAge = 5 * time.Second
-	// maxSearchLag is the age from which a search must find a row. The engine's own buffer holds rows for as long.
+	// maxSearchLag is the age at which a row must be visible to searches. The engine's own buffer delays rows by the
+	// same time.
 	maxSearchLag = time.Second
 	// maxBufferedBytes limits the memory for the rows of all streams together.
 	maxBufferedBytes = 24 << 20
 	chunkBytes       = 32 << 10
 )
 
-// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. The engine stores blocks in
-// immutable "parts", which it merges later. By itself, it makes a part from the latest rows, in which every stream has
-// a short block. Each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
+// blockBuffer passes rows to the engine (VictoriaLogs) in full blocks of one stream. A stream is the set of rows that
+// have the same stream tags. The engine stores blocks in immutable "parts", which it merges later.
+//
+// Without this buffer, the engine makes a part from the latest rows, in which every stream has a short block. That is
+// expensive: each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
-	store      func(*logstorage.LogRows) // makes a searchable part of the rows
+	storePart  func(*logstorage.LogRows) // makes a searchable part of the rows
 	defaultMsg string
-	age        time.Duration
-	chunks     sync.Pool // *[chunkBytes]byte
+	maxWait    time.Duration
+	chunkPool  sync.Pool // *[chunkBytes]byte
 
-	mu       sync.Mutex
-	streams  map[string]*streamRows // by stream tags
-	buffered int
-	timer    *time.Timer // runs while there are streams
-	closed   bool
-	row      logstorage.InsertRow
-	rows     *logstorage.LogRows // reused while the timer runs, because it grows to several MB
+	mu            sync.Mutex
+	streams       map[string]*streamRows // by stream tags
+	bufferedBytes int
+	timer         *time.Timer // runs while there are streams
+	closed        bool
+	row           logstorage.InsertRow
+	rows          *logstorage.LogRows // reused while the timer runs, because it grows to several MB
 }
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
 type streamRows struct {
-	chunks [][]byte
-	size   int       // by the engine's estimate
-	since  time.Time // arrival of the first row
-	busy   bool      // the stream's previous rows filled a block
+	chunks      [][]byte
+	size        int       // by the engine's estimate
+	since       time.Time // arrival of the first row
+	filledBlock bool      // the stream's previous rows filled a block
 }
 
 func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
-	b := &blockBuffer{store: store, defaultMsg: defaultMsg, age: age, streams: map[string]*streamRows{}}
-	b.chunks.New = func() any { return new([chunkBytes]byte) }
+	b := &blockBuffer{storePart: store, defaultMsg: defaultMsg, maxWait: age, streams: map[string]*streamRows{}}
+	b.chunkPool.New = func() any { return new([chunkBytes]byte) }
 	return b
 }
 
 // add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
-// block also flushes all other streams.
+// block also flushes all other streams, so that the block does not get ahead of their older rows.
 func (b *blockBuffer) add(body []byte, ordered bool) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -80,22 +84,22 @@ func (b *blockBuffer) add(body []byte, ordered bool) error {
 		s.size += size
 		if s.size >= blockBytes {
 			b.write(s)
-			s.busy = true
+			s.filledBlock = true
 		}
-		// A size of 0 means that this row has just completed a block.
-		if b.buffered > maxBufferedBytes || ordered && s.size == 0 {
+		completedBlock := s.size == 0 // write has just emptied the stream
+		if b.bufferedBytes > maxBufferedBytes || (ordered && completedBlock) {
 			b.flushLocked(func(*streamRows) bool { return true })
 		}
 		if b.timer == nil {
-			b.timer = time.AfterFunc(b.age, b.expire)
+			b.timer = time.AfterFunc(b.maxWait, b.expire)
 		}
 		body = rest
 	}
 	return nil
 }
 
-// decodeRow decodes the first row of src, which measureRow has accepted. It inserts the default message as the first
-// field, which is its sorted position; the engine would append it.
+// decodeRow decodes the first row of src, which measureRow has accepted. If the row has no message, it inserts the
+// default message as the first field. That keeps the fields sorted, whereas the engine would append the message.
 func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
 	rest, err := row.UnmarshalInplace(src)
 	if err != nil {
@@ -117,11 +121,12 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	}
 	var chunk []byte
 	if len(row) <= chunkBytes {
-		chunk = b.chunks.Get().(*[chunkBytes]byte)[:0]
+		chunk = b.chunkPool.Get().(*[chunkBytes]byte)[:0]
 	}
+	// A row that is larger than chunkBytes gets a newly allocated chunk of its own.
 	chunk = append(chunk, row...)
 	s.chunks = append(s.chunks, chunk)
-	b.buffered = b.buffered + cap(chunk)
+	b.bufferedBytes = b.bufferedBytes + cap(chunk)
 }
 
 // write makes one part of the rows of some streams, and empties them.
@@ -137,9 +142,9 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 				rest = b.decodeRow(&b.row, rest)
 				rows.MustAddInsertRow(&b.row)
 			}
-			b.buffered -= cap(chunk)
+			b.bufferedBytes -= cap(chunk)
 			if cap(chunk) == chunkBytes {
-				b.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
+				b.chunkPool.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
 			}
 		}
 		clear(s.chunks)
@@ -148,11 +153,12 @@ func (b *blockBuffer) write(streams ...*streamRows) {
 	}
 	b.row.Reset()
 	if rows.RowsCount() > 0 {
-		b.store(rows)
+		b.storePart(rows)
 	}
 }
 
-// flushLocked writes and removes the chosen streams. Short blocks share parts of about the size of a full block.
+// flushLocked writes and removes the chosen streams. It combines their short blocks into parts, each about the size of
+// a full block.
 func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	var part []*streamRows
 	size := 0
@@ -174,13 +180,14 @@ func (b *blockBuffer) flushLocked(chosen func(*streamRows) bool) {
 	}
 }
 
-// flushOldLocked writes the streams that have a row of at least the given age, together with all streams that are not
-// busy, so that those produce few parts.
+// flushOldLocked writes the streams that have a row of at least the given age. If there are any, it also writes every
+// stream whose previous rows did not fill a block. Such streams have few rows, which then share parts instead of each
+// making its own.
 func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 	due := func(s *streamRows) bool { return now.Sub(s.since) >= age }
 	for _, s := range b.streams {
 		if due(s) {
-			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.busy })
+			b.flushLocked(func(s *streamRows) bool { return due(s) || !s.filledBlock })
 			return
 		}
 	}
@@ -199,7 +206,7 @@ func (b *blockBuffer) expire() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
-	b.flushOldLocked(now, b.age)
+	b.flushOldLocked(now, b.maxWait)
 	if len(b.streams) == 0 {
 		if b.rows != nil {
 			logstorage.PutLogRows(b.rows)
@@ -214,7 +221,7 @@ func (b *blockBuffer) expire() {
 			oldest = s.since
 		}
 	}
-	b.timer.Reset(time.Until(oldest.Add(b.age)))
+	b.timer.Reset(time.Until(oldest.Add(b.maxWait)))
 }
 
 // flush makes every row searchable.

@@ -26,8 +26,8 @@ import (
 // have not finished.
 const shutdownTimeout = 5 * time.Second
 
-// Serve runs the engine until stdin ends. args are the socket's path and the engine's own flags, as package
-// victorialogs passes them.
+// Serve runs the VictoriaLogs engine in this child process until stdin ends. args are the path of the Unix socket to
+// listen on, followed by the engine's own flags. Package victorialogs passes them when it starts the process.
 func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	if len(args) == 0 {
 		return errors.New("this command is started by the node for its event store, not by people")
@@ -41,7 +41,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return err
 	}
 	server := &http.Server{Handler: newEngineHandler(), ReadHeaderTimeout: 10 * time.Second}
-	// A merger stores nothing itself. It only combines the search results of storage nodes.
+	// The engine's flags decide whether this process is a merger. A merger stores nothing itself, and only combines the
+	// search results of storage nodes. Any other process opens its local storage.
 	if isMerger() {
 		server.Handler = &merger{next: server.Handler}
 	} else {
@@ -50,11 +51,14 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		insertutil.SetLogRowsStorage(&vlstorage.Storage{})
 		internalselect.Init()
 	}
-	ended := make(chan error, 1)
+	serveErr := make(chan error, 1)
+	// Collect inserted rows into full blocks, which the engine merges more cheaply than short ones. A row waits up to
+	// BufferAge for its block to fill. storePart then writes the block to the engine. DefaultMsgValue is the message
+	// that a row gets if it has none.
 	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
-	go func() { ended <- server.Serve(listener) }()
+	go func() { serveErr <- server.Serve(listener) }()
 	if _, err := io.WriteString(stdout, "ready\n"); err != nil {
 		return fmt.Errorf("notify the parent process: %w", err)
 	}
@@ -64,7 +68,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		close(stdinClosed)
 	}()
 	select {
-	case err := <-ended:
+	case err := <-serveErr:
 		return fmt.Errorf("serve %s: %w", args[0], err)
 	case <-stdinClosed:
 	}
@@ -76,8 +80,8 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	return nil
 }
 
-// listen opens the socket, replacing any that a dead engine left. It uses a relative name, because a socket path is
-// limited to 107 bytes.
+// listen opens the socket, replacing any that a dead engine left. A socket path is limited to 107 bytes, so listen
+// changes the working directory to that of the socket and uses a relative name.
 func listen(socket string) (net.Listener, error) {
 	if err := os.Chdir(filepath.Dir(socket)); err != nil {
 		return nil, fmt.Errorf("enter the store's directory: %w", err)
@@ -110,6 +114,8 @@ func newEngineHandler() http.Handler {
 			serve(r.Context(), w, r)
 		})
 	}
+	// If a query fails after its response has begun, abort the connection. The library would otherwise append the error
+	// to the rows.
 	mux.Handle("/internal/select/", abortOnLateError(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		internalselect.RequestHandler(r.Context(), w, r)
 	})))

@@ -12,12 +12,16 @@ import (
 )
 
 var (
+	// A pool is suspect from the time that it may have lost events until it has been checked and refilled.
 	errSuspect = errors.New("the storage nodes may lack events, and are being checked and refilled")
 	errBehind  = errors.New("the storage nodes are catching up with the journal")
 )
 
-// Copies sends each search of one class to a pool that has all events. Each pool is a full copy, and is written by its
-// own reader of the journal.
+// Copies routes the searches of one class of data (events, logs or alerts) to a pool that has all of it.
+//
+// A pool is a set of storage nodes that together hold one full copy. "Node" alone means a member of the site that
+// receives events and sends them to the storage nodes. Each pool is filled by its own reader of the journal, which is
+// this node's local log of events. A copy has a gap if a search of it may miss events.
 type Copies struct {
 	pools []*Pool
 	// Behind reports whether a copy has yet to get events from this node's journal. It is set before the pools run.
@@ -38,7 +42,7 @@ func NewCopies(pools ...*Pool) *Copies {
 // localGapReason returns the reason why a copy may lack events from this node, or nil.
 func (c *Copies) localGapReason(copyIndex int) error {
 	switch {
-	case c.pools[copyIndex].Suspicion() != "":
+	case c.pools[copyIndex].SuspectToken() != "":
 		return errSuspect
 	case c.Behind(copyIndex):
 		return errBehind
@@ -65,7 +69,8 @@ func (c *Copies) ReportedBy(copyIndex int) string {
 	for _, p := range c.pools {
 		for sender, mask := range p.lackingReports() {
 			node, _, _ := strings.Cut(sender, " ")
-			if mask&(1<<copyIndex) != 0 && node != self && c.IsMember(node) {
+			reportsGap := mask&(1<<copyIndex) != 0
+			if reportsGap && node != self && c.IsMember(node) {
 				return node
 			}
 		}
@@ -109,7 +114,7 @@ func (c *Copies) combinedGapReason() error {
 	return fmt.Errorf("neither copy is complete (first: %w; second: %w)", gaps[0], gaps[1])
 }
 
-// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
+// RoundTrip implements http.RoundTripper. It serves the same requests as a single VictoriaLogs server.
 func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close()); err != nil {
@@ -118,7 +123,8 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Path == pathInsert {
 		return c.insert(r, body)
 	}
-	// Try each complete copy in turn. Hiding gapKey cancels AllowPartial, so a pool fails instead of answering in part.
+	// Try each complete copy in turn. If the caller has used AllowPartial, the context has a value under gapKey that
+	// permits a partial result. Hide that value, so that a pool fails instead of returning a partial result.
 	strictCtx := context.WithValue(r.Context(), gapKey{}, nil)
 	var failure error
 	for i, p := range c.pools {
@@ -128,19 +134,22 @@ func (c *Copies) RoundTrip(r *http.Request) (*http.Response, error) {
 		if c.gapReason(i) != nil {
 			continue
 		}
-		answer, err := c.sendToCopy(strictCtx, i, r, body)
+		resp, err := c.sendToCopy(strictCtx, i, r, body)
 		if err != nil {
 			failure = err
 			continue
 		}
-		// Check the copy again, because the pool may have detected data loss during the request. A server error is
-		// passed on only if no other copy is left to try.
+		// A server error is passed on only if this is the last copy and it is still reachable and complete. Whatever
+		// the status, check Lacking again, because the pool may have detected data loss during the request.
 		isLastCandidate := i == len(c.pools)-1 && c.gapReason(i) == nil
-		if c.Lacking(i) == nil && (answer.StatusCode < http.StatusInternalServerError || isLastCandidate) {
-			return answer, nil
+		isServerError := resp.StatusCode >= http.StatusInternalServerError
+		usable := !isServerError || isLastCandidate
+		if c.Lacking(i) == nil && usable {
+			return resp, nil
 		}
-		_ = answer.Body.Close() // nothing was written, so the error does not matter
+		_ = resp.Body.Close() // nothing was written, so the error does not matter
 	}
+	// If the only copy is complete, a partial search would just repeat the request that has failed.
 	if failure != nil && len(c.pools) == 1 && c.gapReason(0) == nil {
 		return nil, failure
 	}
@@ -156,8 +165,9 @@ func withBody(ctx context.Context, r *http.Request, body []byte) *http.Request {
 // searchPartially searches the copy that probably has the most events, if the caller allows a partial result.
 func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, error) {
 	gap := c.combinedGapReason()
-	reportedGap, allowed := r.Context().Value(gapKey{}).(*atomic.Value)
-	if !allowed || r.URL.Path == pathFlush {
+	// reportedGap holds a string: the reason why the result is partial, or "" if none is known yet.
+	reportedGap, partialAllowed := r.Context().Value(gapKey{}).(*atomic.Value)
+	if !partialAllowed || r.URL.Path == pathFlush {
 		return nil, gap
 	}
 	best := c.pools[0]
@@ -166,13 +176,13 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 			best = p
 		}
 	}
-	answer, err := best.RoundTrip(withBody(r.Context(), r, body))
+	resp, err := best.RoundTrip(withBody(r.Context(), r, body))
 	// Tell the caller of AllowPartial why the result is incomplete. A single pool may already have stored its own
 	// reason.
 	if reportedGap.Load() == "" || len(c.pools) > 1 {
 		reportedGap.Store(gap.Error())
 	}
-	return answer, err
+	return resp, err
 }
 
 // usableShare estimates the fraction of its events that a pool would find. It is the fraction of its storage nodes that
@@ -180,15 +190,15 @@ func (c *Copies) searchPartially(r *http.Request, body []byte) (*http.Response, 
 func (p *Pool) usableShare() float64 {
 	up, _ := p.sessions()
 	share := float64(len(up)) / float64(max(len(p.listMembers()), 1))
-	if p.Suspicion() != "" {
+	if p.SuspectToken() != "" {
 		share /= 2
 	}
 	return share
 }
 
-// insert stores events that do not come through the journal, such as restored logs. They go to the first complete copy,
-// which is also the one that the caller searched for existing events. The other copy is marked suspect, so that it is
-// refilled from that one.
+// insert stores events that do not come through the journal, such as restored logs. It writes them to the first
+// complete copy, which is also the copy that the caller searched for existing events. It marks the other copy as
+// suspect, so that the other copy is checked and receives the new events too.
 func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 	if len(c.pools) == 1 {
 		return c.pools[0].RoundTrip(withBody(r.Context(), r, body))
@@ -197,15 +207,17 @@ func (c *Copies) insert(r *http.Request, body []byte) (*http.Response, error) {
 		if c.gapReason(i) != nil {
 			continue
 		}
+		// There are exactly two copies here. Mark the other copy both before and after the insert.
 		other := c.pools[1-i]
-		if err := other.Suspect(); err != nil {
+		if err := other.MarkSuspect(); err != nil {
 			return nil, err
 		}
-		answer, err := p.RoundTrip(withBody(r.Context(), r, body))
-		if err := other.Suspect(); err != nil { // a check that started in the meantime has not seen these events
+		resp, err := p.RoundTrip(withBody(r.Context(), r, body))
+		// Mark it again, because a check that started in the meantime has not seen these events.
+		if err := other.MarkSuspect(); err != nil {
 			p.cfg.Logger.Error("the other copy could not be marked for a check", "error", err)
 		}
-		return answer, err
+		return resp, err
 	}
 	return nil, c.combinedGapReason()
 }
@@ -233,8 +245,8 @@ func (p *Pool) lackingReports() map[string]uint8 {
 	return all
 }
 
-// ExpiredBefore returns the first day (20060102, UTC) that no storage node has deliberately deleted, or "" if none
-// reports such a day.
+// ExpiredBefore returns the day (20060102, UTC) before which some storage node has deliberately deleted events, or ""
+// if no storage node reports such a day.
 func (p *Pool) ExpiredBefore() (day string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -11,8 +11,11 @@ import (
 )
 
 const (
-	// silenceLimit is how long a storage node may take to return its status before searches prefer the other copy. A
-	// machine without power does not refuse connections, so a search could time out before checkTimeout expires.
+	// silenceLimit is how long a storage node may take to return its status before searches prefer the other copy
+	// (replica) of the event store. Each copy is stored by one Pool of storage nodes.
+	//
+	// A machine without power does not refuse connections, so the status check detects its failure only after
+	// checkTimeout. A search could time out before then, which is why this limit is shorter.
 	silenceLimit        = time.Second
 	silencePollInterval = 100 * time.Millisecond
 )
@@ -32,15 +35,17 @@ func (p *Pool) isSilent() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.members {
-		// A storage node without a session token is down.
-		if m.token == "" || !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit {
+		isDown := m.token == "" // a storage node has a session token only while it is up
+		isLate := !m.statusRequestedAt.IsZero() && time.Since(m.statusRequestedAt) > silenceLimit
+		if isDown || isLate {
 			return true
 		}
 	}
 	return false
 }
 
-// shouldFailOver reports whether the first copy is silent while the second could answer.
+// shouldFailOver reports whether the first copy is silent, while the second copy responds and is not known to lack
+// events.
 func (c *Copies) shouldFailOver() bool {
 	return c.pools[0].isSilent() && !c.pools[1].isSilent() && c.gapReason(1) == nil
 }
@@ -55,6 +60,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 	if c.shouldFailOver() {
 		return nil, errSilent
 	}
+	// While the request runs, a watcher cancels it as soon as the second copy should take over.
 	ctx, abandon := context.WithCancelCause(ctx)
 	waiting, stopWaiting := context.WithCancel(ctx)
 	watcher := task.Group{Stop: stopWaiting}
@@ -68,6 +74,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 	answer, err := pool.RoundTrip(withBody(ctx, r, body))
 	stopWaiting()
 	watcher.Wait()
+	// The request was cancelled just as its response arrived, so the body can no longer be read.
 	if err == nil && ctx.Err() != nil {
 		err = errors.Join(context.Cause(ctx), answer.Body.Close())
 	}
@@ -75,7 +82,7 @@ func (c *Copies) sendToCopy(ctx context.Context, copyIndex int, r *http.Request,
 		abandon(err)
 		return nil, err
 	}
-	answer.Body = cancelOnClose{answer.Body, abandon}
+	answer.Body = cancelOnClose{ReadCloser: answer.Body, cancel: abandon}
 	return answer, nil
 }
 

@@ -19,13 +19,16 @@ import (
 const (
 	segmentSuffix = ".rows"
 	maxSegmentAge = 2 * time.Second
-	// maxSyncDelay is how long a batch may wait for fsync. The event journal keeps the batch for much longer.
+	// maxSyncDelay is how long a batch may wait for fsync. A crash in that time loses nothing, because the event
+	// journal, which stores events before they are sent to storage nodes, keeps the batch for much longer.
 	maxSyncDelay      = time.Second
 	recordHeaderBytes = 8 // length and CRC-32
 )
 
-// outbox holds the batches that one storage node may not have written to disk yet: those of the last
-// Config.DurabilityDelay, or of that period before it failed.
+// outbox holds the batches of events that one storage node may not have written to disk yet, so that they can be sent
+// again. A storage node acknowledges a batch while the batch is only in memory, and writes it within
+// Config.DurabilityDelay. The outbox therefore keeps each batch for that long after its acknowledgement. If the storage
+// node fails, the outbox keeps its batches until they have been sent again.
 type outbox struct {
 	dir string
 
@@ -33,7 +36,7 @@ type outbox struct {
 	segments     []*segment
 	file         *os.File // the last segment, while it is open for appending
 	fileOpenedAt time.Time
-	size         int64
+	fileSize     int64
 	dirtySince   time.Time // time of the oldest unsynced write; zero if there is none
 	dirNeedsSync bool      // a file was created since the directory was last synced
 }
@@ -41,7 +44,7 @@ type outbox struct {
 // segment is one file of an outbox. It holds a sequence of records, each with a header and one batch.
 type segment struct {
 	path    string
-	ackedAt time.Time // when the storage node acknowledged all of it; zero until then
+	ackedAt time.Time // when the storage node had acknowledged all batches in the file; zero until then
 }
 
 func segmentsIn(dir string) (paths []string, err error) {
@@ -54,8 +57,9 @@ func segmentsIn(dir string) (paths []string, err error) {
 	return paths, err
 }
 
-// reopen lists all segments and marks them as unacknowledged.
-func (o *outbox) reopen() ([]string, error) {
+// beginResend returns the paths of all segment files, so that the caller can send their batches again. It closes the
+// current file, and marks every segment as unacknowledged.
+func (o *outbox) beginResend() ([]string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if err := o.closeFileLocked(); err != nil {
@@ -70,7 +74,7 @@ func (o *outbox) reopen() ([]string, error) {
 }
 
 // add appends a batch. Before the next add, the caller must call markAcked, undo (if the storage node refused the
-// batch) or reopen.
+// batch) or beginResend.
 func (o *outbox) add(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -83,15 +87,20 @@ func (o *outbox) add(body []byte) error {
 		if err != nil {
 			return err
 		}
-		o.file, o.fileOpenedAt, o.size, o.dirNeedsSync, o.segments = file, time.Now(), 0, true,
-			append(o.segments, &segment{path: path})
+		o.file = file
+		o.fileOpenedAt = time.Now()
+		o.fileSize = 0
+		o.dirNeedsSync = true
+		o.segments = append(o.segments, &segment{path: path})
 	}
-	record := binary.BigEndian.AppendUint32(make([]byte, 0, recordHeaderBytes+len(body)), uint32(len(body)))
-	record = append(binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body)), body...)
-	if _, err := o.file.WriteAt(record, o.size); err != nil {
+	record := make([]byte, 0, recordHeaderBytes+len(body))
+	record = binary.BigEndian.AppendUint32(record, uint32(len(body)))
+	record = binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(body))
+	record = append(record, body...)
+	if _, err := o.file.WriteAt(record, o.fileSize); err != nil {
 		return err // a partial record fails its checksum
 	}
-	o.size += int64(len(record))
+	o.fileSize += int64(len(record))
 	o.segments[len(o.segments)-1].ackedAt = time.Time{}
 	if o.dirtySince.IsZero() {
 		o.dirtySince = time.Now()
@@ -103,8 +112,8 @@ func (o *outbox) add(body []byte) error {
 func (o *outbox) undo(body []byte) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.size -= int64(recordHeaderBytes + len(body))
-	return errors.Join(o.file.Truncate(o.size), o.file.Sync())
+	o.fileSize -= int64(recordHeaderBytes + len(body))
+	return errors.Join(o.file.Truncate(o.fileSize), o.file.Sync())
 }
 
 // markAcked records that the storage node has acknowledged all batches.
@@ -118,29 +127,36 @@ func (o *outbox) markAcked() {
 	}
 }
 
-// release removes the segments that were acknowledged before the given time. It first calls remember with the newest of
-// them.
-func (o *outbox) release(before time.Time, remember func(path string) error) (err error) {
+// release removes the segments that were acknowledged before ackedBefore.
+//
+// It first calls saveLastRow with the newest of those segments, so that the caller can remember the last event (row) in
+// it. The caller later asks the storage node for that row. If the row is missing, the storage node has been rolled back
+// to older data.
+func (o *outbox) release(ackedBefore time.Time, saveLastRow func(path string) error) (err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(before) }
+	releasable := func(s *segment) bool { return !s.ackedAt.IsZero() && s.ackedAt.Before(ackedBefore) }
 	if n := len(o.segments); n > 0 && releasable(o.segments[n-1]) {
 		err = o.closeFileLocked()
 	}
 	for _, s := range slices.Backward(o.segments) {
 		if releasable(s) {
-			err = errors.Join(err, remember(s.path))
+			err = errors.Join(err, saveLastRow(s.path))
 			break
 		}
 	}
 	o.segments = slices.DeleteFunc(o.segments, func(s *segment) bool {
-		return releasable(s) && os.Remove(s.path) == nil
+		if !releasable(s) {
+			return false
+		}
+		// A segment whose file cannot be removed stays in the list, so that the next call tries again.
+		return os.Remove(s.path) == nil
 	})
 	return err
 }
 
-// sync flushes the file to disk if a write has waited for maxSyncDelay.
-func (o *outbox) sync() error {
+// syncIfDue flushes the file to disk if a write has waited for maxSyncDelay.
+func (o *outbox) syncIfDue() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if time.Since(o.dirtySince) < maxSyncDelay {

@@ -27,46 +27,52 @@ const (
 	checkTimeout  = 5 * time.Second
 	insertTimeout = 15 * time.Second
 	resendTimeout = 2 * time.Minute
-	// addressFile exists in the outbox of each listed storage node, and holds its address.
+	// addressFile exists in the outbox of each storage node that Config.Nodes lists, and holds that node's address. An
+	// outbox is a local directory with the batches that a storage node may not have written to disk yet.
 	addressFile = "address"
 )
 
-// Config configures a Pool.
+// Config configures a Pool. A class of events can be stored in two copies, each on its own pool of storage nodes. An
+// engine is a VictoriaLogs process.
 type Config struct {
 	Class           string          // events, logs or alerts
 	Sender          string          // identifies this process to the storage nodes
 	Nodes           func() []string // host:port of each storage node; called every second
-	Dir             string          // holds one outbox per storage node, named by Status.ID
+	Dir             string          // holds one directory per storage node, named by Status.ID
 	TLS             *tls.Config
 	RetentionDays   int               // a storage node must keep events this long
 	DurabilityDelay time.Duration     // time after which an engine has written acknowledged rows to disk
 	Version         string            // version of the engine's insert protocol
 	Merger          http.RoundTripper // the local engine that merges search results
 	Logger          *slog.Logger
-	Clock           *clockguard.Guard // while it is trusted, the time is sent to the storage nodes; nil = never sent
+	// Clock is this node's clock. While it is trusted, its time is sent to the storage nodes. If Clock is nil, no time
+	// is sent.
+	Clock *clockguard.Guard
 
-	Second   bool   // this pool is the second of two copies
-	OtherDir string // Dir of the other copy, even if that is not in use now
+	Second   bool   // true if this pool holds the second of the two copies
+	OtherDir string // Dir of the other copy's pool, even if that copy is not in use now
 }
 
 // Pool manages the storage nodes that hold one copy of one class of events.
 type Pool struct {
-	cfg            Config
-	http           *http.Transport
-	encoder        *zstd.Encoder
-	decoder        *zstd.Decoder
+	cfg     Config
+	http    *http.Transport
+	encoder *zstd.Encoder
+	decoder *zstd.Decoder
+	// generation is incremented whenever an accepted batch may have been lost. See Generation.
 	generation     atomic.Uint64
 	checkRequests  chan chan struct{} // requests a check; the channel sent is closed when the check ends
 	firstCheckDone chan struct{}      // closed after the first check
 	firstCheckOnce sync.Once
-	lackingMask    func() uint8 // returns a bit for each copy that may lack this node's events; set by NewCopies
+	// lackingMask returns a mask in which bit i is set if copy i may lack events of this node. NewCopies sets it.
+	lackingMask func() uint8
 
 	mu      sync.Mutex
 	members []*member
 	orphans []string // outboxes of storage nodes that are no longer listed
 
-	suspicion string // non-empty while the pool may lack events; see Suspicion
-	history   history
+	suspectToken string  // non-empty while the pool may lack events, which makes search results partial
+	history      history // storage nodes that were removed or have lost data
 }
 
 // member is a listed storage node.
@@ -75,16 +81,16 @@ type member struct {
 	writeMu sync.Mutex // held while rows are sent to it
 
 	// The fields below are guarded by Pool.mu.
-	outbox            *outbox // nil until the storage node has responded once
+	outbox            *outbox // batches that it may not have on disk yet; nil until it has responded once
 	token             string  // session token; "" while the storage node is down
 	downReason        error   // nil while it is up
 	status            Status
-	load              float64   // bytes sent, divided by its free bytes
-	statusRequestedAt time.Time // see setStatusRequestedAt
+	load              float64   // bytes sent to it, divided by its free bytes; the lowest load gets the next batch
+	statusRequestedAt time.Time // when the pending status request was sent; zero if none is pending
 }
 
-// session identifies a session with a storage node. It is used for new batches and searches only once the storage node
-// has all of its outbox.
+// session identifies a session with a storage node. A new session first resends the batches in the outbox. Only then is
+// it used for new batches and searches.
 type session struct{ address, token string }
 
 // New returns a Pool. It contacts no storage node until Run is called.
@@ -117,27 +123,29 @@ func (p *Pool) Run(ctx context.Context) {
 	defer p.http.CloseIdleConnections()
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	// done belongs to the caller of Check that requested this round, if there is one. A repeated error is logged only
-	// once.
-	for done, lastProblem := make(chan struct{}), ""; ; {
-		problem := ""
+	// roundDone is closed when the next round of checks ends. If a caller of Check requests that round, the select
+	// below replaces roundDone with the caller's channel, so that closing it wakes the caller.
+	roundDone := make(chan struct{})
+	lastErrText := "" // a repeated error is logged only once
+	for {
+		errText := ""
 		if err := p.check(ctx); err != nil && ctx.Err() == nil {
-			problem = err.Error()
-			if problem != lastProblem {
+			errText = err.Error()
+			if errText != lastErrText {
 				p.cfg.Logger.Error("the batches for storage nodes cannot be kept", "error", err)
 			}
 		}
 		p.firstCheckOnce.Do(func() { close(p.firstCheckDone) })
-		close(done)
-		done = make(chan struct{})
-		lastProblem = problem
+		close(roundDone)
+		roundDone = make(chan struct{})
+		lastErrText = errText
 		select {
 		case <-ctx.Done():
 			for _, m := range p.listMembers() {
 				p.retire(m)
 			}
 			return
-		case done = <-p.checkRequests:
+		case roundDone = <-p.checkRequests:
 		case <-tick.C:
 		}
 	}
@@ -163,19 +171,19 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// Generation returns a number that changes whenever an accepted batch may have been lost. To guarantee that, it syncs
-// the outboxes that are due.
+// Generation returns a number that changes whenever an accepted batch may have been lost. It first syncs to disk each
+// outbox that has had unsynced writes for maxSyncDelay, so that a failed sync is reflected in the result.
 func (p *Pool) Generation() uint64 {
 	for _, m := range p.listMembers() {
 		if box, _ := p.outboxAndSession(m); box != nil {
-			_ = p.noteOutboxError(box.sync()) // an error increments the generation
+			_ = p.noteOutboxError(box.syncIfDue()) // an error increments the generation
 		}
 	}
 	return p.generation.Load()
 }
 
-// noteOutboxError increments the generation if err is not nil, and returns err. The event journal then asks which
-// events the storage nodes have.
+// noteOutboxError increments the generation if err is not nil, and returns err. When the generation changes, the reader
+// of the event journal queries the storage nodes to find out which events they have.
 func (p *Pool) noteOutboxError(err error) error {
 	if err != nil {
 		p.generation.Add(1)
@@ -192,16 +200,16 @@ func (p *Pool) listMembers() []*member {
 func (p *Pool) outboxAndSession(m *member) (*outbox, session) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return m.outbox, session{m.address, m.token}
+	return m.outbox, session{address: m.address, token: m.token}
 }
 
 // markDown ends the session with a storage node and records err as the reason.
 func (p *Pool) markDown(m *member, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// Warn only if the storage node was up or had never been contacted, and is not being taken down on purpose.
-	if (m.token != "" || errors.Is(m.downReason, errNotAsked)) && !errors.Is(err, context.Canceled) &&
-		!errors.Is(err, errResending) {
+	alreadyKnownDown := m.token == "" && !errors.Is(m.downReason, errNotContacted)
+	deliberate := errors.Is(err, context.Canceled) || errors.Is(err, errResending)
+	if !alreadyKnownDown && !deliberate {
 		p.cfg.Logger.Warn("a storage node is down: the others take its events, and its copy is not complete",
 			"address", m.address, "error", err)
 	}
@@ -210,8 +218,8 @@ func (p *Pool) markDown(m *member, err error) {
 }
 
 var (
-	errNotAsked  = errors.New("it has not been contacted yet")
-	errResending = errors.New("it gets the last events of a removed storage node")
+	errNotContacted = errors.New("it has not been contacted yet")
+	errResending    = errors.New("it gets the last events of a removed storage node")
 )
 
 // retire stops sending to a storage node and closes its outbox.
@@ -230,7 +238,8 @@ func (p *Pool) check(ctx context.Context) error {
 	if err := p.syncMembers(p.cfg.Nodes()); err != nil {
 		return err
 	}
-	if err := p.readSuspicion(); err != nil {
+	// suspectToken mirrors a file in the pool's directory, so read that file again.
+	if err := p.readSuspectMarker(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -240,7 +249,7 @@ func (p *Pool) check(ctx context.Context) error {
 		all.Go(func() { p.checkMember(ctx, m) })
 	}
 	all.Wait()
-	// The call syncs the outboxes that are due.
+	// Generation is called only for its side effect, which is to sync the outboxes.
 	p.Generation()
 	return p.adoptOrphans(ctx)
 }
@@ -253,7 +262,7 @@ func (p *Pool) syncMembers(addresses []string) error {
 	}
 	members := make([]*member, len(addresses))
 	for i, address := range addresses {
-		members[i] = &member{address: address, downReason: errNotAsked}
+		members[i] = &member{address: address, downReason: errNotContacted}
 	}
 	for _, m := range old {
 		if i := slices.Index(addresses, m.address); i >= 0 {
@@ -276,17 +285,17 @@ func (p *Pool) syncMembers(addresses []string) error {
 		}
 		dir := filepath.Join(p.cfg.Dir, e.Name())
 		address, err := os.ReadFile(filepath.Join(dir, addressFile))
-		// An outbox whose address is not listed is an orphan. If its address file still exists, the removal has not
-		// been recorded yet.
+		hasAddressFile := err == nil
+		// An outbox whose address is not listed is an orphan: its storage node has been removed. If the address file
+		// still exists, that removal has not been recorded yet. Record it, and then delete the file.
 		if i := slices.Index(addresses, string(address)); i < 0 {
 			orphans = append(orphans, dir)
-			if err == nil {
-				err = p.noteRemoval(dir)
+			if hasAddressFile {
+				if err = p.noteRemoval(dir); err == nil {
+					err = durable.Remove(filepath.Join(dir, addressFile))
+				}
 			}
-			if err == nil {
-				err = durable.Remove(filepath.Join(dir, addressFile))
-			}
-		} else if !slices.Contains(old, members[i]) {
+		} else if isNewMember := !slices.Contains(old, members[i]); isNewMember {
 			members[i].outbox = &outbox{dir: dir}
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -300,8 +309,8 @@ func (p *Pool) syncMembers(addresses []string) error {
 	return nil
 }
 
-// checkMember refreshes the status of a storage node that is up, and releases the batches that it has written to disk.
-// It opens a new session with one that is down.
+// checkMember refreshes the status of a storage node that is up, and removes from its outbox the batches that it has
+// written to disk. If the storage node is down, or that refresh fails, checkMember tries to open a new session.
 func (p *Pool) checkMember(ctx context.Context, m *member) {
 	if box, sess := p.outboxAndSession(m); sess.token != "" {
 		requestedAt := time.Now()
@@ -315,13 +324,19 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 			p.mu.Lock()
 			m.status = status
 			p.mu.Unlock()
-			err = p.noteOutboxError(box.release(requestedAt.Add(-p.cfg.DurabilityDelay), p.rememberNewest))
+			// The storage node was still running at requestedAt. It has therefore written to disk every batch that it
+			// acknowledged at least DurabilityDelay earlier. rememberNewest saves the key of the last row that is
+			// removed, so that detectRollback can later look for that row.
+			durableBefore := requestedAt.Add(-p.cfg.DurabilityDelay)
+			err = p.noteOutboxError(box.release(durableBefore, p.rememberNewest))
 		}
 		if err == nil {
 			return
 		}
 		p.markDown(m, err)
-		if errors.Is(err, context.DeadlineExceeded) { // do not reconnect, because searches wait for this check
+		// After a timeout, reconnect only in the next round. Reconnecting now could time out too, and searches wait for
+		// this round to end.
+		if errors.Is(err, context.DeadlineExceeded) {
 			return
 		}
 	}
@@ -330,7 +345,7 @@ func (p *Pool) checkMember(ctx context.Context, m *member) {
 	}
 }
 
-// connect opens a session, and makes the storage node usable once it has all of its outbox.
+// connect opens a session and resends the batches in the outbox. It then marks the storage node as up.
 func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
@@ -348,7 +363,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	if err != nil {
 		return err
 	}
-	sess := session{m.address, status.Session}
+	sess := session{address: m.address, token: status.Session}
+	// Find out whether the storage node has lost rows because its directory was restored from an older copy.
 	if err := p.detectRollback(ctx, m, sess, box); err != nil {
 		return err
 	}
@@ -362,7 +378,8 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 	m.token = status.Session
 	m.downReason = nil
 	m.status = status
-	for _, other := range p.members { // otherwise the new one would get every batch until its load caught up
+	// Reset all loads. Otherwise this storage node would get every batch until its load had caught up with the others.
+	for _, other := range p.members {
 		other.load = 0
 	}
 	return nil
@@ -372,11 +389,13 @@ func (p *Pool) connect(ctx context.Context, m *member) error {
 var validID = regexp.MustCompile(`^[A-Z2-7]{26}$`)
 
 // outboxFor returns the outbox of the storage node with the given ID, creating it if necessary. It fails if the storage
-// node is listed twice or its events would be found twice.
+// node is listed under two addresses. It also fails if searches would find duplicates, because other storage nodes may
+// hold the same events.
 func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if !validID.MatchString(id) {
 		return nil, errors.New("it is not a storage node")
 	}
+	// One storage node must not serve both copies.
 	if err := p.checkNotInFirstCopy(id); err != nil {
 		return nil, err
 	}
@@ -392,6 +411,7 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 		}
 	}
 	if m.outbox == nil {
+		// This storage node is newly listed. Refuse it if searches would find its events twice.
 		if err := p.admitLocked(id); err != nil {
 			return nil, err
 		}
@@ -399,7 +419,8 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if err := durable.EnsureDir(dir, 0o700); err != nil {
 		return nil, err
 	}
-	// The address now belongs to another data directory, so the old one's data is lost.
+	// The member already has an outbox under another ID. Its address now serves a different data directory, so the data
+	// in the former directory is lost.
 	if m.outbox != nil {
 		if err := p.replaceOutboxLocked(m, dir); err != nil {
 			return nil, err
@@ -408,41 +429,43 @@ func (p *Pool) outboxFor(m *member, id string) (*outbox, error) {
 	if err := durable.WriteFile(filepath.Join(dir, addressFile), []byte(m.address), 0o600); err != nil {
 		return nil, err
 	}
-	m.outbox, p.orphans = &outbox{dir: dir}, slices.DeleteFunc(p.orphans, func(orphan string) bool {
-		return orphan == dir
-	})
+	m.outbox = &outbox{dir: dir}
+	p.orphans = slices.DeleteFunc(p.orphans, func(orphan string) bool { return orphan == dir })
 	return m.outbox, nil
 }
 
-// adoptOrphans moves the outboxes of removed storage nodes to one that is up. It does nothing until all members have
-// responded once, because one of them may be a removed storage node under a new address.
+// adoptOrphans moves the outboxes of removed storage nodes to a storage node that is up. It does nothing until all
+// members have responded once, because a member that is not yet identified may be a removed storage node under a new
+// address.
 func (p *Pool) adoptOrphans(ctx context.Context) error {
 	p.mu.Lock()
 	orphans := slices.Clone(p.orphans)
-	to := p.pickLocked()
+	adopter := p.pickLocked()
 	anyUnidentified := slices.ContainsFunc(p.members, func(m *member) bool { return m.outbox == nil })
 	p.mu.Unlock()
-	if len(orphans) == 0 || to == nil || anyUnidentified {
+	if len(orphans) == 0 || adopter == nil || anyUnidentified {
 		return nil
 	}
-	to.writeMu.Lock()
-	p.markDown(to, errResending)
-	box, _ := p.outboxAndSession(to)
+	adopter.writeMu.Lock()
+	// End the session, so that checkMember below opens a new one and resends the moved batches.
+	p.markDown(adopter, errResending)
+	box, _ := p.outboxAndSession(adopter)
 	var err error
 	for _, dir := range orphans {
 		err = errors.Join(err, moveSegments(dir, box.dir))
 	}
-	to.writeMu.Unlock()
+	adopter.writeMu.Unlock()
 	if err == nil {
 		p.mu.Lock()
 		p.orphans = nil
 		p.mu.Unlock()
 	}
-	p.checkMember(ctx, to)
+	p.checkMember(ctx, adopter)
 	return err
 }
 
-// moveSegments moves the segments of one outbox directory to another, and then deletes the first directory.
+// moveSegments moves the segments (the files of batches) of one outbox directory to another, and then deletes the first
+// directory.
 func moveSegments(from, to string) error {
 	paths, err := segmentsIn(from)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

@@ -15,11 +15,12 @@ import (
 	"time"
 )
 
-// NodesHeader is the HTTP header that lists the storage nodes for the merging engine to query, as comma-separated
-// HOST:PORT/CLASS=SESSION.
+// NodesHeader is the HTTP header that lists the storage nodes for a search. It is read by the merging engine, the local
+// VictoriaLogs process that queries the storage nodes and combines their results. The entries are comma-separated, in
+// the form HOST:PORT/CLASS=SESSION. CLASS is events, logs or alerts, and SESSION is a session token.
 const NodesHeader = "Storage-Nodes"
 
-// maxStatusBytes bounds a Status, which may name every sender.
+// maxStatusBytes bounds a storage node's encoded Status, which may name every node that sends events to it.
 const maxStatusBytes = 1 << 20
 
 var errNoNode = errors.New("no storage node is up")
@@ -50,27 +51,27 @@ func (p *Pool) request(ctx context.Context, to session, path string, body []byte
 	if body != nil {
 		r.Header.Set("Content-Encoding", "zstd")
 	}
-	answer, err := p.http.RoundTrip(r)
+	response, err := p.http.RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}
-	if answer.StatusCode/100 == 2 {
-		return answer.Body, nil
+	if response.StatusCode/100 == 2 {
+		return response.Body, nil
 	}
-	defer answer.Body.Close()
-	text, _ := io.ReadAll(io.LimitReader(answer.Body, 4096)) // the status code is enough if the read fails
-	return nil, &statusError{answer.StatusCode, strings.TrimSpace(string(text))}
+	defer response.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(response.Body, 4096)) // the status code is enough if the read fails
+	return nil, &statusError{code: response.StatusCode, text: strings.TrimSpace(string(text))}
 }
 
 // call is like request, but discards the response body.
 func (p *Pool) call(ctx context.Context, to session, path string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, insertTimeout)
 	defer cancel()
-	answer, err := p.request(ctx, to, path, body)
+	response, err := p.request(ctx, to, path, body)
 	if err != nil {
 		return err
 	}
-	return answer.Close()
+	return response.Close()
 }
 
 func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
@@ -78,6 +79,10 @@ func (p *Pool) insertAt(ctx context.Context, to session, body []byte) error {
 }
 
 // senderParams returns the query parameters that this node sends with each status request.
+//
+// A site keeps one or two full copies of its events, each in its own Pool. "lacking" has a bit for each copy that may
+// lack events from this node. The storage nodes relay it to the site's other nodes. "time" is this node's time, and is
+// sent only if its clock is trusted.
 func (p *Pool) senderParams() url.Values {
 	query := url.Values{"lacking": {strconv.Itoa(int(p.lackingMask()))}}
 	if p.cfg.Clock != nil && p.cfg.Clock.Trusted() {
@@ -89,19 +94,20 @@ func (p *Pool) senderParams() url.Values {
 func (p *Pool) fetchStatus(ctx context.Context, to session, path string) (status Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	answer, err := p.request(ctx, to, path, nil)
+	response, err := p.request(ctx, to, path, nil)
 	if err != nil {
 		return status, err
 	}
-	defer answer.Close()
-	text, err := io.ReadAll(io.LimitReader(answer, maxStatusBytes))
+	defer response.Close()
+	text, err := io.ReadAll(io.LimitReader(response, maxStatusBytes))
 	if err == nil {
 		err = json.Unmarshal(text, &status)
 	}
 	return status, err
 }
 
-// RoundTrip implements http.RoundTripper, and serves the same requests as a single engine.
+// RoundTrip implements http.RoundTripper. It accepts the same requests as a single VictoriaLogs engine, and spreads
+// them over the storage nodes. It first waits until the storage nodes have been checked once.
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err := errors.Join(err, r.Body.Close(), await(r.Context(), p.firstCheckDone)); err != nil {
@@ -115,21 +121,26 @@ func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	default:
 		return p.search(r, body)
 	}
-	answer := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
-	if e, ok := errors.AsType[*statusError](err); ok &&
-		(e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
-		answer.StatusCode, answer.Body = e.code, io.NopCloser(strings.NewReader(e.text))
+	response := &http.Response{StatusCode: http.StatusOK, Body: http.NoBody, Request: r}
+	// Invalid rows and full disks are reported with an HTTP status, as a single engine reports them.
+	e, isStatus := errors.AsType[*statusError](err)
+	if isStatus && (e.code == http.StatusBadRequest || e.code == http.StatusTooManyRequests) {
+		response.StatusCode, response.Body = e.code, io.NopCloser(strings.NewReader(e.text))
 	} else if err != nil {
 		return nil, err
 	}
-	return answer, nil
+	return response, nil
 }
 
-// pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk.
+// pickLocked chooses the storage node for a batch, so that each gets bytes in proportion to its free disk. It returns
+// the one with the lowest load, which is the number of bytes sent to a storage node divided by its free bytes.
 func (p *Pool) pickLocked() (best *member) {
 	for _, m := range p.members {
 		// A storage node has a session token only while it is up.
-		if m.token != "" && !m.status.Full && (best == nil || m.load < best.load) {
+		if m.token == "" || m.status.Full {
+			continue
+		}
+		if best == nil || m.load < best.load {
 			best = m
 		}
 	}
@@ -141,10 +152,11 @@ func (p *Pool) pickLocked() (best *member) {
 func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	// Replacements for lost events go to the storage node that lost them; see Refilling.
+	// Events that replace lost ones go to the storage node that lost them. The caller marks such an insert with a
+	// context from [Refilling].
 	if ctx.Value(refillKey{}) != nil {
-		if to, err := p.pickForRefillLocked(); to != nil || err != nil {
-			return to, err
+		if target, err := p.pickForRefillLocked(); target != nil || err != nil {
+			return target, err
 		}
 	}
 	to := p.pickLocked()
@@ -154,21 +166,23 @@ func (p *Pool) assign(ctx context.Context, size int) (*member, error) {
 	return to, nil
 }
 
-// insert returns nil once a batch is in an outbox. After an error it is in none.
+// insert stores a batch. For each storage node, this node keeps an outbox: a local directory from which batches are
+// resent if necessary. insert returns nil once the batch is in an outbox. After an error, the batch is in no outbox.
 func (p *Pool) insert(ctx context.Context, body []byte) error {
 	for ctx.Err() == nil {
-		to, err := p.assign(ctx, len(body))
+		target, err := p.assign(ctx, len(body))
 		if err != nil {
 			return err
 		}
-		if to == nil {
-			// All storage nodes that are up are full.
+		if target == nil {
+			// No storage node accepts events. If any is up, the reason is that their disks are full, which the engine's
+			// protocol reports as status 429.
 			if up, _ := p.sessions(); len(up) > 0 {
-				return &statusError{http.StatusTooManyRequests, ""}
+				return &statusError{code: http.StatusTooManyRequests}
 			}
 			return errNoNode
 		}
-		if done, err := p.insertInto(ctx, to, body); done {
+		if done, err := p.insertInto(ctx, target, body); done {
 			return err
 		}
 	}
@@ -179,22 +193,30 @@ func (p *Pool) insert(ctx context.Context, body []byte) error {
 func (p *Pool) insertInto(ctx context.Context, m *member, body []byte) (done bool, err error) {
 	m.writeMu.Lock()
 	defer m.writeMu.Unlock()
-	box, to := p.outboxAndSession(m)
+	nodeOutbox, to := p.outboxAndSession(m)
 	if to.token == "" {
 		return false, nil
 	}
-	if err := p.noteOutboxError(box.add(body)); err != nil {
+	if err := p.noteOutboxError(nodeOutbox.add(body)); err != nil {
 		return true, err
 	}
 	err = p.insertAt(ctx, to, body)
 	full := hasStatus(err, http.StatusTooManyRequests)
-	// A batch that was clearly refused (the disk is full, or the rows are invalid) is taken out of the outbox again.
-	// After any other error, or if that fails, it stays there and is resent later.
-	if err != nil && (!full && !isRejected(err) || box.undo(body) != nil) {
-		p.markDown(m, err) // it may have the batch, so the batch must not go to another
-		return true, nil
+	// A batch that was clearly refused, because the disk is full or the rows are invalid, is taken out of the outbox
+	// again. After any other error, or if it cannot be taken out, the batch stays in the outbox and is resent later.
+	if err != nil {
+		staysInOutbox := true
+		if full || isRejected(err) {
+			undoErr := nodeOutbox.undo(body)
+			staysInOutbox = undoErr != nil
+		}
+		if staysInOutbox {
+			p.markDown(m, err)
+			return true, nil // this storage node may have the batch, so it must not go to another
+		}
 	}
-	box.markAcked()
+	// The batch was either accepted or taken out again, so the storage node has acknowledged all batches in the outbox.
+	nodeOutbox.markAcked()
 	if full {
 		p.mu.Lock()
 		m.status.Full = true
@@ -213,7 +235,7 @@ func (p *Pool) sessions() (up []session, gap error) {
 		if m.token == "" {
 			down = append(down, m.address)
 		} else {
-			up = append(up, session{m.address, m.token})
+			up = append(up, session{address: m.address, token: m.token})
 		}
 	}
 	switch {
@@ -222,20 +244,25 @@ func (p *Pool) sessions() (up []session, gap error) {
 	case len(down) > 0:
 		gap = fmt.Errorf("%d of %d storage nodes are down and were not searched: %s", len(down), len(p.members),
 			strings.Join(down, ", "))
+	// Orphans are the outboxes of storage nodes that are no longer listed.
 	case len(p.orphans) > 0:
 		gap = errors.New("the last events of a removed storage node are not stored again yet")
 	}
 	return up, gap
 }
 
+// flush makes the accepted rows of every storage node searchable. It fails at once if a search would be incomplete.
 func (p *Pool) flush(ctx context.Context) error {
-	up, err := p.sessions()
+	up, gap := p.sessions()
+	if gap != nil {
+		return gap
+	}
 	for _, to := range up {
-		if err == nil {
-			err = p.call(ctx, to, pathFlush, nil)
+		if err := p.call(ctx, to, pathFlush, nil); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // gapKey is the context key set by AllowPartial. Its value is an *atomic.Value that receives the reason why a result is
@@ -250,14 +277,17 @@ func AllowPartial(ctx context.Context) (context.Context, func() string) {
 	return context.WithValue(ctx, gapKey{}, gap), func() string { return gap.Load().(string) }
 }
 
-// search queries the storage nodes that are up, through the merging engine. It fails if any of them fails, so a result
-// always covers all of them.
+// search queries the storage nodes that are up, through the merging engine. It fails if any queried node fails. It also
+// fails if a storage node is down, unless the context comes from AllowPartial.
 func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 	ctx := r.Context()
 	reportedGap, partialAllowed := ctx.Value(gapKey{}).(*atomic.Value)
-	for retried := false; ; retried = true {
+	// A failed search is retried once, after a check of the storage nodes.
+	const maxAttempts = 2
+	for attempt := 1; ; attempt++ {
 		up, gap := p.sessions()
-		if len(up) == 0 || gap != nil && !partialAllowed {
+		gapForbidden := gap != nil && !partialAllowed
+		if len(up) == 0 || gapForbidden {
 			return nil, gap
 		}
 		if gap != nil {
@@ -270,12 +300,13 @@ func (p *Pool) search(r *http.Request, body []byte) (*http.Response, error) {
 		request := r.Clone(ctx)
 		request.Body = io.NopCloser(bytes.NewReader(body))
 		request.Header.Set(NodesHeader, strings.Join(list, ","))
-		answer, err := p.cfg.Merger.RoundTrip(request)
-		if retried || err == nil && answer.StatusCode < http.StatusInternalServerError {
-			return answer, err
+		response, err := p.cfg.Merger.RoundTrip(request)
+		failed := err != nil || response.StatusCode >= http.StatusInternalServerError
+		if !failed || attempt == maxAttempts {
+			return response, err
 		}
 		if err == nil {
-			_ = answer.Body.Close() // nothing was written, so the error does not matter
+			_ = response.Body.Close() // nothing was written, so the error does not matter
 		}
 		if err := p.Check(ctx); err != nil { // a storage node may have failed since the last check
 			return nil, err

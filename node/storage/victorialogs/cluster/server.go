@@ -16,14 +16,15 @@ import (
 	"fengsui/node/infra/clockguard"
 )
 
-// These paths are relative to /CLASS. All except pathOpen require a session token as the bearer token.
+// A storage node serves each class of events, such as logs, under its own URL prefix, and these paths follow that
+// prefix. All except pathOpen require a session token as the bearer token.
 const (
 	pathOpen   = "/open"
 	pathStatus = "/status"
 	pathInsert = "/internal/insert"
 	pathFlush  = "/internal/force_flush"
 	pathQuery  = "/select/logsql/query"
-	pathSelect = "/internal/select/query" // called by the merging engine
+	pathSelect = "/internal/select/query" // called by the engine that merges the results of all storage nodes
 )
 
 const (
@@ -42,7 +43,10 @@ type Status struct {
 	// ExpiredBefore is the first day (20060102, UTC) that the storage node has not deliberately deleted. Events of
 	// earlier days do not count as missing.
 	ExpiredBefore string `json:"expired_before,omitempty"`
-	// Lacking holds the last report of each sender: a bit for each copy that may lack the sender's events.
+	// Lacking maps the name of each sender (a node that writes events here) to the bit mask that it last reported. A
+	// site keeps one or two full copies of its events, each on its own set of storage nodes. Bit i is set if copy i may
+	// lack events of that sender. The storage node only relays the masks, so that the site's other nodes know which
+	// copies are incomplete.
 	Lacking map[string]uint8 `json:"lacking,omitempty"`
 	// UntrustedTime is the storage node's system time while its clock is not trusted and deletion by age is paused.
 	// Otherwise it is zero.
@@ -57,7 +61,7 @@ type Engine interface {
 	Status() (Status, error)
 }
 
-// Server serves one class of a storage node.
+// Server is the HTTP handler for one class of events (events, logs or alerts) on a storage node.
 type Server struct {
 	// Clock, if it is set, is compared with the trusted clocks of the senders.
 	Clock *clockguard.Guard
@@ -83,7 +87,8 @@ func NewServer(engine Engine) *Server {
 	return &Server{engine: engine, senders: map[string]*sender{}, sessions: map[string]*sender{}}
 }
 
-// ServeHTTP implements http.Handler. Status 400 and 429 come only from the engine.
+// ServeHTTP implements http.Handler. The server itself never responds with status 400 or 429. A sender can therefore
+// take 400 to mean that the engine rejected the request, and 429 to mean that the engine has no capacity for it.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path == pathOpen {
 		s.open(w, r)
@@ -95,6 +100,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case from == nil:
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 	case r.URL.Path == pathStatus:
+		// The empty argument is the session token, which is returned only when a session is opened.
 		s.writeStatus(w, r, from, "")
 	case r.URL.Path == pathInsert:
 		s.insert(w, r, from, token)
@@ -165,8 +171,9 @@ func (s *sender) lock(ctx context.Context) bool {
 
 func (s *sender) unlock() { <-s.insertLock }
 
-// exchangeReports records which copies a sender reports as incomplete, and returns the reports of all senders.
-func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8 {
+// exchangeLackingMasks records the sender's bit mask of incomplete copies (see Status.Lacking), and returns the
+// non-zero masks of all senders.
+func (s *Server) exchangeLackingMasks(r *http.Request, from *sender) map[string]uint8 {
 	mask, _ := strconv.ParseUint(r.URL.Query().Get("lacking"), 10, 8) // earlier releases send none
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -180,14 +187,17 @@ func (s *Server) exchangeReports(r *http.Request, from *sender) map[string]uint8
 	return all
 }
 
-// compareClocks lets a sender's trusted time confirm this machine's. It returns the system time if that is still not
-// trusted.
+// compareClocks compares this machine's clock with the trusted time that the sender has put into the request, which can
+// confirm the clock. It returns the value for Status.UntrustedTime: the system time if the clock is still not trusted,
+// and otherwise zero.
 func (s *Server) compareClocks(r *http.Request) time.Time {
 	if s.Clock == nil {
 		return time.Time{}
 	}
 	seconds, err := strconv.ParseInt(r.URL.Query().Get("time"), 10, 64)
 	if err == nil {
+		// The sender takes the role of a parent site here: no data is deleted before it has also expired by the
+		// sender's clock.
 		s.Clock.CompareWithParent(time.Unix(seconds, 0))
 	}
 	status := s.Clock.Status()
@@ -204,20 +214,22 @@ func (s *Server) writeStatus(w http.ResponseWriter, r *http.Request, from *sende
 		return
 	}
 	status.Session = session
-	status.Lacking = s.exchangeReports(r, from)
+	status.Lacking = s.exchangeLackingMasks(r, from)
 	status.UntrustedTime = s.compareClocks(r)
 	_ = json.NewEncoder(w).Encode(status) // the sender detects a failed write
 }
 
 func (s *Server) insert(w http.ResponseWriter, r *http.Request, from *sender, token string) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, bodyMax))
+	// Abort the request without a response if its body is unreadable, or if it is cancelled while it waits for the
+	// lock.
 	if err != nil || !from.lock(r.Context()) {
 		panic(http.ErrAbortHandler)
 	}
 	defer from.unlock()
 	// The session may have ended while this request waited for the lock.
 	if current, generation := s.lookupSession(token); current != nil {
-		// hold the lock until the engine has responded
+		// Ignore cancellation, so that the lock is held until the engine has responded.
 		s.forward(context.WithoutCancel(r.Context()), w, r, bytes.NewReader(body), generation)
 		return
 	}
@@ -234,18 +246,18 @@ func (s *Server) forward(
 		return
 	}
 	request.Header = r.Header.Clone()
-	answer, err := s.engine.RoundTrip(request)
+	response, err := s.engine.RoundTrip(request)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
-	defer answer.Body.Close()
+	defer response.Body.Close()
 	if s.engine.Generation() != generation {
 		http.Error(w, errRestarted.Error(), http.StatusConflict)
 		return
 	}
-	w.WriteHeader(answer.StatusCode)
-	if _, err := io.Copy(w, answer.Body); err != nil {
+	w.WriteHeader(response.StatusCode)
+	if _, err := io.Copy(w, response.Body); err != nil {
 		panic(http.ErrAbortHandler) // a truncated response must not look complete
 	}
 }

@@ -2,15 +2,15 @@
 import { ChevronDown, ChevronUp, ListFilter } from '@lucide/vue'
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam, useScope } from '../address'
+import { useEnumParam, useParam, useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
 import { useOffset, useListKeys } from '../list'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -20,20 +20,29 @@ import { hasRight } from '../session'
 import { nameOf, siteOf, tree, isUnreachable } from '../tree'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
-import Address from './assets/Address.vue'
-import { protocolOf, titleOf, type Row } from './assets/assets'
+import AddressPanel from './assets/AddressPanel.vue'
+import { protocolOf, assetTitle, type InventoryRow } from './assets/assets'
 import AssetForm from './dispatch/AssetForm.vue'
-import { listOf } from './dispatch/dispatch'
+import { formatList } from './dispatch/dispatch'
 import Pager from './dispatch/Pager.vue'
-import Transfer from './dispatch/Transfer.vue'
+import ImportExport from './dispatch/ImportExport.vue'
 
-/** The registered and discovered assets of this site and those below, with a detail panel for any address. */
+/**
+ * The registered and discovered assets of this site and those below, with a detail panel for any address.
+ *
+ * In a row, `asset` is the entry in the register and `machine` is the host as discovered on the network. Either can be
+ * absent. `weak` summarizes the vulnerabilities. "cii" stands for critical information infrastructure.
+ *
+ * An "unclaimed" machine is not registered, and a "shadow" is an unregistered one that provides services. An "unseen"
+ * asset is registered but has never been discovered. "overdue" means that the entry is due for review, and "unapproved"
+ * that the machine has no valid record in the site's network admission register.
+ */
 const { t } = useI18n()
 const { scope, site } = useScope()
-const usual = ['all', 'exposed', 'targeted', 'unclaimed'] as const
-const further = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
+const mainFilters = ['all', 'exposed', 'targeted', 'unclaimed'] as const
+const extraFilters = ['shadow', 'unseen', 'important', 'cii', 'overdue', 'unapproved'] as const
 const groupings = ['type', 'place', 'system', 'tag', 'zone'] as const
-const only = useOneOf('only', [...usual, ...further])
+const only = useEnumParam('only', [...mainFilters, ...extraFilters])
 const filter = reactive({
   scope,
   q: useParam('q'),
@@ -44,45 +53,67 @@ const filter = reactive({
   zone: useParam('zone'),
 })
 const ip = useParam('ip')
-const at = useParam('at')
-const filtering = ref(further.some((s) => s === only.value) || groupings.some((by) => filter[by]))
+/** The code of the selected row's site. In a scope, a "!" after the code excludes the sites below. */
+const selectedSite = useParam('at')
+const showsFilterBar = ref(extraFilters.some((s) => s === only.value) || groupings.some((by) => filter[by]))
 const filtered = computed(() => only.value !== 'all' || !!filter.q || groupings.some((by) => filter[by]))
 const offset = useOffset(() => [filter, only.value])
-const size = 100
-const query = () => ({ ...filter, only: only.value === 'all' ? undefined : only.value, offset: offset.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })), { every: 10_000, watch: query })
+const pageSize = 100
+const query = () => ({
+  ...filter,
+  only: only.value === 'all' ? undefined : only.value,
+  offset: offset.value,
+  limit: pageSize,
+})
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/inventory', { ...o, params: { query: query() } })),
+  { every: 10_000, watch: query },
+)
 
 const editing = ref<Partial<Schemas['DirectoryAsset']>>()
 const rows = computed(() => data.value?.rows ?? [])
-const place = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.site === at.value))
-const below = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
-const options = (values: readonly (typeof only.value)[]) =>
+const selectedIndex = computed(() => rows.value.findIndex((r) => r.ip === ip.value && r.site === selectedSite.value))
+/** The code of the site in scope, if it is below this site. */
+const lowerSiteCode = computed(() => (site.value?.site === tree.root?.site ? undefined : site.value?.site))
+const filterOptionsOf = (values: readonly (typeof only.value)[]) =>
   values
     .filter((value) => value !== 'targeted' || hasRight('alerts'))
-    .map((value) => ({ value, label: `${t(`assets.only.${value}`)} ${formatCount(data.value?.counts[value])}` }))
-const whose = (r: Row) => [nameOf(r.site), r.asset ? r.unit : r.unit && t('found.network', { unit: r.unit }), r.asset?.owner].filter(Boolean).join(' · ')
+    .map((value) => ({ value, label: `${t(`assets.filter.${value}`)} ${formatCount(data.value?.counts[value])}` }))
+function describeOwner(r: InventoryRow) {
+  // For an unregistered address, `unit` is the owner of its network.
+  const unit = r.asset ? r.unit : r.unit && t('discovery.network', { unit: r.unit })
+  return [nameOf(r.site), unit, r.asset?.owner].filter(Boolean).join(' · ')
+}
+/** Returns the system that an asset belongs to or, for an unregistered address, its status. */
+function describeSystem(r: InventoryRow) {
+  if (r.asset) return r.asset.system || '—'
+  return t(r.standing === 'shadow' ? 'assets.filter.shadow' : 'assets.filter.unclaimed')
+}
 /** The node stores the last-seen time to the hour. */
-const seen = (last: string) => (serverTime() - Date.parse(last) < 3_600_000 ? t('found.lately') : formatMinute(last))
-function serves({ machine }: Row) {
+const formatLastSeen = (last: string) =>
+  serverTime() - Date.parse(last) < 3_600_000 ? t('discovery.last_hour') : formatMinute(last)
+function describeServices({ machine }: InventoryRow) {
   const all = machine?.services ?? []
-  return all.length === 1 ? `${all[0]!.port} ${protocolOf(all[0]!)}` : listOf([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
+  return all.length === 1
+    ? `${all[0]!.port} ${protocolOf(all[0]!)}`
+    : formatList([...all.slice(0, 3).map((s) => String(s.port)), all.length > 3 && '…'])
 }
-function choose(row?: Row) {
+function selectRow(row?: InventoryRow) {
   ip.value = row?.ip ?? ''
-  at.value = row?.site ?? ''
+  selectedSite.value = row?.site ?? ''
 }
-function walk(by: number) {
-  const next = rows.value[place.value + by]
-  if (next) choose(next)
+function moveSelection(by: number) {
+  const next = rows.value[selectedIndex.value + by]
+  if (next) selectRow(next)
 }
-useListKeys(walk, choose)
+useListKeys(moveSelection, selectRow)
 const columns = computed(() => [
   t('assets.asset'),
-  t('assets.whose'),
+  t('assets.system_and_owner'),
   { label: t('entry.importance'), width: '12%' },
-  { label: t('found.serves'), width: '15%' },
-  hasRight('alerts') && { label: t('found.weakest'), width: '15%' },
-  { label: t('found.seen'), width: '12%', number: true },
+  { label: t('discovery.column_services'), width: '15%' },
+  hasRight('alerts') && { label: t('discovery.worst_vulnerability'), width: '15%' },
+  { label: t('discovery.last_seen'), width: '12%', number: true },
 ])
 </script>
 
@@ -90,74 +121,109 @@ const columns = computed(() => [
   <SplitView :side="t('assets.asset')" :width="520">
     <Tabs>
       <template v-if="hasRight('triage')">
-        <Transfer kind="assets" :below="below" @done="reload" />
-        <AddButton v-if="!below" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
+        <ImportExport kind="assets" :below="lowerSiteCode" @done="reload" />
+        <AddButton v-if="!lowerSiteCode" @click="editing = { importance: 'general' }">{{ t('assets.add') }}</AddButton>
       </template>
     </Tabs>
     <div class="bar">
-      <Choice v-model="only" :label="t('office.show')" :options="options(usual)" />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('assets.find')" :placeholder="t('assets.find')" />
-      <button class="button small quiet" :aria-expanded="filtering" @click="filtering = !filtering">
+      <SegmentedControl v-model="only" :label="t('editing.show')" :options="filterOptionsOf(mainFilters)" />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('assets.search_placeholder')"
+        :placeholder="t('assets.search_placeholder')"
+      />
+      <button class="button small quiet" :aria-expanded="showsFilterBar" @click="showsFilterBar = !showsFilterBar">
         <ListFilter class="icon" aria-hidden="true" />
-        {{ t('found.filter') }}
+        {{ t('discovery.filter') }}
       </button>
       <OfflineNotice />
     </div>
-    <div v-if="filtering" class="bar">
-      <Choice v-model="only" :label="t('found.more')" :options="options(further)" />
-      <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.by.${by}`)">
-        <option value="">{{ t(`assets.by.${by}`) }}</option>
+    <div v-if="showsFilterBar" class="bar">
+      <SegmentedControl v-model="only" :label="t('discovery.more_filters')" :options="filterOptionsOf(extraFilters)" />
+      <select v-for="by in groupings" :key="by" v-model="filter[by]" :aria-label="t(`assets.filter_all.${by}`)">
+        <option value="">{{ t(`assets.filter_all.${by}`) }}</option>
         <option v-if="filter[by] && !data?.total">{{ filter[by] }}</option>
-        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">{{ g.value }} {{ formatCount(g.count) }}</option>
+        <option v-for="g in data?.groups[by]?.filter((g) => g.value)" :key="g.value" :value="g.value">
+          {{ g.value }} {{ formatCount(g.count) }}
+        </option>
       </select>
     </div>
-    <p class="bar note">{{ t('assets.counted') }}</p>
+    <p class="bar note">{{ t('assets.count_note') }}</p>
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.total" :title="t(filtered ? 'assets.none' : 'assets.empty')" :help="t('assets.none_help')" />
-    <DataTable v-else v-slot="{ row: r }" class="list" :columns :rows :row-key="(r) => r.site + r.ip" :selected="(_, i) => i === place" @pick="choose">
+    <EmptyState
+      v-if="data && !data.total"
+      :title="t(filtered ? 'assets.no_match' : 'assets.empty')"
+      :help="t('assets.none_help')"
+    />
+    <DataTable
+      v-else
+      v-slot="{ row: r }"
+      class="list"
+      :columns
+      :rows
+      :row-key="(r) => r.site + r.ip"
+      :selected="(_, i) => i === selectedIndex"
+      @pick="selectRow"
+    >
       <td>
         <button>{{ r.ip }}</button>
-        <p :class="r.asset ? 'second' : 'note'">{{ titleOf(r) }}</p>
+        <p :class="r.asset ? 'second' : 'note'">{{ assetTitle(r) }}</p>
       </td>
       <td>
         <span :class="r.standing === 'shadow' ? 'warn' : { second: !r.asset }">
-          {{ r.asset ? r.asset.system || '—' : t(r.standing === 'shadow' ? 'assets.only.shadow' : 'assets.only.unclaimed') }}
+          {{ describeSystem(r) }}
         </span>
-        <p class="note">{{ whose(r) }}</p>
-        <p v-if="r.unapproved" class="note warn">{{ t('assets.only.unapproved') }}</p>
+        <p class="note">{{ describeOwner(r) }}</p>
+        <p v-if="r.unapproved" class="note warn">{{ t('assets.filter.unapproved') }}</p>
       </td>
       <td v-if="r.asset">
-        <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">{{ t(`assets.importance.${r.asset.importance || 'general'}`) }}</span>
-        <p class="note">{{ listOf([r.asset.cii && t('assets.only.cii'), r.overdue && t('assets.only.overdue')]) }}</p>
+        <span :class="r.asset.importance === 'general' ? 'second' : 'figure'">
+          {{ t(`assets.importance.${r.asset.importance || 'general'}`) }}
+        </span>
+        <p class="note">
+          {{ formatList([r.asset.cii && t('assets.filter.cii'), r.overdue && t('assets.filter.overdue')]) }}
+        </p>
       </td>
-      <td v-else class="second">{{ t('found.undecided') }}</td>
+      <td v-else class="second">{{ t('discovery.undecided') }}</td>
       <td class="second">
-        {{ r.machine ? serves(r) || t('found.nothing') : '—' }}
-        <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.only.exposed') }}</p>
+        {{ r.machine ? describeServices(r) || t('discovery.nothing') : '—' }}
+        <p v-if="r.machine?.services?.some((s) => s.exposed)" class="note">{{ t('assets.filter.exposed') }}</p>
       </td>
       <td v-if="hasRight('alerts')">
         <template v-if="r.weak">
-          <SeverityIcon :severity="r.weak.level" word />
-          <p v-if="r.weak.count > 1" class="note">{{ t('found.in_all', { n: r.weak.count }) }}</p>
+          <SeverityIcon :severity="r.weak.level" show-label />
+          <p v-if="r.weak.count > 1" class="note">{{ t('discovery.finding_count', { n: r.weak.count }) }}</p>
         </template>
         <span v-else class="note">—</span>
       </td>
       <td class="number second">
-        {{ r.machine ? seen(r.machine.last) : t('found.unseen') }}
-        <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('found.cut') }}</p>
-        <p v-else-if="r.machine?.offline" class="note warn">{{ t('found.turn.offline') }}</p>
+        {{ r.machine ? formatLastSeen(r.machine.last) : t('discovery.never_seen') }}
+        <p v-if="isUnreachable(siteOf(r.site))" class="note bad">{{ t('discovery.site_offline') }}</p>
+        <p v-else-if="r.machine?.offline" class="note warn">{{ t('discovery.change.offline') }}</p>
       </td>
     </DataTable>
-    <Pager v-model="offset" :total="data?.total ?? 0" :size="size" />
+    <Pager v-model="offset" :total="data?.total ?? 0" :size="pageSize" />
     <AssetForm v-if="editing" :asset="editing" @done="reload" @close="editing = undefined" />
     <template v-if="ip" #side>
-      <Address :key="at + scope + ip" :ip :scope="at ? `${at}!` : scope" @done="reload" @close="choose()">
-        <template v-if="place >= 0">
-          {{ formatCount(offset + place + 1) }} / {{ formatCount(data?.total) }}
-          <button class="tool" :aria-label="t('assets.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
-          <button class="tool" :aria-label="t('assets.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
+      <AddressPanel
+        :key="selectedSite + scope + ip"
+        :ip
+        :scope="selectedSite ? `${selectedSite}!` : scope"
+        @done="reload"
+        @close="selectRow()"
+      >
+        <template v-if="selectedIndex >= 0">
+          {{ formatCount(offset + selectedIndex + 1) }} / {{ formatCount(data?.total) }}
+          <button class="tool" :aria-label="t('assets.previous')" @click="moveSelection(-1)">
+            <ChevronUp class="icon" />
+          </button>
+          <button class="tool" :aria-label="t('assets.next')" @click="moveSelection(1)">
+            <ChevronDown class="icon" />
+          </button>
         </template>
-      </Address>
+      </AddressPanel>
     </template>
   </SplitView>
 </template>

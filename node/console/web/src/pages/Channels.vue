@@ -6,15 +6,15 @@ import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import ChannelForm from './dispatch/ChannelForm.vue'
-import Edit from './dispatch/Edit.vue'
+import EditDialog from './dispatch/EditDialog.vue'
 import NotifyRules from './dispatch/NotifyRules.vue'
-import { failureOf, useContacts } from './dispatch/dispatch'
+import { describeDeliveryFailure, useContacts } from './dispatch/dispatch'
 
 /** The notification channels, and the rules that use them. */
 type Channel = Schemas['NotifyChannel']
@@ -23,63 +23,72 @@ const router = useRouter()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/notify/channels', o)), { every: 5000 })
 const { personOptions } = useContacts()
 const editing = ref<Partial<Channel>>()
-const testing = ref('')
+const testedChannelId = ref('')
 
-async function test({ person }: { person?: string }) {
-  const [sent] = await unwrap(client.POST('/api/v1/notify/tests', { body: { channel: testing.value, to: person ? [{ person }] : [] } }))
+async function sendTest({ person }: { person?: string }) {
+  const [sent] = await unwrap(
+    client.POST('/api/v1/notify/tests', { body: { channel: testedChannelId.value, to: person ? [{ person }] : [] } }),
+  )
   await router.push({ path: '/duty/notices', query: { only: 'test', notice: sent?.id } })
 }
 const columns = computed(() => [
   t('channels.field.id'),
   { label: t('channels.field.address'), width: '40%' },
   ...['accepted', 'waiting', 'failed'].map((c) => ({ label: t(`channels.${c}`), number: true })),
-  { label: t('office.edit'), hidden: true },
+  { label: t('editing.edit'), hidden: true },
 ])
 </script>
 
 <template>
   <SplitView side="">
     <Tabs>
-      <RouterLink to="/duty/notices">{{ t('notices.title') }}</RouterLink>
+      <RouterLink to="/duty/notices">{{ t('deliveries.title') }}</RouterLink>
     </Tabs>
     <ErrorMessage :text="error" />
-    <ContentSection :title="t('channels.title')" :note="t('channels.day')">
+    <ContentSection :title="t('channels.title')" :note="t('channels.last_24_hours')">
       <template #end>
         <AddButton @click="editing = { kind: 'sms' }">{{ t('channels.add') }}</AddButton>
       </template>
-      <Empty v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
-      <DataTable v-else v-slot="{ row: { channel: c, ...s } }" class="list" :columns :rows="data" :row-key="({ channel: c }) => c.id">
+      <EmptyState v-if="data && !data.length" :title="t('channels.none')" :help="t('channels.none_help')" />
+      <DataTable
+        v-else
+        v-slot="{ row: { channel: c, ...s } }"
+        class="list"
+        :columns
+        :rows="data"
+        :row-key="({ channel: c }) => c.id"
+      >
         <td>
           {{ c.id }}
           <span v-if="c.off" class="tag">{{ t('channels.field.off') }}</span>
-          <p class="note">{{ t(`channels.way.${c.kind}`) }}</p>
+          <p class="note">{{ t(`channels.type.${c.kind}`) }}</p>
         </td>
         <td>
           <code class="second">{{ c.address }}</code>
-          <p class="note bad" :title="s.error">{{ failureOf(s.error) }}</p>
+          <p class="note bad" :title="s.error">{{ describeDeliveryFailure(s.error) }}</p>
         </td>
         <td class="number">{{ s.accepted }}</td>
         <td class="number" :class="{ warn: s.waiting }">{{ s.waiting }}</td>
         <td class="number" :class="{ bad: s.failed }">{{ s.failed }}</td>
         <td class="number">
           <span class="inline">
-            <button class="button small" @click="testing = c.id!">{{ t('channels.test') }}</button>
-            <button class="button small" @click="editing = c">{{ t('office.edit') }}</button>
+            <button class="button small" @click="testedChannelId = c.id!">{{ t('channels.test') }}</button>
+            <button class="button small" @click="editing = c">{{ t('editing.edit') }}</button>
           </span>
         </td>
       </DataTable>
     </ContentSection>
     <NotifyRules v-if="data" :present="data.filter((s) => !s.channel.off).map((s) => s.channel.kind)" />
     <ChannelForm v-if="editing" :channel="editing" @done="reload" @close="editing = undefined" />
-    <Edit
-      v-if="testing"
-      :title="testing"
-      :verb="t('channels.test')"
-      words="channels.field"
+    <EditDialog
+      v-if="testedChannelId"
+      :title="testedChannelId"
+      :confirm-label="t('channels.test')"
+      label-group="channels.field"
       :value="{}"
       :fields="[{ name: 'person', wide: true, options: personOptions }]"
-      :save="test"
-      @close="testing = ''"
+      :save="sendTest"
+      @close="testedChannelId = ''"
     />
   </SplitView>
 </template>

@@ -2,11 +2,11 @@
 import { ChevronDown, ChevronUp, FileDown } from '@lucide/vue'
 import { computed, nextTick, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { download, useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import Progress from '../parts/Progress.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
@@ -17,42 +17,66 @@ import { i18n } from '../words'
 import { toBeijingTime } from '../words/format'
 import { localizedWording } from '../words/wording'
 
-/** The clauses of three standards, each with the live value that proves compliance or with the missing requirement. */
+/**
+ * Shows the clauses of three standards: MLPS (China's Multi-Level Protection Scheme) level 3 ("mlps"), cryptography
+ * ("crypto") and T/DSAG ("dsag").
+ *
+ * A clause's `demand` is its requirement, and its `findings` are the node's checks of it. Its state is "met", "missing"
+ * (not met) or "unknown". The side panel shows the selected clause and exports a report.
+ */
 const { t } = useI18n()
 const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/compliance', { ...o })), { every: 60_000 })
 const filters = ['all', 'missing', 'unknown'] as const
-const show = useOneOf('show', filters)
-const clause = useParam('clause')
+const stateFilter = useEnumParam('show', filters)
+const selectedId = useParam('clause')
 
-const all = computed(
+const clauses = computed(
   () =>
-    data.value?.standards.flatMap((standard) => standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, first: c.findings[0]! }))) ??
-    [],
+    data.value?.standards.flatMap((standard) =>
+      standard.clauses.map((c) => ({ ...c, standard, id: `${standard.id} ${c.number}`, firstFinding: c.findings[0]! })),
+    ) ?? [],
 )
-const those = (state: string) => all.value.filter((c) => state === 'all' || c.state === state)
-const shown = computed(() => those(show.value))
-const chosen = computed(() => all.value.find((c) => c.id === clause.value) ?? shown.value.find((c) => c.state === 'missing') ?? shown.value[0])
-const hardware = computed(() => those('missing').filter((c) => c.hardware))
+const clausesInState = (state: string) => clauses.value.filter((c) => state === 'all' || c.state === state)
+const shownClauses = computed(() => clausesInState(stateFilter.value))
+/** The clause in the URL. Without one, it is the first unmet clause in the list, or else the first clause. */
+const selectedClause = computed(
+  () =>
+    clauses.value.find((c) => c.id === selectedId.value) ??
+    shownClauses.value.find((c) => c.state === 'missing') ??
+    shownClauses.value[0],
+)
+/** The unmet clauses that require a hardware cryptographic module. */
+const missingHardwareClauses = computed(() => clausesInState('missing').filter((c) => c.hardware))
 
-async function open(id?: string) {
-  if (id) clause.value = id
+async function selectClause(id?: string) {
+  if (id) selectedId.value = id
   await nextTick()
   document.querySelector('tr[aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
 }
-const walk = (by: number) => open(shown.value[shown.value.indexOf(chosen.value!) + by]?.id)
+const moveSelection = (by: number) =>
+  selectClause(shownClauses.value[shownClauses.value.indexOf(selectedClause.value!) + by]?.id)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => walk(-1) },
+  { keys: ['j', 'ArrowDown'], labelKey: 'compliance.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'compliance.previous', handler: () => moveSelection(-1) },
 ])
 
 type Request = Required<Schemas['ComplianceRequest']>
-const standard = ref<Request['standard']>('')
-const format = ref<Request['format']>('html')
-const options = <T extends string>(...values: T[]) => values.map((value) => ({ value, label: t(`compliance.short.${value || 'all'}`) }))
-const { run, error: saveError } = useAction()
-async function save() {
+/** The standard to export, or '' for all three. */
+const exportStandard = ref<Request['standard']>('')
+const exportFormat = ref<Request['format']>('html')
+const exportedClauseCount = computed(
+  () => clauses.value.filter((c) => !exportStandard.value || c.standard.id === exportStandard.value).length,
+)
+/** The message keys of the notes on the report: it has all the evidence, it names no person, and this site signs it. */
+const exportNoteKeys = ['whole', 'nameless', 'signed']
+const exportOptionsOf = <T extends string>(...values: T[]) =>
+  values.map((value) => ({ value, label: t(`compliance.short_name.${value || 'all'}`) }))
+const { run, error: exportError } = useAction()
+async function exportReport() {
   const file = await unwrap(
-    client.POST('/api/v1/compliance/export', { body: { standard: standard.value, format: format.value, language: i18n.global.locale.value } }),
+    client.POST('/api/v1/compliance/export', {
+      body: { standard: exportStandard.value, format: exportFormat.value, language: i18n.global.locale.value },
+    }),
   )
   download(file.name, new Blob([file.text]))
 }
@@ -61,33 +85,40 @@ async function save() {
 <template>
   <SplitView :side="t('compliance.clause')" :width="420">
     <Tabs>
-      <Choice
-        v-model="show"
-        :label="t('compliance.verdict')"
-        :options="filters.map((value) => ({ value, label: `${t(`compliance.show.${value}`)} ${those(value).length}` }))"
+      <SegmentedControl
+        v-model="stateFilter"
+        :label="t('compliance.result')"
+        :options="
+          filters.map((value) => ({
+            value,
+            label: `${t(`compliance.filter.${value}`)} ${clausesInState(value).length}`,
+          }))
+        "
       />
     </Tabs>
     <ErrorMessage :text="error" />
     <ContentSection v-if="busy"><Progress :title="t('compliance.checking')" /></ContentSection>
     <ContentSection v-if="data">
       <div>
-        <i18n-t keypath="compliance.sentence" tag="h2" class="title" scope="global">
-          <template #all>{{ all.length }}</template>
-          <template #met>{{ those('met').length }}</template>
+        <i18n-t keypath="compliance.summary" tag="h2" class="title" scope="global">
+          <template #all>{{ clauses.length }}</template>
+          <template #met>{{ clausesInState('met').length }}</template>
           <template #missing>
-            <span :class="{ bad: those('missing').length }">{{ t('compliance.lacking', { n: those('missing').length }) }}</span>
+            <span :class="{ bad: clausesInState('missing').length }">
+              {{ t('compliance.missing_count', { n: clausesInState('missing').length }) }}
+            </span>
           </template>
         </i18n-t>
-        <p class="second">{{ t('compliance.limits', { n: those('unknown').length, node: data.node }) }}</p>
+        <p class="second">{{ t('compliance.scope_note', { n: clausesInState('unknown').length, node: data.node }) }}</p>
       </div>
       <table>
         <thead>
           <tr>
             <th>{{ t('compliance.clause') }}</th>
-            <th>{{ t('compliance.demand') }}</th>
+            <th>{{ t('compliance.requirement') }}</th>
             <th>{{ t('compliance.evidence') }}</th>
             <th>{{ t('compliance.checked') }}</th>
-            <th class="number">{{ t('compliance.verdict') }}</th>
+            <th class="number">{{ t('compliance.result') }}</th>
           </tr>
         </thead>
         <tbody v-for="s in data.standards" :key="s.id">
@@ -103,13 +134,20 @@ async function save() {
               / {{ s.clauses.length }}
             </td>
           </tr>
-          <tr v-for="c in shown.filter((c) => c.standard === s)" :key="c.id" class="row" :class="c.state" :aria-selected="c === chosen" @click="open(c.id)">
+          <tr
+            v-for="c in shownClauses.filter((c) => c.standard === s)"
+            :key="c.id"
+            class="row"
+            :class="c.state"
+            :aria-selected="c === selectedClause"
+            @click="selectClause(c.id)"
+          >
             <td class="second">
-              <button :tabindex="c === chosen ? 0 : -1">{{ c.number }}</button>
+              <button :tabindex="c === selectedClause ? 0 : -1">{{ c.number }}</button>
             </td>
             <td class="demand clip">{{ localizedWording(c.demand) }}</td>
-            <td class="evidence clip">{{ localizedWording(c.first.evidence) }}</td>
-            <td class="second">{{ toBeijingTime(c.first.at).slice(11, 16) }}</td>
+            <td class="evidence clip">{{ localizedWording(c.firstFinding.evidence) }}</td>
+            <td class="second">{{ toBeijingTime(c.firstFinding.at).slice(11, 16) }}</td>
             <td class="number">
               <b v-if="c.state === 'missing'" class="bad">{{ t('compliance.state.missing') }}</b>
               <ComplianceIcon v-else :state="c.state" />
@@ -118,20 +156,24 @@ async function save() {
         </tbody>
       </table>
     </ContentSection>
-    <template v-if="chosen" #side>
+    <template v-if="selectedClause" #side>
       <ContentSection>
         <p class="spread second">
-          {{ localizedWording(chosen.standard.title) }} {{ chosen.number }}
+          {{ localizedWording(selectedClause.standard.title) }} {{ selectedClause.number }}
           <span class="inline">
-            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="walk(-1)"><ChevronUp class="icon" /></button>
-            <button class="button small quiet" :aria-label="t('compliance.next')" @click="walk(1)"><ChevronDown class="icon" /></button>
+            <button class="button small quiet" :aria-label="t('compliance.previous')" @click="moveSelection(-1)">
+              <ChevronUp class="icon" />
+            </button>
+            <button class="button small quiet" :aria-label="t('compliance.next')" @click="moveSelection(1)">
+              <ChevronDown class="icon" />
+            </button>
           </span>
         </p>
-        <h2 class="title">{{ localizedWording(chosen.demand) }}</h2>
-        <p class="second">{{ t(`compliance.means.${chosen.state}`) }}</p>
+        <h2 class="title">{{ localizedWording(selectedClause.demand) }}</h2>
+        <p class="second">{{ t(`compliance.state_help.${selectedClause.state}`) }}</p>
       </ContentSection>
-      <ContentSection :title="t('compliance.looked')">
-        <div v-for="f in chosen.findings" :key="f.id">
+      <ContentSection :title="t('compliance.checks')">
+        <div v-for="f in selectedClause.findings" :key="f.id">
           <p class="inline">
             <ComplianceIcon :state="f.state" />
             {{ localizedWording(f.title) }}
@@ -139,28 +181,45 @@ async function save() {
           <p class="note found" :class="{ bad: f.state === 'missing' }">{{ localizedWording(f.evidence) }}</p>
         </div>
       </ContentSection>
-      <ContentSection v-if="chosen.state !== 'met'" :title="t('compliance.advice')">
-        <p v-for="f in chosen.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">{{ localizedWording(f.advice) }}</p>
+      <ContentSection v-if="selectedClause.state !== 'met'" :title="t('compliance.remediation')">
+        <p v-for="f in selectedClause.findings.filter((f) => f.state !== 'met')" :key="f.id" class="advice">
+          {{ localizedWording(f.advice) }}
+        </p>
       </ContentSection>
-      <ContentSection :title="t('compliance.inspector')">
+      <ContentSection :title="t('compliance.inspection_documents')">
         <p class="choices">
-          <Choice v-model="standard" :label="t('compliance.standard')" :options="options('', 'mlps', 'crypto', 'dsag')" />
-          <Choice v-model="format" :label="t('compliance.format')" :options="options('html', 'csv')" />
+          <SegmentedControl
+            v-model="exportStandard"
+            :label="t('compliance.standard')"
+            :options="exportOptionsOf('', 'mlps', 'crypto', 'dsag')"
+          />
+          <SegmentedControl
+            v-model="exportFormat"
+            :label="t('compliance.format')"
+            :options="exportOptionsOf('html', 'csv')"
+          />
         </p>
         <ul class="second">
-          <li v-for="k in ['whole', 'nameless', 'signed']" :key="k">{{ t(`compliance.file.${k}`) }}</li>
+          <li v-for="k in exportNoteKeys" :key="k">{{ t(`compliance.export_notes.${k}`) }}</li>
         </ul>
         <p>
-          <button class="button" @click="run(save)">
+          <button class="button" @click="run(exportReport)">
             <FileDown class="icon" aria-hidden="true" />
-            {{ t('compliance.export', { n: all.filter((c) => !standard || c.standard.id === standard).length }) }}
+            {{ t('compliance.export', { n: exportedClauseCount }) }}
           </button>
         </p>
-        <ErrorMessage :text="saveError" />
+        <ErrorMessage :text="exportError" />
       </ContentSection>
-      <ContentSection v-if="hardware.length" class="hardware" :title="t('compliance.hardware')" :note="hardware[0]!.standard.number">
+      <ContentSection
+        v-if="missingHardwareClauses.length"
+        class="hardware"
+        :title="t('compliance.hardware')"
+        :note="missingHardwareClauses[0]!.standard.number"
+      >
         <p class="choices">
-          <button v-for="c in hardware" :key="c.id" class="button small" @click="open(c.id)">{{ c.number }}</button>
+          <button v-for="c in missingHardwareClauses" :key="c.id" class="button small" @click="selectClause(c.id)">
+            {{ c.number }}
+          </button>
         </p>
         <p class="second">{{ t('compliance.hardware_help') }}</p>
       </ContentSection>

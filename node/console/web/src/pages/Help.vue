@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf } from '../address'
-import Choice from '../parts/Choice.vue'
+import { useEnumParam } from '../url-state'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import LevelFlag from '../parts/LevelFlag.vue'
 import OptionalLink from '../parts/OptionalLink.vue'
@@ -15,14 +15,33 @@ import { tree } from '../tree'
 
 const Manual = defineAsyncComponent(() => import('./help/Manual.vue'))
 
-/** Help: the meaning of symbols, procedures, shortcuts, query syntax and the manual. It is embedded in the program, so a disconnected site has it too. */
+/**
+ * The help page. Its topics are the meaning of symbols ("signs"), the procedures for common situations ("when"),
+ * keyboard shortcuts, query syntax and the manual. The help is embedded in the program, so a disconnected site has it
+ * too.
+ */
 const { t } = useI18n()
 const topics = ['signs', 'when', 'keys', 'search', 'manual'] as const
-const topic = useOneOf('topic', topics)
+const topic = useEnumParam('topic', topics)
 const options = computed(() => topics.map((value) => ({ value, label: t(`help.topic.${value}`) })))
-const roll = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({ code: String(i), name: '', state }))
-const cases = ['critical', 'incident', 'below', 'above', 'grey', 'refused', 'locked']
-const keys = {
+/** Example sites for the legend of the status bars. 'well' means healthy, and 'behind' means a backlog. */
+const exampleSites = (['well', 'well', 'behind', 'offline', 'none'] as const).map((state, i) => ({
+  code: String(i),
+  name: '',
+  state,
+}))
+/** Each situation has a title under `help.situation` and a procedure under `help.advice`. */
+const situations = [
+  'critical',
+  'incident',
+  'below', // a child site is offline
+  'above', // the parent is offline
+  'grey', // the page turns grey, because the browser cannot reach the node
+  'refused', // a policy was rejected
+  'locked', // the user cannot log in
+]
+/** The keyboard shortcuts, by their message key under `keys`. 'G S' means G followed by S. */
+const shortcuts = {
   title: '?',
   find: 'Ctrl K',
   situation: 'G S',
@@ -40,7 +59,7 @@ const keys = {
   undo: 'Z',
   sibling: '[ ]',
 }
-const queries = {
+const exampleQueries = {
   word: 'actuator',
   exact: 'source.ip=198.51.100.88',
   network: 'destination.ip:10.0.0.0/8',
@@ -56,45 +75,48 @@ const queries = {
   <div class="help">
     <div class="head">
       <h1 class="page-title">{{ t('help.title') }}</h1>
-      <Choice v-model="topic" :options="options" :label="t('help.title')" />
+      <SegmentedControl v-model="topic" :options="options" :label="t('help.title')" />
       <span class="note">{{ t('name') }} {{ tree.status?.version }}</span>
     </div>
-    <p v-if="topic !== 'manual'" class="second">{{ t(`help.about.${topic}`) }}</p>
+    <p v-if="topic !== 'manual'" class="second">{{ t(`help.intro.${topic}`) }}</p>
     <Manual v-if="topic === 'manual'" />
     <dl v-else-if="topic === 'signs'">
-      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" word /></dt>
-      <dd>{{ t('help.signs.fires') }}</dd>
+      <dt><SeverityIcon v-for="level in [4, 3, 2, 1]" :key="level" :severity="level" show-label /></dt>
+      <dd>{{ t('help.legend.severity_bars') }}</dd>
       <dt><LevelFlag v-for="level in [4, 3, 2, 1]" :key="level" :level /></dt>
-      <dd>{{ t('help.signs.flag') }}</dd>
+      <dd>{{ t('help.legend.flag') }}</dd>
       <dt>
         <DeliveryDots :tiers="3" :reached="3" took="19 ms" />
-        <DeliveryDots :tiers="3" :reached="2" :took="t('books.pending')" />
+        <DeliveryDots :tiers="3" :reached="2" :took="t('reconciliation.pending')" />
       </dt>
-      <dd>{{ t('help.signs.road') }}</dd>
-      <dt><SiteStatusBars :sites="roll" tall aria-hidden="true" /></dt>
-      <dd>{{ t('help.signs.roll') }}</dd>
+      <dd>{{ t('help.legend.delivery_progress') }}</dd>
+      <dt><SiteStatusBars :sites="exampleSites" tall aria-hidden="true" /></dt>
+      <dd>{{ t('help.legend.site_status_bars') }}</dd>
       <dt>
         <SiteIcon :nodes="3" :size="30" />
         <SiteIcon :nodes="1" :size="30" />
         <SiteIcon :nodes="3" state="behind" :size="30" />
         <SiteIcon :nodes="3" state="offline" :size="30" />
       </dt>
-      <dd>{{ t('help.signs.site') }}</dd>
+      <dd>{{ t('help.legend.site') }}</dd>
       <dt><PlaceMarker state="well" :critical="2" :size="9" /></dt>
-      <dd>{{ t('help.signs.ring') }}</dd>
-      <dt>{{ t('books.produced') }} = {{ t('books.delivered') }} + {{ t('books.shed') }} + {{ t('books.pending') }}</dt>
-      <dd>{{ t('help.signs.books') }}</dd>
+      <dd>{{ t('help.legend.critical_ring') }}</dd>
+      <dt>
+        {{ t('reconciliation.produced') }} = {{ t('reconciliation.delivered') }} + {{ t('reconciliation.shed') }} +
+        {{ t('reconciliation.pending') }}
+      </dt>
+      <dd>{{ t('help.legend.reconciliation') }}</dd>
     </dl>
     <dl v-else-if="topic === 'when'">
-      <template v-for="c in cases" :key="c">
+      <template v-for="situation in situations" :key="situation">
         <dt>
-          <b>{{ t(`help.when.${c}`) }}</b>
+          <b>{{ t(`help.situation.${situation}`) }}</b>
         </dt>
-        <dd>{{ t(`help.then.${c}`) }}</dd>
+        <dd>{{ t(`help.advice.${situation}`) }}</dd>
       </template>
     </dl>
     <dl v-else-if="topic === 'keys'">
-      <template v-for="(key, name) in keys" :key="name">
+      <template v-for="(key, name) in shortcuts" :key="name">
         <dt>
           <kbd>{{ key }}</kbd>
         </dt>
@@ -102,10 +124,12 @@ const queries = {
       </template>
     </dl>
     <dl v-else>
-      <template v-for="(q, name) in queries" :key="name">
+      <template v-for="(q, name) in exampleQueries" :key="name">
         <dt>{{ t(`help.search.${name}`) }}</dt>
         <dd>
-          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">{{ q }}</OptionalLink>
+          <OptionalLink class="mono" :to="hasRight('alerts') ? { path: '/search', query: { q } } : undefined">
+            {{ q }}
+          </OptionalLink>
         </dd>
       </template>
     </dl>

@@ -2,7 +2,7 @@
 import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { toast } from '../toast'
@@ -10,21 +10,25 @@ import { translateValue } from '../words/node'
 import { formatMinute } from '../words/time'
 import { localized } from './dispatch/dispatch'
 
-/** The user's notifications. A message is never marked as read merely because it was on screen. */
+/**
+ * The user's notifications. A message is never marked as read merely because it was on screen. An `awaited` message
+ * needs a confirmation, and `answer` says who confirmed it and when.
+ */
 type Item = Schemas['NotifyItem']
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/me/inbox', o)), { every: 3000 })
 const { run, error: actionError } = useAction()
-const markRead = (items: Item[]) => unwrap(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
+const markRead = (items: Item[]) =>
+  unwrap(client.POST('/api/v1/me/inbox/read', { body: { ids: items.map((i) => i.id) } }))
 
 async function readAll() {
   await markRead(data.value!.items)
-  toast(t('inbox.all_read'))
+  toast(t('inbox.marked_all_read'))
   await reload()
 }
 async function confirm({ id }: Item) {
   await unwrap(client.POST('/api/v1/me/inbox/{id}/confirm', { params: { path: { id } } }))
-  toast(t('inbox.confirmed'))
+  toast(t('inbox.acknowledged'))
   await reload()
 }
 </script>
@@ -34,24 +38,32 @@ async function confirm({ id }: Item) {
     <header class="bar">
       <h1 class="page-title">{{ t('inbox.title') }}</h1>
       <span v-if="data" class="second">{{ t('inbox.unread', { n: data.unread }) }}</span>
-      <b v-if="data?.awaited" class="bad">{{ t('inbox.awaited', { n: data.awaited }) }}</b>
-      <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">{{ t('inbox.read_all') }}</button>
+      <b v-if="data?.awaited" class="bad">{{ t('inbox.to_acknowledge', { n: data.awaited }) }}</b>
+      <button class="button small push" :disabled="!data?.unread" @click="run(readAll)">
+        {{ t('inbox.mark_all_read') }}
+      </button>
     </header>
     <ErrorMessage :text="error || actionError" />
-    <Empty v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
+    <EmptyState v-if="data && !data.items.length" :title="t('inbox.none')" :help="t('inbox.none_help')" />
     <ul class="inbox">
       <li v-for="i in data?.items" :key="i.id" class="spread" :class="{ unread: !i.read }">
         <span class="note when">
           <span>{{ formatMinute(i.at) }}</span>
-          <span>{{ translateValue('notices.kind', i.kind) }}</span>
+          <span>{{ translateValue('deliveries.kind', i.kind) }}</span>
         </span>
         <div>
           <span :class="{ figure: !i.read }">{{ localized(i.title) }}</span>
           <p class="note body">{{ localized(i.body) }}</p>
         </div>
-        <span v-if="i.answer" class="note">{{ t('notices.answer', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}</span>
-        <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">{{ t('inbox.confirm') }}</button>
-        <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">{{ t('inbox.open') }}</RouterLink>
+        <span v-if="i.answer" class="note">
+          {{ t('deliveries.acknowledged_by', { by: i.answer.by, at: formatMinute(i.answer.at) }) }}
+        </span>
+        <button v-if="i.awaited" class="button small main" @click="run(() => confirm(i))">
+          {{ t('inbox.acknowledge') }}
+        </button>
+        <RouterLink v-if="i.link" class="button small" :to="i.link" @click="run(() => markRead([i]))">
+          {{ t('inbox.open') }}
+        </RouterLink>
       </li>
     </ul>
   </SplitView>

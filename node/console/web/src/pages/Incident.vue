@@ -3,75 +3,127 @@ import { Archive, ArrowUpNarrowWide, MessageSquarePlus } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CasePage from './cases/CasePage.vue'
-import Chains from './cases/Chains.vue'
-import Clocks from './cases/Clocks.vue'
-import { isBlocked, nextStep, provideCaseDetails, stagesOf, verbOf, type View } from './cases/case-details'
+import ApprovalChains from './cases/ApprovalChains.vue'
+import Obligations from './cases/Obligations.vue'
+import { isBlocked, nextStep, provideCaseDetails, stagesOf, offerLabel, type CaseView } from './cases/case-details'
 import Files from './cases/Files.vue'
-import Members from './cases/Members.vue'
-import More from './cases/More.vue'
+import WorkingGroup from './cases/WorkingGroup.vue'
+import MoreActionsMenu from './cases/MoreActionsMenu.vue'
 import Documents from './cases/Documents.vue'
-import Path from './cases/Path.vue'
-import Seal from './cases/Seal.vue'
+import AttackPath from './cases/AttackPath.vue'
+import SealStatus from './cases/SealStatus.vue'
 import Tasks from './cases/Tasks.vue'
 import Timeline from './cases/Timeline.vue'
 import Vulnerabilities from './cases/Vulnerabilities.vue'
-import { casePath, heading, isStaff, joinParts, levelOf, partiesOf, isUrgent, reasons } from '../cases'
+import type { Schemas } from '../api/client'
+import {
+  casePath,
+  formatTermHeading,
+  isStaff,
+  joinParts,
+  formatCaseLevel,
+  formatClockParties,
+  isUrgent,
+  formatGradingReasons,
+} from '../cases'
 import { useKeys } from '../keys'
 import LevelFlag from '../parts/LevelFlag.vue'
-import Heading from '../parts/Heading.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import Stages from '../parts/Stages.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import { placeOf, tree } from '../tree'
 import { translateValue } from '../words/node'
 import { formatDateTime } from '../words/time'
 
-/** One incident: obligations on the left, the timeline in the middle, and assignments on the right. */
+/**
+ * One incident: obligations on the left, the timeline in the middle, and assignments on the right.
+ *
+ * An offer is an action that the node allows on the case, named after the event that it records. `caseDetails.offered`
+ * finds one, and `begin` starts it. `beginOwn` starts a built-in event and asks for the listed fields.
+ *
+ * `isStaff` is true for the users of the security centre, and false for those of a monitored organisation (a unit).
+ */
 const { number } = defineProps<{ number: string }>()
 const { t } = useI18n()
 const caseDetails = provideCaseDetails(() => number)
-const own = computed(() => caseDetails.view?.site === tree.root?.site)
-const regrade = computed(() => caseDetails.offered('regraded'))
+const isOwnCase = computed(() => caseDetails.view?.site === tree.root?.site)
+const regradeOffer = computed(() => caseDetails.offered('regraded'))
 
-/** The primary button, in order of priority: verification, the earliest deadline, the user's own approval step, then the steps towards archiving. */
-const next = computed(() => {
-  const verify = caseDetails.offered('verified', 'graded')
-  const clock = caseDetails.view?.clocks?.find((c) => own.value && !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+/** Returns the action that meets an urgent deadline (clock) of this site's own case. */
+function urgentDeadlineAction() {
+  if (!isOwnCase.value) return undefined
+  const clock = caseDetails.view?.clocks?.find((c) => !c.done && c.offer && !isBlocked(c.offer) && isUrgent(c))
+  return clock?.offer && { offer: clock.offer, about: formatClockParties(clock) }
+}
+/** Returns the action of the next step in the approval chains, if that step is the user's. */
+function approvalAction() {
   const step = nextStep(caseDetails.view!)
-  if (verify) return { offer: verify }
-  if (clock?.offer) return { offer: clock.offer, about: partiesOf(clock) }
-  if (step?.offer && !step.offer.foreign) {
-    const subject = caseDetails.view?.chains?.find((c) => c.steps.includes(step))?.subject
-    return { offer: step.offer, about: joinParts(heading(subject), heading(step.role)) }
-  }
-  const rest =
-    own.value && caseDetails.offered('disposal finished', 'review finished', 'closed', ...(caseDetails.view?.stage.en === 'archive' ? ['retested'] : []))
-  return rest && { offer: rest }
+  // A `foreign` offer belongs to a role that the user does not hold.
+  if (!step?.offer || step.offer.foreign) return undefined
+  const subject = caseDetails.view?.chains?.find((chain) => chain.steps.includes(step))?.subject
+  return { offer: step.offer, about: joinParts(formatTermHeading(subject), formatTermHeading(step.role)) }
+}
+/** Returns the next action towards archiving this site's own case. */
+function closingAction() {
+  if (!isOwnCase.value) return undefined
+  const closingEvents = ['disposal finished', 'review finished', 'closed']
+  // A stage is identified by its English name.
+  if (caseDetails.view?.stage.en === 'archive') closingEvents.push('retested')
+  const offer = caseDetails.offered(...closingEvents)
+  return offer && { offer }
+}
+/** The action of the primary button. `about` names the subject of the action in its dialog. */
+const primaryAction = computed((): { offer: Schemas['CaseOffer']; about?: string } | undefined => {
+  const verifyOffer = caseDetails.offered('verified', 'graded')
+  if (verifyOffer) return { offer: verifyOffer }
+  return urgentDeadlineAction() ?? approvalAction() ?? closingAction()
 })
 
-const crumbs = (v: View) => [
+const crumbs = (v: CaseView) => [
   { text: t('class.incident'), to: '/incidents' },
-  { text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(heading).filter(Boolean).join(' / ')) },
+  {
+    text: joinParts(v.number, placeOf(v.site), [v.family, v.class].map(formatTermHeading).filter(Boolean).join(' / ')),
+  },
 ]
-const facts = (v: View) =>
+/** Describes the level that the plan's grading table recommends, with its reasons, once the case has been graded. */
+function describeAdvisedLevel({ level, advice }: CaseView) {
+  if (!level || !advice?.level) return undefined
+  return joinParts(formatCaseLevel(advice.level), formatGradingReasons(advice.because), advice.clause)
+}
+/** Returns the rows of the overview that have a value, each as [message key, text]. */
+const facts = (v: CaseView) =>
   Object.entries({
     unit: v.unit?.name,
     asset: joinParts(v.asset?.name, v.address),
     origin: v.source && translateValue('cases.source', v.source),
     informant: v.informant,
-    because: v.level && v.advice?.level && joinParts(levelOf(v.advice.level), reasons(v.advice.because), v.advice.clause),
+    because: describeAdvisedLevel(v),
   }).filter(([, value]) => value)
 
 const warnUsers = () => caseDetails.beginOwn('users warned', ['text'])
-const note = () => caseDetails.beginOwn('noted', ['text'])
-useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.view && !caseDetails.view.closed, handler: note }])
+const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
+const recordDecision = () => caseDetails.beginOwn('decided', ['text'])
+const addAttackPathHop = () => caseDetails.beginOwn('hop added', ['text', 'source', 'target'])
+/** A site above records that the incident was falsified or withheld. */
+const recordReportingFault = () => caseDetails.beginOwn('faulted', ['finding', 'reason'])
+const addNote = () => caseDetails.beginOwn('noted', ['text'])
+useKeys([
+  {
+    keys: ['n'],
+    labelKey: 'cases.action.noted',
+    when: () => !!caseDetails.view && !caseDetails.view.closed,
+    handler: addNote,
+  },
+])
 </script>
 
 <template>
   <CasePage v-slot="{ view }">
-    <Heading :title="view.title" :crumbs="crumbs(view)">
+    <PageHeader :title="view.title" :crumbs="crumbs(view)">
       <template #sign><LevelFlag :level="view.level?.rank" /></template>
       <template #tags>
-        <span class="tag">{{ view.outcome ? heading(view.stage) : levelOf(view.level) }}</span>
+        <!-- Only a dismissed case has an `outcome`, such as a false alarm. -->
+        <span class="tag">{{ view.outcome ? formatTermHeading(view.stage) : formatCaseLevel(view.level) }}</span>
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
       <template #end>
@@ -79,52 +131,62 @@ useKeys([{ keys: ['n'], labelKey: 'cases.verb.noted', when: () => !!caseDetails.
           <Archive class="icon" aria-hidden="true" />
           {{ t('cases.archived', { at: formatDateTime(view.closed) }) }}
         </span>
-        <button v-else class="button" @click="note">
+        <button v-else class="button" @click="addNote">
           <MessageSquarePlus class="icon" aria-hidden="true" />
-          {{ t('cases.verb.noted') }}
+          {{ t('cases.action.noted') }}
           <kbd>N</kbd>
         </button>
-        <button v-if="regrade" class="button" @click="caseDetails.begin(regrade, t('cases.regrade_help'))">
+        <button v-if="regradeOffer" class="button" @click="caseDetails.begin(regradeOffer, t('cases.regrade_help'))">
           <ArrowUpNarrowWide class="icon" aria-hidden="true" />
-          {{ verbOf(regrade) }}…
+          {{ offerLabel(regradeOffer) }}…
         </button>
-        <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
-        <More :view>
-          <button v-if="own && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
-          <button @click="caseDetails.beginOwn('called', ['text', 'answered'])">{{ t('cases.other_call') }}…</button>
-          <button @click="caseDetails.beginOwn('decided', ['text'])">{{ t('cases.verb.decided') }}…</button>
-          <button @click="caseDetails.beginOwn('hop added', ['text', 'source', 'target'])">{{ t('cases.verb.hop added') }}…</button>
+        <!-- A unit's users get this action as a button. The staff find it in the menu below. -->
+        <button v-if="!isStaff() && !view.closed" class="button" @click="warnUsers">
+          {{ t('cases.verb.users warned') }}…
+        </button>
+        <MoreActionsMenu :view>
+          <button v-if="isOwnCase && view.unit" @click="warnUsers">{{ t('cases.verb.users warned') }}…</button>
+          <button @click="logCall">{{ t('cases.log_other_call') }}…</button>
+          <button @click="recordDecision">{{ t('cases.action.decided') }}…</button>
+          <button @click="addAttackPathHop">{{ t('cases.verb.hop added') }}…</button>
           <template #also-when-closed>
-            <button v-if="!own" @click="caseDetails.beginOwn('faulted', ['finding', 'reason'])">{{ t('cases.verb.faulted') }}…</button>
+            <button v-if="!isOwnCase" @click="recordReportingFault">{{ t('cases.action.faulted') }}…</button>
           </template>
-        </More>
-        <button v-if="next" class="button main" @click="caseDetails.begin(next.offer, next.about)">{{ verbOf(next.offer) }}…</button>
+        </MoreActionsMenu>
+        <button
+          v-if="primaryAction"
+          class="button main"
+          @click="caseDetails.begin(primaryAction.offer, primaryAction.about)"
+        >
+          {{ offerLabel(primaryAction.offer) }}…
+        </button>
       </template>
       <template #below><Stages :stages="stagesOf(view)" /></template>
-    </Heading>
+    </PageHeader>
     <div class="case-columns">
-      <div tabindex="0"><Clocks :view /></div>
+      <div tabindex="0"><Obligations :view /></div>
       <div tabindex="0">
-        <Timeline :view><Path v-if="view.path?.length" :hops="view.path" :view /></Timeline>
+        <Timeline :view><AttackPath v-if="view.path?.length" :hops="view.path" :view /></Timeline>
       </div>
       <div tabindex="0">
         <Tasks :view />
         <Documents :view />
-        <Chains :view />
-        <Members :view />
+        <ApprovalChains :view />
+        <WorkingGroup :view />
         <Vulnerabilities v-if="isStaff()" :view />
-        <Seal v-if="view.seal" :seal="view.seal" />
+        <SealStatus v-if="view.seal" :seal="view.seal" />
         <Files :view :title="t('cases.file.evidence')" />
-        <ContentSection :title="t('cases.facts')">
+        <ContentSection :title="t('cases.overview')">
           <p v-if="view.text" class="prose">{{ view.text }}</p>
           <dl>
             <template v-for="[name, value] in facts(view)" :key="name">
-              <dt>{{ t(`cases.ask.${name}`) }}</dt>
+              <dt>{{ t(`cases.field.${name}`) }}</dt>
               <dd>{{ value }}</dd>
             </template>
           </dl>
         </ContentSection>
-        <ContentSection v-if="view.like?.length" :title="t('cases.like')" :note="t('cases.like_help')">
+        <!-- `like` lists closed incidents of the same class. -->
+        <ContentSection v-if="view.like?.length" :title="t('cases.similar')" :note="t('cases.similar_help')">
           <RouterLink v-for="c in view.like" :key="c.number" class="case-item like" :to="casePath(c)">
             <LevelFlag :level="c.level?.rank" />
             {{ c.title }}

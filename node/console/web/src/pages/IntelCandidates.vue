@@ -1,14 +1,14 @@
 <script setup lang="ts">
 import { computed, reactive, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useOffset } from '../list'
 import { useAction, useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -17,12 +17,18 @@ import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatCount, formatNames } from '../words/format'
 import { formatMinute } from '../words/time'
-import { toEntry, trimmed } from './intel/intel'
-import Shared from './intel/Shared.vue'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import { indicatorLink, trimmed } from './intel/intel'
+import SharedIndicators from './intel/SharedIndicators.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
-/** Candidate indicators reported by the sites below. The side panel shows one candidate, or the rules and this site's own reports. */
-interface Draft {
+// Lists the threat indicators that sites have reported, as candidates for this site's intelligence library. The side
+// panel shows the selected candidate, or else the sharing rules and the indicators that this site has shared.
+
+/**
+ * The form for the sharing rules. A candidate is adopted automatically when `sites` independent sites report it, or
+ * when one of the `trusted` sites does. Each flag makes this site share one kind of its own findings automatically.
+ */
+interface RulesDraft {
   sites: number
   trusted: string[]
   alert: boolean
@@ -31,33 +37,74 @@ interface Draft {
 }
 const { t, locale } = useI18n()
 const { run, busy, error: actionError } = useAction()
-const views = ['all', 'new', 'adopted', 'rejected', 'held'] as const
-const filter = reactive({ view: useOneOf('state', views), q: useParam('q') })
-const key = useParam('key')
-const skip = useOffset(() => filter)
-const size = 100
-const query = () => ({ q: filter.q, state: filter.view === 'all' ? undefined : filter.view, skip: skip.value, limit: size })
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })), {
-  every: 2000,
-  watch: query,
+/** A "held" candidate is held back to prevent false alarms. */
+const stateFilters = ['all', 'new', 'adopted', 'rejected', 'held'] as const
+const filter = reactive({ state: useEnumParam('state', stateFilters), q: useParam('q') })
+const selectedKey = useParam('key')
+const offset = useOffset(() => filter)
+const pageSize = 100
+const query = () => ({
+  q: filter.q,
+  state: filter.state === 'all' ? undefined : filter.state,
+  skip: offset.value,
+  limit: pageSize,
 })
-const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), { every: 30_000 })
-const chosen = computed(() => data.value?.rows.find((c) => c.key === key.value))
-const options = computed(() => views.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })))
-const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: key.value, act } })).then(reload))
-const evidence = (r: Schemas['IntelReport']) => (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
+// `data.refused` counts, for each child site, the reports that were refused, for example because they were forged.
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/intel/candidates', { ...o, params: { query: query() } })),
+  {
+    every: 2000,
+    watch: query,
+  },
+)
+const { data: rules, reload: reloadRules } = useLoad((o) => unwrap(client.GET('/api/v1/intel/sharing', o)), {
+  every: 30_000,
+})
+/**
+ * The selected candidate. `why` is the reason for holding it back. `rule` is the rule that adopted it automatically,
+ * and `by` is the user who adopted or rejected it. In a sighting, `hits` counts the matches since the indicator became
+ * known, and `stored` those in earlier events.
+ *
+ * `independent` counts how many of this site and its direct children have reported the indicator. `alert_only` means
+ * that its alerts trigger no automatic response. A report's `basis` is how its site found the indicator.
+ */
+const candidate = computed(() => data.value?.rows.find((c) => c.key === selectedKey.value))
+function isAdoptable(c: Schemas['IntelCandidate']) {
+  const isHeldBack = !!c.why
+  const isAdoptedByUser = c.state === 'adopted' && !c.rule
+  return !isHeldBack && !isAdoptedByUser
+}
+const options = computed(() =>
+  stateFilters.map((value) => ({ value, label: `${t(`sharing.state.${value}`)} ${data.value?.states[value] ?? ''}` })),
+)
+const decide = (act: 'adopt' | 'reject') =>
+  run(() => unwrap(client.POST('/api/v1/intel/candidates', { body: { key: selectedKey.value, act } })).then(reload))
+const describeReport = (r: Schemas['IntelReport']) =>
+  (locale.value === 'zh' && r.title_zh) || r.title || r.description || r.source
 
-const findings = ['alert', 'honeypot', 'file'] as const
-const editing = shallowRef<Partial<Draft>>()
+const findingKinds = ['alert', 'honeypot', 'file'] as const
+const rulesDraft = shallowRef<Partial<RulesDraft>>()
 const fields: Field[] = [
   { name: 'sites', type: 'number', required: true },
   { name: 'trusted', type: 'list', example: '440106, 440300' },
-  ...findings.map((name): Field => ({ name, type: 'checkbox' })),
+  ...findingKinds.map((name): Field => ({ name, type: 'checkbox' })),
 ]
-const automatic = computed(() => findings.filter((name) => !rules.value?.withhold?.includes(name)))
-const edit = () => (editing.value = { ...rules.value, ...Object.fromEntries(automatic.value.map((name) => [name, true])) })
-const save = (d: Draft) =>
-  unwrap(client.PUT('/api/v1/intel/sharing', { body: { sites: d.sites, trusted: trimmed(d.trusted), withhold: findings.filter((name) => !d[name]) } }))
+/** The API stores the opposite of the form's flags: `withhold` lists the kinds that are not shared automatically. */
+const autoSharedKinds = computed(() => findingKinds.filter((name) => !rules.value?.withhold?.includes(name)))
+function editRules() {
+  const flags = Object.fromEntries(autoSharedKinds.value.map((name) => [name, true]))
+  rulesDraft.value = { ...rules.value, ...flags }
+}
+const save = (draft: RulesDraft) =>
+  unwrap(
+    client.PUT('/api/v1/intel/sharing', {
+      body: {
+        sites: draft.sites,
+        trusted: trimmed(draft.trusted),
+        withhold: findingKinds.filter((name) => !draft[name]),
+      },
+    }),
+  )
 const columns = computed(() => [
   { label: t('intel.indicator'), width: '42%' },
   t('sharing.origin'),
@@ -70,13 +117,21 @@ const columns = computed(() => [
   <SplitView :side="t('sharing.candidates')" :width="460">
     <Tabs />
     <div class="bar">
-      <Choice v-model="filter.view" :label="t('office.show')" :options />
-      <input v-model.lazy.trim="filter.q" class="push" type="search" :aria-label="t('intel.find')" :placeholder="t('intel.find')" />
+      <SegmentedControl v-model="filter.state" :label="t('editing.show')" :options />
+      <input
+        v-model.lazy.trim="filter.q"
+        class="push"
+        type="search"
+        :aria-label="t('intel.find')"
+        :placeholder="t('intel.find')"
+      />
     </div>
     <ErrorMessage :text="error" />
-    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">{{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}</p>
-    <Empty v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
-    <DataTable v-else v-model="key" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
+    <p v-for="r in data?.refused" :key="r.child" class="bar" :class="r.forged ? 'bad' : 'warn'">
+      {{ t('sharing.refused', { ...r, child: nameOf(r.child) }) }}
+    </p>
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.none')" :help="t('sharing.none_help')" />
+    <DataTable v-else v-model="selectedKey" v-slot="{ row: c }" class="list" :columns :rows="data?.rows" row-key="key">
       <td>
         <button class="clip" :title="c.value">{{ c.value }}</button>
         <p class="note clip">{{ c.name || c.family || t(`sharing.basis.${c.reports[0]!.basis}`) }}</p>
@@ -85,70 +140,90 @@ const columns = computed(() => [
       <td class="number">{{ c.independent }}</td>
       <td class="number" :class="{ second: c.state !== 'new' }">{{ t(`sharing.state.${c.state}`) }}</td>
     </DataTable>
-    <p v-if="data && data.total > size" class="bar">
-      <button class="button small" :disabled="!skip" @click="skip -= size">{{ t('office.previous') }}</button>
-      <button class="button small" :disabled="skip + size >= data.total" @click="skip += size">{{ t('office.next') }}</button>
+    <p v-if="data && data.total > pageSize" class="bar">
+      <button class="button small" :disabled="!offset" @click="offset -= pageSize">{{ t('editing.previous') }}</button>
+      <button class="button small" :disabled="offset + pageSize >= data.total" @click="offset += pageSize">
+        {{ t('editing.next') }}
+      </button>
     </p>
-    <Edit
-      v-if="editing"
+    <EditDialog
+      v-if="rulesDraft"
       :title="t('sharing.rules')"
       :help="t('sharing.rules_help')"
-      words="sharing.form"
-      :value="editing"
+      label-group="sharing.form"
+      :value="rulesDraft"
       :fields
       :save
       @done="reloadRules"
-      @close="editing = undefined"
+      @close="rulesDraft = undefined"
     />
-    <template v-if="chosen" #side>
+    <template v-if="candidate" #side>
       <ContentSection>
         <p class="spread second">
-          {{ t(`sharing.state.${chosen.state}`) }} {{ chosen.rule ? t(`sharing.rule.${chosen.rule}`) : chosen.by }}
-          <CloseButton @click="key = ''" />
+          {{ t(`sharing.state.${candidate.state}`) }}
+          {{ candidate.rule ? t(`sharing.adopted_by_rule.${candidate.rule}`) : candidate.by }}
+          <CloseButton @click="selectedKey = ''" />
         </p>
-        <h2 class="title">{{ chosen.value }}</h2>
-        <p v-if="chosen.why" class="warn">{{ t('intel.means.held', { why: chosen.why }) }}</p>
-        <p v-else-if="chosen.state !== 'rejected'" class="second">{{ t(chosen.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}</p>
+        <h2 class="title">{{ candidate.value }}</h2>
+        <p v-if="candidate.why" class="warn">{{ t('intel.state_help.held', { why: candidate.why }) }}</p>
+        <p v-else-if="candidate.state !== 'rejected'" class="second">
+          {{ t(candidate.alert_only ? 'sharing.alert_only' : 'sharing.adopt_help') }}
+        </p>
         <p class="inline">
           <template v-if="hasRight('triage')">
-            <button v-if="!chosen.why && (chosen.state !== 'adopted' || chosen.rule)" class="button main" :disabled="busy" @click="decide('adopt')">
+            <button v-if="isAdoptable(candidate)" class="button main" :disabled="busy" @click="decide('adopt')">
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
+            <button v-if="candidate.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+              {{ t('sharing.reject') }}
+            </button>
           </template>
-          <RouterLink v-if="chosen.state === 'adopted'" class="button" :to="toEntry(chosen.key)">{{ t('sharing.in_library') }}</RouterLink>
+          <RouterLink v-if="candidate.state === 'adopted'" class="button" :to="indicatorLink(candidate.key)">
+            {{ t('sharing.view_in_library') }}
+          </RouterLink>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
-      <ContentSection :title="t('sharing.reports')" :note="t('sharing.signed')">
-        <div v-for="r in chosen.reports" :key="r.origin">
+      <ContentSection :title="t('sharing.reports')" :note="t('sharing.signatures_verified')">
+        <div v-for="r in candidate.reports" :key="r.origin">
           <p class="spread">
-            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }} {{ r.confidence }}
+            {{ nameOf(r.origin) }} · {{ t(`sharing.basis.${r.basis}`) }} · {{ t('intel.field.confidence') }}
+            {{ r.confidence }}
             <span class="note">{{ formatMinute(r.last ?? r.received) }}</span>
           </p>
-          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">{{ evidence(r) || r.alert }}</RouterLink>
-          <p v-else class="note">{{ evidence(r) }}</p>
+          <RouterLink v-if="r.alert" :to="`/alerts/${encodeURIComponent(r.alert)}`">
+            {{ describeReport(r) || r.alert }}
+          </RouterLink>
+          <p v-else class="note">{{ describeReport(r) }}</p>
         </div>
       </ContentSection>
-      <ContentSection :title="t('intel.trail')">
-        <p v-for="s in chosen.sightings" :key="s.site" class="spread">
+      <ContentSection :title="t('intel.sightings')">
+        <p v-for="s in candidate.sightings" :key="s.site" class="spread">
           {{ nameOf(s.site!) }} ×{{ formatCount(s.hits + s.stored) }}
           <span class="note">{{ formatMinute(s.first) }} – {{ formatMinute(s.last) }}</span>
         </p>
-        <p v-if="!chosen.sightings" class="note">{{ t('sharing.unseen') }}</p>
+        <p v-if="!candidate.sightings" class="note">{{ t('sharing.no_hits') }}</p>
       </ContentSection>
     </template>
     <template v-else #side>
       <ContentSection v-if="rules" :title="t('sharing.rules')">
         <template v-if="hasRight('issue')" #end>
-          <button class="link" @click="edit">{{ t('assets.edit') }}</button>
+          <button class="link" @click="editRules">{{ t('assets.edit') }}</button>
         </template>
-        <p v-if="rules.sites">{{ t('sharing.by_sites', { n: rules.sites }) }}</p>
-        <p v-if="rules.trusted">{{ t('sharing.by_trusted', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}</p>
+        <p v-if="rules.sites">{{ t('sharing.site_threshold', { n: rules.sites }) }}</p>
+        <p v-if="rules.trusted">
+          {{ t('sharing.trusted_sites', { sites: formatNames(rules.trusted.map((code) => nameOf(code))) }) }}
+        </p>
         <p v-if="!rules.sites && !rules.trusted" class="second">{{ t('sharing.no_rule') }}</p>
-        <p v-if="automatic.length" class="second">{{ t('sharing.automatic', { list: formatNames(automatic.map((name) => t(`sharing.basis.${name}`))) }) }}</p>
+        <p v-if="autoSharedKinds.length" class="second">
+          {{
+            t('sharing.shared_automatically', {
+              list: formatNames(autoSharedKinds.map((name) => t(`sharing.basis.${name}`))),
+            })
+          }}
+        </p>
       </ContentSection>
-      <Shared />
+      <SharedIndicators />
     </template>
   </SplitView>
 </template>

@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -15,30 +15,46 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { nameOf } from '../tree'
 import { formatMinute } from '../words/time'
-import Edit, { type Field } from './dispatch/Edit.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 
-/** Lessons from closed incidents: this site's own, those from below, and those from above. */
 type Lesson = Schemas['Lesson']
+
+/**
+ * The lessons learned from closed incidents. A lesson is identified by the number of its case. This site can edit its
+ * `own` lessons and read those `received` from above. It adopts or rejects the lessons from sites below; an adopted
+ * lesson is passed down. `revised` means that the author has changed a lesson since it was adopted.
+ */
 const { t } = useI18n()
 const { run, busy, error: actionError } = useAction()
-const q = useParam('q')
-const key = useParam('case')
-const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: q.value, limit: 200 } } })), {
-  every: 5000,
-  watch: () => q.value,
-})
-const chosen = computed(() => data.value?.rows.find((l) => l.case === key.value))
-const texts = ['summary', 'cause', 'handling', 'advice'] as const
+const searchText = useParam('q')
+const selectedCase = useParam('case')
+const { data, error, reload } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/lessons', { ...o, params: { query: { q: searchText.value, limit: 200 } } })),
+  {
+    every: 5000,
+    watch: () => searchText.value,
+  },
+)
+const chosen = computed(() => data.value?.rows.find((l) => l.case === selectedCase.value))
+const textFields = ['summary', 'cause', 'handling', 'advice'] as const
 const editing = shallowRef<Partial<Lesson>>()
 const fields: Field[] = [
   { name: 'case', required: true, example: '440106-2026-0042' },
   { name: 'title' },
-  ...texts.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
+  ...textFields.map((name): Field => ({ name, type: 'long', required: name === 'advice' })),
 ]
-const edit = (l: Lesson) => (editing.value = { case: l.case, title: l.title, class: l.class, ...Object.fromEntries(texts.map((name) => [name, l[name]])) })
+const edit = (l: Lesson) =>
+  (editing.value = {
+    case: l.case,
+    title: l.title,
+    class: l.class,
+    ...Object.fromEntries(textFields.map((name) => [name, l[name]])),
+  })
 const save = (body: Lesson) => unwrap(client.POST('/api/v1/lessons', { body }))
-const remove = () => unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
-const decide = (act: 'adopt' | 'reject') => run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: key.value, act } })).then(reload))
+const remove = () =>
+  unwrap(client.DELETE('/api/v1/lessons/{case}', { params: { path: { case: editing.value!.case! } } }))
+const decide = (act: 'adopt' | 'reject') =>
+  run(() => unwrap(client.POST('/api/v1/lessons/decisions', { body: { key: selectedCase.value, act } })).then(reload))
 const columns = computed(() => [
   { label: t('sharing.lesson.title'), width: '46%' },
   t('sharing.origin'),
@@ -50,15 +66,30 @@ const columns = computed(() => [
 <template>
   <SplitView :side="t('sharing.lessons')" :width="520">
     <Tabs>
-      <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write') }}</AddButton>
+      <AddButton v-if="hasRight('triage')" @click="editing = {}">{{ t('sharing.write_lesson') }}</AddButton>
     </Tabs>
     <div class="bar">
-      <input v-model.lazy.trim="q" type="search" :aria-label="t('sharing.find_lesson')" :placeholder="t('sharing.find_lesson')" />
-      <span v-if="data && data.total > data.rows.length" class="note">{{ t('sharing.more', { n: data.rows.length, of: data.total }) }}</span>
+      <input
+        v-model.lazy.trim="searchText"
+        type="search"
+        :aria-label="t('sharing.search_lessons')"
+        :placeholder="t('sharing.search_lessons')"
+      />
+      <span v-if="data && data.total > data.rows.length" class="note">
+        {{ t('sharing.more', { n: data.rows.length, of: data.total }) }}
+      </span>
     </div>
     <ErrorMessage :text="error" />
-    <Empty v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_help')" />
-    <DataTable v-else v-model="key" v-slot="{ row: l }" class="list" :columns :rows="data?.rows" row-key="case">
+    <EmptyState v-if="data?.rows.length === 0" :title="t('sharing.no_lesson')" :help="t('sharing.write_lesson_help')" />
+    <DataTable
+      v-else
+      v-model="selectedCase"
+      v-slot="{ row: l }"
+      class="list"
+      :columns
+      :rows="data?.rows"
+      row-key="case"
+    >
       <td>
         <button class="clip">{{ l.title || l.case }}</button>
         <p class="note clip">{{ l.case }} {{ l.class }}</p>
@@ -67,11 +98,11 @@ const columns = computed(() => [
       <td class="number second">{{ formatMinute(l.added) }}</td>
       <td class="number" :class="{ second: l.state !== 'new' }">{{ t(`sharing.state.${l.state}`) }}</td>
     </DataTable>
-    <Edit
+    <EditDialog
       v-if="editing"
-      :title="t('sharing.write')"
-      :help="t('sharing.write_help')"
-      words="sharing.lesson"
+      :title="t('sharing.write_lesson')"
+      :help="t('sharing.write_lesson_help')"
+      label-group="sharing.lesson"
       :value="editing"
       :fields
       :save
@@ -83,22 +114,29 @@ const columns = computed(() => [
       <ContentSection>
         <p class="spread second">
           {{ nameOf(chosen.origin) }} · {{ chosen.case }} · {{ t(`sharing.state.${chosen.state}`) }}
-          <CloseButton @click="key = ''" />
+          <CloseButton @click="selectedCase = ''" />
         </p>
         <h2 class="title">{{ chosen.title }}</h2>
         <p v-if="chosen.revised" class="warn">{{ t('sharing.revised') }}</p>
         <p v-if="hasRight('triage') && chosen.state !== 'received'" class="inline">
           <button v-if="chosen.state === 'own'" class="button" @click="edit(chosen)">{{ t('assets.edit') }}</button>
           <template v-else>
-            <button v-if="chosen.state !== 'adopted' || chosen.revised" class="button main" :disabled="busy" @click="decide('adopt')">
+            <button
+              v-if="chosen.state !== 'adopted' || chosen.revised"
+              class="button main"
+              :disabled="busy"
+              @click="decide('adopt')"
+            >
               {{ t('sharing.adopt') }}
             </button>
-            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">{{ t('sharing.reject') }}</button>
+            <button v-if="chosen.state !== 'rejected'" class="button" :disabled="busy" @click="decide('reject')">
+              {{ t('sharing.reject') }}
+            </button>
           </template>
         </p>
         <ErrorMessage :text="actionError" />
       </ContentSection>
-      <ContentSection v-for="name in texts" :key="name" :title="t(`sharing.lesson.${name}`)">
+      <ContentSection v-for="name in textFields" :key="name" :title="t(`sharing.lesson.${name}`)">
         <p class="text">{{ chosen[name] || '—' }}</p>
       </ContentSection>
     </template>

@@ -5,116 +5,150 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { client, Problem, unwrap, type Schemas } from '../api/client'
 import { now } from '../clock'
-import Entrance from '../frame/Entrance.vue'
+import LoginLayout from '../frame/LoginLayout.vue'
 import { useAction, useLoad } from '../load'
 import BeaconArtwork from '../parts/BeaconArtwork.vue'
 import CodeInput from '../parts/CodeInput.vue'
 import Meter from '../parts/Meter.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { home } from '../router'
+import { homePath } from '../router'
 import { refreshSession } from '../session'
 import { formatTime } from '../words/format'
 import FactorTabs, { type Way } from './people/FactorTabs.vue'
-import { passkeysWork, showPasskey } from './people/passkey'
+import { passkeysSupported, signWithPasskey } from './people/passkey'
 
 type Step = Schemas['LoginStep']
 
+/**
+ * The login page. A user logs in with a password and a captcha followed by a second factor, or through an identity
+ * provider. A user of a site above logs in with a pass, which is a token from that site.
+ *
+ * The API calls the captcha "picture".
+ */
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const { run, busy, error } = useAction()
-const { data: ways } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
-const { data: captcha, error: captchaError, reload: reloadCaptcha } = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
+const { data: loginOptions } = useLoad((o) => unwrap(client.GET('/api/v1/login/ways', o)))
+const {
+  data: captcha,
+  error: captchaError,
+  reload: reloadCaptcha,
+} = useLoad((o) => unwrap(client.GET('/api/v1/login/picture', o)))
 
+/** The user's input. `letters` is the solution of the captcha, and `code` is a one-time or recovery code. */
 const typed = reactive({ name: '', password: '', letters: '', code: '', pass: '' })
-const second = ref<Step>()
-const way = ref<Way>('code')
-const recovery = ref(false)
-const visiting = ref(false)
-const left = ref('')
+/** The node's response to a correct password: the user's `kinds` of factor, and a `ticket` for the next request. */
+const secondStep = ref<Step>()
+const factorMethod = ref<Way>('code')
+const usesRecoveryCode = ref(false)
+const usesPass = ref(false)
+const triesLeft = ref('')
 const form = ref<HTMLFormElement>()
-const safe = location.protocol === 'https:'
-const atProvider = 'fengsui.provider'
+const isHttps = location.protocol === 'https:'
+/** The key in session storage for the ticket that ties a login at the identity provider to this tab. */
+const providerTicketKey = 'fengsui.provider'
 
-const wayOf = (kind = ''): Way => (kind.startsWith('totp') ? 'code' : kind === 'passkey' ? kind : 'certificate')
-const usable = computed(() => second.value?.kinds?.map(wayOf).includes(way.value))
-const who = computed(() => second.value?.name || typed.name)
-const seconds = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
-const rule = computed(() => ways.value && t(left.value ? 'login.tries' : 'login.lock_rule', { ...ways.value, left: left.value }))
+/** Returns the tab of the second step that serves a kind of factor. */
+function methodOf(kind = ''): Way {
+  if (kind.startsWith('totp')) return 'code'
+  return kind === 'passkey' ? 'passkey' : 'certificate'
+}
+const methodIsEnrolled = computed(() => secondStep.value?.kinds?.map(methodOf).includes(factorMethod.value))
+const userName = computed(() => secondStep.value?.name || typed.name)
+const codeSecondsLeft = computed(() => 30 - (Math.floor(now.value / 1000) % 30))
+const lockoutNote = computed(
+  () =>
+    loginOptions.value &&
+    t(triesLeft.value ? 'login.attempts_left' : 'login.lock_rule', { ...loginOptions.value, left: triesLeft.value }),
+)
 
-/** Moves the focus to the control that is needed next. */
+/** Moves the focus to the first unfilled field, input for a one-time code, or main button. */
 const focus = () => nextTick(() => form.value?.querySelector<HTMLElement>(':invalid, .digits input, .main')?.focus())
 
-function startOver(keepPassword = false) {
+function startOver({ keepPassword = false } = {}) {
   Object.assign(typed, { letters: '', password: keepPassword ? typed.password : '' })
-  second.value = undefined
-  recovery.value = false
+  secondStep.value = undefined
+  usesRecoveryCode.value = false
   void reloadCaptcha()
 }
-function refused(e: Problem): never {
-  left.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
+/** Resets the form after a refused step, and rethrows the error so that it is shown. */
+function handleRefusal(e: Problem): never {
+  triesLeft.value = /(\d+) tries left/.exec(e.message)?.[1] ?? ''
   typed.code = ''
-  if (!second.value || e.code === 'login') startOver(e.hint === 'picture')
+  const isCaptchaWrong = e.hint === 'picture'
+  // In the second step, the code `login` means that the user must log in again.
+  if (!secondStep.value || e.code === 'login') startOver({ keepPassword: isCaptchaWrong })
   throw e
 }
-async function step(call: () => Promise<Step>) {
+async function runLoginStep(call: () => Promise<Step>) {
   await run(async () => {
-    const next = await call().catch(refused)
-    if (next.next === 'code') {
-      second.value = next
-      way.value = wayOf(next.kinds?.[0])
+    const step = await call().catch(handleRefusal)
+    const needsSecondFactor = step.next === 'code' // the node says 'code' for every kind of factor
+    if (needsSecondFactor) {
+      secondStep.value = step
+      factorMethod.value = methodOf(step.kinds?.[0])
       return
     }
     await refreshSession()
     const back = String(route.query.back ?? '')
-    await router.replace(/^\/[^/\\]/.test(back) ? back : home())
+    const isLocalPath = /^\/[^/\\]/.test(back)
+    await router.replace(isLocalPath ? back : homePath())
   })
   await focus()
 }
 
-function first() {
+function submitCredentials() {
   const { name, password, letters, pass } = typed
-  if (visiting.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
+  if (usesPass.value) return unwrap(client.POST('/api/v1/login/pass', { body: { pass } }))
   return unwrap(client.POST('/api/v1/login', { body: { name, password, letters, picture: captcha.value?.id ?? '' } }))
 }
-async function factor() {
-  const body = { ticket: second.value?.ticket ?? '' }
-  if (recovery.value || way.value === 'code') return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
-  if (way.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
-  const signed = await showPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
+async function submitSecondFactor() {
+  const body = { ticket: secondStep.value?.ticket ?? '' }
+  if (usesRecoveryCode.value || factorMethod.value === 'code')
+    return unwrap(client.POST('/api/v1/login/code', { body: { ...body, code: typed.code } }))
+  if (factorMethod.value === 'certificate') return unwrap(client.POST('/api/v1/login/certificate', { body }))
+  const signed = await signWithPasskey(await unwrap(client.POST('/api/v1/login/challenge', { body })))
   return unwrap(client.POST('/api/v1/login/passkey', { body: { ...body, ...signed } }))
 }
-function choose(byRecovery: boolean) {
-  recovery.value = byRecovery
+function setRecoveryMode(byRecovery: boolean) {
+  usesRecoveryCode.value = byRecovery
   typed.code = error.value = ''
   void focus()
 }
 
-// The login ticket is stored only in this tab, so a provider response that another person obtained cannot log in here.
-async function toProvider() {
+// The login ticket is stored only in this tab, so only a login that this tab started can be completed here.
+async function redirectToProvider() {
   const { ticket, url = '' } = await unwrap(client.POST('/api/v1/login/provider'))
-  sessionStorage.setItem(atProvider, ticket)
+  sessionStorage.setItem(providerTicketKey, ticket)
   location.assign(url)
 }
+// Completes the login when the browser returns from the identity provider.
 onMounted(async () => {
-  const body = { ticket: sessionStorage.getItem(atProvider) ?? '', state: String(route.query.state ?? ''), code: String(route.query.code ?? '') }
-  sessionStorage.removeItem(atProvider)
+  const body = {
+    ticket: sessionStorage.getItem(providerTicketKey) ?? '',
+    state: String(route.query.state ?? ''),
+    code: String(route.query.code ?? ''),
+  }
+  sessionStorage.removeItem(providerTicketKey)
   if (!body.ticket || !body.state) return focus()
   await router.replace('/login')
-  await step(() => unwrap(client.POST('/api/v1/login/provider/return', { body })))
+  await runLoginStep(() => unwrap(client.POST('/api/v1/login/provider/return', { body })))
 })
 </script>
 
 <template>
-  <Entrance>
-    <template #picture><BeaconArtwork :title="t('motto')" :help="ways ? t('purpose', { site: ways.site }) : ''" /></template>
-    <form v-if="!second" ref="form" @submit.prevent="step(first)">
+  <LoginLayout>
+    <template #picture>
+      <BeaconArtwork :title="t('motto')" :help="loginOptions ? t('purpose', { site: loginOptions.site }) : ''" />
+    </template>
+    <form v-if="!secondStep" ref="form" @submit.prevent="runLoginStep(submitCredentials)">
       <header>
-        <p v-if="!visiting" class="note">{{ t('login.step', { n: 1 }) }}</p>
-        <h1>{{ t(visiting ? 'login.visit' : 'login.title') }}</h1>
+        <p v-if="!usesPass" class="note">{{ t('login.step', { n: 1 }) }}</p>
+        <h1>{{ t(usesPass ? 'login.with_pass' : 'login.title') }}</h1>
       </header>
-      <label v-if="visiting" class="labelled">
-        {{ t('login.pass') }}
+      <label v-if="usesPass" class="labelled">
+        {{ t('login.pass_help') }}
         <textarea v-model.trim="typed.pass" class="mono" rows="5" spellcheck="false" required />
       </label>
       <template v-else>
@@ -127,72 +161,102 @@ onMounted(async () => {
           <input id="password" v-model="typed.password" type="password" autocomplete="current-password" required />
         </label>
         <p>
-          <label for="letters">{{ t('login.letters') }}</label>
+          <label for="letters">{{ t('login.captcha') }}</label>
           <span class="picture">
             <input id="letters" v-model="typed.letters" inputmode="numeric" autocomplete="off" required />
-            <img v-if="captcha" :src="'data:image/png;base64,' + captcha.png" :alt="t('login.picture')" width="160" height="56" />
-            <button type="button" class="button" :aria-label="t('login.another')" :title="t('login.another')" @click="reloadCaptcha">
+            <img
+              v-if="captcha"
+              :src="'data:image/png;base64,' + captcha.png"
+              :alt="t('login.captcha_alt')"
+              width="160"
+              height="56"
+            />
+            <button
+              type="button"
+              class="button"
+              :aria-label="t('login.new_captcha')"
+              :title="t('login.new_captcha')"
+              @click="reloadCaptcha"
+            >
               <RefreshCw class="icon" />
             </button>
           </span>
         </p>
       </template>
       <ErrorMessage :text="error || captchaError" />
-      <button class="button main large" :disabled="busy">{{ t(visiting ? 'login.in' : 'login.next') }}</button>
-      <button v-if="ways?.provider" type="button" class="button large" @click="run(toProvider)">{{ t('login.provider', { name: ways.provider }) }}</button>
+      <button class="button main large" :disabled="busy">{{ t(usesPass ? 'login.submit' : 'login.next') }}</button>
+      <button v-if="loginOptions?.provider" type="button" class="button large" @click="run(redirectToProvider)">
+        {{ t('login.with_provider', { name: loginOptions.provider }) }}
+      </button>
       <p class="spread">
-        <button type="button" class="link" @click="visiting = !visiting">{{ t(visiting ? 'login.own' : 'login.visit') }}</button>
-        <span class="note">{{ rule }}</span>
+        <button type="button" class="link" @click="usesPass = !usesPass">
+          {{ t(usesPass ? 'login.with_local_account' : 'login.with_pass') }}
+        </button>
+        <span class="note">{{ lockoutNote }}</span>
       </p>
     </form>
-    <form v-else ref="form" @submit.prevent="step(factor)">
+    <form v-else ref="form" @submit.prevent="runLoginStep(submitSecondFactor)">
       <header>
         <p class="note">{{ t('login.step', { n: 2 }) }}</p>
-        <h1>{{ t(`login.second.${recovery ? 'recovery' : way}`) }}</h1>
+        <h1>{{ t(`login.second_step.${usesRecoveryCode ? 'recovery' : factorMethod}`) }}</h1>
       </header>
       <p class="who">
-        <i aria-hidden="true">{{ who.slice(0, 1) }}</i>
+        <i aria-hidden="true">{{ userName.slice(0, 1) }}</i>
         <span>
-          {{ who }}
-          <span class="note">{{ t('login.passed') }}</span>
+          {{ userName }}
+          <span class="note">{{ t('login.first_step_done') }}</span>
         </span>
-        <button type="button" class="link" @click="startOver()">{{ t('login.someone_else') }}</button>
+        <button type="button" class="link" @click="startOver()">{{ t('login.switch_account') }}</button>
       </p>
-      <template v-if="recovery">
+      <template v-if="usesRecoveryCode">
         <label class="labelled">
           {{ t('factor.recovery') }}
           <input v-model="typed.code" class="mono" autocomplete="off" spellcheck="false" required />
         </label>
-        <button class="button main large" :disabled="busy">{{ t('login.in') }}</button>
+        <button class="button main large" :disabled="busy">{{ t('login.submit') }}</button>
       </template>
       <template v-else>
-        <FactorTabs v-model="way" class="tabs" @update:model-value="choose(false)" />
-        <p v-if="!usable" class="second">{{ t('login.not_bound') }}</p>
-        <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
+        <FactorTabs v-model="factorMethod" class="tabs" @update:model-value="setRecoveryMode(false)" />
+        <p v-if="!methodIsEnrolled" class="second">{{ t('login.method_not_set_up') }}</p>
+        <p v-else-if="factorMethod === 'passkey' && !passkeysSupported" class="second">
+          {{ t('login.passkeys_need_host_name') }}
+        </p>
         <div v-else class="proof">
-          <CodeInput v-if="way === 'code'" v-model="typed.code" :label="t('login.second.code')" :invalid="!!error" @whole="step(factor)" />
-          <button v-else class="button main large" :disabled="busy">{{ t(`login.second.${way}`) }}</button>
-          <p class="second">{{ t(`login.help.${way}`) }}</p>
-          <div v-if="way === 'code'" class="note seconds">
-            <Meter :part="seconds / 30" />
-            {{ t('login.seconds', { n: seconds }) }}
+          <CodeInput
+            v-if="factorMethod === 'code'"
+            v-model="typed.code"
+            :label="t('login.second_step.code')"
+            :invalid="!!error"
+            @complete="runLoginStep(submitSecondFactor)"
+          />
+          <button v-else class="button main large" :disabled="busy">
+            {{ t(`login.second_step.${factorMethod}`) }}
+          </button>
+          <p class="second">{{ t(`login.help.${factorMethod}`) }}</p>
+          <div v-if="factorMethod === 'code'" class="note seconds">
+            <Meter :fraction="codeSecondsLeft / 30" />
+            {{ t('login.code_countdown', { n: codeSecondsLeft }) }}
           </div>
         </div>
       </template>
       <ErrorMessage :text="error" />
       <p class="spread">
-        <button type="button" class="link" @click="choose(!recovery)">{{ t(recovery ? 'login.by_factor' : 'login.recovery') }}</button>
-        <span class="note">{{ rule }}</span>
+        <button type="button" class="link" @click="setRecoveryMode(!usesRecoveryCode)">
+          {{ t(usesRecoveryCode ? 'login.use_second_factor' : 'login.recovery') }}
+        </button>
+        <span class="note">{{ lockoutNote }}</span>
       </p>
     </form>
     <template #foot>
       <p class="inline">
-        <component :is="safe ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
-        {{ t(safe ? 'login.safe' : 'login.plain') }}
+        <component :is="isHttps ? ShieldCheck : ShieldOff" class="icon" aria-hidden="true" />
+        {{ t(isHttps ? 'login.encrypted' : 'login.unencrypted') }}
       </p>
-      <p v-if="second?.last_login" class="second">{{ t('login.last', { at: formatTime(second.last_login), from: second.last_from }) }}</p>
+      <p v-if="secondStep?.last_login" class="second">
+        {{ t('login.last_login', { at: formatTime(secondStep.last_login), from: secondStep.last_from }) }}
+      </p>
     </template>
-  </Entrance>
+  </LoginLayout>
 </template>
 
 <style scoped>

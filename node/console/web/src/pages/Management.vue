@@ -2,12 +2,12 @@
 import { Printer } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Gaps from './reports/Gaps.vue'
-import { changeOf, percent, waitOf, type Counts } from './reports/management'
-import PickPeriod from './reports/PickPeriod.vue'
+import DataGaps from './reports/DataGaps.vue'
+import { changeOf, formatPercent, meanClaimWaitMs, type Counts } from './reports/management'
+import PeriodPicker from './reports/PeriodPicker.vue'
 import Ranking from './reports/Ranking.vue'
-import { behind, daily } from './reports/report'
-import { useParam, useScope } from '../address'
+import { drillDownLink, buildDailyChart } from './reports/report'
+import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
 import { useLoad } from '../load'
@@ -20,52 +20,76 @@ import { nameOf } from '../tree'
 import { toBeijingTime, formatCount } from '../words/format'
 import { formatDateTime, formatDuration } from '../words/time'
 
-/** A printable view for leaders: a period compared with the one before, and a ranking of the regions. */
+/**
+ * A printable view for leaders: a period compared with the one before, and a ranking of the regions. `data.now` holds
+ * the statistics of the selected period, and `data.before` those of the one before. In each, `kept` is set if some of
+ * the period's alerts may have expired.
+ */
 const { t } = useI18n()
-const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7))
+const period = useParam('period', toBeijingTime(serverTime()).slice(0, 7)) // by default the current month, as YYYY-MM
 const { scope, site, alone } = useScope()
 const query = () => ({ period: period.value, scope: scope.value || undefined })
-const { data, error, busy } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })), { watch: query })
+const { data, error, busy } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/overview', { ...o, params: { query: query() } })),
+  { watch: query },
+)
 const print = useLightPrint()
 
-const place = computed(() => {
+const scopeName = computed(() => {
   const name = nameOf(site.value?.site ?? '')
-  return alone.value && site.value?.children.length ? t('management.alone', { site: name }) : name
+  return alone.value && site.value?.children.length ? t('management.this_site_only', { site: name }) : name
 })
-const last = (until: string) => formatDateTime(Date.parse(until) - 1)
-const covers = computed(() => {
+/** Formats the last moment of a period. `until` itself is already outside the period. */
+const formatInclusiveEnd = (until: string) => formatDateTime(Date.parse(until) - 1)
+const periodsText = computed(() => {
   const { now, before } = data.value!
-  return t('management.covers', {
+  return t('management.period', {
     from: formatDateTime(now.period.from),
-    until: last(now.until),
+    until: formatInclusiveEnd(now.until),
+    // `earlier` and `then` are the start and end of the previous period.
     earlier: formatDateTime(before.period.from),
-    then: last(before.until),
+    then: formatInclusiveEnd(before.until),
   })
 })
 
-const trends = computed(() =>
-  ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map((name) => {
-    const { now, before } = data.value!
-    const [value, format, measure] = name === 'wait' ? [waitOf, formatDuration, 'taken'] : [(c: Counts) => c[name] ?? 0, formatCount, name]
-    const expired = !!before.kept && name !== 'incidents' && name !== 'late' // expired data would look like a rise
-    const [is, was] = [value(now.total), expired ? undefined : value(before.total)]
-    const change = is === undefined || was === undefined ? undefined : changeOf(is, was)
-    return {
-      name,
-      expired,
-      is: { text: is === undefined ? '–' : format(is), to: is ? behind(now, measure) : undefined },
-      was: { text: was === undefined ? '–' : format(was), to: was ? behind(before, measure) : undefined },
-      change: change && t(`management.change.${change.way}`, { by: change.share === undefined ? format(is!) : percent(change.share) }),
-    }
-  }),
-)
+/**
+ * Returns one measure's value in this period and in the one before, and the change between them. 'high' counts high
+ * and critical alerts, 'wait' is the mean time until an alert group is claimed, and 'late' counts tickets that missed
+ * a deadline.
+ */
+function trendOf(name: string) {
+  const { now, before } = data.value!
+  const isWait = name === 'wait'
+  const valueOf = isWait ? meanClaimWaitMs : (counts: Counts) => counts[name] ?? 0
+  const format = isWait ? formatDuration : formatCount
+  const linkedMeasure = isWait ? 'taken' : name // the wait links to the claimed groups
+  // A comparison with a period whose alerts have expired would show a false rise.
+  const dependsOnAlerts = name !== 'incidents' && name !== 'late'
+  const expired = !!before.kept && dependsOnAlerts
+  const current = valueOf(now.total)
+  const previous = expired ? undefined : valueOf(before.total)
+
+  const cellOf = (value: number | undefined, stats: typeof now) => ({
+    text: value === undefined ? '–' : format(value),
+    to: value ? drillDownLink(stats, linkedMeasure) : undefined,
+  })
+  function describeChange() {
+    if (current === undefined || previous === undefined) return undefined
+    const { way: direction, share } = changeOf(current, previous)
+    // A change from zero has no percentage, so the new value is shown.
+    return t(`management.change.${direction}`, { by: share === undefined ? format(current) : formatPercent(share) })
+  }
+  return { name, expired, current: cellOf(current, now), previous: cellOf(previous, before), change: describeChange() }
+}
+const trends = computed(() => ['alerts', 'high', 'unassigned', 'wait', 'incidents', 'late'].map(trendOf))
+/** The periods that get a daily chart. The earlier one is left out if its alerts may have expired. */
 const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : (['before', 'now'] as const)))
 </script>
 
 <template>
   <div class="management">
     <Tabs class="screen">
-      <PickPeriod v-model="period" />
+      <PeriodPicker v-model="period" />
       <button class="button" :disabled="!data || busy || !!error" @click="print">
         <Printer class="icon" aria-hidden="true" />
         {{ t('management.print') }}
@@ -73,39 +97,46 @@ const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : ([
     </Tabs>
     <div class="sheet">
       <ErrorMessage v-if="error" :text="error" />
-      <p v-else-if="busy" class="second" role="status">{{ t('periodic.counting') }}</p>
+      <p v-else-if="busy" class="second" role="status">{{ t('periodic.loading') }}</p>
       <template v-else-if="data">
         <div>
-          <h2 class="title">{{ t('management.heading', { site: place }) }}</h2>
-          <p class="second">{{ covers }}</p>
-          <Gaps :stats="data.now" />
+          <h2 class="title">{{ t('management.heading', { site: scopeName }) }}</h2>
+          <p class="second">{{ periodsText }}</p>
+          <DataGaps :stats="data.now" />
           <p v-if="data.partial" class="bad">{{ t('management.partial') }}</p>
         </div>
         <dl>
-          <div v-for="f in trends" :key="f.name" :data-trend="f.name">
-            <dt class="second">{{ t(`management.figure.${f.name}`) }}</dt>
+          <div v-for="trend in trends" :key="trend.name" :data-trend="trend.name">
+            <dt class="second">{{ t(`management.metric.${trend.name}`) }}</dt>
             <dd class="large">
-              <OptionalLink class="counted" :to="f.is.to">{{ f.is.text }}</OptionalLink>
+              <OptionalLink class="counted" :to="trend.current.to">{{ trend.current.text }}</OptionalLink>
             </dd>
-            <dd v-if="f.expired" class="note">{{ t('management.expired') }}</dd>
+            <dd v-if="trend.expired" class="note">{{ t('management.expired') }}</dd>
             <dd v-else class="note">
-              {{ t('management.was') }}
-              <OptionalLink class="counted" :to="f.was.to">{{ f.was.text }}</OptionalLink>
-              {{ f.change && `· ${f.change}` }}
+              {{ t('management.previous') }}
+              <OptionalLink class="counted" :to="trend.previous.to">{{ trend.previous.text }}</OptionalLink>
+              {{ trend.change && `· ${trend.change}` }}
             </dd>
           </div>
         </dl>
         <div class="charts">
-          <BarChart v-for="when in charts" :key="when" axis :height="88" :title="t(`management.daily.${when}`)" v-bind="daily(data[when])" />
+          <BarChart
+            v-for="when in charts"
+            :key="when"
+            axis
+            :height="88"
+            :title="t(`management.daily.${when}`)"
+            v-bind="buildDailyChart(data[when])"
+          />
         </div>
         <section>
           <h2 class="region">
             {{ t('management.ranking') }}
-            <span class="note screen">{{ t('management.order') }}</span>
+            <span class="note screen">{{ t('management.ranking_help') }}</span>
           </h2>
           <Ranking :overview="data" />
         </section>
-        <p class="note">{{ t('management.method') }}</p>
+        <p class="note">{{ t('management.calculation_help') }}</p>
       </template>
     </div>
   </div>

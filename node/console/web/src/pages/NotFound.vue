@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import rights from '../frame/rights.json' // not every role may fetch this from the node; a browser test compares the two
-import { home } from '../router'
+import { homePath } from '../router'
 import { session } from '../session'
 import { translateValue } from '../words/node'
 
@@ -11,16 +11,21 @@ import { translateValue } from '../words/node'
 const { right } = defineProps<{ right?: string }>()
 const { t } = useI18n()
 const route = useRoute()
-const named = (roles: string[] = []) => roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
-const needed = computed(() => Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])))
+const formatRoles = (roles: string[] = []) =>
+  roles.map((role) => translateValue('users.role', role)).join(t('word.comma')) || t('users.role.none')
+const rolesWithRight = computed(() =>
+  Object.entries(rights).flatMap(([role, held]) => (held.includes(right ?? '') ? role : [])),
+)
 </script>
 
 <template>
   <div class="nowhere">
-    <h1 class="title">{{ t(right ? 'frame.denied' : 'frame.unknown') }}</h1>
-    <p v-if="right">{{ t('frame.needs', { roles: named(needed), own: named(session.me?.roles) }) }}</p>
-    <p v-else>{{ t('frame.no_page', { path: route.path }) }}</p>
-    <RouterLink class="button" :to="home()">{{ t('frame.home') }}</RouterLink>
+    <h1 class="title">{{ t(right ? 'frame.access_denied' : 'frame.not_found') }}</h1>
+    <p v-if="right">
+      {{ t('frame.roles_required', { roles: formatRoles(rolesWithRight), own: formatRoles(session.me?.roles) }) }}
+    </p>
+    <p v-else>{{ t('frame.not_found_help', { path: route.path }) }}</p>
+    <RouterLink class="button" :to="homePath()">{{ t('frame.home') }}</RouterLink>
   </div>
 </template>
 

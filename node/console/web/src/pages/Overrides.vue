@@ -2,33 +2,46 @@
 import { Plus } from '@lucide/vue'
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
-import Empty from '../parts/Empty.vue'
-import PickFile from '../parts/PickFile.vue'
+import EmptyState from '../parts/EmptyState.vue'
+import FilePicker from '../parts/FilePicker.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { formatCount } from '../words/format'
-import Override from './policies/Override.vue'
-import { change, effectOf, takeBack } from './policies/overrides'
-import { filesOf, mayChange } from './policies/policy'
+import OverrideDialog from './policies/OverrideDialog.vue'
+import { changeOverrides, describeOverride, removeOverride } from './policies/overrides'
+import { encodeFiles, mayChangePolicy } from './policies/policy'
 
-/** The local changes to rules that are in force at this site, in the order in which they apply. */
+/**
+ * Lists the rule overrides that are in force at this site, in the order in which they apply. An override disables,
+ * enables or changes the detection rules that its `selector` selects.
+ *
+ * `matched` counts the selected rules. Of these, `kept` are disabled but still run silently because other rules need
+ * them, and `failed` are unchanged because the engine would refuse the result.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/rule-overrides', o)))
 const { run, busy, error: actionError } = useAction()
-const q = useParam('q')
-const shownMax = 500
-const found = computed(() => data.value?.filter((o) => o.text.toLowerCase().includes(q.value.toLowerCase())) ?? [])
+const searchText = useParam('q')
+const maxRows = 500
+const matchingOverrides = computed(
+  () => data.value?.filter((o) => o.text.toLowerCase().includes(searchText.value.toLowerCase())) ?? [],
+)
 const adding = ref(false)
 const files = shallowRef<File[]>([])
+const isRuleId = (selector: string) => /^\d+$/.test(selector)
 
+function cancelImport() {
+  files.value = []
+  actionError.value = ''
+}
 async function importFiles() {
-  const { added } = await change({ files: await filesOf(files.value) })
+  const { added } = await changeOverrides({ files: await encodeFiles(files.value) })
   files.value = []
   toast(t('overrides.imported', { n: formatCount(added.length) }))
   await reload()
@@ -40,10 +53,16 @@ async function importFiles() {
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('overrides.title') }}</h1>
-      <p class="second">{{ t('overrides.order') }}</p>
-      <input v-model="q" class="push" type="search" :aria-label="t('overrides.find')" :placeholder="t('overrides.find')" />
+      <p class="second">{{ t('overrides.order_note') }}</p>
+      <input
+        v-model="searchText"
+        class="push"
+        type="search"
+        :aria-label="t('overrides.find')"
+        :placeholder="t('overrides.find')"
+      />
       <template v-if="hasRight('issue')">
-        <PickFile multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</PickFile>
+        <FilePicker multiple @picked="files = [...files, $event]">{{ t('overrides.import') }}</FilePicker>
         <button class="button main" @click="adding = true">
           <Plus class="icon" aria-hidden="true" />
           {{ t('overrides.add') }}…
@@ -51,7 +70,7 @@ async function importFiles() {
       </template>
     </header>
     <ErrorMessage :text="error || (files.length ? '' : actionError)" />
-    <Empty v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
+    <EmptyState v-if="data?.length === 0" :title="t('overrides.none')" :help="t('overrides.none_help')" />
     <table v-else-if="data" class="list">
       <thead>
         <tr>
@@ -59,40 +78,55 @@ async function importFiles() {
         </tr>
       </thead>
       <tbody>
-        <tr v-for="(o, i) in found.slice(0, shownMax)" :key="i">
+        <tr v-for="(o, i) in matchingOverrides.slice(0, maxRows)" :key="i">
           <td class="mono">
-            <RouterLink v-if="/^\d+$/.test(o.selector)" :to="`/policies/rules/sid/${o.selector}`">{{ o.selector }}</RouterLink>
+            <RouterLink v-if="isRuleId(o.selector)" :to="`/policies/rules/sid/${o.selector}`">
+              {{ o.selector }}
+            </RouterLink>
             <template v-else>{{ o.selector }}</template>
           </td>
-          <td>{{ effectOf(o) }}</td>
+          <td>{{ describeOverride(o) }}</td>
           <td>
-            <span :class="{ warn: !o.matched }">{{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}</span>
+            <span :class="{ warn: !o.matched }">
+              {{ o.matched ? formatCount(o.matched) : t('overrides.no_match') }}
+            </span>
             <p v-if="o.kept" class="note">{{ t('overrides.kept', { n: formatCount(o.kept) }) }}</p>
-            <p v-if="o.failed" class="note bad">{{ t('overrides.failed', { n: formatCount(o.failed), why: o.reason }) }}</p>
+            <p v-if="o.failed" class="note bad">
+              {{ t('overrides.failed', { n: formatCount(o.failed), why: o.reason }) }}
+            </p>
           </td>
           <td class="second">{{ o.note }}</td>
           <td>
             <span class="spread second">
               {{ nameOf(o.issuer) }}
-              <button v-if="mayChange(o)" class="link" :disabled="busy" @click="run(() => takeBack(o).then(reload))">{{ t('overrides.remove') }}</button>
+              <button
+                v-if="mayChangePolicy(o)"
+                class="link"
+                :disabled="busy"
+                @click="run(() => removeOverride(o).then(reload))"
+              >
+                {{ t('overrides.remove') }}
+              </button>
             </span>
           </td>
         </tr>
-        <tr v-if="found.length > shownMax">
-          <td colspan="5" class="note">{{ t('rules.more', { n: formatCount(found.length - shownMax) }) }}</td>
+        <tr v-if="matchingOverrides.length > maxRows">
+          <td colspan="5" class="note">
+            {{ t('rules.more', { n: formatCount(matchingOverrides.length - maxRows) }) }}
+          </td>
         </tr>
       </tbody>
     </table>
-    <Override v-if="adding" action="disable" @done="reload" @close="adding = false" />
+    <OverrideDialog v-if="adding" action="disable" @done="reload" @close="adding = false" />
     <ConfirmDialog
       v-if="files.length"
-      :title="t('overrides.import_ask')"
-      :then="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
-      :verb="t('overrides.import_verb')"
+      :title="t('overrides.confirm_import')"
+      :consequences="[files.map((f) => f.name).join(t('word.comma')), t('overrides.reach')]"
+      :confirm-label="t('overrides.import_button')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(importFiles)"
-      @no="((files = []), (actionError = ''))"
+      @confirmed="run(importFiles)"
+      @cancel="cancelImport"
     />
   </div>
 </template>

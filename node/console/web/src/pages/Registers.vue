@@ -3,15 +3,15 @@ import { Plus, Table } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rethrowLocalized } from './cases/case-details'
-import { listOf } from './dispatch/dispatch'
+import { formatList } from './dispatch/dispatch'
 import RecordForm from './reports/RecordForm.vue'
-import RecordSums from './reports/RecordSums.vue'
-import { useScope } from '../address'
+import RecordTotals from './reports/RecordTotals.vue'
+import { useScope } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight, session } from '../session'
@@ -21,69 +21,120 @@ import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 import { displayName } from '../words/node'
 
-/** The registers that the plan requires a site to keep. Their names, columns and cycles all come from the plan. */
+/**
+ * The registers (lists of records) that the emergency plan requires a site to keep. Their names, columns and cycles all
+ * come from the plan.
+ *
+ * Of a register, `what` is its name, `clause` cites the plan, and `clocks` are its open deadlines. Some registers hold
+ * versions of the plan itself. There, a record's `plan` names the version, and `unfiled` means that the plan in force
+ * is not the newest one recorded.
+ *
+ * Of a record, `who` is its author, `by` is the author's role, and `ages` holds the age in days of each date that must
+ * be renewed. The register's `sums` count the records by the values of a field.
+ */
 const props = defineProps<{ id?: string }>()
 const { t } = useI18n()
 const { scope } = useScope()
-const site = computed(() => scope.value.replace('!', ''))
-const own = computed(() => !site.value || site.value === tree.root?.site)
-const all = useLoad((o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })), {
-  every: 60_000,
-  watch: () => site.value,
-})
-const soonest = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
-const list = computed(() => [...(all.data.value ?? [])].sort((a, b) => soonest(a) - soonest(b)))
-const chosen = computed(() => props.id || all.data.value?.[0]?.id)
+const site = computed(() => scope.value.replace('!', '')) // a final "!" in the scope means the site alone
+const isOwnSite = computed(() => !site.value || site.value === tree.root?.site)
+const registersRequest = useLoad(
+  (o) => unwrap(client.GET('/api/v1/registers', { ...o, params: { query: { site: site.value } } })),
+  {
+    every: 60_000,
+    watch: () => site.value,
+  },
+)
+/** Returns the time of a register's next deadline. The year 9999 sorts registers without one last. */
+const nextDueTimeOf = (r: Schemas['CaseRegister']) => Date.parse(r.clocks?.[0]?.due ?? '9999')
+const registersByDueTime = computed(() =>
+  [...(registersRequest.data.value ?? [])].sort((a, b) => nextDueTimeOf(a) - nextDueTimeOf(b)),
+)
+const chosenId = computed(() => props.id || registersRequest.data.value?.[0]?.id)
 const { data: register, error } = useLoad(
   async (o) =>
-    chosen.value ? unwrap(client.GET('/api/v1/registers/{id}', { ...o, params: { path: { id: chosen.value }, query: { site: site.value } } })) : undefined,
-  { watch: () => [chosen.value, site.value] },
+    chosenId.value
+      ? unwrap(
+          client.GET('/api/v1/registers/{id}', {
+            ...o,
+            params: { path: { id: chosenId.value }, query: { site: site.value } },
+          }),
+        )
+      : undefined,
+  { watch: () => [chosenId.value, site.value] },
 )
-const due = (c: Schemas['CaseClock']) =>
-  c.due ? t(c.state === 'overdue' ? 'register.overdue' : 'register.due', { at: formatDateTime(c.due).replace(' 23:59', '') }) : ''
+/** Formats a deadline. One at the end of a day is shown as the date alone. */
+function formatDue(clock: Schemas['CaseClock']) {
+  if (!clock.due) return ''
+  const at = formatDateTime(clock.due).replace(' 23:59', '')
+  return t(clock.state === 'overdue' ? 'register.overdue' : 'register.due', { at })
+}
 
-const entry = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
+/** The record being edited. `said` holds parameters for the node, such as the ID of the record that it replaces. */
+const draft = ref<{ said?: Record<string, string>; fields: Record<string, string>; text: string }>()
 const { run, busy, error: actionError } = useAction()
-const add = (c?: Schemas['CaseClock']) =>
-  (entry.value = { said: c?.offer?.entry.said, fields: { ...c?.offer?.entry.fields }, text: c?.offer?.entry.text ?? '' })
-const correct = (r: Schemas['CaseRecord']) => (entry.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
-const filled = computed(() => [entry.value?.text, ...Object.values(entry.value?.fields ?? {})].some((v) => v?.trim()))
+/** Opens the form for a new record. For a deadline, the form starts with the values that the node proposes. */
+function add(clock?: Schemas['CaseClock']) {
+  const proposed = clock?.offer?.entry
+  draft.value = { said: proposed?.said, fields: { ...proposed?.fields }, text: proposed?.text ?? '' }
+}
+const correct = (r: Schemas['CaseRecord']) =>
+  (draft.value = { said: { replaces: r.id }, fields: { ...r.fields }, text: r.text ?? '' })
+const draftHasContent = computed(() =>
+  [draft.value?.text, ...Object.values(draft.value?.fields ?? {})].some((v) => v?.trim()),
+)
 async function save() {
   register.value = await unwrap(
-    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body: { what: 'register entry', ...entry.value } }),
+    client.POST('/api/v1/registers/{id}', {
+      params: { path: { id: register.value!.id } },
+      body: { what: 'register entry', ...draft.value },
+    }),
   ).catch(rethrowLocalized)
-  entry.value = undefined
+  draft.value = undefined
   toast(t('register.added'))
-  await all.refresh()
+  await registersRequest.refresh()
 }
-const { run: decide, busy: deciding, error: decisionError } = useAction()
+const { run: runApproval, busy: approving, error: approvalError } = useAction()
 async function approve(r: Schemas['CaseRecord']) {
   const body = { what: 'register entry', said: { replaces: r.id, approves: 'true' } }
-  register.value = await unwrap(client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body })).catch(rethrowLocalized)
+  register.value = await unwrap(
+    client.POST('/api/v1/registers/{id}', { params: { path: { id: register.value!.id } }, body }),
+  ).catch(rethrowLocalized)
 }
-const stated = computed(() => !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan))
+/** A user cannot approve their own record. */
+const mayApprove = (r: Schemas['CaseRecord']) =>
+  isOwnSite.value && hasRight('alerts') && r.who?.name !== session.me?.name
+const showsStateColumn = computed(
+  () =>
+    !!register.value?.approval || !!register.value?.records?.some((r) => r.missing || r.expired || r.changes || r.plan),
+)
 const columns = computed(() => [
-  t('register.at'),
+  t('register.recorded_at'),
   ...(register.value?.fields ?? []),
-  t('register.text'),
-  stated.value && t('register.state'),
-  t('register.who'),
+  t('register.note'),
+  showsStateColumn.value && t('register.state'),
+  t('register.recorded_by'),
 ])
 </script>
 
 <template>
   <div class="registers">
     <Tabs />
-    <ErrorMessage :text="all.error.value || error || decisionError" />
+    <ErrorMessage :text="registersRequest.error.value || error || approvalError" />
     <div class="columns">
       <nav :aria-label="t('register.title')">
-        <RouterLink v-for="r in list" :key="r.id" class="plain spread" :class="{ chosen: r.id === chosen }" :to="`/reports/registers/${r.id}`">
+        <RouterLink
+          v-for="r in registersByDueTime"
+          :key="r.id"
+          class="plain spread"
+          :class="{ chosen: r.id === chosenId }"
+          :to="`/reports/registers/${r.id}`"
+        >
           <span>
             {{ localizedWording(r.what) }}
             <span class="note">{{ r.count || '' }}</span>
           </span>
           <span class="note" :class="{ bad: r.clocks?.[0]?.state === 'overdue' }">
-            {{ r.clocks?.[0] ? due(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
+            {{ r.clocks?.[0] ? formatDue(r.clocks[0]) : r.cycle && localizedWording(r.cycle) }}
           </span>
         </RouterLink>
       </nav>
@@ -91,29 +142,39 @@ const columns = computed(() => [
         <div class="spread top">
           <div>
             <h2 class="title">{{ localizedWording(register.what) }}</h2>
-            <p class="second">{{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}</p>
+            <p class="second">
+              {{ register.cycle ? localizedWording(register.cycle) : t('register.on_change') }} · {{ register.clause }}
+            </p>
           </div>
           <p class="inline">
-            <a v-for="f in ['xlsx', 'csv']" :key="f" class="button" :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`" download>
+            <a
+              v-for="f in ['xlsx', 'csv']"
+              :key="f"
+              class="button"
+              :href="`/api/v1/registers/${register.id}/print?format=${f}&site=${site}`"
+              download
+            >
               <Table class="icon" aria-hidden="true" />
               {{ f.toUpperCase() }}
             </a>
-            <button v-if="own" class="button main" @click="add()">
+            <button v-if="isOwnSite" class="button main" @click="add()">
               <Plus class="icon" aria-hidden="true" />
               {{ t('register.add') }}…
             </button>
           </p>
         </div>
-        <p v-if="register.unfiled" class="owed warn">{{ t('register.unfiled') }}</p>
+        <p v-if="register.unfiled" class="owed warn">{{ t('register.plan_not_filed') }}</p>
         <p v-for="(c, i) in register.clocks" :key="i" class="spread owed">
           <span>
-            {{ c.period ?? t('register.next') }} {{ c.from && localizedWording(c.from) }}
-            <b :class="{ bad: c.state === 'overdue' }">{{ due(c) }}</b>
+            {{ c.period ?? t('register.next_due') }} {{ c.from && localizedWording(c.from) }}
+            <b :class="{ bad: c.state === 'overdue' }">{{ formatDue(c) }}</b>
           </span>
-          <button v-if="own && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">{{ t('register.for_this') }}</button>
+          <button v-if="isOwnSite && (c.period || register.clocks!.length > 1)" class="link" @click="add(c)">
+            {{ t('register.record_item') }}
+          </button>
         </p>
         <template v-if="register.records">
-          <RecordSums v-for="sums in register.sums" :key="register.id + sums.by" :sums />
+          <RecordTotals v-for="sums in register.sums" :key="register.id + sums.by" :sums />
         </template>
         <DataTable v-if="register.records" v-slot="{ row: r }" :columns :rows="register.records" row-key="id">
           <td>
@@ -125,47 +186,54 @@ const columns = computed(() => [
             <p v-if="r.ages?.[f] !== undefined" class="note">{{ t('register.age', { n: r.ages[f] }) }}</p>
           </td>
           <td class="words">{{ r.text }}</td>
-          <td v-if="stated" class="words">
+          <td v-if="showsStateColumn" class="words">
             <p v-if="r.expired" class="bad">{{ t('register.expired') }}</p>
-            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: listOf(r.missing) }) }}</p>
+            <p v-if="r.missing" class="warn">{{ t('register.missing', { fields: formatList(r.missing) }) }}</p>
             <p v-else-if="r.approved">{{ t('register.approved', { who: displayName(r.approver) }) }}</p>
             <p v-else-if="register.approval" class="inline">
-              <span class="warn">{{ t('register.waiting') }}</span>
-              <button v-if="own && hasRight('alerts') && r.who?.name !== session.me?.name" class="link" :disabled="deciding" @click="decide(() => approve(r))">
+              <span class="warn">{{ t('register.awaiting_approval') }}</span>
+              <button v-if="mayApprove(r)" class="link" :disabled="approving" @click="runApproval(() => approve(r))">
                 {{ t('register.approve') }}
               </button>
             </p>
-            <a v-if="r.plan" :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`" download>{{ r.plan }}</a>
+            <a
+              v-if="r.plan"
+              :href="`/api/v1/registers/${register.id}/records/${encodeURIComponent(r.id)}/plan?site=${site}`"
+              download
+            >
+              {{ r.plan }}
+            </a>
             <details v-if="r.changes">
               <summary>{{ t('register.version', { n: r.version }) }}</summary>
               <p v-for="(c, i) in r.changes" :key="i" class="note">
-                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} → {{ c.new ?? '–' }}
+                {{ formatDateTime(c.at) }} {{ displayName(c.who) }} · {{ c.field }}: {{ c.old ?? '–' }} →
+                {{ c.new ?? '–' }}
               </p>
             </details>
           </td>
           <td>
             <span class="spread">
               {{ r.by && localizedWording(r.by) }} {{ displayName(r.who) }}
-              <button v-if="own" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
+              <button v-if="isOwnSite" class="link" @click="correct(r)">{{ t('register.correct') }}</button>
             </span>
           </td>
         </DataTable>
-        <Empty v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
+        <EmptyState v-else :title="t('register.none')" :help="register.cycle && t('register.none_help')" />
       </section>
     </div>
     <ConfirmDialog
-      v-if="entry && register"
+      v-if="draft && register"
       :title="localizedWording(register.what)"
-      :verb="t('register.add')"
+      :confirm-label="t('register.add')"
       :error="actionError"
-      :ready="filled && !busy"
-      @yes="run(save)"
-      @no="entry = undefined"
+      :ready="draftHasContent && !busy"
+      @confirmed="run(save)"
+      @cancel="draft = undefined"
     >
-      <RecordForm v-model="entry.fields" :columns="register.columns ?? []" />
+      <RecordForm v-model="draft.fields" :columns="register.columns ?? []" />
       <label class="labelled">
-        {{ t('register.text') }}
-        <textarea v-model="entry.text" rows="2" maxlength="4000" />
+        {{ t('register.note') }}
+        <textarea v-model="draft.text" rows="2" maxlength="4000" />
       </label>
     </ConfirmDialog>
   </div>

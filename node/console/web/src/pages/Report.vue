@@ -3,18 +3,18 @@ import { Check, Eye } from '@lucide/vue'
 import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import Counts from './reports/Counts.vue'
+import CountsTable from './reports/CountsTable.vue'
 import { periodName } from './reports/periods'
-import Decide from './reports/Decide.vue'
-import Items from './reports/Items.vue'
-import Passage from './reports/Passage.vue'
+import ReportActionDialog from './reports/ReportActionDialog.vue'
+import CaseTable from './reports/CaseTable.vue'
+import SectionEditor from './reports/SectionEditor.vue'
 import Risk from './reports/Risk.vue'
-import Side from './reports/Side.vue'
-import { act, printed, type Report, type Request } from './reports/report'
-import { client, unwrap } from '../api/client'
+import ReportSidebar from './reports/ReportSidebar.vue'
+import { submitReportAction, printUrl, type Report, type ReportRequest } from './reports/report'
+import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
-import Heading from '../parts/Heading.vue'
+import PageHeader from '../parts/PageHeader.vue'
 import SplitView from '../parts/SplitView.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { tree } from '../tree'
@@ -22,6 +22,14 @@ import { formatCount } from '../words/format'
 import { formatDateTime } from '../words/time'
 import { localizedWording } from '../words/wording'
 
+/**
+ * One periodic report: its sections and attachments, and the actions that take it from draft to issue.
+ *
+ * In the API, `figures` holds the report's statistics, and `may` lists the actions that the user may take now. A
+ * section's `gap` is the reason why it keeps the report from being submitted.
+ * The section "fixes" is about tickets, and `figures.pending` lists the open ones. The action "return" sends a report
+ * back to draft.
+ */
 const { id } = defineProps<{ id: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
@@ -29,19 +37,30 @@ const {
   data: report,
   error,
   refresh,
-} = useLoad((o) => unwrap(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), { every: 10_000, watch: () => id })
-const { data: all } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
+} = useLoad((o) => unwrap(client.GET('/api/v1/reports/{id}', { ...o, params: { path: { id } } })), {
+  every: 10_000,
+  watch: () => id,
+})
+const { data: allReports } = useLoad((o) => unwrap(client.GET('/api/v1/reports', o)), { watch: () => id })
 const { run, busy, error: actionError } = useAction()
-const passages = useTemplateRef<InstanceType<typeof Passage>[]>('passages')
-const asking = ref<Request['action']>()
-const current = ref('overview')
+const sectionEditors = useTemplateRef<InstanceType<typeof SectionEditor>[]>('sectionEditors')
+const actionToConfirm = ref<ReportRequest['action']>()
+const currentSection = ref('overview')
 
-const own = computed(() => report.value?.site === tree.root?.site)
-const gaps = computed(() => report.value?.sections.filter((s) => s.gap).length)
-const actions = computed(() => (report.value?.may ?? []).filter((a) => a !== 'recount') as Request['action'][])
-const others = computed(() => all.value?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind).slice(0, 12))
+const isOwnReport = computed(() => report.value?.site === tree.root?.site)
+const incompleteSectionCount = computed(() => report.value?.sections.filter((s) => s.gap).length)
+/** The actions in the header. The button that recounts the statistics is in the sidebar. */
+const headerActions = computed(
+  () => (report.value?.may ?? []).filter((a) => a !== 'recount') as ReportRequest['action'][],
+)
+const relatedReports = computed(() =>
+  allReports.value
+    ?.filter((r) => r.id !== id && r.site === report.value?.site && r.period.kind === report.value.period.kind)
+    .slice(0, 12),
+)
 const numeral = (i: number) => (locale.value === 'zh' ? '一二三四五六七八九十'[i] : i + 1)
-const sentence = computed(() => {
+const periodText = computed(() => {
+  // `period.to` is exclusive. `until` is the time up to which the statistics were counted. The slices drop the year.
   const { period, until } = report.value!.figures
   const days = {
     from: formatDateTime(period.from).slice(5, 10),
@@ -50,7 +69,8 @@ const sentence = computed(() => {
   }
   return t(Date.parse(until) < Date.parse(period.to) ? 'periodic.running' : 'periodic.ended', days)
 })
-const sizes = computed<Record<string, string | number | undefined>>(() => {
+/** The count shown beside a section in the table of contents, by section ID. */
+const sectionCounts = computed<Record<string, string | number | undefined>>(() => {
   const { regions, units, total } = report.value!.figures
   return {
     regions: regions.length,
@@ -59,21 +79,36 @@ const sizes = computed<Record<string, string | number | undefined>>(() => {
     fixes: `${formatCount(total['closed'])} / ${formatCount(total['tickets'])}`,
   }
 })
+const openTicketCount = computed(() => {
+  const { total } = report.value!.figures
+  return (total['tickets'] ?? 0) - (total['closed'] ?? 0)
+})
 
-function show(section: string) {
-  current.value = section
+/** A report's ID is its site's code, a hyphen and the ID of its period, such as 440106-2026-12. */
+const periodIdOf = (entry: Schemas['ReportEntry']) => entry.id.slice(entry.site.length + 1)
+function describeReportState({ state, receivers, receipts }: Schemas['ReportEntry']) {
+  if (state === 'issued' && receivers) return t('periodic.read_by', { n: receipts ?? 0, all: receivers })
+  return t(`periodic.state.${state}`)
+}
+
+function scrollToSection(section: string) {
+  currentSection.value = section
   document.getElementById(`section-${section}`)?.scrollIntoView()
 }
-async function follow(next: Report) {
-  if (asking.value === 'discard') return router.push('/reports')
+/** Shows the result of an action or a save. It leaves the page if the report was discarded or has a new ID. */
+async function showUpdatedReport(next: Report) {
+  if (actionToConfirm.value === 'discard') return router.push('/reports')
   if (next.id !== id) return router.push(`/reports/${next.id}`)
   report.value = next
   void refresh() // an older response may still be in flight
 }
-async function begin(action: Request['action']) {
-  if (['recount', 'send', 'read'].includes(action)) return run(async () => follow(await act(report.value!, { action })))
-  const unsaved = await Promise.all(passages.value!.map((p) => p.finish()))
-  if (!unsaved.includes(true)) asking.value = action
+const needsDialog = (action: ReportRequest['action']) => !['recount', 'send', 'read'].includes(action)
+async function startAction(action: ReportRequest['action']) {
+  if (!needsDialog(action))
+    return run(async () => showUpdatedReport(await submitReportAction(report.value!, { action })))
+  // `finish` saves a section, and resolves to true if the save failed.
+  const saveFailures = await Promise.all(sectionEditors.value!.map((editor) => editor.finish()))
+  if (!saveFailures.includes(true)) actionToConfirm.value = action
 }
 </script>
 
@@ -81,70 +116,98 @@ async function begin(action: Request['action']) {
   <div class="report">
     <ErrorMessage :text="error || actionError" />
     <template v-if="report">
-      <Heading :title="localizedWording(report.title)" :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]">
+      <PageHeader
+        :title="localizedWording(report.title)"
+        :crumbs="[{ text: t('rail.reports'), to: '/reports' }, { text: report.issuer }]"
+      >
         <template #tags>
           <span v-if="report.period.number" class="tag">{{ t('periodic.number', { n: report.period.number }) }}</span>
           <span v-if="report.version > 1" class="tag">{{ t('periodic.version', { n: report.version }) }}</span>
           <span class="tag">{{ t(`periodic.state.${report.state}`) }}</span>
         </template>
-        {{ sentence }}
+        {{ periodText }}
         <template #end>
-          <a class="button" :href="printed(report, 'pdf')" target="_blank">
+          <a class="button" :href="printUrl(report, 'pdf')" target="_blank">
             <Eye class="icon" aria-hidden="true" />
             {{ t('periodic.preview') }}
           </a>
           <button
-            v-for="a in actions"
+            v-for="a in headerActions"
             :key="a"
             class="button"
             :class="{ main: !['discard', 'return', 'correct'].includes(a) }"
-            :disabled="busy || (a === 'submit' && !!gaps)"
-            @click="begin(a)"
+            :disabled="busy || (a === 'submit' && !!incompleteSectionCount)"
+            @click="startAction(a)"
           >
-            {{ t(`periodic.action.${a}`) + (a === 'read' || a === 'send' ? '' : '…') }}
+            {{ t(`periodic.action.${a}`) + (needsDialog(a) ? '…' : '') }}
           </button>
-          <span v-if="gaps" class="second">{{ t('periodic.gaps', { n: gaps }) }}</span>
+          <span v-if="incompleteSectionCount" class="second">
+            {{ t('periodic.sections_left', { n: incompleteSectionCount }) }}
+          </span>
         </template>
-      </Heading>
+      </PageHeader>
       <div :key="report.id" class="columns">
         <nav class="contents wide-only" :aria-label="t('periodic.contents')">
           <h2 class="region">{{ t('periodic.contents') }}</h2>
-          <button v-for="(s, i) in report.sections" :key="s.id" :aria-current="current === s.id" @click="show(s.id)">
+          <button
+            v-for="(s, i) in report.sections"
+            :key="s.id"
+            :aria-current="currentSection === s.id"
+            @click="scrollToSection(s.id)"
+          >
             <span class="second">{{ numeral(i) }}</span>
             {{ localizedWording(s.title) }}
             <b v-if="s.gap" class="note link">{{ t('periodic.open') }}</b>
             <span v-else class="note inline">
-              {{ sizes[s.id] }}
+              {{ sectionCounts[s.id] }}
               <Check :size="14" aria-hidden="true" />
             </span>
           </button>
-          <h2 v-if="others?.length" class="region">{{ t('periodic.others') }}</h2>
-          <RouterLink v-for="r in others" :key="r.id" class="plain" :to="`/reports/${r.id}`">
-            {{ periodName(r.id.slice(r.site.length + 1)) }}
+          <h2 v-if="relatedReports?.length" class="region">{{ t('periodic.past_issues') }}</h2>
+          <RouterLink v-for="r in relatedReports" :key="r.id" class="plain" :to="`/reports/${r.id}`">
+            {{ periodName(periodIdOf(r)) }}
             <span class="note">
-              {{ r.state === 'issued' && r.receivers ? t('periodic.read_by', { n: r.receipts ?? 0, all: r.receivers }) : t(`periodic.state.${r.state}`) }}
+              {{ describeReportState(r) }}
             </span>
           </RouterLink>
         </nav>
         <SplitView :side="t('periodic.check')" :width="364">
-          <section v-for="(s, i) in report.sections" :id="`section-${s.id}`" :key="s.id" class="part" @focusin="current = s.id">
-            <Passage
-              ref="passages"
+          <section
+            v-for="(s, i) in report.sections"
+            :id="`section-${s.id}`"
+            :key="s.id"
+            class="part"
+            @focusin="currentSection = s.id"
+          >
+            <SectionEditor
+              ref="sectionEditors"
               :report
               :section="s"
-              :linked="own"
+              :linked="isOwnReport"
               :heading="t('periodic.heading', { n: numeral(i), title: localizedWording(s.title) })"
-              @saved="follow"
+              @saved="showUpdatedReport"
             />
-            <Counts v-if="s.id === 'regions' || s.id === 'units'" :stats="report.figures" :of="s.id" :linked="own" />
-            <Items v-else-if="s.id === 'incidents'" :items="report.figures.incidents" :all="report.figures.total['incidents']" :linked="own" />
-            <Items
+            <CountsTable
+              v-if="s.id === 'regions' || s.id === 'units'"
+              :stats="report.figures"
+              :of="s.id"
+              :linked="isOwnReport"
+            />
+            <CaseTable
+              v-else-if="s.id === 'incidents'"
+              :items="report.figures.incidents"
+              :all="report.figures.total['incidents']"
+              :linked="isOwnReport"
+            />
+            <CaseTable
               v-else-if="s.id === 'fixes'"
               :items="report.figures.pending"
-              :all="(report.figures.total['tickets'] ?? 0) - (report.figures.total['closed'] ?? 0)"
-              :linked="own"
+              :all="openTicketCount"
+              :linked="isOwnReport"
             />
-            <p v-else-if="s.id === 'risks'" class="note">{{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}</p>
+            <p v-else-if="s.id === 'risks'" class="note">
+              {{ report.figures.kinds?.map((k) => `${k.name} ${formatCount(k.count)}`).join(' · ') }}
+            </p>
             <Risk v-if="s.id === 'risks' && report.figures.risk" :risk="report.figures.risk" />
           </section>
           <section v-for="(a, i) in report.attachments" :key="i" class="part attachment">
@@ -152,18 +215,31 @@ async function begin(action: Request['action']) {
             <DataTable v-slot="{ row }" :columns="a.columns" :rows="a.rows">
               <td v-for="(cell, k) in row" :key="k">{{ cell }}</td>
             </DataTable>
-            <p v-if="a.count > a.rows.length" class="note">{{ t('periodic.first_of', { all: a.count, n: a.rows.length }) }}</p>
+            <p v-if="a.count > a.rows.length" class="note">
+              {{ t('periodic.showing_first', { all: a.count, n: a.rows.length }) }}
+            </p>
           </section>
           <template #side>
-            <Side :report :own>
-              <button v-if="report.may.includes('recount')" class="link" :disabled="busy" @click="begin('recount')">
-                {{ t(busy ? 'periodic.counting' : 'periodic.action.recount') }}
+            <ReportSidebar :report :own="isOwnReport">
+              <button
+                v-if="report.may.includes('recount')"
+                class="link"
+                :disabled="busy"
+                @click="startAction('recount')"
+              >
+                {{ t(busy ? 'periodic.loading' : 'periodic.action.recount') }}
               </button>
-            </Side>
+            </ReportSidebar>
           </template>
         </SplitView>
       </div>
-      <Decide v-if="asking" :report :action="asking" @done="follow" @close="asking = undefined" />
+      <ReportActionDialog
+        v-if="actionToConfirm"
+        :report
+        :action="actionToConfirm"
+        @done="showUpdatedReport"
+        @close="actionToConfirm = undefined"
+      />
     </template>
   </div>
 </template>

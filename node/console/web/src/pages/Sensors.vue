@@ -1,13 +1,13 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useOneOf, useParam } from '../address'
+import { useEnumParam, useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import DataTable from '../parts/DataTable.vue'
-import Empty from '../parts/Empty.vue'
+import EmptyState from '../parts/EmptyState.vue'
 import SiteStatusBars from '../parts/SiteStatusBars.vue'
 import SplitView from '../parts/SplitView.vue'
 import ContentSection from '../parts/ContentSection.vue'
@@ -18,61 +18,111 @@ import { translateValue } from '../words/node'
 import { formatTime, formatCount } from '../words/format'
 import BlindSpots from './sensors/BlindSpots.vue'
 import CaptureUpload from './sensors/CaptureUpload.vue'
-import CollectSettings from './sensors/CollectSettings.vue'
+import CollectionSettings from './sensors/CollectionSettings.vue'
 import Coverage from './sensors/Coverage.vue'
 import { feedName } from './sensors/feed'
 import FeedPanel from './sensors/FeedPanel.vue'
 import SelfTest from './sensors/SelfTest.vue'
 import Stores from './sensors/Stores.vue'
 
-/** The sources of this node's packets and logs: a matrix of zones and collection methods, with the feeds of the selected cell below it. */
 type Feed = Schemas['Feed']
+
+/**
+ * The feeds of this node, which are its sources of packets and logs. The default view is a matrix with a row for each
+ * kind of feed and a column for each network zone. The feeds of the selected cell are listed below it. The node lists
+ * only the busiest feeds; `more` counts the others.
+ *
+ * A feed's `total` counts its packets or lines. `unread` lines were stored, but no parsing rule recognized them.
+ */
 const { t } = useI18n()
-const views = ['zones', 'list', 'coverage', 'stores', ...(hasRight('system') ? (['settings', 'test'] as const) : [])] as const
-const view = useOneOf('view', views)
-const cell = useParam('cell')
-const id = useParam('feed')
-const { data, error } = useLoad((o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: id.value } } })), {
-  every: 3000,
-  watch: () => id.value,
-})
+const views = [
+  'zones',
+  'list',
+  'coverage',
+  'stores',
+  ...(hasRight('system') ? (['settings', 'test'] as const) : []),
+] as const
+const view = useEnumParam('view', views)
+/** The selected cell of the matrix, as "kind:zone". */
+const selectedCell = useParam('cell')
+const selectedId = useParam('feed')
+// `id` does not filter the list. It selects the feed whose history of samples is included, one every `step_ns`.
+const { data, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/feeds', { ...o, params: { query: { id: selectedId.value } } })),
+  {
+    every: 3000,
+    watch: () => selectedId.value,
+  },
+)
 
 const feeds = computed(() => data.value?.feeds ?? [])
-// These views need no source at this node.
-const standsAlone = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
-// When nothing is collected yet, the settings are shown. They stay open after the first source is added.
+// These views need no feed at this node.
+const viewNeedsNoFeed = computed(() => ['test', 'coverage', 'stores'].includes(view.value))
+// When nothing is collected yet, the settings are shown. They stay open after the first feed is added.
 const empty = computed(() => !!data.value && !feeds.value.length)
-watch(empty, (now, before) => before && !now && hasRight('system') && !standsAlone.value && (view.value = 'settings'))
-const dead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
-const losing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
-const rate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
-const bars = { well: 'well', losing: 'behind', silent: 'offline', failed: 'offline', waiting: 'none', done: 'well' } as const
-const rollOf = (list: Feed[]) => list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: bars[f.state] }))
+watch(empty, (isEmpty, wasEmpty) => {
+  const firstFeedAdded = wasEmpty && !isEmpty
+  if (firstFeedAdded && hasRight('system') && !viewNeedsNoFeed.value) view.value = 'settings'
+})
+/** Counts the feeds that deliver no data. */
+const countDead = (list: Feed[]) => list.filter((f) => f.state === 'silent' || f.state === 'failed').length
+/** Counts the feeds that are losing packets or lines. */
+const countLosing = (list: Feed[]) => list.filter((f) => f.state === 'losing').length
+const formatRate = (n: number) => (n && n < 10 ? n.toFixed(1) : formatCount(Math.round(n)))
+/** The status bars are made for sites, so each state of a feed maps to a state of a site. 'well' is healthy. */
+const barStateByFeedState = {
+  well: 'well',
+  losing: 'behind',
+  silent: 'offline',
+  failed: 'offline',
+  waiting: 'none',
+  done: 'well',
+} as const
+const statusBarsOf = (list: Feed[]) =>
+  list.map((f) => ({ code: f.id, name: f.asset || feedName(f), state: barStateByFeedState[f.state] }))
 
+/** The columns of the matrix. The column '' holds the feeds that have no zone. */
 const zones = computed(() => {
   const named = data.value?.zones ?? []
-  return !named.length || feeds.value.some((f) => f.kind !== 'capture' && !f.zone) ? [...named, ''] : named
+  const hasColumnWithoutZone = !named.length || feeds.value.some((f) => f.kind !== 'capture' && !f.zone)
+  return hasColumnWithoutZone ? [...named, ''] : named
 })
 const cellOf = (f: Pick<Feed, 'kind' | 'zone'>) => `${f.kind}:${f.zone ?? ''}`
 
-/** A probe sees all traffic that is mirrored to it, so its single cell spans all zones. */
-const rows = computed(() =>
-  [...new Set(['capture', 'syslog', 'netflow', 'agent', ...feeds.value.map((f) => f.kind)])].map((kind) => ({
-    kind,
-    cells: (kind === 'capture' ? [''] : zones.value)
-      .map((zone) => cellOf({ kind, zone }))
-      .map((key) => ({ key, feeds: feeds.value.filter((f) => cellOf(f) === key) })),
-  })),
+/** Returns the cells of one row. A packet capture belongs to no single zone, so it has one cell that spans all. */
+function cellsOfKind(kind: string) {
+  const rowZones = kind === 'capture' ? [''] : zones.value
+  return rowZones.map((zone) => {
+    const key = cellOf({ kind, zone })
+    return { key, feeds: feeds.value.filter((f) => cellOf(f) === key) }
+  })
+}
+/** The four common kinds of feed always have a row. Any other kind has one while it is in use. */
+const matrixRows = computed(() => {
+  const kinds = new Set(['capture', 'syslog', 'netflow', 'agent', ...feeds.value.map((f) => f.kind)])
+  return [...kinds].map((kind) => ({ kind, cells: cellsOfKind(kind) }))
+})
+const totalRate = (list: Feed[]) => list.reduce((total, f) => total + f.rate, 0)
+/** Any one feed of the selected cell. It gives the kind and zone for the list's title. */
+const feedOfSelectedCell = computed(
+  () => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === selectedCell.value),
 )
-const narrowed = computed(() => view.value === 'zones' && feeds.value.find((f) => cellOf(f) === cell.value))
-const listed = computed(() => feeds.value.filter((f) => !narrowed.value || cellOf(f) === cell.value))
-const faults = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
-const chosen = computed(() => feeds.value.find((f) => f.id === id.value))
-const walk = (by: number) => (id.value = listed.value[listed.value.indexOf(chosen.value!) + by]?.id ?? id.value)
+const listTitle = computed(() => {
+  const feed = feedOfSelectedCell.value
+  return feed ? `${feed.zone ?? ''} ${translateValue('sensors.kinds', feed.kind)}` : t('sensors.all')
+})
+const listedFeeds = computed(() =>
+  feeds.value.filter((f) => !feedOfSelectedCell.value || cellOf(f) === selectedCell.value),
+)
+/** A blind spot is a reason why attacks may be missed. These are the ones that concern a particular feed. */
+const feedBlindSpots = computed(() => (tree.status?.blind_spots ?? []).filter((s) => s.source))
+const selectedFeed = computed(() => feeds.value.find((f) => f.id === selectedId.value))
+const moveSelection = (by: number) =>
+  (selectedId.value = listedFeeds.value[listedFeeds.value.indexOf(selectedFeed.value!) + by]?.id ?? selectedId.value)
 useKeys([
-  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => walk(1) },
-  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => walk(-1) },
-  { keys: ['Escape'], labelKey: 'word.close', handler: () => (id.value = '') },
+  { keys: ['j', 'ArrowDown'], labelKey: 'sensors.next', handler: () => moveSelection(1) },
+  { keys: ['k', 'ArrowUp'], labelKey: 'sensors.previous', handler: () => moveSelection(-1) },
+  { keys: ['Escape'], labelKey: 'word.close', handler: () => (selectedId.value = '') },
 ])
 const columns = computed(() => [
   ...['source', 'kind', 'state'].map((h) => t(`sensors.${h}`)),
@@ -85,22 +135,32 @@ const columns = computed(() => [
     <header>
       <h1 class="page-title">{{ t('sensors.title') }}</h1>
       <span v-if="data" class="second">{{ t('sensors.summary', { n: feeds.length + data.more }) }}</span>
-      <b v-if="dead(feeds)" class="bad">{{ t('sensors.dead', { n: dead(feeds) }) }}</b>
-      <b v-if="losing(feeds)" class="warn">{{ t('sensors.losing', { n: losing(feeds) }) }}</b>
-      <Choice v-model="view" :label="t('sensors.title')" :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))" />
+      <b v-if="countDead(feeds)" class="bad">{{ t('sensors.no_data_count', { n: countDead(feeds) }) }}</b>
+      <b v-if="countLosing(feeds)" class="warn">{{ t('sensors.losing', { n: countLosing(feeds) }) }}</b>
+      <SegmentedControl
+        v-model="view"
+        :label="t('sensors.title')"
+        :options="views.map((value) => ({ value, label: t(`sensors.view.${value}`) }))"
+      />
     </header>
     <ErrorMessage :text="error" />
-    <ContentSection v-if="faults.length" :title="t('blind.title')"><BlindSpots :spots="faults" /></ContentSection>
-    <Empty v-if="empty && !standsAlone" :title="t('sensors.none')" :help="t(hasRight('system') ? 'sensors.none_add' : 'sensors.none_help')">
+    <ContentSection v-if="feedBlindSpots.length" :title="t('blind_spots.title')">
+      <BlindSpots :spots="feedBlindSpots" />
+    </ContentSection>
+    <EmptyState
+      v-if="empty && !viewNeedsNoFeed"
+      :title="t('sensors.none')"
+      :help="t(hasRight('system') ? 'sensors.none_help_admin' : 'sensors.none_help')"
+    >
       <RouterLink v-if="hasRight('system')" to="/setup">{{ t('setup.title') }}</RouterLink>
-    </Empty>
+    </EmptyState>
     <template v-if="view === 'test'">
       <SelfTest />
       <CaptureUpload />
     </template>
     <Coverage v-else-if="view === 'coverage'" />
     <Stores v-else-if="view === 'stores'" />
-    <CollectSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
+    <CollectionSettings v-else-if="hasRight('system') && (view === 'settings' || empty)" />
     <template v-else-if="data && feeds.length">
       <table v-if="view === 'zones'" class="matrix">
         <thead>
@@ -110,18 +170,28 @@ const columns = computed(() => [
           </tr>
         </thead>
         <tbody>
-          <tr v-for="r in rows" :key="r.kind">
+          <tr v-for="r in matrixRows" :key="r.kind">
             <td>
               {{ translateValue('sensors.kinds', r.kind) }}
             </td>
             <td v-for="c in r.cells" :key="c.key" :colspan="zones.length / r.cells.length" class="note">
-              <button v-if="c.feeds.length" :aria-pressed="cell === c.key" @click="cell = cell === c.key ? '' : c.key">
-                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="rollOf(c.feeds)" />
+              <button
+                v-if="c.feeds.length"
+                :aria-pressed="selectedCell === c.key"
+                @click="selectedCell = selectedCell === c.key ? '' : c.key"
+              >
+                <SiteStatusBars v-if="c.feeds.length <= 14" :sites="statusBarsOf(c.feeds)" />
                 <span v-else>{{ c.feeds.length }}</span>
-                <b v-if="dead(c.feeds)" class="bad">{{ t('sensors.dead', { n: dead(c.feeds) }) }}</b>
-                <b v-else-if="losing(c.feeds)" class="warn">{{ t('sensors.losing', { n: losing(c.feeds) }) }}</b>
+                <b v-if="countDead(c.feeds)" class="bad">{{ t('sensors.no_data_count', { n: countDead(c.feeds) }) }}</b>
+                <b v-else-if="countLosing(c.feeds)" class="warn">
+                  {{ t('sensors.losing', { n: countLosing(c.feeds) }) }}
+                </b>
                 <span v-else>
-                  {{ t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', { rate: rate(c.feeds.reduce((n, f) => n + f.rate, 0)) }) }}
+                  {{
+                    t(r.kind === 'capture' ? 'sensors.packet_rate' : 'sensors.line_rate', {
+                      rate: formatRate(totalRate(c.feeds)),
+                    })
+                  }}
                 </span>
               </button>
               <template v-else>—</template>
@@ -130,16 +200,25 @@ const columns = computed(() => [
         </tbody>
       </table>
       <ContentSection
-        :title="narrowed ? `${narrowed.zone ?? ''} ${translateValue('sensors.kinds', narrowed.kind)}` : t('sensors.all')"
-        :note="data.more ? t('sensors.more', { n: data.more }) : String(listed.length)"
+        :title="listTitle"
+        :note="data.more ? t('sensors.more', { n: data.more }) : String(listedFeeds.length)"
       >
-        <DataTable v-slot="{ row: f }" :columns :rows="listed" row-key="id" :selected="(f) => f === chosen" @pick="(f) => (id = f.id)">
+        <DataTable
+          v-slot="{ row: f }"
+          :columns
+          :rows="listedFeeds"
+          row-key="id"
+          :selected="(f) => f === selectedFeed"
+          @pick="(f) => (selectedId = f.id)"
+        >
           <td>
             <button class="name clip">{{ f.asset || feedName(f) }}</button>
           </td>
           <td class="second">{{ translateValue('sensors.kinds', f.kind) }}</td>
-          <td class="second" :class="{ bad: dead([f]), warn: losing([f]) }">{{ t(`sensors.states.${f.state}`) }}</td>
-          <td class="number">{{ rate(f.rate) }}</td>
+          <td class="second" :class="{ bad: countDead([f]), warn: countLosing([f]) }">
+            {{ t(`sensors.states.${f.state}`) }}
+          </td>
+          <td class="number">{{ formatRate(f.rate) }}</td>
           <td class="number">{{ formatCount(f.total.read) }}</td>
           <td class="number second">{{ formatCount(f.total.unread) }}</td>
           <td class="number second" :class="{ warn: f.total.lost }">{{ formatCount(f.total.lost) }}</td>
@@ -147,8 +226,8 @@ const columns = computed(() => [
         </DataTable>
       </ContentSection>
     </template>
-    <template v-if="chosen && data && ['zones', 'list'].includes(view)" #side>
-      <FeedPanel :feed="chosen" :seconds="data.step_ns / 1e9" @close="id = ''" />
+    <template v-if="selectedFeed && data && ['zones', 'list'].includes(view)" #side>
+      <FeedPanel :feed="selectedFeed" :seconds="data.step_ns / 1e9" @close="selectedId = ''" />
     </template>
   </SplitView>
 </template>

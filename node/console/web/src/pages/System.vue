@@ -24,7 +24,14 @@ import Receivers from './sites/Receivers.vue'
 import Availability from './system/Availability.vue'
 import StorageNodes from './system/StorageNodes.vue'
 
-/** The machines of this site, and the health checks of the node that serves the console. */
+/**
+ * The system page: the nodes of this site, their storage, queues, certificates and backups, and the health checks of
+ * the node that serves the console. A check's state is `met`, `missing` (failed) or `unknown`.
+ *
+ * The `doctor` response supplies the health checks (`findings`), nodes, modules, storage, certificates and backups. The
+ * ledger is the site's store of records, and `reconciliation` counts the records on their way to the parent.
+ * `status.share` lists the systems of other departments to which the node forwards data.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad(
   async (o) => {
@@ -39,53 +46,94 @@ const { data, error, reload } = useLoad(
 )
 const sum = (values: number[]) => values.reduce((a, b) => a + b, 0)
 const daysTo = (at: string) => Math.floor((Date.parse(at) - serverTime()) / 86_400_000)
-const lifetime = (days: number) => (days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) }))
-const diskOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
-const sharesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskOf(v) || 1)]
+const formatLifetime = (days: number) =>
+  days < 730 ? t('system.days', { n: days }) : t('system.years', { n: Math.round(days / 365) })
+const diskSizeOf = (v: Schemas['Vitals']) => v.disk_used_bytes + v.disk_free_bytes
+/**
+ * Returns the CPU, memory and disk usage, in that order. `Vitals` are the measurements that a node reports. They also
+ * hold its clock's offset from this node's (`offset_ns`), and when its `certificate` expires.
+ */
+const usagePercentagesOf = (v: Schemas['Vitals']) => [v.cpu, v.memory, (100 * v.disk_used_bytes) / (diskSizeOf(v) || 1)]
 
-const nodes = computed(() => data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ?? [])
-const sentence = computed(() => {
+const diskColumnIndex = 2
+const certificateWarningDays = 14
+
+const nodes = computed(
+  () =>
+    data.value?.status.cluster.nodes.map((n) => ({ ...n, vitals: data.value!.nodes.find((v) => v.node === n.name) })) ??
+    [],
+)
+function availabilityKeyOf(total: number, alive: number) {
+  if (total === 1) return 'system.single_node'
+  return alive === total ? 'system.all_online' : 'system.some_online'
+}
+/** `spare` is the number of voters that can fail before the site loses its quorum. */
+function quorumKeyOf(spare: number) {
+  if (spare > 0) return 'system.fault_tolerance'
+  return spare < 0 ? 'system.no_quorum' : 'system.no_redundancy'
+}
+const clusterSummary = computed(() => {
   const voters = nodes.value.filter((n) => n.voter)
-  const spare = voters.filter((n) => n.alive).length - Math.floor(voters.length / 2) - 1
-  const [n, on] = [nodes.value.length, nodes.value.filter((n) => n.alive).length]
-  return (
-    t(n === 1 ? 'system.one' : on === n ? 'system.all' : 'system.some', { n, on }) +
-    t(spare > 0 ? 'system.spare' : spare < 0 ? 'system.minority' : 'system.no_spare', { spare })
-  )
+  const quorum = Math.floor(voters.length / 2) + 1
+  const spare = voters.filter((n) => n.alive).length - quorum
+  const total = nodes.value.length
+  const alive = nodes.value.filter((n) => n.alive).length
+  return t(availabilityKeyOf(total, alive), { n: total, on: alive }) + t(quorumKeyOf(spare), { spare })
 })
-const findings = computed(() => ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []))
-const faults = computed(() => findings.value.filter((f) => f.state === 'missing'))
+/** The results of the health checks, the failed ones first. */
+const findings = computed(() =>
+  ['missing', 'unknown', 'met'].flatMap((state) => data.value?.findings.filter((f) => f.state === state) ?? []),
+)
+const failedChecks = computed(() => findings.value.filter((f) => f.state === 'missing'))
+/** The colour of the i-th kind of storage. Each is lighter than the one before. */
 const shade = (i: number) => `color-mix(in srgb, var(--low) ${100 - 19 * i}%, var(--surface))`
 
+/** The node's queues. `counts` holds the pending, delivered and dropped (`shed`) records, in that order. */
 const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
+  // A stream is the sequence of records of one class from one site. The API lists the streams in `lanes`.
   const streams = parent ? data.value.reconciliation.lanes : []
-  const upward = [...new Set(streams.map((l) => l.class))].map((c) => {
-    const of = streams.filter((l) => l.class === c)
+  const queuesToParent = [...new Set(streams.map((stream) => stream.class))].map((recordClass) => {
+    const classStreams = streams.filter((stream) => stream.class === recordClass)
     return {
-      what: translateValue('class', c),
-      to: t('system.parent', { site: nameOf(parent!.site) }),
-      numbers: (['pending', 'delivered', 'shed'] as const).map((k) => sum(of.map((l) => l[k]))),
+      content: translateValue('class', recordClass),
+      destination: t('system.parent', { site: nameOf(parent!.site) }),
+      counts: (['pending', 'delivered', 'shed'] as const).map((k) => sum(classStreams.map((stream) => stream[k]))),
     }
   })
   return [
-    { what: t('system.detected'), to: t('system.shelf.ledger'), numbers: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed] },
-    ...upward,
+    {
+      content: t('system.local_alerts'),
+      destination: t('system.storage_kind.ledger'),
+      // `spooled` records wait on disk while the site has no quorum.
+      counts: [pipeline.queued + pipeline.spooled, pipeline.committed, pipeline.shed],
+    },
+    ...queuesToParent,
     ...events.classes.map((c) => ({
-      what: translateValue('system.events', c.class),
-      to: t('system.shelf.store'),
-      numbers: [c.waiting, c.stored, c.refused + c.missed],
+      content: translateValue('system.events', c.class),
+      destination: t('system.storage_kind.store'),
+      counts: [c.waiting, c.stored, c.refused + c.missed],
     })),
   ]
 })
+const droppedCountIndex = 2
 
-const save = () => download(`doctor-${data.value!.status.site}-${data.value!.status.node}.json`, new Blob([JSON.stringify(data.value, null, 2)]))
-const target = ref<string>()
+const downloadDiagnostics = () =>
+  download(
+    `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
+    new Blob([JSON.stringify(data.value, null, 2)]),
+  )
+/** The directory typed in the backup dialog; undefined while the dialog is closed. */
+const backupDirectory = ref<string>()
+/** Proposes the directory that contains the last backup. A backup's `note` is its path. */
+function openBackupDialog() {
+  backupDirectory.value = data.value!.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''
+}
 const { run, busy, error: actionError } = useAction()
-async function backup() {
-  await unwrap(client.POST('/api/v1/backups', { body: { to: target.value! } }))
-  target.value = undefined
+async function createBackup() {
+  await unwrap(client.POST('/api/v1/backups', { body: { to: backupDirectory.value! } }))
+  backupDirectory.value = undefined
   toast(t('system.backed_up'))
   await reload()
 }
@@ -93,7 +141,11 @@ const nodeColumns = computed(() => [
   ...['node', 'cpu', 'memory', 'disk'].map((h) => t(`system.${h}`)),
   ...['offset', 'certificate'].map((h) => ({ label: t(`system.${h}`), number: true })),
 ])
-const storageColumns = computed(() => [{ label: t('system.kind'), span: 2 }, ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true }))])
+const storageColumns = computed(() => [
+  { label: t('system.kind'), span: 2 },
+  // The retention period and the size.
+  ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true })),
+])
 const queueColumns = computed(() => [
   ...['what', 'to'].map((h) => t(`system.${h}`)),
   ...['pending', 'delivered', 'shed'].map((h) => ({ label: t(`system.${h}`), number: true })),
@@ -103,9 +155,9 @@ const queueColumns = computed(() => [
 <template>
   <SplitView :side="t('system.doctor')">
     <Tabs>
-      <button v-if="data" class="button small" @click="save">
+      <button v-if="data" class="button small" @click="downloadDiagnostics">
         <FileDown class="icon" aria-hidden="true" />
-        {{ t('system.save') }}
+        {{ t('system.diagnostics') }}
       </button>
     </Tabs>
     <ErrorMessage :text="error" />
@@ -114,11 +166,19 @@ const queueColumns = computed(() => [
         <div class="sentence">
           <SiteIcon :nodes="nodes.length" :size="48" :state="data.status.read_only ? 'offline' : 'well'" />
           <div>
-            <h2 class="title">{{ sentence }}</h2>
-            <p v-if="data.status.read_only" class="bad">{{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}</p>
+            <h2 class="title">{{ clusterSummary }}</h2>
+            <p v-if="data.status.read_only" class="bad">
+              {{ t('system.readonly', { why: translateServerText(data.status.read_only) }) }}
+            </p>
             <p v-else class="second">
-              {{ t('system.up', { node: data.status.node, span: formatAge(data.status.started) }) }}
-              <b v-if="faults.length" class="warn">{{ t('system.faults', { names: faults.map((f) => localizedWording(f.title)).join(t('word.comma')) }) }}</b>
+              {{ t('system.uptime', { node: data.status.node, span: formatAge(data.status.started) }) }}
+              <b v-if="failedChecks.length" class="warn">
+                {{
+                  t('system.faults', {
+                    names: failedChecks.map((f) => localizedWording(f.title)).join(t('word.comma')),
+                  })
+                }}
+              </b>
             </p>
           </div>
         </div>
@@ -131,22 +191,26 @@ const queueColumns = computed(() => [
             </span>
           </td>
           <template v-if="n.vitals">
-            <td v-for="(share, i) in sharesOf(n.vitals)" :key="i">
+            <td v-for="(percent, i) in usagePercentagesOf(n.vitals)" :key="i">
               <span class="inline">
-                <span class="share">{{ share.toFixed(0) }}%</span>
-                <Meter :part="share / 100" :tone="share < 90 ? 'low' : 'medium'" />
-                <span v-if="i === 2" class="note">{{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskOf(n.vitals)) }}</span>
+                <span class="share">{{ percent.toFixed(0) }}%</span>
+                <Meter :fraction="percent / 100" :tone="percent < 90 ? 'low' : 'medium'" />
+                <span v-if="i === diskColumnIndex" class="note">
+                  {{ formatBytes(n.vitals.disk_used_bytes) }} / {{ formatBytes(diskSizeOf(n.vitals)) }}
+                </span>
               </span>
             </td>
-            <td class="number second">{{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}</td>
-            <td class="number" :class="daysTo(n.vitals.certificate) < 14 ? 'warn' : 'second'">
+            <td class="number second">
+              {{ n.name === data.status.node ? '—' : `${(n.vitals.offset_ns / 1e6).toFixed(1)} ms` }}
+            </td>
+            <td class="number" :class="daysTo(n.vitals.certificate) < certificateWarningDays ? 'warn' : 'second'">
               {{ t('system.days', { n: daysTo(n.vitals.certificate) }) }}
             </td>
           </template>
-          <td v-else colspan="5" class="bad">{{ t('system.silent') }}</td>
+          <td v-else colspan="5" class="bad">{{ t('system.not_responding') }}</td>
         </DataTable>
       </ContentSection>
-      <ContentSection v-if="data.modules" class="dense" :title="t('manage.modules')" :note="data.status.node">
+      <ContentSection v-if="data.modules" class="dense" :title="t('manager_view.modules')" :note="data.status.node">
         <DataTable v-slot="{ row: m }" :rows="data.modules" row-key="id">
           <td>
             <span class="inline">
@@ -154,23 +218,32 @@ const queueColumns = computed(() => [
               {{ localizedWording(m.title) }}
             </span>
           </td>
-          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">{{ localizedWording(m.evidence) }}</td>
+          <td class="note module" :class="{ bad: m.state === 'missing' }" :title="localizedWording(m.advice)">
+            {{ localizedWording(m.evidence) }}
+          </td>
         </DataTable>
       </ContentSection>
       <ContentSection
         class="dense"
         :title="t('system.storage')"
-        :note="t('system.stored', { node: data.status.node, size: formatBytes(sum(data.storage.map((s) => s.bytes))) })"
+        :note="
+          t('system.storage_total', {
+            node: data.status.node,
+            size: formatBytes(sum(data.storage.map((s) => s.bytes))),
+          })
+        "
       >
-        <p class="stack" aria-hidden="true"><i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" /></p>
+        <p class="stack" aria-hidden="true">
+          <i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" />
+        </p>
         <DataTable v-slot="{ row: s, index: i }" :columns="storageColumns" :rows="data.storage" row-key="kind">
           <td>
             <span class="inline">
               <i class="key" :style="{ background: shade(i) }" />
-              {{ t(`system.shelf.${s.kind}`) }}
+              {{ t(`system.storage_kind.${s.kind}`) }}
             </span>
           </td>
-          <td class="note">{{ t(`system.holds.${s.kind}`) }}</td>
+          <td class="note">{{ t(`system.storage_contents.${s.kind}`) }}</td>
           <td class="number second">{{ s.days ? t('system.days', { n: s.days }) : '—' }}</td>
           <td class="number">{{ formatBytes(s.bytes) }}</td>
         </DataTable>
@@ -178,36 +251,55 @@ const queueColumns = computed(() => [
       <StorageNodes />
       <Availability />
       <ContentSection class="dense" :title="t('system.queues')" :note="t('system.queues_help')">
-        <DataTable v-slot="{ row: q }" :columns="queueColumns" :rows="queues" :row-key="(q) => q.what + q.to">
-          <td>{{ q.what }}</td>
-          <td class="second">{{ q.to }}</td>
-          <td v-for="(n, i) in q.numbers" :key="i" class="number" :class="{ second: !n, bad: n && i === 2 }">{{ formatCount(n) }}</td>
+        <DataTable
+          v-slot="{ row: q }"
+          :columns="queueColumns"
+          :rows="queues"
+          :row-key="(q) => q.content + q.destination"
+        >
+          <td>{{ q.content }}</td>
+          <td class="second">{{ q.destination }}</td>
+          <td
+            v-for="(n, i) in q.counts"
+            :key="i"
+            class="number"
+            :class="{ second: !n, bad: n && i === droppedCountIndex }"
+          >
+            {{ formatCount(n) }}
+          </td>
         </DataTable>
       </ContentSection>
       <Receivers :receivers="data.status.share" />
     </template>
     <ConfirmDialog
-      v-if="target !== undefined"
-      :title="t('system.backup_ask')"
-      :verb="t('system.backup')"
+      v-if="backupDirectory !== undefined"
+      :title="t('system.backup_title')"
+      :confirm-label="t('system.back_up_now')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(backup)"
-      @no="target = undefined"
+      @confirmed="run(createBackup)"
+      @cancel="backupDirectory = undefined"
     >
       <label class="labelled">
         {{ t('system.directory') }}
-        <input v-model.trim="target" required />
+        <input v-model.trim="backupDirectory" required />
       </label>
       <Progress v-if="busy" :title="t('system.copying')" />
     </ConfirmDialog>
     <template v-if="data" #side>
-      <ContentSection :title="t('system.doctor')" :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })">
+      <ContentSection
+        :title="t('system.doctor')"
+        :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })"
+      >
         <ul class="findings">
           <li v-for="f in findings" :key="f.id" :class="f.state">
             <ComplianceIcon :state="f.state" />
             <span class="name">{{ localizedWording(f.title) }}</span>
-            <span class="note found" :class="{ bad: f.state === 'missing', clip: f.state === 'met' }" :title="localizedWording(f.evidence)">
+            <span
+              class="note found"
+              :class="{ bad: f.state === 'missing', clip: f.state === 'met' }"
+              :title="localizedWording(f.evidence)"
+            >
               {{ localizedWording(f.evidence) }}
             </span>
             <p v-if="f.state !== 'met'" class="note">{{ localizedWording(f.advice) }}</p>
@@ -216,18 +308,20 @@ const queueColumns = computed(() => [
       </ContentSection>
       <ContentSection :title="t('system.certificates')">
         <p v-for="c in data.certificates" :key="c.kind" class="expiry">
-          {{ t(`system.of.${c.kind}`) }}
+          {{ t(`system.certificate_kind.${c.kind}`) }}
           <span class="second">{{ toBeijingTime(c.until).slice(0, 10) }}</span>
-          <span class="number" :class="daysTo(c.until) < 14 ? 'warn' : 'second'">{{ lifetime(daysTo(c.until)) }}</span>
+          <span class="number" :class="daysTo(c.until) < certificateWarningDays ? 'warn' : 'second'">
+            {{ formatLifetime(daysTo(c.until)) }}
+          </span>
         </p>
       </ContentSection>
       <ContentSection :title="t('system.backups')">
         <template #end>
-          <button class="link" @click="target = data.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''">{{ t('system.backup') }}…</button>
+          <button class="link" @click="openBackupDialog">{{ t('system.back_up_now') }}…</button>
         </template>
         <dl v-for="b in data.backups" :key="b.at" :title="b.note">
           <dt>{{ formatTime(b.at) }}</dt>
-          <dd>{{ t('system.copied', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
+          <dd>{{ t('system.backup_contents', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
         </dl>
         <p v-if="!data.backups.length" class="second">{{ t('system.no_backup') }}</p>
       </ContentSection>

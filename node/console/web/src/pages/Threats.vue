@@ -1,65 +1,87 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { useOneOf } from '../address'
+import { useEnumParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
-import { sum, tones } from '../alert-stats'
+import { sum, levelTones } from '../alert-stats'
 import { useLoad } from '../load'
 import BarChart from '../parts/BarChart.vue'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import PageSummary from '../parts/PageSummary.vue'
 import OfflineNotice from '../parts/OfflineNotice.vue'
 import Tabs from '../parts/Tabs.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
-import { formatAge, toBeijingTime, formatCount, titleOf } from '../words/format'
+import { formatAge, toBeijingTime, formatCount, alertTitle } from '../words/format'
 import { formatMinute } from '../words/time'
-import { useFilter } from './alerts/filter'
-import BySystem from './situation/BySystem.vue'
+import { useAlertFilter } from './alerts/filter'
+import AlertsBySystem from './situation/AlertsBySystem.vue'
 
-/** The five kinds of monitoring and the four kinds of threats. Each count links to the list of alerts with the matching filter. */
+/**
+ * Counts the alert groups for each of five kinds of monitoring (`watch` in the API) and four kinds of threat. Each
+ * count links to the list of alerts with the matching filter.
+ */
 const { t } = useI18n()
-const { filter, range } = useFilter()
+const { filter, range } = useAlertFilter()
 const spans = ['1h', '24h', '7d'] as const
-const span = useOneOf('span', ['24h', '1h', '7d'])
-const watches = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
-const threats = ['malware', 'attack', 'data', 'violation'] as const
+const span = useEnumParam('span', ['24h', '1h', '7d']) // the first is the default
+const monitoringKinds = ['event', 'weakness', 'entity', 'intel', 'endpoint'] as const
+const threatKinds = ['malware', 'attack', 'data', 'violation'] as const
 const { data, error } = useLoad(
   async (o) => {
-    const list = (query: object) => unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
+    const list = (query: object) =>
+      unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), ...query, limit: 3 } } }))
     return {
-      watches: await Promise.all(watches.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
-      threats: await Promise.all(threats.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
+      watches: await Promise.all(monitoringKinds.map(async (watch) => ({ watch, ...(await list({ watch })) }))),
+      threats: await Promise.all(threatKinds.map(async (threat) => ({ threat, ...(await list({ threat })) }))),
     }
   },
   { every: 30_000, watch: () => [filter.scope, span.value] },
 )
-const to = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
-const levels = [3, 2, 1, 0]
+const alertsLink = (query: object) => ({ path: '/alerts', query: { span: span.value, ...query } })
+/** Indexes into a bar's `levels`, from low (3) to critical (0). */
+const levelIndexes = [3, 2, 1, 0]
 const chart = (threat: string, bars: Schemas['TriageBar'][]) => ({
-  series: levels.map((i) => ({ name: t(`severity.${i + 1}`), tone: tones[i]! })),
+  series: levelIndexes.map((i) => ({ name: t(`severity.${i + 1}`), tone: levelTones[i]! })),
   bars: bars.map((b, k) => ({
     label: span.value === '7d' ? toBeijingTime(b.at).slice(5, 10) : toBeijingTime(b.at).slice(11, 16),
-    values: levels.map((i) => b.levels[i] ?? 0),
-    to: to({ threat, from: b.at, to: bars[k + 1]?.at }),
+    values: levelIndexes.map((i) => b.levels[i] ?? 0),
+    to: alertsLink({ threat, from: b.at, to: bars[k + 1]?.at }),
   })),
 })
-const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
+const title = (g: Schemas['TriageGroup']) =>
+  alertTitle({ msg: g.msg, metadata: g.title_zh ? { title_zh: [g.title_zh] } : {} })
 </script>
 
 <template>
   <div class="threats">
-    <Tabs><Choice v-model="span" :label="t('threats.span')" :options="spans.map((value) => ({ value, label: t(`threats.spans.${value}`) }))" /></Tabs>
+    <Tabs>
+      <SegmentedControl
+        v-model="span"
+        :label="t('threats.time_range')"
+        :options="spans.map((value) => ({ value, label: t(`threats.time_ranges.${value}`) }))"
+      />
+    </Tabs>
     <ErrorMessage :text="error" />
-    <PageSummary v-if="data" :text="t('threats.sentence', { span: t(`threats.spans.${span}`), n: formatCount(sum(data.watches.map((w) => w.total))) })">
-      {{ t('threats.counted') }}
-      <span v-if="data.watches[0]?.partial" class="warn">{{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}</span>
+    <PageSummary
+      v-if="data"
+      :text="
+        t('threats.summary', {
+          span: t(`threats.time_ranges.${span}`),
+          n: formatCount(sum(data.watches.map((w) => w.total))),
+        })
+      "
+    >
+      {{ t('threats.count_note') }}
+      <span v-if="data.watches[0]?.partial" class="warn">
+        {{ t('threats.partial', { at: formatMinute(data.watches[0].partial) }) }}
+      </span>
       <OfflineNotice />
     </PageSummary>
     <div v-if="data" class="five">
       <section v-for="w in data.watches" :key="w.watch" :class="w.watch">
         <h2 class="region">{{ t(`category.watch.${w.watch}`) }}</h2>
-        <RouterLink class="figure title" :to="to({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
-        <p v-if="!w.total" class="note">{{ t('threats.quiet') }}</p>
+        <RouterLink class="figure title" :to="alertsLink({ watch: w.watch })">{{ formatCount(w.total) }}</RouterLink>
+        <p v-if="!w.total" class="note">{{ t('threats.no_alerts') }}</p>
         <RouterLink v-for="g in w.groups" :key="g.id" class="newest" :to="`/alerts/${g.id}`">
           <p class="clip" :title="title(g)">{{ title(g) }}</p>
           <p class="note inline">
@@ -72,11 +94,11 @@ const title = (g: Schemas['TriageGroup']) => titleOf({ msg: g.msg, metadata: g.t
     <div class="four">
       <section v-for="s in data?.threats" :key="s.threat" :class="s.threat">
         <BarChart :title="t(`category.threat.${s.threat}`)" v-bind="chart(s.threat, s.bars)" :height="110" axis>
-          <RouterLink class="figure" :to="to({ threat: s.threat })">{{ formatCount(s.total) }}</RouterLink>
+          <RouterLink class="figure" :to="alertsLink({ threat: s.threat })">{{ formatCount(s.total) }}</RouterLink>
         </BarChart>
       </section>
     </div>
-    <BySystem :limit="20" />
+    <AlertsBySystem :limit="20" />
   </div>
 </template>
 

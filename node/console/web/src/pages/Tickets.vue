@@ -5,81 +5,136 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import CasePage from './cases/CasePage.vue'
 import { provideCaseDetails } from './cases/case-details'
-import ListEnd from './cases/ListEnd.vue'
-import { useListing } from './cases/listing'
-import Opening from './cases/Opening.vue'
+import ListFooter from './cases/ListFooter.vue'
+import { useCaseList } from './cases/case-list'
+import NewCaseDialog from './cases/NewCaseDialog.vue'
 import Ticket from './cases/Ticket.vue'
 import { client, unwrap } from '../api/client'
-import { casePath, heading, isStaff, joinParts, isUndelivered, deadlineTimesOf, type Row } from '../cases'
+import { casePath, formatTermHeading, isStaff, joinParts, isUndelivered, deadlineTimesOf, type CaseRow } from '../cases'
 import { now } from '../clock'
 import { deadlineStatus } from '../deadline'
-import { phone } from '../frame/phone'
+import { isPhone } from '../frame/phone'
 import { useKeys } from '../keys'
 import { useLoad } from '../load'
-import Choice from '../parts/Choice.vue'
+import SegmentedControl from '../parts/SegmentedControl.vue'
 import SeverityIcon from '../parts/SeverityIcon.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { formatMinute, formatDuration } from '../words/time'
 
-/** The list of tickets, with one of them open. It is the home page of a unit's users, to whom the node sends only that unit's tickets. */
+/**
+ * The list of tickets, with one of them open. The staff of the security centre send a ticket to a unit, which is an
+ * organisation that they monitor. This is the home page of a unit's users, who get only their unit's tickets. A
+ * ticket's `urgent` is its earliest open deadline.
+ */
 const { number = '' } = defineProps<{ number?: string }>()
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const list = useListing(() => 'ticket')
+const list = useCaseList(() => 'ticket')
 const caseDetails = provideCaseDetails(() => number)
-watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh) // keep the list consistent with the open ticket
-const opening = ref(false)
-const { data: owned } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined))
-const { data: clouds } = useLoad(async (o) => (hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined))
+// Refresh the list when the stage or the delivery state (`reach`) of the open ticket changes.
+watch([() => caseDetails.view?.stage.en, () => caseDetails.view?.reach?.state], list.refresh)
+const creatingTicket = ref(false)
+// The `own` right lets a unit's users see the assets and cloud tenants of their unit.
+const { data: ownAssets } = useLoad(async (o) =>
+  hasRight('own') ? unwrap(client.GET('/api/v1/assets/mine', o)) : undefined,
+)
+const { data: clouds } = useLoad(async (o) =>
+  hasRight('own') ? unwrap(client.GET('/api/v1/clouds/mine', o)) : undefined,
+)
 
 /** Reports whether the next step is the user's: a unit does the fix, and the centre does everything else. */
-const mine = (c: Row) => !c.closed && (isUndelivered(c) || (c.stage.en === 'fix') !== isStaff())
-const ends = (c: Row) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
-const rows = computed(() => list.rows.toSorted((a, b) => Number(mine(b)) - Number(mine(a)) || ends(a) - ends(b)))
-const waiting = computed(() => rows.value.filter(mine))
-const first = computed(() => (!isStaff() && waiting.value[0]?.urgent?.due ? deadlineStatus(deadlineTimesOf(waiting.value[0].urgent), now.value) : undefined))
+function isUsersTurn(c: CaseRow) {
+  if (c.closed) return false
+  if (isUndelivered(c)) return true // it was sent, but reached no recipient
+  const awaitsFix = c.stage.en === 'fix'
+  return isStaff() ? !awaitsFix : awaitsFix
+}
+const dueTimeOf = (c: CaseRow) => Date.parse(c.urgent?.due ?? '') || Number.MAX_SAFE_INTEGER
+/** The tickets that wait for the user come first. Within each part, the earliest deadline comes first. */
+const rows = computed(() =>
+  list.rows.toSorted((a, b) => Number(isUsersTurn(b)) - Number(isUsersTurn(a)) || dueTimeOf(a) - dueTimeOf(b)),
+)
+const awaitingUser = computed(() => rows.value.filter(isUsersTurn))
+/** The status of the earliest deadline that a unit must meet. The staff are shown none. */
+const nextDeadline = computed(() => {
+  const earliest = awaitingUser.value[0]?.urgent
+  if (isStaff() || !earliest?.due) return undefined
+  return deadlineStatus(deadlineTimesOf(earliest), now.value)
+})
+function formatHeading(openCount: number) {
+  if (isStaff()) return t('tickets.open_count', openCount)
+  return t('tickets.awaiting_unit', awaitingUser.value.length)
+}
+/** Says how many tickets wait for the centre. */
+function formatSubheading(openCount: number) {
+  if (isStaff()) return t('tickets.awaiting_centre', awaitingUser.value.length)
+  return t('tickets.awaiting_analyst', openCount - awaitingUser.value.length)
+}
 
-const linkTo = (c: Row) => ({ path: casePath(c), query: route.query })
-const show = (c?: Row) => c && router.replace(linkTo(c))
-const step = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
-watch([rows, () => number, phone], () => number || phone.value || show(rows.value[0]))
+const linkTo = (c: CaseRow) => ({ path: casePath(c), query: route.query })
+const show = (c?: CaseRow) => c && router.replace(linkTo(c))
+const moveSelection = (by: number) => show(rows.value[rows.value.findIndex((c) => c.number === number) + by])
+// Except on a phone, the first ticket opens when none is open.
+watch([rows, () => number, isPhone], () => {
+  if (!number && !isPhone.value) return show(rows.value[0])
+})
 useKeys([
-  { keys: ['j'], labelKey: 'keys.next', handler: () => step(1) },
-  { keys: ['k'], labelKey: 'keys.previous', handler: () => step(-1) },
+  { keys: ['j'], labelKey: 'keys.next', handler: () => moveSelection(1) },
+  { keys: ['k'], labelKey: 'keys.previous', handler: () => moveSelection(-1) },
 ])
-const standing = (c: Row) =>
-  joinParts(
-    isStaff() && c.unit?.name,
-    heading(c.stage),
-    c.closed ? formatMinute(c.closed) : c.stage.en === 'fix' && c.urgent?.due && t('deadline.due', { at: formatMinute(c.urgent.due) }),
-  )
+/** Describes when a ticket was closed, or when its fix is due. */
+function describeTime(c: CaseRow) {
+  if (c.closed) return formatMinute(c.closed)
+  return c.stage.en === 'fix' && c.urgent?.due ? t('deadline.due', { at: formatMinute(c.urgent.due) }) : ''
+}
+const describeStatus = (c: CaseRow) => joinParts(isStaff() && c.unit?.name, formatTermHeading(c.stage), describeTime(c))
 </script>
 
 <template>
   <div class="case-page">
-    <RouterLink v-if="number" class="phone-only inline back" :to="{ path: '/tickets', query: route.query }" :aria-current="false">
+    <RouterLink
+      v-if="number"
+      class="phone-only inline back"
+      :to="{ path: '/tickets', query: route.query }"
+      :aria-current="false"
+    >
       <ChevronLeft class="icon" aria-hidden="true" />
       {{ t('tickets.all') }}
     </RouterLink>
     <header class="spread" :class="{ 'wide-only': number }">
       <div v-if="list.page">
         <h1 class="title">
-          <span>{{ t(isStaff() ? 'tickets.open' : 'tickets.for_unit', isStaff() ? list.page.open : waiting.length) }}</span>
-          <i18n-t v-if="first" tag="span" :keypath="first.state === 'over' ? 'warnings.over' : 'warnings.left'" scope="global">
+          <span>
+            {{ formatHeading(list.page.open) }}
+          </span>
+          <i18n-t
+            v-if="nextDeadline"
+            tag="span"
+            :keypath="nextDeadline.state === 'over' ? 'warnings.overdue' : 'warnings.time_left'"
+            scope="global"
+          >
             <template #time>
-              <span :class="{ bad: first.red }">{{ formatDuration(first.ms) }}</span>
+              <span :class="{ bad: nextDeadline.red }">{{ formatDuration(nextDeadline.ms) }}</span>
             </template>
           </i18n-t>
         </h1>
-        <p class="second">{{ isStaff() ? t('tickets.for_centre', waiting.length) : t('tickets.others', list.page.open - waiting.length) }}</p>
+        <p class="second">
+          {{ formatSubheading(list.page.open) }}
+        </p>
       </div>
       <div class="inline tools">
-        <input v-model.lazy.trim="list.text" type="search" maxlength="200" :placeholder="t('cases.find')" :aria-label="t('cases.find')" />
-        <Choice v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
-        <button v-if="isStaff()" class="button" @click="opening = true">{{ t('cases.open.ticket') }}…</button>
+        <input
+          v-model.lazy.trim="list.text"
+          type="search"
+          maxlength="200"
+          :placeholder="t('cases.search_placeholder')"
+          :aria-label="t('cases.search_placeholder')"
+        />
+        <SegmentedControl v-model="list.show" :options="list.options" :label="t('alerts.filter')" />
+        <button v-if="isStaff()" class="button" @click="creatingTicket = true">{{ t('cases.create.ticket') }}…</button>
       </div>
     </header>
     <ErrorMessage :text="list.error" />
@@ -89,26 +144,28 @@ const standing = (c: Row) =>
           <Check v-if="c.closed" class="icon second" aria-hidden="true" />
           <SeverityIcon v-else :severity="c.severity ?? 4" />
           <div>
-            <component :is="mine(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
-            <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ standing(c) }}</p>
-            <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.reach.missed') }}</p>
+            <component :is="isUsersTurn(c) ? 'b' : 'span'" class="prose">{{ c.title }}</component>
+            <p class="note" :class="{ bad: c.urgent?.state === 'overdue' }">{{ describeStatus(c) }}</p>
+            <p v-if="!c.closed && isUndelivered(c)" class="note bad">{{ t('tickets.notification.missed') }}</p>
           </div>
         </RouterLink>
-        <ListEnd :list kind="ticket" />
+        <ListFooter :list kind="ticket" />
         <ContentSection v-if="clouds?.tenants.length">
-          <RouterLink to="/me/clouds">{{ t('clouds.mine') }}</RouterLink>
+          <RouterLink to="/me/clouds">{{ t('clouds.own_title') }}</RouterLink>
         </ContentSection>
-        <ContentSection v-if="owned?.total" :title="t('tickets.assets')" :note="String(owned.total)">
-          <p v-for="{ asset } in owned.assets" :key="asset.id" class="spread">
+        <ContentSection v-if="ownAssets?.total" :title="t('tickets.assets')" :note="String(ownAssets.total)">
+          <p v-for="{ asset } in ownAssets.assets" :key="asset.id" class="spread">
             <span class="clip" :title="joinParts(asset.name, asset.system, asset.place)">{{ asset.name }}</span>
             <span class="note">{{ asset.ip }}</span>
           </p>
-          <p v-if="owned.total > owned.assets.length" class="note">{{ t('word.more', { n: owned.total - owned.assets.length }) }}</p>
+          <p v-if="ownAssets.total > ownAssets.assets.length" class="note">
+            {{ t('word.more', { n: ownAssets.total - ownAssets.assets.length }) }}
+          </p>
         </ContentSection>
       </nav>
       <CasePage v-slot="{ view }"><Ticket :key="view.number" :view /></CasePage>
     </div>
-    <Opening v-if="opening" kind="ticket" @close="opening = false" />
+    <NewCaseDialog v-if="creatingTicket" kind="ticket" @close="creatingTicket = false" />
   </div>
 </template>
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
@@ -17,35 +17,57 @@ import { tree } from '../tree'
 import { translateServerText, translateValue } from '../words/node'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
-import Edit, { type Field } from './dispatch/Edit.vue'
-import Offline from './policies/Offline.vue'
-import { addressOf } from './policies/policy'
-import Skipped from './policies/Skipped.vue'
-import { resultOf } from './policies/updates'
-import Working from './policies/Working.vue'
+import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import OfflinePackages from './policies/OfflinePackages.vue'
+import { policyLink } from './policies/policy'
+import SkippedRules from './policies/SkippedRules.vue'
+import { describeUpdateResult } from './policies/updates'
+import CompileProgress from './policies/CompileProgress.vue'
 
-/** The update sources for rules and data, and the result of the last update from each. */
 type Source = Schemas['UpdateSource']
 type Settings = Schemas['UpdateSettings'] & { name: string }
+
+/**
+ * The update sources for rules and data, and the result of the last update from each. A `custom` source was added by
+ * this site, and the others are built in. `own_url` means that the site has set the source's URL itself.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/updates', o)), { every: 3000 })
 const { run, busy, error: actionError } = useAction()
-const name = useParam('source')
-const chosen = computed(() => data.value?.sources.find((s) => s.name === name.value))
+const chosenName = useParam('source')
+const chosen = computed(() => data.value?.sources.find((s) => s.name === chosenName.value))
+/** The source for which the dialog that confirms enabling it is open. */
 const enabling = ref<Source>()
+/** The values of the settings form while it is open. A new source has no name yet. */
 const editing = ref<Partial<Settings>>()
-const titleOf = (s: Source) => (translateValue('updates.titles', s.name) === s.name ? (s.title ?? s.name) : translateValue('updates.titles', s.name))
-const licenceOf = (s: Source) => (translateValue('updates.terms', s.name) === s.name ? s.licence : translateValue('updates.terms', s.name))
-const at = (source: string) => ({ params: { path: { name: source } } })
-const save = ({ name: source, ...body }: Settings) => unwrap(client.POST('/api/v1/updates/sources/{name}', { ...at(source), body }))
-const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', at(editing.value!.name!)))
-const contentOf = (s: Source) => (s.kind === 'indicators' ? { path: '/intel', query: { source: s.name } } : addressOf({ ...s, issuer: tree.root?.site ?? '' }))
+/** Translates a text about a source. `translateValue` returns the name itself if there is no translation. */
+function translatedOrUndefined(group: string, s: Source) {
+  const text = translateValue(group, s.name)
+  return text === s.name ? undefined : text
+}
+const titleOf = (s: Source) => translatedOrUndefined('updates.titles', s) ?? s.title ?? s.name
+const licenceOf = (s: Source) => translatedOrUndefined('updates.terms', s) ?? s.licence
+const sourceParams = (source: string) => ({ params: { path: { name: source } } })
+const save = ({ name: source, ...body }: Settings) =>
+  unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
+const remove = () => unwrap(client.DELETE('/api/v1/updates/sources/{name}', sourceParams(editing.value!.name!)))
+const contentLinkOf = (s: Source) =>
+  s.kind === 'indicators'
+    ? { path: '/intel', query: { source: s.name } }
+    : policyLink({ ...s, issuer: tree.root?.site ?? '' })
 
+/**
+ * Returns the fields of the settings form. `hours` is the interval between updates, and `roots` holds root
+ * certificates in PEM. With `at_once`, an update goes to all sites together instead of in waves.
+ */
 function fields(): Field[] {
-  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({ value, label: t(`updates.kind.${value}`) }))
-  const fresh = !editing.value?.name
-  const list: Field[] = [
-    { name: 'url', wide: true, required: fresh, example: fresh ? 'https://' : t('updates.form.stays') },
+  const kinds = ['ruleset', 'sigma', 'catalog', 'indicators'].map((value) => ({
+    value,
+    label: t(`updates.kind.${value}`),
+  }))
+  const isNew = !editing.value?.name
+  const commonFields: Field[] = [
+    { name: 'url', wide: true, required: isNew, example: isNew ? 'https://' : t('updates.form.keep_hint') },
     { name: 'hours', type: 'number', required: true },
     { name: 'proxy', example: 'http://' },
     { name: 'user' },
@@ -53,24 +75,40 @@ function fields(): Field[] {
     { name: 'roots', type: 'long' },
     { name: 'at_once', type: 'checkbox' },
   ]
-  if (fresh) return [{ name: 'name', required: true, example: 'provincial-cert' }, { name: 'kind', required: true, options: kinds }, ...list]
-  return !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy) ? [...list, { name: 'default_url', type: 'checkbox' }] : list
+  if (isNew)
+    return [
+      { name: 'name', required: true, example: 'provincial-cert' },
+      { name: 'kind', required: true, options: kinds },
+      ...commonFields,
+    ]
+  // A built-in source that was given another URL or a proxy can be reset to the publisher's address.
+  const canResetUrl = !chosen.value?.custom && (chosen.value?.own_url || chosen.value?.proxy)
+  return canResetUrl ? [...commonFields, { name: 'default_url', type: 'checkbox' }] : commonFields
 }
 
-async function turn(s: Source, enabled: boolean) {
+async function setEnabled(s: Source, enabled: boolean) {
   await save({ name: s.name, enabled })
   enabling.value = undefined
   await reload()
 }
 
-async function pull(s: Source, shrink = false) {
-  name.value = s.name
-  const result = await unwrap(client.POST('/api/v1/updates/sources/{name}/pull', { ...at(s.name), body: { shrink } })).finally(reload)
-  if (result.state !== 'failed') toast(resultOf(result))
+/** Disables a source at once, or asks for confirmation before enabling it. */
+function toggleEnabled(s: Source) {
+  if (s.enabled) void run(() => setEnabled(s, false))
+  else enabling.value = s
+}
+
+/** Updates a source now. With `acceptShrinkage`, the update is taken even if it is much smaller than the last one. */
+async function pull(s: Source, acceptShrinkage = false) {
+  chosenName.value = s.name
+  const result = await unwrap(
+    client.POST('/api/v1/updates/sources/{name}/pull', { ...sourceParams(s.name), body: { shrink: acceptShrinkage } }),
+  ).finally(reload)
+  if (result.state !== 'failed') toast(describeUpdateResult(result))
 }
 const columns = computed(() => [
   { label: t('updates.source'), width: '38%' },
-  { label: t('updates.state'), width: '110px' },
+  { label: t('updates.schedule'), width: '110px' },
   t('updates.last'),
   hasRight('issue') && { label: t('updates.actions'), width: '190px' },
 ])
@@ -81,8 +119,10 @@ const columns = computed(() => [
     <header class="bar">
       <RouterLink to="/policies">{{ t('policies.title') }}</RouterLink>
       <h1 class="page-title">{{ t('updates.title') }}</h1>
-      <p class="second">{{ t('updates.lead') }}</p>
-      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">{{ t('updates.add') }}</AddButton>
+      <p class="second">{{ t('updates.intro') }}</p>
+      <AddButton v-if="hasRight('issue')" class="push" @click="editing = { kind: 'ruleset', hours: 24, enabled: true }">
+        {{ t('updates.add') }}
+      </AddButton>
     </header>
     <ErrorMessage :text="error || (enabling ? '' : actionError)" />
     <DataTable
@@ -93,7 +133,7 @@ const columns = computed(() => [
       :rows="data.sources"
       row-key="name"
       :selected="(s) => s === chosen"
-      @pick="(s) => (name = s.name)"
+      @pick="(s) => (chosenName = s.name)"
     >
       <td>
         <button>{{ titleOf(s) }}</button>
@@ -103,38 +143,40 @@ const columns = computed(() => [
       <td>
         <span v-if="s.running">{{ t('updates.running') }}</span>
         <template v-else-if="s.last">
-          <span :class="{ bad: s.last.state === 'failed' }">{{ resultOf(s.last) }}</span>
+          <span :class="{ bad: s.last.state === 'failed' }">{{ describeUpdateResult(s.last) }}</span>
           <p class="note">{{ formatMinute(s.last.at) }} {{ s.last.offline ? t('updates.offline') : '' }}</p>
         </template>
         <span v-else class="second">—</span>
       </td>
       <td v-if="hasRight('issue')" @click.stop>
         <span class="inline">
-          <button class="button small" :disabled="busy" @click="s.enabled ? run(() => turn(s, false)) : (enabling = s)">
+          <button class="button small" :disabled="busy" @click="toggleEnabled(s)">
             {{ t(s.enabled ? 'updates.disable' : 'updates.enable') }}
           </button>
-          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">{{ t('updates.now') }}</button>
+          <button v-if="s.enabled" class="button small" :disabled="busy || s.running" @click="run(() => pull(s))">
+            {{ t('updates.update_now') }}
+          </button>
         </span>
       </td>
     </DataTable>
     <ConfirmDialog
       v-if="enabling"
-      :title="t('updates.enable_ask', { name: titleOf(enabling) })"
-      :then="[
-        t('updates.fetches', { url: enabling.url ?? '—', n: enabling.hours }),
-        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.goes_at_once' : 'updates.goes_staged'),
+      :title="t('updates.confirm_enable', { name: titleOf(enabling) })"
+      :consequences="[
+        t('updates.download_note', { url: enabling.url ?? '—', n: enabling.hours }),
+        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.immediate_note' : 'updates.staged_note'),
         ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
       ]"
-      :verb="t('updates.enable')"
+      :confirm-label="t('updates.enable')"
       :ready="!busy"
       :error="actionError"
-      @yes="run(() => turn(enabling!, true))"
-      @no="enabling = undefined"
+      @confirmed="run(() => setEnabled(enabling!, true))"
+      @cancel="enabling = undefined"
     />
-    <Edit
+    <EditDialog
       v-if="editing"
       :title="editing.name ?? t('updates.add')"
-      words="updates.form"
+      label-group="updates.form"
       :value="editing"
       :fields
       :save
@@ -146,34 +188,49 @@ const columns = computed(() => [
       <ContentSection v-if="chosen">
         <p class="spread second">
           {{ chosen.name }}
-          <CloseButton @click="name = ''" />
+          <CloseButton @click="chosenName = ''" />
         </p>
         <h2 class="title">{{ titleOf(chosen) }}</h2>
         <p class="note long">{{ chosen.url }}</p>
         <dl v-if="chosen.updated">
-          <dt>{{ t('updates.in_force') }}</dt>
+          <dt>{{ t('updates.current_content') }}</dt>
           <dd>
-            <RouterLink :to="contentOf(chosen)">{{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}</RouterLink>
+            <RouterLink :to="contentLinkOf(chosen)">
+              {{ t('updates.entries', { n: formatCount(chosen.entries), at: formatMinute(chosen.updated) }) }}
+            </RouterLink>
           </dd>
         </dl>
         <dl v-if="chosen.next">
-          <dt>{{ t('updates.next') }}</dt>
+          <dt>{{ t('updates.next_update') }}</dt>
           <dd>{{ formatMinute(chosen.next) }}</dd>
         </dl>
-        <Working v-if="chosen.running" :title="t('updates.running')" />
+        <CompileProgress v-if="chosen.running" :title="t('updates.running')" />
         <template v-else-if="chosen.last">
-          <ErrorMessage v-if="chosen.last.error" :text="t('updates.untouched', { result: resultOf(chosen.last) })" />
+          <ErrorMessage
+            v-if="chosen.last.error"
+            :text="t('updates.version_kept', { result: describeUpdateResult(chosen.last) })"
+          />
           <p class="note long">{{ translateServerText(chosen.last.error) }}</p>
-          <Skipped :skipped="chosen.last.skipped" />
+          <SkippedRules :skipped="chosen.last.skipped" />
         </template>
         <p v-if="hasRight('issue')" class="inline">
-          <button class="button" @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }">{{ t('updates.settings') }}…</button>
-          <button v-if="chosen.enabled && chosen.last?.failure === 'shrunk'" class="button" :disabled="busy" @click="run(() => pull(chosen!, true))">
-            {{ t('updates.accept') }}
+          <button
+            class="button"
+            @click="editing = { name: chosen.name, hours: chosen.hours, at_once: !!chosen.at_once }"
+          >
+            {{ t('updates.settings') }}…
+          </button>
+          <button
+            v-if="chosen.enabled && chosen.last?.failure === 'shrunk'"
+            class="button"
+            :disabled="busy"
+            @click="run(() => pull(chosen!, true))"
+          >
+            {{ t('updates.update_anyway') }}
           </button>
         </p>
       </ContentSection>
-      <Offline v-if="data" :updates="data" @changed="reload" />
+      <OfflinePackages v-if="data" :updates="data" @changed="reload" />
     </template>
   </SplitView>
 </template>

@@ -3,7 +3,7 @@ import { Search, UserPlus } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { useParam } from '../address'
+import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
@@ -15,10 +15,10 @@ import { translateValue } from '../words/node'
 import { formatTime } from '../words/format'
 import Groups from './people/Groups.vue'
 import LoginRules from './people/LoginRules.vue'
-import { displayName, listOf, exclusiveRoles, past, rolesOf, type User } from './people/people'
-import Requests from './people/Requests.vue'
+import { displayName, formatList, exclusiveRoles, isPast, formatRoles, type User } from './people/people'
+import ApprovalRequests from './people/ApprovalRequests.vue'
 import RoleMatrix from './people/RoleMatrix.vue'
-import Secret from './people/Secret.vue'
+import OneTimeSecret from './people/OneTimeSecret.vue'
 import SiteRoles from './people/SiteRoles.vue'
 import UserForm from './people/UserForm.vue'
 import UserPanel from './people/UserPanel.vue'
@@ -28,46 +28,81 @@ import Visitors from './people/Visitors.vue'
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
-const find = useParam('q')
-const all = useParam('all')
+const searchText = useParam('q')
+const showsAll = useParam('all')
 const editing = ref<'new' | 'chosen'>()
-const first = ref<Schemas['FirstPassword']>()
-const few = 10
+const initialPassword = ref<Schemas['FirstPassword']>()
+const collapsedRowCount = 10
 
 const { data, error, reload } = useLoad(
-  (o) => Promise.all([unwrap(client.GET('/api/v1/users', o)), unwrap(client.GET('/api/v1/roles', o)), unwrap(client.GET('/api/v1/groups', o))]),
+  (o) =>
+    Promise.all([
+      unwrap(client.GET('/api/v1/users', o)),
+      unwrap(client.GET('/api/v1/roles', o)),
+      unwrap(client.GET('/api/v1/groups', o)),
+    ]),
   { every: 10_000 },
 )
 const users = computed(() => data.value?.[0] ?? [])
-const list = computed(() => data.value?.[1])
+const roleList = computed(() => data.value?.[1])
 const groups = computed(() => data.value?.[2] ?? [])
 const chosen = computed(() => users.value.find((u) => String(u.number) === route.params.number))
-const grantable = computed(() => list.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [])
-const builtIn = computed(() => grantable.value.filter((role) => !list.value?.roles.find((r) => r.role === role)?.custom))
-const holders = (role: string) => users.value.filter((u) => u.roles.includes(role) && !u.stopped && !past(u.until)).length
-const thin = computed(() => exclusiveRoles.filter((o) => holders(o) < 2))
+/** The roles that this page can grant: all except those of the security administrator and the auditor. */
+const grantableRoles = computed(
+  () => roleList.value?.roles.map((r) => r.role).filter((r) => r !== 'security' && r !== 'auditor') ?? [],
+)
+/**
+ * The grantable roles that the site has not defined itself. They are offered for users who log in from the parent site.
+ */
+const builtInRoles = computed(() =>
+  grantableRoles.value.filter((role) => !roleList.value?.roles.find((r) => r.role === role)?.custom),
+)
+const countHolders = (role: string) =>
+  users.value.filter((u) => u.roles.includes(role) && !u.stopped && !isPast(u.until)).length
+/**
+ * The administrative roles that have fewer than two holders. `exclusiveRoles` are system, security and auditor, of
+ * which one person may hold at most one.
+ */
+const understaffedRoles = computed(() => exclusiveRoles.filter((role) => countHolders(role) < 2))
 
-/** Returns the status of an account. A lower rank needs attention sooner. */
-function standing(u: User): { text: string; rank: number; tone?: string } {
+/**
+ * Returns the status of an account. A lower rank needs attention sooner.
+ *
+ * `stopped` is the reason that the account is disabled. `unused` means that it is locked for inactivity, and `fresh`
+ * that its password must be changed.
+ */
+function accountStatusOf(u: User): { text: string; rank: number; tone?: string } {
   if (u.stopped) return { text: t('users.stopped', { why: u.stopped }), rank: 4 }
-  if (past(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
-  if (u.unused) return { text: t('users.unused'), rank: 0, tone: 'bad' }
-  if (u.locked && !past(u.locked)) return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
-  if (u.fresh) return { text: t('users.fresh'), rank: 1, tone: 'warn' }
-  if (u.until) return { text: t('users.ends', { at: formatTime(u.until) }), rank: 2 }
+  if (isPast(u.until)) return { text: t('users.ended', { at: formatTime(u.until!) }), rank: 4 }
+  if (u.unused) return { text: t('users.locked_inactive'), rank: 0, tone: 'bad' }
+  if (u.locked && !isPast(u.locked))
+    return { text: t('users.locked', { at: formatTime(u.locked) }), rank: 0, tone: 'bad' }
+  if (u.fresh) return { text: t('users.must_change_password'), rank: 1, tone: 'warn' }
+  if (u.until) return { text: t('users.expires_at', { at: formatTime(u.until) }), rank: 2 }
+  // 'users.on' and 'users.off' indicate whether the user is logged in.
   return u.sessions ? { text: t('users.on'), rank: 2 } : { text: t('users.off'), rank: 3 }
 }
-const factorsOf = (u: User) => listOf([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) || (u.source === 'above' ? t('factor.pass') : '')
-const found = computed(() =>
+/**
+ * Lists an account's second factors. The `source` "above" means that the user logs in with a pass from a site above.
+ */
+const factorsOf = (u: User) =>
+  formatList([...new Set(u.factors.map((f) => translateValue('factor', f.kind)))]) ||
+  (u.source === 'above' ? t('factor.pass') : '')
+const matchingUsers = computed(() =>
   users.value
-    .filter((u) => [u.name, u.full, u.unit, rolesOf(u.roles), ...u.groups].join(' ').toLowerCase().includes(find.value.toLowerCase()))
-    .map((u) => ({ ...u, ...standing(u) }))
+    .filter((u) =>
+      [u.name, u.full, u.unit, formatRoles(u.roles), ...u.groups]
+        .join(' ')
+        .toLowerCase()
+        .includes(searchText.value.toLowerCase()),
+    )
+    .map((u) => ({ ...u, ...accountStatusOf(u) }))
     .sort((a, b) => a.rank - b.rank),
 )
 
 const choose = (u: User) => router.replace({ path: `/admin/users/${u.number}`, query: route.query })
-function changed(made?: Schemas['FirstPassword']) {
-  if (made?.password) first.value = made
+function handleChange(created?: Schemas['FirstPassword']) {
+  if (created?.password) initialPassword.value = created
   editing.value = undefined
   void reload()
 }
@@ -75,9 +110,9 @@ const columns = computed(() => [
   t('users.full'),
   { label: t('users.unit'), width: '17.5%' },
   { label: t('users.roles'), width: '17.5%' },
-  t('users.factor'),
-  t('users.seen'),
-  t('users.from'),
+  t('users.two_factor'),
+  t('users.last_login'),
+  t('users.source_address'),
   { label: t('users.state'), width: '17.5%', number: true },
 ])
 </script>
@@ -89,7 +124,7 @@ const columns = computed(() => [
         <span class="acts">
           <span class="filter">
             <Search class="icon" aria-hidden="true" />
-            <input v-model="find" :placeholder="t('users.find')" :aria-label="t('users.find')" />
+            <input v-model="searchText" :placeholder="t('users.find')" :aria-label="t('users.find')" />
           </span>
           <button v-if="hasRight('users')" class="button small" @click="editing = 'new'">
             <UserPlus class="icon" aria-hidden="true" />
@@ -98,59 +133,84 @@ const columns = computed(() => [
         </span>
       </Tabs>
       <ErrorMessage :text="error" />
-      <template v-if="list">
+      <template v-if="roleList">
         <header class="head">
           <h2 class="region">{{ t('users.title') }}</h2>
-          <span class="note">{{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}</span>
-          <button v-if="found.length > few" class="link end" @click="all = all ? '' : '1'">
-            {{ all ? t('word.less') : t('users.more', { n: found.length - few }) }}
+          <span class="note">
+            {{ t('users.people', { n: users.length, on: users.filter((u) => u.sessions).length }) }}
+          </span>
+          <button
+            v-if="matchingUsers.length > collapsedRowCount"
+            class="link end"
+            @click="showsAll = showsAll ? '' : '1'"
+          >
+            {{ showsAll ? t('word.less') : t('users.more', { n: matchingUsers.length - collapsedRowCount }) }}
           </button>
         </header>
         <DataTable
           v-slot="{ row: u }"
           :columns
-          :rows="all ? found : found.slice(0, few)"
+          :rows="showsAll ? matchingUsers : matchingUsers.slice(0, collapsedRowCount)"
           row-key="number"
           :selected="(u) => chosen?.number === u.number"
           focusable
           @pick="choose"
         >
           <td :class="{ strong: u.tone }">{{ displayName(u) }}</td>
-          <td class="second">{{ u.source === 'above' ? t('users.sent', { site: u.unit }) : u.unit || '—' }}</td>
-          <td>{{ rolesOf(u.roles) }}</td>
+          <td class="second">
+            {{ u.source === 'above' ? t('users.visiting_from', { site: u.unit }) : u.unit || '—' }}
+          </td>
+          <td>{{ formatRoles(u.roles) }}</td>
           <td :class="factorsOf(u) ? 'second' : 'warn'">{{ factorsOf(u) || t('users.no_factor') }}</td>
           <td class="second">{{ u.seen ? formatTime(u.seen) : t('users.never') }}</td>
           <td class="second">{{ u.from || '—' }}</td>
           <td class="number" :class="u.tone ?? 'second'">{{ u.text }}</td>
         </DataTable>
-        <p v-if="!found.length" class="nothing">{{ t('users.nobody') }}</p>
-        <RoleMatrix :list="list" :holders="holders" />
-        <SiteRoles :list="list" :holders="holders" @changed="reload" />
-        <Groups :groups="groups" :users="users" :roles="grantable" @changed="reload" />
-        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtIn" />
+        <p v-if="!matchingUsers.length" class="nothing">{{ t('users.nobody') }}</p>
+        <RoleMatrix :list="roleList" :holders="countHolders" />
+        <SiteRoles :list="roleList" :holders="countHolders" @changed="reload" />
+        <Groups :groups="groups" :users="users" :roles="grantableRoles" @changed="reload" />
+        <Visitors v-if="tree.root?.parent" :parent="tree.root.parent" :roles="builtInRoles" />
       </template>
     </div>
     <div class="side">
-      <div v-if="first" class="block"><Secret :title="t('users.first', { name: displayName(first.user) })" :lines="[first.password]" /></div>
-      <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="changed" @edit="editing = 'chosen'" />
-      <Requests v-if="list" @changed="reload">
+      <div v-if="initialPassword" class="block">
+        <OneTimeSecret
+          :title="t('users.first', { name: displayName(initialPassword.user) })"
+          :lines="[initialPassword.password]"
+        />
+      </div>
+      <UserPanel v-if="chosen" :key="chosen.number" :user="chosen" @changed="handleChange" @edit="editing = 'chosen'" />
+      <ApprovalRequests v-if="roleList" @changed="reload">
         <section class="block">
           <header class="head">
-            <h2 class="region">{{ t('users.apart') }}</h2>
-            <span class="note end">{{ t('users.apart_when') }}</span>
+            <h2 class="region">{{ t('users.separation') }}</h2>
+            <span class="note end">{{ t('users.separation_note') }}</span>
           </header>
           <p class="apart">
-            <template v-for="(o, i) in exclusiveRoles" :key="o">
+            <template v-for="(role, i) in exclusiveRoles" :key="role">
               <i v-if="i" aria-hidden="true">×</i>
-              <span>{{ rolesOf([o]) }}</span>
+              <span>{{ formatRoles([role]) }}</span>
             </template>
           </p>
-          <p :class="thin.length ? 'warn' : 'second'">{{ thin.length ? t('users.thin', { roles: rolesOf(thin) }) : t('users.manned') }}</p>
+          <p :class="understaffedRoles.length ? 'warn' : 'second'">
+            {{
+              understaffedRoles.length
+                ? t('users.roles_understaffed', { roles: formatRoles(understaffedRoles) })
+                : t('users.roles_staffed')
+            }}
+          </p>
         </section>
-        <LoginRules :list="list" @changed="reload" />
-      </Requests>
+        <LoginRules :list="roleList" @changed="reload" />
+      </ApprovalRequests>
     </div>
-    <UserForm v-if="editing" :user="editing === 'chosen' ? chosen : undefined" :roles="grantable" :groups="groups.map((g) => g.name)" @done="changed" />
+    <UserForm
+      v-if="editing"
+      :user="editing === 'chosen' ? chosen : undefined"
+      :roles="grantableRoles"
+      :groups="groups.map((g) => g.name)"
+      @done="handleChange"
+    />
   </div>
 </template>
 

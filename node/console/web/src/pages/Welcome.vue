@@ -4,96 +4,143 @@ import { computed, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { client, unwrap } from '../api/client'
-import Entrance from '../frame/Entrance.vue'
-import Locked from '../frame/Locked.vue'
+import LoginLayout from '../frame/LoginLayout.vue'
+import LockScreen from '../frame/LockScreen.vue'
 import { useLoad } from '../load'
 import BeaconArtwork from '../parts/BeaconArtwork.vue'
-import { home } from '../router'
+import { homePath } from '../router'
 import { refreshSession, hasRight, session } from '../session'
 import { loadSetup } from '../setup'
 import BindFactor from './people/BindFactor.vue'
 import NewPassword from './people/NewPassword.vue'
-import Secret from './people/Secret.vue'
+import OneTimeSecret from './people/OneTimeSecret.vue'
 
-/** Makes the user set a password and a second factor before anything else. It is reached from a single-use link or at the first login. */
+/**
+ * Makes the user set a password and a second factor before anything else. The page is reached from a single-use link or
+ * at the first login.
+ */
 const { t } = useI18n()
 const router = useRouter()
-const entered = ref(false)
-const over = ref(false)
-const codes = ref<string[]>([])
+/** Whether the user was logged in, with steps left to complete, when the page opened. */
+const isOnboarding = ref(false)
+const linkExpired = ref(false)
+const recoveryCodes = ref<string[]>([])
+/**
+ * The steps that the account still has to complete: "password" and "factor". The last step, "go", opens the console.
+ */
 const todo = computed(() => session.me?.todo ?? [])
-const now = computed(() => todo.value[0] ?? 'go')
+const currentStep = computed(() => todo.value[0] ?? 'go')
 const steps = ['password', 'factor', 'go']
-const done = (step: string) => step !== 'go' && !todo.value.includes(step)
+const isDone = (step: string) => step !== 'go' && !todo.value.includes(step)
 
-const { data: glimpse } = useLoad(async (o) => (entered.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined), {
-  every: 2000,
-  watch: () => entered.value,
-})
-const tree = computed(() => ((glimpse.value?.sites.length ?? 0) > 1 ? glimpse.value : undefined))
-const { data: setup, busy } = useLoad(async (o) => (entered.value && !todo.value.length ? loadSetup(o) : undefined), {
-  watch: () => [entered.value, now.value],
-})
-/** Whether this is a site without children whose setup checklist is incomplete. It is assumed to be until that is known. */
-const fresh = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
+/** A summary of the sites, which the artwork shows. */
+const { data: treePreview } = useLoad(
+  async (o) => (isOnboarding.value && session.me ? unwrap(client.GET('/api/v1/me/glimpse', o)) : undefined),
+  {
+    every: 2000,
+    watch: () => isOnboarding.value,
+  },
+)
+/** The sites for the artwork, or undefined if this site has no children. */
+const tree = computed(() => ((treePreview.value?.sites.length ?? 0) > 1 ? treePreview.value : undefined))
+const { data: setup, busy } = useLoad(
+  async (o) => (isOnboarding.value && !todo.value.length ? loadSetup(o) : undefined),
+  {
+    watch: () => [isOnboarding.value, currentStep.value],
+  },
+)
+/**
+ * Whether to offer the setup checklist: the site has no children, and its checklist is incomplete. While the checklist
+ * loads, it counts as incomplete.
+ */
+const needsSetup = computed(() => hasRight('system') && !tree.value && (busy.value || !setup.value?.complete))
 
 onMounted(async () => {
-  const link = location.hash.slice(1)
+  const link = location.hash.slice(1) // the secret of the single-use link
   await router.replace('/welcome') // remove the single-use link from the URL
-  if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (over.value = true))
-  entered.value = !!(await refreshSession())?.todo.length
-  if (!entered.value && !over.value) await router.replace(home())
+  if (link) await unwrap(client.POST('/api/v1/login/link', { body: { link } })).catch(() => (linkExpired.value = true))
+  isOnboarding.value = !!(await refreshSession())?.todo.length
+  if (!isOnboarding.value && !linkExpired.value) await router.replace(homePath())
 })
 </script>
 
 <template>
-  <Entrance>
+  <LoginLayout>
     <template #picture>
-      <BeaconArtwork v-if="tree" :tree="tree" :title="t('welcome.alive')" :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })" />
+      <BeaconArtwork
+        v-if="tree"
+        :tree="tree"
+        :title="t('welcome.sites_running')"
+        :help="t('welcome.sites', { site: session.me?.site, n: tree.sites.length - 1 })"
+      />
       <BeaconArtwork v-else :title="t('motto')" :help="session.me ? t('purpose', { site: session.me.site }) : ''" />
     </template>
-    <div v-if="entered && session.me">
+    <div v-if="isOnboarding && session.me">
       <h1>{{ t(`welcome.left${todo.length}`) }}</h1>
       <p class="second">
-        {{ t('welcome.who') }}
+        {{ t('welcome.account') }}
         <b>{{ session.me.name }}</b>
       </p>
       <ol>
-        <li v-for="(step, i) in steps" :key="step" :class="{ done: done(step) }" :aria-current="now === step ? 'step' : undefined">
+        <li
+          v-for="(step, i) in steps"
+          :key="step"
+          :class="{ done: isDone(step) }"
+          :aria-current="currentStep === step ? 'step' : undefined"
+        >
           <i aria-hidden="true">
-            <Check v-if="done(step)" class="icon" />
+            <Check v-if="isDone(step)" class="icon" />
             <template v-else>{{ i + 1 }}</template>
           </i>
           <h2>{{ t(`welcome.${step}`) }}</h2>
           <template v-if="step === 'password'">
-            <NewPassword v-if="now === step" />
-            <p v-else class="second">{{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}</p>
+            <NewPassword v-if="currentStep === step" />
+            <p v-else class="second">
+              <!-- An account with a `source` is authenticated elsewhere. `rules` holds the password rules. -->
+              {{ session.me.source ? t(`users.source.${session.me.source}`) : t('welcome.set', session.me.rules) }}
+            </p>
           </template>
           <template v-else-if="step === 'factor'">
-            <Secret v-if="codes.length" :title="t('welcome.recovery_help')" :lines="codes" />
-            <BindFactor v-else-if="now === step" @bound="codes = $event" />
+            <OneTimeSecret v-if="recoveryCodes.length" :title="t('welcome.recovery_help')" :lines="recoveryCodes" />
+            <BindFactor v-else-if="currentStep === step" @bound="recoveryCodes = $event" />
           </template>
           <p v-else class="go">
-            <button v-if="fresh" class="button main" :disabled="now !== step" @click="router.replace('/setup')">
+            <button
+              v-if="needsSetup"
+              class="button main"
+              :disabled="currentStep !== step"
+              @click="router.replace('/setup')"
+            >
               <ListChecks class="icon" aria-hidden="true" />
-              {{ t('welcome.setup') }}
+              {{ t('welcome.start_setup') }}
             </button>
-            <button class="button" :class="{ main: !fresh }" :disabled="now !== step" @click="router.replace(home())">
+            <button
+              class="button"
+              :class="{ main: !needsSetup }"
+              :disabled="currentStep !== step"
+              @click="router.replace(homePath())"
+            >
               <Play class="icon" aria-hidden="true" />
-              {{ t('welcome.enter') }}
+              {{ t('welcome.open_console') }}
             </button>
-            <button v-if="hasRight('system') && !fresh" class="button" :disabled="now !== step" @click="router.replace('/sensors')">
+            <button
+              v-if="hasRight('system') && !needsSetup"
+              class="button"
+              :disabled="currentStep !== step"
+              @click="router.replace('/sensors')"
+            >
               <RadioTower class="icon" aria-hidden="true" />
-              {{ t('welcome.sensors') }}
+              {{ t('welcome.view_sensors') }}
             </button>
-            <span v-if="now !== step" class="note">{{ t('welcome.not_yet') }}</span>
+            <span v-if="currentStep !== step" class="note">{{ t('welcome.step_locked') }}</span>
           </p>
         </li>
       </ol>
-      <Locked v-if="session.locked" />
+      <LockScreen v-if="session.locked" />
     </div>
-    <div v-else-if="over || entered">
-      <h1>{{ t('welcome.link_over') }}</h1>
+    <div v-else-if="linkExpired || isOnboarding">
+      <!-- The link has expired, or the session ended before the steps were complete. -->
+      <h1>{{ t('welcome.link_expired') }}</h1>
       <p class="second">{{ t('welcome.link_help') }}</p>
       <p class="go">
         <RouterLink class="button" to="/login">{{ t('login.title') }}</RouterLink>
@@ -102,10 +149,10 @@ onMounted(async () => {
     <template #foot>
       <p class="inline">
         <ShieldCheck class="icon" aria-hidden="true" />
-        {{ t('welcome.sealed') }}
+        {{ t('welcome.storage_note') }}
       </p>
     </template>
-  </Entrance>
+  </LoginLayout>
 </template>
 
 <style scoped>

@@ -5,7 +5,7 @@ interface Column {
   label: string
   /** A CSS width. */
   width?: string
-  /** A page's scoped styles reach the head only with `:deep`. */
+  /** The CSS class of the header cell. A page's scoped styles need `:deep` to match it. */
   class?: string
   /** Aligned to the right. */
   number?: boolean
@@ -21,11 +21,11 @@ const { columns, rowKey, selected, pickable, onPick } = defineProps<{
   rows?: readonly Row[] | null
   /** A field or a function. The default is the row's index. */
   rowKey?: keyof Row | ((row: Row) => string | number | undefined)
-  /** Marks the selected row, where `v-model` does not fit. */
+  /** Reports whether a row is selected. It is used only without `v-model`. */
   selected?: (row: Row, index: number) => boolean
-  /** Which rows can be picked. The default is all, given `v-model` or `@pick`. */
+  /** Reports whether a row can be picked. By default all rows can, if the table has `v-model` or `@pick`. */
   pickable?: (row: Row) => unknown
-  /** Rows take the focus and Enter picks one: for rows without a button or link. */
+  /** Makes the rows focusable, so that Enter picks one. Set it if the rows contain no button or link. */
   focusable?: boolean
   /** Further attributes of a row. */
   rowAttrs?: (row: Row) => Record<string, unknown>
@@ -35,9 +35,15 @@ const { columns, rowKey, selected, pickable, onPick } = defineProps<{
 const model = defineModel<string>()
 defineSlots<{ default(props: { row: Row; index: number }): unknown }>()
 
-const head = computed(() => columns?.filter((c) => c !== false).map((c): Column => (typeof c === 'string' ? { label: c } : c)))
-const keyOf = (row: Row, index: number) => (rowKey === undefined ? index : typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey]))
-const isSelected = (row: Row, index: number) => (model.value === undefined ? selected?.(row, index) : keyOf(row, index) === model.value)
+const head = computed(() =>
+  columns?.filter((c) => c !== false).map((c): Column => (typeof c === 'string' ? { label: c } : c)),
+)
+function keyOf(row: Row, index: number) {
+  if (rowKey === undefined) return index
+  return typeof rowKey === 'function' ? rowKey(row) : String(row[rowKey])
+}
+const isSelected = (row: Row, index: number) =>
+  model.value === undefined ? selected?.(row, index) : keyOf(row, index) === model.value
 const canPick = (row: Row) => (pickable ? !!pickable(row) : !!onPick || model.value !== undefined)
 function pick(row: Row, index: number) {
   if (!canPick(row)) return
@@ -50,7 +56,13 @@ function pick(row: Row, index: number) {
   <table>
     <thead v-if="head">
       <tr>
-        <th v-for="(c, i) in head" :key="i" :class="[c.class, { number: c.number }]" :style="{ width: c.width }" :colspan="c.span">
+        <th
+          v-for="(c, i) in head"
+          :key="i"
+          :class="[c.class, { number: c.number }]"
+          :style="{ width: c.width }"
+          :colspan="c.span"
+        >
           <span v-if="c.hidden" class="visually-hidden">{{ c.label }}</span>
           <template v-else>{{ c.label }}</template>
         </th>

@@ -16,7 +16,7 @@ export interface FormField {
  */
 defineProps<{ fields: T[]; gaps?: boolean; readonly?: boolean }>()
 const values = defineModel<Record<string, string>>({ required: true })
-const emit = defineEmits<{ typed: [name: string, value: string]; left: [name: string] }>()
+const emit = defineEmits<{ typed: [name: string, value: string]; leave: [name: string] }>()
 const { t } = useI18n()
 const id = useId()
 
@@ -37,10 +37,10 @@ function typed(name: string, value: string) {
           :name="f.name"
           :value="values[f.name]"
           :readonly
-          :placeholder="f.optional ? '' : t('form_field.gap')"
+          :placeholder="f.optional ? '' : t('form_field.empty')"
           :aria-invalid="gaps && !f.optional && !values[f.name]?.trim()"
           @input="typed(f.name, ($event.target as HTMLTextAreaElement).value)"
-          @blur="emit('left', f.name)"
+          @blur="emit('leave', f.name)"
         />
         <slot :field="f" />
       </div>

@@ -9,7 +9,12 @@ import { formatCount } from '../words/format'
 /** The places of a map or a tier diagram, as a table. */
 defineProps<{ places: Place[] }>()
 const { t } = useI18n()
-const columns = computed(() => [t('places.name'), t('places.line'), { label: t('places.load'), number: true }, { label: t('places.critical'), number: true }])
+const columns = computed(() => [
+  t('places.name'),
+  t('places.link'),
+  { label: t('places.alerts_last_hour'), number: true },
+  { label: t('places.critical'), number: true },
+])
 </script>
 
 <template>
@@ -17,7 +22,9 @@ const columns = computed(() => [t('places.name'), t('places.line'), { label: t('
     <td>
       <OptionalLink :to="p.to">{{ p.name }}</OptionalLink>
     </td>
-    <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">{{ p.linkProblem || t('line.well') }}</td>
+    <td :class="{ bad: p.state === 'offline', warn: p.state === 'behind' }">
+      {{ p.linkProblem || t('link_status.well') }}
+    </td>
     <td class="number">{{ formatCount(p.load) }}</td>
     <td class="number" :class="{ bad: p.critical }">{{ p.critical ?? '—' }}</td>
   </DataTable>

@@ -5,7 +5,9 @@ import Meter from './Meter.vue'
 import { formatCount } from '../words/format'
 
 /** A few numbers beside bars of their size. Each line links to the items that it counts. */
-const { lines } = defineProps<{ lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[] }>()
+const { lines } = defineProps<{
+  lines: { label: string; n: number; tone?: 'low' | 'medium' | 'high' | 'critical'; to?: RouteLocationRaw }[]
+}>()
 const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
 </script>
 
@@ -13,7 +15,7 @@ const part = (n: number) => n / Math.max(...lines.map((l) => l.n))
   <div class="ranks">
     <OptionalLink v-for="(l, i) in lines" :key="i" class="plain rank" :to="l.to">
       <span class="clip" :title="l.label">{{ l.label }}</span>
-      <Meter :part="part(l.n)" :tone="l.tone" />
+      <Meter :fraction="part(l.n)" :tone="l.tone" />
       <b class="number">{{ formatCount(l.n) }}</b>
     </OptionalLink>
   </div>

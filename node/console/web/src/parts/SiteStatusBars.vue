@@ -2,7 +2,10 @@
 import { useI18n } from 'vue-i18n'
 
 /** The status of the sites below: one bar for each site, in code order. */
-defineProps<{ sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]; tall?: boolean }>()
+defineProps<{
+  sites: { code: string; name: string; state: 'well' | 'behind' | 'offline' | 'none' }[]
+  tall?: boolean
+}>()
 const { t } = useI18n()
 </script>
 
@@ -15,7 +18,7 @@ const { t } = useI18n()
       sites
         .filter((s) => s.state !== 'well')
         .map((s) => s.name)
-        .join(', ') || t('word.well')
+        .join(', ') || t('word.all_normal')
     "
   >
     <i v-for="s in sites" :key="s.code" :class="s.state" :title="s.name" />

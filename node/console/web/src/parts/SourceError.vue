@@ -17,8 +17,10 @@ const parts = computed(() => {
 
 <template>
   <div class="mistake">
-    <pre class="mono"><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
-    <ErrorMessage :text="t('word.place', { line, column }) + text" />
+    <pre
+      class="mono"
+    ><span class="line">{{ line }}</span>{{ parts.before }}<u class="bad">{{ parts.word }}</u>{{ parts.after }}</pre>
+    <ErrorMessage :text="t('word.line_and_column', { line, column }) + text" />
   </div>
 </template>
 

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DataTable from './DataTable.vue'
-import RowList from './RowList.vue'
+import ImportRemarks from './ImportRemarks.vue'
 import type { Schemas } from '../api/client'
 import type { Mapping } from '../preview'
 
@@ -13,8 +13,12 @@ const { t, locale } = useI18n()
 
 const nameOf = (f: Schemas['TableField']) => (locale.value === 'zh' && f.zh) || f.name
 const corrections = computed(() => new Map(Object.entries(mapping.value))) // a heading may be "constructor"
-const columns = computed(() => table.columns.map((c) => ({ ...c, field: corrections.value.get(c.heading) ?? c.field ?? '' })))
-const missing = computed(() => table.fields.filter((f) => f.required && !columns.value.some((c) => c.field === f.name)).map(nameOf))
+const columns = computed(() =>
+  table.columns.map((c) => ({ ...c, field: corrections.value.get(c.heading) ?? c.field ?? '' })),
+)
+const missing = computed(() =>
+  table.fields.filter((f) => f.required && !columns.value.some((c) => c.field === f.name)).map(nameOf),
+)
 const ignored = computed(() => columns.value.filter((c) => !c.field).length)
 const format = computed(() => (table.format === 'xlsx' ? 'XLSX' : `CSV ${table.encoding ?? ''}`.trim()))
 
@@ -32,34 +36,49 @@ function choose(heading: string, e: Event) {
     <p class="inline">
       <b>{{ t('imports.mapping') }}</b>
       <span class="second">{{ t('imports.read', { format, n: table.rows }) }}</span>
-      <span v-if="ignored" class="warn">{{ t('imports.ignored', { n: ignored }) }}</span>
-      <button v-if="corrections.size" type="button" class="link" @click="mapping = {}">{{ t('imports.reset') }}</button>
+      <span v-if="ignored" class="warn">{{ t('imports.ignored_columns', { n: ignored }) }}</span>
+      <button v-if="corrections.size" type="button" class="link" @click="mapping = {}">
+        {{ t('imports.reset_mapping') }}
+      </button>
     </p>
     <div class="columns">
       <DataTable
         v-slot="{ row: c }"
-        :columns="[{ label: t('imports.heading'), width: '26%' }, t('imports.examples'), { label: t('imports.field'), width: '32%' }]"
+        :columns="[
+          { label: t('imports.heading'), width: '26%' },
+          t('imports.examples'),
+          { label: t('imports.field'), width: '32%' },
+        ]"
         :rows="columns"
       >
         <td>{{ c.heading }}</td>
         <td class="second">{{ c.examples?.join(' | ') }}</td>
         <td>
-          <select :value="c.field" :class="{ warn: !c.field }" :aria-label="t('imports.field_of', c)" @change="choose(c.heading, $event)">
+          <select
+            :value="c.field"
+            :class="{ warn: !c.field }"
+            :aria-label="t('imports.import_column_as', c)"
+            @change="choose(c.heading, $event)"
+          >
             <option value="">{{ t('imports.ignore') }}</option>
-            <option v-for="f in table.fields" :key="f.name" :value="f.name">{{ f.required ? t('imports.required', { name: nameOf(f) }) : nameOf(f) }}</option>
-            <option v-if="c.field && !table.fields.some((f) => f.name === c.field)" :value="c.field">{{ c.field }}</option>
+            <option v-for="f in table.fields" :key="f.name" :value="f.name">
+              {{ f.required ? t('imports.required', { name: nameOf(f) }) : nameOf(f) }}
+            </option>
+            <option v-if="c.field && !table.fields.some((f) => f.name === c.field)" :value="c.field">
+              {{ c.field }}
+            </option>
           </select>
         </td>
       </DataTable>
     </div>
     <p v-if="missing.length" class="bad">{{ t('imports.missing', { names: missing.join(t('word.comma')) }) }}</p>
-    <p v-for="s in sheets" :key="s.sheet" class="warn">{{ t(`imports.skip.${s.code}`, { sheet: s.sheet }) }}</p>
+    <p v-for="s in sheets" :key="s.sheet" class="warn">{{ t(`imports.skip_reason.${s.code}`, { sheet: s.sheet }) }}</p>
     <details v-if="rows.length">
       <summary class="second">{{ t('imports.skipped', { n: rows.filter((s) => s.code !== 'more').length }) }}</summary>
-      <RowList v-slot="{ row: s }" :rows :label="t('imports.skipped', { n: rows.length })">
-        {{ t(`imports.skip.${s.code}`) }}
+      <ImportRemarks v-slot="{ row: s }" :rows :label="t('imports.skipped', { n: rows.length })">
+        {{ t(`imports.skip_reason.${s.code}`) }}
         <span class="second">{{ s.text }}</span>
-      </RowList>
+      </ImportRemarks>
     </details>
   </section>
 </template>

@@ -10,15 +10,34 @@ import type { Place } from '../alert-stats'
 import { reconciliationOf, disconnectedSince, nameOf, siteOf, stateOf, isUnreachable, type TreeSite } from '../tree'
 import { formatTime, formatCount } from '../words/format'
 
-/** Three tiers around one site: its parent on top, and its children or zones below. The width of a line shows its load. */
+/**
+ * Draws three tiers around one site: its parent on top, and its children or zones (`places`) below. The width of a line
+ * shows the place's `load`, which is its number of alerts in the last hour.
+ * `pulses` animate the records that have just travelled along a line.
+ */
 const { site, places } = defineProps<{ site: TreeSite; places: Place[]; pulses?: Pulse[] }>()
 const { t } = useI18n()
+/** How many records the site has produced, how many were delivered upward, and how many are pending. */
 const reconciliation = computed(() => totalCounts(reconciliationOf(site)))
-const offlineSince = computed(() => (site.link === 'self' ? disconnectedSince.value : isUnreachable(site) ? site.since : undefined))
+/** The time since which the link between the site and its parent is down, if it is. */
+const offlineSince = computed(() => {
+  // The link "self" marks the site that serves this console.
+  if (site.link === 'self') return disconnectedSince.value
+  return isUnreachable(site) ? site.since : undefined
+})
+/** The state of the link to the parent: 'well', 'behind', 'offline', or 'none' if it is neither online nor offline. */
 const state = computed(() => stateOf(site))
 const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
+const deliveryNote = computed(() => {
+  if (offlineSince.value) return t('tier_diagram.unknown_since', { at: formatTime(offlineSince.value) })
+  return reconciliation.value.pending ? '' : t('tier_diagram.none_pending')
+})
 
+/**
+ * Returns the SVG curve from the place at index `i` up to the site. The drawing is 800 by 80 units. The places are
+ * spread along its bottom edge, and the site is at the top centre.
+ */
 function curve(i: number): string {
   const x = (800 * (i + 0.5)) / places.length
   return `M${x} 80C${x} 20 400 60 400 0`
@@ -30,10 +49,15 @@ function curve(i: number): string {
     <template v-if="site.parent">
       <div class="rung">
         <b class="region second">{{ nameOf(site.parent) }}</b>
-        <SiteIcon :nodes="siteOf(site.parent)?.nodes.length ?? 1" :class="{ far: offlineSince && site.link === 'self' }" />
+        <SiteIcon
+          :nodes="siteOf(site.parent)?.nodes.length ?? 1"
+          :class="{ far: offlineSince && site.link === 'self' }"
+        />
         <p>
-          {{ t('ladder.delivered', { n: formatCount(reconciliation.delivered) }) }}
-          <span class="note">{{ offlineSince ? t('ladder.last', { at: formatTime(offlineSince) }) : reconciliation.pending ? '' : t('ladder.all') }}</span>
+          {{ t('tier_diagram.delivered', { n: formatCount(reconciliation.delivered) }) }}
+          <span class="note">
+            {{ deliveryNote }}
+          </span>
         </p>
       </div>
       <div class="rung up" :class="offlineSince ? 'offline' : state">
@@ -41,8 +65,12 @@ function curve(i: number): string {
         <SiteIcon v-if="offlineSince" :nodes="1" state="offline" :size="26" />
         <span v-else />
         <p v-if="offlineSince || reconciliation.pending">
-          <b :class="{ warn: reconciliation.pending }">{{ t('line.behind', { n: formatCount(reconciliation.pending) }) }}</b>
-          <span v-if="offlineSince" class="note">{{ t(site.link === 'self' ? 'ladder.retries' : 'books.as_of') }}</span>
+          <b :class="{ warn: reconciliation.pending }">
+            {{ t('link_status.behind', { n: formatCount(reconciliation.pending) }) }}
+          </b>
+          <span v-if="offlineSince" class="note">
+            {{ t(site.link === 'self' ? 'tier_diagram.reconnecting' : 'reconciliation.as_of') }}
+          </span>
         </p>
       </div>
     </template>
@@ -50,8 +78,8 @@ function curve(i: number): string {
       <b class="region">{{ nameOf(site.site) }}</b>
       <SiteIcon :nodes="site.nodes.length" :state="state === 'none' ? undefined : state" :size="48" />
       <p>
-        {{ t('ladder.produced', { n: formatCount(reconciliation.produced) }) }}
-        <span v-if="leader" class="note">{{ t('ladder.nodes', { n: site.nodes.length, leader }) }}</span>
+        {{ t('tier_diagram.produced', { n: formatCount(reconciliation.produced) }) }}
+        <span v-if="leader" class="note">{{ t('tier_diagram.nodes', { n: site.nodes.length, leader }) }}</span>
       </p>
     </div>
     <template v-if="places.length">
@@ -70,7 +98,9 @@ function curve(i: number): string {
           <OptionalLink class="plain leaf" :to="p.to" :title="`${p.name} ${p.linkProblem}`">
             <PlaceMarker :state="p.state" :critical="p.critical" :size="13" />
             <span class="name clip" :class="{ bad: p.state === 'offline' }">{{ p.name }}</span>
-            <span v-if="places.length <= 12" class="note">{{ p.linkProblem || t('ladder.rate', { n: formatCount(p.load) }) }}</span>
+            <span v-if="places.length <= 12" class="note">
+              {{ p.linkProblem || t('tier_diagram.rate', { n: formatCount(p.load) }) }}
+            </span>
           </OptionalLink>
         </li>
       </ul>

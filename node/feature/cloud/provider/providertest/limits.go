@@ -8,7 +8,9 @@ import (
 	"strconv"
 )
 
-// callsPerSecond and pageMax are the documented limits, by action.
+// callsPerSecond and pageMax are the providers' documented limits, by API action. Other actions are limited to 20 calls
+// per second and 100 items per page. auditRegions lists the regions in which Tencent offers its audit action,
+// DescribeEvents.
 var (
 	callsPerSecond = map[string]int{"LookupEvents": 2, "DescribeEvents": 20}
 	pageMax        = map[string]int{
@@ -27,31 +29,32 @@ var (
 func (s *Server) Throttle(busy func(action string) bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.busy = busy
+	s.shouldThrottle = busy
 }
 
 // TooFast returns how many calls have exceeded a rate limit.
 func (s *Server) TooFast() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.tooFast
+	return s.callsOverRateLimit
 }
 
-// checkLimits returns the status and the error code for a call that exceeds a limit. Rates are measured by the signed
-// time, so that they also hold under a test's fake clock.
+// checkLimits returns the status and the error code for a call that exceeds a limit, or 0 and "" otherwise. It counts
+// calls by the timestamp in their signature, so that rate limits also work under a test's fake clock.
 func (s *Server) checkLimits(c call) (status int, code string) {
-	rateKey := fmt.Sprint(c.action, c.signed.Unix())
+	rateKey := fmt.Sprint(c.action, c.signedAt.Unix())
 	s.calls[rateKey]++
 	tooFast := s.calls[rateKey] > cmp.Or(callsPerSecond[c.action], 20)
 	if tooFast {
-		s.tooFast++
+		s.callsOverRateLimit++
 	}
+	// Alibaba rejects a nonce that was used before. The same map counts the uses of each nonce.
 	nonce := c.Header.Get("X-Acs-Signature-Nonce")
 	s.calls[nonce]++
 	switch {
 	case nonce != "" && s.calls[nonce] > 1:
 		return http.StatusBadRequest, "SignatureNonceUsed"
-	case tooFast || s.busy != nil && s.busy(c.action):
+	case tooFast || s.shouldThrottle != nil && s.shouldThrottle(c.action):
 		if s.Provider == "huawei" {
 			return http.StatusTooManyRequests, "APIGW.0308"
 		}
@@ -76,15 +79,15 @@ func (c call) pageSize() int {
 	return n
 }
 
-// fail writes an error in the provider's form.
+// fail writes an error response in the provider's format.
 func (s *Server) fail(w http.ResponseWriter, status int, code string) {
-	form := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
+	bodyFormat := `{"Response": {"Error": {"Code": %q, "Message": "refused"}}}`
 	if s.Provider != "tencent" { // Tencent always responds with 200
-		form = map[string]string{
+		bodyFormat = map[string]string{
 			"alibaba": `{"Code": %q, "Message": "refused"}`,
 			"huawei":  `{"error_code": %q, "error_msg": "refused"}`,
 		}[s.Provider]
 		w.WriteHeader(status)
 	}
-	_, _ = fmt.Fprintf(w, form, code)
+	_, _ = fmt.Fprintf(w, bodyFormat, code)
 }

@@ -21,7 +21,8 @@ import (
 	"fengsui/node/soc/notify/gateway"
 )
 
-// Limit is the rate limit of a robot: 20 messages a minute. Past it, DingTalk refuses all for ten minutes.
+// Limit simulates the rate limit of a robot, which is a group chat bot of WeCom or DingTalk. The limit is 20 messages a
+// minute. Once it is exceeded, DingTalk refuses all messages for ten minutes.
 type Limit struct {
 	Kind string
 
@@ -50,8 +51,17 @@ func (l *Limit) Admit() int {
 	return 130101
 }
 
-var mobile = regexp.MustCompile(`^1\d{10}$`)
+var mobileNumberPattern = regexp.MustCompile(`^1\d{10}$`)
 
+// masMAC returns the authentication code that a request to China Mobile's SMS gateway (MAS) must carry.
+func masMAC(fields map[string]string, secret string) string {
+	text := fields["ecName"] + fields["apId"] + secret + fields["mobiles"] + fields["content"] + fields["sign"] +
+		fields["addSerial"]
+	return fmt.Sprintf("%x", md5.Sum([]byte(text))) //nolint:gosec // MAS prescribes it
+}
+
+// serve starts an HTTP server that responds to each request with the result of answer, and sets s.Address to its URL
+// with path appended.
 func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []byte) string) *Server {
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // a short read shows up in the test
@@ -62,14 +72,14 @@ func (s *Server) serve(t testing.TB, path string, answer func(*http.Request, []b
 	return s
 }
 
-// Robot starts a WeCom or DingTalk robot. Its Requests have the text as Body, and the numbers that were actually
-// mentioned as Target.
+// Robot starts a fake WeCom or DingTalk robot. Each accepted message is sent to Server.Accepted as a Request. Its Body
+// is the text, and its Target lists the phone numbers that were successfully @-mentioned.
 func Robot(t testing.TB, kind string) *Server {
 	s := newServer(gateway.Gateway{Kind: kind})
 	limit := &Limit{Kind: kind}
 	secret := s.Secret
 	return s.serve(t, "/send?key=robotkey", func(r *http.Request, body []byte) string {
-		var m struct {
+		var message struct {
 			At   struct{ AtMobiles []string }
 			Text struct {
 				Content string
@@ -80,33 +90,40 @@ func Robot(t testing.TB, kind string) *Server {
 		mac := hmac.New(sha256.New, []byte(secret))
 		code := 0
 		mac.Write([]byte(q.Get("timestamp") + "\n" + secret))
-		at, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64) // on error it is 0, which is rejected as too old
+		// on error it is 0, which is rejected as too old
+		timestampMillis, _ := strconv.ParseInt(q.Get("timestamp"), 10, 64)
+		// DingTalk requires a recent timestamp, signed with the robot's secret.
+		outdated := time.Since(time.UnixMilli(timestampMillis)).Abs() > time.Hour
+		validSignature := q.Get("sign") == base64.StdEncoding.EncodeToString(mac.Sum(nil))
 		switch {
-		case json.Unmarshal(body, &m) != nil || m.Text.Content == "":
-			code = 40035
-		case kind == gateway.WeCom && len(m.Text.Content) > 2048:
-			code = 40058
-		case kind == gateway.DingTalk &&
-			(time.Since(time.UnixMilli(at)).Abs() > time.Hour ||
-				q.Get("sign") != base64.StdEncoding.EncodeToString(mac.Sum(nil))):
-			code = 310000
+		case json.Unmarshal(body, &message) != nil || message.Text.Content == "":
+			code = 40035 // invalid parameters
+		case kind == gateway.WeCom && len(message.Text.Content) > 2048:
+			code = 40058 // the text is too long
+		case kind == gateway.DingTalk && (outdated || !validSignature):
+			code = 310000 // the signature is outdated or invalid
 		default:
 			code = limit.Admit()
 		}
 		if kind == gateway.DingTalk {
-			m.Text.Mobiles = slices.DeleteFunc(m.At.AtMobiles, func(number string) bool {
-				return !strings.Contains(m.Text.Content, "@"+number)
+			// DingTalk lists the numbers to mention in At, and mentions only those that also appear in the text. Move
+			// these to WeCom's field, so that the code below serves both.
+			message.Text.Mobiles = slices.DeleteFunc(message.At.AtMobiles, func(number string) bool {
+				return !strings.Contains(message.Text.Content, "@"+number)
 			})
 		}
 		if code == 0 {
-			known := slices.DeleteFunc(m.Text.Mobiles, func(number string) bool { return !mobile.MatchString(number) })
-			s.Accepted <- Request{Target: strings.Join(known, ","), Body: m.Text.Content}
+			validNumbers := slices.DeleteFunc(message.Text.Mobiles, func(number string) bool {
+				return !mobileNumberPattern.MatchString(number)
+			})
+			s.Accepted <- Request{Target: strings.Join(validNumbers, ","), Body: message.Text.Content}
 		}
 		return fmt.Sprintf(`{"errcode":%d}`, code)
 	})
 }
 
-// MAS starts a gateway of China Mobile. A Request has the number as Target and the text as Body.
+// MAS starts a fake of China Mobile's MAS, an SMS gateway. Each accepted message is sent to Server.Accepted as a
+// Request, with the phone number as Target and the text as Body.
 func MAS(t testing.TB) *Server {
 	s := newServer(gateway.Gateway{
 		Kind:     gateway.SMS,
@@ -117,20 +134,20 @@ func MAS(t testing.TB) *Server {
 	})
 	account := s.Gateway
 	return s.serve(t, "/sms/norsubmit", func(_ *http.Request, body []byte) string {
-		var m map[string]string
+		var fields map[string]string
 		plain, err := base64.StdEncoding.DecodeString(string(body))
 		code := "success"
 		switch {
-		case err != nil || json.Unmarshal(plain, &m) != nil || !mobile.MatchString(m["mobiles"]):
+		case err != nil || json.Unmarshal(plain, &fields) != nil || !mobileNumberPattern.MatchString(fields["mobiles"]):
 			code = "InvalidMessage"
-		case m["ecName"] != account.Company || m["apId"] != account.User:
+		case fields["ecName"] != account.Company || fields["apId"] != account.User:
 			code = "InvalidUsrOrPwd"
-		case m["mac"] != fmt.Sprintf("%x", md5.Sum([]byte(m["ecName"]+m["apId"]+account.Secret+m["mobiles"]+m["content"]+m["sign"]+m["addSerial"]))): //nolint:gosec // as above
+		case fields["mac"] != masMAC(fields, account.Secret):
 			code = "IllegalMac"
-		case m["sign"] != account.Sign:
+		case fields["sign"] != account.Sign:
 			code = "IllegalSignId"
 		default:
-			s.Accepted <- Request{Target: m["mobiles"], Body: m["content"]}
+			s.Accepted <- Request{Target: fields["mobiles"], Body: fields["content"]}
 		}
 		return fmt.Sprintf(`{"msgGroup":"","rspcod":%q,"success":%t}`, code, code == "success")
 	})

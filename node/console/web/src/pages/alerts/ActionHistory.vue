@@ -1,35 +1,47 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { who } from './group'
-import Order from './Order.vue'
+import { formatPerson } from './group'
+import OrderStatus from './OrderStatus.vue'
 import type { Schemas } from '../../api/client'
 import { now } from '../../clock'
 import { hasRight } from '../../session'
 import { tierOf, tree } from '../../tree'
 import { formatTime } from '../../words/format'
 
-/** The actions taken on a group, at any tier, and who took them. */
-defineProps<{ acts: Schemas['TriageAct'][]; origin: string }>()
+/**
+ * The actions taken on an alert group at any site, and who took them. `origin` is the site that raised the alerts. An
+ * action's `order` is the order that it issued, such as a block.
+ */
+defineProps<{ actions: Schemas['TriageAct'][]; origin: string }>()
 defineEmits<{ undo: [act: string] }>()
 const { t, te } = useI18n()
-const undoable = (a: Schemas['TriageAct']) => hasRight('triage') && !a.undone && a.verb !== 'undo' && tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+function actionKeyOf(a: Schemas['TriageAct']) {
+  // A claim is `late` if a user at another site had claimed the group first.
+  if (a.late) return 'alerts.history.late'
+  return a.isolate ? 'alerts.history.isolate' : `alerts.history.${a.verb}`
+}
+/** An action that the console has no message for is shown by its raw verb. */
+function describeAction(a: Schemas['TriageAct']) {
+  if (!te(`alerts.history.${a.verb}`)) return a.verb
+  return t(actionKeyOf(a), { to: formatPerson(a.to), source: a.order?.source })
+}
+/** Tiers are numbered from the top, so a smaller number is a higher site. */
+const wasTakenAtThisTierOrBelow = (a: Schemas['TriageAct']) => tierOf(tree.root?.site ?? '') <= tierOf(a.by.site)
+const undoable = (a: Schemas['TriageAct']) =>
+  hasRight('triage') && !a.undone && a.verb !== 'undo' && wasTakenAtThisTierOrBelow(a)
 </script>
 
 <template>
   <ol class="course">
-    <li v-for="a in acts" :key="a.id">
+    <li v-for="a in actions" :key="a.id">
       <span class="second">{{ formatTime(a.at) }}</span>
       <div>
         <component :is="a.undone ? 's' : 'span'">
-          {{ who(a.by) }}
-          {{
-            te(`alerts.act.${a.verb}`)
-              ? t(`alerts.act.${a.late ? 'late' : a.isolate ? 'isolate' : a.verb}`, { to: who(a.to), source: a.order?.source })
-              : a.verb
-          }}
+          {{ formatPerson(a.by) }}
+          {{ describeAction(a) }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
-        <Order v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
+        <OrderStatus v-if="a.order && !a.undone && Date.parse(a.order.until) > now" :act="a" :origin />
       </div>
       <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>
     </li>

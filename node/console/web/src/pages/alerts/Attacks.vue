@@ -2,9 +2,9 @@
 import { ChevronDown, ChevronRight } from '@lucide/vue'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useFilter } from './filter'
-import { hasRoles, outcome, title, type Group } from './group'
-import Spread from './Spread.vue'
+import { useAlertFilter } from './filter'
+import { hasRoles, formatOutcome, groupTitle, type Group } from './group'
+import AttackGraph from './AttackGraph.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
@@ -16,99 +16,150 @@ import { entityOf } from '../../words/node'
 
 type Attack = Schemas['TriageAttack']
 
-/** The attacks in which at least one group matches the filter. Selecting an attack shows its steps in order and narrows the list below to it. */
+/**
+ * Lists the attacks that match the alert filter. An attack is a series of related alert groups, which are its `steps`.
+ * It matches if any of its groups does. Selecting an attack shows its steps in order, and narrows the alert list below
+ * this component to them.
+ *
+ * In an attack, `open` counts the unclaimed groups, and `raised` means that the attack is more severe than any one of
+ * its groups. `groups` counts all its groups, of which `steps` may hold only a part. The listing's `breaches` counts
+ * the attacks with signs of a breach.
+ */
 defineEmits<{ open: [id: string]; take: [Group[]]; incident: [Group[]] }>()
 const { t } = useI18n()
-const { filter, query } = useFilter()
+const { filter, query } = useAlertFilter()
 // Correlation costs more than listing, so it waits until the user stops typing.
-const words = ref(filter.q)
+const debouncedSearch = ref(filter.q)
 watch(
   () => filter.q,
   (q, _, cleanUp) => {
-    const timer = setTimeout(() => (words.value = q), 500)
+    const timer = setTimeout(() => (debouncedSearch.value = q), 500)
     cleanUp(() => clearTimeout(timer))
   },
 )
-// Choosing an attack narrows the list below, and not this one.
-const { data: all, error } = useLoad((o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })), {
-  every: 20_000,
-  watch: () => ({ ...filter, q: words.value, attack: '' }),
-})
-const unfolded = ref(!!filter.attack)
-const chosen = computed(() => all.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
-const ratio = ({ alerts, total, loose }: Schemas['TriageAttacks']) => (alerts / Math.max(total + loose, 1)).toFixed(1)
-const between = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
-const parties = (a: Attack) => between(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
-const stage = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
+// `filter.attack` narrows only the alert list, so it is left out of this query.
+const { data: listing, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/triage/attacks', { ...o, params: { query: { ...query(), attack: undefined } } })),
+  {
+    every: 20_000,
+    watch: () => ({ ...filter, q: debouncedSearch.value, attack: '' }),
+  },
+)
+const expanded = ref(!!filter.attack)
+/** `filter.attack` is the ID of a group, and selects the attack that contains that group. */
+const selectedAttack = computed(() => listing.value?.attacks.find((a) => a.steps.some((g) => g.id === filter.attack)))
+/**
+ * Formats the mean number of alerts in each item that a user must review. An item is one of the `total` attacks, or one
+ * of the `loose` groups, which belong to no attack.
+ */
+const alertsPerItem = ({ alerts, total, loose }: Schemas['TriageAttacks']) =>
+  (alerts / Math.max(total + loose, 1)).toFixed(1)
+const joinWithArrow = (...ends: (string | undefined)[]) => ends.filter(Boolean).join(' → ')
+const formatParties = (a: Attack) => joinWithArrow(formatNames(a.attackers ?? [], 1), formatNames(a.victims ?? [], 1))
+const stageLabel = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
 
-/** An incident is named after the first of its groups. */
-const gravestFirst = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
+/** Sorts the most severe step first, because an incident is named after the first of its groups. */
+const stepsBySeverity = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
 
-/** Merges consecutive equal steps, so that a scan of forty machines takes one line. */
-function moves(a: Attack) {
+// `hasRoles` is true if a group's attacker or victim is known. Otherwise the source and target of its packets are
+// shown. A group without a target address may be about another entity, such as an account.
+const attackerOf = (g: Group) => (hasRoles(g) ? g.attacker : g.source)
+function victimOf(g: Group) {
+  const address = hasRoles(g) ? g.victim : g.target
+  return address ?? (g.entity && entityOf(g.entity))
+}
+
+/** Merges consecutive steps with the same alert message, so that a scan of forty machines takes one line. */
+function mergeSteps(a: Attack) {
   const runs: Group[][] = []
   for (const g of a.steps) {
     if (runs.at(-1)?.[0]?.msg === g.msg) runs.at(-1)!.push(g)
     else runs.push([g])
   }
   return runs.map((run) => {
-    const each = (of: (g: Group) => string | undefined, most: number) => formatNames([...new Set(run.flatMap((g) => of(g) ?? []))], most)
-    const [from, to] = [
-      each((g) => (hasRoles(g) ? g.attacker : g.source), 1),
-      each((g) => (hasRoles(g) ? g.victim : g.target) ?? (g.entity && entityOf(g.entity)), 1),
-    ]
-    return { ...run[0]!, ends: between(from, to), sites: each((g) => nameOf(g.origin), 2), count: run.reduce((n, g) => n + g.count, 0) }
+    const listDistinct = (valueOf: (g: Group) => string | undefined, maxNames: number) =>
+      formatNames([...new Set(run.flatMap((g) => valueOf(g) ?? []))], maxNames)
+    const from = listDistinct(attackerOf, 1)
+    const to = listDistinct(victimOf, 1)
+    return {
+      ...run[0]!,
+      parties: joinWithArrow(from, to),
+      sites: listDistinct((g) => nameOf(g.origin), 2),
+      count: run.reduce((n, g) => n + g.count, 0),
+    }
   })
 }
 </script>
 
 <template>
   <section class="attacks" :aria-label="t('attacks.title')">
-    <button class="sum" :aria-expanded="unfolded" :disabled="!all?.total" @click="unfolded = !unfolded">
-      <component :is="unfolded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
-      <b>{{ t('attacks.title') }} {{ all && formatCount(all.total) }}</b>
-      <span v-if="all?.breaches" class="bad">{{ t('attacks.breaches', { n: formatCount(all.breaches) }) }}</span>
-      <span v-if="all?.alerts" class="second clip">
-        {{ t('attacks.ratio', { alerts: formatCount(all.alerts), loose: formatCount(all.loose), ratio: ratio(all) }) }}
+    <button class="sum" :aria-expanded="expanded" :disabled="!listing?.total" @click="expanded = !expanded">
+      <component :is="expanded ? ChevronDown : ChevronRight" class="icon" aria-hidden="true" />
+      <b>{{ t('attacks.title') }} {{ listing && formatCount(listing.total) }}</b>
+      <span v-if="listing?.breaches" class="bad">
+        {{ t('attacks.breaches', { n: formatCount(listing.breaches) }) }}
+      </span>
+      <span v-if="listing?.alerts" class="second clip">
+        {{
+          t('attacks.reduction_ratio', {
+            alerts: formatCount(listing.alerts),
+            loose: formatCount(listing.loose),
+            ratio: alertsPerItem(listing),
+          })
+        }}
       </span>
     </button>
-    <ErrorMessage :text="unfolded ? error : ''" />
-    <ul v-if="unfolded && all?.total">
-      <li v-for="a in chosen ? [chosen] : all.attacks" :key="a.id">
-        <button class="attack" :aria-expanded="a === chosen" @click="filter.attack = a === chosen ? '' : a.id">
-          <SeverityIcon :severity="a.level" word />
-          <span class="mono clip">{{ parties(a) }}</span>
-          <span class="way clip">{{ a.stages.map(stage).join(' › ') }}</span>
-          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ outcome(a) }}</span>
-          <span class="second">{{ t('attacks.size', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}</span>
+    <ErrorMessage :text="expanded ? error : ''" />
+    <ul v-if="expanded && listing?.total">
+      <li v-for="a in selectedAttack ? [selectedAttack] : listing.attacks" :key="a.id">
+        <button
+          class="attack"
+          :aria-expanded="a === selectedAttack"
+          @click="filter.attack = a === selectedAttack ? '' : a.id"
+        >
+          <SeverityIcon :severity="a.level" show-label />
+          <span class="mono clip">{{ formatParties(a) }}</span>
+          <span class="way clip">{{ a.stages.map(stageLabel).join(' › ') }}</span>
+          <span v-if="a.outcome === 'likely_succeeded'" class="bad">{{ formatOutcome(a) }}</span>
+          <span class="second">
+            {{ t('attacks.alert_counts', { n: formatCount(a.alerts), open: formatCount(a.open) }) }}
+          </span>
         </button>
-        <div v-if="a === chosen" class="story">
+        <div v-if="a === selectedAttack" class="story">
           <p class="about">
             <span class="second">{{ t('attacks.victims') }}</span>
             <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ victim }}</span>
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
-            <span class="way second">{{ a.raised ? t('attacks.raised', { n: a.stages.length }) : '' }}</span>
-            <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">{{ t('alerts.verb.take') }}</button>
-            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', gravestFirst(a))">{{ t('cases.from_alerts.incident') }}</button>
+            <span class="way second">{{ a.raised ? t('attacks.severity_raised', { n: a.stages.length }) : '' }}</span>
+            <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">
+              {{ t('alerts.action.take') }}
+            </button>
+            <button v-if="hasRight('cases')" class="button small" @click="$emit('incident', stepsBySeverity(a))">
+              {{ t('cases.from_alerts.incident') }}
+            </button>
             <button class="button small quiet" @click="filter.attack = ''">{{ t('attacks.all') }}</button>
           </p>
-          <Spread :attack="a" />
+          <AttackGraph :attack="a" />
           <ol>
-            <li v-for="g in moves(a)" :key="g.id">
+            <li v-for="g in mergeSteps(a)" :key="g.id">
               <button class="move" @click="$emit('open', g.id)">
                 <span class="mono second">{{ formatTime(g.first) }}</span>
-                <span class="clip">{{ stage(g.stage) }}</span>
-                <span class="clip">{{ title(g) }}</span>
-                <span class="mono second clip">{{ g.ends }}</span>
+                <span class="clip">{{ stageLabel(g.stage) }}</span>
+                <span class="clip">{{ groupTitle(g) }}</span>
+                <span class="mono second clip">{{ g.parties }}</span>
                 <span class="second clip">{{ g.sites }} ×{{ formatCount(g.count) }}</span>
               </button>
             </li>
           </ol>
-          <p v-if="a.groups > a.steps.length" class="note">{{ t('attacks.some_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}</p>
+          <p v-if="a.groups > a.steps.length" class="note">
+            {{ t('attacks.partial_steps', { n: a.steps.length, all: formatCount(a.groups) }) }}
+          </p>
         </div>
       </li>
-      <li v-if="!chosen && all.total > all.attacks.length" class="story note">{{ t('attacks.gravest', { n: all.attacks.length }) }}</li>
+      <li v-if="!selectedAttack && listing.total > listing.attacks.length" class="story note">
+        {{ t('attacks.most_severe_only', { n: listing.attacks.length }) }}
+      </li>
     </ul>
   </section>
 </template>

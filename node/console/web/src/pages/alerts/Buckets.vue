@@ -1,63 +1,77 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { outcome } from './group'
+import { formatOutcome } from './group'
 import type { Bucket } from './rows'
 import RuleTitle from './RuleTitle.vue'
 import SortHeading from './SortHeading.vue'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import { nameOf, tree } from '../../tree'
 import { formatTime, formatCount } from '../../words/format'
 
-/** The groups counted by rule, attacker, victim or asset. A click opens one bucket into its groups. */
+/**
+ * A table of buckets. A bucket combines the alert groups that share one rule, attacker, victim or asset, and its ID
+ * starts with that kind, as in "rule:". A click on a bucket lists its groups.
+ */
 defineProps<{ buckets: Bucket[]; total: number; narrow: boolean }>()
-defineEmits<{ more: []; scrolled: [boolean] }>()
+defineEmits<{ loadMore: []; scrolled: [boolean] }>()
 const { t } = useI18n()
-const view = useView()
+const layout = useListLayout()
 
-/** Describes the asset at a bucket's address, and its site. */
-function about({ id, site, value, newest: g }: Bucket) {
-  const asset = value && (id.startsWith('attacker:') ? g.attacker_asset : id.startsWith('victim:') && g.victim_asset)
+/** Returns the message key for the heading of the name column. */
+const nameHeadingKey = () => `alerts.column.${!layout.by || layout.by === 'rule' ? 'what' : layout.by}`
+
+/** Describes the asset at a bucket's address. The asset's site is named too if there is more than one site. */
+function describeAsset({ id, site, value, newest: newestGroup }: Bucket) {
+  let asset: string | undefined
+  if (value && id.startsWith('attacker:')) asset = newestGroup.attacker_asset
+  else if (value && id.startsWith('victim:')) asset = newestGroup.victim_asset
   return [asset, site && tree.root?.children?.length && nameOf(site)].filter(Boolean).join(' · ')
 }
 </script>
 
 <template>
-  <div class="buckets" :class="{ narrow }" @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)">
-    <div role="table" :aria-label="t(`alertlist.by.${view.by || 'title'}`)" :aria-rowcount="total + 1">
+  <div
+    class="buckets"
+    :class="{ narrow }"
+    @scroll.passive="$emit('scrolled', ($event.target as Element).scrollTop > 0)"
+  >
+    <div role="table" :aria-label="t(`alert_list.group_by.${layout.by || 'title'}`)" :aria-rowcount="total + 1">
       <div class="head note" role="row">
-        <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alertlist.column.level')" />
-        <SortHeading sort="name" :label="t(`alerts.column.${view.by === 'rule' ? 'what' : view.by || 'what'}`)" />
-        <SortHeading sort="groups" class="number" :label="t('alertlist.column.groups')" />
+        <SortHeading sort="level" :label="t(narrow ? 'alerts.column.level' : 'alert_list.column.level')" />
+        <SortHeading sort="name" :label="t(nameHeadingKey())" />
+        <SortHeading sort="groups" class="number" :label="t('alert_list.column.groups')" />
         <template v-if="!narrow">
           <SortHeading sort="open" class="number" :label="t('alerts.state.open')" />
           <SortHeading sort="count" class="number" :label="t('alerts.column.count')" />
-          <SortHeading sort="outcome" class="apart" :label="t('alertlist.column.outcome')" />
-          <SortHeading sort="time" :label="t('alertlist.column.last')" />
+          <SortHeading sort="outcome" class="apart" :label="t('alert_list.column.outcome')" />
+          <SortHeading sort="time" :label="t('alert_list.column.last')" />
         </template>
       </div>
-      <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="view.open(b.id)">
-        <span role="cell"><SeverityIcon :severity="b.level" :word="!narrow" /></span>
+      <div v-for="b in buckets" :key="b.id" class="bucket" role="row" @click="layout.open(b.id)">
+        <span role="cell"><SeverityIcon :severity="b.level" :show-label="!narrow" /></span>
         <span role="cell">
           <button class="name">
             <RuleTitle v-if="b.id.startsWith('rule:')" :group="b.newest" />
             <span v-else class="clip" :class="{ second: !b.value }">
-              {{ b.value || t(view.by === 'asset' ? 'alertlist.no_asset' : 'alerts.roles.unknown') }}
+              {{ b.value || t(layout.by === 'asset' ? 'alert_list.no_asset' : 'alerts.roles.unknown') }}
             </span>
-            <span v-if="about(b)" class="note clip">{{ about(b) }}</span>
+            <span v-if="describeAsset(b)" class="note clip">{{ describeAsset(b) }}</span>
           </button>
         </span>
         <span role="cell" class="number">{{ formatCount(b.groups) }}</span>
         <template v-if="!narrow">
           <span role="cell" class="number second">{{ formatCount(b.open) }}</span>
           <span role="cell" class="number second">{{ formatCount(b.alerts) }}</span>
-          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">{{ outcome(b) }}</span>
+          <span role="cell" class="note clip apart" :class="{ bad: b.outcome === 'likely_succeeded' }">
+            {{ formatOutcome(b) }}
+          </span>
           <span role="cell" class="second">{{ formatTime(b.newest.last) }}</span>
         </template>
       </div>
     </div>
-    <button v-if="buckets.length < total" class="link more" @click="$emit('more')">
-      {{ t('alertlist.more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
+    <button v-if="buckets.length < total" class="link more" @click="$emit('loadMore')">
+      {{ t('alert_list.load_more', { n: formatCount(buckets.length), all: formatCount(total) }) }}
     </button>
   </div>
 </template>

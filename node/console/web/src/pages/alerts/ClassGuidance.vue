@@ -16,7 +16,9 @@ const { data, error } = useLoad(
       : undefined,
   { watch: () => alert.id },
 )
-const references = computed(() => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [])
+const references = computed(
+  () => data.value?.references.map((r) => ({ ...r, url: /^https?:\/\//.test(r.url ?? '') ? r.url : undefined })) ?? [],
+)
 const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === 'cve' ? r.name : `${r.kind} ${r.name}`)
 </script>
 
@@ -31,11 +33,11 @@ const label = (r: Schemas['RuleReference']) => (r.kind === 'url' || r.kind === '
       <dt>{{ t('builtin.advice') }}</dt>
       <dd>
         {{ localized(data.advice) }}
-        <p class="note">{{ t('alertlist.by_class') }}</p>
+        <p class="note">{{ t('alert_list.generic_guidance') }}</p>
       </dd>
     </template>
     <template v-if="references.length">
-      <dt>{{ t('alertlist.references') }}</dt>
+      <dt>{{ t('alert_list.references') }}</dt>
       <dd>
         <p v-for="r in references" :key="r.kind + r.name" class="clip reference" :title="r.url">
           <a v-if="r.url" :href="r.url" target="_blank" rel="noopener noreferrer">{{ label(r) }}</a>

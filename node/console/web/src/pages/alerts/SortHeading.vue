@@ -1,17 +1,23 @@
 <script setup lang="ts">
 import { ArrowDown, ArrowUp } from '@lucide/vue'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 
 /** A column heading. A click sorts by the column, and another click reverses the order. */
 defineProps<{ sort: string; label: string }>()
-const view = useView()
+const view = useListLayout()
+const ariaSort = { asc: 'ascending', desc: 'descending' } as const
 </script>
 
 <template>
-  <span role="columnheader" :aria-sort="view.sort === sort ? (view.order === 'asc' ? 'ascending' : 'descending') : undefined">
+  <span role="columnheader" :aria-sort="view.sort === sort ? ariaSort[view.order] : undefined">
     <button v-if="view.sortable(sort)" :class="{ chosen: view.sort === sort }" @click="view.sortBy(sort)">
       <span class="clip">{{ label }}</span>
-      <component :is="view.order === 'asc' ? ArrowUp : ArrowDown" v-if="view.sort === sort" class="icon" aria-hidden="true" />
+      <component
+        :is="view.order === 'asc' ? ArrowUp : ArrowDown"
+        v-if="view.sort === sort"
+        class="icon"
+        aria-hidden="true"
+      />
     </button>
     <span v-else class="clip">{{ label }}</span>
   </span>

@@ -1,37 +1,41 @@
 import { computed, reactive } from 'vue'
 import type { Group } from './group'
-import { useList, useOneOf, useParam } from '../../address'
+import { useListParam, useEnumParam, useParam } from '../../url-state'
 import { serverTime } from '../../clock'
 
-export const spans = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
+/** The length of each relative time range, in hours. */
+export const timeRangeHours = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
 
-/** The filter of the list. It is stored in the URL, so all components of the page share it. */
-export function useFilter() {
+/**
+ * The filter of the alert list. It is stored in the URL, so all components of the page share it. `narrowed` is true if
+ * any criterion other than the scope and the time range is set.
+ */
+export function useAlertFilter() {
   const filter = reactive({
     scope: useParam('scope'),
-    span: useOneOf('span', ['24h', '1h', '7d', '30d', '180d']),
+    span: useEnumParam('span', ['24h', '1h', '7d', '30d', '180d']),
     from: useParam('from'),
     to: useParam('to'),
-    q: useParam('q'),
-    attack: useParam('attack'),
-    mine: useParam('mine'),
-    bucket: useParam('bucket'),
+    q: useParam('q'), // words to search for
+    attack: useParam('attack'), // the ID of a group; selects all groups of the same attack
+    mine: useParam('mine'), // only the groups that are assigned to the user
+    bucket: useParam('bucket'), // the ID of one row of the grouped list, such as one rule or attacker
     source: useParam('source'),
     target: useParam('target'),
-    system: useParam('system'),
+    system: useParam('system'), // a business system
     min_count: useParam('min_count'),
-    level: useList('severity'),
-    state: useList('state'),
-    kind: useList('kind'),
-    site: useList('site'),
-    zone: useList('zone'),
-    threat: useList('threat'),
-    cause: useList('cause'),
-    device: useList('device'),
-    watch: useList('watch'),
-    outcome: useList('outcome'),
+    level: useListParam('severity'),
+    state: useListParam('state'),
+    kind: useListParam('kind'), // alert categories
+    site: useListParam('site'),
+    zone: useListParam('zone'),
+    threat: useListParam('threat'),
+    cause: useListParam('cause'),
+    device: useListParam('device'),
+    watch: useListParam('watch'),
+    outcome: useListParam('outcome'),
   })
-  const open = {
+  const emptyCriteria = {
     q: '',
     attack: '',
     mine: '',
@@ -51,11 +55,12 @@ export function useFilter() {
     watch: [],
     outcome: [],
   }
-  const range = () => ({
-    scope: filter.scope || undefined,
-    from: filter.from || new Date((Date.parse(filter.to) || serverTime()) - spans[filter.span] * 3_600_000).toISOString(),
-    to: filter.to || undefined,
-  })
+  function startTime() {
+    if (filter.from) return filter.from
+    const endMs = Date.parse(filter.to) || serverTime()
+    return new Date(endMs - timeRangeHours[filter.span] * 3_600_000).toISOString()
+  }
+  const range = () => ({ scope: filter.scope || undefined, from: startTime(), to: filter.to || undefined })
   const query = () => ({
     ...range(),
     q: filter.q || undefined,
@@ -77,6 +82,8 @@ export function useFilter() {
     watch: filter.watch,
     outcome: filter.outcome as NonNullable<Group['outcome']>[],
   })
-  const narrowed = computed(() => (Object.keys(open) as (keyof typeof open)[]).some((name) => filter[name].length))
-  return { filter, range, query, narrowed, clear: () => Object.assign(filter, open) }
+  const narrowed = computed(() =>
+    (Object.keys(emptyCriteria) as (keyof typeof emptyCriteria)[]).some((name) => filter[name].length),
+  )
+  return { filter, range, query, narrowed, clear: () => Object.assign(filter, emptyCriteria) }
 }

@@ -1,168 +1,233 @@
 import { computed, onScopeDispose, reactive, ref, shallowReactive, shallowRef, watch, type Ref } from 'vue'
-import { useFilter } from './filter'
+import { useAlertFilter } from './filter'
 import type { Group } from './group'
-import { useView } from './view'
+import { useListLayout } from './list-layout'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { subscribeToAlerts } from '../../live'
 import { useAction, useLoad } from '../../load'
 import { session } from '../../session'
 
+/** A row of the list while it is grouped by rule, attacker, victim or asset. It summarizes several alert groups. */
 export type Bucket = Schemas['TriageBucket']
-export type Folding = ReturnType<typeof useLoaded>['folding']
+export type Folding = ReturnType<typeof useLoadedPages>['folding']
 type Page = Pick<Schemas['TriageListing'], 'groups' | 'folded' | 'buckets'>
 
-const firstPage = 200
-const largestPage = 5000
-const every = 3000 // milliseconds until colleagues' decisions show; new alerts do not wait for this poll
+const firstPageSize = 200
+const maxPageSize = 5000
+/** The poll shows the decisions of other users. New alerts trigger a refresh of their own. */
+const pollIntervalMs = 3000
 
 const groupsOf = (page: Page) => page.groups.flatMap((g) => [g, ...(page.folded?.[g.id] ?? [])])
 
-/** The loaded pages. The groups of one request are folded under the first of them, the lead, and are rows only while the lead is unfolded. */
-export function useLoaded() {
+/**
+ * Holds the loaded pages of the alert list. Several alert groups can come from the same captured request. The first of
+ * them is the lead, and the others are folded under it. Folded groups are rows only while their lead is unfolded.
+ */
+export function useLoadedPages() {
   const topLevelIds = shallowRef<string[]>([])
   const buckets = shallowRef<Bucket[]>([])
   const unfolded = shallowReactive(new Set<string>())
-  // These maps are not reactive, because they may hold 100 000 entries. Every reader must also read `changes`.
-  const [groups, behind, leadIds] = [new Map<string, Group>(), new Map<string, string[]>(), new Map<string, string>()]
-  const changes = ref(0)
+  // These maps are not reactive, because they may hold 100 000 entries. `revision` counts their changes instead.
+  const groups = new Map<string, Group>()
+  const foldedIdsByLead = new Map<string, string[]>()
+  const leadIdByFoldedId = new Map<string, string>()
+  const revision = ref(0)
+  /** Reports whether a page was ever loaded. It reads `revision`, so Vue reruns its callers when the maps change. */
+  const trackMaps = () => revision.value > 0
 
-  const groupOf = (id: string) => (changes.value ? groups.get(id) : undefined)
-  const ids = computed(() => (unfolded.size ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(behind.get(id) ?? [])] : id)) : topLevelIds.value))
-  const places = computed(() => new Map(ids.value.map((id, i) => [id, i])))
-  const rows = computed(() => (changes.value ? ids.value.map((id) => groups.get(id)!) : []))
-  const others = (id: string) => (changes.value ? (behind.get(id) ?? []) : []).map((other) => groups.get(other)!)
-  const leadOf = (id: string) => leadIds.get(id) ?? id
+  const groupOf = (id: string) => (trackMaps() ? groups.get(id) : undefined)
+  const ids = computed(() =>
+    unfolded.size
+      ? topLevelIds.value.flatMap((id) => (unfolded.has(id) ? [id, ...(foldedIdsByLead.get(id) ?? [])] : id))
+      : topLevelIds.value,
+  )
+  const indexById = computed(() => new Map(ids.value.map((id, i) => [id, i])))
+  const rows = computed(() => (trackMaps() ? ids.value.map((id) => groups.get(id)!) : []))
+  function foldedUnder(leadId: string) {
+    if (!trackMaps()) return []
+    const foldedIds = foldedIdsByLead.get(leadId) ?? []
+    return foldedIds.map((id) => groups.get(id)!)
+  }
+  const leadOf = (id: string) => leadIdByFoldedId.get(id) ?? id
+
+  /**
+   * Stores the groups of one request, and returns the ID of their lead. Groups that an earlier page contained are
+   * skipped, so the lead is the first new group. It returns undefined if no group is new.
+   */
+  function storeFold(requestGroups: Group[]) {
+    const [lead, ...folded] = requestGroups.filter((g) => !groups.has(g.id))
+    if (!lead) return undefined
+    for (const g of [lead, ...folded]) groups.set(g.id, g)
+    const foldedIds = folded.map((g) => g.id)
+    for (const id of foldedIds) leadIdByFoldedId.set(id, lead.id)
+    if (foldedIds.length) foldedIdsByLead.set(lead.id, foldedIds)
+    return lead.id
+  }
 
   return {
     rows,
     buckets,
     groupOf,
-    indexOf: (id: string) => places.value.get(id) ?? -1,
+    indexOf: (id: string) => indexById.value.get(id) ?? -1,
     /** How many rows unfolding has added. */
     added: computed(() => ids.value.length - topLevelIds.value.length),
     clear() {
-      for (const map of [groups, behind, leadIds]) map.clear()
+      for (const map of [groups, foldedIdsByLead, leadIdByFoldedId]) map.clear()
       topLevelIds.value = []
       buckets.value = []
     },
     append(page: Page) {
-      const fresh = page.groups.flatMap((g) => {
-        const [lead, ...rest] = [g, ...(page.folded?.[g.id] ?? [])].filter((one) => !groups.has(one.id))
-        if (!lead) return []
-        for (const one of [lead, ...rest]) groups.set(one.id, one)
-        for (const one of rest) leadIds.set(one.id, lead.id)
-        if (rest.length)
-          behind.set(
-            lead.id,
-            rest.map((one) => one.id),
-          )
-        return lead.id
-      })
-      const known = new Set(buckets.value.map((b) => b.id))
-      topLevelIds.value = topLevelIds.value.concat(fresh)
-      buckets.value = buckets.value.concat(page.buckets?.filter((b) => !known.has(b.id)) ?? [])
-      changes.value++
+      const newLeadIds = page.groups.flatMap((g) => storeFold([g, ...(page.folded?.[g.id] ?? [])]) ?? [])
+      const knownBucketIds = new Set(buckets.value.map((b) => b.id))
+      topLevelIds.value = topLevelIds.value.concat(newLeadIds)
+      buckets.value = buckets.value.concat(page.buckets?.filter((b) => !knownBucketIds.has(b.id)) ?? [])
+      revision.value++
     },
     update(current: Group[]) {
       for (const g of current) if (groups.has(g.id)) groups.set(g.id, g)
-      changes.value++
+      revision.value++
     },
     folding: reactive({
       unfolded,
-      others,
+      foldedUnder,
       leadOf,
-      inner: (id: string) => leadIds.has(id),
-      toggle: (id: string) => void (unfolded.delete(id) || (behind.has(id) && unfolded.add(id))),
-      reveal: (id: string) => void (leadIds.has(id) && unfolded.add(leadOf(id))),
+      /** Reports whether a group is folded under a lead. */
+      isNested: (id: string) => leadIdByFoldedId.has(id),
+      toggle(id: string) {
+        if (unfolded.has(id)) unfolded.delete(id)
+        else if (foldedIdsByLead.has(id)) unfolded.add(id)
+      },
+      reveal(id: string) {
+        if (leadIdByFoldedId.has(id)) unfolded.add(leadOf(id))
+      },
       /** Returns the groups that an action on some rows affects: a lead includes all groups folded under it. */
-      whole: (list: Group[]) => [...new Map(list.flatMap((g) => [g, ...others(g.id)]).map((g) => [g.id, g])).values()],
+      withFoldedGroups(list: Group[]) {
+        const withDuplicates = list.flatMap((g) => [g, ...foldedUnder(g.id)])
+        return [...new Map(withDuplicates.map((g) => [g.id, g])).values()]
+      },
     }),
   }
 }
 
-/** The rows or buckets of the list. While `still` is true, no row moves: visible groups are updated in place, and new ones are only counted. */
-export function useRows(still: Ref<boolean>, inSight: () => string[]) {
-  const { filter, range, query } = useFilter()
-  const view = useView()
-  const loaded = useLoaded()
+/**
+ * Loads the rows or buckets of the alert list. While `frozen` is true, no row moves: visible groups are updated in
+ * place, and new ones are only counted.
+ */
+export function useAlertRows(frozen: Ref<boolean>, visibleIds: () => string[]) {
+  const { filter, range, query } = useAlertFilter()
+  const layout = useListLayout()
+  const loaded = useLoadedPages()
   const { rows, buckets } = loaded
-  const next = ref<string>()
-  const shownFor = ref('')
-  const wanted = () => JSON.stringify([filter, view.query()])
-  let restUntil = 0
+  const nextPageCursor = ref<string>()
+  // The filter and layout, as JSON, for which the shown rows were loaded.
+  const shownQueryKey = ref('')
+  const currentQueryKey = () => JSON.stringify([filter, layout.query()])
+  // New alerts do not trigger a refresh before this time.
+  let noRefreshUntil = 0
 
-  const head = useLoad(
+  const firstPageRequest = useLoad(
     async (o) => {
-      const [askedFor, began] = [wanted(), Date.now()]
-      restUntil = Infinity
+      const [queryKey, began] = [currentQueryKey(), Date.now()]
+      noRefreshUntil = Infinity
       try {
         return {
-          ...(await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...query(), ...view.query(), limit: firstPage } } }))),
-          askedFor,
+          ...(await unwrap(
+            client.GET('/api/v1/triage/groups', {
+              ...o,
+              params: { query: { ...query(), ...layout.query(), limit: firstPageSize } },
+            }),
+          )),
+          queryKey,
         }
       } finally {
-        restUntil = Date.now() + 4 * (Date.now() - began) // in an alert flood, a page keeps the node busy for at most a fifth of the time
+        // Pause four times as long as the request took. In an alert flood, this list then keeps the node busy for at
+        // most a fifth of the time.
+        noRefreshUntil = Date.now() + 4 * (Date.now() - began)
       }
     },
-    { every, watch: wanted },
+    { every: pollIntervalMs, watch: currentQueryKey },
   )
-  const sight = useLoad(
+  /** Polls the groups on screen while the list is frozen, so that their state stays current. */
+  const visibleRowsRequest = useLoad(
     async (o) => {
-      const id = still.value ? inSight().slice(0, 100) : []
-      return id.length ? (await unwrap(client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id } } }))).groups : []
+      const ids = frozen.value ? visibleIds().slice(0, 100) : []
+      if (!ids.length) return []
+      const listing = await unwrap(
+        client.GET('/api/v1/triage/groups', { ...o, params: { query: { ...range(), id: ids } } }),
+      )
+      return listing.groups
     },
-    { every },
+    { every: pollIntervalMs },
   )
 
   function showNewest() {
-    if (!head.data.value) return
+    if (!firstPageRequest.data.value) return
     loaded.clear()
-    loaded.append(head.data.value)
-    next.value = head.data.value.next
-    shownFor.value = head.data.value.askedFor
+    loaded.append(firstPageRequest.data.value)
+    nextPageCursor.value = firstPageRequest.data.value.next
+    shownQueryKey.value = firstPageRequest.data.value.queryKey
   }
-  const empty = () => !rows.value.length && !buckets.value.length
-  watch([head.data, still], ([listing]) => (!still.value || empty() || listing?.askedFor !== shownFor.value) && showNewest())
-  watch(sight.data, (groups = []) => groups.length && loaded.update(groups))
+  const isEmpty = () => !rows.value.length && !buckets.value.length
+  watch([firstPageRequest.data, frozen], ([listing]) => {
+    const queryChanged = listing?.queryKey !== shownQueryKey.value
+    if (!frozen.value || isEmpty() || queryChanged) showNewest()
+  })
+  watch(visibleRowsRequest.data, (groups = []) => groups.length && loaded.update(groups))
 
-  const older = useAction()
-  async function more() {
-    const [after, askedFor] = [next.value, wanted()]
-    if (!after || askedFor !== shownFor.value) return
-    await older.run(async () => {
-      const limit = Math.min(Math.max(2 * rows.value.length, firstPage), largestPage)
-      const page = await unwrap(client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...view.query(), after, limit } } }))
-      if (after !== next.value || askedFor !== shownFor.value) return // the list was reloaded meanwhile
+  const nextPageAction = useAction()
+  async function loadNextPage() {
+    const [after, queryKey] = [nextPageCursor.value, currentQueryKey()]
+    if (!after || queryKey !== shownQueryKey.value) return
+    await nextPageAction.run(async () => {
+      // Pages grow with the list, so that a long scroll needs few requests.
+      const limit = Math.min(Math.max(2 * rows.value.length, firstPageSize), maxPageSize)
+      const page = await unwrap(
+        client.GET('/api/v1/triage/groups', { params: { query: { ...query(), ...layout.query(), after, limit } } }),
+      )
+      if (after !== nextPageCursor.value || queryKey !== shownQueryKey.value) return // the list was reloaded meanwhile
       loaded.append(page)
-      next.value = page.next
+      nextPageCursor.value = page.next
     })
   }
 
   let timer = 0
-  function arrived() {
+  function refreshAfterNewAlerts() {
     clearTimeout(timer)
-    if (Date.now() < restUntil) timer = window.setTimeout(arrived, 100)
-    else if (!session.locked) void head.refresh()
+    if (Date.now() < noRefreshUntil) timer = window.setTimeout(refreshAfterNewAlerts, 100)
+    else if (!session.locked) void firstPageRequest.refresh()
   }
-  onScopeDispose(subscribeToAlerts(arrived))
+  onScopeDispose(subscribeToAlerts(refreshAfterNewAlerts))
   onScopeDispose(() => clearTimeout(timer))
 
   return {
     ...loaded,
-    shownFor,
-    listing: head.data,
-    total: computed(() => (head.data.value?.rows ?? head.data.value?.total ?? 0) + loaded.added.value),
-    busy: head.busy,
-    error: computed(() => head.error.value || older.error.value),
+    /** A key that changes when the shown rows belong to another filter or layout. */
+    shownFor: shownQueryKey,
+    /** The latest response for the first page. It may be newer than the shown rows. */
+    listing: firstPageRequest.data,
+    /**
+     * The number of rows in all pages. The node sends `rows` when it folds or buckets groups, and `total` counts
+     * groups.
+     */
+    total: computed(
+      () => (firstPageRequest.data.value?.rows ?? firstPageRequest.data.value?.total ?? 0) + loaded.added.value,
+    ),
+    busy: firstPageRequest.busy,
+    error: computed(() => firstPageRequest.error.value || nextPageAction.error.value),
+    /** The number of new groups that are not shown yet. */
     waiting: computed(() => {
-      if (!head.data.value) return 0
-      const newestFirst = view.sort === 'time' && view.order === 'desc'
-      const oldest = next.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
-      const n = groupsOf(head.data.value).filter((g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldest).length
-      return n >= firstPage ? `${firstPage}+` : n
+      if (!firstPageRequest.data.value) return 0
+      const newestFirst = layout.sort === 'time' && layout.order === 'desc'
+      // A group that is older than the last loaded row is not new: it belongs to a later page.
+      const oldestShownTime =
+        nextPageCursor.value && newestFirst ? Date.parse(rows.value.at(-1)?.last ?? '') : -Infinity
+      const newCount = groupsOf(firstPageRequest.data.value).filter(
+        (g) => !loaded.groupOf(g.id) && Date.parse(g.last) > oldestShownTime,
+      ).length
+      return newCount >= firstPageSize ? `${firstPageSize}+` : newCount
     }),
-    more,
+    more: loadNextPage,
     showNewest,
-    refresh: () => Promise.all([head.refresh(), sight.refresh()]),
+    refresh: () => Promise.all([firstPageRequest.refresh(), visibleRowsRequest.refresh()]),
   }
 }

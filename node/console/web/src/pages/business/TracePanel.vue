@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { since, type TraceQuery } from './trace-query'
+import { startOfLastDays, type TraceQuery } from './trace-query'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { download, useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
@@ -13,52 +13,86 @@ import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { toBeijingTime, formatTime, formatCount } from '../../words/format'
 
-/** A trace: the sessions with their users and machines, the facts that could not be determined, and access to its evidence package. */
+/**
+ * Shows the trace of a data leak in a business system: the sessions involved, with their users and machines. It can
+ * export an evidence package.
+ *
+ * `gaps` are the facts that could not be determined. `acts` counts operations, and `rows` counts the data rows read.
+ * `program` marks a session of a program rather than a person. An `inferred` session or step is linked to the
+ * trace only by its time and row count. Of a machine, `leased` is the time of its DHCP lease, and `agent` is its HTTP
+ * user agent.
+ */
 const { traceQuery, days } = defineProps<{ traceQuery: TraceQuery; days: number }>()
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const body = () => ({ ...traceQuery, since: since(days) })
-const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), { watch: () => days })
-
-const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
-const verdict = computed(() => {
-  const [s, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
-  if (!s) return t('business.trace.nobody')
-  if (others.length) return t('business.trace.several', { n: others.length + 1 })
-  const where = s.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
-  return t(s.inferred ? 'business.trace.likely' : 'business.trace.one', { who: s.account, where, rows: formatCount(s.rows) })
+const body = () => ({ ...traceQuery, since: startOfLastDays(days) })
+const { data, error, busy } = useLoad((o) => unwrap(client.POST('/api/v1/business/trace', { ...o, body: body() })), {
+  watch: () => days,
 })
-const lineOf = (x: Schemas['LeakStep']) => ({
+
+const joinParts = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(' · ')
+/** Names the person behind the leak if exactly one session of a person's account was found. */
+const headline = computed(() => {
+  const [session, ...others] = data.value?.sessions.filter((s) => s.account && !s.program) ?? []
+  if (!session) return t('business.trace.nobody')
+  if (others.length) return t('business.trace.several_sessions', { n: others.length + 1 })
+  const where = session.machines.map((m) => m.host || m.asset || m.address).join(', ') || '?'
+  return t(session.inferred ? 'business.trace.likely_person' : 'business.trace.one_person', {
+    who: session.account,
+    where,
+    rows: formatCount(session.rows),
+  })
+})
+/**
+ * `asked` marks a step that the trace started from. Such a step is highlighted, unless the trace is of a whole account
+ * or address.
+ */
+const isHighlighted = (step: Schemas['LeakStep']) => step.asked && !traceQuery.account && !traceQuery.address
+/** Links to the step's event on the search page, within a minute of its time. */
+const searchLinkOf = (step: Schemas['LeakStep']) => ({
   path: '/search',
-  query: { in: x.store, q: `event.id:=${x.event}`, from: new Date(Date.parse(x.at) - 60_000).toJSON(), to: new Date(Date.parse(x.at) + 60_000).toJSON() },
+  query: {
+    in: step.store,
+    q: `event.id:=${step.event}`,
+    from: new Date(Date.parse(step.at) - 60_000).toJSON(),
+    to: new Date(Date.parse(step.at) + 60_000).toJSON(),
+  },
 })
 
-const sealing = ref(false)
-const wish = reactive({ why: '', clear: false })
+const confirmingExport = ref(false)
+/** The reason for the export, and whether the package holds unmasked data (`clear`). */
+const exportOptions = reactive({ why: '', clear: false })
 const { run, error: actionError } = useAction()
-async function seal() {
+async function exportEvidence() {
   const name = `evidence-${data.value?.system}.zip`
-  download(name, (await unwrap(client.POST('/api/v1/business/evidence', { body: { ...body(), ...wish }, parseAs: 'blob' }))) as Blob)
+  const archive = await unwrap(
+    client.POST('/api/v1/business/evidence', { body: { ...body(), ...exportOptions }, parseAs: 'blob' }),
+  )
+  download(name, archive as Blob)
   toast(t('business.evidence.done', { name }))
-  sealing.value = false
+  confirmingExport.value = false
 }
 </script>
 
 <template>
   <ContentSection>
     <p class="spread second">
-      {{ joined(t('business.trace.title'), data?.title) }}
+      {{ joinParts(t('business.trace.title'), data?.title) }}
       <CloseButton @click="$emit('close')" />
     </p>
-    <Progress v-if="busy" :title="t('business.trace.busy')" @cancel="$emit('close')" />
+    <Progress v-if="busy" :title="t('business.trace.searching')" @cancel="$emit('close')" />
     <ErrorMessage :text="error" />
     <template v-if="data">
-      <h2 class="title">{{ verdict }}</h2>
-      <p v-if="data.events" class="second">{{ t('business.trace.rests', { n: formatCount(data.events) }) }}</p>
+      <h2 class="title">{{ headline }}</h2>
+      <p v-if="data.events" class="second">{{ t('business.trace.basis', { n: formatCount(data.events) }) }}</p>
       <p v-for="gap in data.gaps" :key="gap" class="warn">{{ t(`business.gap.${gap}`) }}</p>
       <p class="inline">
-        <button v-if="data.events && hasRight('triage')" class="button main" @click="sealing = true">{{ t('business.evidence.verb') }}…</button>
-        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">{{ t('business.trace.alert') }}</RouterLink>
+        <button v-if="data.events && hasRight('triage')" class="button main" @click="confirmingExport = true">
+          {{ t('business.evidence.confirm') }}…
+        </button>
+        <RouterLink v-if="traceQuery.alert" class="button" :to="`/alerts/${traceQuery.alert}`">
+          {{ t('business.trace.view_alert') }}
+        </RouterLink>
       </p>
     </template>
   </ContentSection>
@@ -66,56 +100,73 @@ async function seal() {
     <ol class="chain">
       <li>
         <span class="second">{{ t('business.session') }}</span>
-        <b>{{ s.id || t('business.trace.no_id') }}</b>
+        <b>{{ s.id || t('business.trace.no_session_id') }}</b>
         <span class="note">
-          {{ joined(`${formatTime(s.from)} – ${formatTime(s.to)}`, t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) })) }}
+          {{
+            joinParts(
+              `${formatTime(s.from)} – ${formatTime(s.to)}`,
+              t('business.trace.amount', { acts: formatCount(s.acts), rows: formatCount(s.rows) }),
+            )
+          }}
         </span>
         <span v-if="s.inferred" class="note warn">{{ t('business.trace.inferred') }}</span>
       </li>
       <li>
         <span class="second">{{ t(s.program ? 'business.program' : 'business.person') }}</span>
-        <b>{{ joined(s.person, s.account) || t('business.unnamed') }}</b>
-        <span class="note">{{ joined(s.unit, s.role) }}</span>
+        <b>{{ joinParts(s.person, s.account) || t('business.unnamed') }}</b>
+        <span class="note">{{ joinParts(s.unit, s.role) }}</span>
       </li>
       <li v-for="m in s.machines" :key="m.address">
         <span class="second">{{ t('business.machine') }}</span>
-        <b>{{ joined(m.host, m.address) }}</b>
-        <span class="note">{{ joined(m.mac, m.leased && t('business.trace.leased', { at: formatTime(m.leased) })) }}</span>
-        <span class="note">{{ joined(m.asset, m.place) }}</span>
+        <b>{{ joinParts(m.host, m.address) }}</b>
+        <span class="note">
+          {{ joinParts(m.mac, m.leased && t('business.trace.dhcp_lease', { at: formatTime(m.leased) })) }}
+        </span>
+        <span class="note">{{ joinParts(m.asset, m.place) }}</span>
         <span class="note">{{ m.agent }}</span>
       </li>
     </ol>
-    <h3 class="region">{{ t('business.trace.course') }}</h3>
+    <h3 class="region">{{ t('business.trace.timeline') }}</h3>
     <ol>
-      <li v-for="(x, k) in s.steps" :key="k" class="step" :class="{ asked: x.asked && !traceQuery.account && !traceQuery.address }">
-        <RouterLink :to="lineOf(x)">{{ toBeijingTime(x.at).slice(11, 19) }}</RouterLink>
+      <li v-for="(step, k) in s.steps" :key="k" class="step" :class="{ asked: isHighlighted(step) }">
+        <RouterLink :to="searchLinkOf(step)">{{ toBeijingTime(step.at).slice(11, 19) }}</RouterLink>
         <span>
-          {{ t(`business.verb.${x.verb}`) }} {{ x.resource }}
-          <span v-if="x.acts > 1" class="second">×{{ formatCount(x.acts) }}</span>
-          <span v-if="x.table || x.refused" class="tag">
-            {{ joined(x.table && t('business.table'), x.inferred && t('business.trace.guess'), x.refused && t('business.trace.refused')) }}
+          {{ t(`business.operation.${step.verb}`) }} {{ step.resource }}
+          <span v-if="step.acts > 1" class="second">×{{ formatCount(step.acts) }}</span>
+          <span v-if="step.table || step.refused" class="tag">
+            {{
+              joinParts(
+                step.table && t('business.table'),
+                step.inferred && t('business.trace.inferred_tag'),
+                step.refused && t('business.trace.refused'),
+              )
+            }}
           </span>
         </span>
-        <span v-if="x.rows">{{ t('business.trace.rows', { n: formatCount(x.rows) }) }}</span>
+        <span v-if="step.rows">{{ t('business.trace.rows', { n: formatCount(step.rows) }) }}</span>
       </li>
     </ol>
   </ContentSection>
   <ConfirmDialog
-    v-if="sealing"
+    v-if="confirmingExport"
     :title="t('business.evidence.title')"
-    :then="[t('business.evidence.holds', { n: formatCount(data?.events) }), t('business.evidence.audit'), t('business.evidence.verify')]"
-    :verb="t('business.evidence.verb')"
+    :consequences="[
+      t('business.evidence.contents', { n: formatCount(data?.events) }),
+      t('business.evidence.audit'),
+      t('business.evidence.verify'),
+    ]"
+    :confirm-label="t('business.evidence.confirm')"
     :error="actionError"
-    @yes="run(seal)"
-    @no="sealing = false"
+    @confirmed="run(exportEvidence)"
+    @cancel="confirmingExport = false"
   >
     <label class="labelled">
-      {{ t('business.evidence.why') }}
-      <input v-model.trim="wish.why" required maxlength="150" />
+      {{ t('business.evidence.reason') }}
+      <input v-model.trim="exportOptions.why" required maxlength="150" />
     </label>
     <label v-if="hasRight('raw')" class="inline">
-      <input v-model="wish.clear" type="checkbox" />
-      {{ t('business.evidence.clear') }}
+      <input v-model="exportOptions.clear" type="checkbox" />
+      {{ t('business.evidence.unmasked') }}
     </label>
   </ConfirmDialog>
 </template>

@@ -2,46 +2,63 @@
 import { FileCheck, FilePen } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { fieldNames, formAddress, type View } from './case-details'
-import { heading, joinParts, terms } from '../../cases'
+import { formatFieldNames, formLink, type CaseView } from './case-details'
+import { formatTermHeading, joinParts, formatTerms } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
 import { formatNames } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** The documents of a case: drafts, and those that were sent. */
-const { view } = defineProps<{ view: View }>()
+/**
+ * Lists the documents of a case: those that were sent (`view.reports`), and the drafts (`view.forms`) of the others. A
+ * draft is `begun` once a user has written in it.
+ */
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
-const drafts = computed(() => (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)))
+const drafts = computed(() =>
+  (view.closed ? [] : (view.forms ?? [])).filter((f) => !view.reports?.some((r) => r.form.en === f.name.en)),
+)
 const receivers = (receipts: { site: string }[] = []) => formatNames([...new Set(receipts.map((r) => nameOf(r.site)))])
 </script>
 
 <template>
-  <ContentSection v-if="drafts.length || view.reports?.length" :title="t('cases.paper.title')">
+  <ContentSection v-if="drafts.length || view.reports?.length" :title="t('cases.document.title')">
     <ul class="papers">
       <li v-for="r in view.reports?.toReversed()" :key="r.id" class="case-item">
         <FileCheck class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
-            <b>{{ heading(r.form) }}</b>
-            <span v-if="r.version > 1" class="tag">{{ t('cases.paper.version', { n: r.version }) }}</span>
+            <b>{{ formatTermHeading(r.form) }}</b>
+            <span v-if="r.version > 1" class="tag">{{ t('cases.document.version', { n: r.version }) }}</span>
           </p>
           <p class="note">
-            {{ joinParts(formatMinute(r.at), terms(r.to), r.receipts?.length && t('cases.paper.received', { sites: receivers(r.receipts) })) }}
+            {{
+              joinParts(
+                formatMinute(r.at),
+                formatTerms(r.to),
+                r.receipts?.length && t('cases.document.received', { sites: receivers(r.receipts) }),
+              )
+            }}
           </p>
         </div>
-        <RouterLink class="link" :to="formAddress(view, r.form.en, { sent: r.id })">{{ t('needs.look') }}</RouterLink>
+        <RouterLink class="link" :to="formLink(view, r.form.en, { sent: r.id })">
+          {{ t('action_items.view') }}
+        </RouterLink>
       </li>
       <li v-for="f in drafts" :key="f.name.en" class="case-item" :class="{ second: !f.begun }">
         <FilePen class="icon" aria-hidden="true" />
         <div>
           <p class="inline">
-            <component :is="f.begun ? 'b' : 'span'">{{ heading(f.name) }}</component>
-            <span v-if="f.begun" class="tag">{{ t('cases.paper.draft') }}</span>
+            <component :is="f.begun ? 'b' : 'span'">{{ formatTermHeading(f.name) }}</component>
+            <span v-if="f.begun" class="tag">{{ t('cases.document.draft') }}</span>
           </p>
-          <p v-if="f.begun && f.missing?.length" class="note bad">{{ t('cases.paper.lacks', { fields: fieldNames(f.missing) }) }}</p>
+          <p v-if="f.begun && f.missing?.length" class="note bad">
+            {{ t('cases.document.missing_fields', { fields: formatFieldNames(f.missing) }) }}
+          </p>
         </div>
-        <RouterLink class="link" :to="formAddress(view, f.name.en)">{{ t(f.begun ? 'cases.paper.go_on' : 'cases.paper.begin') }}</RouterLink>
+        <RouterLink class="link" :to="formLink(view, f.name.en)">
+          {{ t(f.begun ? 'cases.document.continue' : 'cases.document.start') }}
+        </RouterLink>
       </li>
     </ul>
   </ContentSection>

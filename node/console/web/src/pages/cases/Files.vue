@@ -1,77 +1,107 @@
 <script setup lang="ts">
 import { FileDigit, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, useCaseDetails, type View } from './case-details'
+import { displayName, useCaseDetails, type CaseView } from './case-details'
 import { client, Problem, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
-import { download, useAction } from '../../load'
-import PickFile from '../../parts/PickFile.vue'
+import { download, readAsBase64, useAction } from '../../load'
+import FilePicker from '../../parts/FilePicker.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatBytes } from '../../words/format'
 import { formatMinute } from '../../words/time'
 
-/** Evidence and proof files. The digest is replicated with the case, but the content stays at the site that received it. */
-const { view } = defineProps<{ view: View; title: string }>()
+/**
+ * The files attached to a case. A file is identified by its SM3 digest, which is replicated with the case. The content
+ * stays at the site that received it, and `here` is true if that is this site.
+ */
+const { view } = defineProps<{ view: CaseView; title: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, busy, error } = useAction()
 const bytesMax = 8 << 20
 
-const base64 = (file: File) =>
-  new Promise<string>((resolve, reject) => {
-    const reader = new FileReader()
-    reader.onload = () => resolve(String(reader.result).split(',')[1] ?? '')
-    reader.onerror = () => reject(reader.error)
-    reader.readAsDataURL(file)
-  })
-
-const add = (files: Iterable<File> = []) =>
+const uploadFiles = (files: Iterable<File> = []) =>
   run(async () => {
     const params = { path: { number: view.number } }
     for (const file of [...files]) {
-      if (file.size > bytesMax) throw new Problem('refused', t('cases.file.large', { name: file.name, size: formatBytes(file.size) }))
-      await caseDetails.change(unwrap(client.POST('/api/v1/cases/{number}/files', { params, body: { name: file.name, content: await base64(file) } })))
+      if (file.size > bytesMax)
+        throw new Problem('refused', t('cases.file.too_large', { name: file.name, size: formatBytes(file.size) }))
+      await caseDetails.change(
+        unwrap(
+          client.POST('/api/v1/cases/{number}/files', {
+            params,
+            body: { name: file.name, content: await readAsBase64(file) },
+          }),
+        ),
+      )
     }
   })
 
-const save = (sm3: string) =>
+const downloadFile = (sm3: string) =>
   run(async () => {
-    const { name, content } = await unwrap(client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }))
-    download(name, new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }))
+    const { name, content } = await unwrap(
+      client.GET('/api/v1/cases/{number}/files/{sm3}', { params: { path: { number: view.number, sm3 } } }),
+    )
+    download(
+      name,
+      new Blob([Uint8Array.from(atob(content ?? ''), (c) => c.charCodeAt(0))], { type: 'application/octet-stream' }),
+    )
   })
+
+/** Opens a dialog that asks for a reason and records the withdrawal. `said` holds the parameters of the case entry. */
+function withdrawFile(sm3: string, name: string) {
+  caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3 } }, name)
+}
 </script>
 
 <template>
-  <ContentSection v-if="!view.closed || view.files?.length" :title :note="view.closed ? '' : t('cases.file.limit')">
+  <ContentSection
+    v-if="!view.closed || view.files?.length"
+    :title
+    :note="view.closed ? '' : t('cases.file.size_limit')"
+  >
     <ul v-if="view.files?.length" class="files">
       <li v-for="f in view.files" :key="f.sm3" class="case-item">
         <FileDigit class="icon" aria-hidden="true" />
         <div>
           <p>{{ f.name }}</p>
           <p class="note">
-            {{ joinParts(formatBytes(f.bytes), displayName(f.who), formatMinute(f.at), f.text, !f.here && t('cases.file.kept', { site: nameOf(f.site) })) }}
+            {{
+              joinParts(
+                formatBytes(f.bytes),
+                displayName(f.who),
+                formatMinute(f.at),
+                f.text,
+                !f.here && t('cases.file.stored_at', { site: nameOf(f.site) }),
+              )
+            }}
           </p>
           <p class="note mono clip" :title="f.sm3">SM3 {{ f.sm3 }}</p>
         </div>
         <span v-if="f.here" class="inline">
-          <button class="link" @click="save(f.sm3)">{{ t('cases.file.fetch') }}</button>
+          <button class="link" @click="downloadFile(f.sm3)">{{ t('cases.file.fetch') }}</button>
           <button
             v-if="!view.closed"
             class="tool second"
             :aria-label="t('cases.verb.file withdrawn')"
             :title="t('cases.verb.file withdrawn')"
-            @click="caseDetails.beginOwn('file withdrawn', ['reason'], { said: { sm3: f.sm3 } }, f.name)"
+            @click="withdrawFile(f.sm3, f.name)"
           >
             <X :size="14" />
           </button>
         </span>
       </li>
     </ul>
-    <p v-if="!view.closed" class="drop inline second" @dragover.prevent @drop.prevent="add($event.dataTransfer?.files)">
-      <span role="status">{{ t(busy ? 'cases.file.sending' : 'cases.file.drop') }}</span>
-      <PickFile v-if="!busy" @picked="add([$event])">{{ t('cases.file.pick') }}</PickFile>
+    <p
+      v-if="!view.closed"
+      class="drop inline second"
+      @dragover.prevent
+      @drop.prevent="uploadFiles($event.dataTransfer?.files)"
+    >
+      <span role="status">{{ t(busy ? 'cases.file.uploading' : 'cases.file.drop') }}</span>
+      <FilePicker v-if="!busy" @picked="uploadFiles([$event])">{{ t('cases.file.choose') }}</FilePicker>
     </p>
     <ErrorMessage :text="error" />
   </ContentSection>

@@ -4,20 +4,34 @@ import { useI18n } from 'vue-i18n'
 import { checklistsFor } from './checklist'
 import Checklist from './Checklist.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { capitalize, joinParts, levelOf, reasons } from '../../cases'
+import { capitalize, joinParts, formatCaseLevel, formatGradingReasons } from '../../cases'
 import { useLoad } from '../../load'
 import LevelFlag from '../../parts/LevelFlag.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { readablePlanText } from '../../plan-labels'
 
-/** The plan's grading questions, and the level that its table gives for the answers, with the reason. The level is only advice: the user decides. */
+/**
+ * Asks for the facts by which the emergency plan grades an incident, and shows the level that the plan recommends, with
+ * the reason. The user decides the level.
+ *
+ * `words` holds the plan's facts and their possible values, and `number` is the case's number. `answers` is keyed by
+ * the English name of each fact, and also holds the chosen `level`.
+ */
 const { words, number } = defineProps<{ words: Schemas['CaseVocabulary']; number: string }>()
 const answers = defineModel<Record<string, string | undefined>>({ required: true })
 const { t } = useI18n()
-const facts = computed(() => Object.fromEntries(words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer)))
-const { data: advice, error } = useLoad((o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: facts.value } })), {
-  watch: () => facts.value,
-})
+const answeredFacts = computed(() =>
+  Object.fromEntries(
+    words.facts.map((f) => [f.name.en, String(answers.value[f.name.en] ?? '')]).filter(([, answer]) => answer),
+  ),
+)
+const { data: advice, error } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/cases/advice', { ...o, body: { case: number, facts: answeredFacts.value } })),
+  {
+    watch: () => answeredFacts.value,
+  },
+)
+// The level follows the advice until the user chooses another one.
 watch(advice, (fresh, before) => {
   if (!answers.value.level || answers.value.level === before?.level?.key) answers.value.level = fresh?.level?.key
 })
@@ -33,8 +47,10 @@ const yesOrNo = [
       {{ capitalize(readablePlanText(f.name)) }}
       <input v-if="f.kind === 'number'" v-model="answers[f.name.en]" :name="f.name.en" type="number" min="0" />
       <select v-else v-model="answers[f.name.en]" :name="f.name.en">
-        <option :value="undefined">{{ t('cases.not_known') }}</option>
-        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">{{ capitalize(readablePlanText(v)) }}</option>
+        <option :value="undefined">{{ t('cases.unverified') }}</option>
+        <option v-for="v in f.values ?? yesOrNo" :key="v.en" :value="v.en">
+          {{ capitalize(readablePlanText(v)) }}
+        </option>
       </select>
     </label>
   </div>
@@ -42,9 +58,11 @@ const yesOrNo = [
   <div v-if="advice?.level" class="advice case-item" role="status">
     <LevelFlag :level="advice.level.rank" />
     <div>
-      <b>{{ t('cases.advice', { level: levelOf(advice.level) }) }}</b>
-      <p class="note">{{ joinParts(reasons(advice.because), advice.clause) }}</p>
-      <p v-if="advice.unanswered" class="note warn">{{ t('cases.unanswered', [reasons(advice.unanswered)]) }}</p>
+      <b>{{ t('cases.suggested_level', { level: formatCaseLevel(advice.level) }) }}</b>
+      <p class="note">{{ joinParts(formatGradingReasons(advice.because), advice.clause) }}</p>
+      <p v-if="advice.unanswered" class="note warn">
+        {{ t('cases.open_questions', [formatGradingReasons(advice.unanswered)]) }}
+      </p>
     </div>
   </div>
   <ErrorMessage :text="error" />

@@ -2,9 +2,9 @@
 import { LockKeyhole, Square, SquareCheck } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, isBlocked, refusalText, useCaseDetails, type View } from './case-details'
+import { displayName, isBlocked, refusalText, useCaseDetails, type CaseView } from './case-details'
 import type { Schemas } from '../../api/client'
-import { heading, isStaff, joinParts } from '../../cases'
+import { formatTermHeading, isStaff, joinParts } from '../../cases'
 import { now } from '../../clock'
 import { useAction } from '../../load'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -13,33 +13,61 @@ import { formatMinute } from '../../words/time'
 
 type Task = Schemas['CaseTask']
 
-/** Removes the trailing ID, which the node uses to find a task's vulnerability but which means nothing to a reader. */
-const textOf = (task: Task) => heading(task.do).replace(/ \[[a-z]{16}\]$/, '')
+/**
+ * Returns a task's text, which is in `do`. A trailing ID is removed: the node uses it to find the task's
+ * vulnerability, but it means nothing to a reader.
+ */
+const textOf = (task: Task) => formatTermHeading(task.do).replace(/ \[[a-z]{16}\]$/, '')
 
-/** The tasks of a case. A blocked task shows a lock and the reason. The slot is rendered below each task. */
-const { view } = defineProps<{ view: View; title?: string }>()
+/**
+ * The tasks of a case. The slot is rendered below each task.
+ *
+ * A task's `offer` is the action that completes it. If that action is blocked, the task shows a lock and the reason.
+ * `act` is the response, such as a block, that the site's devices carry out when the task is completed.
+ */
+const { view } = defineProps<{ view: CaseView; title?: string }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
 const { run, error } = useAction()
 const tasks = computed(() => view.tasks ?? [])
-const note = computed(() => (tasks.value.length ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length }) : ''))
+const note = computed(() =>
+  tasks.value.length
+    ? t('cases.task.count', { n: tasks.value.length, done: tasks.value.filter((task) => task.done).length })
+    : '',
+)
 
-const standing = (task: Task) =>
+const describeStatus = (task: Task) =>
   task.done
     ? joinParts(displayName(task.who), formatMinute(task.done))
     : joinParts(task.owner, task.due && t('deadline.due', { at: formatMinute(task.due) }), refusalText(task.offer))
 
-/** A reversible change is made immediately. A step of the plan needs confirmation. */
-function tick({ offer, id, do: what }: Task) {
-  if (offer?.entry.what === 'task done' && !offer.foreign) void run(() => caseDetails.enter(offer.entry, { what: 'task reopened', said: { task: id } }))
-  else if (offer) caseDetails.begin(offer, heading(what))
+/**
+ * Completes a task. An ordinary task is completed immediately, because that can be undone. A dialog opens for a step
+ * of the emergency plan, and for a task that belongs to another party's role (`foreign`).
+ */
+function completeTask({ offer, id, do: taskText }: Task) {
+  if (!offer) return
+  if (offer.entry.what === 'task done' && !offer.foreign) {
+    const undoEntry = { what: 'task reopened', said: { task: id } }
+    void run(() => caseDetails.enter(offer.entry, undoEntry))
+  } else caseDetails.begin(offer, formatTermHeading(taskText))
+}
+
+/** Opens the dialog for a new task. The list names its fields, and "?" marks the optional ones. */
+function addTask() {
+  caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])
+}
+
+function iconOf(task: Task) {
+  if (task.done) return SquareCheck
+  return isBlocked(task.offer) ? LockKeyhole : Square
 }
 </script>
 
 <template>
   <ContentSection :title="title ?? t('cases.task.title')" :note>
     <template #end>
-      <button v-if="isStaff() && !view.closed" class="link" @click="caseDetails.beginOwn('task added', ['text', 'owner?', 'until?', 'needs?'])">
+      <button v-if="isStaff() && !view.closed" class="link" @click="addTask">
         {{ t('cases.add') }}
       </button>
     </template>
@@ -51,15 +79,17 @@ function tick({ offer, id, do: what }: Task) {
           :aria-checked="!!task.done"
           :aria-label="textOf(task)"
           :disabled="!!task.done || !task.offer || isBlocked(task.offer)"
-          @click="tick(task)"
+          @click="completeTask(task)"
         >
-          <component :is="task.done ? SquareCheck : isBlocked(task.offer) ? LockKeyhole : Square" :size="18" :stroke-width="1.6" />
+          <component :is="iconOf(task)" :size="18" :stroke-width="1.6" />
         </button>
         <div>
           <p class="prose" :class="{ second: task.done }" :title="task.clause">{{ textOf(task) }}</p>
-          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">{{ standing(task) }}</p>
+          <p class="note" :class="{ bad: !task.done && task.due && Date.parse(task.due) < now }">
+            {{ describeStatus(task) }}
+          </p>
           <RouterLink v-if="task.act" class="note" :to="{ path: '/incidents/linkage', query: { q: view.number } }">
-            {{ t(task.done ? 'linkage.of_case' : `linkage.on_tick.${task.act}`) }}
+            {{ t(task.done ? 'response_actions.view_case_orders' : `response_actions.task_hint.${task.act}`) }}
           </RouterLink>
           <slot :task />
         </div>

@@ -2,44 +2,69 @@
 import { CircleCheck, CircleDashed, CircleX } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formAddress, stagesOf, useCaseDetails, verbOf, type View } from './case-details'
-import Fields from './Fields.vue'
+import { formLink, stagesOf, useCaseDetails, offerLabel, type CaseView } from './case-details'
+import NoticeFields from './NoticeFields.vue'
 import Files from './Files.vue'
-import More from './More.vue'
-import Print from './Print.vue'
-import Reach from './Reach.vue'
-import Seal from './Seal.vue'
-import Talk from './Talk.vue'
+import MoreActionsMenu from './MoreActionsMenu.vue'
+import PrintMenu from './PrintMenu.vue'
+import TicketRecipients from './TicketRecipients.vue'
+import SealStatus from './SealStatus.vue'
+import TicketMessages from './TicketMessages.vue'
 import Tasks from './Tasks.vue'
 import Timeline from './Timeline.vue'
-import { heading, isStaff, joinParts, deadlineTimesOf } from '../../cases'
-import { phone } from '../../frame/phone'
+import { formatTermHeading, isStaff, joinParts, deadlineTimesOf } from '../../cases'
+import { isPhone } from '../../frame/phone'
 import Deadline from '../../parts/Deadline.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Stages from '../../parts/Stages.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { formatMinute } from '../../words/time'
 
-/** One ticket, for the unit that has to fix it: the findings, the tasks, the proof and the retest. */
-const { view } = defineProps<{ view: View }>()
+/**
+ * Shows one ticket: the findings, the tasks of the unit that has to fix them, the proof and the retests.
+ *
+ * An offer is an action that the node allows on the ticket. The `en` text of an event, stage or result also serves as
+ * its ID. `view.reach` says who was notified of the ticket, and `view.reach_if_sent` who would be.
+ * `view.seal` is the digest of a closed ticket's events.
+ */
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
+/** The ticket's deadline. It is `past` if it was restarted or the ticket has ended. */
 const clock = computed(() => view.clocks?.[0])
+/** A past deadline is shown only if its obligation was fulfilled (`done`). */
+const showsClock = computed(() => clock.value?.done || !clock.value?.past)
+/** The latest version of the notice that was sent to the unit. */
 const notice = computed(() => view.reports?.at(-1))
-const retests = computed(() => view.timeline.filter((l) => l.what.en === 'retested').map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })))
-const isFixing = computed(() => view.stage.en === 'fix')
-const verified = computed(() => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed')
-const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
-const next = computed(() =>
-  isStaff()
-    ? caseDetails.offered(...(verified.value ? [] : ['assessed']), 'notice sent', 'closed', 'retested')
-    : isFixing.value && caseDetails.offered('retest asked for'),
+// In a timeline entry, `what` is the event and `said` holds the values that were entered with it.
+const retests = computed(() =>
+  view.timeline
+    .filter((l) => l.what.en === 'retested')
+    .map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })),
 )
-const whole = ref(false)
+const isFixing = computed(() => view.stage.en === 'fix')
+/** Whether the last assessment passed. In an assessment, an analyst verifies the findings. */
+const verified = computed(
+  () => view.timeline.findLast((l) => l.what.en === 'assessed')?.said?.['result']?.en === 'passed',
+)
+/** The form of the notice, as long as the notice has not been sent. */
+const draft = computed(() => (view.sent ? undefined : view.forms?.[0]))
+/** The action of the main button: the first of the listed events that is on offer. */
+const primaryOffer = computed(() => {
+  // A user who is not on the site's staff belongs to the unit, and can only ask for a retest.
+  if (!isStaff()) return isFixing.value && caseDetails.offered('retest asked for')
+  const assessment = verified.value ? [] : ['assessed']
+  return caseDetails.offered(...assessment, 'notice sent', 'closed', 'retested')
+})
+/** Opens the dialog that logs a telephone call to the unit. */
+const logCall = () => caseDetails.beginOwn('called', ['text', 'answered'])
+const showsTimeline = ref(false)
 
 /** The notice, without the fields that the page already shows. */
 const details = computed(() => {
-  const shown = [view.text, view.tasks?.map((task) => task.do.zh).join('；')]
+  // The notice lists the Chinese texts (`do.zh`) of all tasks in one field.
+  const tasksText = view.tasks?.map((task) => task.do.zh).join('；')
+  const shown = [view.text, tasksText]
   return notice.value?.fields.filter((f) => !shown.includes(f.value))
 })
 </script>
@@ -50,63 +75,82 @@ const details = computed(() => {
       <div class="head">
         <div>
           <p class="inline note">
-            <SeverityIcon :severity="view.severity ?? 4" word />
-            {{ joinParts(view.number, view.unit?.name, view.drill && t('cases.drill'), view.outcome && heading(view.stage)) }}
+            <SeverityIcon :severity="view.severity ?? 4" show-label />
+            {{
+              joinParts(
+                view.number,
+                view.unit?.name,
+                view.drill && t('cases.drill'),
+                view.outcome && formatTermHeading(view.stage),
+              )
+            }}
           </p>
-          <component :is="phone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
+          <component :is="isPhone ? 'h1' : 'h2'" class="title prose">{{ view.title }}</component>
         </div>
-        <Deadline v-if="clock && (clock.done || !clock.past)" v-bind="deadlineTimesOf(clock)" />
+        <Deadline v-if="clock && showsClock" v-bind="deadlineTimesOf(clock)" />
         <Stages :stages="stagesOf(view)" />
       </div>
-      <ContentSection v-if="view.sent ? view.reach : view.reach_if_sent" :title="t(view.reach ? 'tickets.reach.title' : 'tickets.reach.to')">
+      <ContentSection
+        v-if="view.sent ? view.reach : view.reach_if_sent"
+        :title="t(view.reach ? 'tickets.notification.title' : 'tickets.notification.recipients')"
+      >
         <template #end>
-          <button
-            v-if="view.reach && view.reach.state !== 'reached' && !view.closed"
-            class="link"
-            @click="caseDetails.beginOwn('called', ['text', 'answered'])"
-          >
-            {{ t('tickets.reach.call') }}…
+          <button v-if="view.reach && view.reach.state !== 'reached' && !view.closed" class="link" @click="logCall">
+            {{ t('tickets.notification.log_call') }}…
           </button>
         </template>
-        <Reach :view :sent="!!view.reach" />
+        <TicketRecipients :view :sent="!!view.reach" />
       </ContentSection>
-      <ContentSection :title="t('cases.about.ticket')" :note="view.asset?.name">
+      <ContentSection :title="t('cases.description_label.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
-        <Fields v-if="details" :fields="details" />
+        <NoticeFields v-if="details" :fields="details" />
       </ContentSection>
-      <Tasks :view :title="t('tickets.how')" />
-      <Files :view :title="t('cases.file.proof')" />
+      <Tasks :view :title="t('tickets.required_actions')" />
+      <Files :view :title="t('cases.file.supporting_documents')" />
       <ContentSection class="foot">
         <div class="inline acts">
-          <button v-if="next" class="button main" @click="caseDetails.begin(next)">{{ verbOf(next) }}…</button>
-          <RouterLink v-else-if="draft" class="button main" :to="formAddress(view, draft.name.en)">{{ t('cases.paper.go_on') }}</RouterLink>
-          <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">{{ verbOf(clock.extend) }}…</button>
-          <Print v-if="notice" :number="view.number" :paper="notice.id" left />
-          <More v-if="isStaff()" :view left />
-          <button class="link" :aria-expanded="whole" @click="whole = !whole">{{ t(whole ? 'word.less' : 'cases.line.title') }}</button>
+          <button v-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
+            {{ offerLabel(primaryOffer) }}…
+          </button>
+          <RouterLink v-else-if="draft" class="button main" :to="formLink(view, draft.name.en)">
+            {{ t('cases.document.continue') }}
+          </RouterLink>
+          <button v-if="clock?.extend" class="button" @click="caseDetails.begin(clock.extend)">
+            {{ offerLabel(clock.extend) }}…
+          </button>
+          <PrintMenu v-if="notice" :number="view.number" :paper="notice.id" align-left />
+          <MoreActionsMenu v-if="isStaff()" :view align-left />
+          <button class="link" :aria-expanded="showsTimeline" @click="showsTimeline = !showsTimeline">
+            {{ t(showsTimeline ? 'word.less' : 'cases.timeline.title') }}
+          </button>
         </div>
       </ContentSection>
-      <Timeline v-if="whole" :view />
+      <Timeline v-if="showsTimeline" :view />
     </div>
     <div class="beside">
       <ContentSection :title="t('tickets.retest')" :note="t('tickets.retest_help')">
         <ol class="retests">
           <li v-for="(r, i) in retests" :key="r.id" class="case-item">
-            <component :is="r.passed ? CircleCheck : CircleX" class="icon" :class="r.passed ? 'second' : 'bad'" aria-hidden="true" />
+            <component
+              :is="r.passed ? CircleCheck : CircleX"
+              class="icon"
+              :class="r.passed ? 'second' : 'bad'"
+              aria-hidden="true"
+            />
             <div>
-              {{ t(r.passed ? 'tickets.passed' : 'tickets.failed', { n: i + 1 }) }}
+              {{ t(r.passed ? 'tickets.retest_passed' : 'tickets.retest_failed', { n: i + 1 }) }}
               <p class="note prose">{{ r.text }}</p>
             </div>
             <span class="note">{{ formatMinute(r.at) }}</span>
           </li>
           <li v-if="isFixing || view.stage.en === 'retest'" class="case-item second">
             <CircleDashed class="icon" aria-hidden="true" />
-            {{ t(isFixing ? 'tickets.not_asked' : 'tickets.asked', { n: retests.length + 1 }) }}
+            {{ t(isFixing ? 'tickets.retest_not_requested' : 'tickets.retest_requested', { n: retests.length + 1 }) }}
           </li>
         </ol>
       </ContentSection>
-      <Seal v-if="view.seal" :seal="view.seal" />
-      <Talk :view />
+      <SealStatus v-if="view.seal" :seal="view.seal" />
+      <TicketMessages :view />
     </div>
   </div>
 </template>

@@ -2,31 +2,55 @@
 import { ArrowUp, Bell, Check, Phone, User } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { displayName, refusalText, useCaseDetails, type Line, type View } from './case-details'
-import { useOneOf } from '../../address'
-import { capitalize, heading, isStaff, joinParts, term, terms } from '../../cases'
-import Choice from '../../parts/Choice.vue'
+import { displayName, refusalText, useCaseDetails, type CaseLine, type CaseView } from './case-details'
+import { useEnumParam } from '../../url-state'
+import { capitalize, formatTermHeading, isStaff, joinParts, formatTerm, formatTerms } from '../../cases'
+import SegmentedControl from '../../parts/SegmentedControl.vue'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf, tree } from '../../tree'
 import { formatDateTime, formatMinute } from '../../words/time'
 
-/** The events of a case, newest first. Filtered to calls, it is the telephone log. */
-const { view } = defineProps<{ view: View }>()
+/**
+ * The events of a case, newest first. Filtered to calls, it is the telephone log.
+ *
+ * Each event is a `CaseLine`. Its `what` is the action, `said` holds the values that were entered with it, and `who` is
+ * the user, which is absent for an automatic event. Actions and values are bilingual terms, whose English text (`en`)
+ * also serves as their ID. An `objection` says why the response plan would now refuse the event.
+ */
+const { view } = defineProps<{ view: CaseView }>()
 const { t } = useI18n()
 const caseDetails = useCaseDetails()
-const isCall = (l: Line) => l.what.en === 'called' || l.said?.['via']?.en === 'phone'
-const signOf = (l: Line) => (isCall(l) ? Phone : l.who ? User : ({ 'alerts added': ArrowUp, notified: Bell }[l.what.en] ?? Check))
-const filters = { all: () => true, people: (l: Line) => !!l.who, program: (l: Line) => !l.who, calls: isCall }
-const names = ['all', 'people', 'program', 'calls'] as const
-const filter = useOneOf('lines', names)
-const options = computed(() => names.map((value) => ({ value, label: `${t(`cases.line.${value}`)} ${view.timeline.filter(filters[value]).length}` })))
-const lines = computed(() => view.timeline.filter(filters[filter.value]).reverse())
+const isCall = (event: CaseLine) => event.what.en === 'called' || event.said?.['via']?.en === 'phone'
+function iconOf(event: CaseLine) {
+  if (isCall(event)) return Phone
+  if (event.who) return User
+  return { 'alerts added': ArrowUp, notified: Bell }[event.what.en] ?? Check
+}
+const filters = {
+  all: () => true,
+  people: (event: CaseLine) => !!event.who,
+  program: (event: CaseLine) => !event.who,
+  calls: isCall,
+}
+const filterNames = ['all', 'people', 'program', 'calls'] as const
+const filter = useEnumParam('lines', filterNames)
+const options = computed(() =>
+  filterNames.map((value) => ({
+    value,
+    label: `${t(`cases.timeline.${value}`)} ${view.timeline.filter(filters[value]).length}`,
+  })),
+)
+const events = computed(() => view.timeline.filter(filters[filter.value]).reverse())
 const limit = ref(200)
 
-function sentence({ what, said = {}, to, text }: Line): string {
+/** Describes an event by its action, its recipients (`to`), its entered values and its free text. */
+function describeEvent({ what, said = {}, to, text }: CaseLine): string {
   if (what.en === 'noted') return text ?? ''
-  const action = said['via'] ? t('cases.line.via', { via: term(said['via']), what: term(what) }) : term(what)
-  const answers = [
+  const action = said['via']
+    ? t('cases.timeline.via', { via: formatTerm(said['via']), what: formatTerm(what) })
+    : formatTerm(what)
+  // The entered values that are shown, in this order. `colour` is the level of a warning.
+  const valueNames = [
     'subject',
     said['colour'] ? 'colour' : 'form',
     'level',
@@ -39,44 +63,73 @@ function sentence({ what, said = {}, to, text }: Line): string {
     'vulnerability',
     'until',
     'reason',
-  ].map((name) => said[name]?.zh !== what.zh && term(said[name]))
-  const more = joinParts(terms(to), ...answers, text)
-  return capitalize(more && more !== action ? t('cases.colon', [action, more]) : action)
+  ]
+  const repeatsAction = (name: string) => said[name]?.zh === what.zh
+  const values = valueNames.filter((name) => !repeatsAction(name)).map((name) => formatTerm(said[name]))
+  const details = joinParts(formatTerms(to), ...values, text)
+  return capitalize(details && details !== action ? t('cases.label_value', [action, details]) : action)
 }
 
-/** An entry that was recorded after the event is marked, because this may decide whether a report was on time. */
-const source = (l: Line) =>
-  joinParts(
-    nameOf(l.site),
-    heading(l.by),
-    l.stated ? t('cases.line.stated', { who: displayName(l.who), stated: l.stated }) : displayName(l.who),
-    l.said?.['answered'] && t('cases.line.answered', { who: term(l.said['answered']) }),
-    l.who && Date.parse(l.entered) - Date.parse(l.at) > 120_000 && t('cases.line.entered', { at: formatMinute(l.entered) }),
-    l.corrected && t('cases.line.corrected'),
+const lateEntryMs = 120_000
+/** Reports whether a user recorded an event well after it happened. This may decide whether a report was on time. */
+const wasEnteredLate = (event: CaseLine) =>
+  !!event.who && Date.parse(event.entered) - Date.parse(event.at) > lateEntryMs
+
+/** Describes where an event was recorded, in which role (`by`) and by whom. */
+function describeSource(event: CaseLine) {
+  const user = displayName(event.who)
+  // `stated` names the person on whose word the user recorded the event.
+  const author = event.stated ? t('cases.timeline.stated', { who: user, stated: event.stated }) : user
+  const answeredBy = event.said?.['answered']
+  return joinParts(
+    nameOf(event.site),
+    formatTermHeading(event.by),
+    author,
+    answeredBy && t('cases.timeline.answered', { who: formatTerm(answeredBy) }),
+    wasEnteredLate(event) && t('cases.timeline.recorded_at', { at: formatMinute(event.entered) }),
+    event.corrected && t('cases.timeline.corrected'),
   )
-/** The events whose times determine whether clocks were met. A document is corrected by a new version instead. */
-const timed = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
-const correctable = (l: Line) => isStaff() && !view.closed && l.site === tree.root?.site && timed.includes(l.what.en) && !l.said?.['form']
-const correct = (l: Line) => caseDetails.beginOwn('corrected', ['reason'], { at: l.at, said: { event: l.id } }, sentence(l))
+}
+
+/** The events whose times determine whether deadlines were met. Only their times can be corrected. */
+const timedEvents = ['occurred', 'discovered', 'verified', 'graded', 'regraded', 'reported', 'disposal finished']
+function isCorrectable(event: CaseLine) {
+  const isOfThisSite = event.site === tree.root?.site
+  const sentDocument = !!event.said?.['form'] // a document is corrected by sending a new version instead
+  return isStaff() && !view.closed && isOfThisSite && timedEvents.includes(event.what.en) && !sentDocument
+}
+/** Opens the dialog that corrects the time of an event and asks for a reason. */
+const beginCorrection = (event: CaseLine) =>
+  caseDetails.beginOwn('corrected', ['reason'], { at: event.at, said: { event: event.id } }, describeEvent(event))
 </script>
 
 <template>
-  <ContentSection :title="t('cases.line.title')">
-    <template #end><Choice v-model="filter" :options :label="t('cases.line.title')" /></template>
+  <ContentSection :title="t('cases.timeline.title')">
+    <template #end><SegmentedControl v-model="filter" :options :label="t('cases.timeline.title')" /></template>
     <slot />
     <ol class="timeline">
-      <li v-for="l in lines.slice(0, limit)" :key="l.id">
-        <time class="note second" :datetime="l.at" :title="formatDateTime(l.at)">{{ formatMinute(l.at) }}</time>
-        <span class="sign" :class="{ attack: signOf(l) === ArrowUp }"><component :is="signOf(l)" :size="12" aria-hidden="true" /></span>
+      <li v-for="event in events.slice(0, limit)" :key="event.id">
+        <time class="note second" :datetime="event.at" :title="formatDateTime(event.at)">
+          {{ formatMinute(event.at) }}
+        </time>
+        <span class="sign" :class="{ attack: iconOf(event) === ArrowUp }">
+          <component :is="iconOf(event)" :size="12" aria-hidden="true" />
+        </span>
         <div>
-          <p class="prose">{{ sentence(l) }}</p>
-          <p class="note">{{ source(l) }}</p>
-          <p v-if="l.objection" class="note warn">{{ t('cases.line.objection', { why: refusalText({ refusal: l.objection }) }) }}</p>
+          <p class="prose">{{ describeEvent(event) }}</p>
+          <p class="note">{{ describeSource(event) }}</p>
+          <p v-if="event.objection" class="note warn">
+            {{ t('cases.timeline.objection', { why: refusalText({ refusal: event.objection }) }) }}
+          </p>
         </div>
-        <button v-if="correctable(l)" class="link" @click="correct(l)">{{ t('cases.verb.corrected') }}…</button>
+        <button v-if="isCorrectable(event)" class="link" @click="beginCorrection(event)">
+          {{ t('cases.action.corrected') }}…
+        </button>
       </li>
     </ol>
-    <button v-if="lines.length > limit" class="link" @click="limit += 200">{{ t('word.more', { n: lines.length - limit }) }}</button>
+    <button v-if="events.length > limit" class="link" @click="limit += 200">
+      {{ t('word.more', { n: events.length - limit }) }}
+    </button>
   </ContentSection>
 </template>
 

@@ -2,7 +2,7 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import CorrectionForm from './CorrectionForm.vue'
-import { category, className, type Class } from './data'
+import { dataAlertCategory, className, type DataClass } from './data'
 import Grade from './Grade.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
@@ -14,17 +14,37 @@ import { hasRight } from '../../session'
 import { formatCount } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 
-/** One data asset: its grade and each field's class, with the reasons. */
-const { id } = defineProps<{ id: string; classes: Class[] }>()
+/**
+ * Shows one data asset: its sensitivity grade, its vulnerabilities (`flaws`), and the class of data in each field. Each
+ * grade and class comes with its reason, and a user can correct it.
+ */
+const { id } = defineProps<{ id: string; classes: DataClass[] }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
-const { data: a, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), { every: 10_000 })
+const {
+  data: asset,
+  error,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/data/assets/{id}', { ...o, params: { path: { id } } })), {
+  every: 10_000,
+})
+/** The field that is being corrected. A field without a name stands for the whole asset. */
 const correcting = ref<Schemas['DataField']>()
 
-const corrected = (fix?: Schemas['DataCorrection']) => fix && t('data.why.person', { reason: fix.reason })
-const why = (f: Schemas['DataField']) => corrected(f.correction) ?? (f.basis && t(`data.why.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
+const describeCorrection = (fix?: Schemas['DataCorrection']) =>
+  fix && t('data.class_reason.person', { reason: fix.reason })
+/** Explains a field's class: by a user's correction, or by its `basis`, such as its name or sampled values. */
+const describeBasis = (f: Schemas['DataField']) =>
+  describeCorrection(f.correction) ??
+  (f.basis && t(`data.class_reason.${f.basis}`, { n: formatCount(f.matched ?? 1), all: f.sampled }))
 
-async function changed() {
+function describeGrade(a: Schemas['DataAsset']) {
+  // `bulk` means that the grade was raised because the asset holds the data of many people.
+  if (a.bulk) return t('data.grade_reason.bulk')
+  return t(a.grade ? 'data.grade_reason.fields' : 'data.grade_reason.none')
+}
+
+async function reloadAndNotify() {
   emit('done')
   await reload()
 }
@@ -33,51 +53,82 @@ async function changed() {
 <template>
   <ContentSection>
     <p class="spread second">
-      <span>{{ a && [a.source, t(`data.only.${a.kind}`), t('data.seen', { at: formatDateTime(a.seen) })].join(' · ') }}</span>
+      <span>
+        {{
+          asset &&
+          [asset.source, t(`data.only.${asset.kind}`), t('data.last_seen', { at: formatDateTime(asset.seen) })].join(
+            ' · ',
+          )
+        }}
+      </span>
       <CloseButton @click="emit('close')" />
     </p>
     <ErrorMessage :text="error" />
-    <template v-if="a">
-      <h2 class="title">{{ a.name }}</h2>
+    <template v-if="asset">
+      <h2 class="title">{{ asset.name }}</h2>
       <p class="second">
-        <Grade :grade="a.grade" />
-        {{ corrected(a.correction) ?? t(`data.graded.${a.bulk ? 'bulk' : a.grade ? 'fields' : 'none'}`) }}
+        <Grade :grade="asset.grade" />
+        {{ describeCorrection(asset.correction) ?? describeGrade(asset) }}
       </p>
-      <p v-if="a.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${a.unread}`) }) }}</p>
+      <p v-if="asset.unread" class="warn">{{ t('data.unread_note', { why: t(`data.unread.${asset.unread}`) }) }}</p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { span: '30d', kind: category, q: a.kind === 'file' ? a.source : a.name } }">
+        <RouterLink
+          class="button main"
+          :to="{
+            path: '/alerts',
+            query: { span: '30d', kind: dataAlertCategory, q: asset.kind === 'file' ? asset.source : asset.name },
+          }"
+        >
           {{ t('assets.alerts') }}
         </RouterLink>
-        <button v-if="hasRight('triage')" class="button" @click="correcting = { name: '', correction: a.correction }">{{ t('data.regrade') }}</button>
+        <button
+          v-if="hasRight('triage')"
+          class="button"
+          @click="correcting = { name: '', correction: asset.correction }"
+        >
+          {{ t('data.regrade') }}
+        </button>
       </p>
     </template>
   </ContentSection>
-  <ContentSection v-if="a?.flaws" :title="t('data.weaknesses')">
-    <p v-for="f in a.flaws" :key="f.type" class="spread">
+  <ContentSection v-if="asset?.flaws" :title="t('data.weaknesses')">
+    <p v-for="f in asset.flaws" :key="f.type" class="spread">
       <span class="inline">
         <SeverityIcon :severity="f.level" />
-        {{ t(`data.flaws.${f.type}`) }}
+        {{ t(`data.vulnerability_type.${f.type}`) }}
         <code class="second">{{ f.parameter }}</code>
       </span>
       <span class="note">{{ formatDateTime(f.since) }}</span>
     </p>
   </ContentSection>
-  <ContentSection v-if="a?.fields" :title="t('data.fields')" :note="t('data.no_values')">
+  <ContentSection v-if="asset?.fields" :title="t('data.fields')" :note="t('data.no_values')">
     <ul>
-      <li v-for="f in a.fields" :key="f.name" class="field">
+      <li v-for="f in asset.fields" :key="f.name" class="field">
         <code>{{ f.name }}</code>
         <div>
           {{ className(classes, f.class) || '—' }}
-          <p class="note">{{ why(f) }}</p>
+          <p class="note">{{ describeBasis(f) }}</p>
         </div>
         <span><Grade v-if="f.grade" :grade="f.grade" /></span>
-        <button v-if="hasRight('triage')" class="button small quiet" :aria-label="t('data.correct_it', { name: f.name })" @click="correcting = f">
+        <button
+          v-if="hasRight('triage')"
+          class="button small quiet"
+          :aria-label="t('data.correct_title', { name: f.name })"
+          @click="correcting = f"
+        >
           {{ t('data.correct') }}
         </button>
       </li>
     </ul>
   </ContentSection>
-  <CorrectionForm v-if="a && correcting" :asset="a" :field="correcting" :classes="classes" @done="changed" @close="correcting = undefined" />
+  <CorrectionForm
+    v-if="asset && correcting"
+    :asset="asset"
+    :field="correcting"
+    :classes="classes"
+    @done="reloadAndNotify"
+    @close="correcting = undefined"
+  />
 </template>
 
 <style scoped>

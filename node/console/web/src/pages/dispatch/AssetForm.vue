@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from './Edit.vue'
+import EditDialog, { type Field } from './EditDialog.vue'
 import { optionsOf, useContacts } from './dispatch'
 import { client, unwrap, type Schemas } from '../../api/client'
 
@@ -12,9 +12,13 @@ const fields = (): Field[] => [
   ...['name', 'ip'].map((name) => ({ name, required: true })),
   ...['type', 'system', 'place', 'owner'].map((name) => ({ name })),
   { name: 'unit', options: unitOptions.value },
-  { name: 'importance', required: true, options: optionsOf('assets.importance', ['general', 'important', 'especially_important']) },
+  {
+    name: 'importance',
+    required: true,
+    options: optionsOf('assets.importance', ['general', 'important', 'especially_important']),
+  },
   { name: 'cii', type: 'checkbox' },
-  { name: 'data', type: 'several', options: optionsOf('assets.data', ['state_secret', 'sensitive', 'key_data']) },
+  { name: 'data', type: 'several', options: optionsOf('assets.data_label', ['state_secret', 'sensitive', 'key_data']) },
   { name: 'tags', type: 'list', wide: true },
 ]
 const save = (body: Asset) => unwrap(client.POST('/api/v1/directory/assets', { body }))
@@ -22,10 +26,10 @@ const remove = () => unwrap(client.DELETE('/api/v1/directory/assets/{id}', { par
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     :title="asset.name ?? t('assets.add')"
     :help="t('assets.required')"
-    words="entry"
+    label-group="entry"
     :value="asset"
     :fields="fields"
     :save="save"

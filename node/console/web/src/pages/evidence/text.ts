@@ -2,105 +2,161 @@ import type { Schemas } from '../../api/client'
 import { i18n } from '../../words'
 import { toBeijingTime, formatBytes, formatTime, formatCount } from '../../words/format'
 
+/**
+ * A part of a captured session. `spans` hold its text, as hex digits if `hex` is set. They cover `shown` of its `bytes`
+ * bytes, starting at `offset`.
+ */
 export type Content = Schemas['TranscriptContent']
-export interface Run {
+export interface TextRun {
   text: string
+  /** The alert's rule matched this text. */
   match?: boolean
   /** The run represents invisible characters, or characters that would reorder the others. */
   escape?: boolean
 }
 const { t } = i18n.global
 
-const unseen = /((?:(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}])+)/u
+const invisibleRun = /((?:(?![\t\n])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}])+)/u
 const hex = (n: number, digits: number) => n.toString(16).padStart(digits, '0')
-const escaped = (text: string) =>
+function escapeCodePoint(n: number) {
+  if (n < 0x80) return `\\x${hex(n, 2)}`
+  return n > 0xffff ? `\\u{${hex(n, 5)}}` : `\\u${hex(n, 4)}`
+}
+const toEscapeSequences = (text: string) =>
   Array.from(text, (c) => c.codePointAt(0)!)
-    .map((n) => (n < 0x80 ? `\\x${hex(n, 2)}` : n > 0xffff ? `\\u{${hex(n, 5)}}` : `\\u${hex(n, 4)}`))
+    .map(escapeCodePoint)
     .join('')
 
-/** Captured text as it may be shown: control, bidirectional and invisible characters become escapes. */
-export const runs = (spans: Run[]): Run[] =>
+/** Makes captured text safe to show: control, bidirectional and invisible characters become escape sequences. */
+export const escapeRuns = (spans: TextRun[]): TextRun[] =>
   spans.flatMap(({ text, match }, n) =>
     text
+      // Drop the CR of each CRLF, even if the LF begins the next span.
       .replace(spans[n + 1]?.text.startsWith('\n') ? /\r(?=\n|$)/g : /\r(?=\n)/g, '')
-      .split(unseen)
-      .map((part, i) => (i % 2 ? { text: escaped(part), match, escape: true } : { text: part, match }))
+      .split(invisibleRun) // the parts at odd indexes are the invisible ones
+      .map((part, i) => (i % 2 ? { text: toEscapeSequences(part), match, escape: true } : { text: part, match }))
       .filter((run) => run.text),
   )
 
-const joined = (list: Run[]) => list.map((run) => run.text).join('')
-export const visible = (text = '') => joined(runs([{ text }]))
+const joinRuns = (list: TextRun[]) => list.map((run) => run.text).join('')
+export const escapeText = (text = '') => joinRuns(escapeRuns([{ text }]))
 
-/** A hex dump in three columns, so that each can be selected by itself. */
-export function dump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, perLine: number) {
-  const [offsets, digits, letters]: [string[], Run[], Run[]] = [[], [], []]
-  let at = 0
+/**
+ * Builds a hex dump as three separate columns, so that the user can select the text of each one alone. The columns are
+ * the `offsets`, the bytes in hex (`digits`), and the bytes as ASCII (`letters`).
+ */
+export function hexDump({ spans, offset = 0 }: Pick<Content, 'spans' | 'offset'>, perLine: number) {
+  const offsets: string[] = []
+  const digits: TextRun[] = []
+  const letters: TextRun[] = []
+  let byteCount = 0
   for (const { text, match } of spans) {
-    const [d, l] = [
-      { text: '', match },
-      { text: '', match },
-    ]
+    const digitRun = { text: '', match }
+    const letterRun = { text: '', match }
     for (const pair of text.match(/../g) ?? []) {
-      if (at % perLine === 0) offsets.push(hex(offset + at, 4))
-      const [byte, last] = [parseInt(pair, 16), ++at % perLine === 0]
-      d.text += pair + (last ? '\n' : ' ')
-      l.text += (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·') + (last ? '\n' : '')
+      if (byteCount % perLine === 0) offsets.push(hex(offset + byteCount, 4))
+      const byte = parseInt(pair, 16)
+      byteCount++
+      const endsLine = byteCount % perLine === 0
+      digitRun.text += pair + (endsLine ? '\n' : ' ')
+      const letter = byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·'
+      letterRun.text += letter + (endsLine ? '\n' : '')
     }
-    digits.push(d)
-    letters.push(l)
+    digits.push(digitRun)
+    letters.push(letterRun)
   }
   return { offsets: offsets.join('\n'), digits, letters }
 }
 
-export const noteOf = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
+/** Formats the node's note on a transcript. An `incomplete` note with an amount `n` has its own message, `short`. */
+export const formatTranscriptNote = ({ code, n = 0 }: Schemas['TranscriptNote']) =>
   t(`evidence.note.${code === 'incomplete' && n ? 'short' : code}`, { n: formatCount(n), size: formatBytes(n) })
 
 /** Describes which part of the content is shown. Returns '' if all of it is. */
-export const partOf = (c: Content) =>
-  c.shown < c.bytes ? t('evidence.part', { from: formatCount((c.offset ?? 0) + 1), to: formatCount((c.offset ?? 0) + c.shown), all: formatCount(c.bytes) }) : ''
+export const describeShownPart = (c: Content) =>
+  c.shown < c.bytes
+    ? t('evidence.byte_range', {
+        from: formatCount((c.offset ?? 0) + 1),
+        to: formatCount((c.offset ?? 0) + c.shown),
+        all: formatCount(c.bytes),
+      })
+    : ''
 
-function plain(c: Content): string {
-  if (!c.hex) return [joined(runs(c.spans)), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
-  const { offsets, digits, letters } = dump(c, 16)
-  const [d, l] = [joined(digits).split('\n'), joined(letters).split('\n')]
-  return [...offsets.split('\n').map((at, i) => `${at}  ${d[i]?.padEnd(48)} ${l[i]}`), partOf(c) && `[${partOf(c)}]`].filter(Boolean).join('\n')
+function hexDumpLines(c: Content): string[] {
+  const { offsets, digits, letters } = hexDump(c, 16)
+  const hexLines = joinRuns(digits).split('\n')
+  const textLines = joinRuns(letters).split('\n')
+  return offsets.split('\n').map((offset, i) => `${offset}  ${hexLines[i]?.padEnd(48)} ${textLines[i]}`)
 }
 
-export const stamp = (at: string) => toBeijingTime(at).replace('T', ' ')
+function toPlainText(c: Content): string {
+  const lines = c.hex ? hexDumpLines(c) : [joinRuns(escapeRuns(c.spans))]
+  const shownPart = describeShownPart(c)
+  if (shownPart) lines.push(`[${shownPart}]`)
+  return lines.filter(Boolean).join('\n')
+}
 
-/** Formats a time to the millisecond on any day, because a date alone is useless within a session. */
-export const instant = (at: string) => (formatTime(at).includes('-') ? stamp(at) : formatTime(at, true))
+export const formatTimestamp = (at: string) => toBeijingTime(at).replace('T', ' ')
 
-/** Formats an event behind an alert as one line. The probe's events have no text of their own. */
-export function lineOf(e: Record<string, string>): string {
+/**
+ * Formats a time to the millisecond, with the date if it is not today. `formatTime` drops the milliseconds on other
+ * days; its result then contains the hyphen of a date.
+ */
+export const formatPreciseTime = (at: string) =>
+  formatTime(at).includes('-') ? formatTimestamp(at) : formatTime(at, true)
+
+/**
+ * Formats an event that led to an alert as one line. A log event has its original text. An event from captured traffic
+ * has none, so its main fields are shown.
+ */
+export function formatEventLine(e: Record<string, string>): string {
   const ends = [e['source.ip'], e['destination.ip']].filter(Boolean).join(' → ')
-  const facts = [formatTime(e['@timestamp'] ?? ''), e['event.dataset'], ends, e['user.name'], e['url.original'] ?? e['dns.question.name']]
-  return visible(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
+  const facts = [
+    formatTime(e['@timestamp'] ?? ''),
+    e['event.dataset'],
+    ends,
+    e['user.name'],
+    e['url.original'] ?? e['dns.question.name'],
+  ]
+  return escapeText(e['event.original'] || e.message || facts.filter(Boolean).join(' '))
 }
 
-/** The transcript as a text file, which names its capture by its digest. */
-export function transcriptFile(a: Schemas['PlacedAlert'], { transcript: x, sm3, hits = [] }: Schemas['Exhibit']): string {
-  const notes = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${noteOf(n)}]`)
-  const message = (title: string, m?: Schemas['TranscriptMessage']) => [
-    `\n==== ${title} ====`,
-    ...(m ? [plain(m.line), plain(m.headers), '', plain(m.body), ...notes(m.notes)] : [`[${t('evidence.absent')}]`]),
-  ]
+/**
+ * Formats an alert's transcript as a text file. The file identifies the packet capture by its SM3 digest. `hits` are
+ * the places where the rule matched.
+ */
+export function transcriptFile(
+  alert: Schemas['PlacedAlert'],
+  { transcript, sm3, hits = [] }: Schemas['Exhibit'],
+): string {
+  const noteLines = (list: Schemas['TranscriptNote'][] = []) => list.map((n) => `[${formatTranscriptNote(n)}]`)
+  const heading = (title: string) => `\n==== ${title} ====`
+  function messageLines(title: string, m?: Schemas['TranscriptMessage']) {
+    if (!m) return [heading(title), `[${t('evidence.absent')}]`]
+    return [heading(title), toPlainText(m.line), toPlainText(m.headers), '', toPlainText(m.body), ...noteLines(m.notes)]
+  }
+  const httpLines = (transcript?.exchanges ?? []).flatMap((exchange) => [
+    ...messageLines(`${t('evidence.request')} ${exchange.number}`, exchange.request),
+    ...messageLines(`${t('evidence.response')} ${exchange.number}`, exchange.response),
+  ])
+  const streamLines = (transcript?.stream ?? []).flatMap((chunk) => {
+    const direction = t(chunk.from_client ? 'evidence.from_client' : 'evidence.from_server')
+    const gapLines = chunk.missing ? [`[${t('evidence.missing', { n: formatCount(chunk.missing) })}]`] : []
+    return [
+      heading(`${t('evidence.view.stream')} ${direction} ${formatTimestamp(chunk.time)}`),
+      ...gapLines,
+      toPlainText(chunk.content),
+    ]
+  })
   return [
-    visible(a.msg),
-    t('evidence.file.head', { id: a.id, site: a.origin, at: stamp(a.time) }),
-    `${x?.client} → ${x?.server}  Community ID ${x?.community_id}`,
-    `${a.id}.pcapng  SM3 ${sm3}`,
-    ...hits.map((h) => t('evidence.file.hit', { buffer: visible(h.buffer), option: visible(h.option) })),
-    ...notes(x?.notes),
-    ...(x?.exchanges ?? []).flatMap((e) => [
-      ...message(`${t('evidence.request')} ${e.number}`, e.request),
-      ...message(`${t('evidence.response')} ${e.number}`, e.response),
-    ]),
-    ...(x?.stream ?? []).flatMap((c) => [
-      `\n==== ${t('evidence.view.stream')} ${t(c.from_client ? 'evidence.from_client' : 'evidence.from_server')} ${stamp(c.time)} ====`,
-      ...(c.missing ? [`[${t('evidence.missing', { n: formatCount(c.missing) })}]`] : []),
-      plain(c.content),
-    ]),
+    escapeText(alert.msg),
+    t('evidence.file.header', { id: alert.id, site: alert.origin, at: formatTimestamp(alert.time) }),
+    `${transcript?.client} → ${transcript?.server}  Community ID ${transcript?.community_id}`,
+    `${alert.id}.pcapng  SM3 ${sm3}`,
+    ...hits.map((h) => t('evidence.file.match', { buffer: escapeText(h.buffer), option: escapeText(h.option) })),
+    ...noteLines(transcript?.notes),
+    ...httpLines,
+    ...streamLines,
     '',
   ].join('\n')
 }

@@ -4,10 +4,18 @@ export const severities = ['critical', 'high', 'medium', 'low'] as const
 export const minuteNs = 60e9
 
 /** Converts a severity to the number that SeverityIcon takes. */
-export const fires = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
+export const severityLevel = (severity: (typeof severities)[number]) => severities.indexOf(severity) + 1
 
-export const scoreTone = (score: number) => (score < 60 ? 'bad' : score < 85 ? 'warn' : '')
+/** Returns the CSS class for a host's score, where 100 is best. */
+export function scoreTone(score: number) {
+  if (score < 60) return 'bad'
+  return score < 85 ? 'warn' : ''
+}
 
+/**
+ * The CSS class for each state of a host; `second` is secondary text. `loose` means that the host's isolation was lost,
+ * and `waiting` that it has not reported yet.
+ */
 export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
   online: 'second',
   silent: 'bad',
@@ -20,6 +28,7 @@ export const stateTone: Record<Schemas['FleetRow']['state'], string> = {
 }
 
 /** Splits typed text into a list. */
-export const items = (text: string) => text.split(/[\s,，、]+/).filter(Boolean)
+export const splitItems = (text: string) => text.split(/[\s,，、]+/).filter(Boolean)
 
-export const portsOf = (ports: Schemas['FleetPort'][] = []) => ports.map((p) => `${p.number}/${p.transport}`).join(' ')
+export const formatPorts = (ports: Schemas['FleetPort'][] = []) =>
+  ports.map((p) => `${p.number}/${p.transport}`).join(' ')

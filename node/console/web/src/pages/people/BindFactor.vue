@@ -8,22 +8,29 @@ import CodeInput from '../../parts/CodeInput.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { refreshSession } from '../../session'
 import FactorTabs, { type Way } from './FactorTabs.vue'
-import { makePasskey, passkeysWork } from './passkey'
+import { createPasskey, passkeysSupported } from './passkey'
 
-/** Binds a second factor of any kind. The first one comes with recovery codes. */
+/**
+ * Adds a second factor to the user's account: one-time codes, a certificate or a passkey. For the account's first
+ * factor, the node returns recovery codes, which `bound` passes on.
+ */
 const emit = defineEmits<{ bound: [codes: string[]] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
-const way = ref<Way>('code')
-const national = ref(false)
-const shown = ref(false)
+const factorType = ref<Way>('code')
+const useSm3 = ref(false)
+const showSecret = ref(false)
 const code = ref('')
 
-const kind = computed(() => (national.value ? 'totp-sm3' : 'totp'))
-const { data: offer, error: offerError } = useLoad((o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: kind.value } })), {
-  watch: () => kind.value,
-})
-const square = computed(() => {
+const totpKind = computed(() => (useSm3.value ? 'totp-sm3' : 'totp'))
+// The node proposes a secret for the authenticator app, with the URL for its QR code.
+const { data: offer, error: offerError } = useLoad(
+  (o) => unwrap(client.POST('/api/v1/me/factors/offer', { ...o, body: { kind: totpKind.value } })),
+  {
+    watch: () => totpKind.value,
+  },
+)
+const qrCode = computed(() => {
   const qr = qrcode(0, 'L')
   qr.addData(offer.value?.url ?? '')
   qr.make()
@@ -34,13 +41,23 @@ const square = computed(() => {
 })
 
 const binders = {
-  code: () => unwrap(client.POST('/api/v1/me/factors', { body: { kind: kind.value, secret: offer.value?.secret, code: code.value } })),
+  code: () =>
+    unwrap(
+      client.POST('/api/v1/me/factors', {
+        body: { kind: totpKind.value, secret: offer.value?.secret, code: code.value },
+      }),
+    ),
   certificate: () => unwrap(client.POST('/api/v1/me/factors/certificate', { body: {} })),
-  passkey: async () => unwrap(client.POST('/api/v1/me/passkeys', { body: await makePasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))) })),
+  passkey: async () =>
+    unwrap(
+      client.POST('/api/v1/me/passkeys', {
+        body: await createPasskey(await unwrap(client.POST('/api/v1/me/passkeys/offer'))),
+      }),
+    ),
 }
 async function bind() {
   await run(async () => {
-    emit('bound', (await binders[way.value]()).codes)
+    emit('bound', (await binders[factorType.value]()).codes)
     await refreshSession()
   })
   code.value = ''
@@ -49,25 +66,37 @@ async function bind() {
 
 <template>
   <div class="bind">
-    <FactorTabs v-model="way" @update:model-value="error = ''" />
-    <div v-if="way === 'code' && offer" class="scan">
-      <svg :viewBox="`-3 -3 ${square.size + 6} ${square.size + 6}`" role="img" :aria-label="t('welcome.square')"><path :d="square.path" /></svg>
+    <FactorTabs v-model="factorType" @update:model-value="error = ''" />
+    <div v-if="factorType === 'code' && offer" class="scan">
+      <svg :viewBox="`-3 -3 ${qrCode.size + 6} ${qrCode.size + 6}`" role="img" :aria-label="t('welcome.qr_code')">
+        <path :d="qrCode.path" />
+      </svg>
       <div>
         <p>{{ t('welcome.help.code') }}</p>
-        <CodeInput v-model="code" class="small" :label="t('login.second.code')" :invalid="!!error" @whole="bind" />
-        <code v-if="shown" class="secret">{{ offer.secret }}</code>
-        <button v-else type="button" class="link" @click="shown = true">{{ t('welcome.cannot_scan') }}</button>
+        <CodeInput
+          v-model="code"
+          class="small"
+          :label="t('login.second_step.code')"
+          :invalid="!!error"
+          @complete="bind"
+        />
+        <code v-if="showSecret" class="secret">{{ offer.secret }}</code>
+        <button v-else type="button" class="link" @click="showSecret = true">{{ t('welcome.cannot_scan') }}</button>
         <label class="inline note">
-          <input v-model="national" type="checkbox" />
+          <input v-model="useSm3" type="checkbox" />
           {{ t('welcome.sm3') }}
         </label>
       </div>
     </div>
-    <p v-else-if="way === 'passkey' && !passkeysWork" class="second">{{ t('login.no_passkeys') }}</p>
-    <template v-else-if="way !== 'code'">
-      <p>{{ t(`welcome.help.${way}`) }}</p>
+    <p v-else-if="factorType === 'passkey' && !passkeysSupported" class="second">
+      {{ t('login.passkeys_need_host_name') }}
+    </p>
+    <template v-else-if="factorType !== 'code'">
+      <p>{{ t(`welcome.help.${factorType}`) }}</p>
       <p>
-        <button type="button" class="button main" :disabled="busy" @click="bind">{{ t(`welcome.bind.${way}`) }}</button>
+        <button type="button" class="button main" :disabled="busy" @click="bind">
+          {{ t(`welcome.register.${factorType}`) }}
+        </button>
       </p>
     </template>
     <ErrorMessage :text="error || offerError" />

@@ -11,10 +11,17 @@ const icons = { code: Smartphone, certificate: KeyRound, passkey: Fingerprint }
 </script>
 
 <template>
-  <div class="ways" role="group" :aria-label="t('users.factor')">
-    <button v-for="(icon, name) in icons" :key="name" type="button" class="inline" :aria-pressed="way === name" @click="way = name">
+  <div class="ways" role="group" :aria-label="t('users.two_factor')">
+    <button
+      v-for="(icon, name) in icons"
+      :key="name"
+      type="button"
+      class="inline"
+      :aria-pressed="way === name"
+      @click="way = name"
+    >
       <component :is="icon" class="icon" aria-hidden="true" />
-      {{ t(`login.way.${name}`) }}
+      {{ t(`login.method.${name}`) }}
     </button>
   </div>
 </template>

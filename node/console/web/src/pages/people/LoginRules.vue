@@ -6,18 +6,29 @@ import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import { hasRight } from '../../session'
 import { translateValue } from '../../words/node'
-import { filed, listOf } from './people'
-import Ticks from './Ticks.vue'
+import { handlePendingApproval, formatList } from './people'
+import CheckboxGroup from './CheckboxGroup.vue'
 
 type Rules = Schemas['RoleList']['rules']
 
+/**
+ * Shows and edits the site's rules for passwords, lockouts and sessions.
+ *
+ * In `list`, `bounds` holds the allowed range of each numeric rule, and `matters` lists the actions that can be made to
+ * need a second person's approval. `rules.second` lists those that do need it.
+ */
 defineProps<{ list: Schemas['RoleList'] }>()
 const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, error } = useAction()
 const form = ref<Rules>()
 const { data: directories } = useLoad((o) => unwrap(client.GET('/api/v1/directories', o)))
-const sources = computed(() => [t('directories.own'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(Boolean))
+/** The sources of user accounts: the site's own, and any LDAP or OIDC provider. */
+const accountSources = computed(() =>
+  [t('account_sources.this_site'), directories.value?.ldap?.url ?? '', directories.value?.oidc?.title ?? ''].filter(
+    Boolean,
+  ),
+)
 
 function close() {
   form.value = undefined
@@ -27,7 +38,7 @@ function close() {
 const save = () =>
   run(() =>
     unwrap(client.PUT('/api/v1/roles/rules', { body: form.value! }))
-      .catch(filed)
+      .catch(handlePendingApproval)
       .then(close),
   )
 </script>
@@ -36,33 +47,49 @@ const save = () =>
   <section class="block">
     <header class="head">
       <h2 class="region">{{ t('users.rules') }}</h2>
-      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">{{ t('users.change') }}</button>
+      <button v-if="hasRight('roles')" class="link end" @click="form = { ...list.rules }">
+        {{ t('users.edit') }}
+      </button>
     </header>
     <dl class="facts">
       <template v-for="rule in ['password', 'failures', 'idle', 'unused']" :key="rule">
         <dt>{{ t(`users.rule.${rule}`, list.rules) }}</dt>
-        <dd>{{ t(`users.ruled.${rule}`, list.rules) }}</dd>
+        <dd>{{ t(`users.rule_effect.${rule}`, list.rules) }}</dd>
       </template>
-      <dt>{{ t('users.bound.second') }}</dt>
-      <dd>{{ listOf(list.rules.second.map((m) => translateValue('users.matter', m))) || t('word.none') }}</dd>
-      <dt>{{ t('directories.title') }}</dt>
+      <dt>{{ t('users.rule_field.second') }}</dt>
       <dd>
-        {{ listOf(sources) }}
+        {{ formatList(list.rules.second.map((m) => translateValue('users.approval_category', m))) || t('word.none') }}
+      </dd>
+      <dt>{{ t('account_sources.title') }}</dt>
+      <dd>
+        {{ formatList(accountSources) }}
       </dd>
     </dl>
-    <ConfirmDialog v-if="form" :title="t('users.rules')" :verb="t('users.save')" :error="error" @yes="save" @no="close">
-      <p class="note">{{ t('users.floors') }}</p>
+    <ConfirmDialog
+      v-if="form"
+      :title="t('users.rules')"
+      :confirm-label="t('users.save')"
+      :error="error"
+      @confirmed="save"
+      @cancel="close"
+    >
+      <p class="note">{{ t('users.limits_help') }}</p>
       <div class="two">
         <label v-for="b in list.bounds" :key="b.name" class="labelled">
           <span class="spread">
-            {{ t(`users.bound.${b.name}`) }}
+            {{ t(`users.rule_field.${b.name}`) }}
             <span class="note">{{ b.least }}–{{ b.most }}</span>
           </span>
           <input v-model.number="form[b.name as keyof Rules]" type="number" :min="b.least" :max="b.most" required />
         </label>
       </div>
-      <Ticks v-model="form.second" :title="t('users.bound.second')" :values="list.matters" words="users.matter" />
-      <p v-if="form.second.length" class="note">{{ t('users.second_help') }}</p>
+      <CheckboxGroup
+        v-model="form.second"
+        :title="t('users.rule_field.second')"
+        :values="list.matters"
+        label-group="users.approval_category"
+      />
+      <p v-if="form.second.length" class="note">{{ t('users.approval_help') }}</p>
     </ConfirmDialog>
   </section>
 </template>

@@ -6,6 +6,7 @@ import { useAction } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { refreshSession, session } from '../../session'
 
+/** The form in which users set their own password. */
 const emit = defineEmits<{ set: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
@@ -13,7 +14,7 @@ const typed = reactive({ old: '', fresh: '', again: '' })
 
 async function save() {
   if (typed.fresh !== typed.again) {
-    error.value = t('welcome.differs')
+    error.value = t('welcome.mismatch')
     return
   }
   await run(async () => {
@@ -33,7 +34,14 @@ async function save() {
     </label>
     <label v-for="f in ['fresh', 'again'] as const" :key="f" class="labelled">
       {{ t(`welcome.${f}`) }}
-      <input :id="f" v-model="typed[f]" type="password" autocomplete="new-password" :minlength="session.me.rules.length" required />
+      <input
+        :id="f"
+        v-model="typed[f]"
+        type="password"
+        autocomplete="new-password"
+        :minlength="session.me.rules.length"
+        required
+      />
     </label>
     <ErrorMessage :text="error" />
     <p>

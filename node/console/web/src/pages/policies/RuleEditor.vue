@@ -6,7 +6,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import Meter from '../../parts/Meter.vue'
-import PickFile from '../../parts/PickFile.vue'
+import FilePicker from '../../parts/FilePicker.vue'
 import Progress from '../../parts/Progress.vue'
 import SplitView from '../../parts/SplitView.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -14,157 +14,227 @@ import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { hasRight, session } from '../../session'
 import { toast } from '../../toast'
 import { nameOf } from '../../tree'
-import { formatBytes, formatTime, formatCount, formatNames, titleOf } from '../../words/format'
-import Cell from './Cell.vue'
-import Hits from './Hits.vue'
-import Override from './Override.vue'
-import { effectOf, takeBack, type Action } from './overrides'
-import { addressOf, base64, mayChange, states, statusOf, those } from './policy'
+import { formatBytes, formatTime, formatCount, formatNames, alertTitle } from '../../words/format'
+import PolicyStateIcon from './PolicyStateIcon.vue'
+import RuleTestMatches from './RuleTestMatches.vue'
+import OverrideDialog from './OverrideDialog.vue'
+import { describeOverride, removeOverride, type OverrideAction } from './overrides'
+import { policyLink, encodeBase64, mayChangePolicy, policyStates, statusOf, sitesInStates } from './policy'
 import RuleText from './RuleText.vue'
-import Silenced from './Silenced.vue'
-import { unfold } from './text'
+import RuleSuppressions from './RuleSuppressions.vue'
+import { wrapRule } from './rule-text'
 
-/** The editor for an existing or new rule. The node checks the rule as it is typed; it can be tried on a capture and issued with its rule set. */
+/**
+ * The editor for a traffic rule, or for a new one if `rule` is absent. The node checks the rule as it is typed. The
+ * user can try it on a packet capture, and issue it in the next version of its rule set. `hits` is the formatted number
+ * of its alerts in the last day.
+ *
+ * In `rule`, `name`, `version` and `issuer` describe the rule set, and `group` is the file that the rule came from.
+ * `silent` means that the rule is off, but still runs without alerts because other rules need its flowbits.
+ */
 const { rule } = defineProps<{ rule?: Schemas['TrafficRule']; hits?: string }>()
 const capture = defineModel<File>('capture')
+/** `issued` is emitted after any change to the rule, including a change to its overrides (local adjustments). */
 const emit = defineEmits<{ issued: [sid: string] }>()
 const { t } = useI18n()
-const blank = 'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
+const exampleRule =
+  'alert http $EXTERNAL_NET any -> $HOME_NET any (msg:"LOCAL"; flow:established,to_server; http.uri; content:"/shell.jsp"; sid:1000001; rev:1;)'
 const captureBytesMax = 8 << 20
 
-const original = unfold(rule?.text ?? blank)
+const original = wrapRule(rule?.text ?? exampleRule)
 const draftKey = `fengsui.rule.${session.me?.name}.${rule?.sid ?? 'new'}`
 const text = ref(sessionStorage.getItem(draftKey) ?? original)
-const rested = ref(text.value)
+const debouncedText = ref(text.value)
 const changed = computed(() => text.value !== original)
-let typing = 0
-watch(text, (now) => {
-  if (changed.value) sessionStorage.setItem(draftKey, now)
+let debounceTimer = 0
+watch(text, (newText) => {
+  if (changed.value) sessionStorage.setItem(draftKey, newText)
   else sessionStorage.removeItem(draftKey)
-  clearTimeout(typing)
-  typing = window.setTimeout(() => (rested.value = now), 250)
+  clearTimeout(debounceTimer)
+  debounceTimer = window.setTimeout(() => (debouncedText.value = newText), 250)
 })
-onScopeDispose(() => clearTimeout(typing))
+onScopeDispose(() => clearTimeout(debounceTimer))
 
-const check = useLoad((o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: rested.value } })), { watch: () => rested.value })
-const mistake = computed(() => (rested.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined))
+const check = useLoad(
+  (o) => unwrap(client.POST('/api/v1/rules/check', { ...o, body: { text: debouncedText.value } })),
+  {
+    watch: () => debouncedText.value,
+  },
+)
+/** The first error in the rule. It is undefined until the current text has been checked. */
+const mistake = computed(() =>
+  debouncedText.value === text.value && !check.busy.value ? check.data.value?.[0] : undefined,
+)
 
+/** The result of the last test on a capture, with the rule text that was tested. */
 const trial = shallowRef<Schemas['Trial'] & { text: string }>()
-const { run: attempt, busy: trying, error: trialError } = useAction()
-function tryOn(file: File) {
-  if (file.size > captureBytesMax) return void (trialError.value = t('rules.large'))
-  void attempt(async () => {
+const { run: runTrial, busy: trying, error: trialError } = useAction()
+function tryOnCapture(file: File) {
+  if (file.size > captureBytesMax) {
+    trialError.value = t('rules.capture_too_large')
+    return
+  }
+  void runTrial(async () => {
     capture.value = file
     trial.value = undefined
-    const body = { text: text.value, before: rule?.text, capture: await base64(file) }
+    const body = { text: text.value, before: rule?.text, capture: await encodeBase64(file) }
     trial.value = { ...(await unwrap(client.POST('/api/v1/rules/trial', { body }))), text: body.text }
   })
 }
 
-const set = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
-const { data: status } = useLoad(async (o) => set && statusOf(set, o), { every: 3000 })
-const lagging = computed(() =>
-  states
-    .slice(1)
-    .map((state) => ({ state, sites: those(status.value?.sites ?? [], state) }))
-    .filter((l) => l.sites.length),
+const ruleSet = rule && !rule.builtin ? { ...rule, kind: 'ruleset' } : undefined
+/** The state of the rule set at each site, and its versions. */
+const { data: status } = useLoad(async (o) => ruleSet && statusOf(ruleSet, o), { every: 3000 })
+const sitesNotAppliedByState = computed(() =>
+  policyStates
+    .filter((state) => state !== 'applied')
+    .map((state) => ({ state, sites: sitesInStates(status.value?.sites ?? [], state) }))
+    .filter((group) => group.sites.length),
 )
 
-const hindrance = computed(() => {
-  if (!hasRight('issue')) return t('rules.no_right')
-  if (rule?.builtin) return t('rules.builtin')
-  if (rule && !mayChange(rule)) return t('rules.from_above', { site: nameOf(rule.issuer) })
-  return mistake.value ? t('rules.wrong') : changed.value ? '' : t('rules.unchanged')
+const whyNotIssuable = computed(() => {
+  if (!hasRight('issue')) return t('rules.no_permission')
+  if (rule?.builtin) return t('rules.builtin_read_only')
+  if (rule && !mayChangePolicy(rule)) return t('rules.managed_by_parent', { site: nameOf(rule.issuer) })
+  if (mistake.value) return t('rules.has_errors')
+  return changed.value ? '' : t('rules.unchanged')
 })
-const asking = ref(false)
-const overriding = ref<Action>()
-const name = ref(rule?.name ?? 'local')
+const confirmingIssue = ref(false)
+const overrideAction = ref<OverrideAction>()
+const ruleSetName = ref(rule?.name ?? 'local')
 const { run, busy, error } = useAction()
 async function issue() {
+  // A rule that is commented out in its rule set stays so.
   const edit = { text: text.value, off: rule?.commented }
-  const p = await unwrap(client.POST('/api/v1/rules', { body: { ...edit, name: name.value, sid: rule?.sid, replaces: rule?.version } }))
+  const policy = await unwrap(
+    client.POST('/api/v1/rules', {
+      body: { ...edit, name: ruleSetName.value, sid: rule?.sid, replaces: rule?.version },
+    }),
+  )
   sessionStorage.removeItem(draftKey)
-  asking.value = false
-  toast(t('policies.done', { n: p.version }))
-  emit('issued', /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? '')
+  confirmingIssue.value = false
+  toast(t('policies.issue_done', { n: policy.version }))
+  const issuedSid = /[;(]\s*sid\s*:\s*(\d+)/.exec(edit.text)?.[1] ?? ''
+  emit('issued', issuedSid)
 }
+
+const ruleIdentity = computed(() => {
+  if (!rule) return ''
+  const source = rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`
+  return `${rule.sid}:${rule.rev} · ${source}`
+})
 </script>
 
 <template>
-  <SplitView :side="t('rules.about')" :width="340">
+  <SplitView :side="t('rules.cost_and_scope')" :width="340">
     <ContentSection>
       <div>
         <div class="spread">
-          <h2 class="title clip">{{ rule ? titleOf(rule) || rule.sid : t('rules.fresh') }}</h2>
+          <h2 class="title clip">{{ rule ? alertTitle(rule) || rule.sid : t('rules.new_rule_title') }}</h2>
           <p class="inline">
-            <button v-if="rule && hasRight('issue')" class="button" @click="overriding = rule.off ? 'enable' : 'disable'">
+            <button
+              v-if="rule && hasRight('issue')"
+              class="button"
+              @click="overrideAction = rule.off ? 'enable' : 'disable'"
+            >
               {{ t(rule.off ? 'overrides.action.enable' : 'overrides.action.disable') }}…
             </button>
-            <button v-if="!rule?.builtin" class="button main" :disabled="!!hindrance" @click="asking = true">
-              {{ rule ? t('rules.into', { n: rule.version + 1 }) : t('rules.verb.put') }}…
+            <button
+              v-if="!rule?.builtin"
+              class="button main"
+              :disabled="!!whyNotIssuable"
+              @click="confirmingIssue = true"
+            >
+              {{ rule ? t('rules.save_as_version', { n: rule.version + 1 }) : t('rules.action.issue') }}…
             </button>
           </p>
         </div>
         <p class="spread">
           <span class="inline second">
-            {{ rule && `${rule.sid}:${rule.rev} · ${rule.builtin ? t('overrides.builtin') : `${rule.name} v${rule.version}`}` }}
+            {{ ruleIdentity }}
             <span v-if="rule?.off" class="tag">{{ t('rules.off') }}</span>
             <button v-if="changed" class="link" @click="text = original">{{ t('rules.discard') }}</button>
           </span>
-          <span class="note">{{ hindrance }}</span>
+          <span class="note">{{ whyNotIssuable }}</span>
         </p>
       </div>
       <RuleText v-model="text" :original="original" :mistake="mistake" />
       <ErrorMessage :text="check.error.value" />
     </ContentSection>
-    <ContentSection :title="t('rules.try')" :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')">
+    <ContentSection
+      :title="t('rules.test')"
+      :note="trial && t(trial.text === text ? 'rules.this_draft' : 'rules.older_draft')"
+    >
       <template #end>
-        <button v-if="capture" class="button small" @click="tryOn(capture)">{{ t('rules.again') }}</button>
-        <PickFile @picked="tryOn">{{ t(capture ? 'rules.another' : 'rules.choose') }}</PickFile>
+        <button v-if="capture" class="button small" @click="tryOnCapture(capture)">{{ t('rules.test_again') }}</button>
+        <FilePicker @picked="tryOnCapture">
+          {{ t(capture ? 'rules.change_capture' : 'rules.choose_capture') }}
+        </FilePicker>
       </template>
       <p v-if="capture" class="inline">
         <Package class="icon" aria-hidden="true" />
         <span class="clip">{{ capture.name }}</span>
         <span class="note">{{ formatBytes(capture.size) }}</span>
       </p>
-      <p v-else class="second">{{ t('rules.try_help') }}</p>
+      <p v-else class="second">{{ t('rules.test_help') }}</p>
       <Progress v-if="trying" :title="t('rules.trying')" />
       <ErrorMessage :text="trialError" />
-      <Hits v-if="trial" :trial="trial" />
+      <RuleTestMatches v-if="trial" :trial="trial" />
     </ContentSection>
     <ConfirmDialog
-      v-if="asking"
-      :title="t('rules.ask.put')"
-      :then="[t('rules.then', { name }), ...(rule?.group ? [t('rules.edit_lost')] : [])]"
-      :verb="t('rules.verb.put')"
+      v-if="confirmingIssue"
+      :title="t('rules.confirm_title.issue')"
+      :consequences="[
+        t('rules.confirm_text', { name: ruleSetName }),
+        ...(rule?.group ? [t('rules.edit_warning')] : []),
+      ]"
+      :confirm-label="t('rules.action.issue')"
       :ready="!busy"
       :error="error"
-      @yes="run(issue)"
-      @no="asking = false"
+      @confirmed="run(issue)"
+      @cancel="confirmingIssue = false"
     >
       <label v-if="!rule" class="labelled">
         {{ t('policies.kind.ruleset') }}
-        <input v-model.trim="name" required />
+        <input v-model.trim="ruleSetName" required />
       </label>
     </ConfirmDialog>
-    <Override v-if="overriding" :action="overriding" :rule @done="emit('issued', String(rule?.sid))" @close="overriding = undefined" />
+    <OverrideDialog
+      v-if="overrideAction"
+      :action="overrideAction"
+      :rule
+      @done="emit('issued', String(rule?.sid))"
+      @close="overrideAction = undefined"
+    />
     <template #side>
       <ContentSection v-if="rule" :title="t('overrides.local')">
         <template #end>
           <RouterLink to="/policies/overrides">{{ t('overrides.all') }}</RouterLink>
         </template>
         <p v-for="o in rule.overrides" :key="o.issuer + o.text">
-          {{ effectOf(o) }}
+          {{ describeOverride(o) }}
           <span class="note">{{ [o.selector, nameOf(o.issuer), o.note].filter(Boolean).join(' · ') }}</span>
-          <button v-if="mayChange(o)" class="link undo" :disabled="busy" @click="run(() => takeBack(o).then(() => emit('issued', String(rule.sid))))">
+          <button
+            v-if="mayChangePolicy(o)"
+            class="link undo"
+            :disabled="busy"
+            @click="run(() => removeOverride(o).then(() => emit('issued', String(rule.sid))))"
+          >
             {{ t('overrides.remove') }}
           </button>
         </p>
         <p v-if="rule.silent" class="second">{{ t('overrides.silent') }}</p>
-        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.lasts') }}</p>
-        <ErrorMessage :text="asking ? '' : error" />
+        <p v-else-if="!rule.overrides" class="second">{{ t('overrides.persistence_note') }}</p>
+        <ErrorMessage :text="confirmingIssue ? '' : error" />
         <p v-if="hasRight('issue')" class="inline">
-          <button v-for="a in ['level', 'threshold'] as const" :key="a" class="button small" @click="overriding = a">{{ t(`overrides.action.${a}`) }}…</button>
+          <button
+            v-for="a in ['level', 'threshold'] as const"
+            :key="a"
+            class="button small"
+            @click="overrideAction = a"
+          >
+            {{ t(`overrides.action.${a}`) }}…
+          </button>
         </p>
       </ContentSection>
       <ContentSection :title="t('rules.cost')" :note="t('rules.on_capture')">
@@ -174,25 +244,34 @@ async function issue() {
               {{ t(`rules.${k}`) }}
               <b>{{ formatCount(trial[k]) }}</b>
             </p>
-            <Meter :part="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
+            <!-- The count relative to the number of packets, on a logarithmic scale. -->
+            <Meter :fraction="Math.log1p(trial[k]) / Math.log1p(trial.packets)" />
           </div>
           <p class="note">{{ t('rules.time', { n: formatCount(Math.round(trial.time_ns / 1000)) }) }}</p>
         </template>
         <p v-else class="second">{{ t('rules.cost_help') }}</p>
       </ContentSection>
-      <ContentSection v-if="status" :title="t('rules.where')">
+      <ContentSection v-if="status" :title="t('rules.rule_set_scope')">
         <template #end>
-          <RouterLink :to="addressOf(status.policy)">{{ t('rules.rollout') }}</RouterLink>
+          <RouterLink :to="policyLink(status.policy)">{{ t('rules.rollout') }}</RouterLink>
         </template>
-        <p class="cells"><Cell v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" /></p>
-        <p>{{ t('policies.in_force', { n: those(status.sites, 'applied').length, all: status.sites.length }) }}</p>
-        <dl v-for="l in lagging" :key="l.state">
-          <dt :class="{ bad: ['refused', 'unknown'].includes(l.state) }">{{ t(`policies.said.${l.state}`) }}</dt>
-          <dd>{{ formatNames(l.sites.map((s) => nameOf(s.site))) }}</dd>
+        <p class="cells">
+          <PolicyStateIcon v-for="s in status.sites" :key="s.site" :state="s.state" :title="nameOf(s.site)" />
+        </p>
+        <p>
+          {{
+            t('policies.active_count', { n: sitesInStates(status.sites, 'applied').length, all: status.sites.length })
+          }}
+        </p>
+        <dl v-for="group in sitesNotAppliedByState" :key="group.state">
+          <dt :class="{ bad: ['refused', 'unknown'].includes(group.state) }">
+            {{ t(`policies.site_state.${group.state}`) }}
+          </dt>
+          <dd>{{ formatNames(group.sites.map((s) => nameOf(s.site))) }}</dd>
         </dl>
       </ContentSection>
-      <Silenced v-if="rule" :sid="rule.sid" />
-      <ContentSection v-if="rule && hits" :title="t('rules.hits')">
+      <RuleSuppressions v-if="rule" :sid="rule.sid" />
+      <ContentSection v-if="rule && hits" :title="t('rules.alerts_24h')">
         <template #end>
           <RouterLink :to="{ path: '/alerts', query: { q: rule.sid } }">{{ hits }}</RouterLink>
         </template>

@@ -2,10 +2,10 @@
 import { ArrowDown } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { percent, ranked, remediationOf, waitOf } from './management'
+import { formatPercent, sortWorstFirst, remediationRate, meanClaimWaitMs } from './management'
 import RegionName from './RegionName.vue'
-import { behind, sitesIn } from './report'
-import { useOneOf } from '../../address'
+import { drillDownLink, sitesInScope } from './report'
+import { useEnumParam } from '../../url-state'
 import type { Schemas } from '../../api/client'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { tree, isUnreachable, type TreeSite } from '../../tree'
@@ -16,35 +16,62 @@ import { formatDuration } from '../../words/time'
 type Row = Schemas['StatsRow']
 const { overview } = defineProps<{ overview: Schemas['StatsOverview'] }>()
 const { t } = useI18n()
-const names = ['unassigned', 'wait', 'incidents', 'level1', 'level2', 'level3', 'level4', 'ungraded', 'late', 'remediation', 'score', 'coverage'] as const
-type Name = (typeof names)[number]
-const by = useOneOf('by', names)
-const monitors = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
+/**
+ * The columns. "wait" is the mean time to assign an alert group, and "late" counts overdue tickets. "level1" to
+ * "level4" and "ungraded" count incidents.
+ */
+const statistics = [
+  'unassigned',
+  'wait',
+  'incidents',
+  'level1',
+  'level2',
+  'level3',
+  'level4',
+  'ungraded',
+  'late',
+  'remediation',
+  'score',
+  'coverage',
+] as const
+type Statistic = (typeof statistics)[number]
+const sortBy = useEnumParam('by', statistics)
+const isMonitoring = (s: TreeSite) => !isUnreachable(s) && !s.health.stale && s.health.captures + s.health.inputs > 0
 
-/** Returns a statistic of `row`, or of the total if there is no row. */
-function cell(name: Name, row?: Row): { value?: number; text: string; to?: ReturnType<typeof behind> } {
+/** Returns a statistic of `row`, or of the total if there is no row. `overview.now` holds the current period. */
+function cell(name: Statistic, row?: Row): { value?: number; text: string; to?: ReturnType<typeof drillDownLink> } {
   const counts = row?.counts ?? overview.now.total
   const scope = row ? row.scope : (overview.now.scope ?? tree.root?.site)
-  const shown = (value: number | undefined, say: (n: number) => string, to: ReturnType<typeof behind>) =>
-    value === undefined ? { text: '–' } : { value, text: say(value), to }
+  const makeCell = (value: number | undefined, format: (n: number) => string, to: ReturnType<typeof drillDownLink>) =>
+    value === undefined ? { text: '–' } : { value, text: format(value), to }
   switch (name) {
     case 'wait':
-      return shown(waitOf(counts), formatDuration, behind(overview.now, 'taken', row))
+      return makeCell(meanClaimWaitMs(counts), formatDuration, drillDownLink(overview.now, 'taken', row))
     case 'remediation':
-      return shown(remediationOf(counts), percent, behind(overview.now, counts.fixed ? 'fixed' : 'findings', row))
+      return makeCell(
+        remediationRate(counts),
+        formatPercent,
+        drillDownLink(overview.now, counts.fixed ? 'fixed' : 'findings', row),
+      )
     case 'score':
-      return shown(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
+      return makeCell(row ? overview.scores[scope ?? ''] : overview.score, String, { path: '/risk', query: { scope } })
     case 'coverage': {
-      const sites = sitesIn(scope)
-      const n = sites.filter(monitors).length
-      return shown(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, { path: '/sites/health', query: { scope } })
+      const sites = sitesInScope(scope)
+      const n = sites.filter(isMonitoring).length
+      return makeCell(sites.length ? n / sites.length : undefined, () => `${n} / ${sites.length}`, {
+        path: '/sites/health',
+        query: { scope },
+      })
     }
     default:
-      return shown(counts[name] ?? 0, formatCount, counts[name] ? behind(overview.now, name, row) : undefined)
+      return makeCell(counts[name] ?? 0, formatCount, counts[name] ? drillDownLink(overview.now, name, row) : undefined)
   }
 }
-const cells = (row?: Row) => names.map((name) => ({ name, ...cell(name, row) }))
-const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r).value, ['remediation', 'score', 'coverage'].includes(by.value)))
+const cells = (row?: Row) => statistics.map((name) => ({ name, ...cell(name, row) }))
+const higherIsBetter = ['remediation', 'score', 'coverage']
+const rows = computed(() =>
+  sortWorstFirst(overview.now.regions, (r) => cell(sortBy.value, r).value, higherIsBetter.includes(sortBy.value)),
+)
 </script>
 
 <template>
@@ -52,10 +79,10 @@ const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r
     <thead>
       <tr>
         <th>{{ t('periodic.regions') }}</th>
-        <th v-for="name in names" :key="name" class="number" :aria-sort="name === by ? 'other' : undefined">
-          <button @click="by = name">
-            <ArrowDown v-if="name === by" class="icon" aria-hidden="true" />
-            {{ t(`management.figure.${name}`) }}
+        <th v-for="name in statistics" :key="name" class="number" :aria-sort="name === sortBy ? 'other' : undefined">
+          <button @click="sortBy = name">
+            <ArrowDown v-if="name === sortBy" class="icon" aria-hidden="true" />
+            {{ t(`management.metric.${name}`) }}
           </button>
         </th>
       </tr>
@@ -66,7 +93,13 @@ const rows = computed(() => ranked(overview.now.regions, (r) => cell(by.value, r
           <span class="note place">{{ i + 1 }}</span>
           <RegionName :stats="overview.now" :row />
         </td>
-        <td v-for="c in cells(row)" :key="c.name" class="number" :class="{ note: !c.to, figure: c.name === by }" :data-figure="c.name">
+        <td
+          v-for="c in cells(row)"
+          :key="c.name"
+          class="number"
+          :class="{ note: !c.to, figure: c.name === sortBy }"
+          :data-figure="c.name"
+        >
           <OptionalLink class="counted" :to="c.to">{{ c.text }}</OptionalLink>
         </td>
       </tr>

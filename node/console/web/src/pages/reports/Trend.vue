@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { pathOf, place } from './trend'
-import { useParam } from '../../address'
+import { toSvgPath, scalePoints } from './trend'
+import { useParam } from '../../url-state'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
@@ -15,17 +15,29 @@ const { period, scope } = defineProps<{ period: string; scope?: string }>()
 const { t } = useI18n()
 const table = useParam('table')
 const query = () => ({ period, scope: scope || undefined })
-const { data: months, error } = useLoad((o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })), { watch: query })
-const length = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
+const { data: months, error } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/statistics/trend', { ...o, params: { query: query() } })),
+  { watch: query },
+)
+const meanMs = (m: Schemas['StatsMean']) => (m.cases ? m.minutes * 60_000 : undefined)
 const lines = computed(() =>
   (['detect', 'respond', 'incidents'] as const).map((name) => {
-    const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : length(m[name])))
-    const format = (v?: number) => (v === undefined ? '–' : name === 'incidents' ? formatCount(v) : formatDuration(v))
+    const values = (months.value ?? []).map((m) => (name === 'incidents' ? m.incidents : meanMs(m[name])))
+    const formatValue = name === 'incidents' ? formatCount : formatDuration
+    const format = (v?: number) => (v === undefined ? '–' : formatValue(v))
     const known = values.filter((v) => v !== undefined)
-    return { title: t(`periodic.trend.${name}`), points: place(values), texts: values.map(format), top: format(known.length ? Math.max(...known) : undefined) }
+    return {
+      title: t(`periodic.trend.${name}`),
+      points: scalePoints(values),
+      texts: values.map(format),
+      top: format(known.length ? Math.max(...known) : undefined),
+    }
   }),
 )
-const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l) => ({ label: l.title, number: true }))])
+const columns = computed(() => [
+  t('periodic.kind.month'),
+  ...lines.value.map((l) => ({ label: l.title, number: true })),
+])
 </script>
 
 <template>
@@ -43,7 +55,7 @@ const columns = computed(() => [t('periodic.kind.month'), ...lines.value.map((l)
           <span class="note">{{ t('periodic.trend.top', { value: l.top }) }}</span>
         </figcaption>
         <div class="plot" role="img" :aria-label="l.title">
-          <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path :d="pathOf(l.points)" /></svg>
+          <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path :d="toSvgPath(l.points)" /></svg>
           <template v-for="(p, i) in l.points" :key="i">
             <i v-if="p" :style="{ left: `${p.x}%`, top: `${p.y}%` }" :title="`${months[i]?.month} ${l.texts[i]}`" />
           </template>

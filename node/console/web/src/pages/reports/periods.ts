@@ -1,29 +1,39 @@
 import { i18n } from '../../words'
 
-export const kinds = ['month', 'week', 'half', 'year', 'key'] as const
-export type Kind = (typeof kinds)[number]
+/** The kinds of reporting period. 'half' is a half-year, and 'key' is a key period: a time of heightened readiness. */
+export const periodKinds = ['month', 'week', 'half', 'year', 'key'] as const
+export type PeriodKind = (typeof periodKinds)[number]
 
 const dayMs = 86_400_000
 
 /** A week belongs to the year of its Thursday (ISO 8601). */
 function weekOf(day: Date): string {
-  const thursday = new Date(day.getTime() + (3 - ((day.getUTCDay() + 6) % 7)) * dayMs)
+  const daysSinceMonday = (day.getUTCDay() + 6) % 7
+  const thursday = new Date(day.getTime() + (3 - daysSinceMonday) * dayMs)
   const year = thursday.getUTCFullYear()
-  return `${year}-W${String(1 + Math.floor((thursday.getTime() - Date.UTC(year, 0)) / dayMs / 7)).padStart(2, '0')}`
+  const week = 1 + Math.floor((thursday.getTime() - Date.UTC(year, 0)) / dayMs / 7)
+  return `${year}-W${String(week).padStart(2, '0')}`
 }
 
-/** The names of the periods of a kind in the two years up to a day, the newest first. */
-export function recent(kind: Kind, today: string): string[] {
-  const names = Array.from({ length: 730 }, (_, back) => {
-    const day = new Date(Date.parse(today) - back * dayMs)
-    if (kind === 'week') return weekOf(day)
-    return kind === 'half' ? `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}` : day.toJSON().slice(0, kind === 'year' ? 4 : 7)
-  })
+/** Returns the name of the period that contains a day: 2026-W07, 2026-H1, 2026 or 2026-02. */
+function periodOf(kind: PeriodKind, day: Date): string {
+  if (kind === 'week') return weekOf(day)
+  if (kind === 'half') return `${day.getUTCFullYear()}-H${day.getUTCMonth() < 6 ? 1 : 2}`
+  return day.toJSON().slice(0, kind === 'year' ? 4 : 7)
+}
+
+/** Returns the names of the periods of one kind in the two years up to `today`, the newest first. */
+export function recentPeriods(kind: PeriodKind, today: string): string[] {
+  const names = Array.from({ length: 730 }, (_, daysAgo) =>
+    periodOf(kind, new Date(Date.parse(today) - daysAgo * dayMs)),
+  )
   return [...new Set(names)]
 }
 
 /** Formats a period for a list. A period with a purpose, such as 2026-10-01_2026-10-07_first, is shown as that purpose and its last day. */
 export function periodName(period: string): string {
   const [, last, purpose] = period.split('_')
-  return purpose && i18n.global.te(`periodic.purpose.${purpose}`) ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}` : period
+  return purpose && i18n.global.te(`periodic.purpose.${purpose}`)
+    ? `${i18n.global.t(`periodic.purpose.${purpose}`)} ${last}`
+    : period
 }

@@ -1,68 +1,84 @@
 <script setup lang="ts">
 import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Edit, { type Field } from '../dispatch/Edit.vue'
+import EditDialog, { type Field } from '../dispatch/EditDialog.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
-import { heading } from '../../cases'
+import { formatTermHeading } from '../../cases'
 import { useLoad } from '../../load'
 
 type Device = Schemas['LinkageDevice']
+/** `key` is an SSH private key. It has its own field in the form, and is saved as the device's `secret`. */
 type Draft = Device & { key?: string }
 
-/** The connection settings of a device. Its profile defines the fields. */
+/**
+ * The connection settings of a device that carries out response orders. A profile describes a type of device: how it
+ * is reached (`via`) and which extra settings it needs. A device without a shipped profile has its own in `text`, as
+ * YAML.
+ */
 const { device } = defineProps<{ device: Device }>()
 const { t } = useI18n()
 const { data: profiles } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/profiles', o)))
-const profileOf = (d: Draft) => profiles.value?.find((p) => p.name === d.profile)
+const profileOf = (edited: Draft) => profiles.value?.find((p) => p.name === edited.profile)
 const settings = reactive({ ...device.settings })
-const settingsOf = (d: Draft) => (d.profile ? profileOf(d)?.settings : device.settings) ?? {}
+/** Returns the names of the extra settings, each with its default value. */
+const settingDefaultsOf = (edited: Draft) => (edited.profile ? profileOf(edited)?.settings : device.settings) ?? {}
 
-function fields(d: Draft): Field[] {
-  const via = profileOf(d)?.via
-  const kinds = (profiles.value ?? []).filter((p) => p.via !== 'script').map((p) => ({ value: p.name, label: heading(p.title) }))
+function fields(edited: Draft): Field[] {
+  const via = profileOf(edited)?.via
+  const profileOptions = (profiles.value ?? [])
+    .filter((p) => p.via !== 'script')
+    .map((p) => ({ value: p.name, label: formatTermHeading(p.title) }))
   const all: (Field | false)[] = [
     !device.id && { name: 'id', required: true },
-    { name: 'profile', wide: !!device.id, options: kinds },
-    !d.profile && { name: 'text', type: 'long', required: true },
+    { name: 'profile', wide: !!device.id, options: profileOptions },
+    !edited.profile && { name: 'text', type: 'long', required: true },
     via !== 'agent' && { name: 'address', required: true, example: via === 'http' ? 'https://…' : '10.0.0.1:22' },
     via !== 'agent' && { name: 'fingerprint', example: 'SHA256:…' },
     via !== 'agent' && { name: 'user' },
     via !== 'agent' && { name: 'secret', type: 'password' },
     via !== 'agent' && via !== 'http' && { name: 'key', type: 'long' },
-    { name: 'networks', type: 'list', example: '10.106.0.0/16' },
-    { name: 'spare', type: 'list' },
-    { name: 'dry', type: 'checkbox' },
+    { name: 'networks', type: 'list', example: '10.106.0.0/16' }, // the device isolates only hosts of these networks
+    { name: 'spare', type: 'list' }, // addresses that it never acts against
+    { name: 'dry', type: 'checkbox' }, // a dry run: orders only show the commands that they would send
   ]
   return all.filter((f) => !!f)
 }
 
-function save({ key, ...d }: Draft) {
+function save({ key, ...edited }: Draft) {
   const trimAll = (list?: string[]) => list?.map((text) => text.trim()).filter(Boolean)
-  const given = Object.fromEntries(Object.entries(settings).filter(([name, value]) => value && name in settingsOf(d)))
-  const body = { ...d, secret: key || d.secret, networks: trimAll(d.networks), spare: trimAll(d.spare), settings: given }
+  const filledSettings = Object.fromEntries(
+    Object.entries(settings).filter(([name, value]) => value && name in settingDefaultsOf(edited)),
+  )
+  const body = {
+    ...edited,
+    secret: key || edited.secret,
+    networks: trimAll(edited.networks),
+    spare: trimAll(edited.spare),
+    settings: filledSettings,
+  }
   return unwrap(client.POST('/api/v1/linkage/devices', { body }))
 }
 const remove = () => unwrap(client.DELETE('/api/v1/linkage/devices/{id}', { params: { path: { id: device.id! } } }))
 </script>
 
 <template>
-  <Edit
+  <EditDialog
     v-slot="{ draft }"
-    words="linkage.field"
-    :title="device.id ?? t('linkage.add')"
-    :help="t('linkage.add_help')"
+    label-group="response_actions.field"
+    :title="device.id ?? t('response_actions.add')"
+    :help="t('response_actions.add_help')"
     :value="device"
     :fields
     :save
     :remove="device.id ? remove : undefined"
   >
     <div class="settings">
-      <label v-for="(usual, name) in settingsOf(draft)" :key="name" class="labelled">
-        {{ t('linkage.setting', { name }) }}
-        <input v-model.trim="settings[name]" :placeholder="usual" :required="!usual" />
+      <label v-for="(defaultValue, name) in settingDefaultsOf(draft)" :key="name" class="labelled">
+        {{ t('response_actions.setting', { name }) }}
+        <input v-model.trim="settings[name]" :placeholder="defaultValue" :required="!defaultValue" />
       </label>
     </div>
-  </Edit>
+  </EditDialog>
 </template>
 
 <style scoped>

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { coverageOf } from './coverage'
-import Edit from '../dispatch/Edit.vue'
-import Covers from '../policies/Covers.vue'
+import { fetchAffectedAssets } from './coverage'
+import EditDialog from '../dispatch/EditDialog.vue'
+import AffectedAssets from '../policies/AffectedAssets.vue'
 import { client, unwrap } from '../../api/client'
-import { heading } from '../../cases'
+import { formatTermHeading } from '../../cases'
 import { useAction, useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
 import StepList, { type Signature } from '../../parts/StepList.vue'
@@ -17,45 +17,99 @@ import { formatLatency } from '../../words/format'
 import { formatDuration } from '../../words/time'
 import { displayName } from '../../words/node'
 
-/** One order: its reason, its approvers, and all responses of the device. */
+/**
+ * Shows one order to a device to block or isolate a target: its reason, its approvals, and the exchanges with the
+ * device (`said`).
+ *
+ * A `dry` order is a dry run. `theirs` means that the device had already applied the action for another party. `covers`
+ * holds the site's own assets that the order would cut off.
+ * `trouble` says why the device does not follow the order, and `for_ns` is its duration. To "lift" an order is to end
+ * it early.
+ */
 const { id } = defineProps<{ id: string }>()
 const emit = defineEmits<{ done: []; close: [] }>()
 const { t } = useI18n()
 const params = { path: { id } }
-const { data: order, error: loadError, reload } = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
-const waiting = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
-const { data: covers } = useLoad(async (o) => (waiting() ? coverageOf(waiting()!, o) : undefined), { watch: waiting })
+const {
+  data: order,
+  error: loadError,
+  reload,
+} = useLoad((o) => unwrap(client.GET('/api/v1/linkage/orders/{id}', { ...o, params })), { every: 1000 })
+const waitingTarget = () => (order.value?.state === 'waiting' ? order.value.target : undefined)
+const { data: covers } = useLoad(
+  async (o) => (waitingTarget() ? fetchAffectedAssets(waitingTarget()!, o) : undefined),
+  {
+    watch: waitingTarget,
+  },
+)
 const { run, error } = useAction()
+/** How the user is about to end the order. "forget" stops the attempts to undo it on the device. */
 const ending = ref<'decline' | 'lift' | 'forget'>()
 
+/** The progress of the order. In a step, `what` is the label and `office` is the note beside the name. */
 const steps = computed<Signature[]>(() => {
   const o = order.value!
+  const beganStep = {
+    what: t('response_actions.step.active'),
+    at: o.began,
+    office: o.began && t('response_actions.confirmed_in', { time: formatLatency(o.decided!, o.began) }),
+  }
   const all = [
-    { what: t('linkage.step.asked'), at: o.asked, who: displayName(o.by), office: o.rule && t('linkage.by_rule', { id: o.rule }) },
-    ...(o.approvals ?? []).map((a) => ({ what: t('linkage.step.approved'), at: a.at, who: displayName(a.who), office: heading(a.role) })),
-    ...(o.dry ? [] : [{ what: t('linkage.step.began'), at: o.began, office: o.began && t('linkage.took', { time: formatLatency(o.decided!, o.began) }) }]),
-    { what: t('linkage.step.ended'), at: o.ended, who: displayName(o.lifted?.who), office: o.lifted?.reason ?? (o.began && t('linkage.by_itself')) },
+    {
+      what: t('response_actions.step.ordered'),
+      at: o.asked,
+      who: displayName(o.by),
+      office: o.rule && t('response_actions.by_rule', { id: o.rule }),
+    },
+    ...(o.approvals ?? []).map((a) => ({
+      what: t('response_actions.step.approved'),
+      at: a.at,
+      who: displayName(a.who),
+      office: formatTermHeading(a.role),
+    })),
+    ...(o.dry ? [] : [beganStep]),
+    {
+      what: t('response_actions.step.ended'),
+      at: o.ended,
+      who: displayName(o.lifted?.who),
+      office: o.lifted?.reason ?? (o.began && t('response_actions.expires_automatically')),
+    },
   ]
   const next = all.find((s) => !s.at)
-  return all.map((s) => ({ ...s, state: s.at ? 'done' : s !== next ? 'later' : o.ended ? 'missed' : 'now' }))
+  // A step has no time (`at`) until it happens. The first such step is the current one, unless the order has ended.
+  function stateOf(step: (typeof all)[number]) {
+    if (step.at) return 'done'
+    if (step !== next) return 'later'
+    return o.ended ? 'missed' : 'now'
+  }
+  return all.map((step) => ({ ...step, state: stateOf(step) }))
 })
+/**
+ * The exchanges with the device, as a transcript. An exchange is labelled with its `phase`. One that checks the device
+ * is labelled with its result (`shows`) instead, which is "present" or "absent". `grave` shows the label as an error.
+ */
 const turns = computed(() =>
-  order.value?.said?.map((e) => ({
-    label: t(`linkage.phase.${e.dry ? 'would_' : ''}${e.shows ?? e.phase}`),
-    said: e.sent,
-    answer: e.answer || e.error,
-    grave: !!e.error,
-  })),
+  order.value?.said?.map((exchange) => {
+    const dryRunPrefix = exchange.dry ? 'would_' : ''
+    return {
+      label: t(`response_actions.phase.${dryRunPrefix}${exchange.shows ?? exchange.phase}`),
+      said: exchange.sent,
+      answer: exchange.answer || exchange.error,
+      grave: !!exchange.error,
+    }
+  }),
 )
 
-async function changed() {
+async function refresh() {
   emit('done')
   await reload()
 }
-const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(changed))
-function end({ reason }: { reason: string }) {
+const approve = () => run(() => unwrap(client.POST('/api/v1/linkage/orders/{id}/approve', { params })).then(refresh))
+function endOrder({ reason }: { reason: string }) {
   const verb = ending.value === 'decline' ? 'decline' : 'lift'
-  return unwrap(client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }))
+  return unwrap(
+    client.POST(`/api/v1/linkage/orders/{id}/${verb}`, { params, body: { reason, forget: ending.value === 'forget' } }),
+  )
 }
 </script>
 
@@ -64,47 +118,60 @@ function end({ reason }: { reason: string }) {
     <p class="spread second">
       <span class="inline">
         {{ order?.device }}
-        <span v-if="order" class="tag state">{{ t(`linkage.state.${order.state}`) }}</span>
+        <span v-if="order" class="tag state">{{ t(`response_actions.state.${order.state}`) }}</span>
       </span>
       <CloseButton @click="emit('close')" />
     </p>
     <template v-if="order">
-      <h2 class="title">{{ t(`linkage.act.${order.act}`) }} {{ order.target }}</h2>
+      <h2 class="title">{{ t(`response_actions.action.${order.act}`) }} {{ order.target }}</h2>
       <p class="second">{{ order.reason }} · {{ formatDuration(order.for_ns / 1e6) }}</p>
-      <Covers v-if="covers" :covers />
-      <p v-if="order.theirs" class="second">{{ t('linkage.theirs') }}</p>
-      <p v-if="order.trouble" class="bad">{{ t(order.ended ? 'linkage.failed' : 'linkage.retrying', { why: order.trouble }) }}</p>
+      <AffectedAssets v-if="covers" :covers />
+      <p v-if="order.theirs" class="second">{{ t('response_actions.already_on_device') }}</p>
+      <p v-if="order.trouble" class="bad">
+        {{ t(order.ended ? 'response_actions.failed' : 'response_actions.retrying', { why: order.trouble }) }}
+      </p>
       <p class="inline">
         <template v-if="order.state === 'waiting' && hasRight('cases')">
-          <button class="button main" @click="approve">{{ t('linkage.approve') }}</button>
-          <button class="button" @click="ending = 'decline'">{{ t('linkage.decline') }}</button>
+          <button class="button main" @click="approve">{{ t('response_actions.approve') }}</button>
+          <button class="button" @click="ending = 'decline'">{{ t('response_actions.decline') }}</button>
         </template>
         <template v-if="!order.ended && hasRight('triage')">
-          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">{{ t('linkage.forget') }}</button>
-          <button v-else class="button" @click="ending = 'lift'">{{ t('linkage.lift') }}</button>
+          <button v-if="order.state === 'undoing'" class="button danger" @click="ending = 'forget'">
+            {{ t('response_actions.forget') }}
+          </button>
+          <button v-else class="button" @click="ending = 'lift'">{{ t('response_actions.lift') }}</button>
         </template>
-        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">{{ order.case }}</RouterLink>
-        <RouterLink class="button" :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }">
-          {{ t('linkage.alerts') }}
+        <RouterLink v-if="order.case && hasRight('cases')" class="button" :to="`/incidents/${order.case}`">
+          {{ order.case }}
+        </RouterLink>
+        <RouterLink
+          class="button"
+          :to="order.group ? `/alerts/${order.group}` : { path: '/alerts', query: { q: order.target } }"
+        >
+          {{ t('response_actions.alerts') }}
         </RouterLink>
       </p>
     </template>
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
   <ContentSection v-if="order"><StepList :steps /></ContentSection>
-  <ContentSection v-if="turns" :title="t('linkage.said')" :note="t(order?.dry ? 'linkage.said_dry' : 'linkage.said_note')">
+  <ContentSection
+    v-if="turns"
+    :title="t('response_actions.said')"
+    :note="t(order?.dry ? 'response_actions.device_response_dry_run' : 'response_actions.device_response_note')"
+  >
     <Transcript :turns />
   </ContentSection>
-  <Edit
+  <EditDialog
     v-if="ending"
-    words="linkage.field"
-    :title="t(`linkage.${ending}`)"
-    :verb="t(`linkage.${ending}`)"
-    :help="ending === 'forget' ? t('linkage.forget_help') : ''"
+    label-group="response_actions.field"
+    :title="t(`response_actions.${ending}`)"
+    :confirm-label="t(`response_actions.${ending}`)"
+    :help="ending === 'forget' ? t('response_actions.forget_help') : ''"
     :value="{ reason: '' }"
     :fields="[{ name: 'reason', required: true, wide: true }]"
-    :save="end"
-    @done="changed"
+    :save="endOrder"
+    @done="refresh"
     @close="ending = undefined"
   />
 </template>

@@ -1,15 +1,16 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Parts from './Parts.vue'
-import { toneOf, usePosture } from './risk'
-import Sentence from './Sentence.vue'
+import PostureBreakdown from './PostureBreakdown.vue'
+import { scoreTone, usePosture } from './risk'
+import RiskSummary from './RiskSummary.vue'
 import Threats from './Threats.vue'
-import { useParam } from '../../address'
+import type { Schemas } from '../../api/client'
+import { useParam } from '../../url-state'
 import { joinParts } from '../../cases'
 import BarChart from '../../parts/BarChart.vue'
 import DataTable from '../../parts/DataTable.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import Meter from '../../parts/Meter.vue'
 import SplitView from '../../parts/SplitView.vue'
@@ -21,77 +22,128 @@ import { nameOf } from '../../tree'
 import { formatCount } from '../../words/format'
 import { formatDateTime, formatMinute } from '../../words/time'
 
-/** The score in five parts, every input of it, and the sites side by side. */
+/**
+ * Shows the security score from 0 to 100, with its five parts, its trend and a comparison of the sites. The side panel
+ * lists the inputs of each part. `data.cycle.period` is set during a key period (a time of heightened protection), when
+ * the score is computed every hour.
+ *
+ * `data.assets` counts the scored assets, and `data.paths` the attack paths.
+ */
 const { t } = useI18n()
 const { data, error } = usePosture()
-const part = useParam('part')
-const message = computed(() => {
+const highlightedPart = useParam('part')
+const summary = computed(() => {
   const [worst] = [...data.value!.parts].sort((a, b) => (a.score ?? 100) - (b.score ?? 100))
-  return t((worst?.score ?? 100) < 100 ? 'posture.sentence' : 'posture.flawless', { n: data.value!.score, part: t(`posture.part.${worst?.name}`) })
+  const hasLostPoints = (worst?.score ?? 100) < 100
+  return t(hasLostPoints ? 'posture.summary' : 'posture.summary_no_deductions', {
+    n: data.value!.score,
+    part: t(`posture.part.${worst?.name}`),
+  })
 })
-const bars = computed(() =>
-  data.value!.trend.map((p) => ({ label: data.value!.cycle.period ? formatMinute(p.at) : formatDateTime(p.at).slice(5, 10), values: [p.score] })),
+const formatMonthAndDay = (at: string) => formatDateTime(at).slice(5, 10)
+const trendBars = computed(() =>
+  data.value!.trend.map((point) => ({
+    label: data.value!.cycle.period ? formatMinute(point.at) : formatMonthAndDay(point.at),
+    values: [point.score],
+  })),
 )
-const toAssets = (only: string, n: number) => (n && hasRight('alerts') ? `/risk/assets?only=${only}` : undefined)
-const scoreOf = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
+/** Links to the assets to which an input of the score applies, if there are any. */
+const assetsLink = (inputName: string, assetCount: number) =>
+  assetCount && hasRight('alerts') ? `/risk/assets?only=${inputName}` : undefined
+const partScoreLabel = (name: string) => t('posture.part_score', { part: t(`posture.part.${name}`) })
+/**
+ * Formats the points that an input has lost. An input applies to `count` out of `among` assets, and is left out of the
+ * score if `among` is 0.
+ */
+function formatLostPoints({ among, lost }: Schemas['RiskInput']) {
+  if (!among) return '—'
+  return lost ? `−${lost}` : '0'
+}
 const columns = computed(() => [
   t('rail.sites'),
   { label: t('posture.score'), span: 2 },
-  ...(data.value?.parts ?? []).map((p) => ({ label: scoreOf(p.name), number: true })),
+  ...(data.value?.parts ?? []).map((p) => ({ label: partScoreLabel(p.name), number: true })),
   { label: t('posture.assets'), number: true },
 ])
 </script>
 
 <template>
-  <SplitView :side="t('posture.how')" :width="480">
+  <SplitView :side="t('posture.calculation')" :width="480">
     <Tabs />
     <ErrorMessage :text="error" />
-    <Empty v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
+    <EmptyState v-if="data && !data.assets" :title="t('posture.none')" :help="t('posture.none_help')" />
     <template v-else-if="data">
-      <Sentence :text="message" :partial="data.partial">
-        {{ joinParts(t('posture.counted', { n: formatCount(data.assets), paths: data.paths }), data.cycle.period && t('posture.key_period', data.cycle)) }}
-      </Sentence>
+      <RiskSummary :text="summary" :partial="data.partial">
+        {{
+          joinParts(
+            t('posture.scored_counts', { n: formatCount(data.assets), paths: data.paths }),
+            data.cycle.period && t('posture.key_period', data.cycle),
+          )
+        }}
+      </RiskSummary>
       <ContentSection>
         <div class="score">
           <p>
             <b>{{ data.score }}</b>
-            <span class="note">{{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}</span>
+            <span class="note">
+              {{ joinParts('/ 100', !!data.yesterday?.assets && t('posture.yesterday', { n: data.yesterday.score })) }}
+            </span>
           </p>
-          <Parts :posture="data" />
+          <PostureBreakdown :posture="data" />
         </div>
       </ContentSection>
-      <ContentSection v-if="bars.length > 1">
-        <BarChart :title="t('posture.trend')" :series="[{ name: t('posture.score'), tone: 'low' }]" :bars :height="96" axis />
+      <ContentSection v-if="trendBars.length > 1">
+        <BarChart
+          :title="t('posture.trend')"
+          :series="[{ name: t('posture.score'), tone: 'low' }]"
+          :bars="trendBars"
+          :height="96"
+          axis
+        />
       </ContentSection>
       <Threats v-if="hasRight('alerts')" />
-      <ContentSection :title="t('posture.sites')" :note="t('posture.comparable')">
+      <ContentSection :title="t('posture.sites')" :note="t('posture.sites_help')">
         <DataTable v-slot="{ row: s }" class="sites" :columns :rows="data.sites" row-key="site">
           <td>
+            <!-- The "!" selects the site without the sites below it. -->
             <OptionalLink :to="{ query: { scope: `${s.site}!` } }">{{ nameOf(s.site) }}</OptionalLink>
           </td>
-          <td class="gauge"><Meter :part="s.score! / 100" :tone="toneOf(s.score)" /></td>
+          <td class="gauge"><Meter :fraction="s.score! / 100" :tone="scoreTone(s.score)" /></td>
           <td class="figure">{{ s.score }}</td>
-          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: toneOf(p.score) === 'critical' }">{{ p.score ?? '—' }}</td>
+          <td v-for="p in s.parts" :key="p.name" class="number" :class="{ bad: scoreTone(p.score) === 'critical' }">
+            {{ p.score ?? '—' }}
+          </td>
           <td class="number second">{{ formatCount(s.assets) }}</td>
         </DataTable>
       </ContentSection>
     </template>
     <template v-if="data?.assets" #side>
-      <ContentSection :title="t('posture.how')">
+      <ContentSection :title="t('posture.calculation')">
         <p class="note">{{ t('posture.rule') }}</p>
-        <p class="note">{{ t('risk.counted') }}</p>
+        <p class="note">{{ t('risk.scope_help') }}</p>
       </ContentSection>
-      <ContentSection v-for="p in data.parts" :key="p.name" :title="scoreOf(p.name)" :class="{ chosen: p.name === part }">
+      <ContentSection
+        v-for="p in data.parts"
+        :key="p.name"
+        :title="partScoreLabel(p.name)"
+        :class="{ chosen: p.name === highlightedPart }"
+      >
         <template #end>
           <b class="region">{{ p.score ?? '—' }}</b>
         </template>
-        <p v-for="i in p.inputs" :key="i.name" class="input" :class="{ second: !i.count }" :data-input="i.name">
-          {{ t(`posture.input.${i.name}`) }}
-          <OptionalLink class="number" :class="{ figure: i.count }" :to="toAssets(i.name, i.count)">
-            {{ formatCount(i.count) }} / {{ formatCount(i.among) }}
+        <p
+          v-for="input in p.inputs"
+          :key="input.name"
+          class="input"
+          :class="{ second: !input.count }"
+          :data-input="input.name"
+        >
+          {{ t(`posture.factor.${input.name}`) }}
+          <OptionalLink class="number" :class="{ figure: input.count }" :to="assetsLink(input.name, input.count)">
+            {{ formatCount(input.count) }} / {{ formatCount(input.among) }}
           </OptionalLink>
-          <span class="note number">{{ t('posture.points', i) }}</span>
-          <span class="number">{{ !i.among ? '—' : i.lost ? `−${i.lost}` : 0 }}</span>
+          <span class="note number">{{ t('posture.points', input) }}</span>
+          <span class="number">{{ formatLostPoints(input) }}</span>
         </p>
       </ContentSection>
     </template>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import Areas from './Areas.vue'
+import RequiredAreas from './RequiredAreas.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
 import DataTable from '../../parts/DataTable.vue'
@@ -13,15 +13,19 @@ import { nameOf } from '../../tree'
 type Probe = Schemas['ProbeState']
 type Area = Schemas['AreaCoverage']['area']
 
-/** Which probe watches which area: of this site, and of the regions below that have only probes. */
+/**
+ * Assigns probes (capture sources) to the network areas that they monitor. It covers this site, and those regions
+ * below it that have only probes.
+ */
 const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/coverage', o)), { every: 5000 })
 const { run, busy, error: actionError } = useAction()
-/** Changes after each attempt, so that a checkbox is re-rendered after a refused change. */
-const attempts = ref(0)
+/** The key of the table. It changes after a refused change, so that the checkbox is rendered again in its old state. */
+const failedAttempts = ref(0)
 async function toggle(p: Probe, area: Area) {
   const areas = p.areas.includes(area) ? p.areas.filter((a) => a !== area) : [...p.areas, area]
-  if (!(await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload)))) attempts.value++
+  const saved = await run(() => unwrap(client.PUT('/api/v1/coverage', { body: { probe: p.id, areas } })).then(reload))
+  if (!saved) failedAttempts.value++
 }
 const columns = computed(() => ['probe', 'state', 'areas'].map((h) => t(`coverage.column.${h}`)))
 const probesOf = (region: string) => data.value?.probes.filter((p) => p.region === region) ?? []
@@ -30,16 +34,28 @@ const probesOf = (region: string) => data.value?.probes.filter((p) => p.region =
 <template>
   <ErrorMessage :text="error || actionError" />
   <ContentSection v-for="r in data?.regions" :key="r.region" :title="nameOf(r.region)" :note="t('coverage.help')">
-    <Areas :region="r" />
-    <DataTable v-if="probesOf(r.region).length" v-slot="{ row: p }" :key="attempts" :columns :rows="probesOf(r.region)" row-key="id">
+    <RequiredAreas :region="r" />
+    <DataTable
+      v-if="probesOf(r.region).length"
+      v-slot="{ row: p }"
+      :key="failedAttempts"
+      :columns
+      :rows="probesOf(r.region)"
+      row-key="id"
+    >
       <td>
         {{ p.name }}
         <span class="note">{{ p.node ?? p.id }}</span>
       </td>
-      <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe.${p.state}`) }}</td>
+      <td :class="p.state === 'up' ? 'second' : 'bad'">{{ t(`coverage.probe_state.${p.state}`) }}</td>
       <td>
         <label v-for="a in r.areas" :key="a.area" class="inline">
-          <input type="checkbox" :checked="p.areas.includes(a.area)" :disabled="busy || !hasRight('system')" @change="toggle(p, a.area)" />
+          <input
+            type="checkbox"
+            :checked="p.areas.includes(a.area)"
+            :disabled="busy || !hasRight('system')"
+            @change="toggle(p, a.area)"
+          />
           {{ t(`coverage.area.${a.area}`) }}
         </label>
       </td>

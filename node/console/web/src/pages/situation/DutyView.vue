@@ -3,19 +3,19 @@ import { computed, ref, shallowRef, watch, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Collectors from './Collectors.vue'
 import LandMap from './LandMap.vue'
-import Latest from './Latest.vue'
-import Meanwhile from './Meanwhile.vue'
-import Sentence from './Sentence.vue'
-import Side from './Side.vue'
+import LatestAlerts from './LatestAlerts.vue'
+import OfflineCapabilities from './OfflineCapabilities.vue'
+import SituationSummary from './SituationSummary.vue'
+import DutySidebar from './DutySidebar.vue'
 import type { Situation } from './situation'
-import { useParam } from '../../address'
+import { useParam } from '../../url-state'
 import type { Alert } from '../../api/client'
 import { noAlertsText } from '../../blind-spots'
 import { totalCounts } from '../../reconciliation'
-import { toAlerts, type AlertStats } from '../../alert-stats'
+import { alertsLink, type AlertStats } from '../../alert-stats'
 import { useKeys } from '../../keys'
 import TableToggle from '../../parts/TableToggle.vue'
-import Empty from '../../parts/Empty.vue'
+import EmptyState from '../../parts/EmptyState.vue'
 import HourlyAlerts from '../../parts/HourlyAlerts.vue'
 import TierDiagram from '../../parts/TierDiagram.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -25,25 +25,48 @@ import { hasRight } from '../../session'
 import { tree, type TreeSite } from '../../tree'
 import { formatCount } from '../../words/format'
 
-/** The home view for duty officers, the same at every tier. Items that need a person come before the general situation. */
-const { s, site } = defineProps<{ s: Situation; site: TreeSite; stats: AlertStats }>()
+/**
+ * The home view for duty officers: a summary, a map or diagram of the sites, the latest alerts, and a sidebar with the
+ * items that need attention.
+ *
+ * The terse members of `situation`:
+ * - `zoned`: the view shows the site's network zones instead of the sites below it.
+ * - `places`: those zones or sites.
+ * - `cut`: when this site lost the link to its parent.
+ * - `land`: the map of the site's area, if there is one.
+ * - `pulses`: the animations that run along the diagram's links.
+ * - `hour`: the number of alerts in the last hour.
+ * - `limits`: a note on the data that the numbers omit.
+ * - `median`: the median delivery time of the latest alerts.
+ * - `sensors`: this node's sources of packets and logs. They are loaded only while this site's own zones are shown.
+ *
+ * `stats` holds the alert counts, and `stats.since` is the start of the last hour. The slot is beside the table toggle.
+ */
+const { situation, site } = defineProps<{ situation: Situation; site: TreeSite; stats: AlertStats }>()
 const { t } = useI18n()
-const table = useParam('table')
-const mapped = computed(() => !s.zoned && !s.cut && s.land)
+const showsTable = useParam('table')
+const shownMap = computed(() => !situation.zoned && !situation.cut && situation.land)
+const medianLatencyNote = computed(() =>
+  situation.median === undefined ? '' : t('situation.median_latency', { ms: formatCount(situation.median) }),
+)
 
-// Rows never move while the user is about to click one.
-const held = ref(false)
-const pointed = ref(false)
+// The list of latest alerts is frozen while it is paused, hovered or focused, so that no row moves before a click.
+const paused = ref(false)
+const hovered = ref(false)
 const focused = ref(false)
-const rows = shallowRef<Alert[]>([])
+const shownAlerts = shallowRef<Alert[]>([])
 watchEffect(() => {
-  if (!held.value && !pointed.value && !focused.value) rows.value = s.latest.slice(0, 6)
+  if (!paused.value && !hovered.value && !focused.value) shownAlerts.value = situation.latest.slice(0, 6)
 })
 watch(
   () => site.site,
-  () => (held.value = pointed.value = focused.value = false),
+  () => {
+    paused.value = false
+    hovered.value = false
+    focused.value = false
+  },
 )
-useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !held.value) }])
+useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (paused.value = !paused.value) }])
 </script>
 
 <template>
@@ -51,55 +74,84 @@ useKeys([{ keys: ['.'], labelKey: 'keys.hold', handler: () => (held.value = !hel
     <div class="world">
       <div class="spread opening">
         <div>
-          <Sentence :s="s" />
-          <i18n-t :keypath="s.cut ? 'situation.cut_help' : 'situation.hour'" tag="p" class="second" scope="global">
+          <SituationSummary :situation="situation" />
+          <i18n-t
+            :keypath="situation.cut ? 'situation.parent_offline_help' : 'situation.last_hour'"
+            tag="p"
+            class="second"
+            scope="global"
+          >
             <template #n>
-              <OptionalLink class="figure" :to="toAlerts({ from: stats.since })">{{ formatCount(s.hour) }}</OptionalLink>
+              <OptionalLink class="figure" :to="alertsLink({ from: stats.since })">
+                {{ formatCount(situation.hour) }}
+              </OptionalLink>
             </template>
             <template #pending>
-              <RouterLink class="figure warn" to="/sites">{{ formatCount(totalCounts(tree.streams).pending) }}</RouterLink>
+              <RouterLink class="figure warn" to="/sites">
+                {{ formatCount(totalCounts(tree.streams).pending) }}
+              </RouterLink>
             </template>
-            <template #limits>{{ s.limits && `· ${s.limits}` }}</template>
+            <template #limits>{{ situation.limits && `· ${situation.limits}` }}</template>
           </i18n-t>
-          <ErrorMessage :text="s.error" />
+          <ErrorMessage :text="situation.error" />
         </div>
         <div class="inline views">
           <TableToggle icon />
           <slot />
         </div>
       </div>
-      <div class="scene" :class="{ mapped: mapped && !table }">
-        <div v-if="table" class="listed"><PlaceTable :places="s.places" /></div>
-        <LandMap v-else-if="mapped" :land="mapped" :site="site" :places="s.places" :pulses="s.pulses" legend />
-        <Collectors v-else-if="s.sensors && !s.cut" :sensors="s.sensors" :zones="s.places">
-          <TierDiagram :site="site" :places="s.places" :pulses="s.pulses" />
+      <div class="scene" :class="{ mapped: shownMap && !showsTable }">
+        <div v-if="showsTable" class="listed"><PlaceTable :places="situation.places" /></div>
+        <LandMap
+          v-else-if="shownMap"
+          :land="shownMap"
+          :site="site"
+          :places="situation.places"
+          :pulses="situation.pulses"
+          legend
+        />
+        <Collectors
+          v-else-if="situation.sensors && !situation.cut"
+          :sensors="situation.sensors"
+          :zones="situation.places"
+        >
+          <TierDiagram :site="site" :places="situation.places" :pulses="situation.pulses" />
         </Collectors>
-        <TierDiagram v-else :site="site" :places="s.places" :pulses="s.pulses" />
-        <Meanwhile v-if="s.cut && tree.status && s.health" class="beside" :status="tree.status" :health="s.health" />
-        <HourlyAlerts v-else class="hours" :class="{ beside: table }" :stats="stats" :height="56" />
+        <TierDiagram v-else :site="site" :places="situation.places" :pulses="situation.pulses" />
+        <OfflineCapabilities
+          v-if="situation.cut && tree.status && situation.health"
+          class="beside"
+          :status="tree.status"
+          :health="situation.health"
+        />
+        <HourlyAlerts v-else class="hours" :class="{ beside: showsTable }" :stats="stats" :height="56" />
       </div>
       <section v-if="hasRight('alerts')" class="live">
         <div class="inline">
           <h2 class="region">{{ t('situation.live') }}</h2>
-          <span class="note wide-only">{{ s.median === undefined ? '' : t('situation.median', { ms: formatCount(s.median) }) }}</span>
-          <button class="link" @click="held = !held">{{ t(held ? 'situation.resume' : 'situation.hold') }}</button>
+          <span class="note wide-only">
+            {{ medianLatencyNote }}
+          </span>
+          <button class="link" @click="paused = !paused">
+            {{ t(paused ? 'situation.resume' : 'situation.pause') }}
+          </button>
           <RouterLink to="/alerts">{{ t('situation.all') }}</RouterLink>
         </div>
-        <Latest
-          v-if="rows.length"
-          :alerts="rows"
-          :zoned="s.zoned"
-          @pointerenter="pointed = true"
-          @pointerleave="pointed = false"
+        <LatestAlerts
+          v-if="shownAlerts.length"
+          :alerts="shownAlerts"
+          :zoned="situation.zoned"
+          @pointerenter="hovered = true"
+          @pointerleave="hovered = false"
           @focusin="focused = true"
           @focusout="focused = false"
         />
-        <Empty v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
-          <RouterLink to="/sensors">{{ t('situation.to_sensors') }}</RouterLink>
-        </Empty>
+        <EmptyState v-else :title="t('situation.none')" :help="noAlertsText(t('situation.none_help'))">
+          <RouterLink to="/sensors">{{ t('situation.view_sensors') }}</RouterLink>
+        </EmptyState>
       </section>
     </div>
-    <Side class="people" :s="s" :site="site" :stats="stats" />
+    <DutySidebar class="people" :situation="situation" :site="site" :stats="stats" />
   </div>
 </template>
 

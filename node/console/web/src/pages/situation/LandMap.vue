@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { arrange, widthOf } from './labels'
+import { placeLabels, estimateTextWidth } from './labels'
 import type { Land } from '../../../maps'
 import type { Place } from '../../alert-stats'
 import OptionalLink from '../../parts/OptionalLink.vue'
@@ -13,42 +13,78 @@ import { formatCount } from '../../words/format'
 
 type Point = { x: number; y: number }
 
-/** The map of a site with its children at their locations. Each place is a link, and an area without a site stays empty. */
-const { land, places } = defineProps<{ land: Land; site: TreeSite; places: Place[]; pulses: Pulse[]; legend?: boolean }>()
+/**
+ * The map of a site, with its children at their locations.
+ *
+ * `land` is the geography. `land.places` are its areas, and `land.review` is the map's official review number (审图号).
+ *
+ * The prop `places` holds the child sites. A child's `key` is the code of its area, `load` is its number of alerts in
+ * the last hour, and `critical` counts its unclaimed critical alert groups. An area without a site stays empty.
+ * `pulses` animate the records that have just travelled along a child's line.
+ */
+const { land, places: childSites } = defineProps<{
+  land: Land
+  site: TreeSite
+  places: Place[]
+  pulses: Pulse[]
+  legend?: boolean
+}>()
 const { t, locale } = useI18n()
 
 const stage = ref<HTMLElement>()
 const scale = ref(0.7) // pixels per map unit
-const watcher = new ResizeObserver(([e]) => (scale.value = e!.contentRect.width / land.width))
-onMounted(() => watcher.observe(stage.value!))
-onBeforeUnmount(() => watcher.disconnect())
+const resizeObserver = new ResizeObserver(([e]) => (scale.value = e!.contentRect.width / land.width))
+onMounted(() => resizeObserver.observe(stage.value!))
+onBeforeUnmount(() => resizeObserver.disconnect())
 
-const areas = computed(() => land.places.map((area) => ({ ...area, place: places.find((p) => p.key === area.code) })))
-const unmapped = computed(() => places.filter((p) => !land.places.some((area) => area.code === p.key)))
-const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
-const fill = (p?: Place) => (p?.state === 'offline' ? 'url(#unknown)' : `var(--land${p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1})`)
+const areas = computed(() =>
+  land.places.map((area) => ({ ...area, child: childSites.find((p) => p.key === area.code) })),
+)
+const unmapped = computed(() => childSites.filter((p) => !land.places.some((area) => area.code === p.key)))
+const maxLoad = computed(() => Math.max(1, ...childSites.map((p) => p.load)))
+/** An offline area is hatched. Shade 1 is for an area without a site, and shades 2 to 5 show the load. */
+function fill(p?: Place) {
+  if (p?.state === 'offline') return 'url(#unknown)'
+  const shade = p ? 2 + Math.round((3 * p.load) / maxLoad.value) : 1
+  return `var(--land${shade})`
+}
 
-// The site itself is drawn slightly above its first city, where there is space for its name.
+// The hub is the site itself. It is drawn slightly above the map's first area, where there is space for its name.
 const hub = computed(() => ({ x: land.places[0]!.x - 56, y: land.places[0]!.y - 48 }))
-const pixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
-const at = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
-const curve = (p: Point) =>
-  `M${p.x} ${p.y}Q${(p.x + hub.value.x) / 2} ${(p.y + hub.value.y) / 2 - Math.abs(p.x - hub.value.x) / 7} ${hub.value.x} ${hub.value.y}`
+const toPixels = (p: Point) => ({ x: p.x * scale.value, y: p.y * scale.value })
+const positionStyle = (p: Point) => ({ left: `${p.x}px`, top: `${p.y}px` })
+/** Returns an SVG curve to the hub. It arches higher the farther the point is from the hub horizontally. */
+function curveToHub(from: Point) {
+  const to = hub.value
+  const controlX = (from.x + to.x) / 2
+  const controlY = (from.y + to.y) / 2 - Math.abs(from.x - to.x) / 7
+  return `M${from.x} ${from.y}Q${controlX} ${controlY} ${to.x} ${to.y}`
+}
 
+/**
+ * The marker of each child site, in pixels. `w` and `h` are the size of its label, `r` is its radius, `d` is its curve
+ * to the hub, and `labelOffset` is the label's position relative to the marker.
+ */
 const marks = computed(() => {
-  const list = areas.value.flatMap(({ place, ...area }) => {
-    if (!place) return []
-    const text = `${locale.value === 'zh' ? area.name : area.en} ${place.state === 'offline' ? '' : formatCount(place.load)}`
+  const list = areas.value.flatMap(({ child, ...area }) => {
+    if (!child) return []
+    const areaName = locale.value === 'zh' ? area.name : area.en
+    const text = `${areaName} ${child.state === 'offline' ? '' : formatCount(child.load)}`
+    const plainRadius = child.state === 'offline' ? 11 : 7
     const size = {
-      w: Math.max(widthOf(text), widthOf(place.linkProblem)),
-      h: place.linkProblem ? 32 : 16,
-      r: place.critical ? 15 : place.state === 'offline' ? 11 : 7,
+      w: Math.max(estimateTextWidth(text), estimateTextWidth(child.linkProblem)),
+      h: child.linkProblem ? 32 : 16,
+      r: child.critical ? 15 : plainRadius,
     }
-    return [{ ...place, ...pixels(area), ...size, text, d: curve(area) }]
+    return [{ ...child, ...toPixels(area), ...size, text, d: curveToHub(area) }]
   })
-  const { x, y } = pixels(hub.value)
-  const names = arrange(list, { x: x - 22, y: y - 34, w: 44, h: 48 })
-  return list.map((mark, i) => ({ ...mark, beside: { x: names[i]!.x - mark.x, y: names[i]!.y - mark.y } }))
+  const { x, y } = toPixels(hub.value)
+  const hubBox = { x: x - 22, y: y - 34, w: 44, h: 48 }
+  const labelBoxes = placeLabels(list, hubBox)
+  return list.map((mark, i) => ({
+    ...mark,
+    labelOffset: { x: labelBoxes[i]!.x - mark.x, y: labelBoxes[i]!.y - mark.y },
+  }))
 })
 </script>
 
@@ -60,16 +96,34 @@ const marks = computed(() => {
           <rect width="12" height="12" fill="var(--land1)" />
           <rect width="1.6" height="12" fill="var(--low)" />
         </pattern>
-        <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.place)" />
-        <LinkLine v-for="m in marks" :key="m.key" :d="m.d" :state="m.state" :width="0.7" :pulses="pulses.filter((p) => p.place === m.key)" />
+        <path v-for="a in areas" :key="a.code" :d="a.outline" class="area" :fill="fill(a.child)" />
+        <LinkLine
+          v-for="m in marks"
+          :key="m.key"
+          :d="m.d"
+          :state="m.state"
+          :width="0.7"
+          :pulses="pulses.filter((p) => p.place === m.key)"
+        />
       </svg>
-      <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="at(pixels(hub))">
+      <RouterLink class="plain hub" :to="`/sites/${site.site}`" :style="positionStyle(toPixels(hub))">
         <b>{{ site.name }}</b>
         <SiteIcon :nodes="site.nodes.length" :size="28" />
       </RouterLink>
-      <OptionalLink v-for="m in marks" :key="m.key" class="plain place" :class="{ reached: pulses.some((p) => p.place === m.key) }" :to="m.to" :style="at(m)">
+      <OptionalLink
+        v-for="m in marks"
+        :key="m.key"
+        class="plain place"
+        :class="{ reached: pulses.some((p) => p.place === m.key) }"
+        :to="m.to"
+        :style="positionStyle(m)"
+      >
         <PlaceMarker class="sign" :state="m.state" :critical="m.critical" :size="9" />
-        <span class="name" :class="{ bad: m.state === 'offline', grave: m.critical }" :style="at(m.beside)">
+        <span
+          class="name"
+          :class="{ bad: m.state === 'offline', grave: m.critical }"
+          :style="positionStyle(m.labelOffset)"
+        >
           {{ m.text }}
           <br />
           {{ m.linkProblem }}
@@ -79,19 +133,19 @@ const marks = computed(() => {
     <ul v-if="legend" class="note second">
       <li>
         <i class="ramp" />
-        {{ t('map.ramp', { n: formatCount(maxLoad) }) }}
+        {{ t('map.scale', { n: formatCount(maxLoad) }) }}
       </li>
       <li v-if="marks.length < areas.length">
         <i class="absent" />
-        {{ t('map.absent', { n: areas.length - marks.length }) }}
+        {{ t('map.not_connected', { n: areas.length - marks.length }) }}
       </li>
       <li>
         <i class="hatched" />
-        {{ t('map.unknown') }}
+        {{ t('map.offline') }}
       </li>
       <li>
         <i class="backlog" />
-        {{ t('map.behind') }}
+        {{ t('map.catching_up') }}
       </li>
       <li>
         <i class="ring" />
@@ -102,7 +156,7 @@ const marks = computed(() => {
         <OptionalLink class="plain" :to="p.to">{{ p.name }} {{ p.linkProblem || formatCount(p.load) }}</OptionalLink>
       </li>
     </ul>
-    <p class="review note">{{ land.review || t('map.unreviewed') }}</p>
+    <p class="review note">{{ land.review || t('map.no_approval_number') }}</p>
   </div>
 </template>
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import { millis, tone } from './website'
+import { formatMilliseconds, stateTone } from './website'
 import type { Schemas } from '../../api/client'
 import ContentSection from '../../parts/ContentSection.vue'
 import { nameOf } from '../../tree'
@@ -8,21 +8,31 @@ import { formatTime } from '../../words/format'
 import { dayOf } from '../dispatch/dispatch'
 import { translateServerText } from '../../words/node'
 
-/** The last round of checks from one probe site. */
+/**
+ * The last check of a monitored website from one probe site, which is a Fengsui site that runs the checks.
+ *
+ * `reach` indicates whether the website was reachable, and `sighting` holds the measurements. There, `names` are the DNS
+ * answers of each resolver, and `unread` are the attachments that could not be read in full.
+ */
 defineProps<{ site: string; reach: Schemas['WebsiteVantage']['reach']; sighting?: Schemas['WebsiteSighting'] }>()
 const { t } = useI18n()
 const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
 </script>
 
 <template>
-  <ContentSection :title="t('websites.vantage', { site: nameOf(site) })" :note="sighting?.at && formatTime(sighting.at)">
+  <ContentSection
+    :title="t('websites.from_probe_site', { site: nameOf(site) })"
+    :note="sighting?.at && formatTime(sighting.at)"
+  >
     <template #end>
-      <span :class="tone[reach]">{{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}</span>
+      <span :class="stateTone[reach]">
+        {{ [t(`websites.reach.${reach}`), sighting?.status].filter(Boolean).join(' · ') }}
+      </span>
     </template>
     <template v-if="sighting">
       <ul class="spread">
         <li v-for="p in phases" :key="p">
-          <b>{{ millis(sighting.phases[`${p}_ns`]) }} ms</b>
+          <b>{{ formatMilliseconds(sighting.phases[`${p}_ns`]) }} ms</b>
           <p class="note">{{ t(`websites.phase.${p}`) }}</p>
         </li>
       </ul>
@@ -30,11 +40,13 @@ const phases = ['dns', 'connect', 'tls', 'wait', 'transfer'] as const
         <template v-for="(r, i) in sighting.names" :key="i">
           <dt>{{ r.resolver || t('websites.resolver') }}</dt>
           <dd>
-            <span :class="{ bad: r.wrong || r.error }">{{ translateServerText(r.error) || r.addresses?.join(', ') }}</span>
+            <span :class="{ bad: r.wrong || r.error }">
+              {{ translateServerText(r.error) || r.addresses?.join(', ') }}
+            </span>
           </dd>
         </template>
         <template v-if="sighting.certificate">
-          <dt>{{ t('websites.until') }}</dt>
+          <dt>{{ t('websites.certificate_expiry') }}</dt>
           <dd>{{ dayOf(sighting.certificate.until) }} · {{ sighting.certificate.issuer }}</dd>
         </template>
         <dt>{{ t('websites.browser') }}</dt>

@@ -2,12 +2,12 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import Evidence from './Evidence.vue'
-import Reason from './Reason.vue'
+import VerdictReason from './VerdictReason.vue'
 import ProbeSite from './ProbeSite.vue'
-import { available, findingsOf, type Website } from './website'
-import { useParam } from '../../address'
+import { formatAvailability, findingsOf, type Website } from './website'
+import { useParam } from '../../url-state'
 import { client, unwrap } from '../../api/client'
-import { tones } from '../../alert-stats'
+import { levelTones } from '../../alert-stats'
 import { useAction, useLoad } from '../../load'
 import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import CloseButton from '../../parts/CloseButton.vue'
@@ -21,97 +21,134 @@ import { formatTime, formatNames } from '../../words/format'
 import { formatDateTime } from '../../words/time'
 import { translateServerText } from '../../words/node'
 
-/** One website, named as owner/id: its problems, the evidence, and the result from each probe site. */
-const { which } = defineProps<{ which: string }>()
+/**
+ * Shows one monitored website: its problems, the evidence, and the result from each probe site. A probe site is a site
+ * of this platform that checks the website. `websiteKey` has the form owner/id, where the owner is a site code.
+ */
+const { websiteKey } = defineProps<{ websiteKey: string }>()
 const emit = defineEmits<{ edit: [Website]; close: [] }>()
 const { t, locale } = useI18n()
 const { run, error } = useAction()
-const [owner, id = ''] = which.split('/')
+const [owner, id = ''] = websiteKey.split('/')
 const params = { path: { id } }
-const { data: w, error: loadError } = useLoad((o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })), {
-  every: 2000,
-})
-
-const findings = computed(() => (w.value ? findingsOf(w.value) : []))
-const acceptable = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
-const sightings = computed(() => w.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [])
-const checker = computed(() => sightings.value.find((s) => s.checkups) ?? sightings.value[0])
-const episodes = computed(() =>
-  sightings.value.flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? []).sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
+const { data: website, error: loadError } = useLoad(
+  (o) => unwrap(client.GET('/api/v1/websites/{id}', { ...o, params: { ...params, query: { owner } } })),
+  {
+    every: 2000,
+  },
 )
 
-/** The evidence that the URL names as website/probe site/id, or else that of the ongoing problem. */
-const named = useParam('evidence')
+const findings = computed(() => (website.value ? findingsOf(website.value) : []))
+/**
+ * The findings that a user can accept as normal. `lens` is the kind of check that produced a finding. Findings of
+ * reachability checks ("reach") and vulnerability scans ("checkup") cannot be accepted.
+ */
+const acceptableFindings = computed(() => findings.value.filter((f) => f.lens !== 'reach' && f.lens !== 'checkup'))
+/** The latest result (`sighting`) from each probe site (`vantages`). */
+const probeResults = computed(
+  () => website.value?.vantages.flatMap((v) => (v.sighting ? { ...v.sighting, site: v.site } : [])) ?? [],
+)
+/** The result whose vulnerability scans (`checkups`) are shown. `forbidden` is the reason if no scan is allowed now. */
+const scanResult = computed(() => probeResults.value.find((s) => s.checkups) ?? probeResults.value[0])
+/** The past and ongoing problems from all probe sites, newest first. An ongoing problem has no `until`. */
+const episodes = computed(() =>
+  probeResults.value
+    .flatMap((s) => s.episodes?.map((e) => ({ ...e, site: s.site })) ?? [])
+    .sort((a, b) => Date.parse(b.since) - Date.parse(a.since)),
+)
+
+/** Names the evidence to show, as website ID/probe site/evidence ID. */
+const evidenceParam = useParam('evidence')
+/**
+ * The props of the Evidence component, for the evidence that the URL names or else that of the oldest ongoing problem.
+ * `past` means that the problem has ended, and `visited` is when the probe site's browser last loaded the page.
+ */
 const evidence = computed(() => {
-  const open = episodes.value.filter((e) => e.evidence && !e.until)
-  const [of, site, kept] = named.value.split('/')
-  const e = of === id ? { site, evidence: kept } : open.at(-1)
-  if (!e?.site || !e.evidence) return undefined
+  const ongoing = episodes.value.filter((e) => e.evidence && !e.until)
+  const [websiteId, site, evidenceId] = evidenceParam.value.split('/')
+  const isNamedInUrl = websiteId === id
+  const chosen = isNamedInUrl ? { site, evidence: evidenceId } : ongoing.at(-1)
+  if (!chosen?.site || !chosen.evidence) return undefined
   return {
-    site: e.site,
-    id: e.evidence,
-    past: !open.some((o) => o.evidence === e.evidence),
-    visited: sightings.value.find((s) => s.site === e.site)?.browser?.at,
+    site: chosen.site,
+    id: chosen.evidence,
+    past: !ongoing.some((episode) => episode.evidence === chosen.evidence),
+    visited: probeResults.value.find((result) => result.site === chosen.site)?.browser?.at,
   }
 })
 
-/** Only the findings that the dialog showed are accepted, and none that arrived since. */
-const accepting = ref<typeof acceptable.value>()
+const subtitle = computed(() => {
+  if (!website.value) return ''
+  const addedBy = t('websites.added_by', { site: nameOf(website.value.owner) })
+  const availability = `${t('websites.month')} ${formatAvailability(website.value)}`
+  return [website.value.unit, addedBy, availability].filter(Boolean).join(' · ')
+})
+
+/** The findings in the open confirmation dialog. Only these are accepted, and none that arrived since it opened. */
+const accepting = ref<typeof acceptableFindings.value>()
 async function accept() {
-  await unwrap(client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }))
+  await unwrap(
+    client.POST('/api/v1/websites/{id}/accept', { params, body: { findings: accepting.value!.flatMap((f) => f.ids) } }),
+  )
   accepting.value = undefined
   toast(t('websites.accepted'))
 }
 async function check() {
   await unwrap(client.POST('/api/v1/websites/{id}/check', { params }))
-  toast(t('websites.checking'))
+  toast(t('websites.check_requested'))
 }
 </script>
 
 <template>
   <ContentSection>
     <p class="spread second">
-      {{ id }} · {{ w?.url }}
+      {{ id }} · {{ website?.url }}
       <CloseButton @click="emit('close')" />
     </p>
-    <template v-if="w">
-      <h2 class="title">{{ w.name || w.id }}</h2>
+    <template v-if="website">
+      <h2 class="title">{{ website.name || website.id }}</h2>
       <p class="second">
-        {{ [w.unit, t('websites.entered', { site: nameOf(w.owner) }), `${t('websites.month')} ${available(w)}`].filter(Boolean).join(' · ') }}
+        {{ subtitle }}
       </p>
       <p class="inline">
-        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">{{ t('assets.alerts') }}</RouterLink>
+        <RouterLink class="button main" :to="{ path: '/alerts', query: { q: `website:${id}` } }">
+          {{ t('assets.alerts') }}
+        </RouterLink>
         <template v-if="owner === tree.root?.site && hasRight('triage')">
           <button class="button" @click="run(check)">{{ t('websites.check') }}</button>
-          <button v-if="acceptable.length" class="button" @click="accepting = acceptable">{{ t('websites.accept') }}…</button>
-          <button class="button" @click="emit('edit', w)">{{ t('assets.edit') }}</button>
+          <button v-if="acceptableFindings.length" class="button" @click="accepting = acceptableFindings">
+            {{ t('websites.accept') }}…
+          </button>
+          <button class="button" @click="emit('edit', website)">{{ t('assets.edit') }}</button>
         </template>
       </p>
     </template>
     <ErrorMessage :text="error || loadError" />
   </ContentSection>
   <ContentSection v-if="findings.length" :title="t('websites.findings')">
-    <Reason v-for="f in findings" :key="f.id" :sign="f">
-      {{ t('websites.seen', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
-    </Reason>
+    <VerdictReason v-for="f in findings" :key="f.id" :sign="f">
+      {{ t('websites.detected_by', { sites: formatNames([...f.sites].map(nameOf)), at: formatTime(f.since) }) }}
+    </VerdictReason>
   </ContentSection>
   <Evidence v-if="evidence" :key="evidence.id" v-bind="evidence" />
-  <ProbeSite v-for="v in w?.vantages" :key="v.site" v-bind="v" />
+  <ProbeSite v-for="v in website?.vantages" :key="v.site" v-bind="v" />
   <ContentSection
-    v-if="checker?.checkups || checker?.forbidden"
-    :title="t('websites.checkups')"
-    :note="checker.next_checkup && t('websites.next_checkup', { at: formatDateTime(checker.next_checkup) })"
+    v-if="scanResult?.checkups || scanResult?.forbidden"
+    :title="t('websites.vulnerability_checks')"
+    :note="scanResult.next_checkup && t('websites.next_check', { at: formatDateTime(scanResult.next_checkup) })"
   >
-    <p v-if="checker.forbidden" class="second inline" :title="checker.forbidden">
-      {{ t('websites.forbidden') }}
-      <RouterLink v-if="checker.site === tree.root?.site" class="button small" to="/assets/scans">{{ t('websites.authorise') }}</RouterLink>
+    <p v-if="scanResult.forbidden" class="second inline" :title="scanResult.forbidden">
+      {{ t('websites.not_authorised') }}
+      <RouterLink v-if="scanResult.site === tree.root?.site" class="button small" to="/assets/scans">
+        {{ t('websites.add_authorisation') }}
+      </RouterLink>
     </p>
-    <details v-for="(c, i) in checker.checkups" :key="c.at" :open="!i">
+    <details v-for="(c, i) in scanResult.checkups" :key="c.at" :open="!i">
       <summary>{{ formatDateTime(c.at) }} {{ t('websites.checkup', { ...c, n: c.weaknesses?.length ?? 0 }) }}</summary>
       <p v-if="c.error" class="warn">{{ translateServerText(c.error) }}</p>
-      <p v-for="x in c.weaknesses" :key="x.id + x.path" class="line">
-        <SeverityIcon :severity="tones.indexOf(x.severity) + 1" />
-        <span>{{ locale === 'zh' ? x.title_zh : x.title }} {{ x.path }}</span>
+      <p v-for="vulnerability in c.weaknesses" :key="vulnerability.id + vulnerability.path" class="line">
+        <SeverityIcon :severity="levelTones.indexOf(vulnerability.severity) + 1" />
+        <span>{{ locale === 'zh' ? vulnerability.title_zh : vulnerability.title }} {{ vulnerability.path }}</span>
       </p>
     </details>
   </ContentSection>
@@ -119,14 +156,24 @@ async function check() {
     <p v-for="(e, i) in episodes" :key="i" class="line">
       <span class="note">{{ formatTime(e.since) }}</span>
       <span>
-        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} · {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
+        {{ t(`websites.kind.${e.kind}`) }} · {{ nameOf(e.site) }} ·
+        {{ e.until ? t('websites.ended', { at: formatTime(e.until) }) : t('websites.ongoing') }}
       </span>
-      <button v-if="e.evidence" class="link" @click="named = `${id}/${e.site}/${e.evidence}`">{{ t('websites.evidence') }}</button>
+      <button v-if="e.evidence" class="link" @click="evidenceParam = `${id}/${e.site}/${e.evidence}`">
+        {{ t('websites.evidence') }}
+      </button>
     </p>
   </ContentSection>
-  <ConfirmDialog v-if="accepting" :title="w?.name || id" :verb="t('websites.accept')" :error="error" @yes="run(accept)" @no="accepting = undefined">
-    <p class="second">{{ t('websites.accept_then') }}</p>
-    <Reason v-for="f in accepting" :key="f.id" :sign="f" />
+  <ConfirmDialog
+    v-if="accepting"
+    :title="website?.name || id"
+    :confirm-label="t('websites.accept')"
+    :error="error"
+    @confirmed="run(accept)"
+    @cancel="accepting = undefined"
+  >
+    <p class="second">{{ t('websites.accept_effect') }}</p>
+    <VerdictReason v-for="f in accepting" :key="f.id" :sign="f" />
   </ConfirmDialog>
 </template>
 
